@@ -14,12 +14,8 @@ export const infraImages: Recipe = {
   name: 'infra-images',
   purpose: 'pause, CoreDNS and CSI images',
   dependsOn: ['binaries', 'node-rootfs'],
-  sources: [
-    'lab/artifacts/recipes/infra-images.ts',
-    'lab/artifacts/oci-layout.ts',
-    'lab/artifacts/image-names.ts',
-  ],
-  parameters: {},
+  sources: ['lab/artifacts/recipes/infra-images.ts', 'lab/artifacts/oci-layout.ts'],
+  parameters: NAMES.map((name) => IMAGES[name]),
   tools: { tar: 'Debian package tar' },
   async build(context: BuildContext): Promise<void> {
     const layout = await OciLayout.create(context)

@@ -16,10 +16,9 @@ export const nodeImage: Recipe = {
     'lab/artifacts/recipes/node-executable.ts',
     'lab/artifacts/recipes/debian-base.ts',
     'lab/artifacts/oci-layout.ts',
-    'lab/artifacts/image-names.ts',
     'package-lock.json',
   ],
-  parameters: {},
+  parameters: IMAGES.node,
   tools: { tar: 'Debian package tar', 'dpkg-deb': 'Debian package dpkg' },
   async build(context: BuildContext): Promise<void> {
     const layout = await OciLayout.create(context)

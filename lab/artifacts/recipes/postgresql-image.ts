@@ -62,9 +62,12 @@ export const postgresqlImage: Recipe = {
     'lab/artifacts/recipes/postgresql-image.ts',
     'lab/artifacts/mmdebstrap.ts',
     'lab/artifacts/oci-layout.ts',
-    'lab/artifacts/image-names.ts',
   ],
-  parameters: { operator: CLOUDNATIVE_PG, postgresql: IMAGE_CONTENTS.postgresql },
+  parameters: {
+    operator: CLOUDNATIVE_PG,
+    postgresql: IMAGE_CONTENTS.postgresql,
+    images: [IMAGES.postgresql, IMAGES['cloudnative-pg']],
+  },
   tools: {
     go: 'Go 1.26.6 or newer',
     mmdebstrap: 'Debian package mmdebstrap',
