@@ -12,6 +12,7 @@ const labStatus = z.looseObject({
   zoneCount: z.int().optional(),
   instanceType: z.string().optional(),
   timers: z.enum(['eks', 'short']).optional(),
+  unkind: z.boolean().optional(),
   ec2: z.array(z.enum(EC2_TRAITS)).optional(),
   iamPolicy: z.string().optional(),
   networkPolicy: z.boolean().optional(),

@@ -1,15 +1,15 @@
 import { spawnSync } from 'node:child_process'
 import { readFile } from 'node:fs/promises'
-import { Argument, Command, CommanderError, InvalidArgumentError, Option } from 'commander'
-import { demandFor, ON_DEMAND } from '../artifacts/image-names.ts'
+import { Argument, Command, CommanderError, Option } from 'commander'
+import { ON_DEMAND } from '../artifacts/image-names.ts'
 import { type BootEvent, EC2_TRAITS, type Ec2Trait } from '../daemon/config.ts'
 import { liveDaemon, removeLab } from '../daemon/remains.ts'
-import { parsePolicy } from '../iam/policy.ts'
 import { DEFAULT_INSTANCE_TYPE, INSTANCE_TYPES } from '../ec2/instances/instance-types.ts'
 import { messageOf } from '../std/error-facts.ts'
 import { LabError, LabRefusal } from '../std/lab-error.ts'
 import { type LabPaths, labPaths } from '../std/paths.ts'
 import { readStatus, setCapacity } from './control.ts'
+import { ec2Traits, images, readPolicy, wholeNumber } from './parse-options.ts'
 import { createProgress } from './progress.ts'
 
 const REFUSED_EXIT = 3
@@ -65,8 +65,12 @@ program
     ).choices(['eks', 'short']),
   )
   .option(
+    '--unkind',
+    'also imitate what is slow on EKS: late faults, a throttled and eventually consistent EC2 API, image pulls, graceful node shutdown',
+  )
+  .option(
     '--ec2 <traits>',
-    `difficulties of the real EC2 API to simulate: ${EC2_TRAITS.join(',')} (default: none)`,
+    `difficulties of the real EC2 API to simulate: ${EC2_TRAITS.join(',')} (default: none; with --unkind: all)`,
     ec2Traits,
   )
   .option(
@@ -94,6 +98,7 @@ program
         zones: flags.zones,
         instanceType: flags.instanceType,
         timers: flags.timers,
+        unkind: flags.unkind,
         ec2: flags.ec2,
         iamPolicy: flags.iamPolicy && (await readPolicy(flags.iamPolicy)),
         tied: flags.tied ?? false,
@@ -297,6 +302,7 @@ interface UpFlags {
   zones?: number
   instanceType?: string
   timers?: 'eks' | 'short'
+  unkind?: true
   ec2?: Ec2Trait[]
   iamPolicy?: string
   seed?: string
@@ -357,41 +363,4 @@ function printError(error: unknown): void {
 
 function printJsonEvent(event: BootEvent): void {
   if ('step' in event) console.error(JSON.stringify(event))
-}
-
-/** A policy's JSON, if the lab can evaluate it. Throws LabRefusal. */
-async function readPolicy(file: string): Promise<string> {
-  try {
-    const json = await readFile(file, 'utf8')
-    parsePolicy(json)
-    return json
-  } catch (error) {
-    throw new LabRefusal(messageOf(error), { cause: error })
-  }
-}
-
-function wholeNumber(text: string): number {
-  if (!/^[1-6]$/.test(text))
-    throw new InvalidArgumentError('It must be a whole number from 1 to 6.')
-  return Number(text)
-}
-
-/** Parses names from `ON_DEMAND` and full names of images. */
-function images(text: string): string[] {
-  const names = [...new Set(text.split(','))]
-  const unknown = names.find((name) => demandFor(name) === undefined && !name.includes('/'))
-  if (unknown === undefined) return names
-  throw new InvalidArgumentError(
-    `It must be some of ${ON_DEMAND.join(',')}, or full names of images, not ${unknown}.`,
-  )
-}
-
-function ec2Traits(text: string): Ec2Trait[] {
-  return [...new Set(text.split(','))].map((one) => {
-    const trait = EC2_TRAITS.find((name) => name === one)
-    if (trait === undefined) {
-      throw new InvalidArgumentError(`It must be some of ${EC2_TRAITS.join(',')}.`)
-    }
-    return trait
-  })
 }

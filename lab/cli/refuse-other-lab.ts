@@ -6,6 +6,7 @@ export interface WantedLab {
   readonly zones: number | undefined
   readonly instanceType: string | undefined
   readonly timers: string | undefined
+  readonly unkind: boolean | undefined
   readonly ec2: readonly string[] | undefined
   readonly iamPolicy: string | undefined
   readonly networkPolicy: boolean | undefined
@@ -34,6 +35,7 @@ export function refuseOtherLab(name: string, wanted: WantedLab, lab: LabStatus):
     refuse(`machines of type ${instanceType}`, `say --instance-type ${instanceType}`)
   }
   if (differs(wanted.timers, timers)) refuse(`the timers ${timers}`, `say --timers ${timers}`)
+  if (differs(wanted.unkind, lab.unkind)) refuse('faults that act at once', 'omit --unkind')
   if (differs(wanted.ec2?.toSorted().join(), ec2.toSorted().join())) {
     refuse(`an EC2 API that is ${ec2.join(',') || 'well-behaved'}`, 'omit --ec2')
   }

@@ -7,7 +7,7 @@ import { BOOT_PACKAGES, ensureHostPackages, HOST_PACKAGES } from '../artifacts/h
 import { demandFor } from '../artifacts/image-names.ts'
 import { IMAGES_ON_DEMAND, type RecipeName } from '../artifacts/recipe.ts'
 import { GO_MODULES } from '../artifacts/versions.ts'
-import type { BootEvent, Ec2Trait } from '../daemon/config.ts'
+import { type BootEvent, EC2_TRAITS, type Ec2Trait } from '../daemon/config.ts'
 import { launchDaemon } from '../daemon/launch.ts'
 import { liveDaemon, removeLab } from '../daemon/remains.ts'
 import { LAB_CREDENTIALS, RESTRICTED_CREDENTIALS } from '../cluster/control-plane.ts'
@@ -36,7 +36,9 @@ export interface UpOptions {
   readonly instanceType: string | undefined
   /** Default: the timers of the lab that is up already, or those of EKS. */
   readonly timers: Timers | undefined
-  /** Default: the traits of the lab that is up already, or none. */
+  /** Whether to imitate what is slow on EKS. Default: as in the lab that is up already, or not. */
+  readonly unkind: boolean | undefined
+  /** Default: the traits of the lab that is up already; all for an unkind lab; or none. */
   readonly ec2: readonly Ec2Trait[] | undefined
   /**
    * JSON of the policy for the harness's key. Default: that of the lab that is up already, or none.
@@ -100,17 +102,17 @@ export async function up(
     // The lab's registry offers the images as soon as they are built.
     const artifacts = await ensureArtifacts({ only: [], onDemand: wanted, onProgress })
     if (demands.includes('postgresql')) await installOperator(paths, artifacts, onEvent)
-    const { timers = 'eks', iamPolicy, networkPolicy } = status
-    return accessTo(paths, running.ports.ec2, { timers, iamPolicy, networkPolicy, reused: true })
+    const { timers = 'eks', unkind = false, iamPolicy, networkPolicy } = status
+    const lab = { timers, unkind, iamPolicy, networkPolicy, reused: true }
+    return accessTo(paths, running.ports.ec2, lab)
   }
   await pullMissing(options.images, onEvent)
   await removeLab(paths)
   await rm(`${paths.logs}.previous`, { recursive: true, force: true })
   await rename(paths.logs, `${paths.logs}.previous`).catch(() => undefined)
-  const { zones = DEFAULT_ZONES, networkPolicy } = options
+  const { zones = DEFAULT_ZONES, timers = 'eks', unkind = false, networkPolicy } = options
   const onDemand = networkPolicy ? [...wanted, 'network-policy' as const] : wanted
   await installPackages(onDemand, onEvent)
-  const timers = options.timers ?? 'eks'
   const artifacts = await ensureArtifacts({ onDemand, onProgress })
   await pruneCache(onEvent)
   try {
@@ -122,7 +124,8 @@ export async function up(
         zones,
         instanceType: options.instanceType ?? DEFAULT_INSTANCE_TYPE,
         timers,
-        ec2: [...(options.ec2 ?? [])],
+        unkind,
+        ec2: [...(options.ec2 ?? (unkind ? EC2_TRAITS : []))],
         seed: options.seed ?? randomBytes(4).toString('hex'),
         tied: options.tied,
         ...(options.iamPolicy === undefined ? {} : { iamPolicy: options.iamPolicy }),
@@ -140,6 +143,7 @@ export async function up(
     if (demands.includes('postgresql')) await installOperator(paths, artifacts, onEvent)
     return accessTo(paths, record.ports.ec2, {
       timers,
+      unkind,
       iamPolicy: options.iamPolicy,
       networkPolicy,
       reused: false,
@@ -197,6 +201,7 @@ function accessTo(
   ec2Port: number,
   lab: {
     readonly timers: Timers
+    readonly unkind: boolean
     readonly iamPolicy: string | undefined
     readonly networkPolicy: boolean | undefined
     readonly reused: boolean

@@ -20,6 +20,8 @@ export const daemonConfig = z.strictObject({
   instanceType: z.string(),
   timers: z.enum(['eks', 'short']),
   seed: z.string(),
+  /** Whether the lab also imitates what is slow on EKS: docs/lab.md, "The unkind lab". */
+  unkind: z.boolean(),
   /** Properties of the real EC2 that the lab's API has, too. */
   ec2: z.array(z.enum(EC2_TRAITS)),
   /**

@@ -12,6 +12,7 @@ import { nodeImage, NODE_IMAGE } from '../cluster/node-image.ts'
 import { FileBlockStore } from '../ebs/block-store.ts'
 import { type AutoScaling, createAutoScaling } from '../auto-scaling/create-auto-scaling.ts'
 import { createEc2 } from '../ec2/create-ec2.ts'
+import { LATE_FAULTS_MS } from '../ec2/latency.ts'
 import { createEks } from '../eks/eks-service.ts'
 import { createAuthorize } from '../iam/authorize.ts'
 import { createFis } from '../fis/create-fis.ts'
@@ -138,6 +139,7 @@ export class Lab {
       seed: config.seed,
       vpc: { id: VPC_ID, cidr: VPC_CIDR },
       images: [NODE_IMAGE, CASSANDRA_IMAGE],
+      ...(config.unkind ? { latencyMs: LATE_FAULTS_MS } : {}),
       ...(config.ec2.includes('throttled') ? { requestLimit: REQUEST_LIMIT } : {}),
       ...(config.ec2.includes('eventual') ? { eventual: { maxLagMs: EC2_LAG_MS } } : {}),
       credentials: [LAB_CREDENTIALS, RESTRICTED_CREDENTIALS],
@@ -256,6 +258,7 @@ export class Lab {
       zoneCount: this.config.zones,
       instanceType: this.config.instanceType,
       timers: this.config.timers,
+      unkind: this.config.unkind,
       ec2: this.config.ec2,
       iamPolicy: this.config.iamPolicy,
       networkPolicy: this.config.artifacts.networkPolicy !== undefined,

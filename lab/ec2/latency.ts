@@ -5,8 +5,8 @@ export type LatencyRange = readonly [fromMs: number, toMs: number]
 
 /**
  * Minimum time of each change in its intermediate state. A change takes longer if the machines and
- * disks need more time. The times are short, but never zero, so that clients can meet every state
- * that they can meet on EC2.
+ * disks need more time. The times are short, but no state is skipped, so that clients can meet
+ * every state that they can meet on EC2.
  */
 export const DEFAULT_LATENCY_MS = {
   /** `creating` of a volume. */
@@ -27,6 +27,8 @@ export const DEFAULT_LATENCY_MS = {
   launchInstance: [200, 500],
   /** `pending` of a stopped instance. */
   startInstance: [200, 500],
+  /** From a stop, reboot or termination until the machine notices it. */
+  reachMachine: [0, 0],
   /** `stopping`. */
   stopInstance: [200, 500],
   /** `shutting-down`. */
@@ -39,6 +41,15 @@ export const DEFAULT_LATENCY_MS = {
 
 export type LatencyName = keyof typeof DEFAULT_LATENCY_MS
 export type LatencyTable = Readonly<Record<LatencyName, LatencyRange>>
+
+const LATE_MS: LatencyRange = [5000, 8000]
+
+/** Faults that act seconds after the API's answer. EC2 promises no time, so the range is a guess. */
+export const LATE_FAULTS_MS: Partial<LatencyTable> = {
+  reachMachine: LATE_MS,
+  applyAcls: LATE_MS,
+  detachVolume: LATE_MS,
+}
 
 /**
  * Creates a function that draws latencies from a table. The same seed gives the same latencies;

@@ -20,6 +20,7 @@ export interface TargetOptions {
   readonly namespace?: string
   readonly keep?: boolean
   readonly timers?: (typeof TIMERS)[number]
+  readonly unkind?: boolean
   /** All images that will be deployed, because the lab builds or pulls some only on request. */
   readonly images?: readonly string[]
   /** Narrow what the consent allows. */
@@ -42,6 +43,7 @@ export async function chooseTarget(options: TargetOptions): Promise<Target> {
       namespace: namespace ?? 'default',
       keep,
       ...(timers === undefined ? {} : { timers }),
+      ...(options.unkind ? { unkind: true } : {}),
       ...(options.images ? { images: options.images } : {}),
     })
   }
@@ -86,7 +88,12 @@ function rulesFor(
  *
  * @throws PreflightError when they contradict one another.
  */
-export function checkTarget({ target, context, kubeconfig, timers }: TargetOptions): void {
+export function checkTarget({ target, context, kubeconfig, timers, unkind }: TargetOptions): void {
+  if (unkind && target !== 'lab') {
+    throw new PreflightError('--unkind works only with --target lab.', {
+      hint: 'If that cluster is a lab, boot it with `npx zonefall lab up --unkind`.',
+    })
+  }
   if (timers !== undefined && target !== 'lab') {
     throw new PreflightError(
       '--timers works only on the lab; zonefall does not change the timers of other clusters.',

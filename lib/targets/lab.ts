@@ -16,6 +16,8 @@ export interface LabTargetOptions {
   readonly zones?: number
   /** `eks`: Kubernetes' own timers; `short`: node loss is noticed in seconds. */
   readonly timers?: 'eks' | 'short'
+  /** Whether the lab also imitates what is slow on EKS, such as late faults and image pulls. */
+  readonly unkind?: boolean
   /** Path of the IAM policy for the lab's key; by default the key may do everything. */
   readonly iamPolicy?: string
   /**
@@ -98,6 +100,7 @@ async function startLab(
     ...(options.keep ? [] : ['--tied']),
     ...(options.zones === undefined ? [] : ['--zones', String(options.zones)]),
     ...(options.timers === undefined ? [] : ['--timers', options.timers]),
+    ...(options.unkind ? ['--unkind'] : []),
     ...(options.iamPolicy === undefined ? [] : ['--iam-policy', options.iamPolicy]),
     ...(options.ec2 === undefined ? [] : ['--ec2', options.ec2.join(',')]),
     ...(options.networkPolicy ? ['--network-policy'] : []),

@@ -63,7 +63,7 @@ const KEY_REFUSED: StateReason = {
   transition: '',
 }
 
-/** Stops an instance; `power-off` cuts the power at once. */
+/** Stops an instance; `power-off` skips the shutdown of its OS. */
 export function beginStop(context: Ec2Context, instance: Instance, how: PowerDown): void {
   setInstanceState(context, instance, { name: 'stopping' }, userReason(context, 'shutdown'))
   queueStop(context, instance, how)
@@ -169,7 +169,14 @@ async function powerOn(context: Ec2Context, instance: Instance): Promise<void> {
  */
 async function powerDown(context: Ec2Context, instance: Instance, how: PowerDown): Promise<void> {
   if (instance.machine !== 'on') return
-  if (how === 'power-off' || !(await shutDown(context, instance))) {
+  const lateMs = context.latencyMs('reachMachine')
+  let isCut = how === 'power-off'
+  if (lateMs > 0) {
+    instance.hurry = () => (isCut = true)
+    await context.background.wait(lateMs)
+    instance.hurry = undefined
+  }
+  if (isCut || !(await shutDown(context, instance))) {
     await context.machines.powerOff(instance.id)
   }
   instance.machine = 'off'

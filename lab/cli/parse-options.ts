@@ -1,0 +1,44 @@
+import { readFile } from 'node:fs/promises'
+import { InvalidArgumentError } from 'commander'
+import { demandFor, ON_DEMAND } from '../artifacts/image-names.ts'
+import { EC2_TRAITS, type Ec2Trait } from '../daemon/config.ts'
+import { parsePolicy } from '../iam/policy.ts'
+import { messageOf } from '../std/error-facts.ts'
+import { LabRefusal } from '../std/lab-error.ts'
+
+/** A policy's JSON, if the lab can evaluate it. Throws LabRefusal. */
+export async function readPolicy(file: string): Promise<string> {
+  try {
+    const json = await readFile(file, 'utf8')
+    parsePolicy(json)
+    return json
+  } catch (error) {
+    throw new LabRefusal(messageOf(error), { cause: error })
+  }
+}
+
+export function wholeNumber(text: string): number {
+  if (!/^[1-6]$/.test(text))
+    throw new InvalidArgumentError('It must be a whole number from 1 to 6.')
+  return Number(text)
+}
+
+/** Parses names from `ON_DEMAND` and full names of images. */
+export function images(text: string): string[] {
+  const names = [...new Set(text.split(','))]
+  const unknown = names.find((name) => demandFor(name) === undefined && !name.includes('/'))
+  if (unknown === undefined) return names
+  throw new InvalidArgumentError(
+    `It must be some of ${ON_DEMAND.join(',')}, or full names of images, not ${unknown}.`,
+  )
+}
+
+export function ec2Traits(text: string): Ec2Trait[] {
+  return [...new Set(text.split(','))].map((one) => {
+    const trait = EC2_TRAITS.find((name) => name === one)
+    if (trait === undefined) {
+      throw new InvalidArgumentError(`It must be some of ${EC2_TRAITS.join(',')}.`)
+    }
+    return trait
+  })
+}
