@@ -22,7 +22,7 @@ import { assembleResults } from './results.ts'
 import { openRunAs, RUN_FILES } from './run.ts'
 import type { UndoOptions } from './undo.ts'
 import { killProcessesOfRun } from './worker.ts'
-import { answerZoneLoss } from './zone-loss.ts'
+import { answersOf } from './zone-loss.ts'
 
 /** A run that ended without undoing everything. */
 export interface InterruptedRun {
@@ -208,7 +208,7 @@ async function report(
   )
   const ending = {
     results,
-    ...(file.options.asksZoneLoss ? { zoneLoss: answerZoneLoss(file.selected, results) } : {}),
+    ...answersOf(file, file.selected, results),
     ...cleaned,
     harnessErrors: ['The supervisor was killed.'],
   }

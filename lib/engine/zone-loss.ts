@@ -7,6 +7,38 @@ import type { ZoneLossAnswer } from '../model/summary.ts'
 import { brokenLimits, whatText } from '../report/explain.ts'
 import { lastsUntilHeal } from '../report/fault-numbers.ts'
 import { firstSentence } from '../report/text.ts'
+import { type LabImages, substitutesFor, withSubstitutes } from './substituted-images.ts'
+
+interface AskedRun {
+  readonly target: { readonly images: LabImages }
+  readonly options: {
+    readonly asksZoneLoss?: true
+    readonly givenImages?: Readonly<Record<string, readonly string[]>>
+  }
+}
+
+/** What a run says about the user's databases: whether they survive, and with whose images. */
+export function answersOf(
+  { target, options }: AskedRun,
+  selected: readonly ScenarioInfo[],
+  results: readonly ScenarioResult[],
+): { zoneLoss?: ZoneLossAnswer[]; substitutedImages?: LabImages } {
+  const substitutesIn = (scenarios: readonly ScenarioInfo[]): LabImages =>
+    substitutesFor(
+      scenarios.flatMap(({ id }) => options.givenImages?.[id.slice(0, id.indexOf('/'))] ?? []),
+      target.images,
+    )
+  const substitutedImages = substitutesIn(selected)
+  const images = substitutedImages.length === 0 ? {} : { substitutedImages }
+  if (!options.asksZoneLoss) return images
+  const zoneLoss = selected.flatMap((one) =>
+    answerZoneLoss([one], results).map(({ survives, text }) => ({
+      survives,
+      text: withSubstitutes(text, substitutesIn([one])),
+    })),
+  )
+  return { zoneLoss, ...images }
+}
 
 /**
  * Says for each database whether it survives the loss of a zone, and why.

@@ -5,6 +5,7 @@ import type { KubernetesObject } from '@kubernetes/client-node'
 import { z } from 'zod'
 import { PreflightError } from '../model/errors.ts'
 import { forNewObjects } from './exported.ts'
+import { imageWarnings } from './image-problems.ts'
 import { findKustomization, renderKustomization } from './kustomize.ts'
 import { readYaml } from './read-yaml.ts'
 import { isKubernetesOwn, isRecord, TEXTS, withoutNulls } from './without-nulls.ts'
@@ -58,6 +59,7 @@ export async function loadManifests(
   if (objects.length === 0) {
     throw new PreflightError(`There is no Kubernetes object in ${path}.`)
   }
+  for (const warning of imageWarnings(objects)) tell(`${path}: ${warning}`)
   return forNewObjects(withoutRepeats(objects), (notice) => tell(`${path}: ${notice}`))
 }
 

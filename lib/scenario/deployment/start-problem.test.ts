@@ -5,11 +5,11 @@ import { StartProblem } from './start-problem.ts'
 
 function waiting(
   reason: string,
-  { isInit = false, restartCount = 0, uid = 'u', message = '' } = {},
+  { isInit = false, restartCount = 0, uid = 'u', message = '', image = 'i' } = {},
 ): V1Pod {
   const status = {
     name: 'c',
-    image: 'i',
+    image,
     imageID: '',
     ready: false,
     restartCount,
@@ -84,4 +84,24 @@ test('a crash is given some restarts', () => {
   expect(crash(5)).toEqual([
     "Container c of pod db-0 can't start: CrashLoopBackOff after 5 restarts.",
   ])
+})
+
+test.for([
+  'failed to get converter: Pulling Schema 1 images have been deprecated and disabled by default since containerd v2.0.',
+  'not implemented: media type "application/vnd.docker.distribution.manifest.v1+prettyjws" is no longer supported since containerd v2.1',
+])('an image of schema 1 is explained at once: %s', (message) => {
+  const [said] = new StartProblem().hopeless([waiting('ErrImagePull', { message, image: 'db:1' })])
+  expect(said).toMatch(/^The image db:1 has Docker's old schema 1 format.* Use a newer image/)
+  expect(said).toContain(message)
+})
+
+test('a missing image of Bitnami gets its new name, but not one of a slow registry', () => {
+  const image = 'docker.io/bitnami/mysql:8.4.5'
+  const pods = ['rpc error: code = NotFound desc = not found', 'i/o timeout'].map((message) =>
+    waiting('ErrImagePull', { message, image }),
+  )
+  const problem = new StartProblem()
+  const hint = 'try docker.io/bitnamilegacy/mysql:8.4.5'
+  expect(problem.hopeless(pods, 0)).toEqual([expect.stringContaining(hint)])
+  expect(problem.hopeless(pods, overMs).map((said) => said.includes(hint))).toEqual([true, false])
 })

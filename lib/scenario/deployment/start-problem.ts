@@ -1,4 +1,5 @@
 import type { V1ContainerStatus, V1Pod } from '@kubernetes/client-node'
+import { explainPull, isPullHopeless } from '../../kube/image-problems.ts'
 import { type BudgetName, budgetMs } from '../../std/budgets.ts'
 
 /** Reasons for which a container waits and that never end by themselves. */
@@ -16,9 +17,6 @@ const MAY_PASS = [
   'CreateContainerError',
   'RunContainerError',
 ]
-
-/** Part of the kubelet's message when the registry has answered that it has no such image. */
-const NO_SUCH_IMAGE = /code = NotFound\b/
 
 /** The time for which such a reason may last. */
 const RETRY_BUDGET: BudgetName = 'containerStarts'
@@ -48,7 +46,7 @@ export class StartProblem {
         const { reason = '', message = '' } = container.state?.waiting ?? {}
         const isLooping = reason === 'CrashLoopBackOff' && container.restartCount >= MAX_RESTARTS
         const isOver = forMs > budgetMs(RETRY_BUDGET)
-        const isLost = NEVER_PASSES.includes(reason) || NO_SUCH_IMAGE.test(message)
+        const isLost = NEVER_PASSES.includes(reason) || isPullHopeless(message)
         if (!isLooping && !isOver && !isLost) return []
         const tries = isOver ? ` for ${Math.round(forMs / 1000)} s` : ''
         // The kubelet's message about a crash has only names and the time until the next start.
@@ -57,7 +55,10 @@ export class StartProblem {
           : message === ''
             ? '.'
             : `: ${message}`
-        return `Container ${container.name} of pod ${pod.metadata?.name ?? ''} can't start: ${reason}${tries}${said}`
+        const problem = `Container ${container.name} of pod ${pod.metadata?.name ?? ''} can't start: ${reason}${tries}${said}`
+        // The cause comes first, because summaries show only the start of a reason.
+        const cause = explainPull(container.image, message)
+        return cause === undefined ? problem : `${cause} ${problem}`
       })
     })
   }
