@@ -1,6 +1,7 @@
 import { Command, Option } from 'commander'
 import { collectScenarios } from '../engine/collect.ts'
 import { selectScenarios } from '../engine/select.ts'
+import { withClaim } from '../model/aliases.ts'
 import type { ScenarioInfo, ScenarioNeeds, Tier } from '../model/scenario.ts'
 import { TARGETS, type TargetOptions } from './choose-target.ts'
 import { list, oneOf } from './options.ts'
@@ -58,7 +59,7 @@ Examples:
         return
       }
       const judged = await judgeScenarios(selected, flags)
-      console.log(flags.json ? JSON.stringify(judged, null, 2) : table(judged))
+      console.log(flags.json ? JSON.stringify(judged.map(withClaim), null, 2) : table(judged))
     })
 }
 

@@ -1,4 +1,5 @@
 import { Command } from 'commander'
+import { ignoredVariables } from '../config/environment.ts'
 import { loadSettings } from '../config/load-settings.ts'
 import type { Settings } from '../config/settings.ts'
 import { cleanupCommand } from './cleanup.ts'
@@ -7,6 +8,7 @@ import { initCommand } from './init.ts'
 import { labCommand } from './lab.ts'
 import { listCommand } from './list.ts'
 import { migrateCommand } from './migrate.ts'
+import { tellOnce } from './notices.ts'
 import { duration } from './options.ts'
 import { planCommand } from './plan.ts'
 import { reportCommand } from './report.ts'
@@ -73,6 +75,7 @@ function isFor({ target: meant }: Settings, target: unknown): boolean {
  * @throws PreflightError for invalid settings
  */
 async function applySettings(command: Command): Promise<void> {
+  for (const notice of ignoredVariables(process.env)) tellOnce(notice)
   const options = command.options.map((option) => option.attributeName())
   if (!options.includes('config')) return
   const given = (name: string): boolean => command.getOptionValueSource(name) === 'cli'

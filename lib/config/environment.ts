@@ -1,4 +1,6 @@
 import type { z } from 'zod'
+import { FORMER_VARIABLES } from '../model/aliases.ts'
+import { nearest } from '../std/nearest.ts'
 import type { settingsSchema } from './settings.ts'
 
 type RawSettings = z.input<typeof settingsSchema>
@@ -39,6 +41,20 @@ export function withEnvironment(settings: object, env: NodeJS.ProcessEnv): RawSe
     merged[top] = below === undefined ? value : { ...asWords(merged[top]), [below]: value }
   }
   return merged
+}
+
+const PREFIX = 'ZONEFALL_'
+
+/** One sentence for each variable that looks like a setting but has no effect. */
+export function ignoredVariables(env: NodeJS.ProcessEnv): string[] {
+  const known = Object.keys(VARIABLES).map((name) => name.slice(PREFIX.length))
+  return Object.keys(env)
+    .filter((name) => name.startsWith(PREFIX) && !(name in VARIABLES) && env[name] !== '')
+    .flatMap((name) => {
+      const guess = nearest(name.slice(PREFIX.length), known)
+      const advice = FORMER_VARIABLES[name] ?? (guess && `Did you mean ${PREFIX}${guess}?`)
+      return advice ? `${name} has no effect. ${advice}` : []
+    })
 }
 
 function asWords(value: unknown): object {

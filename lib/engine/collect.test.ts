@@ -69,7 +69,5 @@ test('ids whose histories would share a folder are refused', async () => {
 })
 
 test('a scenario without a title is refused', async () => {
-  await expect(collect('untitled', { title: undefined })).rejects.toThrow(
-    'the scenario x has no title.',
-  )
+  await expect(collect('untitled', { title: '' })).rejects.toThrow('the scenario x has no title.')
 })

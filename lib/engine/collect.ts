@@ -1,7 +1,8 @@
 import { glob } from 'node:fs/promises'
 import { join, relative, sep } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { type ScenarioDeclaration, type ScenarioInfo, unknownWord } from '../model/scenario.ts'
+import { formerScenarioNote } from '../model/aliases.ts'
+import { type ScenarioInfo, type ScenarioOptions, unknownWord } from '../model/scenario.ts'
 import { PreflightError } from '../model/errors.ts'
 import { slug } from '../std/ids.ts'
 import { HOW_TO_RUN } from './how-to-run.ts'
@@ -24,6 +25,8 @@ export function fileStem(file: string): string {
 /** A scenario that a file declares, with the code that runs it. */
 export interface DeclaredScenario {
   readonly info: ScenarioInfo
+  /** It was declared without a name, so its id is made of its title. */
+  readonly isUnnamed: boolean
   readonly run: (info: ScenarioInfo, skip: (reason: string) => void) => Promise<void>
   /** Runs once, after the last scenario of the file. */
   readonly endFile: (file: string) => Promise<void>
@@ -37,12 +40,15 @@ let importing:
 /** Gives a scenario to the code that imports its file. */
 export function declareScenario(
   name: string,
-  { title, ...options }: ScenarioDeclaration,
-  code: Omit<DeclaredScenario, 'info'>,
+  declaration: ScenarioOptions & { readonly title?: string },
+  code: Omit<DeclaredScenario, 'info' | 'isUnnamed'>,
 ): void {
   if (!importing) throw new Error(HOW_TO_RUN)
   const { file, declared } = importing
-  declared({ info: { id: `${fileStem(file)}/${name}`, file, title, options }, ...code })
+  const { title = name, ...options } = declaration
+  const isUnnamed = declaration.title === undefined
+  const id = `${fileStem(file)}/${isUnnamed ? slug(title) : name}`
+  declared({ info: { id, file, title, options }, isUnnamed, ...code })
 }
 
 /**
@@ -76,11 +82,14 @@ export async function importScenarios(
 export async function collectScenarios(root: string = PROJECT_ROOT): Promise<ScenarioInfo[]> {
   const files: string[] = []
   for await (const file of glob(`scenarios/**/*${SUFFIX}`, { cwd: root })) files.push(file)
-  const found: ScenarioInfo[] = []
+  const declared: DeclaredScenario[] = []
   for (const file of files.toSorted()) {
-    await importScenarios(join(root, file), ({ info }) => found.push(info))
+    await importScenarios(join(root, file), (scenario) => declared.push(scenario))
   }
-  checkNames(found)
+  checkNames(declared)
+  const outdated = declared.filter(({ isUnnamed }) => isUnnamed).map(({ info }) => info.file)
+  for (const file of new Set(outdated)) console.error(`note: ${formerScenarioNote(file)}`)
+  const found = declared.map(({ info }) => info)
   for (const { file, options } of found) {
     const unknown = unknownWord(options)
     if (unknown) {
@@ -95,11 +104,12 @@ export async function collectScenarios(root: string = PROJECT_ROOT): Promise<Sce
 /** A scenario's name within its file. It is short and simple because people type it. */
 const NAME = /^(?=.{1,40}$)[a-z0-9]+(-[a-z0-9]+)*$/
 
-function checkNames(scenarios: readonly ScenarioInfo[]): void {
+function checkNames(scenarios: readonly DeclaredScenario[]): void {
   const byFolder = new Map<string, string>()
-  for (const { id, file, title } of scenarios) {
+  for (const { info, isUnnamed } of scenarios) {
+    const { id, file, title } = info
     const name = id.slice(fileStem(file).length + 1)
-    if (!NAME.test(name)) {
+    if (!isUnnamed && !NAME.test(name)) {
       throw new PreflightError(`${file}: a scenario can't have the name "${name}".`, {
         hint: "Use lower-case words with dashes, 40 characters at most: scenario('cordon', { title: '…', … }, …).",
       })
@@ -117,7 +127,7 @@ function checkNames(scenarios: readonly ScenarioInfo[]): void {
       throw new PreflightError(
         other === id
           ? `${file}: two scenarios have the name ${name}.`
-          : `${file}: the ids ${other} and ${id} differ only by a slash.`,
+          : `${file}: the ids ${other} and ${id} ${isUnnamed ? 'begin with the same words' : 'differ only by a slash'}.`,
         { hint: 'Give one of them another name.' },
       )
     }

@@ -1,3 +1,4 @@
+import { idsFormerlyWith } from '../model/aliases.ts'
 import { PreflightError } from '../model/errors.ts'
 import { TIERS, type ScenarioInfo, type Tier } from '../model/scenario.ts'
 import { nearest } from '../std/nearest.ts'
@@ -21,13 +22,16 @@ export function selectScenarios(
   { filters, tier, tags }: Selection,
 ): ScenarioInfo[] {
   const known = all.map(({ id }) => id)
-  const matches = ({ id, file }: ScenarioInfo, filter: string): boolean => {
+  const matchesToday = ({ id, file }: ScenarioInfo, filter: string): boolean => {
     // A complete id selects only that scenario. Otherwise `failover/cordon` would also select
     // `failover/cordon-1`.
     if (known.includes(filter)) return id === filter
     const text = filter.replace(/^\.\//, '')
     return id.includes(text) || file.includes(text) || file.endsWith(`/${text}`)
   }
+  const former = filters.filter((filter) => !all.some((info) => matchesToday(info, filter)))
+  const matches = (info: ScenarioInfo, filter: string): boolean =>
+    former.includes(filter) ? idsFormerlyWith(filter).includes(info.id) : matchesToday(info, filter)
   const stems = [...new Set(all.map(({ file }) => fileStem(file)))]
   for (const filter of filters) {
     if (!all.some((info) => matches(info, filter))) {

@@ -1,3 +1,4 @@
+import { currentId } from '../model/aliases.ts'
 import { PreflightError } from '../model/errors.ts'
 import type { FaultNumbers } from '../model/fault-numbers.ts'
 import type { ScenarioResult } from '../model/scenario.ts'
@@ -36,7 +37,7 @@ export function compareRuns(before: RunSummary, now: RunSummary): Comparison {
     })
   }
   const both = now.results.flatMap((result) => {
-    const other = before.results.find(({ id }) => id === result.id)
+    const other = before.results.find(({ id }) => currentId(id) === currentId(result.id))
     return other ? [[other, result] as const] : []
   })
   return {
@@ -75,7 +76,9 @@ export function comparisonLines(comparison: Comparison): string[] {
 /** Names the scenarios that another run lacks. */
 function onlyIn(run: RunSummary, other: RunSummary): string[] {
   const ids = run.results.map(({ id }) => id)
-  const own = ids.filter((id) => !other.results.some((result) => result.id === id))
+  const own = ids.filter(
+    (id) => !other.results.some((result) => currentId(result.id) === currentId(id)),
+  )
   return own.length === 0 ? [] : [`Only in ${run.runId}: ${own.join(', ')}.`]
 }
 

@@ -1,10 +1,10 @@
+import { withClaim } from '../model/aliases.ts'
 import { countOutcomes, type OutcomeCounts, type RunSummary } from '../model/summary.ts'
 import { safeJson } from './text.ts'
 
 /**
  * Version of `report.json`. It rises when a field is removed or gets another meaning; new fields
- * don't change it. Readers refuse a version that they don't know. Version 2 renamed a scenario's
- * `claim` to `title`.
+ * don't change it. Readers refuse a version that they don't know.
  */
 const REPORT_VERSION = 2
 
@@ -22,6 +22,7 @@ export function toReportJson(summary: RunSummary): string {
     version: REPORT_VERSION,
     counts: countOutcomes(summary.results),
     ...summary,
+    results: summary.results.map(withClaim),
   }
   return `${safeJson(report, 2)}\n`
 }
