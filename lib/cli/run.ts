@@ -77,6 +77,10 @@ export function runCommand(): Command {
         "Kubernetes' timers on the lab: eks (as on EKS), short (shortened where flags allow it)",
       ).argParser(oneOf(TIMERS)),
     )
+    .option(
+      '--unkind',
+      'make the lab imitate what is slow on EKS: late faults, throttling, image pulls, graceful node shutdown',
+    )
     .option('--time-limit <time>', 'stop, undo and report after this long: 90s, 20m, 2h', duration)
     .option(
       '--parallel <files>',

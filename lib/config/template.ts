@@ -1,5 +1,6 @@
 /** Known facts for a new config file. */
 export interface TemplateFacts {
+  readonly namespace?: string
   readonly target?: 'eks' | 'kubeconfig'
   readonly context?: string
   readonly clusterName?: string
@@ -45,7 +46,7 @@ export default defineConfig({
   // faults: ['cordon-zone', 'delete-pod', 'power-cut', 'zone-outage'],
 
   // An existing namespace. Without it, each run creates its own and deletes it.
-  // namespace: 'chaos',
+  ${line('namespace', facts.namespace, 'chaos')}
 
   images: {
     // A registry that has the images under the names that they have in the manifests.

@@ -29,6 +29,12 @@ export const NOTICE = 'notice'
 /** The kind of an event with the progress of the current step. */
 export const PROGRESS = 'progress'
 
+/**
+ * Kind of the event that a scenario writes as soon as it has failed. Its result comes only after the
+ * healing, and the run may be interrupted before that.
+ */
+export const FAILED = 'scenario.failed'
+
 /** Whether an event may concern a scenario. It doesn't if it is about another file's deployment. */
 export function concerns({ file }: Pick<TimelineEvent, 'file'>, scenario: string): boolean {
   return file === undefined || scenario.startsWith(`${file}/`)
