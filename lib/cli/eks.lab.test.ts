@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest'
 import { Aws } from '../aws/aws.ts'
 import { whoAmI } from '../aws/identity.ts'
+import { endpointVariables } from '../aws/testing/endpoint-variables.ts'
 import { takeResourceSnapshot } from '../engine/leaks.ts'
 import { liveZones } from '../engine/preflight/live-zones.ts'
 import { Cluster } from '../kube/cluster.ts'
@@ -14,7 +15,7 @@ import { nodeProblems } from '../kube/node-state.ts'
 import { WatchHub } from '../kube/watch-hub/hub.ts'
 import { type EksBench, startEksBench } from '../engine/testing/eks-bench.ts'
 import { until } from '../std/poll.ts'
-import { type ForwardProxy, IAM_HOST, startForwardProxy } from './testing/forward-proxy.ts'
+import { AWS_DOMAIN, type ForwardProxy, startForwardProxy } from './testing/forward-proxy.ts'
 import { runDemo } from './testing/run-demo.ts'
 
 /**
@@ -260,8 +261,8 @@ describe('when the machine of a run is lost while a zone has no power', () => {
 })
 
 describe('behind a proxy that is the only way out', () => {
-  const API_SERVER = '0123abcd.gr7.us-east-1.eks.amazonaws.com'
-  const AWS = ['autoscaling', 'ec2', 'eks', 'sts'].map((name) => `${name}.us-east-1.amazonaws.com`)
+  const API_SERVER = 'api.eks.invalid'
+  const AWS = ['autoscaling', 'ec2', 'eks', 'iam', 'sts'].map((name) => `${name}.${AWS_DOMAIN}`)
   let proxy: ForwardProxy
   let kubeconfig = ''
 
@@ -284,6 +285,7 @@ describe('behind a proxy that is the only way out', () => {
 
   test('the doctor asks all that it asks by it, and so is the role assumed', async () => {
     const behind = {
+      ...endpointVariables((service) => `https://${service}.${AWS_DOMAIN}`),
       HTTPS_PROXY: proxy.url,
       NODE_EXTRA_CA_CERTS: join(bench.dir, 'ca.crt'),
       KUBECONFIG: kubeconfig,
@@ -293,21 +295,13 @@ describe('behind a proxy that is the only way out', () => {
     const direct = await bench.zonefall('doctor', ...on)
     const { code, stdout, stderr } = await bench.zonefallWith(behind, 'doctor', ...on)
     expect({ code, stdout, stderr }).toEqual({ code: 0, stdout: direct.stdout, stderr: '' })
-    expect(new Set(proxy.hosts)).toEqual(new Set([API_SERVER, IAM_HOST, ...AWS]))
+    expect(new Set(proxy.hosts)).toEqual(new Set([API_SERVER, ...AWS]))
     // The first of these calls fetch the credentials.
     expect(proxy.hosts.filter((host) => host.startsWith('sts')).length).toBeGreaterThan(1)
-
-    const before = proxy.hosts.length
-    const past = { ...behind, NO_PROXY: 'example.com,.amazonaws.com' }
-    const refused = await bench.zonefallWith(past, 'doctor', ...on)
-    expect([refused.code, refused.stdout]).toEqual([3, expect.stringContaining(API_SERVER)])
-    expect(proxy.hosts.length).toBe(before)
   })
 
-  test('sessions in pods and watches go by it as well; calls past it don’t', async () => {
+  test('sessions in pods and watches go by it as well', async () => {
     vi.stubEnv('HTTPS_PROXY', proxy.url)
-    vi.stubEnv('AWS_ACCESS_KEY_ID', 'a')
-    vi.stubEnv('AWS_SECRET_ACCESS_KEY', 's')
     const cluster = await Cluster.connect({ kubeconfig, context: bench.context })
     const count = () => proxy.hosts.filter((host) => host === API_SERVER).length
     const pods = await cluster.core.listNamespacedPod({
@@ -332,12 +326,17 @@ describe('behind a proxy that is the only way out', () => {
       expect(hub.state('node').size).toBe(3)
     })()
     expect(count()).toBeGreaterThan(afterExec)
+  })
 
-    vi.stubEnv('NO_PROXY', '.amazonaws.com')
+  test('calls to AWS go past it if NO_PROXY names their host', async () => {
+    // The lab's API server speaks TLS, with a certificate that the SDK doesn't trust.
+    const endpoint = bench.owner.kubeconfig.getCurrentCluster()?.server ?? bench.awsEndpoint
+    const access = { region: 'us-east-1', endpoint, accessKeyId: 'a', secretAccessKey: 's' }
+    vi.stubEnv('HTTPS_PROXY', proxy.url)
+    await expect(whoAmI(access)).rejects.toThrow('403')
     const asked = proxy.hosts.length
-    await expect(whoAmI({ region: 'us-east-1' })).rejects.toThrow(/ENOTFOUND|EAI_AGAIN/)
-    const past = await Cluster.connect({ kubeconfig, context: bench.context })
-    await expect(past.version.getCode()).rejects.toThrow('did not answer')
+    vi.stubEnv('NO_PROXY', 'example.com,127.0.0.1')
+    await expect(whoAmI(access)).rejects.toThrow('certificate')
     expect(proxy.hosts.length).toBe(asked)
   })
 })

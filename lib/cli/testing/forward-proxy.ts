@@ -21,25 +21,24 @@ export interface ForwardProxy extends AsyncDisposable {
 export interface ProxiedHosts {
   /** The API server's name, and the port of 127.0.0.1 behind it. */
   readonly apiServer: { readonly host: string; readonly port: number }
-  /** The endpoint for calls to the services of `us-east-1`: plain HTTP. */
+  /** The endpoint for calls to the services of AWS: plain HTTP. */
   readonly awsEndpoint: string
   /** The answer of STS to AssumeRole, which the endpoint doesn't know; XML. */
   readonly assumedRole: string
 }
 
-const AWS = 'us-east-1.amazonaws.com'
-/** IAM has one address for all regions. */
-export const IAM_HOST = 'iam.amazonaws.com'
+/** The domain of the services behind the proxy. It is reserved, so no call can reach AWS. */
+export const AWS_DOMAIN = 'aws.invalid'
 
 /** Starts a proxy that takes CONNECT and nothing else, and AWS behind it. */
 export async function startForwardProxy(hosts: ProxiedHosts): Promise<ForwardProxy> {
   const asked: string[] = []
-  const { regional: certificate, global } = await certificatesOfAws()
+  const names = `*.${AWS_DOMAIN}` as const
+  const certificate = (await testCertificates([names]))[names]
   const aws = createHttpsServer({
     cert: certificate['tls.crt'],
     key: certificate['tls.key'],
   })
-  aws.addContext(IAM_HOST, { cert: global['tls.crt'], key: global['tls.key'] })
   aws.on('request', (incoming, outgoing) => {
     const chunks: Buffer[] = []
     incoming.on('data', (chunk: Buffer) => chunks.push(chunk))
@@ -69,7 +68,7 @@ export async function startForwardProxy(hosts: ProxiedHosts): Promise<ForwardPro
     const host = url.replace(/:443$/, '')
     asked.push(host)
     const port = host === hosts.apiServer.host ? hosts.apiServer.port : awsPort
-    if (port === awsPort && !host.endsWith(`.${AWS}`) && host !== IAM_HOST) {
+    if (port === awsPort && !host.endsWith(`.${AWS_DOMAIN}`)) {
       client.end('HTTP/1.1 403 Forbidden\r\n\r\n')
       return
     }
@@ -99,9 +98,4 @@ export async function startForwardProxy(hosts: ProxiedHosts): Promise<ForwardPro
       for (const server of [proxy, aws]) await closeServer(server)
     },
   }
-}
-
-async function certificatesOfAws() {
-  const made = await testCertificates(['*.us-east-1.amazonaws.com', IAM_HOST])
-  return { regional: made['*.us-east-1.amazonaws.com'], global: made[IAM_HOST] }
 }

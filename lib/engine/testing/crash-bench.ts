@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdir, readdir, rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
+import { endpointVariables } from '../../aws/testing/endpoint-variables.ts'
 import { Cluster, explainApiError, orAbsent } from '../../kube/cluster.ts'
 import type { Undo } from '../../model/journal.ts'
 import type { TargetDescription } from '../../model/target.ts'
@@ -239,9 +240,8 @@ export class CrashBench implements AsyncDisposable {
 
   #awsEnv(): NodeJS.ProcessEnv {
     const { aws } = this.#started.description
-    const services = ['EC2', 'AUTO_SCALING', 'EKS', 'STS', 'SCHEDULER', 'FIS']
     return {
-      ...Object.fromEntries(services.map((name) => [`AWS_ENDPOINT_URL_${name}`, aws?.endpoint])),
+      ...(aws?.endpoint === undefined ? {} : endpointVariables(aws.endpoint)),
       AWS_REGION: aws?.region,
       AWS_ACCESS_KEY_ID: aws?.accessKeyId,
       AWS_SECRET_ACCESS_KEY: aws?.secretAccessKey,

@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { parse, stringify } from 'yaml'
 import { z } from 'zod'
+import { endpointVariables } from '../../aws/testing/endpoint-variables.ts'
 import { accessManifest, migrationManifest } from '../access-manifest.ts'
 import { restrictedKubeconfig, writeLabPolicy } from './restricted-access.ts'
 import { Cluster, orAbsent } from '../../kube/cluster.ts'
@@ -122,12 +123,7 @@ export async function startEksBench(
   const owned = await readFile(access.kubeconfig, 'utf8')
   await writeFile(ownerKubeconfig, owned.replaceAll(access.context, CONTEXT), { mode: 0o600 })
   const env = {
-    ...Object.fromEntries(
-      ['EC2', 'AUTO_SCALING', 'EKS', 'IAM', 'SCHEDULER', 'STS'].map((service) => [
-        `AWS_ENDPOINT_URL_${service}`,
-        access.ec2Endpoint,
-      ]),
-    ),
+    ...endpointVariables(access.ec2Endpoint),
     AWS_ACCESS_KEY_ID: access.accessKeyId,
     AWS_SECRET_ACCESS_KEY: access.secretAccessKey,
     KUBECONFIG: kubeconfig,
