@@ -104,7 +104,7 @@ it('a volume may be taken from a node of the cluster if a run’s claim made it'
   expect(await attempt('another', 'zonefall-r-1')).toBe(false)
 })
 
-it('a run may launch what carries its tag, and end it', async () => {
+it('a run may launch no instance, not even with its tag', async () => {
   await using test = await start()
   const run = (Tags: { Key: string; Value: string }[]) =>
     new RunInstancesCommand({
@@ -115,16 +115,7 @@ it('a run may launch what carries its tag, and end it', async () => {
       MaxCount: 1,
       TagSpecifications: [{ ResourceType: 'instance', Tags }],
     })
-  const foreign = run([{ Key: 'team', Value: 'blue' }])
-  expect((await errorOf(test.client.send(foreign))).code).toBe('UnauthorizedOperation')
-  const { Instances = [] } = await test.client.send(run(RUN))
-  const InstanceIds = Instances.flatMap(({ InstanceId }) => InstanceId ?? [])
-  expect(await may(test.client.send(new TerminateInstancesCommand({ InstanceIds, DryRun })))).toBe(
-    true,
-  )
-  expect(await may(test.client.send(new RebootInstancesCommand({ InstanceIds, DryRun })))).toBe(
-    false,
-  )
+  expect((await errorOf(test.client.send(run(RUN)))).code).toBe('UnauthorizedOperation')
 })
 
 it('a run may cut a subnet off with an ACL of its own, connect it, and delete just that', async () => {

@@ -37,7 +37,6 @@ test('a run is limited to the node groups and subnets that are named', async () 
     Array(3).fill('"aws:ResourceTag/eks:nodegroup-name": ["db-a", "db-b"] }'),
   )
   expect(groups(whole)).toEqual(Array(3).fill('"aws:ResourceTag/eks:nodegroup-name": ["*"] }'))
-  // The last one is for launches, which change nothing in a subnet.
-  expect(subnets(limited)).toEqual(['subnet/subnet-1', 'subnet/subnet-2', 'subnet/*'])
-  expect(subnets(whole)).toEqual(['subnet/*', 'subnet/*'])
+  expect(subnets(limited)).toEqual(['subnet/subnet-1', 'subnet/subnet-2'])
+  expect(subnets(whole)).toEqual(['subnet/*'])
 })

@@ -22,7 +22,7 @@ export interface PolicyPlace {
 const FOLDER = join(import.meta.dirname, '../../manifests/access')
 
 /**
- * Fills in a policy from manifests/access/ for an account, as input for `aws iam create-policy`: the
+ * Fills in a policy from manifests/access/ for an account, as input for `aws iam put-role-policy`: the
  * policy of a run, of the role that ends faults if zonefall dies, or of the role that breaks volumes.
  */
 export async function accessPolicy(

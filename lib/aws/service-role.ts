@@ -1,3 +1,4 @@
+import type { EvaluationResult, SimulatePrincipalPolicyRequest } from '@aws-sdk/client-iam'
 import { z } from 'zod'
 import type { AwsAccess } from '../model/target.ts'
 import { isMomentary } from '../std/poll.ts'
@@ -47,13 +48,15 @@ const trustSchema = z.object({
 /**
  * Checks in IAM that a role trusts its service, and that its policies allow these calls.
  *
- * @returns the problem, as the end of a sentence; undefined if there is none, or IAM can't be reached
+ * @param onUnchecked gets a sentence about each thing that IAM could not confirm
+ * @returns the problem, as the end of a sentence; undefined if none was found
  * @throws the SDK's error: AccessDenied without iam:GetRole or iam:SimulatePrincipalPolicy
  */
 export async function roleFault(
   access: AwsAccess,
   { name, principal }: ServiceRole,
   calls: readonly RoleCall[] = [],
+  onUnchecked: (text: string) => void = () => undefined,
 ): Promise<string | undefined> {
   const [sdk, { markMomentary }] = await Promise.all([
     import('@aws-sdk/client-iam'),
@@ -61,6 +64,16 @@ export async function roleFault(
   ])
   const client = new sdk.IAMClient(clientOptions(access))
   markMomentary(client)
+  const findDenial = async (
+    query: SimulatePrincipalPolicyRequest,
+  ): Promise<EvaluationResult | undefined> => {
+    // The paginator writes its marker into the query.
+    for await (const page of sdk.paginateSimulatePrincipalPolicy({ client }, { ...query })) {
+      const denied = page.EvaluationResults?.find(({ EvalDecision }) => EvalDecision !== 'allowed')
+      if (denied) return denied
+    }
+    return undefined
+  }
   try {
     const { Role } = await client.send(new sdk.GetRoleCommand({ RoleName: name }))
     const text = decodeURIComponent(Role?.AssumeRolePolicyDocument ?? '')
@@ -73,34 +86,42 @@ export async function roleFault(
     )
     if (!isTrusting) return `does not trust ${principal}`
     for (const { action, on, tags } of calls) {
-      const query = {
+      // The simulator knows neither the objects' tags nor the region, unless it is told.
+      const context: (readonly [string, string])[] = [
+        ['aws:RequestedRegion', access.region],
+        ...Object.entries(tags).map(([key, value]) => [`aws:ResourceTag/${key}`, value] as const),
+      ]
+      const query: SimulatePrincipalPolicyRequest = {
         PolicySourceArn: Role?.Arn,
         ActionNames: [action],
         ResourceArns: [...on],
-        // IAM doesn't look at the objects, so it has to be told their tags.
-        ContextEntries: Object.entries(tags).map(([key, value]) => ({
-          ContextKeyName: `aws:ResourceTag/${key}`,
+        ContextEntries: context.map(([key, value]) => ({
+          ContextKeyName: key,
           ContextKeyValues: [value],
-          ContextKeyType: 'string' as const,
+          ContextKeyType: 'string',
         })),
       }
-      for await (const page of sdk.paginateSimulatePrincipalPolicy({ client }, query)) {
-        const denied = page.EvaluationResults?.find(
-          ({ EvalDecision }) => EvalDecision !== 'allowed',
+      let denied = await findDenial(query)
+      // Service control policies may test keys that only a real call has (aws/aws-sdk#102).
+      if (denied?.OrganizationsDecisionDetail?.AllowedByOrganizations === false) {
+        onUnchecked(
+          `Not checked: whether your organization's service control policies let the role ${name} call ${action}. IAM's simulator says no, but it can't evaluate all their conditions.`,
         )
-        if (!denied) continue
-        const object = denied.ResourceSpecificResults?.find(
-          ({ EvalResourceDecision }) => EvalResourceDecision !== 'allowed',
-        )
-        return `may not call ${action} on ${object?.EvalResourceName ?? on.join(', ')}`
+        denied = await findDenial({ ...query, PolicyExclusionList: [{ PolicyType: 'scp' }] })
       }
+      if (!denied) continue
+      const object = denied.ResourceSpecificResults?.find(
+        ({ EvalResourceDecision }) => EvalResourceDecision !== 'allowed',
+      )
+      return `may not call ${action} on ${object?.EvalResourceName ?? on.join(', ')}`
     }
     return undefined
   } catch (error) {
     if (isAwsError(error, 'NoSuchEntityException')) return 'does not exist'
     // Private networks often have no route to IAM. Without the role, AWS refuses the schedule or experiment anyway.
-    if (isMomentary(error)) return undefined
-    throw error
+    if (!isMomentary(error)) throw error
+    onUnchecked(`Not checked: the IAM role ${name}, because IAM does not answer.`)
+    return undefined
   } finally {
     client.destroy()
   }

@@ -1,6 +1,5 @@
 import type { Instance } from '@aws-sdk/client-ec2'
 import { type Ec2, isAwsError } from './ec2.ts'
-import { launchModelOf } from './launch.ts'
 import { readAssociation } from './network-acls.ts'
 import { awsTags } from './tags.ts'
 
@@ -39,17 +38,9 @@ const CALLS: Readonly<Record<string, (on: TriedOn) => Promise<unknown> | undefin
     client.send(new sdk.RebootInstancesCommand({ ...idsOf(instance), DryRun })),
   TerminateInstances: ({ ec2: { client, sdk }, instance }) =>
     client.send(new sdk.TerminateInstancesCommand({ ...idsOf(instance), DryRun })),
-  RunInstances: tryLaunch,
-  // It is part of a launch with tags.
-  CreateTags: tryLaunch,
-  CreateNetworkAcl: ({ ec2: { client, sdk }, instance, tags }) =>
-    client.send(
-      new sdk.CreateNetworkAclCommand({
-        VpcId: instance.VpcId,
-        TagSpecifications: [{ ResourceType: 'network-acl', Tags: awsTags(tags) }],
-        DryRun,
-      }),
-    ),
+  CreateNetworkAcl: tryCreateAcl,
+  // A run sets tags only when it creates something.
+  CreateTags: tryCreateAcl,
   ReplaceNetworkAclAssociation: async ({ ec2, instance }) => {
     const now = await readAssociation(ec2, instance.SubnetId ?? '')
     if (!now) return
@@ -87,23 +78,17 @@ export async function tryCall(
 export async function tryAction(name: string, on: TriedOn): Promise<Trial> {
   const { trial, action } = await tryCall(name, on)
   if (trial !== 'denied' || action === name) return trial
-  // A launch may be denied because of the tags, and the tags because of the launch.
+  // An ACL may be denied because of its tags, and the tags because of the ACL.
   return action === 'CreateTags' ? 'allowed' : 'untried'
 }
 
 const idsOf = ({ InstanceId = '' }: Instance) => ({ InstanceIds: [InstanceId] })
 
-function tryLaunch({ ec2: { client, sdk }, instance, tags }: TriedOn) {
-  const model = launchModelOf(instance)
-  if (!model) return undefined
+function tryCreateAcl({ ec2: { client, sdk }, instance, tags }: TriedOn): Promise<unknown> {
   return client.send(
-    new sdk.RunInstancesCommand({
-      ImageId: model.imageId,
-      ...(instance.InstanceType === undefined ? {} : { InstanceType: instance.InstanceType }),
-      SubnetId: model.subnetId,
-      MinCount: 1,
-      MaxCount: 1,
-      TagSpecifications: [{ ResourceType: 'instance', Tags: awsTags(tags) }],
+    new sdk.CreateNetworkAclCommand({
+      VpcId: instance.VpcId,
+      TagSpecifications: [{ ResourceType: 'network-acl', Tags: awsTags(tags) }],
       DryRun,
     }),
   )

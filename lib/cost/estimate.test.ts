@@ -90,3 +90,17 @@ test('amounts are rounded up', () => {
     '2.00 USD',
   ])
 })
+
+test.for([
+  ['v1.34.1-eks-1a2b3c4', '2026-12-01', 0],
+  ['v1.34.1-eks-1a2b3c4', '2026-12-02', 12],
+  ['v1.31.0', '2026-12-02', 12],
+  ['v1.36.3', '2026-12-02', 0],
+  ['v1.36.3', '2027-08-02', 12],
+  ['v1.37.0', '2027-08-02', 0],
+  ['v1.37.0', '2028-01-01', 12],
+] as const)('a day of %s on %s costs %d USD more', ([kubernetesVersion, date, more]) => {
+  const day = { ...usage, seconds: 86_400 }
+  const { totalUsd } = estimateCost({ ...day, kubernetesVersion }, prices, new Date(date))
+  expect(totalUsd - estimateCost(day, prices).totalUsd).toBeCloseTo(more, 6)
+})

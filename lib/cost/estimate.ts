@@ -1,3 +1,4 @@
+import { isInExtendedSupport } from './extended-support.ts'
 import type { Prices } from './prices.ts'
 
 /** The expected usage of a run, as far as it is known beforehand. */
@@ -13,6 +14,8 @@ export interface Usage {
   /** The time during which AWS FIS breaks volumes. */
   readonly experimentMinutes: number
   readonly region?: string
+  /** As the API server reports it: `v1.36.3-eks-1a2b3c4`. */
+  readonly kubernetesVersion?: string | undefined
 }
 
 export interface CostItem {
@@ -43,7 +46,7 @@ const HOURS_PER_MONTH = 720
 const LEAST_INSTANCE_HOURS = 1 / 60
 
 /** Adds up what a run with this usage costs. */
-export function estimateCost(usage: Usage, prices: Prices): Cost {
+export function estimateCost(usage: Usage, prices: Prices, now: Date = new Date()): Cost {
   const { usd, assumptions } = prices
   const hours = usage.seconds / 3600
   const unpriced = new Set<string>()
@@ -79,6 +82,14 @@ export function estimateCost(usage: Usage, prices: Prices): Cost {
   ]
   const meanwhile: CostItem[] = [
     { text: 'the control plane', usd: usd.clusterHour * hours },
+    ...(isInExtendedSupport(usage.kubernetesVersion ?? '', now)
+      ? [
+          {
+            text: 'extended support for its Kubernetes version',
+            usd: usd.extendedSupportHour * hours,
+          },
+        ]
+      : []),
     {
       text: `${usage.nodes.length} nodes (${counted(usage.nodes)}) with their root volumes and addresses`,
       usd: sum(

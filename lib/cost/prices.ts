@@ -8,6 +8,8 @@ const price = z.number().min(0)
 const usdSchema = z.strictObject({
   /** EKS's control plane. */
   clusterHour: price,
+  /** Added to it after the end of standard support. */
+  extendedSupportHour: price,
   instanceHour: z.record(z.string(), price),
   volumeGibMonth: z.record(z.string(), price),
   /** A GiB from one zone to another: charged on both sides. */

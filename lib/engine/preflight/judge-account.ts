@@ -74,7 +74,7 @@ function judgeExpiry(
       {
         check: 'credentials',
         text: `The AWS credentials are sure to last only ${inMinutes(left)}, and the run may take ${inMinutes(plannedMs)}: their role is assumed with keys of a session, and can't be assumed again once that has ended.`,
-        todo: "Assume the role from a profile that renews itself (aws configure sso), or set the profile's duration_seconds to as long as the run may take.",
+        todo: 'Assume the role from a profile that renews itself (aws configure sso).',
       },
     ]
   }

@@ -109,7 +109,7 @@ export async function startEksBench(
   const policy = await writeLabPolicy(
     dir,
     'zonefall-*',
-    migrates ? 'legacy-cassandra-*' : undefined,
+    migrates ? { legacy: 'legacy-cassandra-*', launches: true } : {},
   )
   const access = up.parse(
     JSON.parse(await lab('up', '--json', '--timers', 'short', '--iam-policy', policy)),

@@ -39,7 +39,7 @@ export class FaultBench implements AsyncDisposable {
     const ec2 = ['throttled', 'eventual'] as const
     const namespace = 'default'
     const out = await mkdtemp(join(tmpdir(), 'zonefall-faults-'))
-    const iamPolicy = await writeLabPolicy(out, namespace)
+    const iamPolicy = await writeLabPolicy(out, namespace, { launches: true })
     const target = labTarget({ namespace, keep: false, name, timers: 'short', ec2, iamPolicy })
     const { signal } = new AbortController()
     const started = await target.start({ onStep: () => undefined, signal })

@@ -8,13 +8,13 @@ import { accessManifest } from '../access-manifest.ts'
 import { PROJECT_ROOT } from '../collect.ts'
 
 /** The lab's account, with the values that its EC2 reports too. */
-const LAB = {
+export const LAB = {
   region: 'us-east-1',
   accountId: '000000000000',
   clusterName: 'zonefall-lab',
   vpcId: 'vpc-00000000000000001',
 }
-const USER = 'zonefall-run'
+export const USER = 'zonefall-run'
 const MIGRATION_POLICY = 'manifests/access/iam-policy-migrate.json'
 
 const object = z.looseObject({
@@ -22,11 +22,14 @@ const object = z.looseObject({
   kind: z.string(),
   metadata: z.looseObject({ name: z.string() }),
 })
-/**
- * Rights for the test that creates the machines to migrate. Zonefall itself never calls these
- * actions.
- */
-const LAUNCH_LEGACY = [
+/** Rights that no run on EKS has: for machines to migrate, and for faults of capacity. */
+const LAUNCH = [
+  {
+    Effect: 'Allow',
+    Action: 'ec2:TerminateInstances',
+    Resource: '*',
+    Condition: { StringLike: { 'aws:ResourceTag/zonefall.io/run': '*' } },
+  },
   { Effect: 'Allow', Action: ['ec2:RunInstances', 'ec2:DescribeImages'], Resource: '*' },
   {
     Effect: 'Allow',
@@ -43,18 +46,18 @@ const config = z.looseObject({ users: z.array(z.looseObject({ user: z.looseObjec
  * Writes the policy of manifests/access/ for a lab whose runs use `namespace`.
  *
  * @param legacy names of the objects that a migration may copy; adds the migration's policy
+ * @param launches whether to add the right to launch instances
  * @returns its path
  */
 export async function writeLabPolicy(
   folder: string,
   namespace: string,
-  legacy?: string,
+  { legacy, launches = false }: { readonly legacy?: string; readonly launches?: boolean } = {},
 ): Promise<string> {
   const path = join(folder, 'iam-policy.json')
   const runs = policy.parse(JSON.parse(await accessPolicy({ ...LAB, namespace })))
-  if (legacy !== undefined) {
-    runs.Statement.push(...(await migrationPolicy(legacy)).Statement, ...LAUNCH_LEGACY)
-  }
+  if (legacy !== undefined) runs.Statement.push(...(await migrationPolicy(legacy)).Statement)
+  if (launches) runs.Statement.push(...LAUNCH)
   await writeFile(path, JSON.stringify(runs))
   return path
 }
