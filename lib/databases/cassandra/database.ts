@@ -1,6 +1,6 @@
-import { nodetool, readRing } from './driver/nodetool.ts'
+import { leaveRing, nodetool, readRing } from './driver/nodetool.ts'
 import type { KnownNode } from './driver/pod-session.ts'
-import { hostIdAt, knowJust, ringProblems, type RingView } from './driver/ring.ts'
+import { confusedNodes, hostIdAt, knowJust, ringProblems, type RingView } from './driver/ring.ts'
 import { LOAD_KEYSPACE } from './driver/load-schema.ts'
 import { CONNECT_TIMEOUT_MS, READ_TIMEOUT_MS } from './driver/operation-client.ts'
 import { readSetOnReplica } from './driver/replica-read.ts'
@@ -12,24 +12,17 @@ import type { Deployment } from '../../scenario/deployment/deployment.ts'
 import type { PodHandle } from '../../scenario/pods/pod-handle.ts'
 import { budgetMs } from '../../std/budgets.ts'
 import { cassandraFacts, REPLICATION_FACTOR } from './facts.ts'
+import { hostIdsByPod } from './host-ids.ts'
 import { openSession } from './sessions.ts'
 
 export const cassandra: Database = {
   facts: cassandraFacts,
   peerPorts: [7000, 7001],
   problems: ringAndSchemaProblem,
-  async memberIds(context, deployment, placements) {
-    const views = await nodeViews(context, deployment, [deployment.podName(0)])
-    return new Map(
-      placements.flatMap(({ pod, ip = '' }): [string, string][] => {
-        const hostId = hostIdAt(views, ip)
-        return hostId === undefined ? [] : [[pod, hostId]]
-      }),
-    )
-  },
+  memberIds: hostIdsByPod,
   memberId: hostIdOf,
   members: async (cluster, pod) => (await readRing(cluster, pod)).map(({ address }) => address),
-  leave: (cluster, pod, timeoutMs) => nodetool(cluster, pod, ['decommission'], timeoutMs),
+  leave: leaveRing,
   startRefusal,
   operationTimeoutMs: CONNECT_TIMEOUT_MS + READ_TIMEOUT_MS,
   replicas: {
@@ -86,7 +79,10 @@ export async function ringProblem(
   const addresses = new Map(placements.map(({ pod, ip = '?' }) => [pod, ip]))
   try {
     const views = await ringViews(context, deployment, [...addresses.keys()])
-    const problems = ringProblems(views, addresses)
+    const problems = [
+      ...ringProblems(views, addresses),
+      ...confusedNodes(views, placements, await hostIdsByPod(context, deployment)),
+    ]
     return problems.length === 0 ? undefined : problems
   } catch (error) {
     // A node that is still starting doesn't answer. That is a state, and no reason to stop.
@@ -109,6 +105,8 @@ async function isPlainlyWell(context: ScenarioContext, deployment: Deployment): 
     const versions = views.flatMap(({ members }) => members.map((node) => node.schemaVersion))
     const addresses = placements.map(({ ip = '?' }) => ip)
     if (!knowJust(views, addresses) || new Set(versions).size !== 1) return false
+    const hostIds = await hostIdsByPod(context, deployment)
+    if (confusedNodes(views, placements, hostIds).length > 0) return false
     for (const pod of pods) await (await openSession(context, deployment, pod)).reachAll()
     return true
   } catch (error) {

@@ -6,7 +6,7 @@ import { PlacementExpectations } from '../../scenario/pods/placement-expectation
 import type { PodHandle } from '../../scenario/pods/pod-handle.ts'
 import { nodeViews, ringProblem, ringViews } from './database.ts'
 import { zonesNeededToLogIn } from './quorum-forecast.ts'
-import { keyReplicas } from './replica-addresses.ts'
+import { keyReplicas } from './replicas.ts'
 import { anySession } from './sessions.ts'
 
 /** Checks of `cassandra`. */

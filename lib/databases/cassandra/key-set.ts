@@ -2,14 +2,13 @@ import { createHash } from 'node:crypto'
 import { inTurns, KEY_TABLE, keySchema, writeKey } from './driver/key-table.ts'
 import { LOAD_KEYSPACE } from './driver/load-schema.ts'
 import { makeTables } from './driver/make-tables.ts'
-import { readEndpoints } from './driver/nodetool.ts'
 import { readSchemaFacts } from './read-schema-facts.ts'
 import type { ScenarioContext } from '../../scenario/context.ts'
 import type { Deployment } from '../../scenario/deployment/deployment.ts'
 import { nextMicros } from './next-micros.ts'
 import type { KeyReplicas } from './quorum-forecast.ts'
 import { served } from './refusal.ts'
-import { keyReplicas } from './replica-addresses.ts'
+import { keyReplicas, replicasByNodetool } from './replicas.ts'
 import { anySession } from './sessions.ts'
 import { KeysExpectations } from './keys-expectations.ts'
 
@@ -69,12 +68,9 @@ export class KeySet {
     const { context, deployment } = this
     const placements = await deployment.placements()
     const asked = placements.find(({ ready }) => ready)?.pod ?? deployment.podName(0)
-    const { cluster } = context.run
-    const target = deployment.execTarget(asked)
-    const addresses = await readEndpoints(cluster, target, LOAD_KEYSPACE, KEY_TABLE, key)
-    return addresses.map(
-      (address) => placements.find(({ ip }) => ip === address)?.pod ?? `${address}, no pod`,
-    )
+    const row = { keyspace: LOAD_KEYSPACE, table: KEY_TABLE, key }
+    const replicas = await replicasByNodetool(context, asked, row)
+    return replicas.map(({ pod, address }) => pod ?? `${address}, no pod`)
   }
 
   /** The checks that `expect()` offers. */

@@ -1,7 +1,6 @@
 import { KEYSPACE, TABLE, type WrittenRegion } from './driver/aws-regions.ts'
-import { readEndpoints } from './driver/nodetool.ts'
-import type { Placement } from '../../probes/placement.ts'
-import { replicaAddresses } from './replica-addresses.ts'
+import type { Replica } from './driver/ring.ts'
+import { replicasByNodetool, replicasByToken } from './replicas.ts'
 import type { ScenarioContext } from '../../scenario/context.ts'
 import type { Deployment } from '../../scenario/deployment/deployment.ts'
 import { RowsExpectations } from './rows-expectations.ts'
@@ -10,7 +9,7 @@ import { RowsExpectations } from './rows-expectations.ts'
 export interface RowReplicas {
   readonly code: string
   readonly addresses: readonly string[]
-  /** The pods with these addresses. */
+  /** The pods of these nodes. */
   readonly pods: readonly string[]
 }
 
@@ -32,9 +31,8 @@ export class RegionRows {
 
   /** The replicas of each row, from the driver's map of the ring. */
   async replicas(): Promise<RowReplicas[]> {
-    const addresses = await replicaAddresses(this.context, KEYSPACE, this.codes)
-    const placements = await this.deployment.placements()
-    return this.codes.map((code) => withPods(code, addresses.get(code) ?? [], placements))
+    const replicas = await replicasByToken(this.context, KEYSPACE, this.codes)
+    return this.codes.map((code) => rowReplicas(code, replicas.get(code) ?? []))
   }
 
   /**
@@ -47,9 +45,9 @@ export class RegionRows {
     const ready = placements.filter((placement) => placement.ready).map(({ pod }) => pod)
     return Promise.all(
       this.codes.map(async (code, index) => {
-        const target = deployment.execTarget(ready[index % ready.length] ?? deployment.podName(0))
-        const addresses = await readEndpoints(context.run.cluster, target, KEYSPACE, TABLE, code)
-        return withPods(code, addresses, placements)
+        const asked = ready[index % ready.length] ?? deployment.podName(0)
+        const row = { keyspace: KEYSPACE, table: TABLE, key: code }
+        return rowReplicas(code, await replicasByNodetool(context, asked, row))
       }),
     )
   }
@@ -60,11 +58,7 @@ export class RegionRows {
   }
 }
 
-function withPods(
-  code: string,
-  addresses: readonly string[],
-  placements: readonly Placement[],
-): RowReplicas {
-  const pods = placements.filter(({ ip = '' }) => addresses.includes(ip)).map(({ pod }) => pod)
-  return { code, addresses, pods: pods.toSorted() }
+function rowReplicas(code: string, replicas: readonly Replica[]): RowReplicas {
+  const pods = replicas.flatMap(({ pod }) => pod ?? []).toSorted()
+  return { code, addresses: replicas.map(({ address }) => address), pods }
 }

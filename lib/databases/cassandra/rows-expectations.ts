@@ -189,7 +189,11 @@ async function readEverywhere(rows: RegionRows): Promise<ReplicaReads> {
       )
     }
     for (const pod of pods) {
-      const address = placements.find((item) => item.pod === pod)?.ip ?? '?'
+      const address = placements.find((item) => item.pod === pod)?.ip
+      if (address === undefined) {
+        unknown.push(`Row ${code} belongs to ${pod}, which doesn't run.`)
+        continue
+      }
       const read = await readRegionOnReplica(await sessionWith(context, pod), address, code)
       if (!read) {
         unknown.push(`No trace proves that ${pod} itself served row ${code}.`)

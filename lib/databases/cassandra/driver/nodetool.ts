@@ -46,6 +46,19 @@ export async function nodetool(
   )
 }
 
+/**
+ * Makes a node hand its data back and leave, however few nodes remain. From 4.0 on, that needs
+ * `--force` if a keyspace asks for more copies than that, as Cassandra's own do in a small ring.
+ */
+export async function leaveRing(
+  cluster: Cluster,
+  pod: CassandraPod,
+  timeoutMs: number,
+): Promise<string> {
+  const isOld = /ReleaseVersion: [23]\./.test(await nodetool(cluster, pod, ['version']))
+  return nodetool(cluster, pod, ['decommission', ...(isOld ? [] : ['--force'])], timeoutMs)
+}
+
 /** The ring as a pod's node sees it. */
 export async function readRing(cluster: Cluster, pod: CassandraPod): Promise<RingMember[]> {
   const members = parseStatus(await nodetool(cluster, pod, ['status']))

@@ -95,6 +95,51 @@ export function hostIdAt(views: readonly RingView<Named>[], address: string): st
   return ids.size === 1 ? [...ids][0] : undefined
 }
 
+/** A node that keeps a row: its address as the ring knows it, and its pod if it has one. */
+export interface Replica {
+  readonly address: string
+  readonly pod: string | undefined
+}
+
+/**
+ * The nodes at addresses that one node has named, sorted by address.
+ *
+ * @param members as that node knows them
+ * @param hostIds by pod
+ */
+export function replicasAt(
+  addresses: readonly string[],
+  members: readonly Named[],
+  hostIds: ReadonlyMap<string, string>,
+): Replica[] {
+  return addresses.toSorted().map((address) => {
+    const hostId = members.find((member) => member.address === address)?.hostId
+    return { address, pod: [...hostIds].find(([, id]) => id === hostId)?.[0] }
+  })
+}
+
+/**
+ * Nodes that expect another node at a pod's address. Pods on one machine can swap their addresses.
+ *
+ * @param hostIds by pod
+ */
+export function confusedNodes(
+  views: readonly RingView<Named>[],
+  pods: readonly { readonly pod: string; readonly ip?: string | undefined }[],
+  hostIds: ReadonlyMap<string, string>,
+): string[] {
+  return views.flatMap(({ asked, members }) =>
+    pods.flatMap(({ pod, ip }) => {
+      const own = hostIds.get(pod)
+      const member = members.find(({ address }) => address === ip)
+      if (own === undefined || member === undefined || member.hostId === own) return []
+      return [
+        `${asked} takes ${pod} (${member.address}) for the host ${member.hostId}, not ${own}.`,
+      ]
+    }),
+  )
+}
+
 function isUpNormal({ up, state }: RingMember): boolean {
   return up && state === 'normal'
 }

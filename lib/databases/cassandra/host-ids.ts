@@ -1,0 +1,27 @@
+import type { ScenarioContext } from '../../scenario/context.ts'
+import type { Deployment } from '../../scenario/deployment/deployment.ts'
+import { openSession } from './sessions.ts'
+
+/** What each pod last said of itself, by the pod's name. */
+const lastSeen = new WeakMap<Deployment, Map<string, { uid: string; hostId: string }>>()
+
+/**
+ * The host id of each pod's node, by the pod's name. An address can't identify a node: a deleted
+ * pod has none, and another pod may get its old one.
+ *
+ * Each pod is asked once, when it is first seen Ready. The proof of steady state does that, so no
+ * pod in a lost zone has to answer. A pod that is away keeps its last id.
+ */
+export async function hostIdsByPod(
+  context: ScenarioContext,
+  deployment: Deployment,
+): Promise<ReadonlyMap<string, string>> {
+  const seen = lastSeen.get(deployment) ?? new Map<string, { uid: string; hostId: string }>()
+  lastSeen.set(deployment, seen)
+  for (const { pod, uid, ready } of await deployment.placements()) {
+    if (!ready || seen.get(pod)?.uid === uid) continue
+    const [itself] = await (await openSession(context, deployment, pod)).nodes()
+    if (itself) seen.set(pod, { uid, hostId: itself.hostId })
+  }
+  return new Map([...seen].map(([pod, { hostId }]) => [pod, hostId]))
+}
