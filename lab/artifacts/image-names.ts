@@ -54,6 +54,11 @@ export const IMAGES = {
     recipe: 'cassandra-3.11-image',
     standsBehind: `Apache Cassandra ${IMAGE_CONTENTS.cassandra.version} from Maven on Debian's OpenJDK 8, with settings for a quick start`,
   },
+  'cassandra-3.11-official': {
+    names: ['docker.io/library/cassandra:3.11'],
+    recipe: 'cassandra-3.11-image',
+    standsBehind: `Apache Cassandra ${IMAGE_CONTENTS.cassandra.version} from Maven on Debian's OpenJDK 8, with settings for a quick start`,
+  },
   'cassandra-5.0': {
     names: ['docker.io/library/cassandra:5.0'],
     recipe: 'cassandra-5.0-image',

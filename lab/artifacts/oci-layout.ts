@@ -13,6 +13,9 @@ const INDEX = 'application/vnd.oci.image.index.v1+json'
 /** Uncompressed: nothing crosses a network, and unpacking saves the time. */
 const LAYER = 'application/vnd.oci.image.layer.v1.tar'
 
+/** The PATH of an image that sets none. */
+export const DEFAULT_PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin'
+
 const Descriptor = z.object({
   mediaType: z.string(),
   digest: z.string().regex(/^sha256:[0-9a-f]{64}$/),
@@ -35,6 +38,7 @@ export interface LayoutImage {
 /** What a container of the image runs unless its pod says otherwise. */
 export interface ImageConfig {
   readonly Entrypoint: readonly string[]
+  readonly Cmd?: readonly string[]
   readonly Env?: readonly string[]
   readonly WorkingDir?: string
   readonly StopSignal?: string
@@ -102,12 +106,13 @@ export class OciLayout {
     config: ImageConfig,
     description: string,
   ): Promise<void> {
-    const path = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin'
+    const { Env = [] } = config
+    const hasPath = Env.some((variable) => variable.startsWith('PATH='))
     const configBlob = await this.#addJson(CONFIG, {
       architecture: 'amd64',
       os: 'linux',
       created: '1970-01-01T00:00:00Z',
-      config: { ...config, Env: [`PATH=${path}`, ...(config.Env ?? [])] },
+      config: { ...config, Env: hasPath ? Env : [`PATH=${DEFAULT_PATH}`, ...Env] },
       rootfs: { type: 'layers', diff_ids: layers.map((layer) => layer.digest) },
       history: layers.map(() => ({ created: '1970-01-01T00:00:00Z', created_by: 'zonefall' })),
     })

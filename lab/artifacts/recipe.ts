@@ -32,7 +32,8 @@ export type OnDemand = keyof typeof IMAGES_ON_DEMAND
 
 /** All artifacts that are built only when asked for. */
 export const BUILT_ON_DEMAND: readonly RecipeName[] = [
-  ...Object.values(IMAGES_ON_DEMAND),
+  // The smoke tier needs Cassandra 5.0, so asking for it changes nothing.
+  ...Object.values(IMAGES_ON_DEMAND).filter((name) => name !== 'cassandra-5.0-image'),
   'network-policy',
   'kubectl',
 ]

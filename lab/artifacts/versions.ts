@@ -89,7 +89,7 @@ export const DEBIAN_SUITES = {
 export const IMAGE_CONTENTS = {
   cassandra: {
     version: '3.11.19',
-    use: 'behind gcr.io/google-samples/cassandra:v11, v12 and v13; from Maven',
+    use: 'behind docker.io/library/cassandra:3.11, and gcr.io/google-samples/cassandra:v11, v12 and v13; from Maven',
     checkedBy: 'images/cassandra-3.11/jars.sha256',
   },
   cassandra5: {

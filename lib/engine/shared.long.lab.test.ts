@@ -28,7 +28,7 @@ import { AUTO_NAMESPACE, superviseRun } from './supervisor.ts'
  */
 const ROOT = join(import.meta.dirname, 'testing/project')
 const COMPLIANT = join(ROOT, 'manifests/cassandra.yaml')
-const TUTORIAL = join(import.meta.dirname, '../../manifests/cassandra')
+const TUTORIAL = join(import.meta.dirname, '../databases/cassandra/testing/tutorial')
 const STRICT = 'strict'
 const OTHERS = 'others'
 

@@ -5,7 +5,7 @@ import { describe, expect, test } from 'vitest'
 import { loadManifests, parseManifests } from './manifests.ts'
 import { findWorkload } from './workload.ts'
 
-const CASSANDRA = join(import.meta.dirname, '../../manifests/cassandra')
+const CASSANDRA = join(import.meta.dirname, '../databases/cassandra/testing/tutorial')
 
 describe('loadManifests', () => {
   test('reads the Cassandra folder in the order of its files', async () => {

@@ -32,12 +32,12 @@ describe.skipIf(page === undefined)('the tutorial’s own YAML, copied out of it
 
   afterAll(() => rm(folder, { recursive: true }))
 
-  it('is, object for object, what manifests/cassandra creates', async () => {
+  it('is, object for object, what the tests take for it', async () => {
     const byKind = (objects: Awaited<ReturnType<typeof loadManifests>>) =>
       Object.fromEntries(objects.map(({ object }) => [object.kind, object]))
     const [tutorial, ours] = await Promise.all([
       loadManifests(folder),
-      loadManifests(join(ROOT, 'manifests/cassandra')),
+      loadManifests(join(ROOT, 'lib/databases/cassandra/testing/tutorial')),
     ])
     expect(Object.keys(byKind(tutorial)).toSorted()).toEqual([
       'Service',

@@ -21,8 +21,15 @@ spec:
       terminationGracePeriodSeconds: 1800
       containers:
         - name: cassandra
-          image: gcr.io/google-samples/cassandra:v11
-          imagePullPolicy: Always
+          # The version of the legacy cluster, so that it can read the files.
+          image: cassandra:3.11
+          # Cassandra ends at once if its seed has no address, and a new name takes some seconds.
+          command:
+            - /bin/bash
+            - -c
+            - |
+              until getent ahosts "$CASSANDRA_SEEDS" > /dev/null || ((SECONDS > 30)); do sleep 0.5; done
+              exec docker-entrypoint.sh cassandra -f
           ports:
             - name: intra-node
               containerPort: 7000
@@ -33,16 +40,12 @@ spec:
             - name: cql
               containerPort: 9042
           resources:
+            # nodetool is a second JVM in this container. A CPU limit would only slow both down.
             limits:
-              cpu: 500m
-              memory: 1Gi
+              memory: 1536Mi
             requests:
               cpu: 500m
               memory: 1Gi
-          securityContext:
-            capabilities:
-              add:
-                - IPC_LOCK
           lifecycle:
             preStop:
               exec:
@@ -64,21 +67,20 @@ spec:
               value: dc-legacy
             - name: CASSANDRA_RACK
               value: rack-legacy
-            - name: POD_IP
-              valueFrom:
-                fieldRef:
-                  fieldPath: status.podIP
+            # The default snitch ignores the datacenter and the rack.
+            - name: CASSANDRA_ENDPOINT_SNITCH
+              value: GossipingPropertyFileSnitch
+            # As in the legacy cluster: a node can't change its number of tokens.
+            - name: CASSANDRA_NUM_TOKENS
+              value: '32'
+          # The port is open while the node is a member of the ring and not drained.
           readinessProbe:
-            exec:
-              command:
-                - /bin/bash
-                - -c
-                - /ready-probe.sh
-            initialDelaySeconds: 15
-            timeoutSeconds: 5
+            tcpSocket:
+              port: cql
+            periodSeconds: 2
           volumeMounts:
             - name: cassandra-data
-              mountPath: /cassandra_data
+              mountPath: /var/lib/cassandra
   volumeClaimTemplates:
     - metadata:
         name: cassandra-data

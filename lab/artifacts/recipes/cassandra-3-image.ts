@@ -3,9 +3,10 @@ import { join } from 'node:path'
 
 import { REPOSITORY } from '../cache-key.ts'
 import { IMAGES } from '../image-names.ts'
-import { OciLayout } from '../oci-layout.ts'
+import { type Descriptor, OciLayout } from '../oci-layout.ts'
 import type { BuildContext, Recipe } from '../recipe.ts'
 import { IMAGE_CONTENTS } from '../versions.ts'
+import { officialConfig, officialEnv, officialLayer } from './cassandra-official.ts'
 import {
   asInLayer,
   CASSANDRA_SOURCES,
@@ -37,7 +38,8 @@ export const CASSANDRA_3_LAYERS = ['base', 'java', 'jars', 'python', 'scripts'] 
 
 /**
  * Cassandra 3.11 on a Java 8, as the google-samples image has it, in five layers: Debian, Java,
- * Cassandra's jars, Python with cqlsh, and the lab's scripts.
+ * Cassandra's jars, Python with cqlsh, and the lab's scripts. Docker's official image has another
+ * last layer.
  */
 export const cassandra3Image: Recipe = {
   name: 'cassandra-3.11-image',
@@ -48,7 +50,11 @@ export const cassandra3Image: Recipe = {
     'lab/artifacts/images/cassandra-3.11',
     ...CASSANDRA_SOURCES,
   ],
-  parameters: IMAGE_CONTENTS,
+  parameters: [
+    IMAGES['cassandra-3.11'],
+    IMAGES['cassandra-3.11-official'],
+    IMAGE_CONTENTS.mavenDependencyPlugin,
+  ],
   tools: { ...CASSANDRA_TOOLS, pip3: 'Debian package python3-pip' },
   async build(context: BuildContext): Promise<void> {
     const folder = (name: string): string => join(context.scratchDir, name)
@@ -90,8 +96,29 @@ export const cassandra3Image: Recipe = {
       ],
     }
     await layout.addImage(image.names, layers, config, image.standsBehind)
+    await addOfficial(context, layout, layers.slice(0, -1), await readdir(jars))
     await layout.finish()
   },
+}
+
+async function addOfficial(
+  context: BuildContext,
+  layout: OciLayout,
+  lower: readonly Descriptor[],
+  jars: readonly string[],
+): Promise<void> {
+  const target = join(context.scratchDir, 'official')
+  await officialLayer(context, join(context.scratchDir, 'base'), target, {
+    'cassandra-3.11/nodetool': 'opt/cassandra/bin/nodetool',
+    'cassandra-3.11/sstableloader': 'opt/cassandra/bin/sstableloader',
+    'cassandra-3.11/sstableloader.yaml': 'opt/cassandra/sstableloader.yaml',
+    'cassandra-3.11/cassandra.yaml': 'etc/cassandra/cassandra.yaml',
+  })
+  await symlink('usr/local/bin/docker-entrypoint.sh', join(target, 'docker-entrypoint.sh'))
+  const { names, standsBehind } = IMAGES['cassandra-3.11-official']
+  const env = officialEnv(IMAGE_CONTENTS.cassandra.version, `/${JRE}`, jars)
+  const layers = [...lower, await layout.addLayer(target, NOT_PACKED)]
+  await layout.addImage(names, layers, officialConfig(env), standsBehind)
 }
 
 /** pip fetches cqlsh, checked against requirements.txt; the Cassandra driver comes from Debian. */

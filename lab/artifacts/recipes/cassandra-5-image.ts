@@ -1,4 +1,4 @@
-import { appendFile, chmod, cp, mkdir, readdir, rm, symlink } from 'node:fs/promises'
+import { chmod, mkdir, readdir, rm, symlink } from 'node:fs/promises'
 import { join } from 'node:path'
 
 import { ArtifactError } from '../artifact-error.ts'
@@ -7,11 +7,11 @@ import { blobPath, OciLayout, readLayers, readLayout } from '../oci-layout.ts'
 import type { BuildContext, Recipe } from '../recipe.ts'
 import { IMAGE_CONTENTS } from '../versions.ts'
 import { CASSANDRA_3_LAYERS } from './cassandra-3-image.ts'
+import { officialConfig, officialEnv, officialLayer } from './cassandra-official.ts'
 import {
   asInLayer,
   CASSANDRA_SOURCES,
   CASSANDRA_TOOLS,
-  classPath,
   copySetpriv,
   placeFiles,
 } from './cassandra-parts.ts'
@@ -21,8 +21,6 @@ import { fetchJars } from './maven.ts'
 import { runInside } from './run-inside.ts'
 
 const JRE = 'usr/lib/jvm/java-17-openjdk-amd64'
-/** The account of Docker's official image. */
-const ACCOUNT = 'cassandra:x:999:999::/var/lib/cassandra:/usr/sbin/nologin'
 const TRAINING_TIMEOUT_MS = 15 * 60_000
 
 /** What of the packages' files a Cassandra without a screen or a compiler has no use for. */
@@ -60,7 +58,7 @@ export const cassandra5Image: Recipe = {
     'lab/artifacts/images/cassandra-5.0',
     ...CASSANDRA_SOURCES,
   ],
-  parameters: IMAGE_CONTENTS,
+  parameters: [IMAGES['cassandra-5.0'], IMAGE_CONTENTS.mavenDependencyPlugin],
   tools: CASSANDRA_TOOLS,
   async build(context: BuildContext): Promise<void> {
     const folder = (name: string): string => join(context.scratchDir, name)
@@ -80,16 +78,12 @@ export const cassandra5Image: Recipe = {
       ])
     }
     await java(context, folder('base'), folder('java'))
-    await scripts(folder('base'), folder('scripts'))
-    const env = {
-      JAVA_HOME: `/${JRE}`,
-      CASSANDRA_HOME: '/opt/cassandra',
-      CASSANDRA_CONF: '/etc/cassandra',
-      CASSANDRA_VERSION: IMAGE_CONTENTS.cassandra5.version,
-      CASSANDRA_CLASSPATH: classPath(await readdir(jars)),
-      // Python would otherwise look for time zones and locales that aren't there.
-      LANG: 'C.UTF-8',
-    }
+    await officialLayer(context, folder('base'), folder('scripts'), {
+      'cassandra-5.0/nodetool': 'opt/cassandra/bin/nodetool',
+      'cassandra-5.0/cassandra.yaml': 'etc/cassandra/cassandra.yaml',
+      'cassandra-5.0/java.options': 'opt/cassandra/java.options',
+    })
+    const env = officialEnv(IMAGE_CONTENTS.cassandra5.version, `/${JRE}`, await readdir(jars))
     context.step('packing the image')
     const layout = await OciLayout.create(context)
     const layers = [
@@ -97,19 +91,14 @@ export const cassandra5Image: Recipe = {
       await layout.shareLayer(context.input('cassandra-3.11-image'), shared.python.layer),
       await layout.addLayer(folder('java'), NOT_IN_JAVA),
       await layout.addLayer(folder('jars')),
-      await layout.addLayer(folder('scripts')),
+      await layout.addLayer(folder('scripts'), NOT_PACKED),
     ]
     context.step('making archives of the classes that Cassandra loads')
     const trained = ['scripts', 'jars', 'java', 'python', 'base'].map(folder)
     await train(context, trained, env, folder('archives/opt/cassandra'))
     layers.push(await layout.addLayer(folder('archives')))
     const image = IMAGES['cassandra-5.0']
-    const config = {
-      Entrypoint: ['docker-entrypoint.sh'],
-      Env: Object.entries(env).map(([name, value]) => `${name}=${value}`),
-      ExposedPorts: { '7000/tcp': {}, '7001/tcp': {}, '7199/tcp': {}, '9042/tcp': {} },
-    }
-    await layout.addImage(image.names, layers, config, image.standsBehind)
+    await layout.addImage(image.names, layers, officialConfig(env), image.standsBehind)
     await layout.finish()
   },
 }
@@ -135,34 +124,6 @@ async function java(context: BuildContext, base: string, target: string): Promis
   const dump = [`/${JRE}/bin/java`, '-XX:+UseSerialGC', '-Xshare:dump']
   await runInside(context, dump, { layers: [target, base], upper: target })
   await rm(join(target, JRE, 'lib/server/classes_nocoops.jsa'), { force: true })
-}
-
-/** The lab's own files, and the account that Cassandra runs under. */
-async function scripts(base: string, target: string): Promise<void> {
-  const programs = ['cassandra', 'nodetool'].map((name) => [
-    `cassandra-5.0/${name}`,
-    `usr/local/bin/${name}`,
-  ])
-  await placeFiles(target, {
-    ...Object.fromEntries(programs),
-    'cassandra-5.0/docker-entrypoint.sh': 'usr/local/bin/docker-entrypoint.sh',
-    'cassandra-5.0/cassandra.yaml': 'etc/cassandra/cassandra.yaml',
-    'cassandra-5.0/cassandra-rackdc.properties': 'etc/cassandra/cassandra-rackdc.properties',
-    'cassandra-5.0/java.options': 'opt/cassandra/java.options',
-    'cassandra/logback.xml': 'opt/cassandra/logback.xml',
-    'cassandra/logback-tools.xml': 'opt/cassandra/logback-tools.xml',
-  })
-  // As in the official image: a pod may run as any user. The entry point writes the settings, and
-  // `sed -i` replaces their files.
-  const settings = join(target, 'etc/cassandra')
-  for (const file of await readdir(settings)) await chmod(join(settings, file), 0o666)
-  for (const folder of ['etc/cassandra', 'var/lib/cassandra', 'var/log/cassandra']) {
-    await mkdir(join(target, folder), { recursive: true })
-    await chmod(join(target, folder), 0o777)
-  }
-  for (const file of ['etc/passwd', 'etc/group']) await cp(join(base, file), join(target, file))
-  await appendFile(join(target, 'etc/passwd'), `${ACCOUNT}\n`)
-  await appendFile(join(target, 'etc/group'), 'cassandra:x:999:\n')
 }
 
 /** Runs Cassandra once, alone in a network of its own; leaves the archives in `target`. */

@@ -8,12 +8,12 @@ import { unpack } from './debian-packages.ts'
 /** Files that shape every Cassandra image, for `sources`. */
 export const CASSANDRA_SOURCES = [
   'lab/artifacts/recipes/cassandra-parts.ts',
+  'lab/artifacts/recipes/cassandra-official.ts',
   'lab/artifacts/recipes/maven.ts',
   'lab/artifacts/recipes/debian-base.ts',
   'lab/artifacts/recipes/run-inside.ts',
   'lab/artifacts/images/cassandra',
   'lab/artifacts/oci-layout.ts',
-  'lab/artifacts/image-names.ts',
 ]
 
 /** Commands that every Cassandra image needs, for `tools`. */

@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process'
-import { cp, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
+import { mkdtemp, readFile, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
@@ -13,8 +13,6 @@ import { DEFECT_RUNS, DEFECTS } from './defects.ts'
  * The proof that the scenarios' checks can fail. The defects of the table are planted in runs on
  * one lab. Each must turn red the scenario that the table names, for the reason that the table
  * names, and no other scenario.
- *
- * Only the start of a ring is made faster, in a copy of the manifests.
  */
 const LAB = 'self-proof'
 const RUN_LIMIT_MS = 30 * 60_000
@@ -43,7 +41,6 @@ let folder = ''
 
 beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), 'zonefall-sabotage-'))
-  await quickManifests(join(folder, 'cassandra'))
   await lab('up')
 }, 30 * 60_000)
 
@@ -55,7 +52,7 @@ afterAll(async () => {
 const sabotages = new Map(DEFECTS.map((item) => [item.name, item]))
 
 describe('planted defects', () => {
-  test.each(RUNS)('$defects', { timeout: RUN_LIMIT_MS }, async ({ defects, run, asItIs }) => {
+  test.each(RUNS)('$defects', { timeout: RUN_LIMIT_MS }, async ({ defects, run }) => {
     const out = join(folder, defects.join('+'))
     const env = {
       ZONEFALL_SABOTAGE: defects.join(','),
@@ -63,14 +60,7 @@ describe('planted defects', () => {
       // A defect shows at once, so no check needs to watch for long.
       ZONEFALL_PENDING_HOLD_SECONDS: '5',
     }
-    const said = await zonefall(
-      env,
-      'run',
-      ...run,
-      ...TIMERS,
-      ...(asItIs ? [] : [`--manifests=cassandra=${join(folder, 'cassandra')}`]),
-      `--out=${out}`,
-    )
+    const said = await zonefall(env, 'run', ...run, ...TIMERS, `--out=${out}`)
     if (defects.some((name) => sabotages.get(name)?.leaves)) {
       await lab('down')
       await lab('up')
@@ -115,21 +105,6 @@ function expectedVerdict(id: string, reds: readonly ExpectedRed[]): SeenVerdict 
 }
 
 const byId = (a: SeenVerdict, b: SeenVerdict) => a.id.localeCompare(b.id)
-
-/**
- * The project's Cassandra manifests, changed to be ready sooner: a probe from the start, and a
- * whole core for the start.
- */
-async function quickManifests(target: string): Promise<void> {
-  await cp(join(PROJECT_ROOT, 'manifests/cassandra'), target, { recursive: true })
-  const file = join(target, '30-statefulset.yaml')
-  const text = await readFile(file, 'utf8')
-  const quick = text
-    .replace('initialDelaySeconds: 15', 'initialDelaySeconds: 1\n            periodSeconds: 2')
-    .replace(/(limits:\n\s+cpu:) 500m/, '$1 1500m')
-  if (quick === text) throw new Error(`${file} no longer has what is shortened here`)
-  await writeFile(file, quick)
-}
 
 /** Boots this suite's lab, or takes it down. */
 async function lab(command: 'up' | 'down'): Promise<void> {

@@ -63,6 +63,6 @@ describe('seams', () => {
     const after = sabotageSeams(['data-not-on-the-claim'])().manifests(before)
     const text = JSON.stringify(after)
     expect(text).toContain('"mountPath":"/zonefall-elsewhere"')
-    expect(text.replace('/zonefall-elsewhere', '/cassandra_data')).toBe(JSON.stringify(before))
+    expect(text.replace('/zonefall-elsewhere', '/var/lib/cassandra')).toBe(JSON.stringify(before))
   })
 })

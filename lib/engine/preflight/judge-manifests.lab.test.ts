@@ -25,7 +25,7 @@ afterAll(async () => {
   await rm(dir, { recursive: true })
 })
 
-const SOURCE = join(PROJECT_ROOT, 'manifests/cassandra')
+const SOURCE = join(PROJECT_ROOT, 'lib/databases/cassandra/testing/tutorial')
 const NEW = { kind: 'kubeconfig', namespace: 'zonefall-not-there' } as const
 
 /** The tutorial's Cassandra with some replaced text, and with additional objects. */

@@ -62,7 +62,7 @@ describe('Pod Security that holds for the whole cluster', () => {
   }
 
   test('is found though no namespace says so, before a run makes its own', async () => {
-    const tutorial = await refusals('<run>', 'manifests/cassandra')
+    const tutorial = await refusals('<run>', 'lib/databases/cassandra/testing/tutorial')
     expect(tutorial).toEqual([
       expect.stringMatching(
         /^The cluster would refuse the pods in a new namespace, as in default: violates PodSecurity "restricted:latest".*IPC_LOCK.* → Change the pods in --manifests .*--namespace NAME\.$/,

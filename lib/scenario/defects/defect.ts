@@ -42,11 +42,6 @@ export interface DefectRun {
   readonly defects: readonly string[]
   /** Ids of the scenarios, in the order of their file. */
   readonly run: readonly string[]
-  /**
-   * Uses the original manifests, not the ones with faster readiness probes. With a probe every two
-   * seconds, six pods take all that two processors have.
-   */
-  readonly asItIs?: true
 }
 
 /** A long run for each defect, with only the scenario that it turns red. */

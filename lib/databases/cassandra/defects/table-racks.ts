@@ -65,7 +65,6 @@ export const RACK_RUNS: readonly DefectRun[] = [
     suite: 'long',
     defects: ['quorum-not-asked-for'],
     run: ['cassandra/one-rack/quorum'],
-    asItIs: true,
   },
 ]
 

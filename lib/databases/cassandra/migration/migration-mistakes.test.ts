@@ -14,7 +14,7 @@ test('a template of another name is what the pods mount, and its class makes vol
     { template: 'data', storageClass: 'migrated' },
   ])
   const text = JSON.stringify(after)
-  expect(text).toContain('"volumeMounts":[{"name":"data","mountPath":"/cassandra_data"}]')
+  expect(text).toContain('"volumeMounts":[{"name":"data","mountPath":"/var/lib/cassandra"}]')
   expect(text).toContain('"provisioner":"ebs.csi.aws.com"')
   expect(text).not.toContain('no-provisioner')
   expect(text).not.toContain('"cassandra-data"')

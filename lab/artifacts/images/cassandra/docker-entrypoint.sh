@@ -7,8 +7,8 @@ if [ $# = 0 ] || [ "${1#-}" != "$1" ]; then set -- cassandra -f "$@"; fi
 if [ "$1" != cassandra ]; then exec "$@"; fi
 
 if [ "$(id -u)" = 0 ]; then
-  chown -R cassandra:cassandra /var/lib/cassandra /var/log/cassandra "$CASSANDRA_CONF"
-  exec setpriv --reuid=cassandra --regid=cassandra --clear-groups "$0" "$@"
+  chown -R cassandra /var/lib/cassandra /var/log/cassandra "$CASSANDRA_CONF"
+  exec gosu cassandra "$0" "$@"
 fi
 
 yaml=$CASSANDRA_CONF/cassandra.yaml
@@ -31,14 +31,11 @@ set_key() { # key, value
 
 # Not in the original: when a write counts as written.
 case ${CASSANDRA_COMMITLOG_SYNC:-} in
-  '') ;;
-  periodic)
-    set_key commitlog_sync periodic
-    set_key commitlog_sync_period 10000ms
-    ;;
+  '' | periodic) ;;
   batch)
     set_key commitlog_sync batch
-    rewrite "$yaml" '/^commitlog_sync_period:/d'
+    rewrite "$yaml" '/^commitlog_sync_period/d'
+    if [[ $CASSANDRA_VERSION == 3.* ]]; then set_key commitlog_sync_batch_window_in_ms 2; fi
     ;;
   *)
     echo "CASSANDRA_COMMITLOG_SYNC must be periodic or batch, not $CASSANDRA_COMMITLOG_SYNC." >&2
@@ -61,7 +58,7 @@ seeds=${seeds:-$broadcast}
 
 rewrite "$yaml" "s|(- seeds:).*|\1 \"$seeds\"|"
 for key in broadcast_address broadcast_rpc_address cluster_name endpoint_snitch listen_address \
-  num_tokens rpc_address; do
+  num_tokens rpc_address start_rpc; do
   variable=CASSANDRA_${key^^}
   if [ -n "${!variable:-}" ]; then set_key "$key" "${!variable}"; fi
 done
@@ -70,16 +67,6 @@ for key in dc rack; do
   if [ -n "${!variable:-}" ]; then
     rewrite "$CASSANDRA_CONF/cassandra-rackdc.properties" "s|^$key=.*|$key=${!variable}|"
   fi
-done
-
-# A name that has only just been published may not be known yet. Without a seed that can be found
-# Cassandra ends at once, so wait a little for one.
-for _ in $(seq 60); do
-  for seed in ${seeds//,/ }; do
-    if getent ahosts "${seed%:*}" > /dev/null; then break 2; fi
-  done
-  echo "Waiting for one of the seeds $seeds to have an address." >&2
-  sleep 0.5
 done
 
 exec "$@"
