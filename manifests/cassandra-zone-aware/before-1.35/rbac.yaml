@@ -1,5 +1,5 @@
 # Only for Kubernetes before 1.35, where pods don't know their zone: lets them ask for their node.
-# In another namespace than default: change it in the binding, too.
+# In another namespace than default or zonefall-runs: add it to the binding.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -24,3 +24,6 @@ subjects:
   - kind: ServiceAccount
     name: default
     namespace: default
+  - kind: ServiceAccount
+    name: default
+    namespace: zonefall-runs
