@@ -119,7 +119,15 @@ describe('a schedule', () => {
     )
   })
 
-  it('tries again what a service refuses, until it is done', async () => {
+  it('runs at once if its time is past, and gives up after a client error', async () => {
+    await using started = await startScheduler()
+    const ScheduleExpression = 'at(2026-01-02T03:00:00)'
+    await started.client.send(new CreateScheduleCommand(schedule({ ScheduleExpression })))
+    await started.scaled.test.clock.advance(1000)
+    expect((await started.client.send(new ListSchedulesCommand({}))).Schedules).toEqual([])
+  })
+
+  it('tries again after a server error, until it is done', async () => {
     await using started = await startScheduler()
     const { client, scaled } = started
     const { ec2 } = scaled.test
@@ -159,7 +167,6 @@ describe('refused', () => {
   })
 
   it.each([
-    ['a time in the past', { ScheduleExpression: 'at(2026-01-02T03:00:00)' }, /^Invalid Schedule/],
     ['no time at all', { ScheduleExpression: 'at(noon)' }, /^Invalid Schedule Expression at\(noon/],
     ['a name with a blank', { Name: 'a b' }, /regular expression/],
     ['a call that reads', { Target: target('ec2:describeInstances', {}) }, /not supported/],

@@ -73,7 +73,9 @@ export class ScheduleRunner {
       const waitMs = FIRST_RETRY_MS * 2 ** attempt
       const said = error === undefined ? 'ok' : `${error.code}: ${error.message}`
       this.#options.log(`schedule ${schedule.name} called ${schedule.call.action} -> ${said}`)
-      if (error === undefined || attempt >= most || this.#now() + waitMs > untilMs) return
+      // AWS repeats a call after throttling and server errors, but not after a client error.
+      if (error === undefined || (error.httpStatus < 500 && error.code !== 'Throttling')) return
+      if (attempt >= most || this.#now() + waitMs > untilMs) return
       await this.#background.wait(waitMs)
     }
   }

@@ -60,7 +60,7 @@ export function scheduleOf(name: string, body: unknown, nowMs: number): Schedule
   const { ScheduleExpression, Target } = parsed.data
   const [, time = ''] = AT.exec(ScheduleExpression) ?? []
   const atMs = Date.parse(`${time}Z`)
-  if (Number.isNaN(atMs) || atMs < nowMs) {
+  if (Number.isNaN(atMs)) {
     throw invalid(`Invalid Schedule Expression ${ScheduleExpression}.`)
   }
   const call = callOf(Target.Arn, Target.Input)

@@ -84,7 +84,7 @@ test(
     await killDuring('power-cut')
     const dark = Object.values(await instances()).filter((state) => state === 'stopped')
     expect(dark).toHaveLength(1)
-    expect(await schedules()).toBe(2)
+    expect(await schedules()).toBe(3)
 
     await until({ what: 'AWS to start the instance', ...wait }, async () => {
       const seen = await instances()

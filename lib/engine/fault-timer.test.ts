@@ -5,7 +5,7 @@ import { ListSchedulesCommand } from '@aws-sdk/client-scheduler'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { GROUP_TAG, suspendedProcesses } from '../aws/auto-scaling.ts'
 import { Aws } from '../aws/aws.ts'
-import { stateOf } from '../aws/instances.ts'
+import { readStates, stateOf, stopInstances } from '../aws/instances.ts'
 import { listAcls } from '../aws/network-acls.ts'
 import { connectScheduler } from '../aws/scheduler.ts'
 import { tagOf } from '../aws/tags.ts'
@@ -88,15 +88,17 @@ async function heal(changes: readonly string[]): Promise<void> {
 }
 
 /**
- * Cuts the power of an instance.
+ * Cuts the power of instances.
  * @returns journal ids
  */
-async function cutPower(index: number): Promise<readonly string[]> {
-  const instance = (await instances())[index]
-  const id = instance?.InstanceId ?? ''
-  const group = tagOf(instance ?? {}, GROUP_TAG) ?? ''
-  const target = { id, node: 'n', zone: 'z', bootId: 'b', group }
-  const plan: InstancePlan = { subject: 's', text: 't', touches: [], instances: [target], pods: [] }
+async function cutPower(...indexes: readonly number[]): Promise<readonly string[]> {
+  const targets = (await instances())
+    .filter((_, index) => indexes.includes(index))
+    .map((instance) => {
+      const group = tagOf(instance, GROUP_TAG) ?? ''
+      return { id: instance.InstanceId ?? '', node: 'n', zone: 'z', bootId: 'b', group }
+    })
+  const plan: InstancePlan = { subject: 's', text: 't', touches: [], instances: targets, pods: [] }
   const { changes } = await FAULTS['power-cut'].inject(context(), plan)
   return changes
 }
@@ -135,6 +137,27 @@ test('a power cut lasts while zonefall lives; then AWS starts the instance, and 
   expect((await instances()).map(({ InstanceId }) => InstanceId)).toEqual(before)
 })
 
+test('an instance that is gone does not keep AWS from starting the others', async () => {
+  await setUp()
+  await cutPower(0, 1)
+  await live(1)
+  const { client, sdk } = await aws.ec2()
+  const [{ InstanceId: gone = '' } = {}, { InstanceId: other = '' } = {}] = await instances()
+  await client.send(new sdk.TerminateInstancesCommand({ InstanceIds: [gone] }))
+  await die(7)
+  expect(await readStates(await aws.ec2(), [other])).toEqual({ [other]: 'running' })
+})
+
+test('an instance that is down after the first start gets a second, before its group can replace it', async () => {
+  await setUp()
+  await cutPower(0)
+  await die(7)
+  const [{ InstanceId: id = '' } = {}] = await instances()
+  await stopInstances(await aws.ec2(), [id], 'power-cut')
+  await account.advance(30 * MINUTE_MS)
+  expect(await readStates(await aws.ec2(), [id])).toEqual({ [id]: 'running' })
+})
+
 test('of two faults at once in a group, the one that lasts resumes what the other had suspended', async () => {
   await setUp()
   const first = await cutPower(0)
@@ -147,7 +170,7 @@ test('of two faults at once in a group, the one that lasts resumes what the othe
 test('what is undone takes the schedules along, and AWS does nothing more', async () => {
   await setUp()
   await cutPower(0)
-  expect(await schedules()).toBe(2)
+  expect(await schedules()).toBe(3)
   const timer = run.journal.pending().filter(({ undo }) => undo.kind === 'delete-schedule')
   expect(await undoAll(run, timer)).toEqual([])
   expect(await schedules()).toBe(0)
@@ -165,7 +188,7 @@ test('what zonefall can not undo is left to AWS', async () => {
   expect(failures.map(({ text }) => text)).toContainEqual(
     expect.stringMatching(/could not be undone: The timer stays, so that AWS can end the fault/),
   )
-  expect(await schedules()).toBe(2)
+  expect(await schedules()).toBe(3)
 })
 
 test('a partition ends when an entry of its ACL lets everything through, both ways', async () => {

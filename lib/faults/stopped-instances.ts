@@ -45,7 +45,7 @@ export async function injectStop(
   const ec2 = await needAws(context, mode).ec2()
   const groups = await groupsToHold(context, instances)
   const timer = await setTimer(context, mode, [
-    startStep(instances.map((item) => item.id)),
+    ...instances.flatMap((item) => startSteps(item.id)),
     ...groups.flatMap((group) => resumeSteps(context, group)),
   ])
   const suspended = await suspendGroups(context, groups)
@@ -67,11 +67,20 @@ export async function injectStop(
   return { changes: [...timer, ...suspended, id] }
 }
 
-const startStep = (ids: readonly string[]): TimerStep => ({
-  does: `start ${ids.join(', ')}`,
-  call: 'ec2:startInstances',
-  input: { InstanceIds: ids },
-})
+/** Each call comes within its minute, so this leaves a minute or more until the groups resume. */
+const START_AGAIN_AFTER_MS = 3 * 60_000
+
+/**
+ * EC2 refuses a whole call if one of its instances is gone or still stopping, and AWS doesn't repeat
+ * a call after such an error. So each instance has two calls of its own.
+ */
+function startSteps(id: string): TimerStep[] {
+  const start = { call: 'ec2:startInstances', input: { InstanceIds: [id] } } as const
+  return [
+    { ...start, does: `start ${id}` },
+    { ...start, does: `try again to start ${id}`, afterMs: START_AGAIN_AFTER_MS },
+  ]
+}
 
 /** Groups resume later than the instances start, because they replace members that don't run. */
 const RESUME_AFTER_MS = 5 * 60_000
