@@ -274,3 +274,31 @@ test('its figures are the ones of trying every stretch, of 10,000 small historie
   )
   for (const what of ['due', 'ok', 'gap', 'first']) expect(met.of(what)).toBeGreaterThan(1000)
 })
+
+/** The fault is injected at 0 s, seen to act at 15 s, and healed at 29 s. */
+test.each<[string, (second: number) => boolean, Partial<AvailabilityExpectation>, string]>([
+  ['answers before it acts do not refute a refusal', (s) => s > 12, { maxRatio: 0.05 }, 'true'],
+  ['answers after it was seen do', (s) => s > 20, { maxRatio: 0.05 }, 'false'],
+  ['answers before it acts are no service', (s) => s > 12, { maxGapMs: 30_000 }, 'unknown'],
+  ['nor are they after a stray failure', (s) => s === 1 || s > 12, {}, 'unknown'],
+  ['nor do they raise the share', (s) => s === 1 || s > 20, { minRatio: 0.6 }, 'false'],
+  ['nor are they the first success', (s) => s > 8 && s < 16, { maxFirstSuccessMs: 5000 }, 'false'],
+  ['a gap before it was seen counts', (s) => s > 2 && s < 10, { maxGapMs: 5000 }, 'false'],
+  ['so do failures', (s) => s > 2 && s < 10, { minRatio: 0.9 }, 'false'],
+  [
+    'a short gap passes',
+    (s) => s > 8 && s < 10,
+    { maxGapMs: 5000, maxFirstSuccessMs: 5000 },
+    'true',
+  ],
+])('a late fault: %s', (_what, fails, limits, verdict) => {
+  const judgement = checkAvailability(
+    load('b', (second) => (fails(second) ? timedOut : {})),
+    {
+      clockUncertaintyNs: 0,
+      phases: [{ name: 'during', fromNs: 0, untilNs: 29e9, seenNs: [15e9] }],
+      expectations: [{ zone: 'b', phase: 'during', ...limits }],
+    },
+  )
+  expect(judgement.verdict).toBe(verdict)
+})

@@ -18,6 +18,8 @@ export interface Phase {
   readonly name: string
   readonly fromNs: number
   readonly untilNs: number
+  /** When each fault of the phase was seen to act. It may have acted at any time before. */
+  readonly seenNs?: readonly number[]
 }
 
 /**
@@ -93,6 +95,7 @@ interface ZoneHistory {
  * - A gap is time without an acknowledgement in the zone while an operation waits. It begins when
  *   the next operation was due. It is cut at the phase's ends, and ends with the load.
  * - The first success is the first acknowledgement of an operation that was sent in the phase.
+ * - Until a fault was seen to act, failures and gaps count, but answers prove nothing: `countedFor`.
  *
  * The verdict is false when an expectation is not met. It is unknown when too few operations were
  * acknowledged, or none was due. Operations without a record count as `info`: see
@@ -106,10 +109,11 @@ export function checkAvailability(
 ): Judgement<AvailabilityEvidence> {
   const zones = zonesOf(history)
   const seen = [...zones].flatMap(([zone, ofZone]) =>
-    phases.map((phase) => measure(zone, ofZone, phase, clockUncertaintyNs)),
+    phases.map((phase) => countedFor({ zone }, ofZone, phase, clockUncertaintyNs).all.row),
   )
   const wrong: Finding[] = []
   const measures: Measure[] = []
+  const summaries: string[] = []
   const unknown: string[] = expectations.length === 0 ? ['Nothing is expected of any zone.'] : []
   for (const expected of expectations) {
     const phase = phases.find(({ name }) => name === expected.phase)
@@ -118,29 +122,31 @@ export function checkAvailability(
         `There is no phase ${expected.phase}; there are ${phases.map(({ name }) => name).join(', ')}.`,
       )
     }
-    const row = seen.find((one) => one.zone === expected.zone && one.phase === expected.phase)
-    if (row === undefined || row.due === 0) {
-      unknown.push(`No operation of zone ${expected.zone} was due ${within(phase)}.`)
+    const ofZone = zones.get(expected.zone)
+    const counted = ofZone && countedFor(expected, ofZone, phase, clockUncertaintyNs)
+    if (counted === undefined || counted.all.row.due === 0) {
+      unknown.push(
+        `No operation of zone ${expected.zone} was due ${within(counted?.all.phase ?? phase)}.`,
+      )
       continue
     }
-    const limits = limitsOf(expected, row, phase, (2 * clockUncertaintyNs) / 1e6)
+    summaries.push(told(counted, phase))
+    const limits = limitsOf(expected, counted, (2 * clockUncertaintyNs) / 1e6)
     measures.push(...limits.map(({ sentence: _sentence, ...measure }) => measure))
     const details = limits.filter(({ holds }) => !holds).map(({ sentence }) => sentence)
     if (details.length > 0) {
       wrong.push({ headline: `Zone ${expected.zone}, ${phase.name}`, details })
     }
     const needed = expected.minAcknowledged ?? (expected.maxRatio === undefined ? 1 : 0)
-    if (row.ok < needed) {
+    const { row, phase: proven } = counted.proven
+    if (row.ok < needed || row.due === 0) {
       unknown.push(
         `${row.ok} of ${row.due} operations of zone ${expected.zone} were acknowledged ` +
-          `${within(phase)}; ${needed} are needed to say anything.`,
+          `${within(proven)}; ${needed || 'some'} are needed to say anything.`,
       )
     }
   }
-  return judge(wrong, unknown, expectations.map((expected) => told(expected, seen)).join(' '), {
-    zones: seen,
-    measures,
-  })
+  return judge(wrong, unknown, summaries.join(' '), { zones: seen, measures })
 }
 
 function zonesOf(history: Iterable<OperationRecord>): Map<string, ZoneHistory> {
@@ -157,6 +163,51 @@ function zonesOf(history: Iterable<OperationRecord>): Map<string, ZoneHistory> {
       return [zone, { records, okNs: rising(okNs), dueNs: rising(dueNs) }]
     }),
   )
+}
+
+/** A part of a phase, and what a zone saw in it. */
+interface Part {
+  readonly phase: Phase
+  readonly row: ZoneAvailability
+}
+
+interface Counted {
+  /** From the first sign of a fault, be it only a failed operation. Gaps are the whole phase's. */
+  readonly all: Part
+  /** From when the faults were seen to act. Only these answers were surely given under them. */
+  readonly proven: Part
+}
+
+/** Of several faults, refusals are expected from the first, and service must outlast the last. */
+function countedFor(
+  { zone, maxRatio }: Pick<AvailabilityExpectation, 'zone' | 'maxRatio'>,
+  ofZone: ZoneHistory,
+  whole: Phase,
+  uncertaintyNs: number,
+): Counted {
+  const from = (fromNs: number): Part => {
+    const phase = { ...whole, fromNs: Math.max(whole.fromNs, fromNs) }
+    return { phase, row: measure(zone, ofZone, phase, uncertaintyNs) }
+  }
+  const { seenNs = [] } = whole
+  const proven = from(
+    maxRatio === undefined ? Math.max(...seenNs) : (rising(seenNs)[0] ?? -Infinity),
+  )
+  if (seenNs.length === 0) return { all: proven, proven }
+  const failed = ofZone.records.filter((one) => one.outcome !== 'ok' && one.dueNs >= whole.fromNs)
+  const [failedNs = Infinity] = rising(failed.map(({ dueNs }) => dueNs - Math.ceil(uncertaintyNs)))
+  const { phase, row } = from(Math.min(failedNs, ...seenNs))
+  const { firstSuccessMs: _unproven, ...counts } = row
+  const { firstSuccessMs } = proven.row
+  // The wait for the first answer may have begun, and even ended, before the fault was seen.
+  const untilNs = proven.phase.fromNs + (firstSuccessMs ?? 0) * 1e6
+  const waitedMs = longestGap(ofZone, { ...whole, untilNs }).lengthMs
+  const first =
+    firstSuccessMs === undefined ? {} : { firstSuccessMs: Math.max(firstSuccessMs, waitedMs) }
+  return {
+    all: { phase, row: { ...counts, ...first, longestGap: longestGap(ofZone, whole) } },
+    proven,
+  }
 }
 
 function measure(
@@ -221,35 +272,22 @@ interface Limited extends Measure {
 /** Compares a zone with each limit of an expectation. */
 function limitsOf(
   expected: AvailabilityExpectation,
-  row: ZoneAvailability,
-  phase: Phase,
+  { all, proven }: Counted,
   toleranceMs: number,
 ): Limited[] {
   const { zone, minRatio, maxRatio, maxGapMs, maxFirstSuccessMs } = expected
-  const { ratio = 0, longestGap: gap, firstSuccessMs } = row
-  const share =
-    `${row.ok} of ${row.due} operations that were due in zone ${zone} ${within(phase)} were ` +
-    `acknowledged (${percent(ratio)})`
+  const { row, phase } = all
+  const { longestGap: gap, firstSuccessMs } = row
   const about = { of: zone, phase: phase.name }
-  const acknowledged = { ...about, what: 'share of operations answered', value: percent(ratio) }
   const limits: Limited[] = []
   if (minRatio !== undefined) {
-    const limit = `at least ${percent(minRatio)}`
-    limits.push({
-      ...acknowledged,
-      limit,
-      holds: ratio >= minRatio,
-      sentence: `${share}, not ${limit}; ${causes(row)}.`,
-    })
+    const worse = (proven.row.ratio ?? 1) < (row.ratio ?? 0) ? proven : all
+    const share = shareOf(worse, `at least ${percent(minRatio)}`, `; ${causes(worse.row)}`)
+    limits.push({ ...about, ...share, holds: (worse.row.ratio ?? 0) >= minRatio })
   }
   if (maxRatio !== undefined) {
-    const limit = `at most ${percent(maxRatio)}`
-    limits.push({
-      ...acknowledged,
-      limit,
-      holds: ratio <= maxRatio,
-      sentence: `${share}, not ${limit}.`,
-    })
+    const share = shareOf(proven, `at most ${percent(maxRatio)}`)
+    limits.push({ ...about, ...share, holds: (proven.row.ratio ?? 0) <= maxRatio })
   }
   if (maxGapMs !== undefined) {
     const [length, longest] = [seconds(gap.lengthMs * 1e6), seconds(maxGapMs * 1e6)]
@@ -283,11 +321,24 @@ function limitsOf(
   return limits
 }
 
-function told({ zone, phase }: AvailabilityExpectation, seen: readonly ZoneAvailability[]): string {
-  const row = seen.find((one) => one.zone === zone && one.phase === phase)
-  if (row === undefined) return ''
+function shareOf(
+  { row, phase }: Part,
+  limit: string,
+  why = '',
+): Omit<Limited, 'holds' | 'of' | 'phase'> {
+  const value = percent(row.ratio ?? 0)
+  const sentence =
+    `${row.ok} of ${row.due} operations that were due in zone ${row.zone} ${within(phase)} were ` +
+    `acknowledged (${value}), not ${limit}${why}.`
+  return { what: 'share of operations answered', value, limit, sentence }
+}
+
+function told({ all: { row }, proven }: Counted, { fromNs, seenNs }: Phase): string {
   const gap = seconds(row.longestGap.lengthMs * 1e6)
-  return `Zone ${zone} ${phase}: ${row.ok} of ${row.due} acknowledged, longest gap ${gap}.`
+  const delay = seenNs
+    ? `; the fault was seen to act after ${seconds(proven.phase.fromNs - fromNs)}`
+    : ''
+  return `Zone ${row.zone} ${row.phase}: ${row.ok} of ${row.due} acknowledged, longest gap ${gap}${delay}.`
 }
 
 function causes({ errors }: ZoneAvailability): string {

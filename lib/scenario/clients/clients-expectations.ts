@@ -137,7 +137,8 @@ export class ClientsExpectations extends Expectations {
 
   /**
    * The clients of these zones were served in this phase. `servedLimits` has the default limits. The
-   * verdict is unknown if they weren't served before the fault.
+   * verdict is unknown if they weren't served before the fault. During a fault, failures and gaps count
+   * from its injection, but answers prove service only from when it was seen to act.
    */
   async toHaveBeenAvailableIn(
     zones: Zones,
@@ -166,7 +167,10 @@ export class ClientsExpectations extends Expectations {
     })
   }
 
-  /** The clients of these zones were refused in this phase, except for at most this share. */
+  /**
+   * The clients of these zones were refused in this phase, except for at most this share. A fault
+   * counts from when it was seen to act.
+   */
   async toHaveBeenRefusedIn(
     zones: Zones,
     options: { readonly phase: PhaseName; readonly maxRatio?: number; readonly of?: Operations },

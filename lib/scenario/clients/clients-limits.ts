@@ -32,8 +32,7 @@ export const servedLimits = (database: Database): Readonly<Record<PhaseName, Lim
 })
 
 /**
- * The share of operations that may be acknowledged to clients that are cut off. A network ACL takes
- * effect up to 0.8 s after the call, and operations that were sent before are still answered. That
- * is 1 s of the 20 s or more until the nodes are seen as lost. Measured: 1.6 %.
+ * The share of operations that may be acknowledged to clients that are cut off, from when the fault
+ * was seen to act. The last operations of the phase may still wait when the heal lets them through.
  */
 export const REFUSED_MAX_RATIO = 0.05

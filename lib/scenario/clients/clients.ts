@@ -19,6 +19,7 @@ import { clockUncertaintyNs } from './clock-uncertainty.ts'
 import type { ScenarioContext } from '../context.ts'
 import { liveZone } from '../faults/fault-zones.ts'
 import { phasesOf, RECOVERED } from './phases.ts'
+import { LEASE_LOST } from './seen-to-act.ts'
 import { ClientsExpectations } from './clients-expectations.ts'
 
 /** A database that is ready for clients. */
@@ -238,7 +239,9 @@ export class Clients {
   phases(): Phase[] {
     const { run, control } = this.context
     const { records } = readNdjson(join(run.dir, RUN_FILES.timeline), asEvent)
-    const events = records.filter(({ scenario }) => scenario === control.info.id)
+    const events = records.filter(
+      ({ scenario, kind }) => scenario === control.info.id || kind === LEASE_LOST,
+    )
     const fromMs = this.#fleet.startRunNs / 1e6
     const untilMs = this.#stoppedAtMs ?? runNowNs(this.context) / 1e6
     return phasesOf(events, { fromMs, untilMs })
