@@ -129,9 +129,14 @@ export class Agent {
       .finally(() => (this.#isStopping = false))
   }
 
-  async close(): Promise<void> {
+  /** Sends nothing more in this process. Unlike after `stop`, the next process goes on. */
+  async pause(): Promise<void> {
     await Promise.all([...this.#loops.values()].map((loop) => loop.stop()))
     await this.#flush()
+  }
+
+  async close(): Promise<void> {
+    await this.pause()
     await this.#database?.close()
     await this.#spool.close()
   }

@@ -5,6 +5,11 @@ import { serve } from './serve.ts'
 
 /** Running operations get this time after the agent is told to end. Later ones count as `info`. */
 const LAST_MS = 1000
+/**
+ * An agent that is ended during its load still answers for so long. The harness asks every second,
+ * and must learn of the last acknowledged writes: a node's shutdown deletes the agent's files.
+ */
+const HAND_OVER_MS = 3000
 
 /**
  * The agent's program. `serve DIR [PORT]` runs the agent, `ctl` passes requests on to the one in
@@ -18,6 +23,11 @@ async function main([command, dir = '/agent/state', port]: readonly string[]): P
   // The first process of a container has no default handling of signals.
   for (const signal of ['SIGTERM', 'SIGINT'] as const) {
     process.once(signal, () => {
+      if (agent.status().phase === 'running') {
+        setTimeout(() => process.exit(0), HAND_OVER_MS)
+        void agent.pause()
+        return
+      }
       setTimeout(() => process.exit(0), LAST_MS).unref()
       void agent.close().then(() => process.exit(0))
     })

@@ -27,7 +27,7 @@ export const rebootInstance: Fault<InstanceParams, InstancePlan> = {
   observe: async ({ cluster }, { instances }) => {
     const names = instances.map(({ node }) => node)
     const bootIds = await poll(
-      { what: `nodes ${names.join(', ')} to report another boot`, budget: 'nodeReady' },
+      { what: `nodes ${names.join(', ')} to report another boot`, budget: 'nodeRebooted' },
       async () => {
         const now = new Map(
           (await readNodes(cluster, names)).map((node) => [

@@ -47,6 +47,8 @@ export const BUDGETS = {
   claimsGone: 480_000,
   volumeGone: 120_000,
   nodeReady: 180_000,
+  /** A node has booted again: EC2 gives its OS four minutes to shut down first. */
+  nodeRebooted: 420_000,
   /** A node seen as NotReady and tainted: the grace period and the cloud controller's tick are in it. */
   nodeLost: 180_000,
   /** The Node object of a terminated instance gone. */

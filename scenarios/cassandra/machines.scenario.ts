@@ -19,6 +19,7 @@ scenario(
   async ({ zones, cassandra, faults, expect }) => {
     const regions = await cassandra.writeAwsRegions({ consistency: 'QUORUM' })
     const victim = await cassandra.pod(1)
+    const others = zones.filter(({ name }) => name !== victim.zone)
     const clients = await cassandra.clientsInEveryZone({ workload: 'set' })
     await clients.start()
     await clients.untilServed({ operations: 100 })
@@ -29,10 +30,10 @@ scenario(
 
     await stop.heal()
     await expect(cassandra).toBeUpAndNormal()
-    await clients.untilServed({ operations: 100 })
+    // A graceful node shutdown has ended the client on that instance for good.
+    await clients.untilServed({ operations: 100, zones: others })
     await clients.stop()
     await expect(clients).toHaveLostNothing()
-    const others = zones.filter(({ name }) => name !== victim.zone)
     await expect(clients).toHaveBeenAvailableIn(others, { phase: 'during' })
     await expect(regions).toBeOnEveryReplica()
   },

@@ -69,7 +69,7 @@ export function agentPod({ name, configMap, zone, labels, pulls, login }: AgentP
         },
         tolerations: [{ operator: 'Exists' }],
         restartPolicy: 'Always',
-        terminationGracePeriodSeconds: 2,
+        terminationGracePeriodSeconds: 5,
         automountServiceAccountToken: false,
         enableServiceLinks: false,
         securityContext: {
@@ -87,7 +87,9 @@ export function agentPod({ name, configMap, zone, labels, pulls, login }: AgentP
             command: [
               'sh',
               '-c',
-              'node -e "$0" && exec node /agent/agent.mjs serve /agent/state',
+              // containerd doesn't sync an image that it has unpacked. A power cut soon after the
+              // pull would damage it for good (containerd#5854). Volumes are not synced by this.
+              'sync -f / && node -e "$0" && exec node /agent/agent.mjs serve /agent/state',
               UNPACK,
             ],
             ports: [{ name: 'control', containerPort: AGENT_PORT }],

@@ -254,8 +254,9 @@ export class AgentFleet implements Disposable {
             const pod = await orAbsent(
               cluster.core.readNamespacedPod({ namespace, name: agent.pod }),
             )
-            // The history is gone with the pod: there is nothing to wait for.
-            if (!pod) return { done: true, value: false }
+            // The history is gone with the pod. A graceful node shutdown ends a pod for good, too.
+            const hasEnded = ['Succeeded', 'Failed'].includes(pod?.status?.phase ?? '')
+            if (!pod || hasEnded) return { done: true, value: false }
             return { done: false, seen: explainApiError(error) }
           }
         },
