@@ -13,7 +13,7 @@ const back: Identity = { ...before, uid: 'u2', ip: '10.1.1.9' }
 const all = { sameName: true, sameVolume: true, sameHostId: true, newAddress: true }
 
 test('accepts who came back as who was there', () => {
-  expect(compareIdentity(before, back, all)).toEqual({ differences: [], unknown: [] })
+  expect(compareIdentity(before, back, all)).toEqual({ differences: [], unknown: [], notes: [] })
 })
 
 test('finds every way of not being the same', () => {
@@ -33,6 +33,13 @@ test('says unknown of what it could not see', () => {
   ])
   expect(compareIdentity(before, before, all).unknown).toEqual([
     'Pod cassandra-0 was never replaced.',
-    'cassandra-0 got its old address 10.1.1.2 again, so nothing is proven of names.',
   ])
+})
+
+test('the old address is a note, and does not change the verdict', () => {
+  expect(compareIdentity(before, { ...back, ip: before.ip }, all)).toEqual({
+    differences: [],
+    unknown: [],
+    notes: ['cassandra-0 got its old address again, so a change of address was not tested.'],
+  })
 })

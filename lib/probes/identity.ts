@@ -20,7 +20,7 @@ export interface IdentityOptions {
   readonly sameVolume?: boolean
   /** The same member of the ring, not a new one under the old name. */
   readonly sameHostId?: boolean
-  /** A different address: clients must use the name. */
+  /** Notes in the evidence if the address is the old one, which the VPC CNI may give out again. */
   readonly newAddress?: boolean
 }
 
@@ -42,15 +42,16 @@ export function identityOf(placement: Placement, hostId?: string): Identity {
  * Compares the pod that came back with the earlier one. The pod's UID must have changed: otherwise
  * the old pod is still there, and nothing came back.
  *
- * @returns the differences from the expectation, as sentences, and what could not be compared
+ * @returns the differences from the expectation, what could not be compared, and notes; all sentences
  */
 export function compareIdentity(
   before: Identity,
   after: Identity,
   options: IdentityOptions,
-): { readonly differences: string[]; readonly unknown: string[] } {
+): { readonly differences: string[]; readonly unknown: string[]; readonly notes: string[] } {
   const differences: string[] = []
   const unknown: string[] = []
+  const notes: string[] = []
   const { name } = before
   if (before.uid === after.uid) unknown.push(`Pod ${name} was never replaced.`)
   if (options.sameName === true) {
@@ -77,8 +78,8 @@ export function compareIdentity(
     if (before.ip === undefined || after.ip === undefined) {
       unknown.push(`The address of ${name} is not known.`)
     } else if (before.ip === after.ip) {
-      unknown.push(`${name} got its old address ${after.ip} again, so nothing is proven of names.`)
+      notes.push(`${name} got its old address again, so a change of address was not tested.`)
     }
   }
-  return { differences, unknown }
+  return { differences, unknown, notes }
 }

@@ -38,14 +38,14 @@ export async function toReturn(pod: PodHandle, options: ReturnOptions): Promise<
   const hostId =
     options.sameHostId === true ? await database.memberId(pod, placement.ip ?? '') : undefined
   const after = identityOf(placement, hostId)
-  const { differences, unknown } = compareIdentity(before, after, options)
+  const { differences, unknown, notes } = compareIdentity(before, after, options)
   conclude(context.control, CHECK, IdentityError, {
     wrong: differences,
     unknown,
     summary:
       `Pod ${name} came back in zone ${placement.zone ?? '?'} on volume ` +
       `${after.volumeIds.join(', ')}${after.hostId === undefined ? '' : `, host id ${after.hostId}`}, ` +
-      `address ${before.ip ?? '?'} → ${after.ip ?? '?'}.`,
+      [`address ${before.ip ?? '?'} → ${after.ip ?? '?'}.`, ...notes].join(' '),
     data: { before, after, zone: placement.zone ?? null },
     hint: 'Compare the claims, and what the container’s log says of its data.',
   })
