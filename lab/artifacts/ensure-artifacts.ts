@@ -14,6 +14,7 @@ import { cassandra5Image } from './recipes/cassandra-5-image.ts'
 import { cassandraRootfs } from './recipes/cassandra-rootfs.ts'
 import { debianPackages } from './recipes/debian-packages.ts'
 import { infraImages } from './recipes/infra-images.ts'
+import { logind } from './recipes/logind.ts'
 import { mysqlImage } from './recipes/mysql-image.ts'
 import { networkPolicy } from './recipes/network-policy.ts'
 import { nodeImage } from './recipes/node-image.ts'
@@ -40,6 +41,7 @@ const RECIPES: readonly Recipe[] = [
   ami,
   networkPolicy,
   kubectl,
+  logind,
 ]
 
 /** Artifacts that may be missing in a complete cache. */
@@ -65,6 +67,8 @@ export interface Artifacts {
   readonly networkPolicy: string
   /** The executable. It exists only if it was asked for. */
   readonly kubectl: string
+  /** The executable that announces a shutdown to a kubelet. It exists only if it was asked for. */
+  readonly logind: string
 }
 
 export interface EnsureOptions {
@@ -128,6 +132,7 @@ export async function ensureArtifacts(options: EnsureOptions = {}): Promise<Arti
     ami: pathOf('ami'),
     networkPolicy: join(pathOf('network-policy'), 'network-policy'),
     kubectl: join(pathOf('kubectl'), 'kubectl'),
+    logind: join(pathOf('logind'), 'logind'),
   }
 }
 

@@ -15,6 +15,7 @@ export const RECIPE_NAMES = [
   'ami',
   'network-policy',
   'kubectl',
+  'logind',
 ] as const
 export type RecipeName = (typeof RECIPE_NAMES)[number]
 
@@ -36,6 +37,7 @@ export const BUILT_ON_DEMAND: readonly RecipeName[] = [
   ...Object.values(IMAGES_ON_DEMAND).filter((name) => name !== 'cassandra-5.0-image'),
   'network-policy',
   'kubectl',
+  'logind',
 ]
 
 /** Artifacts that no lab uses directly. They are built only when another artifact needs them. */

@@ -14,6 +14,7 @@ const labStatus = z.looseObject({
   timers: z.enum(['eks', 'short']).optional(),
   unkind: z.boolean().optional(),
   ec2: z.array(z.enum(EC2_TRAITS)).optional(),
+  rolePolicies: z.record(z.string(), z.string()).optional(),
   iamPolicy: z.string().optional(),
   networkPolicy: z.boolean().optional(),
   machines: z

@@ -2,14 +2,14 @@ import { spawnSync } from 'node:child_process'
 import { readFile } from 'node:fs/promises'
 import { Argument, Command, CommanderError, Option } from 'commander'
 import { ON_DEMAND } from '../artifacts/image-names.ts'
-import { type BootEvent, EC2_TRAITS, type Ec2Trait } from '../daemon/config.ts'
+import { type BootEvent, EC2_TRAITS, type Ec2Trait, ROLES } from '../daemon/config.ts'
 import { liveDaemon, removeLab } from '../daemon/remains.ts'
 import { DEFAULT_INSTANCE_TYPE, INSTANCE_TYPES } from '../ec2/instances/instance-types.ts'
 import { messageOf } from '../std/error-facts.ts'
 import { LabError, LabRefusal } from '../std/lab-error.ts'
 import { type LabPaths, labPaths } from '../std/paths.ts'
 import { readStatus, setCapacity } from './control.ts'
-import { ec2Traits, images, readPolicy, wholeNumber } from './parse-options.ts'
+import { ec2Traits, images, readPolicy, rolePolicy, wholeNumber } from './parse-options.ts'
 import { createProgress } from './progress.ts'
 
 const REFUSED_EXIT = 3
@@ -78,6 +78,11 @@ program
     'IAM policy of the access key that the lab hands out (default: everything is allowed)',
   )
   .option(
+    '--role-policy <role=file>',
+    `IAM policy of the role ${ROLES.map(({ name }) => name).join(' or ')}; repeat it for each (default: everything is allowed)`,
+    rolePolicy,
+  )
+  .option(
     '--images <names>',
     `images to build or pull, also while the lab is up: ${ON_DEMAND.join(',')}, or full names of images`,
     images,
@@ -100,7 +105,8 @@ program
         timers: flags.timers,
         unkind: flags.unkind,
         ec2: flags.ec2,
-        iamPolicy: flags.iamPolicy && (await readPolicy(flags.iamPolicy)),
+        iamPolicy: flags.iamPolicy && readPolicy(flags.iamPolicy),
+        rolePolicies: flags.rolePolicy,
         tied: flags.tied ?? false,
         seed: flags.seed,
         images: flags.images ?? [],
@@ -112,9 +118,7 @@ program
     else {
       console.log(`The lab ${access.reused ? 'was up already' : 'is up'}. Use it with:`)
       console.log(`  export KUBECONFIG=${access.kubeconfig}`)
-      const services = ['EC2', 'AUTO_SCALING', 'EKS', 'IAM', 'SCHEDULER', 'STS']
-      const endpoints = services.map((name) => `AWS_ENDPOINT_URL_${name}=${access.ec2Endpoint}`)
-      console.log(`  export ${endpoints.join(' ')} AWS_REGION=${access.region}`)
+      console.log(`  export AWS_ENDPOINT_URL=${access.ec2Endpoint} AWS_REGION=${access.region}`)
       console.log(
         `  export AWS_ACCESS_KEY_ID=${access.accessKeyId} AWS_SECRET_ACCESS_KEY=${access.secretAccessKey}`,
       )
@@ -305,6 +309,7 @@ interface UpFlags {
   unkind?: true
   ec2?: Ec2Trait[]
   iamPolicy?: string
+  rolePolicy?: Record<string, string>
   seed?: string
   images?: string[]
   networkPolicy?: true

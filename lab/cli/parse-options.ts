@@ -1,20 +1,33 @@
-import { readFile } from 'node:fs/promises'
+import { readFileSync } from 'node:fs'
 import { InvalidArgumentError } from 'commander'
 import { demandFor, ON_DEMAND } from '../artifacts/image-names.ts'
-import { EC2_TRAITS, type Ec2Trait } from '../daemon/config.ts'
+import { EC2_TRAITS, type Ec2Trait, ROLES } from '../daemon/config.ts'
 import { parsePolicy } from '../iam/policy.ts'
 import { messageOf } from '../std/error-facts.ts'
 import { LabRefusal } from '../std/lab-error.ts'
 
 /** A policy's JSON, if the lab can evaluate it. Throws LabRefusal. */
-export async function readPolicy(file: string): Promise<string> {
+export function readPolicy(file: string): string {
   try {
-    const json = await readFile(file, 'utf8')
+    const json = readFileSync(file, 'utf8')
     parsePolicy(json)
     return json
   } catch (error) {
     throw new LabRefusal(messageOf(error), { cause: error })
   }
+}
+
+/** Adds the policy of `ROLE=FILE` to those of other roles. */
+export function rolePolicy(
+  text: string,
+  others?: Readonly<Record<string, string>>,
+): Record<string, string> {
+  const names = ROLES.map(({ name }) => name)
+  const role = names.find((name) => text.startsWith(`${name}=`))
+  if (role === undefined) {
+    throw new InvalidArgumentError(`It must be ${names.join('=FILE or ')}=FILE.`)
+  }
+  return { ...others, [role]: readPolicy(text.slice(role.length + 1)) }
 }
 
 export function wholeNumber(text: string): number {

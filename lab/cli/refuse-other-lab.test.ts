@@ -20,6 +20,7 @@ const ANY: WantedLab = {
   unkind: undefined,
   ec2: undefined,
   iamPolicy: undefined,
+  rolePolicies: undefined,
   networkPolicy: undefined,
 }
 
@@ -47,6 +48,7 @@ describe('a lab that is up', () => {
     [{ unkind: true }, 'faults that act at once'],
     [{ ec2: ['eventual'] }, 'an EC2 API that is eventual,throttled'],
     [{ iamPolicy: '{}' }, 'another IAM policy, or with none'],
+    [{ rolePolicies: { 'zonefall-heal': '{}' } }, 'other policies for its roles, or with none'],
     [{ networkPolicy: true }, 'NetworkPolicies that nothing enforces'],
   ])('is refused by who wants %o', (wanted, what) => {
     expect(refusal(wanted)).toBe(`the lab default is up with ${what}`)

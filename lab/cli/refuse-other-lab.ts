@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util'
 import { LabRefusal } from '../std/lab-error.ts'
 import type { LabStatus } from './control.ts'
 
@@ -9,6 +10,7 @@ export interface WantedLab {
   readonly unkind: boolean | undefined
   readonly ec2: readonly string[] | undefined
   readonly iamPolicy: string | undefined
+  readonly rolePolicies: Readonly<Record<string, string>> | undefined
   readonly networkPolicy: boolean | undefined
 }
 
@@ -41,6 +43,9 @@ export function refuseOtherLab(name: string, wanted: WantedLab, lab: LabStatus):
   }
   if (differs(wanted.iamPolicy, iamPolicy)) {
     refuse('another IAM policy, or with none', 'omit --iam-policy')
+  }
+  if (wanted.rolePolicies && !isDeepStrictEqual(wanted.rolePolicies, lab.rolePolicies)) {
+    refuse('other policies for its roles, or with none', 'omit --role-policy')
   }
   if (differs(wanted.networkPolicy, networkPolicy)) {
     refuse('NetworkPolicies that nothing enforces', 'omit --network-policy')

@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs'
 import { rename, rm } from 'node:fs/promises'
 import { randomBytes } from 'node:crypto'
 import { z } from 'zod'
@@ -15,7 +16,7 @@ import { DEFAULT_INSTANCE_TYPE } from '../ec2/instances/instance-types.ts'
 import { cgroups } from '../machine/cgroups.ts'
 import type { Timers } from '../cluster/timers.ts'
 import { REGION } from '../network/vpc.ts'
-import { loadedImages } from '../registry/load-image.ts'
+import { loadedImages, loadedLayout } from '../registry/load-image.ts'
 import { pullMissing } from '../registry/pull-missing.ts'
 import { imageTable } from '../registry/registry.ts'
 import { lock } from '../std/lock.ts'
@@ -44,6 +45,8 @@ export interface UpOptions {
    * JSON of the policy for the harness's key. Default: that of the lab that is up already, or none.
    */
   readonly iamPolicy: string | undefined
+  /** The same for roles, by their names. */
+  readonly rolePolicies: Readonly<Record<string, string>> | undefined
   readonly tied: boolean
   readonly seed: string | undefined
   /** Images to build, or to pull from their registry if the lab doesn't have them. */
@@ -112,6 +115,7 @@ export async function up(
   await rename(paths.logs, `${paths.logs}.previous`).catch(() => undefined)
   const { zones = DEFAULT_ZONES, timers = 'eks', unkind = false, networkPolicy } = options
   const onDemand = networkPolicy ? [...wanted, 'network-policy' as const] : wanted
+  if (unkind) onDemand.push('logind')
   await installPackages(onDemand, onEvent)
   const artifacts = await ensureArtifacts({ onDemand, onProgress })
   await pruneCache(onEvent)
@@ -128,6 +132,7 @@ export async function up(
         ec2: [...(options.ec2 ?? (unkind ? EC2_TRAITS : []))],
         seed: options.seed ?? randomBytes(4).toString('hex'),
         tied: options.tied,
+        rolePolicies: options.rolePolicies ?? {},
         ...(options.iamPolicy === undefined ? {} : { iamPolicy: options.iamPolicy }),
         artifacts: {
           binaries: artifacts.binaries,
@@ -136,6 +141,7 @@ export async function up(
           imageLayouts: [...artifacts.imageLayouts],
           loadedImages: loadedImages(),
           ami: artifacts.ami,
+          logind: artifacts.logind,
           ...(networkPolicy ? { networkPolicy: artifacts.networkPolicy } : {}),
         },
       },
@@ -216,7 +222,8 @@ function accessTo(
     ...(lab.iamPolicy === undefined ? LAB_CREDENTIALS : RESTRICTED_CREDENTIALS),
     logs: paths.logs,
     kubernetesVersion: GO_MODULES['k8s.io/kubernetes'].version,
-    images: imageTable(),
+    // An image that the user has loaded replaces the lab's own.
+    images: imageTable().filter(({ name }) => !existsSync(loadedLayout(name))),
     differences: differencesOf(lab),
     reused: lab.reused,
   }

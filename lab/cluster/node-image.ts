@@ -9,6 +9,7 @@ import { instanceType } from '../ec2/instances/instance-types.ts'
 import { nodeShape } from './node-shape.ts'
 import { type Timers, TIMERS } from './timers.ts'
 import { CONTROL_PLANE_IP, DNS_SERVICE_IP, POD_CIDR, REGION, SERVICE_CIDR } from '../network/vpc.ts'
+import { run } from '../std/run.ts'
 import { awsEnvironment, type ControlPlane } from './control-plane.ts'
 
 /** The image of machines that join the cluster, like those of an EKS-optimised AMI. */
@@ -21,12 +22,17 @@ const SANDBOX_IMAGE = 'registry.k8s.io/pause:3.10'
 const CONTROLLER_MANAGER_PORT = 10257
 const DRIVER_SOCKET = '/var/lib/kubelet/plugins/ebs.csi.aws.com/csi.sock'
 const REGISTRATION_DIR = '/var/lib/kubelet/plugins_registry'
+const IPAM_PLUGIN = 'reuse-address'
+/** As on EKS since 1.34 (awslabs/amazon-eks-ami, nodeadm/internal/kubelet/config.go). */
+const GRACEFUL_SHUTDOWN = { shutdownGracePeriod: '150s', shutdownGracePeriodCriticalPods: '30s' }
 
 export interface NodeImageOptions {
   readonly rootfs: string
   readonly bin: string
   /** Path of the program that enforces NetworkPolicies. Without it, they have no effect. */
   readonly networkPolicy?: string
+  /** If given, nodes pull all images, and this program announces a shutdown to their kubelets. */
+  readonly unkind?: { readonly logind: string }
   readonly ec2Endpoint: string
   readonly timers: Timers
   /** Port of the image registry on the control plane's address. */
@@ -51,7 +57,7 @@ export function nodeImage(options: NodeImageOptions): MachineImage {
         Object.entries(files).map(async ([path, content]) => {
           const file = join(site.rootDisk, path)
           await mkdir(dirname(file), { recursive: true })
-          await writeFile(file, content, { mode: 0o600 })
+          await writeFile(file, content, { mode: content.startsWith('#!') ? 0o700 : 0o600 })
         }),
       )
       return {
@@ -61,17 +67,30 @@ export function nodeImage(options: NodeImageOptions): MachineImage {
           ...(options.networkPolicy === undefined
             ? []
             : [{ source: options.networkPolicy, target: '/opt/zonefall/network-policy' }]),
-          ...(await options.seedContainerd(join(site.folder, 'var/lib/containerd'))).map(
-            (bind) => ({
-              source: bind.source,
-              target: bind.target.replace(site.folder, ''),
-            }),
-          ),
+          ...(options.unkind
+            ? [{ source: options.unkind.logind, target: '/opt/zonefall/logind' }]
+            : []),
+          ...(await imageStore(options, site)),
         ],
       }
     },
   }
 }
+
+/** Prepares containerd's folder: with the AMI's images, or as an empty disk that init.sh mounts. */
+async function imageStore(
+  options: NodeImageOptions,
+  { folder }: MachineSite,
+): Promise<{ source: string; target: string }[]> {
+  if (options.unkind) {
+    await run`mkfs.ext4 -q -E lazy_itable_init,lazy_journal_init ${join(folder, 'containerd.img')} 20G`
+    return []
+  }
+  const binds = await options.seedContainerd(join(folder, 'var/lib/containerd'))
+  return binds.map(({ source, target }) => ({ source, target: target.replace(folder, '') }))
+}
+
+const script = (path: string): Promise<string> => readFile(join(import.meta.dirname, path), 'utf8')
 
 async function nodeFiles(
   options: NodeImageOptions,
@@ -84,11 +103,15 @@ async function nodeFiles(
     plane.kubeconfig(`system:node:${name}`, 'system:nodes'),
     plane.kubeconfig('system:kube-proxy'),
     plane.ca.issue({ commonName: name, usage: 'server', hosts: [name, spec.privateIp] }),
-    readFile(join(import.meta.dirname, '../machine/services.sh'), 'utf8'),
+    script('../machine/services.sh'),
   ])
+  const unkind = options.unkind
+    ? `SHUTDOWN_GRACE=${GRACEFUL_SHUTDOWN.shutdownGracePeriod}\n${await script('unkind-node.sh')}`
+    : ''
   return {
     'opt/zonefall/services.sh': services,
-    'opt/zonefall/image.sh': imageScript(options, spec),
+    'opt/zonefall/image.sh': unkind + imageScript(options, spec),
+    [`usr/lib/cni/${IPAM_PLUGIN}`]: await script('../network/reuse-address.sh'),
     'etc/machine-id': `${spec.instanceId.slice(2).padStart(32, '0')}\n`,
     'etc/hosts': `127.0.0.1 localhost\n${spec.privateIp} ${name}\n`,
     // AWS's resolver has the VPC's base address + 2. In the lab, that is the control plane's
@@ -105,7 +128,7 @@ async function nodeFiles(
     ...(options.networkPolicy === undefined
       ? {}
       : { 'etc/kubernetes/network-policy.kubeconfig': await plane.kubeconfig('network-policy') }),
-    'etc/kubernetes/kubelet.yaml': kubeletConfig(spec, site, options.timers),
+    'etc/kubernetes/kubelet.yaml': kubeletConfig(spec, site, options),
   }
 }
 
@@ -175,9 +198,7 @@ function cniConfig(podCidr: string): string {
         hairpinMode: true,
         mtu: 1500,
         ipam: {
-          // Gives out addresses in turn, so that none is reused soon: Cassandra refuses an address
-          // that another host id had a minute ago.
-          type: 'host-local',
+          type: IPAM_PLUGIN,
           ranges: [[{ subnet: podCidr }]],
           routes: [{ dst: '0.0.0.0/0' }],
         },
@@ -198,7 +219,11 @@ export function cgroupSettings(version: 1 | 2, cgroup: string): Record<string, u
       { failCgroupV1: false, cgroupDriver, cgroupRoot: `/${cgroup}` }
 }
 
-function kubeletConfig(spec: MachineSpec, site: MachineSite, timers: Timers): string {
+function kubeletConfig(
+  spec: MachineSpec,
+  site: MachineSite,
+  { timers, unkind }: NodeImageOptions,
+): string {
   const totalMiB = Math.floor(totalmem() / 2 ** 20)
   const shape = nodeShape(instanceType(spec.instanceType))
   return stringify({
@@ -235,6 +260,7 @@ function kubeletConfig(spec: MachineSpec, site: MachineSite, timers: Timers): st
     // With the default of 10 s, it takes that long until the kubelet reports a volume as in use.
     nodeStatusUpdateFrequency: '1s',
     ...TIMERS[timers].kubelet,
+    ...(unkind ? GRACEFUL_SHUTDOWN : {}),
     serializeImagePulls: false,
   })
 }

@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import type { Role } from '../iam/role.ts'
 
 /**
  * File descriptors that the daemon inherits: two sockets opened in the host's network, and the
@@ -11,6 +12,15 @@ export const DESCRIPTORS = { apiServer: 3, ec2: 4, progress: 5 } as const
  */
 export const EC2_TRAITS = ['throttled', 'eventual'] as const
 export type Ec2Trait = (typeof EC2_TRAITS)[number]
+
+/**
+ * The roles for schedules that end a fault, and for FIS. On AWS, users create them as in
+ * docs/eks.md.
+ */
+export const ROLES: readonly Role[] = [
+  { name: 'zonefall-heal', trusts: ['scheduler.amazonaws.com'] },
+  { name: 'zonefall-fis', trusts: ['fis.amazonaws.com'] },
+]
 
 /** The configuration that the launcher passes to the daemon in `ZONEFALL_LAB_CONFIG`. */
 export const daemonConfig = z.strictObject({
@@ -29,6 +39,8 @@ export const daemonConfig = z.strictObject({
    * everything.
    */
   iamPolicy: z.string().optional(),
+  /** JSON of the policies of roles, by name. A role without one may do everything. */
+  rolePolicies: z.record(z.string(), z.string()),
   /** Ports of the inherited sockets on the host's 127.0.0.1. */
   ports: z.strictObject({ apiServer: z.int(), ec2: z.int() }),
   /** If true, the daemon ends when its standard input ends. */
@@ -41,6 +53,8 @@ export const daemonConfig = z.strictObject({
     /** Folder with the images that users have loaded. */
     loadedImages: z.string(),
     ami: z.string(),
+    /** Exists only for an unkind lab. */
+    logind: z.string(),
     /** Given when NetworkPolicies are to be enforced. */
     networkPolicy: z.string().optional(),
   }),

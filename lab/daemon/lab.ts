@@ -38,7 +38,7 @@ import { createKms } from '../kms/kms-service.ts'
 import { createScheduler } from '../scheduler/create-scheduler.ts'
 import type { LabError } from '../std/lab-error.ts'
 import type { LabPaths } from '../std/paths.ts'
-import { type DaemonConfig, DESCRIPTORS } from './config.ts'
+import { type DaemonConfig, DESCRIPTORS, ROLES } from './config.ts'
 import { CLUSTER_NAME, nodegroup } from './nodegroup.ts'
 
 const EC2_PORT = 8000
@@ -50,15 +50,6 @@ const REGISTRY_PORT = 5000
 const REQUEST_LIMIT = { burst: 20, perSecond: 10 }
 const EC2_LAG_MS = 1000
 const MACHINE_TIMEOUT_MS = 60_000
-
-/**
- * The roles for schedules that end a fault, and for FIS. On AWS, users create them as in
- * docs/eks.md.
- */
-const ROLES: readonly Role[] = [
-  { name: 'zonefall-heal', trusts: ['scheduler.amazonaws.com'] },
-  { name: 'zonefall-fis', trusts: ['fis.amazonaws.com'] },
-]
 
 /** Runs a named step of the boot, and reports it and its time to the screen. */
 export type Steps = <T>(step: string, text: string, work: () => Promise<T>) => Promise<T>
@@ -104,6 +95,7 @@ export class Lab {
           rootfs: config.artifacts.nodeRootfs,
           bin: config.artifacts.binaries,
           ...(networkPolicy === undefined ? {} : { networkPolicy }),
+          ...(config.unkind ? { unkind: { logind: config.artifacts.logind } } : {}),
           ec2Endpoint,
           timers: config.timers,
           registryPort: REGISTRY_PORT,
@@ -183,10 +175,14 @@ export class Lab {
       eventLog,
     })
     this.#scaling = scaling
+    const roles = ROLES.map((role): Role => {
+      const policy = config.rolePolicies[role.name]
+      return policy === undefined ? role : { ...role, policies: [parsePolicy(policy)] }
+    })
     const scheduler = createScheduler({
       region: REGION,
       accountId: ACCOUNT_ID,
-      roles: ROLES,
+      roles,
       services: [ec2.service, scaling.service],
       seed: config.seed,
       eventLog,
@@ -194,13 +190,13 @@ export class Lab {
     const fis = createFis({
       region: REGION,
       accountId: ACCOUNT_ID,
-      roles: ROLES,
+      roles,
       ec2,
       seed: config.seed,
       eventLog,
     })
     for (const { service } of [scaling, scheduler, fis]) ec2.addService(service)
-    ec2.addService(createIam({ accountId: ACCOUNT_ID, roles: ROLES }))
+    ec2.addService(createIam({ accountId: ACCOUNT_ID, roles }))
     ec2.addService(createKms(ACCOUNT_ID))
     const { version } = GO_MODULES['k8s.io/kubernetes']
     ec2.addService(
@@ -239,6 +235,10 @@ export class Lab {
     await steps('add-ons', 'CoreDNS and the EBS CSI driver answering', () =>
       addonsReady(plane.api, wanted),
     )
+    if (config.unkind) {
+      // A real cluster has pulled the images of its add-ons long before a run.
+      await Promise.all(machines.all.map((one) => one.run(['sync', '-f', '/var/lib/containerd'])))
+    }
     if (networkPolicy === undefined) return
     await steps('network-policy', 'NetworkPolicies enforced on each machine', () =>
       Promise.all(machines.all.map((machine) => policiesEnforced(machine, paths.logs))),
@@ -260,6 +260,7 @@ export class Lab {
       timers: this.config.timers,
       unkind: this.config.unkind,
       ec2: this.config.ec2,
+      rolePolicies: this.config.rolePolicies,
       iamPolicy: this.config.iamPolicy,
       networkPolicy: this.config.artifacts.networkPolicy !== undefined,
       kubeconfig: this.paths.kubeconfig,

@@ -75,6 +75,10 @@ for folder in var/lib/containerd var/lib/kubelet; do
   mkdir -p "$MACHINE/$folder" "$ROOT/$folder"
   mount --bind "$MACHINE/$folder" "$ROOT/$folder"
 done
+# On a disk of its own, the image store loses in a power cut what was not synced.
+if [ -f "$MACHINE/containerd.img" ]; then
+  mount -o loop,noinit_itable "$MACHINE/containerd.img" "$ROOT/var/lib/containerd"
+fi
 for bind in $BINDS; do
   IFS=: read -r source target mode <<< "$bind"
   if [ -d "$source" ]; then

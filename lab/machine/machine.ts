@@ -33,8 +33,11 @@ export interface MachineOptions {
 }
 
 const INIT = join(import.meta.dirname, 'init.sh')
-/** `services.sh` needs at most 10 s to end all processes with SIGTERM. The rest is a reserve. */
-const SHUTDOWN_TIMEOUT_MS = 20_000
+/**
+ * A kubelet may take 150 s to end its pods. Then `services.sh` needs at most 10 s to end all other
+ * processes. The rest is a reserve.
+ */
+const SHUTDOWN_TIMEOUT_MS = 170_000
 
 /**
  * One EC2 instance: a process with PID 1 in its own namespaces, on an overlay of the machine's

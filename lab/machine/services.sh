@@ -16,9 +16,12 @@ service() { # name, command …
   ) &
 }
 
+before_shutdown() { :; } # an image may replace this
+
 shut_down() {
   stopping=1
   trap '' TERM
+  before_shutdown
   # What systemd does at the end: TERM to everything, a bounded wait, then off. PID 1 is spared by kill -1.
   kill -TERM -1
   for _ in $(seq 1 100); do

@@ -5,5 +5,9 @@ it('names its own images of the same software', () => {
   expect(wayOn('ghcr.io/cloudnative-pg/postgresql:16.4')).toMatch(
     /^Name ghcr\.io\/cloudnative-pg\/postgresql:17, or load it/,
   )
-  expect(wayOn('mysql:8.4')).toMatch(/^Name .*mysql:5\.7 or .*mysql:8\.0, or load it/)
+  expect(wayOn('mysql:9.1')).toMatch(/^Name .*mysql:5\.7 or .*mysql:8\.\d, or load it/)
+})
+
+it('says where the images of Bitnami have moved', () => {
+  expect(wayOn('bitnami/mysql:8.4.5')).toContain('bitnamilegacy/mysql:8.4.5')
 })

@@ -54,5 +54,9 @@ export function wayOn(name: string): string {
     .map((row) => row.name)
     .filter((own) => repository(own) === repository(name))
   const load = 'load it from an archive: npx zonefall lab load FILE.tar'
+  const bitnami = /(?:^|\/)bitnami\/([^/]+)$/.exec(name)?.[1]
+  if (bitnami !== undefined) {
+    return `Bitnami has moved its images with a version: try docker.io/bitnamilegacy/${bitnami}, or ${load}`
+  }
   return similar.length === 0 ? `To have it, ${load}` : `Name ${similar.join(' or ')}, or ${load}`
 }

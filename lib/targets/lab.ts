@@ -20,6 +20,8 @@ export interface LabTargetOptions {
   readonly unkind?: boolean
   /** Path of the IAM policy for the lab's key; by default the key may do everything. */
   readonly iamPolicy?: string
+  /** The same for the roles `zonefall-heal` and `zonefall-fis`, by name. */
+  readonly rolePolicies?: Readonly<Record<string, string>>
   /**
    * Difficulties of the real EC2 that the lab imitates: `throttled` and `eventual`; default: none.
    */
@@ -102,6 +104,10 @@ async function startLab(
     ...(options.timers === undefined ? [] : ['--timers', options.timers]),
     ...(options.unkind ? ['--unkind'] : []),
     ...(options.iamPolicy === undefined ? [] : ['--iam-policy', options.iamPolicy]),
+    ...Object.entries(options.rolePolicies ?? {}).flatMap((one) => [
+      '--role-policy',
+      one.join('='),
+    ]),
     ...(options.ec2 === undefined ? [] : ['--ec2', options.ec2.join(',')]),
     ...(options.networkPolicy ? ['--network-policy'] : []),
     ...(options.images?.length ? ['--images', options.images.join(',')] : []),

@@ -1,20 +1,18 @@
-# Charts seldom bring StorageClasses, because clusters on AWS have them: gp2 comes with EKS, and gp3
-# is what most people add and make the default.
+# gp2 is the class that comes with EKS: in-tree, and since 1.30 not the default. Most people add gp3.
 apiVersion: storage.k8s.io/v1
 kind: StorageClass
 metadata:
   name: gp2
-provisioner: ebs.csi.aws.com
+provisioner: kubernetes.io/aws-ebs
 parameters:
   type: gp2
+  fsType: ext4
 volumeBindingMode: WaitForFirstConsumer
 ---
 apiVersion: storage.k8s.io/v1
 kind: StorageClass
 metadata:
   name: gp3
-  annotations:
-    storageclass.kubernetes.io/is-default-class: 'true'
 provisioner: ebs.csi.aws.com
 parameters:
   type: gp3
