@@ -2,6 +2,7 @@ import { join } from 'node:path'
 import { PROJECT_ROOT } from '../engine/collect.ts'
 import { findNeeded } from '../engine/find-secrets.ts'
 import { neededObjects } from '../engine/needed-secrets.ts'
+import { withLabClass } from '../engine/lab-class.ts'
 import { placeManifests } from '../engine/place-manifests.ts'
 import { FUTURE_RUN_ID } from '../engine/planned-calls.ts'
 import type { Cluster } from '../kube/cluster.ts'
@@ -59,7 +60,8 @@ export async function planSystem(
   },
 ): Promise<PlannedSystem> {
   const { path = join(PROJECT_ROOT, 'manifests', system), cluster } = options
-  const objects = placeManifests(await loadManifests(path), target, FUTURE_RUN_ID)
+  const placed = placeManifests(await loadManifests(path), target, FUTURE_RUN_ID)
+  const { objects } = await withLabClass(placed, target, cluster)
   const database = databaseOf(system) ?? { port: 0, title: system }
   const workload = workloadOf(objects, database, target.namespace)
   const login = { setup: system, given: options.access }

@@ -1,6 +1,7 @@
 import type { V1PersistentVolume, V1PersistentVolumeClaim } from '@kubernetes/client-node'
 import { isClaimNameOf } from '../kube/claim-selector.ts'
 import { orAbsent } from '../kube/cluster.ts'
+import { volumeIdOf } from '../kube/volume-source.ts'
 import type { UndoOf } from '../model/journal.ts'
 import { describeRemains, isOurs, unlessReplaced, untilGone, type UndoTools } from './undo-tools.ts'
 
@@ -105,7 +106,7 @@ async function volumesOf(
 async function awaitVolumeGone(volume: V1PersistentVolume, tools: UndoTools): Promise<void> {
   const { core } = tools.cluster
   const name = volume.metadata?.name ?? ''
-  const handle = volume.spec?.csi?.volumeHandle
+  const handle = volumeIdOf(volume)
   const retained = volume.spec?.persistentVolumeReclaimPolicy === 'Retain'
   const isMade = volume.metadata?.annotations?.[PROVISIONED_BY] !== undefined
   if (retained) await orAbsent(core.deletePersistentVolume({ name }))

@@ -1,6 +1,7 @@
 import type { V1Pod } from '@kubernetes/client-node'
 import { type Cluster, orAbsent } from '../kube/cluster.ts'
 import { instanceIdOf } from '../kube/node-state.ts'
+import { volumeIdOf } from '../kube/volume-source.ts'
 import { InconclusiveError } from '../model/errors.ts'
 import type { MountedVolume } from '../model/journal.ts'
 import { statusOfContainer } from './container-process.ts'
@@ -92,7 +93,7 @@ async function volumeBehind(
   const volume = found.spec?.volumeName
   const pv =
     volume === undefined ? undefined : await cluster.core.readPersistentVolume({ name: volume })
-  const volumeId = pv?.spec?.csi?.volumeHandle
+  const volumeId = volumeIdOf(pv)
   const { items } = await cluster.storage.listVolumeAttachment()
   const attachment = items.find(
     ({ spec }) => spec.nodeName === node && spec.source.persistentVolumeName === volume,

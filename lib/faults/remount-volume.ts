@@ -4,6 +4,7 @@ import type { Ec2 } from '../aws/ec2.ts'
 import { untilSettled } from '../aws/settled.ts'
 import { type Cluster, orAbsent, statusOf } from '../kube/cluster.ts'
 import { cordon, uncordon } from '../kube/cordon.ts'
+import { volumeIdOf } from '../kube/volume-source.ts'
 import type { MountedVolume } from '../model/journal.ts'
 import { until } from '../std/poll.ts'
 import { writeFailure } from './io-probe.ts'
@@ -73,7 +74,7 @@ async function mountsOf(
 ): Promise<{ container: string; path: string }[]> {
   const pod = await orAbsent(cluster.core.readNamespacedPod({ namespace, name }))
   const { items } = await cluster.core.listPersistentVolume()
-  const claim = items.find(({ spec }) => spec?.csi?.volumeHandle === volumeId)?.spec?.claimRef?.name
+  const claim = items.find((item) => volumeIdOf(item) === volumeId)?.spec?.claimRef?.name
   const volume = pod?.spec?.volumes?.find(
     ({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName === claim,
   )?.name

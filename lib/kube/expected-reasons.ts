@@ -10,6 +10,7 @@ import { podsOn, shortagesOf } from './room.ts'
 import { checkSums, type Reason, type SchedulerExplanation } from './scheduler-explanation.ts'
 import { UNSCHEDULABLE_TAINT, untolerated } from './taints.ts'
 import { isSelected, matchesTerms, nodeMatchesVolume } from './volume-affinity.ts'
+import { driverOfVolume } from './volume-source.ts'
 
 /** The reasons for which a node may be refused, in the present state of the cluster. */
 export interface NodeReasons {
@@ -160,7 +161,7 @@ function isFullOfVolumes(
         .map(({ spec }) => spec.source.persistentVolumeName),
     )
     const added = volumes.filter(
-      ({ metadata, spec }) => spec?.csi?.driver === driver && !there.has(metadata?.name),
+      (volume) => driverOfVolume(volume) === driver && !there.has(volume.metadata?.name),
     )
     return added.length > 0 && there.size + added.length > allocatable.count
   })

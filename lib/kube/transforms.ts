@@ -1,13 +1,9 @@
 import { PreflightError } from '../model/errors.ts'
 import { mapStrings } from './map-strings.ts'
 import type { ManifestObject } from './manifests.ts'
+import { nameClass } from './name-class.ts'
 import { ownNames } from './own-names.ts'
-import {
-  CLASS_ANNOTATION,
-  DEFAULT_CLASS_ANNOTATIONS,
-  defaultClassOf,
-  storageClassOf,
-} from './storage-class.ts'
+import { CLASS_ANNOTATION, DEFAULT_CLASS_ANNOTATIONS, defaultClassOf } from './storage-class.ts'
 
 /** The namespace, the suffix and the labels that a run gives to the objects of manifests. */
 export interface Retargeting {
@@ -221,20 +217,7 @@ function withNamedClasses(manifests: readonly ManifestObject[]): readonly Manife
     object.kind === 'StorageClass' ? [object] : [],
   )
   const name = defaultClassOf(classes)?.metadata.name
-  if (name === undefined) return manifests
-  return manifests.map(({ object, origin }) => {
-    const copy: ManifestObject['object'] & Claiming = structuredClone(object)
-    const claims = copy.kind === 'PersistentVolumeClaim' ? [copy] : copy.spec?.volumeClaimTemplates
-    for (const claim of claims ?? []) {
-      if (storageClassOf(claim) === undefined)
-        claim.spec = { ...claim.spec, storageClassName: name }
-    }
-    return { origin, object: copy }
-  })
-}
-
-interface Claiming {
-  spec?: { storageClassName?: string; volumeClaimTemplates?: Claiming[] }
+  return name === undefined ? manifests : nameClass(manifests, name)
 }
 
 const EBS_DRIVERS = new Set(['ebs.csi.aws.com', 'ebs.csi.eks.amazonaws.com'])

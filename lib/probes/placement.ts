@@ -2,6 +2,7 @@ import type { V1Node, V1PersistentVolume, V1Pod } from '@kubernetes/client-node'
 import { type Cluster, orAbsent } from '../kube/cluster.ts'
 import { isPodReady } from '../kube/pod-state.ts'
 import { zoneOfNode, zonesOfVolume } from '../kube/volume-affinity.ts'
+import { volumeIdOf } from '../kube/volume-source.ts'
 
 /** The places of a pod and its volumes; those that don't exist yet are absent. */
 export interface Placement {
@@ -59,9 +60,7 @@ export async function readVolume(
     volumeName === undefined
       ? undefined
       : await orAbsent(cluster.core.readPersistentVolume({ name: volumeName }))
-  const { csi, awsElasticBlockStore: inTree } = volume?.spec ?? {}
-  // `aws://us-east-1a/vol-…` in the in-tree form.
-  const volumeId = csi?.volumeHandle ?? inTree?.volumeID.split('/').at(-1)
+  const volumeId = volumeIdOf(volume)
   return {
     claim,
     ...(found?.metadata?.uid === undefined ? {} : { claimUid: found.metadata.uid }),

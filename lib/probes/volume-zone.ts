@@ -1,5 +1,6 @@
 import type { V1CSINode, V1Node, V1StorageClass } from '@kubernetes/client-node'
 import { isZoneKey } from '../kube/volume-affinity.ts'
+import { driverOfClass } from '../kube/volume-source.ts'
 
 /** The objects that the external-provisioner reads when it chooses a zone for a claim. */
 export interface ProvisionerView {
@@ -94,7 +95,7 @@ function requisiteTerms({ storageClass, csiNodes, nodes }: ProvisionerView): Ter
   const keys = csiNodes
     .flatMap(({ spec }) => spec.drivers)
     .find(
-      ({ name, topologyKeys }) => name === storageClass.provisioner && topologyKeys?.length,
+      ({ name, topologyKeys }) => name === driverOfClass(storageClass) && topologyKeys?.length,
     )?.topologyKeys
   if (!keys) return []
   return distinctSorted(

@@ -92,7 +92,9 @@ export class Deployment {
     const step = <T>(text: string, work: () => Promise<T>): Promise<T> =>
       run.timeline.span('step', { scenario, text }, work)
     const read = await step(`read ${setupPath(run, file)}`, async () => {
-      const asWritten = await readSetup(run, file)
+      const asWritten = await readSetup(run, file, (text) =>
+        run.timeline.emit({ kind: NOTICE, text }),
+      )
       return seams.manifests(adoption?.change(asWritten) ?? asWritten)
     })
     const workload = workloadOf(read, database.facts, run.target.namespace)
