@@ -1,6 +1,7 @@
 import { InvalidArgumentError } from 'commander'
 import { join } from 'node:path'
 import { PROJECT_ROOT } from '../engine/collect.ts'
+import type { Shard } from '../engine/parts/shard.ts'
 import { nearest } from '../std/nearest.ts'
 
 /** The default folder for runs' folders. */
@@ -68,6 +69,15 @@ export function count(value: string): number {
   if (!/^[1-9]\d*$/.test(value))
     throw new InvalidArgumentError('It must be a whole number, 1 or more.')
   return Number(value)
+}
+
+/** Parses `1/3`. */
+export function shard(value: string): Shard {
+  const [, index, of] = /^([1-9]\d*)\/([1-9]\d*)$/.exec(value) ?? []
+  if (index === undefined || Number(index) > Number(of)) {
+    throw new InvalidArgumentError('It must look like 1/3, 2/3 or 3/3.')
+  }
+  return { index: Number(index), count: Number(of) }
 }
 
 /** Parses a name that Kubernetes takes for a namespace. */

@@ -1,5 +1,7 @@
-import { resolve } from 'node:path'
-import { Command } from 'commander'
+import { join, resolve } from 'node:path'
+import { Command, Option } from 'commander'
+import { mergeRuns } from '../engine/parts/merge.ts'
+import { runFolders } from '../engine/parts/read-parts.ts'
 import { compareRuns, comparisonLines } from '../report/compare.ts'
 import type { RunSummary } from '../model/summary.ts'
 import { findRun, readRun } from '../report/read-run.ts'
@@ -15,6 +17,7 @@ interface ReportFlags {
   readonly out: string
   readonly json?: boolean
   readonly against?: string
+  readonly merge?: readonly string[] | true
 }
 
 /** `zonefall report`. */
@@ -24,16 +27,29 @@ export function reportCommand(): Command {
     .argument('[run]', "a run's id, or the beginning of it")
     .option('--out <folder>', "folder with the runs' folders", DEFAULT_OUT)
     .option('--against <run>', 'print only what got worse since that run')
+    .addOption(
+      new Option(
+        '--merge [runs...]',
+        'write one report of several runs, such as shards, and exit with its code (default: all runs in --out)',
+      ).conflicts('against'),
+    )
     .option('--json', 'print JSON')
     .addHelpText(
       'after',
       `
 Examples:
   npx zonefall report 20261121-063012
-  npx zonefall report --against 20261121-063012      what got worse since then?`,
+  npx zonefall report --against 20261121-063012      what got worse since then?
+  npx zonefall report --merge --out shards           one report of all runs in shards/`,
     )
-    .action(async (run: string | undefined, flags: ReportFlags) => {
+    .action(async (named: string | undefined, flags: ReportFlags) => {
       const reportsDir = resolve(flags.out)
+      const run = flags.merge
+        ? await merge(
+            reportsDir,
+            [named, flags.merge].flat().filter((name) => typeof name === 'string'),
+          )
+        : named
       if (flags.against !== undefined) {
         const before = await readRun(await findRun(reportsDir, flags.against))
         const now = await readRun(await findRun(reportsDir, run))
@@ -50,6 +66,15 @@ Examples:
       const chosen = run === undefined ? {} : { run }
       await showRun({ reportsDir, stream: process.stdout, ...chosen })
     })
+}
+
+/** Writes one report of these runs, or of all, into a new folder beside them. Returns its id. */
+async function merge(reportsDir: string, names: readonly string[]): Promise<string> {
+  const named = await Promise.all(names.map((name) => findRun(reportsDir, name)))
+  const summary = await mergeRuns(names.length > 0 ? named : await runFolders(reportsDir))
+  await writeReports(join(reportsDir, summary.runId), summary)
+  process.exitCode = summary.exitCode
+  return summary.runId
 }
 
 interface ShowOptions {

@@ -1,22 +1,19 @@
 import { resolve } from 'node:path'
 import { Command, Option } from 'commander'
 import { neededOnLab } from '../databases/registry/facts.ts'
-import { accessOf, type Settings } from '../config/settings.ts'
 import { refuseAboveBudget } from '../cost/budget.ts'
 import { loadPrices } from '../cost/prices.ts'
 import { collectScenarios } from '../engine/collect.ts'
-import type { Goals } from '../engine/goals.ts'
 import { Interrupts } from '../engine/interrupts.ts'
 import { setupManifests, setupsOf } from '../engine/setup-manifests.ts'
 import { superviseRun } from '../engine/supervisor.ts'
-import { type ScenarioInfo, type Tier, TIERS } from '../model/scenario.ts'
+import { type ScenarioInfo, TIERS } from '../model/scenario.ts'
 import { createReporter } from '../report/terminal.ts'
 import { toReportJson } from '../report/json.ts'
-import { randomLetters } from '../std/ids.ts'
 import { redactData } from '../std/redact.ts'
-import { checkManifests, checkRequired, checkSabotage, nameManifests } from './check-options.ts'
-import { chooseScenarios } from './choose-scenarios.ts'
-import { chooseTarget, TARGETS, type TargetOptions, TIMERS } from './choose-target.ts'
+import { checkManifests, checkSabotage, nameManifests } from './check-options.ts'
+import { chooseRun, type RunRequest } from './choose-run.ts'
+import { chooseTarget, TARGETS, TIMERS } from './choose-target.ts'
 import { makePlan, type PlanOptions } from './make-plan.ts'
 import {
   amount,
@@ -27,19 +24,10 @@ import {
   namedPath,
   namespaceName,
   oneOf,
+  shard,
 } from './options.ts'
 
-interface RunFlags extends TargetOptions {
-  readonly tier?: Tier
-  readonly tags?: string[]
-  readonly require?: string[]
-  readonly seed?: string
-  readonly out: string
-  readonly keep: boolean
-  readonly fresh?: true
-  readonly manifests?: Record<string, string>
-  readonly timeLimit?: number
-  readonly parallel?: number
+interface RunFlags extends Omit<RunRequest, 'filters'> {
   readonly prices?: string
   readonly budgetUsd?: number
   readonly json?: boolean
@@ -56,6 +44,11 @@ export function runCommand(): Command {
       '--require <tags>',
       'count skipped scenarios with one of these tags as unknown: a,b',
       list,
+    )
+    .option('--shard <index/count>', 'run one of several parts that take about as long: 1/3', shard)
+    .option(
+      '--resume [run]',
+      "run the scenarios that an interrupted run didn't finish, and report both (default: the newest run)",
     )
     .option('--seed <seed>', 'repeat the random choices of another run')
     .option('--namespace <name>', 'namespace to deploy into', namespaceName)
@@ -96,19 +89,13 @@ Examples:
   npx zonefall run                                  the smoke tier on the lab
   npx zonefall run cassandra/cordon                 the scenarios of one file
   npx zonefall run --tier nightly --time-limit 1h
+  npx zonefall run --resume                         the rest of it
   npx zonefall run --target kubeconfig --context staging
 
 Exit codes: 0 pass, 1 a scenario failed, 2 a verdict is unknown, 3 refused before anything was
 touched, 4 something could not be undone, 5 the harness itself broke, 129/130/143 interrupted by SIGHUP/SIGINT/SIGTERM.`,
     )
     .action((filters: string[], flags: RunFlags) => run(filters, flags))
-}
-
-function goalsOf({ rto, rpo }: NonNullable<Settings['goals']>): Goals {
-  return {
-    ...(rto === undefined ? {} : { rtoMs: duration(rto) }),
-    ...(rpo === undefined ? {} : { rpoMs: rpo === 0 ? 0 : duration(rpo) }),
-  }
 }
 
 export function tierOption(
@@ -159,15 +146,22 @@ async function run(filters: readonly string[], flags: RunFlags): Promise<void> {
   const given = await nameManifests(flags.manifests ?? {}, filters)
   await checkManifests(given)
   const known = await collectScenarios()
-  const params = { ...flags, filters, manifests: given }
-  const { selected, tier, asksZoneLoss } = chooseScenarios(known, params)
-  checkRequired(flags.require ?? [], known)
-  const manifests = await checkManifests(given, selected)
+  const chosen = await chooseRun(known, { ...flags, filters, manifests: given, sabotage })
+  const { selected } = chosen
+  const { manifests, timers, unkind } = chosen.options
   const deployed = await Promise.all(
     setupsOf(selected).map((setup) => setupManifests(setup, manifests)),
   )
-  const target = await chooseTarget({ ...flags, images: neededOnLab(deployed.flat()) })
-  if (flags.budgetUsd !== undefined) await enforceBudget(known, params, flags.budgetUsd)
+  const target = await chooseTarget({
+    ...flags,
+    ...(timers && { timers }),
+    ...(unkind && { unkind }),
+    images: neededOnLab(deployed.flat()),
+  })
+  if (flags.budgetUsd !== undefined) {
+    const ids = selected.map(({ id }) => id)
+    await enforceBudget(known, { ...flags, filters: ids, manifests }, flags.budgetUsd)
+  }
 
   const reporter = createReporter({ stream: flags.json ? process.stderr : process.stdout })
   const interrupts = new Interrupts()
@@ -181,25 +175,11 @@ async function run(filters: readonly string[], flags: RunFlags): Promise<void> {
   )
   try {
     const { dir, summary } = await superviseRun({
+      ...chosen,
       target,
-      selected,
       reporter,
       interrupts,
-      seed: flags.seed ?? randomLetters(8),
       out: resolve(flags.out),
-      options: {
-        tier,
-        keep: flags.keep,
-        manifests,
-        access: accessOf(flags.settings ?? {}),
-        require: flags.require ?? [],
-        ...(flags.settings?.goals === undefined ? {} : { goals: goalsOf(flags.settings.goals) }),
-        ...(asksZoneLoss ? { asksZoneLoss } : {}),
-        ...(flags.fresh ? { fresh: true } : {}),
-        ...(sabotage === undefined ? {} : { sabotage }),
-        ...(flags.timeLimit === undefined ? {} : { timeLimitMs: flags.timeLimit }),
-        ...(flags.parallel === undefined ? {} : { parallel: flags.parallel }),
-      },
     })
     reporter.finish(summary, dir)
     if (flags.json) process.stdout.write(toReportJson(redactData(summary)))

@@ -7,6 +7,7 @@ import { fileStem } from './collect.ts'
 import { NOTICE, PROGRESS, timelineEventSchema } from '../model/timeline.ts'
 import { isErrno } from '../std/errno.ts'
 import { RUN_FILES } from './run.ts'
+import type { TimeLeft } from './time-left.ts'
 
 /** The workers' spans that are shown on the screen. */
 const SHOWN_SPANS = new Set(['step', 'deploy', 'teardown', 'heal'])
@@ -16,13 +17,21 @@ export class LiveFeed {
   readonly #followers: readonly Follower[]
   readonly #scenarios: ReadonlyMap<string, ScenarioInfo>
   readonly #reporter: Reporter
+  readonly #timeLeft: TimeLeft
+  readonly #beganMs = performance.now()
   /** Id of the scenario that is running in each file, by the file's stem. */
   readonly #running = new Map<string, string>()
   /** The results of one look at the two files, to be reported in the order of their times. */
   #found: { readonly atMs: number; readonly tell: () => void }[] = []
   #timer: NodeJS.Timeout | undefined
 
-  constructor(dir: string, scenarios: readonly ScenarioInfo[], reporter: Reporter) {
+  constructor(
+    dir: string,
+    scenarios: readonly ScenarioInfo[],
+    reporter: Reporter,
+    timeLeft: TimeLeft,
+  ) {
+    this.#timeLeft = timeLeft
     this.#scenarios = new Map(scenarios.map((info) => [info.id, info]))
     this.#reporter = reporter
     this.#followers = [
@@ -41,6 +50,7 @@ export class LiveFeed {
   }
 
   start(everyMs = 200): this {
+    this.#reporter.status(this.#timeLeft.text(0))
     this.#timer = setInterval(() => this.#look(), everyMs)
     return this
   }
@@ -61,6 +71,8 @@ export class LiveFeed {
   #onResult(result: ScenarioResult): void {
     this.#running.delete(fileStem(result.file))
     this.#reporter.scenarioFinished(result)
+    this.#timeLeft.end(result.id)
+    this.#reporter.status(this.#timeLeft.text(performance.now() - this.#beganMs))
   }
 
   #onEvent(event: TimelineEvent): void {

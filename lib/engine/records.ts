@@ -21,6 +21,8 @@ export const runOptionsSchema = z.object({
    * }`.
    */
   manifests: z.record(z.string(), z.string()),
+  /** SHA-256 of the objects in `manifests`. It shows whether two runs tested the same. */
+  manifestsDigest: z.string().exactOptional(),
   /** How to connect to databases, by the name of the setup that their manifests replace. */
   access: z.record(z.string(), databaseAccessSchema).exactOptional(),
   /** Limits for every fault; see `Goals`. */
@@ -39,6 +41,15 @@ export const runOptionsSchema = z.object({
   parallel: z.int().min(1).exactOptional(),
   /** The planted defect that ZONEFALL_SABOTAGE names. If the run finds it, its checks work. */
   sabotage: z.string().exactOptional(),
+  /** The options of the lab. */
+  timers: z.enum(['eks', 'short']).exactOptional(),
+  unkind: z.literal(true).exactOptional(),
+  /** `--shard`, and the scenarios of all shards. */
+  shard: z
+    .object({ index: z.int(), count: z.int(), all: z.array(scenarioInfoSchema) })
+    .exactOptional(),
+  /** Id of the run whose unfinished scenarios this one runs. */
+  resumes: z.string().exactOptional(),
 })
 export type RunOptions = z.infer<typeof runOptionsSchema>
 

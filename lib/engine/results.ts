@@ -36,15 +36,20 @@ export function assembleResults(
     const result =
       written.get(info.id) ??
       missingResult(info, events, whyMissing, scenariosBeside(stages, selected, info.file))
-    const tag = required.find((item) => result.tags.includes(item))
-    if (result.outcome !== 'skipped' || tag === undefined) return result
-    return {
-      ...result,
-      outcome: 'unknown',
-      errorClass: 'SkippedButRequired',
-      reason: `It was skipped, but --require ${tag} asks for it: ${result.reason ?? ''}`,
-    }
+    return withRequired(result, required)
   })
+}
+
+/** Makes a skipped scenario unknown if it has one of these tags. */
+export function withRequired(result: ScenarioResult, required: readonly string[]): ScenarioResult {
+  const tag = required.find((item) => result.tags.includes(item))
+  if (result.outcome !== 'skipped' || tag === undefined) return result
+  return {
+    ...result,
+    outcome: 'unknown',
+    errorClass: 'SkippedButRequired',
+    reason: `It was skipped, but --require ${tag} asks for it: ${result.reason ?? ''}`,
+  }
 }
 
 /** Ids of the scenarios that have no result yet. */

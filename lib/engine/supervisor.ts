@@ -23,6 +23,8 @@ import { takeResourceSnapshot } from './leaks.ts'
 import { judgeRoom } from './judge-room.ts'
 import { LiveFeed } from './live-feed.ts'
 import { machineFacts } from './machine-facts.ts'
+import { combine } from './parts/combine.ts'
+import { type Part, readParts } from './parts/read-parts.ts'
 import { checkBeforeStart } from './preflight/before-start.ts'
 import { clearForRun } from './preflight/for-run.ts'
 import { refuseUnfit } from './preflight/judge-manifests.ts'
@@ -33,6 +35,7 @@ import { recoverOthers, recoverRecorded } from './recover-others.ts'
 import { assembleResults, withoutResult } from './results.ts'
 import { createRun, type Run, RUN_FILES } from './run.ts'
 import { namespacesOf, planStages } from './stages.ts'
+import { TimeLeft } from './time-left.ts'
 import type { NewTimelineEvent } from './timeline.ts'
 import { ScenarioWorker, type WorkerEnd } from './worker.ts'
 import { answerZoneLoss } from './zone-loss.ts'
@@ -92,10 +95,13 @@ export async function superviseRun(options: SuperviseOptions): Promise<Supervise
         note: (text) => void early.push({ atMs: nowMs(), kind: 'preflight.note', text }),
       })
       await lease?.take(`run ${runId}`, (error) => interrupts.stopAtOnce(error), interrupts.first)
+      // Only now, because the clean-up above writes the report of a run that was killed.
+      const { resumes } = options.options
+      const earlier = resumes === undefined ? [] : await readParts(join(options.out, resumes))
       const run = await openNewRun(options, cleared, runId, startedAtEpochMs)
       for (const event of early) run.timeline.emit(event)
       try {
-        return await conductRun(run, options, cleared)
+        return await conductRun(run, options, cleared, earlier)
       } finally {
         run.close()
       }
@@ -175,10 +181,12 @@ async function openNewRun(
 /** Stands for the name of a run's own namespace, because that name needs the run's id. */
 export const AUTO_NAMESPACE = '<run>'
 
+/** @param earlier the runs that this one resumes */
 async function conductRun(
   run: Run,
   options: SuperviseOptions,
   started: StartedTarget,
+  earlier: readonly Part[],
 ): Promise<SuperviseResult> {
   const { interrupts, reporter } = options
   const { first, second } = interrupts
@@ -205,7 +213,7 @@ async function conductRun(
   }
   const end =
     prepared && !first.aborted
-      ? await attempt('vitest could not be run', () => runScenarios(run, options))
+      ? await attempt('vitest could not be run', () => runScenarios(run, options, earlier))
       : undefined
 
   const whyMissing = explainEnd(end, interrupts)
@@ -268,21 +276,48 @@ async function conductRun(
     logFiles: await filesBelow(join(run.dir, RUN_FILES.logs), run.dir),
   })
   run.timeline.emit({ kind: 'run.end', text: decideExit(ending).verdictText })
-  let summary = await summarize()
+  let summary = withOtherParts(run, await summarize(), earlier)
   try {
     await writeReports(run.dir, summary)
   } catch (error) {
     // The screen still shows the verdict, and the exit code shows that the report is missing.
     harnessErrors.push(`The reports could not be written: ${explainApiError(error)}`)
-    summary = await summarize()
+    summary = withOtherParts(run, await summarize(), earlier)
   }
   return { dir: run.dir, summary }
 }
 
-async function runScenarios(run: Run, options: SuperviseOptions): Promise<WorkerEnd> {
+/** Adds the results of the runs that this one resumes, and says if it is only a shard. */
+function withOtherParts(
+  { selected, options }: Run,
+  summary: RunSummary,
+  earlier: readonly Part[],
+): RunSummary {
+  const own = { selected: [...selected], options, summary }
+  const whole = earlier.length === 0 ? summary : combine([...earlier, own], summary)
+  const { shard } = options
+  return shard
+    ? { ...whole, verdictText: `Shard ${shard.index}/${shard.count}: ${whole.verdictText}` }
+    : whole
+}
+
+async function runScenarios(
+  run: Run,
+  options: SuperviseOptions,
+  earlier: readonly Part[],
+): Promise<WorkerEnd> {
   const { reporter, interrupts, selected, root } = options
-  const feed = new LiveFeed(run.dir, selected, reporter).start()
   const { timeLimitMs } = run.options
+  const total = (earlier[0] ?? run).selected.length
+  const timeLeft = new TimeLeft({
+    running: selected.filter((info) => unmetNeeds(info, run.target).length === 0),
+    target: run.target.kind,
+    total,
+    ended: total - selected.length,
+  })
+  const warning = timeLeft.warning(timeLimitMs)
+  if (warning !== undefined) reporter.message(warning)
+  const feed = new LiveFeed(run.dir, selected, reporter, timeLeft).start()
   const limit =
     timeLimitMs === undefined
       ? undefined

@@ -1,25 +1,80 @@
+import MEASURED from './measured-times.json' with { type: 'json' }
 import type { ScenarioInfo } from './scenario.ts'
+
+/** Times of runs on the lab. `node bench/measure-times.ts` writes them into measured-times.json. */
+export interface MeasuredTimes {
+  /** A run's time before its first scenario. */
+  readonly startSeconds: number
+  /** The time to deploy a database and to delete it, by setup. */
+  readonly deploySeconds: Readonly<Record<string, number>>
+  readonly scenarios: Readonly<Record<string, MeasuredScenario>>
+}
+
+export interface MeasuredScenario {
+  /** Without the deployment. */
+  readonly seconds: number
+  /** The next scenario has to deploy the database again. */
+  readonly endsDeployment?: boolean
+}
 
 /** The total time of scenarios that run one after another. */
 export interface RunTime {
-  /** Sum of the times that were measured on the lab. */
+  /** The time on the lab. */
   readonly typicalSeconds: number
-  /** Number of scenarios without a typical time. `typicalSeconds` doesn't include them. */
+  /** Number of scenarios without a measured or declared time. `typicalSeconds` doesn't include them. */
   readonly withoutTypicalSeconds: number
   /** An estimate for AWS, with the scenarios that have no typical time. */
   readonly onAwsSeconds: number
 }
 
+type Scenario = Pick<ScenarioInfo, 'id' | 'options'>
+
 /** The estimate for a scenario without a typical time. */
-const SECONDS_OF_ONE_THAT_DOES_NOT_SAY = 600
-/** EC2's states and EKS's timers take longer than the lab's. */
-const TIMES_AS_LONG_ON_AWS = 2
+const UNKNOWN_SECONDS = 600
+/** EC2's states and EKS's timers take longer than the lab's. This is a guess, not a measurement. */
+export const TIMES_AS_LONG_ON_AWS = 2
 
 /** The one estimate of a run's time. The plan, the cost and the check of credentials all use it. */
-export function estimateRunTime(scenarios: readonly Pick<ScenarioInfo, 'options'>[]): RunTime {
-  const said = scenarios.flatMap(({ options }) => options.typicalSeconds ?? [])
-  const typicalSeconds = said.reduce((sum, seconds) => sum + seconds, 0)
-  const withoutTypicalSeconds = scenarios.length - said.length
-  const all = typicalSeconds + withoutTypicalSeconds * SECONDS_OF_ONE_THAT_DOES_NOT_SAY
+export function estimateRunTime(
+  scenarios: readonly Scenario[],
+  measured: MeasuredTimes = MEASURED,
+): RunTime {
+  const known = knownSeconds(scenarios, measured).filter((seconds) => seconds !== undefined)
+  const start = scenarios.length === 0 ? 0 : measured.startSeconds
+  const typicalSeconds = known.reduce((sum, seconds) => sum + seconds, start)
+  const withoutTypicalSeconds = scenarios.length - known.length
+  const all = typicalSeconds + withoutTypicalSeconds * UNKNOWN_SECONDS
   return { typicalSeconds, withoutTypicalSeconds, onAwsSeconds: all * TIMES_AS_LONG_ON_AWS }
+}
+
+/** The seconds of each scenario on the lab if they run in this order, by id. */
+export function estimateEach(scenarios: readonly Scenario[]): Map<string, number> {
+  const known = knownSeconds(scenarios, MEASURED)
+  return new Map(scenarios.map(({ id }, index) => [id, known[index] ?? UNKNOWN_SECONDS]))
+}
+
+/** Whether a scenario can use the deployment of another. */
+export function deploysAlike(one: Scenario, other: Scenario): boolean {
+  const key = ({ id, options }: Scenario): string =>
+    JSON.stringify([setupOfId(id), options.env ?? {}])
+  return key(one) === key(other)
+}
+
+export function setupOfId(id: string): string {
+  return id.split('/')[0] ?? ''
+}
+
+/** A deployment counts for the scenario that makes it. A declared time includes one. */
+function knownSeconds(
+  scenarios: readonly Scenario[],
+  measured: MeasuredTimes,
+): (number | undefined)[] {
+  return scenarios.map((scenario, index) => {
+    const own = measured.scenarios[scenario.id]
+    if (!own) return scenario.options.typicalSeconds
+    const before = scenarios[index - 1]
+    const isDeployed =
+      before && deploysAlike(before, scenario) && !measured.scenarios[before.id]?.endsDeployment
+    return own.seconds + (isDeployed ? 0 : (measured.deploySeconds[setupOfId(scenario.id)] ?? 0))
+  })
 }

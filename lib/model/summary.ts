@@ -56,6 +56,25 @@ export const summarySchema = z.object({
   sabotage: z.string().exactOptional(),
   tier: z.enum(TIERS),
   results: z.array(scenarioResultSchema).readonly(),
+  /**
+   * The runs of a resumed or merged report, each with the scenarios whose result it gave. The times of
+   * a result count from the start of that run, and `durationMs` above is the sum of all runs.
+   */
+  parts: z
+    .array(
+      z.object({
+        runId: z.string(),
+        startedAt: z.string(),
+        seed: z.string(),
+        durationMs: z.number(),
+        scenarios: z.array(z.string()),
+      }),
+    )
+    .exactOptional(),
+  /** If a scenario began in several of these runs: the tries that are not in `results`. */
+  otherTries: z
+    .array(z.object({ id: z.string(), runId: z.string(), outcome: z.string(), reason: z.string() }))
+    .exactOptional(),
   /** The answer for each database, if the run tests the loss of a zone. */
   zoneLoss: z.array(zoneLossAnswerSchema).readonly().exactOptional(),
   /** Leftovers of the run, and objects that are missing after it; one sentence each. */

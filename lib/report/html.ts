@@ -9,6 +9,7 @@ import { anchorOf, measuresTable, openScenarios, whatToDo } from './html-open.ts
 import { STYLE } from './html-style.ts'
 import { timelineChart } from './html-timeline.ts'
 import { html, Markup } from './markup.ts'
+import { otherRunOf, triesText } from './parts.ts'
 import { pairSpans, type Span } from './spans.ts'
 import { boundText, formatDuration } from './text.ts'
 
@@ -40,7 +41,7 @@ export function toHtml(summary: RunSummary, events: readonly TimelineEvent[]): s
         </style>
       </head>
       <body>
-        ${header(summary)} ${problems(summary)} ${openScenarios(summary)}
+        ${header(summary)} ${problems(summary)} ${openScenarios(summary)} ${parts(summary)}
         <main>
           <h2>Scenarios</h2>
           <p class="soft key">
@@ -119,17 +120,40 @@ function problems(summary: RunSummary): Markup | undefined {
   </section>`
 }
 
+/** The runs of a resumed or merged report, and the scenarios that began in several of them. */
+function parts(summary: RunSummary): Markup | undefined {
+  if (!summary.parts) return undefined
+  return html`<section>
+    <h2>Runs in this report</h2>
+    <ul>
+      ${summary.parts.map(({ runId, durationMs }) => html`<li>${linkToRun(runId)} · ${formatDuration(durationMs)}</li>`)}
+    </ul>
+    ${tries(summary)}
+  </section>`
+}
+
+function tries(summary: RunSummary, id?: string): Markup {
+  return html`${triesText(summary, id).map((text) => reason(undefined, text))}`
+}
+
+function linkToRun(runId: string, anchor = ''): Markup {
+  return html`<a href="../${encodeURIComponent(runId)}/report.html#${anchor}">run ${runId}</a>`
+}
+
 function scenarioCard(
   result: ScenarioResult,
   summary: RunSummary,
   spans: readonly Span[],
   instants: readonly TimelineEvent[],
 ): Markup {
-  const chart = timelineChart(
-    spans.filter((span) => span.scenario === result.id && span.kind !== 'scenario'),
-    instants.filter((event) => event.scenario === result.id || isDuring(event, result)),
-    [result.startedAtMs, result.startedAtMs + result.durationMs],
-  )
+  const from = otherRunOf(summary, result.id)
+  const chart = from
+    ? undefined
+    : timelineChart(
+        spans.filter((span) => span.scenario === result.id && span.kind !== 'scenario'),
+        instants.filter((event) => event.scenario === result.id || isDuring(event, result)),
+        [result.startedAtMs, result.startedAtMs + result.durationMs],
+      )
   const why = result.outcome === 'pass' ? undefined : result.reason
   const took = result.outcome === 'skipped' ? [] : [formatDuration(result.durationMs)]
   const facts = [result.id, ...took, result.tags.join(', ')].join(' · ')
@@ -138,9 +162,12 @@ function scenarioCard(
       <h3>${result.title}</h3>
       <span class="word ${result.outcome}">${WORDS[result.outcome]}</span>
     </div>
-    <p class="soft">${facts}</p>
-    ${why === undefined ? undefined : reason(result.errorClass, why)} ${whatToDo(result, summary)}
-    ${numbersMarkup(result.numbers ?? [])} ${measured(measuresOf(result))}
+    <p class="soft">
+      ${facts}${from && html` · timeline in ${linkToRun(from.runId, anchorOf(result))}`}
+    </p>
+    ${tries(summary, result.id)} ${why === undefined ? undefined : reason(result.errorClass, why)}
+    ${whatToDo(result, summary)} ${numbersMarkup(result.numbers ?? [])}
+    ${measured(measuresOf(result))}
     ${result.evidence.length === 0 ? undefined : evidenceLists(result)}
     ${
       chart === undefined
@@ -229,7 +256,7 @@ function runTimeline(
   const known = new Set(summary.results.map((result) => result.id))
   const ofRun = (scenario?: string): boolean => scenario === undefined || !known.has(scenario)
   const scenarios: Span[] = summary.results
-    .filter((result) => result.durationMs > 0)
+    .filter((result) => result.durationMs > 0 && !otherRunOf(summary, result.id))
     .map((result) => ({
       kind: 'step',
       text: result.title,
@@ -243,7 +270,7 @@ function runTimeline(
     instants
       .filter((event) => event.source !== 'kubernetes' && ofRun(event.scenario))
       .slice(0, MAX_INSTANTS_OF_RUN),
-    [0, summary.durationMs],
+    [0, (summary.parts?.find(({ runId }) => runId === summary.runId) ?? summary).durationMs],
   )
   return chart === undefined
     ? undefined
@@ -304,12 +331,12 @@ function targetFacts({ target }: RunSummary): Markup {
 }
 
 function files(summary: RunSummary): Markup {
+  const isMerged = summary.parts?.every(({ runId }) => runId !== summary.runId)
   const names = [
     'junit.xml',
     'summary.md',
     'report.json',
-    summary.timelineFile,
-    summary.journalFile,
+    ...(isMerged ? [] : [summary.timelineFile, summary.journalFile]),
     ...summary.logFiles,
   ]
   return html`<section>

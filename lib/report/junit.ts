@@ -1,6 +1,7 @@
 import type { Evidence, ScenarioResult } from '../model/scenario.ts'
 import type { RunSummary } from '../model/summary.ts'
 import { numbersLine } from './fault-numbers.ts'
+import { otherRunOf, triesText } from './parts.ts'
 import { boundText, cleanLine, cleanText, formatValue } from './text.ts'
 
 /** The most UTF-16 units in one text of the file; long logs are in files beside it. */
@@ -17,14 +18,15 @@ const MESSAGE_LIMIT = 2_000
  * (surefire-test-report.xsd). It uses only elements and attributes that both allow.
  */
 export function toJunitXml(summary: RunSummary): string {
+  const toCase = (result: ScenarioResult): Case => scenarioCase(result, summary)
   const suites = [...Map.groupBy(summary.results, (result) => result.file)].map(([file, results]) =>
-    suiteXml(summary, file, results.map(scenarioCase), startOf(summary, results)),
+    suiteXml(summary, file, results.map(toCase), startOf(summary, results)),
   )
   const runCases = runProblems(summary)
   if (runCases.length > 0) {
     suites.push(suiteXml(summary, 'zonefall run', runCases, new Date(summary.startedAt)))
   }
-  const all = [...summary.results.map(scenarioCase), ...runCases]
+  const all = [...summary.results.map(toCase), ...runCases]
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
     element(
@@ -56,7 +58,7 @@ interface Case {
   readonly output: string
 }
 
-function scenarioCase(result: ScenarioResult): Case {
+function scenarioCase(result: ScenarioResult, summary: RunSummary): Case {
   const problem = scenarioProblem(result)
   return {
     name: result.title,
@@ -67,6 +69,7 @@ function scenarioCase(result: ScenarioResult): Case {
     output: [
       `scenario: ${result.id}`,
       `tags: ${result.tags.join(', ')}`,
+      ...triesText(summary, result.id),
       ...(result.numbers ?? []).map(numbersLine),
       ...evidenceLines(result),
     ].join('\n'),
@@ -193,8 +196,11 @@ function count(cases: readonly Case[], tag: 'failure' | 'error' | 'skipped'): nu
 }
 
 function startOf(summary: RunSummary, results: readonly ScenarioResult[]): Date {
-  const first = Math.min(...results.map((result) => result.startedAtMs))
-  return new Date(Date.parse(summary.startedAt) + first)
+  const starts = results.map(
+    ({ id, startedAtMs }) =>
+      Date.parse((otherRunOf(summary, id) ?? summary).startedAt) + startedAtMs,
+  )
+  return new Date(Math.min(...starts))
 }
 
 /** Seconds with three digits: both schemas read no exponents and no thousands separators. */

@@ -9,6 +9,7 @@ import {
   worstFirst,
 } from './explain.ts'
 import { numbersLine } from './fault-numbers.ts'
+import { triesText } from './parts.ts'
 import { cutLine } from './text.ts'
 
 const REASON_LIMIT = 400
@@ -20,7 +21,12 @@ const MARKS = { pass: '✅', fail: '❌', unknown: '❓', skipped: '➖' } as co
  */
 export function toMarkdown(summary: RunSummary): string {
   const { pass, fail, unknown, skipped } = countOutcomes(summary.results)
-  const problems = [...summary.undoErrors, ...summary.leaks, ...summary.harnessErrors]
+  const problems = [
+    ...summary.undoErrors,
+    ...summary.leaks,
+    ...summary.harnessErrors,
+    ...triesText(summary),
+  ]
   const numbers = worstFirst(summary.results).flatMap(({ id, numbers: faults = [] }) =>
     faults.map((fault) => `| ${plain(id)} | ${plain(numbersLine(fault))} |`),
   )

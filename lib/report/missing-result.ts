@@ -1,10 +1,18 @@
+import { CheckFailedError } from '../model/errors.ts'
 import type { ScenarioInfo, ScenarioResult } from '../model/scenario.ts'
-import type { TimelineEvent } from '../model/timeline.ts'
+import { FAILED, type TimelineEvent } from '../model/timeline.ts'
+
+const NO_RESULT = 'NoResult'
+
+/** Whether a scenario never began, or was cut short before it had a verdict. */
+export function isUnfinished({ errorClass }: Pick<ScenarioResult, 'errorClass'>): boolean {
+  return errorClass === NO_RESULT
+}
 
 /**
  * The result of a scenario that wrote none, made from its events in the timeline. Its end is the
  * begin of the clean-up or of the next scenario, because a wait without a timeline entry may have
- * lasted until then.
+ * lasted until then. It is unknown, unless it had failed already.
  *
  * @param why the reason for the missing result: `the worker died`; completes a sentence
  * @param beside ids of the scenarios that may have run at the same time; their begin doesn't mark
@@ -21,14 +29,20 @@ export function missingResult(
   const events = allEvents.filter(({ scenario = '' }) => !beside.has(scenario))
   const times = events.filter(({ scenario }) => scenario === info.id).map(({ atMs }) => atMs)
   const startedAtMs = times.length === 0 ? 0 : Math.min(...times)
+  const failure = events.find(({ kind, scenario }) => kind === FAILED && scenario === info.id)
   return {
     id: info.id,
     file: info.file,
     title: info.title,
     tags: info.options.tags,
     outcome: 'unknown',
-    errorClass: 'NoResult',
+    errorClass: NO_RESULT,
     reason: times.length === 0 ? `It never began: ${why}` : `It did not end: ${why}`,
+    ...(failure && {
+      outcome: 'fail',
+      errorClass: CheckFailedError.name,
+      reason: `${failure.text} (It did not end: ${why})`,
+    }),
     evidence: [],
     startedAtMs,
     durationMs: times.length === 0 ? 0 : lastBeforeNext(info.id, events, startedAtMs) - startedAtMs,

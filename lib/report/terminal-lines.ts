@@ -4,6 +4,8 @@ import type { Evidence, ScenarioOutcome, ScenarioResult } from '../model/scenari
 import { countOutcomes, type OutcomeCounts, type RunSummary } from '../model/summary.ts'
 import { adviceFor, measuresOf, openResults, outcomeOfRun, whatText, whenOf } from './explain.ts'
 import { numbersLine, outageText, shortNames } from './fault-numbers.ts'
+import { isUnfinished } from './missing-result.ts'
+import { triesText } from './parts.ts'
 import { cleanLine, cutLine, formatDuration, formatValue, wrapText } from './text.ts'
 
 /** How lines are made: with which colours, and how wide. */
@@ -168,6 +170,10 @@ export function summaryLines(summary: RunSummary, reportDir: string, style: Line
   group('Not undone:', summary.undoErrors)
   group('Not as before:', summary.leaks)
   group('The harness itself:', summary.harnessErrors)
+  const tries = triesText(summary)
+  if (tries.length > 0) lines.push(paint('Tried more than once:', 'bold', style))
+  for (const text of tries)
+    lines.push(...markedLines('!', text, style, { indent: 2, mark: 'yellow' }))
   const open = openResults(summary.results)
   if (open.length > 0) lines.push(paint('Failed or unknown:', 'bold', style))
   for (const result of open) {
@@ -178,6 +184,13 @@ export function summaryLines(summary: RunSummary, reportDir: string, style: Line
     for (const todo of adviceFor(result, summary)) {
       lines.push(...markedLines('→', todo, style, { indent: 4, mark: 'cyan' }))
     }
+  }
+  const isOwn = (id: string): boolean =>
+    summary.parts?.some((part) => part.runId === summary.runId && part.scenarios.includes(id)) ??
+    true
+  if (summary.interruptedBy && open.some((result) => isUnfinished(result) && isOwn(result.id))) {
+    const text = `To run the rest, repeat the command with --resume ${summary.runId}`
+    lines.push(...markedLines('→', text, style, { mark: 'cyan' }))
   }
   if (lines.length > 0) lines.push('')
   const [mark, colour] = MARKS[outcomeOfRun(summary)]

@@ -31,6 +31,8 @@ export interface Reporter {
   progress(event: Pick<StepEvent, 'text' | 'scenario'>): void
   scenarioStarted(info: Pick<ScenarioInfo, 'id' | 'title'>): void
   scenarioFinished(result: ScenarioResult): void
+  /** Shows how far the whole run is. On a terminal, it replaces the last such text. */
+  status(text: string): void
   message(text: string): void
   /**
    * Prints the problems, the verdict, the report's path and, as the last line, the counts.
@@ -77,7 +79,11 @@ function isInteractive(stream: TerminalStream): boolean {
 function terminalReporter(stream: TerminalStream, color: boolean): Reporter {
   const ongoing = new Map<string, Ongoing>()
   const told = new Set<string>()
-  const live = new LiveRegion(stream, () => inGroups([...ongoing.values()]).flatMap(liveLines))
+  let status: readonly LiveLine[] = []
+  const live = new LiveRegion(stream, () => [
+    ...inGroups([...ongoing.values()]).flatMap(liveLines),
+    ...status,
+  ])
   // Read each time, because a terminal may be resized.
   const style = (): LineStyle => ({ color, columns: stream.columns ?? 80 })
   const goesOn = (scenario: string): boolean => ongoing.has(`scenario ${scenario}`)
@@ -124,11 +130,16 @@ function terminalReporter(stream: TerminalStream, color: boolean): Reporter {
       }
       live.print(tellResult(result))
     },
+    status(text) {
+      status = [{ text, indent: 0 }]
+      live.print([])
+    },
     message(text) {
       live.print(markedLines('', text, style()))
     },
     finish(summary, reportDir = join('reports', summary.runId)) {
       ongoing.clear()
+      status = []
       const late = summary.results.filter(({ id }) => !told.has(id)).flatMap(tellResult)
       live.print([...late, '', ...summaryLines(summary, reportDir, style())])
       live.stop()
@@ -186,6 +197,7 @@ function logReporter(stream: TerminalStream, color: boolean): Reporter {
       running.delete(result.id)
       write(tellResult(result))
     },
+    status: (text) => write([line('', text)]),
     message: (text) => write([line('', text)]),
     finish(summary, reportDir = join('reports', summary.runId)) {
       const late = summary.results.filter(({ id }) => !told.has(id)).flatMap(tellResult)

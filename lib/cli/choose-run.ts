@@ -1,0 +1,141 @@
+import { hash } from 'node:crypto'
+import { resolve } from 'node:path'
+import { isDeepStrictEqual } from 'node:util'
+import { accessOf, type Settings } from '../config/settings.ts'
+import type { Goals } from '../engine/goals.ts'
+import { findResumable } from '../engine/parts/resume.ts'
+import { selectShard, type Shard } from '../engine/parts/shard.ts'
+import type { RunOptions } from '../engine/records.ts'
+import type { SuperviseOptions } from '../engine/supervisor.ts'
+import { loadManifests } from '../kube/manifests.ts'
+import { PreflightError } from '../model/errors.ts'
+import type { ScenarioInfo } from '../model/scenario.ts'
+import { randomLetters } from '../std/ids.ts'
+import { checkManifests, checkRequired } from './check-options.ts'
+import { chooseScenarios, type Params } from './choose-scenarios.ts'
+import type { TargetOptions } from './choose-target.ts'
+import { duration } from './options.ts'
+
+/** What the command line and the settings ask of a run. */
+export interface RunRequest extends TargetOptions, Params {
+  readonly out: string
+  readonly require?: string[]
+  readonly seed?: string
+  readonly fresh?: true
+  readonly timeLimit?: number
+  readonly parallel?: number
+  readonly sabotage?: string | undefined
+  readonly shard?: Shard
+  /** A run's id, or true for the newest run. */
+  readonly resume?: string | true
+}
+
+type ChosenRun = Pick<SuperviseOptions, 'selected' | 'options' | 'seed'>
+
+/**
+ * The scenarios, options and seed of a run.
+ *
+ * @throws PreflightError for options that can't be used, or that contradict the resumed run
+ */
+export function chooseRun(known: readonly ScenarioInfo[], request: RunRequest): Promise<ChosenRun> {
+  return request.resume === undefined ? newRun(known, request) : resumedRun(known, request)
+}
+
+async function newRun(known: readonly ScenarioInfo[], request: RunRequest): Promise<ChosenRun> {
+  const { selected: all, ...choice } = chooseScenarios(known, request)
+  const { shard } = request
+  const selected = shard ? selectShard(all, shard) : all
+  checkRequired(request.require ?? [], known)
+  return {
+    selected,
+    seed: request.seed ?? randomLetters(8),
+    options: {
+      ...choice,
+      ...(await optionsOf(request, selected)),
+      ...(shard ? { shard: { ...shard, all: [...all] } } : {}),
+    },
+  }
+}
+
+/** Options that decide verdicts come from the resumed run. They may be repeated, but not changed. */
+async function resumedRun(known: readonly ScenarioInfo[], request: RunRequest): Promise<ChosenRun> {
+  const name = request.resume === true ? undefined : request.resume
+  const {
+    summary,
+    unfinished,
+    options: earlier,
+  } = await findResumable(resolve(request.out), known, name)
+  const { timeLimitMs: _timeLimitMs, ...kept } = earlier
+  const manifests = { ...kept.manifests, ...request.manifests }
+  const asked = await optionsOf({ require: kept.require, ...request, manifests }, unfinished)
+  const options: RunOptions = { ...kept, ...asked, resumes: summary.runId }
+  const { kind, context } = summary.target
+  if (request.target !== kind || (kind !== 'lab' && request.context !== context)) {
+    throw new PreflightError(`Run ${summary.runId} had another target.`, {
+      hint: `Resume it with --target ${kind}${kind === 'lab' ? '' : ` --context ${context}`}.`,
+    })
+  }
+  const ids = (scenarios: readonly { readonly id: string }[]): string[] =>
+    scenarios.map(({ id }) => id).toSorted()
+  const all = kept.shard?.all ?? summary.results
+  const chooses =
+    request.filters.length > 0 || request.tier !== undefined || request.tags !== undefined
+  const compared: Readonly<Record<string, readonly [unknown, unknown]>> = {
+    'other scenarios': [ids(all), ids(chooses ? chooseScenarios(known, request).selected : all)],
+    'another --shard': [{ ...kept.shard }, { ...kept.shard, ...request.shard }],
+    'another --seed': [summary.seed, request.seed ?? summary.seed],
+    'other manifests': [kept.manifestsDigest, options.manifestsDigest],
+    'other goals': [kept.goals, options.goals],
+    'another --require': [kept.require, options.require],
+    'other --timers': [kept.timers, options.timers],
+    'no --unkind': [kept.unkind, options.unkind],
+    'another planted defect': [kept.sabotage, request.sabotage],
+  }
+  for (const [what, [then, now]] of Object.entries(compared)) {
+    if (isDeepStrictEqual(then, now)) continue
+    throw new PreflightError(`Run ${summary.runId} can't be resumed like this: it had ${what}.`, {
+      hint: 'Name another run after --resume, or start a new run.',
+    })
+  }
+  return { selected: unfinished, options, seed: summary.seed }
+}
+
+async function optionsOf(
+  request: RunRequest,
+  selected: readonly ScenarioInfo[],
+): Promise<Omit<RunOptions, 'tier'>> {
+  const { settings = {}, sabotage, timeLimit, parallel, timers } = request
+  const manifests = await checkManifests(request.manifests ?? {}, selected)
+  return {
+    keep: request.keep ?? false,
+    manifests,
+    access: accessOf(settings),
+    require: request.require ?? [],
+    ...(Object.keys(manifests).length === 0 ? {} : { manifestsDigest: await digestOf(manifests) }),
+    ...(settings.goals === undefined ? {} : { goals: goalsOf(settings.goals) }),
+    ...(request.fresh ? { fresh: true } : {}),
+    ...(request.unkind ? { unkind: true } : {}),
+    ...(timers === undefined ? {} : { timers }),
+    ...(sabotage === undefined ? {} : { sabotage }),
+    ...(timeLimit === undefined ? {} : { timeLimitMs: timeLimit }),
+    ...(parallel === undefined ? {} : { parallel }),
+  }
+}
+
+/** Leaves out Secrets: charts make new passwords each time, and a digest could give one away. */
+async function digestOf(manifests: Readonly<Record<string, string>>): Promise<string> {
+  const texts = await Promise.all(
+    Object.entries(manifests).map(async ([setup, path]) => {
+      const objects = (await loadManifests(path)).map(({ object }) => object)
+      return JSON.stringify([setup, objects.filter(({ kind }) => kind !== 'Secret')])
+    }),
+  )
+  return hash('sha256', texts.toSorted().join('\n'))
+}
+
+function goalsOf({ rto, rpo }: NonNullable<Settings['goals']>): Goals {
+  return {
+    ...(rto === undefined ? {} : { rtoMs: duration(rto) }),
+    ...(rpo === undefined ? {} : { rpoMs: rpo === 0 ? 0 : duration(rpo) }),
+  }
+}

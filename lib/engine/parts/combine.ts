@@ -1,0 +1,115 @@
+import type { ScenarioInfo, ScenarioResult } from '../../model/scenario.ts'
+import type { RunSummary } from '../../model/summary.ts'
+import { isUnfinished, missingResult } from '../../report/missing-result.ts'
+import { decideExit } from '../exit-code.ts'
+import { withRequired } from '../results.ts'
+import { answerZoneLoss } from '../zone-loss.ts'
+import type { Part } from './read-parts.ts'
+
+/** The error in the report of a run whose supervisor was killed. Resuming the run makes up for it. */
+const KILLED =
+  /^(The supervisor was killed|the run was killed before it could write its reports)\.$/
+
+interface Try {
+  readonly runId: string
+  readonly result: ScenarioResult
+}
+
+/**
+ * One summary of several runs. If a scenario has several verdicts, the worst counts. Leaks and
+ * errors of all runs count, and so does an interruption unless a later run went on.
+ *
+ * @param parts the oldest first
+ * @param own gives the id, the files and the other facts that can't be added up
+ * @param missing scenarios that should be in the parts, and what to say about those that aren't
+ */
+export function combine(
+  parts: readonly Part[],
+  own: RunSummary,
+  missing: { readonly of: readonly ScenarioInfo[]; readonly why: string } = {
+    of: [],
+    why: 'its result is lost.',
+  },
+): RunSummary {
+  const expected = uniqueBy(
+    [...missing.of, ...parts.flatMap(({ selected }) => selected)],
+    ({ id }) => id,
+  )
+  const tries = Map.groupBy(parts.flatMap(triesOf), ({ result }) => result.id)
+  const decisive = (id: string): Try | undefined =>
+    tries
+      .get(id)
+      ?.toSorted((a, b) => weight(a.result) - weight(b.result))
+      .at(-1)
+  const results = expected.map(
+    (info) => decisive(info.id)?.result ?? missingResult(info, [], missing.why),
+  )
+  const summaries = parts.map(({ summary }) => summary)
+  const isResumed = ({ runId }: RunSummary): boolean =>
+    parts.some(({ options }) => options.resumes === runId)
+  const all = (pick: (summary: RunSummary) => readonly string[]): string[] => [
+    ...new Set(summaries.flatMap(pick)),
+  ]
+  const interruptedBy = summaries.find((one) => one.interruptedBy && !isResumed(one))?.interruptedBy
+  const target = {
+    ...own.target,
+    differences: all((one) => one.target.differences),
+    images: uniqueBy(
+      summaries.flatMap((one) => one.target.images),
+      ({ name }) => name,
+    ),
+  }
+  const asked = parts.every(({ options }) => options.asksZoneLoss)
+  const ending = {
+    results,
+    ...(asked ? { zoneLoss: answerZoneLoss(expected, results) } : {}),
+    leaks: all(({ leaks }) => leaks),
+    undoErrors: all(({ undoErrors }) => undoErrors),
+    harnessErrors: all((one) =>
+      one.harnessErrors.filter((error) => !(isResumed(one) && KILLED.test(error))),
+    ),
+    ...(interruptedBy === undefined ? {} : { interruptedBy }),
+  }
+  const runs = summaries.map(({ runId, startedAt, seed, ...summary }) => ({
+    runId,
+    startedAt,
+    seed,
+    durationMs: (summary.parts?.find((part) => part.runId === runId) ?? summary).durationMs,
+    scenarios: expected.map(({ id }) => id).filter((id) => decisive(id)?.runId === runId),
+  }))
+  const { interruptedBy: _interruptedBy, zoneLoss: _zoneLoss, ...facts } = own
+  return {
+    ...facts,
+    ...ending,
+    ...decideExit(ending),
+    target,
+    durationMs: runs.reduce((sum, { durationMs }) => sum + durationMs, 0),
+    parts: runs,
+    otherTries: [...tries.values()]
+      .flat()
+      .filter((one) => one !== decisive(one.result.id) && hasBegun(one.result))
+      .map(({ runId, result: { id, outcome, reason = '' } }) => ({ id, runId, outcome, reason })),
+  }
+}
+
+/** A part's own results. The report of a resumed run has those of the earlier runs too. */
+function triesOf({ summary: { runId, results, parts }, options }: Part): Try[] {
+  const own = parts?.find((part) => part.runId === runId)?.scenarios
+  return results
+    .filter(({ id }) => own?.includes(id) ?? true)
+    .map((result) => ({ runId, result: withRequired(result, options.require) }))
+}
+
+/** The heaviest try decides. Only a verdict replaces a try that was cut short; a skip doesn't. */
+function weight(result: ScenarioResult): number {
+  if (isUnfinished(result)) return hasBegun(result) ? 2 : 0
+  return { skipped: 1, pass: 3, unknown: 4, fail: 5 }[result.outcome]
+}
+
+function hasBegun(result: ScenarioResult): boolean {
+  return isUnfinished(result) ? result.startedAtMs > 0 : result.outcome !== 'skipped'
+}
+
+function uniqueBy<T>(items: readonly T[], key: (item: T) => string): T[] {
+  return [...new Map(items.map((item) => [key(item), item])).values()]
+}
