@@ -21,12 +21,19 @@ env:
   CLUSTER: zonefall
   # The only namespace in which the role may create objects.
   ZONEFALL_NAMESPACE: zonefall-runs
+  SESSION_SECONDS: 14400
   CI: 'true'
 
 jobs:
   nightly:
     runs-on: ubuntu-latest
-    timeout-minutes: 300
+    timeout-minutes: 240
+    strategy:
+      matrix:
+        shard: [1, 2, 3]
+      # The shards share the cluster.
+      max-parallel: 1
+      fail-fast: false
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
@@ -34,19 +41,20 @@ jobs:
           node-version: 24
           cache: npm
       - run: npm ci
+      # A run that would outlive its credentials is refused. The next step doesn't export their expiry.
+      - run: echo "AWS_CREDENTIAL_EXPIRATION=$(date -u -d "+$SESSION_SECONDS seconds" +%FT%TZ)" >> "$GITHUB_ENV"
       - uses: aws-actions/configure-aws-credentials@v4
         with:
           role-to-assume: arn:aws:iam::${{ vars.AWS_ACCOUNT_ID }}:role/zonefall
           aws-region: ${{ env.AWS_REGION }}
-          # A run that would outlive its credentials is refused.
-          role-duration-seconds: 18000
+          role-duration-seconds: ${{ env.SESSION_SECONDS }}
       - run: aws eks update-kubeconfig --name "$CLUSTER" --alias "$CLUSTER"
       - run: npx zonefall doctor --target eks --context "$CLUSTER"
       - run: npx zonefall plan --target eks --context "$CLUSTER" --tier nightly
       # Its verdict, and why, is on the job's page: see GITHUB_STEP_SUMMARY in reports/README.md.
       - run: >-
           npm test -- --target eks --context "$CLUSTER" --tier nightly
-          --budget-usd 5 --time-limit 4h
+          --shard ${{ matrix.shard }}/${{ strategy.job-total }} --budget-usd 2 --time-limit 3h
       - name: What an interrupted run left
         if: always()
         run: npx zonefall cleanup --target eks --context "$CLUSTER"
@@ -56,6 +64,36 @@ jobs:
       - uses: actions/upload-artifact@v4
         if: always()
         with:
+          name: zonefall-shard-${{ matrix.shard }}
+          path: |
+            reports/
+            !reports/latest
+          overwrite: true
+
+  # One report and one junit.xml, in reports/latest. It fails if a shard is missing.
+  report:
+    needs: nightly
+    if: always()
+    runs-on: ubuntu-latest
+    timeout-minutes: 15
+    permissions:
+      contents: read
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 24
+          cache: npm
+      - run: npm ci
+      - uses: actions/download-artifact@v4
+        with:
+          pattern: zonefall-shard-*
+          merge-multiple: true
+          path: reports/
+      - run: npx zonefall report --merge
+      - uses: actions/upload-artifact@v4
+        if: always()
+        with:
           name: zonefall-report
           path: reports/
-          if-no-files-found: ignore
+          overwrite: true

@@ -6,6 +6,7 @@ import type { Goals } from '../engine/goals.ts'
 import { findResumable } from '../engine/parts/resume.ts'
 import { selectShard, type Shard } from '../engine/parts/shard.ts'
 import type { RunOptions } from '../engine/records.ts'
+import { givenImages } from '../engine/substituted-images.ts'
 import type { SuperviseOptions } from '../engine/supervisor.ts'
 import { loadManifests } from '../kube/manifests.ts'
 import { PreflightError } from '../model/errors.ts'
@@ -109,6 +110,7 @@ async function optionsOf(
   return {
     keep: request.keep ?? false,
     manifests,
+    givenImages: await givenImages(manifests),
     access: accessOf(settings),
     require: request.require ?? [],
     ...(Object.keys(manifests).length === 0 ? {} : { manifestsDigest: await digestOf(manifests) }),

@@ -23,6 +23,8 @@ export const runOptionsSchema = z.object({
   manifests: z.record(z.string(), z.string()),
   /** SHA-256 of the objects in `manifests`. It shows whether two runs tested the same. */
   manifestsDigest: z.string().exactOptional(),
+  /** The images in these manifests, by setup. */
+  givenImages: z.record(z.string(), z.array(z.string())).exactOptional(),
   /** How to connect to databases, by the name of the setup that their manifests replace. */
   access: z.record(z.string(), databaseAccessSchema).exactOptional(),
   /** Limits for every fault; see `Goals`. */

@@ -23,7 +23,7 @@ import { takeResourceSnapshot } from './leaks.ts'
 import { judgeRoom } from './judge-room.ts'
 import { LiveFeed } from './live-feed.ts'
 import { machineFacts } from './machine-facts.ts'
-import { combine } from './parts/combine.ts'
+import { withOtherParts } from './parts/combine.ts'
 import { type Part, readParts } from './parts/read-parts.ts'
 import { checkBeforeStart } from './preflight/before-start.ts'
 import { clearForRun } from './preflight/for-run.ts'
@@ -38,7 +38,7 @@ import { namespacesOf, planStages } from './stages.ts'
 import { TimeLeft } from './time-left.ts'
 import type { NewTimelineEvent } from './timeline.ts'
 import { ScenarioWorker, type WorkerEnd } from './worker.ts'
-import { answerZoneLoss } from './zone-loss.ts'
+import { answersOf } from './zone-loss.ts'
 
 export interface SuperviseOptions {
   readonly target: Target
@@ -255,7 +255,7 @@ async function conductRun(
   const interruptedBy = interrupts.reason
   const ending = {
     results,
-    ...(run.options.asksZoneLoss ? { zoneLoss: answerZoneLoss(options.selected, results) } : {}),
+    ...answersOf(run, options.selected, results),
     ...cleaned,
     harnessErrors,
     ...(interruptedBy === undefined ? {} : { interruptedBy }),
@@ -285,20 +285,6 @@ async function conductRun(
     summary = withOtherParts(run, await summarize(), earlier)
   }
   return { dir: run.dir, summary }
-}
-
-/** Adds the results of the runs that this one resumes, and says if it is only a shard. */
-function withOtherParts(
-  { selected, options }: Run,
-  summary: RunSummary,
-  earlier: readonly Part[],
-): RunSummary {
-  const own = { selected: [...selected], options, summary }
-  const whole = earlier.length === 0 ? summary : combine([...earlier, own], summary)
-  const { shard } = options
-  return shard
-    ? { ...whole, verdictText: `Shard ${shard.index}/${shard.count}: ${whole.verdictText}` }
-    : whole
 }
 
 async function runScenarios(

@@ -77,6 +77,8 @@ export const summarySchema = z.object({
     .exactOptional(),
   /** The answer for each database, if the run tests the loss of a zone. */
   zoneLoss: z.array(zoneLossAnswerSchema).readonly().exactOptional(),
+  /** Images of the given manifests that the lab replaced with its own. */
+  substitutedImages: targetSchema.shape.images.exactOptional(),
   /** Leftovers of the run, and objects that are missing after it; one sentence each. */
   leaks: sentences,
   /** Changes that could not be undone; one sentence each. */

@@ -44,6 +44,17 @@ function play(reporter: Reporter): void {
   reporter.finish(sampleSummary)
 }
 
+it.for([
+  [true, ['1 of 2']],
+  [false, ['0 of 2', '1 of 2']],
+] as const)('a terminal shows only the newest status, and a log each: %s', ([isTTY, shown]) => {
+  const { reporter, lines } = screen({ isTTY })
+  reporter.status('0 of 2')
+  reporter.status('1 of 2')
+  expect(lines().map((line) => line.trim().slice(-6))).toEqual(shown)
+  reporter.finish(sampleSummary)
+})
+
 describe('in CI', () => {
   it('writes one line per event, and no control characters', () => {
     const { reporter, raw } = screen({ isTTY: false })

@@ -3,7 +3,8 @@ import type { RunSummary } from '../../model/summary.ts'
 import { isUnfinished, missingResult } from '../../report/missing-result.ts'
 import { decideExit } from '../exit-code.ts'
 import { withRequired } from '../results.ts'
-import { answerZoneLoss } from '../zone-loss.ts'
+import type { Run } from '../run.ts'
+import { answersOf } from '../zone-loss.ts'
 import type { Part } from './read-parts.ts'
 
 /** The error in the report of a run whose supervisor was killed. Resuming the run makes up for it. */
@@ -59,10 +60,11 @@ export function combine(
       ({ name }) => name,
     ),
   }
-  const asked = parts.every(({ options }) => options.asksZoneLoss)
+  // Only runs that all asked about the loss of a zone give an answer together.
+  const asked = parts.find(({ options }) => !options.asksZoneLoss) ?? parts[0]
   const ending = {
     results,
-    ...(asked ? { zoneLoss: answerZoneLoss(expected, results) } : {}),
+    ...answersOf({ target, options: asked?.options ?? {} }, expected, results),
     leaks: all(({ leaks }) => leaks),
     undoErrors: all(({ undoErrors }) => undoErrors),
     harnessErrors: all((one) =>
@@ -90,6 +92,20 @@ export function combine(
       .filter((one) => one !== decisive(one.result.id) && hasBegun(one.result))
       .map(({ runId, result: { id, outcome, reason = '' } }) => ({ id, runId, outcome, reason })),
   }
+}
+
+/** Adds the results of the runs that this one resumes, and says if it is only a shard. */
+export function withOtherParts(
+  { selected, options }: Run,
+  summary: RunSummary,
+  earlier: readonly Part[],
+): RunSummary {
+  const own = { selected: [...selected], options, summary }
+  const whole = earlier.length === 0 ? summary : combine([...earlier, own], summary)
+  const { shard } = options
+  return shard
+    ? { ...whole, verdictText: `Shard ${shard.index}/${shard.count}: ${whole.verdictText}` }
+    : whole
 }
 
 /** A part's own results. The report of a resumed run has those of the earlier runs too. */

@@ -1,0 +1,27 @@
+import { expect, test } from 'vitest'
+import { TimeLeft } from './time-left.ts'
+
+const MINUTE = 60_000
+const running = ['a', 'b'].map((id) => ({
+  id,
+  file: id,
+  title: id,
+  options: { tags: [], typicalSeconds: 300 },
+}))
+
+test('skipped scenarios count but take no time, and a slow run raises the estimate', () => {
+  const left = new TimeLeft({ running, target: 'lab', total: 5, ended: 2 })
+  left.end('skipped')
+  expect(left.text(0)).toBe('3 of 5, about 10 min left')
+  left.end('a')
+  expect(left.text(5 * MINUTE)).toBe('4 of 5, about 5 min left')
+  expect(left.text(15 * MINUTE)).toBe('4 of 5, about 10 min left')
+  left.end('b')
+  expect(left.text(20 * MINUTE)).toBe('5 of 5')
+})
+
+test("only a time limit below the target's estimate gets a warning", () => {
+  const left = new TimeLeft({ running, target: 'eks', total: 2, ended: 0 })
+  expect(left.warning(15 * MINUTE)).toContain('these scenarios take about 20 min')
+  expect([left.warning(20 * MINUTE), left.warning()]).toEqual([undefined, undefined])
+})
