@@ -1,20 +1,28 @@
 # A cluster to break: eksctl create cluster -f docs/eksctl-cluster.yaml
-# Every field is one of eksctl's schema (eksctl.io/v1alpha5); docs/eks.md says why it is here.
+# It needs eksctl 0.231 or newer. docs/eks.md explains the fields.
 apiVersion: eksctl.io/v1alpha5
 kind: ClusterConfig
 
 metadata:
   name: zonefall
   region: us-east-1
-  version: '1.34'
+  version: '1.36'
   tags:
     environment: test
+
+# At the end of standard support, EKS upgrades the cluster instead of charging six times as much.
+upgradePolicy:
+  supportType: STANDARD
+
+# The instances of Auto Mode belong to EKS, so zonefall can't stop them.
+autoModeConfig:
+  enabled: false
 
 availabilityZones: [us-east-1a, us-east-1b, us-east-1c]
 
 vpc:
   # The control plane's interfaces stay out of the nodes' subnets: a subnet that holds anything but
-  # nodes is never cut off, so the partition scenarios would be refused.
+  # nodes is never cut off, so the partition scenarios would be skipped.
   controlPlaneOnPrivateSubnets: true
   # Nodes have public addresses; a NAT gateway would cost more than they do.
   nat:
@@ -25,12 +33,10 @@ vpc:
 
 accessConfig:
   authenticationMode: API
-  accessEntries:
-    # Who runs zonefall; manifests/access/rbac-one-namespace.yaml says what this group may do.
-    - principalARN: arn:aws:iam::ACCOUNT_ID:role/zonefall
-      kubernetesGroups: [zonefall]
 
 addonsConfig:
+  # Only the add-ons below: metrics-server would take memory that the databases need.
+  disableDefaultAddons: true
   # The role that the EBS CSI driver needs is made, and given to it by pod identity.
   autoApplyPodIdentityAssociations: true
 addons:

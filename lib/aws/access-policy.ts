@@ -44,6 +44,24 @@ export async function accessPolicy(
     })
 }
 
+/** Policies from manifests/access/, filled in. */
+export interface Policies {
+  /** For runs. */
+  readonly run: string
+  /** For the role that AWS uses to end a fault if zonefall dies. */
+  readonly heal: string
+  /** For the role that AWS FIS uses to break volumes. */
+  readonly fis: string
+}
+
+export async function accessPolicies(place: PolicyPlace): Promise<Policies> {
+  return {
+    run: await accessPolicy(place),
+    heal: await accessPolicy(place, 'heal-policy.json'),
+    fis: await accessPolicy(place, 'fis-policy.json'),
+  }
+}
+
 /** Repeats the item of a JSON list that has a name in it, for each value of this name. */
 function repeated(text: string, name: string, values: readonly string[] = ['*']): string {
   return text.replaceAll(new RegExp(`"[^"]*\\b${name}\\b[^"]*"`, 'g'), (item) =>

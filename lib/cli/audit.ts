@@ -1,4 +1,4 @@
-import { type Audit, auditAccount, auditTarget, type LeftOver } from '../engine/audit.ts'
+import { type Audit, auditAccount, auditTarget, type LeftOver, NOTHING } from '../engine/audit.ts'
 import { Cluster } from '../kube/cluster.ts'
 import { CleanupError, PreflightError } from '../model/errors.ts'
 import { chooseTarget, type TargetOptions } from './choose-target.ts'
@@ -47,20 +47,23 @@ async function auditWhere(options: AuditOptions): Promise<Audit> {
   }
   const found = await lookAtTarget(await chooseTarget(options))
   // A lab that is down has no leftovers.
-  return found
-    ? auditTarget(await Cluster.connect(found), found, run)
-    : { left: [], unseen: [], beyond: [] }
+  return found ? auditTarget(await Cluster.connect(found), found, run) : NOTHING
 }
 
-function auditText({ left, unseen, beyond }: Audit): string {
+function auditText({ left, unseen, beyond, limits }: Audit): string {
+  const clean =
+    beyond.length + limits.length === 0
+      ? 'No run has left anything behind.'
+      : 'Nothing is left in what was checked.'
   const byRun = Map.groupBy(left, ({ run }) => run)
   return [
     ...[...byRun].flatMap(([run, items]) => [`run ${run}`, ...items.map((item) => itemText(item))]),
     ...unseen,
+    ...limits,
     ...(beyond.length === 0
       ? []
       : [`Not checked, because this user may neither create nor list them: ${beyond.join(', ')}.`]),
-    ...(left.length === 0 && unseen.length === 0 ? ['No run has left anything behind.'] : []),
+    ...(left.length === 0 && unseen.length === 0 ? [clean] : []),
   ].join('\n')
 }
 

@@ -1,6 +1,8 @@
 import { Cluster, explainApiError, statusOf } from '../kube/cluster.ts'
 import { LoginError } from '../kube/credential-plugin.ts'
 import { explainMissing, missingRights } from '../engine/preflight/missing-rights.ts'
+import { dnsInOneZone } from '../engine/preflight/where-helpers-run.ts'
+import { lacksPodZoneLabels } from '../model/kubernetes-version.ts'
 import { PreflightError } from '../model/errors.ts'
 import { describeCluster } from '../targets/describe.ts'
 import type { Finding } from './doctor.ts'
@@ -36,7 +38,12 @@ export async function checkCluster(
   const zones = await checkZones(kubeconfig, context)
   // Without an answer there is nothing more to ask. If only a right is missing, there is.
   if (!zones.isAnswering) return zones.findings
-  return [...zones.findings, ...(await checkRights(cluster, namespace)), await checkDriver(cluster)]
+  return [
+    ...zones.findings,
+    ...(await checkRights(cluster, namespace)),
+    await checkDriver(cluster),
+    ...(await checkDns(cluster)),
+  ]
 }
 
 async function checkZones(
@@ -61,6 +68,14 @@ async function checkZones(
             todo: 'Most scenarios need three zones with a node in each, and are skipped otherwise.',
           },
     ]
+    if (lacksPodZoneLabels(kubernetesVersion)) {
+      findings.push({
+        check: 'zone labels',
+        state: 'unknown',
+        text: 'not checked: whether the pods of cassandra-zone-aware may read their node, as they must before Kubernetes 1.35',
+        todo: 'zonefall-rbac.yaml from npx zonefall init allows it in the namespace of the runs.',
+      })
+    }
     return { findings, isAnswering: true }
   } catch (error) {
     if (!(error instanceof PreflightError)) throw error
@@ -99,7 +114,7 @@ async function checkRights(cluster: Cluster, namespace: string | undefined): Pro
 async function reviewRights(cluster: Cluster, namespace: string | undefined): Promise<Finding[]> {
   const { missing, asked } = await missingRights(cluster, namespace)
   if (missing.length === 0) {
-    return [{ check: 'rights', state: 'ok', text: `all ${asked} that a run uses` }]
+    return [{ check: 'rights', state: 'ok', text: `all ${asked} that every run uses` }]
   }
   return missing.map((right) => ({ check: 'right', state: 'problem', ...explainMissing(right) }))
 }
@@ -123,5 +138,23 @@ async function checkDriver(cluster: Cluster): Promise<Finding> {
       text: explainApiError(error),
       todo: 'The user of this context should be allowed to list CSIDrivers.',
     }
+  }
+}
+
+/** Whether DNS would outlive the loss of a zone. */
+async function checkDns({ core }: Cluster): Promise<Finding[]> {
+  try {
+    const [{ items: pods }, { items: nodes }] = await Promise.all([
+      core.listNamespacedPod({ namespace: 'kube-system' }),
+      core.listNode(),
+    ])
+    return dnsInOneZone({ pods, nodes }).map(({ check, text, todo }) => ({
+      check,
+      state: 'problem',
+      text,
+      todo,
+    }))
+  } catch (error) {
+    return [{ check: 'DNS', state: 'unknown', text: `not checked: ${explainApiError(error)}` }]
   }
 }

@@ -16,7 +16,8 @@ import { targetOptions } from './run.ts'
 /** One line of the doctor's report. */
 const findingSchema = z.object({
   check: z.string(),
-  state: z.enum(['ok', 'problem']),
+  /** `unknown`: it was not checked. `note`: a fact that is neither good nor bad. */
+  state: z.enum(['ok', 'problem', 'unknown', 'note']),
   /** The result of the check. */
   text: z.string(),
   /** The way to fix a problem. */

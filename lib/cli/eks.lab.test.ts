@@ -40,7 +40,7 @@ describe('without consent', () => {
     expect({ code, stderr }).toEqual({
       code: 3,
       stderr: expect.stringMatching(
-        /^error: The cluster of context chaos has not consented: [^\n]*\n {2}npx zonefall init --context chaos && kubectl --context chaos apply -f zonefall-consent\.yaml/,
+        /^error: The cluster of context chaos has not consented: [^\n]*\n {2}npx zonefall init --context chaos writes the consent\. An administrator applies it: .* apply -f zonefall-consent\.yaml/,
       ),
     })
     expect(await bench.changes()).toEqual([])
@@ -58,11 +58,11 @@ describe('without consent', () => {
 })
 
 describe('once its owner has applied what init wrote', () => {
-  test('init has written both files', async () => {
+  test('init has written its files', async () => {
     const { code, stdout } = await bench.zonefall('init', '--context', bench.context)
     expect([code, stdout]).toEqual([
       0,
-      expect.stringMatching(/^Wrote zonefall-consent\.yaml .*zonefall\.config\.ts\.$/m),
+      expect.stringMatching(/^Wrote zonefall-consent\.yaml, .*zonefall\.config\.ts\.$/m),
     ])
     await bench.apply('zonefall-consent.yaml')
   })
@@ -72,19 +72,21 @@ describe('once its owner has applied what init wrote', () => {
     expect(stdout.split('\n').filter((line) => line !== '')).toEqual([
       expect.stringMatching(/^ok +API server: Kubernetes v1\./),
       'ok       zones: us-east-1a (1 node), us-east-1b (1 node), us-east-1c (1 node)',
-      expect.stringMatching(/^ok +rights: all \d+ that a run uses$/),
+      expect.stringMatching(/^ok +rights: all \d+ that every run uses$/),
       'ok       CSI driver: ebs.csi.aws.com',
       expect.stringMatching(
-        /^ok +safety: In scope are 3 nodes of the node groups zonefall: ip-\S+, ip-\S+, ip-\S+\.$/,
+        /^note +safety: In scope are 3 nodes of the node groups zonefall: ip-\S+, ip-\S+, ip-\S+\.$/,
       ),
       expect.stringMatching(
-        /^ok +safety: Faults act as arn:aws:iam::000000000000:user\/\S+ in account 000000000000, us-east-1\.$/,
+        /^note +safety: Faults act as arn:aws:iam::000000000000:user\/\S+ in account 000000000000, us-east-1\.$/,
       ),
-      expect.stringMatching(/^ok +safety: CoreDNS runs on ip-/),
-      expect.stringMatching(/^ok +safety: The EBS CSI driver's controller runs on ip-/),
+      expect.stringMatching(/^note +safety: CoreDNS runs on ip-/),
+      expect.stringMatching(/^note +safety: The EBS CSI driver's controller runs on ip-/),
+      expect.stringMatching(/^ok +AWS rights: \d+ of \d+ calls were tried and are allowed$/),
       expect.stringMatching(
-        /^ok +AWS rights: \d+ of \d+ calls were tried and are allowed; not tried, because that would change something: /,
+        /^unknown +AWS rights: not checked, because that would change something: /,
       ),
+      expect.stringMatching(/^unknown +AWS rights: not checked, .*: eks:DescribeFargateProfile$/),
       'ok       safety: the cluster consents, and nothing in it looks like production',
     ])
     expect(code).toBe(0)
@@ -209,7 +211,7 @@ describe('once its owner has applied what init wrote', () => {
     expect([audit.code, audit.stdout]).toEqual([
       0,
       expect.stringMatching(
-        /^Not checked, because this user may neither create nor list them: ServiceAccount, .*\nNo run has left anything behind\.$/m,
+        /^Not checked, because this user may neither create nor list them: ServiceAccount, .*\nNothing is left in what was checked\.$/m,
       ),
     ])
   })
@@ -262,7 +264,9 @@ describe('when the machine of a run is lost while a zone has no power', () => {
 
 describe('behind a proxy that is the only way out', () => {
   const API_SERVER = 'api.eks.invalid'
-  const AWS = ['autoscaling', 'ec2', 'eks', 'iam', 'sts'].map((name) => `${name}.${AWS_DOMAIN}`)
+  const AWS = ['autoscaling', 'ec2', 'eks', 'fis', 'iam', 'sts'].map(
+    (name) => `${name}.${AWS_DOMAIN}`,
+  )
   let proxy: ForwardProxy
   let kubeconfig = ''
 

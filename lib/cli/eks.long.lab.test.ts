@@ -50,7 +50,7 @@ test(
     })
     expect(await bench.zonefall('cleanup', '--audit', ...on)).toMatchObject({
       code: 0,
-      stdout: expect.stringContaining('No run has left anything behind.'),
+      stdout: expect.stringContaining('Nothing is left in what was checked.'),
     })
   },
 )

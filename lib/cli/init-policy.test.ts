@@ -9,7 +9,7 @@ test("the policy of init names the nodes' own groups and subnets", async () => {
   const nodes = await (await aws.ec2()).listInstances()
   await aws.close()
   const ids = nodes.slice(0, 2).map(({ InstanceId = '' }) => InstanceId)
-  const { run } = await policyFor(account.access, ids, undefined)
+  const { run } = (await policyFor(account.access, ids, undefined)).policies
   expect(run).toContain('"aws:ResourceTag/eks:nodegroup-name": ["nodes"]')
   for (const [index, { SubnetId }] of nodes.entries()) {
     expect(run.includes(`:subnet/${SubnetId}"`)).toBe(index < 2)

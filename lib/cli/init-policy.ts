@@ -1,4 +1,4 @@
-import { accessPolicy, partitionOf } from '../aws/access-policy.ts'
+import { accessPolicies, partitionOf, type Policies } from '../aws/access-policy.ts'
 import { Aws } from '../aws/aws.ts'
 import { whoAmI } from '../aws/identity.ts'
 import { subnetsOf } from '../aws/instances.ts'
@@ -13,14 +13,15 @@ const NAMESPACES = 'zonefall-*'
 /** The tag in which EKS names the node group of an instance. */
 const GROUP_NAME_TAG = 'eks:nodegroup-name'
 
-/** Policies from manifests/access/, filled in. */
-export interface Policies {
-  /** For runs. */
-  readonly run: string
-  /** For the role that AWS uses to end a fault if zonefall dies. */
-  readonly heal: string
-  /** For the role that AWS FIS uses to break volumes. */
-  readonly fis: string
+/** A cluster's place in AWS, and the policies for it. */
+export interface AccountSetup {
+  readonly accountId: string
+  readonly region: string
+  readonly clusterName: string
+  readonly callerArn: string
+  /** The caller's profile, if one is named. */
+  readonly profile: string | undefined
+  readonly policies: Policies
 }
 
 /**
@@ -32,7 +33,8 @@ export async function policyFor(
   access: AwsAccess,
   instanceIds: readonly string[],
   named: string | undefined,
-): Promise<Policies> {
+  namespace: string = NAMESPACES,
+): Promise<AccountSetup> {
   const { account, arn } = await whoAmI(access)
   const aws = new Aws(access)
   try {
@@ -42,23 +44,23 @@ export async function policyFor(
     if (instance?.VpcId === undefined || clusterName === undefined) {
       throw new PreflightError('the nodes do not say which VPC and cluster they belong to')
     }
-    const nodeGroups = [...new Set(instances.flatMap((one) => tagOf(one, GROUP_NAME_TAG) ?? []))]
+    const nodeGroups = [
+      ...new Set(instances.flatMap((one) => tagOf(one, GROUP_NAME_TAG) ?? [])),
+    ].toSorted()
     const place = {
       partition: partitionOf(arn),
       region: access.region,
       accountId: account,
       clusterName,
       vpcId: instance.VpcId,
-      namespace: NAMESPACES,
-      subnetIds: subnetsOf(instances),
+      namespace,
+      subnetIds: subnetsOf(instances).toSorted(),
       // Only groups that EKS manages have this tag. The policy doesn't limit others.
       ...(nodeGroups.length === 0 ? {} : { nodeGroups }),
     }
-    return {
-      run: await accessPolicy(place),
-      heal: await accessPolicy(place, 'heal-policy.json'),
-      fis: await accessPolicy(place, 'fis-policy.json'),
-    }
+    const { region, profile } = access
+    const policies = await accessPolicies(place)
+    return { accountId: account, region, clusterName, callerArn: arn, profile, policies }
   } finally {
     await aws.close()
   }

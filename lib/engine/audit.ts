@@ -27,6 +27,8 @@ export interface Audit {
   readonly unseen: readonly string[]
   /** Kinds that this user may neither list nor create, so none of this user's runs made any. */
   readonly beyond: readonly string[]
+  /** Where the audit did not try to look; one sentence each. */
+  readonly limits: readonly string[]
 }
 
 /** The beginning of the name of a run's own namespace. */
@@ -68,17 +70,25 @@ export async function auditTarget(
     auditRecords(cluster),
     auditObjects(cluster),
     auditVolumes(cluster),
-    access === undefined ? NOTHING : auditAccount(access),
+    access === undefined
+      ? { ...NOTHING, limits: ['Not checked: the AWS account. --target eks checks it.'] }
+      : lookAtAccount(access),
   ])
   return ofRun(joined([changes, objects, volumes, account]), runId)
 }
 
 /** The result if there is nothing. */
-const NOTHING: Audit = { left: [], unseen: [], beyond: [] }
+export const NOTHING: Audit = { left: [], unseen: [], beyond: [], limits: [] }
 
 /** Does the same for an account alone, because its cluster may be gone. */
 export async function auditAccount(access: AwsAccess, runId = ''): Promise<Audit> {
-  return ofRun(await lookAtAccount(access), runId)
+  return ofRun(
+    {
+      ...(await lookAtAccount(access)),
+      limits: ['Not checked: the cluster, and the changes that are recorded in it.'],
+    },
+    runId,
+  )
 }
 
 function ofRun({ left, ...rest }: Audit, runId: string): Audit {
@@ -103,35 +113,87 @@ function auditRecords(cluster: Cluster): Promise<Audit> {
   )
 }
 
+/** A kind of object, in one namespace or in the whole cluster. */
+interface Place {
+  readonly apiVersion: string
+  readonly kind: string
+  readonly namespace?: string
+}
+
+const CLUSTER_SCOPED = new Set(['Namespace', 'ClusterRole', 'ClusterRoleBinding', 'StorageClass'])
+
+/** Looks in the whole cluster. If this is forbidden, looks in the namespaces of the user's runs. */
 async function auditObjects(cluster: Cluster): Promise<Audit> {
-  const { objects } = cluster
-  const looks = AUDITED_KINDS.flatMap(([apiVersion, ...kinds]) =>
-    kinds.map(async (kind) => {
-      const found = await look(`objects of kind ${kind}`, async () => {
-        const { items } = await objects.list(
-          apiVersion,
-          kind,
-          undefined,
-          undefined,
-          undefined,
-          undefined,
-          undefined,
-          RUN_LABEL,
-        )
-        return items.map((item) => leftObject(kind, item, item.metadata?.labels?.[RUN_LABEL]))
-      })
-      return found.unseen.length > 0 && !(await mayMake(cluster, apiVersion, kind))
-        ? { ...NOTHING, beyond: [kind] }
-        : found
-    }),
-  )
-  return joined(await Promise.all(looks))
+  const audits: Audit[] = []
+  const partly: string[] = []
+  let namespaces: readonly string[] | undefined
+  for (const place of AUDITED_KINDS.flatMap(([apiVersion, ...kinds]) =>
+    kinds.map((kind) => ({ apiVersion, kind })),
+  )) {
+    const everywhere = await auditPlace(cluster, place)
+    if (everywhere.beyond.length === 0 || CLUSTER_SCOPED.has(place.kind)) {
+      audits.push(everywhere)
+      continue
+    }
+    namespaces ??= await namespacesOfRuns(cluster)
+    if (namespaces.length === 0) {
+      const text = `Could not check whether objects of kind ${place.kind} are left: this user may not list them everywhere, and no namespace of its runs was found.`
+      audits.push({ ...NOTHING, unseen: [text] })
+      continue
+    }
+    const inside = joined(
+      await Promise.all(
+        namespaces.map((namespace) => auditPlace(cluster, { ...place, namespace })),
+      ),
+    )
+    if (inside.beyond.length + inside.unseen.length === 0) partly.push(place.kind)
+    audits.push(inside)
+  }
+  const limit = `Checked only in ${namespaces?.join(', ')}, where this user can start runs: ${partly.join(', ')}.`
+  return { ...joined(audits), limits: partly.length === 0 ? [] : [limit] }
+}
+
+async function auditPlace(cluster: Cluster, place: Place): Promise<Audit> {
+  const { apiVersion, kind, namespace } = place
+  try {
+    const { items } = await cluster.objects.list(
+      apiVersion,
+      kind,
+      namespace,
+      undefined,
+      undefined,
+      undefined,
+      undefined,
+      RUN_LABEL,
+    )
+    return {
+      ...NOTHING,
+      left: items.map((item) => leftObject(kind, item, item.metadata?.labels?.[RUN_LABEL])),
+    }
+  } catch (error) {
+    return statusOf(error) === 403 && !(await mayMake(cluster, place))
+      ? { ...NOTHING, beyond: [kind] }
+      : failed(`objects of kind ${kind}`, error)
+  }
+}
+
+/** The namespaces in which the user may create pods, as every run does. Empty if they are unknown. */
+async function namespacesOfRuns(cluster: Cluster): Promise<string[]> {
+  const { items } = await cluster.core.listNamespace().catch(() => ({ items: [] }))
+  const found: string[] = []
+  for (const namespace of items.flatMap(({ metadata }) => metadata?.name ?? [])) {
+    if (await mayMake(cluster, { apiVersion: 'v1', kind: 'Pod', namespace })) found.push(namespace)
+  }
+  return found
 }
 
 /** Whether the user may create objects of a kind. If that can't be found out, the answer is yes. */
-async function mayMake({ auth }: Cluster, apiVersion: string, kind: string): Promise<boolean> {
+async function mayMake(
+  { auth }: Cluster,
+  { apiVersion, kind, namespace = '' }: Place,
+): Promise<boolean> {
   const group = apiVersion.includes('/') ? apiVersion.slice(0, apiVersion.indexOf('/')) : ''
-  const attributes = { group, resource: resourceOf(kind), verb: 'create' }
+  const attributes = { group, resource: resourceOf(kind), verb: 'create', namespace }
   try {
     const { status } = await auth.createSelfSubjectAccessReview({
       body: { spec: { resourceAttributes: attributes } },
@@ -176,12 +238,16 @@ async function look(what: string, list: () => Promise<LeftOver[]>): Promise<Audi
   try {
     return { ...NOTHING, left: await list() }
   } catch (error) {
-    // A cluster without this kind has no leftovers of it.
-    if (statusOf(error) === 404) return NOTHING
-    return {
-      ...NOTHING,
-      unseen: [`Could not check whether ${what} are left: ${explainApiError(error)}.`],
-    }
+    return failed(what, error)
+  }
+}
+
+function failed(what: string, error: unknown): Audit {
+  // A cluster without this kind has no leftovers of it.
+  if (statusOf(error) === 404) return NOTHING
+  return {
+    ...NOTHING,
+    unseen: [`Could not check whether ${what} are left: ${explainApiError(error)}.`],
   }
 }
 
@@ -215,6 +281,7 @@ function joined(audits: readonly Audit[]): Audit {
   return {
     left: audits.flatMap(({ left }) => left),
     unseen: audits.flatMap(({ unseen }) => unseen),
-    beyond: audits.flatMap(({ beyond }) => beyond),
+    beyond: [...new Set(audits.flatMap(({ beyond }) => beyond))],
+    limits: audits.flatMap(({ limits }) => limits),
   }
 }

@@ -18,7 +18,7 @@ const WORKS_MS = 2000
 
 /** Advice if AWS FIS has no role. */
 export const HOW_TO_MAKE_FIS_ROLE =
-  'Create the role zonefall-fis. The commands are in docs/eks.md, "Volumes that hang".'
+  'Create the role zonefall-fis. The commands are in docs/eks.md, "Access".'
 
 export interface BrokenVolumePlan extends VolumePlan {
   /** During the fault, a write takes longer than this. */

@@ -17,14 +17,15 @@ const ROOT = join(import.meta.dirname, '../../engine/testing/project')
 export async function runDemo(
   { context, kubeconfig, dir }: Pick<EksBench, 'context' | 'kubeconfig' | 'dir'>,
   tag: string,
+  root: string = ROOT,
 ): Promise<SuperviseResult> {
-  const known = await collectScenarios(ROOT)
+  const known = await collectScenarios(root)
   return superviseRun({
     target: await eksTarget({ context, kubeconfig, rules: DEFAULT_RULES, namespace: '<run>' }),
     selected: selectScenarios(known, { filters: [], tier: 'full', tags: [tag] }),
     seed: 'eks',
     out: join(dir, 'out'),
-    root: ROOT,
+    root,
     interrupts: new Interrupts(),
     reporter: createReporter({ stream: process.stdout, isTTY: false }),
     options: {

@@ -19,6 +19,8 @@ export interface Consent {
   readonly namespaces: readonly string[]
   /** Node groups whose local disks a fault may erase. */
   readonly eraseDisksOf: readonly string[]
+  /** Node groups whose nodes a zone outage may freeze, if their instances must not be stopped. */
+  readonly freezeNodesOf?: readonly string[]
 }
 
 /** The ConfigMap that allows runs on a cluster, as YAML to apply. */
@@ -60,7 +62,7 @@ export function readConsent(
   clusterUid: string,
   context: string,
 ): Consent | Refusal {
-  const apply = `npx zonefall init --context ${context} && kubectl --context ${context} apply -f zonefall-consent.yaml`
+  const apply = `npx zonefall init --context ${context} writes the consent. An administrator applies it: kubectl --context ADMIN_CONTEXT apply -f zonefall-consent.yaml`
   const refuse = (text: string): Refusal => ({ check: 'consent', text, todo: apply })
   if (!found) {
     return refuse(
@@ -87,6 +89,7 @@ export function readConsent(
     faults: FAULT_NAMES.filter((fault) => named.includes('*') || named.includes(fault)),
     namespaces: words('namespaces'),
     eraseDisksOf: words('eraseDisksOf'),
+    ...(data['freezeNodesOf'] === undefined ? {} : { freezeNodesOf: words('freezeNodesOf') }),
   }
 }
 

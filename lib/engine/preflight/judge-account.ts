@@ -94,7 +94,7 @@ function inMinutes(ms: number): string {
 
 /** Gives the credentials' role the rights that a run needs. */
 export const ATTACH_POLICY =
-  'aws iam attach-role-policy --role-name ROLE --policy-arn POLICY; manifests/access/README.md says how to make the policy from manifests/access/iam-policy.json.'
+  'An administrator of the account deploys zonefall-roles.yaml, which npx zonefall init writes. For a role of your own, see manifests/access/README.md.'
 
 /** Errors by which AWS reports that credentials are missing or have expired. */
 const EXPIRED = /^(Expired|TokenRefreshRequired|RequestExpired|SSOTokenProvider)|expired/i

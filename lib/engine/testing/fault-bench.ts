@@ -35,12 +35,23 @@ export class FaultBench implements AsyncDisposable {
   readonly #name: string
   readonly #runs: Run[] = []
 
-  static async start(name: string): Promise<FaultBench> {
+  static async start(
+    name: string,
+    { unkind = false }: { readonly unkind?: boolean } = {},
+  ): Promise<FaultBench> {
     const ec2 = ['throttled', 'eventual'] as const
     const namespace = 'default'
     const out = await mkdtemp(join(tmpdir(), 'zonefall-faults-'))
     const iamPolicy = await writeLabPolicy(out, namespace, { launches: true })
-    const target = labTarget({ namespace, keep: false, name, timers: 'short', ec2, iamPolicy })
+    const target = labTarget({
+      namespace,
+      keep: false,
+      name,
+      timers: 'short',
+      ec2,
+      iamPolicy,
+      unkind,
+    })
     const { signal } = new AbortController()
     const started = await target.start({ onStep: () => undefined, signal })
     const { kubeconfig, context } = started.description
