@@ -4,15 +4,19 @@ import type { Prices } from '../cost/prices.ts'
 import { unmetNeeds } from '../engine/conduct.ts'
 import { ALLOW_POLICY } from '../engine/prepare-namespace.ts'
 import { howManyAtOnce } from '../engine/how-many-at-once.ts'
+import { RunLease } from '../engine/in-cluster/run-lease.ts'
 import { judgeRoom } from '../engine/judge-room.ts'
 import { FUTURE_RUN_ID, type PlannedCall, plannedCalls } from '../engine/planned-calls.ts'
 import { checkBeforeStart } from '../engine/preflight/before-start.ts'
-import { judgeManifests } from '../engine/preflight/judge-manifests.ts'
+import { judgeManifests, judgeUncreatable } from '../engine/preflight/judge-manifests.ts'
+import type { Inspection } from '../engine/preflight/preflight.ts'
+import { asError, type Refusal } from '../engine/preflight/refusal.ts'
 import { namespacesOf, placeOfFile, planStages } from '../engine/stages.ts'
 import { AUTO_NAMESPACE } from '../engine/supervisor.ts'
 import { faultNamed } from '../faults/index.ts'
 import { nodesHit } from '../faults/reach.ts'
 import { Cluster, orAbsent } from '../kube/cluster.ts'
+import { PreflightError } from '../model/errors.ts'
 import { estimateRunTime } from '../model/run-time.ts'
 import type { AccessBySystem } from '../model/database-access.ts'
 import type { FaultName, ScenarioInfo, Tier } from '../model/scenario.ts'
@@ -23,10 +27,11 @@ import {
   type Zone,
 } from '../model/target.ts'
 import { SETUPS } from '../databases/registry/facts.ts'
+import type { Target } from '../targets/target.ts'
 import { checkManifests } from './check-options.ts'
 import { chooseScenarios } from './choose-scenarios.ts'
 import { chooseTarget, type TargetOptions } from './choose-target.ts'
-import { lookAtTarget } from './look-at-target.ts'
+import { previewRun } from './look-at-target.ts'
 import { type NodesBehind, nodesBehind } from './plan-account.ts'
 import { type PlannedFault, planFaults } from './plan-faults.ts'
 import { planSystem, type PlannedObject, type PlannedSystem } from './plan-objects.ts'
@@ -37,6 +42,8 @@ export interface PlanOptions extends TargetOptions {
   readonly tags?: readonly string[]
   readonly manifests?: Readonly<Record<string, string>>
   readonly prices: Prices
+  /** In milliseconds. */
+  readonly timeLimit?: number
 }
 
 /** The plan of a run: its objects, faults, calls and cost. */
@@ -45,6 +52,10 @@ export interface Plan {
   readonly context: string | null
   readonly namespace: string
   readonly tier: Tier
+  /** Why a run would be refused; empty if it would begin. */
+  readonly refusals: readonly Refusal[]
+  /** Facts about the target that are good to know; one sentence each. */
+  readonly notes: readonly string[]
   /** Null for a lab that is not up: it has three zones with a node each. */
   readonly zones: readonly Zone[] | null
   readonly scenarios: readonly (ScenarioInfo & { readonly skippedBecause: string | null })[]
@@ -75,17 +86,38 @@ export interface Plan {
  * Finds out what a run with these options would touch, without touching it.
  *
  * @param known all scenarios that exist
- * @throws PreflightError for everything that a run would be refused for
+ * @throws PreflightError for a refusal that leaves nothing to plan; the plan has the others
  */
 export async function makePlan(
   known: readonly ScenarioInfo[],
   options: PlanOptions,
 ): Promise<Plan> {
   const target = await chooseTarget(options)
-  const { kind } = target
   const { selected, tier } = chooseScenarios(known, options)
   const manifests = await checkManifests(options.manifests ?? {}, selected)
-  const found = await lookAtTarget(target)
+  const preview = await previewRun(target, selected, {
+    manifests,
+    ...(options.timeLimit === undefined ? {} : { timeLimitMs: options.timeLimit }),
+  })
+  try {
+    return await planOn(target, preview, selected, { ...options, tier, manifests })
+  } catch (error) {
+    if (error instanceof PreflightError || !preview?.refusals.length) throw error
+    // Missing rights or credentials break the plan too, and the refusal says how to get them.
+    throw asError(preview.refusals, preview.description)
+  }
+}
+
+async function planOn(
+  target: Target,
+  preview: Inspection | undefined,
+  selected: readonly ScenarioInfo[],
+  options: PlanOptions & Required<Pick<PlanOptions, 'tier' | 'manifests'>>,
+): Promise<Plan> {
+  const { kind } = target
+  const { tier, manifests } = options
+  const { description: found, refusals = [], notes = [] } = preview ?? {}
+  const freezes = found?.freezesBecause !== undefined
   const cluster = found && (await Cluster.connect(found))
   const namespace = namespaceOf(found, options, kind)
   // The lab has all capabilities.
@@ -128,7 +160,8 @@ export async function makePlan(
             seconds: onAwsSeconds,
             volumes: systems.flatMap((system) => system.volumes),
             nodes: behind.types,
-            launches: launchesOf(running, found?.zones ?? []),
+            kubernetesVersion: found?.kubernetesVersion,
+            launches: launchesOf(running, found?.zones ?? [], freezes),
             experimentMinutes: experimentMinutesOf(running),
           },
           options.prices,
@@ -138,6 +171,12 @@ export async function makePlan(
     context: found?.context ?? null,
     namespace,
     tier,
+    refusals: [
+      ...refusals,
+      ...(cluster && kind !== 'lab' && refusals.length === 0 ? await judgeLease(cluster) : []),
+      ...judgeUncreatable(found?.context ?? '', unjudged),
+    ],
+    notes,
     zones: found?.zones ?? null,
     scenarios,
     creates: planned.flatMap((place) => [
@@ -153,7 +192,7 @@ export async function makePlan(
       cluster,
       zones: found?.zones ?? [],
       pods: [...new Set(systems.flatMap((system) => system.pods))],
-      hasEc2,
+      hasEc2: hasEc2 && !freezes,
     }),
     legacyRing: running.some(({ options: { needs } }) => needs?.capabilities?.includes('legacy'))
       ? (found?.legacy ?? null)
@@ -173,12 +212,24 @@ export async function makePlan(
         nodes: found?.zones.flatMap(({ nodes }) => nodes) ?? [{ name: '*' }],
         ...behind,
         hasEc2,
+        freezes,
+        holdsNodes: found?.scope?.autoscalers !== undefined,
         hasCapacity: capabilities.includes('capacity'),
       })),
     ),
     ...time,
     costUsd: kind === 'lab' ? 0 : (cost?.totalUsd ?? null),
     cost,
+  }
+}
+
+async function judgeLease(cluster: Cluster): Promise<Refusal[]> {
+  try {
+    await new RunLease(cluster).check()
+    return []
+  } catch (error) {
+    if (!(error instanceof PreflightError)) throw error
+    return [{ check: 'other run', text: error.message, todo: error.hint ?? '' }]
   }
 }
 
@@ -279,12 +330,16 @@ async function planSystems(
 }
 
 /** The most instances that faults start or replace; a start is charged like a launch. */
-function launchesOf(running: readonly ScenarioInfo[], zones: readonly Zone[]): number {
+function launchesOf(
+  running: readonly ScenarioInfo[],
+  zones: readonly Zone[],
+  freezes: boolean,
+): number {
   const sizes = zones.map(({ nodes }) => nodes.length)
   return running
     .flatMap(({ options }) => options.faults ?? [])
     .filter((fault) =>
-      faultNamed(fault).calls.some(
+      faultNamed(fault, !freezes).calls.some(
         ([, call, on]) => /^(Start|Terminate)Instances$/.test(call) && on === 'instances',
       ),
     )

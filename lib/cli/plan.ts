@@ -4,12 +4,13 @@ import type { CostItem } from '../cost/estimate.ts'
 import { loadPrices } from '../cost/prices.ts'
 import { collectScenarios } from '../engine/collect.ts'
 import { FUTURE_RUN_ID, type PlannedCall } from '../engine/planned-calls.ts'
+import { withClaim } from '../model/aliases.ts'
 import type { Tier } from '../model/scenario.ts'
 import type { TargetOptions } from './choose-target.ts'
 import { checkManifests, nameManifests } from './check-options.ts'
 import { needsInWords } from './list.ts'
 import { makePlan, type Plan } from './make-plan.ts'
-import { list, namedPath, namespaceName } from './options.ts'
+import { duration, list, namedPath, namespaceName } from './options.ts'
 import type { PlannedObject } from './plan-objects.ts'
 import { costOptions, targetOptions, tierOption } from './run.ts'
 
@@ -19,6 +20,7 @@ interface PlanFlags extends TargetOptions {
   readonly manifests?: Record<string, string>
   readonly prices?: string
   readonly budgetUsd?: number
+  readonly timeLimit?: number
   readonly json?: boolean
 }
 
@@ -27,7 +29,7 @@ export function planCommand(): Command {
   return costOptions(targetOptions(new Command('plan')))
     .description(
       'show what a run would touch, which calls it would make, how long it would take and what it ' +
-        'would cost; changes nothing',
+        'would cost, or why it would be refused; changes nothing',
     )
     .argument('[filter...]', 'scenarios or files: the beginning or any part of an id')
     .addOption(tierOption())
@@ -38,6 +40,7 @@ export function planCommand(): Command {
       'manifests of your own database; NAME=PATH uses them instead of manifests/NAME',
       namedPath,
     )
+    .option('--time-limit <time>', 'the time limit of the run: 90s, 20m, 2h', duration)
     .option('--json', 'print JSON')
     .addHelpText('after', '\nExample:\n  npx zonefall plan --target kubeconfig --context staging')
     .action(async (filters: string[], flags: PlanFlags) => {
@@ -51,7 +54,9 @@ export function planCommand(): Command {
         manifests,
         prices,
       })
-      console.log(flags.json ? JSON.stringify(plan, null, 2) : planText(plan))
+      const json = { version: 1, ...plan, scenarios: plan.scenarios.map(withClaim) }
+      console.log(flags.json ? JSON.stringify(json, null, 2) : planText(plan))
+      if (plan.refusals.length > 0) process.exitCode = 3
       if (flags.budgetUsd !== undefined) refuseAboveBudget(plan, flags.budgetUsd)
     })
 }
@@ -60,6 +65,7 @@ export function planCommand(): Command {
 export function planText(plan: Plan): string {
   return [
     ...whereText(plan),
+    ...plan.notes,
     '',
     ...plan.scenarios.flatMap(({ id, title, options, skippedBecause }) => [
       id,
@@ -82,12 +88,19 @@ export function planText(plan: Plan): string {
     ...plan.withoutNode.map((text) => `  ${text}`),
     '',
     ...faultsText(plan),
+    ...(plan.calls.some(({ call }) => call === 'SuspendProcesses')
+      ? [
+          'While instances are stopped, their Auto Scaling groups add and replace no nodes in any zone.',
+        ]
+      : []),
     '',
     ...legacyText(plan),
     'A run may make these calls that change something, and no others:',
     ...callsText(plan),
     '',
     ...timeAndCost(plan),
+    ...(plan.refusals.length === 0 ? [] : ['', 'A run would be refused:']),
+    ...plan.refusals.flatMap(({ text, todo }) => [`  ${text}`, `    ${todo}`]),
   ].join('\n')
 }
 

@@ -5,7 +5,7 @@ import { CAPABILITIES, type Capability, type TargetDescription } from '../model/
 import { EKS_CAPABILITIES } from '../targets/eks.ts'
 import { KUBECONFIG_CAPABILITIES } from '../targets/kubeconfig.ts'
 import { chooseTarget, type TargetOptions } from './choose-target.ts'
-import { lookAtTarget } from './look-at-target.ts'
+import { lookAtTarget, previewRun } from './look-at-target.ts'
 
 /** The reasons why a scenario can't run on a target. */
 export interface Judged {
@@ -41,9 +41,12 @@ export async function judgeScenarios(
     })
   }
   const looked = kind === 'lab' || context !== undefined
-  const found = looked
-    ? await lookAtTarget(await chooseTarget({ ...options, target: kind }))
-    : undefined
+  const target = looked ? await chooseTarget({ ...options, target: kind }) : undefined
+  // On EKS, the nodes may rule out some faults.
+  const found =
+    target?.kind === 'eks'
+      ? (await previewRun(target, scenarios, { manifests: {} }))?.description
+      : target && (await lookAtTarget(target))
   return scenarios.map((info) => ({
     ...info,
     lacks: found

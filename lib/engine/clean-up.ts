@@ -4,6 +4,7 @@ import { prepareNamespace, needPullSecret } from './prepare-namespace.ts'
 import { leakScope } from './leak-scope.ts'
 import { RUN_LABEL } from '../model/run-label.ts'
 import { compareResourceSnapshots, settledLeaks } from './leaks.ts'
+import { CONSENT } from './preflight/consent.ts'
 import type { Run } from './run.ts'
 import { undoToTheEnd, type UndoOptions } from './undo.ts'
 
@@ -56,13 +57,26 @@ export async function cleanUp(
 ): Promise<CleanUpResult> {
   const { keep, signal } = options
   const due = run.journal.pending().filter(({ scope }) => scope === 'scenario' || !keep)
+  // An autoscaler may remove a node as soon as it is released. That must not count as a leak.
+  const { holds = [], changes = [] } = Object.groupBy(due, ({ undo }) =>
+    undo.kind === 'release-node' ? 'holds' : 'changes',
+  )
   const failures = await run.timeline.span('cleanup', { text: `${due.length} changes` }, () =>
-    undoToTheEnd(run, due, options),
+    undoToTheEnd(run, changes, options),
   )
   const undoErrors = failures.map(({ text }) => text)
   if (signal?.aborted) {
     const left = run.journal.pending().length
     return { undoErrors: [...undoErrors, `Stopped with ${left} changes not undone.`], leaks: [] }
+  }
+  let leaks: string[] = []
+  try {
+    leaks = await leaksOf(run, keep, undoErrors.length > 0, signal)
+  } catch (error) {
+    undoErrors.push(`What is left can't be listed: ${explainApiError(error)}.`)
+  }
+  if (holds.length > 0) {
+    undoErrors.push(...(await undoToTheEnd(run, holds, options)).map(({ text }) => text))
   }
   try {
     await run.journal.closeRecord(keep)
@@ -71,12 +85,7 @@ export async function cleanUp(
       `The cluster's record of the run could not be deleted: ${explainApiError(error)}.`,
     )
   }
-  try {
-    return { undoErrors, leaks: await leaksOf(run, keep, undoErrors.length > 0, signal) }
-  } catch (error) {
-    const text = `What is left can't be listed: ${explainApiError(error)}.`
-    return { undoErrors: [...undoErrors, text], leaks: [] }
-  }
+  return { undoErrors, leaks }
 }
 
 async function leaksOf(
@@ -86,8 +95,10 @@ async function leaksOf(
   signal: AbortSignal | undefined,
 ): Promise<string[]> {
   const scope = leakScope(run)
+  // It is deleted after this. The list has it if the run uses the namespace of the records.
+  const record = `Secret ${CONSENT.namespace}/run-${run.id}`
   const isOurs = (kind: string, name: string): boolean =>
-    scope.isOurs(kind, name) && (kind === 'Node' || !keep)
+    scope.isOurs(kind, name) && (kind === 'Node' || !keep) && `${kind} ${name}` !== record
   if (!isHopeless) return settledLeaks(run.before, { ...scope, isOurs }, signal)
   // Something could not be undone, so waiting for an empty list would only waste time.
   return within({ what: 'the leak list', owner: 'clean-up', budget: 'leaksSettle' }, async () => {

@@ -1,8 +1,11 @@
 import { join } from 'node:path'
+import { reachesNodes } from '../faults/reach.ts'
 import { CleanupError, InconclusiveError } from '../model/errors.ts'
 import type { FaultNumbers } from '../model/fault-numbers.ts'
+import { FREEZE_EVIDENCE } from '../model/freeze.ts'
 import type { Evidence, ScenarioInfo, ScenarioResult } from '../model/scenario.ts'
 import type { TargetDescription } from '../model/target.ts'
+import { FAILED } from '../model/timeline.ts'
 import { readNumbers } from '../report/read-numbers.ts'
 import { slug } from '../std/ids.ts'
 import { NdjsonAppender } from '../std/ndjson.ts'
@@ -11,6 +14,8 @@ import { within } from '../std/poll.ts'
 import { fileStem } from './collect.ts'
 import { collectCluster } from './collect-logs.ts'
 import { judgeGoals, missedGoal } from './goals.ts'
+import { holdNodes, whyGrown } from './hold-nodes.ts'
+import { readJournal } from './journal.ts'
 import { outcomeOfError, outcomeOfEvidence, type VerdictFields } from './outcome.ts'
 import { RUN_FILES, type Run } from './run.ts'
 import { whyStopped } from './run-stop.ts'
@@ -81,21 +86,45 @@ export async function conductScenario(
     return result
   }
 
+  const noteGrowth = async (held: readonly string[]): Promise<void> => {
+    const summary = reachesNodes(info.options.faults ?? []) ? await whyGrown(run, held) : undefined
+    if (summary === undefined) return
+    evidence.push({ atMs: run.timeline.nowMs(), check: 'same nodes', verdict: 'unknown', summary })
+  }
+
   return inScenario(info.id, async () => {
     run.timeline.emit({ kind: 'scenario.begin', text: info.title })
+    // At once, so that --resume doesn't repeat a failed scenario that is interrupted while it heals.
+    const failed = (text = ''): void =>
+      run.timeline.emit({
+        kind: FAILED,
+        scenario: info.id,
+        text: redactData(text, [run.target.aws?.secretAccessKey ?? '']),
+      })
     let verdict: VerdictFields
     let thrown: { readonly error: unknown } | undefined
+    let held: readonly string[] = []
     try {
+      held = await holdNodes(run)
       await body({
         run,
         info,
-        evidence: (item) => void evidence.push({ atMs: run.timeline.nowMs(), ...item }),
+        evidence: (item) => {
+          evidence.push({ atMs: run.timeline.nowMs(), ...item })
+          if (item.verdict === 'false') failed(item.summary)
+        },
       })
+      await noteGrowth(held)
       verdict = outcomeOfEvidence(evidence)
       if (verdict.outcome !== 'pass') thrown = { error: new Error(verdict.reason) }
     } catch (error) {
       verdict = outcomeOfError(error)
+      // It may explain the error, but must not replace it.
+      await noteGrowth(held).catch(() => undefined)
       if (verdict.outcome !== 'skipped') thrown = { error }
+    }
+    if (verdict.outcome === 'fail' && !evidence.some((item) => item.verdict === 'false')) {
+      failed(verdict.reason)
     }
     if (thrown) await collectEvidence(run, info)
     const failures = await healScenario(run, info.id)
@@ -110,6 +139,8 @@ export async function conductScenario(
       thrown = { error: missedGoal(goals) }
       verdict = outcomeOfError(thrown.error)
     }
+    // Only after the verdict, because it proves nothing about the database.
+    if (hasFrozen(run, info)) evidence.push({ atMs: run.timeline.nowMs(), ...FREEZE_EVIDENCE })
     const result = finish(verdict, numbers)
     run.timeline.emit({
       kind: 'scenario.end',
@@ -120,6 +151,12 @@ export async function conductScenario(
     if (result.outcome === 'skipped') hooks.skip?.(result.reason ?? '')
     return result
   })
+}
+
+function hasFrozen({ journal }: Run, { id }: ScenarioInfo): boolean {
+  return readJournal(journal.path).some(
+    (entry) => entry.step === 'intent' && entry.scenario === id && entry.undo.kind === 'thaw-nodes',
+  )
 }
 
 /**
@@ -152,7 +189,10 @@ export async function tearDownFile(
 /** The scenario's needs that the target doesn't meet, each as the end of "needs …". */
 export function unmetNeeds(
   info: ScenarioInfo,
-  target: Pick<TargetDescription, 'zones' | 'capabilities' | 'missing' | 'kind'>,
+  target: Pick<
+    TargetDescription,
+    'zones' | 'capabilities' | 'missing' | 'kind' | 'impossible' | 'freezesBecause'
+  >,
 ): string[] {
   const { zones = 0, nodesPerZone = 0, capabilities = [] } = info.options.needs ?? {}
   const unmet: string[] = []
@@ -171,6 +211,17 @@ export function unmetNeeds(
       const why = target.missing?.[capability] ?? `target ${target.kind} lacks it`
       unmet.push(`the capability ${capability} (${why})`)
     }
+  }
+  const { faults = [] } = info.options
+  const impossible = faults.find((fault) => target.impossible?.[fault] !== undefined)
+  if (impossible !== undefined) {
+    unmet.push(`the fault ${impossible} (${target.impossible?.[impossible]})`)
+  } else if (
+    target.freezesBecause &&
+    faults.includes('zone-outage') &&
+    capabilities.includes('ec2')
+  ) {
+    unmet.push(`a real power cut (${target.freezesBecause})`)
   }
   return unmet
 }

@@ -1,14 +1,17 @@
+import { FREEZE_EVIDENCE, wasFreeze } from '../model/freeze.ts'
 import {
   countOutcomes,
   INTERRUPT_CODES,
   type OutcomeCounts,
   type RunSummary,
 } from '../model/summary.ts'
+import { type LabImages, withSubstitutes } from './substituted-images.ts'
 
 /** The facts that decide a run's exit code. */
 export type Ending = Pick<RunSummary, 'results' | 'leaks' | 'undoErrors' | 'harnessErrors'> & {
   readonly interruptedBy?: RunSummary['interruptedBy']
   readonly zoneLoss?: RunSummary['zoneLoss']
+  readonly substitutedImages?: LabImages
 }
 
 type Decision = Pick<RunSummary, 'exitCode' | 'verdictText'>
@@ -22,9 +25,17 @@ type Decision = Pick<RunSummary, 'exitCode' | 'verdictText'>
  * a sentence that only counts scenarios.
  */
 export function decideExit(ending: Ending): Decision {
+  const { exitCode, verdictText } = withAnswer(ending)
+  const freeze = clause(FREEZE_EVIDENCE.summary)
+  const isUnsaid = ending.results.some(wasFreeze) && !verdictText.includes(freeze)
+  return { exitCode, verdictText: isUnsaid ? `${verdictText}. ${freeze}` : verdictText }
+}
+
+function withAnswer(ending: Ending): Decision {
   const { exitCode, verdictText } = decide(ending)
   const answer = (ending.zoneLoss ?? []).map(({ text }) => text).join(' ')
-  if (answer === '') return { exitCode, verdictText }
+  if (answer === '')
+    return { exitCode, verdictText: withSubstitutes(verdictText, ending.substitutedImages) }
   return { exitCode, verdictText: exitCode <= 2 ? clause(answer) : `${answer} ${verdictText}` }
 }
 

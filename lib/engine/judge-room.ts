@@ -8,7 +8,7 @@ import { PreflightError } from '../model/errors.ts'
 import { withOperatorsWork } from '../databases/registry/facts.ts'
 import type { ScenarioInfo } from '../model/scenario.ts'
 import type { Scope } from '../model/target.ts'
-import { hasNodeSupplier } from './preflight/judge-helpers.ts'
+import { autoscalersOf } from './preflight/autoscalers.ts'
 import { setupManifests, setupsOf } from './setup-manifests.ts'
 
 const setSchema = z.custom<V1StatefulSet>((value) => typeof value === 'object' && value !== null)
@@ -43,7 +43,7 @@ export async function judgeRoom(
     const missing = setsOf(placed).flatMap((set) => whyNoRoom(set, nodes, pods))
     const [worst] = missing.toSorted((a, b) => Number(b.isForGood) - Number(a.isForGood))
     if (!worst) continue
-    if (worst.isForGood && !(await mayGetNodes(cluster))) {
+    if (worst.isForGood && (scope?.autoscalers !== undefined || !(await mayGetNodes(cluster)))) {
       throw new PreflightError(`${setup}: ${worst.text}`, {
         hint: 'Lower the requests of the pods in the manifests (--manifests), or add a node that is large enough. On the lab: npx zonefall lab up --instance-type m5.xlarge',
       })
@@ -63,7 +63,10 @@ export async function mayGetNodes(cluster: Cluster): Promise<boolean> {
       orAbsent(cluster.core.readNamespacedConfigMap(AUTOSCALER_STATUS)),
     ])
     const csiDrivers = drivers.items.flatMap(({ metadata }) => metadata?.name ?? [])
-    return status !== undefined || hasNodeSupplier({ deployments: deployments.items, csiDrivers })
+    return (
+      status !== undefined ||
+      autoscalersOf({ deployments: deployments.items, csiDrivers, nodes: [] }).length > 0
+    )
   } catch (error) {
     if (statusOf(error) === 403) return true
     throw error

@@ -20,7 +20,7 @@ export interface PlannedCall {
    * the object is made.
    */
   readonly targets: readonly string[]
-  /** The reasons for the call: faults, or `deployment`, `clients`, `scenarios`, `recovery`. */
+  /** The reasons for the call: faults, or `deployment`, `clients`, `scenarios`, `recovery`, `autoscalers`. */
   readonly because: readonly string[]
 }
 
@@ -61,6 +61,10 @@ export interface CallScope {
   /** The subnets' present network ACLs, which they get back. */
   readonly acls: readonly string[]
   readonly hasEc2: boolean
+  /** Whether a zone outage is a freeze, although there is EC2. */
+  readonly freezes?: boolean
+  /** Whether the run keeps autoscalers away from the nodes. */
+  readonly holdsNodes?: boolean
   /** Whether launches can be made to fail. */
   readonly hasCapacity: boolean
 }
@@ -95,6 +99,10 @@ export function plannedCalls(...scopes: readonly CallScope[]): PlannedCall[] {
 function draftsOf(scope: CallScope): [because: string, drafts: readonly ChangingCall[]][] {
   return [
     ['deployment', deploymentCalls(scope)],
+    [
+      'autoscalers',
+      scope.holdsNodes ? [kube('patch nodes', ...scope.nodes.map(({ name }) => name))] : [],
+    ],
     ...(scope.isShared ? [['recovery', RECORD_CALLS] as [string, readonly ChangingCall[]]] : []),
     ...(scope.pods.length > 0
       ? ([
@@ -230,7 +238,7 @@ function faultCalls(fault: FaultName, scope: CallScope): ChangingCall[] {
     capacity: hasCapacity ? zones : [],
     made: [MADE_BY_THE_RUN],
   } satisfies Record<CallTarget, readonly string[]>
-  return faultNamed(fault, hasEc2).calls.map(([api, call, ...on]) => [
+  return faultNamed(fault, hasEc2 && !scope.freezes).calls.map(([api, call, ...on]) => [
     api,
     call,
     on.flatMap((target) => targets[target] ?? [`${namespace}/${target}`]),

@@ -14,6 +14,7 @@ import { restartDatabase } from '../migrate/restart-database.ts'
 import { CleanupError } from '../model/errors.ts'
 import type { Undo, UndoOf } from '../model/journal.ts'
 import type { BudgetName } from '../std/budgets.ts'
+import { releaseNode } from './hold-nodes.ts'
 import { deleteClaims } from './undo-claims.ts'
 import { awaitReplacement, resumeProcesses, startInstances, thawNodes } from './undo-instances.ts'
 import { deleteObject, removeTaint, scaleStatefulSet } from './undo-objects.ts'
@@ -202,6 +203,15 @@ export const UNDO_KINDS: { readonly [Kind in Undo['kind']]: UndoKind<UndoOf<Kind
     rank: 0,
     nodes: ({ node }) => [node],
     example: { fault: FAULTS['out-of-service'], zone: 'dark' },
+  },
+  'release-node': {
+    execute: releaseNode,
+    budget: 'undoOne',
+    subject: ({ node }) => `node/${node}`,
+    // Last, because an autoscaler may remove the node at once.
+    rank: 5,
+    nodes: noNodes,
+    example: 'by hand',
   },
   'terminate-launched': {
     execute: async ({ token }, tools) =>

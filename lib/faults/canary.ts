@@ -4,7 +4,7 @@ import { InconclusiveError } from '../model/errors.ts'
 import { ROLE_LABEL } from '../model/run-label.ts'
 import { explainApiError, orAbsent } from '../kube/cluster.ts'
 import { countReasons, parseSchedulerMessage } from '../kube/scheduler-explanation.ts'
-import { inScope } from '../kube/in-scope.ts'
+import { inScope, withoutScaleUp } from '../kube/in-scope.ts'
 import { withPulls } from '../kube/pulls.ts'
 import { randomLetters } from '../std/ids.ts'
 import { until, WaitTimeoutError } from '../std/poll.ts'
@@ -103,7 +103,7 @@ function canaryPod(
   return {
     apiVersion: 'v1',
     kind: 'Pod',
-    metadata: { name, labels: { ...labels, [ROLE_LABEL]: 'canary' } },
+    metadata: withoutScaleUp({ name, labels: { ...labels, [ROLE_LABEL]: 'canary' } }, scope),
     spec: withPulls(
       {
         ...inScope({}, scope),

@@ -76,6 +76,9 @@ async function isDeleted(): Promise<boolean> {
   return status === 401
 }
 
+// If the kernel killed this process for lack of memory, the node would stay frozen. Requests in the
+// pod would hardly lower its score, and a full node would refuse it.
+attempt(() => writeFileSync('/proc/self/oom_score_adj', '-1000'))
 // If the API server doesn't answer, the program fails here, because nobody could end the fault.
 if (await isDeleted()) process.exit()
 writeFileSync(WAITS, '')

@@ -45,6 +45,7 @@ export const frozenZone: Fault<InstanceParams, FrozenPlan> = {
   ],
   closesNodesBy: 'taint',
   trial: ({ zones: [zone], nodesOf }) => nodesOf(zone),
+  hint: 'Does a watchdog restart the kubelet? Look for WatchdogSec in: systemctl cat kubelet',
   plan: async (view, { subject, nodes }) => {
     const { items } = await view.cluster.core.listNode()
     const names = nodes.map(({ name }) => name)

@@ -3,6 +3,7 @@ import { needAws } from '../aws/aws.ts'
 import { GROUP_TAG, REPLACING_PROCESSES, suspendedProcesses } from '../aws/auto-scaling.ts'
 import { stateOf } from '../aws/instances.ts'
 import { tagOf } from '../aws/tags.ts'
+import { nodePoolOf } from '../kube/autoscalers.ts'
 import { isNodeReady, readNodes } from '../kube/node-state.ts'
 import { InconclusiveError } from '../model/errors.ts'
 import type { NodeInstance } from '../model/journal.ts'
@@ -35,7 +36,7 @@ export interface InstancePlan extends FaultPlan {
  * Finds the instances of nodes. All of them must run.
  *
  * @param verb the action, as the beginning of a sentence: `Cut the power of`
- * @throws InconclusiveError if there is none, or if one of them doesn't run
+ * @throws InconclusiveError if there is none, or if one of them doesn't run or is Karpenter's
  */
 export async function planInstances(
   view: FaultView,
@@ -62,6 +63,9 @@ export async function planInstances(
       throw new InconclusiveError(`Instance ${id} of node ${name} is ${stateOf(instance)}.`)
     }
     if (!node || !isNodeReady(node)) throw new InconclusiveError(`Node ${name} is not Ready.`)
+    if (nodePoolOf(node) !== undefined) {
+      throw new InconclusiveError(`Node ${name} belongs to Karpenter, which would replace it.`)
+    }
     const group = tagOf(instance, GROUP_TAG)
     return {
       id,

@@ -14,9 +14,9 @@ export interface ZoneOutagePlan extends InstancePlan {
 }
 
 /**
- * Simulates the loss of a zone's power, like the scenario of AWS FIS. All its instances stop at
- * once, and their groups can't replace them. If the target allows it, nothing can be launched in
- * the zone.
+ * Simulates the loss of a zone's power. All its instances stop at once, and their groups can't
+ * replace them. Unlike AWS FIS, it suspends whole groups, so these launch nothing in their other
+ * zones either. If the target allows it, nothing else can be launched in the zone.
  */
 export const zoneOutage: Fault<InstanceParams, ZoneOutagePlan> = {
   ...STOPPED,

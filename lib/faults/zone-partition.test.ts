@@ -11,6 +11,12 @@ test('a subnet with the interfaces of its nodes alone may be cut off', () => {
   expect(() => refuse([ours, { ...ours, NetworkInterfaceId: 'eni-2' }])).not.toThrow()
 })
 
+test('an interface of the VPC CNI counts only if it is attached to a stranger', () => {
+  const spare = { NetworkInterfaceId: 'eni-2', Description: 'aws-K8S-i-1' }
+  expect(() => refuse([ours, spare])).not.toThrow()
+  expect(() => refuse([{ ...spare, Attachment: { InstanceId: 'i-7' } }])).toThrow('eni-2 (i-7)')
+})
+
 test.each([
   [
     'the control plane',

@@ -180,14 +180,20 @@ export function refuseStrangers(
   }[],
 ): void {
   const ours = new Set(instances.map(({ InstanceId }) => InstanceId))
-  const strangers = interfaces.filter(({ Attachment }) => !ours.has(Attachment?.InstanceId ?? ''))
-  if (strangers.length === 0) return
-  const named = strangers.map(
-    ({ NetworkInterfaceId: id, Description, Attachment }) =>
-      `${id} (${Attachment?.InstanceId ?? (Description || 'no description')})`,
+  const strangers = interfaces.filter(({ Attachment, Description = '' }) =>
+    // The VPC CNI makes an interface before it attaches it, and may leave it after its node is gone.
+    Attachment ? !ours.has(Attachment.InstanceId ?? '') : !Description.startsWith('aws-K8S-i-'),
   )
+  if (strangers.length === 0) return
+  const named = strangers
+    .slice(0, 3)
+    .map(
+      ({ NetworkInterfaceId: id, Description, Attachment }) =>
+        `${id} (${Attachment?.InstanceId ?? (Description || 'no description')})`,
+    )
+  if (strangers.length > named.length) named.push(`${strangers.length - named.length} more`)
   throw new PreflightError(
-    `Subnet ${subnetId} of zone ${zone} holds more than this cluster's nodes: ${named.join(', ')}.`,
+    `Subnet ${subnetId} of zone ${zone} holds more than the nodes in scope: ${named.join(', ')}.`,
     { hint: 'Give the nodes subnets of their own; a partition would cut the others off too.' },
   )
 }

@@ -71,3 +71,30 @@ spec: {ports: [{port: 9042}]}
   ])
   expect(manifestsInScope(objects, {})).toBe(objects)
 })
+
+test('autoscalers make no node for pods of a template or of an operator', () => {
+  const metadata = { name: 'db' }
+  const template = { metadata: { annotations: { own: 'stays' } }, spec: { containers: [] } }
+  const objects = [
+    { apiVersion: 'apps/v1', kind: 'StatefulSet', metadata, spec: { template } },
+    { apiVersion: 'postgresql.cnpg.io/v1', kind: 'Cluster', metadata, spec: {} },
+  ].map((object) => ({ object, origin: 'test' }))
+  const placed = manifestsInScope(objects, { autoscalers: ['Karpenter', 'Cluster Autoscaler'] })
+  const annotations = { 'cluster-autoscaler.kubernetes.io/pod-scale-up-delay': '168h' }
+  const matchExpressions = [{ key: 'karpenter.sh/nodepool', operator: 'DoesNotExist' }]
+  const nodeSelectorTerms = [{ matchExpressions }]
+  const affinity = {
+    nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } },
+  }
+  expect(placed.map(({ object }) => object)).toMatchObject([
+    {
+      spec: {
+        template: {
+          metadata: { annotations: { ...annotations, own: 'stays' } },
+          spec: { affinity },
+        },
+      },
+    },
+    { spec: { affinity, inheritedMetadata: { annotations } } },
+  ])
+})

@@ -22,6 +22,8 @@ export function rootPod(
         ...(nodeName === undefined ? {} : { nodeName }),
         hostPID: true,
         hostNetwork: true,
+        // By its token the pod finds out that it was deleted. A ServiceAccount may turn that off.
+        automountServiceAccountToken: true,
         restartPolicy: 'Never',
         tolerations: [{ operator: 'Exists' }],
         containers: [

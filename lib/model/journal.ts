@@ -132,6 +132,14 @@ export const undoSchema = z.discriminatedUnion('kind', [
     /** Identifies the run's own taint; absent in older journals. */
     value: z.string().exactOptional(),
   }),
+  /** Takes back the annotation that kept an autoscaler away, if the node has this mark. */
+  z.object({
+    kind: z.literal('release-node'),
+    node: z.string(),
+    annotation: z.string(),
+    before: z.string().exactOptional(),
+    mark: z.string(),
+  }),
   containerProcess.extend({ kind: z.literal('continue-process') }),
   /** Nothing to take back (a pod was deleted). Kept because the journal records every change. */
   z.object({ kind: z.literal('none') }),

@@ -69,6 +69,9 @@ const pullRulesSchema = z.object({
 })
 export type PullRules = z.infer<typeof pullRulesSchema>
 
+const autoscalerSchema = z.enum(['Karpenter', 'Cluster Autoscaler'])
+export type Autoscaler = z.infer<typeof autoscalerSchema>
+
 /**
  * The part of a shared cluster that a run may touch. It names groups, because nodes come and go.
  */
@@ -79,7 +82,8 @@ const scopeSchema = z.object({
   maxBlastRadius: z.number(),
   /**
    * A label that the nodes in scope and their replacements have, and no other nodes. By it the run's
-   * pods stay there. Absent if no other nodes exist, or if no label tells them apart.
+   * pods stay there. Absent if no other nodes exist, or if no label tells them apart. With nodes
+   * of Karpenter in scope it is the host name, so that no new node has it.
    */
   label: z.object({ key: z.string(), values: strings }).exactOptional(),
   /**
@@ -87,6 +91,8 @@ const scopeSchema = z.object({
    * older runs.
    */
   namespaces: strings.exactOptional(),
+  /** Those that the run keeps away from its pods and nodes. Absent if no fault reaches nodes. */
+  autoscalers: z.array(autoscalerSchema).readonly().exactOptional(),
 })
 export type Scope = z.infer<typeof scopeSchema>
 
@@ -121,6 +127,10 @@ export const targetSchema = z.object({
   capabilities: capabilitiesSchema,
   /** Why this target lacks a capability that other targets of its kind have. */
   missing: z.partialRecord(z.enum(CAPABILITIES), z.string()).exactOptional(),
+  /** The faults that the nodes in scope rule out, each with the reason. */
+  impossible: z.record(z.string(), z.string()).exactOptional(),
+  /** Why a zone outage freezes the nodes, although the target has EC2. */
+  freezesBecause: z.string().exactOptional(),
   /** AWS access for faults; absent without the `ec2` capability. Keys are here only for the lab. */
   aws: awsAccessSchema.exactOptional(),
   /** The images that really run under these names on this target; empty except on the lab. */

@@ -1,6 +1,7 @@
 import { estimateRunTime } from '../../model/run-time.ts'
 import type { SafetyRules } from '../../model/safety-rules.ts'
-import type { ScenarioInfo } from '../../model/scenario.ts'
+import type { FaultName, ScenarioInfo } from '../../model/scenario.ts'
+import type { TargetDescription } from '../../model/target.ts'
 import type { StartedTarget, StepEvent, Target } from '../../targets/target.ts'
 import { unmetNeeds } from '../conduct.ts'
 import type { RunOptions } from '../records.ts'
@@ -13,16 +14,22 @@ type Chosen = Pick<RunOptions, 'manifests' | 'timeLimitMs'>
 const ENDING_MS = 15 * 60_000
 
 /** The preflight's facts about a run: its faults, how long it may take, and its deployments. */
-function preflightOptions(
+export function preflightOptions(
   selected: readonly ScenarioInfo[],
   { description }: Pick<StartedTarget, 'description'>,
   { manifests, timeLimitMs }: Chosen,
   rules: SafetyRules,
 ): PreflightOptions {
-  const running = selected.filter((info) => unmetNeeds(info, description).length === 0)
+  const runningOn = (target: TargetDescription): ScenarioInfo[] =>
+    selected.filter((info) => unmetNeeds(info, target).length === 0)
+  const faultsOn = (target: TargetDescription): FaultName[] => [
+    ...new Set(runningOn(target).flatMap(({ options }) => options.faults ?? [])),
+  ]
+  const running = runningOn(description)
   return {
     rules,
-    faults: [...new Set(running.flatMap(({ options }) => options.faults ?? []))],
+    faults: faultsOn(description),
+    faultsOn,
     plannedMs: (timeLimitMs ?? estimateRunTime(running).onAwsSeconds * 1000) + ENDING_MS,
     manifests: async () =>
       (

@@ -12,6 +12,7 @@ import { placeManifests } from '../place-manifests.ts'
 import { setupManifests, setupsOf } from '../setup-manifests.ts'
 import { CONSENT } from './consent.ts'
 import { podOf } from './pod-of.ts'
+import type { Refusal } from './refusal.ts'
 
 /** A problem with one object. */
 interface Objection {
@@ -55,11 +56,20 @@ export async function refuseUnfit(
   chosen: Chosen,
 ): Promise<void> {
   const unjudged = await judgeManifests(cluster, target, chosen)
-  if (unjudged.length === 0) return
-  throw new PreflightError(
-    `The user of context ${cluster.context} may not create what the manifests hold: ${unjudged.join(', ')}.`,
-    { hint: 'Ask for that right, or omit the objects that the database runs without.' },
-  )
+  const [refusal] = judgeUncreatable(cluster.context, unjudged)
+  if (refusal) throw new PreflightError(refusal.text, { hint: refusal.todo })
+}
+
+/** @param unjudged the result of `judgeManifests` */
+export function judgeUncreatable(context: string, unjudged: readonly string[]): Refusal[] {
+  if (unjudged.length === 0) return []
+  return [
+    {
+      check: 'rights',
+      text: `The user of context ${context} may not create what the manifests hold: ${unjudged.join(', ')}.`,
+      todo: 'Ask for that right, or omit the objects that the database runs without.',
+    },
+  ]
 }
 
 /**

@@ -6,7 +6,7 @@ import { RUN_LABEL } from '../../model/run-label.ts'
 import type { Zone } from '../../model/target.ts'
 import type { Consent } from './consent.ts'
 import type { ClusterFacts, Request } from './facts.ts'
-import { plural } from './judge-scope.ts'
+import { EDIT_CONSENT, plural } from './judge-scope.ts'
 import type { Refusal } from './refusal.ts'
 
 /** Number of pods that are named for each namespace. */
@@ -44,7 +44,7 @@ export function judgeNeighbours(
     {
       check: 'neighbours',
       text: `The ${plural('fault', harmful)} ${harmful.map(({ name }) => name).join(', ')} would take down pods of the ${plural('namespace', names)} ${byNamespace.map(([namespace, there]) => `${namespace} (${told(there)})`).join(', ')}, which the consent does not name.`,
-      todo: `Use nodes of your own. Or, if their owners agree, add ${names.join(', ')} to "namespaces": kubectl --context ${target.context} -n zonefall edit configmap consent`,
+      todo: `Use nodes of your own. Or, if their owners agree, add ${names.join(', ')} to "namespaces": ${EDIT_CONSENT}`,
     },
   ]
 }

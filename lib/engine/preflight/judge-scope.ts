@@ -1,9 +1,14 @@
 import { nodesHit, reachesNodes } from '../../faults/reach.ts'
+import { takesRunPods } from '../../kube/in-scope.ts'
 import type { Scope, Zone } from '../../model/target.ts'
 import type { Consent } from './consent.ts'
 import type { ClusterFacts, InstanceFact, Request } from './facts.ts'
 import type { Refusal } from './refusal.ts'
 import { groupsOf, isEksOwned, openOutsiders } from './scope.ts'
+
+/** The user of a run may not change the consent. */
+export const EDIT_CONSENT =
+  'kubectl --context ADMIN_CONTEXT -n zonefall edit configmap consent (as an administrator)'
 
 /** Whether the target is the one that the settings name. */
 export function judgeExpected(
@@ -34,12 +39,7 @@ export function judgeExpected(
 }
 
 /** Whether the consent and the settings allow all requested node groups and faults. */
-export function judgeConsented(
-  { rules, faults }: Request,
-  consent: Consent,
-  { target: { context } }: Pick<ClusterFacts, 'target'>,
-): Refusal[] {
-  const edit = `kubectl --context ${context} -n zonefall edit configmap consent`
+export function judgeConsented({ rules, faults }: Request, consent: Consent): Refusal[] {
   const { nodeGroups: allowed } = consent
   const strangers = (rules.nodeGroups ?? []).filter(
     (group) => !allowed.includes('*') && !allowed.includes(group),
@@ -53,7 +53,7 @@ export function judgeConsented(
           {
             check: 'node groups',
             text: `The consent does not name the node ${plural('group', strangers)} ${strangers.join(', ')}; it names ${allowed.join(', ')}.`,
-            todo: `${edit} adds what its owner allows; --node-groups ${allowed.join(',')} leaves the rest alone.`,
+            todo: `${EDIT_CONSENT} adds what its owner allows; --node-groups ${allowed.join(',')} leaves the rest alone.`,
           },
         ]),
     ...(unallowed.length === 0
@@ -62,7 +62,7 @@ export function judgeConsented(
           {
             check: 'faults',
             text: `The consent does not allow the ${plural('fault', unallowed)} ${unallowed.join(', ')}.`,
-            todo: `${edit} adds what its owner allows; npx zonefall list shows scenarios that don't need it.`,
+            todo: `${EDIT_CONSENT} adds what its owner allows; npx zonefall list shows scenarios that don't need it.`,
           },
         ]),
     ...(unsettled.length === 0
@@ -82,9 +82,10 @@ export function judgeScope(
   { rules, faults }: Request,
   { nodes, target: { context } }: Pick<ClusterFacts, 'nodes' | 'target'>,
   zones: readonly Zone[],
-  { nodeGroups: groups, label }: Scope,
+  scope: Scope,
   instances: readonly InstanceFact[] = [],
 ): Refusal[] {
+  const { nodeGroups: groups } = scope
   if (zones.length === 0) {
     const there = [...new Set(nodes.flatMap((node) => groupsOf(node, instances)))]
     const owned = nodes.filter((node) => isEksOwned(node))
@@ -97,12 +98,14 @@ export function judgeScope(
             : `No node of context ${context} with a zone is in the node ${plural('group', groups)} ${groups.join(', ')}.`,
         todo:
           there.length > 0 && owned.length !== nodes.length
-            ? `Node groups in the cluster: ${there.join(', ')}; kubectl --context ${context} -n zonefall edit configmap consent`
+            ? `Node groups in the cluster: ${there.join(', ')}; ${EDIT_CONSENT}`
             : 'eksctl create nodegroup --cluster NAME --managed creates nodes that faults can stop.',
       },
     ]
   }
-  const outsiders = reachesNodes(faults) && label === undefined ? openOutsiders(nodes, zones) : []
+  const outsiders = reachesNodes(faults)
+    ? openOutsiders(nodes, zones).filter((node) => takesRunPods(node, scope))
+    : []
   const hit = nodesHit(
     faults,
     zones.map((zone) => zone.nodes.length),

@@ -13,7 +13,7 @@ import { judgeNeighbours } from './judge-neighbours.ts'
 import { judgeProduction } from './judge-production.ts'
 import { judgeScope } from './judge-scope.ts'
 import { scopedZones, scopeOf } from './scope.ts'
-import { judgeStopped } from './judge-stopped.ts'
+import { zonesInScope } from './live-zones.ts'
 
 const request = {
   rules: DEFAULT_RULES,
@@ -106,22 +106,24 @@ describe('scope', () => {
   })
 })
 
-describe('instances with local disks', () => {
-  const zones: Zone[] = [{ name: 'us-east-1a', nodes: [{ name: 'a', instanceId: 'i-1' }] }]
-  const instance = { id: 'i-1', ownerId: '1', tags: {}, isSpot: true, hasInstanceStore: true }
-  const judge = (...faults: FaultName[]) =>
-    judgeStopped(
-      { ...request, faults },
-      { nodes: [nodeOf('a', managed('chaos'))], target },
-      zones,
-      { eraseDisksOf: [] },
-      [instance],
-    ).map(({ check }) => check)
+describe('with Karpenter', () => {
+  const named = (name: string, labels: Record<string, string>): V1Node =>
+    nodeOf(name, { ...labels, 'kubernetes.io/hostname': name, 'topology.kubernetes.io/zone': 'z' })
+  const pool = { 'karpenter.sh/nodepool': 'db' }
+  const [ours, pooled, later] = [named('a', managed('db')), named('b', pool), named('c', pool)]
 
-  test('may be neither stopped nor terminated; Spot instances can be terminated', () => {
-    expect(judge('power-cut')).toEqual(['Spot', 'instance store'])
-    expect(judge('terminate-instance')).toEqual(['instance store'])
-    expect(judge('reboot-instance', 'capacity-outage')).toEqual([])
+  test.for<[string, V1Node[], string[]]>([
+    ['db', [ours, pooled], ['a']],
+    ['karpenter/db', [ours, pooled], ['b']],
+    ['*', [ours, pooled], ['a', 'b']],
+    ['*', [ours], ['a']],
+  ])('the scope %s gets no node that it adds later', async ([group, nodes, names]) => {
+    const asked = { nodeGroups: [group], maxBlastRadius: 10 }
+    const zones = await zonesInScope(nodes, { kind: 'eks', scope: asked }, undefined)
+    const scope = scopeOf(nodes, zones, { ...asked, autoscalers: ['Karpenter'] })
+    expect(judgeScope(request, { nodes: [...nodes, later], target }, zones, scope)).toEqual([])
+    const [live] = await zonesInScope([...nodes, later], { kind: 'eks', scope }, undefined)
+    expect(live?.nodes.map(({ name }) => name)).toEqual(names)
   })
 })
 

@@ -1,6 +1,7 @@
 import type { V1Node } from '@kubernetes/client-node'
 import type { Aws } from '../../aws/aws.ts'
 import type { Cluster } from '../../kube/cluster.ts'
+import { takesRunPods } from '../../kube/in-scope.ts'
 import { instanceIdOf } from '../../kube/node-state.ts'
 import type { TargetDescription, Zone } from '../../model/target.ts'
 import { zonesOf } from '../../targets/describe.ts'
@@ -36,5 +37,7 @@ export async function zonesInScope(
     ? []
     : nodes.filter((node) => !isNamed(groupsOf(node))).flatMap((node) => instanceIdOf(node) ?? [])
   const instances = aws && unnamed.length > 0 ? await readInstances(aws, unnamed) : []
-  return scopedZones({ kind, zones }, nodes, groups, instances)
+  // Nodes that Karpenter adds during a run are for the pods of others.
+  const usable = scope?.autoscalers ? nodes.filter((node) => takesRunPods(node, scope)) : nodes
+  return scopedZones({ kind, zones }, usable, groups, instances)
 }

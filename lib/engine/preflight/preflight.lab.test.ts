@@ -5,8 +5,8 @@ import { promisify } from 'node:util'
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
 import { DEFAULT_RULES } from '../../model/safety-rules.ts'
 import { eksTarget } from '../../targets/eks.ts'
-import { inspectTarget } from './preflight.ts'
-import { CONDITIONS } from './testing/conditions.ts'
+import { type Inspection, inspectTarget } from './preflight.ts'
+import { CONDITIONS, TOLERATED } from './testing/conditions.ts'
 import {
   ACCOUNT,
   ALL,
@@ -32,19 +32,23 @@ beforeAll(setUp)
 afterAll(tearDown)
 beforeEach(() => proxies.restart(awsSaying()))
 
-test('a cluster that consents, with nothing in the way, may be touched', async () => {
+async function inspect(): Promise<Inspection> {
   const started = await (
     await targetFor({})
   ).start({
     onStep: () => undefined,
     signal: new AbortController().signal,
   })
-  const { refusals, description, notes } = await inspectTarget(started, {
+  return inspectTarget(started, {
     rules: DEFAULT_RULES,
     faults: ALL,
     plannedMs: 60_000,
     manifests: () => Promise.resolve([]),
   })
+}
+
+test('a cluster that consents, with nothing in the way, may be touched', async () => {
+  const { refusals, description, notes } = await inspect()
   expect(refusals).toEqual([])
   expect(description.zones).toEqual([{ name: 'us-east-1a', nodes: [{ name: node, instanceId }] }])
   // The only account in which the run's changes can be undone.
@@ -69,6 +73,18 @@ test.for(Object.entries(CONDITIONS))('%s: refused, and nothing changed', async (
       ...(isFirst ? {} : alone),
     })
     expect(proxies.calls.length).toBeGreaterThan(3)
+    expect(proxies.calls.filter(({ isMutating }) => isMutating)).toEqual([])
+  } finally {
+    await takeBack?.()
+  }
+})
+
+test.for(Object.entries(TOLERATED))('%s: noted, and not refused', async ([, { arrange, says }]) => {
+  const takeBack = await arrange?.()
+  try {
+    const { refusals, notes } = await inspect()
+    expect(refusals).toEqual([])
+    expect(notes.join('\n')).toMatch(says)
     expect(proxies.calls.filter(({ isMutating }) => isMutating)).toEqual([])
   } finally {
     await takeBack?.()

@@ -1,35 +1,41 @@
 import { Aws } from '../../aws/aws.ts'
 import { faultNamed } from '../../faults/index.ts'
+import { reachesNodes } from '../../faults/reach.ts'
 import { Cluster, explainApiError, orAbsent } from '../../kube/cluster.ts'
 import type { ManifestObject } from '../../kube/manifests.ts'
+import { whyNoRootPods } from '../../kube/root-pod.ts'
 import { PreflightError } from '../../model/errors.ts'
 import { DEFAULT_RULES, type SafetyRules } from '../../model/safety-rules.ts'
 import { FAULT_NAMES, type FaultName } from '../../model/scenario.ts'
 import type { AwsAccess, TargetDescription, Zone } from '../../model/target.ts'
 import type { StartedTarget } from '../../targets/target.ts'
+import { autoscalerNotes, autoscalersOf } from './autoscalers.ts'
 import { CONSENT, isRefusal, readConsent } from './consent.ts'
 import type { AccountFacts, ClusterFacts, PluginPolicies, Request } from './facts.ts'
+import { type FaultLimits, faultLimits, type LimitFacts, limitsInWords } from './fault-limits.ts'
 import { judgeAccount, judgeAwsError } from './judge-account.ts'
+import { architectureNotes, judgeArchitecture } from './judge-architecture.ts'
 import { judgeFargate } from './judge-fargate.ts'
-import { judgeStorage, judgeAutoscalers } from './judge-helpers.ts'
 import { judgeHarness } from './judge-harness.ts'
 import { judgeNamespace } from './judge-namespace.ts'
 import { judgeNeighbours } from './judge-neighbours.ts'
 import { judgeProduction } from './judge-production.ts'
 import { judgePulls } from './judge-pulls.ts'
 import { judgeConsented, judgeExpected, judgeScope } from './judge-scope.ts'
-import { judgeStopped } from './judge-stopped.ts'
+import { judgeStorage } from './judge-storage.ts'
 import { explainMissing, missingRights } from './missing-rights.ts'
-import { judgeCalls, judgeKeys, judgeRoles, judgeSubnets, readAccount } from './read-account.ts'
+import { judgeCalls, judgeKeys, judgeRoles, readAccount, sharedSubnet } from './read-account.ts'
 import { readCluster } from './read-cluster.ts'
 import { asError, type Refusal } from './refusal.ts'
-import { scopedZones, scopeOf } from './scope.ts'
+import { nodesIn, scopedZones, scopeOf } from './scope.ts'
 import { whereHelpersRun } from './where-helpers-run.ts'
 
 export interface PreflightOptions {
   readonly rules?: SafetyRules
   /** Faults of the chosen scenarios; `consented`: all that the consent allows. */
   readonly faults: readonly FaultName[] | 'consented'
+  /** Those that are left once scenarios are skipped on the nodes in scope. Default: the possible ones. */
+  readonly faultsOn?: (target: TargetDescription) => readonly FaultName[]
   /** The longest time that the run may take, in milliseconds. */
   readonly plannedMs: number
   /** Reads the manifests that the run deploys. */
@@ -42,7 +48,7 @@ export interface PreflightOptions {
 
 /** The results, and the part of the target that a run may touch. */
 export interface Inspection {
-  /** Contains only the zones and nodes in scope. If there are none, it is unchanged. */
+  /** Contains only the zones and nodes in scope. If there are none, it has all. */
   readonly description: TargetDescription
   readonly refusals: readonly Refusal[]
   /** Facts that are good to know; one sentence each. */
@@ -89,48 +95,71 @@ export async function inspectTarget(
   try {
     const account = await lookAtAccount(aws, description, cluster, request)
     const known = isFailure(account) ? undefined : account
-    const faults =
-      options.faults === 'consented' && !isRefusal(consent)
-        ? asked.filter((fault) => consent.faults.includes(fault))
-        : asked
-    const named = { ...request, faults, eksName: known?.eksName ?? request.eksName }
+    const wanted = {
+      ...request,
+      faults:
+        options.faults === 'consented' && !isRefusal(consent)
+          ? asked.filter((fault) => consent.faults.includes(fault))
+          : asked,
+      eksName: known?.eksName ?? request.eksName,
+    }
     const groups = rules.nodeGroups ?? (isRefusal(consent) ? ['*'] : consent.nodeGroups)
     const zones = scopedZones(description, facts.nodes, groups, known?.instances)
-    const { maxBlastRadius } = rules
-    const scope = scopeOf(facts.nodes, zones, { nodeGroups: groups, maxBlastRadius })
-    const allowed = isRefusal(consent) ? [consent] : judgeConsented(named, consent, facts)
+    const nodes = nodesIn(facts.nodes, zones)
     const owned = isFailure(account)
       ? account.refusals
-      : judgeAccountAsMeant(named, facts, account, options)
+      : judgeAccountAsMeant(wanted, facts, zones, account, options)
+    const { refusals: unread = [], ...limits } =
+      aws && known && owned.length === 0
+        ? await readLimits(
+            aws,
+            cluster,
+            wanted,
+            { ...description, zones },
+            {
+              nodes,
+              instances: known.instances,
+              nodeGroups: known.eks?.nodeGroups ?? [],
+              consent: isRefusal(consent) ? {} : consent,
+            },
+          )
+        : {}
+    const limited: TargetDescription = { ...description, ...limits }
+    const faults =
+      options.faultsOn?.(limited) ?? wanted.faults.filter((fault) => !limited.impossible?.[fault])
+    const named = { ...wanted, faults }
+    const scope = scopeOf(facts.nodes, zones, {
+      nodeGroups: groups,
+      maxBlastRadius: rules.maxBlastRadius,
+      autoscalers: reachesNodes(faults) ? autoscalersOf(facts, known) : [],
+    })
+    const allowed = isRefusal(consent) ? [consent] : judgeConsented(named, consent)
     // If this answer is wrong, the later ones mean nothing.
     const isStrangeScope = allowed.some(({ check }) => check === 'node groups')
+    const unchecked: string[] = []
     const refusals = [
       ...allowed,
       ...owned,
+      ...unread,
       ...judgeProduction(named, facts, zones, known),
       ...(isStrangeScope ? [] : judgeScope(named, facts, zones, scope, known?.instances)),
       ...judgeHarness(named, facts, zones),
-      ...(isRefusal(consent)
-        ? []
-        : [
-            ...judgeStopped(named, facts, zones, consent, known?.instances),
-            ...judgeNeighbours(named, facts, zones, consent),
-          ]),
-      ...judgeAutoscalers(named, facts, known),
+      ...(isRefusal(consent) ? [] : judgeNeighbours(named, facts, zones, consent)),
+      ...judgeArchitecture(manifests, nodes),
       ...judgeStorage(named, facts),
       ...judgeFargate(facts, known),
       ...judgeNamespace(facts),
       ...judgePulls(facts),
-      ...(aws && known && owned.length === 0
-        ? await askAws(aws, cluster, named, facts, zones, known, options)
+      ...(aws && known && owned.length + unread.length === 0
+        ? await askAws(aws, named, limited, zones, known, options, (text) => unchecked.push(text))
         : []),
     ]
     return {
       description:
         isRefusal(consent) || zones.length === 0
-          ? description
+          ? limited
           : {
-              ...description,
+              ...limited,
               ...(description.aws && known
                 ? { aws: { ...description.aws, account: known.identity.account } }
                 : {}),
@@ -140,6 +169,10 @@ export async function inspectTarget(
       refusals,
       notes: [
         ...notesOf(groups, zones, known),
+        ...limitsInWords(limited),
+        ...autoscalerNotes(scope, nodes, known),
+        ...architectureNotes(nodes),
+        ...unchecked,
         ...whereHelpersRun(facts),
         ...pluginNotes(facts.pluginPolicies),
       ],
@@ -181,7 +214,7 @@ async function judgeRights(
     {
       check: 'rights',
       text: `The user of context ${context} ${text}${all}.`,
-      todo: `kubectl --context ${context} apply -f manifests/access/rbac-one-namespace.yaml, run by an administrator, grants them in one namespace. Then add --namespace zonefall-runs; npx zonefall doctor names every rule.`,
+      todo: `kubectl --context ADMIN_CONTEXT apply -f manifests/access/rbac-one-namespace.yaml, run by an administrator, grants them in one namespace. Then add --namespace zonefall-runs; npx zonefall doctor names every rule.`,
     },
   ]
 }
@@ -241,44 +274,75 @@ function explainAws(error: unknown, { profile, region }: AwsAccess): Refusal {
 
 function judgeAccountAsMeant(
   request: Request,
-  facts: ClusterFacts,
+  { target }: ClusterFacts,
+  inScope: readonly Zone[],
   account: AccountFacts | undefined,
   { nowEpochMs = Date.now() }: PreflightOptions,
 ): Refusal[] {
   if (!account) return []
+  // Instances out of scope may be gone by now, or hidden from these credentials.
+  const counted = new Set([
+    ...inScope.flatMap(({ nodes }) => nodes.map(({ instanceId }) => instanceId)),
+    ...account.instances.map(({ id }) => id),
+  ])
+  const zones = target.zones.map(({ name, nodes }) => ({
+    name,
+    nodes: nodes.filter(({ instanceId }) => inScope.length === 0 || counted.has(instanceId)),
+  }))
   return [
     ...judgeExpected(request, {
-      context: facts.target.context,
+      context: target.context,
       cluster: account.eksName,
       account: account.identity.account,
     }),
-    ...judgeAccount(request, facts, account, nowEpochMs),
+    ...judgeAccount(request, { target: { ...target, zones } }, account, nowEpochMs),
   ]
 }
 
-/**
- * The last checks: other systems in the subnets, the rights of the credentials, and the role for
- * AWS.
- */
-async function askAws(
+/** The faults that the target's nodes and subnets rule out, or why that is unknown. */
+async function readLimits(
   aws: Aws,
   cluster: Cluster,
   { faults }: Request,
-  { target }: ClusterFacts,
+  { zones, namespace, aws: access }: TargetDescription,
+  facts: Omit<LimitFacts, 'sharedSubnet' | 'whyNoRootPods'>,
+): Promise<FaultLimits & Partial<Failure>> {
+  const cutsOff = faults.some((fault) => faultNamed(fault).needs.includes('nacl'))
+  let shared: string | undefined
+  try {
+    if (cutsOff) shared = await sharedSubnet({ cluster, namespace, aws }, zones)
+  } catch (error) {
+    if (access) return { refusals: [explainAws(error, access)] }
+    throw error
+  }
+  return faultLimits(faults, {
+    ...facts,
+    sharedSubnet: shared,
+    whyNoRootPods: () => whyNoRootPods(cluster, namespace),
+  })
+}
+
+/** The last checks: the rights of the credentials, and the roles for AWS. */
+async function askAws(
+  aws: Aws,
+  { faults }: Request,
+  target: TargetDescription,
   zones: readonly Zone[],
   account: AccountFacts,
   { triesCalls = true }: PreflightOptions,
+  onUnchecked: (text: string) => void,
 ): Promise<Refusal[]> {
-  // A consent may allow more than the target can do.
-  const possible = faults.filter((fault) =>
-    faultNamed(fault).needs.every((needed) => target.capabilities.includes(needed)),
-  )
+  // A consent may allow more than the target can do, and a freeze makes no call to AWS.
+  const possible = faults
+    .filter((fault) => fault !== 'zone-outage' || target.freezesBecause === undefined)
+    .filter((fault) =>
+      faultNamed(fault).needs.every((needed) => target.capabilities.includes(needed)),
+    )
   try {
     return [
-      ...(possible.some((fault) => faultNamed(fault).needs.includes('nacl'))
-        ? await judgeSubnets(cluster, aws, target, zones)
+      ...(target.aws
+        ? await judgeRoles(aws, target.aws, possible, zones, account, onUnchecked)
         : []),
-      ...(target.aws ? await judgeRoles(aws, target.aws, possible, zones, account) : []),
       ...(target.aws ? await judgeKeys(aws, target.aws, possible, zones) : []),
       ...(triesCalls ? await judgeCalls(aws, possible, zones, account.identity.arn) : []),
     ]
@@ -318,7 +382,7 @@ function pluginNotes({ found, unseen }: PluginPolicies): string[] {
     ...(unseen.length === 0
       ? []
       : [
-          `This user may not list these kinds of policies, which could keep the run's pods from reaching each other: ${unseen.join(', ')}.`,
+          `Not checked: this user may not list these kinds of policies, which could keep the run's pods from reaching each other: ${unseen.join(', ')}.`,
         ]),
   ]
 }

@@ -7,6 +7,7 @@ import { refusedKeys } from '../../aws/keys.ts'
 import { FIS_ROLE, HEAL_ROLE, type RoleCall, roleFault } from '../../aws/service-role.ts'
 import { tagsOf } from '../../aws/tags.ts'
 import { TRIED_ACTIONS, tryCall } from '../../aws/try-actions.ts'
+import type { FaultView } from '../../faults/fault.ts'
 import { faultNamed } from '../../faults/index.ts'
 import { HOW_TO_MAKE_THE_ROLE, TIMED_CALLS } from '../../faults/timer.ts'
 import { HOW_TO_MAKE_FIS_ROLE } from '../../faults/volume-experiment.ts'
@@ -142,12 +143,14 @@ export async function judgeRoles(
   faults: readonly FaultName[],
   zones: readonly Zone[],
   account: Pick<AccountFacts, 'region' | 'identity' | 'instances'>,
+  onUnchecked?: (text: string) => void,
 ): Promise<Refusal[]> {
   const refusals: Refusal[] = []
   const calls = { scheduler: await timerCalls(aws, faults, zones, account), fis: [] }
   for (const { api, role, purpose, todo } of ROLES) {
     const needing = faults.filter((fault) => faultNamed(fault).calls.some(([of]) => of === api))
-    const wrong = needing.length === 0 ? undefined : await roleFault(access, role, calls[api])
+    const wrong =
+      needing.length === 0 ? undefined : await roleFault(access, role, calls[api], onUnchecked)
     if (wrong === undefined) continue
     const text = `The IAM role ${role.name} ${wrong}. AWS needs it to ${purpose(needing.join(', '))}.`
     refusals.push({ check: 'role', text, todo })
@@ -171,27 +174,25 @@ const ROLES = [
   },
 ] as const
 
-/** Whether the subnets that a network fault would cut off contain only the cluster's own nodes. */
-export async function judgeSubnets(
-  cluster: Cluster,
-  aws: Aws,
-  target: TargetDescription,
+/**
+ * Why a network fault must not cut the subnets off: they hold more than the nodes in scope.
+ *
+ * @throws PreflightError if one is cut off already
+ */
+export async function sharedSubnet(
+  view: FaultView,
   zones: readonly Zone[],
-): Promise<Refusal[]> {
-  const refusals: Refusal[] = []
-  for (const zone of zones) {
-    try {
-      await zonePartition.plan({ cluster, namespace: target.namespace, aws }, zone)
-    } catch (error) {
-      if (!(error instanceof PreflightError) && !(error instanceof InconclusiveError)) throw error
-      refusals.push({
-        check: 'subnets',
-        text: error.message,
-        todo: error.hint ?? 'npx zonefall list shows scenarios without network faults.',
-      })
-    }
+): Promise<string | undefined> {
+  try {
+    for (const zone of zones) await zonePartition.plan(view, zone)
+    return undefined
+  } catch (error) {
+    if (error instanceof PreflightError) return error.message.replace(/^S(.*)\.$/, 's$1')
+    if (!(error instanceof InconclusiveError)) throw error
+    throw new PreflightError(error.message, {
+      hint: error.hint ?? 'npx zonefall list shows scenarios without network faults.',
+    })
   }
-  return refusals
 }
 
 /** Each launch of a group has its own value, and no policy can name it beforehand. */

@@ -5,6 +5,7 @@ import type { FaultContext } from '../../faults/fault.ts'
 import { FAULTS } from '../../faults/index.ts'
 import type { Zone } from '../../model/target.ts'
 import { randomLetters } from '../../std/ids.ts'
+import { holdNode } from '../hold-nodes.ts'
 import { UNDO_KINDS } from '../undo-kinds.ts'
 import { type CausedFaults, causeTrial, type CrashSite } from './crash-site.ts'
 import { CONTAINERS } from './probe-set.ts'
@@ -27,6 +28,11 @@ export async function everyKind(site: CrashSite): Promise<void> {
   const ended = zones.find((_, index) => pods[index] === undefined) ?? zones[2]
   const [dark = zones[0], kept = zones[1]] = zones.filter((zone) => zone !== ended)
   await leaveObject(context)
+  await holdNode(
+    { id: 'crash', cluster: context.cluster, journal: context.log },
+    await context.cluster.core.readNode({ name: kept.nodes[0]?.name ?? '' }),
+    'karpenter.sh/do-not-disrupt',
+  )
   await leaveCopy(context, kept)
   // It may become a node. In this zone there is no volume that a pod could take there, and no subnet
   // that is partitioned.

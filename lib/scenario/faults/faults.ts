@@ -6,6 +6,7 @@ import { frozenZone } from '../../faults/frozen-nodes.ts'
 import { FAULTS } from '../../faults/index.ts'
 import type { InstanceParams } from '../../faults/instance-plan.ts'
 import { AvailabilityError } from '../../model/errors.ts'
+import { freezesNodes } from '../../model/freeze.ts'
 import type { Zone } from '../../model/target.ts'
 import type { ScenarioContext } from '../context.ts'
 import { conclude } from '../checks.ts'
@@ -91,12 +92,13 @@ export class FaultsFixture {
 
   /**
    * Cuts the power of a whole zone. Where possible, it also prevents launches in the zone. Without
-   * EC2 it freezes the nodes from inside.
+   * EC2, or if the instances must not be stopped, it freezes the nodes from inside. A scenario that
+   * needs the capability `ec2` never gets a freeze.
    */
   zoneOutage(zone: string) {
-    const fault: Fault<InstanceParams, FaultPlan> = this.#context.faultContext.aws
-      ? FAULTS['zone-outage']
-      : frozenZone
+    const fault: Fault<InstanceParams, FaultPlan> = freezesNodes(this.#context.run.target)
+      ? frozenZone
+      : FAULTS['zone-outage']
     return this.#onInstances(fault, zone)
   }
 

@@ -35,7 +35,7 @@ export const CONDITIONS: Readonly<Record<string, Condition>> = {
       return () => consent()
     },
     says: /has not consented: there is no ConfigMap consent/,
-    todo: /^npx zonefall init --context staging && kubectl --context staging apply/,
+    todo: /^npx zonefall init --context staging/,
   },
   'a consent for another cluster': {
     arrange: asked({ uid: '00000000-0000-4000-8000-000000000000' }),
@@ -125,7 +125,7 @@ export const CONDITIONS: Readonly<Record<string, Condition>> = {
     arrange: asked({ faults: ['reboot-instance'] }),
     run: { faults: ['reboot-instance'] },
     says: /may not call ec2:RebootInstances, which the fault/,
-    todo: /^aws iam attach-role-policy .*manifests\/access\//,
+    todo: /manifests\/access\//,
   },
   'no role by which AWS could end a fault': {
     arrange: aws({ script: { answers: { GetRole: awsError('NoSuchEntity', 'There is none') } } }),
@@ -181,7 +181,7 @@ export const CONDITIONS: Readonly<Record<string, Condition>> = {
   'a user of the cluster who may only look': {
     run: { user: 'reader' },
     says: /user of context staging may not create, delete namespaces .* lacks \d+ rights in total/,
-    todo: /^kubectl --context staging apply -f manifests\/access\/rbac-one-namespace\.yaml, .* --namespace zonefall-runs/,
+    todo: /^kubectl --context ADMIN_CONTEXT apply -f manifests\/access\/rbac-one-namespace\.yaml, .* --namespace zonefall-runs/,
   },
   'production by the context’s name': {
     run: { context: 'eu-prod' },
@@ -241,41 +241,7 @@ export const CONDITIONS: Readonly<Record<string, Condition>> = {
       }),
     ),
     says: /would take down pods of the namespace ours \(kafka-0\), which the consent does not name/,
-    todo: /add ours to "namespaces": kubectl --context staging -n zonefall edit configmap consent/,
-  },
-  'strangers in a subnet': {
-    arrange: aws({
-      script: {
-        rewrites: {
-          DescribeNetworkInterfaces: (body) => body.replaceAll(instanceId, 'i-0123456789abcdef0'),
-        },
-      },
-    }),
-    says: /holds more than this cluster's nodes: eni-[0-9a-f]+ \(i-0123456789abcdef0\)/,
-    todo: /subnets of their own/,
-  },
-  'Cluster Autoscaler': {
-    arrange: deployment(
-      'cluster-autoscaler',
-      'registry.k8s.io/autoscaling/cluster-autoscaler:v1.36.0',
-    ),
-    says: /Cluster Autoscaler \(Deployment kube-system\/cluster-autoscaler\) would add nodes/,
-    todo: /^Use a cluster without it.* nobody on this cluster gets new nodes/,
-  },
-  Karpenter: {
-    arrange: deployment('karp', 'public.ecr.aws/karpenter/controller:1.8.0'),
-    says: /Karpenter \(Deployment kube-system\/karp\)/,
-    todo: /^Use a cluster without it/,
-  },
-  'node auto-repair': {
-    arrange: aws({ nodegroup: { nodeRepairConfig: { enabled: true } } }),
-    says: /Node auto-repair of node group zonefall/,
-    todo: /The owner of the node group can also turn/,
-  },
-  'Auto Mode': {
-    arrange: aws({ cluster: { computeConfig: { enabled: true } } }),
-    says: /EKS Auto Mode is on/,
-    todo: /Do not turn it off here/,
+    todo: /add ours to "namespaces": kubectl --context ADMIN_CONTEXT -n zonefall edit configmap consent/,
   },
   'nodes of Fargate alone': {
     arrange: label('node', () => node, 'eks.amazonaws.com/compute-type', 'fargate'),
@@ -338,6 +304,44 @@ export const CONDITIONS: Readonly<Record<string, Condition>> = {
     says: /NetworkPolicy deny allows no connection from/,
     todo: /edit networkpolicy deny/,
   },
+  'more nodes than may be hit': {
+    run: { rules: { maxBlastRadius: 0 } },
+    says: /would hit up to 1 nodes at once, more than the 0 of --max-blast-radius/,
+    todo: /--max-blast-radius 1/,
+  },
+}
+
+/** What a run adapts to, and the note that says so. */
+export const TOLERATED: Readonly<Record<string, Pick<Condition, 'arrange' | 'says'>>> = {
+  'strangers in a subnet': {
+    arrange: aws({
+      script: {
+        rewrites: {
+          DescribeNetworkInterfaces: (body) => body.replaceAll(instanceId, 'i-0123456789abcdef0'),
+        },
+      },
+    }),
+    says: /with zone-partition are skipped: subnet .* eni-[0-9a-f]+ \(i-0123456789abcdef0\)/,
+  },
+  'Cluster Autoscaler': {
+    arrange: deployment(
+      'cluster-autoscaler',
+      'registry.k8s.io/autoscaling/cluster-autoscaler:v1.36.0',
+    ),
+    says: /keeps Cluster Autoscaler from adding nodes/,
+  },
+  Karpenter: {
+    arrange: deployment('karp', 'public.ecr.aws/karpenter/controller:1.8.0'),
+    says: /keeps Karpenter from adding nodes/,
+  },
+  'node auto-repair': {
+    arrange: aws({ nodegroup: { nodeRepairConfig: { enabled: true } } }),
+    says: /Node group zonefall has auto-repair/,
+  },
+  'Auto Mode': {
+    arrange: aws({ cluster: { computeConfig: { enabled: true } } }),
+    says: /keeps Karpenter from adding nodes/,
+  },
   'Spot instances, which EC2 stops for nobody': {
     arrange: aws({
       script: {
@@ -350,8 +354,7 @@ export const CONDITIONS: Readonly<Record<string, Condition>> = {
         },
       },
     }),
-    says: /EC2 can't stop Spot instances, but the fault power-cut would stop ip-.* \(zonefall, /,
-    todo: /--node-groups/,
+    says: /with power-cut are skipped: EC2 can't stop the Spot instances of zonefall/,
   },
   'instances whose disks are erased when they stop': {
     arrange: aws({
@@ -362,12 +365,10 @@ export const CONDITIONS: Readonly<Record<string, Condition>> = {
         },
       },
     }),
-    says: /EC2 erases the local disks .* and the fault power-cut would stop ip-.* \(zonefall, /,
-    todo: /add the group to "eraseDisksOf"/,
+    says: /with power-cut are skipped: EC2 would erase .* "eraseDisksOf"/,
   },
-  'more nodes than may be hit': {
-    run: { rules: { maxBlastRadius: 0 } },
-    says: /would hit up to 1 nodes at once, more than the 0 of --max-blast-radius/,
-    todo: /--max-blast-radius 1/,
+  'nodes with another processor': {
+    arrange: aws({ script: { nodes: (body) => body.replaceAll('"amd64"', '"arm64"') } }),
+    says: /whether your own images exist for the processors of ip-.* \(arm64\)/,
   },
 }

@@ -6,6 +6,7 @@ import { promisify } from 'node:util'
 import { PatchStrategy } from '@kubernetes/client-node'
 import { vi } from 'vitest'
 import { connectEc2, type Ec2 } from '../../../aws/ec2.ts'
+import { endpointVariables } from '../../../aws/testing/endpoint-variables.ts'
 import { Cluster, orAbsent } from '../../../kube/cluster.ts'
 import { parseManifests } from '../../../kube/manifests.ts'
 import { DEFAULT_RULES, type SafetyRules } from '../../../model/safety-rules.ts'
@@ -64,8 +65,8 @@ export async function setUp(): Promise<void> {
   const { items } = await cluster.core.listNode()
   node = items[0]?.metadata?.name ?? ''
   instanceId = items[0]?.spec?.providerID?.split('/').at(-1) ?? ''
-  for (const service of ['EC2', 'STS', 'AUTO_SCALING', 'EKS', 'IAM', 'KMS', 'SCHEDULER']) {
-    vi.stubEnv(`AWS_ENDPOINT_URL_${service}`, proxies.awsUrl)
+  for (const [name, value] of Object.entries(endpointVariables(proxies.awsUrl))) {
+    vi.stubEnv(name, value)
   }
   vi.stubEnv('AWS_ACCESS_KEY_ID', accessKeyId)
   vi.stubEnv('AWS_SECRET_ACCESS_KEY', secretAccessKey)

@@ -1,0 +1,15 @@
+import type { V1Node } from '@kubernetes/client-node'
+
+/** The label of the nodes that Karpenter makes, also as a part of EKS Auto Mode. */
+export const NODE_POOL_LABEL = 'karpenter.sh/nodepool'
+
+/** Karpenter makes no node for a pod that selects by this label. */
+export const HOSTNAME_LABEL = 'kubernetes.io/hostname'
+
+/** Cluster Autoscaler adds no node for a pod that is younger than this. */
+export const NO_SCALE_UP = { 'cluster-autoscaler.kubernetes.io/pod-scale-up-delay': '168h' }
+
+/** The NodePool of a node that Karpenter made. Before version 0.32 that was a Provisioner. */
+export function nodePoolOf({ metadata }: V1Node): string | undefined {
+  return metadata?.labels?.[NODE_POOL_LABEL] ?? metadata?.labels?.['karpenter.sh/provisioner-name']
+}
