@@ -2,6 +2,7 @@ import { CommanderError } from 'commander'
 import { InterruptedError } from '../engine/interrupts.ts'
 import { CleanupError, PreflightError, ZonefallError } from '../model/errors.ts'
 import { type ExitCode, INTERRUPT_CODES } from '../model/summary.ts'
+import { hideSecrets } from '../std/known-secrets.ts'
 import { makeProgram } from './program.ts'
 
 /** Runs the command that the process was given, and sets its exit code. */
@@ -29,7 +30,7 @@ function exitCodeOf(error: unknown): ExitCode {
 
 /** Prints the error and its remedy on stderr, and returns the exit code. */
 function reportError(error: unknown): ExitCode {
-  console.error(describeError(error))
+  console.error(hideSecrets(describeError(error)))
   return exitCodeOf(error)
 }
 

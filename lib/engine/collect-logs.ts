@@ -5,7 +5,7 @@ import type { KubernetesObject } from '@kubernetes/client-node'
 import { explainApiError } from '../kube/cluster.ts'
 import { RUN_LABEL } from '../model/run-label.ts'
 import type { TargetDescription } from '../model/target.ts'
-import { REDACTED } from '../std/redact.ts'
+import { hideSecrets, REDACTED } from '../std/known-secrets.ts'
 import type { Run } from './run.ts'
 
 /** The greatest length that is kept from the end of each log. */
@@ -19,7 +19,7 @@ const APPLIED = 'kubectl.kubernetes.io/last-applied-configuration'
  * Writes the state of the cluster for people who look for the cause of a failure. It contains
  * nodes, pods, claims, volumes and events from the API server, and the logs of every container in
  * the namespace, also from before its last restart. In a namespace that others may use, only
- * objects with the run's label are included. Values of `env` are left out, because people pass
+ * objects with the run's label are included. Values of `env` and known secrets are left out, because people pass
  * reports on.
  *
  * @returns one sentence for each thing that could not be fetched
@@ -79,10 +79,12 @@ export async function collectCluster(
       const query = { name, namespace, container: container.name, tailLines: TAIL_LINES }
       const status = statuses.find((item) => item.name === container.name)
       if (status?.containerID === undefined) continue
-      await attempt(`${name}.${container.name}.log`, () => core.readNamespacedPodLog(query))
+      await attempt(`${name}.${container.name}.log`, () =>
+        core.readNamespacedPodLog(query).then(hideSecrets),
+      )
       if (status.restartCount > 0) {
         await attempt(`${name}.${container.name}.previous.log`, () =>
-          core.readNamespacedPodLog({ ...query, previous: true }),
+          core.readNamespacedPodLog({ ...query, previous: true }).then(hideSecrets),
         )
       }
     }
@@ -112,6 +114,7 @@ function json(value: unknown): string {
  */
 function withoutEnv(key: string, value: unknown): unknown {
   if (key === APPLIED) return REDACTED
+  if (typeof value === 'string') return hideSecrets(value)
   if (key !== 'env' || !Array.isArray(value)) return value
   return value.map((item: object) => ('value' in item ? { ...item, value: REDACTED } : item))
 }
@@ -125,7 +128,7 @@ export async function copyLogs(from: string, to: string): Promise<void> {
     if (!entry.isFile()) continue
     const below = relative(from, join(entry.parentPath, entry.name))
     await mkdir(join(to, below, '..'), { recursive: true })
-    await writeFile(join(to, below), await tail(join(from, below)))
+    await writeFile(join(to, below), hideSecrets(String(await tail(join(from, below)))))
   }
 }
 

@@ -1,6 +1,7 @@
 import type { V1ConfigMap, V1ObjectMeta, V1Secret } from '@kubernetes/client-node'
 import { type Cluster, orAbsent, statusOf } from '../kube/cluster.ts'
 import type { ManifestObject } from '../kube/manifests.ts'
+import { addSecretsOf } from '../kube/secret-values.ts'
 import type { AccessBySystem } from '../model/database-access.ts'
 import { PreflightError } from '../model/errors.ts'
 import { RUN_LABEL } from '../model/run-label.ts'
@@ -190,7 +191,9 @@ async function readHolder(
         : core.readNamespacedConfigMap({ name, namespace }),
     ),
   )
-  return found && Object.assign({}, found, { kind })
+  const holder = found && Object.assign({}, found, { kind })
+  addSecretsOf(holder)
+  return holder
 }
 
 /**

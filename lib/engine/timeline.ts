@@ -3,6 +3,7 @@ import type { TimelineEvent } from '../model/timeline.ts'
 import { randomLetters } from '../std/ids.ts'
 import { NdjsonAppender } from '../std/ndjson.ts'
 import type { WaitSink } from '../std/poll.ts'
+import { redactData } from '../std/redact.ts'
 import { messageOf } from '../std/message-of.ts'
 
 /** An event from its source. `atMs`, `source` and `scenario` have defaults. */
@@ -50,7 +51,7 @@ export class Timeline implements WaitSink {
           atMs: this.nowMs(),
           source: this.#source,
           ...(scenario === undefined ? {} : { scenario }),
-          ...event,
+          ...redactData(event),
         },
         { durable: false },
       )

@@ -1,6 +1,8 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { closeSync, openSync } from 'node:fs'
+import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { hideSecrets } from '../std/known-secrets.ts'
 import { until } from '../std/poll.ts'
 import { processesWithEnv } from '../std/process-identity.ts'
 import { PROJECT_ROOT } from './collect.ts'
@@ -73,6 +75,10 @@ export class ScenarioWorker {
   async stop(): Promise<void> {
     killGroup(this.#child.pid)
     await killProcessesOfRun(this.#dir)
+    // vitest prints the errors of scenarios as they are. A full disk must not hold up the undo.
+    await readFile(this.logFile, 'utf8')
+      .then((log) => writeFile(this.logFile, hideSecrets(log)))
+      .catch(() => undefined)
   }
 }
 

@@ -8,6 +8,7 @@ import { forNewObjects } from './exported.ts'
 import { imageWarnings } from './image-problems.ts'
 import { findKustomization, renderKustomization } from './kustomize.ts'
 import { readYaml } from './read-yaml.ts'
+import { addPasswordsIn, addSecretsOf } from './secret-values.ts'
 import { isKubernetesOwn, isRecord, TEXTS, withoutNulls } from './without-nulls.ts'
 
 /** One object of a manifest and its place in the file. */
@@ -91,6 +92,8 @@ export function parseManifests(
       objectsOf(value, (part) => `${file}:${lineOf(part)}`),
     )
   } catch (error) {
+    // The message may quote the text.
+    addPasswordsIn(text)
     if (!(error instanceof PreflightError) || error.hint !== undefined) throw error
     const hint = HINTS.find(([form]) => form.test(text))?.[1]
     throw hint === undefined ? error : new PreflightError(error.message, { hint })
@@ -129,13 +132,15 @@ function objectsOf(value: unknown, originOf: (part: unknown) => string): Manifes
           hint: QUOTES_HINT,
         })
   }
+  addSecretsOf(parsed.data)
   const annotations: unknown = parsed.data.metadata['annotations']
   if (typeof annotations === 'object' && annotations !== null && HELM_HOOK in annotations) return []
   const noText = findNoText(parsed.data)
   if (noText) {
     const { kind, metadata } = parsed.data
+    const isPrivate = kind === 'Secret'
     throw new PreflightError(
-      `${origin}: ${kind} ${metadata.name}: ${noText.path} must be a string, but is ${noText.value}.`,
+      `${origin}: ${kind} ${metadata.name}: ${noText.path} must be a string, but is ${isPrivate ? `a ${typeof noText.value}` : noText.value}.`,
       { hint: QUOTES_HINT },
     )
   }

@@ -1,5 +1,6 @@
 import type { V1ContainerStatus } from '@kubernetes/client-node'
 import type { Cluster } from '../kube/cluster.ts'
+import { hideSecrets } from '../std/known-secrets.ts'
 
 /** The reason why a container doesn't stay up, as far as it is known. */
 export interface LastWords {
@@ -44,7 +45,8 @@ export async function lastWords(
 
 /** The last line of a log that mentions an error, cut to a readable length. */
 export function lineOfProblem(log: string): string | undefined {
-  const line = log
+  // Half a secret would not be recognized.
+  const line = hideSecrets(log)
     .split('\n')
     .findLast((text) => Problem.test(text))
     ?.trim()

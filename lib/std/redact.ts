@@ -1,5 +1,4 @@
-/** The text that replaces a secret. */
-export const REDACTED = '[redacted]'
+import { hideSecrets, MIN_SECRET_LENGTH, REDACTED } from './known-secrets.ts'
 
 /**
  * Names of fields whose values are secrets. `token` alone is not among them: Cassandra's tokens
@@ -7,6 +6,12 @@ export const REDACTED = '[redacted]'
  */
 const SECRET_FIELD =
   /^(password|passwd|passphrase|secret|authorization|credentials?|(client-?|private-?)key(-?data)?)$|secret-?access-?key|access-?key-?id|(session|bearer|id|refresh)-?token/i
+
+/**
+ * Fields that quote others even if they have only one word. Any other single word is an id, a name
+ * or a state. Programs read those, so they stay, even if a password is `unknown`.
+ */
+const QUOTING_FIELD = /^(text|message|error|summary|detail|line|seen)$/
 
 /** A copy of plain data with the values of secret fields hidden, and known secrets in any text. */
 export function redactData<T>(data: T, secrets: readonly string[] = []): T {
@@ -21,7 +26,7 @@ export function redactData<T>(data: T, secrets: readonly string[] = []): T {
  */
 export function redactText(text: string, secrets: readonly string[]): string {
   return secrets
-    .filter((secret) => secret.length >= 6)
+    .filter((secret) => secret.length >= MIN_SECRET_LENGTH)
     .reduce((result, secret) => result.replaceAll(secret, REDACTED), text)
 }
 
@@ -31,10 +36,13 @@ function redactValue(
   secrets: readonly string[],
 ): unknown {
   if (typeof value === 'string') {
-    return field !== undefined && SECRET_FIELD.test(field) ? REDACTED : redactText(value, secrets)
+    if (SECRET_FIELD.test(field ?? '')) return REDACTED
+    const mayQuote =
+      field !== 'title' && (/[^\w./-]/.test(value) || QUOTING_FIELD.test(field ?? ''))
+    return redactText(mayQuote ? hideSecrets(value) : value, secrets)
   }
   if (Array.isArray(value)) return value.map((item) => redactValue(item, field, secrets))
-  if (value !== null && typeof value === 'object') {
+  if (value !== null && typeof value === 'object' && !(value instanceof Date)) {
     return Object.fromEntries(
       Object.entries(value).map(([name, item]) => [name, redactValue(item, name, secrets)]),
     )

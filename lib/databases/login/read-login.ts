@@ -1,6 +1,7 @@
 import { type Cluster, explainApiError } from '../../kube/cluster.ts'
 import type { DatabaseAccess } from '../../model/database-access.ts'
 import { PreflightError } from '../../model/errors.ts'
+import { addSecret } from '../../std/known-secrets.ts'
 import type { DatabaseLogin } from './login.ts'
 
 /**
@@ -34,6 +35,8 @@ export async function readLogin(
       ...(serverName === undefined ? {} : { serverName }),
     }
   }
+  // An operator may have made them, so nobody has read them yet.
+  for (const secret of [login.credentials?.password, login.tls?.key]) addSecret(secret ?? '')
   return login
 }
 
