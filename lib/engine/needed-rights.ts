@@ -189,9 +189,9 @@ const ALWAYS: readonly NeededRight[] = [
   {
     group: 'networking.k8s.io',
     resource: 'networkpolicies',
-    verbs: ['list'],
+    verbs: ['get', 'list', 'create', 'delete'],
     scope: 'namespace',
-    purpose: 'see whether pods may talk to one another',
+    purpose: 'see whether pods may talk to one another, and keep them away from other databases',
   },
   {
     group: 'policy',

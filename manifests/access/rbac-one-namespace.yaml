@@ -278,7 +278,10 @@ rules:
     resources:
       - networkpolicies
     verbs:
+      - get
       - list
+      - create
+      - delete
   - apiGroups:
       - policy
     resources:
