@@ -69,6 +69,11 @@ export const IMAGES = {
     recipe: 'mysql-image',
     standsBehind: `MySQL ${MYSQL} from conda-forge, with mysql_native_password, without a binary log unless one is asked for, and with little memory`,
   },
+  'mysql-8.4': {
+    names: ['docker.io/library/mysql:8.4'],
+    recipe: 'mysql-image',
+    standsBehind: `MySQL ${IMAGE_CONTENTS.mysql84.version} from conda-forge on Debian, with the settings of the official image`,
+  },
   xtrabackup: {
     names: ['gcr.io/google-samples/xtrabackup:1.0'],
     recipe: 'mysql-image',

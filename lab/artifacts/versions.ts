@@ -102,6 +102,11 @@ export const IMAGE_CONTENTS = {
     use: 'behind docker.io/library/mysql:5.7 and 8.0, and gcr.io/google-samples/xtrabackup:1.0; 8.0 is the last series that understands the statements of 5.7',
     checkedBy: "conda-forge's index",
   },
+  mysql84: {
+    version: '8.4.2',
+    use: 'behind docker.io/library/mysql:8.4',
+    checkedBy: "conda-forge's index",
+  },
   postgresql: {
     version: 'trixie',
     use: 'behind ghcr.io/cloudnative-pg/postgresql:17; PostgreSQL 17 of this Debian release',

@@ -8,32 +8,28 @@ metadata:
   labels:
     app: mysql
 data:
+  # A new replica is a clone. Its GTIDs tell the primary which transactions it still needs.
+  common.cnf: |
+    [mysqld]
+    plugin-load-add=mysql_clone.so
+    gtid-mode=ON
+    enforce-gtid-consistency=ON
   # A transaction is shown to nobody, and acknowledged to nobody, before a replica has it in its relay
   # log (AFTER_SYNC). Without an answer for 10 s the primary goes on unprotected, until one is back.
   # As it ends on SIGTERM it acknowledges what still waits, so stop writes before you delete its pod for good.
   # "loose", as a server that only makes its data folder loads no plugin.
-  master.cnf: |
+  primary.cnf: |
     [mysqld]
     log-bin
-    gtid-mode=ON
-    enforce-gtid-consistency=ON
-    plugin-load-add=rpl_semi_sync_master=semisync_master.so
-    loose-rpl-semi-sync-master-enabled=ON
-    loose-rpl-semi-sync-master-wait-point=AFTER_SYNC
-    loose-rpl-semi-sync-master-timeout=10000
-  # Has a log of its own, so that others can follow it once it is promoted, and GTIDs tell which
-  # transactions an old primary has that it hasn't.
-  slave.cnf: |
+    plugin-load-add=semisync_source.so
+    loose-rpl-semi-sync-source-enabled=ON
+    loose-rpl-semi-sync-source-wait-point=AFTER_SYNC
+    loose-rpl-semi-sync-source-timeout=10000
+  replica.cnf: |
     [mysqld]
     super-read-only
-    log-bin
-    log-slave-updates
-    gtid-mode=ON
-    enforce-gtid-consistency=ON
-    plugin-load-add=rpl_semi_sync_slave=semisync_slave.so
-    loose-rpl-semi-sync-slave-enabled=ON
+    plugin-load-add=semisync_replica.so
+    loose-rpl-semi-sync-replica-enabled=ON
     # After a power cut it gets again what of its relay log was not on the disk. Without this it
-    # doesn't follow any more, as the tutorial's doesn't.
+    # may not follow any more, like the tutorial's.
     relay-log-recovery=ON
-    loose-relay-log-info-repository=TABLE
-    loose-slave-parallel-workers=0

@@ -7,9 +7,15 @@ metadata:
   labels:
     app: mysql
 data:
-  master.cnf: |
+  # A new replica is a clone. Its GTIDs tell the primary which transactions it still needs.
+  common.cnf: |
+    [mysqld]
+    plugin-load-add=mysql_clone.so
+    gtid-mode=ON
+    enforce-gtid-consistency=ON
+  primary.cnf: |
     [mysqld]
     log-bin
-  slave.cnf: |
+  replica.cnf: |
     [mysqld]
     super-read-only

@@ -19,7 +19,7 @@ spec:
       initContainers:
         # server-id 100 + ordinal, and the settings of a primary or of a replica.
         - name: init-mysql
-          image: mysql:5.7
+          image: mysql:8.4
           command:
             - bash
             - -c
@@ -27,40 +27,65 @@ spec:
               set -euo pipefail
               ordinal=${HOSTNAME##*-}
               printf '[mysqld]\nserver-id=%d\n' $((100 + ordinal)) > /mnt/conf.d/server-id.cnf
-              role=slave
-              if [ "$ordinal" = 0 ]; then role=master; fi
-              cp "/mnt/config-map/$role.cnf" /mnt/conf.d/
+              role=replica
+              if [ "$ordinal" = 0 ]; then role=primary; fi
+              cp /mnt/config-map/common.cnf "/mnt/config-map/$role.cnf" /mnt/conf.d/
           volumeMounts:
             - name: conf
               mountPath: /mnt/conf.d
             - name: config-map
               mountPath: /mnt/config-map
-        # A replica without data begins with a copy of its predecessor's.
+        # A replica without data begins with a copy of its predecessor's, made by MySQL's clone plugin.
         - name: clone-mysql
-          image: gcr.io/google-samples/xtrabackup:1.0
+          image: mysql:8.4
           command:
             - bash
             - -c
             - |
               set -euo pipefail
               ordinal=${HOSTNAME##*-}
-              if [ "$ordinal" = 0 ] || [ -d /var/lib/mysql/mysql ]; then exit 0; fi
-              # What an earlier try may have left half done.
-              find /var/lib/mysql -mindepth 1 -delete
+              if [ "$ordinal" = 0 ] || [ -d /mnt/data/mysql/mysql ]; then exit 0; fi
               donor=mysql-$((ordinal - 1)).mysql
-              ncat --recv-only "$donor" 3307 | xbstream -x -C /var/lib/mysql
-              xtrabackup --prepare --target-dir=/var/lib/mysql
+              # An earlier try may have left its work half done.
+              work=/mnt/data/clone
+              rm -rf $work
+              install -d -o mysql -g mysql $work
+
+              # Runs statements on a server that nobody else can reach.
+              run_on() {
+                mysqld --datadir="$1" --skip-networking --skip-replica-start --super-read-only=OFF &
+                until mysqladmin ping &> /dev/null; do kill -0 $!; sleep 0.2; done
+                mysql -e "$2; SHUTDOWN"
+                wait $!
+              }
+
+              # Only a server can receive a copy, so an empty one does.
+              mysqld --no-defaults --user=mysql --initialize-insecure --datadir=$work/empty
+              until mysqladmin -h "$donor" --connect-timeout=2 ping; do sleep 1; done
+              run_on $work/empty "SET GLOBAL clone_valid_donor_list = '$donor:3306';
+                CLONE INSTANCE FROM root@'$donor':3306 IDENTIFIED BY '' DATA DIRECTORY = '$work/copy'"
+              # By default a replica gives its primary up for good after 10 tries. An outage of a zone lasts longer.
+              run_on $work/copy "RESET REPLICA ALL;
+                CHANGE REPLICATION SOURCE TO SOURCE_HOST = 'mysql-0.mysql', SOURCE_USER = 'root',
+                  SOURCE_AUTO_POSITION = 1, SOURCE_CONNECT_RETRY = 10, SOURCE_RETRY_COUNT = 86400"
+              # The copy gets its name only when all of it is on the disk.
+              rm -rf $work/empty
+              sync -f $work
+              mv -T $work/copy /mnt/data/mysql
+              rmdir $work
           volumeMounts:
             - name: data
-              mountPath: /var/lib/mysql
-              subPath: mysql
+              mountPath: /mnt/data
             - name: conf
               mountPath: /etc/mysql/conf.d
       containers:
         - name: mysql
-          image: mysql:5.7
+          image: mysql:8.4
           env:
             - name: MYSQL_ALLOW_EMPTY_PASSWORD
+              value: '1'
+            # Saves time at the first start. Remove it if you use time zones by name.
+            - name: MYSQL_INITDB_SKIP_TZINFO
               value: '1'
           ports:
             - name: mysql
@@ -75,6 +100,13 @@ spec:
             requests:
               cpu: 500m
               memory: 1Gi
+          # A server that is killed while it makes its data folder never starts again.
+          startupProbe:
+            exec:
+              command: [mysqladmin, -h, 127.0.0.1, ping]
+            periodSeconds: 2
+            timeoutSeconds: 5
+            failureThreshold: 150
           livenessProbe:
             exec:
               command: [mysqladmin, ping]
@@ -88,53 +120,6 @@ spec:
             initialDelaySeconds: 5
             periodSeconds: 2
             timeoutSeconds: 1
-        # Has a fresh clone follow the primary from where the copy ends, then hands out copies.
-        - name: xtrabackup
-          image: gcr.io/google-samples/xtrabackup:1.0
-          ports:
-            - name: xtrabackup
-              containerPort: 3307
-          command:
-            - bash
-            - -c
-            - |
-              set -euo pipefail
-              # The first process of a container ends on no signal that it doesn't ask for: without
-              # this the pod would take its whole grace period to go.
-              trap 'exit 0' TERM
-              cd /var/lib/mysql
-              start=
-              if [ -s xtrabackup_slave_info ]; then
-                # The donor was a replica: this is where it stood, as a statement to be continued.
-                start=$(sed 's/[[:space:];]*$//' xtrabackup_slave_info)
-              elif [ -s xtrabackup_binlog_info ]; then
-                # The donor was the primary: this is where its own log stood.
-                read -r file position _ < xtrabackup_binlog_info
-                start="CHANGE MASTER TO MASTER_LOG_FILE='$file', MASTER_LOG_POS=$position"
-              fi
-              if [ -n "$start" ]; then
-                until mysql -h 127.0.0.1 -e 'SELECT 1' > /dev/null; do sleep 1; done
-                # Once only, also if this container dies on the way: the server remembers the rest.
-                if [ -z "$(mysql -h 127.0.0.1 -e 'SHOW SLAVE STATUS')" ]; then
-                  mysql -h 127.0.0.1 -e "$start, MASTER_HOST='mysql-0.mysql',
-                    MASTER_USER='root', MASTER_PASSWORD='', MASTER_CONNECT_RETRY=10"
-                fi
-                mysql -h 127.0.0.1 -e 'START SLAVE'
-                rm -f xtrabackup_slave_info xtrabackup_binlog_info
-              fi
-              ncat --listen --keep-open --send-only --max-conns=1 3307 -c \
-                'xtrabackup --backup --slave-info --stream=xbstream --host=127.0.0.1 --user=root' &
-              wait $!
-          volumeMounts:
-            - name: data
-              mountPath: /var/lib/mysql
-              subPath: mysql
-            - name: conf
-              mountPath: /etc/mysql/conf.d
-          resources:
-            requests:
-              cpu: 100m
-              memory: 100Mi
       volumes:
         - name: conf
           emptyDir: {}

@@ -120,7 +120,7 @@ async function goOnWriting(
 
   const outage = await take(primary)
   await mysql.untilFailedOver(primary)
-  await expect(clients).toGoOnIn(others, { operations: 100 })
+  await expect(clients).toGoOnIn(others, { operations: 300 })
 
   await outage.heal()
   await clients.untilServed({ operations: 100 })
