@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { FREEZE_EVIDENCE } from '../model/freeze.ts'
 import type { ScenarioInfo, ScenarioResult } from '../model/scenario.ts'
 import { decideExit } from './exit-code.ts'
 import { answerZoneLoss } from './zone-loss.ts'
@@ -115,6 +116,12 @@ test.for<[ScenarioResult, boolean | null, number, string]>([
     true,
     0,
     'Your MySQL survives the loss of a zone: clients in the other zones could still read and write, and only 3 of 3,725 acknowledged writes were lost, which your goal allows',
+  ],
+  [
+    result({ outcome: 'pass', evidence: [FREEZE_EVIDENCE] }),
+    true,
+    0,
+    `Your MySQL survives the loss of a zone: clients in the other zones could still read and write, and no acknowledged write was lost. ${FREEZE_EVIDENCE.summary.slice(0, -1)}`,
   ],
   [
     result({ outcome: 'skipped', reason: 'needs 2 zones with a usable node (the target has 1)' }),

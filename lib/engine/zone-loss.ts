@@ -2,6 +2,7 @@ import { LONGEST_OUTAGE } from '../checkers/availability.ts'
 import { databaseOf } from '../databases/registry/facts.ts'
 import { MissedGoalError } from '../model/errors.ts'
 import type { FaultNumbers, RecoveryPoint } from '../model/fault-numbers.ts'
+import { FREEZE_EVIDENCE, wasFreeze } from '../model/freeze.ts'
 import type { Measure, ScenarioInfo, ScenarioResult } from '../model/scenario.ts'
 import type { ZoneLossAnswer } from '../model/summary.ts'
 import { brokenLimits, whatText } from '../report/explain.ts'
@@ -52,7 +53,9 @@ export function answerZoneLoss(
   return asked.flatMap(({ id }) => {
     const result = results.find((one) => one.id === id)
     const title = databaseOf(id.slice(0, id.indexOf('/')))?.title ?? 'database'
-    return result ? answerOf(title, result) : []
+    if (!result) return []
+    const { survives, text } = answerOf(title, result)
+    return { survives, text: wasFreeze(result) ? `${text} ${FREEZE_EVIDENCE.summary}` : text }
   })
 }
 
