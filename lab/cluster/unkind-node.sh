@@ -1,9 +1,15 @@
 # What a node of the unkind lab does before it starts containerd and the kubelet. Sourced by PID 1.
 
-# Linux writes data back after 30 s by default. The host may be set to wait much longer.
+# Linux writes data back when it is 30 s old, by default. The host may be set to wait much longer.
 write_back() {
-  sleep 30
-  sync -f /var/lib/containerd
+  local store=/var/lib/containerd pulled synced=
+  while sleep 5; do
+    pulled=$(stat -c %Y $store/io.containerd.content.v1.content/ingest) || continue
+    if [ "$pulled" != "$synced" ] && ((EPOCHSECONDS - pulled >= 30)); then
+      sync -f $store
+      synced=$pulled
+    fi
+  done
 }
 service write-back write_back
 
