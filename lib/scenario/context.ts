@@ -15,6 +15,7 @@ import { Deployment } from './deployment/deployment.ts'
 import type { PodHandle } from './pods/pod-handle.ts'
 import type { Seams, SeamsOf } from './defects/seams.ts'
 import { takeLeftDeployment } from './deployment/left-deployment.ts'
+import { awaitImagesOnDisk } from './deployment/fresh-images.ts'
 import { findProblems, proveSteadyState } from './deployment/steady-state.ts'
 
 /** The state that the scenarios of one file share in a worker. */
@@ -181,6 +182,7 @@ export class ScenarioContext implements AsyncDisposable {
     const { deployment } = state
     // The engine has undone any scaling by an earlier scenario.
     deployment.expected = deployment.replicas
+    await awaitImagesOnDisk(this.run, this.control.info.options.faults ?? [])
     await this.run.timeline.span('step', { text: 'prove steady state' }, () =>
       proveSteadyState(this, deployment),
     )
