@@ -27,6 +27,7 @@ scenario(
     const stop = await faults.stopInstance(victim)
     await expect(cassandra).toSeeDown(victim)
     await expect(regions).toReadBack({ consistency: 'QUORUM' })
+    await clients.untilServed({ operations: 40, zones: others })
 
     await stop.heal()
     await expect(cassandra).toBeUpAndNormal()
