@@ -72,3 +72,10 @@ test('a chunk that is missing is an error, and so is a history that got shorter'
   )
   expect(() => reader.take(report(0, []))).toThrow('it knows 0 chunks, 1 were read')
 })
+
+test('a report that a later one has overtaken is no loss', () => {
+  const reader = new ChunkReader('a')
+  reader.take(report(1, [[1, 0]]), 0)
+  reader.take(report(0, []), 0)
+  expect(reader.last).toBe(1)
+})

@@ -28,10 +28,11 @@ export class ChunkReader {
   /**
    * Takes a report.
    *
+   * @param after the newest chunk when the report was asked for; another may have overtaken it since
    * @returns the agent's status in it
    * @throws InconclusiveError on a gap: operations would be missing without a word
    */
-  take(report: string): AgentStatus {
+  take(report: string, after: number = this.#last): AgentStatus {
     const [head = '', ...lines] = report.split('\n')
     const status = agentStatus.parse(JSON.parse(head))
     for (const line of lines) {
@@ -46,7 +47,7 @@ export class ChunkReader {
       this.#last = chunk
       for (const record of records) this.#records.push({ incarnation, startClockNs, record })
     }
-    if (status.lastChunk < this.#last) {
+    if (status.lastChunk < after) {
       throw new InconclusiveError(
         `Agent ${this.#agent} has lost history: it knows ${status.lastChunk} chunks, ${this.#last} were read.`,
         { hint: 'Was its pod replaced, or its node’s disk?' },

@@ -96,7 +96,7 @@ export class RemoteAgent {
     for (;;) {
       const before = this.history.last
       const report = await this.transport.call('GET', `/report?after=${before}`)
-      const status = this.history.take(report)
+      const status = this.history.take(report, before)
       this.status = status
       if (this.history.last === before || this.history.last === status.lastChunk) return status
     }
