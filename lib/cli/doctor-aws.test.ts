@@ -13,7 +13,7 @@ test('the doctor asks each service, and counts only what AWS has allowed', async
   expect(findings.map(({ state, text }) => `${state} ${text}`)).toEqual([
     ...denied.map((action) => expect.stringContaining(`problem may not call ${action},`)),
     expect.stringMatching(/^ok 15 of /),
-    expect.stringMatching(/^unknown .*would change something: .*scheduler:CreateSchedule/),
+    expect.stringMatching(/^unknown .*only a run can try them: .*scheduler:CreateSchedule/),
     expect.stringMatching(/^unknown .*the call failed: eks:DescribeCluster/),
   ])
 })

@@ -34,7 +34,7 @@ export async function checkAwsRights(
     })),
     ...(allowed.length === 0 ? [] : [{ check: 'AWS rights', state: 'ok', text: count } as const]),
     ...notChecked(
-      'that would change something',
+      'only a run can try them',
       untried.filter(({ check }) => check === 'none'),
     ),
     ...notChecked(

@@ -83,9 +83,7 @@ describe('once its owner has applied what init wrote', () => {
       expect.stringMatching(/^note +safety: CoreDNS runs on ip-/),
       expect.stringMatching(/^note +safety: The EBS CSI driver's controller runs on ip-/),
       expect.stringMatching(/^ok +AWS rights: \d+ of \d+ calls were tried and are allowed$/),
-      expect.stringMatching(
-        /^unknown +AWS rights: not checked, because that would change something: /,
-      ),
+      expect.stringMatching(/^unknown +AWS rights: not checked, because only a run can try them: /),
       expect.stringMatching(/^unknown +AWS rights: not checked, .*: eks:DescribeFargateProfile$/),
       'ok       safety: the cluster consents, and nothing in it looks like production',
     ])

@@ -25,19 +25,31 @@ export function whereHelpersRun({ pods, nodes }: Pick<ClusterFacts, 'pods' | 'no
   return [...notes, ...dnsInOneZone({ pods, nodes }).map(({ text }) => text)]
 }
 
-/** Reports it if all running pods of CoreDNS are in one of several zones. */
-export function dnsInOneZone({ pods, nodes }: Pick<ClusterFacts, 'pods' | 'nodes'>): Refusal[] {
-  if (new Set(nodes.flatMap((node) => zoneOf(node) ?? [])).size < 2) return []
-  const running = pods.filter(
+function runningDns(pods: readonly V1Pod[]): V1Pod[] {
+  return pods.filter(
     ({ metadata, status }) =>
       metadata?.labels?.[DNS.label] === DNS.value &&
       metadata.deletionTimestamp === undefined &&
       status?.phase === 'Running',
   )
-  const [zone, ...others] = new Set(running.map((pod) => zoneOf(nodeOf(pod, nodes))))
-  if (zone === undefined || others.length > 0) return []
+}
+
+/** The zone that has all running pods of CoreDNS, if there is one and the cluster has others. */
+export function onlyDnsZone({
+  pods,
+  nodes,
+}: Pick<ClusterFacts, 'pods' | 'nodes'>): string | undefined {
+  if (new Set(nodes.flatMap((node) => zoneOf(node) ?? [])).size < 2) return undefined
+  const [zone, ...others] = new Set(runningDns(pods).map((pod) => zoneOf(nodeOf(pod, nodes))))
+  return others.length === 0 ? zone : undefined
+}
+
+/** Reports such a zone, with the fix. */
+export function dnsInOneZone(facts: Pick<ClusterFacts, 'pods' | 'nodes'>): Refusal[] {
+  const zone = onlyDnsZone(facts)
+  if (zone === undefined) return []
   const fix =
-    running.length === 1
+    runningDns(facts.pods).length === 1
       ? 'scale deployment coredns --replicas 2'
       : 'rollout restart deployment coredns'
   return [
