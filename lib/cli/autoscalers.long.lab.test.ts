@@ -52,9 +52,19 @@ test('without consent to a freeze, outages are skipped, and the run is not green
   await bench.apply('zonefall-consent.yaml')
   const why = /needs the fault zone-outage \(Karpenter .* does not name zonefall, karpenter\/db\)/
   expect((await bench.zonefall('list', ...on())).stdout).toMatch(why)
-  const { summary } = await runDemo(bench, 'autoscalers', ROOT)
-  const skipped = { outcome: 'skipped', reason: expect.stringMatching(why) }
-  expect(summary).toMatchObject({ exitCode: 2, results: [skipped, skipped] })
+  const mine = join(import.meta.dirname, '../../manifests/cassandra')
+  const { code, stdout } = await bench.zonefall(
+    'run',
+    '--manifests',
+    mine,
+    '--json',
+    ...on().slice(1),
+  )
+  expect(JSON.parse(stdout)).toMatchObject({
+    zoneLoss: [{ survives: null, text: expect.stringMatching(why) }],
+    results: [{ outcome: 'skipped' }],
+  })
+  expect(code).toBe(2)
 })
 
 test('a fault refuses to stop the node, whatever preflight saw', async () => {

@@ -2,6 +2,7 @@ import type { V1Node } from '@kubernetes/client-node'
 import { expect, test } from 'vitest'
 import { FAULT_NAMES } from '../../model/scenario.ts'
 import type { Capability } from '../../model/target.ts'
+import { firstSentence } from '../../report/text.ts'
 import { unmetNeeds } from '../conduct.ts'
 import { type FaultLimits, faultLimits, type LimitFacts } from './fault-limits.ts'
 import { targetLike } from './testing/target-like.ts'
@@ -76,4 +77,11 @@ test('a freeze replaces the outage, except in scenarios that need EC2', async ()
   expect(unmet('outage', 'ec2')).toEqual([
     "a real power cut (EC2 can't stop the Spot instances of db)",
   ])
+})
+
+test('an answer that quotes only the first sentence still says how to allow a freeze', async () => {
+  const { impossible } = await limits({ nodes: [managed, pooled] })
+  expect(firstSentence(`needs the fault zone-outage (${impossible?.['zone-outage']})`)).toContain(
+    '"freezeNodesOf" in the consent does not name db, karpenter/db)',
+  )
 })

@@ -46,7 +46,9 @@ export async function faultLimits(
     if (why === undefined) continue
     const noFreeze = name === 'zone-outage' ? await whyNoFreeze(facts) : why
     if (noFreeze === undefined) freezesBecause = why
-    else impossible[name] = noFreeze === why ? why : `${why}; no freeze either, because ${noFreeze}`
+    else
+      impossible[name] =
+        noFreeze === why ? why : `${why}, and a freeze is ruled out because ${noFreeze}`
   }
   return {
     ...(Object.keys(impossible).length === 0 ? {} : { impossible }),
