@@ -45,12 +45,13 @@ export async function ringViews(
   deployment: Deployment,
   pods: readonly string[],
 ): Promise<RingView[]> {
-  return Promise.all(
-    pods.map(async (asked) => ({
-      asked,
-      members: await readRing(context.run.cluster, deployment.execTarget(asked)),
-    })),
-  )
+  const views = pods.map(async (asked) => ({
+    asked,
+    members: await readRing(context.run.cluster, deployment.execTarget(asked)),
+  }))
+  // Callers try again after an error. Each nodetool is a JVM, and those must not pile up in a pod.
+  await Promise.allSettled(views)
+  return Promise.all(views)
 }
 
 /** Returns the nodes that each pod's node knows. */
@@ -76,6 +77,8 @@ export async function ringProblem(
   if (placements.length !== deployment.expected || placements.length === 0) {
     return [`There are ${placements.length} pods, not ${deployment.expected}.`]
   }
+  const waiting = placements.filter(({ ready }) => !ready)
+  if (waiting.length > 0) return waiting.map(({ pod }) => `Pod ${pod} is not ready.`)
   const addresses = new Map(placements.map(({ pod, ip = '?' }) => [pod, ip]))
   try {
     const views = await ringViews(context, deployment, [...addresses.keys()])
