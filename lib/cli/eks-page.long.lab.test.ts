@@ -108,6 +108,8 @@ test('only before Kubernetes 1.35, the pods of a run may read nodes', async () =
   expect((await type(ask)).stdout).toBe('no\n')
   await writeFile(join(lab.dir, 'old.yaml'), rbacFor('zonefall-runs', 'v1.34.1-eks-1a2b3c4'))
   await succeed(`${ADMIN} apply -f old.yaml`)
+  // That has replaced the subjects of the bindings.
+  await lab.grantAccess()
   expect((await type(ask)).stdout).toBe('yes\n')
 })
 
