@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { FREEZE_EVIDENCE } from '../model/freeze.ts'
 import type { ScenarioInfo, ScenarioResult } from '../model/scenario.ts'
 import { decideExit } from './exit-code.ts'
-import { answerZoneLoss } from './zone-loss.ts'
+import { answersOf, answerZoneLoss } from './zone-loss.ts'
 
 const info: ScenarioInfo = {
   id: 'mysql/zone-outage/writes',
@@ -143,4 +143,12 @@ test.for<[ScenarioResult, boolean | null, number, string]>([
     exitCode: 5,
     verdictText: `${text}. The harness itself broke: Logs could not be collected`,
   })
+})
+
+test('an answer other than "survives" says that DNS was in one zone', () => {
+  const run = { target: { images: [], onlyDnsZone: 'a' }, options: { asksZoneLoss: true } } as const
+  const answer = (outcome: 'pass' | 'fail'): string | undefined =>
+    answersOf(run, [info], [result({ outcome })]).zoneLoss?.[0]?.text
+  expect(answer('fail')).toContain('All pods of CoreDNS were in a.')
+  expect(answer('pass')).not.toContain('CoreDNS')
 })

@@ -11,7 +11,7 @@ import { firstSentence } from '../report/text.ts'
 import { type LabImages, substitutesFor, withSubstitutes } from './substituted-images.ts'
 
 interface AskedRun {
-  readonly target: { readonly images: LabImages }
+  readonly target: { readonly images: LabImages; readonly onlyDnsZone?: string }
   readonly options: {
     readonly asksZoneLoss?: true
     readonly givenImages?: Readonly<Record<string, readonly string[]>>
@@ -32,10 +32,14 @@ export function answersOf(
   const substitutedImages = substitutesIn(selected)
   const images = substitutedImages.length === 0 ? {} : { substitutedImages }
   if (!options.asksZoneLoss) return images
+  const dns =
+    target.onlyDnsZone === undefined
+      ? ''
+      : ` All pods of CoreDNS were in ${target.onlyDnsZone}. If this zone was lost, DNS may be the cause.`
   const zoneLoss = selected.flatMap((one) =>
     answerZoneLoss([one], results).map(({ survives, text }) => ({
       survives,
-      text: withSubstitutes(text, substitutesIn([one])),
+      text: withSubstitutes(survives === true ? text : text + dns, substitutesIn([one])),
     })),
   )
   return { zoneLoss, ...images }

@@ -140,6 +140,8 @@ export const targetSchema = z.object({
   kubernetesVersion: z.string(),
   /** Whether NetworkPolicies have an effect. If absent, a run finds out. */
   networkPolicies: z.boolean().exactOptional(),
+  /** The zone that had all pods of CoreDNS when the run began, if one had. */
+  onlyDnsZone: z.string().exactOptional(),
   /** How to pull images. If absent, by their own names. */
   pulls: pullRulesSchema.exactOptional(),
   /**

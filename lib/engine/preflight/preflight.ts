@@ -28,7 +28,7 @@ import { judgeCalls, judgeKeys, judgeRoles, readAccount, sharedSubnet } from './
 import { readCluster } from './read-cluster.ts'
 import { asError, type Refusal } from './refusal.ts'
 import { nodesIn, scopedZones, scopeOf } from './scope.ts'
-import { whereHelpersRun } from './where-helpers-run.ts'
+import { onlyDnsZone, whereHelpersRun } from './where-helpers-run.ts'
 
 export interface PreflightOptions {
   readonly rules?: SafetyRules
@@ -154,6 +154,7 @@ export async function inspectTarget(
         ? await askAws(aws, named, limited, zones, known, options, (text) => unchecked.push(text))
         : []),
     ]
+    const dnsZone = onlyDnsZone(facts)
     return {
       description:
         isRefusal(consent) || zones.length === 0
@@ -163,6 +164,7 @@ export async function inspectTarget(
               ...(description.aws && known
                 ? { aws: { ...description.aws, account: known.identity.account } }
                 : {}),
+              ...(dnsZone === undefined ? {} : { onlyDnsZone: dnsZone }),
               zones,
               scope: { ...scope, namespaces: consent.namespaces },
             },
