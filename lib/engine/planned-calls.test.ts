@@ -48,7 +48,7 @@ test('every action of AWS that the sources can ask for and that changes somethin
       action,
     })),
   )
-  const changing = used.filter(({ action }) => !/^(Describe|Get)/.test(action))
+  const changing = used.filter(({ action }) => !/^(Describe|Get|List|Simulate)/.test(action))
   expect(changing.length).toBeGreaterThan(8)
   expect(changing.filter(({ action }) => !known.includes(action))).toEqual([])
 })

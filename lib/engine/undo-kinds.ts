@@ -210,7 +210,7 @@ export const UNDO_KINDS: { readonly [Kind in Undo['kind']]: UndoKind<UndoOf<Kind
     subject: ({ node }) => `node/${node}`,
     // Last, because an autoscaler may remove the node at once.
     rank: 5,
-    nodes: noNodes,
+    nodes: ({ node }) => [node],
     example: 'by hand',
   },
   'terminate-launched': {
