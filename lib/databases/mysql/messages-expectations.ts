@@ -78,7 +78,7 @@ export class MessagesExpectations extends Expectations {
         unknown,
         summary: `${texts.length} rows are on each of ${pods.join(', ')}.`,
         data: { texts, pods },
-        hint: 'Compare SHOW SLAVE STATUS of the replicas with the rows.',
+        hint: 'Compare SHOW REPLICA STATUS of the replicas with the rows.',
       }
     })
   }

@@ -34,7 +34,7 @@ export async function promote(replica: PodConnection): Promise<LogPosition> {
   if (!(await hasApplied(replica, received, seconds))) {
     throw new InconclusiveError(
       `${replica.pod} has not applied all that it had received until ${received.file} ${received.position}.`,
-      { hint: 'RESET SLAVE would throw the rest away; see its Last_SQL_Error.' },
+      { hint: 'RESET REPLICA would throw the rest away; see its Last_SQL_Error.' },
     )
   }
   await forgetPrimary(replica)
@@ -47,7 +47,8 @@ export async function promote(replica: PodConnection): Promise<LogPosition> {
  */
 async function forgetPrimary(replica: PodConnection): Promise<void> {
   const words = await wordsOf(replica)
-  await replica.query(`STOP ${words.replica}`)
+  // With several workers, it first waits a minute for the rest of a transaction that was cut off.
+  await replica.query(`STOP ${words.replica}`, [], budgetMs('replicaCatchesUp'))
   await replica.query(`RESET ${words.replica} ALL`)
   await replica.query('SET GLOBAL read_only = OFF')
 }

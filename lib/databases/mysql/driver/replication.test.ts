@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest'
 import {
   type ReplicaStatus,
+  replicaStatusOf,
   replicationWords,
   roleProblems,
   type ServerFacts,
@@ -19,6 +20,22 @@ const follows: ReplicaStatus = {
 }
 const first = { pod: 'mysql-0', index: 0 }
 const second = { pod: 'mysql-1', index: 1 }
+
+it('knows which whole transactions a replica received, if all have a GTID', () => {
+  const row = {
+    Source_Host: 'mysql-0.mysql',
+    Replica_IO_Running: 'Yes',
+    Replica_SQL_Running: 'Yes',
+    Last_IO_Error: '',
+    Last_SQL_Error: '',
+    Seconds_Behind_Source: 0,
+    Source_Log_File: 'mysql-0-bin.000003',
+    Read_Source_Log_Pos: 157,
+    Retrieved_Gtid_Set: 'a:1-88',
+  }
+  expect(replicaStatusOf({ ...row, Auto_Position: 0 })).toEqual(follows)
+  expect(replicaStatusOf({ ...row, Auto_Position: 1 }).received.gtids).toBe('a:1-88')
+})
 
 it('finds nothing wrong with a primary that takes writes and a replica that follows', () => {
   expect(roleProblems(first, primary, undefined)).toEqual([])

@@ -13,6 +13,8 @@ const statusSchema = z.object({
   Seconds_Behind_Master: z.coerce.number().nullable(),
   Master_Log_File: z.string(),
   Read_Master_Log_Pos: z.coerce.number(),
+  Auto_Position: z.coerce.number(),
+  Retrieved_Gtid_Set: z.string(),
 })
 
 /** The state of a replica's replication. */
@@ -25,7 +27,10 @@ export interface ReplicaStatus {
   /** The delay by the replica's own estimate; null while it doesn't follow. */
   readonly behindSeconds: number | null
   readonly lastError: string
-  /** The end of the part of the primary's log that it has received, applied or not. */
+  /**
+   * The end of the part of the primary's log that it has received, applied or not. The position may
+   * be inside a transaction, which is never applied without its rest. The GTIDs name only whole ones.
+   */
   readonly received: LogPosition
 }
 
@@ -69,15 +74,21 @@ export async function serverFacts(connection: PodConnection): Promise<ServerFact
 export async function replicaStatus(connection: PodConnection): Promise<ReplicaStatus | undefined> {
   const { replica } = await wordsOf(connection)
   const [row] = await connection.query(`SHOW ${replica} STATUS`)
-  if (row === undefined) return undefined
+  return row && replicaStatusOf(row)
+}
+
+/** Reads the row of SHOW REPLICA STATUS. */
+export function replicaStatusOf(row: SqlRow): ReplicaStatus {
   const status = statusSchema.parse(inOldWords(row))
+  // Only with auto-positioning is every transaction sure to have a GTID.
+  const gtids = status.Auto_Position === 1 ? { gtids: status.Retrieved_Gtid_Set } : {}
   return {
     primary: status.Master_Host,
     isReceiving: status.Slave_IO_Running,
     isApplying: status.Slave_SQL_Running,
     behindSeconds: status.Seconds_Behind_Master,
     lastError: status.Last_IO_Error || status.Last_SQL_Error,
-    received: { file: status.Master_Log_File, position: status.Read_Master_Log_Pos },
+    received: { file: status.Master_Log_File, position: status.Read_Master_Log_Pos, ...gtids },
   }
 }
 
