@@ -73,11 +73,19 @@ spec:
             # As in the legacy cluster: a node can't change its number of tokens.
             - name: CASSANDRA_NUM_TOKENS
               value: '32'
-          # The port is open while the node is a member of the ring and not drained.
+          # A member of the ring answers CQL's OPTIONS request, unless it hangs or is drained.
+          # nodetool would start a JVM each time.
           readinessProbe:
-            tcpSocket:
-              port: cql
-            periodSeconds: 2
+            exec:
+              command:
+                - /bin/bash
+                - -ec
+                - |
+                  exec 3<> /dev/tcp/127.0.0.1/9042
+                  printf '\x04\0\0\0\x05\0\0\0\0' >&3
+                  LC_ALL=C read -r -N 1 -t 4 <&3
+            periodSeconds: 3
+            timeoutSeconds: 5
           volumeMounts:
             - name: cassandra-data
               mountPath: /var/lib/cassandra
