@@ -62,9 +62,12 @@ export function combine(
   }
   // Only runs that all asked about the loss of a zone give an answer together.
   const asked = parts.find(({ options }) => !options.asksZoneLoss) ?? parts[0]
+  const givenImages = Object.fromEntries(
+    parts.flatMap(({ options }) => Object.entries(options.givenImages ?? {})),
+  )
   const ending = {
     results,
-    ...answersOf({ target, options: asked?.options ?? {} }, expected, results),
+    ...answersOf({ target, options: { ...asked?.options, givenImages } }, expected, results),
     leaks: all(({ leaks }) => leaks),
     undoErrors: all(({ undoErrors }) => undoErrors),
     harnessErrors: all((one) =>
