@@ -17,9 +17,10 @@ import {
 import { SuspendProcessesCommand } from '@aws-sdk/client-auto-scaling'
 import { CoreV1Api } from '@kubernetes/client-node'
 import { ensureArtifacts } from '../artifacts/ensure-artifacts.ts'
+import { ensureHostPackages } from '../artifacts/host-packages.ts'
 import type { LabAccess } from '../cli/up.ts'
 import { cgroupsNamed } from '../machine/cgroups.ts'
-import { loadedLayout } from '../registry/load-image.ts'
+import { loadedLayout, LOADING_PACKAGES } from '../registry/load-image.ts'
 import { makeImage } from '../registry/testing/make-image.ts'
 import { serveIndex } from '../registry/testing/serve-index.ts'
 import { labPaths } from '../std/paths.ts'
@@ -45,6 +46,8 @@ let access: LabAccess
 
 beforeAll(async () => {
   for (const name of [NAME, OTHER]) await labCommand(name, 'down')
+  // On a new machine, the first `lab load` installs them, which changes /etc.
+  await ensureHostPackages({ packages: LOADING_PACKAGES })
   before = await hostState()
   access = await labUp(NAME)
   // The tests stop instances and start them again. Auto Scaling must not replace them meanwhile.
