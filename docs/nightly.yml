@@ -21,6 +21,7 @@ env:
   CLUSTER: zonefall
   # The only namespace in which the role may create objects.
   ZONEFALL_NAMESPACE: zonefall-runs
+  # At most the role's MaxSessionDuration. The template allows it; IAM's default is 3600.
   SESSION_SECONDS: 14400
   CI: 'true'
 
@@ -48,19 +49,21 @@ jobs:
           role-to-assume: arn:aws:iam::${{ vars.AWS_ACCOUNT_ID }}:role/zonefall
           aws-region: ${{ env.AWS_REGION }}
           role-duration-seconds: ${{ env.SESSION_SECONDS }}
-      - run: aws eks update-kubeconfig --name "$CLUSTER" --alias "$CLUSTER"
-      - run: npx zonefall doctor --target eks --context "$CLUSTER"
-      - run: npx zonefall plan --target eks --context "$CLUSTER" --tier nightly
+      - run: aws eks update-kubeconfig --name "$CLUSTER" --alias zonefall
+      - run: npx zonefall doctor --target eks --context zonefall
+      - run: >-
+          npx zonefall plan --target eks --context zonefall --tier nightly
+          --shard ${{ matrix.shard }}/${{ strategy.job-total }} --time-limit 3h
       # Its verdict, and why, is on the job's page: see GITHUB_STEP_SUMMARY in reports/README.md.
       - run: >-
-          npm test -- --target eks --context "$CLUSTER" --tier nightly
+          npm test -- --target eks --context zonefall --tier nightly
           --shard ${{ matrix.shard }}/${{ strategy.job-total }} --budget-usd 2 --time-limit 3h
       - name: What an interrupted run left
         if: always()
-        run: npx zonefall cleanup --target eks --context "$CLUSTER"
+        run: npx zonefall cleanup --target eks --context zonefall
       - name: No run has left anything behind
         if: always()
-        run: npx zonefall cleanup --audit --target eks --context "$CLUSTER"
+        run: npx zonefall cleanup --audit --target eks --context zonefall
       - uses: actions/upload-artifact@v4
         if: always()
         with:

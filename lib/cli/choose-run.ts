@@ -31,7 +31,10 @@ export interface RunRequest extends TargetOptions, Params {
   readonly resume?: string | true
 }
 
-type ChosenRun = Pick<SuperviseOptions, 'selected' | 'options' | 'seed'>
+type ChosenRun = Pick<SuperviseOptions, 'selected' | 'options' | 'seed'> & {
+  /** The limits of the resumed run's faults. */
+  readonly reach?: Pick<TargetOptions, 'nodeGroups' | 'maxBlastRadius'>
+}
 
 /**
  * The scenarios, options and seed of a run.
@@ -70,7 +73,7 @@ async function resumedRun(known: readonly ScenarioInfo[], request: RunRequest): 
   const manifests = { ...kept.manifests, ...request.manifests }
   const asked = await optionsOf({ require: kept.require, ...request, manifests }, unfinished)
   const options: RunOptions = { ...kept, ...asked, resumes: summary.runId }
-  const { kind, context } = summary.target
+  const { kind, context, scope } = summary.target
   if (request.target !== kind || (kind !== 'lab' && request.context !== context)) {
     throw new PreflightError(`Run ${summary.runId} had another target.`, {
       hint: `Resume it with --target ${kind}${kind === 'lab' ? '' : ` --context ${context}`}.`,
@@ -81,11 +84,18 @@ async function resumedRun(known: readonly ScenarioInfo[], request: RunRequest): 
   const all = kept.shard?.all ?? summary.results
   const chooses =
     request.filters.length > 0 || request.tier !== undefined || request.tags !== undefined
+  const stillAllowed = scope?.nodeGroups.filter(
+    (group) => request.settings?.nodeGroups?.includes(group) ?? true,
+  )
   const compared: Readonly<Record<string, readonly [unknown, unknown]>> = {
     'other scenarios': [ids(all), ids(chooses ? chooseScenarios(known, request).selected : all)],
     'another --shard': [{ ...kept.shard }, { ...kept.shard, ...request.shard }],
     'another --seed': [summary.seed, request.seed ?? summary.seed],
     'other manifests': [kept.manifestsDigest, options.manifestsDigest],
+    'other --node-groups': [
+      scope?.nodeGroups.toSorted(),
+      (request.nodeGroups ?? stillAllowed)?.toSorted(),
+    ],
     'other goals': [kept.goals, options.goals],
     'another --require': [kept.require, options.require],
     'other --timers': [kept.timers, options.timers],
@@ -98,7 +108,11 @@ async function resumedRun(known: readonly ScenarioInfo[], request: RunRequest): 
       hint: 'Name another run after --resume, or start a new run.',
     })
   }
-  return { selected: unfinished, options, seed: summary.seed }
+  const reach = scope && {
+    nodeGroups: scope.nodeGroups,
+    maxBlastRadius: request.maxBlastRadius ?? scope.maxBlastRadius,
+  }
+  return { selected: unfinished, options, seed: summary.seed, ...(reach && { reach }) }
 }
 
 async function optionsOf(

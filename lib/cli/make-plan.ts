@@ -27,6 +27,7 @@ import {
   type Zone,
 } from '../model/target.ts'
 import { SETUPS } from '../databases/registry/facts.ts'
+import { selectShard, type Shard } from '../engine/parts/shard.ts'
 import type { Target } from '../targets/target.ts'
 import { checkManifests } from './check-options.ts'
 import { chooseScenarios } from './choose-scenarios.ts'
@@ -41,6 +42,7 @@ export interface PlanOptions extends TargetOptions {
   readonly tier?: Tier
   readonly tags?: readonly string[]
   readonly manifests?: Readonly<Record<string, string>>
+  readonly shard?: Shard
   readonly prices: Prices
   /** In milliseconds. */
   readonly timeLimit?: number
@@ -93,7 +95,8 @@ export async function makePlan(
   options: PlanOptions,
 ): Promise<Plan> {
   const target = await chooseTarget(options)
-  const { selected, tier } = chooseScenarios(known, options)
+  const { selected: all, tier } = chooseScenarios(known, options)
+  const selected = options.shard ? selectShard(all, options.shard) : all
   const manifests = await checkManifests(options.manifests ?? {}, selected)
   const preview = await previewRun(target, selected, {
     manifests,

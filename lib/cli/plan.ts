@@ -3,6 +3,7 @@ import { refuseAboveBudget, usd } from '../cost/budget.ts'
 import type { CostItem } from '../cost/estimate.ts'
 import { loadPrices } from '../cost/prices.ts'
 import { collectScenarios } from '../engine/collect.ts'
+import type { Shard } from '../engine/parts/shard.ts'
 import { FUTURE_RUN_ID, type PlannedCall } from '../engine/planned-calls.ts'
 import { withClaim } from '../model/aliases.ts'
 import type { Tier } from '../model/scenario.ts'
@@ -10,7 +11,7 @@ import type { TargetOptions } from './choose-target.ts'
 import { checkManifests, nameManifests } from './check-options.ts'
 import { needsInWords } from './list.ts'
 import { makePlan, type Plan } from './make-plan.ts'
-import { duration, list, namedPath, namespaceName } from './options.ts'
+import { duration, list, namedPath, namespaceName, shard } from './options.ts'
 import type { PlannedObject } from './plan-objects.ts'
 import { costOptions, targetOptions, tierOption } from './run.ts'
 
@@ -18,6 +19,7 @@ interface PlanFlags extends TargetOptions {
   readonly tier?: Tier
   readonly tags?: string[]
   readonly manifests?: Record<string, string>
+  readonly shard?: Shard
   readonly prices?: string
   readonly budgetUsd?: number
   readonly timeLimit?: number
@@ -34,6 +36,7 @@ export function planCommand(): Command {
     .argument('[filter...]', 'scenarios or files: the beginning or any part of an id')
     .addOption(tierOption())
     .option('--tags <tags>', 'only scenarios with one of these tags: a,b', list)
+    .option('--shard <index/count>', 'plan one part, as run does: 1/3', shard)
     .option('--namespace <name>', 'namespace to deploy into', namespaceName)
     .option(
       '--manifests <path>',

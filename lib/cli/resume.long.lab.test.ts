@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process'
-import { readFile } from 'node:fs/promises'
+import { readFile, writeFile } from 'node:fs/promises'
 import { basename, join } from 'node:path'
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest'
 import { collectScenarios, PROJECT_ROOT } from '../engine/collect.ts'
@@ -64,12 +64,14 @@ test('a killed run is undone and goes on, even in several steps, and names the s
   for (const [request, refusal] of [
     [{ filters: ['demo/good'] }, 'other scenarios'],
     [{ context: 'other' }, 'another target'],
+    [{ nodeGroups: ['other'] }, 'other --node-groups'],
     [{ shard: { index: 1, count: 2 } }, 'another --shard'],
     [{ manifests: { mysql: join(PROJECT_ROOT, 'manifests/mysql') } }, 'other manifests'],
     [{ settings: { goals: { rpo: '1h' } } }, 'other goals'],
   ] as const) {
     await expect(choose({ ...request, resume: true })).rejects.toThrow(refusal)
   }
+  expect(await choose({ resume: true })).toMatchObject({ reach: { nodeGroups: ['*'] } })
   const second = await run({ resume: true, timeLimit: 1 })
   expect(second).toMatchObject({ exitCode: 2, interruptedBy: 'time-limit' })
   expect(second.output).toContain('Warning: the time limit')
@@ -105,9 +107,18 @@ test('shards are green together only if each is there once', async () => {
     stdout: expect.stringContaining('no run of shard 2/2'),
   })
   expect(await junit()).toContain('tests="3" failures="0" errors="1"')
-  await shard(2)
+  const { runId } = await shard(2)
   expect(merge()).toMatchObject({ status: 0 })
   expect(await junit()).toContain('tests="3" failures="0" errors="0"')
   await shard(2)
   expect(merge()).toMatchObject({ status: 3, stderr: expect.stringContaining('both shard 2/2') })
+  const file = join(supervision.out, runId, 'report.json')
+  await writeFile(
+    file,
+    (await readFile(file, 'utf8')).replace('"context": "', '"context": "other-'),
+  )
+  expect(merge()).toMatchObject({
+    status: 3,
+    stderr: expect.stringContaining('differ in --context'),
+  })
 })

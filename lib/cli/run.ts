@@ -146,7 +146,12 @@ async function run(filters: readonly string[], flags: RunFlags): Promise<void> {
   const given = await nameManifests(flags.manifests ?? {}, filters)
   await checkManifests(given)
   const known = await collectScenarios()
-  const chosen = await chooseRun(known, { ...flags, filters, manifests: given, sabotage })
+  const { reach, ...chosen } = await chooseRun(known, {
+    ...flags,
+    filters,
+    manifests: given,
+    sabotage,
+  })
   const { selected } = chosen
   const { manifests, timers, unkind } = chosen.options
   const deployed = await Promise.all(
@@ -154,13 +159,14 @@ async function run(filters: readonly string[], flags: RunFlags): Promise<void> {
   )
   const target = await chooseTarget({
     ...flags,
+    ...reach,
     ...(timers && { timers }),
     ...(unkind && { unkind }),
     images: neededOnLab(deployed.flat()),
   })
   if (flags.budgetUsd !== undefined) {
     const ids = selected.map(({ id }) => id)
-    await enforceBudget(known, { ...flags, filters: ids, manifests }, flags.budgetUsd)
+    await enforceBudget(known, { ...flags, ...reach, filters: ids, manifests }, flags.budgetUsd)
   }
 
   const reporter = createReporter({ stream: flags.json ? process.stderr : process.stdout })

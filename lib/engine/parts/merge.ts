@@ -8,6 +8,8 @@ import { type Part, readParts } from './read-parts.ts'
 /** What runs must have in common, or their verdicts are about different things. */
 const COMMON: Readonly<Record<string, (part: Part) => unknown>> = {
   '--target': ({ summary }) => summary.target.kind,
+  '--context': ({ summary: { target } }) => target.kind !== 'lab' && target.context,
+  '--node-groups': ({ summary }) => summary.target.scope?.nodeGroups.toSorted(),
   '--manifests': ({ options }) => options.manifestsDigest ?? options.manifests,
   goals: ({ options }) => options.goals,
   'the planted defect': ({ options }) => options.sabotage,
