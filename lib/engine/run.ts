@@ -7,6 +7,7 @@ import type { Stage } from '../model/stage.ts'
 import type { TargetDescription } from '../model/target.ts'
 import type { TimelineEvent } from '../model/timeline.ts'
 import { writeFileAtomic } from '../std/atomic-file.ts'
+import { addPublicName } from '../std/known-secrets.ts'
 import { observeWaits } from '../std/poll.ts'
 import { HOW_TO_RUN } from './how-to-run.ts'
 import { RunRecord } from './in-cluster/run-record.ts'
@@ -121,6 +122,9 @@ export async function openRunAs(
   file: RunFile,
   source: TimelineEvent['source'],
 ): Promise<Run> {
+  // A Secret may hold the region, for instance.
+  for (const name of [file.target.context, ...file.target.zones.map((zone) => zone.name)])
+    addPublicName(name)
   const timeline = new Timeline(join(dir, RUN_FILES.timeline), file.startedAtEpochMs, source)
   observeWaits(timeline)
   const cluster = await connect(file)

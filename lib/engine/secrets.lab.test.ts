@@ -15,6 +15,7 @@ apiVersion: v1
 kind: Secret
 metadata: { name: login }
 data: { key: ${PACKED} }
+stringData: { region: us-east-1 }
 ---
 apiVersion: v1
 kind: Service
@@ -62,7 +63,7 @@ test('a password in a log, a probe, an argument and an annotation is in nothing 
     texts.set(name, await readFile(join(out, name), 'utf8'))
   const showing = (part: string) =>
     [...texts].filter(([, text]) => text.includes(part)).map(([name]) => name.split('/').at(-1))
-  expect([...showing(PASSWORD), ...showing(PACKED)]).toEqual([])
+  expect([...showing(PASSWORD), ...showing(PACKED), ...showing('[redacted]a')]).toEqual([])
   expect(showing('-p[redacted]')).toEqual(
     expect.arrayContaining([
       'the terminal',
