@@ -2,10 +2,13 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
+import { frozenZone } from '../faults/frozen-nodes.ts'
 import { changeNode } from '../kube/node-state.ts'
 import { startThreeZoneApiServer } from '../kube/testing/api-server.ts'
 import { holdNodes, releaseNode, whyGrown } from './hold-nodes.ts'
 import { Journal } from './journal.ts'
+import { takeResourceSnapshot } from './leaks.ts'
+import { targetLike } from './preflight/testing/target-like.ts'
 
 const KEY = 'cluster-autoscaler.kubernetes.io/scale-down-disabled'
 
@@ -43,4 +46,23 @@ test('nodes in scope are held once, get their own values back, and a new one is 
   }
   journal.close()
   expect(await annotations()).toEqual(before)
+})
+
+test('an autoscaler’s mark is no leak, and a frozen node that it removes ends the fault', async () => {
+  await using api = await startThreeZoneApiServer()
+  const { cluster } = api
+  const target = targetLike({ kind: 'kubeconfig', namespace: 'default' })
+  const look = () => takeResourceSnapshot({ cluster, target, runId: 'run-1', ownsNamespace: false })
+  const before = await look()
+  const mark = { key: 'DeletionCandidateOfClusterAutoscaler', effect: 'PreferNoSchedule' }
+  await changeNode(cluster, 'node-a', ({ spec }) => ({
+    spec: { taints: [...(spec?.taints ?? []), mark] },
+  }))
+  expect((await look())['Node']).toEqual(before['Node'])
+
+  await cluster.core.deleteNode({ name: 'node-a' })
+  // It reads nothing else of the context and the plan.
+  const context = Object.create({ cluster })
+  const plan = Object.create({ instances: [{ node: 'node-a' }] })
+  expect(await frozenZone.endedEarly?.(context, plan)).toMatch(/^node-a left the cluster/)
 })

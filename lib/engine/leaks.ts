@@ -246,6 +246,8 @@ const WITH_TAINTS = ' with taints '
 /** A node's state in a leak list: its cordon, its zone, its taints. */
 function nodeState(node: V1Node): string {
   const taints = (node.spec?.taints ?? [])
+    // Cluster Autoscaler marks idle nodes, and takes the mark away when a run uses them.
+    .filter(({ key }) => key !== 'DeletionCandidateOfClusterAutoscaler')
     .map(({ key, value, effect }) => `${key}${value ? `=${value}` : ''}:${effect}`)
     .toSorted()
   const isCordoned = node.spec?.unschedulable === true

@@ -101,7 +101,11 @@ export const frozenZone: Fault<InstanceParams, FrozenPlan> = {
   },
   endedEarly: async ({ cluster }, { instances }) => {
     const names = instances.map(({ node }) => node)
-    const back = (await readNodes(cluster, names)).filter((node) => isNodeReady(node))
+    const nodes = await readNodes(cluster, names)
+    const gone = names.filter((name) => !nodes.some(({ metadata }) => metadata?.name === name))
+    if (gone.length > 0)
+      return `${gone.join(', ')} left the cluster during the fault. A replacement may have brought the zone back.`
+    const back = nodes.filter((node) => isNodeReady(node))
     return back.length === 0
       ? undefined
       : `${back.map(({ metadata }) => metadata?.name).join(', ')} came back before the fault was healed. That happens after ${MAX_SECONDS / 60} minutes.`
