@@ -86,7 +86,9 @@ test('a run that is led to a database of other people’s ends, and leaves it as
   const text = await readFile(file, 'utf8')
   const misled = text.replace(/(name: CASSANDRA_SEEDS\s+value: ).*/, `$1"${address}"`)
   expect(misled).not.toBe(text)
-  await writeFile(file, misled)
+  // Cassandra's default. The lab's image skips this wait, and so joins sooner than a real one can.
+  const settles = '{ name: JVM_OPTS, value: -Dcassandra.skip_wait_for_gossip_to_settle=-1 }'
+  await writeFile(file, misled.replace(/^( +)env:$/m, `$&\n$1  - ${settles}`))
 
   const chosen = ['cassandra/failover/placement', 'cassandra/failover/replicas']
   const command = ['run', ...chosen, `--manifests=cassandra=${manifests}`, `--out=${dir}`]

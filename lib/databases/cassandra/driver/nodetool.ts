@@ -2,6 +2,7 @@ import type { Cluster } from '../../../kube/cluster.ts'
 import { execInPod } from '../../../kube/exec.ts'
 import { InconclusiveError } from '../../../model/errors.ts'
 import { ipAddressIn } from '../../../std/ip-address.ts'
+import { messageOf } from '../../../std/message-of.ts'
 
 /** A pod that runs a Cassandra node. */
 export interface CassandraPod {
@@ -55,8 +56,13 @@ export async function leaveRing(
   pod: CassandraPod,
   timeoutMs: number,
 ): Promise<string> {
-  const isOld = /ReleaseVersion: [23]\./.test(await nodetool(cluster, pod, ['version']))
-  return nodetool(cluster, pod, ['decommission', ...(isOld ? [] : ['--force'])], timeoutMs)
+  // Nothing is asked first: a node that has not joined yet must be stopped before it does.
+  try {
+    return await nodetool(cluster, pod, ['decommission'], timeoutMs)
+  } catch (error) {
+    if (!messageOf(error).includes('forceful decommission')) throw error
+    return nodetool(cluster, pod, ['decommission', '--force'], timeoutMs)
+  }
 }
 
 /** The ring as a pod's node sees it. */
