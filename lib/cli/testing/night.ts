@@ -1,4 +1,5 @@
 import { spawnSync } from 'node:child_process'
+import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { CONFIG_FILE } from '../../config/load-settings.ts'
 import { orAbsent } from '../../kube/cluster.ts'
@@ -28,6 +29,10 @@ async function setUp(lab: NewEksCluster): Promise<number> {
     dir,
   )
   if (code !== 0) return code
+  // As the page says about PostgreSQL.
+  const consent = join(dir, INIT_FILES.consent)
+  const text = await readFile(consent, 'utf8')
+  await writeFile(consent, text.replace('namespaces: |\n', '$&    cnpg-system\n'))
   for (const file of [INIT_FILES.rbac, INIT_FILES.consent]) {
     for (const { object } of await loadManifests(join(dir, file))) {
       // Both files have the namespace zonefall.
