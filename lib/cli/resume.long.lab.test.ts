@@ -71,11 +71,18 @@ test('a killed run is undone and goes on, even in several steps, and names the s
   ] as const) {
     await expect(choose({ ...request, resume: true })).rejects.toThrow(refusal)
   }
-  expect(await choose({ resume: true })).toMatchObject({ reach: { nodeGroups: ['*'] } })
   const second = await run({ resume: true, timeLimit: 1 })
   expect(second).toMatchObject({ exitCode: 2, interruptedBy: 'time-limit' })
   expect(second.output).toContain('Warning: the time limit')
   await expect(choose({ resume: first })).rejects.toThrow('was resumed already')
+
+  // These runs need no consent, and so have no scope of their own.
+  const report = join(supervision.out, second.runId, 'report.json')
+  const text = await readFile(report, 'utf8')
+  const reach = { nodeGroups: ['chaos'], maxBlastRadius: 2 }
+  await writeFile(report, text.replace('"context":', `"scope": ${JSON.stringify(reach)}, $&`))
+  expect(await choose({ resume: true })).toMatchObject({ reach })
+  await writeFile(report, text)
 
   const third = await run({ filters, resume: true })
   expect(third).toMatchObject({
