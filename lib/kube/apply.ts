@@ -65,7 +65,7 @@ export async function applyObjects(
       await log.change(
         {
           ...about,
-          action: `let StatefulSet ${object.metadata?.name ?? ''} make its claims`,
+          action: `let ${object.kind ?? ''} ${object.metadata?.name ?? ''} make its claims`,
           undo: {
             kind: 'delete-claims',
             namespace,

@@ -18,6 +18,16 @@ const withClaims = z.looseObject({
   }),
 })
 
+const cloudNativePg = z.looseObject({
+  apiVersion: z.string().startsWith('postgresql.cnpg.io/'),
+  kind: z.literal('Cluster'),
+  metadata: z.looseObject({ name: z.string() }),
+  spec: z.looseObject({
+    inheritedMetadata: z.looseObject({ labels: labels.nullish() }).nullish(),
+    tablespaces: z.array(z.looseObject({ name: z.string() })).nullish(),
+  }),
+})
+
 /** The marks of the claims that a StatefulSet makes, or that it adopts when they exist. */
 export interface ClaimsOfSet {
   /**
@@ -27,17 +37,21 @@ export interface ClaimsOfSet {
   readonly selector: string
   /** The set's match labels alone; empty if it selects its pods by `matchExpressions`. */
   readonly anybodys: string
-  /** The names of the claims without their ordinal: `<template>-<set>`. */
+  /**
+   * The names of the claims without their ordinal: `<template>-<set>`. An ordinal that isn't at the
+   * end is written as `*`.
+   */
   readonly prefixes: readonly string[]
 }
 
 /**
- * The marks of a StatefulSet's claims; undefined for any other object. Claims have the set's match
- * labels (kubernetes/pkg/controller/statefulset/stateful_set_utils.go).
+ * The marks of the claims of a StatefulSet or of CloudNativePG's Cluster; undefined for any other
+ * object. Claims have the set's match labels
+ * (kubernetes/pkg/controller/statefulset/stateful_set_utils.go).
  */
 export function findClaimsOfSet(object: KubernetesObject): ClaimsOfSet | undefined {
   const { data } = withClaims.safeParse(object)
-  if (!data) return undefined
+  if (!data) return findClaimsOfCluster(object)
   const { selector, volumeClaimTemplates: templates } = data.spec
   const runs = new Set(templates.map(({ metadata }) => metadata.labels?.[RUN_LABEL]))
   const [run] = runs
@@ -51,8 +65,28 @@ export function findClaimsOfSet(object: KubernetesObject): ClaimsOfSet | undefin
   }
 }
 
-/** Whether a claim's name could come from the StatefulSet: a prefix and an ordinal. */
+function findClaimsOfCluster(object: KubernetesObject): ClaimsOfSet | undefined {
+  const { data } = cloudNativePg.safeParse(object)
+  if (!data) return undefined
+  const { name } = data.metadata
+  const ofCluster = { 'cnpg.io/cluster': name }
+  const run = data.spec.inheritedMetadata?.labels?.[RUN_LABEL]
+  // The operator turns a tablespace's name into a DNS name (pkg/specs/volumes.go).
+  const tablespaces = (data.spec.tablespaces ?? []).map(({ name: tablespace }) =>
+    tablespace.replace(/^_/, '1').replaceAll(/[_$]/g, '-').toLowerCase(),
+  )
+  return {
+    selector: selectorText({ ...ofCluster, ...(run === undefined ? {} : { [RUN_LABEL]: run }) }),
+    anybodys: selectorText(ofCluster),
+    prefixes: [name, `${name}-*-wal`, ...tablespaces.map((suffix) => `${name}-*-tbs-${suffix}`)],
+  }
+}
+
+/** Whether a claim's name could come from the set: one of `prefixes` with an ordinal. */
 export function isClaimNameOf(prefixes: readonly string[], name: string): boolean {
-  const [, prefix = ''] = /^(.+)-\d+$/.exec(name) ?? []
-  return prefixes.includes(prefix)
+  return prefixes.some((prefix) => {
+    const [before = '', after = ''] = prefix.split('-*')
+    const ordinal = name.slice(before.length, name.length - after.length)
+    return name.startsWith(before) && name.endsWith(after) && /^-\d+$/.test(ordinal)
+  })
 }
