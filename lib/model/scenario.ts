@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import { faultNumbersSchema } from './fault-numbers.ts'
 import { CAPABILITIES, capabilitiesSchema } from './target.ts'
+import { zoneTestSchema } from './zone-trial.ts'
 
 /** How much a run includes. Each tier includes the ones before it. */
 export const TIERS = ['smoke', 'nightly', 'full'] as const
@@ -54,6 +55,8 @@ const scenarioOptionsSchema = z.object({
   typicalSeconds: z.number().exactOptional(),
   /** For scenarios that test whether a user's database survives the loss of a zone. */
   zoneLoss: z.literal(true).exactOptional(),
+  /** Set by `eachZone()`. Together, these scenarios of a setup give its answer. */
+  eachZone: z.literal(true).exactOptional(),
   /**
    * Runs only for a user's database or by its full id, because the project's own manifests fail it.
    */
@@ -184,6 +187,8 @@ export const scenarioResultSchema = withTitle(
     evidence: z.array(evidenceSchema).readonly(),
     /** The effects of its faults, one entry for each fault. Absent if it injected none. */
     numbers: z.array(faultNumbersSchema).readonly().exactOptional(),
+    /** Only for the scenarios of `eachZone()`, and only if they came as far as their fault. */
+    zoneTest: zoneTestSchema.exactOptional(),
     /** Milliseconds since the start of the run. */
     startedAtMs: z.number(),
     durationMs: z.number(),

@@ -1,0 +1,26 @@
+import { z } from 'zod'
+
+/** Why a database fails without a zone, in the user's terms. */
+export const causeSchema = z.object({
+  /** Stable, in lower-case words with dashes: `majority-in-one-zone`. */
+  id: z.string(),
+  /** One or two sentences with the user's own names. */
+  reason: z.string(),
+  /** The change that mends it. YAML or a command to paste may follow on lines of their own. */
+  fix: z.string(),
+})
+export type Cause = z.infer<typeof causeSchema>
+
+/** The worst comes first. */
+export const SEVERITIES = ['high', 'medium', 'low'] as const
+export type Severity = (typeof SEVERITIES)[number]
+
+/** What can make a database fail without a zone, whether or not a run has seen it. */
+export const riskSchema = causeSchema.extend({
+  severity: z.enum(SEVERITIES),
+  /** The zones whose loss it is about; absent if it isn't about certain zones. */
+  zones: z.array(z.string()).readonly().exactOptional(),
+  /** What the loss of such a zone then does; absent if only a later placement would suffer. */
+  effect: z.enum(['outage', 'data-loss']).exactOptional(),
+})
+export type Risk = z.infer<typeof riskSchema>

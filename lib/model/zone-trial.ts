@@ -1,0 +1,59 @@
+import { z } from 'zod'
+import { causeSchema, riskSchema } from './risk.ts'
+
+/**
+ * How long reads or writes may stop, unless the goal `rto` says otherwise. Kubernetes needs 50 s to
+ * notice a lost node, and an operator can begin a failover only then.
+ */
+export const DEFAULT_RTO_MS = 150_000
+
+/** How long reads, or writes, were not served steadily in the other zones. */
+const interruptionSchema = z.object({
+  /** 0 if they never stopped. */
+  stoppedMs: z.number(),
+  /** False if they had not resumed when the zone came back. `stoppedMs` is a lower bound then. */
+  resumed: z.boolean(),
+  /** The share that was still answered in this time, from 0 to 1. */
+  answered: z.number(),
+})
+export type Interruption = z.infer<typeof interruptionSchema>
+
+/** One fault in one zone: a row of the answer. A value that wasn't measured is absent. */
+export const zoneTrialSchema = z.object({
+  zone: z.string(),
+  fault: z.enum(['zone-outage', 'zone-partition']),
+  /** The database's pods in the zone, and the primary if it was one of them. */
+  pods: z.array(z.string()).readonly(),
+  primary: z.string().exactOptional(),
+  /** Null if the run could not find out. */
+  survived: z.boolean().nullable(),
+  /** What went wrong, or why nothing can be said; a sentence each, lost data first. */
+  problems: z.array(z.string()).readonly(),
+  /** Why it went wrong. Empty if it survived, or if no cause is known. */
+  causes: z.array(causeSchema).readonly(),
+  darkMs: z.number(),
+  limitMs: z.number(),
+  writes: interruptionSchema.exactOptional(),
+  reads: interruptionSchema.exactOptional(),
+  /** `lostMs` is the time from the oldest lost write to the fault, or to the last lost write. */
+  loss: z.object({ acknowledged: z.int(), lost: z.int(), lostMs: z.number() }).exactOptional(),
+  /** Services that had endpoints before the fault, and none at its end. */
+  lostServices: z.array(z.string()).readonly(),
+  /** Why the database wasn't whole again after the heal, although it served its clients. */
+  notRejoined: z.string().exactOptional(),
+})
+export type ZoneTrial = z.infer<typeof zoneTrialSchema>
+
+/** What one scenario of `eachZone()` found out. */
+export const zoneTestSchema = z.object({
+  trial: zoneTrialSchema,
+  /** All zones that must have had an outage before the database can be said to survive. */
+  zones: z.array(z.string()).readonly(),
+  /** What the clients connected to, as the user knows it: `pg-rw`. */
+  addresses: z.object({ writes: z.string(), reads: z.string() }),
+  /** What the answer assumes, a sentence each: `Clients read and wrote at QUORUM.` */
+  conditions: z.array(z.string()).readonly(),
+  /** As they were before this fault. */
+  risks: z.array(riskSchema).readonly(),
+})
+export type ZoneTest = z.infer<typeof zoneTestSchema>

@@ -1,0 +1,28 @@
+import type { Cause, Risk } from '../../model/risk.ts'
+import type { ZoneTest } from '../../model/zone-trial.ts'
+import type { ClientsDatabase } from '../clients/clients.ts'
+import type { ScenarioContext } from '../context.ts'
+
+/** What the servers say about themselves before a fault. */
+export interface DatabaseReview {
+  /** The only pod that takes writes; absent if several do. */
+  readonly primary?: string
+  /** Risks that only the servers show. They replace a rule's risk with the same id. */
+  readonly risks: readonly Risk[]
+  readonly conditions: ZoneTest['conditions']
+  /** Why a trial that goes well still doesn't prove that the user's data survives. */
+  readonly doubts?: readonly string[]
+}
+
+/** What the test of each zone needs of a database. Nothing here may improve the deployment. */
+export interface TestedDatabase {
+  /** Whether it spreads keys over its pods, so that clients must write many keys at once. */
+  readonly isSharded: boolean
+  review(context: ScenarioContext): Promise<DatabaseReview>
+  /** Makes the clients' tables, and chooses the addresses that an application would use. */
+  prepareClients(context: ScenarioContext): Promise<ClientsDatabase & Pick<ZoneTest, 'addresses'>>
+  /** While the zone is dark: the user's own data that can't be served until the zone is back. */
+  unavailableData?(context: ScenarioContext, zone: string): Promise<readonly Cause[]>
+  /** While the zone is dark and clients are not served: what the other servers give as the cause. */
+  diagnose?(context: ScenarioContext, zone: string): Promise<readonly Cause[]>
+}
