@@ -33,6 +33,12 @@ export const runOptionsSchema = z.object({
     .exactOptional(),
   /** Whether the run answers if databases survive the loss of a zone. */
   asksZoneLoss: z.literal(true).exactOptional(),
+  /** The zone test goes on after a trial that failed or is unknown. */
+  keepGoing: z.literal(true).exactOptional(),
+  /** The only zone that the zone test tries. */
+  zone: z.string().exactOptional(),
+  /** The zone test keeps each zone dark for at least this long. */
+  holdMs: z.number().exactOptional(),
   /** Tags whose skipped scenarios count as unknown. */
   require: z.array(z.string()),
   /** The supervisor's limit for all scenarios together, in milliseconds. */
