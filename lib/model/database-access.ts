@@ -29,6 +29,9 @@ const tls = z.object({
 export const databaseAccessSchema = z.object({
   credentials: credentials.exactOptional(),
   tls: tls.exactOptional(),
+  /** The Services that applications use, as `NAME` or `NAME:PORT`; absent: the run finds them. */
+  writesTo: z.string().exactOptional(),
+  readsFrom: z.string().exactOptional(),
 })
 export type DatabaseAccess = z.infer<typeof databaseAccessSchema>
 
