@@ -5,7 +5,8 @@ import { defineConfig } from 'vitest/config'
  * has a lab with a name of its own. Rings are heavier, so of the others one runs at a time.
  * `lab-alone` runs after `lab`, because it measures how long something takes.
  * `sabotage` plants defects and wants to see the scenarios turn red; `long` takes more
- * minutes than `npm run check` has: `npm run long` runs it.
+ * minutes than `npm run check` has: `npm run long` runs it. `npm run verdicts` tests deployments
+ * whose answer is known.
  * Run one of them with: npx vitest run --config vitest.lab.config.ts --project 'lab*' PATH
  */
 const common = {
@@ -31,7 +32,7 @@ export default defineConfig({
           maxWorkers: 2,
           sequence: { groupOrder: 0 },
           include: [`${ours}/*.lab.test.ts`],
-          exclude: ['**/node_modules/**', '**/*.{alone,long,sabotage}.lab.test.ts'],
+          exclude: ['**/node_modules/**', '**/*.{alone,long,sabotage,verdicts}.lab.test.ts'],
         },
       },
       {
@@ -59,6 +60,15 @@ export default defineConfig({
           name: 'sabotage',
           sequence: { groupOrder: 1 },
           include: [`${ours}/*.sabotage.lab.test.ts`],
+          exclude: ['**/node_modules/**'],
+        },
+      },
+      {
+        test: {
+          ...common,
+          name: 'verdicts',
+          sequence: { groupOrder: 1 },
+          include: ['**/*.verdicts.lab.test.ts'],
           exclude: ['**/node_modules/**'],
         },
       },
