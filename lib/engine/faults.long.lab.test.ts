@@ -3,10 +3,13 @@ import { REPLACING_PROCESSES, suspendedProcesses } from '../aws/auto-scaling.ts'
 import { cause } from '../faults/active-fault.ts'
 import { FAULTS } from '../faults/index.ts'
 import type { InstanceParams } from '../faults/instance-plan.ts'
+import { orAbsent } from '../kube/cluster.ts'
 import type { Zone } from '../model/target.ts'
+import { until } from '../std/poll.ts'
 import { FaultBench } from './testing/fault-bench.ts'
 import { CONTAINERS, deployProbeSet, NAMESPACE, probeSetReady } from './testing/probe-set.ts'
 import * as probeZones from './testing/probe-zones.ts'
+import { undoAll } from './undo.ts'
 
 /**
  * Tests every fault once: it is planned, injected, seen by another source, and undone. A process
@@ -147,6 +150,34 @@ test('a crash leaves a zone cut off, a volume torn out and a process paused: rep
   expect(await run.replayTwice()).toEqual([])
   await torn.recovered()
 })
+
+test.for([
+  ['waits behind a cordon', true],
+  ['is on the node already', false],
+] as const)(
+  'a detached volume comes back if its pod is gone, and the successor %s',
+  async ([, isCordoned]) => {
+    const run = await bench.run()
+    const where = await zone(isCordoned ? 0 : 1)
+    const pod = { namespace: NAMESPACE, name: await podIn(where) }
+    if (isCordoned) await cause(FAULTS['cordon-zone'], run.context, where)
+    const torn = await cause(FAULTS['detach-volume'], run.context, { pod: pod.name, force: false })
+    const { core } = bench.cluster
+    await core.deleteNamespacedPod({ ...pod, gracePeriodSeconds: 0 })
+    await until({ what: `a successor of ${pod.name}`, budget: 'podRecreated' }, async () => {
+      const found = await orAbsent(core.readNamespacedPod(pod))
+      return found?.status?.conditions !== undefined || 'not seen by the scheduler'
+    })
+    const due = run.run.journal.pending()
+    expect(await undoAll(run.run, due)).toEqual([])
+    expect(await run.leaks()).toEqual([])
+    await torn.recovered()
+    // A second undo spares the pod that works.
+    const { metadata } = await core.readNamespacedPod(pod)
+    expect(await undoAll(run.run, due)).toEqual([])
+    expect((await core.readNamespacedPod(pod)).metadata?.uid).toBe(metadata?.uid)
+  },
+)
 
 test('a zone is drained as far as a disruption budget allows', async () => {
   const run = await bench.run()

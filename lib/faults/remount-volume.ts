@@ -1,3 +1,4 @@
+import type { V1Pod } from '@kubernetes/client-node'
 import { attachmentState } from '../aws/attachments.ts'
 import { type Aws, needAws } from '../aws/aws.ts'
 import type { Ec2 } from '../aws/ec2.ts'
@@ -7,40 +8,41 @@ import { cordon, uncordon } from '../kube/cordon.ts'
 import { volumeIdOf } from '../kube/volume-source.ts'
 import type { MountedVolume } from '../model/journal.ts'
 import { until } from '../std/poll.ts'
-import { writeFailure } from './io-probe.ts'
+import { isIoError, type Mount, writeFailure } from './io-probe.ts'
 
 /** Enough time for an orderly end, but not for a database to drain to a disk that is gone. */
 const MAX_GRACE_SECONDS = 30
+
+/** A pod on the node that uses the volume. */
+interface User {
+  readonly pod: V1Pod
+  readonly mounts: readonly Mount[]
+}
 
 /**
  * Brings back a volume that was detached from a running pod. A new attachment alone doesn't repair
  * a mounted file system: the pod has to be deleted, so that the kubelet unmounts the volume. A new
  * pod may start only when the VolumeAttachment is gone too, so the node is cordoned until then.
+ *
+ * The pod may be gone already, by an eviction or an interrupted try. That repairs nothing: its
+ * successor inherits the VolumeAttachment, which says "attached", and nobody attaches the volume.
  */
 export async function remountVolume(
   tools: { readonly cluster: Cluster; readonly aws: Aws | undefined; readonly signal: AbortSignal },
   volume: MountedVolume,
 ): Promise<void> {
   const { cluster, signal } = tools
-  const { namespace, pod: name, uid, node, wasUnschedulable, volumeId, instanceId } = volume
+  const { pod: name, uid, node, wasUnschedulable, volumeId } = volume
   const ec2 = await needAws(tools, 'remount-volume').ec2()
   // The mark is the same at each try, because an interrupted try has left it on the node.
   const mark = `remount of ${volumeId} for pod ${uid}`
   await cordon(cluster, node, mark, signal)
   try {
-    const pod = await orAbsent(cluster.core.readNamespacedPod({ namespace, name }))
     const what = `pod ${name} to have lost volume ${volumeId}`
-    const look = async () => (await isBroken(cluster, volume, ec2)) || undefined
-    if (pod?.metadata?.uid === uid && (await untilSettled(ec2, what, look, signal))) {
-      await deletePod(cluster, volume, pod.spec?.terminationGracePeriodSeconds)
+    if (await untilSettled(ec2, what, () => isBroken(cluster, volume, ec2), signal)) {
       await until(
         { what: `volume ${volumeId} to be let go of by pod ${name}`, budget: 'podGone', signal },
-        async () => {
-          const left = await leftOf(cluster, volume)
-          const state = await attachmentState(ec2, volumeId, instanceId)
-          if (state !== 'detached') left.push(`attachment ${state}`)
-          return left.length === 0 || left.join(', ')
-        },
+        () => release(cluster, volume, ec2),
       )
     }
   } finally {
@@ -48,70 +50,87 @@ export async function remountVolume(
   }
 }
 
-/** Whether the pod that lost its volume still exists and still lacks the volume. */
+/**
+ * Whether the node still relies on the attachment that the fault ended.
+ *
+ * @returns undefined if it doesn't look so, but EC2's answer may be old
+ */
 async function isBroken(
   cluster: Cluster,
-  { namespace, pod: name, uid, volumeId, instanceId }: MountedVolume,
+  volume: MountedVolume,
   ec2: Ec2,
-): Promise<boolean> {
-  const attachment = await attachmentState(ec2, volumeId, instanceId)
-  const pod = await orAbsent(cluster.core.readNamespacedPod({ namespace, name }))
-  if (pod?.metadata?.uid !== uid) return false
-  if (attachment !== 'attached') return true
-  // The volume is attached again, or was never detached. Only its file system shows which.
-  const mounts = await mountsOf(cluster, namespace, name, volumeId)
-  for (const mount of mounts) {
-    if ((await writeFailure(cluster, { namespace, pod: name, ...mount })) !== undefined) return true
-  }
-  return mounts.length === 0
+): Promise<boolean | undefined> {
+  const users = await usersOf(cluster, volume)
+  const isSamePod = users.some(({ pod }) => pod.metadata?.uid === volume.uid)
+  const object = await orAbsent(cluster.storage.readVolumeAttachment({ name: volume.attachment }))
+  // Kubernetes knows that the volume is detached, and attaches it when a pod needs it.
+  if (!isSamePod && object?.status?.attached !== true) return false
+  const state = await attachmentState(ec2, volume.volumeId, volume.instanceId)
+  if (state === 'busy' || (isSamePod && state !== 'attached')) return true
+  // The volume may be attached again, or was never detached. Only its file system shows which.
+  const mounts = users.flatMap((user) => user.mounts)
+  const answers = await Promise.all(mounts.map((mount) => writeFailure(cluster, mount)))
+  const failures = answers.filter((answer) => answer !== undefined)
+  if (failures.some((failure) => isSamePod || isIoError(failure))) return true
+  // A successor that is only starting can't write either, so EC2 decides.
+  return (failures.length === mounts.length && state !== 'attached') || undefined
 }
 
-async function mountsOf(
-  cluster: Cluster,
-  namespace: string,
-  name: string,
-  volumeId: string,
-): Promise<{ container: string; path: string }[]> {
-  const pod = await orAbsent(cluster.core.readNamespacedPod({ namespace, name }))
-  const { items } = await cluster.core.listPersistentVolume()
-  const claim = items.find((item) => volumeIdOf(item) === volumeId)?.spec?.claimRef?.name
-  const volume = pod?.spec?.volumes?.find(
-    ({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName === claim,
-  )?.name
-  return (pod?.spec?.containers ?? []).flatMap((container) =>
-    (container.volumeMounts ?? [])
-      .filter((mount) => mount.name === volume)
-      .map((mount) => ({ container: container.name, path: mount.mountPath })),
-  )
+/**
+ * Deletes the pods that keep the volume on the node. It does so at each call, because the scheduler
+ * may place a successor before it sees the cordon.
+ *
+ * @returns true if nothing is left of the attachment; else what is left
+ */
+async function release(cluster: Cluster, volume: MountedVolume, ec2: Ec2): Promise<true | string> {
+  const { attachment, volumeId, instanceId } = volume
+  const users = await usersOf(cluster, volume)
+  for (const { pod } of users) await deletePod(cluster, pod)
+  const object = await orAbsent(cluster.storage.readVolumeAttachment({ name: attachment }))
+  const state = await attachmentState(ec2, volumeId, instanceId)
+  const left = [
+    ...users.map(({ pod }) => `pod ${pod.metadata?.name}`),
+    ...(object ? [`VolumeAttachment ${attachment}`] : []),
+    ...(state === 'detached' ? [] : [`attachment ${state}`]),
+  ]
+  return left.length === 0 || left.join(', ')
 }
 
-async function deletePod(
-  cluster: Cluster,
-  { namespace, pod: name, uid }: MountedVolume,
-  graceSeconds = MAX_GRACE_SECONDS,
-): Promise<void> {
-  const gracePeriodSeconds = Math.min(graceSeconds, MAX_GRACE_SECONDS)
-  try {
-    await orAbsent(
-      cluster.core.deleteNamespacedPod({
-        namespace,
-        name,
-        body: { preconditions: { uid }, gracePeriodSeconds },
-      }),
+async function usersOf(
+  { core }: Cluster,
+  { namespace, node, volumeId }: MountedVolume,
+): Promise<User[]> {
+  const volumes = await core.listPersistentVolume()
+  const claim = volumes.items.find((item) => volumeIdOf(item) === volumeId)?.spec?.claimRef?.name
+  if (claim === undefined) return []
+  const pods = await core.listNamespacedPod({ namespace, fieldSelector: `spec.nodeName=${node}` })
+  return pods.items.flatMap((pod) => {
+    const used = pod.spec?.volumes?.find((item) => item.persistentVolumeClaim?.claimName === claim)
+    const mounts = (pod.spec?.containers ?? []).flatMap(({ name: container, volumeMounts = [] }) =>
+      volumeMounts
+        .filter(({ name, readOnly = false }) => name === used?.name && !readOnly)
+        .map(({ mountPath: path }) => ({
+          namespace,
+          pod: pod.metadata?.name ?? '',
+          container,
+          path,
+        })),
     )
+    return used ? [{ pod, mounts }] : []
+  })
+}
+
+async function deletePod({ core }: Cluster, { metadata = {}, spec }: V1Pod): Promise<void> {
+  const { namespace = '', name = '', uid = '', deletionGracePeriodSeconds = Infinity } = metadata
+  const gracePeriodSeconds = Math.min(
+    spec?.terminationGracePeriodSeconds ?? Infinity,
+    MAX_GRACE_SECONDS,
+  )
+  if (deletionGracePeriodSeconds <= gracePeriodSeconds) return
+  try {
+    const body = { preconditions: { uid }, gracePeriodSeconds }
+    await orAbsent(core.deleteNamespacedPod({ namespace, name, body }))
   } catch (error) {
     if (statusOf(error) !== 409) throw error
   }
-}
-
-async function leftOf(
-  cluster: Cluster,
-  { namespace, pod: name, uid, attachment }: MountedVolume,
-): Promise<string[]> {
-  const pod = await orAbsent(cluster.core.readNamespacedPod({ namespace, name }))
-  const object = await orAbsent(cluster.storage.readVolumeAttachment({ name: attachment }))
-  return [
-    ...(pod?.metadata?.uid === uid ? [`pod ${name}`] : []),
-    ...(object ? [`VolumeAttachment ${attachment}`] : []),
-  ]
 }
