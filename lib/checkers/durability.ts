@@ -254,8 +254,9 @@ function subject({ element, reads, knownNs }: Fate): string {
   const { insert, value } = element
   if (insert === undefined) return `Id ${value} of ${reads.key}, inserted by nobody`
   const by = `Id ${value} of ${reads.key}, inserted by ${insert.process} in ${insert.zone}`
+  const warned = insert.warning === undefined ? '' : ` with the warning "${insert.warning}"`
   return insert.outcome === 'ok'
-    ? `${by} and acknowledged at ${seconds(insert.doneNs)}`
+    ? `${by} and acknowledged at ${seconds(insert.doneNs)}${warned}`
     : `${by} at ${seconds(insert.sentNs)}, not acknowledged but found at ${seconds(knownNs)}`
 }
 

@@ -99,6 +99,8 @@ export const operationRecordSchema = plannedOperationSchema.extend({
   outcome: operationOutcome,
   /** The driver's or the server's error code, if the outcome is not `ok`. */
   error: z.string().exactOptional(),
+  /** A warning that the server sent with its acknowledgement. */
+  warning: z.string().exactOptional(),
   /** The values that an `ok` read found under its key; absent or empty if there were none. */
   found: z.array(foundValueSchema).readonly().exactOptional(),
   /** The node that answered, as the driver names it. */
@@ -107,4 +109,7 @@ export const operationRecordSchema = plannedOperationSchema.extend({
 export type OperationRecord = z.infer<typeof operationRecordSchema>
 
 /** The client's answer about an operation: how it ended, without its times. */
-export type OperationAnswer = Pick<OperationRecord, 'outcome' | 'error' | 'found' | 'coordinator'>
+export type OperationAnswer = Pick<
+  OperationRecord,
+  'outcome' | 'error' | 'warning' | 'found' | 'coordinator'
+>
