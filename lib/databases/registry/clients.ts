@@ -13,6 +13,13 @@ export const operationAccess = z.discriminatedUnion('system', [
 ])
 export type OperationAccess = z.infer<typeof operationAccess>
 
+/** The settings for the clients in one zone. */
+export function accessInZone(access: OperationAccess, zone: string): OperationAccess {
+  if (access.system !== 'cassandra') return access
+  const datacenter = access.datacenterByZone?.[zone]
+  return datacenter === undefined ? access : { ...access, datacenter }
+}
+
 /** Runs the operations of workloads as an application would, but hides nothing. */
 export interface OperationClient {
   /** Connects ahead of the first operation; each operation tries again if this fails. */

@@ -1,6 +1,9 @@
 /** The keyspace for the rows of the clients' workloads. */
 export const LOAD_KEYSPACE = 'zonefall'
 
+/** The same for the test of each zone. It has the replication of the user's keyspaces. */
+export const ZONE_TEST_KEYSPACE = 'zonefall_zones'
+
 /**
  * Statements that make the tables of the workloads: sets of unique ids, and registers. A row is one
  * id, so a second insert of the same id doesn't make a second row. The column beside the id has the
@@ -10,11 +13,15 @@ export const LOAD_KEYSPACE = 'zonefall'
  * @param tableOptions see `checkableOptions`, which turns off everything that hides differences
  *   between replicas
  */
-export function loadSchema(replication: string, tableOptions: string): readonly string[] {
+export function loadSchema(
+  replication: string,
+  tableOptions: string,
+  keyspace = LOAD_KEYSPACE,
+): readonly string[] {
   const table = (columns: string): string =>
-    `CREATE TABLE IF NOT EXISTS ${LOAD_KEYSPACE}.${columns} WITH ${tableOptions}`
+    `CREATE TABLE IF NOT EXISTS ${keyspace}.${columns} WITH ${tableOptions}`
   return [
-    `CREATE KEYSPACE IF NOT EXISTS ${LOAD_KEYSPACE} WITH REPLICATION = ${replication}`,
+    `CREATE KEYSPACE IF NOT EXISTS ${keyspace} WITH REPLICATION = ${replication}`,
     table('sets (name text, id text, inserted text, PRIMARY KEY (name, id))'),
     table('registers (name text PRIMARY KEY, value text)'),
   ]

@@ -4,6 +4,8 @@ import { z } from 'zod'
 import type { FoundValue, OperationAnswer, PlannedOperation } from '../../../model/operation.ts'
 import { failureOf } from './operation-outcome.ts'
 import { loginFiles, readLoginFiles } from '../../login/login-files.ts'
+import { consistencySchema } from '../../../model/cassandra-settings.ts'
+import { CONSISTENCY_CODE } from './consistency-code.ts'
 import { driverLogin } from './driver-login.ts'
 import { LOAD_KEYSPACE } from './load-schema.ts'
 
@@ -15,14 +17,18 @@ export const cassandraAccess = z.object({
   /** Names or addresses that lead to the nodes, such as the CQL Service. */
   contactPoints: z.array(z.string()).min(1).readonly(),
   port: z.int(),
-  /** The datacenter of all nodes. Operations go to each node in turn, whatever its zone is. */
-  datacenter: z.string(),
-  consistency: z.enum(['ONE', 'QUORUM', 'ALL']),
+  /** Operations go to each node of this datacenter in turn, whatever its zone is; absent: of all. */
+  datacenter: z.string().exactOptional(),
+  /** Replaces `datacenter` for the clients in these zones. */
+  datacenterByZone: z.record(z.string(), z.string()).exactOptional(),
+  keyspace: z.string().regex(/^\w+$/).exactOptional(),
+  consistency: consistencySchema,
   /** The login files that the database asks for; absent: none. */
   login: loginFiles.exactOptional(),
 })
 export type CassandraAccess = z.infer<typeof cassandraAccess>
 
+const UNAVAILABLE: number = cassandra.types.responseErrorCodes.unavailableException
 const RECONNECT_MS = 250
 /**
  * The time limit for connecting. A live node answers at once, and a dead one must not delay
@@ -34,7 +40,6 @@ export const CONNECT_TIMEOUT_MS = 5000
  * for writes, so the server's answer still arrives.
  */
 export const READ_TIMEOUT_MS = 6000
-const LEVELS = { ONE: 'one', QUORUM: 'quorum', ALL: 'all' } as const
 
 /**
  * Runs the operations of workloads as an application would: one driver for the whole database, and
@@ -44,11 +49,13 @@ const LEVELS = { ONE: 'one', QUORUM: 'quorum', ALL: 'all' } as const
 export class CassandraOperationClient {
   readonly #client: Client
   readonly #consistency: number
+  readonly #keyspace: string
   #lastMicros = 0
 
   /** @param options `readTimeoutMs`: the time limit for an answer */
   constructor(access: CassandraAccess, options: { readonly readTimeoutMs?: number } = {}) {
-    this.#consistency = cassandra.types.consistencies[LEVELS[access.consistency]]
+    this.#consistency = CONSISTENCY_CODE[access.consistency]
+    this.#keyspace = access.keyspace ?? LOAD_KEYSPACE
     this.#client = new cassandra.Client(
       driverOptions(access, options.readTimeoutMs ?? READ_TIMEOUT_MS),
     )
@@ -88,22 +95,22 @@ export class CassandraOperationClient {
         return { outcome: 'fail', error: 'no transactions' }
       case 'insert':
         return this.#write(
-          `INSERT INTO ${LOAD_KEYSPACE}.sets (name, id, inserted) VALUES (?, ?, 'yes')`,
+          `INSERT INTO ${this.#keyspace}.sets (name, id, inserted) VALUES (?, ?, 'yes')`,
           operation,
         )
       case 'write':
         return this.#write(
-          `INSERT INTO ${LOAD_KEYSPACE}.registers (name, value) VALUES (?, ?)`,
+          `INSERT INTO ${this.#keyspace}.registers (name, value) VALUES (?, ?)`,
           operation,
         )
       case 'read-set':
         return this.#read(
-          `SELECT id AS value, WRITETIME(inserted) AS at FROM ${LOAD_KEYSPACE}.sets WHERE name = ?`,
+          `SELECT id AS value, WRITETIME(inserted) AS at FROM ${this.#keyspace}.sets WHERE name = ?`,
           operation,
         )
       case 'read':
         return this.#read(
-          `SELECT value, WRITETIME(value) AS at FROM ${LOAD_KEYSPACE}.registers WHERE name = ?`,
+          `SELECT value, WRITETIME(value) AS at FROM ${this.#keyspace}.registers WHERE name = ?`,
           operation,
         )
     }
@@ -118,14 +125,29 @@ export class CassandraOperationClient {
     return { outcome: 'ok', coordinator: info.queriedHost }
   }
 
+  /** A read of the latest state asks as many replicas as are up, whatever the clients' level is. */
+  async #read(statement: string, { key, latest }: PlannedOperation): Promise<OperationAnswer> {
+    for (const level of latest ? (['ALL', 'QUORUM', 'TWO'] as const) : []) {
+      try {
+        return await this.#readPages(statement, key, CONSISTENCY_CODE[level])
+      } catch (error) {
+        const isUnavailable =
+          error instanceof cassandra.errors.ResponseError && error.code === UNAVAILABLE
+        if (!isUnavailable) throw error
+      }
+    }
+    return this.#readPages(statement, key, this.#consistency)
+  }
+
   /** Reads a partition page by page. The read is `ok` if every page was. */
-  async #read(statement: string, { key }: PlannedOperation): Promise<OperationAnswer> {
+  async #readPages(statement: string, key: string, consistency: number): Promise<OperationAnswer> {
     const found: FoundValue[] = []
     let coordinator = ''
     let pageState: string | undefined
     do {
       const result = await this.#client.execute(statement, [key], {
         ...this.#options(),
+        consistency,
         ...(pageState === undefined ? {} : { pageState }),
       })
       coordinator = result.info.queriedHost
@@ -158,9 +180,11 @@ function driverOptions(access: CassandraAccess, readTimeout: number) {
   const { policies, types } = cassandra
   return {
     contactPoints: [...contactPoints],
-    localDataCenter: datacenter,
     policies: {
-      loadBalancing: new policies.loadBalancing.DCAwareRoundRobinPolicy(datacenter),
+      loadBalancing:
+        datacenter === undefined
+          ? new policies.loadBalancing.RoundRobinPolicy()
+          : new policies.loadBalancing.DCAwareRoundRobinPolicy(datacenter),
       reconnection: new policies.reconnection.ConstantReconnectionPolicy(RECONNECT_MS),
       retry: new policies.retry.FallthroughRetryPolicy(),
       speculativeExecution: new policies.speculativeExecution.NoSpeculativeExecutionPolicy(),

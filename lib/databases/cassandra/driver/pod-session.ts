@@ -7,6 +7,8 @@ import { ipAddressIn } from '../../../std/ip-address.ts'
 import { poll, WaitTimeoutError } from '../../../std/poll.ts'
 import type { DatabaseLogin } from '../../login/login.ts'
 import { isCertificateProblem, loginRefused } from '../../login/login-problem.ts'
+import type { ConsistencyLevel } from '../../../model/cassandra-settings.ts'
+import { CONSISTENCY_CODE } from './consistency-code.ts'
 import { driverLogin } from './driver-login.ts'
 import { messageOf } from '../../../std/message-of.ts'
 
@@ -143,14 +145,14 @@ export class PodSession implements AsyncDisposable {
     statement: string,
     parameters: readonly unknown[],
     options: {
-      readonly consistency: Consistency
+      readonly consistency: ConsistencyLevel
       readonly timestampMicros?: number
       readonly trace?: boolean
     },
   ): Promise<CqlAnswer> {
     const { consistency, timestampMicros, trace } = options
     const query: QueryOptions = {
-      consistency: cassandra.types.consistencies[LEVELS[consistency]],
+      consistency: CONSISTENCY_CODE[consistency],
       prepare: false,
       ...(timestampMicros === undefined ? {} : { timestamp: timestampMicros }),
       ...(trace === true ? { traceQuery: true } : {}),
@@ -223,13 +225,11 @@ export class PodSession implements AsyncDisposable {
   }
 }
 
-const LEVELS = { ONE: 'one', QUORUM: 'quorum', ALL: 'all' } as const
-
 /** A statement that did not succeed. The caller decides what it means for a check. */
 export class CqlError extends InconclusiveError {
   readonly refusal: Refusal
 
-  constructor(pod: string, consistency: Consistency, cause: unknown) {
+  constructor(pod: string, consistency: ConsistencyLevel, cause: unknown) {
     super(`A request at ${consistency} through ${pod} failed: ${explainDriverError(cause)}`, {
       cause,
     })

@@ -1,0 +1,167 @@
+import { PreflightError } from '../../../model/errors.ts'
+import type { ConsistencyLevel, ReplicationOptions } from '../../../model/cassandra-settings.ts'
+import { cqlReplication } from '../driver/cql-text.ts'
+import { REPLICATION_FACTOR } from '../facts.ts'
+import {
+  describeReplication,
+  parseReplication,
+  type Replication,
+  replicationCql,
+  totalCopies,
+} from './replication.ts'
+import {
+  datacentersOf,
+  shareOf,
+  type TokenRing,
+  unavailableRanges,
+  type Usage,
+  zonesOf,
+} from './token-ring.ts'
+
+export const AUTH_KEYSPACE = 'system_auth'
+
+/** Keyspaces that share their fate, because they have the same replication and level. */
+export interface KeyspaceGroup extends Usage {
+  /** Empty for a replication that the settings name, or that is assumed. */
+  readonly names: readonly string[]
+}
+
+export interface KeyspaceFacts {
+  readonly ring: TokenRing
+  /** The user's keyspaces, and `system_auth`. */
+  readonly keyspaces: ReadonlyMap<string, ReplicationOptions>
+  /** The level at which Cassandra reads roles; undefined if nobody logs in. */
+  readonly loginLevel: ConsistencyLevel | undefined
+  /** The name of the database in the settings, and what they say. */
+  readonly setup: string
+  readonly consistency?: ConsistencyLevel
+  readonly replication?: ReplicationOptions
+}
+
+export interface JudgedKeyspaces {
+  readonly ring: TokenRing
+  readonly groups: readonly KeyspaceGroup[]
+  /** The user's data that suffers most from the loss of a zone. The clients' keyspace is like it. */
+  readonly weakest: KeyspaceGroup
+  readonly conditions: readonly string[]
+  readonly doubts: readonly string[]
+}
+
+/**
+ * Decides which data the answer is about.
+ *
+ * @throws PreflightError if the settings ask for more replicas than the whole ring can give
+ */
+export function judgeKeyspaces(facts: KeyspaceFacts): JudgedKeyspaces {
+  const { ring, setup, loginLevel, consistency: level = 'QUORUM' } = facts
+  const all = [...facts.keyspaces]
+  const own = groupKeyspaces(
+    ring,
+    all.filter(([name]) => name !== AUTH_KEYSPACE),
+    level,
+  )
+  const auth =
+    loginLevel &&
+    groupKeyspaces(
+      ring,
+      all.filter(([name]) => name === AUTH_KEYSPACE),
+      loginLevel,
+    )
+  const isAssumed = own.groups.length === 0 && facts.replication === undefined
+  const data = [
+    ...own.groups,
+    ...(isAssumed || facts.replication ? [plannedGroup(facts, level)] : []),
+  ]
+  const groups = [...data, ...(auth?.groups ?? [])]
+  const harm = (usage: Usage): number =>
+    shareOf(zonesOf(ring).flatMap((zone) => unavailableRanges(ring, usage, zone)))
+  const weakest = data.reduce((a, b) =>
+    (harm(b) - harm(a) || totalCopies(a.replication) - totalCopies(b.replication)) > 0 ? b : a,
+  )
+  const conditions = [
+    `The answer holds for ${groups.map((group) => `${describeGroup(group)}, at ${group.level}`).join('; and for ')}.`,
+  ]
+  if (isAssumed) {
+    conditions.push(
+      `No keyspace of yours was tested. If yours have other copies, set databases.${setup}.replication.`,
+    )
+  }
+  if (facts.consistency === undefined) {
+    conditions.push(`If your applications don't use QUORUM, set databases.${setup}.consistency.`)
+  }
+  if (datacentersOf(ring).size > 1) {
+    conditions.push(
+      'Each client used the datacenter in its own zone, if that has copies. Your applications must too.',
+    )
+  }
+  return { ring, groups, weakest, conditions, doubts: [...own.doubts, ...(auth?.doubts ?? [])] }
+}
+
+/** `the keyspace shop with 1 copy by SimpleStrategy` */
+export function describeGroup({ names, replication }: KeyspaceGroup): string {
+  const list = new Intl.ListFormat('en').format(names)
+  const subject = ['keyspaces', `the keyspace ${list}`][names.length] ?? `the keyspaces ${list}`
+  return `${subject} with ${describeReplication(replication)}`
+}
+
+/** Three copies in each datacenter, or one on each node of a smaller one. */
+export function usualReplication(ring: Pick<TokenRing, 'nodes'>): Replication {
+  return new Map(
+    [...datacentersOf(ring)].map(([dc, nodes]) => [dc, Math.min(REPLICATION_FACTOR, nodes.length)]),
+  )
+}
+
+function groupKeyspaces(
+  ring: TokenRing,
+  keyspaces: readonly (readonly [string, ReplicationOptions])[],
+  level: ConsistencyLevel,
+): Pick<JudgedKeyspaces, 'groups' | 'doubts'> {
+  const alike = new Map<string, KeyspaceGroup>()
+  const doubts: string[] = []
+  for (const [name, options] of keyspaces) {
+    const replication = parseReplication(options, [...datacentersOf(ring).keys()])
+    if (replication === undefined) {
+      doubts.push(
+        `zonefall can't tell where the keyspace ${name} has its copies: ${cqlReplication(options)}.`,
+      )
+      continue
+    }
+    const key = replicationCql(replication)
+    alike.set(key, { names: [...(alike.get(key)?.names ?? []), name], replication, level })
+  }
+  const groups: KeyspaceGroup[] = []
+  for (const group of alike.values()) {
+    const problem = neverServed(ring, group)
+    if (problem === undefined) groups.push(group)
+    else doubts.push(problem)
+  }
+  return { groups, doubts }
+}
+
+/** The keyspaces that applications will create. */
+function plannedGroup(
+  { ring, setup, replication: given }: KeyspaceFacts,
+  level: ConsistencyLevel,
+): KeyspaceGroup {
+  const named = given && parseReplication(given, [...datacentersOf(ring).keys()])
+  const group = { names: [], replication: named ?? usualReplication(ring), level }
+  const problem = neverServed(ring, group)
+  if (problem === undefined) return group
+  throw new PreflightError(problem, {
+    hint: `Check replication and consistency in databases.${setup}.`,
+  })
+}
+
+function neverServed(ring: TokenRing, group: KeyspaceGroup): string | undefined {
+  const datacenters = datacentersOf(ring)
+  const { replication, level } = group
+  const nodes = `Nodes by datacenter: ${[...datacenters].map(([dc, { length }]) => `${length} in ${dc}`).join(', ')}.`
+  if (
+    typeof replication !== 'number' &&
+    [...replication.keys()].some((dc) => !datacenters.has(dc))
+  ) {
+    return `The ring lacks a datacenter of ${describeGroup(group)}. ${nodes}`
+  }
+  if (unavailableRanges(ring, group).length === 0) return undefined
+  return `Even with all zones up, ${describeGroup(group)} can't be served at ${level}. ${nodes}`
+}

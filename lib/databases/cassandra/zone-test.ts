@@ -1,0 +1,88 @@
+import { InconclusiveError } from '../../model/errors.ts'
+import type { ScenarioContext } from '../../scenario/context.ts'
+import { setupOf } from '../../scenario/deployment/read-setup.ts'
+import type { TestedDatabase } from '../../scenario/zone-test/tested-database.ts'
+import { contactPoint } from './contact-point.ts'
+import { cqlString } from './driver/cql-text.ts'
+import { loadSchema, ZONE_TEST_KEYSPACE } from './driver/load-schema.ts'
+import { makeTables } from './driver/make-tables.ts'
+import { clientDatacenters, readsSeeWrites } from './keyspaces/client-routing.ts'
+import { confirmOutage } from './keyspaces/confirm-outage.ts'
+import { type JudgedKeyspaces, judgeKeyspaces } from './keyspaces/judge-keyspaces.ts'
+import { keyspaceRisks } from './keyspaces/keyspace-risks.ts'
+import { findTable, readKeyspaces, readTokenRing, readVersion } from './keyspaces/read-keyspaces.ts'
+import { replicationCql } from './keyspaces/replication.ts'
+import { loginLevel } from './quorum-forecast.ts'
+import { anySession, sessionWith } from './sessions.ts'
+
+/** Cassandra's default, as all versions spell it. */
+const SPECULATIVE_RETRY = '99PERCENTILE'
+
+/** With any share above 0, the last reads ask for the latest state. All others keep the user's level. */
+const ONLY_LAST_READS = Number.MIN_VALUE
+
+export const cassandraZoneTest: TestedDatabase = {
+  isSharded: true,
+
+  async review(context) {
+    const { ring, groups, conditions, doubts } = await keyspacesOf(context)
+    return { risks: groups.flatMap((group) => keyspaceRisks(ring, group)), conditions, doubts }
+  },
+
+  async prepareClients(context) {
+    const { ring, weakest } = await keyspacesOf(context)
+    const { name, host, port } = await contactPoint(context)
+    const session = await anySession(context)
+    const table = await findTable(session, weakest.names)
+    const options = `speculative_retry = ${cqlString(table?.speculativeRetry ?? SPECULATIVE_RETRY)}`
+    const schema = loadSchema(replicationCql(weakest.replication), options, ZONE_TEST_KEYSPACE)
+    await makeTables(session, `tables of ${ZONE_TEST_KEYSPACE}`, schema)
+    return {
+      access: {
+        system: 'cassandra',
+        contactPoints: [host],
+        port,
+        keyspace: ZONE_TEST_KEYSPACE,
+        consistency: weakest.level,
+        ...clientDatacenters(ring, weakest),
+      },
+      latestShare: readsSeeWrites(weakest) ? 0 : ONLY_LAST_READS,
+      addresses: { writes: name, reads: name },
+    }
+  },
+
+  async unavailableData(context, zone) {
+    const { ring, groups } = await keyspacesOf(context)
+    const causes = await Promise.all(
+      groups.map((group) => confirmOutage(ring, group, zone, (pod) => sessionWith(context, pod))),
+    )
+    return causes.filter((cause) => cause !== undefined)
+  },
+}
+
+const beforeFault = new WeakMap<ScenarioContext, Promise<JudgedKeyspaces>>()
+
+/** Read once for each scenario, because the nodes of a dark zone can't be asked. */
+function keyspacesOf(context: ScenarioContext): Promise<JudgedKeyspaces> {
+  const judged = beforeFault.get(context) ?? readAndJudge(context)
+  beforeFault.set(context, judged)
+  return judged
+}
+
+async function readAndJudge(context: ScenarioContext): Promise<JudgedKeyspaces> {
+  const deployment = await context.deployment()
+  const members = (await deployment.placements()).map(async ({ pod, zone }) => {
+    if (zone === undefined) throw new InconclusiveError(`The zone of pod ${pod} is not known.`)
+    return { zone, session: await sessionWith(context, pod) }
+  })
+  const ring = await readTokenRing(await Promise.all(members))
+  const session = await anySession(context)
+  const { credentials } = await deployment.login()
+  return judgeKeyspaces({
+    ...deployment.access,
+    setup: setupOf(context.state.file),
+    ring,
+    keyspaces: await readKeyspaces(session),
+    loginLevel: credentials && loginLevel(credentials.username, await readVersion(session)),
+  })
+}
