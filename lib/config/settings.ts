@@ -2,6 +2,7 @@ import { z } from 'zod'
 import type { AccessBySystem } from '../model/database-access.ts'
 import { SETUPS } from '../databases/registry/facts.ts'
 import { FAULT_NAMES } from '../model/scenario.ts'
+import { consistencySchema, replicationSchema } from '../model/cassandra-settings.ts'
 import { DEFAULT_RULES, type SafetyRules } from '../model/safety-rules.ts'
 
 /** A name that Kubernetes accepts for objects. */
@@ -20,6 +21,10 @@ const pattern = z.string().refine((text) => {
 const duration = z
   .string()
   .regex(/^(?!0+(\.0+)?[smh])\d+(\.\d+)?[smh]$/, 'must be a time like 90s, 20m or 2h')
+
+const service = z
+  .string()
+  .regex(/^[a-z0-9]([-a-z0-9]*[a-z0-9])?(:\d{1,5})?$/, 'is not the name of a Service, or NAME:PORT')
 
 const secretKey = z.string().regex(/^[-._a-zA-Z0-9]{1,253}$/, 'is not a valid key of a Secret')
 
@@ -59,6 +64,13 @@ const database = z.strictObject({
   manifests: z.string().exactOptional(),
   credentials: credentials.exactOptional(),
   tls: tls.exactOptional(),
+  /** MySQL and PostgreSQL: the Services that applications use. Default: the run finds them. */
+  writesTo: service.exactOptional(),
+  readsFrom: service.exactOptional(),
+  /** Cassandra: the consistency level that applications use. */
+  consistency: consistencySchema.exactOptional(),
+  /** Cassandra: the replication of keyspaces that the manifests don't create. */
+  replication: replicationSchema.exactOptional(),
 })
 
 /**
@@ -153,21 +165,11 @@ export const settingsSchema = z.strictObject({
 /** The checked settings of a `zonefall.config.ts`. */
 export type Settings = z.infer<typeof settingsSchema>
 
-/** The credentials and TLS settings of the databases, by the name of their setup. */
+/** How clients use the databases, by the name of their setup. */
 export function accessOf({ databases = {} }: Settings): AccessBySystem {
   return Object.fromEntries(
-    Object.entries(databases).flatMap(([name, { credentials, tls }]) =>
-      credentials === undefined && tls === undefined
-        ? []
-        : [
-            [
-              name,
-              {
-                ...(credentials === undefined ? {} : { credentials }),
-                ...(tls === undefined ? {} : { tls }),
-              },
-            ] as const,
-          ],
+    Object.entries(databases).flatMap(([name, { manifests: _manifests, ...access }]) =>
+      Object.keys(access).length === 0 ? [] : [[name, access] as const],
     ),
   )
 }

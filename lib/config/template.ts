@@ -68,6 +68,8 @@ export default defineConfig({
     },
     // The same for MySQL. A Secret may have only a password.
     // mysql: { credentials: { secret: 'mysql-root', username: 'root' } },
+    // For MySQL and PostgreSQL: the Services that applications use. By default, a run finds them.
+    // 'mysql-group': { writesTo: 'mysql-router:6446', readsFrom: 'mysql-router:6447' },
   },
 
   // For the scenarios of migrations: a Cassandra on EC2 instances outside the cluster, one in each
