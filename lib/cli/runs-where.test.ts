@@ -8,7 +8,7 @@ const known = await collectScenarios()
 test('every scenario names the capabilities that its faults need', () => {
   const forgotten = known.flatMap(({ id, options }) =>
     (options.faults ?? []).flatMap((fault) =>
-      faultNamed(fault)
+      faultNamed(fault, !options.eachZone)
         .needs.filter((needed) => !options.needs?.capabilities?.includes(needed))
         .map((needed) => `${id}: ${fault}, ${needed}`),
     ),

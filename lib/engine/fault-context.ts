@@ -10,7 +10,7 @@ import { takeBack, type UndoContext } from './undo.ts'
  * @param aws the run's account, whose connections the caller closes; undefined if there is none
  */
 export function faultContextOf(
-  run: UndoContext,
+  run: UndoContext & { readonly options?: { readonly holdMs?: number } },
   namespace: string,
   aws: Aws | undefined,
 ): FaultContext {
@@ -22,6 +22,7 @@ export function faultContextOf(
     labels: { [RUN_LABEL]: run.id },
     ...(run.target.pulls === undefined ? {} : { pulls: run.target.pulls }),
     ...(run.target.scope === undefined ? {} : { scope: run.target.scope }),
+    holdMs: run.options?.holdMs,
     aws,
     capacity: capacityControl(run.target),
     takeBack: (changes) => takeBack(run, changes),

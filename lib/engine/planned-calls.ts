@@ -238,7 +238,7 @@ function faultCalls(fault: FaultName, scope: CallScope): ChangingCall[] {
     capacity: hasCapacity ? zones : [],
     made: [MADE_BY_THE_RUN],
   } satisfies Record<CallTarget, readonly string[]>
-  return faultNamed(fault, hasEc2 && !scope.freezes).calls.map(([api, call, ...on]) => [
+  return faultNamed(fault, hasEc2, scope.freezes).calls.map(([api, call, ...on]) => [
     api,
     call,
     on.flatMap((target) => targets[target] ?? [`${namespace}/${target}`]),

@@ -32,8 +32,8 @@ export async function startInstances(
 }
 
 /**
- * Deletes the pods that froze nodes, without a grace period. Their programs then thaw the nodes.
- * Ignores nodes that no longer exist.
+ * Deletes the pods that froze nodes or cut them off, without a grace period. Their programs then
+ * bring the nodes back. Ignores nodes that no longer exist.
  */
 export async function thawNodes(
   { namespace, pods }: UndoOf<'thaw-nodes'>,

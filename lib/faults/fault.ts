@@ -20,6 +20,8 @@ export interface FaultContext {
   readonly pulls?: PullRules
   /** The nodes for the fault's own pods. If absent, all. */
   readonly scope?: Scope
+  /** For how long the user wants faults to last: `--hold`. */
+  readonly holdMs?: number | undefined
   /** Absent if the target has no AWS access. */
   readonly aws: Aws | undefined
   /** Absent if launches can't be made to fail. */

@@ -2,19 +2,16 @@ import type { Instance } from '@aws-sdk/client-ec2'
 import { needAws } from '../aws/aws.ts'
 import { subnetsOf } from '../aws/instances.ts'
 import { createDenyAllAcl, interfacesIn, readAssociation, replaceAcl } from '../aws/network-acls.ts'
-import { awaitNodesUsable, isNodeReady, readNodes } from '../kube/node-state.ts'
+import { awaitNodesUsable } from '../kube/node-state.ts'
 import { InconclusiveError, PreflightError } from '../model/errors.ts'
 import type { Zone } from '../model/target.ts'
 import { randomLetters } from '../std/ids.ts'
-import { until } from '../std/poll.ts'
-import type { Fault, FaultPlan, FaultView } from './fault.ts'
+import type { Fault, FaultView } from './fault.ts'
+import { isolatedZone } from './isolated-nodes.ts'
+import { type CutOffPlan, observeZoneLost, readyExcept } from './lost-zone.ts'
 import { setTimer, TIMER_CALLS, type TimerStep } from './timer.ts'
 
-export interface PartitionPlan extends FaultPlan {
-  readonly zone: string
-  readonly nodes: readonly string[]
-  /** Nodes in other zones. They are Ready and must stay so. */
-  readonly others: readonly string[]
+export interface PartitionPlan extends CutOffPlan {
   readonly vpcId: string
   readonly subnets: readonly { readonly id: string; readonly aclId: string }[]
   /** Whether the nodes also have IPv6 addresses. */
@@ -34,6 +31,7 @@ export const zonePartition: Fault<Zone, PartitionPlan> = {
   hits: 'zones',
   reach: 'zone',
   needs: ['nacl'],
+  withoutEc2: isolatedZone,
   calls: [
     ['ec2', 'CreateNetworkAcl', 'vpcs'],
     ['ec2', 'ReplaceNetworkAclAssociation', 'subnets', 'acls', 'made'],
@@ -72,28 +70,7 @@ export const zonePartition: Fault<Zone, PartitionPlan> = {
     }
     return { changes }
   },
-  observe: async (context, { zone, nodes, others }) => {
-    await until(
-      { what: `the nodes of zone ${zone}, and no others, to be lost`, budget: 'nodeLost' },
-      async () => {
-        const ready = (await readNodes(context.cluster, nodes)).filter((node) => isNodeReady(node))
-        return (
-          ready.length === 0 || `Ready: ${ready.map(({ metadata }) => metadata?.name).join(', ')}`
-        )
-      },
-    )
-    const elsewhere = await readNodes(context.cluster, others)
-    const lost = elsewhere
-      .filter((node) => !isNodeReady(node))
-      .map(({ metadata }) => metadata?.name)
-    if (lost.length > 0) {
-      throw new InconclusiveError(`Nodes outside zone ${zone} were lost too: ${lost.join(', ')}.`)
-    }
-    return {
-      text: `The API server has lost ${nodes.join(', ')}, and no node elsewhere.`,
-      data: { lost: nodes, ready: others },
-    }
-  },
+  observe: observeZoneLost,
   recovered: ({ cluster }, { nodes }) => awaitNodesUsable(cluster, nodes),
 }
 
@@ -140,9 +117,6 @@ async function planPartition(view: FaultView, zone: Zone): Promise<PartitionPlan
   }
   const nodes = zone.nodes.map(({ name }) => name)
   const { items } = await view.cluster.core.listNode()
-  const others = items
-    .filter((node) => isNodeReady(node) && !nodes.includes(node.metadata?.name ?? ''))
-    .flatMap(({ metadata }) => metadata?.name ?? [])
   return {
     subject: `zone/${zone.name}`,
     text: `Cut the subnets ${subnetIds.join(', ')} of zone ${zone.name} off from all others.`,
@@ -153,7 +127,7 @@ async function planPartition(view: FaultView, zone: Zone): Promise<PartitionPlan
     ],
     zone: zone.name,
     nodes,
-    others,
+    others: readyExcept(items, nodes),
     vpcId: first.VpcId,
     subnets,
     hasIpv6: instances.some(({ NetworkInterfaces = [] }) =>

@@ -30,6 +30,12 @@ export function preflightOptions(
     rules,
     faults: faultsOn(description),
     faultsOn,
+    // The zone test has an answer without its partition too.
+    optional: running.some(
+      ({ options }) => !options.eachZone && options.faults?.includes('zone-partition'),
+    )
+      ? []
+      : ['zone-partition'],
     plannedMs: (timeLimitMs ?? estimateRunTime(running).onAwsSeconds * 1000) + ENDING_MS,
     manifests: async () =>
       (

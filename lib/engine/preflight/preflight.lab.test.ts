@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
 import { DEFAULT_RULES } from '../../model/safety-rules.ts'
+import type { FaultName } from '../../model/scenario.ts'
 import { eksTarget } from '../../targets/eks.ts'
 import { type Inspection, inspectTarget } from './preflight.ts'
 import { CONDITIONS, TOLERATED } from './testing/conditions.ts'
@@ -32,7 +33,7 @@ beforeAll(setUp)
 afterAll(tearDown)
 beforeEach(() => proxies.restart(awsSaying()))
 
-async function inspect(): Promise<Inspection> {
+async function inspect(optional: readonly FaultName[] = []): Promise<Inspection> {
   const started = await (
     await targetFor({})
   ).start({
@@ -42,6 +43,7 @@ async function inspect(): Promise<Inspection> {
   return inspectTarget(started, {
     rules: DEFAULT_RULES,
     faults: ALL,
+    optional,
     plannedMs: 60_000,
     manifests: () => Promise.resolve([]),
   })
@@ -90,6 +92,29 @@ test.for(Object.entries(TOLERATED))('%s: noted, and not refused', async ([, { ar
     await takeBack?.()
   }
 })
+
+test.for([
+  ['the consent', /^the consent does not allow the fault zone-partition$/],
+  ['CreateNetworkAcl', /may not call ec2:CreateNetworkAcl/],
+  ['DescribeNetworkInterfaces', /may not/],
+] as const)(
+  'an optional partition that fails at %s is skipped, not refused',
+  async ([at, says]) => {
+    if (at === 'the consent')
+      await consent({ faults: ALL.filter((one) => one !== 'zone-partition') })
+    else
+      proxies.restart(
+        awsSaying({ script: { answers: { [at]: awsError('UnauthorizedOperation', 'No.') } } }),
+      )
+    try {
+      const { refusals, description } = await inspect(['zone-partition'])
+      expect(refusals).toEqual([])
+      expect(description.impossible).toEqual({ 'zone-partition': expect.stringMatching(says) })
+    } finally {
+      await consent()
+    }
+  },
+)
 
 test('no context, no call', async () => {
   const { kubeconfig } = await kubeconfigFor({})

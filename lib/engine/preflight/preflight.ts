@@ -13,6 +13,7 @@ import { autoscalerNotes, autoscalersOf } from './autoscalers.ts'
 import { CONSENT, isRefusal, readConsent } from './consent.ts'
 import type { AccountFacts, ClusterFacts, PluginPolicies, Request } from './facts.ts'
 import { type FaultLimits, faultLimits, type LimitFacts, limitsInWords } from './fault-limits.ts'
+import { forbiddenFaults } from './forbidden-faults.ts'
 import { judgeAccount, judgeAwsError } from './judge-account.ts'
 import { architectureNotes, judgeArchitecture } from './judge-architecture.ts'
 import { judgeFargate } from './judge-fargate.ts'
@@ -36,6 +37,8 @@ export interface PreflightOptions {
   readonly faults: readonly FaultName[] | 'consented'
   /** Those that are left once scenarios are skipped on the nodes in scope. Default: the possible ones. */
   readonly faultsOn?: (target: TargetDescription) => readonly FaultName[]
+  /** If one of these faults is not allowed, its scenarios are skipped and the run is not refused. */
+  readonly optional?: readonly FaultName[]
   /** The longest time that the run may take, in milliseconds. */
   readonly plannedMs: number
   /** Reads the manifests that the run deploys. */
@@ -109,12 +112,19 @@ export async function inspectTarget(
     const owned = isFailure(account)
       ? account.refusals
       : judgeAccountAsMeant(wanted, facts, zones, account, options)
+    const forbidden = await forbiddenFaults(wanted, options, async (one) => {
+      const unallowed = isRefusal(consent) ? [] : judgeConsented(one, consent)
+      if (unallowed.length > 0 || !aws || !known || owned.length > 0) return unallowed
+      const { refusals = [] } = await readSubnets(aws, cluster, one, { ...description, zones })
+      if (refusals.length > 0) return refusals
+      return askAws(aws, one, description, zones, known, options, () => undefined)
+    })
     const { refusals: unread = [], ...limits } =
       aws && known && owned.length === 0
         ? await readLimits(
             aws,
             cluster,
-            wanted,
+            { ...wanted, faults: wanted.faults.filter((fault) => !forbidden[fault]) },
             { ...description, zones },
             {
               nodes,
@@ -124,7 +134,12 @@ export async function inspectTarget(
             },
           )
         : {}
-    const limited: TargetDescription = { ...description, ...limits }
+    const impossible = { ...limits.impossible, ...forbidden }
+    const limited: TargetDescription = {
+      ...description,
+      ...limits,
+      ...(Object.keys(impossible).length === 0 ? {} : { impossible }),
+    }
     const faults =
       options.faultsOn?.(limited) ?? wanted.faults.filter((fault) => !limited.impossible?.[fault])
     const named = { ...wanted, faults }
@@ -305,23 +320,33 @@ function judgeAccountAsMeant(
 async function readLimits(
   aws: Aws,
   cluster: Cluster,
-  { faults }: Request,
-  { zones, namespace, aws: access }: TargetDescription,
+  request: Request,
+  target: TargetDescription,
   facts: Omit<LimitFacts, 'sharedSubnet' | 'whyNoRootPods'>,
 ): Promise<FaultLimits & Partial<Failure>> {
-  const cutsOff = faults.some((fault) => faultNamed(fault).needs.includes('nacl'))
-  let shared: string | undefined
+  const { shared, refusals } = await readSubnets(aws, cluster, request, target)
+  if (refusals) return { refusals }
+  return faultLimits(request.faults, {
+    ...facts,
+    sharedSubnet: shared,
+    whyNoRootPods: () => whyNoRootPods(cluster, target.namespace),
+  })
+}
+
+/** Why the faults must not cut the subnets off, or why that is unknown. */
+async function readSubnets(
+  aws: Aws,
+  cluster: Cluster,
+  { faults }: Request,
+  { zones, namespace, aws: access }: TargetDescription,
+): Promise<{ readonly shared?: string | undefined } & Partial<Failure>> {
+  if (!faults.some((fault) => faultNamed(fault).needs.includes('nacl'))) return {}
   try {
-    if (cutsOff) shared = await sharedSubnet({ cluster, namespace, aws }, zones)
+    return { shared: await sharedSubnet({ cluster, namespace, aws }, zones) }
   } catch (error) {
     if (access) return { refusals: [explainAws(error, access)] }
     throw error
   }
-  return faultLimits(faults, {
-    ...facts,
-    sharedSubnet: shared,
-    whyNoRootPods: () => whyNoRootPods(cluster, namespace),
-  })
 }
 
 /** The last checks: the rights of the credentials, and the roles for AWS. */

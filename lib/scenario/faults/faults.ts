@@ -5,6 +5,9 @@ import type { Fault, FaultPlan } from '../../faults/fault.ts'
 import { frozenZone } from '../../faults/frozen-nodes.ts'
 import { FAULTS } from '../../faults/index.ts'
 import type { InstanceParams } from '../../faults/instance-plan.ts'
+import { isolatedZone } from '../../faults/isolated-nodes.ts'
+import type { CutOffPlan } from '../../faults/lost-zone.ts'
+import type { PartitionPlan } from '../../faults/zone-partition.ts'
 import { AvailabilityError } from '../../model/errors.ts'
 import { freezesNodes } from '../../model/freeze.ts'
 import type { Zone } from '../../model/target.ts'
@@ -107,9 +110,12 @@ export class FaultsFixture {
     return this.#onInstances(FAULTS['two-zone-outage'], ...zones)
   }
 
-  /** Cuts a zone's subnets off from all others. */
+  /** Cuts a zone off the network: by the ACL of its subnets, or without EC2 from inside its nodes. */
   partitionZone(zone: string) {
-    return this.#onZone(FAULTS['zone-partition'], zone)
+    const fault: Fault<Zone, CutOffPlan & Partial<PartitionPlan>> = this.#context.run.target.aws
+      ? FAULTS['zone-partition']
+      : isolatedZone
+    return this.#onZone(fault, zone)
   }
 
   /**

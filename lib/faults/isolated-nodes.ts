@@ -1,0 +1,122 @@
+import { extname, join } from 'node:path'
+import { awaitNodesUsable, readNodes } from '../kube/node-state.ts'
+import { UnmetNeedError } from '../model/errors.ts'
+import type { Zone } from '../model/target.ts'
+import { randomLetters } from '../std/ids.ts'
+import { pollOrLast } from '../std/poll.ts'
+import type { Fault, FaultContext } from './fault.ts'
+import { type CutOffPlan, observeZoneLost, readyExcept } from './lost-zone.ts'
+import {
+  cameBackEarly,
+  maxSecondsOf,
+  nodesToTake,
+  type ProgramPod,
+  runOnNodes,
+} from './node-programs.ts'
+import { placeWitnesses, reachedWitnesses, type Witnesses } from './witnesses.ts'
+
+const PROGRAM = join(import.meta.dirname, `isolate-node${extname(import.meta.filename)}`)
+const PODS = ['zonefall-isolate-*', 'zonefall-witness-*'] as const
+
+/**
+ * A zone partition without EC2. A privileged pod on each node drops all packets from and to
+ * addresses outside the zone, as a network ACL does. Kubelets and pods keep running and reach each
+ * other, but not the API server. Open connections hang without an error.
+ */
+export const isolatedZone: Fault<Zone, CutOffPlan, Witnesses> = {
+  name: 'zone-partition',
+  does: 'cuts all nodes of a zone off the network, by a privileged pod on each that adds firewall rules',
+  hits: 'nodes',
+  reach: 'zone',
+  needs: ['outage'],
+  calls: [
+    ['kubernetes', 'create pods', ...PODS],
+    ['kubernetes', 'create pods/exec', ...PODS],
+    ['kubernetes', 'delete pods', ...PODS],
+  ],
+  closesNodesBy: 'taint',
+  trial: ({ zones: [zone] }) => zone,
+  hint: "Does something reset the nodes' firewall rules?",
+  plan: async ({ cluster }, zone) => {
+    const subject = `zone/${zone.name}`
+    const nodes = zone.nodes.map(({ name }) => name)
+    const { items } = await cluster.core.listNode()
+    nodesToTake(items, nodes, subject)
+    return {
+      subject,
+      text: `Cut ${nodes.join(', ')} off from everything outside zone ${zone.name}.`,
+      touches: [subject, ...nodes.map((node) => `node/${node}`)],
+      zone: zone.name,
+      nodes,
+      others: readyExcept(items, nodes),
+    }
+  },
+  inject: async (context, { zone, nodes }) => {
+    const witnesses = await placeWitnesses(context, nodes)
+    const reached = await pollOrLast(
+      { what: 'the witnesses to reach each other', budget: 'stateVisible' },
+      () => reachedWitnesses(context, witnesses),
+      ({ length }) => length === nodes.length,
+    )
+    if (reached.length < nodes.length) {
+      throw new UnmetNeedError(
+        `A partition of zone ${zone} could not be proven: zonefall's pods there can't be reached even before it. Does a NetworkPolicy block them?`,
+      )
+    }
+    const pods = nodes.map((node) => ({ node, pod: `zonefall-isolate-${randomLetters(6)}` }))
+    const { id } = await context.log.change(
+      {
+        action: `cut ${nodes.join(', ')} off the network`,
+        undo: { kind: 'thaw-nodes', namespace: context.namespace, pods },
+      },
+      () => isolate(context, pods),
+    )
+    return { ...witnesses, changes: [...witnesses.changes, id] }
+  },
+  observe: async (context, plan, witnesses) => {
+    const { text, data } = await observeZoneLost(context, plan)
+    const reached = await reachedWitnesses(context, witnesses)
+    if (reached.length > 0) {
+      throw new UnmetNeedError(
+        `Zone ${plan.zone} can't be cut off: its pods still answer (${reached.join(', ')}). The network plug-in seems to bypass iptables.`,
+      )
+    }
+    return {
+      text: `${text} A pod outside no longer reaches the pods there.`,
+      data: { ...data, unreachable: witnesses.addresses },
+    }
+  },
+  endedEarly: (context, { nodes }) => cameBackEarly(context, nodes),
+  recovered: ({ cluster }, { nodes }) => awaitNodesUsable(cluster, nodes),
+}
+
+/** Cuts the pods' nodes off from all others. */
+export function isolate(
+  context: FaultContext,
+  pods: readonly ProgramPod[],
+  maxSeconds = maxSecondsOf(context),
+): Promise<void> {
+  const nodes = pods.map(({ node }) => node)
+  const input = async (): Promise<string> => (await addressesOn(context, nodes)).join(' ')
+  return runOnNodes(context, { file: PROGRAM, done: 'cut off', maxSeconds, input }, pods)
+}
+
+/**
+ * The addresses of nodes and their pods. Many network plug-ins ignore a node's `podCIDR`. No new
+ * pod starts on a node that is cut off, so the list stays right.
+ */
+async function addressesOn({ cluster }: FaultContext, names: readonly string[]): Promise<string[]> {
+  const nodes = await readNodes(cluster, names)
+  // The address of a pod that has ended may belong to another one by now.
+  const { items } = await cluster.core.listPodForAllNamespaces({
+    fieldSelector: 'status.phase!=Succeeded,status.phase!=Failed',
+  })
+  return [
+    ...nodes
+      .flatMap(({ status }) => status?.addresses ?? [])
+      .flatMap(({ type, address }) => (type.endsWith('IP') ? address : [])),
+    ...items
+      .filter(({ spec }) => names.includes(spec?.nodeName ?? ''))
+      .flatMap(({ status }) => (status?.podIPs ?? []).map(({ ip }) => ip)),
+  ]
+}

@@ -1,0 +1,143 @@
+import { readFileSync } from 'node:fs'
+import type { V1Node } from '@kubernetes/client-node'
+import { explainApiError } from '../kube/cluster.ts'
+import { execInPod } from '../kube/exec.ts'
+import { isNodeReady, readNodes } from '../kube/node-state.ts'
+import { isPodReady } from '../kube/pod-state.ts'
+import { rootPod } from '../kube/root-pod.ts'
+import { InconclusiveError, UnmetNeedError } from '../model/errors.ts'
+import { FREEZE_ROLE, ROLE_LABEL } from '../model/run-label.ts'
+import { until } from '../std/poll.ts'
+import type { FaultContext } from './fault.ts'
+
+const CREDENTIALS = '/var/run/secrets/kubernetes.io/serviceaccount'
+const CONTROL_PLANE = 'node-role.kubernetes.io/control-plane'
+/** The programs take their nodes down when this file is removed. */
+const WAITS = '/tmp/waits'
+const INPUT = '/tmp/input'
+/** A program's exit code if its node lacks something. */
+const IMPOSSIBLE = 3
+
+/** A program that takes a node down from inside, until its pod is deleted or the time is up. */
+export interface NodeProgram {
+  /** It needs only what an image with Node.js has. */
+  readonly file: string
+  /** Completes "the node can't be …". */
+  readonly done: string
+  readonly maxSeconds: number
+  /** Text for the program, read at the last moment. */
+  readonly input?: () => Promise<string>
+}
+
+export interface ProgramPod {
+  readonly pod: string
+  readonly node: string
+  readonly kubeletPort?: number
+}
+
+/** After this time the nodes come back by themselves, even if nobody is left to heal them. */
+export function maxSecondsOf({ holdMs = 0 }: Pick<FaultContext, 'holdMs'>): number {
+  return Math.max(20, Math.ceil(holdMs / 60_000) + 5) * 60
+}
+
+/**
+ * Picks the nodes of these names.
+ *
+ * @throws InconclusiveError if a program can't take them down and bring them back
+ */
+export function nodesToTake(
+  all: readonly V1Node[],
+  names: readonly string[],
+  subject: string,
+): V1Node[] {
+  const hit = all.filter(({ metadata }) => names.includes(metadata?.name ?? ''))
+  const control = all.filter(({ metadata }) => CONTROL_PLANE in (metadata?.labels ?? {}))
+  const lost = names.filter(
+    (name) => !hit.some((node) => node.metadata?.name === name && isNodeReady(node)),
+  )
+  if (names.length === 0) throw new InconclusiveError(`There is no node in ${subject}.`)
+  if (lost.length > 0) throw new InconclusiveError(`Not Ready: ${lost.join(', ')}.`)
+  if (control.length > 0 && control.every((node) => hit.includes(node))) {
+    throw new InconclusiveError(`The whole control plane is in ${subject}, and would be lost.`)
+  }
+  return hit
+}
+
+/**
+ * Runs a program in a privileged pod on each node. All begin at the same moment, as soon as the
+ * last one is ready.
+ *
+ * @throws UnmetNeedError if a node lacks what the program needs
+ */
+export async function runOnNodes(
+  context: FaultContext,
+  program: NodeProgram,
+  pods: readonly ProgramPod[],
+): Promise<void> {
+  const { cluster, namespace } = context
+  const source = readFileSync(program.file, 'utf8')
+  for (const { pod, node, kubeletPort } of pods) {
+    const body = rootPod(
+      { name: pod, labels: { ...context.labels, [ROLE_LABEL]: FREEZE_ROLE } },
+      {
+        command: ['node', '--input-type=module-typescript', '--eval', source],
+        env: [
+          ...(kubeletPort === undefined
+            ? []
+            : [{ name: 'KUBELET_PORT', value: String(kubeletPort) }]),
+          { name: 'MAX_SECONDS', value: String(program.maxSeconds) },
+          { name: 'NODE_EXTRA_CA_CERTS', value: `${CREDENTIALS}/ca.crt` },
+        ],
+        readinessProbe: { exec: { command: ['test', '-e', WAITS] }, periodSeconds: 1 },
+      },
+      { nodeName: node, ...(context.pulls === undefined ? {} : { pulls: context.pulls }) },
+    )
+    try {
+      await cluster.core.createNamespacedPod({ namespace, body })
+    } catch (error) {
+      throw new InconclusiveError(
+        `Node ${node} can't be ${program.done}, because its pod was refused: ${explainApiError(error)}`,
+        { cause: error, hint: 'It must be privileged. Not every namespace allows that.' },
+      )
+    }
+  }
+  for (const one of pods) await awaitReady(context, program, one)
+  const input = (await program.input?.()) ?? ''
+  const command = ['sh', '-c', `echo "$1" > ${INPUT} && rm ${WAITS}`, 'sh', input]
+  await Promise.all(
+    pods.map(({ pod }) => execInPod(cluster, { namespace, pod, container: 'root', command })),
+  )
+}
+
+async function awaitReady(
+  { cluster, namespace }: FaultContext,
+  { done }: NodeProgram,
+  { pod, node }: ProgramPod,
+): Promise<void> {
+  await until({ what: `pod ${pod} to be Ready on ${node}`, budget: 'podReady' }, async () => {
+    const found = await cluster.core.readNamespacedPod({ namespace, name: pod })
+    const { phase, message = '', containerStatuses: [status] = [] } = found.status ?? {}
+    if (phase === 'Failed' || phase === 'Succeeded') {
+      const said = await cluster.core.readNamespacedPodLog({ namespace, name: pod }).catch(() => '')
+      const text = `Node ${node} can't be ${done}: ${message}${said.trim().slice(-1000)}`
+      const isImpossible = status?.state?.terminated?.exitCode === IMPOSSIBLE
+      throw isImpossible ? new UnmetNeedError(text) : new InconclusiveError(text)
+    }
+    return isPodReady(found) || (phase ?? 'no phase')
+  })
+}
+
+/** How the fault of these nodes has ended by itself, if it has. */
+export async function cameBackEarly(
+  context: FaultContext,
+  names: readonly string[],
+): Promise<string | undefined> {
+  const nodes = await readNodes(context.cluster, names)
+  const gone = names.filter((name) => !nodes.some(({ metadata }) => metadata?.name === name))
+  if (gone.length > 0)
+    return `${gone.join(', ')} left the cluster during the fault. A replacement may have brought the zone back.`
+  const back = nodes.filter((node) => isNodeReady(node))
+  return back.length === 0
+    ? undefined
+    : `${back.map(({ metadata }) => metadata?.name).join(', ')} came back before the fault was healed. That happens after ${maxSecondsOf(context) / 60} minutes.`
+}

@@ -1,0 +1,123 @@
+import type { V1Pod, V1PodSpec } from '@kubernetes/client-node'
+import { deletionOf } from '../kube/changes.ts'
+import { execInPod } from '../kube/exec.ts'
+import { inScope, withoutScaleUp } from '../kube/in-scope.ts'
+import { isPodReady } from '../kube/pod-state.ts'
+import { withPulls } from '../kube/pulls.ts'
+import { NODE_IMAGE } from '../kube/root-pod.ts'
+import { InconclusiveError } from '../model/errors.ts'
+import { FREEZE_ROLE, ROLE_LABEL } from '../model/run-label.ts'
+import { randomLetters } from '../std/ids.ts'
+import { poll } from '../std/poll.ts'
+import type { FaultContext, FaultEffect } from './fault.ts'
+
+const PORT = 8099
+const LISTEN = `net.createServer((socket) => socket.destroy()).listen(${PORT})`
+/** Prints those of its arguments that accept a connection. */
+const DIAL = `for (const host of process.argv.slice(1)) {
+  const socket = net.connect({ host, port: ${PORT}, timeout: 2500 }, () => console.log(host))
+  socket.on('error', () => {}).on('timeout', () => socket.destroy()).resume()
+}`
+
+/**
+ * Ordinary pods that show whether traffic between pods gets to some nodes. A node's condition shows
+ * that only for its kubelet.
+ */
+export interface Witnesses extends FaultEffect {
+  /** The pod that dials, on another node. */
+  readonly outside: string
+  /** The addresses of the pods that listen, one on each of the nodes. */
+  readonly addresses: readonly string[]
+}
+
+/** Starts a witness on each of the nodes, and one elsewhere. */
+export async function placeWitnesses(
+  context: FaultContext,
+  nodes: readonly string[],
+): Promise<Witnesses> {
+  const { cluster, namespace, log } = context
+  const matchFields = nodes.map((node) => ({
+    key: 'metadata.name',
+    operator: 'NotIn',
+    values: [node],
+  }))
+  const nodeAffinity = {
+    requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [{ matchFields }] },
+  }
+  const places = [
+    inScope({ affinity: { nodeAffinity } }, context.scope),
+    ...nodes.map((nodeName) => ({ nodeName })),
+  ]
+  const changes: string[] = []
+  const names: string[] = []
+  for (const place of places) {
+    const name = `zonefall-witness-${randomLetters(6)}`
+    const { id } = await log.change(
+      { action: `create witness pod ${name}`, undo: deletionOf('Pod', namespace, name) },
+      () => cluster.core.createNamespacedPod({ namespace, body: witnessPod(name, place, context) }),
+    )
+    changes.push(id)
+    names.push(name)
+  }
+  const addresses: string[] = []
+  for (const name of names) addresses.push(await addressOf(context, name))
+  return { changes, outside: names[0] ?? '', addresses: addresses.slice(1) }
+}
+
+/** The addresses that the witness outside can connect to. */
+export function reachedWitnesses(
+  { cluster, namespace }: FaultContext,
+  { outside: pod, addresses }: Witnesses,
+): Promise<string[]> {
+  const command = ['node', '--eval', DIAL, ...addresses]
+  return poll({ what: `pod ${pod} to dial the other witnesses`, budget: 'nodeLost' }, async () => {
+    try {
+      const said = await execInPod(cluster, { namespace, pod, container: 'witness', command })
+      if (said.exitCode !== 0) return { done: false, seen: said.stderr }
+      return { done: true, value: addresses.filter((one) => said.stdout.split('\n').includes(one)) }
+    } catch (error) {
+      // The API server's tunnel to the kubelets may have led through a lost node.
+      if (error instanceof InconclusiveError) return { done: false, seen: error.message }
+      throw error
+    }
+  })
+}
+
+function addressOf({ cluster, namespace }: FaultContext, name: string): Promise<string> {
+  return poll({ what: `pod ${name} to be Ready`, budget: 'podReady' }, async () => {
+    const pod = await cluster.core.readNamespacedPod({ namespace, name })
+    const { podIP, phase, message = '' } = pod.status ?? {}
+    if (phase === 'Failed') throw new InconclusiveError(`Pod ${name} has failed. ${message}`)
+    return podIP && isPodReady(pod) ? { done: true, value: podIP } : { done: false, seen: phase }
+  })
+}
+
+function witnessPod(
+  name: string,
+  place: Partial<V1PodSpec>,
+  { labels, pulls = {}, scope }: FaultContext,
+): V1Pod {
+  return {
+    apiVersion: 'v1',
+    kind: 'Pod',
+    metadata: withoutScaleUp({ name, labels: { ...labels, [ROLE_LABEL]: FREEZE_ROLE } }, scope),
+    spec: withPulls(
+      {
+        ...place,
+        tolerations: [{ operator: 'Exists' }],
+        terminationGracePeriodSeconds: 0,
+        automountServiceAccountToken: false,
+        containers: [
+          {
+            name: 'witness',
+            image: NODE_IMAGE,
+            imagePullPolicy: 'IfNotPresent',
+            command: ['node', '--eval', LISTEN],
+            securityContext: { runAsUser: 1000, allowPrivilegeEscalation: false },
+          },
+        ],
+      },
+      pulls,
+    ),
+  }
+}
