@@ -2,6 +2,7 @@ import type { Aws } from '../aws/aws.ts'
 import type { ChangeLog, EventSink } from '../kube/changes.ts'
 import type { Cluster } from '../kube/cluster.ts'
 import type { ChangingCall } from '../model/database-facts.ts'
+import type { PodSet } from '../model/pod-set.ts'
 import { RUN_LABEL } from '../model/run-label.ts'
 import type { FaultName } from '../model/scenario.ts'
 import type { Capability, PullRules, Scope, Zone } from '../model/target.ts'
@@ -20,6 +21,8 @@ export interface FaultContext {
   readonly pulls?: PullRules
   /** The nodes for the fault's own pods. If absent, all. */
   readonly scope?: Scope
+  /** The only pods that a fault may pick. If absent, all of the namespace. */
+  readonly pods?: PodSet
   /** For how long the user wants faults to last: `--hold`. */
   readonly holdMs?: number | undefined
   /** Absent if the target has no AWS access. */
@@ -34,7 +37,7 @@ export interface FaultContext {
 }
 
 /** The tools for planning. It changes nothing, so `zonefall plan` can do it too. */
-export type FaultView = Pick<FaultContext, 'cluster' | 'namespace' | 'aws'>
+export type FaultView = Pick<FaultContext, 'cluster' | 'namespace' | 'aws' | 'pods'>
 
 /**
  * The objects that a fault would touch, found by name once. The heal uses them and searches nothing

@@ -6,7 +6,7 @@ import type { OperationRecord, Schedule } from '../../model/operation.ts'
 import type { PullRules, Zone } from '../../model/target.ts'
 import { randomLetters } from '../../std/ids.ts'
 import { inTime, poll } from '../../std/poll.ts'
-import type { OperationAccess } from '../../databases/registry/clients.ts'
+import { accessInZone, type OperationAccess } from '../../databases/registry/clients.ts'
 import { loginMount } from '../../databases/login/login-files.ts'
 import { completeHistory } from '../../workloads/complete-history.ts'
 import { bundleAgent } from '../bundle.ts'
@@ -117,7 +117,7 @@ export class AgentFleet implements Disposable {
     await Promise.all(
       this.#present.map(async ({ agent, loads }) => {
         for (const schedule of schedules.filter(({ zone }) => zone === agent.zone)) {
-          await agent.load(schedule, database)
+          await agent.load(schedule, accessInZone(database, agent.zone))
           loads.push({ schedule })
         }
       }),

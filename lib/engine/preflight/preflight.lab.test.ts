@@ -93,6 +93,11 @@ test.for(Object.entries(TOLERATED))('%s: noted, and not refused', async ([, { ar
   }
 })
 
+const DENIED = {
+  status: 403,
+  body: '<Response><Errors><Error><Code>UnauthorizedOperation</Code><Message>No.</Message></Error></Errors></Response>',
+}
+
 test.for([
   ['the consent', /^the consent does not allow the fault zone-partition$/],
   ['CreateNetworkAcl', /may not call ec2:CreateNetworkAcl/],
@@ -102,10 +107,7 @@ test.for([
   async ([at, says]) => {
     if (at === 'the consent')
       await consent({ faults: ALL.filter((one) => one !== 'zone-partition') })
-    else
-      proxies.restart(
-        awsSaying({ script: { answers: { [at]: awsError('UnauthorizedOperation', 'No.') } } }),
-      )
+    else proxies.restart(awsSaying({ script: { answers: { [at]: DENIED } } }))
     try {
       const { refusals, description } = await inspect(['zone-partition'])
       expect(refusals).toEqual([])
