@@ -11,7 +11,7 @@ import type { AwsAccess, TargetDescription, Zone } from '../../model/target.ts'
 import type { StartedTarget } from '../../targets/target.ts'
 import { autoscalerNotes, autoscalersOf } from './autoscalers.ts'
 import { CONSENT, isRefusal, readConsent } from './consent.ts'
-import type { AccountFacts, ClusterFacts, PluginPolicies, Request } from './facts.ts'
+import type { AccountFacts, ClusterFacts, Request } from './facts.ts'
 import { type FaultLimits, faultLimits, type LimitFacts, limitsInWords } from './fault-limits.ts'
 import { forbiddenFaults } from './forbidden-faults.ts'
 import { judgeAccount, judgeAwsError } from './judge-account.ts'
@@ -25,6 +25,7 @@ import { judgePulls } from './judge-pulls.ts'
 import { judgeConsented, judgeExpected, judgeScope } from './judge-scope.ts'
 import { judgeStorage } from './judge-storage.ts'
 import { explainMissing, missingRights } from './missing-rights.ts'
+import { notesOf, pluginNotes } from './notes.ts'
 import { judgeCalls, judgeKeys, judgeRoles, readAccount, sharedSubnet } from './read-account.ts'
 import { readCluster } from './read-cluster.ts'
 import { asError, type Refusal } from './refusal.ts'
@@ -377,39 +378,4 @@ async function askAws(
     if (target.aws) return [explainAws(error, target.aws)]
     throw error
   }
-}
-
-function notesOf(
-  groups: readonly string[],
-  zones: readonly Zone[],
-  account: AccountFacts | undefined,
-): string[] {
-  const nodes = zones.flatMap((zone) => zone.nodes)
-  return [
-    `In scope are ${nodes.length} nodes of the node groups ${groups.join(', ')}: ${nodes.map(({ name }) => name).join(', ')}.`,
-    ...(account
-      ? [
-          `Faults act as ${account.identity.arn} in account ${account.identity.account}, ${account.region}.`,
-        ]
-      : []),
-    ...(account?.identity.isFixedSession && account.identity.expiresAt === undefined
-      ? ['The AWS credentials belong to a session, and it is unknown when it ends.']
-      : []),
-  ]
-}
-
-/** Notes that there are policies of plug-ins. Zonefall can't tell whom they cut off. */
-function pluginNotes({ found, unseen }: PluginPolicies): string[] {
-  return [
-    ...(found.length === 0
-      ? []
-      : [
-          `Not evaluated: whether these policies keep the run's pods from reaching each other: ${found.join(', ')}.`,
-        ]),
-    ...(unseen.length === 0
-      ? []
-      : [
-          `Not checked: this user may not list these kinds of policies, which could keep the run's pods from reaching each other: ${unseen.join(', ')}.`,
-        ]),
-  ]
 }
