@@ -1,7 +1,8 @@
 import { Command } from 'commander'
 import { Cluster } from '../kube/cluster.ts'
 import { PreflightError } from '../model/errors.ts'
-import { judgeCluster, type Outlook } from '../probes/survey/judge.ts'
+import { assessCluster } from '../probes/survey/assess.ts'
+import type { Outlook } from '../probes/survey/judge.ts'
 import { readCluster } from '../probes/survey/read-cluster.ts'
 import { reachCluster, zonesOf } from '../targets/describe.ts'
 import { needContext } from '../targets/kubeconfig.ts'
@@ -91,7 +92,7 @@ async function makeSurvey({ namespace, ...flags }: SurveyFlags): Promise<Survey>
       zonesOf(view.nodes).map(({ name, nodes }) => [name, nodes.length]),
     ),
     notListed: view.forbidden,
-    databases: judgeCluster(view),
+    databases: assessCluster(view),
   }
 }
 

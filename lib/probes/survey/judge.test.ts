@@ -7,7 +7,8 @@ import type {
   V1StatefulSet,
 } from '@kubernetes/client-node'
 import { describe, expect, test } from 'vitest'
-import { judgeCluster, type Outlook } from './judge.ts'
+import { assessCluster as judgeCluster } from './assess.ts'
+import type { Outlook } from './judge.ts'
 import type { ClusterView } from './read-cluster.ts'
 
 const ZONE = 'topology.kubernetes.io/zone'
@@ -322,7 +323,7 @@ test("pods with claims that an operator made without a StatefulSet are its objec
     ...podsOf('build', ['a1'], ownerOf('TaskRun', 'build', 'tekton.dev/v1'), {
       restartPolicy: 'Never',
     }),
-    ...podsOf('web', ['a1'], ownerOf('ReplicaSet', 'web')),
+    ...podsOf('web', ['a1'], ownerOf('ReplicaSet', 'web'), { volumes: [] }),
     ...podsOf('proxy', ['a1'], ownerOf('Proxy', 'proxy', 'example.com/v1'), { volumes: [] }),
   ]
   expect(judgeCluster(view([], pods))).toMatchObject([

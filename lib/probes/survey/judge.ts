@@ -1,9 +1,9 @@
 import type { V1Pod } from '@kubernetes/client-node'
-import { selects } from '../../kube/pod-neighbours.ts'
-import { isPodReady } from '../../kube/pod-state.ts'
-import { hostsOf, whyNoOtherNode } from './other-node.ts'
-import { type Member, type Part, partsOf } from './parts.ts'
-import type { ClusterView } from './read-cluster.ts'
+import type { Database } from './databases.ts'
+import { whyNoOtherNode } from './other-node.ts'
+import type { Member, Part } from './parts.ts'
+import { isQuorum, isReady } from './quorum.ts'
+import type { Surroundings } from './surroundings.ts'
 
 /**
  * How well a database survives the loss of a zone or a node. All texts are names, unless the field
@@ -13,7 +13,7 @@ export interface Outlook {
   readonly namespace: string
   /** The name of its only part, or of the Service that all parts name as theirs. */
   readonly name: string
-  /** The kind of its parts: `StatefulSet`, or that of an operator's object. */
+  /** The kind of its parts: `StatefulSet`, `Deployment`, or that of an operator's object. */
   readonly kind: string
   /** There are several if each rack or zone has a StatefulSet of its own. */
   readonly parts: readonly string[]
@@ -59,55 +59,32 @@ export interface PodProblem {
   readonly why: string
 }
 
-/** Judges all databases of a view, sorted by namespace and name. */
-export function judgeCluster(view: ClusterView): Outlook[] {
-  const hosts = hostsOf(view.nodes, view.pods)
-  return databasesOf(partsOf(view))
-    .map((parts): Outlook => {
-      const { kind, name, shared } = parts[0]
-      const members = parts.flatMap((part) => part.members)
-      const ties = new Set(members.map(({ tiedTo }) => tiedTo))
-      const [tiedTo = null] = ties.size === 1 ? ties : []
-      return {
-        namespace: shared.namespace,
-        name: parts.length === 1 ? name : shared.serviceName,
-        kind,
-        parts: namesOf(parts),
-        replicas: members.length,
-        ...judgeZones(parts, members),
-        tiedTo,
-        waitForZone: namesOf(members.filter(({ volumeZones }) => volumeZones?.length === 1)),
-        volumesApart: members.flatMap((member) => {
-          const why = whyApart(member)
-          return why === undefined ? [] : [{ pod: member.name, why }]
-        }),
-        unboundClaims: members.flatMap(({ unboundClaims }) => unboundClaims),
-        withoutOtherNode: members.flatMap(({ name: member, pod, volumes }) => {
-          const why = pod && whyNoOtherNode(pod, volumes, hosts)
-          return why === undefined ? [] : [{ pod: member, why }]
-        }),
-        isOrdered: parts.some((part) => part.isOrdered),
-        drainBlockedBy: budgetsAgainst(members, shared.namespace, view),
-      }
-    })
-    .toSorted((a, b) => a.namespace.localeCompare(b.namespace) || a.name.localeCompare(b.name))
-}
-
-/**
- * Joins the parts of each database by the rule of `findWorkload`. Parts without a Service stand alone,
- * and so do those that an operator made for different objects: all Prometheus servers of a namespace
- * have the same Service.
- */
-function databasesOf(parts: readonly Part[]): (readonly [Part, ...Part[]])[] {
-  const databases = new Map<string, [Part, ...Part[]]>()
-  for (const part of parts) {
-    const { kind, name, madeFor, shared } = part
-    const key = JSON.stringify([kind, madeFor, shared, shared.serviceName === '' ? name : ''])
-    const others = databases.get(key)
-    if (others) others.push(part)
-    else databases.set(key, [part])
+/** The facts about the pods and volumes of a database. */
+export function outlookOf(database: Database, around: Surroundings): Outlook {
+  const { namespace, name, kind, parts, members } = database
+  const ties = new Set(members.map(({ tiedTo }) => tiedTo))
+  const [tiedTo = null] = ties.size === 1 ? ties : []
+  return {
+    namespace,
+    name,
+    kind,
+    parts: namesOf(parts),
+    replicas: members.length,
+    ...judgeZones(database),
+    tiedTo,
+    waitForZone: namesOf(members.filter(({ volumeZones }) => volumeZones?.length === 1)),
+    volumesApart: members.flatMap((member) => {
+      const why = whyApart(member)
+      return why === undefined ? [] : [{ pod: member.name, why }]
+    }),
+    unboundClaims: members.flatMap(({ unboundClaims }) => unboundClaims),
+    withoutOtherNode: members.flatMap(({ name: member, pod, volumes }) => {
+      const why = pod && whyNoOtherNode(pod, volumes, around.nodes)
+      return why === undefined ? [] : [{ pod: member, why }]
+    }),
+    isOrdered: parts.some((part) => part.isOrdered),
+    drainBlockedBy: budgetsAgainst(members, around),
   }
-  return [...databases.values()]
 }
 
 function whyApart({ volumeZones, tiedTo }: Member): string | undefined {
@@ -118,8 +95,7 @@ function whyApart({ volumeZones, tiedTo }: Member): string | undefined {
 }
 
 function judgeZones(
-  parts: readonly Part[],
-  members: readonly Member[],
+  database: Database,
 ): Pick<
   Outlook,
   | 'podsByZone'
@@ -129,9 +105,9 @@ function judgeZones(
   | 'quorumLostWith'
   | 'quorumLostWithNow'
 > {
+  const { parts, members } = database
   const placed = Map.groupBy(members, ({ zone }) => zone)
   const zones = [...placed.keys()].filter((zone) => zone !== undefined).toSorted()
-  const isReady = ({ pod }: Member): boolean => pod !== undefined && isPodReady(pod)
   return {
     podsByZone: Object.fromEntries(zones.map((zone) => [zone, placed.get(zone)?.length ?? 0])),
     withoutZone: namesOf(placed.get(undefined) ?? []),
@@ -139,26 +115,12 @@ function judgeZones(
       const missing = part.members.filter((member) => !isReady(member))
       return missing.map((member) => ({ pod: member.name, why: whyMissing(member, part, missing) }))
     }),
-    hasQuorumNow: isQuorum(parts, isReady),
-    quorumLostWith: zones.filter((lost) => !isQuorum(parts, ({ zone }) => zone !== lost)),
+    hasQuorumNow: isQuorum(database, isReady),
+    quorumLostWith: zones.filter((lost) => !isQuorum(database, ({ zone }) => zone !== lost)),
     quorumLostWithNow: zones.filter(
-      (lost) => !isQuorum(parts, (member) => isReady(member) && member.zone !== lost),
+      (lost) => !isQuorum(database, (member) => isReady(member) && member.zone !== lost),
     ),
   }
-}
-
-/**
- * Whether the pods that are left are a quorum. Parts may be shards: then more than half of the pods
- * of each must be left. Or they are racks, which have a copy of all data each: then it is enough that
- * more than half of the parts are whole.
- */
-function isQuorum(parts: readonly Part[], isLeft: (member: Member) => boolean): boolean {
-  const used = parts.filter(({ members }) => members.length > 0)
-  const whole = used.filter(({ members }) => members.every(isLeft))
-  return (
-    used.every(({ members }) => members.filter(isLeft).length * 2 > members.length) ||
-    whole.length * 2 > used.length
-  )
 }
 
 function whyMissing({ name, pod }: Member, part: Part, [first]: readonly Member[]): string {
@@ -180,17 +142,9 @@ function whyNotReady(pod: V1Pod): string {
 }
 
 /** Eviction refuses a pod whose budget is used up, and one that has more than one budget. */
-function budgetsAgainst(
-  members: readonly Member[],
-  namespace: string,
-  { budgets }: ClusterView,
-): string[] {
-  const inNamespace = budgets.filter(({ metadata }) => metadata?.namespace === namespace)
+function budgetsAgainst(members: readonly Member[], around: Surroundings): string[] {
   const blocking = members.flatMap(({ pod }) => {
-    if (pod === undefined) return []
-    const own = inNamespace.filter(({ spec }) =>
-      selects(spec?.selector, pod.metadata?.labels ?? {}),
-    )
+    const own = pod ? around.budgetsOf(pod) : []
     return own.length > 1 ? own : own.filter(({ status }) => status?.disruptionsAllowed === 0)
   })
   return [...new Set(blocking.map(({ metadata }) => metadata?.name ?? ''))].toSorted()

@@ -1,19 +1,13 @@
 import type {
-  V1Node,
-  V1OwnerReference,
   V1PersistentVolume,
   V1Pod,
+  V1PodTemplateSpec,
   V1StatefulSet,
 } from '@kubernetes/client-node'
-import {
-  isSelected,
-  nodeMatchesVolume,
-  zoneOfNode,
-  zonesOfVolume,
-} from '../../kube/volume-affinity.ts'
-import { isKubernetesOwn } from '../../kube/without-nulls.ts'
+import { zoneOfNode, zonesOfVolume } from '../../kube/volume-affinity.ts'
 import { claimNameOf, podNameOf } from '../../kube/workload.ts'
 import { claimsOf } from '../placement.ts'
+import { type NodeIndex, zonesOf } from './node-index.ts'
 import type { ClusterView } from './read-cluster.ts'
 
 /** The facts that are the same in all parts of one database. */
@@ -24,12 +18,15 @@ export interface SharedFacts {
   readonly container: string
 }
 
-/** A StatefulSet, or an operator's object that has pods with claims and no StatefulSet. */
+/** A workload: a StatefulSet, a Deployment, or another object that keeps pods running. */
 export interface Part {
-  /** `StatefulSet`, or the kind of the operator's object. */
   readonly kind: string
   readonly name: string
   readonly shared: SharedFacts
+  /** Whether it is a StatefulSet, or its pods have claims. */
+  readonly isStateful: boolean
+  /** Its template, or else its first pod. */
+  readonly template: V1PodTemplateSpec
   /** The uid of the object for which an operator made the StatefulSet. */
   readonly madeFor?: string | undefined
   readonly members: readonly Member[]
@@ -45,6 +42,8 @@ export interface Member {
   readonly name: string
   /** Undefined while the pod doesn't exist. */
   readonly pod: V1Pod | undefined
+  /** The pod, or its template while it doesn't exist. */
+  readonly template: V1PodTemplateSpec
   readonly zone: string | undefined
   /** The zone to which its node selector or affinity ties it; null without such a tie. */
   readonly tiedTo: string | null
@@ -59,8 +58,8 @@ export function isOrdered({ spec }: V1StatefulSet): boolean {
   return spec?.podManagementPolicy !== 'Parallel' && (spec?.replicas ?? 1) > 1
 }
 
-/** The parts of all databases in a view. */
-export function partsOf(view: ClusterView): Part[] {
+/** All workloads of a view. */
+export function partsOf(view: ClusterView, index: NodeIndex): Part[] {
   const lookup: Lookup = {
     ...view,
     podOf: new Map(view.pods.map((pod) => [keyOf(pod.metadata), pod])),
@@ -69,34 +68,39 @@ export function partsOf(view: ClusterView): Part[] {
         .filter(({ status }) => status?.phase === 'Bound')
         .map((volume) => [keyOf(volume.spec?.claimRef), volume]),
     ),
-    nodeOf: new Map(view.nodes.map((node) => [node.metadata?.name, node])),
+    index,
   }
   const made = view.pods.flatMap((pod) => {
-    const owner = operatorsObjectOf(pod)
+    const owner = ownerOf(pod)
     return owner ? [{ pod, owner }] : []
   })
   return [
     ...view.sets.map((set) => partOfSet(set, lookup)),
-    ...[...Map.groupBy(made, ({ owner }) => owner.uid).values()].map((those) =>
-      partOfOperator(those, lookup),
-    ),
+    ...[
+      ...Map.groupBy(
+        made,
+        ({ pod, owner }) => `${pod.metadata?.namespace}/${owner.kind}/${owner.name}`,
+      ).values(),
+    ].map((those) => partOfPods(those, lookup)),
   ]
 }
 
 interface Lookup extends ClusterView {
   readonly podOf: ReadonlyMap<string, V1Pod>
   readonly volumeOf: ReadonlyMap<string, V1PersistentVolume>
-  readonly nodeOf: ReadonlyMap<string | undefined, V1Node>
+  readonly index: NodeIndex
 }
 
 function partOfSet(set: V1StatefulSet, view: Lookup): Part {
   const { metadata, spec } = set
   const { namespace = '', name = '' } = metadata ?? {}
   const names = { statefulSet: name, firstOrdinal: spec?.ordinals?.start ?? 0 }
-  const tiedTo = tieOf(spec?.template.spec, view.nodes)
+  const template = spec?.template ?? {}
   return {
     kind: 'StatefulSet',
     name,
+    isStateful: true,
+    template,
     shared: {
       namespace,
       serviceName: spec?.serviceName ?? '',
@@ -108,23 +112,37 @@ function partOfSet(set: V1StatefulSet, view: Lookup): Part {
       const claims = (spec?.volumeClaimTemplates ?? []).map((template) =>
         claimNameOf(names, template.metadata?.name ?? '', index),
       )
-      return memberOf(pod, view.podOf.get(keyOf(pod)), claims, tiedTo, view)
+      return memberOf(pod, view.podOf.get(keyOf(pod)), claims, template, view)
     }),
     isOrdered: isOrdered(set),
   }
 }
 
-/** The operator's object that owns a pod with claims; undefined for all other pods. */
-function operatorsObjectOf(pod: V1Pod): V1OwnerReference | undefined {
+type Owner = Pick<Part, 'kind' | 'name'>
+
+/** The workload of a pod; undefined for pods of StatefulSets and of nodes, and for pods that end. */
+function ownerOf({ metadata = {}, spec, status }: V1Pod): Owner | undefined {
   // Pods of pipelines have claims, too, but they end.
-  if (pod.spec?.restartPolicy !== 'Always' || claimsOf(pod).length === 0) return undefined
-  const owner = pod.metadata?.ownerReferences?.find(({ controller }) => controller)
-  return owner && !isKubernetesOwn(owner.apiVersion) ? owner : undefined
+  if ((spec?.restartPolicy ?? 'Always') !== 'Always') return undefined
+  const owner = metadata.ownerReferences?.find(({ controller }) => controller)
+  if (owner === undefined || (owner.kind === 'StatefulSet' && owner.apiVersion === 'apps/v1'))
+    return undefined
+  if (owner.kind === 'DaemonSet' || owner.kind === 'Node') return undefined
+  if (owner.kind !== 'ReplicaSet') return owner
+  const isReplaced =
+    metadata.deletionTimestamp !== undefined ||
+    status?.phase === 'Failed' ||
+    status?.phase === 'Succeeded'
+  if (isReplaced) return undefined
+  const suffix = `-${metadata.labels?.['pod-template-hash']}`
+  return owner.name.endsWith(suffix)
+    ? { kind: 'Deployment', name: owner.name.slice(0, -suffix.length) }
+    : owner
 }
 
-/** Its pods are those that exist, because only the operator knows how many there should be. */
-function partOfOperator(
-  made: readonly { readonly pod: V1Pod; readonly owner: V1OwnerReference }[],
+/** Its pods are those that exist, because only the owner knows how many there should be. */
+function partOfPods(
+  made: readonly { readonly pod: V1Pod; readonly owner: Owner }[],
   view: Lookup,
 ): Part {
   const [first] = made
@@ -132,14 +150,14 @@ function partOfOperator(
   return {
     kind: first?.owner.kind ?? '',
     name: first?.owner.name ?? '',
+    isStateful: made.some(({ pod }) => claimsOf(pod).length > 0),
+    template: first?.pod ?? {},
     shared: {
       namespace: metadata?.namespace ?? '',
       serviceName: spec?.subdomain ?? '',
       container: spec?.containers[0]?.name ?? '',
     },
-    members: made.map(({ pod }) =>
-      memberOf(pod.metadata ?? {}, pod, [], tieOf(pod.spec, view.nodes), view),
-    ),
+    members: made.map(({ pod }) => memberOf(pod.metadata ?? {}, pod, [], pod, view)),
     isOrdered: false,
   }
 }
@@ -149,19 +167,21 @@ function memberOf(
   { namespace = '', name = '' }: { readonly namespace?: string; readonly name?: string },
   pod: V1Pod | undefined,
   expectedClaims: readonly string[],
-  tiedTo: string | null,
+  template: V1PodTemplateSpec,
   view: Lookup,
 ): Member {
+  const tiedTo = view.index.tieOf(template)
   const found = (pod ? claimsOf(pod) : expectedClaims).map((claim) => ({
     claim,
     volume: view.volumeOf.get(keyOf({ namespace, name: claim })),
   }))
   const volumes = found.flatMap(({ volume }) => volume ?? [])
-  const volumeZones = commonZones(volumes, view.nodes)
-  const node = view.nodeOf.get(pod?.spec?.nodeName)
+  const volumeZones = commonZones(volumes, view.index)
+  const node = view.index.named(pod?.spec?.nodeName)
   return {
     name,
     pod,
+    template: pod ?? template,
     zone:
       (node && zoneOfNode(node)) ??
       // Since Kubernetes 1.35, the API server writes the zone there. This helps users who may not
@@ -183,30 +203,17 @@ function memberOf(
 /** Zones that all volumes admit; undefined if none of them is tied to a place. */
 function commonZones(
   volumes: readonly V1PersistentVolume[],
-  nodes: readonly V1Node[],
+  index: NodeIndex,
 ): string[] | undefined {
   const each = volumes.flatMap((volume) => {
     if (volume.spec?.nodeAffinity?.required === undefined) return []
     const named = zonesOfVolume(volume)
     // A volume on a node's own disk names only the node.
-    const zones =
-      named.length > 0 ? named : zonesOf(nodes.filter((n) => nodeMatchesVolume(n, volume)))
+    const zones = named.length > 0 ? named : zonesOf(index.admittedBy([volume]))
     return zones.length > 0 ? [zones] : []
   })
   const [first, ...others] = each
   return first?.filter((zone) => others.every((zones) => zones.includes(zone)))
-}
-
-/** The one zone whose nodes a pod selects, if there are other zones. */
-function tieOf(spec: V1Pod['spec'], nodes: readonly V1Node[]): string | null {
-  if (spec === undefined) return null
-  const [zone, ...others] = zonesOf(nodes.filter((node) => isSelected(node, { spec })))
-  return zone === undefined || others.length > 0 || zonesOf(nodes).length === 1 ? null : zone
-}
-
-/** The distinct zones of nodes, sorted. */
-function zonesOf(nodes: readonly V1Node[]): string[] {
-  return [...new Set(nodes.flatMap((node) => zoneOfNode(node) ?? []))].toSorted()
 }
 
 function keyOf(object: { readonly namespace?: string; readonly name?: string } = {}): string {

@@ -1,9 +1,11 @@
 import type {
+  KubernetesObject,
   V1ListMeta,
   V1Node,
   V1PersistentVolume,
   V1Pod,
   V1PodDisruptionBudget,
+  V1Service,
   V1StatefulSet,
 } from '@kubernetes/client-node'
 import { type Cluster, statusOf } from '../../kube/cluster.ts'
@@ -18,6 +20,13 @@ export interface ClusterView {
   readonly budgets: readonly V1PodDisruptionBudget[]
   /** Kinds that the user may not list, as RBAC names them. Their lists are empty. */
   readonly forbidden: readonly string[]
+  readonly services?: readonly V1Service[]
+  /** The ConfigMaps, Deployments and operators' objects of the databases. */
+  readonly details?: readonly KubernetesObject[]
+  /** Optional kinds that the user may not read. */
+  readonly unread?: readonly string[]
+  /** The pods don't exist: they are those of manifests, spread as well as their rules allow. */
+  readonly isPlanned?: boolean
 }
 
 /**
@@ -29,6 +38,29 @@ const PAGE_SIZE = 500
 interface Page<T> {
   readonly items: readonly T[]
   readonly metadata?: V1ListMeta
+}
+
+type ReadPage<T> = (page: { limit: number; _continue?: string }) => Promise<Page<T>>
+
+export async function allPages<T>(read: ReadPage<T>, limit = PAGE_SIZE): Promise<T[]> {
+  const found: T[] = []
+  let next: string | undefined
+  do {
+    const page = await read({ limit, ...(next ? { _continue: next } : {}) })
+    found.push(...page.items)
+    next = page.metadata?._continue
+  } while (next)
+  return found
+}
+
+/** The answer to a call; undefined if the user lacks the right. */
+export async function unlessForbidden<T>(call: Promise<T>): Promise<T | undefined> {
+  try {
+    return await call
+  } catch (error) {
+    if (statusOf(error) !== 403) throw error
+    return undefined
+  }
 }
 
 /**
@@ -44,23 +76,10 @@ export async function readCluster(
   limit = PAGE_SIZE,
 ): Promise<ClusterView> {
   const forbidden: string[] = []
-  const all = async <T>(
-    resource: string,
-    read: (page: { limit: number; _continue?: string }) => Promise<Page<T>>,
-  ): Promise<T[]> => {
-    const found: T[] = []
-    let next: string | undefined
-    try {
-      do {
-        const page = await read({ limit, ...(next ? { _continue: next } : {}) })
-        found.push(...page.items)
-        next = page.metadata?._continue
-      } while (next)
-    } catch (error) {
-      if (statusOf(error) !== 403) throw error
-      forbidden.push(resource)
-    }
-    return found
+  const all = async <T>(resource: string, read: ReadPage<T>): Promise<T[]> => {
+    const found = await unlessForbidden(allPages(read, limit))
+    if (found === undefined) forbidden.push(resource)
+    return found ?? []
   }
   const [sets, pods, budgets, nodes, volumes] = await Promise.all([
     all('statefulsets', (page) =>

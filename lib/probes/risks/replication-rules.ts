@@ -1,0 +1,153 @@
+import { type Commits, commitsOf } from '../survey/cnpg.ts'
+import { isReady, primaryOf, zonesOfMembers } from '../survey/quorum.ts'
+import { CLOUDNATIVE_PG } from '../survey/systems.ts'
+import { MYSQL_FAILOVER_FIX, synchronousFix } from './fixes.ts'
+import { type Finding, type Rule, type Subject, zonesText } from './rule.ts'
+
+const FAILOVER_FIXES: Readonly<Record<string, string>> = {
+  MySQL: MYSQL_FAILOVER_FIX,
+  PostgreSQL:
+    "Use CloudNativePG or Patroni with 3 servers in 3 zones, as zonefall's manifests/postgresql-sync does.",
+}
+
+/** Rules about failover, and about what a write waits for. */
+export const REPLICATION_RULES: readonly Rule[] = [
+  {
+    id: 'async-commits',
+    severity: 'high',
+    summary:
+      'A commit need not reach another zone before it is acknowledged. Medium if that holds only after a switchover.',
+    find: findAsyncCommits,
+  },
+  {
+    id: 'commits-need-zone',
+    severity: 'high',
+    summary:
+      'Commits wait for more standbys than are left without a zone. Low for MongoDB with an arbiter, where the client chooses.',
+    find(subject) {
+      const { name, system, servers, voters } = subject
+      const used = zonesOfMembers(servers)
+      const leavingAtMost = (count: number): string[] =>
+        used.length < 2
+          ? []
+          : used.filter(
+              (lost) => servers.filter((one) => one.zone !== lost && isReady(one)).length <= count,
+            )
+      if (system?.title === 'MongoDB' && voters.length > servers.length) {
+        const zones = leavingAtMost(voters.length / 2)
+        const reason = `An arbiter has no data. Without ${zonesText(subject, zones)}, writes to ${name} with w: "majority" wait.`
+        return zones.length === 0
+          ? []
+          : [
+              {
+                severity: 'low',
+                reason,
+                fix: 'Replace the arbiter by a member with data, in a third zone.',
+                zones,
+              },
+            ]
+      }
+      const commits = commitsOfSubject(subject)
+      const zones = commits?.isRequired ? leavingAtMost(commits.standbys) : []
+      if (zones.length === 0) return []
+      const reason = `Each commit of ${name} waits for ${commits?.standbys === 1 ? 'a standby' : `${commits?.standbys} standbys`}. Without ${zonesText(subject, zones)} too few are left, so writes stop until the zone is back.`
+      return [{ reason, fix: synchronousFix(name), zones, effect: 'outage' }]
+    },
+  },
+  {
+    id: 'commits-unknown',
+    severity: 'low',
+    isSurveyOnly: true,
+    summary: "The objects don't show whether PostgreSQL's replication is synchronous.",
+    find(subject) {
+      const { namespace, name, mode, servers } = subject
+      if (mode.decides !== 'kubernetes' || servers.length < 2 || commitsOfSubject(subject))
+        return []
+      return [
+        {
+          reason: `It is unknown whether the replication of ${name} is synchronous. If not, a failover can lose the last writes.`,
+          fix: `Ask the primary. An empty answer means asynchronous:\nkubectl -n ${namespace} exec ${(primaryOf(subject) ?? servers[0])?.name} -- psql -U postgres -c 'SHOW synchronous_standby_names'`,
+        },
+      ]
+    },
+  },
+  {
+    id: 'no-failover',
+    severity: 'high',
+    summary: 'The replicas follow one fixed pod, and nothing promotes them.',
+    find(subject) {
+      const primary = primaryOf(subject)
+      if (subject.mode.decides !== 'fixed' || subject.members.length < 2 || !primary) return []
+      return [
+        {
+          reason: `${primary.name} is always the primary, and nothing promotes a replica. Without its zone, writes stop.`,
+          fix:
+            FAILOVER_FIXES[subject.system?.title ?? ''] ??
+            'Run 3 sentinels in 3 zones, and let the clients ask them for the primary.',
+          zones: zonesOfMembers([primary]),
+          effect: 'outage',
+        },
+      ]
+    },
+  },
+  {
+    id: 'keyspace-replication',
+    severity: 'high',
+    isSurveyOnly: true,
+    summary:
+      'A keyspace has fewer than three copies, or ignores racks. A survey sees only the CQL of Jobs and pods; a run asks Cassandra.',
+    find({ keyspaces, servers, settings }) {
+      const zones = zonesOfMembers(servers)
+      if (zones.length < 2) return []
+      const datacenter = settings.includes('GossipingPropertyFileSnitch')
+        ? /^CASSANDRA_DC=([\w-]+)$/m.exec(settings)?.[1]
+        : undefined
+      return keyspaces
+        .filter(
+          ({ copies, isSimple }) =>
+            copies < 3 || (isSimple && servers.length > Math.max(copies, zones.length)),
+        )
+        .map(({ name, copies }) => ({
+          reason: `A script gives keyspace ${name} ${copies === 1 ? '1 copy' : `${copies} copies`}${copies < 3 ? '' : ' with SimpleStrategy, which ignores racks'}. Without a zone, some of its rows have no QUORUM.`,
+          fix: `Change the script. If the keyspace exists, run this, and at once "nodetool repair --full" on each node:\nALTER KEYSPACE ${name} WITH replication = {'class': 'NetworkTopologyStrategy', '${datacenter ?? 'replication_factor'}': 3};`,
+          zones,
+          effect: 'outage',
+        }))
+    },
+  },
+]
+
+function commitsOfSubject({ mode, around, namespace, name }: Subject): Commits | undefined {
+  return mode === CLOUDNATIVE_PG ? commitsOf(around.object('Cluster', namespace, name)) : undefined
+}
+
+function findAsyncCommits(subject: Subject): Finding[] {
+  const { name, servers } = subject
+  const commits = commitsOfSubject(subject)
+  const used = zonesOfMembers(servers)
+  if (commits === undefined || used.length < 2) return []
+  const fix = synchronousFix(name)
+  const enough = used.filter(
+    (zone) => servers.filter((one) => one.zone === zone).length > commits.standbys,
+  )
+  if (enough.length === 0) {
+    const reason = `Commits of ${name} stop waiting when standbys are missing. A failover at such a time can lose acknowledged writes.`
+    return commits.isRequired ? [] : [{ severity: 'low', reason, fix }]
+  }
+  const primary = primaryOf(subject)?.zone
+  const zones = enough.filter((zone) => zone === (primary ?? zone))
+  const waits =
+    commits.standbys === 0
+      ? 'wait for no standby'
+      : "can be confirmed by standbys in the primary's own zone"
+  const reason = `Commits of ${name} ${waits}. If the primary's zone is cut off, acknowledged writes are lost.`
+  return [
+    zones.length > 0
+      ? { reason, fix, zones, effect: 'data-loss' }
+      : {
+          severity: 'medium',
+          reason: `After a switchover to ${zonesText(subject, enough)}: ${reason}`,
+          fix,
+        },
+  ]
+}

@@ -1,0 +1,67 @@
+import { type Risk, SEVERITIES } from '../../model/risk.ts'
+import { databasesOf } from '../survey/databases.ts'
+import { outlookOf } from '../survey/judge.ts'
+import { cached } from '../survey/node-index.ts'
+import { proxiesOf } from '../survey/proxies.ts'
+import type { ClusterView } from '../survey/read-cluster.ts'
+import { settingsOf } from '../survey/settings.ts'
+import { Surroundings } from '../survey/surroundings.ts'
+import { DEPENDENCY_RULES } from './dependency-rules.ts'
+import { type Keyspace, keyspacesIn } from './keyspaces.ts'
+import { PLACEMENT_RULES } from './placement-rules.ts'
+import { RECOVERY_RULES } from './recovery-rules.ts'
+import { REPLICATION_RULES } from './replication-rules.ts'
+import { objectOf, type Rule, type Subject } from './rule.ts'
+
+/** The rules of `survey`, `plan` and `run`. */
+export const RULES: readonly Rule[] = [
+  ...REPLICATION_RULES,
+  ...PLACEMENT_RULES,
+  ...RECOVERY_RULES,
+  ...DEPENDENCY_RULES,
+]
+
+/** The databases of a view, as the rules take them. */
+export function subjectsOf(view: ClusterView): Subject[] {
+  const around = new Surroundings(view)
+  const databases = databasesOf(around)
+  const proxies = proxiesOf(databases, around)
+  const pods = Map.groupBy(view.pods, ({ metadata }) => metadata?.namespace)
+  const keyspaces = new Map<string, Keyspace[]>()
+  const keyspacesOf = (namespace: string): Keyspace[] =>
+    cached(keyspaces, namespace, () =>
+      keyspacesIn(
+        (pods.get(namespace) ?? [])
+          .flatMap((pod) => [settingsOf(pod), around.filesOf(namespace, pod)])
+          .join('\n'),
+      ),
+    )
+  return databases.map((database) => ({
+    ...database,
+    outlook: outlookOf(database, around),
+    proxies: proxies.get(database) ?? [],
+    keyspaces: database.system?.title === 'Cassandra' ? keyspacesOf(database.namespace) : [],
+    around,
+    isRedeployed: view.isPlanned ?? false,
+  }))
+}
+
+/** The risks of a database, the worst first, each with the object to change. */
+export function risksOf(
+  subject: Subject,
+  rules: readonly Rule[] = RULES,
+): { risk: Risk; object: string }[] {
+  if (subject.members.length === 0) return []
+  return rules
+    .flatMap(({ id, severity, find }) =>
+      find(subject).map(({ object = objectOf(subject.parts[0]), zones = [], ...finding }) => {
+        const isPlaced = zones.length > 0 && !subject.around.view.isPlanned
+        return { risk: { id, severity, ...finding, ...(isPlaced ? { zones } : {}) }, object }
+      }),
+    )
+    .toSorted((a, b) => bySeverity(a.risk, b.risk))
+}
+
+export function bySeverity(a: Pick<Risk, 'severity'>, b: Pick<Risk, 'severity'>): number {
+  return SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity)
+}

@@ -1,0 +1,72 @@
+import type {
+  V1LabelSelector,
+  V1PodAffinityTerm,
+  V1TopologySpreadConstraint,
+} from '@kubernetes/client-node'
+import { selects } from '../../kube/pod-neighbours.ts'
+import { isZoneKey } from '../../kube/volume-affinity.ts'
+import { isPinned } from '../survey/allowed-zones.ts'
+import { cached } from '../survey/node-index.ts'
+import type { Member } from '../survey/parts.ts'
+import { labelsOf } from '../survey/settings.ts'
+
+function zoneConstraints({ template }: Member): V1TopologySpreadConstraint[] {
+  return (template.spec?.topologySpreadConstraints ?? []).filter(
+    ({ topologyKey, whenUnsatisfiable }) =>
+      isZoneKey(topologyKey) && whenUnsatisfiable === 'DoNotSchedule',
+  )
+}
+
+function zoneAntiAffinity({ template }: Member): V1PodAffinityTerm[] {
+  const terms =
+    template.spec?.affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? []
+  return terms.filter(({ topologyKey }) => isZoneKey(topologyKey))
+}
+
+/**
+ * Whether required rules keep these pods in different zones.
+ *
+ * @param maxSkew the most by which two zones may differ
+ */
+export function isKeptApart(members: readonly Member[], maxSkew = 1): boolean {
+  const answers = new Map<string, boolean>()
+  return members.every(
+    (member) =>
+      member.tiedTo !== null ||
+      isPinned(member.template) ||
+      [
+        ...zoneConstraints(member).filter((one) => one.maxSkew <= maxSkew),
+        ...zoneAntiAffinity(member),
+      ].some(({ labelSelector }) =>
+        cached(answers, JSON.stringify(labelSelector), () =>
+          members.every((other) => selects(labelSelector, labelsOf(other))),
+        ),
+      ),
+  )
+}
+
+/** The rule that keeps a pod out of all the zones that are left; undefined if none does. */
+export function spreadObstacle(
+  lost: Member,
+  members: readonly Member[],
+  left: readonly string[],
+): string | undefined {
+  const fewest = (selector: V1LabelSelector | undefined): number =>
+    Math.min(
+      ...left.map(
+        (zone) =>
+          members.filter((one) => one.zone === zone && selects(selector, labelsOf(one))).length,
+      ),
+    )
+  if (zoneAntiAffinity(lost).some(({ labelSelector }) => fewest(labelSelector) > 0))
+    return 'its anti-affinity allows one pod in each zone'
+  for (const { labelSelector, maxSkew, minDomains = 1, nodeTaintsPolicy } of zoneConstraints(
+    lost,
+  )) {
+    if (fewest(labelSelector) < maxSkew) continue
+    if (minDomains > left.length) return `minDomains asks for ${minDomains} zones`
+    if (nodeTaintsPolicy !== 'Honor')
+      return 'its spread constraint counts the dead nodes until they are deleted'
+  }
+  return undefined
+}

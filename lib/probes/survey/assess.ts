@@ -1,0 +1,137 @@
+import type { Risk } from '../../model/risk.ts'
+import { isSpreadByRacks } from '../risks/placement-rules.ts'
+import type { Subject } from '../risks/rule.ts'
+import { risksOf, RULES, subjectsOf } from '../risks/rules.ts'
+import type { Outlook } from './judge.ts'
+import type { Part } from './parts.ts'
+import { isReady, zonesOfMembers } from './quorum.ts'
+import type { ClusterView } from './read-cluster.ts'
+import { CLOUDNATIVE_PG, OPERATORS } from './systems.ts'
+
+/** The worst comes first. None of them is "survives": only a run shows that. */
+export const RESULTS = ['at-risk', 'cant-tell', 'no-risk-found'] as const
+export type Result = (typeof RESULTS)[number]
+
+/** With a rule's id after it, the annotation that accepts a risk. Its value is the reason. */
+export const ACCEPT = 'zonefall.io/accept-'
+
+export interface SurveyedRisk extends Risk {
+  /** The reason that the annotation gives. */
+  readonly accepted?: string
+  /** The object to change: `Deployment/shop/router`. */
+  readonly object: string
+}
+
+export interface Assessment extends Outlook {
+  /** Null if zonefall doesn't know it. */
+  readonly system: string | null
+  readonly result: Result
+  readonly reason: string
+  readonly risks: readonly SurveyedRisk[]
+}
+
+/**
+ * Judges all databases of a view, sorted by namespace and name.
+ *
+ * @param warn gets the annotations that accept nothing
+ */
+export function assessCluster(view: ClusterView, warn?: (notice: string) => void): Assessment[] {
+  return subjectsOf(view).map((subject) => {
+    const accepted = acceptedRisks(subject, warn)
+    const risks = risksOf(subject).map(({ risk, object }): SurveyedRisk => {
+      const reason = accepted.get(risk.id)
+      return { ...risk, object, ...(reason === undefined ? {} : { accepted: reason }) }
+    })
+    const system = subject.mode.title ?? subject.system?.title ?? null
+    return { ...subject.outlook, system, ...resultOf(subject, risks), risks }
+  })
+}
+
+function acceptedRisks(
+  { namespace, name, parts, around }: Subject,
+  warn?: (notice: string) => void,
+): Map<string, string> {
+  const accepted = new Map<string, string>()
+  const annotations = parts
+    .flatMap((part) => [part.template, around.object(part.kind, namespace, part.name)])
+    .flatMap((object) => Object.entries(object?.metadata?.annotations ?? {}))
+  for (const [key, reason] of new Map(annotations)) {
+    if (!key.startsWith(ACCEPT)) continue
+    const id = key.slice(ACCEPT.length)
+    const fault = RULES.every((rule) => rule.id !== id)
+      ? `there is no rule ${id}`
+      : reason.trim() === ''
+        ? 'its value must give a reason'
+        : undefined
+    if (fault === undefined) accepted.set(id, reason.trim())
+    else warn?.(`${namespace}/${name}: the annotation ${key} accepts nothing: ${fault}.`)
+  }
+  return accepted
+}
+
+function resultOf(subject: Subject, risks: readonly Risk[]): Pick<Assessment, 'result' | 'reason'> {
+  const [worst] = risks
+  if (worst && worst.severity !== 'low') return { result: 'at-risk', reason: worst.reason }
+  const doubt =
+    doubtOf(subject) ??
+    risks.find(({ id }) => RULES.some((rule) => rule.id === id && rule.isDoubt))?.reason
+  if (doubt !== undefined) return { result: 'cant-tell', reason: doubt }
+  const { mode, around } = subject
+  const left =
+    mode.decides === 'kubernetes'
+      ? 'a server is left that can be the primary'
+      : `a majority of ${mode.decides === 'copies' ? 'copies' : 'votes'} is left`
+  const assumes =
+    mode === CLOUDNATIVE_PG && around.view.isPlanned
+      ? 'an operator with pods in 2 zones'
+      : mode.assumes
+  return {
+    result: 'no-risk-found',
+    reason: `Without any one zone, ${left}.${assumes ? ` This assumes ${assumes}.` : ''}`,
+  }
+}
+
+/** Why it means little that no rule found a risk. */
+function doubtOf(subject: Subject): string | undefined {
+  const { system, mode, members, voters, servers, settings, outlook, around } = subject
+  const { isPlanned, forbidden, unread = [] } = around.view
+  if (members.length === 0) return 'It is scaled to 0.'
+  if (outlook.withoutZone.length > 0) return `The zone of ${outlook.withoutZone[0]} is unknown.`
+  if (mode.decides === 'unknown') {
+    const lost = outlook.quorumLostWith
+    const left =
+      lost.length === 0
+        ? 'A majority of pods is left without any one zone, but'
+        : `No majority of pods is left without ${isPlanned ? 'one zone' : lost.join(' or ')}, and`
+    return `${left} failover is unknown: ${system ? "the objects don't show who would take over" : "zonefall doesn't know this system"}.`
+  }
+  if (mode.decides === 'majority' && voters.length === 0)
+    return 'The pods that elect its leader were not found.'
+  if (servers.length === 0) return 'The pods that have its data were not found.'
+  if (new Set(settings.match(/(?<=^CASSANDRA_(DC|DATACENTER)=).*/gm)).size > 1) {
+    return 'It has several datacenters, so its keyspaces and clients decide.'
+  }
+  if (
+    mode.zoneAware &&
+    zonesOfMembers(servers).length < servers.length &&
+    !isSpreadByRacks(subject)
+  ) {
+    return 'Several pods share a zone, and nothing shows that the copies of a key are kept in different zones.'
+  }
+  if (isPlanned) return undefined
+  const isUp = (part: Part): boolean => part.members.some(isReady)
+  const down = subject.proxies.find((part) => part.members.length > 0 && !isUp(part))
+  if (down) return `Its proxy ${down.name} has no ready pod.`
+  if (
+    OPERATORS.some(
+      ({ manages, promotes, name }) =>
+        promotes && manages.test(settings) && !around.named(name).some(isUp),
+    )
+  ) {
+    return 'Only its operator promotes a standby, and no ready pod of the operator was seen.'
+  }
+  if (mode === CLOUDNATIVE_PG && unread.includes('clusters.postgresql.cnpg.io')) {
+    return 'A standby can take over, but its Cluster may not be read, so it is unknown what commits wait for.'
+  }
+  return forbidden.includes('persistentvolumes') ? 'Its volumes may not be listed.' : undefined
+}
