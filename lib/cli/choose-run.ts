@@ -8,12 +8,13 @@ import { selectShard, type Shard } from '../engine/parts/shard.ts'
 import type { RunOptions } from '../engine/records.ts'
 import { givenImages } from '../engine/substituted-images.ts'
 import type { SuperviseOptions } from '../engine/supervisor.ts'
+import { fitToZones } from '../engine/zone-turns.ts'
 import { loadManifests } from '../kube/manifests.ts'
 import { PreflightError } from '../model/errors.ts'
 import type { ScenarioInfo } from '../model/scenario.ts'
 import { randomLetters } from '../std/ids.ts'
 import { checkManifests, checkRequired } from './check-options.ts'
-import { chooseScenarios, type Params } from './choose-scenarios.ts'
+import { chooseScenarios, type Params, withHold } from './choose-scenarios.ts'
 import type { TargetOptions } from './choose-target.ts'
 import { duration } from './options.ts'
 
@@ -87,8 +88,12 @@ async function resumedRun(known: readonly ScenarioInfo[], request: RunRequest): 
   const stillAllowed = scope?.nodeGroups.filter(
     (group) => request.settings?.nodeGroups?.includes(group) ?? true,
   )
+  const again = { ...request, ...(kept.zone === undefined ? {} : { zone: kept.zone }) }
+  const repeated = chooses
+    ? fitToZones(chooseScenarios(known, again).selected, summary.target.zones)
+    : all
   const compared: Readonly<Record<string, readonly [unknown, unknown]>> = {
-    'other scenarios': [ids(all), ids(chooses ? chooseScenarios(known, request).selected : all)],
+    'other scenarios': [ids(all), ids(repeated)],
     'another --shard': [{ ...kept.shard }, { ...kept.shard, ...request.shard }],
     'another --seed': [summary.seed, request.seed ?? summary.seed],
     'other manifests': [kept.manifestsDigest, options.manifestsDigest],
@@ -96,6 +101,9 @@ async function resumedRun(known: readonly ScenarioInfo[], request: RunRequest): 
       scope?.nodeGroups.toSorted(),
       (request.nodeGroups ?? stillAllowed)?.toSorted(),
     ],
+    'another --zone': [kept.zone, options.zone],
+    'another --hold': [kept.holdMs, options.holdMs],
+    'no --keep-going': [kept.keepGoing, options.keepGoing],
     'other goals': [kept.goals, options.goals],
     'another --require': [kept.require, options.require],
     'other --timers': [kept.timers, options.timers],
@@ -112,14 +120,15 @@ async function resumedRun(known: readonly ScenarioInfo[], request: RunRequest): 
     nodeGroups: scope.nodeGroups,
     maxBlastRadius: request.maxBlastRadius ?? scope.maxBlastRadius,
   }
-  return { selected: unfinished, options, seed: summary.seed, ...(reach && { reach }) }
+  const selected = withHold(unfinished, options.holdMs)
+  return { selected, options, seed: summary.seed, ...(reach && { reach }) }
 }
 
 async function optionsOf(
   request: RunRequest,
   selected: readonly ScenarioInfo[],
 ): Promise<Omit<RunOptions, 'tier'>> {
-  const { settings = {}, sabotage, timeLimit, parallel, timers } = request
+  const { settings = {}, sabotage, timeLimit, parallel, timers, zone, hold } = request
   const manifests = await checkManifests(request.manifests ?? {}, selected)
   return {
     keep: request.keep ?? false,
@@ -130,6 +139,9 @@ async function optionsOf(
     ...(Object.keys(manifests).length === 0 ? {} : { manifestsDigest: await digestOf(manifests) }),
     ...(settings.goals === undefined ? {} : { goals: goalsOf(settings.goals) }),
     ...(request.fresh ? { fresh: true } : {}),
+    ...(request.keepGoing ? { keepGoing: true } : {}),
+    ...(zone === undefined ? {} : { zone }),
+    ...(hold === undefined ? {} : { holdMs: hold }),
     ...(request.unkind ? { unkind: true } : {}),
     ...(timers === undefined ? {} : { timers }),
     ...(sabotage === undefined ? {} : { sabotage }),

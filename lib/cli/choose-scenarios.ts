@@ -1,8 +1,20 @@
+import { basename } from 'node:path'
+import { fileStem } from '../engine/collect.ts'
 import { selectScenarios, selectZoneLoss } from '../engine/select.ts'
+import { firstTurns } from '../engine/zone-turns.ts'
+import { PreflightError } from '../model/errors.ts'
 import type { ScenarioInfo, Tier } from '../model/scenario.ts'
 
+/** The options of the zone test. */
+export interface ZoneTestFlags {
+  readonly keepGoing?: true
+  readonly zone?: string
+  /** In milliseconds. */
+  readonly hold?: number
+}
+
 /** The options that choose scenarios. */
-export interface Params {
+export interface Params extends ZoneTestFlags {
   readonly filters: readonly string[]
   readonly tier?: Tier
   readonly tags?: readonly string[]
@@ -21,9 +33,32 @@ export interface Choice {
  * Chooses scenarios. A filter chooses from all tiers. Manifests without a filter, tier or tags choose
  * the test whether this database survives the loss of a zone. The default is the smoke tier.
  *
- * @throws PreflightError if no scenario is left
+ * @throws PreflightError if no scenario is left, and for options of the zone test without this test
  */
-export function chooseScenarios(
+export function chooseScenarios(known: readonly ScenarioInfo[], params: Params): Choice {
+  const choice = choose(known, params)
+  const { keepGoing, zone, hold } = params
+  const flags = Object.entries({ '--keep-going': keepGoing, '--zone': zone, '--hold': hold })
+  const [flag] = flags.find(([, value]) => value !== undefined) ?? []
+  if (flag !== undefined && !choice.selected.some(({ options }) => options.eachZone)) {
+    throw new PreflightError(`${flag} is for the test of each zone, which is not chosen.`, {
+      hint: 'Use --manifests PATH without a filter, tier or tags, or a filter like cassandra/each-zone.',
+    })
+  }
+  const selected = zone === undefined ? choice.selected : firstTurns(choice.selected, 1)
+  return { ...choice, selected: withHold(selected, hold) }
+}
+
+/** Adds `--hold` to the time of each trial, from which all estimates and the cost are made. */
+export function withHold(selected: readonly ScenarioInfo[], holdMs = 0): ScenarioInfo[] {
+  return selected.map((info) => {
+    if (!info.options.eachZone || holdMs === 0) return info
+    const typicalSeconds = (info.options.typicalSeconds ?? 0) + Math.ceil(holdMs / 1000)
+    return { ...info, options: { ...info.options, typicalSeconds } }
+  })
+}
+
+function choose(
   known: readonly ScenarioInfo[],
   { filters, tier, tags = [], manifests = {} }: Params,
 ): Choice {
@@ -32,6 +67,21 @@ export function chooseScenarios(
     return { selected: selectZoneLoss(known, own), tier: 'full', asksZoneLoss: true }
   }
   const effective = tier ?? (filters.length > 0 ? 'full' : 'smoke')
-  const usual = known.filter(({ id, options }) => !options.onlyAsked || filters.includes(id))
-  return { selected: selectScenarios(usual, { filters, tier: effective, tags }), tier: effective }
+  const isAsked = ({ id, file, options }: ScenarioInfo, filter: string): boolean =>
+    filter === id ||
+    (options.eachZone === true &&
+      filter.includes(basename(fileStem(file))) &&
+      [id, `./${file}`].some((name) => name.includes(filter)))
+  const usual = known.filter(
+    (info) => !info.options.onlyAsked || filters.some((filter) => isAsked(info, filter)),
+  )
+  const selected = selectScenarios(usual, { filters, tier: effective, tags })
+  // Some of the trials give no answer, and neither does a run with other scenarios.
+  const files = new Set(selected.map(({ file }) => file))
+  const isZoneTest =
+    selected.every(({ options }) => options.eachZone) &&
+    known.every(
+      (info) => !info.options.eachZone || !files.has(info.file) || selected.includes(info),
+    )
+  return { selected, tier: effective, ...(isZoneTest && { asksZoneLoss: true }) }
 }

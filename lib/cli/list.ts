@@ -1,6 +1,7 @@
 import { Command, Option } from 'commander'
 import { collectScenarios } from '../engine/collect.ts'
 import { selectScenarios } from '../engine/select.ts'
+import { firstTurns, turnOf } from '../engine/zone-turns.ts'
 import { withClaim } from '../model/aliases.ts'
 import type { ScenarioInfo, ScenarioNeeds, Tier } from '../model/scenario.ts'
 import { TARGETS, type TargetOptions } from './choose-target.ts'
@@ -59,7 +60,9 @@ Examples:
         return
       }
       const judged = await judgeScenarios(selected, flags)
-      console.log(flags.json ? JSON.stringify(judged.map(withClaim), null, 2) : table(judged))
+      console.log(
+        flags.json ? JSON.stringify(judged.map(withClaim), null, 2) : table(firstTurns(judged, 1)),
+      )
     })
 }
 
@@ -85,7 +88,8 @@ function table(scenarios: readonly (ScenarioInfo & Partial<Judged>)[]): string {
       ...(needs ? [`needs ${needsInWords(needs)}`] : []),
       ...(typicalSeconds === undefined ? [] : [`about ${typicalSeconds} s`]),
     ]
-    lines.push(`  ${info.id}`, `    ${info.title}`, `    ${facts.join(' · ')}`)
+    const more = turnOf(info) === 1 ? ', and one more for each further zone' : ''
+    lines.push(`  ${info.id}${more}`, `    ${info.title}`, `    ${facts.join(' · ')}`)
     if (info.lacks !== undefined) {
       lines.push(
         info.lacks.length === 0 ? '    runs' : `    skipped: needs ${info.lacks.join(' and ')}`,

@@ -58,6 +58,18 @@ export function duration(value: string): number {
   return Number(amount) * factor
 }
 
+/** Frozen nodes come back by themselves after 20 minutes, and the checks need some of them. */
+const MAX_HOLD_MINUTES = 15
+
+/** Parses `--hold` into milliseconds. */
+export function holdTime(value: string): number {
+  const ms = duration(value)
+  if (ms <= MAX_HOLD_MINUTES * UNITS.m) return ms
+  throw new InvalidArgumentError(
+    `It must be at most ${MAX_HOLD_MINUTES}m: for safety, a longer fault may end by itself.`,
+  )
+}
+
 /** Parses an amount of money. */
 export function amount(value: string): number {
   if (!/^\d+(\.\d+)?$/.test(value)) throw new InvalidArgumentError('It must be a number like 2.50.')

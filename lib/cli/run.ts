@@ -20,6 +20,7 @@ import {
   count,
   DEFAULT_OUT,
   duration,
+  holdTime,
   list,
   namedPath,
   namespaceName,
@@ -30,12 +31,13 @@ import {
 interface RunFlags extends Omit<RunRequest, 'filters'> {
   readonly prices?: string
   readonly budgetUsd?: number
+  readonly verbose?: boolean
   readonly json?: boolean
 }
 
 /** `zonefall run`. */
 export function runCommand(): Command {
-  return costOptions(targetOptions(new Command('run')))
+  return zoneTestOptions(costOptions(targetOptions(new Command('run'))))
     .description('run scenarios on a target, undo everything, and report')
     .argument('[filter...]', 'scenarios or files: the beginning or any part of an id')
     .addOption(tierOption())
@@ -80,6 +82,7 @@ export function runCommand(): Command {
       'run up to this many scenario files in parallel, if their faults touch only their own pods (default: 2 if the nodes and, on the lab, the processors have room, otherwise 1)',
       count,
     )
+    .option('--verbose', 'print every step')
     .option('--json', 'print the report as JSON on stdout, progress on stderr')
     .addHelpText(
       'after',
@@ -129,6 +132,14 @@ export function targetOptions(command: Command): Command {
     .option('--config <file>', 'default: ZONEFALL_CONFIG, then zonefall.config.ts')
 }
 
+/** Adds the options of the test of each zone. */
+export function zoneTestOptions(command: Command): Command {
+  return command
+    .option('--zone <name>', 'take away only this zone, not each in turn')
+    .option('--keep-going', 'try the other zones after one has failed')
+    .option('--hold <time>', 'keep each zone dark for this long, 15m at most: 90s, 10m', holdTime)
+}
+
 /** Adds the options for the largest cost of a run. */
 export function costOptions(command: Command): Command {
   return command
@@ -153,7 +164,7 @@ async function run(filters: readonly string[], flags: RunFlags): Promise<void> {
     sabotage,
   })
   const { selected } = chosen
-  const { manifests, timers, unkind } = chosen.options
+  const { manifests, timers, unkind, holdMs: hold } = chosen.options
   const deployed = await Promise.all(
     setupsOf(selected).map((setup) => setupManifests(setup, manifests)),
   )
@@ -166,10 +177,14 @@ async function run(filters: readonly string[], flags: RunFlags): Promise<void> {
   })
   if (flags.budgetUsd !== undefined) {
     const ids = selected.map(({ id }) => id)
-    await enforceBudget(known, { ...flags, ...reach, filters: ids, manifests }, flags.budgetUsd)
+    const planned = { ...flags, ...reach, ...(hold === undefined ? {} : { hold }) }
+    await enforceBudget(known, { ...planned, filters: ids, manifests }, flags.budgetUsd)
   }
 
-  const reporter = createReporter({ stream: flags.json ? process.stderr : process.stdout })
+  const reporter = createReporter({
+    stream: flags.json ? process.stderr : process.stdout,
+    detail: flags.verbose ? 'steps' : 'story',
+  })
   const interrupts = new Interrupts()
   const stopListening = interrupts.listen((reason, isSecond) =>
     reporter.message(

@@ -36,7 +36,10 @@ function withAnswer(ending: Ending): Decision {
   const answer = (ending.zoneLoss ?? []).map(({ text }) => text).join(' ')
   if (answer === '')
     return { exitCode, verdictText: withSubstitutes(verdictText, ending.substitutedImages) }
-  return { exitCode, verdictText: exitCode <= 2 ? clause(answer) : `${answer} ${verdictText}` }
+  if (exitCode > 2) return { exitCode, verdictText: `${answer} ${verdictText}` }
+  // All trials that ran may have passed, and still be too few for an answer.
+  const isOpen = ending.zoneLoss?.some(({ survives, onlyZone }) => !survives && !onlyZone)
+  return { exitCode: exitCode === 0 && isOpen ? 2 : exitCode, verdictText: clause(answer) }
 }
 
 function decide(ending: Ending): Decision {

@@ -2,15 +2,16 @@ import { join } from 'node:path'
 import { closeSync, openSync, readSync } from 'node:fs'
 import { type ScenarioInfo, type ScenarioResult, scenarioResultSchema } from '../model/scenario.ts'
 import type { TimelineEvent } from '../model/timeline.ts'
+import { spanText } from '../report/spans.ts'
 import type { Reporter } from '../report/terminal.ts'
 import { fileStem } from './collect.ts'
-import { NOTICE, PROGRESS, timelineEventSchema } from '../model/timeline.ts'
+import { NOTICE, PROGRESS, STORY, timelineEventSchema } from '../model/timeline.ts'
 import { isErrno } from '../std/errno.ts'
 import { RUN_FILES } from './run.ts'
 import type { TimeLeft } from './time-left.ts'
 
 /** The workers' spans that are shown on the screen. */
-const SHOWN_SPANS = new Set(['step', 'deploy', 'teardown', 'heal'])
+const SHOWN_SPANS = new Set(['step', 'deploy', 'teardown', 'fault', 'heal'])
 
 /** Passes everything that the workers write on to the reporter at once. */
 export class LiveFeed {
@@ -81,7 +82,8 @@ export class LiveFeed {
       this.#running.set(fileStem(scenario.file), scenario.id)
       this.#reporter.scenarioStarted(scenario)
     }
-    if (event.kind === NOTICE && event.text !== undefined) this.#reporter.message(event.text)
+    const sentence = sentenceOf(event, scenario)
+    if (sentence !== undefined) this.#reporter.message(sentence)
     // An event of a file's deployment has the file's stem. It is shown with the scenario that runs
     // in this file.
     const of = scenario?.id ?? this.#running.get(event.scenario ?? '')
@@ -91,7 +93,7 @@ export class LiveFeed {
     }
     const [, span = '', edge = ''] = /^(.+)\.(begin|end)$/.exec(event.kind) ?? []
     if (!SHOWN_SPANS.has(span)) return
-    const text = event.text ?? span
+    const text = spanText(span, event)
     const id = typeof event.data?.['span'] === 'string' ? event.data['span'] : `${span} ${text}`
     const duration = event.data?.['durationMs']
     this.#reporter.step({
@@ -102,6 +104,15 @@ export class LiveFeed {
       ...(typeof duration === 'number' ? { elapsedMs: duration } : {}),
     })
   }
+}
+
+/** What an event adds to the story of the run. The zone test tells its faults itself. */
+function sentenceOf(event: TimelineEvent, scenario?: ScenarioInfo): string | undefined {
+  const { kind, text, subject } = event
+  if (kind === NOTICE || kind === STORY) return text
+  if (scenario?.options.eachZone) return undefined
+  if (kind === 'fault.injected') return `Fault: ${text}`
+  return kind === 'heal.begin' && subject ? `Healing ${subject.replace('/', ' ')}.` : undefined
 }
 
 /**

@@ -78,11 +78,11 @@ export function selectZoneLoss(
   all: readonly ScenarioInfo[],
   setups: readonly string[],
 ): ScenarioInfo[] {
-  const telling = all.filter(({ options }) => options.zoneLoss)
+  const telling = all.filter(({ options }) => options.eachZone ?? options.zoneLoss)
   return setups.flatMap((setup) => {
     const found = telling.filter(({ id }) => id.startsWith(`${setup}/`))
     if (found.length > 0) return found
-    const others = telling.map(({ id }) => `${id.slice(0, id.indexOf('/'))}=PATH`)
+    const others = [...new Set(telling.map(({ id }) => `${id.slice(0, id.indexOf('/'))}=PATH`))]
     throw new PreflightError(`No scenario tests whether ${setup} survives the loss of a zone.`, {
       hint: `Use --manifests ${others.join(' or ')}, or choose other scenarios: npx zonefall list ${setup}`,
     })

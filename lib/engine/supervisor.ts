@@ -39,6 +39,7 @@ import { TimeLeft } from './time-left.ts'
 import type { NewTimelineEvent } from './timeline.ts'
 import { ScenarioWorker, type WorkerEnd } from './worker.ts'
 import { answersOf } from './zone-loss.ts'
+import { fitToZones } from './zone-turns.ts'
 
 export interface SuperviseOptions {
   readonly target: Target
@@ -94,14 +95,15 @@ export async function superviseRun(options: SuperviseOptions): Promise<Supervise
         onStep,
         note: (text) => void early.push({ atMs: nowMs(), kind: 'preflight.note', text }),
       })
+      const fitted = fitToTarget(options, cleared)
       await lease?.take(`run ${runId}`, (error) => interrupts.stopAtOnce(error), interrupts.first)
       // Only now, because the clean-up above writes the report of a run that was killed.
       const { resumes } = options.options
       const earlier = resumes === undefined ? [] : await readParts(join(options.out, resumes))
-      const run = await openNewRun(options, cleared, runId, startedAtEpochMs)
+      const run = await openNewRun(fitted, cleared, runId, startedAtEpochMs)
       for (const event of early) run.timeline.emit(event)
       try {
-        return await conductRun(run, options, cleared, earlier)
+        return await conductRun(run, fitted, cleared, earlier)
       } finally {
         run.close()
       }
@@ -113,6 +115,14 @@ export async function superviseRun(options: SuperviseOptions): Promise<Supervise
     observeWaits(undefined)
     lock?.release()
   }
+}
+
+function fitToTarget(run: SuperviseOptions, { description }: StartedTarget): SuperviseOptions {
+  const { shard, zone } = run.options
+  const fit = (all: readonly ScenarioInfo[]): ScenarioInfo[] =>
+    fitToZones(all, description.zones, zone)
+  const options = shard ? { ...run.options, shard: { ...shard, all: fit(shard.all) } } : run.options
+  return { ...run, options, selected: fit(run.selected) }
 }
 
 /** A lab needs a lock on this machine, because it can't have a Lease while it boots. */

@@ -121,7 +121,7 @@ test.for<[ScenarioResult, boolean | null, number, string]>([
     result({ outcome: 'pass', evidence: [FREEZE_EVIDENCE] }),
     true,
     0,
-    `Your MySQL survives the loss of a zone: clients in the other zones could still read and write, and no acknowledged write was lost. ${FREEZE_EVIDENCE.summary.slice(0, -1)}`,
+    `Your MySQL survives the loss of a zone: clients in the other zones could still read and write, and lost writes were not counted. ${FREEZE_EVIDENCE.summary.slice(0, -1)}`,
   ],
   [
     result({ outcome: 'skipped', reason: 'needs 2 zones with a usable node (the target has 1)' }),
@@ -151,4 +151,19 @@ test('an answer other than "survives" says that DNS was in one zone', () => {
     answersOf(run, [info], [result({ outcome })]).zoneLoss?.[0]?.text
   expect(answer('fail')).toContain('All pods of CoreDNS were in a.')
   expect(answer('pass')).not.toContain('CoreDNS')
+})
+
+test('lost data comes first, and a missed goal does not hide the check that failed', () => {
+  const failed = result({
+    outcome: 'fail',
+    reason: 'Two primaries took writes.',
+    numbers: [{ startedAtMs: 0, phases: [], zones: [], rpo: { ...rpo, lost: 240 } }],
+    evidence: [
+      { check: 'one primary', verdict: 'false', summary: '' },
+      { check: 'goals', verdict: 'false', summary: '', measures: [unanswered] },
+    ],
+  })
+  expect(answerZoneLoss([info], [failed])[0]?.text).toContain(
+    ': 240 of 3,725 acknowledged writes were lost; Two primaries took writes.',
+  )
 })

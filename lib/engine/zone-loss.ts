@@ -3,17 +3,20 @@ import { databaseOf } from '../databases/registry/facts.ts'
 import { MissedGoalError } from '../model/errors.ts'
 import type { FaultNumbers, RecoveryPoint } from '../model/fault-numbers.ts'
 import { FREEZE_EVIDENCE, wasFreeze } from '../model/freeze.ts'
+import { setupOfId } from '../model/run-time.ts'
 import type { Measure, ScenarioInfo, ScenarioResult } from '../model/scenario.ts'
 import type { ZoneLossAnswer } from '../model/summary.ts'
 import { brokenLimits, whatText } from '../report/explain.ts'
 import { lastsUntilHeal } from '../report/fault-numbers.ts'
 import { firstSentence } from '../report/text.ts'
 import { type LabImages, substitutesFor, withSubstitutes } from './substituted-images.ts'
+import { answerOfTrials } from './zone-answer.ts'
 
 interface AskedRun {
   readonly target: { readonly images: LabImages; readonly onlyDnsZone?: string }
   readonly options: {
     readonly asksZoneLoss?: true
+    readonly zone?: string
     readonly givenImages?: Readonly<Record<string, readonly string[]>>
   }
 }
@@ -36,19 +39,29 @@ export function answersOf(
     target.onlyDnsZone === undefined
       ? ''
       : ` All pods of CoreDNS were in ${target.onlyDnsZone}. If this zone was lost, DNS may be the cause.`
-  const zoneLoss = selected.flatMap((one) =>
-    answerZoneLoss([one], results).map(({ survives, text }) => ({
-      survives,
-      text: withSubstitutes(survives === true ? text : text + dns, substitutesIn([one])),
-    })),
-  )
+  const setups = [...Map.groupBy(selected, ({ id }) => setupOfId(id))]
+  const zoneLoss = setups.flatMap(([setup, asked]): ZoneLossAnswer[] => {
+    const noted = (text: string): string => withSubstitutes(text, substitutesIn(asked))
+    if (!asked.some((info) => info.options.eachZone)) {
+      const worstFirst = [false, null, true]
+      return answerZoneLoss(asked, results)
+        .toSorted((a, b) => worstFirst.indexOf(a.survives) - worstFirst.indexOf(b.survives))
+        .slice(0, 1)
+        .map(({ survives, text }) => ({ survives, text: noted(survives ? text : text + dns) }))
+    }
+    const title = titleOf(setup)
+    const isAmbiguous = setups.some(([other]) => other !== setup && titleOf(other) === title)
+    const name = isAmbiguous ? `${title} (${setup})` : title
+    const answer = answerOfTrials(name, asked, results, options.zone)
+    const froze = results.some((result) => setupOfId(result.id) === setup && wasFreeze(result))
+    const text = noted(froze ? `${answer.text} ${FREEZE_EVIDENCE.summary}` : answer.text)
+    return [{ ...answer, setup, text }]
+  })
   return { zoneLoss, ...images }
 }
 
 /**
- * Says for each database whether it survives the loss of a zone, and why.
- *
- * @param asked the scenarios that test this, one for each database
+ * The answer of each of these scenarios with the option `zoneLoss`, for a setup without the zone test.
  */
 export function answerZoneLoss(
   asked: readonly ScenarioInfo[],
@@ -56,7 +69,7 @@ export function answerZoneLoss(
 ): ZoneLossAnswer[] {
   return asked.flatMap(({ id }) => {
     const result = results.find((one) => one.id === id)
-    const title = databaseOf(id.slice(0, id.indexOf('/')))?.title ?? 'database'
+    const title = titleOf(setupOfId(id))
     if (!result) return []
     const { survives, text } = answerOf(title, result)
     return { survives, text: wasFreeze(result) ? `${text} ${FREEZE_EVIDENCE.summary}` : text }
@@ -66,27 +79,35 @@ export function answerZoneLoss(
 function answerOf(database: string, result: ScenarioResult): ZoneLossAnswer {
   const { outcome, errorClass, reason = 'no reason was given', numbers = [] } = result
   const broken = brokenLimits(result)
+  const measuredLoss = numbers.flatMap((fault) => fault.rpo ?? [])
+  const loss = measuredLoss.find(({ lost }) => lost > 0)
+  const rpo = loss ?? measuredLoss.at(-1)
   if (outcome === 'pass') {
-    const rpo = numbers.findLast((fault) => fault.rpo !== undefined)?.rpo
     return {
       survives: true,
       text: `Your ${database} survives the loss of a zone: clients in the other zones could still read and write, and ${lossOf(rpo)}.`,
     }
   }
-  if (errorClass === MissedGoalError.name) {
+  if (errorClass === MissedGoalError.name && !loss) {
     const missed = broken.map((measure) => `${measured(measure)} (goal: ${measure.limit})`)
     return {
       survives: true,
       text: `Your ${database} survives the loss of a zone, but misses a goal: ${missed.join('; ')}.`,
     }
   }
-  const [first] = broken
-  const why =
+  // Goals are judged last. A missed goal must not hide the check that failed.
+  const failed = result.evidence.filter(({ verdict }) => verdict === 'false').slice(0, 1)
+  const [first] =
+    errorClass !== MissedGoalError.name && failed[0]?.check === 'goals'
+      ? []
+      : brokenLimits({ evidence: failed })
+  const problem =
     first === undefined
       ? firstSentence(reason)
       : untilZoneIsBack(first, numbers)
         ? `in ${first.of}, there was no answer${first.what.slice(LONGEST_OUTAGE.length)} until the lost zone was back.`
         : `${measured(first)} (limit: ${first.limit}).`
+  const why = loss ? `${lostText(loss)}; ${problem}` : problem
   return outcome === 'fail'
     ? { survives: false, text: `Your ${database} does not survive the loss of a zone: ${why}` }
     : {
@@ -110,10 +131,16 @@ function measured(measure: Measure): string {
 }
 
 function lossOf(rpo: RecoveryPoint | undefined): string {
-  if (rpo === undefined) return 'no acknowledged write was lost'
-  const { acknowledged, lost } = rpo
-  const writes = `of ${acknowledged.toLocaleString('en-US')} acknowledged writes`
-  return lost === 0
-    ? `none ${writes} was lost`
-    : `only ${lost.toLocaleString('en-US')} ${writes} were lost, which your goal allows`
+  if (rpo === undefined) return 'lost writes were not counted'
+  return rpo.lost === 0
+    ? `none of ${rpo.acknowledged.toLocaleString('en-US')} acknowledged writes was lost`
+    : `only ${lostText(rpo)}, which your goal allows`
+}
+
+function lostText({ lost, acknowledged }: RecoveryPoint): string {
+  return `${lost.toLocaleString('en-US')} of ${acknowledged.toLocaleString('en-US')} acknowledged writes were lost`
+}
+
+function titleOf(setup: string): string {
+  return databaseOf(setup)?.title ?? 'database'
 }

@@ -70,11 +70,13 @@ function knownSeconds(
   measured: MeasuredTimes,
 ): (number | undefined)[] {
   return scenarios.map((scenario, index) => {
-    const own = measured.scenarios[scenario.id]
-    if (!own) return scenario.options.typicalSeconds
+    const { eachZone, typicalSeconds } = scenario.options
+    // The declared time of a trial includes --hold, but not the deployment that all trials share.
+    const seconds = eachZone ? typicalSeconds : measured.scenarios[scenario.id]?.seconds
+    if (seconds === undefined) return typicalSeconds
     const before = scenarios[index - 1]
     const isDeployed =
       before && deploysAlike(before, scenario) && !measured.scenarios[before.id]?.endsDeployment
-    return own.seconds + (isDeployed ? 0 : (measured.deploySeconds[setupOfId(scenario.id)] ?? 0))
+    return seconds + (isDeployed ? 0 : (measured.deploySeconds[setupOfId(scenario.id)] ?? 0))
   })
 }

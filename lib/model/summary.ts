@@ -1,6 +1,8 @@
 import { z } from 'zod'
+import { riskSchema } from './risk.ts'
 import { type ScenarioResult, scenarioResultSchema, TIERS } from './scenario.ts'
 import { targetSchema } from './target.ts'
+import { zoneTestSchema, zoneTrialSchema } from './zone-trial.ts'
 
 const sentences = z.array(z.string()).readonly()
 
@@ -8,8 +10,20 @@ const sentences = z.array(z.string()).readonly()
 const zoneLossAnswerSchema = z.object({
   /** Null if the run could not find out. */
   survives: z.boolean().nullable(),
-  /** The answer with its reason, in one or two sentences. */
+  /** The answer with its reason, in a few sentences. */
   text: z.string(),
+  /** The beginning of `text`. This and all further fields come only from the zone test. */
+  headline: z.string().exactOptional(),
+  setup: z.string().exactOptional(),
+  /** Set if `--zone` chose one zone, and the database survived its loss. */
+  onlyZone: z.string().exactOptional(),
+  /** In the order in which they were tried. */
+  rows: z.array(zoneTrialSchema).readonly().exactOptional(),
+  /** Without those that are the cause of a row; the worst first. */
+  risks: z.array(riskSchema).readonly().exactOptional(),
+  addresses: zoneTestSchema.shape.addresses.exactOptional(),
+  conditions: sentences.exactOptional(),
+  notTried: sentences.exactOptional(),
 })
 export type ZoneLossAnswer = z.infer<typeof zoneLossAnswerSchema>
 

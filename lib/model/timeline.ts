@@ -26,6 +26,9 @@ export type TimelineEvent = z.infer<typeof timelineEventSchema>
 /** Kind of an event with a sentence that people should read during the run. */
 export const NOTICE = 'notice'
 
+/** Kind of an event with a sentence of the zone test's story. It is always printed. */
+export const STORY = 'story'
+
 /** The kind of an event with the progress of the current step. */
 export const PROGRESS = 'progress'
 

@@ -5,7 +5,7 @@ import {
   type FaultPhaseName,
   type ZoneService,
 } from '../model/fault-numbers.ts'
-import { faultNumbers, numbersLine, shareText, shortNames } from './fault-numbers.ts'
+import { faultNumbers, numbersLine, shareText } from './fault-numbers.ts'
 import { cluster, OUTAGE, STORY } from './testing/fault-story-sample.ts'
 import type { ServedOperation, ZoneOperations } from './zone-service.ts'
 
@@ -122,7 +122,7 @@ describe('the numbers of a fault', () => {
     ])
     expect(rows?.find(({ phase }) => phase === 'pod-ready')?.lastMs).toBe(368_000)
     expect(rows && numbersLine({ startedAtMs: 0, phases: rows, zones: [] })).toMatch(
-      / → healing 9.0 s → pod Ready 48 s → back 3.0 s$/,
+      /pod Ready after 6 min 08 s, steady state after 6 min 11 s\.$/,
     )
   })
 })
@@ -130,21 +130,25 @@ describe('the numbers of a fault', () => {
 describe('a fault in a line', () => {
   it('tells what happened when, what was lost and who was out', () => {
     expect(numbers && numbersLine(numbers)).toBe(
-      'injected → NotReady 51 s → node removed 4 min 10 s → pod deleted 9.0 s → ' +
-        'replacement Pending 1.0 s → healing 9.0 s → pod Ready 42 s → back 9.0 s; ' +
-        'lost 3 of 4,812 (1.5 s); b 100 %, a 2 % (failing 6 min 02 s)',
+      'Acknowledged writes: lost 3 of 4,812 (1.5 s). ' +
+        'Clients in us-east-1a had 2 % of their requests served, with failures for 6 min 02 s. ' +
+        'Clients in us-east-1b had 100 % of their requests served. ' +
+        'Fault injected, NotReady after 51 s, node removed after 5 min 01 s, pod deleted after 5 min 10 s, ' +
+        'replacement Pending after 5 min 11 s, healing after 5 min 20 s, pod Ready after 6 min 02 s, steady state after 6 min 11 s.',
     )
   })
 
   it('ends with steady state', () => {
     const row = (phase: FaultPhaseName, atMs: number) => ({ phase, atMs, deltaMs: 0, evidence: '' })
     const phases = [row('steady-state', 9000), row('pod-ready', 12_000)]
-    expect(numbersLine({ startedAtMs: 0, phases, zones: [] })).toBe('injected → back 9.0 s')
+    expect(numbersLine({ startedAtMs: 0, phases, zones: [] })).toBe(
+      'Fault injected, steady state after 9.0 s.',
+    )
   })
 
   it('says no more than happened', () => {
     const bare: FaultNumbers = { startedAtMs: 0, phases: [], zones: [] }
-    expect(numbersLine(bare)).toBe('injected')
+    expect(numbersLine(bare)).toBe('Fault injected.')
     const zone: ZoneService = {
       zone: 'us-east-1a',
       due: 10,
@@ -157,7 +161,7 @@ describe('a fault in a line', () => {
     }
     const rpo = { acknowledged: 1000, lost: 0, lostMs: 0 }
     expect(numbersLine({ ...bare, zones: [zone], rpo })).toBe(
-      'injected; lost 0 of 1,000; us-east-1a 0 % (not served again)',
+      'Acknowledged writes: lost 0 of 1,000. Clients in us-east-1a had 0 % of their requests served, with failures until the end. Fault injected.',
     )
   })
 
@@ -167,13 +171,5 @@ describe('a fault in a line', () => {
     )
     expect(shares).toEqual(['100 %', '99.9 %', '99 %', '61 %', '0.9 %', '0 %'])
     expect(shareText({ ok: 0, due: 0 })).toBe('nothing due')
-  })
-
-  it('shortens zones to what tells them apart', () => {
-    expect(shortNames(['us-east-1a', 'us-east-1b'])).toEqual(['a', 'b'])
-    expect(shortNames(['eu-1', 'eu-1b'])).toEqual(['1', '1b'])
-    expect(shortNames(['north', 'south'])).toEqual(['north', 'south'])
-    expect(shortNames(['us-east-1a'])).toEqual(['us-east-1a'])
-    expect(shortNames(['a', 'a'])).toEqual(['a', 'a'])
   })
 })

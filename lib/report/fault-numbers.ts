@@ -147,27 +147,27 @@ const MILESTONES: readonly FaultPhaseName[] = [
   'pod-ready',
 ]
 
-/**
- * A fault in one line. Each time counts from the phase before: `injected → NotReady 51 s → healing
- * 60 s → back 14 s; lost 0 of 4,812; b, c 100 %, a 61 % (failing 43 s)`.
- */
-export function numbersLine({ phases, zones, rpo }: FaultNumbers): string {
+/** A fault in one line; see `numbersSentences`. */
+export function numbersLine(numbers: FaultNumbers): string {
+  return numbersSentences(numbers).join(' ')
+}
+
+/** What a fault lost, how the clients were served, and what happened when. */
+export function numbersSentences({ phases, zones, rpo }: FaultNumbers): string[] {
   const end = phases.find(({ phase }) => phase === 'steady-state')
-  const parts = ['injected']
-  let lastMs = 0
-  for (const row of phases) {
-    if (row !== end && !MILESTONES.includes(row.phase)) continue
-    if (end && row.atMs > end.atMs) continue
-    // If there are several pods, the last one counts.
-    const atMs = row.phase === 'pod-ready' ? (row.lastMs ?? row.atMs) : row.atMs
-    const word = row === end ? 'back' : PHASE_WORDS[row.phase]
-    parts.push(`${word} ${formatDuration(Math.max(0, atMs - lastMs))}`)
-    lastMs = Math.max(lastMs, atMs)
-  }
-  const said = [parts.join(' → ')]
-  if (rpo) said.push(lossText(rpo))
-  if (zones.length > 0) said.push(zonesText(zones))
-  return said.join('; ')
+  const course = phases
+    .filter((row) => row === end || MILESTONES.includes(row.phase))
+    .filter(({ atMs }) => !end || atMs <= end.atMs)
+    .map(({ phase, atMs, lastMs = atMs }) => {
+      // If there are several pods, the last one counts.
+      const ms = phase === 'pod-ready' ? lastMs : atMs
+      return `${PHASE_WORDS[phase]} after ${formatDuration(Math.max(0, ms))}`
+    })
+  return [
+    ...(rpo ? [`Acknowledged writes: ${lossText(rpo)}.`] : []),
+    ...zonesSentences(zones),
+    `${['Fault injected', ...course].join(', ')}.`,
+  ]
 }
 
 /** `lost 0 of 4,812`, or the number of lost writes and the time that they cover. */
@@ -192,31 +192,18 @@ export function outageText(zone: ZoneService): string | undefined {
   return zone.rtoMs === undefined ? 'not served again' : `failing ${formatDuration(zone.rtoMs)}`
 }
 
-function zonesText(zones: readonly ZoneService[]): string {
-  const names = shortNames(zones.map(({ zone }) => zone))
-  const told = zones.map((zone, index) => {
-    const outage = outageText(zone)
-    const text = shareText(zone) + (outage === undefined ? '' : ` (${outage})`)
-    return { name: names[index] ?? zone.zone, text, share: zone.due === 0 ? 1 : zone.ok / zone.due }
+function zonesSentences(zones: readonly ZoneService[]): string[] {
+  const groups = Map.groupBy(zones, (zone) => {
+    if (zone.due === 0) return 'sent no request'
+    const share = `had ${shareText(zone)} of their requests served`
+    if (zone.firstFailureMs === undefined) return share
+    return zone.rtoMs === undefined
+      ? `${share}, with failures until the end`
+      : `${share}, with failures for ${formatDuration(zone.rtoMs)}`
   })
-  const groups = [...Map.groupBy(told, ({ text }) => text).values()]
-  return groups
-    .toSorted(([a], [b]) => (b?.share ?? 0) - (a?.share ?? 0))
-    .map((group) => `${group.map(({ name }) => name).join(', ')} ${group[0]?.text ?? ''}`)
-    .join(', ')
-}
-
-/** `a`, `b`, `c` for `us-east-1a`, `us-east-1b`, `us-east-1c`; names without a common part stay. */
-export function shortNames(names: readonly string[]): string[] {
-  const [one = ''] = names
-  let shared = 0
-  while (
-    names.length > 1 &&
-    names.every((name) => name.length > shared + 1 && name[shared] === one[shared])
-  ) {
-    shared += 1
-  }
-  return names.map((name) => name.slice(shared))
+  return [...groups].map(
+    ([text, group]) => `Clients in ${group.map(({ zone }) => zone).join(', ')} ${text}.`,
+  )
 }
 
 function grouped(count: number): string {

@@ -34,6 +34,13 @@ const BOUND = [
 ]
 
 describe('the lanes of a picture', () => {
+  it("leave out a Job's pod that has finished", () => {
+    const job = [...OUTAGE, cluster(30, 'pod.not-ready', 'pod/schema')]
+    const finished = cluster(30, 'pod.phase', 'pod/schema', { phase: 'Succeeded' })
+    expect(lanesOf(job)).toContain('pod/schema in ?: not-ready')
+    expect(lanesOf([...job, finished])).toEqual(lanesOf(OUTAGE))
+  })
+
   it('say when zones, nodes, pods and volumes were away, zone by zone', () => {
     expect(lanesOf([...OUTAGE, ...BOUND])).toEqual([
       'zone/us-east-1a in us-east-1a: ready, broken 0, ready 332',

@@ -162,6 +162,7 @@ function thingLanes(
     ({ kind, atMs }) => kind === 'node.deleted' && atMs >= startedAtMs,
   )
   return [...told].flatMap(([subject, about]): Lane[] => {
+    if (hadFinished(subject, ordered, startedAtMs)) return []
     const states = statesOf(about, fromMs)
     const then = states.findLast(({ atMs }) => atMs <= startedAtMs)?.state
     const wasThere = then !== 'absent' && then !== 'gone'
@@ -175,6 +176,15 @@ function thingLanes(
     const zone = joined ? { zone: String(joined.data?.['zone']) } : {}
     return [{ subject: nameOf(subject, ordered), ...zone, ...zoneOf(node, of), states }]
   })
+}
+
+/** Whether a pod had run to its end by then, as that of a Job does. Nobody waits for its return. */
+function hadFinished(pod: string, ordered: readonly TimelineEvent[], thenMs: number): boolean {
+  const last = ordered.findLast(
+    ({ subject, kind, atMs }) =>
+      subject === pod && atMs <= thenMs && (kind === 'pod.phase' || kind === 'pod.created'),
+  )
+  return last?.data?.['phase'] === 'Succeeded' || last?.data?.['phase'] === 'Failed'
 }
 
 /** The name of a volume's claim, which shows whose volume it is. */

@@ -44,7 +44,12 @@ test('the page and the screen tell them with the scenario, and nothing of one wi
   expect(cards).toEqual([expect.stringContaining(first.title)])
   const [line = ''] = numbers.map(numbersLine)
   const lines = resultLines({ ...first, numbers }, { color: false, columns: undefined })
-  expect(lines.slice(1)).toEqual([`    ${line}`])
+  expect(
+    lines
+      .slice(1)
+      .map((text) => text.trim())
+      .join(' '),
+  ).toBe(line)
   expect(resultLines(first, { color: false, columns: undefined })).toHaveLength(1)
 })
 
@@ -60,6 +65,6 @@ test('a passed scenario with an outage shows its limits', () => {
   const evidence = [{ check: 'served', verdict: 'true' as const, summary: '', measures }]
   const lines = resultLines({ ...first, numbers, evidence }, { color: false, columns: undefined })
   expect(lines.at(-1)).toBe(
-    '    limits during the fault: longest time without an answer at most 5.0 s (b 1.6 s, c 0.2 s)',
+    '    limits during the fault: longest time without an answer at most 5.0 s (1.6 s in us-east-1b, 0.2 s in us-east-1c)',
   )
 })

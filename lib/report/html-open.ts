@@ -1,7 +1,8 @@
 import type { ScenarioResult, Measure } from '../model/scenario.ts'
 import type { RunSummary } from '../model/summary.ts'
 import { slug } from '../std/ids.ts'
-import { adviceFor, brokenLimits, openResults, whatText } from './explain.ts'
+import { unexplainedResults } from './answer.ts'
+import { adviceFor, brokenLimits, whatText } from './explain.ts'
 import { html, type Markup } from './markup.ts'
 import { cutLine } from './text.ts'
 
@@ -14,7 +15,7 @@ export function anchorOf({ id }: Pick<ScenarioResult, 'id'>): string {
 
 /** The failed and unknown scenarios, each with its reason and with advice. */
 export function openScenarios(summary: RunSummary): Markup | undefined {
-  const open = openResults(summary.results)
+  const open = unexplainedResults(summary)
   if (open.length === 0) return undefined
   return html`<section>
     ${open.map(

@@ -46,6 +46,9 @@ pre { margin: .5rem 0 0; padding: .6rem; overflow-x: auto; white-space: pre-wrap
   padding: .5rem; text-align: center; }
 .counts b { display: block; font-size: 1.5rem; line-height: 1.2; }
 .counts .none b { color: var(--soft); font-weight: 400; }
+.answer { margin-bottom: 1.5rem; }
+.answer ul { margin: 0; padding-left: 1.2rem; } .answer li { margin-bottom: .35rem; }
+.trials { margin: .75rem 0; overflow-x: auto; } .trials td { white-space: nowrap; }
 .reason { font-weight: 600; white-space: pre-wrap; margin-top: .5rem; }
 .hint::before { content: "→ "; }
 ul.evidence { list-style: none; margin: 0; padding: 0; }

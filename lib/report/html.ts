@@ -1,7 +1,9 @@
 import type { Evidence, Measure, ScenarioOutcome, ScenarioResult } from '../model/scenario.ts'
 import { countOutcomes, type RunSummary } from '../model/summary.ts'
 import { concerns, PROGRESS, type TimelineEvent } from '../model/timeline.ts'
+import { answerViews, headingOf } from './answer.ts'
 import { measuresOf, outcomeOfRun, whenOf, worstFirst } from './explain.ts'
+import { answerMarkup } from './html-answer.ts'
 import { barChart } from './html-bars.ts'
 import { dataTables } from './html-data.ts'
 import { numbersMarkup } from './html-numbers.ts'
@@ -77,7 +79,8 @@ function header(summary: RunSummary): Markup {
   const counts = countOutcomes(summary.results)
   const { target } = summary
   return html`<header>
-    <h1>${summary.verdictText}</h1>
+    <h1>${headingOf(summary)}</h1>
+    ${answerViews(summary).map(answerMarkup)}
     <p class="soft">
       <span class="word ${outcomeOfRun(summary)}">${overall(summary)}</span> ·
       ${summary.startedAt.replace('T', ' ').replace(/\.\d+Z$/, ' UTC')} ·

@@ -14,3 +14,14 @@ test('begins with the verdict, then names what did not pass, why, and what to do
   expect(text).toContain('\\<Milan & more\\> \\]\\]\\>'.replace('&', '\\&'))
   expect(toMarkdown(samplePassed)).not.toContain('###')
 })
+
+test.for([
+  ['---', '\\---'],
+  ['- item', '\\- item'],
+  ['+ item', '\\+ item'],
+  ['1. first', '1\\. first'],
+  ['2) second', '2\\) second'],
+] as const)('the title %s stays text', ([title, escaped]) => {
+  const results = sampleSummary.results.map((result) => ({ ...result, title }))
+  expect(toMarkdown({ ...sampleSummary, results }).split('\n')).toContain(escaped)
+})

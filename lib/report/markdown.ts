@@ -1,18 +1,20 @@
 import type { ScenarioResult } from '../model/scenario.ts'
 import { countOutcomes, type RunSummary } from '../model/summary.ts'
 import {
-  adviceFor,
-  brokenLimits,
-  openResults,
-  outcomeOfRun,
-  whatText,
-  worstFirst,
-} from './explain.ts'
+  type AnswerItem,
+  type AnswerView,
+  answerViews,
+  COLUMNS,
+  headingOf,
+  unexplainedResults,
+} from './answer.ts'
+import { adviceFor, brokenLimits, outcomeOfRun, whatText, worstFirst } from './explain.ts'
 import { numbersLine } from './fault-numbers.ts'
 import { triesText } from './parts.ts'
-import { cutLine } from './text.ts'
+import { cleanText, cutLine } from './text.ts'
 
 const REASON_LIMIT = 400
+const ANSWER_LIMIT = 2_000
 const MARKS = { pass: '✅', fail: '❌', unknown: '❓', skipped: '➖' } as const
 
 /**
@@ -27,18 +29,42 @@ export function toMarkdown(summary: RunSummary): string {
     ...summary.harnessErrors,
     ...triesText(summary),
   ]
-  const numbers = worstFirst(summary.results).flatMap(({ id, numbers: faults = [] }) =>
+  const withoutRow = summary.results.filter(({ zoneTest }) => !(zoneTest && summary.zoneLoss))
+  const numbers = worstFirst(withoutRow).flatMap(({ id, numbers: faults = [] }) =>
     faults.map((fault) => `| ${plain(id)} | ${plain(numbersLine(fault))} |`),
   )
   return `${[
-    `## ${MARKS[outcomeOfRun(summary)]} ${plain(summary.verdictText)}`,
+    `## ${MARKS[outcomeOfRun(summary)]} ${plain(headingOf(summary))}`,
+    ...answerViews(summary).flatMap(answerBlocks),
     `${pass} passed, ${fail} failed, ${unknown} unknown, ${skipped} skipped · run ${plain(summary.runId)}`,
     ...problems.map((problem) => `- ${plain(problem)}`),
-    ...openResults(summary.results).map((result) => openItem(result, summary)),
+    ...unexplainedResults(summary).map((result) => openItem(result, summary)),
     ...(numbers.length === 0
       ? []
       : [['| scenario | what its fault did |', '|---|---|', ...numbers].join('\n')]),
   ].join('\n\n')}\n`
+}
+
+function answerBlocks({ text, rows, sections }: AnswerView): string[] {
+  const table = [
+    ['', ...COLUMNS],
+    ['---', ...COLUMNS.map(() => '---')],
+    ...rows.map(({ outcome, cells }) => [MARKS[outcome], ...cells.map((cell) => plain(cell))]),
+  ].map((cells) => `| ${cells.join(' | ')} |`)
+  return [
+    plain(text, ANSWER_LIMIT),
+    ...(rows.length === 0 ? [] : [table.join('\n')]),
+    ...sections.flatMap(({ title, items }) => [`### ${title}`, ...items.flatMap(answerItem)]),
+  ]
+}
+
+function answerItem({ text, fix, code }: AnswerItem): string[] {
+  return [
+    `- ${plain(text, ANSWER_LIMIT)}`,
+    ...(fix === undefined ? [] : [`  **Fix:** ${plain(fix, ANSWER_LIMIT)}`]),
+    // Indented, because a text could close a fence.
+    ...(code === undefined ? [] : [cleanText(code).replaceAll(/^/gm, ' '.repeat(6))]),
+  ]
 }
 
 function openItem(result: ScenarioResult, summary: RunSummary): string {
@@ -56,6 +82,8 @@ function openItem(result: ScenarioResult, summary: RunSummary): string {
 }
 
 /** Escapes a text, so that Markdown and HTML show it as it is. */
-function plain(text: string): string {
-  return cutLine(text, REASON_LIMIT).replaceAll(/[\\`*_{}[\]<>|#&~]/g, String.raw`\$&`)
+function plain(text: string, limit = REASON_LIMIT): string {
+  return cutLine(text, limit)
+    .replaceAll(/[\\`*_{}[\]<>|#&~]/g, String.raw`\$&`)
+    .replace(/^[-+=]|(?<=^\d+)[.)](?= |$)/, String.raw`\$&`)
 }

@@ -94,11 +94,20 @@ function outcomeOf(end: TimelineEvent | undefined): string | undefined {
   return end?.data?.['ok'] === false ? 'failed' : undefined
 }
 
+/** The spans of a fault and of its heal both have only the fault's name as their text. */
+export function spanText(kind: string, event: TimelineEvent): string {
+  const { text, subject } = event
+  const fault = `${text} of ${subject?.replace('/', ' ')}`
+  if (subject && kind === 'fault') return `cause ${fault}, and wait for its effect`
+  if (subject && kind === 'heal') return `heal ${fault}`
+  return text ?? subject ?? spanId(event) ?? kind
+}
+
 function makeSpan(kind: string, begin: TimelineEvent, endMs: number, end?: TimelineEvent): Span {
   const outcome = outcomeOf(end)
   return {
     kind,
-    text: begin.text ?? begin.subject ?? spanId(begin) ?? kind,
+    text: spanText(kind, begin),
     source: begin.source,
     ...(begin.scenario === undefined ? {} : { scenario: begin.scenario }),
     beginMs: begin.atMs,

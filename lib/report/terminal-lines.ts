@@ -2,17 +2,20 @@ import { join } from 'node:path'
 import { styleText } from 'node:util'
 import type { Evidence, ScenarioOutcome, ScenarioResult } from '../model/scenario.ts'
 import { countOutcomes, type OutcomeCounts, type RunSummary } from '../model/summary.ts'
-import { adviceFor, measuresOf, openResults, outcomeOfRun, whatText, whenOf } from './explain.ts'
-import { numbersLine, outageText, shortNames } from './fault-numbers.ts'
+import { type AnswerView, answerViews, COLUMNS, headingOf, unexplainedResults } from './answer.ts'
+import { adviceFor, measuresOf, outcomeOfRun, whatText, whenOf } from './explain.ts'
+import { numbersSentences, outageText } from './fault-numbers.ts'
 import { isUnfinished } from './missing-result.ts'
 import { triesText } from './parts.ts'
-import { cleanLine, cutLine, formatDuration, formatValue, wrapText } from './text.ts'
+import { cleanLine, cleanText, cutLine, formatDuration, formatValue, wrapText } from './text.ts'
 
 /** How lines are made: with which colours, and how wide. */
 export interface LineStyle {
   readonly color: boolean
   /** Lines are wrapped to this many columns; undefined: never (logs are read by programs too). */
   readonly columns: number | undefined
+  /** Show the checks and numbers of the zone test's trials too, which its answer sums up. */
+  readonly verbose?: boolean
 }
 
 export type Colour = 'green' | 'red' | 'yellow' | 'dim' | 'bold' | 'cyan'
@@ -71,9 +74,10 @@ export function resultLines(result: ScenarioResult, style: LineStyle): string[] 
   }
   const title = `${cutLine(result.title, MAX_TEXT)} (${formatDuration(result.durationMs)})`
   const lines = markedLines(mark, title, style, { mark: colour })
+  if (result.zoneTest && !style.verbose) return lines
   if (result.outcome !== 'pass') lines.push(...problemLines(result, style))
-  for (const numbers of result.numbers ?? []) {
-    lines.push(...markedLines('', numbersLine(numbers), style, { indent: 4, text: 'dim' }))
+  for (const sentence of (result.numbers ?? []).flatMap(numbersSentences)) {
+    lines.push(...markedLines('', sentence, style, { indent: 4, text: 'dim' }))
   }
   const limits = limitsLine(result)
   if (limits !== undefined) {
@@ -94,13 +98,9 @@ function limitsLine(result: ScenarioResult): string | undefined {
   )
   const limited = measuresOf(result).filter(({ phase }) => phase === 'during')
   if (result.outcome !== 'pass' || !wasOut || limited.length === 0) return undefined
-  const names = shortNames(limited.map(({ of }) => of))
-  const groups = Map.groupBy(
-    limited.map((measure, index) => ({ ...measure, name: names[index] ?? measure.of })),
-    ({ what, limit = 'no limit' }) => `${what} ${limit}`,
-  )
+  const groups = Map.groupBy(limited, ({ what, limit = 'no limit' }) => `${what} ${limit}`)
   const told = [...groups].map(
-    ([what, group]) => `${what} (${group.map(({ name, value }) => `${name} ${value}`).join(', ')})`,
+    ([what, group]) => `${what} (${group.map(({ of, value }) => `${value} in ${of}`).join(', ')})`,
   )
   return `limits during the fault: ${told.join('; ')}`
 }
@@ -174,7 +174,7 @@ export function summaryLines(summary: RunSummary, reportDir: string, style: Line
   if (tries.length > 0) lines.push(paint('Tried more than once:', 'bold', style))
   for (const text of tries)
     lines.push(...markedLines('!', text, style, { indent: 2, mark: 'yellow' }))
-  const open = openResults(summary.results)
+  const open = unexplainedResults(summary)
   if (open.length > 0) lines.push(paint('Failed or unknown:', 'bold', style))
   for (const result of open) {
     const { outcome, id, reason } = result
@@ -195,11 +195,42 @@ export function summaryLines(summary: RunSummary, reportDir: string, style: Line
   if (lines.length > 0) lines.push('')
   const [mark, colour] = MARKS[outcomeOfRun(summary)]
   const how = summary.interruptedBy === undefined ? '' : ` (${summary.interruptedBy})`
-  const verdict = `${summary.verdictText}${how} (${formatDuration(summary.durationMs)})`
+  const verdict = `${headingOf(summary)}${how} (${formatDuration(summary.durationMs)})`
   lines.push(...markedLines(mark, verdict, style, { mark: colour, text: 'bold' }))
+  for (const view of answerViews(summary)) lines.push(...answerLines(view, style), '')
   // Not wrapped: a path that is broken can't be opened.
   lines.push(`  report: ${cleanLine(join(reportDir, 'report.html'))}`)
   lines.push(countsLine(countOutcomes(summary.results)))
+  return lines
+}
+
+function answerLines({ text, rows, sections }: AnswerView, style: LineStyle): string[] {
+  const lines = markedLines('', text, style, { indent: 2 })
+  const widths = COLUMNS.map((name, at) =>
+    Math.max(name.length, ...rows.map(({ cells }) => cleanLine(cells[at] ?? '').length)),
+  )
+  const aligned = (cells: readonly string[]): string =>
+    cells
+      .map((cell, at) => cleanLine(cell).padEnd(widths[at] ?? 0))
+      .join('  ')
+      .trimEnd()
+  if (rows.length > 0) lines.push('', `    ${paint(aligned(COLUMNS), 'dim', style)}`)
+  for (const { outcome, cells } of rows) {
+    lines.push(`  ${paint(...MARKS[outcome], style)} ${aligned(cells)}`)
+  }
+  for (const { title, items } of sections) {
+    lines.push('', `  ${paint(`${title}:`, 'bold', style)}`)
+    for (const { text: item, fix, code } of items) {
+      lines.push(...markedLines('-', item, style, { indent: 2 }))
+      if (fix) lines.push(...markedLines('→', fix, style, { indent: 4, mark: 'cyan' }))
+      if (code)
+        lines.push(
+          ...cleanText(code)
+            .split('\n')
+            .map((line) => `        ${line}`),
+        )
+    }
+  }
   return lines
 }
 

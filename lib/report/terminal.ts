@@ -1,6 +1,7 @@
 import { join } from 'node:path'
 import type { ScenarioInfo, ScenarioResult } from '../model/scenario.ts'
 import type { RunSummary } from '../model/summary.ts'
+import { briefly } from './brief.ts'
 import { type LineStyle, markedLines, paint, resultLines, summaryLines } from './terminal-lines.ts'
 import { type LiveLine, LiveRegion, type TerminalStream } from './terminal-live.ts'
 import { cleanLine, formatDuration } from './text.ts'
@@ -11,6 +12,8 @@ export interface ReporterOptions {
   readonly isTTY?: boolean
   /** Default: as `isTTY`, unless NO_COLOR is set (https://no-color.org). */
   readonly color?: boolean
+  /** `story`: a log leaves out the steps. `steps`: a terminal keeps all of them, as a log does. */
+  readonly detail?: 'story' | 'steps'
 }
 
 /** A step of bring-up, tear-down or a scenario. The same `id` begins and ends. */
@@ -29,7 +32,7 @@ export interface Reporter {
   step(event: StepEvent): void
   /** Shows the progress of the newest step that has not ended, of a scenario or of the run. */
   progress(event: Pick<StepEvent, 'text' | 'scenario'>): void
-  scenarioStarted(info: Pick<ScenarioInfo, 'id' | 'title'>): void
+  scenarioStarted(info: Pick<ScenarioInfo, 'id' | 'title'> & Partial<ScenarioInfo>): void
   scenarioFinished(result: ScenarioResult): void
   /** Shows how far the whole run is. On a terminal, it replaces the last such text. */
   status(text: string): void
@@ -62,12 +65,15 @@ interface Ongoing {
  * follows it on indented lines.
  */
 export function createReporter(options: ReporterOptions): Reporter {
-  const { stream } = options
+  const { stream, detail } = options
   const isTTY = options.isTTY ?? isInteractive(stream)
   const color = options.color ?? (isTTY && (process.env['NO_COLOR'] ?? '') === '')
   // If the reader goes away (`| head`), the run must not end, because it has to undo its changes.
   stream.on('error', () => {})
-  return isTTY ? terminalReporter(stream, color) : logReporter(stream, color)
+  const verbose = detail === 'steps'
+  if (isTTY && !verbose) return terminalReporter(stream, color)
+  const log = logReporter(stream, { color, columns: undefined, verbose })
+  return detail === 'story' ? briefly(log) : log
 }
 
 function isInteractive(stream: TerminalStream): boolean {
@@ -147,7 +153,7 @@ function terminalReporter(stream: TerminalStream, color: boolean): Reporter {
   }
 }
 
-function logReporter(stream: TerminalStream, color: boolean): Reporter {
+function logReporter(stream: TerminalStream, style: LineStyle): Reporter {
   const startedMs = performance.now()
   const ongoing = new Map<string, number>()
   const running = new Set<string>()
@@ -157,7 +163,6 @@ function logReporter(stream: TerminalStream, color: boolean): Reporter {
     scenario === undefined || running.size < 2
       ? text
       : `${scenario.slice(0, scenario.lastIndexOf('/'))}: ${text}`
-  const style: LineStyle = { color, columns: undefined }
   const write = (lines: readonly string[]): void => {
     stream.write(lines.map((line) => `${line}\n`).join(''))
   }

@@ -82,7 +82,12 @@ export abstract class Expectations {
     find: () => Findings | Promise<Findings>,
   ): Promise<void> {
     const [check, step] = typeof name === 'string' ? [name, name] : name
-    await this.step(step, async () => conclude(this.#control, check, failure, await find()))
+    const { subject = '' } = this.#subject
+    const isPredicate = check.startsWith(`${subject} `) && !step.includes(subject)
+    const text = isPredicate
+      ? `check that ${subject} ${step}`
+      : `${`check ${subject}`.trim()}: ${step}`
+    await this.step(text, async () => conclude(this.#control, check, failure, await find()))
   }
 
   /** Shows some work on the timeline. */

@@ -37,10 +37,12 @@ export function combine(
     ({ id }) => id,
   )
   const tries = Map.groupBy(parts.flatMap(triesOf), ({ result }) => result.id)
+  const runOfTrial = decisiveRuns(expected, parts)
   const decisive = (id: string): Try | undefined =>
     tries
       .get(id)
-      ?.toSorted((a, b) => weight(a.result) - weight(b.result))
+      ?.filter(({ runId }) => runId === (runOfTrial.get(id) ?? runId))
+      .toSorted((a, b) => weight(a.result) - weight(b.result))
       .at(-1)
   const results = expected.map(
     (info) => decisive(info.id)?.result ?? missingResult(info, [], missing.why),
@@ -117,6 +119,33 @@ function triesOf({ summary: { runId, results, parts }, options }: Part): Try[] {
   return results
     .filter(({ id }) => own?.includes(id) ?? true)
     .map((result) => ({ runId, result: withRequired(result, options.require) }))
+}
+
+/**
+ * The run that counts for each trial of a zone test, by the trial's id. Another run has another
+ * deployment, with other zones that matter, so all trials of a file come from one run: the one with
+ * the worst verdict, or else the last that finished them.
+ */
+function decisiveRuns(
+  expected: readonly ScenarioInfo[],
+  parts: readonly Part[],
+): Map<string, string> {
+  const trials = expected.filter(({ options }) => options.eachZone)
+  return new Map(
+    trials.flatMap(({ id, file }) => {
+      const ids = trials.filter((trial) => trial.file === file).map((trial) => trial.id)
+      const runs = parts
+        .map((part) => triesOf(part).filter(({ result }) => ids.includes(result.id)))
+        .filter((run) => run.length > 0)
+      const weightOf = (run: readonly Try[]): number => {
+        const finished = run.map(({ result }) => result).filter((result) => !isUnfinished(result))
+        const bad = finished.filter(({ outcome }) => outcome === 'fail' || outcome === 'unknown')
+        return Math.max(Number(finished.length === ids.length), ...bad.map(weight))
+      }
+      const [heaviest] = runs.toSorted((a, b) => weightOf(a) - weightOf(b)).at(-1) ?? []
+      return heaviest ? [[id, heaviest.runId] as const] : []
+    }),
+  )
 }
 
 /** The heaviest try decides. Only a verdict replaces a try that was cut short; a skip doesn't. */

@@ -11,6 +11,8 @@ const COMMON: Readonly<Record<string, (part: Part) => unknown>> = {
   '--context': ({ summary: { target } }) => target.kind !== 'lab' && target.context,
   '--node-groups': ({ summary }) => summary.target.scope?.nodeGroups.toSorted(),
   '--manifests': ({ options }) => options.manifestsDigest ?? options.manifests,
+  '--zone': ({ options }) => options.zone,
+  '--hold': ({ options }) => options.holdMs,
   goals: ({ options }) => options.goals,
   'the planted defect': ({ options }) => options.sabotage,
   'the number of shards': ({ options }) => options.shard?.count,

@@ -1,6 +1,6 @@
 import { currentId } from '../../model/aliases.ts'
 import { PreflightError } from '../../model/errors.ts'
-import type { ScenarioInfo } from '../../model/scenario.ts'
+import type { ScenarioInfo, ScenarioResult } from '../../model/scenario.ts'
 import type { RunSummary } from '../../model/summary.ts'
 import { isUnfinished } from '../../report/missing-result.ts'
 import { findRun } from '../../report/read-run.ts'
@@ -45,7 +45,7 @@ export async function findResumable(
       })
     }
   }
-  const ids = summary.results.filter(isUnfinished).map(({ id }) => id)
+  const ids = leftToRun(summary.results, known)
   if (ids.length === 0) {
     throw new PreflightError(`Run ${runId} has no unfinished scenario.`, {
       hint: `A scenario with a verdict is not run again. See the result: npx zonefall report ${runId}`,
@@ -59,4 +59,20 @@ export async function findResumable(
     })
   }
   return { summary, options: last.options, unfinished: known.filter(({ id }) => ids.includes(id)) }
+}
+
+/**
+ * The ids of the scenarios without a verdict. The trials of a zone test count only on one deployment.
+ * So all of them start over, unless one has failed or is unknown, which stays.
+ */
+export function leftToRun(
+  results: readonly ScenarioResult[],
+  known: readonly ScenarioInfo[],
+): string[] {
+  const trials = new Set(known.filter(({ options }) => options.eachZone).map(({ id }) => id))
+  const isOpen = (result: ScenarioResult): boolean =>
+    isUnfinished(result) || result.outcome === 'pass' || result.outcome === 'skipped'
+  return [...Map.groupBy(results, ({ id, file }) => (trials.has(id) ? file : id)).values()]
+    .filter((group) => group.some(isUnfinished) && group.every(isOpen))
+    .flatMap((group) => group.map(({ id }) => id))
 }

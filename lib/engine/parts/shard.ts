@@ -1,5 +1,5 @@
 import { PreflightError } from '../../model/errors.ts'
-import { estimateEach } from '../../model/run-time.ts'
+import { estimateEach, setupOfId } from '../../model/run-time.ts'
 import type { ScenarioInfo } from '../../model/scenario.ts'
 
 /** `--shard 1/3` */
@@ -15,7 +15,9 @@ export interface Shard {
  * @throws PreflightError if there are more shards than files
  */
 export function selectShard(all: readonly ScenarioInfo[], { index, count }: Shard): ScenarioInfo[] {
-  const files = [...Map.groupBy(all, ({ file }) => file).values()]
+  // One shard gets all that a database's answer depends on, or it could say "survives" too early.
+  const answers = all.every(({ options }) => options.eachZone ?? options.zoneLoss)
+  const files = [...Map.groupBy(all, ({ id, file }) => (answers ? setupOfId(id) : file)).values()]
   if (count > files.length) {
     throw new PreflightError(
       `--shard ${index}/${count}: there are more shards than scenario files.`,

@@ -1,0 +1,158 @@
+import { type Risk, SEVERITIES } from '../model/risk.ts'
+import type { ScenarioInfo, ScenarioResult } from '../model/scenario.ts'
+import type { ZoneLossAnswer } from '../model/summary.ts'
+import type { ZoneTrial } from '../model/zone-trial.ts'
+import { lostFirst, trialName } from '../report/answer.ts'
+import { firstSentence, formatDuration } from '../report/text.ts'
+
+type Verdict = Pick<ZoneLossAnswer, 'survives' | 'onlyZone'> & {
+  readonly headline: string
+  readonly why: string
+}
+
+interface Findings {
+  readonly results: readonly ScenarioResult[]
+  readonly rows: readonly ZoneTrial[]
+  /** Why the run can't say "survives", even of one zone. */
+  readonly doubts: readonly string[]
+  /** Why it can't say so of all zones. */
+  readonly gaps: readonly string[]
+}
+
+/**
+ * The one answer for a database, from the trials of `eachZone()` and the user's own scenarios.
+ *
+ * @param asked the scenarios of one setup
+ * @param onlyZone the value of `--zone`
+ */
+export function answerOfTrials(
+  database: string,
+  asked: readonly ScenarioInfo[],
+  all: readonly ScenarioResult[],
+  onlyZone?: string,
+): ZoneLossAnswer {
+  const resultOf = ({ id }: ScenarioInfo): ScenarioResult | undefined =>
+    all.find((result) => result.id === id)
+  const results = asked.flatMap((info) => resultOf(info) ?? [])
+  const tests = results.flatMap(({ zoneTest }) => zoneTest ?? [])
+  const rows = tests.map(({ trial }) => trial)
+  const risks = mergeRisks(tests.map((test) => test.risks))
+  const zonesLeft = [...new Set(tests.flatMap(({ zones }) => zones))].filter(
+    (zone) => !hadOutage(rows, zone),
+  )
+  const noOutage = zonesLeft.length === 0 ? [] : [`${listOf(zonesLeft)} had no outage.`]
+  const partitions = asked
+    .filter(({ options }) => options.eachZone && options.faults?.includes('zone-partition'))
+    .flatMap((info) => resultOf(info) ?? [])
+    .filter(({ zoneTest }) => zoneTest === undefined)
+  const noPartition = partitions.map(
+    (result) => `The primary's zone was not cut off from the network: ${reasonOf(result)}`,
+  )
+  // Only a target that can't cut a zone off excuses the partition, and only if nothing hints at loss.
+  const isExcused =
+    partitions.every(({ reason }) => reason?.startsWith('needs ')) ||
+    rows.every(({ primary }) => primary === undefined)
+  const untested = tests.flatMap((test) => test.risks).find(({ effect }) => effect === 'data-loss')
+  const gaps = [
+    ...noOutage,
+    ...(untested
+      ? partitions.map(() => `The test for lost writes did not run. ${untested.reason}`)
+      : []),
+    ...(isExcused ? [] : noPartition),
+  ]
+  const doubts = [
+    ...asked.flatMap((info) => doubtAbout(info, resultOf(info)) ?? []),
+    ...(hadOutage(rows, onlyZone) ? [] : [`No zone was taken away: ${reasonOf(results[0])}`]),
+  ]
+  const { why, ...verdict } = verdictOf(database, { results, rows, doubts, gaps }, onlyZone)
+  const causes = new Set(rows.flatMap((row) => row.causes.map(({ id }) => id)))
+  return {
+    ...verdict,
+    text: `${verdict.headline} ${why}`,
+    rows,
+    risks: risks.filter(({ id }) => !causes.has(id)),
+    ...(tests[0] && { addresses: tests[0].addresses }),
+    conditions: [...new Set(tests.flatMap(({ conditions }) => conditions))],
+    notTried: [...noOutage, ...noPartition],
+  }
+}
+
+function verdictOf(database: string, findings: Findings, onlyZone?: string): Verdict {
+  const { rows, doubts, gaps } = findings
+  const failure = failureOf(findings)
+  if (failure !== undefined) {
+    const headline = `Your ${database} does not survive the loss of a zone.`
+    return { survives: false, headline, why: failure }
+  }
+  const [doubt] = onlyZone === undefined ? [...doubts, ...gaps] : doubts
+  if (doubt !== undefined) {
+    const headline = `The run could not find out whether your ${database} survives the loss of a zone.`
+    return { survives: null, headline, why: doubt }
+  }
+  const but = rows.some(({ notRejoined }) => notRejoined !== undefined)
+    ? ', but it was not whole again afterwards'
+    : ''
+  const why = measuredText(rows)
+  if (onlyZone === undefined) {
+    return { survives: true, headline: `Your ${database} survives the loss of a zone${but}.`, why }
+  }
+  const headline = `Your ${database} survived the loss of ${onlyZone}${but}. Only this zone was tried.`
+  return { survives: null, onlyZone, headline, why }
+}
+
+function failureOf({ results, rows }: Findings): string | undefined {
+  const row = lostFirst(rows).find(({ survived }) => survived === false)
+  if (row) return `${trialName(row)}: ${row.problems[0] ?? 'It failed.'}`
+  const failed = results.find(({ outcome, zoneTest }) => outcome === 'fail' && !zoneTest)
+  return failed && `${failed.id}: ${reasonOf(failed)}`
+}
+
+function doubtAbout({ id, options }: ScenarioInfo, result?: ScenarioResult): string | undefined {
+  if (!result) return `${id} has no result.`
+  const trial = result.zoneTest?.trial
+  if (trial) {
+    if (trial.survived === true && result.outcome === 'pass') return undefined
+    return `${trialName(trial)}: ${trial.problems[0] ?? reasonOf(result)}`
+  }
+  // A skipped turn matters only if it leaves a zone untried.
+  const isHarmless = result.outcome === (options.eachZone ? 'skipped' : 'pass')
+  return isHarmless ? undefined : `${id}: ${reasonOf(result)}`
+}
+
+/** @param zone undefined for any zone */
+function hadOutage(rows: readonly ZoneTrial[], zone?: string): boolean {
+  return rows.some((row) => row.fault === 'zone-outage' && row.zone === (zone ?? row.zone))
+}
+
+function measuredText(rows: readonly ZoneTrial[]): string {
+  const sum = (of: 'lost' | 'acknowledged'): string =>
+    rows.reduce((total, { loss }) => total + (loss?.[of] ?? 0), 0).toLocaleString('en-US')
+  const writes = `of ${sum('acknowledged')} acknowledged writes`
+  const stoppedMs = Math.max(...rows.map((row) => row.writes?.stoppedMs ?? 0))
+  return [
+    sum('lost') === '0'
+      ? `None ${writes} was lost.`
+      : `It lost ${sum('lost')} ${writes}, which your goal allows.`,
+    stoppedMs === 0
+      ? 'Writes never stopped.'
+      : `Writes stopped for up to ${formatDuration(stoppedMs)}.`,
+  ].join(' ')
+}
+
+/** The first trial saw the database as it was deployed. Later trials add only new ids. */
+function mergeRisks(ofTrials: readonly (readonly Risk[])[]): Risk[] {
+  const merged: Risk[] = []
+  for (const risks of ofTrials) {
+    merged.push(...risks.filter(({ id }) => !merged.some((risk) => risk.id === id)))
+  }
+  return merged.toSorted((a, b) => SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity))
+}
+
+function reasonOf(result: ScenarioResult | undefined): string {
+  const reason = result?.reason ?? 'no reason was given'
+  return reason.startsWith('needs ') ? `it ${reason}.` : firstSentence(reason)
+}
+
+function listOf(names: readonly string[]): string {
+  return new Intl.ListFormat('en').format(names)
+}

@@ -1,0 +1,133 @@
+import type { Cause } from '../model/risk.ts'
+import type { ScenarioOutcome, ScenarioResult } from '../model/scenario.ts'
+import type { RunSummary, ZoneLossAnswer } from '../model/summary.ts'
+import type { Interruption, ZoneTrial } from '../model/zone-trial.ts'
+import { openResults } from './explain.ts'
+import { formatDuration } from './text.ts'
+
+/** The answer for a database, as the terminal, Markdown and HTML all show it below the heading. */
+export interface AnswerView {
+  readonly text: string
+  /** The cells are those of `COLUMNS`. */
+  readonly rows: readonly { readonly outcome: ScenarioOutcome; readonly cells: readonly string[] }[]
+  readonly sections: readonly { readonly title: string; readonly items: readonly AnswerItem[] }[]
+}
+
+export interface AnswerItem {
+  readonly text: string
+  readonly fix?: string
+  /** YAML or commands to paste. Their lines and indentation must stay. */
+  readonly code?: string
+}
+
+export const COLUMNS = ['zone', 'fault', 'writes lost', 'writes stopped', 'reads stopped'] as const
+
+/** The run's verdict, with each answer cut to its headline. `answerViews` has the rest. */
+export function headingOf({ verdictText, zoneLoss = [] }: RunSummary): string {
+  const clause = (sentence: string): string => sentence.replace(/\.$/, '')
+  return zoneLoss.reduce(
+    (heading, { text, headline = text }) => heading.replace(clause(text), () => clause(headline)),
+    verdictText,
+  )
+}
+
+/** Empty for a run without the zone test. */
+export function answerViews({ zoneLoss = [] }: RunSummary): AnswerView[] {
+  return zoneLoss.flatMap((answer) => {
+    const { text, headline, rows = [] } = answer
+    if (headline === undefined) return []
+    return {
+      text: zoneLoss.length > 1 ? text : text.slice(headline.length).trim(),
+      rows: lostFirst(rows).map(rowOf),
+      sections: sectionsOf(answer),
+    }
+  })
+}
+
+/** The failed and unknown results, except the failures that an answer explains. */
+export function unexplainedResults({ results, zoneLoss }: RunSummary): ScenarioResult[] {
+  return openResults(results).filter(
+    ({ zoneTest }) => zoneLoss === undefined || zoneTest?.trial.survived !== false,
+  )
+}
+
+/** Trials that lost data, then other failures, then the rest. */
+export function lostFirst(rows: readonly ZoneTrial[]): ZoneTrial[] {
+  const weight = ({ loss, survived }: ZoneTrial): number =>
+    (loss?.lost ? 2 : 0) + (survived === false ? 1 : 0)
+  return rows.toSorted((a, b) => weight(b) - weight(a))
+}
+
+/** `Outage of us-east-1a` */
+export function trialName({ fault, zone }: ZoneTrial): string {
+  return `${fault === 'zone-outage' ? 'Outage' : 'Partition'} of ${zone}`
+}
+
+function rowOf(trial: ZoneTrial): AnswerView['rows'][number] {
+  const { zone, fault, survived, darkMs, loss, writes, reads } = trial
+  return {
+    outcome: survived === null ? 'unknown' : survived ? 'pass' : 'fail',
+    cells: [
+      zone,
+      `${fault.replace('zone-', '')}, ${seconds(darkMs)}`,
+      loss
+        ? `${loss.lost.toLocaleString('en-US')} of ${loss.acknowledged.toLocaleString('en-US')}`
+        : 'not measured',
+      stoppedText(writes),
+      stoppedText(reads),
+    ],
+  }
+}
+
+function stoppedText(interruption: Interruption | undefined): string {
+  if (!interruption) return 'not measured'
+  const { stoppedMs, resumed } = interruption
+  if (!resumed) return 'until the heal'
+  return stoppedMs === 0 ? 'no' : seconds(stoppedMs)
+}
+
+/** Without minutes, so that a column is easy to compare. */
+function seconds(ms: number): string {
+  return ms < 10_000 ? formatDuration(ms) : `${Math.round(ms / 1000)} s`
+}
+
+function sectionsOf(answer: ZoneLossAnswer): AnswerView['sections'] {
+  const { risks = [], conditions = [], notTried = [] } = answer
+  const rows = lostFirst(answer.rows ?? [])
+  const causes = new Map(rows.flatMap((row) => row.causes).map((cause) => [cause.reason, cause]))
+  const seen = rows.flatMap((row) => seenIn(row).map((text) => `${trialName(row)}: ${text}`))
+  const plain = (texts: readonly string[]): AnswerItem[] => texts.map((text) => ({ text }))
+  return [
+    { title: 'Cause', items: [...causes.values()].map((cause) => withFix(cause.reason, cause)) },
+    { title: 'Also seen', items: plain(seen.filter((text) => !answer.text.includes(text))) },
+    { title: 'How it was tested', items: plain([...testedText(answer), ...conditions]) },
+    { title: 'Not tried', items: plain(notTried) },
+    {
+      title: 'Risks that this run did not hit',
+      items: risks.map((risk) => withFix(`${risk.reason} (${risk.severity}, ${risk.id})`, risk)),
+    },
+  ].filter(({ items }) => items.length > 0)
+}
+
+function seenIn({ problems, lostServices, notRejoined }: ZoneTrial): string[] {
+  return [
+    ...problems,
+    ...lostServices.map((name) => `The Service ${name} lost all its endpoints.`),
+    ...(notRejoined === undefined ? [] : [`Not whole again after the heal. ${notRejoined}`]),
+  ]
+}
+
+function testedText({ addresses, rows: [first] = [] }: ZoneLossAnswer): string[] {
+  if (!addresses || !first) return []
+  const { writes, reads } = addresses
+  const used =
+    writes === reads
+      ? `wrote and read through ${writes}`
+      : `wrote to ${writes} and read from ${reads}`
+  return [`Clients ${used}. They had to be served again within ${seconds(first.limitMs)}.`]
+}
+
+function withFix(text: string, cause: Cause): AnswerItem {
+  const [fix = '', ...code] = cause.fix.trim().split('\n')
+  return { text, fix, ...(code.length === 0 ? {} : { code: code.join('\n') }) }
+}

@@ -1,0 +1,37 @@
+import { PassThrough } from 'node:stream'
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { spanText } from './spans.ts'
+import { createReporter } from './terminal.ts'
+
+function logOf(detail: 'story' | 'steps'): string[] {
+  vi.useFakeTimers()
+  onTestFinished(() => void vi.useRealTimers())
+  const stream = new PassThrough()
+  const reporter = createReporter({ stream, isTTY: false, detail })
+  for (const text of ['boot', 'apply']) {
+    reporter.step({ id: text, text, state: 'begin' })
+    reporter.step({ id: text, text, state: 'end' })
+  }
+  const heal = { atMs: 0, source: 'scenario', kind: 'heal.begin', subject: 'zone/a' } as const
+  reporter.step({
+    id: 'h',
+    text: spanText('heal', { ...heal, text: 'zone-outage' }),
+    state: 'begin',
+  })
+  reporter.progress({ text: '2 of 3 Ready' })
+  vi.advanceTimersByTime(54_000)
+  reporter.message('a is back.')
+  return String(stream.read())
+    .trimEnd()
+    .split('\n')
+    .map((line) => line.slice(8).trim())
+}
+
+test('a log leaves out short steps unless asked, and is never silent for long', () => {
+  expect(logOf('story')).toEqual([
+    'In progress: boot',
+    'In progress: heal zone-outage of zone a (2 of 3 Ready)',
+    'a is back.',
+  ])
+  expect(logOf('steps')).toContain('begin   apply')
+})

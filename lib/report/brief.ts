@@ -1,0 +1,54 @@
+import type { Reporter, StepEvent } from './terminal.ts'
+
+/** After this long without a line, the log says what the run is doing. */
+const SILENCE_MS = 30_000
+
+/** Leaves the steps out of a log, unless one takes long, or fails outside of a scenario. */
+export function briefly(log: Reporter): Reporter {
+  const ongoing = new Map<string, StepEvent & { progress?: string }>()
+  let silence: NodeJS.Timeout | undefined
+  let isZoneTest = false
+  const printed = (): void => {
+    clearTimeout(silence)
+    silence = setTimeout(printCurrent, SILENCE_MS).unref()
+  }
+  const printCurrent = (): void => {
+    const step = [...ongoing.values()].at(-1)
+    if (step) log.message(`In progress: ${step.text}${step.progress ? ` (${step.progress})` : ''}`)
+    printed()
+  }
+  return {
+    step(event) {
+      if (event.state === 'begin') ongoing.set(event.id, event)
+      else ongoing.delete(event.id)
+      if (event.state === 'fail' && event.scenario === undefined) log.step(event)
+      if (silence === undefined) printCurrent()
+    },
+    progress({ text, scenario }) {
+      const step = [...ongoing.values()].findLast((one) => one.scenario === scenario)
+      if (step) ongoing.set(step.id, { ...step, progress: text })
+    },
+    scenarioStarted(info) {
+      // Its trials tell their own story.
+      isZoneTest = info.options?.eachZone === true
+      if (isZoneTest) return
+      log.scenarioStarted(info)
+      printed()
+    },
+    scenarioFinished(result) {
+      log.scenarioFinished(result)
+      printed()
+    },
+    status(text) {
+      if (!isZoneTest) log.status(text)
+    },
+    message(text) {
+      log.message(text)
+      printed()
+    },
+    finish(summary, reportDir) {
+      clearTimeout(silence)
+      log.finish(summary, reportDir)
+    },
+  }
+}
