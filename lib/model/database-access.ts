@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { consistencySchema, replicationSchema } from './cassandra-settings.ts'
 
 /** The account that the harness and its clients use in the database. */
 const credentials = z.object({
@@ -32,6 +33,10 @@ export const databaseAccessSchema = z.object({
   /** The Services that applications use, as `NAME` or `NAME:PORT`; absent: the run finds them. */
   writesTo: z.string().exactOptional(),
   readsFrom: z.string().exactOptional(),
+  /** Cassandra: the level that applications use. */
+  consistency: consistencySchema.exactOptional(),
+  /** Cassandra: the replication of keyspaces that the manifests don't create. */
+  replication: replicationSchema.exactOptional(),
 })
 export type DatabaseAccess = z.infer<typeof databaseAccessSchema>
 

@@ -27,18 +27,7 @@ export async function prepareClients(
   const deployment = await context.deployment()
   const { namespace, port } = deployment.workload
   const found = await findPrimary(context, deployment)
-  const { pod: first } = found
-  const pods = Array.from({ length: deployment.expected }, (_, i) => deployment.podName(i))
-  const primary = await connectionWith(context, deployment, first)
-  await makeTables(primary, banks, { accounts: BANK_ACCOUNTS, opening: OPENING_BALANCE })
-  const position = await logPosition(primary)
-  for (const pod of pods.filter((name) => name !== first)) {
-    if (position === undefined) break
-    const replica = await connectionWith(context, deployment, pod)
-    if (!(await hasApplied(replica, position, budgetMs('replicaCatchesUp') / 1000))) {
-      throw new InconclusiveError(`${pod} did not get the tables of the clients.`)
-    }
-  }
+  await makeTablesEverywhere(context, found.pod, banks)
   const hosts = await mysqlHosts(deployment, found)
   const named = (service: string): string => `${service}.${namespace}.svc.cluster.local`
   return {
@@ -50,5 +39,25 @@ export async function prepareClients(
       deadlineMs: OPERATION_DEADLINE_MS,
     },
     latestShare: LATEST_SHARE,
+  }
+}
+
+/** Makes the clients' tables on the pod `first`, and waits until the others have them. */
+export async function makeTablesEverywhere(
+  context: ScenarioContext,
+  first: string,
+  banks: readonly string[],
+): Promise<void> {
+  const deployment = await context.deployment()
+  const pods = (await deployment.pods()).map(({ metadata }) => metadata?.name ?? '')
+  const primary = await connectionWith(context, deployment, first)
+  await makeTables(primary, banks, { accounts: BANK_ACCOUNTS, opening: OPENING_BALANCE })
+  const position = await logPosition(primary)
+  for (const pod of pods.filter((name) => name !== first)) {
+    if (position === undefined) break
+    const replica = await connectionWith(context, deployment, pod)
+    if (!(await hasApplied(replica, position, budgetMs('replicaCatchesUp') / 1000))) {
+      throw new InconclusiveError(`${pod} did not get the tables of the clients.`)
+    }
   }
 }

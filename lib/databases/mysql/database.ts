@@ -1,6 +1,13 @@
-import { groupMembers, groupProblems, isGroupPrimary } from './driver/group.ts'
-import { replicaStatus, roleProblems, serverFacts, serverIdProblems } from './driver/replication.ts'
+import { groupMembers, groupProblems, type GroupView, isGroupPrimary } from './driver/group.ts'
+import {
+  replicaSetProblems,
+  replicaStatus,
+  type ReplicaView,
+  serverFacts,
+  serverIdProblems,
+} from './driver/replication.ts'
 import { OPERATION_DEADLINE_MS } from '../sql/operation-client.ts'
+import type { PodConnection } from '../sql/pod-connection.ts'
 import { readSetOnServer } from '../sql/server-sets.ts'
 import { mysqlFacts } from './facts.ts'
 import { LoginRefusedError } from '../login/login-problem.ts'
@@ -74,31 +81,40 @@ export async function findPrimary(
   }
 }
 
+/** What a server says about its role. @throws SqlError */
+export async function readServer(connection: PodConnection): Promise<GroupView & ReplicaView> {
+  const facts = await serverFacts(connection)
+  const members = await groupMembers(connection)
+  const status = members.length > 0 ? undefined : await replicaStatus(connection)
+  return { pod: connection.pod, facts, members, status }
+}
+
+/** Asks every server for its role. @throws InconclusiveError for one that doesn't answer */
+export async function readServers(
+  context: ScenarioContext,
+  deployment: Deployment,
+): Promise<(GroupView & ReplicaView)[]> {
+  const pods = (await deployment.pods()).map(({ metadata }) => metadata?.name ?? '')
+  return Promise.all(
+    pods.map(async (pod) => readServer(await connectionWith(context, deployment, pod))),
+  )
+}
+
 /** Problems with the roles of the servers, primary and replica; undefined when all is well. */
 export async function replicationProblem(
   context: ScenarioContext,
   deployment: Deployment,
 ): Promise<readonly string[] | undefined> {
-  const indexes = Array.from({ length: deployment.expected }, (_, index) => index)
-  const ids = new Map<string, number>()
   try {
-    const found = await Promise.all(
-      indexes.map(async (index) => {
-        const pod = deployment.podName(index)
-        const connection = await connectionWith(context, deployment, pod)
-        const facts = await serverFacts(connection)
-        ids.set(pod, facts.serverId)
-        const members = await groupMembers(connection)
-        const status = members.length > 0 ? undefined : await replicaStatus(connection)
-        return { pod, index, facts, members, status }
-      }),
-    )
+    const found = await readServers(context, deployment)
+    if (found.length !== deployment.expected) {
+      return [`There are ${found.length} pods, not ${deployment.expected}.`]
+    }
+    const ids = new Map(found.map(({ pod, facts }) => [pod, facts.serverId]))
     const isGroup = found.some(({ members }) => members.length > 0)
     const problems = [
       ...serverIdProblems(ids),
-      ...(isGroup
-        ? groupProblems(found)
-        : found.flatMap((server) => roleProblems(server, server.facts, server.status))),
+      ...(isGroup ? groupProblems(found) : replicaSetProblems(found)),
     ]
     return problems.length === 0 ? undefined : problems
   } catch (error) {

@@ -15,13 +15,7 @@ export async function prepareClients(
 ): Promise<ClientsDatabase> {
   const deployment = await context.deployment()
   const { namespace, port, sets } = deployment.workload
-  const { primary } = await readRoles(context, deployment)
-  if (primary === undefined) throw new InconclusiveError('There is no primary to make tables on.')
-  const connection = await connectionWith(context, deployment, primary)
-  await makeTables(connection, banks, { accounts: BANK_ACCOUNTS, opening: OPENING_BALANCE })
-  await until({ what: 'the tables on every standby', budget: 'replicaCatchesUp' }, async () => {
-    return (await replicationProblem(context, deployment)) ?? true
-  })
+  await makeTablesEverywhere(context, banks)
   const [{ statefulSet: cluster }] = sets
   // Clients use the Service's address, not its name. In a zone that is cut off, names may not resolve.
   // Then no client would reach a primary there, and nobody would see that it still takes writes.
@@ -39,4 +33,20 @@ export async function prepareClients(
     },
     latestShare: LATEST_SHARE,
   }
+}
+
+/** Makes the clients' tables, and waits until every standby has them. @returns the primary */
+export async function makeTablesEverywhere(
+  context: ScenarioContext,
+  banks: readonly string[],
+): Promise<string> {
+  const deployment = await context.deployment()
+  const { primary } = await readRoles(context, deployment)
+  if (primary === undefined) throw new InconclusiveError('There is no primary to make tables on.')
+  const connection = await connectionWith(context, deployment, primary)
+  await makeTables(connection, banks, { accounts: BANK_ACCOUNTS, opening: OPENING_BALANCE })
+  await until({ what: 'the tables on every standby', budget: 'replicaCatchesUp' }, async () => {
+    return (await replicationProblem(context, deployment)) ?? true
+  })
+  return primary
 }

@@ -2,7 +2,6 @@ import { AvailabilityError, InconclusiveError } from '../../model/errors.ts'
 import { conclude } from '../../scenario/checks.ts'
 import type { LoadParams } from '../../scenario/clients/clients-load.ts'
 import { Clients } from '../../scenario/clients/clients.ts'
-import type { ScenarioContext } from '../../scenario/context.ts'
 import { DatabaseFixture } from '../../scenario/database-fixture.ts'
 import { PlacementExpectations } from '../../scenario/pods/placement-expectations.ts'
 import type { PodHandle } from '../../scenario/pods/pod-handle.ts'
@@ -10,6 +9,7 @@ import { loseVolume } from '../../scenario/volumes/lose-volume.ts'
 import { inTime, poll, until } from '../../std/poll.ts'
 import { prepareClients } from './clients.ts'
 import { podsForWrites, postgresql, readRoles, replicationProblem } from './database.ts'
+import { removeLabStandby, zoneOfOperator } from './operator.ts'
 
 /** The PostgreSQL of the manifests, for use in scenarios. It is deployed when first asked for. */
 export class PostgresqlFixture extends DatabaseFixture {
@@ -28,7 +28,8 @@ export class PostgresqlFixture extends DatabaseFixture {
    * It matters, because nobody promotes a standby while the operator is away.
    */
   async primaryInZone({ ofOperator }: { readonly ofOperator: boolean }): Promise<PodHandle> {
-    const zone = await zoneOfOperator(this.context)
+    await removeLabStandby(this.context)
+    const zone = await zoneOfOperator(this.context.run.cluster)
     const fits = (pod: PodHandle): boolean => (pod.zone === zone) === ofOperator
     const primary = await this.primary()
     if (fits(primary)) return primary
@@ -96,34 +97,6 @@ class PostgresqlExpectations extends PlacementExpectations {
       summary: ({ expected }) => `${expected - 1} standbys follow the primary.`,
     })
   }
-}
-
-/** The label of CloudNativePG's own pods, and the Lease of the one that works. */
-const OPERATOR_LABEL = 'app.kubernetes.io/name=cloudnative-pg'
-const LEADER_LEASE = 'db9c8771.cnpg.io'
-
-/**
- * The zone of the operator that does the work. Others may stand by.
- *
- * @throws InconclusiveError if it can't be found
- */
-async function zoneOfOperator({ run }: ScenarioContext): Promise<string> {
-  const { cluster } = run
-  const { items } = await cluster.core.listPodForAllNamespaces({ labelSelector: OPERATOR_LABEL })
-  const { items: leases } = await cluster.coordination.listLeaseForAllNamespaces({
-    fieldSelector: `metadata.name=${LEADER_LEASE}`,
-  })
-  // The holder is the pod's name and a random part.
-  const leader = items.find(({ metadata }) =>
-    leases.some(({ spec }) => spec?.holderIdentity?.startsWith(`${metadata?.name}_`)),
-  )
-  const name = leader?.spec?.nodeName
-  const node = name === undefined ? undefined : await cluster.core.readNode({ name })
-  const zone = node?.metadata?.labels?.['topology.kubernetes.io/zone']
-  if (zone !== undefined) return zone
-  throw new InconclusiveError('No pod of CloudNativePG has the Lease of the leader.', {
-    hint: `kubectl get pods -A -l ${OPERATOR_LABEL} shows the operator’s pods.`,
-  })
 }
 
 /**

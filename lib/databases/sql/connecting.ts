@@ -1,9 +1,14 @@
 import { Resolver } from 'node:dns/promises'
 import { isIP } from 'node:net'
-import { NoAnswerInTime } from './operation-outcome.ts'
+import { codeOf, NoAnswerInTime } from './operation-outcome.ts'
 
 /** The time limit for one question to the name server. It is asked twice. */
 const RESOLVE_TIMEOUT_MS = 1500
+/** The time limit for the name server, if the client remembers an earlier answer. */
+const REFRESH_TIMEOUT_MS = 500
+
+/** The last addresses of each name. */
+export type KnownAddresses = Map<string, readonly string[]>
 
 /** Connects to an address. It must drop its connection when the signal says that the time is over. */
 type Connect<T> = (address: string, tooLate: AbortSignal) => Promise<T>
@@ -12,21 +17,29 @@ type Connect<T> = (address: string, tooLate: AbortSignal) => Promise<T>
  * Connects to a server by its name within a time limit. If the name has several addresses, they are
  * tried in random order.
  *
+ * @param known used while no name server answers, as in a zone that is cut off
  * @throws the error of the name server, or of `connectToOneOf`
  */
 export async function connectByName<T>(
   host: string,
   limitMs: number,
   connect: Connect<T>,
+  known?: KnownAddresses,
 ): Promise<T> {
   const endsAtMs = performance.now() + limitMs
   const resolver = new Resolver({ timeout: RESOLVE_TIMEOUT_MS, tries: 2 })
+  const last = known?.get(host)
   const addresses = await before(
-    limitMs,
+    last ? REFRESH_TIMEOUT_MS : limitMs,
     () => resolver.cancel(),
     () => resolve(resolver, host),
-  )
-  return connectToOneOf(addresses, endsAtMs - performance.now(), connect)
+  ).catch((error: unknown) => {
+    // These two are answers: the name has no address any more.
+    if (!last || ['ENOTFOUND', 'ENODATA'].includes(codeOf(error))) throw error
+    return last
+  })
+  known?.set(host, addresses)
+  return connectToOneOf(shuffled(addresses), endsAtMs - performance.now(), connect)
 }
 
 /**
@@ -84,20 +97,22 @@ export async function before<T>(
 }
 
 /**
- * Asks the name server directly for the addresses of a name, and shuffles them. The system's own
+ * Asks the name server directly for the addresses of a name. The system's own
  * look-up would hold one of four threads for as long as the name server is silent. The history is
  * written by the same threads.
  */
 async function resolve(resolver: Resolver, host: string): Promise<string[]> {
   if (isIP(host) !== 0) return [host]
-  let addresses: string[]
   try {
-    addresses = await resolver.resolve4(host)
+    return await resolver.resolve4(host)
   } catch (error) {
     const isOther = error instanceof Error && 'code' in error && error.code === 'ENODATA'
     if (!isOther) throw error
-    addresses = await resolver.resolve6(host)
+    return resolver.resolve6(host)
   }
+}
+
+function shuffled(addresses: readonly string[]): string[] {
   return addresses
     .map((address) => ({ address, order: Math.random() }))
     .toSorted((a, b) => a.order - b.order)

@@ -18,9 +18,12 @@ export class NoAnswerInTime extends Error {
  *
  * @param isRefusal whether a code says that the server refused the statement or rolled it back
  */
-export function failureOf(error: unknown, isRefusal: (code: string) => boolean): Failure {
+export function failureOf(
+  error: unknown,
+  isRefusal: (code: string, error: unknown) => boolean,
+): Failure {
   const code = codeOf(error)
-  return { outcome: isRefusal(code) ? 'fail' : 'info', error: code }
+  return { outcome: isRefusal(code, error) ? 'fail' : 'info', error: code }
 }
 
 /** The server's or the system's code for an error, or its message if it has no code. */

@@ -19,8 +19,8 @@ const CONNECTION_LIFETIME_MS = 10_000
  * used again, because nobody could tell to which statement a late answer belongs.
  */
 export interface OperationConnection {
-  /** The server that answers, as the server itself says. */
-  readonly server: string
+  /** The server that answers, as it says itself; undefined behind a proxy, where it can change. */
+  readonly server: string | undefined
   /** By `performance.now()`. */
   readonly openedAtMs: number
   /** Whether the connection can't be used any more. */
@@ -30,6 +30,8 @@ export interface OperationConnection {
     statement: string,
     parameters: readonly (string | number)[],
   ): Promise<readonly Readonly<Record<string, unknown>>[]>
+  /** The server's warning about the last statement. */
+  readonly warning?: string | undefined
   /** Ends the connection at once. */
   destroy(): void
 }
@@ -39,7 +41,9 @@ export interface OperationServer {
   /** Connects within a time limit. @throws the reason why it can't */
   readonly open: (limitMs: number) => Promise<OperationConnection>
   /** Whether an error's code says that the server refused a statement or rolled it back. */
-  readonly isRefusal: (code: string) => boolean
+  readonly isRefusal: (code: string, error: unknown) => boolean
+  /** The code of a server without a free connection. If given, an old connection is kept then. */
+  readonly fullCode?: string
 }
 
 /** One attempt at an operation. */
@@ -125,7 +129,7 @@ export class OperationWorkers {
   ): Promise<OperationAnswer> {
     let isPossible = false
     let isLate = false
-    const coordinator = connection.server
+    const server = connection.server === undefined ? {} : { coordinator: connection.server }
     const giveUp = (): void => {
       isLate = true
       connection.destroy()
@@ -136,13 +140,14 @@ export class OperationWorkers {
     }
     try {
       const answer = await before(limitMs, giveUp, () => work({ connection, mayHappen }))
-      return { ...answer, coordinator }
+      const { warning } = connection
+      return { ...server, ...answer, ...(warning === undefined ? {} : { warning }) }
     } catch (error) {
       // A transaction that was left open ends with its connection. A server that has become a replica
       // refuses writes, and a new connection may find the primary.
       connection.destroy()
       const failure = failureOf(error, this.#server.isRefusal)
-      return { ...failure, ...(isPossible ? {} : { outcome: 'fail' }), coordinator }
+      return { ...failure, ...(isPossible ? {} : { outcome: 'fail' }), ...server }
     }
   }
 
@@ -154,9 +159,9 @@ export class OperationWorkers {
   async #connected(worker: Worker, limitMs: number): Promise<OperationConnection> {
     const known = worker.connection
     if (known && isOfUse(known)) return known
-    known?.destroy()
+    if (this.#server.fullCode === undefined) known?.destroy()
     delete worker.connection
-    const opening = (worker.opening ??= this.#open(worker))
+    const opening = (worker.opening ??= this.#open(worker, known))
     return before(
       limitMs,
       () => undefined,
@@ -164,13 +169,17 @@ export class OperationWorkers {
     )
   }
 
-  async #open(worker: Worker): Promise<OperationConnection> {
+  async #open(worker: Worker, old?: OperationConnection): Promise<OperationConnection> {
     try {
-      const connection = await this.#server.open(this.#deadlineMs)
+      const connection = await this.#server.open(this.#deadlineMs).catch((error: unknown) => {
+        if (old && !old.isDestroyed && codeOf(error) === this.#server.fullCode) return old
+        throw error
+      })
       if (this.#isClosed) connection.destroy()
       worker.connection = connection
       return connection
     } finally {
+      if (worker.connection !== old) old?.destroy()
       delete worker.opening
     }
   }

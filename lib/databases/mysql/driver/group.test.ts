@@ -30,6 +30,16 @@ it('names a server that takes writes outside the group', () => {
   ])
 })
 
+it('accepts a group in multi-primary mode', () => {
+  const members = UUIDS.map((id) => ({ id, state: 'ONLINE', isPrimary: true }))
+  const servers = [view(0), view(1), view(2)].map(({ pod, facts }) => ({
+    pod,
+    members,
+    facts: { ...facts, isReadOnly: false },
+  }))
+  expect(groupProblems(servers)).toEqual([])
+})
+
 it('names two groups', () => {
   const own = { id: 'c', state: 'ONLINE', isPrimary: true }
   const second = { ...view(2), members: [own] }

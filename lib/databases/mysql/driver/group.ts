@@ -46,10 +46,13 @@ export function isGroupPrimary({ facts, members }: Omit<GroupView, 'pod'>): bool
 
 /**
  * Problems of a group, as sentences. All servers must be in the same one, and only its primary may
- * take writes.
+ * take writes. In multi-primary mode, each member sees all as primaries.
  */
 export function groupProblems(servers: readonly GroupView[]): string[] {
   const primaries = servers.filter((server) => isGroupPrimary(server))
+  const isMultiPrimary = servers.every(
+    ({ members }) => members.length > 1 && members.every(({ isPrimary }) => isPrimary),
+  )
   return [
     ...servers.flatMap(({ pod, facts, members }) => {
       const own = members.find(({ id }) => id === facts.serverUuid)
@@ -60,7 +63,9 @@ export function groupProblems(servers: readonly GroupView[]): string[] {
         ? []
         : [`${pod} is in a group with ${online} of ${servers.length} members online.`]
     }),
-    ...(primaries.length === 1 ? [] : [`${primaries.length} servers are the primary of a group.`]),
+    ...(primaries.length === 1 || isMultiPrimary
+      ? []
+      : [`${primaries.length} servers are the primary of a group.`]),
     ...servers
       .filter((server) => server.facts.isReadOnly === primaries.includes(server))
       .map(({ pod, facts }) =>

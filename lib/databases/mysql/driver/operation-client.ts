@@ -36,12 +36,16 @@ const UPSERT =
   'ON DUPLICATE KEY UPDATE value = IF(VALUES(written) > written, VALUES(value), value), ' +
   'written = GREATEST(written, VALUES(written))'
 
+const IDENTITY = 'SELECT @@server_id AS id, @@read_only AS refuses'
+
 /** Runs the operations of workloads on MySQL. */
 export class MySqlOperationClient extends SqlOperationClient {
   constructor(access: SqlAccess) {
     super(access, {
       open: (address, limitMs) => MySqlOperationConnection.open(address, limitMs),
       isRefusal: (code) => REFUSALS.has(code),
+      fullCode: 'ER_CON_COUNT_ERROR',
+      identity: IDENTITY,
       upsert: UPSERT,
     })
   }
@@ -55,7 +59,7 @@ const LOCK_WAIT_SECONDS = 2
 
 /** A client's connection with MySQL. */
 class MySqlOperationConnection implements OperationConnection {
-  readonly server: string
+  readonly server: string | undefined
   readonly openedAtMs = performance.now()
   readonly #socket: Socket
   readonly #connection: Connection
@@ -67,10 +71,13 @@ class MySqlOperationConnection implements OperationConnection {
    * @throws the error of the name server, the socket or the server; NoAnswerInTime
    */
   static async open(
-    { host, port, login, mustTakeWrites }: ServerAddress,
+    { host, port, login, mustTakeWrites, isProxied, known }: ServerAddress,
     limitMs: number,
   ): Promise<MySqlOperationConnection> {
-    return connectByName(host, limitMs, async (address, tooLate) => {
+    const connect = async (
+      address: string,
+      tooLate: AbortSignal,
+    ): Promise<MySqlOperationConnection> => {
       const socket = connectSocket(port, address)
       socket.setNoDelay(true)
       tooLate.addEventListener('abort', () => socket.destroy())
@@ -81,10 +88,9 @@ class MySqlOperationConnection implements OperationConnection {
         })
         // With encryption, the socket itself doesn't get the event of its end.
         for (const event of ['error', 'end']) connection.on(event, () => socket.destroy())
+        if (isProxied) return new MySqlOperationConnection(socket, connection)
         await connection.query(`SET SESSION innodb_lock_wait_timeout = ${LOCK_WAIT_SECONDS}`)
-        const [[row]] = await connection.query<RowDataPacket[]>(
-          'SELECT @@server_id AS id, @@read_only AS refuses',
-        )
+        const [[row]] = await connection.query<RowDataPacket[]>(IDENTITY)
         const server = `server ${String(row?.['id'])}`
         if (mustTakeWrites && Number(row?.['refuses']) === 1)
           throw new Error(`${server} is read-only`)
@@ -93,10 +99,11 @@ class MySqlOperationConnection implements OperationConnection {
         socket.destroy()
         throw error
       }
-    })
+    }
+    return connectByName(host, limitMs, connect, known)
   }
 
-  private constructor(socket: Socket, connection: Connection, server: string) {
+  private constructor(socket: Socket, connection: Connection, server?: string) {
     this.#socket = socket
     this.#connection = connection
     this.server = server

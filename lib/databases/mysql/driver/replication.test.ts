@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest'
 import {
   type ReplicaStatus,
+  replicaSetProblems,
   replicaStatusOf,
   replicationWords,
   roleProblems,
@@ -18,8 +19,8 @@ const follows: ReplicaStatus = {
   lastError: '',
   received: { file: 'mysql-0-bin.000003', position: 157 },
 }
-const first = { pod: 'mysql-0', index: 0 }
-const second = { pod: 'mysql-1', index: 1 }
+const first = { pod: 'mysql-0', isPrimary: true }
+const second = { pod: 'mysql-1', isPrimary: false }
 
 it('knows which whole transactions a replica received, if all have a GTID', () => {
   const row = {
@@ -40,6 +41,15 @@ it('knows which whole transactions a replica received, if all have a GTID', () =
 it('finds nothing wrong with a primary that takes writes and a replica that follows', () => {
   expect(roleProblems(first, primary, undefined)).toEqual([])
   expect(roleProblems(second, replica, follows)).toEqual([])
+})
+
+it('accepts any pod as the primary, but only one', () => {
+  const promoted = { pod: 'mysql-1', facts: primary, status: undefined }
+  const demoted = { pod: 'mysql-0', facts: replica, status: follows }
+  expect(replicaSetProblems([demoted, promoted])).toEqual([])
+  expect(replicaSetProblems([{ ...promoted, pod: 'mysql-0' }, promoted])).toContain(
+    'mysql-1, a replica, takes writes.',
+  )
 })
 
 it.each([

@@ -163,17 +163,29 @@ export function serverIdProblems(ids: ReadonlyMap<string, number>): string[] {
   )
 }
 
-/**
- * Problems with the role of a server, as sentences. The first pod must be the primary, the others
- * replicas.
- */
+/** A server that is in no group. */
+export interface ReplicaView {
+  readonly pod: string
+  readonly facts: ServerFacts
+  readonly status: ReplicaStatus | undefined
+}
+
+/** Problems of a primary and its replicas. A failover can have made any of them the primary. */
+export function replicaSetProblems(servers: readonly ReplicaView[]): string[] {
+  const primary = servers.find(({ facts, status }) => !facts.isReadOnly && !status) ?? servers[0]
+  return servers.flatMap(({ pod, facts, status }) =>
+    roleProblems({ pod, isPrimary: pod === primary?.pod }, facts, status),
+  )
+}
+
+/** Problems with the role of a server, as sentences. */
 export function roleProblems(
-  { pod, index }: { readonly pod: string; readonly index: number },
+  { pod, isPrimary }: { readonly pod: string; readonly isPrimary: boolean },
   facts: ServerFacts,
   status: ReplicaStatus | undefined,
 ): string[] {
   const problems: string[] = []
-  if (index === 0) {
+  if (isPrimary) {
     if (facts.isReadOnly) problems.push(`${pod}, the primary, is read-only.`)
     if (status) problems.push(`${pod}, the primary, replicates from ${status.primary}.`)
     return problems

@@ -89,3 +89,24 @@ export async function setSemisyncTimeout(primary: PodConnection, timeoutMs: numb
   const { Variable_name: name } = z.object({ Variable_name: z.string() }).parse(row)
   await primary.query(`SET GLOBAL ${name} = ${Math.round(timeoutMs)}`)
 }
+
+/** What a commit waits for before it is acknowledged. */
+export interface CommitWait {
+  readonly replicas: number
+  /** 0 if the primary doesn't wait once its replicas are gone. */
+  readonly timeoutMs: number
+}
+
+/** Asks a primary what its commits wait for; undefined if for nothing. @throws SqlError */
+export async function commitWait(primary: PodConnection): Promise<CommitWait | undefined> {
+  const status = await semisyncStatus(primary)
+  if (!status?.isOn) return undefined
+  const valueOf = async (name: string): Promise<unknown> => {
+    const [row] = await primary.query('SHOW GLOBAL VARIABLES LIKE ?', [`rpl_semi_sync_%_${name}`])
+    return row?.['Value']
+  }
+  return {
+    replicas: Number((await valueOf('wait_for_%_count')) ?? 1),
+    timeoutMs: (await valueOf('wait_no_%')) === 'OFF' ? 0 : status.timeoutMs,
+  }
+}

@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net'
-import type { Client } from 'pg'
+import { type Client, DatabaseError } from 'pg'
 import { connectByName } from '../../sql/connecting.ts'
 import { LOAD_SCHEMA_NAME } from '../../sql/load-schema.ts'
 import {
@@ -17,6 +17,14 @@ import { connectTo, type PostgresqlConnection, query } from './connection.ts'
  * committed and could not say so. PostgreSQL 17, appendix A.
  */
 const REFUSAL = /^(?:0A|22|23|25|28|3D|3F|40(?!003)|42|53|55)/
+const TOO_MANY_CONNECTIONS = '53300'
+
+/** Only an ERROR rolls back. After a PANIC, such as for a full disk, recovery may find the commit. */
+function isRefusal(code: string, error: unknown): boolean {
+  return error instanceof DatabaseError && error.severity === 'ERROR' && REFUSAL.test(code)
+}
+
+const IDENTITY = 'SELECT host(inet_server_addr()) AS id, pg_is_in_recovery() AS refuses'
 
 const UPSERT =
   `INSERT INTO ${LOAD_SCHEMA_NAME}.registers AS known (name, value, written) VALUES (?, ?, ?) ` +
@@ -34,7 +42,9 @@ export class PostgresqlOperationClient extends SqlOperationClient {
   constructor(access: SqlAccess) {
     super(access, {
       open: (address, limitMs) => PostgresqlOperationConnection.open(address, limitMs),
-      isRefusal: (code) => REFUSAL.test(code) && code.length === 5,
+      isRefusal,
+      fullCode: TOO_MANY_CONNECTIONS,
+      identity: IDENTITY,
       upsert: UPSERT,
     })
   }
@@ -42,26 +52,28 @@ export class PostgresqlOperationClient extends SqlOperationClient {
 
 /** A client's connection with PostgreSQL. */
 class PostgresqlOperationConnection implements OperationConnection {
-  readonly server: string
+  readonly server: string | undefined
   readonly openedAtMs = performance.now()
+  warning: string | undefined
   readonly #client: Client
   readonly #socket: Socket
 
   /** @throws the error of the name server, the socket or the server; NoAnswerInTime */
   static async open(
-    { host, port, login, mustTakeWrites }: ServerAddress,
+    { host, port, login, mustTakeWrites, isProxied, known }: ServerAddress,
     limitMs: number,
   ): Promise<PostgresqlOperationConnection> {
-    return connectByName(host, limitMs, async (address, tooLate) => {
-      const lockTimeoutMs = LOCK_TIMEOUT_MS
-      const connection = await connectTo({ host: address, port }, login, { lockTimeoutMs, tooLate })
+    const connect = async (
+      address: string,
+      tooLate: AbortSignal,
+    ): Promise<PostgresqlOperationConnection> => {
+      // PgBouncer refuses a connection that begins with this setting.
+      const settings = isProxied ? {} : { lockTimeoutMs: LOCK_TIMEOUT_MS }
+      const connection = await connectTo({ host: address, port }, login, { ...settings, tooLate })
+      if (isProxied) return new PostgresqlOperationConnection(connection)
       try {
-        const [row] = await query(
-          connection.client,
-          'SELECT host(inet_server_addr()) AS ip, pg_is_in_recovery() AS refuses',
-          [],
-        )
-        const server = `server ${String(row?.['ip'])}`
+        const [row] = await query(connection.client, IDENTITY, [])
+        const server = `server ${String(row?.['id'])}`
         // A Service may still lead to the old primary, which shows old rows.
         if (mustTakeWrites && row?.['refuses'] === true) throw new Error(`${server} is read-only`)
         return new PostgresqlOperationConnection(connection, server)
@@ -69,13 +81,18 @@ class PostgresqlOperationConnection implements OperationConnection {
         connection.socket.destroy()
         throw error
       }
-    })
+    }
+    return connectByName(host, limitMs, connect, known)
   }
 
-  private constructor({ client, socket }: PostgresqlConnection, server: string) {
+  private constructor({ client, socket }: PostgresqlConnection, server?: string) {
     this.#client = client
     this.#socket = socket
     this.server = server
+    // A commit whose wait for a standby was cancelled succeeds, with a warning: SQLSTATE class 01.
+    client.on('notice', ({ severity, code, message }) => {
+      if (severity === 'WARNING' || code?.startsWith('01')) this.warning = message
+    })
   }
 
   get isDestroyed(): boolean {
@@ -86,6 +103,7 @@ class PostgresqlOperationConnection implements OperationConnection {
     statement: string,
     parameters: readonly (string | number)[],
   ): Promise<readonly Readonly<Record<string, unknown>>[]> {
+    this.warning = undefined
     return query(this.#client, statement, parameters)
   }
 

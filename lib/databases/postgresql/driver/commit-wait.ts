@@ -1,0 +1,41 @@
+import { z } from 'zod'
+import type { PodConnection } from '../../sql/pod-connection.ts'
+
+/** What a commit waits for before it is acknowledged. */
+export interface CommitWait {
+  /** The number of standbys that must have it. */
+  readonly count: number
+  /** The standbys whose answers count while all are well; `*` is any. */
+  readonly names: readonly string[]
+  /** The value of `synchronous_commit`, if that keeps commits from waiting. */
+  readonly disabledBy?: string
+}
+
+/** Asks a primary about the commits of the clients' account. @throws SqlError */
+export async function commitWait(primary: PodConnection): Promise<CommitWait> {
+  const [row] = await primary.query(
+    "SELECT current_setting('synchronous_standby_names') AS standbys, " +
+      "current_setting('synchronous_commit') AS level",
+  )
+  const { standbys, level } = z.object({ standbys: z.string(), level: z.string() }).parse(row)
+  return commitWaitOf(standbys, level)
+}
+
+/** Reads `synchronous_standby_names` and `synchronous_commit`; PostgreSQL 17, 19.6.2. */
+export function commitWaitOf(standbys: string, level: string): CommitWait {
+  if (level === 'off' || level === 'local') return { count: 0, names: [], disabledBy: level }
+  const [, method = 'first', number = '1', list = standbys] =
+    /^(any|first)?\s*(\d+)\s*\((.*)\)$/is.exec(standbys.trim()) ?? []
+  const names = list.toLowerCase().match(/[^\s",]+/g) ?? []
+  const count = names.length === 0 ? 0 : Number(number)
+  return { count, names: method.toLowerCase() === 'any' ? names : names.slice(0, count) }
+}
+
+/** The number of the account's commits that have waited seconds for a standby. @throws SqlError */
+export async function waitingCommits(primary: PodConnection): Promise<number> {
+  const [row] = await primary.query(
+    "SELECT count(*) AS waiting FROM pg_stat_activity WHERE wait_event = 'SyncRep' " +
+      "AND query_start < now() - interval '2 seconds'",
+  )
+  return Number(row?.['waiting'])
+}

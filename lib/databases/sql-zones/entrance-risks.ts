@@ -1,0 +1,39 @@
+import type { Risk } from '../../model/risk.ts'
+import { pinnedServiceFix, replicasFix } from '../../probes/risks/fixes.ts'
+import type { ChosenEntrances } from './choose-entrances.ts'
+import type { Entrance } from './entrances.ts'
+import { namesOf, type Placed, zonesOf } from './placed.ts'
+
+/** The risks of addresses that are lost with one zone, whatever the servers do. */
+export function entranceRisks(
+  { writes, reads, untested }: ChosenEntrances,
+  podsBehind: (entrance: Entrance) => readonly Placed[],
+): Risk[] {
+  const risks: Risk[] = []
+  const used = [writes, reads].filter((one) => one !== undefined)
+  const proxy = used.find((one) => one.leadsTo !== 'servers' && zonesOf(podsBehind(one)).length < 2)
+  if (proxy) {
+    const zones = zonesOf(podsBehind(proxy))
+    risks.push({
+      id: 'proxy-in-one-zone',
+      severity: 'high',
+      zones,
+      effect: 'outage',
+      reason: `Clients connect through ${proxy.service}, which has pods only in ${zones.join()}.`,
+      fix: replicasFix(`the proxy behind ${proxy.service}`, proxy.selector),
+    })
+  }
+  const pinned = [...used, ...untested].find((one) => one.isPinned && one.leadsTo === 'servers')
+  if (pinned) {
+    const pods = podsBehind(pinned)
+    risks.push({
+      id: 'service-to-one-pod',
+      ...(used.includes(pinned)
+        ? { severity: 'high', zones: zonesOf(pods), effect: 'outage' }
+        : { severity: 'medium' }),
+      reason: `The Service ${pinned.service} selects ${namesOf(pods)} by name, so it doesn't follow a failover.`,
+      fix: pinnedServiceFix(pinned.service),
+    })
+  }
+  return risks
+}

@@ -1,0 +1,104 @@
+import type { V1Pod, V1Service, V1ServicePort } from '@kubernetes/client-node'
+import { isSubset } from '../../kube/workload-schema.ts'
+
+/** A port of a Service, and what is behind it. */
+export interface Entrance {
+  readonly service: string
+  readonly port: number
+  /** As the settings name it: `pg-rw`, or `mysql-router:6446` if the port isn't the usual one. */
+  readonly name: string
+  /** Absent for a headless Service. */
+  readonly clusterIp?: string
+  readonly selector: Readonly<Record<string, string>>
+  readonly pods: readonly string[]
+  /** `other` is not known to speak SQL. */
+  readonly leadsTo: 'servers' | 'proxy' | 'other'
+  /** What its names or its number say that it is for. */
+  readonly purpose: 'writes' | 'reads' | undefined
+  /** Whether its selector names one pod, so that it can't follow a failover. */
+  readonly isPinned: boolean
+}
+
+/** The objects of a database's namespace. */
+export interface Surroundings {
+  readonly services: readonly V1Service[]
+  readonly pods: readonly V1Pod[]
+  /** The database's own pods, and their port. */
+  readonly servers: readonly string[]
+  readonly port: number
+}
+
+/** The defaults of MySQL Router, ProxySQL, MaxScale and PgBouncer. */
+const PROXY_PORTS = new Set([6446, 6447, 6450, 6033, 4006, 4008, 6432])
+const READ_PORTS = new Set([6447, 4008])
+const PROXY_IMAGE = /router|proxysql|haproxy|maxscale|pgbouncer|pgcat|pgpool|odyssey/
+const PROXY_NAME = /router|proxy|pooler|bouncer/
+const SQL_NAME = /^(?:tcp-)?(?:mysql|postgres|postgresql|pgsql|sql|db)$/
+/** Web pages, metrics, administration, caches, and MySQL's other protocols. */
+const OTHER_PORTS = new Set([
+  80, 443, 1936, 6032, 6070, 6379, 6448, 6449, 8080, 8404, 8443, 9104, 9127, 9187, 33_060, 33_061,
+  33_062,
+])
+const OTHER_NAME = /metrics|exporter|prom|stats|admin|http|web|health|mysqlx|proxy-protocol/
+const FOR_READS = /(?:^|-)(?:r|ro|read(?:s|ers?|only)?|replicas?|secondary|slaves?|standbys?)$/
+const FOR_WRITES = /(?:^|-)(?:rw|(?:read)?write[rs]?|primary|master|leader)$/
+const PINNING_LABELS = [
+  'statefulset.kubernetes.io/pod-name',
+  'apps.kubernetes.io/pod-index',
+  'cnpg.io/instanceName',
+]
+
+/** All ports of the Services that select pods, by name and number. */
+export function entrancesOf(around: Surroundings): Entrance[] {
+  return around.services
+    .flatMap((service) => entrancesOfService(service, around))
+    .toSorted((a, b) => a.service.localeCompare(b.service, 'en') || a.port - b.port)
+}
+
+function entrancesOfService({ metadata, spec = {} }: V1Service, around: Surroundings): Entrance[] {
+  const { selector = {}, clusterIP: clusterIp = 'None', ports = [{ port: around.port }] } = spec
+  if (Object.keys(selector).length === 0) return []
+  const service = metadata?.name ?? ''
+  const selected = around.pods.filter((pod) => isBehind(selector, pod))
+  const pods = selected.map((pod) => pod.metadata?.name ?? '')
+  const hasServers = pods.some((pod) => around.servers.includes(pod))
+  const containers = selected.flatMap((pod) => pod.spec?.containers ?? [])
+  const looksLikeProxy =
+    PROXY_NAME.test(service) || containers.some(({ image = '' }) => PROXY_IMAGE.test(image))
+  const leadsTo = ({ name = '', port }: V1ServicePort, target: number): Entrance['leadsTo'] => {
+    if (hasServers && target === around.port) return 'servers'
+    if (OTHER_PORTS.has(target) || OTHER_NAME.test(name)) return 'other'
+    if (PROXY_PORTS.has(target) || looksLikeProxy) return 'proxy'
+    const isSql = [port, target].includes(around.port) || SQL_NAME.test(name)
+    return isSql && pods.length > 0 ? 'proxy' : 'other'
+  }
+  return ports.map((one): Entrance => {
+    const { targetPort = one.port } = one
+    const named = containers.flatMap((all) => all.ports ?? []).find((p) => p.name === targetPort)
+    const target = typeof targetPort === 'number' ? targetPort : (named?.containerPort ?? one.port)
+    // The name of a headless Service leads to the pods themselves.
+    const port = clusterIp === 'None' ? target : one.port
+    return {
+      service,
+      port,
+      name: port === around.port ? service : `${service}:${port}`,
+      ...(clusterIp === 'None' ? {} : { clusterIp }),
+      selector,
+      pods,
+      leadsTo: leadsTo(one, target),
+      purpose: READ_PORTS.has(target) ? 'reads' : (purposeOf(one.name) ?? purposeOf(service)),
+      isPinned: PINNING_LABELS.some((label) => label in selector),
+    }
+  })
+}
+
+/** Whether a Service with this selector leads to the pod, once the pod is Ready. */
+export function isBehind(selector: Entrance['selector'], { metadata, status }: V1Pod): boolean {
+  const hasEnded = status?.phase === 'Succeeded' || status?.phase === 'Failed'
+  return !hasEnded && !metadata?.deletionTimestamp && isSubset(selector, metadata?.labels ?? {})
+}
+
+function purposeOf(name = ''): Entrance['purpose'] {
+  if (FOR_WRITES.test(name)) return 'writes'
+  return FOR_READS.test(name.replace(/-only$/, '')) ? 'reads' : undefined
+}

@@ -1,0 +1,27 @@
+import type { Deployment } from '../../scenario/deployment/deployment.ts'
+
+/** A pod and its zone. */
+export interface Placed {
+  readonly pod: string
+  readonly zone: string
+}
+
+/** The database's pods that have a zone. One without a node has that of its volume. */
+export async function placedServers(deployment: Deployment): Promise<Placed[]> {
+  return (await deployment.placements()).flatMap(({ pod, volumes, zone = volumes[0]?.zones[0] }) =>
+    zone === undefined ? [] : [{ pod, zone }],
+  )
+}
+
+export function zonesOf(pods: readonly Placed[]): string[] {
+  return [...new Set(pods.map(({ zone }) => zone))].toSorted()
+}
+
+export function outside(zone: string, pods: readonly Placed[]): Placed[] {
+  return pods.filter((one) => one.zone !== zone)
+}
+
+/** `db-0 and db-1` */
+export function namesOf(pods: readonly Pick<Placed, 'pod'>[]): string {
+  return new Intl.ListFormat('en').format(pods.map(({ pod }) => pod))
+}
