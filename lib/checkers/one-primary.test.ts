@@ -21,6 +21,10 @@ test.each([
   // Sent before b's first acknowledgement.
   ['a@1 b@10 a@10 b@12', 'true'],
   ['a@1 b@10 a@12 b@13', 'false'],
+  // The first primary takes over again, or only believes so.
+  ['a@1 b@10000 b@20000 a@20500 a@21000', 'true'],
+  ['a@1 b@10000 b@20000 a@20500 b@21000', 'false'],
+  ['a@1 b@10000 a@20000 b@30000 a@30100', 'false'],
   ['a@1 a@2', 'unknown'],
 ])('%s: %s', (text, verdict) => {
   expect(checkOnePrimary(inserts(text), exact).verdict).toBe(verdict)

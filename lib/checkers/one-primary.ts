@@ -18,14 +18,17 @@ export type OnePrimaryEvidence = {
 
 interface Term {
   readonly server: string
-  readonly writes: readonly OperationRecord[]
+  readonly writes: OperationRecord[]
   readonly firstDoneNs: number
 }
 
+/** A server that pauses for longer, while another one takes writes, begins a new term. */
+const MIN_TERM_NS = 5e9
+
 /**
- * Whether only one server at a time acknowledged writes, for a history in which each server takes
- * over at most once. A server breaks this if it acknowledges a write that was sent after its
- * successor had acknowledged one. The verdict is unknown if nobody took over. n log n.
+ * Whether only one server at a time acknowledged writes. A server breaks this if it acknowledges a
+ * write that was sent after its successor had acknowledged one. It may take over again later. The
+ * verdict is unknown if nobody took over. n log n.
  */
 export function checkOnePrimary(
   history: Iterable<OperationRecord>,
@@ -36,12 +39,7 @@ export function checkOnePrimary(
     ({ kind, outcome, coordinator }) =>
       !kind.startsWith('read') && outcome === 'ok' && coordinator !== undefined,
   )
-  const terms = [...Map.groupBy(writes, ({ coordinator = '' }) => coordinator)]
-    .map(([server, ofServer]): Term => {
-      const firstDoneNs = ofServer.reduce((first, { doneNs }) => Math.min(first, doneNs), Infinity)
-      return { server, writes: ofServer, firstDoneNs }
-    })
-    .toSorted((a, b) => a.firstDoneNs - b.firstDoneNs)
+  const terms = termsOf(writes)
   const late = terms.flatMap((term, at) => {
     const next = terms[at + 1]
     if (!next) return []
@@ -66,4 +64,17 @@ export function checkOnePrimary(
       untilMs: ofServer.reduce((last, { doneNs }) => Math.max(last, doneNs), 0) / 1e6,
     })),
   })
+}
+
+function termsOf(writes: readonly OperationRecord[]): Term[] {
+  const terms: Term[] = []
+  for (const write of writes.toSorted((a, b) => a.doneNs - b.doneNs)) {
+    const { coordinator: server = '', sentNs, doneNs } = write
+    const own = terms.findLast((term) => term.server === server)
+    const sinceNs = Math.max(own?.writes.at(-1)?.doneNs ?? 0, terms.at(-1)?.firstDoneNs ?? 0)
+    const pauseNs = sentNs - sinceNs
+    if (own && (own === terms.at(-1) || pauseNs < MIN_TERM_NS)) own.writes.push(write)
+    else terms.push({ server, writes: [write], firstDoneNs: doneNs })
+  }
+  return terms
 }

@@ -6,6 +6,7 @@ import { FREEZE_EVIDENCE } from '../model/freeze.ts'
 import type { Evidence, ScenarioInfo, ScenarioResult } from '../model/scenario.ts'
 import type { TargetDescription } from '../model/target.ts'
 import { FAILED } from '../model/timeline.ts'
+import type { ZoneTest } from '../model/zone-trial.ts'
 import { readNumbers } from '../report/read-numbers.ts'
 import { slug } from '../std/ids.ts'
 import { NdjsonAppender } from '../std/ndjson.ts'
@@ -13,7 +14,7 @@ import { redactData } from '../std/redact.ts'
 import { within } from '../std/poll.ts'
 import { fileStem } from './collect.ts'
 import { collectCluster } from './collect-logs.ts'
-import { judgeGoals, missedGoal } from './goals.ts'
+import { judgeGoals, missedGoal, unmeasuredGoals } from './goals.ts'
 import { holdNodes, whyGrown } from './hold-nodes.ts'
 import { readJournal } from './journal.ts'
 import { outcomeOfError, outcomeOfEvidence, type VerdictFields } from './outcome.ts'
@@ -28,6 +29,8 @@ export interface ScenarioControl {
   readonly info: ScenarioInfo
   /** Adds the facts behind an assertion to the report. A scenario without any is `unknown`. */
   evidence(item: Evidence): void
+  /** Adds a trial of a zone to the result. The trial has judged the goals already. */
+  zoneTest(test: ZoneTest): void
 }
 
 export interface ConductHooks {
@@ -50,6 +53,7 @@ export async function conductScenario(
 ): Promise<ScenarioResult> {
   const startedAtMs = run.timeline.nowMs()
   const evidence: Evidence[] = []
+  let zoneTest: ZoneTest | undefined
   const finish = (
     verdict: VerdictFields,
     numbers: readonly FaultNumbers[] = [],
@@ -63,6 +67,7 @@ export async function conductScenario(
         ...verdict,
         evidence,
         ...(numbers.length === 0 ? {} : { numbers }),
+        ...(zoneTest === undefined ? {} : { zoneTest }),
         startedAtMs,
         durationMs: Math.round(run.timeline.nowMs() - startedAtMs),
       },
@@ -113,6 +118,9 @@ export async function conductScenario(
           evidence.push({ atMs: run.timeline.nowMs(), ...item })
           if (item.verdict === 'false') failed(item.summary)
         },
+        zoneTest: (test) => {
+          zoneTest = test
+        },
       })
       await noteGrowth(held)
       verdict = outcomeOfEvidence(evidence)
@@ -133,9 +141,10 @@ export async function conductScenario(
       thrown ??= { error: failures }
     }
     const numbers = await measureFaults(run, info, startedAtMs, evidence)
-    const goals = judgeGoals(run.options.goals ?? {}, { evidence, numbers })
+    const wanted = zoneTest ? {} : (run.options.goals ?? {})
+    const goals = numbers ? judgeGoals(wanted, { evidence, numbers }) : unmeasuredGoals(wanted)
     if (goals) evidence.push({ atMs: run.timeline.nowMs(), ...goals })
-    if (goals?.verdict === 'false' && verdict.outcome === 'pass') {
+    if (goals && goals.verdict !== 'true' && verdict.outcome === 'pass') {
       thrown = { error: missedGoal(goals) }
       verdict = outcomeOfError(thrown.error)
     }
@@ -155,7 +164,11 @@ export async function conductScenario(
 
 function hasFrozen({ journal }: Run, { id }: ScenarioInfo): boolean {
   return readJournal(journal.path).some(
-    (entry) => entry.step === 'intent' && entry.scenario === id && entry.undo.kind === 'thaw-nodes',
+    (entry) =>
+      entry.step === 'intent' &&
+      entry.scenario === id &&
+      entry.undo.kind === 'thaw-nodes' &&
+      entry.action.startsWith('freeze '),
   )
 }
 
@@ -262,7 +275,7 @@ async function measureFaults(
   info: ScenarioInfo,
   startedAtMs: number,
   evidence: readonly Evidence[],
-): Promise<readonly FaultNumbers[]> {
+): Promise<readonly FaultNumbers[] | undefined> {
   const { zones } = run.target
   const of = { scenario: info.id, startedAtMs, endedAtMs: run.timeline.nowMs(), zones }
   try {
@@ -270,8 +283,8 @@ async function measureFaults(
       readNumbers(run.dir, of, evidence),
     )
   } catch {
-    // The span has recorded the error. A missing number must not change the verdict.
-    return []
+    // The span has recorded the error. Only goals depend on the numbers.
+    return undefined
   }
 }
 

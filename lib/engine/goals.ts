@@ -1,5 +1,5 @@
 import { LONGEST_OUTAGE } from '../checkers/availability.ts'
-import { MissedGoalError } from '../model/errors.ts'
+import { InconclusiveError, MissedGoalError } from '../model/errors.ts'
 import type { FaultNumbers, ZoneService } from '../model/fault-numbers.ts'
 import type { Evidence, Measure, ScenarioResult } from '../model/scenario.ts'
 import { zonesWithLimits } from '../report/explain.ts'
@@ -43,8 +43,16 @@ export function judgeGoals(
   }
 }
 
-/** The error of a scenario whose checks passed, but that missed a goal. */
-export function missedGoal({ summary }: Evidence): MissedGoalError {
+/** The result if the effects of the faults could not be measured; undefined without goals. */
+export function unmeasuredGoals({ rtoMs, rpoMs }: Goals): Evidence | undefined {
+  if (rtoMs === undefined && rpoMs === undefined) return undefined
+  const summary = 'The goals could not be checked, because the effects of the faults are not known.'
+  return { check: 'goals', verdict: 'unknown', summary }
+}
+
+/** The error of a scenario whose checks passed, but that isn't known to have met its goals. */
+export function missedGoal({ summary, verdict }: Evidence): MissedGoalError | InconclusiveError {
+  if (verdict === 'unknown') return new InconclusiveError(summary)
   return new MissedGoalError(summary, { hint: 'The goals are in zonefall.config.ts.' })
 }
 

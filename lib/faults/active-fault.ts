@@ -33,9 +33,9 @@ export interface ActiveFault<
   readonly expectedReasons: ExpectedReasons
   /**
    * Undoes the fault and waits until everything is back that it took away: nodes, and pods by their
-   * names.
+   * names. With `waits: false`, that wait is left to `recovered()`.
    */
-  heal(): Promise<void>
+  heal(options?: { readonly waits?: boolean }): Promise<void>
   /** Waits until everything that the fault took away is back, no matter who undid the fault. */
   recovered(): Promise<void>
 }
@@ -85,13 +85,13 @@ export async function cause<Params, Plan extends FaultPlan, Effect extends Fault
     await fault.recovered(context, plan, effect)
     tell('recovered', `What ${fault.name} took away is back.`)
   }
-  const heal = async (): Promise<void> => {
+  const heal: ActiveFault['heal'] = async ({ waits = true } = {}) => {
     const ended = await fault.endedEarly?.(context, plan)
     await context.takeBack(effect.changes)
     tell('healed', `What ${fault.name} changed is taken back.`)
     refuseEndedByAws(effect.changes)
     if (ended !== undefined) throw new InconclusiveError(ended)
-    await recovered()
+    if (waits) await recovered()
   }
   return { plan, effect, observation, expectedReasons: reasonsFor(fault, plan), heal, recovered }
 }

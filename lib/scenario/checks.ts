@@ -55,6 +55,23 @@ export function conclude(
   throw new InconclusiveError(said, options)
 }
 
+/** Keeps the findings of all these checks. Then the first failure ends the scenario, or else a doubt. */
+export function concludeAll(
+  control: Pick<ScenarioControl, 'evidence'>,
+  checks: readonly (readonly [check: string, failure: CheckFailedClass, findings: Findings])[],
+): void {
+  const errors: unknown[] = []
+  for (const check of checks) {
+    try {
+      conclude(control, ...check)
+    } catch (error) {
+      errors.push(error)
+    }
+  }
+  if (errors.length === 0) return
+  throw errors.find((error) => !(error instanceof InconclusiveError)) ?? errors[0]
+}
+
 /** The base of all classes of checks. */
 export abstract class Expectations {
   readonly #control: Pick<ScenarioControl, 'evidence'>

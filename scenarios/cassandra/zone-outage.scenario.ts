@@ -2,7 +2,7 @@ import { scenario, type ScenarioFixtures } from '../../fixtures/index.ts'
 
 /**
  * The zone with the most pods is lost, while clients in every zone read and write. In `quorum`, all
- * machines of the zone fail at once. `npx zonefall run --manifests PATH` runs it with your own Cassandra.
+ * machines of the zone fail at once.
  * `pods` is for clusters that don't allow privileged pods: it cordons the nodes of the zone and deletes
  * the database's pods there.
  */
@@ -59,7 +59,6 @@ scenario(
     needs: { zones: 3, capabilities: ['exec', 'outage'] },
     faults: ['zone-outage'],
     typicalSeconds: 260,
-    zoneLoss: true,
   },
   (fixtures) => survive(fixtures, (zone) => fixtures.faults.zoneOutage(zone)),
 )

@@ -4,7 +4,7 @@ import { scenario, type ScenarioFixtures } from '../../fixtures/index.ts'
  * All machines of a zone fail at once, while clients in every zone read and write. Without the zone
  * of the primary, all writes fail. Without the zone of the replica, they continue. If the power cut
  * damages the relay log of the replica, the replica is cloned again.
- * `npx zonefall run --manifests PATH` runs `writes` with your own MySQL. `writes-without-pods` is for
+ * `writes` is for your own MySQL. `writes-without-pods` is for
  * clusters that don't allow privileged pods. The MySQL of the tutorial fails both, because it has no
  * automatic failover.
  */
@@ -150,10 +150,12 @@ scenario(
     needs,
     faults: ['zone-outage'],
     typicalSeconds: 240,
-    zoneLoss: true,
     onlyAsked: true,
   },
-  (fixtures) => goOnWriting(fixtures, ({ zone }) => fixtures.faults.zoneOutage(zone)),
+  async ({ database, mysql }) => {
+    const { zone } = await mysql.primary()
+    await database.survive(zone, { limitMs: FAILS_OVER_MS })
+  },
 )
 
 scenario(

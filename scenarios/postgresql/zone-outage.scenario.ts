@@ -5,7 +5,7 @@ import { scenario, type ScenarioFixtures } from '../../fixtures/index.ts'
  * Most of this time passes before Kubernetes counts the node as lost. It takes minutes longer if the
  * operator was in the same zone, because the operator must first start elsewhere. Replication is
  * asynchronous, so acknowledged writes may be lost. The report says how many.
- * `npx zonefall run --manifests PATH` runs `writes` with your own cluster.
+ * `writes` is for your own cluster, and leaves the primary where it is.
  */
 const needs = { zones: 3, capabilities: ['exec', 'outage', 'cloudnative-pg'] } as const
 const tags = ['postgresql', 'zone'] as const
@@ -94,12 +94,7 @@ scenario(
     needs,
     faults: ['zone-outage'],
     typicalSeconds: 300,
-    zoneLoss: true,
     onlyAsked: true,
   },
-  async (fixtures) => {
-    const options = { ofOperator: false, maxGapMs: TAKES_OVER_MS }
-    const clients = await loseThePrimary(fixtures, options)
-    await fixtures.expect(clients).toHaveLostNoMoreThanAllowed()
-  },
+  async ({ database, postgresql }) => database.survive((await postgresql.primary()).zone),
 )

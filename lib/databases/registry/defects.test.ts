@@ -28,13 +28,14 @@ describe('the table of sabotages', () => {
     expect(neverRed).toEqual(['cassandra/failover/placement'])
   })
 
-  test('has a defect for every file with a fault', async () => {
+  test('has a defect for every file with a fault and a body of its own', async () => {
     const files = (await scenarios)
-      .filter(({ options }) => (options.faults ?? []).length > 0)
+      .filter(({ options }) => (options.faults ?? []).length > 0 && !options.eachZone)
       .map(({ file }) => fileStem(file))
     expect(files.length).toBeGreaterThan(0)
     const red = new Set(DEFECTS.map((item) => item.red.id.split('/').slice(0, -1).join('/')))
     expect(files.filter((stem) => !red.has(stem))).toEqual([])
+    expect([...red].filter((stem) => stem.endsWith('/each-zone'))).not.toEqual([])
   })
 
   test('names scenarios that there are', async () => {

@@ -1,14 +1,22 @@
+import { PreflightError } from '../../model/errors.ts'
 import type { ScenarioContext } from '../../scenario/context.ts'
+import { setupOf } from '../../scenario/deployment/read-setup.ts'
+import { ZoneTestFixture } from '../../scenario/zone-test/zone-test-fixture.ts'
 import { CassandraFixture } from '../cassandra/fixture.ts'
 import { MigrationFixture } from '../cassandra/migration/migration.ts'
+import { cassandraZoneTest } from '../cassandra/zone-test.ts'
 import { MySqlFixture } from '../mysql/fixture.ts'
+import { mysqlZoneTest } from '../mysql/zone-test.ts'
 import { PostgresqlFixture } from '../postgresql/fixture.ts'
+import { postgresqlZoneTest } from '../postgresql/zone-test.ts'
+import { databaseOf } from './facts.ts'
 
 /**
  * The databases that a scenario's body can ask for, by destructuring. The request deploys the
  * database for the file, and makes every scenario begin in steady state. A file uses one database.
  */
 export class DatabaseFixtures {
+  readonly #context: ScenarioContext
   readonly #cassandra: CassandraFixture
   readonly #mysql: MySqlFixture
   readonly #postgresql: PostgresqlFixture
@@ -16,10 +24,28 @@ export class DatabaseFixtures {
   readonly migration: MigrationFixture
 
   constructor(context: ScenarioContext) {
+    this.#context = context
     this.#cassandra = new CassandraFixture(context)
     this.#mysql = new MySqlFixture(context)
     this.#postgresql = new PostgresqlFixture(context)
     this.migration = new MigrationFixture(context)
+  }
+
+  /** The database of the file's setup, whichever it is, for the test that all databases share. */
+  get database(): ZoneTestFixture {
+    const setup = setupOf(this.#context.state.file)
+    const known = [
+      { name: 'cassandra', fixture: this.#cassandra, test: cassandraZoneTest },
+      { name: 'mysql', fixture: this.#mysql, test: mysqlZoneTest },
+      { name: 'postgresql', fixture: this.#postgresql, test: postgresqlZoneTest },
+    ].find(({ name }) => name === databaseOf(setup)?.name)
+    if (!known) {
+      throw new PreflightError(`The setup ${setup} has no database with a zone test.`, {
+        hint: `Name its manifests: --manifests ${setup}=PATH`,
+      })
+    }
+    known.fixture.deployed()
+    return new ZoneTestFixture(this.#context, known.test)
   }
 
   get cassandra(): CassandraFixture {

@@ -3,6 +3,7 @@ import type { Schedule } from '../../model/operation.ts'
 import { availabilitySchedules } from '../../workloads/availability.ts'
 import { bankNames, bankSchedules, finalBankReads } from '../../workloads/bank.ts'
 import { finalSetReads, setSchedules } from '../../workloads/set.ts'
+import { finalSweepReads, sweepSchedules } from '../../workloads/sweep.ts'
 import type { ScenarioContext } from '../context.ts'
 
 /** The load that a scenario asks for. */
@@ -20,6 +21,11 @@ export interface LoadParams {
    * finds different.
    */
   readonly readShare?: number
+  /**
+   * For `set`: fills and reads this many sets at once, in place of one after the other. A third of
+   * the operations are reads then.
+   */
+  readonly sets?: number
   /** The clients end by themselves after this time; milliseconds, default 30 minutes. */
   readonly atMostMs?: number
   /** The zones of the clients; default: every zone. */
@@ -60,7 +66,12 @@ export function loadOf(
     return { schedules: availabilitySchedules(shared), lastReads: () => [] }
   }
   const isBank = params.workload === 'bank'
-  const schedules = isBank ? bankSchedules(shared) : setSchedules({ ...setShare, ...shared })
+  const { sets } = params
+  const schedules = isBank
+    ? bankSchedules(shared)
+    : sets === undefined
+      ? setSchedules({ ...setShare, ...shared })
+      : sweepSchedules({ ...shared, sets })
   const lasts = schedules.map(({ operations }) => operations.at(-1)?.index ?? -1)
   const firstIndex = Math.max(...lasts) + 1
   return {
@@ -68,7 +79,8 @@ export function loadOf(
     lastReads: (nowMs) => {
       const untilMs = Math.min(nowMs, shared.durationMs)
       const last = { ...shared, firstIndex, untilMs, startMs: nowMs + FINAL_READS_AFTER_MS }
-      return isBank ? finalBankReads(last) : finalSetReads(last)
+      if (isBank) return finalBankReads(last)
+      return sets === undefined ? finalSetReads(last) : finalSweepReads({ ...last, sets })
     },
   }
 }

@@ -157,7 +157,17 @@ export class Clients {
         await this.#fleet.stop()
       })
     }
-    return this.#fleet.histories().flatMap(({ records }) => records)
+    return this.recordsSoFar()
+  }
+
+  /** All operations that were due until now. One that isn't reported yet has no record. */
+  recordsSoFar(): readonly OperationRecord[] {
+    return (this.#histories ?? this.#fleet.histories()).flatMap(({ records }) => records)
+  }
+
+  /** The time since the clients' start, as in their records. */
+  nowNs(): number {
+    return runNowNs(this.context) - this.#fleet.startRunNs
   }
 
   /**

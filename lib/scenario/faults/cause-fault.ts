@@ -29,18 +29,23 @@ export async function causeFault<Params, Plan extends FaultPlan, Effect extends 
       if (effect.changes.length > 0) context.healedAtMs = undefined
       return effect
     })
-    return { ...active, heal: () => heal(context, fault.name, active) }
+    return { ...active, heal: (options) => heal(context, fault.name, active, options) }
   })
 }
 
-async function heal(context: ScenarioContext, name: string, active: ActiveFault): Promise<void> {
+async function heal(
+  context: ScenarioContext,
+  name: string,
+  active: ActiveFault,
+  options: Parameters<ActiveFault['heal']>[0],
+): Promise<void> {
   const { subject } = active.plan
   const { run, seams, waiting } = context
   await run.timeline.span('heal', { subject, text: name }, async () => {
     await seams.whileClosed(context, waiting)
     await seeStillWaiting(context, active)
     context.healedAtMs = performance.now()
-    await seams.heal(() => active.heal())
+    await seams.heal(() => active.heal(options))
   })
 }
 

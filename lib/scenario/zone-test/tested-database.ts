@@ -14,6 +14,12 @@ export interface DatabaseReview {
   readonly doubts?: readonly string[]
 }
 
+/** A cause that the servers give while a zone is dark. */
+export interface Diagnosis extends Cause {
+  /** Nothing but the zone's return can end it, so the trial need not wait for its limit. */
+  readonly isFinal?: true
+}
+
 /** What the test of each zone needs of a database. Nothing here may improve the deployment. */
 export interface TestedDatabase {
   /** Whether it spreads keys over its pods, so that clients must write many keys at once. */
@@ -24,5 +30,5 @@ export interface TestedDatabase {
   /** While the zone is dark: the user's own data that can't be served until the zone is back. */
   unavailableData?(context: ScenarioContext, zone: string): Promise<readonly Cause[]>
   /** While the zone is dark and clients are not served: what the other servers give as the cause. */
-  diagnose?(context: ScenarioContext, zone: string): Promise<readonly Cause[]>
+  diagnose?(context: ScenarioContext, zone: string): Promise<readonly Diagnosis[]>
 }

@@ -9,16 +9,19 @@ import { connectionWith } from '../connections.ts'
 import { readRoles } from '../database.ts'
 import { postgresqlFacts } from '../facts.ts'
 
-const rowDropped = (name: string, id: string): Defect => ({
+const LOST_IN_TRIAL = /^1 of [\d,]+ acknowledged writes was lost/
+
+const rowDropped = (name: string, id: string, reason = /1 id lost of/): Defect => ({
   name,
   defect: 'A row that was acknowledged to a client is gone.',
   seams: { beforeLastReads: dropAcknowledgedRow },
-  red: { id, errorClass: 'DataLossError', reason: /1 id lost of/ },
+  red: { id, errorClass: 'DataLossError', reason },
 })
 
 /** Defects for the scenarios of PostgreSQL. */
 export const POSTGRESQL_DEFECTS: readonly Defect[] = [
-  rowDropped('row-dropped-after-failover', 'postgresql/zone-outage/writes'),
+  rowDropped('row-dropped-after-failover', 'postgresql/zone-outage/writes', LOST_IN_TRIAL),
+  rowDropped('row-dropped-in-zone-test', 'postgresql-sync/each-zone/outage-1', LOST_IN_TRIAL),
   {
     name: 'isolated-primary-goes-on',
     defect: 'A primary that reaches nobody goes on, because its isolation check is off.',

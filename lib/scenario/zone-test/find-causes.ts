@@ -1,0 +1,22 @@
+import type { Cause, Risk } from '../../model/risk.ts'
+import type { TrialVerdict } from './judge-trial.ts'
+import type { TrialCourse } from './run-trial.ts'
+
+/**
+ * Why a trial failed, the cause of lost data first. For an outage, what was seen while the zone was
+ * dark counts more than the risks that were known before.
+ */
+export function findCauses(
+  zone: string,
+  { data, service }: Pick<TrialVerdict, 'data' | 'service'>,
+  { unavailable, diagnoses }: Pick<TrialCourse, 'unavailable' | 'diagnoses'>,
+  risks: readonly Risk[],
+): Cause[] {
+  const foreseen = (effect: Risk['effect']): Risk[] =>
+    risks.filter((risk) => risk.effect === effect && (risk.zones?.includes(zone) ?? true))
+  const seen = [...unavailable, ...diagnoses]
+  return [
+    ...(data.wrong.length > 0 ? foreseen('data-loss') : []),
+    ...(service.wrong.length === 0 ? [] : seen.length > 0 ? seen : foreseen('outage')),
+  ].map(({ id, reason, fix }) => ({ id, reason, fix }))
+}

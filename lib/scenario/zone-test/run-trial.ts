@@ -1,0 +1,180 @@
+import type { ServiceWindow } from '../../checkers/interruption.ts'
+import { InconclusiveError } from '../../model/errors.ts'
+import type { Cause } from '../../model/risk.ts'
+import type { ZoneTrial } from '../../model/zone-trial.ts'
+import { formatDuration } from '../../report/text.ts'
+import type { Diagnosis } from './tested-database.ts'
+import type { Service, TrialHistory } from './trial-history.ts'
+
+/** One fault in one zone, and what the database may do about it. */
+export interface TrialPlan extends Pick<ZoneTrial, 'zone' | 'fault' | 'limitMs'> {
+  /** The zones whose clients must be served. */
+  readonly others: readonly string[]
+  readonly hasOneWriter: boolean
+  /** Acknowledged writes of this age may be lost; 0: none. */
+  readonly rpoMs: number
+  /** The zone stays dark for at least this long, unless the database has failed already. */
+  readonly holdMs: number
+}
+
+/** The cluster and its running clients. Times count from the clients' start. */
+export interface TrialWorld {
+  nowNs(): number
+  sleep(ms: number): Promise<void>
+  history(): TrialHistory
+  story(text: string): void
+  /** Returns when the fault was seen to act. */
+  inject(): Promise<{
+    /** Brings the zone back. Returns why the database isn't whole again, if it waited in vain. */
+    heal(hasFailed: boolean): Promise<string | undefined>
+  }>
+  unavailableData(): Promise<readonly Cause[]>
+  diagnose(): Promise<readonly Diagnosis[]>
+  lostServices(): Promise<readonly string[]>
+  /** Ends the load and reads every set once more. */
+  stop(): Promise<void>
+}
+
+/** What a trial saw besides the history. */
+export interface TrialCourse {
+  readonly dark: ServiceWindow
+  readonly unavailable: readonly Cause[]
+  readonly diagnoses: readonly Diagnosis[]
+  readonly lostServices: readonly string[]
+  /** From the heal to the end of the load; absent if the trial didn't get there. */
+  readonly after?: ServiceWindow
+  readonly stoppedNs?: number
+  readonly notRejoined?: string
+  /** What ended the trial during or after the heal. A failure before it still counts. */
+  readonly error?: unknown
+}
+
+/** Longer than the clients need to read every set once. */
+const STEADY_NS = 20e9
+/** Enough before the fault and after the heal, when the servers have said that all is well. */
+const CALM_NS = 5e9
+/** No operation takes longer, including its way to us. */
+const REPORTED_WITHIN_NS = 20e9
+/** Faults end by themselves after 20 minutes. */
+const MAX_DARK_NS = 17 * 60e9
+const MAX_WARM_UP_MS = 120_000
+const SERVED_WITHIN_MS = 60_000
+/** After a failure, only the count of lost writes is worth a wait. */
+const AFTER_FAILURE_MS = 20_000
+const DIAGNOSE_EVERY_NS = 10e9
+const STORY_EVERY_NS = 45e9
+
+/**
+ * Takes a zone away until the clients of the others are served steadily or the limit is over. Then
+ * brings it back. `judgeTrial` gives the verdict.
+ *
+ * @throws InconclusiveError if the clients aren't served before the fault
+ */
+export async function runTrial(world: TrialWorld, plan: TrialPlan): Promise<TrialCourse> {
+  await warmUp(world, plan)
+  const fromNs = world.nowNs()
+  const fault = await world.inject()
+  const { hasFailed, ...seen } = await watchDarkZone(world, plan, fromNs)
+  const course = { ...seen, lostServices: await world.lostServices() }
+  try {
+    const notRejoined = await fault.heal(hasFailed)
+    const waitMs = hasFailed ? AFTER_FAILURE_MS : plan.limitMs
+    const { untilNs } = await untilCalm(world, plan.others, waitMs)
+    const stoppedNs = world.nowNs()
+    await world.stop()
+    const after = { fromNs: course.dark.untilNs, untilNs, steadyNs: CALM_NS }
+    return { ...course, after, stoppedNs, ...(notRejoined === undefined ? {} : { notRejoined }) }
+  } catch (error) {
+    return { ...course, error }
+  }
+}
+
+/** Writes for longer than the goal `rpo`. Otherwise even the loss of everything would meet it. */
+async function warmUp(world: TrialWorld, { zone, others, rpoMs }: TrialPlan): Promise<void> {
+  const zones = [zone, ...others]
+  const { isCalm } = await untilCalm(world, zones, SERVED_WITHIN_MS)
+  if (isCalm) return world.sleep(Math.min(rpoMs, MAX_WARM_UP_MS))
+  const failures = world.history().records.filter(({ outcome }) => outcome !== 'ok')
+  const [commonest] = [...Map.groupBy(failures, ({ error }) => error)].toSorted(
+    ([, a], [, b]) => b.length - a.length,
+  )
+  throw new InconclusiveError(
+    `The clients were not served steadily even before the fault. Their most common error was ${commonest?.[0] ?? 'a stale read'}.`,
+    { hint: 'If they use the wrong address, set writesTo and readsFrom in zonefall.config.ts.' },
+  )
+}
+
+async function untilCalm(
+  world: TrialWorld,
+  zones: readonly string[],
+  withinMs: number,
+): Promise<{ isCalm: boolean; untilNs: number }> {
+  const fromNs = Math.max(0, world.nowNs())
+  for (;;) {
+    const { service, window } = await look(world, zones, { fromNs, steadyNs: CALM_NS })
+    const { untilNs } = window
+    const isCalm = isSteady(service, window)
+    if (isCalm || untilNs - fromNs > withinMs * 1e6 + 2 * CALM_NS) return { isCalm, untilNs }
+  }
+}
+
+async function watchDarkZone(
+  world: TrialWorld,
+  { zone, others, limitMs, holdMs }: TrialPlan,
+  fromNs: number,
+): Promise<Pick<TrialCourse, 'dark' | 'unavailable' | 'diagnoses'> & { hasFailed: boolean }> {
+  // Answers from before the fault was seen to act prove nothing.
+  const seenNs = world.nowNs()
+  const earliestNs = Math.max(seenNs + STEADY_NS, fromNs + holdMs * 1e6)
+  const latestNs = Math.min(earliestNs + limitMs * 1e6 + STEADY_NS, fromNs + MAX_DARK_NS)
+  const unavailable = await world.unavailableData()
+  let [diagnosedNs, storyNs] = [seenNs, seenNs]
+  for (;;) {
+    const { history, service, window } = await look(world, others, { fromNs, steadyNs: STEADY_NS })
+    const { writes, reads } = service
+    const { untilNs } = window
+    const end = { dark: window, unavailable, diagnoses: [], hasFailed: true }
+    if (unavailable.length > 0) return end
+    if (Math.max(writes.stoppedMs, reads.stoppedMs) > limitMs || untilNs > latestNs) {
+      return { ...end, diagnoses: await world.diagnose() }
+    }
+    const last = { fromNs: untilNs - STEADY_NS, untilNs }
+    const isServed = isSteady(service, window) && history.missing(others, last).unreadSets === 0
+    if (isServed && untilNs >= earliestNs) return { ...end, hasFailed: false }
+    const isWritten = history.acknowledged.some((write) => write.dueNs > last.fromNs)
+    if (!isWritten && untilNs - diagnosedNs > DIAGNOSE_EVERY_NS) {
+      const diagnoses = await world.diagnose()
+      if (diagnoses.some(({ isFinal }) => isFinal)) return { ...end, diagnoses }
+      diagnosedNs = world.nowNs()
+    }
+    if (untilNs - storyNs > STORY_EVERY_NS) {
+      const state = isServed ? 'Clients are served.' : isWritten ? NOT_STEADY : 'Writes still fail.'
+      world.story(`${zone} has been away for ${formatDuration((untilNs - fromNs) / 1e6)}. ${state}`)
+      storyNs = untilNs
+    }
+  }
+}
+
+const NOT_STEADY = 'Clients get answers, but not steadily yet.'
+
+/** Pauses, and then measures the service up to the last moment that the clients have reported. */
+async function look(
+  world: TrialWorld,
+  zones: readonly string[],
+  since: Omit<ServiceWindow, 'untilNs'>,
+): Promise<{ history: TrialHistory; service: Service; window: ServiceWindow }> {
+  // A look costs more as the history grows.
+  await world.sleep(Math.max(1000, (world.nowNs() - since.fromNs) / 1e6 / 50))
+  const nowNs = world.nowNs()
+  const history = world.history()
+  const window = { ...since, untilNs: history.settledNs(zones, nowNs - REPORTED_WITHIN_NS, nowNs) }
+  return { history, service: history.service(zones, window), window }
+}
+
+function isSteady(
+  { writes, reads, unrecorded }: Service,
+  { untilNs, steadyNs }: ServiceWindow,
+): boolean {
+  const isRecorded = unrecorded.every(({ dueNs }) => dueNs < untilNs - steadyNs)
+  return isRecorded && writes.resumed && reads.resumed
+}

@@ -1,0 +1,179 @@
+import { describe, expect, test } from 'vitest'
+import { DEFAULT_RTO_MS } from '../../model/zone-trial.ts'
+import { findCauses } from './find-causes.ts'
+import { judgeTrial } from './judge-trial.ts'
+import { runTrial, type TrialPlan } from './run-trial.ts'
+import { type Model, modelWorld } from './testing/model-world.ts'
+
+async function trial(model: Model, given: Partial<TrialPlan> = {}) {
+  const plan: TrialPlan = {
+    zone: 'a',
+    others: ['b', 'c'],
+    fault: 'zone-outage',
+    hasOneWriter: true,
+    limitMs: DEFAULT_RTO_MS,
+    rpoMs: 0,
+    holdMs: 0,
+    ...given,
+  }
+  const world = modelWorld(model)
+  const course = await runTrial(world, plan)
+  const history = world.history()
+  const verdict = judgeTrial({ plan, course, history, clockUncertaintyNs: 5e6, doubts: [] })
+  return { ...verdict.row, verdict, course, first: verdict.row.problems[0] }
+}
+
+const noWrites: Model['serves'] = ({ kind }, { isDark }) => !(isDark && kind === 'insert')
+const losesAllEarlier: Model['shows'] = (row, _, { since }) => since < 0 || row.since > 0
+const quick = { limitMs: 60_000 }
+const cause = { id: 'majority-in-one-zone', reason: 'No majority.', fix: 'Spread the pods.' }
+
+describe('survives', () => {
+  test.each([
+    [85, {}],
+    [10, {}],
+    [40, { limitMs: 120_000 }],
+    [160, { limitMs: 200_000 }],
+  ])('a failover of %i s with the goals %j', async (failover, goals) => {
+    const { survived, writes, reads, loss, darkMs } = await trial({ failover }, goals)
+
+    expect([survived, reads?.stoppedMs, loss?.lost]).toEqual([true, 0, 0])
+    expect(writes?.stoppedMs).toBeCloseTo(failover * 1000, -3)
+    expect(darkMs).toBeGreaterThan((Math.max(52, failover) + 19) * 1000)
+  })
+
+  test('a loss that the goal allows', async () => {
+    const shows: Model['shows'] = (row, _, { since }) =>
+      since < 0 || row.since > 0 || row.since < -2
+    const { survived, loss } = await trial({ shows }, { rpoMs: 10_000 })
+
+    expect([survived, loss?.lost]).toEqual([true, 81])
+  })
+
+  test('a second short stop during a hold adds only its own length', async () => {
+    const serves: Model['serves'] = (_, { since }) => since < 100 || since > 103
+    const { survived, writes, darkMs } = await trial({ serves }, { ...quick, holdMs: 130_000 })
+
+    expect(survived).toBe(true)
+    expect(writes?.stoppedMs).toBeCloseTo(13_000, -3)
+    expect(darkMs).toBeGreaterThanOrEqual(130_000)
+  })
+})
+
+describe('does not survive', () => {
+  test.each<[string, Model, RegExp]>([
+    ['no write in the dark', { serves: noWrites }, /^Writes stopped for at least 6/],
+    ['the same, and the fault lands late', { serves: noWrites, lands: 2 }, /^Writes stopped/],
+    ['no answer in the dark', { serves: (_, { isDark }) => !isDark }, /^Writes stopped/],
+    [
+      'a trickle of writes',
+      {
+        serves: ({ kind, index }, { since }) => since < 0 || kind !== 'insert' || index % 20 === 0,
+      },
+      /^Writes were unreliable .* 96 % failed/,
+    ],
+    [
+      'writes that stop for good after the failover',
+      { serves: ({ kind }, { since }) => since < 45 || kind !== 'insert' },
+      /^Writes stopped/,
+    ],
+    [
+      'writes that stop when the zone is back',
+      { serves: ({ kind }, { since, isDark }) => since < 0 || isDark || kind !== 'insert' },
+      /^When a came back, writes stopped/,
+    ],
+    [
+      'one key without a quorum',
+      { failover: 0, serves: ({ key }, { isDark }) => !isDark || key !== 'set-7' },
+      /^Writes were unreliable/,
+    ],
+    [
+      'replicas that answer with nothing',
+      { shows: (_, { latest }, { isDark }) => !isDark || latest === true },
+      /^Reads (stopped|were unreliable)/,
+    ],
+    ['a failover that is slower than the goal', { failover: 85 }, /limit: 60 s/],
+    ['an old primary that goes on', { oldPrimaryGoesOn: true }, /^Two servers took writes/],
+  ])('%s', async (_, model, problem) => {
+    const { survived, first } = await trial(model, quick)
+
+    expect(survived).toBe(false)
+    expect(first).toMatch(problem)
+  })
+
+  test.each([{ rpoMs: 10_000 }, { rpoMs: 1000 }, quick])(
+    'the loss of all earlier writes comes first, with the goals %j',
+    async (goals) => {
+      const { survived, first } = await trial({ failover: 85, shows: losesAllEarlier }, goals)
+
+      expect(survived).toBe(false)
+      expect(first).toMatch(/^\d+ of [\d,]+ acknowledged writes were lost/)
+    },
+  )
+
+  test('writes that only the return of the zone brings back', async () => {
+    const shows: Model['shows'] = (row, _, { isDark }) => !isDark || row.since > 0
+    const { survived, first } = await trial({ shows }, { rpoMs: 1000 })
+
+    expect(survived).toBe(false)
+    expect(first).toContain('were missing until a was back')
+  })
+
+  test('a cause that nothing can end saves the wait for the limit, and is named', async () => {
+    const diagnoses = [{ ...cause, isFinal: true as const }]
+    const { survived, darkMs, verdict, course } = await trial({ serves: noWrites, diagnoses })
+    const risk = { ...cause, id: 'other', severity: 'high', effect: 'outage' } as const
+
+    expect([survived, darkMs < 70_000]).toEqual([false, true])
+    expect(findCauses('a', verdict, course, [risk])).toEqual([cause])
+  })
+
+  test('the user’s own data has no service, although ours has', async () => {
+    const { survived, writes } = await trial({ failover: 0, unavailable: [cause] })
+
+    expect([survived, writes]).toEqual([false, undefined])
+  })
+
+  test('a failure counts although the heal fails too', async () => {
+    expect((await trial({ serves: noWrites, healFails: true }, quick)).survived).toBe(false)
+  })
+})
+
+describe('is unknown', () => {
+  test.each<[string, Model, Partial<TrialPlan>, string]>([
+    [
+      'a client of ours is dead for 8 s',
+      { isDead: ({ zone }, { since }) => zone === 'b' && since > 30 && since < 38 },
+      {},
+      'Our client in b left no record',
+    ],
+    [
+      'the client in a zone that is cut off is dead',
+      { isDead: ({ zone }, { isDark }) => zone === 'a' && isDark },
+      { fault: 'zone-partition' },
+      'Our client in a left no record',
+    ],
+    [
+      'the loss could not be counted',
+      { serves: ({ latest }, { since, isDark }) => since < 0 || isDark || !latest },
+      { rpoMs: 1000 },
+      'Not all writes could be looked for after the heal',
+    ],
+    [
+      'everything is lost, and the goal is longer than the run',
+      { shows: losesAllEarlier },
+      { rpoMs: 3_600_000 },
+      'may reach further back',
+    ],
+    ['the heal fails', { healFails: true }, {}, 'after the heal'],
+  ])('%s', async (_, model, plan, problem) => {
+    const { survived, first } = await trial(model, plan)
+
+    expect(survived).toBeNull()
+    expect(first).toContain(problem)
+  })
+
+  test('clients that are not served before the fault', async () => {
+    await expect(trial({ serves: () => false })).rejects.toThrow('most common error was timeout')
+  })
+})

@@ -1,0 +1,162 @@
+import { AvailabilityError, DataLossError, UnmetNeedError } from '../../model/errors.ts'
+import type { Risk } from '../../model/risk.ts'
+import { DEFAULT_RTO_MS, type ZoneTrial } from '../../model/zone-trial.ts'
+import type { Placement } from '../../probes/placement.ts'
+import { readRisks } from '../../probes/risks/read-risks.ts'
+import { concludeAll } from '../checks.ts'
+import { Clients } from '../clients/clients.ts'
+import type { ScenarioContext } from '../context.ts'
+import { byDanger } from './choose-zone.ts'
+import { findCauses } from './find-causes.ts'
+import { judgeTrial } from './judge-trial.ts'
+import { liveWorld } from './live-world.ts'
+import { runTrial, type TrialPlan } from './run-trial.ts'
+import type { DatabaseReview, TestedDatabase } from './tested-database.ts'
+
+export interface SurviveOptions {
+  /** Default: `zone-outage`. The scenario must declare it. */
+  readonly fault?: ZoneTrial['fault']
+  /** How long reads or writes may stop; default 150 s. The goal `rto` replaces it. */
+  readonly limitMs?: number
+}
+
+/** The database as it is before a fault. */
+interface Outlook extends DatabaseReview {
+  readonly members: readonly Placement[]
+}
+
+/** One client reads this many sets in 15 s. If replicas may lag, it reads each set twice. */
+const SETS = { sharded: 96, whole: 48 } as const
+
+const SHORT_TIMERS =
+  'With --timers short, Kubernetes noticed the loss and moved pods sooner than it does on EKS.'
+
+/** The fixture `database`: the same test of a zone's loss for every database. */
+export class ZoneTestFixture {
+  readonly context: ScenarioContext
+  readonly #database: TestedDatabase
+  #outlook: Promise<Outlook> | undefined
+
+  constructor(context: ScenarioContext, database: TestedDatabase) {
+    this.context = context
+    this.#database = database
+  }
+
+  /** The zone of the only pod that takes writes; undefined if several pods do. */
+  async primaryZone(): Promise<string | undefined> {
+    const { members, primary } = await this.#look()
+    return members.find(({ pod }) => pod === primary)?.zone
+  }
+
+  /** The target's zones, the most dangerous one first. */
+  async zonesByDanger({ hasFailedOver = false } = {}): Promise<string[]> {
+    const { members, risks } = await this.#look()
+    const podZones = members.flatMap(({ zone }) => zone ?? [])
+    const primaryZone = await this.primaryZone()
+    return byDanger(this.#zones, { podZones, primaryZone, hasFailedOver, risks })
+  }
+
+  /**
+   * Takes a zone away while clients read and write, and checks that the database survives
+   * (docs/verdict.md). A scenario can do this once.
+   */
+  async survive(zone: string, options: SurviveOptions = {}): Promise<void> {
+    const { context } = this
+    const { run, control } = context
+    const { members, primary, risks, conditions, doubts = [] } = await this.#look()
+    const plan = this.#plan(zone, options, primary !== undefined)
+    const pods = members.filter((member) => member.zone === zone).map(({ pod }) => pod)
+    const { addresses, ...prepared } = await this.#database.prepareClients(context)
+    const sets = this.#database.isSharded && prepared.latestShare === 0 ? SETS.sharded : SETS.whole
+    const clients = await Clients.prepare(context, { sets }, () => Promise.resolve(prepared))
+    await clients.start()
+    const world = await liveWorld(clients, this.#database, plan)
+    const named = pods.map((pod) => (pod === primary ? `${pod} (the primary)` : pod)).join(', ')
+    world.story(
+      `${zone} has ${named || 'no pod of the database'}. Clients write to ${addresses.writes}.`,
+    )
+
+    const course = await runTrial(world, plan)
+
+    const { lostServices, notRejoined, error } = course
+    const verdict = judgeTrial({
+      plan,
+      course,
+      history: world.history(),
+      clockUncertaintyNs: error === undefined ? clients.clockUncertaintyNs : Infinity,
+      doubts: [...(error === undefined ? lostClients(clients) : [messageOf(error)]), ...doubts],
+    })
+    const causes = findCauses(zone, verdict, course, risks)
+    control.zoneTest({
+      trial: {
+        zone,
+        fault: plan.fault,
+        pods,
+        ...(primary !== undefined && pods.includes(primary) ? { primary } : {}),
+        ...verdict.row,
+        causes,
+        limitMs: plan.limitMs,
+        lostServices,
+        ...(notRejoined === undefined ? {} : { notRejoined }),
+      },
+      zones: [...new Set([...this.#zones, ...members.flatMap((member) => member.zone ?? [])])],
+      addresses,
+      conditions: [...conditions, ...(run.options.timers === 'short' ? [SHORT_TIMERS] : [])],
+      risks,
+    })
+    if (error !== undefined && verdict.row.survived !== false) throw error
+    const advice = causes.map(({ reason, fix }) => `${reason} ${fix}`).join('\n')
+    const hint = advice === '' ? {} : { hint: advice }
+    concludeAll(control, [
+      ['acknowledged writes are kept', DataLossError, { ...verdict.data, ...hint }],
+      ['clients are served', AvailabilityError, { ...verdict.service, ...hint }],
+    ])
+  }
+
+  get #zones(): string[] {
+    return this.context.run.target.zones.flatMap(({ name, nodes }) => (nodes[0] ? [name] : []))
+  }
+
+  #plan(zone: string, options: SurviveOptions, hasOneWriter: boolean): TrialPlan {
+    const { goals, holdMs = 0 } = this.context.run.options
+    const others = this.#zones.filter((name) => name !== zone)
+    if (others.length === 0) throw new UnmetNeedError('needs 2 zones with a usable node')
+    return {
+      zone,
+      others,
+      fault: options.fault ?? 'zone-outage',
+      limitMs: goals?.rtoMs ?? options.limitMs ?? DEFAULT_RTO_MS,
+      rpoMs: goals?.rpoMs ?? 0,
+      holdMs,
+      hasOneWriter,
+    }
+  }
+
+  #look(): Promise<Outlook> {
+    this.#outlook ??= lookAt(this.context, this.#database)
+    return this.#outlook
+  }
+}
+
+async function lookAt(context: ScenarioContext, database: TestedDatabase): Promise<Outlook> {
+  const deployment = await context.deployment()
+  const members = await deployment.placements()
+  const review = await database.review(context)
+  const ofObjects = await readRisks(context.run.cluster, {
+    namespace: deployment.workload.namespace,
+    pods: members.map(({ pod }) => pod),
+  })
+  const isNew = ({ id }: Risk): boolean => !review.risks.some((risk) => risk.id === id)
+  return { ...review, members, risks: [...review.risks, ...ofObjects.filter(isNew)] }
+}
+
+/** The client in the lost zone knows the writes that were most at risk. */
+function lostClients({ histories }: Clients): string[] {
+  return histories
+    .filter(({ isLost }) => isLost)
+    .map(({ zone }) => `Our client in ${zone} did not come back, so its last writes are not known.`)
+}
+
+function messageOf(error: unknown): string {
+  return error instanceof Error ? error.message : String(error)
+}
