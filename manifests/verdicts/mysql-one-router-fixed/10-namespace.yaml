@@ -1,0 +1,1 @@
+../../mysql-group/10-namespace.yaml

@@ -1,0 +1,1 @@
+../../mysql-group/40-services.yaml

@@ -1,0 +1,1 @@
+../../mysql-group/20-storageclass.yaml

@@ -1,0 +1,1 @@
+../../mysql-group/50-statefulset.yaml

@@ -1,0 +1,1 @@
+../../mysql-group/30-configmap.yaml

@@ -1,0 +1,1 @@
+../../postgresql-sync/20-cluster.yaml

@@ -1,0 +1,1 @@
+../../postgresql/10-storageclass.yaml
