@@ -9,16 +9,19 @@ const idsOf = (params: Partial<Params>) =>
 
 describe('manifests alone choose the test of the loss of a zone', () => {
   test.for([
-    ['cassandra', 'cassandra/zone-outage/quorum'],
-    ['mysql', 'mysql/zone-outage/writes'],
-  ] as const)('%s: %s', ([setup, id]) => {
+    ['cassandra', ['outage-1', 'outage-2', 'outage-3']],
+    ['mysql', ['outage-1', 'partition', 'outage-2']],
+    ['postgresql-sync', ['partition', 'outage-1', 'outage-2']],
+  ] as const)('%s: %s', ([setup, first]) => {
     const choice = chooseScenarios(known, { filters: [], manifests: { [setup]: '/db' } })
-    expect(choice.selected.map((info) => info.id)).toEqual([id])
+    expect(choice.selected.slice(0, 3).map((info) => info.id)).toEqual(
+      first.map((name) => `${setup}/each-zone/${name}`),
+    )
     expect(choice.asksZoneLoss).toBe(true)
   })
 
   test('a setup without such a scenario is refused, and the hint names others', () => {
-    expect(() => idsOf({ manifests: { 'mysql-semisync': '/db' } })).toThrow(
+    expect(() => idsOf({ manifests: { 'cassandra-migrated': '/db' } })).toThrow(
       expect.objectContaining({ hint: expect.stringContaining('mysql=PATH') }),
     )
   })
