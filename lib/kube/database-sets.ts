@@ -3,6 +3,10 @@ import type { ManifestObject } from './manifests.ts'
 import { textsIn } from './without-nulls.ts'
 import { type Container, type FoundService, type FoundSet, isSubset } from './workload-schema.ts'
 
+/** Images that pass a database's protocol on. The name of the registry doesn't count. */
+export const PROXY_IMAGE =
+  /(?:router|proxysql|haproxy|maxscale|pgbouncer|pgcat|pgpool|odyssey)[^/]*$/
+
 /** The StatefulSets of one database. */
 export interface DatabaseSets {
   readonly sets: readonly FoundSet[]
@@ -24,7 +28,9 @@ export function chooseSets(
   configs: readonly ManifestObject[] = [],
 ): DatabaseSets {
   const declaring = all.filter(({ spec: { template } }) =>
-    template.spec.containers.some((container) => declares(container, databasePort)),
+    template.spec.containers.some(
+      (container) => declares(container, databasePort) && !PROXY_IMAGE.test(container.image ?? ''),
+    ),
   )
   const sets = declaring.length === 0 ? all : declaring
   const primary = sets.find((set) => {

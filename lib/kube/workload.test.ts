@@ -183,3 +183,23 @@ test('names all StatefulSets where one alone will do', () => {
     'MySQL needs a single StatefulSet, but the manifests have 3: ring-r1, ring-r2, ring-r3.',
   )
 })
+
+test('the StatefulSet of a proxy with the same port is not the database', () => {
+  const proxy = parseManifests(
+    `
+apiVersion: apps/v1
+kind: StatefulSet
+metadata: { name: proxy }
+spec:
+  serviceName: proxy
+  selector: { matchLabels: { part: proxy } }
+  template:
+    metadata: { labels: { part: proxy } }
+    spec: { containers: [{ name: proxy, image: haproxy, ports: [{ containerPort: 9042 }] }] }
+`,
+    'proxy.yaml',
+  )
+  expect(findWorkload([...proxy, ...manifests({})], 9042).sets).toMatchObject([
+    { statefulSet: 'ring' },
+  ])
+})

@@ -49,7 +49,7 @@ export function replicaRisks(
       severity: 'high',
       zones: [primary.zone],
       effect: 'outage',
-      reason: `Only ${primary.pod} takes writes. The servers are no group, so no replica takes over unless another tool promotes it.`,
+      reason: `Only ${primary.pod} takes writes. The servers are no group, so another tool must promote a replica and lead the clients to it.`,
       fix: MYSQL_FAILOVER_FIX,
     },
   ]

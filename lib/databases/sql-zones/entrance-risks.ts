@@ -35,5 +35,21 @@ export function entranceRisks(
       fix: pinnedServiceFix(pinned.service),
     })
   }
+  const readZones = reads ? zonesOf(podsBehind(reads)) : []
+  if (
+    reads?.leadsTo === 'servers' &&
+    !reads.isPinned &&
+    reads !== writes &&
+    readZones.length === 1
+  ) {
+    risks.push({
+      id: 'reads-in-one-zone',
+      severity: 'high',
+      zones: readZones,
+      effect: 'outage',
+      reason: `Clients read through ${reads.service}, which has servers only in ${readZones.join()}.`,
+      fix: `Add a replica in another zone, or let ${reads.service} select the primary too.`,
+    })
+  }
   return risks
 }

@@ -1,4 +1,5 @@
 import type { V1Pod, V1Service, V1ServicePort } from '@kubernetes/client-node'
+import { PROXY_IMAGE } from '../../kube/database-sets.ts'
 import { isSubset } from '../../kube/workload-schema.ts'
 
 /** A port of a Service, and what is behind it. */
@@ -31,7 +32,6 @@ export interface Surroundings {
 /** The defaults of MySQL Router, ProxySQL, MaxScale and PgBouncer. */
 const PROXY_PORTS = new Set([6446, 6447, 6450, 6033, 4006, 4008, 6432])
 const READ_PORTS = new Set([6447, 4008])
-const PROXY_IMAGE = /router|proxysql|haproxy|maxscale|pgbouncer|pgcat|pgpool|odyssey/
 const PROXY_NAME = /router|proxy|pooler|bouncer/
 const SQL_NAME = /^(?:tcp-)?(?:mysql|postgres|postgresql|pgsql|sql|db)$/
 /** Web pages, metrics, administration, caches, and MySQL's other protocols. */

@@ -34,3 +34,17 @@ test('operations that waited for a connection reach a server that is slow to con
   expect(answers.slice(0, 10)).not.toContainEqual(expect.objectContaining({ outcome: 'ok' }))
   expect(answers.at(-1)).toMatchObject({ outcome: 'ok' })
 })
+
+test.each([
+  ['full', 'ok'],
+  ['refused', 'fail'],
+])('an old connection that cannot be replaced (%s) gives %s', async (reason, outcome) => {
+  const old = { ...connection(), openedAtMs: -Infinity }
+  const left = [old, old, old, old]
+  const open = (): Promise<OperationConnection> =>
+    left.pop() ? Promise.resolve(old) : Promise.reject(new Error(reason))
+  const limits = { deadlineMs: 20_000, maxConnections: 4 }
+  const workers = new OperationWorkers({ open, isRefusal: () => false, fullCode: 'full' }, limits)
+  await workers.connect()
+  expect(await workers.run(() => Promise.resolve({ outcome: 'ok' }))).toMatchObject({ outcome })
+})

@@ -269,3 +269,37 @@ test('a bank is read with what its ledger says of each account', async () => {
     coordinator: 'server 101',
   })
 })
+
+function applicationOf(port: number, readPort: number, isProxied: boolean): MySqlOperationClient {
+  const hosts = { writesTo: '127.0.0.1', readsFrom: '127.0.0.1' }
+  const application = { readPort, isProxied }
+  const client = new MySqlOperationClient({ ...hosts, port, deadlineMs: 20_000, application })
+  open.push({ [Symbol.asyncDispose]: () => client.close() })
+  return client
+}
+
+test('an application reads, also at another port, while all its writes hang', async () => {
+  const [primary, replica] = [await serve(100), await serve(101)]
+  primary.reply = (statement) => ({ kind: statement === INSERTED ? 'silence' : 'ok' })
+  const client = applicationOf(primary.port, replica.port, false)
+  const writes = Array.from({ length: 12 }, () => client.run(insert('a')))
+  const read: PlannedOperation = { index: 0, kind: 'read-set', key: 'set-0', dueNs: 0 }
+  const reads = Promise.all([client.run({ ...read, latest: true }), client.run(read)])
+  expect(await Promise.race([reads, ...writes])).toMatchObject([
+    { outcome: 'ok', coordinator: 'server 100' },
+    { outcome: 'ok', coordinator: 'server 101' },
+  ])
+})
+
+test('behind a proxy, each write asks which server it has reached', async () => {
+  const server = await serve(100)
+  const client = applicationOf(server.port, server.port, true)
+  await client.connect()
+  expect(await client.run(insert('a'))).toEqual({ outcome: 'ok', coordinator: 'server 100' })
+  expect(server.received).toEqual(['START TRANSACTION', INSERTED, 'COMMIT'])
+  server.isReadOnly = true
+  expect(await client.run(insert('b'))).toEqual({
+    outcome: 'fail',
+    error: 'server 100 is read-only',
+  })
+})

@@ -20,7 +20,7 @@ const REFUSAL = /^(?:0A|22|23|25|28|3D|3F|40(?!003)|42|53|55)/
 const TOO_MANY_CONNECTIONS = '53300'
 
 /** Only an ERROR rolls back. After a PANIC, such as for a full disk, recovery may find the commit. */
-function isRefusal(code: string, error: unknown): boolean {
+export function isRefusal(code: string, error: unknown): boolean {
   return error instanceof DatabaseError && error.severity === 'ERROR' && REFUSAL.test(code)
 }
 

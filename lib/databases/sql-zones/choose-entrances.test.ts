@@ -1,0 +1,104 @@
+import type { V1Pod, V1Service, V1ServicePort } from '@kubernetes/client-node'
+import { expect, test } from 'vitest'
+import { chooseEntrances, type ChosenEntrances } from './choose-entrances.ts'
+import { entranceRisks } from './entrance-risks.ts'
+import { entrancesOf } from './entrances.ts'
+
+type Labels = Record<string, string>
+const POD_NAME = 'statefulset.kubernetes.io/pod-name'
+const servers = ['db-0', 'db-1', 'db-2']
+
+function pod(name: string, image: string, labels: Labels): V1Pod {
+  const ports = [{ name: 'second', containerPort: 6447 }]
+  return { metadata: { name, labels }, spec: { containers: [{ name, image, ports }] } }
+}
+
+function service(name: string, selector: Labels, ...given: (number | V1ServicePort)[]): V1Service {
+  const ports = given.map((port) => (typeof port === 'number' ? { port } : port))
+  return { metadata: { name }, spec: { selector, ports, clusterIP: name === 'db' ? 'None' : 'ip' } }
+}
+
+const pods = [
+  ...servers.map((name, i) =>
+    pod(name, 'mysql', { app: 'db', [POD_NAME]: name, role: i === 0 ? 'primary' : 'replica' }),
+  ),
+  ...['own', 'haproxy', 'mysqld-exporter'].map((app) => pod(`${app}-0`, app, { app })),
+]
+const [DB, OWN] = [{ app: 'db' }, { app: 'own' }]
+const router = service('front', OWN, 6446, { port: 3307, targetPort: 'second' }, 6448, 8443)
+const pinned = service('db-write', { [POD_NAME]: 'db-0' }, 3306)
+const following = service('main', { role: 'primary' }, 3306)
+const replicas = service('db-read', { role: 'replica' }, 3306)
+
+function choose(added: readonly V1Service[], settings = {}, writers = ['db-0']): ChosenEntrances {
+  const services = [service('db', DB, 3306), ...added]
+  const all = entrancesOf({ services, pods, servers, port: 3306 })
+  return chooseEntrances(all, { servers, writers }, settings)
+}
+
+test.each<[string, V1Service[], string?, string?]>([
+  ['only a headless Service', []],
+  ['MySQL Router', [following, replicas, router], 'front:6446', 'front:3307'],
+  ['ProxySQL', [service('proxysql', OWN, 6032, 6033)], 'proxysql:6033', 'proxysql:6033'],
+  ['an unknown proxy', [pinned, replicas, service('way', OWN, 3306)], 'way', 'db-read'],
+  ['a proxy beside each server', [service('side', DB, 6446)], 'side:6446', 'side:6446'],
+  [
+    'HAProxy',
+    [
+      service(
+        'lb',
+        { app: 'haproxy' },
+        { name: 'stats', port: 70 },
+        { name: 'read-only', port: 5000 },
+        5001,
+      ),
+    ],
+    'lb:5001',
+    'lb:5000',
+  ],
+  ['an exporter', [service('seen', { app: 'mysqld-exporter' }, { name: 'mysql', port: 9104 })]],
+  ['a Service for the primary', [pinned, following], 'main'],
+  ['a pinned Service', [pinned, replicas], 'db-write', 'db-read'],
+  ['a Service for each pod', servers.map((name) => service(name, { [POD_NAME]: name }, 3306))],
+])('chooses the addresses of an application with %s', (_what, services, ...[writes, reads]) => {
+  const chosen = choose(services)
+  expect([chosen.writes?.name, chosen.reads?.name]).toEqual([writes, reads])
+})
+
+test('does not go around a pinned Service whose pod is not the primary', () => {
+  expect(choose([pinned], {}, ['db-1']).writes?.name).toBe('db-write')
+})
+
+test('writes to any member of a multi-primary group', () => {
+  expect(choose([service('members', DB, 3306)], {}, servers).writes?.name).toBe('members')
+})
+
+test('obeys the settings, and names the other addresses', () => {
+  expect(choose([router, following], { writesTo: 'main', readsFrom: 'front' })).toMatchObject({
+    writes: { name: 'main' },
+    reads: { name: 'front:3307' },
+    untested: [{ name: 'front:6446' }],
+  })
+})
+
+test.each(['fornt', 'front:1'])('refuses the setting %s with the candidates', (writesTo) => {
+  expect(() => choose([router], { writesTo })).toThrow(
+    `writesTo names "${writesTo}", which is not among the Services. Choose one of db:3306, front:3307, front:6446.`,
+  )
+})
+
+const risksOf = (services: readonly V1Service[], zones: readonly string[]): unknown[] =>
+  entranceRisks(choose(services), () => zones.map((zone) => ({ pod: 'p', zone }))).map((risk) => [
+    risk.id,
+    risk.zones,
+  ])
+
+test('only an address that clients use makes its zone dangerous', () => {
+  expect(risksOf([router, pinned], ['a'])).toEqual([
+    ['proxy-in-one-zone', ['a']],
+    ['service-to-one-pod', undefined],
+  ])
+  expect(risksOf([pinned], ['a'])).toEqual([['service-to-one-pod', ['a']]])
+  expect(risksOf([replicas], ['b', 'b'])).toEqual([['reads-in-one-zone', ['b']]])
+  expect(risksOf([router], ['a', 'b'])).toEqual([])
+})
