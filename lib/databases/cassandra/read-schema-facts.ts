@@ -1,4 +1,5 @@
 import { checkableOptions } from './driver/aws-regions.ts'
+import { cqlString } from './driver/cql-text.ts'
 import type { PodSession } from './driver/pod-session.ts'
 import type { ScenarioContext } from '../../scenario/context.ts'
 
@@ -55,6 +56,5 @@ function onTheNextNodes(copies: number): string {
  * enough racks.
  */
 function onRacksOf(datacenter: string, copies: number): string {
-  const name = datacenter.replaceAll("'", "''")
-  return `{ 'class' : 'NetworkTopologyStrategy', '${name}' : ${copies} }`
+  return `{ 'class' : 'NetworkTopologyStrategy', ${cqlString(datacenter)} : ${copies} }`
 }

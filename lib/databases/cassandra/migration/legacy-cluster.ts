@@ -1,6 +1,7 @@
 import { createCipheriv, createHash } from 'node:crypto'
 import type { Ec2 } from '../../../aws/ec2.ts'
 import { parseStatus, type RingMember } from '../driver/nodetool.ts'
+import { cqlString } from '../driver/cql-text.ts'
 import { makeTables } from '../driver/make-tables.ts'
 import { PodSession } from '../driver/pod-session.ts'
 import { digestTable, type TableDigest } from '../driver/table-digest.ts'
@@ -310,7 +311,7 @@ export class LegacyCluster {
  * in it.
  */
 export const legacySchema = (keyspace: string, datacenter: string, copies: number): string[] => [
-  `CREATE KEYSPACE ${keyspace} WITH replication = {'class': 'NetworkTopologyStrategy', '${datacenter}': ${copies}}`,
+  `CREATE KEYSPACE ${keyspace} WITH replication = {'class': 'NetworkTopologyStrategy', ${cqlString(datacenter)}: ${copies}}`,
   // No replica may fetch missing rows from another while it is examined.
   `CREATE TABLE ${keyspace}.${LEGACY_TABLE.table} (id int PRIMARY KEY, body blob) WITH speculative_retry = 'NONE' AND read_repair_chance = 0 AND dclocal_read_repair_chance = 0`,
 ]

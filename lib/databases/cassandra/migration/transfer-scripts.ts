@@ -1,4 +1,5 @@
 import { InconclusiveError } from '../../../model/errors.ts'
+import { shellWord } from '../../../std/shell-word.ts'
 import { LEGACY_DATA } from './legacy-user-data.ts'
 
 /** Name of the snapshot that `nodetool` makes of the sample. */
@@ -37,15 +38,15 @@ export function stageTime(output: string, stage: string): number {
 
 /** Folder of a table's snapshot on the mounted volume, as a pattern for the shell. */
 const snapshotFolder = (root: string, { keyspace, table }: SampledTable): string =>
-  `${root}/data/${keyspace}/${table}-*/snapshots/${SNAPSHOT}`
+  `${shellWord(`${root}/data/${keyspace}/${table}`)}-*/snapshots/${SNAPSHOT}`
 
 /**
  * Runs on a legacy machine: makes a snapshot of the table and prints the size of its files in
  * bytes.
  */
 export const snapshotScript = (table: SampledTable): string => `${HEAD}
-nodetool flush ${table.keyspace} > /dev/null
-nodetool snapshot -t ${SNAPSHOT} ${table.keyspace} > /dev/null
+nodetool flush ${shellWord(table.keyspace)} > /dev/null
+nodetool snapshot -t ${SNAPSHOT} ${shellWord(table.keyspace)} > /dev/null
 cd ${snapshotFolder(LEGACY_DATA, table)}
 cat ./*-big-* | wc -c
 `
@@ -55,7 +56,7 @@ cat ./*-big-* | wc -c
  * target's keyspace and table. It makes hard links and copies nothing.
  */
 export const layOutScript = (root: string, from: SampledTable, into: string): string => `${HEAD}
-folder=${loadFolder(root, from, into)}
+folder=${shellWord(loadFolder(root, from, into))}
 mkdir -p "$folder"
 ln -f ${snapshotFolder(root, from)}/*-big-* "$folder"/
 `
@@ -68,7 +69,7 @@ export const loadFolder = (root: string, { table }: SampledTable, into: string):
 export const loadScript = (folder: string, nodes: readonly string[]): string => `${HEAD}
 log=$(mktemp)
 began=$(now_ms)
-if ! sstableloader -d ${nodes.join(',')} ${folder} > "$log" 2>&1; then
+if ! sstableloader -d ${shellWord(nodes.join(','))} ${shellWord(folder)} > "$log" 2>&1; then
   tr '\\r' '\\n' < "$log" | grep -vE '^[[:space:]]+(at|\\.\\.\\.) ' | tail -5 >&2
   exit 1
 fi
@@ -90,7 +91,7 @@ openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2 -su
   -addext subjectAltName=IP:${address} -keyout key.pem -out cert.pem 2> /dev/null
 cat > server.py << 'PYTHON'
 import functools, http.server, ssl
-files = functools.partial(http.server.SimpleHTTPRequestHandler, directory='${folder}')
+files = functools.partial(http.server.SimpleHTTPRequestHandler, directory=${JSON.stringify(folder)})
 server = http.server.ThreadingHTTPServer(('', ${HTTPS_PORT}), files)
 context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
 context.load_cert_chain('cert.pem', 'key.pem')
@@ -102,7 +103,7 @@ echo $! > pid
 for _ in $(seq 100); do
   if (exec 3<> /dev/tcp/${address}/${HTTPS_PORT}) 2> /dev/null; then
     cat cert.pem
-    ls ${folder}
+    ls ${shellWord(folder)}
     exit 0
   fi
   sleep 0.2
@@ -121,8 +122,8 @@ export const fetchScript = (
   files: readonly string[],
   folder: string,
 ): string => `${HEAD}
-mkdir -p ${folder}
-cd ${folder}
+mkdir -p ${shellWord(folder)}
+cd ${shellWord(folder)}
 cat > /tmp/legacy.pem << 'PEM'
 ${certificate.trim()}
 PEM
@@ -134,7 +135,7 @@ for name in sys.argv[1:]:
         shutil.copyfileobj(answer, file, 1 << 20)
 PYTHON
 began=$(now_ms)
-python3 /tmp/fetch.py ${files.join(' ')}
+python3 /tmp/fetch.py ${files.map((file) => shellWord(file)).join(' ')}
 sync
 took copy "$began"
 `
@@ -149,16 +150,16 @@ export const copyToVolumeScript = (
   into: string,
 ): string => `${HEAD}
 for _ in $(seq 100); do
-  if [ -b ${device} ]; then break; fi
+  if [ -b ${shellWord(device)} ]; then break; fi
   sleep 0.2
 done
 mount=/mnt/transfers
 began=$(now_ms)
-mkfs.ext4 -q ${device}
+mkfs.ext4 -q ${shellWord(device)}
 mkdir -p $mount
-mount ${device} $mount
+mount ${shellWord(device)} $mount
 took format "$began"
-folder=${loadFolder('$mount', from, into)}
+folder=$mount${shellWord(loadFolder('', from, into))}
 mkdir -p "$folder"
 began=$(now_ms)
 cp ${snapshotFolder(LEGACY_DATA, from)}/*-big-* "$folder"/
