@@ -18,8 +18,8 @@ import { anySession, sessionWith } from './sessions.ts'
 /** Cassandra's default, as all versions spell it. */
 const SPECULATIVE_RETRY = '99PERCENTILE'
 
-/** With any share above 0, the last reads ask for the latest state. All others keep the user's level. */
-const ONLY_LAST_READS = Number.MIN_VALUE
+/** At a weak level, this share of the reads asks all live replicas, to tell lost rows from late ones. */
+const LATEST_SHARE = 0.5
 
 export const cassandraZoneTest: TestedDatabase = {
   isSharded: true,
@@ -46,7 +46,7 @@ export const cassandraZoneTest: TestedDatabase = {
         consistency: weakest.level,
         ...clientDatacenters(ring, weakest),
       },
-      latestShare: readsSeeWrites(weakest) ? 0 : ONLY_LAST_READS,
+      latestShare: readsSeeWrites(weakest) ? 0 : LATEST_SHARE,
       addresses: { writes: name, reads: name },
     }
   },

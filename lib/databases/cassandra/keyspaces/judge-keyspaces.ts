@@ -2,6 +2,7 @@ import { PreflightError } from '../../../model/errors.ts'
 import type { ConsistencyLevel, ReplicationOptions } from '../../../model/cassandra-settings.ts'
 import { cqlReplication } from '../driver/cql-text.ts'
 import { REPLICATION_FACTOR } from '../facts.ts'
+import { readsSeeWrites } from './client-routing.ts'
 import {
   describeReplication,
   parseReplication,
@@ -88,6 +89,11 @@ export function judgeKeyspaces(facts: KeyspaceFacts): JudgedKeyspaces {
   }
   if (facts.consistency === undefined) {
     conditions.push(`If your applications don't use QUORUM, set databases.${setup}.consistency.`)
+  }
+  if (!readsSeeWrites(weakest)) {
+    conditions.push(
+      `Half of the reads asked all live replicas, to find lost writes. At ${level}, yours may resume sooner.`,
+    )
   }
   if (datacentersOf(ring).size > 1) {
     conditions.push(

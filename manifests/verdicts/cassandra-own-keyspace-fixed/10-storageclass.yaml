@@ -1,0 +1,1 @@
+../../cassandra/10-storageclass.yaml

@@ -1,0 +1,1 @@
+../../cassandra/20-service.yaml

@@ -1,0 +1,1 @@
+../../cassandra/30-statefulset.yaml
