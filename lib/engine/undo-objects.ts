@@ -1,30 +1,18 @@
-import type { KubernetesObject, V1Taint } from '@kubernetes/client-node'
+import type { KubernetesObject, V1Pod, V1Taint } from '@kubernetes/client-node'
 import { orAbsent } from '../kube/cluster.ts'
 import { changeTaints } from '../kube/node-state.ts'
+import { isPodOf, POD_OWNERS } from '../kube/owned-pods.ts'
 import { setReplicas } from '../kube/set-replicas.ts'
 import type { UndoOf } from '../model/journal.ts'
 import { deleteOneClaim } from './undo-claims.ts'
 import { deleteByUid, describeRemains, isOurs, untilGone, type UndoTools } from './undo-tools.ts'
 
-/**
- * Kinds that own pods. Their pods must be gone before the volumes that they mount are deleted.
- * `Cluster` is CloudNativePG's.
- */
-const OWNERS_OF_PODS = new Set([
-  'StatefulSet',
-  'Deployment',
-  'DaemonSet',
-  'ReplicaSet',
-  'Job',
-  'Cluster',
-])
-
-/** Deletes an object that a run made, by its UID. Waits until it is gone if the undo says so. */
+/** Deletes an object that a run made, by its UID. Waits until it and its pods are gone, if the undo says so. */
 export async function deleteObject(undo: UndoOf<'delete-object'>, tools: UndoTools): Promise<void> {
   if (undo.objectKind === 'PersistentVolumeClaim' && undo.namespace !== undefined) {
     return deleteOneClaim(undo, undo.namespace, tools)
   }
-  const { objects } = tools.cluster
+  const { objects, core } = tools.cluster
   const header = {
     apiVersion: undo.apiVersion,
     kind: undo.objectKind,
@@ -37,13 +25,36 @@ export async function deleteObject(undo: UndoOf<'delete-object'>, tools: UndoToo
   const found = await read()
   if (!found || !isOurs(found, tools)) return
   const uid = found.metadata?.uid
-  const policy = undo.awaitGone && OWNERS_OF_PODS.has(undo.objectKind) ? 'Foreground' : 'Background'
-  if (!(await deleteByUid(tools.cluster, header, uid, policy))) return
+  const pods = undo.awaitGone ? await podsOf(found, tools) : []
+  // Not in the foreground: an operator may make again what is deleted while its object still exists.
+  if (!(await deleteByUid(tools.cluster, header, uid, 'Background'))) return
   if (!undo.awaitGone) return
   await untilGone(`${undo.objectKind} ${undo.name}`, 'undoOne', tools.signal, async () => {
     const left = await read()
-    return left && left.metadata?.uid === uid ? describeRemains(left) : undefined
+    if (left) return left.metadata?.uid === uid ? describeRemains(left) : undefined
+    const [pod] = await podsOf(found, tools)
+    return pod && `its pod ${pod.metadata?.name ?? '?'} is ${describeRemains(pod)}`
   })
+  // Kubernetes deletes the claim of an ephemeral volume after its pod, but not a retained volume.
+  for (const { metadata, spec } of pods) {
+    for (const volume of spec?.volumes?.filter(({ ephemeral }) => ephemeral) ?? []) {
+      const { name: pod = '', namespace = '' } = metadata ?? {}
+      const name = `${pod}-${volume.name}`
+      await untilGone(`claim ${name}`, 'claimsGone', tools.signal, async () => {
+        const left = await orAbsent(core.readNamespacedPersistentVolumeClaim({ namespace, name }))
+        const isOfPod = left?.metadata?.ownerReferences?.[0]?.uid === metadata?.uid
+        return left && isOfPod ? describeRemains(left) : undefined
+      })
+      await deleteOneClaim({ ...undo, name }, namespace, { ...tools, uid })
+    }
+  }
+}
+
+async function podsOf(owner: KubernetesObject, { cluster }: UndoTools): Promise<V1Pod[]> {
+  const namespace = owner.metadata?.namespace
+  if (namespace === undefined || !POD_OWNERS.has(owner.kind ?? '')) return []
+  const { items } = await cluster.core.listNamespacedPod({ namespace })
+  return items.filter((pod) => isPodOf(pod, owner))
 }
 
 /**

@@ -68,8 +68,10 @@ export async function deleteByUid(
   policy: 'Foreground' | 'Background',
 ): Promise<boolean> {
   const preconditions = uid === undefined ? {} : { uid }
+  // With a body, the API server ignores the query. A Job would then orphan its pods, by default.
+  const body = { preconditions, propagationPolicy: policy }
   return unlessReplaced(
-    objects.delete(header, undefined, undefined, undefined, undefined, policy, { preconditions }),
+    objects.delete(header, undefined, undefined, undefined, undefined, undefined, body),
   )
 }
 

@@ -26,7 +26,16 @@ export interface ApplyOptions {
  * order.
  */
 const ORDER = ['Namespace', 'StorageClass', 'ServiceAccount', 'Secret', 'ConfigMap', 'Service']
-const WORKLOADS = ['Deployment', 'StatefulSet', 'DaemonSet', 'Job', 'CronJob']
+const WORKLOADS = [
+  'Deployment',
+  'StatefulSet',
+  'DaemonSet',
+  'ReplicaSet',
+  'ReplicationController',
+  'Job',
+  'CronJob',
+  'Pod',
+]
 
 /**
  * Creates objects in an order in which they find what they need. Each is noted in the journal

@@ -149,7 +149,9 @@ interface Mutable extends Labelled {
   parameters?: Record<string, string>
   globalDefault?: boolean
   spec?: ServiceSpec & {
-    template?: Labelled
+    template?: Labelled & { spec?: object }
+    jobTemplate?: Labelled & { spec?: { template?: Labelled } }
+    ttlSecondsAfterFinished?: number
     volumeClaimTemplates?: Labelled[]
     inheritedMetadata?: { labels?: Record<string, string> }
     persistentVolumeReclaimPolicy?: string
@@ -185,7 +187,15 @@ function own(
   if (kind === 'PersistentVolume' && spec) spec.persistentVolumeReclaimPolicy = 'Retain'
   addLabels(result, labels)
   if (kind === 'StorageClass') tagVolumes(result, labels)
-  if (spec?.template) addLabels(spec.template, { ...labels, ...podLabels })
+  // The run must see whether a Job has completed or failed.
+  if (kind === 'Job') delete spec?.ttlSecondsAfterFinished
+  // Without a template, its pods would get neither the labels nor the affinity of the run.
+  if (spec && kind === 'Pooler' && object.apiVersion?.startsWith('postgresql.cnpg.io/')) {
+    spec.template = { spec: { containers: [] }, ...spec.template }
+  }
+  if (spec?.jobTemplate) addLabels(spec.jobTemplate, labels)
+  const pod = kind === 'Pod' ? result : (spec?.jobTemplate?.spec ?? spec)?.template
+  if (pod) addLabels(pod, { ...labels, ...podLabels })
   for (const template of spec?.volumeClaimTemplates ?? []) addLabels(template, labels)
   if (spec && isCloudNativePgCluster(object)) {
     addLabels({ metadata: (spec.inheritedMetadata ??= {}) }, { ...labels, ...podLabels })

@@ -50,6 +50,7 @@ export const RUNNER_TOKEN = 'the-token-of-a-run'
 export async function startTestApiServer(
   admission?: object,
   clientAuthority?: string,
+  moreControllers: readonly string[] = [],
 ): Promise<TestApiServer> {
   const dir = await mkdtemp(join(tmpdir(), 'zonefall-api-'))
   const children: ChildProcess[] = []
@@ -121,7 +122,7 @@ export async function startTestApiServer(
     })
     start(await findBinary('kube-controller-manager'), [
       `--kubeconfig=${kubeconfig}`,
-      `--controllers=${CONTROLLERS}`,
+      `--controllers=${[CONTROLLERS, ...moreControllers].join(',')}`,
       '--leader-elect=false',
       `--secure-port=0`,
     ])
