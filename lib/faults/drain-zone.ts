@@ -7,6 +7,7 @@ import { budgetMs } from '../std/budgets.ts'
 import { poll, WaitTimeoutError } from '../std/poll.ts'
 import type { Fault, FaultContext, FaultEffect, FaultPlan } from './fault.ts'
 import { type KeptPod, keptPods, keptPodsBack } from './kept-pods.ts'
+import { podSetOf } from './pod-set-of.ts'
 import { cordonNodes, nodesAsBefore, type NodeToCordon, nodesToCordon } from './cordon-zone.ts'
 
 interface PodToEvict {
@@ -40,7 +41,7 @@ export interface Drained extends FaultEffect {
 }
 
 /**
- * Does to a zone what `kubectl drain` does, but only to pods of the run's namespace. It cordons the
+ * Does to a zone what `kubectl drain` does, but only to the pods that faults may pick. It cordons the
  * nodes and evicts the pods as their disruption budgets allow. Static pods and those of DaemonSets
  * stay.
  */
@@ -56,9 +57,11 @@ export const drainZone: Fault<DrainWish, DrainPlan, Drained> = {
   ],
   closesNodesBy: 'cordon',
   trial: ({ zones: [zone] }) => zone,
-  plan: async ({ cluster, namespace }, zone) => {
+  plan: async (view, zone) => {
+    const { cluster } = view
+    const { namespace, selector: labelSelector } = podSetOf(view)
     const nodes = await nodesToCordon(cluster, zone)
-    const { items } = await cluster.core.listNamespacedPod({ namespace })
+    const { items } = await cluster.core.listNamespacedPod({ namespace, labelSelector })
     const evictable = items.filter(
       (pod) => isEvictable(pod) && nodes.some(({ name }) => name === pod.spec?.nodeName),
     )
@@ -97,7 +100,9 @@ export const drainZone: Fault<DrainWish, DrainPlan, Drained> = {
       ),
     }
   },
-  observe: async ({ cluster, namespace }, { zone }, { evicted, refused }) => {
+  observe: async (context, { zone }, { evicted, refused }) => {
+    const { cluster } = context
+    const { namespace } = podSetOf(context)
     const left = await poll(
       { what: `${evicted.length} evicted pods of zone ${zone} to be gone`, budget: 'podGone' },
       async () => {
@@ -138,7 +143,8 @@ async function evict(
   { name, uid, node }: PodToEvict,
   giveUpMs: number,
 ): Promise<{ evicted: boolean; times: number; said: string | undefined }> {
-  const { cluster, namespace } = context
+  const { cluster } = context
+  const { namespace } = podSetOf(context)
   let times = 0
   let said: string | undefined
   try {

@@ -4,6 +4,7 @@ import { isPodReady } from '../kube/pod-state.ts'
 import type { BudgetName } from '../std/budgets.ts'
 import { until } from '../std/poll.ts'
 import type { FaultView } from './fault.ts'
+import { podSetOf } from './pod-set-of.ts'
 
 /** A pod that will be replaced under the same name, and the containers that it had. */
 export interface KeptPod {
@@ -11,14 +12,20 @@ export interface KeptPod {
   readonly containerIds: readonly string[]
 }
 
-/** The pods of StatefulSets: they come back under the same names. Other pods get new names. */
+/** Controllers whose pods get new names. */
+const RENAMING = new Set(['ReplicaSet', 'ReplicationController', 'DaemonSet', 'Job'])
+
+/** The pods that come back under the same names: a StatefulSet's, and an operator's with a claim. */
 export function keptPods(pods: readonly V1Pod[]): KeptPod[] {
   return pods.flatMap((pod) => {
-    const owners = pod.metadata?.ownerReferences ?? []
-    const name = pod.metadata?.name
-    return name !== undefined && owners.some(({ kind }) => kind === 'StatefulSet')
-      ? [{ name, containerIds: containerIdsOf(pod) }]
-      : []
+    const { name, ownerReferences: owners = [] } = pod.metadata ?? {}
+    const { volumes = [], restartPolicy = 'Always' } = pod.spec ?? {}
+    const isServer = restartPolicy === 'Always' && volumes.some((one) => one.persistentVolumeClaim)
+    const isKept = owners.some(
+      ({ kind, controller }) =>
+        kind === 'StatefulSet' || (isServer && controller === true && !RENAMING.has(kind)),
+    )
+    return name !== undefined && isKept ? [{ name, containerIds: containerIdsOf(pod) }] : []
   })
 }
 
@@ -27,14 +34,15 @@ export function keptPods(pods: readonly V1Pod[]): KeptPod[] {
  * is necessary, because the API server shows the old state until a lost node reports again.
  */
 export async function keptPodsBack(
-  { cluster, namespace }: Pick<FaultView, 'cluster' | 'namespace'>,
+  view: Pick<FaultView, 'cluster' | 'namespace' | 'pods'>,
   pods: readonly KeptPod[],
   budget: BudgetName = 'podReady',
 ): Promise<void> {
   if (pods.length === 0) return
+  const { namespace } = podSetOf(view)
   const names = pods.map(({ name }) => name)
   await until({ what: `pods ${names.join(', ')} to be Ready again`, budget }, async () => {
-    const { items } = await cluster.core.listNamespacedPod({ namespace })
+    const { items } = await view.cluster.core.listNamespacedPod({ namespace })
     const found = items.filter(({ metadata }) => names.includes(metadata?.name ?? ''))
     const old = pods.flatMap(({ name, containerIds }) => {
       const pod = found.find(({ metadata }) => metadata?.name === name)

@@ -11,7 +11,8 @@ import { InconclusiveError } from '../model/errors.ts'
 import { PodRecorder } from '../probes/scheduling.ts'
 import type { Adoption } from './deployment/adoption.ts'
 import type { Database } from './database.ts'
-import { Deployment } from './deployment/deployment.ts'
+import { deploy, reopen } from './deployment/deploy.ts'
+import type { Deployment } from './deployment/deployment.ts'
 import type { PodHandle } from './pods/pod-handle.ts'
 import type { Seams, SeamsOf } from './defects/seams.ts'
 import { takeLeftDeployment } from './deployment/left-deployment.ts'
@@ -80,7 +81,8 @@ export class ScenarioContext implements AsyncDisposable {
   get faultContext(): FaultContext {
     const { run } = this
     this.#aws ??= run.target.aws === undefined ? undefined : new Aws(run.target.aws)
-    return faultContextOf(run, run.target.namespace, this.#aws)
+    const pods = this.state.deployment?.podSet
+    return { ...faultContextOf(run, run.target.namespace, this.#aws), ...(pods && { pods }) }
   }
 
   /**
@@ -133,8 +135,11 @@ export class ScenarioContext implements AsyncDisposable {
   /**
    * Changes something as a user would. The change has no undo of its own, because the undo of the
    * deployment covers it.
+   *
+   * @throws UnmetNeedError if the run has not deployed the database
    */
   async change(action: string, work: () => Promise<unknown>): Promise<void> {
+    this.state.deployment?.requireOwned()
     await this.run.journal.change({ action, undo: { kind: 'none' } }, work)
   }
 
@@ -161,14 +166,14 @@ export class ScenarioContext implements AsyncDisposable {
       })
     }
     if (state.isStale) {
-      await state.deployment?.tearDown()
+      await state.deployment?.requireOwned().tearDown()
       state.deployment = undefined
       state.isStale = false
     }
     state.deployment ??= await this.#goOnWithLeft(database)
     if (!state.deployment) {
       try {
-        state.deployment = await Deployment.bringUp(state.run, state.file, {
+        state.deployment = await deploy(state.run, state.file, {
           database,
           seams: state.seams(),
           env: state.env,
@@ -196,7 +201,7 @@ export class ScenarioContext implements AsyncDisposable {
     const { run, env, adoption } = this.state
     const left = await takeLeftDeployment(run)
     if (!left) return undefined
-    const deployment = await Deployment.reopen(run, left, database)
+    const deployment = await reopen(run, left, database)
     if (adoption === undefined && isDeepStrictEqual(left.env, env)) {
       const problems = await findProblems(this, deployment)
       const of = `the deployment of ${fileStem(left.madeBy)}`
@@ -206,7 +211,7 @@ export class ScenarioContext implements AsyncDisposable {
       })
       if (!problems) return deployment
     }
-    await deployment.tearDown()
+    await deployment.requireOwned().tearDown()
     return undefined
   }
 }

@@ -1,6 +1,4 @@
-import { podsOf } from '../kube/workload.ts'
 import { InconclusiveError, UnmetNeedError } from '../model/errors.ts'
-import { readPlacement } from '../probes/placement.ts'
 import type { Adoption } from './deployment/adoption.ts'
 import { changeStatefulSet } from './deployment/change-stateful-set.ts'
 import { deleteClaims, deletePersistentVolumes, deleteStatefulSets } from './deployment/clean-up.ts'
@@ -57,8 +55,11 @@ export abstract class DatabaseFixture {
    */
   async podsInOrder(): Promise<readonly [PodHandle, PodHandle]> {
     const pods = await this.pods()
-    const { workload, expected } = await this.context.deployment()
-    const sets = podsOf(workload, expected).map(({ set }) => set)
+    const listed = await (await this.context.deployment()).pods()
+    const owners = new Map(
+      listed.map(({ metadata }) => [metadata?.name, metadata?.ownerReferences?.[0]?.name]),
+    )
+    const sets = pods.map(({ name }) => owners.get(name))
     for (const [at, first] of [...pods.entries()].toReversed()) {
       const second = pods.find(
         ({ zone }, other) => other > at && sets[other] === sets[at] && zone !== first.zone,
@@ -144,7 +145,7 @@ export abstract class DatabaseFixture {
   /** Deletes the rest of the deployment: its Services and its StorageClass. */
   async deleteTheRest(): Promise<void> {
     const deployment = await this.context.deployment()
-    await deployment.tearDown()
+    await deployment.requireOwned().tearDown()
     this.context.state.deployment = undefined
     this.context.state.isStale = false
   }
@@ -152,15 +153,13 @@ export abstract class DatabaseFixture {
   async #handles(indexes: readonly number[]): Promise<PodHandle[]> {
     const { context } = this
     const deployment = await context.deployment()
-    const { namespace } = deployment.workload
-    const placements = await Promise.all(
-      indexes.map(async (index) => {
-        const name = deployment.podName(index)
-        const placement = await readPlacement(context.run.cluster, namespace, name)
-        if (!placement) throw new InconclusiveError(`There is no pod ${name}.`)
-        return placement
-      }),
-    )
+    const members = await deployment.members()
+    const placements = indexes.map((index) => {
+      const name = deployment.podName(index)
+      const placement = members.find(({ pod }) => pod === name)
+      if (!placement) throw new InconclusiveError(`There is no pod ${name}.`)
+      return placement
+    })
     const ids = await deployment.database.memberIds(context, deployment, placements)
     return placements.map(
       (placement) => new PodHandle(context, deployment, placement, ids.get(placement.pod)),

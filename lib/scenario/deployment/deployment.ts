@@ -1,45 +1,27 @@
 import type { V1Pod } from '@kubernetes/client-node'
-import { refuseUnfit, workloadOf } from '../../databases/registry/facts.ts'
-import { accessTo } from '../../databases/login/shown-access.ts'
 import { readLogin } from '../../databases/login/read-login.ts'
 import type { DatabaseLogin } from '../../databases/login/login.ts'
-import { fileStem } from '../../engine/collect.ts'
-import { tearDownFile } from '../../engine/conduct.ts'
-import { copiesOf, findNeeded } from '../../engine/find-secrets.ts'
 import { NOTICE } from '../../model/timeline.ts'
-import { neededObjects } from '../../engine/needed-secrets.ts'
 import type { Run } from '../../engine/run.ts'
-import { applyObjects } from '../../kube/apply.ts'
-import { withContainerEnv } from '../../kube/container-env.ts'
-import type { ManifestObject } from '../../kube/manifests.ts'
-import { setReplicas } from '../../kube/set-replicas.ts'
-import { podsOf, selectorText, setNames, type Workload } from '../../kube/workload.ts'
+import { selectorText, setNames, type Workload } from '../../kube/workload.ts'
 import type { DatabaseAccess } from '../../model/database-access.ts'
-import { InconclusiveError, PreflightError } from '../../model/errors.ts'
-import { type PodPrediction, predictVolumes } from '../../probes/predict-volumes.ts'
+import { InconclusiveError, UnmetNeedError } from '../../model/errors.ts'
+import type { PodSet } from '../../model/pod-set.ts'
+import { DATABASE_ROLE, ROLE_LABEL, RUN_LABEL } from '../../model/run-label.ts'
+import type { PodPrediction } from '../../probes/predict-volumes.ts'
 import { progressOf } from '../../kube/pod-progress.ts'
 import { isPodReady } from '../../kube/pod-state.ts'
 import { type Placement, readPlacement } from '../../probes/placement.ts'
 import { until, WaitTimeoutError } from '../../std/poll.ts'
-import type { Adoption } from './adoption.ts'
-import { changeStatefulSet } from './change-stateful-set.ts'
 import { CreationProblem, failedCreations, type UnmadePod } from './creation-problem.ts'
-import type { LeftDeployment } from './left-deployment.ts'
 import type { Database } from '../database.ts'
-import { readSetup, setupOf, setupPath } from './read-setup.ts'
-import type { Seams } from '../defects/seams.ts'
-import { scaleTo, sizesOf } from './scale.ts'
 import { StartPlacement } from './start-placement.ts'
 import { StartRefusals } from './start-refusals.ts'
 import { StartProblem } from './start-problem.ts'
 import { progressTeller } from './tell-progress.ts'
-import { StrangerWatch } from './stranger-watch.ts'
-
-/**
- * Zones are also predicted for some pods beyond the manifests' number, because a scenario may
- * scale.
- */
-const SPARE_ORDINALS = 3
+import type { Companion } from './companions.ts'
+import { describePod } from './describe-pod.ts'
+import { memberOrder } from './member-order.ts'
 
 /** A container of a pod, for commands in it. */
 export interface ExecTarget {
@@ -48,136 +30,76 @@ export interface ExecTarget {
   readonly container: string
 }
 
-/** A database that was deployed for the scenarios of one file. */
+/** What a run knows, and may do, only if it has deployed the database itself. */
+export interface OwnedDeployment {
+  /** The file whose scenarios the deployment was made for. Other files may use it afterwards. */
+  readonly madeBy: string
+  /** Zone of each claim's volume, predicted before anything was applied. */
+  readonly predictions: readonly PodPrediction[]
+  readonly companions: readonly Companion[]
+  /**
+   * Deletes everything that was made for the file, also with `--keep`, and waits until the volumes
+   * are gone.
+   */
+  tearDown(): Promise<void>
+}
+
+type DeploymentParts = Pick<Deployment, 'database' | 'workload' | 'access' | 'owned'>
+type DeploymentRun = Pick<Run, 'id' | 'cluster' | 'timeline'>
+
+/** A database in the cluster. Its pods are listed there, and never computed from manifests. */
 export class Deployment {
   readonly database: Database
   readonly workload: Workload
-  /** Zone of each claim's volume, predicted before anything was applied. */
-  readonly predictions: readonly PodPrediction[]
   /** The settings for connections with it: TLS and login. */
   readonly access: DatabaseAccess
+  /** Undefined if somebody else has deployed it. */
+  readonly owned: OwnedDeployment | undefined
   /**
    * The number of pods that there should be now. It differs from the manifests only while a
    * scenario scales.
    */
   expected: number
   #login: Promise<DatabaseLogin> | undefined
-  /** The file whose scenarios the deployment was made for. Other files may use it afterwards. */
-  readonly madeBy: string
-  readonly #run: Run
+  /** The pods when they were last all there, so that a deleted pod keeps its index. */
+  #names: readonly string[] = []
+  readonly #run: DeploymentRun
 
-  /**
-   * Deploys the manifests and waits until every replica is ready. The deployment is undone with the
-   * file, or with the scenario if it takes something over. That is also so when this fails.
-   *
-   * @throws PreflightError when the manifests can't be used, or when an object of that name exists
-   * @throws InconclusiveError when the replicas don't get ready
-   */
-  static async bringUp(
-    run: Run,
-    file: string,
-    {
-      database,
-      seams,
-      env,
-      adoption,
-    }: {
-      readonly database: Database
-      readonly seams: Seams
-      readonly env: Readonly<Record<string, string>>
-      readonly adoption?: Adoption | undefined
-    },
-  ): Promise<Deployment> {
-    const scenario = fileStem(file)
-    const step = <T>(text: string, work: () => Promise<T>): Promise<T> =>
-      run.timeline.span('step', { scenario, text }, work)
-    const read = await step(`read ${setupPath(run, file)}`, async () => {
-      const asWritten = await readSetup(run, file, (text) =>
-        run.timeline.emit({ kind: NOTICE, text }),
-      )
-      return seams.manifests(adoption?.change(asWritten) ?? asWritten)
-    })
-    const workload = workloadOf(read, database.facts, run.target.namespace)
-    const objects = withContainerEnv(read, workload.container, env)
-    refuseUnfit(workload, database.facts)
-    const predictions = await step('predict the zones of the volumes', () =>
-      predictVolumes(run.cluster, objects, workload, workload.replicas + SPARE_ORDINALS),
-    )
-    const { access, secrets } = accessTo(objects, workload, database.facts, givenAccess(run, file))
-    const parts = { database, workload, predictions, access }
-    const deployment = new Deployment(run, file, parts)
-    // An operator makes the Secret with its own access itself.
-    const copies = [
-      ...copiesOf(secrets, run.id),
-      ...(await copiesFor(run, objects, givenAccess(run, file).given)),
-    ]
-    const origin = 'what is taken over'
-    const taken = (adoption?.objects ?? []).map((object) => ({ object, origin }))
-    const all = [...copies, ...taken, ...objects]
-    // Start with one node. Nobody has looked yet whether the manifests lead it to a database of
-    // other people, and then the other nodes would follow.
-    const first = adoption === undefined ? startWithOne(all, workload) : all
-    await step(`apply ${all.length} objects`, () =>
-      applyObjects(run.cluster, run.journal, first, {
-        namespace: run.target.namespace,
-        ...(adoption === undefined ? { scope: 'file', scenario } : { scope: 'scenario' }),
-      }),
-    )
-    await step(`wait for ${workload.replicas} replicas of ${setNames(workload)}`, () =>
-      adoption === undefined ? deployment.#startGuarded() : deployment.awaitReady(),
-    )
+  /** Finds a database's pods in the cluster. It changes nothing, and waits for nothing. */
+  static async attach(run: DeploymentRun, parts: DeploymentParts): Promise<Deployment> {
+    const deployment = new Deployment(run, parts)
+    deployment.#names = memberOrder(await deployment.pods(), parts.workload)
     return deployment
   }
 
-  /**
-   * Opens the deployment that an earlier file of the run has left, with the facts that the file
-   * recorded.
-   */
-  static async reopen(run: Run, left: LeftDeployment, database: Database): Promise<Deployment> {
-    const objects = await readSetup(run, left.madeBy)
-    const workload = workloadOf(objects, database.facts, run.target.namespace)
-    const { predictions } = left
-    const given = givenAccess(run, left.madeBy)
-    const { access } = accessTo(objects, workload, database.facts, given)
-    return new Deployment(run, left.madeBy, { database, workload, predictions, access })
-  }
-
-  private constructor(
-    run: Run,
-    file: string,
-    {
-      database,
-      workload,
-      predictions,
-      access,
-    }: Pick<Deployment, 'database' | 'workload' | 'predictions' | 'access'>,
-  ) {
+  private constructor(run: DeploymentRun, { database, workload, access, owned }: DeploymentParts) {
     this.#run = run
-    this.madeBy = file
     this.database = database
     this.workload = workload
     this.expected = workload.replicas
-    this.predictions = predictions
     this.access = access
+    this.owned = owned
   }
 
-  /**
-   * Starts the first pod alone. The others follow once it has met nobody except the run's own pods.
-   */
-  async #startGuarded(): Promise<void> {
-    const { namespace } = this.workload
-    const { cluster } = this.#run
-    const watch = new StrangerWatch(this.#run, this)
-    await watch.during(async () => {
-      // An operator starts the pods one after another, and the others know only the first.
-      if (this.database.facts.operator) return this.awaitReady()
-      this.expected = 1
-      await this.awaitReady(1)
-      await watch.afterFirst()
-      await scaleTo(this, this.replicas, ({ set: { statefulSet: name }, replicas }) =>
-        setReplicas(cluster, { namespace, name, replicas }),
-      )
-    })
+  /** @throws UnmetNeedError if the run has not deployed the database */
+  requireOwned(): OwnedDeployment {
+    if (this.owned) return this.owned
+    throw new UnmetNeedError('needs a database that the run has deployed itself')
+  }
+
+  get madeBy(): string {
+    return this.requireOwned().madeBy
+  }
+
+  get predictions(): readonly PodPrediction[] {
+    return this.requireOwned().predictions
+  }
+
+  /** The pods that a fault may pick: the database's, and those that the run has deployed with it. */
+  get podSet(): PodSet {
+    const { namespace, selector } = this.workload
+    const deployed = { [RUN_LABEL]: this.#run.id, [ROLE_LABEL]: DATABASE_ROLE }
+    return { namespace, selector: selectorText(this.owned ? deployed : selector) }
   }
 
   /** The number of replicas in the manifests. */
@@ -187,7 +109,9 @@ export class Deployment {
 
   /** Name of a pod. The first pod has index 0, whatever its ordinal is. */
   podName(index: number): string {
-    return podsOf(this.workload, index + 1)[index]?.name ?? ''
+    const name = this.#names[index]
+    if (name === undefined) throw new InconclusiveError(`There is no pod of index ${index}.`)
+    return name
   }
 
   /** The address of a pod's database container for exec. */
@@ -216,9 +140,11 @@ export class Deployment {
         ({ kind, name }) => kind === owner && sets.some(({ statefulSet }) => statefulSet === name),
       ),
     )
-    return ours.toSorted((a, b) =>
+    const pods = ours.toSorted((a, b) =>
       (a.metadata?.name ?? '').localeCompare(b.metadata?.name ?? '', 'en', { numeric: true }),
     )
+    if (pods.length === this.expected) this.#names = memberOrder(pods, this.workload)
+    return pods
   }
 
   /** The image of the database's container in the first existing pod. */
@@ -229,7 +155,14 @@ export class Deployment {
     throw new InconclusiveError(`${setNames(this.workload)} has no pod to take an image of.`)
   }
 
-  /** The place of each existing pod. */
+  /** The place of each existing pod, in the order of their indexes. */
+  async members(): Promise<Placement[]> {
+    const placements = await this.placements()
+    const names = [...this.#names, ...placements.map(({ pod }) => pod)]
+    return placements.toSorted((a, b) => names.indexOf(a.pod) - names.indexOf(b.pod))
+  }
+
+  /** The place of each existing pod, by name. */
   async placements(): Promise<Placement[]> {
     const names = (await this.pods()).map(({ metadata }) => metadata?.name ?? '')
     const found = await Promise.all(
@@ -291,46 +224,6 @@ export class Deployment {
       })
     }
   }
-
-  /**
-   * Deletes everything that was made for the file, also with `--keep`, and waits until the volumes
-   * are gone.
-   */
-  async tearDown(): Promise<void> {
-    await tearDownFile(this.#run, this.madeBy, { keep: false })
-  }
-}
-
-/** The settings for connections with the database of a file's scenarios. */
-function givenAccess({ options }: Run, file: string) {
-  const setup = setupOf(file)
-  return { setup, given: options.access?.[setup] }
-}
-
-/** The same manifests, but with only one pod at the start. */
-function startWithOne(
-  objects: readonly ManifestObject[],
-  workload: Workload,
-): readonly ManifestObject[] {
-  const sizes = sizesOf(workload, 1)
-  return changeStatefulSet(({ metadata, spec }) => {
-    const size = sizes.find(({ set }) => set.statefulSet === metadata?.name)
-    if (spec && size) spec.replicas = size.replicas
-  })(objects)
-}
-
-/** Secrets and ConfigMaps that the database needs and that must be copied to its namespace. */
-async function copiesFor(
-  run: Run,
-  objects: readonly ManifestObject[],
-  access: DatabaseAccess | undefined,
-): Promise<ManifestObject[]> {
-  const needed = neededObjects(objects, access)
-  const { cluster, target, namespace } = run
-  const { toCopy, problems } = await findNeeded(cluster, target.namespace, needed, namespace)
-  const [problem] = problems
-  if (problem) throw new PreflightError(problem.text, { hint: problem.todo })
-  return copiesOf(toCopy, run.id)
 }
 
 const READY_HINT = { hint: 'The events and logs of its pods are in the run’s logs folder.' }
@@ -341,16 +234,4 @@ function describePods(pods: readonly V1Pod[], unmade: readonly UnmadePod[]): str
     ...unmade.map(({ pod, said }) => `${pod} not made: ${said}`),
   ]
   return all.join('; ') || 'no pod'
-}
-
-function describePod(pod: V1Pod): string {
-  const { initContainerStatuses = [], containerStatuses = [] } = pod.status ?? {}
-  const waiting = [...initContainerStatuses, ...containerStatuses].flatMap(
-    ({ state }) => state?.waiting?.reason ?? [],
-  )
-  const unscheduled = (pod.status?.conditions ?? []).find(
-    ({ type, status }) => type === 'PodScheduled' && status === 'False',
-  )?.message
-  const state = isPodReady(pod) ? 'Ready' : (pod.status?.phase ?? 'unknown')
-  return [pod.metadata?.name, state, ...waiting, unscheduled].filter(Boolean).join(' ')
 }

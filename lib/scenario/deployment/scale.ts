@@ -38,6 +38,7 @@ export async function scaleTo(
   count: number,
   resize: (size: SetSize) => Promise<unknown>,
 ): Promise<void> {
+  deployment.requireOwned()
   const { workload } = deployment
   for (const step of stepsTo(workload, deployment.expected, count)) {
     const now = sizesOf(workload, deployment.expected)

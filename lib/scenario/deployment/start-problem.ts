@@ -31,6 +31,11 @@ const MAX_RESTARTS = 5
 export class StartProblem {
   /** Start of the problem by pod UID and container, milliseconds of `performance.now()`. */
   readonly #sinceMs = new Map<string, number>()
+  readonly #maxRestarts: number
+
+  constructor(maxRestarts = MAX_RESTARTS) {
+    this.#maxRestarts = maxRestarts
+  }
 
   /**
    * Finds the containers that won't start any more. Call it repeatedly.
@@ -44,7 +49,8 @@ export class StartProblem {
       return [...initContainerStatuses, ...containerStatuses].flatMap((container) => {
         const forMs = this.#problemdForMs(pod, container, nowMs)
         const { reason = '', message = '' } = container.state?.waiting ?? {}
-        const isLooping = reason === 'CrashLoopBackOff' && container.restartCount >= MAX_RESTARTS
+        const isLooping =
+          reason === 'CrashLoopBackOff' && container.restartCount >= this.#maxRestarts
         const isOver = forMs > budgetMs(RETRY_BUDGET)
         const isLost = NEVER_PASSES.includes(reason) || isPullHopeless(message)
         if (!isLooping && !isOver && !isLost) return []

@@ -7,6 +7,7 @@ import { isSelected } from '../../kube/volume-affinity.ts'
 import { until, WaitTimeoutError } from '../../std/poll.ts'
 import { formatDuration } from '../../report/text.ts'
 import type { ScenarioContext } from '../context.ts'
+import { findUnready, isLasting } from './companions.ts'
 import type { Deployment } from './deployment.ts'
 import { progressTeller } from './tell-progress.ts'
 
@@ -46,9 +47,18 @@ export async function findProblems(
   const { run } = context
   return (
     (await podProblems(deployment)) ??
+    (await companionProblems(run, deployment)) ??
     nodeProblems((await run.cluster.core.listNode()).items, run) ??
     (await deployment.database.problems(context, deployment))
   )
+}
+
+async function companionProblems(
+  { cluster }: Run,
+  { owned }: Deployment,
+): Promise<string[] | undefined> {
+  const unready = await findUnready(cluster, owned?.companions.filter(isLasting) ?? [])
+  return orNone(unready.map(({ problem }) => problem))
 }
 
 async function podProblems(deployment: Deployment): Promise<string[] | undefined> {
