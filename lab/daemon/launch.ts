@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { closeSync, openSync } from 'node:fs'
 import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { createServer, type Server } from 'node:net'
-import { join } from 'node:path'
+import { extname, join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { Readable } from 'node:stream'
 import { z } from 'zod'
@@ -52,7 +52,7 @@ export async function launchDaemon(options: {
       '/bin/bash',
       join(import.meta.dirname, 'enter.sh'),
       process.execPath,
-      join(import.meta.dirname, 'main.ts'),
+      join(import.meta.dirname, `main${extname(import.meta.filename)}`),
     ],
     {
       // The daemon has its own session, so that Ctrl-C on the terminal ends the command, but not

@@ -1,16 +1,11 @@
 import { stat } from 'node:fs/promises'
-import { join, resolve } from 'node:path'
-import {
-  databaseOf,
-  recognize,
-  refuseUnfit,
-  SETUPS,
-  workloadOf,
-} from '../databases/registry/facts.ts'
-import { PROJECT_ROOT } from '../engine/collect.ts'
-import { loadManifests } from '../kube/manifests.ts'
+import { resolve } from 'node:path'
+import { databaseOf, recognize, refuseUnfit, workloadOf } from '../databases/registry/facts.ts'
+import { setupsOf } from '../engine/setup-manifests.ts'
 import { PreflightError } from '../model/errors.ts'
 import type { ScenarioInfo } from '../model/scenario.ts'
+import { readManifests, shippedManifests } from '../project/manifests.ts'
+import { currentProject, noManifests } from '../project/project.ts'
 import { nearest } from '../std/nearest.ts'
 import { tellOnce } from './notices.ts'
 import { UNNAMED } from './options.ts'
@@ -28,9 +23,12 @@ export async function nameManifests(
   const { [UNNAMED]: path, ...named } = given
   if (path === undefined) return named
   const full = await existing(path)
-  const { name: main, setups } = recognize(await loadManifests(full))
+  const { name: main, setups } = recognize(await readManifests(full))
+  const own = [...currentProject().setups.keys()]
   const name =
-    setups.find((setup) => filters.some((filter) => filter.startsWith(`${setup}/`))) ?? main
+    own.find((setup) => filters.some((filter) => filter.split('/').includes(setup))) ??
+    setups.find((setup) => filters.some((filter) => filter.startsWith(`${setup}/`))) ??
+    main
   if (named[name] === undefined) return { ...named, [name]: full }
   throw new PreflightError(`--manifests: ${full} and ${named[name]} are both for ${name}.`)
 }
@@ -57,15 +55,18 @@ export async function checkManifests(
 ): Promise<Record<string, string>> {
   const resolved: Record<string, string> = {}
   for (const [name, path] of Object.entries(given)) {
-    if (!databaseOf(name)) throw unknownWord('--manifests: unknown name', name, SETUPS)
+    if (!databaseOf(name)) throw noManifests(name)
     resolved[name] = await existing(path, name)
   }
-  for (const name of SETUPS) {
+  const needDatabase = setupsOf(selected.filter(({ options }) => options.eachZone))
+  for (const name of new Set([...Object.keys(given), ...setupsOf(selected)])) {
     const database = databaseOf(name)
-    const isUsed = selected.some(({ id }) => id.startsWith(`${name}/`))
-    if (!database || (!isUsed && resolved[name] === undefined)) continue
-    const path = resolved[name] ?? join(PROJECT_ROOT, 'manifests', name)
-    refuseUnfit(workloadOf(await loadManifests(path, tellOnce), database), database)
+    if (!database && needDatabase.includes(name)) throw noManifests(name)
+    if (!database) continue
+    const own = currentProject().setups.get(name)
+    if (own) resolved[name] ??= own.manifests
+    const objects = await readManifests(resolved[name] ?? shippedManifests(name), tellOnce)
+    refuseUnfit(workloadOf(objects, database), database)
   }
   return resolved
 }

@@ -9,9 +9,10 @@ import type { RunOptions } from '../engine/records.ts'
 import { givenImages } from '../engine/substituted-images.ts'
 import type { SuperviseOptions } from '../engine/supervisor.ts'
 import { fitToZones } from '../engine/zone-turns.ts'
-import { loadManifests } from '../kube/manifests.ts'
 import { PreflightError } from '../model/errors.ts'
 import type { ScenarioInfo } from '../model/scenario.ts'
+import { readManifests } from '../project/manifests.ts'
+import { currentProject, databaseNames } from '../project/project.ts'
 import { randomLetters } from '../std/ids.ts'
 import { checkManifests, checkRequired } from './check-options.ts'
 import { chooseScenarios, type Params, withHold } from './choose-scenarios.ts'
@@ -133,6 +134,7 @@ async function optionsOf(
   return {
     keep: request.keep ?? false,
     manifests,
+    databases: databaseNames(currentProject()),
     givenImages: await givenImages(manifests),
     access: accessOf(settings),
     require: request.require ?? [],
@@ -154,7 +156,7 @@ async function optionsOf(
 async function digestOf(manifests: Readonly<Record<string, string>>): Promise<string> {
   const texts = await Promise.all(
     Object.entries(manifests).map(async ([setup, path]) => {
-      const objects = (await loadManifests(path)).map(({ object }) => object)
+      const objects = (await readManifests(path)).map(({ object }) => object)
       return JSON.stringify([setup, objects.filter(({ kind }) => kind !== 'Secret')])
     }),
   )

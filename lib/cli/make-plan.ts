@@ -315,7 +315,9 @@ async function planSystems(
     readonly home: string
   },
 ): Promise<PlannedSystem[]> {
-  const systems = SETUPS.filter((system) => running.some(({ id }) => id.startsWith(`${system}/`)))
+  const systems = [...new Set([...SETUPS, ...Object.keys(manifests)])].filter((system) =>
+    running.some(({ id }) => id.startsWith(`${system}/`)),
+  )
   return Promise.all(
     systems.map((system) =>
       planSystem(

@@ -1,11 +1,11 @@
 import { InvalidArgumentError } from 'commander'
 import { join } from 'node:path'
-import { PROJECT_ROOT } from '../engine/collect.ts'
 import type { Shard } from '../engine/parts/shard.ts'
+import { projectRoot } from '../project/root.ts'
 import { nearest } from '../std/nearest.ts'
 
 /** The default folder for runs' folders. */
-export const DEFAULT_OUT = join(PROJECT_ROOT, 'reports')
+export const DEFAULT_OUT = join(projectRoot(), 'reports')
 
 /** Parses an option that must be one of a few words; names the most similar word if it isn't. */
 export function oneOf<T extends string>(choices: readonly T[]): (value: string) => T {

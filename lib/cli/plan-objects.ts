@@ -1,12 +1,11 @@
-import { join } from 'node:path'
-import { PROJECT_ROOT } from '../engine/collect.ts'
+import { readManifests, shippedManifests } from '../project/manifests.ts'
 import { findNeeded } from '../engine/find-secrets.ts'
 import { neededObjects } from '../engine/needed-secrets.ts'
 import { withLabClass } from '../engine/lab-class.ts'
 import { placeManifests } from '../engine/place-manifests.ts'
 import { FUTURE_RUN_ID } from '../engine/planned-calls.ts'
 import type { Cluster } from '../kube/cluster.ts'
-import { loadManifests, type ManifestObject } from '../kube/manifests.ts'
+import { type ManifestObject } from '../kube/manifests.ts'
 import { isClusterScoped } from '../kube/transforms.ts'
 import { podsOf } from '../kube/workload.ts'
 import type { DatabaseAccess } from '../model/database-access.ts'
@@ -59,8 +58,8 @@ export async function planSystem(
     readonly home?: string
   },
 ): Promise<PlannedSystem> {
-  const { path = join(PROJECT_ROOT, 'manifests', system), cluster } = options
-  const placed = placeManifests(await loadManifests(path), target, FUTURE_RUN_ID)
+  const { path = shippedManifests(system), cluster } = options
+  const placed = placeManifests(await readManifests(path), target, FUTURE_RUN_ID)
   const { objects } = await withLabClass(placed, target, cluster)
   const database = databaseOf(system) ?? { port: 0, title: system }
   const workload = workloadOf(objects, database, target.namespace)

@@ -1,7 +1,8 @@
-import { Command } from 'commander'
+import type { Command } from 'commander'
 import { ignoredVariables } from '../config/environment.ts'
 import { loadSettings } from '../config/load-settings.ts'
 import type { Settings } from '../config/settings.ts'
+import { openProject } from '../project/project.ts'
 import { cleanupCommand } from './cleanup.ts'
 import { doctorCommand } from './doctor.ts'
 import { initCommand } from './init.ts'
@@ -9,7 +10,8 @@ import { labCommand } from './lab.ts'
 import { listCommand } from './list.ts'
 import { migrateCommand } from './migrate.ts'
 import { tellOnce } from './notices.ts'
-import { duration } from './options.ts'
+import { duration, UNNAMED } from './options.ts'
+import { overview } from './overview.ts'
 import { planCommand } from './plan.ts'
 import { reportCommand } from './report.ts'
 import { runCommand } from './run.ts'
@@ -17,14 +19,6 @@ import { surveyCommand } from './survey.ts'
 
 /** The command line. Usage errors throw commander's error after one sentence on stderr. */
 export function makeProgram(): Command {
-  const program = new Command('zonefall')
-    .description('Proves that a database on Kubernetes survives the loss of an availability zone.')
-    .enablePositionalOptions()
-    .hook('preAction', (_program, command) => applySettings(command))
-    .addHelpText(
-      'after',
-      '\nExample:\n  npx zonefall run cassandra/cordon    one file of scenarios, on the lab',
-    )
   const commands = [
     runCommand(),
     listCommand(),
@@ -37,7 +31,9 @@ export function makeProgram(): Command {
     labCommand(),
     migrateCommand(),
   ]
-  for (const command of commands) program.addCommand(command)
+  const program = overview(commands).hook('preAction', (_program, command) =>
+    applySettings(command),
+  )
   for (const command of [program, ...commands]) {
     command.exitOverride().showSuggestionAfterError()
   }
@@ -88,4 +84,9 @@ async function applySettings(command: Command): Promise<void> {
     if (value !== undefined) command.setOptionValueWithSource(name, value, 'config')
   }
   command.setOptionValueWithSource('settings', settings, 'config')
+  // Broken manifests must not keep `cleanup` from its work.
+  if (!['run', 'plan', 'list'].includes(command.name())) return
+  const { [UNNAMED]: _path, ...named }: Record<string, string> =
+    command.getOptionValue('manifests') ?? {}
+  await openProject(settings, named)
 }

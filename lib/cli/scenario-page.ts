@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs'
-import { join } from 'node:path'
-import { fileStem, PROJECT_ROOT } from '../engine/collect.ts'
+import { fileStem } from '../engine/collect.ts'
+import { projectRoot } from '../project/root.ts'
+import { scenarioPath } from '../project/scenario-files.ts'
 import { type ScenarioInfo, TIERS } from '../model/scenario.ts'
 import { CAPABILITIES, type Capability } from '../model/target.ts'
 import { CAPABILITIES_OF } from './runs-where.ts'
@@ -64,7 +65,7 @@ const WHERE: Readonly<Partial<Record<Capability, string>>> = {
 }
 
 function fileSection(file: string, scenarios: readonly ScenarioInfo[]): string[] {
-  const description = describedAs(readFileSync(join(PROJECT_ROOT, file), 'utf8'))
+  const description = describedAs(readFileSync(scenarioPath(projectRoot(), file), 'utf8'))
   return [
     `## [${fileStem(file)}](../${file})`,
     ...(description === undefined ? [] : [description]),

@@ -1,8 +1,7 @@
 import { stat } from 'node:fs/promises'
-import { registerHooks } from 'node:module'
 import { join, resolve } from 'node:path'
-import { pathToFileURL } from 'node:url'
 import { PreflightError } from '../model/errors.ts'
+import { importUserFile } from '../std/import-user-file.ts'
 import { VARIABLES, withEnvironment } from './environment.ts'
 import { type Settings, settingsSchema } from './settings.ts'
 
@@ -40,22 +39,13 @@ export async function loadSettings(options: LoadOptions = {}): Promise<Settings>
 
 async function importDefault(path: string): Promise<unknown> {
   let loaded: unknown
-  // The file may be in a folder from which Node doesn't find a package of that name.
-  const hooks = registerHooks({
-    resolve: (specifier, context, next) =>
-      specifier === 'zonefall/config'
-        ? { url: import.meta.resolve('./define-config.ts'), shortCircuit: true }
-        : next(specifier, context),
-  })
   try {
-    loaded = await import(pathToFileURL(path).href)
+    loaded = await importUserFile(path)
   } catch (error) {
     throw new PreflightError(`The config file ${path} can't be loaded.`, {
       cause: error,
       hint: `node --check ${path} shows where; npx zonefall init writes a new one.`,
     })
-  } finally {
-    hooks.deregister()
   }
   if (typeof loaded === 'object' && loaded !== null && 'default' in loaded) return loaded.default
   throw new PreflightError(`The config file ${path} has no default export.`, {
@@ -68,6 +58,7 @@ function check(settings: unknown, path: string, env: NodeJS.ProcessEnv): Setting
   const result = settingsSchema.safeParse(settings)
   if (result.success) return result.data
   const [issue] = result.error.issues
+  const reason = issue?.code === 'invalid_key' ? issue.issues[0] : issue
   const where = issue?.path.join('.') ?? ''
   const variable = Object.entries(VARIABLES).find(
     ([name, setting]) =>
@@ -77,7 +68,7 @@ function check(settings: unknown, path: string, env: NodeJS.ProcessEnv): Setting
   const said =
     issue?.code === 'unrecognized_keys'
       ? `unknown setting ${[where, issue.keys.join(', ')].filter(Boolean).join('.')}`
-      : `${where === '' ? 'the settings' : where}: ${issue?.message ?? 'is not understood'}`
+      : `${where === '' ? 'the settings' : where}: ${reason?.message ?? 'is not understood'}`
   throw new PreflightError(`${source}: ${said}.`, {
     hint: 'npx zonefall init --print shows every setting there is.',
   })

@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import type { AccessBySystem } from '../model/database-access.ts'
-import { SETUPS } from '../databases/registry/facts.ts'
+import { DATABASES } from '../databases/registry/facts.ts'
 import { FAULT_NAMES } from '../model/scenario.ts'
 import { consistencySchema, replicationSchema } from '../model/cassandra-settings.ts'
 import { DEFAULT_RULES, type SafetyRules } from '../model/safety-rules.ts'
@@ -59,7 +59,13 @@ const tls = z
     message: 'needs certKey and keyKey together, or neither',
   })
 
+const setupName = z
+  .string()
+  .regex(/^[a-z][a-z0-9-]{0,39}$/, 'must be at most 40 lower-case letters, digits and dashes')
+
 const database = z.strictObject({
+  /** Which database a setup with a name of your own has. Default: the one in its manifests. */
+  database: z.enum(Object.values(DATABASES).map(({ name }) => name)).exactOptional(),
   /** Your own manifests in place of `manifests/NAME`. */
   manifests: z.string().exactOptional(),
   credentials: credentials.exactOptional(),
@@ -117,7 +123,7 @@ export const settingsSchema = z.strictObject({
       pullSecret: objectName.exactOptional(),
     })
     .exactOptional(),
-  databases: z.partialRecord(z.enum(SETUPS), database).exactOptional(),
+  databases: z.record(setupName, database).exactOptional(),
   /**
    * A Cassandra on EC2 instances for the scenarios of migrations. They write to it, drain it and
    * restart it: never name one that anybody needs.
@@ -168,8 +174,9 @@ export type Settings = z.infer<typeof settingsSchema>
 /** How clients use the databases, by the name of their setup. */
 export function accessOf({ databases = {} }: Settings): AccessBySystem {
   return Object.fromEntries(
-    Object.entries(databases).flatMap(([name, { manifests: _manifests, ...access }]) =>
-      Object.keys(access).length === 0 ? [] : [[name, access] as const],
+    Object.entries(databases).flatMap(
+      ([name, { database: _database, manifests: _manifests, ...access }]) =>
+        Object.keys(access).length === 0 ? [] : [[name, access] as const],
     ),
   )
 }

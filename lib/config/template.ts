@@ -58,18 +58,24 @@ export default defineConfig({
 
   databases: {
     cassandra: {
-      // Your own manifests instead of manifests/cassandra.
+      // Your own manifests instead of zonefall's.
       // manifests: './deploy/cassandra',
       // Secrets with the login and the certificates of the clients. A run looks for them in the
       // manifests and in the database's namespace, or copies them from the namespace zonefall. The
       // default keys are those of kubernetes.io/basic-auth and cert-manager.
       // credentials: { secret: 'cassandra-login', usernameKey: 'username', passwordKey: 'password' },
       // tls: { secret: 'cassandra-tls', caKey: 'ca.crt', certKey: 'tls.crt', keyKey: 'tls.key' },
+      // What your applications use, and the replication of keyspaces that the manifests don't create.
+      // consistency: 'LOCAL_QUORUM',
+      // replication: { class: 'NetworkTopologyStrategy', dc1: 3 },
     },
     // The same for MySQL. A Secret may have only a password.
     // mysql: { credentials: { secret: 'mysql-root', username: 'root' } },
     // For MySQL and PostgreSQL: the Services that applications use. By default, a run finds them.
     // 'mysql-group': { writesTo: 'mysql-router:6446', readsFrom: 'mysql-router:6447' },
+    // A setup with a name of your own. Its scenarios are in scenarios/orders/. Without \`database\`,
+    // zonefall recognizes it in the manifests.
+    // orders: { manifests: './deploy/orders', database: 'postgresql' },
   },
 
   // For the scenarios of migrations: a Cassandra on EC2 instances outside the cluster, one in each

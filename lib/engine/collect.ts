@@ -1,14 +1,15 @@
-import { glob } from 'node:fs/promises'
-import { join, relative, sep } from 'node:path'
-import { pathToFileURL } from 'node:url'
+import { sep } from 'node:path'
 import { formerScenarioNote } from '../model/aliases.ts'
 import { type ScenarioInfo, type ScenarioOptions, unknownWord } from '../model/scenario.ts'
 import { PreflightError } from '../model/errors.ts'
+import { projectRoot } from '../project/root.ts'
+import { scenarioFiles, scenarioPath } from '../project/scenario-files.ts'
 import { slug } from '../std/ids.ts'
+import { importUserFile } from '../std/import-user-file.ts'
+import { INSTALL_ROOT } from '../std/installation.ts'
 import { HOW_TO_RUN } from './how-to-run.ts'
 
-/** The root of the project: scenarios, manifests and lib are below it. */
-export const PROJECT_ROOT = join(import.meta.dirname, '../..')
+export { INSTALL_ROOT as PROJECT_ROOT } from '../std/installation.ts'
 
 const SUFFIX = '.scenario.ts'
 
@@ -54,18 +55,18 @@ export function declareScenario(
 /**
  * Imports a scenario file, which runs nothing. Import one file at a time, and each only once.
  *
- * @param path absolute
+ * @param file one of `scenarioFiles`
  * @param declared gets each scenario while the file declares it
  * @throws PreflightError if the file can't be imported
  */
 export async function importScenarios(
-  path: string,
+  root: string,
+  file: string,
   declared: (scenario: DeclaredScenario) => void,
 ): Promise<void> {
-  const file = relative(PROJECT_ROOT, path).split(sep).join('/')
   importing = { file, declared }
   try {
-    await import(pathToFileURL(path).href)
+    await importUserFile(scenarioPath(root, file))
   } catch (error) {
     throw new PreflightError(`The scenario file ${file} can't be imported.`, { cause: error })
   } finally {
@@ -74,17 +75,17 @@ export async function importScenarios(
 }
 
 /**
- * Finds all scenarios of the project by importing their files, without running anything. They are
- * in the order of the files, and within a file in its own order.
+ * Finds zonefall's scenarios and the project's by importing their files, which runs nothing. They
+ * are in the order of the files, and within a file in its own order.
  *
+ * @param only a folder whose `scenarios/` is searched instead
  * @throws PreflightError if a file can't be imported, or if a declaration is invalid
  */
-export async function collectScenarios(root: string = PROJECT_ROOT): Promise<ScenarioInfo[]> {
-  const files: string[] = []
-  for await (const file of glob(`scenarios/**/*${SUFFIX}`, { cwd: root })) files.push(file)
+export async function collectScenarios(only?: string): Promise<ScenarioInfo[]> {
+  const root = only ?? projectRoot()
   const declared: DeclaredScenario[] = []
-  for (const file of files.toSorted()) {
-    await importScenarios(join(root, file), (scenario) => declared.push(scenario))
+  for (const file of scenarioFiles(only === undefined ? [INSTALL_ROOT, root] : [only])) {
+    await importScenarios(root, file, (scenario) => declared.push(scenario))
   }
   checkNames(declared)
   const outdated = declared.filter(({ isUnnamed }) => isUnnamed).map(({ info }) => info.file)

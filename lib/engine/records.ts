@@ -21,6 +21,8 @@ export const runOptionsSchema = z.object({
    * }`.
    */
   manifests: z.record(z.string(), z.string()),
+  /** The databases of setups that the user named: `{ orders: 'mysql' }`. */
+  databases: z.record(z.string(), z.string()).exactOptional(),
   /** SHA-256 of the objects in `manifests`. It shows whether two runs tested the same. */
   manifestsDigest: z.string().exactOptional(),
   /** The images in these manifests, by setup. */

@@ -1,5 +1,6 @@
 import { mkdir, readFile } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
+import { addSetups } from '../databases/registry/facts.ts'
 import { Cluster } from '../kube/cluster.ts'
 import { PreflightError } from '../model/errors.ts'
 import type { ScenarioInfo } from '../model/scenario.ts'
@@ -125,6 +126,7 @@ export async function openRunAs(
   // A Secret may hold the region, for instance.
   for (const name of [file.target.context, ...file.target.zones.map((zone) => zone.name)])
     addPublicName(name)
+  addSetups(file.options.databases)
   const timeline = new Timeline(join(dir, RUN_FILES.timeline), file.startedAtEpochMs, source)
   observeWaits(timeline)
   const cluster = await connect(file)

@@ -1,7 +1,7 @@
 import { withOperatorsWork } from '../databases/registry/facts.ts'
-import { loadManifests } from '../kube/manifests.ts'
 import { imagesIn } from '../kube/pulls.ts'
 import type { TargetDescription } from '../model/target.ts'
+import { readManifests } from '../project/manifests.ts'
 
 /** Images that the lab builds itself, and serves under the names of others. */
 export type LabImages = TargetDescription['images']
@@ -17,7 +17,7 @@ export async function givenImages(
 ): Promise<Record<string, string[]>> {
   const images: Record<string, string[]> = {}
   for (const [setup, path] of Object.entries(manifests)) {
-    const objects = await loadManifests(path)
+    const objects = await readManifests(path)
     const named = imagesIn(objects)
     const chosen = imagesIn(withOperatorsWork(objects)).filter((name) => !named.includes(name))
     images[setup] = [...named, ...chosen.map((name) => `${name}:*`)]

@@ -1,12 +1,13 @@
 import { readFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { join, relative } from 'node:path'
 import { defineConfig, type ViteUserConfig } from 'vitest/config'
 import { BaseSequencer, type TestSpecification } from 'vitest/node'
+import { scenarioPath } from '../project/scenario-files.ts'
+import { INSTALL_ROOT, ownModule } from '../std/installation.ts'
 import { runFileSchema } from './records.ts'
 
 type Options = NonNullable<ViteUserConfig['test']>
 
-const ROOT = join(import.meta.dirname, '../..')
 const runDir = process.env['ZONEFALL_RUN_DIR']
 
 /**
@@ -15,7 +16,7 @@ const runDir = process.env['ZONEFALL_RUN_DIR']
  * supervisor's `--time-limit` limit everything instead.
  */
 const common: Options = {
-  runner: join(import.meta.dirname, 'vitest.scenarios.runner.ts'),
+  runner: ownModule('lib/engine/vitest.scenarios.runner.ts'),
   // Node imports the files, as it does for `zonefall list`. So a file that can be listed can run.
   experimental: { viteModuleRunner: false, nodeLoader: false },
   pool: 'forks',
@@ -33,7 +34,7 @@ export default defineConfig({ test: runDir === undefined ? inEditor() : inRun(ru
 function inEditor(): Options {
   return {
     ...common,
-    root: ROOT,
+    root: INSTALL_ROOT,
     include: ['scenarios/**/*.scenario.ts'],
     fileParallelism: false,
   }
@@ -48,25 +49,29 @@ function inRun(dir: string): Options {
     .pick({ stages: true })
     .required()
     .parse(JSON.parse(readFileSync(join(dir, 'run.json'), 'utf8')))
+  const pathOf = (file: string): string => scenarioPath(process.cwd(), file)
   const planned = stages.flatMap(({ files }) => files)
   class PlannedOrder extends BaseSequencer {
     override sort(files: TestSpecification[]): Promise<TestSpecification[]> {
       const rank = (spec: TestSpecification): number =>
-        planned.findIndex(({ file }) => spec.moduleId.endsWith(`/${file}`))
+        planned.findIndex(({ file }) => spec.moduleId === pathOf(file))
       return Promise.resolve(files.toSorted((a, b) => rank(a) - rank(b)))
     }
   }
   return {
     ...common,
-    globalSetup: [join(import.meta.dirname, 'vitest.scenarios.global-setup.ts')],
-    setupFiles: [join(import.meta.dirname, 'vitest.scenarios.setup.ts')],
+    globalSetup: [ownModule('lib/engine/vitest.scenarios.global-setup.ts')],
+    setupFiles: [ownModule('lib/engine/vitest.scenarios.setup.ts')],
     sequence: { sequencer: PlannedOrder, concurrent: false, shuffle: false },
+    // By default vitest skips node_modules, where a package has its scenarios.
+    exclude: [],
+    cache: false,
     reporters: ['verbose'],
     projects: stages.map(({ atOnce, files }, index) => ({
       extends: true,
       test: {
         name: `stage ${index + 1}`,
-        include: files.map(({ file }) => join(ROOT, file)),
+        include: files.map(({ file }) => asPattern(relative(INSTALL_ROOT, pathOf(file)))),
         maxWorkers: atOnce,
         fileParallelism: atOnce > 1,
         // The order starts at 1, because vitest lets files of order 0 that run one at a time wait
@@ -75,4 +80,8 @@ function inRun(dir: string): Options {
       },
     })),
   }
+}
+
+function asPattern(path: string): string {
+  return path.replaceAll(/[()[\]{}*?|\\]/g, String.raw`\$&`)
 }

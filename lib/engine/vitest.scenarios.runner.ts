@@ -2,9 +2,13 @@
 /* oxlint-disable vitest/valid-title, vitest/expect-expect, import/no-default-export -- vitest wants one */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { join } from 'node:path'
+import { relative } from 'node:path'
 import { afterAll, test, TestRunner } from 'vitest'
-import { type DeclaredScenario, importScenarios, PROJECT_ROOT } from './collect.ts'
+import { addSetups } from '../databases/registry/facts.ts'
+import { cacheManifests } from '../project/manifests.ts'
+import { scenarioPath } from '../project/scenario-files.ts'
+import { INSTALL_ROOT, ownModule } from '../std/installation.ts'
+import { type DeclaredScenario, importScenarios } from './collect.ts'
 import { readRunFile } from './run.ts'
 
 /**
@@ -15,14 +19,21 @@ export default class ScenarioRunner extends TestRunner {
   override async importFile(path: string, source: 'collect' | 'setup'): Promise<unknown> {
     if (source === 'setup') return super.importFile(path, source)
     const dir = process.env['ZONEFALL_RUN_DIR']
-    return dir === undefined ? importScenarios(path, startsRun) : importChosen(path, dir)
+    return dir === undefined
+      ? importScenarios(INSTALL_ROOT, relative(INSTALL_ROOT, path), startsRun)
+      : importChosen(path, dir)
   }
 }
 
 async function importChosen(path: string, dir: string): Promise<void> {
-  const { selected } = await readRunFile(dir)
+  const { selected, options } = await readRunFile(dir)
+  const root = process.cwd()
+  const chosen = selected.find(({ file }) => scenarioPath(root, file) === path)
+  if (!chosen) throw new Error(`${path} has no scenario of this run.`)
+  addSetups(options.databases)
+  cacheManifests()
   let last: DeclaredScenario | undefined
-  await importScenarios(path, (scenario) => {
+  await importScenarios(root, chosen.file, (scenario) => {
     const { info, run } = scenario
     if (!selected.some(({ id }) => id === info.id)) return
     test(info.id, ({ skip }) => run(info, (reason) => skip(reason)))
@@ -33,7 +44,7 @@ async function importChosen(path: string, dir: string): Promise<void> {
 
 function startsRun({ info }: DeclaredScenario): void {
   test(info.id, async ({ signal }) => {
-    const args = [join(PROJECT_ROOT, 'lib/cli/main.ts'), 'run', info.id]
+    const args = [ownModule('lib/cli/main.ts'), 'run', info.id]
     const run = spawn(process.execPath, args, { stdio: 'inherit', signal })
     const [code] = await once(run, 'exit')
     if (code !== 0) throw new Error('It did not pass. See reports/latest/report.html.')

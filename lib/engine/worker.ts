@@ -1,11 +1,13 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { closeSync, openSync } from 'node:fs'
 import { readFile, writeFile } from 'node:fs/promises'
+import { createRequire } from 'node:module'
 import { join } from 'node:path'
+import { projectRoot } from '../project/root.ts'
+import { compileCacheFolder, INSTALL_ROOT, ownModule } from '../std/installation.ts'
 import { hideSecrets } from '../std/known-secrets.ts'
 import { until } from '../std/poll.ts'
 import { processesWithEnv } from '../std/process-identity.ts'
-import { PROJECT_ROOT } from './collect.ts'
 import { RUN_FILES } from './run.ts'
 
 /** How vitest ended. */
@@ -38,13 +40,14 @@ export class ScenarioWorker {
   constructor(options: WorkerOptions) {
     this.#dir = options.dir
     this.logFile = join(options.dir, RUN_FILES.logs, 'vitest.log')
+    const root = options.root ?? projectRoot()
     const log = openSync(this.logFile, 'a')
     try {
-      this.#child = spawn(process.execPath, vitestArguments(options.root), {
-        cwd: options.root ?? PROJECT_ROOT,
+      this.#child = spawn(process.execPath, vitestArguments(), {
+        cwd: root,
         env: {
           // With this cache, vitest and the clients are compiled once, not in every run.
-          NODE_COMPILE_CACHE: join(PROJECT_ROOT, 'node_modules/.cache/zonefall'),
+          NODE_COMPILE_CACHE: compileCacheFolder(),
           ...cleanEnvironment(),
           [RUN_DIR_VARIABLE]: options.dir,
           NO_COLOR: '1',
@@ -101,15 +104,21 @@ export async function killProcessesOfRun(dir: string): Promise<void> {
   )
 }
 
-/** The configuration reads from the run's folder which scenarios to run. */
-function vitestArguments(root = PROJECT_ROOT): string[] {
+/**
+ * The configuration reads from the run's folder which scenarios to run. The project is the
+ * working directory.
+ */
+function vitestArguments(): string[] {
   return [
-    join(PROJECT_ROOT, 'node_modules/vitest/vitest.mjs'),
+    join(createRequire(import.meta.url).resolve('vitest/package.json'), '../vitest.mjs'),
     'run',
     '--config',
-    join(import.meta.dirname, 'vitest.scenarios.config.ts'),
+    ownModule('lib/engine/vitest.scenarios.config.ts'),
+    // The default loader writes into the installation, which may be read-only.
+    '--configLoader',
+    'native',
     '--root',
-    root,
+    INSTALL_ROOT,
   ]
 }
 

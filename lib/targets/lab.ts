@@ -1,8 +1,8 @@
 import { type ChildProcess, spawn } from 'node:child_process'
-import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { z } from 'zod'
 import { LabError, PreflightError } from '../model/errors.ts'
+import { ownModule } from '../std/installation.ts'
 import { within } from '../std/poll.ts'
 import { describeEks } from './eks.ts'
 import { CAPABILITIES } from '../model/target.ts'
@@ -35,10 +35,7 @@ export interface LabTargetOptions {
 }
 
 /** The lab's command line: the only way that lib/ reaches lab/. */
-export const LAB_COMMAND = [
-  process.execPath,
-  join(import.meta.dirname, '../../lab/cli/main.ts'),
-] as const
+export const LAB_COMMAND = [process.execPath, ownModule('lab/cli/main.ts')] as const
 
 /**
  * The answers of the lab's EC2 are at most a second old, and by default always current

@@ -8,6 +8,7 @@ const ACCESS = ['kube', 'aws', ...LEAVES] as const
 const PARTS = [
   // Facts about databases that need no connection to one.
   'facts',
+  'project',
   'targets',
   'faults',
   'probes',
@@ -30,6 +31,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   workloads: LEAVES,
   facts: ['kube', ...LEAVES],
   config: ['facts', ...LEAVES],
+  project: ['config', 'facts', 'kube', ...LEAVES],
   cost: LEAVES,
   targets: ACCESS,
   faults: ACCESS,

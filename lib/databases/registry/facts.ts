@@ -108,17 +108,25 @@ export function workloadOf(
 /** Folders of `manifests/`. Each is one way to set up a database. */
 export const SETUPS = Object.values(DATABASES).flatMap(({ setups }) => [...setups])
 
+const addedSetups = new Map<string, string>()
+
+/** Makes the user's setups known in this process: `{ orders: 'mysql' }`. */
+export function addSetups(databases: Readonly<Record<string, string>> = {}): void {
+  for (const [setup, name] of Object.entries(databases)) addedSetups.set(setup, name)
+}
+
 /** The database of a setup; undefined for a folder that belongs to no database. */
 export function databaseOf(setup: string): DatabaseFacts | undefined {
-  return all.find(({ setups }) => setups.includes(setup))
+  return all.find(({ name, setups }) => setups.includes(setup) || addedSetups.get(setup) === name)
 }
 
 /**
  * Recognizes the database in manifests by its port, or by its name in the name of the image.
  *
+ * @param setup the name that the user gave them, if any
  * @throws PreflightError if the manifests fit no database, or several
  */
-export function recognize(objects: readonly ManifestObject[]): DatabaseFacts {
+export function recognize(objects: readonly ManifestObject[], setup?: string): DatabaseFacts {
   refuseUnknownOperators(objects)
   const { ports, images } = tracesOf(withOperatorsWork(objects))
   const byPort = all.filter(({ port }) => ports.includes(port))
@@ -127,10 +135,14 @@ export function recognize(objects: readonly ManifestObject[]): DatabaseFacts {
   const found = [both, byPort, byImage].find(({ length }) => length === 1)
   if (found?.[0]) return found[0]
   const known = all.map(({ title, port }) => `${title} (port ${port})`).join(' and ')
+  const how =
+    setup === undefined
+      ? `--manifests ${all.map(({ name }) => `${name}=PATH`).join(' or ')}`
+      : `set databases.${setup}.database to ${all.map(({ name }) => name).join(' or ')}`
   throw new PreflightError(
     `zonefall can't recognize the database in the manifests. Images: ${images.join(', ') || 'none'}. Ports: ${ports.join(', ') || 'none'}.`,
     {
-      hint: `It supports ${known}. If the manifests are for one of these, name it: --manifests ${all.map(({ name }) => `${name}=PATH`).join(' or ')}`,
+      hint: `It supports ${known}. If the manifests are for one of these, name it: ${how}`,
     },
   )
 }

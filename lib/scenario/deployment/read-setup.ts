@@ -1,9 +1,11 @@
-import { join } from 'node:path'
-import { fileStem, PROJECT_ROOT } from '../../engine/collect.ts'
+import { existsSync } from 'node:fs'
+import { fileStem } from '../../engine/collect.ts'
 import { withLabClass } from '../../engine/lab-class.ts'
 import { placeManifests } from '../../engine/place-manifests.ts'
 import type { Run } from '../../engine/run.ts'
-import { loadManifests, type ManifestObject } from '../../kube/manifests.ts'
+import type { ManifestObject } from '../../kube/manifests.ts'
+import { readManifests, shippedManifests } from '../../project/manifests.ts'
+import { noManifests } from '../../project/project.ts'
 
 /** Name of the setup that a file's scenarios deploy. A database can have several setups. */
 export const setupOf = (file: string): string => fileStem(file).split('/')[0] ?? ''
@@ -11,7 +13,9 @@ export const setupOf = (file: string): string => fileStem(file).split('/')[0] ??
 /** The folder with the manifests of a file's scenarios. */
 export function setupPath(run: Pick<Run, 'options'>, file: string): string {
   const setup = setupOf(file)
-  return run.options.manifests[setup] ?? join(PROJECT_ROOT, 'manifests', setup)
+  const given = run.options.manifests[setup]
+  if (given === undefined && !existsSync(shippedManifests(setup))) throw noManifests(setup)
+  return given ?? shippedManifests(setup)
 }
 
 /** The manifests of a file's scenarios, in the form in which they are applied. */
@@ -20,7 +24,7 @@ export async function readSetup(
   file: string,
   onNote?: (text: string) => void,
 ): Promise<readonly ManifestObject[]> {
-  const placed = placeManifests(await loadManifests(setupPath(run, file)), run.target, run.id)
+  const placed = placeManifests(await readManifests(setupPath(run, file)), run.target, run.id)
   const { objects, note } = await withLabClass(placed, run.target, run.cluster)
   if (note !== undefined) onNote?.(note)
   return objects

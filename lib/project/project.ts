@@ -1,0 +1,118 @@
+import { existsSync } from 'node:fs'
+import { resolve } from 'node:path'
+import { CONFIG_FILE } from '../config/load-settings.ts'
+import type { Settings } from '../config/settings.ts'
+import { addSetups, DATABASES, recognize, SETUPS } from '../databases/registry/facts.ts'
+import type { DatabaseFacts } from '../model/database-facts.ts'
+import { PreflightError } from '../model/errors.ts'
+import { nearest } from '../std/nearest.ts'
+import { cacheManifests, readManifests } from './manifests.ts'
+import { projectRoot } from './root.ts'
+import { scenarioFiles } from './scenario-files.ts'
+
+/** A deployment of a database under a name that the user chose. */
+export interface Setup {
+  /** Its folder in `scenarios/`, and so the first part of its scenarios' ids. */
+  readonly name: string
+  readonly database: DatabaseFacts
+  /** The full path. */
+  readonly manifests: string
+}
+
+/** What the user adds to zonefall's own scenarios and setups. */
+export interface Project {
+  readonly root: string
+  readonly setups: ReadonlyMap<string, Setup>
+}
+
+type SetupSettings = NonNullable<Settings['databases']>[string]
+
+let opened: Project | undefined
+
+/** The project of this process. It has no setups until `openProject` was called. */
+export function currentProject(): Project {
+  return opened ?? { root: projectRoot(), setups: new Map() }
+}
+
+/**
+ * Loads the project, once for a command. Afterwards `databaseOf` knows its setups.
+ *
+ * @param given the paths of `--manifests NAME=PATH`, by name
+ * @throws PreflightError for a setup without scenarios or usable manifests, and for a setting that
+ *   its database doesn't have
+ */
+export async function openProject(
+  { databases = {} }: Settings,
+  given: Readonly<Record<string, string>>,
+): Promise<Project> {
+  cacheManifests()
+  const root = projectRoot()
+  const folders = scenarioFiles([root]).map((file) => file.split('/')[1] ?? '')
+  const setups = new Map<string, Setup>()
+  for (const name of new Set([...Object.keys(databases), ...Object.keys(given)])) {
+    const settings = databases[name] ?? {}
+    let database = shippedDatabase(name)
+    if (!database) {
+      const source = name in databases ? 'The setting databases' : '--manifests'
+      if (!folders.includes(name)) throw unknownSetup(source, name, folders)
+      const path = given[name] ?? settings.manifests
+      if (path === undefined) continue
+      const setup = await loadSetup(name, path, settings)
+      setups.set(name, setup)
+      database = setup.database
+    }
+    refuseForeignSettings(name, settings, database)
+  }
+  opened = { root, setups }
+  addSetups(databaseNames(opened))
+  return opened
+}
+
+/** The name of each setup's database, as `run.json` keeps it for the workers. */
+export function databaseNames({ setups }: Project): Record<string, string> {
+  return Object.fromEntries([...setups].map(([name, { database }]) => [name, database.name]))
+}
+
+/** The error for a setup whose scenarios need a database that nobody has named. */
+export function noManifests(name: string): PreflightError {
+  return new PreflightError(`The setup ${name} has no manifests.`, {
+    hint: `Set databases.${name}.manifests in ${CONFIG_FILE}, or pass --manifests ${name}=PATH.`,
+  })
+}
+
+function shippedDatabase(name: string): DatabaseFacts | undefined {
+  return Object.values<DatabaseFacts>(DATABASES).find(({ setups }) => setups.includes(name))
+}
+
+async function loadSetup(name: string, path: string, { database }: SetupSettings): Promise<Setup> {
+  const manifests = resolve(path)
+  if (!existsSync(manifests)) {
+    throw new PreflightError(`The manifests of ${name}: there is no file or folder ${manifests}.`)
+  }
+  const named = database === undefined ? undefined : shippedDatabase(database)
+  return { name, manifests, database: named ?? recognize(await readManifests(manifests), name) }
+}
+
+/** A misspelled name must not leave the run with zonefall's own manifests. */
+function unknownSetup(source: string, name: string, folders: readonly string[]): PreflightError {
+  const known = [...new Set([...SETUPS, ...folders])]
+  const guess = nearest(name, known)
+  return new PreflightError(`${source}: unknown name ${name}.`, {
+    hint:
+      (guess === undefined ? '' : `Did you mean ${guess}? `) +
+      `Choose from: ${known.join(', ')}. For a new setup, write scenarios/${name}/each-zone.scenario.ts: import { eachZone } from 'zonefall'; eachZone()`,
+  })
+}
+
+function refuseForeignSettings(name: string, settings: SetupSettings, facts: DatabaseFacts): void {
+  const foreign =
+    facts.name === 'cassandra' ? ['writesTo', 'readsFrom'] : ['consistency', 'replication']
+  const key =
+    (settings.database ?? facts.name) === facts.name
+      ? foreign.find((one) => one in settings)
+      : 'database'
+  if (key === undefined) return
+  throw new PreflightError(`databases.${name}.${key} doesn't apply: ${name} is ${facts.title}.`, {
+    hint: 'Remove this setting.',
+  })
+}

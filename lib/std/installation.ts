@@ -1,0 +1,23 @@
+import { homedir } from 'node:os'
+import { extname, join } from 'node:path'
+
+/**
+ * The folder with zonefall's own `lib`, `scenarios` and `manifests`: a checkout, or `dist` in a
+ * package. The user's files are below `projectRoot()`.
+ */
+export const INSTALL_ROOT: string = join(import.meta.dirname, '../..')
+
+/** A checkout runs its TypeScript sources. A package has JavaScript in their place. */
+export const IS_CHECKOUT: boolean = extname(import.meta.filename) === '.ts'
+
+/** The full path of one of zonefall's modules, by the path of its source: `lib/cli/main.ts`. */
+export function ownModule(source: string): string {
+  return join(INSTALL_ROOT, IS_CHECKOUT ? source : source.replace(/\.ts$/, '.js'))
+}
+
+/** Where Node keeps compiled code. A package may be read-only, so it uses the user's cache. */
+export function compileCacheFolder(): string {
+  return IS_CHECKOUT
+    ? join(INSTALL_ROOT, 'node_modules/.cache/node')
+    : join(process.env['XDG_CACHE_HOME'] || join(homedir(), '.cache'), 'zonefall-node/compiled')
+}
