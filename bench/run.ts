@@ -18,7 +18,7 @@ const program = new Command('bench')
   .description('Measures what bench/README.md records; prints a line for each figure.')
   .argument(
     '[what...]',
-    `boot, cassandra, watch-hub, artifacts (default: boot and cassandra); or compare REVISION, and some of ${COMPARABLE.join(', ')} (default: boot and smoke)`,
+    `boot, cassandra, watch-hub, history, artifacts (default: boot and cassandra); or compare REVISION, and some of ${COMPARABLE.join(', ')} (default: boot and smoke)`,
   )
   .option('--repeat <n>', 'boots, or pairs to compare', Number, 3)
   .addHelpText(
@@ -41,8 +41,12 @@ for (const what of wanted) {
   if (what === 'boot') await benchBoot()
   else if (what === 'cassandra') await benchCassandra()
   else if (what === 'watch-hub') await benchWatchHub()
+  else if (what === 'history') await benchHistory()
   else if (what === 'artifacts') await benchArtifacts()
-  else program.error(`there is no bench ${what}; there are boot, cassandra, watch-hub, artifacts`)
+  else
+    program.error(
+      `there is no bench ${what}; there are boot, cassandra, watch-hub, history, artifacts`,
+    )
 }
 
 async function benchBoot(): Promise<void> {
@@ -79,6 +83,13 @@ async function benchWatchHub(): Promise<void> {
     `watch hub: from the answer to a write until its timeline entry, ${writes} writes: ` +
       `p50 ${p50Ms.toFixed(1)} ms, p99 ${p99Ms.toFixed(1)} ms, longest ${maxMs.toFixed(1)} ms`,
   )
+}
+
+/** Each size has a process of its own, and so its own peak. */
+async function benchHistory(): Promise<void> {
+  for (const operations of [100_000, 1_000_000]) {
+    console.log((await host`node bench/history.ts ${operations}`).stdout.trim())
+  }
 }
 
 async function benchArtifacts(): Promise<void> {

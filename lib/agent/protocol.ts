@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { operationAccess } from '../databases/registry/clients.ts'
-import { operationRecordSchema } from '../model/operation.ts'
+import { packedRecord } from './packed-records.ts'
 
 /**
  * The protocol between the harness and its agents: HTTP on one port of the agent's pod. The requests
@@ -83,6 +83,6 @@ export const chunk = z.object({
   incarnation: z.int(),
   /** The time on that incarnation's clock at which the workload's time is 0. */
   startClockNs: z.number(),
-  records: z.array(operationRecordSchema),
+  records: z.array(packedRecord),
 })
 export type Chunk = z.infer<typeof chunk>

@@ -1,5 +1,6 @@
 import { type FileHandle, open } from 'node:fs/promises'
 import { readFileSync } from 'node:fs'
+import { recordPacker } from './packed-records.ts'
 import type { Chunk } from './protocol.ts'
 import { chunk as chunkSchema } from './protocol.ts'
 
@@ -17,6 +18,7 @@ interface Span {
 export class Spool {
   readonly #file: FileHandle
   readonly #spans: Span[]
+  #pack = recordPacker()
 
   /** Opens the file that an earlier process left, or begins a new one. */
   static async open(path: string): Promise<Spool> {
@@ -39,10 +41,17 @@ export class Spool {
 
   /** Appends the next chunk; it is durable when this resolves. One at a time. */
   async append(content: Omit<Chunk, 'chunk'>): Promise<void> {
-    const line = Buffer.from(`${JSON.stringify({ chunk: this.last + 1, ...content })}\n`)
+    const records = content.records.map((record) => this.#pack(record))
+    const line = Buffer.from(`${JSON.stringify({ chunk: this.last + 1, ...content, records })}\n`)
     const from = this.#spans.at(-1)?.to ?? 0
-    await this.#file.appendFile(line)
-    await this.#file.datasync()
+    try {
+      await this.#file.appendFile(line)
+      await this.#file.datasync()
+    } catch (error) {
+      // Later reads must not refer to these.
+      this.#pack = recordPacker()
+      throw error
+    }
     this.#spans.push({ from, to: from + line.length })
   }
 

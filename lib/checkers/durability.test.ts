@@ -19,6 +19,41 @@ const read = (sent: number, done: number, values: string[], more: Partial<Operat
   })
 const exact = { clockUncertaintyNs: 0 }
 
+describe('an id that was found once may be gone since', () => {
+  const seen = [insert('a-1', 1, 2), read(3, 4, ['a-1'])]
+  const failed = read(8, 9, [], { outcome: 'info' })
+
+  test.for([
+    ['all later reads fail', [failed]],
+    [
+      'the load goes on with another set',
+      [insert('a-2', 5, 6, { key: 'l' }), read(7, 8, ['a-2'], { key: 'l' })],
+    ],
+  ] as const)('unknown if %s', ([, later]) => {
+    expect(checkDurability([...seen, ...later], exact)).toMatchObject({
+      verdict: 'unknown',
+      summary: expect.stringMatching(/^No last read of set k was answered/),
+      evidence: { unreadSets: 1 },
+    })
+  })
+
+  test('the last read of one client is enough, unless it may lag', () => {
+    const history = [...seen, read(7, 7.5, ['a-1'], { process: 'client-c' }), failed]
+    expect(checkDurability(history, exact).verdict).toBe('true')
+    expect(checkDurability(history, { ...exact, readsMayLag: true }).verdict).toBe('unknown')
+  })
+
+  test('unknown if a clock was never compared', () => {
+    const options = { clockUncertaintyNs: Number.POSITIVE_INFINITY }
+    expect(checkDurability([...seen, read(5, 6, [])], options).verdict).toBe('unknown')
+  })
+})
+
+test('a lost write names the warning that came with its acknowledgement', () => {
+  const history = [insert('a-1', 1, 2, { warning: 'not replicated' }), read(3, 4, [])]
+  expect(checkDurability(history, exact).summary).toContain('with the warning "not replicated"')
+})
+
 describe('each anomaly is told exactly', () => {
   test('an acknowledged id that no read finds is lost', () => {
     const { verdict, summary, evidence } = checkDurability(

@@ -40,6 +40,8 @@ export type DurabilityEvidence = {
     readonly firstAtMs: number
     readonly lastAtMs: number
   }
+  /** The number of sets that have acknowledged ids, but no answered last read. */
+  readonly unreadSets?: number
   readonly details: readonly string[]
 }
 
@@ -72,7 +74,8 @@ type Kind =
  * - ambiguous: inserted more than once, so that nothing can be said about it
  *
  * The verdict is false when ids are lost, duplicated or unexpected, or stale unless that is
- * tolerated. It is unknown when acknowledged ids were never read. An `info` insert may show or not.
+ * tolerated. It is unknown when acknowledged ids were never read, when a set has no answered last
+ * read, or when a clock is not known. An `info` insert may show or not.
  * Linear in the size of the history, except for sorting the reads.
  */
 export function checkDurability(
@@ -96,12 +99,14 @@ export function checkDurability(
     recovered: [],
     ambiguous: [],
   }
+  const unread = new Set<string>()
   for (const { reads, elements } of sets) {
     counts.reads += reads.records.length
     for (const element of elements.values()) {
       const outcome = element.insert?.outcome
       if (outcome !== undefined) counts.attempted += 1
       if (outcome === 'ok') counts.acknowledged += 1
+      if (outcome === 'ok' && !reads.isReadAtEnd) unread.add(reads.key)
       if (outcome === 'fail') counts.failed += 1
       if (outcome === 'info') counts.indeterminate += 1
       const fate = fateOf(element, reads, apartNs)
@@ -126,19 +131,26 @@ export function checkDurability(
       : []),
     ...(reads === 0 ? ['No set was read.'] : []),
     ...(reads === 0 ? [] : neverRead.slice(0, 1).map(tell.neverRead(neverRead.length))),
+    ...(neverRead.length > 0 || unread.size === 0 ? [] : [tell.unread([...unread])]),
     ...ambiguous.slice(0, 1).map(tell.ambiguous),
+    ...(Number.isFinite(clockUncertaintyNs)
+      ? []
+      : ['The clock of a client was never compared, so a loss would not show.']),
   ]
   const late = fates.stale.length === 0 ? '' : `; ${ids(fates.stale.length)} showed late`
   const more =
     fates.recovered.length === 0 ? '' : `, and ${fates.recovered.length} that were not acknowledged`
   const summary = `All ${acknowledged} acknowledged inserts of ${attempted} are there in ${reads} reads${more}${late}.`
-  return judge(wrong, unknown, summary, seenOf(counts, fates))
+  return judge(wrong, unknown, summary, {
+    ...seenOf(counts, fates),
+    ...(unread.size === 0 ? {} : { unreadSets: unread.size }),
+  })
 }
 
 function kindsOf({ element, missedBy }: Fate, apartNs: number): Kind[] {
-  const { insert, foundBy, firstFoundNs, lastFoundNs, inserts, repeatedIn } = element
+  const { insert, lastFoundBy, firstFoundNs, lastFoundNs, inserts, repeatedIn } = element
   if (inserts > 1) return ['ambiguous']
-  const found = foundBy.length > 0
+  const found = lastFoundBy !== undefined
   const kinds: Kind[] = []
   if (repeatedIn !== undefined) kinds.push('duplicated')
   if (insert === undefined || insert.outcome === 'fail') {
@@ -199,8 +211,8 @@ function seenOf(
   }
 }
 
-function lostLatencyNs({ element, reads, knownNs }: Fate): number {
-  const last = reads.records[element.foundBy.at(-1) ?? -1]
+function lostLatencyNs({ element, knownNs }: Fate): number {
+const last = element.lastFoundBy
   return last === undefined ? 0 : Math.max(0, last.sentNs - knownNs)
 }
 
@@ -211,24 +223,20 @@ function ids(count: number): string {
 /** The sentences about an id, one for each kind of anomaly. */
 const tell = {
   lost: (fate: Fate): string => {
-    const { element, reads, missedBy } = fate
-    const last = reads.records[element.foundBy.at(-1) ?? -1]
+    const { element, missedBy } = fate
+const last = element.lastFoundBy
     const seen =
       last === undefined ? 'no read ever found it' : `the last that found it was ${readBy(last)}`
     return `${subject(fate)}, is missing from ${readBy(missedBy)}; ${seen}.`
   },
   stale: (fate: Fate): string => {
-    const { element, reads, missedBy } = fate
-    const last = readBy(reads.records[element.foundBy.at(-1) ?? -1])
+    const { element, missedBy } = fate
+    const last = readBy(element.lastFoundBy)
     return `${subject(fate)}, is missing from ${readBy(missedBy)}, and there again in ${last}.`
   },
   unexpected: ({ element, reads }: Fate): string => {
     const { insert } = element
-    const read = readBy(
-      element.foundBy
-        .map((position) => reads.records[position])
-        .find((one) => one?.doneNs === element.firstFoundNs),
-    )
+    const read = readBy(element.firstFoundBy)
     const what = `Id ${element.value} of ${reads.key}, found by ${read}, `
     if (insert === undefined) return `${what}was inserted by nobody.`
     if (insert.outcome === 'fail') {
@@ -245,6 +253,8 @@ const tell = {
     (fate: Fate): string =>
       `${count} acknowledged ${count === 1 ? 'id was' : 'ids were'} never looked for: ` +
       `${subject(fate)}, and no read of its set that was answered began after that.`,
+  unread: ([first, ...others]: readonly string[]): string =>
+    `No last read of set ${first}${others.length === 0 ? '' : ` and ${others.length} more`} was answered, so ids may be gone that were found earlier.`,
   ambiguous: ({ element, reads }: Fate): string =>
     `Id ${element.value} of ${reads.key} was inserted by ${element.inserts} operations; ` +
     'the checker needs unique ids.',

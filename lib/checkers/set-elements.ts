@@ -4,8 +4,10 @@ import type { OperationRecord } from '../model/operation.ts'
 export interface SetReads {
   readonly key: string
   readonly records: readonly OperationRecord[]
-  /** Positions of the reads that show everything, rising; the others may lag behind. */
-  readonly telling: readonly number[]
+  /** Those that show everything; the others may lag behind. */
+  readonly telling: readonly OperationRecord[]
+  /** Whether some client's last telling read was answered, and came after all inserts of the load. */
+  readonly isReadAtEnd: boolean
 }
 
 /** One id of a set: its insert, and the reads that found it. */
@@ -15,8 +17,12 @@ export interface Element {
   readonly insert: OperationRecord | undefined
   /** The number of operations that inserted it; 1 if the workload is correct. */
   readonly inserts: number
-  /** Positions in the set's reads, rising. */
-  readonly foundBy: readonly number[]
+  /** Of the reads that found it, the one that ended first, and the one that began last. */
+  readonly firstFoundBy: OperationRecord | undefined
+  readonly lastFoundBy: OperationRecord | undefined
+  /** Position of the last telling read that found it, and of the last before that which didn't; or -1. */
+  readonly lastTold: number
+  readonly lastGap: number
   /** When the first telling read that found it ended; +∞ if there is none. */
   readonly firstToldNs: number
   /** When the first and the last of all reads that found it ended: +∞ and -∞ if there are none. */
@@ -39,51 +45,49 @@ export interface Fate {
   readonly missedBy: OperationRecord | undefined
 }
 
-type Growing = { -readonly [K in keyof Element]: Element[K] } & { foundBy: number[] }
+type Growing = { -readonly [K in keyof Element]: Element[K] }
 
 /**
- * The sets of a history, by their keys, with every id that was inserted or found.
+ * The sets of a history, by their keys, with every id that was inserted or found. They come one
+ * at a time, to save memory.
  *
  * @param isTelling whether a read shows all that there is
  */
-export function collectSets(
+export function* collectSets(
   history: Iterable<OperationRecord>,
   isTelling: (read: OperationRecord) => boolean,
-): { readonly reads: SetReads; readonly elements: ReadonlyMap<string, Element> }[] {
-  const sets = new Map<string, { reads: OperationRecord[]; elements: Map<string, Growing> }>()
-  for (const record of history) {
-    if (record.kind !== 'insert' && record.kind !== 'read-set') continue
-    let set = sets.get(record.key)
-    if (set === undefined) sets.set(record.key, (set = { reads: [], elements: new Map() }))
-    if (record.kind === 'insert') addInsert(set.elements, record)
-    else if (record.outcome === 'ok') set.reads.push(record)
-  }
-  return [...sets].map(([key, { reads, elements }]) => {
-    const records = reads.toSorted((a, b) => a.sentNs - b.sentNs)
-    const telling: number[] = []
-    for (const [position, read] of records.entries()) {
+): Generator<{ readonly reads: SetReads; readonly elements: ReadonlyMap<string, Element> }> {
+  const all = [...history].filter(({ kind }) => kind === 'insert' || kind === 'read-set')
+  const endNs = all.reduce(
+    (last, { kind, dueNs }) => (kind === 'insert' ? Math.max(last, dueNs) : last),
+    Number.NEGATIVE_INFINITY,
+  )
+  for (const [key, operations] of Map.groupBy(all, (record) => record.key)) {
+    const elements = new Map<string, Growing>()
+    for (const record of operations) if (record.kind === 'insert') addInsert(elements, record)
+    const tried = operations
+      .filter(({ kind }) => kind === 'read-set')
+      .toSorted((a, b) => a.sentNs - b.sentNs)
+    const records = tried.filter(({ outcome }) => outcome === 'ok')
+    const telling: OperationRecord[] = []
+    for (const read of records) {
       const tells = isTelling(read)
-      addRead(elements, read, { position, tells })
-      if (tells) telling.push(position)
+      addRead(elements, read, tells ? telling.length : undefined)
+      if (tells) telling.push(read)
     }
-    return { reads: { key, records, telling }, elements }
-  })
+    const lastOfEach = new Map(tried.filter(isTelling).map((read) => [read.process, read]))
+    const isReadAtEnd = [...lastOfEach.values()]
+      .some(({ outcome, sentNs }) => outcome === 'ok' && sentNs >= endNs)
+    yield { reads: { key, records, telling, isReadAtEnd }, elements }
+  }
 }
 
 /** The fate of an id according to the reads, if clocks may be `apartNs` apart. */
 export function fateOf(element: Element, reads: SetReads, apartNs: number): Fate {
-  const { insert, foundBy, firstToldNs } = element
+  const { insert, lastTold, lastGap, firstToldNs } = element
   const acknowledgedNs = insert?.outcome === 'ok' ? insert.doneNs : Number.POSITIVE_INFINITY
   const knownNs = Math.min(acknowledgedNs, firstToldNs)
-  // Both lists have the order of all reads. So, from their ends, the first telling read that didn't
-  // find the id is the last one that misses it.
-  let missed = reads.telling.length - 1
-  for (let i = foundBy.length - 1; i >= 0 && missed >= 0; i -= 1) {
-    const [finding = -1, telling = -1] = [foundBy[i], reads.telling[missed]]
-    if (finding < telling) break
-    if (finding === telling) missed -= 1
-  }
-  const last = reads.records[reads.telling[missed] ?? -1]
+  const last = lastTold === reads.telling.length - 1 ? reads.telling[lastGap] : reads.telling.at(-1)
   const counts = last !== undefined && last.sentNs > knownNs + apartNs
   return { element, reads, knownNs, missedBy: counts ? last : undefined }
 }
@@ -94,21 +98,27 @@ function addInsert(elements: Map<string, Growing>, record: OperationRecord): voi
   element.inserts += 1
 }
 
+/** @param told the read's position among the telling ones, if it is one */
 function addRead(
   elements: Map<string, Growing>,
   read: OperationRecord,
-  { position, tells }: { readonly position: number; readonly tells: boolean },
+  told: number | undefined,
 ): void {
   for (const { value } of read.found ?? []) {
     const element = elementOf(elements, value)
-    if (element.foundBy.at(-1) === position) {
+    if (element.lastFoundBy === read) {
       const before = element.repeatedIn
       if (before === undefined) element.repeatedIn = { read, times: 2 }
       else if (before.read === read) element.repeatedIn = { read, times: before.times + 1 }
       continue
     }
-    element.foundBy.push(position)
-    if (tells) element.firstToldNs = Math.min(element.firstToldNs, read.doneNs)
+    element.lastFoundBy = read
+    if (told !== undefined) {
+      if (element.lastTold < told - 1) element.lastGap = told - 1
+      element.lastTold = told
+      element.firstToldNs = Math.min(element.firstToldNs, read.doneNs)
+    }
+    if (read.doneNs < element.firstFoundNs) element.firstFoundBy = read
     element.firstFoundNs = Math.min(element.firstFoundNs, read.doneNs)
     element.lastFoundNs = Math.max(element.lastFoundNs, read.doneNs)
   }
@@ -121,7 +131,10 @@ function elementOf(elements: Map<string, Growing>, value: string): Growing {
       value,
       insert: undefined,
       inserts: 0,
-      foundBy: [],
+firstFoundBy: undefined,
+lastFoundBy: undefined,
+lastTold: -1,
+lastGap: -1,
       firstToldNs: Number.POSITIVE_INFINITY,
       firstFoundNs: Number.POSITIVE_INFINITY,
       lastFoundNs: Number.NEGATIVE_INFINITY,

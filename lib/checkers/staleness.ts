@@ -80,13 +80,14 @@ function measure(ages: readonly Age[]): ServerStaleness[] {
 }
 
 function agesOfSets(records: readonly OperationRecord[]): Age[] {
-  return collectSets(records, ({ latest }) => latest === true).flatMap(({ reads, elements }) => {
+  const sets = collectSets(records, ({ latest }) => latest === true)
+  return Array.from(sets, ({ reads, elements }) => {
     const all = [...elements.values()]
     const acknowledged = all
       .filter(({ insert }) => insert?.outcome === 'ok')
       .toSorted((a, b) => endOf(a) - endOf(b))
     const possible = all
-      .filter(({ insert, foundBy }) => insert?.outcome === 'ok' || foundBy.length > 0)
+      .filter(({ insert, lastFoundBy }) => insert?.outcome === 'ok' || lastFoundBy !== undefined)
       .toSorted((a, b) => beginOf(a) - beginOf(b))
     return reads.records.filter(mayLag).map((read): Age => {
       const found = new Set(read.found?.map(({ value }) => value))
@@ -100,7 +101,7 @@ function agesOfSets(records: readonly OperationRecord[]): Age[] {
         atMostNs: oldest === undefined ? Number.NEGATIVE_INFINITY : read.doneNs - beginOf(oldest),
       }
     })
-  })
+  }).flat()
 }
 
 function endOf({ insert }: Element): number {

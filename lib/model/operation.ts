@@ -79,7 +79,7 @@ const operationOutcome = z.enum(['ok', 'fail', 'info'])
 export type OperationOutcome = z.infer<typeof operationOutcome>
 
 /** A value that a read found, and when it was written, if the database tells. */
-const foundValueSchema = z.object({
+export const foundValueSchema = z.object({
   value: z.string(),
   writtenMicros: z.number().exactOptional(),
   /** For an account in a bank. `value` is then the account's name. */

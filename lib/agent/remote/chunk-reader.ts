@@ -1,5 +1,6 @@
 import { InconclusiveError } from '../../model/errors.ts'
 import type { OperationRecord } from '../../model/operation.ts'
+import { recordUnpacker } from '../packed-records.ts'
 import { type AgentStatus, agentStatus, chunk as chunkSchema } from '../protocol.ts'
 import type { ClockMap } from './clock-map.ts'
 
@@ -14,6 +15,7 @@ interface RawRecord {
 export class ChunkReader {
   readonly #agent: string
   readonly #records: RawRecord[] = []
+  readonly #unpack = recordUnpacker()
   #last = 0
 
   constructor(agent: string) {
@@ -45,7 +47,9 @@ export class ChunkReader {
         )
       }
       this.#last = chunk
-      for (const record of records) this.#records.push({ incarnation, startClockNs, record })
+      for (const record of records) {
+        this.#records.push({ incarnation, startClockNs, record: this.#unpack(record) })
+      }
     }
     if (status.lastChunk < after) {
       throw new InconclusiveError(
