@@ -212,7 +212,7 @@ function seenOf(
 }
 
 function lostLatencyNs({ element, knownNs }: Fate): number {
-const last = element.lastFoundBy
+  const last = element.lastFoundBy
   return last === undefined ? 0 : Math.max(0, last.sentNs - knownNs)
 }
 
@@ -224,7 +224,7 @@ function ids(count: number): string {
 const tell = {
   lost: (fate: Fate): string => {
     const { element, missedBy } = fate
-const last = element.lastFoundBy
+    const last = element.lastFoundBy
     const seen =
       last === undefined ? 'no read ever found it' : `the last that found it was ${readBy(last)}`
     return `${subject(fate)}, is missing from ${readBy(missedBy)}; ${seen}.`

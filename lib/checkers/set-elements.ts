@@ -76,8 +76,9 @@ export function* collectSets(
       if (tells) telling.push(read)
     }
     const lastOfEach = new Map(tried.filter(isTelling).map((read) => [read.process, read]))
-    const isReadAtEnd = [...lastOfEach.values()]
-      .some(({ outcome, sentNs }) => outcome === 'ok' && sentNs >= endNs)
+    const isReadAtEnd = [...lastOfEach.values()].some(
+      ({ outcome, sentNs }) => outcome === 'ok' && sentNs >= endNs,
+    )
     yield { reads: { key, records, telling, isReadAtEnd }, elements }
   }
 }
@@ -131,10 +132,10 @@ function elementOf(elements: Map<string, Growing>, value: string): Growing {
       value,
       insert: undefined,
       inserts: 0,
-firstFoundBy: undefined,
-lastFoundBy: undefined,
-lastTold: -1,
-lastGap: -1,
+      firstFoundBy: undefined,
+      lastFoundBy: undefined,
+      lastTold: -1,
+      lastGap: -1,
       firstToldNs: Number.POSITIVE_INFINITY,
       firstFoundNs: Number.POSITIVE_INFINITY,
       lastFoundNs: Number.NEGATIVE_INFINITY,

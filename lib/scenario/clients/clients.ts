@@ -1,6 +1,7 @@
 import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { AgentFleet, type ZoneHistory } from '../../agent/remote/fleet.ts'
+import { writeHistory } from '../../agent/remote/history-file.ts'
 import type { RemoteAgent } from '../../agent/remote/remote-agent.ts'
 import type { Phase } from '../../checkers/availability.ts'
 import { checkStaleness, stalenessMeasures } from '../../checkers/staleness.ts'
@@ -272,8 +273,7 @@ export class Clients {
     const folder = join(run.dir, 'history', slug(control.info.id))
     await mkdir(folder, { recursive: true })
     for (const { zone, records } of histories) {
-      const lines = records.map((record) => `${JSON.stringify(record)}\n`)
-      await writeFileAtomic(join(folder, `${zone}.ndjson`), lines.join(''))
+      await writeHistory(join(folder, `${zone}.ndjson`), records)
     }
     const data = { zones: histories.map((history) => summaryOf(history)), agents: this.#agents() }
     await writeFileAtomic(join(folder, 'clients.json'), `${JSON.stringify(data, null, 2)}\n`)
