@@ -157,3 +157,14 @@ test('reads bring values with their times, and nothing of nothing', async () => 
   node.reply = { kind: 'rows', columns: ['value', 'at'], rows: [] }
   expect(await client.run({ ...read, kind: 'read' })).toMatchObject({ outcome: 'ok', found: [] })
 })
+
+test.each([
+  ['Unavailable', 0x1000, 4],
+  ['a time-out', 0x1200, 1],
+])('a latest read asks fewer replicas only if some are down: %s', async (_, code, sent) => {
+  const [node] = await nodes(1)
+  if (!node) throw new Error('there should be a node')
+  node.reply = { kind: 'error', code }
+  await clientOf(node.port).run({ index: 0, kind: 'read-set', key: 's', latest: true, dueNs: 0 })
+  expect(node.received).toHaveLength(sent)
+})
