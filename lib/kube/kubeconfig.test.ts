@@ -228,3 +228,32 @@ test.for<[string, object | string, string, string]>([
     message: expect.stringContaining(message.replaceAll('’', "'")),
   })
 })
+
+const PLAIN = `contexts: [{ name: c, context: { cluster: c, user: c } }]
+users: [{ name: c, user: { token: t } }]
+clusters:
+- name: c
+  cluster:
+    insecure-skip-tls-verify: true
+    server: https://c:6443
+`
+test.for<[string, string | Buffer]>([
+  ['UTF-16', Buffer.from(`\u{FEFF}${PLAIN}`, 'utf16le')],
+  ['yes for true', PLAIN.replace('true', 'yes')],
+  ['a key twice', `users: []\n${PLAIN}`],
+  ['CR as line end', PLAIN.replaceAll('\n', '\r')],
+  ['a merge', PLAIN.replace(/server: (.*)/, '<<: { server: "$1" }')],
+])('a kubeconfig with %s is read, as by kubectl', async ([, content]) => {
+  const file = write('variant', PLAIN)
+  const plain = await readContext(file, 'c')
+  writeFileSync(file, content)
+  expect(await readContext(file, 'c')).toEqual(plain)
+})
+
+test('a field of the wrong type is named in the first line of the cause', async () => {
+  await expect(
+    readContext(write('typed', PLAIN.replace('token: t', 'token: 1')), 'c'),
+  ).rejects.toMatchObject({
+    cause: { message: expect.stringMatching(/^users\[0\]\.user\.token: .*expected string/) },
+  })
+})

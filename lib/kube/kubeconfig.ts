@@ -2,10 +2,10 @@ import { existsSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { delimiter, dirname, resolve, sep } from 'node:path'
 import type { Cluster, User } from '@kubernetes/client-node'
-import { parse } from 'yaml'
 import { z } from 'zod'
 import { PreflightError } from '../model/errors.ts'
 import { isErrno } from '../std/errno.ts'
+import { decode, readYaml } from './read-yaml.ts'
 
 const text = z.string().nullish()
 const flag = z.boolean().nullish()
@@ -215,7 +215,7 @@ async function readFiles(kubeconfig: string): Promise<Merged> {
   for (const path of filesOf(kubeconfig)) {
     let content: string
     try {
-      content = await readFile(path, 'utf8')
+      content = decode(await readFile(path), path, () => undefined)
     } catch (error) {
       if (!isErrno(error, 'ENOENT')) throw unread(path, error)
       absence = error
@@ -232,10 +232,19 @@ async function readFiles(kubeconfig: string): Promise<Merged> {
 function merge({ clusters, users, contexts }: Merged, content: string, path: string): void {
   let file: z.infer<typeof fileSchema>
   try {
-    file = fileSchema.parse(parse(content) ?? {})
+    file = fileSchema.parse(readYaml(content, path)[0]?.value ?? {})
   } catch (error) {
     throw new PreflightError(`The file ${path} is not a kubeconfig.`, {
-      cause: error instanceof z.ZodError ? new Error(z.prettifyError(error)) : error,
+      cause:
+        error instanceof z.ZodError
+          ? new Error(
+              error.issues
+                .map(
+                  ({ path, message }) => `${z.core.toDotPath(path) || 'its content'}: ${message}`,
+                )
+                .join('; '),
+            )
+          : error,
       hint: 'Name another with --kubeconfig or KUBECONFIG.',
     })
   }

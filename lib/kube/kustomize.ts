@@ -4,7 +4,7 @@ import { basename, dirname, join } from 'node:path'
 import { promisify } from 'node:util'
 import { PreflightError } from '../model/errors.ts'
 
-const NAMES = ['kustomization.yaml', 'kustomization.yml', 'Kustomization']
+export const KUSTOMIZATION_FILES = ['kustomization.yaml', 'kustomization.yml', 'Kustomization']
 
 /** The commands that can render a kustomization, in the order in which they are tried. */
 const COMMANDS = [
@@ -20,8 +20,8 @@ const LIMIT_MS = 2 * 60_000
  * other path.
  */
 export async function findKustomization(path: string): Promise<string | undefined> {
-  if (NAMES.includes(basename(path)) && (await isFile(path))) return dirname(path)
-  const files = await Promise.all(NAMES.map((name) => isFile(join(path, name))))
+  if (KUSTOMIZATION_FILES.includes(basename(path)) && (await isFile(path))) return dirname(path)
+  const files = await Promise.all(KUSTOMIZATION_FILES.map((name) => isFile(join(path, name))))
   return files.includes(true) ? path : undefined
 }
 

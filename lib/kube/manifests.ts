@@ -7,7 +7,7 @@ import { PreflightError } from '../model/errors.ts'
 import { forNewObjects } from './exported.ts'
 import { imageWarnings } from './image-problems.ts'
 import { findKustomization, renderKustomization } from './kustomize.ts'
-import { readYaml } from './read-yaml.ts'
+import { decode, readYaml, refuseLarge } from './read-yaml.ts'
 import { addPasswordsIn, addSecretsOf } from './secret-values.ts'
 import { isKubernetesOwn, isRecord, TEXTS, withoutNulls } from './without-nulls.ts'
 
@@ -47,10 +47,26 @@ export async function loadManifests(
   path: string,
   tell: (notice: string) => void = silently,
 ): Promise<ManifestObject[]> {
+  const objects = await readObjects(path, tell)
+  for (const warning of imageWarnings(objects)) tell(`${path}: ${warning}`)
+  return forNewObjects(withoutRepeats(objects), (notice) => tell(`${path}: ${notice}`))
+}
+
+/** The objects of a path as they are written, with their status; see `loadManifests`. */
+export async function readObjects(
+  path: string,
+  tell: (notice: string) => void = silently,
+): Promise<ManifestObject[]> {
   const kustomization = await findKustomization(path)
   const objects: ManifestObject[] = []
   if (kustomization === undefined) {
-    for (const file of await manifestFiles(path)) {
+    const files = await manifestFiles(path)
+    const sizes = await Promise.all(files.map(async (file) => (await stat(file)).size))
+    refuseLarge(
+      path,
+      sizes.reduce((sum, size) => sum + size, 0),
+    )
+    for (const file of files) {
       objects.push(...parseManifests(decode(await readFile(file), file, tell), file, tell))
     }
   } else {
@@ -60,12 +76,11 @@ export async function loadManifests(
   if (objects.length === 0) {
     throw new PreflightError(`There is no Kubernetes object in ${path}.`)
   }
-  for (const warning of imageWarnings(objects)) tell(`${path}: ${warning}`)
-  return forNewObjects(withoutRepeats(objects), (notice) => tell(`${path}: ${notice}`))
+  return objects
 }
 
 /** @throws PreflightError for two objects with the same name that differ */
-function withoutRepeats(objects: readonly ManifestObject[]): ManifestObject[] {
+export function withoutRepeats(objects: readonly ManifestObject[]): ManifestObject[] {
   const seen = new Map<string, ManifestObject>()
   for (const item of objects) {
     const { kind, metadata } = item.object
@@ -147,19 +162,6 @@ function objectsOf(value: unknown, originOf: (part: unknown) => string): Manifes
   // The schema has checked everything that the type requires. The API server checks the rest.
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion
   return [{ object: parsed.data as ManifestObject['object'], origin }]
-}
-
-/** Decodes UTF-8, or UTF-16 with a byte order mark, with kubectl's results. */
-function decode(bytes: Buffer, file: string, tell: (notice: string) => void): string {
-  const mark = bytes.subarray(0, 2).toString('hex')
-  const encoding = mark === 'fffe' ? 'utf-16le' : mark === 'feff' ? 'utf-16be' : 'utf-8'
-  const text = new TextDecoder(encoding).decode(bytes)
-  const lost = text.indexOf('\u{FFFD}')
-  if (lost >= 0 && !bytes.includes('\u{FFFD}')) {
-    const line = text.slice(0, lost).split('\n').length
-    tell(`${file}:${line}: a letter is not in UTF-8. It is read as \u{FFFD}, as by kubectl.`)
-  }
-  return text
 }
 
 const isManifest = (name: string): boolean => /\.(ya?ml|json)$/.test(name)

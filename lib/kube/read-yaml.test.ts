@@ -44,3 +44,16 @@ test('aliases that stand for more than anybody means are refused', () => {
   })
   expect(() => readYaml(`x0: &x0 a\n${lists.join('')}`, 'a.yaml')).toThrow('too much')
 })
+
+test('the limits of depth and size are stated', () => {
+  const brackets = (depth: number): string => '['.repeat(depth) + ']'.repeat(depth)
+  expect(readYaml(brackets(100), 'a.yaml')).toHaveLength(1)
+  for (const text of [brackets(101), brackets(5000), `${'- '.repeat(10_000)}a\n- b`]) {
+    expect(() => readYaml(text, 'a.yaml')).toThrow(
+      'a.yaml:1: it is nested more than 100 levels deep',
+    )
+  }
+  expect(() => readYaml(`a: ${'b'.repeat(2 ** 23)}`, 'a.yaml')).toThrow(
+    'a.yaml has more than 8 MiB',
+  )
+})

@@ -23,6 +23,34 @@ export interface YamlValue {
   readonly lineOf: (part: unknown) => number
 }
 
+const MAX_MIB = 8
+const MAX_DEPTH = 100
+const TOO_DEEP = `it is nested more than ${MAX_DEPTH} levels deep, which is the most that zonefall reads`
+
+/** @throws PreflightError for more YAML than can be parsed in reasonable time and memory */
+export function refuseLarge(name: string, bytes: number): void {
+  if (bytes <= MAX_MIB * 2 ** 20) return
+  throw new PreflightError(
+    `${name} has more than ${MAX_MIB} MiB, which is the most that zonefall reads.`,
+    {
+      hint: "Leave out what the database doesn't need, such as CustomResourceDefinitions.",
+    },
+  )
+}
+
+/** Decodes UTF-8, or UTF-16 with a byte order mark, with kubectl's results. */
+export function decode(bytes: Buffer, file: string, tell: (notice: string) => void): string {
+  const mark = bytes.subarray(0, 2).toString('hex')
+  const encoding = mark === 'fffe' ? 'utf-16le' : mark === 'feff' ? 'utf-16be' : 'utf-8'
+  const text = new TextDecoder(encoding).decode(bytes)
+  const lost = text.indexOf('\u{FFFD}')
+  if (lost >= 0 && !bytes.includes('\u{FFFD}')) {
+    const line = text.slice(0, lost).split('\n').length
+    tell(`${file}:${line}: a letter is not in UTF-8. It is read as \u{FFFD}, as by kubectl.`)
+  }
+  return text
+}
+
 /**
  * Reads YAML or JSON with kubectl's results. It returns the values of the documents, without empty
  * ones. A test compares it with `lib/kube/testing/read-as-kubectl.go`.
@@ -36,6 +64,7 @@ export function readYaml(
   file: string,
   tell: (notice: string) => void = () => undefined,
 ): YamlValue[] {
+  refuseLarge(file, text.length)
   const control = CONTROL.exec(text)
   if (control) {
     const code = (control[0].codePointAt(0) ?? 0).toString(16).toUpperCase().padStart(4, '0')
@@ -45,7 +74,15 @@ export function readYaml(
     )
   }
   return splitDocuments(text.replaceAll(/\r\n?/g, '\n'), file)
-    .map((part) => new Reader(part, file, tell).read())
+    .map((part) => {
+      try {
+        return new Reader(part, file, tell).read()
+      } catch (error) {
+        // The parser is recursive, and has no limit of its own.
+        if (!(error instanceof RangeError)) throw error
+        throw new PreflightError(`${file}:${part.above + 1}: ${TOO_DEEP}.`)
+      }
+    })
     .filter(({ value }) => value !== null)
 }
 
@@ -176,6 +213,7 @@ class Reader {
   readonly #above: number
   readonly #file: string
   readonly #tell: (notice: string) => void
+  #depth = 0
   #made = 0
   #madeOfAliases = 0
 
@@ -190,7 +228,11 @@ class Reader {
 
   read(): YamlValue {
     const error = errorOf(this.#document)
-    if (error) throw this.#problem(error.pos[0], error.message)
+    if (error)
+      throw this.#problem(
+        error.pos[0],
+        error.code === 'RESOURCE_EXHAUSTION' ? TOO_DEEP : error.message,
+      )
     this.#findTargets()
     const root = this.#document?.contents ?? null
     const value = this.#valueOf(root)
@@ -225,8 +267,15 @@ class Reader {
     if (this.#within.size > 0) this.#madeOfAliases += 1
     if (isAlias(node)) return this.#throughAlias(node, (target) => this.#valueOf(target))
     if (isScalar(node)) return this.#scalarOf(node, node.source ?? '', node.tag, node.type)
-    if (isSeq(node)) return node.items.map((item) => this.#valueOf(item))
-    if (!isMap(node)) return null
+    if (!isSeq(node) && !isMap(node)) return null
+    if (this.#depth === MAX_DEPTH) throw this.#problem(node, TOO_DEEP)
+    this.#depth += 1
+    const value = isSeq(node) ? node.items.map((item) => this.#valueOf(item)) : this.#mapOf(node)
+    this.#depth -= 1
+    return value
+  }
+
+  #mapOf(node: YAMLMap): object {
     const entries = new Map<string, unknown>()
     this.#fill(entries, node)
     // An assignment would be wrong, because a key may be __proto__.
