@@ -13,6 +13,7 @@ import type { Inspection } from '../engine/preflight/preflight.ts'
 import { asError, type Refusal } from '../engine/preflight/refusal.ts'
 import { namespacesOf, placeOfFile, planStages } from '../engine/stages.ts'
 import { AUTO_NAMESPACE } from '../engine/supervisor.ts'
+import { fitToZones } from '../engine/zone-turns.ts'
 import { faultNamed } from '../faults/index.ts'
 import { nodesHit } from '../faults/reach.ts'
 import { Cluster, orAbsent } from '../kube/cluster.ts'
@@ -30,14 +31,15 @@ import { SETUPS } from '../databases/registry/facts.ts'
 import { selectShard, type Shard } from '../engine/parts/shard.ts'
 import type { Target } from '../targets/target.ts'
 import { checkManifests } from './check-options.ts'
-import { chooseScenarios } from './choose-scenarios.ts'
+import { chooseScenarios, type ZoneTestFlags } from './choose-scenarios.ts'
 import { chooseTarget, type TargetOptions } from './choose-target.ts'
 import { previewRun } from './look-at-target.ts'
 import { type NodesBehind, nodesBehind } from './plan-account.ts'
 import { type PlannedFault, planFaults } from './plan-faults.ts'
 import { planSystem, type PlannedObject, type PlannedSystem } from './plan-objects.ts'
+import { type PlannedRisk, planRisks } from './plan-risks.ts'
 
-export interface PlanOptions extends TargetOptions {
+export interface PlanOptions extends TargetOptions, ZoneTestFlags {
   readonly filters: readonly string[]
   readonly tier?: Tier
   readonly tags?: readonly string[]
@@ -67,6 +69,8 @@ export interface Plan {
   readonly unjudged: readonly string[]
   /** Reasons why some of its pods would now have to wait for a node; one sentence each. */
   readonly withoutNode: readonly string[]
+  /** What the rules find in the manifests that the user gave. */
+  readonly risks: readonly PlannedRisk[]
   readonly faults: readonly PlannedFault[]
   /** Machines whose database is drained and restarted by commands; null if there are none. */
   readonly legacyRing: LegacyRing | null
@@ -103,7 +107,8 @@ export async function makePlan(
     ...(options.timeLimit === undefined ? {} : { timeLimitMs: options.timeLimit }),
   })
   try {
-    return await planOn(target, preview, selected, { ...options, tier, manifests })
+    const fitting = fitToZones(selected, preview?.description.zones, options.zone)
+    return await planOn(target, preview, fitting, { ...options, tier, manifests })
   } catch (error) {
     if (error instanceof PreflightError || !preview?.refusals.length) throw error
     // Missing rights or credentials break the plan too, and the refusal says how to get them.
@@ -191,11 +196,13 @@ async function planOn(
     ]),
     unjudged,
     withoutNode,
+    risks: await planRisks(manifests, found?.zones),
     faults: await planFaults(faults, {
       cluster,
       zones: found?.zones ?? [],
       pods: [...new Set(systems.flatMap((system) => system.pods))],
-      hasEc2: hasEc2 && !freezes,
+      hasEc2,
+      freezes,
     }),
     legacyRing: running.some(({ options: { needs } }) => needs?.capabilities?.includes('legacy'))
       ? (found?.legacy ?? null)

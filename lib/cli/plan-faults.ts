@@ -33,6 +33,7 @@ interface Scope {
   /** Pods of the database, which doesn't exist yet. */
   readonly pods: readonly string[]
   readonly hasEc2: boolean
+  readonly freezes?: boolean
 }
 
 /**
@@ -41,7 +42,7 @@ interface Scope {
  */
 export async function planFaults(
   faults: readonly FaultName[],
-  { cluster, zones, pods, hasEc2 }: Scope,
+  { cluster, zones, pods, hasEc2, freezes }: Scope,
 ): Promise<PlannedFault[]> {
   const hits: Readonly<Record<AnyFault['hits'], readonly PlannedHit[]>> = {
     nodes: cluster ? await nodesOf(cluster, zones) : [],
@@ -50,7 +51,7 @@ export async function planFaults(
   }
   const namespaces = cluster ? await namespacesOn(cluster, zones) : []
   return [...new Set(faults)].map((name) => {
-    const fault = faultNamed(name, hasEc2)
+    const fault = faultNamed(name, hasEc2, freezes)
     return {
       fault: name,
       text: fault.does,

@@ -7,15 +7,17 @@ import type { Shard } from '../engine/parts/shard.ts'
 import { FUTURE_RUN_ID, type PlannedCall } from '../engine/planned-calls.ts'
 import { withClaim } from '../model/aliases.ts'
 import type { Tier } from '../model/scenario.ts'
+import type { ZoneTestFlags } from './choose-scenarios.ts'
 import type { TargetOptions } from './choose-target.ts'
 import { checkManifests, nameManifests } from './check-options.ts'
 import { needsInWords } from './list.ts'
 import { makePlan, type Plan } from './make-plan.ts'
 import { duration, list, namedPath, namespaceName, shard } from './options.ts'
 import type { PlannedObject } from './plan-objects.ts'
-import { costOptions, targetOptions, tierOption } from './run.ts'
+import { riskText } from './risk-text.ts'
+import { costOptions, targetOptions, tierOption, zoneTestOptions } from './run.ts'
 
-interface PlanFlags extends TargetOptions {
+interface PlanFlags extends TargetOptions, ZoneTestFlags {
   readonly tier?: Tier
   readonly tags?: string[]
   readonly manifests?: Record<string, string>
@@ -28,7 +30,7 @@ interface PlanFlags extends TargetOptions {
 
 /** `zonefall plan`. */
 export function planCommand(): Command {
-  return costOptions(targetOptions(new Command('plan')))
+  return zoneTestOptions(costOptions(targetOptions(new Command('plan'))))
     .description(
       'show what a run would touch, which calls it would make, how long it would take and what it ' +
         'would cost, or why it would be refused; changes nothing',
@@ -77,6 +79,8 @@ export function planText(plan: Plan): string {
       ...(skippedBecause === null ? [] : [`  would be skipped: ${skippedBecause}`]),
     ]),
     '',
+    ...zoneTestText(plan),
+    ...risksText(plan),
     'Created for each scenario file, and deleted when it ends:',
     ...plan.creates.map((object) => `  ${objectText(object)}`),
     ...(plan.creates.some(({ name }) => name.includes(`-${FUTURE_RUN_ID.slice(-4)}`))
@@ -105,6 +109,28 @@ export function planText(plan: Plan): string {
     ...(plan.refusals.length === 0 ? [] : ['', 'A run would be refused:']),
     ...plan.refusals.flatMap(({ text, todo }) => [`  ${text}`, `    ${todo}`]),
   ].join('\n')
+}
+
+function zoneTestText({ scenarios }: Plan): string[] {
+  const trials = scenarios.filter(
+    ({ options, skippedBecause }) => options.eachZone && skippedBecause === null,
+  )
+  if (trials.length === 0) return []
+  return [
+    'The test of each zone deploys the database once, and keeps clients reading and writing.',
+    '  It takes the zones down in turn, the most dangerous one first, or only that of --zone.',
+    ...(trials.some(({ options }) => options.faults?.includes('zone-partition'))
+      ? ["  It also cuts off the network of the primary's zone."]
+      : []),
+    '  It stops at the first failure, unless run gets --keep-going.',
+    '',
+  ]
+}
+
+function risksText({ risks }: Plan): string[] {
+  return risks.length === 0
+    ? []
+    : ['Risks that the manifests show:', ...risks.flatMap((risk) => riskText(risk, risk.setup)), '']
 }
 
 function whereText({ target, context, namespace, tier, zones }: Plan): string[] {

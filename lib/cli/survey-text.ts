@@ -1,189 +1,271 @@
-import { IN_ORDER, type Outlook } from '../probes/survey/judge.ts'
-import { cutLine } from '../report/text.ts'
+import type { Severity } from '../model/risk.ts'
+import { bySeverity } from '../probes/risks/rules.ts'
+import {
+  type Assessment,
+  type Result,
+  RESULTS,
+  type SurveyedRisk,
+} from '../probes/survey/assess.ts'
+import { cleanLine } from '../report/text.ts'
+import { paragraph, riskText } from './risk-text.ts'
 import type { Survey } from './survey.ts'
 
-/** The longest line for a text of the cluster, such as the scheduler's. */
-const MAX_COLUMNS = 160
+/** What fits on a screen. `--verbose` prints all. */
+const MOST = { rows: 12, risks: 4, fixes: 1, reasons: 3, names: 3 }
+type Limits = typeof MOST
+const ALL: Limits = {
+  rows: Infinity,
+  risks: Infinity,
+  fixes: Infinity,
+  reasons: Infinity,
+  names: Infinity,
+}
 
-/** The longest list of databases that are not at risk. Longer ones are only counted. */
-const MAX_NAMES = 20
+const IN_WORDS: Readonly<Record<Result, string>> = {
+  'at-risk': 'at risk',
+  'cant-tell': "can't tell",
+  'no-risk-found': 'no risk found',
+}
 
-/**
- * A survey for a person, on one page: first all risks, then facts about several databases, then those
- * that survive.
- */
-export function surveyText(survey: Survey): string {
-  const sets = survey.databases.filter(({ replicas }) => replicas > 0)
-  const stopped = survey.databases.filter(({ replicas }) => replicas === 0)
-  const risks = sets.map((set) => ({ set, texts: risksOf(set, survey) }))
-  const atRisk = risks.filter(({ texts }) => texts.length > 0)
-  const others = risks.filter(({ texts }) => texts.length === 0).map(({ set }) => set)
-  const unknown = others.filter(({ withoutZone }) => withoutZone.length > 0)
-  const known = others.filter((set) => !unknown.includes(set))
-  const single = known.filter(({ replicas }) => replicas === 1)
-  const safe = known.filter(({ replicas }) => replicas > 1)
+/** What is unknown without an optional right. */
+const UNSEEN: Readonly<Record<string, string>> = {
+  services: 'addresses that lead to one pod',
+  configmaps: 'replication settings',
+  'deployments.apps': 'accepted risks',
+  'clusters.postgresql.cnpg.io': 'what commits wait for',
+  'pods of other namespaces': 'operators and DNS',
+}
+
+/** Notes that most healthy databases get. They come last. */
+const COMMON = new Set(['no-disruption-budget', 'no-other-node'])
+
+/** A survey for a person: a table of databases by zones, the worst first, and then the reasons. */
+export function surveyText(
+  survey: Survey,
+  { verbose = false, failOn }: { readonly verbose?: boolean; readonly failOn?: Severity } = {},
+): string {
+  const most = verbose ? ALL : MOST
+  const worstOf = (one: Assessment): Pick<SurveyedRisk, 'severity'> =>
+    openRisks(one)[0] ?? { severity: 'low' }
+  const databases = survey.databases.toSorted(
+    (a, b) =>
+      RESULTS.indexOf(a.result) - RESULTS.indexOf(b.result) ||
+      bySeverity(worstOf(a), worstOf(b)) ||
+      Number(a.replicas < 2) - Number(b.replicas < 2),
+  )
+  const found = databases.flatMap((database) => database.risks.map((risk) => ({ database, risk })))
+  const isNote = ({ risk }: Found): boolean =>
+    risk.severity === 'low' && failOn !== 'low' && !verbose
   return [
-    [headline(survey)],
+    headline(survey),
+    table(databases, survey, most),
     section(
-      'At risk',
-      atRisk.flatMap(({ set, texts }) => [`  ${nameOf(set)}`, ...texts.map((t) => `    ${t}`)]),
+      'Risks',
+      risksText(
+        found.filter((one) => !isNote(one)),
+        survey,
+        most,
+      ),
     ),
-    section('Have one pod, so they stop with its zone', singleText(single)),
-    section('When a zone or a node is lost', lossText(sets)),
     section(
-      'Survive the loss of any one zone',
-      safe.length > MAX_NAMES
-        ? namesText(safe)
-        : columns(safe.map((set) => [nameOf(set), countsText(set)])),
+      "Can't tell",
+      reasonsText(
+        databases.filter((one) => one.doubt !== null && openRisks(one)[0]?.severity !== 'high'),
+        most,
+      ),
     ),
-    section('The zone of their pods is unknown', namesText(unknown)),
-    section('Scaled to 0', namesText(stopped)),
+    section(
+      'No risk found',
+      reasonsText(
+        databases.filter(({ result }) => result === 'no-risk-found'),
+        most,
+      ),
+    ),
+    section('Notes', notesText(found.filter(isNote))),
+    [
+      ...unseenText(survey),
+      ...(verbose || found.length === 0 ? [] : ['--verbose prints every risk with its fix.']),
+      ...proofText(survey),
+    ],
   ]
     .filter((lines) => lines.length > 0)
     .map((lines) => lines.join('\n'))
     .join('\n\n')
 }
 
-function headline({ context, namespace, nodesByZone, notListed, databases }: Survey): string {
-  const where = namespace === null ? '' : ` in namespace ${namespace}`
+interface Found {
+  readonly database: Assessment
+  readonly risk: SurveyedRisk
+}
+
+function openRisks({ risks }: Assessment): SurveyedRisk[] {
+  return risks.filter(({ severity, accepted }) => severity !== 'low' && accepted === undefined)
+}
+
+function headline({
+  context,
+  files,
+  namespace,
+  nodesByZone,
+  notListed,
+  isPlanned,
+  databases,
+}: Survey): string[] {
+  const counts = RESULTS.flatMap((result) => {
+    const { length } = databases.filter((one) => one.result === result)
+    return length === 0 ? [] : [`${length} ${IN_WORDS[result]}`]
+  })
+  const source =
+    context === null
+      ? files.map((file) => (file === '-' ? 'stdin' : file)).join(', ')
+      : `Context ${context}`
   const zones = Object.entries(nodesByZone).map(([zone, nodes]) => `${zone} (${nodes})`)
   const nodes =
     zones.length > 0
-      ? `Nodes: ${zones.join(', ')}.`
-      : notListed.includes('nodes')
+      ? ` Nodes: ${zones.join(', ')}.`
+      : isPlanned || notListed.includes('nodes')
         ? ''
-        : 'No node has the label topology.kubernetes.io/zone, so nothing can be said about zones.'
-  const byKind = Map.groupBy(databases, ({ kind }) => kind)
-  const counts = [...byKind].map(([kind, those]) =>
-    count(
-      those.reduce((sum, { parts }) => sum + parts.length, 0),
-      kind,
-    ),
-  )
-  return `Context ${context}: ${counts.join(', ') || 'no databases'}${where}. ${nodes}`.trim()
-}
-
-/**
- * The risks for a database, one sentence each. That a single pod is in one zone only is no risk
- * here.
- */
-function risksOf(set: Outlook, { nodesByZone }: Survey): string[] {
-  const {
-    replicas,
-    notReady,
-    hasQuorumNow,
-    podsByZone,
-    quorumLostWith,
-    quorumLostWithNow,
-    tiedTo,
-  } = set
-  const zones = Object.keys(podsByZone)
-  const unused = Object.keys(nodesByZone).filter((zone) => !zones.includes(zone))
-  const more = quorumLostWithNow.filter((zone) => !quorumLostWith.includes(zone))
+        : ' No node has the label topology.kubernetes.io/zone.'
   return [
-    ...(!hasQuorumNow && replicas > 1
-      ? [`It has no quorum now: ${replicas - notReady.length} of ${replicas} ready.`]
-      : []),
-    ...(replicas > 1 && quorumLostWith.length > 0
-      ? [
-          quorumText(set) +
-            (unused.length > 0 && tiedTo === null ? ` None is in ${unused.join(' or ')}.` : ''),
-        ]
-      : []),
-    ...(replicas > 1 && tiedTo !== null
-      ? [
-          `Its node selector or affinity ties it to ${tiedTo}. That is fine for a part of a database with other parts in other zones.`,
-        ]
-      : []),
-    ...(replicas > 1 && zones.length === 1 && set.waitForZone.length === replicas && tiedTo === null
-      ? [`All its volumes are in ${zones.join()}, so its pods can't start in another zone.`]
-      : []),
-    ...notReady
-      .filter(({ pod }) => set.volumesApart.every((one) => one.pod !== pod))
-      .map(({ pod, why }) => `${pod} is not ready: ${cutLine(why, MAX_COLUMNS)}`),
-    ...(hasQuorumNow && more.length > 0
-      ? [`Until then, losing ${more.join(' or ')} takes its quorum, too.`]
-      : []),
-    ...set.unboundClaims.map((claim) => `Claim ${claim} has no volume.`),
-    ...set.volumesApart.map(({ pod, why }) => `${pod} can't start: ${why}.`),
+    cleanLine(
+      `${source}${namespace === null ? '' : `, namespace ${namespace}`}: ${counts.join(', ') || 'no databases'}.${nodes}`,
+    ),
   ]
 }
 
-function quorumText({ kind, parts, replicas, podsByZone, quorumLostWith }: Outlook): string {
-  const losing = `Losing ${quorumLostWith.join(' or ')}`
-  const there = podsByZone[quorumLostWith[0] ?? ''] ?? 0
-  if (there === replicas) return `${losing} stops it: all ${replicas} pods are there.`
-  const where = quorumLostWith.length > 1 ? 'in each' : 'there'
-  if (parts.length > 1) {
-    return `${losing} takes its quorum: at least half of its ${parts.length} ${kind}s have pods ${where}.`
-  }
-  return `${losing} takes its quorum: ${there} of ${replicas} pods ${there === 1 ? 'is' : 'are'} ${where}.`
-}
-
-function singleText(sets: readonly Outlook[]): string[] {
-  const byZone = Map.groupBy(sets, ({ podsByZone }) => Object.keys(podsByZone).join())
-  return columns([...byZone].map(([zone, there]) => [zone, listOf(there)]))
-}
-
-/** Facts about several databases, each told once with all their names. */
-function lossText(sets: readonly Outlook[]): string[] {
-  const waiting = sets.filter(({ waitForZone }) => waitForZone.length > 0)
-  const ordered = waiting.filter(({ isOrdered }) => isOrdered)
-  const stuck = sets.flatMap((set) =>
-    [...new Set(set.withoutOtherNode.map(({ why }) => why))].map((why) => ({ why, set })),
+function table(
+  databases: readonly Assessment[],
+  { nodesByZone, isPlanned }: Survey,
+  most: Limits,
+): string[] {
+  if (databases.length === 0) return []
+  const shown = databases.slice(0, most.rows)
+  const zones = [
+    ...new Set([nodesByZone, ...shown.map(({ podsByZone }) => podsByZone)].flatMap(Object.keys)),
+  ].toSorted()
+  const header = ['database', 'system', ...zones, 'result']
+  const rows = shown.map((one) => {
+    const harmful = one.risks.flatMap(({ effect, zones = [] }) => (effect ? zones : []))
+    const why = one.result === 'at-risk' ? `: ${openRisks(one)[0]?.id ?? 'accepted'}` : ''
+    return [
+      nameOf(one),
+      one.system ?? 'unknown',
+      ...zones.map((zone) => `${one.podsByZone[zone] ?? '-'}${harmful.includes(zone) ? ' !' : ''}`),
+      IN_WORDS[one.result] + why,
+    ]
+  })
+  const cells = [header, ...rows].map((row) => row.map(cleanLine))
+  const widths = header.map((_, column) =>
+    Math.max(...cells.map((row) => row[column]?.length ?? 0)),
   )
-  const about = (sentence: string, meant: readonly Outlook[]): string[] => {
-    if (meant.length === 0) return []
-    const isAll = meant.length === sets.length && meant.length > 3
-    return [`  ${sentence}`, `    ${isAll ? `all ${meant.length}` : listOf(meant)}`]
-  }
-  const blocked = sets.filter(({ drainBlockedBy }) => drainBlockedBy.length > 0)
   return [
-    ...about('Pods wait until their zone is back, because their volumes are there:', waiting),
-    ...about(`${IN_ORDER}:`, ordered),
-    ...(stuck.length === 0 ? [] : ['  If a node fails, its pods have no other to go to:']),
-    ...[...Map.groupBy(stuck, ({ why }) => why)].map(
-      ([why, meant]) => `    ${why}: ${listOf(meant.map(({ set }) => set))}`,
+    ...cells.map((row) =>
+      row
+        .map((cell, column) => cell.padEnd(widths[column] ?? 0))
+        .join('  ')
+        .trimEnd(),
     ),
-    ...(blocked.length === 0
-      ? []
-      : ['  A drain waits, because a PodDisruptionBudget lets no ready pod go:']),
-    ...(blocked.length > MAX_NAMES
-      ? [`    ${listOf(blocked)}`]
-      : blocked.map((set) => `    ${nameOf(set)}: ${set.drainBlockedBy.join(', ')}`)),
+    ...more(databases.length - shown.length, ''),
+    isPlanned
+      ? '(pods in each zone at best, on a cluster with 3 zones)'
+      : '(pods in each zone; !: losing this zone stops the database or loses writes)',
   ]
+}
+
+/** A risk that several databases share, such as that of DNS, is told once. */
+function risksText(found: readonly Found[], { origins }: Survey, most: Limits): string[] {
+  const isAccepted = ({ risk }: Found): number => Number(risk.accepted !== undefined)
+  const sorted = found.toSorted(
+    (a, b) => isAccepted(a) - isAccepted(b) || bySeverity(a.risk, b.risk),
+  )
+  const groups = [...Map.groupBy(sorted, ({ risk }) => JSON.stringify(risk)).values()]
+  const lines = groups.slice(0, most.risks).flatMap((group, index) =>
+    group.slice(0, 1).flatMap(({ risk }) => {
+      const origin = origins[risk.object]
+      return riskText(
+        risk,
+        listOf(
+          group.map(({ database }) => database),
+          most,
+        ) + (origin ? ` (${origin})` : ''),
+        index < most.fixes,
+      )
+    }),
+  )
+  return [...lines, ...more(groups.length - most.risks, '  ')]
+}
+
+function reasonsText(databases: readonly Assessment[], most: Limits): string[] {
+  const groups = [...Map.groupBy(databases, ({ doubt, reason }) => doubt ?? reason)]
+  return [
+    ...groups
+      .slice(0, most.reasons)
+      .flatMap(([reason, those]) => item(`${listOf(those, most)}: ${reason}`)),
+    ...more(groups.slice(most.reasons).flatMap(([, those]) => those).length, '  '),
+  ]
+}
+
+/** One item for each rule: its reason if it is about one database, or else their names. */
+function notesText(found: readonly Found[]): string[] {
+  const untold = found.filter(
+    ({ database, risk }) => risk.accepted === undefined && risk.reason !== database.doubt,
+  )
+  return [...Map.groupBy(untold, ({ risk }) => risk.id)]
+    .toSorted(([a], [b]) => Number(COMMON.has(a)) - Number(COMMON.has(b)))
+    .flatMap(([id, those]) => {
+      const [reason, ...others] = new Set(those.map(({ risk }) => risk.reason))
+      return item(
+        `${id}: ${
+          others.length === 0
+            ? reason
+            : listOf(
+                those.map(({ database }) => database),
+                MOST,
+              )
+        }`,
+      )
+    })
+}
+
+function unseenText({ notRead }: Survey): string[] {
+  if (notRead.length === 0) return []
+  return paragraph(
+    `Not seen, for lack of rights: ${notRead.map((kind) => `${kind} (${UNSEEN[kind]})`).join(', ')}.`,
+    '',
+  )
+}
+
+function proofText({ databases, files: [file = '-', ...others], isPlanned }: Survey): string[] {
+  if (databases.length === 0) return []
+  const path =
+    !isPlanned || file === '-' || others.length > 0
+      ? 'PATH'
+      : /^[\w./-]+$/.test(file)
+        ? file
+        : `'${file.replaceAll("'", String.raw`'\''`)}'`
+  return [
+    `Only a run proves that a database survives. For Cassandra, MySQL and CloudNativePG:`,
+    `  npx zonefall run --manifests ${cleanLine(path)}`,
+  ]
+}
+
+function item(text: string): string[] {
+  return paragraph(text, '  ').map((line, index) => (index === 0 ? line : `  ${line}`))
 }
 
 function section(title: string, lines: readonly string[]): string[] {
   return lines.length === 0 ? [] : [title, ...lines]
 }
 
-function columns(rows: readonly (readonly [string, string])[]): string[] {
-  const width = Math.max(...rows.map(([first]) => first.length))
-  return rows.map(([first, second]) => `  ${first.padEnd(width)}  ${second}`)
+function more(count: number, indent: string): string[] {
+  return count > 0 ? [`${indent}… and ${count} more (--verbose)`] : []
 }
 
-function countsText({ podsByZone }: Outlook): string {
-  return Object.entries(podsByZone)
-    .map(([zone, pods]) => `${zone} ${pods}`)
-    .join(', ')
+function listOf(databases: readonly Assessment[], { names }: Limits): string {
+  const rest = databases.length - names
+  return databases.slice(0, names).map(nameOf).join(', ') + (rest > 0 ? ` and ${rest} more` : '')
 }
 
-function namesText(sets: readonly Outlook[]): string[] {
-  return sets.length === 0 ? [] : [`  ${listOf(sets)}`]
-}
-
-function listOf(sets: readonly Outlook[]): string {
-  return sets.length > MAX_NAMES
-    ? `${sets.length} databases; --json has their names`
-    : sets.map(nameOf).join(', ')
-}
-
-function nameOf({ namespace, name, kind, parts }: Outlook): string {
-  const what = parts.length > 1 ? ` (${parts.length} ${kind}s)` : ` (${kind})`
-  return `${namespace}/${name}${parts.length === 1 && kind === 'StatefulSet' ? '' : what}`
-}
-
-function count(number: number, what: string): string {
-  return `${number} ${what}${number === 1 ? '' : 's'}`
+function nameOf({ namespace, name }: Assessment): string {
+  return `${namespace}/${name}`
 }

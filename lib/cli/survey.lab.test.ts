@@ -6,7 +6,9 @@ import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { PatchStrategy, setHeaderOptions } from '@kubernetes/client-node'
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { Cluster } from '../kube/cluster.ts'
 import { startThreeZoneApiServer, type TestApiServer } from '../kube/testing/api-server.ts'
+import { readRisks } from '../probes/risks/read-risks.ts'
 import { readCluster } from '../probes/survey/read-cluster.ts'
 import { until } from '../std/poll.ts'
 
@@ -67,7 +69,7 @@ async function deploy(name: string, nodes: readonly string[]): Promise<void> {
         selector: { matchLabels: labels },
         template: {
           metadata: { labels },
-          spec: { containers: [{ name: 'c', image: 'none' }] },
+          spec: { containers: [{ name: 'c', image: 'etcd' }] },
         },
       },
     },
@@ -109,10 +111,9 @@ async function survey(user: string, ...more: string[]) {
 test('names what a zone takes down, and needs the rights to list five kinds', async () => {
   const { code, stdout, stderr } = await survey('reader')
   expect({ code, stderr }).toEqual({ code: 0, stderr: '' })
-  expect(stdout).toContain(
-    'At risk\n  default/heap\n    Losing a takes its quorum: 2 of 3 pods are there. None is in c.',
-  )
-  expect(stdout).toMatch(/Survive the loss of any one zone\n {2}default\/spread {2}a 1, b 1, c 1\n/)
+  expect(stdout).toMatch(/default\/heap +etcd +2 ! +1 +- +at risk: majority-in-one-zone\n/)
+  expect(stdout).toMatch(/default\/spread +etcd +1 +1 +1 +no risk found\n/)
+  expect(stdout).toContain('Not seen, for lack of rights: services')
 })
 
 test('tells what is unknown without a right, and goes on', async () => {
@@ -143,4 +144,91 @@ test('reads lists of many pages whole', async () => {
   const paged = await readCluster(api.cluster, undefined, 2)
   expect(paged.pods).toHaveLength(6)
   expect(paged).toEqual(whole)
+})
+
+test("a run gets its database's risks from what it may read", async () => {
+  const namespace = 'default'
+  const selector = { 'statefulset.kubernetes.io/pod-name': 'spread-1' }
+  await api.cluster.core.createNamespacedService({
+    namespace,
+    body: { metadata: { name: 'write' }, spec: { selector, ports: [{ port: 1 }] } },
+  })
+  const database = { namespace, pods: ['spread-0'] }
+  const always = [{ id: 'no-zone-spread', severity: 'medium' }, { id: 'no-disruption-budget' }]
+  expect(await readRisks(api.cluster, database)).toMatchObject([
+    { id: 'service-to-one-pod', zones: ['b'], effect: 'outage' },
+    ...always,
+  ])
+  const half = await Cluster.connect({ kubeconfig: join(dir, 'half'), context: api.context })
+  expect(await readRisks(half, database)).toMatchObject(always)
+})
+
+test("the Cluster of CloudNativePG is read, and its operator's pods in another namespace", async () => {
+  const make = (object: object) => api.cluster.objects.create({ apiVersion: 'v1', ...object })
+  const group = 'postgresql.cnpg.io'
+  const schema = {
+    openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true },
+  }
+  await make({
+    apiVersion: 'apiextensions.k8s.io/v1',
+    kind: 'CustomResourceDefinition',
+    metadata: { name: `clusters.${group}` },
+    spec: {
+      group,
+      scope: 'Namespaced',
+      names: { plural: 'clusters', kind: 'Cluster' },
+      versions: [{ name: 'v1', served: true, storage: true, schema }],
+    },
+  })
+  const type = { apiVersion: `${group}/v1`, kind: 'Cluster' }
+  await until(
+    { what: 'the kind Cluster', budget: 'stateVisible' },
+    async () => (await api.cluster.objects.knows(type.apiVersion, type.kind)) || 'unknown',
+  )
+  const start = async (
+    namespace: string,
+    name: string,
+    zones: readonly string[],
+    labels: object,
+    volumes: object[],
+  ): Promise<void> => {
+    const owner = await make({
+      ...type,
+      metadata: { namespace, name },
+      spec: { instances: zones.length },
+    })
+    const ownerReferences = [
+      {
+        ...type,
+        name,
+        uid: Object.assign({ metadata: { uid: '' } }, owner).metadata.uid,
+        controller: true,
+      },
+    ]
+    for (const zone of zones) {
+      const metadata = { namespace, name: `${name}-${zone}` }
+      await make({
+        kind: 'Pod',
+        metadata: { ...metadata, labels, ownerReferences },
+        spec: { nodeName: `node-${zone}`, volumes, containers: [{ name, image: name }] },
+      })
+      await api.cluster.objects.changeStatus(
+        { apiVersion: 'v1', kind: 'Pod', metadata },
+        { conditions: [{ type: 'Ready', status: 'True' }] },
+      )
+    }
+  }
+  await start(
+    'default',
+    'pg',
+    ['a', 'b'],
+    { 'cnpg.io/cluster': 'pg', 'cnpg.io/podRole': 'instance' },
+    [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }],
+  )
+  await start('kube-system', 'operator', ['a'], { 'app.kubernetes.io/name': 'cloudnative-pg' }, [])
+  expect(await readRisks(api.cluster, { namespace: 'default', pods: ['pg-a'] })).toMatchObject([
+    { id: 'async-commits', effect: 'data-loss' },
+    { id: 'operator-in-one-zone', zones: ['a'] },
+    { id: 'no-zone-spread' },
+  ])
 })

@@ -1,33 +1,52 @@
-import { Command } from 'commander'
+import { Command, Option } from 'commander'
 import { Cluster } from '../kube/cluster.ts'
 import { PreflightError } from '../model/errors.ts'
-import { assessCluster } from '../probes/survey/assess.ts'
-import type { Outlook } from '../probes/survey/judge.ts'
-import { readCluster } from '../probes/survey/read-cluster.ts'
+import { SEVERITIES, type Severity } from '../model/risk.ts'
+import { assessCluster, type Assessment } from '../probes/survey/assess.ts'
+import { type ClusterView, readCluster } from '../probes/survey/read-cluster.ts'
+import { readDetails } from '../probes/survey/read-details.ts'
+import { viewOfObjects } from '../probes/survey/view-of-objects.ts'
+import { cleanLine } from '../report/text.ts'
 import { reachCluster, zonesOf } from '../targets/describe.ts'
 import { needContext } from '../targets/kubeconfig.ts'
+import { tellOnce } from './notices.ts'
 import { namespaceName } from './options.ts'
+import { readFiles } from './survey-files.ts'
+import { failingRisks, surveyJunit, surveySarif, writeReport } from './survey-reports.ts'
 import { surveyText } from './survey-text.ts'
 
 interface SurveyFlags {
-  readonly context: string
+  readonly context?: string
+  readonly file?: readonly string[]
   readonly kubeconfig?: string
   readonly namespace?: string
+  readonly failOn?: Severity
+  readonly junit?: string
+  readonly sarif?: string
+  readonly verbose?: boolean
   readonly json?: boolean
 }
 
-/** How well a cluster's databases survive the loss of a zone. `survey --json` prints it. */
+/** What puts databases at risk when a zone is lost. `survey --json` prints it. */
 export interface Survey {
   /** Rises when a field is removed or gets another meaning. */
   readonly version: 2
-  readonly context: string
+  /** Null for files. */
+  readonly context: string | null
+  readonly files: readonly string[]
+  /** Whether the pods are those that manifests would make, in assumed zones. */
+  readonly isPlanned: boolean
   /** Null: all namespaces. */
   readonly namespace: string | null
   /** How many nodes are in each zone. */
   readonly nodesByZone: Readonly<Record<string, number>>
   /** Kinds that the user may not list; facts from them are missing. */
   readonly notListed: readonly string[]
-  readonly databases: readonly Outlook[]
+  /** Optional kinds that the user may not read. */
+  readonly notRead: readonly string[]
+  readonly databases: readonly Assessment[]
+  /** For files: `db.yaml:12` for the `object` of each risk. */
+  readonly origins: Readonly<Record<string, string>>
 }
 
 /** The facts that are unknown without the right to list a kind; completes "so … is unknown". */
@@ -45,55 +64,105 @@ const ROLE =
 export function surveyCommand(): Command {
   return new Command('survey')
     .description(
-      'tell which databases of a cluster would not survive the loss of a zone; only reads, ' +
+      'tell which databases of a cluster or of manifests are at risk when a zone is lost; only reads, ' +
         'so it needs no consent and works on production, too',
     )
-    .requiredOption('--context <name>', 'context in the kubeconfig')
+    .addOption(
+      new Option(
+        '-f, --file <path...>',
+        'judge manifests without a cluster: files, folders, or - for stdin',
+      ).conflicts(['context', 'kubeconfig']),
+    )
+    .option('--context <name>', 'context in the kubeconfig')
     .option('--kubeconfig <path>', 'default: KUBECONFIG, then ~/.kube/config')
     .option(
       '--namespace <name>',
       'look only at this one; the pods of others then count for nothing on the nodes',
       namespaceName,
     )
+    .addOption(
+      new Option(
+        '--fail-on <severity>',
+        'exit with 1 for a risk of this severity or a higher one',
+      ).choices(SEVERITIES),
+    )
+    .option('--junit <path>', 'write JUnit XML')
+    .option('--sarif <path>', 'write SARIF; with --file, it names file and line')
+    .option('--verbose', 'print every database, note and fix')
     .option('--json', 'print JSON')
     .addHelpText(
       'after',
       `
-It lists nodes, pods, StatefulSets, PersistentVolumes and PodDisruptionBudgets, and makes no other call.
+It lists nodes, pods, StatefulSets, PersistentVolumes and PodDisruptionBudgets. If it may, it also reads
+Services, and the databases' ConfigMaps, Deployments and CloudNativePG Clusters. It reads no Secret.
+To accept a risk, annotate the database: zonefall.io/accept-RULE: your reason
 
-Example:
+Examples:
+  npx zonefall survey -f ./my-db --fail-on high
   npx zonefall survey --context production`,
     )
     .action(async (flags: SurveyFlags) => {
+      const { failOn, junit, sarif } = flags
       const survey = await makeSurvey(flags)
-      console.log(flags.json ? JSON.stringify(survey, null, 2) : surveyText(survey))
-      const { notListed, context } = survey
-      if (notListed.length > 0) throw missingRight(context, notListed)
+      console.log(flags.json ? JSON.stringify(survey, null, 2) : surveyText(survey, flags))
+      if (junit !== undefined) await writeReport(junit, surveyJunit(survey, failOn))
+      if (sarif !== undefined) await writeReport(sarif, surveySarif(survey))
+      const { notListed, context, databases } = survey
+      if (notListed.length > 0) throw missingRight(context ?? '', notListed)
+      const failing = failOn ? databases.flatMap((one) => failingRisks(one, failOn)) : []
+      if (failing.length === 0) return
+      console.error(
+        `Failed by --fail-on ${failOn}: ${[...new Set(failing.map(({ id }) => id))].join(', ')}`,
+      )
+      process.exitCode = 1
     })
 }
 
 /**
- * Surveys a cluster.
+ * Surveys a cluster or files.
  *
- * @throws PreflightError when it can't be reached, or its StatefulSets or pods may not be listed
+ * @throws PreflightError for invalid files, and for a cluster that can't be reached, or whose
+ *   StatefulSets or pods may not be listed
  */
-async function makeSurvey({ namespace, ...flags }: SurveyFlags): Promise<Survey> {
+export async function makeSurvey(flags: SurveyFlags): Promise<Survey> {
+  const { file: files = [], context = null, namespace } = flags
+  const { view, origins } =
+    files.length > 0
+      ? viewOfObjects(await readFiles(files), { namespace })
+      : { view: await viewOfCluster(flags), origins: [] }
+  const databases = assessCluster(view, (notice) => tellOnce(cleanLine(notice))).filter(
+    (one) => one.namespace === (namespace ?? one.namespace),
+  )
+  const objects = new Set(databases.flatMap(({ risks }) => risks.map(({ object }) => object)))
+  return {
+    version: 2,
+    context,
+    files,
+    isPlanned: view.isPlanned ?? false,
+    namespace: namespace ?? null,
+    nodesByZone: Object.fromEntries(
+      zonesOf(view.nodes).map(({ name, nodes }) => [name, nodes.length]),
+    ),
+    notListed: view.forbidden,
+    notRead: view.unread ?? [],
+    databases,
+    origins: Object.fromEntries([...origins].filter(([object]) => objects.has(object))),
+  }
+}
+
+async function viewOfCluster({ namespace, ...flags }: SurveyFlags): Promise<ClusterView> {
+  if (flags.context === undefined) {
+    throw new PreflightError("required option '--context <name>' or '-f <path>' not specified", {
+      hint: 'Name a cluster, or manifests: npx zonefall survey -f ./my-db',
+    })
+  }
   const { kubeconfig, context } = needContext(flags)
   const cluster = await Cluster.connect({ kubeconfig, context })
   const server = cluster.kubeconfig.getCurrentCluster()?.server ?? '?'
   const view = await reachCluster(server, context, () => readCluster(cluster, namespace))
   const needed = view.forbidden.filter((kind) => TOLD_BY[kind] === undefined)
   if (needed.length > 0) throw missingRight(context, needed)
-  return {
-    version: 2,
-    context,
-    namespace: namespace ?? null,
-    nodesByZone: Object.fromEntries(
-      zonesOf(view.nodes).map(({ name, nodes }) => [name, nodes.length]),
-    ),
-    notListed: view.forbidden,
-    databases: assessCluster(view),
-  }
+  return reachCluster(server, context, () => readDetails(cluster, view, namespace))
 }
 
 function missingRight(context: string, kinds: readonly string[]): PreflightError {

@@ -208,7 +208,7 @@ function seconds(ms: number): string {
   return (Math.max(0, Number.isFinite(ms) ? ms : 0) / 1000).toFixed(3)
 }
 
-function element(
+export function element(
   tag: string,
   attributes: Readonly<Record<string, string>>,
   children: readonly string[],
@@ -219,7 +219,7 @@ function element(
   return `${open}>\n${inner}\n</${tag}>`
 }
 
-function textElement(
+export function textElement(
   tag: string,
   attributes: Readonly<Record<string, string>>,
   text: string,

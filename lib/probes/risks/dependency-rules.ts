@@ -27,7 +27,7 @@ export const DEPENDENCY_RULES: readonly Rule[] = [
       const operator = OPERATORS.find(({ manages }) => manages.test(subject.settings))
       const lone =
         operator && subject.members.length > 1
-          ? inOneZone(subject, subject.around.named(operator.name))
+          ? inOneZone(subject, subject.around.workloadsOf(operator))
           : undefined
       if (lone === undefined) return []
       const { where, zones, ...change } = lone

@@ -166,7 +166,7 @@ function otherZones(
   { zone, volumeZones, template, tiedTo }: Member,
   { around }: Subject,
 ): string[] {
-  if (zone === undefined || tiedTo !== null) return []
+  if (zone === undefined || tiedTo !== null || around.view.isPlanned) return []
   const hasClaims = template.spec?.volumes?.some(
     ({ persistentVolumeClaim }) => persistentVolumeClaim,
   )

@@ -51,7 +51,7 @@ export const REPLICATION_RULES: readonly Rule[] = [
       const zones = commits?.isRequired ? leavingAtMost(commits.standbys) : []
       if (zones.length === 0) return []
       const reason = `Each commit of ${name} waits for ${commits?.standbys === 1 ? 'a standby' : `${commits?.standbys} standbys`}. Without ${zonesText(subject, zones)} too few are left, so writes stop until the zone is back.`
-      return [{ reason, fix: synchronousFix(name), zones, effect: 'outage' }]
+      return [{ reason, fix: commitsFix(subject), zones, effect: 'outage' }]
     },
   },
   {
@@ -117,8 +117,29 @@ export const REPLICATION_RULES: readonly Rule[] = [
   },
 ]
 
-function commitsOfSubject({ mode, around, namespace, name }: Subject): Commits | undefined {
-  return mode === CLOUDNATIVE_PG ? commitsOf(around.object('Cluster', namespace, name)) : undefined
+function commitsOfSubject({
+  mode,
+  around,
+  namespace,
+  name,
+  settings,
+}: Subject): Commits | undefined {
+  if (mode === CLOUDNATIVE_PG) return commitsOf(around.object('Cluster', namespace, name))
+  if (mode.decides !== 'kubernetes') return undefined
+  // These are only Patroni's first settings, so a missing one says nothing.
+  const [, isOn] = /synchronous_mode"?:\s*"?(\w+)/.exec(settings) ?? []
+  if (isOn === undefined) return undefined
+  if (/^(false|off)$/i.test(isOn)) return { standbys: 0, isRequired: false }
+  return {
+    standbys: Number(/synchronous_node_count"?:\s*(\d+)/.exec(settings)?.[1] ?? 1),
+    isRequired: /synchronous_mode_strict"?:\s*"?(true|on)/.test(settings),
+  }
+}
+
+function commitsFix({ mode, name }: Subject): string {
+  return mode === CLOUDNATIVE_PG
+    ? synchronousFix(name)
+    : "Run 3 servers in 3 zones, and set in Patroni's dynamic configuration:\nsynchronous_mode: true\nsynchronous_mode_strict: true\nsynchronous_node_count: 1"
 }
 
 function findAsyncCommits(subject: Subject): Finding[] {
@@ -126,7 +147,7 @@ function findAsyncCommits(subject: Subject): Finding[] {
   const commits = commitsOfSubject(subject)
   const used = zonesOfMembers(servers)
   if (commits === undefined || used.length < 2) return []
-  const fix = synchronousFix(name)
+  const fix = commitsFix(subject)
   const enough = used.filter(
     (zone) => servers.filter((one) => one.zone === zone).length > commits.standbys,
   )

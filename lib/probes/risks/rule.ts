@@ -47,7 +47,10 @@ export function objectOf({ kind, shared, name }: Part): string {
 export function ownersOf({ parts }: Subject, members: readonly Member[]): string {
   return parts
     .filter((part) => members.some((one) => one === part.members[0]))
-    .map(({ kind, name }) => `${kind} ${name}`)
+    .map(
+      ({ kind, name, madeFor }) =>
+        `${kind} ${name}${madeFor || !/^(StatefulSet|Deployment)$/.test(kind) ? " (set it in the operator's object)" : ''}`,
+    )
     .join(' and ')
 }
 

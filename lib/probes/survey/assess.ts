@@ -27,6 +27,8 @@ export interface Assessment extends Outlook {
   readonly system: string | null
   readonly result: Result
   readonly reason: string
+  /** What the objects don't tell, also for a database that is at risk. */
+  readonly doubt: string | null
   readonly risks: readonly SurveyedRisk[]
 }
 
@@ -42,8 +44,12 @@ export function assessCluster(view: ClusterView, warn?: (notice: string) => void
       const reason = accepted.get(risk.id)
       return { ...risk, object, ...(reason === undefined ? {} : { accepted: reason }) }
     })
+    const doubt =
+      doubtOf(subject) ??
+      risks.find(({ id }) => RULES.some((rule) => rule.id === id && rule.isDoubt))?.reason ??
+      null
     const system = subject.mode.title ?? subject.system?.title ?? null
-    return { ...subject.outlook, system, ...resultOf(subject, risks), risks }
+    return { ...subject.outlook, system, ...resultOf(subject, risks, doubt), doubt, risks }
   })
 }
 
@@ -69,13 +75,14 @@ function acceptedRisks(
   return accepted
 }
 
-function resultOf(subject: Subject, risks: readonly Risk[]): Pick<Assessment, 'result' | 'reason'> {
+function resultOf(
+  subject: Subject,
+  risks: readonly Risk[],
+  doubt: string | null,
+): Pick<Assessment, 'result' | 'reason'> {
   const [worst] = risks
   if (worst && worst.severity !== 'low') return { result: 'at-risk', reason: worst.reason }
-  const doubt =
-    doubtOf(subject) ??
-    risks.find(({ id }) => RULES.some((rule) => rule.id === id && rule.isDoubt))?.reason
-  if (doubt !== undefined) return { result: 'cant-tell', reason: doubt }
+  if (doubt !== null) return { result: 'cant-tell', reason: doubt }
   const { mode, around } = subject
   const left =
     mode.decides === 'kubernetes'
@@ -95,9 +102,12 @@ function resultOf(subject: Subject, risks: readonly Risk[]): Pick<Assessment, 'r
 function doubtOf(subject: Subject): string | undefined {
   const { system, mode, members, voters, servers, settings, outlook, around } = subject
   const { isPlanned, forbidden, unread = [] } = around.view
-  if (members.length === 0) return 'It is scaled to 0.'
+  if (members.length === 0)
+    return subject.parts[0].template.spec
+      ? 'It is scaled to 0.'
+      : 'An operator makes its pods. Survey the cluster where it runs.'
   if (outlook.withoutZone.length > 0) return `The zone of ${outlook.withoutZone[0]} is unknown.`
-  if (mode.decides === 'unknown') {
+  if (mode.decides === 'unknown' && members.length > 1) {
     const lost = outlook.quorumLostWith
     const left =
       lost.length === 0
@@ -124,13 +134,19 @@ function doubtOf(subject: Subject): string | undefined {
   if (down) return `Its proxy ${down.name} has no ready pod.`
   if (
     OPERATORS.some(
-      ({ manages, promotes, name }) =>
-        promotes && manages.test(settings) && !around.named(name).some(isUp),
+      (operator) =>
+        operator.promotes &&
+        operator.manages.test(settings) &&
+        !around.workloadsOf(operator).some(isUp),
     )
   ) {
     return 'Only its operator promotes a standby, and no ready pod of the operator was seen.'
   }
-  if (mode === CLOUDNATIVE_PG && unread.includes('clusters.postgresql.cnpg.io')) {
+  if (
+    mode === CLOUDNATIVE_PG &&
+    !around.object('Cluster', subject.namespace, subject.name) &&
+    unread.includes('clusters.postgresql.cnpg.io')
+  ) {
     return 'A standby can take over, but its Cluster may not be read, so it is unknown what commits wait for.'
   }
   return forbidden.includes('persistentvolumes') ? 'Its volumes may not be listed.' : undefined

@@ -1,4 +1,5 @@
 import type {
+  KubernetesObject,
   V1PersistentVolume,
   V1Pod,
   V1PodTemplateSpec,
@@ -75,6 +76,7 @@ export function partsOf(view: ClusterView, index: NodeIndex): Part[] {
     return owner ? [{ pod, owner }] : []
   })
   return [
+    ...(view.opaque ?? []).map(partOfOpaque),
     ...view.sets.map((set) => partOfSet(set, lookup)),
     ...[
       ...Map.groupBy(
@@ -116,6 +118,12 @@ function partOfSet(set: V1StatefulSet, view: Lookup): Part {
     }),
     isOrdered: isOrdered(set),
   }
+}
+
+function partOfOpaque({ kind = '', metadata = {} }: KubernetesObject): Part {
+  const { namespace = '', name = '' } = metadata
+  const shared = { namespace, serviceName: '', container: '' }
+  return { kind, name, shared, isStateful: true, template: {}, members: [], isOrdered: false }
 }
 
 type Owner = Pick<Part, 'kind' | 'name'>
@@ -194,7 +202,7 @@ function memberOf(
     // Without the right to list volumes, all claims would look unbound. The volumes of a missing
     // pod may still come.
     unboundClaims:
-      pod === undefined || view.forbidden.includes('persistentvolumes')
+      pod === undefined || view.isPlanned || view.forbidden.includes('persistentvolumes')
         ? []
         : found.filter(({ volume }) => volume === undefined).map(({ claim }) => claim),
   }

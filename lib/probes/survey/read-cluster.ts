@@ -27,6 +27,8 @@ export interface ClusterView {
   readonly unread?: readonly string[]
   /** The pods don't exist: they are those of manifests, spread as well as their rules allow. */
   readonly isPlanned?: boolean
+  /** Operators' objects in manifests whose pods zonefall can't foresee. */
+  readonly opaque?: readonly KubernetesObject[]
 }
 
 /**

@@ -29,7 +29,7 @@ export async function readDetails(
   const { core, apps, objects } = cluster
   const unread = new Set<string>()
   const optional = async <T>(resource: string, read: () => Promise<T[]>): Promise<T[]> => {
-    const found = unread.has(resource) ? undefined : await unlessForbidden(read())
+    const found = await unlessForbidden(read())
     if (found === undefined) unread.add(resource)
     return found ?? []
   }

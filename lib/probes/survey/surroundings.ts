@@ -12,6 +12,7 @@ import { cached, NodeIndex } from './node-index.ts'
 import { type Part, partsOf } from './parts.ts'
 import type { ClusterView } from './read-cluster.ts'
 import { configMapsOf, imageOf, labelsOf, settingsOf, withoutComments } from './settings.ts'
+import type { Operator } from './systems.ts'
 
 /** A view with the indexes by which rules look beyond one database. */
 export class Surroundings {
@@ -55,6 +56,15 @@ export class Surroundings {
         const images = part.template.spec?.containers.map(imageOf) ?? []
         return [part.name, name, addOn, ...images].some((one) => pattern.test(one))
       }),
+    )
+  }
+
+  /** The workloads of an operator. The pods that it manages may have its image or name, too. */
+  workloadsOf({ name, manages }: Operator): Part[] {
+    const isManaged = (part: Part): boolean =>
+      part.isStateful ? manages.test(this.settingsOf(part)) : 'cnpg.io/cluster' in labelsOf(part)
+    return this.named(name).filter(
+      (part) => !isManaged(part) && !/-(webhook|cert-controller)$/.test(part.name),
     )
   }
 

@@ -1,0 +1,95 @@
+import { z } from 'zod'
+import { commitSettingsSchema } from './cnpg.ts'
+
+/** The types of the fields that rules read. No API server has checked the objects of a file. */
+
+const MAX_REPLICAS = 10_000
+
+const some = (shape: z.ZodRawShape): z.ZodType => z.looseObject(shape).partial()
+const list = (shape: z.ZodRawShape): z.ZodType => z.array(some(shape))
+const text = z.string()
+const texts = z.record(text, text)
+const count = z.int().min(0).max(MAX_REPLICAS)
+const metadata = some({
+  labels: texts,
+  annotations: texts,
+  ownerReferences: z.array(z.looseObject({ name: text })),
+})
+const expressions = z.array(z.looseObject({ key: text, values: z.array(text).optional() }))
+const selector = some({ matchLabels: texts, matchExpressions: expressions })
+const terms = z.looseObject({
+  nodeSelectorTerms: list({ matchExpressions: expressions, matchFields: expressions }),
+})
+const topology = z.array(z.looseObject({ topologyKey: text, labelSelector: selector.optional() }))
+const nodeAffinity = some({ requiredDuringSchedulingIgnoredDuringExecution: terms })
+const podAffinity = some({ requiredDuringSchedulingIgnoredDuringExecution: topology })
+const containers = list({
+  name: text,
+  image: text,
+  env: list({ value: text }),
+  envFrom: list({}),
+  ports: list({}),
+})
+const placing = {
+  nodeSelector: texts,
+  affinity: some({ nodeAffinity, podAffinity, podAntiAffinity: podAffinity }),
+  topologySpreadConstraints: topology,
+}
+const pod = z.looseObject({
+  metadata: metadata.optional(),
+  spec: z
+    .looseObject({
+      ...placing,
+      initContainers: containers,
+      volumes: list({ projected: some({ sources: list({}) }) }),
+    })
+    .partial()
+    .extend({ containers }),
+})
+const withSpec = (spec: z.ZodType): z.ZodType => z.looseObject({ metadata, spec })
+const workload = withSpec(
+  z.looseObject({
+    replicas: count.optional(),
+    template: pod,
+    volumeClaimTemplates: list({}).optional(),
+  }),
+)
+
+export const OBJECT_SCHEMAS = {
+  StatefulSet: workload,
+  Deployment: workload,
+  Job: workload,
+  Pod: pod,
+  Node: some({ metadata }),
+  ConfigMap: some({ data: texts }),
+  Service: withSpec(some({ selector: texts, ports: list({}) })),
+  PodDisruptionBudget: withSpec(some({ selector })),
+  PersistentVolume: withSpec(some({ nodeAffinity: some({ required: terms }) })),
+  PersistentVolumeClaim: withSpec(some({ accessModes: z.array(text) })),
+  StorageClass: some({
+    provisioner: text,
+    allowedTopologies: list({ matchLabelExpressions: expressions }),
+  }),
+  Cluster: withSpec(
+    commitSettingsSchema
+      .extend({
+        instances: count,
+        topologySpreadConstraints: topology,
+        affinity: some({
+          topologyKey: text,
+          nodeSelector: texts,
+          nodeAffinity,
+          additionalPodAffinity: podAffinity,
+          additionalPodAntiAffinity: podAffinity,
+        }),
+      })
+      .partial(),
+  ),
+  Pooler: withSpec(
+    z.looseObject({
+      cluster: z.looseObject({ name: text }),
+      instances: count.optional(),
+      template: some({ metadata, spec: some(placing) }).optional(),
+    }),
+  ),
+} as const
