@@ -1,0 +1,50 @@
+import { globSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { z } from 'zod'
+import { readObjects } from '../../kube/manifests.ts'
+import { INSTALL_ROOT } from '../../std/installation.ts'
+import { RULES } from '../risks/rules.ts'
+import { assessCluster } from './assess.ts'
+import { viewOfObjects } from './view-of-objects.ts'
+
+const recorded = z
+  .record(z.string(), z.object({ survives: z.boolean(), cause: z.string().optional() }))
+  .parse(JSON.parse(readFileSync(join(INSTALL_ROOT, 'manifests/verdicts/answers.json'), 'utf8')))
+
+/** The first answers are those of the runs in docs/which-setup.md. */
+const answers = Object.entries<(typeof recorded)[string]>({
+  'manifests/cassandra': { survives: true },
+  'manifests/cassandra-zone-aware': { survives: true },
+  'manifests/mysql': { survives: false, cause: 'no-failover' },
+  'manifests/mysql-group': { survives: true },
+  'manifests/postgresql': { survives: false, cause: 'async-commits' },
+  'manifests/postgresql-sync': { survives: true },
+  ...recorded,
+})
+
+async function survey(path: string): Promise<{ result: string; high: string[] }[]> {
+  const { view } = viewOfObjects(await readObjects(join(INSTALL_ROOT, path)))
+  return assessCluster(view).map(({ result, risks }) => ({
+    result,
+    high: risks.filter(({ severity }) => severity === 'high').map(({ id }) => id),
+  }))
+}
+
+test.for(answers.filter(([, { survives }]) => !survives))(
+  '%s is at risk, for the cause of its failure',
+  async ([path, { cause }]) => {
+    // Only a run knows some causes.
+    const causes = RULES.map(({ id }) => id).filter((id) => id === cause)
+    expect(await survey(path)).toEqual([
+      { result: 'at-risk', high: expect.arrayContaining(causes) },
+    ])
+  },
+)
+
+const survivors = answers.filter(([, { survives }]) => survives).map(([path]) => path)
+const mended = globSync('manifests/verdicts/*-fixed', { cwd: INSTALL_ROOT })
+
+test.for([...new Set([...survivors, ...mended])])('%s has no high risk', async (path) => {
+  expect(await survey(path)).toMatchObject([{ high: [] }])
+})
