@@ -12,7 +12,7 @@ import { poll } from '../std/poll.ts'
 import type { FaultContext, FaultEffect } from './fault.ts'
 
 const PORT = 8099
-const LISTEN = `net.createServer((socket) => socket.destroy()).listen(${PORT})`
+const LISTEN = `new net.Server((socket) => socket.destroy()).listen(${PORT})`
 /** Prints those of its arguments that accept a connection. */
 const DIAL = `for (const host of process.argv.slice(1)) {
   const socket = net.connect({ host, port: ${PORT}, timeout: 2500 }, () => console.log(host))
