@@ -24,6 +24,8 @@ export class LiveFeed {
   readonly #running = new Map<string, string>()
   /** The results of one look at the two files, to be reported in the order of their times. */
   #found: { readonly atMs: number; readonly tell: () => void }[] = []
+  /** Files whose zone test has had a trial that did not pass, and whether its end was printed. */
+  readonly #stopped = new Map<string, boolean>()
   #timer: NodeJS.Timeout | undefined
 
   constructor(
@@ -71,7 +73,16 @@ export class LiveFeed {
 
   #onResult(result: ScenarioResult): void {
     this.#running.delete(fileStem(result.file))
-    this.#reporter.scenarioFinished(result)
+    const { id, file, outcome, reason = '' } = result
+    const isLeftOut =
+      outcome === 'skipped' && this.#stopped.has(file) && !reason.startsWith('needs')
+    this.#reporter.scenarioFinished(result, isLeftOut)
+    if (isLeftOut) {
+      if (!this.#stopped.get(file)) this.#reporter.message(`Skipping the other trials: ${reason}.`)
+      this.#stopped.set(file, true)
+    } else if (this.#scenarios.get(id)?.options.eachZone && ['fail', 'unknown'].includes(outcome)) {
+      this.#stopped.set(file, false)
+    }
     this.#timeLeft.end(result.id)
     this.#reporter.status(this.#timeLeft.text(performance.now() - this.#beganMs))
   }
@@ -112,7 +123,7 @@ function sentenceOf(event: TimelineEvent, scenario?: ScenarioInfo): string | und
   if (kind === NOTICE || kind === STORY) return text
   if (scenario?.options.eachZone) return undefined
   if (kind === 'fault.injected') return `Fault: ${text}`
-  return kind === 'heal.begin' && subject ? `Healing ${subject.replace('/', ' ')}.` : undefined
+  return kind === 'heal.begin' && subject ? `Healing ${subject.replaceAll('/', ' ')}.` : undefined
 }
 
 /**

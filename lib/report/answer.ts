@@ -81,9 +81,10 @@ function rowOf(trial: ZoneTrial): AnswerView['rows'][number] {
 
 function stoppedText(interruption: Interruption | undefined): string {
   if (!interruption) return 'not measured'
-  const { stoppedMs, resumed } = interruption
-  if (!resumed) return 'until the heal'
-  return stoppedMs === 0 ? 'no' : seconds(stoppedMs)
+  const { stoppedMs, resumed, answered } = interruption
+  if (resumed && stoppedMs === 0) return 'no'
+  const time = resumed ? seconds(stoppedMs) : 'until the heal'
+  return answered < 0.1 ? time : `${time} (${Math.ceil(100 - answered * 100)} %)`
 }
 
 /** Without minutes, so that a column is easy to compare. */

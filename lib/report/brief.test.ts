@@ -30,7 +30,7 @@ function logOf(detail: 'story' | 'steps'): string[] {
 test('a log leaves out short steps unless asked, and is never silent for long', () => {
   expect(logOf('story')).toEqual([
     'In progress: boot',
-    'In progress: heal zone-outage of zone a (2 of 3 Ready)',
+    'In progress: heal zone a (zone-outage) (2 of 3 Ready)',
     'a is back.',
   ])
   expect(logOf('steps')).toContain('begin   apply')

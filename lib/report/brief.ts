@@ -14,7 +14,10 @@ export function briefly(log: Reporter): Reporter {
   }
   const printCurrent = (): void => {
     const step = [...ongoing.values()].at(-1)
-    if (step) log.message(`In progress: ${step.text}${step.progress ? ` (${step.progress})` : ''}`)
+    const isBoot = step?.id.startsWith('lab.') && step.id !== 'lab.turn'
+    const text = isBoot ? 'start the lab' : step?.text
+    const progress = step?.progress === undefined ? '' : ` (${step.progress})`
+    log.message(text === undefined ? 'Still running.' : `In progress: ${text}${progress}`)
     printed()
   }
   return {
@@ -35,8 +38,8 @@ export function briefly(log: Reporter): Reporter {
       log.scenarioStarted(info)
       printed()
     },
-    scenarioFinished(result) {
-      log.scenarioFinished(result)
+    scenarioFinished(result, isQuiet) {
+      log.scenarioFinished(result, isQuiet)
       printed()
     },
     status(text) {

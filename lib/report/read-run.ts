@@ -65,7 +65,7 @@ export async function findRun(reportsDir: string, name?: string): Promise<string
     found.length === 0
       ? `There is no run${name === undefined ? '' : ` ${name}`} in ${reportsDir}.`
       : `${name} is the beginning of ${found.length} runs in ${reportsDir}: ${found.join(', ')}.`,
-    { hint: all.length === 0 ? 'Make one with: npm test' : `Runs: ${all.join(', ')}` },
+    { hint: all.length === 0 ? 'Make one with: npx zonefall run' : `Runs: ${all.join(', ')}` },
   )
 }
 

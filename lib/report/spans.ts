@@ -97,8 +97,8 @@ function outcomeOf(end: TimelineEvent | undefined): string | undefined {
 /** The spans of a fault and of its heal both have only the fault's name as their text. */
 export function spanText(kind: string, event: TimelineEvent): string {
   const { text, subject } = event
-  const fault = `${text} of ${subject?.replace('/', ' ')}`
-  if (subject && kind === 'fault') return `cause ${fault}, and wait for its effect`
+  const fault = `${subject?.replaceAll('/', ' ')} (${text})`
+  if (subject && kind === 'fault') return `wait for the fault to take effect on ${fault}`
   if (subject && kind === 'heal') return `heal ${fault}`
   return text ?? subject ?? spanId(event) ?? kind
 }

@@ -33,7 +33,8 @@ export interface Reporter {
   /** Shows the progress of the newest step that has not ended, of a scenario or of the run. */
   progress(event: Pick<StepEvent, 'text' | 'scenario'>): void
   scenarioStarted(info: Pick<ScenarioInfo, 'id' | 'title'> & Partial<ScenarioInfo>): void
-  scenarioFinished(result: ScenarioResult): void
+  /** @param isQuiet prints nothing, because a message says it */
+  scenarioFinished(result: ScenarioResult, isQuiet?: boolean): void
   /** Shows how far the whole run is. On a terminal, it replaces the last such text. */
   status(text: string): void
   message(text: string): void
@@ -129,12 +130,13 @@ function terminalReporter(stream: TerminalStream, color: boolean): Reporter {
       ongoing.set(`scenario ${id}`, { text: title, beganMs, isStep: false, scenario: id })
       live.print([])
     },
-    scenarioFinished(result) {
+    scenarioFinished(result, isQuiet) {
       ongoing.delete(`scenario ${result.id}`)
       for (const [key, { scenario, tookMs }] of ongoing) {
         if (scenario === result.id && tookMs !== undefined) ongoing.delete(key)
       }
-      live.print(tellResult(result))
+      const lines = tellResult(result)
+      live.print(isQuiet ? [] : lines)
     },
     status(text) {
       status = [{ text, indent: 0 }]
@@ -198,9 +200,10 @@ function logReporter(stream: TerminalStream, style: LineStyle): Reporter {
       running.add(id)
       write([line('begin', `${id}: ${title}`)])
     },
-    scenarioFinished(result) {
+    scenarioFinished(result, isQuiet) {
       running.delete(result.id)
-      write(tellResult(result))
+      const lines = tellResult(result)
+      if (!isQuiet) write(lines)
     },
     status: (text) => write([line('', text)]),
     message: (text) => write([line('', text)]),
