@@ -1,4 +1,5 @@
 import { hash } from 'node:crypto'
+import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { accessOf, type Settings } from '../config/settings.ts'
@@ -73,6 +74,11 @@ async function resumedRun(known: readonly ScenarioInfo[], request: RunRequest): 
   } = await findResumable(resolve(request.out), known, name)
   const { timeLimitMs: _timeLimitMs, ...kept } = earlier
   const manifests = { ...kept.manifests, ...request.manifests }
+  if (!Object.values(manifests).every((path) => existsSync(path))) {
+    throw new PreflightError(`The manifests of run ${summary.runId} are gone.`, {
+      hint: 'Give them again with --manifests. zonefall keeps no copy of a pipe or a rendered chart.',
+    })
+  }
   const asked = await optionsOf({ require: kept.require, ...request, manifests }, unfinished)
   const options: RunOptions = { ...kept, ...asked, resumes: summary.runId }
   const { kind, context, scope } = summary.target

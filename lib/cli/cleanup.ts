@@ -9,6 +9,7 @@ import {
   recoverRun,
   type Recovery,
 } from '../engine/recover.ts'
+import { findUnreadableRuns } from '../engine/unreadable-runs.ts'
 import { Cluster } from '../kube/cluster.ts'
 import { CleanupError, PreflightError } from '../model/errors.ts'
 import { printAudit } from './audit.ts'
@@ -84,7 +85,10 @@ Examples:
       )
       const { all, lease } = await findRuns(flags, out, interrupts.first)
       const chosen = all.filter(({ file }) => file.runId.startsWith(flags.run ?? ''))
-      if (flags.run !== undefined && chosen.length === 0) {
+      const unread = (await findUnreadableRuns(out)).filter(({ run }) =>
+        run.startsWith(flags.run ?? ''),
+      )
+      if (flags.run !== undefined && chosen.length + unread.length === 0) {
         throw new PreflightError(`No run ${flags.run} in ${out} has anything to undo.`, {
           hint: `Runs that have: ${all.map(({ file }) => file.runId).join(', ') || 'none'}.`,
         })
@@ -106,9 +110,15 @@ Examples:
           outcome,
           text,
         }))
-        console.log(JSON.stringify(answers, null, 2))
-      } else if (recoveries.length === 0) {
+        const failed = unread.map((run) => ({ ...run, outcome: 'failed' }))
+        console.log(JSON.stringify([...answers, ...failed], null, 2))
+      } else if (recoveries.length + unread.length === 0) {
         console.log('There is nothing to undo.')
+      }
+      if (unread.length > 0) {
+        throw new CleanupError(unread.map(({ text }) => text).join(' '), {
+          hint: 'Run cleanup with that version. Its changes are in its journal.ndjson.',
+        })
       }
       const left = recoveries.filter(({ outcome }) => !['undone', 'gone'].includes(outcome))
       if (left.length === 0) return

@@ -51,7 +51,7 @@ test.for<[string[], RegExp]>([
   [['run', '--time-limit', '5'], /a time like 90s, 20m or 2h/],
   [['run', '--manifests', 'cassandra='], /must look like \.\/my-db or cassandra=/],
   [['run', '--manifests', 'x'], /there is no file or folder .*\/x\./],
-  [['run', '--manifests', 'x', '--manifests', 'y'], /name the database of each: cassandra=x/],
+  [['run', '--manifests', 'x', '--manifests', 'y'], /--manifests: x can't be read/],
   [['run', '--namespace', 'A b'], /lower-case letters/],
   [['plan', '--context', 'x'], /have no effect with --target lab/],
   [['doctor', '--context', 'x'], /have no effect with --target lab/],

@@ -27,23 +27,16 @@ export function list(value: string, before: readonly string[] = []): string[] {
 /** The key of manifests that were given without a name; see `nameManifests`. */
 export const UNNAMED = ''
 
-/** Collects options of the form `PATH` or `NAME=PATH`. */
+/** Collects options of the form `PATH` or `NAME=PATH`, for `gatherManifests`. */
 export function namedPath(
   value: string,
-  before: Readonly<Record<string, string>> = {},
-): Record<string, string> {
+  before: Readonly<Record<string, readonly string[]>> = {},
+): Record<string, readonly string[]> {
   const [, name = UNNAMED, path = value] = /^([a-z][a-z0-9-]*)=(.*)$/.exec(value) ?? []
   if (path === '') {
     throw new InvalidArgumentError('It must look like ./my-db or cassandra=./my-db.')
   }
-  if (before[name] !== undefined) {
-    throw new InvalidArgumentError(
-      name === UNNAMED
-        ? `If you give two paths, name the database of each: cassandra=${before[name]}`
-        : `There are two paths for ${name}.`,
-    )
-  }
-  return { ...before, [name]: path }
+  return { ...before, [name]: [...(Object.hasOwn(before, name) ? (before[name] ?? []) : []), path] }
 }
 
 const UNITS = { s: 1000, m: 60_000, h: 3_600_000 } as const

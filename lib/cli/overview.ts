@@ -13,6 +13,7 @@ const SUMMARIES: Readonly<Record<string, string>> = {
   report: 'print the result of a past run',
   lab: 'use the lab on its own',
   migrate: 'move a Cassandra from EC2 instances into a StatefulSet',
+  completion: 'print the completion script for bash or zsh',
 }
 
 /**

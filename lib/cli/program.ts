@@ -4,8 +4,11 @@ import { loadSettings } from '../config/load-settings.ts'
 import type { Settings } from '../config/settings.ts'
 import { openProject } from '../project/project.ts'
 import { cleanupCommand } from './cleanup.ts'
+import { completionCommand } from './completion.ts'
 import { doctorCommand } from './doctor.ts'
+import { gatherManifests, refusePathFilters } from './gather-manifests.ts'
 import { initCommand } from './init.ts'
+import { addKubectlFlags } from './kubectl-flags.ts'
 import { labCommand } from './lab.ts'
 import { listCommand } from './list.ts'
 import { migrateCommand } from './migrate.ts'
@@ -30,6 +33,7 @@ export function makeProgram(): Command {
     reportCommand(),
     labCommand(),
     migrateCommand(),
+    completionCommand(),
   ]
   const program = overview(commands).hook('preAction', (_program, command) =>
     applySettings(command),
@@ -37,6 +41,7 @@ export function makeProgram(): Command {
   for (const command of [program, ...commands]) {
     command.exitOverride().showSuggestionAfterError()
   }
+  addKubectlFlags(program)
   return program
 }
 
@@ -86,7 +91,9 @@ async function applySettings(command: Command): Promise<void> {
   command.setOptionValueWithSource('settings', settings, 'config')
   // Broken manifests must not keep `cleanup` from its work.
   if (!['run', 'plan', 'list'].includes(command.name())) return
-  const { [UNNAMED]: _path, ...named }: Record<string, string> =
-    command.getOptionValue('manifests') ?? {}
+  const manifests = await gatherManifests(command.getOptionValue('manifests') ?? {}, command.opts())
+  command.setOptionValue('manifests', manifests)
+  const { [UNNAMED]: _path, ...named } = manifests
   await openProject(settings, named)
+  if (options.includes('manifests')) refusePathFilters(command.args, given('manifests'))
 }

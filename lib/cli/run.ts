@@ -63,7 +63,7 @@ export function runCommand(): Command {
     .option('--fresh', 'redeploy the database for each scenario file')
     .option(
       '--manifests <path>',
-      'manifests of your own database; NAME=PATH uses them instead of manifests/NAME',
+      'your own database: a file, folder or Helm chart, or - for stdin; may be repeated; NAME=PATH uses them instead of manifests/NAME',
       namedPath,
     )
     .addOption(

@@ -6,6 +6,7 @@ import { findRunsOn } from './in-cluster/restore-runs.ts'
 import type { RunLease } from './in-cluster/run-lease.ts'
 import { findInterruptedRuns, type InterruptedRun, recoverRun } from './recover.ts'
 import type { SuperviseOptions } from './supervisor.ts'
+import { findUnreadableRuns } from './unreadable-runs.ts'
 
 type Options = Pick<SuperviseOptions, 'out' | 'target' | 'interrupts'> & {
   readonly reporter: Pick<Reporter, 'message'>
@@ -19,6 +20,7 @@ type Options = Pick<SuperviseOptions, 'out' | 'target' | 'interrupts'> & {
  */
 export async function recoverOthers(options: Options): Promise<void> {
   const { out, target } = options
+  for (const { text } of await findUnreadableRuns(out)) options.reporter.message(text)
   const found = await findInterruptedRuns(out)
   const own = found.filter(({ file }) => !file.isRecorded && file.lockKey === target.lockKey)
   await recoverAll(own, options)

@@ -1,4 +1,4 @@
-import { readdir, readFile } from 'node:fs/promises'
+import { readdir } from 'node:fs/promises'
 import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { Cluster, explainApiError } from '../kube/cluster.ts'
@@ -14,13 +14,14 @@ import { filesBelow } from './collect-logs.ts'
 import { decideExit } from './exit-code.ts'
 import { RunLease } from './in-cluster/run-lease.ts'
 import { RunRecord } from './in-cluster/run-record.ts'
-import { Journal, pendingOf, readJournal } from './journal.ts'
+import { Journal } from './journal.ts'
 import { isLabGone } from './not-yet.ts'
 import { proveAccount } from './prove-account.ts'
-import { type RunFile, runFileSchema } from './records.ts'
+import type { RunFile } from './records.ts'
 import { assembleResults } from './results.ts'
 import { openRunAs, RUN_FILES } from './run.ts'
 import type { UndoOptions } from './undo.ts'
+import { readForUndo } from './unreadable-runs.ts'
 import { killProcessesOfRun } from './worker.ts'
 import { answersOf } from './zone-loss.ts'
 
@@ -50,9 +51,9 @@ export async function findInterruptedRuns(out: string): Promise<InterruptedRun[]
   for (const entry of await readdir(out, { withFileTypes: true }).catch(() => [])) {
     if (!entry.isDirectory()) continue
     const dir = join(out, entry.name)
-    const file = await readRunFileIfAny(dir)
-    if (!file || isAlive(file.supervisor)) continue
-    const due = pendingOf(readJournal(join(dir, RUN_FILES.journal))).length
+    const read = readForUndo(dir)
+    if (!read || isAlive(read.file.supervisor)) continue
+    const { file, due } = read
     const hasReport = existsSync(join(dir, RUN_FILES.report))
     if (hasReport && due === 0) continue
     const state = hasReport ? (file.options.keep ? 'kept' : 'left') : 'died'
@@ -231,12 +232,4 @@ async function report(
     logFiles: await filesBelow(join(dir, RUN_FILES.logs), dir),
   }
   await writeReports(dir, summary, { latest: false })
-}
-
-async function readRunFileIfAny(dir: string): Promise<RunFile | undefined> {
-  try {
-    return runFileSchema.parse(JSON.parse(await readFile(join(dir, RUN_FILES.run), 'utf8')))
-  } catch {
-    return undefined
-  }
 }

@@ -26,8 +26,9 @@ export function selectScenarios(
     // A complete id selects only that scenario. Otherwise `failover/cordon` would also select
     // `failover/cordon-1`.
     if (known.includes(filter)) return id === filter
-    const text = filter.replace(/^\.\//, '')
-    return id.includes(text) || file.includes(text) || file.endsWith(`/${text}`)
+    // `./db` is a path, and must not match `standbys`.
+    const text = filter.replace(/^\.\//, '/')
+    return `/${id}`.includes(text) || `/${file}`.includes(text)
   }
   const former = filters.filter((filter) => !all.some((info) => matchesToday(info, filter)))
   const matches = (info: ScenarioInfo, filter: string): boolean =>
@@ -84,7 +85,7 @@ export function selectZoneLoss(
     if (found.length > 0) return found
     const others = [...new Set(telling.map(({ id }) => `${id.slice(0, id.indexOf('/'))}=PATH`))]
     throw new PreflightError(`No scenario tests whether ${setup} survives the loss of a zone.`, {
-      hint: `Use --manifests ${others.join(' or ')}, or choose other scenarios: npx zonefall list ${setup}`,
+      hint: `Use --manifests ${others.join(' or ')}, or write scenarios/${setup}/each-zone.scenario.ts, which calls eachZone() of zonefall.`,
     })
   })
 }

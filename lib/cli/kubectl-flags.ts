@@ -1,0 +1,21 @@
+import { type Command, Option } from 'commander'
+import { list } from './options.ts'
+
+const SHORT: Readonly<Record<string, string>> = { '--namespace': '-n', '--manifests': '-f' }
+
+/** Adds the flags of kubectl and helm wherever they apply: `-n`, `-f`, `-o json`, `--values`. */
+export function addKubectlFlags(command: Command): void {
+  for (const option of command.options) {
+    const short = SHORT[option.long ?? '']
+    if (short === undefined || option.short !== undefined) continue
+    option.short = short
+    option.flags = `${short}, ${option.flags}`
+  }
+  const has = (flag: string): boolean => command.options.some(({ long }) => long === flag)
+  if (has('--manifests')) command.option('--values <file>', 'values for a Helm chart in -f', list)
+  if (has('--json') && !has('--output')) {
+    const output = new Option('-o, --output <format>', 'the same as --json')
+    command.addOption(output.choices(['json']).implies({ json: true }))
+  }
+  for (const below of command.commands) addKubectlFlags(below)
+}
