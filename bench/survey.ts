@@ -51,6 +51,8 @@ const server = createServer((request, response) => {
     }),
   )
 }).listen(0, '127.0.0.1')
+// On a busy machine, Node's default of 5 s closes a connection between two calls.
+server.keepAliveTimeout = 0
 await once(server, 'listening')
 const address = server.address()
 const cluster = {
@@ -68,7 +70,7 @@ try {
       contexts: [{ name, context: { cluster: name, user: name } }],
     }),
   )
-  for (const size of [3, 500, 1000, 2000]) {
+  for (const size of [3, 500, 2000]) {
     lists = Map.groupBy(clusterOf(size), ({ kind }) => `${kind?.toLowerCase()}s`)
     for (const checkout of [join(import.meta.dirname, '..'), ...process.argv.slice(2)]) {
       const args = [
