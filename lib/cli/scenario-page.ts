@@ -31,7 +31,9 @@ export function describedAs(source: string): string | undefined {
 }
 
 /** `docs/scenarios.md`, from the scenarios and the comments at the heads of their files. */
-export function scenarioPage(scenarios: readonly ScenarioInfo[]): string {
+export function scenarioPage(all: readonly ScenarioInfo[]): string {
+  const scenarios = all.filter(({ options }) => !options.eachZone)
+  const zoneTests = new Set(all.filter(({ options }) => options.eachZone).map(({ file }) => file))
   const files = Map.groupBy(scenarios.toSorted(bySystem), ({ file }) => file)
   const perTier = TIERS.map(
     (tier) => `${scenarios.filter((info) => tierOf(info) === tier).length} \`${tier}\``,
@@ -45,7 +47,16 @@ export function scenarioPage(scenarios: readonly ScenarioInfo[]): string {
     'Times are typical for the lab, without its boot. Each scenario needs some of these capabilities:',
     capabilityTable(),
     ...[...files].flatMap(([file, ofFile]) => fileSection(file, ofFile)),
+    ...(zoneTests.size === 0 ? [] : zoneTestSection([...zoneTests])),
   ].join('\n\n')}\n`
+}
+
+function zoneTestSection(files: readonly string[]): string[] {
+  return [
+    '## The test of each zone',
+    'These files run [the same trials](verdict.md) as `run --manifests`. No tier includes them, so name the file.',
+    files.map((file) => `- [${fileStem(file)}](../${file})`).join('\n'),
+  ]
 }
 
 function capabilityTable(): string {
