@@ -4,11 +4,13 @@ import { existsSync } from 'node:fs'
 import { readFile, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import answers from '../../../manifests/verdicts/answers.json' with { type: 'json' }
+import { z } from 'zod'
 import { summarySchema } from '../../model/summary.ts'
 
 const ROOT = join(import.meta.dirname, '../../..')
-const known: Record<string, { survives: boolean; cause?: string }> = answers
+const known = z
+  .record(z.string(), z.object({ survives: z.boolean(), cause: z.string().optional() }))
+  .parse(JSON.parse(await readFile(join(ROOT, 'manifests/verdicts/answers.json'), 'utf8')))
 
 /** Runs as a user would, with the timers of EKS. The report stays in `reports/verdicts/`. */
 async function answerFor(folder: string) {
