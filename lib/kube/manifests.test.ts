@@ -165,7 +165,19 @@ spec: {b: null}
     ])
   })
 
-  test('takes lists apart and leaves Helm’s hooks out', () => {
+  test.each([
+    ['post-install', 1],
+    ['post-upgrade, post-install', 1],
+    ['pre-install,pre-upgrade', 1],
+    ['pre-upgrade', 0],
+    ['post-delete', 0],
+  ])('keeps the hook %s only if helm install runs it', (hook, count) => {
+    const text = `{apiVersion: batch/v1, kind: Job, metadata: {name: schema, annotations: {helm.sh/hook: "${hook}"}}}`
+
+    expect(parseManifests(text, 'rendered.yaml')).toHaveLength(count)
+  })
+
+  test('takes lists apart and leaves Helm’s tests out', () => {
     const text = `
 kind: List
 apiVersion: v1

@@ -27,18 +27,20 @@ const objectSchema = z.looseObject({
 const listSchema = z.looseObject({ kind: z.string().endsWith('List'), items: z.array(z.unknown()) })
 
 /**
- * The annotation of Helm's hooks. Only Helm can run them at the right moment. A chart's tests
- * aren't part of the deployment.
+ * A hook that `helm install` doesn't run, such as a chart's test. The others are part of the
+ * deployment: they often make its Secrets or its schema.
  */
-const HELM_HOOK = 'helm.sh/hook'
+const otherHookSchema = z.object({
+  'helm.sh/hook': z.string().refine((events) => !/\b(pre|post)-install\b/.test(events)),
+})
 
 const silently = (): void => undefined
 
 /**
  * Reads everything that `kubectl apply` accepts, with the same results: YAML or JSON, Helm's
  * rendered output, objects exported from a cluster. The path may be a file, a folder, whose files
- * are read in the order of their names, or a kustomization. Empty documents, Helm's hooks and
- * objects that Kubernetes makes itself are left out.
+ * are read in the order of their names, or a kustomization. Empty documents, hooks that
+ * `helm install` doesn't run and objects that Kubernetes makes itself are left out.
  *
  * @param tell gets notices about things that are accepted but probably not meant
  * @throws PreflightError with the file and the line of the first error
@@ -148,8 +150,7 @@ function objectsOf(value: unknown, originOf: (part: unknown) => string): Manifes
         })
   }
   addSecretsOf(parsed.data)
-  const annotations: unknown = parsed.data.metadata['annotations']
-  if (typeof annotations === 'object' && annotations !== null && HELM_HOOK in annotations) return []
+  if (otherHookSchema.safeParse(parsed.data.metadata['annotations']).success) return []
   const noText = findNoText(parsed.data)
   if (noText) {
     const { kind, metadata } = parsed.data
