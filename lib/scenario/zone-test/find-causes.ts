@@ -8,7 +8,7 @@ import type { TrialCourse } from './run-trial.ts'
  */
 export function findCauses(
   zone: string,
-  { data, service }: Pick<TrialVerdict, 'data' | 'service'>,
+  { data, service, wasServedInDark }: Omit<TrialVerdict, 'row'>,
   { unavailable, diagnoses }: Pick<TrialCourse, 'unavailable' | 'diagnoses'>,
   risks: readonly Risk[],
 ): Cause[] {
@@ -17,6 +17,10 @@ export function findCauses(
   const seen = [...unavailable, ...diagnoses]
   return [
     ...(data.wrong.length > 0 ? foreseen('data-loss') : []),
-    ...(service.wrong.length === 0 ? [] : seen.length > 0 ? seen : foreseen('outage')),
+    ...(service.wrong.length === 0
+      ? []
+      : seen.length > 0 || wasServedInDark
+        ? seen
+        : foreseen('outage')),
   ].map(({ id, reason, fix }) => ({ id, reason, fix }))
 }

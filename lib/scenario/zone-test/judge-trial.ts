@@ -1,4 +1,5 @@
 import { checkDurability } from '../../checkers/durability.ts'
+import type { ServiceWindow } from '../../checkers/interruption.ts'
 import { checkOnePrimary } from '../../checkers/one-primary.ts'
 import type { Interruption, ZoneTrial } from '../../model/zone-trial.ts'
 import { formatDuration } from '../../report/text.ts'
@@ -22,6 +23,8 @@ export interface TrialVerdict {
   readonly row: Pick<ZoneTrial, 'survived' | 'problems' | 'darkMs' | 'writes' | 'reads' | 'loss'>
   readonly data: Findings
   readonly service: Findings
+  /** Whether the service was back within the limit while the zone was dark. */
+  readonly wasServedInDark: boolean
 }
 
 /** The one meaning of "survived", for all databases: docs/verdict.md. */
@@ -36,6 +39,9 @@ export function judgeTrial(facts: TrialFacts): TrialVerdict {
   return {
     data,
     service,
+    wasServedInDark: [dark.writes, dark.reads].every(
+      ({ resumed, stoppedMs }) => resumed && stoppedMs <= plan.limitMs,
+    ),
     row: {
       survived: wrong.length > 0 ? false : unknown.length > 0 ? null : true,
       problems: wrong.length > 0 ? wrong : unknown,
@@ -47,7 +53,8 @@ export function judgeTrial(facts: TrialFacts): TrialVerdict {
   }
 }
 
-function judgeService({ plan, course, history, doubts }: TrialFacts, dark: Service): Findings {
+function judgeService(facts: TrialFacts, dark: Service): Findings {
+  const { plan, course, history, doubts } = facts
   const { zone, others, limitMs } = plan
   const limit = formatDuration(limitMs)
   const isFinal = course.diagnoses.some((cause) => cause.isFinal)
@@ -63,12 +70,17 @@ function judgeService({ plan, course, history, doubts }: TrialFacts, dark: Servi
   for (const [what, kind] of KINDS) {
     const { stoppedMs, resumed } = dark[kind]
     const later = after?.[kind]
-    if (stoppedMs > limitMs) wrong.push(`${what} ${stopped(dark[kind])} (limit: ${limit}).`)
+    const overLimit = (window: ServiceWindow, problem: string): void => {
+      const excuse = isFinal ? undefined : blameOnClients(facts, kind, window)
+      if (excuse === undefined) wrong.push(`${problem} (limit: ${limit}).`)
+      else if (!unknown.includes(excuse)) unknown.unshift(excuse)
+    }
+    if (stoppedMs > limitMs) overLimit(course.dark, `${what} ${stopped(dark[kind])}`)
     else if (!resumed && isFinal && kind === 'writes') {
       wrong.push(`${what} stopped, and could not resume without ${zone}.`)
     } else if (!resumed) unknown.push(`${what} were not seen to be steady without ${zone}.`)
-    else if (later && later.stoppedMs > limitMs) {
-      wrong.push(`When ${zone} came back, ${kind} ${stopped(later)} (limit: ${limit}).`)
+    else if (course.after && later && later.stoppedMs > limitMs) {
+      overLimit(course.after, `When ${zone} came back, ${kind} ${stopped(later)}`)
     } else if (!later?.resumed) unknown.push(`${what} were not seen to be steady after the heal.`)
   }
   return {
@@ -77,6 +89,24 @@ function judgeService({ plan, course, history, doubts }: TrialFacts, dark: Servi
     summary: `Writes ${stopped(dark.writes)}, and reads ${stopped(dark.reads)} (limit: ${limit}).`,
   }
 }
+
+/** Says so if a broken limit holds without the clients of ours that were starved. */
+function blameOnClients(
+  { plan: { others, limitMs }, history }: TrialFacts,
+  kind: 'writes' | 'reads',
+  window: ServiceWindow,
+): string | undefined {
+  const starved = history.starved(others, window)
+  const punctual = others.filter((zone) => !starved.includes(zone))
+  if (history.service(punctual, window)[kind].stoppedMs > limitMs) return undefined
+  // Even a starved client gets some answers from a database that works.
+  if (history.service(others, window)[kind].answered < HARDLY_ANY) return undefined
+  const who = `Our ${starved.length === 1 ? 'client' : 'clients'} in ${starved.join(' and ')}`
+  return `${who} sent many operations late, and no other client broke the limit. The machine was probably short of CPU.`
+}
+
+/** With a smaller share of answers, the service has stopped. */
+const HARDLY_ANY = 0.02
 
 const KINDS = [
   ['Writes', 'writes'],
@@ -87,7 +117,7 @@ function stopped({ stoppedMs, resumed, answered }: Interruption): string {
   if (stoppedMs === 0) return 'never stopped'
   const time = `${resumed ? '' : 'at least '}${formatDuration(stoppedMs)}`
   if (answered === 1) return `waited for up to ${formatDuration(stoppedMs)}`
-  if (answered < 0.02) return `stopped for ${time}`
+  if (answered < HARDLY_ANY) return `stopped for ${time}`
   return `were unreliable for ${time}, in which ${Math.ceil((1 - answered) * 100)} % failed`
 }
 

@@ -8,6 +8,8 @@ import { NO_RECORD } from '../../workloads/complete-history.ts'
 const MAX_LAG_NS = 30e9
 /** Under load, a database with several writers may need a moment to show a write everywhere. */
 const SHOWS_WITHIN_NS = 5e9
+/** A client doesn't wait for answers before it sends, so only its own machine can make it late. */
+const STARVED = { lateNs: 5e8, share: 0.1 } as const
 
 /** How the clients of some zones were served in a window. */
 export interface Service {
@@ -48,6 +50,15 @@ export class TrialHistory {
       reads: measureInterruption(reads, window, (read) => read.outcome === 'ok' && isFresh(read)),
       unrecorded: due.filter(({ error }) => error === NO_RECORD),
     }
+  }
+
+  /** The zones whose clients sent many operations long after they were due. */
+  starved(zones: readonly string[], { fromNs, untilNs }: ServiceWindow): string[] {
+    return zones.filter((zone) => {
+      const due = this.#due([zone], fromNs, untilNs)
+      const late = due.filter(({ dueNs, sentNs }) => sentNs - dueNs > STARVED.lateNs)
+      return late.length > due.length * STARVED.share
+    })
   }
 
   /** What the last reads of these zones in this time did not show. */

@@ -25,6 +25,8 @@ async function trial(model: Model, given: Partial<TrialPlan> = {}) {
 
 const noWrites: Model['serves'] = ({ kind }, { isDark }) => !(isDark && kind === 'insert')
 const losesAllEarlier: Model['shows'] = (row, _, { since }) => since < 0 || row.since > 0
+const failsInC: Model['serves'] = ({ zone }, { isDark }) => !(isDark && zone === 'c')
+const flaky: Model['serves'] = ({ index }, { isDark }) => !isDark || index % 3 > 0
 const quick = { limitMs: 60_000 }
 const cause = { id: 'majority-in-one-zone', reason: 'No majority.', fix: 'Spread the pods.' }
 
@@ -92,6 +94,9 @@ describe('does not survive', () => {
       { shows: (_, { latest }, { isDark }) => !isDark || latest === true },
       /^Reads (stopped|were unreliable)/,
     ],
+    ['one zone whose client is not served', { serves: failsInC }, /^Writes were unreliable/],
+    ['failures beside a starved client', { serves: flaky, starved: ['c'] }, /^Writes were unrel/],
+    ['no write, and starved clients', { serves: noWrites, starved: ['b', 'c'] }, /^Writes stopped/],
     ['a failover that is slower than the goal', { failover: 85 }, /limit: 60 s/],
     ['an old primary that goes on', { oldPrimaryGoesOn: true }, /^Two servers took writes/],
   ])('%s', async (_, model, problem) => {
@@ -126,6 +131,17 @@ describe('does not survive', () => {
 
     expect([survived, darkMs < 70_000]).toEqual([false, true])
     expect(findCauses('a', verdict, course, [risk])).toEqual([cause])
+  })
+
+  test('a risk of the outage is not the cause of a failure after the heal', async () => {
+    const serves: Model['serves'] = (_, { since, isDark }) => since < 0 || isDark
+    const risks = [{ ...cause, severity: 'high', effect: 'outage' } as const]
+    const later = await trial({ serves }, quick)
+    const dark = await trial({ serves: noWrites }, quick)
+
+    expect(later.survived).toBe(false)
+    expect(findCauses('a', later.verdict, later.course, risks)).toEqual([])
+    expect(findCauses('a', dark.verdict, dark.course, risks)).toEqual([cause])
   })
 
   test('the user’s own data has no service, although ours has', async () => {
@@ -164,6 +180,14 @@ describe('is unknown', () => {
       { shows: losesAllEarlier },
       { rpoMs: 3_600_000 },
       'may reach further back',
+    ],
+    ['only a starved client fails', { serves: failsInC, starved: ['c'] }, quick, 'in c sent'],
+    ['all clients are starved', { serves: flaky, starved: ['b', 'c'] }, quick, 'short of CPU'],
+    [
+      'only a starved client fails, after the heal',
+      { serves: ({ zone }, at) => at.since < 0 || at.isDark || zone !== 'c', starved: ['c'] },
+      quick,
+      'short of CPU',
     ],
     ['the heal fails', { healFails: true }, {}, 'after the heal'],
   ])('%s', async (_, model, plan, problem) => {

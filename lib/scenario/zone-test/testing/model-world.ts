@@ -27,6 +27,8 @@ export interface Model {
   readonly serves?: (operation: Operation, at: Moment) => boolean
   readonly shows?: (row: Moment, read: Operation, at: Moment) => boolean
   readonly isDead?: (operation: Operation, at: Moment) => boolean
+  /** The zones whose clients send everything 900 ms late. */
+  readonly starved?: readonly string[]
   readonly oldPrimaryGoesOn?: true
   readonly healFails?: true
   readonly diagnoses?: readonly Diagnosis[]
@@ -58,7 +60,8 @@ export function modelWorld(model: Model): TrialWorld {
     const isAway = !isOld && at.isDark && (zone === 'a' || waits)
     const isRefused = isAway === true || serves?.(operation, at) === false
     const error = isDead?.(operation, at) ? NO_RECORD : isRefused ? 'timeout' : undefined
-    const sent = { ...operation, sentNs: dueNs, doneNs: dueNs + 5e6 }
+    const lateNs = model.starved?.includes(zone) ? 9e8 : 0
+    const sent = { ...operation, dueNs: dueNs - lateNs, sentNs: dueNs, doneNs: dueNs + 5e6 }
     if (error !== undefined) return void records.push({ ...sent, outcome: 'info', error })
     const rows = sets.get(key) ?? []
     if (kind === 'insert') sets.set(key, [...rows, { value, at: dueNs / 1e9 }])
