@@ -22,6 +22,7 @@ const lossy = tried('partition', 'a', {
   causes: [ASYNC],
   lostServices: ['pooler'],
 })
+const NEEDS_A = { ...ASYNC, effect: 'outage', zones: ['a'] } as const
 const unfinished = (name: string): ScenarioResult => missingResult(turn(name), [], 'interrupted.')
 
 test.for<[string, boolean | null, number, ScenarioResult[]]>([
@@ -35,6 +36,16 @@ test.for<[string, boolean | null, number, ScenarioResult[]]>([
   ['was a freeze', true, 0, [{ ...a, evidence: [FREEZE_EVIDENCE] }, b, cut]],
   ['but it was not whole again', true, 0, [a, b, tried('partition', 'a', { notRejoined: 'x' })]],
   ['Commits wait for no standby.', null, 2, [a, tried('outage-2', 'b', {}, [ASYNC]), impossible]],
+  [
+    'A second deployment had a risk',
+    null,
+    2,
+    [
+      tried('outage-1', 'a', { notRejoined: 'x' }),
+      tried('outage-2', 'b', {}, [NEEDS_A]),
+      tried('partition', 'b', {}, [NEEDS_A]),
+    ],
+  ],
   ['was not cut off', null, 2, [a, b, ended('partition', 'skipped')]],
   ['b had no outage.', null, 2, [a, tried('outage-2', 'a'), tried('partition', 'b')]],
   ['b had no outage.', null, 2, [a, ended('outage-2', 'skipped'), cut]],

@@ -1,7 +1,7 @@
 import { type Risk, SEVERITIES } from '../model/risk.ts'
 import type { ScenarioInfo, ScenarioResult } from '../model/scenario.ts'
 import type { ZoneLossAnswer } from '../model/summary.ts'
-import type { ZoneTrial } from '../model/zone-trial.ts'
+import type { ZoneTest, ZoneTrial } from '../model/zone-trial.ts'
 import { lostFirst, trialName } from '../report/answer.ts'
 import { firstSentence, formatDuration } from '../report/text.ts'
 
@@ -59,6 +59,7 @@ export function answerOfTrials(
       ? partitions.map(() => `The test for lost writes did not run. ${untested.reason}`)
       : []),
     ...(isExcused ? [] : noPartition),
+    ...placedAnew(tests),
   ]
   const doubts = [
     ...asked.flatMap((info) => doubtAbout(info, resultOf(info)) ?? []),
@@ -75,6 +76,17 @@ export function answerOfTrials(
     conditions: [...new Set(tests.flatMap(({ conditions }) => conditions))],
     notTried: [...noOutage, ...noPartition],
   }
+}
+
+/** After a pod didn't rejoin, a new deployment may depend on a zone that has had its turn. */
+function placedAnew(tests: readonly ZoneTest[]): string[] {
+  const first = tests.findLastIndex((_, at) => tests[at - 1]?.trial.notRejoined !== undefined)
+  const rows = tests.slice(first).map(({ trial }) => trial)
+  return (tests[first]?.risks ?? [])
+    .filter(
+      ({ effect, zones }) => effect === 'outage' && zones?.some((zone) => !hadOutage(rows, zone)),
+    )
+    .map(({ reason }) => `A second deployment had a risk that no outage tried. ${reason}`)
 }
 
 function verdictOf(database: string, findings: Findings, onlyZone?: string): Verdict {
