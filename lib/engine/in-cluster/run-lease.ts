@@ -1,4 +1,3 @@
-import { readlinkSync } from 'node:fs'
 import { hostname, userInfo } from 'node:os'
 import { type V1Lease, V1MicroTime, type V1Preconditions } from '@kubernetes/client-node'
 import { type Cluster, orAbsent, statusOf } from '../../kube/cluster.ts'
@@ -6,6 +5,7 @@ import { CleanupError, PreflightError } from '../../model/errors.ts'
 import { BUDGETS } from '../../std/budgets.ts'
 import { inTime, poll } from '../../std/poll.ts'
 import { identify, isAlive } from '../../std/process-identity.ts'
+import { processTable } from '../../std/process-table.ts'
 import { CONSENT } from '../preflight/consent.ts'
 
 const PLACE = { namespace: CONSENT.namespace, name: 'run' } as const
@@ -188,7 +188,7 @@ function newLease(what: string): V1Lease {
  */
 function ownProcess(): string {
   const { pid, startTicks, bootId } = identify() ?? {}
-  return [pid, startTicks, bootId, readlinkSync('/proc/self/ns/pid')].join(' ')
+  return [pid, startTicks, bootId, processTable.pidNamespace()].join(' ')
 }
 
 function processOf(lease: V1Lease | undefined): string {
@@ -199,7 +199,8 @@ function processOf(lease: V1Lease | undefined): string {
 function isAliveHere(lease: V1Lease): boolean | undefined {
   const [pid, startTicks = '', ...place] = processOf(lease).split(' ')
   const [, , ...here] = ownProcess().split(' ')
-  if (place.join(' ') !== here.join(' ')) return undefined
+  // Without a boot id, two machines look the same.
+  if (here[0] === '' || place.join(' ') !== here.join(' ')) return undefined
   return isAlive({ pid: Number(pid), startTicks, bootId: place[0] ?? '' })
 }
 
