@@ -212,6 +212,22 @@ describe('the lock', () => {
     expect(taken).toBeDefined()
   })
 
+  it('stops a build when another has failed', async () => {
+    const failure = new AbortController()
+    const slow = recipe((context) => context.run(['sh', '-c', `sleep ${NAP_SECONDS}`]))
+    const building = cache.ensure(
+      slow,
+      KEY,
+      () => '',
+      () => undefined,
+      failure.signal,
+    )
+    await expect.poll(() => processesWith(NAP_SECONDS), { timeout: 10_000 }).not.toEqual([])
+    failure.abort(new Error('no compiler'))
+    await expect(building).rejects.toThrow('no compiler')
+    await expect.poll(() => processesWith(NAP_SECONDS)).toEqual([])
+  })
+
   it('takes a build along when its process is killed', async () => {
     const program = `import { runCommand } from ${JSON.stringify(join(import.meta.dirname, 'run-command.ts'))}
       await runCommand(['sh', '-c', 'echo running; sleep ${NAP_SECONDS} & wait'], ${JSON.stringify(join(root, 'log'))})`

@@ -55,6 +55,7 @@ export class Cache {
     key: string,
     input: (name: RecipeName) => string,
     tell: (progress: ArtifactProgress) => void,
+    signal?: AbortSignal,
   ): Promise<string> {
     const dir = this.pathOf(recipe.name, key)
     const startedAt = performance.now()
@@ -76,9 +77,10 @@ export class Cache {
       return dir
     }
     try {
-      await this.#build(recipe, key, dir, input, (step) => say('building', step))
+      await this.#build(recipe, key, dir, input, (step) => say('building', step), signal)
     } catch (error) {
-      say('failed', error instanceof Error ? error.message : String(error))
+      const why = error instanceof Error ? error.message : String(error)
+      say('failed', signal?.aborted ? `stopped: ${recipe.purpose}` : why)
       throw error
     }
     say('built', recipe.purpose)
@@ -91,6 +93,7 @@ export class Cache {
     dir: string,
     input: (name: RecipeName) => string,
     step: (text: string) => void,
+    signal: AbortSignal | undefined,
   ): Promise<void> {
     const startedAt = performance.now()
     await this.#removeLeftovers(recipe.name, key, dir)
@@ -107,7 +110,7 @@ export class Cache {
         throw new ArtifactError(`The recipe ${recipe.name} uses ${name} without depending on it.`)
       },
       step,
-      run: (command, options) => runCommand(command, logPath, options),
+      run: (command, options) => runCommand(command, logPath, { ...options, signal }),
     }
     try {
       await mkdir(context.outDir)

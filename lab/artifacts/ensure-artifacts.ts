@@ -87,7 +87,7 @@ export interface EnsureOptions {
 /**
  * Builds the missing artifacts, several at a time, and returns the paths of all. If none is
  * missing, this takes milliseconds.
- * @throws ArtifactError for the first build that failed, after the other running builds have ended.
+ * @throws ArtifactError for the first build that failed. It stops the others.
  */
 export async function ensureArtifacts(options: EnsureOptions = {}): Promise<Artifacts> {
   const cache = options.cache ?? new Cache()
@@ -98,6 +98,7 @@ export async function ensureArtifacts(options: EnsureOptions = {}): Promise<Arti
   const wanted = await withInputs(named, (name) => looksWhole(pathOf(name)))
   const chosen = RECIPES.filter(({ name }) => wanted.has(name))
   const slots = new Slots(CONCURRENT_BUILDS)
+  const failure = new AbortController()
   const runs = new Map<RecipeName, Promise<unknown>>()
   const start = (recipe: Recipe): Promise<unknown> => {
     const known = runs.get(recipe.name)
@@ -108,7 +109,11 @@ export async function ensureArtifacts(options: EnsureOptions = {}): Promise<Arti
       await slots.take()
       try {
         const tell = options.onProgress ?? (() => {})
-        await cache.ensure(recipe, keys.get(recipe.name)!, pathOf, tell)
+        failure.signal.throwIfAborted()
+        await cache.ensure(recipe, keys.get(recipe.name)!, pathOf, tell, failure.signal)
+      } catch (error) {
+        failure.abort(error)
+        throw error
       } finally {
         slots.give()
       }
@@ -119,8 +124,8 @@ export async function ensureArtifacts(options: EnsureOptions = {}): Promise<Arti
   // Check the tools before any build, so that a missing Go is reported at once, not after ten
   // minutes.
   for (const recipe of chosen) await cache.checkTools(recipe, keys.get(recipe.name)!)
-  const outcomes = await Promise.allSettled(chosen.map(start))
-  for (const outcome of outcomes) if (outcome.status === 'rejected') throw outcome.reason
+  await Promise.allSettled(chosen.map(start))
+  failure.signal.throwIfAborted()
   return {
     binaries: pathOf('binaries'),
     nodeRootfs: pathOf('node-rootfs'),
@@ -146,6 +151,11 @@ export async function areBuilt(
   )
   const found = wanted.map(([name, key]) => looksWhole(cache.pathOf(name, key)))
   return (await Promise.all(found)).every(Boolean)
+}
+
+/** The current cache keys of all artifacts. */
+export function allKeys(): ReadonlyMap<RecipeName, string> {
+  return cacheKeys(RECIPES)
 }
 
 /** The current cache keys of all artifacts that labs use. */

@@ -1,3 +1,4 @@
+import { addAbortListener } from 'node:events'
 import { open, readFile } from 'node:fs/promises'
 
 import { ArtifactError } from './artifact-error.ts'
@@ -27,14 +28,18 @@ function leash(): string[] {
 export async function runCommand(
   command: readonly string[],
   logPath: string,
-  options: RunOptions & { readonly mayOutlive?: true } = {},
+  options: RunOptions & {
+    readonly mayOutlive?: true
+    readonly signal?: AbortSignal | undefined
+  } = {},
 ): Promise<void> {
   await using log = await open(logPath, 'a')
   await log.write(`$ ${command.join(' ')}\n`)
   // Import this only now: it loads slowly, and usually everything is already built.
   const { $ } = await import('zx/core')
   const timeoutMs = options.timeoutMs ?? DEFAULT_TIMEOUT_MS
-  const { ok, signal, exitCode, duration } = await $({
+  options.signal?.throwIfAborted()
+  const running = $({
     ...(options.cwd === undefined ? {} : { cwd: options.cwd }),
     env: { ...process.env, ...options.env },
     stdio: ['ignore', log.fd, log.fd],
@@ -43,6 +48,11 @@ export async function runCommand(
     quiet: true,
     nothrow: true,
   })`exec ${[...(options.mayOutlive ? [] : leash()), ...command]}`
+  // zx would abort with SIGTERM, which `unshare` ignores.
+  using _stop =
+    options.signal && addAbortListener(options.signal, () => running.child?.kill('SIGKILL'))
+  const { ok, signal, exitCode, duration } = await running
+  options.signal?.throwIfAborted()
   const isLate = duration >= timeoutMs
   if (ok && !isLate) return
   const how = isLate

@@ -104,6 +104,11 @@ async function checkSystem(): Promise<string> {
       hint: 'Run it in a Linux virtual machine, or use `--target kubeconfig`.',
     })
   }
+  if (process.arch !== 'x64') {
+    throw new LabRefusal(`the lab needs x86-64, this is ${process.arch}`, {
+      hint: 'Use `--target kubeconfig` or `--target eks`.',
+    })
+  }
   const release = (await readFile('/proc/sys/kernel/osrelease', 'utf8')).trim()
   const [major = 0, minor = 0] = release.split('.').map(Number)
   const [oldestMajor, oldestMinor] = OLDEST_KERNEL
@@ -118,7 +123,7 @@ async function checkSystem(): Promise<string> {
 function checkRoot(): string {
   if (process.getuid?.() === 0) return 'yes'
   throw new LabRefusal('the lab needs root, for namespaces, mounts and loop devices', {
-    hint: 'Run the same command with sudo.',
+    hint: 'Run the same command after `sudo env "PATH=$PATH"`.',
   })
 }
 

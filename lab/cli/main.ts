@@ -336,7 +336,7 @@ async function loadShare() {
 async function shareAsRoot() {
   if (process.getuid?.() === 0) return loadShare()
   throw new LabRefusal('only root can keep the owners of files', {
-    hint: 'Run the same command with sudo.',
+    hint: 'Run the same command after `sudo env "PATH=$PATH"`.',
   })
 }
 

@@ -40,7 +40,7 @@ it('says what to do when it is not root', async () => {
   expect(code).toBe(3)
   expect(stderr).toBe(
     'error: the lab needs root, for namespaces, mounts and loop devices\n' +
-      '  Run the same command with sudo.\n',
+      '  Run the same command after `sudo env "PATH=$PATH"`.\n',
   )
 })
 

@@ -2,11 +2,17 @@ import { existsSync } from 'node:fs'
 import { rename, rm } from 'node:fs/promises'
 import { randomBytes } from 'node:crypto'
 import { z } from 'zod'
-import { type ArtifactProgress, LOCK_TIMEOUT_MS } from '../artifacts/cache.ts'
-import { areBuilt, ensureArtifacts, pruneArtifacts } from '../artifacts/ensure-artifacts.ts'
+import { type ArtifactProgress, Cache, LOCK_TIMEOUT_MS } from '../artifacts/cache.ts'
+import {
+  areBuilt,
+  ensureArtifacts,
+  labKeys,
+  pruneArtifacts,
+} from '../artifacts/ensure-artifacts.ts'
 import { BOOT_PACKAGES, ensureHostPackages, HOST_PACKAGES } from '../artifacts/host-packages.ts'
 import { demandFor } from '../artifacts/image-names.ts'
 import { IMAGES_ON_DEMAND, type RecipeName } from '../artifacts/recipe.ts'
+import { importArtifacts } from '../artifacts/share.ts'
 import { GO_MODULES } from '../artifacts/versions.ts'
 import { type BootEvent, EC2_TRAITS, type Ec2Trait } from '../daemon/config.ts'
 import { launchDaemon } from '../daemon/launch.ts'
@@ -116,6 +122,7 @@ export async function up(
   const { zones = DEFAULT_ZONES, timers = 'eks', unkind = false, networkPolicy } = options
   const onDemand = networkPolicy ? [...wanted, 'network-policy' as const] : wanted
   if (unkind) onDemand.push('logind')
+  await importCache(onEvent)
   await installPackages(onDemand, onEvent)
   const artifacts = await ensureArtifacts({ onDemand, onProgress })
   await pruneCache(onEvent)
@@ -172,6 +179,17 @@ async function checkHost(
     const text = 'cgroup v2 alone, where the scenarios were not yet run: docs/fidelity.md'
     onEvent({ step: 'host.cgroups', state: 'end', text, elapsedMs: 0 })
   }
+}
+
+/** Imports the archive that ZONEFALL_LAB_CACHE names, unless the lab is built already. */
+async function importCache(onEvent: (event: BootEvent) => void): Promise<void> {
+  const source = process.env['ZONEFALL_LAB_CACHE']
+  if (!source || (await areBuilt())) return
+  const begin = performance.now()
+  const step = { step: 'artifact.import', text: 'import the lab from ZONEFALL_LAB_CACHE' }
+  onEvent({ ...step, state: 'begin' })
+  await importArtifacts(new Cache(), labKeys(), source)
+  onEvent({ ...step, state: 'end', elapsedMs: Math.round(performance.now() - begin) })
 }
 
 /**

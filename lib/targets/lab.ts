@@ -114,10 +114,16 @@ async function startLab(
   const child = spawn(program, args, { stdio: [lifeline.readEnd, 'pipe', 'pipe'], detached: true })
   lifeline.handedOver()
   const stop = stopper(child, lifeline, command)
+  const builds = new Set<string>()
+  const onStep = (event: StepEvent): void => {
+    if (event.id.startsWith('lab.artifact.') && event.state === 'begin') builds.add(event.id)
+    else builds.delete(event.id)
+    start.onStep(event)
+  }
   try {
     const up = await within(
       { what: 'the lab to be up', owner: 'lab', budget: 'labUp', signal: start.signal },
-      () => untilUp(child, start.onStep),
+      () => untilUp(child, onStep),
     )
     const { kubeconfig, context, region, ec2Endpoint: endpoint } = up
     const { accessKeyId, secretAccessKey, images, differences } = up
@@ -143,6 +149,8 @@ async function startLab(
     }
   } catch (error) {
     lifeline.release()
+    // Only the daemon watches the lifeline. Builds come before it, and end with their parent.
+    if (builds.size > 0) kill(child)
     await ended(child).catch(() => kill(child))
     throw error
   }
