@@ -18,7 +18,7 @@ const common = {
   teardownTimeout: 2 * 60_000,
 } as const
 
-const ours = '{lib,lab,fixtures,bench}/**'
+const ours = '{lib,lab,fixtures,bench,tools}/**'
 
 export default defineConfig({
   test: {

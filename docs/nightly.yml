@@ -1,4 +1,4 @@
-# .github/workflows/nightly.yml of a repository that has zonefall in it; docs/eks.md explains it.
+# Written by npx zonefall init --workflow. Set `env` below, and the variable AWS_ACCOUNT_ID.
 name: zonefall nightly
 
 on:
@@ -54,9 +54,9 @@ jobs:
       - run: >-
           npx zonefall plan --target eks --context zonefall --tier nightly
           --shard ${{ matrix.shard }}/${{ strategy.job-total }} --time-limit 3h
-      # Its verdict, and why, is on the job's page: see GITHUB_STEP_SUMMARY in reports/README.md.
+      # Its verdict, and why, is on the job's page.
       - run: >-
-          npm test -- --target eks --context zonefall --tier nightly
+          npx zonefall run --target eks --context zonefall --tier nightly
           --shard ${{ matrix.shard }}/${{ strategy.job-total }} --budget-usd 2 --time-limit 3h
       - name: What an interrupted run left
         if: always()

@@ -61,3 +61,15 @@ it('does not change with tests', async () => {
   await writeFile(join(folder, 'src/testing/helper.ts'), 'x')
   expect(keys()).toEqual(before)
 })
+
+it('does not change with the umask', async () => {
+  await chmod(join(folder, 'src/a'), 0o755)
+  const before = keys()
+  await chmod(join(folder, 'src/a'), 0o750)
+  expect(keys()).toEqual(before)
+})
+
+it('needs every source', async () => {
+  await rm(join(folder, 'src'), { recursive: true })
+  expect(() => keys()).toThrow('is missing')
+})

@@ -9,12 +9,18 @@ import type { Recipe, RecipeName } from './recipe.ts'
 /** The repository's root: the folder that the paths in `sources` start from. */
 export const REPOSITORY = dirname(dirname(dirname(fileURLToPath(import.meta.url))))
 
+/** A package has no sources to hash. It has the keys of its checkout in this file. */
+export const PACKED_KEYS = 'lab/artifacts/keys.json'
+
 /**
  * The cache keys of recipes: hex digests of their sources, parameters and inputs' keys. If two keys
  * are equal, a build would do the same work. Tests, their helpers (`testing/`), and documentation
  * beside sources are not part of the key.
  */
 export function cacheKeys(recipes: readonly Recipe[]): Map<RecipeName, string> {
+  if (import.meta.filename.endsWith('.js')) {
+    return new Map(JSON.parse(readFileSync(join(REPOSITORY, PACKED_KEYS), 'utf8')))
+  }
   const byName = new Map(recipes.map((recipe) => [recipe.name, recipe]))
   const keys = new Map<RecipeName, string>()
   const keyOf = (name: RecipeName): string => {
@@ -37,15 +43,16 @@ export function cacheKeys(recipes: readonly Recipe[]): Map<RecipeName, string> {
 function addTo(hash: ReturnType<typeof createHash>, source: string): void {
   const path = join(REPOSITORY, source)
   const found = statSync(path, { throwIfNoEntry: false })
-  if (found === undefined) {
-    hash.update(`${source} absent\n`)
-  } else if (found.isDirectory()) {
+  if (found === undefined) throw new ArtifactError(`The lab's source ${source} is missing.`)
+  if (found.isDirectory()) {
     for (const name of readdirSync(path).sort()) {
       if (!/\.(test\.ts|md)$|^testing$/.test(name)) addTo(hash, join(source, name))
     }
   } else {
     const content = readFileSync(path)
-    hash.update(`${source.split(sep).join('/')} ${found.mode & 0o111} ${content.length}\n`)
+    // Only the owner's bit counts, because the others depend on the umask.
+    const executable = found.mode & 0o100 ? 0o111 : 0
+    hash.update(`${source.split(sep).join('/')} ${executable} ${content.length}\n`)
     hash.update(content)
   }
 }

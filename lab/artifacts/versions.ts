@@ -15,7 +15,6 @@ export interface Component {
     | 'images/cassandra/requirements.txt'
     | "conda-forge's index"
     | "the repository's checksum"
-    | 'package-lock.json'
 }
 
 const GO = 'go.sum and the Go checksum database'

@@ -1,4 +1,4 @@
-import { join } from 'node:path'
+import { extname, join } from 'node:path'
 import { promisify } from 'node:util'
 import { gzip } from 'node:zlib'
 import { rolldown } from 'rolldown'
@@ -21,7 +21,7 @@ export function bundleAgent(): Promise<Buffer> {
 
 async function make(): Promise<Buffer> {
   const bundle = await rolldown({
-    input: join(import.meta.dirname, 'main.ts'),
+    input: join(import.meta.dirname, `main${extname(import.meta.filename)}`),
     platform: 'node',
     // An optional package of the driver, for logins that its users bring themselves.
     external: ['kerberos'],

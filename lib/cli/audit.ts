@@ -1,6 +1,7 @@
 import { type Audit, auditAccount, auditTarget, type LeftOver, NOTHING } from '../engine/audit.ts'
 import { Cluster } from '../kube/cluster.ts'
 import { CleanupError, PreflightError } from '../model/errors.ts'
+import { ownFile } from '../std/installation.ts'
 import { chooseTarget, type TargetOptions } from './choose-target.ts'
 import { lookAtTarget } from './look-at-target.ts'
 
@@ -29,7 +30,7 @@ export async function printAudit(options: AuditOptions): Promise<void> {
       hint:
         audit.left.length > 0
           ? 'npx zonefall cleanup undoes what is in a journal. Delete the rest by hand; the names are above.'
-          : 'npx zonefall doctor says which of the rules in manifests/access is missing.',
+          : `npx zonefall doctor says which of the rules in ${ownFile('manifests/access')} is missing.`,
     },
   )
 }

@@ -1,5 +1,5 @@
-import { writeFile } from 'node:fs/promises'
-import { resolve } from 'node:path'
+import { mkdir, writeFile } from 'node:fs/promises'
+import { dirname, resolve } from 'node:path'
 import { Command, InvalidArgumentError, Option } from 'commander'
 import { fitsIntoRole, rolesTemplate } from '../aws/roles-template.ts'
 import { FIS_ROLE, HEAL_ROLE } from '../aws/service-role.ts'
@@ -13,6 +13,7 @@ import { FAULT_NAMES } from '../model/scenario.ts'
 import { isErrno } from '../std/errno.ts'
 import { askCluster, type ClusterChoice, type FoundCluster } from './init-cluster.ts'
 import { type AccountSetup, policyFor } from './init-policy.ts'
+import { EXAMPLE_FILE, exampleFiles, WORKFLOW_FILE, workflowFiles } from './init-project.ts'
 import { rbacFor } from './init-rbac.ts'
 import { INIT_FILES, nextSteps } from './init-steps.ts'
 import { list, namespaceName, oneOf } from './options.ts'
@@ -24,6 +25,7 @@ interface InitFlags extends ClusterChoice {
   readonly adminContext?: string
   readonly namespace?: string
   readonly role: string
+  readonly workflow: boolean
   readonly print: boolean
   readonly force: boolean
 }
@@ -32,7 +34,7 @@ interface InitFlags extends ClusterChoice {
 export function initCommand(): Command {
   return new Command('init')
     .description(
-      `write ${CONFIG_FILE}, a cluster's consent and the roles for runs, and say who must apply them`,
+      `write ${CONFIG_FILE} and an example scenario; with --context, a cluster's consent and the roles for runs, and say who must apply them`,
     )
     .addOption(
       new Option('--target <target>', 'eks, or kubeconfig (any cluster, without EC2)')
@@ -52,12 +54,14 @@ export function initCommand(): Command {
     .option('--node-groups <names>', 'node groups that runs may break: a,b (default: all)', list)
     .option('--role <name>', 'IAM role that runs act as', roleName, 'zonefall')
     .option('--kubeconfig <path>', 'default: KUBECONFIG, then ~/.kube/config')
+    .option('--workflow', `also write ${WORKFLOW_FILE}, for nightly runs on EKS`, false)
     .option('--print', 'print a config file with every setting, and write nothing', false)
     .option('--force', 'overwrite existing files', false)
     .addHelpText(
       'after',
       `
 Examples:
+  npx zonefall init                                               start a project
   npx zonefall init --context zonefall --admin-context staging    runs get a role of their own
   npx zonefall init --target kubeconfig --context staging         runs act as you`,
     )
@@ -91,11 +95,10 @@ function checkFlags({ context, adminContext, namespace, nodeGroups }: InitFlags)
 async function init(flags: InitFlags): Promise<void> {
   checkFlags(flags)
   const { context, adminContext, force, print } = flags
+  const workflow = flags.workflow ? workflowFiles() : {}
   if (context === undefined) {
-    if (!print) await writeFiles({}, configTemplate(), force)
-    console.log(
-      print ? configTemplate() : "For a cluster's consent: npx zonefall init --context NAME",
-    )
+    if (print) console.log(configTemplate())
+    else await initProject(workflow, force)
     return
   }
   const found = await askCluster(adminContext ?? context, flags)
@@ -114,7 +117,7 @@ async function init(flags: InitFlags): Promise<void> {
   const namespace = fixed ?? RUNS_NAMESPACE
   await writeFiles(
     { ...clusterFiles(found, namespace), ...(account && accountFiles(account, flags.role)) },
-    config,
+    { [CONFIG_FILE]: config, ...workflow },
     force,
   )
   if (account && !fitsIntoRole(account.policies.run)) {
@@ -131,6 +134,19 @@ async function init(flags: InitFlags): Promise<void> {
   console.log(
     nextSteps({ ...flags, context, adminContext: admin, createsContext, namespace, account }),
   )
+}
+
+async function initProject(
+  workflow: Readonly<Record<string, string>>,
+  force: boolean,
+): Promise<void> {
+  const example = exampleFiles()
+  await writeFiles({}, { [CONFIG_FILE]: configTemplate(), ...example, ...workflow }, force)
+  if (EXAMPLE_FILE in example) {
+    console.log('Runs write to reports/. Add it to your .gitignore.')
+    console.log('To run the example on the lab: npx zonefall run cassandra/example')
+  }
+  console.log("For a cluster's consent: npx zonefall init --context NAME")
 }
 
 function clusterFiles(
@@ -169,10 +185,10 @@ async function tryAccount(
   }
 }
 
-/** People edit the consent and the config file, so only `force` replaces these. */
+/** People edit the consent and the files in `edited`, so only `force` replaces these. */
 async function writeFiles(
   files: Readonly<Record<string, string>>,
-  config: string,
+  edited: Readonly<Record<string, string>>,
   force: boolean,
 ): Promise<void> {
   for (const [name, text] of Object.entries(files)) {
@@ -182,13 +198,17 @@ async function writeFiles(
     })
   }
   const written = Object.keys(files)
-  if (await writeNew(CONFIG_FILE, config, force)) written.push(CONFIG_FILE)
-  else console.log(`${CONFIG_FILE} exists already and was not changed; --print shows a new one.`)
+  for (const [name, text] of Object.entries(edited)) {
+    const hint = name === CONFIG_FILE ? '--print shows a new one' : '--force replaces it'
+    if (await writeNew(name, text, force)) written.push(name)
+    else console.log(`${name} exists already and was not changed; ${hint}.`)
+  }
   if (written.length > 0) console.log(`Wrote ${written.join(', ')}.`)
 }
 
 /** @returns false if the file exists already; it is then not changed */
 async function writeNew(name: string, text: string, force: boolean): Promise<boolean> {
+  await mkdir(dirname(resolve(name)), { recursive: true })
   try {
     await writeFile(resolve(name), text, { flag: force ? 'w' : 'wx' })
     return true

@@ -6,6 +6,7 @@ import { NOTICE } from '../model/timeline.ts'
 import { randomLetters } from '../std/ids.ts'
 import type { CallTarget, FaultCall, FaultContext } from './fault.ts'
 import { messageOf } from '../std/message-of.ts'
+import { ownFile } from '../std/installation.ts'
 
 /** The calls that a timer needs. */
 export const TIMER_CALLS: readonly FaultCall[] = [
@@ -92,8 +93,7 @@ async function explained<T>(change: Promise<T>): Promise<T> {
 }
 
 /** The hint if the role for the schedules is missing, or lacks rights. */
-export const HOW_TO_MAKE_THE_ROLE =
-  'Create the role zonefall-heal, with the policy for this cluster. The commands are in docs/eks.md, "Access".'
+export const HOW_TO_MAKE_THE_ROLE = `Create the role zonefall-heal, with the policy for this cluster. The commands are in ${ownFile('docs/eks.md')}, "Access".`
 
 const dueMs = ({ afterMs = 0 }: TimerStep): number => Date.now() + TIMEOUT_MS + afterMs
 

@@ -9,6 +9,7 @@ import { isWriteLate } from './io-probe.ts'
 import { keptPodsBack } from './kept-pods.ts'
 import type { VolumePlan, VolumeParams } from './mounted-volume.ts'
 import { messageOf } from '../std/message-of.ts'
+import { ownFile } from '../std/installation.ts'
 
 /** AWS ends an experiment after this time, so these faults need no schedule that ends them. */
 const EXPERIMENT_MINUTES = 15
@@ -17,8 +18,7 @@ const EXPERIMENT_MINUTES = 15
 const WORKS_MS = 2000
 
 /** Advice if AWS FIS has no role. */
-export const HOW_TO_MAKE_FIS_ROLE =
-  'Create the role zonefall-fis. The commands are in docs/eks.md, "Access".'
+export const HOW_TO_MAKE_FIS_ROLE = `Create the role zonefall-fis. The commands are in ${ownFile('docs/eks.md')}, "Access".`
 
 export interface BrokenVolumePlan extends VolumePlan {
   /** During the fault, a write takes longer than this. */
@@ -44,7 +44,7 @@ export const VOLUME_FAULT = {
   ],
   closesNodesBy: 'nothing',
   trial: async ({ zones: [zone], podIn }) => ({ pod: await podIn(zone) }),
-  hint: 'Does the role zonefall-fis have the policy of manifests/access/fis-policy.json?',
+  hint: `Does the role zonefall-fis have the policy of ${ownFile('manifests/access/fis-policy.json')}?`,
   observe: async (context, plan, { token }) => {
     const { pod, volumeId, slowMs } = plan
     const fis = await needAws(context, 'observe').fis()

@@ -1,5 +1,6 @@
 import { refusedKeys } from '../aws/keys.ts'
 import type { AwsAccess } from '../model/target.ts'
+import { ownFile } from '../std/installation.ts'
 import type { SourceNode } from './facts.ts'
 import { type Finding, refuse } from './judge.ts'
 
@@ -13,7 +14,7 @@ export async function judgeKeys(
     refuse(
       'kms-key',
       `EC2 can't make volumes with the KMS key ${key} for you: ${why}.`,
-      'Attach manifests/access/iam-policy-migrate.json. If you have it, ask the owner of the key to allow kms:CreateGrant in its policy.',
+      `Attach ${ownFile('manifests/access/iam-policy-migrate.json')}. If you have it, ask the owner of the key to allow kms:CreateGrant in its policy.`,
     ),
   )
 }

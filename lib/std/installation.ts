@@ -1,5 +1,5 @@
 import { homedir } from 'node:os'
-import { extname, join } from 'node:path'
+import { extname, join, relative } from 'node:path'
 
 /**
  * The folder with zonefall's own `lib`, `scenarios` and `manifests`: a checkout, or `dist` in a
@@ -13,6 +13,13 @@ export const IS_CHECKOUT: boolean = extname(import.meta.filename) === '.ts'
 /** The full path of one of zonefall's modules, by the path of its source: `lib/cli/main.ts`. */
 export function ownModule(source: string): string {
   return join(INSTALL_ROOT, IS_CHECKOUT ? source : source.replace(/\.ts$/, '.js'))
+}
+
+/** How a message names one of zonefall's own files, so that the user finds it: `docs/eks.md`. */
+export function ownFile(path: string): string {
+  if (IS_CHECKOUT) return path
+  const fromHere = relative(process.cwd(), join(INSTALL_ROOT, path))
+  return fromHere.startsWith('..') ? join(INSTALL_ROOT, path) : fromHere
 }
 
 /** Where Node keeps compiled code. A package may be read-only, so it uses the user's cache. */

@@ -16,7 +16,6 @@ export const nodeImage: Recipe = {
     'lab/artifacts/recipes/node-executable.ts',
     'lab/artifacts/recipes/debian-base.ts',
     'lab/artifacts/oci-layout.ts',
-    'package-lock.json',
   ],
   parameters: IMAGES.node,
   tools: { tar: 'Debian package tar', 'dpkg-deb': 'Debian package dpkg' },
@@ -28,7 +27,7 @@ export const nodeImage: Recipe = {
     context.step('packing the image')
     const baseLayer = await layout.addLayer(base, NOT_PACKED)
     const node = join(context.scratchDir, 'node')
-    await placeNode(node, 'usr/local/bin/node')
+    await placeNode(context, join(node, 'usr/local/bin/node'))
     const { names, standsBehind } = IMAGES.node
     const layers = [baseLayer, await layout.addLayer(node)]
     await layout.addImage(names, layers, { Entrypoint: ['/usr/local/bin/node'] }, standsBehind)

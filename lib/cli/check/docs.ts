@@ -18,6 +18,8 @@ const SKIPPED = [
   'reports/!(README.md)/**',
   'reports/!(README.md)',
   'coverage/**',
+  'dist/**',
+  'examples/reports/**',
 ]
 /** A file of the project named in a document, in backticks. */
 const NAMED_FILE =

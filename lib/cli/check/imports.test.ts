@@ -9,8 +9,11 @@ beforeEach(() => {
   root = mkdtempSync(join(tmpdir(), 'zonefall-imports-'))
   const write = (path: string, dependencies: object, devDependencies: object): void =>
     plant(path, JSON.stringify({ dependencies, devDependencies }))
-  write('package.json', { 'cassandra-driver': '1', zod: '1' }, { 'fast-check': '1' })
-  write('lab/package.json', { '@peculiar/x509': '1' }, {})
+  write(
+    'package.json',
+    { 'cassandra-driver': '1', zod: '1', '@peculiar/x509': '1' },
+    { 'fast-check': '1' },
+  )
 })
 afterEach(() => rmSync(root, { recursive: true, force: true }))
 
@@ -43,7 +46,7 @@ describe('checkImports', () => {
     ['lib/engine/a.ts', 'cassandra-driver', 'only lib/databases may import this package'],
     ['lib/databases/a.ts', 'mysql2/promise', 'mysql2 is not among the dependencies'],
     ['lib/engine/a.ts', 'fast-check', 'fast-check is not among the dependencies'],
-    ['lab/ec2/a.ts', 'zod', 'zod is not among the dependencies of lab/package.json'],
+    ['lab/ec2/a.ts', 'yaml', 'yaml is not among the dependencies of package.json'],
   ])('reports %s importing %s', (from, to, why) => {
     plant(from, `import type { X } from '${to}'\nexport type Y = X\n`)
     const { faults } = checkImports(root)

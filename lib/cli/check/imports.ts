@@ -73,23 +73,15 @@ function isRecord(value: unknown): value is Record<string, unknown> {
 const TESTING = /\.test\.ts$|\.config\.ts$|^bench\/|\/sample\.ts$/
 
 /**
- * A package must be in the package.json of the package that imports it, the lab's or the root's: a
- * package that is in node_modules by chance today may be gone tomorrow. Code that users run must
- * not need a devDependency.
+ * A package must be in package.json: one that is in node_modules by chance today may be gone
+ * tomorrow. Code that users run must not need a devDependency.
  */
 function packageJsonFault(root: string, { from, to, kind }: Import): string | undefined {
   if (kind !== 'package') return undefined
-  const folder = from.startsWith('lab/') ? 'lab' : '.'
   const name = to.split('/', to.startsWith('@') ? 2 : 1).join('/')
-  const own = readPackageJson(join(root, folder))
-  const top = readPackageJson(root)
-  if (own.dependencies.has(name)) return undefined
-  // Only the root lists development tools.
-  if (TESTING.test(from) && (top.devDependencies.has(name) || top.dependencies.has(name))) {
-    return undefined
-  }
-  const list = join(folder, 'package.json')
-  return `${name} is not among the dependencies of ${list}`
+  const { dependencies, devDependencies } = readPackageJson(root)
+  if (dependencies.has(name) || (TESTING.test(from) && devDependencies.has(name))) return undefined
+  return `${name} is not among the dependencies of package.json`
 }
 
 interface PackageLists {

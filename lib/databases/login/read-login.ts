@@ -2,6 +2,7 @@ import { type Cluster, explainApiError } from '../../kube/cluster.ts'
 import type { DatabaseAccess } from '../../model/database-access.ts'
 import { PreflightError } from '../../model/errors.ts'
 import { addSecret } from '../../std/known-secrets.ts'
+import { ownFile } from '../../std/installation.ts'
 import type { DatabaseLogin } from './login.ts'
 
 /**
@@ -59,7 +60,9 @@ async function readSecret(
     if (packed !== undefined) return Buffer.from(packed, 'base64').toString('utf8')
     throw new PreflightError(
       `The Secret ${name} in namespace ${namespace} has no key ${key}, only ${Object.keys(data).join(', ') || 'none'}.`,
-      { hint: 'Name the key in zonefall.config.ts: see docs/eks.md, “A database with a login”.' },
+      {
+        hint: `Name the key in zonefall.config.ts: see ${ownFile('docs/eks.md')}, “A database with a login”.`,
+      },
     )
   }
 }

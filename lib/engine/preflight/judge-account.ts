@@ -1,4 +1,5 @@
 import { isCredentialsError } from '../../aws/credentials-error.ts'
+import { ownFile } from '../../std/installation.ts'
 import type { AccountFacts, ClusterFacts, Request } from './facts.ts'
 import { plural } from './judge-scope.ts'
 import type { Refusal } from './refusal.ts'
@@ -93,8 +94,7 @@ function inMinutes(ms: number): string {
 }
 
 /** Gives the credentials' role the rights that a run needs. */
-export const ATTACH_POLICY =
-  'An administrator of the account deploys zonefall-roles.yaml, which npx zonefall init writes. For a role of your own, see manifests/access/README.md.'
+export const ATTACH_POLICY = `An administrator of the account deploys zonefall-roles.yaml, which npx zonefall init writes. For a role of your own, see ${ownFile('manifests/access/README.md')}.`
 
 /** Errors by which AWS reports that credentials are missing or have expired. */
 const EXPIRED = /^(Expired|TokenRefreshRequired|RequestExpired|SSOTokenProvider)|expired/i

@@ -9,6 +9,7 @@ import { DEFAULT_RULES, type SafetyRules } from '../../model/safety-rules.ts'
 import { FAULT_NAMES, type FaultName } from '../../model/scenario.ts'
 import type { AwsAccess, TargetDescription, Zone } from '../../model/target.ts'
 import type { StartedTarget } from '../../targets/target.ts'
+import { ownFile } from '../../std/installation.ts'
 import { autoscalerNotes, autoscalersOf } from './autoscalers.ts'
 import { CONSENT, isRefusal, readConsent } from './consent.ts'
 import type { AccountFacts, ClusterFacts, Request } from './facts.ts'
@@ -232,7 +233,7 @@ async function judgeRights(
     {
       check: 'rights',
       text: `The user of context ${context} ${text}${all}.`,
-      todo: `kubectl --context ADMIN_CONTEXT apply -f manifests/access/rbac-one-namespace.yaml, run by an administrator, grants them in one namespace. Then add --namespace zonefall-runs; npx zonefall doctor names every rule.`,
+      todo: `kubectl --context ADMIN_CONTEXT apply -f ${ownFile('manifests/access/rbac-one-namespace.yaml')}, run by an administrator, grants them in one namespace. Then add --namespace zonefall-runs; npx zonefall doctor names every rule.`,
     },
   ]
 }

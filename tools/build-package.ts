@@ -1,0 +1,35 @@
+/**
+ * Writes `dist/`, which is what the package holds. It has the checkout's layout, with JavaScript and
+ * declarations in place of TypeScript: Node strips no types below node_modules.
+ */
+import { execFileSync } from 'node:child_process'
+import { cpSync, globSync, lstatSync, rmSync, writeFileSync } from 'node:fs'
+import { join, sep } from 'node:path'
+import manifest from '../package.json' with { type: 'json' }
+
+const ROOT = join(import.meta.dirname, '..')
+const DIST = join(ROOT, 'dist')
+
+const ASSETS = ['{lib,lab,manifests,docs}/**', 'examples/scenarios/**', 'reports/README.md']
+const LEFT_OUT =
+  /^(lib|lab)\/.*\.[jt]s$|\/(testing|testdata|__snapshots__|node_modules)\/|_test\.go$|^manifests\/verdicts\//
+
+async function build(): Promise<void> {
+  rmSync(DIST, { recursive: true, force: true })
+  execFileSync('tsc', ['-p', 'tools/tsconfig.package.json'], { cwd: ROOT, stdio: ['ignore', 2, 2] })
+  for (const file of globSync(ASSETS, { cwd: ROOT })) {
+    if (LEFT_OUT.test(file) || !lstatSync(join(ROOT, file)).isFile()) continue
+    cpSync(join(ROOT, file), join(DIST, file))
+  }
+  const { allKeys } = await import('../lab/artifacts/ensure-artifacts.ts')
+  const { PACKED_KEYS } = await import('../lab/artifacts/cache-key.ts')
+  writeFileSync(join(DIST, PACKED_KEYS), JSON.stringify([...allKeys()]))
+  const { type, version } = manifest
+  writeFileSync(join(DIST, 'package.json'), JSON.stringify({ type, version }))
+}
+
+// For an install from git, npm runs only `prepare`. It also runs it after `npm ci` in a checkout,
+// which needs no build.
+const { npm_command: command = '', INIT_CWD: calledIn = '' } = process.env
+const isCheckout = ['ci', 'install'].includes(command) && (calledIn + sep).startsWith(ROOT + sep)
+if (!isCheckout) await build()

@@ -1,0 +1,99 @@
+import { cp, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterAll, beforeAll, expect, test } from 'vitest'
+import { $, type ProcessPromise } from 'zx'
+import { allKeys } from '../lab/artifacts/ensure-artifacts.ts'
+import { loadManifests } from '../lib/kube/manifests.ts'
+import { startThreeZoneApiServer } from '../lib/kube/testing/api-server.ts'
+import { INSTALL_ROOT } from '../lib/std/installation.ts'
+import manifest from '../package.json' with { type: 'json' }
+
+/** The test API server starts no pods, so this scenario has no database to check. */
+const SCENARIO = `import { scenario } from 'zonefall'
+scenario('zone', { title: 'it gets its fixtures', tags: [] }, async ({ zones, faults }) => {
+  console.log('zones: ' + zones.map(({ name }) => name).join(' '))
+  // @ts-expect-error -- the fixtures have types
+  void faults.unknown
+})`
+
+const TARBALL = `./zonefall-${manifest.version}.tgz`
+let project = ''
+
+function run(...command: readonly string[]): ProcessPromise {
+  const env = { ...process.env, ZONEFALL_LAB: 'never-up' }
+  return $({ cwd: project, env, quiet: true, preferLocal: [project, INSTALL_ROOT] })`${command}`
+}
+
+beforeAll(async () => {
+  project = await mkdtemp(join(tmpdir(), 'zonefall (package) '))
+  await $({ cwd: INSTALL_ROOT, quiet: true })`npm pack --pack-destination ${project}`
+  await writeFile(join(project, 'package.json'), '{ "name": "shop", "type": "commonjs" }')
+  // With the checkout's lock file npm takes the versions that `npm ci` left in its cache. It drops
+  // those that the package doesn't ask for.
+  await cp(join(INSTALL_ROOT, 'package-lock.json'), join(project, 'package-lock.json'))
+  await run('npm', 'install', '--prefer-offline', '--no-audit', '--no-fund', TARBALL)
+  await run('zonefall', 'init', '--workflow')
+  for (const name of ['zonefall.config.ts', 'deploy', 'scenarios/orders']) {
+    await cp(join(INSTALL_ROOT, 'examples', name), join(project, name), { recursive: true })
+  }
+  await writeFile(join(project, 'scenarios/nodes.scenario.ts'), SCENARIO)
+})
+afterAll(() => rm(project, { recursive: true, force: true }))
+
+test('the tarball passes publint and has no tests', async () => {
+  await run('publint', 'run', '--strict', TARBALL)
+  const files = await run('tar', '-tzf', TARBALL).lines()
+  expect(files.filter((file) => /[._]test\.|\/testing\//.test(file))).toEqual([])
+})
+
+test('the project gets the command and the workflow, and keeps its own Node', async () => {
+  expect(await run('zonefall', '--version').lines()).toEqual([manifest.version])
+  expect(await readdir(join(project, '.github/workflows'))).toEqual(['zonefall.yml'])
+  expect(await readdir(join(project, 'node_modules/.bin'))).not.toContain('node')
+})
+
+test('the config and the scenarios have types', async () => {
+  const compilerOptions = { module: 'nodenext', strict: true, noEmit: true, skipLibCheck: true }
+  await writeFile(join(project, 'tsconfig.json'), JSON.stringify({ compilerOptions }))
+  expect(await run('tsc', '-p', '.').nothrow().text()).toBe('')
+})
+
+test("the agent bundles, and the lab loads with the checkout's cache keys", async () => {
+  const dist = './node_modules/zonefall/dist'
+  const program = `import '${dist}/lab/cli/up.js'
+    import { allKeys } from '${dist}/lab/artifacts/ensure-artifacts.js'
+    import { bundleAgent } from '${dist}/lib/agent/bundle.js'
+    await bundleAgent()
+    console.log(JSON.stringify([...allKeys()]))`
+  expect(await run('node', '--input-type=module', '--eval', program).json()).toEqual([...allKeys()])
+})
+
+test("a run takes the project's scenarios and zonefall's, and reports into the project", async () => {
+  await using api = await startThreeZoneApiServer()
+  const target = [
+    '--target',
+    'kubeconfig',
+    '--kubeconfig',
+    api.kubeconfig,
+    '--context',
+    api.context,
+  ]
+  await run('zonefall', 'init', ...target)
+  for (const { object } of await loadManifests(join(project, 'zonefall-consent.yaml'))) {
+    await api.cluster.objects.create(object)
+  }
+  const ids = ['nodes/zone', 'orders/each-zone/outage-1', 'postgresql/each-zone/outage-1']
+  const { stdall } = await run('zonefall', 'run', ...ids, ...target).nothrow()
+  expect(stdall).toContain('0 failed, 1 unknown, 2 skipped')
+  expect(stdall).toContain('The scenario ended without a single check.')
+  expect(await readFile(join(project, 'reports/latest/logs/vitest.log'), 'utf8')).toContain(
+    'zones: a b c',
+  )
+  const report: unknown = JSON.parse(
+    await readFile(join(project, 'reports/latest/report.json'), 'utf8'),
+  )
+  expect(report).toMatchObject({
+    results: ids.map((id) => ({ id, file: `scenarios/${id.replace(/\/[^/]+$/, '')}.scenario.ts` })),
+  })
+})
