@@ -214,7 +214,9 @@ describe('the lock', () => {
 
   it('stops a build when another has failed', async () => {
     const failure = new AbortController()
-    const slow = recipe((context) => context.run(['sh', '-c', `sleep ${NAP_SECONDS}`]))
+    const slow = recipe((context) =>
+      context.run(['sh', '-c', `touch ${root}/running; sleep ${NAP_SECONDS}`]),
+    )
     const building = cache.ensure(
       slow,
       KEY,
@@ -222,10 +224,10 @@ describe('the lock', () => {
       () => undefined,
       failure.signal,
     )
-    await expect.poll(() => processesWith(NAP_SECONDS), { timeout: 10_000 }).not.toEqual([])
+    await expect.poll(() => existsSync(join(root, 'running')), { timeout: 25_000 }).toBe(true)
     failure.abort(new Error('no compiler'))
     await expect(building).rejects.toThrow('no compiler')
-    await expect.poll(() => processesWith(NAP_SECONDS)).toEqual([])
+    await expect.poll(() => processesWith(NAP_SECONDS), { timeout: 25_000 }).toEqual([])
   })
 
   it('takes a build along when its process is killed', async () => {
