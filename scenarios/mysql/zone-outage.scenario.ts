@@ -47,7 +47,8 @@ scenario(
 
     await outage.heal()
     await expect(mysql).toReplicate()
-    await clients.untilServed({ operations: 100 })
+    // A fifth of these are reads that any server may answer, and their check needs 20.
+    await clients.untilServed({ operations: 300 })
     await clients.stop()
     await expect(clients).toHaveLostNothing()
     await expect(clients).toHaveBeenAvailableIn(others, { phase: 'before' })
