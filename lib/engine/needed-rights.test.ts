@@ -20,11 +20,12 @@ const read = (pattern: string, exclude: readonly string[] = []): string[] =>
 const MIGRATION = ['lib/migrate/**/*.ts', 'lib/databases/cassandra/migration/**/*.ts'] as const
 
 describe('the rights in the roles', () => {
-  // Planted defects work only on the lab.
+  // Planted defects and the operator's standby work only on the lab.
   const sources = read('{lib,fixtures}/**/*.ts', [
     '**/testing/**',
     '**/*.test.ts',
     '**/defects/**',
+    '**/lab-standby.ts',
     ...MIGRATION,
   ])
   const migration = MIGRATION.flatMap((pattern) => read(pattern, ['**/*.test.ts']))

@@ -54,7 +54,8 @@ test('every action of AWS that the sources can ask for and that changes somethin
 })
 
 test('every call of the Kubernetes client in the sources that changes something is planned', () => {
-  const known = plannedCalls(EVERYTHING).map(({ call }) => call)
+  const onLab = { ...EVERYTHING, isShared: false, systems: ['postgresql'] }
+  const known = [...plannedCalls(EVERYTHING), ...plannedCalls(onLab)].map(({ call }) => call)
   const used = sources().flatMap(([file, text]) =>
     [
       ...text.matchAll(

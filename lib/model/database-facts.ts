@@ -65,6 +65,7 @@ export interface ShownLogin {
 
 /** The objects that scenarios work on. */
 export interface ScenarioScope {
+  readonly isLab: boolean
   readonly namespace: string
   /** Names of the StatefulSets. */
   readonly statefulSets: readonly string[]

@@ -1,11 +1,14 @@
 import { z } from 'zod'
 import type { ManifestObject } from '../../kube/manifests.ts'
-import type { DatabaseFacts } from '../../model/database-facts.ts'
+import { type DatabaseFacts, madeAndDeleted } from '../../model/database-facts.ts'
 import { PreflightError } from '../../model/errors.ts'
 
 const PORT = 5432
 /** The label with which CloudNativePG marks everything of a cluster. */
 const CLUSTER_LABEL = 'cnpg.io/cluster'
+
+/** The Deployment that gives the lab's operator a second pod. */
+export const LAB_STANDBY = { namespace: 'cnpg-system', name: 'cnpg-standby' } as const
 
 export const postgresqlFacts = {
   name: 'postgresql',
@@ -29,12 +32,13 @@ export const postgresqlFacts = {
     }
   },
   // A planned switchover, as by `kubectl cnpg promote`.
-  calls: (_setup, { namespace, pods }) => [
+  calls: (_setup, { namespace, pods, isLab }) => [
     [
       'kubernetes',
       'patch clusters/status',
       pods.slice(0, 1).map((pod) => clusterOf(namespace, pod)),
     ],
+    ...(isLab ? madeAndDeleted('deployments', `${LAB_STANDBY.namespace}/${LAB_STANDBY.name}`) : []),
   ],
 } as const satisfies DatabaseFacts
 

@@ -9,7 +9,8 @@ import { loseVolume } from '../../scenario/volumes/lose-volume.ts'
 import { inTime, poll, until } from '../../std/poll.ts'
 import { prepareClients } from './clients.ts'
 import { podsForWrites, postgresql, readRoles, replicationProblem } from './database.ts'
-import { removeLabStandby, zoneOfOperator } from './operator.ts'
+import { removeLabStandby } from './lab-standby.ts'
+import { zoneOfOperator } from './operator.ts'
 
 /** The PostgreSQL of the manifests, for use in scenarios. It is deployed when first asked for. */
 export class PostgresqlFixture extends DatabaseFixture {

@@ -10,7 +10,8 @@ import { makeTablesEverywhere } from './clients.ts'
 import { connectionWith } from './connections.ts'
 import { readRoles } from './database.ts'
 import { commitWait, waitingCommits } from './driver/commit-wait.ts'
-import { addLabStandby, operatorZones } from './operator.ts'
+import { addLabStandby } from './lab-standby.ts'
+import { operatorZones } from './operator.ts'
 import { type ClusterState, outageCauses, standbyRisks } from './risks.ts'
 
 const LAB_OPERATOR =

@@ -1,0 +1,68 @@
+import type { V1Deployment } from '@kubernetes/client-node'
+import { fileStem } from '../../engine/collect.ts'
+import { applyObjects } from '../../kube/apply.ts'
+import { orAbsent } from '../../kube/cluster.ts'
+import { isPodReady } from '../../kube/pod-state.ts'
+import type { ScenarioContext } from '../../scenario/context.ts'
+import { until } from '../../std/poll.ts'
+import { LAB_STANDBY } from './facts.ts'
+import { OPERATOR_LABELS, operatorZones } from './operator.ts'
+
+const ON_LAB = { ...LAB_STANDBY, name: 'cnpg-controller-manager' }
+
+/**
+ * The lab's operator isn't the user's, so its loss must not decide the answer. This gives it a second
+ * pod in another zone, which goes with the database. On other targets it does nothing.
+ */
+export async function addLabStandby(context: ScenarioContext): Promise<void> {
+  const { cluster, journal, target, timeline } = context.run
+  const isSpread = async (): Promise<boolean> =>
+    (await operatorZones(cluster, isPodReady)).length > 1
+  if (target.kind !== 'lab' || (await isSpread())) return
+  const scenario = fileStem((await context.deployment()).madeBy)
+  await timeline.span('step', { text: "run the lab's operator in two zones" }, async () => {
+    if (!(await orAbsent(cluster.apps.readNamespacedDeployment(LAB_STANDBY)))) {
+      const object = {
+        apiVersion: 'apps/v1',
+        kind: 'Deployment',
+        // Not the operator's label: the operator looks for the one Deployment that has it.
+        metadata: { ...LAB_STANDBY, labels: context.faultContext.labels },
+        spec: standbySpec(await cluster.apps.readNamespacedDeployment(ON_LAB)),
+      }
+      const options = { namespace: LAB_STANDBY.namespace, scope: 'file', scenario } as const
+      await applyObjects(cluster, journal, [{ object, origin: 'the lab' }], options)
+    }
+    await until(
+      { what: "the lab's operator to be Ready in two zones", budget: 'podReady' },
+      async () => (await isSpread()) || 'fewer zones',
+    )
+  })
+}
+
+/** Takes back `addLabStandby`, for scenarios that are about the place of the only operator. */
+export async function removeLabStandby(context: ScenarioContext): Promise<void> {
+  const { apps } = context.run.cluster
+  const isGone = async (): Promise<boolean> =>
+    (await orAbsent(apps.readNamespacedDeployment(LAB_STANDBY))) === undefined
+  if (context.run.target.kind !== 'lab' || (await isGone())) return
+  await context.change(`delete Deployment ${LAB_STANDBY.name}`, () =>
+    orAbsent(apps.deleteNamespacedDeployment({ ...LAB_STANDBY, propagationPolicy: 'Foreground' })),
+  )
+  await until(
+    { what: `${LAB_STANDBY.name} to be gone`, budget: 'podReady' },
+    async () => (await isGone()) || 'still there',
+  )
+}
+
+function standbySpec({ spec }: V1Deployment): object {
+  const labels = { ...OPERATOR_LABELS, 'app.kubernetes.io/instance': LAB_STANDBY.name }
+  const apart = {
+    topologyKey: 'topology.kubernetes.io/zone',
+    labelSelector: { matchLabels: OPERATOR_LABELS },
+  }
+  const affinity = { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [apart] } }
+  return {
+    selector: { matchLabels: labels },
+    template: { metadata: { labels }, spec: Object.assign({}, spec?.template.spec, { affinity }) },
+  }
+}
