@@ -1,5 +1,5 @@
 import type { CoreV1Event, V1Pod } from '@kubernetes/client-node'
-import type { Cluster } from '../../kube/cluster.ts'
+import { type Cluster, orAbsent } from '../../kube/cluster.ts'
 import type { Workload } from '../../kube/workload.ts'
 import { type BudgetName, budgetMs } from '../../std/budgets.ts'
 
@@ -41,11 +41,13 @@ export async function failedCreations(
   const fieldSelector = 'involvedObject.kind=StatefulSet,reason=FailedCreate'
   const { items } = await core.listNamespacedEvent({ namespace, fieldSelector })
   if (items.length === 0) return []
-  // An earlier StatefulSet may have had the same name.
+  // An earlier StatefulSet may have had the same name. An operator's database has none.
   const now = await Promise.all(
-    sets.map(({ statefulSet: name }) => apps.readNamespacedStatefulSet({ namespace, name })),
+    sets.map(({ statefulSet: name }) =>
+      orAbsent(apps.readNamespacedStatefulSet({ namespace, name })),
+    ),
   )
-  const uids = now.map(({ metadata }) => metadata?.uid)
+  const uids = now.flatMap((set) => (set ? [set.metadata?.uid] : []))
   return items.filter(({ involvedObject }) => uids.includes(involvedObject.uid))
 }
 
