@@ -54,10 +54,14 @@ export async function readDetails(
           objects.read({ apiVersion: CNPG_API, kind: 'Cluster', metadata }),
         )
       }
-      if (kind === 'Deployment')
-        await get('deployments.apps', () =>
-          apps.readNamespacedDeployment({ namespace, name: parts[0].name }),
-        )
+      if (kind === 'Deployment') {
+        // A run may list Deployments, but not get one.
+        const query = { namespace, fieldSelector: `metadata.name=${parts[0].name}` }
+        const list = async (): Promise<KubernetesObject[]> =>
+          (await apps.listNamespacedDeployment(query)).items
+        for (const found of await optional('deployments.apps', list))
+          details.push({ ...found, kind })
+      }
       if (!system?.modes.some(({ when, zoneAware }) => when ?? zoneAware)) continue
       for (const map of new Set(parts.flatMap(({ template }) => configMapsOf(template)))) {
         await get('configmaps', () => core.readNamespacedConfigMap({ namespace, name: map }))

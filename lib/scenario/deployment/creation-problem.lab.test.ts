@@ -53,4 +53,7 @@ test('the StatefulSet controller’s own words say why there is no pod', async (
     said: 'pods "ring-1" is forbidden: no PriorityClass with name urgent was found',
     isHopeless: true,
   })
+  // The event outlives its StatefulSet, and the next database may have none.
+  await cluster.apps.deleteNamespacedStatefulSet({ namespace: 'default', name: 'ring' })
+  expect(await failedCreations(cluster, workload)).toEqual([])
 }, 120_000)
