@@ -28,3 +28,11 @@ test('a lab that is not up refuses unknown fields and kinds, all at once', async
   )
   expect(await refused(`${DEFINITION}---\n${MONITOR}`)).toBe(undefined)
 })
+
+test('the lab knows a Pooler, but only beside the Cluster that makes it install the operator', async () => {
+  const [cluster, pooler = ''] = ['Cluster', 'Pooler'].map(
+    (kind) => `apiVersion: postgresql.cnpg.io/v1\nkind: ${kind}\nmetadata: {name: db}\n`,
+  )
+  expect(await refused(`${cluster}---\n${pooler}`)).toBe(undefined)
+  expect(await refused(pooler)).toContain('Pooler db is of a kind')
+})

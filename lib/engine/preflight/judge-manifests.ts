@@ -182,7 +182,11 @@ async function namespaceToAsk({ core }: Cluster, wanted: string): Promise<string
 
 /** Whether a lab has the kind. It installs the operators that the manifests need. */
 function isKnownOnLab(one: ManifestObject, all: readonly ManifestObject[]): boolean {
-  return isBuiltIn(one.object) || isForOperator(one) || isDefined(one, all)
+  const { kind, apiVersion } = one.object
+  const isPooler =
+    kind === 'Pooler' &&
+    all.some((other) => isForOperator(other) && other.object.apiVersion === apiVersion)
+  return isBuiltIn(one.object) || isForOperator(one) || isPooler || isDefined(one, all)
 }
 
 /**
