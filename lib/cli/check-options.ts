@@ -1,6 +1,7 @@
 import { stat } from 'node:fs/promises'
 import { resolve } from 'node:path'
-import { databaseOf, recognize, refuseUnfit, workloadOf } from '../databases/registry/facts.ts'
+import { databaseOf } from '../databases/registry/facts.ts'
+import { recognize, refuseUnfit, workloadOf } from '../databases/recognition/recognize.ts'
 import { setupsOf } from '../engine/setup-manifests.ts'
 import { PreflightError } from '../model/errors.ts'
 import type { ScenarioInfo } from '../model/scenario.ts'

@@ -15,7 +15,8 @@ import { predictVolumes } from '../probes/predict-volumes.ts'
 import { IN_ORDER } from '../probes/survey/judge.ts'
 import { isOrdered } from '../probes/survey/parts.ts'
 import { accessTo } from '../databases/login/shown-access.ts'
-import { databaseOf, withOperatorsWork, workloadOf } from '../databases/registry/facts.ts'
+import { databaseOf } from '../databases/registry/facts.ts'
+import { withOperatorsWork, workloadOf } from '../databases/recognition/recognize.ts'
 import { volumesOf } from './plan-volumes.ts'
 
 /** An object that a run would make, and delete at its end. */

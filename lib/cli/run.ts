@@ -1,6 +1,6 @@
 import { resolve } from 'node:path'
 import { Command, Option } from 'commander'
-import { neededOnLab } from '../databases/registry/facts.ts'
+import { neededOnLab } from '../databases/recognition/recognize.ts'
 import { refuseAboveBudget } from '../cost/budget.ts'
 import { loadPrices } from '../cost/prices.ts'
 import { collectScenarios } from '../engine/collect.ts'

@@ -1,7 +1,7 @@
 import { availableParallelism } from 'node:os'
 import { z } from 'zod'
 import type { V1PodSpec } from '@kubernetes/client-node'
-import { withOperatorsWork } from '../databases/registry/facts.ts'
+import { withOperatorsWork } from '../databases/recognition/recognize.ts'
 import type { Cluster } from '../kube/cluster.ts'
 import { cpusOf, ringsThatFit } from '../kube/room.ts'
 import type { ScenarioInfo } from '../model/scenario.ts'

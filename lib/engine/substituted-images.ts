@@ -1,4 +1,4 @@
-import { withOperatorsWork } from '../databases/registry/facts.ts'
+import { withOperatorsWork } from '../databases/recognition/recognize.ts'
 import { imagesIn } from '../kube/pulls.ts'
 import type { TargetDescription } from '../model/target.ts'
 import { readManifests } from '../project/manifests.ts'

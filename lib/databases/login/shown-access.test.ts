@@ -4,7 +4,7 @@ import type { DatabaseFacts } from '../../model/database-facts.ts'
 import { cassandraFacts } from '../cassandra/facts.ts'
 import { mysqlFacts } from '../mysql/facts.ts'
 import { postgresqlFacts } from '../postgresql/facts.ts'
-import { workloadOf } from '../registry/facts.ts'
+import { workloadOf } from '../recognition/recognize.ts'
 import { accessTo } from './shown-access.ts'
 
 const SETTINGS = `

@@ -6,7 +6,7 @@ import { parse, statefulSetSchema } from '../../kube/workload-schema.ts'
 import type { DatabaseAccess } from '../../model/database-access.ts'
 import type { DatabaseFacts, ShownLogin } from '../../model/database-facts.ts'
 import { PreflightError } from '../../model/errors.ts'
-import { withOperatorsWork } from '../registry/facts.ts'
+import { withOperatorsWork } from '../recognition/recognize.ts'
 
 /** The Secret that a run makes for a password that stands in the manifests themselves. */
 const OWN_SECRET = { name: 'zonefall-login', key: 'password' }

@@ -1,5 +1,6 @@
 import { accessTo } from '../../databases/login/shown-access.ts'
-import { databaseOf, workloadOf } from '../../databases/registry/facts.ts'
+import { databaseOf } from '../../databases/registry/facts.ts'
+import { workloadOf } from '../../databases/recognition/recognize.ts'
 import type { AccessBySystem } from '../../model/database-access.ts'
 import { PreflightError } from '../../model/errors.ts'
 import { findRunningLab } from '../../targets/running-lab.ts'

@@ -1,4 +1,4 @@
-import { isForOperator } from '../../databases/registry/facts.ts'
+import { isForOperator } from '../../databases/recognition/recognize.ts'
 import { type Cluster, explainApiError, orAbsent, statusOf } from '../../kube/cluster.ts'
 import { adviseOnField, isBuiltIn, unknownFields } from '../../kube/known-fields.ts'
 import type { ManifestObject } from '../../kube/manifests.ts'

@@ -1,4 +1,4 @@
-import { refuseUnfit, workloadOf } from '../../databases/registry/facts.ts'
+import { refuseUnfit, workloadOf } from '../../databases/recognition/recognize.ts'
 import { accessTo } from '../../databases/login/shown-access.ts'
 import { fileStem } from '../../engine/collect.ts'
 import { tearDownFile } from '../../engine/conduct.ts'

@@ -6,7 +6,7 @@ import { findWorkload, podsOf } from '../../kube/workload.ts'
 import { cassandraFacts } from '../cassandra/facts.ts'
 import { mysqlFacts } from '../mysql/facts.ts'
 import { postgresqlFacts } from '../postgresql/facts.ts'
-import { neededOnLab, recognize, refuseUnfit, workloadOf } from './facts.ts'
+import { neededOnLab, recognize, refuseUnfit, workloadOf } from './recognize.ts'
 
 test.for([
   ['cassandra', 'cassandra'],
