@@ -22,6 +22,9 @@ const MEASURES: Readonly<Record<string, (checkout: string) => Promise<Figures>>>
   },
   smoke: (cwd) => timeRun(cwd, []),
   nightly: (cwd) => timeRun(cwd, ['--tier', 'nightly', '--timers', 'short']),
+  /** The waits for "does not survive" and "survives". An older revision may answer wrongly. */
+  'answer-no': (cwd) => timeAnswer(cwd, 'postgresql-defaults', 1),
+  'answer-yes': (cwd) => timeAnswer(cwd, 'postgresql-sync-pair-fixed', 0),
   /** The wait of a first `npm test`: nothing is built, but modules and packages are on disk. */
   async 'first-lab'(cwd) {
     return inFolder((folder) =>
@@ -92,6 +95,18 @@ async function timeRun(cwd: string, options: readonly string[]): Promise<Figures
   return inFolder((out) =>
     seconds('run', () => host({ cwd })`node lib/cli/main.ts run ${options} --out=${out}`),
   )
+}
+
+async function timeAnswer(cwd: string, name: string, rightExitCode: number): Promise<Figures> {
+  const manifests = join(ROOT, 'manifests/verdicts', name)
+  return seconds('run', async () => {
+    const run = await host({
+      cwd,
+      nothrow: true,
+    })`node lib/cli/main.ts run --manifests ${manifests}`
+    const answers = cwd === ROOT ? [rightExitCode] : [0, 1]
+    if (!answers.includes(run.exitCode ?? NaN)) throw run
+  })
 }
 
 async function seconds(what: string, work: () => Promise<unknown>): Promise<Figures> {
