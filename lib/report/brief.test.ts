@@ -19,7 +19,7 @@ function logOf(detail: 'story' | 'steps'): string[] {
     state: 'begin',
   })
   reporter.progress({ text: '2 of 3 Ready' })
-  vi.advanceTimersByTime(54_000)
+  vi.advanceTimersByTime(84_000)
   reporter.message('a is back.')
   return String(stream.read())
     .trimEnd()

@@ -1,6 +1,6 @@
 import type { Reporter, StepEvent } from './terminal.ts'
 
-/** After this long without a line, the log says what the run is doing. */
+/** After this long without a line, the log says what the run is doing. Then half as often. */
 const SILENCE_MS = 30_000
 
 /** Leaves the steps out of a log, unless one takes long, or fails outside of a scenario. */
@@ -8,9 +8,9 @@ export function briefly(log: Reporter): Reporter {
   const ongoing = new Map<string, StepEvent & { progress?: string }>()
   let silence: NodeJS.Timeout | undefined
   let isZoneTest = false
-  const printed = (): void => {
+  const printed = (silenceMs = SILENCE_MS): void => {
     clearTimeout(silence)
-    silence = setTimeout(printCurrent, SILENCE_MS).unref()
+    silence = setTimeout(printCurrent, silenceMs).unref()
   }
   const printCurrent = (): void => {
     const step = [...ongoing.values()].at(-1)
@@ -18,7 +18,7 @@ export function briefly(log: Reporter): Reporter {
     const text = isBoot ? 'start the lab' : step?.text
     const progress = step?.progress === undefined ? '' : ` (${step.progress})`
     log.message(text === undefined ? 'Still running.' : `In progress: ${text}${progress}`)
-    printed()
+    printed(silence === undefined ? SILENCE_MS : 2 * SILENCE_MS)
   }
   return {
     step(event) {

@@ -41,7 +41,9 @@ export async function liveWorld(
         heal: async (hasFailed) => {
           story(`${hasFailed ? '' : 'Clients are served steadily. '}Restoring ${what}.`)
           await active.heal({ waits: false })
-          return hasFailed && !options.keepGoing ? undefined : rejoin(context, active)
+          if (hasFailed && !options.keepGoing) return undefined
+          const text = 'wait until the database is whole again'
+          return timeline.span('step', { text }, () => rejoin(context, active))
         },
       }
     },

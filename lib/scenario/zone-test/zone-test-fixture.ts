@@ -3,6 +3,7 @@ import type { Risk } from '../../model/risk.ts'
 import { DEFAULT_RTO_MS, type ZoneTrial } from '../../model/zone-trial.ts'
 import type { Placement } from '../../probes/placement.ts'
 import { readRisks } from '../../probes/risks/read-risks.ts'
+import { messageOf } from '../../std/message-of.ts'
 import { concludeAll } from '../checks.ts'
 import { Clients } from '../clients/clients.ts'
 import type { ScenarioContext } from '../context.ts'
@@ -76,7 +77,9 @@ export class ZoneTestFixture {
       `${zone} has ${named || 'no pod of the database'}. Clients write to ${addresses.writes}.`,
     )
 
-    const course = await runTrial(world, plan)
+    const course = await run.timeline.span('step', { text: 'watch the clients' }, () =>
+      runTrial(world, plan),
+    )
 
     const { lostServices, notRejoined, error } = course
     const verdict = judgeTrial({
@@ -155,8 +158,4 @@ function lostClients({ histories }: Clients): string[] {
   return histories
     .filter(({ isLost }) => isLost)
     .map(({ zone }) => `Our client in ${zone} did not come back, so its last writes are not known.`)
-}
-
-function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error)
 }
