@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import { databaseAccessSchema } from '../model/database-access.ts'
+import { existingDatabaseSchema } from '../model/existing-database.ts'
 import { scenarioInfoSchema, TIERS } from '../model/scenario.ts'
 import { targetSchema } from '../model/target.ts'
 import { pastRunSchema } from '../report/records.ts'
@@ -23,6 +24,8 @@ export const runOptionsSchema = z.object({
   manifests: z.record(z.string(), z.string()),
   /** The databases of setups that the user named: `{ orders: 'mysql' }`. */
   databases: z.record(z.string(), z.string()).exactOptional(),
+  /** The databases that already run, by setup. The run attaches to them, and deploys nothing. */
+  existing: z.record(z.string(), existingDatabaseSchema).exactOptional(),
   /** SHA-256 of the objects in `manifests`. It shows whether two runs tested the same. */
   manifestsDigest: z.string().exactOptional(),
   /** The images in these manifests, by setup. */

@@ -15,10 +15,11 @@ import type { DatabaseAccess } from '../../model/database-access.ts'
 import { PreflightError } from '../../model/errors.ts'
 import { predictVolumes } from '../../probes/predict-volumes.ts'
 import type { Adoption } from './adoption.ts'
+import { attachExisting } from './attach-existing.ts'
 import { changeStatefulSet } from './change-stateful-set.ts'
 import type { LeftDeployment } from './left-deployment.ts'
 import type { Database } from '../database.ts'
-import { readSetup, setupOf, setupPath } from './read-setup.ts'
+import { existingOf, readSetup, setupOf, setupPath } from './read-setup.ts'
 import type { Seams } from '../defects/seams.ts'
 import { scaleTo, sizesOf } from './scale.ts'
 import { progressTeller } from './tell-progress.ts'
@@ -35,7 +36,8 @@ const SPARE_ORDINALS = 3
 
 /**
  * Deploys the manifests and waits until all of them are ready. The deployment is undone with the
- * file, or with the scenario if it takes something over. That is also so when this fails.
+ * file, or with the scenario if it takes something over. That is also so when this fails. A database
+ * that already runs is only attached.
  *
  * @throws PreflightError when the manifests can't be used, or when an object of that name exists
  * @throws InconclusiveError when pods don't get ready, or a Job doesn't complete
@@ -55,6 +57,8 @@ export async function deploy(
     readonly adoption?: Adoption | undefined
   },
 ): Promise<Deployment> {
+  const existing = existingOf(run, file)
+  if (existing) return attachExisting(run, existing, database)
   const scenario = fileStem(file)
   const step = <T>(text: string, work: () => Promise<T>): Promise<T> =>
     run.timeline.span('step', { scenario, text }, work)

@@ -6,6 +6,7 @@ import type { Run } from '../../engine/run.ts'
 import { selectorText, setNames, type Workload } from '../../kube/workload.ts'
 import type { DatabaseAccess } from '../../model/database-access.ts'
 import { InconclusiveError, UnmetNeedError } from '../../model/errors.ts'
+import type { ExistingDatabase } from '../../model/existing-database.ts'
 import type { PodSet } from '../../model/pod-set.ts'
 import { DATABASE_ROLE, ROLE_LABEL, RUN_LABEL } from '../../model/run-label.ts'
 import type { PodPrediction } from '../../probes/predict-volumes.ts'
@@ -44,7 +45,7 @@ export interface OwnedDeployment {
   tearDown(): Promise<void>
 }
 
-type DeploymentParts = Pick<Deployment, 'database' | 'workload' | 'access' | 'owned'>
+type DeploymentParts = Pick<Deployment, 'database' | 'workload' | 'access' | 'owned' | 'found'>
 type DeploymentRun = Pick<Run, 'id' | 'cluster' | 'timeline'>
 
 /** A database in the cluster. Its pods are listed there, and never computed from manifests. */
@@ -55,6 +56,8 @@ export class Deployment {
   readonly access: DatabaseAccess
   /** Undefined if somebody else has deployed it. */
   readonly owned: OwnedDeployment | undefined
+  /** Set if its pods were found in the cluster, and no manifests describe them. */
+  readonly found?: ExistingDatabase | undefined
   /**
    * The number of pods that there should be now. It differs from the manifests only while a
    * scenario scales.
@@ -68,17 +71,24 @@ export class Deployment {
   /** Finds a database's pods in the cluster. It changes nothing, and waits for nothing. */
   static async attach(run: DeploymentRun, parts: DeploymentParts): Promise<Deployment> {
     const deployment = new Deployment(run, parts)
-    deployment.#names = memberOrder(await deployment.pods(), parts.workload)
+    deployment.#names = deployment.#order(await deployment.pods())
     return deployment
   }
 
-  private constructor(run: DeploymentRun, { database, workload, access, owned }: DeploymentParts) {
+  private constructor(run: DeploymentRun, parts: DeploymentParts) {
+    const { database, workload, access, owned, found } = parts
     this.#run = run
     this.database = database
     this.workload = workload
     this.expected = workload.replicas
     this.access = access
     this.owned = owned
+    this.found = found
+  }
+
+  #order(pods: readonly V1Pod[]): string[] {
+    if (this.found) return pods.map(({ metadata }) => metadata?.name ?? '')
+    return memberOrder(pods, this.workload)
   }
 
   /** @throws UnmetNeedError if the run has not deployed the database */
@@ -97,6 +107,7 @@ export class Deployment {
 
   /** The pods that a fault may pick: the database's, and those that the run has deployed with it. */
   get podSet(): PodSet {
+    if (this.found) return this.found.pods
     const { namespace, selector } = this.workload
     const deployed = { [RUN_LABEL]: this.#run.id, [ROLE_LABEL]: DATABASE_ROLE }
     return { namespace, selector: selectorText(this.owned ? deployed : selector) }
@@ -133,17 +144,21 @@ export class Deployment {
     const { namespace, selector, sets, owner } = this.workload
     const { items } = await this.#run.cluster.core.listNamespacedPod({
       namespace,
-      labelSelector: selectorText(selector),
+      labelSelector: this.found?.pods.selector ?? selectorText(selector),
     })
-    const ours = items.filter(({ metadata }) =>
-      metadata?.ownerReferences?.some(
-        ({ kind, name }) => kind === owner && sets.some(({ statefulSet }) => statefulSet === name),
-      ),
+    const ours = items.filter(({ metadata, spec }) =>
+      this.found
+        ? // The Job of a backup may have the servers' labels.
+          (spec?.restartPolicy ?? 'Always') === 'Always'
+        : metadata?.ownerReferences?.some(
+            ({ kind, name }) =>
+              kind === owner && sets.some(({ statefulSet }) => statefulSet === name),
+          ),
     )
     const pods = ours.toSorted((a, b) =>
       (a.metadata?.name ?? '').localeCompare(b.metadata?.name ?? '', 'en', { numeric: true }),
     )
-    if (pods.length === this.expected) this.#names = memberOrder(pods, this.workload)
+    if (pods.length === this.expected) this.#names = this.#order(pods)
     return pods
   }
 

@@ -4,11 +4,17 @@ import { withLabClass } from '../../engine/lab-class.ts'
 import { placeManifests } from '../../engine/place-manifests.ts'
 import type { Run } from '../../engine/run.ts'
 import type { ManifestObject } from '../../kube/manifests.ts'
+import type { ExistingDatabase } from '../../model/existing-database.ts'
 import { readManifests, shippedManifests } from '../../project/manifests.ts'
 import { noManifests } from '../../project/project.ts'
 
 /** Name of the setup that a file's scenarios deploy. A database can have several setups. */
 export const setupOf = (file: string): string => fileStem(file).split('/')[0] ?? ''
+
+/** The running database of a file's scenarios; undefined if they deploy their own. */
+export function existingOf(run: Pick<Run, 'options'>, file: string): ExistingDatabase | undefined {
+  return run.options.existing?.[setupOf(file)]
+}
 
 /** The folder with the manifests of a file's scenarios. */
 export function setupPath(run: Pick<Run, 'options'>, file: string): string {
