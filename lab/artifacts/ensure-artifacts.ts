@@ -5,6 +5,8 @@ import { Cache } from './cache.ts'
 import type { ArtifactProgress } from './cache.ts'
 import { cacheKeys } from './cache-key.ts'
 import { artifactsInUse } from './in-use.ts'
+import { PACKAGED_IMAGES } from './packaged/list.ts'
+import { recipeOf } from './packaged/recipe-of.ts'
 import { BUILT_ON_DEMAND, ONLY_INPUTS, RECIPE_NAMES } from './recipe.ts'
 import type { Recipe, RecipeName } from './recipe.ts'
 import { ami } from './recipes/ami.ts'
@@ -42,6 +44,7 @@ const RECIPES: readonly Recipe[] = [
   networkPolicy,
   kubectl,
   logind,
+  ...PACKAGED_IMAGES.map(recipeOf),
 ]
 
 /** Artifacts that may be missing in a complete cache. */

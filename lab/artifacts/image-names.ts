@@ -1,5 +1,6 @@
 import { CLOUDNATIVE_PG, GO_MODULES, IMAGE_CONTENTS } from './versions.ts'
-import { IMAGES_ON_DEMAND, type OnDemand, type RecipeName } from './recipe.ts'
+import { PACKAGED_IMAGES } from './packaged/list.ts'
+import { IMAGES_ON_DEMAND, type RecipeName } from './recipe.ts'
 
 /** One image of the lab: the names it answers to, and what it really is. */
 export interface ImageEntry {
@@ -17,7 +18,7 @@ const DRIVER = GO_MODULES['github.com/kubernetes-sigs/aws-ebs-csi-driver'].versi
 const MYSQL = IMAGE_CONTENTS.mysql.version
 const OPERATOR = CLOUDNATIVE_PG.version
 
-/** Every image that the lab offers. */
+/** The images that have recipes of their own. */
 export const IMAGES = {
   pause: {
     names: ['registry.k8s.io/pause:3.10'],
@@ -91,16 +92,18 @@ export const IMAGES = {
   },
 } as const satisfies Record<string, ImageEntry>
 
-/** Names of the images that are built on demand. */
-export const ON_DEMAND = Object.keys(IMAGES_ON_DEMAND).filter((name) => isOnDemand(name))
+/** Every image that the lab offers. */
+export const ALL_IMAGES: readonly ImageEntry[] = [
+  ...Object.values(IMAGES),
+  ...PACKAGED_IMAGES.map((image): ImageEntry => ({ ...image, recipe: `${image.name}-image` })),
+]
 
-function isOnDemand(name: string): name is OnDemand {
-  return name in IMAGES_ON_DEMAND
-}
+/** Names of the images that are built on demand. */
+export const ON_DEMAND: readonly string[] = Object.keys(IMAGES_ON_DEMAND)
 
 /** The name in `ON_DEMAND` that provides an image; undefined if there is none. */
-export function demandFor(image: string): OnDemand | undefined {
-  if (isOnDemand(image)) return image
-  const found = Object.values<ImageEntry>(IMAGES).find(({ names }) => names.includes(image))
+export function demandFor(image: string): string | undefined {
+  if (ON_DEMAND.includes(image)) return image
+  const found = ALL_IMAGES.find(({ names }) => names.includes(image))
   return ON_DEMAND.find((name) => IMAGES_ON_DEMAND[name] === found?.recipe)
 }

@@ -1,3 +1,5 @@
+import { PACKAGED_IMAGES } from './packaged/list.ts'
+
 /**
  * All artifacts that the cache can build, in the order of starting: the longest builds come first.
  */
@@ -16,6 +18,7 @@ export const RECIPE_NAMES = [
   'network-policy',
   'kubectl',
   'logind',
+  ...PACKAGED_IMAGES.map(({ name }) => `${name}-image` as const),
 ] as const
 export type RecipeName = (typeof RECIPE_NAMES)[number]
 
@@ -24,12 +27,12 @@ export type RecipeName = (typeof RECIPE_NAMES)[number]
  * for, and machines pull them from the registry. All other images are always built, and they are
  * unpacked in the AMI.
  */
-export const IMAGES_ON_DEMAND = {
+export const IMAGES_ON_DEMAND: Readonly<Record<string, RecipeName>> = {
   mysql: 'mysql-image',
   postgresql: 'postgresql-image',
   'cassandra-5.0': 'cassandra-5.0-image',
-} as const satisfies Record<string, RecipeName>
-export type OnDemand = keyof typeof IMAGES_ON_DEMAND
+  ...Object.fromEntries(PACKAGED_IMAGES.map(({ name }) => [name, `${name}-image` as const])),
+}
 
 /** All artifacts that are built only when asked for. */
 export const BUILT_ON_DEMAND: readonly RecipeName[] = [

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 
 import { describe, expect, it } from 'vitest'
 
-import { IMAGES } from './image-names.ts'
+import { ALL_IMAGES } from './image-names.ts'
 import { CLOUDNATIVE_PG, GO_MODULES, IMAGE_CONTENTS, KUBE_ROUTER } from './versions.ts'
 
 const read = (path: string): string => readFileSync(join(import.meta.dirname, path), 'utf8')
@@ -45,7 +45,7 @@ describe('the table of versions', () => {
   })
 
   it('gives every image name once', () => {
-    const names = Object.values(IMAGES).flatMap(({ names }) => names as readonly string[])
+    const names = ALL_IMAGES.flatMap(({ names }) => names)
     expect(new Set(names).size).toBe(names.length)
   })
 })

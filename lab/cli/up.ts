@@ -100,7 +100,7 @@ export async function up(
     if (progress.state !== 'present') onEvent(stepOf(progress))
   }
   const demands = options.images.flatMap((name) => demandFor(name) ?? [])
-  const wanted: RecipeName[] = demands.map((name) => IMAGES_ON_DEMAND[name])
+  const wanted: RecipeName[] = demands.flatMap((name) => IMAGES_ON_DEMAND[name] ?? [])
   if (demands.includes('postgresql')) wanted.push('kubectl')
   const running = await liveDaemon(paths)
   if (running !== undefined) {

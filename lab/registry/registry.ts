@@ -7,7 +7,7 @@ import { pipeline } from 'node:stream/promises'
 import { z } from 'zod'
 
 import { joinName, loadedLayouts, splitName } from './load-image.ts'
-import { demandFor, IMAGES } from '../artifacts/image-names.ts'
+import { ALL_IMAGES, demandFor } from '../artifacts/image-names.ts'
 import { blobPath, readLayout } from '../artifacts/oci-layout.ts'
 
 /** One name of an image and the real software behind it, for reports. */
@@ -18,7 +18,7 @@ export interface ImageTableRow {
 
 /** Every image name that the lab offers, with the real software behind it. */
 export function imageTable(): ImageTableRow[] {
-  return Object.values(IMAGES).flatMap(({ names, standsBehind }) =>
+  return ALL_IMAGES.flatMap(({ names, standsBehind }) =>
     names.map((name) => ({ name, standsBehind })),
   )
 }
