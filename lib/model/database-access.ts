@@ -33,6 +33,10 @@ export const databaseAccessSchema = z.object({
   /** The Services that applications use, as `NAME` or `NAME:PORT`; absent: the run finds them. */
   writesTo: z.string().exactOptional(),
   readsFrom: z.string().exactOptional(),
+  /** For the driver, as the user gave them. */
+  options: z.record(z.string(), z.unknown()).exactOptional(),
+  /** More labels for the clients' pods, so that NetworkPolicies let them in. */
+  clientLabels: z.record(z.string(), z.string()).exactOptional(),
   /** Cassandra: the level that applications use. */
   consistency: consistencySchema.exactOptional(),
   /** Cassandra: the replication of keyspaces that the manifests don't create. */

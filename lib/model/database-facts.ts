@@ -1,13 +1,15 @@
+import type { DatabaseDefinition } from './database-definition.ts'
+import type { DriverOptions } from './driver.ts'
 import type { Capability } from './target.ts'
 
-/** Facts about a database that are known without a connection to it. */
-export interface DatabaseFacts {
-  /** Its main folder in `manifests/` and `scenarios/`. */
-  readonly name: string
-  /** The name in the spelling that people use. */
-  readonly title: string
-  /** The port that its clients use. */
-  readonly port: number
+/** A database's definition, with what only zonefall's own databases can say. */
+export interface DatabaseFacts<Options = DriverOptions, Details = unknown> extends Omit<
+  DatabaseDefinition<Options, Details>,
+  'driver'
+> {
+  readonly driver?: URL
+  /** The `options` of its own setups, by setup. The user's settings replace single ones. */
+  readonly setupOptions?: Readonly<Record<string, DriverOptions>>
   /** With fewer pods, nothing about the database can be tested. */
   readonly fewestReplicas: { readonly count: number; readonly why: string }
   /** Set if only one StatefulSet can have the primary. Others may have its replicas. */
@@ -18,15 +20,6 @@ export interface DatabaseFacts {
   readonly operator?: Operator
   /** Another database whose port and driver are the same, but which zonefall can't test. */
   readonly lookalike?: { readonly image: RegExp; readonly title: string; readonly why: string }
-  /**
-   * The login that the manifests show; undefined if they show none.
-   *
-   * @param configuration the texts in which the manifests may have settings of the database
-   */
-  readonly login?: (
-    variables: Variables,
-    configuration: readonly string[],
-  ) => ShownLogin | undefined
   /** Changes that the scenarios of a setup make besides the deployment; for `zonefall plan`. */
   readonly calls?: (setup: string, scope: ScenarioScope) => readonly ChangingCall[]
 }

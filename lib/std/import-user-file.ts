@@ -6,6 +6,7 @@ import { INSTALL_ROOT, ownModule } from './installation.ts'
 const ENTRIES: ReadonlyMap<string, string> = new Map([
   ['zonefall', 'fixtures/index.ts'],
   ['zonefall/config', 'lib/config/define-config.ts'],
+  ['zonefall/driver', 'lib/driver/index.ts'],
 ])
 
 /**

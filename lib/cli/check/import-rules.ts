@@ -49,7 +49,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
 }
 
 /** The parts of `lib/databases/` that know no scenario. The agents' bundle has the drivers. */
-const FACTS = /^lib\/databases\/(\w+\/facts\.|recognition\/)/
+const FACTS = /^lib\/databases\/(\w+\/(facts|review)\.|recognition\/)/
 const DRIVERS = /^lib\/databases\/(\w+\/driver\/|login\/|sql\/|registry\/clients\.)/
 
 /** The only folders that may import a package, or a package whose name begins so. */
@@ -108,6 +108,7 @@ function fileFault({ from, to }: Import): string | undefined {
 
 function layerOf(path: string): string {
   if (FACTS.test(path)) return 'facts'
+  if (path.startsWith('lib/driver/')) return 'drivers'
   return DRIVERS.test(path) ? 'drivers' : (path.split('/')[1] ?? '')
 }
 

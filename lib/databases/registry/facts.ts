@@ -32,3 +32,8 @@ export function addSetups(databases: Readonly<Record<string, string>> = {}): voi
 export function databaseOf(setup: string): DatabaseFacts | undefined {
   return all.find(({ name, setups }) => setups.includes(setup) || addedSetups.get(setup) === name)
 }
+
+/** zonefall's own databases, and those that the user's settings define. */
+export function allDatabases(): readonly DatabaseFacts[] {
+  return all
+}

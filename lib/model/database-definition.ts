@@ -1,0 +1,70 @@
+import type { ShownLogin, Variables } from './database-facts.ts'
+import type { DriverOptions, MemberStatus } from './driver.ts'
+import type { Cause, Risk } from './risk.ts'
+
+/** All that zonefall must know to test a database: docs/add-a-database.md. */
+export interface DatabaseDefinition<Options = DriverOptions, Details = unknown> {
+  /** In lower case, for settings and the ids of scenarios. */
+  readonly name: string
+  /** The name in the spelling that people use. */
+  readonly title: string
+  /** The port that its clients use. */
+  readonly port: number
+  /** With the port, this recognizes its containers. Default: the name is in the image's. */
+  readonly image?: RegExp
+  /** A module whose default export is a `Driver`: `new URL('./driver.ts', import.meta.url)`. */
+  readonly driver: URL
+  /** Optional packages of the client library, which are left out of the bundle. */
+  readonly external?: readonly string[]
+  /** Set if only the primary acknowledges writes. Two that do so at once then fail the test. */
+  readonly singleWriter?: true
+  /** Set if it spreads keys over its servers. Clients then write more keys at once. */
+  readonly sharded?: true
+  /** The ports of other processes that clients ask, in any pods: `{ sentinel: 26379 }`. */
+  readonly helpers?: Readonly<Record<string, number>>
+  /**
+   * The login that a server's container shows; undefined if it shows none.
+   *
+   * @param configuration the texts that may have settings of the database
+   */
+  readonly login?: (
+    variables: Variables,
+    configuration: readonly string[],
+  ) => ShownLogin | undefined
+  /**
+   * Checks a setup's `options` and adds the defaults. The answer names the result. Without this, a
+   * setup can have no options.
+   *
+   * @throws an Error that says what is wrong; that of a zod schema will do
+   */
+  options?(given: DriverOptions): Options
+  /** Why the members don't make a whole, though each is well. A run waits until there is none. */
+  problems?(view: DatabaseView<Options, Details>): readonly string[]
+  /** Judges the healthy database before a fault. */
+  review?(view: DatabaseView<Options, Details>): Review
+  /** Why clients aren't served while a zone is dark. The view has only the members that answer. */
+  diagnose?(view: DatabaseView<Options, Details>, zone: string): readonly Cause[]
+}
+
+export interface DatabaseView<Options = DriverOptions, Details = unknown> {
+  /** The setup's name, for a fix such as `databases.NAME.options`. */
+  readonly setup: string
+  readonly options: Options
+  readonly servers: readonly Member<Details>[]
+  readonly helpers: Readonly<Record<string, readonly Member<Details>[]>>
+}
+
+export interface Member<Details = unknown> extends MemberStatus<Details> {
+  readonly pod: string
+  readonly zone: string
+  readonly ip: string
+}
+
+export interface Review {
+  /** One with the `effect` that a trial then sees is reported as its cause. */
+  readonly risks?: readonly Risk[]
+  /** What a "survives" depends on, as sentences. */
+  readonly conditions?: readonly string[]
+  /** Why a trial that goes well still proves nothing. The answer is then never "survives". */
+  readonly doubts?: readonly string[]
+}

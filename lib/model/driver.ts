@@ -1,0 +1,121 @@
+import type { LookupFunction } from 'node:net'
+import type { OperationAnswer, PlannedOperation } from './operation.ts'
+
+/** A setup's `options`, such as the write concern. They must survive `JSON.stringify`. */
+export type DriverOptions = Readonly<Record<string, unknown>>
+
+export interface Address {
+  readonly host: string
+  readonly port: number
+}
+
+/** The content of the Secrets with the login. */
+export interface DatabaseLogin {
+  readonly credentials?: {
+    readonly username: string
+    readonly password: string
+    /** The database to use; absent: the one that the server picks for the account. */
+    readonly database?: string
+  }
+  readonly tls?: TlsMaterial
+}
+
+/** PEM texts. `tlsOptions` turns them into Node's options. */
+export interface TlsMaterial {
+  readonly ca: string
+  readonly cert?: string
+  readonly key?: string
+  readonly serverName?: string
+}
+
+/**
+ * Speaks a database's protocol. It is bundled into the clients' pods, and knows nothing of
+ * Kubernetes. zonefall sets all time limits, and replaces a connection after any error.
+ */
+export interface Driver<Options = DriverOptions, Details = unknown> {
+  /** Connects and logs in. If it throws, zonefall tries the next address. */
+  open(to: ConnectOptions<Options>): Promise<Connection<Details>>
+  /**
+   * Asks a directory, such as Sentinel, where to connect. Undefined: there is none. While it throws
+   * or is silent, its last answer counts. It is not called if the setup has `writesTo`.
+   */
+  locate?(to: Omit<ConnectOptions<Options>, keyof Address>): Promise<Address | undefined>
+  /** Whether a write with this error was certainly not applied. Default: nobody knows. */
+  isRefusal?(error: unknown): boolean
+  /** Whether `open` failed because of the login. The run then stops at once. */
+  isLoginError?(error: unknown): boolean
+  /** Whether `open` failed because the server has no free connection. Old ones are then kept. */
+  isFull?(error: unknown): boolean
+  /**
+   * Set if the client library finds the servers and pools connections itself. A client then opens
+   * one connection, runs all operations on it at once, and keeps it after errors.
+   */
+  readonly shared?: true
+}
+
+export interface ConnectOptions<Options = DriverOptions> extends Address {
+  /**
+   * `write`: for `add`, and for a `list` that shows every acknowledged id. `open` must throw on a
+   * server that can't do both. `read`: for a `list` that may lag; only with the setting `readsFrom`.
+   * `member`: for `status` of this very process, through a tunnel; no other address can be reached.
+   */
+  readonly role: 'write' | 'read' | 'member'
+  /** With `member`: the name of the helper at this address; absent for a server. */
+  readonly helper?: string
+  /** A seed list: all servers, or only the Service of `writesTo` if that is set. */
+  readonly servers: readonly Address[]
+  /** The addresses of the definition's helpers, by name. Those in the client's zone come first. */
+  readonly helpers: Readonly<Record<string, readonly Address[]>>
+  /** Whether a proxy answers, so that the server may change within a connection. */
+  readonly isProxied: boolean
+  /** `zonefall_<run>`, of `[a-z0-9_]`: the name or prefix of everything that the driver stores. */
+  readonly dataName: string
+  readonly login: DatabaseLogin
+  readonly options: Options
+  /** Give it to every socket. It still knows the names when a cut-off zone has lost DNS. */
+  readonly lookup: LookupFunction
+  /** The time limit of one operation. */
+  readonly timeoutMs: number
+  /** Aborted if `open` or `locate` took too long; never afterwards. */
+  readonly signal: AbortSignal
+}
+
+export interface Connection<Details = unknown> {
+  /**
+   * The server that answers, by a name that is the same for all clients. With `singleWriter`, either
+   * this or the result of `add` must name it.
+   */
+  readonly server?: string | undefined
+  /** Whether the server has hung up. The connection is then replaced before its next use. */
+  readonly isClosed?: boolean
+  /** Makes what `add` needs. It may be called again, and must keep the data then. */
+  setUp(): Promise<void>
+  /** Removes the data of `dataName`, and nothing else. There may be none. */
+  tearDown(): Promise<void>
+  /** Adds an id to a set. It sends once, never retries, and resolves only when acknowledged. */
+  add(set: string, id: string): Promise<void | { readonly server: string }>
+  /** All ids of a set, in any order; none if nothing was added. */
+  list(set: string): Promise<readonly string[]>
+  /** Called only with the role `member`. */
+  status?(): Promise<MemberStatus<Details>>
+  /**
+   * Replaces `add` and `list` under load, for the workloads with registers and banks.
+   *
+   * @param mayHappen to be called right before the step after which the operation may have happened
+   */
+  run?(operation: PlannedOperation, mayHappen: () => void): Promise<OperationAnswer>
+  /** Ends the connection at once, also in the middle of an operation. */
+  close(): void | Promise<void>
+}
+
+/** What one process says about itself. */
+export interface MemberStatus<Details = unknown> {
+  /** Whether it believes that it is the primary or leader. */
+  readonly isPrimary?: boolean
+  /** Set if it votes but keeps no data. */
+  readonly isArbiter?: boolean
+  /** Why it isn't a working member now, as sentences. A run waits until there are none. */
+  readonly problems: readonly string[]
+  /** Anything that the definition's `review`, `problems` and `diagnose` need. */
+  readonly details?: Details
+}
