@@ -5,7 +5,7 @@ import { storageClassOf } from './storage-class.ts'
 import {
   type FoundService,
   type FoundSet,
-  isSubset,
+  maySelect,
   parse,
   serviceSchema,
   statefulSetSchema,
@@ -73,6 +73,7 @@ export function findWorkload(
   objects: readonly ManifestObject[],
   databasePort: number,
   defaultNamespace = 'default',
+  { mayLackVolumes = false }: { readonly mayLackVolumes?: boolean } = {},
 ): Workload {
   const services = objects
     .filter(({ object }) => object.kind === 'Service')
@@ -88,7 +89,7 @@ export function findWorkload(
   const [first, ...others] = found
   if (!first) {
     throw new PreflightError(`The manifests hold no StatefulSet, only ${kindsOf(objects)}.`, {
-      hint: 'Name the files of one database alone.',
+      hint: 'A run can deploy only servers with stable names. Apply these yourself, and test them with --existing.',
     })
   }
   const namespace = sameInAll('namespace', found, ({ metadata }) => {
@@ -101,6 +102,7 @@ export function findWorkload(
   for (const set of found) {
     refuseUnreachable(set, services, databasePort)
     refuseNameless(set, services)
+    if (!mayLackVolumes) refuseVolumeless(set)
   }
   const sets = [setOf(first), ...others.map((set) => setOf(set))] as const
   const { image } = containerFor(first, databasePort)
@@ -165,7 +167,7 @@ function refuseUnreachable(
 ): void {
   const labels = set.spec.template.metadata?.labels ?? {}
   const isReachable = services.some(
-    ({ spec }) => isSubset(spec.selector ?? {}, labels) && leadsTo(spec, set, databasePort),
+    ({ spec }) => maySelect(spec.selector ?? {}, labels) && leadsTo(spec, set, databasePort),
   )
   if (isReachable) return
   throw new PreflightError(
@@ -191,13 +193,15 @@ function leadsTo(
   )
 }
 
-function setOf({ metadata, spec, origin }: FoundSet): WorkloadSet {
+function refuseVolumeless({ metadata, spec, origin }: FoundSet): void {
+  if (spec.volumeClaimTemplates?.length) return
+  throw new PreflightError(
+    `${origin}: StatefulSet ${metadata.name} has no volumeClaimTemplates, so its data is on no volume.`,
+  )
+}
+
+function setOf({ metadata, spec }: FoundSet): WorkloadSet {
   const templates = spec.volumeClaimTemplates ?? []
-  if (templates.length === 0) {
-    throw new PreflightError(
-      `${origin}: StatefulSet ${metadata.name} has no volumeClaimTemplates, so its data is on no volume.`,
-    )
-  }
   return {
     statefulSet: metadata.name,
     firstOrdinal: spec.ordinals?.start ?? 0,
@@ -275,34 +279,6 @@ export function onlySet(workload: Pick<Workload, 'sets'>, who: string): Workload
   throw new PreflightError(
     `${who} needs a single StatefulSet, but the manifests have ${workload.sets.length}: ${setNames(workload)}.`,
   )
-}
-
-/** Ports and images, from which zonefall recognizes the database. */
-export interface Traces {
-  /** The ports of the StatefulSets' containers, and the target ports of Services. */
-  readonly ports: readonly number[]
-  /** The images of the StatefulSets' containers. */
-  readonly images: readonly string[]
-}
-
-/** @throws PreflightError for a StatefulSet or a Service that is not understood */
-export function tracesOf(objects: readonly ManifestObject[]): Traces {
-  const ofKind = (kind: string): ManifestObject[] =>
-    objects.filter(({ object }) => object.kind === kind)
-  const containers = ofKind('StatefulSet').flatMap(
-    (item) => parse(statefulSetSchema, item).spec.template.spec.containers,
-  )
-  const ports = [
-    ...containers.flatMap((container) => container.ports ?? []),
-    ...ofKind('Service').flatMap((item) => parse(serviceSchema, item).spec.ports ?? []),
-  ]
-  const numbers = ports.flatMap(({ containerPort, port, targetPort }) =>
-    [containerPort, port, targetPort].filter((number) => typeof number === 'number'),
-  )
-  return {
-    ports: [...new Set(numbers)],
-    images: [...new Set(containers.flatMap(({ image }) => image ?? []))],
-  }
 }
 
 /** The name by which the pods of its namespace know a pod. */

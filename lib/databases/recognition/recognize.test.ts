@@ -42,9 +42,9 @@ test('a database is recognized by its port, or by the name of its image', () => 
 })
 
 test('an unknown database is refused, with its images and ports', () => {
-  const mongo = '{ name: db, image: "mongo:8", ports: [{ containerPort: 27017 }] }'
-  expect(() => recognize(setWith(mongo))).toThrow(/Images: mongo:8\. Ports: 27017\./)
-  expect(() => recognize(setWith(mongo))).toThrow(
+  const graph = '{ name: db, image: "neo4j:5", ports: [{ containerPort: 7687 }] }'
+  expect(() => recognize(setWith(graph))).toThrow(/Images: neo4j:5\. Ports: 7687\./)
+  expect(() => recognize(setWith(graph))).toThrow(
     expect.objectContaining({ hint: expect.stringContaining('Cassandra (port 9042)') }),
   )
 })
@@ -59,27 +59,6 @@ test('several StatefulSets count together, but MySQL takes one alone', async () 
   expect(() => refuseUnfit(workload, mysqlFacts)).toThrow(
     'MySQL needs a single StatefulSet, but the manifests have 3: ring-r1, ring-r2, ring-r3.',
   )
-})
-
-test('MariaDB is refused as what it is', async () => {
-  const objects = await loadManifests(join(PROJECT_ROOT, 'manifests/mysql'))
-  const text = JSON.stringify(objects.map(({ object }) => object))
-  const items = text.replaceAll(/mysql:[\d.]+"/g, 'bitnami/mariadb:12"')
-  const mariadb = parseManifests(`{"apiVersion":"v1","kind":"List","items":${items}}`, 'db.yaml')
-  expect(() => workloadOf(mariadb, mysqlFacts)).toThrow(
-    "The image bitnami/mariadb:12 is MariaDB, which zonefall doesn't support",
-  )
-})
-
-test('an object for an operator that zonefall doesn’t know is named', () => {
-  const text =
-    'apiVersion: mysql.oracle.com/v2\nkind: InnoDBCluster\nmetadata: { name: shop }\n---\n' +
-    'apiVersion: v1\nkind: Secret\nmetadata: { name: login }\n'
-  const objects = parseManifests(text, 'shop.yaml')
-  const sentence =
-    "shop.yaml:1: InnoDBCluster shop (mysql.oracle.com/v2) needs an operator that zonefall doesn't support."
-  expect(() => recognize(objects)).toThrow(sentence)
-  expect(() => workloadOf(objects, mysqlFacts)).toThrow(sentence)
 })
 
 const clusterWith = (spec: string) =>
@@ -114,13 +93,5 @@ test('a Cluster with an archive is refused, because it may be that of another cl
   const spec = '{ backup: { barmanObjectStore: { destinationPath: "s3://backups" } } }'
   expect(() => workloadOf(clusterWith(spec), postgresqlFacts)).toThrow(
     'pg.yaml:2: Cluster pg has an archive for its backups.',
-  )
-})
-
-test('PostgreSQL without an operator is refused, because nobody would promote a standby', () => {
-  const plain = '{ name: db, image: "postgres:17", ports: [{ containerPort: 5432 }] }'
-  expect(recognize(setWith(plain)).name).toBe('postgresql')
-  expect(() => workloadOf(setWith(plain), postgresqlFacts)).toThrow(
-    'PostgreSQL is supported only with CloudNativePG',
   )
 })

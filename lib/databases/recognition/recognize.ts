@@ -1,32 +1,23 @@
 import type { ManifestObject } from '../../kube/manifests.ts'
-import { isBuiltIn } from '../../kube/known-fields.ts'
 import { imagesIn } from '../../kube/pulls.ts'
-import { findWorkload, onlySet, setNames, tracesOf, type Workload } from '../../kube/workload.ts'
+import { isCloudNativePgCluster } from '../../kube/transforms.ts'
+import { findWorkload, onlySet, setNames, type Workload } from '../../kube/workload.ts'
 import type { DatabaseFacts } from '../../model/database-facts.ts'
 import { PreflightError } from '../../model/errors.ts'
-import { madeByCloudNativePg, postgresqlFacts } from '../postgresql/facts.ts'
-import { DATABASES } from '../registry/facts.ts'
+import { allDatabases } from '../registry/facts.ts'
+import { madeByCloudNativePg } from './cloudnative-pg.ts'
+import { type ForeignOperator, foreignOperatorOf, missingOperator } from './operators.ts'
+import { type Product, productOf } from './products.ts'
+import { prefer, type Server, serversIn, serversOf } from './servers.ts'
 
-const all: readonly DatabaseFacts[] = Object.values(DATABASES)
-
-/** What each operator makes from its object in manifests, by the object's kind and API group. */
-const MADE_BY_OPERATORS: Readonly<Record<string, (one: ManifestObject) => ManifestObject[]>> = {
-  [`${postgresqlFacts.operator.kind}.${postgresqlFacts.operator.group}`]: madeByCloudNativePg,
-}
-
-function makerOf({ object: { apiVersion = '', kind } }: ManifestObject) {
-  return MADE_BY_OPERATORS[`${kind}.${apiVersion.split('/')[0]}`]
-}
-
-/** Whether an operator that zonefall knows makes pods from this object. */
-export function isForOperator(one: ManifestObject): boolean {
-  return makerOf(one) !== undefined
+/** Whether CloudNativePG makes the database's pods from this object. */
+export function isForOperator({ object }: ManifestObject): boolean {
+  return isCloudNativePgCluster(object)
 }
 
 /** What the lab must have for manifests: their images, and the databases with an operator. */
 export function neededOnLab(objects: readonly ManifestObject[]): string[] {
-  const isMade = objects.some((one) => isForOperator(one))
-  return [...imagesIn(objects), ...(isMade ? [postgresqlFacts.name] : [])]
+  return [...imagesIn(objects), ...(objects.some(isForOperator) ? ['postgresql'] : [])]
 }
 
 /**
@@ -35,87 +26,123 @@ export function neededOnLab(objects: readonly ManifestObject[]): string[] {
  * StatefulSet.
  */
 export function withOperatorsWork(objects: readonly ManifestObject[]): ManifestObject[] {
-  return objects.flatMap((one) => makerOf(one)?.(one) ?? [one])
+  return objects.flatMap((one) => (isForOperator(one) ? madeByCloudNativePg(one) : [one]))
 }
 
-type WorkloadFacts = Pick<DatabaseFacts, 'port' | 'operator' | 'title' | 'lookalike'>
-
-/** Kinds that make pods without an operator. */
-const MAKES_PODS = /^(StatefulSet|Deployment|DaemonSet|ReplicaSet|Pod)$/
-
-/**
- * If nothing in the manifests makes pods, an operator must do that from an object of its own kind.
- *
- * @throws PreflightError that names this object, if zonefall doesn't know its operator
- */
-function refuseUnknownOperators(objects: readonly ManifestObject[]): void {
-  if (objects.some((one) => isForOperator(one) || MAKES_PODS.test(one.object.kind ?? ''))) return
-  const own = objects.find(({ object }) => !isBuiltIn(object))
-  if (!own) return
-  const { kind, apiVersion, metadata } = own.object
-  throw new PreflightError(
-    `${own.origin}: ${kind} ${metadata.name} (${apiVersion}) needs an operator that zonefall doesn't support.`,
-    {
-      hint: `To check the database where it runs now: npx zonefall survey --context NAME. A run needs a StatefulSet, or a ${postgresqlFacts.operator.kind} of ${postgresqlFacts.operator.title}.`,
-    },
-  )
-}
+/** The databases whose written scenarios work on volumes. */
+const NEED_VOLUMES: ReadonlySet<string> = new Set(['Cassandra', 'MySQL'])
 
 /**
  * Finds a database's workload in its manifests; see `findWorkload`.
  *
- * @throws PreflightError, also for a database without the operator that zonefall needs, and for one
- *   that only looks like the right one
+ * @throws PreflightError, also for the object of an operator other than CloudNativePG, and for a
+ *   product that only looks like the right one
  */
 export function workloadOf(
   objects: readonly ManifestObject[],
-  { port, operator, title, lookalike }: WorkloadFacts,
+  facts: Pick<DatabaseFacts, 'port' | 'title'>,
   defaultNamespace?: string,
 ): Workload {
-  refuseUnknownOperators(objects)
-  if (operator && !objects.some((one) => isForOperator(one))) {
-    throw new PreflightError(
-      `${title} is supported only with ${operator.title}, and the manifests have no ${operator.kind} of ${operator.group}.`,
-      {
-        hint: `${operator.title} promotes a standby when the primary is lost. Without that, nobody can write.`,
-      },
-    )
-  }
-  const found = findWorkload(withOperatorsWork(objects), port, defaultNamespace)
-  if (lookalike && lookalike.image.test(found.image ?? '')) {
-    throw new PreflightError(
-      `The image ${found.image} is ${lookalike.title}, which zonefall doesn't support: ${lookalike.why}.`,
-      { hint: `Give manifests with an image of ${title}.` },
-    )
-  }
-  return operator ? { ...found, owner: operator.kind } : found
+  const foreign = foreignOperatorOf(objects)
+  if (foreign) throw missingOperator(foreign, 'cluster')
+  const shown = withOperatorsWork(objects)
+  const all = serversIn(shown)
+  const servers = serversOf(all, facts).filter(({ one }) => one.object.kind === 'StatefulSet')
+  const lookalike = all.find(({ product, database }) => product?.looksLike && !database)
+  if (servers.length === 0 && lookalike?.product) throw noDriver(lookalike.one, lookalike.product)
+  const isOther = (one: ManifestObject): boolean =>
+    one.object.kind === 'StatefulSet' && !servers.some((server) => server.one === one)
+  const own = servers.length === 0 ? shown : shown.filter((one) => !isOther(one))
+  const found = findWorkload(own, facts.port, defaultNamespace, {
+    mayLackVolumes: !NEED_VOLUMES.has(facts.title),
+  })
+  const owner = objects.find(
+    (one) => isForOperator(one) && one.object.metadata.name === found.sets[0].statefulSet,
+  )
+  return { ...found, owner: owner?.object.kind ?? found.owner }
 }
 
 /**
- * Recognizes the database in manifests by its port, or by its name in the name of the image.
+ * Recognizes the database in manifests by the name of its image, by its port, or by the kind of its
+ * operator's object. A cache beside it doesn't count.
  *
  * @param setup the name that the user gave them, if any
  * @throws PreflightError if the manifests fit no database, or several
  */
 export function recognize(objects: readonly ManifestObject[], setup?: string): DatabaseFacts {
-  refuseUnknownOperators(objects)
-  const { ports, images } = tracesOf(withOperatorsWork(objects))
-  const byPort = all.filter(({ port }) => ports.includes(port))
-  const byImage = all.filter(({ name }) => images.some((image) => image.includes(name)))
-  const both = byPort.filter((database) => byImage.includes(database))
-  const found = [both, byPort, byImage].find(({ length }) => length === 1)
-  if (found?.[0]) return found[0]
-  const known = all.map(({ title, port }) => `${title} (port ${port})`).join(' and ')
-  const how =
-    setup === undefined
-      ? `--manifests ${all.map(({ name }) => `${name}=PATH`).join(' or ')}`
-      : `set databases.${setup}.database to ${all.map(({ name }) => name).join(' or ')}`
-  throw new PreflightError(
-    `zonefall can't recognize the database in the manifests. Images: ${images.join(', ') || 'none'}. Ports: ${ports.join(', ') || 'none'}.`,
-    {
-      hint: `It supports ${known}. If the manifests are for one of these, name it: ${how}`,
-    },
+  const foreign = foreignOperatorOf(objects)
+  if (foreign) return databaseOfOperator(foreign, setup)
+  const all = serversIn(withOperatorsWork(objects))
+  const wishes: readonly ((server: Server) => boolean)[] = [
+    ({ product, database }) => !(product ?? productOf(database?.name ?? ''))?.isAuxiliary,
+    ({ database }) => database !== undefined,
+    ({ one }) => one.object.kind === 'StatefulSet',
+    ({ database, ports }) => ports.includes(database?.port ?? 0),
+    ({ product }) => product?.engine !== 'etcd',
+  ]
+  const known: readonly Server[] = all.filter(({ product, database }) => product ?? database)
+  const servers = wishes.reduce((left, wish) => prefer(left, wish), known)
+  const found = [...new Set(servers.flatMap(({ database }) => database ?? []))]
+  if (found.length > 1) {
+    const titles = found.map(({ title }) => title).join(', ')
+    throw new PreflightError(`The manifests have several databases: ${titles}.`, {
+      hint: `Name the one to test: ${howToName(found, setup)}`,
+    })
+  }
+  if (found[0]) return found[0]
+  if (servers[0]?.product) throw noDriver(servers[0].one, servers[0].product)
+  const images = listOf(all.flatMap(({ container }) => container.image ?? []))
+  const ports = listOf(all.flatMap((server) => server.ports))
+  throw unrecognized(`Images: ${images}. Ports: ${ports}.`, setup)
+}
+
+/** The setup whose scenarios test manifests that were given without a name. */
+export function setupFor(objects: readonly ManifestObject[], facts: DatabaseFacts): string {
+  const isGalera = /wsrep|galera|xtradb.?cluster/i.test(JSON.stringify(objects.map((one) => one.object)))
+  // The scenarios of the main setup of PostgreSQL need CloudNativePG.
+  const fitting = [!objects.some(isForOperator) && 'patroni', isGalera && 'galera']
+  return facts.setups.find((setup) => fitting.includes(setup)) ?? facts.name
+}
+
+function databaseOfOperator({ one, product: name }: ForeignOperator, setup?: string): DatabaseFacts {
+  const names = [name ?? '', ...imagesIn([one])]
+  const [product] = names.flatMap((image) => productOf(image) ?? [])
+  const wanted = [product?.engine, product?.title.toLowerCase(), name]
+  const database = allDatabases().find((facts) => wanted.includes(facts.name))
+  if (database) return database
+  if (product) throw noDriver(one, product)
+  const { kind, metadata, apiVersion } = one.object
+  throw unrecognized(`${kind} ${metadata.name} (${apiVersion}) is for an unknown operator.`, setup)
+}
+
+const WITHOUT_DRIVER = 'To find its risks without a run: npx zonefall survey --context NAME'
+
+function noDriver({ object, origin }: ManifestObject, product: Product): PreflightError {
+  const { title, looksLike, engine } = product
+  const what = looksLike === undefined ? title : `${title}, not ${looksLike}`
+  const how = engine === 'etcd' ? "Copy the one in zonefall's examples/etcd" : 'You can write one'
+  return new PreflightError(
+    `${origin}: ${object.kind} ${object.metadata.name} is ${what}. zonefall has no built-in driver for it.`,
+    { hint: `${how}: docs/add-a-database.md. ${WITHOUT_DRIVER}` },
   )
+}
+
+function unrecognized(seen: string, setup: string | undefined): PreflightError {
+  const all = allDatabases()
+  const known = all.map(({ title, port }) => `${title} (port ${port})`).join(', ')
+  return new PreflightError(`zonefall can't recognize the database in the manifests. ${seen}`, {
+    hint: `It supports ${known}. If the manifests are for one of these, name it: ${howToName(all, setup)}. Others need a driver: docs/add-a-database.md.`,
+  })
+}
+
+function howToName(databases: readonly DatabaseFacts[], setup: string | undefined): string {
+  return setup === undefined
+    ? `--manifests ${databases.map(({ name }) => `${name}=PATH`).join(' or ')}`
+    : `set databases.${setup}.database to ${databases.map(({ name }) => name).join(' or ')}`
+}
+
+function listOf(items: readonly (string | number)[]): string {
+  return [...new Set(items)].join(', ') || 'none'
 }
 
 /** @throws PreflightError when there are not enough pods for any scenario, or too many StatefulSets */
@@ -128,6 +155,6 @@ export function refuseUnfit(
   if (replicas >= count) return
   const asked = replicas === 1 ? 'one replica, as without spec.replicas,' : `${replicas} replicas,`
   throw new PreflightError(`${title} has ${asked} but ${why}.`, {
-    hint: `Raise spec.replicas of ${setNames(workload)}.`,
+    hint: `Give ${setNames(workload)} at least ${count} servers that replicate. More pods alone copy no data.`,
   })
 }

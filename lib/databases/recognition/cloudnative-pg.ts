@@ -1,0 +1,122 @@
+import { z } from 'zod'
+import type { ManifestObject } from '../../kube/manifests.ts'
+import { parse } from '../../kube/workload-schema.ts'
+import { PreflightError } from '../../model/errors.ts'
+
+const PORT = 5432
+/** The label with which CloudNativePG marks everything of a cluster. */
+const CLUSTER_LABEL = 'cnpg.io/cluster'
+
+const storage = z.looseObject({
+  size: z.string().optional(),
+  storageClass: z.string().optional(),
+})
+/** The application's database, and a Secret with its owner that the user makes. */
+const application = z
+  .looseObject({
+    database: z.string().optional(),
+    secret: z.looseObject({ name: z.string() }).optional(),
+  })
+  .optional()
+const clusterSchema = z.looseObject({
+  spec: z.looseObject({
+    instances: z.number().default(1),
+    imageName: z.string().default('ghcr.io/cloudnative-pg/postgresql'),
+    resources: z.unknown().optional(),
+    affinity: z
+      .looseObject({
+        nodeSelector: z.unknown().optional(),
+        nodeAffinity: z.unknown().optional(),
+        tolerations: z.unknown().optional(),
+      })
+      .optional(),
+    topologySpreadConstraints: z.unknown().optional(),
+    storage: storage.optional(),
+    walStorage: storage.optional(),
+    bootstrap: z
+      .looseObject({ initdb: application, recovery: application, pg_basebackup: application })
+      .optional(),
+    backup: z.looseObject({ barmanObjectStore: z.unknown().optional() }).optional(),
+    plugins: z.array(z.looseObject({ isWALArchiver: z.boolean().optional() })).optional(),
+  }),
+})
+
+/**
+ * The objects that CloudNativePG makes from a `Cluster`, as far as zonefall reads manifests. Its pods
+ * are called `NAME-1`, `NAME-2` and so on, and so are their claims.
+ *
+ * @throws PreflightError if the cluster would write to an archive of another one
+ */
+export function madeByCloudNativePg({ object, origin }: ManifestObject): ManifestObject[] {
+  const { name } = object.metadata
+  const { spec } = parse(clusterSchema, { object, origin })
+  if (spec.backup?.barmanObjectStore || spec.plugins?.some((plugin) => plugin.isWALArchiver)) {
+    throw new PreflightError(`${origin}: Cluster ${name} has an archive for its backups.`, {
+      hint: 'Take spec.backup and the archiving plugin out of the manifests: two clusters in one archive spoil each other’s backups.',
+    })
+  }
+  const { namespace } = object.metadata
+  const metadata = (named: string) => ({
+    name: named,
+    ...(namespace === undefined ? {} : { namespace }),
+  })
+  const labels = { [CLUSTER_LABEL]: name, 'cnpg.io/podRole': 'instance' }
+  const claims = [
+    { template: '*', ...spec.storage },
+    ...(spec.walStorage ? [{ template: '*-wal', ...spec.walStorage }] : []),
+  ]
+  const { nodeSelector, nodeAffinity, tolerations } = spec.affinity ?? {}
+  const { initdb, recovery, pg_basebackup: copy } = spec.bootstrap ?? {}
+  // The operator makes this Secret only if the user names no other.
+  const { database = 'app', secret = { name: `${name}-app` } } = recovery ?? copy ?? initdb ?? {}
+  const ofSecret = (key: string) => ({ valueFrom: { secretKeyRef: { name: secret.name, key } } })
+  const set = {
+    apiVersion: 'apps/v1',
+    kind: 'StatefulSet',
+    metadata: metadata(name),
+    spec: {
+      serviceName: `${name}-rw`,
+      replicas: spec.instances,
+      ordinals: { start: 1 },
+      selector: { matchLabels: labels },
+      template: {
+        metadata: { labels },
+        spec: {
+          nodeSelector,
+          affinity: { nodeAffinity },
+          tolerations,
+          topologySpreadConstraints: spec.topologySpreadConstraints,
+          containers: [
+            {
+              name: 'postgres',
+              image: spec.imageName,
+              ports: [{ name: 'postgresql', containerPort: PORT }],
+              resources: spec.resources,
+              // The login of the application, by the names of PostgreSQL's own variables.
+              env: [
+                { name: 'PGUSER', ...ofSecret('username') },
+                { name: 'PGPASSWORD', ...ofSecret('password') },
+                { name: 'PGDATABASE', value: database },
+              ],
+            },
+          ],
+        },
+      },
+      volumeClaimTemplates: claims.map(({ template, size = '1Gi', storageClass }) => ({
+        metadata: { name: template },
+        spec: {
+          accessModes: ['ReadWriteOnce'],
+          ...(storageClass === undefined ? {} : { storageClassName: storageClass }),
+          resources: { requests: { storage: size } },
+        },
+      })),
+    },
+  }
+  const service = {
+    apiVersion: 'v1',
+    kind: 'Service',
+    metadata: metadata(`${name}-rw`),
+    spec: { selector: labels, ports: [{ name: 'postgres', port: PORT }] },
+  }
+  return [set, service].map((made) => ({ object: made, origin }))
+}

@@ -1,0 +1,14 @@
+import { CheckFailedError } from './errors.ts'
+
+export const REPLICATION_FIX =
+  "Set up replication with failover over 3 zones: more pods alone copy no data. zonefall's folder manifests/ has examples."
+
+/** Each server takes writes and keeps them to itself, so no fault is needed for the answer. */
+export class NotReplicatedError extends CheckFailedError {
+  constructor(pods: readonly string[]) {
+    super(
+      `The servers ${pods.join(', ')} don't replicate, so each has the only copy of its data.`,
+      { hint: REPLICATION_FIX },
+    )
+  }
+}
