@@ -1,5 +1,6 @@
 import { stat } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
+import { allDatabases, setDefinitions } from '../databases/registry/facts.ts'
 import { PreflightError } from '../model/errors.ts'
 import { importUserFile } from '../std/import-user-file.ts'
 import { VARIABLES, withEnvironment } from './environment.ts'
@@ -17,6 +18,7 @@ export interface LoadOptions {
 
 /**
  * The settings of the config file, if there is one, replaced by those from the environment.
+ * Afterwards this process knows the databases that the file defines.
  *
  * @throws PreflightError that names the file, or the variable, and the setting
  */
@@ -33,8 +35,26 @@ export async function loadSettings(options: LoadOptions = {}): Promise<Settings>
       hint: 'npx zonefall init writes one.',
     })
   }
-  const fromFile = isThere ? check(await importDefault(path), path, {}) : {}
-  return check(withEnvironment(fromFile, env), path, env)
+  const { definitions = [], ...fromFile }: Settings = isThere
+    ? check(await importDefault(path), path, {})
+    : {}
+  setDefinitions(definitions, path)
+  refuseUnknownDatabases(fromFile, path)
+  const settings = check(withEnvironment(fromFile, env), path, env)
+  return definitions.length === 0 ? settings : { ...settings, definitions }
+}
+
+function refuseUnknownDatabases({ databases = {} }: Settings, path: string): void {
+  const known = allDatabases().map(({ name }) => name)
+  for (const [setup, { database }] of Object.entries(databases)) {
+    if (database === undefined || known.includes(database)) continue
+    throw new PreflightError(
+      `${path}: databases.${setup}.database: unknown database ${database}.`,
+      {
+        hint: `Choose from: ${known.join(', ')}. Or add it to the setting definitions.`,
+      },
+    )
+  }
 }
 
 async function importDefault(path: string): Promise<unknown> {

@@ -1,9 +1,9 @@
 import { z } from 'zod'
 import type { AccessBySystem } from '../model/database-access.ts'
-import { DATABASES } from '../databases/registry/facts.ts'
 import { FAULT_NAMES } from '../model/scenario.ts'
 import { consistencySchema, replicationSchema } from '../model/cassandra-settings.ts'
 import { DEFAULT_RULES, type SafetyRules } from '../model/safety-rules.ts'
+import { definitionsSchema, setupName } from './definitions.ts'
 
 /** A name that Kubernetes accepts for objects. */
 const objectName = z
@@ -38,6 +38,8 @@ const credentials = z.strictObject({
   username: z.string().min(1).exactOptional(),
   usernameKey: secretKey.default('username'),
   passwordKey: secretKey.default('password'),
+  /** The database to log in to. */
+  database: z.string().min(1).exactOptional(),
 })
 
 const tls = z
@@ -59,18 +61,26 @@ const tls = z
     message: 'needs certKey and keyKey together, or neither',
   })
 
-const setupName = z
-  .string()
-  .regex(/^[a-z][a-z0-9-]{0,39}$/, 'must be at most 40 lower-case letters, digits and dashes')
+const LABEL_WORD = '[a-zA-Z0-9]([-._a-zA-Z0-9]{0,61}[a-zA-Z0-9])?'
+const labels = z.record(
+  z.string().regex(new RegExp(`^([-.a-z0-9]{1,253}/)?${LABEL_WORD}$`), 'is not the key of a label'),
+  z.string().regex(new RegExp(`^(${LABEL_WORD})?$`), 'is not the value of a label'),
+)
 
 const database = z.strictObject({
   /** Which database a setup with a name of your own has. Default: the one in its manifests. */
-  database: z.enum(Object.values(DATABASES).map(({ name }) => name)).exactOptional(),
+  database: z.string().exactOptional(),
   /** Your own manifests in place of `manifests/NAME`. */
   manifests: z.string().exactOptional(),
+  /** A database that already runs: `NAMESPACE/NAME` or `NAMESPACE/SELECTOR`. */
+  existing: z.string().min(1).exactOptional(),
+  /** For the database's driver, such as the write concern. */
+  options: z.record(z.string(), z.json()).exactOptional(),
+  /** More labels for the clients' pods, so that NetworkPolicies let them in. */
+  clientLabels: labels.exactOptional(),
   credentials: credentials.exactOptional(),
   tls: tls.exactOptional(),
-  /** MySQL and PostgreSQL: the Services that applications use. Default: the run finds them. */
+  /** The Services that applications use. Default: the run finds them. */
   writesTo: service.exactOptional(),
   readsFrom: service.exactOptional(),
   /** Cassandra: the consistency level that applications use. */
@@ -123,7 +133,17 @@ export const settingsSchema = z.strictObject({
       pullSecret: objectName.exactOptional(),
     })
     .exactOptional(),
-  databases: z.record(setupName, database).exactOptional(),
+  /** Databases that zonefall doesn't know by itself: docs/add-a-database.md. */
+  definitions: definitionsSchema.exactOptional(),
+  databases: z
+    .record(
+      setupName,
+      database.refine(
+        ({ manifests, existing }) => manifests === undefined || existing === undefined,
+        'can have manifests or existing, but not both',
+      ),
+    )
+    .exactOptional(),
   /**
    * A Cassandra on EC2 instances for the scenarios of migrations. They write to it, drain it and
    * restart it: never name one that anybody needs.
@@ -175,7 +195,7 @@ export type Settings = z.infer<typeof settingsSchema>
 export function accessOf({ databases = {} }: Settings): AccessBySystem {
   return Object.fromEntries(
     Object.entries(databases).flatMap(
-      ([name, { database: _database, manifests: _manifests, ...access }]) =>
+      ([name, { database: _database, manifests: _manifests, existing: _existing, ...access }]) =>
         Object.keys(access).length === 0 ? [] : [[name, access] as const],
     ),
   )

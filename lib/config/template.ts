@@ -56,6 +56,9 @@ export default defineConfig({
     // pullSecret: 'mirror-pull',
   },
 
+  // Databases that zonefall doesn't know by itself, each made with defineDatabase().
+  // definitions: [],
+
   databases: {
     cassandra: {
       // Your own manifests instead of zonefall's.
@@ -71,11 +74,15 @@ export default defineConfig({
     },
     // The same for MySQL. A Secret may have only a password.
     // mysql: { credentials: { secret: 'mysql-root', username: 'root' } },
-    // For MySQL and PostgreSQL: the Services that applications use. By default, a run finds them.
+    // The Services that applications use. By default, a run finds them.
     // 'mysql-group': { writesTo: 'mysql-router:6446', readsFrom: 'mysql-router:6447' },
     // A setup with a name of your own. Its scenarios are in scenarios/orders/. Without \`database\`,
     // zonefall recognizes it in the manifests.
     // orders: { manifests: './deploy/orders', database: 'postgresql' },
+    // Options of the driver, as your applications have them.
+    // mongodb: { options: { w: 'majority' } },
+    // A database that already runs, and the labels by which its NetworkPolicy lets clients in.
+    // carts: { existing: 'shop/carts', clientLabels: { 'carts-client': 'true' } },
   },
 
   // For the scenarios of migrations: a Cassandra on EC2 instances outside the cluster, one in each

@@ -2,3 +2,4 @@
 export { tlsOptions } from '../databases/login/login.ts'
 export type * from '../model/driver.ts'
 export type { OperationAnswer, PlannedOperation } from '../model/operation.ts'
+export { UnsupportedError } from '../model/driver.ts'

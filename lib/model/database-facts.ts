@@ -3,11 +3,10 @@ import type { DriverOptions } from './driver.ts'
 import type { Capability } from './target.ts'
 
 /** A database's definition, with what only zonefall's own databases can say. */
-export interface DatabaseFacts<Options = DriverOptions, Details = unknown> extends Omit<
-  DatabaseDefinition<Options, Details>,
-  'driver'
-> {
-  readonly driver?: URL
+export interface DatabaseFacts<
+  Options = DriverOptions,
+  Details = unknown,
+> extends DatabaseDefinition<Options, Details> {
   /** The `options` of its own setups, by setup. The user's settings replace single ones. */
   readonly setupOptions?: Readonly<Record<string, DriverOptions>>
   /** With fewer pods, nothing about the database can be tested. */

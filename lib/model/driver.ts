@@ -119,3 +119,8 @@ export interface MemberStatus<Details = unknown> {
   /** Anything that the definition's `review`, `problems` and `diagnose` need. */
   readonly details?: Details
 }
+
+/** From `open`, `status` or `setUp`: the driver can't test this server. The run stops at once. */
+export class UnsupportedError extends Error {
+  override readonly name = 'UnsupportedError'
+}

@@ -1,8 +1,10 @@
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
-import { CONFIG_FILE } from '../config/load-settings.ts'
+import { CONFIG_FILE, loadSettings } from '../config/load-settings.ts'
 import type { Settings } from '../config/settings.ts'
-import { addSetups, DATABASES, SETUPS } from '../databases/registry/facts.ts'
+import { loadDriver } from '../databases/definition/load-driver.ts'
+import { driverOptions } from '../databases/definition/options.ts'
+import { addSetups, allDatabases, SETUPS } from '../databases/registry/facts.ts'
 import { recognize } from '../databases/recognition/recognize.ts'
 import type { DatabaseFacts } from '../model/database-facts.ts'
 import { PreflightError } from '../model/errors.ts'
@@ -43,30 +45,39 @@ export function currentProject(): Project {
  *   its database doesn't have
  */
 export async function openProject(
-  { databases = {} }: Settings,
+  { databases = {}, definitions = [] }: Settings,
   given: Readonly<Record<string, string>>,
 ): Promise<Project> {
   cacheManifests()
+  for (const definition of definitions) await loadDriver(definition)
   const root = projectRoot()
   const folders = scenarioFiles([root]).map((file) => file.split('/')[1] ?? '')
   const setups = new Map<string, Setup>()
   for (const name of new Set([...Object.keys(databases), ...Object.keys(given)])) {
     const settings = databases[name] ?? {}
+    if (name === 'existing' || settings.existing !== undefined) continue
     let database = shippedDatabase(name)
     if (!database) {
       const source = name in databases ? 'The setting databases' : '--manifests'
       if (!folders.includes(name)) throw unknownSetup(source, name, folders)
       const path = given[name] ?? settings.manifests
-      if (path === undefined) continue
-      const setup = await loadSetup(name, path, settings)
-      setups.set(name, setup)
-      database = setup.database
+      database = databaseNamed(name) ?? databaseNamed(settings.database)
+      if (path !== undefined) {
+        const setup = await loadSetup(name, path, database)
+        setups.set(name, setup)
+        database = setup.database
+      }
     }
-    refuseForeignSettings(name, settings, database)
+    if (database) refuseForeignSettings(name, settings, database)
   }
   opened = { root, setups }
   addSetups(databaseNames(opened))
   return opened
+}
+
+/** Makes the user's databases known in a worker. */
+export async function loadDefinitions(configFile: string | undefined): Promise<void> {
+  if (configFile !== undefined) await loadSettings({ path: configFile, env: {} })
 }
 
 /** The name of each setup's database, as `run.json` keeps it for the workers. */
@@ -82,15 +93,18 @@ export function noManifests(name: string): PreflightError {
 }
 
 function shippedDatabase(name: string): DatabaseFacts | undefined {
-  return Object.values<DatabaseFacts>(DATABASES).find(({ setups }) => setups.includes(name))
+  return allDatabases().find(({ setups }) => setups.includes(name))
 }
 
-async function loadSetup(name: string, path: string, { database }: SetupSettings): Promise<Setup> {
+function databaseNamed(wanted: string | undefined): DatabaseFacts | undefined {
+  return allDatabases().find(({ name }) => name === wanted)
+}
+
+async function loadSetup(name: string, path: string, named?: DatabaseFacts): Promise<Setup> {
   const manifests = resolve(path)
   if (!existsSync(manifests)) {
     throw new PreflightError(`The manifests of ${name}: there is no file or folder ${manifests}.`)
   }
-  const named = database === undefined ? undefined : shippedDatabase(database)
   return { name, manifests, database: named ?? recognize(await readManifests(manifests), name) }
 }
 
@@ -105,7 +119,13 @@ function unknownSetup(source: string, name: string, folders: readonly string[]):
   })
 }
 
-function refuseForeignSettings(name: string, settings: SetupSettings, facts: DatabaseFacts): void {
+/** @throws PreflightError for a setting or an option that this database doesn't have */
+export function refuseForeignSettings(
+  name: string,
+  settings: SetupSettings,
+  facts: DatabaseFacts,
+): void {
+  driverOptions(facts, name, settings.options)
   const foreign =
     facts.name === 'cassandra' ? ['writesTo', 'readsFrom'] : ['consistency', 'replication']
   const key =

@@ -49,7 +49,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
 }
 
 /** The parts of `lib/databases/` that know no scenario. The agents' bundle has the drivers. */
-const FACTS = /^lib\/databases\/(\w+\/(facts|review)\.|recognition\/)/
+const FACTS = /^lib\/databases\/(\w+\/(facts|review)\.|definition\/|recognition\/)/
 const DRIVERS = /^lib\/databases\/(\w+\/driver\/|login\/|sql\/|registry\/clients\.)/
 
 /** The only folders that may import a package, or a package whose name begins so. */

@@ -16,6 +16,7 @@ const ASKS_FOR_LOGIN =
 
 export const cassandraFacts = {
   name: 'cassandra',
+  driver: new URL('./driver/operation-client.ts', import.meta.url),
   title: 'Cassandra',
   port: 9042,
   fewestReplicas: {

@@ -1,22 +1,18 @@
+import type { DatabaseDefinition } from '../../model/database-definition.ts'
 import type { DatabaseFacts } from '../../model/database-facts.ts'
 import { cassandraFacts } from '../cassandra/facts.ts'
 import { mysqlFacts } from '../mysql/facts.ts'
 import { postgresqlFacts } from '../postgresql/facts.ts'
 
-/**
- * Every database that zonefall knows. The compiler reports the databases that other registries
- * lack.
- */
+/** Every database that comes with zonefall. */
 export const DATABASES = {
   cassandra: cassandraFacts,
   mysql: mysqlFacts,
   postgresql: postgresqlFacts,
-} as const satisfies {
-  readonly [Name in string]: DatabaseFacts & { readonly name: Name }
-}
-export type DatabaseName = keyof typeof DATABASES
+} as const satisfies Record<string, DatabaseFacts>
 
-const all: readonly DatabaseFacts[] = Object.values(DATABASES)
+let all: readonly DatabaseFacts[] = Object.values(DATABASES)
+let definitionsFile: string | undefined
 
 /** Folders of `manifests/`. Each is one way to set up a database. */
 export const SETUPS = Object.values(DATABASES).flatMap(({ setups }) => [...setups])
@@ -30,10 +26,25 @@ export function addSetups(databases: Readonly<Record<string, string>> = {}): voi
 
 /** The database of a setup; undefined for a folder that belongs to no database. */
 export function databaseOf(setup: string): DatabaseFacts | undefined {
-  return all.find(({ name, setups }) => setups.includes(setup) || addedSetups.get(setup) === name)
+  return all.find(
+    ({ name, setups }) => [name, ...setups].includes(setup) || addedSetups.get(setup) === name,
+  )
 }
 
 /** zonefall's own databases, and those that the user's settings define. */
 export function allDatabases(): readonly DatabaseFacts[] {
   return all
+}
+
+/** Makes the databases of a config file known in this process. */
+export function setDefinitions(definitions: readonly DatabaseDefinition[], file: string): void {
+  const fewestReplicas = { count: 2, why: 'the data must be in more than one zone' }
+  const added = definitions.map((definition) => ({ ...definition, fewestReplicas, setups: [] }))
+  all = [...Object.values(DATABASES), ...added]
+  definitionsFile = added.length === 0 ? undefined : file
+}
+
+/** The option of a run by which its workers find the user's databases. */
+export function definitionsOption(): { readonly definitionsFile?: string } {
+  return definitionsFile === undefined ? {} : { definitionsFile }
 }
