@@ -50,6 +50,8 @@ export const existingDatabaseSchema = z.object({
       selector: z.string(),
     }),
   ),
+  /** The Services that lead to it or its companions. Others may lead to another database. */
+  services: z.array(z.string()),
   workload,
   /** The user's settings, and what was found besides. Its Secrets are in the pods' namespace. */
   access: databaseAccessSchema,
