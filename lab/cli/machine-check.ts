@@ -1,4 +1,3 @@
-import { existsSync } from 'node:fs'
 import { mkdir, readFile, statfs } from 'node:fs/promises'
 import { freemem, totalmem } from 'node:os'
 import { dirname } from 'node:path'
@@ -11,6 +10,7 @@ import { messageOf } from '../std/error-facts.ts'
 import { LabRefusal } from '../std/lab-error.ts'
 import type { LabPaths } from '../std/paths.ts'
 import { checkInotify } from './inotify.ts'
+import { checkModules, unloadedModules } from './kernel-modules.ts'
 
 export const DEFAULT_ZONES = 3
 const GIB = 2 ** 30
@@ -28,7 +28,6 @@ const MEMORY_GIB = 4
  * loop autoclear.
  */
 const OLDEST_KERNEL = [5, 10] as const
-const FILE_SYSTEMS = ['overlay', 'ext4', 'tmpfs'] as const
 
 /** The lab that the machine should run. */
 interface Wanted {
@@ -43,7 +42,7 @@ type Check = (wanted: Wanted) => string | Promise<string>
 const NEEDED: Readonly<Record<string, Check>> = {
   system: checkSystem,
   root: checkRoot,
-  'file systems': checkFileSystems,
+  'kernel modules': checkModules,
   cgroups: checkCgroups,
   'loop devices': checkLoopDevices,
   disk: checkDisk,
@@ -90,14 +89,6 @@ export async function examineMachine(paths: LabPaths): Promise<Finding[]> {
   return findings
 }
 
-/** Refuses a machine whose kernel can't filter packets between pods of the same machine. */
-export function checkBridgeFilter(): void {
-  if (existsSync('/proc/sys/net/bridge/bridge-nf-call-iptables')) return
-  throw new LabRefusal('the kernel has no br_netfilter, which --network-policy needs', {
-    hint: 'Try `modprobe br_netfilter`.',
-  })
-}
-
 async function checkSystem(): Promise<string> {
   if (process.platform !== 'linux') {
     throw new LabRefusal(`the lab needs Linux, this is ${process.platform}`, {
@@ -127,18 +118,11 @@ function checkRoot(): string {
   })
 }
 
-async function checkFileSystems(): Promise<string> {
-  const known = (await readFile('/proc/filesystems', 'utf8')).split(/\s+/)
-  const missing = FILE_SYSTEMS.find((name) => !known.includes(name))
-  if (missing === undefined) return FILE_SYSTEMS.join(', ')
-  throw new LabRefusal(`the kernel has no ${missing}`, { hint: `Try \`modprobe ${missing}\`.` })
-}
-
 async function checkCgroups(): Promise<string> {
   if (unified !== undefined) {
     const problem = whyUnusable(await unified.top())
     if (problem !== undefined) throw new LabRefusal(problem.message, { hint: problem.hint })
-    return 'v2 alone, where the scenarios were not yet run: docs/fidelity.md'
+    return 'v2'
   }
   const known = await readFile('/proc/self/cgroup', 'utf8')
   if (!known.includes(':memory:')) {
@@ -153,6 +137,7 @@ async function checkCgroups(): Promise<string> {
 }
 
 async function checkLoopDevices(): Promise<string> {
+  if (unloadedModules().includes('loop')) return 'come with the module loop'
   await readFile('/dev/loop-control').catch((error: NodeJS.ErrnoException) => {
     if (error.code === 'ENOENT' || error.code === 'ENXIO' || error.code === 'EPERM') {
       throw new LabRefusal('there is no usable /dev/loop-control, so no volume can be made', {

@@ -19,7 +19,6 @@ import { launchDaemon } from '../daemon/launch.ts'
 import { liveDaemon, removeLab } from '../daemon/remains.ts'
 import { LAB_CREDENTIALS, RESTRICTED_CREDENTIALS } from '../cluster/control-plane.ts'
 import { DEFAULT_INSTANCE_TYPE } from '../ec2/instances/instance-types.ts'
-import { cgroups } from '../machine/cgroups.ts'
 import type { Timers } from '../cluster/timers.ts'
 import { REGION } from '../network/vpc.ts'
 import { loadedImages, loadedLayout } from '../registry/load-image.ts'
@@ -28,7 +27,8 @@ import { imageTable } from '../registry/registry.ts'
 import { lock } from '../std/lock.ts'
 import type { LabPaths } from '../std/paths.ts'
 import { installOperator } from '../cluster/install-operator.ts'
-import { checkBridgeFilter, checkMachine, DEFAULT_ZONES } from './machine-check.ts'
+import { loadModules } from './kernel-modules.ts'
+import { checkMachine, DEFAULT_ZONES } from './machine-check.ts'
 import { readStatus } from './control.ts'
 import { differencesOf } from './differences.ts'
 import { refuseOtherLab } from './refuse-other-lab.ts'
@@ -88,7 +88,10 @@ export async function up(
   options: UpOptions,
   onEvent: (event: BootEvent) => void,
 ): Promise<LabAccess> {
-  if ((await liveDaemon(paths)) === undefined) await checkHost(paths, options, onEvent)
+  if ((await liveDaemon(paths)) === undefined) {
+    await checkMachine({ paths, zones: options.zones ?? DEFAULT_ZONES })
+    loadModules(onEvent)
+  }
   await using _turn = await lock(paths.lock, {
     timeoutMs: LOCK_TIMEOUT_MS,
     onWait: () => {
@@ -164,20 +167,6 @@ export async function up(
   } catch (error) {
     await removeLab(paths)
     throw error
-  }
-}
-
-/** @throws LabRefusal if the machine can't run this lab */
-async function checkHost(
-  paths: LabPaths,
-  { zones = DEFAULT_ZONES, networkPolicy }: UpOptions,
-  onEvent: (event: BootEvent) => void,
-): Promise<void> {
-  await checkMachine({ paths, zones })
-  if (networkPolicy) checkBridgeFilter()
-  if (cgroups.version === 2) {
-    const text = 'cgroup v2 alone, where the scenarios were not yet run: docs/fidelity.md'
-    onEvent({ step: 'host.cgroups', state: 'end', text, elapsedMs: 0 })
   }
 }
 
