@@ -12,6 +12,8 @@ export interface PackagedImage {
   readonly debian?: readonly string[]
   /** Packages of conda-forge, as `name=version`, and the programs to keep and to put on PATH. */
   readonly conda?: { readonly packages: readonly string[]; readonly programs: readonly string[] }
+  /** A folder below `lab/artifacts/images/` with npm's lock file, and the programs to put on PATH. */
+  readonly npm?: { readonly folder: string; readonly programs: readonly string[] }
   /** The account of the public image. Any user may write to its home, since root owns all files. */
   readonly account?: {
     readonly name: string

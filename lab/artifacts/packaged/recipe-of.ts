@@ -6,6 +6,7 @@ import { OciLayout } from '../oci-layout.ts'
 import type { BuildContext, Recipe } from '../recipe.ts'
 import { placeFiles } from '../recipes/cassandra-parts.ts'
 import { DEBIAN_SUITES } from '../versions.ts'
+import { installNpm } from './install-npm.ts'
 import type { PackagedImage } from './packaged-image.ts'
 
 const CONDA = '/opt/conda'
@@ -37,6 +38,13 @@ export function recipeOf(image: PackagedImage): Recipe {
       'lab/artifacts/recipes/cassandra-parts.ts',
       'lab/artifacts/mmdebstrap.ts',
       'lab/artifacts/oci-layout.ts',
+      ...(image.npm
+        ? [
+            'lab/artifacts/packaged/install-npm.ts',
+            'lab/artifacts/recipes/node-executable.ts',
+            `lab/artifacts/images/${image.npm.folder}`,
+          ]
+        : []),
       ...Object.keys(image.files ?? {}).map((path) => `lab/artifacts/images/${path}`),
     ],
     parameters: { image, suite: DEBIAN_SUITES.node },
@@ -52,6 +60,7 @@ export function recipeOf(image: PackagedImage): Recipe {
       context.step('installing packages')
       await installDebian(context, root, image)
       if (image.conda) await installConda(context, root, image.conda)
+      if (image.npm) await installNpm(context, root, image.npm)
       await placeFiles(root, image.files ?? {})
       for (const command of image.commands ?? []) {
         await context.run(['chroot', root, '/bin/bash', '-ec', command])
