@@ -1,4 +1,7 @@
 import { stringify } from 'yaml'
+import type { ExistingDatabase } from '../model/existing-database.ts'
+import { RUN_LABEL } from '../model/run-label.ts'
+import { databaseRights, rightsWithoutDeploying } from './existing/existing-rights.ts'
 import { CONSENT } from './preflight/consent.ts'
 import { MIGRATION_RIGHTS, neededRights, type NeededRight } from './needed-rights.ts'
 
@@ -31,11 +34,73 @@ export function accessManifest(namespace?: string): string {
   return objects.map((object) => stringify(object, { lineWidth: 100 })).join('---\n')
 }
 
+/**
+ * The roles for runs that only test these running databases. They have names of their own, so they
+ * replace no others.
+ *
+ * @param namespace for the pods that take nodes down
+ */
+export function existingManifest(
+  namespace: string,
+  databases: readonly Pick<ExistingDatabase, 'pods' | 'makesSecret'>[],
+): string {
+  const name = `${NAME}-existing`
+  const rights = Object.groupBy(rightsWithoutDeploying(false), ({ scope }) => scope)
+  const objects = [
+    ...[CONSENT.namespace, namespace].map((own) => ({
+      apiVersion: 'v1',
+      kind: 'Namespace',
+      metadata: { name: own },
+    })),
+    ...grant('Role', { name, namespace: CONSENT.namespace }, rights.records ?? [], NAME),
+    ...grant('ClusterRole', { name }, rights.cluster ?? [], NAME),
+    ...grant('Role', { name, namespace }, rights.namespace ?? [], NAME),
+    ...[...Map.groupBy(databases, ({ pods }) => pods.namespace)].flatMap(([theirs, there]) =>
+      grant('Role', { name, namespace: theirs }, there.flatMap(databaseRights), NAME).concat(
+        keepObjects(theirs),
+      ),
+    ),
+  ]
+  return objects.map((object) => stringify(object, { lineWidth: 100 })).join('---\n')
+}
+
+/** A Role can't limit deletions to the objects that a run has made. This policy does. */
+function keepObjects(namespace: string): object[] {
+  const rule = {
+    apiGroups: ['*'],
+    apiVersions: ['*'],
+    resources: ['*'],
+    scope: 'Namespaced',
+    operations: ['UPDATE', 'DELETE'],
+  }
+  return policyForRuns(`${NAME}-existing-${namespace}`, namespace, [rule], {
+    expression: `has(oldObject.metadata.labels) && '${RUN_LABEL}' in oldObject.metadata.labels`,
+    message: 'Runs of zonefall may change only their own objects in this namespace.',
+  })
+}
+
 /** Rights in every namespace would let a run write its own consent. This policy denies that. */
 function keepConsent(): object[] {
-  const name = 'zonefall-consent'
+  const rule = {
+    apiGroups: ['', apiGroup],
+    apiVersions: ['v1'],
+    // A binding would pass the right on to a ServiceAccount.
+    resources: ['configmaps', 'rolebindings'],
+    operations: ['CREATE', 'UPDATE', 'DELETE'],
+  }
+  return policyForRuns('zonefall-consent', CONSENT.namespace, [rule], {
+    expression: 'false',
+    message: 'Runs of zonefall may not change what they may break.',
+  })
+}
+
+function policyForRuns(
+  name: string,
+  namespace: string,
+  resourceRules: readonly object[],
+  validation: { readonly expression: string; readonly message: string },
+): object[] {
   const admission = 'admissionregistration.k8s.io/v1'
-  const operations = ['CREATE', 'UPDATE', 'DELETE']
   return [
     {
       apiVersion: admission,
@@ -43,10 +108,8 @@ function keepConsent(): object[] {
       metadata: { name },
       spec: {
         matchConstraints: {
-          namespaceSelector: { matchLabels: { 'kubernetes.io/metadata.name': CONSENT.namespace } },
-          resourceRules: [
-            { apiGroups: [''], apiVersions: ['v1'], resources: ['configmaps'], operations },
-          ],
+          namespaceSelector: { matchLabels: { 'kubernetes.io/metadata.name': namespace } },
+          resourceRules,
         },
         matchConditions: [
           {
@@ -54,9 +117,7 @@ function keepConsent(): object[] {
             expression: `request.userInfo.groups.exists(group, group == '${NAME}')`,
           },
         ],
-        validations: [
-          { expression: 'false', message: 'Runs of zonefall may not change what they may break.' },
-        ],
+        validations: [validation],
       },
     },
     {
@@ -79,6 +140,7 @@ function grant(
   kind: 'ClusterRole' | 'Role',
   metadata: { readonly name: string; readonly namespace?: string },
   rights: readonly NeededRight[],
+  group = metadata.name,
 ): object[] {
   return [
     { apiVersion, kind, metadata, rules: rulesOf(rights) },
@@ -88,7 +150,7 @@ function grant(
       metadata,
       roleRef: { apiGroup, kind, name: metadata.name },
       // Everybody in this group has the rights. An EKS access entry can name the group.
-      subjects: [{ apiGroup, kind: 'Group', name: metadata.name }],
+      subjects: [{ apiGroup, kind: 'Group', name: group }],
     },
   ]
 }

@@ -20,13 +20,40 @@ const APPLIED = 'kubectl.kubernetes.io/last-applied-configuration'
  * nodes, pods, claims, volumes and events from the API server, and the logs of every container in
  * the namespace, also from before its last restart. In a namespace that others may use, only
  * objects with the run's label are included. Values of `env` and known secrets are left out, because people pass
- * reports on.
+ * reports on. An existing database and its clients get a folder with the name of their setup.
  *
  * @returns one sentence for each thing that could not be fetched
  */
 export async function collectCluster(
-  run: Pick<Run, 'cluster' | 'id'> & { readonly target: Pick<TargetDescription, 'kind'> },
+  run: CollectedRun,
   namespace: string,
+  dir: string,
+): Promise<string[]> {
+  const label = `${RUN_LABEL}=${run.id}`
+  const missing = await collect(
+    run,
+    namespace,
+    (await isOwnNamespace(run, namespace)) ? undefined : label,
+    dir,
+  )
+  for (const [setup, { pods }] of Object.entries(run.options?.existing ?? {})) {
+    missing.push(
+      ...(await collect(run, pods.namespace, pods.selector, join(dir, setup))),
+      ...(await collect(run, pods.namespace, label, join(dir, setup, 'clients'))),
+    )
+  }
+  return missing
+}
+
+interface CollectedRun extends Pick<Run, 'cluster' | 'id'> {
+  readonly target: Pick<TargetDescription, 'kind'>
+  readonly options?: Pick<Run['options'], 'existing'>
+}
+
+async function collect(
+  run: CollectedRun,
+  namespace: string,
+  labelSelector: string | undefined,
   dir: string,
 ): Promise<string[]> {
   await mkdir(dir, { recursive: true })
@@ -39,8 +66,8 @@ export async function collectCluster(
     }
   }
   const { core, apps, storage } = run.cluster
-  const isOwn = await isOwnNamespace(run, namespace)
-  const ours = { namespace, ...(isOwn ? {} : { labelSelector: `${RUN_LABEL}=${run.id}` }) }
+  const isOwn = labelSelector === undefined
+  const ours = { namespace, ...(isOwn ? {} : { labelSelector }) }
   const collected = new Set<string>()
   const list = async <T extends KubernetesObject>(
     file: string,
@@ -97,7 +124,7 @@ export async function collectCluster(
  * its own.
  */
 async function isOwnNamespace(
-  { cluster, id, target }: Parameters<typeof collectCluster>[0],
+  { cluster, id, target }: CollectedRun,
   name: string,
 ): Promise<boolean> {
   if (target.kind === 'lab') return true

@@ -36,6 +36,8 @@ export interface ScenarioControl {
 export interface ConductHooks {
   /** Tells the test runner why the scenario can't run; may throw to do so. */
   readonly skip?: (reason: string) => void
+  /** The last check, once all faults are healed. An earlier error of the scenario comes first. */
+  readonly afterHeal?: (control: ScenarioControl) => Promise<void>
 }
 
 /**
@@ -109,19 +111,20 @@ export async function conductScenario(
     let verdict: VerdictFields
     let thrown: { readonly error: unknown } | undefined
     let held: readonly string[] = []
+    const control: ScenarioControl = {
+      run,
+      info,
+      evidence: (item) => {
+        evidence.push({ atMs: run.timeline.nowMs(), ...item })
+        if (item.verdict === 'false') failed(item.summary)
+      },
+      zoneTest: (test) => {
+        zoneTest = test
+      },
+    }
     try {
       held = await holdNodes(run)
-      await body({
-        run,
-        info,
-        evidence: (item) => {
-          evidence.push({ atMs: run.timeline.nowMs(), ...item })
-          if (item.verdict === 'false') failed(item.summary)
-        },
-        zoneTest: (test) => {
-          zoneTest = test
-        },
-      })
+      await body(control)
       await noteGrowth(held)
       verdict = outcomeOfEvidence(evidence)
       if (verdict.outcome !== 'pass') thrown = { error: new Error(verdict.reason) }
@@ -135,8 +138,10 @@ export async function conductScenario(
       failed(verdict.reason)
     }
     if (thrown) await collectEvidence(run, info)
-    const failures = await healScenario(run, info.id)
-    if (failures) {
+    const failures =
+      (await healScenario(run, info.id)) ??
+      (await hooks.afterHeal?.(control).catch((error: unknown) => error))
+    if (failures !== undefined) {
       if (!thrown) verdict = outcomeOfError(failures)
       thrown ??= { error: failures }
     }

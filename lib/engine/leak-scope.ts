@@ -16,7 +16,8 @@ import { kindOf } from './undo-kinds.ts'
  * @param others namespaces of other files of scenarios, whose objects are left out
  */
 export function leakScope(
-  run: Pick<Run, 'cluster' | 'target' | 'id' | 'before' | 'journal'>,
+  run: Pick<Run, 'cluster' | 'target' | 'id' | 'before' | 'journal'> &
+    Partial<Pick<Run, 'options'>>,
   others: readonly string[] = [],
 ): LeakScope {
   const { cluster, target, id: runId, before } = run
@@ -28,7 +29,13 @@ export function leakScope(
   const ownsNamespace = before['Namespace']?.[target.namespace] === undefined
   return {
     look: async () => {
-      const after = await takeResourceSnapshot({ cluster, target, runId, ownsNamespace })
+      const after = await takeResourceSnapshot({
+        cluster,
+        target,
+        runId,
+        ownsNamespace,
+        existing: run.options?.existing,
+      })
       const own = await withoutOtherFiles(run, after, others)
       return withoutReplacements(before, own, replacements)
     },

@@ -2,6 +2,7 @@ import type { KubernetesObject, V1Node, V1PersistentVolume } from '@kubernetes/c
 import { Aws } from '../aws/aws.ts'
 import { type Cluster, orAbsent } from '../kube/cluster.ts'
 import { zoneOfNode } from '../kube/volume-affinity.ts'
+import type { ExistingBySetup } from '../model/existing-database.ts'
 import type { TargetDescription } from '../model/target.ts'
 import { capacityControl } from '../targets/lab-capacity.ts'
 import { RUN_LABEL } from '../model/run-label.ts'
@@ -19,6 +20,8 @@ export interface SnapshotScope {
    * of a shared cluster, only objects with the run's label count.
    */
   readonly ownsNamespace: boolean
+  /** The running databases that the run tests. Its clients are in their namespaces. */
+  readonly existing?: ExistingBySetup | undefined
 }
 
 interface Listing {
@@ -37,7 +40,9 @@ interface Listing {
  */
 export async function takeResourceSnapshot(scope: SnapshotScope): Promise<ResourceSnapshot> {
   const { cluster, target } = scope
-  const isLab = target.kind === 'lab'
+  const existing = Object.values(scope.existing ?? {})
+  // A lab with somebody's database isn't the run's alone: their pods and volumes may move.
+  const isLab = target.kind === 'lab' && existing.length === 0
   const label = { labelSelector: `${RUN_LABEL}=${scope.runId}` }
   const projection: ResourceSnapshot = {}
 
@@ -47,6 +52,13 @@ export async function takeResourceSnapshot(scope: SnapshotScope): Promise<Resour
   for (const { kind, list } of namespacedKinds(cluster, target.namespace)) {
     const { items } = await list(isLab || scope.ownsNamespace ? {} : label)
     projection[kind] = names(items.filter((item) => !isAutomatic(kind, item)))
+  }
+  for (const { pods, makesSecret } of existing) {
+    const made = ['Pod', 'ConfigMap', ...(makesSecret ? ['Secret'] : [])]
+    for (const { kind, list } of namespacedKinds(cluster, pods.namespace)) {
+      if (!made.includes(kind)) continue
+      projection[kind] = { ...projection[kind], ...names((await list(label)).items) }
+    }
   }
   for (const { kind, list } of clusterScopedKinds(cluster)) {
     projection[kind] = names((await list(isLab ? {} : label)).items)

@@ -44,8 +44,9 @@ describe('the rights in the roles', () => {
     [true, false].flatMap((makesNamespace) => textsOf(neededRights(makesNamespace))),
   )
 
-  test('are all used by the sources', () => {
-    expect([...needed].filter((right) => !called.has(right))).toEqual([])
+  test("are all used by the sources, except those for users' manifests", () => {
+    const always = textsOf(neededRights(true).filter(({ isOptional }) => !isOptional))
+    expect(always.filter((right) => !called.has(right))).toEqual([])
   })
 
   test('are all that the sources use', () => {

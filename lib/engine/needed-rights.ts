@@ -10,7 +10,7 @@ export interface NeededRight {
    * namespace with the consent and the records of runs.
    */
   readonly scope: 'cluster' | 'namespace' | 'records'
-  /** Whether only runs need it whose manifests have an object of this API group. */
+  /** Whether only some manifests need it. It is checked if they have an object of this kind. */
   readonly isOptional?: true
   /** The action that is impossible without it; completes "so a run can't …". */
   readonly purpose: string
@@ -20,6 +20,31 @@ const core = { group: '' }
 /** Over a WebSocket the request is a GET. Since Kubernetes 1.35 it also needs `create`. */
 const stream = { ...core, verbs: ['get', 'create'], scope: 'namespace' } as const
 const storage = { group: 'storage.k8s.io', scope: 'cluster' } as const
+
+const optional = { scope: 'namespace', isOptional: true } as const
+
+/** Kinds that only some manifests have, by API group. */
+const OPTIONAL_KINDS = {
+  '': ['serviceaccounts', 'endpoints'],
+  apps: ['deployments'],
+  batch: ['jobs'],
+  'rbac.authorization.k8s.io': ['roles', 'rolebindings'],
+  'postgresql.cnpg.io': ['clusters', 'poolers', 'databases'],
+}
+
+/**
+ * Kubernetes lets a run create a Role only with rights that it has itself. Patroni keeps its leader
+ * in Endpoints or ConfigMaps, and labels its pods.
+ */
+export const PASSED_ON: readonly NeededRight[] = ['endpoints', 'configmaps', 'pods'].map(
+  (resource) => ({
+    ...core,
+    ...optional,
+    resource,
+    verbs: ['list', 'watch', 'patch', 'update'],
+    purpose: 'create the Role of Patroni',
+  }),
+)
 
 /** The rights that every run needs. */
 const ALWAYS: readonly NeededRight[] = [
@@ -58,13 +83,22 @@ const ALWAYS: readonly NeededRight[] = [
     scope: 'records',
     purpose: 'be the only run on the cluster',
   },
+  ...Object.entries(OPTIONAL_KINDS).flatMap(([group, resources]) =>
+    resources.map((resource) => ({
+      ...optional,
+      group,
+      resource,
+      verbs: ['get', 'create', 'delete'],
+      purpose: 'create what the manifests hold',
+    })),
+  ),
+  ...PASSED_ON,
   {
-    group: 'postgresql.cnpg.io',
-    resource: 'clusters',
-    verbs: ['get', 'create', 'delete'],
-    scope: 'namespace',
-    isOptional: true,
-    purpose: 'deploy PostgreSQL',
+    ...optional,
+    group: 'discovery.k8s.io',
+    resource: 'endpointslices',
+    verbs: ['list'],
+    purpose: 'see where a Service without a selector leads',
   },
   {
     group: 'postgresql.cnpg.io',

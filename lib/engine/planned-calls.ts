@@ -1,6 +1,7 @@
 import type { CallTarget } from '../faults/fault.ts'
 import { faultNamed } from '../faults/index.ts'
 import { type ChangingCall, madeAndDeleted } from '../model/database-facts.ts'
+import type { ExistingDatabase } from '../model/existing-database.ts'
 import type { FaultName } from '../model/scenario.ts'
 import type { Capability } from '../model/target.ts'
 import { databaseOf } from '../databases/registry/facts.ts'
@@ -48,6 +49,8 @@ export interface CallScope {
   readonly faults: readonly FaultName[]
   /** The deployed databases, by the folders of their manifests. */
   readonly systems: readonly string[]
+  /** The running databases that the scenarios test. `systems` and `pods` don't have them. */
+  readonly existing?: readonly ExistingDatabase[]
   /** Capabilities of the target that any of the scenarios needs. */
   readonly needs?: readonly Capability[]
   /** Pods of the database. */
@@ -110,6 +113,7 @@ function draftsOf(scope: CallScope): [because: string, drafts: readonly Changing
           ['clients', clientCalls(scope)],
         ] as [string, readonly ChangingCall[]][])
       : []),
+    ['clients', (scope.existing ?? []).flatMap((database) => existingCalls(database))],
     ...scope.faults.map((fault): [string, readonly ChangingCall[]] => [
       fault,
       faultCalls(fault, scope),
@@ -173,7 +177,7 @@ function deploymentCalls(scope: CallScope): ChangingCall[] {
           return madeAndDeleted(what, `${namespace}/${name}`)
         })
       : []),
-    ...(isShared
+    ...(isShared && (objects.length > 0 || !scope.existing?.length)
       ? ['networkpolicies', 'pods'].flatMap((what) =>
           madeAndDeleted(what, `${namespace}/${ISOLATION_PROBE}*`),
         )
@@ -211,7 +215,17 @@ function scenarioCalls(scope: CallScope): ChangingCall[] {
   ]
 }
 
-function clientCalls({ namespace }: CallScope): ChangingCall[] {
+function existingCalls({ pods, workload, makesSecret }: ExistingDatabase): ChangingCall[] {
+  const servers = workload.sets.map(({ statefulSet }) => `${pods.namespace}/${statefulSet}*`)
+  return [
+    ...clientCalls(pods),
+    kube('create pods/exec', ...servers),
+    kube('create pods/portforward', ...servers),
+    ...(makesSecret ? madeAndDeleted('secrets', `${pods.namespace}/zonefall-login-*`) : []),
+  ]
+}
+
+function clientCalls({ namespace }: Pick<CallScope, 'namespace'>): ChangingCall[] {
   const agents = `${namespace}/zonefall-agent-*`
   return [
     ...madeAndDeleted('configmaps', agents),

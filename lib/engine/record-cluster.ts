@@ -2,6 +2,7 @@ import { explainApiError } from '../kube/cluster.ts'
 import { type HubOptions, WatchHub } from '../kube/watch-hub/hub.ts'
 import { recordTransitions } from '../kube/watch-hub/record.ts'
 import { fileStem } from './collect.ts'
+import { existingNamespaces } from './existing/existing-pods.ts'
 import type { Run } from './run.ts'
 
 /**
@@ -11,7 +12,7 @@ import type { Run } from './run.ts'
  * to that file. If the cluster can't be watched, the timeline says so, and the run continues.
  */
 export async function recordCluster(
-  { cluster, target, timeline, stages }: Run,
+  { cluster, target, timeline, stages, options: { existing } }: Run,
   signal: AbortSignal,
 ): Promise<AsyncDisposable> {
   const own = new Map(
@@ -30,6 +31,9 @@ export async function recordCluster(
     for (const namespace of own.keys()) {
       // Nodes and volumes have no namespace, so one hub sees all of them.
       await record({ namespace, kinds: ['pod', 'claim'] })
+    }
+    for (const namespace of existingNamespaces(existing)) {
+      if (namespace !== target.namespace) await record({ namespace, kinds: ['pod', 'claim'] })
     }
   } catch (error) {
     if (!signal.aborted) {

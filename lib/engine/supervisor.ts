@@ -34,6 +34,7 @@ import type { RunOptions } from './records.ts'
 import { recoverOthers, recoverRecorded } from './recover-others.ts'
 import { assembleResults, withoutResult } from './results.ts'
 import { createRun, type Run, RUN_FILES } from './run.ts'
+import { setupsOf } from './setup-manifests.ts'
 import { namespacesOf, planStages } from './stages.ts'
 import { TimeLeft } from './time-left.ts'
 import type { NewTimelineEvent } from './timeline.ts'
@@ -157,7 +158,13 @@ async function openNewRun(
   await refuseUnfit(cluster, target, chosen)
   await refuseMissingSecrets(cluster, namespace, { ...options.options, selected: running })
   const notices = await judgeRoom(cluster, chosen, target.scope)
-  const before = await takeResourceSnapshot({ cluster, target, runId, ownsNamespace: !existing })
+  const before = await takeResourceSnapshot({
+    cluster,
+    target,
+    runId,
+    ownsNamespace: !existing,
+    existing: options.options.existing,
+  })
   const parallel = await howManyAtOnce(cluster, options.selected, {
     run: options.options,
     zones: target.zones,
@@ -217,7 +224,8 @@ async function conductRun(
     return true
   })
   const recording = await recordCluster(run, first)
-  if (prepared && !first.aborted) {
+  const deploys = setupsOf(run.selected).some((setup) => !run.options.existing?.[setup])
+  if (prepared && deploys && !first.aborted) {
     const warning = await attempt('Isolation could not be checked', () => recordIsolation(run))
     if (warning !== undefined) reporter.message(warning)
   }

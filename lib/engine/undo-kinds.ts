@@ -14,6 +14,7 @@ import { restartDatabase } from '../migrate/restart-database.ts'
 import { CleanupError } from '../model/errors.ts'
 import type { Undo, UndoOf } from '../model/journal.ts'
 import type { BudgetName } from '../std/budgets.ts'
+import { dropTestData } from './existing/drop-test-data.ts'
 import { releaseNode } from './hold-nodes.ts'
 import { deleteClaims } from './undo-claims.ts'
 import { awaitReplacement, resumeProcesses, startInstances, thawNodes } from './undo-instances.ts'
@@ -71,6 +72,15 @@ export const UNDO_KINDS: { readonly [Kind in Undo['kind']]: UndoKind<UndoOf<Kind
     budget: 'undoOne',
     subject: ({ namespace }) => `claims/${namespace}`,
     // Their pods may need their node to end.
+    rank: 2,
+    nodes: noNodes,
+    example: 'none',
+  },
+  'drop-test-data': {
+    execute: dropTestData,
+    budget: 'undoInstances',
+    subject: ({ database }) => `database/${database}`,
+    // The database needs its nodes. The driver and the login are older changes, so they go later.
     rank: 2,
     nodes: noNodes,
     example: 'none',

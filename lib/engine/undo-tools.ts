@@ -3,6 +3,7 @@ import type { Aws } from '../aws/aws.ts'
 import { type Cluster, orAbsent, statusOf } from '../kube/cluster.ts'
 import type { Undo } from '../model/journal.ts'
 import { RUN_LABEL } from '../model/run-label.ts'
+import type { PullRules, Scope } from '../model/target.ts'
 import type { BudgetName } from '../std/budgets.ts'
 import { until } from '../std/poll.ts'
 import type { CapacityControl } from '../targets/lab-capacity.ts'
@@ -20,6 +21,9 @@ export interface UndoTools {
    */
   readonly isLab: boolean
   readonly runId: string
+  /** For pods that an undo starts. */
+  readonly pulls?: PullRules | undefined
+  readonly scope?: Scope | undefined
   /** UID of the object that the change created; undefined if the answer was lost. */
   readonly uid: string | undefined
   readonly signal: AbortSignal

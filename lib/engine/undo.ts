@@ -6,6 +6,7 @@ import { NOTICE } from '../model/timeline.ts'
 import { BUDGETS } from '../std/budgets.ts'
 import { within } from '../std/poll.ts'
 import { capacityControl } from '../targets/lab-capacity.ts'
+import { isNeededToDrop } from './existing/drop-test-data.ts'
 import { type Journal, type PendingUndo, readJournal } from './journal.ts'
 import { proveAccount } from './prove-account.ts'
 import { isNotYet, untilDone } from './not-yet.ts'
@@ -81,6 +82,10 @@ export async function undoAll(
 ): Promise<UndoFailure[]> {
   const failures: UndoFailure[] = []
   let isProven = false
+  const tell = (text: string): void => {
+    run.timeline.emit({ kind: NOTICE, text })
+    options.tell?.(text)
+  }
   for (const change of inUndoOrder(changes)) {
     if (options.signal?.aborted) break
     const kind = kindOf(change.undo)
@@ -106,9 +111,11 @@ export async function undoAll(
                 startedAtEpochMs: run.startedAtEpochMs,
                 isLab: run.target.kind === 'lab',
                 runId: run.id,
+                pulls: run.target.pulls,
+                scope: run.target.scope,
                 uid: change.uid,
                 signal,
-                tell: (text) => run.timeline.emit({ kind: NOTICE, text }),
+                tell,
                 siblings: () => siblingsOf(run.journal, change),
               }
               const undo = async (): Promise<void> => {
@@ -122,11 +129,7 @@ export async function undoAll(
                 kind: run.target.kind,
                 signal,
                 untilMs,
-                tell: (why) => {
-                  const text = `"${change.action}" is not undone yet, trying again: ${why}`
-                  run.timeline.emit({ kind: NOTICE, text })
-                  options.tell?.(text)
-                },
+                tell: (why) => tell(`"${change.action}" is not undone yet, trying again: ${why}`),
               })
             },
           ),
@@ -201,6 +204,10 @@ function note(write: () => void): void {
 }
 
 function refuseTooEarly({ undo }: PendingUndo, failures: readonly UndoFailure[]): void {
+  const isNeeded = failures.some(
+    ({ change }) => change.undo.kind === 'drop-test-data' && isNeededToDrop(change.undo, undo),
+  )
+  if (isNeeded) throw new CleanupError('It stays until the test data is dropped.')
   const { onlyAfter } = kindOf(undo)
   const left = failures.find(({ change }) => onlyAfter?.kinds.includes(change.undo.kind))
   if (left) throw new CleanupError(`${onlyAfter?.why}: ${left.text}`)

@@ -90,12 +90,14 @@ export async function planInstances(
   }
 }
 
-/** Pods of the run's namespace on the plan's nodes, except the pods that take the nodes down. */
+/** The database's pods on the plan's nodes, except the pods that take the nodes down. */
 export async function podsOn(
-  { cluster, namespace }: Pick<FaultView, 'cluster' | 'namespace'>,
+  { cluster, namespace, pods }: Pick<FaultView, 'cluster' | 'namespace' | 'pods'>,
   instances: readonly Pick<NodeInstance, 'node'>[],
 ): Promise<V1Pod[]> {
-  const { items } = await cluster.core.listNamespacedPod({ namespace })
+  const { items } = await cluster.core.listNamespacedPod(
+    pods ? { namespace: pods.namespace, labelSelector: pods.selector } : { namespace },
+  )
   return items.filter(
     ({ metadata, spec }) =>
       metadata?.labels?.[ROLE_LABEL] !== FREEZE_ROLE &&

@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { databaseAccessSchema } from './database-access.ts'
 
 const strings = z.array(z.string()).readonly()
 /** A node and its instance. */
@@ -141,6 +142,19 @@ export const undoSchema = z.discriminatedUnion('kind', [
     mark: z.string(),
   }),
   containerProcess.extend({ kind: z.literal('continue-process') }),
+  /** Removes the run's data from an existing database. Only the run's id says which data that is. */
+  z.object({
+    kind: z.literal('drop-test-data'),
+    /** `NAMESPACE/NAME`, for messages. */
+    database: z.string(),
+    pods: z.object({ namespace: z.string(), selector: z.string() }),
+    /** Holds the agent with the driver, in the namespace of the pods. */
+    configMap: z.string(),
+    configMapUid: z.string(),
+    access: databaseAccessSchema,
+    /** JSON that only this agent reads. */
+    connect: z.string(),
+  }),
   /** Nothing to take back (a pod was deleted). Kept because the journal records every change. */
   z.object({ kind: z.literal('none') }),
 ])

@@ -6,6 +6,7 @@ import { faultContextOf } from '../engine/fault-context.ts'
 import { NOTICE } from '../model/timeline.ts'
 import type { Run } from '../engine/run.ts'
 import type { FaultContext } from '../faults/fault.ts'
+import type { Cluster } from '../kube/cluster.ts'
 import { WatchHub } from '../kube/watch-hub/hub.ts'
 import { InconclusiveError } from '../model/errors.ts'
 import { PodRecorder } from '../probes/scheduling.ts'
@@ -13,6 +14,14 @@ import type { Adoption } from './deployment/adoption.ts'
 import type { Database } from './database.ts'
 import { deploy, reopen } from './deployment/deploy.ts'
 import type { Deployment } from './deployment/deployment.ts'
+import {
+  guarded,
+  type GuardedRun,
+  isOwn,
+  notOwnError,
+  type OwnDeployment,
+} from './deployment/ownership.ts'
+import { existingOf } from './deployment/read-setup.ts'
 import type { PodHandle } from './pods/pod-handle.ts'
 import type { Seams, SeamsOf } from './defects/seams.ts'
 import { takeLeftDeployment } from './deployment/left-deployment.ts'
@@ -30,7 +39,7 @@ export interface FileState {
   deployment: Deployment | undefined
   /**
    * Set once a scenario failed or took parts of the deployment away. The next scenario then needs
-   * another deployment.
+   * another deployment. For an existing database: it has not been seen whole since.
    */
   isStale: boolean
   /**
@@ -55,6 +64,7 @@ export class ScenarioContext implements AsyncDisposable {
   database: Database | undefined
   /** When the last fault was healed, by `performance.now()`; undefined while one is in effect. */
   healedAtMs: number | undefined
+  hasCausedFault = false
   /** Timestamp of the last acknowledged write of each row, microseconds since 1970. */
   readonly lastWrites = new Map<string, number>()
   /** Pods that are expected to wait for their zone. */
@@ -70,8 +80,13 @@ export class ScenarioContext implements AsyncDisposable {
     this.state = state
   }
 
-  get run(): Run {
-    return this.state.run
+  get run(): GuardedRun {
+    return guarded(this.state.run)
+  }
+
+  /** The namespace of the database's pods and of its clients. */
+  get databaseNamespace(): string {
+    return existingOf(this.run, this.state.file)?.pods.namespace ?? this.run.target.namespace
   }
 
   get seams(): Seams {
@@ -104,6 +119,18 @@ export class ScenarioContext implements AsyncDisposable {
     return deployment
   }
 
+  /** @throws UnmetNeedError if the file's database runs already, so that the scenario is skipped */
+  refuseExisting(): void {
+    if (existingOf(this.run, this.state.file)) throw notOwnError()
+  }
+
+  /** @throws UnmetNeedError if the run has not deployed the database */
+  async ownDeployment(): Promise<OwnDeployment> {
+    const deployment = await this.deployment()
+    if (isOwn(deployment)) return deployment
+    throw notOwnError()
+  }
+
   /** Registers something to close when a pod is about to go, or when the scenario ends. */
   whenPodGoes(uid: string, close: () => Promise<void>): void {
     this.#podEndings.set(uid, [...(this.#podEndings.get(uid) ?? []), close])
@@ -121,7 +148,7 @@ export class ScenarioContext implements AsyncDisposable {
    */
   hub(): Promise<WatchHub> {
     const { run } = this
-    this.state.hub ??= WatchHub.start(run.cluster, { namespace: run.target.namespace })
+    this.state.hub ??= WatchHub.start(run.cluster, { namespace: this.databaseNamespace })
     return this.state.hub
   }
 
@@ -135,12 +162,16 @@ export class ScenarioContext implements AsyncDisposable {
   /**
    * Changes something as a user would. The change has no undo of its own, because the undo of the
    * deployment covers it.
-   *
-   * @throws UnmetNeedError if the run has not deployed the database
    */
-  async change(action: string, work: () => Promise<unknown>): Promise<void> {
-    this.state.deployment?.requireOwned()
-    await this.run.journal.change({ action, undo: { kind: 'none' } }, work)
+  async change(
+    deployment: OwnDeployment,
+    action: string,
+    work: (cluster: Cluster) => Promise<unknown>,
+  ): Promise<void> {
+    // Nothing checks the types of a scenario before it runs.
+    deployment.requireOwned()
+    const { journal, cluster } = this.state.run
+    await journal.change({ action, undo: { kind: 'none' } }, () => work(cluster))
   }
 
   /** Registers something to close when the scenario ends, however it ends. */
@@ -165,8 +196,8 @@ export class ScenarioContext implements AsyncDisposable {
         cause: state.failure,
       })
     }
-    if (state.isStale) {
-      await state.deployment?.requireOwned().tearDown()
+    if (state.isStale && !existingOf(state.run, state.file)) {
+      await state.deployment?.owned?.tearDown()
       state.deployment = undefined
       state.isStale = false
     }
@@ -187,7 +218,11 @@ export class ScenarioContext implements AsyncDisposable {
     const { deployment } = state
     // The engine has undone any scaling by an earlier scenario.
     deployment.expected = deployment.replicas
-    await awaitImagesOnDisk(this.run, this.control.info.options.faults ?? [])
+    await awaitImagesOnDisk(
+      this.run,
+      this.databaseNamespace,
+      this.control.info.options.faults ?? [],
+    )
     await this.run.timeline.span('step', { text: 'prove steady state' }, () =>
       proveSteadyState(this, deployment),
     )

@@ -24,8 +24,11 @@ export abstract class DatabaseFixture {
 
   /**
    * Says that the scenario needs this database. The first action then waits until it is deployed.
+   *
+   * @throws UnmetNeedError for an existing database, because these actions change data and settings
    */
   deployed(): this {
+    this.context.refuseExisting()
     this.context.database = this.database
     return this
   }
@@ -43,7 +46,7 @@ export abstract class DatabaseFixture {
 
   /** All pods as they are now. */
   async pods(): Promise<PodHandle[]> {
-    const { expected } = await this.context.deployment()
+    const { expected } = await this.context.ownDeployment()
     return this.#handles(Array.from({ length: expected }, (_, index) => index))
   }
 
@@ -55,7 +58,7 @@ export abstract class DatabaseFixture {
    */
   async podsInOrder(): Promise<readonly [PodHandle, PodHandle]> {
     const pods = await this.pods()
-    const listed = await (await this.context.deployment()).pods()
+    const listed = await (await this.context.ownDeployment()).pods()
     const owners = new Map(
       listed.map(({ metadata }) => [metadata?.name, metadata?.ownerReferences?.[0]?.name]),
     )
@@ -86,7 +89,7 @@ export abstract class DatabaseFixture {
     const parallel = changeStatefulSet(({ spec }) => {
       if (spec) spec.podManagementPolicy = 'Parallel'
     })
-    await remake(this.context, await this.context.deployment(), parallel)
+    await remake(this.context, await this.context.ownDeployment(), parallel)
   }
 
   /** Makes a snapshot of a pod's volume, while the database writes to it. */
@@ -107,27 +110,27 @@ export abstract class DatabaseFixture {
   /** Deletes pods all at once and waits until each is gone. */
   async deleteAtOnce(pods: readonly PodHandle[]): Promise<void> {
     await Promise.all(pods.map((pod) => pod.delete()))
-    await this.context.seams.afterMassDeletion(this.context, await this.context.deployment())
+    await this.context.seams.afterMassDeletion(this.context, await this.context.ownDeployment())
   }
 
   /** Claims, persistent volumes and volumes of the database as they are now. */
   async volumes(): Promise<VolumeSet> {
-    return readVolumeSet(this.context, await this.context.deployment())
+    return readVolumeSet(this.context, await this.context.ownDeployment())
   }
 
   /** Changes the number of replicas and waits until they are ready; undone with the scenario. */
   async scaleTo(replicas: number): Promise<void> {
-    await scaleDeployment(this.context, await this.context.deployment(), replicas)
+    await scaleDeployment(this.context, await this.context.ownDeployment(), replicas)
   }
 
   /** Puts a PodDisruptionBudget on the database's pods; it goes with the scenario. */
   async limitDisruption(limit: { readonly minAvailable: number }): Promise<void> {
-    await limitDisruption(this.context, await this.context.deployment(), limit)
+    await limitDisruption(this.context, await this.context.ownDeployment(), limit)
   }
 
   /** `kubectl delete statefulset …`: deletes all StatefulSets of the database, and their pods. */
   async deleteStatefulSet(): Promise<void> {
-    const deployment = await this.context.deployment()
+    const deployment = await this.context.ownDeployment()
     this.context.state.isStale = true
     await deleteStatefulSets(this.context, deployment)
   }
@@ -144,15 +147,15 @@ export abstract class DatabaseFixture {
 
   /** Deletes the rest of the deployment: its Services and its StorageClass. */
   async deleteTheRest(): Promise<void> {
-    const deployment = await this.context.deployment()
-    await deployment.requireOwned().tearDown()
+    const deployment = await this.context.ownDeployment()
+    await deployment.owned.tearDown()
     this.context.state.deployment = undefined
     this.context.state.isStale = false
   }
 
   async #handles(indexes: readonly number[]): Promise<PodHandle[]> {
     const { context } = this
-    const deployment = await context.deployment()
+    const deployment = await context.ownDeployment()
     const members = await deployment.members()
     const placements = indexes.map((index) => {
       const name = deployment.podName(index)

@@ -21,7 +21,7 @@ export async function holdBack(context: ScenarioContext, pod: PodHandle): Promis
     async () => {
       const replica = await connectionWith(context, deployment, name)
       context.atEnd(() => receiveAgain(context, pod))
-      await context.change(`have ${name} receive nothing from its primary`, () =>
+      await context.change(deployment, `have ${name} receive nothing from its primary`, () =>
         context.seams.holdBack(() => stopReceiving(replica)),
       )
     },
@@ -49,7 +49,7 @@ export async function promoteReplica(
   return timeline.span('step', { subject: `pod/${name}`, text: 'promote it' }, async () => {
     const replica = await connectionWith(context, deployment, name)
     let received: LogPosition | undefined
-    await context.change(`promote ${name}`, async () => {
+    await context.change(deployment, `promote ${name}`, async () => {
       await context.seams.beforePromotion(replica)
       received = await promote(replica)
     })

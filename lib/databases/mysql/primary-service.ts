@@ -30,7 +30,10 @@ export class PrimaryService {
     const { namespace, selector, port } = this.#deployment.workload
     const { name } = this
     if (this.#address !== undefined) {
-      await orAbsent(cluster.core.deleteNamespacedService({ namespace, name }))
+      const deployment = await this.#context.ownDeployment()
+      await this.#context.change(deployment, `delete Service ${name}`, ({ core }) =>
+        orAbsent(core.deleteNamespacedService({ namespace, name })),
+      )
     }
     const service = {
       apiVersion: 'v1',

@@ -100,7 +100,7 @@ export async function waitForReplica(
   timeoutMs: number,
 ): Promise<void> {
   const primary = await connectionWith(context, deployment, name)
-  await context.change(`have commits of ${name} wait ${timeoutMs / 1000} s`, () =>
+  await context.change(deployment, `have commits of ${name} wait ${timeoutMs / 1000} s`, () =>
     setSemisyncTimeout(primary, timeoutMs),
   )
 }

@@ -116,8 +116,8 @@ async function switchOver({ context, deployment, name }: PodHandle): Promise<voi
     'step',
     { subject: `pod/${name}`, text: 'switch over to it' },
     async () => {
-      await context.change(`make ${name} the primary`, () =>
-        run.cluster.objects.changeStatus(cluster, {
+      await context.change(deployment, `make ${name} the primary`, ({ objects }) =>
+        objects.changeStatus(cluster, {
           targetPrimary: name,
           targetPrimaryTimestamp: new Date().toISOString(),
           phase: 'Switchover in progress',

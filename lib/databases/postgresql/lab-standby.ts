@@ -12,14 +12,16 @@ const ON_LAB = { ...LAB_STANDBY, name: 'cnpg-controller-manager' }
 
 /**
  * The lab's operator isn't the user's, so its loss must not decide the answer. This gives it a second
- * pod in another zone, which goes with the database. On other targets it does nothing.
+ * pod in another zone, which goes with the database. On other targets, and for an existing database,
+ * it does nothing.
  */
 export async function addLabStandby(context: ScenarioContext): Promise<void> {
   const { cluster, journal, target, timeline } = context.run
   const isSpread = async (): Promise<boolean> =>
     (await operatorZones(cluster, isPodReady)).length > 1
-  if (target.kind !== 'lab' || (await isSpread())) return
-  const scenario = fileStem((await context.deployment()).madeBy)
+  const { owned } = await context.deployment()
+  if (target.kind !== 'lab' || !owned || (await isSpread())) return
+  const scenario = fileStem(owned.madeBy)
   await timeline.span('step', { text: "run the lab's operator in two zones" }, async () => {
     if (!(await orAbsent(cluster.apps.readNamespacedDeployment(LAB_STANDBY)))) {
       const object = {
@@ -45,8 +47,16 @@ export async function removeLabStandby(context: ScenarioContext): Promise<void> 
   const isGone = async (): Promise<boolean> =>
     (await orAbsent(apps.readNamespacedDeployment(LAB_STANDBY))) === undefined
   if (context.run.target.kind !== 'lab' || (await isGone())) return
-  await context.change(`delete Deployment ${LAB_STANDBY.name}`, () =>
-    orAbsent(apps.deleteNamespacedDeployment({ ...LAB_STANDBY, propagationPolicy: 'Foreground' })),
+  await context.change(
+    await context.ownDeployment(),
+    `delete Deployment ${LAB_STANDBY.name}`,
+    (cluster) =>
+      orAbsent(
+        cluster.apps.deleteNamespacedDeployment({
+          ...LAB_STANDBY,
+          propagationPolicy: 'Foreground',
+        }),
+      ),
   )
   await until(
     { what: `${LAB_STANDBY.name} to be gone`, budget: 'podReady' },

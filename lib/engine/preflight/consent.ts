@@ -1,4 +1,5 @@
 import type { V1ConfigMap } from '@kubernetes/client-node'
+import { POWER_CUT_WARNING } from '../../model/existing-database.ts'
 import { FAULT_NAMES, type FaultName } from '../../model/scenario.ts'
 import type { Refusal } from './refusal.ts'
 
@@ -21,6 +22,8 @@ export interface Consent {
   readonly eraseDisksOf: readonly string[]
   /** Node groups whose nodes a zone outage may freeze, if their instances must not be stopped. */
   readonly freezeNodesOf?: readonly string[]
+  /** The running databases that may be tested, each as `NAMESPACE/NAME`. There is no `*`. */
+  readonly databases?: readonly string[]
 }
 
 /** The ConfigMap that allows runs on a cluster, as YAML to apply. */
@@ -29,6 +32,7 @@ export function consentManifest({
   nodeGroups,
   faults,
   namespaces,
+  databases = [],
 }: Omit<Consent, 'eraseDisksOf'>): string {
   return `apiVersion: v1
 kind: Namespace
@@ -53,6 +57,15 @@ ${faults.map((fault) => `    ${fault}`).join('\n')}
   # One a line: namespaces whose pods may go down with these nodes; * means all. kube-system always may.
   namespaces: |
 ${namespaces.map((name) => `    ${name}`).join('\n')}
+${databases.length === 0 ? '' : databasesEntry(databases)}`
+}
+
+function databasesEntry(databases: readonly string[]): string {
+  return `  # One a line: running databases that zonefall may take down, and write its own test data to.
+  # ${POWER_CUT_WARNING}
+  # Name only databases that may lose data, and have a backup.
+  databases: |
+${databases.map((name) => `    ${name}`).join('\n')}
 `
 }
 
@@ -89,6 +102,7 @@ export function readConsent(
     faults: FAULT_NAMES.filter((fault) => named.includes('*') || named.includes(fault)),
     namespaces: words('namespaces'),
     eraseDisksOf: words('eraseDisksOf'),
+    ...(data['databases'] === undefined ? {} : { databases: words('databases') }),
     ...(data['freezeNodesOf'] === undefined ? {} : { freezeNodesOf: words('freezeNodesOf') }),
   }
 }

@@ -11,6 +11,7 @@ import type {
 } from '@kubernetes/client-node'
 import type { EksCluster } from '../../aws/eks-cluster.ts'
 import type { CallerIdentity } from '../../aws/identity.ts'
+import type { ExistingDatabase } from '../../model/existing-database.ts'
 import type { SafetyRules } from '../../model/safety-rules.ts'
 import type { FaultName } from '../../model/scenario.ts'
 import type { TargetDescription } from '../../model/target.ts'
@@ -53,6 +54,13 @@ export interface ClusterFacts {
   readonly pullSecret: PullSecretFact | undefined
   /** Network policies of plug-ins, in addition to Kubernetes' own. */
   readonly pluginPolicies: PluginPolicies
+  readonly existing?: readonly ExistingFact[]
+}
+
+/** A running database that the run tests, with all its pods. */
+export interface ExistingFact {
+  readonly database: ExistingDatabase
+  readonly pods: readonly V1Pod[]
 }
 
 /** The Secret that the settings name, in the place from which a run would take it. */

@@ -8,7 +8,7 @@ import type { RunOptions } from '../records.ts'
 import { setupManifests, setupsOf } from '../setup-manifests.ts'
 import { clearTarget, type PreflightOptions } from './preflight.ts'
 
-type Chosen = Pick<RunOptions, 'manifests' | 'timeLimitMs'>
+type Chosen = Pick<RunOptions, 'manifests' | 'timeLimitMs' | 'existing'>
 
 /** The longest time for undoing, collecting and reporting. */
 const ENDING_MS = 15 * 60_000
@@ -17,7 +17,7 @@ const ENDING_MS = 15 * 60_000
 export function preflightOptions(
   selected: readonly ScenarioInfo[],
   { description }: Pick<StartedTarget, 'description'>,
-  { manifests, timeLimitMs }: Chosen,
+  { manifests, timeLimitMs, existing = {} }: Chosen,
   rules: SafetyRules,
 ): PreflightOptions {
   const runningOn = (target: TargetDescription): ScenarioInfo[] =>
@@ -30,6 +30,7 @@ export function preflightOptions(
     rules,
     faults: faultsOn(description),
     faultsOn,
+    existing: Object.values(existing),
     // The zone test has an answer without its partition too.
     optional: running.some(
       ({ options }) => !options.eachZone && options.faults?.includes('zone-partition'),
@@ -39,7 +40,11 @@ export function preflightOptions(
     plannedMs: (timeLimitMs ?? estimateRunTime(running).onAwsSeconds * 1000) + ENDING_MS,
     manifests: async () =>
       (
-        await Promise.all(setupsOf(running).map((setup) => setupManifests(setup, manifests)))
+        await Promise.all(
+          setupsOf(running)
+            .filter((setup) => !existing[setup])
+            .map((setup) => setupManifests(setup, manifests)),
+        )
       ).flat(),
   }
 }

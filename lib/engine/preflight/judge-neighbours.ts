@@ -22,17 +22,21 @@ export const hitsOthers = ({ reach, sparesOthers }: AnyFault): boolean =>
  */
 export function judgeNeighbours(
   { faults }: Pick<Request, 'faults'>,
-  { pods, target }: Pick<ClusterFacts, 'pods' | 'target'>,
+  { pods, target, existing = [] }: Pick<ClusterFacts, 'pods' | 'target' | 'existing'>,
   zones: readonly Zone[],
   { namespaces: allowed }: Pick<Consent, 'namespaces'>,
 ): Refusal[] {
   const harmful = faults.map((name) => faultNamed(name)).filter((fault) => hitsOthers(fault))
   if (harmful.length === 0 || allowed.includes('*')) return []
   const nodes = new Set(zones.flatMap((zone) => zone.nodes.map(({ name }) => name)))
-  const known = new Set(['kube-system', target.namespace, ...allowed])
+  // A consent to a database doesn't cover the applications beside it.
+  const isShared = existing.some(({ database }) => database.pods.namespace === target.namespace)
+  const known = new Set(['kube-system', ...(isShared ? [] : [target.namespace]), ...allowed])
+  const tested = new Set(existing.flatMap((one) => one.pods.map(({ metadata }) => metadata?.uid)))
   const hit = pods.filter(
     (pod) =>
       isEvictable(pod) &&
+      !tested.has(pod.metadata?.uid) &&
       nodes.has(pod.spec?.nodeName ?? '') &&
       !known.has(pod.metadata?.namespace ?? '') &&
       pod.metadata?.labels?.[RUN_LABEL] === undefined,

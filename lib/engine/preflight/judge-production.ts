@@ -14,7 +14,10 @@ interface Marked {
   readonly unmark: (key: string) => string
 }
 
-type MarkedFacts = Pick<ClusterFacts, 'target' | 'nodes' | 'namespaces' | 'pods' | 'volumes'>
+type MarkedFacts = Pick<
+  ClusterFacts,
+  'target' | 'nodes' | 'namespaces' | 'pods' | 'volumes' | 'existing'
+>
 
 /** Refuses if an object that would be touched is marked as production. */
 export function judgeProduction(
@@ -64,7 +67,7 @@ function marked(
   account: AccountFacts | undefined,
   eksName: string | undefined,
 ): Marked[] {
-  const { target, nodes, namespaces, pods, volumes } = facts
+  const { target, nodes, namespaces, pods, volumes, existing = [] } = facts
   const { context } = target
   const kubectl = `kubectl --context ${context}`
   const inScope = new Set(zones.flatMap((zone) => zone.nodes.map(({ name }) => name)))
@@ -72,6 +75,7 @@ function marked(
   const hitPods = pods.filter(({ spec }) => inScope.has(spec?.nodeName ?? ''))
   const hitNamespaces = new Set([
     target.namespace,
+    ...existing.map(({ database }) => database.pods.namespace),
     ...hitPods.flatMap(({ metadata }) => metadata?.namespace ?? []),
   ])
   const hitClaims = new Set(
@@ -113,6 +117,18 @@ function marked(
         tags: labels,
         unmark: (key: string) => `${kubectl} label namespace ${name} ${key}-`,
       })),
+    ...existing.flatMap(({ database, pods: members }): Marked[] => [
+      {
+        what: `The database ${database.name}`,
+        name: database.name.split('/').at(-1),
+        unmark: String,
+      },
+      ...members.map(({ metadata }) => ({
+        what: `The pod ${metadata?.name} of ${database.name}`,
+        tags: metadata?.labels,
+        unmark: (key: string) => `remove the label ${key} from its manifests.`,
+      })),
+    ]),
     ...ours.flatMap((node): Marked[] => {
       const { name, labels } = node.metadata ?? {}
       return [

@@ -1,7 +1,10 @@
 import { type Cluster, orAbsent, statusOf } from '../../kube/cluster.ts'
 import type { ManifestObject } from '../../kube/manifests.ts'
+import { resourceOf } from '../../kube/resource-of.ts'
+import type { ExistingDatabase } from '../../model/existing-database.ts'
+import { databaseRights, rightsWithoutDeploying } from '../existing/existing-rights.ts'
 import { CONSENT } from './consent.ts'
-import { neededRights, type NeededRight } from '../needed-rights.ts'
+import { neededRights, type NeededRight, PASSED_ON } from '../needed-rights.ts'
 
 /** Actions that the user of a context may not do with one kind of object. */
 export interface MissingRight extends NeededRight {
@@ -14,28 +17,47 @@ export interface MissingRight extends NeededRight {
  *
  * @param namespace that the run will use; undefined: it creates its own
  * @param manifests that the run deploys
+ * @param existing the running databases that it tests
  */
 export async function missingRights(
   cluster: Cluster,
   namespace: string | undefined,
   manifests: readonly ManifestObject[] = [],
+  existing: readonly ExistingDatabase[] = [],
 ): Promise<{ readonly missing: readonly MissingRight[]; readonly asked: number }> {
   const isThere = namespace !== undefined && (await isNamespaceThere(cluster, namespace))
-  const groups = manifests.map(({ object }) => object.apiVersion?.split('/')[0])
-  const rights = neededRights(!isThere).filter(
-    ({ group, isOptional }) => isOptional !== true || groups.includes(group),
-  )
+  const places = {
+    records: CONSENT.namespace,
+    namespace: isThere ? namespace : undefined,
+    cluster: undefined,
+  }
+  const deploys = existing.length === 0 || manifests.length > 0
+  const rights = [
+    ...(deploys ? neededRights(!isThere) : rightsWithoutDeploying(!isThere))
+      .filter((right) => !right.isOptional || isFor(right, manifests))
+      .map((right) => Object.assign({ namespace: places[right.scope] }, right)),
+    ...existing.flatMap((database) =>
+      databaseRights(database).map((right) =>
+        Object.assign({ namespace: database.pods.namespace }, right),
+      ),
+    ),
+  ]
   const missing: MissingRight[] = []
   for (const right of rights) {
-    const where = {
-      records: CONSENT.namespace,
-      namespace: isThere ? namespace : undefined,
-      cluster: undefined,
-    }[right.scope]
-    const verbs = await missingVerbs(cluster, right, where)
-    if (verbs.length > 0) missing.push({ ...right, verbs, namespace: where })
+    const verbs = await missingVerbs(cluster, right, right.namespace)
+    if (verbs.length > 0) missing.push({ ...right, verbs })
   }
   return { missing, asked: rights.reduce((sum, { verbs }) => sum + verbs.length, 0) }
+}
+
+function isFor(right: NeededRight, manifests: readonly ManifestObject[]): boolean {
+  // The dry run of a Role shows which of these it takes.
+  if (PASSED_ON.includes(right)) return false
+  return manifests.some(
+    ({ object: { apiVersion = '', kind = '' } }) =>
+      (apiVersion.split('/').at(-2) ?? '') === right.group &&
+      resourceOf(kind) === right.resource.split('/')[0],
+  )
 }
 
 /** The impossible action, and the rule that allows it. */

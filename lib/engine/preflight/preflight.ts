@@ -5,6 +5,7 @@ import { Cluster, explainApiError, orAbsent } from '../../kube/cluster.ts'
 import type { ManifestObject } from '../../kube/manifests.ts'
 import { whyNoRootPods } from '../../kube/root-pod.ts'
 import { PreflightError } from '../../model/errors.ts'
+import type { ExistingDatabase } from '../../model/existing-database.ts'
 import { DEFAULT_RULES, type SafetyRules } from '../../model/safety-rules.ts'
 import { FAULT_NAMES, type FaultName } from '../../model/scenario.ts'
 import type { AwsAccess, TargetDescription, Zone } from '../../model/target.ts'
@@ -17,6 +18,7 @@ import { type FaultLimits, faultLimits, type LimitFacts, limitsInWords } from '.
 import { forbiddenFaults } from './forbidden-faults.ts'
 import { judgeAccount, judgeAwsError } from './judge-account.ts'
 import { architectureNotes, judgeArchitecture } from './judge-architecture.ts'
+import { judgeDatabases, judgeReach, readExisting } from './judge-existing.ts'
 import { judgeFargate } from './judge-fargate.ts'
 import { judgeHarness } from './judge-harness.ts'
 import { judgeNamespace } from './judge-namespace.ts'
@@ -45,6 +47,8 @@ export interface PreflightOptions {
   readonly plannedMs: number
   /** Reads the manifests that the run deploys. */
   readonly manifests: () => Promise<readonly ManifestObject[]>
+  /** The running databases that it tests. */
+  readonly existing?: readonly ExistingDatabase[]
   /** Whether to try the faults' calls; default yes. The doctor tries each right by itself. */
   readonly triesCalls?: boolean
   /** Milliseconds since 1970; for tests. */
@@ -72,7 +76,7 @@ export async function inspectTarget(
   options: PreflightOptions,
 ): Promise<Inspection> {
   const { kubeconfig, context, namespace } = description
-  const { rules = DEFAULT_RULES, plannedMs } = options
+  const { rules = DEFAULT_RULES, plannedMs, existing = [] } = options
   const refused = (refusals: readonly Refusal[]): Inspection => ({
     description,
     refusals,
@@ -91,10 +95,13 @@ export async function inspectTarget(
   if (meant.length > 0) return refused(meant)
   const manifests = await options.manifests()
   const place = namespace.startsWith('<') ? undefined : namespace
-  const rights = await judgeRights(cluster, place, manifests)
+  const rights = await judgeRights(cluster, place, manifests, existing)
   if (rights.length > 0)
     return refused([...(await judgeBareConsent(cluster, context, clusterUid)), ...rights])
-  const facts = await readCluster(cluster, description, clusterUid, manifests)
+  const facts = {
+    ...(await readCluster(cluster, description, clusterUid, manifests)),
+    existing: await readExisting(cluster, existing),
+  }
   const consent = readConsent(facts.consent, clusterUid, context)
   const aws = description.aws && new Aws(description.aws)
   try {
@@ -150,7 +157,9 @@ export async function inspectTarget(
       maxBlastRadius: rules.maxBlastRadius,
       autoscalers: reachesNodes(faults) ? autoscalersOf(facts, known) : [],
     })
-    const allowed = isRefusal(consent) ? [consent] : judgeConsented(named, consent)
+    const allowed = isRefusal(consent)
+      ? [consent]
+      : [...judgeDatabases(existing, consent), ...judgeConsented(named, consent)]
     // If this answer is wrong, the later ones mean nothing.
     const isStrangeScope = allowed.some(({ check }) => check === 'node groups')
     const unchecked: string[] = []
@@ -160,10 +169,11 @@ export async function inspectTarget(
       ...unread,
       ...judgeProduction(named, facts, zones, known),
       ...(isStrangeScope ? [] : judgeScope(named, facts, zones, scope, known?.instances)),
+      ...(isStrangeScope ? [] : judgeReach(facts.existing, zones)),
       ...judgeHarness(named, facts, zones),
       ...(isRefusal(consent) ? [] : judgeNeighbours(named, facts, zones, consent)),
       ...judgeArchitecture(manifests, nodes),
-      ...judgeStorage(named, facts),
+      ...(existing.length > 0 && manifests.length === 0 ? [] : judgeStorage(named, facts)),
       ...judgeFargate(facts, known),
       ...judgeNamespace(facts),
       ...judgePulls(facts),
@@ -221,8 +231,9 @@ async function judgeRights(
   cluster: Cluster,
   namespace: string | undefined,
   manifests: readonly ManifestObject[],
+  existing: readonly ExistingDatabase[],
 ): Promise<Refusal[]> {
-  const { missing } = await missingRights(cluster, namespace, manifests)
+  const { missing } = await missingRights(cluster, namespace, manifests, existing)
   const [first, ...others] = missing
   if (!first) return []
   const { context } = cluster
@@ -233,7 +244,9 @@ async function judgeRights(
     {
       check: 'rights',
       text: `The user of context ${context} ${text}${all}.`,
-      todo: `kubectl --context ADMIN_CONTEXT apply -f ${ownFile('manifests/access/rbac-one-namespace.yaml')}, run by an administrator, grants them in one namespace. Then add --namespace zonefall-runs; npx zonefall doctor names every rule.`,
+      todo: existing[0]
+        ? `npx zonefall init --context ${context} --existing ${existing[0].name} writes the rights, for an administrator to apply.`
+        : `kubectl --context ADMIN_CONTEXT apply -f ${ownFile('manifests/access/rbac-one-namespace.yaml')}, run by an administrator, grants them in one namespace. Then add --namespace zonefall-runs; npx zonefall doctor names every rule.`,
     },
   ]
 }

@@ -7,14 +7,20 @@ import type { ScenarioContext } from '../context.ts'
 import type { PodHandle } from '../pods/pod-handle.ts'
 
 /** Deletes a pod without waiting for its kubelet, which could not report that the pod has ended. */
-export async function deleteByForce({ name, placement, context }: PodHandle): Promise<void> {
-  const { cluster, target } = context.run
+export async function deleteByForce({
+  name,
+  placement,
+  context,
+  deployment,
+}: PodHandle): Promise<void> {
   const { uid } = placement
-  await cluster.core.deleteNamespacedPod({
-    namespace: target.namespace,
-    name,
-    body: { gracePeriodSeconds: 0, preconditions: { uid } },
-  })
+  await context.change(deployment, `delete pod ${name} by force`, ({ core }) =>
+    core.deleteNamespacedPod({
+      namespace: deployment.workload.namespace,
+      name,
+      body: { gracePeriodSeconds: 0, preconditions: { uid } },
+    }),
+  )
 }
 
 /** Pauses the database in the pod that the fault is meant for, and then injects the fault. */

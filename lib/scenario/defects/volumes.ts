@@ -12,7 +12,7 @@ import { InconclusiveError } from '../../model/errors.ts'
 import { randomLetters } from '../../std/ids.ts'
 import { until } from '../../std/poll.ts'
 import type { ScenarioContext } from '../context.ts'
-import type { Deployment } from '../deployment/deployment.ts'
+import type { OwnDeployment } from '../deployment/ownership.ts'
 import type { PodHandle } from '../pods/pod-handle.ts'
 import { scaleDeployment } from '../deployment/scale.ts'
 
@@ -75,7 +75,9 @@ export async function emptyVolume(
       if (status?.phase === 'Failed') throw new InconclusiveError(`Pod ${name} failed.`)
       return status?.phase === 'Succeeded' || (status?.phase ?? '?')
     })
-    await orAbsent(core.deleteNamespacedPod({ namespace, name, gracePeriodSeconds: 0 }))
+    await context.change(deployment, `delete pod ${name}`, (api) =>
+      orAbsent(api.core.deleteNamespacedPod({ namespace, name, gracePeriodSeconds: 0 })),
+    )
     await until(
       { what: `pod ${name} to be gone`, budget: 'podGone' },
       async () => !(await orAbsent(core.readNamespacedPod({ namespace, name }))) || 'still there',
@@ -86,7 +88,7 @@ export async function emptyVolume(
 /** Exchanges the volumes of two pods' claims. The pods are stopped for it and come back. */
 export async function swapClaims(
   context: ScenarioContext,
-  deployment: Deployment,
+  deployment: OwnDeployment,
   a: number,
   b: number,
 ): Promise<void> {
@@ -123,16 +125,21 @@ async function releaseVolume(
   const name = claim.metadata?.name ?? ''
   const volume = claim.spec?.volumeName ?? ''
   await setPolicy(context, volume, 'Retain')
-  await core.deleteNamespacedPersistentVolumeClaim({ namespace, name })
+  const deployment = await context.ownDeployment()
+  await context.change(deployment, `delete claim ${name}`, (api) =>
+    api.core.deleteNamespacedPersistentVolumeClaim({ namespace, name }),
+  )
   await until(
     { what: `claim ${name} to be gone`, budget: 'objectGone' },
     async () =>
       !(await orAbsent(core.readNamespacedPersistentVolumeClaim({ namespace, name }))) ||
       'still there',
   )
-  await core.patchPersistentVolume(
-    { name: volume, body: { spec: { claimRef: null } } },
-    MERGE_PATCH,
+  await context.change(deployment, `release volume ${volume}`, (api) =>
+    api.core.patchPersistentVolume(
+      { name: volume, body: { spec: { claimRef: null } } },
+      MERGE_PATCH,
+    ),
   )
 }
 
@@ -175,7 +182,9 @@ async function setPolicy(
   persistentVolumeReclaimPolicy: 'Retain' | 'Delete',
 ): Promise<void> {
   const body: Pick<V1PersistentVolume, 'spec'> = { spec: { persistentVolumeReclaimPolicy } }
-  await context.run.cluster.core.patchPersistentVolume({ name, body }, MERGE_PATCH)
+  await context.change(await context.ownDeployment(), `set the policy of ${name}`, ({ core }) =>
+    core.patchPersistentVolume({ name, body }, MERGE_PATCH),
+  )
 }
 
 /** A folder outside of the claim, for data that should be on the claim. */

@@ -2,7 +2,7 @@ import { orAbsent } from '../../kube/cluster.ts'
 import { setNames } from '../../kube/workload.ts'
 import { until } from '../../std/poll.ts'
 import type { ScenarioContext } from '../context.ts'
-import type { Deployment } from './deployment.ts'
+import type { OwnDeployment } from './ownership.ts'
 import type { VolumeSet } from '../volumes/volume-set.ts'
 
 /**
@@ -14,14 +14,18 @@ import type { VolumeSet } from '../volumes/volume-set.ts'
 /** Deletes all StatefulSets and waits until their pods are gone. The pods drain first. */
 export async function deleteStatefulSets(
   context: ScenarioContext,
-  deployment: Deployment,
+  deployment: OwnDeployment,
 ): Promise<void> {
   const { namespace, sets } = deployment.workload
   const { apps } = context.run.cluster
   for (const { statefulSet: name } of sets) {
-    await context.change(`delete StatefulSet ${name}`, () =>
+    await context.change(deployment, `delete StatefulSet ${name}`, (cluster) =>
       orAbsent(
-        apps.deleteNamespacedStatefulSet({ namespace, name, propagationPolicy: 'Background' }),
+        cluster.apps.deleteNamespacedStatefulSet({
+          namespace,
+          name,
+          propagationPolicy: 'Background',
+        }),
       ),
     )
   }
@@ -44,9 +48,10 @@ export async function deletePersistentVolumes(
   context: ScenarioContext,
   volumes: VolumeSet,
 ): Promise<void> {
+  const deployment = await context.ownDeployment()
   for (const name of volumes.persistentVolumes) {
-    await context.change(`delete persistent volume ${name}`, () =>
-      orAbsent(context.run.cluster.core.deletePersistentVolume({ name })),
+    await context.change(deployment, `delete persistent volume ${name}`, (cluster) =>
+      orAbsent(cluster.core.deletePersistentVolume({ name })),
     )
   }
 }
@@ -54,9 +59,10 @@ export async function deletePersistentVolumes(
 /** Asks for the deletion of claims. */
 export async function deleteClaims(context: ScenarioContext, volumes: VolumeSet): Promise<void> {
   const { namespace } = volumes
+  const deployment = await context.ownDeployment()
   for (const name of context.seams.claimsToDelete(volumes.claims)) {
-    await context.change(`delete claim ${name}`, () =>
-      orAbsent(context.run.cluster.core.deleteNamespacedPersistentVolumeClaim({ namespace, name })),
+    await context.change(deployment, `delete claim ${name}`, (cluster) =>
+      orAbsent(cluster.core.deleteNamespacedPersistentVolumeClaim({ namespace, name })),
     )
   }
 }

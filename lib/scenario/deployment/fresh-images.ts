@@ -14,7 +14,8 @@ const WRITTEN_BACK_MS = 40_000
  * wait right before the cut would also let the database sync its data.
  */
 export async function awaitImagesOnDisk(
-  { cluster, target: { namespace }, timeline }: Run,
+  { cluster, timeline }: Run,
+  namespace: string,
   faults: readonly FaultName[],
 ): Promise<void> {
   if (!faults.some((fault) => POWER_CUTS.has(fault))) return

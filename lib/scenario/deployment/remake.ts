@@ -4,7 +4,7 @@ import { orAbsent } from '../../kube/cluster.ts'
 import { until } from '../../std/poll.ts'
 import type { ScenarioContext } from '../context.ts'
 import type { Adoption } from './adoption.ts'
-import type { Deployment } from './deployment.ts'
+import type { OwnDeployment } from './ownership.ts'
 import { readSetup } from './read-setup.ts'
 
 /** The kinds of objects that are made anew. Pods and volumes keep running without them. */
@@ -19,7 +19,7 @@ const KINDS = ['StorageClass', 'StatefulSet']
  */
 export async function remake(
   context: ScenarioContext,
-  deployment: Deployment,
+  deployment: OwnDeployment,
   change: Adoption['change'],
   meanwhile: () => Promise<void> = () => Promise.resolve(),
 ): Promise<void> {
@@ -36,8 +36,13 @@ export async function remake(
   }))
   await run.timeline.span('step', { text: 'make the StatefulSet anew' }, async () => {
     for (const header of headers) {
-      await context.change(`delete ${header.kind} ${header.metadata.name}, not its pods`, () =>
-        orAbsent(objects.delete(header, undefined, undefined, undefined, undefined, 'Orphan')),
+      await context.change(
+        deployment,
+        `delete ${header.kind} ${header.metadata.name}, not its pods`,
+        (cluster) =>
+          orAbsent(
+            cluster.objects.delete(header, undefined, undefined, undefined, undefined, 'Orphan'),
+          ),
       )
     }
     await until({ what: 'the StatefulSet to be gone', budget: 'objectGone' }, async () => {

@@ -2,6 +2,7 @@ import { setReplicas } from '../../kube/set-replicas.ts'
 import { podsOf, setNames, type Workload, type WorkloadSet } from '../../kube/workload.ts'
 import type { ScenarioContext } from '../context.ts'
 import type { Deployment } from './deployment.ts'
+import type { OwnDeployment } from './ownership.ts'
 
 /** A number of replicas for one StatefulSet of a database. */
 export interface SetSize {
@@ -57,7 +58,7 @@ export async function scaleTo(
  */
 export async function scaleDeployment(
   context: ScenarioContext,
-  deployment: Deployment,
+  deployment: OwnDeployment,
   count: number,
 ): Promise<void> {
   const { workload } = deployment

@@ -1,4 +1,5 @@
-import type { V1Node } from '@kubernetes/client-node'
+import type { V1Node, V1Pod } from '@kubernetes/client-node'
+import { existingPods } from '../../engine/existing/existing-pods.ts'
 import type { Run } from '../../engine/run.ts'
 import { InconclusiveError } from '../../model/errors.ts'
 import { inScope } from '../../kube/in-scope.ts'
@@ -46,29 +47,42 @@ export async function findProblems(
 ): Promise<readonly string[] | undefined> {
   const { run } = context
   return (
-    (await podProblems(deployment)) ??
-    (await companionProblems(run, deployment)) ??
+    (await readinessProblems(run, deployment)) ??
     nodeProblems((await run.cluster.core.listNode()).items, run) ??
     (await deployment.database.problems(context, deployment))
   )
 }
 
+/** The pods of the database, and of its companions, that are missing or not Ready. */
+export async function readinessProblems(
+  run: Run,
+  deployment: Deployment,
+): Promise<string[] | undefined> {
+  return (await podProblems(deployment)) ?? companionProblems(run, deployment)
+}
+
 async function companionProblems(
   { cluster }: Run,
-  { owned }: Deployment,
+  { owned, found }: Deployment,
 ): Promise<string[] | undefined> {
   const unready = await findUnready(cluster, owned?.companions.filter(isLasting) ?? [])
-  return orNone(unready.map(({ problem }) => problem))
+  return orNone([
+    ...unready.map(({ problem }) => problem),
+    ...notReady(found ? await existingPods(cluster, found) : []),
+  ])
+}
+
+function notReady(pods: readonly V1Pod[]): string[] {
+  return pods
+    .filter((pod) => !isPodReady(pod))
+    .map(({ metadata }) => `Pod ${metadata?.name ?? '?'} is not ready.`)
 }
 
 async function podProblems(deployment: Deployment): Promise<string[] | undefined> {
   const pods = await deployment.pods()
-  const waiting = pods
-    .filter((pod) => !isPodReady(pod))
-    .map(({ metadata }) => `Pod ${metadata?.name ?? '?'} is not ready.`)
   const missing = deployment.replicas - pods.length
   return orNone([
-    ...waiting,
+    ...notReady(pods),
     ...(missing === 0 ? [] : [`${pods.length} pods instead of ${deployment.replicas}.`]),
   ])
 }

@@ -3,6 +3,7 @@ import type { Fault, FaultEffect, FaultPlan } from '../../faults/fault.ts'
 import { orAbsent } from '../../kube/cluster.ts'
 import { InconclusiveError } from '../../model/errors.ts'
 import type { ScenarioContext } from '../context.ts'
+import { clearExisting } from './clear-existing.ts'
 import { refuseUndeclared } from './declared-faults.ts'
 import { refuseBound } from '../pods/pod-pending.ts'
 
@@ -23,6 +24,8 @@ export async function causeFault<Params, Plan extends FaultPlan, Effect extends 
   const faultContext = seams.faultContext(context.faultContext)
   return run.timeline.span('fault', { subject, text: fault.name }, async () => {
     const active = await cause(fault, faultContext, await params(), async (plan, inject) => {
+      await clearExisting(context)
+      context.hasCausedFault = true
       await closeSessions(context, plan)
       const effect = await seams.fault(context, plan, inject)
       // A deletion is over once it has happened. Nothing stays closed because of it.
@@ -69,11 +72,11 @@ async function seeStillWaiting(
  * away without a word.
  */
 async function closeSessions(context: ScenarioContext, { touches }: FaultPlan): Promise<void> {
-  const { cluster, target } = context.run
+  const { cluster } = context.run
   for (const touched of touches.filter((item) => item.startsWith('pod/'))) {
     const name = touched.slice('pod/'.length)
     const pod = await orAbsent(
-      cluster.core.readNamespacedPod({ namespace: target.namespace, name }),
+      cluster.core.readNamespacedPod({ namespace: context.databaseNamespace, name }),
     )
     if (pod?.metadata?.uid !== undefined) await context.closeConnections(pod.metadata.uid)
   }

@@ -1,3 +1,4 @@
+import { readExisting } from '../../engine/preflight/judge-existing.ts'
 import { judgeNeighbours } from '../../engine/preflight/judge-neighbours.ts'
 import { liveZones } from '../../engine/preflight/live-zones.ts'
 import type { Run } from '../../engine/run.ts'
@@ -10,7 +11,7 @@ import type { PodHandle } from '../pods/pod-handle.ts'
 
 /** The part of a scenario's context that knows the nodes. */
 interface NodesContext {
-  readonly run: Pick<Run, 'cluster' | 'target'>
+  readonly run: Pick<Run, 'cluster' | 'target'> & Partial<Pick<Run, 'options'>>
   readonly faultContext: Pick<FaultContext, 'aws'>
 }
 
@@ -76,7 +77,8 @@ async function refuseChanged({ run }: NodesContext, fault: FaultName, zone: Zone
   const { namespaces } = run.target.scope ?? {}
   if (namespaces === undefined) return
   const { items: pods } = await run.cluster.core.listPodForAllNamespaces()
-  const facts = { pods, target: run.target }
+  const existing = await readExisting(run.cluster, Object.values(run.options?.existing ?? {}))
+  const facts = { pods, target: run.target, existing }
   const [refusal] = judgeNeighbours({ faults: [fault] }, facts, [zone], { namespaces })
   if (refusal) throw new PreflightError(refusal.text, { hint: refusal.todo })
 }

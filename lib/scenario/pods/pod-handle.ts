@@ -4,14 +4,14 @@ import { identityOf, type Identity } from '../../probes/identity.ts'
 import type { Placement } from '../../probes/placement.ts'
 import type { PodRecorder } from '../../probes/scheduling.ts'
 import type { ScenarioContext } from '../context.ts'
-import type { Deployment } from '../deployment/deployment.ts'
+import type { OwnDeployment } from '../deployment/ownership.ts'
 import { causeFault } from '../faults/cause-fault.ts'
 import { PodExpectations } from './pod-expectations.ts'
 
 /** A pod of the database as it was when the scenario asked for it. */
 export class PodHandle {
   readonly context: ScenarioContext
-  readonly deployment: Deployment
+  readonly deployment: OwnDeployment
   readonly placement: Placement
   readonly identity: Identity
   /** The record of all events of pods with this name since the deletion. */
@@ -23,7 +23,7 @@ export class PodHandle {
 
   constructor(
     context: ScenarioContext,
-    deployment: Deployment,
+    deployment: OwnDeployment,
     placement: Placement,
     hostId: string | undefined,
   ) {

@@ -17,13 +17,17 @@ export async function discardVolume(
   const subject = `volume/${volumes.volumeIds.join(', ')}`
   await context.run.timeline.span('step', { subject, text: 'lose the volume' }, async () => {
     for (const claim of volumes.claims) {
-      await context.change(`delete claim ${claim} and its volume`, () =>
-        orAbsent(core.deleteNamespacedPersistentVolumeClaim({ namespace, name: claim })),
+      await context.change(deployment, `delete claim ${claim} and its volume`, (cluster) =>
+        orAbsent(cluster.core.deleteNamespacedPersistentVolumeClaim({ namespace, name: claim })),
       )
     }
-    await context.change(`delete pod ${name} (${uid})`, () =>
+    await context.change(deployment, `delete pod ${name} (${uid})`, (cluster) =>
       orAbsent(
-        core.deleteNamespacedPod({ namespace, name, body: { ...grace, preconditions: { uid } } }),
+        cluster.core.deleteNamespacedPod({
+          namespace,
+          name,
+          body: { ...grace, preconditions: { uid } },
+        }),
       ),
     )
     await until({ what: `${subject} to be gone for good`, budget: 'claimsGone' }, async () => {

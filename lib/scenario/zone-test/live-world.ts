@@ -1,11 +1,8 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import type { ActiveFault } from '../../faults/active-fault.ts'
 import { STORY } from '../../model/timeline.ts'
-import { until, WaitTimeoutError } from '../../std/poll.ts'
 import type { Clients } from '../clients/clients.ts'
-import { DATABASE_UP } from '../clients/phases.ts'
-import type { ScenarioContext } from '../context.ts'
-import { findProblems } from '../deployment/steady-state.ts'
+import { awaitRecovery } from '../deployment/recovery.ts'
+import { findEscaped } from '../faults/clear-existing.ts'
 import { liveZone } from '../faults/fault-zones.ts'
 import { FaultsFixture } from '../faults/faults.ts'
 import type { TrialPlan, TrialWorld } from './run-trial.ts'
@@ -20,10 +17,10 @@ export async function liveWorld(
   { zone, fault }: TrialPlan,
 ): Promise<TrialWorld> {
   const { context } = clients
-  const { cluster, target, timeline, options } = context.run
+  const { cluster, timeline, options } = context.run
   const faults = new FaultsFixture(context)
   const nodes = (await liveZone(context, zone)).nodes.map(({ name }) => name)
-  const services = await servedServices(cluster, target.namespace)
+  const services = await servedServices(cluster, context.databaseNamespace)
   const story = (text: string): void => timeline.emit({ kind: STORY, text })
   return {
     nowNs: () => clients.nowNs(),
@@ -40,10 +37,15 @@ export async function liveWorld(
       return {
         heal: async (hasFailed) => {
           story(`${hasFailed ? '' : 'Clients are served steadily. '}Restoring ${what}.`)
+          const escaped = hasFailed ? undefined : await findEscaped(context, zone, nodes)
           await active.heal({ waits: false })
-          if (hasFailed && !options.keepGoing) return undefined
+          if (escaped) throw escaped
+          const deployment = await context.deployment()
+          if (hasFailed && !options.keepGoing && deployment.owned) return undefined
           const text = 'wait until the database is whole again'
-          return timeline.span('step', { text }, () => rejoin(context, active))
+          return timeline.span('step', { text }, () =>
+            awaitRecovery(context, deployment, () => active.recovered()),
+          )
         },
       }
     },
@@ -56,27 +58,9 @@ export async function liveWorld(
         })
         .catch(() => []),
     lostServices: async () => {
-      const left = await servedServices(cluster, target.namespace, nodes)
+      const left = await servedServices(cluster, context.databaseNamespace, nodes)
       return services.filter((name) => !left.includes(name))
     },
     stop: () => clients.stop(),
   }
-}
-
-async function rejoin(context: ScenarioContext, fault: ActiveFault): Promise<string | undefined> {
-  const deployment = await context.deployment()
-  try {
-    await fault.recovered()
-    await until(
-      { what: 'the database to be whole again', budget: 'ringUp', intervalMs: 1000 },
-      async () => (await findProblems(context, deployment))?.join(' ') ?? true,
-    )
-  } catch (error) {
-    if (!(error instanceof WaitTimeoutError)) throw error
-    return String(error.lastSeen)
-  }
-  context.state.isStale = false
-  const subject = deployment.database.facts.name
-  context.run.timeline.emit({ kind: DATABASE_UP, subject, text: 'The database is whole again.' })
-  return undefined
 }

@@ -41,7 +41,8 @@ export const CASSANDRA_DEFECTS: readonly Defect[] = [
     name: 'claims-swapped',
     defect: 'The claims of cassandra-1 and cassandra-2 lead to one another’s volumes.',
     seams: {
-      afterMassDeletion: (context, deployment) => swapClaims(context, deployment, 1, 2),
+      afterMassDeletion: async (context) =>
+        swapClaims(context, await context.ownDeployment(), 1, 2),
     },
     red: {
       id: 'cassandra/failover/all-pods',

@@ -1,0 +1,69 @@
+import { stopRun, whyStopped } from '../../engine/run-stop.ts'
+import { InconclusiveError, UnmetNeedError } from '../../model/errors.ts'
+import { STORY } from '../../model/timeline.ts'
+import { until, WaitTimeoutError } from '../../std/poll.ts'
+import { DATABASE_UP } from '../clients/phases.ts'
+import type { ScenarioContext } from '../context.ts'
+import type { Deployment } from './deployment.ts'
+import { existingOf } from './read-setup.ts'
+import { findProblems } from './steady-state.ts'
+
+/**
+ * Waits until the database is whole after a heal. If an existing one isn't, the run stops.
+ *
+ * @param nodesBack waits for what the fault took away
+ * @returns why it isn't whole
+ */
+export async function awaitRecovery(
+  context: ScenarioContext,
+  deployment: Deployment,
+  nodesBack: () => Promise<unknown> = () => Promise.resolve(),
+): Promise<string | undefined> {
+  const { run, state } = context
+  const name = existingOf(run, state.file)?.name
+  const story = (text: string): void => run.timeline.emit({ kind: STORY, text })
+  if (name !== undefined) story(`Waiting until ${name} is healthy again.`)
+  try {
+    await nodesBack()
+    await until(
+      { what: 'the database to be whole again', budget: 'ringUp', intervalMs: 1000 },
+      async () => (await findProblems(context, deployment))?.join(' ') ?? true,
+    )
+  } catch (error) {
+    if (!(error instanceof WaitTimeoutError)) throw error
+    const problem = String(error.lastSeen)
+    if (name !== undefined) stop(context, `${name} did not recover. Look after it now: ${problem}`)
+    return problem
+  }
+  state.isStale = false
+  if (name !== undefined) story(`${name} is healthy again.`)
+  const subject = deployment.database.facts.name
+  run.timeline.emit({ kind: DATABASE_UP, subject, text: 'The database is whole again.' })
+  return undefined
+}
+
+/**
+ * For the end of a scenario, however it ended: an existing database must have been seen whole.
+ *
+ * @throws InconclusiveError if it hasn't recovered
+ */
+export async function requireRecovered(context: ScenarioContext): Promise<void> {
+  const { deployment, isStale } = context.state
+  if (!deployment || deployment.owned || !isStale) return
+  if (whyStopped(context.run) === undefined) await awaitRecovery(context, deployment)
+  const why = whyStopped(context.run)
+  if (why !== undefined) throw new InconclusiveError(why)
+}
+
+/** Stops the run if a scenario on an existing database went wrong even before its first fault. */
+export function stopIfUnfit(context: ScenarioContext, error: unknown): void {
+  const name = existingOf(context.run, context.state.file)?.name
+  if (name === undefined || context.hasCausedFault || error instanceof UnmetNeedError) return
+  stop(context, `the checks of ${name} before a fault did not pass.`)
+}
+
+function stop({ run }: ScenarioContext, because: string): void {
+  const text = `The run stops, because ${because}`
+  stopRun(run, text)
+  run.timeline.emit({ kind: STORY, text })
+}

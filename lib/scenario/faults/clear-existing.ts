@@ -1,0 +1,62 @@
+import { existingPods } from '../../engine/existing/existing-pods.ts'
+import { judgeReach, readExisting } from '../../engine/preflight/judge-existing.ts'
+import { liveZones } from '../../engine/preflight/live-zones.ts'
+import { zoneOfNode } from '../../kube/volume-affinity.ts'
+import { InconclusiveError } from '../../model/errors.ts'
+import type { ScenarioContext } from '../context.ts'
+import { readinessProblems } from '../deployment/steady-state.ts'
+
+/**
+ * The last look at an existing database before a scenario's first fault. Its owner may have changed
+ * it since the steady state was proven.
+ *
+ * @throws InconclusiveError if a pod isn't Ready, or is out of the fault's reach
+ */
+export async function clearExisting(context: ScenarioContext): Promise<void> {
+  const { run, state } = context
+  const { deployment } = state
+  if (!deployment?.found) return
+  if (!context.hasCausedFault) {
+    const problems = await readinessProblems(run, deployment)
+    if (problems) {
+      throw new InconclusiveError(`${deployment.found.name} is not healthy. ${problems.join(' ')}`)
+    }
+    const [refusal] = judgeReach(
+      await readExisting(run.cluster, [deployment.found]),
+      await liveZones(run.cluster, run.target, context.faultContext.aws),
+    )
+    if (refusal) throw new InconclusiveError(refusal.text, { hint: refusal.todo })
+  }
+  state.isStale ||= !deployment.owned
+}
+
+/**
+ * Nothing keeps the pods of such a database on the nodes in scope. If one moves to another node of the
+ * lost zone, the trial proves nothing.
+ *
+ * @param lost the nodes that the fault has hit
+ */
+export async function findEscaped(
+  { run: { cluster }, state }: ScenarioContext,
+  zone: string,
+  lost: readonly string[],
+): Promise<InconclusiveError | undefined> {
+  const found = state.deployment?.found
+  if (!found) return undefined
+  const { items } = await cluster.core.listNode()
+  const spared = new Set(
+    items
+      .filter((node) => zoneOfNode(node) === zone && !lost.includes(node.metadata?.name ?? ''))
+      .map(({ metadata }) => metadata?.name),
+  )
+  const pod = (await existingPods(cluster, found)).find(
+    ({ spec, status }) => spared.has(spec?.nodeName) && status?.phase === 'Running',
+  )
+  return (
+    pod &&
+    new InconclusiveError(
+      `Pod ${pod.metadata?.name} moved to ${pod.spec?.nodeName} in ${zone}, which the fault did not reach.`,
+      { hint: 'Put all node groups in scope that can take pods of the database.' },
+    )
+  )
+}

@@ -1,0 +1,60 @@
+import { agentConfigMap } from '../../agent/remote/agent-pod.ts'
+import { fileStem } from '../../engine/collect.ts'
+import { deletionOf } from '../../kube/changes.ts'
+import { dataNameOf } from '../../model/data-name.ts'
+import { randomLetters } from '../../std/ids.ts'
+import type { ScenarioContext } from '../context.ts'
+
+/** All that a pod needs to run a driver's `tearDown`. */
+export interface TestDataDriver {
+  readonly bundle: Buffer
+  /** For the agent, as JSON. It has no secrets, and must still lead to the primary after a failover. */
+  readonly connect: object
+}
+
+/**
+ * Puts the test data into the journal, and its driver into the cluster. Call it before `setUp`. The
+ * run's own database needs neither, because it is deleted.
+ */
+export async function recordTestData(
+  context: ScenarioContext,
+  { bundle, connect }: TestDataDriver,
+): Promise<void> {
+  const { owned, found, podSet: pods, access } = await context.deployment()
+  const { id, cluster, journal } = context.run
+  const ofFile = { scenario: fileStem(context.state.file), scope: 'file' } as const
+  if (owned) return
+  const isRecorded = journal
+    .pending()
+    .some(({ scenario, undo }) => scenario === ofFile.scenario && undo.kind === 'drop-test-data')
+  if (isRecorded) return
+  const { namespace } = pods
+  const name = `zonefall-agent-drop-${randomLetters(5)}`
+  const body = agentConfigMap(name, context.faultContext.labels, bundle)
+  body.immutable = true
+  const { value: made } = await journal.change(
+    {
+      ...ofFile,
+      action: `create ConfigMap ${name}`,
+      undo: deletionOf('ConfigMap', namespace, name),
+    },
+    () => cluster.core.createNamespacedConfigMap({ namespace, body }),
+  )
+  const database = found?.name ?? `${namespace}/${pods.selector}`
+  await journal.change(
+    {
+      ...ofFile,
+      action: `write the test data ${dataNameOf(id)} to ${database}`,
+      undo: {
+        kind: 'drop-test-data',
+        database,
+        pods,
+        configMap: name,
+        configMapUid: made.metadata?.uid ?? '',
+        access,
+        connect: JSON.stringify(connect),
+      },
+    },
+    () => Promise.resolve(),
+  )
+}
