@@ -12,7 +12,7 @@ import type { SuperviseOptions } from '../engine/supervisor.ts'
 import { fitToZones } from '../engine/zone-turns.ts'
 import { PreflightError } from '../model/errors.ts'
 import type { ScenarioInfo } from '../model/scenario.ts'
-import { readManifests } from '../project/manifests.ts'
+import { manifestChanges, readManifests } from '../project/manifests.ts'
 import { currentProject, databaseNames } from '../project/project.ts'
 import { randomLetters } from '../std/ids.ts'
 import { checkManifests, checkRequired } from './check-options.ts'
@@ -142,6 +142,7 @@ async function optionsOf(
     manifests,
     databases: databaseNames(currentProject()),
     givenImages: await givenImages(manifests),
+    manifestChanges: await manifestChanges(manifests),
     access: accessOf(settings),
     require: request.require ?? [],
     ...(Object.keys(manifests).length === 0 ? {} : { manifestsDigest: await digestOf(manifests) }),

@@ -131,8 +131,8 @@ test.for<[string, string, string, RegExp]>([
   [
     'lack replicas',
     '30-statefulset.yaml',
-    'replicas: 3→',
-    /has one replica, as without spec\.repl/,
+    'replicas: 3→replicas: 2',
+    /has 2 replicas, but each row/,
   ],
 ])('manifests that %s are refused before the target is asked', ([, file, change, message]) => {
   const dir = mkdtempSync(join(out, 'manifests-'))

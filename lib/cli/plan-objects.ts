@@ -17,6 +17,7 @@ import { isOrdered } from '../probes/survey/parts.ts'
 import { accessTo } from '../databases/login/shown-access.ts'
 import { databaseOf } from '../databases/registry/facts.ts'
 import { withOperatorsWork, workloadOf } from '../databases/recognition/recognize.ts'
+import { tellOnce } from './notices.ts'
 import { volumesOf } from './plan-volumes.ts'
 
 /** An object that a run would make, and delete at its end. */
@@ -60,8 +61,9 @@ export async function planSystem(
   },
 ): Promise<PlannedSystem> {
   const { path = shippedManifests(system), cluster } = options
-  const placed = placeManifests(await readManifests(path), target, FUTURE_RUN_ID)
-  const { objects } = await withLabClass(placed, target, cluster)
+  const adapted = await withLabClass(await readManifests(path), target, cluster)
+  for (const change of adapted.changes) tellOnce(change)
+  const objects = placeManifests(adapted.objects, target, FUTURE_RUN_ID)
   const database = databaseOf(system) ?? { port: 0, title: system }
   const workload = workloadOf(objects, database, target.namespace)
   const login = { setup: system, given: options.access }

@@ -7,6 +7,7 @@ import type { Shard } from '../engine/parts/shard.ts'
 import { FUTURE_RUN_ID, type PlannedCall } from '../engine/planned-calls.ts'
 import { withClaim } from '../model/aliases.ts'
 import type { Tier } from '../model/scenario.ts'
+import { evidentAnswers, printAnswers } from './answer-at-once.ts'
 import type { ZoneTestFlags } from './choose-scenarios.ts'
 import type { TargetOptions } from './choose-target.ts'
 import { checkManifests, nameManifests } from './check-options.ts'
@@ -52,6 +53,8 @@ export function planCommand(): Command {
       const prices = await loadPrices(flags.prices)
       // At once, because it takes seconds to collect the scenarios.
       const manifests = await nameManifests(flags.manifests ?? {}, filters)
+      const evident = await evidentAnswers(manifests, filters, flags)
+      if (evident.length > 0) return printAnswers(evident, flags)
       await checkManifests(manifests)
       const plan = await makePlan(await collectScenarios(), {
         filters,

@@ -11,6 +11,7 @@ import { type ScenarioInfo, TIERS } from '../model/scenario.ts'
 import { createReporter } from '../report/terminal.ts'
 import { toReportJson } from '../report/json.ts'
 import { redactData } from '../std/redact.ts'
+import { evidentAnswers, reportAnswers } from './answer-at-once.ts'
 import { checkManifests, checkSabotage, nameManifests } from './check-options.ts'
 import { chooseRun, type RunRequest } from './choose-run.ts'
 import { chooseTarget, TARGETS, TIMERS } from './choose-target.ts'
@@ -155,6 +156,8 @@ async function run(filters: readonly string[], flags: RunFlags): Promise<void> {
   const sabotage = checkSabotage(flags.target)
   // At once, because it takes seconds to collect the scenarios.
   const given = await nameManifests(flags.manifests ?? {}, filters)
+  const evident = await evidentAnswers(given, filters, flags)
+  if (evident.length > 0) return reportAnswers(evident, flags)
   await checkManifests(given)
   const known = await collectScenarios()
   const { reach, ...chosen } = await chooseRun(known, {

@@ -1,5 +1,6 @@
 import type { ManifestObject } from '../kube/manifests.ts'
-import { isRecord } from '../kube/without-nulls.ts'
+import { isCloudNativePgCluster } from '../kube/transforms.ts'
+import { isOfCloudNativePg, isRecord, textsIn } from '../kube/without-nulls.ts'
 import type { DatabaseAccess } from '../model/database-access.ts'
 
 /** An object that must exist before a database is deployed. */
@@ -73,9 +74,13 @@ export function neededObjects(
     need('Secret', secret, [username === undefined ? usernameKey : undefined, passwordKey])
   }
   if (tls) need('Secret', tls.secret, [tls.caKey, tls.certKey, tls.keyKey])
-  for (const { object } of objects) collectReferences(object, need)
+  for (const { object } of objects) {
+    collectReferences(object, need)
+    if (isOfCloudNativePg(object.apiVersion)) collectOperatorReferences(object, need)
+  }
   const brought = new Set([
     ...EVERYWHERE,
+    ...objects.flatMap(madeByOperator),
     ...objects.map(({ object }) => `${object.kind}/${object.metadata.name}`),
   ])
   return [...found]
@@ -86,6 +91,34 @@ export function neededObjects(
       keys: [...keys],
       ...(isOptional ? { isOptional } : {}),
     }))
+}
+
+/** The objects that CloudNativePG adds to a `Cluster`, unless it is told to use them. */
+function madeByOperator({ object }: ManifestObject): string[] {
+  if (!isCloudNativePgCluster(object)) return []
+  const named = textsIn(object)
+  const secrets = ['app', 'superuser', 'ca', 'server', 'replication']
+    .map((purpose) => `${object.metadata.name}-${purpose}`)
+    .filter((name) => !named.includes(name))
+  return ['ConfigMap/cnpg-default-monitoring', ...secrets.map((name) => `Secret/${name}`)]
+}
+
+/** CloudNativePG has fields of its own: `superuserSecret`, `serverTLSSecret`, `configMapRefs`. */
+function collectOperatorReferences(object: object, need: Need): void {
+  JSON.stringify(object, function (this: Record<string, unknown>, field, value: unknown) {
+    if (/^(metadata|parameters)$/.test(field)) return undefined
+    if (!/(Secrets?|ConfigMap|secretRefs|configMapRefs)$/.test(field)) return value
+    // The servers start without these.
+    const isOptional =
+      /^(imagePull|customQueries|password)/.test(field) ||
+      (field === 'superuserSecret' && this['enableSuperuserAccess'] !== true)
+    for (const item of [value].flat()) {
+      const name = isRecord(item) ? item['name'] : item
+      const kind = /secret/i.test(field) ? 'Secret' : 'ConfigMap'
+      if (typeof name === 'string' && name !== '') need(kind, name, [], isOptional)
+    }
+    return value
+  })
 }
 
 interface Demands {

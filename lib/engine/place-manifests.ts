@@ -1,3 +1,4 @@
+import { refuseArchives } from '../kube/adapt/live-data.ts'
 import { isolationPolicy } from '../kube/isolation-policy.ts'
 import { manifestsInScope } from '../kube/in-scope.ts'
 import type { ManifestObject } from '../kube/manifests.ts'
@@ -18,6 +19,7 @@ export function placeManifests(
   { namespace, pulls, scope }: Pick<TargetDescription, 'namespace' | 'pulls' | 'scope'>,
   runId: string,
 ): readonly ManifestObject[] {
+  refuseArchives(objects)
   const labels = { [RUN_LABEL]: runId, [NAMESPACE_LABEL]: namespace }
   const podLabels = { [ROLE_LABEL]: DATABASE_ROLE }
   const placed = retarget(pulls ? manifestsWithPulls(objects, pulls) : objects, {

@@ -96,7 +96,7 @@ export async function recordIsolation(run: Run): Promise<string | undefined> {
   // A lab knows the answer from its settings, and most labs have no pods of other people.
   const holds = run.target.networkPolicies ?? (await proveIsolation(run))
   const text = holds
-    ? 'NetworkPolicies hold here: the database reaches nobody outside its namespace.'
+    ? 'NetworkPolicies hold here: outside its namespace, the database reaches only DNS, HTTPS, and other ports that its manifests open by number.'
     : `NetworkPolicies ${holds === undefined ? 'may not' : 'don’t'} hold here. The run watches whom its database talks to, and ends if that is a stranger.`
   run.timeline.emit({ kind: 'isolation', text, data: { holds: holds ?? 'unknown' } })
   return holds || run.target.kind === 'lab' ? undefined : text

@@ -30,6 +30,8 @@ export const runOptionsSchema = z.object({
   manifestsDigest: z.string().exactOptional(),
   /** The images in these manifests, by setup. */
   givenImages: z.record(z.string(), z.array(z.string())).exactOptional(),
+  /** What was changed in them for the test, by setup. */
+  manifestChanges: z.record(z.string(), z.array(z.string()).readonly()).exactOptional(),
   /** How to connect to databases, by the name of the setup that their manifests replace. */
   access: z.record(z.string(), databaseAccessSchema).exactOptional(),
   /** Limits for every fault; see `Goals`. */

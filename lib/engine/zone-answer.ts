@@ -1,4 +1,5 @@
-import { type Risk, SEVERITIES } from '../model/risk.ts'
+import { NotReplicatedError, REPLICATION_FIX } from '../model/no-replication.ts'
+import { type Cause, type Risk, SEVERITIES } from '../model/risk.ts'
 import type { ScenarioInfo, ScenarioResult } from '../model/scenario.ts'
 import type { ZoneLossAnswer } from '../model/summary.ts'
 import type { ZoneTest, ZoneTrial } from '../model/zone-trial.ts'
@@ -36,6 +37,10 @@ export function answerOfTrials(
   const results = asked.flatMap((info) => resultOf(info) ?? [])
   const tests = results.flatMap(({ zoneTest }) => zoneTest ?? [])
   const rows = tests.map(({ trial }) => trial)
+  const { reason } = results.find(({ errorClass }) => errorClass === NotReplicatedError.name) ?? {}
+  if (reason !== undefined && rows.length === 0) {
+    return answerWithoutFault(database, { id: 'no-replication', reason, fix: REPLICATION_FIX })
+  }
   const risks = mergeRisks(tests.map((test) => test.risks))
   const zonesLeft = [...new Set(tests.flatMap(({ zones }) => zones))].filter(
     (zone) => !hadOutage(rows, zone),
@@ -50,7 +55,7 @@ export function answerOfTrials(
   )
   // Only a target that can't cut a zone off excuses the partition, and only if nothing hints at loss.
   const isExcused =
-    partitions.every(({ reason }) => reason?.startsWith('needs ')) ||
+    partitions.every((result) => result.reason?.startsWith('needs ')) ||
     rows.every(({ primary }) => primary === undefined)
   const untested = tests.flatMap((test) => test.risks).find(({ effect }) => effect === 'data-loss')
   const gaps = [
@@ -76,6 +81,13 @@ export function answerOfTrials(
     conditions: [...new Set(tests.flatMap(({ conditions }) => conditions))],
     notTried: [...noOutage, ...noPartition],
   }
+}
+
+/** The answer for a database whose data has no second copy. */
+export function answerWithoutFault(database: string, cause: Cause): ZoneLossAnswer {
+  const headline = `Your ${database} does not survive the loss of a zone.`
+  const text = `${headline} ${cause.reason}`
+  return { survives: false, headline, text, rows: [], risks: [], causes: [cause] }
 }
 
 /** After a pod didn't rejoin, a new deployment may depend on a zone that has had its turn. */

@@ -1,4 +1,5 @@
 import { LONGEST_OUTAGE } from '../checkers/availability.ts'
+import { productTitle } from '../databases/recognition/products.ts'
 import { databaseOf } from '../databases/registry/facts.ts'
 import { MissedGoalError } from '../model/errors.ts'
 import type { FaultNumbers, RecoveryPoint } from '../model/fault-numbers.ts'
@@ -17,6 +18,7 @@ interface AskedRun {
   readonly options: {
     readonly asksZoneLoss?: true
     readonly zone?: string
+    readonly manifestChanges?: Readonly<Record<string, readonly string[]>>
     readonly givenImages?: Readonly<Record<string, readonly string[]>>
   }
 }
@@ -49,13 +51,14 @@ export function answersOf(
         .slice(0, 1)
         .map(({ survives, text }) => ({ survives, text: noted(survives ? text : text + dns) }))
     }
-    const title = titleOf(setup)
-    const isAmbiguous = setups.some(([other]) => other !== setup && titleOf(other) === title)
+    const title = titleOf(setup, options.givenImages?.[setup])
+    const isAmbiguous = setups.some(([other]) => other !== setup && titleOf(other) === titleOf(setup))
     const name = isAmbiguous ? `${title} (${setup})` : title
     const answer = answerOfTrials(name, asked, results, options.zone)
     const froze = results.some((result) => setupOfId(result.id) === setup && wasFreeze(result))
     const text = noted(froze ? `${answer.text} ${FREEZE_EVIDENCE.summary}` : answer.text)
-    return [{ ...answer, setup, text }]
+    const conditions = [...(answer.conditions ?? []), ...(options.manifestChanges?.[setup] ?? [])]
+    return [{ ...answer, setup, text, conditions }]
   })
   return { zoneLoss, ...images }
 }
@@ -141,6 +144,7 @@ function lostText({ lost, acknowledged }: RecoveryPoint): string {
   return `${lost.toLocaleString('en-US')} of ${acknowledged.toLocaleString('en-US')} acknowledged writes were lost`
 }
 
-function titleOf(setup: string): string {
-  return databaseOf(setup)?.title ?? 'database'
+function titleOf(setup: string, images: readonly string[] = []): string {
+  const facts = databaseOf(setup)
+  return facts ? productTitle(facts, images) : 'database'
 }

@@ -1,8 +1,10 @@
 import type { V1NetworkPolicy } from '@kubernetes/client-node'
 
 /** Ports that the side cars of every database may need: name servers, and HTTPS. */
-const DNS_PORT = 53
-const HTTPS_PORTS = [443, 6443]
+export const OPEN_PORTS = [
+  { protocol: 'UDP', port: 53 },
+  ...[53, 443, 6443].map((port) => ({ protocol: 'TCP', port })),
+]
 
 /**
  * Isolates pods from databases outside of their own namespace. They can reach the pods of their
@@ -31,16 +33,7 @@ export function isolationPolicy(
       podSelector: { matchLabels: { ...pods } },
       policyTypes: ['Ingress', 'Egress'],
       ingress: [{}],
-      egress: [
-        { to: [{ podSelector: {} }] },
-        {
-          ports: [
-            { protocol: 'UDP', port: DNS_PORT },
-            { protocol: 'TCP', port: DNS_PORT },
-            ...HTTPS_PORTS.map((port) => ({ protocol: 'TCP', port })),
-          ],
-        },
-      ],
+      egress: [{ to: [{ podSelector: {} }] }, { ports: structuredClone(OPEN_PORTS) }],
     },
   }
 }

@@ -1,9 +1,11 @@
 import { PreflightError } from '../model/errors.ts'
+import { mapObjects } from './map-objects.ts'
 import { mapStrings } from './map-strings.ts'
 import type { ManifestObject } from './manifests.ts'
 import { nameClass } from './name-class.ts'
 import { ownNames } from './own-names.ts'
 import { CLASS_ANNOTATION, DEFAULT_CLASS_ANNOTATIONS, defaultClassOf } from './storage-class.ts'
+import { isOfCloudNativePg } from './without-nulls.ts'
 
 /** The namespace, the suffix and the labels that a run gives to the objects of manifests. */
 export interface Retargeting {
@@ -27,6 +29,7 @@ const CLUSTER_SCOPED = new Set([
   'VolumeAttributesClass',
   'VolumeSnapshotClass',
   'RuntimeClass',
+  'ClusterImageCatalog',
 ])
 
 /** Kinds that change the whole cluster for everybody. */
@@ -68,6 +71,11 @@ const DEFAULT_MARKS: readonly string[] = [
  * database by that name.
  */
 const PUBLIC_NAMES = /^external-dns\.alpha\.kubernetes\.io\//
+
+/** They may stand anywhere, because operators' objects have templates of Services. */
+function withoutPublicNames(fields: object): object {
+  return Object.fromEntries(Object.entries(fields).filter(([key]) => !PUBLIC_NAMES.test(key)))
+}
 
 /** Whether objects of a kind have no namespace. */
 export function isClusterScoped(kind: string): boolean {
@@ -116,13 +124,13 @@ export function retarget(
         if (NAMESPACE_FIELD.test(field) && homes.has(text)) return options.namespace
         return rewrite(text)
       })
-      return { origin, object: own(moved, nameOf, options) }
+      return { origin, object: own(mapObjects(moved, withoutPublicNames), nameOf, options) }
     })
 }
 
 /** Whether CloudNativePG makes pods and claims from an object. They get what its fields name. */
 export function isCloudNativePgCluster({ kind, apiVersion }: ManifestObject['object']): boolean {
-  return kind === 'Cluster' && apiVersion?.startsWith('postgresql.cnpg.io/') === true
+  return kind === 'Cluster' && isOfCloudNativePg(apiVersion)
 }
 
 interface Labelled {
@@ -176,7 +184,7 @@ function own(
   if (metadata.annotations) {
     metadata.annotations = Object.fromEntries(
       Object.entries(metadata.annotations).filter(
-        ([key]) => !DEFAULT_MARKS.includes(key) && !PUBLIC_NAMES.test(key),
+        ([key]) => !DEFAULT_MARKS.includes(key),
       ),
     )
   }
@@ -190,7 +198,7 @@ function own(
   // The run must see whether a Job has completed or failed.
   if (kind === 'Job') delete spec?.ttlSecondsAfterFinished
   // Without a template, its pods would get neither the labels nor the affinity of the run.
-  if (spec && kind === 'Pooler' && object.apiVersion?.startsWith('postgresql.cnpg.io/')) {
+  if (spec && kind === 'Pooler' && isOfCloudNativePg(object.apiVersion)) {
     spec.template = { spec: { containers: [] }, ...spec.template }
   }
   if (spec?.jobTemplate) addLabels(spec.jobTemplate, labels)

@@ -12,9 +12,12 @@ export const TEXTS: ReadonlySet<string> = new Set([
 
 /**
  * Removes fields that are null. For Kubernetes, `replicas:` without a value means no `replicas`.
- * Resources that aren't Kubernetes' own stay as they are, because null may have a meaning there.
+ * So it is for CloudNativePG. Other resources stay as they are, because null may have a meaning there.
  */
 export function withoutNulls(object: unknown): unknown {
+  if (isRecord(object) && isOfCloudNativePg(object['apiVersion'])) {
+    return JSON.parse(JSON.stringify(object), (_key, value: unknown) => value ?? undefined)
+  }
   if (!isRecord(object) || !isKubernetesOwn(object['apiVersion'])) return object
   return clean(object, '')
 }
@@ -40,6 +43,10 @@ export function isKubernetesOwn(apiVersion: unknown): boolean {
   const [group = '', version] = apiVersion.split('/')
   if (group === 'apiextensions.k8s.io') return false
   return version === undefined || !group.includes('.') || group.endsWith('.k8s.io')
+}
+
+export function isOfCloudNativePg(apiVersion: unknown): boolean {
+  return typeof apiVersion === 'string' && apiVersion.startsWith('postgresql.cnpg.io/')
 }
 
 export function isRecord(value: unknown): value is Record<string, unknown> {

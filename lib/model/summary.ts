@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { riskSchema } from './risk.ts'
+import { causeSchema, riskSchema } from './risk.ts'
 import { type ScenarioResult, scenarioResultSchema, TIERS } from './scenario.ts'
 import { targetSchema } from './target.ts'
 import { zoneTestSchema, zoneTrialSchema } from './zone-trial.ts'
@@ -19,6 +19,8 @@ const zoneLossAnswerSchema = z.object({
   onlyZone: z.string().exactOptional(),
   /** In the order in which they were tried. */
   rows: z.array(zoneTrialSchema).readonly().exactOptional(),
+  /** Why it doesn't survive, if that was clear without a fault. Otherwise the rows have the causes. */
+  causes: z.array(causeSchema).readonly().exactOptional(),
   /** Without those that are the cause of a row; the worst first. */
   risks: z.array(riskSchema).readonly().exactOptional(),
   addresses: zoneTestSchema.shape.addresses.exactOptional(),

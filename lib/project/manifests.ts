@@ -1,9 +1,9 @@
 import { join, resolve } from 'node:path'
+import { type Adapted, adaptForTest } from '../kube/adapt/for-test.ts'
 import { loadManifests, type ManifestObject } from '../kube/manifests.ts'
 import { INSTALL_ROOT } from '../std/installation.ts'
 
-interface Loaded {
-  readonly objects: readonly ManifestObject[]
+interface Loaded extends Adapted {
   readonly notices: readonly string[]
 }
 
@@ -19,19 +19,32 @@ export function cacheManifests(): void {
   cache ??= new Map()
 }
 
-/** `loadManifests`, through the cache. Each caller gets its own copy, and all notices. */
+/** The manifests as a test deploys them. Each caller gets its own copy, and all notices. */
 export async function readManifests(
   path: string,
   tell?: (notice: string) => void,
 ): Promise<ManifestObject[]> {
+  const { objects, notices, changes } = await cached(path)
+  for (const notice of [...notices, ...changes]) tell?.(notice)
+  return structuredClone([...objects])
+}
+
+/** What `readManifests` changes in the manifests of each setup. */
+export async function manifestChanges(
+  paths: Readonly<Record<string, string>>,
+): Promise<Record<string, readonly string[]>> {
+  const changes: Record<string, readonly string[]> = {}
+  for (const [setup, path] of Object.entries(paths)) changes[setup] = (await cached(path)).changes
+  return changes
+}
+
+function cached(path: string): Promise<Loaded> {
   const loading = cache?.get(resolve(path)) ?? load(path)
   cache?.set(resolve(path), loading)
-  const { objects, notices } = await loading
-  for (const notice of notices) tell?.(notice)
-  return structuredClone([...objects])
+  return loading
 }
 
 async function load(path: string): Promise<Loaded> {
   const notices: string[] = []
-  return { objects: await loadManifests(path, (notice) => notices.push(notice)), notices }
+  return { ...adaptForTest(await loadManifests(path, (notice) => notices.push(notice))), notices }
 }

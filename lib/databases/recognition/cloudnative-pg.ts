@@ -1,7 +1,6 @@
 import { z } from 'zod'
 import type { ManifestObject } from '../../kube/manifests.ts'
 import { parse } from '../../kube/workload-schema.ts'
-import { PreflightError } from '../../model/errors.ts'
 
 const PORT = 5432
 /** The label with which CloudNativePG marks everything of a cluster. */
@@ -10,6 +9,7 @@ const CLUSTER_LABEL = 'cnpg.io/cluster'
 const storage = z.looseObject({
   size: z.string().optional(),
   storageClass: z.string().optional(),
+  pvcTemplate: z.looseObject({}).optional(),
 })
 /** The application's database, and a Secret with its owner that the user makes. */
 const application = z
@@ -36,25 +36,16 @@ const clusterSchema = z.looseObject({
     bootstrap: z
       .looseObject({ initdb: application, recovery: application, pg_basebackup: application })
       .optional(),
-    backup: z.looseObject({ barmanObjectStore: z.unknown().optional() }).optional(),
-    plugins: z.array(z.looseObject({ isWALArchiver: z.boolean().optional() })).optional(),
   }),
 })
 
 /**
  * The objects that CloudNativePG makes from a `Cluster`, as far as zonefall reads manifests. Its pods
  * are called `NAME-1`, `NAME-2` and so on, and so are their claims.
- *
- * @throws PreflightError if the cluster would write to an archive of another one
  */
 export function madeByCloudNativePg({ object, origin }: ManifestObject): ManifestObject[] {
   const { name } = object.metadata
   const { spec } = parse(clusterSchema, { object, origin })
-  if (spec.backup?.barmanObjectStore || spec.plugins?.some((plugin) => plugin.isWALArchiver)) {
-    throw new PreflightError(`${origin}: Cluster ${name} has an archive for its backups.`, {
-      hint: 'Take spec.backup and the archiving plugin out of the manifests: two clusters in one archive spoil each other’s backups.',
-    })
-  }
   const { namespace } = object.metadata
   const metadata = (named: string) => ({
     name: named,
@@ -102,12 +93,13 @@ export function madeByCloudNativePg({ object, origin }: ManifestObject): Manifes
           ],
         },
       },
-      volumeClaimTemplates: claims.map(({ template, size = '1Gi', storageClass }) => ({
+      volumeClaimTemplates: claims.map(({ template, size = '1Gi', storageClass, pvcTemplate }) => ({
         metadata: { name: template },
         spec: {
           accessModes: ['ReadWriteOnce'],
-          ...(storageClass === undefined ? {} : { storageClassName: storageClass }),
           resources: { requests: { storage: size } },
+          ...pvcTemplate,
+          ...(storageClass === undefined ? {} : { storageClassName: storageClass }),
         },
       })),
     },

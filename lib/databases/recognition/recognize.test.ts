@@ -88,10 +88,3 @@ test('the lab gets CloudNativePG for every Cluster, whatever its image is', () =
   expect(neededOnLab(clusterWith(`{ imageName: "${image}" }`))).toEqual([image, 'postgresql'])
   expect(neededOnLab(setWith('{ name: db, image: redis }'))).toEqual(['docker.io/library/redis'])
 })
-
-test('a Cluster with an archive is refused, because it may be that of another cluster', () => {
-  const spec = '{ backup: { barmanObjectStore: { destinationPath: "s3://backups" } } }'
-  expect(() => workloadOf(clusterWith(spec), postgresqlFacts)).toThrow(
-    'pg.yaml:2: Cluster pg has an archive for its backups.',
-  )
-})

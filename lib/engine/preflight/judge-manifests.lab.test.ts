@@ -100,11 +100,11 @@ describe('a run is told before anything is made', () => {
   })
 
   const monitor =
-    'apiVersion: monitoring.coreos.com/v1\nkind: ServiceMonitor\nmetadata: {name: db}\nspec: {}\n'
+    'apiVersion: cert-manager.io/v1\nkind: Certificate\nmetadata: {name: db}\nspec: {}\n'
 
   test('of a kind that the cluster lacks, unless the manifests bring it', async () => {
     expect(await refusal(await given({}, monitor))).toMatch(
-      /^db.yaml:\d+: ServiceMonitor db is of a kind that the cluster doesn't have: monitoring.coreos.com\/v1 ServiceMonitor. → Omit the ServiceMonitor if/,
+      /^db.yaml:\d+: Certificate db is of a kind that the cluster doesn't have: cert-manager.io\/v1 Certificate. → Omit the Certificate if/,
     )
   })
 

@@ -183,10 +183,10 @@ async function namespaceToAsk({ core }: Cluster, wanted: string): Promise<string
 /** Whether a lab has the kind. It installs the operators that the manifests need. */
 function isKnownOnLab(one: ManifestObject, all: readonly ManifestObject[]): boolean {
   const { kind, apiVersion } = one.object
-  const isPooler =
-    kind === 'Pooler' &&
+  const isBeside =
+    /^(Pooler|Database|Publication|(Cluster)?ImageCatalog)$/.test(kind ?? '') &&
     all.some((other) => isForOperator(other) && other.object.apiVersion === apiVersion)
-  return isBuiltIn(one.object) || isForOperator(one) || isPooler || isDefined(one, all)
+  return isBuiltIn(one.object) || isForOperator(one) || isBeside || isDefined(one, all)
 }
 
 /**

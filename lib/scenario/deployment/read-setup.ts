@@ -30,8 +30,8 @@ export async function readSetup(
   file: string,
   onNote?: (text: string) => void,
 ): Promise<readonly ManifestObject[]> {
-  const placed = placeManifests(await readManifests(setupPath(run, file)), run.target, run.id)
-  const { objects, note } = await withLabClass(placed, run.target, run.cluster)
-  if (note !== undefined) onNote?.(note)
-  return objects
+  const read = await readManifests(setupPath(run, file))
+  const { objects, changes } = await withLabClass(read, run.target, run.cluster)
+  for (const change of changes) onNote?.(change)
+  return placeManifests(objects, run.target, run.id)
 }

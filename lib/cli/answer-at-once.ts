@@ -1,0 +1,132 @@
+import { existsSync } from 'node:fs'
+import { writeFile } from 'node:fs/promises'
+import { join, resolve } from 'node:path'
+import { evidentFailure } from '../databases/recognition/evident-failure.ts'
+import { productTitle } from '../databases/recognition/products.ts'
+import { isForOperator } from '../databases/recognition/recognize.ts'
+import { databaseOf } from '../databases/registry/facts.ts'
+import { decideExit } from '../engine/exit-code.ts'
+import { RUN_FILES } from '../engine/run.ts'
+import { answerWithoutFault } from '../engine/zone-answer.ts'
+import { imagesIn } from '../kube/pulls.ts'
+import { AvailabilityError } from '../model/errors.ts'
+import type { ScenarioResult } from '../model/scenario.ts'
+import type { RunSummary, ZoneLossAnswer } from '../model/summary.ts'
+import { synchronousFix } from '../probes/risks/fixes.ts'
+import { readManifests } from '../project/manifests.ts'
+import { toReportJson } from '../report/json.ts'
+import { createReporter } from '../report/terminal.ts'
+import { cleanText } from '../report/text.ts'
+import { writeReports } from '../report/write.ts'
+import { newRunId } from '../std/ids.ts'
+import type { RunRequest } from './choose-run.ts'
+
+type Flags = Pick<RunRequest, 'target' | 'context' | 'tier' | 'tags' | 'resume'> & {
+  readonly json?: boolean
+}
+
+const NOT_DEPLOYED = 'The manifests show this, so nothing was deployed.'
+
+/**
+ * The answers that need no run, if the command asks whether these manifests survive the loss of a zone.
+ *
+ * @param manifests their paths, by setup
+ */
+export async function evidentAnswers(
+  manifests: Readonly<Record<string, string>>,
+  filters: readonly string[],
+  { tier, tags, resume }: Pick<Flags, 'tier' | 'tags' | 'resume'>,
+): Promise<ZoneLossAnswer[]> {
+  if ((tier ?? tags ?? resume) !== undefined) return []
+  const isNamed = (setup: string): boolean =>
+    filters.some((filter) => filter === 'each-zone' || `/${filter}`.includes(`/${setup}/each-zone`))
+  const asked = Object.entries(manifests).filter(([setup]) => filters.length === 0 || isNamed(setup))
+  const answers: ZoneLossAnswer[] = []
+  for (const [setup, path] of asked) {
+    const facts = databaseOf(setup)
+    if (!facts || !existsSync(path)) continue
+    const objects = await readManifests(path)
+    const cause = evidentFailure(objects, facts)
+    if (!cause) continue
+    const cluster = objects.find(isForOperator)?.object.metadata.name
+    const fix = cluster === undefined ? cause.fix : synchronousFix(cluster)
+    const answer = answerWithoutFault(productTitle(facts, imagesIn(objects)), { ...cause, fix })
+    answers.push({ ...answer, setup, conditions: [NOT_DEPLOYED] })
+  }
+  const notTried = asked
+    .filter(([setup]) => !answers.some((answer) => answer.setup === setup))
+    .map(([setup]) => `${setup} was not tested. Give only its manifests to test it.`)
+  return answers.map((answer) => ({ ...answer, notTried }))
+}
+
+/** Ends `plan` with these answers. */
+export function printAnswers(zoneLoss: readonly ZoneLossAnswer[], { target, json }: Flags): void {
+  const nothing = { refusals: [], scenarios: [], creates: [], risks: [], faults: [], calls: [] }
+  const lines = zoneLoss.flatMap(({ text, causes = [], notTried = [] }) => [
+    text,
+    ...causes.map(({ fix }) => `  Fix: ${fix.replaceAll('\n', '\n    ')}`),
+    ...notTried,
+  ])
+  console.log(
+    json
+      ? JSON.stringify({ version: 1, target, ...nothing, costUsd: 0, zoneLoss }, null, 2)
+      : cleanText([...lines, 'A run would give this answer at once, and deploy nothing.'].join('\n')),
+  )
+  process.exitCode = 1
+}
+
+/** Ends `run` with these answers and the usual reports. No target is asked. */
+export async function reportAnswers(
+  zoneLoss: readonly ZoneLossAnswer[],
+  flags: Flags & Pick<RunRequest, 'out'>,
+): Promise<void> {
+  const results = zoneLoss.map(resultOf)
+  const ending = { results, zoneLoss, leaks: [], undoErrors: [], harnessErrors: [] }
+  const summary: RunSummary = {
+    runId: newRunId(),
+    startedAt: new Date(performance.timeOrigin).toISOString(),
+    durationMs: Math.round(performance.now()),
+    target: {
+      kind: flags.target,
+      kubeconfig: '',
+      context: flags.context ?? 'not started',
+      namespace: '',
+      zones: [],
+      capabilities: [],
+      images: [],
+      differences: [],
+      kubernetesVersion: 'not asked',
+    },
+    seed: 'none',
+    tier: 'full',
+    ...ending,
+    ...decideExit(ending),
+    timelineFile: RUN_FILES.timeline,
+    journalFile: RUN_FILES.journal,
+    logFiles: [],
+  }
+  const dir = join(resolve(flags.out), summary.runId)
+  await writeReports(dir, summary)
+  // The report links to them.
+  for (const file of [summary.timelineFile, summary.journalFile]) await writeFile(join(dir, file), '')
+  const reporter = createReporter({ stream: flags.json ? process.stderr : process.stdout })
+  for (const result of results) reporter.scenarioFinished(result, true)
+  reporter.finish(summary, dir)
+  if (flags.json) process.stdout.write(toReportJson(summary))
+  process.exitCode = summary.exitCode
+}
+
+function resultOf({ setup, causes: [cause] = [] }: ZoneLossAnswer): ScenarioResult {
+  return {
+    id: `${setup}/each-zone/replication`,
+    file: `scenarios/${setup}/each-zone.scenario.ts`,
+    title: 'another server has a copy of the data',
+    tags: [],
+    outcome: 'fail',
+    errorClass: AvailabilityError.name,
+    ...(cause && { reason: cause.reason, hint: cause.fix }),
+    evidence: [],
+    startedAtMs: 0,
+    durationMs: 0,
+  }
+}
