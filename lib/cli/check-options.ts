@@ -1,7 +1,7 @@
 import { stat } from 'node:fs/promises'
 import { resolve } from 'node:path'
 import { databaseOf } from '../databases/registry/facts.ts'
-import { recognize, refuseUnfit, workloadOf } from '../databases/recognition/recognize.ts'
+import { recognize, refuseUnfit, setupFor, workloadOf } from '../databases/recognition/recognize.ts'
 import { setupsOf } from '../engine/setup-manifests.ts'
 import { PreflightError } from '../model/errors.ts'
 import type { ScenarioInfo } from '../model/scenario.ts'
@@ -24,12 +24,13 @@ export async function nameManifests(
   const { [UNNAMED]: path, ...named } = given
   if (path === undefined) return named
   const full = await existing(path)
-  const { name: main, setups } = recognize(await readManifests(full))
+  const objects = await readManifests(full)
+  const facts = recognize(objects)
   const own = [...currentProject().setups.keys()]
   const name =
     own.find((setup) => filters.some((filter) => filter.split('/').includes(setup))) ??
-    setups.find((setup) => filters.some((filter) => filter.startsWith(`${setup}/`))) ??
-    main
+    facts.setups.find((setup) => filters.some((filter) => filter.startsWith(`${setup}/`))) ??
+    setupFor(objects, facts)
   if (named[name] === undefined) return { ...named, [name]: full }
   throw new PreflightError(`--manifests: ${full} and ${named[name]} are both for ${name}.`)
 }

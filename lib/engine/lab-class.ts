@@ -3,7 +3,7 @@ import type { V1StorageClass } from '@kubernetes/client-node'
 import type { Adapted } from '../kube/adapt/for-test.ts'
 import type { Cluster } from '../kube/cluster.ts'
 import type { ManifestObject } from '../kube/manifests.ts'
-import { mapStrings } from '../kube/map-strings.ts'
+import { mapStrings, type Place } from '../kube/map-strings.ts'
 import { nameClass } from '../kube/name-class.ts'
 import { CLASS_ANNOTATION, defaultClassOf } from '../kube/storage-class.ts'
 import { zoneOfNode } from '../kube/volume-affinity.ts'
@@ -53,13 +53,14 @@ export async function withLabClass(
     if (CLASS_FIELDS.has(key)) known.add(String(value))
     return value
   })
-  const objects = mapStrings(copies, (text, { key }) => {
+  const onLab = (text: string, { key }: Place): string => {
     if (!CLASS_FIELDS.has(key) || known.has(text)) return text
     changes.push(
       `The lab has no StorageClass ${text}, so its claims get ${LAB_CLASS}, which makes each volume in the zone of its pod. If yours doesn't, add it to the manifests.`,
     )
     return LAB_CLASS
-  })
+  }
+  const objects = copies.map(({ object, origin }) => ({ object: mapStrings(object, onLab), origin }))
   const named = defaultClassOf(classes) ? objects : nameClass(objects, LAB_CLASS)
   if (!isDeepStrictEqual(named, objects)) {
     changes.push(

@@ -6,7 +6,9 @@ import { findWorkload, podsOf } from '../../kube/workload.ts'
 import { cassandraFacts } from '../cassandra/facts.ts'
 import { mysqlFacts } from '../mysql/facts.ts'
 import { postgresqlFacts } from '../postgresql/facts.ts'
+import { productTitle } from './products.ts'
 import { neededOnLab, recognize, refuseUnfit, workloadOf } from './recognize.ts'
+import { cluster, object, servers } from './testing/objects.ts'
 
 test.for([
   ['cassandra', 'cassandra'],
@@ -87,4 +89,65 @@ test('the lab gets CloudNativePG for every Cluster, whatever its image is', () =
   const image = 'ghcr.io/cloudnative-pg/postgresql:16.4'
   expect(neededOnLab(clusterWith(`{ imageName: "${image}" }`))).toEqual([image, 'postgresql'])
   expect(neededOnLab(setWith('{ name: db, image: redis }'))).toEqual(['docker.io/library/redis'])
+})
+
+test('a null in a Cluster is a field without a value', () => {
+  const objects = cluster('instances: 3, postgresql: null, bootstrap: { initdb: null }')
+  expect(workloadOf(objects, postgresqlFacts).replicas).toBe(3)
+})
+
+test.for([
+  ['mariadb:11', 3306, 'mysql', 'MariaDB'],
+  ['ghcr.io/zalando/spilo-17:4', 5432, 'postgresql', 'PostgreSQL'],
+  ['example.com/ours:1', 5432, 'postgresql', 'PostgreSQL'],
+] as const)('%s in a StatefulSet is accepted, under its own name', ([image, port, name, title]) => {
+  const objects = servers(image, port)
+  const facts = recognize(objects)
+  expect([facts.name, productTitle(facts, [image])]).toEqual([name, title])
+  expect(workloadOf(objects, facts)).toMatchObject({ owner: 'StatefulSet', replicas: 3 })
+})
+
+test.for([
+  ['a pooler', servers('bitnami/pgbouncer:1', 5432, { name: 'pool' })],
+  ['a witness', servers('postgres:17', 5432, { name: 'db-witness' })],
+  ['a cache', servers('redis:7', 6379, { name: 'cache' })],
+  ['a store for elections', servers('quay.io/coreos/etcd:v3', 2379, { name: 'store' })],
+] as const)('%s is not a server of the database', ([, other]) => {
+  const objects = [...other, ...servers('postgres:17', 5432)]
+  expect(workloadOf(objects, recognize(objects)).sets).toMatchObject([{ statefulSet: 'db' }])
+})
+
+test('of two databases, the user must choose', () => {
+  const objects = [...servers('postgres:17', 5432), ...servers('mysql:8', 3306, { name: 'b' })]
+  expect(() => recognize(objects)).toThrow('several databases: PostgreSQL, MySQL.')
+})
+
+test.for([
+  ['bitnami/scylladb:6', cassandraFacts, 'ScyllaDB, not Cassandra'],
+  ['vitess/lite:v21', mysqlFacts, 'Vitess, not MySQL'],
+  ['cockroachdb/cockroach:v24', postgresqlFacts, 'CockroachDB, not PostgreSQL'],
+] as const)('%s is named as what it is, even if the user says otherwise', ([image, facts, text]) => {
+  expect(() => recognize(servers(image, facts.port))).toThrow(text)
+  expect(() => workloadOf(servers(image, facts.port), facts)).toThrow(text)
+})
+
+test.for([
+  ['mysql.oracle.com/v2', 'InnoDBCluster', 'mysql', 'https://github.com/mysql/mysql-operator'],
+  ['example.com/v1', 'PostgresGroup', 'postgresql', '--existing NAMESPACE/shop'],
+] as const)('%s %s shows its protocol and needs its operator', ([api, kind, name, hint]) => {
+  const objects = [
+    ...object('cert-manager.io/v1', 'Certificate', 'tls'),
+    ...servers('example.com/app', 80, { kind: 'Deployment' }),
+    ...object(api, kind, 'shop'),
+  ]
+  expect(recognize(objects).name).toBe(name)
+  expect(() => workloadOf(objects, recognize(objects))).toThrow(
+    expect.objectContaining({ hint: expect.stringContaining(hint) }),
+  )
+})
+
+test('nobody is told to install an operator for a product without a driver', () => {
+  expect(() => recognize(object('kafka.strimzi.io/v1', 'Kafka', 'bus'))).toThrow(
+    'Kafka bus is Kafka. zonefall has no built-in driver for it.',
+  )
 })
