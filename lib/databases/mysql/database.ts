@@ -1,35 +1,32 @@
-import { groupMembers, groupProblems, type GroupView, isGroupPrimary } from './driver/group.ts'
-import {
-  replicaSetProblems,
-  replicaStatus,
-  type ReplicaView,
-  serverFacts,
-  serverIdProblems,
-} from './driver/replication.ts'
+import { galeraStatus } from './driver/galera.ts'
+import { groupMembers, isGroupPrimary } from './driver/group.ts'
+import { replicaStatus, serverFacts } from './driver/replication.ts'
+import { isMissingRight } from './driver/sql-failure.ts'
+import { type ServerHealth, serverProblems } from '../sql-zones/server-problems.ts'
 import { OPERATION_DEADLINE_MS } from '../sql/operation-client.ts'
-import type { PodConnection } from '../sql/pod-connection.ts'
+import { type PodConnection, SqlError } from '../sql/pod-connection.ts'
 import { readSetOnServer } from '../sql/server-sets.ts'
 import { mysqlFacts } from './facts.ts'
 import { LoginRefusedError } from '../login/login-problem.ts'
-import { InconclusiveError, ZonefallError } from '../../model/errors.ts'
-import { WaitTimeoutError } from '../../std/poll.ts'
+import { InconclusiveError } from '../../model/errors.ts'
 import type { ScenarioContext } from '../../scenario/context.ts'
 import type { Database } from '../../scenario/database.ts'
 import type { Deployment } from '../../scenario/deployment/deployment.ts'
 import { connectionWith } from './connections.ts'
+import { healthOf, isInGroup, type ServerView, writableReplicas } from './topology.ts'
 
-/** MySQL with the tutorial's primary and replicas, or with a group that elects its primary. */
+/** MySQL or MariaDB: a primary with replicas, a group that elects its primary, or Galera. */
 export const mysql: Database = {
   facts: mysqlFacts,
-  // 33061 is the port of group replication.
-  peerPorts: [3306, 33061],
-  problems: replicationProblem,
+  // 33061 is the port of group replication, and 4567 is Galera's.
+  peerPorts: [3306, 33061, 4567],
+  problems: (context, deployment) => problemsOf(context, deployment, healthOf),
   async memberIds(context, deployment, placements) {
-    const ids = placements.map(async ({ pod }): Promise<[string, string]> => {
+    const ids = placements.map(async ({ pod }): Promise<[string, string][]> => {
       const { serverUuid } = await serverFacts(await connectionWith(context, deployment, pod))
-      return [pod, serverUuid]
+      return serverUuid === undefined ? [] : [[pod, serverUuid]]
     })
-    return new Map(await Promise.all(ids))
+    return new Map((await Promise.all(ids)).flat())
   },
   async memberId({ context, deployment, name }) {
     return (await serverFacts(await connectionWith(context, deployment, name))).serverUuid
@@ -67,9 +64,9 @@ export async function findPrimary(
   const ready = (await deployment.placements()).filter((placement) => placement.ready)
   const asked = ready.map(async ({ pod }): Promise<Primary> => {
     const connection = await connectionWith(context, deployment, pod)
-    const members = await groupMembers(connection)
+    const { facts, members } = await readServer(connection)
     if (members.length === 0) return { pod: deployment.podName(0), isElected: false }
-    if (isGroupPrimary({ facts: await serverFacts(connection), members })) {
+    if (isGroupPrimary({ facts, members })) {
       return { pod, isElected: true }
     }
     throw new InconclusiveError(`${pod} is not the primary.`)
@@ -82,46 +79,56 @@ export async function findPrimary(
 }
 
 /** What a server says about its role. @throws SqlError */
-export async function readServer(connection: PodConnection): Promise<GroupView & ReplicaView> {
+export async function readServer(connection: PodConnection): Promise<ServerView> {
+  const { pod } = connection
   const facts = await serverFacts(connection)
-  const members = await groupMembers(connection)
-  const status = members.length > 0 ? undefined : await replicaStatus(connection)
-  return { pod: connection.pod, facts, members, status }
+  const galera = await galeraStatus(connection)
+  if (galera) return { pod, facts, galera, members: [], status: undefined }
+  try {
+    const members = await groupMembers(connection)
+    const status = isInGroup({ members }) ? undefined : await replicaStatus(connection)
+    return { pod, facts, galera, members, status }
+  } catch (error) {
+    if (!(error instanceof SqlError && isMissingRight(error.cause))) throw error
+    throw new LoginRefusedError(`The account may not ask ${pod} about its replication.`, {
+      cause: error,
+      hint: 'Grant it REPLICATION CLIENT (in MariaDB: SLAVE MONITOR), and for a group SELECT on performance_schema.replication_group_members.',
+    })
+  }
 }
 
 /** Asks every server for its role. @throws InconclusiveError for one that doesn't answer */
 export async function readServers(
   context: ScenarioContext,
   deployment: Deployment,
-): Promise<(GroupView & ReplicaView)[]> {
+): Promise<ServerView[]> {
   const pods = (await deployment.pods()).map(({ metadata }) => metadata?.name ?? '')
   return Promise.all(
     pods.map(async (pod) => readServer(await connectionWith(context, deployment, pod))),
   )
 }
 
-/** Problems with the roles of the servers, primary and replica; undefined when all is well. */
-export async function replicationProblem(
+/** Problems with the roles of the servers; undefined when all is well and no replica is writable. */
+export function replicationProblem(
   context: ScenarioContext,
   deployment: Deployment,
 ): Promise<readonly string[] | undefined> {
-  try {
+  return problemsOf(context, deployment, (servers) => ({
+    problems: [
+      ...writableReplicas(servers).map(({ pod }) => `${pod}, a replica, takes writes.`),
+      ...healthOf(servers).problems,
+    ],
+  }))
+}
+
+function problemsOf(
+  context: ScenarioContext,
+  deployment: Deployment,
+  judge: (servers: readonly ServerView[]) => ServerHealth,
+): Promise<readonly string[] | undefined> {
+  return serverProblems(deployment, async () => {
     const found = await readServers(context, deployment)
-    if (found.length !== deployment.expected) {
-      return [`There are ${found.length} pods, not ${deployment.expected}.`]
-    }
-    const ids = new Map(found.map(({ pod, facts }) => [pod, facts.serverId]))
-    const isGroup = found.some(({ members }) => members.length > 0)
-    const problems = [
-      ...serverIdProblems(ids),
-      ...(isGroup ? groupProblems(found) : replicaSetProblems(found)),
-    ]
-    return problems.length === 0 ? undefined : problems
-  } catch (error) {
-    // The login was tried for long enough, even for a server that has just started.
-    if (error instanceof LoginRefusedError) throw error
-    // A server that is still starting doesn't answer. That is a state, and no reason to stop.
-    if (error instanceof ZonefallError || error instanceof WaitTimeoutError) return [error.message]
-    throw error
-  }
+    if (found.length === deployment.expected) return judge(found)
+    return { problems: [`There are ${found.length} pods, not ${deployment.expected}.`] }
+  })
 }

@@ -64,7 +64,7 @@ export interface ErrantView {
   readonly old: string
   readonly promoted: string
   /** UUID of the old primary. */
-  readonly serverUuid: string
+  readonly serverUuid: string | undefined
   readonly takesWrites: boolean
   /** Transactions that the promoted server doesn't have, as GTIDs. */
   readonly errant: readonly string[]

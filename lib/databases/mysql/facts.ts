@@ -7,18 +7,15 @@ export const mysqlFacts = {
   port: 3306,
   fewestReplicas: { count: 2, why: 'each row is to be on a primary and a replica' },
   isOneSet: true,
-  setups: ['mysql', 'mysql-semisync', 'mysql-group'],
-  lookalike: {
-    image: /mariadb/i,
-    title: 'MariaDB',
-    why: 'its replication and its ids of servers differ from those of MySQL',
-  },
-  // The variables of the official image, which doesn't start without one of them, and of Bitnami's.
+  setups: ['mysql', 'mysql-semisync', 'mysql-group', 'galera'],
+  // The variables of the official images, which don't start without one of them, and of Bitnami's.
   login: ({ all, hasOthers }) => {
-    const { MYSQL_ROOT_PASSWORD: password, MYSQL_ROOT_USER: username = { text: 'root' } } = all
+    const password = all['MARIADB_ROOT_PASSWORD'] ?? all['MYSQL_ROOT_PASSWORD']
+    const username = all['MARIADB_ROOT_USER'] ?? all['MYSQL_ROOT_USER'] ?? { text: 'root' }
     if (password) return { username, password }
-    const isOpen = 'MYSQL_ALLOW_EMPTY_PASSWORD' in all || 'ALLOW_EMPTY_PASSWORD' in all
-    const isHidden = 'MYSQL_RANDOM_ROOT_PASSWORD' in all || (hasOthers && !isOpen)
+    const has = (name: RegExp): boolean => Object.keys(all).some((one) => name.test(one))
+    const isOpen = has(/ALLOW_EMPTY_(?:ROOT_)?PASSWORD$/)
+    const isHidden = has(/_RANDOM_ROOT_PASSWORD$|_ROOT_PASSWORD_HASH$/) || (hasOthers && !isOpen)
     return isHidden ? { username, password: 'unknown' } : undefined
   },
   // The tutorial's client, and the Service for the server that takes writes.

@@ -25,6 +25,6 @@ test.each([
   ['abc', endless, ['async-commits']],
   ['b', endless, ['commits-need-zone']],
 ])('replicas in %s with the wait %j risk %j', (zones, wait, ids) => {
-  const risks = replicaRisks({ pod: 'primary', zone: 'a' }, placed(zones), wait)
+  const risks = replicaRisks({ pod: 'primary', zone: 'a' }, placed(zones), wait, 'MySQL')
   expect(risks.map(({ id }) => id)).toEqual(['no-failover', ...ids])
 })

@@ -7,24 +7,47 @@ import type { CommitWait } from './driver/semisync.ts'
 /** A primary that waits this long for a replica is taken to wait for ever. */
 const ENDLESS_MS = 3_600_000
 
-/** The risks of a group. */
-export function groupRisks(
-  members: readonly Placed[],
-  {
-    sets,
-    selector,
-  }: {
-    readonly sets: readonly { readonly statefulSet: string }[]
-    readonly selector: Readonly<Record<string, string>>
+/** What makes the servers' pods. */
+export interface Owners {
+  readonly sets: readonly { readonly statefulSet: string }[]
+  readonly selector: Readonly<Record<string, string>>
+}
+
+/** How to give a majority of the members to any two zones. */
+export function spreadFix(members: readonly Placed[], { sets, selector }: Owners): string {
+  const odd = members.length === 4 ? 'Use 3 or 5 members: of 4, two share a zone. ' : ''
+  return odd + majorityFix(`StatefulSet ${sets[0]?.statefulSet}`, selector)
+}
+
+/** The fixes for a primary with replicas, which differ between the two products. */
+const FIXES = {
+  MySQL: {
+    failover: MYSQL_FAILOVER_FIX,
+    commits:
+      'Use Group Replication. Or run one server in each of 3 zones, with the semisync plugins and:\nrpl_semi_sync_source_enabled=ON\nrpl_semi_sync_replica_enabled=ON\nrpl_semi_sync_source_wait_no_replica=ON\nrpl_semi_sync_source_timeout=4294967295',
+    replicas:
+      'Run one server in each of 3 zones, with:\nrpl_semi_sync_source_wait_for_replica_count=1',
+    readOnly: 'super_read_only=ON',
   },
-): Risk[] {
+  MariaDB: {
+    failover:
+      "Use Galera with 3 members in 3 zones, as zonefall's manifests/galera does, or an operator that promotes a replica.",
+    commits:
+      'Use Galera. Or run one server in each of 3 zones, with:\nrpl_semi_sync_master_enabled=ON\nrpl_semi_sync_slave_enabled=ON\nrpl_semi_sync_master_wait_no_slave=ON\nrpl_semi_sync_master_wait_point=AFTER_SYNC\nrpl_semi_sync_master_timeout=4294967295',
+    replicas: 'Run one server in each of 3 zones.',
+    readOnly: 'read_only=ON',
+  },
+} as const
+export type Product = keyof typeof FIXES
+
+/** The risks of a group. */
+export function groupRisks(members: readonly Placed[], owners: Owners): Risk[] {
   const zones = zonesOf(members).filter((one) => outside(one, members).length * 2 <= members.length)
   if (zones.length === 0) return []
   const shares = zones.map((zone) => {
     const there = members.filter((member) => member.zone === zone)
     return `${zone} has ${there.length} of the group's ${members.length} members (${namesOf(there)}).`
   })
-  const odd = members.length === 4 ? 'Use 3 or 5 members: of 4, two share a zone. ' : ''
   return [
     {
       id: 'majority-in-one-zone',
@@ -32,7 +55,7 @@ export function groupRisks(
       zones,
       effect: 'outage',
       reason: `${shares.join(' ')} The rest is no majority, so nobody can commit.`,
-      fix: odd + majorityFix(`StatefulSet ${sets[0]?.statefulSet}`, selector),
+      fix: spreadFix(members, owners),
     },
   ]
 }
@@ -42,6 +65,7 @@ export function replicaRisks(
   primary: Placed,
   replicas: readonly Placed[],
   wait: CommitWait | undefined,
+  product: Product,
 ): Risk[] {
   const risks: Risk[] = [
     {
@@ -50,7 +74,7 @@ export function replicaRisks(
       zones: [primary.zone],
       effect: 'outage',
       reason: `Only ${primary.pod} takes writes. The servers are no group, so another tool must promote a replica and lead the clients to it.`,
-      fix: MYSQL_FAILOVER_FIX,
+      fix: FIXES[product].failover,
     },
   ]
   const unprotected = whyUnprotected(primary, replicas, wait)
@@ -61,7 +85,7 @@ export function replicaRisks(
       zones: [primary.zone],
       effect: 'data-loss',
       reason: `${unprotected}, so acknowledged writes can be lost with its zone.`,
-      fix: `Use Group Replication. Or run one server in each of 3 zones, with the semisync plugins and:\nrpl_semi_sync_source_enabled=ON\nrpl_semi_sync_replica_enabled=ON\nrpl_semi_sync_source_wait_no_replica=ON\nrpl_semi_sync_source_timeout=4294967295`,
+      fix: FIXES[product].commits,
     })
   }
   if (wait === undefined || wait.timeoutMs < ENDLESS_MS) return risks
@@ -74,14 +98,23 @@ export function replicaRisks(
       zones,
       effect: 'outage',
       reason: `Commits wait for ${wait.replicas} of the replicas, and too few are left without ${zones.join(' or ')}.`,
-      fix: MORE_REPLICAS,
+      fix: FIXES[product].replicas,
     })
   }
   return risks
 }
 
-const MORE_REPLICAS =
-  'Run one server in each of 3 zones, with:\nrpl_semi_sync_source_wait_for_replica_count=1'
+export function writableRisks(replicas: readonly Pick<Placed, 'pod'>[], product: Product): Risk[] {
+  if (replicas.length === 0) return []
+  return [
+    {
+      id: 'writable-replica',
+      severity: 'medium',
+      reason: `Clients can write to ${namesOf(replicas)}. A replica passes no writes on, so they would exist in one zone only.`,
+      fix: `Set on each replica:\n${FIXES[product].readOnly}`,
+    },
+  ]
+}
 
 function whyUnprotected(
   { pod, zone }: Placed,
@@ -98,19 +131,19 @@ function whyUnprotected(
   return `Commits on ${pod} need only ${namesOf(near)} in the same zone`
 }
 
-export function nobodyPromoted(left: readonly Placed[]): Cause {
+export function nobodyPromoted(left: readonly Placed[], product: Product): Cause {
   return {
     id: 'no-failover',
-    reason: `Nobody promoted a replica: ${namesOf(left)} stayed read-only. MySQL does that by itself only in a group.`,
-    fix: MYSQL_FAILOVER_FIX,
+    reason: `Nobody promoted a replica: ${namesOf(left)} still followed the lost primary. ${product}'s replicas never take over by themselves.`,
+    fix: FIXES[product].failover,
   }
 }
 
-export function commitsWait(pod: string): Cause {
+export function commitsWait(pod: string, product: Product): Cause {
   return {
     id: 'commits-need-zone',
     reason: `Commits on ${pod} wait for a replica, and too few replicas answer.`,
-    fix: MORE_REPLICAS,
+    fix: FIXES[product].replicas,
   }
 }
 

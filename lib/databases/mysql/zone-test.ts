@@ -1,5 +1,5 @@
-import { hostOf } from '../../kube/workload.ts'
 import { InconclusiveError } from '../../model/errors.ts'
+import type { Risk } from '../../model/risk.ts'
 import type { ScenarioContext } from '../../scenario/context.ts'
 import type { TestedDatabase } from '../../scenario/zone-test/tested-database.ts'
 import { applicationRoute, type ApplicationRoute } from '../sql-zones/application-route.ts'
@@ -10,22 +10,32 @@ import { makeTablesEverywhere } from './clients.ts'
 import { connectionWith } from './connections.ts'
 import { readServer, readServers } from './database.ts'
 import { commitWait, semisyncStatus } from './driver/semisync.ts'
-import { commitsWait, groupRisks, nobodyPromoted, notExpelled, replicaRisks } from './risks.ts'
+import { galeraCauses, galeraRisks } from './galera-risks.ts'
+import {
+  commitsWait,
+  groupRisks,
+  nobodyPromoted,
+  notExpelled,
+  type Product,
+  replicaRisks,
+  writableRisks,
+} from './risks.ts'
+import {
+  type ServerView,
+  type Topology,
+  topologyOf,
+  writableReplicas,
+  writersOf,
+} from './topology.ts'
 
-/** MySQL in the test of each zone. */
+/** MySQL and MariaDB in the test of each zone. */
 export const mysqlZoneTest: TestedDatabase = {
   isSharded: false,
 
   async review(context) {
-    const deployment = await context.deployment()
-    const { servers, primary, hasOneWriter, isGroup, route } = await inspect(context)
-    const risks = isGroup
-      ? groupRisks(servers, deployment.workload)
-      : replicaRisks(
-          primary,
-          servers.filter((server) => server !== primary),
-          await commitWait(await connectionWith(context, deployment, primary.pod)),
-        )
+    const inspection = await inspect(context)
+    const { primary, hasOneWriter, route } = inspection
+    const risks = await risksOf(context, inspection)
     return {
       ...(hasOneWriter ? { primary: primary.pod } : {}),
       risks: [...risks, ...route.risks],
@@ -52,8 +62,10 @@ export const mysqlZoneTest: TestedDatabase = {
       }),
     )
     const views = (await Promise.all(asked)).filter((view) => view !== undefined)
-    const members = views.flatMap((view) => view.members)
-    if (members.length > 0) {
+    const topology = topologyOf(views)
+    if (topology === 'galera') return galeraCauses(zone, servers, views, deployment.workload)
+    if (topology === 'group') {
+      const members = views.flatMap((view) => view.members)
       const risks = groupRisks(servers, deployment.workload)
       const hit = risks.filter(({ zones }) => zones?.includes(zone))
       if (hit.length > 0)
@@ -61,9 +73,10 @@ export const mysqlZoneTest: TestedDatabase = {
       const waits = members.some(({ state, isPrimary }) => isPrimary && state === 'UNREACHABLE')
       return waits ? [notExpelled(zone)] : []
     }
-    const writer = views.find(({ facts }) => !facts.isReadOnly)
-    if (writer) return (writer.semisync?.waiting ?? 0) > 0 ? [commitsWait(writer.pod)] : []
-    return left.length > 0 && views.length === left.length ? [nobodyPromoted(left)] : []
+    const product = productOf(views)
+    const [writer] = writersOf(views)
+    if (writer) return (writer.semisync?.waiting ?? 0) > 0 ? [commitsWait(writer.pod, product)] : []
+    return left.length > 0 && views.length === left.length ? [nobodyPromoted(left, product)] : []
   },
 }
 
@@ -72,22 +85,48 @@ interface Inspection {
   /** The first of the servers that take writes. */
   readonly primary: Placed
   readonly hasOneWriter: boolean
-  readonly isGroup: boolean
+  readonly views: readonly ServerView[]
+  readonly topology: Topology
   readonly route: ApplicationRoute
 }
 
 async function inspect(context: ScenarioContext): Promise<Inspection> {
   const deployment = await context.deployment()
   const views = await readServers(context, deployment)
-  const writers = views.filter(({ facts }) => !facts.isReadOnly).map(({ pod }) => pod)
+  const writers = writersOf(views).map(({ pod }) => pod)
   const servers = await placedServers(deployment)
   const primary = servers.find(({ pod }) => writers.includes(pod))
   if (!primary) throw new InconclusiveError('No server takes writes.')
-  const isGroup = views.some(({ members }) => members.length > 0)
+  const topology = topologyOf(views)
   const { sets } = deployment.workload
   // If the replicas have their own StatefulSet, it is the last one.
   const { governingService: all } = sets.at(-1) ?? sets[0]
-  const otherwise = { writesTo: isGroup ? all : hostOf({ sets }, primary.pod), readsFrom: all }
-  const route = await applicationRoute(context, { writers, otherwise })
-  return { servers, primary, hasOneWriter: writers.length === 1, isGroup, route }
+  const own = (await deployment.pods()).find(({ metadata }) => metadata?.name === primary.pod)
+  const { hostname, subdomain } = own?.spec ?? {}
+  const writesTo = topology === 'replicas' && subdomain ? `${hostname}.${subdomain}` : all
+  const route = await applicationRoute(context, {
+    writers,
+    otherwise: { writesTo, readsFrom: all },
+  })
+  return { servers, primary, hasOneWriter: writers.length === 1, views, topology, route }
+}
+
+async function risksOf(
+  context: ScenarioContext,
+  { servers, primary, views, topology }: Inspection,
+): Promise<Risk[]> {
+  const deployment = await context.deployment()
+  if (topology === 'galera') return galeraRisks(servers, views, deployment.workload)
+  if (topology === 'group') return groupRisks(servers, deployment.workload)
+  const product = productOf(views)
+  const replicas = servers.filter((server) => server !== primary)
+  const wait = await commitWait(await connectionWith(context, deployment, primary.pod))
+  return [
+    ...replicaRisks(primary, replicas, wait, product),
+    ...writableRisks(writableReplicas(views), product),
+  ]
+}
+
+function productOf(views: readonly ServerView[]): Product {
+  return views.some(({ facts }) => facts.serverUuid === undefined) ? 'MariaDB' : 'MySQL'
 }

@@ -1,19 +1,16 @@
-import { ZonefallError } from '../../model/errors.ts'
 import type { ScenarioContext } from '../../scenario/context.ts'
 import type { Database } from '../../scenario/database.ts'
 import type { Deployment } from '../../scenario/deployment/deployment.ts'
-import { WaitTimeoutError } from '../../std/poll.ts'
-import { LoginRefusedError } from '../login/login-problem.ts'
+import { pollOrLast } from '../../std/poll.ts'
+import { type ServerHealth, serverProblems } from '../sql-zones/server-problems.ts'
 import { OPERATION_DEADLINE_MS } from '../sql/operation-client.ts'
 import { readSetOnServer } from '../sql/server-sets.ts'
+import { serviceProblems } from './cloudnative-pg/cluster.ts'
 import { connectionWith } from './connections.ts'
-import { hasApplied, serverFacts } from './driver/replication.ts'
+import { hasApplied, hasFollowers, serverFacts } from './driver/replication.ts'
 import { postgresqlFacts } from './facts.ts'
 
-/** The label of a pod with its role, by which the Services choose. */
-const ROLE_LABEL = 'cnpg.io/instanceRole'
-
-/** PostgreSQL as CloudNativePG runs it: one primary, and standbys that can take over. */
+/** PostgreSQL with one primary and its standbys. */
 export const postgresql: Database = {
   facts: postgresqlFacts,
   peerPorts: [postgresqlFacts.port],
@@ -57,48 +54,41 @@ export async function readRoles(context: ScenarioContext, deployment: Deployment
   }
 }
 
-/** The pods to which the Service for writes leads, if they are Ready. */
-export async function podsForWrites(deployment: Deployment): Promise<string[]> {
-  return (await deployment.pods())
-    .filter(({ metadata }) => metadata?.labels?.[ROLE_LABEL] === 'primary')
-    .map(({ metadata }) => metadata?.name ?? '')
-}
-
 /** Problems with the roles of the servers; undefined when all is well. */
 export async function replicationProblem(
   context: ScenarioContext,
   deployment: Deployment,
 ): Promise<readonly string[] | undefined> {
-  try {
-    const there = (await deployment.pods()).length
-    if (there !== deployment.expected) {
-      return [`There are ${there} pods, not ${deployment.expected}.`]
-    }
-    const { primary, standbys, position } = await readRoles(context, deployment)
-    if (primary === undefined) {
-      const count = deployment.expected - standbys.length
-      return [count === 0 ? 'No server takes writes.' : `${count} servers take writes.`]
-    }
-    const behind = await Promise.all(
-      standbys.map(async (pod) => {
-        const standby = await connectionWith(context, deployment, pod)
-        return (await hasApplied(standby, position))
-          ? []
-          : [`${pod} doesn't follow ${primary}, or is behind.`]
-      }),
-    )
-    const led = await podsForWrites(deployment)
-    const problems = [
-      ...behind.flat(),
-      ...(led.join() === primary
-        ? []
-        : [`The Service for writes leads to ${led.join(' and ') || 'nobody'}, not to ${primary}.`]),
-    ]
-    return problems.length === 0 ? undefined : problems
-  } catch (error) {
-    if (error instanceof LoginRefusedError) throw error
-    // A server that is still starting doesn't answer. That is a state, and no reason to stop.
-    if (error instanceof ZonefallError || error instanceof WaitTimeoutError) return [error.message]
-    throw error
+  return serverProblems(deployment, () => readHealth(context, deployment))
+}
+
+async function readHealth(context: ScenarioContext, deployment: Deployment): Promise<ServerHealth> {
+  const pods = await deployment.pods()
+  if (pods.length !== deployment.expected) {
+    return { problems: [`There are ${pods.length} pods, not ${deployment.expected}.`] }
   }
+  const { primary, standbys, position } = await readRoles(context, deployment)
+  if (primary === undefined) {
+    const count = deployment.expected - standbys.length
+    const problems = [count === 0 ? 'No server takes writes.' : `${count} servers take writes.`]
+    if (standbys.length > 0) return { problems }
+    const names = pods.map(({ metadata }) => metadata?.name ?? '')
+    const followed = await Promise.all(
+      names.map(async (pod) => hasFollowers(await connectionWith(context, deployment, pod))),
+    )
+    return { problems, independent: followed.includes(true) ? undefined : names }
+  }
+  const behind = await Promise.all(
+    standbys.map(async (pod) => {
+      const standby = await connectionWith(context, deployment, pod)
+      // While others write, a standby is always a little behind.
+      const follows = await pollOrLast(
+        { what: `${pod} to catch up`, budget: 'apiReachable', intervalMs: 250 },
+        () => hasApplied(standby, position),
+        Boolean,
+      )
+      return follows ? [] : [`${pod} doesn't follow ${primary}, or is behind.`]
+    }),
+  )
+  return { problems: [...behind.flat(), ...serviceProblems(pods, primary)] }
 }

@@ -6,11 +6,13 @@ import { DatabaseFixture } from '../../scenario/database-fixture.ts'
 import { PlacementExpectations } from '../../scenario/pods/placement-expectations.ts'
 import type { PodHandle } from '../../scenario/pods/pod-handle.ts'
 import { loseVolume } from '../../scenario/volumes/lose-volume.ts'
-import { inTime, poll, until } from '../../std/poll.ts'
+import { inTime, poll } from '../../std/poll.ts'
 import { prepareClients } from './clients.ts'
-import { podsForWrites, postgresql, readRoles, replicationProblem } from './database.ts'
-import { removeLabStandby } from './lab-standby.ts'
-import { zoneOfOperator } from './operator.ts'
+import { postgresql, readRoles, replicationProblem } from './database.ts'
+import { podsForWrites } from './cloudnative-pg/cluster.ts'
+import { removeLabStandby } from './cloudnative-pg/lab-standby.ts'
+import { zoneOfOperator } from './cloudnative-pg/operator.ts'
+import { switchOver } from './cloudnative-pg/switch-over.ts'
 
 /** The PostgreSQL of the manifests, for use in scenarios. It is deployed when first asked for. */
 export class PostgresqlFixture extends DatabaseFixture {
@@ -67,7 +69,7 @@ export class PostgresqlFixture extends DatabaseFixture {
       async () => {
         const promoted = await inTime(
           poll({ what: `another primary than ${old}`, budget: 'standbyPromoted' }, async () => {
-            const led = await podsForWrites(deployment)
+            const led = podsForWrites(await deployment.pods())
             const next = led.find((pod) => pod !== old)
             return next === undefined ? { done: false, seen: led } : { done: true, value: next }
           }),
@@ -98,38 +100,4 @@ class PostgresqlExpectations extends PlacementExpectations {
       summary: ({ expected }) => `${expected - 1} standbys follow the primary.`,
     })
   }
-}
-
-/**
- * Makes a standby the primary, as `kubectl cnpg promote` does, and waits until all other servers
- * follow it.
- */
-async function switchOver({ context, deployment, name }: PodHandle): Promise<void> {
-  const { run } = context
-  const { namespace, sets } = deployment.workload
-  const cluster = {
-    apiVersion: 'postgresql.cnpg.io/v1',
-    kind: 'Cluster',
-    metadata: { name: sets[0].statefulSet, namespace },
-  }
-  await run.timeline.span(
-    'step',
-    { subject: `pod/${name}`, text: 'switch over to it' },
-    async () => {
-      await context.change(deployment, `make ${name} the primary`, ({ objects }) =>
-        objects.changeStatus(cluster, {
-          targetPrimary: name,
-          targetPrimaryTimestamp: new Date().toISOString(),
-          phase: 'Switchover in progress',
-          phaseReason: `Switching over to ${name}`,
-        }),
-      )
-      await until({ what: `${name} to be the primary`, budget: 'replicaCatchesUp' }, async () => {
-        const problem = await replicationProblem(context, deployment)
-        if (problem) return problem
-        const { primary } = await readRoles(context, deployment)
-        return primary === name || (primary ?? 'no primary')
-      })
-    },
-  )
 }

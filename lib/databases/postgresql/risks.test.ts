@@ -1,7 +1,10 @@
 import { expect, test } from 'vitest'
 import type { Placed } from '../sql-zones/placed.ts'
+import { cloudNativePgManager, type ClusterState } from './cloudnative-pg/manager.ts'
 import { commitWaitOf } from './driver/commit-wait.ts'
-import { type ClusterState, type Outage, outageCauses, standbyRisks } from './risks.ts'
+import { type Manager, otherManager } from './manager.ts'
+import { patroniManager } from './patroni/manager.ts'
+import { type Outage, outageCauses, standbyRisks } from './risks.ts'
 
 const placed = (zones: string): Placed[] =>
   zones.split('').map((zone, i) => ({ pod: `pg-${i + 1}`, zone }))
@@ -10,9 +13,12 @@ const cluster: ClusterState = {
   requiredStandbys: 1,
   hasFailoverQuorum: true,
   failoverDelaySeconds: 0,
-  primary: 'pg-1',
+  operatorZones: ['a', 'b'],
   phase: 'Failing over',
 }
+const cnpg = (change: Partial<ClusterState> = {}): Manager =>
+  cloudNativePgManager({ ...cluster, ...change })
+const STRICT = { synchronous_mode: 'on', synchronous_mode_strict: true }
 const ANY = 'ANY 1 ("pg-2","pg-3","pg-1")'
 
 test.each([
@@ -23,13 +29,14 @@ test.each([
   ['abac', ANY, 'on', 1, ['async-commits high a']],
   ['abac', '*', 'on', 1, ['async-commits high a']],
   ['abac', 'FIRST 1 ("pg-2","pg-3")', 'on', 1, []],
+  ['abac', '1 (my_application)', 'on', 1, ['async-commits high a']],
   ['ab', ANY, 'on', 1, ['commits-need-zone high a,b']],
   ['abb', ANY, 'on', 1, ['commits-need-zone high b']],
   ['abc', 'ANY 2 (*)', 'on', 2, ['commits-need-zone high a,b,c']],
   ['aa', '', 'on', 0, ['async-commits high a', 'no-failover high a']],
 ])('servers in %s with "%s", %s and %i required risk %j', (...row) => {
   const [places, names, level, requiredStandbys, expected] = row
-  const state = { ...cluster, requiredStandbys }
+  const state = cnpg({ requiredStandbys })
   const risks = standbyRisks(
     { pod: 'pg-1', zone: 'a' },
     placed(places),
@@ -41,28 +48,50 @@ test.each([
   )
 })
 
-const outage: Outage = {
-  zone: 'a',
-  servers: placed('abc'),
-  cluster,
-  operatorZones: ['a', 'b'],
-  waiting: 0,
+test.each([
+  ['abc', '', {}, ['async-commits high']],
+  ['abc', '', undefined, ['async-commits high']],
+  ['abc', ANY, {}, ['async-commits medium']],
+  ['ab', '"pg-2"', { synchronous_mode: true }, ['async-commits medium']],
+  ['ab', '"pg-2"', STRICT, ['commits-need-zone high']],
+  ['abc', 'ANY 2 ("pg-2","pg-3")', { ...STRICT, synchronous_mode: 'quorum' }, []],
+  ['abc', '"pg-2"', { ...STRICT, pause: true }, ['no-failover high']],
+])('Patroni in %s with "%s" and %j risks %j', (places, names, settings, expected) => {
+  const [wait, manager] = [commitWaitOf(names, 'on'), patroniManager(settings)]
+  const risks = standbyRisks({ pod: 'pg-1', zone: 'a' }, placed(places), wait, manager)
+  expect(risks.map(({ id, severity }) => `${id} ${severity}`)).toEqual(expected)
+  for (const { fix } of risks) expect(fix).toContain('patronictl')
+})
+
+type Case = Partial<Outage> & { readonly waiting?: number }
+
+function causes({ waiting = 0, ...change }: Case): ReturnType<typeof outageCauses> {
+  const { zone = 'a', servers = placed('abc') } = change
+  const answers = servers
+    .filter((server) => server.zone !== zone)
+    .map(({ pod }) => ({ pod, isStandby: pod !== 'pg-1', neverWaits: false, waiting }))
+  return outageCauses({ zone, servers, manager: cnpg(), answers, ...change })
 }
 
-test.each<[string, Partial<Outage>, true?]>([
+test.each<[string, Case, true?]>([
   ['Commits wait for a standby, and none is left', { servers: placed('ab') }, true],
-  ['the Cluster has only pg-1', { servers: placed('ab'), zone: 'b' }, true],
+  ['the database has only pg-1', { servers: placed('ab'), zone: 'b' }, true],
   ["wait for a standby that doesn't answer", { zone: 'b', waiting: 3 }],
-  ['operator runs only in a', { operatorZones: ['a'] }],
+  ['operator runs only in a', { manager: cnpg({ operatorZones: ['a'] }) }],
   ['failoverQuorum forbids it', { servers: placed('aabc') }],
-  ['first waits 600 s', { cluster: { ...cluster, failoverDelaySeconds: 600 } }],
+  ['first waits 600 s', { manager: cnpg({ failoverDelaySeconds: 600 }) }],
   ['"Failing over"', {}],
+  ['has only pg-2', { servers: placed('ab'), manager: patroniManager(STRICT) }, true],
+  ['first waits 300 s', { manager: patroniManager({ ttl: '300' }) }],
+  ['Patroni is paused', { manager: patroniManager({ pause: true }) }],
+  ['repmgr promoted no', { servers: placed('ab'), manager: otherManager({ hasRepmgr: true }) }],
 ])('gives the cause: %s', (words, change, ...[isFinal]) => {
-  const [cause] = outageCauses({ ...outage, ...change })
+  const [cause] = causes(change)
   expect(cause?.reason).toContain(words)
   expect(cause?.isFinal).toBe(isFinal)
 })
 
-test('does not blame a primary that can commit', () => {
-  expect(outageCauses({ ...outage, zone: 'b' })).toEqual([])
+test('blames neither a primary that can commit, nor servers that are silent', () => {
+  expect(causes({ zone: 'b' })).toEqual([])
+  expect(causes({ answers: [] })).toEqual([])
 })

@@ -10,6 +10,7 @@ import { entranceRisks } from './entrance-risks.ts'
 import { type Entrance, entrancesOf, isBehind } from './entrances.ts'
 import { OPERATION_DEADLINE_MS, type SqlAccess } from '../sql/operation-client.ts'
 import type { Placed } from './placed.ts'
+import { readSlices } from './read-slices.ts'
 
 /** How an application reaches the database, and what that means for the answer. */
 export interface ApplicationRoute extends Pick<ZoneTest, 'addresses' | 'conditions' | 'risks'> {
@@ -19,7 +20,7 @@ export interface ApplicationRoute extends Pick<ZoneTest, 'addresses' | 'conditio
 interface RouteOptions {
   /** The pods that take writes. */
   readonly writers: readonly string[]
-  /** The hosts to use if no Service fits. */
+  /** The hosts to use if no Service fits. Without one for reads, those go where writes go. */
   readonly otherwise: { readonly writesTo: string; readonly readsFrom: string }
   /** Adds what the database knows about an entrance. */
   readonly refine?: (entrance: Entrance) => Promise<Entrance>
@@ -81,11 +82,27 @@ async function choose(
 ): Promise<Choice> {
   const { namespace, port } = deployment.workload
   const servers = (await deployment.pods()).map(({ metadata }) => metadata?.name ?? '')
-  const { items: services } = await cluster.core.listNamespacedService({ namespace })
+  const { items } = await cluster.core.listNamespacedService({ namespace })
+  const services = items.filter(
+    ({ metadata }) => deployment.found?.services.includes(metadata?.name ?? '') ?? true,
+  )
+  const needsSlices = services.some(({ spec }) => !spec?.selector && spec?.clusterIP)
+  const slices = needsSlices ? await readSlices(cluster, namespace) : []
   const { items: pods } = await cluster.core.listNamespacedPod({ namespace })
-  const found = entrancesOf({ services, pods, servers, port })
+  const found = entrancesOf({ services, slices, pods, servers, port })
   const all = refine ? await Promise.all(found.map((one) => refine(one))) : found
-  return { ...chooseEntrances(all, { servers, writers }, deployment.access), otherwise }
+  const chosen = chooseEntrances(all, { servers, writers }, deployment.access)
+  const { writesTo, readsFrom } = otherwise
+  if (!chosen.writes && writesTo === '') {
+    throw new InconclusiveError(
+      `No Service in ${namespace} leads only to servers that take writes.`,
+      {
+        hint: 'Name the Service of your applications in the setting writesTo.',
+      },
+    )
+  }
+  const reads = chosen.reads ?? (readsFrom === '' ? chosen.writes : undefined)
+  return { ...chosen, reads, otherwise: { writesTo, readsFrom: readsFrom || writesTo } }
 }
 
 /** @returns the pods that are then behind an entrance */
@@ -101,11 +118,13 @@ async function awaitProxies(
     { what: 'the pods of the proxy to be Ready', budget: 'podReady' },
     async () => {
       const { items } = await cluster.core.listNamespacedPod({ namespace })
-      podsBehind = ({ selector }) =>
+      podsBehind = ({ selector, pods }) =>
         items.flatMap((pod) => {
           const zone = zones.get(pod.spec?.nodeName)
-          if (zone === undefined || !isBehind(selector, pod)) return []
-          return [{ pod: pod.metadata?.name ?? '', zone, isReady: isPodReady(pod) }]
+          const name = pod.metadata?.name ?? ''
+          const isListed = Object.keys(selector).length > 0 || pods.includes(name)
+          if (zone === undefined || !isListed || !isBehind(selector, pod)) return []
+          return [{ pod: name, zone, isReady: isPodReady(pod) }]
         })
       return proxies.flatMap((proxy) => {
         const pods = podsBehind(proxy)

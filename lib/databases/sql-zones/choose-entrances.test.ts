@@ -10,7 +10,11 @@ const servers = ['db-0', 'db-1', 'db-2']
 
 function pod(name: string, image: string, labels: Labels): V1Pod {
   const ports = [{ name: 'second', containerPort: 6447 }]
-  return { metadata: { name, labels }, spec: { containers: [{ name, image, ports }] } }
+  return {
+    metadata: { name, labels },
+    spec: { containers: [{ name, image, ports }] },
+    status: { podIP: `ip of ${name}` },
+  }
 }
 
 function service(name: string, selector: Labels, ...given: (number | V1ServicePort)[]): V1Service {
@@ -101,4 +105,21 @@ test('only an address that clients use makes its zone dangerous', () => {
   expect(risksOf([pinned], ['a'])).toEqual([['service-to-one-pod', ['a']]])
   expect(risksOf([replicas], ['b', 'b'])).toEqual([['reads-in-one-zone', ['b']]])
   expect(risksOf([router], ['a', 'b'])).toEqual([])
+})
+
+test('follows the endpoints of Services without a selector, but only to the servers', () => {
+  const leads = { 'a-external': '192.0.2.1', 'db-ha': 'ip of db-0', 'db-primary': 'ip of db-ha' }
+  const services = Object.keys(leads).map((name) => ({
+    metadata: { name },
+    spec: { clusterIP: `ip of ${name}`, ports: [{ port: 3306 }] },
+  }))
+  const slices = Object.entries(leads).map(([name, address]) => ({
+    metadata: { labels: { 'kubernetes.io/service-name': name } },
+    addressType: 'IPv4',
+    endpoints: [{ addresses: [address] }],
+  }))
+  expect(entrancesOf({ services, slices, pods, servers, port: 3306 })).toMatchObject([
+    { name: 'db-ha', leadsTo: 'servers', pods: ['db-0'] },
+    { name: 'db-primary', leadsTo: 'servers', pods: ['db-0'] },
+  ])
 })

@@ -1,4 +1,4 @@
-import type { V1Pod, V1Service, V1ServicePort } from '@kubernetes/client-node'
+import type { V1EndpointSlice, V1Pod, V1Service, V1ServicePort } from '@kubernetes/client-node'
 import { PROXY_IMAGE } from '../../kube/database-sets.ts'
 import { isSubset } from '../../kube/workload-schema.ts'
 
@@ -10,6 +10,7 @@ export interface Entrance {
   readonly name: string
   /** Absent for a headless Service. */
   readonly clusterIp?: string
+  /** Empty if a program keeps the Service's endpoints, as Patroni does. */
   readonly selector: Readonly<Record<string, string>>
   readonly pods: readonly string[]
   /** `other` is not known to speak SQL. */
@@ -24,6 +25,8 @@ export interface Entrance {
 export interface Surroundings {
   readonly services: readonly V1Service[]
   readonly pods: readonly V1Pod[]
+  /** Without them, Services that have no selector are left out. */
+  readonly slices?: readonly V1EndpointSlice[]
   /** The database's own pods, and their port. */
   readonly servers: readonly string[]
   readonly port: number
@@ -34,13 +37,13 @@ const PROXY_PORTS = new Set([6446, 6447, 6450, 6033, 4006, 4008, 6432])
 const READ_PORTS = new Set([6447, 4008])
 const PROXY_NAME = /router|proxy|pooler|bouncer/
 const SQL_NAME = /^(?:tcp-)?(?:mysql|postgres|postgresql|pgsql|sql|db)$/
-/** Web pages, metrics, administration, caches, and MySQL's other protocols. */
+/** Web pages, metrics, administration, caches, Galera's and MySQL's other protocols. */
 const OTHER_PORTS = new Set([
-  80, 443, 1936, 6032, 6070, 6379, 6448, 6449, 8080, 8404, 8443, 9104, 9127, 9187, 33_060, 33_061,
-  33_062,
+  80, 443, 1936, 4444, 4567, 4568, 6032, 6070, 6379, 6448, 6449, 8008, 8080, 8404, 8443, 9104, 9127,
+  9187, 9898, 33_060, 33_061, 33_062,
 ])
 const OTHER_NAME = /metrics|exporter|prom|stats|admin|http|web|health|mysqlx|proxy-protocol/
-const FOR_READS = /(?:^|-)(?:r|ro|read(?:s|ers?|only)?|replicas?|secondary|slaves?|standbys?)$/
+const FOR_READS = /(?:^|-)(?:r|ro|read(?:s|ers?|only)?|repl(?:icas?)?|secondary|slaves?|standbys?)$/
 const FOR_WRITES = /(?:^|-)(?:rw|(?:read)?write[rs]?|primary|master|leader)$/
 const PINNING_LABELS = [
   'statefulset.kubernetes.io/pod-name',
@@ -48,7 +51,7 @@ const PINNING_LABELS = [
   'cnpg.io/instanceName',
 ]
 
-/** All ports of the Services that select pods, by name and number. */
+/** All ports of the Services that lead to pods, by name and number. */
 export function entrancesOf(around: Surroundings): Entrance[] {
   return around.services
     .flatMap((service) => entrancesOfService(service, around))
@@ -57,9 +60,14 @@ export function entrancesOf(around: Surroundings): Entrance[] {
 
 function entrancesOfService({ metadata, spec = {} }: V1Service, around: Surroundings): Entrance[] {
   const { selector = {}, clusterIP: clusterIp = 'None', ports = [{ port: around.port }] } = spec
-  if (Object.keys(selector).length === 0) return []
   const service = metadata?.name ?? ''
-  const selected = around.pods.filter((pod) => isBehind(selector, pod))
+  const hasSelector = Object.keys(selector).length > 0
+  const selected = hasSelector
+    ? around.pods.filter((pod) => isBehind(selector, pod))
+    : serversListedFor(service, around)
+  if (!hasSelector && selected.length === 0) return []
+  // An operator changes the selector of its Service for the primary.
+  const isRepointed = metadata?.ownerReferences !== undefined && purposeOf(service) === 'writes'
   const pods = selected.map((pod) => pod.metadata?.name ?? '')
   const hasServers = pods.some((pod) => around.servers.includes(pod))
   const containers = selected.flatMap((pod) => pod.spec?.containers ?? [])
@@ -87,9 +95,28 @@ function entrancesOfService({ metadata, spec = {} }: V1Service, around: Surround
       pods,
       leadsTo: leadsTo(one, target),
       purpose: READ_PORTS.has(target) ? 'reads' : (purposeOf(one.name) ?? purposeOf(service)),
-      isPinned: PINNING_LABELS.some((label) => label in selector),
+      isPinned: !isRepointed && PINNING_LABELS.some((label) => label in selector),
     }
   })
+}
+
+/** The servers among a Service's endpoints. Those of Crunchy's `-primary` are another Service. */
+function serversListedFor(service: string, around: Surroundings): V1Pod[] {
+  const { slices = [], services, pods, servers } = around
+  const addressesOf = (name: string | undefined): string[] =>
+    slices
+      .filter(({ metadata }) => metadata?.labels?.['kubernetes.io/service-name'] === name)
+      // An empty slice has null here.
+      .flatMap(({ endpoints }) => (Array.isArray(endpoints) ? endpoints : []))
+      .flatMap(({ addresses }) => addresses)
+  const addresses = addressesOf(service).flatMap((address) => {
+    const next = services.find(({ spec }) => spec?.clusterIP === address)
+    return next ? addressesOf(next.metadata?.name) : [address]
+  })
+  return pods.filter(
+    ({ metadata, status }) =>
+      servers.includes(metadata?.name ?? '') && addresses.includes(status?.podIP ?? ''),
+  )
 }
 
 /** Whether a Service with this selector leads to the pod, once the pod is Ready. */

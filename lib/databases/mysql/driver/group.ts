@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import type { PodConnection } from '../../sql/pod-connection.ts'
 import type { ServerFacts } from './replication.ts'
+import { showGlobal } from './variables.ts'
 
 /** A member of a group, as one of the members sees it. */
 export interface GroupMember {
@@ -30,6 +31,9 @@ const memberSchema = z.object({
  * The members of a server's group. A server that is in no group names only itself. @throws SqlError
  */
 export async function groupMembers(connection: PodConnection): Promise<readonly GroupMember[]> {
+  // MariaDB lacks the table, and an account needs a right for it.
+  const ofPlugin = await showGlobal(connection, 'VARIABLES', ['group_replication_group_name'])
+  if (Object.keys(ofPlugin).length === 0) return []
   const rows = await connection.query('SELECT * FROM performance_schema.replication_group_members')
   return rows.map((row) => {
     const { MEMBER_ID: id, MEMBER_STATE: state, MEMBER_ROLE: role } = memberSchema.parse(row)

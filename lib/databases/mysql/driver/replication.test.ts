@@ -48,20 +48,13 @@ it('accepts any pod as the primary, but only one', () => {
   const demoted = { pod: 'mysql-0', facts: replica, status: follows }
   expect(replicaSetProblems([demoted, promoted])).toEqual([])
   expect(replicaSetProblems([{ ...promoted, pod: 'mysql-0' }, promoted])).toContain(
-    'mysql-1, a replica, takes writes.',
+    'mysql-1 does not replicate from any server.',
   )
 })
 
 it.each([
   ['a primary that is read-only', first, { ...primary, isReadOnly: true }, undefined, /read-only/],
   ['a primary that follows somebody', first, primary, follows, /replicates from mysql-0\.mysql/],
-  [
-    'a replica that takes writes',
-    second,
-    { ...replica, isReadOnly: false },
-    follows,
-    /takes writes/,
-  ],
   ['a replica without a source', second, replica, undefined, /does not replicate from any/],
   [
     'a replica that receives nothing',
@@ -85,6 +78,7 @@ it.each([
   ['8.0.25', 'SLAVE', 'MASTER_POS_WAIT', 'SHOW MASTER STATUS'],
   ['8.0.33', 'REPLICA', 'SOURCE_POS_WAIT', 'SHOW MASTER STATUS'],
   ['8.4.3-commercial', 'REPLICA', 'SOURCE_POS_WAIT', 'SHOW BINARY LOG STATUS'],
+  ['11.8.9-MariaDB-log', 'SLAVE', 'MASTER_POS_WAIT', 'SHOW MASTER STATUS'],
   ['9.7.4', 'REPLICA', 'SOURCE_POS_WAIT', 'SHOW BINARY LOG STATUS'],
 ])('speaks to %s in words that it knows', (version, replica, wait, showLog) => {
   expect(replicationWords(version)).toMatchObject({ replica, wait, showLog })

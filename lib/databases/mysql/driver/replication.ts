@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import type { PodConnection, SqlRow } from '../../sql/pod-connection.ts'
+import { showGlobal } from './variables.ts'
 
 const yes = z.string().transform((text) => text === 'Yes')
 
@@ -13,8 +14,9 @@ const statusSchema = z.object({
   Seconds_Behind_Master: z.coerce.number().nullable(),
   Master_Log_File: z.string(),
   Read_Master_Log_Pos: z.coerce.number(),
-  Auto_Position: z.coerce.number(),
-  Retrieved_Gtid_Set: z.string(),
+  // MariaDB has GTIDs of another kind.
+  Auto_Position: z.coerce.number().default(0),
+  Retrieved_Gtid_Set: z.string().default(''),
 })
 
 /** The state of a replica's replication. */
@@ -37,7 +39,7 @@ export interface ReplicaStatus {
 const sourceSchema = z.object({
   File: z.string(),
   Position: z.coerce.number(),
-  Executed_Gtid_Set: z.string(),
+  Executed_Gtid_Set: z.string().default(''),
 })
 
 /** A place in the primary's binary log. */
@@ -51,29 +53,26 @@ export interface LogPosition {
 /** The identity of a server, and whether it refuses writes. */
 export interface ServerFacts {
   readonly serverId: number
-  /** The server's own UUID, kept in its data folder. */
-  readonly serverUuid: string
+  /** The server's own UUID, kept in its data folder. MariaDB has none. */
+  readonly serverUuid: string | undefined
   /** Whether it refuses writes, even root's. */
   readonly isReadOnly: boolean
 }
 
-const factsSchema = z.object({ id: z.coerce.number(), uuid: z.string(), ro: z.coerce.number() })
-
 /** Asks a server for its identity. @throws SqlError */
 export async function serverFacts(connection: PodConnection): Promise<ServerFacts> {
-  const [row] = await connection.query(
-    'SELECT @@server_id AS id, @@server_uuid AS uuid, @@read_only AS ro',
-  )
-  const { id, uuid, ro } = factsSchema.parse(row)
-  return { serverId: id, serverUuid: uuid, isReadOnly: ro === 1 }
+  const found = await showGlobal(connection, 'VARIABLES', ['server_id', 'server_uuid', 'read_only'])
+  const { server_id: id, server_uuid: serverUuid, read_only: readOnly } = found
+  return { serverId: Number(id), serverUuid, isReadOnly: readOnly !== 'OFF' }
 }
 
 /**
  * Asks a server for its replication state; undefined when it follows no primary. @throws SqlError
  */
 export async function replicaStatus(connection: PodConnection): Promise<ReplicaStatus | undefined> {
-  const { replica } = await wordsOf(connection)
-  const [row] = await connection.query(`SHOW ${replica} STATUS`)
+  const { replica, isMariaDb } = await wordsOf(connection)
+  // Without ALL, MariaDB hides connections that have a name, such as that of its operator.
+  const [row] = await connection.query(`SHOW ${isMariaDb ? 'ALL SLAVES' : replica} STATUS`)
   return row && replicaStatusOf(row)
 }
 
@@ -190,8 +189,7 @@ export function roleProblems(
     if (status) problems.push(`${pod}, the primary, replicates from ${status.primary}.`)
     return problems
   }
-  if (!facts.isReadOnly) problems.push(`${pod}, a replica, takes writes.`)
-  if (!status) return [...problems, `${pod} does not replicate from any server.`]
+  if (!status) return [`${pod} does not replicate from any server.`]
   if (!status.isReceiving || !status.isApplying) {
     const doing = `receives: ${status.isReceiving}, applies: ${status.isApplying}`
     problems.push(`${pod} does not replicate (${doing}): ${status.lastError || 'no error yet'}.`)
@@ -201,6 +199,7 @@ export function roleProblems(
 
 /** The words for replication in statements and columns. MySQL 8 has changed them. */
 interface ReplicationWords {
+  readonly isMariaDb: boolean
   /** The word in `STOP … IO_THREAD`, `SHOW … STATUS` and columns: `SLAVE`, `REPLICA`. */
   readonly replica: 'SLAVE' | 'REPLICA'
   /** The word in columns: `Master_Host`, `Source_Host`. */
@@ -219,9 +218,11 @@ interface ReplicationWords {
  */
 export function replicationWords(version: string): ReplicationWords {
   const [major = 0, minor = 0, patch = 0] = version.split(/[.-]/, 3).map(Number)
-  const number = major * 10_000 + minor * 100 + patch
+  const isMariaDb = /mariadb/i.test(version)
+  const number = isMariaDb ? 0 : major * 10_000 + minor * 100 + patch
   const isNew = number >= 80_026
   return {
+    isMariaDb,
     replica: isNew ? 'REPLICA' : 'SLAVE',
     source: isNew ? 'Source' : 'Master',
     wait: isNew ? 'SOURCE_POS_WAIT' : 'MASTER_POS_WAIT',

@@ -36,3 +36,9 @@ export function errorNumberIn(text: string): number | undefined {
   const number = /^ERROR (\d+) /m.exec(text)?.[1]
   return number === undefined ? undefined : Number(number)
 }
+
+/** Whether a server refused a statement because the account lacks a right. */
+export function isMissingRight(error: unknown): boolean {
+  const code = error instanceof Error && 'code' in error ? error.code : undefined
+  return code === 'ER_TABLEACCESS_DENIED_ERROR' || code === 'ER_SPECIFIC_ACCESS_DENIED_ERROR'
+}

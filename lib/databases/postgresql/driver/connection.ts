@@ -1,5 +1,5 @@
 import { Socket } from 'node:net'
-import { Client } from 'pg'
+import { Client, type ClientConfig, DatabaseError } from 'pg'
 import type { DatabaseLogin } from '../../login/login.ts'
 import { tlsOptions } from '../../login/login.ts'
 
@@ -9,19 +9,52 @@ export interface PostgresqlConnection {
   readonly socket: Socket
 }
 
+interface Address {
+  readonly host: string
+  readonly port: number
+}
+
+interface Limits {
+  readonly lockTimeoutMs?: number
+  readonly tooLate?: AbortSignal
+}
+
+/** How PostgreSQL since 14, older versions and PgBouncer refuse a plain connection. */
+const NEEDS_TLS = /no encryption|SSL off|SSL required/
+
 /**
- * Connects with an account.
+ * Connects with an account. Without settings for TLS, it acts like libpq's `sslmode=allow`: it
+ * encrypts if the server demands it, and checks no certificate. Spilo's has no CA.
  *
  * @param options.lockTimeoutMs the longest wait for a lock; default: no limit
  * @param options.tooLate ends the attempt
  * @throws the error of the socket or the server
  */
 export async function connectTo(
-  { host, port }: { readonly host: string; readonly port: number },
-  { credentials, tls }: DatabaseLogin,
-  options: { readonly lockTimeoutMs?: number; readonly tooLate?: AbortSignal } = {},
+  address: Address,
+  login: DatabaseLogin,
+  options: Limits = {},
 ): Promise<PostgresqlConnection> {
-  const { lockTimeoutMs, tooLate } = options
+  if (login.tls) return connect(address, login, tlsOptions(login.tls), options)
+  try {
+    return await connect(address, login, false, options)
+  } catch (error) {
+    if (!(error instanceof DatabaseError && NEEDS_TLS.test(error.message))) throw error
+    options.tooLate?.throwIfAborted()
+    return connect(address, login, { rejectUnauthorized: false }, options).catch(
+      (again: unknown) => {
+        throw again instanceof DatabaseError ? again : error
+      },
+    )
+  }
+}
+
+async function connect(
+  { host, port }: Address,
+  { credentials }: DatabaseLogin,
+  ssl: ClientConfig['ssl'],
+  { lockTimeoutMs, tooLate }: Limits,
+): Promise<PostgresqlConnection> {
   const socket = new Socket()
   tooLate?.addEventListener('abort', () => socket.destroy())
   const client = new Client({
@@ -31,7 +64,7 @@ export async function connectTo(
     ...(credentials === undefined ? {} : { password: credentials.password }),
     ...(credentials?.database === undefined ? {} : { database: credentials.database }),
     ...(lockTimeoutMs === undefined ? {} : { lock_timeout: lockTimeoutMs }),
-    ssl: tls === undefined ? false : tlsOptions(tls),
+    ssl,
     stream: () => socket,
   })
   // Without a listener, an error between two statements would end the process.

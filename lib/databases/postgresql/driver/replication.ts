@@ -32,3 +32,8 @@ export async function hasApplied(standby: PodConnection, position: string): Prom
   )
   return z.object({ applied: z.boolean().nullable() }).parse(row).applied === true
 }
+
+/** Whether anybody streams a server's log, also for logical replication. @throws SqlError */
+export async function hasFollowers(server: PodConnection): Promise<boolean> {
+  return (await server.query('SELECT pid FROM pg_stat_replication')).length > 0
+}

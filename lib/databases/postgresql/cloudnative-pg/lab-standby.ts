@@ -1,26 +1,34 @@
 import type { V1Deployment } from '@kubernetes/client-node'
-import { fileStem } from '../../engine/collect.ts'
-import { applyObjects } from '../../kube/apply.ts'
-import { orAbsent } from '../../kube/cluster.ts'
-import { isPodReady } from '../../kube/pod-state.ts'
-import type { ScenarioContext } from '../../scenario/context.ts'
-import { until } from '../../std/poll.ts'
-import { LAB_STANDBY } from './facts.ts'
+import { fileStem } from '../../../engine/collect.ts'
+import { applyObjects } from '../../../kube/apply.ts'
+import { orAbsent } from '../../../kube/cluster.ts'
+import { isPodReady } from '../../../kube/pod-state.ts'
+import type { ScenarioContext } from '../../../scenario/context.ts'
+import { until } from '../../../std/poll.ts'
+import { LAB_STANDBY } from '../facts.ts'
+import { clusterOf } from './cluster.ts'
 import { OPERATOR_LABELS, operatorZones } from './operator.ts'
 
 const ON_LAB = { ...LAB_STANDBY, name: 'cnpg-controller-manager' }
 
+const LAB_OPERATOR =
+  "The lab's CloudNativePG operator ran in two zones. Yours must too: by default it has one pod, and nobody promotes a standby while that is away."
+
 /**
  * The lab's operator isn't the user's, so its loss must not decide the answer. This gives it a second
- * pod in another zone, which goes with the database. On other targets, and for an existing database,
- * it does nothing.
+ * pod in another zone, which goes with the database. On other targets, for an existing database and
+ * without a Cluster, it does nothing.
+ *
+ * @returns the conditions of the answer
  */
-export async function addLabStandby(context: ScenarioContext): Promise<void> {
+export async function addLabStandby(context: ScenarioContext): Promise<string[]> {
   const { cluster, journal, target, timeline } = context.run
   const isSpread = async (): Promise<boolean> =>
     (await operatorZones(cluster, isPodReady)).length > 1
-  const { owned } = await context.deployment()
-  if (target.kind !== 'lab' || !owned || (await isSpread())) return
+  const deployment = await context.deployment()
+  const { owned } = deployment
+  if (target.kind !== 'lab' || !owned || !clusterOf(await deployment.pods())) return []
+  if (await isSpread()) return [LAB_OPERATOR]
   const scenario = fileStem(owned.madeBy)
   await timeline.span('step', { text: "run the lab's operator in two zones" }, async () => {
     if (!(await orAbsent(cluster.apps.readNamespacedDeployment(LAB_STANDBY)))) {
@@ -39,6 +47,7 @@ export async function addLabStandby(context: ScenarioContext): Promise<void> {
       async () => (await isSpread()) || 'fewer zones',
     )
   })
+  return [LAB_OPERATOR]
 }
 
 /** Takes back `addLabStandby`, for scenarios that are about the place of the only operator. */

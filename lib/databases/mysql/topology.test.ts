@@ -1,0 +1,82 @@
+import { expect, test } from 'vitest'
+import type { Placed } from '../sql-zones/placed.ts'
+import type { GaleraStatus } from './driver/galera.ts'
+import type { ReplicaStatus } from './driver/replication.ts'
+import { galeraCauses, galeraRisks } from './galera-risks.ts'
+import { healthOf, type ServerView, writableReplicas, writersOf } from './topology.ts'
+
+const views = (...changes: Partial<ServerView>[]): ServerView[] =>
+  changes.map((change, i) => ({
+    pod: `db-${i}`,
+    facts: { serverId: change.galera ? 1 : i, serverUuid: undefined, isReadOnly: false },
+    members: [],
+    status: undefined,
+    galera: undefined,
+    ...change,
+  }))
+const SYNCED: GaleraStatus = {
+  clusterId: 'x',
+  size: 3,
+  hasQuorum: true,
+  state: 'Synced',
+  weight: 1,
+  ignoresQuorum: false,
+}
+const galera = (...changes: Partial<GaleraStatus>[]): ServerView[] =>
+  views(...changes.map((change) => ({ galera: { ...SYNCED, ...change } })))
+const placed = (zones: string): Placed[] =>
+  zones.split('').map((zone, i) => ({ pod: `db-${i}`, zone }))
+const owners = { sets: [{ statefulSet: 'db' }], selector: {} }
+const status: ReplicaStatus = {
+  primary: 'db-1',
+  isReceiving: true,
+  isApplying: true,
+  behindSeconds: 0,
+  lastError: '',
+  received: { file: 'log', position: 4 },
+}
+const members = [{ id: '', state: 'OFFLINE', isPrimary: false }]
+
+test('a writable replica is healthy, but is not the primary', () => {
+  const servers = views({ status, members }, { members })
+  expect(healthOf(servers)).toEqual({ problems: [] })
+  expect(writersOf(servers)).toMatchObject([{ pod: 'db-1' }])
+  expect(writableReplicas(servers)).toMatchObject([{ pod: 'db-0' }])
+})
+
+test.each([
+  ['plain servers', views({}, {})],
+  ['servers whose group nobody has formed', views({ members }, { members })],
+  ['Galera clusters of one', galera({ size: 1 }, { size: 1, clusterId: 'y' })],
+])('%s are independent', (_what, servers) => {
+  expect(healthOf(servers).independent).toEqual(['db-0', 'db-1'])
+})
+
+test.each([
+  [{}, []],
+  [{ hasQuorum: false }, ['db-2 does not reach a majority of its cluster.']],
+  [{ state: 'Joined' }, ['db-2 is not in sync: Joined.']],
+  [{ size: 1 }, ['db-2 is in a cluster with 1 of 3 members.']],
+  [{ clusterId: 'y' }, ['The servers are in 2 clusters.']],
+])('Galera with a member %j has the problems %j', (change, problems) => {
+  expect(healthOf(galera({}, {}, change))).toEqual({ problems })
+})
+
+test.each([
+  ['abc', [{}, {}, {}], []],
+  ['abb', [{}, {}, {}], ['majority-in-one-zone b']],
+  ['abc', [{ weight: 2 }, {}, {}], ['majority-in-one-zone a']],
+  ['ab', [{ size: 2 }, { size: 2 }], ['majority-in-one-zone a,b']],
+  ['ab', [{ size: 3 }, { size: 3 }], []],
+  ['abc', [{}, { ignoresQuorum: true }, {}], ['split-brain b']],
+])('Galera in %s with %j risks %j', (places, changes, expected) => {
+  const risks = galeraRisks(placed(places), galera(...changes), owners)
+  expect(risks.map(({ id, zones }) => `${id} ${zones?.join()}`)).toEqual(expected)
+})
+
+test('Galera is blamed only if its members say that they have no majority', () => {
+  expect(galeraCauses('b', placed('abb'), galera({ hasQuorum: false }), owners)).toMatchObject([
+    { id: 'majority-in-one-zone', isFinal: true },
+  ])
+  expect(galeraCauses('b', placed('abb'), galera({}), owners)).toEqual([])
+})

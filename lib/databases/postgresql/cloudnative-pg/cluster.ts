@@ -1,0 +1,69 @@
+import type { V1Pod } from '@kubernetes/client-node'
+import { z } from 'zod'
+import type { ScenarioContext } from '../../../scenario/context.ts'
+import type { Entrance } from '../../sql-zones/entrances.ts'
+import type { ClusterState } from './manager.ts'
+import { operatorZones } from './operator.ts'
+
+/** The name of the servers' Cluster; undefined if CloudNativePG doesn't run them. */
+export function clusterOf([pod]: readonly V1Pod[]): string | undefined {
+  return pod?.metadata?.labels?.['cnpg.io/cluster']
+}
+
+/** The pods to which the Service for writes leads, if they are Ready. */
+export function podsForWrites(pods: readonly V1Pod[]): string[] {
+  return pods
+    .filter(({ metadata }) => metadata?.labels?.['cnpg.io/instanceRole'] === 'primary')
+    .map(({ metadata }) => metadata?.name ?? '')
+}
+
+/** Says so if the operator has not yet led the Service for writes to the primary. */
+export function serviceProblems(pods: readonly V1Pod[], primary: string): string[] {
+  const led = podsForWrites(pods)
+  if (clusterOf(pods) === undefined || led.join() === primary) return []
+  return [`The Service for writes leads to ${led.join(' and ') || 'nobody'}, not to ${primary}.`]
+}
+
+const poolerSchema = z.object({ spec: z.object({ type: z.string().default('rw') }) })
+
+/** A Pooler says whether it is for writes. Other entrances stay as they are. */
+export async function withPoolerPurpose(
+  context: ScenarioContext,
+  entrance: Entrance,
+): Promise<Entrance> {
+  const pooler = entrance.selector['cnpg.io/poolerName']
+  if (pooler === undefined) return entrance
+  const { spec } = poolerSchema.parse(await readObject(context, 'Pooler', pooler))
+  return { ...entrance, purpose: spec.type === 'rw' ? 'writes' : 'reads' }
+}
+
+const synchronousSchema = z.object({
+  number: z.number(),
+  dataDurability: z.string().optional(),
+  failoverQuorum: z.boolean().optional(),
+})
+const clusterSchema = z.object({
+  spec: z.object({
+    failoverDelay: z.number().default(0),
+    postgresql: z.object({ synchronous: synchronousSchema.optional() }).optional(),
+  }),
+  status: z.object({ phase: z.string().default('') }),
+})
+
+export async function readCluster(context: ScenarioContext, name: string): Promise<ClusterState> {
+  const { spec, status } = clusterSchema.parse(await readObject(context, 'Cluster', name))
+  const { number = 0, dataDurability, failoverQuorum = false } = spec.postgresql?.synchronous ?? {}
+  return {
+    name,
+    requiredStandbys: dataDurability === 'preferred' ? 0 : number,
+    hasFailoverQuorum: failoverQuorum,
+    failoverDelaySeconds: spec.failoverDelay,
+    operatorZones: await operatorZones(context.run.cluster),
+    phase: status.phase,
+  }
+}
+
+async function readObject(context: ScenarioContext, kind: string, name: string): Promise<unknown> {
+  const metadata = { name, namespace: (await context.deployment()).workload.namespace }
+  return context.run.cluster.objects.read({ apiVersion: 'postgresql.cnpg.io/v1', kind, metadata })
+}

@@ -1,0 +1,52 @@
+import { get as getPlain, type IncomingMessage } from 'node:http'
+import { get as getEncrypted } from 'node:https'
+import { json } from 'node:stream/consumers'
+import type { V1Pod } from '@kubernetes/client-node'
+import type { Cluster } from '../../../kube/cluster.ts'
+import { PodPortForward } from '../../../kube/port-forward.ts'
+import { budgetMs } from '../../../std/budgets.ts'
+
+/** The address of its API, as Patroni writes it into an annotation of its pod. */
+const API_URL = /"api_url": ?"(https?):[^"]*:(\d+)\/patroni"/
+
+/** Whether Patroni runs in the pod, as it does for the operators of Zalando, Crunchy and Percona. */
+export function runsPatroni({ metadata, spec }: V1Pod): boolean {
+  const words = (spec?.containers ?? []).flatMap(({ image = '', command = [], env = [] }) => [
+    image,
+    ...command,
+    ...env.map(({ name }) => name),
+  ])
+  return (
+    API_URL.test(metadata?.annotations?.['status'] ?? '') || /patroni|spilo/i.test(words.join())
+  )
+}
+
+/** Asks a pod's Patroni for the dynamic configuration; undefined if it doesn't tell. */
+export async function readConfiguration(cluster: Cluster, { metadata }: V1Pod): Promise<unknown> {
+  const { namespace = '', name: pod = '', uid = '', annotations } = metadata ?? {}
+  const [, scheme, port = '8008'] = API_URL.exec(annotations?.['status'] ?? '') ?? []
+  await using forward = await PodPortForward.open(cluster, {
+    namespace,
+    pod,
+    uid,
+    port: Number(port),
+  })
+  const request = {
+    host: '127.0.0.1',
+    port: forward.localPort,
+    path: '/config',
+    agent: false,
+    // The API server vouches for the pod, and the request holds no secret.
+    rejectUnauthorized: false,
+    signal: AbortSignal.timeout(budgetMs('apiReachable')),
+  }
+  const get = scheme === 'https' ? getEncrypted : getPlain
+  try {
+    const response = await new Promise<IncomingMessage>((resolve, reject) => {
+      get(request, resolve).on('error', reject)
+    })
+    return response.statusCode === 200 ? await json(response) : undefined
+  } catch {
+    return undefined
+  }
+}

@@ -1,0 +1,43 @@
+import { ZonefallError } from '../../model/errors.ts'
+import { NotReplicatedError } from '../../model/no-replication.ts'
+import { WaitTimeoutError } from '../../std/poll.ts'
+import { LoginRefusedError } from '../login/login-problem.ts'
+
+/** What the servers say about their replication. */
+export interface ServerHealth {
+  readonly problems: readonly string[]
+  /** All pods, if each takes writes and none has a link to another. */
+  readonly independent?: readonly string[] | undefined
+}
+
+/** A sidecar or an operator may set up replication only after the pods are Ready. */
+const SETUP_MS = 60_000
+
+/** Since when a deployment's servers are independent; Infinity once they have replicated. */
+const independentSince = new WeakMap<object, number>()
+
+/**
+ * The problems that `ask` finds; undefined when all is well.
+ *
+ * @throws NotReplicatedError if the servers have never replicated, and nobody makes them
+ */
+export async function serverProblems(
+  deployment: object,
+  ask: () => Promise<ServerHealth>,
+  nowMs: number = performance.now(),
+): Promise<readonly string[] | undefined> {
+  const { problems, independent } = await ask().catch((error: unknown): ServerHealth => {
+    // The login was tried for long enough, even for a server that has just started.
+    if (error instanceof LoginRefusedError) throw error
+    // A server that is still starting doesn't answer. That is a state, and no reason to stop.
+    if (error instanceof ZonefallError || error instanceof WaitTimeoutError) {
+      return { problems: [error.message] }
+    }
+    throw error
+  })
+  const sinceMs = problems.length === 0 ? Infinity : (independentSince.get(deployment) ?? nowMs)
+  if (independent && nowMs - sinceMs >= SETUP_MS) throw new NotReplicatedError(independent)
+  if (independent || sinceMs === Infinity) independentSince.set(deployment, sinceMs)
+  else independentSince.delete(deployment)
+  return problems.length === 0 ? undefined : problems
+}
