@@ -1,4 +1,5 @@
 /** The fixes that both the rules and the databases' own reviews print. */
+import { ownFile } from '../../std/installation.ts'
 
 type Labels = Readonly<Record<string, string>>
 
@@ -48,4 +49,4 @@ postgresql:
 }
 
 export const MYSQL_FAILOVER_FIX =
-  "Use Group Replication with 3 members in 3 zones, as zonefall's manifests/mysql-group does, or an operator that promotes a replica."
+  `Use Group Replication with 3 members in 3 zones, as ${ownFile('manifests/mysql-group')} does, or an operator that promotes a replica.`

@@ -1,3 +1,4 @@
+import { ownFile } from '../../std/installation.ts'
 import { type Commits, commitsOf } from '../survey/cnpg.ts'
 import { isReady, primaryOf, zonesOfMembers } from '../survey/quorum.ts'
 import { CLOUDNATIVE_PG } from '../survey/systems.ts'
@@ -7,7 +8,7 @@ import { type Finding, type Rule, type Subject, zonesText } from './rule.ts'
 const FAILOVER_FIXES: Readonly<Record<string, string>> = {
   MySQL: MYSQL_FAILOVER_FIX,
   PostgreSQL:
-    "Use CloudNativePG or Patroni with 3 servers in 3 zones, as zonefall's manifests/postgresql-sync does.",
+    `Use CloudNativePG or Patroni with 3 servers in 3 zones, as ${ownFile('manifests/postgresql-sync')} does.`,
 }
 
 /** Rules about failover, and about what a write waits for. */
