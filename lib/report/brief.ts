@@ -22,6 +22,7 @@ export function briefly(log: Reporter): Reporter {
   }
   return {
     step(event) {
+      if (event.id === 'lab.notice') return log.message(event.text)
       if (event.state === 'begin') ongoing.set(event.id, event)
       else ongoing.delete(event.id)
       if (event.state === 'fail' && event.scenario === undefined) log.step(event)
