@@ -10,26 +10,39 @@ import { evidentAnswers } from './answer-at-once.ts'
 const out = mkdtempSync(join(tmpdir(), 'zonefall-at-once-'))
 afterAll(() => rmSync(out, { recursive: true }))
 const path = join(out, 'db.json')
-const items = servers('mariadb:11', 3306, { kind: 'Deployment', replicas: 1 }).map(({ object }) => object)
+const items = servers('mariadb:11', 3306, { kind: 'Deployment', replicas: 1 }).map(
+  ({ object }) => object,
+)
 writeFileSync(path, JSON.stringify({ kind: 'List', items }))
 
-const ANSWER = /Your MariaDB does not survive the loss of a zone.*db has one server.*Set up replication/s
+const ANSWER =
+  /Your MariaDB does not survive the loss of a zone.*db has one server.*Set up replication/s
 
 function zonefall(...args: string[]): { status: number | null; stdout: string } {
   const target = ['--target=kubeconfig', '--context=none', `--kubeconfig=${join(out, 'none')}`]
   const program = join(import.meta.dirname, 'bin.js')
   const env = { ...process.env, GITHUB_STEP_SUMMARY: '' }
-  return spawnSync(process.execPath, [program, ...args, '-f', path, ...target], { encoding: 'utf8', env })
+  return spawnSync(process.execPath, [program, ...args, '-f', path, ...target], {
+    encoding: 'utf8',
+    env,
+  })
 }
 
-test('a run answers for one server without a cluster, also in its reports', { timeout: 60_000 }, async () => {
-  expect(zonefall('run', '--out', out)).toMatchObject({ status: 1, stdout: expect.stringMatching(ANSWER) })
-  for (const file of ['summary.md', 'report.html', 'junit.xml']) {
-    expect(readFileSync(join(out, 'latest', file), 'utf8')).toMatch(ANSWER)
-  }
-  const { summary } = await readRun(join(out, 'latest'))
-  expect(summary.zoneLoss).toMatchObject([{ survives: false, causes: [{ id: 'single-pod' }] }])
-})
+test(
+  'a run answers for one server without a cluster, also in its reports',
+  { timeout: 60_000 },
+  async () => {
+    expect(zonefall('run', '--out', out)).toMatchObject({
+      status: 1,
+      stdout: expect.stringMatching(ANSWER),
+    })
+    for (const file of ['summary.md', 'report.html', 'junit.xml']) {
+      expect(readFileSync(join(out, 'latest', file), 'utf8')).toMatch(ANSWER)
+    }
+    const { summary } = await readRun(join(out, 'latest'))
+    expect(summary.zoneLoss).toMatchObject([{ survives: false, causes: [{ id: 'single-pod' }] }])
+  },
+)
 
 test('so does a plan', { timeout: 60_000 }, () => {
   expect(zonefall('plan')).toMatchObject({ status: 1, stdout: expect.stringMatching(ANSWER) })

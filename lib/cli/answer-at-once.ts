@@ -40,7 +40,9 @@ export async function evidentAnswers(
   if ((tier ?? tags ?? resume) !== undefined) return []
   const isNamed = (setup: string): boolean =>
     filters.some((filter) => filter === 'each-zone' || `/${filter}`.includes(`/${setup}/each-zone`))
-  const asked = Object.entries(manifests).filter(([setup]) => filters.length === 0 || isNamed(setup))
+  const asked = Object.entries(manifests).filter(
+    ([setup]) => filters.length === 0 || isNamed(setup),
+  )
   const answers: ZoneLossAnswer[] = []
   for (const [setup, path] of asked) {
     const facts = databaseOf(setup)
@@ -70,7 +72,9 @@ export function printAnswers(zoneLoss: readonly ZoneLossAnswer[], { target, json
   console.log(
     json
       ? JSON.stringify({ version: 1, target, ...nothing, costUsd: 0, zoneLoss }, null, 2)
-      : cleanText([...lines, 'A run would give this answer at once, and deploy nothing.'].join('\n')),
+      : cleanText(
+          [...lines, 'A run would give this answer at once, and deploy nothing.'].join('\n'),
+        ),
   )
   process.exitCode = 1
 }
@@ -108,7 +112,8 @@ export async function reportAnswers(
   const dir = join(resolve(flags.out), summary.runId)
   await writeReports(dir, summary)
   // The report links to them.
-  for (const file of [summary.timelineFile, summary.journalFile]) await writeFile(join(dir, file), '')
+  for (const file of [summary.timelineFile, summary.journalFile])
+    await writeFile(join(dir, file), '')
   const reporter = createReporter({ stream: flags.json ? process.stderr : process.stdout })
   for (const result of results) reporter.scenarioFinished(result, true)
   reporter.finish(summary, dir)

@@ -60,7 +60,10 @@ export async function withLabClass(
     )
     return LAB_CLASS
   }
-  const objects = copies.map(({ object, origin }) => ({ object: mapStrings(object, onLab), origin }))
+  const objects = copies.map(({ object, origin }) => ({
+    object: mapStrings(object, onLab),
+    origin,
+  }))
   const named = defaultClassOf(classes) ? objects : nameClass(objects, LAB_CLASS)
   if (!isDeepStrictEqual(named, objects)) {
     changes.push(

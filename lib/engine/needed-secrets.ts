@@ -1,3 +1,4 @@
+import { foreignOperatorOf } from '../databases/recognition/operators.ts'
 import type { ManifestObject } from '../kube/manifests.ts'
 import { isCloudNativePgCluster } from '../kube/transforms.ts'
 import { isOfCloudNativePg, isRecord, textsIn } from '../kube/without-nulls.ts'
@@ -83,13 +84,15 @@ export function neededObjects(
     ...objects.flatMap(madeByOperator),
     ...objects.map(({ object }) => `${object.kind}/${object.metadata.name}`),
   ])
+  // Its operator may make any of them.
+  const isForOperator = foreignOperatorOf(objects) !== undefined
   return [...found]
     .filter(([id]) => !brought.has(id))
     .map(([, { kind, name, keys, isOptional }]) => ({
       kind,
       name,
       keys: [...keys],
-      ...(isOptional ? { isOptional } : {}),
+      ...(isOptional || isForOperator ? { isOptional: true } : {}),
     }))
 }
 

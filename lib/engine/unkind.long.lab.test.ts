@@ -125,7 +125,10 @@ test('in-tree volumes are found and removed, a claim without a class is bound, a
   const benchRun = await bench.run()
   const { run, context } = benchRun
   const placed = placeManifests(parseManifests(MANIFESTS, 'db.yaml'), run.target, run.id)
-  const { objects, changes: [note] } = await withLabClass(placed, run.target, run.cluster)
+  const {
+    objects,
+    changes: [note],
+  } = await withLabClass(placed, run.target, run.cluster)
   expect(note).toContain('EKS has no default class')
   await applyObjects(run.cluster, run.journal, objects, { namespace, scope: 'scenario' })
   const before = await readyPod('db-0')

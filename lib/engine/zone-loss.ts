@@ -52,7 +52,9 @@ export function answersOf(
         .map(({ survives, text }) => ({ survives, text: noted(survives ? text : text + dns) }))
     }
     const title = titleOf(setup, options.givenImages?.[setup])
-    const isAmbiguous = setups.some(([other]) => other !== setup && titleOf(other) === titleOf(setup))
+    const isAmbiguous = setups.some(
+      ([other]) => other !== setup && titleOf(other) === titleOf(setup),
+    )
     const name = isAmbiguous ? `${title} (${setup})` : title
     const answer = answerOfTrials(name, asked, results, options.zone)
     const froze = results.some((result) => setupOfId(result.id) === setup && wasFreeze(result))

@@ -73,7 +73,9 @@ export function containerFor(
   databasePort: number,
 ): Container {
   const all = spec.template.spec.containers
-  const own = all.filter(({ image = '' }) => !PROXY_IMAGE.test(image) && !image.includes('exporter'))
+  const own = all.filter(
+    ({ image = '' }) => !PROXY_IMAGE.test(image) && !image.includes('exporter'),
+  )
   const containers = own.length > 0 ? own : all
   const declaring = containers.filter((container) => declares(container, databasePort))
   // Kubernetes doesn't need declared ports; they are only information for people. If there is one

@@ -183,9 +183,7 @@ function own(
   if (!isClusterScoped(kind)) metadata.namespace = namespace
   if (metadata.annotations) {
     metadata.annotations = Object.fromEntries(
-      Object.entries(metadata.annotations).filter(
-        ([key]) => !DEFAULT_MARKS.includes(key),
-      ),
+      Object.entries(metadata.annotations).filter(([key]) => !DEFAULT_MARKS.includes(key)),
     )
   }
   if (kind === 'PriorityClass') delete result.globalDefault

@@ -48,7 +48,9 @@ export function answerViews({ zoneLoss = [] }: RunSummary): AnswerView[] {
 export function unexplainedResults({ results, zoneLoss }: RunSummary): ScenarioResult[] {
   const causes = zoneLoss?.flatMap((answer) => answer.causes ?? [])
   return openResults(results).filter(
-    ({ zoneTest, reason }) => causes === undefined || (zoneTest?.trial.survived !== false && !causes.some((cause) => cause.reason === reason)),
+    ({ zoneTest, reason }) =>
+      causes === undefined ||
+      (zoneTest?.trial.survived !== false && !causes.some((cause) => cause.reason === reason)),
   )
 }
 
@@ -96,7 +98,9 @@ function seconds(ms: number): string {
 function sectionsOf(answer: ZoneLossAnswer): AnswerView['sections'] {
   const { risks = [], conditions = [], notTried = [] } = answer
   const rows = lostFirst(answer.rows ?? [])
-  const causes = new Map([answer, ...rows].flatMap((one) => one.causes ?? []).map((cause) => [cause.reason, cause]))
+  const causes = new Map(
+    [answer, ...rows].flatMap((one) => one.causes ?? []).map((cause) => [cause.reason, cause]),
+  )
   const seen = rows.flatMap((row) => seenIn(row).map((text) => `${trialName(row)}: ${text}`))
   const plain = (texts: readonly string[]): AnswerItem[] => texts.map((text) => ({ text }))
   return [

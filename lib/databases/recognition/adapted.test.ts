@@ -17,24 +17,57 @@ test('monitoring and backups are left out, and each is named', () => {
   ]
   expect(adaptForTest([...left, ...kept])).toEqual({
     objects: kept,
-    changes: [expect.stringContaining('PodMonitor pg.'), expect.stringContaining('ScheduledBackup daily, CronJob pg-dumpall.')],
+    changes: [
+      expect.stringContaining('PodMonitor pg.'),
+      expect.stringContaining('ScheduledBackup daily, CronJob pg-dumpall.'),
+    ],
   })
 })
 
 test.for([
   ['backup: { barmanObjectStore: { destinationPath: "s3://a" } }', '', 'no archive'],
-  ['plugins: [{ name: barman-cloud.cloudnative-pg.io }, { name: a, isWALArchiver: true }, { name: b }]', 'plugins: [{ name: b }]', 'no archive'],
-  ['bootstrap: { recovery: { source: a, database: shop } }, externalClusters: [{ name: a }]', 'bootstrap: { initdb: { database: shop } }', 'starts empty'],
-  ['bootstrap: { pg_basebackup: { source: a } }, replica: { enabled: true }', 'bootstrap: { initdb: {} }', 'starts empty'],
-  ['bootstrap: { initdb: { import: { type: monolith } } }', 'bootstrap: { initdb: {} }', 'starts empty'],
-  ['storage: { pvcTemplate: { dataSource: { name: a } } }', 'storage: { pvcTemplate: {} }', 'starts empty'],
+  [
+    'plugins: [{ name: barman-cloud.cloudnative-pg.io }, { name: a, isWALArchiver: true }, { name: b }]',
+    'plugins: [{ name: b }]',
+    'no archive',
+  ],
+  [
+    'bootstrap: { recovery: { source: a, database: shop } }, externalClusters: [{ name: a }]',
+    'bootstrap: { initdb: { database: shop } }',
+    'starts empty',
+  ],
+  [
+    'bootstrap: { pg_basebackup: { source: a } }, replica: { enabled: true }',
+    'bootstrap: { initdb: {} }',
+    'starts empty',
+  ],
+  [
+    'bootstrap: { initdb: { import: { type: monolith } } }',
+    'bootstrap: { initdb: {} }',
+    'starts empty',
+  ],
+  [
+    'storage: { pvcTemplate: { dataSource: { name: a } } }',
+    'storage: { pvcTemplate: {} }',
+    'starts empty',
+  ],
 ] as const)('a Cluster with %s touches no live data', ([given, deployed, change]) => {
-  expect(adaptForTest(cluster(given))).toEqual({ objects: cluster(deployed), changes: [expect.stringContaining(change)] })
+  expect(adaptForTest(cluster(given))).toEqual({
+    objects: cluster(deployed),
+    changes: [expect.stringContaining(change)],
+  })
 })
 
 test('an archive that zonefall can’t take out is refused', () => {
-  const place = (objects: Parameters<typeof placeManifests>[0]) => () => placeManifests(objects, { namespace: 'a' }, 'run')
-  const custom = (enabled: boolean) => object('example.com/v1', 'MySQL', 'db', `spec: { backup: { enabled: ${enabled}, s3: { bucket: a } } }`)
+  const place = (objects: Parameters<typeof placeManifests>[0]) => () =>
+    placeManifests(objects, { namespace: 'a' }, 'run')
+  const custom = (enabled: boolean) =>
+    object(
+      'example.com/v1',
+      'MySQL',
+      'db',
+      `spec: { backup: { enabled: ${enabled}, s3: { bucket: a } } }`,
+    )
   expect(place(custom(true))).toThrow('live archive or database: spec.backup.s3.')
   expect(place(custom(false))).not.toThrow()
   const container = 'env: [{ name: WAL_S3_BUCKET, value: a }]'
@@ -43,10 +76,14 @@ test('an archive that zonefall can’t take out is refused', () => {
 
 test('the Secrets that a Cluster names are needed, and those that it makes are not', () => {
   const objects = [
-    ...cluster('enableSuperuserAccess: true, superuserSecret: { name: pg-superuser }, certificates: { serverTLSSecret: tls }'),
+    ...cluster(
+      'enableSuperuserAccess: true, superuserSecret: { name: pg-superuser }, certificates: { serverTLSSecret: tls }',
+    ),
     ...servers('app', 80, { container: 'envFrom: [{ secretRef: { name: pg-app } }]' }),
   ]
-  expect(neededObjects(objects)).toEqual(['pg-superuser', 'tls'].map((name) => ({ kind: 'Secret', name, keys: [] })))
+  expect(neededObjects(objects)).toEqual(
+    ['pg-superuser', 'tls'].map((name) => ({ kind: 'Secret', name, keys: [] })),
+  )
 })
 
 const LOCAL = 'to: [{ podSelector: {} }]'
@@ -57,8 +94,16 @@ test.for([
   ['{}', `{ ${LOCAL} }, { ${OPEN} }`, /narrowed/],
   [`{ ${ALL} }`, `{ ${LOCAL} }, { ${ALL}, ${OPEN} }`, /narrowed/],
   ['{ ports: [{ port: cql }] }', `{ ${LOCAL}, ports: [{ port: cql }] }`, /narrowed/],
-  ['{ ports: [{ port: 9100, endPort: 9200 }] }', `{ ${LOCAL}, ports: [{ port: 9100, endPort: 9200 }] }`, /narrowed/],
-  ['{ ports: [{ port: 7000 }, { port: 8200 }] }', `{ ${LOCAL}, ports: [{ port: 7000 }, { port: 8200 }] }, { ports: [{ port: 8200 }] }`, /narrowed.*: 8200\.$/],
+  [
+    '{ ports: [{ port: 9100, endPort: 9200 }] }',
+    `{ ${LOCAL}, ports: [{ port: 9100, endPort: 9200 }] }`,
+    /narrowed/,
+  ],
+  [
+    '{ ports: [{ port: 7000 }, { port: 8200 }] }',
+    `{ ${LOCAL}, ports: [{ port: 7000 }, { port: 8200 }] }, { ports: [{ port: 8200 }] }`,
+    /narrowed.*: 8200\.$/,
+  ],
   [`{ ${LOCAL} }, { ports: [{ port: 53 }] }`, `{ ${LOCAL} }, { ports: [{ port: 53 }] }`, /^$/],
 ] as const)('egress to %s leads to no other database', ([given, deployed, told]) => {
   const withRules = (rules: string) => [
@@ -71,10 +116,15 @@ test.for([
 })
 
 test('another cloud’s class gets the lab’s driver, with its binding mode and as few zones', async () => {
-  const given = object('storage.k8s.io/v1', 'StorageClass', 'ssd', `provisioner: pd.csi.storage.gke.io
+  const given = object(
+    'storage.k8s.io/v1',
+    'StorageClass',
+    'ssd',
+    `provisioner: pd.csi.storage.gke.io
 parameters: { type: pd-ssd }
 volumeBindingMode: Immediate
-allowedTopologies: [{ matchLabelExpressions: [{ key: topology.gke.io/zone, values: [europe-west1-b] }] }]`)
+allowedTopologies: [{ matchLabelExpressions: [{ key: topology.gke.io/zone, values: [europe-west1-b] }] }]`,
+  )
   const { objects, changes } = await withLabClass(given, { kind: 'lab' }, undefined)
   expect(objects[0]?.object).toMatchObject({
     provisioner: 'ebs.csi.aws.com',
@@ -83,7 +133,10 @@ allowedTopologies: [{ matchLabelExpressions: [{ key: topology.gke.io/zone, value
     allowedTopologies: [{ matchLabelExpressions: [{ values: ['us-east-1a'] }] }],
   })
   expect(changes).toEqual([expect.stringContaining('in place of pd.csi.storage.gke.io')])
-  expect(await withLabClass(given, { kind: 'eks' }, undefined)).toEqual({ objects: given, changes: [] })
+  expect(await withLabClass(given, { kind: 'eks' }, undefined)).toEqual({
+    objects: given,
+    changes: [],
+  })
 })
 
 test.for([
@@ -97,7 +150,8 @@ test.for([
 })
 
 test('a spread by node is not taken for one by zone', () => {
-  const spec = 'instances: 3, storage: { size: 1Gi }, affinity: { topologyKey: kubernetes.io/hostname }'
+  const spec =
+    'instances: 3, storage: { size: 1Gi }, affinity: { topologyKey: kubernetes.io/hostname }'
   const [found] = assessCluster(viewOfObjects(cluster(spec)).view)
   expect(found?.risks.map(({ id }) => id)).toContain('no-zone-spread')
 })

@@ -18,7 +18,8 @@ const STOCK_IMAGE =
 const STARTS_REPLICATION: Readonly<Record<string, RegExp>> = {
   mysql:
     /(master|source)[-_]host|change\s+(master|replication)|start\s+(group_replication|slave|replica)|bootstrap[-_]group\s*=\s*["']?(on|1|true)|mysqlsh|\bdba\.|wsrep|ndb/i,
-  postgresql: /basebackup|primary_conninfo|standby|subscription|patroni|repmgr|pg_autoctl|pglogical/i,
+  postgresql:
+    /basebackup|primary_conninfo|standby|subscription|patroni|repmgr|pg_autoctl|pglogical/i,
   mongodb: /initiate|reconfig/i,
   valkey: /replicaof|slaveof|cluster|sentinel/i,
   cassandra: /seed/i,
@@ -78,14 +79,23 @@ function mayReplicate(
   starts: RegExp | undefined,
 ): boolean {
   const isPassive = (image: string): boolean =>
-    STOCK_IMAGE.test(image) || /exporter/.test(image) || (PROXY_IMAGE.test(image) && !/maxscale|pgpool/.test(image))
+    STOCK_IMAGE.test(image) ||
+    /exporter/.test(image) ||
+    (PROXY_IMAGE.test(image) && !/maxscale|pgpool/.test(image))
   if (!starts || !imagesIn(objects).every(isPassive)) return true
   if (!objects.every(({ object }) => isBuiltIn(object))) return true
   if (servers.some(({ container }) => container.image === undefined)) return true
   const json = JSON.stringify(objects.map(({ object }) => object))
-  const text = [json, ...objects.flatMap(({ object }) => [...textsIn(object), ...decoded(object)])].join('\n')
+  const text = [
+    json,
+    ...objects.flatMap(({ object }) => [...textsIn(object), ...decoded(object)]),
+  ].join('\n')
   const names = objects.map(({ object }) => `${object.kind}/${object.metadata.name}`)
-  return starts.test(text) || HIDDEN.test(text) || filesNamed(objects).some((name) => !names.includes(name))
+  return (
+    starts.test(text) ||
+    HIDDEN.test(text) ||
+    filesNamed(objects).some((name) => !names.includes(name))
+  )
 }
 
 function decoded(object: ManifestObject['object']): string[] {

@@ -18,12 +18,18 @@ export interface ForeignOperator {
 /** The product and the operator's repository on GitHub, by kind and API group. */
 const OPERATORS: Readonly<Record<string, readonly [product: string, repository: string]>> = {
   'postgresql.acid.zalan.do': ['postgres', 'zalando/postgres-operator'],
-  'PostgresCluster.postgres-operator.crunchydata.com': ['postgres', 'CrunchyData/postgres-operator'],
+  'PostgresCluster.postgres-operator.crunchydata.com': [
+    'postgres',
+    'CrunchyData/postgres-operator',
+  ],
   'PerconaPGCluster.pgv2.percona.com': ['postgres', 'percona/percona-postgresql-operator'],
   'SGCluster.stackgres.io': ['postgres', 'ongres/stackgres'],
   'Kubegres.kubegres.reactive-tech.io': ['postgres', 'reactive-tech/kubegres'],
   'InnoDBCluster.mysql.oracle.com': ['mysql', 'mysql/mysql-operator'],
-  'PerconaXtraDBCluster.pxc.percona.com': ['percona-xtradb-cluster', 'percona/percona-xtradb-cluster-operator'],
+  'PerconaXtraDBCluster.pxc.percona.com': [
+    'percona-xtradb-cluster',
+    'percona/percona-xtradb-cluster-operator',
+  ],
   'PerconaServerMySQL.ps.percona.com': ['mysql', 'percona/percona-server-mysql-operator'],
   'MySQLCluster.moco.cybozu.com': ['mysql', 'cybozu-go/moco'],
   'MariaDB.k8s.mariadb.com': ['mariadb', 'mariadb-operator/mariadb-operator'],
@@ -56,7 +62,9 @@ export function foreignOperatorOf(objects: readonly ManifestObject[]): ForeignOp
     .filter(({ object }) => object.apiVersion?.includes('.'))
     .map(describe)
   if (found.length === 0) return undefined
-  const sets = serversIn(objects).filter(({ one, database }) => database ?? one.object.kind === 'StatefulSet')
+  const sets = serversIn(objects).filter(
+    ({ one, database }) => database ?? one.object.kind === 'StatefulSet',
+  )
   if (sets.some(({ database, product }) => database && !product?.isAuxiliary)) return undefined
   const known = found.find(({ install }) => install !== undefined)
   if (known || sets.length > 0) return known

@@ -126,10 +126,13 @@ test.for([
   ['bitnami/scylladb:6', cassandraFacts, 'ScyllaDB, not Cassandra'],
   ['vitess/lite:v21', mysqlFacts, 'Vitess, not MySQL'],
   ['cockroachdb/cockroach:v24', postgresqlFacts, 'CockroachDB, not PostgreSQL'],
-] as const)('%s is named as what it is, even if the user says otherwise', ([image, facts, text]) => {
-  expect(() => recognize(servers(image, facts.port))).toThrow(text)
-  expect(() => workloadOf(servers(image, facts.port), facts)).toThrow(text)
-})
+] as const)(
+  '%s is named as what it is, even if the user says otherwise',
+  ([image, facts, text]) => {
+    expect(() => recognize(servers(image, facts.port))).toThrow(text)
+    expect(() => workloadOf(servers(image, facts.port), facts)).toThrow(text)
+  },
+)
 
 test.for([
   ['mysql.oracle.com/v2', 'InnoDBCluster', 'mysql', 'https://github.com/mysql/mysql-operator'],

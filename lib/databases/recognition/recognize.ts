@@ -98,13 +98,18 @@ export function recognize(objects: readonly ManifestObject[], setup?: string): D
 
 /** The setup whose scenarios test manifests that were given without a name. */
 export function setupFor(objects: readonly ManifestObject[], facts: DatabaseFacts): string {
-  const isGalera = /wsrep|galera|xtradb.?cluster/i.test(JSON.stringify(objects.map((one) => one.object)))
+  const isGalera = /wsrep|galera|xtradb.?cluster/i.test(
+    JSON.stringify(objects.map((one) => one.object)),
+  )
   // The scenarios of the main setup of PostgreSQL need CloudNativePG.
   const fitting = [!objects.some(isForOperator) && 'patroni', isGalera && 'galera']
   return facts.setups.find((setup) => fitting.includes(setup)) ?? facts.name
 }
 
-function databaseOfOperator({ one, product: name }: ForeignOperator, setup?: string): DatabaseFacts {
+function databaseOfOperator(
+  { one, product: name }: ForeignOperator,
+  setup?: string,
+): DatabaseFacts {
   const names = [name ?? '', ...imagesIn([one])]
   const [product] = names.flatMap((image) => productOf(image) ?? [])
   const wanted = [product?.engine, product?.title.toLowerCase(), name]

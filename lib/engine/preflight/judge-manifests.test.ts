@@ -29,10 +29,13 @@ test('a lab that is not up refuses unknown fields and kinds, all at once', async
   expect(await refused(`${DEFINITION}---\n${CERTIFICATE}`)).toBe(undefined)
 })
 
-test.for(['Pooler', 'Database', 'ImageCatalog'])('the lab knows the kind %s, but only beside the Cluster that makes it install the operator', async (other) => {
-  const [cluster, pooler = ''] = ['Cluster', other].map(
-    (kind) => `apiVersion: postgresql.cnpg.io/v1\nkind: ${kind}\nmetadata: {name: db}\n`,
-  )
-  expect(await refused(`${cluster}---\n${pooler}`)).toBe(undefined)
-  expect(await refused(pooler)).toContain(`${other} db is of a kind`)
-})
+test.for(['Pooler', 'Database', 'ImageCatalog'])(
+  'the lab knows the kind %s, but only beside the Cluster that makes it install the operator',
+  async (other) => {
+    const [cluster, pooler = ''] = ['Cluster', other].map(
+      (kind) => `apiVersion: postgresql.cnpg.io/v1\nkind: ${kind}\nmetadata: {name: db}\n`,
+    )
+    expect(await refused(`${cluster}---\n${pooler}`)).toBe(undefined)
+    expect(await refused(pooler)).toContain(`${other} db is of a kind`)
+  },
+)

@@ -41,7 +41,9 @@ export function withoutLiveData(cluster: object): string[] {
     archives.push('the archiving plugin')
   }
   const isMonitored = fieldsAt(spec, ['monitoring'])['enablePodMonitor'] === true
-  const monitors = ['monitoring.enablePodMonitor'].filter((path) => isMonitored && remove(spec, path))
+  const monitors = ['monitoring.enablePodMonitor'].filter(
+    (path) => isMonitored && remove(spec, path),
+  )
   return Object.entries({
     'starts empty, and reads no live data': sources,
     'writes to no archive': archives,
@@ -88,15 +90,22 @@ export function refuseArchives(objects: readonly ManifestObject[]): void {
     if (found === undefined) continue
     throw new PreflightError(
       `${origin}: ${object.kind} ${object.metadata.name} would use a live archive or database: ${found}.`,
-      { hint: 'Take that out of the manifests, or test the database where it runs, with --existing.' },
+      {
+        hint: 'Take that out of the manifests, or test the database where it runs, with --existing.',
+      },
     )
   }
 }
 
-function findArchive(value: unknown, path: readonly string[], isCustom: boolean): string | undefined {
+function findArchive(
+  value: unknown,
+  path: readonly string[],
+  isCustom: boolean,
+): string | undefined {
   if (typeof value !== 'object' || value === null || !isSet(value)) return undefined
   const { name, value: text, valueFrom } = fieldsAt(value, [])
-  if (typeof name === 'string' && ARCHIVE_VARIABLE.test(name) && isSet(text ?? valueFrom)) return name
+  if (typeof name === 'string' && ARCHIVE_VARIABLE.test(name) && isSet(text ?? valueFrom))
+    return name
   for (const [key, inner] of Object.entries(value)) {
     const at = [...path, key]
     const isArchive = ARCHIVE_VARIABLE.test(key) || (isCustom && ARCHIVE_FIELD.test(key))

@@ -46,7 +46,9 @@ export function narrowEgress(policy: object, all: readonly ManifestObject[]): st
   return [
     ...(egress.every((rule) => spec.egress.includes(rule))
       ? []
-      : ["would let the pods reach other databases, so its egress is narrowed to the run's namespace, DNS and HTTPS."]),
+      : [
+          "would let the pods reach other databases, so its egress is narrowed to the run's namespace, DNS and HTTPS.",
+        ]),
     ...(beyond.length === 0
       ? []
       : [`opens these ports beyond the run's namespace: ${[...new Set(beyond)].join(', ')}.`]),

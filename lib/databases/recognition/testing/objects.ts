@@ -1,8 +1,16 @@
 import { type ManifestObject, parseManifests } from '../../../kube/manifests.ts'
 
 /** One object. `rest` has its other fields as YAML. */
-export function object(apiVersion: string, kind: string, name: string, rest = ''): ManifestObject[] {
-  return parseManifests(`apiVersion: ${apiVersion}\nkind: ${kind}\nmetadata: { name: ${name} }\n${rest}`, 'db.yaml')
+export function object(
+  apiVersion: string,
+  kind: string,
+  name: string,
+  rest = '',
+): ManifestObject[] {
+  return parseManifests(
+    `apiVersion: ${apiVersion}\nkind: ${kind}\nmetadata: { name: ${name} }\n${rest}`,
+    'db.yaml',
+  )
 }
 
 export function cluster(spec: string): ManifestObject[] {
