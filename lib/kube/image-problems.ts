@@ -1,3 +1,4 @@
+import { ownFile } from '../std/installation.ts'
 import type { ManifestObject } from './manifests.ts'
 import { imagesIn } from './pulls.ts'
 
@@ -8,12 +9,12 @@ const OUTDATED: readonly (readonly [name: RegExp, problem: string])[] = [
   // kubernetes/website#47347
   [
     /(^|\/)gcr\.io\/google[-_]samples\/xtrabackup:1\.0(@|$)/,
-    `has ${SCHEMA_1}. Use mysql:8.4 and its clone plugin, like zonefall's manifests/mysql.`,
+    `has ${SCHEMA_1}. Use mysql:8.4 and its clone plugin, like ${ownFile('manifests/mysql')}.`,
   ],
   // Both are older than schema 2 in Google's registry.
   [
     /(^|\/)gcr\.io\/google[-_]samples\/cassandra:v1[12](@|$)/,
-    `probably has ${SCHEMA_1}. Use the official cassandra image, like zonefall's manifests/cassandra.`,
+    `probably has ${SCHEMA_1}. Use the official cassandra image, like ${ownFile('manifests/cassandra')}.`,
   ],
 ]
 

@@ -94,6 +94,13 @@ export function absoluteKubeconfig(kubeconfig: string): string {
   return filesOf(kubeconfig).join(delimiter)
 }
 
+/** A sentence that names the contexts to choose from. */
+export async function contextsHint(kubeconfig: string): Promise<string> {
+  const found = await readFiles(kubeconfig).catch(() => undefined)
+  if (!found) return `The kubeconfig ${kubeconfig} can't be read.`
+  return `The contexts are: ${[...found.contexts.keys()].join(', ') || 'none'}.`
+}
+
 /**
  * Reads a context by kubectl's rules. If several files have an entry of the same name, the first
  * wins. Missing files are ignored. Relative paths start at the folder of their own file.

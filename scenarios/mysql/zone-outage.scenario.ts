@@ -135,7 +135,7 @@ async function goOnWriting(
     maxGapMs: FAILS_OVER_MS,
     hint:
       "Another server must take writes when the primary's zone is lost, and the name for writes must " +
-      'lead to it. With group replication it does: docs/which-setup.md.',
+      'lead to it. With group replication it does: npx zonefall run mysql-group/zone-outage',
   })
   await expect(mysql).toReplicate()
 }
