@@ -64,7 +64,8 @@ test("the agent bundles, and the lab loads with the checkout's cache keys", asyn
   const program = `import '${dist}/lab/cli/up.js'
     import { allKeys } from '${dist}/lab/artifacts/ensure-artifacts.js'
     import { bundleAgent } from '${dist}/lib/agent/bundle.js'
-    await bundleAgent()
+    import { DATABASES } from '${dist}/lib/databases/registry/facts.js'
+    await bundleAgent(DATABASES.postgresql)
     console.log(JSON.stringify([...allKeys()]))`
   expect(await run('node', '--input-type=module', '--eval', program).json()).toEqual([...allKeys()])
 })

@@ -3,7 +3,9 @@ import { once } from 'node:events'
 import { appendFile, mkdtemp, readFile, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { gzipSync } from 'node:zlib'
 import { afterEach, beforeEach, expect, test } from 'vitest'
+import { cassandraAccess } from '../databases/cassandra/driver/access.ts'
 import { CqlNode } from '../databases/cassandra/driver/testing/cql-node.ts'
 import type { Schedule } from '../model/operation.ts'
 import { poll } from '../std/poll.ts'
@@ -33,7 +35,7 @@ afterEach(async () => {
 function begin(): void {
   child = spawn(
     process.execPath,
-    [join(import.meta.dirname, 'main.ts'), 'serve', dir, String(port)],
+    [join(import.meta.dirname, 'testing/cassandra-agent.ts'), 'serve', dir, String(port)],
     {
       stdio: 'inherit',
     },
@@ -81,13 +83,8 @@ function untilStatus(agent: RemoteAgent, isSo: (status: AgentStatus) => boolean)
   })
 }
 
-const database = () => ({
-  system: 'cassandra' as const,
-  contactPoints: ['127.0.0.1'],
-  port: node.port,
-  datacenter: 'dc',
-  consistency: 'QUORUM' as const,
-})
+const database = () =>
+  cassandraAccess('127.0.0.1', node.port, { datacenter: 'dc', consistency: 'QUORUM' })
 
 const schedule = (count: number, everyMs: number, from = 0): Schedule => ({
   workload: 'set',
@@ -171,8 +168,8 @@ test('refuses what makes no sense, and a schedule that is not whole', async () =
   await expect(
     direct.call('POST', '/load', JSON.stringify({ digest: 'x', pieces: 1, database: database() })),
   ).rejects.toThrow('Piece 0 of the schedule is missing.')
-  await direct.call('POST', '/piece?of=x&index=0', 'H4sIAAAAAAAAA0tMBAA05ygEAgAAAA==')
+  await direct.call('POST', '/piece?of=x&index=0', gzipSync('other').toString('base64'))
   await expect(
     direct.call('POST', '/load', JSON.stringify({ digest: 'x', pieces: 1, database: database() })),
-  ).rejects.toThrow(/not the one that was announced|unexpected end|incorrect/)
+  ).rejects.toThrow('not the one that was announced')
 }, 30_000)

@@ -2,16 +2,15 @@ import { createHash } from 'node:crypto'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { gunzip } from 'node:zlib'
-import {
-  type OperationAccess,
-  type OperationClient,
-  openOperationClient,
-} from '../databases/registry/clients.ts'
+import type { OperationAccess } from '../driver/client/access.ts'
+import { OperationClient } from '../driver/client/operation-client.ts'
+import { type Driver, UnsupportedError } from '../model/driver.ts'
 import type { OperationRecord } from '../model/operation.ts'
+import { messageOf } from '../std/message-of.ts'
 import { parseSchedule } from '../workloads/schedule-text.ts'
 import { AgentState } from './agent-state.ts'
 import { OpenLoop } from './open-loop.ts'
-import type { AgentStatus, ClockReading, LoadRequest } from './protocol.ts'
+import type { AgentStatus, ClockReading, LoadRequest, SetUpAnswer } from './protocol.ts'
 import { Spool } from './spool.ts'
 
 /** How long a record may wait for others before it is made durable with them. */
@@ -30,6 +29,7 @@ export class AgentRefusal extends Error {
  * process dies, the next one continues with the operations that are due from then on.
  */
 export class Agent {
+  readonly #driver: Driver
   readonly #state: AgentState
   readonly #spool: Spool
   readonly #clock = new IncarnationClock()
@@ -45,14 +45,15 @@ export class Agent {
   #problem: string | undefined
 
   /** Continues with the files that an earlier process left in the folder, or begins with none. */
-  static async open(dir: string): Promise<Agent> {
+  static async open(driver: Driver, dir: string): Promise<Agent> {
     const state = await AgentState.open(dir)
-    const agent = new Agent(state, await Spool.open(join(dir, 'history.ndjson')))
+    const agent = new Agent(driver, state, await Spool.open(join(dir, 'history.ndjson')))
     await agent.#resume()
     return agent
   }
 
-  private constructor(state: AgentState, spool: Spool) {
+  private constructor(driver: Driver, state: AgentState, spool: Spool) {
+    this.#driver = driver
     this.#state = state
     this.#spool = spool
   }
@@ -104,6 +105,16 @@ export class Agent {
     this.#connect(request.database)
       .connect()
       .catch(() => undefined)
+  }
+
+  async setUp(): Promise<SetUpAnswer> {
+    if (!this.#database) throw new AgentRefusal('No schedule has named a database.')
+    try {
+      await this.#database.change('setUp')
+      return {}
+    } catch (error) {
+      return { problem: messageOf(error), isFinal: error instanceof UnsupportedError }
+    }
   }
 
   async start(startClockNs: number): Promise<void> {
@@ -186,7 +197,7 @@ export class Agent {
       throw new AgentRefusal('All schedules of an agent are for one database.')
     }
     this.#databaseKey = key
-    this.#database ??= openOperationClient(access)
+    this.#database ??= new OperationClient(this.#driver, access)
     return this.#database
   }
 

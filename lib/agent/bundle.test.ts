@@ -1,11 +1,49 @@
+import { spawnSync } from 'node:child_process'
+import { mkdtempDisposable, writeFile } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { pathToFileURL } from 'node:url'
 import { gunzipSync } from 'node:zlib'
 import { expect, test } from 'vitest'
+import { allDatabases } from '../databases/registry/facts.ts'
 import { bundleAgent } from './bundle.ts'
 
-test('the bundle fits a ConfigMap and holds the driver, but nothing of Kubernetes', async () => {
-  const bundle = await bundleAgent()
-  expect(bundle.length).toBeLessThan(512 * 1024)
-  const code = gunzipSync(bundle).toString('utf8')
-  expect(code).toContain('NoHostAvailableError')
-  expect(code).not.toMatch(/kubeconfig|CoreV1Api/i)
-})
+test.each(allDatabases())(
+  'the bundle of $title has no other driver, and nothing of Kubernetes',
+  async (database) => {
+    const bundle = await bundleAgent(database)
+    expect(bundle.length).toBeLessThan(512 * 1024)
+    const code = gunzipSync(bundle).toString('utf8')
+    expect(code.includes('NoHostAvailableError')).toBe(database.name === 'cassandra')
+    expect(/kubeconfig|CoreV1Api/i.test(code)).toBe(false)
+  },
+  30_000,
+)
+
+test("the bundle alone removes the data of a user's driver, and says why it could not", async () => {
+  await using folder = await mkdtempDisposable(join(tmpdir(), 'zonefall-bundle-'))
+  const [source, program] = [join(folder.path, 'driver.ts'), join(folder.path, 'agent.mjs')]
+  await writeFile(join(folder.path, 'package.json'), '{ "type": "commonjs" }')
+  await writeFile(
+    source,
+    `import { type ConnectOptions, UnsupportedError } from 'zonefall/driver'
+    export default { async open({ port, dataName }: ConnectOptions) {
+      if (port === 2) throw new UnsupportedError('a replica')
+      setInterval(() => {}, 1000)
+      return { tearDown: async () => console.log(dataName), close() {} }
+    } }`,
+  )
+  await writeFile(
+    program,
+    gunzipSync(await bundleAgent({ title: 'X', driver: pathToFileURL(source) })),
+  )
+  const tearDown = (dataName: string, port: number): unknown => {
+    const access = JSON.stringify({ system: 'x', writesTo: '127.0.0.1', port, deadlineMs: 1 })
+    return spawnSync(process.execPath, [program, 'tear-down', dataName, access], {
+      encoding: 'utf8',
+    })
+  }
+  expect(tearDown('zonefall_1', 1)).toMatchObject({ status: 0, stdout: 'zonefall_1\n' })
+  expect(tearDown('zonefall_1', 2)).toMatchObject({ status: 1, stderr: 'a replica\n' })
+  expect(tearDown('orders', 1)).toMatchObject({ status: 1, stdout: '' })
+}, 30_000)

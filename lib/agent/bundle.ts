@@ -1,46 +1,73 @@
-import { extname, join } from 'node:path'
 import { promisify } from 'node:util'
 import { gzip } from 'node:zlib'
 import { rolldown } from 'rolldown'
+import { driverPath } from '../databases/definition/load-driver.ts'
+import type { DatabaseDefinition } from '../model/database-definition.ts'
+import { PreflightError } from '../model/errors.ts'
+import { ownModule } from '../std/installation.ts'
 
-/** The largest size of a ConfigMap's data, in bytes. */
-const MAX_BYTES = 1024 * 1024
+/** The largest size of a ConfigMap's data. */
+const MAX_KIB = 1024
+const ENTRY = '\0agent'
 
-let made: Promise<Buffer> | undefined
+export type BundledDatabase = Pick<DatabaseDefinition, 'title' | 'driver' | 'external'>
+
+const made = new Map<string, Promise<Buffer>>()
 
 /**
- * The agent as one ES module with everything it needs but Node itself, gzipped. Made once in a
- * process.
+ * The agent with one database's driver, as one gzipped ES module that needs nothing but Node. Made
+ * once in a process.
  *
- * @throws Error when a module doesn't resolve, or it doesn't fit into a ConfigMap
+ * @throws PreflightError if the driver can't be bundled, or doesn't fit into a ConfigMap
  */
-export function bundleAgent(): Promise<Buffer> {
-  made ??= make()
-  return made
+export function bundleAgent(database: BundledDatabase): Promise<Buffer> {
+  const bundle = made.get(database.driver.href) ?? make(database)
+  made.set(database.driver.href, bundle)
+  return bundle
 }
 
-async function make(): Promise<Buffer> {
-  const bundle = await rolldown({
-    input: join(import.meta.dirname, `main${extname(import.meta.filename)}`),
-    platform: 'node',
-    // An optional package of the driver, for logins that its users bring themselves.
-    external: ['kerberos'],
-    logLevel: 'warn',
+async function make(database: BundledDatabase): Promise<Buffer> {
+  const code = await link(database).catch((cause: unknown) => {
+    throw new PreflightError(`The driver of ${database.title} can't be bundled.`, { cause })
   })
-  try {
-    const { output } = await bundle.generate({
-      format: 'esm',
-      minify: true,
-      codeSplitting: false,
-      comments: false,
-    })
-    const [entry] = output
-    const packed = await promisify(gzip)(entry.code, { level: 9 })
-    if (packed.length > MAX_BYTES) {
-      throw new Error(`The agent's bundle has ${packed.length} bytes, more than a ConfigMap holds.`)
-    }
-    return packed
-  } finally {
-    await bundle.close()
-  }
+  const packed = await promisify(gzip)(code, { level: 9 })
+  const size = Math.ceil(packed.length / 1024)
+  if (size < MAX_KIB) return packed
+  throw new PreflightError(
+    `The bundle for ${database.title} has ${size} KiB, but a ConfigMap holds only ${MAX_KIB}.`,
+    { hint: "List the client library's optional packages under `external` in the definition." },
+  )
+}
+
+async function link({ driver, external = [] }: BundledDatabase): Promise<string> {
+  const entry = [
+    `import driver from ${JSON.stringify(driverPath(driver))}`,
+    `import { main } from ${JSON.stringify(ownModule('lib/agent/main.ts'))}`,
+    'await main(driver, process.argv.slice(2))',
+  ].join('\n')
+  await using bundle = await rolldown({
+    input: ENTRY,
+    platform: 'node',
+    tsconfig: false,
+    external: [...external],
+    resolve: { alias: { 'zonefall/driver': ownModule('lib/driver/index.ts') } },
+    plugins: [
+      {
+        name: 'entry',
+        resolveId: { filter: { id: /agent$/ }, handler: (id) => (id === ENTRY ? id : null) },
+        load: { filter: { id: /agent$/ }, handler: (id) => (id === ENTRY ? entry : null) },
+      },
+    ],
+    // Client libraries try optional packages that aren't installed.
+    logLevel: 'silent',
+  })
+  const { output } = await bundle.generate({
+    format: 'esm',
+    minify: true,
+    // Drivers tell errors apart by the names of their classes.
+    keepNames: true,
+    codeSplitting: false,
+    comments: false,
+  })
+  return output[0].code
 }

@@ -1,3 +1,7 @@
+import { operationAccess } from '../driver/client/access.ts'
+import { OperationClient } from '../driver/client/operation-client.ts'
+import type { Driver } from '../model/driver.ts'
+import { messageOf } from '../std/message-of.ts'
 import { Agent } from './agent.ts'
 import { ctl } from './ctl.ts'
 import { AGENT_PORT } from './protocol.ts'
@@ -13,12 +17,16 @@ const HAND_OVER_MS = 3000
 
 /**
  * The agent's program. `serve DIR [PORT]` runs the agent, `ctl` passes requests on to the one in
- * the same pod.
+ * the same pod, and `tear-down DATA_NAME ACCESS` removes a run's test data.
  */
-async function main([command, dir = '/agent/state', port]: readonly string[]): Promise<void> {
+export async function main(driver: Driver, [command, ...args]: readonly string[]): Promise<void> {
   if (command === 'ctl') return ctl(process.stdin)
-  if (command !== 'serve') throw new Error('Usage: agent.mjs serve DIR [PORT] | ctl')
-  const agent = await Agent.open(dir)
+  if (command === 'tear-down') return tearDown(driver, args)
+  if (command !== 'serve') {
+    throw new Error('Usage: agent.mjs serve DIR [PORT] | ctl | tear-down DATA_NAME ACCESS')
+  }
+  const [dir = '/agent/state', port] = args
+  const agent = await Agent.open(driver, dir)
   await serve(agent, port === undefined ? AGENT_PORT : Number(port))
   // The first process of a container has no default handling of signals.
   for (const signal of ['SIGTERM', 'SIGINT'] as const) {
@@ -34,4 +42,14 @@ async function main([command, dir = '/agent/state', port]: readonly string[]): P
   }
 }
 
-await main(process.argv.slice(2))
+/** It exits, because a driver may leave timers or sockets behind. */
+async function tearDown(driver: Driver, [dataName, json = '{}']: readonly string[]): Promise<void> {
+  try {
+    const access = operationAccess.parse({ ...JSON.parse(json), dataName })
+    await new OperationClient(driver, access).change('tearDown')
+    process.exit(0)
+  } catch (error) {
+    console.error(messageOf(error))
+    process.exit(1)
+  }
+}

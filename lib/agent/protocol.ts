@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { operationAccess } from '../databases/registry/clients.ts'
+import { operationAccess } from '../driver/client/access.ts'
 import { packedRecord } from './packed-records.ts'
 
 /**
@@ -10,6 +10,7 @@ import { packedRecord } from './packed-records.ts'
  *
  *     POST /piece?of=DIGEST&index=N   a part of a schedule's text, gzip and base64
  *     POST /load                      LoadRequest; the schedule is durable when it is answered
+ *     POST /set-up                    one try of the driver's setUp, after a load; SetUpAnswer
  *     POST /start                     StartRequest; answers the status
  *     POST /stop                      nothing more is sent; operations under way are waited for
  *     GET  /clock                     ClockReading
@@ -43,6 +44,14 @@ export const loadRequest = z.object({
   database: operationAccess,
 })
 export type LoadRequest = z.infer<typeof loadRequest>
+
+/** Empty if the test data was made. */
+export const setUpAnswer = z.object({
+  problem: z.string().optional(),
+  /** Whether another try is of no use. */
+  isFinal: z.boolean().optional(),
+})
+export type SetUpAnswer = z.infer<typeof setUpAnswer>
 
 export const startRequest = z.object({ startClockNs: z.number() })
 

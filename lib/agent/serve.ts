@@ -50,6 +50,8 @@ async function answer(agent: Agent, request: IncomingMessage): Promise<string> {
     case 'POST /load':
       await agent.load(loadRequest.parse(JSON.parse(await text(request))))
       break
+    case 'POST /set-up':
+      return JSON.stringify(await agent.setUp())
     case 'POST /start':
       await agent.start(startRequest.parse(JSON.parse(await text(request))).startClockNs)
       break

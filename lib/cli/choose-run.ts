@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { accessOf, type Settings } from '../config/settings.ts'
+import { definitionsOption } from '../databases/registry/facts.ts'
 import type { Goals } from '../engine/goals.ts'
 import { findResumable } from '../engine/parts/resume.ts'
 import { selectShard, type Shard } from '../engine/parts/shard.ts'
@@ -141,6 +142,7 @@ async function optionsOf(
     keep: request.keep ?? false,
     manifests,
     databases: databaseNames(currentProject()),
+    ...definitionsOption(),
     givenImages: await givenImages(manifests),
     manifestChanges: await manifestChanges(manifests),
     access: accessOf(settings),

@@ -1,4 +1,6 @@
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { cassandraAccess } from '../databases/cassandra/driver/access.ts'
+import { cassandraFacts } from '../databases/cassandra/facts.ts'
 import { AgentFleet, type FleetOptions } from '../agent/remote/fleet.ts'
 import { cause } from '../faults/active-fault.ts'
 import { killProcess } from '../faults/kill-process.ts'
@@ -21,13 +23,10 @@ beforeAll(async () => {
 })
 afterAll(() => bench[Symbol.asyncDispose]())
 
-const DATABASE = {
-  system: 'cassandra',
-  contactPoints: ['nobody.default.svc.cluster.local'],
-  port: 9042,
+const DATABASE = cassandraAccess('nobody.default.svc.cluster.local', 9042, {
   datacenter: 'none',
   consistency: 'QUORUM',
-} as const
+})
 
 interface Told {
   readonly kind: string
@@ -42,6 +41,7 @@ async function install(
   const told: Told[] = []
   const options: FleetOptions = {
     ...context,
+    database: cassandraFacts,
     cluster,
     events: { emit: (event) => void told.push(event) },
     zones: run.target.zones,

@@ -24,6 +24,8 @@ export const runOptionsSchema = z.object({
   manifests: z.record(z.string(), z.string()),
   /** The databases of setups that the user named: `{ orders: 'mysql' }`. */
   databases: z.record(z.string(), z.string()).exactOptional(),
+  /** The config file, if it defines databases. Workers load them from it. */
+  definitionsFile: z.string().exactOptional(),
   /** The databases that already run, by setup. The run attaches to them, and deploys nothing. */
   existing: z.record(z.string(), existingDatabaseSchema).exactOptional(),
   /** SHA-256 of the objects in `manifests`. It shows whether two runs tested the same. */

@@ -1,6 +1,8 @@
 import type { V1Pod } from '@kubernetes/client-node'
 import { setTimeout as delay } from 'node:timers/promises'
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
+import { cassandraAccess } from '../databases/cassandra/driver/access.ts'
+import { cassandraFacts } from '../databases/cassandra/facts.ts'
 import { AgentFleet } from '../agent/remote/fleet.ts'
 import { cause } from '../faults/active-fault.ts'
 import { FAULTS } from '../faults/index.ts'
@@ -30,17 +32,11 @@ afterAll(() => bench[Symbol.asyncDispose]())
 async function agentIn({ run, context }: BenchRun, index: number) {
   const zones = run.target.zones.slice(index, index + 1)
   const runNowNs = (): number => Math.round(performance.now() * 1e6)
-  const fleet = await AgentFleet.install({ ...context, zones, runNowNs })
+  const fleet = await AgentFleet.install({ ...context, database: cassandraFacts, zones, runNowNs })
   const clients = zones.map(({ name }) => ({ process: name, zone: name }))
   await fleet.load(
     availabilitySchedules({ seed: 'unkind', clients, durationMs: 600_000, ratePerSecond: 5 }),
-    {
-      system: 'cassandra',
-      contactPoints: ['127.0.0.1'],
-      port: 9042,
-      datacenter: 'none',
-      consistency: 'QUORUM',
-    },
+    cassandraAccess('127.0.0.1', 9042, { datacenter: 'none', consistency: 'QUORUM' }),
   )
   await fleet.start()
   const nodes = zones.flatMap((zone) => zone.nodes)

@@ -6,6 +6,7 @@ import { relative } from 'node:path'
 import { afterAll, test, TestRunner } from 'vitest'
 import { addSetups } from '../databases/registry/facts.ts'
 import { cacheManifests } from '../project/manifests.ts'
+import { loadDefinitions } from '../project/project.ts'
 import { scenarioPath } from '../project/scenario-files.ts'
 import { INSTALL_ROOT, ownModule } from '../std/installation.ts'
 import { type DeclaredScenario, importScenarios } from './collect.ts'
@@ -30,6 +31,7 @@ async function importChosen(path: string, dir: string): Promise<void> {
   const root = process.cwd()
   const chosen = selected.find(({ file }) => scenarioPath(root, file) === path)
   if (!chosen) throw new Error(`${path} has no scenario of this run.`)
+  await loadDefinitions(options.definitionsFile)
   addSetups(options.databases)
   cacheManifests()
   let last: DeclaredScenario | undefined

@@ -41,8 +41,8 @@ export interface Driver<Options = DriverOptions, Details = unknown> {
    */
   locate?(to: Omit<ConnectOptions<Options>, keyof Address>): Promise<Address | undefined>
   /** Whether a write with this error was certainly not applied. Default: nobody knows. */
-  isRefusal?(error: unknown): boolean
-  /** Whether `open` failed because of the login. The run then stops at once. */
+  isRefusal?(error: unknown, options: Options): boolean
+  /** Whether `open` failed because of the login. The run then names the setting to change. */
   isLoginError?(error: unknown): boolean
   /** Whether `open` failed because the server has no free connection. Old ones are then kept. */
   isFull?(error: unknown): boolean

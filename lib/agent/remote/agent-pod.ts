@@ -26,6 +26,8 @@ export interface AgentPlace {
   readonly pulls: PullRules
   /** The Secrets with the client's login; empty if it needs none. */
   readonly login: readonly SecretProjection[]
+  /** The arguments of the agent's program; default: it serves. */
+  readonly args?: readonly string[]
 }
 
 /** Holds the agent's program. */
@@ -47,7 +49,8 @@ export function agentConfigMap(
  * whatever happens to them. So when the zone fails, its clients fail too. Its files outlive the
  * container, but not the pod.
  */
-export function agentPod({ name, configMap, zone, labels, pulls, login }: AgentPlace): V1Pod {
+export function agentPod(place: AgentPlace): V1Pod {
+  const { name, configMap, zone, labels, pulls, login, args = ['serve', '/agent/state'] } = place
   const hasLogin = login.length > 0
   return {
     apiVersion: 'v1',
@@ -89,8 +92,9 @@ export function agentPod({ name, configMap, zone, labels, pulls, login }: AgentP
               '-c',
               // containerd doesn't sync an image that it has unpacked. A power cut soon after the
               // pull would damage it for good (containerd#5854). Volumes are not synced by this.
-              'sync -f / && node -e "$0" && exec node /agent/agent.mjs serve /agent/state',
+              'sync -f / && node -e "$0" && exec node /agent/agent.mjs "$@"',
               UNPACK,
+              ...args,
             ],
             ports: [{ name: 'control', containerPort: AGENT_PORT }],
             resources: {

@@ -6,10 +6,10 @@ import type { OperationRecord, Schedule } from '../../model/operation.ts'
 import type { PullRules, Zone } from '../../model/target.ts'
 import { randomLetters } from '../../std/ids.ts'
 import { inTime, poll } from '../../std/poll.ts'
-import { accessInZone, type OperationAccess } from '../../databases/registry/clients.ts'
+import { accessInZone, type OperationAccess } from '../../driver/client/access.ts'
 import { loginMount } from '../../databases/login/login-files.ts'
 import { completeHistory } from '../../workloads/complete-history.ts'
-import { bundleAgent } from '../bundle.ts'
+import { bundleAgent, type BundledDatabase } from '../bundle.ts'
 import { agentConfigMap, agentPod } from './agent-pod.ts'
 import { AgentFollower } from './follow-agent.ts'
 import { RemoteAgent } from './remote-agent.ts'
@@ -18,6 +18,7 @@ import { AgentUnreachable, reachAgent } from './transport.ts'
 /** The cluster, the zones and the tools that agents are installed with. */
 export interface FleetOptions {
   readonly cluster: Cluster
+  readonly database: BundledDatabase
   readonly log: ChangeLog
   readonly events: EventSink
   readonly namespace: string
@@ -71,7 +72,7 @@ export class AgentFleet implements Disposable {
   static async install(options: FleetOptions): Promise<AgentFleet> {
     const { namespace, labels, zones, cluster } = options
     const name = `zonefall-agent-${randomLetters(5)}`
-    const bundle = await bundleAgent()
+    const bundle = await bundleAgent(options.database)
     await create(options, 'ConfigMap', name, () =>
       cluster.core.createNamespacedConfigMap({
         namespace,
@@ -277,7 +278,7 @@ async function bringUp(
       namespace,
       body: agentPod({
         ...place,
-        labels,
+        labels: { ...access?.clientLabels, ...labels },
         pulls: pulls ?? {},
         login: loginMount(access ?? {}).sources,
       }),

@@ -3,13 +3,15 @@ import { promisify } from 'node:util'
 import { gzip } from 'node:zlib'
 import type { Schedule } from '../../model/operation.ts'
 import { serialiseSchedule } from '../../workloads/schedule-text.ts'
-import type { OperationAccess } from '../../databases/registry/clients.ts'
+import { type OperationAccess, SCHEMA_CHANGE_MS } from '../../driver/client/access.ts'
 import {
   type AgentStatus,
   agentStatus,
   clockReading,
   type LoadRequest,
   PIECE_CHARACTERS,
+  type SetUpAnswer,
+  setUpAnswer,
 } from '../protocol.ts'
 import { ChunkReader } from './chunk-reader.ts'
 import { ClockMap } from './clock-map.ts'
@@ -73,6 +75,12 @@ export class RemoteAgent {
       )
     }
     await this.#tell('/load', { digest, pieces, database } satisfies LoadRequest, LOAD_MS)
+  }
+
+  /** Lets the driver try once to make the test data. A schedule must be loaded. */
+  async setUp(): Promise<SetUpAnswer> {
+    const answer = await this.transport.call('POST', '/set-up', '{}', SCHEMA_CHANGE_MS + 10_000)
+    return setUpAnswer.parse(JSON.parse(answer))
   }
 
   /** Sets the moment of the run at which the workload's time is 0. */

@@ -40,7 +40,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   report: ACCESS,
   migrate: ACCESS,
   // A process inside the cluster that runs a workload against a database, and the way to it.
-  agent: ['workloads', 'drivers', 'kube', ...LEAVES],
+  agent: ['facts', 'workloads', 'drivers', 'kube', ...LEAVES],
   engine: [...PARTS, ...ACCESS],
   // Tools of a running scenario for every database; then everything about each single database.
   scenario: ['engine', ...PARTS, ...ACCESS],
@@ -50,7 +50,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
 
 /** The parts of `lib/databases/` that know no scenario. The agents' bundle has the drivers. */
 const FACTS = /^lib\/databases\/(\w+\/(facts|review)\.|definition\/|recognition\/)/
-const DRIVERS = /^lib\/databases\/(\w+\/driver\/|login\/|sql\/|registry\/clients\.)/
+const DRIVERS = /^lib\/databases\/(\w+\/driver\/|login\/|sql\/)/
 
 /** The only folders that may import a package, or a package whose name begins so. */
 const PACKAGES_AT_HOME: readonly (readonly [RegExp, string])[] = [

@@ -1,6 +1,7 @@
 import { PreflightError } from '../../model/errors.ts'
 import type { ClientsDatabase } from '../../scenario/clients/clients.ts'
 import type { ScenarioContext } from '../../scenario/context.ts'
+import { cassandraAccess } from './driver/access.ts'
 import { LOAD_KEYSPACE, loadSchema } from './driver/load-schema.ts'
 import { makeTables } from './driver/make-tables.ts'
 import type { Consistency } from './driver/pod-session.ts'
@@ -26,15 +27,10 @@ export async function prepareClients(
   const { datacenter, replication, tableOptions } = await readSchemaFacts(context, session)
   await makeTables(session, `tables of ${LOAD_KEYSPACE}`, loadSchema(replication, tableOptions))
   const [{ governingService }] = workload.sets
+  // The Service is headless. It leads to every ready pod, where a driver finds all the others.
+  const host = `${governingService}.${workload.namespace}.svc.cluster.local`
   return {
-    access: {
-      system: 'cassandra',
-      // The Service is headless. It leads to every ready pod, where a driver finds all the others.
-      contactPoints: [`${governingService}.${workload.namespace}.svc.cluster.local`],
-      port: workload.port,
-      datacenter,
-      consistency,
-    },
+    access: cassandraAccess(host, workload.port, { datacenter, consistency }),
     latestShare: 0,
   }
 }

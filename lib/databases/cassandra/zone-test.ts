@@ -1,11 +1,11 @@
+import { dataNameOf } from '../../model/data-name.ts'
 import { InconclusiveError } from '../../model/errors.ts'
 import type { ScenarioContext } from '../../scenario/context.ts'
 import { setupOf } from '../../scenario/deployment/read-setup.ts'
 import type { TestedDatabase } from '../../scenario/zone-test/tested-database.ts'
 import { contactPoint } from './contact-point.ts'
 import { cqlString } from './driver/cql-text.ts'
-import { loadSchema, ZONE_TEST_KEYSPACE } from './driver/load-schema.ts'
-import { makeTables } from './driver/make-tables.ts'
+import { cassandraAccess } from './driver/access.ts'
 import { clientDatacenters, readsSeeWrites } from './keyspaces/client-routing.ts'
 import { confirmOutage } from './keyspaces/confirm-outage.ts'
 import { type JudgedKeyspaces, judgeKeyspaces } from './keyspaces/judge-keyspaces.ts'
@@ -35,16 +35,16 @@ export const cassandraZoneTest: TestedDatabase = {
     const session = await anySession(context)
     const table = await findTable(session, weakest.names)
     const options = `speculative_retry = ${cqlString(table?.speculativeRetry ?? SPECULATIVE_RETRY)}`
-    const schema = loadSchema(replicationCql(weakest.replication), options, ZONE_TEST_KEYSPACE)
-    await makeTables(session, `tables of ${ZONE_TEST_KEYSPACE}`, schema)
+    const schema = { replication: replicationCql(weakest.replication), tableOptions: options }
+    const { datacenterByZone = {}, ...only } = clientDatacenters(ring, weakest)
+    const byZone = Object.entries(datacenterByZone).map(
+      ([zone, datacenter]) => [zone, { datacenter }] as const,
+    )
     return {
       access: {
-        system: 'cassandra',
-        contactPoints: [host],
-        port,
-        keyspace: ZONE_TEST_KEYSPACE,
-        consistency: weakest.level,
-        ...clientDatacenters(ring, weakest),
+        ...cassandraAccess(host, port, { ...only, consistency: weakest.level, schema }),
+        dataName: dataNameOf(context.run.id),
+        optionsByZone: Object.fromEntries(byZone),
       },
       latestShare: readsSeeWrites(weakest) ? 0 : LATEST_SHARE,
       addresses: { writes: name, reads: name },

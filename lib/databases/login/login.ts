@@ -1,23 +1,7 @@
 import { checkServerIdentity, type ConnectionOptions } from 'node:tls'
+import type { TlsMaterial } from '../../model/driver.ts'
 
-/** The login for a database: the content of the Secrets that DatabaseAccess names. */
-export interface DatabaseLogin {
-  readonly credentials?: {
-    readonly username: string
-    readonly password: string
-    /** The database to use; absent: the one that the server picks for the account. */
-    readonly database?: string
-  }
-  readonly tls?: TlsMaterial
-}
-
-/** PEM texts. */
-export interface TlsMaterial {
-  readonly ca: string
-  readonly cert?: string
-  readonly key?: string
-  readonly serverName?: string
-}
+export type { DatabaseLogin, TlsMaterial } from '../../model/driver.ts'
 
 /**
  * Options of a TLS connection. The certificate must always be signed by that CA. If `serverName` is

@@ -5,7 +5,7 @@ import { budgetMs } from '../../std/budgets.ts'
 import { BANK_ACCOUNTS, OPENING_BALANCE } from '../../workloads/bank.ts'
 import { connectionWith } from './connections.ts'
 import { findPrimary } from './database.ts'
-import { LATEST_SHARE, makeTables } from '../sql/load-schema.ts'
+import { LATEST_SHARE, LOAD_SCHEMA_NAME, makeTables } from '../sql/load-schema.ts'
 import { OPERATION_DEADLINE_MS } from '../sql/operation-client.ts'
 import { mysqlHosts } from './hosts.ts'
 import { hasApplied, logPosition } from './driver/replication.ts'
@@ -33,6 +33,7 @@ export async function prepareClients(
   return {
     access: {
       system: 'mysql',
+      dataName: LOAD_SCHEMA_NAME,
       writesTo: named(options.writesTo ?? hosts.writesTo),
       readsFrom: named(options.readsFrom ?? hosts.readsFrom),
       port,

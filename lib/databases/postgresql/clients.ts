@@ -3,7 +3,7 @@ import type { ClientsDatabase } from '../../scenario/clients/clients.ts'
 import type { ScenarioContext } from '../../scenario/context.ts'
 import { until } from '../../std/poll.ts'
 import { BANK_ACCOUNTS, OPENING_BALANCE } from '../../workloads/bank.ts'
-import { LATEST_SHARE, makeTables } from '../sql/load-schema.ts'
+import { LATEST_SHARE, LOAD_SCHEMA_NAME, makeTables } from '../sql/load-schema.ts'
 import { OPERATION_DEADLINE_MS } from '../sql/operation-client.ts'
 import { connectionWith } from './connections.ts'
 import { replicationProblem, readRoles } from './database.ts'
@@ -26,6 +26,7 @@ export async function prepareClients(
   return {
     access: {
       system: 'postgresql',
+      dataName: LOAD_SCHEMA_NAME,
       writesTo: await addressOf(`${cluster}-rw`),
       readsFrom: await addressOf(`${cluster}-r`),
       port,

@@ -2,14 +2,26 @@ import { PreflightError } from '../../model/errors.ts'
 import type { ScenarioContext } from '../../scenario/context.ts'
 import { setupOf } from '../../scenario/deployment/read-setup.ts'
 import { ZoneTestFixture } from '../../scenario/zone-test/zone-test-fixture.ts'
+import { cassandra } from '../cassandra/database.ts'
 import { CassandraFixture } from '../cassandra/fixture.ts'
 import { MigrationFixture } from '../cassandra/migration/migration.ts'
 import { cassandraZoneTest } from '../cassandra/zone-test.ts'
+import { genericDatabase } from '../generic/database.ts'
+import { genericZoneTest } from '../generic/zone-test.ts'
+import { mysql } from '../mysql/database.ts'
 import { MySqlFixture } from '../mysql/fixture.ts'
 import { mysqlZoneTest } from '../mysql/zone-test.ts'
+import { postgresql } from '../postgresql/database.ts'
 import { PostgresqlFixture } from '../postgresql/fixture.ts'
 import { postgresqlZoneTest } from '../postgresql/zone-test.ts'
 import { databaseOf } from './facts.ts'
+
+/** These know more about their servers than a definition can say. */
+const DEEPER = [
+  { database: cassandra, test: cassandraZoneTest },
+  { database: mysql, test: mysqlZoneTest },
+  { database: postgresql, test: postgresqlZoneTest },
+]
 
 /**
  * The databases that a scenario's body can ask for, by destructuring. The request deploys the
@@ -20,32 +32,34 @@ export class DatabaseFixtures {
   readonly #cassandra: CassandraFixture
   readonly #mysql: MySqlFixture
   readonly #postgresql: PostgresqlFixture
-  /** Moves a Cassandra from EC2 machines into Kubernetes. Ask for it before `cassandra`. */
-  readonly migration: MigrationFixture
+  readonly #migration: MigrationFixture
 
   constructor(context: ScenarioContext) {
     this.#context = context
     this.#cassandra = new CassandraFixture(context)
     this.#mysql = new MySqlFixture(context)
     this.#postgresql = new PostgresqlFixture(context)
-    this.migration = new MigrationFixture(context)
+    this.#migration = new MigrationFixture(context)
   }
 
   /** The database of the file's setup, whichever it is, for the test that all databases share. */
   get database(): ZoneTestFixture {
     const setup = setupOf(this.#context.state.file)
-    const known = [
-      { name: 'cassandra', fixture: this.#cassandra, test: cassandraZoneTest },
-      { name: 'mysql', fixture: this.#mysql, test: mysqlZoneTest },
-      { name: 'postgresql', fixture: this.#postgresql, test: postgresqlZoneTest },
-    ].find(({ name }) => name === databaseOf(setup)?.name)
-    if (!known) {
+    const facts = databaseOf(setup)
+    if (!facts) {
       throw new PreflightError(`The setup ${setup} has no database with a zone test.`, {
         hint: `Name its manifests: --manifests ${setup}=PATH`,
       })
     }
-    known.fixture.deployed()
-    return new ZoneTestFixture(this.#context, known.test)
+    const deeper = DEEPER.find(({ database }) => database.facts.name === facts.name)
+    this.#context.database = deeper?.database ?? genericDatabase(facts)
+    return new ZoneTestFixture(this.#context, deeper?.test ?? genericZoneTest(facts))
+  }
+
+  /** Moves a Cassandra from EC2 machines into Kubernetes. Ask for it before `cassandra`. */
+  get migration(): MigrationFixture {
+    this.#context.refuseExisting()
+    return this.#migration
   }
 
   get cassandra(): CassandraFixture {

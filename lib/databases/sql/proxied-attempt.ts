@@ -1,6 +1,6 @@
 import type { OperationAnswer } from '../../model/operation.ts'
-import { codeOf } from './operation-outcome.ts'
-import type { Attempt } from './operation-workers.ts'
+import { codeOf } from '../../driver/client/operation-outcome.ts'
+import type { Attempt } from './sql-operations.ts'
 
 /**
  * Does an operation on the primary behind a proxy. A proxy may send each statement of a connection to
@@ -9,15 +9,15 @@ import type { Attempt } from './operation-workers.ts'
  * @param identity a statement that returns the server's `id`, and whether it `refuses` writes
  */
 export async function onPrimaryBehindProxy(
-  { connection, mayHappen }: Attempt,
+  { connection }: Attempt,
   identity: string,
-  work: (attempt: Attempt) => Promise<OperationAnswer>,
+  work: () => Promise<OperationAnswer>,
 ): Promise<OperationAnswer> {
   await connection.query('START TRANSACTION', [])
   const [row] = await connection.query(identity, [])
   const coordinator = `server ${String(row?.['id'])}`
-  if (Number(row?.['refuses']) === 1) throw new Error(`${coordinator} is read-only`)
-  const answer = await work({ connection, mayHappen })
+  if (refusesWrites(row)) throw new Error(`${coordinator} is read-only`)
+  const answer = await work()
   try {
     await connection.query('COMMIT', [])
     return { ...answer, coordinator }
@@ -25,4 +25,9 @@ export async function onPrimaryBehindProxy(
     connection.destroy()
     return { outcome: 'info', error: codeOf(error), coordinator }
   }
+}
+
+/** Reads a server's identity. In MariaDB 12, `read_only` is one of several words. */
+export function refusesWrites(row: Readonly<Record<string, unknown>> | undefined): boolean {
+  return !['0', 'false', 'OFF'].includes(String(row?.['refuses']))
 }

@@ -1,18 +1,45 @@
 import type { FoundValue, OperationAnswer, PlannedOperation } from '../../model/operation.ts'
-import { LOAD_SCHEMA_NAME } from './load-schema.ts'
-import { codeOf } from './operation-outcome.ts'
-import type { Attempt } from './operation-workers.ts'
+import { codeOf } from '../../driver/client/operation-outcome.ts'
 
-const INSERT = `INSERT INTO ${LOAD_SCHEMA_NAME}.sets (name, id) VALUES (?, ?)`
-const READ = `SELECT value, written FROM ${LOAD_SCHEMA_NAME}.registers WHERE name = ?`
-const READ_SET = `SELECT id AS value FROM ${LOAD_SCHEMA_NAME}.sets WHERE name = ?`
-const READ_LEDGER = `SELECT id AS value FROM ${LOAD_SCHEMA_NAME}.ledger WHERE bank = ?`
+/** A client's connection with a server that speaks SQL. */
+export interface OperationConnection {
+  /** The server that answers, as it says itself; undefined behind a proxy, where it can change. */
+  readonly server: string | undefined
+  /** Whether the connection can't be used any more. */
+  readonly isDestroyed: boolean
+  /** Runs one statement with `?` for its parameters. Returns its rows; none if it has no result. */
+  query(
+    statement: string,
+    parameters: readonly (string | number)[],
+  ): Promise<readonly Readonly<Record<string, unknown>>[]>
+  /** The server's warning about the last statement. */
+  readonly warning?: string | undefined
+  /** Ends the connection at once. */
+  destroy(): void
+}
+
+/** One attempt at an operation. */
+export interface Attempt {
+  readonly connection: OperationConnection
+  readonly schema: string
+  /**
+   * Must be called right before the first statement after which the operation may have happened.
+   */
+  readonly mayHappen: () => void
+}
+
+type Statement = (schema: string) => string
+
+const INSERT: Statement = (schema) => `INSERT INTO ${schema}.sets (name, id) VALUES (?, ?)`
+const READ: Statement = (schema) => `SELECT value, written FROM ${schema}.registers WHERE name = ?`
+const READ_SET: Statement = (schema) => `SELECT id AS value FROM ${schema}.sets WHERE name = ?`
+const READ_LEDGER: Statement = (schema) => `SELECT id AS value FROM ${schema}.ledger WHERE bank = ?`
 
 /** A single statement, because all of its result must come from the same snapshot. */
-const READ_BANK =
+const READ_BANK: Statement = (schema) =>
   'SELECT a.account AS value, a.balance, ' +
   'COALESCE(SUM(CASE WHEN l.payee = a.account THEN l.amount ELSE -l.amount END), 0) AS booked ' +
-  `FROM ${LOAD_SCHEMA_NAME}.accounts a LEFT JOIN ${LOAD_SCHEMA_NAME}.ledger l ` +
+  `FROM ${schema}.accounts a LEFT JOIN ${schema}.ledger l ` +
   'ON l.bank = a.bank AND (l.payee = a.account OR l.payer = a.account) ' +
   'WHERE a.bank = ? GROUP BY a.account, a.balance'
 
@@ -29,21 +56,22 @@ export async function send(
   upsert: string,
 ): Promise<OperationAnswer> {
   const { key, value = '', timestampMicros = 0 } = operation
+  const { schema } = attempt
   switch (operation.kind) {
     case 'insert':
-      return write(attempt, INSERT, [key, value])
+      return write(attempt, INSERT(schema), [key, value])
     case 'write':
       return write(attempt, upsert, [key, value, timestampMicros])
     case 'transfer':
       return transfer(attempt, operation)
     case 'read-set':
-      return read(attempt, READ_SET, key)
+      return read(attempt, READ_SET(schema), key)
     case 'read':
-      return read(attempt, READ, key)
+      return read(attempt, READ(schema), key)
     case 'read-bank':
-      return read(attempt, READ_BANK, key)
+      return read(attempt, READ_BANK(schema), key)
     case 'read-ledger':
-      return read(attempt, READ_LEDGER, key)
+      return read(attempt, READ_LEDGER(schema), key)
   }
 }
 
@@ -78,11 +106,13 @@ function foundIn(row: Readonly<Record<string, unknown>>): FoundValue {
   }
 }
 
-const LOCK =
-  `SELECT account, balance FROM ${LOAD_SCHEMA_NAME}.accounts ` +
+const LOCK: Statement = (schema) =>
+  `SELECT account, balance FROM ${schema}.accounts ` +
   'WHERE bank = ? AND account IN (?, ?) ORDER BY account FOR UPDATE'
-const SET = `UPDATE ${LOAD_SCHEMA_NAME}.accounts SET balance = ? WHERE bank = ? AND account = ?`
-const BOOK = `INSERT INTO ${LOAD_SCHEMA_NAME}.ledger (bank, id, payer, payee, amount) VALUES (?, ?, ?, ?, ?)`
+const SET: Statement = (schema) =>
+  `UPDATE ${schema}.accounts SET balance = ? WHERE bank = ? AND account = ?`
+const BOOK: Statement = (schema) =>
+  `INSERT INTO ${schema}.ledger (bank, id, payer, payee, amount) VALUES (?, ?, ?, ?, ?)`
 
 /**
  * Moves money as an application does: it reads, calculates and writes. The values that it read must
@@ -90,13 +120,13 @@ const BOOK = `INSERT INTO ${LOAD_SCHEMA_NAME}.ledger (bank, id, payer, payee, am
  * committed, also when the connection ends.
  */
 async function transfer(
-  { connection, mayHappen }: Attempt,
+  { connection, mayHappen, schema }: Attempt,
   { key: bank, value: id = '', transfer: params }: PlannedOperation,
 ): Promise<OperationAnswer> {
   if (params === undefined) return { outcome: 'fail', error: 'no transfer' }
   const { from, to, amount } = params
   await connection.query('START TRANSACTION', [])
-  const rows = await connection.query(LOCK, [bank, from, to])
+  const rows = await connection.query(LOCK(schema), [bank, from, to])
   const balances = new Map(rows.map((row) => [String(row['account']), Number(row['balance'])]))
   const [payer, payee] = [balances.get(from), balances.get(to)]
   if (payer === undefined || payee === undefined) {
@@ -104,9 +134,9 @@ async function transfer(
     return { outcome: 'fail', error: 'no such account' }
   }
   const moved = Math.min(payer, amount)
-  await connection.query(SET, [payer - moved, bank, from])
-  await connection.query(SET, [payee + moved, bank, to])
-  await connection.query(BOOK, [bank, id, from, to, moved])
+  await connection.query(SET(schema), [payer - moved, bank, from])
+  await connection.query(SET(schema), [payee + moved, bank, to])
+  await connection.query(BOOK(schema), [bank, id, from, to, moved])
   mayHappen()
   try {
     await connection.query('COMMIT', [])

@@ -7,7 +7,8 @@ import type { Phase } from '../../checkers/availability.ts'
 import { checkStaleness, stalenessMeasures } from '../../checkers/staleness.ts'
 import { RUN_FILES } from '../../engine/run.ts'
 import { loginMount } from '../../databases/login/login-files.ts'
-import type { OperationAccess } from '../../databases/registry/clients.ts'
+import type { OperationAccess } from '../../driver/client/access.ts'
+import { dataNameOf } from '../../model/data-name.ts'
 import { InconclusiveError } from '../../model/errors.ts'
 import type { OperationRecord } from '../../model/operation.ts'
 import type { TimelineEvent } from '../../model/timeline.ts'
@@ -21,27 +22,33 @@ import type { ScenarioContext } from '../context.ts'
 import { liveZone } from '../faults/fault-zones.ts'
 import { phasesOf, RECOVERED } from './phases.ts'
 import { LEASE_LOST } from './seen-to-act.ts'
+import { setUpData } from './set-up-data.ts'
 import { ClientsExpectations } from './clients-expectations.ts'
 
 /** A database that is ready for clients. */
 export interface ClientsDatabase {
-  readonly access: OperationAccess
+  /**
+   * By default the data has the run's name, and the driver makes it. Tables of another `dataName`
+   * must be there already, in a database that the run has deployed.
+   */
+  readonly access: Omit<OperationAccess, 'dataName'> & { readonly dataName?: string }
   /** The share of the reads that must show the latest value; 0 where all reads do. */
   readonly latestShare: number
 }
+
+type LoadedDatabase = ClientsDatabase & { readonly access: OperationAccess }
 
 /** Clients of the database in every zone, from their start to their stop. */
 export class Clients {
   readonly context: ScenarioContext
   readonly #fleet: AgentFleet
   readonly #load: ClientsLoad
-  readonly #database: ClientsDatabase
+  readonly #database: LoadedDatabase
   #histories: readonly ZoneHistory[] | undefined
   #stoppedAtMs: number | undefined
 
   /**
-   * Starts agents in every zone and gives them their schedules. Nothing is sent to the database
-   * yet.
+   * Starts agents in every zone and gives them their schedules. No operation is sent yet.
    *
    * @param prepareDatabase makes the tables that the clients work on, with these banks, on every
    *   node
@@ -56,12 +63,18 @@ export class Clients {
       'step',
       { subject: 'clients', text: 'prepare clients in every zone' },
       async () => {
-        const { access } = await context.deployment()
+        const deployment = await context.deployment()
+        const { access, workload } = deployment
         const prepared = await prepareDatabase(banksOf(context.control.info.id, params))
         const login = loginMount(access).files
-        const database = { ...prepared, access: { ...prepared.access, login } }
+        const { dataName = dataNameOf(run.id) } = prepared.access
+        const isMade = dataName !== dataNameOf(run.id)
+        if (isMade) deployment.requireOwned()
+        const database = { ...prepared, access: { ...prepared.access, dataName, login } }
         const fleet = await AgentFleet.install({
           ...faultContext,
+          namespace: workload.namespace,
+          database: deployment.database.facts,
           access,
           // The zones' present nodes, because a terminated machine may have been replaced.
           zones: await Promise.all(
@@ -74,6 +87,7 @@ export class Clients {
         const clients = new Clients(context, fleet, load, database)
         context.atEnd(() => clients.#close())
         await fleet.load(load.schedules, database.access)
+        if (!isMade) await setUpData(context, fleet.agents, database.access)
         return clients
       },
     )
@@ -83,7 +97,7 @@ export class Clients {
     context: ScenarioContext,
     fleet: AgentFleet,
     load: ClientsLoad,
-    database: ClientsDatabase,
+    database: LoadedDatabase,
   ) {
     this.context = context
     this.#fleet = fleet

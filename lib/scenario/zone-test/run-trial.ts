@@ -31,6 +31,8 @@ export interface TrialWorld {
   unavailableData(): Promise<readonly Cause[]>
   diagnose(): Promise<readonly Diagnosis[]>
   lostServices(): Promise<readonly string[]>
+  /** Waits until no more writes can be rolled back. */
+  settle?(): Promise<void>
   /** Ends the load and reads every set once more. */
   stop(): Promise<void>
 }
@@ -80,6 +82,7 @@ export async function runTrial(world: TrialWorld, plan: TrialPlan): Promise<Tria
     const notRejoined = await fault.heal(hasFailed)
     const waitMs = hasFailed ? AFTER_FAILURE_MS : plan.limitMs
     const { untilNs } = await untilCalm(world, plan.others, waitMs)
+    await world.settle?.()
     const stoppedNs = world.nowNs()
     await world.stop()
     const after = { fromNs: course.dark.untilNs, untilNs, steadyNs: CALM_NS }

@@ -7,6 +7,8 @@ import type { ScenarioContext } from '../context.ts'
 export interface DatabaseReview {
   /** The only pod that takes writes; absent if several do. */
   readonly primary?: string
+  /** Set if `primary` only leads, and other pods acknowledge writes too. */
+  readonly hasManyWriters?: true
   /** Risks that only the servers show. They replace a rule's risk with the same id. */
   readonly risks: readonly Risk[]
   readonly conditions: ZoneTest['conditions']
@@ -25,10 +27,12 @@ export interface TestedDatabase {
   /** Whether it spreads keys over its pods, so that clients must write many keys at once. */
   readonly isSharded: boolean
   review(context: ScenarioContext): Promise<DatabaseReview>
-  /** Makes the clients' tables, and chooses the addresses that an application would use. */
+  /** Chooses the addresses that an application would use. */
   prepareClients(context: ScenarioContext): Promise<ClientsDatabase & Pick<ZoneTest, 'addresses'>>
   /** While the zone is dark: the user's own data that can't be served until the zone is back. */
   unavailableData?(context: ScenarioContext, zone: string): Promise<readonly Cause[]>
   /** While the zone is dark and clients are not served: what the other servers give as the cause. */
   diagnose?(context: ScenarioContext, zone: string): Promise<readonly Diagnosis[]>
+  /** Before the last reads: waits until no more writes can be rolled back. Returns doubts about that. */
+  settle?(context: ScenarioContext): Promise<readonly string[]>
 }

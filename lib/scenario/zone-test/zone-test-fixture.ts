@@ -64,8 +64,9 @@ export class ZoneTestFixture {
   async survive(zone: string, options: SurviveOptions = {}): Promise<void> {
     const { context } = this
     const { run, control } = context
-    const { members, primary, risks, conditions, doubts = [] } = await this.#look()
-    const plan = this.#plan(zone, options, primary !== undefined)
+    const { members, primary, risks, conditions, ...review } = await this.#look()
+    const doubts = [...(review.doubts ?? [])]
+    const plan = this.#plan(zone, options, primary !== undefined && !review.hasManyWriters)
     const pods = members.filter((member) => member.zone === zone).map(({ pod }) => pod)
     const { addresses, ...prepared } = await this.#database.prepareClients(context)
     const sets = this.#database.isSharded && prepared.latestShare === 0 ? SETS.sharded : SETS.whole

@@ -5,9 +5,11 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createServer, type Server } from 'node:tls'
 import { afterEach, beforeEach, expect, test } from 'vitest'
+import { OperationClient } from '../../../driver/client/operation-client.ts'
 import type { LoginFiles } from '../../login/login-files.ts'
 import { testCertificates } from '../../login/testing/test-certificates.ts'
-import { CassandraOperationClient } from './operation-client.ts'
+import { cassandraAccess } from './access.ts'
+import driver from './operation-client.ts'
 import { CqlNode } from './testing/cql-node.ts'
 
 const PASSWORD = 'Ruebezahl-4711'
@@ -15,7 +17,7 @@ const PASSWORD = 'Ruebezahl-4711'
 let dir = ''
 let node: CqlNode
 let tls: Server | undefined
-let client: CassandraOperationClient | undefined
+let client: OperationClient | undefined
 
 beforeEach(async () => {
   dir = await mkdtemp(join(tmpdir(), 'zonefall-driver-login-'))
@@ -31,11 +33,8 @@ afterEach(async () => {
 
 /** Inserts a row as a client in a pod does. Its login comes from the files of a folder. */
 async function insert(port: number, login?: Omit<LoginFiles, 'folder'>) {
-  client = new CassandraOperationClient({
-    contactPoints: ['127.0.0.1'],
-    port,
-    datacenter: 'dc',
-    consistency: 'QUORUM',
+  client = new OperationClient(driver, {
+    ...cassandraAccess('127.0.0.1', port, { datacenter: 'dc', consistency: 'QUORUM' }),
     ...(login === undefined ? {} : { login: { ...login, folder: dir } }),
   })
   return client.run({ index: 0, kind: 'insert', key: 'set-0', value: 'a', dueNs: 0 })

@@ -1,8 +1,5 @@
-/** The keyspace for the rows of the clients' workloads. */
+/** The clients' keyspace in scenarios that need a deployment of their own. */
 export const LOAD_KEYSPACE = 'zonefall'
-
-/** The same for the test of each zone. It has the replication of the user's keyspaces. */
-export const ZONE_TEST_KEYSPACE = 'zonefall_zones'
 
 /**
  * Statements that make the tables of the workloads: sets of unique ids, and registers. A row is one

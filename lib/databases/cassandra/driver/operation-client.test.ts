@@ -1,6 +1,8 @@
 import { afterEach, expect, test } from 'vitest'
+import { OperationClient } from '../../../driver/client/operation-client.ts'
 import type { OperationAnswer, PlannedOperation } from '../../../model/operation.ts'
-import { CassandraOperationClient } from './operation-client.ts'
+import { cassandraAccess } from './access.ts'
+import driver from './operation-client.ts'
 import { CqlNode, type Reply } from './testing/cql-node.ts'
 
 const open: AsyncDisposable[] = []
@@ -19,10 +21,10 @@ async function nodes(count: number): Promise<CqlNode[]> {
   return made
 }
 
-function clientOf(port: number, readTimeoutMs?: number): CassandraOperationClient {
-  const client = new CassandraOperationClient(
-    { contactPoints: ['127.0.0.1'], port, datacenter: 'dc', consistency: 'QUORUM' },
-    readTimeoutMs === undefined ? {} : { readTimeoutMs },
+function clientOf(port: number, readTimeoutMs = 6000): OperationClient {
+  const client = new OperationClient(
+    driver,
+    cassandraAccess('127.0.0.1', port, { datacenter: 'dc', consistency: 'QUORUM', readTimeoutMs }),
   )
   open.push({ [Symbol.asyncDispose]: () => client.close() })
   return client

@@ -1,32 +1,13 @@
 import cassandra from 'cassandra-driver'
 import type { Client, QueryOptions } from 'cassandra-driver'
-import { z } from 'zod'
+import { setsByRun } from '../../../driver/client/sets-by-run.ts'
+import type { ConnectOptions, Driver } from '../../../model/driver.ts'
 import type { FoundValue, OperationAnswer, PlannedOperation } from '../../../model/operation.ts'
 import { failureOf } from './operation-outcome.ts'
-import { loginFiles, readLoginFiles } from '../../login/login-files.ts'
-import { consistencySchema } from '../../../model/cassandra-settings.ts'
+import type { CassandraOptions } from './access.ts'
 import { CONSISTENCY_CODE } from './consistency-code.ts'
 import { driverLogin } from './driver-login.ts'
-import { LOAD_KEYSPACE } from './load-schema.ts'
-
-/**
- * The settings with which clients reach the database, and the consistency level of their
- * operations.
- */
-export const cassandraAccess = z.object({
-  /** Names or addresses that lead to the nodes, such as the CQL Service. */
-  contactPoints: z.array(z.string()).min(1).readonly(),
-  port: z.int(),
-  /** Operations go to each node of this datacenter in turn, whatever its zone is; absent: of all. */
-  datacenter: z.string().exactOptional(),
-  /** Replaces `datacenter` for the clients in these zones. */
-  datacenterByZone: z.record(z.string(), z.string()).exactOptional(),
-  keyspace: z.string().regex(/^\w+$/).exactOptional(),
-  consistency: consistencySchema,
-  /** The login files that the database asks for; absent: none. */
-  login: loginFiles.exactOptional(),
-})
-export type CassandraAccess = z.infer<typeof cassandraAccess>
+import { loadSchema } from './load-schema.ts'
 
 const UNAVAILABLE: number = cassandra.types.responseErrorCodes.unavailableException
 const RECONNECT_MS = 250
@@ -41,49 +22,67 @@ export const CONNECT_TIMEOUT_MS = 5000
  */
 export const READ_TIMEOUT_MS = 6000
 
-/**
- * Runs the operations of workloads as an application would: one driver for the whole database, and
- * each node in turn. But it hides nothing. A request is sent once or not at all, and a failure is
- * reported as a failure.
- */
-export class CassandraOperationClient {
+const SCHEMA_AGREEMENT_SECONDS = 20
+
+const driver: Driver<CassandraOptions> = {
+  shared: true,
+  async open(to) {
+    const { dataName, options, timeoutMs } = to
+    const client = new cassandra.Client(driverOptions(to))
+    await client.connect().catch((cause: unknown) => {
+      client.shutdown().catch(() => undefined)
+      throw new Error(failureOf(cause).error, { cause })
+    })
+    const operations = new Operations(client, to)
+    const change = async (statements: readonly string[]): Promise<void> => {
+      for (const statement of statements)
+        await client.execute(statement, [], { readTimeout: timeoutMs })
+    }
+    return {
+      ...setsByRun((operation) => operations.run(operation)),
+      run(operation, mayHappen) {
+        mayHappen()
+        return operations.run(operation)
+      },
+      async setUp() {
+        if (!options.schema) throw new Error('The replication of the keyspace is not given.')
+        await change(loadSchema(options.schema.replication, options.schema.tableOptions, dataName))
+      },
+      // An account that could not make the keyspace may not drop it either.
+      async tearDown() {
+        const { rows } = await client.execute(FIND_KEYSPACE, [dataName])
+        if (rows.length === 0 && (await client.metadata.checkSchemaAgreement())) return
+        await change([`DROP KEYSPACE IF EXISTS ${dataName}`])
+      },
+      close: () => client.shutdown(),
+    }
+  },
+}
+export default driver
+
+const FIND_KEYSPACE = 'SELECT keyspace_name FROM system_schema.keyspaces WHERE keyspace_name = ?'
+
+/** Sends operations to each node in turn. A request is sent once or not at all. */
+class Operations {
   readonly #client: Client
   readonly #consistency: number
   readonly #keyspace: string
   #lastMicros = 0
 
-  /** @param options `readTimeoutMs`: the time limit for an answer */
-  constructor(access: CassandraAccess, options: { readonly readTimeoutMs?: number } = {}) {
-    this.#consistency = CONSISTENCY_CODE[access.consistency]
-    this.#keyspace = access.keyspace ?? LOAD_KEYSPACE
-    this.#client = new cassandra.Client(
-      driverOptions(access, options.readTimeoutMs ?? READ_TIMEOUT_MS),
-    )
-  }
-
-  /** Connects ahead of the first operation; each operation tries again if this fails. */
-  async connect(): Promise<void> {
-    await this.#client.connect()
+  constructor(client: Client, { options, dataName }: ConnectOptions<CassandraOptions>) {
+    this.#client = client
+    this.#consistency = CONSISTENCY_CODE[options.consistency]
+    this.#keyspace = dataName
   }
 
   /** Does one operation and returns its outcome; never throws. */
   async run(operation: PlannedOperation): Promise<OperationAnswer> {
-    try {
-      await this.#client.connect()
-    } catch (error) {
-      // Without a connection nothing was sent, whatever the reason was.
-      return { outcome: 'fail', error: failureOf(error).error }
-    }
     try {
       return await this.#send(operation)
     } catch (error) {
       const coordinator = coordinatorOf(error)
       return { ...failureOf(error), ...(coordinator === undefined ? {} : { coordinator }) }
     }
-  }
-
-  async close(): Promise<void> {
-    await this.#client.shutdown().catch(() => undefined)
   }
 
   // oxlint-disable-next-line typescript/consistent-return -- the cases are all there are
@@ -175,11 +174,11 @@ export class CassandraOperationClient {
   }
 }
 
-function driverOptions(access: CassandraAccess, readTimeout: number) {
-  const { contactPoints, port, datacenter, login } = access
+function driverOptions({ host, port, login, options }: ConnectOptions<CassandraOptions>) {
+  const { datacenter, readTimeoutMs: readTimeout = READ_TIMEOUT_MS } = options
   const { policies, types } = cassandra
   return {
-    contactPoints: [...contactPoints],
+    contactPoints: [host],
     policies: {
       loadBalancing:
         datacenter === undefined
@@ -189,12 +188,16 @@ function driverOptions(access: CassandraAccess, readTimeout: number) {
       retry: new policies.retry.FallthroughRetryPolicy(),
       speculativeExecution: new policies.speculativeExecution.NoSpeculativeExecutionPolicy(),
     },
-    protocolOptions: { port, maxVersion: types.protocolVersion.v4 },
+    protocolOptions: {
+      port,
+      maxVersion: types.protocolVersion.v4,
+      maxSchemaAgreementWaitSeconds: SCHEMA_AGREEMENT_SECONDS,
+    },
     socketOptions: { connectTimeout: CONNECT_TIMEOUT_MS, readTimeout },
     queryOptions: { prepare: false, isIdempotent: false },
     isMetadataSyncEnabled: false,
     monitorReporting: { enabled: false },
-    ...driverLogin(login === undefined ? {} : readLoginFiles(login)),
+    ...driverLogin(login),
   }
 }
 

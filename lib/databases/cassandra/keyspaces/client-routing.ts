@@ -1,12 +1,11 @@
 import { totalCopies } from './replication.ts'
 import { coordinatorsOf, datacentersOf, type TokenRing, type Usage, zonesOf } from './token-ring.ts'
-import type { CassandraAccess } from '../driver/operation-client.ts'
 
 /** Each client uses the datacenter that has copies and the most nodes in the client's zone. */
 export function clientDatacenters(
   ring: TokenRing,
   { replication }: Usage,
-): Pick<CassandraAccess, 'datacenter' | 'datacenterByZone'> {
+): { datacenter?: string; datacenterByZone?: Record<string, string> } {
   const nodes = coordinatorsOf(ring, replication)
   const [only, ...others] = datacentersOf({ nodes }).keys()
   if (only !== undefined && others.length === 0) return { datacenter: only }

@@ -2,7 +2,8 @@ import { z } from 'zod'
 import type { ConsistencyLevel, ReplicationOptions } from '../../../model/cassandra-settings.ts'
 import { InconclusiveError } from '../../../model/errors.ts'
 import { cqlName } from '../driver/cql-text.ts'
-import { LOAD_KEYSPACE, ZONE_TEST_KEYSPACE } from '../driver/load-schema.ts'
+import { DATA_NAME } from '../../../model/data-name.ts'
+import { LOAD_KEYSPACE } from '../driver/load-schema.ts'
 import type { PodSession } from '../driver/pod-session.ts'
 import type { RingNode, TokenRange, TokenRing } from './token-ring.ts'
 
@@ -15,7 +16,6 @@ const NOT_THE_USERS: ReadonlySet<string> = new Set([
   'system_cluster_metadata',
   'system_accord',
   LOAD_KEYSPACE,
-  ZONE_TEST_KEYSPACE,
 ])
 
 const RING_SIZES: Readonly<Record<string, bigint>> = {
@@ -81,7 +81,7 @@ export async function readKeyspaces(session: PodSession): Promise<Map<string, Re
   return new Map(
     rows
       .map(({ keyspace_name: name, replication }) => [name, replication] as const)
-      .filter(([name]) => !NOT_THE_USERS.has(name))
+      .filter(([name]) => !NOT_THE_USERS.has(name) && !DATA_NAME.test(name))
       .toSorted(([a], [b]) => a.localeCompare(b, 'en')),
   )
 }

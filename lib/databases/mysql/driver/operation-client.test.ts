@@ -1,8 +1,10 @@
 import { afterEach, expect, test } from 'vitest'
+import { OperationClient } from '../../../driver/client/operation-client.ts'
 import type { OperationAnswer, PlannedOperation } from '../../../model/operation.ts'
-import { MySqlOperationClient } from './operation-client.ts'
+import driver from './operation-client.ts'
 import { type Reply, SqlServer } from './testing/sql-server.ts'
 
+const DATA = { system: 'mysql', dataName: 'zonefall' }
 const open: AsyncDisposable[] = []
 afterEach(async () => {
   for (const item of open.splice(0).toReversed()) await item[Symbol.asyncDispose]()
@@ -17,8 +19,14 @@ async function serve(id: number, port = 0): Promise<SqlServer> {
 function clientOf(
   port: number,
   { deadlineMs = 20_000, readsFrom = '127.0.0.1' } = {},
-): MySqlOperationClient {
-  const client = new MySqlOperationClient({ writesTo: '127.0.0.1', readsFrom, port, deadlineMs })
+): OperationClient {
+  const client = new OperationClient(driver, {
+    ...DATA,
+    writesTo: '127.0.0.1',
+    readsFrom,
+    port,
+    deadlineMs,
+  })
   open.push({ [Symbol.asyncDispose]: () => client.close() })
   return client
 }
@@ -270,10 +278,16 @@ test('a bank is read with what its ledger says of each account', async () => {
   })
 })
 
-function applicationOf(port: number, readPort: number, isProxied: boolean): MySqlOperationClient {
+function applicationOf(port: number, readPort: number, isProxied: boolean): OperationClient {
   const hosts = { writesTo: '127.0.0.1', readsFrom: '127.0.0.1' }
   const application = { readPort, isProxied }
-  const client = new MySqlOperationClient({ ...hosts, port, deadlineMs: 20_000, application })
+  const client = new OperationClient(driver, {
+    ...DATA,
+    ...hosts,
+    port,
+    deadlineMs: 20_000,
+    application,
+  })
   open.push({ [Symbol.asyncDispose]: () => client.close() })
   return client
 }

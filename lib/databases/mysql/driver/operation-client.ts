@@ -1,14 +1,12 @@
 import { type Connection, createConnection, type RowDataPacket } from 'mysql2/promise'
 import { connect as connectSocket, type Socket } from 'node:net'
-import { LOAD_SCHEMA_NAME } from '../../sql/load-schema.ts'
-import { connectByName } from '../../sql/connecting.ts'
-import {
-  type ServerAddress,
-  type SqlAccess,
-  SqlOperationClient,
-} from '../../sql/operation-client.ts'
-import type { OperationConnection } from '../../sql/operation-workers.ts'
+import { codeOf } from '../../../driver/client/operation-outcome.ts'
+import type { ConnectOptions, Driver, DriverOptions } from '../../../model/driver.ts'
+import { sqlConnection } from '../../sql/operation-client.ts'
+import { refusesWrites } from '../../sql/proxied-attempt.ts'
+import type { OperationConnection } from '../../sql/sql-operations.ts'
 import { connectionLogin } from './connection-login.ts'
+import { failureOfError } from './sql-failure.ts'
 
 /**
  * Answers after which a statement in a transaction of its own certainly did nothing. The server
@@ -31,25 +29,30 @@ const REFUSALS = new Set([
 ])
 
 /** MySQL assigns the columns in this order, so the old time must still be there for the value. */
-const UPSERT =
-  `INSERT INTO ${LOAD_SCHEMA_NAME}.registers (name, value, written) VALUES (?, ?, ?) ` +
+const upsert = (schema: string): string =>
+  `INSERT INTO ${schema}.registers (name, value, written) VALUES (?, ?, ?) ` +
   'ON DUPLICATE KEY UPDATE value = IF(VALUES(written) > written, VALUES(value), value), ' +
   'written = GREATEST(written, VALUES(written))'
 
-const IDENTITY = 'SELECT @@server_id AS id, @@read_only AS refuses'
+/** A Galera node that is cut off gives these also for commits that the other nodes have applied. */
+const UNSURE_IN_GALERA = new Set(['ER_LOCK_DEADLOCK', 'ER_LOCK_WAIT_TIMEOUT'])
 
-/** Runs the operations of workloads on MySQL. */
-export class MySqlOperationClient extends SqlOperationClient {
-  constructor(access: SqlAccess) {
-    super(access, {
-      open: (address, limitMs) => MySqlOperationConnection.open(address, limitMs),
-      isRefusal: (code) => REFUSALS.has(code),
-      fullCode: 'ER_CON_COUNT_ERROR',
-      identity: IDENTITY,
-      upsert: UPSERT,
-    })
-  }
+const isGalera = (options: DriverOptions): boolean => options['isGalera'] === true
+
+/** The nodes of a Galera cluster share one `server_id`. */
+const identityOf = (options: DriverOptions): string =>
+  `SELECT ${isGalera(options) ? '@@hostname' : '@@server_id'} AS id, @@read_only AS refuses`
+
+const driver: Driver = {
+  async open(to) {
+    const connection = await MySqlOperationConnection.open(to)
+    return sqlConnection(connection, to, { identity: identityOf(to.options), upsert })
+  },
+  isRefusal: (error, options) =>
+    REFUSALS.has(codeOf(error)) && !(isGalera(options) && UNSURE_IN_GALERA.has(codeOf(error))),
+  isFull: (error) => codeOf(error) === 'ER_CON_COUNT_ERROR',
 }
+export default driver
 
 /**
  * The longest wait for a lock. A lock that is held longer belongs to another client, perhaps a dead
@@ -60,47 +63,52 @@ const LOCK_WAIT_SECONDS = 2
 /** A client's connection with MySQL. */
 class MySqlOperationConnection implements OperationConnection {
   readonly server: string | undefined
-  readonly openedAtMs = performance.now()
   readonly #socket: Socket
   readonly #connection: Connection
 
   /**
    * Connects, and asks the server for its id and its role.
    *
-   * @param limitMs the time limit for connecting
-   * @throws the error of the name server, the socket or the server; NoAnswerInTime
+   * @throws the error of the socket or the server
    */
-  static async open(
-    { host, port, login, mustTakeWrites, isProxied, known }: ServerAddress,
-    limitMs: number,
-  ): Promise<MySqlOperationConnection> {
-    const connect = async (
-      address: string,
-      tooLate: AbortSignal,
-    ): Promise<MySqlOperationConnection> => {
-      const socket = connectSocket(port, address)
-      socket.setNoDelay(true)
-      tooLate.addEventListener('abort', () => socket.destroy())
-      try {
-        const connection = await createConnection({
-          ...connectionLogin(login),
-          stream: () => socket,
+  static async open({
+    host,
+    port,
+    login,
+    role,
+    isProxied,
+    options,
+    signal: tooLate,
+  }: ConnectOptions): Promise<MySqlOperationConnection> {
+    const socket = connectSocket(port, host)
+    socket.setNoDelay(true)
+    tooLate.addEventListener('abort', () => socket.destroy())
+    try {
+      const connection = await createConnection({
+        ...connectionLogin(login),
+        stream: () => socket,
+      })
+      // With encryption, the socket itself doesn't get the event of its end.
+      for (const event of ['error', 'end']) connection.on(event, () => socket.destroy())
+      // Without this, a node may answer before it has applied what another has acknowledged.
+      if (isGalera(options) && role === 'write')
+        await connection.query('SET SESSION wsrep_sync_wait = 1')
+      if (isProxied) {
+        // A proxy keeps the transaction of a client without power open, with its locks, for hours.
+        await connection.query('SET SESSION wait_timeout = 60').catch((error: unknown) => {
+          if (failureOfError(error) === 'connection') throw error
         })
-        // With encryption, the socket itself doesn't get the event of its end.
-        for (const event of ['error', 'end']) connection.on(event, () => socket.destroy())
-        if (isProxied) return new MySqlOperationConnection(socket, connection)
-        await connection.query(`SET SESSION innodb_lock_wait_timeout = ${LOCK_WAIT_SECONDS}`)
-        const [[row]] = await connection.query<RowDataPacket[]>(IDENTITY)
-        const server = `server ${String(row?.['id'])}`
-        if (mustTakeWrites && Number(row?.['refuses']) === 1)
-          throw new Error(`${server} is read-only`)
-        return new MySqlOperationConnection(socket, connection, server)
-      } catch (error) {
-        socket.destroy()
-        throw error
+        return new MySqlOperationConnection(socket, connection)
       }
+      await connection.query(`SET SESSION innodb_lock_wait_timeout = ${LOCK_WAIT_SECONDS}`)
+      const [[row]] = await connection.query<RowDataPacket[]>(identityOf(options))
+      const server = `server ${String(row?.['id'])}`
+      if (role === 'write' && refusesWrites(row)) throw new Error(`${server} is read-only`)
+      return new MySqlOperationConnection(socket, connection, server)
+    } catch (error) {
+      socket.destroy()
+      throw error
     }
-    return connectByName(host, limitMs, connect, known)
   }
 
   private constructor(socket: Socket, connection: Connection, server?: string) {

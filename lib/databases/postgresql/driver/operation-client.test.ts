@@ -1,6 +1,5 @@
 import { DatabaseError } from 'pg'
 import { expect, test } from 'vitest'
-import { failureOf } from '../../sql/operation-outcome.ts'
 import { isRefusal } from './operation-client.ts'
 
 test.each([
@@ -10,5 +9,5 @@ test.each([
   ['ERROR', '40003', 'info'],
 ])('the outcome after %s %s is %s', (severity, code, outcome) => {
   const error = Object.assign(new DatabaseError('', 0, 'error'), { severity, code })
-  expect(failureOf(error, isRefusal)).toEqual({ outcome, error: code })
+  expect(isRefusal(error)).toBe(outcome === 'fail')
 })

@@ -1,13 +1,9 @@
 import type { Socket } from 'node:net'
 import { type Client, DatabaseError } from 'pg'
-import { connectByName } from '../../sql/connecting.ts'
-import { LOAD_SCHEMA_NAME } from '../../sql/load-schema.ts'
-import {
-  type ServerAddress,
-  type SqlAccess,
-  SqlOperationClient,
-} from '../../sql/operation-client.ts'
-import type { OperationConnection } from '../../sql/operation-workers.ts'
+import { codeOf } from '../../../driver/client/operation-outcome.ts'
+import type { ConnectOptions, Driver } from '../../../model/driver.ts'
+import { sqlConnection } from '../../sql/operation-client.ts'
+import type { OperationConnection } from '../../sql/sql-operations.ts'
 import { connectTo, type PostgresqlConnection, query } from './connection.ts'
 
 /**
@@ -20,14 +16,16 @@ const REFUSAL = /^(?:0A|22|23|25|28|3D|3F|40(?!003)|42|53|55)/
 const TOO_MANY_CONNECTIONS = '53300'
 
 /** Only an ERROR rolls back. After a PANIC, such as for a full disk, recovery may find the commit. */
-export function isRefusal(code: string, error: unknown): boolean {
-  return error instanceof DatabaseError && error.severity === 'ERROR' && REFUSAL.test(code)
+export function isRefusal(error: unknown): boolean {
+  return error instanceof DatabaseError && error.severity === 'ERROR' && REFUSAL.test(codeOf(error))
 }
 
 const IDENTITY = 'SELECT host(inet_server_addr()) AS id, pg_is_in_recovery() AS refuses'
+/** A proxy keeps the transaction of a client without power open, with its locks, for hours. */
+const IDENTITY_IN_TRANSACTION = `${IDENTITY}, set_config('idle_in_transaction_session_timeout', '60s', true)`
 
-const UPSERT =
-  `INSERT INTO ${LOAD_SCHEMA_NAME}.registers AS known (name, value, written) VALUES (?, ?, ?) ` +
+const upsert = (schema: string): string =>
+  `INSERT INTO ${schema}.registers AS known (name, value, written) VALUES (?, ?, ?) ` +
   'ON CONFLICT (name) DO UPDATE SET value = EXCLUDED.value, written = EXCLUDED.written ' +
   'WHERE EXCLUDED.written > known.written'
 
@@ -37,52 +35,51 @@ const UPSERT =
  */
 const LOCK_TIMEOUT_MS = 2000
 
-/** Runs the operations of workloads on PostgreSQL. */
-export class PostgresqlOperationClient extends SqlOperationClient {
-  constructor(access: SqlAccess) {
-    super(access, {
-      open: (address, limitMs) => PostgresqlOperationConnection.open(address, limitMs),
-      isRefusal,
-      fullCode: TOO_MANY_CONNECTIONS,
-      identity: IDENTITY,
-      upsert: UPSERT,
-    })
-  }
+/** Without this, Pgpool sends a SELECT to a standby, even in a transaction. */
+const ON_PRIMARY = '/*NO LOAD BALANCE*/ '
+
+const driver: Driver = {
+  async open(to) {
+    const connection = await PostgresqlOperationConnection.open(to)
+    if (to.isProxied && to.role === 'write') connection.selectPrefix = ON_PRIMARY
+    return sqlConnection(connection, to, { identity: IDENTITY_IN_TRANSACTION, upsert })
+  },
+  isRefusal,
+  isFull: (error) => codeOf(error) === TOO_MANY_CONNECTIONS,
 }
+export default driver
 
 /** A client's connection with PostgreSQL. */
 class PostgresqlOperationConnection implements OperationConnection {
   readonly server: string | undefined
-  readonly openedAtMs = performance.now()
   warning: string | undefined
+  selectPrefix = ''
   readonly #client: Client
   readonly #socket: Socket
 
-  /** @throws the error of the name server, the socket or the server; NoAnswerInTime */
-  static async open(
-    { host, port, login, mustTakeWrites, isProxied, known }: ServerAddress,
-    limitMs: number,
-  ): Promise<PostgresqlOperationConnection> {
-    const connect = async (
-      address: string,
-      tooLate: AbortSignal,
-    ): Promise<PostgresqlOperationConnection> => {
-      // PgBouncer refuses a connection that begins with this setting.
-      const settings = isProxied ? {} : { lockTimeoutMs: LOCK_TIMEOUT_MS }
-      const connection = await connectTo({ host: address, port }, login, { ...settings, tooLate })
-      if (isProxied) return new PostgresqlOperationConnection(connection)
-      try {
-        const [row] = await query(connection.client, IDENTITY, [])
-        const server = `server ${String(row?.['id'])}`
-        // A Service may still lead to the old primary, which shows old rows.
-        if (mustTakeWrites && row?.['refuses'] === true) throw new Error(`${server} is read-only`)
-        return new PostgresqlOperationConnection(connection, server)
-      } catch (error) {
-        connection.socket.destroy()
-        throw error
-      }
+  /** @throws the error of the socket or the server */
+  static async open({
+    host,
+    port,
+    login,
+    role,
+    isProxied,
+    signal: tooLate,
+  }: ConnectOptions): Promise<PostgresqlOperationConnection> {
+    // PgBouncer refuses a connection that begins with this setting.
+    const settings = isProxied ? {} : { lockTimeoutMs: LOCK_TIMEOUT_MS }
+    const connection = await connectTo({ host, port }, login, { ...settings, tooLate })
+    if (isProxied) return new PostgresqlOperationConnection(connection)
+    try {
+      const [row] = await query(connection.client, IDENTITY, [])
+      const server = `server ${String(row?.['id'])}`
+      // A Service may still lead to the old primary, which shows old rows.
+      if (role === 'write' && row?.['refuses'] === true) throw new Error(`${server} is read-only`)
+      return new PostgresqlOperationConnection(connection, server)
+    } catch (error) {
+      connection.socket.destroy()
+      throw error
     }
-    return connectByName(host, limitMs, connect, known)
   }
 
   private constructor({ client, socket }: PostgresqlConnection, server?: string) {
@@ -104,7 +101,8 @@ class PostgresqlOperationConnection implements OperationConnection {
     parameters: readonly (string | number)[],
   ): Promise<readonly Readonly<Record<string, unknown>>[]> {
     this.warning = undefined
-    return query(this.#client, statement, parameters)
+    const prefix = statement.startsWith('SELECT') ? this.selectPrefix : ''
+    return query(this.#client, prefix + statement, parameters)
   }
 
   destroy(): void {

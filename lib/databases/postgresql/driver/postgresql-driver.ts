@@ -1,8 +1,8 @@
 import { isCertificateProblem, loginRefused } from '../../login/login-problem.ts'
 import { budgetMs } from '../../../std/budgets.ts'
-import { before } from '../../sql/connecting.ts'
+import { before } from '../../../driver/client/connecting.ts'
 import type { SqlDriver } from '../../sql/pod-connection.ts'
-import { codeOf } from '../../sql/operation-outcome.ts'
+import { codeOf } from '../../../driver/client/operation-outcome.ts'
 import { connectTo, query } from './connection.ts'
 import { messageOf } from '../../../std/message-of.ts'
 

@@ -1,3 +1,5 @@
+import { cassandraAccess } from '../../../../../databases/cassandra/driver/access.ts'
+import { cassandraFacts } from '../../../../../databases/cassandra/facts.ts'
 import { AgentFleet } from '../../../../../agent/remote/fleet.ts'
 import { Aws } from '../../../../../aws/aws.ts'
 import { cause } from '../../../../../faults/active-fault.ts'
@@ -72,6 +74,7 @@ demo(
 async function useClients({ run }: ScenarioControl, context: FaultContext): Promise<void> {
   using fleet = await AgentFleet.install({
     ...context,
+    database: cassandraFacts,
     zones: run.target.zones,
     runNowNs: () => Math.round(performance.now() * 1e6),
   })
@@ -81,13 +84,13 @@ async function useClients({ run }: ScenarioControl, context: FaultContext): Prom
     durationMs: 1000,
     ratePerSecond: 1,
   })
-  await fleet.load(schedules, {
-    system: 'cassandra',
-    contactPoints: ['nobody.default.svc.cluster.local'],
-    port: 9042,
-    datacenter: 'none',
-    consistency: 'QUORUM',
-  })
+  await fleet.load(
+    schedules,
+    cassandraAccess('nobody.default.svc.cluster.local', 9042, {
+      datacenter: 'none',
+      consistency: 'QUORUM',
+    }),
+  )
 }
 
 type Zones = readonly [Zone, Zone, Zone]

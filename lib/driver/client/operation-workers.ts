@@ -1,6 +1,7 @@
+import type { Connection } from '../../model/driver.ts'
 import type { OperationAnswer } from '../../model/operation.ts'
-import { before } from './connecting.ts'
-import { codeOf, failureOf, NoAnswerInTime } from './operation-outcome.ts'
+import { before, closeQuietly } from './connecting.ts'
+import { codeOf } from './operation-outcome.ts'
 
 /**
  * The number of workers that take turns. With several, operations spread over the servers behind a
@@ -18,41 +19,51 @@ const CONNECTION_LIFETIME_MS = 10_000
  * A connection that is used by one operation at a time. After any doubt it is thrown away and never
  * used again, because nobody could tell to which statement a late answer belongs.
  */
-export interface OperationConnection {
-  /** The server that answers, as it says itself; undefined behind a proxy, where it can change. */
-  readonly server: string | undefined
-  /** By `performance.now()`. */
-  readonly openedAtMs: number
-  /** Whether the connection can't be used any more. */
-  readonly isDestroyed: boolean
-  /** Runs one statement with `?` for its parameters. Returns its rows; none if it has no result. */
-  query(
-    statement: string,
-    parameters: readonly (string | number)[],
-  ): Promise<readonly Readonly<Record<string, unknown>>[]>
-  /** The server's warning about the last statement. */
-  readonly warning?: string | undefined
-  /** Ends the connection at once. */
-  destroy(): void
+class OperationConnection {
+  readonly link: Connection
+  readonly openedAtMs = performance.now()
+  #isDestroyed = false
+
+  constructor(link: Connection) {
+    this.link = link
+  }
+
+  get isDestroyed(): boolean {
+    return this.#isDestroyed || this.link.isClosed === true
+  }
+
+  destroy(): void {
+    if (!this.#isDestroyed) void closeQuietly(this.link)
+    this.#isDestroyed = true
+  }
 }
 
 /** How to use the servers of one kind at one address. */
 export interface OperationServer {
   /** Connects within a time limit. @throws the reason why it can't */
-  readonly open: (limitMs: number) => Promise<OperationConnection>
-  /** Whether an error's code says that the server refused a statement or rolled it back. */
-  readonly isRefusal: (code: string, error: unknown) => boolean
-  /** The code of a server without a free connection. If given, an old connection is kept then. */
-  readonly fullCode?: string
+  readonly open: (limitMs: number) => Promise<Connection>
+  /** Whether the server had no free connection. If given, an old connection is kept then. */
+  readonly isFull?: (error: unknown) => boolean
 }
 
-/** One attempt at an operation. */
-export interface Attempt {
-  readonly connection: OperationConnection
+/** One attempt at an operation. It ends within the limit, and never rejects. */
+export type Work = (connection: Connection, limitMs: number) => Promise<OperationAnswer>
+
+/** Gives connections to operations. */
+export interface Pool {
+  connect(): Promise<unknown>
+  run(work: Work): Promise<OperationAnswer>
+  close(): void | Promise<void>
+}
+
+interface Limits {
+  readonly deadlineMs: number
+  readonly maxConnections: number
   /**
-   * Must be called right before the first statement after which the operation may have happened.
+   * A proxy pays twice for each connection. If a slow one got more and more of them, it would never
+   * catch up. So only a few are opened at once, and spare ones are not renewed.
    */
-  readonly mayHappen: () => void
+  readonly isProxied?: boolean
 }
 
 /** A worker with its own connection, which is opened when it is needed. */
@@ -65,23 +76,22 @@ interface Worker {
  * Runs operations on connections to one address, one at a time on each. An operation that finds no
  * free connection within its deadline is refused, as in an application.
  */
-export class OperationWorkers {
+export class OperationWorkers implements Pool {
   readonly #server: OperationServer
   readonly #deadlineMs: number
   readonly #maxConnections: number
+  readonly #isProxied: boolean
   readonly #all = new Set<Worker>()
   /** The free workers, in the order in which they became free. */
   readonly #free: Worker[] = []
   readonly #waiting: ((worker: Worker) => void)[] = []
   #isClosed = false
 
-  constructor(
-    server: OperationServer,
-    limits: { readonly deadlineMs: number; readonly maxConnections: number },
-  ) {
+  constructor(server: OperationServer, limits: Limits) {
     this.#server = server
     this.#deadlineMs = limits.deadlineMs
     this.#maxConnections = limits.maxConnections
+    this.#isProxied = limits.isProxied ?? false
   }
 
   /** Opens connections ahead of the first operation. @throws the error that prevented it */
@@ -100,14 +110,18 @@ export class OperationWorkers {
   }
 
   /** Does one operation and returns its outcome; never rejects. */
-  async run(work: (attempt: Attempt) => Promise<OperationAnswer>): Promise<OperationAnswer> {
+  async run(work: Work): Promise<OperationAnswer> {
     const endsAtMs = performance.now() + this.#deadlineMs
     const leftMs = (): number => Math.max(0, endsAtMs - performance.now())
     const worker = await this.#take()
     if (!worker) return { outcome: 'fail', error: 'no free connection in time' }
     try {
       const connection = await this.#connected(worker, leftMs())
-      return await this.#attemptOn(connection, leftMs(), work)
+      const answer = await work(connection.link, leftMs())
+      // A transaction that was left open ends with its connection. A server that has become a replica
+      // refuses writes, and a new connection may find the primary.
+      if (answer.outcome !== 'ok') connection.destroy()
+      return answer
     } catch (error) {
       // Without a connection nothing was sent, whatever the reason was.
       return { outcome: 'fail', error: codeOf(error) }
@@ -121,36 +135,6 @@ export class OperationWorkers {
     for (const { connection } of this.#all) connection?.destroy()
   }
 
-  /** Makes one attempt; never rejects. */
-  async #attemptOn(
-    connection: OperationConnection,
-    limitMs: number,
-    work: (attempt: Attempt) => Promise<OperationAnswer>,
-  ): Promise<OperationAnswer> {
-    let isPossible = false
-    let isLate = false
-    const server = connection.server === undefined ? {} : { coordinator: connection.server }
-    const giveUp = (): void => {
-      isLate = true
-      connection.destroy()
-    }
-    const mayHappen = (): void => {
-      if (isLate) throw new NoAnswerInTime()
-      isPossible = true
-    }
-    try {
-      const answer = await before(limitMs, giveUp, () => work({ connection, mayHappen }))
-      const { warning } = connection
-      return { ...server, ...answer, ...(warning === undefined ? {} : { warning }) }
-    } catch (error) {
-      // A transaction that was left open ends with its connection. A server that has become a replica
-      // refuses writes, and a new connection may find the primary.
-      connection.destroy()
-      const failure = failureOf(error, this.#server.isRefusal)
-      return { ...failure, ...(isPossible ? {} : { outcome: 'fail' }), ...server }
-    }
-  }
-
   /**
    * The worker's connection. If it isn't open in time, opening continues for the worker's next
    * operation. Otherwise a server that is slow to connect would never be reached: operations
@@ -159,7 +143,7 @@ export class OperationWorkers {
   async #connected(worker: Worker, limitMs: number): Promise<OperationConnection> {
     const known = worker.connection
     if (known && isOfUse(known)) return known
-    if (this.#server.fullCode === undefined) known?.destroy()
+    if (this.#server.isFull === undefined) known?.destroy()
     delete worker.connection
     const opening = (worker.opening ??= this.#open(worker, known))
     return before(
@@ -171,10 +155,13 @@ export class OperationWorkers {
 
   async #open(worker: Worker, old?: OperationConnection): Promise<OperationConnection> {
     try {
-      const connection = await this.#server.open(this.#deadlineMs).catch((error: unknown) => {
-        if (old && !old.isDestroyed && codeOf(error) === this.#server.fullCode) return old
-        throw error
-      })
+      const connection = await this.#server.open(this.#deadlineMs).then(
+        (link) => new OperationConnection(link),
+        (error: unknown) => {
+          if (old && !old.isDestroyed && this.#server.isFull?.(error)) return old
+          throw error
+        },
+      )
       if (this.#isClosed) connection.destroy()
       worker.connection = connection
       return connection
@@ -186,8 +173,13 @@ export class OperationWorkers {
 
   /** A free worker. Once there are enough workers, they take turns. */
   #freeNow(): Worker | undefined {
+    if (this.#isProxied) {
+      this.#free.push(...this.#free.splice(0).filter((worker) => !this.#dropIfSpare(worker)))
+    }
+    const connecting = [...this.#all].filter(({ connection }) => !connection).length
+    const isHeldBack = this.#isProxied && connecting >= WORKERS_IN_TURN
     const isSmall = this.#all.size < WORKERS_IN_TURN
-    const canGrow = this.#all.size < this.#maxConnections
+    const canGrow = this.#all.size < this.#maxConnections && !isHeldBack
     if (!isSmall) {
       const known = this.#free.shift()
       if (known) return known
@@ -216,16 +208,20 @@ export class OperationWorkers {
   }
 
   #release(worker: Worker): void {
-    const next = this.#waiting.shift()
-    if (next) return next(worker)
+    if (this.#isProxied && this.#dropIfSpare(worker)) return
+    // The oldest operation has hardly any time left. It would time out, and cost the connection.
+    const next = this.#isProxied ? this.#waiting.pop() : this.#waiting.shift()
+    if (next) next(worker)
+    else if (!this.#dropIfSpare(worker)) this.#free.push(worker)
+  }
+
+  /** An outage makes many extra workers. They are removed when their connections end. */
+  #dropIfSpare(worker: Worker): boolean {
     const { connection, opening } = worker
-    const isSpare = this.#all.size > WORKERS_IN_TURN
-    // An outage makes many extra workers. They are removed when their connections end.
-    if (isSpare && !opening && !(connection && isOfUse(connection))) {
-      connection?.destroy()
-      this.#all.delete(worker)
-    } else this.#free.push(worker)
-    return undefined
+    if (this.#all.size <= WORKERS_IN_TURN || opening || (connection && isOfUse(connection)))
+      return false
+    connection?.destroy()
+    return this.#all.delete(worker)
   }
 }
 

@@ -1,0 +1,34 @@
+import { OPERATION_DEADLINE_MS } from '../../driver/client/access.ts'
+import type { DatabaseFacts } from '../../model/database-facts.ts'
+import { UnmetNeedError } from '../../model/errors.ts'
+import type { Database } from '../../scenario/database.ts'
+import { budgetMs } from '../../std/budgets.ts'
+import { viewProblems } from './judge-view.ts'
+import { readView } from './read-view.ts'
+
+/** The harness's side of a database that has only a definition and a driver. */
+export function genericDatabase(facts: DatabaseFacts): Database {
+  let refusedSinceMs: number | undefined
+  return {
+    facts,
+    peerPorts: [facts.port],
+    async problems(context, deployment) {
+      const view = await readView(context, deployment)
+      // A new database may be Ready before it has made its accounts.
+      refusedSinceMs = view.refusal && (refusedSinceMs ?? performance.now())
+      const patienceMs = budgetMs(deployment.owned ? 'replicaCatchesUp' : 'apiCall')
+      const isLasting = performance.now() - (refusedSinceMs ?? Infinity) > patienceMs
+      if (view.refusal && isLasting) throw view.refusal
+      const problems = view.silent.length > 0 ? view.silent : viewProblems(facts, view)
+      return problems.length === 0 ? undefined : problems
+    },
+    memberIds: () => Promise.resolve(new Map()),
+    memberId: () => Promise.resolve(undefined),
+    operationTimeoutMs: OPERATION_DEADLINE_MS,
+    replicas: {
+      madeEqualBy: 'replication',
+      hint: 'Do all servers replicate?',
+      reader: () => Promise.reject(new UnmetNeedError('needs a way to read a single replica')),
+    },
+  }
+}

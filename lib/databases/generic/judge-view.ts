@@ -1,0 +1,72 @@
+import { inspect } from 'node:util'
+import { z } from 'zod'
+import type { DatabaseDefinition, DatabaseView } from '../../model/database-definition.ts'
+import { InconclusiveError } from '../../model/errors.ts'
+import { riskSchema } from '../../model/risk.ts'
+import type { DatabaseReview } from '../../scenario/zone-test/tested-database.ts'
+
+type Judge = Pick<DatabaseDefinition, 'title' | 'singleWriter' | 'problems' | 'review'>
+
+const sentences = z.array(z.string()).default([])
+const reviewSchema = z.object({
+  risks: z.array(riskSchema).default([]),
+  conditions: sentences,
+  doubts: sentences,
+})
+
+export function primariesOf({ servers }: DatabaseView): string[] {
+  return servers.filter(({ isPrimary }) => isPrimary === true).map(({ pod }) => pod)
+}
+
+/** Why a database whose members all answer isn't healthy. */
+export function viewProblems(database: Judge, view: DatabaseView): readonly string[] {
+  const members = [...view.servers, ...Object.values(view.helpers).flat()]
+  const primaries = database.singleWriter && primariesOf(view)
+  const found = members.flatMap(({ pod, problems }) => problems.map((text) => `${pod}: ${text}`))
+  if (primaries?.length === 0) found.push('No server says that it is the primary.')
+  if (primaries && primaries.length > 1) {
+    found.push(
+      `${primaries.join(' and ')} are each a primary, so they don't replicate to one another.`,
+    )
+  }
+  if (found.length > 0) return found
+  return fromDefinition(database, 'problems', sentences, () => database.problems?.(view))
+}
+
+/** The definition's review, with the primary and the options. */
+export function reviewView(database: Judge, view: DatabaseView): DatabaseReview {
+  const review = fromDefinition(
+    database,
+    'review',
+    reviewSchema,
+    () => database.review?.(view) ?? {},
+  )
+  const [primary] = primariesOf(view)
+  const options = Object.entries(view.options)
+    .filter(([, value]) => value !== undefined)
+    .map(([name, value]) => `${name}: ${inspect(value, { breakLength: Infinity })}`)
+  const used = `Clients used ${options.join(', ')} (the setting databases.${view.setup}.options).`
+  return {
+    ...review,
+    ...(primary !== undefined && { primary }),
+    ...(!database.singleWriter && { hasManyWriters: true }),
+    conditions: [...(options.length > 0 ? [used] : []), ...review.conditions],
+  }
+}
+
+/** The result of a user's function goes into the run's records, so it is checked. */
+function fromDefinition<T>(
+  { title }: Judge,
+  method: string,
+  schema: z.ZodType<T>,
+  call: () => unknown,
+): T {
+  try {
+    return schema.parse(call())
+  } catch (cause) {
+    throw new InconclusiveError(
+      `In the definition of ${title}, ${method}() failed or returned something else than its type says.`,
+      { cause },
+    )
+  }
+}

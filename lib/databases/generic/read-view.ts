@@ -1,0 +1,101 @@
+import type { V1Pod } from '@kubernetes/client-node'
+import { OPERATION_DEADLINE_MS } from '../../driver/client/access.ts'
+import { says } from '../../driver/client/attempt.ts'
+import { memberStatus } from '../../driver/client/member-status.ts'
+import { PodPortForward } from '../../kube/port-forward.ts'
+import { dataNameOf } from '../../model/data-name.ts'
+import type { DatabaseView, Member } from '../../model/database-definition.ts'
+import { UnsupportedError } from '../../model/driver.ts'
+import { InconclusiveError } from '../../model/errors.ts'
+import type { ScenarioContext } from '../../scenario/context.ts'
+import type { Deployment } from '../../scenario/deployment/deployment.ts'
+import { setupOf } from '../../scenario/deployment/read-setup.ts'
+import { messageOf } from '../../std/message-of.ts'
+import { loadDriver } from '../definition/load-driver.ts'
+import { driverOptions } from '../definition/options.ts'
+import {
+  isCertificateProblem,
+  loginRefused,
+  type LoginRefusedError,
+} from '../login/login-problem.ts'
+import { helperPods, nameOf, readLayout } from './layout.ts'
+
+/** The members that answered, and why the others didn't. */
+export interface LiveView extends DatabaseView {
+  readonly silent: readonly string[]
+  readonly refusal?: LoginRefusedError | undefined
+}
+
+/**
+ * Asks every server and helper for its status, through the API server.
+ *
+ * @param darkZone its members are not asked
+ * @throws InconclusiveError if the driver can't test this server
+ */
+export async function readView(
+  context: ScenarioContext,
+  deployment: Deployment,
+  darkZone?: string,
+): Promise<LiveView> {
+  const { facts } = deployment.database
+  const setup = setupOf(context.state.file)
+  const options = driverOptions(facts, setup, deployment.access.options)
+  const [driver, login, layout] = await Promise.all([
+    loadDriver(facts),
+    deployment.login(),
+    readLayout(context, deployment),
+  ])
+  const request = {
+    dataName: dataNameOf(context.run.id),
+    login,
+    options,
+    timeoutMs: OPERATION_DEADLINE_MS,
+  }
+  const silent: string[] = []
+  let refusal: LoginRefusedError | undefined
+  const ask = async (found: V1Pod, port: number, helper?: string): Promise<Member[]> => {
+    const [pod, zone] = [nameOf(found), layout.zoneOf(found)]
+    if (zone === darkZone) return []
+    const target = { namespace: layout.namespace, pod, port }
+    await using tunnel = await PodPortForward.open(context.run.cluster, target)
+    const to = {
+      host: '127.0.0.1',
+      port: tunnel.localPort,
+      ...(helper !== undefined && { helper }),
+    }
+    try {
+      const status = await memberStatus(driver, { ...request, ...to })
+      return [{ ...status, pod, zone, ip: found.status?.podIP ?? '' }]
+    } catch (error) {
+      const message = messageOf(error).replace(/\.$/, '')
+      if (error instanceof UnsupportedError) throw new InconclusiveError(`${pod}: ${message}.`)
+      const isLogin = says(() => driver.isLoginError?.(error))
+      if (isLogin || isCertificateProblem(error)) {
+        refusal = loginRefused(
+          { system: setup, pod },
+          isLogin ? 'credentials' : 'certificate',
+          message,
+          error,
+        )
+      }
+      silent.push(`${pod} gives no status at port ${port}: ${tunnel.lastError ?? message}.`)
+      return []
+    }
+  }
+  const askAll = async (pods: readonly V1Pod[], port: number, helper?: string): Promise<Member[]> =>
+    (await Promise.all(pods.map((pod) => ask(pod, port, helper)))).flat()
+  const [servers, ...helpers] = await Promise.all([
+    askAll(layout.servers, layout.port),
+    ...Object.entries(facts.helpers ?? {}).map(
+      async ([name, port]) => [name, await askAll(helperPods(layout, port), port, name)] as const,
+    ),
+  ])
+  return {
+    setup,
+    options,
+    servers,
+    helpers: Object.fromEntries(helpers),
+    silent: silent.toSorted(),
+    refusal,
+  }
+}

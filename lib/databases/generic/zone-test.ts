@@ -1,0 +1,92 @@
+import type { DatabaseFacts } from '../../model/database-facts.ts'
+import { InconclusiveError } from '../../model/errors.ts'
+import { causeSchema } from '../../model/risk.ts'
+import type { ScenarioContext } from '../../scenario/context.ts'
+import type { Deployment } from '../../scenario/deployment/deployment.ts'
+import type { TestedDatabase } from '../../scenario/zone-test/tested-database.ts'
+import { pollOrLast } from '../../std/poll.ts'
+import { loadDriver } from '../definition/load-driver.ts'
+import type { ChosenEntrances } from '../sql-zones/choose-entrances.ts'
+import { LATEST_SHARE } from '../sql/load-schema.ts'
+import { primariesOf, reviewView, viewProblems } from './judge-view.ts'
+import { readLayout } from './layout.ts'
+import { type LiveView, readView } from './read-view.ts'
+import { chooseServices, type Route, routeOf } from './route.ts'
+
+interface Inspection {
+  readonly view: LiveView
+  readonly route: Route
+}
+
+/** An application doesn't get another address after a failover, so the first choice stays. */
+const choices = new WeakMap<Deployment, ChosenEntrances>()
+
+/** Any database in the test of each zone, by its definition and its driver. For one scenario. */
+export function genericZoneTest(facts: DatabaseFacts): TestedDatabase {
+  let inspection: Promise<Inspection> | undefined
+  return {
+    isSharded: facts.sharded === true,
+
+    async review(context) {
+      const { view, route } = await (inspection ??= inspect(context, facts))
+      const review = reviewView(facts, view)
+      return {
+        ...review,
+        risks: [...review.risks, ...route.risks],
+        conditions: [...review.conditions, ...route.conditions],
+      }
+    },
+
+    async prepareClients(context) {
+      const { view, route } = await (inspection ??= inspect(context, facts))
+      return {
+        access: { ...route.access, system: facts.name, options: view.options },
+        latestShare: route.access.readsFrom === undefined ? 0 : LATEST_SHARE,
+        addresses: route.addresses,
+      }
+    },
+
+    async diagnose(context, zone) {
+      if (!facts.diagnose) return []
+      const view = await readView(context, await context.deployment(), zone)
+      return causeSchema.array().parse(facts.diagnose(view, zone))
+    },
+
+    // An old primary drops its own writes only when it steps down.
+    async settle(context) {
+      if (!facts.singleWriter) return []
+      const deployment = await context.deployment()
+      const primaries = await pollOrLast(
+        { what: 'the old primary to step down', budget: 'peerDown', intervalMs: 1000 },
+        async () => primariesOf(await readView(context, deployment)),
+        ({ length }) => length < 2,
+      )
+      if (primaries.length < 2) return []
+      return [
+        `${primaries.join(' and ')} were each still a primary at the end, so writes may yet be lost.`,
+      ]
+    },
+  }
+}
+
+async function inspect(context: ScenarioContext, facts: DatabaseFacts): Promise<Inspection> {
+  const deployment = await context.deployment()
+  const problemsOf = (seen: LiveView): readonly string[] =>
+    seen.silent.length > 0 ? seen.silent : viewProblems(facts, seen)
+  const view = await pollOrLast(
+    { what: 'the status of every member', budget: 'peerDown', intervalMs: 1000 },
+    () => readView(context, deployment),
+    (seen) => problemsOf(seen).length === 0,
+  )
+  const problems = problemsOf(view).join(' ')
+  if (problems !== '') throw new InconclusiveError(`The database did not stay healthy: ${problems}`)
+  const layout = await readLayout(context, deployment)
+  const finding = { driver: await loadDriver(facts), helpers: facts.helpers ?? {} }
+  const writers = facts.singleWriter
+    ? primariesOf(view)
+    : view.servers.filter(({ isArbiter }) => isArbiter !== true).map(({ pod }) => pod)
+  const chosen =
+    choices.get(deployment) ?? chooseServices(layout, finding, writers, deployment.access)
+  choices.set(deployment, chosen)
+  return { view, route: routeOf(layout, finding, chosen) }
+}

@@ -1,0 +1,66 @@
+import { z } from 'zod'
+import { loginFiles } from '../../databases/login/login-files.ts'
+
+/** The deadline of an operation, unless a load sets another. */
+export const OPERATION_DEADLINE_MS = 5000
+/** The time limit of a driver's `setUp` or `tearDown`, connecting included. */
+export const SCHEMA_CHANGE_MS = 45_000
+
+const addresses = z
+  .array(
+    z.object({
+      host: z.string(),
+      port: z.int(),
+      /** The place of the pod with this name, before any fault. */
+      ip: z.string().exactOptional(),
+      zone: z.string().exactOptional(),
+    }),
+  )
+  .readonly()
+export type PlacedAddress = z.infer<typeof addresses>[number]
+
+const options = z.record(z.string(), z.unknown())
+
+/** The settings with which clients reach a database. They hold no secret. */
+export const operationAccess = z.object({
+  /** The name of the database's definition. */
+  system: z.string(),
+  dataName: z.string().regex(/^zonefall[a-z0-9_]*$/),
+  /**
+   * The name or address for writes, and for reads of the latest state. Clients try each address of
+   * a name. Absent: they try each of `servers`.
+   */
+  writesTo: z.string().exactOptional(),
+  /** The name or address of servers that may lag, for the other reads. */
+  readsFrom: z.string().exactOptional(),
+  port: z.int(),
+  servers: addresses.exactOptional(),
+  /** If set, the driver's `locate` is asked first. */
+  helpers: z.record(z.string(), addresses).exactOptional(),
+  /**
+   * Set if the clients stand for the user's application. They then remember what DNS said, and their
+   * reads have connections of their own, so that writes that hang don't hold them up.
+   */
+  application: z.object({ readPort: z.int(), isProxied: z.boolean() }).exactOptional(),
+  /** The time limit of an operation from its start, connecting included. */
+  deadlineMs: z.number().positive(),
+  /** The login files that the database asks for; absent: no password. */
+  login: loginFiles.exactOptional(),
+  options: options.exactOptional(),
+  /** Replaces single `options` for the clients in these zones. */
+  optionsByZone: z.record(z.string(), options).exactOptional(),
+})
+export type OperationAccess = z.infer<typeof operationAccess>
+
+/** The settings for the clients in one zone. */
+export function accessInZone(access: OperationAccess, zone: string): OperationAccess {
+  const distance = (address: PlacedAddress): number => Number(address.zone !== zone)
+  const helpers = Object.entries(access.helpers ?? {}).map(
+    ([name, all]) => [name, all.toSorted((a, b) => distance(a) - distance(b))] as const,
+  )
+  return {
+    ...access,
+    ...(access.helpers && { helpers: Object.fromEntries(helpers) }),
+    options: { ...access.options, ...access.optionsByZone?.[zone] },
+  }
+}

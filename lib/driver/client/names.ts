@@ -1,0 +1,95 @@
+import { Resolver } from 'node:dns/promises'
+import { existsSync, readFileSync } from 'node:fs'
+import { isIP, type LookupFunction } from 'node:net'
+import { before } from './connecting.ts'
+import { codeOf } from './operation-outcome.ts'
+
+/** The time limit for one question to the name server. It is asked twice. */
+const RESOLVE_TIMEOUT_MS = 1500
+/** The time limit for the name server, if the client remembers an earlier answer. */
+const REFRESH_TIMEOUT_MS = 500
+const RESOLV_CONF = '/etc/resolv.conf'
+
+interface NamesOptions {
+  /** The last addresses of each name. They count while no name server answers. */
+  readonly known?: Map<string, readonly string[]> | undefined
+  /** Default for both: the system's. */
+  readonly nameServers?: readonly string[]
+  readonly searchDomains?: readonly string[]
+}
+
+/**
+ * Asks the name server directly. The system's own look-up would hold one of four threads for as
+ * long as the name server is silent. The history is written by the same threads.
+ */
+export class Names {
+  readonly #options: NamesOptions
+  readonly #searchDomains: readonly string[]
+
+  constructor(options: NamesOptions = {}) {
+    this.#options = options
+    this.#searchDomains = options.searchDomains ?? systemSearchDomains()
+  }
+
+  /** @throws the error of the name server; NoAnswerInTime */
+  async resolve(host: string, limitMs: number): Promise<readonly string[]> {
+    if (isIP(host) !== 0) return [host]
+    if (host === 'localhost') return ['127.0.0.1']
+    const { known, nameServers } = this.#options
+    const resolver = new Resolver({ timeout: RESOLVE_TIMEOUT_MS, tries: 2 })
+    if (nameServers) resolver.setServers(nameServers)
+    const last = known?.get(host)
+    const addresses = await before(
+      last ? REFRESH_TIMEOUT_MS : limitMs,
+      () => resolver.cancel(),
+      () => this.#search(resolver, host),
+    ).catch((error: unknown) => {
+      if (!last || hasNoAddress(error)) throw error
+      return last
+    })
+    known?.set(host, addresses)
+    return addresses
+  }
+
+  /** `resolve`, as a socket's option. */
+  readonly lookup: LookupFunction = (host, { all }, done) => {
+    void this.resolve(host, 2 * RESOLVE_TIMEOUT_MS).then(
+      (addresses) => {
+        const [first = ''] = addresses
+        const found = addresses.map((address) => ({ address, family: isIP(address) }))
+        return all === true ? done(null, found) : done(null, first, isIP(first))
+      },
+      (error: Error) => done(error, ''),
+    )
+  }
+
+  /** Servers often name one another by short names, such as `mongo-0.mongo`. */
+  async #search(resolver: Resolver, host: string): Promise<string[]> {
+    for (const domain of /\.svc\.|\.$/.test(host) ? [] : this.#searchDomains) {
+      try {
+        return await ask(resolver, `${host}.${domain}`)
+      } catch (error) {
+        if (!hasNoAddress(error)) throw error
+      }
+    }
+    return ask(resolver, host)
+  }
+}
+
+function hasNoAddress(error: unknown): boolean {
+  return ['ENOTFOUND', 'ENODATA'].includes(codeOf(error))
+}
+
+async function ask(resolver: Resolver, name: string): Promise<string[]> {
+  try {
+    return await resolver.resolve4(name)
+  } catch (error) {
+    if (codeOf(error) !== 'ENODATA') throw error
+    return resolver.resolve6(name)
+  }
+}
+
+function systemSearchDomains(): string[] {
+  const text = existsSync(RESOLV_CONF) ? readFileSync(RESOLV_CONF, 'utf8') : ''
+  return /^search\s(.*)$/m.exec(text)?.[1]?.match(/\w\S*/g) ?? []
+}

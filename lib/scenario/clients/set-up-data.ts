@@ -1,0 +1,40 @@
+import { bundleAgent } from '../../agent/bundle.ts'
+import type { SetUpAnswer } from '../../agent/protocol.ts'
+import type { RemoteAgent } from '../../agent/remote/remote-agent.ts'
+import { AgentUnreachable } from '../../agent/remote/transport.ts'
+import type { OperationAccess } from '../../driver/client/access.ts'
+import { InconclusiveError } from '../../model/errors.ts'
+import { pollOrLast } from '../../std/poll.ts'
+import type { ScenarioContext } from '../context.ts'
+import { setupOf } from '../deployment/read-setup.ts'
+import { recordTestData } from '../test-data/record.ts'
+
+/**
+ * Puts the test data into the journal, and lets the first client's driver make it.
+ *
+ * @throws InconclusiveError with the driver's last error
+ */
+export async function setUpData(
+  context: ScenarioContext,
+  [agent]: readonly RemoteAgent[],
+  access: OperationAccess,
+): Promise<void> {
+  if (!agent) throw new InconclusiveError('No zone has a node for a client.')
+  const { database } = await context.deployment()
+  await recordTestData(context, { bundle: await bundleAgent(database.facts), connect: access })
+  const { problem, isFinal } = await pollOrLast(
+    { what: `the test data ${access.dataName}`, budget: 'clientsServed', intervalMs: 2000 },
+    () =>
+      agent.setUp().catch((error: unknown): SetUpAnswer => {
+        if (!(error instanceof AgentUnreachable)) throw error
+        return { problem: error.message }
+      }),
+    (answer) => answer.problem === undefined || answer.isFinal === true,
+  )
+  if (problem === undefined) return
+  const hint = `Check these settings in databases.${setupOf(context.state.file)}: credentials (the account must be allowed to make it), clientLabels (for a NetworkPolicy) and writesTo.`
+  throw new InconclusiveError(
+    `Our client in ${agent.zone} could not make ${access.dataName}: ${problem.replace(/\.$/, '')}.`,
+    isFinal === true ? {} : { hint },
+  )
+}
