@@ -47,3 +47,12 @@ test("the bundle alone removes the data of a user's driver, and says why it coul
   expect(tearDown('zonefall_1', 2)).toMatchObject({ status: 1, stderr: 'a replica\n' })
   expect(tearDown('orders', 1)).toMatchObject({ status: 1, stdout: '' })
 }, 30_000)
+
+test('a driver that needs a file beside it is refused', async () => {
+  await using folder = await mkdtempDisposable(join(tmpdir(), 'zonefall-bundle-'))
+  const source = join(folder.path, 'driver.ts')
+  await writeFile(source, `import fs from 'node:fs'; export default fs.readFileSync('api.proto')`)
+  await expect(bundleAgent({ title: 'X', driver: pathToFileURL(source) })).rejects.toThrow(
+    /doesn't start from a bundle: .*api\.proto/,
+  )
+}, 30_000)

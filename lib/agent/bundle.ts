@@ -1,3 +1,7 @@
+import { spawnSync } from 'node:child_process'
+import { mkdtempDisposable, writeFile } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { gzip } from 'node:zlib'
 import { rolldown } from 'rolldown'
@@ -30,6 +34,7 @@ async function make(database: BundledDatabase): Promise<Buffer> {
   const code = await link(database).catch((cause: unknown) => {
     throw new PreflightError(`The driver of ${database.title} can't be bundled.`, { cause })
   })
+  if (!driverPath(database.driver).startsWith(ownModule('lib/'))) await tryOut(database, code)
   const packed = await promisify(gzip)(code, { level: 9 })
   const size = Math.ceil(packed.length / 1024)
   if (size < MAX_KIB) return packed
@@ -37,6 +42,23 @@ async function make(database: BundledDatabase): Promise<Buffer> {
     `The bundle for ${database.title} has ${size} KiB, but a ConfigMap holds only ${MAX_KIB}.`,
     { hint: "List the client library's optional packages under `external` in the definition." },
   )
+}
+
+/** A user's library may need files that aren't in the bundle. In a pod, that would show only late. */
+async function tryOut({ title }: BundledDatabase, code: string): Promise<void> {
+  await using folder = await mkdtempDisposable(join(tmpdir(), 'zonefall-agent-'))
+  await writeFile(join(folder.path, 'agent.mjs'), code)
+  const start = `import('./agent.mjs').catch((error) => { console.error(String(error)); process.exit(1) })`
+  const { status, stderr } = spawnSync(process.execPath, ['-e', start, 'agent.mjs', 'ctl'], {
+    cwd: folder.path,
+    env: {},
+    encoding: 'utf8',
+    timeout: 60_000,
+  })
+  if (status === 0) return
+  throw new PreflightError(`The driver of ${title} doesn't start from a bundle: ${stderr.trim()}`, {
+    hint: 'Its client library must be plain JavaScript, without native modules or files of its own.',
+  })
 }
 
 async function link({ driver, external = [] }: BundledDatabase): Promise<string> {

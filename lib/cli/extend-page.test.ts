@@ -65,9 +65,9 @@ test('the compiler takes the recipes', () => {
 }, 180_000)
 
 test('the scenarios are listed, with the fault and the database', () => {
-  const listed = node('lib/cli/main.ts', 'list', 'cassandra/restart', 'scylla')
+  const listed = node('lib/cli/main.ts', 'list', 'cassandra/restart', 'keydb/each-zone')
   expect(listed).toContain('cassandra/restart/evict')
-  expect(listed).toContain('scylla/failover/delete')
+  expect(listed).toContain('keydb/each-zone/outage-1')
 })
 
 test('the test of the EC2 action passes', () => {

@@ -38,6 +38,8 @@ const credentials = z.strictObject({
   username: z.string().min(1).exactOptional(),
   usernameKey: secretKey.default('username'),
   passwordKey: secretKey.default('password'),
+  /** For helpers with a password of their own, such as Sentinel. */
+  helperPasswordKey: secretKey.exactOptional(),
   /** The database to log in to. */
   database: z.string().min(1).exactOptional(),
 })

@@ -8,6 +8,7 @@ const credentials = z.object({
   username: z.string().exactOptional(),
   usernameKey: z.string(),
   passwordKey: z.string(),
+  helperPasswordKey: z.string().exactOptional(),
   /** The name of the database to use; absent: the one that the server picks for the account. */
   database: z.string().exactOptional(),
 })

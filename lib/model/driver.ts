@@ -14,6 +14,8 @@ export interface DatabaseLogin {
   readonly credentials?: {
     readonly username: string
     readonly password: string
+    /** Set if the helpers have a password of their own. */
+    readonly helperPassword?: string
     /** The database to use; absent: the one that the server picks for the account. */
     readonly database?: string
   }

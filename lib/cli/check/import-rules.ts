@@ -108,6 +108,7 @@ function fileFault({ from, to }: Import): string | undefined {
 
 function layerOf(path: string): string {
   if (FACTS.test(path)) return 'facts'
+  if (path === 'lib/driver/contract.ts') return 'agent'
   if (path.startsWith('lib/driver/')) return 'drivers'
   return DRIVERS.test(path) ? 'drivers' : (path.split('/')[1] ?? '')
 }

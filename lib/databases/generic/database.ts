@@ -3,7 +3,8 @@ import type { DatabaseFacts } from '../../model/database-facts.ts'
 import { UnmetNeedError } from '../../model/errors.ts'
 import type { Database } from '../../scenario/database.ts'
 import { budgetMs } from '../../std/budgets.ts'
-import { viewProblems } from './judge-view.ts'
+import { serverProblems } from '../sql-zones/server-problems.ts'
+import { healthOf } from './judge-view.ts'
 import { readView } from './read-view.ts'
 
 /** The harness's side of a database that has only a definition and a driver. */
@@ -19,8 +20,7 @@ export function genericDatabase(facts: DatabaseFacts): Database {
       const patienceMs = budgetMs(deployment.owned ? 'replicaCatchesUp' : 'apiCall')
       const isLasting = performance.now() - (refusedSinceMs ?? Infinity) > patienceMs
       if (view.refusal && isLasting) throw view.refusal
-      const problems = view.silent.length > 0 ? view.silent : viewProblems(facts, view)
-      return problems.length === 0 ? undefined : problems
+      return serverProblems(deployment, () => Promise.resolve(healthOf(facts, view)))
     },
     memberIds: () => Promise.resolve(new Map()),
     memberId: () => Promise.resolve(undefined),

@@ -4,6 +4,8 @@ import type { DatabaseDefinition, DatabaseView } from '../../model/database-defi
 import { InconclusiveError } from '../../model/errors.ts'
 import { riskSchema } from '../../model/risk.ts'
 import type { DatabaseReview } from '../../scenario/zone-test/tested-database.ts'
+import type { ServerHealth } from '../sql-zones/server-problems.ts'
+import type { LiveView } from './read-view.ts'
 
 type Judge = Pick<DatabaseDefinition, 'title' | 'singleWriter' | 'problems' | 'review'>
 
@@ -18,16 +20,24 @@ export function primariesOf({ servers }: DatabaseView): string[] {
   return servers.filter(({ isPrimary }) => isPrimary === true).map(({ pod }) => pod)
 }
 
-/** Why a database whose members all answer isn't healthy. */
-export function viewProblems(database: Judge, view: DatabaseView): readonly string[] {
+export function healthOf(database: Judge, view: LiveView): ServerHealth {
+  if (view.silent.length > 0) return { problems: view.silent }
+  const primaries = primariesOf(view)
+  const isEachAlone =
+    database.singleWriter && primaries.length > 1 && primaries.length === view.servers.length
+  return {
+    problems: viewProblems(database, view),
+    independent: isEachAlone ? primaries : undefined,
+  }
+}
+
+function viewProblems(database: Judge, view: DatabaseView): readonly string[] {
   const members = [...view.servers, ...Object.values(view.helpers).flat()]
   const primaries = database.singleWriter && primariesOf(view)
   const found = members.flatMap(({ pod, problems }) => problems.map((text) => `${pod}: ${text}`))
   if (primaries?.length === 0) found.push('No server says that it is the primary.')
   if (primaries && primaries.length > 1) {
-    found.push(
-      `${primaries.join(' and ')} are each a primary, so they don't replicate to one another.`,
-    )
+    found.push(`${primaries.join(' and ')} are each a primary.`)
   }
   if (found.length > 0) return found
   return fromDefinition(database, 'problems', sentences, () => database.problems?.(view))

@@ -13,6 +13,8 @@ export interface Layout {
   /** Its proxies, sentinels and so on. */
   readonly others: readonly V1Pod[]
   readonly services: readonly V1Service[]
+  /** For a database that was found in the cluster: the Services that lead to its port. */
+  readonly foundServices?: readonly string[] | undefined
   readonly zoneOf: (pod: V1Pod) => string
 }
 
@@ -45,6 +47,7 @@ export async function readLayout(
     services: services.items.filter((service) =>
       [...servers, ...others].some((pod) => selects(service, pod)),
     ),
+    foundServices: deployment.found?.services,
     zoneOf: ({ spec }) => zones.get(spec?.nodeName) ?? '',
   }
 }

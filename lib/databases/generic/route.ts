@@ -37,6 +37,9 @@ export function chooseServices(
     .map((pod) => nameOf(pod))
   const all = entrancesOf({ services, pods: [...layout.servers, ...others], servers, port }).map(
     (one): Entrance => {
+      // One that also selects other pods may lead to another database.
+      const isKnown = layout.foundServices?.includes(one.service) ?? true
+      if (!isKnown) return { ...one, leadsTo: 'other' }
       if (one.leadsTo === 'servers') return one
       const isProxy = one.port === port && one.pods.some((pod) => proxies.includes(pod))
       return { ...one, leadsTo: isProxy ? 'proxy' : 'other' }

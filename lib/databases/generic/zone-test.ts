@@ -8,7 +8,7 @@ import { pollOrLast } from '../../std/poll.ts'
 import { loadDriver } from '../definition/load-driver.ts'
 import type { ChosenEntrances } from '../sql-zones/choose-entrances.ts'
 import { LATEST_SHARE } from '../sql/load-schema.ts'
-import { primariesOf, reviewView, viewProblems } from './judge-view.ts'
+import { healthOf, primariesOf, reviewView } from './judge-view.ts'
 import { readLayout } from './layout.ts'
 import { type LiveView, readView } from './read-view.ts'
 import { chooseServices, type Route, routeOf } from './route.ts'
@@ -71,14 +71,12 @@ export function genericZoneTest(facts: DatabaseFacts): TestedDatabase {
 
 async function inspect(context: ScenarioContext, facts: DatabaseFacts): Promise<Inspection> {
   const deployment = await context.deployment()
-  const problemsOf = (seen: LiveView): readonly string[] =>
-    seen.silent.length > 0 ? seen.silent : viewProblems(facts, seen)
   const view = await pollOrLast(
     { what: 'the status of every member', budget: 'peerDown', intervalMs: 1000 },
     () => readView(context, deployment),
-    (seen) => problemsOf(seen).length === 0,
+    (seen) => healthOf(facts, seen).problems.length === 0,
   )
-  const problems = problemsOf(view).join(' ')
+  const problems = healthOf(facts, view).problems.join(' ')
   if (problems !== '') throw new InconclusiveError(`The database did not stay healthy: ${problems}`)
   const layout = await readLayout(context, deployment)
   const finding = { driver: await loadDriver(facts), helpers: facts.helpers ?? {} }

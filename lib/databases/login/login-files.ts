@@ -15,7 +15,11 @@ export const LOGIN_FOLDER = '/login'
 export const loginFiles = z.object({
   folder: z.string(),
   credentials: z
-    .object({ username: z.string().exactOptional(), database: z.string().exactOptional() })
+    .object({
+      username: z.string().exactOptional(),
+      database: z.string().exactOptional(),
+      hasHelperPassword: z.literal(true).exactOptional(),
+    })
     .exactOptional(),
   tls: z
     .object({ hasCertificate: z.boolean(), serverName: z.string().exactOptional() })
@@ -40,11 +44,12 @@ export function loginMount({ credentials, tls }: DatabaseAccess): {
 } {
   const sources: SecretProjection[] = []
   if (credentials) {
-    const { secret: name, username, usernameKey, passwordKey } = credentials
+    const { secret: name, username, usernameKey, passwordKey, helperPasswordKey } = credentials
     sources.push(
       projection(name, {
         ...(username === undefined ? { username: usernameKey } : {}),
         password: passwordKey,
+        ...(helperPasswordKey !== undefined && { 'helper-password': helperPasswordKey }),
       }),
     )
   }
@@ -63,6 +68,7 @@ export function loginMount({ credentials, tls }: DatabaseAccess): {
         ? {
             credentials: {
               ...(named === undefined ? {} : { username: named }),
+              ...(credentials.helperPasswordKey !== undefined && { hasHelperPassword: true }),
               ...(database === undefined ? {} : { database }),
             },
           }
@@ -87,6 +93,7 @@ export function readLoginFiles({ folder, credentials, tls }: LoginFiles): Databa
           credentials: {
             username: credentials.username ?? read('username'),
             password: read('password'),
+            ...(credentials.hasHelperPassword && { helperPassword: read('helper-password') }),
             ...(credentials.database === undefined ? {} : { database: credentials.database }),
           },
         }

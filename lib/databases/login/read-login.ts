@@ -18,11 +18,12 @@ export async function readLogin(
 ): Promise<DatabaseLogin> {
   const login: { -readonly [Key in keyof DatabaseLogin]: DatabaseLogin[Key] } = {}
   if (credentials) {
-    const { secret, username, usernameKey, passwordKey, database } = credentials
+    const { secret, username, usernameKey, passwordKey, helperPasswordKey, database } = credentials
     const value = await readSecret(cluster, namespace, secret)
     login.credentials = {
       username: username ?? value(usernameKey),
       password: value(passwordKey),
+      ...(helperPasswordKey !== undefined && { helperPassword: value(helperPasswordKey) }),
       ...(database === undefined ? {} : { database }),
     }
   }
@@ -37,7 +38,12 @@ export async function readLogin(
     }
   }
   // An operator may have made them, so nobody has read them yet.
-  for (const secret of [login.credentials?.password, login.tls?.key]) addSecret(secret ?? '')
+  for (const secret of [
+    login.credentials?.password,
+    login.credentials?.helperPassword,
+    login.tls?.key,
+  ])
+    addSecret(secret ?? '')
   return login
 }
 

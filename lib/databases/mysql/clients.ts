@@ -44,7 +44,7 @@ export async function prepareClients(
 }
 
 /** Makes the clients' tables on the pod `first`, and waits until the others have them. */
-export async function makeTablesEverywhere(
+async function makeTablesEverywhere(
   context: ScenarioContext,
   first: string,
   banks: readonly string[],

@@ -6,7 +6,6 @@ import { applicationRoute, type ApplicationRoute } from '../sql-zones/applicatio
 import { askBriefly } from '../sql-zones/ask-briefly.ts'
 import { LATEST_SHARE } from '../sql/load-schema.ts'
 import { outside, type Placed, placedServers } from '../sql-zones/placed.ts'
-import { makeTablesEverywhere } from './clients.ts'
 import { connectionWith } from './connections.ts'
 import { readServer, readServers } from './database.ts'
 import { commitWait, semisyncStatus } from './driver/semisync.ts'
@@ -44,10 +43,10 @@ export const mysqlZoneTest: TestedDatabase = {
   },
 
   async prepareClients(context) {
-    const { primary, route } = await inspect(context)
-    await makeTablesEverywhere(context, primary.pod, [])
+    const { topology, route } = await inspect(context)
+    const options = { isGalera: topology === 'galera' }
     const { access, addresses } = route
-    return { access: { system: 'mysql', ...access }, latestShare: LATEST_SHARE, addresses }
+    return { access: { system: 'mysql', ...access, options }, latestShare: LATEST_SHARE, addresses }
   },
 
   async diagnose(context, zone) {

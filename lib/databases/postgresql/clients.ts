@@ -36,11 +36,11 @@ export async function prepareClients(
   }
 }
 
-/** Makes the clients' tables, and waits until every standby has them. @returns the primary */
-export async function makeTablesEverywhere(
+/** Makes the clients' tables, and waits until every standby has them. */
+async function makeTablesEverywhere(
   context: ScenarioContext,
   banks: readonly string[],
-): Promise<string> {
+): Promise<void> {
   const deployment = await context.deployment()
   const { primary } = await readRoles(context, deployment)
   if (primary === undefined) throw new InconclusiveError('There is no primary to make tables on.')
@@ -49,5 +49,4 @@ export async function makeTablesEverywhere(
   await until({ what: 'the tables on every standby', budget: 'replicaCatchesUp' }, async () => {
     return (await replicationProblem(context, deployment)) ?? true
   })
-  return primary
 }

@@ -5,7 +5,6 @@ import { applicationRoute, type ApplicationRoute } from '../sql-zones/applicatio
 import { askBriefly } from '../sql-zones/ask-briefly.ts'
 import { LATEST_SHARE } from '../sql/load-schema.ts'
 import { outside, type Placed, placedServers } from '../sql-zones/placed.ts'
-import { makeTablesEverywhere } from './clients.ts'
 import { clusterOf, readCluster, withPoolerPurpose } from './cloudnative-pg/cluster.ts'
 import { addLabStandby } from './cloudnative-pg/lab-standby.ts'
 import { cloudNativePgManager } from './cloudnative-pg/manager.ts'
@@ -36,7 +35,6 @@ export const postgresqlZoneTest: TestedDatabase = {
   },
 
   async prepareClients(context) {
-    await makeTablesEverywhere(context, [])
     const { access, addresses } = (await inspect(context)).route
     return { access: { system: 'postgresql', ...access }, latestShare: LATEST_SHARE, addresses }
   },

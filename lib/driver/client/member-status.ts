@@ -1,3 +1,4 @@
+import { lookup } from 'node:dns'
 import { z } from 'zod'
 import {
   type ConnectOptions,
@@ -7,7 +8,6 @@ import {
 } from '../../model/driver.ts'
 import { closeQuietly, withSignal } from './connecting.ts'
 import { openInTime } from './dialer.ts'
-import { Names } from './names.ts'
 
 const statusShape = z.object({ problems: z.array(z.string()) })
 
@@ -28,7 +28,7 @@ export async function memberStatus(
     servers: [{ host, port }],
     helpers: {},
     isProxied: false,
-    lookup: new Names().lookup,
+    lookup,
   }
   const connection = await withSignal(timeoutMs, (signal) =>
     openInTime(driver, { ...to, ...alone, role: 'member', signal }),

@@ -13,6 +13,7 @@ import { bySeverity, risksOf, RULES, subjectsOf } from './rules.ts'
 export async function readRisks(
   cluster: Cluster,
   { namespace, pods }: { readonly namespace: string; readonly pods: readonly string[] },
+  isRedeployed = true,
 ): Promise<Risk[]> {
   const view = await readDetails(cluster, await readCluster(cluster, namespace), namespace)
   const rules = RULES.filter(({ isSurveyOnly }) => !isSurveyOnly)
@@ -21,6 +22,6 @@ export async function readRisks(
       (subject) =>
         subject.namespace === namespace && subject.members.some(({ name }) => pods.includes(name)),
     )
-    .flatMap((subject) => risksOf({ ...subject, isRedeployed: true }, rules))
+    .flatMap((subject) => risksOf({ ...subject, isRedeployed }, rules))
   return [...new Map(risks.map(({ risk }) => [risk.reason, risk])).values()].toSorted(bySeverity)
 }

@@ -78,8 +78,11 @@ export class ZoneTestFixture {
       `${zone} has ${named || 'no pod of the database'}. Clients write to ${addresses.writes}.`,
     )
 
+    const settle = async (): Promise<void> => {
+      doubts.push(...((await this.#database.settle?.(context)) ?? []))
+    }
     const course = await run.timeline.span('step', { text: 'watch the clients' }, () =>
-      runTrial(world, plan),
+      runTrial({ ...world, settle }, plan),
     )
 
     const { lostServices, notRejoined, error } = course
@@ -146,10 +149,14 @@ async function lookAt(context: ScenarioContext, database: TestedDatabase): Promi
   const deployment = await context.deployment()
   const members = await deployment.placements()
   const review = await database.review(context)
-  const ofObjects = await readRisks(context.run.cluster, {
-    namespace: deployment.workload.namespace,
-    pods: members.map(({ pod }) => pod),
-  })
+  const ofObjects = await readRisks(
+    context.run.cluster,
+    {
+      namespace: deployment.workload.namespace,
+      pods: members.map(({ pod }) => pod),
+    },
+    deployment.owned !== undefined,
+  )
   const isNew = ({ id }: Risk): boolean => !review.risks.some((risk) => risk.id === id)
   return { ...review, members, risks: [...review.risks, ...ofObjects.filter(isNew)] }
 }

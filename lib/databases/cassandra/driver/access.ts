@@ -1,9 +1,9 @@
 import type { OperationAccess } from '../../../driver/client/access.ts'
+import type { CONSISTENCY_CODE } from './consistency-code.ts'
 import { LOAD_KEYSPACE } from './load-schema.ts'
-import type { Consistency } from './pod-session.ts'
 
 export type CassandraOptions = {
-  readonly consistency: Consistency
+  readonly consistency: keyof typeof CONSISTENCY_CODE
   /** Operations go to each node of this datacenter in turn, whatever its zone is; absent: of all. */
   readonly datacenter?: string
   /** For `setUp`: see `loadSchema`. */

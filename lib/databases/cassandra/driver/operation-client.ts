@@ -50,9 +50,10 @@ const driver: Driver<CassandraOptions> = {
       },
       // An account that could not make the keyspace may not drop it either.
       async tearDown() {
-        const { rows } = await client.execute(FIND_KEYSPACE, [dataName])
-        if (rows.length === 0 && (await client.metadata.checkSchemaAgreement())) return
-        await change([`DROP KEYSPACE IF EXISTS ${dataName}`])
+        await change([`DROP KEYSPACE IF EXISTS ${dataName}`]).catch(async (error: unknown) => {
+          if (failureOf(error).error !== 'unauthorized') throw error
+          if ((await client.execute(FIND_KEYSPACE, [dataName])).rows.length > 0) throw error
+        })
       },
       close: () => client.shutdown(),
     }

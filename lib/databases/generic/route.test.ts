@@ -1,0 +1,90 @@
+import type { V1Pod, V1Service } from '@kubernetes/client-node'
+import { expect, test } from 'vitest'
+import type { Layout } from './layout.ts'
+import { chooseServices, type Finding, type Route, routeOf } from './route.ts'
+
+function pod(name: string, labels: Record<string, string>, containerPort: number): V1Pod {
+  const container = { name: 'main', image: name, ports: [{ containerPort }] }
+  return {
+    metadata: { name, labels },
+    spec: { containers: [container], hostname: name, subdomain: 'pods' },
+    status: { podIP: `ip-of-${name}` },
+  }
+}
+
+function service(name: string, selector: Record<string, string>, port: number): V1Service {
+  const clusterIP = name === 'pods' ? 'None' : `ip-of-${name}`
+  return { metadata: { name }, spec: { selector, clusterIP, ports: [{ port }] } }
+}
+
+const PARTS = {
+  primary: { services: [service('primary', { role: 'primary' }, 6379)], others: [] },
+  sentinel: {
+    services: [service('sentinel', { app: 's' }, 26_379)],
+    others: [pod('s-x', { app: 's' }, 26_379)],
+  },
+  proxy: {
+    services: [service('front', { app: 'p' }, 6379)],
+    others: [pod('haproxy', { app: 'p' }, 6379)],
+  },
+  stranger: {
+    services: [service('cache', { app: 'c' }, 6379)],
+    others: [pod('redis', { app: 'c' }, 6379)],
+  },
+}
+type Part = keyof typeof PARTS
+
+function route(parts: readonly Part[], writesTo?: string): Route {
+  const layout: Layout = {
+    namespace: 'shop',
+    port: 6379,
+    servers: [pod('db-0', { app: 'db', role: 'primary' }, 6379), pod('db-1', { app: 'db' }, 6379)],
+    others: parts.flatMap((part) => PARTS[part].others),
+    services: [
+      service('pods', { app: 'db' }, 6379),
+      service('all', { app: 'db' }, 6379),
+      ...parts.flatMap((part) => PARTS[part].services),
+    ],
+    zoneOf: () => 'a',
+  }
+  const finding: Finding = {
+    driver: { locate: async () => undefined },
+    helpers: { sentinel: 26_379 },
+  }
+  return routeOf(
+    layout,
+    finding,
+    chooseServices(layout, finding, ['db-0'], writesTo ? { writesTo } : {}),
+  )
+}
+
+test.each<[Part[], string | undefined, string]>([
+  [['stranger'], undefined, 'db-0, db-1'],
+  [['primary'], undefined, 'primary'],
+  [['primary', 'sentinel'], undefined, 'the server that the sentinel names'],
+  [['primary', 'sentinel'], 'primary', 'primary'],
+  [['proxy', 'sentinel'], undefined, 'front'],
+  [['proxy', 'sentinel'], 'sentinel', 'the server that the sentinel names'],
+])('with %j and writesTo %s, clients write to %s', (parts, writesTo, writes) => {
+  expect(route(parts, writesTo).addresses.writes).toBe(writes)
+})
+
+test('pods are reached by name, or also through a Service if they have none', () => {
+  expect(route(['sentinel']).access).toMatchObject({
+    servers: [0, 1].map((n) => ({
+      host: `db-${n}.pods.shop.svc.cluster.local`,
+      ip: `ip-of-db-${n}`,
+    })),
+    helpers: { sentinel: [{ host: 'ip-of-s-x' }, { host: 'ip-of-sentinel', port: 26_379 }] },
+  })
+})
+
+test('clients of a proxy get no way around it', () => {
+  const { access, risks } = route(['proxy', 'sentinel'])
+  expect([access.writesTo, access.servers, access.helpers]).toEqual([
+    'ip-of-front',
+    undefined,
+    undefined,
+  ])
+  expect(risks).toMatchObject([{ id: 'proxy-in-one-zone' }])
+})
