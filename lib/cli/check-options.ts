@@ -2,7 +2,14 @@ import { stat } from 'node:fs/promises'
 import { resolve } from 'node:path'
 import { databaseOf } from '../databases/registry/facts.ts'
 import { recognize, refuseUnfit, setupFor, workloadOf } from '../databases/recognition/recognize.ts'
+import { foreignOperatorOf } from '../databases/recognition/operators.ts'
+import {
+  chosenOperator,
+  needsOwnNamespace,
+  refuseOtherScenarios,
+} from '../engine/operator/chosen-operators.ts'
 import { setupsOf } from '../engine/setup-manifests.ts'
+import { AUTO_NAMESPACE } from '../engine/supervisor.ts'
 import { PreflightError } from '../model/errors.ts'
 import type { ScenarioInfo } from '../model/scenario.ts'
 import { readManifests, shippedManifests } from '../project/manifests.ts'
@@ -68,7 +75,9 @@ export async function checkManifests(
     const own = currentProject().setups.get(name)
     if (own) resolved[name] ??= own.manifests
     const objects = await readManifests(resolved[name] ?? shippedManifests(name), tellOnce)
-    refuseUnfit(workloadOf(objects, database), database)
+    const operator = foreignOperatorOf(objects)
+    if (operator) refuseOtherScenarios(operator, name, selected)
+    else refuseUnfit(workloadOf(objects, database), database)
   }
   return resolved
 }
@@ -111,4 +120,19 @@ function unknownWord(what: string, word: string, choices: readonly string[]): Pr
       (guess === undefined ? '' : `Did you mean ${guess}? `) +
       `Choose from: ${choices.join(', ') || 'none'}.`,
   })
+}
+
+/**
+ * The namespace of a run whose manifests are for an operator: one of its own, also on the lab.
+ *
+ * @throws PreflightError if the user has named another
+ */
+export async function operatorsNamespace(
+  selected: readonly ScenarioInfo[],
+  manifests: Readonly<Record<string, string>>,
+  named: string | undefined,
+): Promise<{ readonly namespace?: string }> {
+  const operator = await chosenOperator(selected, manifests)
+  if (operator && named !== undefined) throw needsOwnNamespace(operator)
+  return operator ? { namespace: AUTO_NAMESPACE } : {}
 }

@@ -4,6 +4,7 @@ import { resolve } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { accessOf, type Settings } from '../config/settings.ts'
 import { definitionsOption } from '../databases/registry/facts.ts'
+import { discoveryText } from '../engine/existing/describe.ts'
 import type { Goals } from '../engine/goals.ts'
 import { findResumable } from '../engine/parts/resume.ts'
 import { selectShard, type Shard } from '../engine/parts/shard.ts'
@@ -19,6 +20,7 @@ import { randomLetters } from '../std/ids.ts'
 import { checkManifests, checkRequired } from './check-options.ts'
 import { chooseScenarios, type Params, withHold } from './choose-scenarios.ts'
 import type { TargetOptions } from './choose-target.ts'
+import { discoverFor, foundIn, withoutExisting } from './existing.ts'
 import { duration } from './options.ts'
 
 /** What the command line and the settings ask of a run. */
@@ -74,20 +76,27 @@ async function resumedRun(known: readonly ScenarioInfo[], request: RunRequest): 
     options: earlier,
   } = await findResumable(resolve(request.out), known, name)
   const { timeLimitMs: _timeLimitMs, ...kept } = earlier
-  const manifests = { ...kept.manifests, ...request.manifests }
+  const manifests = {
+    ...kept.manifests,
+    ...(kept.existingAsked === undefined && request.manifests),
+  }
   if (!Object.values(manifests).every((path) => existsSync(path))) {
     throw new PreflightError(`The manifests of run ${summary.runId} are gone.`, {
       hint: 'Give them again with --manifests. zonefall keeps no copy of a pipe or a rendered chart.',
     })
   }
-  const asked = await optionsOf({ require: kept.require, ...request, manifests }, unfinished)
-  const options: RunOptions = { ...kept, ...asked, resumes: summary.runId }
   const { kind, context, scope } = summary.target
   if (request.target !== kind || (kind !== 'lab' && request.context !== context)) {
     throw new PreflightError(`Run ${summary.runId} had another target.`, {
       hint: `Resume it with --target ${kind}${kind === 'lab' ? '' : ` --context ${context}`}.`,
     })
   }
+  const { existing = kept.existingAsked } = request
+  const same = { ...request, ...(existing !== undefined && { existing }) }
+  const asked = await optionsOf({ require: kept.require, ...same, manifests }, unfinished)
+  const options: RunOptions = { ...kept, ...asked, resumes: summary.runId }
+  const running = (one: RunOptions): unknown =>
+    one.existing ? Object.values(one.existing).map((found) => found.name) : one.existingAsked
   const ids = (scenarios: readonly { readonly id: string }[]): string[] =>
     scenarios.map(({ id }) => id).toSorted()
   const all = kept.shard?.all ?? summary.results
@@ -96,7 +105,7 @@ async function resumedRun(known: readonly ScenarioInfo[], request: RunRequest): 
   const stillAllowed = scope?.nodeGroups.filter(
     (group) => request.settings?.nodeGroups?.includes(group) ?? true,
   )
-  const again = { ...request, ...(kept.zone === undefined ? {} : { zone: kept.zone }) }
+  const again = { ...same, ...(kept.zone === undefined ? {} : { zone: kept.zone }) }
   const repeated = chooses
     ? fitToZones(chooseScenarios(known, again).selected, summary.target.zones)
     : all
@@ -104,6 +113,7 @@ async function resumedRun(known: readonly ScenarioInfo[], request: RunRequest): 
     'other scenarios': [ids(all), ids(repeated)],
     'another --shard': [{ ...kept.shard }, { ...kept.shard, ...request.shard }],
     'another --seed': [summary.seed, request.seed ?? summary.seed],
+    'another --existing': [running(kept), running(options)],
     'other manifests': [kept.manifestsDigest, options.manifestsDigest],
     'other --node-groups': [
       scope?.nodeGroups.toSorted(),
@@ -137,15 +147,30 @@ async function optionsOf(
   selected: readonly ScenarioInfo[],
 ): Promise<Omit<RunOptions, 'tier'>> {
   const { settings = {}, sabotage, timeLimit, parallel, timers, zone, hold } = request
-  const manifests = await checkManifests(request.manifests ?? {}, selected)
+  const discoveries = await discoverFor(selected, request)
+  for (const line of Object.values(discoveries).flatMap(discoveryText)) console.error(line)
+  const existing = foundIn(discoveries)
+  const running = Object.entries(existing)
+  const manifests = await checkManifests(
+    request.manifests ?? {},
+    withoutExisting(selected, existing),
+  )
   return {
     keep: request.keep ?? false,
     manifests,
-    databases: databaseNames(currentProject()),
     ...definitionsOption(),
+    databases: {
+      ...databaseNames(currentProject()),
+      ...Object.fromEntries(running.map(([setup, { database }]) => [setup, database])),
+    },
+    ...(running.length > 0 && { existing }),
+    ...(request.existing !== undefined && { existingAsked: request.existing }),
     givenImages: await givenImages(manifests),
     manifestChanges: await manifestChanges(manifests),
-    access: accessOf(settings),
+    // The Secrets of a running database are beside it, so nothing must look for them elsewhere.
+    access: Object.fromEntries(
+      Object.entries(accessOf(settings)).filter(([setup]) => !(setup in existing)),
+    ),
     require: request.require ?? [],
     ...(Object.keys(manifests).length === 0 ? {} : { manifestsDigest: await digestOf(manifests) }),
     ...(settings.goals === undefined ? {} : { goals: goalsOf(settings.goals) }),

@@ -49,3 +49,15 @@ test('scenarios that the project’s own manifests fail run only by their full i
   expect(idsOf({ filters: ['mysql/zone-outage/writes'] })).toEqual(['mysql/zone-outage/writes'])
   expect(idsOf({ tier: 'full' })).not.toContain('mysql/zone-outage/writes')
 })
+
+test('only --existing chooses the scenarios of a running database, and no others', () => {
+  const settings = { databases: { mysql: { existing: 'shop/orders' } } }
+  const own = idsOf({ filters: ['existing/each-zone'] })
+  expect(idsOf({ existing: 'shop/users' })).toEqual(own)
+  expect(idsOf({ existing: 'mysql', settings, filters: ['each-zone'] })).toEqual(own)
+  expect(idsOf({ filters: ['each-zone'] })).not.toContain(own[0])
+  expect(() => idsOf({ existing: 'shop/users', filters: ['mysql'] })).toThrow(
+    '--existing runs only',
+  )
+  expect(() => idsOf({ existing: 'orders' })).toThrow('does not name a running database')
+})

@@ -1,9 +1,13 @@
 import { basename } from 'node:path'
+import { SETUPS } from '../databases/registry/facts.ts'
 import { fileStem } from '../engine/collect.ts'
 import { selectScenarios, selectZoneLoss } from '../engine/select.ts'
 import { firstTurns } from '../engine/zone-turns.ts'
 import { PreflightError } from '../model/errors.ts'
+import { EXISTING_SETUP } from '../model/existing-database.ts'
+import { setupOfId } from '../model/run-time.ts'
 import type { ScenarioInfo, Tier } from '../model/scenario.ts'
+import { type ExistingFlags, resolveExisting } from './existing.ts'
 
 /** The options of the zone test. */
 export interface ZoneTestFlags {
@@ -14,7 +18,7 @@ export interface ZoneTestFlags {
 }
 
 /** The options that choose scenarios. */
-export interface Params extends ZoneTestFlags {
+export interface Params extends ZoneTestFlags, ExistingFlags {
   readonly filters: readonly string[]
   readonly tier?: Tier
   readonly tags?: readonly string[]
@@ -36,7 +40,10 @@ export interface Choice {
  * @throws PreflightError if no scenario is left, and for options of the zone test without this test
  */
 export function chooseScenarios(known: readonly ScenarioInfo[], params: Params): Choice {
-  const choice = choose(known, params)
+  const choice =
+    params.existing === undefined
+      ? choose(known, params)
+      : chooseFor(params.existing, known, params)
   const { keepGoing, zone, hold } = params
   const flags = Object.entries({ '--keep-going': keepGoing, '--zone': zone, '--hold': hold })
   const [flag] = flags.find(([, value]) => value !== undefined) ?? []
@@ -58,9 +65,31 @@ export function withHold(selected: readonly ScenarioInfo[], holdMs = 0): Scenari
   })
 }
 
+/** A running database gets the scenarios of its setup's folder, or else the test of each zone. */
+function chooseFor(existing: string, known: readonly ScenarioInfo[], params: Params): Choice {
+  const { setup } = resolveExisting(existing, params.settings)
+  const inFolder = (name: string): ScenarioInfo[] =>
+    known.filter(({ id }) => setupOfId(id) === name)
+  const hasOwn = inFolder(setup).length > 0 && SETUPS.every((shipped) => shipped !== setup)
+  const folder = hasOwn ? setup : EXISTING_SETUP
+  const other = params.filters.find(
+    (filter) => !inFolder(folder).some(({ id, file }) => `${id} ./${file}`.includes(filter)),
+  )
+  if (other !== undefined) {
+    throw new PreflightError(
+      `--existing runs only scenarios of ${folder}/, and none matches ${other}.`,
+      {
+        hint: 'Omit the filter. The other scenarios deploy their own database.',
+      },
+    )
+  }
+  if (params.filters.length > 0) return choose(inFolder(folder), params)
+  return { selected: selectZoneLoss(known, [folder]), tier: 'full', asksZoneLoss: true }
+}
+
 function choose(
   known: readonly ScenarioInfo[],
-  { filters, tier, tags = [], manifests = {} }: Params,
+  { filters, tier, tags = [], manifests = {}, existing }: Params,
 ): Choice {
   const own = Object.keys(manifests)
   if (own.length > 0 && filters.length === 0 && tier === undefined && tags.length === 0) {
@@ -70,6 +99,9 @@ function choose(
   const isAsked = ({ id, file, options }: ScenarioInfo, filter: string): boolean =>
     filter === id ||
     (options.eachZone === true &&
+      (setupOfId(id) !== EXISTING_SETUP ||
+        existing !== undefined ||
+        filter.includes(EXISTING_SETUP)) &&
       filter.includes(basename(fileStem(file))) &&
       [id, `./${file}`].some((name) => name.includes(filter)))
   const usual = known.filter(

@@ -62,7 +62,7 @@ test.for<[string[], RegExp]>([
   [['plan', '--target', 'kubeconfig', '--context', 'x'], /no-kubeconfig can't be read/],
   [
     ['list', 'no/such/scenario'],
-    /No scenario matches no\/such\/scenario\.[^]*The files are: .*cassandra\/cordon, /,
+    /No scenario matches no\/such\/scenario\.[^]*npx zonefall list shows/,
   ],
   [['list', '--context', 'x'], /Add --target kubeconfig/],
   [['plan', '--budget-usd', '1,5'], /a number like 2\.50/],

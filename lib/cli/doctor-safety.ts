@@ -1,6 +1,7 @@
 import { inspectTarget } from '../engine/preflight/preflight.ts'
 import { explainApiError } from '../kube/cluster.ts'
 import { PreflightError } from '../model/errors.ts'
+import type { ExistingDatabase } from '../model/existing-database.ts'
 import { chooseTarget, type TargetOptions } from './choose-target.ts'
 import { checkAwsRights } from './doctor-aws.ts'
 import type { Finding } from './doctor.ts'
@@ -20,6 +21,7 @@ const UNCHECKED = /^Not (checked|evaluated)/
 export async function checkSafety(
   options: TargetOptions,
   found: readonly Finding[],
+  existing: readonly ExistingDatabase[] = [],
 ): Promise<Finding[]> {
   const told = new Set(
     found.filter(({ state }) => state === 'problem').map(({ check }) => check.replace(/s$/, '')),
@@ -32,6 +34,7 @@ export async function checkSafety(
       ...(target.rules === undefined ? {} : { rules: target.rules }),
       faults: 'consented',
       plannedMs: A_RUN_MS,
+      existing,
       triesCalls: false,
       manifests: () => Promise.resolve([]),
     })

@@ -4,6 +4,7 @@ import { neededObjects } from '../engine/needed-secrets.ts'
 import { CONSENT } from '../engine/preflight/consent.ts'
 import { setupManifests } from '../engine/setup-manifests.ts'
 import { Cluster, explainApiError } from '../kube/cluster.ts'
+import { EXISTING_SETUP } from '../model/existing-database.ts'
 import type { Finding } from './doctor.ts'
 
 /**
@@ -20,6 +21,7 @@ export async function checkSecrets(
   const cluster = await Cluster.connect({ kubeconfig, context })
   const findings: Finding[] = []
   for (const [setup, database] of Object.entries(settings.databases ?? {})) {
+    if (setup === EXISTING_SETUP || database.existing !== undefined) continue
     const given = database.manifests === undefined ? {} : { [setup]: database.manifests }
     try {
       const needed = neededObjects(await setupManifests(setup, given), access[setup])

@@ -8,8 +8,10 @@ import { defaultKubeconfig } from '../targets/kubeconfig.ts'
 import { LAB_COMMAND } from '../targets/lab.ts'
 import { checkTarget, type TargetOptions } from './choose-target.ts'
 import { checkCluster } from './doctor-cluster.ts'
+import { checkExisting } from './doctor-existing.ts'
 import { checkSafety } from './doctor-safety.ts'
 import { checkSecrets } from './doctor-secrets.ts'
+import { type ExistingFlags, existingOption } from './existing.ts'
 import { namespaceName } from './options.ts'
 import { targetOptions } from './run.ts'
 
@@ -30,6 +32,7 @@ export function doctorCommand(): Command {
   return targetOptions(new Command('doctor'))
     .description('check this machine or a cluster, and say how to fix each problem')
     .option('--namespace <name>', 'existing namespace that a run would use', namespaceName)
+    .addOption(existingOption())
     .option('--json', 'print JSON')
     .addHelpText(
       'after',
@@ -39,7 +42,7 @@ Examples:
   npx zonefall doctor --target eks --context staging         that cluster, and AWS behind it
   npx zonefall doctor --target kubeconfig --context staging  that cluster, without EC2`,
     )
-    .action(async (flags: TargetOptions & { readonly json?: boolean }) => {
+    .action(async (flags: TargetOptions & ExistingFlags & { readonly json?: boolean }) => {
       const findings = await examine(flags)
       if (flags.json) {
         console.log(JSON.stringify(findings, null, 2))
@@ -59,17 +62,21 @@ Examples:
     })
 }
 
-async function examine(flags: TargetOptions): Promise<Finding[]> {
+async function examine(flags: TargetOptions & ExistingFlags): Promise<Finding[]> {
   checkTarget(flags)
-  if (flags.target === 'lab') return checkMachine()
+  if (flags.target === 'lab') {
+    return [...(await checkMachine()), ...(await checkExisting(flags)).findings]
+  }
   const { context, kubeconfig = defaultKubeconfig(), namespace } = flags
   const findings = await checkCluster(kubeconfig, context, namespace)
   const isReached = findings.some(({ check, state }) => check === 'API server' && state === 'ok')
   if (!isReached || context === undefined) return findings
+  const { existing, findings: ofExisting } = await checkExisting(flags)
   return [
     ...findings,
+    ...ofExisting,
     ...(await checkSecrets({ kubeconfig, context }, namespace, flags.settings ?? {})),
-    ...(await checkSafety(flags, findings)),
+    ...(await checkSafety(flags, findings, existing)),
   ]
 }
 

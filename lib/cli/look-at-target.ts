@@ -23,7 +23,7 @@ export async function lookAtTarget(target: Target): Promise<TargetDescription | 
 export async function previewRun(
   target: Target,
   selected: readonly ScenarioInfo[],
-  options: Pick<RunOptions, 'manifests' | 'timeLimitMs'>,
+  options: Pick<RunOptions, 'manifests' | 'timeLimitMs' | 'existing'>,
 ): Promise<Inspection | undefined> {
   const started = await reach(target)
   const { rules } = target

@@ -30,16 +30,24 @@ import {
 import { SETUPS } from '../databases/registry/facts.ts'
 import { selectShard, type Shard } from '../engine/parts/shard.ts'
 import type { Target } from '../targets/target.ts'
-import { checkManifests } from './check-options.ts'
+import { checkManifests, operatorsNamespace } from './check-options.ts'
 import { chooseScenarios, type ZoneTestFlags } from './choose-scenarios.ts'
 import { chooseTarget, type TargetOptions } from './choose-target.ts'
+import {
+  type Discoveries,
+  discoverFor,
+  type ExistingFlags,
+  foundIn,
+  withoutExisting,
+} from './existing.ts'
 import { previewRun } from './look-at-target.ts'
 import { type NodesBehind, nodesBehind } from './plan-account.ts'
+import { existingRisks, type PlannedExisting, planExisting } from './plan-existing.ts'
 import { type PlannedFault, planFaults } from './plan-faults.ts'
 import { planSystem, type PlannedObject, type PlannedSystem } from './plan-objects.ts'
 import { type PlannedRisk, planRisks } from './plan-risks.ts'
 
-export interface PlanOptions extends TargetOptions, ZoneTestFlags {
+export interface PlanOptions extends TargetOptions, ZoneTestFlags, ExistingFlags {
   readonly filters: readonly string[]
   readonly tier?: Tier
   readonly tags?: readonly string[]
@@ -63,6 +71,8 @@ export interface Plan {
   /** Null for a lab that is not up: it has three zones with a node each. */
   readonly zones: readonly Zone[] | null
   readonly scenarios: readonly (ScenarioInfo & { readonly skippedBecause: string | null })[]
+  /** The databases that already run. */
+  readonly existing: readonly PlannedExisting[]
   /** Objects that are made for a file of scenarios, and deleted at its end. */
   readonly creates: readonly PlannedObject[]
   /** Objects that the API server could not be asked about, because the user may not create them. */
@@ -98,17 +108,24 @@ export async function makePlan(
   known: readonly ScenarioInfo[],
   options: PlanOptions,
 ): Promise<Plan> {
-  const target = await chooseTarget(options)
   const { selected: all, tier } = chooseScenarios(known, options)
   const selected = options.shard ? selectShard(all, options.shard) : all
-  const manifests = await checkManifests(options.manifests ?? {}, selected)
+  const discoveries = await discoverFor(selected, options)
+  const existing = foundIn(discoveries)
+  const manifests = await checkManifests(
+    options.manifests ?? {},
+    withoutExisting(selected, existing),
+  )
+  const place = await operatorsNamespace(selected, manifests, options.namespace)
+  const target = await chooseTarget({ ...options, ...place })
   const preview = await previewRun(target, selected, {
     manifests,
+    existing,
     ...(options.timeLimit === undefined ? {} : { timeLimitMs: options.timeLimit }),
   })
   try {
     const fitting = fitToZones(selected, preview?.description.zones, options.zone)
-    return await planOn(target, preview, fitting, { ...options, tier, manifests })
+    return await planOn(target, preview, fitting, { ...options, tier, manifests, discoveries })
   } catch (error) {
     if (error instanceof PreflightError || !preview?.refusals.length) throw error
     // Missing rights or credentials break the plan too, and the refusal says how to get them.
@@ -120,10 +137,12 @@ async function planOn(
   target: Target,
   preview: Inspection | undefined,
   selected: readonly ScenarioInfo[],
-  options: PlanOptions & Required<Pick<PlanOptions, 'tier' | 'manifests'>>,
+  options: PlanOptions &
+    Required<Pick<PlanOptions, 'tier' | 'manifests'>> & { readonly discoveries: Discoveries },
 ): Promise<Plan> {
   const { kind } = target
-  const { tier, manifests } = options
+  const { tier, manifests, discoveries } = options
+  const existing = planExisting(discoveries)
   const { description: found, refusals = [], notes = [] } = preview ?? {}
   const freezes = found?.freezesBecause !== undefined
   const cluster = found && (await Cluster.connect(found))
@@ -187,6 +206,7 @@ async function planOn(
     notes,
     zones: found?.zones ?? null,
     scenarios,
+    existing,
     creates: planned.flatMap((place) => [
       ...(place.makesNamespace ? [{ kind: 'Namespace', name: place.namespace }] : []),
       ...(place.makesNamespace && kind !== 'lab'
@@ -196,7 +216,7 @@ async function planOn(
     ]),
     unjudged,
     withoutNode,
-    risks: await planRisks(manifests, found?.zones),
+    risks: [...(await planRisks(manifests, found?.zones)), ...existingRisks(discoveries)],
     faults: await planFaults(faults, {
       cluster,
       zones: found?.zones ?? [],
@@ -216,6 +236,7 @@ async function planOn(
         objects: place.systems.flatMap(({ objects }) => objects),
         faults: place.faults,
         systems: place.systems.map(({ system }) => system),
+        existing,
         needs: place.running.flatMap(({ options: { needs } }) => needs?.capabilities ?? []),
         pods: place.systems.flatMap((system) => system.pods),
         zones: found?.zones.map(({ name }) => name) ?? ['*'],

@@ -2,6 +2,7 @@ import { readManifests, shippedManifests } from '../project/manifests.ts'
 import { findNeeded } from '../engine/find-secrets.ts'
 import { neededObjects } from '../engine/needed-secrets.ts'
 import { withLabClass } from '../engine/lab-class.ts'
+import { withOperatorsIsolation } from '../engine/operator/isolate.ts'
 import { placeManifests } from '../engine/place-manifests.ts'
 import { FUTURE_RUN_ID } from '../engine/planned-calls.ts'
 import type { Cluster } from '../kube/cluster.ts'
@@ -16,6 +17,7 @@ import { IN_ORDER } from '../probes/survey/judge.ts'
 import { isOrdered } from '../probes/survey/parts.ts'
 import { accessTo } from '../databases/login/shown-access.ts'
 import { databaseOf } from '../databases/registry/facts.ts'
+import { foreignOperatorOf } from '../databases/recognition/operators.ts'
 import { withOperatorsWork, workloadOf } from '../databases/recognition/recognize.ts'
 import { tellOnce } from './notices.ts'
 import { volumesOf } from './plan-volumes.ts'
@@ -64,6 +66,24 @@ export async function planSystem(
   const adapted = await withLabClass(await readManifests(path), target, cluster)
   for (const change of adapted.changes) tellOnce(change)
   const objects = placeManifests(adapted.objects, target, FUTURE_RUN_ID)
+  const operator = foreignOperatorOf(objects)
+  if (operator) {
+    const { namespace } = target
+    const isolated = withOperatorsIsolation(objects, operator, { namespace, runId: FUTURE_RUN_ID })
+    const note = `Pods and claims come from ${operator.title}, so their number and cost are unknown.`
+    const all = [
+      ...(await copiesOf(objects, namespace, options)),
+      ...plannedObjects(isolated, namespace),
+      {
+        kind: 'Secret',
+        name: 'zonefall-login-*',
+        namespace,
+        note: 'Only if the password is in no Secret.',
+      },
+      { kind: 'PersistentVolumeClaim', name: '*', namespace, note },
+    ]
+    return { system, objects: all, pods: ['*'], volumes: [] }
+  }
   const database = databaseOf(system) ?? { port: 0, title: system }
   const workload = workloadOf(objects, database, target.namespace)
   const login = { setup: system, given: options.access }
@@ -91,18 +111,7 @@ export async function planSystem(
         return { kind, name, namespace: target.namespace }
       }),
       ...(await copiesOf(objects, target.namespace, options)),
-      ...objects.map(({ object }): PlannedObject => {
-        const { kind = '', metadata } = object
-        const namespace = isClusterScoped(kind)
-          ? undefined
-          : (metadata.namespace ?? target.namespace)
-        return {
-          kind,
-          name: metadata.name,
-          ...(namespace === undefined ? {} : { namespace }),
-          ...(kind === 'StatefulSet' && isOrdered(object) ? { note: `${IN_ORDER}.` } : {}),
-        }
-      }),
+      ...plannedObjects(objects, target.namespace),
       ...claims,
     ],
     pods: pods.map(({ name }) => name),
@@ -128,4 +137,17 @@ async function copiesOf(
   const [problem] = problems
   if (problem) throw new PreflightError(problem.text, { hint: problem.todo })
   return toCopy.map(({ kind, metadata }) => ({ kind, name: metadata?.name ?? '', namespace }))
+}
+
+function plannedObjects(objects: readonly ManifestObject[], home: string): PlannedObject[] {
+  return objects.map(({ object }): PlannedObject => {
+    const { kind = '', metadata } = object
+    const namespace = isClusterScoped(kind) ? undefined : (metadata.namespace ?? home)
+    return {
+      kind,
+      name: metadata.name,
+      ...(namespace === undefined ? {} : { namespace }),
+      ...(kind === 'StatefulSet' && isOrdered(object) ? { note: `${IN_ORDER}.` } : {}),
+    }
+  })
 }

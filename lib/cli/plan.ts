@@ -11,14 +11,16 @@ import { evidentAnswers, printAnswers } from './answer-at-once.ts'
 import type { ZoneTestFlags } from './choose-scenarios.ts'
 import type { TargetOptions } from './choose-target.ts'
 import { checkManifests, nameManifests } from './check-options.ts'
+import { type ExistingFlags, existingOption } from './existing.ts'
 import { needsInWords } from './list.ts'
 import { makePlan, type Plan } from './make-plan.ts'
 import { duration, list, namedPath, namespaceName, shard } from './options.ts'
+import { existingText } from './plan-existing.ts'
 import type { PlannedObject } from './plan-objects.ts'
 import { riskText } from './risk-text.ts'
 import { costOptions, targetOptions, tierOption, zoneTestOptions } from './run.ts'
 
-interface PlanFlags extends TargetOptions, ZoneTestFlags {
+interface PlanFlags extends TargetOptions, ZoneTestFlags, ExistingFlags {
   readonly tier?: Tier
   readonly tags?: string[]
   readonly manifests?: Record<string, string>
@@ -46,6 +48,7 @@ export function planCommand(): Command {
       'manifests of your own database; NAME=PATH uses them instead of manifests/NAME',
       namedPath,
     )
+    .addOption(existingOption())
     .option('--time-limit <time>', 'the time limit of the run: 90s, 20m, 2h', duration)
     .option('--json', 'print JSON')
     .addHelpText('after', '\nExample:\n  npx zonefall plan --target kubeconfig --context staging')
@@ -75,6 +78,7 @@ export function planText(plan: Plan): string {
     ...whereText(plan),
     ...plan.notes,
     '',
+    ...existingText(plan.existing),
     ...plan.scenarios.flatMap(({ id, title, options, skippedBecause }) => [
       id,
       `  ${title}`,
@@ -84,7 +88,9 @@ export function planText(plan: Plan): string {
     '',
     ...zoneTestText(plan),
     ...risksText(plan),
-    'Created for each scenario file, and deleted when it ends:',
+    ...(plan.creates.length > 0
+      ? ['Created for each scenario file, and deleted when it ends:']
+      : []),
     ...plan.creates.map((object) => `  ${objectText(object)}`),
     ...(plan.creates.some(({ name }) => name.includes(`-${FUTURE_RUN_ID.slice(-4)}`))
       ? [`  (${FUTURE_RUN_ID}: the run's id)`]
@@ -114,13 +120,13 @@ export function planText(plan: Plan): string {
   ].join('\n')
 }
 
-function zoneTestText({ scenarios }: Plan): string[] {
+function zoneTestText({ scenarios, existing }: Plan): string[] {
   const trials = scenarios.filter(
     ({ options, skippedBecause }) => options.eachZone && skippedBecause === null,
   )
   if (trials.length === 0) return []
   return [
-    'The test of each zone deploys the database once, and keeps clients reading and writing.',
+    `The test of each zone deploys ${existing.length > 0 ? 'no database' : 'the database once'}, and keeps clients reading and writing.`,
     '  It takes the zones down in turn, the most dangerous one first, or only that of --zone.',
     ...(trials.some(({ options }) => options.faults?.includes('zone-partition'))
       ? ["  It also cuts off the network of the primary's zone."]
@@ -130,10 +136,14 @@ function zoneTestText({ scenarios }: Plan): string[] {
   ]
 }
 
-function risksText({ risks }: Plan): string[] {
+function risksText({ risks, existing }: Plan): string[] {
   return risks.length === 0
     ? []
-    : ['Risks that the manifests show:', ...risks.flatMap((risk) => riskText(risk, risk.setup)), '']
+    : [
+        `Risks that the ${existing.length > 0 ? 'objects' : 'manifests'} show:`,
+        ...risks.flatMap((risk) => riskText(risk, risk.setup)),
+        '',
+      ]
 }
 
 function whereText({ target, context, namespace, tier, zones }: Plan): string[] {

@@ -7,6 +7,7 @@ import { checkLabHost } from '../targets/lab-host.ts'
 import { cleanupCommand } from './cleanup.ts'
 import { completionCommand } from './completion.ts'
 import { doctorCommand } from './doctor.ts'
+import { defaultExisting } from './existing.ts'
 import { gatherManifests, refusePathFilters } from './gather-manifests.ts'
 import { initCommand } from './init.ts'
 import { addKubectlFlags } from './kubectl-flags.ts'
@@ -86,6 +87,7 @@ async function applySettings(command: Command): Promise<void> {
   for (const [name, pick] of Object.entries(FROM_SETTINGS)) {
     if (!options.includes(name) || given(name)) continue
     if (OF_A_CLUSTER.includes(name) && !isFor(settings, command.getOptionValue('target'))) continue
+    if (name === 'manifests' && given('existing')) continue
     const value = pick(settings)
     if (value !== undefined) command.setOptionValueWithSource(name, value, 'config')
   }
@@ -97,5 +99,12 @@ async function applySettings(command: Command): Promise<void> {
   command.setOptionValue('manifests', manifests)
   const { [UNNAMED]: _path, ...named } = manifests
   await openProject(settings, named)
+  const hasChosen =
+    ['existing', 'tier', 'tags', 'resume'].some(given) ||
+    command.args.length + Object.keys(manifests).length > 0
+  const isMeant = [undefined, command.getOptionValue('target')].includes(settings.target)
+  if (options.includes('existing') && isMeant && !hasChosen) {
+    command.setOptionValue('existing', defaultExisting(settings))
+  }
   if (options.includes('manifests')) refusePathFilters(command.args, given('manifests'))
 }

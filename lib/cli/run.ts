@@ -12,9 +12,15 @@ import { createReporter } from '../report/terminal.ts'
 import { toReportJson } from '../report/json.ts'
 import { redactData } from '../std/redact.ts'
 import { evidentAnswers, reportAnswers } from './answer-at-once.ts'
-import { checkManifests, checkSabotage, nameManifests } from './check-options.ts'
+import {
+  checkManifests,
+  checkSabotage,
+  nameManifests,
+  operatorsNamespace,
+} from './check-options.ts'
 import { chooseRun, type RunRequest } from './choose-run.ts'
 import { chooseTarget, TARGETS, TIMERS } from './choose-target.ts'
+import { existingOption } from './existing.ts'
 import { makePlan, type PlanOptions } from './make-plan.ts'
 import {
   amount,
@@ -67,6 +73,7 @@ export function runCommand(): Command {
       'your own database: a file, folder or Helm chart, or - for stdin; may be repeated; NAME=PATH uses them instead of manifests/NAME',
       namedPath,
     )
+    .addOption(existingOption())
     .addOption(
       new Option(
         '--timers <which>',
@@ -90,6 +97,7 @@ export function runCommand(): Command {
       `
 Examples:
   npx zonefall run --manifests ./my-db              does my database survive the loss of a zone?
+  npx zonefall run --existing shop/orders --target eks --context staging
   npx zonefall run                                  the smoke tier on the lab
   npx zonefall run cassandra/cordon                 the scenarios of one file
   npx zonefall run --tier nightly --time-limit 1h
@@ -167,20 +175,26 @@ async function run(filters: readonly string[], flags: RunFlags): Promise<void> {
     sabotage,
   })
   const { selected } = chosen
-  const { manifests, timers, unkind, holdMs: hold } = chosen.options
+  const { manifests, timers, unkind, holdMs: hold, existingAsked: existing } = chosen.options
   const deployed = await Promise.all(
     setupsOf(selected).map((setup) => setupManifests(setup, manifests)),
   )
   const target = await chooseTarget({
     ...flags,
     ...reach,
+    ...(await operatorsNamespace(selected, manifests, flags.namespace)),
     ...(timers && { timers }),
     ...(unkind && { unkind }),
     images: neededOnLab(deployed.flat()),
   })
   if (flags.budgetUsd !== undefined) {
     const ids = selected.map(({ id }) => id)
-    const planned = { ...flags, ...reach, ...(hold === undefined ? {} : { hold }) }
+    const planned = {
+      ...flags,
+      ...reach,
+      ...(existing !== undefined && { existing }),
+      ...(hold === undefined ? {} : { hold }),
+    }
     await enforceBudget(known, { ...planned, filters: ids, manifests }, flags.budgetUsd)
   }
 

@@ -8,6 +8,7 @@ import {
 } from '../probes/survey/assess.ts'
 import { cleanLine } from '../report/text.ts'
 import { paragraph, riskText } from './risk-text.ts'
+import { shellWord } from './survey-proofs.ts'
 import type { Survey } from './survey.ts'
 
 /** What fits on a screen. `--verbose` prints all. */
@@ -85,7 +86,7 @@ export function surveyText(
     [
       ...unseenText(survey),
       ...(verbose || found.length === 0 ? [] : ['--verbose prints every risk with its fix.']),
-      ...proofText(survey),
+      ...proofText(databases, survey, most),
     ],
   ]
     .filter((lines) => lines.length > 0)
@@ -235,17 +236,22 @@ function unseenText({ notRead }: Survey): string[] {
   )
 }
 
-function proofText({ databases, files: [file = '-', ...others], isPlanned }: Survey): string[] {
+function proofText(
+  databases: readonly Assessment[],
+  { files: [file = '-', ...others], isPlanned, proofs }: Survey,
+  most: Limits,
+): string[] {
   if (databases.length === 0) return []
-  const path =
-    !isPlanned || file === '-' || others.length > 0
-      ? 'PATH'
-      : /^[\w./-]+$/.test(file)
-        ? file
-        : `'${file.replaceAll("'", String.raw`'\''`)}'`
+  const path = file === '-' || others.length > 0 ? 'PATH' : shellWord(file)
+  // A run tells most where the objects show nothing, and these come last in the table.
+  const commands = isPlanned
+    ? [`npx zonefall run --manifests ${path}`]
+    : databases.toReversed().flatMap((one) => proofs[nameOf(one)] ?? [])
+  if (commands.length === 0) return ['Only a run proves that a database survives.']
   return [
-    `Only a run proves that a database survives. For Cassandra, MySQL and CloudNativePG:`,
-    `  npx zonefall run --manifests ${cleanLine(path)}`,
+    `Only a run proves that a database survives${isPlanned ? '' : '. It causes real outages, so not in production'}:`,
+    ...commands.slice(0, most.names).map((command) => `  ${cleanLine(command)}`),
+    ...more(commands.length - most.names, '  '),
   ]
 }
 

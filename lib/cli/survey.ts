@@ -2,7 +2,8 @@ import { Command, Option } from 'commander'
 import { Cluster } from '../kube/cluster.ts'
 import { PreflightError } from '../model/errors.ts'
 import { SEVERITIES, type Severity } from '../model/risk.ts'
-import { assessCluster, type Assessment } from '../probes/survey/assess.ts'
+import { subjectsOf } from '../probes/risks/rules.ts'
+import { assessSubjects, type Assessment } from '../probes/survey/assess.ts'
 import { type ClusterView, readCluster } from '../probes/survey/read-cluster.ts'
 import { readDetails } from '../probes/survey/read-details.ts'
 import { viewOfObjects } from '../probes/survey/view-of-objects.ts'
@@ -12,6 +13,7 @@ import { needContext } from '../targets/kubeconfig.ts'
 import { tellOnce } from './notices.ts'
 import { namespaceName } from './options.ts'
 import { readFiles } from './survey-files.ts'
+import { proofsOf } from './survey-proofs.ts'
 import { failingRisks, surveyJunit, surveySarif, writeReport } from './survey-reports.ts'
 import { surveyText } from './survey-text.ts'
 
@@ -45,6 +47,8 @@ export interface Survey {
   /** Optional kinds that the user may not read. */
   readonly notRead: readonly string[]
   readonly databases: readonly Assessment[]
+  /** By `NAMESPACE/NAME`: the command that tests a running database, if it has a driver. */
+  readonly proofs: Readonly<Record<string, string>>
   /** For files: `db.yaml:12` for the `object` of each risk. */
   readonly origins: Readonly<Record<string, string>>
 }
@@ -130,7 +134,8 @@ export async function makeSurvey(flags: SurveyFlags): Promise<Survey> {
     files.length > 0
       ? viewOfObjects(await readFiles(files), { namespace })
       : { view: await viewOfCluster(flags), origins: [] }
-  const databases = assessCluster(view, (notice) => tellOnce(cleanLine(notice))).filter(
+  const subjects = subjectsOf(view)
+  const databases = assessSubjects(subjects, (notice) => tellOnce(cleanLine(notice))).filter(
     (one) => one.namespace === (namespace ?? one.namespace),
   )
   const objects = new Set(databases.flatMap(({ risks }) => risks.map(({ object }) => object)))
@@ -146,6 +151,7 @@ export async function makeSurvey(flags: SurveyFlags): Promise<Survey> {
     notListed: view.forbidden,
     notRead: view.unread ?? [],
     databases,
+    proofs: proofsOf(subjects, view, flags),
     origins: Object.fromEntries([...origins].filter(([object]) => objects.has(object))),
   }
 }

@@ -5,6 +5,7 @@ import type { ManifestObject } from '../kube/manifests.ts'
 import { PreflightError } from '../model/errors.ts'
 import { DATABASE_ROLE, ROLE_LABEL, RUN_LABEL } from '../model/run-label.ts'
 import { copiesOf } from './find-secrets.ts'
+import { chosenOperator } from './operator/chosen-operators.ts'
 import { CONSENT } from './preflight/consent.ts'
 import type { Run } from './run.ts'
 
@@ -20,7 +21,8 @@ export const ALLOW_POLICY = 'zonefall-allow'
  */
 export async function prepareNamespace(run: Run, namespace: string): Promise<void> {
   if (run.target.kind === 'lab') return
-  const policy = { object: allowPolicy(run.id, namespace), origin: 'zonefall' }
+  const hasOperator = (await chosenOperator(run.selected, run.options.manifests)) !== undefined
+  const policy = { object: allowPolicy(run.id, namespace, hasOperator), origin: 'zonefall' }
   const { pullSecret } = run.target.pulls ?? {}
   const secrets = pullSecret === undefined ? [] : await pullSecretFor(run, pullSecret)
   await applyObjects(run.cluster, run.journal, [policy, ...secrets], {
@@ -53,6 +55,7 @@ export async function needPullSecret(
 function allowPolicy(
   runId: string,
   namespace: string,
+  hasOperator: boolean,
 ): V1NetworkPolicy & { metadata: { name: string } } {
   return {
     apiVersion: 'networking.k8s.io/v1',
@@ -61,7 +64,10 @@ function allowPolicy(
     spec: {
       // This policy would add to the database pods' rights, and they have a stricter one.
       podSelector: {
-        matchExpressions: [{ key: ROLE_LABEL, operator: 'NotIn', values: [DATABASE_ROLE] }],
+        matchExpressions: [
+          { key: ROLE_LABEL, operator: 'NotIn', values: [DATABASE_ROLE] },
+          ...(hasOperator ? [{ key: RUN_LABEL, operator: 'Exists' }] : []),
+        ],
       },
       policyTypes: ['Ingress', 'Egress'],
       ingress: [{}],

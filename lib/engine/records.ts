@@ -28,6 +28,8 @@ export const runOptionsSchema = z.object({
   definitionsFile: z.string().exactOptional(),
   /** The databases that already run, by setup. The run attaches to them, and deploys nothing. */
   existing: z.record(z.string(), existingDatabaseSchema).exactOptional(),
+  /** The value of `--existing`, with which a resumed run finds the database again. */
+  existingAsked: z.string().exactOptional(),
   /** SHA-256 of the objects in `manifests`. It shows whether two runs tested the same. */
   manifestsDigest: z.string().exactOptional(),
   /** The images in these manifests, by setup. */

@@ -1,8 +1,8 @@
 import { idsFormerlyWith } from '../model/aliases.ts'
 import { PreflightError } from '../model/errors.ts'
+import { EXISTING_SETUP } from '../model/existing-database.ts'
 import { TIERS, type ScenarioInfo, type Tier } from '../model/scenario.ts'
-import { nearest } from '../std/nearest.ts'
-import { fileStem } from './collect.ts'
+import { guessFilter } from '../project/guess-filter.ts'
 
 export interface Selection {
   /** Each is an id, or a part of ids or of files' paths; none: everything. */
@@ -33,15 +33,9 @@ export function selectScenarios(
   const former = filters.filter((filter) => !all.some((info) => matchesToday(info, filter)))
   const matches = (info: ScenarioInfo, filter: string): boolean =>
     former.includes(filter) ? idsFormerlyWith(filter).includes(info.id) : matchesToday(info, filter)
-  const stems = [...new Set(all.map(({ file }) => fileStem(file)))]
   for (const filter of filters) {
     if (!all.some((info) => matches(info, filter))) {
-      const guess = nearest(filter, [...stems, ...known, ...all.map(({ file }) => file)])
-      throw new PreflightError(`No scenario matches ${filter}.`, {
-        hint:
-          (guess === undefined ? '' : `Did you mean ${guess}? `) +
-          `The files are: ${stems.join(', ') || 'none'}; npx zonefall list shows what is in them.`,
-      })
+      throw new PreflightError(`No scenario matches ${filter}.`, { hint: guessFilter(filter, all) })
     }
   }
   const knownTags = [...new Set(all.flatMap(({ options }) => options.tags))].toSorted()
@@ -83,7 +77,13 @@ export function selectZoneLoss(
   return setups.flatMap((setup) => {
     const found = telling.filter(({ id }) => id.startsWith(`${setup}/`))
     if (found.length > 0) return found
-    const others = [...new Set(telling.map(({ id }) => `${id.slice(0, id.indexOf('/'))}=PATH`))]
+    const others = [
+      ...new Set(
+        telling
+          .filter(({ id }) => !id.startsWith(`${EXISTING_SETUP}/`))
+          .map(({ id }) => `${id.slice(0, id.indexOf('/'))}=PATH`),
+      ),
+    ]
     throw new PreflightError(`No scenario tests whether ${setup} survives the loss of a zone.`, {
       hint: `Use --manifests ${others.join(' or ')}, or write scenarios/${setup}/each-zone.scenario.ts, which calls eachZone() of zonefall.`,
     })

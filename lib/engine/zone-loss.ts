@@ -2,6 +2,7 @@ import { LONGEST_OUTAGE } from '../checkers/availability.ts'
 import { productTitle } from '../databases/recognition/products.ts'
 import { databaseOf } from '../databases/registry/facts.ts'
 import { MissedGoalError } from '../model/errors.ts'
+import type { ExistingBySetup } from '../model/existing-database.ts'
 import type { FaultNumbers, RecoveryPoint } from '../model/fault-numbers.ts'
 import { FREEZE_EVIDENCE, wasFreeze } from '../model/freeze.ts'
 import { setupOfId } from '../model/run-time.ts'
@@ -17,6 +18,7 @@ interface AskedRun {
   readonly target: { readonly images: LabImages; readonly onlyDnsZone?: string }
   readonly options: {
     readonly asksZoneLoss?: true
+    readonly existing?: ExistingBySetup
     readonly zone?: string
     readonly manifestChanges?: Readonly<Record<string, readonly string[]>>
     readonly givenImages?: Readonly<Record<string, readonly string[]>>
@@ -51,7 +53,10 @@ export function answersOf(
         .slice(0, 1)
         .map(({ survives, text }) => ({ survives, text: noted(survives ? text : text + dns) }))
     }
-    const title = titleOf(setup, options.givenImages?.[setup])
+    const found = options.existing?.[setup]
+    const title = found
+      ? `${titleOf(setup, [found.workload.image ?? ''])} ${found.name}`
+      : titleOf(setup, options.givenImages?.[setup])
     const isAmbiguous = setups.some(
       ([other]) => other !== setup && titleOf(other) === titleOf(setup),
     )

@@ -1,4 +1,5 @@
 import { InconclusiveError } from '../../model/errors.ts'
+import { ownFile } from '../../std/installation.ts'
 
 /**
  * Codes of Node's TLS for a certificate that is refused;
@@ -36,6 +37,6 @@ export function loginRefused(
   }[what]
   return new LoginRefusedError(`${sentence}: ${said.replace(/\.$/, '')}.`, {
     cause,
-    hint: `Name the right Secret under ${setting} in zonefall.config.ts: see docs/eks.md, “A database with a login”.`,
+    hint: `Name the right Secret under ${setting} in zonefall.config.ts: see ${ownFile('docs/eks.md')}, “A database with a login”.`,
   })
 }

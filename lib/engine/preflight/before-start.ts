@@ -1,11 +1,13 @@
 import { accessTo } from '../../databases/login/shown-access.ts'
 import { databaseOf } from '../../databases/registry/facts.ts'
+import { foreignOperatorOf, missingOperator } from '../../databases/recognition/operators.ts'
 import { workloadOf } from '../../databases/recognition/recognize.ts'
 import type { AccessBySystem } from '../../model/database-access.ts'
 import { PreflightError } from '../../model/errors.ts'
 import { findRunningLab } from '../../targets/running-lab.ts'
 import type { Target } from '../../targets/target.ts'
 import { type NeededObject, neededObjects } from '../needed-secrets.ts'
+import { chosenOperator } from '../operator/chosen-operators.ts'
 import { setupManifests, setupsOf } from '../setup-manifests.ts'
 import { type Chosen, refuseUnknownFields } from './judge-manifests.ts'
 
@@ -20,7 +22,12 @@ export async function checkBeforeStart(
   chosen: Chosen,
   access: AccessBySystem = {},
 ): Promise<void> {
-  if (kind === 'lab') await refuseUnknownFields(chosen)
+  if (kind === 'lab') {
+    const operator = await chosenOperator(chosen.scenarios, chosen.manifests)
+    // A lab that is up may have the operator. Its API server then checks the manifests.
+    if (!operator) await refuseUnknownFields(chosen)
+    else if (!(await findRunningLab())) throw missingOperator(operator, 'lab')
+  }
   for (const setup of setupsOf(chosen.scenarios)) {
     const objects = await setupManifests(setup, chosen.manifests)
     const given = access[setup]
@@ -28,7 +35,7 @@ export async function checkBeforeStart(
     // Somebody may have put them into a lab that is up.
     if (kind === 'lab' && missing.length > 0 && !(await findRunningLab())) refuseMissing(missing)
     const database = databaseOf(setup)
-    if (!database || objects.length === 0) continue
+    if (!database || objects.length === 0 || foreignOperatorOf(objects)) continue
     accessTo(objects, workloadOf(objects, database), database, { setup, given })
   }
 }

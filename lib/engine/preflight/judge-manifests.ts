@@ -1,3 +1,4 @@
+import { missingOperator } from '../../databases/recognition/operators.ts'
 import { isForOperator } from '../../databases/recognition/recognize.ts'
 import { type Cluster, explainApiError, orAbsent, statusOf } from '../../kube/cluster.ts'
 import { adviseOnField, isBuiltIn, unknownFields } from '../../kube/known-fields.ts'
@@ -8,6 +9,7 @@ import { PreflightError } from '../../model/errors.ts'
 import type { ScenarioInfo } from '../../model/scenario.ts'
 import type { TargetDescription } from '../../model/target.ts'
 import { newRunId } from '../../std/ids.ts'
+import { chosenOperator } from '../operator/chosen-operators.ts'
 import { placeManifests } from '../place-manifests.ts'
 import { setupManifests, setupsOf } from '../setup-manifests.ts'
 import { CONSENT } from './consent.ts'
@@ -85,6 +87,9 @@ export async function judgeManifests(
   target: Pick<TargetDescription, 'kind' | 'namespace' | 'pulls' | 'scope'>,
   chosen: Chosen,
 ): Promise<string[]> {
+  const operator = await chosenOperator(chosen.scenarios, chosen.manifests)
+  if (operator && !(await isKnown(cluster, operator.one)))
+    throw missingOperator(operator, 'cluster')
   const asked = await namespaceToAsk(cluster, target.namespace)
   const placed = { ...target, namespace: asked }
   const objects = placeManifests(await read(chosen), placed, newRunId(new Date()))

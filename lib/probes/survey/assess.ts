@@ -38,7 +38,14 @@ export interface Assessment extends Outlook {
  * @param warn gets the annotations that accept nothing
  */
 export function assessCluster(view: ClusterView, warn?: (notice: string) => void): Assessment[] {
-  return subjectsOf(view).map((subject) => {
+  return assessSubjects(subjectsOf(view), warn)
+}
+
+export function assessSubjects(
+  subjects: readonly Subject[],
+  warn?: (notice: string) => void,
+): Assessment[] {
+  return subjects.map((subject) => {
     const accepted = acceptedRisks(subject, warn)
     const risks = risksOf(subject).map(({ risk, object }): SurveyedRisk => {
       const reason = accepted.get(risk.id)

@@ -1,14 +1,56 @@
+import { fileStem } from '../../engine/collect.ts'
+import { type Discovery, locate, startSearch } from '../../engine/existing/find-existing.ts'
+import { findLogin } from '../../engine/existing/find-login.ts'
+import { copiesOf } from '../../engine/find-secrets.ts'
 import type { Run } from '../../engine/run.ts'
+import { applyObjects } from '../../kube/apply.ts'
+import { orAbsent } from '../../kube/cluster.ts'
 import type { ExistingDatabase } from '../../model/existing-database.ts'
 import type { Database } from '../database.ts'
 import { Deployment } from './deployment.ts'
+import { setupOf } from './read-setup.ts'
 
-/** Attaches to a database that somebody else has deployed. */
-export function attachExisting(
+/** Attaches to a database that somebody else has deployed. From now on its passwords are hidden. */
+export async function attachExisting(
   run: Run,
-  found: ExistingDatabase,
-  database: Database,
+  file: string,
+  { found, database }: { readonly found: ExistingDatabase; readonly database: Database },
 ): Promise<Deployment> {
-  const { workload, access } = found
-  return Deployment.attach(run, { database, workload, access, found, owned: undefined })
+  const { cluster } = run
+  const { workload, access, pods } = found
+  // Two databases may have one name, but only a name can join two.
+  const text = found.name.includes('+') ? found.name : `${pods.namespace}/${pods.selector}`
+  const hints = { setup: setupOf(file), database: found.database }
+  const search = await startSearch(cluster, await locate(cluster, text), hints)
+  if (found.makesSecret) await makeLoginSecret(run, file, { found, ...(await findLogin(search)) })
+  const deployment = await Deployment.attach(run, {
+    database,
+    workload,
+    access,
+    found,
+    owned: undefined,
+  })
+  await deployment.login()
+  return deployment
+}
+
+/** Clients mount their login, so a password in the pods' variables needs a Secret. */
+export async function makeLoginSecret(
+  run: Run,
+  file: string,
+  { found, plain }: Pick<Discovery, 'found' | 'plain'>,
+): Promise<void> {
+  const { namespace } = found.pods
+  const name = found.access.credentials?.secret
+  if (!plain || name === undefined) return
+  if (await orAbsent(run.cluster.core.readNamespacedSecret({ namespace, name }))) return
+  const data = Object.fromEntries(
+    Object.entries(plain).map(([key, text]) => [key, Buffer.from(text).toString('base64')]),
+  )
+  const secret = copiesOf([{ kind: 'Secret', metadata: { name }, data }], run.id)
+  await applyObjects(run.cluster, run.journal, secret, {
+    namespace,
+    scope: 'file',
+    scenario: fileStem(file),
+  })
 }

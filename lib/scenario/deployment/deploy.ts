@@ -1,3 +1,4 @@
+import { foreignOperatorOf } from '../../databases/recognition/operators.ts'
 import { refuseUnfit, workloadOf } from '../../databases/recognition/recognize.ts'
 import { accessTo } from '../../databases/login/shown-access.ts'
 import { fileStem } from '../../engine/collect.ts'
@@ -16,6 +17,7 @@ import { PreflightError } from '../../model/errors.ts'
 import { predictVolumes } from '../../probes/predict-volumes.ts'
 import type { Adoption } from './adoption.ts'
 import { attachExisting } from './attach-existing.ts'
+import { applyForOperator, attachToOperators } from './by-operator.ts'
 import { changeStatefulSet } from './change-stateful-set.ts'
 import type { LeftDeployment } from './left-deployment.ts'
 import type { Database } from '../database.ts'
@@ -58,7 +60,7 @@ export async function deploy(
   },
 ): Promise<Deployment> {
   const existing = existingOf(run, file)
-  if (existing) return attachExisting(run, existing, database)
+  if (existing) return attachExisting(run, file, { found: existing, database })
   const scenario = fileStem(file)
   const step = <T>(text: string, work: () => Promise<T>): Promise<T> =>
     run.timeline.span('step', { scenario, text }, work)
@@ -68,6 +70,14 @@ export async function deploy(
     )
     return seams.manifests(adoption?.change(asWritten) ?? asWritten)
   })
+  const operator = foreignOperatorOf(read)
+  if (operator) {
+    const copied = await copiesFor(run, read, givenAccess(run, file).given)
+    await step(`wait for ${operator.title}`, () =>
+      applyForOperator(run, file, [...copied, ...read], operator),
+    )
+    return attachToOperators(run, database, ownership(run, { madeBy: file, predictions: [] }, []))
+  }
   const workload = workloadOf(read, database.facts, run.target.namespace)
   const objects = withContainerEnv(read, workload.container, env)
   refuseUnfit(workload, database.facts)
@@ -117,6 +127,7 @@ export async function reopen(
   database: Database,
 ): Promise<Deployment> {
   const objects = await readSetup(run, left.madeBy)
+  if (foreignOperatorOf(objects)) return attachToOperators(run, database, ownership(run, left, []))
   const workload = workloadOf(objects, database.facts, run.target.namespace)
   const owned = ownership(run, left, companionsOf(objects, workload))
   const given = givenAccess(run, left.madeBy)
@@ -133,7 +144,7 @@ async function startGuarded(run: Run, deployment: Deployment): Promise<void> {
   const watch = new StrangerWatch(run, deployment)
   await watch.during(async () => {
     // An operator starts the pods one after another, and the others know only the first.
-    if (deployment.database.facts.operator) return deployment.awaitReady()
+    if (deployment.workload.owner !== 'StatefulSet') return deployment.awaitReady()
     deployment.expected = 1
     await deployment.awaitReady(1)
     await watch.afterFirst()

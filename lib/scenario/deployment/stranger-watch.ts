@@ -126,9 +126,10 @@ export class StrangerWatch {
     const pods = await this.#deployment.pods()
     // Their owners are deleted so that nobody starts the pods again. The pods need no orderly end.
     const { operator } = this.#deployment.database.facts
-    const kind = operator
-      ? { apiVersion: `${operator.group}/v1`, kind: operator.kind }
-      : { apiVersion: 'apps/v1', kind: 'StatefulSet' }
+    const kind =
+      operator?.kind === this.#deployment.workload.owner
+        ? { apiVersion: `${operator.group}/v1`, kind: operator.kind }
+        : { apiVersion: 'apps/v1', kind: 'StatefulSet' }
     for (const { statefulSet: name } of sets) {
       const header = { ...kind, metadata: { name, namespace } }
       const policy = 'Orphan'

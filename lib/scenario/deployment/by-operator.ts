@@ -1,0 +1,139 @@
+import type { ForeignOperator } from '../../databases/recognition/operators.ts'
+import { fileStem } from '../../engine/collect.ts'
+import { byPods, candidatesOf } from '../../engine/existing/candidates.ts'
+import { discoveryText } from '../../engine/existing/describe.ts'
+import { examine, readNamespace } from '../../engine/existing/find-existing.ts'
+import { Holders } from '../../engine/existing/holders.ts'
+import { protocolsOf } from '../../engine/existing/protocol.ts'
+import { prefer } from '../../databases/recognition/servers.ts'
+import { needsOwnNamespace } from '../../engine/operator/chosen-operators.ts'
+import { withOperatorsIsolation } from '../../engine/operator/isolate.ts'
+import { unfinishedWork, unreadyStatus } from '../../engine/operator/unfinished.ts'
+import type { Run } from '../../engine/run.ts'
+import { applyObjects } from '../../kube/apply.ts'
+import type { ManifestObject } from '../../kube/manifests.ts'
+import { InconclusiveError } from '../../model/errors.ts'
+import { NOTICE } from '../../model/timeline.ts'
+import { budgetMs } from '../../std/budgets.ts'
+import { until, WaitTimeoutError } from '../../std/poll.ts'
+import type { Database } from '../database.ts'
+import { makeLoginSecret } from './attach-existing.ts'
+import { Deployment, type OwnedDeployment } from './deployment.ts'
+import { setupOf } from './read-setup.ts'
+import { StartPlacement } from './start-placement.ts'
+import { StartProblem } from './start-problem.ts'
+import { progressTeller } from './tell-progress.ts'
+
+/** An operator that looks done may still add a proxy in its next round. */
+const QUIET_MS = 15_000
+
+/**
+ * Applies manifests whose pods an operator makes, and waits until it is done. What it makes is
+ * deleted with the run's namespace.
+ *
+ * @throws InconclusiveError if it makes no pods, or they don't get ready
+ */
+export async function applyForOperator(
+  run: Run,
+  file: string,
+  objects: readonly ManifestObject[],
+  operator: ForeignOperator,
+): Promise<void> {
+  const { cluster, journal, id: runId } = run
+  const { namespace } = run.target
+  if (!namespace.includes(runId)) throw needsOwnNamespace(operator)
+  const about = { scope: 'file', scenario: fileStem(file) } as const
+  // The deletion of the namespace would leave volumes of a class that retains them.
+  const undo = { kind: 'delete-claims', namespace, selector: '' } as const
+  await journal.change({ ...about, action: `let ${operator.title} make claims`, undo }, () =>
+    Promise.resolve(),
+  )
+  const isolated = withOperatorsIsolation(objects, operator, { namespace, runId })
+  await applyObjects(cluster, journal, isolated, { namespace, ...about })
+  try {
+    await awaitOperator(run, operator)
+  } catch (error) {
+    if (!(error instanceof WaitTimeoutError)) throw error
+    const { kind, metadata } = operator.one.object
+    throw new InconclusiveError(
+      `${kind} ${metadata.name} did not get ready: ${String(error.lastSeen)}.`,
+      {
+        hint: 'The events and logs of its pods are in the run’s logs folder.',
+      },
+    )
+  } finally {
+    // The logs of a failed start may have the passwords that the operator made.
+    await new Holders(cluster, namespace).secretsThat(() => true)
+  }
+}
+
+async function awaitOperator(run: Run, { one, title }: ForeignOperator): Promise<void> {
+  const { namespace } = run.target
+  const {
+    apiVersion = '',
+    kind = '',
+    metadata: { name },
+  } = one.object
+  const tell = progressTeller(run)
+  const problem = new StartProblem()
+  const placement = new StartPlacement(run.cluster, (text) => tell(text))
+  const beganMs = performance.now()
+  let busyAtMs = beganMs
+  await until(
+    { what: `${kind} ${name} to be ready`, budget: 'statefulSetReady', intervalMs: 2000 },
+    async () => {
+      const object = await run.cluster.objects.read({
+        apiVersion,
+        kind,
+        metadata: { name, namespace },
+      })
+      const around = await readNamespace(run.cluster, namespace)
+      const pods = around.view.pods.filter(({ metadata }) => metadata?.namespace === namespace)
+      const hopeless = [...(await placement.find(pods)), ...problem.hopeless(pods)]
+      if (hopeless.length > 0) throw new InconclusiveError(hopeless.join(' '))
+      if (pods.length === 0 && performance.now() - beganMs > budgetMs('containerStarts')) {
+        const why = unreadyStatus(Reflect.get(object, 'status'))
+        throw new InconclusiveError(`${kind} ${name} has got no pod${why ? `; ${why}` : ''}.`, {
+          hint: `Check that ${title} runs and watches all namespaces, and read its log. Or apply the manifests yourself, and use --existing.`,
+        })
+      }
+      const work = unfinishedWork(object, around, namespace)
+      if (work === undefined) return performance.now() - busyAtMs >= QUIET_MS || 'it keeps changing'
+      busyAtMs = performance.now()
+      tell(`${kind} ${name}: ${work}`)
+      return work
+    },
+  )
+}
+
+/**
+ * Finds the database that an operator has made in the run's namespace, as `--existing` would.
+ *
+ * @throws PreflightError with the candidates, if something is ambiguous
+ */
+export async function attachToOperators(
+  run: Run,
+  database: Database,
+  owned: OwnedDeployment,
+): Promise<Deployment> {
+  const { cluster, target, options, timeline } = run
+  const { name } = database.facts
+  const setup = setupOf(owned.madeBy)
+  const around = await readNamespace(cluster, target.namespace)
+  const fitting = prefer(candidatesOf(around), (one) =>
+    protocolsOf(one).some((facts) => facts.name === name),
+  )
+  const candidate = byPods(fitting, around.view.pods, "The operator's pods")
+  const hints = { setup, database: name, given: options.access?.[setup] }
+  const discovery = await examine(cluster, { candidate, around }, hints)
+  for (const text of discoveryText(discovery)) timeline.emit({ kind: NOTICE, text })
+  await makeLoginSecret(run, owned.madeBy, discovery)
+  const { found } = discovery
+  return Deployment.attach(run, {
+    database,
+    workload: found.workload,
+    access: found.access,
+    found,
+    owned,
+  })
+}
