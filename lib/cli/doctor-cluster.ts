@@ -1,5 +1,6 @@
 import { Cluster, explainApiError, statusOf } from '../kube/cluster.ts'
 import { LoginError } from '../kube/credential-plugin.ts'
+import { contextsHint } from '../kube/kubeconfig.ts'
 import { explainMissing, missingRights } from '../engine/preflight/missing-rights.ts'
 import { dnsInOneZone } from '../engine/preflight/where-helpers-run.ts'
 import { lacksPodZoneLabels } from '../model/kubernetes-version.ts'
@@ -23,7 +24,7 @@ export async function checkCluster(
         check: 'context',
         state: 'problem',
         text: 'none is named',
-        todo: '--context is required unless the target is the lab.',
+        todo: `--context is required unless the target is the lab. ${await contextsHint(kubeconfig)}`,
       },
     ]
   }

@@ -1,5 +1,6 @@
 import { Command, Option } from 'commander'
 import { Cluster } from '../kube/cluster.ts'
+import { contextsHint } from '../kube/kubeconfig.ts'
 import { PreflightError } from '../model/errors.ts'
 import { SEVERITIES, type Severity } from '../model/risk.ts'
 import { subjectsOf } from '../probes/risks/rules.ts'
@@ -9,7 +10,7 @@ import { readDetails } from '../probes/survey/read-details.ts'
 import { viewOfObjects } from '../probes/survey/view-of-objects.ts'
 import { cleanLine } from '../report/text.ts'
 import { reachCluster, zonesOf } from '../targets/describe.ts'
-import { needContext } from '../targets/kubeconfig.ts'
+import { defaultKubeconfig, needContext } from '../targets/kubeconfig.ts'
 import { tellOnce } from './notices.ts'
 import { namespaceName } from './options.ts'
 import { readFiles } from './survey-files.ts'
@@ -159,7 +160,7 @@ export async function makeSurvey(flags: SurveyFlags): Promise<Survey> {
 async function viewOfCluster({ namespace, ...flags }: SurveyFlags): Promise<ClusterView> {
   if (flags.context === undefined) {
     throw new PreflightError("required option '--context <name>' or '-f <path>' not specified", {
-      hint: 'Name a cluster, or manifests: npx zonefall survey -f ./my-db',
+      hint: `${await contextsHint(flags.kubeconfig ?? defaultKubeconfig())} Name a cluster, or manifests: npx zonefall survey -f ./my-db`,
     })
   }
   const { kubeconfig, context } = needContext(flags)

@@ -71,7 +71,7 @@ export async function findLogin(search: Search): Promise<FoundLogin> {
 async function checked(search: Search, account: Credentials): Promise<Record<string, string>> {
   const { secret, username, usernameKey, passwordKey } = account
   const keys = username === undefined ? [usernameKey, passwordKey] : [passwordKey]
-  return { ...(await requireKeys(search, secret, keys))?.data }
+  return { ...(await requireKeys(search, secret, [...keys, account.helperPasswordKey]))?.data }
 }
 
 /** Undefined if a part of it can't be read. */
