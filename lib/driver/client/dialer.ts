@@ -12,6 +12,8 @@ import { Names } from './names.ts'
 
 /** How long a new connection waits for `locate`, if there is an earlier answer. */
 const RELOCATE_MS = 1000
+/** For so long, an application tries other addresses before one that took no writes. */
+const AVOID_MS = 30_000
 
 export type Role = 'write' | 'read'
 type Request = Omit<ConnectOptions, keyof Address | 'signal'>
@@ -22,6 +24,7 @@ export class Dialer {
   readonly #access: OperationAccess
   readonly #login: DatabaseLogin
   readonly #names: Names
+  readonly #avoidedUntilMs = new Map<string, number>()
   #located: Address | undefined
   #locating: Promise<Address | undefined> | undefined
 
@@ -47,9 +50,22 @@ export class Dialer {
     const located = role === 'write' ? await this.#locate(request) : undefined
     const named = located ? [located] : this.#entrances(role)
     const addresses = this.#driver.shared ? named.slice(0, 1) : await this.#resolve(named, leftMs())
-    return connectToOneOf(addresses, leftMs(), ({ host, port }, signal) =>
-      openInTime(this.#driver, { ...request, host, port, signal }),
-    )
+    const avoided = role === 'write' && this.#access.application ? this.#avoidedUntilMs : undefined
+    const nowMs = performance.now()
+    const rank = ({ host }: Address): number => Number((avoided?.get(host) ?? 0) > nowMs)
+    const inOrder = addresses.toSorted((a, b) => rank(a) - rank(b))
+    return connectToOneOf(inOrder, leftMs(), async ({ host, port }, signal) => {
+      const avoid = (): void => void avoided?.set(host, performance.now() + AVOID_MS)
+      signal.addEventListener('abort', avoid)
+      try {
+        const connection = await openInTime(this.#driver, { ...request, host, port, signal })
+        avoided?.delete(host)
+        return connection
+      } catch (error) {
+        avoid()
+        throw error
+      }
+    })
   }
 
   #request(role: Role, timeoutMs: number): Request {

@@ -15,16 +15,21 @@ const crash = (): never => {
 const after = <T>(ms: number, value: T): Promise<T> =>
   new Promise((resolve) => void setTimeout(resolve, ms, value))
 
+const ACCESS = {
+  system: 'x',
+  dataName: 'zonefall',
+  port: 1,
+  deadlineMs: 5000,
+  servers: [at(1), at(2), at(3)],
+  helpers: {},
+}
+const INSERT = { index: 0, kind: 'insert', key: 's', value: 'a', dueNs: 0 } as const
+
 /** @returns a function that inserts an id, and then lets all connections grow old */
 function inserter(driver: Driver): () => Promise<OperationAnswer> {
-  const access = { system: 'x', dataName: 'zonefall', port: 1, deadlineMs: 5000 }
-  const client = new OperationClient(driver, {
-    ...access,
-    servers: [at(1), at(2), at(3)],
-    helpers: {},
-  })
+  const client = new OperationClient(driver, ACCESS)
   return async () => {
-    const answer = client.run({ index: 0, kind: 'insert', key: 's', value: 'a', dueNs: 0 })
+    const answer = client.run(INSERT)
     await vi.advanceTimersByTimeAsync(20_000)
     return answer
   }
@@ -74,4 +79,23 @@ test('clients stay with the old primary without the directory, and follow even a
   for (const last of [7, 7, 7, 7, 8]) {
     expect(await insert()).toEqual({ outcome: 'ok', coordinator: at(last).host })
   }
+})
+
+test("an application's writes that hang don't flood the servers with connections", async () => {
+  const tried: string[] = []
+  const open: Driver['open'] = async ({ host }) => {
+    tried.push(host)
+    if (host === at(1).host) return after(10, memoryConnection({ add: hang }))
+    return crash()
+  }
+  const application = { readPort: 1, isProxied: false }
+  const client = new OperationClient({ open }, { ...ACCESS, application })
+  for (let ms = 0; ms < 20_000; ms += 75) {
+    void client.run(INSERT)
+    await vi.advanceTimersByTimeAsync(75)
+  }
+  const toPrimary = tried.filter((host) => host === at(1).host).length
+  // Twelve at a time, each for the 5 s of an operation.
+  expect(toPrimary).toBeLessThanOrEqual(60)
+  expect(tried.length - toPrimary).toBeLessThanOrEqual(2)
 })

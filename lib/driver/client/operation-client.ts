@@ -39,7 +39,7 @@ export class OperationClient {
     this.#isRefusal = (error) => driver.isRefusal?.(error, access.options ?? {})
     this.#dialer = new Dialer(driver, access, login)
     const isFull = (error: unknown): boolean => says(() => driver.isFull?.(error))
-    const isProxied = application?.isProxied ?? false
+    const isGentle = application !== undefined
     const pool = (role: Role, maxConnections: number): Pool => {
       const server: OperationServer = {
         open: (limitMs) => this.#dialer.open(role, limitMs),
@@ -47,7 +47,7 @@ export class OperationClient {
       }
       return driver.shared
         ? new SharedConnection(server, deadlineMs)
-        : new OperationWorkers(server, { deadlineMs, maxConnections, isProxied })
+        : new OperationWorkers(server, { deadlineMs, maxConnections, isGentle })
     }
     this.#writes = pool('write', MAX_TO_PRIMARY)
     this.#latest =

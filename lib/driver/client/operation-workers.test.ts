@@ -66,7 +66,7 @@ test('a proxy that has stalled is not kept down by new connections', async () =>
   const work: Work = async (_, limitMs) => ({ outcome: (await serve(20, limitMs)) ? 'ok' : 'info' })
   const workers = new OperationWorkers(
     { open },
-    { deadlineMs: 5000, maxConnections: 32, isProxied: true },
+    { deadlineMs: 5000, maxConnections: 32, isGentle: true },
   )
   const operations = []
   for (let i = 0; i < 600; i += 1) {

@@ -60,10 +60,10 @@ interface Limits {
   readonly deadlineMs: number
   readonly maxConnections: number
   /**
-   * A proxy pays twice for each connection. If a slow one got more and more of them, it would never
-   * catch up. So only a few are opened at once, and spare ones are not renewed.
+   * A slow server or proxy that gets more and more new connections never catches up. If this is set,
+   * only a few are opened at once, spare ones are not renewed, and the newest operation goes first.
    */
-  readonly isProxied?: boolean
+  readonly isGentle?: boolean
 }
 
 /** A worker with its own connection, which is opened when it is needed. */
@@ -80,7 +80,7 @@ export class OperationWorkers implements Pool {
   readonly #server: OperationServer
   readonly #deadlineMs: number
   readonly #maxConnections: number
-  readonly #isProxied: boolean
+  readonly #isGentle: boolean
   readonly #all = new Set<Worker>()
   /** The free workers, in the order in which they became free. */
   readonly #free: Worker[] = []
@@ -91,7 +91,7 @@ export class OperationWorkers implements Pool {
     this.#server = server
     this.#deadlineMs = limits.deadlineMs
     this.#maxConnections = limits.maxConnections
-    this.#isProxied = limits.isProxied ?? false
+    this.#isGentle = limits.isGentle ?? false
   }
 
   /** Opens connections ahead of the first operation. @throws the error that prevented it */
@@ -173,11 +173,11 @@ export class OperationWorkers implements Pool {
 
   /** A free worker. Once there are enough workers, they take turns. */
   #freeNow(): Worker | undefined {
-    if (this.#isProxied) {
+    if (this.#isGentle) {
       this.#free.push(...this.#free.splice(0).filter((worker) => !this.#dropIfSpare(worker)))
     }
     const connecting = [...this.#all].filter(({ connection }) => !connection).length
-    const isHeldBack = this.#isProxied && connecting >= WORKERS_IN_TURN
+    const isHeldBack = this.#isGentle && connecting >= WORKERS_IN_TURN
     const isSmall = this.#all.size < WORKERS_IN_TURN
     const canGrow = this.#all.size < this.#maxConnections && !isHeldBack
     if (!isSmall) {
@@ -208,9 +208,9 @@ export class OperationWorkers implements Pool {
   }
 
   #release(worker: Worker): void {
-    if (this.#isProxied && this.#dropIfSpare(worker)) return
+    if (this.#isGentle && this.#dropIfSpare(worker)) return
     // The oldest operation has hardly any time left. It would time out, and cost the connection.
-    const next = this.#isProxied ? this.#waiting.pop() : this.#waiting.shift()
+    const next = this.#isGentle ? this.#waiting.pop() : this.#waiting.shift()
     if (next) next(worker)
     else if (!this.#dropIfSpare(worker)) this.#free.push(worker)
   }

@@ -124,10 +124,10 @@ test('a server that refuses writes gets none, and no reads of the latest either'
 
 test('a name that there isn’t is refused', async () => {
   const server = await serve(100)
-  const client = clientOf(server.port, { readsFrom: 'nobody.invalid', deadlineMs: 8000 })
+  const client = clientOf(server.port, { readsFrom: 'no..name', deadlineMs: 8000 })
   const answer = await client.run({ index: 0, kind: 'read-set', key: 'set-0', dueNs: 0 })
   expect(answer.outcome).toBe('fail')
-  expect(answer.error).toMatch(/^(ENOTFOUND|ECONNREFUSED|ESERVFAIL|no answer in time)$/)
+  expect(answer.error).toBe('EBADNAME')
 })
 
 test('a server that goes away while nobody asks it refuses too, without a doubt', async () => {
