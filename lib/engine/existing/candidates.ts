@@ -3,6 +3,7 @@ import { PreflightError } from '../../model/errors.ts'
 import { type Database, databasesOf } from '../../probes/survey/databases.ts'
 import type { Part } from '../../probes/survey/parts.ts'
 import { proxiesOf } from '../../probes/survey/proxies.ts'
+import { labelsOf } from '../../probes/survey/settings.ts'
 import type { Surroundings } from '../../probes/survey/surroundings.ts'
 import type { System } from '../../probes/survey/systems.ts'
 import { nearest } from '../../std/nearest.ts'
@@ -56,11 +57,14 @@ export function asCandidates(proxies: ReadonlyMap<Database, readonly Part[]>): C
  */
 export function byName(all: readonly Candidate[], namespace: string, name: string): Candidate {
   const named = (wanted: string): Candidate => {
-    const [found, ...others] = testable(all.filter((one) => one.name === wanted))
+    const exact = all.filter((one) => one.name === wanted)
+    const [found, ...others] = testable(
+      exact[0] ? exact : all.filter((one) => isMadeFor(one, wanted)),
+    )
     if (found && others.length === 0) return found
     if (found) {
       throw new PreflightError(`Several databases are called ${namespace}/${wanted}.`, {
-        hint: `Name one by the labels of its pods: --existing ${namespace}/KEY=VALUE`,
+        hint: `${choices([found, ...others])} Or name the labels of its pods: ${namespace}/KEY=VALUE`,
       })
     }
     const guess = nearest(
@@ -101,6 +105,13 @@ export function byPods(all: readonly Candidate[], pods: readonly V1Pod[], what: 
         ? 'are not servers of a database: they are proxies or voters, or have no volumes'
         : 'have no owner, so nothing would bring them back after an outage'
   throw new PreflightError(`${what} ${problem}.`, { hint: choices(all) })
+}
+
+/** Whether its labels name this object of an operator, or this release of a chart. */
+function isMadeFor({ servers }: Candidate, name: string): boolean {
+  return Object.entries(labelsOf(servers[0])).some(
+    ([key, value]) => value === name && /(cluster|instance|datacenter)$/.test(key),
+  )
 }
 
 /** Leaves out what comes with a database, such as the host of its backups. */

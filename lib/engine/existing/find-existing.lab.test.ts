@@ -26,7 +26,7 @@ function refusal(text: string, given?: DatabaseAccess): Promise<string> {
     () => 'found',
     (error: unknown) => {
       if (!(error instanceof PreflightError)) throw error
-      return `${error.message} ${error.hint}`.replaceAll(shop.name, 'shop')
+      return hideSecrets(`${error.message} ${error.hint}`).replaceAll(shop.name, 'shop')
     },
   )
 }
@@ -102,7 +102,11 @@ test('a StatefulSet for each server, a host for backups, and Services without se
   await shop.giveAddress('hippo-ab-0', '192.0.2.1')
   await shop.serviceTo('hippo-primary', await shop.serviceTo('hippo-ha', '192.0.2.1'))
   await shop.serviceTo('elsewhere', '192.0.2.2')
-  await shop.secret('hippo-pguser-hippo', { user: 'hippo', password: 'a', dbname: 'zoo' }, cluster)
+  await shop.secret(
+    'hippo-pguser-hippo',
+    { user: 'hippo', password: 'secret-a', dbname: 'zoo' },
+    cluster,
+  )
 
   const found = await find('postgres-operator.crunchydata.com/cluster=hippo')
 
@@ -111,9 +115,13 @@ test('a StatefulSet for each server, a host for backups, and Services without se
   expect(found.services).toEqual(['hippo-ha', 'hippo-primary'])
   expect(found.access.credentials).toMatchObject({ usernameKey: 'user', database: 'zoo' })
 
-  await shop.secret('hippo-pguser-rhino', { user: 'rhino', password: 'b', dbname: 'zoo' }, cluster)
+  await shop.secret(
+    'hippo-pguser-rhinoceros',
+    { user: 'rhinoceros', password: 'secret-b', dbname: 'zoo' },
+    cluster,
+  )
   expect(await refusal('hippo')).toMatch(
-    /has 2 logins.*databases: \{ 'mine': \{ credentials: \{ secret: 'hippo-pguser-rhino', usernameKey: 'user'/s,
+    /has 2 logins.*databases: \{ 'mine': \{ credentials: \{ secret: 'hippo-pguser-rhinoceros', usernameKey: 'user'/s,
   )
 })
 
@@ -131,10 +139,10 @@ test("the server is the second container, and only an init container has the pas
 
 test('a mounted Secret has a key for each user, and a mounted CA turns nothing on (Percona)', async () => {
   await shop.secret('users', {
-    root: 'a',
-    xtrabackup: 'b',
+    root: 'secret-a',
+    xtrabackup: 'secret-b',
     MONITOR_USER: 'c',
-    MONITOR_PASSWORD: 'd',
+    MONITOR_PASSWORD: 'secret-d',
   })
   await shop.secret('ssl', { 'ca.crt': 'x' })
   await simple('db', 'percona-server', 3306, mounting('users', 'ssl'))
@@ -155,9 +163,9 @@ test('racks, and a Secret that only its name ties to them (cass-operator)', asyn
     await shop.statefulSet(rack, { labels: { ...cluster, rack }, containers, count: 1 }, 'all-pods')
   }
   await shop.service('dc1', 9042, cluster, { clusterIP: 'None' })
-  await shop.secret('ring-superuser', { username: 'admin', password: 'a' })
-  await shop.secret('mail', { username: 'admin', password: 'b' })
-  expect(await find('rack=r1')).toMatchObject({
+  await shop.secret('ring-superuser', { username: 'admin', password: 'secret-a' })
+  await shop.secret('mail', { username: 'admin', password: 'secret-b' })
+  expect(await find('Ring')).toMatchObject({
     workload: { replicas: 2 },
     access: { credentials: { secret: 'ring-superuser' } },
   })
@@ -191,6 +199,16 @@ test('Services and proxies of another database are never used', async () => {
 
   await proxy('second', { DB_HOST: `users.${shop.name}.svc` })
   expect(await refusal('users')).toContain('through front or second')
+})
+
+test('HAProxy counts at any port, but only if it leads to the database', async () => {
+  await simple('orders', 'postgres', 5432, { count: 1 })
+  for (const [name, host] of Object.entries({ front: 'orders-1.orders:5432', web: 'site:8080' })) {
+    const containers = [container('haproxy', 5000, { CONFIG: `server one ${host} check` })]
+    await shop.owned('Proxy', name, { labels: { name }, containers, count: 1 })
+    await shop.service(name, 5000, { name })
+  }
+  expect((await find('orders')).services).toEqual(['front', 'orders'])
 })
 
 test('TLS is used if the settings ask for it, and the CA is clear', async () => {

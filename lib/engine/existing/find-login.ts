@@ -6,7 +6,7 @@ import { textsIn } from '../../kube/without-nulls.ts'
 import { statefulSetSchema } from '../../kube/workload-schema.ts'
 import type { ShownLogin, VariableSource } from '../../model/database-facts.ts'
 import { randomLetters } from '../../std/ids.ts'
-import { addSecret } from '../../std/known-secrets.ts'
+import { addPublicName, addSecret } from '../../std/known-secrets.ts'
 import { accountsIn, type Credentials, databaseIn } from './accounts.ts'
 import { fullName } from './candidates.ts'
 import { literal, needsSetting } from './choices.ts'
@@ -47,6 +47,8 @@ export async function findLogin(search: Search): Promise<FoundLogin> {
   )
   if (found[0] && found.length === 1) return { credentials: found[0] }
   if (found.length > 1) {
+    // The settings must be readable, although a Secret's name may have that of its user in it.
+    for (const account of found) addPublicName(`${account.secret} ${account.database ?? ''}`)
     throw needsSetting(
       `${fullName(candidate)} has ${found.length} logins.`,
       setup,

@@ -1,5 +1,6 @@
 import type { V1EndpointSlice, V1Service } from '@kubernetes/client-node'
 import { prefer } from '../../databases/recognition/servers.ts'
+import { PROXY_IMAGE } from '../../kube/database-sets.ts'
 import { isSubset } from '../../kube/workload-schema.ts'
 import type { Part } from '../../probes/survey/parts.ts'
 import { type Candidate, fullName, podsIn } from './candidates.ts'
@@ -50,9 +51,17 @@ export async function findServices(search: Search, neighbours: Neighbours): Prom
   const foreign = new Set(neighbours.others.flatMap(({ servers }) => leadingTo(servers)))
   const proxies: Part[] = []
   const unclear: Part[] = []
-  for (const proxy of candidate.proxies.filter((one) => leadingTo([one]).length > 0)) {
+  // HAProxy may listen at any port, so only its configuration shows what it is for.
+  const general = around.workloads.filter(
+    (part) =>
+      !candidate.servers.includes(part) &&
+      PROXY_IMAGE.test(part.template.spec?.containers[0]?.image ?? ''),
+  )
+  const possible = [...new Set([...candidate.proxies, ...general])]
+  for (const proxy of possible.filter((one) => leadingTo([one]).length > 0)) {
     const ofOthers = await Promise.all(neighbours.others.map((other) => leadsTo(proxy, other)))
     const isOurs = await leadsTo(proxy, candidate)
+    if (!isOurs && !ofOthers.includes(true) && !candidate.proxies.includes(proxy)) continue
     if (isOurs === ofOthers.includes(true)) unclear.push(proxy)
     else if (isOurs) proxies.push(proxy)
     else for (const service of leadingTo([proxy])) foreign.add(service)
