@@ -54,7 +54,7 @@ const DRIVERS = /^lib\/databases\/(\w+\/driver\/|login\/|sql\/)/
 
 /** The only folders that may import a package, or a package whose name begins so. */
 const PACKAGES_AT_HOME: readonly (readonly [RegExp, string])[] = [
-  [/^(cassandra-driver|mysql2|pg)(\/|$)/, 'lib/databases'],
+  [/^(cassandra-driver|mysql2|pg|mongodb|@redis)(\/|$)/, 'lib/databases'],
 ]
 
 /** An import, with paths from the project's root and `/` between their parts. */

@@ -1,14 +1,18 @@
 import type { DatabaseDefinition } from '../../model/database-definition.ts'
 import type { DatabaseFacts } from '../../model/database-facts.ts'
 import { cassandraFacts } from '../cassandra/facts.ts'
+import { mongodbFacts } from '../mongodb/facts.ts'
 import { mysqlFacts } from '../mysql/facts.ts'
 import { postgresqlFacts } from '../postgresql/facts.ts'
+import { valkeyFacts } from '../valkey/facts.ts'
 
 /** Every database that comes with zonefall. */
 export const DATABASES = {
   cassandra: cassandraFacts,
   mysql: mysqlFacts,
   postgresql: postgresqlFacts,
+  valkey: valkeyFacts,
+  mongodb: mongodbFacts,
 } as const satisfies Record<string, DatabaseFacts>
 
 let all: readonly DatabaseFacts[] = Object.values(DATABASES)
