@@ -30,11 +30,8 @@ const SENTINELS_FIX =
   'Run 3 Sentinels in 3 zones, with a quorum of 2. SENTINEL RESET makes one forget those that are gone.'
 
 export function problems(view: View): string[] {
-  const primaries = view.servers.filter(({ isPrimary }) => isPrimary)
-  const [primary] = primaries
+  const primary = view.servers.find(({ isPrimary }) => isPrimary)
   if (!primary) return ['No server is the primary.']
-  if (primaries.length > 1)
-    return [`${primaries.map(({ pod }) => pod).join(' and ')} are primaries.`]
   const replicas = view.servers.filter((server) => server !== primary)
   const sentinels = sentinelsOf(view)
   return [

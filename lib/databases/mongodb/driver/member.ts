@@ -48,6 +48,8 @@ export async function memberStatus(client: MongoClient): Promise<MemberStatus<De
   if (!isPrimary && !member.secondary) {
     return { problems: ['It is starting, recovering or rolling back.'], details }
   }
+  // Any account may do this, so it fails only if a login is needed and there is none.
+  await client.db().admin().listDatabases({ nameOnly: true, authorizedDatabases: true })
   if ((await ask(client, 'shardingState'))?.['enabled']) throw new UnsupportedError(SHARDED)
   const config = configSchema.safeParse((await ask(client, 'replSetGetConfig'))?.['config']).data
   const voters = config?.members.filter(({ votes }) => votes > 0).map(({ host }) => host)

@@ -1,0 +1,46 @@
+import { expect, test } from 'vitest'
+import type { DatabaseView } from '../../model/database-definition.ts'
+import { mongodbFacts } from './facts.ts'
+import { type Details, type Options, review } from './review.ts'
+
+/** Each letter is the zone of a member. The first is the primary, and the first three vote. */
+function viewOf(zones: string, w: Options['w']): DatabaseView<Options, Details> {
+  const set = { primary: 'db-0', voters: ['db-0', 'db-1', 'db-2'], defaultW: 'majority' }
+  const servers = zones.split('').map((zone, at) => ({
+    zone,
+    pod: `db-${at}`,
+    ip: '',
+    problems: [],
+    isPrimary: at === 0,
+    details: { ...set, me: `db-${at}`, isElectable: at < 3 },
+  }))
+  return { setup: 'orders', options: { w }, servers, helpers: {} }
+}
+
+test.for([
+  ['abc', 'default', []],
+  ['abc', 1, ['async-commits a']],
+  ['abc', 2, []],
+  ['abca', 2, ['async-commits a']],
+  ['abcc', 3, ['commits-need-zone c']],
+  ['abbc', 'majority', ['majority-in-one-zone b']],
+] as const)('members in %j with w: %j: %j', ([members, w, expected]) => {
+  const { risks = [] } = review(viewOf(members, w))
+  expect(risks.flatMap(({ id, zones = [] }) => zones.map((zone) => `${id} ${zone}`))).toEqual(
+    expected,
+  )
+})
+
+test('names the write concern, and a voter whose zone is unknown', () => {
+  expect(review(viewOf('ab', 'default'))).toEqual({
+    risks: [],
+    conditions: [expect.stringContaining("w: 'majority'"), expect.stringContaining('db-2')],
+  })
+})
+
+test.for([{ w: 0 }, { w: '0' }, { w: 1.5 }, { journal: true }, { wait: 1 }])(
+  'refuses the options %j',
+  (given) => {
+    expect(() => mongodbFacts.options(given)).toThrow(`"${Object.keys(given).join()}"`)
+  },
+)

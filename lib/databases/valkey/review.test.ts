@@ -1,0 +1,68 @@
+import { expect, test } from 'vitest'
+import type { DatabaseView } from '../../model/database-definition.ts'
+import { valkeyFacts } from './facts.ts'
+import { type Details, type Options, problems, review } from './review.ts'
+
+/** Each letter is the zone of a pod. The first server is the primary. */
+function viewOf(
+  serverZones: string,
+  sentinelZones: string,
+  wait: number,
+): DatabaseView<Options, Details> {
+  const base = { ip: '', problems: [] }
+  const servers = serverZones.split('').map((zone, at) => ({
+    ...base,
+    zone,
+    pod: `db-${at}`,
+    isPrimary: at === 0,
+    details: { runId: `${at}`, replicationId: 'r' },
+  }))
+  const known = { masterName: 'main', sentinels: 3, needed: 2, replicas: ['1', '2'] }
+  const sentinel = sentinelZones.split('').map((zone, at) => ({
+    ...base,
+    zone,
+    pod: `s-${at}`,
+    details: { runId: '0', sentinel: known },
+  }))
+  return { setup: 'cache', options: { wait }, servers, helpers: { sentinel } }
+}
+
+test.for([
+  ['abc', 'abc', 0, ['async-commits a']],
+  ['abc', 'abc', 1, []],
+  ['aabc', 'abc', 1, ['async-commits a']],
+  ['ab', 'abc', 1, ['commits-need-zone a', 'commits-need-zone b']],
+  ['abc', 'aab', 1, ['majority-in-one-zone a']],
+  ['abc', '', 1, ['no-failover a']],
+] as const)(
+  'servers in %j, Sentinels in %j, WAIT %i: %j',
+  ([servers, sentinels, wait, expected]) => {
+    const { risks = [] } = review(viewOf(servers, sentinels, wait))
+    expect(risks.flatMap(({ id, zones = [] }) => zones.map((zone) => `${id} ${zone}`))).toEqual(
+      expected,
+    )
+  },
+)
+
+test('a trial waits until each Sentinel knows all replicas and all Sentinels', () => {
+  expect(problems(viewOf('abc', 'abc', 0))).toEqual([])
+  expect(problems(viewOf('abca', 'abc', 0))[0]).toContain('db-3')
+  expect(problems(viewOf('abc', 'abca', 0))[0]).toContain('3 of 4')
+})
+
+const secret = { secret: 'cache', key: 'auth' }
+
+test.for([
+  [{ REDIS_PASSWORD: secret }, [], secret],
+  [{ PASS: secret }, ['--requirepass', '$(PASS)'], secret],
+  [{ PASS: secret }, ['exec redis-server --requirepass "${PASS}"'], secret],
+  [{}, ['port 6379\nrequirepass "two words"\n'], { text: 'two words' }],
+  [{}, ['# requirepass foobared'], undefined],
+  [{}, ['redis-server --requirepass "$UNSET"'], undefined],
+] as const)('the password of %j with %j', ([all, texts, password]) => {
+  expect(valkeyFacts.login({ all, hasOthers: false }, texts)?.password).toEqual(password)
+})
+
+test.for([{ wait: -1 }, { wait: '1' }, { w: 1 }])('refuses the options %j', (given) => {
+  expect(() => valkeyFacts.options(given)).toThrow(`"${Object.keys(given).join()}"`)
+})

@@ -1,0 +1,98 @@
+import { type ChildProcess, execFile, spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { globSync, statSync } from 'node:fs'
+import { mkdtemp, rm, writeFile } from 'node:fs/promises'
+import { connect, createServer } from 'node:net'
+import { tmpdir } from 'node:os'
+import { basename, join } from 'node:path'
+import { setTimeout as delay } from 'node:timers/promises'
+import { promisify } from 'node:util'
+import { z } from 'zod'
+import { testCertificates } from '../../databases/login/testing/test-certificates.ts'
+import type { Address, TlsMaterial } from '../../model/driver.ts'
+import { INSTALL_ROOT } from '../../std/installation.ts'
+
+const run = promisify(execFile)
+
+const NAMESPACES = ['--mount', '--pid', '--fork', '--kill-child']
+const ENTER = `cd "$0"; mkdir -p proc sys dev; mount -t proc proc proc
+  mount --rbind /sys sys; mount --rbind /dev dev; exec chroot . "$@"`
+const env = { PATH: '/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin', HOME: '/tmp' }
+
+/** Runs the real servers of one of the lab's packaged images on loopback. It needs root. */
+export class LabImage {
+  readonly #root: string
+  readonly #servers: { readonly child: ChildProcess; readonly closed: Promise<unknown> }[] = []
+
+  private constructor(root: string) {
+    this.#root = root
+  }
+
+  /** Builds the image first if it is missing. */
+  static async unpack(name: string): Promise<LabImage> {
+    const builder = join(INSTALL_ROOT, 'lab/artifacts/main.ts')
+    const { stdout } = await run(process.execPath, [builder, '--only', `${name}-image`])
+    const layout = z
+      .object({ imageLayouts: z.array(z.string()) })
+      .parse(JSON.parse(stdout.slice(stdout.search(/^\{/m))))
+      .imageLayouts.find((path) => basename(path).startsWith(`${name}-image-`))
+    // Such an image has one layer.
+    const [layer = ''] = globSync(`${layout}/blobs/sha256/*`).toSorted(
+      (a, b) => statSync(b).size - statSync(a).size,
+    )
+    const root = await mkdtemp(join(tmpdir(), 'zonefall-image-'))
+    await run('tar', ['-xf', layer, '-C', root])
+    return new LabImage(root)
+  }
+
+  write(path: string, text: string): Promise<void> {
+    return writeFile(join(this.#root, path), text, { mode: 0o600 })
+  }
+
+  /** Writes `/ca.pem`, and a certificate with its key to `/tls.pem`. Clients may use the same. */
+  async addCertificate(): Promise<TlsMaterial> {
+    const { server } = await testCertificates(['server'])
+    const { 'ca.crt': ca, 'tls.crt': cert, 'tls.key': key } = server
+    await this.write('ca.pem', ca)
+    await this.write('tls.pem', cert + key)
+    return { ca, cert, key }
+  }
+
+  async run(...command: string[]): Promise<string> {
+    return (await run('unshare', this.#inside(command), { env })).stdout.trim()
+  }
+
+  /** Starts a server, and waits until it listens. */
+  async serve(address: Address, ...command: string[]): Promise<void> {
+    const child = spawn('unshare', this.#inside(command), { env })
+    this.#servers.push({ child, closed: once(child, 'close') })
+    let log = ''
+    for (const stream of [child.stdout, child.stderr]) {
+      stream.on('data', (bytes: Buffer) => (log = `${log}${bytes.toString()}`.slice(-2000)))
+    }
+    while (child.exitCode === null) {
+      const socket = connect(address)
+      const [attempt] = await Promise.allSettled([once(socket, 'connect')])
+      socket.destroy()
+      if (attempt.status === 'fulfilled') return
+      await delay(200)
+    }
+    throw new Error(`${command.join(' ')} ended:\n${log}`)
+  }
+
+  async remove(): Promise<void> {
+    for (const { child } of this.#servers) child.kill('SIGKILL')
+    await Promise.all(this.#servers.map(({ closed }) => closed))
+    await rm(this.#root, { recursive: true })
+  }
+
+  #inside(command: readonly string[]): string[] {
+    return [...NAMESPACES, 'sh', '-ec', ENTER, this.#root, ...command]
+  }
+}
+
+export async function freeAddress(): Promise<Address> {
+  await using server = createServer().listen(0, '127.0.0.1')
+  await once(server, 'listening')
+  return { host: '127.0.0.1', ...z.object({ port: z.number() }).parse(server.address()) }
+}

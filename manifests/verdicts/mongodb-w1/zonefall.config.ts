@@ -1,0 +1,1 @@
+export default { databases: { mongodb: { options: { w: 1 } } } }
