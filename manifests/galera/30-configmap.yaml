@@ -23,13 +23,13 @@ data:
 
     serve() { exec docker-entrypoint.sh mariadbd --wsrep-node-address="$POD_IP" "$@"; }
 
-    # UP, DOWN or SILENT for each member. A silent one may be in a cluster.
+    # UP, DOWN or SILENT for each pod that exists. A silent one may be in a cluster.
     members() {
       local member answer
-      for member in galera-{0,1,2}.galera-pods; do
-        if answer=$(timeout 2 bash -c ": < /dev/tcp/$member/3306" 2>&1); then echo -n 'UP '
-        elif [[ $answer = *refused* ]]; then echo -n 'DOWN '
-        else echo -n 'SILENT '; fi
+      for member in $(getent hosts galera-pods | cut -d ' ' -f 1); do
+        if answer=$(timeout 2 bash -c ": < /dev/tcp/$member/3306" 2>&1); then echo UP
+        elif [[ $answer = *refused* ]]; then echo DOWN
+        else echo SILENT; fi
       done
     }
 
@@ -49,7 +49,8 @@ data:
       case $(members) in
         # With this folder, the image makes no database of its own. The member gets a copy.
         *UP*) mkdir -p $data/mysql; serve ;;
-        'DOWN DOWN DOWN ') if may_start_cluster; then serve --wsrep-new-cluster; fi ;;
+        *SILENT*) ;;
+        *DOWN*) if may_start_cluster; then serve --wsrep-new-cluster; fi ;;
       esac
       sleep 2
     done

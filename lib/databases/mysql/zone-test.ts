@@ -6,6 +6,7 @@ import { applicationRoute, type ApplicationRoute } from '../sql-zones/applicatio
 import { askBriefly } from '../sql-zones/ask-briefly.ts'
 import { LATEST_SHARE } from '../sql/load-schema.ts'
 import { outside, type Placed, placedServers } from '../sql-zones/placed.ts'
+import { routeDoubts } from '../sql-zones/route-doubts.ts'
 import { connectionWith } from './connections.ts'
 import { readServer, readServers } from './database.ts'
 import { commitWait, semisyncStatus } from './driver/semisync.ts'
@@ -48,6 +49,8 @@ export const mysqlZoneTest: TestedDatabase = {
     const { access, addresses } = route
     return { access: { system: 'mysql', ...access, options }, latestShare: LATEST_SHARE, addresses }
   },
+
+  settle: (context) => routeDoubts(context, connectionWith),
 
   async diagnose(context, zone) {
     const deployment = await context.deployment()

@@ -5,6 +5,7 @@ import { applicationRoute, type ApplicationRoute } from '../sql-zones/applicatio
 import { askBriefly } from '../sql-zones/ask-briefly.ts'
 import { LATEST_SHARE } from '../sql/load-schema.ts'
 import { outside, type Placed, placedServers } from '../sql-zones/placed.ts'
+import { routeDoubts } from '../sql-zones/route-doubts.ts'
 import { clusterOf, readCluster, withPoolerPurpose } from './cloudnative-pg/cluster.ts'
 import { addLabStandby } from './cloudnative-pg/lab-standby.ts'
 import { cloudNativePgManager } from './cloudnative-pg/manager.ts'
@@ -38,6 +39,8 @@ export const postgresqlZoneTest: TestedDatabase = {
     const { access, addresses } = (await inspect(context)).route
     return { access: { system: 'postgresql', ...access }, latestShare: LATEST_SHARE, addresses }
   },
+
+  settle: (context) => routeDoubts(context, connectionWith),
 
   async diagnose(context, zone) {
     const deployment = await context.deployment()

@@ -49,6 +49,13 @@ export class ZoneTestFixture {
     return members.find(({ pod }) => pod === primary)?.zone
   }
 
+  /** The zone to cut off: the primary's, or else one whose loss puts writes at risk. */
+  async partitionZone(): Promise<string | undefined> {
+    const { risks } = await this.#look()
+    const risk = risks.find(({ effect }) => effect === 'data-loss')
+    return (await this.primaryZone()) ?? risk?.zones?.[0]
+  }
+
   /** The target's zones, the most dangerous one first. */
   async zonesByDanger({ hasFailedOver = false } = {}): Promise<string[]> {
     const { members, risks } = await this.#look()

@@ -61,7 +61,7 @@ initialise() {
   fi
   mariadb-install-db --datadir="$data" --rpm --auth-root-authentication-method=normal --skip-test-db --skip-log-bin
   # Nobody may reach it before it is whole.
-  "$@" --skip-networking --skip-ssl --wsrep-on=OFF --skip-slave-start &
+  "$@" --skip-networking --wsrep-on=OFF --skip-slave-start &
   server=$!
   until mariadb-admin --user=root ping &> /dev/null; do kill -0 $server; sleep 0.5; done
   accounts | MYSQL_PWD='' mariadb --user=root --init-command="SET sql_mode = ''"

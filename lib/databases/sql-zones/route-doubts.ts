@@ -1,0 +1,33 @@
+import { dataNameOf } from '../../model/data-name.ts'
+import type { ScenarioContext } from '../../scenario/context.ts'
+import type { Deployment } from '../../scenario/deployment/deployment.ts'
+import type { PodConnection } from '../sql/pod-connection.ts'
+import { askBriefly } from './ask-briefly.ts'
+
+/** Says so if the clients' schema is on none of the servers: a proxy may lead to another database. */
+export async function routeDoubts(
+  context: ScenarioContext,
+  connect: (
+    context: ScenarioContext,
+    deployment: Deployment,
+    pod: string,
+  ) => Promise<PodConnection>,
+): Promise<string[]> {
+  const deployment = await context.deployment()
+  const schema = dataNameOf(context.run.id)
+  const lacking: string[] = []
+  for (const { pod } of (await deployment.placements()).filter(({ ready }) => ready)) {
+    const rows = await askBriefly(pod, async () => {
+      const server = await connect(context, deployment, pod)
+      return server.query('SELECT 1 FROM information_schema.schemata WHERE schema_name = ?', [
+        schema,
+      ])
+    })
+    if (rows?.length) return []
+    if (rows) lacking.push(pod)
+  }
+  if (lacking.length === 0) return []
+  return [
+    `The clients' schema ${schema} is not on ${lacking.join(', ')}, so they wrote to another database. Name the right Service in the setting writesTo.`,
+  ]
+}
