@@ -22,6 +22,8 @@ export interface StepFacts {
   readonly role: string
   /** The namespace in which the Kubernetes roles apply. */
   readonly namespace: string
+  /** The value of `--existing`. */
+  readonly existing?: string | undefined
   readonly account: Omit<AccountSetup, 'policies'> | undefined
 }
 
@@ -45,7 +47,9 @@ export function nextSteps(facts: StepFacts): string {
     ...(facts.createsContext ? [contextStep(facts)] : []),
     [
       'Whoever runs zonefall checks the result:',
-      sh`npx zonefall doctor --target ${target} --context ${context}` + kubeconfig,
+      sh`npx zonefall doctor --target ${target} --context ${context}` +
+        option('--existing', facts.existing) +
+        kubeconfig,
     ],
   ]
   const lines = steps.flatMap(([text, ...commands], index) =>

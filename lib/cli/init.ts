@@ -5,13 +5,17 @@ import { fitsIntoRole, rolesTemplate } from '../aws/roles-template.ts'
 import { FIS_ROLE, HEAL_ROLE } from '../aws/service-role.ts'
 import { CONFIG_FILE } from '../config/load-settings.ts'
 import { configTemplate } from '../config/template.ts'
+import { existingManifest } from '../engine/access-manifest.ts'
 import { CONSENT, consentManifest } from '../engine/preflight/consent.ts'
 import { explainApiError } from '../kube/cluster.ts'
 import { PreflightError } from '../model/errors.ts'
+import { type ExistingDatabase, POWER_CUT_WARNING } from '../model/existing-database.ts'
 import { faultNamed } from '../faults/index.ts'
 import { FAULT_NAMES } from '../model/scenario.ts'
 import { isErrno } from '../std/errno.ts'
+import { existingOption } from './existing.ts'
 import { askCluster, type ClusterChoice, type FoundCluster } from './init-cluster.ts'
+import { findForInit } from './init-existing.ts'
 import { type AccountSetup, policyFor } from './init-policy.ts'
 import { EXAMPLE_FILE, exampleFiles, WORKFLOW_FILE, workflowFiles } from './init-project.ts'
 import { rbacFor } from './init-rbac.ts'
@@ -24,6 +28,7 @@ interface InitFlags extends ClusterChoice {
   readonly context?: string
   readonly adminContext?: string
   readonly namespace?: string
+  readonly existing?: string
   readonly role: string
   readonly workflow: boolean
   readonly print: boolean
@@ -52,6 +57,7 @@ export function initCommand(): Command {
       namespaceName,
     )
     .option('--node-groups <names>', 'node groups that runs may break: a,b (default: all)', list)
+    .addOption(existingOption())
     .option('--role <name>', 'IAM role that runs act as', roleName, 'zonefall')
     .option('--kubeconfig <path>', 'default: KUBECONFIG, then ~/.kube/config')
     .option('--workflow', `also write ${WORKFLOW_FILE}, for nightly runs on EKS`, false)
@@ -63,7 +69,8 @@ export function initCommand(): Command {
 Examples:
   npx zonefall init                                               start a project
   npx zonefall init --context zonefall --admin-context staging    runs get a role of their own
-  npx zonefall init --target kubeconfig --context staging         runs act as you`,
+  npx zonefall init --target kubeconfig --context staging         runs act as you
+  npx zonefall init --context staging --existing shop/orders      runs test only this database`,
     )
     .action(init)
 }
@@ -76,7 +83,10 @@ function roleName(value: string): string {
   )
 }
 
-function checkFlags({ context, adminContext, namespace, nodeGroups }: InitFlags): void {
+function checkFlags({ context, adminContext, namespace, nodeGroups, existing }: InitFlags): void {
+  if (context === undefined && existing !== undefined) {
+    throw new PreflightError('--existing needs --context.')
+  }
   if (context === undefined && (adminContext ?? namespace ?? nodeGroups) !== undefined) {
     throw new PreflightError('--admin-context, --namespace and --node-groups need --context.')
   }
@@ -115,11 +125,19 @@ async function init(flags: InitFlags): Promise<void> {
   }
   const account = await tryAccount(found, flags.namespace)
   const namespace = fixed ?? RUNS_NAMESPACE
+  const database =
+    flags.existing === undefined
+      ? undefined
+      : await findForInit(flags.existing, found.description, namespace)
   await writeFiles(
-    { ...clusterFiles(found, namespace), ...(account && accountFiles(account, flags.role)) },
+    {
+      ...clusterFiles(found, namespace, database),
+      ...(account && accountFiles(account, flags.role)),
+    },
     { [CONFIG_FILE]: config, ...workflow },
     force,
   )
+  if (database) console.log(`The consent names ${database.name}. ${POWER_CUT_WARNING}`)
   if (account && !fitsIntoRole(account.policies.run)) {
     console.log(
       'The policy is too long for IAM. Call init again with --force and fewer --node-groups.',
@@ -152,12 +170,23 @@ async function initProject(
 function clusterFiles(
   { clusterUid, facts, description }: FoundCluster,
   namespace: string,
+  database: ExistingDatabase | undefined,
 ): Record<string, string> {
-  const faults = FAULT_NAMES.filter((fault) => !faultNamed(fault).needs.includes('capacity'))
+  const faults = database
+    ? (['zone-outage', 'zone-partition'] as const)
+    : FAULT_NAMES.filter((fault) => !faultNamed(fault).needs.includes('capacity'))
   const nodeGroups = facts.nodeGroups.length > 0 ? facts.nodeGroups : ['*']
   return {
-    [INIT_FILES.consent]: consentManifest({ clusterUid, nodeGroups, faults, namespaces: [] }),
-    [INIT_FILES.rbac]: rbacFor(namespace, description.kubernetesVersion),
+    [INIT_FILES.consent]: consentManifest({
+      clusterUid,
+      nodeGroups,
+      faults,
+      namespaces: [],
+      databases: database ? [database.name] : [],
+    }),
+    [INIT_FILES.rbac]: database
+      ? existingManifest(namespace, [database])
+      : rbacFor(namespace, description.kubernetesVersion),
   }
 }
 

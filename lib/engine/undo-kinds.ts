@@ -80,8 +80,8 @@ export const UNDO_KINDS: { readonly [Kind in Undo['kind']]: UndoKind<UndoOf<Kind
     execute: dropTestData,
     budget: 'undoInstances',
     subject: ({ database }) => `database/${database}`,
-    // The database needs its nodes. The driver and the login are older changes, so they go later.
-    rank: 2,
+    // It needs the nodes, and the objects with the driver and the login.
+    rank: 1,
     nodes: noNodes,
     example: 'none',
   },
