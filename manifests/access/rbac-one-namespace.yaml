@@ -153,6 +153,59 @@ metadata:
   namespace: zonefall-runs
 rules:
   - apiGroups:
+      - ""
+    resources:
+      - serviceaccounts
+    verbs:
+      - get
+      - create
+      - delete
+  - apiGroups:
+      - ""
+    resources:
+      - endpoints
+    verbs:
+      - get
+      - create
+      - delete
+      - list
+      - watch
+      - patch
+      - update
+  - apiGroups:
+      - apps
+    resources:
+      - deployments
+    verbs:
+      - get
+      - create
+      - delete
+      - list
+  - apiGroups:
+      - batch
+    resources:
+      - jobs
+    verbs:
+      - get
+      - create
+      - delete
+  - apiGroups:
+      - rbac.authorization.k8s.io
+    resources:
+      - roles
+    verbs:
+      - get
+      - create
+      - delete
+  - apiGroups:
+      - rbac.authorization.k8s.io
+    resources:
+      - rolebindings
+    verbs:
+      - get
+      - create
+      - delete
+  - apiGroups:
       - postgresql.cnpg.io
     resources:
       - clusters
@@ -163,19 +216,55 @@ rules:
   - apiGroups:
       - postgresql.cnpg.io
     resources:
-      - clusters/status
+      - poolers
     verbs:
+      - get
+      - create
+      - delete
+  - apiGroups:
+      - postgresql.cnpg.io
+    resources:
+      - databases
+    verbs:
+      - get
+      - create
+      - delete
+  - apiGroups:
+      - ""
+    resources:
+      - configmaps
+    verbs:
+      - list
+      - watch
       - patch
+      - update
+      - get
+      - create
+      - delete
   - apiGroups:
       - ""
     resources:
       - pods
     verbs:
-      - get
       - list
       - watch
+      - patch
+      - update
+      - get
       - create
       - delete
+  - apiGroups:
+      - discovery.k8s.io
+    resources:
+      - endpointslices
+    verbs:
+      - list
+  - apiGroups:
+      - postgresql.cnpg.io
+    resources:
+      - clusters/status
+    verbs:
+      - patch
   - apiGroups:
       - ""
     resources:
@@ -221,15 +310,6 @@ rules:
   - apiGroups:
       - ""
     resources:
-      - configmaps
-    verbs:
-      - get
-      - list
-      - create
-      - delete
-  - apiGroups:
-      - ""
-    resources:
       - secrets
     verbs:
       - get
@@ -267,12 +347,6 @@ rules:
       - statefulsets/scale
     verbs:
       - patch
-  - apiGroups:
-      - apps
-    resources:
-      - deployments
-    verbs:
-      - list
   - apiGroups:
       - networking.k8s.io
     resources:

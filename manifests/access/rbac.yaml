@@ -82,6 +82,59 @@ rules:
       - watch
       - patch
   - apiGroups:
+      - ""
+    resources:
+      - serviceaccounts
+    verbs:
+      - get
+      - create
+      - delete
+  - apiGroups:
+      - ""
+    resources:
+      - endpoints
+    verbs:
+      - get
+      - create
+      - delete
+      - list
+      - watch
+      - patch
+      - update
+  - apiGroups:
+      - apps
+    resources:
+      - deployments
+    verbs:
+      - get
+      - create
+      - delete
+      - list
+  - apiGroups:
+      - batch
+    resources:
+      - jobs
+    verbs:
+      - get
+      - create
+      - delete
+  - apiGroups:
+      - rbac.authorization.k8s.io
+    resources:
+      - roles
+    verbs:
+      - get
+      - create
+      - delete
+  - apiGroups:
+      - rbac.authorization.k8s.io
+    resources:
+      - rolebindings
+    verbs:
+      - get
+      - create
+      - delete
+  - apiGroups:
       - postgresql.cnpg.io
     resources:
       - clusters
@@ -92,25 +145,55 @@ rules:
   - apiGroups:
       - postgresql.cnpg.io
     resources:
-      - clusters/status
+      - poolers
     verbs:
-      - patch
+      - get
+      - create
+      - delete
   - apiGroups:
-      - apps
+      - postgresql.cnpg.io
     resources:
-      - deployments
+      - databases
+    verbs:
+      - get
+      - create
+      - delete
+  - apiGroups:
+      - ""
+    resources:
+      - configmaps
     verbs:
       - list
+      - watch
+      - patch
+      - update
+      - get
+      - create
+      - delete
   - apiGroups:
       - ""
     resources:
       - pods
     verbs:
       - list
-      - get
       - watch
+      - patch
+      - update
+      - get
       - create
       - delete
+  - apiGroups:
+      - discovery.k8s.io
+    resources:
+      - endpointslices
+    verbs:
+      - list
+  - apiGroups:
+      - postgresql.cnpg.io
+    resources:
+      - clusters/status
+    verbs:
+      - patch
   - apiGroups:
       - ""
     resources:
@@ -201,15 +284,6 @@ rules:
   - apiGroups:
       - ""
     resources:
-      - configmaps
-    verbs:
-      - get
-      - list
-      - create
-      - delete
-  - apiGroups:
-      - ""
-    resources:
       - secrets
     verbs:
       - get
@@ -282,10 +356,12 @@ spec:
     resourceRules:
       - apiGroups:
           - ""
+          - rbac.authorization.k8s.io
         apiVersions:
           - v1
         resources:
           - configmaps
+          - rolebindings
         operations:
           - CREATE
           - UPDATE
