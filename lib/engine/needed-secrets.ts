@@ -73,6 +73,7 @@ export function neededObjects(
   if (credentials) {
     const { secret, username, usernameKey, passwordKey } = credentials
     need('Secret', secret, [username === undefined ? usernameKey : undefined, passwordKey])
+    need('Secret', secret, [credentials.helperPasswordKey])
   }
   if (tls) need('Secret', tls.secret, [tls.caKey, tls.certKey, tls.keyKey])
   for (const { object } of objects) {

@@ -1,4 +1,4 @@
-import { withOperatorsWork } from '../databases/recognition/recognize.ts'
+import { poolerImages, withOperatorsWork } from '../databases/recognition/recognize.ts'
 import { imagesIn } from '../kube/pulls.ts'
 import type { TargetDescription } from '../model/target.ts'
 import { readManifests } from '../project/manifests.ts'
@@ -20,7 +20,7 @@ export async function givenImages(
     const objects = await readManifests(path)
     const named = imagesIn(objects)
     const chosen = imagesIn(withOperatorsWork(objects)).filter((name) => !named.includes(name))
-    images[setup] = [...named, ...chosen.map((name) => `${name}:*`)]
+    images[setup] = [...named, ...[...chosen, ...poolerImages(objects)].map((name) => `${name}:*`)]
   }
   return images
 }

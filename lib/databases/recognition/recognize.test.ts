@@ -86,6 +86,8 @@ test('a Cluster of CloudNativePG is read as what the operator makes of it', () =
 
 test('the lab gets CloudNativePG for every Cluster, whatever its image is', () => {
   expect(neededOnLab(clusterWith('{}'))).toEqual(['postgresql'])
+  const pooler = object('postgresql.cnpg.io/v1', 'Pooler', 'pool')
+  expect(neededOnLab([...clusterWith('{}'), ...pooler])).toEqual(['postgresql', 'pgbouncer'])
   const image = 'ghcr.io/cloudnative-pg/postgresql:16.4'
   expect(neededOnLab(clusterWith(`{ imageName: "${image}" }`))).toEqual([image, 'postgresql'])
   expect(neededOnLab(setWith('{ name: db, image: redis }'))).toEqual(['docker.io/library/redis'])

@@ -7,7 +7,7 @@ import { PreflightError } from '../../model/errors.ts'
 import { allDatabases } from '../registry/facts.ts'
 import { madeByCloudNativePg } from './cloudnative-pg.ts'
 import { type ForeignOperator, foreignOperatorOf, missingOperator } from './operators.ts'
-import { type Product, productOf } from './products.ts'
+import { type Product, productOf, shortName } from './products.ts'
 import { prefer, type Server, serversIn, serversOf } from './servers.ts'
 
 /** Whether CloudNativePG makes the database's pods from this object. */
@@ -17,7 +17,17 @@ export function isForOperator({ object }: ManifestObject): boolean {
 
 /** What the lab must have for manifests: their images, and the databases with an operator. */
 export function neededOnLab(objects: readonly ManifestObject[]): string[] {
-  return [...imagesIn(objects), ...(objects.some(isForOperator) ? ['postgresql'] : [])]
+  const operator = objects.some(isForOperator) ? ['postgresql'] : []
+  return [...imagesIn(objects), ...operator, ...poolerImages(objects).map(shortName)]
+}
+
+/** The image that CloudNativePG gives to Poolers that name none, without its tag. */
+export function poolerImages(objects: readonly ManifestObject[]): string[] {
+  const isUsed = objects.some(
+    (one) =>
+      one.object.kind === 'Pooler' && !imagesIn([one]).some((name) => /pgbouncer(:|$)/.test(name)),
+  )
+  return isUsed ? ['ghcr.io/cloudnative-pg/pgbouncer'] : []
 }
 
 /**
