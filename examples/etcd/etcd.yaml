@@ -106,3 +106,14 @@ spec:
         resources:
           requests:
             storage: 1Gi
+---
+# A drain may evict one pod at a time.
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: etcd
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels:
+      app: etcd
