@@ -97,6 +97,13 @@ async function resumedRun(known: readonly ScenarioInfo[], request: RunRequest): 
   const options: RunOptions = { ...kept, ...asked, resumes: summary.runId }
   const running = (one: RunOptions): unknown =>
     one.existing ? Object.values(one.existing).map((found) => found.name) : one.existingAsked
+  const clients = (one: RunOptions): unknown =>
+    Object.values(one.existing ?? {}).map(({ access }) => [
+      access.options,
+      access.consistency,
+      access.writesTo,
+      access.readsFrom,
+    ])
   const ids = (scenarios: readonly { readonly id: string }[]): string[] =>
     scenarios.map(({ id }) => id).toSorted()
   const all = kept.shard?.all ?? summary.results
@@ -114,6 +121,7 @@ async function resumedRun(known: readonly ScenarioInfo[], request: RunRequest): 
     'another --shard': [{ ...kept.shard }, { ...kept.shard, ...request.shard }],
     'another --seed': [summary.seed, request.seed ?? summary.seed],
     'another --existing': [running(kept), running(options)],
+    'other settings for its clients': [clients(kept), clients(options)],
     'other manifests': [kept.manifestsDigest, options.manifestsDigest],
     'other --node-groups': [
       scope?.nodeGroups.toSorted(),

@@ -63,7 +63,10 @@ export async function applyForOperator(
     )
   } finally {
     // The logs of a failed start may have the passwords that the operator made.
-    await new Holders(cluster, namespace).secretsThat(() => true)
+    const holders = new Holders(cluster, namespace)
+    await holders.secretsThat(() => true)
+    for (const pod of (await cluster.core.listNamespacedPod({ namespace })).items)
+      await holders.usedBy(pod)
   }
 }
 
