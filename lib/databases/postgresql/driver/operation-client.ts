@@ -20,7 +20,10 @@ export function isRefusal(error: unknown): boolean {
   return error instanceof DatabaseError && error.severity === 'ERROR' && REFUSAL.test(codeOf(error))
 }
 
-const IDENTITY = 'SELECT host(inet_server_addr()) AS id, pg_is_in_recovery() AS refuses'
+/** Behind a proxy in its own pod, every server has the same address, or none. */
+const IDENTITY =
+  "SELECT CASE WHEN host(inet_server_addr()) !~ '^(127[.]|::1$)' THEN host(inet_server_addr()) " +
+  "ELSE 'started at ' || pg_postmaster_start_time() END AS id, pg_is_in_recovery() AS refuses"
 /** A proxy keeps the transaction of a client without power open, with its locks, for hours. */
 const IDENTITY_IN_TRANSACTION = `${IDENTITY}, set_config('idle_in_transaction_session_timeout', '60s', true)`
 
