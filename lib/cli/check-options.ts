@@ -74,6 +74,7 @@ export async function checkManifests(
     if (!database) continue
     const own = currentProject().setups.get(name)
     if (own) resolved[name] ??= own.manifests
+    if (resolved[name] === undefined && !database.setups.includes(name)) throw noManifests(name)
     const objects = await readManifests(resolved[name] ?? shippedManifests(name), tellOnce)
     const operator = foreignOperatorOf(objects)
     if (operator) refuseOtherScenarios(operator, name, selected)
