@@ -109,11 +109,12 @@ export class Agent {
 
   async setUp(): Promise<SetUpAnswer> {
     if (!this.#database) throw new AgentRefusal('No schedule has named a database.')
+    let isUnsent = true
     try {
-      await this.#database.change('setUp')
+      await this.#database.change('setUp', () => (isUnsent = false))
       return {}
     } catch (error) {
-      return { problem: messageOf(error), isFinal: error instanceof UnsupportedError }
+      return { problem: messageOf(error), isFinal: error instanceof UnsupportedError, isUnsent }
     }
   }
 

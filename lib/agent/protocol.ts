@@ -50,6 +50,8 @@ export const setUpAnswer = z.object({
   problem: z.string().optional(),
   /** Whether another try is of no use. */
   isFinal: z.boolean().optional(),
+  /** Whether it could not even connect, and so has made nothing. */
+  isUnsent: z.boolean().optional(),
 })
 export type SetUpAnswer = z.infer<typeof setUpAnswer>
 

@@ -84,6 +84,14 @@ describe.for(SETUPS)('$setup', { timeout: 20 * MINUTE_MS }, (setup) => {
     expect(exitCode).toBe(3)
   })
 
+  test('plan and doctor find nothing to refuse', async () => {
+    const options = `--existing ${setup.name} --target eks`
+    expect((await zonefall(`doctor ${options}`)).stdout).not.toMatch(/^problem +(right|consent)/m)
+    const { exitCode, stdout } = await zonefall(`plan ${options}`)
+    expect(stdout).toContain('power cut')
+    expect(exitCode).toBe(0)
+  })
+
   test.for(['--target eks', '--target kubeconfig existing/each-zone/partition'])(
     "a run in the primary's zone changes nothing: %s",
     async (options) => {

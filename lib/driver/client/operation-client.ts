@@ -70,9 +70,10 @@ export class OperationClient {
   }
 
   /** Makes or removes the test data, in one try. @throws the driver's error; NoAnswerInTime */
-  async change(step: 'setUp' | 'tearDown'): Promise<void> {
+  async change(step: 'setUp' | 'tearDown', mayHappen?: () => void): Promise<void> {
     const endsAtMs = performance.now() + SCHEMA_CHANGE_MS
     const connection = await this.#dialer.open('write', SCHEMA_CHANGE_MS / 2)
+    mayHappen?.()
     try {
       await withSignal(endsAtMs - performance.now(), () => connection[step]())
     } finally {

@@ -2,7 +2,7 @@ import { bundleAgent } from '../../agent/bundle.ts'
 import type { SetUpAnswer } from '../../agent/protocol.ts'
 import type { RemoteAgent } from '../../agent/remote/remote-agent.ts'
 import { AgentUnreachable } from '../../agent/remote/transport.ts'
-import type { OperationAccess } from '../../driver/client/access.ts'
+import { accessInZone, type OperationAccess } from '../../driver/client/access.ts'
 import { InconclusiveError } from '../../model/errors.ts'
 import { pollOrLast } from '../../std/poll.ts'
 import type { ScenarioContext } from '../context.ts'
@@ -21,17 +21,28 @@ export async function setUpData(
 ): Promise<void> {
   if (!agent) throw new InconclusiveError('No zone has a node for a client.')
   const { database } = await context.deployment()
-  await recordTestData(context, { bundle: await bundleAgent(database.facts), connect: access })
+  const bundle = await bundleAgent(database.facts)
+  const change = await recordTestData(context, {
+    bundle,
+    connect: accessInZone(access, agent.zone),
+  })
+  const attempts: Promise<SetUpAnswer>[] = []
   const { problem, isFinal } = await pollOrLast(
     { what: `the test data ${access.dataName}`, budget: 'clientsServed', intervalMs: 2000 },
-    () =>
-      agent.setUp().catch((error: unknown): SetUpAnswer => {
+    () => {
+      const answer = agent.setUp().catch((error: unknown): SetUpAnswer => {
         if (!(error instanceof AgentUnreachable)) throw error
         return { problem: error.message }
-      }),
+      })
+      attempts.push(answer)
+      return answer
+    },
     (answer) => answer.problem === undefined || answer.isFinal === true,
   )
   if (problem === undefined) return
+  // Without a connection there is no data, and the clean-up could not connect either.
+  if (change !== undefined && (await Promise.all(attempts)).every(({ isUnsent }) => isUnsent))
+    context.run.journal.undone(change)
   const hint = `Check these settings in databases.${setupOf(context.state.file)}: credentials (the account must be allowed to make it), clientLabels (for a NetworkPolicy) and writesTo.`
   throw new InconclusiveError(
     `Our client in ${agent.zone} could not make ${access.dataName}: ${problem.replace(/\.$/, '')}.`,

@@ -15,19 +15,21 @@ export interface TestDataDriver {
 /**
  * Puts the test data into the journal, and its driver into the cluster. Call it before `setUp`. The
  * run's own database needs neither, because it is deleted.
+ *
+ * @returns the id of the change, if this call has recorded it
  */
 export async function recordTestData(
   context: ScenarioContext,
   { bundle, connect }: TestDataDriver,
-): Promise<void> {
+): Promise<string | undefined> {
   const { owned, found, podSet: pods, access } = await context.deployment()
   const { id, cluster, journal } = context.run
   const ofFile = { scenario: fileStem(context.state.file), scope: 'file' } as const
-  if (owned) return
+  if (owned) return undefined
   const isRecorded = journal
     .pending()
     .some(({ scenario, undo }) => scenario === ofFile.scenario && undo.kind === 'drop-test-data')
-  if (isRecorded) return
+  if (isRecorded) return undefined
   const { namespace } = pods
   const name = `zonefall-agent-drop-${randomLetters(5)}`
   const body = agentConfigMap(name, context.faultContext.labels, bundle)
@@ -41,7 +43,7 @@ export async function recordTestData(
     () => cluster.core.createNamespacedConfigMap({ namespace, body }),
   )
   const database = found?.name ?? `${namespace}/${pods.selector}`
-  await journal.change(
+  const change = await journal.change(
     {
       ...ofFile,
       action: `write the test data ${dataNameOf(id)} to ${database}`,
@@ -57,4 +59,5 @@ export async function recordTestData(
     },
     () => Promise.resolve(),
   )
+  return change.id
 }
