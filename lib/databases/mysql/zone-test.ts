@@ -4,6 +4,7 @@ import type { ScenarioContext } from '../../scenario/context.ts'
 import type { TestedDatabase } from '../../scenario/zone-test/tested-database.ts'
 import { applicationRoute, type ApplicationRoute } from '../sql-zones/application-route.ts'
 import { askBriefly } from '../sql-zones/ask-briefly.ts'
+import { hiddenLossDoubts } from '../sql-zones/entrance-risks.ts'
 import { LATEST_SHARE } from '../sql/load-schema.ts'
 import { outside, type Placed, placedServers } from '../sql-zones/placed.ts'
 import { routeDoubts } from '../sql-zones/route-doubts.ts'
@@ -39,6 +40,7 @@ export const mysqlZoneTest: TestedDatabase = {
     return {
       ...(hasOneWriter ? { primary: primary.pod } : {}),
       risks: [...risks, ...route.risks],
+      doubts: hiddenLossDoubts(risks, route.proxyZones, context.run.options.goals?.rpoMs),
       conditions: route.conditions,
     }
   },

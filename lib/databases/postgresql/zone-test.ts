@@ -3,6 +3,7 @@ import type { ScenarioContext } from '../../scenario/context.ts'
 import type { TestedDatabase } from '../../scenario/zone-test/tested-database.ts'
 import { applicationRoute, type ApplicationRoute } from '../sql-zones/application-route.ts'
 import { askBriefly } from '../sql-zones/ask-briefly.ts'
+import { hiddenLossDoubts } from '../sql-zones/entrance-risks.ts'
 import { LATEST_SHARE } from '../sql/load-schema.ts'
 import { outside, type Placed, placedServers } from '../sql-zones/placed.ts'
 import { routeDoubts } from '../sql-zones/route-doubts.ts'
@@ -27,10 +28,11 @@ export const postgresqlZoneTest: TestedDatabase = {
     const ofLab = await addLabStandby(context)
     const { primary, servers, route } = await inspect(context)
     const wait = await commitWait(await connectionWith(context, deployment, primary.pod))
-    const manager = await readManager(context, primary.pod)
+    const risks = standbyRisks(primary, servers, wait, await readManager(context, primary.pod))
     return {
       primary: primary.pod,
-      risks: [...standbyRisks(primary, servers, wait, manager), ...route.risks],
+      risks: [...risks, ...route.risks],
+      doubts: hiddenLossDoubts(risks, route.proxyZones, context.run.options.goals?.rpoMs),
       conditions: [...ofLab, ...route.conditions],
     }
   },

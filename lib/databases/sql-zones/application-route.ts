@@ -9,11 +9,12 @@ import { chooseEntrances, type ChosenEntrances } from './choose-entrances.ts'
 import { entranceRisks } from './entrance-risks.ts'
 import { type Entrance, entrancesOf, isBehind } from './entrances.ts'
 import { OPERATION_DEADLINE_MS, type SqlAccess } from '../sql/operation-client.ts'
-import type { Placed } from './placed.ts'
-import { readSlices } from './read-slices.ts'
+import { type Placed, zonesOf } from './placed.ts'
 
 /** How an application reaches the database, and what that means for the answer. */
 export interface ApplicationRoute extends Pick<ZoneTest, 'addresses' | 'conditions' | 'risks'> {
+  /** The zones of the proxy that writes go through; undefined if there is none. */
+  readonly proxyZones: readonly string[] | undefined
   readonly access: SqlAccess
 }
 
@@ -50,7 +51,9 @@ export async function applicationRoute(
   const proxies = [writes, reads].flatMap((one) => (one && one.leadsTo !== 'servers' ? [one] : []))
   const others = untested.map(({ name }) => name).join(', ')
   const searches = writes === undefined && !otherwise.writesTo.includes('.')
+  const podsBehind = await awaitProxies(context, namespace, proxies)
   return {
+    proxyZones: writes && proxies.includes(writes) ? zonesOf(podsBehind(writes)) : undefined,
     access: {
       writesTo: host(writes, otherwise.writesTo),
       readsFrom: host(reads, otherwise.readsFrom),
@@ -71,7 +74,7 @@ export async function applicationRoute(
         ? []
         : [`Writes through ${others} were not tested. The setting writesTo chooses the address.`]),
     ],
-    risks: entranceRisks(choice, await awaitProxies(context, namespace, proxies)),
+    risks: entranceRisks(choice, podsBehind),
   }
 }
 
@@ -87,7 +90,9 @@ async function choose(
     ({ metadata }) => deployment.found?.services.includes(metadata?.name ?? '') ?? true,
   )
   const needsSlices = services.some(({ spec }) => !spec?.selector && spec?.clusterIP)
-  const slices = needsSlices ? await readSlices(cluster, namespace) : []
+  const slices = needsSlices
+    ? (await cluster.discovery.listNamespacedEndpointSlice({ namespace })).items
+    : []
   const { items: pods } = await cluster.core.listNamespacedPod({ namespace })
   const found = entrancesOf({ services, slices, pods, servers, port })
   const all = refine ? await Promise.all(found.map((one) => refine(one))) : found

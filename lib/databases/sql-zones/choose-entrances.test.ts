@@ -1,7 +1,7 @@
 import type { V1Pod, V1Service, V1ServicePort } from '@kubernetes/client-node'
 import { expect, test } from 'vitest'
 import { chooseEntrances, type ChosenEntrances } from './choose-entrances.ts'
-import { entranceRisks } from './entrance-risks.ts'
+import { entranceRisks, hiddenLossDoubts } from './entrance-risks.ts'
 import { entrancesOf } from './entrances.ts'
 
 type Labels = Record<string, string>
@@ -122,4 +122,13 @@ test('follows the endpoints of Services without a selector, but only to the serv
     { name: 'db-ha', leadsTo: 'servers', pods: ['db-0'] },
     { name: 'db-primary', leadsTo: 'servers', pods: ['db-0'] },
   ])
+})
+
+test('doubts a pass if no client can write to an asynchronous primary that is cut off', () => {
+  const cause = { id: 'async-commits', reason: '', fix: '' }
+  const risks = [{ ...cause, severity: 'high', effect: 'data-loss', zones: ['a'] }] as const
+  expect(hiddenLossDoubts(risks, ['b', 'c'])).toEqual([expect.stringContaining('no pod in a')])
+  expect(hiddenLossDoubts(risks, ['b', 'c'], 5000)).toEqual([])
+  expect(hiddenLossDoubts(risks, ['a', 'b'])).toEqual([])
+  expect(hiddenLossDoubts(risks)).toEqual([])
 })

@@ -53,3 +53,25 @@ export function entranceRisks(
   }
   return risks
 }
+
+/**
+ * A partition shows the loss of writes only if the client that is cut off still reaches the primary.
+ *
+ * @param risks those of the servers
+ * @param rpoMs the goal; if it allows a loss, the few writes under way don't matter
+ */
+export function hiddenLossDoubts(
+  risks: readonly Risk[],
+  proxyZones: readonly string[] = [],
+  rpoMs: number = 0,
+): string[] {
+  // With a proxy in one zone, the outage of that zone gives the answer.
+  if (proxyZones.length < 2 || rpoMs > 0) return []
+  return risks
+    .filter(({ effect, severity }) => effect === 'data-loss' && severity === 'high')
+    .filter(({ zones = [] }) => !zones.some((zone) => proxyZones.includes(zone)))
+    .map(
+      ({ reason, zones }) =>
+        `${reason} A trial can miss that, because the proxy has no pod in ${zones?.join(' or ')}. Set writesTo to the primary's own Service.`,
+    )
+}
