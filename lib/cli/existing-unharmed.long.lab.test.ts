@@ -47,7 +47,7 @@ describe.for(SETUPS)('$setup', { timeout: 20 * MINUTE_MS }, (setup) => {
     return shell`${process.execPath} ${main} ${line.split(' ')} --context ${CONTEXTS.run}`
   }
   const run = (options: string): ProcessPromise =>
-    zonefall(`run --existing ${setup.name} ${options}`)
+    zonefall(`run --existing ${setup.name} --namespace zonefall-runs ${options}`)
 
   async function expectUnharmed(): Promise<void> {
     // A standby drops the data a moment after the primary.
@@ -74,23 +74,6 @@ describe.for(SETUPS)('$setup', { timeout: 20 * MINUTE_MS }, (setup) => {
     before = { contents: await shop.contents(), objects: await shop.objects() }
   }, 30 * MINUTE_MS)
   afterAll(() => lab[Symbol.asyncDispose]())
-
-  test('the consent warns, and must name the database', async () => {
-    expect(await readFile(join(lab.dir, INIT_FILES.consent), 'utf8')).toContain(POWER_CUT_WARNING)
-    await consentTo({ databases: null })
-    const { exitCode, stderr } = await run('--target eks')
-    await consentTo({ databases: setup.name })
-    expect(stderr).toContain(`does not name the database ${setup.name}`)
-    expect(exitCode).toBe(3)
-  })
-
-  test('plan and doctor find nothing to refuse', async () => {
-    const options = `--existing ${setup.name} --target eks`
-    expect((await zonefall(`doctor ${options}`)).stdout).not.toMatch(/^problem +(right|consent)/m)
-    const { exitCode, stdout } = await zonefall(`plan ${options}`)
-    expect(stdout).toContain('power cut')
-    expect(exitCode).toBe(0)
-  })
 
   test.for(['--target eks', '--target kubeconfig existing/each-zone/partition'])(
     "a run in the primary's zone changes nothing: %s",
@@ -127,5 +110,22 @@ describe.for(SETUPS)('$setup', { timeout: 20 * MINUTE_MS }, (setup) => {
     })
     await shop.awaitReady()
     await expectUnharmed()
+  })
+
+  test('the consent warns, and must name the database', async () => {
+    expect(await readFile(join(lab.dir, INIT_FILES.consent), 'utf8')).toContain(POWER_CUT_WARNING)
+    await consentTo({ databases: null })
+    const { exitCode, stderr } = await run('--target eks')
+    await consentTo({ databases: setup.name })
+    expect(stderr).toContain(`does not name the database ${setup.name}`)
+    expect(exitCode).toBe(3)
+  })
+
+  test('plan and doctor find nothing to refuse', async () => {
+    const options = `--existing ${setup.name} --target eks`
+    expect((await zonefall(`doctor ${options}`)).stdout).not.toMatch(/^problem +(right|consent)/m)
+    const { exitCode, stdout } = await zonefall(`plan ${options}`)
+    expect(stdout).toContain('power cut')
+    expect(exitCode).toBe(0)
   })
 })
