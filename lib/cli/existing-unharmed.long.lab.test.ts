@@ -79,7 +79,7 @@ describe.for(SETUPS)('$setup', { timeout: 20 * MINUTE_MS }, (setup) => {
     "a run in the primary's zone changes nothing: %s",
     async (options) => {
       const zone = await shop.primaryZone()
-      const { exitCode, stdall } = await run(`${options} --zone ${zone}`)
+      const { exitCode, stdall } = await run(`${options} --zone ${zone} --out reports`)
       expect(stdall).toContain(`${setup.name} is healthy again.`)
       expect(exitCode).toBe(0)
       await expectUnharmed()
@@ -105,7 +105,9 @@ describe.for(SETUPS)('$setup', { timeout: 20 * MINUTE_MS }, (setup) => {
     const elsewhere = join(lab.dir, 'elsewhere')
     await mkdir(elsewhere)
 
-    expect(await zonefall(`cleanup --target ${setup.killedOn}`, elsewhere)).toMatchObject({
+    expect(
+      await zonefall(`cleanup --target ${setup.killedOn} --out reports`, elsewhere),
+    ).toMatchObject({
       exitCode: 0,
     })
     await shop.awaitReady()

@@ -6,6 +6,7 @@ import { existingManifest } from '../../engine/access-manifest.ts'
 import { cleanUp } from '../../engine/clean-up.ts'
 import { conductScenario } from '../../engine/conduct.ts'
 import { takeResourceSnapshot } from '../../engine/leaks.ts'
+import { judgeClients } from '../../engine/preflight/judge-existing.ts'
 import { missingRights } from '../../engine/preflight/missing-rights.ts'
 import { targetLike } from '../../engine/preflight/testing/target-like.ts'
 import { createRun } from '../../engine/run.ts'
@@ -182,6 +183,21 @@ test('a proxy that runs on in the lost zone spoils the trial', async () => {
   })
   expect(await findEscaped(context, 'a', ['node-a'])).toBeUndefined()
   expect((await findEscaped(context, 'a', ['other']))?.message).toContain('pool moved to node-a')
+})
+
+test("clients need their pull Secret there, and must not take an application's traffic", async () => {
+  const spec = { selector: { app: 'web' }, ports: [{ port: 80 }] }
+  await api.cluster.core.createNamespacedService({
+    namespace,
+    body: { metadata: { name: 'web' }, spec },
+  })
+  expect(await judgeClients(runner, targetLike({}), [ORDERS])).toEqual([])
+  const target = targetLike({ pulls: { pullSecret: 'registry' } })
+  const labelled = { ...ORDERS, access: { clientLabels: spec.selector } }
+  expect(await judgeClients(runner, target, [labelled])).toMatchObject([
+    { check: 'pull secret' },
+    { check: 'clients' },
+  ])
 })
 
 test("the roles are enough for the run, and can't change the user's objects", async () => {

@@ -1,5 +1,5 @@
 import type { V1Pod } from '@kubernetes/client-node'
-import { agentPod } from '../../agent/remote/agent-pod.ts'
+import { AGENT_CONTAINER, agentPod } from '../../agent/remote/agent-pod.ts'
 import { loginMount } from '../../databases/login/login-files.ts'
 import { orAbsent } from '../../kube/cluster.ts'
 import { takesRunPods } from '../../kube/in-scope.ts'
@@ -98,16 +98,21 @@ async function tearDownFrom(
   const name = `zonefall-agent-drop-${randomLetters(5)}`
   try {
     await cluster.core.createNamespacedPod({ namespace, body: dropPod(name, zone, undo, tools) })
-    const { phase, progress } = await pollOrLast(
+    const { exitCode, progress } = await pollOrLast(
       { what: `pod ${name} to end`, owner: 'undo', budget: 'podGone', signal },
       async () => {
         const pod = await cluster.core.readNamespacedPod({ namespace, name })
-        const message = pod.status?.containerStatuses?.[0]?.state?.terminated?.message
-        return { phase: pod.status?.phase, progress: message?.trim() ?? progressOf([pod], 1) }
+        // With the sidecar of a service mesh, the pod itself never ends.
+        const agent = pod.status?.containerStatuses?.find((one) => one.name === AGENT_CONTAINER)
+        const end = agent?.state?.terminated
+        return {
+          exitCode: end?.exitCode ?? (pod.status?.phase === 'Failed' ? 1 : undefined),
+          progress: end?.message?.trim() ?? progressOf([pod], 1),
+        }
       },
-      (pod) => pod.phase === 'Succeeded' || pod.phase === 'Failed',
+      (seen) => seen.exitCode !== undefined,
     )
-    return phase === 'Succeeded' ? undefined : progress.replace(/\.?$/, '.')
+    return exitCode === 0 ? undefined : progress.replace(/\.?$/, '.')
   } finally {
     await deleteAgents(namespace, tools)
   }

@@ -1,10 +1,13 @@
 import type { Cluster } from '../../kube/cluster.ts'
+import { isSubset } from '../../kube/workload-schema.ts'
 import { type ExistingDatabase, POWER_CUT_WARNING } from '../../model/existing-database.ts'
-import type { Zone } from '../../model/target.ts'
+import type { TargetDescription, Zone } from '../../model/target.ts'
 import { existingPods } from '../existing/existing-pods.ts'
 import type { Consent } from './consent.ts'
 import type { ExistingFact } from './facts.ts'
+import { judgePulls } from './judge-pulls.ts'
 import { EDIT_CONSENT } from './judge-scope.ts'
+import { readPullSecret } from './read-cluster.ts'
 import type { Refusal } from './refusal.ts'
 
 export function readExisting(
@@ -46,4 +49,31 @@ export function judgeReach(existing: readonly ExistingFact[], zones: readonly Zo
       },
     ]
   })
+}
+
+/** Whether the clients can start beside the databases, without taking anybody's traffic. */
+export async function judgeClients(
+  cluster: Cluster,
+  target: TargetDescription,
+  databases: readonly ExistingDatabase[],
+): Promise<Refusal[]> {
+  const refusals: Refusal[] = []
+  for (const {
+    pods: { namespace },
+    access,
+  } of databases) {
+    const pullSecret = await readPullSecret(cluster, target, namespace)
+    refusals.push(...judgePulls({ target, pullSecret }))
+    const { items } = await cluster.core.listNamespacedService({ namespace })
+    const service = items.find(
+      ({ spec }) => spec?.selector && isSubset(spec.selector, access.clientLabels ?? {}),
+    )
+    if (!service) continue
+    refusals.push({
+      check: 'clients',
+      text: `The Service ${namespace}/${service.metadata?.name} would send its traffic to zonefall's clients, because it selects their clientLabels.`,
+      todo: 'Give the clients a label of their own, and allow it in your NetworkPolicy.',
+    })
+  }
+  return refusals
 }

@@ -18,7 +18,7 @@ import { type FaultLimits, faultLimits, type LimitFacts, limitsInWords } from '.
 import { forbiddenFaults } from './forbidden-faults.ts'
 import { judgeAccount, judgeAwsError } from './judge-account.ts'
 import { architectureNotes, judgeArchitecture } from './judge-architecture.ts'
-import { judgeDatabases, judgeReach, readExisting } from './judge-existing.ts'
+import { judgeClients, judgeDatabases, judgeReach, readExisting } from './judge-existing.ts'
 import { judgeFargate } from './judge-fargate.ts'
 import { judgeHarness } from './judge-harness.ts'
 import { judgeNamespace } from './judge-namespace.ts'
@@ -177,6 +177,7 @@ export async function inspectTarget(
       ...judgeFargate(facts, known),
       ...judgeNamespace(facts),
       ...judgePulls(facts),
+      ...(await judgeClients(cluster, description, existing)),
       ...(aws && known && owned.length + unread.length === 0
         ? await askAws(aws, named, limited, zones, known, options, (text) => unchecked.push(text))
         : []),

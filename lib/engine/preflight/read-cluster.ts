@@ -67,7 +67,7 @@ function isLikeNew({ metadata }: V1Namespace): boolean {
   )
 }
 
-async function readPullSecret(
+export async function readPullSecret(
   cluster: Cluster,
   { pulls }: TargetDescription,
   namespace: string,
