@@ -17,8 +17,6 @@ export interface DatabaseFacts<
   readonly setups: readonly string[]
   /** The operator that makes the database's pods; absent if a StatefulSet makes them. */
   readonly operator?: Operator
-  /** Another database whose port and driver are the same, but which zonefall can't test. */
-  readonly lookalike?: { readonly image: RegExp; readonly title: string; readonly why: string }
   /** Changes that the scenarios of a setup make besides the deployment; for `zonefall plan`. */
   readonly calls?: (setup: string, scope: ScenarioScope) => readonly ChangingCall[]
 }
