@@ -10,6 +10,8 @@ export interface Database {
   readonly facts: DatabaseFacts
   /** The ports at which its members reach one another. */
   readonly peerPorts: readonly number[]
+  /** Set if one pod alone may never get Ready, for lack of a quorum. All are watched as they start. */
+  readonly startsTogether?: true
   /**
    * Problems of the database as a whole, once all its pods are Ready; undefined when all is well.
    *

@@ -12,7 +12,8 @@ export function genericDatabase(facts: DatabaseFacts): Database {
   let refusedSinceMs: number | undefined
   return {
     facts,
-    peerPorts: [facts.port],
+    peerPorts: [facts.port, ...Object.values(facts.helpers ?? {})],
+    startsTogether: true,
     async problems(context, deployment) {
       const view = await readView(context, deployment)
       // A new database may be Ready before it has made its accounts.

@@ -97,7 +97,7 @@ export async function deploy(
   const all = [...copies, ...taken, ...objects]
   // Start with one node. Nobody has looked yet whether the manifests lead it to a database of
   // other people, and then the other nodes would follow.
-  const first = adoption === undefined ? startWithOne(all, workload) : all
+  const first = adoption || database.startsTogether ? all : startWithOne(all, workload)
   await step(`apply ${all.length} objects`, () =>
     applyObjects(run.cluster, run.journal, first, {
       namespace: run.target.namespace,
@@ -145,6 +145,7 @@ async function startGuarded(run: Run, deployment: Deployment): Promise<void> {
   await watch.during(async () => {
     // An operator starts the pods one after another, and the others know only the first.
     if (deployment.workload.owner !== 'StatefulSet') return deployment.awaitReady()
+    if (deployment.database.startsTogether) return deployment.awaitReady()
     deployment.expected = 1
     await deployment.awaitReady(1)
     await watch.afterFirst()
