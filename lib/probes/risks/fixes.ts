@@ -48,5 +48,4 @@ postgresql:
     failoverQuorum: true`
 }
 
-export const MYSQL_FAILOVER_FIX =
-  `Use Group Replication with 3 members in 3 zones, as ${ownFile('manifests/mysql-group')} does, or an operator that promotes a replica.`
+export const MYSQL_FAILOVER_FIX = `Use Group Replication with 3 members in 3 zones, as ${ownFile('manifests/mysql-group')} does, or an operator that promotes a replica.`

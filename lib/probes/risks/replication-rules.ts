@@ -7,8 +7,7 @@ import { type Finding, type Rule, type Subject, zonesText } from './rule.ts'
 
 const FAILOVER_FIXES: Readonly<Record<string, string>> = {
   MySQL: MYSQL_FAILOVER_FIX,
-  PostgreSQL:
-    `Use CloudNativePG or Patroni with 3 servers in 3 zones, as ${ownFile('manifests/postgresql-sync')} does.`,
+  PostgreSQL: `Use CloudNativePG or Patroni with 3 servers in 3 zones, as ${ownFile('manifests/postgresql-sync')} does.`,
 }
 
 /** Rules about failover, and about what a write waits for. */

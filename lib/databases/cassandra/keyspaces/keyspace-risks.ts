@@ -21,8 +21,7 @@ import {
 
 const SPREAD =
   'Run the nodes in three zones: give the pods a topologySpreadConstraint on topology.kubernetes.io/zone, with maxSkew: 1, minDomains: 3 and whenUnsatisfiable: DoNotSchedule.'
-const RACKS =
-  `Make each node's rack its zone, with GossipingPropertyFileSnitch, as ${ownFile('manifests/cassandra-zone-aware')} does. A node with data can't change its rack, so a running ring must move to a new datacenter.`
+const RACKS = `Make each node's rack its zone, with GossipingPropertyFileSnitch, as ${ownFile('manifests/cassandra-zone-aware')} does. A node with data can't change its rack, so a running ring must move to a new datacenter.`
 
 /** What the loss of a zone would do to some keyspaces. */
 export function keyspaceRisks(ring: TokenRing, group: KeyspaceGroup): Risk[] {
