@@ -23,12 +23,11 @@ export function runsPatroni({ metadata, spec }: V1Pod): boolean {
 
 /** Asks a pod's Patroni for the dynamic configuration; undefined if it doesn't tell. */
 export async function readConfiguration(cluster: Cluster, { metadata }: V1Pod): Promise<unknown> {
-  const { namespace = '', name: pod = '', uid = '', annotations } = metadata ?? {}
+  const { namespace = '', name: pod = '', annotations } = metadata ?? {}
   const [, scheme, port = '8008'] = API_URL.exec(annotations?.['status'] ?? '') ?? []
   await using forward = await PodPortForward.open(cluster, {
     namespace,
     pod,
-    uid,
     port: Number(port),
   })
   const request = {
