@@ -1,7 +1,7 @@
 import { mkdtempDisposable, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { expect, test } from 'vitest'
+import { assert, expect, test } from 'vitest'
 import { driverOptions } from '../databases/definition/options.ts'
 import { databaseOf, definitionsOption } from '../databases/registry/facts.ts'
 import { loadSettings } from './load-settings.ts'
@@ -22,7 +22,8 @@ async function load(settings: string): Promise<string> {
 test("a user's database is known with its options, and workers can find it", async () => {
   const path = await load(`definitions: [kv], databases: { orders: { database: 'kv' } }`)
   expect(definitionsOption()).toEqual({ definitionsFile: path })
-  const kv = databaseOf('kv') ?? expect.unreachable()
+  const kv = databaseOf('kv')
+  assert(kv)
   expect(driverOptions(kv, 'orders')).toEqual({ acks: 1 })
   expect(() => driverOptions(kv, 'orders', { acks: -1 })).toThrow(
     'databases.orders.options: acks is negative.',

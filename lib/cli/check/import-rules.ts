@@ -96,6 +96,7 @@ function fileFault({ from, to }: Import): string | undefined {
     case 'bench':
       return toTop === 'bench' || toTop === 'lib' ? undefined : 'bench imports only lib'
     case 'lib':
+      if (to === 'lib/driver/contract.ts' && from.endsWith('.test.ts')) return undefined
       return toTop === 'lib'
         ? layerFault(layerOf(from), layerOf(to))
         : toTop === 'lab'

@@ -1,5 +1,6 @@
 import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
+import { promisify } from 'node:util'
 import { expect, test } from 'vitest'
 import { Names } from './names.ts'
 
@@ -25,6 +26,9 @@ test('a short name is found, kept while DNS is silent, and lost when DNS says so
   expect(await ask()).toEqual(['127.0.0.9'])
   state = 'silent'
   expect(await ask()).toEqual(['127.0.0.9'])
+  const lookup = promisify(names.lookup)
+  expect(await lookup('db-0.db', { all: true })).toEqual([{ address: '127.0.0.9', family: 4 }])
   state = 'denies'
+  await expect(lookup('db-1.db', {})).rejects.toThrow('ENOTFOUND')
   await expect.poll(ask, { timeout: 10_000 }).toContain('ENOTFOUND')
 })

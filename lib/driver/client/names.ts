@@ -1,6 +1,7 @@
 import { Resolver } from 'node:dns/promises'
 import { existsSync, readFileSync } from 'node:fs'
 import { isIP, type LookupFunction } from 'node:net'
+import { callbackify } from 'node:util'
 import { before } from './connecting.ts'
 import { codeOf } from './operation-outcome.ts'
 
@@ -53,19 +54,18 @@ export class Names {
 
   /** `resolve`, as a socket's option. */
   readonly lookup: LookupFunction = (host, { all }, done) => {
-    void this.resolve(host, 2 * RESOLVE_TIMEOUT_MS).then(
-      (addresses) => {
-        const [first = ''] = addresses
-        const found = addresses.map((address) => ({ address, family: isIP(address) }))
-        return all === true ? done(null, found) : done(null, first, isIP(first))
-      },
-      (error: Error) => done(error, ''),
-    )
+    callbackify(() => this.resolve(host, 2 * RESOLVE_TIMEOUT_MS))((error, addresses) => {
+      if (error !== null) return done(error, '')
+      const [first = ''] = addresses
+      const found = addresses.map((address) => ({ address, family: isIP(address) }))
+      return all === true ? done(null, found) : done(null, first, isIP(first))
+    })
   }
 
   /** Servers often name one another by short names, such as `mongo-0.mongo`. */
   async #search(resolver: Resolver, host: string): Promise<string[]> {
-    for (const domain of /\.svc\.|\.$/.test(host) ? [] : this.#searchDomains) {
+    const domains = /\.svc\.|\.$/.test(host) ? [] : this.#searchDomains
+    for (const domain of domains) {
       try {
         return await ask(resolver, `${host}.${domain}`)
       } catch (error) {
