@@ -14,8 +14,6 @@ import { asError, type Refusal } from '../engine/preflight/refusal.ts'
 import { namespacesOf, placeOfFile, planStages } from '../engine/stages.ts'
 import { AUTO_NAMESPACE } from '../engine/supervisor.ts'
 import { fitToZones } from '../engine/zone-turns.ts'
-import { faultNamed } from '../faults/index.ts'
-import { nodesHit } from '../faults/reach.ts'
 import { Cluster, orAbsent } from '../kube/cluster.ts'
 import { PreflightError } from '../model/errors.ts'
 import { estimateRunTime } from '../model/run-time.ts'
@@ -42,6 +40,7 @@ import {
 } from './existing.ts'
 import { previewRun } from './look-at-target.ts'
 import { type NodesBehind, nodesBehind } from './plan-account.ts'
+import { experimentMinutesOf, launchesOf } from './plan-charges.ts'
 import { existingRisks, type PlannedExisting, planExisting } from './plan-existing.ts'
 import { type PlannedFault, planFaults } from './plan-faults.ts'
 import { planSystem, type PlannedObject, type PlannedSystem } from './plan-objects.ts'
@@ -360,34 +359,6 @@ async function planSystems(
       ),
     ),
   )
-}
-
-/** The most instances that faults start or replace; a start is charged like a launch. */
-function launchesOf(
-  running: readonly ScenarioInfo[],
-  zones: readonly Zone[],
-  freezes: boolean,
-): number {
-  const sizes = zones.map(({ nodes }) => nodes.length)
-  return running
-    .flatMap(({ options }) => options.faults ?? [])
-    .filter((fault) =>
-      faultNamed(fault, !freezes).calls.some(
-        ([, call, on]) => /^(Start|Terminate)Instances$/.test(call) && on === 'instances',
-      ),
-    )
-    .reduce((sum, fault) => sum + nodesHit([fault], sizes), 0)
-}
-
-/**
- * The longest time that AWS FIS works for these scenarios: a fault is shorter than its scenario.
- */
-function experimentMinutesOf(running: readonly ScenarioInfo[]): number {
-  return running
-    .filter(({ options: { faults = [] } }) =>
-      faults.some((fault) => faultNamed(fault).calls.some(([api]) => api === 'fis')),
-    )
-    .reduce((sum, { options: { typicalSeconds = 0 } }) => sum + Math.ceil(typicalSeconds / 60), 0)
 }
 
 /** Whether the namespace exists already: then a run uses it, and doesn't delete it. */

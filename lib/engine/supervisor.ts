@@ -36,6 +36,7 @@ import { assembleResults, withoutResult } from './results.ts'
 import { createRun, type Run, RUN_FILES } from './run.ts'
 import { setupsOf } from './setup-manifests.ts'
 import { namespacesOf, planStages } from './stages.ts'
+import { asTimelineEvent, visibly } from './steps.ts'
 import { TimeLeft } from './time-left.ts'
 import type { NewTimelineEvent } from './timeline.ts'
 import { ScenarioWorker, type WorkerEnd } from './worker.ts'
@@ -356,27 +357,6 @@ async function cleanUpVisibly(run: Run, options: SuperviseOptions): Promise<Clea
   }
 }
 
-/** Shows a step on the screen and writes it to the timeline. */
-async function visibly<T>(
-  reporter: Reporter,
-  run: Run,
-  id: string,
-  text: string,
-  fn: () => Promise<T>,
-): Promise<T> {
-  const beganMs = performance.now()
-  const elapsed = () => ({ elapsedMs: Math.round(performance.now() - beganMs) })
-  reporter.step({ id, text, state: 'begin' })
-  try {
-    const value = await run.timeline.span('step', { subject: id, text }, fn)
-    reporter.step({ id, text, state: 'end', ...elapsed() })
-    return value
-  } catch (error) {
-    reporter.step({ id, text, state: 'fail', ...elapsed() })
-    throw error
-  }
-}
-
 function explainEnd(end: WorkerEnd | undefined, { reason, first }: Interrupts): string {
   if (reason !== undefined) return `${new InterruptedError(reason).message}.`
   if (end === undefined) return first.aborted ? 'interrupted.' : 'vitest did not start.'
@@ -391,18 +371,4 @@ function stoppedAtOnce(run: Run, started: StartedTarget, { reason, second }: Int
     ? 'The lab is taken down, so nothing is left.'
     : `${run.journal.pending().length} changes are not undone: npx zonefall cleanup --run ${run.id}`
   return new InterruptedError(reason ?? 'SIGINT', `Stopped at once. ${rest}`)
-}
-
-function asTimelineEvent({ id, text, state, elapsedMs }: StepEvent): NewTimelineEvent {
-  return {
-    source: 'lab',
-    kind: state === 'begin' ? 'step.begin' : 'step.end',
-    subject: id,
-    text,
-    data: {
-      span: id,
-      ...(state === 'begin' ? {} : { ok: state === 'end' }),
-      ...(elapsedMs === undefined ? {} : { durationMs: elapsedMs }),
-    },
-  }
 }

@@ -212,7 +212,7 @@ test('HAProxy counts at any port, but only if it leads to the database', async (
 })
 
 test('TLS is used if the settings ask for it, and the CA is clear', async () => {
-  const containers = [{ ...container('mysql', 3306), args: ['--require-secure-transport=ON'] }]
+  const containers = [{ name: 'db', image: 'mysql', args: ['--require-secure-transport=ON'] }]
   for (const name of ['one', 'two', 'peers']) await shop.secret(name, { 'ca.crt': `CA of ${name}` })
   await simple('clear', '', 3306, { containers, ...mounting('one', 'peers') })
   await simple('unclear', '', 3306, { containers, ...mounting('one', 'two') })

@@ -94,7 +94,8 @@ export async function findServices(search: Search, neighbours: Neighbours): Prom
     if (unclear.length > 0) {
       throw refusal(`zonefall can't tell whether the proxy ${list(unclear)} leads to ${database}.`)
     }
-    if (direct.length + proxies.length === 0) throw refusal(`No Service leads only to ${database}.`)
+    const ways = [...direct, ...leadingTo([...proxies, ...candidate.witnesses])]
+    if (ways.length === 0) throw refusal(`No Service leads only to ${database}.`)
   }
   proxies.push(...unclear.filter((one) => leadingTo([one]).some((to) => named.includes(to))))
   const usable = [...direct, ...leadingTo([...proxies, ...candidate.witnesses]), ...named]
