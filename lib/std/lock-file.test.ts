@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdtemp, rm } from 'node:fs/promises'
+import { mkdtemp, rm, symlink } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
@@ -17,7 +17,10 @@ afterEach(async () => {
 })
 
 /** Another process that tries to take the lock, prints the result, and continues to run. */
-async function contender(key: string): Promise<{ child: ChildProcess; got: string }> {
+async function contender(
+  key: string,
+  env: NodeJS.ProcessEnv = process.env,
+): Promise<{ child: ChildProcess; got: string }> {
   const program = `
     import { tryLock, isLocked } from ${JSON.stringify(join(import.meta.dirname, 'lock-file.ts'))}
     console.log(isLocked(await tryLock(process.argv[1], 'other', process.argv[2])) ? 'lock' : 'no')
@@ -25,7 +28,7 @@ async function contender(key: string): Promise<{ child: ChildProcess; got: strin
   const child = spawn(
     process.execPath,
     ['--input-type=module-typescript', '-e', program, key, folder],
-    { stdio: ['ignore', 'pipe', 'inherit'] },
+    { env, stdio: ['ignore', 'pipe', 'inherit'] },
   )
   children.push(child)
   const [chunk] = await once(child.stdout, 'data')
@@ -46,6 +49,13 @@ test('the lock of a process that was killed is taken over, by one of many', asyn
   await once(child, 'exit')
   const got = await Promise.all([1, 2, 3, 4].map(() => contender('lab')))
   expect(got.map((item) => item.got).toSorted()).toEqual(['lock', 'no', 'no', 'no'])
+})
+
+test('without flock, as on macOS, it is the same lock', async () => {
+  await symlink('/usr/bin/perl', join(folder, 'perl'))
+  expect((await contender('lab', { PATH: folder })).got).toBe('lock')
+  expect((await contender('lab', { PATH: folder })).got).toBe('no')
+  expect(isLocked(await tryLock('lab', 'mine', folder))).toBe(false)
 })
 
 test('a released lock can be had again', async () => {

@@ -1,6 +1,5 @@
-import { spawn } from 'node:child_process'
+import { spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
-import { once } from 'node:events'
 import { closeSync, openSync } from 'node:fs'
 import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { tmpdir, userInfo } from 'node:os'
@@ -29,7 +28,7 @@ function lockFolder(env: NodeJS.ProcessEnv = process.env): string {
 /**
  * Takes the lock named `key`, or returns its holder. It is a flock(2) on an open file, so the kernel
  * releases it when this process ends for any reason, and two processes never both take over the
- * lock of a dead one. The command `flock` sets it on a descriptor that this process shares and keeps.
+ * lock of a dead one. A command sets it on a descriptor that this process shares and keeps.
  */
 export async function tryLock(
   key: string,
@@ -39,15 +38,15 @@ export async function tryLock(
   await mkdir(folder, { recursive: true, mode: 0o700 })
   const path = join(folder, `${createHash('sha256').update(key).digest('hex').slice(0, 16)}.lock`)
   const holder = identify()
-  if (!holder) throw new Error('This process has no entry in /proc.')
+  if (!holder) throw new Error('Neither /proc nor ps knows this process.')
   const mine: LockHolder = { what, since: new Date().toISOString(), holder }
   // A plain descriptor: a FileHandle that nobody refers to is closed, and the lock with it.
-  const descriptor = openSync(path, 'a')
+  const descriptor = openSync(path, 'a+')
   let isKept = false
   try {
     // Several attempts, because a new holder writes its name only after it has the lock.
     for (let attempt = 0; attempt < 50; attempt += 1) {
-      if (await flock(descriptor)) {
+      if (flock(descriptor)) {
         await writeFile(path, JSON.stringify(mine))
         isKept = true
         return { path, release: () => closeSync(descriptor) }
@@ -62,14 +61,19 @@ export async function tryLock(
   }
 }
 
+/** Commands that lock their input, or exit with 1. macOS has no `flock`, but it has Perl. */
+const LOCKERS = [
+  ['flock', '-x', '-n', '0'],
+  ['perl', '-MFcntl=:flock', '-e', 'exit !flock(STDIN, LOCK_EX | LOCK_NB)'],
+] as const
+
 /** True if the open file was locked, false if another process has locked it. */
-async function flock(descriptor: number): Promise<boolean> {
-  const child = spawn('flock', ['-x', '-n', '3'], {
-    stdio: ['ignore', 'ignore', 'ignore', descriptor],
-  })
-  await once(child, 'exit')
-  if (child.exitCode === 0 || child.exitCode === 1) return child.exitCode === 0
-  throw new Error(`flock ended with ${child.exitCode}; install util-linux.`)
+function flock(descriptor: number): boolean {
+  for (const [program, ...args] of LOCKERS) {
+    const { status } = spawnSync(program, args, { stdio: [descriptor, 'ignore', 'ignore'] })
+    if (status === 0 || status === 1) return status === 0
+  }
+  throw new Error('A lock needs flock or perl on the PATH; install one of them.')
 }
 
 /** Whether `tryLock` got the lock. */
