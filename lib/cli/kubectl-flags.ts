@@ -3,7 +3,7 @@ import { list } from './options.ts'
 
 const SHORT: Readonly<Record<string, string>> = { '--namespace': '-n', '--manifests': '-f' }
 
-/** Adds the flags of kubectl and helm wherever they apply: `-n`, `-f`, `-o json`, `--values`. */
+/** Adds the flags of kubectl and helm wherever they apply: `-n`, `-A`, `-f`, `-o json`, `--values`. */
 export function addKubectlFlags(command: Command): void {
   for (const option of command.options) {
     const short = SHORT[option.long ?? '']
@@ -16,6 +16,10 @@ export function addKubectlFlags(command: Command): void {
   if (has('--json') && !has('--output')) {
     const output = new Option('-o, --output <format>', 'the same as --json')
     command.addOption(output.choices(['json']).implies({ json: true }))
+  }
+  if (command.name() === 'survey') {
+    const all = new Option('-A, --all-namespaces', 'look at all namespaces, which is the default')
+    command.addOption(all.conflicts('namespace'))
   }
   for (const below of command.commands) addKubectlFlags(below)
 }

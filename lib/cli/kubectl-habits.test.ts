@@ -4,10 +4,12 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
 import { loadManifests } from '../kube/manifests.ts'
+import { guessFilter } from '../project/guess-filter.ts'
 import { samplePassed } from '../report/testing/sample.ts'
 import { writeReports } from '../report/write.ts'
 import { completionScript } from './completion.ts'
 import { gatherManifests, refusePathFilters } from './gather-manifests.ts'
+import { readHabits } from './habits.ts'
 import { makeProgram } from './program.ts'
 
 const DB = join(import.meta.dirname, '../../manifests/cassandra')
@@ -62,6 +64,30 @@ test('input that would be ignored is refused', async () => {
   expect(() => refusePathFilters([DB], false)).toThrow('is a path to manifests')
   expect(() => refusePathFilters(['b.yaml'], true)).toThrow('is a path to manifests')
   expect(() => refusePathFilters(['scenarios/mysql', 'cordon'], false)).not.toThrow()
+})
+
+test.for([
+  ['--context staging survey', 'npx zonefall survey --context …'],
+  ['-A survey', 'npx zonefall survey -A …'],
+  ['--namespace=shop', 'npx zonefall COMMAND --namespace …'],
+  ['test', 'Did you mean run?'],
+])('"%s" gets the hint "%s"', ([typed = '', hint]) => {
+  expect(() => readHabits(makeProgram(), typed.split(' '))).toThrow(
+    expect.objectContaining({ hint }),
+  )
+})
+
+test("help lab is the lab's own help", () => {
+  expect(readHabits(makeProgram(), ['help', 'lab', 'up'])).toEqual(['lab', 'up', '--help'])
+})
+
+test.for([
+  ['MySQL', 'mysql'],
+  ['postgress', 'postgresql'],
+  ['postgresq/drain', 'postgresql/drain'],
+])('the filter %s is taken for %s', ([typed = '', meant]) => {
+  const all = ['mysql/clients/load', 'postgresql/drain/primary'].map((id) => ({ id, file: '' }))
+  expect(guessFilter(typed, all)).toContain(`Did you mean ${meant}?`)
 })
 
 test('JSON reaches a slow reader whole', async () => {

@@ -1,8 +1,12 @@
-import { CommanderError } from 'commander'
+import { resolve } from 'node:path'
+import { type Command, CommanderError } from 'commander'
 import { InterruptedError } from '../engine/interrupts.ts'
 import { CleanupError, PreflightError, ZonefallError } from '../model/errors.ts'
 import { type ExitCode, INTERRUPT_CODES } from '../model/summary.ts'
 import { hideSecrets } from '../std/known-secrets.ts'
+import { messageOf } from '../std/message-of.ts'
+import { giveToSudoUser } from './give-to-sudo-user.ts'
+import { readHabits } from './habits.ts'
 import { makeProgram } from './program.ts'
 
 /** Runs the command that the process was given, and sets its exit code. */
@@ -10,12 +14,26 @@ export async function start(): Promise<void> {
   // If the terminal or a reader is gone, the process must still undo its changes.
   for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined)
   try {
-    await makeProgram().parseAsync()
+    const program = makeProgram().hook('preAction', (_program, command) => giveReports(command))
+    await program.parseAsync(readHabits(program, process.argv.slice(2)), { from: 'user' })
   } catch (error) {
     // Commander has already printed its message.
     process.exitCode =
       error instanceof CommanderError ? (error.exitCode === 0 ? 0 : 3) : reportError(error)
   }
+}
+
+function giveReports(command: Command): void {
+  const out: unknown = command.getOptionValue('out')
+  if (typeof out !== 'string') return
+  const give = giveToSudoUser(resolve(out))
+  process.once('exit', () => {
+    try {
+      give()
+    } catch (error) {
+      console.error(`note: The reports still belong to root: ${messageOf(error)}`)
+    }
+  })
 }
 
 /** The exit code of a command that ended with an error. */

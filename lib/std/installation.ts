@@ -17,7 +17,6 @@ export function ownModule(source: string): string {
 
 /** How a message names one of zonefall's own files, so that the user finds it: `docs/eks.md`. */
 export function ownFile(path: string): string {
-  if (IS_CHECKOUT) return path
   const fromHere = relative(process.cwd(), join(INSTALL_ROOT, path))
   return fromHere.startsWith('..') ? join(INSTALL_ROOT, path) : fromHere
 }

@@ -1,0 +1,25 @@
+import type { Command } from 'commander'
+import { PreflightError } from '../model/errors.ts'
+
+/**
+ * Handles what people type because other tools take it. Returns the arguments to parse.
+ *
+ * @throws PreflightError with what to type instead
+ */
+export function readHabits(program: Command, args: readonly string[]): readonly string[] {
+  const [first = '', second, ...rest] = args
+  // The lab has a command line of its own.
+  if (first === 'help' && second === 'lab') return ['lab', ...rest, '--help']
+  if (first === 'test') {
+    throw new PreflightError("unknown command 'test'", { hint: 'Did you mean run?' })
+  }
+  const [flag = ''] = first.split('=')
+  const takers = program.commands
+    .filter(({ options }) => options.some(({ long, short }) => flag === long || flag === short))
+    .map((command) => command.name())
+  if (takers.length === 0) return args
+  const command = takers.find((name) => args.includes(name)) ?? 'COMMAND'
+  throw new PreflightError(`${flag} must come after the command.`, {
+    hint: `npx zonefall ${command} ${flag} …`,
+  })
+}
