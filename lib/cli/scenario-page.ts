@@ -55,7 +55,7 @@ function zoneTestSection(files: readonly string[]): string[] {
   return [
     '## The test of each zone',
     'These files run [the same trials](verdict.md) as `run --manifests`. No tier includes them, so name the file.',
-    files.map((file) => `- [${fileStem(file)}](../${file})`).join('\n'),
+    files.map((file) => `[${fileStem(file)}](../${file})`).join(' · '),
   ]
 }
 

@@ -9,7 +9,15 @@ import { assessCluster } from './assess.ts'
 import { viewOfObjects } from './view-of-objects.ts'
 
 const recorded = z
-  .record(z.string(), z.object({ survives: z.boolean(), cause: z.string().optional() }))
+  .record(
+    z.string(),
+    z.object({
+      survives: z.boolean(),
+      cause: z.string().optional(),
+      /** The write concern decides, and no survey can see that. */
+      dependsOnClient: z.boolean().optional(),
+    }),
+  )
   .parse(JSON.parse(readFileSync(join(INSTALL_ROOT, 'manifests/verdicts/answers.json'), 'utf8')))
 
 /** The first answers are those of the runs in docs/which-setup.md. */
@@ -21,7 +29,7 @@ const answers = Object.entries<(typeof recorded)[string]>({
   'manifests/postgresql': { survives: false, cause: 'async-commits' },
   'manifests/postgresql-sync': { survives: true },
   ...recorded,
-})
+}).filter(([, { dependsOnClient }]) => !dependsOnClient)
 
 async function survey(path: string): Promise<{ result: string; high: string[] }[]> {
   const { view } = viewOfObjects(await readObjects(join(INSTALL_ROOT, path)))

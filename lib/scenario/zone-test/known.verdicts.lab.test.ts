@@ -9,17 +9,25 @@ import { summarySchema } from '../../model/summary.ts'
 
 const ROOT = join(import.meta.dirname, '../../..')
 const known = z
-  .record(z.string(), z.object({ survives: z.boolean(), cause: z.string().optional() }))
+  .record(
+    z.string(),
+    z.object({
+      survives: z.boolean(),
+      cause: z.string().optional(),
+      /** Where they are, if the folder has only the settings. */
+      manifests: z.string().optional(),
+    }),
+  )
   .parse(JSON.parse(await readFile(join(ROOT, 'manifests/verdicts/answers.json'), 'utf8')))
 
 /** Runs as a user would, with the timers of EKS. The report stays in `reports/verdicts/`. */
-async function answerFor(folder: string) {
+async function answerFor(folder: string, manifests = folder) {
   const out = join(ROOT, 'reports/verdicts', folder.split('/').at(-1) ?? '')
   await rm(join(out, 'latest'), { force: true })
   const config = join(ROOT, folder, 'zonefall.config.ts')
   const args = [
     '--manifests',
-    folder,
+    manifests,
     '--out',
     out,
     ...(existsSync(config) ? ['--config', config] : []),
@@ -36,8 +44,8 @@ async function answerFor(folder: string) {
 test.for(Object.entries(known))(
   '%s',
   { timeout: 40 * 60_000 },
-  async ([folder, { survives, cause }]) => {
-    const { zoneLoss, results, exitCode } = await answerFor(folder)
+  async ([folder, { survives, cause, manifests }]) => {
+    const { zoneLoss, results, exitCode } = await answerFor(folder, manifests)
     const trials = results.flatMap(({ zoneTest }) => zoneTest?.trial ?? [])
     const outages = trials.filter(({ fault }) => fault === 'zone-outage').map(({ zone }) => zone)
 

@@ -28,9 +28,10 @@ export async function connect(
   const seeds = (role === 'write' && to.servers.length > 0 ? to.servers : [to]).map(
     ({ host, port }) => `${isIPv6(host) ? `[${host}]` : host}:${port}`,
   )
+  const tls: object = login.tls ? { ...tlsOptions(login.tls), tls: true } : {}
   const client = new MongoClient(`mongodb://${seeds.join(',')}`, {
     ...account,
-    ...(login.tls && { ...tlsOptions(login.tls), tls: true }),
+    ...tls,
     lookup,
     appName: 'zonefall',
     directConnection: role !== 'write',

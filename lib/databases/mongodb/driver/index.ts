@@ -18,8 +18,8 @@ export default driver
 
 /** An arbiter has no accounts, and a new member has not copied them yet. */
 async function hasAccounts(to: ConnectOptions<Options>): Promise<boolean> {
-  const client = await connect(to)
-  const { ismaster, secondary = false } = await hello(client).finally(() => client.close())
+  await using client = await connect(to)
+  const { ismaster, secondary = false } = await hello(client)
   return ismaster || secondary
 }
 

@@ -1,6 +1,15 @@
-import { createClient, ErrorReply } from '@redis/client'
+import { ErrorReply, RedisClient } from '@redis/client'
 import { type ConnectOptions, tlsOptions } from '../../../driver/index.ts'
 import type { Options } from '../review.ts'
+
+/** RESP 2 needs no `HELLO`, and all versions speak it. */
+const PROTOCOL = { RESP: 2 } as const
+
+/**
+ * The package's own `createClient` builds a class with all commands anew for each address, which
+ * starves a client that reconnects often.
+ */
+const createClient = RedisClient.factory(PROTOCOL)
 
 /** One connection to a server or a Sentinel. It never reconnects, and never sends twice. */
 export interface Session {
@@ -24,8 +33,8 @@ export async function startSession<Result>(
     signal: AbortSignal.any([signal, ended.signal]),
   } as const
   const client = createClient({
-    // RESP 2 needs no handshake, and all versions and proxies speak it.
-    RESP: 2,
+    // The type leaves this out, but the handshake reads it from here.
+    ...PROTOCOL,
     disableClientInfo: true,
     disableOfflineQueue: true,
     socket: tls ? { ...tlsOptions(tls), ...socket, tls: true } : socket,
