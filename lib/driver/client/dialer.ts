@@ -10,7 +10,7 @@ import type { OperationAccess } from './access.ts'
 import { before, closeQuietly, connectToOneOf, withSignal } from './connecting.ts'
 import { Names } from './names.ts'
 
-/** How long a new connection waits for `locate`, if there is an earlier answer. */
+/** How long a new connection waits for `locate`, if there is an earlier answer; and the pause after one. */
 const RELOCATE_MS = 1000
 /** For so long, an application tries other addresses before one that took no writes. */
 const AVOID_MS = 30_000
@@ -26,6 +26,7 @@ export class Dialer {
   readonly #names: Names
   readonly #avoidedUntilMs = new Map<string, number>()
   #located: Address | undefined
+  #askedAtMs = -Infinity
   #locating: Promise<Address | undefined> | undefined
 
   /** @param login default: that of the pod's files */
@@ -111,8 +112,9 @@ export class Dialer {
    */
   async #locate(request: Request): Promise<Address | undefined> {
     if (!this.#access.helpers || !this.#driver.locate) return undefined
-    const locating = (this.#locating ??= this.#askDirectory(request))
     const last = this.#located
+    if (last && performance.now() - this.#askedAtMs < RELOCATE_MS) return last
+    const locating = (this.#locating ??= this.#askDirectory(request))
     if (!last) return locating
     const limitMs = Math.min(RELOCATE_MS, request.timeoutMs / 2)
     return (
@@ -132,6 +134,7 @@ export class Dialer {
       this.#located = found ?? this.#located
       return found
     } finally {
+      this.#askedAtMs = performance.now()
       this.#locating = undefined
     }
   }

@@ -99,3 +99,13 @@ test("an application's writes that hang don't flood the servers with connections
   expect(toPrimary).toBeLessThanOrEqual(60)
   expect(tried.length - toPrimary).toBeLessThanOrEqual(2)
 })
+
+test('while the primary is away, the directory is asked once a second', async () => {
+  const locate = vi.fn<() => Promise<Address>>(async () => at(7))
+  const client = new OperationClient({ open: crash, locate }, ACCESS)
+  for (let ms = 0; ms < 3000; ms += 100) {
+    await client.run(INSERT)
+    vi.advanceTimersByTime(100)
+  }
+  expect(locate).toHaveBeenCalledTimes(3)
+})
