@@ -166,8 +166,11 @@ function refuseUnreachable(
   databasePort: number,
 ): void {
   const labels = set.spec.template.metadata?.labels ?? {}
+  // Patroni itself keeps the endpoints of a Service without a selector.
   const isReachable = services.some(
-    ({ spec }) => maySelect(spec.selector ?? {}, labels) && leadsTo(spec, set, databasePort),
+    ({ spec }) =>
+      (spec.selector ? maySelect(spec.selector, labels) : spec.clusterIP !== 'None') &&
+      leadsTo(spec, set, databasePort),
   )
   if (isReachable) return
   throw new PreflightError(

@@ -1,8 +1,8 @@
 import { globSync } from 'node:fs'
+import { dirname, join } from 'node:path'
 import { expect, test } from 'vitest'
-import type { ManifestObject } from '../../kube/manifests.ts'
-import { readManifests, shippedManifests } from '../../project/manifests.ts'
-import { SETUPS } from '../registry/facts.ts'
+import { loadManifests, type ManifestObject } from '../../kube/manifests.ts'
+import { INSTALL_ROOT } from '../../std/installation.ts'
 import { evidentFailure } from './evident-failure.ts'
 import { recognize } from './recognize.ts'
 import { cluster, object, servers } from './testing/objects.ts'
@@ -78,8 +78,10 @@ test.for(
   expect(causeOf(objects)).toBeUndefined()
 })
 
-test('all of zonefall’s own manifests get a run', async () => {
-  const paths = [...SETUPS.map(shippedManifests), ...globSync(shippedManifests('verdicts/*-*'))]
-  for (const path of paths)
-    expect([path, causeOf(await readManifests(path))]).toEqual([path, undefined])
+test('zonefall’s own StatefulSets get a run', async () => {
+  const files = globSync(join(INSTALL_ROOT, 'manifests/**/*statefulset*.yaml'))
+  expect(files.length).toBeGreaterThan(5)
+  for (const path of new Set(files.map((file) => dirname(file)))) {
+    expect([path, causeOf(await loadManifests(path))]).toEqual([path, undefined])
+  }
 })

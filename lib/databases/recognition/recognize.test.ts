@@ -1,13 +1,13 @@
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { PROJECT_ROOT } from '../../engine/collect.ts'
 import { loadManifests, parseManifests } from '../../kube/manifests.ts'
 import { findWorkload, podsOf } from '../../kube/workload.ts'
+import { INSTALL_ROOT } from '../../std/installation.ts'
 import { cassandraFacts } from '../cassandra/facts.ts'
 import { mysqlFacts } from '../mysql/facts.ts'
 import { postgresqlFacts } from '../postgresql/facts.ts'
 import { productTitle } from './products.ts'
-import { neededOnLab, recognize, refuseUnfit, workloadOf } from './recognize.ts'
+import { neededOnLab, recognize, refuseUnfit, setupFor, workloadOf } from './recognize.ts'
 import { cluster, object, servers } from './testing/objects.ts'
 
 test.for([
@@ -19,7 +19,7 @@ test.for([
   ['postgresql', 'postgresql'],
   ['postgresql-sync', 'postgresql'],
 ] as const)('the manifests of %s are for %s', async ([folder, name]) => {
-  const objects = await loadManifests(join(PROJECT_ROOT, 'manifests', folder))
+  const objects = await loadManifests(join(INSTALL_ROOT, 'manifests', folder))
   expect(recognize(objects).name).toBe(name)
 })
 
@@ -52,7 +52,7 @@ test('an unknown database is refused, with its images and ports', () => {
 })
 
 test('several StatefulSets count together, but MySQL takes one alone', async () => {
-  const path = join(PROJECT_ROOT, 'lib/databases/cassandra/testing/cassandra-racks.yaml')
+  const path = join(INSTALL_ROOT, 'lib/databases/cassandra/testing/cassandra-racks.yaml')
   const workload = findWorkload(await loadManifests(path), 9042)
   expect(() => refuseUnfit(workload, cassandraFacts)).not.toThrow()
   expect(() => refuseUnfit({ ...workload, replicas: 2 }, cassandraFacts)).toThrow(
@@ -155,4 +155,20 @@ test('nobody is told to install an operator for a product without a driver', () 
   expect(() => recognize(object('kafka.strimzi.io/v1', 'Kafka', 'bus'))).toThrow(
     'Kafka bus is Kafka. zonefall has no built-in driver for it.',
   )
+})
+
+test.for(['', 'selector: { app: db, role: primary }'])(
+  'Patroni leads clients through a Service with { %s }',
+  (selector) => {
+    const service = object('v1', 'Service', 'db', `spec: { ports: [{ port: 5432 }], ${selector} }`)
+    const objects = [...servers('patroni', 5432).slice(0, 1), ...service]
+    expect(workloadOf(objects, postgresqlFacts).services).toMatchObject([{ name: 'db' }])
+    expect(setupFor(objects, postgresqlFacts)).toBe('patroni')
+  },
+)
+
+test('Redis in cluster mode is not taken for a primary with replicas', () => {
+  const objects = servers('redis:7', 6379, { container: 'args: [--cluster-enabled, "yes"]' })
+  expect(() => recognize(objects)).toThrow('is Redis Cluster, not Redis with one primary.')
+  expect(recognize(servers('redis:7', 6379)).name).toBe('valkey')
 })

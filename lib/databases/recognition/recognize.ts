@@ -4,6 +4,7 @@ import { isCloudNativePgCluster } from '../../kube/transforms.ts'
 import { findWorkload, onlySet, setNames, type Workload } from '../../kube/workload.ts'
 import type { DatabaseFacts } from '../../model/database-facts.ts'
 import { PreflightError } from '../../model/errors.ts'
+import { ownFile } from '../../std/installation.ts'
 import { allDatabases } from '../registry/facts.ts'
 import { madeByCloudNativePg } from './cloudnative-pg.ts'
 import { type ForeignOperator, foreignOperatorOf, missingOperator } from './operators.ts'
@@ -135,10 +136,11 @@ const WITHOUT_DRIVER = 'To find its risks without a run: npx zonefall survey --c
 function noDriver({ object, origin }: ManifestObject, product: Product): PreflightError {
   const { title, looksLike, engine } = product
   const what = looksLike === undefined ? title : `${title}, not ${looksLike}`
-  const how = engine === 'etcd' ? "Copy the one in zonefall's examples/etcd" : 'You can write one'
+  const how =
+    engine === 'etcd' ? `Copy the one in ${ownFile('examples/etcd')}` : 'You can write one'
   return new PreflightError(
     `${origin}: ${object.kind} ${object.metadata.name} is ${what}. zonefall has no built-in driver for it.`,
-    { hint: `${how}: docs/add-a-database.md. ${WITHOUT_DRIVER}` },
+    { hint: `${how}. See ${ownFile('docs/add-a-database.md')}. ${WITHOUT_DRIVER}` },
   )
 }
 
@@ -146,7 +148,7 @@ function unrecognized(seen: string, setup: string | undefined): PreflightError {
   const all = allDatabases()
   const known = all.map(({ title, port }) => `${title} (port ${port})`).join(', ')
   return new PreflightError(`zonefall can't recognize the database in the manifests. ${seen}`, {
-    hint: `It supports ${known}. If the manifests are for one of these, name it: ${howToName(all, setup)}. Others need a driver: docs/add-a-database.md.`,
+    hint: `It supports ${known}. If the manifests are for one of these, name it: ${howToName(all, setup)}. Others need a driver: ${ownFile('docs/add-a-database.md')}.`,
   })
 }
 

@@ -60,7 +60,7 @@ export function serversIn(objects: readonly ManifestObject[]): Server[] {
       if (PROXY_IMAGE.test(image) || TOOL_IMAGE.test(shortName(image))) return []
       const declared = declaredPorts(container)
       const ports = declared.length > 0 ? declared : served.filter((port) => !all.includes(port))
-      const product = productOf(image)
+      const product = productIn(container, template, objects)
       const hasClaim = template.spec.volumes?.some((volume) => 'persistentVolumeClaim' in volume)
       // A client has the server's image and a command of its own. A proxy has only the port.
       const isServer = product ? ports.length > 0 || command === undefined : hasClaim
@@ -85,6 +85,23 @@ export function serversOf(all: readonly Server[], { port }: Pick<DatabaseFacts, 
 /** The items that meet a wish, or all if none does. */
 export function prefer<T>(items: readonly T[], wish: (item: T) => boolean): readonly T[] {
   return items.some((item) => wish(item)) ? items.filter((item) => wish(item)) : items
+}
+
+/** Redis and Valkey become other products by one setting. */
+function productIn(
+  { image = '' }: Container,
+  template: Template,
+  objects: readonly ManifestObject[],
+): Product | undefined {
+  const product = productOf(image)
+  if (product?.engine !== 'valkey') return product
+  const own = textsIn(template.spec)
+  const files = objects.filter(
+    ({ object }) => object.kind === 'ConfigMap' && own.includes(object.metadata.name),
+  )
+  const settings = [...own, ...textsIn(files)].join('\n')
+  const isCluster = /^[^#\n]*cluster-enabled\s+"?yes/m.test(settings)
+  return isCluster ? productOf(`${product.title.toLowerCase()}-cluster`) : product
 }
 
 function declaredPorts({ ports = [] }: Container): number[] {

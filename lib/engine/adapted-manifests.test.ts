@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest'
-import { withLabClass } from '../../engine/lab-class.ts'
-import { neededObjects } from '../../engine/needed-secrets.ts'
-import { placeManifests } from '../../engine/place-manifests.ts'
-import { adaptForTest } from '../../kube/adapt/for-test.ts'
-import { OPEN_PORTS } from '../../kube/isolation-policy.ts'
-import { assessCluster } from '../../probes/survey/assess.ts'
-import { viewOfObjects } from '../../probes/survey/view-of-objects.ts'
-import { cluster, object, servers } from './testing/objects.ts'
+import { withLabClass } from './lab-class.ts'
+import { neededObjects } from './needed-secrets.ts'
+import { placeManifests } from './place-manifests.ts'
+import { adaptForTest } from '../kube/adapt/for-test.ts'
+import { OPEN_PORTS } from '../kube/isolation-policy.ts'
+import { assessCluster } from '../probes/survey/assess.ts'
+import { viewOfObjects } from '../probes/survey/view-of-objects.ts'
+import { cluster, object, servers } from '../databases/recognition/testing/objects.ts'
 
 test('monitoring and backups are left out, and each is named', () => {
   const kept = [...cluster(''), ...object('batch/v1', 'CronJob', 'vacuum')]
