@@ -115,9 +115,9 @@ async function attached(): Promise<ScenarioContext> {
 test('no change compiles without an own deployment, and the fixtures that make one skip', async () => {
   const context = await attached()
   const { core, apps, objects } = context.run.cluster
-  expectTypeOf(core.deleteNamespacedPersistentVolumeClaim).toBeNever()
-  expectTypeOf(apps.patchNamespacedStatefulSet).toBeNever()
-  expectTypeOf(objects.delete).toBeNever()
+  expectTypeOf<(typeof core)['deleteNamespacedPersistentVolumeClaim']>().toBeNever()
+  expectTypeOf<(typeof apps)['patchNamespacedStatefulSet']>().toBeNever()
+  expectTypeOf<(typeof objects)['delete']>().toBeNever()
   // @ts-expect-error -- It is not the run's own.
   const change = context.change(await context.deployment(), 'harm it', () => Promise.resolve())
   await expect(change).rejects.toThrow(UnmetNeedError)
