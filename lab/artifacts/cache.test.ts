@@ -10,6 +10,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 
 import { Cache } from './cache.ts'
 import type { ArtifactProgress } from './cache.ts'
+import { cleanCache } from './clean-cache.ts'
 import { pruneArtifacts } from './ensure-artifacts.ts'
 import { artifactsInUse } from './in-use.ts'
 import { lock } from '../std/lock.ts'
@@ -106,6 +107,14 @@ describe('building', () => {
     expect(existsSync(join(cache.pathOf('ami', KEY), 'file'))).toBe(true)
   })
 
+  it('does not blame the output of an earlier command', async () => {
+    const failing = recipe(async (context) => {
+      await context.run(['echo', 'E: harmless'])
+      await context.run(['sh', '-c', 'echo no space; exit 1'])
+    })
+    await expect(ensure(failing)).rejects.toThrow('(no space)')
+  })
+
   it('removes what a killed build left, sealed or not', async () => {
     await mkdir(join(root, 'tmp', `ami-${KEY}-dead`, 'out'), { recursive: true })
     await mkdir(join(root, 'tmp', `ami-${OTHER_KEY}-alive`, 'out'), { recursive: true })
@@ -176,11 +185,24 @@ describe('what was built', () => {
     await once(lab, 'spawn')
     expect(await artifactsInUse()).toEqual(expect.arrayContaining(['/other', file]))
     expect(await pruneArtifacts({ cache })).toEqual([])
+    await expect(cleanCache(cache)).rejects.toThrow('a running lab uses')
     expect(existsSync(file)).toBe(true)
     lab.kill('SIGKILL')
     await once(lab, 'exit')
     expect(await pruneArtifacts({ cache })).toEqual([`ami-${OTHER_KEY}`])
     expect(existsSync(file)).toBe(false)
+  })
+
+  it("is cleaned away with Go's caches, but not during a build", async () => {
+    await ensure(
+      recipe(async (context) => {
+        await context.run(['sh', '-c', 'mkdir "$GOPATH"'])
+        await expect(cleanCache(cache)).rejects.toThrow(`is working on ami-${KEY}`)
+      }),
+    )
+    expect(await readdir(root)).toContain('gopath')
+    await cleanCache(cache)
+    expect(await readdir(root)).toEqual([])
   })
 
   it('stays when it was used lately, if so wished', async () => {
@@ -228,6 +250,19 @@ describe('the lock', () => {
     failure.abort(new Error('no compiler'))
     await expect(building).rejects.toThrow('no compiler')
     await expect.poll(() => processesWith(NAP_SECONDS), { timeout: 25_000 }).toEqual([])
+  })
+
+  it('is no longer waited for when another build has failed', async () => {
+    await using _held = await lock(join(root, 'locks', `ami-${KEY}`), { timeoutMs: 1000 })
+    const failure = new AbortController()
+    const waiting = cache.ensure(
+      recipe(hello),
+      KEY,
+      () => '',
+      () => failure.abort(),
+      failure.signal,
+    )
+    await expect(waiting).rejects.toThrow('aborted')
   })
 
   it('takes a build along when its process is killed', async () => {

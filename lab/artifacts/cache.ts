@@ -9,6 +9,7 @@ import { ArtifactError } from './artifact-error.ts'
 import type { BuildContext, Recipe, RecipeName } from './recipe.ts'
 import { runCommand } from './run-command.ts'
 import { differences, looksWhole, seal, sealPaths } from './seal.ts'
+import { BUILD_TOOLS, buildEnvironment, toolsToFetch } from './tools/build-tools.ts'
 
 /** Time to wait for another process that builds the same artifact. */
 export const LOCK_TIMEOUT_MS = 40 * 60_000
@@ -25,7 +26,8 @@ export interface ArtifactProgress {
 
 /**
  * The folder of finished artifacts. Each is a folder `<recipe>-<key>/` with its seal beside it.
- * `tmp/` holds unfinished builds, `logs/` their output, and `locks/` one file per key.
+ * `tmp/` holds unfinished builds, `logs/` their output, and `locks/` one file per key. `gopath/`
+ * has Go's modules and compiled packages.
  */
 export class Cache {
   readonly root: string
@@ -70,6 +72,7 @@ export class Cache {
     }
     await using _lock = await lock(join(this.root, 'locks', `${recipe.name}-${key}`), {
       timeoutMs: LOCK_TIMEOUT_MS,
+      signal,
       onWait: () => say('waiting', `waiting for another process to build: ${recipe.purpose}`),
     })
     if (await looksWhole(dir)) {
@@ -102,15 +105,25 @@ export class Cache {
     const workDir = await mkdtemp(join(this.root, 'tmp', `${recipe.name}-${key}-`))
     const logPath = join(this.root, 'logs', `${recipe.name}-${key}.log`)
     await writeFile(logPath, '')
+    const scratchDir = join(workDir, 'scratch')
+    const env = buildEnvironment(this.root, scratchDir, toolsToFetch(recipe).map(input))
+    // A recipe may run commands side by side. When one fails, the others must end too.
+    const ended = new AbortController()
+    const stop = AbortSignal.any(signal ? [signal, ended.signal] : [ended.signal])
     const context: BuildContext = {
       outDir: join(workDir, 'out'),
-      scratchDir: join(workDir, 'scratch'),
+      scratchDir,
       input: (name) => {
         if (recipe.dependsOn.includes(name)) return input(name)
         throw new ArtifactError(`The recipe ${recipe.name} uses ${name} without depending on it.`)
       },
       step,
-      run: (command, options) => runCommand(command, logPath, { ...options, signal }),
+      run: (command, options) =>
+        runCommand(command, logPath, {
+          ...options,
+          env: { ...env, ...options?.env },
+          signal: stop,
+        }),
     }
     try {
       await mkdir(context.outDir)
@@ -128,7 +141,8 @@ export class Cache {
         log: logPath,
       })
     } finally {
-      await rm(workDir, { recursive: true, force: true })
+      ended.abort()
+      await rm(workDir, { recursive: true, force: true, maxRetries: 3 })
     }
   }
 
@@ -212,7 +226,9 @@ export class Cache {
   async verify(name: RecipeName, key: string): Promise<void> {
     const dir = this.pathOf(name, key)
     if (!existsSync(sealPaths(dir).seal)) {
-      throw new ArtifactError(`${name} is not built; build it with node lab/artifacts/main.ts.`)
+      throw new ArtifactError(
+        `${name} is not built; build it with \`npx zonefall lab cache build\`.`,
+      )
     }
     const wrong = await differences(dir)
     if (wrong.length > 0) {
@@ -232,7 +248,8 @@ async function markUsed(dir: string): Promise<void> {
 function requireTools(recipe: Recipe): void {
   const folders = (process.env['PATH'] ?? '').split(':')
   const missing = Object.entries(recipe.tools).filter(
-    ([command]) => !folders.some((folder) => existsSync(join(folder, command))),
+    ([command]) =>
+      !(command in BUILD_TOOLS) && !folders.some((folder) => existsSync(join(folder, command))),
   )
   if (missing.length === 0) return
   const named = missing.map(([command, source]) => `${command} (${source})`).join(' and ')

@@ -16,6 +16,7 @@ import { cassandra5Image } from './recipes/cassandra-5-image.ts'
 import { cassandraRootfs } from './recipes/cassandra-rootfs.ts'
 import { debianPackages } from './recipes/debian-packages.ts'
 import { infraImages } from './recipes/infra-images.ts'
+import { java } from './recipes/java.ts'
 import { logind } from './recipes/logind.ts'
 import { mysqlImage } from './recipes/mysql-image.ts'
 import { networkPolicy } from './recipes/network-policy.ts'
@@ -23,16 +24,22 @@ import { nodeImage } from './recipes/node-image.ts'
 import { nodeRootfs } from './recipes/node-rootfs.ts'
 import { postgresqlImage } from './recipes/postgresql-image.ts'
 import { looksWhole } from './seal.ts'
+import { toolsToFetch } from './tools/build-tools.ts'
+import { go } from './tools/go.ts'
+import { micromamba } from './tools/micromamba.ts'
 
-/**
- * Number of builds at a time: one that computes, and others that mostly wait for network or disk.
- */
-const CONCURRENT_BUILDS = 3
+/** The longest chain of builds. It waits for no other. */
+const CRITICAL_PATH: readonly RecipeName[] = ['micromamba', 'go', 'binaries']
+/** Number of other builds at a time. They mostly wait for network or disk. */
+const CONCURRENT_BUILDS = 2
 
 const RECIPES: readonly Recipe[] = [
+  micromamba,
+  go,
   binaries,
   nodeRootfs,
   debianPackages,
+  java,
   infraImages,
   nodeImage,
   cassandra3Image,
@@ -95,20 +102,19 @@ export interface EnsureOptions {
 export async function ensureArtifacts(options: EnsureOptions = {}): Promise<Artifacts> {
   const cache = options.cache ?? new Cache()
   const keys = cacheKeys(RECIPES)
-  const always = RECIPES.map(({ name }) => name).filter((name) => !OPTIONAL.includes(name))
   const pathOf = (name: RecipeName): string => cache.pathOf(name, keys.get(name) ?? 'none')
-  const named = [...(options.only ?? always), ...(options.onDemand ?? [])]
-  const wanted = await withInputs(named, (name) => looksWhole(pathOf(name)))
+  const wanted = await withInputs(options)
   const chosen = RECIPES.filter(({ name }) => wanted.has(name))
-  const slots = new Slots(CONCURRENT_BUILDS)
+  const [critical, others] = [new Slots(1), new Slots(CONCURRENT_BUILDS)]
   const failure = new AbortController()
   const runs = new Map<RecipeName, Promise<unknown>>()
   const start = (recipe: Recipe): Promise<unknown> => {
     const known = runs.get(recipe.name)
     if (known !== undefined) return known
     const run = (async () => {
-      const inputs = chosen.filter(({ name }) => recipe.dependsOn.includes(name))
+      const inputs = chosen.filter(({ name }) => wanted.get(recipe.name)?.includes(name))
       await Promise.all(inputs.map(start))
+      const slots = CRITICAL_PATH.includes(recipe.name) ? critical : others
       await slots.take()
       try {
         const tell = options.onProgress ?? (() => {})
@@ -124,7 +130,7 @@ export async function ensureArtifacts(options: EnsureOptions = {}): Promise<Arti
     runs.set(recipe.name, run)
     return run
   }
-  // Check the tools before any build, so that a missing Go is reported at once, not after ten
+  // Check the tools before any build, so that a missing one is reported at once, not after ten
   // minutes.
   for (const recipe of chosen) await cache.checkTools(recipe, keys.get(recipe.name)!)
   await Promise.allSettled(chosen.map(start))
@@ -154,6 +160,12 @@ export async function areBuilt(
   )
   const found = wanted.map(([name, key]) => looksWhole(cache.pathOf(name, key)))
   return (await Promise.all(found)).every(Boolean)
+}
+
+/** The recipes that `ensureArtifacts` would build. */
+export async function missingRecipes(options: EnsureOptions = {}): Promise<Recipe[]> {
+  const wanted = await withInputs(options)
+  return RECIPES.filter(({ name }) => wanted.get(name) !== undefined)
 }
 
 /** The current cache keys of all artifacts. */
@@ -188,20 +200,27 @@ export async function pruneArtifacts(
   return cache.prune(cacheKeys(RECIPES), { inUse: await artifactsInUse(), unusedForMs })
 }
 
-/** The given names, and those of all artifacts that are needed to build the missing ones. */
-async function withInputs(
-  names: readonly RecipeName[],
-  isBuilt: (name: RecipeName) => Promise<boolean>,
-): Promise<Set<RecipeName>> {
-  const wanted = new Set<RecipeName>()
+/**
+ * The artifacts that are asked for, and all that are needed to build the missing ones. A missing
+ * one comes with the artifacts that it must wait for.
+ */
+async function withInputs({
+  only = RECIPE_NAMES.filter((name) => !OPTIONAL.includes(name)),
+  onDemand = [],
+  cache = new Cache(),
+}: EnsureOptions): Promise<Map<RecipeName, RecipeName[] | undefined>> {
+  const keys = cacheKeys(RECIPES)
+  const wanted = new Map<RecipeName, RecipeName[] | undefined>()
   const add = async (name: RecipeName): Promise<void> => {
     if (wanted.has(name)) return
-    wanted.add(name)
+    wanted.set(name, undefined)
     const recipe = RECIPES.find((one) => one.name === name)
-    if (recipe === undefined || (await isBuilt(name))) return
-    for (const input of recipe.dependsOn) await add(input)
+    if (recipe === undefined || (await looksWhole(cache.pathOf(name, keys.get(name)!)))) return
+    const inputs = [...recipe.dependsOn, ...toolsToFetch(recipe)]
+    wanted.set(name, inputs)
+    for (const input of inputs) await add(input)
   }
-  for (const name of names) await add(name)
+  for (const name of [...only, ...onDemand]) await add(name)
   return wanted
 }
 

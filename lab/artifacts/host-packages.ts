@@ -2,8 +2,10 @@ import { existsSync } from 'node:fs'
 import { mkdir, readdir } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 
+import { LabRefusal } from '../std/lab-error.ts'
 import { ArtifactError } from './artifact-error.ts'
 import { Cache } from './cache.ts'
+import type { Recipe } from './recipe.ts'
 import { runCommand } from './run-command.ts'
 
 /** Debian packages that a lab needs on the host to boot: package → a command or file in it. */
@@ -22,11 +24,16 @@ export const BOOT_PACKAGES = {
 /** `BOOT_PACKAGES`, and the packages that are needed to build the artifacts. */
 export const HOST_PACKAGES = {
   mmdebstrap: 'mmdebstrap',
-  'debian-archive-keyring': '/usr/share/keyrings/debian-archive-keyring.gpg',
-  maven: 'mvn',
+  'ca-certificates': 'update-ca-certificates',
+  curl: 'curl',
   'python3-pip': 'pip3',
   ...BOOT_PACKAGES,
 } as const satisfies Record<string, string>
+
+/** The packages to build these recipes and to boot a lab. */
+export function packagesFor(recipes: readonly Recipe[]): Readonly<Record<string, string>> {
+  return recipes.length === 0 ? BOOT_PACKAGES : HOST_PACKAGES
+}
 
 const INSTALL_TIMEOUT_MS = 10 * 60_000
 const LISTS = '/var/lib/apt/lists'
@@ -59,8 +66,7 @@ export function missingPackages(
 /**
  * Installs the missing packages with apt-get; takes a millisecond if none is missing. Needs root
  * and a Debian-like system only if there is something to install.
- * @throws ArtifactError with the command to run if it can't install, or with the log if apt-get
- * fails.
+ * @throws LabRefusal if it can't install, ArtifactError with the log if apt-get fails.
  */
 export async function ensureHostPackages(
   options: {
@@ -79,12 +85,11 @@ export async function ensureHostPackages(
     tell('present', 'host packages')
     return
   }
-  const command = `apt-get install --yes --no-install-recommends ${missing.join(' ')}`
-  const why = await cannotInstall()
-  if (why !== undefined) {
-    throw new ArtifactError(
-      `This machine lacks ${missing.join(', ')}, and ${why}; install them, on Debian by: ${command}`,
-    )
+  requireApt(missing)
+  if (process.getuid?.() !== 0) {
+    throw new LabRefusal(`this machine lacks ${missing.join(', ')}`, {
+      hint: `Run \`sudo apt-get install ${missing.join(' ')}\`.`,
+    })
   }
   const log = join(new Cache().root, 'logs', 'host-packages.log')
   await mkdir(dirname(log), { recursive: true })
@@ -92,7 +97,7 @@ export async function ensureHostPackages(
     tell('installing', 'reading the lists of packages')
     await aptGet(['update'], log)
   }
-  tell('installing', missing.join(', '))
+  tell('installing', `apt-get install ${missing.join(' ')}`)
   const install = ['install', '--yes', '--no-install-recommends', ...missing]
   try {
     await aptGet(install, log)
@@ -109,13 +114,22 @@ export async function ensureHostPackages(
       { log },
     )
   }
-  tell('installed', missing.join(', '))
+  tell('installed', `apt-get install ${missing.join(' ')}`)
 }
 
-async function cannotInstall(): Promise<string | undefined> {
-  if (!existsSync('/usr/bin/apt-get')) return 'it has no apt-get'
-  if (process.getuid?.() !== 0) return 'only root can install'
-  return undefined
+/** @throws LabRefusal on a host without apt-get, with what does work there */
+export function requireApt(missing: readonly string[]): void {
+  if (existsSync('/usr/bin/apt-get')) return
+  const own = missing.filter((name) => name in BOOT_PACKAGES || !(name in HOST_PACKAGES))
+  const hints = [
+    own.length > 0 && `Install ${own.join(', ')} with your package manager.`,
+    own.length < missing.length &&
+      'Only Debian and Ubuntu can build the lab: set ZONEFALL_LAB_CACHE to an archive from `npx zonefall lab cache export` on such a machine.',
+    '`--target eks` and `--target kubeconfig` need no lab.',
+  ]
+  throw new LabRefusal(`this machine lacks ${missing.join(', ')}, and has no apt-get`, {
+    hint: hints.filter(Boolean).join(' '),
+  })
 }
 
 async function listsAreMissing(): Promise<boolean> {

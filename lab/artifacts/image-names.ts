@@ -53,17 +53,17 @@ export const IMAGES = {
   'cassandra-3.11': {
     names: ['v11', 'v12', 'v13'].map((tag) => `gcr.io/google-samples/cassandra:${tag}`),
     recipe: 'cassandra-3.11-image',
-    standsBehind: `Apache Cassandra ${IMAGE_CONTENTS.cassandra.version} from Maven on Debian's OpenJDK 8, with settings for a quick start`,
+    standsBehind: `Apache Cassandra ${IMAGE_CONTENTS.cassandra.version} from Maven on OpenJDK 8, with settings for a quick start`,
   },
   'cassandra-3.11-official': {
     names: ['docker.io/library/cassandra:3.11'],
     recipe: 'cassandra-3.11-image',
-    standsBehind: `Apache Cassandra ${IMAGE_CONTENTS.cassandra.version} from Maven on Debian's OpenJDK 8, with settings for a quick start`,
+    standsBehind: `Apache Cassandra ${IMAGE_CONTENTS.cassandra.version} from Maven on OpenJDK 8, with settings for a quick start`,
   },
   'cassandra-5.0': {
     names: ['docker.io/library/cassandra:5.0'],
     recipe: 'cassandra-5.0-image',
-    standsBehind: `Apache Cassandra ${IMAGE_CONTENTS.cassandra5.version} from Maven on Debian's OpenJDK 17, with settings for a quick start`,
+    standsBehind: `Apache Cassandra ${IMAGE_CONTENTS.cassandra5.version} from Maven on OpenJDK 17, with settings for a quick start`,
   },
   mysql: {
     names: ['docker.io/library/mysql:5.7', 'docker.io/library/mysql:8.0'],

@@ -1,6 +1,7 @@
 import { Command } from 'commander'
 
 import { LabError } from '../std/lab-error.ts'
+import { useRootDefaults } from '../std/root-defaults.ts'
 import { ArtifactError } from './artifact-error.ts'
 import {
   ensureArtifacts,
@@ -22,6 +23,7 @@ const program = new Command('artifacts')
 
 const options = program.opts<{ only?: string[]; verify?: true; prune?: true }>()
 
+useRootDefaults()
 try {
   await ensureHostPackages({
     onProgress({ step, state }) {

@@ -1,13 +1,20 @@
 import { execFile } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
+import { rm } from 'node:fs/promises'
+import { join } from 'node:path'
 import { promisify } from 'node:util'
 
 import type { BuildContext } from './recipe.ts'
 
 const execFileAsync = promisify(execFile)
 
-/** Where Debian's maintainers' keys are, when the package debian-archive-keyring is installed. */
-const KEYRING = '/usr/share/keyrings/debian-archive-keyring.gpg'
+/**
+ * The public keys that sign Debian 13, from the package debian-archive-keyring. Ubuntu's copy of
+ * that package can be too old.
+ */
+const KEYS = join(import.meta.dirname, 'debian-keys')
+/** mmdebstrap ties the sources to the host's keyring, and older versions have no option against it. */
+const USE_KEYS = String.raw`sed -i 's/ \[signed-by=[^]]*\]//' "$1/etc/apt/sources.list"`
 
 /**
  * Settings of the machine's own apt that decide whether and how a mirror can be reached: proxies,
@@ -51,13 +58,13 @@ async function ownMirror(): Promise<string | undefined> {
  * its expiry date doesn't.
  */
 export async function mmdebstrap(
-  context: BuildContext,
+  context: Pick<BuildContext, 'run'>,
   target: string,
   suite: string,
   packages: readonly string[],
   options: readonly string[],
 ): Promise<void> {
-  const mirror = await ownMirror()
+  const mirror = process.env['ZONEFALL_DEBIAN_MIRROR'] || (await ownMirror())
   await context.run([
     'mmdebstrap',
     '--mode=root',
@@ -65,12 +72,20 @@ export async function mmdebstrap(
     '--architectures=amd64',
     '--aptopt=Acquire::Check-Valid-Until "false"',
     '--aptopt=Acquire::Languages "none"',
-    ...(existsSync(KEYRING) ? [`--keyring=${KEYRING}`] : []),
+    `--keyring=${KEYS}`,
+    `--setup-hook=${USE_KEYS}`,
     ...(await reachOptions()),
-    ...options,
+    // Older versions take only one name in each --skip.
+    ...options.flatMap((option) =>
+      option.startsWith('--skip=') ? option.replaceAll(',', ' --skip=').split(' ') : option,
+    ),
     `--include=${packages.join(',')}`,
     suite,
     target,
     ...(mirror === undefined ? [] : [mirror]),
   ])
+  // These name this host's mirror and proxy, maybe with passwords, and artifacts are shared.
+  for (const file of ['sources.list', 'apt.conf.d/99mmdebstrap']) {
+    await rm(join(target, 'etc/apt', file), { force: true })
+  }
 }

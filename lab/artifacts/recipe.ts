@@ -4,6 +4,9 @@ import { PACKAGED_IMAGES } from './packaged/list.ts'
  * All artifacts that the cache can build, in the order of starting: the longest builds come first.
  */
 export const RECIPE_NAMES = [
+  'micromamba',
+  'go',
+  'java',
   'binaries',
   'node-rootfs',
   'debian-packages',
@@ -43,8 +46,11 @@ export const BUILT_ON_DEMAND: readonly RecipeName[] = [
   'logind',
 ]
 
+/** Artifacts that are programs for the build. */
+export const FETCHED_TOOLS: readonly RecipeName[] = ['micromamba', 'go', 'java']
+
 /** Artifacts that no lab uses directly. They are built only when another artifact needs them. */
-export const ONLY_INPUTS: readonly RecipeName[] = ['debian-packages']
+export const ONLY_INPUTS: readonly RecipeName[] = ['debian-packages', ...FETCHED_TOOLS]
 
 /**
  * The way to build one artifact. Its cache key is the digest of `sources`, `parameters` and the
@@ -59,7 +65,7 @@ export interface Recipe {
   readonly sources: readonly string[]
   /** Versions and settings, as plain data. */
   readonly parameters: unknown
-  /** Commands that must be on PATH, each with the package or program that contains it. */
+  /** Commands that it runs, each with its origin. The lab provides `go` and `micromamba`. */
   readonly tools: Readonly<Record<string, string>>
   build(context: BuildContext): Promise<void>
 }

@@ -64,7 +64,9 @@ export async function runCommand(
 }
 
 async function lastLine(path: string): Promise<string> {
-  const lines = (await readFile(path, 'utf8')).trimEnd().split('\n')
+  const all = (await readFile(path, 'utf8')).trimEnd().split('\n')
+  // Earlier commands have succeeded, whatever they printed.
+  const lines = all.slice(all.findLastIndex((line) => line.startsWith('$ ')) + 1)
   const told = lines.findLast((line) => /^(E:|error|\S+\.go:\d|\[ERROR\])/i.test(line))
   return (told ?? lines.at(-1) ?? '').slice(0, 300)
 }

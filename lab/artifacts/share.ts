@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto'
 import { once } from 'node:events'
 import { createReadStream, createWriteStream, existsSync } from 'node:fs'
 import { mkdir, rename, rm, utimes } from 'node:fs/promises'
+import http from 'node:http'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { pipeline } from 'node:stream/promises'
@@ -119,7 +120,7 @@ export async function importArtifacts(
       if (wrong.length === 0 && !(await looksWhole(from))) wrong.push('the times of its files')
       if (wrong.length > 0) {
         throw new LabRefusal(`${name} in ${source} differs from what was built (${wrong[0]})`, {
-          hint: 'Export it again from a machine where `node lab/artifacts/main.ts --verify` succeeds.',
+          hint: 'On the machine that wrote it, run `npx zonefall lab cache clean`, then build and export again.',
         })
       }
       found.push({ name, from, to })
@@ -171,9 +172,13 @@ async function unpack(source: string, keys: Keys, dir: string): Promise<void> {
 
 async function open(source: string): Promise<NodeJS.ReadableStream | ReadableStream> {
   if (!/^https?:\/\//.test(source)) return createReadStream(source)
-  const response = await fetch(source).catch((error: Error) => {
-    throw new LabRefusal(`${source} can't be reached: ${messageOf(error.cause ?? error)}`)
-  })
+  // Node has this since 24.14.
+  const restore = http.setGlobalProxyFromEnv?.()
+  const response = await fetch(source)
+    .finally(restore)
+    .catch((error: Error) => {
+      throw new LabRefusal(`${source} can't be reached: ${messageOf(error.cause ?? error)}`)
+    })
   if (response.ok && response.body !== null) return response.body
   throw new LabRefusal(`${source} answers with status ${response.status}`)
 }

@@ -4,6 +4,8 @@ import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 
 import { ALL_IMAGES } from './image-names.ts'
+import { BUILD_TOOLS } from './tools/build-tools.ts'
+import { GO_VERSION } from './tools/go.ts'
 import { CLOUDNATIVE_PG, GO_MODULES, IMAGE_CONTENTS, KUBE_ROUTER } from './versions.ts'
 
 const read = (path: string): string => readFileSync(join(import.meta.dirname, path), 'utf8')
@@ -43,6 +45,16 @@ describe('the table of versions', () => {
       new RegExp(`^cqlsh==${IMAGE_CONTENTS.cqlsh.version} --hash=sha256:[0-9a-f]{64}$`, 'm'),
     )
   })
+
+  it.each(['go', 'cloudnative-pg', 'logind', 'network-policy'])(
+    'accepts no Go that is too old for %s',
+    (folder) => {
+      const [, series, patch] = /^go (\d+\.\d+)\.(\d+)$/m.exec(read(`${folder}/go.mod`)) ?? []
+      expect(GO_VERSION).toContain(`${series}.`)
+      expect(`go${GO_VERSION}`).toMatch(BUILD_TOOLS.go.suitable)
+      expect(`go${series}.${Number(patch) - 1}`).not.toMatch(BUILD_TOOLS.go.suitable)
+    },
+  )
 
   it('gives every image name once', () => {
     const names = ALL_IMAGES.flatMap(({ names }) => names)

@@ -74,14 +74,10 @@ export const CLOUDNATIVE_PG: Component = {
   checkedBy: GO,
 }
 
-/** Debian releases that packages are taken from. */
+/** Debian releases that packages are taken from. Only stable ones keep their names and paths. */
 export const DEBIAN_SUITES = {
   node: { version: 'trixie', use: 'root file system of a machine', checkedBy: DEBIAN },
-  images: {
-    version: 'sid',
-    use: 'container images; the only release with a JDK 8',
-    checkedBy: DEBIAN,
-  },
+  images: { version: 'trixie', use: 'container images', checkedBy: DEBIAN },
 } as const satisfies Record<string, Component>
 
 /** The contents of the images that are not built from a Go module alone. */

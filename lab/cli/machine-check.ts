@@ -2,8 +2,7 @@ import { mkdir, readFile, statfs } from 'node:fs/promises'
 import { freemem, totalmem } from 'node:os'
 import { dirname } from 'node:path'
 import { Cache } from '../artifacts/cache.ts'
-import { areBuilt } from '../artifacts/ensure-artifacts.ts'
-import { BOOT_PACKAGES, HOST_PACKAGES, missingPackages } from '../artifacts/host-packages.ts'
+import { areBuilt, missingRecipes } from '../artifacts/ensure-artifacts.ts'
 import { cgroups, unified } from '../machine/cgroups.ts'
 import { whyUnusable } from '../machine/unified-hierarchy.ts'
 import { messageOf } from '../std/error-facts.ts'
@@ -11,16 +10,19 @@ import { LabRefusal } from '../std/lab-error.ts'
 import type { LabPaths } from '../std/paths.ts'
 import { checkInotify } from './inotify.ts'
 import { checkModules, unloadedModules } from './kernel-modules.ts'
+import { plannedChanges } from './prepare-host.ts'
 
 export const DEFAULT_ZONES = 3
 const GIB = 2 ** 30
 /** Free disk space for the volumes and logs of a lab. */
 const LAB_DISK_GIB = 3
 /**
- * Free disk space for the first build and a lab. Measured: 3 GiB of artifacts, and 6 GiB in the
- * caches of Go and Maven.
+ * Free disk space for the first build and a lab. Measured: 3 GiB of artifacts, and 6 GiB of
+ * tools and Go's caches.
  */
 const BUILD_DISK_GIB = 9 + LAB_DISK_GIB
+/** The same for an import, with the images of all databases. */
+const IMPORT_DISK_GIB = 5 + LAB_DISK_GIB
 /** Enough for a database of three nodes. */
 const MEMORY_GIB = 4
 /**
@@ -28,6 +30,8 @@ const MEMORY_GIB = 4
  * loop autoclear.
  */
 const OLDEST_KERNEL = [5, 10] as const
+const WITHOUT_LAB =
+  'Here you can test a real cluster, with `--target eks` or `--target kubeconfig`. For the lab, use Debian or Ubuntu on x86-64.'
 
 /** The lab that the machine should run. */
 interface Wanted {
@@ -35,13 +39,19 @@ interface Wanted {
   readonly zones: number
 }
 
+/** A finding that is neither good nor bad. */
+interface Note {
+  readonly note: string
+}
+
 /** Returns what it found, or throws a LabRefusal with what to do. */
-type Check = (wanted: Wanted) => string | Promise<string>
+type Check = (wanted: Wanted) => string | Promise<string | Note>
 
 /** Without these, no lab boots. Each check relies on those before it. */
 const NEEDED: Readonly<Record<string, Check>> = {
   system: checkSystem,
   root: checkRoot,
+  programs: checkPrograms,
   'kernel modules': checkModules,
   cgroups: checkCgroups,
   'loop devices': checkLoopDevices,
@@ -49,20 +59,13 @@ const NEEDED: Readonly<Record<string, Check>> = {
   inotify: ({ zones }) => checkInotify(zones),
 }
 
-/** `lab up` installs most of these programs, and a lab boots with little memory, too. */
-const ADVISED: Readonly<Record<string, Check>> = {
-  memory: checkMemory,
-  programs: checkPrograms,
-  micromamba: () =>
-    missingPackages({ micromamba: 'micromamba' }).length === 0
-      ? 'is installed'
-      : "is not installed; only the lab's MySQL needs it, see docs/lab.md#requirements",
-}
+/** A lab boots with little memory, too. */
+const ADVISED: Readonly<Record<string, Check>> = { memory: checkMemory, AppArmor: checkAppArmor }
 
 /** One line of `zonefall doctor`. */
 interface Finding {
   readonly check: string
-  readonly state: 'ok' | 'problem'
+  readonly state: 'ok' | 'note' | 'problem'
   readonly text: string
   /** The way to fix a problem. */
   readonly todo?: string | undefined
@@ -79,25 +82,27 @@ export async function examineMachine(paths: LabPaths): Promise<Finding[]> {
   const findings: Finding[] = []
   for (const [name, check] of Object.entries({ ...NEEDED, ...ADVISED })) {
     try {
-      findings.push({ check: name, state: 'ok', text: await check(wanted) })
+      const found = await check(wanted)
+      if (typeof found === 'string') findings.push({ check: name, state: 'ok', text: found })
+      else findings.push({ check: name, state: 'note', text: found.note })
     } catch (error) {
       const todo = error instanceof LabRefusal ? error.hint : undefined
       findings.push({ check: name, state: 'problem', text: messageOf(error), todo })
-      if (process.platform !== 'linux') break
+      if (name === 'system') break
     }
   }
   return findings
 }
 
-async function checkSystem(): Promise<string> {
+export async function checkSystem(): Promise<string> {
   if (process.platform !== 'linux') {
     throw new LabRefusal(`the lab needs Linux, this is ${process.platform}`, {
-      hint: 'Run it in a Linux virtual machine, or use `--target kubeconfig`.',
+      hint: WITHOUT_LAB,
     })
   }
   if (process.arch !== 'x64') {
     throw new LabRefusal(`the lab needs x86-64, this is ${process.arch}`, {
-      hint: 'Use `--target kubeconfig` or `--target eks`.',
+      hint: WITHOUT_LAB,
     })
   }
   const release = (await readFile('/proc/sys/kernel/osrelease', 'utf8')).trim()
@@ -106,6 +111,7 @@ async function checkSystem(): Promise<string> {
   if (major < oldestMajor || (major === oldestMajor && minor < oldestMinor)) {
     throw new LabRefusal(
       `the lab needs Linux ${OLDEST_KERNEL.join('.')} or newer, this is ${release}`,
+      { hint: WITHOUT_LAB },
     )
   }
   return `Linux ${release} ${process.arch}`
@@ -146,12 +152,13 @@ async function checkLoopDevices(): Promise<string> {
       })
     }
   })
-  return '/dev/loop-control can be used'
+  return '/dev/loop-control is there'
 }
 
 async function checkDisk({ paths }: Wanted): Promise<string> {
   const state = await checkFree(dirname(paths.root), LAB_DISK_GIB)
-  return (await areBuilt()) ? state : checkFree(new Cache().root, BUILD_DISK_GIB)
+  if (await areBuilt()) return state
+  return checkFree(new Cache().root, willImport() ? IMPORT_DISK_GIB : BUILD_DISK_GIB)
 }
 
 async function checkFree(folder: string, neededGiB: number): Promise<string> {
@@ -170,11 +177,20 @@ function checkMemory(): string {
   throw new LabRefusal(`${text}; a lab with a database of three nodes needs ${MEMORY_GIB} GiB`)
 }
 
-async function checkPrograms(): Promise<string> {
-  const isBuilt = await areBuilt()
-  const missing = missingPackages(isBuilt ? BOOT_PACKAGES : { 'golang-go': 'go', ...HOST_PACKAGES })
-  if (missing.length === 0) return isBuilt ? 'all to boot a lab' : 'all to build and boot a lab'
-  throw new LabRefusal(`without ${missing.join(', ')}`, {
-    hint: `apt-get install ${missing.join(' ')}`,
-  })
+/** AppArmor goes by a program's path, also in the lab's containers. The lab's own MySQL has another. */
+async function checkAppArmor(): Promise<string | Note> {
+  const profiles = await readFile('/sys/kernel/security/apparmor/profiles', 'utf8').catch(() => '')
+  if (!profiles.includes('/usr/sbin/mysqld (enforce)')) return 'no profile for mysqld found'
+  return {
+    note: 'confines mysqld in pulled images; `apparmor_parser -R /etc/apparmor.d/usr.sbin.mysqld` ends that until the next boot',
+  }
+}
+
+async function checkPrograms(): Promise<string | Note> {
+  const changes = plannedChanges(willImport() ? [] : await missingRecipes())
+  return changes.length === 0 ? 'all to boot a lab' : { note: `the lab will ${changes.join('; ')}` }
+}
+
+function willImport(): boolean {
+  return Boolean(process.env['ZONEFALL_LAB_CACHE'])
 }

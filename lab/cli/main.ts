@@ -8,6 +8,7 @@ import { DEFAULT_INSTANCE_TYPE, INSTANCE_TYPES } from '../ec2/instances/instance
 import { messageOf } from '../std/error-facts.ts'
 import { LabError, LabRefusal } from '../std/lab-error.ts'
 import { type LabPaths, labPaths } from '../std/paths.ts'
+import { useRootDefaults } from '../std/root-defaults.ts'
 import { readStatus, setCapacity } from './control.ts'
 import { ec2Traits, images, readPolicy, rolePolicy, wholeNumber } from './parse-options.ts'
 import { createProgress } from './progress.ts'
@@ -143,7 +144,12 @@ Examples:
   .action(async (image: string, { as }: { as?: string }) => {
     const { ensureHostPackages } = await import('../artifacts/host-packages.ts')
     const { loadedImages, loadImage, LOADING_PACKAGES } = await import('../registry/load-image.ts')
-    await ensureHostPackages({ packages: LOADING_PACKAGES })
+    await ensureHostPackages({
+      packages: LOADING_PACKAGES,
+      onProgress: ({ state, step }) => {
+        if (state === 'installing') console.error(step)
+      },
+    })
     console.log(`The lab has ${(await loadImage(image, loadedImages(), as)).join(', ')}.`)
   })
 
@@ -259,7 +265,7 @@ program
 
 const cache = program
   .command('cache')
-  .description('share what the lab has built, so that other machines need not build it')
+  .description('share what the lab has built with other machines, or remove it')
   .addHelpText(
     'after',
     `
@@ -267,6 +273,28 @@ Examples:
   npx zonefall lab cache export zonefall-lab.tar.zst
   npx zonefall lab cache import https://files.example.com/zonefall-lab.tar.zst`,
   )
+
+cache
+  .command('build')
+  .description('build the lab and the images of all databases, without booting it')
+  .action(async () => {
+    const { checkSystem } = await import('./machine-check.ts')
+    const { prepareHost } = await import('./prepare-host.ts')
+    await checkSystem()
+    const { share } = await shareAsRoot()
+    await prepareHost({ only: [...share[1].keys()] }, createProgress(process.stderr))
+    console.log('Everything is built.')
+  })
+
+cache
+  .command('clean')
+  .description("remove all that the lab has built, downloaded or loaded, and Go's caches for it")
+  .action(async () => {
+    const { cleanCache } = await import('../artifacts/clean-cache.ts')
+    const { share } = await shareAsRoot()
+    await cleanCache(share[0])
+    console.log(`${share[0].root} is empty.`)
+  })
 
 cache
   .command('export')
@@ -315,6 +343,7 @@ interface UpFlags {
   networkPolicy?: true
 }
 
+useRootDefaults()
 try {
   await program.parseAsync()
 } catch (error) {
@@ -335,7 +364,7 @@ async function loadShare() {
 
 async function shareAsRoot() {
   if (process.getuid?.() === 0) return loadShare()
-  throw new LabRefusal('only root can keep the owners of files', {
+  throw new LabRefusal("the files in the lab's cache belong to root", {
     hint: 'Run the same command after `sudo env "PATH=$PATH"`.',
   })
 }

@@ -5,6 +5,10 @@ import type { BootEvent } from '../daemon/config.ts'
 export function createProgress(stream: Writable & { isTTY?: boolean }): (event: BootEvent) => void {
   return (event) => {
     if (!('step' in event)) return
+    if (event.step === 'notice') {
+      stream.write(`${event.text}\n`)
+      return
+    }
     if (event.state === 'begin') {
       if (stream.isTTY) stream.write(`\r\u001B[K  …      ${event.text}`)
       return

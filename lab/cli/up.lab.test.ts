@@ -1,6 +1,6 @@
-import { chmod, mkdir, mkdtemp, rm } from 'node:fs/promises'
+import { chmod, mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
-import { dirname, join } from 'node:path'
+import { join } from 'node:path'
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { $ } from 'zx/core'
 import { run } from '../std/run.ts'
@@ -62,17 +62,29 @@ it('says what to do when there is no loop device to be had', async () => {
   expect(stderr).toContain('modprobe loop')
 })
 
-it('says what to do when Go is missing', async () => {
-  const withoutGo = (process.env['PATH'] ?? '')
-    .split(':')
-    .filter((path) => !path.includes('go/bin'))
-    .join(':')
+it('says what it will fetch, and stops all builds at a download with the wrong digest', async () => {
+  for (const [name, version] of [
+    ['go', 'go version go1.26.5'],
+    ['micromamba', '1.5.8'],
+  ] as const) {
+    await writeFile(join(folder, name), `#!/bin/sh\necho ${version}`, { mode: 0o755 })
+  }
   const { code, stderr } = await failingUp({
-    PATH: `${dirname(process.execPath)}:${withoutGo}`,
-    XDG_CACHE_HOME: join(folder, 'cache'),
+    PATH: `${folder}:${process.env['PATH']}`,
+    ZONEFALL_MICROMAMBA_URL: `file://${folder}/micromamba`,
   })
+  expect(code).toBe(5)
+  expect(stderr).toMatch(/^The lab will download into its cache: micromamba .*, Go .*, Maven /m)
+  expect(stderr).toContain('stopped: root file system of the machines')
+  expect(stderr).toContain('error: The downloaded micromamba has the wrong SHA-256.')
+  expect(await readdir(join(folder, '.cache/zonefall'))).toEqual(['locks', 'logs', 'tmp'])
+})
+
+it('says what works on a machine without apt-get', async () => {
+  const script = 'mount -t tmpfs none /usr/bin; exec "$@"'
+  const { code, stderr } = await failingUp({}, ['unshare', '--mount', 'sh', '-c', script, 'sh'])
   expect(code).toBe(3)
-  expect(stderr).toMatch(/^error: Building binaries needs go \(Go 1\.26\.5 or newer\) on PATH;/)
+  expect(stderr).toMatch(/has no apt-get\n.*ZONEFALL_LAB_CACHE.*--target eks/)
 })
 
 it('lets the second of two commands use the lab of the first', async () => {

@@ -2,14 +2,8 @@ import { existsSync } from 'node:fs'
 import { rename, rm } from 'node:fs/promises'
 import { randomBytes } from 'node:crypto'
 import { z } from 'zod'
-import { type ArtifactProgress, Cache, LOCK_TIMEOUT_MS } from '../artifacts/cache.ts'
-import {
-  areBuilt,
-  ensureArtifacts,
-  labKeys,
-  pruneArtifacts,
-} from '../artifacts/ensure-artifacts.ts'
-import { BOOT_PACKAGES, ensureHostPackages, HOST_PACKAGES } from '../artifacts/host-packages.ts'
+import { Cache, LOCK_TIMEOUT_MS } from '../artifacts/cache.ts'
+import { areBuilt, labKeys, pruneArtifacts } from '../artifacts/ensure-artifacts.ts'
 import { demandFor } from '../artifacts/image-names.ts'
 import { IMAGES_ON_DEMAND, type RecipeName } from '../artifacts/recipe.ts'
 import { importArtifacts } from '../artifacts/share.ts'
@@ -31,6 +25,7 @@ import { loadModules } from './kernel-modules.ts'
 import { checkMachine, DEFAULT_ZONES } from './machine-check.ts'
 import { readStatus } from './control.ts'
 import { differencesOf } from './differences.ts'
+import { prepareHost } from './prepare-host.ts'
 import { refuseOtherLab } from './refuse-other-lab.ts'
 
 const DAY_MS = 24 * 60 * 60_000
@@ -99,9 +94,6 @@ export async function up(
       onEvent({ step: 'lab.turn', state: 'begin', text })
     },
   })
-  const onProgress = (progress: ArtifactProgress): void => {
-    if (progress.state !== 'present') onEvent(stepOf(progress))
-  }
   const demands = options.images.flatMap((name) => demandFor(name) ?? [])
   const wanted: RecipeName[] = demands.flatMap((name) => IMAGES_ON_DEMAND[name] ?? [])
   if (demands.includes('postgresql')) wanted.push('kubectl')
@@ -110,9 +102,9 @@ export async function up(
     const status = await readStatus(paths)
     refuseOtherLab(paths.name, options, status)
     await pullMissing(options.images, onEvent)
-    if (wanted.length > 0) await installPackages(wanted, onEvent)
+    if (wanted.length > 0) await importCache(wanted, onEvent)
     // The lab's registry offers the images as soon as they are built.
-    const artifacts = await ensureArtifacts({ only: [], onDemand: wanted, onProgress })
+    const artifacts = await prepareHost({ only: [], onDemand: wanted }, onEvent)
     if (demands.includes('postgresql')) await installOperator(paths, artifacts, onEvent)
     const { timers = 'eks', unkind = false, iamPolicy, networkPolicy } = status
     const lab = { timers, unkind, iamPolicy, networkPolicy, reused: true }
@@ -125,9 +117,8 @@ export async function up(
   const { zones = DEFAULT_ZONES, timers = 'eks', unkind = false, networkPolicy } = options
   const onDemand = networkPolicy ? [...wanted, 'network-policy' as const] : wanted
   if (unkind) onDemand.push('logind')
-  await importCache(onEvent)
-  await installPackages(onDemand, onEvent)
-  const artifacts = await ensureArtifacts({ onDemand, onProgress })
+  await importCache(onDemand, onEvent)
+  const artifacts = await prepareHost({ onDemand }, onEvent)
   await pruneCache(onEvent)
   try {
     const record = await launchDaemon({
@@ -171,30 +162,17 @@ export async function up(
 }
 
 /** Imports the archive that ZONEFALL_LAB_CACHE names, unless the lab is built already. */
-async function importCache(onEvent: (event: BootEvent) => void): Promise<void> {
+async function importCache(
+  onDemand: readonly RecipeName[],
+  onEvent: (event: BootEvent) => void,
+): Promise<void> {
   const source = process.env['ZONEFALL_LAB_CACHE']
-  if (!source || (await areBuilt())) return
+  if (!source || (await areBuilt({ onDemand }))) return
   const begin = performance.now()
   const step = { step: 'artifact.import', text: 'import the lab from ZONEFALL_LAB_CACHE' }
   onEvent({ ...step, state: 'begin' })
   await importArtifacts(new Cache(), labKeys(), source)
   onEvent({ ...step, state: 'end', elapsedMs: Math.round(performance.now() - begin) })
-}
-
-/**
- * Installs the packages that the host needs. Packages for building artifacts are installed only if
- * some artifacts are missing.
- */
-async function installPackages(
-  onDemand: readonly RecipeName[],
-  onEvent: (event: BootEvent) => void,
-): Promise<void> {
-  await ensureHostPackages({
-    packages: (await areBuilt({ onDemand })) ? BOOT_PACKAGES : HOST_PACKAGES,
-    onProgress: (progress) => {
-      if (progress.state !== 'present') onEvent(stepOf({ artifact: 'host-packages', ...progress }))
-    },
-  })
 }
 
 /**
@@ -234,17 +212,4 @@ function accessTo(
     differences: differencesOf(lab),
     reused: lab.reused,
   }
-}
-
-function stepOf(progress: {
-  artifact: string
-  step: string
-  elapsedMs: number
-  state: string
-}): BootEvent {
-  const { artifact, step: text, elapsedMs, state } = progress
-  const step = `artifact.${artifact}`
-  if (state === 'built' || state === 'installed') return { step, state: 'end', text, elapsedMs }
-  if (state === 'failed') return { step, state: 'fail', text, elapsedMs }
-  return { step, state: 'begin', text }
 }

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs'
-import { ensureHostPackages } from '../artifacts/host-packages.ts'
+import { ensureHostPackages, missingPackages } from '../artifacts/host-packages.ts'
 import type { BootEvent } from '../daemon/config.ts'
 import { messageOf } from '../std/error-facts.ts'
 import { LabRefusal } from '../std/lab-error.ts'
@@ -33,6 +33,10 @@ export async function pullMissing(
     const elapsed = () => ({ elapsedMs: Math.round(performance.now() - begin) })
     onEvent({ step, state: 'begin', text: `pulling ${name}` })
     try {
+      for (const missing of missingPackages(LOADING_PACKAGES)) {
+        const text = `The lab will install with apt-get: ${missing}.`
+        onEvent({ step: 'notice', state: 'end', text, elapsedMs: 0 })
+      }
       await ensureHostPackages({ packages: LOADING_PACKAGES })
       await loadImage(name, loadedImages())
       onEvent({ step, state: 'end', text: `pulled ${name}`, ...elapsed() })

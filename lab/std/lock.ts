@@ -12,14 +12,14 @@ import { LabError } from './lab-error.ts'
  */
 export async function lock(
   path: string,
-  options: { timeoutMs: number; onWait?: () => void },
+  options: { timeoutMs: number; onWait?: () => void; signal?: AbortSignal | undefined },
 ): Promise<AsyncDisposable> {
   await mkdir(dirname(path), { recursive: true })
   const file = await open(path, 'a')
   try {
     if (!(await flock(file.fd, ['-n']))) {
       options.onWait?.()
-      if (!(await flock(file.fd, ['-w', String(options.timeoutMs / 1000)]))) {
+      if (!(await flock(file.fd, ['-w', String(options.timeoutMs / 1000)], options.signal))) {
         throw new LabError(
           `Another process has held ${path} for ${Math.round(options.timeoutMs / 1000)} s. End that process, then try again.`,
         )
@@ -33,9 +33,14 @@ export async function lock(
 }
 
 /** True if it was locked, false if it was not free. */
-async function flock(descriptor: number, args: readonly string[]): Promise<boolean> {
+async function flock(
+  descriptor: number,
+  args: readonly string[],
+  signal?: AbortSignal,
+): Promise<boolean> {
   const child = spawn('flock', ['-x', ...args, '3'], {
     stdio: ['ignore', 'ignore', 'ignore', descriptor],
+    signal,
   })
   await once(child, 'exit')
   const code = child.exitCode

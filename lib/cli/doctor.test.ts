@@ -7,16 +7,30 @@ import { $ } from 'zx/core'
 test('the doctor says what the lab itself finds missing on this machine', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'zonefall-doctor-'))
   onTestFinished(() => rm(folder, { recursive: true }))
-  const { exitCode, stdout } = await $({
+  const { stdout } = await $({
     env: { PATH: '/nowhere', HOME: folder },
+    quiet: true,
+    nothrow: true,
+  })`${process.execPath} ${join(import.meta.dirname, 'main.ts')} doctor --json`
+  expect(JSON.parse(stdout)).toContainEqual({
+    check: 'programs',
+    state: 'note',
+    text: expect.stringMatching(/apt-get: mmdebstrap.*into its cache: micromamba .*, Go .*Maven/),
+  })
+})
+
+test('the doctor names what works on a machine that has no lab', async () => {
+  const arm = "data:text/javascript,Object.defineProperty(process,'arch',{value:'arm64'})"
+  const { exitCode, stdout } = await $({
+    env: { ...process.env, NODE_OPTIONS: `--import=${arm}` },
     quiet: true,
     nothrow: true,
   })`${process.execPath} ${join(import.meta.dirname, 'main.ts')} doctor --json`
   expect(exitCode).toBe(3)
   expect(JSON.parse(stdout)).toContainEqual({
-    check: 'programs',
+    check: 'system',
     state: 'problem',
-    text: expect.stringContaining('golang-go'),
-    todo: expect.stringContaining('apt-get install golang-go'),
+    text: 'the lab needs x86-64, this is arm64',
+    todo: expect.stringContaining('--target eks'),
   })
 })

@@ -8,6 +8,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest'
 import { z } from 'zod'
 import { readYaml } from './read-yaml.ts'
 import { KUBECTL_READS } from './testing/kubectl-reads.ts'
+import { goEnvironment } from './testing/run-go.ts'
 
 const answerSchema = z.object({
   files: z.array(
@@ -27,7 +28,7 @@ beforeAll(async () => {
   const source = join(import.meta.dirname, 'testing/read-as-kubectl.go')
   await promisify(execFile)('go', ['build', ...options, '-o', join(folder, 'read'), source], {
     cwd: join(import.meta.dirname, '../../lab/artifacts/go'),
-    env: { ...process.env, CGO_ENABLED: '0', GOFLAGS: '-mod=readonly', GOWORK: 'off' },
+    env: goEnvironment(),
   })
 })
 afterAll(() => rm(folder, { recursive: true }))

@@ -17,6 +17,7 @@ import {
 } from './cassandra-parts.ts'
 import { debianBase, NOT_PACKED } from './debian-base.ts'
 import { unpack } from './debian-packages.ts'
+import { placeJava } from './java.ts'
 import { fetchJars } from './maven.ts'
 import { runInside } from './run-inside.ts'
 
@@ -44,7 +45,7 @@ export const CASSANDRA_3_LAYERS = ['base', 'java', 'jars', 'python', 'scripts'] 
 export const cassandra3Image: Recipe = {
   name: 'cassandra-3.11-image',
   purpose: 'Cassandra 3.11 image',
-  dependsOn: ['debian-packages'],
+  dependsOn: ['debian-packages', 'java'],
   sources: [
     'lab/artifacts/recipes/cassandra-3-image.ts',
     'lab/artifacts/images/cassandra-3.11',
@@ -125,12 +126,14 @@ async function addOfficial(
 async function fetchCqlsh(context: BuildContext, target: string): Promise<void> {
   const requirements = join(REPOSITORY, 'lab/artifacts/images/cassandra/requirements.txt')
   const options = ['--no-deps', '--no-compile', '--require-hashes', '--target', target]
+  // The image's Python runs it, so the version of the host's doesn't matter.
+  options.push('--ignore-requires-python')
   await context.run(['pip3', 'install', ...options, '--requirement', requirements])
 }
 
 /** Java, its archive of loaded classes, and setpriv. */
 async function java(context: BuildContext, base: string, target: string): Promise<void> {
-  await unpack(context, 'java', target, { only: ['openjdk-8-jre-headless'] })
+  await placeJava(context, '8', join(target, JRE))
   await copySetpriv(context, target)
   await symlink(`/${JRE}/bin/java`, join(target, 'usr/bin/java'))
   await asInLayer(context, join(target, JRE))
@@ -142,8 +145,11 @@ async function java(context: BuildContext, base: string, target: string): Promis
 /** Bytecode that holds whatever its source's time is: a container could not keep any it makes. */
 async function compilePython(context: BuildContext, base: string, target: string): Promise<void> {
   context.step('compiling Python')
-  const folders = ['/usr/lib/python3', '/usr/lib/python3.14', '/opt/cqlsh']
+  const libraries = (await readdir(join(target, 'usr/lib'))).filter((name) =>
+    name.startsWith('python3'),
+  )
+  const folders = [...libraries.map((name) => `/usr/lib/${name}`), '/opt/cqlsh']
   const options = ['-q', '-j', '1', '--invalidation-mode', 'unchecked-hash']
-  const command = ['/usr/bin/python3.14', '-m', 'compileall', ...options, ...folders]
+  const command = ['/usr/bin/python3', '-m', 'compileall', ...options, ...folders]
   await runInside(context, command, { layers: [target, base], upper: target })
 }

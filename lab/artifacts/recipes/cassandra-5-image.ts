@@ -16,7 +16,7 @@ import {
   placeFiles,
 } from './cassandra-parts.ts'
 import { NOT_PACKED } from './debian-base.ts'
-import { unpack } from './debian-packages.ts'
+import { placeJava } from './java.ts'
 import { fetchJars } from './maven.ts'
 import { runInside } from './run-inside.ts'
 
@@ -52,7 +52,7 @@ const FOREIGN = [
 export const cassandra5Image: Recipe = {
   name: 'cassandra-5.0-image',
   purpose: 'Cassandra 5.0 image',
-  dependsOn: ['debian-packages', 'cassandra-3.11-image'],
+  dependsOn: ['debian-packages', 'java', 'cassandra-3.11-image'],
   sources: [
     'lab/artifacts/recipes/cassandra-5-image.ts',
     'lab/artifacts/images/cassandra-5.0',
@@ -117,7 +117,7 @@ async function layersOfCassandra3(context: BuildContext) {
 
 /** Java with its settings, its archive of loaded classes, and setpriv. */
 async function java(context: BuildContext, base: string, target: string): Promise<void> {
-  await unpack(context, 'java17', target, { only: ['openjdk-17-jre-headless'] })
+  await placeJava(context, '17', join(target, JRE))
   await copySetpriv(context, target)
   await symlink(`/${JRE}/bin/java`, join(target, 'usr/bin/java'))
   await asInLayer(context, join(target, JRE))

@@ -18,7 +18,6 @@ export const CASSANDRA_SOURCES = [
 
 /** Commands that every Cassandra image needs, for `tools`. */
 export const CASSANDRA_TOOLS = {
-  mvn: 'Debian package maven',
   'dpkg-deb': 'Debian package dpkg',
   tar: 'Debian package tar',
 }
@@ -35,7 +34,7 @@ export function classPath(jars: readonly string[]): string {
 /** Copies setpriv and the library it needs. */
 export async function copySetpriv(context: BuildContext, target: string): Promise<void> {
   const utilities = join(context.scratchDir, 'utilities')
-  await unpack(context, 'java', utilities, { only: ['util-linux', 'libcap-ng0'] })
+  await unpack(context, 'setpriv', utilities, { only: ['util-linux', 'libcap-ng0'] })
   const libraries = 'usr/lib/x86_64-linux-gnu'
   for (const folder of ['usr/bin', libraries])
     await mkdir(join(target, folder), { recursive: true })

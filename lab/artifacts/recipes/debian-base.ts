@@ -6,13 +6,7 @@ import { unpack } from './debian-packages.ts'
 import { copyCertificates } from './infra-images.ts'
 
 /** What apt brings along for installation scripts that never run here. */
-const UNUSED = [
-  'openssl',
-  'openssl-provider-legacy',
-  'debconf',
-  'libc-gconv-modules-extra',
-  'gcc-16-base',
-]
+const UNUSED = ['openssl', 'openssl-provider-legacy', 'debconf', 'gcc-14-base']
 
 /** Nobody reads these in a container; patterns of tar, from the root. */
 export const NOT_PACKED = [

@@ -26,8 +26,7 @@ const SETS = {
     'ca-certificates',
     'procps',
   ],
-  java: ['openjdk-8-jre-headless', 'openjdk-8-jdk-headless'],
-  java17: ['openjdk-17-jre-headless'],
+  setpriv: ['util-linux'],
   utilities: ['findutils', 'gosu', 'gzip', 'iproute2', 'numactl', 'tar'],
   python: ['python3-minimal', 'python3-cassandra', 'python3-wcwidth'],
 } as const

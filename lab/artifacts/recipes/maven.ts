@@ -5,6 +5,7 @@ import { ArtifactError } from '../artifact-error.ts'
 import { REPOSITORY } from '../cache-key.ts'
 import type { BuildContext } from '../recipe.ts'
 import { sha256 } from '../seal.ts'
+import { runMaven } from '../tools/run-maven.ts'
 import { IMAGE_CONTENTS } from '../versions.ts'
 
 const { mavenDependencyPlugin } = IMAGE_CONTENTS
@@ -26,7 +27,7 @@ export async function fetchJars(
   await copyFile(join(sources, 'pom.xml'), pom)
   const options = [`-DoutputDirectory=${target}`, '-DincludeScope=runtime']
   if (without.length > 0) options.push(`-DexcludeClassifiers=${without.join(',')}`)
-  await context.run(['mvn', '-B', '--strict-checksums', '-f', pom, COPY, ...options])
+  await runMaven(context, ['-B', '--strict-checksums', '-f', pom, COPY, ...options])
   const listed = (await readFile(join(sources, 'jars.sha256'), 'utf8')).trim().split('\n')
   const expected = new Map(listed.map((line) => [line.slice(66), line.slice(0, 64)]))
   for (const file of await readdir(target)) {

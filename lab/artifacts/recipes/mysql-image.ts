@@ -63,7 +63,7 @@ export const mysqlImage: Recipe = {
     suite: DEBIAN_SUITES.node,
   },
   tools: {
-    micromamba: 'package manager of conda-forge, one file: mamba.readthedocs.io',
+    micromamba: 'client of conda-forge',
     mmdebstrap: 'Debian package mmdebstrap',
     'dpkg-deb': 'Debian package dpkg',
     tar: 'Debian package tar',
@@ -131,7 +131,7 @@ async function addPackages(context: BuildContext): Promise<void> {
   const archives = join(root, 'var/cache/apt/archives')
   for (const [layer, packages] of Object.entries(PACKAGES)) {
     for (const file of await readdir(archives)) {
-      // apt brought more, which the lowest layer has newer.
+      // apt brought more, which the lowest layer has already.
       if (!packages.includes(file.slice(0, file.indexOf('_')))) continue
       await context.run([
         'dpkg-deb',
@@ -152,20 +152,17 @@ async function mysql(
   programs: readonly string[],
 ): Promise<void> {
   const installed = join(context.scratchDir, `conda-${version}`)
-  await context.run(
-    [
-      'micromamba',
-      'create',
-      '--yes',
-      `--prefix=${installed}`,
-      '--relocate-prefix=/opt/mysql',
-      '--override-channels',
-      '--channel=conda-forge',
-      `mysql-server=${version}`,
-      `mysql-client=${version}`,
-    ],
-    { env: { MAMBA_ROOT_PREFIX: join(context.scratchDir, 'mamba') } },
-  )
+  await context.run([
+    'micromamba',
+    'create',
+    '--yes',
+    `--prefix=${installed}`,
+    '--relocate-prefix=/opt/mysql',
+    '--override-channels',
+    '--channel=conda-forge',
+    `mysql-server=${version}`,
+    `mysql-client=${version}`,
+  ])
   const home = join(target, 'opt/mysql')
   for (const folder of ['bin', 'share']) await mkdir(join(home, folder), { recursive: true })
   for (const path of [

@@ -5,6 +5,7 @@ import { homedir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { promisify } from 'node:util'
 import { expect, test } from 'vitest'
+import { goEnvironment } from '../../kube/testing/run-go.ts'
 
 /** The name in Go's modules. */
 const MODULE = 'github.com/rhysd/actionlint/cmd/actionlint'
@@ -18,11 +19,11 @@ async function actionlint(): Promise<string | undefined> {
   const cache = join(process.env['XDG_CACHE_HOME'] || join(homedir(), '.cache'), 'zonefall')
   const program = join(cache, `actionlint-${VERSION}`, 'actionlint')
   if (existsSync(program)) return program
-  if (spawnSync('go', ['version']).status !== 0) return undefined
+  if (spawnSync('go', ['version'], { env: goEnvironment() }).status !== 0) return undefined
   await mkdir(cache, { recursive: true })
   const made = await mkdtemp(join(cache, 'actionlint-build-'))
   try {
-    const env = { ...process.env, GOBIN: made, GOFLAGS: '-mod=mod' }
+    const env = { ...goEnvironment(), GOBIN: made, GOFLAGS: '-mod=mod' }
     await promisify(execFile)('go', ['install', `${MODULE}@${VERSION}`], { env, timeout: BUILD_MS })
     // Another clone may have built the same program faster.
     await rename(made, dirname(program)).catch(() => undefined)

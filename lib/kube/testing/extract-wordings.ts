@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import { z } from 'zod'
 import { $ } from 'zx/core'
-import { runGo } from './run-go.ts'
+import { goEnvironment, runGo } from './run-go.ts'
 import type { Wording } from './wordings.ts'
 
 const downloaded = z.object({ Dir: z.string() })
@@ -15,7 +15,7 @@ const wordings = z.array(z.object({ text: z.string(), file: z.string(), point: z
  */
 export async function extractWordings(version: string): Promise<Wording[]> {
   const { stdout } = await $({
-    env: { ...process.env, GOWORK: 'off' },
+    env: goEnvironment(),
     quiet: true,
   })`go mod download -json k8s.io/kubernetes@${version}`
   const { Dir: folder } = downloaded.parse(JSON.parse(stdout))
