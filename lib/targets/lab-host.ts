@@ -1,19 +1,28 @@
+import { execFile } from 'node:child_process'
+import { existsSync } from 'node:fs'
+import { promisify } from 'node:util'
+import { z } from 'zod'
 import { PreflightError } from '../model/errors.ts'
+import { budgetMs } from '../std/budgets.ts'
+import { LAB_COMMAND } from './lab.ts'
+
+const findingsSchema = z.array(
+  z.object({ check: z.string(), state: z.string(), text: z.string(), todo: z.string().optional() }),
+)
 
 /**
- * The lab checks its host itself. This check comes first, because a run takes the lab's lock before.
- *
- * @throws PreflightError on a machine that can never run the lab
+ * Refuses a kind of host that can't have a lab, without the seconds that a run takes to reach
+ * `lab up`. The usual host costs no time.
  */
-export function checkLabHost({
-  platform,
-  arch,
-}: Pick<NodeJS.Process, 'platform' | 'arch'> = process): void {
-  if (platform === 'linux' && arch === 'x64') return
-  throw new PreflightError(`The lab needs Linux on x86-64, and this is ${platform} on ${arch}.`, {
-    hint:
-      platform === 'win32'
-        ? 'Use WSL2.'
-        : 'Here you can use survey, list, plan and report, and run with --target kubeconfig or eks.',
+export async function refuseUnfitHost(): Promise<void> {
+  const isUsual = process.platform === 'linux' && process.arch === 'x64'
+  if (isUsual && existsSync('/usr/bin/apt-get')) return
+  const [program, ...prefix] = LAB_COMMAND
+  const { stdout } = await promisify(execFile)(program, [...prefix, 'check'], {
+    timeout: budgetMs('labCommand'),
   })
+  const problem = findingsSchema
+    .parse(JSON.parse(stdout))
+    .find(({ check, state }) => state === 'problem' && ['system', 'programs'].includes(check))
+  if (problem) throw new PreflightError(problem.text, { hint: problem.todo ?? '' })
 }
