@@ -11,6 +11,7 @@ import { type ScenarioInfo, TIERS } from '../model/scenario.ts'
 import { createReporter } from '../report/terminal.ts'
 import { toReportJson } from '../report/json.ts'
 import { redactData } from '../std/redact.ts'
+import { refuseUnfitHost } from '../targets/lab-host.ts'
 import { evidentAnswers, reportAnswers } from './answer-at-once.ts'
 import {
   checkManifests,
@@ -166,6 +167,7 @@ async function run(filters: readonly string[], flags: RunFlags): Promise<void> {
   const given = await nameManifests(flags.manifests ?? {}, filters)
   const evident = await evidentAnswers(given, filters, flags)
   if (evident.length > 0) return reportAnswers(evident, flags)
+  if (flags.target === 'lab') await refuseUnfitHost()
   await checkManifests(given)
   const known = await collectScenarios()
   const { reach, ...chosen } = await chooseRun(known, {
