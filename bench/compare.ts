@@ -1,5 +1,5 @@
 import { mkdtemp, rm } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
+import { homedir, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { z } from 'zod'
 import { $ } from 'zx/core'
@@ -20,6 +20,8 @@ const MEASURES: Readonly<Record<string, (checkout: string) => Promise<Figures>>>
     const { firstVolumeSeconds, memoryPssMiB } = schema.parse(JSON.parse(stdout))
     return { 's until a volume is mounted': firstVolumeSeconds, 'MiB of memory': memoryPssMiB }
   },
+  help: (cwd) =>
+    seconds('10 calls', () => host({ cwd })`for i in {1..10}; do node lib/cli/bin.js --help; done`),
   smoke: (cwd) => timeRun(cwd, []),
   nightly: (cwd) => timeRun(cwd, ['--tier', 'nightly', '--timers', 'short']),
   /** The waits for "does not survive" and "survives". An older revision may answer wrongly. */
@@ -28,11 +30,19 @@ const MEASURES: Readonly<Record<string, (checkout: string) => Promise<Figures>>>
   /** The wait of a first `npm test`: nothing is built, but modules and packages are on disk. */
   async 'first-lab'(cwd) {
     return inFolder((folder) =>
-      seconds('build and boot', () =>
-        bootOnce(cwd, { XDG_CACHE_HOME: folder, GOCACHE: join(folder, 'go-build') }),
-      ),
+      seconds('build and boot', () => bootOnce(cwd, emptyCacheIn(folder))),
     )
   },
+}
+
+/** The variables for a build from nothing. Go's modules stay, because downloads time the network. */
+export function emptyCacheIn(folder: string): NodeJS.ProcessEnv {
+  const usual = process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache')
+  return {
+    XDG_CACHE_HOME: folder,
+    GOCACHE: join(folder, 'go-build'),
+    GOMODCACHE: process.env['GOMODCACHE'] ?? join(usual, 'zonefall/gopath/pkg/mod'),
+  }
 }
 
 export const COMPARABLE = Object.keys(MEASURES)

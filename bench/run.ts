@@ -5,7 +5,7 @@ import { Command } from 'commander'
 import { $ } from 'zx/core'
 import { readTimeline } from '../lib/report/records.ts'
 import { pairSpans } from '../lib/report/spans.ts'
-import { COMPARABLE, compare } from './compare.ts'
+import { COMPARABLE, compare, emptyCacheIn } from './compare.ts'
 import { measureBoot } from './lab-boot.ts'
 import { measureOverhead } from './overhead.ts'
 import { measureHubLatency } from './watch-hub.ts'
@@ -96,8 +96,7 @@ async function benchArtifacts(): Promise<void> {
   const cache = await mkdtemp(join(tmpdir(), 'zonefall-bench-'))
   const begin = performance.now()
   try {
-    // Go's module cache stays: the time of a download depends on the network only.
-    const env = { ...process.env, XDG_CACHE_HOME: cache, GOCACHE: join(cache, 'go-build') }
+    const env = { ...process.env, ...emptyCacheIn(cache) }
     const { stdout } = await host({ env })`node lab/artifacts/main.ts`
     for (const line of stdout.split('\n')) if (line.includes('  built: ')) console.log(line)
     console.log(`artifacts: all built in ${seconds(performance.now() - begin)}`)
