@@ -113,6 +113,7 @@ test.for([
   ['a pooler', servers('bitnami/pgbouncer:1', 5432, { name: 'pool' })],
   ['a witness', servers('postgres:17', 5432, { name: 'db-witness' })],
   ['a cache', servers('redis:7', 6379, { name: 'cache' })],
+  ['MongoDB beside it', servers('mongo:8', 27_017, { name: 'documents' })],
   ['a store for elections', servers('quay.io/coreos/etcd:v3', 2379, { name: 'store' })],
 ] as const)('%s is not a server of the database', ([, other]) => {
   const objects = [...other, ...servers('postgres:17', 5432)]

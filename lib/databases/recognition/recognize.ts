@@ -73,6 +73,9 @@ export function workloadOf(
   return { ...found, owner: owner?.object.kind ?? found.owner }
 }
 
+/** Releases that knew only these chose them beside any other database, and so must we. */
+const FIRST_CHOICE: ReadonlySet<string> = new Set(['cassandra', 'mysql', 'postgresql'])
+
 /**
  * Recognizes the database in manifests by the name of its image, by its port, or by the kind of its
  * operator's object. A cache beside it doesn't count.
@@ -90,6 +93,7 @@ export function recognize(objects: readonly ManifestObject[], setup?: string): D
     ({ one }) => one.object.kind === 'StatefulSet',
     ({ database, ports }) => ports.includes(database?.port ?? 0),
     ({ product }) => product?.engine !== 'etcd',
+    ({ database }) => FIRST_CHOICE.has(database?.name ?? ''),
   ]
   const known: readonly Server[] = all.filter(({ product, database }) => product ?? database)
   const servers = wishes.reduce((left, wish) => prefer(left, wish), known)
