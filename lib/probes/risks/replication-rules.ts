@@ -16,7 +16,7 @@ export const REPLICATION_RULES: readonly Rule[] = [
     id: 'async-commits',
     severity: 'high',
     summary:
-      'A commit need not reach another zone before it is acknowledged. Medium if that holds only after a switchover.',
+      'A commit need not reach another zone before it is acknowledged. Medium if that holds only after a switchover, or if clients can avoid it.',
     find: findAsyncCommits,
   },
   {
@@ -142,11 +142,23 @@ function commitsFix({ mode, name }: Subject): string {
     : "Run 3 servers in 3 zones, and set in Patroni's dynamic configuration:\nsynchronous_mode: true\nsynchronous_mode_strict: true\nsynchronous_node_count: 1"
 }
 
+function unlessClientsWait({ name, mode: { clientWaitsBy } }: Subject): Finding[] {
+  if (clientWaitsBy === undefined) return []
+  return [
+    {
+      severity: 'medium',
+      reason: `${name} acknowledges a write before a replica has it. Unless clients send ${clientWaitsBy}, a failover loses the last writes.`,
+      fix: `Send ${clientWaitsBy} after each write that matters. Then, or if it is only a cache, annotate its workload:\nzonefall.io/accept-async-commits: Clients wait for the writes that matter.`,
+    },
+  ]
+}
+
 function findAsyncCommits(subject: Subject): Finding[] {
   const { name, servers } = subject
   const commits = commitsOfSubject(subject)
   const used = zonesOfMembers(servers)
-  if (commits === undefined || used.length < 2) return []
+  if (used.length < 2) return []
+  if (commits === undefined) return unlessClientsWait(subject)
   const fix = commitsFix(subject)
   const enough = used.filter(
     (zone) => servers.filter((one) => one.zone === zone).length > commits.standbys,

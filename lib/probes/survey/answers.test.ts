@@ -1,5 +1,5 @@
 import { globSync, readFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { expect, test } from 'vitest'
 import { z } from 'zod'
 import { readObjects } from '../../kube/manifests.ts'
@@ -14,7 +14,8 @@ const recorded = z
     z.object({
       survives: z.boolean(),
       cause: z.string().optional(),
-      /** The write concern decides, and no survey can see that. */
+      manifests: z.string().optional(),
+      /** The clients ask for less than the servers' default, and no survey can see that. */
       dependsOnClient: z.boolean().optional(),
     }),
   )
@@ -29,12 +30,23 @@ const answers = Object.entries<(typeof recorded)[string]>({
   'manifests/postgresql': { survives: false, cause: 'async-commits' },
   'manifests/postgresql-sync': { survives: true },
   ...recorded,
-}).filter(([, { dependsOnClient }]) => !dependsOnClient)
+})
+  .filter(([, { dependsOnClient }]) => !dependsOnClient)
+  .map(([path, answer]) => [answer.manifests ?? path, answer] as const)
 
-async function survey(path: string): Promise<{ result: string; high: string[] }[]> {
+test('every setup and verdict case has an answer', () => {
+  const files = globSync('manifests/{*,verdicts/*}/*.yaml', { cwd: INSTALL_ROOT })
+  const folders = new Set(files.map((file) => dirname(file)))
+  const missing = folders.difference(new Set(answers.map(([path]) => path)))
+  // The first is no database. The second starts only on the volumes of a migration.
+  expect([...missing].toSorted()).toEqual(['manifests/access', 'manifests/cassandra-migrated'])
+})
+
+async function survey(path: string): Promise<{ result: string; all: string[]; high: string[] }[]> {
   const { view } = viewOfObjects(await readObjects(join(INSTALL_ROOT, path)))
   return assessCluster(view).map(({ result, risks }) => ({
     result,
+    all: risks.filter(({ severity }) => severity !== 'low').map(({ id }) => id),
     high: risks.filter(({ severity }) => severity === 'high').map(({ id }) => id),
   }))
 }
@@ -44,8 +56,12 @@ test.for(answers.filter(([, { survives }]) => !survives))(
   async ([path, { cause }]) => {
     // Only a run knows some causes.
     const causes = RULES.map(({ id }) => id).filter((id) => id === cause)
-    expect(await survey(path)).toEqual([
-      { result: 'at-risk', high: expect.arrayContaining(causes) },
+    expect(await survey(path)).toMatchObject([
+      // Sentinel's risk is medium, because clients can avoid it.
+      {
+        result: 'at-risk',
+        [path === 'manifests/valkey' ? 'all' : 'high']: expect.arrayContaining(causes),
+      },
     ])
   },
 )

@@ -177,8 +177,8 @@ test.for<[string, TestObject[][], ...string[]]>([
     'majority-in-one-zone a',
     'majority-in-one-zone c',
   ],
-  ['sentinels in three zones', [redis(THREE)], 'no-risk-found'],
-  ['sentinels in two zones', [redis('a1 c1 c2')], 'majority-in-one-zone c'],
+  ['sentinels in three zones', [redis(THREE)], 'async-commits'],
+  ['sentinels in two zones', [redis('a1 c1 c2')], 'majority-in-one-zone c, async-commits'],
   ['sentinels whose data is in one zone', [redis(THREE, 'a1 a2')], 'data-in-one-zone a'],
   [
     'Redis without sentinels',

@@ -18,6 +18,8 @@ export interface Mode {
   readonly zoneAware?: RegExp
   /** Whether a key needs only one of its copies, and not a majority. */
   readonly isOneCopyEnough?: true
+  /** Set if replication is always asynchronous: the command with which a client waits for it. */
+  readonly clientWaitsBy?: string
   /** What objects don't show, and "no risk found" takes for granted. */
   readonly assumes?: string
 }
@@ -147,7 +149,8 @@ export const SYSTEMS: readonly System[] = [
         when: /^(container|image|workload) .*sentinel$|--sentinel/m,
         decides: 'majority',
         voter: /^(container|image|workload) .*sentinel$|--sentinel/m,
-        assumes: "that the last writes may be lost, and a sentinels' quorum of at most a majority",
+        assumes: "a sentinels' quorum of at most a majority",
+        clientWaitsBy: 'WAIT 1',
       },
       {
         title: `Redis ${FIXED}`,
