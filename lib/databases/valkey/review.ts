@@ -98,7 +98,7 @@ export function diagnose(view: View, zone: string): Cause[] {
 function whyNoFailover(view: View, zone: string): Cause[] {
   const left = sentinelsOf(view).flatMap(({ details }) => details?.sentinel ?? [])
   if (left.length === 0) {
-    const reason = `No Sentinel runs outside ${zone}, which has the primary. Only an operator could promote a replica.`
+    const reason = `${zone} has the primary, and no other zone has a Sentinel on port 26379. So a failover depends on something else, such as an operator.`
     return [{ id: 'no-failover', reason, fix: SENTINELS_FIX }]
   }
   const needed = Math.min(...left.map((sentinel) => sentinel.needed))

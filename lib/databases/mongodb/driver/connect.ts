@@ -38,7 +38,6 @@ export async function connect(
     retryWrites: false,
     retryReads: false,
     monitorCommands: true,
-    maxPoolSize: 20,
     connectTimeoutMS: timeoutMs,
     socketTimeoutMS: timeoutMs,
     waitQueueTimeoutMS: timeoutMs,
