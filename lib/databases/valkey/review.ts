@@ -124,7 +124,7 @@ function lossRisk({ setup, servers, options: { wait } }: View, primary: Member<D
     effect: 'data-loss',
     zones: [primary.zone],
     reason: `${wait === 0 ? 'Without WAIT' : `With WAIT ${wait}`}, ${primary.pod} acknowledges a write before another zone has it. A failover drops such writes.`,
-    fix: `Send WAIT ${inZone} after each write that matters, or allow the loss with the goal rpo. To test WAIT, set this in zonefall.config.ts:\ndatabases: { '${setup}': { options: { wait: ${inZone} } } }`,
+    fix: `Send WAIT ${inZone} after each write that matters. Or limit the loss, and allow it with the goal rpo: set min-replicas-to-write ${inZone}, and min-replicas-max-lag some seconds below down-after-milliseconds. To test WAIT, set this in zonefall.config.ts:\ndatabases: { '${setup}': { options: { wait: ${inZone} } } }`,
   }
 }
 
