@@ -13,7 +13,7 @@ import { cloudNativePgManager } from './cloudnative-pg/manager.ts'
 import { connectionWith } from './connections.ts'
 import { readRoles } from './database.ts'
 import { commitWait, waitingCommits } from './driver/commit-wait.ts'
-import { serverFacts } from './driver/replication.ts'
+import { refusePublished, serverFacts } from './driver/replication.ts'
 import { type Manager, otherManager } from './manager.ts'
 import { patroniManager } from './patroni/manager.ts'
 import { readConfiguration, runsPatroni } from './patroni/read-configuration.ts'
@@ -38,7 +38,11 @@ export const postgresqlZoneTest: TestedDatabase = {
   },
 
   async prepareClients(context) {
-    const { access, addresses } = (await inspect(context)).route
+    const deployment = await context.deployment()
+    const { primary, route } = await inspect(context)
+    if (!deployment.owned)
+      await refusePublished(await connectionWith(context, deployment, primary.pod))
+    const { access, addresses } = route
     return { access: { system: 'postgresql', ...access }, latestShare: LATEST_SHARE, addresses }
   },
 

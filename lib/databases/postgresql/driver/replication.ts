@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { InconclusiveError } from '../../../model/errors.ts'
 import type { PodConnection } from '../../sql/pod-connection.ts'
 
 const factsSchema = z.object({ standby: z.boolean(), lsn: z.string().nullable() })
@@ -36,4 +37,20 @@ export async function hasApplied(standby: PodConnection, position: string): Prom
 /** Whether anybody streams a server's log, also for logical replication. @throws SqlError */
 export async function hasFollowers(server: PodConnection): Promise<boolean> {
   return (await server.query('SELECT pid FROM pg_stat_replication')).length > 0
+}
+
+/**
+ * A subscriber stops at the first row of a table that it lacks, and stays so after the table is gone.
+ *
+ * @throws InconclusiveError if the login's database would publish the clients' tables
+ */
+export async function refusePublished(primary: PodConnection): Promise<void> {
+  const [row] = await primary.query('SELECT pubname FROM pg_publication WHERE puballtables')
+  if (row === undefined) return
+  throw new InconclusiveError(
+    `The publication ${String(row['pubname'])} is FOR ALL TABLES, so the test's tables would stop its subscribers.`,
+    {
+      hint: 'Set credentials.database to a database of these servers that has no such publication.',
+    },
+  )
 }
