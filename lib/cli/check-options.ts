@@ -1,5 +1,6 @@
 import { stat } from 'node:fs/promises'
 import { resolve } from 'node:path'
+import { accessOf, type Settings } from '../config/settings.ts'
 import { databaseOf } from '../databases/registry/facts.ts'
 import { recognize, refuseUnfit, setupFor, workloadOf } from '../databases/recognition/recognize.ts'
 import { foreignOperatorOf } from '../databases/recognition/operators.ts'
@@ -27,6 +28,7 @@ import { UNNAMED } from './options.ts'
 export async function nameManifests(
   given: Readonly<Record<string, string>>,
   filters: readonly string[] = [],
+  settings: Settings = {},
 ): Promise<Record<string, string>> {
   const { [UNNAMED]: path, ...named } = given
   if (path === undefined) return named
@@ -38,6 +40,15 @@ export async function nameManifests(
     own.find((setup) => filters.some((filter) => filter.split('/').includes(setup))) ??
     facts.setups.find((setup) => filters.some((filter) => filter.startsWith(`${setup}/`))) ??
     setupFor(objects, facts)
+  const access = accessOf(settings)
+  if (name === setupFor(objects, facts) && facts.name in access && !(name in access)) {
+    throw new PreflightError(
+      `The manifests run as the setup ${name}, so databases.${facts.name} doesn't apply to them.`,
+      {
+        hint: `Rename it to databases.${name}. To run without these settings: --manifests ${name}=PATH`,
+      },
+    )
+  }
   if (named[name] === undefined) return { ...named, [name]: full }
   throw new PreflightError(`--manifests: ${full} and ${named[name]} are both for ${name}.`)
 }

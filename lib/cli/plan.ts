@@ -55,7 +55,7 @@ export function planCommand(): Command {
     .action(async (filters: string[], flags: PlanFlags) => {
       const prices = await loadPrices(flags.prices)
       // At once, because it takes seconds to collect the scenarios.
-      const manifests = await nameManifests(flags.manifests ?? {}, filters)
+      const manifests = await nameManifests(flags.manifests ?? {}, filters, flags.settings)
       const evident = await evidentAnswers(manifests, filters, flags)
       if (evident.length > 0) return printAnswers(evident, flags)
       await checkManifests(manifests)

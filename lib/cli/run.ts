@@ -164,7 +164,7 @@ export function costOptions(command: Command): Command {
 async function run(filters: readonly string[], flags: RunFlags): Promise<void> {
   const sabotage = checkSabotage(flags.target)
   // At once, because it takes seconds to collect the scenarios.
-  const given = await nameManifests(flags.manifests ?? {}, filters)
+  const given = await nameManifests(flags.manifests ?? {}, filters, flags.settings)
   const evident = await evidentAnswers(given, filters, flags)
   if (evident.length > 0) return reportAnswers(evident, flags)
   if (flags.target === 'lab') await refuseUnfitHost()
