@@ -88,3 +88,7 @@ test('clients of a proxy get no way around it', () => {
   ])
   expect(risks).toMatchObject([{ id: 'proxy-in-one-zone' }])
 })
+
+test('a route has the zones of its proxy, on which the test for lost writes depends', () => {
+  expect([route(['proxy']).proxyZones, route(['primary']).proxyZones]).toEqual([['a'], undefined])
+})

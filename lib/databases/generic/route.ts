@@ -6,6 +6,7 @@ import type { ZoneTest } from '../../model/zone-trial.ts'
 import { chooseEntrances, type ChosenEntrances } from '../sql-zones/choose-entrances.ts'
 import { entranceRisks } from '../sql-zones/entrance-risks.ts'
 import { type Entrance, entrancesOf, isBehind } from '../sql-zones/entrances.ts'
+import { type Placed, zonesOf } from '../sql-zones/placed.ts'
 import { addressesOf, helperPods, type Layout, nameOf } from './layout.ts'
 
 /** How a database's clients can find its servers. */
@@ -16,6 +17,8 @@ export interface Finding {
 
 export interface Route extends Pick<ZoneTest, 'addresses' | 'conditions' | 'risks'> {
   readonly access: Omit<OperationAccess, 'system' | 'dataName'>
+  /** The zones of the proxy that writes go through; undefined if there is none. */
+  readonly proxyZones: readonly string[] | undefined
 }
 
 /**
@@ -81,7 +84,12 @@ export function routeOf(layout: Layout, finding: Finding, chosen: ChosenEntrance
       : `the server that the ${directory} names`
   const searches = !writes && directory === undefined && !finding.driver.shared
   const skipped = untested.map(({ name }) => name).join(', ')
+  const podsBehind = ({ selector }: Entrance): Placed[] =>
+    [...servers, ...others]
+      .filter((pod) => isBehind(selector, pod))
+      .map((pod) => ({ pod: nameOf(pod), zone: zoneOf(pod) }))
   return {
+    proxyZones: writes && writes.leadsTo !== 'servers' ? zonesOf(podsBehind(writes)) : undefined,
     access: {
       ...(writes
         ? { writesTo: hostOf(writes) }
@@ -102,10 +110,6 @@ export function routeOf(layout: Layout, finding: Finding, chosen: ChosenEntrance
         ? []
         : [`Writes through ${skipped} were not tested. The setting writesTo chooses the address.`]),
     ],
-    risks: entranceRisks(chosen, ({ selector }) =>
-      [...servers, ...others]
-        .filter((pod) => isBehind(selector, pod))
-        .map((pod) => ({ pod: nameOf(pod), zone: zoneOf(pod) })),
-    ),
+    risks: entranceRisks(chosen, podsBehind),
   }
 }

@@ -63,6 +63,19 @@ test.for(
       ...mysql({ replicas: 1 }),
       ...servers('mysql', 3307, { name: 'r' }),
     ],
+    'replicas that declare no port': [
+      ...servers('redis', 6379, { replicas: 1 }),
+      ...object(
+        'v1',
+        'Pod',
+        'r',
+        'spec: { containers: [{ name: r, image: redis, command: [redis-server, /replica.conf] }] }',
+      ),
+    ],
+    'a client beside the object of an operator': [
+      ...object('mysql.oracle.com/v2', 'InnoDBCluster', 'db', 'spec: { instances: 3 }'),
+      ...object('v1', 'Pod', 'c', CLIENT.replace('command', 'args')),
+    ],
     'an autoscaler': [
       ...mysql({ replicas: 1 }),
       ...object(

@@ -62,8 +62,10 @@ export function foreignOperatorOf(objects: readonly ManifestObject[]): ForeignOp
     .filter(({ object }) => object.apiVersion?.includes('.'))
     .map(describe)
   if (found.length === 0) return undefined
+  // A pod with the server's image but without a port is a client.
   const sets = serversIn(objects).filter(
-    ({ one, database }) => database ?? one.object.kind === 'StatefulSet',
+    ({ one, database, ports }) =>
+      one.object.kind === 'StatefulSet' || (database !== undefined && ports.length > 0),
   )
   if (sets.some(({ database, product }) => database && !product?.isAuxiliary)) return undefined
   const known = found.find(({ install }) => install !== undefined)

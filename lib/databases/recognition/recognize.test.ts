@@ -173,3 +173,14 @@ test('Redis in cluster mode is not taken for a primary with replicas', () => {
   expect(() => recognize(objects)).toThrow('is Redis Cluster, not Redis with one primary.')
   expect(recognize(servers('redis:7', 6379)).name).toBe('valkey')
 })
+
+test.for([
+  ['mysql', '[galera]\\n#wsrep_on=ON\\n#wsrep_cluster_address=gcomm://'],
+  ['galera', '[galera]\\nwsrep_on=ON\\nwsrep_cluster_address=gcomm://db'],
+])('the setup is %s with the settings %s', ([setup, text]) => {
+  const objects = [
+    ...servers('mariadb', 3306),
+    ...object('v1', 'ConfigMap', 'db', `data: { my.cnf: "${text}" }`),
+  ]
+  expect(setupFor(objects, recognize(objects))).toBe(setup)
+})

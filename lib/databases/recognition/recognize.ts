@@ -1,6 +1,7 @@
 import type { ManifestObject } from '../../kube/manifests.ts'
 import { imagesIn } from '../../kube/pulls.ts'
 import { isCloudNativePgCluster } from '../../kube/transforms.ts'
+import { textsIn } from '../../kube/without-nulls.ts'
 import { findWorkload, onlySet, setNames, type Workload } from '../../kube/workload.ts'
 import type { DatabaseFacts } from '../../model/database-facts.ts'
 import { PreflightError } from '../../model/errors.ts'
@@ -113,8 +114,8 @@ export function recognize(objects: readonly ManifestObject[], setup?: string): D
 
 /** The setup whose scenarios test manifests that were given without a name. */
 export function setupFor(objects: readonly ManifestObject[], facts: DatabaseFacts): string {
-  const isGalera = /wsrep|galera|xtradb.?cluster/i.test(
-    JSON.stringify(objects.map((one) => one.object)),
+  const isGalera = /^[^#\n]*(gcomm:|galera_cluster|-galera(:|$)|xtradb.?cluster)/im.test(
+    textsIn(objects.map((one) => one.object)).join('\n'),
   )
   // The scenarios of the main setup of PostgreSQL need CloudNativePG.
   const fitting = [!objects.some(isForOperator) && 'patroni', isGalera && 'galera']

@@ -36,6 +36,7 @@ export interface Server {
 
 const RUNS_PODS = /^(StatefulSet|Deployment|ReplicaSet|ReplicationController|Pod)$/
 const TOOL_IMAGE = /exporter|proxy|operator|admin|express|commander|insight|reaper|backup/
+const STARTS_SERVER = /\b((redis|valkey)-server|mysqld|mariadbd|mongod|docker-entrypoint\.sh)\b/
 const WITNESS = /(^|-)(arb(iter)?|garbd?|sentinels?|witness)$/
 
 /** @throws PreflightError for a workload or a Service that is not understood */
@@ -56,14 +57,16 @@ export function serversIn(objects: readonly ManifestObject[]): Server[] {
       .filter((port) => typeof port === 'number')
     const all = template.spec.containers.flatMap(declaredPorts)
     return template.spec.containers.flatMap((container): Server[] => {
-      const { image = '', command } = container
+      const { image = '', command, args } = container
       if (PROXY_IMAGE.test(image) || TOOL_IMAGE.test(shortName(image))) return []
       const declared = declaredPorts(container)
       const ports = declared.length > 0 ? declared : served.filter((port) => !all.includes(port))
       const product = productIn(container, template, objects)
       const hasClaim = template.spec.volumes?.some((volume) => 'persistentVolumeClaim' in volume)
       // A client has the server's image and a command of its own. A proxy has only the port.
-      const isServer = product ? ports.length > 0 || command === undefined : hasClaim
+      const isStarted =
+        command === undefined || STARTS_SERVER.test(textsIn([command, args]).join(' '))
+      const isServer = product ? ports.length > 0 || isStarted : hasClaim
       if (kind !== 'StatefulSet' && !isServer) return []
       const database = databaseFor(image, ports, product)
       const isWitness = namesOf(one, template, container).some((name) => WITNESS.test(name))

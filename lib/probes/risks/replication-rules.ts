@@ -57,6 +57,7 @@ export const REPLICATION_RULES: readonly Rule[] = [
   {
     id: 'commits-unknown',
     severity: 'low',
+    isDoubt: true,
     isSurveyOnly: true,
     summary: "The objects don't show whether PostgreSQL's replication is synchronous.",
     find(subject) {
@@ -126,6 +127,8 @@ function commitsOfSubject({
 }: Subject): Commits | undefined {
   if (mode === CLOUDNATIVE_PG) return commitsOf(around.object('Cluster', namespace, name))
   if (mode.decides !== 'kubernetes') return undefined
+  if (/synchronous_commit"?:\s*["']?(off|local|false)\b/.test(settings))
+    return { standbys: 0, isRequired: false }
   // These are only Patroni's first settings, so a missing one says nothing.
   const [, isOn] = /synchronous_mode"?:\s*"?(\w+)/.exec(settings) ?? []
   if (isOn === undefined) return undefined
@@ -153,12 +156,26 @@ function unlessClientsWait({ name, mode: { clientWaitsBy } }: Subject): Finding[
   ]
 }
 
+/** MongoDB's default is w: 1 if a set has an arbiter, and a majority needs every member with data. */
+function becauseOfArbiter({ name, system, servers, voters }: Subject): Finding[] {
+  const withData = voters.filter((voter) => servers.includes(voter)).length
+  const majority = Math.floor(voters.length / 2) + 1
+  if (system?.title !== 'MongoDB' || withData === voters.length || withData > majority) return []
+  return [
+    {
+      severity: 'medium',
+      reason: `With its arbiter, the default write concern of ${name} is w: 1. A failover rolls the last of such writes back.`,
+      fix: 'Replace the arbiter by a member with data, in a third zone.',
+    },
+  ]
+}
+
 function findAsyncCommits(subject: Subject): Finding[] {
   const { name, servers } = subject
   const commits = commitsOfSubject(subject)
   const used = zonesOfMembers(servers)
   if (used.length < 2) return []
-  if (commits === undefined) return unlessClientsWait(subject)
+  if (commits === undefined) return [...unlessClientsWait(subject), ...becauseOfArbiter(subject)]
   const fix = commitsFix(subject)
   const enough = used.filter(
     (zone) => servers.filter((one) => one.zone === zone).length > commits.standbys,

@@ -37,6 +37,10 @@ const pooler = (of: string) =>
   stateless('pool', 'pgbouncer', 'b1 b2', {
     labels: { 'cnpg.io/cluster': of, 'cnpg.io/poolerName': 'pool' },
   })
+const patroni = (level: string): TestObject[] =>
+  workload('db', 'spilo-17', THREE, {
+    env: { SPILO_CONFIGURATION: `synchronous_mode: true\nsynchronous_commit: '${level}'` },
+  })
 const kafka = (name: string, on: string, votes: boolean) =>
   workload(name, 'kafka', on, {
     kind: 'StrimziPodSet',
@@ -103,7 +107,11 @@ test.for<[string, TestObject[][], ...string[]]>([
   ["a second operator that isn't ready", [cnpg(), operator('a1 b1?')], 'operator-in-one-zone a'],
   ['no operator', [cnpg()], 'cant-tell'],
   ['the pooler in one zone', [cnpg(), operator(), pooler('db')], 'proxy-in-one-zone b'],
-  ["another database's pooler", [cnpg(), operator(), pooler('other')], 'no-risk-found'],
+  [
+    "another database's pooler",
+    [cnpg(), operator(), cluster({ synchronous }), pooler('other')],
+    'no-risk-found',
+  ],
   ['one router', [galera, router('x', 'c1')], 'proxy-in-one-zone c'],
   [
     'two routers behind one Service',
@@ -134,11 +142,13 @@ test.for<[string, TestObject[][], ...string[]]>([
   ['Kafka without controllers', [kafka('y', THREE, false)], 'cant-tell'],
   ['EFS', [etcd(THREE, { disk: [] })], 'cant-tell'],
   [
-    'pairs that Kubernetes leads',
+    'pairs that Kubernetes leads, whose commits may wait for nobody',
     [cnpg('a1 b1'), operator(), workload('pg', 'spilo-17', 'a1 b1')],
-    'no-risk-found',
-    'no-risk-found',
+    'cant-tell',
+    'cant-tell',
   ],
+  ['synchronous Patroni', [patroni('on')], 'no-risk-found'],
+  ['Patroni with synchronous_commit=local', [patroni('local')], 'async-commits a b c'],
   ['a pair in one zone', [cnpg('a1 a2'), operator()], 'data-in-one-zone a'],
   ['asynchronous standbys', [cnpg(), operator(), cluster({})], 'async-commits a'],
   [
@@ -168,9 +178,11 @@ test.for<[string, TestObject[][], ...string[]]>([
   [
     'arbiters',
     [mongo('bad', 'a1'), mongo('good', 'c1')],
-    'majority-in-one-zone a',
-    'no-risk-found',
+    'majority-in-one-zone a, async-commits',
+    'async-commits',
   ],
+  ['a replica set', [shard('x', THREE)], 'no-risk-found'],
+  ['MongoDB that shows no replica set', [workload('db', 'mongo', THREE)], 'cant-tell'],
   [
     'shards behind one Service',
     [shard('x', 'a1 a2 b1'), shard('y', 'b1 c1 c2')],

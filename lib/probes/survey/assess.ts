@@ -125,6 +125,8 @@ function doubtOf(subject: Subject): string | undefined {
   if (mode.decides === 'majority' && voters.length === 0)
     return 'The pods that elect its leader were not found.'
   if (servers.length === 0) return 'The pods that have its data were not found.'
+  if (members.length > 1 && mode.replicates?.test(settings) === false)
+    return 'No setting was seen that makes its servers replicate.'
   if (new Set(settings.match(/(?<=^CASSANDRA_(DC|DATACENTER)=).*/gm)).size > 1) {
     return 'It has several datacenters, so its keyspaces and clients decide.'
   }

@@ -11,6 +11,8 @@ export interface Mode {
    * server is enough. `copies`: two of the three copies of each key. `fixed`: only one pod ever writes.
    */
   readonly decides: 'majority' | 'kubernetes' | 'copies' | 'fixed' | 'unknown'
+  /** For servers that run alone by default: shows that they replicate. */
+  readonly replicates?: RegExp
   /** Default: all pods vote. */
   readonly voter?: RegExp
   readonly nonVoter?: RegExp
@@ -127,6 +129,7 @@ export const SYSTEMS: readonly System[] = [
     modes: [
       {
         decides: 'majority',
+        replicates: /repl(ica)?[-_]?set|^container mongodb-agent$/im,
         nonVoter: /^label \S*component=nonVoting/im,
         assumes: 'a replica set in which each member has one vote',
       },
