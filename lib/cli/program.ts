@@ -3,7 +3,6 @@ import { ignoredVariables } from '../config/environment.ts'
 import { loadSettings } from '../config/load-settings.ts'
 import type { Settings } from '../config/settings.ts'
 import { openProject } from '../project/project.ts'
-import { checkLabHost } from '../targets/lab-host.ts'
 import { cleanupCommand } from './cleanup.ts'
 import { completionCommand } from './completion.ts'
 import { doctorCommand } from './doctor.ts'
@@ -92,7 +91,6 @@ async function applySettings(command: Command): Promise<void> {
     if (value !== undefined) command.setOptionValueWithSource(name, value, 'config')
   }
   command.setOptionValueWithSource('settings', settings, 'config')
-  if (command.name() === 'run' && command.getOptionValue('target') === 'lab') checkLabHost()
   // Broken manifests must not keep `cleanup` from its work.
   if (!['run', 'plan', 'list'].includes(command.name())) return
   const manifests = await gatherManifests(command.getOptionValue('manifests') ?? {}, command.opts())
