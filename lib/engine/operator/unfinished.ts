@@ -32,9 +32,8 @@ export function unfinishedWork(
   const size = SIZE_FIELDS.map((key) => fieldsOf(spec)[key]).find(
     (value) => typeof value === 'number',
   )
-  return length < (size ?? 1)
-    ? `${length} of ${size ?? 'its'} servers exist`
-    : unreadyStatus(status)
+  if (length === 0) return 'no server exists yet'
+  return length < (size ?? 1) ? `${length} of ${size} servers exist` : unreadyStatus(status)
 }
 
 /** The part of an object's status that says that it isn't ready. */

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { KubernetesObject } from '@kubernetes/client-node'
 import type { Cluster } from '../../../kube/cluster.ts'
 import { readManifests, shippedManifests } from '../../../project/manifests.ts'
-import { until } from '../../../std/poll.ts'
+import { poll, until } from '../../../std/poll.ts'
 
 export const SMALL_POSTGRES = { apiVersion: 'example.com/v1', kind: 'SmallPostgres' } as const
 export const SMALL_PASSWORD = 'example-superuser-password'
@@ -60,7 +60,15 @@ export async function startSmallOperator({ objects }: Cluster): Promise<AsyncDis
   }
   const running = (async () => {
     while (!stop.signal.aborted) {
-      for (const one of (await objects.list(apiVersion, kind)).items) await reconcile(one)
+      // The API server answers 429 while it prepares the storage of a new kind.
+      const { items } = await poll(
+        { what: `the list of ${kind}`, budget: 'stateVisible' },
+        async () => ({
+          done: true,
+          value: await objects.list(apiVersion, kind),
+        }),
+      )
+      for (const one of items) await reconcile(one)
       await sleep(1000)
     }
   })()
