@@ -6,6 +6,12 @@ import type { RunOptions } from './recipe.ts'
 
 const DEFAULT_TIMEOUT_MS = 60 * 60_000
 
+/** Lines that say why a command failed, the most exact first: downloads, then other errors. */
+const REASONS: readonly RegExp[] = [
+  /Could not transfer|Download error|Transfer finalized/,
+  /^(E:|error|critical|\S+\.go:\d|\[ERROR\] (Failed|Plugin))/i,
+]
+
 /**
  * A prefix for a command, which ends it and all processes that it started when this process ends.
  * The command runs in its own PID and mount namespaces, so that an interrupted build leaves neither
@@ -23,7 +29,7 @@ function leash(): string[] {
  * ends too, unless it `mayOutlive` this process.
  *
  * @throws ArtifactError when it fails or takes longer than `timeoutMs`; the message contains the
- * last line of output and the log's path.
+ * reason from its output and the log's path.
  */
 export async function runCommand(
   command: readonly string[],
@@ -58,15 +64,15 @@ export async function runCommand(
   const how = isLate
     ? `took longer than ${timeoutMs / 1000} s`
     : `ended with ${signal ?? `exit code ${exitCode}`}`
-  throw new ArtifactError(`${command[0]} ${how} (${await lastLine(logPath)}); read ${logPath}.`, {
+  throw new ArtifactError(`${command[0]} ${how} (${await reasonIn(logPath)}); read ${logPath}.`, {
     log: logPath,
   })
 }
 
-async function lastLine(path: string): Promise<string> {
+async function reasonIn(path: string): Promise<string> {
   const all = (await readFile(path, 'utf8')).trimEnd().split('\n')
   // Earlier commands have succeeded, whatever they printed.
   const lines = all.slice(all.findLastIndex((line) => line.startsWith('$ ')) + 1)
-  const told = lines.findLast((line) => /^(E:|error|\S+\.go:\d|\[ERROR\])/i.test(line))
-  return (told ?? lines.at(-1) ?? '').slice(0, 300)
+  const found = REASONS.map((pattern) => lines.find((line) => pattern.test(line))).find(Boolean)
+  return (found ?? lines.at(-1) ?? '').trim().slice(0, 300)
 }

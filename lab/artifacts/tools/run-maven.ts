@@ -14,7 +14,8 @@ export async function runMaven(context: BuildContext, args: readonly string[]): 
   const authorities = new Set([...getCACertificates('system'), ...getCACertificates('default')])
   await writeFile(join(cwd, 'trusted.jks'), trustStore([...authorities]))
   const proxy = proxyVariables(process.env)
-  const settings = proxy ? join(import.meta.dirname, 'maven-proxy.xml') : HOST_SETTINGS
+  const settings = proxy ? join(cwd, 'proxy.xml') : HOST_SETTINGS
+  if (proxy) await writeFile(settings, proxySettings(Number(proxy['PROXY_PORT'])))
   const options = [
     `-Dmaven.repo.local=${join(cwd, 'repository')}`,
     ...(existsSync(settings) ? ['--global-settings', settings] : []),
@@ -28,7 +29,19 @@ export async function runMaven(context: BuildContext, args: readonly string[]): 
   await context.run([program, ...options, ...args], { cwd, env })
 }
 
-/** The variables of maven-proxy.xml, if the environment names a proxy. */
+/** Maven ignores HTTPS_PROXY. Its settings take variables for texts, but not for numbers. */
+function proxySettings(port: number): string {
+  return `<settings><proxies><proxy>
+    <id>zonefall</id>
+    <host>\${env.PROXY_HOST}</host>
+    <port>${port}</port>
+    <username>\${env.PROXY_USER}</username>
+    <password>\${env.PROXY_PASSWORD}</password>
+    <nonProxyHosts>\${env.PROXY_EXCEPT}</nonProxyHosts>
+  </proxy></proxies></settings>`
+}
+
+/** The variables of `proxySettings`, if the environment names a proxy. */
 export function proxyVariables(env: NodeJS.ProcessEnv): Record<string, string> | undefined {
   const given = env['https_proxy'] || env['HTTPS_PROXY']
   if (!given) return undefined
