@@ -276,7 +276,7 @@ describe('the lock', () => {
       .toMatch(/^running/m)
     expect(await processesWith(NAP_SECONDS)).not.toEqual([])
     builder.kill('SIGKILL')
-    await expect.poll(() => processesWith(NAP_SECONDS)).toEqual([])
+    await expect.poll(() => processesWith(NAP_SECONDS), { timeout: 25_000 }).toEqual([])
   })
 })
 

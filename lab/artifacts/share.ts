@@ -3,7 +3,6 @@ import { createHash } from 'node:crypto'
 import { once } from 'node:events'
 import { createReadStream, createWriteStream, existsSync } from 'node:fs'
 import { mkdir, rename, rm, utimes } from 'node:fs/promises'
-import http from 'node:http'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { pipeline } from 'node:stream/promises'
@@ -13,6 +12,7 @@ import { codeOf, messageOf } from '../std/error-facts.ts'
 import { LabRefusal } from '../std/lab-error.ts'
 import { LOCK_TIMEOUT_MS } from './cache.ts'
 import type { Cache } from './cache.ts'
+import { download } from './download.ts'
 import { lock } from '../std/lock.ts'
 import type { RecipeName } from './recipe.ts'
 import { differences, looksWhole, sealPaths } from './seal.ts'
@@ -142,7 +142,7 @@ async function place(cache: Cache, from: string, to: string): Promise<void> {
 }
 
 async function unpack(source: string, keys: Keys, dir: string): Promise<void> {
-  const archive = await open(source)
+  const archive = /^https?:\/\//.test(source) ? await download(source) : createReadStream(source)
   const tar = startTar(['--extract', labelOf(keys), `--directory=${dir}`])
   const [problem, said, code] = await Promise.all([
     pipeline(archive, createZstdDecompress(CHUNK), tar.process.stdin).then(
@@ -168,19 +168,6 @@ async function unpack(source: string, keys: Keys, dir: string): Promise<void> {
   }
   const why = isPipeAlone ? firstLine(said) : messageOf(problem)
   throw new LabRefusal(`${source} can't be unpacked: ${why}`, { cause: problem })
-}
-
-async function open(source: string): Promise<NodeJS.ReadableStream | ReadableStream> {
-  if (!/^https?:\/\//.test(source)) return createReadStream(source)
-  // Node has this since 24.14.
-  const restore = http.setGlobalProxyFromEnv?.()
-  const response = await fetch(source)
-    .finally(restore)
-    .catch((error: Error) => {
-      throw new LabRefusal(`${source} can't be reached: ${messageOf(error.cause ?? error)}`)
-    })
-  if (response.ok && response.body !== null) return response.body
-  throw new LabRefusal(`${source} answers with status ${response.status}`)
 }
 
 /** The archive's label. `tar` compares it before it unpacks anything. */

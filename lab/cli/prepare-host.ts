@@ -3,6 +3,7 @@ import {
   type Artifacts,
   ensureArtifacts,
   type EnsureOptions,
+  labKeys,
   missingRecipes,
 } from '../artifacts/ensure-artifacts.ts'
 import {
@@ -13,13 +14,16 @@ import {
   requireApt,
 } from '../artifacts/host-packages.ts'
 import { FETCHED_TOOLS, type Recipe } from '../artifacts/recipe.ts'
+import { importArtifacts } from '../artifacts/share.ts'
 import type { BootEvent } from '../daemon/config.ts'
 
-/** Says what it will add to this host. Then installs the packages, and builds the artifacts. */
+/** Imports or builds the artifacts, and installs packages. It first says what it will install. */
 export async function prepareHost(
   wanted: Pick<EnsureOptions, 'only' | 'onDemand'>,
   onEvent: (event: BootEvent) => void,
 ): Promise<Artifacts> {
+  const archive = process.env['ZONEFALL_LAB_CACHE']
+  if (archive && (await missingRecipes(wanted)).length > 0) await importCache(archive, onEvent)
   const recipes = await missingRecipes(wanted)
   for (const text of plannedChanges(recipes)) {
     onEvent({ step: 'notice', state: 'end', text: `The lab will ${text}.`, elapsedMs: 0 })
@@ -33,6 +37,14 @@ export async function prepareHost(
   }
   await ensureHostPackages({ packages: packagesFor(recipes), onProgress })
   return ensureArtifacts({ ...wanted, onProgress })
+}
+
+async function importCache(archive: string, onEvent: (event: BootEvent) => void): Promise<void> {
+  const begin = performance.now()
+  const step = { step: 'artifact.import', text: 'import the lab from ZONEFALL_LAB_CACHE' }
+  onEvent({ ...step, state: 'begin' })
+  await importArtifacts(new Cache(), labKeys(), archive)
+  onEvent({ ...step, state: 'end', elapsedMs: Math.round(performance.now() - begin) })
 }
 
 /**

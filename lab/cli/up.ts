@@ -2,11 +2,10 @@ import { existsSync } from 'node:fs'
 import { rename, rm } from 'node:fs/promises'
 import { randomBytes } from 'node:crypto'
 import { z } from 'zod'
-import { Cache, LOCK_TIMEOUT_MS } from '../artifacts/cache.ts'
-import { areBuilt, labKeys, pruneArtifacts } from '../artifacts/ensure-artifacts.ts'
+import { LOCK_TIMEOUT_MS } from '../artifacts/cache.ts'
+import { pruneArtifacts } from '../artifacts/ensure-artifacts.ts'
 import { demandFor } from '../artifacts/image-names.ts'
 import { IMAGES_ON_DEMAND, type RecipeName } from '../artifacts/recipe.ts'
-import { importArtifacts } from '../artifacts/share.ts'
 import { GO_MODULES } from '../artifacts/versions.ts'
 import { type BootEvent, EC2_TRAITS, type Ec2Trait } from '../daemon/config.ts'
 import { launchDaemon } from '../daemon/launch.ts'
@@ -102,7 +101,6 @@ export async function up(
     const status = await readStatus(paths)
     refuseOtherLab(paths.name, options, status)
     await pullMissing(options.images, onEvent)
-    if (wanted.length > 0) await importCache(wanted, onEvent)
     // The lab's registry offers the images as soon as they are built.
     const artifacts = await prepareHost({ only: [], onDemand: wanted }, onEvent)
     if (demands.includes('postgresql')) await installOperator(paths, artifacts, onEvent)
@@ -117,7 +115,6 @@ export async function up(
   const { zones = DEFAULT_ZONES, timers = 'eks', unkind = false, networkPolicy } = options
   const onDemand = networkPolicy ? [...wanted, 'network-policy' as const] : wanted
   if (unkind) onDemand.push('logind')
-  await importCache(onDemand, onEvent)
   const artifacts = await prepareHost({ onDemand }, onEvent)
   await pruneCache(onEvent)
   try {
@@ -159,20 +156,6 @@ export async function up(
     await removeLab(paths)
     throw error
   }
-}
-
-/** Imports the archive that ZONEFALL_LAB_CACHE names, unless the lab is built already. */
-async function importCache(
-  onDemand: readonly RecipeName[],
-  onEvent: (event: BootEvent) => void,
-): Promise<void> {
-  const source = process.env['ZONEFALL_LAB_CACHE']
-  if (!source || (await areBuilt({ onDemand }))) return
-  const begin = performance.now()
-  const step = { step: 'artifact.import', text: 'import the lab from ZONEFALL_LAB_CACHE' }
-  onEvent({ ...step, state: 'begin' })
-  await importArtifacts(new Cache(), labKeys(), source)
-  onEvent({ ...step, state: 'end', elapsedMs: Math.round(performance.now() - begin) })
 }
 
 /**
