@@ -1,13 +1,14 @@
-import { cp, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises'
+import { chown, cp, mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 import { $, type ProcessPromise } from 'zx'
 import { allKeys } from '../lab/artifacts/ensure-artifacts.ts'
 import { loadManifests } from '../lib/kube/manifests.ts'
 import { startThreeZoneApiServer } from '../lib/kube/testing/api-server.ts'
 import { INSTALL_ROOT } from '../lib/std/installation.ts'
 import manifest from '../package.json' with { type: 'json' }
+import { NOBODY, withoutProc } from './without-proc.ts'
 
 /** The test API server starts no pods, so this scenario has no database to check. */
 const SCENARIO = `import { scenario } from 'zonefall'
@@ -15,13 +16,17 @@ scenario('zone', { title: 'it gets its fixtures', tags: [] }, async ({ zones, fa
   console.log('zones: ' + zones.map(({ name }) => name).join(' '))
   // @ts-expect-error -- the fixtures have types
   void faults.unknown
+})
+scenario('cordon', { title: 'it waits for a scheduler', tags: [], faults: ['cordon-zone'] }, async ({ faults }) => {
+  await faults.cordonZone('a')
 })`
 
+const ROWS = 'scenarios/cassandra/rows.scenario.ts'
 const TARBALL = `./zonefall-${manifest.version}.tgz`
 let project = ''
 
 function run(...command: readonly string[]): ProcessPromise {
-  const env = { ...process.env, ZONEFALL_LAB: 'never-up' }
+  const env = { ...process.env, ZONEFALL_LAB: 'package-test', SUDO_UID: String(NOBODY) }
   return $({ cwd: project, env, quiet: true, preferLocal: [project, INSTALL_ROOT] })`${command}`
 }
 
@@ -34,32 +39,42 @@ beforeAll(async () => {
   await cp(join(INSTALL_ROOT, 'package-lock.json'), join(project, 'package-lock.json'))
   await run('npm', 'install', '--prefer-offline', '--no-audit', '--no-fund', TARBALL)
   await run('zonefall', 'init', '--workflow')
-  for (const name of ['zonefall.config.ts', 'deploy', 'scenarios/orders']) {
+  for (const name of ['zonefall.config.ts', 'deploy', 'scenarios/orders', ROWS]) {
     await cp(join(INSTALL_ROOT, 'examples', name), join(project, name), { recursive: true })
   }
   await writeFile(join(project, 'scenarios/nodes.scenario.ts'), SCENARIO)
+  await chown(project, NOBODY, NOBODY)
 })
 afterAll(() => rm(project, { recursive: true, force: true }))
 
-test('the tarball passes publint and has no tests', async () => {
+test.concurrent('an example passes on the lab, and the user of sudo gets the report', async () => {
+  // 3.11 starts sooner.
+  await cp(join(INSTALL_ROOT, 'manifests/cassandra'), join(project, 'ring'), { recursive: true })
+  await run('sh', '-c', 'sed -i "s/cassandra:5.0/cassandra:3.11/" ring/*')
+  const args = ['cassandra/rows', '-f', 'cassandra=ring', '--out', 'on-lab']
+  expect((await run('zonefall', 'run', ...args)).stdout).toContain('1 passed, 0 failed, 0 unknown')
+  expect(await stat(join(project, 'on-lab/latest/report.html'))).toMatchObject({ uid: NOBODY })
+})
+
+test.concurrent('the tarball passes publint and has no tests', async () => {
   await run('publint', 'run', '--strict', TARBALL)
   const files = await run('tar', '-tzf', TARBALL).lines()
   expect(files.filter((file) => /[._]test\.|\/testing\//.test(file))).toEqual([])
 })
 
-test('the project gets the command and the workflow, and keeps its own Node', async () => {
+test.concurrent('the project gets the command and the workflow, and keeps its own Node', async () => {
   expect(await run('zonefall', '--version').lines()).toEqual([manifest.version])
   expect(await readdir(join(project, '.github/workflows'))).toEqual(['zonefall.yml'])
   expect(await readdir(join(project, 'node_modules/.bin'))).not.toContain('node')
 })
 
-test('the config and the scenarios have types', async () => {
+test.concurrent('the config and the scenarios have types', async () => {
   const compilerOptions = { module: 'nodenext', strict: true, noEmit: true, skipLibCheck: true }
   await writeFile(join(project, 'tsconfig.json'), JSON.stringify({ compilerOptions }))
   expect(await run('tsc', '-p', '.').nothrow().text()).toBe('')
 })
 
-test("the agent bundles, and the lab loads with the checkout's cache keys", async () => {
+test.concurrent("the agent bundles, and the lab loads with the checkout's cache keys", async () => {
   const dist = './node_modules/zonefall/dist'
   const program = `import '${dist}/lab/cli/up.js'
     import { allKeys } from '${dist}/lab/artifacts/ensure-artifacts.js'
@@ -70,22 +85,19 @@ test("the agent bundles, and the lab loads with the checkout's cache keys", asyn
   expect(await run('node', '--input-type=module', '--eval', program).json()).toEqual([...allKeys()])
 })
 
-test("a run takes the project's scenarios and zonefall's, and reports into the project", async () => {
+test.concurrent('a normal user without /proc and flock runs scenarios, and undoes a killed run', async () => {
   await using api = await startThreeZoneApiServer()
-  const target = [
-    '--target',
-    'kubeconfig',
-    '--kubeconfig',
-    api.kubeconfig,
-    '--context',
-    api.context,
-  ]
+  await cp(api.kubeconfig, join(project, 'kubeconfig'))
+  const target = ['--target', 'kubeconfig', '--kubeconfig', 'kubeconfig', '--context', api.context]
   await run('zonefall', 'init', ...target)
   for (const { object } of await loadManifests(join(project, 'zonefall-consent.yaml'))) {
     await api.cluster.objects.create(object)
   }
+  await using mac = await withoutProc(project)
+  const asUser = (...args: readonly string[]): ProcessPromise =>
+    run('exec', ...mac.node, 'node_modules/.bin/zonefall', ...args, ...target).nothrow()
   const ids = ['nodes/zone', 'orders/each-zone/outage-1', 'postgresql/each-zone/outage-1']
-  const { stdall } = await run('zonefall', 'run', ...ids, ...target).nothrow()
+  const { stdall } = await asUser('run', ...ids)
   expect(stdall).toContain('0 failed, 1 unknown, 2 skipped')
   expect(stdall).toContain('The scenario ended without a single check.')
   expect(await readFile(join(project, 'reports/latest/logs/vitest.log'), 'utf8')).toContain(
@@ -97,4 +109,14 @@ test("a run takes the project's scenarios and zonefall's, and reports into the p
   expect(report).toMatchObject({
     results: ids.map((id) => ({ id, file: `scenarios/${id.replace(/\/[^/]+$/, '')}.scenario.ts` })),
   })
+
+  const isCordoned = async (): Promise<boolean> =>
+    (await api.cluster.core.readNode({ name: 'node-a' })).spec?.unschedulable === true
+  const killed = asUser('run', 'nodes/cordon')
+  await vi.waitUntil(isCordoned, { timeout: 300_000, interval: 200 })
+  killed.child?.kill('SIGKILL')
+  await killed
+  const { exitCode, stdall: said } = await asUser('cleanup')
+  expect([exitCode, said]).toEqual([0, expect.stringMatching(/\d+ changes were undone/)])
+  expect(await isCordoned()).toBe(false)
 })
