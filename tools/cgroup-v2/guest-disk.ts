@@ -1,0 +1,85 @@
+import { existsSync } from 'node:fs'
+import { mkdir, rename, rm, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { PACKED_KEYS } from '../../lab/artifacts/cache-key.ts'
+import { Cache } from '../../lab/artifacts/cache.ts'
+import { allKeys, ensureArtifacts, labKeys } from '../../lab/artifacts/ensure-artifacts.ts'
+import { BOOT_PACKAGES, ensureHostPackages } from '../../lab/artifacts/host-packages.ts'
+import { mmdebstrap } from '../../lab/artifacts/mmdebstrap.ts'
+import { BUILT_ON_DEMAND, type BuildContext } from '../../lab/artifacts/recipe.ts'
+import { runCommand } from '../../lab/artifacts/run-command.ts'
+import { sealPaths } from '../../lab/artifacts/seal.ts'
+import { runWithin } from '../../lab/std/run.ts'
+import { INSTALL_ROOT } from '../../lib/std/installation.ts'
+
+const SUITE = 'trixie'
+const PACKAGES = ['linux-image-cloud-amd64', 'systemd-sysv', 'udev', 'libatomic1']
+const TSC = join(INSTALL_ROOT, 'node_modules/.bin/tsc')
+const SOURCES = ['lib', 'lab', 'tools', 'manifests', 'node_modules', 'package.json']
+
+const SERVICE = `[Unit]
+After=basic.target
+[Service]
+User=root
+Environment=NODE_COMPILE_CACHE=/var/cache/node
+WorkingDirectory=/zonefall
+ExecStart=/zonefall/node_modules/.bin/node tools/cgroup-v2/serve-calls.js
+StandardOutput=kmsg+console
+TasksMax=infinity
+ExecStopPost=reboot -ff
+`
+
+const run = runWithin(30 * 60_000)
+
+export interface GuestFiles {
+  readonly kernel: string
+  readonly initrd: string
+  readonly disk: string
+}
+
+/** Makes a disk with a new Debian, this checkout, and the lab's artifacts. */
+export async function makeGuestDisk(folder: string): Promise<GuestFiles> {
+  await ensureArtifacts()
+  const cache = new Cache()
+  const debian = await ensureDebian(cache)
+  const artifacts = [...labKeys()]
+    .filter(([name]) => !BUILT_ON_DEMAND.includes(name))
+    .map(([name, key]) => cache.pathOf(name, key))
+    .flatMap((path) => [path, sealPaths(path).seal])
+  const disk = join(folder, 'disk.img')
+  const root = join(folder, 'root')
+  await mkdir(root)
+  await run`mkfs.ext4 -q ${disk} 20G`
+  // `mkfs.ext4 -d` would round the times of files, and so break the artifacts' seals.
+  await run`mount -o loop ${disk} ${root}`
+  try {
+    await run`cp -aT ${debian} ${root}`
+    await run`mkdir -p ${root}/zonefall ${root}/root/.cache/zonefall`
+    await run`cp -a ${artifacts} ${root}/root/.cache/zonefall`
+    await run`cp -a ${SOURCES.map((name) => join(INSTALL_ROOT, name))} ${root}/zonefall`
+    // In the guest, Node would need minutes to strip the types.
+    await run`${TSC} -p ${import.meta.dirname}/tsconfig.guest.json --outDir ${root}/zonefall`
+    await writeFile(join(root, 'zonefall', PACKED_KEYS), JSON.stringify([...allKeys()]))
+    await writeFile(join(root, 'etc/systemd/system/calls.service'), SERVICE)
+  } finally {
+    await run`umount ${root}`
+  }
+  return { kernel: join(debian, 'vmlinuz'), initrd: join(debian, 'initrd.img'), disk }
+}
+
+async function ensureDebian(cache: Cache): Promise<string> {
+  const debian = join(cache.root, `guest-${SUITE}`)
+  if (existsSync(debian)) return debian
+  await ensureHostPackages()
+  const unfinished = `${debian}.tmp`
+  await rm(unfinished, { recursive: true, force: true })
+  const log = join(cache.root, 'logs', 'guest.log')
+  await mkdir(join(cache.root, 'logs'), { recursive: true })
+  const context: Pick<BuildContext, 'run'> = {
+    run: (command, how) => runCommand(command, log, how),
+  }
+  const packages = [...PACKAGES, ...Object.keys(BOOT_PACKAGES)]
+  await mmdebstrap(context, unfinished, SUITE, packages, ['--variant=minbase'])
+  await rename(unfinished, debian)
+  return debian
+}

@@ -1,0 +1,75 @@
+import { type ChildProcessByStdio, spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { join } from 'node:path'
+import { createInterface } from 'node:readline'
+import type { Readable, Writable } from 'node:stream'
+import { z } from 'zod'
+import type { GuestFiles } from './guest-disk.ts'
+import type * as steps from './steps.ts'
+
+/**
+ * The guest's clock counts instructions, so no time limit in it depends on the emulator's speed or
+ * on the host's load. `-icount shift=0` makes the time stamp counter tick once for each, and the
+ * kernel is told that this many make a second. The guest has no other timer to compare with.
+ */
+const INSTRUCTIONS_PER_SECOND = 3e9
+
+const KERNEL_OPTIONS = [
+  'root=/dev/vda rw rootflags=noinit_itable console=ttyS0 quiet panic=-1 reboot=t',
+  'cgroup_no_v1=all',
+  `tsc=reliable tsc_early_khz=${INSTRUCTIONS_PER_SECOND / 1000}`,
+  // These only save time. With fixed addresses, QEMU translates a program once.
+  'mitigations=off norandmaps init_on_alloc=0',
+  'systemd.unit=calls.service systemd.wants=debug-shell.service systemd.debug_shell=ttyS0',
+]
+
+const answer = z.object({ seen: z.unknown().optional(), error: z.string().optional() })
+
+/**
+ * An emulated computer that has only cgroup v2, and no network card. Its folder has `console.log`,
+ * and `console.sock` with a root shell.
+ */
+export class Guest implements AsyncDisposable {
+  readonly #qemu: ChildProcessByStdio<Writable, Readable, null>
+  readonly #lines: AsyncIterator<string, undefined>
+  readonly #ended: Promise<unknown>
+  readonly #log: string
+
+  constructor({ kernel, initrd, disk }: GuestFiles, folder: string) {
+    this.#log = join(folder, 'console.log')
+    const options = [
+      ['-nodefaults', '-no-reboot', '-display', 'none', '-nic', 'none'],
+      ['-machine', 'microvm,pit=off,pic=off,rtc=on', '-m', '5G', '-cpu', 'Westmere-v1'],
+      ['-accel', 'tcg', '-icount', 'shift=0'],
+      ['-kernel', kernel, '-initrd', initrd, '-append', KERNEL_OPTIONS.join(' ')],
+      ['-drive', `id=disk,if=none,format=raw,cache=unsafe,file=${disk}`],
+      ['-device', 'virtio-blk-device,drive=disk', '-device', 'virtio-rng-device'],
+      ['-chardev', 'socket,id=console,path=console.sock,server=on,wait=off,logfile=console.log'],
+      ['-serial', 'chardev:console', '-chardev', 'stdio,id=calls'],
+      ['-device', 'virtio-serial-device', '-device', 'virtserialport,chardev=calls,name=calls'],
+    ].flat()
+    this.#qemu = spawn('setpriv', ['--pdeathsig', 'KILL', 'qemu-system-x86_64', ...options], {
+      cwd: folder,
+      stdio: ['pipe', 'pipe', 'inherit'],
+    })
+    // `call` reports that the guest has ended.
+    this.#qemu.stdin.on('error', () => undefined)
+    this.#ended = once(this.#qemu, 'exit')
+    this.#lines = createInterface({ input: this.#qemu.stdout })[Symbol.asyncIterator]()
+  }
+
+  /** Runs a step in the guest, as soon as it has booted. Returns what the step saw. */
+  async call(step: keyof typeof steps): Promise<unknown> {
+    this.#qemu.stdin.write(`${step}\n`)
+    const { value } = await this.#lines.next()
+    if (value === undefined) throw new Error(`The guest has ended; read ${this.#log}.`)
+    const { seen, error } = answer.parse(JSON.parse(value))
+    if (error !== undefined) throw new Error(`In the guest: ${error}`)
+    return seen
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#qemu.kill('SIGKILL')
+    await this.#ended
+  }
+}
