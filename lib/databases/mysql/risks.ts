@@ -1,6 +1,7 @@
 import type { Cause, Risk } from '../../model/risk.ts'
 import { majorityFix, MYSQL_FAILOVER_FIX } from '../../probes/risks/fixes.ts'
 import { formatDuration } from '../../report/text.ts'
+import { ownFile } from '../../std/installation.ts'
 import { namesOf, outside, type Placed, zonesOf } from '../sql-zones/placed.ts'
 import type { CommitWait } from './driver/semisync.ts'
 
@@ -30,8 +31,7 @@ const FIXES = {
     readOnly: 'super_read_only=ON',
   },
   MariaDB: {
-    failover:
-      "Use Galera with 3 members in 3 zones, as zonefall's manifests/galera does, or an operator that promotes a replica.",
+    failover: `Use Galera with 3 members in 3 zones, as ${ownFile('manifests/galera')} does, or an operator that promotes a replica.`,
     commits:
       'Use Galera. Or run one server in each of 3 zones, with:\nrpl_semi_sync_master_enabled=ON\nrpl_semi_sync_slave_enabled=ON\nrpl_semi_sync_master_wait_no_slave=ON\nrpl_semi_sync_master_wait_point=AFTER_SYNC\nrpl_semi_sync_master_timeout=4294967295',
     replicas: 'Run one server in each of 3 zones.',

@@ -1,4 +1,5 @@
 import type { Cause } from '../../model/risk.ts'
+import { ownFile } from '../../std/installation.ts'
 import type { Placed } from '../sql-zones/placed.ts'
 
 /** The program that promotes a standby, and its settings. PostgreSQL has none of its own. */
@@ -31,7 +32,7 @@ export function otherManager({ hasRepmgr }: { readonly hasRepmgr: boolean }): Ma
           }
         : {
             reason: 'Nobody promoted a standby in time. PostgreSQL never does that by itself.',
-            fix: "Use Patroni or CloudNativePG, as zonefall's manifests/patroni-sync and manifests/postgresql-sync do. If you have another tool for it, its log says what it waits for.",
+            fix: `Use Patroni or CloudNativePG, as ${ownFile('manifests/patroni-sync')} and ${ownFile('manifests/postgresql-sync')} do. If you have another tool for it, its log says what it waits for.`,
           }),
     }),
   }
