@@ -12,11 +12,13 @@ import type { Finding } from './doctor.ts'
  * Whether a cluster has everything that a run needs.
  *
  * @param namespace that the run is to use; undefined: it makes one of its own
+ * @param deploys false for a run on an existing database, whose rights `checkSafety` checks
  */
 export async function checkCluster(
   kubeconfig: string,
   context: string | undefined,
   namespace?: string,
+  deploys = true,
 ): Promise<Finding[]> {
   if (context === undefined) {
     return [
@@ -41,7 +43,7 @@ export async function checkCluster(
   if (!zones.isAnswering) return zones.findings
   return [
     ...zones.findings,
-    ...(await checkRights(cluster, namespace)),
+    ...(deploys ? await checkRights(cluster, namespace) : []),
     await checkDriver(cluster),
     ...(await checkDns(cluster)),
   ]

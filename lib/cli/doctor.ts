@@ -68,7 +68,7 @@ async function examine(flags: TargetOptions & ExistingFlags): Promise<Finding[]>
     return [...(await checkMachine()), ...(await checkExisting(flags)).findings]
   }
   const { context, kubeconfig = defaultKubeconfig(), namespace } = flags
-  const findings = await checkCluster(kubeconfig, context, namespace)
+  const findings = await checkCluster(kubeconfig, context, namespace, flags.existing === undefined)
   const isReached = findings.some(({ check, state }) => check === 'API server' && state === 'ok')
   if (!isReached || context === undefined) return findings
   const { existing, findings: ofExisting } = await checkExisting(flags)

@@ -20,6 +20,7 @@ export function placeManifests(
   runId: string,
 ): readonly ManifestObject[] {
   refuseArchives(objects)
+  if (objects.length === 0) return []
   const labels = { [RUN_LABEL]: runId, [NAMESPACE_LABEL]: namespace }
   const podLabels = { [ROLE_LABEL]: DATABASE_ROLE }
   const placed = retarget(pulls ? manifestsWithPulls(objects, pulls) : objects, {
