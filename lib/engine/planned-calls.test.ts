@@ -32,10 +32,10 @@ const EVERYTHING: CallScope = {
   hasCapacity: true,
 }
 
-/** The product's own sources: no tests, and no planted defects. */
+/** The product's own sources: no tests, planted defects or drivers of databases. */
 function sources(): [file: string, text: string][] {
   return globSync('{lib,fixtures}/**/*.ts', { cwd: ROOT })
-    .filter((file) => !/\.test\.ts$|\/testing\/|\/defects|lib\/cli\//.test(file))
+    .filter((file) => !/\.test\.ts$|\/testing\/|\/defects|\/driver\/|lib\/cli\//.test(file))
     .map((file) => [file, readFileSync(join(ROOT, file), 'utf8')])
 }
 
