@@ -3,6 +3,7 @@ import { prefer, type Server, serversIn } from '../../databases/recognition/serv
 import { allDatabases } from '../../databases/registry/facts.ts'
 import type { DatabaseFacts } from '../../model/database-facts.ts'
 import { PreflightError } from '../../model/errors.ts'
+import { ownFile } from '../../std/installation.ts'
 import type { Candidate } from './candidates.ts'
 import { needsSetting } from './choices.ts'
 
@@ -55,7 +56,7 @@ export function findProtocol(candidate: Candidate, setup: string, named?: string
   const product = shown.find((one) => one.product)?.product?.title ?? candidate.system?.title
   if (!facts && product !== undefined) {
     throw new PreflightError(`${name} is ${product}. zonefall has no built-in driver for it.`, {
-      hint: 'You can write one: docs/add-a-database.md. npx zonefall survey finds its risks without a run.',
+      hint: `You can write one: ${ownFile('docs/add-a-database.md')}. npx zonefall survey finds its risks without a run.`,
     })
   }
   throw needsSetting(
