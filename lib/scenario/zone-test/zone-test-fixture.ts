@@ -11,6 +11,7 @@ import { byDanger } from './choose-zone.ts'
 import { findCauses } from './find-causes.ts'
 import { judgeTrial } from './judge-trial.ts'
 import { liveWorld } from './live-world.ts'
+import { doubtsOfLuck } from './lucky-pass.ts'
 import { runTrial, type TrialPlan } from './run-trial.ts'
 import type { DatabaseReview, TestedDatabase } from './tested-database.ts'
 
@@ -72,8 +73,8 @@ export class ZoneTestFixture {
     const { context } = this
     const { run, control } = context
     const { members, primary, risks, conditions, ...review } = await this.#look()
-    const doubts = [...(review.doubts ?? [])]
     const plan = this.#plan(zone, options, primary !== undefined && !review.hasManyWriters)
+    const doubts = [...(review.doubts ?? []), ...doubtsOfLuck(plan, risks)]
     const pods = members.filter((member) => member.zone === zone).map(({ pod }) => pod)
     const { addresses, ...prepared } = await this.#database.prepareClients(context)
     const sets = this.#database.isSharded && prepared.latestShare === 0 ? SETS.sharded : SETS.whole
