@@ -37,9 +37,9 @@ const answers = Object.entries<(typeof recorded)[string]>({
 test('every setup and verdict case has an answer', () => {
   const files = globSync('manifests/{*,verdicts/*}/*.yaml', { cwd: INSTALL_ROOT })
   const folders = new Set(files.map((file) => dirname(file)))
-  const missing = folders.difference(new Set(answers.map(([path]) => path)))
+  const missing = [...folders].filter((folder) => answers.every(([path]) => path !== folder))
   // The first is no database. The second starts only on the volumes of a migration.
-  expect([...missing].toSorted()).toEqual(['manifests/access', 'manifests/cassandra-migrated'])
+  expect(missing.toSorted()).toEqual(['manifests/access', 'manifests/cassandra-migrated'])
 })
 
 async function survey(path: string): Promise<{ result: string; all: string[]; high: string[] }[]> {
