@@ -1,3 +1,4 @@
+import { dataNameOf } from '../../model/data-name.ts'
 import { InconclusiveError } from '../../model/errors.ts'
 import type { Risk } from '../../model/risk.ts'
 import type { ScenarioContext } from '../../scenario/context.ts'
@@ -5,7 +6,7 @@ import type { TestedDatabase } from '../../scenario/zone-test/tested-database.ts
 import { applicationRoute, type ApplicationRoute } from '../sql-zones/application-route.ts'
 import { askBriefly } from '../sql-zones/ask-briefly.ts'
 import { hiddenLossDoubts } from '../sql-zones/entrance-risks.ts'
-import { LATEST_SHARE } from '../sql/load-schema.ts'
+import { LATEST_SHARE, LOAD_SCHEMA_NAME } from '../sql/load-schema.ts'
 import { outside, type Placed, placedServers } from '../sql-zones/placed.ts'
 import { routeDoubts } from '../sql-zones/route-doubts.ts'
 import { connectionWith } from './connections.ts'
@@ -49,10 +50,16 @@ export const mysqlZoneTest: TestedDatabase = {
     const { topology, route } = await inspect(context)
     const options = { isGalera: topology === 'galera' }
     const { access, addresses } = route
-    return { access: { system: 'mysql', ...access, options }, latestShare: LATEST_SHARE, addresses }
+    const dataName = await schemaOf(context)
+    return {
+      access: { system: 'mysql', ...access, options, dataName },
+      needsSetUp: true,
+      latestShare: LATEST_SHARE,
+      addresses,
+    }
   },
 
-  settle: (context) => routeDoubts(context, connectionWith),
+  settle: async (context) => routeDoubts(context, connectionWith, await schemaOf(context)),
 
   async diagnose(context, zone) {
     const deployment = await context.deployment()
@@ -82,6 +89,12 @@ export const mysqlZoneTest: TestedDatabase = {
     if (writer) return (writer.semisync?.waiting ?? 0) > 0 ? [commitsWait(writer.pod, product)] : []
     return left.length > 0 && views.length === left.length ? [nobodyPromoted(left, product)] : []
   },
+}
+
+/** MySQL grants rights by a schema's name, so users' manifests may rely on the fixed one. */
+async function schemaOf(context: ScenarioContext): Promise<string> {
+  const { owned } = await context.deployment()
+  return owned ? LOAD_SCHEMA_NAME : dataNameOf(context.run.id)
 }
 
 interface Inspection {

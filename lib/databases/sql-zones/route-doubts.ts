@@ -12,9 +12,9 @@ export async function routeDoubts(
     deployment: Deployment,
     pod: string,
   ) => Promise<PodConnection>,
+  schema: string = dataNameOf(context.run.id),
 ): Promise<string[]> {
   const deployment = await context.deployment()
-  const schema = dataNameOf(context.run.id)
   const lacking: string[] = []
   for (const { pod } of (await deployment.placements()).filter(({ ready }) => ready)) {
     const rows = await askBriefly(pod, async () => {

@@ -1,8 +1,7 @@
 import type { PodConnection } from './pod-connection.ts'
 
 /**
- * The clients' schema in scenarios that need a deployment of their own. The test of each zone uses
- * the run's data name. MySQL calls a schema a database.
+ * The clients' schema in a database that the run has deployed. MySQL calls a schema a database.
  */
 export const LOAD_SCHEMA_NAME = 'zonefall'
 

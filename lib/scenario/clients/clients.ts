@@ -28,10 +28,12 @@ import { ClientsExpectations } from './clients-expectations.ts'
 /** A database that is ready for clients. */
 export interface ClientsDatabase {
   /**
-   * By default the data has the run's name, and the driver makes it. Tables of another `dataName`
-   * must be there already, in a database that the run has deployed.
+   * By default the data has the run's name, and the driver makes it. Another `dataName` needs a
+   * database that the run has deployed.
    */
   readonly access: Omit<OperationAccess, 'dataName'> & { readonly dataName?: string }
+  /** Set if the driver must make the tables of another `dataName` too. */
+  readonly needsSetUp?: true
   /** The share of the reads that must show the latest value; 0 where all reads do. */
   readonly latestShare: number
 }
@@ -68,8 +70,8 @@ export class Clients {
         const prepared = await prepareDatabase(banksOf(context.control.info.id, params))
         const login = loginMount(access).files
         const { dataName = dataNameOf(run.id) } = prepared.access
-        const isMade = dataName !== dataNameOf(run.id)
-        if (isMade) deployment.requireOwned()
+        const isNamed = dataName !== dataNameOf(run.id)
+        if (isNamed) deployment.requireOwned()
         const database = { ...prepared, access: { ...prepared.access, dataName, login } }
         const fleet = await AgentFleet.install({
           ...faultContext,
@@ -87,7 +89,7 @@ export class Clients {
         const clients = new Clients(context, fleet, load, database)
         context.atEnd(() => clients.#close())
         await fleet.load(load.schedules, database.access)
-        if (!isMade) await setUpData(context, fleet.agents, database.access)
+        if (prepared.needsSetUp ?? !isNamed) await setUpData(context, fleet.agents, database.access)
         return clients
       },
     )
