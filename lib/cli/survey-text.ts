@@ -113,8 +113,10 @@ function headline({
   databases,
 }: Survey): string[] {
   const counts = RESULTS.flatMap((result) => {
-    const { length } = databases.filter((one) => one.result === result)
-    return length === 0 ? [] : [`${length} ${IN_WORDS[result]}`]
+    const some = databases.filter((one) => one.result === result)
+    const accepted = some.filter((one) => result === 'at-risk' && openRisks(one).length === 0)
+    const note = accepted.length === 0 ? '' : ` (${accepted.length} accepted)`
+    return some.length === 0 ? [] : [`${some.length} ${IN_WORDS[result]}${note}`]
   })
   const source =
     context === null

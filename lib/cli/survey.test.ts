@@ -79,6 +79,7 @@ test('an annotation accepts a risk only with a reason, which stays text', async 
   const survey = await surveyOf(single({ 'zonefall.io/accept-single-pod': reason }))
   expect(survey.databases.flatMap((one) => failingRisks(one, 'low'))).toEqual([])
   expect(surveyText(survey)).toContain('at risk: accepted')
+  expect(surveyText(survey)).toContain('1 at risk (1 accepted)')
   expect(JSON.parse(surveySarif(survey)).runs[0].results[0].suppressions).toMatchObject([
     { justification: reason },
   ])

@@ -80,6 +80,15 @@ describe('loadManifests', () => {
     await expect(others).rejects.toThrow(/b\.yaml:1: Service a is already in .*a\.yaml:1\./)
   })
 
+  test('leaves out the files of a Node project', async () => {
+    const files = {
+      'a.yaml': named('a'),
+      'package.json': '{"name":"shop"}',
+      'package-lock.json': '{"name":"shop"}',
+    }
+    expect(await loadFiles(files)).toHaveLength(1)
+  })
+
   test('says what a folder is that holds no manifests', async () => {
     await expect(loadFiles({ 'base/a.yaml': named('a'), 'readme.md': '' })).rejects.toMatchObject({
       message: expect.stringContaining('There is no .yaml, .yml or .json file in '),

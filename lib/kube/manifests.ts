@@ -165,7 +165,11 @@ function objectsOf(value: unknown, originOf: (part: unknown) => string): Manifes
   return [{ object: parsed.data as ManifestObject['object'], origin }]
 }
 
-const isManifest = (name: string): boolean => /\.(ya?ml|json)$/.test(name)
+/** The files of the Node project in which zonefall is installed. */
+const PROJECT_FILE = /^((package(-lock)?|tsconfig)\.json|pnpm-(lock|workspace)\.yaml)$/
+
+const isManifest = (name: string): boolean =>
+  /\.(ya?ml|json)$/.test(name) && !PROJECT_FILE.test(name)
 
 async function manifestFiles(path: string): Promise<string[]> {
   let isFolder: boolean

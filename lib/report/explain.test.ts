@@ -15,7 +15,7 @@ const zone = (name: string, rtoMs: number): ZoneService => ({
   rtoMs,
   clockUncertaintyMs: 1,
 })
-const phase = (name: 'heal-begun' | 'steady-state', atMs: number) => ({
+const phase = (name: 'heal-begun' | 'pod-ready' | 'steady-state', atMs: number) => ({
   phase: name,
   atMs,
   deltaMs: 0,
@@ -42,6 +42,11 @@ test.for([
   [1500, 'after the fault'],
 ] as const)('a check at %i ms was made %s', ([atMs, when]) => {
   expect(whenOf({ numbers: [fault] }, { atMs })).toBe(when)
+})
+
+test('a fault without a heal is over when the pod is Ready', () => {
+  const deleted = { ...fault, phases: [phase('pod-ready', 500), phase('steady-state', 900)] }
+  expect(whenOf({ numbers: [deleted] }, { atMs: 1600 })).toBe('after the fault')
 })
 
 test('a check has no phase without a fault, or in the report of an earlier version', () => {

@@ -22,7 +22,7 @@ export function openResults(results: readonly ScenarioResult[]): ScenarioResult[
 }
 
 /** A fault ends with the first of these phases that was seen. */
-const ENDS: readonly FaultPhaseName[] = ['heal-begun', 'fault-healed', 'steady-state']
+const ENDS: readonly FaultPhaseName[] = ['heal-begun', 'fault-healed', 'pod-ready', 'steady-state']
 
 /** Says when a check was made, because a scenario can repeat a check before, during and after a fault. */
 export function whenOf(

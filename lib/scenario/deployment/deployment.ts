@@ -207,7 +207,10 @@ export class Deployment {
     const tellProgress = progressTeller(this.#run)
     try {
       await until(
-        { what: `${count} pods of ${names} to be Ready`, budget: 'statefulSetReady' },
+        {
+          what: `${count === 1 ? '1 pod' : `${count} pods`} of ${names} to be Ready`,
+          budget: 'statefulSetReady',
+        },
         async () => {
           const pods = await this.pods()
           tellProgress(progressOf(pods, count))

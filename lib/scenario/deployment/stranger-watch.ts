@@ -36,6 +36,8 @@ export class StrangerWatch {
         budget: 'statefulSetReady',
         intervalMs: 1000,
         signal: over.signal,
+        // It is aborted when all is well, which the timeline would show as an error.
+        timeline: { emit: () => undefined },
       },
       async () => {
         const met = await this.#strangers()

@@ -23,7 +23,9 @@ export class PodExpectations extends Expectations {
    * the fault is healed, which `toReturn` checks.
    */
   async toStayPending(options: PendingOptions): Promise<void> {
-    await this.step('stays pending', () => toStayPending(this.#pod, options))
+    await this.step(`check that ${this.#pod.name} stays Pending`, () =>
+      toStayPending(this.#pod, options),
+    )
   }
 
   /**
@@ -55,7 +57,7 @@ export class PodExpectations extends Expectations {
    * volume.
    */
   async toReturn(options: ReturnOptions = {}): Promise<void> {
-    await this.step('returns', () => toReturn(this.#pod, options))
+    await this.step(`wait for ${this.#pod.name} to return`, () => toReturn(this.#pod, options))
   }
 
   /**
