@@ -86,7 +86,7 @@ describe('loadManifests', () => {
       'package.json': '{"name":"shop"}',
       'package-lock.json': '{"name":"shop"}',
     }
-    expect(await loadFiles(files)).toHaveLength(1)
+    expect(await loadFiles(files)).toMatchObject({ names: ['a'] })
   })
 
   test('says what a folder is that holds no manifests', async () => {
