@@ -209,7 +209,7 @@ describe('once its owner has applied what init wrote', () => {
     expect([audit.code, audit.stdout]).toEqual([
       0,
       expect.stringMatching(
-        /^Not checked, because this user may neither create nor list them: ServiceAccount, .*\nNothing is left in what was checked\.$/m,
+        /^Not checked, because this user may neither create nor list them: DaemonSet, .*\nNothing is left in what was checked\.$/m,
       ),
     ])
   })

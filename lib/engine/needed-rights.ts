@@ -46,6 +46,18 @@ export const PASSED_ON: readonly NeededRight[] = ['endpoints', 'configmaps', 'po
   }),
 )
 
+/** `cleanup --audit` must list each kind that a run may create. A run works without these. */
+export const FOR_AUDIT: readonly NeededRight[] = Object.entries(OPTIONAL_KINDS).flatMap(
+  ([group, resources]) =>
+    resources.map((resource) => ({
+      ...optional,
+      group,
+      resource,
+      verbs: ['list'],
+      purpose: 'see that none is left',
+    })),
+)
+
 /** The rights that every run needs. */
 const ALWAYS: readonly NeededRight[] = [
   {
@@ -92,6 +104,7 @@ const ALWAYS: readonly NeededRight[] = [
       purpose: 'create what the manifests hold',
     })),
   ),
+  ...FOR_AUDIT,
   ...PASSED_ON,
   {
     ...optional,

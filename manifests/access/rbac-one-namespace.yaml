@@ -160,6 +160,7 @@ rules:
       - get
       - create
       - delete
+      - list
   - apiGroups:
       - ""
     resources:
@@ -189,6 +190,7 @@ rules:
       - get
       - create
       - delete
+      - list
   - apiGroups:
       - rbac.authorization.k8s.io
     resources:
@@ -197,6 +199,7 @@ rules:
       - get
       - create
       - delete
+      - list
   - apiGroups:
       - rbac.authorization.k8s.io
     resources:
@@ -205,6 +208,7 @@ rules:
       - get
       - create
       - delete
+      - list
   - apiGroups:
       - postgresql.cnpg.io
     resources:
@@ -213,6 +217,7 @@ rules:
       - get
       - create
       - delete
+      - list
   - apiGroups:
       - postgresql.cnpg.io
     resources:
@@ -221,6 +226,7 @@ rules:
       - get
       - create
       - delete
+      - list
   - apiGroups:
       - postgresql.cnpg.io
     resources:
@@ -229,6 +235,7 @@ rules:
       - get
       - create
       - delete
+      - list
   - apiGroups:
       - ""
     resources:

@@ -89,6 +89,7 @@ rules:
       - get
       - create
       - delete
+      - list
   - apiGroups:
       - ""
     resources:
@@ -118,6 +119,7 @@ rules:
       - get
       - create
       - delete
+      - list
   - apiGroups:
       - rbac.authorization.k8s.io
     resources:
@@ -126,6 +128,7 @@ rules:
       - get
       - create
       - delete
+      - list
   - apiGroups:
       - rbac.authorization.k8s.io
     resources:
@@ -134,6 +137,7 @@ rules:
       - get
       - create
       - delete
+      - list
   - apiGroups:
       - postgresql.cnpg.io
     resources:
@@ -142,6 +146,7 @@ rules:
       - get
       - create
       - delete
+      - list
   - apiGroups:
       - postgresql.cnpg.io
     resources:
@@ -150,6 +155,7 @@ rules:
       - get
       - create
       - delete
+      - list
   - apiGroups:
       - postgresql.cnpg.io
     resources:
@@ -158,6 +164,7 @@ rules:
       - get
       - create
       - delete
+      - list
   - apiGroups:
       - ""
     resources:

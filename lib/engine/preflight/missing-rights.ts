@@ -4,7 +4,7 @@ import { resourceOf } from '../../kube/resource-of.ts'
 import type { ExistingDatabase } from '../../model/existing-database.ts'
 import { databaseRights, rightsWithoutDeploying } from '../existing/existing-rights.ts'
 import { CONSENT } from './consent.ts'
-import { neededRights, type NeededRight, PASSED_ON } from '../needed-rights.ts'
+import { FOR_AUDIT, neededRights, type NeededRight, PASSED_ON } from '../needed-rights.ts'
 
 /** Actions that the user of a context may not do with one kind of object. */
 export interface MissingRight extends NeededRight {
@@ -51,6 +51,7 @@ export async function missingRights(
 }
 
 function isFor(right: NeededRight, manifests: readonly ManifestObject[]): boolean {
+  if (FOR_AUDIT.includes(right)) return false
   // The dry run of a Role shows which of these it takes.
   if (PASSED_ON.includes(right)) return false
   return manifests.some(
