@@ -116,13 +116,13 @@ describe('a run is told before anything is made', () => {
   })
 
   test('of an object that its user may not create', async () => {
-    const account = 'apiVersion: v1\nkind: ServiceAccount\nmetadata: {name: db}\n'
-    const chosen = await given({}, account)
+    const quota = 'apiVersion: v1\nkind: ResourceQuota\nmetadata: {name: db}\n'
+    const chosen = await given({}, quota)
     expect(await refusal(chosen)).toMatch(
-      /^The user of context test may not create what the manifests hold: ServiceAccount db\. → /,
+      /^The user of context test may not create what the manifests hold: ResourceQuota db\. → /,
     )
     // People who may only read can make a plan too.
-    expect(await judgeManifests(user, NEW, chosen)).toEqual(['ServiceAccount db'])
+    expect(await judgeManifests(user, NEW, chosen)).toEqual(['ResourceQuota db'])
   })
 })
 
