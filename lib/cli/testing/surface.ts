@@ -71,7 +71,7 @@ async function declared(root: string): Promise<string[]> {
   const variables = await load('config/environment.ts', 'VARIABLES', z.looseObject({}))
   return [
     ...commandsOf(makeProgram(), 'command'),
-    ...propertiesOf(z.toJSONSchema(settings), 'setting '),
+    ...propertiesOf(z.toJSONSchema(settings, { unrepresentable: 'any' }), 'setting '),
     ...(summary
       ? propertiesOf(z.toJSONSchema(summary, { unrepresentable: 'any' }), 'json report ')
       : []),
