@@ -1,7 +1,7 @@
 import { defineConfig } from 'vitest/config'
 
 /**
- * Tests that need root and a booted lab, three files at a time: most of what they do is wait, and each
+ * Tests that need root and a booted lab, two files at a time: most of what they do is wait, and each
  * has a lab with a name of its own. Rings are heavier, so of the others one runs at a time.
  * `lab-alone` runs after `lab`, because it measures how long something takes.
  * `sabotage` plants defects and wants to see the scenarios turn red; `long` takes more
@@ -29,7 +29,7 @@ export default defineConfig({
           ...common,
           name: 'lab',
           fileParallelism: true,
-          maxWorkers: 3,
+          maxWorkers: 2,
           sequence: { groupOrder: 0 },
           include: [`${ours}/*.lab.test.ts`],
           exclude: ['**/node_modules/**', '**/*.{alone,long,sabotage,verdicts}.lab.test.ts'],
