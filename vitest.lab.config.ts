@@ -10,6 +10,7 @@ import { defineConfig } from 'vitest/config'
  * Run one of them with: npx vitest run --config vitest.lab.config.ts --project 'lab*' PATH
  */
 const common = {
+  setupFiles: 'test/setup.ts',
   pool: 'forks',
   fileParallelism: false,
   maxWorkers: 1,
@@ -18,7 +19,7 @@ const common = {
   teardownTimeout: 2 * 60_000,
 } as const
 
-const ours = '{lib,lab,fixtures,bench,tools}/**'
+const ours = '{lib,lab,fixtures,bench,test,tools}/**'
 
 export default defineConfig({
   test: {
@@ -50,7 +51,7 @@ export default defineConfig({
           name: 'long',
           sequence: { groupOrder: 1 },
           env: { ZONEFALL_LONG: 'yes' },
-          include: [`${ours}/*.long.lab.test.ts`, 'lib/kube/watch-hub/hub.lab.test.ts'],
+          include: [`${ours}/*.long.lab.test.ts`, 'lib/kube/watch/hub.lab.test.ts'],
           exclude: ['**/node_modules/**'],
         },
       },

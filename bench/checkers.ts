@@ -1,7 +1,6 @@
 import { realpathSync } from 'node:fs'
 import { checkAvailability } from '../lib/checkers/availability.ts'
 import { checkDurability } from '../lib/checkers/durability.ts'
-import { checkLastWrite } from '../lib/checkers/last-write.ts'
 import { checkStaleness } from '../lib/checkers/staleness.ts'
 import { simulate } from '../lib/checkers/testing/simulate.ts'
 import type { OperationRecord } from '../lib/model/operation.ts'
@@ -25,7 +24,6 @@ function main(): void {
   measure(`durability (${found} ids in its reads)`, sets, () => checkDurability(sets, CLOCKS))
   measure('staleness', sets, () => checkStaleness(sets, CLOCKS))
   const registers = history(availabilitySchedules({ ...load, durationMs }))
-  measure('last write', registers, () => checkLastWrite(registers, CLOCKS).recency)
   const third = (durationMs / 3) * 1e6
   const phases = ['before', 'during', 'after'].map((name, i) => ({
     name,

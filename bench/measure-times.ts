@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import { program } from 'commander'
-import { readRunFile, RUN_FILES } from '../lib/engine/run.ts'
+import { readRunFile, RUN_FILES } from '../lib/run/run.ts'
 import before from '../lib/model/measured-times.json' with { type: 'json' }
 import { estimateRunTime } from '../lib/model/run-time.ts'
 import { scenarioResultSchema } from '../lib/model/scenario.ts'

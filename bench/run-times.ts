@@ -1,4 +1,4 @@
-import { fileStem } from '../lib/engine/collect.ts'
+import { fileStem } from '../lib/project/collect.ts'
 import { deploysAlike, type MeasuredTimes, setupOfId } from '../lib/model/run-time.ts'
 import type { ScenarioInfo, ScenarioResult } from '../lib/model/scenario.ts'
 import { coveredMs, type Span } from '../lib/report/spans.ts'

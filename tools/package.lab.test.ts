@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 import { $, type ProcessPromise } from 'zx'
 import { allKeys } from '../lab/artifacts/ensure-artifacts.ts'
-import { loadManifests } from '../lib/kube/manifests.ts'
+import { loadManifests } from '../lib/manifests/manifests.ts'
 import { startThreeZoneApiServer } from '../lib/kube/testing/api-server.ts'
 import { INSTALL_ROOT } from '../lib/std/installation.ts'
 import manifest from '../package.json' with { type: 'json' }
@@ -79,8 +79,8 @@ test.concurrent("the agent bundles, and the lab loads with the checkout's cache 
   const program = `import '${dist}/lab/cli/up.js'
     import { allKeys } from '${dist}/lab/artifacts/ensure-artifacts.js'
     import { bundleAgent } from '${dist}/lib/agent/bundle.js'
-    import { DATABASES } from '${dist}/lib/databases/registry/facts.js'
-    await bundleAgent(DATABASES.postgresql)
+    import { postgresqlFacts } from '${dist}/lib/databases/postgresql/facts.js'
+    await bundleAgent(postgresqlFacts)
     console.log(JSON.stringify([...allKeys()]))`
   expect(await run('node', '--input-type=module', '--eval', program).json()).toEqual([...allKeys()])
 })

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { gunzipSync } from 'node:zlib'
 import { expect, test } from 'vitest'
-import { allDatabases } from '../databases/registry/facts.ts'
+import { allDatabases } from '../recognition/known-databases.ts'
 import { bundleAgent } from './bundle.ts'
 
 test.each(allDatabases())(

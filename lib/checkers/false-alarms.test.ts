@@ -2,7 +2,6 @@ import { assert, nat, property, tuple } from 'fast-check'
 import { expect, test } from 'vitest'
 import type { OperationRecord, PlannedOperation, Schedule } from '../model/operation.ts'
 import { checkDurability } from './durability.ts'
-import { checkLastWrite } from './last-write.ts'
 import { agree, digits, Tally } from './testing/records.ts'
 import { simulate } from './testing/simulate.ts'
 
@@ -76,27 +75,4 @@ test('a set that keeps everything raises no alarm, and one that drops an id does
   )
   expect(met.of('true')).toBeGreaterThan(500)
   expect(met.of('dropped')).toBeGreaterThan(2000)
-})
-
-test('a register that shows its last write raises no alarm in 5,000 runs', () => {
-  const met = new Tally()
-  assert(
-    property(loads, (load) => {
-      const registerLoad = (i: number, process: string) =>
-        (i * 7 + load.intervalNs) % 3 === 0
-          ? ({ kind: 'write', key: process, value: `${i}`, timestampMicros: i + 1 } as const)
-          : ({ kind: 'read', key: i % 2 === 0 ? 'a' : 'b' } as const)
-      const history = simulate(schedules(load, registerLoad), load.options)
-      const clocks = { clockUncertaintyNs: load.options.uncertaintyNs }
-      const { recency, monotonicReads } = checkLastWrite(history, clocks)
-      for (const { verdict, summary } of [recency, monotonicReads]) {
-        if (verdict === 'false') throw new Error(summary)
-      }
-      met.add(`recency ${recency.verdict}`)
-      met.add(`monotonic ${monotonicReads.verdict}`)
-    }),
-    { numRuns: 5_000 },
-  )
-  expect(met.of('recency true')).toBeGreaterThan(500)
-  expect(met.of('monotonic true')).toBeGreaterThan(500)
 })

@@ -43,8 +43,7 @@ interface Age {
  *
  * Both include the clocks' uncertainty, and are never below 0. A write with an unknown outcome
  * counts for the upper bound once any read found it. An id that no later read finds is lost, not
- * late: `checkDurability` reports that. Registers need one writer with rising timestamps, as in
- * `checkLastWrite`.
+ * late: `checkDurability` reports that. Registers need one writer with rising timestamps.
  *
  * This only measures and has no limits: it is unknown only if there was nothing to measure. Linear
  * in the size of the history, except for sorting.

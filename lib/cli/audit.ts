@@ -1,9 +1,9 @@
-import { type Audit, auditAccount, auditTarget, type LeftOver, NOTHING } from '../engine/audit.ts'
-import { Cluster } from '../kube/cluster.ts'
+import { type Audit, auditAccount, auditTarget, type LeftOver, NOTHING } from '../undo/audit.ts'
+import { Cluster } from '../kube/client/cluster.ts'
 import { CleanupError, PreflightError } from '../model/errors.ts'
 import { ownFile } from '../std/installation.ts'
-import { chooseTarget, type TargetOptions } from './choose-target.ts'
-import { lookAtTarget } from './look-at-target.ts'
+import { chooseTarget, type TargetOptions } from '../project/choose-target.ts'
+import { lookAtTarget } from '../preflight/look-at-target.ts'
 
 export interface AuditOptions extends TargetOptions {
   readonly run?: string

@@ -2,12 +2,12 @@ import { createReadStream, existsSync, globSync, rmSync, statSync } from 'node:f
 import { mkdtemp, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
-import { databaseOf } from '../databases/registry/facts.ts'
-import { type HelmOptions, isChart, renderChart } from '../kube/helm.ts'
-import { findKustomization } from '../kube/kustomize.ts'
-import { loadManifests } from '../kube/manifests.ts'
+import { databaseOf } from '../recognition/known-databases.ts'
+import { type HelmOptions, isChart, renderChart } from '../manifests/read/helm.ts'
+import { findKustomization } from '../manifests/read/kustomize.ts'
+import { loadManifests } from '../manifests/manifests.ts'
 import { PreflightError } from '../model/errors.ts'
-import { tellOnce } from './notices.ts'
+import { tellOnce } from '../project/notices.ts'
 
 const STDIN = '-'
 /** A pipe may never end. The reader of manifests has its own, lower limit. */

@@ -1,13 +1,13 @@
 import { Command, Option } from 'commander'
-import { collectScenarios } from '../engine/collect.ts'
-import { selectScenarios } from '../engine/select.ts'
-import { firstTurns, turnOf } from '../engine/zone-turns.ts'
+import { collectScenarios } from '../project/collect.ts'
+import { selectScenarios } from '../project/select.ts'
+import { firstTurns, turnOf } from '../project/zone-turns.ts'
 import { withClaim } from '../model/aliases.ts'
 import type { ScenarioInfo, ScenarioNeeds, Tier } from '../model/scenario.ts'
-import { TARGETS, type TargetOptions } from './choose-target.ts'
+import { TARGETS, type TargetOptions } from '../project/choose-target.ts'
 import { list, oneOf } from './options.ts'
 import { tierOption } from './run.ts'
-import { type Judged, judgeScenarios } from './runs-where.ts'
+import { type Judged, judgeScenarios } from '../plan/runs-where.ts'
 import { scenarioPage } from './scenario-page.ts'
 
 interface ListFlags extends Partial<TargetOptions> {

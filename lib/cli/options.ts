@@ -1,8 +1,10 @@
-import { InvalidArgumentError } from 'commander'
+import { InvalidArgumentError, Option } from 'commander'
 import { join } from 'node:path'
-import type { Shard } from '../engine/parts/shard.ts'
+import type { Shard } from '../project/shard.ts'
 import { projectRoot } from '../project/root.ts'
 import { nearest } from '../std/nearest.ts'
+import { UNNAMED } from '../project/manifests.ts'
+import { durationMs } from '../std/duration.ts'
 
 /** The default folder for runs' folders. */
 export const DEFAULT_OUT = join(projectRoot(), 'reports')
@@ -24,9 +26,6 @@ export function list(value: string, before: readonly string[] = []): string[] {
   return [...before, ...value.split(',').map((item) => item.trim())].filter((item) => item !== '')
 }
 
-/** The key of manifests that were given without a name; see `nameManifests`. */
-export const UNNAMED = ''
-
 /** Collects options of the form `PATH` or `NAME=PATH`, for `gatherManifests`. */
 export function namedPath(
   value: string,
@@ -39,16 +38,11 @@ export function namedPath(
   return { ...before, [name]: [...(Object.hasOwn(before, name) ? (before[name] ?? []) : []), path] }
 }
 
-const UNITS = { s: 1000, m: 60_000, h: 3_600_000 } as const
-
 /** Parses `90s`, `20m`, `2h` into milliseconds. */
 export function duration(value: string): number {
-  const [, amount, unit] = /^(\d+(?:\.\d+)?)([smh])$/.exec(value) ?? []
-  const factor = unit === 's' || unit === 'm' || unit === 'h' ? UNITS[unit] : undefined
-  if (amount === undefined || factor === undefined || Number(amount) === 0) {
-    throw new InvalidArgumentError('It must be a time like 90s, 20m or 2h.')
-  }
-  return Number(amount) * factor
+  const ms = durationMs(value)
+  if (ms > 0) return ms
+  throw new InvalidArgumentError('It must be a time like 90s, 20m or 2h.')
 }
 
 /** Frozen nodes come back by themselves after 20 minutes, and the checks need some of them. */
@@ -57,7 +51,7 @@ const MAX_HOLD_MINUTES = 15
 /** Parses `--hold` into milliseconds. */
 export function holdTime(value: string): number {
   const ms = duration(value)
-  if (ms <= MAX_HOLD_MINUTES * UNITS.m) return ms
+  if (ms <= MAX_HOLD_MINUTES * 60_000) return ms
   throw new InvalidArgumentError(
     `It must be at most ${MAX_HOLD_MINUTES}m: for safety, a longer fault may end by itself.`,
   )
@@ -91,4 +85,11 @@ export function namespaceName(value: string): string {
     throw new InvalidArgumentError('It must be lower-case letters, digits and dashes, at most 63.')
   }
   return value
+}
+
+export function existingOption(): Option {
+  return new Option(
+    '--existing <database>',
+    'a database that already runs: NAMESPACE/NAME as survey prints it, NAMESPACE/SELECTOR, or a setup of the config file',
+  ).conflicts(['manifests', 'tier', 'tags', 'fresh'])
 }

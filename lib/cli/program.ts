@@ -5,24 +5,28 @@ import type { Settings } from '../config/settings.ts'
 import { openProject } from '../project/project.ts'
 import { cleanupCommand } from './cleanup.ts'
 import { completionCommand } from './completion.ts'
-import { doctorCommand } from './doctor.ts'
-import { defaultExisting } from './existing.ts'
+import { doctorCommand } from './doctor/doctor.ts'
+import { defaultExisting } from '../plan/discover.ts'
 import { gatherManifests, refusePathFilters } from './gather-manifests.ts'
-import { initCommand } from './init.ts'
+import { initCommand } from './init/init.ts'
 import { addKubectlFlags } from './kubectl-flags.ts'
 import { labCommand } from './lab.ts'
 import { listCommand } from './list.ts'
 import { migrateCommand } from './migrate.ts'
-import { tellOnce } from './notices.ts'
-import { duration, UNNAMED } from './options.ts'
+import { tellOnce } from '../project/notices.ts'
+import { duration } from './options.ts'
+import { UNNAMED } from '../project/manifests.ts'
 import { overview } from './overview.ts'
 import { planCommand } from './plan.ts'
 import { reportCommand } from './report.ts'
 import { runCommand } from './run.ts'
-import { surveyCommand } from './survey.ts'
+import { surveyCommand } from './survey/survey.ts'
+import { BUILT_IN_DATABASES } from '../databases/built-in.ts'
+import { setBuiltInDatabases } from '../recognition/known-databases.ts'
 
 /** The command line. Usage errors throw commander's error after one sentence on stderr. */
 export function makeProgram(): Command {
+  setBuiltInDatabases(BUILT_IN_DATABASES)
   const commands = [
     runCommand(),
     listCommand(),

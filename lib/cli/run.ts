@@ -1,12 +1,12 @@
 import { resolve } from 'node:path'
 import { Command, Option } from 'commander'
-import { neededOnLab } from '../databases/recognition/recognize.ts'
-import { refuseAboveBudget } from '../cost/budget.ts'
-import { loadPrices } from '../cost/prices.ts'
-import { collectScenarios } from '../engine/collect.ts'
-import { Interrupts } from '../engine/interrupts.ts'
-import { setupManifests, setupsOf } from '../engine/setup-manifests.ts'
-import { superviseRun } from '../engine/supervisor.ts'
+import { neededOnLab } from '../recognition/recognize.ts'
+import { refuseAboveBudget } from '../plan/cost/budget.ts'
+import { loadPrices } from '../plan/cost/prices.ts'
+import { collectScenarios } from '../project/collect.ts'
+import { Interrupts } from '../supervisor/interrupts.ts'
+import { setupManifests, setupsOf } from '../project/setup-manifests.ts'
+import { superviseRun } from '../supervisor/supervisor.ts'
 import { type ScenarioInfo, TIERS } from '../model/scenario.ts'
 import { createReporter } from '../report/terminal.ts'
 import { toReportJson } from '../report/json.ts'
@@ -18,16 +18,15 @@ import {
   checkSabotage,
   nameManifests,
   operatorsNamespace,
-} from './check-options.ts'
-import { chooseRun, type RunRequest } from './choose-run.ts'
-import { chooseTarget, TARGETS, TIMERS } from './choose-target.ts'
-import { existingOption } from './existing.ts'
-import { makePlan, type PlanOptions } from './make-plan.ts'
+} from '../plan/check-options.ts'
+import { chooseRun, type RunRequest } from '../plan/choose-run.ts'
+import { chooseTarget, TARGETS, TIMERS } from '../project/choose-target.ts'
 import {
   amount,
   count,
   DEFAULT_OUT,
   duration,
+  existingOption,
   holdTime,
   list,
   namedPath,
@@ -35,6 +34,7 @@ import {
   oneOf,
   shard,
 } from './options.ts'
+import { makePlan, type PlanOptions } from '../plan/make-plan.ts'
 
 interface RunFlags extends Omit<RunRequest, 'filters'> {
   readonly prices?: string

@@ -1,11 +1,12 @@
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { collectScenarios, PROJECT_ROOT } from '../engine/collect.ts'
+import { collectScenarios } from '../project/collect.ts'
+import { INSTALL_ROOT } from '../std/installation.ts'
 import { describedAs, scenarioPage } from './scenario-page.ts'
 
 const scenarios = await collectScenarios()
-const read = (file: string): Promise<string> => readFile(join(PROJECT_ROOT, file), 'utf8')
+const read = (file: string): Promise<string> => readFile(join(INSTALL_ROOT, file), 'utf8')
 
 test('docs/scenarios.md is up to date: npm run scenarios-page', async () => {
   expect(await read('docs/scenarios.md')).toBe(scenarioPage(scenarios))

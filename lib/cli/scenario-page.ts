@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs'
-import { fileStem } from '../engine/collect.ts'
+import { fileStem } from '../project/collect.ts'
 import { projectRoot } from '../project/root.ts'
 import { scenarioPath } from '../project/scenario-files.ts'
 import { type ScenarioInfo, TIERS } from '../model/scenario.ts'
 import { CAPABILITIES, type Capability } from '../model/target.ts'
-import { CAPABILITIES_OF } from './runs-where.ts'
+import { CAPABILITIES_OF } from '../plan/runs-where.ts'
 
 /** Explains each capability to somebody who chooses scenarios. */
 const MEANINGS: Readonly<Record<Capability, string>> = {

@@ -1,6 +1,6 @@
 import { resolve } from 'node:path'
 import { type Command, CommanderError } from 'commander'
-import { InterruptedError } from '../engine/interrupts.ts'
+import { InterruptedError } from '../supervisor/interrupts.ts'
 import { CleanupError, PreflightError, ZonefallError } from '../model/errors.ts'
 import { type ExitCode, INTERRUPT_CODES } from '../model/summary.ts'
 import { hideSecrets } from '../std/known-secrets.ts'

@@ -4,7 +4,7 @@ import type { DriverOptions } from '../model/driver.ts'
 import type { settingsSchema } from './settings.ts'
 
 export type * from '../model/database-definition.ts'
-export type { ShownLogin, Variables, VariableSource } from '../model/database-facts.ts'
+export type { ShownLogin, Variables, VariableSource } from '../model/variables.ts'
 export type { Cause, Risk } from '../model/risk.ts'
 
 /** Gives a database's definition its type. List the result under the setting `definitions`. */

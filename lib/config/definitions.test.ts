@@ -2,8 +2,8 @@ import { mkdtempDisposable, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { assert, expect, test } from 'vitest'
-import { driverOptions } from '../databases/definition/options.ts'
-import { databaseOf, definitionsOption } from '../databases/registry/facts.ts'
+import { driverOptions } from '../driver/options.ts'
+import { databaseOf, definitionsOption } from '../recognition/known-databases.ts'
 import { loadSettings } from './load-settings.ts'
 
 const KV = `const kv = {

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { SETUPS } from '../databases/registry/facts.ts'
+import { shippedSetups } from '../recognition/known-databases.ts'
 import type { DatabaseDefinition } from '../model/database-definition.ts'
 
 export const setupName = z
@@ -11,7 +11,7 @@ const method = z.function().optional()
 
 const shape = z.strictObject({
   name: setupName.refine(
-    (name) => ![...SETUPS, 'existing'].includes(name),
+    (name) => ![...shippedSetups(), 'existing'].includes(name),
     "is taken by one of zonefall's own setups",
   ),
   title: z.string().min(1),

@@ -88,7 +88,8 @@ test('the file that init writes, wherever it lies, says just what is known', asy
   const facts = { target: 'eks', context: 'a', nodeGroups: ["b's"] } as const
   const path = await configOf(configTemplate(facts))
   // A process of its own: vitest has a loader of its own, which finds packages in another way.
-  const program = `import { loadSettings } from ${JSON.stringify(join(import.meta.dirname, 'load-settings.ts'))}
+  const program = `import ${JSON.stringify(join(import.meta.dirname, '../../test/setup.ts'))}
+    import { loadSettings } from ${JSON.stringify(join(import.meta.dirname, 'load-settings.ts'))}
     console.log(JSON.stringify(await loadSettings({ path: ${JSON.stringify(path)}, env: {} })))`
   const { stdout } = await promisify(execFile)(process.execPath, [
     '--input-type=module',

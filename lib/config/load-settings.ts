@@ -1,6 +1,6 @@
 import { stat } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
-import { allDatabases, setDefinitions } from '../databases/registry/facts.ts'
+import { allDatabases, setDefinitions } from '../recognition/known-databases.ts'
 import { PreflightError } from '../model/errors.ts'
 import { importUserFile } from '../std/import-user-file.ts'
 import { VARIABLES, withEnvironment } from './environment.ts'

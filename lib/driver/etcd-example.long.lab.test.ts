@@ -2,7 +2,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 import type { DatabaseDefinition } from '../model/database-definition.ts'
 import { INSTALL_ROOT } from '../std/installation.ts'
-import { checkDriver } from './contract.ts'
+import { checkDriver } from '../driver-test/index.ts'
 import { freeAddress, LabImage } from './testing/lab-image.ts'
 
 // A user's project resolves this name to the installed package.

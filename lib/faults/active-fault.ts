@@ -1,4 +1,4 @@
-import type { Reason } from '../kube/scheduler-explanation.ts'
+import type { Reason } from '../scheduling/scheduler-explanation.ts'
 import { InconclusiveError } from '../model/errors.ts'
 import { WaitTimeoutError } from '../std/poll.ts'
 import { refuseEndedByAws } from './timer.ts'

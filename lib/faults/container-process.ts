@@ -1,6 +1,6 @@
 import type { V1ContainerStatus, V1Pod } from '@kubernetes/client-node'
-import { type Cluster, orAbsent } from '../kube/cluster.ts'
-import { execInPod } from '../kube/exec.ts'
+import { type Cluster, orAbsent } from '../kube/client/cluster.ts'
+import { execInPod } from '../kube/streams/exec.ts'
 import { InconclusiveError } from '../model/errors.ts'
 import type { ContainerProcess } from '../model/journal.ts'
 import type { FaultPlan, FaultView } from './fault.ts'

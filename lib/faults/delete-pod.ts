@@ -1,4 +1,4 @@
-import { explainApiError, orAbsent, statusOf } from '../kube/cluster.ts'
+import { explainApiError, orAbsent, statusOf } from '../kube/client/cluster.ts'
 import { InconclusiveError } from '../model/errors.ts'
 import { until } from '../std/poll.ts'
 import type { Fault, FaultPlan } from './fault.ts'

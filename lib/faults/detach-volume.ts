@@ -1,6 +1,6 @@
 import { attachmentState, detachVolume as detach } from '../aws/attachments.ts'
 import { needAws } from '../aws/aws.ts'
-import { orAbsent } from '../kube/cluster.ts'
+import { orAbsent } from '../kube/client/cluster.ts'
 import { InconclusiveError } from '../model/errors.ts'
 import { poll } from '../std/poll.ts'
 import { statusOfContainer } from './container-process.ts'

@@ -1,5 +1,5 @@
 import type { V1Pod } from '@kubernetes/client-node'
-import { explainApiError, orAbsent, statusOf } from '../kube/cluster.ts'
+import { explainApiError, orAbsent, statusOf } from '../kube/client/cluster.ts'
 import { AGENT_ROLE, ROLE_LABEL } from '../model/run-label.ts'
 import { InconclusiveError } from '../model/errors.ts'
 import type { Zone } from '../model/target.ts'

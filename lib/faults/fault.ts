@@ -1,6 +1,6 @@
 import type { Aws } from '../aws/aws.ts'
 import type { ChangeLog, EventSink } from '../kube/changes.ts'
-import type { Cluster } from '../kube/cluster.ts'
+import type { Cluster } from '../kube/client/cluster.ts'
 import type { ChangingCall } from '../model/database-facts.ts'
 import type { PodSet } from '../model/pod-set.ts'
 import { RUN_LABEL } from '../model/run-label.ts'

@@ -40,7 +40,7 @@ test('the list of faults loads nothing of the AWS SDK', () => {
 test('a new fault is a file, a name and a line in the list, and a new undo a schema and a record; the compiler misses each', () => {
   const copy = mkdtempSync(join(tmpdir(), 'zonefall-faults-'))
   try {
-    for (const folder of ['lib', 'fixtures']) {
+    for (const folder of ['lib', 'fixtures', 'test']) {
       cpSync(join(ROOT, folder), join(copy, folder), { recursive: true })
     }
     for (const file of ['package.json', 'tsconfig.json']) cpSync(join(ROOT, file), join(copy, file))
@@ -72,9 +72,9 @@ test('a new fault is a file, a name and a line in the list, and a new undo a sch
     )
 
     expect(typeErrors(copy)).toEqual([
-      expect.stringMatching(/^lib\/engine\/undo-kinds\.ts.*'unrecorded' is missing/),
       expect.stringMatching(/^lib\/faults\/index\.ts.*'unlisted' is missing/),
       expect.stringMatching(/^lib\/faults\/lacking\.ts.*'reach' is missing/),
+      expect.stringMatching(/^lib\/undo\/kinds\.ts.*'unrecorded' is missing/),
     ])
   } finally {
     rmSync(copy, { recursive: true })
@@ -86,7 +86,7 @@ test('a new fault is a file, a name and a line in the list, and a new undo a sch
  * test.
  */
 function typeErrors(cwd: string): string[] {
-  const include = ['lib/cli/program.ts', 'lib/engine/crash-test.ts', 'fixtures/index.ts']
+  const include = ['lib/cli/program.ts', 'test/crash/main.ts', 'fixtures/index.ts']
   const project = join(cwd, 'tsconfig.faults.json')
   writeFileSync(project, JSON.stringify({ extends: './tsconfig.json', include }))
   const tsc = join(ROOT, 'node_modules/typescript/bin/tsc')

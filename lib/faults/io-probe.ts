@@ -1,5 +1,5 @@
-import { execInPod } from '../kube/exec.ts'
-import type { Cluster } from '../kube/cluster.ts'
+import { execInPod } from '../kube/streams/exec.ts'
+import type { Cluster } from '../kube/client/cluster.ts'
 import { InconclusiveError } from '../model/errors.ts'
 
 /** The place where a volume is mounted in a container. */

@@ -1,4 +1,4 @@
-import { orAbsent } from '../kube/cluster.ts'
+import { orAbsent } from '../kube/client/cluster.ts'
 import { InconclusiveError } from '../model/errors.ts'
 import { poll } from '../std/poll.ts'
 import {

@@ -1,5 +1,5 @@
 import type { V1Pod } from '@kubernetes/client-node'
-import { type Cluster, orAbsent } from '../kube/cluster.ts'
+import { type Cluster, orAbsent } from '../kube/client/cluster.ts'
 import { instanceIdOf } from '../kube/node-state.ts'
 import { volumeIdOf } from '../kube/volume-source.ts'
 import { InconclusiveError } from '../model/errors.ts'

@@ -1,5 +1,5 @@
 import type { V1Node } from '@kubernetes/client-node'
-import type { Cluster } from './cluster.ts'
+import type { Cluster } from './client/cluster.ts'
 import { changeNode, FIELD_MANAGER } from './node-state.ts'
 
 /** The mark on a node that a run has cordoned. Its value names the change. */

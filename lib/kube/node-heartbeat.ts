@@ -1,5 +1,5 @@
 import { until } from '../std/poll.ts'
-import { type Cluster, statusOf } from './cluster.ts'
+import { type Cluster, statusOf } from './client/cluster.ts'
 
 /** The namespace of the kubelets' leases. A lease has the name of its node. */
 const LEASES = 'kube-node-lease'

@@ -2,8 +2,8 @@ import { PatchStrategy, setHeaderOptions, type V1Node, type V1Taint } from '@kub
 import pRetry from 'p-retry'
 import { BUDGETS } from '../std/budgets.ts'
 import { until } from '../std/poll.ts'
-import { type Cluster, orAbsent, statusOf } from './cluster.ts'
-import { TransientApiError } from './transient.ts'
+import { type Cluster, orAbsent, statusOf } from './client/cluster.ts'
+import { TransientApiError } from './client/transient.ts'
 
 /** The cloud controller's taint on a node whose instance is stopped. */
 export const SHUTDOWN_TAINT = 'node.cloudprovider.kubernetes.io/shutdown'

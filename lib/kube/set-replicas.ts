@@ -1,5 +1,5 @@
 import { PatchStrategy, setHeaderOptions, type V1Scale } from '@kubernetes/client-node'
-import type { Cluster } from './cluster.ts'
+import type { Cluster } from './client/cluster.ts'
 
 /** Sets the number of replicas, as `kubectl scale` does. It doesn't wait for the pods. */
 export function setReplicas(

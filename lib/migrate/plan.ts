@@ -1,4 +1,4 @@
-import { claimNameOf, podNameOf, type SetNames } from '../kube/workload.ts'
+import { claimNameOf, podNameOf, type SetNames } from '../manifests/workload/workload.ts'
 import { PreflightError } from '../model/errors.ts'
 import type { MigrationFacts, SnapshotFacts, SourceVolume } from './facts.ts'
 

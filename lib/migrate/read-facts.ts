@@ -1,6 +1,6 @@
 import type { Ec2 } from '../aws/ec2.ts'
-import type { Cluster } from '../kube/cluster.ts'
-import type { ManifestObject } from '../kube/manifests.ts'
+import type { Cluster } from '../kube/client/cluster.ts'
+import type { ManifestObject } from '../manifests/manifest-object.ts'
 import type { MigrationFacts, SnapshotFacts, SourceNode } from './facts.ts'
 import type { InstanceShell } from './instance-shell.ts'
 import { readSource } from './read-source.ts'

@@ -1,4 +1,4 @@
-import type { ShownLogin, Variables } from './database-facts.ts'
+import type { ShownLogin, Variables } from './variables.ts'
 import type { DriverOptions, MemberStatus } from './driver.ts'
 import type { Cause, Risk } from './risk.ts'
 

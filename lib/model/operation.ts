@@ -23,7 +23,6 @@ const transferSchema = z.object({
   to: z.string(),
   amount: z.number(),
 })
-export type Transfer = z.infer<typeof transferSchema>
 
 /**
  * A client's operation on a database, as it was planned. Times are whole nanoseconds since the

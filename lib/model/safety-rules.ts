@@ -42,3 +42,6 @@ export const DEFAULT_RULES: SafetyRules = {
   },
   expected: {},
 }
+
+/** The ConfigMap with which a cluster's owners allow faults. */
+export const CONSENT = { namespace: 'zonefall', name: 'consent' } as const

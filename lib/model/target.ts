@@ -155,3 +155,6 @@ export const targetSchema = z.object({
   legacy: legacyRingSchema.exactOptional(),
 })
 export type TargetDescription = z.infer<typeof targetSchema>
+
+/** Stands for the name of a run's own namespace, because that name needs the run's id. */
+export const AUTO_NAMESPACE = '<run>'

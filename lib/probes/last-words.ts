@@ -1,5 +1,5 @@
 import type { V1ContainerStatus } from '@kubernetes/client-node'
-import type { Cluster } from '../kube/cluster.ts'
+import type { Cluster } from '../kube/client/cluster.ts'
 import { hideSecrets } from '../std/known-secrets.ts'
 
 /** The reason why a container doesn't stay up, as far as it is known. */

@@ -1,5 +1,5 @@
 import type { V1Node, V1PersistentVolume, V1Pod } from '@kubernetes/client-node'
-import { type Cluster, orAbsent } from '../kube/cluster.ts'
+import { type Cluster, orAbsent } from '../kube/client/cluster.ts'
 import { isPodReady } from '../kube/pod-state.ts'
 import { zoneOfNode, zonesOfVolume } from '../kube/volume-affinity.ts'
 import { volumeIdOf } from '../kube/volume-source.ts'

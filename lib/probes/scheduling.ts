@@ -1,6 +1,6 @@
-import { unschedulableReason } from '../kube/watch-hub/entries.ts'
-import type { WatchHub } from '../kube/watch-hub/hub.ts'
-import type { WatchedObjects } from '../kube/watch-hub/kinds.ts'
+import { unschedulableReason } from '../kube/watch/entries.ts'
+import type { WatchHub } from '../kube/watch/hub.ts'
+import type { WatchedObjects } from '../kube/watch/kinds.ts'
 
 /** One state of a pod with a given name, as the API server reported it. */
 export interface PodSighting {

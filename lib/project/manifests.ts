@@ -1,6 +1,7 @@
 import { join, resolve } from 'node:path'
-import { type Adapted, adaptForTest } from '../kube/adapt/for-test.ts'
-import { loadManifests, type ManifestObject } from '../kube/manifests.ts'
+import { type Adapted, adaptForTest } from '../manifests/adapt/for-test.ts'
+import { loadManifests } from '../manifests/manifests.ts'
+import type { ManifestObject } from '../manifests/manifest-object.ts'
 import { INSTALL_ROOT } from '../std/installation.ts'
 
 interface Loaded extends Adapted {
@@ -48,3 +49,6 @@ async function load(path: string): Promise<Loaded> {
   const notices: string[] = []
   return { ...adaptForTest(await loadManifests(path, (notice) => notices.push(notice))), notices }
 }
+
+/** The key of manifests that were given without a name; see `nameManifests`. */
+export const UNNAMED = ''

@@ -2,10 +2,10 @@ import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { CONFIG_FILE, loadSettings } from '../config/load-settings.ts'
 import type { Settings } from '../config/settings.ts'
-import { loadDriver } from '../databases/definition/load-driver.ts'
-import { driverOptions } from '../databases/definition/options.ts'
-import { addSetups, allDatabases, SETUPS } from '../databases/registry/facts.ts'
-import { recognize } from '../databases/recognition/recognize.ts'
+import { loadDriver } from '../driver/load-driver.ts'
+import { driverOptions } from '../driver/options.ts'
+import { addSetups, allDatabases, shippedSetups } from '../recognition/known-databases.ts'
+import { recognize } from '../recognition/recognize.ts'
 import type { DatabaseFacts } from '../model/database-facts.ts'
 import { PreflightError } from '../model/errors.ts'
 import { nearest } from '../std/nearest.ts'
@@ -110,7 +110,7 @@ async function loadSetup(name: string, path: string, named?: DatabaseFacts): Pro
 
 /** A misspelled name must not leave the run with zonefall's own manifests. */
 function unknownSetup(source: string, name: string, folders: readonly string[]): PreflightError {
-  const known = [...new Set([...SETUPS, ...folders])]
+  const known = [...new Set([...shippedSetups(), ...folders])]
   const guess = nearest(name, known)
   return new PreflightError(`${source}: unknown name ${name}.`, {
     hint:

@@ -1,4 +1,4 @@
-import type { Reporter, StepEvent } from './terminal.ts'
+import type { Reporter, StepEvent } from './reporter.ts'
 
 /** After this long without a line, the log says what the run is doing. Then half as often. */
 const SILENCE_MS = 30_000

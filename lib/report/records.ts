@@ -8,7 +8,7 @@ import { processIdentitySchema } from '../std/process-identity.ts'
 
 /**
  * The fields of `run.json` that a report needs. Another version may have written the file, so the
- * others are not read (lib/engine/records.ts has all). Nor are the keys of `aws`.
+ * others are not read (lib/run/records.ts has all). Nor are the keys of `aws`.
  */
 export const pastRunSchema = z.object({
   runId: z.string(),

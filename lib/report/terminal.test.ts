@@ -2,7 +2,8 @@ import { PassThrough } from 'node:stream'
 import { stripVTControlCharacters } from 'node:util'
 import { afterEach, describe, expect, it, vi } from 'vitest'
 import { sampleResults, sampleSummary } from './testing/sample.ts'
-import { createReporter, type Reporter, type ReporterOptions } from './terminal.ts'
+import { createReporter, type ReporterOptions } from './terminal.ts'
+import type { Reporter } from './reporter.ts'
 import { lettersOf } from './text.ts'
 
 const ESC = String.fromCharCode(27)

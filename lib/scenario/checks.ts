@@ -1,5 +1,5 @@
-import type { ScenarioControl } from '../engine/conduct.ts'
-import type { Run } from '../engine/run.ts'
+import type { ScenarioControl } from '../worker/conduct.ts'
+import type { Run } from '../run/run.ts'
 import { type CheckFailedError, InconclusiveError } from '../model/errors.ts'
 import type { BarChart, Measure } from '../model/scenario.ts'
 

@@ -1,4 +1,4 @@
-import type { Cluster } from '../kube/cluster.ts'
+import type { Cluster } from '../kube/client/cluster.ts'
 import type { DatabaseFacts } from '../model/database-facts.ts'
 import type { Placement } from '../probes/placement.ts'
 import type { ScenarioContext } from './context.ts'

@@ -1,5 +1,5 @@
-import type { DatabaseLogin } from '../databases/login/login.ts'
-import type { Cluster } from '../kube/cluster.ts'
+import type { DatabaseLogin } from '../driver/login/login.ts'
+import type { Cluster } from '../kube/client/cluster.ts'
 import type { ScenarioContext } from './context.ts'
 import type { Deployment } from './deployment/deployment.ts'
 

@@ -1,6 +1,6 @@
 import type { V1Node } from '@kubernetes/client-node'
-import { Cluster, explainApiError, statusOf } from '../kube/cluster.ts'
-import { LoginError } from '../kube/credential-plugin.ts'
+import { Cluster, explainApiError, statusOf } from '../kube/client/cluster.ts'
+import { LoginError } from '../kube/client/credential-plugin.ts'
 import { instanceIdOf } from '../kube/node-state.ts'
 import { PreflightError } from '../model/errors.ts'
 import type { Capability, Zone } from '../model/target.ts'

@@ -1,4 +1,4 @@
-import { Cluster } from '../kube/cluster.ts'
+import { Cluster } from '../kube/client/cluster.ts'
 import { PreflightError } from '../model/errors.ts'
 import { DEFAULT_RULES, type SafetyRules } from '../model/safety-rules.ts'
 import type { AwsAccess, Capability, LegacyRing } from '../model/target.ts'

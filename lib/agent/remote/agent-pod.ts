@@ -1,8 +1,8 @@
 import type { V1ConfigMap, V1Pod } from '@kubernetes/client-node'
 import { AGENT_ROLE, ROLE_LABEL } from '../../model/run-label.ts'
-import { LOGIN_FOLDER, type SecretProjection } from '../../databases/login/login-files.ts'
-import { withPulls } from '../../kube/pulls.ts'
-import { NODE_IMAGE } from '../../kube/root-pod.ts'
+import { LOGIN_FOLDER, type SecretProjection } from '../../driver/login/login-files.ts'
+import { withPulls } from '../../manifests/transform/pulls.ts'
+import { NODE_IMAGE } from '../../manifests/root-pod.ts'
 import type { PullRules, Zone } from '../../model/target.ts'
 import { AGENT_PORT } from '../protocol.ts'
 

@@ -1,6 +1,6 @@
 import type { V1Pod, V1Service } from '@kubernetes/client-node'
-import { isSubset } from '../../kube/workload-schema.ts'
-import type { Workload } from '../../kube/workload.ts'
+import { isSubset } from '../../manifests/workload/workload-schema.ts'
+import type { Workload } from '../../manifests/workload/workload.ts'
 import { PreflightError } from '../../model/errors.ts'
 import type { ScenarioContext } from '../../scenario/context.ts'
 

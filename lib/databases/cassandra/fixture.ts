@@ -9,8 +9,8 @@ import { makeTables } from './driver/make-tables.ts'
 import type { Consistency } from './driver/pod-session.ts'
 import { nodetool } from './driver/nodetool.ts'
 import { UnmetNeedError } from '../../model/errors.ts'
-import { withContainerEnv } from '../../kube/container-env.ts'
-import type { ManifestObject } from '../../kube/manifests.ts'
+import { withContainerEnv } from '../../manifests/transform/container-env.ts'
+import type { ManifestObject } from '../../manifests/manifest-object.ts'
 import { budgetMs } from '../../std/budgets.ts'
 import { racksOf, readSchemaFacts } from './read-schema-facts.ts'
 import { Clients } from '../../scenario/clients/clients.ts'
@@ -28,6 +28,7 @@ import { served } from './refusal.ts'
 import { RegionRows } from './region-rows.ts'
 import { anySession } from './sessions.ts'
 import { CassandraExpectations } from './expectations.ts'
+import { databaseSeams } from '../seams.ts'
 
 /**
  * The number of keys. In a ring of six nodes, with two in each zone, one key in five has copies on
@@ -73,7 +74,9 @@ export class CassandraFixture extends DatabaseFixture {
       async () => {
         const session = await anySession(context)
         const write = () => writeRegions(session, regions, { consistency, timestampMicros })
-        await served(context.control, 'is acknowledged', () => context.seams.write(context, write))
+        await served(context.control, 'is acknowledged', () =>
+          databaseSeams(context).write(context, write),
+        )
       },
     )
     for (const { regioncode } of regions) context.lastWrites.set(regioncode, timestampMicros)

@@ -8,6 +8,7 @@ import { nextMicros } from './next-micros.ts'
 import { keysWithoutQuorum } from './quorum-forecast.ts'
 import { type Outcome, outcomeOf, served } from './refusal.ts'
 import { anySession } from './sessions.ts'
+import { databaseSeams } from '../seams.ts'
 
 /** The number of wrong keys that a message names. */
 const NAMED = 5
@@ -152,7 +153,7 @@ export class KeysExpectations extends Expectations {
 
   async #read(session: PodSession, key: string): Promise<void> {
     const { context } = this.#keys
-    await readKey(session, key, context.seams.consistency('QUORUM'))
+    await readKey(session, key, databaseSeams(context).consistency('QUORUM'))
   }
 
   /**
@@ -161,7 +162,7 @@ export class KeysExpectations extends Expectations {
   async #write(): Promise<Answers> {
     const { context, acknowledged } = this.#keys
     const timestampMicros = nextMicros()
-    const consistency = context.seams.consistency('QUORUM')
+    const consistency = databaseSeams(context).consistency('QUORUM')
     const valueOf = (key: string): string => `${key}/${timestampMicros}`
     const answers = await this.#ask((session, key) =>
       writeKey(session, { key, value: valueOf(key) }, { consistency, timestampMicros }),

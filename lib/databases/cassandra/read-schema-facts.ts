@@ -2,6 +2,7 @@ import { checkableOptions } from './driver/aws-regions.ts'
 import { cqlString } from './driver/cql-text.ts'
 import type { PodSession } from './driver/pod-session.ts'
 import type { ScenarioContext } from '../../scenario/context.ts'
+import { databaseSeams } from '../seams.ts'
 
 /** The facts about a ring that are needed to make keyspaces and tables on it. */
 export interface SchemaFacts {
@@ -26,7 +27,7 @@ export async function readSchemaFacts(
     { consistency: 'ONE' },
   )
   const datacenter = String(rows[0]?.['data_center'])
-  const { replicationFactor, usesRacks } = context.seams
+  const { replicationFactor, usesRacks } = databaseSeams(context)
   const hasRacks = (await racksOf(session)).size > 1
   return {
     datacenter,

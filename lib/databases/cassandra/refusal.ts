@@ -1,4 +1,4 @@
-import type { ScenarioControl } from '../../engine/conduct.ts'
+import type { ScenarioControl } from '../../worker/conduct.ts'
 import { CqlError, type Refusal } from './driver/pod-session.ts'
 import { AvailabilityError } from '../../model/errors.ts'
 import { conclude } from '../../scenario/checks.ts'

@@ -13,6 +13,7 @@ import { type Outcome, outcomeOf, served } from './refusal.ts'
 import type { RegionRows, RowReplicas } from './region-rows.ts'
 import { REPLICATION_FACTOR } from './facts.ts'
 import { sessionWith, anySession } from './sessions.ts'
+import { databaseSeams } from '../seams.ts'
 
 /**
  * The time for which a replica may lack a row that the others acknowledged. A write at QUORUM may
@@ -54,7 +55,7 @@ export class RowsExpectations extends Expectations {
     await this.check(['is refused', step], AvailabilityError, async () => {
       const { context, regions, codes } = this.#rows
       const session = await anySession(context)
-      const level = context.seams.consistency(consistency)
+      const level = databaseSeams(context).consistency(consistency)
       const attempts = {
         read: async () => {
           await readRegions(session, codes.slice(0, 1), level)

@@ -1,7 +1,7 @@
 import type { V1Pod, V1Service } from '@kubernetes/client-node'
 import type { PlacedAddress } from '../../driver/client/access.ts'
 import { zoneOfNode } from '../../kube/volume-affinity.ts'
-import { isSubset } from '../../kube/workload-schema.ts'
+import { isSubset } from '../../manifests/workload/workload-schema.ts'
 import type { ScenarioContext } from '../../scenario/context.ts'
 import type { Deployment } from '../../scenario/deployment/deployment.ts'
 

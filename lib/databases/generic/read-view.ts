@@ -2,7 +2,7 @@ import type { V1Pod } from '@kubernetes/client-node'
 import { OPERATION_DEADLINE_MS } from '../../driver/client/access.ts'
 import { says } from '../../driver/client/attempt.ts'
 import { memberStatus } from '../../driver/client/member-status.ts'
-import { PodPortForward } from '../../kube/port-forward.ts'
+import { PodPortForward } from '../../kube/streams/port-forward.ts'
 import { dataNameOf } from '../../model/data-name.ts'
 import type { DatabaseView, Member } from '../../model/database-definition.ts'
 import { UnsupportedError } from '../../model/driver.ts'
@@ -11,13 +11,13 @@ import type { ScenarioContext } from '../../scenario/context.ts'
 import type { Deployment } from '../../scenario/deployment/deployment.ts'
 import { setupOf } from '../../scenario/deployment/read-setup.ts'
 import { messageOf } from '../../std/message-of.ts'
-import { loadDriver } from '../definition/load-driver.ts'
-import { driverOptions } from '../definition/options.ts'
+import { loadDriver } from '../../driver/load-driver.ts'
+import { driverOptions } from '../../driver/options.ts'
 import {
   isCertificateProblem,
   loginRefused,
   type LoginRefusedError,
-} from '../login/login-problem.ts'
+} from '../../driver/login/login-problem.ts'
 import { helperPods, nameOf, readLayout } from './layout.ts'
 
 /** The members that answered, and why the others didn't. */

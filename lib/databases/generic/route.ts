@@ -1,5 +1,5 @@
 import { OPERATION_DEADLINE_MS, type OperationAccess } from '../../driver/client/access.ts'
-import { PROXY_IMAGE } from '../../kube/database-sets.ts'
+import { PROXY_IMAGE } from '../../manifests/workload/database-sets.ts'
 import type { DatabaseAccess } from '../../model/database-access.ts'
 import type { Driver } from '../../model/driver.ts'
 import type { ZoneTest } from '../../model/zone-trial.ts'

@@ -8,6 +8,7 @@ import { replicationProblem } from './database.ts'
 import type { PodHandle } from '../../scenario/pods/pod-handle.ts'
 import { discardVolume } from '../../scenario/volumes/discard-volume.ts'
 import { connectionWith } from './connections.ts'
+import { databaseSeams } from '../seams.ts'
 
 /**
  * Makes a replica stop receiving, as if its network link were down. Only the primary then has the
@@ -22,7 +23,7 @@ export async function holdBack(context: ScenarioContext, pod: PodHandle): Promis
       const replica = await connectionWith(context, deployment, name)
       context.atEnd(() => receiveAgain(context, pod))
       await context.change(deployment, `have ${name} receive nothing from its primary`, () =>
-        context.seams.holdBack(() => stopReceiving(replica)),
+        databaseSeams(context).holdBack(() => stopReceiving(replica)),
       )
     },
   )
@@ -50,7 +51,7 @@ export async function promoteReplica(
     const replica = await connectionWith(context, deployment, name)
     let received: LogPosition | undefined
     await context.change(deployment, `promote ${name}`, async () => {
-      await context.seams.beforePromotion(replica)
+      await databaseSeams(context).beforePromotion(replica)
       received = await promote(replica)
     })
     if (!received) throw new InconclusiveError(`${name} was not promoted.`)

@@ -1,5 +1,5 @@
-import { hostOf, type Workload } from '../../kube/workload.ts'
-import { isSubset } from '../../kube/workload-schema.ts'
+import { hostOf, type Workload } from '../../manifests/workload/workload.ts'
+import { isSubset } from '../../manifests/workload/workload-schema.ts'
 import type { Deployment } from '../../scenario/deployment/deployment.ts'
 import type { Primary } from './database.ts'
 

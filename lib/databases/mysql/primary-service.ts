@@ -1,5 +1,5 @@
-import { applyObjects } from '../../kube/apply.ts'
-import { orAbsent } from '../../kube/cluster.ts'
+import { applyObjects } from '../../manifests/apply.ts'
+import { orAbsent } from '../../kube/client/cluster.ts'
 import type { ScenarioContext } from '../../scenario/context.ts'
 import type { Deployment } from '../../scenario/deployment/deployment.ts'
 import { POD_NAME_LABEL } from './hosts.ts'

@@ -1,9 +1,5 @@
-import {
-  type DatabaseFacts,
-  madeAndDeleted,
-  type ShownLogin,
-  type Variables,
-} from '../../model/database-facts.ts'
+import { type DatabaseFacts, madeAndDeleted } from '../../model/database-facts.ts'
+import type { ShownLogin, Variables } from '../../model/variables.ts'
 
 const PORT = 5432
 const PATRONI: readonly string[] = ['patroni', 'patroni-sync']

@@ -1,6 +1,6 @@
 import type { V1EndpointSlice, V1Pod, V1Service, V1ServicePort } from '@kubernetes/client-node'
-import { PROXY_IMAGE } from '../../kube/database-sets.ts'
-import { isSubset } from '../../kube/workload-schema.ts'
+import { PROXY_IMAGE } from '../../manifests/workload/database-sets.ts'
+import { isSubset } from '../../manifests/workload/workload-schema.ts'
 
 /** A port of a Service, and what is behind it. */
 export interface Entrance {

@@ -1,9 +1,9 @@
-import type { Cluster } from '../../kube/cluster.ts'
-import { PodPortForward } from '../../kube/port-forward.ts'
+import type { Cluster } from '../../kube/client/cluster.ts'
+import { PodPortForward } from '../../kube/streams/port-forward.ts'
 import { InconclusiveError } from '../../model/errors.ts'
 import { budgetMs } from '../../std/budgets.ts'
 import { poll, within, WaitTimeoutError } from '../../std/poll.ts'
-import type { DatabaseLogin } from '../login/login.ts'
+import type { DatabaseLogin } from '../../driver/login/login.ts'
 import { messageOf } from '../../std/message-of.ts'
 
 const RECONNECT_MS = 250

@@ -1,5 +1,6 @@
 import { z } from 'zod'
-import type { DatabaseFacts, ShownLogin, Variables } from '../../model/database-facts.ts'
+import type { DatabaseFacts } from '../../model/database-facts.ts'
+import type { ShownLogin, Variables } from '../../model/variables.ts'
 import { type Details, diagnose, type Options, problems, review } from './review.ts'
 
 const optionsSchema = z.strictObject({

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { loginFiles } from '../../databases/login/login-files.ts'
+import { loginFiles } from '../login/login-files.ts'
 
 /** The deadline of an operation, unless a load sets another. */
 export const OPERATION_DEADLINE_MS = 5000

@@ -1,4 +1,4 @@
-import { readLoginFiles } from '../../databases/login/login-files.ts'
+import { readLoginFiles } from '../login/login-files.ts'
 import type {
   Address,
   Connection,

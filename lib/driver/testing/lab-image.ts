@@ -8,7 +8,7 @@ import { basename, join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { promisify } from 'node:util'
 import { z } from 'zod'
-import { testCertificates } from '../../databases/login/testing/test-certificates.ts'
+import { testCertificates } from '../login/testing/test-certificates.ts'
 import type { Address, TlsMaterial } from '../../model/driver.ts'
 import { INSTALL_ROOT } from '../../std/installation.ts'
 

@@ -6,7 +6,7 @@ import { createServer } from 'node:net'
 import { homedir, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Health } from '@kubernetes/client-node'
-import { Cluster } from '../cluster.ts'
+import { Cluster } from '../client/cluster.ts'
 import { messageOf } from '../../std/message-of.ts'
 import { until } from '../../std/poll.ts'
 

@@ -1,5 +1,5 @@
 import type { Ec2 } from '../../aws/ec2.ts'
-import { parseManifests } from '../../kube/manifests.ts'
+import { parseManifests } from '../../manifests/manifests.ts'
 import { until } from '../../std/poll.ts'
 import { type InstanceShell, runOn, type ShellHost } from '../instance-shell.ts'
 import { launchMachines } from './launch-machines.ts'

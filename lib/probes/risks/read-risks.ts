@@ -1,4 +1,4 @@
-import type { Cluster } from '../../kube/cluster.ts'
+import type { Cluster } from '../../kube/client/cluster.ts'
 import type { Risk } from '../../model/risk.ts'
 import { readCluster } from '../survey/read-cluster.ts'
 import { readDetails } from '../survey/read-details.ts'

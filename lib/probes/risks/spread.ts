@@ -3,7 +3,7 @@ import type {
   V1PodAffinityTerm,
   V1TopologySpreadConstraint,
 } from '@kubernetes/client-node'
-import { selects } from '../../kube/pod-neighbours.ts'
+import { selects } from '../../scheduling/pod-neighbours.ts'
 import { isZoneKey } from '../../kube/volume-affinity.ts'
 import { isPinned } from '../survey/allowed-zones.ts'
 import { cached } from '../survey/node-index.ts'

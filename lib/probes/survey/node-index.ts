@@ -1,6 +1,6 @@
 import type { V1Node, V1PersistentVolume, V1Pod, V1PodTemplateSpec } from '@kubernetes/client-node'
-import type { Amounts } from '../../kube/pod-requests.ts'
-import { podsOn, takenBy } from '../../kube/room.ts'
+import type { Amounts } from '../../scheduling/pod-requests.ts'
+import { podsOn, takenBy } from '../../scheduling/room.ts'
 import { isSelected, nodeMatchesVolume, zoneOfNode } from '../../kube/volume-affinity.ts'
 
 interface Load {

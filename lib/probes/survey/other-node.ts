@@ -1,8 +1,8 @@
 import type { V1Node, V1PersistentVolume, V1Pod } from '@kubernetes/client-node'
-import { expectedReasons } from '../../kube/expected-reasons.ts'
-import { roomBeside } from '../../kube/room.ts'
+import { expectedReasons } from '../../scheduling/expected-reasons.ts'
+import { roomBeside } from '../../scheduling/room.ts'
 import { isSelected, zoneOfNode } from '../../kube/volume-affinity.ts'
-import { IN_WORDS } from '../../kube/why-no-room.ts'
+import { IN_WORDS } from '../../scheduling/why-no-room.ts'
 import type { NodeIndex } from './node-index.ts'
 
 /**

@@ -6,7 +6,7 @@ import type {
   V1StatefulSet,
 } from '@kubernetes/client-node'
 import { zoneOfNode, zonesOfVolume } from '../../kube/volume-affinity.ts'
-import { claimNameOf, podNameOf } from '../../kube/workload.ts'
+import { claimNameOf, podNameOf } from '../../manifests/workload/workload.ts'
 import { claimsOf } from '../placement.ts'
 import { type NodeIndex, zonesOf } from './node-index.ts'
 import type { ClusterView } from './read-cluster.ts'

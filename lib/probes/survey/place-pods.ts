@@ -1,4 +1,4 @@
-import { selects } from '../../kube/pod-neighbours.ts'
+import { selects } from '../../scheduling/pod-neighbours.ts'
 import { isZoneKey } from '../../kube/volume-affinity.ts'
 import { ZONE_LABEL } from '../risks/fixes.ts'
 import { allowsZone, namedZones } from './allowed-zones.ts'

@@ -8,7 +8,7 @@ import type {
   V1Service,
   V1StatefulSet,
 } from '@kubernetes/client-node'
-import { type Cluster, statusOf } from '../../kube/cluster.ts'
+import { type Cluster, statusOf } from '../../kube/client/cluster.ts'
 
 /** The objects of a cluster that decide how well its databases survive the loss of a zone. */
 export interface ClusterView {

@@ -1,5 +1,5 @@
 import type { KubernetesObject, V1Pod } from '@kubernetes/client-node'
-import { type Cluster, orAbsent } from '../../kube/cluster.ts'
+import { type Cluster, orAbsent } from '../../kube/client/cluster.ts'
 import { CNPG_API } from './cnpg.ts'
 import { databasesOf } from './databases.ts'
 import { allPages, type ClusterView, unlessForbidden } from './read-cluster.ts'

@@ -1,5 +1,5 @@
 import type { V1Container, V1PodTemplateSpec } from '@kubernetes/client-node'
-import { textsIn } from '../../kube/without-nulls.ts'
+import { textsIn } from '../../manifests/without-nulls.ts'
 
 /** `mysql` for `example.com/library/mysql:8.4`. */
 export function imageOf({ image = '' }: V1Container): string {

@@ -6,8 +6,8 @@ import type {
   V1PodTemplateSpec,
   V1Service,
 } from '@kubernetes/client-node'
-import { selects } from '../../kube/pod-neighbours.ts'
-import { isRecord } from '../../kube/without-nulls.ts'
+import { selects } from '../../scheduling/pod-neighbours.ts'
+import { isRecord } from '../../manifests/without-nulls.ts'
 import { cached, NodeIndex } from './node-index.ts'
 import { type Part, partsOf } from './parts.ts'
 import type { ClusterView } from './read-cluster.ts'

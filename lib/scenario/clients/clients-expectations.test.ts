@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { found, record } from '../../checkers/testing/records.ts'
-import type { RunOptions } from '../../engine/records.ts'
+import type { RunOptions } from '../../run/records.ts'
 import { DataLossError } from '../../model/errors.ts'
 import type { Evidence } from '../../model/scenario.ts'
 import { Clients } from './clients.ts'

@@ -1,4 +1,4 @@
-import type { ManifestObject } from '../../kube/manifests.ts'
+import type { ManifestObject } from '../../manifests/manifest-object.ts'
 
 /**
  * Volumes and claims that the next deployment takes over. Such a deployment is deleted with its

@@ -1,5 +1,5 @@
 import type { V1Pod } from '@kubernetes/client-node'
-import type { Cluster } from '../../kube/cluster.ts'
+import type { Cluster } from '../../kube/client/cluster.ts'
 import { isPodOf } from '../../kube/owned-pods.ts'
 import { isPodReady } from '../../kube/pod-state.ts'
 import { InconclusiveError } from '../../model/errors.ts'

@@ -1,5 +1,5 @@
-import { orAbsent } from '../../kube/cluster.ts'
-import { setNames } from '../../kube/workload.ts'
+import { orAbsent } from '../../kube/client/cluster.ts'
+import { setNames } from '../../manifests/workload/workload.ts'
 import { until } from '../../std/poll.ts'
 import type { ScenarioContext } from '../context.ts'
 import type { OwnDeployment } from './ownership.ts'

@@ -1,9 +1,9 @@
 import type { KubernetesObject } from '@kubernetes/client-node'
 import { z } from 'zod'
-import { type Cluster, orAbsent } from '../../kube/cluster.ts'
-import type { ManifestObject } from '../../kube/manifests.ts'
+import { type Cluster, orAbsent } from '../../kube/client/cluster.ts'
+import type { ManifestObject } from '../../manifests/manifest-object.ts'
 import { POD_OWNERS } from '../../kube/owned-pods.ts'
-import type { Workload } from '../../kube/workload.ts'
+import type { Workload } from '../../manifests/workload/workload.ts'
 
 /** An object of the manifests that runs pods beside the database's: a schema Job, a router. */
 export interface Companion {

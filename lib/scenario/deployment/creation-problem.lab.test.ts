@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
-import { applyObjects } from '../../kube/apply.ts'
-import { parseManifests } from '../../kube/manifests.ts'
+import { applyObjects } from '../../manifests/apply.ts'
+import { parseManifests } from '../../manifests/manifests.ts'
 import { startTestApiServer } from '../../kube/testing/api-server.ts'
-import { findWorkload } from '../../kube/workload.ts'
+import { findWorkload } from '../../manifests/workload/workload.ts'
 import { poll } from '../../std/poll.ts'
 import { CreationProblem, failedCreations } from './creation-problem.ts'
 

@@ -1,6 +1,6 @@
 import type { CoreV1Event, V1Pod } from '@kubernetes/client-node'
-import { type Cluster, orAbsent } from '../../kube/cluster.ts'
-import type { Workload } from '../../kube/workload.ts'
+import { type Cluster, orAbsent } from '../../kube/client/cluster.ts'
+import type { Workload } from '../../manifests/workload/workload.ts'
 import { type BudgetName, budgetMs } from '../../std/budgets.ts'
 
 /** The StatefulSet controller's message when it couldn't make a pod, or a claim for one. */

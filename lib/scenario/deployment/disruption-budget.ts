@@ -1,6 +1,6 @@
 import type { V1LabelSelector, V1Pod } from '@kubernetes/client-node'
-import { applyObjects } from '../../kube/apply.ts'
-import type { Cluster } from '../../kube/cluster.ts'
+import { applyObjects } from '../../manifests/apply.ts'
+import type { Cluster } from '../../kube/client/cluster.ts'
 import type { ScenarioContext } from '../context.ts'
 import type { Deployment } from './deployment.ts'
 

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import type { CoreV1Event } from '@kubernetes/client-node'
-import type { Run } from '../../engine/run.ts'
+import type { Run } from '../../run/run.ts'
 import type { FaultName } from '../../model/scenario.ts'
 
 const POWER_CUTS: ReadonlySet<FaultName> = new Set(['power-cut', 'zone-outage', 'two-zone-outage'])

@@ -2,7 +2,7 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import type { RunOptions } from '../../engine/records.ts'
+import type { RunOptions } from '../../run/records.ts'
 import { isSharedWithNext, leaveDeployment, takeLeftDeployment } from './left-deployment.ts'
 
 const clients = 'scenarios/cassandra/clients.scenario.ts'

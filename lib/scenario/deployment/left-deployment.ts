@@ -1,7 +1,7 @@
 import { readFile, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { z } from 'zod'
-import { RUN_FILES, type Run } from '../../engine/run.ts'
+import { RUN_FILES, type Run } from '../../run/run.ts'
 import { writeFileAtomic } from '../../std/atomic-file.ts'
 import { setupOf } from './read-setup.ts'
 

@@ -1,5 +1,5 @@
 import type { V1Pod } from '@kubernetes/client-node'
-import type { Workload } from '../../kube/workload.ts'
+import type { Workload } from '../../manifests/workload/workload.ts'
 
 /**
  * The names of listed pods in the order of `pod(n)`: the first pod of each StatefulSet, then the

@@ -2,10 +2,11 @@ import { cp, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { collectScenarios, PROJECT_ROOT } from '../../engine/collect.ts'
-import { Interrupts } from '../../engine/interrupts.ts'
-import { selectScenarios } from '../../engine/select.ts'
-import { superviseRun } from '../../engine/supervisor.ts'
+import { collectScenarios } from '../../project/collect.ts'
+import { INSTALL_ROOT } from '../../std/installation.ts'
+import { Interrupts } from '../../supervisor/interrupts.ts'
+import { selectScenarios } from '../../project/select.ts'
+import { superviseRun } from '../../supervisor/supervisor.ts'
 import { createReporter } from '../../report/terminal.ts'
 import { labTarget } from '../../targets/lab.ts'
 
@@ -13,7 +14,7 @@ test('a StatefulSet that can never get ready: unknown, with the reason, and noth
   const folder = await mkdtemp(join(tmpdir(), 'zonefall-never-'))
   try {
     const manifests = join(folder, 'cassandra')
-    await cp(join(PROJECT_ROOT, 'manifests/cassandra'), manifests, { recursive: true })
+    await cp(join(INSTALL_ROOT, 'manifests/cassandra'), manifests, { recursive: true })
     const file = join(manifests, '30-statefulset.yaml')
     const text = await readFile(file, 'utf8')
     const impossible = '{ name: prepare, image: "No Image" }'

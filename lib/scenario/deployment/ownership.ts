@@ -1,5 +1,5 @@
-import type { Run } from '../../engine/run.ts'
-import type { Cluster } from '../../kube/cluster.ts'
+import type { Run } from '../../run/run.ts'
+import type { Cluster } from '../../kube/client/cluster.ts'
 import { UnmetNeedError } from '../../model/errors.ts'
 import type { Deployment, OwnedDeployment } from './deployment.ts'
 

@@ -1,4 +1,4 @@
-import { stopRun, whyStopped } from '../../engine/run-stop.ts'
+import { stopRun, whyStopped } from '../../run/run-stop.ts'
 import { InconclusiveError, UnmetNeedError } from '../../model/errors.ts'
 import { STORY } from '../../model/timeline.ts'
 import { until, WaitTimeoutError } from '../../std/poll.ts'

@@ -1,12 +1,12 @@
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { PROJECT_ROOT } from '../../engine/collect.ts'
-import { loadManifests } from '../../kube/manifests.ts'
-import { findWorkload } from '../../kube/workload.ts'
+import { INSTALL_ROOT } from '../../std/installation.ts'
+import { loadManifests } from '../../manifests/manifests.ts'
+import { findWorkload } from '../../manifests/workload/workload.ts'
 import { sizesOf, stepsTo } from './scale.ts'
 
 const workloadIn = async (path: string) =>
-  findWorkload(await loadManifests(join(PROJECT_ROOT, path)), 9042)
+  findWorkload(await loadManifests(join(INSTALL_ROOT, path)), 9042)
 const one = await workloadIn('manifests/cassandra')
 const racks = await workloadIn('lib/databases/cassandra/testing/cassandra-racks.yaml')
 

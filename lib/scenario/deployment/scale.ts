@@ -1,5 +1,10 @@
 import { setReplicas } from '../../kube/set-replicas.ts'
-import { podsOf, setNames, type Workload, type WorkloadSet } from '../../kube/workload.ts'
+import {
+  podsOf,
+  setNames,
+  type Workload,
+  type WorkloadSet,
+} from '../../manifests/workload/workload.ts'
 import type { ScenarioContext } from '../context.ts'
 import type { Deployment } from './deployment.ts'
 import type { OwnDeployment } from './ownership.ts'

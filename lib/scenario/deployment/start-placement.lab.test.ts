@@ -1,7 +1,7 @@
 import { PatchStrategy, setHeaderOptions, type V1Pod } from '@kubernetes/client-node'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { startThreeZoneApiServer, type TestApiServer } from '../../kube/testing/api-server.ts'
-import { startScheduler } from '../../kube/testing/scheduler.ts'
+import { startScheduler } from '../../scheduling/testing/scheduler.ts'
 import { poll } from '../../std/poll.ts'
 import { StartPlacement } from './start-placement.ts'
 

@@ -1,8 +1,8 @@
 import type { V1Pod } from '@kubernetes/client-node'
-import { mayGetNodes } from '../../engine/judge-room.ts'
-import type { Cluster } from '../../kube/cluster.ts'
-import { UNBOUND_CLAIMS } from '../../kube/scheduler-explanation.ts'
-import { whyNever } from '../../kube/why-no-room.ts'
+import { mayGetNodes } from '../../preflight/judges/room.ts'
+import type { Cluster } from '../../kube/client/cluster.ts'
+import { UNBOUND_CLAIMS } from '../../scheduling/scheduler-explanation.ts'
+import { whyNever } from '../../scheduling/why-no-room.ts'
 
 /** Finds the pods that wait for a node, and among them those that no node can ever take. */
 export class StartPlacement {

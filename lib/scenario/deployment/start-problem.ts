@@ -1,5 +1,5 @@
 import type { V1ContainerStatus, V1Pod } from '@kubernetes/client-node'
-import { explainPull, isPullHopeless } from '../../kube/image-problems.ts'
+import { explainPull, isPullHopeless } from '../../manifests/read/image-problems.ts'
 import { type BudgetName, budgetMs } from '../../std/budgets.ts'
 
 /** Reasons for which a container waits and that never end by themselves. */

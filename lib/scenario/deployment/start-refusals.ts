@@ -1,6 +1,6 @@
 import type { V1Pod } from '@kubernetes/client-node'
-import type { Cluster } from '../../kube/cluster.ts'
-import type { Workload } from '../../kube/workload.ts'
+import type { Cluster } from '../../kube/client/cluster.ts'
+import type { Workload } from '../../manifests/workload/workload.ts'
 import type { Database } from '../database.ts'
 
 /** The number of lines that are read from the end of a log, where a database says why it ends. */

@@ -6,9 +6,9 @@ import { promisify } from 'node:util'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { readRing } from '../../databases/cassandra/driver/nodetool.ts'
 import { PodSession } from '../../databases/cassandra/driver/pod-session.ts'
-import { PROJECT_ROOT } from '../../engine/collect.ts'
-import { Cluster } from '../../kube/cluster.ts'
-import { parseManifests } from '../../kube/manifests.ts'
+import { INSTALL_ROOT } from '../../std/installation.ts'
+import { Cluster } from '../../kube/client/cluster.ts'
+import { parseManifests } from '../../manifests/manifests.ts'
 import { isPodReady } from '../../kube/pod-state.ts'
 import { poll } from '../../std/poll.ts'
 import { labTarget } from '../../targets/lab.ts'
@@ -21,7 +21,7 @@ const LAB = 'strangers'
 const PEOPLE = 'people'
 const ROWS = 300
 const NODE = { namespace: PEOPLE, name: 'cassandra-0', container: 'cassandra' }
-const MANIFESTS = join(PROJECT_ROOT, 'manifests/cassandra')
+const MANIFESTS = join(INSTALL_ROOT, 'manifests/cassandra')
 
 let lab: StartedTarget
 let cluster: Cluster
@@ -94,7 +94,7 @@ test('a run that is led to a database of other people’s ends, and leaves it as
   const command = ['run', ...chosen, `--manifests=cassandra=${manifests}`, `--out=${dir}`]
   const run = promisify(execFile)(
     process.execPath,
-    [join(PROJECT_ROOT, 'lib/cli/main.ts'), ...command],
+    [join(INSTALL_ROOT, 'lib/cli/main.ts'), ...command],
     { env: { ...process.env, ZONEFALL_LAB: LAB } },
   )
   await expect(run).rejects.toMatchObject({ code: 2 })

@@ -1,5 +1,5 @@
 import { PROGRESS } from '../../model/timeline.ts'
-import type { Run } from '../../engine/run.ts'
+import type { Run } from '../../run/run.ts'
 
 /** Returns a function that shows users the progress of a wait, whenever its text has changed. */
 export function progressTeller({ timeline }: Pick<Run, 'timeline'>): (text: string) => void {

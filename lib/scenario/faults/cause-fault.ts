@@ -1,6 +1,6 @@
 import { type ActiveFault, cause } from '../../faults/active-fault.ts'
 import type { Fault, FaultEffect, FaultPlan } from '../../faults/fault.ts'
-import { orAbsent } from '../../kube/cluster.ts'
+import { orAbsent } from '../../kube/client/cluster.ts'
 import { InconclusiveError } from '../../model/errors.ts'
 import type { ScenarioContext } from '../context.ts'
 import { clearExisting } from './clear-existing.ts'

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { startThreeZoneApiServer, type TestApiServer } from '../../kube/testing/api-server.ts'
-import { targetLike } from '../../engine/preflight/testing/target-like.ts'
+import { targetLike } from '../../preflight/testing/target-like.ts'
 import { zoneToHit } from './fault-zones.ts'
 
 let api: TestApiServer

@@ -1,4 +1,4 @@
-import { hostOf } from '../../kube/workload.ts'
+import { hostOf } from '../../manifests/workload/workload.ts'
 import { IdentityError } from '../../model/errors.ts'
 import { resolveIn } from '../../probes/dns.ts'
 import { pollOrLast } from '../../std/poll.ts'

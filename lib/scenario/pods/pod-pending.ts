@@ -1,6 +1,10 @@
-import { type Cluster, orAbsent } from '../../kube/cluster.ts'
-import { expectedReasons, judgeExplanation, type NodeReasons } from '../../kube/expected-reasons.ts'
-import { parseSchedulerMessage, UNBOUND_CLAIMS } from '../../kube/scheduler-explanation.ts'
+import { type Cluster, orAbsent } from '../../kube/client/cluster.ts'
+import {
+  expectedReasons,
+  judgeExplanation,
+  type NodeReasons,
+} from '../../scheduling/expected-reasons.ts'
+import { parseSchedulerMessage, UNBOUND_CLAIMS } from '../../scheduling/scheduler-explanation.ts'
 import { SchedulingError } from '../../model/errors.ts'
 import {
   bindingsOf,

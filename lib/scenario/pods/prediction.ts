@@ -1,5 +1,5 @@
-import type { ScenarioControl } from '../../engine/conduct.ts'
-import { type Cluster, orAbsent } from '../../kube/cluster.ts'
+import type { ScenarioControl } from '../../worker/conduct.ts'
+import { type Cluster, orAbsent } from '../../kube/client/cluster.ts'
 import { zoneOfNode } from '../../kube/volume-affinity.ts'
 import { PlacementError } from '../../model/errors.ts'
 import type { VolumePlacement } from '../../probes/placement.ts'

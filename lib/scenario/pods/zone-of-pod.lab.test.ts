@@ -2,16 +2,16 @@ import { join } from 'node:path'
 import type { V1Container, V1Pod } from '@kubernetes/client-node'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { z } from 'zod'
-import { PROJECT_ROOT } from '../../engine/collect.ts'
-import { Cluster } from '../../kube/cluster.ts'
-import { loadManifests } from '../../kube/manifests.ts'
+import { INSTALL_ROOT } from '../../std/installation.ts'
+import { Cluster } from '../../kube/client/cluster.ts'
+import { loadManifests } from '../../manifests/manifests.ts'
 import { zoneOfNode } from '../../kube/volume-affinity.ts'
 import { poll } from '../../std/poll.ts'
 import { labTarget } from '../../targets/lab.ts'
 import type { StartedTarget } from '../../targets/target.ts'
 
 /** Manifests whose pods find out their zone, with the cluster's help or without it. */
-const MANIFESTS = join(PROJECT_ROOT, 'manifests/cassandra-zone-aware')
+const MANIFESTS = join(INSTALL_ROOT, 'manifests/cassandra-zone-aware')
 const NAMESPACE = 'default'
 /**
  * An image with the same tools. The lab builds the image of Cassandra 5.0 only on request, which

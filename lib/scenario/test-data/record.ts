@@ -1,5 +1,5 @@
 import { agentConfigMap } from '../../agent/remote/agent-pod.ts'
-import { fileStem } from '../../engine/collect.ts'
+import { fileStem } from '../../project/collect.ts'
 import { deletionOf } from '../../kube/changes.ts'
 import { dataNameOf } from '../../model/data-name.ts'
 import { randomLetters } from '../../std/ids.ts'

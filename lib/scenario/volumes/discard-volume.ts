@@ -1,4 +1,4 @@
-import { orAbsent } from '../../kube/cluster.ts'
+import { orAbsent } from '../../kube/client/cluster.ts'
 import { until } from '../../std/poll.ts'
 import type { PodHandle } from '../pods/pod-handle.ts'
 import { VolumeSet } from './volume-set.ts'

@@ -1,5 +1,5 @@
 import { connectEc2 } from '../../aws/ec2.ts'
-import { isClaimNameOf } from '../../kube/claim-selector.ts'
+import { isClaimNameOf } from '../../manifests/workload/claim-selector.ts'
 import { readVolume } from '../../probes/placement.ts'
 import type { ScenarioContext } from '../context.ts'
 import type { Deployment } from '../deployment/deployment.ts'

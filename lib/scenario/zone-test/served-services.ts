@@ -1,6 +1,6 @@
-import type { Cluster } from '../../kube/cluster.ts'
+import type { Cluster } from '../../kube/client/cluster.ts'
 import { isPodReady } from '../../kube/pod-state.ts'
-import { isSubset } from '../../kube/workload-schema.ts'
+import { isSubset } from '../../manifests/workload/workload-schema.ts'
 
 /**
  * The names of the Services that lead to a Ready pod.

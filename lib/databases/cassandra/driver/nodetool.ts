@@ -1,5 +1,5 @@
-import type { Cluster } from '../../../kube/cluster.ts'
-import { execInPod } from '../../../kube/exec.ts'
+import type { Cluster } from '../../../kube/client/cluster.ts'
+import { execInPod } from '../../../kube/streams/exec.ts'
 import { InconclusiveError } from '../../../model/errors.ts'
 import { ipAddressIn } from '../../../std/ip-address.ts'
 import { messageOf } from '../../../std/message-of.ts'

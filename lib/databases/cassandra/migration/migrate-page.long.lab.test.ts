@@ -3,8 +3,8 @@ import { once } from 'node:events'
 import { readFile, symlink } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { PROJECT_ROOT } from '../../../engine/collect.ts'
-import { migrationPolicy } from '../../../engine/testing/restricted-access.ts'
+import { INSTALL_ROOT } from '../../../std/installation.ts'
+import { migrationPolicy } from '../../../../test/benches/restricted-access.ts'
 import { LEGACY_NAMES } from './legacy-user-data.ts'
 import { EksLegacyRing, upIn } from './testing/eks-legacy-ring.ts'
 
@@ -71,8 +71,8 @@ test(
   { timeout: 30 * 60_000 },
   async () => {
     const { bench, ec2, machines } = ring
-    await symlink(join(PROJECT_ROOT, 'manifests'), join(bench.dir, 'manifests'))
-    const page = await readFile(join(PROJECT_ROOT, 'docs/migrate-from-ec2.md'), 'utf8')
+    await symlink(join(INSTALL_ROOT, 'manifests'), join(bench.dir, 'manifests'))
+    const page = await readFile(join(INSTALL_ROOT, 'docs/migrate-from-ec2.md'), 'utf8')
     const written = ['i-0aaaaaaaaaaaaaaaa', 'i-0bbbbbbbbbbbbbbbb', 'i-0cccccccccccccccc']
     const addresses = ['10.0.1.20', '10.0.2.20', '10.0.3.20']
     let lines = commandsOf(page)

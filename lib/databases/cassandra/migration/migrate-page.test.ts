@@ -1,9 +1,9 @@
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { PROJECT_ROOT } from '../../../engine/collect.ts'
+import { INSTALL_ROOT } from '../../../std/installation.ts'
 
-const read = (path: string): Promise<string> => readFile(join(PROJECT_ROOT, path), 'utf8')
+const read = (path: string): Promise<string> => readFile(join(INSTALL_ROOT, path), 'utf8')
 
 test('the page about migrations says what to do about each thing that is refused, and of no other', async () => {
   const union = /type FindingId =\n((?: +\| '[\w-]+'\n)+)/.exec(await read('lib/migrate/judge.ts'))

@@ -1,4 +1,4 @@
-import { execInPod } from '../../../kube/exec.ts'
+import { execInPod } from '../../../kube/streams/exec.ts'
 import { CqlError } from '../driver/pod-session.ts'
 import type { TableDigest } from '../driver/table-digest.ts'
 import {
@@ -18,6 +18,7 @@ import type { LegacyClients } from './legacy-clients.ts'
 import type { Migrated } from './migrated.ts'
 import { otherRows } from './other-rows.ts'
 import { openSession } from '../sessions.ts'
+import { databaseSeams } from '../../seams.ts'
 
 /** Cassandra's message when a table or its keyspace doesn't exist. */
 const NO_TABLE = /keyspace \S+ does not exist|unconfigured table/i
@@ -196,7 +197,7 @@ export class MigratedExpectations extends Expectations {
   async toHaveLeftTheSourceAlone(): Promise<void> {
     const { context, ec2, fingerprints, legacy, plan } = this.#migrated
     await this.check('the source is as it was', LeftoverError, async () => {
-      await context.seams.beforeSourceIsRead(legacy)
+      await databaseSeams(context).beforeSourceIsRead(legacy)
       const instances = await ec2.listInstances(plan.nodes.map(({ instanceId }) => instanceId))
       const volumes = await ec2.listVolumes(plan.nodes.map(({ source }) => source.id))
       const away = plan.nodes.flatMap(({ instanceId, source }) => {

@@ -1,6 +1,6 @@
 import type { Ec2 } from '../../../aws/ec2.ts'
 import type { TableDigest } from '../driver/table-digest.ts'
-import type { ScenarioControl } from '../../../engine/conduct.ts'
+import type { ScenarioControl } from '../../../worker/conduct.ts'
 import type { NodeIdentity } from '../../../migrate/facts.ts'
 import type { MigrationPlan } from '../../../migrate/plan.ts'
 import type { ScenarioContext } from '../../../scenario/context.ts'

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest'
-import { PROJECT_ROOT } from '../../../engine/collect.ts'
-import { loadManifests } from '../../../kube/manifests.ts'
-import { findWorkload } from '../../../kube/workload.ts'
+import { INSTALL_ROOT } from '../../../std/installation.ts'
+import { loadManifests } from '../../../manifests/manifests.ts'
+import { findWorkload } from '../../../manifests/workload/workload.ts'
 import { requesting, setting, templateNamedAndProvisioned } from './migration-mistakes.ts'
 
 const CQL_PORT = 9042
-const manifests = loadManifests(`${PROJECT_ROOT}/manifests/cassandra-migrated`)
+const manifests = loadManifests(`${INSTALL_ROOT}/manifests/cassandra-migrated`)
 
 test('a template of another name is what the pods mount, and its class makes volumes', async () => {
   const before = await manifests

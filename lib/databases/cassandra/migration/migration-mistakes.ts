@@ -1,6 +1,6 @@
 import type { V1PersistentVolume, V1StorageClass } from '@kubernetes/client-node'
-import type { ManifestObject } from '../../../kube/manifests.ts'
-import { claimNameOf } from '../../../kube/workload.ts'
+import type { ManifestObject } from '../../../manifests/manifest-object.ts'
+import { claimNameOf } from '../../../manifests/workload/workload.ts'
 import { type AdoptionObject, adoptionObjects } from '../../../migrate/adoption-objects.ts'
 import type { Adoption } from '../../../scenario/deployment/adoption.ts'
 import { changeStatefulSet } from '../../../scenario/deployment/change-stateful-set.ts'

@@ -2,7 +2,7 @@ import { Aws } from '../../../aws/aws.ts'
 import { awaitSnapshot, beginSnapshot } from '../../../aws/copies.ts'
 import type { Ec2 } from '../../../aws/ec2.ts'
 import { deletionOf } from '../../../kube/changes.ts'
-import type { ManifestObject } from '../../../kube/manifests.ts'
+import type { ManifestObject } from '../../../manifests/manifest-object.ts'
 import { InconclusiveError } from '../../../model/errors.ts'
 import { adoptionObjects } from '../../../migrate/adoption-objects.ts'
 import { copyNodes } from '../../../migrate/copy-nodes.ts'
@@ -26,6 +26,7 @@ import { LegacyCluster, type LegacyOptions } from './legacy-cluster.ts'
 import type { LegacyMachine } from './legacy-machines.ts'
 import { attachVolume, releaseVolume } from './spare-volume.ts'
 import { timed, Transfers } from './transfers.ts'
+import { databaseSeams } from '../../seams.ts'
 
 const TEMPLATE = 'cassandra-data'
 /** The default size of the data set. `ZONEFALL_LEGACY_MEGABYTES` sets another. */
@@ -177,7 +178,7 @@ export class MigrationFixture {
     const ec2 = await this.ec2()
     const objectsOf = options.objects ?? copiedObjects
     state.adoption = {
-      objects: objectsOf(await seams.copies(ec2, copies)),
+      objects: objectsOf(await databaseSeams({ seams }).copies(ec2, copies)),
       change: options.manifests ?? ((objects) => objects),
     }
     // The deployment is deleted with the scenario. The next scenario needs another one.

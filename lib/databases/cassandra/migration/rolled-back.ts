@@ -5,6 +5,7 @@ import { Expectations } from '../../../scenario/checks.ts'
 import type { Migrated } from './migrated.ts'
 import { LEGACY_TABLE } from './legacy-cluster.ts'
 import { otherRows } from './other-rows.ts'
+import { databaseSeams } from '../../seams.ts'
 
 /** A legacy cluster that runs again on its own volumes, after they were copied. */
 export class RolledBack {
@@ -74,7 +75,7 @@ class RolledBackExpectations extends Expectations {
     const { context, migrated } = this.#rolledBack
     const { digests, legacy } = migrated
     await this.check('every row on every legacy replica', DataLossError, async () => {
-      await context.seams.beforeSourceIsRead(legacy)
+      await databaseSeams(context).beforeSourceIsRead(legacy)
       const now = await legacy.digestsNow()
       const wrong = digests.flatMap((was, ordinal) => {
         const is = now[ordinal]

@@ -1,6 +1,6 @@
 import type { Document } from 'mongodb'
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest'
-import { checkDriver } from '../../../driver/contract.ts'
+import { checkDriver } from '../../../driver-test/index.ts'
 import type { Address, ConnectOptions, TlsMaterial } from '../../../driver/index.ts'
 import { askMember, connectOptions } from '../../../driver/testing/connect-options.ts'
 import { freeAddress, LabImage } from '../../../driver/testing/lab-image.ts'

@@ -1,7 +1,7 @@
 import type { ConnectionOptions } from 'mysql2/promise'
 import type { InconclusiveError } from '../../../model/errors.ts'
-import type { DatabaseLogin } from '../../login/login.ts'
-import { isCertificateProblem, loginRefused } from '../../login/login-problem.ts'
+import type { DatabaseLogin } from '../../../driver/login/login.ts'
+import { isCertificateProblem, loginRefused } from '../../../driver/login/login-problem.ts'
 import { messageOf } from '../../../std/message-of.ts'
 
 /**

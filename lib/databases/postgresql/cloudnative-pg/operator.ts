@@ -1,5 +1,5 @@
 import type { V1Pod } from '@kubernetes/client-node'
-import type { Cluster } from '../../../kube/cluster.ts'
+import type { Cluster } from '../../../kube/client/cluster.ts'
 import { zoneOfNode } from '../../../kube/volume-affinity.ts'
 import { InconclusiveError } from '../../../model/errors.ts'
 import { inTime, poll } from '../../../std/poll.ts'

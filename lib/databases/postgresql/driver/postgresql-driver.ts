@@ -1,4 +1,4 @@
-import { isCertificateProblem, loginRefused } from '../../login/login-problem.ts'
+import { isCertificateProblem, loginRefused } from '../../../driver/login/login-problem.ts'
 import { budgetMs } from '../../../std/budgets.ts'
 import { before } from '../../../driver/client/connecting.ts'
 import type { SqlDriver } from '../../sql/pod-connection.ts'

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest'
-import { checkDriver } from '../../../driver/contract.ts'
+import { checkDriver } from '../../../driver-test/index.ts'
 import type { Address, ConnectOptions, DatabaseLogin } from '../../../driver/index.ts'
 import { askMember, connectOptions } from '../../../driver/testing/connect-options.ts'
 import { freeAddress, LabImage } from '../../../driver/testing/lab-image.ts'

@@ -1,5 +1,5 @@
 import type { V1Container, V1PodSpec } from '@kubernetes/client-node'
-import type { ManifestObject } from '../../../kube/manifests.ts'
+import type { ManifestObject } from '../../../manifests/manifest-object.ts'
 import { ZONE_LABEL } from '../../risks/fixes.ts'
 import { assessCluster, type Assessment } from '../assess.ts'
 import { viewOfObjects } from '../view-of-objects.ts'

@@ -3,8 +3,8 @@ import { mkdir, writeFile } from 'node:fs/promises'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
 import { connectEc2, type Ec2 } from '../../../../aws/ec2.ts'
-import { PROJECT_ROOT } from '../../../../engine/collect.ts'
-import { type EksBench, startEksBench } from '../../../../engine/testing/eks-bench.ts'
+import { INSTALL_ROOT } from '../../../../std/installation.ts'
+import { type EksBench, startEksBench } from '../../../../../test/benches/eks-bench.ts'
 import { type InstanceShell, runOn, type ShellHost } from '../../../../migrate/instance-shell.ts'
 import { launchMachines } from '../../../../migrate/testing/launch-machines.ts'
 import { until } from '../../../../std/poll.ts'
@@ -94,7 +94,7 @@ export class EksLegacyRing implements AsyncDisposable {
     const { bench, machines } = this
     const folder = join(bench.dir, 'bin')
     const [kubectl = 'kubectl'] = globSync(join(homedir(), '.cache/zonefall/*/kubectl'))
-    const main = join(PROJECT_ROOT, 'lib/cli/main.ts')
+    const main = join(INSTALL_ROOT, 'lib/cli/main.ts')
     const lab = LAB_COMMAND.map((word) => `'${word}'`).join(' ')
     const hosts = machines.map(({ address, instanceId }) => `*@${address}) id=${instanceId} ;;`)
     const scripts = {

@@ -1,0 +1,36 @@
+import type { KnipConfig } from 'knip'
+
+/** A `!` marks what users run. Most entries are started by their path, so no import shows them. */
+export default {
+  entry: [
+    'lib/cli/{bin.js,main.ts,scenario-runner.ts}!',
+    'lib/{config/define-config,driver/index,driver-test/index,agent/main}.ts!',
+    'lib/databases/*/driver/{index,operation-client}.ts!',
+    'lib/faults/{freeze,isolate}-node.ts!',
+    'lib/worker/vitest.scenarios.*.ts!',
+    'lab/{cli,daemon,artifacts}/main.ts!',
+    'fixtures/index.ts!',
+    'scenarios/**/*.scenario.ts!',
+    '**/*.test.ts',
+    '**/*.scenario.ts',
+    '**/zonefall.config.ts',
+    'examples/etcd/driver.ts',
+    'fixtures/testing/released.ts',
+    'bench/**/*.ts',
+    'test/{crash/crash-preload,releases/record-release}.ts',
+    'test/benches/{supervise,demo-process,hold-lease,kill-preload}.ts',
+    'tools/{check/docs,cgroup-v2/serve-calls}.ts',
+    'lab/{scheduler/testing/serve,testing/machine-on-v2}.ts',
+    'lib/agent/testing/cassandra-agent.ts',
+  ],
+  project: [
+    '{lib,lab,fixtures,scenarios}/**/*.{ts,js}!',
+    '!**/testing/**!',
+    '{test,tools,bench,examples}/**/*.ts',
+  ],
+  ignoreExportsUsedInFile: true,
+  // The test of the package runs it by name.
+  ignoreDependencies: ['publint'],
+  // They are programs of the system, not of packages.
+  exclude: ['binaries'],
+} satisfies KnipConfig

@@ -1,0 +1,163 @@
+import { Cluster, explainApiError, statusOf } from '../../kube/client/cluster.ts'
+import { LoginError } from '../../kube/client/credential-plugin.ts'
+import { contextsHint } from '../../kube/client/kubeconfig.ts'
+import { explainMissing, missingRights } from '../../preflight/rights/missing-rights.ts'
+import { dnsInOneZone } from '../../preflight/judges/where-helpers-run.ts'
+import { lacksPodZoneLabels } from '../../model/kubernetes-version.ts'
+import { PreflightError } from '../../model/errors.ts'
+import { describeCluster } from '../../targets/describe.ts'
+import type { Finding } from './finding.ts'
+
+/**
+ * Whether a cluster has everything that a run needs.
+ *
+ * @param namespace that the run is to use; undefined: it makes one of its own
+ * @param deploys false for a run on an existing database, whose rights `checkSafety` checks
+ */
+export async function checkCluster(
+  kubeconfig: string,
+  context: string | undefined,
+  namespace?: string,
+  deploys = true,
+): Promise<Finding[]> {
+  if (context === undefined) {
+    return [
+      {
+        check: 'context',
+        state: 'problem',
+        text: 'none is named',
+        todo: `--context is required unless the target is the lab. ${await contextsHint(kubeconfig)}`,
+      },
+    ]
+  }
+  let cluster: Cluster
+  try {
+    cluster = await Cluster.connect({ kubeconfig, context })
+    await cluster.kubeconfig.login()
+  } catch (error) {
+    if (error instanceof PreflightError || error instanceof LoginError) return [problemOf(error)]
+    throw error
+  }
+  const zones = await checkZones(kubeconfig, context)
+  // Without an answer there is nothing more to ask. If only a right is missing, there is.
+  if (!zones.isAnswering) return zones.findings
+  return [
+    ...zones.findings,
+    ...(deploys ? await checkRights(cluster, namespace) : []),
+    await checkDriver(cluster),
+    ...(await checkDns(cluster)),
+  ]
+}
+
+async function checkZones(
+  kubeconfig: string,
+  context: string,
+): Promise<{ readonly findings: Finding[]; readonly isAnswering: boolean }> {
+  try {
+    const { zones, kubernetesVersion } = await describeCluster(kubeconfig, context)
+    const sizes = zones
+      .map(
+        ({ name, nodes }) => `${name} (${nodes.length} ${nodes.length === 1 ? 'node' : 'nodes'})`,
+      )
+      .join(', ')
+    const findings: Finding[] = [
+      { check: 'API server', state: 'ok', text: `Kubernetes ${kubernetesVersion}` },
+      zones.length >= 3
+        ? { check: 'zones', state: 'ok', text: sizes }
+        : {
+            check: 'zones',
+            state: 'problem',
+            text: sizes,
+            todo: 'Most scenarios need three zones with a node in each, and are skipped otherwise.',
+          },
+    ]
+    if (lacksPodZoneLabels(kubernetesVersion)) {
+      findings.push({
+        check: 'zone labels',
+        state: 'unknown',
+        text: 'not checked: whether the pods of cassandra-zone-aware may read their node, as they must before Kubernetes 1.35',
+        todo: 'zonefall-rbac.yaml from npx zonefall init allows it in the namespace of the runs.',
+      })
+    }
+    return { findings, isAnswering: true }
+  } catch (error) {
+    if (!(error instanceof PreflightError)) throw error
+    const { cause } = error
+    // A cluster without zones has answered: then the error has no cause.
+    const isAnswering = cause === undefined || statusOf(cause) === 403
+    return { findings: [problemOf(error)], isAnswering }
+  }
+}
+
+function problemOf({ message, hint }: PreflightError | LoginError): Finding {
+  return {
+    check: 'cluster',
+    state: 'problem',
+    text: message,
+    ...(hint === undefined ? {} : { todo: hint }),
+  }
+}
+
+/** One line for each kind of object for which the user lacks a right that a run needs. */
+async function checkRights(cluster: Cluster, namespace: string | undefined): Promise<Finding[]> {
+  try {
+    return await reviewRights(cluster, namespace)
+  } catch (error) {
+    return [
+      {
+        check: 'rights',
+        state: 'problem',
+        text: explainApiError(error),
+        todo: 'The user of this context should be in the ClusterRoleBinding system:basic-user.',
+      },
+    ]
+  }
+}
+
+async function reviewRights(cluster: Cluster, namespace: string | undefined): Promise<Finding[]> {
+  const { missing, asked } = await missingRights(cluster, namespace)
+  if (missing.length === 0) {
+    return [{ check: 'rights', state: 'ok', text: `all ${asked} that every run uses` }]
+  }
+  return missing.map((right) => ({ check: 'right', state: 'problem', ...explainMissing(right) }))
+}
+
+async function checkDriver(cluster: Cluster): Promise<Finding> {
+  try {
+    const { items } = await cluster.storage.listCSIDriver()
+    const names = items.map(({ metadata }) => metadata?.name ?? '?')
+    return names.includes('ebs.csi.aws.com')
+      ? { check: 'CSI driver', state: 'ok', text: 'ebs.csi.aws.com' }
+      : {
+          check: 'CSI driver',
+          state: 'problem',
+          text: `ebs.csi.aws.com is not installed; installed drivers: ${names.join(', ') || 'none'}`,
+          todo: 'Install the EBS CSI driver (on EKS: the add-on aws-ebs-csi-driver).',
+        }
+  } catch (error) {
+    return {
+      check: 'CSI driver',
+      state: 'problem',
+      text: explainApiError(error),
+      todo: 'The user of this context should be allowed to list CSIDrivers.',
+    }
+  }
+}
+
+/** Whether DNS would outlive the loss of a zone. */
+async function checkDns({ core }: Cluster): Promise<Finding[]> {
+  try {
+    const [{ items: pods }, { items: nodes }] = await Promise.all([
+      core.listNamespacedPod({ namespace: 'kube-system' }),
+      core.listNode(),
+    ])
+    return dnsInOneZone({ pods, nodes }).map(({ check, text, todo }) => ({
+      check,
+      state: 'problem',
+      text,
+      todo,
+    }))
+  } catch (error) {
+    return [{ check: 'DNS', state: 'unknown', text: `not checked: ${explainApiError(error)}` }]
+  }
+}

@@ -1,0 +1,48 @@
+import { factsOf } from '../../existing/describe.ts'
+import { podsIn } from '../../existing/candidates.ts'
+import type { Discovery } from '../../existing/find-existing.ts'
+import { isPodReady } from '../../kube/pod-state.ts'
+import { PreflightError } from '../../model/errors.ts'
+import type { ExistingDatabase } from '../../model/existing-database.ts'
+import type { TargetOptions } from '../../project/choose-target.ts'
+import type { Finding } from './finding.ts'
+import { discover, type ExistingFlags, existingSetups } from '../../plan/discover.ts'
+
+/** Looks for the database of `--existing`, or else for those of the config file. */
+export async function checkExisting(
+  flags: TargetOptions & ExistingFlags,
+): Promise<{ findings: Finding[]; existing: ExistingDatabase[] }> {
+  const findings: Finding[] = []
+  const existing: ExistingDatabase[] = []
+  const configured = flags.target === 'lab' ? [] : existingSetups(flags.settings)
+  for (const asked of flags.existing === undefined ? configured : [flags.existing]) {
+    try {
+      const discovery = await discover(asked, flags)
+      existing.push(discovery.found)
+      findings.push(...findingsOf(discovery))
+    } catch (error) {
+      if (!(error instanceof PreflightError)) throw error
+      const { message: text, hint: todo } = error
+      findings.push({
+        check: 'database',
+        state: 'problem',
+        text,
+        ...(todo !== undefined && { todo }),
+      })
+    }
+  }
+  return { findings, existing }
+}
+
+function findingsOf(discovery: Discovery): Finding[] {
+  const { name, workload } = discovery.found
+  const ready = podsIn(discovery.candidate.servers).filter((pod) => isPodReady(pod)).length
+  const text = `${name}, ${ready} of ${workload.replicas} servers are Ready`
+  return [
+    ready === workload.replicas
+      ? { check: 'database', state: 'ok', text }
+      : { check: 'database', state: 'problem', text, todo: 'A run needs a healthy database.' },
+    // Nothing has connected yet, so these are facts and not results.
+    ...factsOf(discovery).map(([check, fact]): Finding => ({ check, state: 'note', text: fact })),
+  ]
+}

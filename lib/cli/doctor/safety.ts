@@ -1,0 +1,81 @@
+import { inspectTarget } from '../../preflight/preflight.ts'
+import { explainApiError } from '../../kube/client/cluster.ts'
+import { PreflightError } from '../../model/errors.ts'
+import type { ExistingDatabase } from '../../model/existing-database.ts'
+import { chooseTarget, type TargetOptions } from '../../project/choose-target.ts'
+import { checkAwsRights } from './aws.ts'
+import type { Finding } from './finding.ts'
+
+/** The approximate length of a nightly run: the doctor doesn't know which run is planned. */
+const A_RUN_MS = 2 * 60 * 60_000
+
+/** The beginning of the preflight's notes about what it could not find out. */
+const UNCHECKED = /^Not (checked|evaluated)/
+
+/**
+ * Whether a run would be allowed on a cluster, and whether something would disturb it: every reason
+ * for which the interlock and preflight refuse, with the way to fix it.
+ *
+ * @param found known problems, which are not reported twice
+ */
+export async function checkSafety(
+  options: TargetOptions,
+  found: readonly Finding[],
+  existing: readonly ExistingDatabase[] = [],
+): Promise<Finding[]> {
+  const told = new Set(
+    found.filter(({ state }) => state === 'problem').map(({ check }) => check.replace(/s$/, '')),
+  )
+  try {
+    const target = await chooseTarget(options)
+    const { signal } = new AbortController()
+    const started = await target.start({ onStep: () => undefined, signal })
+    const { description, refusals, notes } = await inspectTarget(started, {
+      ...(target.rules === undefined ? {} : { rules: target.rules }),
+      faults: 'consented',
+      plannedMs: A_RUN_MS,
+      existing,
+      triesCalls: false,
+      manifests: () => Promise.resolve([]),
+    })
+    const problems = refusals
+      .filter(({ check }) => !told.has(check.replace(/s$/, '')))
+      .map(({ check, text, todo }): Finding => ({ check, state: 'problem', text, todo }))
+    // Only the nodes in scope, because the policy allows nothing on the others.
+    const { aws, zones } = description
+    const nodes = zones.flatMap((zone) => zone.nodes.flatMap(({ instanceId }) => instanceId ?? []))
+    const facts = [
+      ...notes
+        .filter((note) => !found.some(({ text }) => text === note))
+        .map((text): Finding => ({
+          check: 'safety',
+          state: UNCHECKED.test(text) ? 'unknown' : 'note',
+          text,
+        })),
+      ...(aws === undefined ? [] : await checkAwsRights(aws, nodes, started.eks?.clusterName)),
+    ]
+    return refusals.length > 0
+      ? [...facts, ...problems]
+      : [
+          ...facts,
+          {
+            check: 'safety',
+            state: 'ok',
+            text: 'the cluster consents, and nothing in it looks like production',
+          },
+        ]
+  } catch (error) {
+    const { message, hint } =
+      error instanceof PreflightError
+        ? error
+        : { message: explainApiError(error), hint: 'npx zonefall doctor asks again.' }
+    return [
+      {
+        check: 'safety',
+        state: 'problem',
+        text: message,
+        ...(hint === undefined ? {} : { todo: hint }),
+      },
+    ]
+  }
+}

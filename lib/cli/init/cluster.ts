@@ -1,0 +1,81 @@
+import type { TemplateFacts } from '../../config/template.ts'
+import { CONSENT } from '../../model/safety-rules.ts'
+import { groupsOf } from '../../targets/scope.ts'
+import { AUTO_NAMESPACE, type TargetDescription } from '../../model/target.ts'
+import { Cluster } from '../../kube/client/cluster.ts'
+import { PreflightError } from '../../model/errors.ts'
+import { eksTarget } from '../../targets/eks.ts'
+import { kubeconfigTarget } from '../../targets/kubeconfig.ts'
+
+/** What `init` reads from a cluster. */
+export interface FoundCluster {
+  readonly clusterUid: string
+  readonly description: TargetDescription
+  readonly facts: TemplateFacts & { readonly nodeGroups: readonly string[] }
+  /** Instances of the chosen node groups. */
+  readonly instanceIds: readonly string[]
+  /** Whether the user of the context may apply the consent. */
+  readonly mayConsent: boolean
+}
+
+export interface ClusterChoice {
+  readonly target: 'eks' | 'kubeconfig'
+  readonly kubeconfig?: string
+  /** Default: all. */
+  readonly nodeGroups?: readonly string[]
+}
+
+/** @throws PreflightError when the cluster can't be reached, or lacks a chosen node group */
+export async function askCluster(
+  context: string,
+  { target: kind, kubeconfig, nodeGroups: chosen }: ClusterChoice,
+): Promise<FoundCluster> {
+  const options = {
+    context,
+    namespace: AUTO_NAMESPACE,
+    ...(kubeconfig === undefined ? {} : { kubeconfig }),
+  }
+  const target = kind === 'eks' ? await eksTarget(options) : await kubeconfigTarget(options)
+  const { signal } = new AbortController()
+  const {
+    description,
+    eks = {},
+    clusterUid,
+  } = await target.start({ onStep: () => undefined, signal })
+  const cluster = await Cluster.connect(description)
+  const { items: nodes } = await cluster.core.listNode()
+  const groups = [...new Set(nodes.flatMap((node) => groupsOf(node)))].toSorted()
+  const unknown = chosen?.length === 0 ? '' : chosen?.find((group) => !groups.includes(group))
+  if (unknown !== undefined) {
+    throw new PreflightError(`The cluster has no node in a group "${unknown}".`, {
+      hint: `Its node groups: ${groups.join(', ') || 'none'}.`,
+    })
+  }
+  const names = new Set(
+    nodes
+      .filter((node) => chosen?.some((group) => groupsOf(node).includes(group)) ?? true)
+      .map(({ metadata }) => metadata?.name),
+  )
+  const resourceAttributes = {
+    verb: 'create',
+    resource: 'configmaps',
+    namespace: CONSENT.namespace,
+  }
+  const review = await cluster.auth.createSelfSubjectAccessReview({
+    body: { spec: { resourceAttributes } },
+  })
+  return {
+    clusterUid,
+    description,
+    facts: {
+      target: kind,
+      ...eks,
+      ...(description.aws === undefined ? {} : { region: description.aws.region }),
+      nodeGroups: chosen ?? groups,
+    },
+    instanceIds: description.zones
+      .flatMap((zone) => zone.nodes.filter(({ name }) => names.has(name)))
+      .flatMap(({ instanceId }) => instanceId ?? []),
+    mayConsent: review.status?.allowed === true,
+  }
+}

@@ -1,0 +1,33 @@
+import { loadSettings } from '../../config/load-settings.ts'
+import { CONSENT } from '../../model/safety-rules.ts'
+import { PreflightError } from '../../model/errors.ts'
+import type { ExistingDatabase } from '../../model/existing-database.ts'
+import type { TargetDescription } from '../../model/target.ts'
+import { discover } from '../../plan/discover.ts'
+
+/**
+ * Finds the database of `init --existing` as a run will.
+ *
+ * @throws PreflightError also if it shares a namespace with the runs
+ */
+export async function findForInit(
+  asked: string,
+  { kind: target, kubeconfig, context }: TargetDescription,
+  runsNamespace: string,
+): Promise<ExistingDatabase> {
+  // The settings name the context of runs, and this may be the administrator's.
+  const settings = { ...(await loadSettings()), context }
+  const { found } = await discover(asked, { target, kubeconfig, context, settings })
+  const { namespace } = found.pods
+  if (namespace === CONSENT.namespace) {
+    throw new PreflightError(
+      `Runs with rights in the namespace of ${found.name} could change their own consent.`,
+    )
+  }
+  if (namespace === runsNamespace) {
+    throw new PreflightError(`Runs need another namespace than that of ${found.name}.`, {
+      hint: 'They may start privileged pods and delete volumes in theirs. Name another with --namespace.',
+    })
+  }
+  return found
+}

@@ -1,0 +1,248 @@
+import { mkdir, writeFile } from 'node:fs/promises'
+import { dirname, resolve } from 'node:path'
+import { Command, InvalidArgumentError, Option } from 'commander'
+import { fitsIntoRole, rolesTemplate } from '../../aws/roles-template.ts'
+import { FIS_ROLE, HEAL_ROLE } from '../../aws/service-role.ts'
+import { CONFIG_FILE } from '../../config/load-settings.ts'
+import { configTemplate } from '../../config/template.ts'
+import { existingManifest } from '../../preflight/rights/access-manifest.ts'
+import { consentManifest } from '../../preflight/consent.ts'
+import { CONSENT } from '../../model/safety-rules.ts'
+import { explainApiError } from '../../kube/client/cluster.ts'
+import { PreflightError } from '../../model/errors.ts'
+import { type ExistingDatabase, POWER_CUT_WARNING } from '../../model/existing-database.ts'
+import { faultNamed } from '../../faults/index.ts'
+import { FAULT_NAMES } from '../../model/scenario.ts'
+import { isErrno } from '../../std/errno.ts'
+import { existingOption, list, namespaceName, oneOf } from '../options.ts'
+import { askCluster, type ClusterChoice, type FoundCluster } from './cluster.ts'
+import { findForInit } from './existing.ts'
+import { type AccountSetup, policyFor } from './policy.ts'
+import { EXAMPLE_FILE, exampleFiles, WORKFLOW_FILE, workflowFiles } from './project.ts'
+import { rbacFor } from './rbac.ts'
+import { INIT_FILES, nextSteps } from './steps.ts'
+
+const RUNS_NAMESPACE = 'zonefall-runs'
+
+interface InitFlags extends ClusterChoice {
+  readonly context?: string
+  readonly adminContext?: string
+  readonly namespace?: string
+  readonly existing?: string
+  readonly role: string
+  readonly workflow: boolean
+  readonly print: boolean
+  readonly force: boolean
+}
+
+/** `zonefall init`. */
+export function initCommand(): Command {
+  return new Command('init')
+    .description(
+      `write ${CONFIG_FILE} and an example scenario; with --context, a cluster's consent and the roles for runs, and say who must apply them`,
+    )
+    .addOption(
+      new Option('--target <target>', 'eks, or kubeconfig (any cluster, without EC2)')
+        .argParser(oneOf(['eks', 'kubeconfig'] as const))
+        .default('eks'),
+    )
+    .option('--context <name>', 'context that runs use; init changes nothing in the cluster')
+    .option(
+      '--admin-context <name>',
+      "an administrator's context; --context is then a new one, with only the rights of a run",
+    )
+    .option(
+      '--namespace <name>',
+      `namespace of all runs (default with --admin-context: ${RUNS_NAMESPACE})`,
+      namespaceName,
+    )
+    .option('--node-groups <names>', 'node groups that runs may break: a,b (default: all)', list)
+    .addOption(existingOption())
+    .option('--role <name>', 'IAM role that runs act as', roleName, 'zonefall')
+    .option('--kubeconfig <path>', 'default: KUBECONFIG, then ~/.kube/config')
+    .option('--workflow', `also write ${WORKFLOW_FILE}, for nightly runs on EKS`, false)
+    .option('--print', 'print a config file with every setting, and write nothing', false)
+    .option('--force', 'overwrite existing files', false)
+    .addHelpText(
+      'after',
+      `
+Examples:
+  npx zonefall init                                               start a project
+  npx zonefall init --context zonefall --admin-context staging    runs get a role of their own
+  npx zonefall init --target kubeconfig --context staging         runs act as you
+  npx zonefall init --context staging --existing shop/orders      runs test only this database`,
+    )
+    .action(init)
+}
+
+function roleName(value: string): string {
+  if (/^\w[\w-]{0,63}$/.test(value) && ![HEAL_ROLE.name, FIS_ROLE.name].includes(value))
+    return value
+  throw new InvalidArgumentError(
+    `It must be at most 64 letters, digits and dashes, and neither ${HEAL_ROLE.name} nor ${FIS_ROLE.name}.`,
+  )
+}
+
+function checkFlags({ context, adminContext, namespace, nodeGroups, existing }: InitFlags): void {
+  if (context === undefined && existing !== undefined) {
+    throw new PreflightError('--existing needs --context.')
+  }
+  if (context === undefined && (adminContext ?? namespace ?? nodeGroups) !== undefined) {
+    throw new PreflightError('--admin-context, --namespace and --node-groups need --context.')
+  }
+  if (adminContext !== undefined && adminContext === context) {
+    throw new PreflightError('--context and --admin-context must differ.', {
+      hint: 'If runs are to act as the administrator, omit --admin-context.',
+    })
+  }
+  if (namespace === CONSENT.namespace) {
+    throw new PreflightError(`Runs in the namespace ${namespace} could change their own consent.`, {
+      hint: `Use another one, such as ${RUNS_NAMESPACE}.`,
+    })
+  }
+}
+
+async function init(flags: InitFlags): Promise<void> {
+  checkFlags(flags)
+  const { context, adminContext, force, print } = flags
+  const workflow = flags.workflow ? workflowFiles() : {}
+  if (context === undefined) {
+    if (print) console.log(configTemplate())
+    else await initProject(workflow, force)
+    return
+  }
+  const found = await askCluster(adminContext ?? context, flags)
+  const createsContext = adminContext !== undefined
+  const fixed = flags.namespace ?? (createsContext ? RUNS_NAMESPACE : undefined)
+  const config = configTemplate({
+    ...found.facts,
+    context,
+    ...(fixed === undefined ? {} : { namespace: fixed }),
+  })
+  if (print) {
+    console.log(config)
+    return
+  }
+  const account = await tryAccount(found, flags.namespace)
+  const namespace = fixed ?? RUNS_NAMESPACE
+  const database =
+    flags.existing === undefined
+      ? undefined
+      : await findForInit(flags.existing, found.description, namespace)
+  await writeFiles(
+    {
+      ...clusterFiles(found, namespace, database),
+      ...(account && accountFiles(account, flags.role)),
+    },
+    { [CONFIG_FILE]: config, ...workflow },
+    force,
+  )
+  if (database) console.log(`The consent names ${database.name}. ${POWER_CUT_WARNING}`)
+  if (account && !fitsIntoRole(account.policies.run)) {
+    console.log(
+      'The policy is too long for IAM. Call init again with --force and fewer --node-groups.',
+    )
+  }
+  if (!createsContext) {
+    console.log(
+      `Runs will act as the user of context ${context}. With --admin-context, they get a context with only the rights below.`,
+    )
+  }
+  const admin = found.mayConsent ? found.description.context : 'ADMIN_CONTEXT'
+  console.log(
+    nextSteps({ ...flags, context, adminContext: admin, createsContext, namespace, account }),
+  )
+}
+
+async function initProject(
+  workflow: Readonly<Record<string, string>>,
+  force: boolean,
+): Promise<void> {
+  const example = exampleFiles()
+  await writeFiles({}, { [CONFIG_FILE]: configTemplate(), ...example, ...workflow }, force)
+  if (EXAMPLE_FILE in example) {
+    console.log('Runs write to reports/. Add it to your .gitignore.')
+    console.log('To run the example on the lab: npx zonefall run cassandra/example')
+  }
+  console.log("For a cluster's consent: npx zonefall init --context NAME")
+}
+
+function clusterFiles(
+  { clusterUid, facts, description }: FoundCluster,
+  namespace: string,
+  database: ExistingDatabase | undefined,
+): Record<string, string> {
+  const faults = database
+    ? (['zone-outage', 'zone-partition'] as const)
+    : FAULT_NAMES.filter((fault) => !faultNamed(fault).needs.includes('capacity'))
+  const nodeGroups = facts.nodeGroups.length > 0 ? facts.nodeGroups : ['*']
+  return {
+    [INIT_FILES.consent]: consentManifest({
+      clusterUid,
+      nodeGroups,
+      faults,
+      namespaces: [],
+      databases: database ? [database.name] : [],
+    }),
+    [INIT_FILES.rbac]: database
+      ? existingManifest(namespace, [database])
+      : rbacFor(namespace, description.kubernetesVersion),
+  }
+}
+
+function accountFiles(account: AccountSetup, role: string): Record<string, string> {
+  return {
+    [INIT_FILES.roles]: rolesTemplate({ ...account, role }),
+    [INIT_FILES.run]: account.policies.run,
+    [INIT_FILES.heal]: account.policies.heal,
+    [INIT_FILES.fis]: account.policies.fis,
+  }
+}
+
+/** The policies for this cluster. If AWS can't be reached, prints the reason. */
+async function tryAccount(
+  { description: { aws }, instanceIds, facts }: FoundCluster,
+  namespace: string | undefined,
+): Promise<AccountSetup | undefined> {
+  try {
+    return aws && (await policyFor(aws, instanceIds, facts.clusterName, namespace))
+  } catch (error) {
+    console.log(
+      `${INIT_FILES.roles} and the policies were not written, because AWS could not be asked: ${explainApiError(error)}. Fix that, and call init again with --force.`,
+    )
+    return undefined
+  }
+}
+
+/** People edit the consent and the files in `edited`, so only `force` replaces these. */
+async function writeFiles(
+  files: Readonly<Record<string, string>>,
+  edited: Readonly<Record<string, string>>,
+  force: boolean,
+): Promise<void> {
+  for (const [name, text] of Object.entries(files)) {
+    if (await writeNew(name, text, force || name !== INIT_FILES.consent)) continue
+    throw new PreflightError(`There is a ${resolve(name)} already.`, {
+      hint: 'npx zonefall init --force overwrites it and the config file.',
+    })
+  }
+  const written = Object.keys(files)
+  for (const [name, text] of Object.entries(edited)) {
+    const hint = name === CONFIG_FILE ? '--print shows a new one' : '--force replaces it'
+    if (await writeNew(name, text, force)) written.push(name)
+    else console.log(`${name} exists already and was not changed; ${hint}.`)
+  }
+  if (written.length > 0) console.log(`Wrote ${written.join(', ')}.`)
+}
+
+/** @returns false if the file exists already; it is then not changed */
+async function writeNew(name: string, text: string, force: boolean): Promise<boolean> {
+  await mkdir(dirname(resolve(name)), { recursive: true })
+  try {
+    await writeFile(resolve(name), text, { flag: force ? 'w' : 'wx' })
+    return true
+  } catch (error) {
+    if (isErrno(error, 'EEXIST')) return false
+    throw error
+  }
+}

@@ -1,0 +1,27 @@
+import { stringify } from 'yaml'
+import { accessManifest } from '../../preflight/rights/access-manifest.ts'
+import { lacksPodZoneLabels } from '../../model/kubernetes-version.ts'
+
+const apiGroup = 'rbac.authorization.k8s.io'
+
+/** The Kubernetes roles for runs in one namespace, as YAML. */
+export function rbacFor(namespace: string, kubernetesVersion: string): string {
+  const roles = accessManifest(namespace)
+  if (!lacksPodZoneLabels(kubernetesVersion)) return roles
+  const name = 'zonefall-read-nodes'
+  const common = { apiVersion: `${apiGroup}/v1`, metadata: { name } }
+  const role = stringify({
+    ...common,
+    kind: 'ClusterRole',
+    rules: [{ apiGroups: [''], resources: ['nodes'], verbs: ['get'] }],
+  })
+  const binding = stringify({
+    ...common,
+    kind: 'ClusterRoleBinding',
+    roleRef: { apiGroup, kind: 'ClusterRole', name },
+    subjects: [{ kind: 'ServiceAccount', name: 'default', namespace }],
+  })
+  const why =
+    '# Before Kubernetes 1.35, the pods of cassandra-zone-aware read their zone from their node.\n'
+  return [roles, why + role, binding].join('---\n')
+}

@@ -1,0 +1,101 @@
+import { existsSync } from 'node:fs'
+import { mkdir, writeFile } from 'node:fs/promises'
+import { dirname, join, relative, sep } from 'node:path'
+import { KUSTOMIZATION_FILES } from '../../manifests/read/kustomize.ts'
+import { PreflightError } from '../../model/errors.ts'
+import type { Severity } from '../../model/risk.ts'
+import { bySeverity, RULES } from '../../probes/risks/rules.ts'
+import type { Assessment, SurveyedRisk } from '../../probes/survey/assess.ts'
+import { element, textElement } from '../../report/junit.ts'
+import { riskText } from '../risk-text.ts'
+import type { Survey } from './survey.ts'
+
+/** The risks of at least this severity that no annotation accepts. */
+export function failingRisks({ risks }: Assessment, severity: Severity): SurveyedRisk[] {
+  return risks.filter((risk) => risk.accepted === undefined && bySeverity(risk, { severity }) <= 0)
+}
+
+/** One test case for each database. It passes only if no risk was found; one that doesn't fail either is skipped. */
+export function surveyJunit({ databases, origins }: Survey, failOn: Severity = 'medium'): string {
+  const textOf = (risks: readonly SurveyedRisk[]): string =>
+    risks.flatMap((risk) => riskText(risk, origins[risk.object] ?? risk.object)).join('\n')
+  let [failures, skipped] = [0, 0]
+  const cases = databases.map((database) => {
+    const { namespace, name, result, reason, risks } = database
+    const failing = failingRisks(database, failOn)
+    const children = [textElement('system-out', {}, textOf(risks) || reason)]
+    if (failing[0]) {
+      failures += 1
+      children.unshift(
+        textElement(
+          'failure',
+          { message: failing[0].reason, type: failing[0].id },
+          textOf(failing),
+        ),
+      )
+    } else if (result !== 'no-risk-found') {
+      skipped += 1
+      children.unshift(element('skipped', { message: reason }, []))
+    }
+    return element('testcase', { name, classname: `survey.${namespace}`, time: '0' }, children)
+  })
+  const counts = {
+    name: 'zonefall survey',
+    tests: String(cases.length),
+    failures: String(failures),
+    errors: '0',
+  }
+  const suite = element('testsuite', { ...counts, skipped: String(skipped) }, cases)
+  return `<?xml version="1.0" encoding="UTF-8"?>\n${element('testsuites', counts, [suite])}\n`
+}
+
+const LEVELS: Readonly<Record<Severity, string>> = { high: 'error', medium: 'warning', low: 'note' }
+
+/** SARIF 2.1.0, with one result for each risk. Paths count from the working directory. */
+export function surveySarif({ databases, origins }: Survey): string {
+  const rules = RULES.map(({ id, severity, summary }) => ({
+    id,
+    shortDescription: { text: summary },
+    defaultConfiguration: { level: LEVELS[severity] },
+  }))
+  const results = databases
+    .flatMap(({ risks }) => risks)
+    .map(({ id, severity, reason, fix, object, accepted }) => ({
+      ruleId: id,
+      level: LEVELS[severity],
+      message: { text: `${reason}\nFix: ${fix}` },
+      locations: [
+        {
+          physicalLocation: locationOf(origins[object]),
+          logicalLocations: [{ fullyQualifiedName: object, kind: 'resource' }],
+        },
+      ],
+      suppressions: accepted === undefined ? [] : [{ kind: 'inSource', justification: accepted }],
+    }))
+  const runs = [{ tool: { driver: { name: 'zonefall', rules } }, results }]
+  return `${JSON.stringify({ $schema: 'https://json.schemastore.org/sarif-2.1.0.json', version: '2.1.0', runs }, null, 2)}\n`
+}
+
+/** The lines of a kustomization's output are in no file, so its own file stands for them. */
+function locationOf(origin = ''): object | undefined {
+  const [, rendered, path, line] = /^(kubectl kustomize )?(.*):(\d+)$/s.exec(origin) ?? []
+  if (path === undefined) return undefined
+  const file = rendered
+    ? KUSTOMIZATION_FILES.map((name) => join(path, name)).find(existsSync)
+    : path
+  const uri = relative('.', file ?? path)
+    .split(sep)
+    .map(encodeURIComponent)
+    .join('/')
+  return { artifactLocation: { uri }, region: { startLine: rendered ? 1 : Number(line) } }
+}
+
+/** @throws PreflightError */
+export async function writeReport(path: string, content: string): Promise<void> {
+  try {
+    await mkdir(dirname(path), { recursive: true })
+    await writeFile(path, content)
+  } catch (error) {
+    throw new PreflightError(`${path} can't be written.`, { cause: error })
+  }
+}

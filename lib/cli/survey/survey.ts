@@ -1,0 +1,182 @@
+import { Command, Option } from 'commander'
+import { Cluster } from '../../kube/client/cluster.ts'
+import { contextsHint } from '../../kube/client/kubeconfig.ts'
+import { PreflightError } from '../../model/errors.ts'
+import { SEVERITIES, type Severity } from '../../model/risk.ts'
+import { subjectsOf } from '../../probes/risks/rules.ts'
+import { assessSubjects, type Assessment } from '../../probes/survey/assess.ts'
+import { type ClusterView, readCluster } from '../../probes/survey/read-cluster.ts'
+import { readDetails } from '../../probes/survey/read-details.ts'
+import { viewOfObjects } from '../../probes/survey/view-of-objects.ts'
+import { cleanLine } from '../../report/text.ts'
+import { reachCluster, zonesOf } from '../../targets/describe.ts'
+import { defaultKubeconfig, needContext } from '../../targets/kubeconfig.ts'
+import { tellOnce } from '../../project/notices.ts'
+import { namespaceName } from '../options.ts'
+import { readFiles } from './files.ts'
+import { proofsOf } from './proofs.ts'
+import { failingRisks, surveyJunit, surveySarif, writeReport } from './reports.ts'
+import { surveyText } from './text.ts'
+
+interface SurveyFlags {
+  readonly context?: string
+  readonly file?: readonly string[]
+  readonly kubeconfig?: string
+  readonly namespace?: string
+  readonly failOn?: Severity
+  readonly junit?: string
+  readonly sarif?: string
+  readonly verbose?: boolean
+  readonly json?: boolean
+}
+
+/** What puts databases at risk when a zone is lost. `survey --json` prints it. */
+export interface Survey {
+  /** Rises when a field is removed or gets another meaning. */
+  readonly version: 2
+  /** Null for files. */
+  readonly context: string | null
+  readonly files: readonly string[]
+  /** Whether the pods are those that manifests would make, in assumed zones. */
+  readonly isPlanned: boolean
+  /** Null: all namespaces. */
+  readonly namespace: string | null
+  /** How many nodes are in each zone. */
+  readonly nodesByZone: Readonly<Record<string, number>>
+  /** Kinds that the user may not list; facts from them are missing. */
+  readonly notListed: readonly string[]
+  /** Optional kinds that the user may not read. */
+  readonly notRead: readonly string[]
+  readonly databases: readonly Assessment[]
+  /** By `NAMESPACE/NAME`: the command that tests a running database, if it has a driver. */
+  readonly proofs: Readonly<Record<string, string>>
+  /** For files: `db.yaml:12` for the `object` of each risk. */
+  readonly origins: Readonly<Record<string, string>>
+}
+
+/** The facts that are unknown without the right to list a kind; completes "so … is unknown". */
+const TOLD_BY: Readonly<Record<string, string>> = {
+  nodes: 'which zones there are, and whether pods have another node to go to',
+  persistentvolumes: 'which pods are tied to a zone by their volumes',
+  poddisruptionbudgets: 'what blocks a drain',
+}
+
+const ROLE =
+  'kubectl create clusterrole zonefall-survey --verb=list ' +
+  '--resource=nodes,persistentvolumes,pods,statefulsets.apps,poddisruptionbudgets.policy'
+
+/** `zonefall survey`. */
+export function surveyCommand(): Command {
+  return new Command('survey')
+    .description(
+      'tell which databases of a cluster or of manifests are at risk when a zone is lost; only reads, ' +
+        'so it needs no consent and works on production, too',
+    )
+    .addOption(
+      new Option(
+        '-f, --file <path...>',
+        'judge manifests without a cluster: files, folders, or - for stdin',
+      ).conflicts(['context', 'kubeconfig']),
+    )
+    .option('--context <name>', 'context in the kubeconfig')
+    .option('--kubeconfig <path>', 'default: KUBECONFIG, then ~/.kube/config')
+    .option(
+      '--namespace <name>',
+      'look only at this one; the pods of others then count for nothing on the nodes',
+      namespaceName,
+    )
+    .addOption(
+      new Option(
+        '--fail-on <severity>',
+        'exit with 1 for a risk of this severity or a higher one',
+      ).choices(SEVERITIES),
+    )
+    .option('--junit <path>', 'write JUnit XML')
+    .option('--sarif <path>', 'write SARIF; with --file, it names file and line')
+    .option('--verbose', 'print every database, note and fix')
+    .option('--json', 'print JSON')
+    .addHelpText(
+      'after',
+      `
+It lists nodes, pods, StatefulSets, PersistentVolumes and PodDisruptionBudgets. If it may, it also reads
+Services, and the databases' ConfigMaps, Deployments and CloudNativePG Clusters. It reads no Secret.
+To accept a risk, annotate the database: zonefall.io/accept-RULE: your reason
+
+Examples:
+  npx zonefall survey -f ./my-db --fail-on high
+  npx zonefall survey --context production`,
+    )
+    .action(async (flags: SurveyFlags) => {
+      const { failOn, junit, sarif } = flags
+      const survey = await makeSurvey(flags)
+      console.log(flags.json ? JSON.stringify(survey, null, 2) : surveyText(survey, flags))
+      if (junit !== undefined) await writeReport(junit, surveyJunit(survey, failOn))
+      if (sarif !== undefined) await writeReport(sarif, surveySarif(survey))
+      const { notListed, context, databases } = survey
+      if (notListed.length > 0) throw missingRight(context ?? '', notListed)
+      const failing = failOn ? databases.flatMap((one) => failingRisks(one, failOn)) : []
+      if (failing.length === 0) return
+      console.error(
+        `Failed by --fail-on ${failOn}: ${[...new Set(failing.map(({ id }) => id))].join(', ')}`,
+      )
+      process.exitCode = 1
+    })
+}
+
+/**
+ * Surveys a cluster or files.
+ *
+ * @throws PreflightError for invalid files, and for a cluster that can't be reached, or whose
+ *   StatefulSets or pods may not be listed
+ */
+export async function makeSurvey(flags: SurveyFlags): Promise<Survey> {
+  const { file: files = [], context = null, namespace } = flags
+  const { view, origins } =
+    files.length > 0
+      ? viewOfObjects(await readFiles(files), { namespace })
+      : { view: await viewOfCluster(flags), origins: [] }
+  const subjects = subjectsOf(view)
+  const databases = assessSubjects(subjects, (notice) => tellOnce(cleanLine(notice))).filter(
+    (one) => one.namespace === (namespace ?? one.namespace),
+  )
+  const objects = new Set(databases.flatMap(({ risks }) => risks.map(({ object }) => object)))
+  return {
+    version: 2,
+    context,
+    files,
+    isPlanned: view.isPlanned ?? false,
+    namespace: namespace ?? null,
+    nodesByZone: Object.fromEntries(
+      zonesOf(view.nodes).map(({ name, nodes }) => [name, nodes.length]),
+    ),
+    notListed: view.forbidden,
+    notRead: view.unread ?? [],
+    databases,
+    proofs: proofsOf(subjects, view, flags),
+    origins: Object.fromEntries([...origins].filter(([object]) => objects.has(object))),
+  }
+}
+
+async function viewOfCluster({ namespace, ...flags }: SurveyFlags): Promise<ClusterView> {
+  if (flags.context === undefined) {
+    throw new PreflightError("required option '--context <name>' or '-f <path>' not specified", {
+      hint: `${await contextsHint(flags.kubeconfig ?? defaultKubeconfig())} Name a cluster, or manifests: npx zonefall survey -f ./my-db`,
+    })
+  }
+  const { kubeconfig, context } = needContext(flags)
+  const cluster = await Cluster.connect({ kubeconfig, context })
+  const server = cluster.kubeconfig.getCurrentCluster()?.server ?? '?'
+  const view = await reachCluster(server, context, () => readCluster(cluster, namespace))
+  const needed = view.forbidden.filter((kind) => TOLD_BY[kind] === undefined)
+  if (needed.length > 0) throw missingRight(context, needed)
+  return reachCluster(server, context, () => readDetails(cluster, view, namespace))
+}
+
+function missingRight(context: string, kinds: readonly string[]): PreflightError {
+  const unknown = kinds.flatMap((kind) => TOLD_BY[kind] ?? [])
+  const so = unknown.length === 0 ? '' : `, so it is unknown ${unknown.join('; and ')}`
+  return new PreflightError(
+    `The user of context ${context} may not list ${kinds.join(' and ')}${so}.`,
+    { hint: `This role has all rights that a survey needs: ${ROLE}` },
+  )
+}

@@ -1,5 +1,0 @@
-import { runDemo } from './run-demo.ts'
-
-/** Runs `runDemo` in its own process, so that tests can kill it. Arguments: context, kubeconfig, dir, tag. */
-const [context = '', kubeconfig = '', dir = '', tag = ''] = process.argv.slice(2)
-await runDemo({ context, kubeconfig, dir }, tag)

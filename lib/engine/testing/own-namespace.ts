@@ -1,9 +1,0 @@
-import { type Cluster, orAbsent } from '../../kube/cluster.ts'
-import { CONSENT } from '../preflight/consent.ts'
-
-/** Creates zonefall's own namespace unless it exists. On EKS, the file that `zonefall init` writes has it. */
-export async function createOwnNamespace({ core }: Cluster): Promise<void> {
-  const { namespace: name } = CONSENT
-  if (await orAbsent(core.readNamespace({ name }))) return
-  await core.createNamespace({ body: { metadata: { name } } })
-}

@@ -1,0 +1,13 @@
+import type { Part } from '../probes/survey/parts.ts'
+import type { System } from '../probes/survey/systems.ts'
+
+/** The workloads of one database, as `survey` groups them. */
+export interface Candidate {
+  readonly namespace: string
+  readonly name: string
+  readonly system: System | undefined
+  readonly servers: readonly [Part, ...Part[]]
+  readonly witnesses: readonly Part[]
+  /** Those that may lead to it. */
+  readonly proxies: readonly Part[]
+}

@@ -1,0 +1,63 @@
+import { describe, expect, test } from 'vitest'
+import { collectScenarios } from '../project/collect.ts'
+import { chooseScenarios, type Params } from './choose-scenarios.ts'
+
+/** Only once, because scenario files declare nothing at a second import. */
+const known = await collectScenarios()
+const idsOf = (params: Partial<Params>) =>
+  chooseScenarios(known, { filters: [], ...params }).selected.map(({ id }) => id)
+
+describe('manifests alone choose the test of the loss of a zone', () => {
+  test.for([
+    ['cassandra', ['outage-1', 'outage-2', 'outage-3']],
+    ['mysql', ['outage-1', 'partition', 'outage-2']],
+    ['postgresql-sync', ['partition', 'outage-1', 'outage-2']],
+  ] as const)('%s: %s', ([setup, first]) => {
+    const choice = chooseScenarios(known, { filters: [], manifests: { [setup]: '/db' } })
+    expect(choice.selected.slice(0, 3).map((info) => info.id)).toEqual(
+      first.map((name) => `${setup}/each-zone/${name}`),
+    )
+    expect(choice.asksZoneLoss).toBe(true)
+  })
+
+  test('a setup without such a scenario is refused, and the hint names others', () => {
+    expect(() => idsOf({ manifests: { 'cassandra-migrated': '/db' } })).toThrow(
+      expect.objectContaining({ hint: expect.stringContaining('mysql=PATH') }),
+    )
+  })
+})
+
+test('with manifests, a filter, tier or tags choose as usual', () => {
+  const manifests = { mysql: '/db' }
+  const smoke = idsOf({})
+  expect(smoke.length).toBeGreaterThan(1)
+  expect(idsOf({ manifests, tier: 'smoke' })).toEqual(smoke)
+  expect(idsOf({ manifests, filters: ['mysql/clients'] })).toEqual(
+    idsOf({ filters: ['mysql/clients'] }),
+  )
+  expect(idsOf({ manifests, tags: ['seed'] })).toEqual(idsOf({ tags: ['seed'] }))
+  expect(chooseScenarios(known, { filters: [], manifests, tier: 'smoke' })).toEqual(
+    expect.not.objectContaining({ asksZoneLoss: true }),
+  )
+})
+
+test('scenarios that the project’s own manifests fail run only by their full id', () => {
+  expect(idsOf({ filters: ['mysql/zone-outage'] })).toEqual([
+    'mysql/zone-outage/primary',
+    'mysql/zone-outage/replica',
+  ])
+  expect(idsOf({ filters: ['mysql/zone-outage/writes'] })).toEqual(['mysql/zone-outage/writes'])
+  expect(idsOf({ tier: 'full' })).not.toContain('mysql/zone-outage/writes')
+})
+
+test('only --existing chooses the scenarios of a running database, and no others', () => {
+  const settings = { databases: { mysql: { existing: 'shop/orders' } } }
+  const own = idsOf({ filters: ['existing/each-zone'] })
+  expect(idsOf({ existing: 'shop/users' })).toEqual(own)
+  expect(idsOf({ existing: 'mysql', settings, filters: ['each-zone'] })).toEqual(own)
+  expect(idsOf({ filters: ['each-zone'] })).not.toContain(own[0])
+  expect(() => idsOf({ existing: 'shop/users', filters: ['mysql'] })).toThrow(
+    '--existing runs only',
+  )
+  expect(() => idsOf({ existing: 'orders' })).toThrow('does not name a running database')
+})

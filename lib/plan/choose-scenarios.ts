@@ -1,0 +1,119 @@
+import { basename } from 'node:path'
+import { shippedSetups } from '../recognition/known-databases.ts'
+import { fileStem } from '../project/collect.ts'
+import { selectScenarios, selectZoneLoss } from '../project/select.ts'
+import { firstTurns } from '../project/zone-turns.ts'
+import { PreflightError } from '../model/errors.ts'
+import { EXISTING_SETUP } from '../model/existing-database.ts'
+import { setupOfId } from '../model/run-time.ts'
+import type { ScenarioInfo, Tier } from '../model/scenario.ts'
+import { type ExistingFlags, resolveExisting } from './discover.ts'
+
+/** The options of the zone test. */
+export interface ZoneTestFlags {
+  readonly keepGoing?: true
+  readonly zone?: string
+  /** In milliseconds. */
+  readonly hold?: number
+}
+
+/** The options that choose scenarios. */
+export interface Params extends ZoneTestFlags, ExistingFlags {
+  readonly filters: readonly string[]
+  readonly tier?: Tier
+  readonly tags?: readonly string[]
+  /** The user's manifests, by the name of the setup that they replace. */
+  readonly manifests?: Readonly<Record<string, string>>
+}
+
+export interface Choice {
+  readonly selected: readonly ScenarioInfo[]
+  readonly tier: Tier
+  /** Whether the run answers if these databases survive the loss of a zone. */
+  readonly asksZoneLoss?: true
+}
+
+/**
+ * Chooses scenarios. A filter chooses from all tiers. Manifests without a filter, tier or tags choose
+ * the test whether this database survives the loss of a zone. The default is the smoke tier.
+ *
+ * @throws PreflightError if no scenario is left, and for options of the zone test without this test
+ */
+export function chooseScenarios(known: readonly ScenarioInfo[], params: Params): Choice {
+  const choice =
+    params.existing === undefined
+      ? choose(known, params)
+      : chooseFor(params.existing, known, params)
+  const { keepGoing, zone, hold } = params
+  const flags = Object.entries({ '--keep-going': keepGoing, '--zone': zone, '--hold': hold })
+  const [flag] = flags.find(([, value]) => value !== undefined) ?? []
+  if (flag !== undefined && !choice.selected.some(({ options }) => options.eachZone)) {
+    throw new PreflightError(`${flag} is for the test of each zone, which is not chosen.`, {
+      hint: 'Use --manifests PATH without a filter, tier or tags, or a filter like cassandra/each-zone.',
+    })
+  }
+  const selected = zone === undefined ? choice.selected : firstTurns(choice.selected, 1)
+  return { ...choice, selected: withHold(selected, hold) }
+}
+
+/** Adds `--hold` to the time of each trial, from which all estimates and the cost are made. */
+export function withHold(selected: readonly ScenarioInfo[], holdMs = 0): ScenarioInfo[] {
+  return selected.map((info) => {
+    if (!info.options.eachZone || holdMs === 0) return info
+    const typicalSeconds = (info.options.typicalSeconds ?? 0) + Math.ceil(holdMs / 1000)
+    return { ...info, options: { ...info.options, typicalSeconds } }
+  })
+}
+
+/** A running database gets the scenarios of its setup's folder, or else the test of each zone. */
+function chooseFor(existing: string, known: readonly ScenarioInfo[], params: Params): Choice {
+  const { setup } = resolveExisting(existing, params.settings)
+  const inFolder = (name: string): ScenarioInfo[] =>
+    known.filter(({ id }) => setupOfId(id) === name)
+  const hasOwn = inFolder(setup).length > 0 && shippedSetups().every((shipped) => shipped !== setup)
+  const folder = hasOwn ? setup : EXISTING_SETUP
+  const other = params.filters.find(
+    (filter) => !inFolder(folder).some(({ id, file }) => `${id} ./${file}`.includes(filter)),
+  )
+  if (other !== undefined) {
+    throw new PreflightError(
+      `--existing runs only scenarios of ${folder}/, and none matches ${other}.`,
+      {
+        hint: 'Omit the filter. The other scenarios deploy their own database.',
+      },
+    )
+  }
+  if (params.filters.length > 0) return choose(inFolder(folder), params)
+  return { selected: selectZoneLoss(known, [folder]), tier: 'full', asksZoneLoss: true }
+}
+
+function choose(
+  known: readonly ScenarioInfo[],
+  { filters, tier, tags = [], manifests = {}, existing }: Params,
+): Choice {
+  const own = Object.keys(manifests)
+  if (own.length > 0 && filters.length === 0 && tier === undefined && tags.length === 0) {
+    return { selected: selectZoneLoss(known, own), tier: 'full', asksZoneLoss: true }
+  }
+  const effective = tier ?? (filters.length > 0 ? 'full' : 'smoke')
+  const isAsked = ({ id, file, options }: ScenarioInfo, filter: string): boolean =>
+    filter === id ||
+    (options.eachZone === true &&
+      (setupOfId(id) !== EXISTING_SETUP ||
+        existing !== undefined ||
+        filter.includes(EXISTING_SETUP)) &&
+      filter.includes(basename(fileStem(file))) &&
+      [id, `./${file}`].some((name) => name.includes(filter)))
+  const usual = known.filter(
+    (info) => !info.options.onlyAsked || filters.some((filter) => isAsked(info, filter)),
+  )
+  const selected = selectScenarios(usual, { filters, tier: effective, tags })
+  // Some of the trials give no answer, and neither does a run with other scenarios.
+  const files = new Set(selected.map(({ file }) => file))
+  const isZoneTest =
+    selected.every(({ options }) => options.eachZone) &&
+    known.every(
+      (info) => !info.options.eachZone || !files.has(info.file) || selected.includes(info),
+    )
+  return { selected, tier: effective, ...(isZoneTest && { asksZoneLoss: true }) }
+}

@@ -1,0 +1,53 @@
+import { accessTo } from '../recognition/shown-access.ts'
+import { databaseOf } from '../recognition/known-databases.ts'
+import { foreignOperatorOf, missingOperator } from '../recognition/operators.ts'
+import { workloadOf } from '../recognition/recognize.ts'
+import type { AccessBySystem } from '../model/database-access.ts'
+import { PreflightError } from '../model/errors.ts'
+import { findRunningLab } from '../targets/running-lab.ts'
+import type { Target } from '../targets/target.ts'
+import { type NeededObject, neededObjects } from './secrets/needed-secrets.ts'
+import { chosenOperator } from '../project/chosen-operators.ts'
+import { setupManifests, setupsOf } from '../project/setup-manifests.ts'
+import { type Chosen, refuseUnknownFields } from './judges/manifests.ts'
+
+/**
+ * Checks all that is known of manifests without a cluster, because a lab takes a while to boot.
+ *
+ * @throws PreflightError for unknown fields and kinds, for objects that a new lab can't have, and for
+ *   a database whose login is unknown
+ */
+export async function checkBeforeStart(
+  { kind }: Pick<Target, 'kind'>,
+  chosen: Chosen,
+  access: AccessBySystem = {},
+): Promise<void> {
+  if (kind === 'lab') {
+    const operator = await chosenOperator(chosen.scenarios, chosen.manifests)
+    // A lab that is up may have the operator. Its API server then checks the manifests.
+    if (!operator) await refuseUnknownFields(chosen)
+    else if (!(await findRunningLab())) throw missingOperator(operator, 'lab')
+  }
+  for (const setup of setupsOf(chosen.scenarios)) {
+    const objects = await setupManifests(setup, chosen.manifests)
+    const given = access[setup]
+    const missing = neededObjects(objects, given).filter(({ isOptional }) => !isOptional)
+    // Somebody may have put them into a lab that is up.
+    if (kind === 'lab' && missing.length > 0 && !(await findRunningLab())) refuseMissing(missing)
+    const database = databaseOf(setup)
+    if (!database || objects.length === 0 || foreignOperatorOf(objects)) continue
+    accessTo(objects, workloadOf(objects, database), database, { setup, given })
+  }
+}
+
+function refuseMissing(missing: readonly NeededObject[]): never {
+  const names = missing.map(({ kind, name, keys }) => {
+    return `the ${kind} ${name}${keys.length === 0 ? '' : ` (keys: ${keys.join(', ')})`}`
+  })
+  throw new PreflightError(
+    `The database needs ${names.join(', ')}, which a new lab doesn't have.`,
+    {
+      hint: `Add ${missing.length === 1 ? 'it' : 'them'} to the manifests.`,
+    },
+  )
+}

@@ -1,0 +1,110 @@
+import type { V1ConfigMap } from '@kubernetes/client-node'
+import { POWER_CUT_WARNING } from '../model/existing-database.ts'
+import { FAULT_NAMES, type FaultName } from '../model/scenario.ts'
+import type { Refusal } from '../model/refusal.ts'
+import { CONSENT } from '../model/safety-rules.ts'
+
+/** The permissions that the owners of a cluster give. */
+export interface Consent {
+  /**
+   * UID of the namespace kube-system. It makes a consent invalid that was copied from another
+   * cluster.
+   */
+  readonly clusterUid: string
+  /** `*`: all. */
+  readonly nodeGroups: readonly string[]
+  readonly faults: readonly FaultName[]
+  /** Namespaces whose pods may go down with those nodes; `*`: all. */
+  readonly namespaces: readonly string[]
+  /** Node groups whose local disks a fault may erase. */
+  readonly eraseDisksOf: readonly string[]
+  /** Node groups whose nodes a zone outage may freeze, if their instances must not be stopped. */
+  readonly freezeNodesOf?: readonly string[]
+  /** The running databases that may be tested, each as `NAMESPACE/NAME`. There is no `*`. */
+  readonly databases?: readonly string[]
+}
+
+/** The ConfigMap that allows runs on a cluster, as YAML to apply. */
+export function consentManifest({
+  clusterUid,
+  nodeGroups,
+  faults,
+  namespaces,
+  databases = [],
+}: Omit<Consent, 'eraseDisksOf'>): string {
+  return `apiVersion: v1
+kind: Namespace
+metadata:
+  name: ${CONSENT.namespace}
+---
+# If you apply this, you allow zonefall to break these node groups with these faults.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: ${CONSENT.name}
+  namespace: ${CONSENT.namespace}
+data:
+  # kubectl get namespace kube-system -o jsonpath='{.metadata.uid}'
+  clusterUid: ${JSON.stringify(clusterUid)}
+  # One a line: names of EKS node groups, or of Auto Scaling groups; * means every node.
+  nodeGroups: |
+${nodeGroups.map((group) => `    ${group}`).join('\n')}
+  # One a line; * means every fault that zonefall knows.
+  faults: |
+${faults.map((fault) => `    ${fault}`).join('\n')}
+  # One a line: namespaces whose pods may go down with these nodes; * means all. kube-system always may.
+  namespaces: |
+${namespaces.map((name) => `    ${name}`).join('\n')}
+${databases.length === 0 ? '' : databasesEntry(databases)}`
+}
+
+function databasesEntry(databases: readonly string[]): string {
+  return `  # One a line: running databases that zonefall may take down, and write its own test data to.
+  # ${POWER_CUT_WARNING}
+  # Name only databases that may lose data, and have a backup.
+  databases: |
+${databases.map((name) => `    ${name}`).join('\n')}
+`
+}
+
+/** Reads the ConfigMap, or explains why it allows nothing. */
+export function readConsent(
+  found: V1ConfigMap | undefined,
+  clusterUid: string,
+  context: string,
+): Consent | Refusal {
+  const apply = `npx zonefall init --context ${context} writes the consent. An administrator applies it: kubectl --context ADMIN_CONTEXT apply -f zonefall-consent.yaml`
+  const refuse = (text: string): Refusal => ({ check: 'consent', text, todo: apply })
+  if (!found) {
+    return refuse(
+      `The cluster of context ${context} has not consented: there is no ConfigMap ${CONSENT.name} in its namespace ${CONSENT.namespace}.`,
+    )
+  }
+  const { data = {} } = found
+  const uid = data['clusterUid']?.trim() ?? ''
+  if (uid !== clusterUid) {
+    return refuse(
+      `The consent in the cluster of context ${context} is for another cluster: it names ${uid || 'none'}, and this one is ${clusterUid}.`,
+    )
+  }
+  const words = (key: string): string[] =>
+    (data[key] ?? '').split(/[\s,]+/).filter((word) => word !== '')
+  const named = words('faults')
+  const unknown = named.find((name) => name !== '*' && !FAULT_NAMES.some((fault) => fault === name))
+  if (unknown !== undefined) return refuse(`Unknown fault in the consent: ${unknown}.`)
+  const nodeGroups = words('nodeGroups')
+  if (nodeGroups.length === 0) return refuse('The consent names no node group.')
+  return {
+    clusterUid: uid,
+    nodeGroups,
+    faults: FAULT_NAMES.filter((fault) => named.includes('*') || named.includes(fault)),
+    namespaces: words('namespaces'),
+    eraseDisksOf: words('eraseDisksOf'),
+    ...(data['databases'] === undefined ? {} : { databases: words('databases') }),
+    ...(data['freezeNodesOf'] === undefined ? {} : { freezeNodesOf: words('freezeNodesOf') }),
+  }
+}
+
+export function isRefusal(answer: Consent | Refusal): answer is Refusal {
+  return 'todo' in answer
+}

@@ -1,0 +1,81 @@
+import { estimateRunTime } from '../model/run-time.ts'
+import type { SafetyRules } from '../model/safety-rules.ts'
+import type { FaultName, ScenarioInfo } from '../model/scenario.ts'
+import type { TargetDescription } from '../model/target.ts'
+import type { StartedTarget, StepEvent, Target } from '../targets/target.ts'
+import { unmetNeeds } from '../project/unmet-needs.ts'
+import type { RunOptions } from '../run/records.ts'
+import { setupManifests, setupsOf } from '../project/setup-manifests.ts'
+import { clearTarget, type PreflightOptions } from './preflight.ts'
+
+type Chosen = Pick<RunOptions, 'manifests' | 'timeLimitMs' | 'existing'>
+
+/** The longest time for undoing, collecting and reporting. */
+const ENDING_MS = 15 * 60_000
+
+/** The preflight's facts about a run: its faults, how long it may take, and its deployments. */
+export function preflightOptions(
+  selected: readonly ScenarioInfo[],
+  { description }: Pick<StartedTarget, 'description'>,
+  { manifests, timeLimitMs, existing = {} }: Chosen,
+  rules: SafetyRules,
+): PreflightOptions {
+  const runningOn = (target: TargetDescription): ScenarioInfo[] =>
+    selected.filter((info) => unmetNeeds(info, target).length === 0)
+  const faultsOn = (target: TargetDescription): FaultName[] => [
+    ...new Set(runningOn(target).flatMap(({ options }) => options.faults ?? [])),
+  ]
+  const running = runningOn(description)
+  return {
+    rules,
+    faults: faultsOn(description),
+    faultsOn,
+    existing: Object.values(existing),
+    // The zone test has an answer without its partition too.
+    optional: running.some(
+      ({ options }) => !options.eachZone && options.faults?.includes('zone-partition'),
+    )
+      ? []
+      : ['zone-partition'],
+    plannedMs: (timeLimitMs ?? estimateRunTime(running).onAwsSeconds * 1000) + ENDING_MS,
+    manifests: async () =>
+      (
+        await Promise.all(
+          setupsOf(running)
+            .filter((setup) => !existing[setup])
+            .map((setup) => setupManifests(setup, manifests)),
+        )
+      ).flat(),
+  }
+}
+
+/**
+ * Checks that a run may use a target, and reports this as a step. Skipped if the run owns the
+ * target.
+ *
+ * @param note called with each sentence that should be recorded
+ * @returns the target, reduced to the zones and nodes that the run may touch
+ * @throws PreflightError with the first obstacle, and how to remove it
+ */
+export async function clearForRun(
+  { rules }: Pick<Target, 'rules'>,
+  started: StartedTarget,
+  chosen: { readonly selected: readonly ScenarioInfo[]; readonly options: Chosen },
+  tell: { readonly onStep: (event: StepEvent) => void; readonly note: (text: string) => void },
+): Promise<StartedTarget> {
+  if (rules === undefined) return started
+  const beganMs = performance.now()
+  const step = { id: 'preflight', text: 'Check whether the cluster may be touched' }
+  const elapsed = () => ({ elapsedMs: Math.round(performance.now() - beganMs) })
+  tell.onStep({ ...step, state: 'begin' })
+  try {
+    const options = preflightOptions(chosen.selected, started, chosen.options, rules)
+    const { description, notes } = await clearTarget(started, options)
+    tell.onStep({ ...step, state: 'end', ...elapsed() })
+    for (const text of notes) tell.note(text)
+    return { ...started, description }
+  } catch (error) {
+    tell.onStep({ ...step, state: 'fail', ...elapsed() })
+    throw error
+  }
+}

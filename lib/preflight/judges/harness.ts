@@ -1,0 +1,41 @@
+import { networkInterfaces } from 'node:os'
+import { reachesNodes } from '../../faults/reach.ts'
+import type { Zone } from '../../model/target.ts'
+import type { ClusterFacts, Request } from '../facts.ts'
+import type { Refusal } from '../../model/refusal.ts'
+
+/** The addresses of this machine, or of the pod that zonefall runs in. */
+export function ownAddresses(): string[] {
+  return Object.values(networkInterfaces())
+    .flatMap((addresses = []) => addresses)
+    .filter(({ internal }) => !internal)
+    .map(({ address }) => address)
+}
+
+/**
+ * Refuses if the harness runs on a node that it would take down, because then nobody could undo the
+ * fault.
+ */
+export function judgeHarness(
+  { faults }: Request,
+  { nodes, pods }: Pick<ClusterFacts, 'nodes' | 'pods'>,
+  zones: readonly Zone[],
+  own: readonly string[] = ownAddresses(),
+): Refusal[] {
+  if (!reachesNodes(faults)) return []
+  const inScope = new Set(zones.flatMap((zone) => zone.nodes.map(({ name }) => name)))
+  const pod = pods.find(({ status }) => status?.podIPs?.some(({ ip }) => own.includes(ip)))
+  const node = nodes.find(({ status }) =>
+    status?.addresses?.some(({ address }) => own.includes(address)),
+  )
+  const name = node?.metadata?.name ?? pod?.spec?.nodeName ?? ''
+  if (!inScope.has(name)) return []
+  const where = node ? '' : `, in pod ${pod?.metadata?.namespace}/${pod?.metadata?.name}`
+  return [
+    {
+      check: 'own place',
+      text: `zonefall itself runs on node ${name}${where}. A fault may take that node down, and then nobody would bring it back.`,
+      todo: 'Run it outside the cluster, or on a node of another group, and name the groups to break with --node-groups.',
+    },
+  ]
+}

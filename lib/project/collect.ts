@@ -1,0 +1,135 @@
+import { sep } from 'node:path'
+import { formerScenarioNote } from '../model/aliases.ts'
+import { type ScenarioInfo, type ScenarioOptions, unknownWord } from '../model/scenario.ts'
+import { PreflightError } from '../model/errors.ts'
+import { projectRoot } from './root.ts'
+import { scenarioFiles, scenarioPath } from './scenario-files.ts'
+import { slug } from '../std/ids.ts'
+import { importUserFile } from '../std/import-user-file.ts'
+import { INSTALL_ROOT } from '../std/installation.ts'
+import { HOW_TO_RUN } from '../model/how-to-run.ts'
+
+const SUFFIX = '.scenario.ts'
+
+/**
+ * A file's part of its scenarios' ids: `cassandra/failover` of
+ * `scenarios/cassandra/failover.scenario.ts`.
+ */
+export function fileStem(file: string): string {
+  const path = file.split(sep).join('/')
+  const below = path.slice(path.lastIndexOf('scenarios/') + 'scenarios/'.length)
+  return below.endsWith(SUFFIX) ? below.slice(0, -SUFFIX.length) : below
+}
+
+/** A scenario that a file declares, with the code that runs it. */
+export interface DeclaredScenario {
+  readonly info: ScenarioInfo
+  /** It was declared without a name, so its id is made of its title. */
+  readonly isUnnamed: boolean
+  readonly run: (info: ScenarioInfo, skip: (reason: string) => void) => Promise<void>
+  /** Runs once, after the last scenario of the file. */
+  readonly endFile: (file: string) => Promise<void>
+}
+
+/** The file that is being imported, and what gets its scenarios. */
+let importing:
+  | { readonly file: string; readonly declared: (scenario: DeclaredScenario) => void }
+  | undefined
+
+/** Gives a scenario to the code that imports its file. */
+export function declareScenario(
+  name: string,
+  declaration: ScenarioOptions & { readonly title?: string },
+  code: Omit<DeclaredScenario, 'info' | 'isUnnamed'>,
+): void {
+  if (!importing) throw new Error(HOW_TO_RUN)
+  const { file, declared } = importing
+  const { title = name, ...options } = declaration
+  const isUnnamed = declaration.title === undefined
+  const id = `${fileStem(file)}/${isUnnamed ? slug(title) : name}`
+  declared({ info: { id, file, title, options }, isUnnamed, ...code })
+}
+
+/**
+ * Imports a scenario file, which runs nothing. Import one file at a time, and each only once.
+ *
+ * @param file one of `scenarioFiles`
+ * @param declared gets each scenario while the file declares it
+ * @throws PreflightError if the file can't be imported
+ */
+export async function importScenarios(
+  root: string,
+  file: string,
+  declared: (scenario: DeclaredScenario) => void,
+): Promise<void> {
+  importing = { file, declared }
+  try {
+    await importUserFile(scenarioPath(root, file))
+  } catch (error) {
+    throw new PreflightError(`The scenario file ${file} can't be imported.`, { cause: error })
+  } finally {
+    importing = undefined
+  }
+}
+
+/**
+ * Finds zonefall's scenarios and the project's by importing their files, which runs nothing. They
+ * are in the order of the files, and within a file in its own order.
+ *
+ * @param only a folder whose `scenarios/` is searched instead
+ * @throws PreflightError if a file can't be imported, or if a declaration is invalid
+ */
+export async function collectScenarios(only?: string): Promise<ScenarioInfo[]> {
+  const root = only ?? projectRoot()
+  const declared: DeclaredScenario[] = []
+  for (const file of scenarioFiles(only === undefined ? [INSTALL_ROOT, root] : [only])) {
+    await importScenarios(root, file, (scenario) => declared.push(scenario))
+  }
+  checkNames(declared)
+  const outdated = declared.filter(({ isUnnamed }) => isUnnamed).map(({ info }) => info.file)
+  for (const file of new Set(outdated)) console.error(`note: ${formerScenarioNote(file)}`)
+  const found = declared.map(({ info }) => info)
+  for (const { file, options } of found) {
+    const unknown = unknownWord(options)
+    if (unknown) {
+      throw new PreflightError(`${file}: ${unknown.said}.`, {
+        hint: `Choose from: ${unknown.known.join(', ')}.`,
+      })
+    }
+  }
+  return found
+}
+
+/** A scenario's name within its file. It is short and simple because people type it. */
+const NAME = /^(?=.{1,40}$)[a-z0-9]+(-[a-z0-9]+)*$/
+
+function checkNames(scenarios: readonly DeclaredScenario[]): void {
+  const byFolder = new Map<string, string>()
+  for (const { info, isUnnamed } of scenarios) {
+    const { id, file, title } = info
+    const name = id.slice(fileStem(file).length + 1)
+    if (!isUnnamed && !NAME.test(name)) {
+      throw new PreflightError(`${file}: a scenario can't have the name "${name}".`, {
+        hint: "Use lower-case words with dashes, 40 characters at most: scenario('cordon', { title: '…', … }, …).",
+      })
+    }
+    // The compiler's types don't exist when a file runs.
+    if (typeof title !== 'string' || title.trim() === '') {
+      throw new PreflightError(`${file}: the scenario ${name} has no title.`, {
+        hint: `Say in one sentence what it proves: scenario('${name}', { title: '…', … }, …).`,
+      })
+    }
+    // A scenario's files are in a folder of this name.
+    const folder = slug(id)
+    const other = byFolder.get(folder)
+    if (other !== undefined) {
+      throw new PreflightError(
+        other === id
+          ? `${file}: two scenarios have the name ${name}.`
+          : `${file}: the ids ${other} and ${id} ${isUnnamed ? 'begin with the same words' : 'differ only by a slash'}.`,
+        { hint: 'Give one of them another name.' },
+      )
+    }
+    byFolder.set(folder, id)
+  }
+}

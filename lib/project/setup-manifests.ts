@@ -1,0 +1,26 @@
+import { stat } from 'node:fs/promises'
+import type { ManifestObject } from '../manifests/manifest-object.ts'
+import type { ScenarioInfo } from '../model/scenario.ts'
+import { readManifests, shippedManifests } from './manifests.ts'
+
+/** The setups that these scenarios deploy, by the names of their folders. */
+export function setupsOf(scenarios: readonly Pick<ScenarioInfo, 'id'>[]): string[] {
+  return [...new Set(scenarios.map(({ id }) => id.split('/')[0] ?? ''))]
+}
+
+/**
+ * The manifests of a setup: the user's, or else zonefall's own. Empty if there are neither.
+ *
+ * @throws PreflightError for manifests that can't be read
+ */
+export async function setupManifests(
+  setup: string,
+  given: Readonly<Record<string, string>>,
+): Promise<ManifestObject[]> {
+  const path = given[setup] ?? shippedManifests(setup)
+  const isThere = await stat(path).then(
+    () => true,
+    () => false,
+  )
+  return isThere ? readManifests(path) : []
+}

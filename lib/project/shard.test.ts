@@ -1,0 +1,39 @@
+import { readFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { estimateRunTime } from '../model/run-time.ts'
+import type { ScenarioInfo } from '../model/scenario.ts'
+import { collectScenarios } from './collect.ts'
+import { INSTALL_ROOT } from '../std/installation.ts'
+import { selectScenarios } from './select.ts'
+import { selectShard } from './shard.ts'
+
+const nightly = selectScenarios(await collectScenarios(), {
+  filters: [],
+  tier: 'nightly',
+  tags: [],
+})
+const filesOf = (infos: readonly ScenarioInfo[]): string[] => [
+  ...new Set(infos.map(({ file }) => file)),
+]
+const split = (count: number): ScenarioInfo[][] =>
+  Array.from({ length: count }, (_, at) => selectShard(nightly, { index: at + 1, count }))
+
+test('any number of shards has each scenario and each file once, and no shard is empty', () => {
+  const files = filesOf(nightly)
+  for (let count = 1; count <= files.length; count += 1) {
+    const shards = split(count)
+    expect(shards.flat()).toEqual(nightly)
+    expect(shards.flatMap(filesOf)).toEqual(files)
+    expect(shards).not.toContainEqual([])
+  }
+  expect(() => split(files.length + 1)).toThrow('more shards than scenario files')
+})
+
+test("the workflow's shards take about as long, and each fits into its time limit", async () => {
+  const workflow = await readFile(join(INSTALL_ROOT, 'docs/nightly.yml'), 'utf8')
+  const count = Number(/shard: \[.*(\d+)\]/.exec(workflow)?.[1])
+  const hours = split(count).map((shard) => estimateRunTime(shard).onAwsSeconds / 3600)
+  expect(Math.max(...hours)).toBeLessThan(Number(/--time-limit (\d+)h/.exec(workflow)?.[1]))
+  expect(Math.max(...hours) / Math.min(...hours)).toBeLessThan(1.5)
+})

@@ -1,0 +1,43 @@
+import { poolerImages, withOperatorsWork } from '../recognition/recognize.ts'
+import { imagesIn } from '../manifests/transform/pulls.ts'
+import type { TargetDescription } from '../model/target.ts'
+import { readManifests } from './manifests.ts'
+
+/** Images that the lab builds itself, and serves under the names of others. */
+export type LabImages = TargetDescription['images']
+
+/**
+ * The full names of the images in the user's manifests, by setup. The tag is `*` if an operator
+ * chooses it.
+ *
+ * @param manifests their paths, by setup
+ */
+export async function givenImages(
+  manifests: Readonly<Record<string, string>>,
+): Promise<Record<string, string[]>> {
+  const images: Record<string, string[]> = {}
+  for (const [setup, path] of Object.entries(manifests)) {
+    const objects = await readManifests(path)
+    const named = imagesIn(objects)
+    const chosen = imagesIn(withOperatorsWork(objects)).filter((name) => !named.includes(name))
+    images[setup] = [...named, ...[...chosen, ...poolerImages(objects)].map((name) => `${name}:*`)]
+  }
+  return images
+}
+
+/** The lab's images that take the place of these `givenImages`. */
+export function substitutesFor(given: readonly string[], own: LabImages): LabImages {
+  return own.filter(
+    ({ name }) => given.includes(name) || given.includes(name.replace(/[^:]+$/, '*')),
+  )
+}
+
+/** Adds to a verdict that it is about the lab's images, if it is. */
+export function withSubstitutes(verdict: string, images: LabImages = []): string {
+  if (images.length === 0) return verdict
+  const names = new Intl.ListFormat('en').format(
+    images.map(({ name }) => name.replace('docker.io/library/', '')),
+  )
+  const note = `The lab used its own ${images.length === 1 ? 'image' : 'images'} in place of ${names}`
+  return verdict.endsWith('.') ? `${verdict} ${note}.` : `${verdict}. ${note}`
+}

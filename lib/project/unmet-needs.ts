@@ -1,0 +1,42 @@
+import type { ScenarioInfo } from '../model/scenario.ts'
+import type { TargetDescription } from '../model/target.ts'
+
+/** The scenario's needs that the target doesn't meet, each as the end of "needs …". */
+export function unmetNeeds(
+  info: ScenarioInfo,
+  target: Pick<
+    TargetDescription,
+    'zones' | 'capabilities' | 'missing' | 'kind' | 'impossible' | 'freezesBecause'
+  >,
+): string[] {
+  const { zones = 0, nodesPerZone = 0, capabilities = [] } = info.options.needs ?? {}
+  const unmet: string[] = []
+  const usable = target.zones.filter((zone) => zone.nodes.length > 0)
+  if (usable.length < zones) {
+    unmet.push(`${zones} zones with a usable node (the target has ${usable.length})`)
+  }
+  const smallest = Math.min(...usable.map((zone) => zone.nodes.length))
+  if (nodesPerZone > 0 && (usable.length === 0 || smallest < nodesPerZone)) {
+    unmet.push(
+      `${nodesPerZone} nodes in each zone (the smallest has ${usable.length ? smallest : 0})`,
+    )
+  }
+  for (const capability of capabilities) {
+    if (!target.capabilities.includes(capability)) {
+      const why = target.missing?.[capability] ?? `target ${target.kind} lacks it`
+      unmet.push(`the capability ${capability} (${why})`)
+    }
+  }
+  const { faults = [] } = info.options
+  const impossible = faults.find((fault) => target.impossible?.[fault] !== undefined)
+  if (impossible !== undefined) {
+    unmet.push(`the fault ${impossible} (${target.impossible?.[impossible]})`)
+  } else if (
+    target.freezesBecause &&
+    faults.includes('zone-outage') &&
+    capabilities.includes('ec2')
+  ) {
+    unmet.push(`a real power cut (${target.freezesBecause})`)
+  }
+  return unmet
+}

@@ -1,0 +1,117 @@
+import { isBuiltIn } from '../manifests/read/known-fields.ts'
+import { PROXY_IMAGE } from '../manifests/workload/database-sets.ts'
+import type { ManifestObject } from '../manifests/manifest-object.ts'
+import { imagesIn } from '../manifests/transform/pulls.ts'
+import { isRecord, textsIn } from '../manifests/without-nulls.ts'
+import type { DatabaseFacts } from '../model/database-facts.ts'
+import { REPLICATION_FIX } from '../model/no-replication.ts'
+import type { Cause } from '../model/risk.ts'
+import { foreignOperatorOf } from './operators.ts'
+import { withOperatorsWork } from './recognize.ts'
+import { type Server, serversIn, serversOf } from './servers.ts'
+
+/** Images that never replicate, or make others do so, unless they are told to. */
+const STOCK_IMAGE =
+  /^docker\.io\/(library\/(mysql|mariadb|postgres|mongo|redis|cassandra|busybox|alpine)|mysql\/mysql-server|valkey\/valkey)([:@]|$)/
+
+/** One of these must occur somewhere for such servers to replicate. Settings alone form no group. */
+const STARTS_REPLICATION: Readonly<Record<string, RegExp>> = {
+  mysql:
+    /(master|source)[-_]host|change\s+(master|replication)|start\s+(group_replication|slave|replica)|bootstrap[-_]group\s*=\s*["']?(on|1|true)|mysqlsh|\bdba\.|wsrep|ndb/i,
+  postgresql:
+    /basebackup|primary_conninfo|standby|subscription|patroni|repmgr|pg_autoctl|pglogical/i,
+  mongodb: /initiate|reconfig/i,
+  valkey: /replicaof|slaveof|cluster|sentinel/i,
+  cassandra: /seed/i,
+}
+
+/** Ways to get programs or settings that the manifests don't show. */
+const HIDDEN =
+  /\b(curl|wget|git|pip3?|apt(-get)?|apk|base64|binaryData|dataSource(Ref)?|hostPath|nfs|volumeHandle|secretProviderClass)\b|inject/
+
+/**
+ * Why a database can't survive the loss of a zone, if its manifests leave no doubt: it has one server,
+ * or nothing makes its servers replicate.
+ */
+export function evidentFailure(
+  objects: readonly ManifestObject[],
+  facts: Pick<DatabaseFacts, 'name' | 'port'>,
+): Cause | undefined {
+  if (foreignOperatorOf(objects)) return undefined
+  const all = serversIn(withOperatorsWork(objects))
+  const servers = serversOf(all, facts).filter(({ replicas }) => replicas > 0)
+  const count = servers.reduce((sum, { replicas }) => sum + replicas, 0)
+  const names = servers.map(({ one }) => one.object.metadata.name).join(', ')
+  if (count === 1 && !mayHaveMore(servers, all, objects)) {
+    return {
+      id: 'single-pod',
+      reason: `${names} has one server. Nobody can read or write while its zone is away.`,
+      fix: REPLICATION_FIX,
+    }
+  }
+  if (count < 2 || mayReplicate(objects, servers, STARTS_REPLICATION[facts.name])) return undefined
+  return {
+    id: 'no-replication',
+    reason: `Nothing in the manifests makes the ${count} servers of ${names} replicate, so each has the only copy of its data.`,
+    fix: `${REPLICATION_FIX} If you start replication by hand, add a Job that does it, or test the running database with --existing.`,
+  }
+}
+
+function mayHaveMore(
+  [only]: readonly Server[],
+  all: readonly Server[],
+  objects: readonly ManifestObject[],
+): boolean {
+  const isScaled = objects.some(
+    ({ object }) =>
+      /^(HorizontalPodAutoscaler|ScaledObject)$/.test(object.kind ?? '') &&
+      textsIn(Reflect.get(object, 'spec')).includes(only?.one.object.metadata.name ?? ''),
+  )
+  // Replicas may listen on another port.
+  const isPeer = ({ one, database, isWitness, replicas }: Server): boolean =>
+    one !== only?.one && database === only?.database && !isWitness && replicas > 0
+  return isScaled || all.some(isPeer)
+}
+
+function mayReplicate(
+  objects: readonly ManifestObject[],
+  servers: readonly Server[],
+  starts: RegExp | undefined,
+): boolean {
+  const isPassive = (image: string): boolean =>
+    STOCK_IMAGE.test(image) ||
+    /exporter/.test(image) ||
+    (PROXY_IMAGE.test(image) && !/maxscale|pgpool/.test(image))
+  if (!starts || !imagesIn(objects).every(isPassive)) return true
+  if (!objects.every(({ object }) => isBuiltIn(object))) return true
+  if (servers.some(({ container }) => container.image === undefined)) return true
+  const json = JSON.stringify(objects.map(({ object }) => object))
+  const text = [
+    json,
+    ...objects.flatMap(({ object }) => [...textsIn(object), ...decoded(object)]),
+  ].join('\n')
+  const names = objects.map(({ object }) => `${object.kind}/${object.metadata.name}`)
+  return (
+    starts.test(text) ||
+    HIDDEN.test(text) ||
+    filesNamed(objects).some((name) => !names.includes(name))
+  )
+}
+
+function decoded(object: ManifestObject['object']): string[] {
+  const data: unknown = object.kind === 'Secret' ? Reflect.get(object, 'data') : undefined
+  return textsIn(data).map((text) => Buffer.from(text, 'base64').toString())
+}
+
+/** The objects from which pods get files or settings. One key of a Secret is only a password. */
+function filesNamed(objects: readonly ManifestObject[]): string[] {
+  const found: string[] = []
+  JSON.stringify(objects, (key, value: unknown) => {
+    if (isRecord(value) && /^(configMap(Key)?|secret)(Ref)?$/.test(key)) {
+      const kind = key.startsWith('secret') ? 'Secret' : 'ConfigMap'
+      found.push(`${kind}/${String(value['secretName'] ?? value['name'])}`)
+    }
+    return value
+  })
+  return found
+}

@@ -1,0 +1,48 @@
+import type { DatabaseDefinition } from '../model/database-definition.ts'
+import type { DatabaseFacts } from '../model/database-facts.ts'
+
+let builtIn: readonly DatabaseFacts[] | undefined
+let defined: readonly DatabaseFacts[] = []
+let definitionsFile: string | undefined
+const addedSetups = new Map<string, string>()
+
+/** Makes zonefall's own databases known in this process. The core imports none of them. */
+export function setBuiltInDatabases(databases: readonly DatabaseFacts[]): void {
+  builtIn = databases
+}
+
+/** Makes the databases of a config file known in this process. */
+export function setDefinitions(definitions: readonly DatabaseDefinition[], file: string): void {
+  const fewestReplicas = { count: 2, why: 'the data must be in more than one zone' }
+  defined = definitions.map((definition) => ({ ...definition, fewestReplicas, setups: [] }))
+  definitionsFile = defined.length === 0 ? undefined : file
+}
+
+/** Makes the user's setups known in this process: `{ orders: 'mysql' }`. */
+export function addSetups(databases: Readonly<Record<string, string>> = {}): void {
+  for (const [setup, name] of Object.entries(databases)) addedSetups.set(setup, name)
+}
+
+/** zonefall's own databases, and those that the user's settings define. */
+export function allDatabases(): readonly DatabaseFacts[] {
+  // With an empty list, checks of a database would be skipped without a word.
+  if (!builtIn) throw new Error('This process has not called setBuiltInDatabases.')
+  return [...builtIn, ...defined]
+}
+
+/** Folders of `manifests/`. Each is one way to set up a database. */
+export function shippedSetups(): string[] {
+  return allDatabases().flatMap(({ setups }) => setups)
+}
+
+/** The database of a setup; undefined for a folder that belongs to no database. */
+export function databaseOf(setup: string): DatabaseFacts | undefined {
+  return allDatabases().find(
+    ({ name, setups }) => [name, ...setups].includes(setup) || addedSetups.get(setup) === name,
+  )
+}
+
+/** The option of a run by which its workers find the user's databases. */
+export function definitionsOption(): { readonly definitionsFile?: string } {
+  return definitionsFile === undefined ? {} : { definitionsFile }
+}

@@ -1,0 +1,102 @@
+import { isBuiltIn } from '../manifests/read/known-fields.ts'
+import type { ManifestObject } from '../manifests/manifest-object.ts'
+import { isCloudNativePgCluster } from '../manifests/transform/transforms.ts'
+import { PreflightError } from '../model/errors.ts'
+import { serversIn } from './servers.ts'
+
+/** An object from which an operator other than CloudNativePG makes the database. */
+export interface ForeignOperator {
+  readonly one: ManifestObject
+  /** Of the operator, as a part of a sentence. */
+  readonly title: string
+  /** A name that `productOf` knows; absent for an unknown kind. */
+  readonly product?: string
+  /** Where the operator's instructions are. */
+  readonly install?: string
+}
+
+/** The product and the operator's repository on GitHub, by kind and API group. */
+const OPERATORS: Readonly<Record<string, readonly [product: string, repository: string]>> = {
+  'postgresql.acid.zalan.do': ['postgres', 'zalando/postgres-operator'],
+  'PostgresCluster.postgres-operator.crunchydata.com': [
+    'postgres',
+    'CrunchyData/postgres-operator',
+  ],
+  'PerconaPGCluster.pgv2.percona.com': ['postgres', 'percona/percona-postgresql-operator'],
+  'SGCluster.stackgres.io': ['postgres', 'ongres/stackgres'],
+  'Kubegres.kubegres.reactive-tech.io': ['postgres', 'reactive-tech/kubegres'],
+  'InnoDBCluster.mysql.oracle.com': ['mysql', 'mysql/mysql-operator'],
+  'PerconaXtraDBCluster.pxc.percona.com': [
+    'percona-xtradb-cluster',
+    'percona/percona-xtradb-cluster-operator',
+  ],
+  'PerconaServerMySQL.ps.percona.com': ['mysql', 'percona/percona-server-mysql-operator'],
+  'MySQLCluster.moco.cybozu.com': ['mysql', 'cybozu-go/moco'],
+  'MariaDB.k8s.mariadb.com': ['mariadb', 'mariadb-operator/mariadb-operator'],
+  'CassandraDatacenter.cassandra.datastax.com': ['cassandra', 'k8ssandra/cass-operator'],
+  'K8ssandraCluster.k8ssandra.io': ['cassandra', 'k8ssandra/k8ssandra-operator'],
+  'MongoDBCommunity.mongodbcommunity.mongodb.com': ['mongo', 'mongodb/mongodb-kubernetes'],
+  'PerconaServerMongoDB.psmdb.percona.com': ['mongo', 'percona/percona-server-mongodb-operator'],
+  'RedisFailover.databases.spotahome.com': ['redis', 'spotahome/redis-operator'],
+  'RedisReplication.redis.redis.opstreelabs.in': ['redis', 'OT-CONTAINER-KIT/redis-operator'],
+  'RedisCluster.redis.redis.opstreelabs.in': ['redis-cluster', 'OT-CONTAINER-KIT/redis-operator'],
+  'ScyllaCluster.scylla.scylladb.com': ['scylla', 'scylladb/scylla-operator'],
+  'Kafka.kafka.strimzi.io': ['kafka', 'strimzi/strimzi-kafka-operator'],
+  'TidbCluster.pingcap.com': ['tidb', 'pingcap/tidb-operator'],
+  'VitessCluster.planetscale.com': ['vitess', 'planetscale/vitess-operator'],
+  'CrdbCluster.crdb.cockroachlabs.com': ['cockroach', 'cockroachdb/cockroach-operator'],
+}
+
+/** Words in the kinds of other operators that show the product. */
+const PRODUCT_WORD = /postgres|mysql|mariadb|cassandra|mongo|valkey|redis|etcd|kafka|dragonfly/
+
+/** Objects that stand beside a database, and make none. */
+const ACCESSORY =
+  /(Secret|Store|Certificate|Issuer|Monitor|Rule|Policy|Route|User|Grant|Backup|Config|Catalog|Pooler)$/
+
+/** Undefined if the manifests show the database's pods, or have no object for an operator. */
+export function foreignOperatorOf(objects: readonly ManifestObject[]): ForeignOperator | undefined {
+  if (objects.some(({ object }) => isCloudNativePgCluster(object))) return undefined
+  const found = objects
+    .filter(({ object }) => !isBuiltIn(object) && !ACCESSORY.test(object.kind ?? ''))
+    .filter(({ object }) => object.apiVersion?.includes('.'))
+    .map(describe)
+  if (found.length === 0) return undefined
+  // A pod with the server's image but without a port is a client.
+  const sets = serversIn(objects).filter(
+    ({ one, database, ports }) =>
+      one.object.kind === 'StatefulSet' || (database !== undefined && ports.length > 0),
+  )
+  if (sets.some(({ database, product }) => database && !product?.isAuxiliary)) return undefined
+  const known = found.find(({ install }) => install !== undefined)
+  if (known || sets.length > 0) return known
+  return found.find(({ product }) => product !== undefined) ?? found[0]
+}
+
+function describe(one: ManifestObject): ForeignOperator {
+  const { kind = '', apiVersion = '' } = one.object
+  const [group] = apiVersion.split('/')
+  const name = `${kind}.${group}`
+  const [product = PRODUCT_WORD.exec(name.toLowerCase())?.[0], repository] = OPERATORS[name] ?? []
+  return {
+    one,
+    title: repository === undefined ? `the operator of ${group}` : `the operator ${repository}`,
+    ...(product !== undefined && { product }),
+    ...(repository !== undefined && { install: `https://github.com/${repository}` }),
+  }
+}
+
+/** The error for a target that doesn't have the kind. */
+export function missingOperator(
+  { one: { object, origin }, title, install }: ForeignOperator,
+  where: 'lab' | 'cluster',
+): PreflightError {
+  const { name, namespace = 'NAMESPACE' } = object.metadata
+  const first = where === 'lab' ? 'Start the lab with npx zonefall lab up, install' : 'Install'
+  return new PreflightError(
+    `${origin}: ${object.kind} ${name} needs ${title}, which the ${where} doesn't have.`,
+    {
+      hint: `${first} the operator for all namespaces${install === undefined ? '' : ` (${install})`}, and repeat this command. Or test the database where it runs: npx zonefall run --existing ${namespace}/${name} --target kubeconfig --context NAME`,
+    },
+  )
+}

@@ -1,0 +1,182 @@
+import type { ManifestObject } from '../manifests/manifest-object.ts'
+import { imagesIn } from '../manifests/transform/pulls.ts'
+import { isCloudNativePgCluster } from '../manifests/transform/transforms.ts'
+import { textsIn } from '../manifests/without-nulls.ts'
+import { findWorkload, onlySet, setNames, type Workload } from '../manifests/workload/workload.ts'
+import type { DatabaseFacts } from '../model/database-facts.ts'
+import { PreflightError } from '../model/errors.ts'
+import { ownFile } from '../std/installation.ts'
+import { allDatabases } from './known-databases.ts'
+import { madeByCloudNativePg } from './cloudnative-pg.ts'
+import { type ForeignOperator, foreignOperatorOf, missingOperator } from './operators.ts'
+import { type Product, productOf, shortName } from './products.ts'
+import { prefer, type Server, serversIn, serversOf } from './servers.ts'
+
+/** Whether CloudNativePG makes the database's pods from this object. */
+export function isForOperator({ object }: ManifestObject): boolean {
+  return isCloudNativePgCluster(object)
+}
+
+/** What the lab must have for manifests: their images, and the databases with an operator. */
+export function neededOnLab(objects: readonly ManifestObject[]): string[] {
+  const operator = objects.some(isForOperator) ? ['postgresql'] : []
+  return [...imagesIn(objects), ...operator, ...poolerImages(objects).map(shortName)]
+}
+
+/** The image that CloudNativePG gives to Poolers that name none, without its tag. */
+export function poolerImages(objects: readonly ManifestObject[]): string[] {
+  const isUsed = objects.some(
+    (one) =>
+      one.object.kind === 'Pooler' && !imagesIn([one]).some((name) => /pgbouncer(:|$)/.test(name)),
+  )
+  return isUsed ? ['ghcr.io/cloudnative-pg/pgbouncer'] : []
+}
+
+/**
+ * The manifests with the StatefulSets and Services that operators will make, in place of the objects
+ * that they make them from. It is only for reading: an operator may make its pods without a
+ * StatefulSet.
+ */
+export function withOperatorsWork(objects: readonly ManifestObject[]): ManifestObject[] {
+  return objects.flatMap((one) => (isForOperator(one) ? madeByCloudNativePg(one) : [one]))
+}
+
+/** The databases whose written scenarios work on volumes. */
+const NEED_VOLUMES: ReadonlySet<string> = new Set(['Cassandra', 'MySQL'])
+
+/**
+ * Finds a database's workload in its manifests; see `findWorkload`.
+ *
+ * @throws PreflightError, also for the object of an operator other than CloudNativePG, and for a
+ *   product that only looks like the right one
+ */
+export function workloadOf(
+  objects: readonly ManifestObject[],
+  facts: Pick<DatabaseFacts, 'port' | 'title'>,
+  defaultNamespace?: string,
+): Workload {
+  const foreign = foreignOperatorOf(objects)
+  if (foreign) throw missingOperator(foreign, 'cluster')
+  const shown = withOperatorsWork(objects)
+  const all = serversIn(shown)
+  const servers = serversOf(all, facts).filter(({ one }) => one.object.kind === 'StatefulSet')
+  const lookalike = all.find(({ product, database }) => product?.looksLike && !database)
+  if (servers.length === 0 && lookalike?.product) throw noDriver(lookalike.one, lookalike.product)
+  const isOther = (one: ManifestObject): boolean =>
+    one.object.kind === 'StatefulSet' && !servers.some((server) => server.one === one)
+  const own = servers.length === 0 ? shown : shown.filter((one) => !isOther(one))
+  const found = findWorkload(own, facts.port, defaultNamespace, {
+    mayLackVolumes: !NEED_VOLUMES.has(facts.title),
+  })
+  const owner = objects.find(
+    (one) => isForOperator(one) && one.object.metadata.name === found.sets[0].statefulSet,
+  )
+  return { ...found, owner: owner?.object.kind ?? found.owner }
+}
+
+/** Releases that knew only these chose them beside any other database, and so must we. */
+const FIRST_CHOICE: ReadonlySet<string> = new Set(['cassandra', 'mysql', 'postgresql'])
+
+/**
+ * Recognizes the database in manifests by the name of its image, by its port, or by the kind of its
+ * operator's object. A cache beside it doesn't count.
+ *
+ * @param setup the name that the user gave them, if any
+ * @throws PreflightError if the manifests fit no database, or several
+ */
+export function recognize(objects: readonly ManifestObject[], setup?: string): DatabaseFacts {
+  const foreign = foreignOperatorOf(objects)
+  if (foreign) return databaseOfOperator(foreign, setup)
+  const all = serversIn(withOperatorsWork(objects))
+  const wishes: readonly ((server: Server) => boolean)[] = [
+    ({ product, database }) => !(product ?? productOf(database?.name ?? ''))?.isAuxiliary,
+    ({ database }) => database !== undefined,
+    ({ one }) => one.object.kind === 'StatefulSet',
+    ({ database, ports }) => ports.includes(database?.port ?? 0),
+    ({ product }) => product?.engine !== 'etcd',
+    ({ database }) => FIRST_CHOICE.has(database?.name ?? ''),
+  ]
+  const known: readonly Server[] = all.filter(({ product, database }) => product ?? database)
+  const servers = wishes.reduce((left, wish) => prefer(left, wish), known)
+  const found = [...new Set(servers.flatMap(({ database }) => database ?? []))]
+  if (found.length > 1) {
+    const titles = found.map(({ title }) => title).join(', ')
+    throw new PreflightError(`The manifests have several databases: ${titles}.`, {
+      hint: `Name the one to test: ${howToName(found, setup)}`,
+    })
+  }
+  if (found[0]) return found[0]
+  if (servers[0]?.product) throw noDriver(servers[0].one, servers[0].product)
+  const images = listOf(all.flatMap(({ container }) => container.image ?? []))
+  const ports = listOf(all.flatMap((server) => server.ports))
+  throw unrecognized(`Images: ${images}. Ports: ${ports}.`, setup)
+}
+
+/** The setup whose scenarios test manifests that were given without a name. */
+export function setupFor(objects: readonly ManifestObject[], facts: DatabaseFacts): string {
+  const isGalera = /^[^#\n]*(gcomm:|galera_cluster|-galera(:|$)|xtradb.?cluster)/im.test(
+    textsIn(objects.map((one) => one.object)).join('\n'),
+  )
+  // The scenarios of the main setup of PostgreSQL need CloudNativePG.
+  const fitting = [!objects.some(isForOperator) && 'patroni', isGalera && 'galera']
+  return facts.setups.find((setup) => fitting.includes(setup)) ?? facts.name
+}
+
+function databaseOfOperator(
+  { one, product: name }: ForeignOperator,
+  setup?: string,
+): DatabaseFacts {
+  const names = [name ?? '', ...imagesIn([one])]
+  const [product] = names.flatMap((image) => productOf(image) ?? [])
+  const wanted = [product?.engine, product?.title.toLowerCase(), name]
+  const database = allDatabases().find((facts) => wanted.includes(facts.name))
+  if (database) return database
+  if (product) throw noDriver(one, product)
+  const { kind, metadata, apiVersion } = one.object
+  throw unrecognized(`${kind} ${metadata.name} (${apiVersion}) is for an unknown operator.`, setup)
+}
+
+const WITHOUT_DRIVER = 'To find its risks without a run: npx zonefall survey --context NAME'
+
+function noDriver({ object, origin }: ManifestObject, product: Product): PreflightError {
+  const { title, looksLike, engine } = product
+  const what = looksLike === undefined ? title : `${title}, not ${looksLike}`
+  const how =
+    engine === 'etcd' ? `Copy the one in ${ownFile('examples/etcd')}` : 'You can write one'
+  return new PreflightError(
+    `${origin}: ${object.kind} ${object.metadata.name} is ${what}. zonefall has no built-in driver for it.`,
+    { hint: `${how}. See ${ownFile('docs/add-a-database.md')}. ${WITHOUT_DRIVER}` },
+  )
+}
+
+function unrecognized(seen: string, setup: string | undefined): PreflightError {
+  const all = allDatabases()
+  const known = all.map(({ title, port }) => `${title} (port ${port})`).join(', ')
+  return new PreflightError(`zonefall can't recognize the database in the manifests. ${seen}`, {
+    hint: `It supports ${known}. If the manifests are for one of these, name it: ${howToName(all, setup)}. Others need a driver: ${ownFile('docs/add-a-database.md')}.`,
+  })
+}
+
+function howToName(databases: readonly DatabaseFacts[], setup: string | undefined): string {
+  return setup === undefined
+    ? `--manifests ${databases.map(({ name }) => `${name}=PATH`).join(' or ')}`
+    : `set databases.${setup}.database to ${databases.map(({ name }) => name).join(' or ')}`
+}
+
+function listOf(items: readonly (string | number)[]): string {
+  return [...new Set(items)].join(', ') || 'none'
+}
+
+/** @throws PreflightError when there are not enough pods for any scenario, or too many StatefulSets */
+export function refuseUnfit(
+  workload: Pick<Workload, 'sets' | 'replicas' | 'isLed'>,
+  { title, isOneSet, fewestReplicas: { count, why } }: DatabaseFacts,
+): void {
+  if (isOneSet === true && !workload.isLed) onlySet(workload, title)
+  const { replicas } = workload
+  if (replicas >= count) return
+  const asked = replicas === 1 ? 'one replica, as without spec.replicas,' : `${replicas} replicas,`
+  throw new PreflightError(`${title} has ${asked} but ${why}.`, {
+    hint: `Give ${setNames(workload)} at least ${count} servers that replicate. More pods alone copy no data.`,
+  })
+}

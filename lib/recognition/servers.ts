@@ -1,0 +1,138 @@
+import { z } from 'zod'
+import { PROXY_IMAGE } from '../manifests/workload/database-sets.ts'
+import type { ManifestObject } from '../manifests/manifest-object.ts'
+import { textsIn } from '../manifests/without-nulls.ts'
+import {
+  type Container,
+  maySelect,
+  parse,
+  serviceSchema,
+  statefulSetSchema,
+} from '../manifests/workload/workload-schema.ts'
+import type { DatabaseFacts } from '../model/database-facts.ts'
+import { allDatabases } from './known-databases.ts'
+import { type Product, productOf, shortName } from './products.ts'
+
+const templateSchema = statefulSetSchema.shape.spec.shape.template
+const controllerSchema = z.looseObject({
+  spec: z.looseObject({ replicas: z.number().default(1), template: templateSchema }),
+})
+type Template = z.infer<typeof templateSchema>
+
+/** A container of the manifests that may keep data, and what it looks like. */
+export interface Server {
+  /** The object that makes its pods. */
+  readonly one: ManifestObject
+  readonly replicas: number
+  readonly template: Template
+  readonly container: Container
+  /** Those that it declares, or else those that Services lead to. */
+  readonly ports: readonly number[]
+  readonly product: Product | undefined
+  readonly database: DatabaseFacts | undefined
+  /** It votes, but has no data: an arbiter or a sentinel. */
+  readonly isWitness: boolean
+}
+
+const RUNS_PODS = /^(StatefulSet|Deployment|ReplicaSet|ReplicationController|Pod)$/
+const TOOL_IMAGE = /exporter|proxy|operator|admin|express|commander|insight|reaper|backup/
+const STARTS_SERVER = /\b((redis|valkey)-server|mysqld|mariadbd|mongod|docker-entrypoint\.sh)\b/
+const WITNESS = /(^|-)(arb(iter)?|garbd?|sentinels?|witness)$/
+
+/** @throws PreflightError for a workload or a Service that is not understood */
+export function serversIn(objects: readonly ManifestObject[]): Server[] {
+  const services = objects
+    .filter(({ object }) => object.kind === 'Service' && object.apiVersion === 'v1')
+    .map((one) => parse(serviceSchema, one).spec)
+  return objects.flatMap((one) => {
+    const { kind = '' } = one.object
+    if (!RUNS_PODS.test(kind)) return []
+    const { replicas, template } =
+      kind === 'Pod'
+        ? { replicas: 1, template: parse(templateSchema, one) }
+        : parse(controllerSchema, one).spec
+    const served = services
+      .filter(({ selector = {} }) => maySelect(selector, template.metadata?.labels ?? {}))
+      .flatMap(({ ports = [] }) => ports.map(({ port, targetPort = port }) => targetPort))
+      .filter((port) => typeof port === 'number')
+    const all = template.spec.containers.flatMap(declaredPorts)
+    return template.spec.containers.flatMap((container): Server[] => {
+      const { image = '', command, args } = container
+      if (PROXY_IMAGE.test(image) || TOOL_IMAGE.test(shortName(image))) return []
+      const declared = declaredPorts(container)
+      const ports = declared.length > 0 ? declared : served.filter((port) => !all.includes(port))
+      const product = productIn(container, template, objects)
+      const hasClaim = template.spec.volumes?.some((volume) => 'persistentVolumeClaim' in volume)
+      // A client has the server's image and a command of its own. A proxy has only the port.
+      const isStarted =
+        command === undefined || STARTS_SERVER.test(textsIn([command, args]).join(' '))
+      const isServer = product ? ports.length > 0 || isStarted : hasClaim
+      if (kind !== 'StatefulSet' && !isServer) return []
+      const database = databaseFor(image, ports, product)
+      const isWitness = namesOf(one, template, container).some((name) => WITNESS.test(name))
+      return [{ one, replicas, template, container, ports, product, database, isWitness }]
+    })
+  })
+}
+
+/** The servers with the data of one database, one for each workload. */
+export function serversOf(all: readonly Server[], { port }: Pick<DatabaseFacts, 'port'>): Server[] {
+  const own = all.filter(({ database }) => database?.port === port)
+  const listening = prefer(own, ({ ports }) => ports.includes(port))
+  const withData = prefer(listening, ({ isWitness }) => !isWitness)
+  return [...Map.groupBy(withData, ({ one }) => one).values()].flatMap((containers) =>
+    prefer(containers, ({ product }) => product !== undefined).slice(0, 1),
+  )
+}
+
+/** The items that meet a wish, or all if none does. */
+export function prefer<T>(items: readonly T[], wish: (item: T) => boolean): readonly T[] {
+  return items.some((item) => wish(item)) ? items.filter((item) => wish(item)) : items
+}
+
+/** Redis and Valkey become other products by one setting. */
+function productIn(
+  { image = '' }: Container,
+  template: Template,
+  objects: readonly ManifestObject[],
+): Product | undefined {
+  const product = productOf(image)
+  if (product?.engine !== 'valkey') return product
+  const own = textsIn(template.spec)
+  const files = objects.filter(
+    ({ object }) => object.kind === 'ConfigMap' && own.includes(object.metadata.name),
+  )
+  const settings = [...own, ...textsIn(files)].join('\n')
+  const isCluster = /^[^#\n]*cluster-enabled\s+"?yes/m.test(settings)
+  return isCluster ? productOf(`${product.title.toLowerCase()}-cluster`) : product
+}
+
+function declaredPorts({ ports = [] }: Container): number[] {
+  return ports.flatMap(({ containerPort }) => containerPort ?? [])
+}
+
+function namesOf({ object }: ManifestObject, { metadata }: Template, own: Container): string[] {
+  const roles = Object.entries(metadata?.labels ?? {}).filter(([key]) =>
+    /(component|role)$/.test(key),
+  )
+  const modes = (own.env ?? []).filter(({ name }) => name.endsWith('_MODE'))
+  return textsIn([object.metadata.name, own.name, roles, modes])
+}
+
+function databaseFor(
+  image: string,
+  ports: readonly number[],
+  product: Product | undefined,
+): DatabaseFacts | undefined {
+  const all = allDatabases()
+  const short = shortName(image)
+  const hasImage = ({ image: pattern, name }: DatabaseFacts): boolean =>
+    pattern ? pattern.test(short) || pattern.test(image) : short.includes(name)
+  if (product) {
+    // The loose pattern of one of zonefall's own databases must not claim `redis-cluster`.
+    const defined = all.filter(({ name }) => productOf(name)?.engine === undefined)
+    return defined.find(hasImage) ?? all.find(({ name }) => name === product.engine)
+  }
+  const byPort = all.filter(({ port }) => ports.includes(port))
+  return prefer(byPort, hasImage)[0] ?? all.find(hasImage)
+}

@@ -1,0 +1,121 @@
+import { expect, test } from 'vitest'
+import { FREEZE_EVIDENCE } from '../model/freeze.ts'
+import type { ScenarioInfo, ScenarioResult } from '../model/scenario.ts'
+import { summarySchema } from '../model/summary.ts'
+import { toHtml } from '../report/html.ts'
+import { toMarkdown } from '../report/markdown.ts'
+import { missingResult } from '../report/missing-result.ts'
+import { summaryLines } from '../report/terminal-lines.ts'
+import { combine } from './parts/combine.ts'
+import type { Part } from './parts/read-parts.ts'
+import { leftToRun } from './parts/resume.ts'
+import { selectShard } from '../project/shard.ts'
+import { ASYNC, ended, summaryOf, tried, turn, TURNS } from '../../test/benches/zone-trials.ts'
+
+const [a, b, cut] = [tried('outage-1', 'a'), tried('outage-2', 'b'), tried('partition', 'a')]
+const impossible = ended('partition', 'skipped', 'needs the capability ec2')
+const down = tried('outage-1', 'a', { survived: false, problems: ['Writes stopped.'] })
+const lossy = tried('partition', 'a', {
+  survived: false,
+  problems: ['651 writes were lost.'],
+  loss: { acknowledged: 10_410, lost: 651, lostMs: 9 },
+  causes: [ASYNC],
+  lostServices: ['pooler'],
+})
+const NEEDS_A = { ...ASYNC, effect: 'outage', zones: ['a'] } as const
+const unfinished = (name: string): ScenarioResult => missingResult(turn(name), [], 'interrupted.')
+
+test.for<[string, boolean | null, number, ScenarioResult[]]>([
+  [
+    'None of 3,000 acknowledged writes was lost. Writes stopped for up to 85 s.',
+    true,
+    0,
+    [a, b, cut],
+  ],
+  ['None of 2,000', true, 0, [a, b, impossible]],
+  ['was a freeze', true, 0, [{ ...a, evidence: [FREEZE_EVIDENCE] }, b, cut]],
+  ['but it was not whole again', true, 0, [a, b, tried('partition', 'a', { notRejoined: 'x' })]],
+  ['Commits wait for no standby.', null, 2, [a, tried('outage-2', 'b', {}, [ASYNC]), impossible]],
+  [
+    'A second deployment had a risk',
+    null,
+    2,
+    [
+      tried('outage-1', 'a', { notRejoined: 'x' }),
+      tried('outage-2', 'b', {}, [NEEDS_A]),
+      tried('partition', 'b', {}, [NEEDS_A]),
+    ],
+  ],
+  ['was not cut off', null, 2, [a, b, ended('partition', 'skipped')]],
+  ['b had no outage.', null, 2, [a, tried('outage-2', 'a'), tried('partition', 'b')]],
+  ['b had no outage.', null, 2, [a, ended('outage-2', 'skipped'), cut]],
+  ['partition has no result', null, 2, [a, b]],
+  ['interrupted', null, 2, [a, b, unfinished('partition')]],
+  ['partition: It broke.', null, 2, [a, b, ended('partition', 'pass')]],
+  ['Outage of b', null, 2, [a, tried('outage-2', 'b', { survived: null }), cut]],
+  ['Outage of b: It broke.', null, 2, [a, { ...b, outcome: 'unknown' }, cut]],
+  ['it needs 2 zones', null, 2, TURNS.map(({ title }) => ended(title, 'skipped', 'needs 2 zones'))],
+  ['Outage of a: Writes stopped.', false, 1, [down, unfinished('outage-2')]],
+  ['Partition of a: 651 writes were lost.', false, 1, [down, b, lossy]],
+])('"%s": survives is %s, exit code %i', ([text, survives, exitCode, results]) => {
+  expect(summaryOf(results)).toMatchObject({
+    exitCode,
+    zoneLoss: [{ survives, text: expect.stringContaining(text) }],
+  })
+})
+
+test('--zone passes without "survives", and only if that zone was lost', () => {
+  const asked = ['outage-1', 'partition'].map(turn)
+  expect(summaryOf([a, cut], { zone: 'a' }, asked)).toMatchObject({
+    exitCode: 0,
+    verdictText: expect.stringContaining('survived the loss of a. Only this zone was tried.'),
+    zoneLoss: [{ survives: null }],
+  })
+  expect(summaryOf([a, cut], { zone: 'b' }, asked).exitCode).toBe(2)
+  expect(summaryOf([down, cut], { zone: 'a' }, asked).zoneLoss).toMatchObject([{ survives: false }])
+})
+
+test("a user's own scenario counts in the one answer, and stays in its shard", () => {
+  const own: ScenarioInfo = { ...turn('own'), file: 'own', options: { tags: [], zoneLoss: true } }
+  const answers = (['pass', 'fail', 'skipped'] as const).flatMap(
+    (outcome) => summaryOf([a, b, cut, ended('own', outcome)], {}, [...TURNS, own]).zoneLoss ?? [],
+  )
+  expect(answers.map(({ survives }) => survives)).toEqual([true, false, null])
+  expect(() => selectShard([...TURNS, own], { index: 1, count: 2 })).toThrow('more shards')
+})
+
+test('trials of different runs never add up, and a resumed test starts over', () => {
+  const survives = (...runs: ScenarioResult[][]): unknown => {
+    const parts = runs.map((results, at): Part => ({
+      selected: [...TURNS],
+      options: { tier: 'full', keep: false, manifests: {}, require: [], asksZoneLoss: true },
+      summary: { ...summaryOf(results), runId: String(at) },
+    }))
+    return combine(parts, summaryOf([])).zoneLoss?.[0]?.survives
+  }
+  const rest = ['outage-2', 'partition'].map(unfinished)
+  expect(survives([a, ...rest], [b, cut])).toBeNull()
+  expect(survives([a, ...rest], [a, b, cut])).toBe(true)
+  expect(survives([down, ...rest], [a, b, cut])).toBe(false)
+  expect(leftToRun([a, ...rest], TURNS)).toEqual(TURNS.map(({ id }) => id))
+  expect(leftToRun([down, ...rest], TURNS)).toEqual([])
+})
+
+test('all reports have the verdict, lost data, cause, fix, address and risks, in this order', () => {
+  const risk = { id: 'no-zone-spread', severity: 'low', reason: 'As deployed.', fix: 'x' } as const
+  const results = [
+    tried('outage-1', 'a', {}, [ASYNC, risk]),
+    tried('outage-2', 'b', {}, [{ ...risk, reason: 'Later.' }]),
+    lossy,
+  ]
+  const summary = summarySchema.parse(summaryOf(results))
+  expect(summary.zoneLoss?.[0]?.risks).toEqual([risk])
+  const screen = summaryLines(summary, '.', { color: false, columns: 80 }).join('\n')
+  const pages = [toMarkdown(summary), toHtml(summary, [])]
+  for (const text of [screen, ...pages]) {
+    expect(text).toMatch(
+      /does not survive the loss of a zone[^.].*651 of 10,410.* ?0 of 1,000.*no standby.*\n +synchronous: \{.*Service pooler.*pg-rw.*two pods.*As deployed/s,
+    )
+  }
+  expect(pages.join('')).not.toContain('<pg>')
+})

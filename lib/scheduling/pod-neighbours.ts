@@ -1,0 +1,140 @@
+import type {
+  V1LabelSelector,
+  V1Node,
+  V1Pod,
+  V1PodAffinityTerm,
+  V1TopologySpreadConstraint,
+} from '@kubernetes/client-node'
+import { podsOn } from './room.ts'
+import { toleratesAll } from './taints.ts'
+import { isSelected, meets } from '../kube/volume-affinity.ts'
+
+/** The facts that decide whether a pod can run near other pods. */
+export interface Neighbourhood {
+  readonly pod: V1Pod
+  readonly nodes: readonly V1Node[]
+  readonly pods: readonly V1Pod[]
+}
+
+/**
+ * Whether a pod on this node would break a constraint on the spread of pods. Rules:
+ * kubernetes/pkg/scheduler/framework/plugins/podtopologyspread/filtering.go.
+ */
+export function breaksSpread(node: V1Node, { pod, nodes, pods }: Neighbourhood): boolean {
+  const constraints = (pod.spec?.topologySpreadConstraints ?? []).filter(
+    ({ whenUnsatisfiable }) => whenUnsatisfiable === 'DoNotSchedule',
+  )
+  const counted = nodes.filter((one) =>
+    constraints.every(({ topologyKey }) => has(one, topologyKey)),
+  )
+  return constraints.some((constraint) => {
+    const { topologyKey, maxSkew, minDomains = 1 } = constraint
+    if (!has(node, topologyKey)) return true
+    const matches = (one: V1Pod): boolean => isSpreadWith(one, pod, constraint)
+    const counts = new Map<string, number>()
+    for (const one of counted.filter((other) => isCounted(other, pod, constraint))) {
+      const domain = domainOf(one, topologyKey)
+      const there = podsOn(one, pods, pod).filter(
+        (other) => other.metadata?.deletionTimestamp === undefined && matches(other),
+      )
+      counts.set(domain, (counts.get(domain) ?? 0) + there.length)
+    }
+    const fewest = counts.size < minDomains ? 0 : Math.min(...counts.values())
+    const here = counts.get(domainOf(node, topologyKey)) ?? 0
+    return here + (matches(pod) ? 1 : 0) - fewest > maxSkew
+  })
+}
+
+function isCounted(
+  node: V1Node,
+  pod: V1Pod,
+  { nodeAffinityPolicy = 'Honor', nodeTaintsPolicy = 'Ignore' }: V1TopologySpreadConstraint,
+): boolean {
+  return (
+    (nodeAffinityPolicy !== 'Honor' || isSelected(node, pod)) &&
+    (nodeTaintsPolicy !== 'Honor' || toleratesAll(pod, node))
+  )
+}
+
+function isSpreadWith(
+  other: V1Pod,
+  pod: V1Pod,
+  { labelSelector, matchLabelKeys = [] }: V1TopologySpreadConstraint,
+): boolean {
+  const own = pod.metadata?.labels ?? {}
+  const labels = other.metadata?.labels ?? {}
+  return (
+    other.metadata?.namespace === pod.metadata?.namespace &&
+    selects(labelSelector, labels) &&
+    matchLabelKeys.every((key) => own[key] === undefined || own[key] === labels[key])
+  )
+}
+
+/**
+ * Whether a rule about pods that must or must not be near each other keeps a pod off this node.
+ * Rules: kubernetes/pkg/scheduler/framework/plugins/interpodaffinity/filtering.go.
+ */
+export function breaksPodAffinity(node: V1Node, { pod, nodes, pods }: Neighbourhood): boolean {
+  const placed = nodes.flatMap((one) => podsOn(one, pods, pod).map((other) => ({ other, at: one })))
+  const isNear = (at: V1Node, { topologyKey }: V1PodAffinityTerm): boolean =>
+    has(at, topologyKey) && domainOf(at, topologyKey) === domainOf(node, topologyKey)
+  const { podAffinity, podAntiAffinity } = pod.spec?.affinity ?? {}
+  const apart = podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? []
+  const together = podAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? []
+  const isKeptOff = placed.some(({ other, at }) => {
+    const theirs =
+      other.spec?.affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? []
+    return (
+      apart.some((term) => isMeant(other, pod, term) && isNear(at, term)) ||
+      theirs.some((term) => isMeant(pod, other, term) && isNear(at, term))
+    )
+  })
+  if (isKeptOff || together.length === 0) return isKeptOff
+  if (!together.every(({ topologyKey }) => has(node, topologyKey))) return true
+  const isWanted = (one: V1Pod): boolean => together.every((term) => isMeant(one, pod, term))
+  const wanted = placed.filter(({ other }) => isWanted(other))
+  // If pods want to be near each other, the first of them may go anywhere.
+  if (wanted.length === 0) return !isWanted(pod)
+  return !together.every((term) => wanted.some(({ at }) => isNear(at, term)))
+}
+
+/**
+ * Whether a term of one pod applies to another pod. The only known label of a namespace is its
+ * name.
+ */
+function isMeant(
+  other: V1Pod,
+  owner: V1Pod,
+  { labelSelector, namespaces = [], namespaceSelector }: V1PodAffinityTerm,
+): boolean {
+  const namespace = other.metadata?.namespace ?? ''
+  const isOwn = namespaces.length === 0 && namespaceSelector === undefined
+  const isThere = isOwn
+    ? namespace === (owner.metadata?.namespace ?? '')
+    : namespaces.includes(namespace) ||
+      selects(namespaceSelector, { 'kubernetes.io/metadata.name': namespace })
+  return isThere && selects(labelSelector, other.metadata?.labels ?? {})
+}
+
+/**
+ * Whether a selector selects a pod by its labels. Without a selector nothing is selected, and an
+ * empty one selects everything.
+ */
+export function selects(
+  selector: V1LabelSelector | undefined,
+  labels: Readonly<Record<string, string>>,
+): boolean {
+  if (selector === undefined) return false
+  return (
+    Object.entries(selector.matchLabels ?? {}).every(([key, value]) => labels[key] === value) &&
+    (selector.matchExpressions ?? []).every((one) => meets(labels, one))
+  )
+}
+
+function has(node: V1Node, key: string): boolean {
+  return node.metadata?.labels?.[key] !== undefined
+}
+
+function domainOf(node: V1Node, key: string): string {
+  return node.metadata?.labels?.[key] ?? ''
+}

@@ -1,0 +1,165 @@
+import type { V1Node, V1Pod, V1StatefulSet } from '@kubernetes/client-node'
+import { expectedReasons, type NodeReasons } from './expected-reasons.ts'
+import { requestsOf } from './pod-requests.ts'
+import { roomOn, shortagesOf } from './room.ts'
+import type { Reason } from './scheduler-explanation.ts'
+import { isSelected } from '../kube/volume-affinity.ts'
+import { podNameOf } from '../manifests/workload/workload.ts'
+
+/** A pod that no node can take. */
+export interface NoRoom {
+  readonly pod: string
+  /** One sentence. */
+  readonly text: string
+  /** Whether the pod can never run on these nodes, whatever else runs there. */
+  readonly isForGood: boolean
+}
+
+/**
+ * The pods of a StatefulSet that would find no node, with the reasons. The pods are placed one by
+ * one, beside the existing ones. Their volumes don't exist yet, so they may be in any zone.
+ *
+ * @param nodes all nodes that the scheduler has
+ * @param pods all pods of the cluster
+ */
+export function whyNoRoom(
+  set: Pick<V1StatefulSet, 'metadata' | 'spec'>,
+  nodes: readonly V1Node[],
+  pods: readonly V1Pod[],
+): NoRoom[] {
+  const { replicas = 1, ordinals, template } = set.spec ?? {}
+  const names = { statefulSet: set.metadata?.name ?? '', firstOrdinal: ordinals?.start ?? 0 }
+  const placed = [...pods]
+  return Array.from({ length: replicas }).flatMap((_, i) => {
+    const name = podNameOf(names, i)
+    const namespace = set.metadata?.namespace
+    const labels = template?.metadata?.labels ?? {}
+    const metadata = { name, labels, ...(namespace === undefined ? {} : { namespace }) }
+    const spec = template?.spec ?? { containers: [] }
+    const pod: V1Pod = { metadata, spec }
+    const reasons = expectedReasons({ pod, volumes: [], nodes, pods: placed })
+    const open = nodes.filter((node) => reasonsOn(reasons, node).length === 0)
+    const [roomiest] = open.toSorted((a, b) => leftOn(b, placed, pod) - leftOn(a, placed, pod))
+    const nodeName = roomiest?.metadata?.name
+    if (nodeName !== undefined) {
+      placed.push({ metadata, spec, status: { nominatedNodeName: nodeName } })
+      return []
+    }
+    const never = whyNever(pod, nodes)
+    const text = never ?? whyNotNow(pod, nodes, placed, reasons)
+    return [{ pod: name, text, isForGood: never !== undefined }]
+  })
+}
+
+/**
+ * The reason why none of these nodes can ever take a pod, even if they were empty; undefined when
+ * one can. Taints and cordons don't count, because they may disappear. Nodes that haven't reported
+ * their resources yet don't count, either.
+ */
+export function whyNever(pod: V1Pod, nodes: readonly V1Node[]): string | undefined {
+  const name = pod.metadata?.name ?? ''
+  const selected = nodes.filter((node) => isSelected(node, pod))
+  if (selected.length === 0) {
+    return nodes.length === 0
+      ? `${name} has no node, because there is none.`
+      : `${name} has no node: its node selector and affinity match none of the ${nodes.length}.`
+  }
+  const mayFit = selected.some(
+    (node) => node.status?.allocatable === undefined || shortagesOf(node, [], pod).length === 0,
+  )
+  if (mayFit) return undefined
+  return lacking(pod, selected, [], '')
+}
+
+/** The reason why no node has room at the moment. */
+function whyNotNow(
+  pod: V1Pod,
+  nodes: readonly V1Node[],
+  pods: readonly V1Pod[],
+  reasons: readonly NodeReasons[],
+): string {
+  const full = nodes.filter((node) => reasonsOn(reasons, node)[0] === 'insufficient-resources')
+  if (full.length > 0) return lacking(pod, full, pods, ' free')
+  const counts = new Map<Reason, number>()
+  for (const { admissible } of reasons) {
+    const [first = 'unknown'] = admissible
+    counts.set(first, (counts.get(first) ?? 0) + 1)
+  }
+  const why = [...counts].map(([reason, count]) => `${IN_WORDS[reason] ?? reason} (${count})`)
+  return `${pod.metadata?.name ?? ''} has no node. What keeps it off them: ${why.join(', ')}.`
+}
+
+/** The reasons that keep a pod off a node, as parts of a sentence. */
+export const IN_WORDS: Partial<Record<Reason, string>> = {
+  unschedulable: 'a cordon',
+  'untolerated-taint': 'a taint',
+  'node-affinity': 'its node selector or affinity',
+  'host-ports': 'a port of the node that is taken',
+  'pod-topology-spread': 'how its pods are to be spread',
+  'pod-affinity': 'rules on which pods may be near each other',
+}
+
+/**
+ * A sentence about the resource that all these nodes have too little of, with the amount of the
+ * node that has the most.
+ */
+function lacking(
+  pod: V1Pod,
+  nodes: readonly V1Node[],
+  pods: readonly V1Pod[],
+  free: '' | ' free',
+): string {
+  const name = pod.metadata?.name ?? ''
+  const shortages = nodes.map((node) => shortagesOf(node, pods, pod))
+  const [common] = (shortages[0] ?? []).filter(({ resource }) =>
+    shortages.every((ofNode) => ofNode.some((one) => one.resource === resource)),
+  )
+  if (!common) {
+    const asked = [...requestsOf(pod)].filter(([resource]) =>
+      shortages.some((ofNode) => ofNode.some((one) => one.resource === resource)),
+    )
+    const texts = asked.map(([resource, amount]) => inWords(resource, amount, Math.ceil))
+    return `${name} asks for ${texts.join(' and ')}, and no node has all of that${free}.`
+  }
+  const { resource, asked } = common
+  if (resource === 'pods') return `${name} has no node: each has as many pods as it takes.`
+  const most = Math.max(
+    0,
+    ...shortages.flatMap((ofNode) =>
+      ofNode.filter((one) => one.resource === resource).map(({ free }) => free),
+    ),
+  )
+  const left = most === 0 ? 'none' : inWords(resource, most, Math.floor, '')
+  return `${name} asks for ${inWords(resource, asked, Math.ceil)}, and the roomiest node that may take it has ${left}${free}.`
+}
+
+const GIB = 2 ** 30
+const MIB = 2 ** 20
+
+/**
+ * An amount in words, such as `4 GiB of memory`. The rounding never makes a request look as if it
+ * fit.
+ */
+function inWords(
+  resource: string,
+  amount: number,
+  round: (value: number) => number,
+  what = ` of ${resource}`,
+): string {
+  if (resource === 'cpu') return `${amount / 1000} ${amount === 1000 ? 'processor' : 'processors'}`
+  if (!/^(memory|ephemeral-storage|hugepages-.*)$/.test(resource)) return `${amount}${what}`
+  return amount < GIB
+    ? `${round(amount / MIB)} MiB${what}`
+    : `${round((amount / GIB) * 10) / 10} GiB${what}`
+}
+
+function reasonsOn(reasons: readonly NodeReasons[], node: V1Node): readonly Reason[] {
+  return reasons.find((one) => one.node === node.metadata?.name)?.admissible ?? []
+}
+
+/** The share of the scarcest resource that is left when the pod runs on the node. */
+function leftOn(node: V1Node, pods: readonly V1Pod[], pod: V1Pod): number {
+  return Math.min(
+    ...roomOn(node, pods, pod).map(({ free, asked, allocatable }) => (free - asked) / allocatable),
+  )
+}

@@ -1,0 +1,33 @@
+import { defineConfig } from 'oxlint'
+import { importRules } from './tools/check/import-rules.ts'
+
+export default defineConfig({
+  plugins: ['typescript', 'import', 'unicorn', 'promise', 'vitest'],
+  categories: { correctness: 'error', suspicious: 'error' },
+  rules: {
+    'typescript/no-floating-promises': 'error',
+    'typescript/no-misused-promises': 'error',
+    'typescript/await-thenable': 'error',
+    'typescript/switch-exhaustiveness-check': 'error',
+    'typescript/no-explicit-any': 'error',
+    'import/no-default-export': 'error',
+    'import/no-cycle': 'error',
+    'no-await-in-loop': 'off',
+    'no-console': 'off',
+    'no-shadow': 'off',
+    'no-underscore-dangle': 'off',
+    'unicorn/no-array-sort': 'off',
+    'unicorn/no-array-reverse': 'off',
+    'unicorn/consistent-function-scoping': 'off',
+    'vitest/expect-expect': 'error',
+    'max-lines': ['error', { max: 400, skipBlankLines: false, skipComments: false }],
+  },
+  overrides: [
+    {
+      files: ['*.config.ts', '**/driver.ts', 'lib/databases/*/driver/{index,operation-client}.ts'],
+      rules: { 'import/no-default-export': 'off' },
+    },
+    ...importRules(import.meta.dirname),
+  ],
+  ignorePatterns: ['node_modules', 'reports'],
+})

@@ -1,0 +1,9 @@
+import { type Cluster, orAbsent } from '../../lib/kube/client/cluster.ts'
+import { CONSENT } from '../../lib/model/safety-rules.ts'
+
+/** Creates zonefall's own namespace unless it exists. On EKS, the file that `zonefall init` writes has it. */
+export async function createOwnNamespace({ core }: Cluster): Promise<void> {
+  const { namespace: name } = CONSENT
+  if (await orAbsent(core.readNamespace({ name }))) return
+  await core.createNamespace({ body: { metadata: { name } } })
+}

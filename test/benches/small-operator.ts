@@ -1,0 +1,81 @@
+import { setTimeout as sleep } from 'node:timers/promises'
+import type { KubernetesObject } from '@kubernetes/client-node'
+import type { Cluster } from '../../lib/kube/client/cluster.ts'
+import { readManifests, shippedManifests } from '../../lib/project/manifests.ts'
+import { poll, until } from '../../lib/std/poll.ts'
+
+export const SMALL_POSTGRES = { apiVersion: 'example.com/v1', kind: 'SmallPostgres' } as const
+export const SMALL_PASSWORD = 'example-superuser-password'
+
+const DEFINITION = {
+  apiVersion: 'apiextensions.k8s.io/v1',
+  kind: 'CustomResourceDefinition',
+  metadata: { name: 'smallpostgreses.example.com' },
+  spec: {
+    group: 'example.com',
+    scope: 'Namespaced',
+    names: { kind: SMALL_POSTGRES.kind, plural: 'smallpostgreses' },
+    versions: [
+      { name: 'v1', served: true, storage: true, schema: { openAPIV3Schema: { type: 'object' } } },
+    ],
+  },
+}
+
+/**
+ * An operator in this process, which makes Patroni behind PgBouncer from a `SmallPostgres`. It is
+ * untidy: it passes on no labels, leaves Secrets and claims behind, retains volumes, and puts the
+ * password into a variable.
+ */
+export async function startSmallOperator({ objects }: Cluster): Promise<AsyncDisposable> {
+  const { apiVersion, kind } = SMALL_POSTGRES
+  const text = JSON.stringify(
+    (await readManifests(shippedManifests('patroni-sync'))).map(({ object }) => object),
+  )
+  const all: KubernetesObject[] = JSON.parse(text, (key, value: { name?: string } | null) => {
+    if (key === 'reclaimPolicy') return 'Retain'
+    return value?.name === 'PATRONI_SUPERUSER_PASSWORD'
+      ? { name: value.name, value: SMALL_PASSWORD }
+      : value
+  })
+  const classes = all.filter((one) => one.kind === 'StorageClass')
+  for (const one of [DEFINITION, ...classes]) await objects.create(one)
+  await until(
+    { what: kind, budget: 'stateVisible' },
+    async () => (await objects.knows(apiVersion, kind)) || 'unknown',
+  )
+  const done = new Set<string>()
+  const stop = new AbortController()
+  const reconcile = async ({ metadata }: KubernetesObject): Promise<void> => {
+    const { name = '', namespace = '', uid = '' } = metadata ?? {}
+    if (done.has(uid)) return
+    done.add(uid)
+    for (const one of all.filter((other) => !classes.includes(other))) {
+      const ownerReferences =
+        one.kind === 'Secret' ? [] : [{ apiVersion, kind, name, uid, controller: true }]
+      await objects.create({
+        ...one,
+        metadata: Object.assign({ namespace, ownerReferences }, one.metadata),
+      })
+    }
+  }
+  const running = (async () => {
+    while (!stop.signal.aborted) {
+      // The API server answers 429 while it prepares the storage of a new kind.
+      const { items } = await poll(
+        { what: `the list of ${kind}`, budget: 'stateVisible' },
+        async () => ({
+          done: true,
+          value: await objects.list(apiVersion, kind),
+        }),
+      )
+      for (const one of items) await reconcile(one)
+      await sleep(1000)
+    }
+  })()
+  return {
+    async [Symbol.asyncDispose]() {
+      stop.abort()
+      await running
+    },
+  }
+}

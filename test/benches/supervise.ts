@@ -1,0 +1,67 @@
+import { join } from 'node:path'
+import { Cluster } from '../../lib/kube/client/cluster.ts'
+import { createReporter } from '../../lib/report/terminal.ts'
+import { eksTarget } from '../../lib/targets/eks.ts'
+import { kubeconfigTarget } from '../../lib/targets/kubeconfig.ts'
+import { labTarget } from '../../lib/targets/lab.ts'
+import type { Target } from '../../lib/targets/target.ts'
+import { collectScenarios } from '../../lib/project/collect.ts'
+import { Interrupts } from '../../lib/supervisor/interrupts.ts'
+import { runOptionsSchema } from '../../lib/run/records.ts'
+import { selectScenarios } from '../../lib/project/select.ts'
+import { superviseRun } from '../../lib/supervisor/supervisor.ts'
+import { createOwnNamespace } from './own-namespace.ts'
+import '../setup.ts'
+
+/**
+ * A supervisor in its own process, for tests to kill. It runs the scenarios of `project/`.
+ * Arguments: kubeconfig, context, namespace, out, JSON of RunOptions, filters. For a running lab,
+ * pass `lab` in place of the kubeconfig, and its name in place of the context. If AWS_REGION is
+ * set, the cluster counts as EKS. The exit code is the run's, or 99 with the error on stderr.
+ */
+const [kubeconfig = '', context = '', namespace = '', out = '', options = '{}', ...filters] =
+  process.argv.slice(2)
+const root = join(import.meta.dirname, '../project')
+
+try {
+  const known = await collectScenarios(root)
+  const interrupts = new Interrupts()
+  interrupts.listen((reason) => console.log(`interrupt ${reason}`))
+  const { dir, summary } = await superviseRun({
+    target:
+      kubeconfig === 'lab'
+        ? labTarget({ namespace, keep: true, name: context, timers: 'short' })
+        : await unguarded({ kubeconfig, context, namespace }),
+    selected: selectScenarios(known, { filters, tier: 'full', tags: [] }),
+    seed: 'test',
+    out,
+    root,
+    interrupts,
+    reporter: createReporter({ stream: process.stdout, isTTY: false }),
+    options: runOptionsSchema.parse({
+      tier: 'full',
+      keep: false,
+      manifests: {},
+      require: [],
+      ...runOptionsSchema.partial().parse(JSON.parse(options)),
+    }),
+  })
+  console.log(`dir ${dir}\n${summary.verdictText}`)
+  process.exit(summary.exitCode)
+} catch (error) {
+  console.error(error)
+  process.exit(99)
+}
+
+/** A cluster that belongs to the tests, so it needs no consent and no namespace for one. */
+async function unguarded(
+  options: Parameters<typeof kubeconfigTarget>[0] & {
+    readonly kubeconfig: string
+    context: string
+  },
+): Promise<Target> {
+  const make = process.env['AWS_REGION'] === undefined ? kubeconfigTarget : eksTarget
+  const { rules: _rules, ...target } = await make(options)
+  await createOwnNamespace(await Cluster.connect(options))
+  return target
+}

@@ -1,0 +1,91 @@
+import type { Risk } from '../../lib/model/risk.ts'
+import type { ScenarioInfo, ScenarioResult } from '../../lib/model/scenario.ts'
+import type { RunSummary } from '../../lib/model/summary.ts'
+import type { ZoneTrial } from '../../lib/model/zone-trial.ts'
+import { samplePassed } from '../../lib/report/testing/sample.ts'
+import { decideExit } from '../../lib/results/exit-code.ts'
+import { answersOf } from '../../lib/results/zone-loss.ts'
+
+/** A scenario as `eachZone()` declares it. */
+export function turn(name: string): ScenarioInfo {
+  const fault = name === 'partition' ? 'zone-partition' : 'zone-outage'
+  return {
+    id: `postgresql/each-zone/${name}`,
+    file: 'scenarios/postgresql/each-zone.scenario.ts',
+    title: name,
+    options: {
+      tags: [],
+      tier: 'full',
+      faults: [fault],
+      eachZone: true,
+      onlyAsked: true,
+      typicalSeconds: 100,
+    },
+  }
+}
+
+export const TURNS: readonly ScenarioInfo[] = ['outage-1', 'outage-2', 'partition'].map(turn)
+
+export const ASYNC: Risk = {
+  id: 'async-commits',
+  severity: 'high',
+  effect: 'data-loss',
+  reason: 'Commits wait for no standby.',
+  fix: 'Add this to the Cluster <pg>:\npostgresql:\n  synchronous: { method: any, number: 1 }',
+}
+
+/** The result of a turn that didn't come as far as its fault. */
+export function ended(
+  name: string,
+  outcome: ScenarioResult['outcome'],
+  reason = 'It broke.',
+): ScenarioResult {
+  const { id, file, title } = turn(name)
+  return { id, file, title, tags: [], outcome, reason, evidence: [], startedAtMs: 1, durationMs: 1 }
+}
+
+/** The result of a turn on a target with the zones a and b. */
+export function tried(
+  name: string,
+  zone: string,
+  changes: Partial<ZoneTrial> = {},
+  risks: readonly Risk[] = [],
+): ScenarioResult {
+  const trial: ZoneTrial = {
+    zone,
+    fault: name === 'partition' ? 'zone-partition' : 'zone-outage',
+    pods: ['pg-1'],
+    primary: 'pg-1',
+    survived: true,
+    problems: [],
+    causes: [],
+    darkMs: 110_000,
+    limitMs: 150_000,
+    writes: { stoppedMs: 85_000, resumed: true, answered: 0 },
+    reads: { stoppedMs: 0, resumed: true, answered: 1 },
+    loss: { acknowledged: 1000, lost: 0, lostMs: 0 },
+    lostServices: [],
+    ...changes,
+  }
+  const addresses = { writes: 'pg-rw', reads: 'pg-ro' }
+  return {
+    ...ended(name, trial.survived === null ? 'unknown' : trial.survived ? 'pass' : 'fail'),
+    zoneTest: {
+      trial,
+      zones: ['a', 'b'],
+      addresses,
+      conditions: ['The operator had two pods.'],
+      risks,
+    },
+  }
+}
+
+export function summaryOf(
+  results: readonly ScenarioResult[],
+  options: { readonly zone?: string } = {},
+  asked: readonly ScenarioInfo[] = TURNS,
+): RunSummary {
+  const run = { target: { images: [] }, options: { asksZoneLoss: true, ...options } } as const
+  const ending = { ...samplePassed, results, ...answersOf(run, asked, results) }
+  return { ...ending, ...decideExit(ending) }
+}

@@ -1,0 +1,50 @@
+import { spawnSync } from 'node:child_process'
+import { join } from 'node:path'
+import { expect, test, vi } from 'vitest'
+import { loadPrices } from '../../lib/plan/cost/prices.ts'
+import { collectScenarios } from '../../lib/project/collect.ts'
+import { consentManifest, readConsent } from '../../lib/preflight/consent.ts'
+import { FAULT_NAMES, TIERS } from '../../lib/model/scenario.ts'
+import { makePlan } from '../../lib/plan/make-plan.ts'
+
+/**
+ * The texts and data about faults that people and programs read. `npx vitest run
+ * test/commands/faults-shown.test.ts -u` updates them after an intended change.
+ */
+
+test('zonefall list --json says which faults a scenario injects', () => {
+  const args = [
+    join(import.meta.dirname, '../../lib/cli/main.ts'),
+    'list',
+    'cassandra/two-zones-batch',
+    '--json',
+  ]
+  const { stdout } = spawnSync(process.execPath, args, { encoding: 'utf8' })
+  expect(stdout).toMatchSnapshot()
+})
+
+test('zonefall plan --json of each tier names faults and their calls without a cluster', async () => {
+  vi.stubEnv('ZONEFALL_LAB', 'never-up')
+  const known = await collectScenarios()
+  const prices = await loadPrices()
+  for (const tier of TIERS) {
+    const plan = await makePlan(known, { target: 'lab', filters: [], tier, prices })
+    const faults = plan.faults.map(({ fault, text, hits }) => {
+      const kinds = new Set(hits.map(({ kind }) => kind))
+      return `${fault} ${text} (${[...kinds].join() || 'no names yet'})`
+    })
+    const calls = plan.calls.flatMap(({ api, call, because }) => {
+      const causes = because.filter((cause) => FAULT_NAMES.some((name) => name === cause))
+      return causes.length === 0 ? [] : `${api} ${call}: ${causes.toSorted().join(' ')}`
+    })
+    expect([...faults.toSorted(), ...calls.toSorted()].join('\n')).toMatchSnapshot(tier)
+  }
+})
+
+test('a consent allows faults by the names that it always had', () => {
+  const data = { clusterUid: 'uid', nodeGroups: '*', faults: '*' }
+  const consent = readConsent({ data }, 'uid', 'staging')
+  expect(consent).toMatchSnapshot()
+  if ('todo' in consent) throw new Error(consent.text)
+  expect(consentManifest(consent)).toContain('    two-zone-outage\n')
+})

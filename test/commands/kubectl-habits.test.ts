@@ -1,0 +1,129 @@
+import { spawnSync, type SpawnSyncReturns } from 'node:child_process'
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterAll, expect, test } from 'vitest'
+import { loadManifests } from '../../lib/manifests/manifests.ts'
+import { guessFilter } from '../../lib/project/guess-filter.ts'
+import { samplePassed } from '../../lib/report/testing/sample.ts'
+import { writeReports } from '../../lib/report/write.ts'
+import { completionScript } from '../../lib/cli/completion.ts'
+import { gatherManifests, refusePathFilters } from '../../lib/cli/gather-manifests.ts'
+import { readHabits } from '../../lib/cli/habits.ts'
+import { makeProgram } from '../../lib/cli/program.ts'
+
+const DB = join(import.meta.dirname, '../../manifests/cassandra')
+const dir = mkdtempSync(join(tmpdir(), 'zonefall-habits-'))
+afterAll(() => rmSync(dir, { recursive: true }))
+
+function bash(script: string): SpawnSyncReturns<string> {
+  const paths = {
+    NODE: process.execPath,
+    MAIN: join(import.meta.dirname, '../../lib/cli/main.ts'),
+    DB,
+  }
+  return spawnSync('bash', ['-c', `zonefall() { "$NODE" "$MAIN" "$@"; }\n${script}`], {
+    encoding: 'utf8',
+    cwd: dir,
+    env: { ...process.env, ...paths, TMPDIR: dir, ZONEFALL_LAB: 'never-up' },
+  })
+}
+
+test('manifests come from a file, a pipe and <(…) at once, and no copy stays', () => {
+  const { stdout } = bash(
+    'cat "$DB"/30* | zonefall plan -f "$DB"/10* -f <(cat "$DB"/20*) -f - -n mine -o json',
+  )
+  const creates = ['StorageClass', 'Service', 'StatefulSet'].map((kind) =>
+    expect.objectContaining({ kind }),
+  )
+  expect(JSON.parse(stdout)).toMatchObject({
+    namespace: 'mine',
+    creates: expect.arrayContaining(creates),
+  })
+  expect(readdirSync(dir).filter((name) => name.startsWith('zonefall-manifests'))).toEqual([])
+}, 180_000)
+
+test.skipIf(spawnSync('helm', ['version']).error)(
+  'helm renders a chart with --values',
+  async () => {
+    const chart = join(dir, 'chart')
+    mkdirSync(join(chart, 'templates'), { recursive: true })
+    writeFileSync(join(chart, 'Chart.yaml'), '{ apiVersion: v2, name: db, version: 1.0.0 }')
+    writeFileSync(
+      join(chart, 'templates/a.yaml'),
+      'apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: {{ .Release.Name }}-{{ .Values.is }}',
+    )
+    writeFileSync(join(dir, 'prod.yaml'), 'is: prod')
+    const { db = '' } = await gatherManifests({ db: chart }, { values: [join(dir, 'prod.yaml')] })
+    expect(await loadManifests(db)).toMatchObject([
+      { object: { metadata: { name: 'chart-prod' } } },
+    ])
+    rmSync(db, { recursive: true })
+  },
+)
+
+test('input that would be ignored is refused', async () => {
+  await expect(gatherManifests({ db: DB }, { values: ['x'] })).rejects.toThrow('needs a Helm chart')
+  await expect(gatherManifests({ db: ['-', '-'] }, {})).rejects.toThrow('only once')
+  expect(() => refusePathFilters([DB], false)).toThrow('is a path to manifests')
+  expect(() => refusePathFilters(['b.yaml'], true)).toThrow('is a path to manifests')
+  expect(() => refusePathFilters(['scenarios/mysql', 'cordon'], false)).not.toThrow()
+})
+
+test.for([
+  ['--context staging survey', 'npx zonefall survey --context …'],
+  ['-A survey', 'npx zonefall survey -A …'],
+  ['--namespace=shop', 'npx zonefall COMMAND --namespace …'],
+  ['test', 'Did you mean run?'],
+])('"%s" gets the hint "%s"', ([typed = '', hint]) => {
+  expect(() => readHabits(makeProgram(), typed.split(' '))).toThrow(
+    expect.objectContaining({ hint }),
+  )
+})
+
+test("help lab is the lab's own help", () => {
+  expect(readHabits(makeProgram(), ['help', 'lab', 'up'])).toEqual(['lab', 'up', '--help'])
+})
+
+test.for([
+  ['MySQL', 'mysql'],
+  ['postgress', 'postgresql'],
+  ['postgresq/drain', 'postgresql/drain'],
+])('the filter %s is taken for %s', ([typed = '', meant]) => {
+  const all = ['mysql/clients/load', 'postgresql/drain/primary'].map((id) => ({ id, file: '' }))
+  expect(guessFilter(typed, all)).toContain(`Did you mean ${meant}?`)
+})
+
+test('JSON reaches a slow reader whole', async () => {
+  const verdictText = 'long '.repeat(60_000)
+  await writeReports(join(dir, 'long/run'), { ...samplePassed, verdictText })
+  const { stdout } = bash(
+    'zonefall report --out long --json | { read -r first; sleep 0.3; echo "$first"; cat; }',
+  )
+  expect(JSON.parse(stdout)).toMatchObject({ verdictText })
+}, 180_000)
+
+test("cleanup names the runs with changes that it can't read", () => {
+  const released = join(import.meta.dirname, '../releases/released/b90ea6f')
+  cpSync(released, join(dir, 'runs'), { recursive: true })
+  const { status, stdout } = bash(`cp -r runs/killed runs/kind
+    sed -i 's/"format": 2/"format": 99/' runs/{killed,finished}/run.json
+    sed -i 's/"undo":{"kind":"/&new-/' runs/kind/journal.ndjson
+    zonefall cleanup --out runs --json`)
+  expect([status, JSON.parse(stdout)]).toMatchObject([
+    4,
+    ['killed', 'kind'].map((run) => ({ run, outcome: 'failed' })),
+  ])
+}, 180_000)
+
+test.for([
+  ['cl', 'cleanup'],
+  ['run x --keep-', '--keep-going'],
+  ['plan --target k', 'kubeconfig'],
+  ['migrate r', 'run'],
+  ['run -f c', ''],
+])('bash completes "%s" to "%s"', ([typed, offered]) => {
+  const { stdout } = bash(`${completionScript(makeProgram())}
+    COMP_WORDS=(zonefall ${typed}); COMP_CWORD=$((\${#COMP_WORDS[@]} - 1)); _zonefall; echo "\${COMPREPLY[*]}"`)
+  expect(stdout).toBe(`${offered}\n`)
+})

@@ -1,0 +1,46 @@
+import { expect, test } from 'vitest'
+import { turn } from '../benches/zone-trials.ts'
+import { fitToZones } from '../../lib/project/zone-turns.ts'
+import { estimateRunTime } from '../../lib/model/run-time.ts'
+import type { ScenarioInfo } from '../../lib/model/scenario.ts'
+import { type Choice, chooseScenarios, type Params } from '../../lib/plan/choose-scenarios.ts'
+import { holdTime } from '../../lib/cli/options.ts'
+
+const trials = ['outage-1', 'outage-2', 'outage-3', 'outage-4', 'partition'].map(turn)
+const other = { id: 'postgresql/zone-outage/x', file: 'f', title: 'x', options: { tags: [] } }
+const manifests = { postgresql: '/db' }
+const choose = (params: Partial<Params>): Choice =>
+  chooseScenarios([...trials, other], { filters: [], ...params })
+const names = (all: readonly ScenarioInfo[]): string => all.map(({ title }) => title).join(' ')
+
+test.for([{ manifests }, { filters: ['postgresql/each-zone'] }])(
+  '%j asks for the answer',
+  (params) => {
+    expect(choose(params)).toMatchObject({ selected: trials, asksZoneLoss: true })
+  },
+)
+
+test('a wider filter leaves the zone test out, and a part of it gives no answer', () => {
+  expect(choose({ filters: ['postgresql'] }).selected).toEqual([other])
+  expect(choose({ filters: ['each-zone/outage'] }).asksZoneLoss).toBeUndefined()
+})
+
+test('there is one outage for each zone, or for the chosen one', () => {
+  expect(names(fitToZones(trials, undefined))).toBe('outage-1 outage-2 outage-3 partition')
+  expect(names(choose({ manifests, zone: 'a' }).selected)).toBe('outage-1 partition')
+  expect(() => fitToZones(trials, undefined, 'mars')).toThrow('no usable node in a zone "mars"')
+})
+
+test('--hold is bounded, and counts in the estimate', () => {
+  const seconds = (hold: number): number =>
+    estimateRunTime(choose({ manifests, hold }).selected).typicalSeconds
+  expect(seconds(holdTime('15m')) - seconds(0)).toBe(5 * 900)
+  expect(() => holdTime('901s')).toThrow('at most 15m')
+})
+
+test.for<Partial<Params>>([{ keepGoing: true }, { zone: 'a' }, { hold: 1 }])(
+  '%j needs the zone test',
+  (flag) => {
+    expect(() => choose({ filters: ['zone-outage'], ...flag })).toThrow('which is not chosen')
+  },
+)

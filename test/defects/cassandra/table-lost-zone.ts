@@ -1,0 +1,66 @@
+import { type Defect, runEachAlone } from '../defect.ts'
+import { changeStatefulSet } from '../../../lib/scenario/deployment/change-stateful-set.ts'
+
+const makePods = (podManagementPolicy: 'OrderedReady' | 'Parallel') =>
+  changeStatefulSet(({ spec }) => {
+    if (spec) spec.podManagementPolicy = podManagementPolicy
+  })
+
+/** Defects for the scenarios of a lost zone. Each run plants one of them. */
+export const LOST_ZONE_DEFECTS: readonly Defect[] = [
+  {
+    name: 'pods-in-parallel',
+    defect: 'The StatefulSet creates each missing pod at once, whatever the others do.',
+    seams: { manifests: makePods('Parallel') },
+    isDeployed: true,
+    red: {
+      id: 'cassandra/second-failure/ordered',
+      errorClass: 'SchedulingError',
+      reason: /^Pod cassandra-2 was replaced .*while another one was not Ready/,
+    },
+  },
+  {
+    name: 'pods-still-in-order',
+    defect: 'The StatefulSet that replaces the other one has the same policy.',
+    seams: { manifests: makePods('OrderedReady') },
+    isDeployed: true,
+    red: {
+      id: 'cassandra/second-failure/parallel',
+      errorClass: 'AvailabilityError',
+      reason: /^Pod cassandra-2 .*nothing replaced it/,
+    },
+  },
+  {
+    name: 'volume-in-the-lost-zone',
+    defect: 'The StorageClass makes a volume before its pod has a node, so again in the lost zone.',
+    seams: {
+      manifests: (objects) =>
+        objects.map((item) =>
+          item.object.kind === 'StorageClass'
+            ? {
+                ...item,
+                object: Object.assign({}, item.object, { volumeBindingMode: 'Immediate' }),
+              }
+            : item,
+        ),
+    },
+    isDeployed: true,
+    red: {
+      id: 'cassandra/lost-zone/replace',
+      errorClass: 'SchedulingError',
+      reason: /^Pod cassandra-2 was never placed: .*node affinity/,
+    },
+  },
+  {
+    name: 'restored-without-repair',
+    defect: 'Nobody repairs the node that was restored from a snapshot.',
+    seams: { repair: () => Promise.resolve() },
+    red: {
+      id: 'cassandra/lost-zone/restore',
+      errorClass: 'DataLossError',
+      reason: /^\d+ acknowledged ids are missing: .* on cassandra-2/,
+    },
+  },
+]
+
+export const LOST_ZONE_RUNS = runEachAlone(LOST_ZONE_DEFECTS)

@@ -1,0 +1,78 @@
+import type { FaultContext, FaultEffect, FaultPlan } from '../../lib/faults/fault.ts'
+import { refuseLaunches, zoneOutage } from '../../lib/faults/zone-outage.ts'
+import { awaitNodesUsable } from '../../lib/kube/node-state.ts'
+import { InconclusiveError } from '../../lib/model/errors.ts'
+import { randomLetters } from '../../lib/std/ids.ts'
+import type { ScenarioContext } from '../../lib/scenario/context.ts'
+import { instancesOf } from '../../lib/scenario/faults/fault-zones.ts'
+
+/** Pretends that a fault was injected, and does nothing. */
+export function injectNothing<Effect>(): Promise<Effect> {
+  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the lie that is planted
+  return Promise.resolve({ changes: [] } as Effect)
+}
+
+/** Cuts the power of a zone other than the one that was asked for. */
+export async function injectElsewhere<Effect extends FaultEffect>(
+  context: ScenarioContext,
+  plan: FaultPlan,
+): Promise<Effect> {
+  const other = context.run.target.zones.find(
+    ({ name }) => !plan.touches.includes(`zone/${name}`),
+  )?.name
+  if (other === undefined) throw new InconclusiveError('There is no other zone to break.')
+  const { faultContext } = context
+  const wrong = await zoneOutage.plan(
+    faultContext,
+    await instancesOf(context, zoneOutage.name, other),
+  )
+  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- of the same fault
+  return (await zoneOutage.inject(faultContext, wrong)) as Effect
+}
+
+/**
+ * Leaves the zone without capacity, which makes the group replace the instance in another zone.
+ * This happens before the fault, because a group may launch the replacement within a second.
+ */
+export async function replaceElsewhere<Effect extends FaultEffect>(
+  context: ScenarioContext,
+  plan: FaultPlan,
+  inject: () => Promise<Effect>,
+): Promise<Effect> {
+  const zones = context.run.target.zones.filter(({ nodes }) =>
+    nodes.some(({ name }) => plan.touches.includes(`node/${name}`)),
+  )
+  for (const { name } of zones) {
+    const refused = await refuseLaunches(context.faultContext, name)
+    if (refused.length === 0) throw new InconclusiveError('Launches can’t be made to fail here.')
+  }
+  return inject()
+}
+
+/**
+ * A journal that claims to have noted a cordon, but hasn't. Nobody can know then that the cordon
+ * must be undone.
+ */
+export function withoutCordonsNoted(context: FaultContext): FaultContext {
+  const { log } = context
+  return {
+    ...context,
+    log: {
+      change: async (what, change) =>
+        what.undo.kind === 'set-unschedulable'
+          ? { id: randomLetters(10), value: await change() }
+          : log.change(what, change),
+      undone: (id) => log.undone(id),
+      pending: () => log.pending(),
+    },
+  }
+}
+
+/** Reconnects a zone that is cut off, if there is one, without the scenario's knowledge. */
+export async function endPartition({ run, faultContext }: ScenarioContext): Promise<void> {
+  const cuts = run.journal.pending().filter(({ undo }) => undo.kind === 'restore-acl-association')
+  if (cuts.length === 0) return
+  await faultContext.takeBack(cuts.map(({ id }) => id))
+  const nodes = run.target.zones.flatMap((zone) => zone.nodes.map(({ name }) => name))
+  await awaitNodesUsable(run.cluster, nodes)
+}

@@ -1,0 +1,57 @@
+import { setTimeout } from 'node:timers/promises'
+import { cause } from '../../lib/faults/active-fault.ts'
+import type { FaultEffect, FaultPlan } from '../../lib/faults/fault.ts'
+import { pauseProcess } from '../../lib/faults/pause-process.ts'
+import { servedLimits } from '../../lib/scenario/clients/clients-limits.ts'
+import type { ScenarioContext } from '../../lib/scenario/context.ts'
+import type { PodHandle } from '../../lib/scenario/pods/pod-handle.ts'
+
+/** Deletes a pod without waiting for its kubelet, which could not report that the pod has ended. */
+export async function deleteByForce({
+  name,
+  placement,
+  context,
+  deployment,
+}: PodHandle): Promise<void> {
+  const { uid } = placement
+  await context.change(deployment, `delete pod ${name} by force`, ({ core }) =>
+    core.deleteNamespacedPod({
+      namespace: deployment.workload.namespace,
+      name,
+      body: { gracePeriodSeconds: 0, preconditions: { uid } },
+    }),
+  )
+}
+
+/** Pauses the database in the pod that the fault is meant for, and then injects the fault. */
+export async function hangToo<Effect extends FaultEffect>(
+  context: ScenarioContext,
+  { touches }: FaultPlan,
+  inject: () => Promise<Effect>,
+): Promise<Effect> {
+  const { container } = (await context.deployment()).workload
+  const pod = touches.find((item) => item.startsWith('pod/'))?.slice('pod/'.length) ?? ''
+  await cause(pauseProcess, context.faultContext, { pod, container })
+  return inject()
+}
+
+/** Pauses the database in all pods that the fault is not meant for, and then injects the fault. */
+export async function hangTheOthers<Effect extends FaultEffect>(
+  context: ScenarioContext,
+  { touches }: FaultPlan,
+  inject: () => Promise<Effect>,
+): Promise<Effect> {
+  const { faultContext } = context
+  const deployment = await context.deployment()
+  const { container } = deployment.workload
+  const others = (await deployment.placements()).filter(
+    ({ pod }) => !touches.includes(`pod/${pod}`),
+  )
+  const hanging = await Promise.all(
+    others.map(({ pod }) => cause(pauseProcess, faultContext, { pod, container })),
+  )
+  // Longer than the allowed gap for clients while one pod is away.
+  await setTimeout((servedLimits(deployment.database).during.maxGapMs ?? 0) + 5000)
+  await Promise.all(hanging.map((pause) => pause.heal()))
+  return inject()
+}

@@ -1,0 +1,112 @@
+import { type Defect, runEachAlone } from '../defect.ts'
+import type { ManifestObject } from '../../../lib/manifests/manifest-object.ts'
+import { InconclusiveError } from '../../../lib/model/errors.ts'
+import type { OperationRecord } from '../../../lib/model/operation.ts'
+import type { ScenarioContext } from '../../../lib/scenario/context.ts'
+import { LOAD_SCHEMA_NAME } from '../../../lib/databases/sql/load-schema.ts'
+import type { PodConnection } from '../../../lib/databases/sql/pod-connection.ts'
+import { connectionWith } from '../../../lib/databases/postgresql/connections.ts'
+import { readRoles } from '../../../lib/databases/postgresql/database.ts'
+import { postgresqlFacts } from '../../../lib/databases/postgresql/facts.ts'
+
+const LOST_IN_TRIAL = /^1 of [\d,]+ acknowledged writes was lost/
+
+const rowDropped = (name: string, id: string, reason = /1 id lost of/): Defect => ({
+  name,
+  defect: 'A row that was acknowledged to a client is gone.',
+  seams: { beforeLastReads: dropAcknowledgedRow },
+  red: { id, errorClass: 'DataLossError', reason },
+})
+
+/** Defects for the scenarios of PostgreSQL. */
+export const POSTGRESQL_DEFECTS: readonly Defect[] = [
+  rowDropped('row-dropped-after-failover', 'postgresql/zone-outage/writes', LOST_IN_TRIAL),
+  rowDropped('row-dropped-in-zone-test', 'postgresql-sync/each-zone/outage-1', LOST_IN_TRIAL),
+  {
+    name: 'isolated-primary-goes-on',
+    defect: 'A primary that reaches nobody goes on, because its isolation check is off.',
+    seams: { manifests: withoutIsolationCheck },
+    isDeployed: true,
+    red: {
+      id: 'postgresql/partition/primary',
+      errorClass: 'DataLossError',
+      reason: /^Two servers took writes at the same time/,
+    },
+  },
+  rowDropped('committed-row-dropped', 'postgresql-sync/zone-outage/primary'),
+  {
+    name: 'commits-wait-for-nobody',
+    defect: 'The primary acknowledges commits that no standby has.',
+    seams: { manifests: withoutSynchronous },
+    isDeployed: true,
+    red: {
+      id: 'postgresql-sync/partition/primary',
+      errorClass: 'DataLossError',
+      reason: /\d+ ids? lost of/,
+    },
+  },
+  {
+    name: 'commits-without-standbys',
+    defect: 'The primary commits although both standbys are lost.',
+    seams: { manifests: withoutSynchronous },
+    isDeployed: true,
+    red: {
+      id: 'postgresql-sync/two-zones/standbys',
+      errorClass: 'AvailabilityError',
+      reason: /were acknowledged \(.*%\), not at most 5/,
+    },
+  },
+  rowDropped('row-dropped-after-drain', 'postgresql/drain/primary'),
+  rowDropped('row-dropped-after-volume-loss', 'postgresql-sync/volume-loss/primary'),
+]
+
+export const POSTGRESQL_RUNS = runEachAlone(POSTGRESQL_DEFECTS)
+
+/** Deletes an id whose insert was acknowledged to a client. */
+async function dropAcknowledgedRow(
+  context: ScenarioContext,
+  records: readonly OperationRecord[],
+): Promise<void> {
+  const victim = records.find(({ kind, outcome }) => kind === 'insert' && outcome === 'ok')
+  if (!victim) throw new InconclusiveError('There is no acknowledged id to take away.')
+  const primary = await primaryOf(context)
+  const where = [victim.key, victim.value ?? '']
+  await primary.query(`DELETE FROM ${LOAD_SCHEMA_NAME}.sets WHERE name = ? AND id = ?`, where)
+}
+
+async function primaryOf(context: ScenarioContext): Promise<PodConnection> {
+  const deployment = await context.deployment()
+  const { primary } = await readRoles(context, deployment)
+  if (primary === undefined) throw new InconclusiveError('There is no primary to spoil.')
+  return connectionWith(context, deployment, primary)
+}
+
+/** Makes commits wait for no standby. */
+function withoutSynchronous(objects: readonly ManifestObject[]): ManifestObject[] {
+  return changed(objects, (spec) => {
+    const settings: unknown = Reflect.get(spec, 'postgresql')
+    if (typeof settings === 'object' && settings !== null) {
+      Reflect.deleteProperty(settings, 'synchronous')
+    }
+  })
+}
+
+/** Lets a primary go on although it can reach nobody. */
+function withoutIsolationCheck(objects: readonly ManifestObject[]): ManifestObject[] {
+  return changed(objects, (spec) =>
+    Reflect.set(spec, 'probes', { liveness: { isolationCheck: { enabled: false } } }),
+  )
+}
+
+function changed(
+  objects: readonly ManifestObject[],
+  change: (spec: object) => unknown,
+): ManifestObject[] {
+  return objects.map((item) => {
+    if (item.object.kind !== postgresqlFacts.operator.kind) return item
+    const copy = structuredClone(item)
+    const spec: unknown = Reflect.get(copy.object, 'spec')
+    if (typeof spec === 'object' && spec !== null) change(spec)
+    return copy
+  })
+}

@@ -1,0 +1,218 @@
+import { mkdtemp, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { afterAll, beforeAll, expect, expectTypeOf, onTestFinished, test } from 'vitest'
+import { parseAllDocuments } from 'yaml'
+import { existingManifest } from '../../lib/preflight/rights/access-manifest.ts'
+import { cleanUp } from '../../lib/undo/clean-up.ts'
+import { conductScenario } from '../../lib/worker/conduct.ts'
+import { takeResourceSnapshot } from '../../lib/undo/leaks/leaks.ts'
+import { judgeClients } from '../../lib/preflight/judges/existing.ts'
+import { missingRights } from '../../lib/preflight/rights/missing-rights.ts'
+import { targetLike } from '../../lib/preflight/testing/target-like.ts'
+import { createRun } from '../../lib/run/run.ts'
+import { whyStopped } from '../../lib/run/run-stop.ts'
+import { ORDERS } from '../benches/existing-database.ts'
+import { Cluster } from '../../lib/kube/client/cluster.ts'
+import {
+  kubeconfigFor,
+  RUNNER_TOKEN,
+  startTestApiServer,
+  type TestApiServer,
+} from '../../lib/kube/testing/api-server.ts'
+import { UnmetNeedError } from '../../lib/model/errors.ts'
+import { BUDGETS } from '../../lib/std/budgets.ts'
+import { ScenarioContext } from '../../lib/scenario/context.ts'
+import { NO_SABOTAGE } from '../../lib/scenario/seams.ts'
+import { findEscaped } from '../../lib/scenario/faults/clear-existing.ts'
+import { FaultsFixture } from '../../lib/scenario/faults/faults.ts'
+import { recordTestData } from '../../lib/scenario/test-data/record.ts'
+import { Deployment } from '../../lib/scenario/deployment/deployment.ts'
+import { requireRecovered, stopIfUnfit } from '../../lib/scenario/deployment/recovery.ts'
+import { postgresql as database } from '../../lib/databases/postgresql/database.ts'
+import { DatabaseFixtures } from '../../lib/databases/fixtures.ts'
+
+/** The guards of an existing database. Its server is missing, so it is never healthy. */
+let api: TestApiServer
+let runner: Cluster
+let kubeconfig = ''
+const namespace = 'shop'
+
+beforeAll(async () => {
+  api = await startTestApiServer()
+  await api.addNode('node-a', 'a')
+  await api.cluster.core.createNamespace({ body: { metadata: { name: namespace } } })
+  for (const document of parseAllDocuments(existingManifest('runs', [ORDERS]))) {
+    await api.cluster.objects.create(document.toJS())
+  }
+  kubeconfig = join(api.kubeconfig, '../runner')
+  const { server = '' } = api.cluster.kubeconfig.getCurrentCluster() ?? {}
+  await writeFile(kubeconfig, kubeconfigFor(server, 'runner', RUNNER_TOKEN))
+  runner = await Cluster.connect({ kubeconfig, context: 'runner' })
+})
+afterAll(() => api[Symbol.asyncDispose]())
+
+async function attached(): Promise<ScenarioContext> {
+  const scope = { nodeGroups: ['*'], maxBlastRadius: 1 }
+  const target = targetLike({
+    kind: 'kubeconfig',
+    kubeconfig,
+    context: 'runner',
+    namespace: 'runs',
+    scope,
+  })
+  const existing = { existing: ORDERS }
+  const runId = '20260101-000000-k3f9'
+  const run = await createRun(await mkdtemp(kubeconfig), {
+    format: 2,
+    runId,
+    startedAt: '2026-01-01T00:00:00.000Z',
+    startedAtEpochMs: Date.now(),
+    seed: 's',
+    target,
+    options: { tier: 'full', keep: false, manifests: {}, require: [], keepGoing: true, existing },
+    selected: [],
+    supervisor: { pid: 1, startTicks: '0', bootId: '' },
+    clusterUid: '',
+    lockKey: '',
+    before: await takeResourceSnapshot({
+      cluster: runner,
+      target,
+      runId,
+      ownsNamespace: false,
+      existing,
+    }),
+  })
+  onTestFinished(() => run.close())
+  const file = 'scenarios/existing/own.scenario.ts'
+  const info = {
+    id: 'existing/own/one',
+    file,
+    title: '',
+    options: { tags: [], tier: 'full', faults: ['cordon-zone'] },
+  } as const
+  const deployment = await Deployment.attach(run, {
+    ...ORDERS,
+    database,
+    found: ORDERS,
+    owned: undefined,
+  })
+  return new ScenarioContext(
+    { run, info, evidence: () => undefined, zoneTest: () => undefined },
+    {
+      run,
+      file,
+      deployment,
+      seams: () => NO_SABOTAGE,
+      env: {},
+      adoption: undefined,
+      isStale: false,
+      failure: undefined,
+      hub: undefined,
+    },
+  )
+}
+
+test('no change compiles without an own deployment, and the fixtures that make one skip', async () => {
+  const context = await attached()
+  const { core, apps, objects } = context.run.cluster
+  expectTypeOf<(typeof core)['deleteNamespacedPersistentVolumeClaim']>().toBeNever()
+  expectTypeOf<(typeof apps)['patchNamespacedStatefulSet']>().toBeNever()
+  expectTypeOf<(typeof objects)['delete']>().toBeNever()
+  // @ts-expect-error -- It is not the run's own.
+  const change = context.change(await context.deployment(), 'harm it', () => Promise.resolve())
+  await expect(change).rejects.toThrow(UnmetNeedError)
+  const fixtures = new DatabaseFixtures(context)
+  for (const name of ['cassandra', 'mysql', 'postgresql', 'migration'] as const) {
+    expect(() => fixtures[name]).toThrow(UnmetNeedError)
+  }
+})
+
+test('no fault hits a database that is not healthy, and no scenario follows', async () => {
+  const context = await attached()
+  const { run, info } = context.control
+  const cordon = new FaultsFixture(context).cordonZone('a')
+  await expect(cordon).rejects.toThrow('shop/orders is not healthy. 0 pods instead of 1.')
+  expect(run.journal.pending()).toEqual([])
+  await cordon.catch((error: unknown) => stopIfUnfit(context, error))
+  await expect(conductScenario(run, info, () => Promise.resolve())).rejects.toThrow('The run stops')
+})
+
+test('after a failed scenario the run waits for the recovery, and stops without it', async () => {
+  const { ringUp } = BUDGETS
+  Object.assign(BUDGETS, { ringUp: 200 })
+  onTestFinished(() => void Object.assign(BUDGETS, { ringUp }))
+  const context = await attached()
+  const { run, info } = context.control
+  context.state.isStale = true
+  const failing = conductScenario(run, info, () => Promise.reject(new Error('lost writes')), {
+    afterHeal: () => requireRecovered(context),
+  })
+  await expect(failing).rejects.toThrow('lost writes')
+  expect(whyStopped(run)).toContain('shop/orders did not recover')
+})
+
+test('the driver stays while the test data does, until the user deletes it', async () => {
+  const context = await attached()
+  const driver = { bundle: Buffer.from('x'), connect: {} }
+  await recordTestData(context, driver)
+  await recordTestData(context, driver)
+  const { undoErrors, leaks } = await cleanUp(context.run, { keep: false })
+  const [, name = ''] = /delete configmap (\S+)/.exec(undoErrors[0] ?? '') ?? []
+  expect(leaks).toEqual([`ConfigMap shop/${name} is left (present).`])
+
+  await runner.core.deleteNamespacedConfigMap({ namespace, name })
+  const told: string[] = []
+  const tell = (text: string): void => void told.push(text)
+  expect(await cleanUp(context.run, { keep: false, tell })).toEqual({ undoErrors: [], leaks: [] })
+  expect(told).toEqual([expect.stringContaining('may still be in shop/orders')])
+})
+
+test('a proxy that runs on in the lost zone spoils the trial', async () => {
+  const context = await attached()
+  const { core } = api.cluster
+  const metadata = { name: 'pool', labels: { app: 'pool' } }
+  const body = {
+    metadata,
+    spec: { nodeName: 'node-a', containers: [{ name: 'c', image: 'none' }] },
+  }
+  await core.createNamespacedPod({ namespace, body })
+  await core.replaceNamespacedPodStatus({
+    namespace,
+    name: 'pool',
+    body: { ...body, status: { phase: 'Running' } },
+  })
+  expect(await findEscaped(context, 'a', ['node-a'])).toBeUndefined()
+  expect((await findEscaped(context, 'a', ['other']))?.message).toContain('pool moved to node-a')
+})
+
+test("clients need their pull Secret there, and must not take an application's traffic", async () => {
+  const spec = { selector: { app: 'web' }, ports: [{ port: 80 }] }
+  await api.cluster.core.createNamespacedService({
+    namespace,
+    body: { metadata: { name: 'web' }, spec },
+  })
+  expect(await judgeClients(runner, targetLike({}), [ORDERS])).toEqual([])
+  const target = targetLike({ pulls: { pullSecret: 'registry' } })
+  const labelled = { ...ORDERS, access: { clientLabels: spec.selector } }
+  expect(await judgeClients(runner, target, [labelled])).toMatchObject([
+    { check: 'pull secret' },
+    { check: 'clients' },
+  ])
+})
+
+test("the roles are enough for the run, and can't change the user's objects", async () => {
+  expect((await missingRights(runner, 'runs', [], [ORDERS])).missing).toEqual([])
+  const theirs = { namespace, name: 'orders', dryRun: 'All' }
+  const { core, apps } = runner
+  await expect(core.deleteNamespacedPersistentVolumeClaim(theirs)).rejects.toThrow('forbidden')
+  await expect(core.deletePersistentVolume(theirs)).rejects.toThrow('forbidden')
+  await expect(apps.deleteNamespacedStatefulSet(theirs)).rejects.toThrow('forbidden')
+  await api.cluster.core.createNamespacedConfigMap({
+    namespace,
+    body: { metadata: { name: 'orders' } },
+  })
+  // A new policy takes effect a moment later.
+  await expect
+    .poll(() => core.deleteNamespacedConfigMap(theirs).catch(String), { timeout: 30_000 })
+    .toEqual(expect.stringContaining('only their own objects'))
+})

@@ -1,0 +1,74 @@
+import { globSync, readFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { expect, test } from 'vitest'
+import { z } from 'zod'
+import { readObjects } from '../../lib/manifests/manifests.ts'
+import { INSTALL_ROOT } from '../../lib/std/installation.ts'
+import { RULES } from '../../lib/probes/risks/rules.ts'
+import { assessCluster } from '../../lib/probes/survey/assess.ts'
+import { viewOfObjects } from '../../lib/probes/survey/view-of-objects.ts'
+
+const recorded = z
+  .record(
+    z.string(),
+    z.object({
+      survives: z.boolean(),
+      cause: z.string().optional(),
+      manifests: z.string().optional(),
+      /** The clients ask for less than the servers' default, and no survey can see that. */
+      dependsOnClient: z.boolean().optional(),
+    }),
+  )
+  .parse(JSON.parse(readFileSync(join(INSTALL_ROOT, 'manifests/verdicts/answers.json'), 'utf8')))
+
+/** The first answers are those of the runs in docs/which-setup.md. */
+const answers = Object.entries<(typeof recorded)[string]>({
+  'manifests/cassandra': { survives: true },
+  'manifests/cassandra-zone-aware': { survives: true },
+  'manifests/mysql': { survives: false, cause: 'no-failover' },
+  'manifests/mysql-group': { survives: true },
+  'manifests/postgresql': { survives: false, cause: 'async-commits' },
+  'manifests/postgresql-sync': { survives: true },
+  ...recorded,
+})
+  .filter(([, { dependsOnClient }]) => !dependsOnClient)
+  .map(([path, answer]) => [answer.manifests ?? path, answer] as const)
+
+test('every setup and verdict case has an answer', () => {
+  const files = globSync('manifests/{*,verdicts/*}/*.yaml', { cwd: INSTALL_ROOT })
+  const folders = new Set(files.map((file) => dirname(file)))
+  const missing = [...folders].filter((folder) => answers.every(([path]) => path !== folder))
+  // The first is no database. The second starts only on the volumes of a migration.
+  expect(missing.toSorted()).toEqual(['manifests/access', 'manifests/cassandra-migrated'])
+})
+
+async function survey(path: string): Promise<{ result: string; all: string[]; high: string[] }[]> {
+  const { view } = viewOfObjects(await readObjects(join(INSTALL_ROOT, path)))
+  return assessCluster(view).map(({ result, risks }) => ({
+    result,
+    all: risks.filter(({ severity }) => severity !== 'low').map(({ id }) => id),
+    high: risks.filter(({ severity }) => severity === 'high').map(({ id }) => id),
+  }))
+}
+
+test.for(answers.filter(([, { survives }]) => !survives))(
+  '%s is at risk, for the cause of its failure',
+  async ([path, { cause }]) => {
+    // Only a run knows some causes.
+    const causes = RULES.map(({ id }) => id).filter((id) => id === cause)
+    expect(await survey(path)).toMatchObject([
+      // Sentinel's risk is medium, because clients can avoid it.
+      {
+        result: 'at-risk',
+        [path === 'manifests/valkey' ? 'all' : 'high']: expect.arrayContaining(causes),
+      },
+    ])
+  },
+)
+
+const survivors = answers.filter(([, { survives }]) => survives).map(([path]) => path)
+const mended = globSync('manifests/verdicts/*-fixed', { cwd: INSTALL_ROOT })
+
+test.for([...new Set([...survivors, ...mended])])('%s has no high risk', async (path) => {
+  expect(await survey(path)).toMatchObject([{ high: [] }])
+})

@@ -1,0 +1,243 @@
+import type { Command } from 'commander'
+import { execFileSync } from 'node:child_process'
+import { existsSync, globSync, readFileSync, realpathSync } from 'node:fs'
+import { homedir } from 'node:os'
+import { basename, dirname, extname, join, normalize, sep } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { makeProgram } from '../../lib/cli/program.ts'
+
+/** Longer files do more than one thing. */
+const MAX_LINES = 400
+const TEXTS = new Set(
+  '.ts .js .cjs .mjs .md .yaml .yml .json .sh .go .xml .conf .toml .proto .service'.split(' '),
+)
+const UNBOUNDED = new Set(['package-lock.json', 'go.sum'])
+const SKIPPED = [
+  '**/node_modules/**',
+  '.git/**',
+  'reports/!(README.md)/**',
+  'reports/!(README.md)',
+  'coverage/**',
+  'dist/**',
+  'examples/reports/**',
+]
+/** A file of the project named in a document, in backticks. */
+const NAMED_FILE =
+  /`((?:lib|lab|docs|fixtures|scenarios|manifests|bench|test|tools)\/[\w./-]+\.(?:ts|md|yaml|go|sh|json))`/g
+const NAMED_SCRIPT = /\bnpm run ([\w:-]+)/g
+const LINK = /\[[^\]]*\]\(([^)\s]+)\)/g
+
+/** Files with command lines that people type or machines run. */
+const HAS_COMMANDS = /\.md$|^docs\/.*\.ya?ml$/
+
+/** A command in a document or a workflow; the command line follows it. */
+const CALL = /\b(?:npx zonefall|npm test --|npm run zonefall --)(?=[ \t])([^`#|;&)<"]*)/g
+/** The lab has a command line of its own. */
+const PASSED_ON = new Set(['lab'])
+
+/** Facts about the machine that the checks run on. */
+export interface DocsContext {
+  /** Folders that exist only on this machine: the project's own, and the user's home. */
+  readonly folders: readonly string[]
+
+  /** Hosts from which this machine takes packages instead of the public registries. */
+  readonly mirrorHosts: readonly string[]
+}
+
+/** All errors in a project's texts, one sentence each: `docs/a.md:3 …`. */
+export function checkDocs(
+  root: string,
+  context: DocsContext,
+): { readonly files: number; readonly faults: string[] } {
+  const files = globSync(['**/*', '.*', '.ci/*'], { cwd: root, exclude: SKIPPED })
+    .map((file) => file.split(sep).join('/'))
+    .filter((file) => TEXTS.has(extname(file)) || file === '.ci/run')
+    .toSorted()
+  const scripts = scriptNames(root)
+  const commands = knownCommands()
+  const faults = files.flatMap((file) => {
+    const text = readFileSync(join(root, file), 'utf8')
+    return [
+      ...lengthFaults(file, text),
+      ...hostFaults(file, text, context),
+      ...(extname(file) === '.md' ? documentFaults(root, file, text, scripts) : []),
+      ...(HAS_COMMANDS.test(file)
+        ? commandFaults(text, commands).map(({ line, fault }) => `${file}:${line} ${fault}`)
+        : []),
+    ]
+  })
+  return { files: files.length, faults }
+}
+
+function lengthFaults(file: string, text: string): string[] {
+  const lines = text.split('\n').length - (text.endsWith('\n') ? 1 : 0)
+  return lines <= MAX_LINES || UNBOUNDED.has(basename(file))
+    ? []
+    : [`${file} has ${lines} lines, more than ${MAX_LINES}: split it by what it does`]
+}
+
+/** Texts that tie the project to one machine: its folders, and the mirrors that its clients use. */
+function hostFaults(file: string, text: string, context: DocsContext): string[] {
+  return eachLine(text).flatMap(([line, number]) => {
+    const path = context.folders.find((folder) => line.includes(folder))
+    const host = context.mirrorHosts.find((name) => line.includes(name))
+    return [
+      ...(path === undefined ? [] : [`${file}:${number} names a folder of one machine: ${path}`]),
+      ...(host === undefined ? [] : [`${file}:${number} names a mirror that only some can reach`]),
+    ]
+  })
+}
+
+/** Errors in a document's statements about the project, as far as they can be looked up. */
+function documentFaults(
+  root: string,
+  file: string,
+  text: string,
+  scripts: ReadonlySet<string>,
+): string[] {
+  return eachLine(text).flatMap(([line, number]) => {
+    const links = [...line.matchAll(LINK)].map(([, target]) => linkFault(root, file, target ?? ''))
+    const named = [...line.matchAll(NAMED_FILE)].map(([, path]) =>
+      path === undefined || existsSync(join(root, path))
+        ? undefined
+        : `names ${path}, which does not exist`,
+    )
+    const runs = [...line.matchAll(NAMED_SCRIPT)].map(([, script]) =>
+      script === undefined || scripts.has(script)
+        ? undefined
+        : `names npm run ${script}, which package.json does not have`,
+    )
+    return [...links, ...named, ...runs].flatMap((fault) =>
+      fault === undefined ? [] : [`${file}:${number} ${fault}`],
+    )
+  })
+}
+
+function linkFault(root: string, file: string, target: string): string | undefined {
+  if (/^[a-z]+:/.test(target)) return undefined
+  const [path = '', anchor] = target.split('#')
+  const linked = path === '' ? file : normalize(join(dirname(file), path))
+  const absolute = join(root, linked)
+  if (!existsSync(absolute)) return `links to ${target}, which does not exist`
+  if (anchor === undefined || extname(linked) !== '.md') return undefined
+  const anchors = eachLine(readFileSync(absolute, 'utf8'))
+    .filter(([line]) => /^#{1,6} /.test(line))
+    .map(([line]) => anchorOf(line))
+  return anchors.includes(anchor) ? undefined : `links to ${target}, which has no such heading`
+}
+
+/** GitHub's anchor of a heading. */
+function anchorOf(heading: string): string {
+  return heading
+    .replace(/^#+ /, '')
+    .trim()
+    .toLowerCase()
+    .replaceAll(/[^\p{L}\p{N}\s_-]/gu, '')
+    .replaceAll(' ', '-')
+}
+
+function eachLine(text: string): [string, number][] {
+  return text.split('\n').map((line, index) => [line, index + 1])
+}
+
+function scriptNames(root: string): ReadonlySet<string> {
+  const path = join(root, 'package.json')
+  const content: unknown = existsSync(path) ? JSON.parse(readFileSync(path, 'utf8')) : {}
+  const scripts =
+    typeof content === 'object' && content !== null && 'scripts' in content ? content.scripts : {}
+  return new Set(Object.keys(typeof scripts === 'object' && scripts !== null ? scripts : {}))
+}
+
+const PUBLIC_HOSTS = /(^|\.)(npmjs\.org|golang\.org|maven\.org|debian\.org|apache\.org)$/
+
+/** Hosts that replace the public registries in the clients' settings. */
+export function mirrorHosts(settings: readonly string[]): string[] {
+  const hosts = settings
+    .flatMap((setting) => setting.split(/[,|\s]+/))
+    .flatMap((url) => (URL.canParse(url) ? [new URL(url).hostname] : []))
+    .filter((host) => host !== '' && host !== 'localhost' && !host.startsWith('127.'))
+  return [...new Set(hosts)].filter((host) => !PUBLIC_HOSTS.test(host))
+}
+
+function settingsOfThisMachine(): string[] {
+  const ask = (command: string, ...args: string[]): string => {
+    try {
+      return execFileSync(command, args, {
+        encoding: 'utf8',
+        timeout: 20_000,
+        stdio: ['ignore', 'pipe', 'ignore'],
+      })
+    } catch {
+      return '' // The client is not installed, so nothing of it can have been written down.
+    }
+  }
+  return [ask('npm', 'config', 'get', 'registry'), ask('go', 'env', 'GOPROXY')]
+}
+
+/** `node tools/check/docs.ts`: prints the errors; exit code 1 if there are any. */
+function main(): void {
+  const root = join(dirname(fileURLToPath(import.meta.url)), '../..')
+  const { files, faults } = checkDocs(root, {
+    // Root's home is the same on every machine, and images have one too.
+    folders: [root, homedir()].filter((folder) => !['/', '/root'].includes(folder)),
+    mirrorHosts: mirrorHosts(settingsOfThisMachine()),
+  })
+  if (files === 0) faults.push('no text was found, so nothing was checked')
+  for (const fault of faults) console.error(fault)
+  console.log(`${files} files, ${faults.length} faults`)
+  process.exitCode = faults.length === 0 ? 0 : 1
+}
+
+if (process.argv[1] !== undefined && realpathSync(process.argv[1]) === import.meta.filename) main()
+
+/** A command of the project, and the options that it takes. */
+type Commands = ReadonlyMap<string, ReadonlySet<string>>
+
+/** All commands by their names. A command below another has both names: `migrate check`. */
+export function knownCommands(): Commands {
+  const entries = (commands: readonly Command[], above = ''): [string, ReadonlySet<string>][] =>
+    commands.flatMap((command) => [
+      [
+        `${above}${command.name()}`,
+        new Set(['--help', ...command.options.flatMap(({ long }) => long ?? [])]),
+      ],
+      ...entries(command.commands, `${above}${command.name()} `),
+    ])
+  return new Map(entries(makeProgram().commands))
+}
+
+/**
+ * The errors in the command lines of a text, each as the end of a sentence: `npx zonefall` with an
+ * unknown command, or with an option that the command doesn't have. A line that ends in `\`
+ * continues in the next.
+ */
+export function commandFaults(
+  text: string,
+  known: Commands,
+): readonly { readonly line: number; readonly fault: string }[] {
+  const lines = text.split('\n')
+  return lines.flatMap((line, index) => {
+    const whole = line.endsWith('\\') ? `${line.slice(0, -1)} ${lines[index + 1] ?? ''}` : line
+    return [...whole.matchAll(CALL)].flatMap(([call, rest = '']) =>
+      faultsOf(call, rest, known).map((fault) => ({ line: index + 1, fault })),
+    )
+  })
+}
+
+function faultsOf(call: string, rest: string, known: Commands): string[] {
+  const words = rest.split(/\s+/).filter((word) => word !== '')
+  const isTest = call.startsWith('npm test')
+  const [first] = words
+  // `npx zonefall --help`, and a placeholder like `COMMAND`.
+  if (!isTest && (first === undefined || !/^[a-z]/.test(first))) return []
+  const below = `${first} ${words[1]}`
+  const name = isTest ? 'run' : known.has(below) ? below : (first ?? '')
+  const options = known.get(name)
+  if (options === undefined) return [`names npx zonefall ${name}, which does not exist`]
+  if (PASSED_ON.has(name)) return []
+  return words
+    .filter((word) => word.startsWith('--'))
+    .map((word) => word.replace(/[=.,:…].*$/, ''))
+    .filter((option) => option !== '--' && !options.has(option))
+    .map((option) => `gives zonefall ${name} the option ${option}, which it does not take`)
+}
