@@ -72,7 +72,7 @@ function capabilityTable(): string {
 /** Capabilities that other clusters have only with something that the user adds. */
 const WHERE: Readonly<Partial<Record<Capability, string>>> = {
   legacy: 'lab, EKS with [a ring of yours](eks.md#a-legacy-ring-for-the-scenarios-of-migrations)',
-  'cloudnative-pg': 'lab, any cluster with [the operator](eks.md#postgresql)',
+  'cloudnative-pg': 'lab, any cluster with [the operator](databases.md#cloudnativepg)',
 }
 
 function fileSection(file: string, scenarios: readonly ScenarioInfo[]): string[] {
