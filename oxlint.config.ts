@@ -12,6 +12,7 @@ export default defineConfig({
     'typescript/no-explicit-any': 'error',
     'import/no-default-export': 'error',
     'import/no-cycle': 'error',
+    'import/no-unassigned-import': ['error', { allow: ['**/setup.ts'] }],
     'no-await-in-loop': 'off',
     'no-console': 'off',
     'no-shadow': 'off',
