@@ -1,26 +1,17 @@
 import { resolve } from 'node:path'
 import { Command, Option } from 'commander'
-import { neededOnLab } from '../recognition/recognize.ts'
-import { refuseAboveBudget } from '../plan/cost/budget.ts'
-import { loadPrices } from '../plan/cost/prices.ts'
 import { collectScenarios } from '../project/collect.ts'
 import { Interrupts } from '../supervisor/interrupts.ts'
-import { setupManifests, setupsOf } from '../project/setup-manifests.ts'
 import { superviseRun } from '../supervisor/supervisor.ts'
-import { type ScenarioInfo, TIERS } from '../model/scenario.ts'
+import { TIERS } from '../model/scenario.ts'
 import { createReporter } from '../report/terminal.ts'
 import { toReportJson } from '../report/json.ts'
 import { redactData } from '../std/redact.ts'
 import { refuseUnfitHost } from '../targets/lab-host.ts'
 import { evidentAnswers, reportAnswers } from './answer-at-once.ts'
-import {
-  checkManifests,
-  checkSabotage,
-  nameManifests,
-  operatorsNamespace,
-} from '../plan/check-options.ts'
-import { chooseRun, type RunRequest } from '../plan/choose-run.ts'
-import { chooseTarget, TARGETS, TIMERS } from '../project/choose-target.ts'
+import { checkManifests, checkSabotage, nameManifests } from '../plan/check-options.ts'
+import type { RunRequest } from '../plan/choose-run.ts'
+import { TARGETS, TIMERS } from '../project/choose-target.ts'
 import {
   amount,
   count,
@@ -34,11 +25,10 @@ import {
   oneOf,
   shard,
 } from './options.ts'
-import { makePlan, type PlanOptions } from '../plan/make-plan.ts'
+import { type CostLimit, planRun } from '../plan/plan-run.ts'
+import type { SuperviseOptions } from '../supervisor/supervise-options.ts'
 
-interface RunFlags extends Omit<RunRequest, 'filters'> {
-  readonly prices?: string
-  readonly budgetUsd?: number
+interface RunFlags extends Omit<RunRequest, 'filters'>, CostLimit {
   readonly verbose?: boolean
   readonly json?: boolean
 }
@@ -161,45 +151,33 @@ export function costOptions(command: Command): Command {
     .option('--prices <file>', "JSON file with prices, instead of the project's own list")
 }
 
+/** A run from top to bottom. `applySettings` has loaded the project's settings and setups. */
 async function run(filters: readonly string[], flags: RunFlags): Promise<void> {
   const sabotage = checkSabotage(flags.target)
-  // At once, because it takes seconds to collect the scenarios.
-  const given = await nameManifests(flags.manifests ?? {}, filters, flags.settings)
-  const evident = await evidentAnswers(given, filters, flags)
+  // The manifests come first, because it takes seconds to collect the scenarios.
+  const manifests = await nameManifests(flags.manifests ?? {}, filters, flags.settings)
+  const evident = await evidentAnswers(manifests, filters, flags)
   if (evident.length > 0) return reportAnswers(evident, flags)
   if (flags.target === 'lab') await refuseUnfitHost()
-  await checkManifests(given)
+  await checkManifests(manifests)
   const known = await collectScenarios()
-  const { reach, ...chosen } = await chooseRun(known, {
-    ...flags,
-    filters,
-    manifests: given,
-    sabotage,
-  })
-  const { selected } = chosen
-  const { manifests, timers, unkind, holdMs: hold, existingAsked: existing } = chosen.options
-  const deployed = await Promise.all(
-    setupsOf(selected).map((setup) => setupManifests(setup, manifests)),
-  )
-  const target = await chooseTarget({
-    ...flags,
-    ...reach,
-    ...(await operatorsNamespace(selected, manifests, flags.namespace)),
-    ...(timers && { timers }),
-    ...(unkind && { unkind }),
-    images: neededOnLab(deployed.flat()),
-  })
-  if (flags.budgetUsd !== undefined) {
-    const ids = selected.map(({ id }) => id)
-    const planned = {
-      ...flags,
-      ...reach,
-      ...(existing !== undefined && { existing }),
-      ...(hold === undefined ? {} : { hold }),
-    }
-    await enforceBudget(known, { ...planned, filters: ids, manifests }, flags.budgetUsd)
-  }
 
+  const planned = await planRun(known, { ...flags, filters, manifests, sabotage })
+
+  using terminal = openTerminal(flags)
+  const { reporter, interrupts } = terminal
+  const out = resolve(flags.out)
+  const { dir, summary } = await superviseRun({ ...planned, reporter, interrupts, out })
+
+  reporter.finish(summary, dir)
+  if (flags.json) process.stdout.write(toReportJson(redactData(summary)))
+  process.exitCode = summary.exitCode
+}
+
+/** Shows the run's progress, and listens to signals until it is disposed. */
+function openTerminal(
+  flags: RunFlags,
+): Pick<SuperviseOptions, 'reporter' | 'interrupts'> & Disposable {
   const reporter = createReporter({
     stream: flags.json ? process.stderr : process.stdout,
     detail: flags.verbose ? 'steps' : 'story',
@@ -213,32 +191,5 @@ async function run(filters: readonly string[], flags: RunFlags): Promise<void> {
             (interrupts.hasTerminal ? ' A second Ctrl-C stops at once.' : ''),
     ),
   )
-  try {
-    const { dir, summary } = await superviseRun({
-      ...chosen,
-      target,
-      reporter,
-      interrupts,
-      out: resolve(flags.out),
-    })
-    reporter.finish(summary, dir)
-    if (flags.json) process.stdout.write(toReportJson(redactData(summary)))
-    process.exitCode = summary.exitCode
-  } finally {
-    stopListening()
-  }
-}
-
-/**
- * Plans a run, and refuses it if it may cost more than allowed.
- *
- * @throws PreflightError
- */
-async function enforceBudget(
-  known: readonly ScenarioInfo[],
-  flags: Omit<PlanOptions, 'prices'> & { readonly prices?: string },
-  budgetUsd: number,
-): Promise<void> {
-  const prices = await loadPrices(flags.prices)
-  refuseAboveBudget(await makePlan(known, { ...flags, prices }), budgetUsd)
+  return { reporter, interrupts, [Symbol.dispose]: stopListening }
 }

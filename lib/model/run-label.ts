@@ -12,3 +12,6 @@ export const DATABASE_ROLE = 'database'
 export const AGENT_ROLE = 'agent'
 /** The role of the pods that take their node down. */
 export const FREEZE_ROLE = 'freeze'
+
+/** Name of the policy that lets pods communicate in a run's own namespace. */
+export const ALLOW_POLICY = 'zonefall-allow'

@@ -10,7 +10,6 @@ import { findResumable } from '../results/parts/resume.ts'
 import { selectShard, type Shard } from '../project/shard.ts'
 import type { RunOptions } from '../run/records.ts'
 import { givenImages } from '../project/substituted-images.ts'
-import type { SuperviseOptions } from '../supervisor/supervisor.ts'
 import { fitToZones } from '../project/zone-turns.ts'
 import { PreflightError } from '../model/errors.ts'
 import type { ScenarioInfo } from '../model/scenario.ts'
@@ -22,6 +21,7 @@ import { chooseScenarios, type Params, withHold } from './choose-scenarios.ts'
 import type { TargetOptions } from '../project/choose-target.ts'
 import { discoverFor, foundIn, withoutExisting } from './discover.ts'
 import { durationMs } from '../std/duration.ts'
+import type { PlannedRun } from './planned-run.ts'
 
 /** What the command line and the settings ask of a run. */
 export interface RunRequest extends TargetOptions, Params {
@@ -37,7 +37,7 @@ export interface RunRequest extends TargetOptions, Params {
   readonly resume?: string | true
 }
 
-type ChosenRun = Pick<SuperviseOptions, 'selected' | 'options' | 'seed'> & {
+type ChosenRun = Pick<PlannedRun, 'selected' | 'options' | 'seed'> & {
   /** The limits of the resumed run's faults. */
   readonly reach?: Pick<TargetOptions, 'nodeGroups' | 'maxBlastRadius'>
 }

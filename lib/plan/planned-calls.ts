@@ -7,7 +7,7 @@ import type { Capability } from '../model/target.ts'
 import { databaseOf } from '../recognition/known-databases.ts'
 import { resourceOf } from '../kube/resource-of.ts'
 import { isClusterScoped } from '../manifests/transform/transforms.ts'
-import { ALLOW_POLICY } from '../supervisor/prepare-namespace.ts'
+import { ALLOW_POLICY } from '../model/run-label.ts'
 import { CONSENT } from '../model/safety-rules.ts'
 import { ISOLATION_PROBE } from '../supervisor/prove-isolation.ts'
 

@@ -3,14 +3,11 @@ import { applyObjects } from '../manifests/apply.ts'
 import { orAbsent } from '../kube/client/cluster.ts'
 import type { ManifestObject } from '../manifests/manifest-object.ts'
 import { PreflightError } from '../model/errors.ts'
-import { DATABASE_ROLE, ROLE_LABEL, RUN_LABEL } from '../model/run-label.ts'
+import { ALLOW_POLICY, DATABASE_ROLE, ROLE_LABEL, RUN_LABEL } from '../model/run-label.ts'
 import { copiesOf } from '../preflight/secrets/find-secrets.ts'
 import { chosenOperator } from '../project/chosen-operators.ts'
 import { CONSENT } from '../model/safety-rules.ts'
 import type { Run } from '../run/run.ts'
-
-/** Name of the policy that lets pods communicate in a run's own namespace. */
-export const ALLOW_POLICY = 'zonefall-allow'
 
 /**
  * Adds two objects to a new namespace of a run on a shared cluster. The first is a NetworkPolicy

@@ -5,7 +5,7 @@ import type { StartedTarget } from '../targets/target.ts'
 import { findRunsOn } from './restore-runs.ts'
 import type { RunLease } from '../run/run-lease.ts'
 import { findInterruptedRuns, type InterruptedRun, recoverRun } from './recover.ts'
-import type { SuperviseOptions } from './supervisor.ts'
+import type { SuperviseOptions } from './supervise-options.ts'
 import { findUnreadableRuns } from '../run/unreadable-runs.ts'
 
 type Options = Pick<SuperviseOptions, 'out' | 'target' | 'interrupts'> & {

@@ -159,17 +159,6 @@ export async function copyLogs(from: string, to: string): Promise<void> {
   }
 }
 
-/** Paths of all files below a folder, relative to `base`, sorted. */
-export async function filesBelow(folder: string, base: string): Promise<string[]> {
-  const entries = await readdir(folder, { recursive: true, withFileTypes: true }).catch(
-    (): Dirent[] => [],
-  )
-  return entries
-    .filter((entry) => entry.isFile())
-    .map((entry) => relative(base, join(entry.parentPath, entry.name)))
-    .toSorted()
-}
-
 async function tail(path: string): Promise<Buffer> {
   const file = await open(path, 'r')
   try {

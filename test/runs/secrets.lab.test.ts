@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { $ } from 'zx/core'
-import { filesBelow } from '../../lib/worker/collect-logs.ts'
+import { filesBelow } from '../../lib/results/files-below.ts'
 import { INSTALL_ROOT } from '../../lib/std/installation.ts'
 
 const PASSWORD = 'canary-4f7a91'

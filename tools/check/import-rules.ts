@@ -5,8 +5,8 @@ import type { OxlintOverride } from 'oxlint'
 /** The folders of `lib/`. Each imports only those of the lines below its own. */
 export const LAYERS: readonly (readonly string[])[] = [
   ['cli'],
-  ['plan', 'databases'],
-  ['supervisor', 'scenario'],
+  ['supervisor', 'databases'],
+  ['plan', 'scenario'],
   ['worker'],
   ['preflight', 'results'],
   ['undo'],

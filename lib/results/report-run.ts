@@ -1,0 +1,76 @@
+import { join } from 'node:path'
+import { explainApiError } from '../kube/client/cluster.ts'
+import type { RunSummary } from '../model/summary.ts'
+import { writeReports } from '../report/write.ts'
+import { type Run, RUN_FILES } from '../run/run.ts'
+import type { CleanUpResult } from '../undo/clean-up.ts'
+import { decideExit } from './exit-code.ts'
+import { filesBelow } from './files-below.ts'
+import { machineFacts } from './machine-facts.ts'
+import { withOtherParts } from './parts/combine.ts'
+import type { Part } from './parts/read-parts.ts'
+import { assembleResults } from './results.ts'
+import { answersOf } from './zone-loss.ts'
+
+/** What only the supervisor knows about the end of a run. The rest is in the run's folder. */
+export interface RunEnd extends CleanUpResult {
+  /** Why a scenario has no result, if one has none. */
+  readonly whyMissing: string
+  readonly harnessErrors: readonly string[]
+  readonly interruptedBy: RunSummary['interruptedBy'] | undefined
+}
+
+/**
+ * Judges a run, and writes its reports.
+ *
+ * @param earlier the runs that this one resumes
+ */
+export async function reportRun(
+  run: Run,
+  earlier: readonly Part[],
+  { whyMissing, interruptedBy, ...end }: RunEnd,
+): Promise<RunSummary> {
+  const results = assembleResults(run.dir, run, run.options.require, whyMissing)
+  const ending = {
+    results,
+    ...answersOf(run, run.selected, results),
+    ...end,
+    ...(interruptedBy === undefined ? {} : { interruptedBy }),
+  }
+  run.timeline.emit({ kind: 'run.end', text: decideExit(ending).verdictText })
+  const summary = withOtherParts(run, await summarize(run, ending), earlier)
+  try {
+    await writeReports(run.dir, summary)
+    return summary
+  } catch (error) {
+    // The screen still shows the verdict, and the exit code shows that the report is missing.
+    const harnessErrors = [
+      ...end.harnessErrors,
+      `The reports could not be written: ${explainApiError(error)}`,
+    ]
+    return withOtherParts(run, await summarize(run, { ...ending, harnessErrors }), earlier)
+  }
+}
+
+type Ending = Pick<
+  RunSummary,
+  'results' | 'zoneLoss' | 'undoErrors' | 'leaks' | 'harnessErrors' | 'interruptedBy'
+>
+
+async function summarize(run: Run, ending: Ending): Promise<RunSummary> {
+  return {
+    runId: run.id,
+    startedAt: new Date(run.startedAtEpochMs).toISOString(),
+    durationMs: Math.round(run.timeline.nowMs()),
+    machine: machineFacts(),
+    target: run.target,
+    seed: run.seed,
+    ...(run.options.sabotage === undefined ? {} : { sabotage: run.options.sabotage }),
+    tier: run.options.tier,
+    ...ending,
+    ...decideExit(ending),
+    timelineFile: RUN_FILES.timeline,
+    journalFile: RUN_FILES.journal,
+    logFiles: await filesBelow(join(run.dir, RUN_FILES.logs), run.dir),
+  }
+}
