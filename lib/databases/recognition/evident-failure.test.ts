@@ -18,6 +18,10 @@ test.for(
     'a StatefulSet': mysql({ replicas: 1 }),
     'a Deployment': mysql({ replicas: 1, kind: 'Deployment' }),
     'a Cluster': cluster(''),
+    'a replica set of its own': servers('mongo', 27_017, {
+      replicas: 1,
+      container: 'args: [--replSet, rs0]',
+    }),
     'a StatefulSet beside a client': [
       ...mysql({ replicas: 1 }),
       ...object('v1', 'Pod', 'c', CLIENT),
@@ -34,9 +38,8 @@ test.for(
 test.for(
   Object.entries({
     MySQL: mysql(),
-    'a group that nobody starts': mysql({
-      container: 'args: [--plugin-load=group_replication.so]',
-    }),
+    'MySQL with other settings': mysql({ container: 'args: [--max-connections=500]' }),
+    'MongoDB without a replica set': servers('mongo:8', 27_017),
     'a Deployment of PostgreSQL': servers('postgres:17', 5432, { kind: 'Deployment' }),
     'Cassandra without seeds': servers('cassandra:5.0', 9042),
   }),
@@ -46,6 +49,30 @@ test.for(
 
 test.for(
   Object.entries({
+    'a group that is started by hand': mysql({
+      container: 'args: [--plugin-load=group_replication.so]',
+    }),
+    'servers that are prepared to replicate': mysql({ container: 'args: [--gtid-mode=ON]' }),
+    'a replica set that is initiated by hand': servers('mongo:8', 27_017, {
+      container: 'args: [--replSet, rs0]',
+    }),
+    'a login for replicas': servers('redis', 6379, { container: 'args: [--masterauth, x]' }),
+    'WAL for subscribers': servers('postgres', 5432, { container: 'args: [--wal_level=logical]' }),
+    'names of roles': [
+      ...mysql({ name: 'db-primary', replicas: 1 }),
+      ...mysql({ name: 'db-replica', replicas: 2 }),
+    ],
+    'a claim that exists already': mysql({
+      pod: 'volumes: [{ name: v, persistentVolumeClaim: { claimName: old } }]',
+    }),
+    'one member of a group with members elsewhere': servers('mariadb', 3306, {
+      replicas: 1,
+      container: 'args: ["--wsrep-cluster-address=gcomm://a.example.com,b.example.com"]',
+    }),
+    'one replica of a primary elsewhere': servers('redis', 6379, {
+      replicas: 1,
+      container: 'args: [--replicaof, redis.example.com, "6379"]',
+    }),
     'an image of the user': servers('example.com/mysql:8', 3306),
     'a tool beside them': [
       ...mysql(),

@@ -14,7 +14,7 @@ import { type Server, serversIn, serversOf } from './servers.ts'
 const STOCK_IMAGE =
   /^docker\.io\/(library\/(mysql|mariadb|postgres|mongo|redis|cassandra|busybox|alpine)|mysql\/mysql-server|valkey\/valkey)([:@]|$)/
 
-/** One of these must occur somewhere for such servers to replicate. Settings alone form no group. */
+/** One of these must occur somewhere for such servers to replicate. */
 const STARTS_REPLICATION: Readonly<Record<string, RegExp>> = {
   mysql:
     /(master|source)[-_]host|change\s+(master|replication)|start\s+(group_replication|slave|replica)|bootstrap[-_]group\s*=\s*["']?(on|1|true)|mysqlsh|\bdba\.|wsrep|ndb/i,
@@ -25,13 +25,27 @@ const STARTS_REPLICATION: Readonly<Record<string, RegExp>> = {
   cassandra: /seed/i,
 }
 
+/** Settings that prepare servers for replication, which a person or a program elsewhere may start. */
+const PREPARES_REPLICATION: Readonly<Record<string, RegExp>> = {
+  mysql: /replication|gtid|server[-_]id|relay[-_]log|log[-_]bin|report[-_]host|semi[-_]?sync/i,
+  postgresql: /replication|wal_level|wal_senders|wal_log_hints|wal_keep/i,
+  mongodb: /repl(ica)?[-_]?set|keyfile/i,
+  valkey: /(master|primary)(auth|user)|(replica|slave)-|min-replicas/i,
+}
+
+/** A workload with such a name is meant to follow another. */
+const FOLLOWER = /(^|-)(replicas?|secondary|slaves?|standby|followers?|read)(-|\d|$)/
+
+/** Arguments that name another server with the data. */
+const NAMES_PEER = /gcomm:\/\/[^\s,]+,|group[-_]seeds=[^\s,]+,|--(replicaof|slaveof)\s+[a-z\d]/i
+
 /** Ways to get programs or settings that the manifests don't show. */
 const HIDDEN =
   /\b(curl|wget|git|pip3?|apt(-get)?|apk|base64|binaryData|dataSource(Ref)?|hostPath|nfs|volumeHandle|secretProviderClass)\b|inject/
 
 /**
  * Why a database can't survive the loss of a zone, if its manifests leave no doubt: it has one server,
- * or nothing makes its servers replicate.
+ * or nothing makes its servers replicate or prepares them for it.
  */
 export function evidentFailure(
   objects: readonly ManifestObject[],
@@ -49,7 +63,7 @@ export function evidentFailure(
       fix: REPLICATION_FIX,
     }
   }
-  if (count < 2 || mayReplicate(objects, servers, STARTS_REPLICATION[facts.name])) return undefined
+  if (count < 2 || mayReplicate(objects, servers, facts.name)) return undefined
   return {
     id: 'no-replication',
     reason: `Nothing in the manifests makes the ${count} servers of ${names} replicate, so each has the only copy of its data.`,
@@ -70,14 +84,16 @@ function mayHaveMore(
   // Replicas may listen on another port.
   const isPeer = ({ one, database, isWitness, replicas }: Server): boolean =>
     one !== only?.one && database === only?.database && !isWitness && replicas > 0
-  return isScaled || all.some(isPeer)
+  const hasPeerElsewhere = NAMES_PEER.test(textsIn(only?.container.args).join(' '))
+  return isScaled || hasPeerElsewhere || all.some(isPeer)
 }
 
 function mayReplicate(
   objects: readonly ManifestObject[],
   servers: readonly Server[],
-  starts: RegExp | undefined,
+  database: string,
 ): boolean {
+  const starts = STARTS_REPLICATION[database]
   const isPassive = (image: string): boolean =>
     STOCK_IMAGE.test(image) ||
     /exporter/.test(image) ||
@@ -85,6 +101,7 @@ function mayReplicate(
   if (!starts || !imagesIn(objects).every(isPassive)) return true
   if (!objects.every(({ object }) => isBuiltIn(object))) return true
   if (servers.some(({ container }) => container.image === undefined)) return true
+  if (servers.some(({ one }) => FOLLOWER.test(one.object.metadata.name))) return true
   const json = JSON.stringify(objects.map(({ object }) => object))
   const text = [
     json,
@@ -93,6 +110,7 @@ function mayReplicate(
   const names = objects.map(({ object }) => `${object.kind}/${object.metadata.name}`)
   return (
     starts.test(text) ||
+    PREPARES_REPLICATION[database]?.test(text) === true ||
     HIDDEN.test(text) ||
     filesNamed(objects).some((name) => !names.includes(name))
   )
@@ -111,6 +129,7 @@ function filesNamed(objects: readonly ManifestObject[]): string[] {
       const kind = key.startsWith('secret') ? 'Secret' : 'ConfigMap'
       found.push(`${kind}/${String(value['secretName'] ?? value['name'])}`)
     }
+    if (key === 'claimName') found.push(`PersistentVolumeClaim/${String(value)}`)
     return value
   })
   return found
