@@ -59,14 +59,15 @@ export const PLACEMENT_RULES: readonly Rule[] = [
     summary:
       'No required rule keeps the pods in different zones. Low in the survey of a cluster, where they are placed already.',
     find(subject) {
-      const { name, mode, voters, servers, isRedeployed } = subject
+      const { name, mode, voters, servers, members, proxies, isRedeployed } = subject
+      const near = [...members, ...proxies.flatMap((part) => part.members)]
       const loose = [voters, servers].find(
-        (group) => zonesOfMembers(group).length > 1 && !isKeptApart(group),
+        (group) => zonesOfMembers(group).length > 1 && !isKeptApart(group, 1, near),
       )
       if (loose === undefined || majorityZones(subject).length > 0) return []
       const fix =
         mode !== CLOUDNATIVE_PG
-          ? `Add to the pod template of ${ownersOf(subject, loose)}:\n${spreadYaml(sharedLabels(loose))}`
+          ? spreadFix(subject, loose)
           : `Add to the spec of Cluster ${name}:\n${spreadYaml({ 'cnpg.io/cluster': name, 'cnpg.io/podRole': 'instance' })}`
       const reason = `Nothing keeps the pods of ${name} in different zones. Where a zone has several nodes, they are spread only by luck.`
       return [{ severity: isRedeployed ? 'medium' : 'low', reason, fix }]
@@ -146,6 +147,15 @@ function majorityZones(subject: Subject): string[] {
   return zonesOfMembers(voters).filter(
     (zone) => voters.filter((one) => one.zone === zone).length * 2 >= voters.length,
   )
+}
+
+function spreadFix(subject: Subject, members: readonly Member[]): string {
+  const labels = sharedLabels(members)
+  const where = `the pod template of ${ownersOf(subject, members)}`
+  // An empty selector would count all pods of the namespace.
+  return Object.keys(labels).length > 0
+    ? `Add to ${where}:\n${spreadYaml(labels)}`
+    : `Give ${where} the label database: ${subject.name}, and add:\n${spreadYaml({ database: subject.name })}`
 }
 
 function threeZonesFix(subject: Subject, members: readonly Member[]): string {

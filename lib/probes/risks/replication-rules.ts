@@ -4,6 +4,14 @@ import { isReady, primaryOf, zonesOfMembers } from '../survey/quorum.ts'
 import { CLOUDNATIVE_PG } from '../survey/systems.ts'
 import { MYSQL_FAILOVER_FIX, synchronousFix } from './fixes.ts'
 import { type Finding, type Rule, type Subject, zonesText } from './rule.ts'
+import {
+  leadersInOneZone,
+  loginsWithOneCopy,
+  quorumNeedsZone,
+  tooFewCopies,
+  weakDefaultConcern,
+  writesNeedZone,
+} from './setting-risks.ts'
 
 const FAILOVER_FIXES: Readonly<Record<string, string>> = {
   MySQL: MYSQL_FAILOVER_FIX,
@@ -23,7 +31,7 @@ export const REPLICATION_RULES: readonly Rule[] = [
     id: 'commits-need-zone',
     severity: 'high',
     summary:
-      'Commits wait for more standbys than are left without a zone. Low for MongoDB with an arbiter, where the client chooses.',
+      'Commits wait for more standbys or replicas than are left without a zone. Low for MongoDB with an arbiter, where the client chooses.',
     find(subject) {
       const { name, system, servers, voters } = subject
       const used = zonesOfMembers(servers)
@@ -49,7 +57,7 @@ export const REPLICATION_RULES: readonly Rule[] = [
       }
       const commits = commitsOfSubject(subject)
       const zones = commits?.isRequired ? leavingAtMost(commits.standbys) : []
-      if (zones.length === 0) return []
+      if (zones.length === 0) return writesNeedZone(subject)
       const reason = `Each commit of ${name} waits for ${commits?.standbys === 1 ? 'a standby' : `${commits?.standbys} standbys`}. Without ${zonesText(subject, zones)} too few are left, so writes stop until the zone is back.`
       return [{ reason, fix: commitsFix(subject), zones, effect: 'outage' }]
     },
@@ -75,10 +83,13 @@ export const REPLICATION_RULES: readonly Rule[] = [
   {
     id: 'no-failover',
     severity: 'high',
-    summary: 'The replicas follow one fixed pod, and nothing promotes them.',
+    summary:
+      "The replicas follow one fixed pod, or can't be promoted without one zone: too few sentinels are left, or no member that may lead.",
     find(subject) {
       const primary = primaryOf(subject)
-      if (subject.mode.decides !== 'fixed' || subject.members.length < 2 || !primary) return []
+      if (subject.mode.decides !== 'fixed')
+        return [...quorumNeedsZone(subject), ...leadersInOneZone(subject)]
+      if (subject.members.length < 2 || !primary) return []
       return [
         {
           reason: `${primary.name} is always the primary, and nothing promotes a replica. Without its zone, writes stop.`,
@@ -116,6 +127,21 @@ export const REPLICATION_RULES: readonly Rule[] = [
         }))
     },
   },
+  {
+    id: 'too-few-copies',
+    severity: 'high',
+    summary: "Kafka's settings give new or internal topics no more copies than a write needs.",
+    find: tooFewCopies,
+  },
+  {
+    id: 'login-copies',
+    severity: 'medium',
+    isDoubt: true,
+    isSurveyOnly: true,
+    summary:
+      'Cassandra asks for a login, and nothing shows that `system_auth` has more than one copy. Low in the survey of a cluster.',
+    find: loginsWithOneCopy,
+  },
 ]
 
 function commitsOfSubject({
@@ -127,15 +153,15 @@ function commitsOfSubject({
 }: Subject): Commits | undefined {
   if (mode === CLOUDNATIVE_PG) return commitsOf(around.object('Cluster', namespace, name))
   if (mode.decides !== 'kubernetes') return undefined
-  if (/synchronous_commit"?:\s*["']?(off|local|false)\b/.test(settings))
+  if (/synchronous_commit"?:\s*["']?(off|local|false|no)\b/i.test(settings))
     return { standbys: 0, isRequired: false }
   // These are only Patroni's first settings, so a missing one says nothing.
-  const [, isOn] = /synchronous_mode"?:\s*"?(\w+)/.exec(settings) ?? []
+  const [, isOn] = /synchronous_mode"?:\s*["']?(\w+)/.exec(settings) ?? []
   if (isOn === undefined) return undefined
-  if (/^(false|off)$/i.test(isOn)) return { standbys: 0, isRequired: false }
+  if (/^(false|off|no)$/i.test(isOn)) return { standbys: 0, isRequired: false }
   return {
     standbys: Number(/synchronous_node_count"?:\s*(\d+)/.exec(settings)?.[1] ?? 1),
-    isRequired: /synchronous_mode_strict"?:\s*"?(true|on)/.test(settings),
+    isRequired: /synchronous_mode_strict"?:\s*["']?(true|on|yes)/i.test(settings),
   }
 }
 
@@ -175,7 +201,10 @@ function findAsyncCommits(subject: Subject): Finding[] {
   const commits = commitsOfSubject(subject)
   const used = zonesOfMembers(servers)
   if (used.length < 2) return []
-  if (commits === undefined) return [...unlessClientsWait(subject), ...becauseOfArbiter(subject)]
+  if (commits === undefined)
+    return [unlessClientsWait, becauseOfArbiter, weakDefaultConcern]
+      .flatMap((find) => find(subject))
+      .slice(0, 1)
   const fix = commitsFix(subject)
   const enough = used.filter(
     (zone) => servers.filter((one) => one.zone === zone).length > commits.standbys,

@@ -1,13 +1,11 @@
 import { type Risk, SEVERITIES } from '../../model/risk.ts'
 import { databasesOf } from '../survey/databases.ts'
 import { outlookOf } from '../survey/judge.ts'
-import { cached } from '../survey/node-index.ts'
 import { proxiesOf } from '../survey/proxies.ts'
 import type { ClusterView } from '../survey/read-cluster.ts'
-import { settingsOf } from '../survey/settings.ts'
 import { Surroundings } from '../survey/surroundings.ts'
 import { DEPENDENCY_RULES } from './dependency-rules.ts'
-import { type Keyspace, keyspacesIn } from './keyspaces.ts'
+import { keyspacesIn } from './keyspaces.ts'
 import { PLACEMENT_RULES } from './placement-rules.ts'
 import { RECOVERY_RULES } from './recovery-rules.ts'
 import { REPLICATION_RULES } from './replication-rules.ts'
@@ -26,21 +24,14 @@ export function subjectsOf(view: ClusterView): Subject[] {
   const around = new Surroundings(view)
   const databases = databasesOf(around)
   const proxies = proxiesOf(databases, around)
-  const pods = Map.groupBy(view.pods, ({ metadata }) => metadata?.namespace)
-  const keyspaces = new Map<string, Keyspace[]>()
-  const keyspacesOf = (namespace: string): Keyspace[] =>
-    cached(keyspaces, namespace, () =>
-      keyspacesIn(
-        (pods.get(namespace) ?? [])
-          .flatMap((pod) => [settingsOf(pod), around.filesOf(namespace, pod)])
-          .join('\n'),
-      ),
-    )
   return databases.map((database) => ({
     ...database,
     outlook: outlookOf(database, around),
     proxies: proxies.get(database) ?? [],
-    keyspaces: database.system?.title === 'Cassandra' ? keyspacesOf(database.namespace) : [],
+    keyspaces:
+      database.system?.title === 'Cassandra'
+        ? around.fromScripts(database.namespace, keyspacesIn)
+        : [],
     around,
     isRedeployed: view.isPlanned ?? false,
   }))

@@ -23,19 +23,39 @@ function zoneAntiAffinity({ template }: Member): V1PodAffinityTerm[] {
   return terms.filter(({ topologyKey }) => isZoneKey(topologyKey))
 }
 
+/** Whether a pod's anti-affinity keeps the other pods of its workload out of its zone. */
+export function isOnePerZone(member: Member): boolean {
+  return zoneAntiAffinity(member).some(({ labelSelector }) =>
+    selects(labelSelector, labelsOf(member)),
+  )
+}
+
 /**
  * Whether required rules keep these pods in different zones.
  *
  * @param maxSkew the most by which two zones may differ
+ * @param near pods that a constraint may count, too. Then the sum can be even while these pods aren't
  */
-export function isKeptApart(members: readonly Member[], maxSkew = 1): boolean {
+export function isKeptApart(
+  members: readonly Member[],
+  maxSkew = 1,
+  near: readonly Member[] = [],
+): boolean {
   const answers = new Map<string, boolean>()
+  const own = new Set(members)
+  const others = near.filter((one) => !own.has(one))
+  const sums = new Map<string, boolean>()
+  const isOwn = ({ labelSelector }: V1TopologySpreadConstraint): boolean =>
+    cached(sums, JSON.stringify(labelSelector), () => {
+      const more = others.filter((one) => selects(labelSelector, labelsOf(one))).length
+      return more === 0 || members.length + more <= 3
+    })
   return members.every(
     (member) =>
       member.tiedTo !== null ||
       isPinned(member.template) ||
       [
-        ...zoneConstraints(member).filter((one) => one.maxSkew <= maxSkew),
+        ...zoneConstraints(member).filter((one) => one.maxSkew <= maxSkew && isOwn(one)),
         ...zoneAntiAffinity(member),
       ].some(({ labelSelector }) =>
         cached(answers, JSON.stringify(labelSelector), () =>

@@ -2,6 +2,7 @@ import type { Risk } from '../../model/risk.ts'
 import { isSpreadByRacks } from '../risks/placement-rules.ts'
 import type { Subject } from '../risks/rule.ts'
 import { risksOf, RULES, subjectsOf } from '../risks/rules.ts'
+import { isOnePerZone } from '../risks/spread.ts'
 import type { Outlook } from './judge.ts'
 import type { Part } from './parts.ts'
 import { isReady, zonesOfMembers } from './quorum.ts'
@@ -113,6 +114,9 @@ function doubtOf(subject: Subject): string | undefined {
     return subject.parts[0].template.spec
       ? 'It is scaled to 0.'
       : 'An operator makes its pods. Survey the cluster where it runs.'
+  const pending = members.filter(({ zone }) => zone === undefined)
+  if (isPlanned && pending[0] && isOnePerZone(pending[0]))
+    return `Its anti-affinity allows one pod in each zone. With 3 zones, ${pending.length} of its ${members.length} pods can't start.`
   if (outlook.withoutZone.length > 0) return `The zone of ${outlook.withoutZone[0]} is unknown.`
   if (mode.decides === 'unknown' && members.length > 1) {
     const lost = outlook.quorumLostWith
@@ -125,7 +129,10 @@ function doubtOf(subject: Subject): string | undefined {
   if (mode.decides === 'majority' && voters.length === 0)
     return 'The pods that elect its leader were not found.'
   if (servers.length === 0) return 'The pods that have its data were not found.'
-  if (members.length > 1 && mode.replicates?.test(settings) === false)
+  if (members.length > 1 && mode.alone?.test(settings))
+    return 'A setting lets each of its servers run alone.'
+  const replicates = mode.replicates ?? (isPlanned ? mode.joins : undefined)
+  if (members.length > 1 && replicates?.test(settings) === false)
     return 'No setting was seen that makes its servers replicate.'
   if (new Set(settings.match(/(?<=^CASSANDRA_(DC|DATACENTER)=).*/gm)).size > 1) {
     return 'It has several datacenters, so its keyspaces and clients decide.'

@@ -46,11 +46,17 @@ export function commitsOf(cluster: object | undefined): Commits | undefined {
     : { standbys: spec.maxSyncReplicas ?? 0, isRequired: false }
 }
 
+interface CnpgStorage {
+  readonly storageClass?: string
+  readonly pvcTemplate?: { readonly storageClassName?: string }
+}
+
 export interface CnpgCluster extends KubernetesObject {
   readonly spec: {
     readonly instances?: number
     readonly inheritedMetadata?: V1ObjectMeta
-    readonly storage?: { readonly storageClass?: string }
+    readonly storage?: CnpgStorage
+    readonly walStorage?: CnpgStorage
     readonly topologySpreadConstraints?: V1TopologySpreadConstraint[]
     readonly affinity?: {
       readonly enablePodAntiAffinity?: boolean

@@ -1,3 +1,5 @@
+import type { V1Container } from '@kubernetes/client-node'
+import { HAS_NO_VOTE, IS_ARBITER, mongoScriptsIn, NEVER_LEADS } from './mongo-scripts.ts'
 import type { Member, Part } from './parts.ts'
 import { imageOf, labelsOf } from './settings.ts'
 import type { Surroundings } from './surroundings.ts'
@@ -19,6 +21,8 @@ export interface Database {
   readonly voters: readonly Member[]
   /** The members with data. */
   readonly servers: readonly Member[]
+  /** The servers that may become the primary. */
+  readonly electable: readonly Member[]
 }
 
 interface Group {
@@ -32,17 +36,20 @@ export const INSTANCE_LABEL = 'app.kubernetes.io/instance'
 
 /** What charts add to the names of the workloads of one database. */
 const ROLE =
-  /^rf[rs]-|-(arb(iter)?|garbd?|hidden|nv|sentinel|master|primary|replicas?|secondary|slave|read|controllers?|brokers?|data|ingest|coordinating)$/
+  /^rf[rs]-|-(arb(iter)?|garbd?|hidden|nv|sentinel|master|primary|leader|source|replicas?|secondary|slaves?|standby|followers?|read|controllers?|brokers?|data|ingest|coordinating)$/
 const REPLICA_SET = /(?:--replSet[=\s]+|REPLICA_SET_NAME=|^label \S*(?:replset|shard)=)(\S+)/m
 const FAILOVER_TOOL = /^(percona-)?orchestrator$|^(maxscale|replication-manager)$/
+/** `-1` or `-a`: the end of the name of a workload that is one member. */
+const NUMBER = /-?\d+$|-[a-f]$/
+const HELPER = /proxy|exporter|metrics|sidecar|agent|backup|log|fluent|vector|reload|config|init/
 const UNKNOWN: Mode = { decides: 'unknown' }
 
 /** All databases, sorted by namespace and name. */
 export function databasesOf(around: Surroundings): Database[] {
   const singles = around.workloads.flatMap((part): Group[] => {
     const system = systemOf(part, around)
-    const isWitness = system?.witness?.test(around.settingsOf(part)) ?? false
-    return part.isStateful || isWitness
+    const isWitness = isWitnessOf(system, part, around)
+    return part.isStateful || isWitness || (system && hasDataOnNode(part))
       ? [{ system, name: part.name, isWitness, parts: [part] }]
       : []
   })
@@ -63,19 +70,46 @@ export function databasesOf(around: Surroundings): Database[] {
     system ? [name.replace(ROLE, '')] : [name, kind],
   )
   return [...Map.groupBy(byName, scopeOf).values()]
+    .map((groups) => joinMembers(groups, around))
     .flatMap(withWitnesses)
     .map((group) => databaseOf(group, around))
     .toSorted((a, b) => a.namespace.localeCompare(b.namespace) || a.name.localeCompare(b.name))
 }
 
 function systemOf(part: Part, around: Surroundings): System | undefined {
-  const containers = part.template.spec?.containers ?? []
+  // Beside another program, a known one is its cache or its agent, unless it has the volume.
+  const containers = (part.template.spec?.containers ?? []).filter(
+    (container, index, all) =>
+      mountsClaim(container, part) ||
+      all.slice(0, index).every((one) => HELPER.test(`${one.name} ${imageOf(one)}`)),
+  )
   const system =
     (part.isStateful
       ? SYSTEMS.find(({ marks }) => marks?.test(around.settingsOf(part)))
       : undefined) ??
     containers.map(imageOf).flatMap((name) => SYSTEMS.filter(({ image }) => image.test(name)))[0]
   return system?.proxy?.test(part.shared.container) ? undefined : system
+}
+
+function mountsClaim({ volumeMounts = [] }: V1Container, { template }: Part): boolean {
+  return volumeMounts.some(({ name }) => {
+    const volume = template.spec?.volumes?.find((one) => one.name === name)
+    // A StatefulSet's template has no volumes for its claim templates.
+    return volume === undefined || volume.persistentVolumeClaim !== undefined
+  })
+}
+
+function hasDataOnNode({ template: { spec } }: Part): boolean {
+  return (spec?.containers[0]?.volumeMounts ?? []).some(
+    ({ name, mountPath }) =>
+      /^\/(data|bitnami|var\/lib)\b|\/data$/.test(mountPath) &&
+      spec?.volumes?.some((volume) => volume.name === name && volume.hostPath),
+  )
+}
+
+function isWitnessOf(system: System | undefined, part: Part, around: Surroundings): boolean {
+  if (!system?.witness) return false
+  return system.witness.test(around.rolesOf(part)) && !system.hasData?.test(around.rolesOf(part))
 }
 
 function scopeOf({ system, parts }: Group): string {
@@ -97,6 +131,28 @@ function join(groups: readonly Group[], keyOf: (group: Group) => [string, ...unk
   return [...joined.values()]
 }
 
+/** Joins `zk1`, `zk2` and `zk3` if they have one pod each, name one another, and elect a leader. */
+function joinMembers(groups: readonly Group[], around: Surroundings): Group[] {
+  const stemOf = ({ name, parts }: Group): string | undefined =>
+    parts.length === 1 && parts[0].members.length === 1 && NUMBER.test(name)
+      ? name.replace(NUMBER, '')
+      : undefined
+  return [...Map.groupBy(groups, stemOf)].flatMap(([stem, siblings]): Group[] => {
+    const [first] = siblings
+    if (stem === undefined || !first?.system || siblings.length < 2) return siblings
+    const names = new Set(siblings.map(({ name }) => name))
+    const linked = new Set(
+      siblings.flatMap(({ name, parts }) => {
+        const settings = settingsOfParts(parts, around)
+        if (!/^(majority|copies)$/.test(modeOf(first.system, settings).decides)) return []
+        const named = settings.split(/[^\w-]+/).filter((word) => word !== name && names.has(word))
+        return named.length === 0 ? [] : [name, ...named]
+      }),
+    )
+    return join(siblings, ({ name }) => (linked.has(name) ? [stem] : [name]))
+  })
+}
+
 /** Gives voters without data to the only database of their release, whatever their name. */
 function withWitnesses(groups: readonly Group[]): Group[] {
   const releaseOf = ({ parts }: Group): string | undefined => labelsOf(parts[0])[INSTANCE_LABEL]
@@ -115,26 +171,42 @@ function withWitnesses(groups: readonly Group[]): Group[] {
   })
 }
 
+function settingsOfParts(parts: readonly Part[], around: Surroundings): string {
+  return parts
+    .flatMap((part) => [
+      around.settingsOf(part),
+      around.filesOf(part.shared.namespace, part.template),
+    ])
+    .join('\n')
+}
+
+function modeOf(system: System | undefined, settings: string): Mode {
+  return system?.modes.find(({ when }) => when?.test(settings) ?? true) ?? UNKNOWN
+}
+
 function databaseOf({ system, name, parts }: Group, around: Surroundings): Database {
   const {
     kind,
     madeFor,
     shared: { namespace },
   } = parts[0]
-  const settings = parts
-    .flatMap((part) => [around.settingsOf(part), around.filesOf(namespace, part.template)])
-    .join('\n')
-  const found = system?.modes.find(({ when }) => when?.test(settings) ?? true) ?? UNKNOWN
+  const settings = settingsOfParts(parts, around)
+  const found = modeOf(system, settings)
   const mayBePromoted =
     found.decides === 'fixed' && (madeFor !== undefined || around.named(FAILOVER_TOOL).length > 0)
   const mode = mayBePromoted ? UNKNOWN : found
-  const those = (is: RegExp | undefined, isNot: RegExp | undefined): Member[] =>
+  const listed =
+    system?.title === 'MongoDB' ? around.fromScripts(namespace, mongoScriptsIn) : undefined
+  const those = (is: (part: Part) => boolean, ...unless: readonly RegExp[]): Member[] =>
     parts
-      .filter(
-        (part) =>
-          (is?.test(around.settingsOf(part)) ?? true) && !isNot?.test(around.settingsOf(part)),
-      )
+      .filter(is)
       .flatMap(({ members }) => members)
+      .filter((one) => !unless.some((option) => option.test(listed?.members.get(one.name) ?? '')))
+  const hasData = (part: Part): boolean => !isWitnessOf(system, part, around)
+  const votes = (part: Part): boolean =>
+    (mode.voter?.test(around.rolesOf(part)) ?? true) && !mode.nonVoter?.test(around.rolesOf(part))
+  const mayLead = (part: Part): boolean =>
+    hasData(part) && !mode.neverLeads?.test(around.rolesOf(part))
   return {
     namespace,
     name,
@@ -144,7 +216,8 @@ function databaseOf({ system, name, parts }: Group, around: Surroundings): Datab
     mode,
     settings,
     members: parts.flatMap(({ members }) => members),
-    voters: mode.decides === 'majority' ? those(mode.voter, mode.nonVoter) : [],
-    servers: those(undefined, system?.witness),
+    voters: mode.decides === 'majority' ? those(votes, HAS_NO_VOTE) : [],
+    servers: those(hasData, IS_ARBITER),
+    electable: those(mayLead, IS_ARBITER, NEVER_LEADS),
   }
 }

@@ -28,6 +28,7 @@ const containers = list({
   image: text,
   env: list({ value: text }),
   envFrom: list({}),
+  volumeMounts: list({}),
   ports: list({}),
 })
 const placing = {
@@ -51,7 +52,7 @@ const workload = withSpec(
   z.looseObject({
     replicas: count.optional(),
     template: pod,
-    volumeClaimTemplates: list({}).optional(),
+    volumeClaimTemplates: list({ spec: some({ accessModes: z.array(text) }) }).optional(),
   }),
 )
 
@@ -68,6 +69,7 @@ export const OBJECT_SCHEMAS = {
   PersistentVolumeClaim: withSpec(some({ accessModes: z.array(text) })),
   StorageClass: some({
     provisioner: text,
+    parameters: some({ zone: text, zones: text }),
     allowedTopologies: list({ matchLabelExpressions: expressions }),
   }),
   Cluster: withSpec(

@@ -14,6 +14,10 @@ import type {
   V1StatefulSet,
   V1StorageClass,
 } from '@kubernetes/client-node'
+import { ZONE_LABEL } from '../risks/fixes.ts'
+import { claimsOf } from '../placement.ts'
+import { imageOf } from './settings.ts'
+import { SYSTEMS } from './systems.ts'
 import { type CnpgCluster, type CnpgPooler, poolerTemplate, serverTemplate } from './cnpg.ts'
 import type { ClusterView } from './read-cluster.ts'
 
@@ -35,8 +39,8 @@ export interface Kinds {
 
 type All = <K extends keyof Kinds>(kind: K) => Kinds[K][]
 
-/** Drivers and classes of network file systems, whose volumes name no zone. */
-const FILE_SYSTEM = /\b(efs|nfs|smb|fsx|file|azurefile|filestore)\b/
+/** Drivers and classes of network storage, whose volumes name no zone. */
+const NETWORK_STORAGE = /\b(efs|nfs|smb|fsx|file|azurefile|filestore|rwx|longhorn|ceph|cephfs)\b/
 
 /** The pods that controllers would make of manifests, and the volumes of which something is known. */
 export function plannedPods(all: All): Pick<ClusterView, 'pods' | 'volumes'> {
@@ -93,35 +97,55 @@ export function plannedPods(all: All): Pick<ClusterView, 'pods' | 'volumes'> {
       ),
     ),
     ...all('Deployment').flatMap((one) => podsOf(one, one.spec?.template, one.spec?.replicas)),
+    ...all('Pod')
+      .filter(isServer)
+      .flatMap((pod) => podsOf(pod, pod)),
     ...all('Job').flatMap((job) => podsOf(job, job.spec?.template)),
     ...all('Pooler').flatMap((one) => podsOf(one, poolerTemplate(one), one.spec.instances)),
     ...all('Cluster').flatMap((one) => {
-      const storageClassName = one.spec.storage?.storageClass
-      return podsOf(one, serverTemplate(one), one.spec.instances, 1, [
-        { metadata: { name: 'data' }, spec: storageClassName ? { storageClassName } : {} },
-      ])
+      const { storage: data = {}, walStorage: wal } = one.spec
+      const templates = Object.entries({ data, ...(wal && { wal }) }).map(([name, storage]) => {
+        const storageClassName = storage.storageClass ?? storage.pvcTemplate?.storageClassName
+        return { metadata: { name }, spec: storageClassName ? { storageClassName } : {} }
+      })
+      return podsOf(one, serverTemplate(one), one.spec.instances, 1, templates)
     }),
   ]
   return { pods, volumes: volumesOf([...claims, ...all('PersistentVolumeClaim')], all) }
 }
 
+/** A Pod with a claim may also be a shell that looks into it. */
+function isServer(pod: V1Pod): boolean {
+  const [main] = pod.spec?.containers ?? []
+  if (main === undefined || main.command || claimsOf(pod).length === 0) return false
+  return SYSTEMS.some(({ image }) => image.test(imageOf(main)))
+}
+
 function volumesOf(claims: readonly V1PersistentVolumeClaim[], all: All): V1PersistentVolume[] {
   const classes = all('StorageClass')
   const written = all('PersistentVolume')
+  const asked = new Set(claims.map(({ spec }) => spec?.volumeName))
+  const free = Map.groupBy(
+    written.filter(({ metadata, spec }) => !spec?.claimRef && !asked.has(metadata?.name)),
+    ({ spec }) => spec?.storageClassName ?? '',
+  )
   return claims.flatMap(
     ({
       metadata: { namespace = '', name = '' } = {},
-      spec: { storageClassName, volumeName } = {},
+      spec: { storageClassName, volumeName, accessModes = [] } = {},
     }) => {
-      const own = written.find(
-        ({ metadata, spec }) => metadata?.name === volumeName || spec?.claimRef?.name === name,
-      )
+      const own =
+        written.find(
+          ({ metadata, spec }) => metadata?.name === volumeName || spec?.claimRef?.name === name,
+        ) ?? (storageClassName === undefined ? undefined : free.get(storageClassName)?.shift())
       const storageClass = classes.find(({ metadata }) =>
         storageClassName === undefined
           ? metadata?.annotations?.['storageclass.kubernetes.io/is-default-class'] === 'true'
           : metadata?.name === storageClassName,
       )
-      const spec = own?.spec ?? provisioned(storageClass ?? { provisioner: storageClassName ?? '' })
+      const spec =
+        own?.spec ??
+        provisioned(storageClass ?? { provisioner: storageClassName ?? '' }, accessModes)
       return spec
         ? [
             {
@@ -135,11 +159,16 @@ function volumesOf(claims: readonly V1PersistentVolumeClaim[], all: All): V1Pers
 }
 
 /** A volume with all the zones that its class allows; undefined if it just follows its pod. */
-function provisioned({
-  provisioner,
-  allowedTopologies = [],
-}: V1StorageClass): V1PersistentVolumeSpec | undefined {
-  const nodeSelectorTerms = allowedTopologies.map(({ matchLabelExpressions = [] }) => ({
+function provisioned(
+  { provisioner, allowedTopologies, parameters = {} }: V1StorageClass,
+  accessModes: readonly string[],
+): V1PersistentVolumeSpec | undefined {
+  // The older way, which the drivers of AWS and Google still take.
+  const zones = (parameters['zones'] ?? parameters['zone'])?.split(/\s*,\s*/)
+  const topologies =
+    allowedTopologies ??
+    (zones ? [{ matchLabelExpressions: [{ key: ZONE_LABEL, values: zones }] }] : [])
+  const nodeSelectorTerms = topologies.map(({ matchLabelExpressions = [] }) => ({
     matchExpressions: matchLabelExpressions.map(({ key, values }) => ({
       key,
       values,
@@ -147,7 +176,7 @@ function provisioned({
     })),
   }))
   if (nodeSelectorTerms.length > 0) return { nodeAffinity: { required: { nodeSelectorTerms } } }
-  return FILE_SYSTEM.test(provisioner)
+  return NETWORK_STORAGE.test(provisioner) || accessModes.includes('ReadWriteMany')
     ? { csi: { driver: provisioner, volumeHandle: '' } }
     : undefined
 }

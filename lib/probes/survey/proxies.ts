@@ -1,5 +1,6 @@
+import type { V1Service } from '@kubernetes/client-node'
 import { type Database, INSTANCE_LABEL } from './databases.ts'
-import type { Part } from './parts.ts'
+import type { Member, Part } from './parts.ts'
 import { imageOf, labelsOf } from './settings.ts'
 import type { Surroundings } from './surroundings.ts'
 import type { System } from './systems.ts'
@@ -9,7 +10,9 @@ export function proxiesOf(
   databases: readonly Database[],
   around: Surroundings,
 ): Map<Database, Part[]> {
-  const proxies = new Map<Database, Part[]>(databases.map((database) => [database, []]))
+  const proxies = new Map<Database, Part[]>(
+    databases.map((database) => [database, gatewaysOf(database, around)]),
+  )
   const known = databases.filter(({ system }) => system !== undefined)
   const taken = new Set(known.flatMap(({ parts }) => parts))
   const others = Map.groupBy(
@@ -28,11 +31,32 @@ export function proxiesOf(
   return proxies
 }
 
+/** Its own workloads without data or votes, to which a Service sends the clients. */
+function gatewaysOf({ parts, members, voters, servers }: Database, around: Surroundings): Part[] {
+  if (voters.length === 0 || parts.length < 2) return []
+  const needed = new Set([...voters, ...servers])
+  const servicesOf = (those: readonly Member[]): V1Service[] =>
+    those.flatMap(({ pod }) => (pod ? around.servicesOf(pod) : []))
+  const direct = new Set(servicesOf(members.filter((one) => needed.has(one))))
+  return parts.filter((part) =>
+    servicesOf(part.members).some((one) => one.spec?.clusterIP !== 'None' && !direct.has(one)),
+  )
+}
+
 function isProxy(part: Part, { proxy, ports = [], image }: System, around: Surroundings): boolean {
   // A proxy in a later container serves only the application beside it.
   const [main] = part.template.spec?.containers ?? []
   if (main === undefined) return false
-  if (proxy?.test(main.name) || proxy?.test(imageOf(main))) return true
+  if (
+    [main.name, imageOf(main), main.command?.[0] ?? main.args?.[0] ?? ''].some((name) =>
+      proxy?.test(name),
+    )
+  )
+    return true
+  if (imageOf(main) === 'haproxy') {
+    const files = around.filesOf(part.shared.namespace, part.template)
+    if (ports.some((port) => new RegExp(`^\\s*server.*:${port}\\b`, 'm').test(files))) return true
+  }
   const isCalledSo = /proxy|router|pooler/.test(`${part.name} ${main.name} ${imageOf(main)}`)
   if (!isCalledSo && (part.isStateful || image.test(imageOf(main)))) return false
   if (proxy && labelsOf(part)['app.kubernetes.io/component'] === 'haproxy') return true

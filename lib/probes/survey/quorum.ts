@@ -30,14 +30,15 @@ export function isQuorum(
   return used.every(({ members }) => isMost(members)) || whole.length * 2 > used.length
 }
 
-/** The member that labels name as the primary. A fixed primary without a label is the first pod. */
+/** The member that labels name as the primary. A fixed one without a label is called so, or is the first pod. */
 export function primaryOf({ mode, servers }: Database): Member | undefined {
   const labelled = servers.find((member) =>
     Object.entries(labelsOf(member)).some(
       ([key, value]) => /(role|component)$/i.test(key) && /^(primary|master)$/.test(value),
     ),
   )
-  return labelled ?? (mode.decides === 'fixed' ? servers[0] : undefined)
+  if (labelled || mode.decides !== 'fixed') return labelled
+  return servers.find(({ name }) => /-(primary|master|leader|source)-/.test(name)) ?? servers[0]
 }
 
 /** The rack of a Cassandra node, if a label or a variable gives it as a constant. */

@@ -8,6 +8,8 @@ import { Surroundings } from './surroundings.ts'
 import { CLOUDNATIVE_PG } from './systems.ts'
 
 const CALLS_AT_ONCE = 8
+/** Only its files tell to which servers it leads. */
+const HAPROXY = /^haproxy$/
 
 /** The pods outside its namespace that a database may depend on. */
 const DEPENDENCIES = [
@@ -41,7 +43,8 @@ export async function readDetails(
       )),
     )
   }
-  const databases = databasesOf(new Surroundings(view))
+  const around = new Surroundings(view)
+  const databases = databasesOf(around)
   const hasCnpg =
     databases.some(({ mode }) => mode === CLOUDNATIVE_PG) &&
     (await objects.knows(CNPG_API, 'Cluster'))
@@ -62,13 +65,21 @@ export async function readDetails(
         for (const found of await optional('deployments.apps', list))
           details.push({ ...found, kind })
       }
-      if (!system?.modes.some(({ when, zoneAware }) => when ?? zoneAware)) continue
+      if (!system?.modes.some(({ when, zoneAware, replicates }) => when ?? zoneAware ?? replicates))
+        continue
       for (const map of new Set(parts.flatMap(({ template }) => configMapsOf(template)))) {
         await get('configmaps', () => core.readNamespacedConfigMap({ namespace, name: map }))
       }
     }
   }
   await Promise.all(Array.from({ length: CALLS_AT_ONCE }, work))
+  const namespaces = new Set(databases.flatMap((one) => (one.system?.ports ? [one.namespace] : [])))
+  for (const { shared, template } of around.named(HAPROXY)) {
+    for (const name of namespaces.has(shared.namespace) ? configMapsOf(template) : [])
+      await get('configmaps', () =>
+        core.readNamespacedConfigMap({ namespace: shared.namespace, name }),
+      )
+  }
   const services = await optional('services', () =>
     allPages((page) =>
       namespace === undefined

@@ -39,6 +39,24 @@ export function settingsOf({ metadata, spec }: V1PodTemplateSpec): string {
   )
 }
 
+/**
+ * The roles that files give to a node of Kafka or Elasticsearch, as lines `NAME=VALUE`. A setting with
+ * several values says nothing, because the files then serve several workloads.
+ */
+export function rolesIn(files: string): string {
+  const found = files
+    .replaceAll(/\n[ \t]*- +/g, ' ')
+    .matchAll(/(?:^|=)[ \t]*(process\.roles|node\.(?:roles|master|data))[ \t]*[=:][ \t]*(.*)$/gm)
+  return [...Map.groupBy(found, ([, name]) => name)]
+    .flatMap(([name, lines]) => {
+      const [value = '', ...others] = new Set(lines.map((line) => line[2]?.trim()))
+      return others.length > 0 || value.includes('$')
+        ? []
+        : [`${name}=${value.replaceAll(/["']/g, '')}`]
+    })
+    .join('\n')
+}
+
 export function withoutComments(text: string): string {
   return text.replaceAll(/^[ \t]*(#|-- ).*$/gm, '')
 }

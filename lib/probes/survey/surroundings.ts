@@ -11,7 +11,14 @@ import { isRecord } from '../../kube/without-nulls.ts'
 import { cached, NodeIndex } from './node-index.ts'
 import { type Part, partsOf } from './parts.ts'
 import type { ClusterView } from './read-cluster.ts'
-import { configMapsOf, imageOf, labelsOf, settingsOf, withoutComments } from './settings.ts'
+import {
+  configMapsOf,
+  imageOf,
+  labelsOf,
+  rolesIn,
+  settingsOf,
+  withoutComments,
+} from './settings.ts'
 import type { Operator } from './systems.ts'
 
 /** A view with the indexes by which rules look beyond one database. */
@@ -24,6 +31,10 @@ export class Surroundings {
   readonly #objects: ReadonlyMap<string, KubernetesObject>
   readonly #named = new Map<RegExp, readonly Part[]>()
   readonly #settings = new Map<Part, string>()
+  readonly #roles = new Map<Part, string>()
+  readonly #scripts = new Map<string, string>()
+  readonly #read = new Map<unknown, Map<string, unknown>>()
+  #pods: ReadonlyMap<string | undefined, V1Pod[]> | undefined
 
   constructor(view: ClusterView) {
     this.view = view
@@ -70,6 +81,29 @@ export class Surroundings {
 
   settingsOf(part: Part): string {
     return cached(this.#settings, part, () => `workload ${part.name}\n${settingsOf(part.template)}`)
+  }
+
+  /** Its settings, with the roles that its files give it. */
+  rolesOf(part: Part): string {
+    return cached(this.#roles, part, () => {
+      const own = this.settingsOf(part)
+      // Variables take the place of files.
+      if (/^\w*(process|node).roles=/im.test(own)) return own
+      return `${own}\n${rolesIn(this.filesOf(part.shared.namespace, part.template))}`
+    })
+  }
+
+  /** What `read` finds in the commands and files of all pods of a namespace, those of Jobs too. */
+  fromScripts<T>(namespace: string, read: (scripts: string) => T): T {
+    const pods = (this.#pods ??= Map.groupBy(this.view.pods, ({ metadata }) => metadata?.namespace))
+    const scripts = cached(this.#scripts, namespace, () =>
+      (pods.get(namespace) ?? [])
+        .flatMap((pod) => [settingsOf(pod), this.filesOf(namespace, pod)])
+        .join('\n'),
+    )
+    const found = cached(this.#read, read, () => new Map<string, unknown>())
+    // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- only `read` fills its map
+    return cached(found, namespace, () => read(scripts)) as T
   }
 
   /** The content of a pod's ConfigMaps, as far as they were read. */

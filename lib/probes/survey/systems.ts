@@ -13,9 +13,15 @@ export interface Mode {
   readonly decides: 'majority' | 'kubernetes' | 'copies' | 'fixed' | 'unknown'
   /** For servers that run alone by default: shows that they replicate. */
   readonly replicates?: RegExp
+  /** The same, but asked only of manifests: servers that run may have been joined by hand. */
+  readonly joins?: RegExp
+  /** Shows that each server runs alone. */
+  readonly alone?: RegExp
   /** Default: all pods vote. */
   readonly voter?: RegExp
   readonly nonVoter?: RegExp
+  /** Pods with data that are never elected. */
+  readonly neverLeads?: RegExp
   /** For systems that keep each key on some pods only: shows that they know the pods' zones. */
   readonly zoneAware?: RegExp
   /** Whether a key needs only one of its copies, and not a majority. */
@@ -36,9 +42,11 @@ export interface System {
   readonly clusterLabels?: readonly string[]
   /** Pods without data. */
   readonly witness?: RegExp
+  /** Pods with data, even if `witness` matches. */
+  readonly hasData?: RegExp
   /** The ports at which it or its proxies take clients. */
   readonly ports?: readonly number[]
-  /** Matches the name of an image or a container. */
+  /** Matches the name of an image, a container or its program. */
   readonly proxy?: RegExp
   /** The first that matches counts. Without one, zonefall can't tell. */
   readonly modes: readonly Mode[]
@@ -50,7 +58,6 @@ export const CLOUDNATIVE_PG: Mode = {
   decides: 'kubernetes',
 }
 
-const MAJORITY: readonly Mode[] = [{ decides: 'majority' }]
 const FIXED = 'with a fixed primary'
 
 export const SYSTEMS: readonly System[] = [
@@ -77,7 +84,7 @@ export const SYSTEMS: readonly System[] = [
       },
       {
         title: `PostgreSQL ${FIXED}`,
-        when: /REPLICATION_MODE=(master|slave)|pg_basebackup.*-0\b/,
+        when: /REPLICATION_MODE=(master|slave)|(pg_basebackup|primary_conninfo).*-(0|primary|master)\b/,
         decides: 'fixed',
       },
     ],
@@ -92,17 +99,19 @@ export const SYSTEMS: readonly System[] = [
     modes: [
       {
         title: 'MySQL Group Replication',
-        when: /group[-_]replication|replication_group_members|^label mysql\.oracle\.com\/cluster=/im,
+        when: /group[-_]replication|(?<!collect\.perf_schema\.)replication_group_members|^label mysql\.oracle\.com\/cluster=/im,
         decides: 'majority',
+        assumes: 'a group that has been started',
       },
       {
         title: 'Galera',
-        when: /^image .*(galera|xtradb-cluster)|gcomm:\/\/|GALERA_CLUSTER/m,
+        when: /^image .*(galera|xtradb-cluster)|gcomm:\/\/["']?[\w$<{%]|GALERA_CLUSTER/m,
         decides: 'majority',
+        alone: /^\s*(--)?wsrep[-_]on\s*=\s*(off|0)\b/im,
       },
       {
         title: `MySQL ${FIXED}`,
-        when: /\b(SOURCE|MASTER)_HOST\s*=\s*\\?['"][\w-]+-0\b|REPLICATION_MODE=(master|slave)/i,
+        when: /\b(SOURCE|MASTER)_HOST\s*=\s*\\?['"][\w-]+-(0|master|primary|source)\b|REPLICATION_MODE=(master|slave)/i,
         decides: 'fixed',
       },
     ],
@@ -114,6 +123,7 @@ export const SYSTEMS: readonly System[] = [
     modes: [
       {
         decides: 'copies',
+        joins: /seed/i,
         zoneAware: /(Ec2(MultiRegion)?|GoogleCloud|Azure)Snitch|rack=.*zone/i,
         assumes: 'keyspaces with 3 copies, used at QUORUM',
       },
@@ -131,6 +141,7 @@ export const SYSTEMS: readonly System[] = [
         decides: 'majority',
         replicates: /repl(ica)?[-_]?set|^container mongodb-agent$/im,
         nonVoter: /^label \S*component=nonVoting/im,
+        neverLeads: /^(label \S*component|\w+_MODE)=hidden$/m,
         assumes: 'a replica set in which each member has one vote',
       },
     ],
@@ -139,6 +150,7 @@ export const SYSTEMS: readonly System[] = [
     title: 'Redis or Valkey',
     image: /^(redis|valkey)(-sentinel|-cluster|-stack-server)?$/,
     witness: /^(label \S*(component|role)=|workload .*|containers \S*)sentinel$/m,
+    hasData: /^containers (?=.*sentinel)(.* )?(redis|valkey)( |$)/m,
     ports: [6379],
     proxy: /twemproxy|predixy/,
     modes: [
@@ -157,7 +169,7 @@ export const SYSTEMS: readonly System[] = [
       },
       {
         title: `Redis ${FIXED}`,
-        when: /REPLICATION_MODE=(master|primary|slave|replica)|\b(replicaof|slaveof)\s+[\w-]+-(0|master)\b/,
+        when: /REPLICATION_MODE=(master|primary|slave|replica)|\b(replicaof|slaveof)\s+[\w-]+-(0|master|primary|leader)\b|(MASTER|PRIMARY)\w*="?[\w-]+-0\b[^]{0,500}\b(replicaof|slaveof)\s+"?\$/,
         decides: 'fixed',
       },
     ],
@@ -166,7 +178,12 @@ export const SYSTEMS: readonly System[] = [
     title: 'ZooKeeper',
     image: /^((cp-)?zookeeper|clickhouse-keeper)$/,
     marks: /^container zookeeper$/m,
-    modes: MAJORITY,
+    modes: [
+      {
+        decides: 'majority',
+        joins: /server\.[\d$]|servers\b|ZK_REPLICAS|CLUSTER_SIZE|raft_configuration/i,
+      },
+    ],
   },
   {
     title: 'Kafka',
@@ -182,18 +199,37 @@ export const SYSTEMS: readonly System[] = [
       },
     ],
   },
-  { title: 'etcd', image: /^etcd$/, modes: MAJORITY },
-  { title: 'Consul', image: /^consul$/, modes: MAJORITY },
+  {
+    title: 'etcd',
+    image: /^etcd$/,
+    modes: [{ decides: 'majority', joins: /initial.cluster|discovery|member add/i }],
+  },
+  { title: 'Consul', image: /^consul$/, modes: [{ decides: 'majority', joins: /join/i }] },
   {
     title: 'RabbitMQ',
     image: /^rabbitmq$/,
-    modes: [{ decides: 'majority', assumes: 'quorum queues with a member on each pod' }],
+    ports: [5672],
+    proxy: /^amqproxy$/,
+    modes: [
+      {
+        decides: 'majority',
+        replicates:
+          /peer.discovery|cluster_(formation|nodes)|join_cluster|RABBITMQ_CLUSTER_NODE_NAME|K8S_SERVICE_NAME|part-of=rabbitmq$/im,
+        assumes: 'quorum queues with a member on each pod',
+      },
+    ],
   },
   {
     title: 'CockroachDB',
     image: /^cockroach$/,
+    ports: [26_257],
     modes: [
-      { decides: 'copies', zoneAware: /--locality.*(zone|az)=/, assumes: 'ranges with 3 replicas' },
+      {
+        decides: 'copies',
+        alone: /start-single-node/,
+        zoneAware: /--locality.*(zone|az)=/,
+        assumes: 'ranges with 3 replicas',
+      },
     ],
   },
   {
@@ -206,6 +242,7 @@ export const SYSTEMS: readonly System[] = [
         decides: 'majority',
         nonVoter: /node[-.]master=false|node.roles=(?!.*(master|cluster_manager))/i,
         zoneAware: /awareness.attributes.*zone/i,
+        alone: /^\s*discovery.type[=:]\s*["']?single-node/im,
         isOneCopyEnough: true,
         assumes: 'indices with a replica',
       },

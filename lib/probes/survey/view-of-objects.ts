@@ -13,7 +13,7 @@ import { Surroundings } from './surroundings.ts'
 
 /** The kinds by which other operators describe a database. */
 const OPERATORS_KIND =
-  /(Cluster|Datacenter|Installation)$|^(Kafka|postgres(ql)?|MariaDB|MySQL|MongoDB(Community)?|PerconaServer(MongoDB|MySQL)|Redis(Failover|Replication)?|Elasticsearch|Redpanda|Dragonfly)$/i
+  /(Cluster|Datacenter|Installation)$|^(Kafka|postgres(ql)?|MariaDB|MySQL|MongoDB(Community)?|PerconaServer(MongoDB|MySQL)|Redis(Failover|Replication)?|Elasticsearch|Redpanda|Dragonfly|Kubegres|Valkey|Etcd|Cassandra|RabbitMQ|ZooKeeper)$/i
 
 interface Assumptions {
   /** Of objects without one. Default: the only one that the others name, or else `default`. */
@@ -86,6 +86,6 @@ export function viewOfObjects(
     )
     .map(copyOf)
   const view = { ...given, ...plannedPods(all), opaque, isPlanned: true }
-  placePods(view, assumptions.zones)
+  placePods(view, all('PersistentVolumeClaim'), assumptions.zones)
   return { view, origins }
 }
