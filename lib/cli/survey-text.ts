@@ -103,6 +103,9 @@ function openRisks({ risks }: Assessment): SurveyedRisk[] {
   return risks.filter(({ severity, accepted }) => severity !== 'low' && accepted === undefined)
 }
 
+const WHAT_COUNTS =
+  'StatefulSets, Deployments with claims and the objects of common operators count as databases.\nRender charts first, also those of a HelmRelease or an Application.'
+
 function headline({
   context,
   files,
@@ -133,6 +136,7 @@ function headline({
     cleanLine(
       `${source}${namespace === null ? '' : `, namespace ${namespace}`}: ${counts.join(', ') || 'no databases'}.${nodes}`,
     ),
+    ...(isPlanned && databases.length === 0 ? [WHAT_COUNTS] : []),
   ]
 }
 

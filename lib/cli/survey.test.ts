@@ -133,3 +133,9 @@ test('a risk of several databases is told once', async () => {
   )
   expect(surveyText(survey)).toContain('high  dns-in-one-zone  shop/x, shop/y')
 })
+
+test('manifests without a database say what would count as one', async () => {
+  expect(surveyText(await surveyOf(stateless('db', 'redis', 'a')), {})).toContain(
+    'Deployments with claims',
+  )
+})
