@@ -5,6 +5,7 @@ import { CLOUDNATIVE_PG } from '../survey/systems.ts'
 import { MYSQL_FAILOVER_FIX, synchronousFix } from './fixes.ts'
 import { type Finding, type Rule, type Subject, zonesText } from './rule.ts'
 import {
+  failoverHeldBack,
   leadersInOneZone,
   loginsWithOneCopy,
   quorumNeedsZone,
@@ -84,11 +85,13 @@ export const REPLICATION_RULES: readonly Rule[] = [
     id: 'no-failover',
     severity: 'high',
     summary:
-      "The replicas follow one fixed pod, or can't be promoted without one zone: too few sentinels are left, or no member that may lead.",
+      'The replicas follow one fixed pod, a setting holds failover back, or the other zones have too few sentinels or no member that may lead. Medium for a `failoverDelay` of 2 minutes or more.',
     find(subject) {
       const primary = primaryOf(subject)
       if (subject.mode.decides !== 'fixed')
-        return [...quorumNeedsZone(subject), ...leadersInOneZone(subject)]
+        return [quorumNeedsZone, leadersInOneZone, failoverHeldBack].flatMap((find) =>
+          find(subject),
+        )
       if (subject.members.length < 2 || !primary) return []
       return [
         {

@@ -24,17 +24,21 @@ export function subjectsOf(view: ClusterView): Subject[] {
   const around = new Surroundings(view)
   const databases = databasesOf(around)
   const proxies = proxiesOf(databases, around)
-  return databases.map((database) => ({
-    ...database,
-    outlook: outlookOf(database, around),
-    proxies: proxies.get(database) ?? [],
-    keyspaces:
-      database.system?.title === 'Cassandra'
-        ? around.fromScripts(database.namespace, keyspacesIn)
-        : [],
-    around,
-    isRedeployed: view.isPlanned ?? false,
-  }))
+  // A proxy may be a StatefulSet, too.
+  const inFront = new Set([...proxies.values()].flat())
+  return databases
+    .filter(({ system, parts }) => system ?? !parts.every((part) => inFront.has(part)))
+    .map((database) => ({
+      ...database,
+      outlook: outlookOf(database, around),
+      proxies: proxies.get(database) ?? [],
+      keyspaces:
+        database.system?.title === 'Cassandra'
+          ? around.fromScripts(database.namespace, keyspacesIn)
+          : [],
+      around,
+      isRedeployed: view.isPlanned ?? false,
+    }))
 }
 
 /** The risks of a database, the worst first, each with the object to change. */

@@ -1,8 +1,10 @@
 /** Risks that one system has because of one of its settings. */
+import { failoverOf } from '../survey/cnpg.ts'
 import type { Member } from '../survey/parts.ts'
 import { mongoScriptsIn } from '../survey/mongo-scripts.ts'
-import { zonesOfMembers } from '../survey/quorum.ts'
+import { primaryOf, zonesOfMembers } from '../survey/quorum.ts'
 import { imageOf } from '../survey/settings.ts'
+import { CLOUDNATIVE_PG } from '../survey/systems.ts'
 import { type Finding, type Subject, zonesText } from './rule.ts'
 
 const KAFKA_COPIES = [
@@ -10,6 +12,7 @@ const KAFKA_COPIES = [
   'offsets.topic.replication.factor',
   'transaction.state.log.replication.factor',
 ] as const
+const LONG_DELAY_SECONDS = 120
 const SENTINEL_QUORUM = /sentinel monitor \S+ \S+ \S+ (\d+)|^\s*(?:\w*SENTINEL_)?QUORUM="?(\d+)"?$/m
 
 /** The number that a file, a flag or a variable gives to a setting. Its dots match any separator. */
@@ -79,6 +82,42 @@ export function quorumNeedsZone(subject: Subject): Finding[] {
       fix: `Set the quorum, the last number of "sentinel monitor", to ${majority}.`,
       zones,
       effect: 'outage',
+    },
+  ]
+}
+
+/** CloudNativePG or Patroni is told not to promote a standby, or only late. */
+export function failoverHeldBack(subject: Subject): Finding[] {
+  const { namespace, name, mode, parts, servers, settings, around } = subject
+  if (mode.decides !== 'kubernetes' || servers.length < 2) return []
+  const held = (setting: string, fix: string): Finding[] => [
+    {
+      reason: `With ${setting}, no standby of ${name} is promoted. Without the primary's zone, writes stop.`,
+      fix,
+      zones: zonesOfMembers([primaryOf(subject) ?? servers].flat()),
+      effect: 'outage',
+    },
+  ]
+  if (mode !== CLOUDNATIVE_PG) {
+    const [, setting] = /\b(pause|nofailover)"?:\s*true/i.exec(settings) ?? []
+    // One of several workloads may be meant to stay a standby.
+    if (setting === undefined || (setting === 'nofailover' && parts.length > 1)) return []
+    return held(`${setting}: true`, `Remove ${setting}: true from Patroni's configuration.`)
+  }
+  const { isSkipped, delaySeconds } = failoverOf(around.object('Cluster', namespace, name))
+  if (isSkipped) {
+    const annotation = 'cnpg.io/reconciliationLoop'
+    return held(
+      `${annotation}: disabled`,
+      `Remove the annotation ${annotation} from Cluster ${name}.`,
+    )
+  }
+  if (delaySeconds < LONG_DELAY_SECONDS) return []
+  return [
+    {
+      severity: 'medium',
+      reason: `Without the primary's zone, writes to ${name} stop for at least ${delaySeconds} s, which is its failoverDelay.`,
+      fix: `In the spec of Cluster ${name}:\nfailoverDelay: 0`,
     },
   ]
 }

@@ -3,6 +3,7 @@ import { isSpreadByRacks } from '../risks/placement-rules.ts'
 import type { Subject } from '../risks/rule.ts'
 import { risksOf, RULES, subjectsOf } from '../risks/rules.ts'
 import { isOnePerZone } from '../risks/spread.ts'
+import { failoverOf } from './cnpg.ts'
 import type { Outlook } from './judge.ts'
 import type { Part } from './parts.ts'
 import { isReady, zonesOfMembers } from './quorum.ts'
@@ -54,7 +55,10 @@ export function assessSubjects(
     })
     const doubt =
       doubtOf(subject) ??
-      risks.find(({ id }) => RULES.some((rule) => rule.id === id && rule.isDoubt))?.reason ??
+      risks.find(
+        ({ id, severity }) =>
+          severity === 'low' && RULES.some((rule) => rule.id === id && rule.isDoubt),
+      )?.reason ??
       null
     const system = subject.mode.title ?? subject.system?.title ?? null
     return { ...subject.outlook, system, ...resultOf(subject, risks, doubt), doubt, risks }
@@ -144,6 +148,11 @@ function doubtOf(subject: Subject): string | undefined {
   ) {
     return 'Several pods share a zone, and nothing shows that the copies of a key are kept in different zones.'
   }
+  if (
+    mode === CLOUDNATIVE_PG &&
+    failoverOf(around.object('Cluster', subject.namespace, subject.name)).isReplica
+  )
+    return 'It is a replica of another cluster, which takes the writes.'
   if (isPlanned) return undefined
   const isUp = (part: Part): boolean => part.members.some(isReady)
   const down = subject.proxies.find((part) => part.members.length > 0 && !isUp(part))

@@ -25,6 +25,31 @@ export const commitSettingsSchema = z.looseObject({
     .optional(),
 })
 
+/** The fields of a Cluster that say whether and when a standby is promoted. */
+const failoverSchema = z.looseObject({
+  spec: z.looseObject({
+    failoverDelay: z.number().default(0),
+    replica: z.looseObject({ enabled: z.boolean().optional() }).optional(),
+  }),
+})
+
+export interface Failover {
+  readonly delaySeconds: number
+  /** Whether an annotation makes the operator skip the Cluster. */
+  readonly isSkipped: boolean
+  /** Whether it follows another cluster, and takes no writes itself. */
+  readonly isReplica: boolean
+}
+
+export function failoverOf(cluster: KubernetesObject | undefined): Failover {
+  const spec = failoverSchema.safeParse(cluster).data?.spec
+  return {
+    delaySeconds: spec?.failoverDelay ?? 0,
+    isSkipped: cluster?.metadata?.annotations?.['cnpg.io/reconciliationLoop'] === 'disabled',
+    isReplica: spec?.replica?.enabled === true,
+  }
+}
+
 export interface Commits {
   /** How many standbys a commit waits for. */
   readonly standbys: number

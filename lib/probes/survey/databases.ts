@@ -71,7 +71,7 @@ export function databasesOf(around: Surroundings): Database[] {
   )
   return [...Map.groupBy(byName, scopeOf).values()]
     .map((groups) => joinMembers(groups, around))
-    .flatMap(withWitnesses)
+    .flatMap((groups) => withWitnesses(groups, around))
     .map((group) => databaseOf(group, around))
     .toSorted((a, b) => a.namespace.localeCompare(b.namespace) || a.name.localeCompare(b.name))
 }
@@ -153,22 +153,35 @@ function joinMembers(groups: readonly Group[], around: Surroundings): Group[] {
   })
 }
 
-/** Gives voters without data to the only database of their release, whatever their name. */
-function withWitnesses(groups: readonly Group[]): Group[] {
+/** Gives voters without data to the only database of their release, or else to the one that they name. */
+function withWitnesses(groups: readonly Group[], around: Surroundings): Group[] {
   const releaseOf = ({ parts }: Group): string | undefined => labelsOf(parts[0])[INSTANCE_LABEL]
   return [...Map.groupBy(groups, releaseOf).values()].flatMap((release): Group[] => {
-    const [only, ...others] = release.filter(({ isWitness }) => !isWitness)
-    if (only === undefined || others.length > 0) return release
-    return [
-      {
-        ...only,
-        parts: [
-          ...only.parts,
-          ...release.flatMap(({ isWitness, parts }) => (isWitness ? parts : [])),
-        ],
-      },
-    ]
+    const databases = release.filter(({ isWitness }) => !isWitness)
+    const homeOf = (group: Group): Group => {
+      if (!group.isWitness) return group
+      const words = new Set(settingsOfParts(group.parts, around).split(/[^\w-]+/))
+      const isNamed = ({ parts }: Group): boolean =>
+        parts.some(({ members }) => members.some(({ name }) => words.has(name)))
+      const [only, ...others] = databases.length > 1 ? databases.filter(isNamed) : databases
+      return only && others.length === 0 ? only : group
+    }
+    return [...Map.groupBy(release, homeOf)].map(([home, all]) => ({
+      ...home,
+      parts: [...home.parts, ...all.flatMap((one) => (one === home ? [] : one.parts))],
+    }))
   })
+}
+
+/** Those of the voters that the list of members in the settings lets vote. */
+function listedAmong(voters: Member[], mode: Mode, settings: string): Member[] {
+  const hostsBy = (pattern: RegExp | undefined): Set<string> =>
+    new Set(pattern ? settings.match(pattern) : [])
+  const [only, observers] = [hostsBy(mode.listedVoters), hostsBy(mode.listedObservers)]
+  const named = voters.filter(({ name }) => only.has(name))
+  // A list with other host names, such as those of Services, says nothing about the pods.
+  if (only.size > 0 && named.length === only.size) return named
+  return voters.filter(({ name }) => !observers.has(name))
 }
 
 function settingsOfParts(parts: readonly Part[], around: Surroundings): string {
@@ -216,7 +229,8 @@ function databaseOf({ system, name, parts }: Group, around: Surroundings): Datab
     mode,
     settings,
     members: parts.flatMap(({ members }) => members),
-    voters: mode.decides === 'majority' ? those(votes, HAS_NO_VOTE) : [],
+    voters:
+      mode.decides === 'majority' ? listedAmong(those(votes, HAS_NO_VOTE), mode, settings) : [],
     servers: those(hasData, IS_ARBITER),
     electable: those(mayLead, IS_ARBITER, NEVER_LEADS),
   }

@@ -8,8 +8,6 @@ type Case = [string, TestObject[][], ...string[]]
 const CLEAR = 'no-risk-found'
 const UNKNOWN = 'cant-tell'
 
-const check = ([, objects, ...expected]: Case): void =>
-  expect(answersFor(objects)).toEqual(expected)
 const env = {
   ETCD_INITIAL_CLUSTER: 'etcd1=http://etcd1:2380,etcd2=http://etcd2:2380,etcd3=http://etcd3:2380',
 }
@@ -75,7 +73,9 @@ test.for<Case>([
   ],
   ['one disk for all pods', sharing('ReadWriteOnce'), 'majority-in-one-zone'],
   ['one file system for all pods', sharing('ReadWriteMany'), UNKNOWN],
-])('storage: %s', check)
+])('storage: %s', ([, objects, ...expected]) => {
+  expect(answersFor(objects)).toEqual(expected)
+})
 
 const onePerZone = {
   affinity: {
@@ -101,7 +101,37 @@ test.for<Case>([
     [kafka('controller'), kafka('broker')],
     'no-zone-spread',
   ],
-])('spread: %s', check)
+  [
+    'an ID of a zone',
+    [etcd({ spec: { nodeSelector: { 'topology.k8s.aws/zone-id': 'use1-az1' } } })],
+    'majority-in-one-zone',
+  ],
+  [
+    'one node by affinity',
+    [
+      etcd({
+        spec: {
+          affinity: {
+            nodeAffinity: {
+              requiredDuringSchedulingIgnoredDuringExecution: {
+                nodeSelectorTerms: [
+                  {
+                    matchExpressions: [
+                      { key: 'kubernetes.io/hostname', operator: 'In', values: ['n'] },
+                    ],
+                  },
+                ],
+              },
+            },
+          },
+        },
+      }),
+    ],
+    'majority-in-one-zone',
+  ],
+])('spread: %s', ([, objects, ...expected]) => {
+  expect(answersFor(objects)).toEqual(expected)
+})
 
 const numbered = (image: string, own: Record<string, string>): TestObject[][] =>
   [1, 2, 3].map((n) =>
@@ -150,7 +180,9 @@ test.for<Case>([
   ['a Pod with a claim', [pod('postgres')], 'single-pod'],
   ['a Pod that looks into a claim', [pod('busybox')]],
   ['Kubegres', [object('Kubegres', 'db', { apiVersion: 'kubegres.reactive-tech.io/v1' })], UNKNOWN],
-])('what is a database: %s', check)
+])('what is a database: %s', ([, objects, ...expected]) => {
+  expect(answersFor(objects)).toEqual(expected)
+})
 
 const one = (image: string, options: Parameters<typeof manifest>[3]): TestObject[] =>
   manifest('in', image, 1, { kind: 'Deployment', ...options })
@@ -179,7 +211,14 @@ test.for<Case>([
     ],
     'proxy-in-one-zone',
   ],
-])('proxies: %s', check)
+  [
+    'ProxySQL as a StatefulSet',
+    [manifest('db', 'mariadb-galera', 3), manifest('in', 'proxysql', 3)],
+    CLEAR,
+  ],
+])('proxies: %s', ([, objects, ...expected]) => {
+  expect(answersFor(objects)).toEqual(expected)
+})
 
 test('the fix for pods without a common label does not select the whole namespace', () => {
   const [database] = assess(...[1, 2, 3].map((n) => manifest(`etcd${n}`, 'etcd', 1, { env })))

@@ -11,6 +11,8 @@ import type { ClusterView } from './read-cluster.ts'
 import { labelsOf } from './settings.ts'
 import { Surroundings } from './surroundings.ts'
 
+/** Labels of nodes whose value names one node, or one zone by another name. */
+const ONE_PLACE = /^kubernetes\.io\/hostname$|(^|\/)(zone-id|az|availability-zone)$/
 const ASSUMED_ZONES = ['zone-1', 'zone-2', 'zone-3']
 
 /**
@@ -107,7 +109,13 @@ function place(
 /** Whether all pods of a workload must be on one node, beside one another, or beside one pod. */
 function staysTogether(member: Member): boolean {
   const { nodeName, nodeSelector, affinity } = member.template.spec ?? {}
-  if (nodeName || nodeSelector?.['kubernetes.io/hostname']) return true
+  if (nodeName || Object.keys(nodeSelector ?? {}).some((key) => ONE_PLACE.test(key))) return true
+  const [term, ...others] =
+    affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms ?? []
+  const isOnePlace = term?.matchExpressions?.some(
+    ({ key, operator, values }) => ONE_PLACE.test(key) && operator === 'In' && values?.length === 1,
+  )
+  if (isOnePlace && others.length === 0) return true
   return (affinity?.podAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? []).some(
     ({ topologyKey, labelSelector }) =>
       (isZoneKey(topologyKey) || topologyKey === 'kubernetes.io/hostname') &&

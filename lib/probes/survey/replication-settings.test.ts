@@ -1,4 +1,6 @@
 import { expect, test } from 'vitest'
+import { ZONE_LABEL } from '../risks/fixes.ts'
+import { CNPG_API } from './cnpg.ts'
 import { answersFor, job, manifest, object } from './testing/manifests.ts'
 import { nodes, type TestObject, workload } from './testing/objects.ts'
 
@@ -7,8 +9,6 @@ const CLEAR = 'no-risk-found'
 const UNKNOWN = 'cant-tell'
 
 const three = (image: string, file: string): TestObject[] => manifest('db', image, 3, { file })
-const check = ([, objects, ...expected]: Case): void =>
-  expect(answersFor(objects)).toEqual(expected)
 
 test.for<Case>([
   ['RabbitMQ', [three('rabbitmq', 'listeners.tcp.default = 5672')], UNKNOWN],
@@ -28,7 +28,9 @@ test.for<Case>([
     UNKNOWN,
   ],
   ['Galera without peers', [three('mariadb', 'wsrep_cluster_address=gcomm://\n')], UNKNOWN],
-])('servers need a setting that joins them: %s', check)
+])('servers need a setting that joins them: %s', ([, objects, ...expected]) => {
+  expect(answersFor(objects)).toEqual(expected)
+})
 
 const exporter = { name: 'metrics', args: ['--collect.perf_schema.replication_group_members'] }
 const mysql = {
@@ -64,7 +66,9 @@ test.for<Case>([
     [three('redis', 'MASTER="db-0.db"\necho "replicaof $MASTER 6379"')],
     'no-failover',
   ],
-])('a fixed primary: %s', check)
+])('a fixed primary: %s', ([, objects, ...expected]) => {
+  expect(answersFor(objects)).toEqual(expected)
+})
 
 const mongo = (tag = '8.0'): TestObject[] => three(`mongo:${tag}`, 'replSetName: rs')
 const initiate = (second: string, third = second): TestObject[] =>
@@ -105,7 +109,9 @@ test.for<Case>([
     ],
     'no-failover',
   ],
-])('MongoDB: %s', check)
+])('MongoDB: %s', ([, objects, ...expected]) => {
+  expect(answersFor(objects)).toEqual(expected)
+})
 
 const kafka = (env: Record<string, string>): TestObject[] =>
   manifest('db', 'cp-kafka', 3, { env: { KAFKA_PROCESS_ROLES: 'broker,controller', ...env } })
@@ -171,7 +177,9 @@ test.for<Case>([
     ],
     CLEAR,
   ],
-])('Kafka and Elasticsearch: %s', check)
+])('Kafka and Elasticsearch: %s', ([, objects, ...expected]) => {
+  expect(answersFor(objects)).toEqual(expected)
+})
 
 const sentinels = (quorum: number): TestObject[] =>
   manifest('db-sentinel', 'redis', 3, { file: `sentinel monitor main db-0.db 6379 ${quorum}` })
@@ -191,7 +199,100 @@ test.for<Case>([
     [manifest('db', 'redis', 3, { labels: { component: 'sentinel' }, spec: { containers } })],
     'async-commits',
   ],
-])('Sentinel: %s', check)
+])('Sentinel: %s', ([, objects, ...expected]) => {
+  expect(answersFor(objects)).toEqual(expected)
+})
+
+const byCommand = (
+  name: string,
+  image: string,
+  program: string,
+  count: number,
+  file = '',
+): TestObject[] =>
+  manifest(name, image, count, { kind: 'Deployment', container: { command: [program] }, file })
+const galera = (count: number): TestObject[] => manifest('db', 'mariadb-galera', count)
+const follows = 'replicaof db-0.db 6379'
+const observers =
+  'server.1=db-0.db:2888:3888\nserver.2=db-1.db:2888:3888\nserver.3=db-2.db:2888:3888:observer'
+
+test.for<Case>([
+  [
+    'two Galera servers and garbd',
+    [galera(2), byCommand('third', 'mariadb', 'garbd', 1)],
+    'no-zone-spread',
+  ],
+  [
+    'three and garbd',
+    [galera(3), byCommand('fourth', 'mariadb', 'garbd', 1)],
+    'majority-in-one-zone',
+  ],
+  [
+    'one sentinel',
+    [redis(3, follows), byCommand('watch', 'redis', 'redis-sentinel', 1)],
+    'majority-in-one-zone async-commits',
+  ],
+  [
+    'sentinels beside two databases',
+    [
+      manifest('cache', 'redis', 1),
+      redis(3, follows),
+      byCommand('watch', 'redis', 'redis-sentinel', 3, 'sentinel monitor main db-0.db 6379 2'),
+    ],
+    'single-pod',
+    'async-commits',
+  ],
+  ["ZooKeeper's observers", [three('zookeeper', observers)], 'majority-in-one-zone'],
+  [
+    'one of three in the list of Kafka',
+    [kafka({ KAFKA_CONTROLLER_QUORUM_VOTERS: '0@db-0.db:9093' })],
+    'majority-in-one-zone',
+  ],
+  [
+    'all in the list of Kafka',
+    [kafka({ KAFKA_CONTROLLER_QUORUM_VOTERS: '0@db-0.db:9093,1@db-1.db:9093,2@db-2.db:9093' })],
+    CLEAR,
+  ],
+])('voters: %s', ([, objects, ...expected]) => {
+  expect(answersFor(objects)).toEqual(expected)
+})
+
+const patroni = (file: string): TestObject[] => three('patroni', `synchronous_mode: true\n${file}`)
+const cnpg = (spec: object, annotations = {}): TestObject[] =>
+  object('Cluster', 'db', {
+    apiVersion: CNPG_API,
+    metadata: { name: 'db', annotations },
+    spec: {
+      instances: 3,
+      affinity: { topologyKey: ZONE_LABEL, podAntiAffinityType: 'required' },
+      postgresql: { synchronous: { number: 1 } },
+      ...spec,
+    },
+  })
+
+test.for<Case>([
+  ['paused Patroni', [patroni('pause: true')], 'no-failover'],
+  ['Patroni with nofailover', [patroni('tags:\n  nofailover: true')], 'no-failover'],
+  ['Patroni without nofailover', [patroni('tags:\n  nofailover: false')], CLEAR],
+  ['Patroni with Raft', [patroni('raft:\n  data_dir: /raft')], UNKNOWN],
+  ['Patroni with etcd in JSON', [patroni('{"etcd3":{"hosts":"etcd"}}')], UNKNOWN],
+  ['Patroni with an empty ETCD_HOST', [patroni('ETCD_HOST=\n')], CLEAR],
+  ['a short failoverDelay', [cnpg({ failoverDelay: 30 })], CLEAR],
+  ['a long failoverDelay', [cnpg({ failoverDelay: 3600 })], 'no-failover'],
+  [
+    'a Cluster that the operator skips',
+    [cnpg({}, { 'cnpg.io/reconciliationLoop': 'disabled' })],
+    'no-failover',
+  ],
+  ['a replica of another Cluster', [cnpg({ replica: { enabled: true } })], UNKNOWN],
+  [
+    'a group that is switched off',
+    [three('mysql', "loose-group-replication=OFF\nSOURCE_HOST='db-0'")],
+    'no-failover',
+  ],
+])('failover: %s', ([, objects, ...expected]) => {
+  expect(answersFor(objects)).toEqual(expected)
+})
 
 const cassandra = three('cassandra', 'seeds: db-0.db\nauthenticator: PasswordAuthenticator')
 
@@ -217,4 +318,6 @@ test.for<Case>([
     ],
     CLEAR,
   ],
-])('%s', check)
+])('%s', ([, objects, ...expected]) => {
+  expect(answersFor(objects)).toEqual(expected)
+})

@@ -20,6 +20,9 @@ export interface Mode {
   /** Default: all pods vote. */
   readonly voter?: RegExp
   readonly nonVoter?: RegExp
+  /** Finds the host names of the only voters, or of pods without a vote, in a list of members. */
+  readonly listedVoters?: RegExp
+  readonly listedObservers?: RegExp
   /** Pods with data that are never elected. */
   readonly neverLeads?: RegExp
   /** For systems that keep each key on some pods only: shows that they know the pods' zones. */
@@ -58,6 +61,7 @@ export const CLOUDNATIVE_PG: Mode = {
   decides: 'kubernetes',
 }
 
+const SENTINEL = /^(container|image|workload) .*sentinel$|--sentinel|^(redis|valkey)-sentinel$/m
 const FIXED = 'with a fixed primary'
 
 export const SYSTEMS: readonly System[] = [
@@ -73,7 +77,7 @@ export const SYSTEMS: readonly System[] = [
       CLOUDNATIVE_PG,
       {
         title: 'Patroni with a store of its own',
-        when: /^(PATRONI_)?(ETCD3?|CONSUL|ZOOKEEPER)_(HOSTS?|URL)=|^\s*(etcd3?|consul|zookeeper):/m,
+        when: /^(PATRONI_)?(ETCD3?|CONSUL|ZOOKEEPER)_(HOSTS?|URL)=.|^\s*(etcd3?|consul|zookeeper|raft):|"(etcd3?|consul|zookeeper|raft)"\s*:/m,
         decides: 'unknown',
       },
       { title: 'Patroni', when: /patroni|spilo|crunchydata/i, decides: 'kubernetes' },
@@ -93,13 +97,13 @@ export const SYSTEMS: readonly System[] = [
     title: 'MySQL',
     image:
       /^(mysql(-server)?|community-server|mariadb(-galera)?|percona(-server|-xtradb-cluster)?|garbd?)$/,
-    witness: /^(container|image) garbd?$/m,
+    witness: /^(container|image) garbd?$|^(\S*\/)?garbd$/m,
     ports: [3306, 6033, 6446],
     proxy: /(mysql|community)-router|proxysql|maxscale/,
     modes: [
       {
         title: 'MySQL Group Replication',
-        when: /group[-_]replication|(?<!collect\.perf_schema\.)replication_group_members|^label mysql\.oracle\.com\/cluster=/im,
+        when: /group[-_]replication(?!\s*=\s*off)|(?<!collect\.perf_schema\.)replication_group_members|^label mysql\.oracle\.com\/cluster=/im,
         decides: 'majority',
         assumes: 'a group that has been started',
       },
@@ -149,7 +153,8 @@ export const SYSTEMS: readonly System[] = [
   {
     title: 'Redis or Valkey',
     image: /^(redis|valkey)(-sentinel|-cluster|-stack-server)?$/,
-    witness: /^(label \S*(component|role)=|workload .*|containers \S*)sentinel$/m,
+    witness:
+      /^(label \S*(component|role)=|workload .*|containers \S*)sentinel$|^containers \S+$[^]*^(redis-|valkey-|--)sentinel$/m,
     hasData: /^containers (?=.*sentinel)(.* )?(redis|valkey)( |$)/m,
     ports: [6379],
     proxy: /twemproxy|predixy/,
@@ -161,9 +166,9 @@ export const SYSTEMS: readonly System[] = [
       },
       {
         title: 'Redis Sentinel',
-        when: /^(container|image|workload) .*sentinel$|--sentinel/m,
+        when: SENTINEL,
         decides: 'majority',
-        voter: /^(container|image|workload) .*sentinel$|--sentinel/m,
+        voter: SENTINEL,
         assumes: "a sentinels' quorum of at most a majority",
         clientWaitsBy: 'WAIT 1',
       },
@@ -182,6 +187,7 @@ export const SYSTEMS: readonly System[] = [
       {
         decides: 'majority',
         joins: /server\.[\d$]|servers\b|ZK_REPLICAS|CLUSTER_SIZE|raft_configuration/i,
+        listedObservers: /(?<=server\.\d+=)[\w-]+(?=[^\s;]*:observer)/g,
       },
     ],
   },
@@ -194,6 +200,7 @@ export const SYSTEMS: readonly System[] = [
       {
         decides: 'majority',
         voter: /controller-role=true|process.roles=.*controller|component=controller-eligible/i,
+        listedVoters: /(?<=\d@)[\w-]+(?=[\w.-]*:\d)/g,
         zoneAware: /broker.rack=.*zone|RACK_TOPOLOGY_KEY=.*zone/i,
         assumes: 'topics with 3 replicas and min.insync.replicas=2',
       },
