@@ -15,3 +15,6 @@ export const FREEZE_ROLE = 'freeze'
 
 /** Name of the policy that lets pods communicate in a run's own namespace. */
 export const ALLOW_POLICY = 'zonefall-allow'
+
+/** The beginning of the names of the probe's policy and pods. */
+export const ISOLATION_PROBE = 'zonefall-isolation-probe'

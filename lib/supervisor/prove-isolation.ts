@@ -3,13 +3,10 @@ import { applyObjects } from '../manifests/apply.ts'
 import { isolationPolicy } from '../manifests/isolation-policy.ts'
 import { withPulls } from '../manifests/transform/pulls.ts'
 import { NODE_IMAGE } from '../manifests/root-pod.ts'
-import { ROLE_LABEL, RUN_LABEL } from '../model/run-label.ts'
+import { ISOLATION_PROBE, ROLE_LABEL, RUN_LABEL } from '../model/run-label.ts'
 import { poll } from '../std/poll.ts'
 import type { Run } from '../run/run.ts'
 import { undoAll, type UndoContext } from '../undo/undo.ts'
-
-/** The beginning of the names of the probe's policy and pods. */
-export const ISOLATION_PROBE = 'zonefall-isolation-probe'
 
 /** The port of every node's kubelet. The policy doesn't allow it. */
 const KUBELET_PORT = 10_250
