@@ -1,65 +1,69 @@
-import { existsSync, realpathSync } from 'node:fs'
-import { readdir, readFile } from 'node:fs/promises'
+import { spawnSync } from 'node:child_process'
+import { rm } from 'node:fs/promises'
+import { cpus } from 'node:os'
 import { join } from 'node:path'
-import { Command } from 'commander'
-import { shippedSetups } from '../../lib/recognition/known-databases.ts'
-import { collectScenarios } from '../../lib/project/collect.ts'
-import { INSTALL_ROOT } from '../../lib/std/installation.ts'
-import type { RunSummary } from '../../lib/model/summary.ts'
+import { setTimeout } from 'node:timers/promises'
+import { Argument, Command } from 'commander'
 import { readRun } from '../../lib/report/read-run.ts'
-import { type Setup, whichSetup } from './page.ts'
 import { writeFileAtomic } from '../../lib/std/atomic-file.ts'
-import '../../test/setup.ts'
+import { INSTALL_ROOT } from '../../lib/std/installation.ts'
+import { messageOf } from '../../lib/std/message-of.ts'
+import { whichSetupChart } from './chart.ts'
+import { measurementOf, readMeasurements, saveMeasurement } from './measurements.ts'
+import { rowsOf, whichSetup } from './page.ts'
+import { type Setup, SETUPS } from './setups.ts'
 
-const PAGE = 'docs/which-setup.md'
+const MAX_BUSY_SHARE = 0.25
 
-async function main(): Promise<void> {
-  const program = new Command('which-setup')
-    .description(`Writes ${PAGE} from the reports of finished runs.`)
-    .argument('<run...>', 'folders of runs, or folders that hold some')
-    .option('--out <file>', 'where to write it', join(INSTALL_ROOT, PAGE))
-    .addHelpText('after', '\nExample:\n  node bench/which-setup/main.ts reports/')
-    .parse()
-  const { out } = program.opts<{ out: string }>()
-  const runs = await readRuns(program.args)
-  if (runs.length === 0) program.error(`there is no report.json in ${program.args.join(', ')}`)
-  const setups = await Promise.all(shippedSetups().map((name) => readSetup(name)))
-  await writeFileAtomic(out, whichSetup(runs, await collectScenarios(), setups))
-  console.log(`${out} is made from ${runs.length} runs.`)
-}
-
-/** The finished runs in these folders or right below them, each once. */
-export async function readRuns(folders: readonly string[]): Promise<RunSummary[]> {
-  const runs = new Map<string, RunSummary>()
-  for (const folder of folders) {
-    for (const dir of isRun(folder) ? [folder] : await below(folder)) {
-      const { summary } = await readRun(dir)
-      runs.set(summary.runId, summary)
-    }
-  }
-  return [...runs.values()]
-}
-
-async function below(folder: string): Promise<string[]> {
-  const names = await readdir(folder)
-  return names.map((name) => join(folder, name)).filter(isRun)
-}
-
-function isRun(folder: string): boolean {
-  return existsSync(join(folder, 'report.json'))
-}
-
-/** A setup's images, as its manifests name them. */
-async function readSetup(name: string): Promise<Setup> {
-  const folder = join(INSTALL_ROOT, 'manifests', name)
-  const files = (await readdir(folder)).filter((file) => file.endsWith('.yaml')).toSorted()
-  const texts = await Promise.all(files.map((file) => readFile(join(folder, file), 'utf8')))
-  const images = [...texts.join('\n').matchAll(/^\s*(?:- )?image(?:Name)?: *(\S+)/gm)].map(
-    ([, image = '']) => image,
+const program = new Command('npm run which-setup --')
+  .description('Measures setups on the lab, and writes docs/which-setup.md with its chart.')
+  .addArgument(
+    new Argument('[setup...]', 'renew only these rows').choices(SETUPS.map(({ name }) => name)),
   )
-  return { name, images: [...new Set(images)] }
+  .option('--all-zones', 'also try the other zones, so that the reports have the whole answer')
+  .option('--page-only', 'measure nothing')
+  .parse()
+const { allZones, pageOnly } = program.opts<{ allZones?: true; pageOnly?: true }>()
+const chosen = SETUPS.filter(({ name }) => program.args.length === 0 || program.args.includes(name))
+
+for (const setup of pageOnly ? [] : chosen) {
+  try {
+    await measure(setup)
+  } catch (error) {
+    console.error(`error: ${messageOf(error)}`)
+    process.exitCode = 1
+  }
+}
+const measurements = readMeasurements()
+const page = join(INSTALL_ROOT, 'docs/which-setup')
+await writeFileAtomic(`${page}.md`, whichSetup(SETUPS, measurements))
+await writeFileAtomic(`${page}.svg`, whichSetupChart(rowsOf(SETUPS, measurements)))
+
+async function measure(setup: Setup): Promise<void> {
+  const { name, manifests = name, settings, hasNoPrimary } = setup
+  if ((await busyShare()) > MAX_BUSY_SHARE) throw new Error(`${name}: the machine is not idle.`)
+  const out = join(INSTALL_ROOT, 'reports/which-setup', name)
+  await rm(join(out, 'latest'), { force: true })
+  const trials = allZones ? [''] : hasNoPrimary ? ['/outage-1'] : ['/outage-1', '/partition']
+  const args = [
+    ...trials.map((trial) => `${manifests}/each-zone${trial}`),
+    `--manifests=${manifests}=manifests/${manifests}`,
+    ...(settings ? [`--config=manifests/verdicts/${settings}/zonefall.config.ts`] : []),
+    '--keep-going',
+    '--timers=eks',
+    `--out=${out}`,
+  ]
+  const env = { ...process.env, ZONEFALL_LAB: 'which-setup' }
+  const options = { cwd: INSTALL_ROOT, env, stdio: 'inherit' } as const
+  spawnSync(process.execPath, ['lib/cli/main.ts', 'run', ...args], options)
+  const { summary } = await readRun(join(out, 'latest'))
+  await saveMeasurement(measurementOf(setup, summary))
 }
 
-if (process.argv[1] !== undefined && realpathSync(process.argv[1]) === import.meta.filename) {
-  await main()
+/** How much of the processors' time is in use, over three seconds. */
+async function busyShare(): Promise<number> {
+  const idleMs = (): number => cpus().reduce((sum, { times }) => sum + times.idle, 0)
+  const beforeMs = idleMs()
+  await setTimeout(3000)
+  return 1 - (idleMs() - beforeMs) / (3000 * cpus().length)
 }

@@ -3,12 +3,15 @@ import { CheckFailedError } from './errors.ts'
 export const REPLICATION_FIX =
   "Set up replication with failover over 3 zones: more pods alone copy no data. zonefall's folder manifests/ has examples."
 
+/** For servers that nothing in their manifests joins. */
+export const NO_REPLICATION_FIX = `${REPLICATION_FIX} If you start replication by hand, add a Job that does it, or test the running database with --existing.`
+
 /** Each server takes writes and keeps them to itself, so no fault is needed for the answer. */
 export class NotReplicatedError extends CheckFailedError {
   constructor(pods: readonly string[]) {
     super(
       `The servers ${pods.join(', ')} don't replicate, so each has the only copy of its data.`,
-      { hint: REPLICATION_FIX },
+      { hint: NO_REPLICATION_FIX },
     )
   }
 }

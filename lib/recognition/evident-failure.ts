@@ -4,7 +4,7 @@ import type { ManifestObject } from '../manifests/manifest-object.ts'
 import { imagesIn } from '../manifests/transform/pulls.ts'
 import { isRecord, textsIn } from '../manifests/without-nulls.ts'
 import type { DatabaseFacts } from '../model/database-facts.ts'
-import { REPLICATION_FIX } from '../model/no-replication.ts'
+import { NO_REPLICATION_FIX, REPLICATION_FIX } from '../model/no-replication.ts'
 import type { Cause } from '../model/risk.ts'
 import { foreignOperatorOf } from './operators.ts'
 import { withOperatorsWork } from './recognize.ts'
@@ -67,7 +67,7 @@ export function evidentFailure(
   return {
     id: 'no-replication',
     reason: `Nothing in the manifests makes the ${count} servers of ${names} replicate, so each has the only copy of its data.`,
-    fix: `${REPLICATION_FIX} If you start replication by hand, add a Job that does it, or test the running database with --existing.`,
+    fix: NO_REPLICATION_FIX,
   }
 }
 

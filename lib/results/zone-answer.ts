@@ -1,4 +1,4 @@
-import { NotReplicatedError, REPLICATION_FIX } from '../model/no-replication.ts'
+import { NotReplicatedError, NO_REPLICATION_FIX } from '../model/no-replication.ts'
 import { type Cause, type Risk, SEVERITIES } from '../model/risk.ts'
 import type { ScenarioInfo, ScenarioResult } from '../model/scenario.ts'
 import type { ZoneLossAnswer } from '../model/summary.ts'
@@ -39,7 +39,7 @@ export function answerOfTrials(
   const rows = tests.map(({ trial }) => trial)
   const { reason } = results.find(({ errorClass }) => errorClass === NotReplicatedError.name) ?? {}
   if (reason !== undefined && rows.length === 0) {
-    return answerWithoutFault(database, { id: 'no-replication', reason, fix: REPLICATION_FIX })
+    return answerWithoutFault(database, { id: 'no-replication', reason, fix: NO_REPLICATION_FIX })
   }
   const risks = mergeRisks(tests.map((test) => test.risks))
   const zonesLeft = [...new Set(tests.flatMap(({ zones }) => zones))].filter(

@@ -4,21 +4,10 @@ import { existsSync } from 'node:fs'
 import { readFile, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { z } from 'zod'
 import { summarySchema } from '../../lib/model/summary.ts'
+import { ANSWERS } from './answers.ts'
 
 const ROOT = join(import.meta.dirname, '../..')
-const known = z
-  .record(
-    z.string(),
-    z.object({
-      survives: z.boolean(),
-      cause: z.string().optional(),
-      /** Where they are, if the folder has only the settings. */
-      manifests: z.string().optional(),
-    }),
-  )
-  .parse(JSON.parse(await readFile(join(ROOT, 'manifests/verdicts/answers.json'), 'utf8')))
 
 /** Runs as a user would, with the timers of EKS. The report stays in `reports/verdicts/`. */
 async function answerFor(folder: string, manifests = folder) {
@@ -41,7 +30,7 @@ async function answerFor(folder: string, manifests = folder) {
     .parse(JSON.parse(report))
 }
 
-test.for(Object.entries(known))(
+test.for(Object.entries(ANSWERS))(
   '%s',
   { timeout: 40 * 60_000 },
   async ([folder, { survives, cause, manifests }]) => {

@@ -1,36 +1,14 @@
-import { globSync, readFileSync } from 'node:fs'
+import { globSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { expect, test } from 'vitest'
-import { z } from 'zod'
 import { readObjects } from '../../lib/manifests/manifests.ts'
 import { INSTALL_ROOT } from '../../lib/std/installation.ts'
 import { RULES } from '../../lib/probes/risks/rules.ts'
 import { assessCluster } from '../../lib/probes/survey/assess.ts'
 import { viewOfObjects } from '../../lib/probes/survey/view-of-objects.ts'
+import { ANSWERS } from './answers.ts'
 
-const recorded = z
-  .record(
-    z.string(),
-    z.object({
-      survives: z.boolean(),
-      cause: z.string().optional(),
-      manifests: z.string().optional(),
-      /** The clients ask for less than the servers' default, and no survey can see that. */
-      dependsOnClient: z.boolean().optional(),
-    }),
-  )
-  .parse(JSON.parse(readFileSync(join(INSTALL_ROOT, 'manifests/verdicts/answers.json'), 'utf8')))
-
-/** The first answers are those of the runs in docs/which-setup.md. */
-const answers = Object.entries<(typeof recorded)[string]>({
-  'manifests/cassandra': { survives: true },
-  'manifests/cassandra-zone-aware': { survives: true },
-  'manifests/mysql': { survives: false, cause: 'no-failover' },
-  'manifests/mysql-group': { survives: true },
-  'manifests/postgresql': { survives: false, cause: 'async-commits' },
-  'manifests/postgresql-sync': { survives: true },
-  ...recorded,
-})
+const answers = Object.entries(ANSWERS)
   .filter(([, { dependsOnClient }]) => !dependsOnClient)
   .map(([path, answer]) => [answer.manifests ?? path, answer] as const)
 

@@ -8,7 +8,7 @@ import { bySeverity, RULES } from '../../probes/risks/rules.ts'
 import type { Assessment, SurveyedRisk } from '../../probes/survey/assess.ts'
 import { element, textElement } from '../../report/junit.ts'
 import { riskText } from '../risk-text.ts'
-import type { Survey } from './survey.ts'
+import type { Survey } from './survey-result.ts'
 
 /** The risks of at least this severity that no annotation accepts. */
 export function failingRisks({ risks }: Assessment, severity: Severity): SurveyedRisk[] {

@@ -62,6 +62,13 @@ test('--fail-on fails the command, and the reports name file and line', { timeou
   )
 })
 
+test('a gate does not pass because its namespace is misspelled', async () => {
+  writeFileSync(file, yamlOf(workload('db', 'postgres', 'a1'), nodes()))
+  const gate = { file: [file], namespace: 'shpo', failOn: 'high' } as const
+  await expect(makeSurvey(gate)).rejects.toThrow('Namespace shpo has no pods')
+  expect(await makeSurvey({ file: [file], namespace: 'shpo' })).toMatchObject({ databases: [] })
+})
+
 test(
   'without --fail-on a risk leaves the exit code 0, but an empty stdin is an error',
   { timeout: 60_000 },

@@ -4,7 +4,7 @@ import { contextsHint } from '../../kube/client/kubeconfig.ts'
 import { PreflightError } from '../../model/errors.ts'
 import { SEVERITIES, type Severity } from '../../model/risk.ts'
 import { subjectsOf } from '../../probes/risks/rules.ts'
-import { assessSubjects, type Assessment } from '../../probes/survey/assess.ts'
+import { assessSubjects } from '../../probes/survey/assess.ts'
 import { type ClusterView, readCluster } from '../../probes/survey/read-cluster.ts'
 import { readDetails } from '../../probes/survey/read-details.ts'
 import { viewOfObjects } from '../../probes/survey/view-of-objects.ts'
@@ -17,6 +17,7 @@ import { readFiles } from './files.ts'
 import { proofsOf } from './proofs.ts'
 import { failingRisks, surveyJunit, surveySarif, writeReport } from './reports.ts'
 import { surveyText } from './text.ts'
+import type { Survey } from './survey-result.ts'
 
 interface SurveyFlags {
   readonly context?: string
@@ -28,30 +29,6 @@ interface SurveyFlags {
   readonly sarif?: string
   readonly verbose?: boolean
   readonly json?: boolean
-}
-
-/** What puts databases at risk when a zone is lost. `survey --json` prints it. */
-export interface Survey {
-  /** Rises when a field is removed or gets another meaning. */
-  readonly version: 2
-  /** Null for files. */
-  readonly context: string | null
-  readonly files: readonly string[]
-  /** Whether the pods are those that manifests would make, in assumed zones. */
-  readonly isPlanned: boolean
-  /** Null: all namespaces. */
-  readonly namespace: string | null
-  /** How many nodes are in each zone. */
-  readonly nodesByZone: Readonly<Record<string, number>>
-  /** Kinds that the user may not list; facts from them are missing. */
-  readonly notListed: readonly string[]
-  /** Optional kinds that the user may not read. */
-  readonly notRead: readonly string[]
-  readonly databases: readonly Assessment[]
-  /** By `NAMESPACE/NAME`: the command that tests a running database, if it has a driver. */
-  readonly proofs: Readonly<Record<string, string>>
-  /** For files: `db.yaml:12` for the `object` of each risk. */
-  readonly origins: Readonly<Record<string, string>>
 }
 
 /** The facts that are unknown without the right to list a kind; completes "so … is unknown". */
@@ -135,6 +112,7 @@ export async function makeSurvey(flags: SurveyFlags): Promise<Survey> {
     files.length > 0
       ? viewOfObjects(await readFiles(files), { namespace })
       : { view: await viewOfCluster(flags), origins: [] }
+  if (flags.failOn && namespace !== undefined) refuseEmpty(view, namespace)
   const subjects = subjectsOf(view)
   const databases = assessSubjects(subjects, (notice) => tellOnce(cleanLine(notice))).filter(
     (one) => one.namespace === (namespace ?? one.namespace),
@@ -155,6 +133,18 @@ export async function makeSurvey(flags: SurveyFlags): Promise<Survey> {
     proofs: proofsOf(subjects, view, flags),
     origins: Object.fromEntries([...origins].filter(([object]) => objects.has(object))),
   }
+}
+
+/** A misspelled namespace must not pass the gate. */
+function refuseEmpty({ pods, sets, opaque = [] }: ClusterView, namespace: string): void {
+  if ([...pods, ...sets, ...opaque].some(({ metadata }) => metadata?.namespace === namespace))
+    return
+  throw new PreflightError(
+    `Namespace ${namespace} has no pods, so --fail-on would check nothing.`,
+    {
+      hint: 'Check the spelling of --namespace, or omit it.',
+    },
+  )
 }
 
 async function viewOfCluster({ namespace, ...flags }: SurveyFlags): Promise<ClusterView> {

@@ -9,7 +9,7 @@ import {
 import { cleanLine } from '../../report/text.ts'
 import { paragraph, riskText } from '../risk-text.ts'
 import { shellWord } from './proofs.ts'
-import type { Survey } from './survey.ts'
+import type { Survey } from './survey-result.ts'
 
 /** What fits on a screen. `--verbose` prints all. */
 const MOST = { rows: 12, risks: 4, fixes: 1, reasons: 3, names: 3 }

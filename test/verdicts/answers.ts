@@ -1,0 +1,18 @@
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { z } from 'zod'
+import { INSTALL_ROOT } from '../../lib/std/installation.ts'
+
+const answerSchema = z.strictObject({
+  survives: z.boolean(),
+  cause: z.string().optional(),
+  /** Where they are, if the folder has only the settings. */
+  manifests: z.string().optional(),
+  /** The clients ask for less than the servers' default, and no survey can see that. */
+  dependsOnClient: z.boolean().optional(),
+})
+
+/** The answers that real runs gave, by folder. */
+export const ANSWERS: Readonly<Record<string, z.infer<typeof answerSchema>>> = z
+  .record(z.string(), answerSchema)
+  .parse(JSON.parse(readFileSync(join(INSTALL_ROOT, 'manifests/verdicts/answers.json'), 'utf8')))
