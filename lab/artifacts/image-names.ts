@@ -1,6 +1,7 @@
 import { CLOUDNATIVE_PG, GO_MODULES, IMAGE_CONTENTS } from './versions.ts'
 import { PACKAGED_IMAGES } from './packaged/list.ts'
-import { IMAGES_ON_DEMAND, type RecipeName } from './recipe.ts'
+import type { RecipeName } from './recipe.ts'
+import { IMAGES_ON_DEMAND } from './recipe-names.ts'
 
 /** One image of the lab: the names it answers to, and what it really is. */
 export interface ImageEntry {

@@ -11,7 +11,7 @@ import {
 } from './ensure-artifacts.ts'
 import { ensureHostPackages } from './host-packages.ts'
 import type { RecipeName } from './recipe.ts'
-import { RECIPE_NAMES } from './recipe.ts'
+import { RECIPE_NAMES } from './recipe-names.ts'
 
 const program = new Command('artifacts')
   .description('Builds what the lab runs into the cache; what is there already stays.')

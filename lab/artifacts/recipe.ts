@@ -1,9 +1,5 @@
-import { PACKAGED_IMAGES } from './packaged/list.ts'
-
-/**
- * All artifacts that the cache can build, in the order of starting: the longest builds come first.
- */
-export const RECIPE_NAMES = [
+/** The artifacts with a recipe of their own, in the order of starting: the longest builds come first. */
+export const OWN_RECIPE_NAMES = [
   'micromamba',
   'go',
   'java',
@@ -21,30 +17,8 @@ export const RECIPE_NAMES = [
   'network-policy',
   'kubectl',
   'logind',
-  ...PACKAGED_IMAGES.map(({ name }) => `${name}-image` as const),
 ] as const
-export type RecipeName = (typeof RECIPE_NAMES)[number]
-
-/**
- * Large images that few scenarios need, by the name to ask for them. They are built only when asked
- * for, and machines pull them from the registry. All other images are always built, and they are
- * unpacked in the AMI.
- */
-export const IMAGES_ON_DEMAND: Readonly<Record<string, RecipeName>> = {
-  mysql: 'mysql-image',
-  postgresql: 'postgresql-image',
-  'cassandra-5.0': 'cassandra-5.0-image',
-  ...Object.fromEntries(PACKAGED_IMAGES.map(({ name }) => [name, `${name}-image` as const])),
-}
-
-/** All artifacts that are built only when asked for. */
-export const BUILT_ON_DEMAND: readonly RecipeName[] = [
-  // The smoke tier needs Cassandra 5.0, so asking for it changes nothing.
-  ...Object.values(IMAGES_ON_DEMAND).filter((name) => name !== 'cassandra-5.0-image'),
-  'network-policy',
-  'kubectl',
-  'logind',
-]
+export type RecipeName = (typeof OWN_RECIPE_NAMES)[number] | `${string}-image`
 
 /** Artifacts that are programs for the build. */
 export const FETCHED_TOOLS: readonly RecipeName[] = ['micromamba', 'go', 'java']
