@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import type { Ec2Change } from '../ec2/context.ts'
+import type { Ec2Change } from '../ec2/base-context.ts'
 import type { ScalingContext } from './context.ts'
 import type { Group, Member } from './group.ts'
 import { avoid } from './launch-member.ts'

@@ -1,5 +1,6 @@
 import { awaitChange } from '../std/await-change.ts'
-import type { Ec2Change, Ec2Context } from './context.ts'
+import type { Ec2Change } from './base-context.ts'
+import type { Ec2Context } from './context.ts'
 import { findInstance, type InstanceStateName } from './instances/instance.ts'
 
 /**

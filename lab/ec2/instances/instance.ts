@@ -1,5 +1,5 @@
 import { ApiError } from '../api-error.ts'
-import type { Ec2Context } from '../context.ts'
+import type { BaseContext } from '../base-context.ts'
 import type { Subnet } from '../network/vpc.ts'
 import type { InstanceType } from './instance-types.ts'
 
@@ -81,17 +81,25 @@ export interface Instance {
   work: Promise<void>
 }
 
+/** The part of the context with the instances. */
+export interface InstanceContext extends BaseContext {
+  readonly instances: Map<string, Instance>
+}
+
 const ID = /^i-([0-9a-f]{8}|[0-9a-f]{17})$/
 
 /** Throws InvalidInstanceID.Malformed or InvalidInstanceID.NotFound. */
-export function findInstance(context: Ec2Context, id: string): Instance {
+export function findInstance(context: InstanceContext, id: string): Instance {
   checkIds([id])
   const instance = context.instances.get(id)
   if (instance !== undefined) return instance
   throw instanceNotFound(`The instance ID '${id}' does not exist`)
 }
 
-export function findInstances(context: Ec2Context, ids: readonly string[]): readonly Instance[] {
+export function findInstances(
+  context: InstanceContext,
+  ids: readonly string[],
+): readonly Instance[] {
   checkIds(ids)
   const missing = ids.filter((id) => !context.instances.has(id))
   if (missing.length > 1) {
@@ -114,7 +122,7 @@ const instanceNotFound = (message: string): ApiError =>
  * which is a defect in the calling code.
  */
 export function setInstanceState(
-  context: Ec2Context,
+  context: InstanceContext,
   instance: Instance,
   state: InstanceState,
   reason?: StateReason,

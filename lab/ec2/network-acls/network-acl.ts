@@ -1,5 +1,5 @@
 import { ApiError } from '../api-error.ts'
-import type { Ec2Context } from '../context.ts'
+import type { BaseContext } from '../base-context.ts'
 import type { Subnet } from '../network/vpc.ts'
 
 export interface AclEntry {
@@ -35,6 +35,13 @@ export interface AclAssociation {
   readonly aclId: string
 }
 
+/** The part of the context with the network ACLs. */
+export interface AclContext extends BaseContext {
+  readonly networkAcls: Map<string, NetworkAcl>
+  /** Associations of subnets with ACLs, by the subnet's id. */
+  readonly aclAssociations: Map<string, AclAssociation>
+}
+
 /**
  * Number of the last rule of each direction, which EC2 shows as `*`. It denies all packets that
  * match no other rule, and can't be changed.
@@ -42,7 +49,7 @@ export interface AclAssociation {
 export const LAST_RULE_NUMBER = 32_767
 
 export function createAcl(
-  context: Pick<Ec2Context, 'newId' | 'nextSequence'>,
+  context: Pick<AclContext, 'newId' | 'nextSequence'>,
   isDefault: boolean,
   tags: ReadonlyMap<string, string> = new Map(),
 ): NetworkAcl {
@@ -63,13 +70,13 @@ export function createAcl(
 }
 
 export const associate = (
-  context: Pick<Ec2Context, 'newId'>,
+  context: Pick<AclContext, 'newId'>,
   subnet: Subnet,
   acl: NetworkAcl,
 ): AclAssociation => ({ id: context.newId('aclassoc'), subnetId: subnet.id, aclId: acl.id })
 
 /** Throws InvalidNetworkAclID.NotFound. */
-export function findAcl(context: Ec2Context, id: string): NetworkAcl {
+export function findAcl(context: AclContext, id: string): NetworkAcl {
   const acl = context.networkAcls.get(id)
   if (acl !== undefined) return acl
   const words = `The networkAcl ID '${id}' does not exist`
@@ -77,7 +84,7 @@ export function findAcl(context: Ec2Context, id: string): NetworkAcl {
 }
 
 /** Throws InvalidAssociationID.NotFound, also if the association was replaced. */
-export function findAssociation(context: Ec2Context, id: string): AclAssociation {
+export function findAssociation(context: AclContext, id: string): AclAssociation {
   for (const association of context.aclAssociations.values()) {
     if (association.id === id) return association
   }
@@ -85,7 +92,7 @@ export function findAssociation(context: Ec2Context, id: string): AclAssociation
   throw new ApiError('InvalidAssociationID.NotFound', words)
 }
 
-export const associationsOf = (context: Ec2Context, acl: NetworkAcl): readonly AclAssociation[] =>
+export const associationsOf = (context: AclContext, acl: NetworkAcl): readonly AclAssociation[] =>
   [...context.aclAssociations.values()].filter(({ aclId }) => aclId === acl.id)
 
 /** The rules of one direction in the order in which they are tried, without the last one. */

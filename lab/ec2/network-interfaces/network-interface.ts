@@ -1,8 +1,12 @@
 import { ApiError } from '../api-error.ts'
-import type { Ec2Context } from '../context.ts'
-import type { Instance } from '../instances/instance.ts'
+import type { Instance, InstanceContext } from '../instances/instance.ts'
 import { dnsNameOf, macOf } from '../network/address-names.ts'
-import { type ControlPlaneOptions, type Subnet, takeAddress } from '../network/vpc.ts'
+import {
+  type ControlPlaneOptions,
+  type Subnet,
+  takeAddress,
+  type VpcContext,
+} from '../network/vpc.ts'
 import { tagSet } from '../tags/tag-rules.ts'
 import type { XmlObject } from '../wire/xml.ts'
 
@@ -32,12 +36,18 @@ export interface NetworkInterface {
 /** An interface that an AWS service keeps in the VPC. */
 export type ManagedInterface = NetworkInterface & { readonly requesterId: string }
 
+/** The part of the context with the network interfaces. */
+export interface InterfaceContext extends VpcContext, InstanceContext {
+  /** Interfaces that belong to no instance of the account. */
+  readonly managedInterfaces: readonly ManagedInterface[]
+}
+
 /** Stands for AWS's own accounts, in which EKS runs its control planes. */
 const EKS_ACCOUNT_ID = '999999999999'
 
 /** EKS's interface, as EKS makes it (EKS user guide, "View Amazon EKS networking requirements"). */
 export function createManagedInterface(
-  context: Pick<Ec2Context, 'newId' | 'nextSequence' | 'clock' | 'region'>,
+  context: Pick<InterfaceContext, 'newId' | 'nextSequence' | 'clock' | 'region'>,
   subnet: Subnet,
   { clusterName, address }: ControlPlaneOptions,
 ): ManagedInterface {
@@ -84,7 +94,7 @@ export const interfaceOf = (instance: Instance): NetworkInterface => ({
 })
 
 /** All interfaces. An instance's own interface disappears when the instance is terminated. */
-export const allInterfaces = (context: Ec2Context): readonly NetworkInterface[] => [
+export const allInterfaces = (context: InterfaceContext): readonly NetworkInterface[] => [
   ...context.managedInterfaces,
   ...[...context.instances.values()]
     .filter(({ state }) => state.name !== 'terminated')
@@ -92,7 +102,7 @@ export const allInterfaces = (context: Ec2Context): readonly NetworkInterface[] 
 ]
 
 /** Throws InvalidNetworkInterfaceID.NotFound. */
-export function findInterface(context: Ec2Context, id: string): NetworkInterface {
+export function findInterface(context: InterfaceContext, id: string): NetworkInterface {
   const found = allInterfaces(context).find((one) => one.id === id)
   if (found !== undefined) return found
   const words = `The networkInterface ID '${id}' does not exist`
@@ -100,7 +110,7 @@ export function findInterface(context: Ec2Context, id: string): NetworkInterface
 }
 
 /** An interface as DescribeInstances shows it. */
-export function interfaceInInstance(context: Ec2Context, one: NetworkInterface): XmlObject {
+export function interfaceInInstance(context: InterfaceContext, one: NetworkInterface): XmlObject {
   const { privateDnsName, privateIp: privateIpAddress } = one
   return {
     networkInterfaceId: one.id,
@@ -122,7 +132,7 @@ export function interfaceInInstance(context: Ec2Context, one: NetworkInterface):
 }
 
 /** An interface as DescribeNetworkInterfaces shows it. */
-export function interfaceView(context: Ec2Context, one: NetworkInterface): XmlObject {
+export function interfaceView(context: InterfaceContext, one: NetworkInterface): XmlObject {
   const { instanceId, instanceOwnerId = context.accountId } = one.attachment
   return {
     ...interfaceInInstance(context, one),

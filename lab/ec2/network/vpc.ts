@@ -1,5 +1,5 @@
 import { ApiError } from '../api-error.ts'
-import type { Ec2Context } from '../context.ts'
+import type { BaseContext } from '../base-context.ts'
 
 /** A zone with its only subnet. */
 export interface ZoneOptions {
@@ -51,6 +51,12 @@ export interface Vpc {
   readonly tags: Map<string, string>
 }
 
+/** The part of the context with the VPC and its subnets. */
+export interface VpcContext extends BaseContext {
+  readonly vpc: Vpc
+  readonly subnets: ReadonlyMap<string, Subnet>
+}
+
 /** The first machine of a zone gets `.10`. The addresses below are for the lab itself. */
 const FIRST_HOST = 10
 /** AWS reserves the first four addresses of a subnet and the last one. */
@@ -70,18 +76,18 @@ export function createSubnet(zone: ZoneOptions, sequence: number, forInstances =
 }
 
 /** Every zone once, in the order of the subnets. */
-export const zonesOf = (context: Ec2Context): readonly Subnet['zone'][] => [
+export const zonesOf = (context: VpcContext): readonly Subnet['zone'][] => [
   ...new Map([...context.subnets.values()].map(({ zone }) => [zone.name, zone] as const)).values(),
 ]
 
 /** Throws InvalidVpcID.NotFound. */
-export function findVpc(context: Ec2Context, id: string): Vpc {
+export function findVpc(context: VpcContext, id: string): Vpc {
   if (id === context.vpc.id) return context.vpc
   throw new ApiError('InvalidVpcID.NotFound', `The vpc ID '${id}' does not exist`)
 }
 
 /** Throws InvalidSubnetID.NotFound. */
-export function findSubnet(context: Ec2Context, id: string): Subnet {
+export function findSubnet(context: VpcContext, id: string): Subnet {
   const subnet = context.subnets.get(id)
   if (subnet !== undefined) return subnet
   throw new ApiError('InvalidSubnetID.NotFound', `The subnet ID '${id}' does not exist`)

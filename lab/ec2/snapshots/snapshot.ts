@@ -1,6 +1,6 @@
 import { ApiError, invalidValue } from '../api-error.ts'
 import type { SnapshotSize } from '../backend.ts'
-import type { Ec2Context } from '../context.ts'
+import type { BaseContext } from '../base-context.ts'
 
 export type SnapshotState =
   /**
@@ -30,10 +30,15 @@ export interface Snapshot {
   readonly readers: Set<Promise<void>>
 }
 
+/** The part of the context with the snapshots. */
+export interface SnapshotContext extends BaseContext {
+  readonly snapshots: Map<string, Snapshot>
+}
+
 const ID = /^snap-([0-9a-f]{8}|[0-9a-f]{17})$/
 
 /** Throws InvalidParameterValue if `id` is not a snapshot id, or InvalidSnapshot.NotFound. */
-export function findSnapshot(context: Ec2Context, id: string): Snapshot {
+export function findSnapshot(context: SnapshotContext, id: string): Snapshot {
   if (!ID.test(id)) {
     throw invalidValue(`Value (${id}) for parameter snapshotId is invalid. Expected: 'snap-...'.`)
   }
@@ -43,7 +48,7 @@ export function findSnapshot(context: Ec2Context, id: string): Snapshot {
 }
 
 export function setSnapshotState(
-  context: Ec2Context,
+  context: SnapshotContext,
   snapshot: Snapshot,
   state: SnapshotState,
 ): void {
@@ -55,7 +60,7 @@ export function setSnapshotState(
 }
 
 /** The progress as EC2 shows it: `37%`. Only a completed snapshot shows 100%. */
-export function progressOf(context: Ec2Context, { startMs, state }: Snapshot): string {
+export function progressOf(context: SnapshotContext, { startMs, state }: Snapshot): string {
   if (state.name === 'completed') return '100%'
   if (state.name === 'error') return '0%'
   const share = (context.clock.now() - startMs) / (state.untilMs - startMs)

@@ -1,5 +1,5 @@
 import { ApiError, invalidValue } from '../api-error.ts'
-import type { Ec2Context } from '../context.ts'
+import type { BaseContext } from '../base-context.ts'
 
 export type AttachmentState =
   | { readonly name: 'attaching' }
@@ -98,10 +98,15 @@ export interface Volume {
   readonly readers: Set<Promise<void>>
 }
 
+/** The part of the context with the volumes. */
+export interface VolumeContext extends BaseContext {
+  readonly volumes: Map<string, Volume>
+}
+
 const ID = /^vol-([0-9a-f]{8}|[0-9a-f]{17})$/
 
 /** Throws InvalidParameterValue if `id` is not a volume id, or InvalidVolume.NotFound. */
-export function findVolume(context: Ec2Context, id: string): Volume {
+export function findVolume(context: VolumeContext, id: string): Volume {
   if (!ID.test(id)) {
     throw invalidValue(`Value (${id}) for parameter volumeId is invalid. Expected: 'vol-...'.`)
   }
@@ -110,7 +115,7 @@ export function findVolume(context: Ec2Context, id: string): Volume {
   throw new ApiError('InvalidVolume.NotFound', `The volume '${id}' does not exist.`)
 }
 
-export function findVolumes(context: Ec2Context, ids: readonly string[]): readonly Volume[] {
+export function findVolumes(context: VolumeContext, ids: readonly string[]): readonly Volume[] {
   return [...new Set(ids)].map((id) => findVolume(context, id))
 }
 
@@ -119,7 +124,7 @@ export const attachmentOf = (volume: Volume): Attachment | undefined =>
 
 /** Every volume of an instance with its attachment, the root volume first. */
 export function attachedTo(
-  context: Ec2Context,
+  context: VolumeContext,
   instanceId: string,
 ): readonly { readonly volume: Volume; readonly attachment: Attachment }[] {
   return [...context.volumes.values()]
@@ -134,7 +139,7 @@ export function attachedTo(
  * Changes a volume's state. All changes go through here. Throws if EC2 doesn't allow the change,
  * which is a defect in the calling code.
  */
-export function setVolumeState(context: Ec2Context, volume: Volume, state: VolumeState): void {
+export function setVolumeState(context: VolumeContext, volume: Volume, state: VolumeState): void {
   const from = volume.state.name
   if (!NEXT[from].includes(state.name)) {
     throw new Error(`Volume ${volume.id} can't go from ${from} to ${state.name}.`)
@@ -144,7 +149,7 @@ export function setVolumeState(context: Ec2Context, volume: Volume, state: Volum
 }
 
 export function setAttachmentState(
-  context: Ec2Context,
+  context: VolumeContext,
   volume: Volume,
   attachment: Attachment,
   name: AttachmentState['name'],
