@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto'
 import type { Schedule } from '../../model/operation.ts'
 import { availabilitySchedules } from '../../workloads/availability.ts'
 import { bankNames, bankSchedules, finalBankReads } from '../../workloads/bank.ts'
-import { finalSetReads, setSchedules } from '../../workloads/set.ts'
+import { finalSetReads, type SetOptions, setSchedules } from '../../workloads/set.ts'
 import { finalSweepReads, sweepSchedules } from '../../workloads/sweep.ts'
 import type { ScenarioContext } from '../context.ts'
 
@@ -61,28 +61,35 @@ export function loadOf(
     name,
     ...(params.readShare === undefined ? {} : { readShare: params.readShare }),
   }
-  const setShare = latestShare > 0 ? { readShare: LAGGING_READ_SHARE } : {}
   if (params.workload === 'availability') {
     return { schedules: availabilitySchedules(shared), lastReads: () => [] }
   }
-  const isBank = params.workload === 'bank'
-  const { sets } = params
-  const schedules = isBank
-    ? bankSchedules(shared)
-    : sets === undefined
-      ? setSchedules({ ...setShare, ...shared })
-      : sweepSchedules({ ...shared, sets })
+  const { schedules, finalReads } = workloadOf(params, shared)
   const lasts = schedules.map(({ operations }) => operations.at(-1)?.index ?? -1)
   const firstIndex = Math.max(...lasts) + 1
   return {
     schedules,
     lastReads: (nowMs) => {
       const untilMs = Math.min(nowMs, shared.durationMs)
-      const last = { ...shared, firstIndex, untilMs, startMs: nowMs + FINAL_READS_AFTER_MS }
-      if (isBank) return finalBankReads(last)
-      return sets === undefined ? finalSetReads(last) : finalSweepReads({ ...last, sets })
+      return finalReads({ ...shared, firstIndex, untilMs, startMs: nowMs + FINAL_READS_AFTER_MS })
     },
   }
+}
+
+/** The schedules of a workload that ends with last reads, and the way to make these. */
+function workloadOf(
+  { workload, sets }: LoadParams,
+  shared: SetOptions & { readonly latestShare: number },
+): { readonly schedules: readonly Schedule[]; readonly finalReads: typeof finalSetReads } {
+  if (workload === 'bank') return { schedules: bankSchedules(shared), finalReads: finalBankReads }
+  if (sets !== undefined) {
+    return {
+      schedules: sweepSchedules({ ...shared, sets }),
+      finalReads: (last) => finalSweepReads({ ...last, sets }),
+    }
+  }
+  const setShare = shared.latestShare > 0 ? { readShare: LAGGING_READ_SHARE } : {}
+  return { schedules: setSchedules({ ...setShare, ...shared }), finalReads: finalSetReads }
 }
 
 /** The banks between whose accounts a load moves money. They must exist before the load begins. */
