@@ -72,6 +72,17 @@ export function concludeAll(
   throw errors.find((error) => !(error instanceof InconclusiveError)) ?? errors[0]
 }
 
+/** A subject as a scenario gets it: with the checks that `expect()` offers. */
+export type Checked<Subject, Checks> = Subject & { readonly checks: Checks }
+
+/** Gives a subject its checks, so that it need not import them. */
+export function withChecks<Subject extends object, Checks>(
+  subject: Subject,
+  Checks: new (subject: NoInfer<Subject>) => Checks,
+): Checked<Subject, Checks> {
+  return Object.assign(subject, { checks: new Checks(subject) })
+}
+
 /** The base of all classes of checks. */
 export abstract class Expectations {
   readonly #control: Pick<ScenarioControl, 'evidence'>

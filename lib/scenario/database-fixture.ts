@@ -10,6 +10,8 @@ import { remake } from './deployment/remake.ts'
 import { scaleDeployment } from './deployment/scale.ts'
 import { type Backup, backUp, restoreVolume } from './volumes/backup.ts'
 import { readVolumeSet, type VolumeSet } from './volumes/volume-set.ts'
+import { VolumesExpectations } from './volumes/volumes-expectations.ts'
+import { type Checked, withChecks } from './checks.ts'
 
 /**
  * The actions that scenarios have for every database: on its pods, its volumes and its StatefulSet.
@@ -114,8 +116,9 @@ export abstract class DatabaseFixture {
   }
 
   /** Claims, persistent volumes and volumes of the database as they are now. */
-  async volumes(): Promise<VolumeSet> {
-    return readVolumeSet(this.context, await this.context.ownDeployment())
+  async volumes(): Promise<Checked<VolumeSet, VolumesExpectations>> {
+    const volumes = await readVolumeSet(this.context, await this.context.ownDeployment())
+    return withChecks(volumes, VolumesExpectations)
   }
 
   /** Changes the number of replicas and waits until they are ready; undone with the scenario. */

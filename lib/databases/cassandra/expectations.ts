@@ -1,7 +1,7 @@
 import { foreignRacks, notSeenDown } from './driver/ring.ts'
 import { AvailabilityError, InconclusiveError, PlacementError } from '../../model/errors.ts'
 import { pollOrLast } from '../../std/poll.ts'
-import type { CassandraFixture } from './fixture.ts'
+import type { DatabaseFixture } from '../../scenario/database-fixture.ts'
 import { PlacementExpectations } from '../../scenario/pods/placement-expectations.ts'
 import type { PodHandle } from '../../scenario/pods/pod-handle.ts'
 import { nodeViews, ringProblem, ringViews } from './database.ts'
@@ -11,9 +11,9 @@ import { anySession } from './sessions.ts'
 
 /** Checks of `cassandra`. */
 export class CassandraExpectations extends PlacementExpectations {
-  readonly #cassandra: CassandraFixture
+  readonly #cassandra: DatabaseFixture
 
-  constructor(cassandra: CassandraFixture) {
+  constructor(cassandra: DatabaseFixture) {
     super(cassandra)
     this.#cassandra = cassandra
   }

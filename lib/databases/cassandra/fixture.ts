@@ -29,6 +29,9 @@ import { RegionRows } from './region-rows.ts'
 import { anySession } from './sessions.ts'
 import { CassandraExpectations } from './expectations.ts'
 import { databaseSeams } from '../seams.ts'
+import { KeysExpectations } from './keys-expectations.ts'
+import { RowsExpectations } from './rows-expectations.ts'
+import { type Checked, withChecks } from '../../scenario/checks.ts'
 
 /**
  * The number of keys. In a ring of six nodes, with two in each zone, one key in five has copies on
@@ -41,7 +44,9 @@ export class CassandraFixture extends DatabaseFixture {
   protected readonly database = cassandra
 
   /** Makes the tutorial's table and writes its two rows. Both are then acknowledged. */
-  async writeAwsRegions(options: { readonly consistency: Consistency }): Promise<RegionRows> {
+  async writeAwsRegions(options: {
+    readonly consistency: Consistency
+  }): Promise<Checked<RegionRows, RowsExpectations>> {
     await this.context.deployment()
     const session = await anySession(this.context)
     const { replication, tableOptions } = await readSchemaFacts(this.context, session)
@@ -63,7 +68,7 @@ export class CassandraFixture extends DatabaseFixture {
   async write(
     regions: readonly Region[],
     { consistency }: { readonly consistency: Consistency },
-  ): Promise<RegionRows> {
+  ): Promise<Checked<RegionRows, RowsExpectations>> {
     const { context } = this
     const deployment = await context.deployment()
     const codes = regions.map(({ regioncode }) => regioncode).join(', ')
@@ -81,15 +86,18 @@ export class CassandraFixture extends DatabaseFixture {
     )
     for (const { regioncode } of regions) context.lastWrites.set(regioncode, timestampMicros)
     const written = regions.map((row) => ({ ...row, writtenMicros: timestampMicros }))
-    return new RegionRows(context, deployment, written)
+    return withChecks(new RegionRows(context, deployment, written), RowsExpectations)
   }
 
   /**
    * Writes many rows at QUORUM, each in its own partition. The keys come from the run's seed. There
    * are enough of them to have some in every range of the ring.
    */
-  async writeKeys(options: { readonly count?: number } = {}): Promise<KeySet> {
-    return KeySet.write(this.context, options.count ?? DEFAULT_KEYS)
+  async writeKeys(
+    options: { readonly count?: number } = {},
+  ): Promise<Checked<KeySet, KeysExpectations>> {
+    const keys = await KeySet.write(this.context, options.count ?? DEFAULT_KEYS)
+    return withChecks(keys, KeysExpectations)
   }
 
   /**

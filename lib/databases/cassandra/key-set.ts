@@ -10,7 +10,6 @@ import type { KeyReplicas } from './quorum-forecast.ts'
 import { served } from './refusal.ts'
 import { keyReplicas, replicasByNodetool } from './replicas.ts'
 import { anySession } from './sessions.ts'
-import { KeysExpectations } from './keys-expectations.ts'
 
 /** Many rows that were acknowledged at QUORUM, each in its own partition. */
 export class KeySet {
@@ -71,10 +70,5 @@ export class KeySet {
     const row = { keyspace: LOAD_KEYSPACE, table: KEY_TABLE, key }
     const replicas = await replicasByNodetool(context, asked, row)
     return replicas.map(({ pod, address }) => pod ?? `${address}, no pod`)
-  }
-
-  /** The checks that `expect()` offers. */
-  get checks(): KeysExpectations {
-    return new KeysExpectations(this)
   }
 }

@@ -3,7 +3,6 @@ import type { Replica } from './driver/ring.ts'
 import { replicasByNodetool, replicasByToken } from './replicas.ts'
 import type { ScenarioContext } from '../../scenario/context.ts'
 import type { Deployment } from '../../scenario/deployment/deployment.ts'
-import { RowsExpectations } from './rows-expectations.ts'
 
 /** The nodes and pods that keep a row. */
 export interface RowReplicas {
@@ -50,11 +49,6 @@ export class RegionRows {
         return rowReplicas(code, await replicasByNodetool(context, asked, row))
       }),
     )
-  }
-
-  /** The checks that `expect()` offers. */
-  get checks(): RowsExpectations {
-    return new RowsExpectations(this)
   }
 }
 

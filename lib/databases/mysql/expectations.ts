@@ -3,8 +3,8 @@ import { SqlError } from '../sql/pod-connection.ts'
 import { AvailabilityError, DataLossError, IdentityError } from '../../model/errors.ts'
 import { readPlacement } from '../../probes/placement.ts'
 import { pollOrLast } from '../../std/poll.ts'
-import type { MySqlFixture } from './fixture.ts'
-import type { ClientAnswer } from './client.ts'
+import type { DatabaseFixture } from '../../scenario/database-fixture.ts'
+import type { ClientAnswer, MySqlClient } from './client.ts'
 import { type ErrantOptions, toHaveErrantTransactions } from './errant.ts'
 import { mysqlHosts } from './hosts.ts'
 import { findPrimary, replicationProblem } from './database.ts'
@@ -18,11 +18,17 @@ import { connectionWith } from './connections.ts'
  */
 const CONNECTIONS = 40
 
+/** What checks need of the fixture `mysql`. */
+export interface CheckedMySql extends DatabaseFixture {
+  client(): Promise<MySqlClient>
+  tryToWrite(message: string): Promise<ClientAnswer>
+}
+
 /** Checks of `mysql`. */
 export class MySqlExpectations extends PlacementExpectations {
-  readonly #mysql: MySqlFixture
+  readonly #mysql: CheckedMySql
 
-  constructor(mysql: MySqlFixture) {
+  constructor(mysql: CheckedMySql) {
     super(mysql)
     this.#mysql = mysql
   }

@@ -4,7 +4,7 @@ import { isPodReady } from '../../kube/pod-state.ts'
 import { hostOf } from '../../manifests/workload/workload.ts'
 import { AvailabilityError, InconclusiveError } from '../../model/errors.ts'
 import { inTime, poll, type ProbeResult, until } from '../../std/poll.ts'
-import { conclude } from '../../scenario/checks.ts'
+import { type Checked, conclude, withChecks } from '../../scenario/checks.ts'
 import { DatabaseFixture } from '../../scenario/database-fixture.ts'
 import { Messages } from './messages.ts'
 import { Clients } from '../../scenario/clients/clients.ts'
@@ -20,6 +20,7 @@ import { PrimaryService } from './primary-service.ts'
 import type { PodHandle } from '../../scenario/pods/pod-handle.ts'
 import { connectionWith } from './connections.ts'
 import { MySqlExpectations } from './expectations.ts'
+import { MessagesExpectations } from './messages-expectations.ts'
 
 /** A wait that is longer than any fault takes to hit a waiting commit. */
 const WAITS_FOR_MS = 3_600_000
@@ -202,17 +203,19 @@ export class MySqlFixture extends DatabaseFixture {
    * Makes the tutorial's table and writes its row from the tutorial's client. The row is then
    * acknowledged.
    */
-  async sayHello(): Promise<Messages> {
+  async sayHello(): Promise<Checked<Messages<MySqlFixture>, MessagesExpectations>> {
     const answer = await this.#write(`${SCHEMA} ${insert(HELLO)}`, `write “${HELLO}”`)
     acknowledged(this, answer)
-    return new Messages(this, [HELLO])
+    return withChecks(new Messages(this, [HELLO]), MessagesExpectations)
   }
 
   /** Writes more rows, each by its own statement. All are then acknowledged. */
-  async write(messages: readonly string[]): Promise<Messages> {
+  async write(
+    messages: readonly string[],
+  ): Promise<Checked<Messages<MySqlFixture>, MessagesExpectations>> {
     const statements = messages.map((message) => insert(message)).join(' ')
     acknowledged(this, await this.#write(statements, `write ${messages.length} rows`))
-    return new Messages(this, messages)
+    return withChecks(new Messages(this, messages), MessagesExpectations)
   }
 
   /** Tries to write one row to the primary, and returns the outcome. */

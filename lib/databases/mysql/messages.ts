@@ -1,18 +1,12 @@
-import type { MySqlFixture } from './fixture.ts'
-import { MessagesExpectations } from './messages-expectations.ts'
+import type { CheckedMySql } from './expectations.ts'
 
 /** Rows of the tutorial's table that the primary acknowledged. */
-export class Messages {
-  readonly mysql: MySqlFixture
+export class Messages<MySql extends CheckedMySql = CheckedMySql> {
+  readonly mysql: MySql
   readonly texts: readonly string[]
 
-  constructor(mysql: MySqlFixture, texts: readonly string[]) {
+  constructor(mysql: MySql, texts: readonly string[]) {
     this.mysql = mysql
     this.texts = texts
-  }
-
-  /** The checks that `expect()` offers. */
-  get checks(): MessagesExpectations {
-    return new MessagesExpectations(this)
   }
 }

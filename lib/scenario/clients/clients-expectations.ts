@@ -13,7 +13,7 @@ import { WaitTimeoutError } from '../../std/poll.ts'
 import { BANK_ACCOUNTS, OPENING_BALANCE } from '../../workloads/bank.ts'
 import { conclude, Expectations, type Findings } from '../checks.ts'
 import { setupOf } from '../deployment/read-setup.ts'
-import type { Clients } from './clients.ts'
+import type { CheckedClients } from './checked-clients.ts'
 import { type ReplicasOptions, toBeOnEveryReplica } from './clients-replicas.ts'
 import { type PhaseName, REFUSED_MAX_RATIO, servedLimits } from './clients-limits.ts'
 import { measuredLoss } from './measured-loss.ts'
@@ -33,9 +33,9 @@ type Operations = 'writes' | 'reads'
 
 /** Checks of `clientsInEveryZone()` of `cassandra`, `mysql` and `postgresql`. */
 export class ClientsExpectations extends Expectations {
-  readonly #clients: Clients
+  readonly #clients: CheckedClients
 
-  constructor(clients: Clients) {
+  constructor(clients: CheckedClients) {
     super(clients.context, 'clients')
     this.#clients = clients
   }

@@ -2,7 +2,7 @@ import { DataLossError, InconclusiveError } from '../../model/errors.ts'
 import type { OperationRecord } from '../../model/operation.ts'
 import { pollOrLast } from '../../std/poll.ts'
 import { conclude } from '../checks.ts'
-import type { Clients } from './clients.ts'
+import type { CheckedClients } from './checked-clients.ts'
 import type { PodHandle } from '../pods/pod-handle.ts'
 
 export interface ReplicasOptions {
@@ -36,7 +36,7 @@ const NAMED = 5
 
 /** See `ClientsExpectations.toBeOnEveryReplica`. */
 export async function toBeOnEveryReplica(
-  clients: Clients,
+  clients: CheckedClients,
   options: ReplicasOptions,
 ): Promise<void> {
   const { context } = clients
@@ -85,7 +85,7 @@ export async function toBeOnEveryReplica(
 }
 
 /** The time from the beginning of the fault until now. */
-function timeWithoutCopies(clients: Clients, limitSeconds: number) {
+function timeWithoutCopies(clients: CheckedClients, limitSeconds: number) {
   const seconds = Math.ceil(clients.sinceFaultMs() / 1000)
   return {
     of: 'rows',
@@ -115,7 +115,7 @@ function acknowledgedIds(records: readonly OperationRecord[]): Map<string, Set<s
 
 /** Compares until nothing is missing. Returns the last comparison, also when time runs out. */
 function untilEqual(
-  clients: Clients,
+  clients: CheckedClients,
   sets: ReadonlyMap<string, ReadonlySet<string>>,
 ): Promise<Comparison> {
   return pollOrLast(
@@ -129,7 +129,7 @@ function untilEqual(
  * Reads each set from each replica's own storage, with reads at ONE because they repair nothing.
  */
 async function compare(
-  { context }: Clients,
+  { context }: CheckedClients,
   sets: ReadonlyMap<string, ReadonlySet<string>>,
 ): Promise<Comparison> {
   const deployment = await context.deployment()

@@ -3,7 +3,6 @@ import { isClaimNameOf } from '../../manifests/workload/claim-selector.ts'
 import { readVolume } from '../../probes/placement.ts'
 import type { ScenarioContext } from '../context.ts'
 import type { Deployment } from '../deployment/deployment.ts'
-import { VolumesExpectations } from './volumes-expectations.ts'
 
 /** The claims of a database, and the volumes behind them at one moment. */
 export class VolumeSet {
@@ -38,11 +37,6 @@ export class VolumeSet {
     } finally {
       ec2.close()
     }
-  }
-
-  /** The checks that `expect()` offers. */
-  get checks(): VolumesExpectations {
-    return new VolumesExpectations(this)
   }
 }
 

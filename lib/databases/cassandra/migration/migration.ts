@@ -27,6 +27,8 @@ import type { LegacyMachine } from './legacy-machines.ts'
 import { attachVolume, releaseVolume } from './spare-volume.ts'
 import { timed, Transfers } from './transfers.ts'
 import { databaseSeams } from '../../seams.ts'
+import { TransfersExpectations } from './transfers-expectations.ts'
+import { type Checked, withChecks } from '../../../scenario/checks.ts'
 
 const TEMPLATE = 'cassandra-data'
 /** The default size of the data set. `ZONEFALL_LEGACY_MEGABYTES` sets another. */
@@ -211,8 +213,9 @@ export class MigrationFixture {
    * Prepares ways to bring the rows of a legacy cluster into Kubernetes. The time of each is
    * measured.
    */
-  async transfers(legacy: LegacyCluster): Promise<Transfers> {
-    return Transfers.prepare(this.context, await this.ec2(), legacy)
+  async transfers(legacy: LegacyCluster): Promise<Checked<Transfers, TransfersExpectations>> {
+    const transfers = await Transfers.prepare(this.context, await this.ec2(), legacy)
+    return withChecks(transfers, TransfersExpectations)
   }
 
   /**

@@ -27,7 +27,6 @@ import {
 } from './transfer-scripts.ts'
 import { anySession } from '../sessions.ts'
 import { keyspaceOf, LOADING_WAYS, type LoadingWay } from './loading-ways.ts'
-import { TransfersExpectations } from './transfers-expectations.ts'
 
 const SPARE_DEVICE = '/dev/sdg'
 const SPARE_GIB = 2
@@ -225,11 +224,6 @@ export class Transfers {
       kind: 'transfer.measured',
       text: `${name}: ${told}${rate === undefined ? '' : `; ${(rate / 1e6).toFixed(1)} MB/s`}`,
     })
-  }
-
-  /** The checks that `expect()` offers. */
-  get checks(): TransfersExpectations {
-    return new TransfersExpectations(this)
   }
 }
 

@@ -1,0 +1,18 @@
+import type { Phase } from '../../checkers/availability.ts'
+import type { OperationRecord } from '../../model/operation.ts'
+import type { ScenarioContext } from '../context.ts'
+
+/** What checks need of `Clients`. */
+export interface CheckedClients {
+  readonly context: ScenarioContext
+  readonly records: readonly OperationRecord[]
+  readonly readsMayLag: boolean
+  readonly clockUncertaintyNs: number
+  untilServed(options: {
+    readonly operations: number
+    readonly zones: readonly { readonly name: string }[]
+  }): Promise<void>
+  endLoad(): Promise<readonly OperationRecord[]>
+  sinceFaultMs(): number
+  phases(): Phase[]
+}
