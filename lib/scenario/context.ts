@@ -14,19 +14,24 @@ import type { Adoption } from './deployment/adoption.ts'
 import type { Database } from './database.ts'
 import { deploy, reopen } from './deployment/deploy.ts'
 import type { Deployment } from './deployment/deployment.ts'
-import {
-  guarded,
-  type GuardedRun,
-  isOwn,
-  notOwnError,
-  type OwnDeployment,
-} from './deployment/ownership.ts'
+import { guarded, type GuardedRun } from './deployment/guarded-run.ts'
+import { isOwn, notOwnError, type OwnDeployment } from './deployment/ownership.ts'
 import { existingOf } from './deployment/read-setup.ts'
-import type { PodHandle } from './pods/pod-handle.ts'
-import type { Seams, SeamsOf } from './seams.ts'
+import type { WatchedPod } from './pods/watched-pod.ts'
+import type { Seams } from './seams.ts'
 import { takeLeftDeployment } from './deployment/left-deployment.ts'
 import { awaitImagesOnDisk } from './deployment/fresh-images.ts'
 import { findProblems, proveSteadyState } from './deployment/steady-state.ts'
+import type { DatabaseContext } from './database-context.ts'
+
+/**
+ * The seams of a scenario. Without an id: the seams of the deployment that a file's scenarios
+ * share.
+ */
+export type SeamsOf = (scenario?: string) => Seams<ScenarioContext>
+
+/** A pod of a running scenario. */
+export type ScenarioPod = WatchedPod<ScenarioContext>
 
 /** The state that the scenarios of one file share in a worker. */
 export interface FileState {
@@ -36,7 +41,7 @@ export interface FileState {
   /** Variables that the file's scenarios ask for in the database's container. */
   readonly env: Readonly<Record<string, string>>
   adoption: Adoption | undefined
-  deployment: Deployment | undefined
+  deployment: Deployment<Database> | undefined
   /**
    * Set once a scenario failed or took parts of the deployment away. The next scenario then needs
    * another deployment. For an existing database: it has not been seen whole since.
@@ -55,7 +60,7 @@ export interface FileState {
  * One scenario while it runs: the tools of its fixtures, and everything that must be closed at its
  * end.
  */
-export class ScenarioContext implements AsyncDisposable {
+export class ScenarioContext implements DatabaseContext, AsyncDisposable {
   readonly control: ScenarioControl
   readonly state: FileState
   /**
@@ -68,7 +73,7 @@ export class ScenarioContext implements AsyncDisposable {
   /** Timestamp of the last acknowledged write of each row, microseconds since 1970. */
   readonly lastWrites = new Map<string, number>()
   /** Pods that are expected to wait for their zone. */
-  readonly waiting: PodHandle[] = []
+  readonly waiting: ScenarioPod[] = []
   #aws: Aws | undefined
   #ready: Promise<void> | undefined
   readonly #podEndings = new Map<string, readonly (() => Promise<void>)[]>()
@@ -89,7 +94,7 @@ export class ScenarioContext implements AsyncDisposable {
     return existingOf(this.run, this.state.file)?.pods.namespace ?? this.run.target.namespace
   }
 
-  get seams(): Seams {
+  get seams(): Seams<ScenarioContext> {
     return this.state.seams(this.control.info.id)
   }
 
@@ -112,7 +117,7 @@ export class ScenarioContext implements AsyncDisposable {
   }
 
   /** The deployment, in steady state when first asked for. */
-  async deployment(): Promise<Deployment> {
+  async deployment(): Promise<Deployment<Database>> {
     await this.ready()
     const { deployment } = this.state
     if (!deployment) throw new InconclusiveError('The deployment was taken down by the scenario.')
@@ -232,7 +237,7 @@ export class ScenarioContext implements AsyncDisposable {
    * Takes over the deployment that an earlier file left, if it is healthy and these scenarios would
    * deploy the same. Otherwise it is deleted.
    */
-  async #goOnWithLeft(database: Database): Promise<Deployment | undefined> {
+  async #goOnWithLeft(database: Database): Promise<Deployment<Database> | undefined> {
     const { run, env, adoption } = this.state
     const left = await takeLeftDeployment(run)
     if (!left) return undefined

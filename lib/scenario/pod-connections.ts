@@ -1,6 +1,6 @@
 import type { DatabaseLogin } from '../driver/login/login.ts'
 import type { Cluster } from '../kube/client/cluster.ts'
-import type { ScenarioContext } from './context.ts'
+import type { DatabaseContext } from './database-context.ts'
 import type { Deployment } from './deployment/deployment.ts'
 
 interface PodTarget {
@@ -18,7 +18,7 @@ interface PodTarget {
 export class PodConnections<Connection extends AsyncDisposable> {
   readonly #open: (cluster: Cluster, target: PodTarget, login: DatabaseLogin) => Promise<Connection>
   readonly #isUsable: (connection: Connection) => boolean
-  readonly #byContext = new WeakMap<ScenarioContext, Map<string, Promise<Connection>>>()
+  readonly #byContext = new WeakMap<DatabaseContext, Map<string, Promise<Connection>>>()
 
   /** @param isUsable whether a connection can still be used; otherwise a new one is made */
   constructor(
@@ -30,7 +30,7 @@ export class PodConnections<Connection extends AsyncDisposable> {
   }
 
   /** The connection with a pod's database; opened when first asked for. */
-  async with(context: ScenarioContext, deployment: Deployment, pod: string): Promise<Connection> {
+  async with(context: DatabaseContext, deployment: Deployment, pod: string): Promise<Connection> {
     const { cluster } = context.run
     const { namespace, port } = deployment.workload
     const found = await cluster.core.readNamespacedPod({ namespace, name: pod })
@@ -53,7 +53,7 @@ export class PodConnections<Connection extends AsyncDisposable> {
     return opened
   }
 
-  #of(context: ScenarioContext): Map<string, Promise<Connection>> {
+  #of(context: DatabaseContext): Map<string, Promise<Connection>> {
     const known = this.#byContext.get(context)
     if (known) return known
     const made = new Map<string, Promise<Connection>>()

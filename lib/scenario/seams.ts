@@ -3,23 +3,23 @@ import type { FaultContext, FaultEffect, FaultPlan } from '../faults/fault.ts'
 import type { ManifestObject } from '../manifests/manifest-object.ts'
 import type { OperationRecord, Schedule } from '../model/operation.ts'
 import type { Deployment } from './deployment/deployment.ts'
-import type { PodHandle } from './pods/pod-handle.ts'
-import type { ScenarioContext } from './context.ts'
+import type { WatchedPod } from './pods/watched-pod.ts'
+import type { DatabaseContext } from './database-context.ts'
 
 /**
  * The places where a planted defect can take hold. In a normal run none of them does anything. The
  * proof that the checks can fail puts defects in (see test/defects/list.ts).
  */
-export interface Seams {
+export interface Seams<Context extends DatabaseContext> {
   /** Before the manifests are applied. */
   manifests(objects: readonly ManifestObject[]): readonly ManifestObject[]
   /** Before each replica is asked for its own copy. */
-  beforeReplicaReads(context: ScenarioContext, deployment: Deployment): Promise<void>
+  beforeReplicaReads(context: Context, deployment: Deployment): Promise<void>
   /** The tools that faults work with. */
   faultContext(context: FaultContext): FaultContext
   /** Around the injection of a fault. */
   fault<Effect extends FaultEffect>(
-    context: ScenarioContext,
+    context: Context,
     plan: FaultPlan,
     inject: () => Promise<Effect>,
   ): Promise<Effect>
@@ -30,15 +30,15 @@ export interface Seams {
   /** The number of pods that a disruption budget keeps. */
   minAvailable(asked: number): number
   /** After a pod whose node is away was marked for deletion. */
-  whileHeld(pod: PodHandle): Promise<void>
+  whileHeld(pod: WatchedPod<Context>): Promise<void>
   /** While a pod waits for its zone. */
   whilePending(cluster: Cluster, nodes: readonly string[]): Promise<void>
   /** Before a zone is opened again. Nobody uses the volume of the waiting pod at that time. */
-  whileClosed(context: ScenarioContext, pods: readonly PodHandle[]): Promise<void>
+  whileClosed(context: Context, pods: readonly WatchedPod<Context>[]): Promise<void>
   /** After pods were deleted all at once. */
-  afterMassDeletion(context: ScenarioContext, deployment: Deployment): Promise<void>
+  afterMassDeletion(context: Context, deployment: Deployment): Promise<void>
   /** When the clients have stopped, before they read everything for the last time. */
-  beforeLastReads(context: ScenarioContext, records: readonly OperationRecord[]): Promise<void>
+  beforeLastReads(context: Context, records: readonly OperationRecord[]): Promise<void>
   /** The clients' last reads. */
   lastReads(schedules: readonly Schedule[]): readonly Schedule[]
   /** The claims that are really deleted, of those that should be. */
@@ -48,7 +48,7 @@ export interface Seams {
 const nothing = (): Promise<void> => Promise.resolve()
 
 /** The seams of a run without planted defects. */
-export const NO_SABOTAGE: Seams = {
+export const NO_SABOTAGE: Seams<DatabaseContext> = {
   manifests: (objects) => objects,
   beforeReplicaReads: nothing,
   faultContext: (context) => context,
@@ -64,9 +64,3 @@ export const NO_SABOTAGE: Seams = {
   lastReads: (schedules) => schedules,
   claimsToDelete: (claims) => claims,
 }
-
-/**
- * The seams of a scenario. Without an id: the seams of the deployment that a file's scenarios
- * share.
- */
-export type SeamsOf = (scenario?: string) => Seams

@@ -1,5 +1,6 @@
 import type { Seams } from '../../lib/scenario/seams.ts'
 import type { DatabaseSeams } from '../../lib/databases/seams.ts'
+import type { ScenarioContext } from '../../lib/scenario/context.ts'
 
 /** The failure that a planted defect must cause in its scenario. */
 export interface ExpectedRed {
@@ -26,7 +27,7 @@ export interface Defect {
   /** The fault that is planted, as a sentence. */
   readonly defect: string
   /** The seams that plant it. */
-  readonly seams: Partial<Seams & DatabaseSeams>
+  readonly seams: Partial<Seams<ScenarioContext> & DatabaseSeams>
   /** Set for a defect of the deployment, which the scenarios of a file share. */
   readonly isDeployed?: true
   readonly red: ExpectedRed

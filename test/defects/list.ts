@@ -1,6 +1,7 @@
 import { PreflightError } from '../../lib/model/errors.ts'
 import type { Defect, DefectRun } from './defect.ts'
-import { NO_SABOTAGE, type SeamsOf } from '../../lib/scenario/seams.ts'
+import type { SeamsOf } from '../../lib/scenario/context.ts'
+import { NO_SABOTAGE } from '../../lib/scenario/seams.ts'
 import { LOST_ZONE_DEFECTS, LOST_ZONE_RUNS } from './cassandra/table-lost-zone.ts'
 import { RACK_DEFECTS, RACK_RUNS } from './cassandra/table-racks.ts'
 import { CASSANDRA_DEFECTS, CASSANDRA_RUNS } from './cassandra/table.ts'

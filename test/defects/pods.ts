@@ -3,8 +3,7 @@ import { cause } from '../../lib/faults/active-fault.ts'
 import type { FaultEffect, FaultPlan } from '../../lib/faults/fault.ts'
 import { pauseProcess } from '../../lib/faults/pause-process.ts'
 import { servedLimits } from '../../lib/scenario/clients/clients-limits.ts'
-import type { ScenarioContext } from '../../lib/scenario/context.ts'
-import type { PodHandle } from '../../lib/scenario/pods/pod-handle.ts'
+import type { ScenarioContext, ScenarioPod } from '../../lib/scenario/context.ts'
 
 /** Deletes a pod without waiting for its kubelet, which could not report that the pod has ended. */
 export async function deleteByForce({
@@ -12,7 +11,7 @@ export async function deleteByForce({
   placement,
   context,
   deployment,
-}: PodHandle): Promise<void> {
+}: ScenarioPod): Promise<void> {
   const { uid } = placement
   await context.change(deployment, `delete pod ${name} by force`, ({ core }) =>
     core.deleteNamespacedPod({

@@ -11,9 +11,8 @@ import { podsOf } from '../../lib/manifests/workload/workload.ts'
 import { InconclusiveError } from '../../lib/model/errors.ts'
 import { randomLetters } from '../../lib/std/ids.ts'
 import { until } from '../../lib/std/poll.ts'
-import type { ScenarioContext } from '../../lib/scenario/context.ts'
+import type { ScenarioContext, ScenarioPod } from '../../lib/scenario/context.ts'
 import type { OwnDeployment } from '../../lib/scenario/deployment/ownership.ts'
-import type { PodHandle } from '../../lib/scenario/pods/pod-handle.ts'
 import { scaleDeployment } from '../../lib/scenario/deployment/scale.ts'
 
 const MERGE_PATCH = setHeaderOptions('Content-Type', PatchStrategy.MergePatch)
@@ -27,7 +26,7 @@ const WIPE = 'rm -rf /volume/* && sync && test -z "$(ls /volume)"'
  */
 export async function emptyVolume(
   context: ScenarioContext,
-  pods: readonly PodHandle[],
+  pods: readonly ScenarioPod[],
 ): Promise<void> {
   const { cluster, journal } = context.run
   const { core } = cluster

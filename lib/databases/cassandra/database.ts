@@ -6,10 +6,9 @@ import { CONNECT_TIMEOUT_MS, READ_TIMEOUT_MS } from './driver/operation-client.t
 import { readSetOnReplica } from './driver/replica-read.ts'
 import { ZonefallError } from '../../model/errors.ts'
 import { inTime, poll, WaitTimeoutError } from '../../std/poll.ts'
-import type { ScenarioContext } from '../../scenario/context.ts'
-import type { Database } from '../../scenario/database.ts'
+import type { DatabaseContext } from '../../scenario/database-context.ts'
+import type { Database, MemberPod } from '../../scenario/database.ts'
 import type { Deployment } from '../../scenario/deployment/deployment.ts'
-import type { PodHandle } from '../../scenario/pods/pod-handle.ts'
 import { budgetMs } from '../../std/budgets.ts'
 import { cassandraFacts, REPLICATION_FACTOR } from './facts.ts'
 import { hostIdsByPod } from './host-ids.ts'
@@ -41,7 +40,7 @@ export const cassandra: Database = {
  * Runs `nodetool status` in every pod at the same time, and returns each node's view of the ring.
  */
 export async function ringViews(
-  context: ScenarioContext,
+  context: DatabaseContext,
   deployment: Deployment,
   pods: readonly string[],
 ): Promise<RingView[]> {
@@ -56,7 +55,7 @@ export async function ringViews(
 
 /** Returns the nodes that each pod's node knows. */
 export async function nodeViews(
-  context: ScenarioContext,
+  context: DatabaseContext,
   deployment: Deployment,
   pods: readonly string[],
 ): Promise<RingView<KnownNode>[]> {
@@ -70,7 +69,7 @@ export async function nodeViews(
 
 /** Problems of the ring, from `nodetool status` in every pod; undefined when all is well. */
 export async function ringProblem(
-  context: ScenarioContext,
+  context: DatabaseContext,
   deployment: Deployment,
 ): Promise<readonly string[] | undefined> {
   const placements = await deployment.placements()
@@ -99,7 +98,7 @@ export async function ringProblem(
  * `false` means only that `nodetool` must be asked. A table may still list nodes that left, and a
  * login may not be allowed to read all tables.
  */
-async function isPlainlyWell(context: ScenarioContext, deployment: Deployment): Promise<boolean> {
+async function isPlainlyWell(context: DatabaseContext, deployment: Deployment): Promise<boolean> {
   const placements = await deployment.placements()
   if (placements.length !== deployment.expected) return false
   try {
@@ -119,7 +118,7 @@ async function isPlainlyWell(context: ScenarioContext, deployment: Deployment): 
 }
 
 async function ringAndSchemaProblem(
-  context: ScenarioContext,
+  context: DatabaseContext,
   deployment: Deployment,
 ): Promise<readonly string[] | undefined> {
   if (await isPlainlyWell(context, deployment)) return undefined
@@ -140,7 +139,7 @@ async function ringAndSchemaProblem(
  * data makes a ring of its own, which the others never hear of. Waiting for them would then tell
  * nothing.
  */
-async function hostIdOf(pod: PodHandle, address: string): Promise<string | undefined> {
+async function hostIdOf(pod: MemberPod, address: string): Promise<string | undefined> {
   const { context, deployment, name } = pod
   const placements = await deployment.placements()
   const others = placements
@@ -185,7 +184,7 @@ export function startRefusal(log: string): string | undefined {
 }
 
 /** Makes all replicas of a keyspace equal, as an operator does after a loss. */
-export async function repairKeyspace(pod: PodHandle, keyspace: string): Promise<void> {
+export async function repairKeyspace(pod: MemberPod, keyspace: string): Promise<void> {
   const { run } = pod.context
   const text = `repair ${keyspace}`
   await run.timeline.span('step', { subject: `pod/${pod.name}`, text }, () =>

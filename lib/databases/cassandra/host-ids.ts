@@ -1,4 +1,4 @@
-import type { ScenarioContext } from '../../scenario/context.ts'
+import type { DatabaseContext } from '../../scenario/database-context.ts'
 import type { Deployment } from '../../scenario/deployment/deployment.ts'
 import { openSession } from './sessions.ts'
 
@@ -13,7 +13,7 @@ const lastSeen = new WeakMap<Deployment, Map<string, { uid: string; hostId: stri
  * pod in a lost zone has to answer. A pod that is away keeps its last id.
  */
 export async function hostIdsByPod(
-  context: ScenarioContext,
+  context: DatabaseContext,
   deployment: Deployment,
 ): Promise<ReadonlyMap<string, string>> {
   const seen = lastSeen.get(deployment) ?? new Map<string, { uid: string; hostId: string }>()

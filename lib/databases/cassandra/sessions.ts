@@ -4,6 +4,7 @@ import type { ScenarioContext } from '../../scenario/context.ts'
 import type { Deployment } from '../../scenario/deployment/deployment.ts'
 import { PodConnections } from '../../scenario/pod-connections.ts'
 import { PodSession } from './driver/pod-session.ts'
+import type { DatabaseContext } from '../../scenario/database-context.ts'
 
 const sessions = new PodConnections((...args) => PodSession.open(...args))
 
@@ -12,7 +13,7 @@ const sessions = new PodConnections((...args) => PodSession.open(...args))
  * is proven.
  */
 export function openSession(
-  context: ScenarioContext,
+  context: DatabaseContext,
   deployment: Deployment,
   pod: string,
 ): Promise<PodSession> {

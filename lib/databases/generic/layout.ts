@@ -2,7 +2,7 @@ import type { V1Pod, V1Service } from '@kubernetes/client-node'
 import type { PlacedAddress } from '../../driver/client/access.ts'
 import { zoneOfNode } from '../../kube/volume-affinity.ts'
 import { isSubset } from '../../manifests/workload/workload-schema.ts'
-import type { ScenarioContext } from '../../scenario/context.ts'
+import type { DatabaseContext } from '../../scenario/database-context.ts'
 import type { Deployment } from '../../scenario/deployment/deployment.ts'
 
 /** A database's own objects, as they are now. */
@@ -22,7 +22,7 @@ export const nameOf = ({ metadata }: V1Pod | V1Service): string => metadata?.nam
 
 /** Leaves out the pods and Services of other databases in the same namespace. */
 export async function readLayout(
-  { run: { cluster } }: ScenarioContext,
+  { run: { cluster } }: DatabaseContext,
   deployment: Deployment,
 ): Promise<Layout> {
   const { namespace, port } = deployment.workload

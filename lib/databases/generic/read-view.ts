@@ -7,7 +7,7 @@ import { dataNameOf } from '../../model/data-name.ts'
 import type { DatabaseView, Member } from '../../model/database-definition.ts'
 import { UnsupportedError } from '../../model/driver.ts'
 import { InconclusiveError } from '../../model/errors.ts'
-import type { ScenarioContext } from '../../scenario/context.ts'
+import type { DatabaseContext } from '../../scenario/database-context.ts'
 import type { Deployment } from '../../scenario/deployment/deployment.ts'
 import { setupOf } from '../../scenario/deployment/read-setup.ts'
 import { messageOf } from '../../std/message-of.ts'
@@ -33,7 +33,7 @@ export interface LiveView extends DatabaseView {
  * @throws InconclusiveError if the driver can't test this server
  */
 export async function readView(
-  context: ScenarioContext,
+  context: DatabaseContext,
   deployment: Deployment,
   darkZone?: string,
 ): Promise<LiveView> {

@@ -9,7 +9,7 @@ import { readSetOnServer } from '../sql/server-sets.ts'
 import { mysqlFacts } from './facts.ts'
 import { LoginRefusedError } from '../../driver/login/login-problem.ts'
 import { InconclusiveError } from '../../model/errors.ts'
-import type { ScenarioContext } from '../../scenario/context.ts'
+import type { DatabaseContext } from '../../scenario/database-context.ts'
 import type { Database } from '../../scenario/database.ts'
 import type { Deployment } from '../../scenario/deployment/deployment.ts'
 import { connectionWith } from './connections.ts'
@@ -58,7 +58,7 @@ export interface Primary {
  * @throws InconclusiveError if none of them knows
  */
 export async function findPrimary(
-  context: ScenarioContext,
+  context: DatabaseContext,
   deployment: Deployment,
 ): Promise<Primary> {
   const ready = (await deployment.placements()).filter((placement) => placement.ready)
@@ -99,7 +99,7 @@ export async function readServer(connection: PodConnection): Promise<ServerView>
 
 /** Asks every server for its role. @throws InconclusiveError for one that doesn't answer */
 export async function readServers(
-  context: ScenarioContext,
+  context: DatabaseContext,
   deployment: Deployment,
 ): Promise<ServerView[]> {
   const pods = (await deployment.pods()).map(({ metadata }) => metadata?.name ?? '')
@@ -110,7 +110,7 @@ export async function readServers(
 
 /** Problems with the roles of the servers; undefined when all is well and no replica is writable. */
 export function replicationProblem(
-  context: ScenarioContext,
+  context: DatabaseContext,
   deployment: Deployment,
 ): Promise<readonly string[] | undefined> {
   return problemsOf(context, deployment, (servers) => ({
@@ -122,7 +122,7 @@ export function replicationProblem(
 }
 
 function problemsOf(
-  context: ScenarioContext,
+  context: DatabaseContext,
   deployment: Deployment,
   judge: (servers: readonly ServerView[]) => ServerHealth,
 ): Promise<readonly string[] | undefined> {

@@ -1,4 +1,4 @@
-import type { ScenarioContext } from '../../scenario/context.ts'
+import type { DatabaseContext } from '../../scenario/database-context.ts'
 import type { Deployment } from '../../scenario/deployment/deployment.ts'
 import { PodConnections } from '../../scenario/pod-connections.ts'
 import { PodConnection } from '../sql/pod-connection.ts'
@@ -11,7 +11,7 @@ const connections = new PodConnections(
 
 /** The SQL connection with the server of one pod, as the pod is now. */
 export function connectionWith(
-  context: ScenarioContext,
+  context: DatabaseContext,
   deployment: Deployment,
   pod: string,
 ): Promise<PodConnection> {

@@ -1,4 +1,4 @@
-import type { ScenarioContext } from '../../scenario/context.ts'
+import type { DatabaseContext } from '../../scenario/database-context.ts'
 import type { Database } from '../../scenario/database.ts'
 import type { Deployment } from '../../scenario/deployment/deployment.ts'
 import { pollOrLast } from '../../std/poll.ts'
@@ -38,7 +38,7 @@ export interface Roles {
 }
 
 /** Asks every server for its role. @throws SqlError; InconclusiveError for one that doesn't answer */
-export async function readRoles(context: ScenarioContext, deployment: Deployment): Promise<Roles> {
+export async function readRoles(context: DatabaseContext, deployment: Deployment): Promise<Roles> {
   const pods = (await deployment.pods()).map(({ metadata }) => metadata?.name ?? '')
   const facts = await Promise.all(
     pods.map(async (pod) => ({
@@ -56,13 +56,13 @@ export async function readRoles(context: ScenarioContext, deployment: Deployment
 
 /** Problems with the roles of the servers; undefined when all is well. */
 export async function replicationProblem(
-  context: ScenarioContext,
+  context: DatabaseContext,
   deployment: Deployment,
 ): Promise<readonly string[] | undefined> {
   return serverProblems(deployment, () => readHealth(context, deployment))
 }
 
-async function readHealth(context: ScenarioContext, deployment: Deployment): Promise<ServerHealth> {
+async function readHealth(context: DatabaseContext, deployment: Deployment): Promise<ServerHealth> {
   const pods = await deployment.pods()
   if (pods.length !== deployment.expected) {
     return { problems: [`There are ${pods.length} pods, not ${deployment.expected}.`] }

@@ -15,7 +15,7 @@ export async function attachExisting(
   run: Run,
   file: string,
   { found, database }: { readonly found: ExistingDatabase; readonly database: Database },
-): Promise<Deployment> {
+): Promise<Deployment<Database>> {
   const { cluster } = run
   const { workload, access, pods } = found
   // Two databases may have one name, but only a name can join two.

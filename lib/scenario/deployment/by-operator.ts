@@ -118,7 +118,7 @@ export async function attachToOperators(
   run: Run,
   database: Database,
   owned: OwnedDeployment,
-): Promise<Deployment> {
+): Promise<Deployment<Database>> {
   const { cluster, target, options, timeline } = run
   const { name } = database.facts
   const setup = setupOf(owned.madeBy)

@@ -54,11 +54,11 @@ export async function deploy(
     adoption,
   }: {
     readonly database: Database
-    readonly seams: Seams
+    readonly seams: Pick<Seams<never>, 'manifests'>
     readonly env: Readonly<Record<string, string>>
     readonly adoption?: Adoption | undefined
   },
-): Promise<Deployment> {
+): Promise<Deployment<Database>> {
   const existing = existingOf(run, file)
   if (existing) return attachExisting(run, file, { found: existing, database })
   const scenario = fileStem(file)
@@ -125,7 +125,7 @@ export async function reopen(
   run: Run,
   left: LeftDeployment,
   database: Database,
-): Promise<Deployment> {
+): Promise<Deployment<Database>> {
   const objects = await readSetup(run, left.madeBy)
   if (foreignOperatorOf(objects)) return attachToOperators(run, database, ownership(run, left, []))
   const workload = workloadOf(objects, database.facts, run.target.namespace)

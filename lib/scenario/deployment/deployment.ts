@@ -15,7 +15,7 @@ import { isPodReady } from '../../kube/pod-state.ts'
 import { type Placement, readPlacement } from '../../probes/placement.ts'
 import { until, WaitTimeoutError } from '../../std/poll.ts'
 import { CreationProblem, failedCreations, type UnmadePod } from './creation-problem.ts'
-import type { Database } from '../database.ts'
+import type { DatabaseTraits, ExecTarget } from './database-traits.ts'
 import { StartPlacement } from './start-placement.ts'
 import { StartRefusals } from './start-refusals.ts'
 import { StartProblem } from './start-problem.ts'
@@ -23,13 +23,6 @@ import { progressTeller } from './tell-progress.ts'
 import type { Companion } from './companions.ts'
 import { describePod } from './describe-pod.ts'
 import { memberOrder } from './member-order.ts'
-
-/** A container of a pod, for commands in it. */
-export interface ExecTarget {
-  readonly namespace: string
-  readonly name: string
-  readonly container: string
-}
 
 /** What a run knows, and may do, only if it has deployed the database itself. */
 export interface OwnedDeployment {
@@ -45,11 +38,14 @@ export interface OwnedDeployment {
   tearDown(): Promise<void>
 }
 
-type DeploymentParts = Pick<Deployment, 'database' | 'workload' | 'access' | 'owned' | 'found'>
+type DeploymentParts<Database extends DatabaseTraits> = Pick<
+  Deployment<Database>,
+  'database' | 'workload' | 'access' | 'owned' | 'found'
+>
 type DeploymentRun = Pick<Run, 'id' | 'cluster' | 'timeline'>
 
 /** A database in the cluster. Its pods are listed there, and never computed from manifests. */
-export class Deployment {
+export class Deployment<Database extends DatabaseTraits = DatabaseTraits> {
   readonly database: Database
   readonly workload: Workload
   /** The settings for connections with it: TLS and login. */
@@ -69,13 +65,16 @@ export class Deployment {
   readonly #run: DeploymentRun
 
   /** Finds a database's pods in the cluster. It changes nothing, and waits for nothing. */
-  static async attach(run: DeploymentRun, parts: DeploymentParts): Promise<Deployment> {
+  static async attach<Database extends DatabaseTraits>(
+    run: DeploymentRun,
+    parts: DeploymentParts<Database>,
+  ): Promise<Deployment<Database>> {
     const deployment = new Deployment(run, parts)
     deployment.#names = deployment.#order(await deployment.pods())
     return deployment
   }
 
-  private constructor(run: DeploymentRun, parts: DeploymentParts) {
+  private constructor(run: DeploymentRun, parts: DeploymentParts<Database>) {
     const { database, workload, access, owned, found } = parts
     this.#run = run
     this.database = database

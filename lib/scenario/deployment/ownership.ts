@@ -1,34 +1,15 @@
-import type { Run } from '../../run/run.ts'
-import type { Cluster } from '../../kube/client/cluster.ts'
 import { UnmetNeedError } from '../../model/errors.ts'
 import type { Deployment, OwnedDeployment } from './deployment.ts'
+import type { Database } from '../database.ts'
 
 /** A database that the run has deployed itself. Whatever can't be undone asks for this type. */
-export type OwnDeployment = Deployment & { readonly owned: OwnedDeployment }
+export type OwnDeployment = Deployment<Database> & { readonly owned: OwnedDeployment }
 
-export function isOwn(deployment: Deployment): deployment is OwnDeployment {
+export function isOwn(deployment: Deployment<Database>): deployment is OwnDeployment {
   return deployment.owned !== undefined
 }
 
 /** Skips a scenario that would change somebody else's database. */
 export function notOwnError(): UnmetNeedError {
   return new UnmetNeedError('needs a database that the run has deployed itself')
-}
-
-type Api = 'core' | 'apps' | 'storage' | 'policy' | 'networking' | 'discovery' | 'objects'
-type Change = `${'delete' | 'patch' | 'replace' | 'change'}${string}`
-
-/**
- * A run on whose cluster no call compiles that changes or deletes an object. `context.change()`
- * hands out the whole client.
- */
-export interface GuardedRun extends Run {
-  readonly cluster: Cluster & {
-    readonly [Name in Api]: Readonly<Record<Extract<keyof Cluster[Name], Change>, never>>
-  }
-}
-
-export function guarded(run: Run): GuardedRun {
-  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- It only takes methods away.
-  return run as GuardedRun
 }

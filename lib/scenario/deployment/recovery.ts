@@ -7,6 +7,7 @@ import type { ScenarioContext } from '../context.ts'
 import type { Deployment } from './deployment.ts'
 import { existingOf } from './read-setup.ts'
 import { findProblems } from './steady-state.ts'
+import type { Database } from '../database.ts'
 
 /**
  * Waits until the database is whole after a heal. If an existing one isn't, the run stops.
@@ -16,7 +17,7 @@ import { findProblems } from './steady-state.ts'
  */
 export async function awaitRecovery(
   context: ScenarioContext,
-  deployment: Deployment,
+  deployment: Deployment<Database>,
   nodesBack: () => Promise<unknown> = () => Promise.resolve(),
 ): Promise<string | undefined> {
   const { run, state } = context

@@ -5,7 +5,7 @@ import {
   type Workload,
   type WorkloadSet,
 } from '../../manifests/workload/workload.ts'
-import type { ScenarioContext } from '../context.ts'
+import type { DatabaseContext } from '../database-context.ts'
 import type { Deployment } from './deployment.ts'
 import type { OwnDeployment } from './ownership.ts'
 
@@ -62,7 +62,7 @@ export async function scaleTo(
  * removes the added pods, but not their claims. The claims are deleted with the deployment.
  */
 export async function scaleDeployment(
-  context: ScenarioContext,
+  context: DatabaseContext,
   deployment: OwnDeployment,
   count: number,
 ): Promise<void> {

@@ -1,7 +1,7 @@
 import type { V1Pod } from '@kubernetes/client-node'
 import type { Cluster } from '../../kube/client/cluster.ts'
 import type { Workload } from '../../manifests/workload/workload.ts'
-import type { Database } from '../database.ts'
+import type { DatabaseTraits } from './database-traits.ts'
 
 /** The number of lines that are read from the end of a log, where a database says why it ends. */
 const TAIL_LINES = 400
@@ -10,13 +10,13 @@ const TAIL_LINES = 400
 export class StartRefusals {
   readonly #cluster: Cluster
   readonly #workload: Workload
-  readonly #database: Database
+  readonly #database: DatabaseTraits
   /** Containers, by id, whose logs were read. */
   readonly #read = new Set<string>()
   /** The last line of each log read, by pod. */
   readonly #lastLines = new Map<string, string>()
 
-  constructor(cluster: Cluster, workload: Workload, database: Database) {
+  constructor(cluster: Cluster, workload: Workload, database: DatabaseTraits) {
     this.#cluster = cluster
     this.#workload = workload
     this.#database = database

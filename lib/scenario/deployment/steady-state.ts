@@ -7,10 +7,11 @@ import { isPodReady } from '../../kube/pod-state.ts'
 import { isSelected } from '../../kube/volume-affinity.ts'
 import { until, WaitTimeoutError } from '../../std/poll.ts'
 import { formatDuration } from '../../report/text.ts'
-import type { ScenarioContext } from '../context.ts'
+import type { DatabaseContext } from '../database-context.ts'
 import { findUnready, isLasting } from './companions.ts'
 import type { Deployment } from './deployment.ts'
 import { progressTeller } from './tell-progress.ts'
+import type { Database } from '../database.ts'
 
 /**
  * Proves the state that every scenario starts from: all pods are Ready, the database says that it
@@ -19,8 +20,8 @@ import { progressTeller } from './tell-progress.ts'
  * @throws InconclusiveError when that isn't reached, because a fault would then prove nothing
  */
 export async function proveSteadyState(
-  context: ScenarioContext,
-  deployment: Deployment,
+  context: DatabaseContext,
+  deployment: Deployment<Database>,
 ): Promise<void> {
   const tell = progressTeller(context.run)
   try {
@@ -42,8 +43,8 @@ export async function proveSteadyState(
 
 /** The reasons why the deployment isn't in steady state now; undefined when it is. */
 export async function findProblems(
-  context: ScenarioContext,
-  deployment: Deployment,
+  context: DatabaseContext,
+  deployment: Deployment<Database>,
 ): Promise<readonly string[] | undefined> {
   const { run } = context
   return (

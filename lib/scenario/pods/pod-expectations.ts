@@ -2,7 +2,7 @@ import { LeftoverError } from '../../model/errors.ts'
 import { readPlacement, readVolume, type VolumePlacement } from '../../probes/placement.ts'
 import { conclude, Expectations } from '../checks.ts'
 import { concludePrediction, settlePredictions } from './prediction.ts'
-import type { PodHandle } from './pod-handle.ts'
+import type { ScenarioPod } from '../context.ts'
 import { type HeldOptions, toBeHeld, toStayMissing, toStayReady } from './pod-held.ts'
 import { toBeKnownByName } from './pod-name.ts'
 import { type PendingOptions, toStayPending } from './pod-pending.ts'
@@ -10,9 +10,9 @@ import { type ReturnOptions, toReturn } from './pod-return.ts'
 
 /** Checks of a pod: `cassandra.pod(0)`, `mysql.pod(0)`. */
 export class PodExpectations extends Expectations {
-  readonly #pod: PodHandle
+  readonly #pod: ScenarioPod
 
-  constructor(pod: PodHandle) {
+  constructor(pod: ScenarioPod) {
     super(pod.context, `pod/${pod.name}`)
     this.#pod = pod
   }

@@ -2,7 +2,7 @@ import { AvailabilityError, SchedulingError } from '../../model/errors.ts'
 import type { PodRecorder, PodSighting } from '../../probes/scheduling.ts'
 import { inTime, within } from '../../std/poll.ts'
 import { conclude } from '../checks.ts'
-import type { PodHandle } from './pod-handle.ts'
+import type { ScenarioPod } from '../context.ts'
 
 export interface HeldOptions {
   /** The time for which the pod is watched; default 30 s. */
@@ -17,7 +17,7 @@ const DEFAULT_HOLD_SECONDS = 30
  * deletion. From then on it is neither gone nor replaced, because only its kubelet could say that
  * it has ended (kubernetes.io/docs/tasks/run-application/force-delete-stateful-set-pod).
  */
-export async function toBeHeld(pod: PodHandle, options: HeldOptions): Promise<void> {
+export async function toBeHeld(pod: ScenarioPod, options: HeldOptions): Promise<void> {
   const { context, name } = pod
   const { recorder, oldUid } = pod.deletion()
   await untilMarked(pod, recorder, oldUid)
@@ -41,7 +41,7 @@ export async function toBeHeld(pod: PodHandle, options: HeldOptions): Promise<vo
  * controller creates no pod while one with a lower number isn't Ready (`stateful_set_control.go`,
  * Kubernetes 1.36).
  */
-export async function toStayMissing(pod: PodHandle, options: HeldOptions): Promise<void> {
+export async function toStayMissing(pod: ScenarioPod, options: HeldOptions): Promise<void> {
   const { context, name } = pod
   const { oldUid } = pod.deletion()
   const { heldMs, ...watched } = await watchFor(
@@ -62,7 +62,7 @@ export async function toStayMissing(pod: PodHandle, options: HeldOptions): Promi
  * Checks that a pod stays Ready during a fault that isn't visible from outside. Readiness probes usually
  * ask the database for its status, which needs no disk.
  */
-export async function toStayReady(pod: PodHandle, options: HeldOptions): Promise<void> {
+export async function toStayReady(pod: ScenarioPod, options: HeldOptions): Promise<void> {
   const { context, name } = pod
   const { heldMs, ...watched } = await watchFor(
     pod,
@@ -84,7 +84,7 @@ export async function toStayReady(pod: PodHandle, options: HeldOptions): Promise
  * @param refutes returns the event that a sighting shows, if it shows one
  */
 async function watchFor(
-  pod: PodHandle,
+  pod: ScenarioPod,
   { holdSeconds = DEFAULT_HOLD_SECONDS }: HeldOptions,
   refutes: (sighting: PodSighting) => string | false | undefined,
   during: string,
@@ -107,7 +107,7 @@ async function watchFor(
   }
 }
 
-async function untilMarked(pod: PodHandle, recorder: PodRecorder, oldUid: string): Promise<void> {
+async function untilMarked(pod: ScenarioPod, recorder: PodRecorder, oldUid: string): Promise<void> {
   const { context, name } = pod
   const marked = await inTime(
     within(

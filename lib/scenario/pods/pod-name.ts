@@ -3,7 +3,7 @@ import { IdentityError } from '../../model/errors.ts'
 import { resolveIn } from '../../probes/dns.ts'
 import { pollOrLast } from '../../std/poll.ts'
 import { conclude } from '../checks.ts'
-import type { PodHandle } from './pod-handle.ts'
+import type { ScenarioPod } from '../context.ts'
 
 const CHECK = 'is known by its name'
 
@@ -13,7 +13,7 @@ const CHECK = 'is known by its name'
  * node's way to CoreDNS. The evidence names the nodes without such a pod, because a cluster may
  * have many.
  */
-export async function toBeKnownByName(pod: PodHandle): Promise<void> {
+export async function toBeKnownByName(pod: ScenarioPod): Promise<void> {
   const { context, deployment, name } = pod
   const { namespace, container } = deployment.workload
   // The rest of the name is the cluster's domain, which the pods' search list supplies.

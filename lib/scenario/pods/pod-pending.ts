@@ -16,7 +16,7 @@ import { budgetMs } from '../../std/budgets.ts'
 import { inTime, poll, within, WaitTimeoutError } from '../../std/poll.ts'
 import { conclude } from '../checks.ts'
 import type { ExpectedReasons } from '../../faults/active-fault.ts'
-import type { PodHandle } from './pod-handle.ts'
+import type { ScenarioPod } from '../context.ts'
 
 export interface PendingOptions {
   /** The nodes that the fault has closed, and the reason that the scheduler must give for them. */
@@ -32,7 +32,7 @@ export interface PendingOptions {
 const CHECK = 'stays pending'
 
 /** See `PodExpectations.toStayPending`. */
-export async function toStayPending(pod: PodHandle, options: PendingOptions): Promise<void> {
+export async function toStayPending(pod: ScenarioPod, options: PendingOptions): Promise<void> {
   const { context, deployment, name } = pod
   const { recorder, oldUid } = pod.deletion()
   const { cluster } = context.run
@@ -64,7 +64,11 @@ export async function toStayPending(pod: PodHandle, options: PendingOptions): Pr
   })
 }
 
-async function untilReplaced(pod: PodHandle, recorder: PodRecorder, oldUid: string): Promise<void> {
+async function untilReplaced(
+  pod: ScenarioPod,
+  recorder: PodRecorder,
+  oldUid: string,
+): Promise<void> {
   const { name, context } = pod
   const beganAtMs = await inTime(
     within({ what: `a replacement of pod ${name}`, budget: 'podRecreated' }, (signal) =>
@@ -82,7 +86,7 @@ async function untilReplaced(pod: PodHandle, recorder: PodRecorder, oldUid: stri
 
 /** Waits until the scheduler gives the reasons that follow from the live nodes. */
 async function explained(
-  pod: PodHandle,
+  pod: ScenarioPod,
   recorder: PodRecorder,
   oldUid: string,
   namespace: string,
@@ -195,7 +199,7 @@ async function holdWith(
   return binding ?? bindingsOf(recorder.sightings, oldUid)[0]
 }
 
-function refuseBinding(pod: PodHandle, binding: Binding | undefined, heldMs: number): void {
+function refuseBinding(pod: ScenarioPod, binding: Binding | undefined, heldMs: number): void {
   if (!binding) return
   conclude(pod.context.control, CHECK, SchedulingError, {
     wrong: [
@@ -215,7 +219,7 @@ function refuseBinding(pod: PodHandle, binding: Binding | undefined, heldMs: num
  * @returns the reasons why that can't be said; empty when the pod exists and is on no node
  * @throws SchedulingError when it is on a node
  */
-export async function refuseBound(pod: PodHandle, heldMs = 0): Promise<string[]> {
+export async function refuseBound(pod: ScenarioPod, heldMs = 0): Promise<string[]> {
   const { context, deployment, name } = pod
   const { oldUid } = pod.deletion()
   const { namespace } = deployment.workload

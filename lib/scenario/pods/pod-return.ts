@@ -10,14 +10,14 @@ import { misplacements, readPlacement } from '../../probes/placement.ts'
 import { bindingsOf } from '../../probes/scheduling.ts'
 import { within, WaitTimeoutError } from '../../std/poll.ts'
 import { conclude } from '../checks.ts'
-import type { PodHandle } from './pod-handle.ts'
+import type { ScenarioPod } from '../context.ts'
 
 export type ReturnOptions = IdentityOptions
 
 const CHECK = 'returns'
 
 /** See `PodExpectations.toReturn`. */
-export async function toReturn(pod: PodHandle, options: ReturnOptions): Promise<void> {
+export async function toReturn(pod: ScenarioPod, options: ReturnOptions): Promise<void> {
   const { context, deployment, name, identity: before } = pod
   await untilReady(pod)
   refuseEarly(pod)
@@ -51,7 +51,7 @@ export async function toReturn(pod: PodHandle, options: ReturnOptions): Promise<
   })
 }
 
-async function untilReady(pod: PodHandle): Promise<void> {
+async function untilReady(pod: ScenarioPod): Promise<void> {
   const { context, name } = pod
   const { recorder, oldUid } = pod.deletion()
   try {
@@ -91,7 +91,7 @@ function explained(words: LastWords | undefined): string {
 }
 
 /** Fails if a pod that waited for its zone was bound before the heal began. */
-function refuseEarly(pod: PodHandle): void {
+function refuseEarly(pod: ScenarioPod): void {
   const { context, name } = pod
   if (!pod.waitsForHeal) return
   const { recorder, oldUid } = pod.deletion()
