@@ -1,5 +1,5 @@
 import { dirname, join } from 'node:path'
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
+import { mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { describe, expect, test } from 'vitest'
 import { loadManifests, parseManifests } from './manifests.ts'
@@ -25,6 +25,26 @@ describe('loadManifests', () => {
     try {
       await writeFile(join(folder, 'a.yaml'), '---\n# nothing\n---\n')
       await expect(loadManifests(folder)).rejects.toThrow('There is no Kubernetes object in')
+    } finally {
+      await rm(folder, { recursive: true })
+    }
+  })
+
+  // Root may read every file, so a link to a folder stands for one that can't be read.
+  test.for([
+    ['nowhere', 'ENOENT'],
+    ['b.yaml', 'ELOOP'],
+    ['.', 'EISDIR'],
+  ] as const)('names a file of a folder that links to %s', async ([target, code]) => {
+    const folder = await mkdtemp(join(tmpdir(), 'zonefall-manifests-'))
+    try {
+      await symlink(join(CASSANDRA, '20-service.yaml'), join(folder, 'a.yaml'))
+      await symlink(target, join(folder, 'b.yaml'))
+      await expect(loadManifests(folder)).rejects.toMatchObject({
+        name: 'PreflightError',
+        message: expect.stringContaining(join(folder, 'b.yaml')),
+        cause: { code },
+      })
     } finally {
       await rm(folder, { recursive: true })
     }

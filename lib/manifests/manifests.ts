@@ -56,13 +56,16 @@ export async function readObjects(
   const objects: ManifestObject[] = []
   if (kustomization === undefined) {
     const files = await manifestFiles(path)
-    const sizes = await Promise.all(files.map(async (file) => (await stat(file)).size))
+    const sizes = await Promise.all(
+      files.map(async (file) => (await stat(file).catch(refuseUnreadable(file))).size),
+    )
     refuseLarge(
       path,
       sizes.reduce((sum, size) => sum + size, 0),
     )
     for (const file of files) {
-      objects.push(...parseManifests(decode(await readFile(file), file, tell), file, tell))
+      const bytes = await readFile(file).catch(refuseUnreadable(file))
+      objects.push(...parseManifests(decode(bytes, file, tell), file, tell))
     }
   } else {
     const text = await renderKustomization(kustomization)
@@ -164,15 +167,16 @@ const PROJECT_FILE = /^((package(-lock)?|tsconfig)\.json|pnpm-(lock|workspace)\.
 const isManifest = (name: string): boolean =>
   /\.(ya?ml|json)$/.test(name) && !PROJECT_FILE.test(name)
 
-async function manifestFiles(path: string): Promise<string[]> {
-  let isFolder: boolean
-  try {
-    isFolder = (await stat(path)).isDirectory()
-  } catch (error) {
-    throw new PreflightError(`The manifests ${path} can't be read.`, { cause: error })
+/** Turns an error of the file system into a refusal that names the path. */
+function refuseUnreadable(path: string): (cause: unknown) => never {
+  return (cause) => {
+    throw new PreflightError(`The manifests ${path} can't be read.`, { cause })
   }
-  if (!isFolder) return [path]
-  const entries = await readdir(path, { withFileTypes: true })
+}
+
+async function manifestFiles(path: string): Promise<string[]> {
+  if (!(await stat(path).catch(refuseUnreadable(path))).isDirectory()) return [path]
+  const entries = await readdir(path, { withFileTypes: true }).catch(refuseUnreadable(path))
   if (entries.some(({ name }) => name === 'Chart.yaml')) {
     throw new PreflightError(`${path} is a Helm chart, which has to be rendered first.`, {
       hint: `helm template NAME ${path} > rendered.yaml`,
