@@ -1,10 +1,10 @@
 import { PassThrough } from 'node:stream'
 import { stripVTControlCharacters } from 'node:util'
+import stringWidth from 'fast-string-width'
 import { afterEach, describe, expect, it, vi } from 'vitest'
 import { sampleResults, sampleSummary } from './testing/sample.ts'
-import { createReporter, type ReporterOptions } from './terminal.ts'
+import { createReporter, terminalMode, type ReporterOptions } from './terminal.ts'
 import type { Reporter } from './reporter.ts'
-import { lettersOf } from './text.ts'
 
 const ESC = String.fromCharCode(27)
 const UP = new RegExp(`${ESC}\\[(?=\\d+A)`)
@@ -54,6 +54,18 @@ it.for([
   reporter.status('1 of 2')
   expect(lines().map((line) => line.trim().slice(-6))).toEqual(shown)
   reporter.finish(sampleSummary)
+})
+
+it.each<[NodeJS.ProcessEnv, boolean, boolean]>([
+  [{}, true, true],
+  [{ CI: 'false' }, true, true],
+  [{ CI: 'true' }, false, false],
+  [{ TERM: 'dumb' }, false, false],
+  [{ NO_COLOR: '1' }, true, false],
+])('a terminal with %j: redraws %s, colours %s', (env, isTTY, color) => {
+  const stream = Object.assign(new PassThrough(), { isTTY: true })
+  expect(terminalMode({ stream }, env)).toEqual({ isTTY, color })
+  expect(terminalMode({ stream: new PassThrough() }, env)).toEqual({ isTTY: false, color: false })
 })
 
 describe('in CI', () => {
@@ -203,10 +215,10 @@ describe('on a terminal', () => {
 
   it.each([24, 40, 72])('stays inside %d columns', (columns) => {
     const { reporter, lines } = screen({ isTTY: true, color: true, columns })
-    reporter.step({ id: 'x', text: 'build artifacts '.repeat(20), state: 'begin' })
-    for (const line of lines()) expect(lettersOf(line).length).toBeLessThan(columns)
+    reporter.step({ id: 'x', text: 'build 注文 '.repeat(20), state: 'begin' })
+    for (const line of lines()) expect(stringWidth(line)).toBeLessThan(columns)
     play(reporter)
-    const wide = lines().filter((line) => lettersOf(line).length > columns)
+    const wide = lines().filter((line) => stringWidth(line) > columns)
     expect(wide.filter((line) => !/report:|passed,/.test(line))).toEqual([])
   })
 

@@ -37,8 +37,7 @@ interface Ongoing {
  */
 export function createReporter(options: ReporterOptions): Reporter {
   const { stream, detail } = options
-  const isTTY = options.isTTY ?? isInteractive(stream)
-  const color = options.color ?? (isTTY && (process.env['NO_COLOR'] ?? '') === '')
+  const { isTTY, color } = terminalMode(options)
   // If the reader goes away (`| head`), the run must not end, because it has to undo its changes.
   stream.on('error', () => {})
   const verbose = detail === 'steps'
@@ -47,10 +46,14 @@ export function createReporter(options: ReporterOptions): Reporter {
   return detail === 'story' ? briefly(log) : log
 }
 
-function isInteractive(stream: TerminalStream): boolean {
-  const ci = process.env['CI'] ?? ''
-  const terminal = 'isTTY' in stream && stream.isTTY === true
-  return terminal && process.env['TERM'] !== 'dumb' && (ci === '' || ci === 'false')
+/** Whether to redraw lines and to use colours: as the options say, or else by their defaults. */
+export function terminalMode(
+  { stream, ...options }: ReporterOptions,
+  { CI = '', TERM, NO_COLOR = '' }: NodeJS.ProcessEnv = process.env,
+): { readonly isTTY: boolean; readonly color: boolean } {
+  const isTerminal = 'isTTY' in stream && stream.isTTY === true && TERM !== 'dumb'
+  const isTTY = options.isTTY ?? (isTerminal && (CI === '' || CI === 'false'))
+  return { isTTY, color: options.color ?? (isTTY && NO_COLOR === '') }
 }
 
 function terminalReporter(stream: TerminalStream, color: boolean): Reporter {

@@ -1,4 +1,5 @@
 import * as fc from 'fast-check'
+import stringWidth from 'fast-string-width'
 import { describe, expect, it } from 'vitest'
 import {
   boundText,
@@ -7,7 +8,6 @@ import {
   cutLine,
   formatDuration,
   formatValue,
-  lettersOf,
   safeJson,
   wrapText,
 } from './text.ts'
@@ -31,7 +31,7 @@ describe('texts of foreign origin', () => {
       fc.property(fc.string({ unit: 'binary' }), (text) => {
         const clean = cleanText(text)
         expect(clean.isWellFormed()).toBe(true)
-        expect(lettersOf(clean).filter((c) => c < ' ' && c !== '\n' && c !== '\t')).toEqual([])
+        expect(Array.from(clean).filter((c) => c < ' ' && c !== '\n' && c !== '\t')).toEqual([])
         expect(cleanText(clean)).toBe(clean)
       }),
     )
@@ -50,11 +50,25 @@ describe('lines', () => {
     fc.assert(
       fc.property(fc.string(), fc.integer({ min: 1, max: 40 }), (text, columns) => {
         const lines = wrapText(text, columns)
-        for (const line of lines) expect(lettersOf(line).length).toBeLessThanOrEqual(columns)
+        for (const line of lines) expect(stringWidth(line)).toBeLessThanOrEqual(columns)
         const letters = (of: string): string => of.replaceAll(/\s/g, '')
         expect(letters(lines.join(''))).toBe(letters(cleanText(text)))
       }),
     )
+  })
+
+  it('count a wide letter as two columns, and never split a letter', () => {
+    expect(wrapText('注文 の 表', 7)).toEqual(['注文 の', '表'])
+    expect(wrapText('注文𠮷の表', 5)).toEqual(['注文', '𠮷の', '表'])
+    expect(wrapText('注文', 1)).toEqual(['注', '文'])
+    expect(wrapText('e\u0301'.repeat(3), 2)).toEqual(['e\u0301e\u0301', 'e\u0301'])
+    expect(cutLine('注文の表', 6)).toBe('注文…')
+    expect(cutLine('注文の表', 2)).toBe('…')
+    expect(cutLine('👩‍💻👩‍💻👩‍💻', 5)).toBe('👩‍💻👩‍💻…')
+  })
+
+  it('keep the indentation of a paragraph', () => {
+    expect(wrapText('Run:\n  kubectl get pods', 14)).toEqual(['Run:', '  kubectl get', 'pods'])
   })
 
   it('are cut with an ellipsis inside the columns', () => {

@@ -1,4 +1,5 @@
 import { stripVTControlCharacters } from 'node:util'
+import stringWidth from 'fast-string-width'
 
 /**
  * Texts in reports come from pods, nodes and drivers. They may hold colours, control characters,
@@ -41,8 +42,10 @@ export function boundText(text: string, maxLength: number): string {
 
 /** A text on one line, cut with an ellipsis; for titles and lists. `columns` is at least 1. */
 export function cutLine(text: string, columns: number): string {
-  const letters = lettersOf(cleanLine(text.slice(0, columns * 8 + 1000)))
-  return letters.length <= columns ? letters.join('') : `${letters.slice(0, columns - 1).join('')}…`
+  const line = cleanLine(text.slice(0, columns * 8 + 1000))
+  if (stringWidth(line) <= columns) return line
+  const [head = ''] = piecesOf(line, columns - 1)
+  return `${stringWidth(head) < columns ? head : ''}…`
 }
 
 /** The first sentence of a text, with its full stop: `It broke at 12.3 s.` */
@@ -59,9 +62,21 @@ export function wrapText(text: string, columns: number): string[] {
     .flatMap((paragraph) => wrapParagraph(paragraph.trimEnd(), width))
 }
 
-/** Code points, which is how a terminal counts columns, except for wide characters. */
-export function lettersOf(text: string): string[] {
-  return Array.from(text)
+/** Pieces of at most `columns` columns. No letter is split, so a wider one is a piece by itself. */
+function* piecesOf(text: string, columns: number): Generator<string> {
+  let piece = ''
+  let used = 0
+  for (const { segment } of new Intl.Segmenter().segment(text)) {
+    const width = stringWidth(segment)
+    if (used > 0 && used + width > columns) {
+      yield piece
+      piece = ''
+      used = 0
+    }
+    piece += segment
+    used += width
+  }
+  yield piece
 }
 
 function wrapParagraph(paragraph: string, width: number): string[] {
@@ -69,14 +84,15 @@ function wrapParagraph(paragraph: string, width: number): string[] {
   let line = ''
   for (const word of paragraph.split(/(?<=\S)\s+/)) {
     const joined = line === '' ? word : `${line} ${word}`
-    if (lettersOf(joined).length <= width) {
+    if (stringWidth(joined) <= width) {
       line = joined
       continue
     }
     if (line !== '') lines.push(line)
-    const letters = lettersOf(word)
-    while (letters.length > width) lines.push(letters.splice(0, width).join(''))
-    line = letters.join('')
+    for (const piece of stringWidth(word) <= width ? [word] : piecesOf(word, width)) {
+      lines.push(piece)
+    }
+    line = lines.pop() ?? ''
   }
   lines.push(line)
   return lines
@@ -96,7 +112,7 @@ export function formatDuration(ms: number): string {
   return `${Math.floor(minutes / 60)} h ${pad(minutes % 60)} min`
 }
 
-/** Plain data on one line, for a person: `reasons: 2 × taint, 1 × volume`. Never longer than `maxLength`. */
+/** Plain data on one line, for a person: `reasons: 2 × taint, 1 × volume`. Never wider than `maxLength`. */
 export function formatValue(value: unknown, maxLength = 400): string {
   const text = typeof value === 'string' ? value : (safeJson(value) ?? String(value))
   return cutLine(text, maxLength)

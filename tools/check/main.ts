@@ -3,6 +3,7 @@ import { Command, InvalidArgumentError } from 'commander'
 import { INTERRUPT_CODES } from '../../lib/model/summary.ts'
 import { type LineStyle, markedLines, paint } from '../../lib/report/terminal-lines.ts'
 import { LiveRegion } from '../../lib/report/terminal-live.ts'
+import { terminalMode } from '../../lib/report/terminal.ts'
 import { cleanText, formatDuration } from '../../lib/report/text.ts'
 import { addCounts, type Counts, formatCounts, NONE } from './counts.ts'
 import { runStep, type StepResult } from './run-step.ts'
@@ -68,8 +69,7 @@ interface View {
 
 function createView(): View {
   const { stdout } = process
-  const isTTY = stdout.isTTY && process.env['TERM'] !== 'dumb' && !process.env['CI']
-  const color = isTTY && (process.env['NO_COLOR'] ?? '') === ''
+  const { isTTY, color } = terminalMode({ stream: stdout })
   const style: LineStyle = { color, columns: undefined }
   let current: { readonly name: string; readonly beganMs: number } | undefined
   const live = new LiveRegion(stdout, () =>
