@@ -1,7 +1,8 @@
 /** Whether a text matches one of IAM's patterns: `*` stands for any text, `?` for one character. */
 export function matches(pattern: string, text: string, ignoreCase = false): boolean {
-  const source = pattern.replaceAll(/[\\^$.|+()[\]{}]/g, String.raw`\$&`)
-  const expression = source.replaceAll('*', '[^]*').replaceAll('?', '[^]')
+  const expression = pattern.replaceAll(/[*?]|[^*?]+/g, (part) =>
+    part === '*' ? '[^]*' : part === '?' ? '[^]' : RegExp.escape(part),
+  )
   return new RegExp(`^${expression}$`, ignoreCase ? 'iu' : 'u').test(text)
 }
 

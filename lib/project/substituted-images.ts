@@ -1,6 +1,7 @@
 import { poolerImages, withOperatorsWork } from '../recognition/recognize.ts'
 import { imagesIn } from '../manifests/transform/pulls.ts'
 import type { TargetDescription } from '../model/target.ts'
+import { listOf } from '../std/list-of.ts'
 import { readManifests } from './manifests.ts'
 
 /** Images that the lab builds itself, and serves under the names of others. */
@@ -35,9 +36,7 @@ export function substitutesFor(given: readonly string[], own: LabImages): LabIma
 /** Adds to a verdict that it is about the lab's images, if it is. */
 export function withSubstitutes(verdict: string, images: LabImages = []): string {
   if (images.length === 0) return verdict
-  const names = new Intl.ListFormat('en').format(
-    images.map(({ name }) => name.replace('docker.io/library/', '')),
-  )
+  const names = listOf(images.map(({ name }) => name.replace('docker.io/library/', '')))
   const note = `The lab used its own ${images.length === 1 ? 'image' : 'images'} in place of ${names}`
   return verdict.endsWith('.') ? `${verdict} ${note}.` : `${verdict}. ${note}`
 }

@@ -5,6 +5,7 @@ import type { ZoneLossAnswer } from '../model/summary.ts'
 import type { ZoneTest, ZoneTrial } from '../model/zone-trial.ts'
 import { lostFirst, trialName } from '../report/answer.ts'
 import { firstSentence, formatDuration } from '../report/text.ts'
+import { listOf } from '../std/list-of.ts'
 
 type Verdict = Pick<ZoneLossAnswer, 'survives' | 'onlyZone'> & {
   readonly headline: string
@@ -175,8 +176,4 @@ function mergeRisks(ofTrials: readonly (readonly Risk[])[]): Risk[] {
 function reasonOf(result: ScenarioResult | undefined): string {
   const reason = result?.reason ?? 'no reason was given'
   return reason.startsWith('needs ') ? `it ${reason}.` : firstSentence(reason)
-}
-
-function listOf(names: readonly string[]): string {
-  return new Intl.ListFormat('en').format(names)
 }

@@ -40,9 +40,8 @@ function takes(
 
 /** `*` stands for any characters, `?` for one. */
 function isLike(text: string, pattern: string): boolean {
-  const expression = pattern
-    .replaceAll(/[.+^${}()|[\]\\]/g, String.raw`\$&`)
-    .replaceAll('*', '.*')
-    .replaceAll('?', '.')
+  const expression = pattern.replaceAll(/[*?]|[^*?]+/g, (part) =>
+    part === '*' ? '.*' : part === '?' ? '.' : RegExp.escape(part),
+  )
   return new RegExp(`^${expression}$`).test(text)
 }

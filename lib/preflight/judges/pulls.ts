@@ -60,7 +60,7 @@ function hostOf(registry: string): string {
 function isFor(entry: string, host: string): boolean {
   const pattern = entry
     .split('*')
-    .map((part) => part.replaceAll(/[.+?^${}()|[\]\\]/g, String.raw`\$&`))
+    .map((part) => RegExp.escape(part))
     .join('[^.]*')
   return new RegExp(`^${pattern}$`).test(host)
 }
