@@ -1,6 +1,10 @@
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
+import { restartDatabase } from '../migrate/restart-database.ts'
 import type { Undo } from '../model/journal.ts'
-import { inUndoOrder } from './kinds.ts'
+import { inUndoOrder, UNDO_KINDS } from './kinds.ts'
+import type { UndoTools } from './tools.ts'
+
+vi.mock('../migrate/restart-database.ts')
 
 const volume = {
   namespace: 'd',
@@ -52,4 +56,17 @@ test('each undo comes after what it needs; else youngest first', () => {
       'delete-schedule',
     ],
   )
+})
+
+test('legacy databases that did not restart are counted, and the hint has the command', async () => {
+  const hosts = ['i-1', 'i-2', 'i-3'].map((instanceId) => ({ instanceId, address: instanceId }))
+  vi.mocked(restartDatabase).mockRejectedValueOnce(new Error('no route'))
+  const undo = { kind: 'restart-databases', hosts, onInstance: 'ssh', restart: 'start-db' } as const
+  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- this undo needs no other tool
+  const tools = { signal: new AbortController().signal } as UndoTools
+  await expect(UNDO_KINDS[undo.kind].execute(undo, tools)).rejects.toMatchObject({
+    name: 'CleanupError',
+    message: expect.stringMatching(/^1 of 3 /),
+    hint: expect.stringMatching(/i-1.*start-db$/),
+  })
 })

@@ -2,9 +2,6 @@ import { deleteCopies } from '../aws/copies.ts'
 import { needAws } from '../aws/aws.ts'
 import { terminateLaunched } from '../aws/launch.ts'
 import { deleteAcl, restoreAcl } from '../aws/network-acls.ts'
-import type { AnyFault } from '../faults/fault.ts'
-import { frozenZone } from '../faults/frozen-nodes.ts'
-import { FAULTS } from '../faults/index.ts'
 import { continueProcess } from '../faults/process-signal.ts'
 import { remountVolume } from '../faults/remount-volume.ts'
 import { deleteSchedule } from '../faults/timer.ts'
@@ -40,23 +37,10 @@ export interface UndoKind<One extends Undo> {
   readonly onlyAfter?: { readonly kinds: readonly Undo['kind'][]; readonly why: string }
   /** The nodes that the change affects. On a shared cluster, the leak list has no others. */
   nodes(undo: One): readonly string[]
-  /**
-   * The fault that leaves such a change in the crash test, and the zone where it does. `by hand`:
-   * `crash-every-kind.ts` makes the change. `none`: only deployments and users' own machines have
-   * such changes, and the crash test has neither.
-   */
-  readonly example: { readonly fault: AnyFault; readonly zone: CrashZone } | 'by hand' | 'none'
 }
-
-/**
- * The zones of the crash test. The instance of `kept` goes on running, the one of `dark` loses its
- * power, and the one of `ended` is terminated.
- */
-export type CrashZone = 'kept' | 'dark' | 'ended'
 
 const noNodes = (): readonly string[] => []
 
-/** In each zone, the crash test causes the faults in this order. */
 export const UNDO_KINDS: { readonly [Kind in Undo['kind']]: UndoKind<UndoOf<Kind>> } = {
   'delete-object': {
     execute: deleteObject,
@@ -65,7 +49,6 @@ export const UNDO_KINDS: { readonly [Kind in Undo['kind']]: UndoKind<UndoOf<Kind
     // Objects may need their node to end.
     rank: 2,
     nodes: noNodes,
-    example: 'by hand',
   },
   'delete-claims': {
     execute: deleteClaims,
@@ -74,7 +57,6 @@ export const UNDO_KINDS: { readonly [Kind in Undo['kind']]: UndoKind<UndoOf<Kind
     // Their pods may need their node to end.
     rank: 2,
     nodes: noNodes,
-    example: 'none',
   },
   'drop-test-data': {
     execute: dropTestData,
@@ -83,7 +65,6 @@ export const UNDO_KINDS: { readonly [Kind in Undo['kind']]: UndoKind<UndoOf<Kind
     // It needs the nodes, and the objects with the driver and the login.
     rank: 1,
     nodes: noNodes,
-    example: 'none',
   },
   'scale-statefulset': {
     execute: scaleStatefulSet,
@@ -91,7 +72,6 @@ export const UNDO_KINDS: { readonly [Kind in Undo['kind']]: UndoKind<UndoOf<Kind
     subject: ({ name }) => `statefulset/${name}`,
     rank: 0,
     nodes: noNodes,
-    example: 'none',
   },
   'set-unschedulable': {
     // `true` means that the node was cordoned before the run. Then only its owner may open it.
@@ -102,7 +82,6 @@ export const UNDO_KINDS: { readonly [Kind in Undo['kind']]: UndoKind<UndoOf<Kind
     // The same as `remount-volume`, which also cordons its node.
     rank: 1,
     nodes: ({ node }) => [node],
-    example: { fault: FAULTS['cordon-zone'], zone: 'kept' },
   },
   'remount-volume': {
     execute: (undo, tools) => remountVolume(tools, undo),
@@ -111,7 +90,6 @@ export const UNDO_KINDS: { readonly [Kind in Undo['kind']]: UndoKind<UndoOf<Kind
     // This needs the CSI controller, which may be on a lost node.
     rank: 1,
     nodes: ({ node }) => [node],
-    example: { fault: FAULTS['detach-volume'], zone: 'kept' },
   },
   'continue-process': {
     execute: (undo, { cluster }) => continueProcess(cluster, undo),
@@ -119,7 +97,6 @@ export const UNDO_KINDS: { readonly [Kind in Undo['kind']]: UndoKind<UndoOf<Kind
     subject: ({ pod }) => `pod/${pod}`,
     rank: 0,
     nodes: noNodes,
-    example: { fault: FAULTS['pause-process'], zone: 'kept' },
   },
   'restore-capacity': {
     execute: async ({ zone }, { capacity }) => {
@@ -131,7 +108,6 @@ export const UNDO_KINDS: { readonly [Kind in Undo['kind']]: UndoKind<UndoOf<Kind
     // Instances need it to start.
     rank: -1,
     nodes: noNodes,
-    example: { fault: FAULTS['capacity-outage'], zone: 'kept' },
   },
   'thaw-nodes': {
     execute: thawNodes,
@@ -139,7 +115,6 @@ export const UNDO_KINDS: { readonly [Kind in Undo['kind']]: UndoKind<UndoOf<Kind
     subject: ({ pods }) => pods.map(({ node }) => `node/${node}`).join(', '),
     rank: 0,
     nodes: ({ pods }) => pods.map(({ node }) => node),
-    example: { fault: frozenZone, zone: 'kept' },
   },
   'restore-acl-association': {
     execute: restoreAssociation,
@@ -148,7 +123,6 @@ export const UNDO_KINDS: { readonly [Kind in Undo['kind']]: UndoKind<UndoOf<Kind
     // Nodes need it to become Ready.
     rank: -1,
     nodes: noNodes,
-    example: { fault: FAULTS['zone-partition'], zone: 'kept' },
   },
   'delete-acl': {
     execute: async ({ token }, tools) =>
@@ -157,7 +131,6 @@ export const UNDO_KINDS: { readonly [Kind in Undo['kind']]: UndoKind<UndoOf<Kind
     subject: ({ token }) => `token/${token}`,
     rank: 0,
     nodes: noNodes,
-    example: { fault: FAULTS['zone-partition'], zone: 'kept' },
   },
   'await-replacement': {
     execute: awaitReplacement,
@@ -165,7 +138,6 @@ export const UNDO_KINDS: { readonly [Kind in Undo['kind']]: UndoKind<UndoOf<Kind
     subject: ({ instance }) => `instance/${instance.id}`,
     rank: 0,
     nodes: ({ instance }) => [instance.node],
-    example: { fault: FAULTS['terminate-instance'], zone: 'ended' },
   },
   'stop-experiment': {
     execute: async ({ token }, tools) =>
@@ -175,7 +147,6 @@ export const UNDO_KINDS: { readonly [Kind in Undo['kind']]: UndoKind<UndoOf<Kind
     // A process that waits for a volume can't be killed.
     rank: -1,
     nodes: noNodes,
-    example: { fault: FAULTS['stall-volume'], zone: 'dark' },
   },
   'start-instances': {
     execute: startInstances,
@@ -183,7 +154,6 @@ export const UNDO_KINDS: { readonly [Kind in Undo['kind']]: UndoKind<UndoOf<Kind
     subject: ({ instances }) => instances.map(({ id }) => `instance/${id}`).join(', '),
     rank: 0,
     nodes: ({ instances }) => instances.map(({ node }) => node),
-    example: { fault: FAULTS['power-cut'], zone: 'dark' },
   },
   'resume-processes': {
     execute: resumeProcesses,
@@ -191,7 +161,6 @@ export const UNDO_KINDS: { readonly [Kind in Undo['kind']]: UndoKind<UndoOf<Kind
     subject: ({ group }) => `group/${group}`,
     rank: 0,
     nodes: noNodes,
-    example: { fault: FAULTS['power-cut'], zone: 'dark' },
   },
   'delete-schedule': {
     execute: (undo, tools) => deleteSchedule(needAws(tools, 'delete-schedule'), undo.name),
@@ -204,7 +173,6 @@ export const UNDO_KINDS: { readonly [Kind in Undo['kind']]: UndoKind<UndoOf<Kind
       why: 'The timer stays, so that AWS can end the fault',
     },
     nodes: noNodes,
-    example: { fault: FAULTS['power-cut'], zone: 'dark' },
   },
   'remove-taint': {
     execute: removeTaint,
@@ -212,7 +180,6 @@ export const UNDO_KINDS: { readonly [Kind in Undo['kind']]: UndoKind<UndoOf<Kind
     subject: ({ node }) => `node/${node}`,
     rank: 0,
     nodes: ({ node }) => [node],
-    example: { fault: FAULTS['out-of-service'], zone: 'dark' },
   },
   'release-node': {
     execute: releaseNode,
@@ -221,7 +188,6 @@ export const UNDO_KINDS: { readonly [Kind in Undo['kind']]: UndoKind<UndoOf<Kind
     // Last, because an autoscaler may remove the node at once.
     rank: 5,
     nodes: ({ node }) => [node],
-    example: 'by hand',
   },
   'terminate-launched': {
     execute: async ({ token }, tools) =>
@@ -231,7 +197,6 @@ export const UNDO_KINDS: { readonly [Kind in Undo['kind']]: UndoKind<UndoOf<Kind
     // An instance that should not exist may join the cluster, and it costs money.
     rank: -2,
     nodes: noNodes,
-    example: 'by hand',
   },
   'delete-copies': {
     execute: async ({ token }, tools) =>
@@ -241,7 +206,6 @@ export const UNDO_KINDS: { readonly [Kind in Undo['kind']]: UndoKind<UndoOf<Kind
     // Pods use these volumes until the pods are deleted.
     rank: 3,
     nodes: noNodes,
-    example: 'by hand',
   },
   'restart-databases': {
     execute: restartDatabases,
@@ -255,7 +219,6 @@ export const UNDO_KINDS: { readonly [Kind in Undo['kind']]: UndoKind<UndoOf<Kind
       why: 'Not restarting the legacy databases, because pods with their names may still exist',
     },
     nodes: noNodes,
-    example: 'none',
   },
   none: {
     execute: () => Promise.resolve(),
@@ -263,7 +226,6 @@ export const UNDO_KINDS: { readonly [Kind in Undo['kind']]: UndoKind<UndoOf<Kind
     subject: () => 'nothing',
     rank: 0,
     nodes: noNodes,
-    example: 'none',
   },
 }
 
@@ -307,11 +269,8 @@ async function restartDatabases(
   )
   const failed = ends.flatMap((end) => (end.status === 'rejected' ? [end.reason as unknown] : []))
   if (failed.length === 0) return
-  throw new CleanupError(
-    `Of ${hosts.length} legacy databases ${failed.length} don't serve again.`,
-    {
-      cause: failed[0],
-      hint: `On each of ${hosts.map(({ instanceId }) => instanceId).join(', ')}: ${restart}`,
-    },
-  )
+  throw new CleanupError(`${failed.length} of ${hosts.length} legacy databases did not restart.`, {
+    cause: failed[0],
+    hint: `On each of ${hosts.map(({ instanceId }) => instanceId).join(', ')}: ${restart}`,
+  })
 }

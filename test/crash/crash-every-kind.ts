@@ -6,14 +6,14 @@ import { FAULTS } from '../../lib/faults/index.ts'
 import type { Zone } from '../../lib/model/target.ts'
 import { randomLetters } from '../../lib/std/ids.ts'
 import { holdNode } from '../../lib/undo/hold-nodes.ts'
-import { UNDO_KINDS } from '../../lib/undo/kinds.ts'
 import { type CausedFaults, causeTrial, type CrashSite } from './crash-site.ts'
+import { UNDO_EXAMPLES } from './undo-examples.ts'
 import { CONTAINERS } from '../benches/probe-set.ts'
 import { podIn } from '../benches/probe-zones.ts'
 
 /** The kinds of undo that the crash test leaves due, in alphabetical order. */
-export const TRIED_UNDOS = Object.entries(UNDO_KINDS)
-  .flatMap(([kind, { example }]) => (example === 'none' ? [] : kind))
+export const TRIED_UNDOS = Object.entries(UNDO_EXAMPLES)
+  .flatMap(([kind, example]) => (example === 'none' ? [] : kind))
   .toSorted()
 
 /**
@@ -37,7 +37,7 @@ export async function everyKind(site: CrashSite): Promise<void> {
   // It may become a node. In this zone there is no volume that a pod could take there, and no subnet
   // that is partitioned.
   await leaveInstance(context, ended)
-  const examples = Object.values(UNDO_KINDS).flatMap(({ example }) =>
+  const examples = Object.values(UNDO_EXAMPLES).flatMap((example) =>
     typeof example === 'string' ? [] : example,
   )
   const caused: CausedFaults = new Map()
