@@ -24,9 +24,9 @@ const ANY: WantedLab = {
   networkPolicy: undefined,
 }
 
-function refusal(wanted: Partial<WantedLab>): string {
+function refusal(wanted: Partial<WantedLab>, lab: LabStatus = LAB): string {
   try {
-    refuseOtherLab('default', { ...ANY, ...wanted }, LAB)
+    refuseOtherLab('default', { ...ANY, ...wanted }, lab)
     return 'taken'
   } catch (error) {
     return error instanceof Error ? error.message : String(error)
@@ -52,5 +52,12 @@ describe('a lab that is up', () => {
     [{ networkPolicy: true }, 'NetworkPolicies that nothing enforces'],
   ])('is refused by who wants %o', (wanted, what) => {
     expect(refusal(wanted)).toBe(`the lab default is up with ${what}`)
+  })
+
+  it('is refused with the flag that would match it', () => {
+    expect(() => refuseOtherLab('default', { ...ANY, zones: 2 }, LAB)).toThrow(
+      expect.objectContaining({ hint: expect.stringContaining('pass --zones 3') }),
+    )
+    expect(refusal({ ec2: ['eventual'] }, { ...LAB, ec2: [] })).toContain('without --ec2')
   })
 })

@@ -31,15 +31,18 @@ export function refuseOtherLab(name: string, wanted: WantedLab, lab: LabStatus):
   }
   const differs = <T>(asked: T | undefined, is: T): boolean => asked !== undefined && asked !== is
   if (differs(wanted.zones, zones)) {
-    refuse(`${zones} ${zones === 1 ? 'zone' : 'zones'}`, `say --zones ${zones}`)
+    refuse(`${zones} ${zones === 1 ? 'zone' : 'zones'}`, `pass --zones ${zones}`)
   }
   if (differs(wanted.instanceType, instanceType)) {
-    refuse(`machines of type ${instanceType}`, `say --instance-type ${instanceType}`)
+    refuse(`machines of type ${instanceType}`, `pass --instance-type ${instanceType}`)
   }
-  if (differs(wanted.timers, timers)) refuse(`the timers ${timers}`, `say --timers ${timers}`)
+  if (differs(wanted.timers, timers)) refuse(`the timers ${timers}`, `pass --timers ${timers}`)
   if (differs(wanted.unkind, lab.unkind)) refuse('faults that act at once', 'omit --unkind')
   if (differs(wanted.ec2?.toSorted().join(), ec2.toSorted().join())) {
-    refuse(`an EC2 API that is ${ec2.join(',') || 'well-behaved'}`, 'omit --ec2')
+    if (ec2.length > 0) refuse(`an EC2 API that is ${ec2.join(',')}`, 'omit --ec2')
+    throw new LabRefusal(`the lab ${name} was started without --ec2`, {
+      hint: 'take it down first, or omit --ec2',
+    })
   }
   if (differs(wanted.iamPolicy, iamPolicy)) {
     refuse('another IAM policy, or with none', 'omit --iam-policy')

@@ -88,15 +88,13 @@ test('a volume that an earlier try made is taken, whatever became of its snapsho
   const elsewhere = `<volumeSet><item><volumeId>vol-0</volumeId><availabilityZone>us-east-1a</availabilityZone><status>available</status>${tagged}</item></volumeSet>`
   await using there = await from({ DescribeVolumes: [{ xml: elsewhere }] })
   await expect(volumeFrom(there.ec2, { VolumeId: 'vol-1' }, 't', shape)).rejects.toThrow(
-    'vol-0, the copy of vol-1, was created in us-east-1a by an earlier attempt, but should now be in us-east-1b.',
+    /^vol-0\b.* vol-1\b.* in us-east-1a\b.* us-east-1b\b/,
   )
   const older = `<volumeSet><item><volumeId>vol-0</volumeId><snapshotId>snap-0</snapshotId><status>available</status>${tagged}</item></volumeSet>`
   await using other = await from({ DescribeVolumes: [{ xml: older }] })
   await expect(
     volumeFrom(other.ec2, { SnapshotId: 'snap-1', VolumeId: 'vol-1' }, 't', shape),
-  ).rejects.toThrow(
-    'vol-0, the copy of vol-1, was made of snap-0 by an earlier try, and is to be of snap-1 now.',
-  )
+  ).rejects.toThrow(/^vol-0\b.* vol-1\b.* from snap-0\b.* snap-1\b/)
 })
 
 test('a volume that has disappeared since an earlier try is made again', async () => {

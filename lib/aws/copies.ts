@@ -163,7 +163,7 @@ export async function volumeFrom(
   }
   if (SnapshotId !== undefined && (made.SnapshotId ?? SnapshotId) !== SnapshotId) {
     throw new PreflightError(
-      `${made.VolumeId}, the copy of ${source}, was made of ${made.SnapshotId} by an earlier try, and is to be of ${SnapshotId} now.`,
+      `${made.VolumeId}, the copy of ${source}, was created from ${made.SnapshotId} by an earlier attempt, not from ${SnapshotId}.`,
       {
         hint: `Undo that attempt, or give this migration another name with --id: npx zonefall cleanup --migration ${token}`,
       },

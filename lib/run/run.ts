@@ -113,8 +113,7 @@ export async function readRunFile(dir: string): Promise<RunFile> {
 }
 
 /**
- * Opens a run with this content of its `run.json`. The file itself may name an old way to the
- * cluster.
+ * Opens a run with this content of its `run.json`. The kubeconfig in the file may be out of date.
  *
  * @param dir absolute path
  */
