@@ -1,49 +1,23 @@
-import { existsSync, readdirSync, readFileSync } from 'node:fs'
-import { mkdtemp, rm, writeFile } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
+import { hash } from 'node:crypto'
 import { join } from 'node:path'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { expect, it } from 'vitest'
+import { stringify } from 'yaml'
 import { loadManifests } from './manifests.ts'
 
-const ROOT = join(import.meta.dirname, '../..')
-const PAGES = join(ROOT, '../shared/seeds')
-const page = existsSync(PAGES)
-  ? readdirSync(PAGES).find((name) => name.startsWith('000_'))
-  : undefined
+const TUTORIAL = join(import.meta.dirname, '../databases/cassandra/testing/tutorial')
 
-/** The YAML files that the tutorial tells its reader to write, by `cat > FILE << EOF`. */
-function filesOf(text: string): Map<string, string> {
-  const heredoc = /^cat (?:<< EoF > (\S+)|> (\S+) << EOF) *\n([\s\S]*?)^(?:EoF|EOF) *$/gm
-  return new Map(
-    [...text.matchAll(heredoc)].map(([, one, other, body = '']) => [one ?? other ?? '', body]),
-  )
-}
-
-describe.skipIf(page === undefined)('the tutorial’s own YAML, copied out of its page', () => {
-  let folder = ''
-
-  beforeAll(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'zonefall-tutorial-'))
-    const files = filesOf(readFileSync(join(PAGES, page ?? ''), 'utf8'))
-    for (const name of ['mysql-storageclass.yaml', 'cassandra-svc.yaml', 'cassandra-app.yaml']) {
-      await writeFile(join(folder, name), files.get(name) ?? '')
-    }
-  })
-
-  afterAll(() => rm(folder, { recursive: true }))
-
-  it('is, object for object, what the tests take for it', async () => {
-    const byKind = (objects: Awaited<ReturnType<typeof loadManifests>>) =>
-      Object.fromEntries(objects.map(({ object }) => [object.kind, object]))
-    const [tutorial, ours] = await Promise.all([
-      loadManifests(folder),
-      loadManifests(join(ROOT, 'lib/databases/cassandra/testing/tutorial')),
-    ])
-    expect(Object.keys(byKind(tutorial)).toSorted()).toEqual([
-      'Service',
-      'StatefulSet',
-      'StorageClass',
-    ])
-    expect(byKind(ours)).toEqual(byKind(tutorial))
+/**
+ * The digests are those of the YAML on the tutorial's page. Other tests take our copy for the
+ * tutorial, so its comments and layout may change, but not its objects.
+ */
+it('our copy of the tutorial has the tutorial’s objects', async () => {
+  const digests = (await loadManifests(TUTORIAL)).map(({ object }) => [
+    object.kind,
+    hash('sha256', stringify(object, { sortMapEntries: true })).slice(0, 16),
+  ])
+  expect(Object.fromEntries(digests)).toEqual({
+    StatefulSet: 'c71ec7a12ffcd1a5',
+    Service: '0894049285eab13c',
+    StorageClass: '7bb32f60c90c7488',
   })
 })

@@ -1,17 +1,14 @@
-import { spawnSync } from 'node:child_process'
-import { existsSync } from 'node:fs'
-import { fileURLToPath } from 'node:url'
+import { readFileSync } from 'node:fs'
 import * as fc from 'fast-check'
 import { XMLParser } from 'fast-xml-parser'
 import { describe, expect, it } from 'vitest'
+import { validateXML } from 'xmllint-wasm'
 import type { ScenarioResult } from '../model/scenario.ts'
 import type { RunSummary } from '../model/summary.ts'
 import { toJunitXml } from './junit.ts'
 import { samplePassed, sampleResults, sampleSummary } from './testing/sample.ts'
 
-/** The schemas of Jenkins and Surefire have their own licences and stay outside the project. */
-const SCHEMAS = new URL('../../../shared/xsd/', import.meta.url)
-const missing = whyNoSchemas()
+const SCHEMA = readFileSync(new URL('testing/junit.xsd', import.meta.url), 'utf8')
 
 interface Parsed {
   testsuites: { '@tests': string; '@failures': string; '@errors': string; testsuite: Suite[] }
@@ -82,18 +79,18 @@ describe('toJunitXml', () => {
   })
 })
 
-describe.skipIf(missing !== undefined)(`junit.xml against the schemas${missing ?? ''}`, () => {
+describe('junit.xml against its schema', () => {
   it.each<[string, RunSummary]>([
     ['all four outcomes', sampleSummary],
     ['a passed run', samplePassed],
     ['no results', { ...sampleSummary, results: [], exitCode: 5, harnessErrors: ['it broke'] }],
     ['nothing at all', { ...sampleSummary, results: [], exitCode: 0 }],
     ['leaks', { ...samplePassed, leaks: ['a', 'b'], undoErrors: ['c'], exitCode: 4 }],
-  ])('is valid with %s', (_, summary) => {
-    expect(complaints(toJunitXml(summary))).toEqual([])
+  ])('is valid with %s', async (_, summary) => {
+    expect(await complaints(toJunitXml(summary))).toEqual([])
   })
 
-  it('is valid whatever the texts hold', () => {
+  it('is valid whatever the texts hold', async () => {
     const text = fc.string({ unit: 'binary', maxLength: 60 })
     const result = fc.record<ScenarioResult>({
       id: text,
@@ -117,41 +114,26 @@ describe.skipIf(missing !== undefined)(`junit.xml against the schemas${missing ?
       startedAtMs: fc.nat(),
       durationMs: fc.double({ min: 0, max: 1e7, noNaN: true }),
     })
-    fc.assert(
-      fc.property(fc.array(result, { maxLength: 4 }), text, (results, verdictText) => {
-        expect(complaints(toJunitXml({ ...sampleSummary, results, verdictText }))).toEqual([])
+    await fc.assert(
+      fc.asyncProperty(fc.array(result, { maxLength: 4 }), text, async (results, verdictText) => {
+        expect(await complaints(toJunitXml({ ...sampleSummary, results, verdictText }))).toEqual([])
       }),
       { numRuns: 30 },
     )
-  })
+  }, 120_000)
 
-  it('would be refused with a wrong element', () => {
-    const wrong = toJunitXml(sampleSummary).replaceAll('system-out', 'system-in')
-    expect(complaints(wrong)).toHaveLength(4)
-    expect(complaints(wrong)[0]).toContain('system-in')
+  it.each([
+    ['system-out', 'system-in'],
+    [' skipped=', ' ignored='],
+    ['&amp;', '& '],
+  ])('would be refused if %j were %j', async (right, wrong) => {
+    const xml = toJunitXml(sampleSummary).replaceAll(right, wrong)
+    expect((await complaints(xml)).join('\n')).toContain(wrong.replace('=', '').trim())
   })
 })
 
-/** Checks the whole file against Jenkins' schema, and each suite alone against Surefire's. */
-function complaints(xml: string): string[] {
-  const suites = xml.match(/<testsuite [\s\S]*?<\/testsuite>/g) ?? []
-  return [
-    validate('jenkins-junit-10.xsd', xml),
-    ...suites.map((suite) => validate('surefire-test-report.xsd', suite)),
-  ].filter((complaint) => complaint !== '')
-}
-
-/** The errors that xmllint finds; empty when the text is valid. */
-function validate(schema: string, xml: string): string {
-  const args = ['--noout', '--schema', fileURLToPath(new URL(schema, SCHEMAS)), '-']
-  const run = spawnSync('xmllint', args, { input: xml, encoding: 'utf8', timeout: 20_000 })
-  return run.status === 0 ? '' : run.stderr
-}
-
-function whyNoSchemas(): string | undefined {
-  if (!existsSync(new URL('jenkins-junit-10.xsd', SCHEMAS))) {
-    return ' (skipped: the schemas are not in ../shared/xsd)'
-  }
-  const { error } = spawnSync('xmllint', ['--version'])
-  return error === undefined ? undefined : ' (skipped: xmllint is missing, install libxml2-utils)'
+/** The errors that xmllint finds; none when the text is valid. */
+async function complaints(xml: string): Promise<string[]> {
+  const { valid, rawOutput } = await validateXML({ xml, schema: SCHEMA })
+  return valid ? [] : [rawOutput]
 }
