@@ -77,7 +77,8 @@ test('a wait without a login ends at once, and its error may be gone later', asy
   const config = join(dir, 'config')
   writeFileSync(config, '[profile chaos]\ncredential_process = false')
   vi.stubEnv('AWS_CONFIG_FILE', config)
-  vi.stubEnv('AWS_EC2_METADATA_DISABLED', 'true')
+  await using scripted = await scriptedEc2({}, 0)
+  vi.stubEnv('AWS_ENDPOINT_URL_EC2', scripted.url)
   const ec2 = await connectEc2({ region: 'us-east-1', profile: 'chaos' })
   const waiting = poll({ what: 'instances', budget: 'stateVisible' }, async () => {
     return { done: true, value: await ec2.listInstances() }
