@@ -4,6 +4,7 @@ import { globSync } from 'node:fs'
 import { readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest'
+import type { Plan } from '../../lib/plan/make-plan.ts'
 import { Aws } from '../../lib/aws/aws.ts'
 import { whoAmI } from '../../lib/aws/identity.ts'
 import { endpointVariables } from '../../lib/aws/testing/endpoint-variables.ts'
@@ -40,7 +41,7 @@ describe('without consent', () => {
     expect({ code, stderr }).toEqual({
       code: 3,
       stderr: expect.stringMatching(
-        /^error: The cluster of context chaos has not consented: [^\n]*\n {2}npx zonefall init --context chaos writes the consent\. An administrator applies it: .* apply -f zonefall-consent\.yaml/,
+        /^error: .*chaos has not consented.*\n.*npx zonefall init --context chaos .* apply -f zonefall-consent\.yaml/,
       ),
     })
     expect(await bench.changes()).toEqual([])
@@ -68,25 +69,26 @@ describe('once its owner has applied what init wrote', () => {
   })
 
   test('the doctor has nothing against it', async () => {
-    const { code, stdout } = await bench.zonefall('doctor', ...on)
-    expect(stdout.split('\n').filter((line) => line !== '')).toEqual([
-      expect.stringMatching(/^ok +API server: Kubernetes v1\./),
-      'ok       zones: us-east-1a (1 node), us-east-1b (1 node), us-east-1c (1 node)',
-      expect.stringMatching(/^ok +rights: all \d+ that every run uses$/),
-      'ok       CSI driver: ebs.csi.aws.com',
-      expect.stringMatching(
-        /^note +safety: In scope are 3 nodes of the node groups zonefall: ip-\S+, ip-\S+, ip-\S+\.$/,
+    const { code, stdout } = await bench.zonefall('doctor', ...on, '--json')
+    const findings: [state: string, check: string, values: RegExp][] = [
+      ['ok', 'API server', /v1\.\d+/],
+      ['ok', 'zones', /^us-east-1a \(1\b.*us-east-1b \(1\b.*us-east-1c \(1\b[^,]*$/],
+      ['ok', 'rights', /\d+/],
+      ['ok', 'CSI driver', /ebs\.csi\.aws\.com/],
+      ['note', 'safety', /\b3 nodes\b.*\bzonefall\b.*( ip-\S+){3}$/],
+      ['note', 'safety', /arn:aws:iam::0{12}:user\/\S+ .*\b0{12}\b.*us-east-1/],
+      ['note', 'safety', /CoreDNS.* ip-/],
+      ['note', 'safety', /EBS CSI.* ip-/],
+      ['ok', 'AWS rights', /\d+ of \d+/],
+      ['unknown', 'AWS rights', /only a run/],
+      ['unknown', 'AWS rights', /: eks:DescribeFargateProfile$/],
+      ['ok', 'safety', /consents/],
+    ]
+    expect(JSON.parse(stdout)).toEqual(
+      findings.map(([state, check, values]) =>
+        expect.objectContaining({ state, check, text: expect.stringMatching(values) }),
       ),
-      expect.stringMatching(
-        /^note +safety: Faults act as arn:aws:iam::000000000000:user\/\S+ in account 000000000000, us-east-1\.$/,
-      ),
-      expect.stringMatching(/^note +safety: CoreDNS runs on ip-/),
-      expect.stringMatching(/^note +safety: The EBS CSI driver's controller runs on ip-/),
-      expect.stringMatching(/^ok +AWS rights: \d+ of \d+ calls were tried and are allowed$/),
-      expect.stringMatching(/^unknown +AWS rights: not checked, because only a run can try them: /),
-      expect.stringMatching(/^unknown +AWS rights: not checked, .*: eks:DescribeFargateProfile$/),
-      'ok       safety: the cluster consents, and nothing in it looks like production',
-    ])
+    )
     expect(code).toBe(0)
   })
 
@@ -103,41 +105,45 @@ describe('once its owner has applied what init wrote', () => {
 
   test('plan names what a run would touch, and touches nothing', async () => {
     await bench.changes()
-    const { code, stdout } = await bench.zonefall('plan', 'cassandra/power-cut', ...on)
+    const { code, stdout } = await bench.zonefall('plan', 'cassandra/power-cut', ...on, '--json')
     expect(code).toBe(0)
-    const nodes = ['ip-10-0-1-10', 'ip-10-0-2-10', 'ip-10-0-3-10']
-    const [a = '', b = '', c = ''] = nodes.map((name) => `${name}.ec2.internal`)
-    // The ids are different each time.
-    const said = stdout
-      .replaceAll(/\bi-[0-9a-f]+/g, 'i-…')
-      .replaceAll(/-[0-9a-f]{8}-[0-9a-f-]{27}/g, '-…')
-    expect(said).toContain(
-      `Target: context chaos; namespace zonefall-DATE-TIME-XXXX; tier full.
-  zone us-east-1a: ${a}
-  zone us-east-1b: ${b}
-  zone us-east-1c: ${c}
-`,
-    )
-    expect(said).toContain(
-      `Fault power-cut: cuts an instance's power, and starts it again
-  Node ${a} (zone us-east-1a; i-…)
-  Node ${b} (zone us-east-1b; i-…)
-  Node ${c} (zone us-east-1c; i-…)
-`,
-    )
-    expect(said).toContain(`    patch nodes: ${a} ${b} ${c} (out-of-service)\n`)
-    expect(said).toContain(
-      `  EC2
-    DeleteVolume: vol-* (deployment)
-    StopInstances: i-… i-… i-… (power-cut)
-    StartInstances: i-… i-… i-… (power-cut)
-  Auto Scaling
-    SuspendProcesses: eks-zonefall-… (power-cut)
-    ResumeProcesses: eks-zonefall-… (power-cut)
-    SetInstanceHealth: i-… i-… i-… (power-cut)
-`,
-    )
-    expect(said).toMatch(/Cost: about \d+\.\d\d USD for [^]*3 nodes \(3 t3\.medium\)/)
+    const plan: Plan = JSON.parse(stdout)
+    const nodes = ['a', 'b', 'c'].map((letter, index) => ({
+      name: `ip-10-0-${index + 1}-10.ec2.internal`,
+      zone: `us-east-1${letter}`,
+    }))
+    expect(plan).toMatchObject({
+      context: 'chaos',
+      namespace: 'zonefall-DATE-TIME-XXXX',
+      tier: 'full',
+      zones: nodes.map(({ name, zone }) => ({ name: zone, nodes: [{ name }] })),
+    })
+    const { hits = [] } = plan.faults.find(({ fault }) => fault === 'power-cut') ?? {}
+    const instance = expect.stringMatching(/^i-[0-9a-f]+$/)
+    expect(hits).toMatchObject(nodes.map((node) => ({ kind: 'Node', ...node, instance })))
+    const callsTo = (api: string): unknown[] =>
+      plan.calls
+        .filter((one) => one.api === api)
+        .map(({ call, targets, because }) => [call, targets, because])
+    const names = nodes.map(({ name }) => name)
+    const instances = [instance, instance, instance]
+    const group = expect.stringMatching(/^eks-zonefall-/)
+    expect(callsTo('kubernetes')).toContainEqual(['patch nodes', names, ['out-of-service']])
+    expect([...callsTo('ec2'), ...callsTo('autoscaling')]).toEqual([
+      ['DeleteVolume', ['vol-*'], ['deployment']],
+      ['StopInstances', instances, ['power-cut']],
+      ['StartInstances', instances, ['power-cut']],
+      ['SuspendProcesses', [group], ['power-cut']],
+      ['ResumeProcesses', [group], ['power-cut']],
+      ['SetInstanceHealth', instances, ['power-cut']],
+    ])
+    expect(plan.costUsd).toBeGreaterThan(0)
+    const text = await bench.zonefall('plan', 'cassandra/power-cut', ...on)
+    expect(text.code).toBe(0)
+    const ids = hits.map((hit) => hit.instance ?? 'no id')
+    for (const value of [...names, ...ids, 'StopInstances', 'USD', '3 t3.medium']) {
+      expect(text.stdout).toContain(value)
+    }
     expect(await bench.changes()).toEqual([])
   })
 

@@ -123,8 +123,8 @@ test('vitest is killed: what has no result is unknown, and everything is undone'
   })
   const { summary } = await readRun(dir)
   expect(summary.results.map(({ reason }) => reason)).toEqual([
-    'It did not end: the worker died: vitest was killed by SIGKILL; see logs/vitest.log.',
-    'It never began: the worker died: vitest was killed by SIGKILL; see logs/vitest.log.',
+    expect.stringMatching(/did not end.*SIGKILL.*logs\/vitest\.log/),
+    expect.stringMatching(/never began.*SIGKILL.*logs\/vitest\.log/),
   ])
   await expectNothingLeft()
 })

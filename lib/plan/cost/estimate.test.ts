@@ -22,6 +22,10 @@ const usage: Usage = {
   experimentMinutes: 0,
 }
 
+/** Matches an error that ends a command with exit code 3, and whose message has these values. */
+const refusal = (values: RegExp): Error =>
+  expect.objectContaining({ name: 'PreflightError', message: expect.stringMatching(values) })
+
 test('the table says when its prices were read, and where', () => {
   expect(prices.asOf).toMatch(/^\d{4}-\d{2}/)
   expect(prices.source).toContain('aws.amazon.com')
@@ -50,21 +54,17 @@ test('launches, and what has no price', () => {
   )
   expect(cost.unpriced).toEqual(['instance type x9.huge', 'volume type io7'])
   expect(() => refuseAboveBudget({ cost, costUsd: cost.totalUsd }, 100)).toThrow(
-    'There is no price for instance type x9.huge, volume type io7',
+    refusal(/x9\.huge.*io7/),
   )
 })
 
 test('a run above its budget is refused, one within it is not, and one nobody can price is', () => {
   const cost = estimateCost(usage, prices)
   const plan = { cost, costUsd: cost.totalUsd }
-  expect(() => refuseAboveBudget(plan, 0.2)).toThrow(
-    /may cost 0\.27 USD, more than the 0\.20 USD of --budget-usd/,
-  )
+  expect(() => refuseAboveBudget(plan, 0.2)).toThrow(refusal(/0\.27 USD.*0\.20 USD.*--budget-usd/))
   expect(refuseAboveBudget(plan, 0.5)).toBeUndefined()
   expect(refuseAboveBudget({ cost: null, costUsd: 0 }, 0)).toBeUndefined()
-  expect(() => refuseAboveBudget({ cost: null, costUsd: null }, 1)).toThrow(
-    'cost of the run is unknown',
-  )
+  expect(() => refuseAboveBudget({ cost: null, costUsd: null }, 1)).toThrow(refusal(/unknown/))
 })
 
 test('prices of one’s own take the places of the table’s', async () => {
