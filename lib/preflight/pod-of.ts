@@ -1,5 +1,6 @@
 import type { KubernetesObject } from '@kubernetes/client-node'
 import { z } from 'zod'
+import { isKubernetesOwn } from '../manifests/without-nulls.ts'
 
 const workloadSchema = z.object({
   metadata: z.object({ name: z.string(), namespace: z.string().exactOptional() }),
@@ -22,9 +23,11 @@ const workloadSchema = z.object({
 /**
  * The pod that a workload's controller would create, for a dry run. This is needed because
  * admission checks pods, not workloads. The claims don't exist yet, so an ordinary volume stands
- * for each. Undefined if the object creates no pods.
+ * for each. Undefined if the object creates no pods, and for an operator's object, whose template
+ * only adds to the pod that the operator makes.
  */
 export function podOf(object: KubernetesObject): KubernetesObject | undefined {
+  if (!isKubernetesOwn(object.apiVersion)) return undefined
   const parsed = workloadSchema.safeParse(object)
   if (!parsed.success) return undefined
   const { metadata, spec } = parsed.data

@@ -16,14 +16,19 @@ async function answerFor(folder: string, manifests = folder) {
   const config = join(ROOT, folder, 'zonefall.config.ts')
   const args = [
     '--manifests',
-    manifests,
+    join(ROOT, manifests),
     '--out',
     out,
     ...(existsSync(config) ? ['--config', config] : []),
   ]
   const env = { ZONEFALL_LAB: 'verdicts', ...process.env }
-  const options = { cwd: ROOT, env, stdio: 'inherit' } as const
-  await once(spawn(process.execPath, ['lib/cli/main.ts', 'run', ...args], options), 'exit')
+  // A folder with scenarios is a user's project.
+  const cwd = existsSync(join(ROOT, folder, 'scenarios')) ? join(ROOT, folder) : ROOT
+  const options = { cwd, env, stdio: 'inherit' } as const
+  await once(
+    spawn(process.execPath, [join(ROOT, 'lib/cli/main.ts'), 'run', ...args], options),
+    'exit',
+  )
   const report = await readFile(join(out, 'latest/report.json'), 'utf8')
   return summarySchema
     .pick({ zoneLoss: true, results: true, exitCode: true })

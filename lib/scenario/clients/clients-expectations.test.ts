@@ -1,19 +1,17 @@
 import { expect, test } from 'vitest'
 import { found, record } from '../../checkers/testing/records.ts'
 import type { RunOptions } from '../../run/records.ts'
-import { DataLossError } from '../../model/errors.ts'
+import { AvailabilityError, DataLossError } from '../../model/errors.ts'
 import type { Evidence } from '../../model/scenario.ts'
-import { Clients } from './clients.ts'
-import { availabilityFindings } from './clients-expectations.ts'
+import type { OperationRecord } from '../../model/operation.ts'
+import type { ScenarioContext } from '../context.ts'
+import { availabilityFindings, ClientsExpectations } from './clients-expectations.ts'
 
-/** Checks clients whose last of 30 acknowledged writes was lost. */
-async function check(options: Pick<RunOptions, 'goals' | 'manifests'>): Promise<Evidence[]> {
-  const evidence: Evidence[] = []
-  const ids = Array.from({ length: 30 }, (_, i) => String(i))
-  const records = [
-    ...ids.map((value) => record({ kind: 'insert', value, sentNs: 1e9, doneNs: 2e9 })),
-    record({ kind: 'read-set', sentNs: 3e9, doneNs: 4e9, found: found(...ids.slice(0, -1)) }),
-  ]
+function checksOf(
+  records: readonly OperationRecord[],
+  options: Partial<RunOptions> = {},
+  evidence: Evidence[] = [],
+): ClientsExpectations {
   const context = {
     control: {
       info: { file: 'scenarios/postgresql/zone-outage.scenario.ts' },
@@ -24,14 +22,28 @@ async function check(options: Pick<RunOptions, 'goals' | 'manifests'>): Promise<
       timeline: { span: (_kind: string, _of: object, work: () => unknown) => work() },
     },
   }
-  // Real clients need a cluster.
-  const clients: Clients = Object.create(Clients.prototype, {
-    context: { value: context },
-    records: { value: records },
-    clockUncertaintyNs: { value: 0 },
-    readsMayLag: { value: false },
+  return new ClientsExpectations({
+    // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- A whole one needs a cluster.
+    context: context as unknown as ScenarioContext,
+    records,
+    clockUncertaintyNs: 0,
+    readsMayLag: false,
+    phases: () => [{ name: 'during', fromNs: 0, untilNs: 3e9 }],
+    untilServed: () => Promise.resolve(),
+    endLoad: () => Promise.resolve(records),
+    sinceFaultMs: () => 0,
   })
-  await clients.checks.toHaveLostNoMoreThanAllowed()
+}
+
+/** Checks clients whose last of 30 acknowledged writes was lost. */
+async function check(options: Pick<RunOptions, 'goals' | 'manifests'>): Promise<Evidence[]> {
+  const evidence: Evidence[] = []
+  const ids = Array.from({ length: 30 }, (_, i) => String(i))
+  const records = [
+    ...ids.map((value) => record({ kind: 'insert', value, sentNs: 1e9, doneNs: 2e9 })),
+    record({ kind: 'read-set', sentNs: 3e9, doneNs: 4e9, found: found(...ids.slice(0, -1)) }),
+  ]
+  await checksOf(records, options, evidence).toHaveLostNoMoreThanAllowed()
   return evidence
 }
 
@@ -41,6 +53,21 @@ test('a goal replaces the limit of the loss for your own manifests', async () =>
   expect(await check({ goals: { rpoMs: 10_000 }, manifests })).toMatchObject([
     { verdict: 'true', summary: expect.stringMatching(/^1 of 30 acknowledged inserts are lost/) },
   ])
+})
+
+test('transfers count as writes, so served reads do not hide refused transfers', async () => {
+  const at = (i: number) => ({ dueNs: i * 1e8, sentNs: i * 1e8, doneNs: i * 1e8 + 1e6 })
+  const records = Array.from({ length: 30 }, (_, i) => [
+    record({ kind: 'read-bank', ...at(i) }),
+    record({ kind: 'transfer', value: `t${i}`, outcome: 'fail', ...at(i) }),
+  ]).flat()
+  const checks = checksOf(records)
+  const zones = [records[0]?.zone ?? '']
+
+  await checks.toHaveBeenRefusedIn(zones, { phase: 'during', of: 'writes' })
+  await expect(checks.toHaveBeenRefusedIn(zones, { phase: 'during', of: 'reads' })).rejects.toThrow(
+    AvailabilityError,
+  )
 })
 
 test.for<[string, Parameters<typeof check>[0]]>([

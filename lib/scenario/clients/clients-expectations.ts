@@ -268,7 +268,7 @@ function findingsOf({ verdict, summary, evidence }: Judgement): Findings {
 }
 
 function isOf({ kind, latest }: OperationRecord, of: Operations | undefined): boolean {
-  const isWrite = kind === 'insert' || kind === 'write'
+  const isWrite = kind === 'insert' || kind === 'write' || kind === 'transfer'
   return of === undefined || (of === 'writes' ? isWrite : !isWrite && latest !== true)
 }
 
