@@ -18,11 +18,11 @@ writeFileSync(path, JSON.stringify({ kind: 'List', items }))
 const ANSWER =
   /Your MariaDB does not survive the loss of a zone.*db has one server.*Set up replication/s
 
-function zonefall(...args: string[]): { status: number | null; stdout: string } {
+function zonefall(args: string[], file = path): { status: number | null; stdout: string } {
   const target = ['--target=kubeconfig', '--context=none', `--kubeconfig=${join(out, 'none')}`]
   const program = join(import.meta.dirname, 'bin.js')
   const env = { ...process.env, GITHUB_STEP_SUMMARY: '' }
-  return spawnSync(process.execPath, [program, ...args, '-f', path, ...target], {
+  return spawnSync(process.execPath, [program, ...args, '-f', file, ...target], {
     encoding: 'utf8',
     env,
   })
@@ -32,7 +32,7 @@ test(
   'a run answers for one server without a cluster, also in its reports',
   { timeout: 60_000 },
   async () => {
-    expect(zonefall('run', '--out', out)).toMatchObject({
+    expect(zonefall(['run', '--out', out])).toMatchObject({
       status: 1,
       stdout: expect.stringMatching(ANSWER),
     })
@@ -45,7 +45,16 @@ test(
 )
 
 test('so does a plan', { timeout: 60_000 }, () => {
-  expect(zonefall('plan')).toMatchObject({ status: 1, stdout: expect.stringMatching(ANSWER) })
+  expect(zonefall(['plan'])).toMatchObject({ status: 1, stdout: expect.stringMatching(ANSWER) })
+})
+
+test('replication that is started by hand is unknown, not a failure', { timeout: 60_000 }, () => {
+  const file = join(out, 'by-hand.json')
+  const set = servers('mongo:8', 27_017, { container: 'args: [--replSet, rs0]' })
+  writeFileSync(file, JSON.stringify({ kind: 'List', items: set.map(({ object }) => object) }))
+  const unknown = { status: 2, stdout: expect.stringMatching(/could not find out.*--existing/s) }
+  expect(zonefall(['plan'], file)).toMatchObject(unknown)
+  expect(zonefall(['run', '--out', out], file)).toMatchObject(unknown)
 })
 
 test.for([

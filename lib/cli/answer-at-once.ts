@@ -9,7 +9,7 @@ import { decideExit } from '../results/exit-code.ts'
 import { RUN_FILES } from '../run/run.ts'
 import { answerWithoutFault } from '../results/zone-answer.ts'
 import { imagesIn } from '../manifests/transform/pulls.ts'
-import { AvailabilityError } from '../model/errors.ts'
+import { AvailabilityError, InconclusiveError } from '../model/errors.ts'
 import type { ScenarioResult } from '../model/scenario.ts'
 import type { RunSummary, ZoneLossAnswer } from '../model/summary.ts'
 import { synchronousFix } from '../probes/risks/fixes.ts'
@@ -76,7 +76,7 @@ export function printAnswers(zoneLoss: readonly ZoneLossAnswer[], { target, json
           [...lines, 'A run would give this answer at once, and deploy nothing.'].join('\n'),
         ),
   )
-  process.exitCode = 1
+  process.exitCode = zoneLoss.some(({ survives }) => survives === false) ? 1 : 2
 }
 
 /** Ends `run` with these answers and the usual reports. No target is asked. */
@@ -121,14 +121,14 @@ export async function reportAnswers(
   process.exitCode = summary.exitCode
 }
 
-function resultOf({ setup, causes: [cause] = [] }: ZoneLossAnswer): ScenarioResult {
+function resultOf({ setup, survives, causes: [cause] = [] }: ZoneLossAnswer): ScenarioResult {
   return {
     id: `${setup}/each-zone/replication`,
     file: `scenarios/${setup}/each-zone.scenario.ts`,
     title: 'another server has a copy of the data',
     tags: [],
-    outcome: 'fail',
-    errorClass: AvailabilityError.name,
+    outcome: survives === null ? 'unknown' : 'fail',
+    errorClass: survives === null ? InconclusiveError.name : AvailabilityError.name,
     ...(cause && { reason: cause.reason, hint: cause.fix }),
     evidence: [],
     startedAtMs: 0,

@@ -3,8 +3,14 @@ import { CheckFailedError } from './errors.ts'
 export const REPLICATION_FIX =
   "Set up replication with failover over 3 zones: more pods alone copy no data. zonefall's folder manifests/ has examples."
 
+export const BY_HAND_FIX =
+  'If you start replication by hand, add a Job that does it, or test the running database with --existing.'
+
 /** For servers that nothing in their manifests joins. */
-export const NO_REPLICATION_FIX = `${REPLICATION_FIX} If you start replication by hand, add a Job that does it, or test the running database with --existing.`
+export const NO_REPLICATION_FIX = `${REPLICATION_FIX} ${BY_HAND_FIX}`
+
+/** The cause of an unknown answer: a deployment of the manifests would not be the user's database. */
+export const NOT_STARTED = 'replication-not-started'
 
 /** Each server takes writes and keeps them to itself, so no fault is needed for the answer. */
 export class NotReplicatedError extends CheckFailedError {

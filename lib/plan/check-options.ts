@@ -17,6 +17,7 @@ import { readManifests, shippedManifests, UNNAMED } from '../project/manifests.t
 import { currentProject, noManifests } from '../project/project.ts'
 import { nearest } from '../std/nearest.ts'
 import { tellOnce } from '../project/notices.ts'
+import { imagesIn } from '../manifests/transform/pulls.ts'
 
 /**
  * Finds out which setup is replaced by manifests that were given without a name. If a filter names
@@ -46,6 +47,11 @@ export async function nameManifests(
       {
         hint: `Rename it to databases.${name}. To run without these settings: --manifests ${name}=PATH`,
       },
+    )
+  }
+  if (name === 'patroni' && !imagesIn(objects).some((image) => /patroni|spilo/.test(image))) {
+    tellOnce(
+      'Without CloudNativePG, every PostgreSQL runs under the name patroni, with or without Patroni.',
     )
   }
   if (named[name] === undefined) return { ...named, [name]: full }

@@ -43,6 +43,7 @@ test.for(
     'MongoDB without a replica set': servers('mongo:8', 27_017),
     'a Deployment of PostgreSQL': servers('postgres:17', 5432, { kind: 'Deployment' }),
     'Cassandra without seeds': servers('cassandra:5.0', 9042),
+    'Redis with a headless Service': servers('redis:7', 6379),
   }),
 )('stock servers don’t replicate: %s', ([, objects]) => {
   expect(causeOf(objects)).toBe('no-replication')
@@ -63,6 +64,13 @@ test.for(
       ...mysql({ name: 'db-primary', replicas: 1 }),
       ...mysql({ name: 'db-replica', replicas: 2 }),
     ],
+  }),
+)('with %s, nothing starts the replication', ([, objects]) => {
+  expect(causeOf(objects)).toBe('replication-not-started')
+})
+
+test.for(
+  Object.entries({
     'a claim that exists already': mysql({
       pod: 'volumes: [{ name: v, persistentVolumeClaim: { claimName: old } }]',
     }),

@@ -4,7 +4,12 @@ import type { ManifestObject } from '../manifests/manifest-object.ts'
 import { imagesIn } from '../manifests/transform/pulls.ts'
 import { isRecord, textsIn } from '../manifests/without-nulls.ts'
 import type { DatabaseFacts } from '../model/database-facts.ts'
-import { NO_REPLICATION_FIX, REPLICATION_FIX } from '../model/no-replication.ts'
+import {
+  BY_HAND_FIX,
+  NO_REPLICATION_FIX,
+  NOT_STARTED,
+  REPLICATION_FIX,
+} from '../model/no-replication.ts'
 import type { Cause } from '../model/risk.ts'
 import { foreignOperatorOf } from './operators.ts'
 import { withOperatorsWork } from './recognize.ts'
@@ -21,7 +26,7 @@ const STARTS_REPLICATION: Readonly<Record<string, RegExp>> = {
   postgresql:
     /basebackup|primary_conninfo|standby|subscription|patroni|repmgr|pg_autoctl|pglogical/i,
   mongodb: /initiate|reconfig/i,
-  valkey: /replicaof|slaveof|cluster|sentinel/i,
+  valkey: /replicaof|slaveof|cluster(?!IP)|sentinel/i,
   cassandra: /seed/i,
 }
 
@@ -45,7 +50,7 @@ const HIDDEN =
 
 /**
  * Why a database can't survive the loss of a zone, if its manifests leave no doubt: it has one server,
- * or nothing makes its servers replicate or prepares them for it.
+ * or nothing makes its servers replicate. If they are only prepared for it, the cause is `NOT_STARTED`.
  */
 export function evidentFailure(
   objects: readonly ManifestObject[],
@@ -64,6 +69,13 @@ export function evidentFailure(
     }
   }
   if (count < 2 || mayReplicate(objects, servers, facts.name)) return undefined
+  if (isPrepared(objects, servers, facts.name)) {
+    return {
+      id: NOT_STARTED,
+      reason: `The ${count} servers of ${names} are prepared to replicate, but nothing in the manifests starts it.`,
+      fix: BY_HAND_FIX,
+    }
+  }
   return {
     id: 'no-replication',
     reason: `Nothing in the manifests makes the ${count} servers of ${names} replicate, so each has the only copy of its data.`,
@@ -101,19 +113,31 @@ function mayReplicate(
   if (!starts || !imagesIn(objects).every(isPassive)) return true
   if (!objects.every(({ object }) => isBuiltIn(object))) return true
   if (servers.some(({ container }) => container.image === undefined)) return true
-  if (servers.some(({ one }) => FOLLOWER.test(one.object.metadata.name))) return true
-  const json = JSON.stringify(objects.map(({ object }) => object))
-  const text = [
-    json,
-    ...objects.flatMap(({ object }) => [...textsIn(object), ...decoded(object)]),
-  ].join('\n')
+  const text = textOf(objects)
   const names = objects.map(({ object }) => `${object.kind}/${object.metadata.name}`)
   return (
     starts.test(text) ||
-    PREPARES_REPLICATION[database]?.test(text) === true ||
     HIDDEN.test(text) ||
     filesNamed(objects).some((name) => !names.includes(name))
   )
+}
+
+function isPrepared(
+  objects: readonly ManifestObject[],
+  servers: readonly Server[],
+  database: string,
+): boolean {
+  return (
+    servers.some(({ one }) => FOLLOWER.test(one.object.metadata.name)) ||
+    PREPARES_REPLICATION[database]?.test(textOf(objects)) === true
+  )
+}
+
+function textOf(objects: readonly ManifestObject[]): string {
+  return [
+    JSON.stringify(objects.map(({ object }) => object)),
+    ...objects.flatMap(({ object }) => [...textsIn(object), ...decoded(object)]),
+  ].join('\n')
 }
 
 function decoded(object: ManifestObject['object']): string[] {

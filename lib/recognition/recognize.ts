@@ -136,7 +136,8 @@ function databaseOfOperator(
   throw unrecognized(`${kind} ${metadata.name} (${apiVersion}) is for an unknown operator.`, setup)
 }
 
-const WITHOUT_DRIVER = 'To find its risks without a run: npx zonefall survey --context NAME'
+const WITHOUT_DRIVER =
+  'To find its risks without a run: npx zonefall survey -f PATH, or --context NAME'
 
 function noDriver({ object, origin }: ManifestObject, product: Product): PreflightError {
   const { title, looksLike, engine } = product

@@ -1,4 +1,4 @@
-import { NotReplicatedError, NO_REPLICATION_FIX } from '../model/no-replication.ts'
+import { NO_REPLICATION_FIX, NOT_STARTED, NotReplicatedError } from '../model/no-replication.ts'
 import { type Cause, type Risk, SEVERITIES } from '../model/risk.ts'
 import type { ScenarioInfo, ScenarioResult } from '../model/scenario.ts'
 import type { ZoneLossAnswer } from '../model/summary.ts'
@@ -86,9 +86,13 @@ export function answerOfTrials(
 
 /** The answer for a database whose data has no second copy. */
 export function answerWithoutFault(database: string, cause: Cause): ZoneLossAnswer {
-  const headline = `Your ${database} does not survive the loss of a zone.`
+  const survives = cause.id === NOT_STARTED ? null : false
+  const headline =
+    survives === null
+      ? `The run could not find out whether your ${database} survives the loss of a zone.`
+      : `Your ${database} does not survive the loss of a zone.`
   const text = `${headline} ${cause.reason}`
-  return { survives: false, headline, text, rows: [], risks: [], causes: [cause] }
+  return { survives, headline, text, rows: [], risks: [], causes: [cause] }
 }
 
 /** After a pod didn't rejoin, a new deployment may depend on a zone that has had its turn. */
