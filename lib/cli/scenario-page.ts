@@ -5,6 +5,7 @@ import { scenarioPath } from '../project/scenario-files.ts'
 import { type ScenarioInfo, TIERS } from '../model/scenario.ts'
 import { CAPABILITIES, type Capability } from '../model/target.ts'
 import { CAPABILITIES_OF } from '../plan/runs-where.ts'
+import { setupOfId } from '../model/run-time.ts'
 
 /** Explains each capability to somebody who chooses scenarios. */
 const MEANINGS: Readonly<Record<Capability, string>> = {
@@ -104,7 +105,7 @@ function listItem(info: ScenarioInfo): string {
 
 /** Puts `cassandra/…` before `cassandra-migrated/…`, and keeps the order within each. */
 const bySystem = (a: ScenarioInfo, b: ScenarioInfo): number => {
-  const [first = '', second = ''] = [a, b].map(({ id }) => id.slice(0, id.indexOf('/')))
+  const [first = '', second = ''] = [a, b].map(({ id }) => setupOfId(id))
   return Number(first > second) - Number(first < second)
 }
 

@@ -3,6 +3,7 @@ import { PreflightError } from '../model/errors.ts'
 import { EXISTING_SETUP } from '../model/existing-database.ts'
 import { TIERS, type ScenarioInfo, type Tier } from '../model/scenario.ts'
 import { guessFilter } from './guess-filter.ts'
+import { setupOfId } from '../model/run-time.ts'
 
 export interface Selection {
   /** Each is an id, or a part of ids or of files' paths; none: everything. */
@@ -81,7 +82,7 @@ export function selectZoneLoss(
       ...new Set(
         telling
           .filter(({ id }) => !id.startsWith(`${EXISTING_SETUP}/`))
-          .map(({ id }) => `${id.slice(0, id.indexOf('/'))}=PATH`),
+          .map(({ id }) => `${setupOfId(id)}=PATH`),
       ),
     ]
     throw new PreflightError(`No scenario tests whether ${setup} survives the loss of a zone.`, {

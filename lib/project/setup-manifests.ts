@@ -2,10 +2,11 @@ import { stat } from 'node:fs/promises'
 import type { ManifestObject } from '../manifests/manifest-object.ts'
 import type { ScenarioInfo } from '../model/scenario.ts'
 import { readManifests, shippedManifests } from './manifests.ts'
+import { setupOfId } from '../model/run-time.ts'
 
 /** The setups that these scenarios deploy, by the names of their folders. */
 export function setupsOf(scenarios: readonly Pick<ScenarioInfo, 'id'>[]): string[] {
-  return [...new Set(scenarios.map(({ id }) => id.split('/')[0] ?? ''))]
+  return [...new Set(scenarios.map(({ id }) => setupOfId(id)))]
 }
 
 /**

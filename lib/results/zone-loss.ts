@@ -33,7 +33,7 @@ export function answersOf(
 ): { zoneLoss?: ZoneLossAnswer[]; substitutedImages?: LabImages } {
   const substitutesIn = (scenarios: readonly ScenarioInfo[]): LabImages =>
     substitutesFor(
-      scenarios.flatMap(({ id }) => options.givenImages?.[id.slice(0, id.indexOf('/'))] ?? []),
+      scenarios.flatMap(({ id }) => options.givenImages?.[setupOfId(id)] ?? []),
       target.images,
     )
   const substitutedImages = substitutesIn(selected)

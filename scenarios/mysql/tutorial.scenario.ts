@@ -1,7 +1,7 @@
 import { scenario } from '../../fixtures/index.ts'
 
 /**
- * The workshop's MySQL: a primary and an asynchronous replica, deployed once for all scenarios. Two
+ * The MySQL of manifests/mysql: a primary and an asynchronous replica, deployed once for all scenarios. Two
  * zones are enough; where there are more, the scheduler picks two. Clients write to the primary by
  * its name and read through `mysql-read`, from both servers.
  */

@@ -1,4 +1,5 @@
 import type { Deployment } from '../../scenario/deployment/deployment.ts'
+import { listOf } from '../../std/list-of.ts'
 
 /** A pod and its zone. */
 export interface Placed {
@@ -23,5 +24,5 @@ export function outside(zone: string, pods: readonly Placed[]): Placed[] {
 
 /** `db-0 and db-1` */
 export function namesOf(pods: readonly Pick<Placed, 'pod'>[]): string {
-  return new Intl.ListFormat('en').format(pods.map(({ pod }) => pod))
+  return listOf(pods.map(({ pod }) => pod))
 }

@@ -18,6 +18,7 @@ import {
   type Usage,
   zonesOf,
 } from './token-ring.ts'
+import { listOf } from '../../../std/list-of.ts'
 
 export const AUTH_KEYSPACE = 'system_auth'
 
@@ -105,7 +106,7 @@ export function judgeKeyspaces(facts: KeyspaceFacts): JudgedKeyspaces {
 
 /** `the keyspace shop with 1 copy by SimpleStrategy` */
 export function describeGroup({ names, replication }: KeyspaceGroup): string {
-  const list = new Intl.ListFormat('en').format(names)
+  const list = listOf(names)
   const subject = ['keyspaces', `the keyspace ${list}`][names.length] ?? `the keyspaces ${list}`
   return `${subject} with ${describeReplication(replication)}`
 }

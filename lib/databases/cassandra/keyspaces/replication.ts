@@ -1,5 +1,6 @@
 import type { ReplicationOptions } from '../../../model/cassandra-settings.ts'
 import { cqlReplication } from '../driver/cql-text.ts'
+import { listOf } from '../../../std/list-of.ts'
 
 /** The number of copies in the ring (SimpleStrategy), or in each datacenter (NetworkTopologyStrategy). */
 export type Replication = number | ReadonlyMap<string, number>
@@ -43,7 +44,7 @@ export function replicationCql(replication: Replication): string {
 export function describeReplication(replication: Replication): string {
   if (typeof replication === 'number') return `${copies(replication)} by SimpleStrategy`
   const parts = [...replication].map(([dc, count]) => `${copies(count)} in ${dc}`)
-  return new Intl.ListFormat('en').format(parts) || 'no copy'
+  return listOf(parts) || 'no copy'
 }
 
 const copies = (count: number): string => `${count} ${count === 1 ? 'copy' : 'copies'}`
