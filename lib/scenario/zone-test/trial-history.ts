@@ -10,6 +10,11 @@ const MAX_LAG_NS = 30e9
 const SHOWS_WITHIN_NS = 5e9
 /** A client doesn't wait for answers before it sends, so only its own machine can make it late. */
 const STARVED = { lateNs: 5e8, share: 0.1 } as const
+/**
+ * An operation without a record has its planned time. Its record will have the time of the client's
+ * clock, which differs by milliseconds. That must not move it into a window that was already judged.
+ */
+const CLOCK_MARGIN_NS = 1e8
 
 /** How the clients of some zones were served in a window. */
 export interface Service {
@@ -36,7 +41,7 @@ export class TrialHistory {
   settledNs(zones: readonly string[], sinceNs: number, nowNs: number): number {
     return this.#due(zones, sinceNs, nowNs)
       .filter(({ error }) => error === NO_RECORD)
-      .reduce((first, { dueNs }) => Math.min(first, dueNs), nowNs)
+      .reduce((first, { dueNs }) => Math.min(first, dueNs - CLOCK_MARGIN_NS), nowNs)
   }
 
   service(zones: readonly string[], window: ServiceWindow): Service {

@@ -1,0 +1,21 @@
+import { expect, test } from 'vitest'
+import { record } from '../../checkers/testing/records.ts'
+import { NO_RECORD } from '../../workloads/complete-history.ts'
+import { TrialHistory } from './trial-history.ts'
+
+const read = (dueNs: number, rest = {}) =>
+  record({ kind: 'read-set', zone: 'a', dueNs, sentNs: dueNs, doneNs: dueNs + 1e6, ...rest })
+
+test('a window stays steady when the next operation reports in with a corrected time', () => {
+  const served = Array.from({ length: 60 }, (_, i) => read(i * 1e8))
+  const waiting = new TrialHistory(
+    [...served, read(6e9, { outcome: 'info', error: NO_RECORD })],
+    false,
+  )
+  const window = { fromNs: 0, untilNs: waiting.settledNs(['a'], 0, 8e9), steadyNs: 5e9 }
+  expect(waiting.service(['a'], window).reads.resumed).toBe(true)
+
+  const ended = new TrialHistory([...served, read(6e9 - 2e6, { outcome: 'fail' })], false)
+
+  expect(ended.service(['a'], window)).toEqual(waiting.service(['a'], window))
+})
