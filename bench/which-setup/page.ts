@@ -34,8 +34,8 @@ ${missing.length === 0 ? '' : `\nNot measured: ${missing.map(({ name }) => `\`${
 - **Result** judges these trials by [the usual rules](verdict.md), and names the cause of a failure. "Survives" needs a run that tries every zone.
 - Where every server takes writes, no zone is cut off.
 
-Each figure is one trial, with 20 operations a second from each zone and little data. Times include the timers of the setup and of Kubernetes, so
-they vary by some seconds from run to run. A power cut can lose asynchronous writes too, but rarely does at this load. Valkey's \`WAIT\` is no guarantee.
+Each figure is one trial, with 20 operations a second from each zone and little data. Times can differ widely between trials: the setup's timers
+and those of Kubernetes add up, and the second fault may follow a failover by seconds. A power cut can lose asynchronous writes too, but rarely does at this load. Valkey's \`WAIT\` is no guarantee.
 
 ## Method
 

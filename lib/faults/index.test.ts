@@ -37,7 +37,7 @@ test('the list of faults loads nothing of the AWS SDK', () => {
  * Tests all in one run of the compiler: a complete new fault, one that lacks a fact, one that is not
  * listed, and a new kind of undo without a record.
  */
-test('a new fault is a file, a name and a line in the list, and a new undo a schema and a record; the compiler misses each', () => {
+test('a new fault is a file, a name and a line in the list, and a new undo a schema, a record and an example; the compiler misses each', () => {
   const copy = mkdtempSync(join(tmpdir(), 'zonefall-faults-'))
   try {
     for (const folder of ['lib', 'fixtures', 'test']) {
@@ -75,6 +75,7 @@ test('a new fault is a file, a name and a line in the list, and a new undo a sch
       expect.stringMatching(/^lib\/faults\/index\.ts.*'unlisted' is missing/),
       expect.stringMatching(/^lib\/faults\/lacking\.ts.*'reach' is missing/),
       expect.stringMatching(/^lib\/undo\/kinds\.ts.*'unrecorded' is missing/),
+      expect.stringMatching(/^test\/crash\/undo-examples\.ts.*'unrecorded' is missing/),
     ])
   } finally {
     rmSync(copy, { recursive: true })
