@@ -4,7 +4,7 @@ import { accessManifest, migrationManifest } from './access-manifest.ts'
 import { neededRights } from './needed-rights.ts'
 
 /** `npx vitest run lib/preflight/rights/access-manifest.test.ts -u` writes the files again. */
-const FOLDER = '../../manifests/access'
+const FOLDER = '../../../manifests/access'
 
 test('the roles in manifests/ are those that the doctor checks', async () => {
   await expect(accessManifest()).toMatchFileSnapshot(`${FOLDER}/rbac.yaml`)
