@@ -5,13 +5,12 @@ import { evidentFailure } from '../recognition/evident-failure.ts'
 import { productTitle } from '../recognition/products.ts'
 import { isForOperator } from '../recognition/recognize.ts'
 import { databaseOf } from '../recognition/known-databases.ts'
-import { decideExit } from '../results/exit-code.ts'
-import { RUN_FILES } from '../run/run.ts'
+import { type RunFacts, summarize } from '../results/summarize.ts'
 import { answerWithoutFault } from '../results/zone-answer.ts'
 import { imagesIn } from '../manifests/transform/pulls.ts'
 import { AvailabilityError, InconclusiveError } from '../model/errors.ts'
 import type { ScenarioResult } from '../model/scenario.ts'
-import type { RunSummary, ZoneLossAnswer } from '../model/summary.ts'
+import type { ZoneLossAnswer } from '../model/summary.ts'
 import { synchronousFix } from '../probes/risks/fixes.ts'
 import { readManifests } from '../project/manifests.ts'
 import { toReportJson } from '../report/json.ts'
@@ -48,11 +47,13 @@ export async function evidentAnswers(
     const facts = databaseOf(setup)
     if (!facts || !existsSync(path)) continue
     const objects = await readManifests(path)
-    const cause = evidentFailure(objects, facts)
-    if (!cause) continue
+    const failure = evidentFailure(objects, facts)
+    if (!failure) continue
+    const { survives, cause } = failure
     const cluster = objects.find(isForOperator)?.object.metadata.name
     const fix = cluster === undefined ? cause.fix : synchronousFix(cluster)
-    const answer = answerWithoutFault(productTitle(facts, imagesIn(objects)), { ...cause, fix })
+    const title = productTitle(facts, imagesIn(objects))
+    const answer = answerWithoutFault(title, { survives, cause: { ...cause, fix } })
     answers.push({ ...answer, setup, conditions: [NOT_DEPLOYED] })
   }
   const notTried = asked
@@ -86,7 +87,7 @@ export async function reportAnswers(
 ): Promise<void> {
   const results = zoneLoss.map(resultOf)
   const ending = { results, zoneLoss, leaks: [], undoErrors: [], harnessErrors: [] }
-  const summary: RunSummary = {
+  const facts: RunFacts = {
     runId: newRunId(),
     startedAt: new Date(performance.timeOrigin).toISOString(),
     durationMs: Math.round(performance.now()),
@@ -102,14 +103,10 @@ export async function reportAnswers(
       kubernetesVersion: 'not asked',
     },
     seed: 'none',
-    tier: 'full',
-    ...ending,
-    ...decideExit(ending),
-    timelineFile: RUN_FILES.timeline,
-    journalFile: RUN_FILES.journal,
-    logFiles: [],
+    options: { tier: 'full' },
   }
-  const dir = join(resolve(flags.out), summary.runId)
+  const dir = join(resolve(flags.out), facts.runId)
+  const summary = await summarize(dir, facts, ending)
   await writeReports(dir, summary)
   // The report links to them.
   for (const file of [summary.timelineFile, summary.journalFile])

@@ -1,4 +1,5 @@
 import { CheckFailedError } from './errors.ts'
+import type { Cause } from './risk.ts'
 
 export const REPLICATION_FIX =
   "Set up replication with failover over 3 zones: more pods alone copy no data. zonefall's folder manifests/ has examples."
@@ -9,8 +10,12 @@ export const BY_HAND_FIX =
 /** For servers that nothing in their manifests joins. */
 export const NO_REPLICATION_FIX = `${REPLICATION_FIX} ${BY_HAND_FIX}`
 
-/** The cause of an unknown answer: a deployment of the manifests would not be the user's database. */
-export const NOT_STARTED = 'replication-not-started'
+/** An answer that needs no fault. */
+export interface EvidentFailure {
+  /** `null`: a deployment of the manifests would not be the user's database. */
+  readonly survives: false | null
+  readonly cause: Cause
+}
 
 /** Each server takes writes and keeps them to itself, so no fault is needed for the answer. */
 export class NotReplicatedError extends CheckFailedError {

@@ -9,7 +9,7 @@ import { recognize } from './recognize.ts'
 import { cluster, object, servers } from './testing/objects.ts'
 
 const causeOf = (objects: readonly ManifestObject[]): string | undefined =>
-  evidentFailure(objects, recognize(objects))?.id
+  evidentFailure(objects, recognize(objects))?.cause.id
 const mysql = (options?: Parameters<typeof servers>[2]): ManifestObject[] =>
   servers('mysql:8.4', 3306, options)
 const CLIENT = 'spec: { containers: [{ name: c, image: mysql, command: [sleep, "9"] }] }'

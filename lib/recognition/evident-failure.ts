@@ -6,11 +6,10 @@ import { isRecord, textsIn } from '../manifests/without-nulls.ts'
 import type { DatabaseFacts } from '../model/database-facts.ts'
 import {
   BY_HAND_FIX,
+  type EvidentFailure,
   NO_REPLICATION_FIX,
-  NOT_STARTED,
   REPLICATION_FIX,
 } from '../model/no-replication.ts'
-import type { Cause } from '../model/risk.ts'
 import { foreignOperatorOf } from './operators.ts'
 import { withOperatorsWork } from './recognize.ts'
 import { type Server, serversIn, serversOf } from './servers.ts'
@@ -50,37 +49,30 @@ const HIDDEN =
 
 /**
  * Why a database can't survive the loss of a zone, if its manifests leave no doubt: it has one server,
- * or nothing makes its servers replicate. If they are only prepared for it, the cause is `NOT_STARTED`.
+ * or nothing makes its servers replicate. If they are only prepared for it, the answer is unknown.
  */
 export function evidentFailure(
   objects: readonly ManifestObject[],
   facts: Pick<DatabaseFacts, 'name' | 'port'>,
-): Cause | undefined {
+): EvidentFailure | undefined {
   if (foreignOperatorOf(objects)) return undefined
   const all = serversIn(withOperatorsWork(objects))
   const servers = serversOf(all, facts).filter(({ replicas }) => replicas > 0)
   const count = servers.reduce((sum, { replicas }) => sum + replicas, 0)
   const names = servers.map(({ one }) => one.object.metadata.name).join(', ')
   if (count === 1 && !mayHaveMore(servers, all, objects)) {
-    return {
-      id: 'single-pod',
-      reason: `${names} has one server. Nobody can read or write while its zone is away.`,
-      fix: REPLICATION_FIX,
-    }
+    const reason = `${names} has one server. Nobody can read or write while its zone is away.`
+    return { survives: false, cause: { id: 'single-pod', reason, fix: REPLICATION_FIX } }
   }
-  if (count < 2 || mayReplicate(objects, servers, facts.name)) return undefined
-  if (isPrepared(objects, servers, facts.name)) {
-    return {
-      id: NOT_STARTED,
-      reason: `The ${count} servers of ${names} are prepared to replicate, but nothing in the manifests starts it.`,
-      fix: BY_HAND_FIX,
-    }
+  if (count < 2) return undefined
+  const text = textOf(objects)
+  if (mayReplicate(objects, text, servers, facts.name)) return undefined
+  if (isPrepared(text, servers, facts.name)) {
+    const reason = `The ${count} servers of ${names} are prepared to replicate, but nothing in the manifests starts it.`
+    return { survives: null, cause: { id: 'replication-not-started', reason, fix: BY_HAND_FIX } }
   }
-  return {
-    id: 'no-replication',
-    reason: `Nothing in the manifests makes the ${count} servers of ${names} replicate, so each has the only copy of its data.`,
-    fix: NO_REPLICATION_FIX,
-  }
+  const reason = `Nothing in the manifests makes the ${count} servers of ${names} replicate, so each has the only copy of its data.`
+  return { survives: false, cause: { id: 'no-replication', reason, fix: NO_REPLICATION_FIX } }
 }
 
 function mayHaveMore(
@@ -102,6 +94,7 @@ function mayHaveMore(
 
 function mayReplicate(
   objects: readonly ManifestObject[],
+  text: string,
   servers: readonly Server[],
   database: string,
 ): boolean {
@@ -113,7 +106,6 @@ function mayReplicate(
   if (!starts || !imagesIn(objects).every(isPassive)) return true
   if (!objects.every(({ object }) => isBuiltIn(object))) return true
   if (servers.some(({ container }) => container.image === undefined)) return true
-  const text = textOf(objects)
   const names = objects.map(({ object }) => `${object.kind}/${object.metadata.name}`)
   return (
     starts.test(text) ||
@@ -122,14 +114,10 @@ function mayReplicate(
   )
 }
 
-function isPrepared(
-  objects: readonly ManifestObject[],
-  servers: readonly Server[],
-  database: string,
-): boolean {
+function isPrepared(text: string, servers: readonly Server[], database: string): boolean {
   return (
     servers.some(({ one }) => FOLLOWER.test(one.object.metadata.name)) ||
-    PREPARES_REPLICATION[database]?.test(textOf(objects)) === true
+    PREPARES_REPLICATION[database]?.test(text) === true
   )
 }
 

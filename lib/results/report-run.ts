@@ -1,15 +1,14 @@
-import { join } from 'node:path'
 import { explainApiError } from '../kube/client/cluster.ts'
 import type { RunSummary } from '../model/summary.ts'
 import { writeReports } from '../report/write.ts'
-import { type Run, RUN_FILES } from '../run/run.ts'
+import type { Run } from '../run/run.ts'
 import type { CleanUpResult } from '../undo/clean-up.ts'
 import { decideExit } from './exit-code.ts'
-import { filesBelow } from './files-below.ts'
 import { machineFacts } from './machine-facts.ts'
 import { withOtherParts } from './parts/combine.ts'
 import type { Part } from './parts/read-parts.ts'
 import { assembleResults } from './results.ts'
+import { type Ending, type RunFacts, summarize } from './summarize.ts'
 import { answersOf } from './zone-loss.ts'
 
 /** What only the supervisor knows about the end of a run. The rest is in the run's folder. */
@@ -38,7 +37,9 @@ export async function reportRun(
     ...(interruptedBy === undefined ? {} : { interruptedBy }),
   }
   run.timeline.emit({ kind: 'run.end', text: decideExit(ending).verdictText })
-  const summary = withOtherParts(run, await summarize(run, ending), earlier)
+  const summaryOf = async (final: Ending): Promise<RunSummary> =>
+    withOtherParts(run, await summarize(run.dir, factsOf(run), final), earlier)
+  const summary = await summaryOf(ending)
   try {
     await writeReports(run.dir, summary)
     return summary
@@ -48,16 +49,11 @@ export async function reportRun(
       ...end.harnessErrors,
       `The reports could not be written: ${explainApiError(error)}`,
     ]
-    return withOtherParts(run, await summarize(run, { ...ending, harnessErrors }), earlier)
+    return summaryOf({ ...ending, harnessErrors })
   }
 }
 
-type Ending = Pick<
-  RunSummary,
-  'results' | 'zoneLoss' | 'undoErrors' | 'leaks' | 'harnessErrors' | 'interruptedBy'
->
-
-async function summarize(run: Run, ending: Ending): Promise<RunSummary> {
+function factsOf(run: Run): RunFacts {
   return {
     runId: run.id,
     startedAt: new Date(run.startedAtEpochMs).toISOString(),
@@ -65,12 +61,6 @@ async function summarize(run: Run, ending: Ending): Promise<RunSummary> {
     machine: machineFacts(),
     target: run.target,
     seed: run.seed,
-    ...(run.options.sabotage === undefined ? {} : { sabotage: run.options.sabotage }),
-    tier: run.options.tier,
-    ...ending,
-    ...decideExit(ending),
-    timelineFile: RUN_FILES.timeline,
-    journalFile: RUN_FILES.journal,
-    logFiles: await filesBelow(join(run.dir, RUN_FILES.logs), run.dir),
+    options: run.options,
   }
 }

@@ -1,5 +1,9 @@
-import { NO_REPLICATION_FIX, NOT_STARTED, NotReplicatedError } from '../model/no-replication.ts'
-import { type Cause, type Risk, SEVERITIES } from '../model/risk.ts'
+import {
+  type EvidentFailure,
+  NO_REPLICATION_FIX,
+  NotReplicatedError,
+} from '../model/no-replication.ts'
+import { type Risk, SEVERITIES } from '../model/risk.ts'
 import type { ScenarioInfo, ScenarioResult } from '../model/scenario.ts'
 import type { ZoneLossAnswer } from '../model/summary.ts'
 import type { ZoneTest, ZoneTrial } from '../model/zone-trial.ts'
@@ -40,7 +44,8 @@ export function answerOfTrials(
   const rows = tests.map(({ trial }) => trial)
   const { reason } = results.find(({ errorClass }) => errorClass === NotReplicatedError.name) ?? {}
   if (reason !== undefined && rows.length === 0) {
-    return answerWithoutFault(database, { id: 'no-replication', reason, fix: NO_REPLICATION_FIX })
+    const cause = { id: 'no-replication', reason, fix: NO_REPLICATION_FIX }
+    return answerWithoutFault(database, { survives: false, cause })
   }
   const risks = mergeRisks(tests.map((test) => test.risks))
   const zonesLeft = [...new Set(tests.flatMap(({ zones }) => zones))].filter(
@@ -85,14 +90,20 @@ export function answerOfTrials(
 }
 
 /** The answer for a database whose data has no second copy. */
-export function answerWithoutFault(database: string, cause: Cause): ZoneLossAnswer {
-  const survives = cause.id === NOT_STARTED ? null : false
+export function answerWithoutFault(
+  database: string,
+  { survives, cause }: EvidentFailure,
+): ZoneLossAnswer {
+  const { why, ...verdict } = notSurvived(database, survives, cause.reason)
+  return { ...verdict, text: `${verdict.headline} ${why}`, rows: [], risks: [], causes: [cause] }
+}
+
+function notSurvived(database: string, survives: false | null, why: string): Verdict {
   const headline =
     survives === null
       ? `The run could not find out whether your ${database} survives the loss of a zone.`
       : `Your ${database} does not survive the loss of a zone.`
-  const text = `${headline} ${cause.reason}`
-  return { survives, headline, text, rows: [], risks: [], causes: [cause] }
+  return { survives, headline, why }
 }
 
 /** After a pod didn't rejoin, a new deployment may depend on a zone that has had its turn. */
@@ -109,15 +120,9 @@ function placedAnew(tests: readonly ZoneTest[]): string[] {
 function verdictOf(database: string, findings: Findings, onlyZone?: string): Verdict {
   const { rows, doubts, gaps } = findings
   const failure = failureOf(findings)
-  if (failure !== undefined) {
-    const headline = `Your ${database} does not survive the loss of a zone.`
-    return { survives: false, headline, why: failure }
-  }
+  if (failure !== undefined) return notSurvived(database, false, failure)
   const [doubt] = onlyZone === undefined ? [...doubts, ...gaps] : doubts
-  if (doubt !== undefined) {
-    const headline = `The run could not find out whether your ${database} survives the loss of a zone.`
-    return { survives: null, headline, why: doubt }
-  }
+  if (doubt !== undefined) return notSurvived(database, null, doubt)
   const but = rows.some(({ notRejoined }) => notRejoined !== undefined)
     ? ', but it was not whole again afterwards'
     : ''

@@ -4,14 +4,11 @@ import { join, resolve } from 'node:path'
 import { Cluster, explainApiError } from '../kube/client/cluster.ts'
 import { CleanupError, PreflightError } from '../model/errors.ts'
 import type { JournalEntry } from '../model/journal.ts'
-import type { RunSummary } from '../model/summary.ts'
 import { writeReports } from '../report/write.ts'
 import { isLocked, tryLock } from '../std/lock-file.ts'
 import { isAlive } from '../std/process-identity.ts'
 import { describeCluster } from '../targets/describe.ts'
 import { cleanUp } from '../undo/clean-up.ts'
-import { filesBelow } from '../results/files-below.ts'
-import { decideExit } from '../results/exit-code.ts'
 import { RunLease } from '../run/run-lease.ts'
 import { RunRecord } from '../run/run-record.ts'
 import { Journal } from '../run/journal.ts'
@@ -23,6 +20,7 @@ import { openRunAs, RUN_FILES } from '../run/run.ts'
 import type { UndoOptions } from '../undo/undo.ts'
 import { readForUndo } from '../run/unreadable-runs.ts'
 import { killProcessesOfRun } from './scenario-worker.ts'
+import { summarize } from '../results/summarize.ts'
 import { answersOf } from '../results/zone-loss.ts'
 
 /** A run that ended without undoing everything. */
@@ -213,23 +211,8 @@ async function report(
     ...cleaned,
     harnessErrors: ['The supervisor was killed.'],
   }
-  const lastMs = Math.max(
-    0,
-    ...results.map(({ startedAtMs, durationMs }) => startedAtMs + durationMs),
-  )
-  const summary: RunSummary = {
-    runId: file.runId,
-    startedAt: file.startedAt,
-    durationMs: lastMs,
-    target: file.target,
-    seed: file.seed,
-    ...(file.options.sabotage === undefined ? {} : { sabotage: file.options.sabotage }),
-    tier: file.options.tier,
-    ...ending,
-    ...decideExit(ending),
-    timelineFile: RUN_FILES.timeline,
-    journalFile: RUN_FILES.journal,
-    logFiles: await filesBelow(join(dir, RUN_FILES.logs), dir),
-  }
-  await writeReports(dir, summary, { latest: false })
+  const durationMs = Math.max(0, ...results.map((one) => one.startedAtMs + one.durationMs))
+  const { runId, startedAt, target, seed, options } = file
+  const facts = { runId, startedAt, durationMs, target, seed, options }
+  await writeReports(dir, await summarize(dir, facts, ending), { latest: false })
 }

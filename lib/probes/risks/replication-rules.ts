@@ -1,7 +1,7 @@
 import { ownFile } from '../../std/installation.ts'
 import { type Commits, commitsOf } from '../survey/cnpg.ts'
 import { isReady, primaryOf, zonesOfMembers } from '../survey/quorum.ts'
-import { CLOUDNATIVE_PG } from '../survey/systems.ts'
+import { CLOUDNATIVE_PG, MONGODB, MYSQL, POSTGRESQL } from '../survey/systems.ts'
 import { MYSQL_FAILOVER_FIX, synchronousFix } from './fixes.ts'
 import { type Finding, type Rule, type Subject, zonesText } from './rule.ts'
 import {
@@ -15,8 +15,8 @@ import {
 } from './setting-risks.ts'
 
 const FAILOVER_FIXES: Readonly<Record<string, string>> = {
-  MySQL: MYSQL_FAILOVER_FIX,
-  PostgreSQL: `Use CloudNativePG or Patroni with 3 servers in 3 zones, as ${ownFile('manifests/postgresql-sync')} does.`,
+  [MYSQL.title]: MYSQL_FAILOVER_FIX,
+  [POSTGRESQL.title]: `Use CloudNativePG or Patroni with 3 servers in 3 zones, as ${ownFile('manifests/postgresql-sync')} does.`,
 }
 
 /** Rules about failover, and about what a write waits for. */
@@ -42,7 +42,7 @@ export const REPLICATION_RULES: readonly Rule[] = [
           : used.filter(
               (lost) => servers.filter((one) => one.zone !== lost && isReady(one)).length <= count,
             )
-      if (system?.title === 'MongoDB' && voters.length > servers.length) {
+      if (system === MONGODB && voters.length > servers.length) {
         const zones = leavingAtMost(voters.length / 2)
         const reason = `An arbiter has no data. Without ${zonesText(subject, zones)}, writes to ${name} with w: "majority" wait.`
         return zones.length === 0
@@ -189,7 +189,7 @@ function unlessClientsWait({ name, mode: { clientWaitsBy } }: Subject): Finding[
 function becauseOfArbiter({ name, system, servers, voters }: Subject): Finding[] {
   const withData = voters.filter((voter) => servers.includes(voter)).length
   const majority = Math.floor(voters.length / 2) + 1
-  if (system?.title !== 'MongoDB' || withData === voters.length || withData > majority) return []
+  if (system !== MONGODB || withData === voters.length || withData > majority) return []
   return [
     {
       severity: 'medium',

@@ -10,6 +10,7 @@ import { PLACEMENT_RULES } from './placement-rules.ts'
 import { RECOVERY_RULES } from './recovery-rules.ts'
 import { REPLICATION_RULES } from './replication-rules.ts'
 import { objectOf, type Rule, type Subject } from './rule.ts'
+import { CASSANDRA } from '../survey/systems.ts'
 
 /** The rules of `survey`, `plan` and `run`. */
 export const RULES: readonly Rule[] = [
@@ -33,9 +34,7 @@ export function subjectsOf(view: ClusterView): Subject[] {
       outlook: outlookOf(database, around),
       proxies: proxies.get(database) ?? [],
       keyspaces:
-        database.system?.title === 'Cassandra'
-          ? around.fromScripts(database.namespace, keyspacesIn)
-          : [],
+        database.system === CASSANDRA ? around.fromScripts(database.namespace, keyspacesIn) : [],
       around,
       isRedeployed: view.isPlanned ?? false,
     }))

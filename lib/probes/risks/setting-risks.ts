@@ -4,7 +4,7 @@ import type { Member } from '../survey/parts.ts'
 import { mongoScriptsIn } from '../survey/mongo-scripts.ts'
 import { primaryOf, zonesOfMembers } from '../survey/quorum.ts'
 import { imageOf } from '../survey/settings.ts'
-import { CLOUDNATIVE_PG } from '../survey/systems.ts'
+import { CASSANDRA, CLOUDNATIVE_PG, KAFKA, MONGODB, REDIS_SENTINEL } from '../survey/systems.ts'
 import { type Finding, type Subject, zonesText } from './rule.ts'
 
 const KAFKA_COPIES = [
@@ -31,7 +31,7 @@ function leavingFewer(members: readonly Member[], count: number): string[] {
 /** Kafka's topics have no copy to spare. */
 export function tooFewCopies(subject: Subject): Finding[] {
   const zones = zonesOfMembers(subject.servers)
-  if (subject.system?.title !== 'Kafka' || zones.length < 2) return []
+  if (subject.system !== KAFKA || zones.length < 2) return []
   const needed = Math.min(numberOf(subject, 'min.insync.replicas') ?? 1, 2)
   const low = KAFKA_COPIES.filter((name) => (numberOf(subject, name) ?? Infinity) <= needed)
   const [first] = low
@@ -54,12 +54,12 @@ export function writesNeedZone(subject: Subject): Finding[] {
     const reason = `With ${setting}, a write to ${name} needs ${needed} servers. Without ${zonesText(subject, zones)} too few are left, so writes stop until the zone is back.`
     return zones.length === 0 ? [] : [{ reason, fix, zones, effect: 'outage' }]
   }
-  if (system?.title === 'Kafka') {
+  if (system === KAFKA) {
     const count = numberOf(subject, 'min.insync.replicas') ?? 1
     const fix = 'Run at least 3 brokers in 3 zones, with:\nmin.insync.replicas=2'
     return stopped(count, `min.insync.replicas=${count}`, fix)
   }
-  if (mode.title !== 'Redis Sentinel') return []
+  if (mode !== REDIS_SENTINEL) return []
   const count = numberOf(subject, 'min.(?:replicas|slaves).to.write') ?? 0
   const fix = 'Run 3 servers in 3 zones, with:\nmin-replicas-to-write 1'
   return stopped(count + 1, `min-replicas-to-write ${count}`, fix)
@@ -68,7 +68,7 @@ export function writesNeedZone(subject: Subject): Finding[] {
 /** The sentinels that are left have a majority, but not their quorum. */
 export function quorumNeedsZone(subject: Subject): Finding[] {
   const { name, mode, settings, voters, servers } = subject
-  if (mode.title !== 'Redis Sentinel') return []
+  if (mode !== REDIS_SENTINEL) return []
   const [, inFile, inVariable] = SENTINEL_QUORUM.exec(settings) ?? []
   const quorum = Number(inFile ?? inVariable ?? 0)
   const majority = Math.floor(voters.length / 2) + 1
@@ -145,7 +145,7 @@ export function weakDefaultConcern({
   servers,
   around,
 }: Subject): Finding[] {
-  if (system?.title !== 'MongoDB') return []
+  if (system !== MONGODB) return []
   const isOld = servers[0]?.template.spec?.containers.some(
     (one) => system.image.test(imageOf(one)) && /:[34](\.\d[^/]*)?$/.test(one.image ?? ''),
   )
@@ -164,7 +164,7 @@ export function weakDefaultConcern({
 /** Cassandra keeps its roles in a keyspace with one copy, unless it is told otherwise. */
 export function loginsWithOneCopy(subject: Subject): Finding[] {
   const { name, system, settings, servers, keyspaces, isRedeployed } = subject
-  if (system?.title !== 'Cassandra' || zonesOfMembers(servers).length < 2) return []
+  if (system !== CASSANDRA || zonesOfMembers(servers).length < 2) return []
   const hasLogin = /PasswordAuthenticator|^CASSANDRA_PASSWORD(_FILE)?=./m.test(settings)
   const isOpen = /^CASSANDRA_AUTHENTICATOR=AllowAll/m.test(settings)
   const isSet =

@@ -3,7 +3,7 @@ import { HAS_NO_VOTE, IS_ARBITER, mongoScriptsIn, NEVER_LEADS } from './mongo-sc
 import type { Member, Part } from './parts.ts'
 import { imageOf, labelsOf } from './settings.ts'
 import type { Surroundings } from './surroundings.ts'
-import { type Mode, type System, SYSTEMS } from './systems.ts'
+import { type Mode, MONGODB, type System, SYSTEMS } from './systems.ts'
 
 /** The workloads that keep one set of data together, and the roles of their pods. */
 export interface Database {
@@ -208,8 +208,7 @@ function databaseOf({ system, name, parts }: Group, around: Surroundings): Datab
   const mayBePromoted =
     found.decides === 'fixed' && (madeFor !== undefined || around.named(FAILOVER_TOOL).length > 0)
   const mode = mayBePromoted ? UNKNOWN : found
-  const listed =
-    system?.title === 'MongoDB' ? around.fromScripts(namespace, mongoScriptsIn) : undefined
+  const listed = system === MONGODB ? around.fromScripts(namespace, mongoScriptsIn) : undefined
   const those = (is: (part: Part) => boolean, ...unless: readonly RegExp[]): Member[] =>
     parts
       .filter(is)

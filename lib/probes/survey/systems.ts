@@ -64,92 +64,124 @@ export const CLOUDNATIVE_PG: Mode = {
 const SENTINEL = /^(container|image|workload) .*sentinel$|--sentinel|^(redis|valkey)-sentinel$/m
 const FIXED = 'with a fixed primary'
 
+export const REDIS_SENTINEL: Mode = {
+  title: 'Redis Sentinel',
+  when: SENTINEL,
+  decides: 'majority',
+  voter: SENTINEL,
+  assumes: "a sentinels' quorum of at most a majority",
+  clientWaitsBy: 'WAIT 1',
+}
+
+export const POSTGRESQL: System = {
+  title: 'PostgreSQL',
+  image:
+    /^(postgres(ql)?(-repmgr)?|postgis|pgvector|timescaledb(-ha)?|spilo.*|patroni|crunchy-postgres.*)$/,
+  marks: /^label (cnpg\.io\/(podRole=instance|instanceRole=)|application=spilo$)|^PATRONI_/m,
+  clusterLabels: ['cnpg.io/cluster', 'postgres-operator.crunchydata.com/cluster', 'cluster-name'],
+  ports: [5432, 6432],
+  proxy: /pgbouncer|pgpool|pgcat|odyssey/,
+  modes: [
+    CLOUDNATIVE_PG,
+    {
+      title: 'Patroni with a store of its own',
+      when: /^(PATRONI_)?(ETCD3?|CONSUL|ZOOKEEPER)_(HOSTS?|URL)=.|^\s*(etcd3?|consul|zookeeper|raft):|"(etcd3?|consul|zookeeper|raft)"\s*:/m,
+      decides: 'unknown',
+    },
+    { title: 'Patroni', when: /patroni|spilo|crunchydata/i, decides: 'kubernetes' },
+    {
+      title: 'PostgreSQL with repmgr or pg_auto_failover',
+      when: /repmgr|pg_autoctl/i,
+      decides: 'unknown',
+    },
+    {
+      title: `PostgreSQL ${FIXED}`,
+      when: /REPLICATION_MODE=(master|slave)|(pg_basebackup|primary_conninfo).*-(0|primary|master)\b/,
+      decides: 'fixed',
+    },
+  ],
+}
+
+export const MYSQL: System = {
+  title: 'MySQL',
+  image:
+    /^(mysql(-server)?|community-server|mariadb(-galera)?|percona(-server|-xtradb-cluster)?|garbd?)$/,
+  witness: /^(container|image) garbd?$|^(\S*\/)?garbd$/m,
+  ports: [3306, 6033, 6446],
+  proxy: /(mysql|community)-router|proxysql|maxscale/,
+  modes: [
+    {
+      title: 'MySQL Group Replication',
+      when: /group[-_]replication(?!\s*=\s*off)|(?<!collect\.perf_schema\.)replication_group_members|^label mysql\.oracle\.com\/cluster=/im,
+      decides: 'majority',
+      assumes: 'a group that has been started',
+    },
+    {
+      title: 'Galera',
+      when: /^image .*(galera|xtradb-cluster)|gcomm:\/\/["']?[\w$<{%]|GALERA_CLUSTER/m,
+      decides: 'majority',
+      alone: /^\s*(--)?wsrep[-_]on\s*=\s*(off|0)\b/im,
+    },
+    {
+      title: `MySQL ${FIXED}`,
+      when: /\b(SOURCE|MASTER)_HOST\s*=\s*\\?['"][\w-]+-(0|master|primary|source)\b|REPLICATION_MODE=(master|slave)/i,
+      decides: 'fixed',
+    },
+  ],
+}
+
+export const CASSANDRA: System = {
+  title: 'Cassandra',
+  image: /^(cassandra|cass-management-api|dse-server|scylla)$/,
+  marks: /^label cassandra\.datastax\.com\/rack=/m,
+  modes: [
+    {
+      decides: 'copies',
+      joins: /seed/i,
+      zoneAware: /(Ec2(MultiRegion)?|GoogleCloud|Azure)Snitch|rack=.*zone/i,
+      assumes: 'keyspaces with 3 copies, used at QUORUM',
+    },
+  ],
+}
+
+export const MONGODB: System = {
+  title: 'MongoDB',
+  image: /^(mongo|mongodb(-sharded|-(community|enterprise)-server)?|percona-server-mongodb)$/,
+  witness: /^(container |label \S*(component|role)=|\w+_MODE=).*arbiter|^workload .*-arb(iter)?$/m,
+  ports: [27_017],
+  proxy: /^mongos$/,
+  modes: [
+    {
+      decides: 'majority',
+      replicates: /repl(ica)?[-_]?set|^container mongodb-agent$/im,
+      nonVoter: /^label \S*component=nonVoting/im,
+      neverLeads: /^(label \S*component|\w+_MODE)=hidden$/m,
+      assumes: 'a replica set in which each member has one vote',
+    },
+  ],
+}
+
+export const KAFKA: System = {
+  title: 'Kafka',
+  image: /^((cp-)?kafka|cp-server)$/,
+  clusterLabels: ['strimzi.io/cluster'],
+  witness: /broker-role=false|process.roles=controller$/im,
+  modes: [
+    {
+      decides: 'majority',
+      voter: /controller-role=true|process.roles=.*controller|component=controller-eligible/i,
+      listedVoters: /(?<=\d@)[\w-]+(?=[\w.-]*:\d)/g,
+      zoneAware: /broker.rack=.*zone|RACK_TOPOLOGY_KEY=.*zone/i,
+      assumes: 'topics with 3 replicas and min.insync.replicas=2',
+    },
+  ],
+}
+
 export const SYSTEMS: readonly System[] = [
-  {
-    title: 'PostgreSQL',
-    image:
-      /^(postgres(ql)?(-repmgr)?|postgis|pgvector|timescaledb(-ha)?|spilo.*|patroni|crunchy-postgres.*)$/,
-    marks: /^label (cnpg\.io\/(podRole=instance|instanceRole=)|application=spilo$)|^PATRONI_/m,
-    clusterLabels: ['cnpg.io/cluster', 'postgres-operator.crunchydata.com/cluster', 'cluster-name'],
-    ports: [5432, 6432],
-    proxy: /pgbouncer|pgpool|pgcat|odyssey/,
-    modes: [
-      CLOUDNATIVE_PG,
-      {
-        title: 'Patroni with a store of its own',
-        when: /^(PATRONI_)?(ETCD3?|CONSUL|ZOOKEEPER)_(HOSTS?|URL)=.|^\s*(etcd3?|consul|zookeeper|raft):|"(etcd3?|consul|zookeeper|raft)"\s*:/m,
-        decides: 'unknown',
-      },
-      { title: 'Patroni', when: /patroni|spilo|crunchydata/i, decides: 'kubernetes' },
-      {
-        title: 'PostgreSQL with repmgr or pg_auto_failover',
-        when: /repmgr|pg_autoctl/i,
-        decides: 'unknown',
-      },
-      {
-        title: `PostgreSQL ${FIXED}`,
-        when: /REPLICATION_MODE=(master|slave)|(pg_basebackup|primary_conninfo).*-(0|primary|master)\b/,
-        decides: 'fixed',
-      },
-    ],
-  },
-  {
-    title: 'MySQL',
-    image:
-      /^(mysql(-server)?|community-server|mariadb(-galera)?|percona(-server|-xtradb-cluster)?|garbd?)$/,
-    witness: /^(container|image) garbd?$|^(\S*\/)?garbd$/m,
-    ports: [3306, 6033, 6446],
-    proxy: /(mysql|community)-router|proxysql|maxscale/,
-    modes: [
-      {
-        title: 'MySQL Group Replication',
-        when: /group[-_]replication(?!\s*=\s*off)|(?<!collect\.perf_schema\.)replication_group_members|^label mysql\.oracle\.com\/cluster=/im,
-        decides: 'majority',
-        assumes: 'a group that has been started',
-      },
-      {
-        title: 'Galera',
-        when: /^image .*(galera|xtradb-cluster)|gcomm:\/\/["']?[\w$<{%]|GALERA_CLUSTER/m,
-        decides: 'majority',
-        alone: /^\s*(--)?wsrep[-_]on\s*=\s*(off|0)\b/im,
-      },
-      {
-        title: `MySQL ${FIXED}`,
-        when: /\b(SOURCE|MASTER)_HOST\s*=\s*\\?['"][\w-]+-(0|master|primary|source)\b|REPLICATION_MODE=(master|slave)/i,
-        decides: 'fixed',
-      },
-    ],
-  },
-  {
-    title: 'Cassandra',
-    image: /^(cassandra|cass-management-api|dse-server|scylla)$/,
-    marks: /^label cassandra\.datastax\.com\/rack=/m,
-    modes: [
-      {
-        decides: 'copies',
-        joins: /seed/i,
-        zoneAware: /(Ec2(MultiRegion)?|GoogleCloud|Azure)Snitch|rack=.*zone/i,
-        assumes: 'keyspaces with 3 copies, used at QUORUM',
-      },
-    ],
-  },
-  {
-    title: 'MongoDB',
-    image: /^(mongo|mongodb(-sharded|-(community|enterprise)-server)?|percona-server-mongodb)$/,
-    witness:
-      /^(container |label \S*(component|role)=|\w+_MODE=).*arbiter|^workload .*-arb(iter)?$/m,
-    ports: [27_017],
-    proxy: /^mongos$/,
-    modes: [
-      {
-        decides: 'majority',
-        replicates: /repl(ica)?[-_]?set|^container mongodb-agent$/im,
-        nonVoter: /^label \S*component=nonVoting/im,
-        neverLeads: /^(label \S*component|\w+_MODE)=hidden$/m,
-        assumes: 'a replica set in which each member has one vote',
-      },
-    ],
-  },
+  POSTGRESQL,
+  MYSQL,
+  CASSANDRA,
+  MONGODB,
   {
     title: 'Redis or Valkey',
     image: /^(redis|valkey)(-sentinel|-cluster|-stack-server)?$/,
@@ -164,14 +196,7 @@ export const SYSTEMS: readonly System[] = [
         when: /cluster-enabled\s+"?yes|^image \w+-cluster$/m,
         decides: 'unknown',
       },
-      {
-        title: 'Redis Sentinel',
-        when: SENTINEL,
-        decides: 'majority',
-        voter: SENTINEL,
-        assumes: "a sentinels' quorum of at most a majority",
-        clientWaitsBy: 'WAIT 1',
-      },
+      REDIS_SENTINEL,
       {
         title: `Redis ${FIXED}`,
         when: /REPLICATION_MODE=(master|primary|slave|replica)|\b(replicaof|slaveof)\s+[\w-]+-(0|master|primary|leader)\b|(MASTER|PRIMARY)\w*="?[\w-]+-0\b[^]{0,500}\b(replicaof|slaveof)\s+"?\$/,
@@ -191,21 +216,7 @@ export const SYSTEMS: readonly System[] = [
       },
     ],
   },
-  {
-    title: 'Kafka',
-    image: /^((cp-)?kafka|cp-server)$/,
-    clusterLabels: ['strimzi.io/cluster'],
-    witness: /broker-role=false|process.roles=controller$/im,
-    modes: [
-      {
-        decides: 'majority',
-        voter: /controller-role=true|process.roles=.*controller|component=controller-eligible/i,
-        listedVoters: /(?<=\d@)[\w-]+(?=[\w.-]*:\d)/g,
-        zoneAware: /broker.rack=.*zone|RACK_TOPOLOGY_KEY=.*zone/i,
-        assumes: 'topics with 3 replicas and min.insync.replicas=2',
-      },
-    ],
-  },
+  KAFKA,
   {
     title: 'etcd',
     image: /^etcd$/,
