@@ -1,12 +1,13 @@
 import { defineConfig } from 'vitest/config'
+import { SlowFirst } from './tools/check/slow-first.ts'
 
 /**
  * Tests that need root and a booted lab, two files at a time: most of what they do is wait, and each
  * has a lab with a name of its own. Rings are heavier, so of the others one runs at a time.
  * `lab-alone` runs after `lab`, because it measures how long something takes.
- * `sabotage` plants defects and wants to see the scenarios turn red; `long` takes more
- * minutes than `npm run check` has: `npm run long` runs it. `npm run verdicts` tests deployments
- * whose answer is known.
+ * `sabotage` plants defects and wants to see the scenarios turn red; `lab` has the quickest of them.
+ * `long` takes more minutes than `npm run check` has: `npm run long` runs it. `npm run verdicts`
+ * tests deployments whose answer is known.
  * Run one of them with: npx vitest run --config vitest.lab.config.ts --project 'lab*' PATH
  */
 const common = {
@@ -24,6 +25,7 @@ const ours = '{lib,lab,fixtures,bench,test,tools}/**'
 export default defineConfig({
   test: {
     ...common,
+    sequence: { sequencer: SlowFirst },
     projects: [
       {
         test: {
@@ -33,7 +35,7 @@ export default defineConfig({
           maxWorkers: 2,
           sequence: { groupOrder: 0 },
           include: [`${ours}/*.lab.test.ts`],
-          exclude: ['**/node_modules/**', '**/*.{alone,long,sabotage,verdicts}.lab.test.ts'],
+          exclude: ['**/node_modules/**', '**/*.{alone,long,verdicts}.lab.test.ts'],
         },
       },
       {

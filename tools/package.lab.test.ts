@@ -26,7 +26,12 @@ const TARBALL = `./zonefall-${manifest.version}.tgz`
 let project = ''
 
 function run(...command: readonly string[]): ProcessPromise {
-  const env = { ...process.env, ZONEFALL_LAB: 'package-test', SUDO_UID: String(NOBODY) }
+  const env = {
+    ...process.env,
+    NODE_COMPILE_CACHE: undefined,
+    ZONEFALL_LAB: 'package-test',
+    SUDO_UID: String(NOBODY),
+  }
   return $({ cwd: project, env, quiet: true, preferLocal: [project, INSTALL_ROOT] })`${command}`
 }
 

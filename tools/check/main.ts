@@ -18,7 +18,7 @@ const ROOT = join(import.meta.dirname, '../..')
 const MAX_SKIPPED_SHOWN = 20
 
 async function main(): Promise<number> {
-  const steps = checkSteps(ROOT)
+  const steps = checkSteps()
   const chosen = parse(steps)
   const interrupted = new AbortController()
   let exitCode = 0
@@ -58,7 +58,7 @@ function parse(steps: readonly CheckStep[]): readonly CheckStep[] {
     .allowExcessArguments(false)
     .parse()
   const { only } = program.opts<{ only?: readonly string[] }>()
-  return only === undefined ? steps : steps.filter(({ name }) => only.includes(name))
+  return steps.filter(({ name, isCovered }) => only?.includes(name) ?? !isCovered)
 }
 
 interface View {

@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
@@ -92,29 +92,8 @@ describe('runStep', () => {
   })
 })
 
-const isRoot = process.platform === 'linux' && process.getuid?.() === 0
-
-describe('the suites on the lab', () => {
-  const skipOf = (name: string): string | undefined =>
-    checkSteps(root)
-      .find((one) => one.name === name)
-      ?.skip?.()
-  const plant = (file: string): void => {
-    mkdirSync(join(root, 'lib/x'), { recursive: true })
-    writeFileSync(join(root, 'lib/x', file), '')
-  }
-
-  it.runIf(isRoot)('run when they have a test, sabotage apart from the rest', () => {
-    expect(skipOf('lab')).toBe('there is no *.lab.test.ts yet')
-    plant('a.sabotage.lab.test.ts')
-    expect(skipOf('lab')).toBe('there is no *.lab.test.ts yet')
-    expect(skipOf('sabotage')).toBeUndefined()
-    plant('a.lab.test.ts')
-    expect(skipOf('lab')).toBeUndefined()
-  })
-
-  it.skipIf(isRoot)('say what they need', () => {
-    plant('a.lab.test.ts')
-    expect(skipOf('lab')).toMatch(/^the lab needs (root|Linux)/)
-  })
+it('skips the tests on the lab only without root or Linux', () => {
+  const isRoot = process.platform === 'linux' && process.getuid?.() === 0
+  const skipped = checkSteps().filter(({ skip }) => skip?.() !== undefined)
+  expect(skipped.map(({ name }) => name)).toEqual(isRoot ? [] : ['lab', 'sabotage'])
 })

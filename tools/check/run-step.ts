@@ -4,6 +4,7 @@ import { closeSync, mkdirSync, openSync, readFileSync, rmSync } from 'node:fs'
 import { delimiter, dirname, join } from 'node:path'
 import { type Counts, NONE, readVitestCounts } from './counts.ts'
 import { type CheckStep, stepFile } from './steps.ts'
+import { compileCacheFolder } from '../../lib/std/installation.ts'
 import { messageOf } from '../../lib/std/message-of.ts'
 
 /** The result of a step. */
@@ -86,7 +87,12 @@ async function runCommand(
     cwd: root,
     stdio: ['ignore', output, output],
     detached: true,
-    env: { ...process.env, NO_COLOR: '1', PATH: `${bin}${delimiter}${process.env['PATH'] ?? ''}` },
+    env: {
+      NODE_COMPILE_CACHE: compileCacheFolder(),
+      ...process.env,
+      NO_COLOR: '1',
+      PATH: `${bin}${delimiter}${process.env['PATH'] ?? ''}`,
+    },
   })
   closeSync(output)
   const exited = once(child, 'exit')

@@ -1,5 +1,3 @@
-import { globSync } from 'node:fs'
-
 /** One part of `npm run check`. */
 export interface CheckStep {
   readonly name: string
@@ -11,14 +9,16 @@ export interface CheckStep {
   readonly counts: 'step' | 'vitest'
   /** After this time it is stopped and counts as failed. */
   readonly limitMs: number
+  /** Set if another step covers it. Then it runs only when it is named. */
+  readonly isCovered?: true
   /** The reason why it can't run here, if there is one. */
   readonly skip?: () => string | undefined
 }
 
 const MINUTE_MS = 60_000
 
-/** All steps, the quick ones first. In `sabotage`, planted defects must turn scenarios red. */
-export function checkSteps(root: string): readonly CheckStep[] {
+/** All steps, the quick ones first. */
+export function checkSteps(): readonly CheckStep[] {
   const quick = { counts: 'step', limitMs: 5 * MINUTE_MS } as const
   const lab = { counts: 'vitest', limitMs: 90 * MINUTE_MS } as const
   const labConfig = ['--config', 'vitest.lab.config.ts'] as const
@@ -67,11 +67,11 @@ export function checkSteps(root: string): readonly CheckStep[] {
       about: 'the tests that boot a lab (*.lab.test.ts)',
       command: ['vitest', 'run', ...labConfig, '--project', 'lab*', ...vitestReporters('lab')],
       ...lab,
-      skip: () => whyNoLab() ?? whyNoTests(root, '*.lab.test.ts', '.sabotage.lab.test.ts'),
+      skip: whyNoLab,
     },
     {
       name: 'sabotage',
-      about: 'planted defects turn the right scenarios red (*.sabotage.lab.test.ts)',
+      about: 'the part of lab in which planted defects turn the right scenarios red',
       command: [
         'vitest',
         'run',
@@ -81,7 +81,8 @@ export function checkSteps(root: string): readonly CheckStep[] {
         ...vitestReporters('sabotage'),
       ],
       ...lab,
-      skip: () => whyNoLab() ?? whyNoTests(root, '*.sabotage.lab.test.ts'),
+      skip: whyNoLab,
+      isCovered: true,
     },
   ]
 }
@@ -98,12 +99,4 @@ function vitestReporters(step: string): string[] {
 function whyNoLab(): string | undefined {
   if (process.platform !== 'linux') return `the lab needs Linux, and this is ${process.platform}`
   return process.getuid?.() === 0 ? undefined : 'the lab needs root: sudo npm run check'
-}
-
-function whyNoTests(root: string, pattern: string, but?: string): string | undefined {
-  const found = globSync(`{lib,lab,fixtures,bench,test}/**/${pattern}`, {
-    cwd: root,
-    exclude: ['**/node_modules/**'],
-  }).filter((file) => but === undefined || !file.endsWith(but))
-  return found.length === 0 ? `there is no ${pattern} yet` : undefined
 }
