@@ -35,7 +35,9 @@ ${missing.length === 0 ? '' : `\nNot measured: ${missing.map(({ name }) => `\`${
 - Where every server takes writes, no zone is cut off.
 
 Each figure is one trial, with 20 operations a second from each zone and little data. Times can differ widely between trials: the setup's timers
-and those of Kubernetes add up, and the second fault may follow a failover by seconds. A power cut can lose asynchronous writes too, but rarely does at this load. Valkey's \`WAIT\` is no guarantee.
+and those of Kubernetes add up, and the second fault may follow a failover by seconds. A power cut can lose asynchronous writes too, but rarely does at this load.
+
+Valkey's \`WAIT\` is no guarantee. Its failover takes about ten seconds after either fault, but over a minute [if the zone also had a DNS pod](databases.md#valkey-and-redis).
 
 ## Method
 
