@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { FREEZE_EVIDENCE } from '../model/freeze.ts'
+import type { Risk } from '../model/risk.ts'
 import type { ScenarioInfo, ScenarioResult } from '../model/scenario.ts'
 import { summarySchema } from '../model/summary.ts'
 import { toHtml } from '../report/html.ts'
@@ -62,6 +63,29 @@ test.for<[string, boolean | null, number, ScenarioResult[]]>([
     exitCode,
     zoneLoss: [{ survives, text: expect.stringContaining(text) }],
   })
+})
+
+test('outages alone do not answer for a database that can lose writes, as Cassandra at ONE', () => {
+  const atOne = { ...ASYNC, zones: ['a', 'b'] }
+  const results = [tried('outage-1', 'a', {}, [atOne]), tried('outage-2', 'b', {}, [atOne])]
+  const outages = ['outage-1', 'outage-2'].map(turn)
+  expect(summaryOf(results, {}, outages)).toMatchObject({
+    exitCode: 2,
+    zoneLoss: [{ survives: null, text: expect.stringContaining(ASYNC.reason) }],
+  })
+  expect(summaryOf([a, b], {}, outages).exitCode).toBe(0)
+})
+
+test('a partition answers only for a risk of lost writes that its own primary had', () => {
+  const survives = (ofOutage: Risk, ofPartition: readonly Risk[]): unknown =>
+    summaryOf([tried('outage-1', 'a', {}, [ofOutage]), tried('partition', 'b', {}, ofPartition), b])
+      .zoneLoss?.[0]?.survives
+  const inA = { ...ASYNC, zones: ['a'] }
+  expect(survives(inA, [])).toBeNull()
+  expect(survives(inA, [{ ...ASYNC, zones: ['b'], severity: 'medium' }])).toBeNull()
+  expect(survives({ ...inA, severity: 'medium' }, [])).toBe(true)
+  // Such a partition passes only if the goal rpo allows its loss.
+  expect(survives(inA, [{ ...ASYNC, zones: ['b'] }])).toBe(true)
 })
 
 test('--zone passes without "survives", and only if that zone was lost', () => {

@@ -70,6 +70,7 @@ export function answerOfTrials(
       ? partitions.map(() => `The test for lost writes did not run. ${untested.reason}`)
       : []),
     ...(isExcused ? [] : noPartition),
+    ...lossesNotTried(tests),
     ...placedAnew(tests),
   ]
   const doubts = [
@@ -104,6 +105,24 @@ function notSurvived(database: string, survives: false | null, why: string): Ver
       ? `The run could not find out whether your ${database} survives the loss of a zone.`
       : `Your ${database} does not survive the loss of a zone.`
   return { survives, headline, why }
+}
+
+/**
+ * A power cut rarely shows a loss of writes. But the test may have no partition, or a failover may
+ * have moved the primary to a zone without the risk.
+ */
+function lossesNotTried(tests: readonly ZoneTest[]): string[] {
+  const lossesOf = ({ risks }: ZoneTest): Risk[] =>
+    risks.filter(({ severity, effect }) => severity === 'high' && effect === 'data-loss')
+  const tried = tests
+    .filter(({ trial }) => trial.fault === 'zone-partition')
+    .flatMap((test) =>
+      lossesOf(test).filter(({ zones }) => zones?.includes(test.trial.zone) ?? true),
+    )
+  return tests
+    .flatMap((test) => lossesOf(test))
+    .filter(({ id }) => !tried.some((risk) => risk.id === id))
+    .map(({ reason }) => `No partition tried a risk of lost writes. ${reason}`)
 }
 
 /** After a pod didn't rejoin, a new deployment may depend on a zone that has had its turn. */
