@@ -31,6 +31,21 @@ test.for([
   )
 })
 
+test.for([
+  ['ab', ['data-loss']],
+  ['abca', []],
+] as const)(
+  'members in %j and an arbiter, without the role clusterMonitor: %j',
+  ([zones, effects]) => {
+    const view = viewOf(zones, 'default')
+    const details = { me: 'db', primary: 'db-0', isElectable: true }
+    const servers = view.servers.map((server) => Object.assign(server, { details }))
+    const arbiter = [{ pod: 'arbiter-0', zone: 'c', ip: '', problems: [], isArbiter: true }]
+    const { risks = [] } = review({ ...view, servers, helpers: { arbiter } })
+    expect(risks.map(({ effect }) => effect)).toEqual(effects)
+  },
+)
+
 test('names the write concern, and a voter whose zone is unknown', () => {
   expect(review(viewOf('ab', 'default'))).toEqual({
     risks: [],

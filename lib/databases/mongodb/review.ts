@@ -76,6 +76,7 @@ export function diagnose(view: View, zone: string): Cause[] {
 function lossRisks(view: View, { pod, zone }: Member<Details>): Risk[] {
   const w = concernOf(view)
   const inZone = view.servers.filter((one) => one.zone === zone && !one.isArbiter).length
+  if (w === undefined) return arbiterRisks(view, zone)
   if (typeof w !== 'number' || w > inZone) return []
   const hasArbiter = membersOf(view).some(({ isArbiter }) => isArbiter)
   return [
@@ -86,6 +87,24 @@ function lossRisks(view: View, { pod, zone }: Member<Details>): Risk[] {
       zones: [zone],
       reason: `With ${concernText(view)}, ${pod} acknowledges a write before another zone has it. A failover rolls such writes back.`,
       fix: `${hasArbiter ? 'Replace the arbiter by a member with data. ' : ''}Write with w: 'majority'. To test that, set this in zonefall.config.ts:\ndatabases: { '${view.setup}': { options: { w: 'majority' } } }`,
+    },
+  ]
+}
+
+/** For a default that can't be read. MongoDB chooses w: 1 if a majority needs all members with data. */
+function arbiterRisks(view: View, zone: string): Risk[] {
+  const members = membersOf(view)
+  const withData = members.filter(({ isArbiter }) => !isArbiter).length
+  if (withData === members.length || withData > Math.floor(members.length / 2) + 1) return []
+  return [
+    {
+      id: 'async-commits',
+      severity: 'medium',
+      effect: 'data-loss',
+      zones: [zone],
+      reason:
+        'With an arbiter, the default write concern is w: 1, unless somebody has changed it. A failover rolls the last of such writes back.',
+      fix: `Replace the arbiter by a member with data. ${THREE_ZONES}`,
     },
   ]
 }
