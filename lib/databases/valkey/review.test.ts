@@ -44,6 +44,23 @@ test.for([
   },
 )
 
+test.for([
+  ['abc', 'abc', []],
+  ['abc', 'bbc', ['b']],
+  ['abc', 'ccc', ['c']],
+  // The trial shows this one.
+  ['abc', 'aab', []],
+  ['ab', 'acc', []],
+  ['abc', '', []],
+] as const)(
+  'servers in %j, Sentinels in %j: a pass depends on the primary not being in %j',
+  ([servers, sentinels, zones]) => {
+    expect(review(viewOf(servers, sentinels, 1)).doubts).toEqual(
+      zones.map((zone) => expect.stringContaining(`the primary not in ${zone}.`)),
+    )
+  },
+)
+
 test('a trial waits until each Sentinel knows all replicas and all Sentinels', () => {
   expect(problems(viewOf('abc', 'abc', 0))).toEqual([])
   expect(problems(viewOf('abca', 'abc', 0))[0]).toContain('db-3')

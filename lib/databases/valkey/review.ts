@@ -58,20 +58,20 @@ export function review(view: View): Review {
   const { wait } = view.options
   const primary = view.servers.find(({ isPrimary }) => isPrimary)
   const zones = [...new Set(view.servers.map(({ zone }) => zone))]
-  const outages = zones.flatMap((zone) => {
-    const left = (members: readonly Member<Details>[]): Member<Details>[] =>
-      members.filter((member) => member.zone !== zone)
-    const helpers = { sentinel: left(sentinelsOf(view)) }
-    return diagnose({ ...view, servers: left(view.servers), helpers }, zone).map((cause): Risk => ({
+  const outages = zones.flatMap((zone) =>
+    diagnose(without(zone, view), zone).map((cause): Risk => ({
       ...cause,
       // An operator may promote a replica without any Sentinel.
       severity: cause.id === 'no-failover' ? 'medium' : 'high',
       zones: [zone],
       effect: 'outage',
-    }))
-  })
+    })),
+  )
   return {
     risks: [...(primary ? [lossRisk(view, primary)] : []), ...outages],
+    doubts: zones
+      .filter((zone) => zone !== primary?.zone)
+      .flatMap((zone) => doubtsOfLuck(view, zone)),
     conditions: [
       wait === 0
         ? 'A write counts as acknowledged when the primary has answered, without WAIT.'
@@ -93,6 +93,21 @@ export function diagnose(view: View, zone: string): Cause[] {
     ...(servers.some(({ isPrimary }) => isPrimary) ? [] : whyNoFailover(view, zone)),
     ...(replicas < options.wait ? [tooFew] : []),
   ]
+}
+
+function without(zone: string, view: View): View {
+  const left = (members: readonly Member<Details>[]): Member<Details>[] =>
+    members.filter((member) => member.zone !== zone)
+  return { ...view, servers: left(view.servers), helpers: { sentinel: left(sentinelsOf(view)) } }
+}
+
+/** The loss of a zone with too many Sentinels does no harm until a failover puts the primary there. */
+function doubtsOfLuck(view: View, zone: string): string[] {
+  if (sentinelsOf(view).length === 0) return []
+  return whyNoFailover(without(zone, view), zone).map(
+    ({ id, reason }) =>
+      `Only by luck is the primary not in ${zone}. ${id === 'no-failover' ? 'All Sentinels are there.' : reason} ${SENTINELS_FIX}`,
+  )
 }
 
 function whyNoFailover(view: View, zone: string): Cause[] {
