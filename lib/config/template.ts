@@ -72,10 +72,13 @@ export default defineConfig({
       // consistency: 'LOCAL_QUORUM',
       // replication: { class: 'NetworkTopologyStrategy', dc1: 3 },
     },
-    // The same for MySQL. A Secret may have only a password.
-    // mysql: { credentials: { secret: 'mysql-root', username: 'root' } },
-    // The Services that applications use. By default, a run finds them.
-    // 'mysql-group': { writesTo: 'mysql-router:6446', readsFrom: 'mysql-router:6447' },
+    // The same for MySQL; a Secret may have only a password. Then the Services that applications
+    // use. By default, a run finds them.
+    // mysql: {
+    //   credentials: { secret: 'mysql-root', username: 'root' },
+    //   writesTo: 'mysql-router:6446',
+    //   readsFrom: 'mysql-router:6447',
+    // },
     // A setup with a name of your own. Its scenarios are in scenarios/orders/. Without \`database\`,
     // zonefall recognizes it in the manifests.
     // orders: { manifests: './deploy/orders', database: 'postgresql' },

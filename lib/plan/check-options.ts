@@ -2,11 +2,18 @@ import { stat } from 'node:fs/promises'
 import { resolve } from 'node:path'
 import { accessOf, type Settings } from '../config/settings.ts'
 import { databaseOf } from '../recognition/known-databases.ts'
-import { recognize, refuseUnfit, setupFor, workloadOf } from '../recognition/recognize.ts'
+import {
+  isForOperator,
+  recognize,
+  refuseUnfit,
+  setupFor,
+  workloadOf,
+} from '../recognition/recognize.ts'
 import { foreignOperatorOf } from '../recognition/operators.ts'
 import {
   chosenOperator,
   needsOwnNamespace,
+  refuseCloudNativePgScenarios,
   refuseOtherScenarios,
 } from '../project/chosen-operators.ts'
 import { setupsOf } from '../project/setup-manifests.ts'
@@ -17,7 +24,6 @@ import { readManifests, shippedManifests, UNNAMED } from '../project/manifests.t
 import { currentProject, noManifests } from '../project/project.ts'
 import { nearest } from '../std/nearest.ts'
 import { tellOnce } from '../project/notices.ts'
-import { imagesIn } from '../manifests/transform/pulls.ts'
 
 /**
  * Finds out which setup is replaced by manifests that were given without a name. If a filter names
@@ -49,9 +55,10 @@ export async function nameManifests(
       },
     )
   }
-  if (name === 'patroni' && !imagesIn(objects).some((image) => /patroni|spilo/.test(image))) {
+  const other = facts.setups.find((setup) => setup in access)
+  if (other !== undefined && !(name in access)) {
     tellOnce(
-      'Without CloudNativePG, every PostgreSQL runs under the name patroni, with or without Patroni.',
+      `The manifests run as the setup ${name}, so databases.${other} doesn't apply. To use it: --manifests ${other}=PATH`,
     )
   }
   if (named[name] === undefined) return { ...named, [name]: full }
@@ -95,6 +102,7 @@ export async function checkManifests(
     const operator = foreignOperatorOf(objects)
     if (operator) refuseOtherScenarios(operator, name, selected)
     else refuseUnfit(workloadOf(objects, database), database)
+    if (!objects.some(isForOperator)) refuseCloudNativePgScenarios(name, selected)
   }
   return resolved
 }

@@ -38,3 +38,21 @@ export function refuseOtherScenarios(
     { hint: 'Omit the filter, tier and tags. The run then tests each zone.' },
   )
 }
+
+/** @throws PreflightError for a scenario that needs a `Cluster`, which the setup's manifests lack */
+export function refuseCloudNativePgScenarios(
+  setup: string,
+  selected: readonly ScenarioInfo[],
+): void {
+  const other = selected.find(
+    ({ id, options }) =>
+      id.startsWith(`${setup}/`) && options.needs?.capabilities?.includes('cloudnative-pg'),
+  )
+  if (!other) return
+  throw new PreflightError(
+    `${other.id} needs a Cluster of CloudNativePG, and the manifests have none.`,
+    {
+      hint: 'Give only --manifests PATH, without a name, filter, tier or tags. The run then tests each zone.',
+    },
+  )
+}

@@ -117,8 +117,8 @@ export function setupFor(objects: readonly ManifestObject[], facts: DatabaseFact
   const isGalera = /^[^#\n]*(gcomm:|galera_cluster|-galera(:|$)|xtradb.?cluster)/im.test(
     textsIn(objects.map((one) => one.object)).join('\n'),
   )
-  // The scenarios of the main setup of PostgreSQL need CloudNativePG.
-  const fitting = [!objects.some(isForOperator) && 'patroni', isGalera && 'galera']
+  const isPatroni = imagesIn(objects).some((image) => /patroni|spilo/.test(image))
+  const fitting = [isPatroni && 'patroni', isGalera && 'galera']
   return facts.setups.find((setup) => fitting.includes(setup)) ?? facts.name
 }
 

@@ -1,4 +1,4 @@
 import { eachZone } from '../../fixtures/index.ts'
 
 /** Takes each zone away in turn. `npx zonefall run --manifests PATH` runs this test. */
-eachZone({ tags: ['postgresql'], capabilities: ['cloudnative-pg'], partition: 'first' })
+eachZone({ tags: ['postgresql'], partition: 'first' })
