@@ -5,7 +5,7 @@ import { basename, join } from 'node:path'
 import { databaseOf } from '../recognition/known-databases.ts'
 import { type HelmOptions, isChart, renderChart } from '../manifests/read/helm.ts'
 import { findKustomization } from '../manifests/read/kustomize.ts'
-import { loadManifests } from '../manifests/manifests.ts'
+import { loadManifests, nameCopy } from '../manifests/manifests.ts'
 import { PreflightError } from '../model/errors.ts'
 import { tellOnce } from '../project/notices.ts'
 
@@ -86,9 +86,19 @@ async function copyAll(paths: readonly string[], helm: HelmOptions): Promise<str
   for (const [index, path] of paths.entries()) {
     const name = path === STDIN ? 'stdin' : basename(path).replace(/\.ya?ml$/, '')
     const number = String(index + 1).padStart(String(paths.length).length, '0')
-    await writeFile(join(folder, `${number}-${name}.yaml`), await contentOf(path, helm))
+    const copy = join(folder, `${number}-${name}.yaml`)
+    await writeFile(copy, await contentOf(path, helm))
+    nameCopy(copy, sourceOf(path))
   }
+  nameCopy(folder, paths.map((path) => sourceOf(path)).join(', '))
   return folder
+}
+
+/** What the line numbers in the copy of a path refer to. */
+function sourceOf(path: string): string {
+  if (path === STDIN) return 'stdin'
+  if (isChart(path)) return `helm template ${path}`
+  return isFolder(path) ? `${path} (as one JSON list)` : path
 }
 
 async function contentOf(path: string, helm: HelmOptions): Promise<string | Buffer> {

@@ -29,6 +29,15 @@ const otherHookSchema = z.object({
 
 const silently = (): void => undefined
 
+const sourcesOfCopies = new Map<string, string>()
+
+/** Makes messages name the source of a temporary file or folder, which is gone when users read them. */
+export function nameCopy(copy: string, source: string): void {
+  sourcesOfCopies.set(copy, source)
+}
+
+const nameOf = (path: string): string => sourcesOfCopies.get(path) ?? path
+
 /**
  * Reads everything that `kubectl apply` accepts, with the same results: YAML or JSON, Helm's
  * rendered output, objects exported from a cluster. The path may be a file, a folder, whose files
@@ -43,8 +52,8 @@ export async function loadManifests(
   tell: (notice: string) => void = silently,
 ): Promise<ManifestObject[]> {
   const objects = await readObjects(path, tell)
-  for (const warning of imageWarnings(objects)) tell(`${path}: ${warning}`)
-  return forNewObjects(withoutRepeats(objects), (notice) => tell(`${path}: ${notice}`))
+  for (const warning of imageWarnings(objects)) tell(`${nameOf(path)}: ${warning}`)
+  return forNewObjects(withoutRepeats(objects), (notice) => tell(`${nameOf(path)}: ${notice}`))
 }
 
 /** The objects of a path as they are written, with their status; see `loadManifests`. */
@@ -60,19 +69,19 @@ export async function readObjects(
       files.map(async (file) => (await stat(file).catch(refuseUnreadable(file))).size),
     )
     refuseLarge(
-      path,
+      nameOf(path),
       sizes.reduce((sum, size) => sum + size, 0),
     )
     for (const file of files) {
       const bytes = await readFile(file).catch(refuseUnreadable(file))
-      objects.push(...parseManifests(decode(bytes, file, tell), file, tell))
+      objects.push(...parseManifests(decode(bytes, nameOf(file), tell), nameOf(file), tell))
     }
   } else {
     const text = await renderKustomization(kustomization)
     objects.push(...parseManifests(text, `kubectl kustomize ${kustomization}`, tell))
   }
   if (objects.length === 0) {
-    throw new PreflightError(`There is no Kubernetes object in ${path}.`)
+    throw new PreflightError(`There is no Kubernetes object in ${nameOf(path)}.`)
   }
   return objects
 }

@@ -127,3 +127,11 @@ test.for([
     COMP_WORDS=(zonefall ${typed}); COMP_CWORD=$((\${#COMP_WORDS[@]} - 1)); _zonefall; echo "\${COMPREPLY[*]}"`)
   expect(stdout).toBe(`${offered}\n`)
 })
+
+test('an error in one of several files names that file, not its temporary copy', async () => {
+  const broken = join(dir, 'broken.yaml')
+  writeFileSync(broken, 'apiVersion: v1\nkind: Service\n')
+  const { db = '' } = await gatherManifests({ db: [DB, broken] }, {})
+  await expect(loadManifests(db)).rejects.toThrow(new RegExp(`^${RegExp.escape(broken)}:1`))
+  rmSync(db, { recursive: true })
+})
