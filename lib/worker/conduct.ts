@@ -13,6 +13,7 @@ import { redactData } from '../std/redact.ts'
 import { within } from '../std/poll.ts'
 import { fileStem } from '../project/collect.ts'
 import { collectCluster } from './collect-logs.ts'
+import { dueWithFile, type Kept } from './due-with-file.ts'
 import { judgeGoals, missedGoal, unmeasuredGoals } from './goals.ts'
 import { holdNodes, whyGrown } from '../undo/hold-nodes.ts'
 import { readJournal } from '../run/journal.ts'
@@ -181,20 +182,17 @@ function hasFrozen({ journal }: Run, { id }: ScenarioInfo): boolean {
  * Undoes all changes that a file's scenarios share, and those that they left. Waits until it is
  * done.
  *
- * @param options `keep`: only heal faults, and leave the deployment; default: the run's `--keep`
+ * @param kept default: by the run's `--keep`
  *
  * @throws CleanupError that lists the changes that could not be undone
  */
 export async function tearDownFile(
   run: Run,
   file: string,
-  { keep = run.options.keep }: { readonly keep?: boolean } = {},
+  kept: Kept = run.options.keep ? 'all' : 'nothing',
 ): Promise<void> {
   const stem = fileStem(file)
-  const due = run.journal
-    .pending()
-    .filter(({ scenario }) => scenario === stem || scenario.startsWith(`${stem}/`))
-    .filter(({ scope }) => scope === 'scenario' || !keep)
+  const due = dueWithFile(run.journal.pending(), file, kept)
   if (due.length === 0) return
   const failures = await run.timeline.span(
     'teardown',

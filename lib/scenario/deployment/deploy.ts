@@ -164,7 +164,7 @@ function ownership(
     madeBy,
     predictions,
     companions,
-    tearDown: () => tearDownFile(run, madeBy, { keep: false }),
+    tearDown: () => tearDownFile(run, madeBy, 'nothing'),
   }
 }
 
