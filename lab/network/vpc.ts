@@ -72,7 +72,9 @@ export class Vpc implements Network {
     await run`ip link set vpc0 up`
     for (const zone of this.#zones) {
       const bridge = bridgeOf(zone)
-      await run`ip link add ${bridge} type bridge`
+      // A bridge without an address of its own takes one of its ports'. When that machine goes, the
+      // others lose the router until their ARP entries expire.
+      await run`ip link add ${bridge} address ${macOf(zone.gateway)} type bridge`
       await run`ip addr add ${zone.gateway}/24 dev ${bridge}`
       await run`ip link set ${bridge} up`
       // Packets from the control plane have its own address as their source, not that of the zone's
