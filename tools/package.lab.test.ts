@@ -101,7 +101,7 @@ test.concurrent('a normal user without /proc and flock runs scenarios, and undoe
   await using mac = await withoutProc(project)
   const asUser = (...args: readonly string[]): ProcessPromise =>
     run('exec', ...mac.node, 'node_modules/.bin/zonefall', ...args, ...target).nothrow()
-  const ids = ['nodes/zone', 'orders/each-zone/outage-1', 'postgresql/each-zone/outage-1']
+  const ids = ['nodes/zone', 'orders/each-zone/outage-1', 'postgresql-sync/each-zone/outage-1']
   const { stdall } = await asUser('run', ...ids)
   expect(stdall).toContain('0 failed, 1 unknown, 2 skipped')
   expect(stdall).toContain('The scenario ended without a single check.')
