@@ -24,3 +24,7 @@ export const riskSchema = causeSchema.extend({
   effect: z.enum(['outage', 'data-loss']).exactOptional(),
 })
 export type Risk = z.infer<typeof riskSchema>
+
+export function isHighLossRisk({ severity, effect }: Risk): boolean {
+  return severity === 'high' && effect === 'data-loss'
+}

@@ -3,7 +3,7 @@ import {
   NO_REPLICATION_FIX,
   NotReplicatedError,
 } from '../model/no-replication.ts'
-import { type Risk, SEVERITIES } from '../model/risk.ts'
+import { isHighLossRisk, type Risk, SEVERITIES } from '../model/risk.ts'
 import type { ScenarioInfo, ScenarioResult } from '../model/scenario.ts'
 import type { ZoneLossAnswer } from '../model/summary.ts'
 import type { ZoneTest, ZoneTrial } from '../model/zone-trial.ts'
@@ -112,8 +112,7 @@ function notSurvived(database: string, survives: false | null, why: string): Ver
  * have moved the primary to a zone without the risk.
  */
 function lossesNotTried(tests: readonly ZoneTest[]): string[] {
-  const lossesOf = ({ risks }: ZoneTest): Risk[] =>
-    risks.filter(({ severity, effect }) => severity === 'high' && effect === 'data-loss')
+  const lossesOf = ({ risks }: ZoneTest): Risk[] => risks.filter((risk) => isHighLossRisk(risk))
   const tried = tests
     .filter(({ trial }) => trial.fault === 'zone-partition')
     .flatMap((test) =>

@@ -1,5 +1,6 @@
 import type { DatabaseView, Member, Review } from '../../model/database-definition.ts'
 import type { Cause, Risk } from '../../model/risk.ts'
+import { defaultsToW1 } from '../../probes/risks/arbiter.ts'
 
 export type Options = {
   /** The write concern. With `default` clients send none, so that of the replica set counts. */
@@ -91,11 +92,11 @@ function lossRisks(view: View, { pod, zone }: Member<Details>): Risk[] {
   ]
 }
 
-/** For a default that can't be read. MongoDB chooses w: 1 if a majority needs all members with data. */
+/** For a default that can't be read. */
 function arbiterRisks(view: View, zone: string): Risk[] {
   const members = membersOf(view)
   const withData = members.filter(({ isArbiter }) => !isArbiter).length
-  if (withData === members.length || withData > Math.floor(members.length / 2) + 1) return []
+  if (!defaultsToW1(members.length, withData)) return []
   return [
     {
       id: 'async-commits',

@@ -1,4 +1,4 @@
-import type { Risk } from '../../model/risk.ts'
+import { isHighLossRisk, type Risk } from '../../model/risk.ts'
 import { pinnedServiceFix, replicasFix } from '../../probes/risks/fixes.ts'
 import type { ChosenEntrances } from './choose-entrances.ts'
 import type { Entrance } from './entrances.ts'
@@ -68,7 +68,7 @@ export function hiddenLossDoubts(
   // With a proxy in one zone, the outage of that zone gives the answer.
   if (proxyZones.length < 2 || rpoMs > 0) return []
   return risks
-    .filter(({ effect, severity }) => effect === 'data-loss' && severity === 'high')
+    .filter((risk) => isHighLossRisk(risk))
     .filter(({ zones = [] }) => !zones.some((zone) => proxyZones.includes(zone)))
     .map(
       ({ reason, zones }) =>

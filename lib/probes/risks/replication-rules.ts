@@ -2,6 +2,7 @@ import { ownFile } from '../../std/installation.ts'
 import { type Commits, commitsOf } from '../survey/cnpg.ts'
 import { isReady, primaryOf, zonesOfMembers } from '../survey/quorum.ts'
 import { CLOUDNATIVE_PG, MONGODB, MYSQL, POSTGRESQL } from '../survey/systems.ts'
+import { defaultsToW1 } from './arbiter.ts'
 import { MYSQL_FAILOVER_FIX, synchronousFix } from './fixes.ts'
 import { type Finding, type Rule, type Subject, zonesText } from './rule.ts'
 import {
@@ -185,11 +186,9 @@ function unlessClientsWait({ name, mode: { clientWaitsBy } }: Subject): Finding[
   ]
 }
 
-/** MongoDB's default is w: 1 if a set has an arbiter, and a majority needs every member with data. */
 function becauseOfArbiter({ name, system, servers, voters }: Subject): Finding[] {
   const withData = voters.filter((voter) => servers.includes(voter)).length
-  const majority = Math.floor(voters.length / 2) + 1
-  if (system !== MONGODB || withData === voters.length || withData > majority) return []
+  if (system !== MONGODB || !defaultsToW1(voters.length, withData)) return []
   return [
     {
       severity: 'medium',

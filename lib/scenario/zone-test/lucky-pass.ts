@@ -1,4 +1,4 @@
-import type { Risk } from '../../model/risk.ts'
+import { isHighLossRisk, type Risk } from '../../model/risk.ts'
 import type { TrialPlan } from './run-trial.ts'
 
 /**
@@ -11,7 +11,7 @@ export function doubtsOfLuck(
 ): string[] {
   if (fault !== 'zone-partition' || rpoMs > 0) return []
   return risks
-    .filter(({ severity, effect }) => severity === 'high' && effect === 'data-loss')
+    .filter((risk) => isHighLossRisk(risk))
     .filter(({ zones }) => zones?.includes(zone))
     .map(({ reason }) => `Only luck can keep all writes in this partition. ${reason}`)
 }
