@@ -96,4 +96,5 @@ it('skips the tests on the lab only without root or Linux', () => {
   const isRoot = process.platform === 'linux' && process.getuid?.() === 0
   const skipped = checkSteps().filter(({ skip }) => skip?.() !== undefined)
   expect(skipped.map(({ name }) => name)).toEqual(isRoot ? [] : ['lab', 'sabotage'])
+  for (const { skip } of skipped) expect(skip?.()).toMatch(/^the lab needs (root|Linux)/)
 })
