@@ -33,8 +33,8 @@ export interface Operator {
 export interface ScenarioScope {
   readonly isLab: boolean
   readonly namespace: string
-  /** Names of the StatefulSets. */
-  readonly statefulSets: readonly string[]
+  /** The names of the manifests' objects of a kind. */
+  readonly namesOf: (kind: string) => readonly string[]
   readonly pods: readonly string[]
   /** Capabilities of the target that any of the scenarios needs. */
   readonly needs?: readonly Capability[]

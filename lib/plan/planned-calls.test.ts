@@ -54,7 +54,8 @@ test('every action of AWS that the sources can ask for and that changes somethin
 })
 
 test('every call of the Kubernetes client in the sources that changes something is planned', () => {
-  const onLab = { ...EVERYTHING, isShared: false, systems: ['postgresql'] }
+  const objects = [{ kind: 'Cluster', name: 'db' }]
+  const onLab = { ...EVERYTHING, isShared: false, systems: ['postgresql'], objects }
   const known = [...plannedCalls(EVERYTHING), ...plannedCalls(onLab)].map(({ call }) => call)
   const used = sources().flatMap(([file, text]) =>
     [
@@ -116,4 +117,22 @@ test('without EC2, faults and a database there is nothing but the namespace', ()
     'create namespaces',
     'delete namespaces',
   ])
+})
+
+test.for([
+  { kind: 'Cluster', switched: ['db/pg'], standby: ['cnpg-system/cnpg-standby'] },
+  { kind: 'StatefulSet', switched: undefined, standby: undefined },
+])("CloudNativePG's calls depend on the manifests: a $kind", ({ kind, switched, standby }) => {
+  const calls = plannedCalls({
+    ...EVERYTHING,
+    namespace: 'db',
+    isShared: false,
+    systems: ['postgresql'],
+    objects: [{ kind, name: 'pg' }],
+    pods: ['pg-1'],
+  })
+  const targetsOf = (name: string) => calls.find(({ call }) => call === name)?.targets
+
+  expect(targetsOf('patch clusters/status')).toEqual(switched)
+  expect(targetsOf('create deployments')).toEqual(standby)
 })

@@ -200,9 +200,10 @@ const ANY_INSTANCE = 'i-*'
 
 function scenarioCalls(scope: CallScope): ChangingCall[] {
   const { namespace, objects, pods, systems, needs = [] } = scope
-  const sets = objects.filter(({ kind }) => kind === 'StatefulSet').map(({ name }) => name)
-  const own = { namespace, statefulSets: sets, pods, needs, isLab: !scope.isShared }
-  const on = sets.map((name) => `${namespace}/${name}`)
+  const namesOf = (wanted: string): string[] =>
+    objects.filter(({ kind }) => kind === wanted).map(({ name }) => name)
+  const own = { namespace, namesOf, pods, needs, isLab: !scope.isShared }
+  const on = namesOf('StatefulSet').map((name) => `${namespace}/${name}`)
   // After scaling up, a set has pods with higher ordinals.
   const members = [...new Set(pods.map((pod) => `${namespace}/${pod.replace(/-\d+$/, '-*')}`))]
   return [

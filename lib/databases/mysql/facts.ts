@@ -19,9 +19,12 @@ export const mysqlFacts = {
     return isHidden ? { username, password: 'unknown' } : undefined
   },
   // The tutorial's client, and the Service for the server that takes writes.
-  calls: (_setup, { namespace, statefulSets }) => [
+  calls: (_setup, { namespace, namesOf }) => [
     ...madeAndDeleted('pods', `${namespace}/mysql-client`),
     ['kubernetes', 'create pods/exec', [`${namespace}/mysql-client`]],
-    ...madeAndDeleted('services', ...statefulSets.map((name) => `${namespace}/${name}-primary`)),
+    ...madeAndDeleted(
+      'services',
+      ...namesOf('StatefulSet').map((name) => `${namespace}/${name}-primary`),
+    ),
   ],
 } as const satisfies DatabaseFacts

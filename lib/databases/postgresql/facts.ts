@@ -2,7 +2,6 @@ import { type DatabaseFacts, madeAndDeleted } from '../../model/database-facts.t
 import type { ShownLogin, Variables } from '../../model/variables.ts'
 
 const PORT = 5432
-const PATRONI: readonly string[] = ['patroni', 'patroni-sync']
 
 /** The Deployment that gives the lab's operator a second pod. */
 export const LAB_STANDBY = { namespace: 'cnpg-system', name: 'cnpg-standby' } as const
@@ -14,31 +13,23 @@ export const postgresqlFacts = {
   port: PORT,
   fewestReplicas: { count: 2, why: 'a replica is to take over from the primary' },
   isOneSet: true,
-  setups: ['postgresql', 'postgresql-sync', ...PATRONI],
+  setups: ['postgresql', 'postgresql-sync', 'patroni', 'patroni-sync'],
   operator: {
     title: 'CloudNativePG',
     kind: 'Cluster',
     group: 'postgresql.cnpg.io',
   },
   login,
-  // A planned switchover, as by `kubectl cnpg promote`.
-  calls: (setup, { namespace, pods, isLab }) =>
-    PATRONI.includes(setup)
-      ? []
-      : [
-          [
-            'kubernetes',
-            'patch clusters/status',
-            pods.slice(0, 1).map((pod) => clusterOf(namespace, pod)),
-          ],
-          ...(isLab
-            ? madeAndDeleted('deployments', `${LAB_STANDBY.namespace}/${LAB_STANDBY.name}`)
-            : []),
-        ],
+  calls(_setup, { namespace, namesOf, isLab }) {
+    const clusters = namesOf('Cluster').map((name) => `${namespace}/${name}`)
+    const standby = `${LAB_STANDBY.namespace}/${LAB_STANDBY.name}`
+    return [
+      // A planned switchover, as by `kubectl cnpg promote`.
+      ['kubernetes', 'patch clusters/status', clusters],
+      ...(isLab && clusters.length > 0 ? madeAndDeleted('deployments', standby) : []),
+    ]
+  },
 } as const satisfies DatabaseFacts
-
-const clusterOf = (namespace: string, pod: string): string =>
-  `${namespace}/${pod.replace(/-\d+$/, '')}`
 
 /** The variables for a password, its user and its database. Those of superusers come first. */
 const LOGINS: readonly (readonly string[])[] = [
