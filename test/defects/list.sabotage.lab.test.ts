@@ -1,6 +1,5 @@
 import { execFile } from 'node:child_process'
-import { mkdtemp, readFile, rm } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
+import { readFile, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
@@ -12,7 +11,7 @@ import { DEFECT_RUNS, DEFECTS } from './list.ts'
 /**
  * The proof that the scenarios' checks can fail. The defects of the table are planted in runs on
  * one lab. Each must turn red the scenario that the table names, for the reason that the table
- * names, and no other scenario.
+ * names, and no other scenario. The reports stay in `reports/sabotage/`.
  */
 const LAB = 'self-proof'
 const RUN_LIMIT_MS = 30 * 60_000
@@ -23,7 +22,9 @@ const RUN_LIMIT_MS = 30 * 60_000
 const SUITE = process.env['ZONEFALL_LONG'] === undefined ? 'check' : 'long'
 /** Some of the long runs wait until Kubernetes reacts to lost nodes. */
 const TIMERS = SUITE === 'long' ? ['--timers', 'short'] : []
-const RUNS = DEFECT_RUNS.filter(({ suite }) => suite === SUITE)
+const RUNS = DEFECT_RUNS.filter(({ suite }) => suite === SUITE).map(
+  (one) => [one.defects.join('+'), one] as const,
+)
 const main = join(INSTALL_ROOT, 'lib/cli/main.ts')
 const outcome = z.object({
   exitCode: z.number(),
@@ -37,23 +38,21 @@ const outcome = z.object({
     }),
   ),
 })
-let folder = ''
 
 beforeAll(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'zonefall-sabotage-'))
   await lab('up')
 }, 30 * 60_000)
 
 afterAll(async () => {
   await lab('down')
-  await rm(folder, { recursive: true })
 }, 60_000)
 
 const sabotages = new Map(DEFECTS.map((item) => [item.name, item]))
 
 describe('planted defects', () => {
-  test.each(RUNS)('$defects', { timeout: RUN_LIMIT_MS }, async ({ defects, run }) => {
-    const out = join(folder, defects.join('+'))
+  test.for(RUNS)('%s', { timeout: RUN_LIMIT_MS }, async ([title, { defects, run }]) => {
+    const out = join(INSTALL_ROOT, 'reports/sabotage', title)
+    await rm(out, { recursive: true, force: true })
     const env = {
       ZONEFALL_SABOTAGE: defects.join(','),
       ZONEFALL_LAB: LAB,
@@ -74,7 +73,7 @@ describe('planted defects', () => {
     const planted = defects.flatMap((name) => sabotages.get(name) ?? [])
     const verdicts = results.map(({ id, outcome, errorClass }) => ({ id, outcome, errorClass }))
     const expected = planted.map(({ red }) => red)
-    expect(verdicts.toSorted(byId)).toEqual(
+    expect(verdicts.toSorted(byId), `The run said: ${said}`).toEqual(
       run.map((id) => expectedVerdict(id, expected)).toSorted(byId),
     )
     for (const red of expected) {
