@@ -1,5 +1,6 @@
 import { type Defect, runEachAlone } from '../defect.ts'
 import { changeStatefulSet } from '../../../lib/scenario/deployment/change-stateful-set.ts'
+import { remake } from '../../../lib/scenario/deployment/remake.ts'
 
 const makePods = (podManagementPolicy: 'OrderedReady' | 'Parallel') =>
   changeStatefulSet(({ spec }) => {
@@ -11,8 +12,15 @@ export const LOST_ZONE_DEFECTS: readonly Defect[] = [
   {
     name: 'pods-in-parallel',
     defect: 'The StatefulSet creates each missing pod at once, whatever the others do.',
-    seams: { manifests: makePods('Parallel') },
-    isDeployed: true,
+    seams: {
+      // Not from the start: nodes that join a ring at the same time can take the same tokens.
+      async fault(context, { subject }, inject) {
+        if (subject.startsWith('zone/')) {
+          await remake(context, await context.ownDeployment(), makePods('Parallel'))
+        }
+        return inject()
+      },
+    },
     red: {
       id: 'cassandra/second-failure/ordered',
       errorClass: 'SchedulingError',

@@ -61,6 +61,20 @@ describe('the ring', () => {
     )
   })
 
+  test('names the likely cause if a node is missing from its own view', () => {
+    const first = [{ asked: 'cassandra-1', members: parseStatus(STATUS_311).slice(0, 1) }]
+    const joinedTogether = new Map([
+      ['cassandra-1', '10.1.9.9'],
+      ['cassandra-2', '10.1.3.2'],
+    ])
+    expect(ringProblems(first, joinedTogether)).toEqual([
+      "cassandra-1 doesn't know cassandra-1 (10.1.9.9).",
+      'Nodes that join at the same time can take the same tokens, and one then drops out. Start the pods of a new ring one at a time.',
+    ])
+    // It may be there under an address that no pod has.
+    expect(ringProblems(first, new Map([['cassandra-1', '10.1.9.9']])).join()).not.toMatch(/tokens/)
+  })
+
   test('is known as it should be only if every node knows just these addresses', () => {
     const all = ['10.1.1.2', '10.1.2.2', '10.1.3.2']
     expect(knowJust(views, all)).toBe(true)

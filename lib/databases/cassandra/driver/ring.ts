@@ -37,6 +37,7 @@ export function ringProblems(
   expected: ReadonlyMap<string, string>,
 ): string[] {
   const problems: string[] = []
+  const known = new Set(expected.values())
   for (const { asked, members } of views) {
     for (const [pod, address] of expected) {
       const member = members.find((item) => item.address === address)
@@ -45,13 +46,18 @@ export function ringProblems(
         problems.push(`${asked} sees ${pod} (${address}) ${describe(member)}.`)
       }
     }
-    const known = new Set(expected.values())
     for (const member of members.filter(({ address }) => !known.has(address))) {
       problems.push(`${asked} knows ${member.address}, ${describe(member)}, which no pod has.`)
     }
   }
-  return problems
+  const hasLostItself = ({ asked, members }: RingView): boolean =>
+    members.every(({ address }) => known.has(address) && address !== expected.get(asked))
+  return views.some(hasLostItself) ? [...problems, SAME_TOKENS] : problems
 }
+
+/** From Cassandra 4 on, a new node's tokens follow from the ring that it finds (CASSANDRA-16364). */
+const SAME_TOKENS =
+  'Nodes that join at the same time can take the same tokens, and one then drops out. Start the pods of a new ring one at a time.'
 
 /**
  * Reasons why it isn't true that every asked node sees a member as down. The member is given by its
