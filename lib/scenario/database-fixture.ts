@@ -1,12 +1,11 @@
 import { InconclusiveError, UnmetNeedError } from '../model/errors.ts'
 import type { Adoption } from './deployment/adoption.ts'
-import { changeStatefulSet } from './deployment/change-stateful-set.ts'
 import { deleteClaims, deletePersistentVolumes, deleteStatefulSets } from './deployment/clean-up.ts'
 import type { ScenarioContext } from './context.ts'
 import type { Database } from './database.ts'
 import { limitDisruption } from './deployment/disruption-budget.ts'
 import { PodHandle } from './pods/pod-handle.ts'
-import { remake } from './deployment/remake.ts'
+import { makePodsInParallel, remake } from './deployment/remake.ts'
 import { scaleDeployment } from './deployment/scale.ts'
 import { type Backup, backUp, restoreVolume } from './volumes/backup.ts'
 import { readVolumeSet, type VolumeSet } from './volumes/volume-set.ts'
@@ -83,15 +82,9 @@ export abstract class DatabaseFixture {
     return { zone, pods }
   }
 
-  /**
-   * Makes the StatefulSets anew with `podManagementPolicy: Parallel`, because that field can't be
-   * changed. Their pods keep running.
-   */
+  /** Changes the StatefulSets to `podManagementPolicy: Parallel`. Their pods keep running. */
   async makePodsInParallel(): Promise<void> {
-    const parallel = changeStatefulSet(({ spec }) => {
-      if (spec) spec.podManagementPolicy = 'Parallel'
-    })
-    await remake(this.context, await this.context.ownDeployment(), parallel)
+    await makePodsInParallel(this.context)
   }
 
   /** Makes a snapshot of a pod's volume, while the database writes to it. */

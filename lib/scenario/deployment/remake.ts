@@ -4,6 +4,7 @@ import { orAbsent } from '../../kube/client/cluster.ts'
 import { until } from '../../std/poll.ts'
 import type { ScenarioContext } from '../context.ts'
 import type { Adoption } from './adoption.ts'
+import { changeStatefulSet } from './change-stateful-set.ts'
 import type { OwnDeployment } from './ownership.ts'
 import { readSetup } from './read-setup.ts'
 
@@ -58,4 +59,12 @@ export async function remake(
       takesOver: true,
     })
   })
+}
+
+/** `podManagementPolicy` can't be changed, so the StatefulSets are made anew. */
+export async function makePodsInParallel(context: ScenarioContext): Promise<void> {
+  const parallel = changeStatefulSet(({ spec }) => {
+    if (spec) spec.podManagementPolicy = 'Parallel'
+  })
+  await remake(context, await context.ownDeployment(), parallel)
 }

@@ -1,11 +1,6 @@
 import { type Defect, runEachAlone } from '../defect.ts'
 import { changeStatefulSet } from '../../../lib/scenario/deployment/change-stateful-set.ts'
-import { remake } from '../../../lib/scenario/deployment/remake.ts'
-
-const makePods = (podManagementPolicy: 'OrderedReady' | 'Parallel') =>
-  changeStatefulSet(({ spec }) => {
-    if (spec) spec.podManagementPolicy = podManagementPolicy
-  })
+import { makePodsInParallel } from '../../../lib/scenario/deployment/remake.ts'
 
 /** Defects for the scenarios of a lost zone. Each run plants one of them. */
 export const LOST_ZONE_DEFECTS: readonly Defect[] = [
@@ -15,9 +10,7 @@ export const LOST_ZONE_DEFECTS: readonly Defect[] = [
     seams: {
       // Not from the start: nodes that join a ring at the same time can take the same tokens.
       async fault(context, { subject }, inject) {
-        if (subject.startsWith('zone/')) {
-          await remake(context, await context.ownDeployment(), makePods('Parallel'))
-        }
+        if (subject.startsWith('zone/')) await makePodsInParallel(context)
         return inject()
       },
     },
@@ -30,7 +23,11 @@ export const LOST_ZONE_DEFECTS: readonly Defect[] = [
   {
     name: 'pods-still-in-order',
     defect: 'The StatefulSet that replaces the other one has the same policy.',
-    seams: { manifests: makePods('OrderedReady') },
+    seams: {
+      manifests: changeStatefulSet(({ spec }) => {
+        if (spec) spec.podManagementPolicy = 'OrderedReady'
+      }),
+    },
     isDeployed: true,
     red: {
       id: 'cassandra/second-failure/parallel',
