@@ -2,6 +2,7 @@ import { type DatabaseFacts, madeAndDeleted } from '../../model/database-facts.t
 import type { ShownLogin, Variables } from '../../model/variables.ts'
 
 const PORT = 5432
+const OPERATOR = { title: 'CloudNativePG', kind: 'Cluster', group: 'postgresql.cnpg.io' } as const
 
 /** The Deployment that gives the lab's operator a second pod. */
 export const LAB_STANDBY = { namespace: 'cnpg-system', name: 'cnpg-standby' } as const
@@ -14,14 +15,10 @@ export const postgresqlFacts = {
   fewestReplicas: { count: 2, why: 'a replica is to take over from the primary' },
   isOneSet: true,
   setups: ['postgresql', 'postgresql-sync', 'patroni', 'patroni-sync'],
-  operator: {
-    title: 'CloudNativePG',
-    kind: 'Cluster',
-    group: 'postgresql.cnpg.io',
-  },
+  operator: OPERATOR,
   login,
   calls(_setup, { namespace, namesOf, isLab }) {
-    const clusters = namesOf('Cluster').map((name) => `${namespace}/${name}`)
+    const clusters = namesOf(OPERATOR.kind).map((name) => `${namespace}/${name}`)
     const standby = `${LAB_STANDBY.namespace}/${LAB_STANDBY.name}`
     return [
       // A planned switchover, as by `kubectl cnpg promote`.
