@@ -69,10 +69,13 @@ describe('the ring', () => {
     ])
     expect(ringProblems(first, joinedTogether)).toEqual([
       "cassandra-1 doesn't know cassandra-1 (10.1.9.9).",
-      'Nodes that join at the same time can take the same tokens, and one then drops out. Start the pods of a new ring one at a time.',
+      'A node that is missing from its own ring has no tokens. From Cassandra 4 on, nodes that join at the same time can take the same ones. If these did, deploy again and start the pods one at a time.',
     ])
     // It may be there under an address that no pod has.
     expect(ringProblems(first, new Map([['cassandra-1', '10.1.9.9']])).join()).not.toMatch(/tokens/)
+    expect(
+      ringProblems([{ asked: 'cassandra-1', members: [] }], joinedTogether).join(),
+    ).not.toMatch(/tokens/)
   })
 
   test('is known as it should be only if every node knows just these addresses', () => {

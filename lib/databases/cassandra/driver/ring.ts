@@ -51,13 +51,14 @@ export function ringProblems(
     }
   }
   const hasLostItself = ({ asked, members }: RingView): boolean =>
+    members.length > 0 &&
     members.every(({ address }) => known.has(address) && address !== expected.get(asked))
   return views.some(hasLostItself) ? [...problems, SAME_TOKENS] : problems
 }
 
 /** From Cassandra 4 on, a new node's tokens follow from the ring that it finds (CASSANDRA-16364). */
 const SAME_TOKENS =
-  'Nodes that join at the same time can take the same tokens, and one then drops out. Start the pods of a new ring one at a time.'
+  'A node that is missing from its own ring has no tokens. From Cassandra 4 on, nodes that join at the same time can take the same ones. If these did, deploy again and start the pods one at a time.'
 
 /**
  * Reasons why it isn't true that every asked node sees a member as down. The member is given by its
