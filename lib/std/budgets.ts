@@ -47,6 +47,11 @@ export const BUDGETS = {
    * keeps them for 6 min.
    */
   claimsGone: 480_000,
+  /**
+   * A persistent volume gone after its claim. The provisioner refuses while it is attached, and
+   * doubles its pause after each try. After 6 min on a lost node, the next try may be at 17 min.
+   */
+  volumeReclaimed: 1_080_000,
   volumeGone: 120_000,
   nodeReady: 180_000,
   /** A node has booted again: EC2 gives its OS four minutes to shut down first. */
@@ -115,6 +120,8 @@ export const BUDGETS = {
   /** All undos of one scenario, and of a whole run. */
   healScenario: 1_800_000,
   undoOne: 420_000,
+  /** An undo that waits for volumes: `volumeReclaimed`, and then `volumeGone`. */
+  undoVolumes: 1_200_000,
   /** An undo that waits for instances and their nodes. */
   undoInstances: 660_000,
   /** An undo that waits for a replacement, and for the volumes of the replaced node. */

@@ -110,7 +110,7 @@ async function awaitVolumeGone(volume: V1PersistentVolume, tools: UndoTools): Pr
   const retained = volume.spec?.persistentVolumeReclaimPolicy === 'Retain'
   const isMade = volume.metadata?.annotations?.[PROVISIONED_BY] !== undefined
   if (retained) await orAbsent(core.deletePersistentVolume({ name }))
-  await untilGone(`persistent volume ${name}`, 'claimsGone', tools.signal, async () => {
+  await untilGone(`persistent volume ${name}`, 'volumeReclaimed', tools.signal, async () => {
     const left = await orAbsent(core.readPersistentVolume({ name }))
     return left ? `phase ${left.status?.phase ?? '?'}, ${describeRemains(left)}` : undefined
   })

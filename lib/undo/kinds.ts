@@ -44,7 +44,7 @@ const noNodes = (): readonly string[] => []
 export const UNDO_KINDS: { readonly [Kind in Undo['kind']]: UndoKind<UndoOf<Kind>> } = {
   'delete-object': {
     execute: deleteObject,
-    budget: 'undoOne',
+    budget: 'undoVolumes',
     subject: ({ objectKind, name }) => `${objectKind.toLowerCase()}/${name}`,
     // Objects may need their node to end.
     rank: 2,
@@ -52,7 +52,7 @@ export const UNDO_KINDS: { readonly [Kind in Undo['kind']]: UndoKind<UndoOf<Kind
   },
   'delete-claims': {
     execute: deleteClaims,
-    budget: 'undoOne',
+    budget: 'undoVolumes',
     subject: ({ namespace }) => `claims/${namespace}`,
     // Their pods may need their node to end.
     rank: 2,
@@ -68,7 +68,7 @@ export const UNDO_KINDS: { readonly [Kind in Undo['kind']]: UndoKind<UndoOf<Kind
   },
   'scale-statefulset': {
     execute: scaleStatefulSet,
-    budget: 'undoOne',
+    budget: 'statefulSetScaled',
     subject: ({ name }) => `statefulset/${name}`,
     rank: 0,
     nodes: noNodes,
