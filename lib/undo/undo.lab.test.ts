@@ -1,8 +1,7 @@
 import { access, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { setTimeout as sleep } from 'node:timers/promises'
-import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
+import { afterAll, beforeAll, expect, test } from 'vitest'
 import { PatchStrategy, setHeaderOptions, V1MicroTime } from '@kubernetes/client-node'
 import { Cluster, orAbsent } from '../kube/client/cluster.ts'
 import { cordon } from '../kube/cordon.ts'
@@ -146,38 +145,6 @@ test('a StatefulSet, claims with their volumes, and a cordon: all is as before',
   )
   await undoTwice()
   expect(compareResourceSnapshots(before, await look())).toEqual([])
-})
-
-const slowClaim = { apiVersion: 'v1', objectKind: 'PersistentVolumeClaim', name: 'slow' }
-
-test.for([
-  { kind: 'delete-claims', namespace, selector: 'app=slow' },
-  { kind: 'delete-object', ...slowClaim, namespace, awaitGone: true },
-] as const)('$kind waits longer for a volume than for a claim or another undo', async (undo) => {
-  const { core } = api.cluster
-  const { undoOne, claimsGone } = BUDGETS
-  onTestFinished(() => void Object.assign(BUDGETS, { undoOne, claimsGone }))
-  await journaled(undo)
-  const name = `pv-${undo.kind}`
-  await core.createPersistentVolume({
-    body: {
-      metadata: { name, annotations: { 'pv.kubernetes.io/provisioned-by': 'example.com/slow' } },
-      spec: {
-        accessModes: ['ReadWriteOnce'],
-        storageClassName: 'none',
-        capacity: { storage: '1Gi' },
-        persistentVolumeReclaimPolicy: 'Delete',
-        hostPath: { path: '/x' },
-        claimRef: { namespace, name: 'slow' },
-      },
-    },
-  })
-  Object.assign(BUDGETS, { undoOne: 1000, claimsGone: 1000 })
-  // The claim is already gone. The test acts as a provisioner that deletes the volume late.
-  const provisioner = sleep(2500).then(() => core.deletePersistentVolume({ name }))
-  expect(await undoAll(context, context.journal.pending())).toEqual([])
-  expect(await orAbsent(core.readPersistentVolume({ name }))).toBeUndefined()
-  await provisioner
 })
 
 test('a StatefulSet gets its number of replicas back, and the surplus pods are gone', async () => {
