@@ -31,8 +31,9 @@ export interface ReplicasOptions {
  */
 const HINTS_MS = 60_000
 const MIN_ACKNOWLEDGED = 20
-/** The number of missing ids that a message names. */
+/** The number of missing ids that the evidence lists, and that a message names for one replica. */
 const NAMED = 5
+const NAMED_PER_REPLICA = 3
 
 /** See `ClientsExpectations.toBeOnEveryReplica`. */
 export async function toBeOnEveryReplica(
@@ -56,7 +57,7 @@ export async function toBeOnEveryReplica(
     : `made equal by ${replicas.madeEqualBy}`
   conclude(context.control, 'clients’ ids are on every replica', DataLossError, {
     wrong: [
-      ...(last.missing.length === 0 ? [] : [missingOf(last)]),
+      ...(last.missing.length === 0 ? [] : [describeMissing(last.missing)]),
       ...measures
         .filter(({ holds }) => !holds)
         .map(({ value, limit }) => `The rows lacked copies for ${value}; allowed is ${limit}.`),
@@ -154,9 +155,13 @@ async function compare(
   return { pods: placements.map(({ pod }) => pod), missing, unproven }
 }
 
-function missingOf({ missing }: Comparison): string {
-  const named = missing.slice(0, NAMED).map(({ pod, id }) => `${id} on ${pod}`)
-  const more = missing.length - named.length
-  const others = more > 0 ? ` and ${more} more` : ''
-  return `${missing.length} acknowledged ids are missing: ${named.join(', ')}${others}.`
+/** Names every replica that lacks ids. An id that several replicas lack counts once. */
+export function describeMissing(missing: Comparison['missing']): string {
+  const count = new Set(missing.map(({ id }) => id)).size
+  const byPod = [...Map.groupBy(missing, ({ pod }) => pod)].map(([pod, lacked]) => {
+    const named = lacked.slice(0, NAMED_PER_REPLICA).map(({ id }) => id)
+    const more = lacked.length > named.length ? ', …' : ''
+    return `${lacked.length} on ${pod} (${named.join(', ')}${more})`
+  })
+  return `${count} acknowledged ${count === 1 ? 'id is' : 'ids are'} missing: ${byPod.join('; ')}.`
 }
