@@ -30,7 +30,7 @@ export async function discardVolume(
         }),
       ),
     )
-    await until({ what: `${subject} to be gone for good`, budget: 'claimsGone' }, async () => {
+    await until({ what: `${subject} to be gone for good`, budget: 'volumeReclaimed' }, async () => {
       const left: string[] = []
       for (const volume of volumes.persistentVolumes) {
         if (await orAbsent(core.readPersistentVolume({ name: volume }))) left.push(volume)

@@ -49,7 +49,7 @@ export class VolumesExpectations extends Expectations {
   async toBeGone(): Promise<void> {
     await this.check('volumes are gone', LeftoverError, async () => {
       const { wrong, asked } = await pollOrLast(
-        { what: 'claims and volumes to be gone', budget: 'claimsGone' },
+        { what: 'claims and volumes to be gone', budget: 'volumeReclaimed' },
         async () => {
           const listed = await this.#volumes.listedByEc2()
           const left = [

@@ -1,0 +1,69 @@
+import { setTimeout as sleep } from 'node:timers/promises'
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
+import { orAbsent } from '../../kube/client/cluster.ts'
+import { startTestApiServer, type TestApiServer } from '../../kube/testing/api-server.ts'
+import { BUDGETS } from '../../std/budgets.ts'
+import type { ScenarioContext } from '../context.ts'
+import type { PodHandle } from '../pods/pod-handle.ts'
+import { discardVolume } from './discard-volume.ts'
+import { VolumeSet } from './volume-set.ts'
+import { VolumesExpectations } from './volumes-expectations.ts'
+
+let api: TestApiServer
+beforeAll(async () => {
+  api = await startTestApiServer()
+})
+afterAll(() => api[Symbol.asyncDispose]())
+
+const namespace = 'default'
+const volumes = [{ claim: 'data-db-0', volume: 'slow' }]
+
+const waits = {
+  toBeGone: (context: ScenarioContext) =>
+    new VolumesExpectations(new VolumeSet(context, namespace, volumes)).toBeGone(),
+  discardVolume: (context: ScenarioContext) =>
+    // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- A whole one needs a lab.
+    discardVolume({
+      context,
+      deployment: { workload: { namespace } },
+      name: 'db-0',
+      placement: { uid: 'gone', volumes },
+    } as unknown as PodHandle),
+}
+
+test.for(Object.entries(waits))(
+  '%s waits longer for a volume than for a claim',
+  async ([, wait]) => {
+    const { cluster } = api
+    const { claimsGone } = BUDGETS
+    onTestFinished(() => void Object.assign(BUDGETS, { claimsGone }))
+    Object.assign(BUDGETS, { claimsGone: 200 })
+    const timeline = { span: (_kind: string, _what: object, work: () => unknown) => work() }
+    // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- A whole one needs a lab.
+    const context = {
+      run: { cluster, target: {}, timeline },
+      control: { evidence: () => undefined },
+      closeConnections: () => undefined,
+      change: (_deployment: object, _action: string, change: (to: object) => unknown) =>
+        change(cluster),
+    } as unknown as ScenarioContext
+
+    const name = 'slow'
+    await cluster.core.createPersistentVolume({
+      body: {
+        metadata: { name },
+        spec: {
+          accessModes: ['ReadWriteOnce'],
+          capacity: { storage: '1Gi' },
+          persistentVolumeReclaimPolicy: 'Delete',
+          hostPath: { path: '/x' },
+        },
+      },
+    })
+    // The claim and the pod are already gone. The test acts as a provisioner that is late.
+    const provisioner = sleep(1500).then(() => cluster.core.deletePersistentVolume({ name }))
+    onTestFinished(async () => void (await provisioner))
+    await wait(context)
+    expect(await orAbsent(cluster.core.readPersistentVolume({ name }))).toBeUndefined()
+  },
+)
