@@ -53,7 +53,7 @@ export async function toBeOnEveryReplica(
   const { withinSeconds } = options
   const measures = withinSeconds === undefined ? [] : [timeWithoutCopies(clients, withinSeconds)]
   const how = repaired
-    ? `after a repair, before which ${first.missing.length} were missing`
+    ? `after a repair, before which ${first.missing.length} copies of them were missing`
     : `made equal by ${replicas.madeEqualBy}`
   conclude(context.control, 'clients’ ids are on every replica', DataLossError, {
     wrong: [
