@@ -39,13 +39,15 @@ data:
   mysqld.sh: |
     # Starts the server with the settings that differ between the members.
     set -euo pipefail
-    # /etc/hosts has this pod's full name. Its domain is that of the other members, too.
-    read -r _ name _ < <(getent hosts "$HOSTNAME")
+    # /etc/hosts has this pod's address and full name. Its domain is that of the other members, too.
+    read -r address name _ < <(getent hosts "$HOSTNAME")
     domain=${name#*.}
+    # Members know one another by address. With names they look up a lost member again and again, and stand still
+    # meanwhile. If a DNS server was lost with it, they lose sight of one another, and may never remove that member.
     exec docker-entrypoint.sh mysqld \
       --server-id=$((100 + ${HOSTNAME##*-})) \
       --report-host="$name" \
-      --group-replication-local-address="$name:33061" \
+      --group-replication-local-address="$address:33061" \
       --group-replication-group-seeds="mysql-0.$domain:33061,mysql-1.$domain:33061,mysql-2.$domain:33061"
   group.sh: |
     # Brings this pod's server into the group whenever it is in none. MySQL doesn't do that after all members were
