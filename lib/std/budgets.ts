@@ -42,10 +42,7 @@ export const BUDGETS = {
   statefulSetScaled: 600_000,
   /** An object gone, finalizers included. */
   objectGone: 120_000,
-  /**
-   * Claims, their persistent volumes and the volumes behind them gone. For a lost node, Kubernetes
-   * keeps them for 6 min.
-   */
+  /** A claim or a retained volume gone. For a lost node, Kubernetes keeps them for 6 min. */
   claimsGone: 480_000,
   /**
    * A persistent volume gone after its claim. The provisioner refuses while it is attached, and
