@@ -1,10 +1,10 @@
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { orAbsent } from '../kube/client/cluster.ts'
 import { startTestApiServer, type TestApiServer } from '../kube/testing/api-server.ts'
+import { provisionAndReclaimLate } from '../kube/testing/late-provisioner.ts'
 import { Journal } from '../run/journal.ts'
 import { Timeline } from '../run/timeline.ts'
 import { BUDGETS } from '../std/budgets.ts'
@@ -39,22 +39,8 @@ test.for([
 
   const name = `pv-${undo.kind}`
   await journal.change({ scenario: 't', action: 'make a volume', undo }, () =>
-    cluster.core.createPersistentVolume({
-      body: {
-        metadata: { name, annotations: { 'pv.kubernetes.io/provisioned-by': 'example.com/slow' } },
-        spec: {
-          accessModes: ['ReadWriteOnce'],
-          capacity: { storage: '1Gi' },
-          persistentVolumeReclaimPolicy: 'Delete',
-          hostPath: { path: '/x' },
-          claimRef: { namespace, name: claim.name },
-        },
-      },
-    }),
+    provisionAndReclaimLate(cluster, name, { namespace, name: claim.name }, 2500),
   )
-  // The claim is already gone. The test acts as a provisioner that deletes the volume late.
-  const provisioner = sleep(2500).then(() => cluster.core.deletePersistentVolume({ name }))
   expect(await undoAll(run, journal.pending())).toEqual([])
   expect(await orAbsent(cluster.core.readPersistentVolume({ name }))).toBeUndefined()
-  await provisioner
 })

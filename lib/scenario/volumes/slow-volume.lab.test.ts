@@ -1,7 +1,7 @@
-import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { orAbsent } from '../../kube/client/cluster.ts'
 import { startTestApiServer, type TestApiServer } from '../../kube/testing/api-server.ts'
+import { provisionAndReclaimLate } from '../../kube/testing/late-provisioner.ts'
 import { BUDGETS } from '../../std/budgets.ts'
 import type { ScenarioContext } from '../context.ts'
 import type { PodHandle } from '../pods/pod-handle.ts'
@@ -49,20 +49,7 @@ test.for(Object.entries(waits))(
     } as unknown as ScenarioContext
 
     const name = 'slow'
-    await cluster.core.createPersistentVolume({
-      body: {
-        metadata: { name },
-        spec: {
-          accessModes: ['ReadWriteOnce'],
-          capacity: { storage: '1Gi' },
-          persistentVolumeReclaimPolicy: 'Delete',
-          hostPath: { path: '/x' },
-        },
-      },
-    })
-    // The claim and the pod are already gone. The test acts as a provisioner that is late.
-    const provisioner = sleep(1500).then(() => cluster.core.deletePersistentVolume({ name }))
-    onTestFinished(async () => void (await provisioner))
+    await provisionAndReclaimLate(cluster, name, { namespace, name: 'data-db-0' }, 1500)
     await wait(context)
     expect(await orAbsent(cluster.core.readPersistentVolume({ name }))).toBeUndefined()
   },
