@@ -1,4 +1,4 @@
-import { globSync } from 'node:fs'
+import { globSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { expect, test } from 'vitest'
 import { readObjects } from '../../lib/manifests/manifests.ts'
@@ -18,6 +18,15 @@ test('every setup and verdict case has an answer', () => {
   const missing = [...folders].filter((folder) => answers.every(([path]) => path !== folder))
   // The first is no database. The second starts only on the volumes of a migration.
   expect(missing.toSorted()).toEqual(['manifests/access', 'manifests/cassandra-migrated'])
+})
+
+test('the patient group differs from the recommended group in one setting', () => {
+  const [patient, recommended] = ['verdicts/mysql-patient-group', 'mysql-group'].map((folder) =>
+    readFileSync(join(INSTALL_ROOT, 'manifests', folder, '30-configmap.yaml'), 'utf8')
+      .split('\n')
+      .filter((line) => !/^\s*(#|group-replication-member-expel-timeout=)/.test(line)),
+  )
+  expect(patient).toEqual(recommended)
 })
 
 async function survey(path: string): Promise<{ result: string; all: string[]; high: string[] }[]> {
