@@ -6,6 +6,7 @@ import { awaitNodesUsable } from '../kube/node-state.ts'
 import { InconclusiveError, PreflightError } from '../model/errors.ts'
 import type { Zone } from '../model/target.ts'
 import { randomLetters } from '../std/ids.ts'
+import { firstFew } from '../std/list-of.ts'
 import type { Fault, FaultView } from './fault.ts'
 import { isolatedZone } from './isolated-nodes.ts'
 import { type CutOffPlan, observeZoneLost, readyExcept } from './lost-zone.ts'
@@ -159,15 +160,12 @@ export function refuseStrangers(
     Attachment ? !ours.has(Attachment.InstanceId ?? '') : !Description.startsWith('aws-K8S-i-'),
   )
   if (strangers.length === 0) return
-  const named = strangers
-    .slice(0, 3)
-    .map(
-      ({ NetworkInterfaceId: id, Description, Attachment }) =>
-        `${id} (${Attachment?.InstanceId ?? (Description || 'no description')})`,
-    )
-  if (strangers.length > named.length) named.push(`${strangers.length - named.length} more`)
+  const named = strangers.map(
+    ({ NetworkInterfaceId: id, Description, Attachment }) =>
+      `${id} (${Attachment?.InstanceId ?? (Description || 'no description')})`,
+  )
   throw new PreflightError(
-    `Subnet ${subnetId} of zone ${zone} holds more than the nodes in scope: ${named.join(', ')}.`,
+    `Subnet ${subnetId} of zone ${zone} holds more than the nodes in scope: ${firstFew(named, 3)}.`,
     { hint: 'Give the nodes subnets of their own; a partition would cut the others off too.' },
   )
 }

@@ -348,7 +348,7 @@ describe('other people’s pods on the nodes in scope', () => {
 
   test('are named, unless the consent names their namespace', () => {
     expect(judge([])).toEqual([
-      expect.stringContaining('payments (kafka-0, kafka-1, kafka-2, 1 more), which the consent'),
+      expect.stringContaining('payments (kafka-0, kafka-1, kafka-2 and 1 more), which the consent'),
     ])
     expect(judge(['payments'])).toEqual([])
     expect(judge(['*'])).toEqual([])

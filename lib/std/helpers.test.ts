@@ -3,6 +3,7 @@ import { once } from 'node:events'
 import { expect, test } from 'vitest'
 import { BUDGETS, budgetMs } from './budgets.ts'
 import { newRunId, slug } from './ids.ts'
+import { firstFew } from './list-of.ts'
 import { nearest } from './nearest.ts'
 import { identify, isAlive, processesWithEnv } from './process-identity.ts'
 import { seededRandom } from './random.ts'
@@ -17,6 +18,15 @@ test('run ids sort by time', () => {
 test('a slug is cut at a word', () => {
   expect(slug("A pod's zone is cordoned: it waits!")).toBe('a-pod-s-zone-is-cordoned-it-waits')
   expect(slug('one two three', 9)).toBe('one-two')
+})
+
+test.for([
+  [1, 'a and 2 more'],
+  [2, 'a, b and 1 more'],
+  [3, 'a, b, c'],
+  [Infinity, 'a, b, c'],
+] as const)('at most %d of three names: %s', ([most, text]) => {
+  expect(firstFew(['a', 'b', 'c'], most)).toBe(text)
 })
 
 test('every budget is bounded', () => {

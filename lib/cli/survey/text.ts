@@ -7,6 +7,7 @@ import {
   type SurveyedRisk,
 } from '../../probes/survey/assess.ts'
 import { cleanLine } from '../../report/text.ts'
+import { firstFew } from '../../std/list-of.ts'
 import { paragraph, riskText } from '../risk-text.ts'
 import { shellWord } from './proofs.ts'
 import type { Survey } from './survey-result.ts'
@@ -274,8 +275,7 @@ function more(count: number, indent: string): string[] {
 }
 
 function listOf(databases: readonly Assessment[], { names }: Limits): string {
-  const rest = databases.length - names
-  return databases.slice(0, names).map(nameOf).join(', ') + (rest > 0 ? ` and ${rest} more` : '')
+  return firstFew(databases.map(nameOf), names)
 }
 
 function nameOf({ namespace, name }: Assessment): string {

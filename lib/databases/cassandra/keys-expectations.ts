@@ -1,6 +1,7 @@
 import { inTurns, readKey, writeKey } from './driver/key-table.ts'
 import type { PodSession } from './driver/pod-session.ts'
 import { AvailabilityError, DataLossError, PlacementError } from '../../model/errors.ts'
+import { firstFew } from '../../std/list-of.ts'
 import { inTime, until } from '../../std/poll.ts'
 import { Expectations } from '../../scenario/checks.ts'
 import type { KeySet } from './key-set.ts'
@@ -224,9 +225,7 @@ type Answers = ReadonlyMap<string, Outcome>
 
 /** `61 of 300 keys (a, b and 59 more)`. */
 function told(some: readonly string[], all: readonly string[]): string {
-  const named = some.slice(0, NAMED)
-  const more = some.length - named.length
-  return `${some.length} of ${all.length} keys (${named.join(', ')}${more > 0 ? ` and ${more} more` : ''})`
+  return `${some.length} of ${all.length} keys (${firstFew(some, NAMED)})`
 }
 
 /** The number of copies in each zone. */

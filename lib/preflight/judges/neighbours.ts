@@ -4,6 +4,7 @@ import type { AnyFault } from '../../faults/fault.ts'
 import { faultNamed } from '../../faults/index.ts'
 import { RUN_LABEL } from '../../model/run-label.ts'
 import type { Zone } from '../../model/target.ts'
+import { firstFew } from '../../std/list-of.ts'
 import type { Consent } from '../consent.ts'
 import type { ClusterFacts, Request } from '../facts.ts'
 import { EDIT_CONSENT, plural } from './scope.ts'
@@ -54,6 +55,6 @@ export function judgeNeighbours(
 }
 
 function told(pods: readonly V1Pod[]): string {
-  const names = pods.slice(0, NAMED).map(({ metadata }) => metadata?.name ?? '?')
-  return [...names, ...(pods.length > NAMED ? [`${pods.length - NAMED} more`] : [])].join(', ')
+  const names = pods.map(({ metadata }) => metadata?.name ?? '?')
+  return firstFew(names, NAMED)
 }
