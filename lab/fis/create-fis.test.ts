@@ -55,6 +55,20 @@ async function volumeStatus({ test, volumeId }: FisUnderTest) {
 const holds = ({ test }: FisUnderTest): readonly string[] =>
   test.backend.calls.filter((call) => call.startsWith('hold'))
 
+/** How long each write would wait, if one arrived every 10 ms. */
+async function waitsOfWrites(fis: FisUnderTest, forMs: number): Promise<number[]> {
+  const isHeld = []
+  for (let ms = 0; ms < forMs; ms += 10) {
+    isHeld.push(holds(fis).at(-1)?.endsWith('writes'))
+    await fis.test.clock.advance(10)
+  }
+  let wait = 0
+  return isHeld
+    .toReversed()
+    .map((is) => (wait = is ? wait + 10 : 0))
+    .toReversed()
+}
+
 describe('an experiment', () => {
   it('pauses a volume until its time is over, though its template is gone', async () => {
     await using fis = await startFis()
@@ -89,19 +103,34 @@ describe('an experiment', () => {
     )
   })
 
-  it('slows a share of reads and writes down', async () => {
+  it('slows a share of writes down, on average by no less than their latency', async () => {
     await using fis = await startFis()
     const { test, volumeId, template } = fis
     const writes = { writeIOLatencyMilliseconds: '300', writeIOPercentage: '75' }
     const reads = { readIOLatencyMilliseconds: '10', readIOPercentage: '0.1' }
-    const id = await started(fis, template(SLOW, { duration: 'PT10S', ...reads, ...writes }))
+    const id = await started(fis, template(SLOW, { duration: 'PT1M', ...reads, ...writes }))
+    const waits = await waitsOfWrites(fis, 50_000)
+    const slowed = waits.filter((ms) => ms > 0)
+    expect(slowed.length / waits.length).toBeCloseTo(0.75, 1)
+    expect(slowed.reduce((sum, ms) => sum + ms) / slowed.length).toBeGreaterThanOrEqual(300)
     await test.clock.advance(10_000)
     expect(await stateOf(fis, id)).toEqual({ status: 'completed', reason: '' })
-    const isHeld = holds(fis).filter((call) => call.endsWith('writes'))
-    // In each period of 400 ms, requests wait for 300 ms.
-    expect(isHeld.length).toBeGreaterThanOrEqual(25)
-    expect(isHeld.length).toBeLessThanOrEqual(27)
     expect(holds(fis).at(-1)).toBe(`hold ${volumeId} nothing`)
+  })
+
+  it('is slow for a client that writes at a fixed interval, whatever the interval', async () => {
+    await using fis = await startFis()
+    const writes = { writeIOLatencyMilliseconds: '500' }
+    await started(fis, fis.template(SLOW, { duration: 'PT1M', ...writes }))
+    const waits = await waitsOfWrites(fis, 50_000)
+    const fastClients = []
+    for (let every = 10; every <= 200; every += 1) {
+      for (let first = 0; first < every; first += 1) {
+        const seen = Array.from({ length: 20 }, (_, turn) => waits[first + turn * every])
+        if (!seen.some((ms) => ms !== undefined && ms > 500)) fastClients.push({ every, first })
+      }
+    }
+    expect(fastClients.slice(0, 3)).toEqual([])
   })
 
   it.each([

@@ -4,6 +4,7 @@ import { Background } from '../ec2/background.ts'
 import type { Clock } from '../ec2/clock.ts'
 import type { Ec2 } from '../ec2/create-ec2.ts'
 import { createLatency } from '../ec2/latency.ts'
+import { seededRandom } from '../ec2/seeded-random.ts'
 import { callerAs, type Role, roleArn } from '../iam/role.ts'
 import { millisecondsOf, type TemplateRequest, type VolumeAction } from './template.ts'
 import { breakVolume } from './volume-actions.ts'
@@ -91,8 +92,8 @@ export class ExperimentRunner {
     log(`experiment ${experiment.id} is ${status}${experiment.reason && `: ${experiment.reason}`}`)
   }
 
-  async #act({ template, stop }: Experiment, action: VolumeAction): Promise<void> {
-    const { accountId, roles, ec2 } = this.#options
+  async #act({ id, template, stop }: Experiment, action: VolumeAction): Promise<void> {
+    const { accountId, roles, ec2, seed } = this.#options
     const { roleArn: arn, targets } = template.request
     const role = roles.find(({ name }) => roleArn(accountId, name) === arn)
     if (role === undefined) throw new ApiError('AccessDenied', `There is no role ${arn}.`, 403)
@@ -106,6 +107,7 @@ export class ExperimentRunner {
         breakVolume(action, {
           background,
           ended,
+          random: seededRandom(`${seed}/fis/${id}/${volume}`),
           hold: (fault, held) =>
             ec2.holdVolume(caller, fault, volume.slice(volume.lastIndexOf('/') + 1), held),
         }),

@@ -1,5 +1,6 @@
 import { type HeldIo, NOTHING_HELD } from '../ec2/backend.ts'
 import type { Background } from '../ec2/background.ts'
+import type { Random } from '../ec2/seeded-random.ts'
 import type { VolumeFault } from '../ec2/volumes/hold-volume.ts'
 import type { VolumeAction } from './template.ts'
 
@@ -7,6 +8,7 @@ import type { VolumeAction } from './template.ts'
 export interface VolumeWork {
   readonly background: Background
   readonly ended: Promise<void>
+  readonly random: Random
   readonly hold: (fault: VolumeFault, held: HeldIo) => Promise<void>
 }
 
@@ -41,23 +43,27 @@ export async function breakVolume(action: VolumeAction, work: VolumeWork): Promi
 }
 
 /**
- * Stops requests for the duration of the latency, lets them continue for a while, and repeats this.
- * The percentage decides how many requests arrive while they are stopped.
+ * Stops requests, lets them continue for a while, and repeats this. The percentage decides how many
+ * requests arrive while they are stopped.
+ *
+ * A stop lasts two to four times the latency. A request waits only for the rest of it, and all
+ * requests of one commit can pass in the next gap; AWS delays each of them. The length varies, so
+ * that a client with a fixed interval doesn't always arrive just before a gap.
  */
 async function inTurns(
-  { background, ended }: VolumeWork,
+  { background, ended, random }: VolumeWork,
   latencyMs: string,
   percentage: string,
   hold: (isHeld: boolean) => Promise<void>,
 ): Promise<void> {
-  const heldMs = Number(latencyMs)
-  const openMs = Math.max(LEAST_OPEN_MS, heldMs * (100 / Number(percentage) - 1))
   const experiment = { isOver: false }
   ended.then(
     () => (experiment.isOver = true),
     () => undefined,
   )
   while (!experiment.isOver) {
+    const heldMs = Math.round(Number(latencyMs) * (2 + 2 * random()))
+    const openMs = Math.max(LEAST_OPEN_MS, heldMs * (100 / Number(percentage) - 1))
     await hold(true)
     await background.waitOr(heldMs, ended)
     await hold(false)
