@@ -18,9 +18,14 @@ const STEPS_FILE = 'crash-steps.ndjson'
 /**
  * Defects that must make a crash test fail, which proves that it works. Changes are made without an
  * intent in the journal; changes are recorded as undone that are not; a process of the run outlives
- * its supervisor.
+ * its supervisor; the scenario fails before its fault is observed.
  */
-export const CRASH_DEFECTS = ['intent-not-written', 'undo-left-out', 'worker-lives-on'] as const
+export const CRASH_DEFECTS = [
+  'intent-not-written',
+  'undo-left-out',
+  'worker-lives-on',
+  'fault-not-observed',
+] as const
 export type CrashDefect = (typeof CRASH_DEFECTS)[number]
 
 /** How long a process stops and waits to be killed. */
@@ -33,7 +38,7 @@ const STAND_STILL_MS = 60_000
  * it is recorded.
  */
 export class CrashHook {
-  readonly #at: string
+  #at: string
   readonly #victim: number
   /** The action of each intent, by its id. */
   readonly #actions = new Map<string, string>()
@@ -63,8 +68,19 @@ export class CrashHook {
     return this
   }
 
+  /**
+   * Kills nothing from now on. After a scenario has failed, its undo has steps too, and a kill at
+   * one of them would hide the failure.
+   */
+  disarm(): void {
+    this.#at = ''
+  }
+
   /** Counts one step. If it is the chosen one, the victim is killed here. */
   step(dir: string, text: string, meanwhile: 'stand still' | 'go on'): void {
+    if (text === OBSERVED && process.env[CRASH_DEFECT] === 'fault-not-observed') {
+      throw new Error('The fault was not observed (planted).')
+    }
     this.#reached += 1
     const line = JSON.stringify({ step: this.#reached, text, meanwhile })
     appendFileSync(join(dir, STEPS_FILE), `${line}\n`)

@@ -41,12 +41,15 @@ async function main(): Promise<number> {
       const from = flags.from?.fault === fault ? flags.from.step : 1
       try {
         for (let step = flags.step ?? from; step <= (flags.step ?? MAX_STEPS); step += 1) {
-          const recovery = flags.recovery ?? recoveryOf(step, fault)
           const defect = flags.defect === undefined ? {} : { defect: flags.defect }
-          const outcome = await bench.run({ fault, step, recovery, ...defect })
-          counts[outcome.problems.length === 0 ? 'passed' : 'failed'] += 1
-          print(`${fault}:${step}`, recovery, outcome)
-          if (outcome.killedAt === undefined) break
+          let wasKilled = false
+          for (const recovery of flags.recovery ? [flags.recovery] : recoveriesOf(step, fault)) {
+            const outcome = await bench.run({ fault, step, recovery, ...defect })
+            counts[outcome.problems.length === 0 ? 'passed' : 'failed'] += 1
+            print(`${fault}:${step}`, recovery, outcome)
+            wasKilled ||= outcome.killedAt !== undefined
+          }
+          if (!wasKilled) break
           if (flags.step !== undefined || step < MAX_STEPS) continue
           counts.failed += 1
           console.log(`✘  ${fault}: not at its end after ${MAX_STEPS} steps; raise MAX_STEPS`)
@@ -67,10 +70,13 @@ async function main(): Promise<number> {
 }
 
 /** Chooses the way to recover. The cases take turns, and each fault begins with another way. */
-function recoveryOf(step: number, fault: CrashFaultName): Recovery {
+function recoveriesOf(step: number, fault: CrashFaultName): Recovery[] {
   const found = RECOVERIES[(step + CRASH_FAULTS.indexOf(fault)) % RECOVERIES.length] ?? 'cleanup'
-  // Only the lab can run out of capacity, and only EKS has records of runs.
-  return found === 'elsewhere' && fault === 'capacity-outage' ? 'cleanup' : found
+  if (found !== 'elsewhere') return [found]
+  // Only the lab can run out of capacity, and only EKS has records of runs. So an outage has fewer
+  // steps on EKS, and the step of the same number on the lab is another one.
+  if (fault === 'capacity-outage') return ['cleanup']
+  return fault === 'zone-outage' || fault === 'two-zone-outage' ? [found, 'cleanup'] : [found]
 }
 
 function chosenFaults({ fault: chosen = NAMES, from }: Flags): readonly CrashFaultName[] {

@@ -21,6 +21,9 @@ for (const name of CRASH_FAULTS) {
         zones,
         observed: () => hook.step(run.dir, OBSERVED, 'stand still'),
       })
+    } catch (error) {
+      hook.disarm()
+      throw error
     } finally {
       await aws.close()
     }
