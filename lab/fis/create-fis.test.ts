@@ -113,6 +113,7 @@ describe('an experiment', () => {
     const slowed = waits.filter((ms) => ms > 0)
     expect(slowed.length / waits.length).toBeCloseTo(0.75, 1)
     expect(slowed.reduce((sum, ms) => sum + ms) / slowed.length).toBeGreaterThanOrEqual(300)
+    expect(Math.max(...waits)).toBeLessThanOrEqual(4 * 300)
     await test.clock.advance(10_000)
     expect(await stateOf(fis, id)).toEqual({ status: 'completed', reason: '' })
     expect(holds(fis).at(-1)).toBe(`hold ${volumeId} nothing`)

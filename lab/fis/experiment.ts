@@ -4,7 +4,6 @@ import { Background } from '../ec2/background.ts'
 import type { Clock } from '../ec2/clock.ts'
 import type { Ec2 } from '../ec2/create-ec2.ts'
 import { createLatency } from '../ec2/latency.ts'
-import { seededRandom } from '../ec2/seeded-random.ts'
 import { callerAs, type Role, roleArn } from '../iam/role.ts'
 import { millisecondsOf, type TemplateRequest, type VolumeAction } from './template.ts'
 import { breakVolume } from './volume-actions.ts'
@@ -107,7 +106,7 @@ export class ExperimentRunner {
         breakVolume(action, {
           background,
           ended,
-          random: seededRandom(`${seed}/fis/${id}/${volume}`),
+          seed: `${seed}/fis/${id}/${volume}`,
           hold: (fault, held) =>
             ec2.holdVolume(caller, fault, volume.slice(volume.lastIndexOf('/') + 1), held),
         }),

@@ -1,6 +1,6 @@
 import { type HeldIo, NOTHING_HELD } from '../ec2/backend.ts'
 import type { Background } from '../ec2/background.ts'
-import type { Random } from '../ec2/seeded-random.ts'
+import { createLatency, type LatencyRange } from '../ec2/latency.ts'
 import type { VolumeFault } from '../ec2/volumes/hold-volume.ts'
 import type { VolumeAction } from './template.ts'
 
@@ -8,7 +8,7 @@ import type { VolumeAction } from './template.ts'
 export interface VolumeWork {
   readonly background: Background
   readonly ended: Promise<void>
-  readonly random: Random
+  readonly seed: string
   readonly hold: (fault: VolumeFault, held: HeldIo) => Promise<void>
 }
 
@@ -32,29 +32,42 @@ export async function breakVolume(action: VolumeAction, work: VolumeWork): Promi
     last = last.then(() => hold('InjectVolumeIOLatency', held))
     return last
   }
-  await Promise.all([
-    inTurns(work, wanted.readIOLatencyMilliseconds, wanted.readIOPercentage, (reads) =>
-      change({ reads }),
+  const stopMs = createLatency(work.seed, {
+    reads: stopRange(Number(wanted.readIOLatencyMilliseconds)),
+    writes: stopRange(Number(wanted.writeIOLatencyMilliseconds)),
+  })
+  const percentages = { reads: wanted.readIOPercentage, writes: wanted.writeIOPercentage }
+  await Promise.all(
+    (['reads', 'writes'] as const).map((kind) =>
+      inTurns(work, {
+        stopMs: () => Math.round(stopMs(kind)),
+        percentage: Number(percentages[kind]),
+        hold: (isHeld) => change({ [kind]: isHeld }),
+      }),
     ),
-    inTurns(work, wanted.writeIOLatencyMilliseconds, wanted.writeIOPercentage, (writes) =>
-      change({ writes }),
-    ),
-  ])
+  )
 }
 
 /**
- * Stops requests, lets them continue for a while, and repeats this. The percentage decides how many
- * requests arrive while they are stopped.
- *
  * A stop lasts two to four times the latency. A request waits only for the rest of it, and all
  * requests of one commit can pass in the next gap; AWS delays each of them. The length varies, so
  * that a client with a fixed interval doesn't always arrive just before a gap.
  */
+function stopRange(latencyMs: number): LatencyRange {
+  return [2 * latencyMs, 4 * latencyMs]
+}
+
+interface Turns {
+  readonly stopMs: () => number
+  /** How many of 100 requests arrive during a stop. */
+  readonly percentage: number
+  readonly hold: (isHeld: boolean) => Promise<void>
+}
+
+/** Stops requests, lets them continue for a while, and repeats this. */
 async function inTurns(
-  { background, ended, random }: VolumeWork,
-  latencyMs: string,
-  percentage: string,
-  hold: (isHeld: boolean) => Promise<void>,
+  { background, ended }: VolumeWork,
+  { stopMs, percentage, hold }: Turns,
 ): Promise<void> {
   const experiment = { isOver: false }
   ended.then(
@@ -62,8 +75,8 @@ async function inTurns(
     () => undefined,
   )
   while (!experiment.isOver) {
-    const heldMs = Math.round(Number(latencyMs) * (2 + 2 * random()))
-    const openMs = Math.max(LEAST_OPEN_MS, heldMs * (100 / Number(percentage) - 1))
+    const heldMs = stopMs()
+    const openMs = Math.max(LEAST_OPEN_MS, heldMs * (100 / percentage - 1))
     await hold(true)
     await background.waitOr(heldMs, ended)
     await hold(false)
