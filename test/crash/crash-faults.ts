@@ -1,7 +1,9 @@
 import { detachVolume } from '../../lib/faults/detach-volume.ts'
+import type { AnyFault } from '../../lib/faults/fault.ts'
 import { frozenZone } from '../../lib/faults/frozen-nodes.ts'
 import { faultNamed } from '../../lib/faults/index.ts'
 import { isolatedZone } from '../../lib/faults/isolated-nodes.ts'
+import { CAPACITY_CALLS } from '../../lib/faults/zone-outage.ts'
 import { FAULT_NAMES } from '../../lib/model/scenario.ts'
 import { everyKind } from './crash-every-kind.ts'
 import { type CausedFaults, causeTrial, type CrashSite } from './crash-site.ts'
@@ -23,6 +25,17 @@ const detachByForce: typeof detachVolume = {
 
 const VARIANTS = { [BY_FORCE]: detachByForce, [FROZEN]: frozenZone, [ISOLATED]: isolatedZone }
 
+/** Whether the fault makes launches fail where the target allows it, which EKS doesn't. */
+export function takesCapacity(name: CrashFaultName): boolean {
+  return name !== EVERY_KIND && CAPACITY_CALLS.some((call) => faultOf(name).calls.includes(call))
+}
+
+function faultOf(name: Exclude<CrashFaultName, typeof EVERY_KIND>): AnyFault {
+  return name === BY_FORCE || name === FROZEN || name === ISOLATED
+    ? VARIANTS[name]
+    : faultNamed(name)
+}
+
 /** Takes a fault from its plan to its recovery, as a scenario does. */
 export async function goThrough(name: CrashFaultName, site: CrashSite): Promise<void> {
   if (name === EVERY_KIND) return everyKind(site)
@@ -31,12 +44,10 @@ export async function goThrough(name: CrashFaultName, site: CrashSite): Promise<
     name === FROZEN || name === ISOLATED
       ? { ...site.context, aws: undefined, capacity: undefined }
       : site.context
-  const fault =
-    name === BY_FORCE || name === FROZEN || name === ISOLATED ? VARIANTS[name] : faultNamed(name)
   const caused: CausedFaults = new Map()
   // The process in this container is PID 1, so the node has to send the signal. The pod for that is
   // in the journal too.
-  await causeTrial(fault, { context, zones }, CONTAINERS.volume, caused)
+  await causeTrial(faultOf(name), { context, zones }, CONTAINERS.volume, caused)
   observed()
   for (const one of [...caused.values()].toReversed()) await one.heal()
 }

@@ -7,7 +7,7 @@ import { ZonefallError } from '../../lib/model/errors.ts'
 import { boundText, cleanLine, formatDuration } from '../../lib/report/text.ts'
 import { CrashBench, type CrashOutcome, RECOVERIES, type Recovery } from './crash-bench.ts'
 import { CRASH_DEFECTS as DEFECTS, type CrashDefect } from './crash-hook.ts'
-import { CRASH_FAULTS, type CrashFaultName, EVERY_KIND } from './crash-faults.ts'
+import { CRASH_FAULTS, type CrashFaultName, EVERY_KIND, takesCapacity } from './crash-faults.ts'
 
 /**
  * `npm run crash-test`: kills the supervisor at every journal step of every fault, then has the
@@ -18,10 +18,15 @@ import { CRASH_FAULTS, type CrashFaultName, EVERY_KIND } from './crash-faults.ts
 /** More steps than any fault has. It stops the test if a run never ends. */
 const MAX_STEPS = 60
 
+interface Place {
+  readonly fault: CrashFaultName
+  readonly step: number
+}
+
 interface Flags {
   readonly fault?: readonly CrashFaultName[]
   readonly step?: number
-  readonly from?: { readonly fault: CrashFaultName; readonly step: number }
+  readonly from?: Place
   readonly recovery?: Recovery
   readonly defect?: CrashDefect
   readonly lab: string
@@ -41,15 +46,7 @@ async function main(): Promise<number> {
       const from = flags.from?.fault === fault ? flags.from.step : 1
       try {
         for (let step = flags.step ?? from; step <= (flags.step ?? MAX_STEPS); step += 1) {
-          const defect = flags.defect === undefined ? {} : { defect: flags.defect }
-          let wasKilled = false
-          for (const recovery of flags.recovery ? [flags.recovery] : recoveriesOf(step, fault)) {
-            const outcome = await bench.run({ fault, step, recovery, ...defect })
-            counts[outcome.problems.length === 0 ? 'passed' : 'failed'] += 1
-            print(`${fault}:${step}`, recovery, outcome)
-            wasKilled ||= outcome.killedAt !== undefined
-          }
-          if (!wasKilled) break
+          if (!(await crashAt(bench, { fault, step }, flags, counts))) break
           if (flags.step !== undefined || step < MAX_STEPS) continue
           counts.failed += 1
           console.log(`✘  ${fault}: not at its end after ${MAX_STEPS} steps; raise MAX_STEPS`)
@@ -69,6 +66,28 @@ async function main(): Promise<number> {
   return counts.failed === 0 && counts.skipped === 0 && counts.passed > 0 ? 0 : 1
 }
 
+/**
+ * Runs the cases of one step, and prints and counts them.
+ *
+ * @returns whether a run got as far as this step
+ */
+async function crashAt(
+  bench: CrashBench,
+  { fault, step }: Place,
+  flags: Flags,
+  counts: Record<'passed' | 'failed', number>,
+): Promise<boolean> {
+  const defect = flags.defect === undefined ? {} : { defect: flags.defect }
+  let wasKilled = false
+  for (const recovery of flags.recovery ? [flags.recovery] : recoveriesOf(step, fault)) {
+    const outcome = await bench.run({ fault, step, recovery, ...defect })
+    counts[outcome.problems.length === 0 ? 'passed' : 'failed'] += 1
+    print(`${fault}:${step}`, recovery, outcome)
+    wasKilled ||= outcome.killedAt !== undefined
+  }
+  return wasKilled
+}
+
 /** Chooses the way to recover. The cases take turns, and each fault begins with another way. */
 function recoveriesOf(step: number, fault: CrashFaultName): Recovery[] {
   const found = RECOVERIES[(step + CRASH_FAULTS.indexOf(fault)) % RECOVERIES.length] ?? 'cleanup'
@@ -76,7 +95,7 @@ function recoveriesOf(step: number, fault: CrashFaultName): Recovery[] {
   // Only the lab can run out of capacity, and only EKS has records of runs. So an outage has fewer
   // steps on EKS, and the step of the same number on the lab is another one.
   if (fault === 'capacity-outage') return ['cleanup']
-  return fault === 'zone-outage' || fault === 'two-zone-outage' ? [found, 'cleanup'] : [found]
+  return takesCapacity(fault) ? [found, 'cleanup'] : [found]
 }
 
 function chosenFaults({ fault: chosen = NAMES, from }: Flags): readonly CrashFaultName[] {
@@ -120,7 +139,7 @@ function stepNumber(value: string): number {
   throw new InvalidArgumentError('It must be a number from 1.')
 }
 
-function place(value: string): Flags['from'] {
+function place(value: string): Place {
   const [fault = '', step = '1'] = value.split(':')
   if (!isFault(fault)) throw new InvalidArgumentError('It must look like power-cut:3.')
   return { fault, step: stepNumber(step) }
