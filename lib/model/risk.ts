@@ -22,6 +22,8 @@ export const riskSchema = causeSchema.extend({
   zones: z.array(z.string()).readonly().exactOptional(),
   /** What the loss of such a zone then does; absent if only a later placement would suffer. */
   effect: z.enum(['outage', 'data-loss']).exactOptional(),
+  /** Chance decides whether a trial meets it, so the answer is at best unknown. */
+  needsLuck: z.boolean().exactOptional(),
 })
 export type Risk = z.infer<typeof riskSchema>
 

@@ -131,6 +131,19 @@ test('a failover that needs an operator in one zone must have been tried there',
   expect(answer([{ ...apart, severity: 'low' }], [])).toMatchObject({ survives: true })
 })
 
+test('a failover that needs luck never survives, although a goal allows the loss of writes', () => {
+  const luck: Risk = { id: 'x', severity: 'high', reason: 'Two in a.', fix: '', needsLuck: true }
+  const risks = [{ ...ASYNC, zones: ['a'] }, luck]
+  const answer = (first: ScenarioResult, seen: Risk[]): unknown =>
+    summaryOf([first, b, tried('partition', 'a', {}, seen)]).zoneLoss?.[0]
+  expect(answer(a, risks.slice(0, 1))).toMatchObject({ survives: true })
+  expect(answer(a, risks)).toMatchObject({
+    survives: null,
+    text: expect.stringContaining(luck.reason),
+  })
+  expect(answer(down, risks)).toMatchObject({ survives: false })
+})
+
 test("a user's own scenario counts in the one answer, and stays in its shard", () => {
   const own: ScenarioInfo = { ...turn('own'), file: 'own', options: { tags: [], zoneLoss: true } }
   const answers = (['pass', 'fail', 'skipped'] as const).flatMap(

@@ -73,6 +73,9 @@ export function answerOfTrials(
     ...lossesNotTried(tests),
     ...placedAnew(tests),
     ...operatorNotTried(tests),
+    ...tests
+      .flatMap((test) => test.risks.filter(({ needsLuck }) => needsLuck))
+      .map(({ reason }) => `The trials may have passed by luck. ${reason}`),
   ]
   const doubts = [
     ...asked.flatMap((info) => doubtAbout(info, resultOf(info)) ?? []),

@@ -22,6 +22,9 @@ test.for([
   ['abc', 1, ['async-commits a']],
   ['abc', 2, []],
   ['abca', 2, ['async-commits a']],
+  ['abcc', 2, ['async-commits c']],
+  // No member in d can be elected.
+  ['abcdd', 2, []],
   ['abcc', 3, ['commits-need-zone c']],
   ['abbc', 'majority', ['majority-in-one-zone b']],
 ] as const)('members in %j with w: %j: %j', ([members, w, expected]) => {

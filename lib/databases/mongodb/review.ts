@@ -1,3 +1,4 @@
+import { crowdedZones, switchoverRisks } from '../../model/crowded-zones.ts'
 import type { DatabaseView, Member, Review } from '../../model/database-definition.ts'
 import type { Cause, Risk } from '../../model/risk.ts'
 import { defaultsToW1 } from '../../probes/risks/arbiter.ts'
@@ -76,10 +77,17 @@ export function diagnose(view: View, zone: string): Cause[] {
 
 function lossRisks(view: View, { pod, zone }: Member<Details>): Risk[] {
   const w = concernOf(view)
-  const inZone = view.servers.filter((one) => one.zone === zone && !one.isArbiter).length
   if (w === undefined) return arbiterRisks(view, zone)
-  if (typeof w !== 'number' || w > inZone) return []
+  if (typeof w !== 'number') return []
   const hasArbiter = membersOf(view).some(({ isArbiter }) => isArbiter)
+  const fix = `${hasArbiter ? 'Replace the arbiter by a member with data. ' : ''}Write with w: 'majority'. To test that, set this in zonefall.config.ts:\ndatabases: { '${view.setup}': { options: { w: 'majority' } } }`
+  const withData = view.servers.filter(({ isArbiter }) => !isArbiter)
+  const crowded = crowdedZones(withData, w - 1)
+  if (!crowded.includes(zone)) {
+    const canLead = (name: string): boolean =>
+      withData.some((one) => one.zone === name && one.details?.isElectable)
+    return switchoverRisks(crowded.filter(canLead), fix)
+  }
   return [
     {
       id: 'async-commits',
@@ -87,7 +95,7 @@ function lossRisks(view: View, { pod, zone }: Member<Details>): Risk[] {
       effect: 'data-loss',
       zones: [zone],
       reason: `With ${concernText(view)}, ${pod} acknowledges a write before another zone has it. A failover rolls such writes back.`,
-      fix: `${hasArbiter ? 'Replace the arbiter by a member with data. ' : ''}Write with w: 'majority'. To test that, set this in zonefall.config.ts:\ndatabases: { '${view.setup}': { options: { w: 'majority' } } }`,
+      fix,
     },
   ]
 }

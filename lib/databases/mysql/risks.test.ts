@@ -23,6 +23,7 @@ test.each([
   ['bc', { replicas: 1, timeoutMs: 10_000 }, ['async-commits']],
   ['bc', endless, []],
   ['abc', endless, ['async-commits']],
+  ['bbc', endless, ['async-commits']],
   ['b', endless, ['commits-need-zone']],
 ])('replicas in %s with the wait %j risk %j', (zones, wait, ids) => {
   const risks = replicaRisks({ pod: 'primary', zone: 'a' }, placed(zones), wait, 'MySQL')

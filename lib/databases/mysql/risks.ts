@@ -1,3 +1,4 @@
+import { crowdedZones, switchoverRisks } from '../../model/crowded-zones.ts'
 import type { Cause, Risk } from '../../model/risk.ts'
 import { majorityFix, MYSQL_FAILOVER_FIX } from '../../probes/risks/fixes.ts'
 import { formatDuration } from '../../report/text.ts'
@@ -90,6 +91,9 @@ export function replicaRisks(
   }
   if (wait === undefined || wait.timeoutMs < ENDLESS_MS) return risks
   const all = [primary, ...replicas]
+  if (unprotected === undefined) {
+    risks.push(...switchoverRisks(crowdedZones(all, wait.replicas), FIXES[product].commits))
+  }
   const zones = zonesOf(all).filter((zone) => outside(zone, all).length <= wait.replicas)
   if (zones.length > 0) {
     risks.push({

@@ -6,8 +6,10 @@ import type { Placed } from '../sql-zones/placed.ts'
 export interface Manager {
   /** The standbys that commits need even after it has reacted; absent if that is unknown. */
   readonly requiredStandbys?: number
-  /** Whether it may let any standby confirm commits, without regard to zones. */
+  /** Whether it picks the standbys that confirm commits without regard to zones; absent if it picks none. */
   readonly takesAnyStandby?: boolean
+  /** Whether it promotes only a standby that is sure to have all commits. */
+  readonly promotesOnlyCurrent?: boolean
   /** How to let each commit wait for one standby in another zone. */
   readonly synchronousFix: string
   /** The lines to add to that fix if `synchronous_commit` is turned off. */

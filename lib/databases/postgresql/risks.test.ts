@@ -27,12 +27,18 @@ test.each([
   ['abc', '', 'on', 0, ['async-commits high a']],
   ['abc', ANY, 'local', 1, ['async-commits high a']],
   ['abc', ANY, 'on', 0, ['async-commits medium a']],
-  ['abac', ANY, 'on', 1, ['async-commits high a']],
-  ['abbc', ANY, 'on', 1, ['async-commits high b']],
-  ['abbc', ANY, 'on', 0, ['async-commits high b']],
+  ['abac', ANY, 'on', 1, ['async-commits high a', 'failover-by-luck high a']],
+  ['abbc', ANY, 'on', 1, ['async-commits high b', 'failover-by-luck high b']],
+  ['abbc', ANY, 'on', 0, ['async-commits high b', 'failover-by-luck high b']],
   ['aabbc', 'ANY 2 (*)', 'on', 2, []],
   ['ab', ANY, 'on', 1, ['commits-need-zone high a,b']],
-  ['abb', ANY, 'on', 1, ['async-commits high b', 'commits-need-zone high b']],
+  [
+    'abb',
+    ANY,
+    'on',
+    1,
+    ['async-commits high b', 'failover-by-luck high b', 'commits-need-zone high b'],
+  ],
   ['abc', 'ANY 2 (*)', 'on', 2, ['commits-need-zone high a,b,c']],
   ['aa', '', 'on', 0, ['async-commits high a', 'no-failover high a']],
 ])('servers in %s with "%s", %s and %i required risk %j', (...row) => {
@@ -60,7 +66,7 @@ test.each([
   const [primary, wait] = [{ pod: 'pg-1', zone: 'a' }, commitWaitOf(names, 'on')]
   for (const manager of [
     { ...otherManager({ hasRepmgr: true }), requiredStandbys },
-    cnpg({ requiredStandbys, hasElectionConstraint: true }),
+    cnpg({ requiredStandbys, hasElectionConstraint: true, hasFailoverQuorum: false }),
   ]) {
     const risks = standbyRisks(primary, placed(places), wait, manager)
     expect(risks.map(({ id, severity, zones }) => `${id} ${severity} ${zones?.join()}`)).toEqual(
@@ -77,14 +83,49 @@ test.each([
   ['ab', '"pg-2"', STRICT, ['commits-need-zone high']],
   ['abc', 'ANY 2 ("pg-2","pg-3")', { ...STRICT, synchronous_mode: 'quorum' }, []],
   ['abc', '"pg-2"', STRICT, []],
-  ['abac', '"pg-2"', STRICT, ['async-commits high']],
-  ['abbc', '"pg-4"', STRICT, ['async-commits high']],
+  ['abac', '"pg-2"', STRICT, ['async-commits high', 'failover-by-luck high']],
+  ['abbc', '"pg-4"', STRICT, ['async-commits high', 'failover-by-luck high']],
+  ['abcabc', '2 ("pg-2","pg-3")', STRICT, []],
+  ['abcabc', '', {}, ['async-commits high']],
+  ['abcc', 'ANY 1 (*)', {}, ['async-commits high']],
   ['abc', '"pg-2"', { ...STRICT, pause: true }, ['no-failover high']],
 ])('Patroni in %s with "%s" and %j risks %j', (places, names, settings, expected) => {
   const [wait, manager] = [commitWaitOf(names, 'on'), patroniManager(settings)]
   const risks = standbyRisks({ pod: 'pg-1', zone: 'a' }, placed(places), wait, manager)
   expect(risks.map(({ id, severity }) => `${id} ${severity}`)).toEqual(expected)
   for (const { fix } of risks) expect(fix).toContain('patronictl')
+})
+
+test.each([
+  ['*', otherManager({ hasRepmgr: true }), ['c']],
+  ['ANY 1 ("pg-2","pg-3","pg-4")', otherManager({ hasRepmgr: true }), ['c']],
+  ['ANY 1 ("pg-1","pg-2")', otherManager({ hasRepmgr: true }), []],
+  // The operator writes the list anew for each primary.
+  [
+    'ANY 1 ("pg-2","pg-3","pg-4")',
+    cnpg({ hasElectionConstraint: true, hasFailoverQuorum: false }),
+    [],
+  ],
+])('with "%s", a later primary may need only its own zone (%#)', (names, manager, zones) => {
+  const wait = commitWaitOf(names, 'on')
+  const risks = standbyRisks({ pod: 'pg-1', zone: 'a' }, placed('abcc'), wait, manager)
+  expect(risks.flatMap((risk) => risk.zones)).toEqual(zones)
+})
+
+test('a failover needs luck only if it is limited to standbys that confirm commits', () => {
+  const lucky = (manager: Manager): unknown =>
+    standbyRisks(
+      { pod: 'pg-1', zone: 'a' },
+      placed('abcabc'),
+      commitWaitOf('"pg-2"', 'on'),
+      manager,
+    )
+      .filter(({ needsLuck }) => needsLuck)
+      .flatMap(({ zones }) => zones)
+  expect(lucky(patroniManager(STRICT))).toEqual(['a', 'b', 'c'])
+  expect(lucky(cnpg())).toEqual(['a', 'b', 'c'])
+  expect(lucky(cnpg({ hasFailoverQuorum: false }))).toEqual([])
+  expect(lucky(patroniManager({}))).toEqual([])
 })
 
 type Case = Partial<Outage> & { readonly waiting?: number }

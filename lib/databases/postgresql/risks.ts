@@ -1,3 +1,4 @@
+import { crowdedZones, switchoverRisks } from '../../model/crowded-zones.ts'
 import type { Cause, Risk } from '../../model/risk.ts'
 import { namesOf, outside, type Placed, zonesOf } from '../sql-zones/placed.ts'
 import type { CommitOverride, CommitWait } from './driver/commit-wait.ts'
@@ -24,9 +25,24 @@ export function standbyRisks(
   if (noFailover) return [...losses, { ...outage, ...noFailover, zones: [primary.zone] }]
   // One of the servers that are left is the primary.
   const zones = zonesOf(servers).filter((one) => outside(one, servers).length <= requiredStandbys)
-  if (wait.count === 0 || zones.length === 0) return losses
+  if (wait.count === 0) return losses
+  const risks = [...losses, ...failoverRisks(servers, wait, manager)]
+  if (zones.length === 0) return risks
   const reason = `Commits wait for ${standbys(requiredStandbys)}, and too few are left without ${zones.join(' or ')}.`
-  return [...losses, { ...outage, id: 'commits-need-zone', zones, reason }]
+  return [...risks, { ...outage, id: 'commits-need-zone', zones, reason }]
+}
+
+/** A zone with the primary and the standbys that confirm its commits leaves nobody to promote. */
+function failoverRisks(
+  servers: readonly Placed[],
+  { count }: CommitWait,
+  manager: Manager,
+): Risk[] {
+  const zones = crowdedZones(servers, count)
+  if (!manager.promotesOnlyCurrent || zones.length === 0) return []
+  const reason = `Only a standby that is sure to have all commits may take over, and ${zones.join(' or ')} can hold the primary and the standbys that confirm them. Writes then stop until that zone is back.`
+  const fix = manager.synchronousFix
+  return [{ id: 'failover-by-luck', severity: 'high', zones, reason, fix, needsLuck: true }]
 }
 
 /** No trial can show the loss of another login's writes while the clients' own commits wait. */
@@ -57,9 +73,12 @@ function lossRisks(
   // Any standby may have a name that no pod has.
   const isAny =
     takesAnyStandby === true || names.some((name) => servers.every((one) => one.pod !== name))
-  const near = servers.filter(
-    (one) => one.zone === zone && one.pod !== pod && (isAny || names.includes(one.pod)),
-  )
+  const nearOf = (primary: Placed): Placed[] =>
+    servers.filter(
+      (one) =>
+        one.zone === primary.zone && one.pod !== primary.pod && (isAny || names.includes(one.pod)),
+    )
+  const near = nearOf({ pod, zone })
   if (near.length >= count) {
     const waits =
       count === 0 ? 'wait for no standby' : `may need only ${namesOf(near)} in its own zone`
@@ -69,15 +88,9 @@ function lossRisks(
     const fix = `${synchronousFix}${also}`
     return [{ id, severity: 'high', zones: [zone], effect: 'data-loss', reason, fix }]
   }
-  const crowded = zonesOf(servers).filter(
-    (one) => servers.length - outside(one, servers).length > count,
-  )
-  if (takesAnyStandby && crowded.length > 0) {
-    const reason = `After a switchover to ${crowded.join(' or ')}, commits may need only standbys in the primary's own zone. A failover can then lose acknowledged writes.`
-    return [
-      { id, severity: 'high', zones: crowded, effect: 'data-loss', reason, fix: synchronousFix },
-    ]
-  }
+  const crowded = zonesOf(servers.filter((one) => nearOf(one).length >= count))
+  if (takesAnyStandby !== false && crowded.length > 0)
+    return switchoverRisks(crowded, synchronousFix)
   return loophole
     ? [{ id, severity: 'medium', zones: [zone], effect: 'data-loss', ...loophole }]
     : []

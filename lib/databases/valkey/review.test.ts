@@ -31,6 +31,8 @@ test.for([
   ['abc', 'abc', 0, ['async-commits a']],
   ['abc', 'abc', 1, []],
   ['aabc', 'abc', 1, ['async-commits a']],
+  ['abbc', 'abc', 1, ['async-commits b']],
+  ['aabbc', 'abc', 2, []],
   ['ab', 'abc', 1, ['commits-need-zone a', 'commits-need-zone b']],
   ['abc', 'aab', 1, ['majority-in-one-zone a']],
   ['abc', '', 1, ['no-failover a']],

@@ -1,3 +1,4 @@
+import { crowdedZones, switchoverRisks } from '../../model/crowded-zones.ts'
 import type { DatabaseView, Member, Review } from '../../model/database-definition.ts'
 import type { Cause, Risk } from '../../model/risk.ts'
 
@@ -124,14 +125,18 @@ function whyNoFailover(view: View, zone: string): Cause[] {
 function lossRisk({ setup, servers, options: { wait } }: View, primary: Member<Details>): Risk {
   const inZone = servers.filter(({ zone }) => zone === primary.zone).length
   if (wait >= inZone) {
-    return {
-      id: 'wait-is-no-guarantee',
-      severity: 'low',
-      effect: 'data-loss',
-      reason:
-        'WAIT makes a loss unlikely, but not impossible. A failover may promote a replica that lacks a write, and a primary may restart without it.',
-      fix: 'Keep data that must never be lost in a database that commits by majority.',
-    }
+    const fix = `Run at most ${wait} of the servers in each zone, or let WAIT count more replicas.`
+    const [later] = switchoverRisks(crowdedZones(servers, wait), fix)
+    return (
+      later ?? {
+        id: 'wait-is-no-guarantee',
+        severity: 'low',
+        effect: 'data-loss',
+        reason:
+          'WAIT makes a loss unlikely, but not impossible. A failover may promote a replica that lacks a write, and a primary may restart without it.',
+        fix: 'Keep data that must never be lost in a database that commits by majority.',
+      }
+    )
   }
   return {
     id: 'async-commits',

@@ -26,6 +26,7 @@ export function cloudNativePgManager(cluster: ClusterState): Manager {
   return {
     requiredStandbys,
     takesAnyStandby: !cluster.hasElectionConstraint,
+    promotesOnlyCurrent: cluster.hasFailoverQuorum,
     synchronousFix: synchronousFix(name),
     commitLevelFix: "  parameters:\n    synchronous_commit: 'on'",
     ...(requiredStandbys > 0 ? {} : { loophole }),

@@ -52,6 +52,7 @@ export function patroniManager(configuration: unknown): Manager {
     ...FIXES,
     // Patroni lowers synchronous_node_count to the standbys that are left, in strict mode to 1.
     ...(isOn ? { requiredStandbys: Number(isStrict), takesAnyStandby: true } : {}),
+    promotesOnlyCurrent: isOn,
     ...(isOn && isStrict ? {} : { loophole: { reason, fix: FIXES.synchronousFix } }),
     ...(pause ? { noFailover: PAUSED } : {}),
     whyNotPromoted: () => (pause ? PAUSED : ttl > DEFAULT_TTL_SECONDS ? slow : UNEXPLAINED),
