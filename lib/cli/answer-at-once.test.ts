@@ -57,6 +57,15 @@ test('replication that is started by hand is unknown, not a failure', { timeout:
   expect(zonefall(['run', '--out', out], file)).toMatchObject(unknown)
 })
 
+test('a misspelt field is named, and not taken for one server', { timeout: 60_000 }, () => {
+  const file = join(out, 'misspelt.json')
+  const list = JSON.stringify({ kind: 'List', items })
+  writeFileSync(file, list.replace('"replicas":1', '"replica":3'))
+  const refused = { status: 3, stderr: expect.stringContaining('Did you mean replicas?') }
+  expect(zonefall(['plan'], file)).toMatchObject(refused)
+  expect(zonefall(['run', '--out', out], file)).toMatchObject(refused)
+})
+
 test.for([
   ['mysql/each-zone', 1],
   ['mysql/drain', 0],

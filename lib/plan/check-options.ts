@@ -18,6 +18,9 @@ import {
 } from '../project/chosen-operators.ts'
 import { setupsOf } from '../project/setup-manifests.ts'
 import { AUTO_NAMESPACE } from '../model/target.ts'
+import type { ManifestObject } from '../manifests/manifest-object.ts'
+import { refuseMisspelt } from '../preflight/judges/manifests.ts'
+import type { DatabaseFacts } from '../model/database-facts.ts'
 import { PreflightError } from '../model/errors.ts'
 import type { ScenarioInfo } from '../model/scenario.ts'
 import { readManifests, shippedManifests, UNNAMED } from '../project/manifests.ts'
@@ -101,10 +104,19 @@ export async function checkManifests(
     const objects = await readManifests(resolved[name] ?? shippedManifests(name), tellOnce)
     const operator = foreignOperatorOf(objects)
     if (operator) refuseOtherScenarios(operator, name, selected)
-    else refuseUnfit(workloadOf(objects, database), database)
+    else checkWorkload(objects, database)
     if (!objects.some(isForOperator)) refuseCloudNativePgScenarios(name, selected)
   }
   return resolved
+}
+
+function checkWorkload(objects: readonly ManifestObject[], database: DatabaseFacts): void {
+  try {
+    refuseUnfit(workloadOf(objects, database), database)
+  } catch (error) {
+    refuseMisspelt(objects)
+    throw error
+  }
 }
 
 /**

@@ -1,4 +1,4 @@
-import { isBuiltIn } from '../manifests/read/known-fields.ts'
+import { isBuiltIn, unknownFields } from '../manifests/read/known-fields.ts'
 import { PROXY_IMAGE } from '../manifests/workload/database-sets.ts'
 import type { ManifestObject } from '../manifests/manifest-object.ts'
 import { imagesIn } from '../manifests/transform/pulls.ts'
@@ -56,6 +56,8 @@ export function evidentFailure(
   facts: Pick<DatabaseFacts, 'name' | 'port'>,
 ): EvidentFailure | undefined {
   if (foreignOperatorOf(objects)) return undefined
+  // `replica: 3` is a typo to refuse, not one server.
+  if (objects.some(({ object }) => unknownFields(object).length > 0)) return undefined
   const all = serversIn(withOperatorsWork(objects))
   const servers = serversOf(all, facts).filter(({ replicas }) => replicas > 0)
   const count = servers.reduce((sum, { replicas }) => sum + replicas, 0)

@@ -48,6 +48,20 @@ export async function refuseUnknownFields(chosen: Chosen): Promise<void> {
 }
 
 /**
+ * For manifests that are refused anyway, on any target: a misspelt field may be the reason.
+ *
+ * @throws PreflightError that names every unknown field
+ */
+export function refuseMisspelt(objects: readonly ManifestObject[]): void {
+  refuse(
+    objects.map((one) => {
+      const fields = unknownFields(one.object)
+      return [one, fields.length > 0 ? ofFields(one, fields) : undefined]
+    }),
+  )
+}
+
+/**
  * Refuses manifests that a run could not deploy: `judgeManifests` for a user who may create them.
  *
  * @throws PreflightError that names every such object, and why
