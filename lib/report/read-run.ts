@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs'
 import { readdir, readFile } from 'node:fs/promises'
-import { join } from 'node:path'
+import { basename, dirname, join, resolve } from 'node:path'
 import type { z } from 'zod'
 import { PreflightError } from '../model/errors.ts'
 import { dueChanges } from '../model/journal.ts'
@@ -42,12 +42,14 @@ export async function readRun(dir: string): Promise<PastRun> {
 }
 
 /**
- * The folder of a run, by its id, by the beginning of its id, or by `latest`. Default: the newest
- * run, which may have been killed before `latest` pointed to it.
+ * The folder of a run, by its id or path, by the beginning of its id, or by `latest`. Default: the
+ * newest run, which may have been killed before `latest` pointed to it.
  *
  * @throws PreflightError when there is none, or more than one.
  */
-export async function findRun(reportsDir: string, name?: string): Promise<string> {
+export async function findRun(reportsDir: string, given?: string): Promise<string> {
+  const isPath = given !== undefined && dirname(resolve(given)) === resolve(reportsDir)
+  const name = isPath ? basename(given) : given
   if (name !== undefined && existsSync(join(reportsDir, name))) return join(reportsDir, name)
   const entries = await readdir(reportsDir, { withFileTypes: true }).catch(() => [])
   const all = entries

@@ -39,7 +39,7 @@ interface InitFlags extends ClusterChoice {
 export function initCommand(): Command {
   return new Command('init')
     .description(
-      `write ${CONFIG_FILE} and an example scenario; with --context, a cluster's consent and the roles for runs, and say who must apply them`,
+      `write ${CONFIG_FILE}, and an example if there is no scenario yet; with --context, a cluster's consent and the roles for runs, and say who must apply them`,
     )
     .addOption(
       new Option('--target <target>', 'eks, or kubeconfig (any cluster, without EC2)')
