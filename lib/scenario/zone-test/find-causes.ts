@@ -14,7 +14,10 @@ export function findCauses(
 ): Cause[] {
   const foreseen = (effect: Risk['effect']): Risk[] =>
     risks.filter((risk) => risk.effect === effect && mayApplyTo(risk, zone))
-  const seen = [...unavailable, ...diagnoses]
+  const unlucky = diagnoses.some(({ id }) => id === 'no-failover')
+    ? risks.filter((risk) => risk.needsLuck && mayApplyTo(risk, zone))
+    : []
+  const seen = [...unavailable, ...diagnoses, ...unlucky]
   return [
     ...(data.wrong.length > 0 ? foreseen('data-loss') : []),
     ...(service.wrong.length === 0

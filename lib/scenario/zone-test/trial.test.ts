@@ -155,6 +155,20 @@ describe('does not survive', () => {
     expect(findCauses('a', verdict, course, [risk])).toEqual([cause])
   })
 
+  test('a risk that needs luck is a cause if nobody was promoted for its zone', async () => {
+    const { verdict, course } = await trial({ failover: Infinity })
+    const risks = [
+      { ...cause, id: 'luck', severity: 'high', zones: ['a'], needsLuck: true } as const,
+    ]
+    const ids = (zone: string, id: string): string[] =>
+      findCauses(zone, verdict, { ...course, diagnoses: [{ ...cause, id }] }, risks).map(
+        (one) => one.id,
+      )
+    expect(ids('a', 'no-failover')).toEqual(['no-failover', 'luck'])
+    expect(ids('b', 'no-failover')).toEqual(['no-failover'])
+    expect(ids('a', 'slow-failover')).toEqual(['slow-failover'])
+  })
+
   test('a risk of the outage is not the cause of a failure after the heal', async () => {
     const serves: Model['serves'] = (_, { since, isDark }) => since < 0 || isDark
     const risks = [{ ...cause, severity: 'high', effect: 'outage' } as const]
