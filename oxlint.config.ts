@@ -17,6 +17,8 @@ export default defineConfig({
     'no-console': 'off',
     'no-shadow': 'off',
     'no-underscore-dangle': 'off',
+    // It can hang. Use `exit` of `std/exit.ts`.
+    'unicorn/no-process-exit': 'error',
     'unicorn/no-array-sort': 'off',
     'unicorn/no-array-reverse': 'off',
     'unicorn/consistent-function-scoping': 'off',
@@ -27,6 +29,11 @@ export default defineConfig({
     {
       files: ['*.config.ts', '**/driver.ts', 'lib/databases/*/driver/{index,operation-client}.ts'],
       rules: { 'import/no-default-export': 'off' },
+    },
+    {
+      // Each runs alone in a pod, can import nothing of ours, and has undone its fault by then.
+      files: ['lib/faults/{freeze,isolate}-node.ts'],
+      rules: { 'unicorn/no-process-exit': 'off' },
     },
     ...importRules(import.meta.dirname),
   ],

@@ -5,6 +5,7 @@ import { Command } from 'commander'
 import { $ } from 'zx/core'
 import { readTimeline } from '../lib/report/records.ts'
 import { pairSpans } from '../lib/report/spans.ts'
+import { exit } from '../lib/std/exit.ts'
 import { COMPARABLE, compare, emptyCacheIn } from './compare.ts'
 import { measureBoot } from './lab-boot.ts'
 import { measureOverhead } from './overhead.ts'
@@ -35,7 +36,7 @@ const [first, revision, ...compared] = wanted
 if (first === 'compare') {
   const older = revision ?? program.error('compare needs a revision: compare HEAD~20')
   await compare(older, compared.length === 0 ? ['boot', 'smoke'] : compared, repeat)
-  process.exit()
+  exit()
 }
 for (const what of wanted) {
   if (what === 'boot') await benchBoot()

@@ -1,6 +1,7 @@
 import { createServer } from 'node:http'
 import { writeSync } from 'node:fs'
 import { codeOf, messageOf } from '../std/error-facts.ts'
+import { exit } from '../std/exit.ts'
 import { LabError } from '../std/lab-error.ts'
 import { labPaths } from '../std/paths.ts'
 import { type BootEvent, daemonConfig, DESCRIPTORS } from './config.ts'
@@ -17,8 +18,8 @@ let state: 'booting' | 'up' | 'broken' = 'booting'
 let broken: LabError | undefined
 
 if (config.tied) {
-  process.stdin.on('end', () => process.exit(0))
-  process.stdin.on('error', () => process.exit(0))
+  process.stdin.on('end', () => exit(0))
+  process.stdin.on('error', () => exit(0))
   process.stdin.resume()
 }
 
@@ -41,7 +42,7 @@ try {
 } catch (error) {
   console.error(error)
   tell({ error: messageOf(error), ...detailsOf(error) })
-  process.exit(1)
+  exit(1)
 }
 
 function answerTo(request: string): [status: number, answer: object] {

@@ -1,4 +1,5 @@
 import { createInterface } from 'node:readline'
+import { exit } from '../std/exit.ts'
 import { AGENT_PORT, type CtlAnswer, ctlRequest } from './protocol.ts'
 
 /** After this time without a request, the process that started this one is gone. */
@@ -10,12 +11,12 @@ const IDLE_MS = 60_000
  * come.
  */
 export async function ctl(input: NodeJS.ReadableStream): Promise<void> {
-  const idle = setTimeout(() => process.exit(0), IDLE_MS)
+  const idle = setTimeout(() => exit(0), IDLE_MS)
   for await (const line of createInterface({ input })) {
     idle.refresh()
     process.stdout.write(`${JSON.stringify(await pass(line))}\n`)
   }
-  process.exit(0)
+  exit(0)
 }
 
 async function pass(line: string): Promise<CtlAnswer> {

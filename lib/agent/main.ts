@@ -1,6 +1,7 @@
 import { operationAccess } from '../driver/client/access.ts'
 import { OperationClient } from '../driver/client/operation-client.ts'
 import type { Driver } from '../model/driver.ts'
+import { exit } from '../std/exit.ts'
 import { messageOf } from '../std/message-of.ts'
 import { Agent } from './agent.ts'
 import { ctl } from './ctl.ts'
@@ -32,12 +33,12 @@ export async function main(driver: Driver, [command, ...args]: readonly string[]
   for (const signal of ['SIGTERM', 'SIGINT'] as const) {
     process.once(signal, () => {
       if (agent.status().phase === 'running') {
-        setTimeout(() => process.exit(0), HAND_OVER_MS)
+        setTimeout(() => exit(0), HAND_OVER_MS)
         void agent.pause()
         return
       }
-      setTimeout(() => process.exit(0), LAST_MS).unref()
-      void agent.close().then(() => process.exit(0))
+      setTimeout(() => exit(0), LAST_MS).unref()
+      void agent.close().then(() => exit(0))
     })
   }
 }
@@ -47,9 +48,9 @@ async function tearDown(driver: Driver, [dataName, json = '{}']: readonly string
   try {
     const access = operationAccess.parse({ ...JSON.parse(json), dataName })
     await new OperationClient(driver, access).change('tearDown')
-    process.exit(0)
+    exit(0)
   } catch (error) {
     console.error(messageOf(error))
-    process.exit(1)
+    exit(1)
   }
 }

@@ -1,4 +1,5 @@
 import { enableCompileCache } from 'node:module'
+import { exit } from '../std/exit.ts'
 import { compileCacheFolder } from '../std/installation.ts'
 
 // Node has to read a few hundred sources, which takes longer than most commands. It keeps the
@@ -18,4 +19,4 @@ for (const stream of [process.stdout, process.stderr]) {
   await new Promise((resolve) => stream.write('', resolve))
 }
 // Open connections, and pipes to a lab that stays up, must not keep the process alive.
-process.exit()
+exit()

@@ -1,6 +1,7 @@
 import { join } from 'node:path'
 import { Cluster } from '../../lib/kube/client/cluster.ts'
 import { createReporter } from '../../lib/report/terminal.ts'
+import { exit } from '../../lib/std/exit.ts'
 import { eksTarget } from '../../lib/targets/eks.ts'
 import { kubeconfigTarget } from '../../lib/targets/kubeconfig.ts'
 import { labTarget } from '../../lib/targets/lab.ts'
@@ -47,10 +48,10 @@ try {
     }),
   })
   console.log(`dir ${dir}\n${summary.verdictText}`)
-  process.exit(summary.exitCode)
+  exit(summary.exitCode)
 } catch (error) {
   console.error(error)
-  process.exit(99)
+  exit(99)
 }
 
 /** A cluster that belongs to the tests, so it needs no consent and no namespace for one. */

@@ -54,10 +54,14 @@ function patched(source: string, patch: string): string {
 }
 
 function node(...args: readonly string[]): string {
-  const { status, stdout, stderr } = spawnSync(process.execPath, args, {
+  const { status, error, stdout, stderr } = spawnSync(process.execPath, args, {
     cwd: copy,
     encoding: 'utf8',
+    // vitest can't time out a test that blocks.
+    timeout: 180_000,
+    killSignal: 'SIGKILL',
   })
+  expect(error).toBeUndefined()
   expect([status, status === 0 ? '' : stdout + stderr]).toEqual([0, ''])
   return stdout
 }

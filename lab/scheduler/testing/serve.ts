@@ -3,6 +3,7 @@ import { z } from 'zod'
 import { createFis } from '../../fis/create-fis.ts'
 import { createAuthorize } from '../../iam/authorize.ts'
 import { parsePolicy } from '../../iam/policy.ts'
+import { exit } from '../../std/exit.ts'
 import { ACCOUNT, startScheduler } from './start-scheduler.ts'
 
 /**
@@ -36,4 +37,4 @@ for await (const line of createInterface({ input: process.stdin })) {
   await clock.advance(Number(line))
   console.log(JSON.stringify({ nowMs: clock.now() }))
 }
-process.exit(0)
+exit(0)
