@@ -53,11 +53,12 @@ export function findMissingWrites(
       primary !== undefined &&
       isOld(read.coordinator) &&
       lackedBy(read).some(({ coordinator }) => coordinator === primary)
-    const telling = lastOfEachZone(answered.filter((read) => !isStale(read)))
+    const staleOfSet = new Set(answered.filter(isStale))
+    const telling = lastOfEachZone(answered.filter((read) => !staleOfSet.has(read)))
     if (telling.length === 0) unreadSets += 1
     for (const insert of telling.flatMap(lackedBy)) missing.add(insert)
-    stale.push(...answered.filter(isStale))
-    endsStale ||= lasts.some(isStale)
+    stale.push(...staleOfSet)
+    endsStale ||= lasts.some((read) => staleOfSet.has(read))
   }
   return { missing: [...missing], unreadSets, stale, endsStale }
 }

@@ -1,9 +1,8 @@
-import { lookup } from 'node:dns'
 import { dataNameOf } from '../model/data-name.ts'
 import type { Address, Connection, ConnectOptions, Driver } from '../model/driver.ts'
 import { newRunId } from '../std/ids.ts'
 import { OPERATION_DEADLINE_MS } from '../driver/client/access.ts'
-import { closeQuietly, withSignal } from '../driver/client/connecting.ts'
+import { alone, closeQuietly, withSignal } from '../driver/client/connecting.ts'
 import { openInTime } from '../driver/client/dialer.ts'
 
 /** A healthy server that takes writes. */
@@ -24,10 +23,9 @@ export class Session implements AsyncDisposable {
 
   async open(changes: Partial<Session['to']> = {}): Promise<Connection> {
     const to = { ...this.to, ...changes }
-    const { host, port, dataName, timeoutMs } = to
-    const alone = { servers: [{ host, port }], helpers: {}, isProxied: false, lookup }
+    const { dataName, timeoutMs } = to
     const connection = await withSignal(timeoutMs, (signal) =>
-      openInTime(this.driver, { ...to, ...alone, role: 'write', signal }),
+      openInTime(this.driver, { ...to, ...alone(to), role: 'write', signal }),
     )
     const limited: Connection = {
       server: connection.server,

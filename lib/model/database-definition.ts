@@ -64,6 +64,7 @@ export interface StorageView<Details = unknown> {
   readonly faults: readonly FaultName[]
 }
 
+/** A pod and its zone. */
 export interface Placed {
   readonly pod: string
   readonly zone: string

@@ -35,3 +35,7 @@ export function isHighLossRisk({ severity, effect }: Risk): boolean {
 export function mayApplyTo({ zones }: Risk, zone: string): boolean {
   return zones?.includes(zone) ?? true
 }
+
+export function bySeverity(a: Pick<Risk, 'severity'>, b: Pick<Risk, 'severity'>): number {
+  return SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity)
+}

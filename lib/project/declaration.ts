@@ -1,6 +1,7 @@
 import { inspect } from 'node:util'
 import { distance } from 'fastest-levenshtein'
 import { z } from 'zod'
+import { isRecord } from '../manifests/without-nulls.ts'
 import { PreflightError } from '../model/errors.ts'
 import {
   scenarioNeedsSchema,
@@ -55,7 +56,7 @@ export function readDeclaration(file: string, name: unknown, declared: unknown):
   const where = `${file}: in the scenario ${name},`
   const parsed = declarationSchema.safeParse(given, { reportInput: true })
   if (!parsed.success) throw refusalOf(file, where, parsed.error.issues[0])
-  const needs = isObject(given) ? given['needs'] : undefined
+  const needs = isRecord(given) ? given['needs'] : undefined
   const ignored = [
     ...unknownFields(where, given, declarationSchema.keyof().options, ''),
     ...unknownFields(where, needs, scenarioNeedsSchema.keyof().options, 'needs.'),
@@ -92,7 +93,7 @@ function unknownFields(
   known: readonly string[],
   prefix: string,
 ): string[] {
-  if (!isObject(given)) return []
+  if (!isRecord(given)) return []
   const unknown = Object.keys(given).filter((field) => !known.includes(field))
   for (const field of unknown) {
     const meant = known.find((other) => !(other in given) && isMisspelt(field, other))
@@ -112,14 +113,10 @@ function isMisspelt(typed: string, field: string): boolean {
 
 /** A field whose value is undefined counts as absent, as in the run's `run.json`. */
 function withoutUndefined(value: unknown, depth = 2): unknown {
-  if (!isObject(value) || depth === 0) return value
+  if (!isRecord(value) || depth === 0) return value
   return Object.fromEntries(
     Object.entries(value)
       .filter(([, item]) => item !== undefined)
       .map(([key, item]) => [key, withoutUndefined(item, depth - 1)]),
   )
-}
-
-function isObject(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
 }

@@ -4,7 +4,7 @@ import {
   NO_REPLICATION_FIX,
   NotReplicatedError,
 } from '../model/no-replication.ts'
-import { isHighLossRisk, mayApplyTo, type Risk, SEVERITIES } from '../model/risk.ts'
+import { bySeverity, isHighLossRisk, mayApplyTo, type Risk } from '../model/risk.ts'
 import type { ScenarioInfo, ScenarioResult } from '../model/scenario.ts'
 import type { ZoneLossAnswer } from '../model/summary.ts'
 import type { ZoneTest, ZoneTrial } from '../model/zone-trial.ts'
@@ -216,7 +216,7 @@ function mergeRisks(ofTrials: readonly (readonly Risk[])[]): Risk[] {
   for (const risks of ofTrials) {
     merged.push(...risks.filter(({ id }) => !merged.some((risk) => risk.id === id)))
   }
-  return merged.toSorted((a, b) => SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity))
+  return merged.toSorted(bySeverity)
 }
 
 function reasonOf(result: ScenarioResult | undefined): string {

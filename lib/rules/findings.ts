@@ -1,4 +1,4 @@
-import { type Cause, type Risk, SEVERITIES } from '../model/risk.ts'
+import type { Cause, Risk } from '../model/risk.ts'
 import type { Advice, Topology } from '../model/topology.ts'
 import type { Finding, Rule, TopologyRule } from '../topology/rule.ts'
 
@@ -24,10 +24,6 @@ export function causesWithout(zone: string, risks: readonly Risk[]): Cause[] {
   return risks
     .filter(({ effect, zones }) => effect === 'outage' && zones?.includes(zone))
     .map((risk) => causeOf(risk, risk))
-}
-
-export function bySeverity(a: Pick<Risk, 'severity'>, b: Pick<Risk, 'severity'>): number {
-  return SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity)
 }
 
 /** Zones in a sentence. Planned pods have none yet. */

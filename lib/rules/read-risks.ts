@@ -1,9 +1,8 @@
 import type { Cluster } from '../kube/client/cluster.ts'
-import type { Risk } from '../model/risk.ts'
+import { type Risk, bySeverity } from '../model/risk.ts'
 import { discover } from '../topology/discover.ts'
 import { readCluster } from '../topology/read-cluster.ts'
 import { readDetails } from '../topology/read-details.ts'
-import { bySeverity } from './findings.ts'
 import { risksOf } from './rules.ts'
 
 /**

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import type { Decider } from '../model/topology.ts'
 import { allSystems } from '../topology/catalog.ts'
-import { bySeverity } from './findings.ts'
+import { bySeverity } from '../model/risk.ts'
 import { allRules } from './rules.ts'
 
 const DECIDES: Readonly<Record<Decider, string>> = {

@@ -3,6 +3,7 @@ import { allRules, risksOf } from '../rules/rules.ts'
 import { discover, type DiscoveredDatabase } from '../topology/discover.ts'
 import type { Outlook } from '../topology/outlook.ts'
 import type { ClusterView } from '../topology/read-cluster.ts'
+import type { Rule } from '../topology/rule.ts'
 import { doubtOf } from './doubts.ts'
 
 /** The worst comes first. None of them is "survives": only a run shows that. */
@@ -44,7 +45,7 @@ export function assessSubjects(
 ): Assessment[] {
   const rules = allRules()
   return subjects.map((subject) => {
-    const accepted = acceptedRisks(subject, warn)
+    const accepted = acceptedRisks(subject, rules, warn)
     const risks = risksOf(subject).map(({ risk, object }): SurveyedRisk => {
       const reason = accepted.get(risk.id)
       return { ...risk, object, ...(reason === undefined ? {} : { accepted: reason }) }
@@ -63,6 +64,7 @@ export function assessSubjects(
 
 function acceptedRisks(
   { namespace, name, parts, around }: DiscoveredDatabase,
+  rules: readonly Rule[],
   warn?: (notice: string) => void,
 ): Map<string, string> {
   const accepted = new Map<string, string>()
@@ -72,7 +74,7 @@ function acceptedRisks(
   for (const [key, reason] of new Map(annotations)) {
     if (!key.startsWith(ACCEPT)) continue
     const id = key.slice(ACCEPT.length)
-    const fault = allRules().every((rule) => rule.id !== id)
+    const fault = rules.every((rule) => rule.id !== id)
       ? `there is no rule ${id}`
       : reason.trim() === ''
         ? 'its value must give a reason'

@@ -1,5 +1,6 @@
 import type { KubernetesObject, V1Pod, V1Service } from '@kubernetes/client-node'
 import { type Cluster, orAbsent } from '../kube/client/cluster.ts'
+import { selectorText } from '../manifests/workload/workload.ts'
 import { databasesOf } from './databases.ts'
 import { allPages, type ClusterView, unlessForbidden } from './read-cluster.ts'
 import { Surroundings } from './surroundings.ts'
@@ -35,9 +36,7 @@ export async function readWebhooks(
   for (const id of new Map(outside.map((one) => [`${one.namespace}/${one.name}`, one])).values()) {
     const service = await unlessForbidden(orAbsent(core.readNamespacedService(id)))
     if (!service?.spec?.selector) continue
-    const labelSelector = Object.entries(service.spec.selector)
-      .map((label) => label.join('='))
-      .join()
+    const labelSelector = selectorText(service.spec.selector)
     const behind = allPages((page) =>
       core.listNamespacedPod({ namespace: id.namespace, labelSelector, ...page }),
     )

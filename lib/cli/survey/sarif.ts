@@ -1,9 +1,10 @@
 import { createHash } from 'node:crypto'
-import { existsSync, realpathSync, statSync } from 'node:fs'
+import { realpathSync, statSync } from 'node:fs'
 import { join, relative, sep } from 'node:path'
-import { KUSTOMIZATION_FILES } from '../../manifests/read/kustomize.ts'
+import { kustomizationFile } from '../../manifests/repository/kustomization.ts'
 import type { Severity } from '../../model/risk.ts'
 import { allRules } from '../../rules/rules.ts'
+import { ACCEPT } from '../../survey/assess.ts'
 import { hasSeveralSources, isBroken, type Survey } from './survey-result.ts'
 
 const LEVELS: Readonly<Record<Severity, string>> = { high: 'error', medium: 'warning', low: 'note' }
@@ -33,7 +34,7 @@ export function surveySarif(survey: Survey, { location, warn }: SarifOptions = {
     id,
     shortDescription: { text: summary },
     fullDescription: { text: summary },
-    help: { text: `To accept this risk, annotate the database: zonefall.io/accept-${id}: REASON` },
+    help: { text: `To accept this risk, annotate the database: ${ACCEPT}${id}: REASON` },
     defaultConfiguration: { level: LEVELS[severity] },
   }))
   const { databases, leftOut } = survey
@@ -86,7 +87,7 @@ function placeOf(origin: string | undefined, object: string): Place {
   const [, rendered, path, line] = /^(kubectl kustomize )?(.*):(\d+)$/s.exec(origin ?? '') ?? []
   if (path === undefined) return { path: join('cluster', object), isMissing: true }
   if (!rendered) return { line: Number(line), ...placeOfFile(path) }
-  return placeOfFile(KUSTOMIZATION_FILES.map((name) => join(path, name)).find(existsSync) ?? path)
+  return placeOfFile(kustomizationFile(path) ?? path)
 }
 
 /** GitHub can't show an alert at a symbolic link, so the path is that of its target. */

@@ -1,5 +1,4 @@
-import type { Severity } from '../../model/risk.ts'
-import { bySeverity } from '../../rules/findings.ts'
+import { type Severity, bySeverity } from '../../model/risk.ts'
 import { type Assessment, type Result, RESULTS, type SurveyedRisk } from '../../survey/assess.ts'
 import { cleanLine } from '../../report/text.ts'
 import { ownFile } from '../../std/installation.ts'

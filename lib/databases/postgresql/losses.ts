@@ -1,4 +1,4 @@
-import { someNames } from '../../driver/client/some-names.ts'
+import { firstFew } from '../../std/list-of.ts'
 import type { StorageView } from '../../model/database-definition.ts'
 import type { Loss } from '../../model/driver.ts'
 
@@ -36,7 +36,7 @@ export function losses({ servers }: StorageView<Slots>): Loss[] {
     if (!details?.isStandby || missing.length === 0) return []
     return {
       id: 'logical-slots',
-      text: `The standby ${pod} lacks these logical replication slots: ${someNames(missing)}. After a failover, their consumers stop and miss changes.`,
+      text: `The standby ${pod} lacks these logical replication slots: ${firstFew(missing, 5)}. After a failover, their consumers stop and miss changes.`,
       fix: "Synchronize the slots: with failover slots and sync_replication_slots from PostgreSQL 17 on, Patroni's permanent slots, or CloudNativePG's synchronizeLogicalDecoding.",
     }
   })

@@ -3,7 +3,7 @@ import type { Advice } from '../../model/topology.ts'
 import { NO_FAILOVER } from '../../rules/failover-rules.ts'
 import { causeOf } from '../../rules/findings.ts'
 import { ownFile } from '../../std/installation.ts'
-import type { Placed } from '../sql-zones/placed.ts'
+import type { Placed } from '../../model/database-definition.ts'
 import { commitsFix } from './commits.ts'
 
 /** What the servers show, beside the settings of their manager. */

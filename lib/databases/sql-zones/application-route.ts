@@ -9,7 +9,8 @@ import { chooseEntrances, type ChosenEntrances } from './choose-entrances.ts'
 import { entranceRisks } from './entrance-risks.ts'
 import { type Entrance, entrancesOf, isBehind } from './entrances.ts'
 import { OPERATION_DEADLINE_MS, type SqlAccess } from '../sql/operation-client.ts'
-import { type Placed, zonesOf } from './placed.ts'
+import type { Placed } from '../../model/database-definition.ts'
+import { zonesOf } from '../../model/topology.ts'
 
 /** How an application reaches the database, and what that means for the answer. */
 export interface ApplicationRoute extends Pick<ZoneTest, 'addresses' | 'conditions' | 'risks'> {

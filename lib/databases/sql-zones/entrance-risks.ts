@@ -9,7 +9,7 @@ import { risksIn } from '../../rules/findings.ts'
 import { replicasFix } from '../../topology/fixes.ts'
 import type { ChosenEntrances } from './choose-entrances.ts'
 import type { Entrance } from './entrances.ts'
-import type { Placed } from './placed.ts'
+import type { Placed } from '../../model/database-definition.ts'
 
 /** The risks of addresses that are lost with one zone, whatever the servers do. */
 export function entranceRisks(

@@ -1,21 +1,12 @@
+import type { Placed } from '../../model/database-definition.ts'
 import type { Deployment } from '../../scenario/deployment/deployment.ts'
 import { listOf } from '../../std/list-of.ts'
-
-/** A pod and its zone. */
-export interface Placed {
-  readonly pod: string
-  readonly zone: string
-}
 
 /** The database's pods that have a zone. One without a node has that of its volume. */
 export async function placedServers(deployment: Deployment): Promise<Placed[]> {
   return (await deployment.placements()).flatMap(({ pod, volumes, zone = volumes[0]?.zones[0] }) =>
     zone === undefined ? [] : [{ pod, zone }],
   )
-}
-
-export function zonesOf(pods: readonly Placed[]): string[] {
-  return [...new Set(pods.map(({ zone }) => zone))].toSorted()
 }
 
 export function outside(zone: string, pods: readonly Placed[]): Placed[] {

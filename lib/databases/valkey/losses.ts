@@ -2,6 +2,10 @@ import type { Placed, StorageView } from '../../model/database-definition.ts'
 import type { Loss } from '../../model/driver.ts'
 import type { FaultName } from '../../model/scenario.ts'
 
+/** A restart with a changed file alone would begin with an empty append-only file. */
+export const TURN_ON =
+  'Run CONFIG SET appendonly yes on each server, and then put appendonly yes into its configuration.'
+
 export interface Persistence {
   /** Whether it has snapshots, but no append-only file. */
   readonly hasOnlySnapshots: boolean
@@ -27,7 +31,7 @@ export function losses({ servers, helpers, faults }: StorageView<Persistence>): 
     {
       id: 'old-snapshot',
       text: `Only snapshots keep the data of ${pods.join(', ')}, and ${why}. A primary then returns with its last snapshot, and its replicas drop all later writes.`,
-      fix: 'Run CONFIG SET appendonly yes on each server, and then put appendonly yes into its configuration.',
+      fix: TURN_ON,
     },
   ]
 }

@@ -1,9 +1,15 @@
+import type { Fact } from '../../model/fact.ts'
+import type { Configuration } from '../../server-config/configuration.ts'
 import { parseProperties } from '../../server-config/formats.ts'
 import type { Dialect } from '../../server-config/settings.ts'
 
-export const ZOOKEEPER: Dialect = {
+const ZOOKEEPER: Dialect = {
   files: /\.(cfg|properties)(\.dynamic)?$/,
   parse: parseProperties,
   programs: /^start-zookeeper$/,
   variables: /^(ZOO|ZK|ZOOKEEPER)_/,
+}
+
+export function serverLists(config: Configuration): Fact<string>[] {
+  return config.settings(ZOOKEEPER).matching(/^(server\.\d+|servers)$/)
 }

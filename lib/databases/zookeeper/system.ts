@@ -2,7 +2,7 @@ import { bestSource, type Fact, guessed } from '../../model/fact.ts'
 import type { Configuration } from '../../server-config/configuration.ts'
 import type { Role, System } from '../../topology/system.ts'
 import { ZOOKEEPER_PITFALLS } from './pitfalls.ts'
-import { ZOOKEEPER } from './settings.ts'
+import { serverLists } from './settings.ts'
 
 export const zookeeperSystem: System = {
   name: 'zookeeper',
@@ -24,10 +24,6 @@ export const zookeeperSystem: System = {
       listedRoles: ({ config }) => observersOf(config),
     },
   ],
-}
-
-function serverLists(config: Configuration): Fact<string>[] {
-  return config.settings(ZOOKEEPER).matching(/^(server\.\d+|servers)$/)
 }
 
 function hasOneServer(config: Configuration): boolean {

@@ -1,4 +1,10 @@
-import { type Connection, UnsupportedError } from '../../model/driver.ts'
+import { lookup } from 'node:dns'
+import {
+  type Address,
+  type Connection,
+  type ConnectOptions,
+  UnsupportedError,
+} from '../../model/driver.ts'
 import { NoAnswerInTime } from './operation-outcome.ts'
 
 /** Connects to an address. It must drop its connection when the signal says that the time is over. */
@@ -74,4 +80,12 @@ export async function closeQuietly(connection: Connection | undefined): Promise<
   } catch {
     // Many client libraries throw if the connection has already ended.
   }
+}
+
+/** The options for a direct connection to one server, which knows of no other. */
+export function alone({
+  host,
+  port,
+}: Address): Pick<ConnectOptions, 'servers' | 'helpers' | 'isProxied' | 'lookup'> {
+  return { servers: [{ host, port }], helpers: {}, isProxied: false, lookup }
 }

@@ -1,4 +1,3 @@
-import { lookup } from 'node:dns'
 import { z } from 'zod'
 import {
   type ConnectOptions,
@@ -7,7 +6,7 @@ import {
   type StorageReport,
   UnsupportedError,
 } from '../../model/driver.ts'
-import { withSignal } from './connecting.ts'
+import { alone, withSignal } from './connecting.ts'
 
 /** A loss whose id the consent can't hold could never be accepted. */
 export const lossesShape = z.array(
@@ -28,10 +27,8 @@ export async function inspectStorage(
   to: Pick<ConnectOptions, 'host' | 'port' | 'login' | 'options' | 'timeoutMs'>,
 ): Promise<StorageReport> {
   if (!driver.inspect) return { losses: [] }
-  const { host, port, timeoutMs } = to
-  const alone = { servers: [{ host, port }], helpers: {}, isProxied: false, lookup }
-  const report = await withSignal(timeoutMs, async (signal) =>
-    driver.inspect?.({ ...to, ...alone, dataName: 'zonefall_unused', role: 'member', signal }),
+  const report = await withSignal(to.timeoutMs, async (signal) =>
+    driver.inspect?.({ ...to, ...alone(to), dataName: 'zonefall_unused', role: 'member', signal }),
   )
   if (report && reportShape.safeParse(report).success) return report
   throw new UnsupportedError(

@@ -1,4 +1,3 @@
-import { lookup } from 'node:dns'
 import { z } from 'zod'
 import {
   type ConnectOptions,
@@ -6,7 +5,7 @@ import {
   type MemberStatus,
   UnsupportedError,
 } from '../../model/driver.ts'
-import { closeQuietly, withSignal } from './connecting.ts'
+import { alone, closeQuietly, withSignal } from './connecting.ts'
 import { openInTime } from './dialer.ts'
 
 const statusShape = z.object({ problems: z.array(z.string()) })
@@ -23,15 +22,9 @@ export async function memberStatus(
     'host' | 'port' | 'helper' | 'dataName' | 'login' | 'options' | 'timeoutMs'
   >,
 ): Promise<MemberStatus> {
-  const { host, port, timeoutMs } = to
-  const alone = {
-    servers: [{ host, port }],
-    helpers: {},
-    isProxied: false,
-    lookup,
-  }
+  const { timeoutMs } = to
   const connection = await withSignal(timeoutMs, (signal) =>
-    openInTime(driver, { ...to, ...alone, role: 'member', signal }),
+    openInTime(driver, { ...to, ...alone(to), role: 'member', signal }),
   )
   try {
     if (!connection.status) return { problems: [] }

@@ -8,7 +8,7 @@ import { isRecord } from '../without-nulls.ts'
 import { listAt, textAt, textsAt, valueAt } from './fields.ts'
 import { isGitCrypt } from '../read/encrypted.ts'
 import { isFolder, isReadable, realPath, type Repository } from './repository.ts'
-import { invalid, type LeftOut } from './source.ts'
+import { invalid, type LeftOut, withoutLogin } from './source.ts'
 
 type Fields = Readonly<Record<string, unknown>>
 
@@ -154,7 +154,7 @@ class Resolver {
     const { repository } = this.#all
     const path = realPath(resolve(this.#folder, entry))
     if (path === undefined && REMOTE.test(entry)) {
-      const url = entry.replace(/\/\/[^/@]*@/, '//')
+      const url = withoutLogin(entry)
       const hint = 'To fetch it, name the folder of this kustomization with -f.'
       this.#gap('external', `${url} is remote, and was not fetched`, isResource, hint)
     } else if (path === undefined) this.#gap('invalid', `${entry} doesn't exist`, isResource)

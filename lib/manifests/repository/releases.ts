@@ -8,7 +8,7 @@ import { listAt, recordAt, textAt } from './fields.ts'
 import type { Install } from './gitops.ts'
 import type { Kustomization } from './kustomization.ts'
 import { isReadable } from './repository.ts'
-import { fileOf, type Source } from './source.ts'
+import { fileOf, type Source, withoutLogin } from './source.ts'
 
 /** A chart or a folder that the repository installs, but doesn't contain or can't render. */
 export interface Release {
@@ -44,8 +44,6 @@ function chartName(chart: string): string {
   const last = chart.replace(/\/+$/, '').split('/').at(-1) ?? ''
   return last.replace(/([:@?].*|-v?\d+\.\d.*|\.tgz|\.git)$/, '')
 }
-
-const withoutLogin = (url: string): string => url.replace(/\/\/[^/@]*@/, '//')
 
 /** Empty for a file that is unreadable, or too large for a helmfile or a `Chart.yaml`. */
 function textOf(file: string): string {

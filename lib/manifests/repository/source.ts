@@ -72,3 +72,5 @@ export const RENDERED = 'kubectl kustomize '
 export function fileOf(origin: string): string {
   return origin.slice(origin.startsWith(RENDERED) ? RENDERED.length : 0).replace(/:\d+$/, '')
 }
+
+export const withoutLogin = (url: string): string => url.replace(/\/\/[^/@]*@/, '//')

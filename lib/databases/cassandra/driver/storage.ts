@@ -1,6 +1,6 @@
 import cassandra from 'cassandra-driver'
 import type { Client } from 'cassandra-driver'
-import { someNames } from '../../../driver/client/some-names.ts'
+import { firstFew } from '../../../std/list-of.ts'
 import type { Address, DatabaseLogin, StorageReport } from '../../../model/driver.ts'
 import { pinnedClient } from './pinned-client.ts'
 
@@ -21,7 +21,7 @@ export async function inspect(
     const log = await pathsIn(client, 'commitlog_directory')
     const loss = {
       id: 'no-durable-writes',
-      text: `These keyspaces skip the commit log, so a node that crashes loses all that it has not flushed: ${someNames(names.toSorted())}.`,
+      text: `These keyspaces skip the commit log, so a node that crashes loses all that it has not flushed: ${firstFew(names.toSorted(), 5)}.`,
       fix: 'Run ALTER KEYSPACE … WITH durable_writes = true on each, and then nodetool flush.',
     }
     return {

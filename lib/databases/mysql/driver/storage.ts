@@ -1,4 +1,4 @@
-import { someNames } from '../../../driver/client/some-names.ts'
+import { firstFew } from '../../../std/list-of.ts'
 import type { Loss, StorageReport } from '../../../model/driver.ts'
 import type { OperationConnection } from '../../sql/sql-operations.ts'
 
@@ -43,7 +43,7 @@ async function tableLosses(connection: Connection): Promise<Loss[]> {
   for (const { engine, id, harm } of ENGINES) {
     const names = (await connection.query(TABLES, [engine])).map((row) => String(row['name']))
     if (names.length === 0) continue
-    const text = `${harm} these ${engine} tables: ${someNames(names)}.`
+    const text = `${harm} these ${engine} tables: ${firstFew(names, 5)}.`
     losses.push({ id, text, fix: 'Run ALTER TABLE … ENGINE=InnoDB on each.' })
   }
   if (await seesAllTables(connection)) return losses

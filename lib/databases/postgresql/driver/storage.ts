@@ -1,5 +1,5 @@
 import { DatabaseError } from 'pg'
-import { someNames } from '../../../driver/client/some-names.ts'
+import { firstFew } from '../../../std/list-of.ts'
 import type { ConnectOptions, Loss, StorageReport } from '../../../model/driver.ts'
 import type { Slots } from '../losses.ts'
 import { connectTo, query } from './connection.ts'
@@ -66,14 +66,14 @@ async function tableLosses(to: ConnectOptions, databases: readonly string[]): Pr
   if (unlogged.length > 0) {
     losses.push({
       id: 'unlogged-tables',
-      text: `A crash or a failover empties these unlogged tables and sequences: ${someNames(unlogged)}.`,
+      text: `A crash or a failover empties these unlogged tables and sequences: ${firstFew(unlogged, 5)}.`,
       fix: 'Run ALTER TABLE … SET LOGGED on each.',
     })
   }
   if (closed.length > 0) {
     losses.push({
       id: 'unknown-tables',
-      text: `This login can't look for unlogged tables, which a crash empties, in these databases: ${someNames(closed)}.`,
+      text: `This login can't look for unlogged tables, which a crash empties, in these databases: ${firstFew(closed, 5)}.`,
       fix: 'Let the login connect to them.',
     })
   }

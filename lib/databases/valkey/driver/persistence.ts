@@ -1,11 +1,8 @@
 import type { Loss, StorageReport } from '../../../driver/index.ts'
-import type { Persistence } from '../losses.ts'
+import { type Persistence, TURN_ON } from '../losses.ts'
 import { info, isReply, type Session } from './session.ts'
 
 const RETURNS_EMPTY = 'A primary that restarts is empty, and its replicas then drop all their keys.'
-/** A restart with a changed file alone would begin with an empty append-only file. */
-const TURN_ON =
-  'Run CONFIG SET appendonly yes on each server, and then put appendonly yes into its configuration.'
 
 /** What a server writes to its disk, and where. */
 export async function readPersistence(session: Session): Promise<StorageReport<Persistence>> {
