@@ -7,6 +7,8 @@ import type { ScenarioContext } from '../context.ts'
 export interface DatabaseReview {
   /** The only pod that takes writes; absent if several do. */
   readonly primary?: string
+  /** The pods that a failover could make the primary, with the present one. Absent: every member. */
+  readonly candidates?: readonly string[]
   /** Set if `primary` only leads, and other pods acknowledge writes too. */
   readonly hasManyWriters?: true
   /** Risks that only the servers show. They replace a rule's risk with the same id. */
@@ -27,6 +29,13 @@ export interface TestedDatabase {
   /** Whether it spreads keys over its pods, so that clients must write many keys at once. */
   readonly isSharded: boolean
   review(context: ScenarioContext): Promise<DatabaseReview>
+  /**
+   * Returns when this candidate is the only primary, and the database is whole.
+   *
+   * @throws UnmetNeedError if this deployment has no way to switch over, or the consent doesn't allow it
+   * @throws InconclusiveError if the switchover failed
+   */
+  promote?(context: ScenarioContext, pod: string): Promise<void>
   /** Chooses the addresses that an application would use. */
   prepareClients(context: ScenarioContext): Promise<ClientsDatabase & Pick<ZoneTest, 'addresses'>>
   /** While the zone is dark: the user's own data that can't be served until the zone is back. */
