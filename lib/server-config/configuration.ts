@@ -1,4 +1,4 @@
-import { bestSource, type Fact, type Source } from '../model/fact.ts'
+import { bestSource, type Fact, guessed, type Source } from '../model/fact.ts'
 import type { PodConfig } from './pod-config.ts'
 import { type Dialect, Settings } from './settings.ts'
 import { withoutComments } from './shell.ts'
@@ -51,10 +51,16 @@ export class Configuration {
     return this.pods.some(({ files }) => files.some((one) => name.test(one.name)))
   }
 
-  /** The values of the variables with such a name and such a value. */
-  variables(name: RegExp, value: RegExp = /^/): Fact<string>[] {
-    return this.pods.flatMap(({ variables }) =>
-      variables.filter((one) => name.test(one.name) && value.test(one.value)),
+  /**
+   * The values of the variables with such a name and such a value.
+   *
+   * @param dialect that of the file into which the image writes them, which a mounted one may replace
+   */
+  variables(name: RegExp, value: RegExp = /^/, dialect: Dialect = {}): Fact<string>[] {
+    return this.pods.flatMap((pod) =>
+      pod.variables
+        .filter((one) => name.test(one.name) && value.test(one.value))
+        .map((one) => (dialect.fileWins?.(pod) ? guessed(one.value) : one)),
     )
   }
 

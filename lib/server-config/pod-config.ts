@@ -26,6 +26,10 @@ export interface PodConfig {
   readonly containers: readonly string[]
   /** Those of init containers too; see `imageOf`. */
   readonly images: readonly string[]
+  /** Whether an image, a path or a variable is in the style of Bitnami's images. */
+  readonly isBitnami: boolean
+  /** Where its containers mount volumes, or single files of them. */
+  readonly mountPaths: readonly string[]
   /** A value that comes from elsewhere names its origin: `$(metadata.name)`, or `$()` for a Secret. */
   readonly variables: readonly Variable[]
   /** The programs that containers start, directly or in a script, with their arguments. */
@@ -85,12 +89,21 @@ export function podConfigOf(
       started.some((one) => one.file === file),
   )
   const codeFiles = mounted.filter(({ name }) => CODE_FILE.test(name))
+  const variables = started.flatMap((one) => one.variables)
+  const mountPaths = all.flatMap(({ volumeMounts = [] }) =>
+    volumeMounts.flatMap(({ mountPath }) => wordsOf(mountPath)),
+  )
+  const paths = [...mountPaths, ...containers.flatMap(({ image }) => wordsOf(image))]
   return {
     workload,
     labels: metadata?.labels ?? {},
     containers: containers.map(({ name }) => name),
     images: all.map(imageOf),
-    variables: started.flatMap(({ variables }) => variables),
+    isBitnami:
+      paths.some((path) => /(^|\/)bitnami\w*\//.test(path)) ||
+      variables.some(({ name }) => /^BITNAMI_|^[A-Z]+_CFG_/.test(name)),
+    mountPaths,
+    variables,
     commands: started.flatMap(({ commands }, index) => {
       const isInit = index < initContainers.length && all[index]?.restartPolicy !== 'Always'
       return commands.map((command) => ({ ...command, isInit }))
@@ -112,6 +125,14 @@ export function podConfigOf(
       ...[...shellFiles, ...codeFiles].map(codeOf),
     ].filter((text) => text !== ''),
   }
+}
+
+/** Whether a pod gets a file with this name, also from a Secret or under another key. */
+export function mountsFile({ files, mountPaths }: PodConfig, name: string): boolean {
+  return (
+    files.some((file) => file.name === name) ||
+    mountPaths.some((path) => posix.basename(path) === name)
+  )
 }
 
 /**

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest'
 import { codeOf } from '../server-config/pod-config.ts'
 import { isDatabaseKind } from '../topology/catalog.ts'
 import { answersFor, manifest } from './testing/manifests.ts'
+import { assess } from './testing/objects.ts'
 
 const CLEAR = 'no-risk-found'
 const UNKNOWN = 'cant-tell'
@@ -41,6 +42,38 @@ test("only the image's entry point puts Kafka's variables above its file", () =>
   expect(answer('kafka', { file, env, container: sh(START) })).toBe(TOO_FEW)
 })
 
+test("Bitnami's Kafka ignores its variables if it gets a server.properties", () => {
+  const file = `${KAFKA}default.replication.factor=1`
+  const env = { KAFKA_CFG_DEFAULT_REPLICATION_FACTOR: '3' }
+  const mountPath = '/bitnami/kafka/config/server.properties'
+  const container = { volumeMounts: [{ name: 'file', mountPath, subPath: 'a.properties' }] }
+  expect(answer('bitnami/kafka', { file, env })).toBe(TOO_FEW)
+  expect(answer('mirror/kafka', { file, env })).toBe(TOO_FEW)
+  expect(answer('bitnami/kafka', { file, env, container, fileName: 'a.properties' })).toBe(TOO_FEW)
+  expect(answer('bitnami/kafka', { file, env, fileName: 'log4j.properties' })).toBe(CLEAR)
+})
+
+test.for<[string, string, string, Record<string, string>]>([
+  ['zookeeper', 'zoo.cfg', 'tickTime=2000', { ZOO_SERVERS: 'db-0:2888:3888 db-1:2888:3888' }],
+  ['bitnami/etcd', 'etcd.yaml', 'name: a', { ETCD_INITIAL_CLUSTER: 'a=http://a:1,b=http://b:1' }],
+  ['bitnami/mongodb', 'mongodb.conf', 'net: {}', { MONGODB_REPLICA_SET_MODE: 'primary' }],
+  ['bitnami/cassandra', 'cassandra.yaml', 'num_tokens: 8', { CASSANDRA_SEEDS: 'db-0.db' }],
+])('variables do not show that %s replicates if it gets a %s', ([image, fileName, file, env]) => {
+  const zone = { CASSANDRA_ENDPOINT_SNITCH: 'Ec2Snitch' }
+  expect(answer(image, { env: { ...env, ...zone } })).toBe(CLEAR)
+  expect(answer(image, { env: { ...env, ...zone }, file, fileName })).not.toBe(CLEAR)
+})
+
+test("Bitnami's Elasticsearch takes its roles from a mounted file", () => {
+  const file = { fileName: 'elasticsearch.yml', file: 'node.roles: [data]' }
+  const env = { ELASTICSEARCH_NODE_ROLES: 'master,data' }
+  const objects = [
+    manifest('db-master', 'bitnami/elasticsearch', 1, { env }),
+    manifest('db-data', 'bitnami/elasticsearch', 3, { env, ...file }),
+  ]
+  expect(answersFor(objects).join()).toContain('majority-in-one-zone')
+})
+
 const patroni = (more = '') =>
   `bootstrap:\n  dcs:\n    synchronous_mode: true\n    synchronous_mode_strict: true\n${more}`
 const level = (value: string) =>
@@ -50,11 +83,28 @@ test.for([
   ['psql -c "SET synchronous_commit = off"', CLEAR],
   ['psql -c "BEGIN; SET LOCAL synchronous_commit TO off"', CLEAR],
   ['export PGOPTIONS="-c synchronous_commit=local"', CLEAR],
+  ['psql -c "ALTER ROLE monitoring SET synchronous_commit = off"', CLEAR],
+  ['psql -c "ALTER USER stats IN DATABASE app SET synchronous_commit TO local"', CLEAR],
+  ['psql -c "ALTER FUNCTION f() SET synchronous_commit = off"', CLEAR],
+  ['psql -c "ALTER SYSTEM SET jit = off"\npsql -c "SET synchronous_commit = off"', CLEAR],
+  ['psql -c "ALTER ROLE ALL SET synchronous_commit = off"', 'async-commits'],
   ['psql -c "ALTER DATABASE app SET synchronous_commit = off"', 'async-commits'],
   [`psql -c "ALTER SYSTEM SET synchronous_commit TO 'local'"`, 'async-commits'],
   ['sed "s/synchronous_mode: .*/synchronous_mode: false/" f', 'async-commits'],
 ] as const)('Patroni after %s', ([script, expected]) => {
   expect(answer('patroni', { file: patroni(), container: sh(script) })).toBe(expected)
+})
+
+test('a role whose commits wait for no standby gets a note', () => {
+  const risksAfter = (value: string) => {
+    const container = sh(`psql -c "ALTER ROLE stats SET synchronous_commit TO '${value}'"`)
+    const [database] = assess(manifest('db', 'patroni', 3, { file: patroni(), container }))
+    return database?.risks.filter(({ id }) => id === 'async-commits')
+  }
+  expect(risksAfter('off')).toMatchObject([
+    { severity: 'low', reason: expect.stringContaining('the role stats') },
+  ])
+  expect(risksAfter('remote_apply')).toEqual([])
 })
 
 test.for<[string, string, Parameters<typeof manifest>[3], string]>([

@@ -1,4 +1,5 @@
 import { parseProperties, parseYaml } from '../../server-config/formats.ts'
+import { mountsFile } from '../../server-config/pod-config.ts'
 import type { Dialect } from '../../server-config/settings.ts'
 
 /** cass-operator puts all files into the variable CONFIG_FILE_DATA. */
@@ -7,6 +8,11 @@ export const CASSANDRA: Dialect = {
   parse: parseYaml,
   programs: /^(cassandra|scylla)$/,
   variables: /^CASSANDRA_(CFG_YAML_)?/,
+  fileWins: (pod) => pod.isBitnami && mountsFile(pod, 'cassandra.yaml'),
 }
 
-export const RACKDC: Dialect = { files: /^cassandra-rackdc\.properties$/, parse: parseProperties }
+export const RACKDC: Dialect = {
+  files: /^cassandra-rackdc\.properties$/,
+  parse: parseProperties,
+  fileWins: (pod) => pod.isBitnami && mountsFile(pod, 'cassandra-rackdc.properties'),
+}

@@ -86,7 +86,7 @@ function read({ config, parts }: Layout, around: Surroundings): Reading {
   )
   const isRackZone = shown(
     // A constant such as `zone-a` is only a name.
-    config.variables(/^CASSANDRA_RACK$/, /\$.*zone/i),
+    config.variables(/^CASSANDRA_RACK$/, /\$.*zone/i, RACKDC),
     config.mentions(/rack=.*\$.*zone/i),
   )
   const racks = new Map(
@@ -130,6 +130,8 @@ function labelledRack(member: Member): string | undefined {
 function constantRack(workload: Configuration): string | undefined {
   const [variable] = workload.variables(/^CASSANDRA_RACK$/)
   const isWritten = workload.pods.some(({ scripts }) => scripts.some((text) => /rackdc/.test(text)))
-  const rack = variable ?? (isWritten ? undefined : workload.settings(RACKDC).only('rack'))
+  const inFile = isWritten ? undefined : workload.settings(RACKDC).only('rack')
+  const isIgnored = workload.pods.some((pod) => RACKDC.fileWins?.(pod))
+  const rack = isIgnored ? inFile : (variable ?? inFile)
   return rack && isCertain(rack) && !rack.value.includes('$') ? rack.value : undefined
 }

@@ -1,4 +1,5 @@
 import { parseYaml } from '../../server-config/formats.ts'
+import { mountsFile } from '../../server-config/pod-config.ts'
 import type { Dialect } from '../../server-config/settings.ts'
 
 /** The official images take a variable such as `node.roles`. */
@@ -8,4 +9,6 @@ export const ELASTICSEARCH: Dialect = {
   expandsFiles: true,
   programs: /^(elasticsearch|opensearch|eswrapper)$/,
   variables: /^(ELASTICSEARCH_|OPENSEARCH_|ES_SETTING_)?/,
+  fileWins: (pod) =>
+    pod.isBitnami && ['elasticsearch.yml', 'opensearch.yml'].some((name) => mountsFile(pod, name)),
 }

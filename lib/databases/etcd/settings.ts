@@ -1,4 +1,5 @@
 import { parseYaml } from '../../server-config/formats.ts'
+import { mountsFile } from '../../server-config/pod-config.ts'
 import type { Dialect } from '../../server-config/settings.ts'
 
 export const ETCD: Dialect = {
@@ -6,4 +7,12 @@ export const ETCD: Dialect = {
   parse: parseYaml,
   programs: /^etcd$/,
   variables: /^ETCD_/,
+  // With a file, etcd ignores all variables. Bitnami's image passes one that it finds.
+  fileWins: (pod) =>
+    (pod.isBitnami && mountsFile(pod, 'etcd.yaml')) ||
+    pod.variables.some(({ name }) => name === 'ETCD_CONFIG_FILE') ||
+    pod.commands.some(
+      ({ program, value }) =>
+        program === 'etcd' && value.some((word) => /^--?config-file\b/.test(word)),
+    ),
 }

@@ -1,4 +1,5 @@
 import { parseProperties } from '../../server-config/formats.ts'
+import { mountsFile } from '../../server-config/pod-config.ts'
 import type { Dialect } from '../../server-config/settings.ts'
 
 export const KAFKA: Dialect = {
@@ -7,4 +8,5 @@ export const KAFKA: Dialect = {
   programs: /^kafka-server-start(\.sh)?$/,
   variables: /^KAFKA_(CFG_)?/,
   needsEntryPoint: true,
+  fileWins: (pod) => pod.isBitnami && mountsFile(pod, 'server.properties'),
 }

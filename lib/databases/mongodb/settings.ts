@@ -1,4 +1,5 @@
 import { iniParser, parseYaml } from '../../server-config/formats.ts'
+import { mountsFile } from '../../server-config/pod-config.ts'
 import type { Dialect } from '../../server-config/settings.ts'
 
 export const MONGOD: Dialect = {
@@ -8,5 +9,7 @@ export const MONGOD: Dialect = {
     parseYaml(text) ?? (/^replSet *=/m.test(text) ? iniParser(/^$/)(text) : undefined),
   programs: /^(mongod?|mongodb(-.*-server)?|percona-server-mongodb)$/,
   flagVariables: /^MONGODB_EXTRA_FLAGS$/,
+  // Only Bitnami's image reads variables, and names its file so.
+  fileWins: (pod) => mountsFile(pod, 'mongodb.conf'),
   isNested: true,
 }

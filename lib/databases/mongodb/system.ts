@@ -57,7 +57,7 @@ export const mongodbSystem: System = {
       joinedBy: (config) =>
         bestSource(
           setNamesOf(config),
-          config.variables(/REPLICA_SET_MODE$/),
+          config.variables(/REPLICA_SET_MODE$/, /^/, MONGOD),
           config.hasContainer(/^mongodb-agent$/),
           config.mentions(/repl(ica)?[-_]?set/i),
         ),
@@ -85,7 +85,7 @@ function setNamesOf(config: Configuration): Fact<string>[] {
   return [
     ...settings.values('replSet'),
     ...settings.values('replication.replSetName'),
-    ...config.variables(/^MONGODB_REPLICA_SET_NAME$/),
+    ...config.variables(/^MONGODB_REPLICA_SET_NAME$/, /^/, MONGOD),
   ]
 }
 

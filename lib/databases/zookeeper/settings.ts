@@ -1,6 +1,7 @@
 import type { Fact } from '../../model/fact.ts'
 import type { Configuration } from '../../server-config/configuration.ts'
 import { parseProperties } from '../../server-config/formats.ts'
+import { mountsFile } from '../../server-config/pod-config.ts'
 import type { Dialect } from '../../server-config/settings.ts'
 
 const ZOOKEEPER: Dialect = {
@@ -8,6 +9,8 @@ const ZOOKEEPER: Dialect = {
   parse: parseProperties,
   programs: /^start-zookeeper$/,
   variables: /^(ZOO|ZK|ZOOKEEPER)_/,
+  // The official image and Bitnami's write this file only if there is none.
+  fileWins: (pod) => mountsFile(pod, 'zoo.cfg'),
 }
 
 export function serverLists(config: Configuration): Fact<string>[] {

@@ -1,6 +1,7 @@
 import { bestSource, derived, type Fact, isCertain, riskiest } from '../../../model/fact.ts'
 import { waitsForNoStandby } from '../../../model/synchronous-commit.ts'
 import { type Advice, zonesOf } from '../../../model/topology.ts'
+import type { Configuration } from '../../../server-config/configuration.ts'
 import { parseYaml } from '../../../server-config/formats.ts'
 import type { Dialect, Settings } from '../../../server-config/settings.ts'
 import type { Layout } from '../../../topology/layout.ts'
@@ -15,9 +16,9 @@ export const PATRONI: Dialect = {
   isNested: true,
   // Patroni's parameters override PostgreSQL's own files, except the one that ALTER SYSTEM writes.
   baseFiles: /(?<!\.auto)\.conf$/,
-  // These last for one session. A SET that belongs to an ALTER stays.
+  // These hold for one session, function or role. A SET for a whole server or database stays.
   ignoredText:
-    /\bPGOPTIONS=(?:"[^"]*"|'[^']*'|\S*)|\bSET(?<!\bALTER\s[^;]{0,200})\s+(?:(?:LOCAL|SESSION)\s+)?synchronous_commit\b/gi,
+    /\bPGOPTIONS=(?:"[^"]*"|'[^']*'|\S*)|\bSET(?<!\bALTER\s+(?:SYSTEM|(?:DATABASE|(?:ROLE|USER)\s+ALL)\b[^;\n]{0,200})\s{1,200}SET)\s+(?:(?:LOCAL|SESSION)\s+)?synchronous_commit\b/gi,
 }
 
 /** Patroni takes its dynamic configuration from here, and only at the first start. */
@@ -32,6 +33,9 @@ const DECIDING = [
   'tags.nofailover',
   'tags.failover_priority',
 ]
+
+const LEVEL_OF_ROLE =
+  /\bALTER\s+(?:ROLE|USER)\s+(\S+)(?:\s+IN\s+DATABASE\s+\S+)?\s+SET\s+synchronous_commit(?:\s*=|\s+TO)[\s'"\\]*(\w+)/gi
 
 export const PATRONI_WITH_STORE: Mode = {
   title: 'Patroni with a store of its own',
@@ -75,7 +79,7 @@ export const PATRONI_ON_KUBERNETES: Mode = {
 }
 
 function commitsOf(
-  { name, servers }: Layout,
+  { name, servers, config }: Layout,
   settings: Settings,
 ): Pick<Reading, 'commits' | 'writeQuorum'> {
   const modes = [
@@ -110,7 +114,7 @@ function commitsOf(
   )
   const commits = { replica: 'standby', fix }
   if (level) return { commits: derived({ ...commits, confirmations: 0 }, level) }
-  const loophole = isSurely(isStrict) ? undefined : stopsWaiting(name, fix)
+  const loophole = isSurely(isStrict) ? exemptRole(name, config) : stopsWaiting(name, fix)
   const quorum = { servers: most + 1, reason: waitsForStandbys(name, most), fix }
   return {
     // These are only Patroni's first settings, so a missing one says nothing.
@@ -118,6 +122,19 @@ function commitsOf(
       isOn && derived({ ...commits, confirmations: isOn.value ? fewest : 0, loophole }, isOn),
     writeQuorum:
       mayBeOn?.value && mayBeStrict?.value ? derived(quorum, mayBeOn, mayBeStrict) : undefined,
+  }
+}
+
+/** The objects don't show which role the application has, so one role's setting is only a note. */
+function exemptRole(name: string, config: Configuration): Advice | undefined {
+  const [role] = Array.from(config.text.matchAll(LEVEL_OF_ROLE))
+    .flatMap(([, one = '', level = '']) => (waitsForNoStandby(level) ? [one] : []))
+    .map((one) => one.replaceAll('\\', ''))
+    .toSorted()
+  if (role === undefined) return undefined
+  return {
+    reason: `A script lets the role ${role} commit to ${name} without a standby. A failover can lose the last writes of this role.`,
+    fix: `If its writes matter, remove the statement from the script, and run:\nALTER ROLE ${role} RESET synchronous_commit;`,
   }
 }
 
