@@ -82,7 +82,7 @@ const database = z.strictObject({
   clientLabels: labels.exactOptional(),
   credentials: credentials.exactOptional(),
   tls: tls.exactOptional(),
-  /** The Services that applications use. Default: the run finds them. */
+  /** The Services that applications use. Default: the run finds one for writes, and reads there. */
   writesTo: service.exactOptional(),
   readsFrom: service.exactOptional(),
   /** Cassandra: the consistency level that applications use. */

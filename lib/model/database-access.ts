@@ -31,7 +31,7 @@ const tls = z.object({
 export const databaseAccessSchema = z.object({
   credentials: credentials.exactOptional(),
   tls: tls.exactOptional(),
-  /** The Services that applications use, as `NAME` or `NAME:PORT`; absent: the run finds them. */
+  /** The Services that applications use, as `NAME` or `NAME:PORT`; absent: the run finds one for both. */
   writesTo: z.string().exactOptional(),
   readsFrom: z.string().exactOptional(),
   /** For the driver, as the user gave them. */

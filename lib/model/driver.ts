@@ -39,7 +39,8 @@ export interface Driver<Options = DriverOptions, Details = unknown> {
   open(to: ConnectOptions<Options>): Promise<Connection<Details>>
   /**
    * Asks a directory, such as Sentinel, where to connect. Undefined: there is none. While it throws
-   * or is silent, its last answer counts. It is not called if the setup has `writesTo`.
+   * or is silent, its last answer counts: in a trial for 30 s, except in a zone that is cut off. It
+   * is not called if the setup has `writesTo`.
    */
   locate?(to: Omit<ConnectOptions<Options>, keyof Address>): Promise<Address | undefined>
   /**
@@ -54,8 +55,9 @@ export interface Driver<Options = DriverOptions, Details = unknown> {
   /** Whether `open` failed because the server has no free connection. Old ones are then kept. */
   isFull?(error: unknown): boolean
   /**
-   * Set if the client library finds the servers and pools connections itself. A client then opens
-   * one connection, runs all operations on it at once, and keeps it after errors.
+   * Set if the client library finds the servers and pools connections itself. A client then runs
+   * many operations on one connection at once, and keeps it after errors. In a trial, reads have a
+   * second connection, which is replaced every 10 s.
    */
   readonly shared?: true
 }
@@ -79,7 +81,7 @@ export interface ConnectOptions<Options = DriverOptions> extends Address {
   readonly dataName: string
   readonly login: DatabaseLogin
   readonly options: Options
-  /** Give it to every socket. It still knows the names when a cut-off zone has lost DNS. */
+  /** Give it to every socket. It has the clients' cache, in which a cut-off zone keeps all names. */
   readonly lookup: LookupFunction
   /** The time limit of one operation. */
   readonly timeoutMs: number

@@ -104,11 +104,16 @@ export const operationRecordSchema = plannedOperationSchema.extend({
   found: z.array(foundValueSchema).readonly().exactOptional(),
   /** The node that answered, as the driver names it. */
   coordinator: z.string().exactOptional(),
+  /**
+   * For a write that went straight to one server's pod, whatever became of that server. It counts
+   * for the data like any other, but says nothing about the service.
+   */
+  pinned: z.literal(true).exactOptional(),
 })
 export type OperationRecord = z.infer<typeof operationRecordSchema>
 
 /** The client's answer about an operation: how it ended, without its times. */
 export type OperationAnswer = Pick<
   OperationRecord,
-  'outcome' | 'error' | 'warning' | 'found' | 'coordinator'
+  'outcome' | 'error' | 'warning' | 'found' | 'coordinator' | 'pinned'
 >

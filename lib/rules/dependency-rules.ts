@@ -76,14 +76,15 @@ export const READS_IN_ONE_ZONE: TopologyRule = {
   id: 'reads-in-one-zone',
   severity: 'high',
   isRunOnly: true,
-  summary: 'The Service through which clients read has servers in only one zone.',
+  summary:
+    'A Service for reads has servers in only one zone. Medium unless the setting `readsFrom` names it.',
   find: ({ topology: { endpoints = [] } }) =>
     endpoints
       .filter((one) => one.usedFor === 'reads' && !one.isPinned && zonesOf(one.pods).length === 1)
       .map(({ service, pods }) => ({
         zones: zonesOf(pods),
         effect: 'outage',
-        reason: `Clients read through ${service}, which has servers only in ${zonesOf(pods).join()}.`,
+        reason: `Service ${service}, which is for reads, has servers only in ${zonesOf(pods).join()}.`,
         fix: `Add a replica in another zone, or let ${service} select the primary too.`,
       })),
 }

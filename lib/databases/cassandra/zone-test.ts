@@ -21,12 +21,16 @@ const SPECULATIVE_RETRY = '99PERCENTILE'
 /** At a weak level, this share of the reads asks all live replicas, to tell lost rows from late ones. */
 const LATEST_SHARE = 0.5
 
+const RESOLVED_ONCE =
+  "Clients needed DNS only at their start, as Cassandra's drivers do. None started during a fault."
+
 export const cassandraZoneTest: TestedDatabase = {
   isSharded: true,
 
   async review(context) {
     const { ring, groups, conditions, doubts } = await keyspacesOf(context)
-    return { risks: groups.flatMap((group) => keyspaceRisks(ring, group)), conditions, doubts }
+    const risks = groups.flatMap((group) => keyspaceRisks(ring, group))
+    return { risks, conditions: [...conditions, RESOLVED_ONCE], doubts }
   },
 
   async prepareClients(context) {

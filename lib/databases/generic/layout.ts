@@ -73,7 +73,18 @@ export function addressesOf(layout: Layout, pods: readonly V1Pod[], port: number
     if (ports.includes(undefined)) return []
     return headless.includes(service)
       ? [{ host: full(nameOf(service)), port }]
-      : [{ host: service.spec?.clusterIP ?? '', port: ports[0] ?? port }]
+      : [{ host: nameOf(service), port: ports[0] ?? port }]
   })
   return [...own, ...shared.slice(0, 1)]
+}
+
+/** The same for helpers. Any of them can answer, so an application knows only their names, if they have one. */
+export function helperAddresses(
+  layout: Layout,
+  pods: readonly V1Pod[],
+  port: number,
+): PlacedAddress[] {
+  const all = addressesOf(layout, pods, port)
+  const named = all.filter(({ host, ip }) => host !== ip)
+  return named.length > 0 ? named : all
 }

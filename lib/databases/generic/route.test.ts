@@ -69,26 +69,20 @@ test.each<[Part[], string | undefined, string]>([
   expect(route(parts, writesTo).addresses.writes).toBe(writes)
 })
 
-test('pods are reached by name, or also through a Service if they have none', () => {
+test('pods are reached by name, and helpers without one through their Service', () => {
   expect(route(['sentinel']).access).toMatchObject({
     servers: [0, 1].map((n) => ({
       host: `db-${n}.pods.shop.svc.cluster.local`,
       ip: `ip-of-db-${n}`,
     })),
-    helpers: { sentinel: [{ host: 'ip-of-s-x' }, { host: 'ip-of-sentinel', port: 26_379 }] },
+    helpers: { sentinel: [{ host: 'sentinel', port: 26_379 }] },
   })
 })
 
 test('clients of a proxy get no way around it', () => {
   const { access, risks } = route(['proxy', 'sentinel'])
-  expect([access.writesTo, access.servers, access.helpers]).toEqual([
-    'ip-of-front',
-    undefined,
-    undefined,
+  expect([access.writesTo, access.servers, access.helpers]).toEqual(['front', undefined, undefined])
+  expect(risks.filter(({ severity }) => severity === 'high')).toMatchObject([
+    { id: 'proxy-in-one-zone' },
   ])
-  expect(risks).toMatchObject([{ id: 'proxy-in-one-zone' }])
-})
-
-test('a route has the zones of its proxy, on which the test for lost writes depends', () => {
-  expect([route(['proxy']).proxyZones, route(['primary']).proxyZones]).toEqual([['a'], undefined])
 })

@@ -5,11 +5,11 @@ import type { Driver } from '../../model/driver.ts'
 import type { ZoneTest } from '../../model/zone-trial.ts'
 import { chooseEntrances, type ChosenEntrances } from '../sql-zones/choose-entrances.ts'
 import { entranceRisks } from '../sql-zones/entrance-risks.ts'
-import { type Entrance, entrancesOf, isBehind } from '../sql-zones/entrances.ts'
+import { type Entrance, entrancesOf, isBehind, serviceHost } from '../sql-zones/entrances.ts'
+import { routeConditions } from '../sql-zones/route-conditions.ts'
 import type { Placed } from '../../model/database-definition.ts'
-import { zonesOf } from '../../model/topology.ts'
 import { helperPods } from '../../existing/pod-ports.ts'
-import { addressesOf, type Layout, nameOf } from './layout.ts'
+import { addressesOf, helperAddresses, type Layout, nameOf } from './layout.ts'
 
 /** How a database's clients can find its servers. */
 export interface Finding {
@@ -19,8 +19,6 @@ export interface Finding {
 
 export interface Route extends Pick<ZoneTest, 'addresses' | 'conditions' | 'risks'> {
   readonly access: Omit<OperationAccess, 'system' | 'dataName'>
-  /** The zones of the proxy that writes go through; undefined if there is none. */
-  readonly proxyZones: readonly string[] | undefined
 }
 
 /**
@@ -50,7 +48,7 @@ export function chooseServices(
       return { ...one, leadsTo: isProxy ? 'proxy' : 'other' }
     },
   )
-  const { writes, reads, untested } = chooseEntrances(all, { servers, writers }, settings)
+  const { writes, untested, ...forReads } = chooseEntrances(all, { servers, writers }, settings)
   const directories = directoriesOf(layout, finding)
   const findsItself = finding.driver.shared === true || directories.length > 0
   const isPassedOver =
@@ -58,7 +56,7 @@ export function chooseServices(
   const isDirectory = directories.some((name) => finding.helpers[name] === writes?.port)
   return {
     writes: isPassedOver || isDirectory ? undefined : writes,
-    reads: settings.readsFrom === undefined ? undefined : reads,
+    ...forReads,
     untested: isPassedOver ? [writes, ...untested] : untested,
   }
 }
@@ -72,12 +70,10 @@ function directoriesOf(layout: Layout, { driver, helpers }: Finding): string[] {
 
 /** The clients' addresses for this choice, and what they mean for the answer. */
 export function routeOf(layout: Layout, finding: Finding, chosen: ChosenEntrances): Route {
-  const { writes, reads, untested } = chosen
+  const { writes, reads } = chosen
   const { namespace, port, servers, others, zoneOf } = layout
-  const hostOf = ({ clusterIp, service }: Entrance): string =>
-    clusterIp ?? `${service}.${namespace}.svc.cluster.local`
   const helpers = Object.entries(finding.helpers).map(
-    ([name, at]) => [name, addressesOf(layout, helperPods(layout, at), at)] as const,
+    ([name, at]) => [name, helperAddresses(layout, helperPods(layout, at), at)] as const,
   )
   const [directory] = directoriesOf(layout, finding)
   const found =
@@ -85,18 +81,16 @@ export function routeOf(layout: Layout, finding: Finding, chosen: ChosenEntrance
       ? servers.map((pod) => nameOf(pod)).join(', ')
       : `the server that the ${directory} names`
   const searches = !writes && directory === undefined && !finding.driver.shared
-  const skipped = untested.map(({ name }) => name).join(', ')
   const podsBehind = ({ selector }: Entrance): Placed[] =>
     [...servers, ...others]
       .filter((pod) => isBehind(selector, pod))
       .map((pod) => ({ pod: nameOf(pod), zone: zoneOf(pod) }))
   return {
-    proxyZones: writes && writes.leadsTo !== 'servers' ? zonesOf(podsBehind(writes)) : undefined,
     access: {
       ...(writes
-        ? { writesTo: hostOf(writes) }
+        ? { writesTo: serviceHost(writes, namespace) }
         : { servers: addressesOf(layout, servers, port), helpers: Object.fromEntries(helpers) }),
-      ...(reads && { readsFrom: hostOf(reads) }),
+      ...(reads && { readsFrom: serviceHost(reads, namespace) }),
       port: writes?.port ?? port,
       deadlineMs: OPERATION_DEADLINE_MS,
       application: {
@@ -106,11 +100,8 @@ export function routeOf(layout: Layout, finding: Finding, chosen: ChosenEntrance
     },
     addresses: { writes: writes?.name ?? found, reads: (reads ?? writes)?.name ?? found },
     conditions: [
-      `Clients reconnected after errors, and kept their addresses while DNS${directory === undefined || writes ? '' : ` or the ${directory}`} was away.`,
+      ...routeConditions(chosen, writes ? undefined : directory),
       ...(searches ? ['Clients tried each server until one took writes.'] : []),
-      ...(skipped === ''
-        ? []
-        : [`Writes through ${skipped} were not tested. The setting writesTo chooses the address.`]),
     ],
     risks: entranceRisks(chosen, podsBehind),
   }

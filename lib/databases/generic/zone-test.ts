@@ -7,7 +7,6 @@ import type { TestedDatabase } from '../../scenario/zone-test/tested-database.ts
 import { pollOrLast } from '../../std/poll.ts'
 import { loadDriver } from '../../driver/load-driver.ts'
 import type { ChosenEntrances } from '../sql-zones/choose-entrances.ts'
-import { hiddenLossDoubts } from '../sql-zones/entrance-risks.ts'
 import { LATEST_SHARE } from '../sql/load-schema.ts'
 import { healthOf, primariesOf, reviewView } from './judge-view.ts'
 import { readLayout } from './layout.ts'
@@ -34,10 +33,6 @@ export function genericZoneTest(facts: DatabaseFacts): TestedDatabase {
       return {
         ...review,
         risks: [...review.risks, ...route.risks],
-        doubts: [
-          ...(review.doubts ?? []),
-          ...hiddenLossDoubts(review.risks, route.proxyZones, context.run.options.goals?.rpoMs),
-        ],
         conditions: [...review.conditions, ...route.conditions],
       }
     },

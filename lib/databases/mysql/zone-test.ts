@@ -5,8 +5,7 @@ import type { ScenarioContext } from '../../scenario/context.ts'
 import type { TestedDatabase } from '../../scenario/zone-test/tested-database.ts'
 import { applicationRoute, type ApplicationRoute } from '../sql-zones/application-route.ts'
 import { askBriefly } from '../sql-zones/ask-briefly.ts'
-import { hiddenLossDoubts } from '../sql-zones/entrance-risks.ts'
-import { LATEST_SHARE, LOAD_SCHEMA_NAME } from '../sql/load-schema.ts'
+import { LOAD_SCHEMA_NAME } from '../sql/load-schema.ts'
 import type { Placed } from '../../model/database-definition.ts'
 import { outside, placedServers } from '../sql-zones/placed.ts'
 import { routeDoubts } from '../sql-zones/route-doubts.ts'
@@ -42,7 +41,6 @@ export const mysqlZoneTest: TestedDatabase = {
     return {
       ...(hasOneWriter ? { primary: primary.pod } : {}),
       risks: [...risks, ...route.risks],
-      doubts: hiddenLossDoubts(risks, route.proxyZones, context.run.options.goals?.rpoMs),
       conditions: route.conditions,
     }
   },
@@ -50,12 +48,12 @@ export const mysqlZoneTest: TestedDatabase = {
   async prepareClients(context) {
     const { topology, route } = await inspect(context)
     const options = { isGalera: topology === 'galera' }
-    const { access, addresses } = route
+    const { access, latestShare, addresses } = route
     const dataName = await schemaOf(context)
     return {
       access: { system: 'mysql', ...access, options, dataName },
       needsSetUp: true,
-      latestShare: LATEST_SHARE,
+      latestShare,
       addresses,
     }
   },
@@ -124,7 +122,7 @@ async function inspect(context: ScenarioContext): Promise<Inspection> {
   const writesTo = topology === 'replicas' && subdomain ? `${hostname}.${subdomain}` : all
   const route = await applicationRoute(context, {
     writers,
-    otherwise: { writesTo, readsFrom: all },
+    otherwise: writesTo,
   })
   return { servers, primary, hasOneWriter: writers.length === 1, views, topology, route }
 }

@@ -3,8 +3,6 @@ import type { ScenarioContext } from '../../scenario/context.ts'
 import type { TestedDatabase } from '../../scenario/zone-test/tested-database.ts'
 import { applicationRoute, type ApplicationRoute } from '../sql-zones/application-route.ts'
 import { askBriefly } from '../sql-zones/ask-briefly.ts'
-import { hiddenLossDoubts } from '../sql-zones/entrance-risks.ts'
-import { LATEST_SHARE } from '../sql/load-schema.ts'
 import type { Placed } from '../../model/database-definition.ts'
 import { outside, placedServers } from '../sql-zones/placed.ts'
 import { routeDoubts } from '../sql-zones/route-doubts.ts'
@@ -36,10 +34,7 @@ export const postgresqlZoneTest: TestedDatabase = {
     return {
       primary: primary.pod,
       risks: [...risks, ...route.risks],
-      doubts: [
-        ...overrideDoubts(wait, overrides),
-        ...hiddenLossDoubts(risks, route.proxyZones, context.run.options.goals?.rpoMs),
-      ],
+      doubts: overrideDoubts(wait, overrides),
       conditions: [...ofLab, ...route.conditions],
     }
   },
@@ -49,8 +44,8 @@ export const postgresqlZoneTest: TestedDatabase = {
     const { primary, route } = await inspect(context)
     if (!deployment.owned)
       await refusePublished(await connectionWith(context, deployment, primary.pod))
-    const { access, addresses } = route
-    return { access: { system: 'postgresql', ...access }, latestShare: LATEST_SHARE, addresses }
+    const { access, latestShare, addresses } = route
+    return { access: { system: 'postgresql', ...access }, latestShare, addresses }
   },
 
   settle: (context) => routeDoubts(context, connectionWith),
@@ -86,7 +81,7 @@ async function inspect(
   if (!primary) throw new InconclusiveError('There is not exactly one primary.')
   const route = await applicationRoute(context, {
     writers: [primary.pod],
-    otherwise: { writesTo: deployment.workload.sets[0].governingService, readsFrom: '' },
+    otherwise: deployment.workload.sets[0].governingService,
     refine: (entrance) => withPoolerPurpose(context, entrance),
   })
   return { primary, servers, route }

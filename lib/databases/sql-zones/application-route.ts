@@ -7,23 +7,24 @@ import type { Deployment } from '../../scenario/deployment/deployment.ts'
 import { pollOrLast } from '../../std/poll.ts'
 import { chooseEntrances, type ChosenEntrances } from './choose-entrances.ts'
 import { entranceRisks } from './entrance-risks.ts'
-import { type Entrance, entrancesOf, isBehind } from './entrances.ts'
+import { type Entrance, entrancesOf, isBehind, serviceHost } from './entrances.ts'
+import { routeConditions } from './route-conditions.ts'
+import { LATEST_SHARE } from '../sql/load-schema.ts'
 import { OPERATION_DEADLINE_MS, type SqlAccess } from '../sql/operation-client.ts'
 import type { Placed } from '../../model/database-definition.ts'
-import { zonesOf } from '../../model/topology.ts'
 
 /** How an application reaches the database, and what that means for the answer. */
 export interface ApplicationRoute extends Pick<ZoneTest, 'addresses' | 'conditions' | 'risks'> {
-  /** The zones of the proxy that writes go through; undefined if there is none. */
-  readonly proxyZones: readonly string[] | undefined
   readonly access: SqlAccess
+  /** The share of the reads that go where writes go; 0 if all do. */
+  readonly latestShare: number
 }
 
 interface RouteOptions {
   /** The pods that take writes. */
   readonly writers: readonly string[]
-  /** The hosts to use if no Service fits. Without one for reads, those go where writes go. */
-  readonly otherwise: { readonly writesTo: string; readonly readsFrom: string }
+  /** The host to use if no Service fits; empty if there is none. */
+  readonly otherwise: string
   /** Adds what the database knows about an entrance. */
   readonly refine?: (entrance: Entrance) => Promise<Entrance>
 }
@@ -46,34 +47,25 @@ export async function applicationRoute(
   const { namespace, port } = deployment.workload
   const choice = choices.get(deployment) ?? (await choose(context, deployment, options))
   choices.set(deployment, choice)
-  const { writes, reads, untested, otherwise } = choice
-  const host = (entrance: Entrance | undefined, name: string): string =>
-    entrance?.clusterIp ?? `${entrance?.service ?? name}.${namespace}.svc.cluster.local`
+  const { writes, reads, otherwise } = choice
   const proxies = [writes, reads].flatMap((one) => (one && one.leadsTo !== 'servers' ? [one] : []))
-  const others = untested.map(({ name }) => name).join(', ')
-  const searches = writes === undefined && !otherwise.writesTo.includes('.')
+  const searches = writes === undefined && !otherwise.includes('.')
   const podsBehind = await awaitProxies(context, namespace, proxies)
   return {
-    proxyZones: writes && proxies.includes(writes) ? zonesOf(podsBehind(writes)) : undefined,
     access: {
-      writesTo: host(writes, otherwise.writesTo),
-      readsFrom: host(reads, otherwise.readsFrom),
+      writesTo: serviceHost(writes ?? { service: otherwise }, namespace),
+      ...(reads && { readsFrom: serviceHost(reads, namespace) }),
       port: writes?.port ?? port,
       deadlineMs: OPERATION_DEADLINE_MS,
       application: { readPort: reads?.port ?? port, isProxied: proxies.length > 0 },
     },
-    addresses: {
-      writes: writes?.name ?? otherwise.writesTo,
-      reads: reads?.name ?? otherwise.readsFrom,
-    },
+    latestShare: reads ? LATEST_SHARE : 0,
+    addresses: { writes: writes?.name ?? otherwise, reads: (reads ?? writes)?.name ?? otherwise },
     conditions: [
-      'Clients reconnected after each error or timeout, and kept their addresses while DNS was away.',
+      ...routeConditions(choice),
       ...(searches
-        ? [`Clients tried each address of ${otherwise.writesTo} until a server took writes.`]
+        ? [`Clients tried each address of ${otherwise} until a server took writes.`]
         : []),
-      ...(others === ''
-        ? []
-        : [`Writes through ${others} were not tested. The setting writesTo chooses the address.`]),
     ],
     risks: entranceRisks(choice, podsBehind),
   }
@@ -98,8 +90,7 @@ async function choose(
   const found = entrancesOf({ services, slices, pods, servers, port })
   const all = refine ? await Promise.all(found.map((one) => refine(one))) : found
   const chosen = chooseEntrances(all, { servers, writers }, deployment.access)
-  const { writesTo, readsFrom } = otherwise
-  if (!chosen.writes && writesTo === '') {
+  if (!chosen.writes && otherwise === '') {
     throw new InconclusiveError(
       `No Service in ${namespace} leads only to servers that take writes.`,
       {
@@ -107,8 +98,7 @@ async function choose(
       },
     )
   }
-  const reads = chosen.reads ?? (readsFrom === '' ? chosen.writes : undefined)
-  return { ...chosen, reads, otherwise: { writesTo, readsFrom: readsFrom || writesTo } }
+  return { ...chosen, otherwise }
 }
 
 /** @returns the pods that are then behind an entrance */

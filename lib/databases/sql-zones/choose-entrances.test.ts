@@ -1,7 +1,7 @@
 import type { V1Pod, V1Service, V1ServicePort } from '@kubernetes/client-node'
 import { expect, test } from 'vitest'
 import { chooseEntrances, type ChosenEntrances } from './choose-entrances.ts'
-import { entranceRisks, hiddenLossDoubts } from './entrance-risks.ts'
+import { entranceRisks } from './entrance-risks.ts'
 import { entrancesOf } from './entrances.ts'
 
 type Labels = Record<string, string>
@@ -43,9 +43,9 @@ function choose(added: readonly V1Service[], settings = {}, writers = ['db-0']):
 test.each<[string, V1Service[], string?, string?]>([
   ['only a headless Service', []],
   ['MySQL Router', [following, replicas, router], 'front:6446', 'front:3307'],
-  ['ProxySQL', [service('proxysql', OWN, 6032, 6033)], 'proxysql:6033', 'proxysql:6033'],
+  ['ProxySQL', [service('proxysql', OWN, 6032, 6033)], 'proxysql:6033'],
   ['an unknown proxy', [pinned, replicas, service('way', OWN, 3306)], 'way', 'db-read'],
-  ['a proxy beside each server', [service('side', DB, 6446)], 'side:6446', 'side:6446'],
+  ['a proxy beside each server', [service('side', DB, 6446)], 'side:6446'],
   [
     'HAProxy',
     [
@@ -66,7 +66,8 @@ test.each<[string, V1Service[], string?, string?]>([
   ['a Service for each pod', servers.map((name) => service(name, { [POD_NAME]: name }, 3306))],
 ])('chooses the addresses of an application with %s', (_what, services, ...[writes, reads]) => {
   const chosen = choose(services)
-  expect([chosen.writes?.name, chosen.reads?.name]).toEqual([writes, reads])
+  expect([chosen.writes?.name, chosen.untestedReads?.name]).toEqual([writes, reads])
+  expect(chosen.reads).toBeUndefined()
 })
 
 test('does not go around a pinned Service whose pod is not the primary', () => {
@@ -103,8 +104,24 @@ test('only an address that clients use makes its zone dangerous', () => {
     ['service-to-one-pod', undefined],
   ])
   expect(risksOf([pinned], ['a'])).toEqual([['service-to-one-pod', ['a']]])
-  expect(risksOf([replicas], ['b', 'b'])).toEqual([['reads-in-one-zone', ['b']]])
   expect(risksOf([router], ['a', 'b'])).toEqual([])
+})
+
+test('a Service for the replicas is a danger only if the settings name it', () => {
+  const risksWith = (settings: object): unknown[] =>
+    entranceRisks(choose([following, replicas], settings), () => [{ pod: 'p', zone: 'b' }])
+  const id = 'reads-in-one-zone'
+  expect(risksWith({ readsFrom: 'db-read' })).toMatchObject([
+    { id, severity: 'high', effect: 'outage', zones: ['b'] },
+  ])
+  expect(risksWith({})).toEqual([
+    {
+      id,
+      severity: 'medium',
+      reason: expect.stringContaining('only in b'),
+      fix: expect.stringContaining("readsFrom: 'db-read'"),
+    },
+  ])
 })
 
 test('follows the endpoints of Services without a selector, but only to the servers', () => {
@@ -122,20 +139,4 @@ test('follows the endpoints of Services without a selector, but only to the serv
     { name: 'db-ha', leadsTo: 'servers', pods: ['db-0'] },
     { name: 'db-primary', leadsTo: 'servers', pods: ['db-0'] },
   ])
-})
-
-test('doubts a pass if no client can write to an asynchronous primary that is cut off', () => {
-  const cause = { id: 'async-commits', reason: '', fix: '' }
-  const risks = [{ ...cause, severity: 'high', effect: 'data-loss', zones: ['a'] }] as const
-  expect(hiddenLossDoubts(risks, ['b', 'c'])).toEqual([expect.stringContaining('no pod in a')])
-  expect(hiddenLossDoubts(risks, ['b', 'c'], 5000)).toEqual([])
-  expect(hiddenLossDoubts(risks, ['a', 'b'])).toEqual([])
-  expect(hiddenLossDoubts(risks)).toEqual([])
-})
-
-test('doubts a loss within the goal if only luck leads a client to the primary that is cut off', () => {
-  const cause = { id: 'async-commits', reason: '', fix: '' }
-  const risks = [{ ...cause, severity: 'high', effect: 'data-loss', zones: ['a'] }] as const
-  expect(hiddenLossDoubts(risks, ['a', 'b'], 5000)).toEqual([expect.stringContaining('writesTo')])
-  expect(hiddenLossDoubts(risks, undefined, 5000)).toEqual([])
 })

@@ -5,15 +5,18 @@ import type { Entrance } from './entrances.ts'
 /** The entrances that an application would use; undefined where it would use the pods' names. */
 export interface ChosenEntrances {
   readonly writes: Entrance | undefined
+  /** Only if the settings name it. Otherwise reads go where writes go. */
   readonly reads: Entrance | undefined
+  /** The one that an application could read through, if the settings name none. */
+  readonly untestedReads: Entrance | undefined
   /** Those that an application could write through as well. */
   readonly untested: readonly Entrance[]
 }
 
 /**
  * Writes go where the settings say, else through a proxy, else through a Service that follows the
- * primary, else through one that is pinned to a pod. Reads that may lag go through a proxy for reads,
- * else through a Service for all servers or for the replicas, else through the proxy for writes.
+ * primary, else through one that is pinned to a pod. Operators make Services for reads whether
+ * or not anybody uses them, so clients read through one only if the settings name it.
  * Among equals, one whose name says its purpose wins, and then the first by name and port.
  *
  * @throws InconclusiveError if the settings name something that isn't there
@@ -40,12 +43,16 @@ export function chooseEntrances(
   const withReplicas = following.filter(
     (one) => one.clusterIp !== undefined && (!hasOnlyWriters(one) || writers.length > 1),
   )
-  const reads =
-    named(all, 'reads', settings.readsFrom) ??
+  const reads = named(all, 'reads', settings.readsFrom)
+  const forReads =
     bestFor('reads', proxies).find(({ purpose }) => purpose === 'reads') ??
-    bestFor('reads', withReplicas)[0] ??
-    (writes?.leadsTo === 'servers' ? undefined : writes)
-  return { writes, reads, untested: forWrites.filter((one) => one !== writes) }
+    bestFor('reads', withReplicas)[0]
+  return {
+    writes,
+    reads,
+    untestedReads: reads || forReads === writes ? undefined : forReads,
+    untested: forWrites.filter((one) => one !== writes),
+  }
 }
 
 function bestFor(wanted: 'writes' | 'reads', equals: readonly Entrance[]): Entrance[] {

@@ -1,4 +1,4 @@
-import { isHighLossRisk, type Risk } from '../../model/risk.ts'
+import type { Risk } from '../../model/risk.ts'
 import { answeringMember, type Dependency, type Endpoint } from '../../model/topology.ts'
 import {
   PROXY_IN_ONE_ZONE,
@@ -11,10 +11,28 @@ import type { ChosenEntrances } from './choose-entrances.ts'
 import type { Entrance } from './entrances.ts'
 import type { Placed } from '../../model/database-definition.ts'
 
+type PodsBehind = (entrance: Entrance) => readonly Placed[]
+
 /** The risks of addresses that are lost with one zone, whatever the servers do. */
-export function entranceRisks(
-  { writes, reads, untested }: ChosenEntrances,
-  podsBehind: (entrance: Entrance) => readonly Placed[],
+export function entranceRisks(chosen: ChosenEntrances, podsBehind: PodsBehind): Risk[] {
+  const { writes, untestedReads: reads } = chosen
+  const ofUsed = risksOfUse(chosen, podsBehind)
+  if (!reads || reads.service === writes?.service) return ofUsed
+  // No trial shows these, so they have no zone and no effect.
+  const ofUnused = risksOfUse({ writes: undefined, reads, untested: [] }, podsBehind).map(
+    ({ id, reason, fix }): Risk => ({
+      id,
+      severity: 'medium',
+      reason: `${reason} That matters only if your applications read through ${reads.name}.`,
+      fix: `If they do, test it with the setting readsFrom: '${reads.name}'. ${fix}`,
+    }),
+  )
+  return [...ofUsed, ...ofUnused]
+}
+
+function risksOfUse(
+  { writes, reads, untested }: Omit<ChosenEntrances, 'untestedReads'>,
+  podsBehind: PodsBehind,
 ): Risk[] {
   // One Service may have several ports. Its first use counts.
   const all = [writes, reads, ...untested]
@@ -46,31 +64,4 @@ export function entranceRisks(
     SERVICE_TO_ONE_POD,
     READS_IN_ONE_ZONE,
   ])
-}
-
-/**
- * A partition shows the loss of writes only if the client that is cut off still reaches the primary.
- *
- * @param risks those of the servers
- * @param rpoMs the goal. If it allows a loss, the few writes under way don't matter, but the size of a larger loss does.
- */
-export function hiddenLossDoubts(
-  risks: readonly Risk[],
-  proxyZones: readonly string[] = [],
-  rpoMs: number = 0,
-): string[] {
-  // With a proxy in one zone, the outage of that zone gives the answer.
-  if (proxyZones.length < 2) return []
-  const fix = "Set writesTo to the primary's own Service."
-  return risks
-    .filter((risk) => isHighLossRisk(risk))
-    .flatMap(({ reason, zones = [] }) => {
-      const canReach = zones.some((zone) => proxyZones.includes(zone))
-      if (rpoMs > 0 && canReach) {
-        return `${reason} A trial can measure too small a loss, because only luck leads a cut-off client to the proxy's pod in its own zone. ${fix}`
-      }
-      return rpoMs > 0 || canReach
-        ? []
-        : `${reason} A trial can miss that, because the proxy has no pod in ${zones.join(' or ')}. ${fix}`
-    })
 }

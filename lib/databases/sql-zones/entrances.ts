@@ -100,6 +100,17 @@ function entrancesOfService({ metadata, spec = {} }: V1Service, around: Surround
   })
 }
 
+/**
+ * The name by which clients in the Service's namespace reach it. The short one holds under any
+ * cluster domain. But a headless Service may have no address, and a search would then go on.
+ */
+export function serviceHost(
+  { service, clusterIp }: Pick<Entrance, 'service' | 'clusterIp'>,
+  namespace: string,
+): string {
+  return clusterIp === undefined ? `${service}.${namespace}.svc.cluster.local` : service
+}
+
 /** The servers among a Service's endpoints. Those of Crunchy's `-primary` are another Service. */
 function serversListedFor(service: string, around: Surroundings): V1Pod[] {
   const { slices = [], services, pods, servers } = around

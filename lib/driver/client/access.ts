@@ -5,6 +5,13 @@ import { loginFiles } from '../login/login-files.ts'
 export const OPERATION_DEADLINE_MS = 5000
 /** The time limit of a driver's `setUp` or `tearDown`, connecting included. */
 export const SCHEMA_CHANGE_MS = 45_000
+/** For so long, an application uses an address that DNS or a directory has not confirmed again. */
+export const ADDRESS_CACHE_MS = 30_000
+/**
+ * The age at which a connection is replaced, unless it is a kept one. Only a new connection needs
+ * DNS, and only then does a Service choose a server.
+ */
+export const CONNECTION_LIFETIME_MS = 10_000
 
 const addresses = z
   .array(
@@ -18,6 +25,9 @@ const addresses = z
   )
   .readonly()
 export type PlacedAddress = z.infer<typeof addresses>[number]
+
+const pinnedServer = z.object({ host: z.string(), port: z.int(), isOnlyWriter: z.boolean() })
+export type PinnedServer = z.infer<typeof pinnedServer>
 
 const options = z.record(z.string(), z.unknown())
 
@@ -38,10 +48,16 @@ export const operationAccess = z.object({
   /** If set, the driver's `locate` is asked first. */
   helpers: z.record(z.string(), addresses).exactOptional(),
   /**
-   * Set if the clients stand for the user's application. They then remember what DNS said, and their
-   * reads have connections of their own, so that writes that hang don't hold them up.
+   * Set if the clients stand for the user's application. They then cache what DNS said, and keep
+   * some connections for as long as they work. Their reads have connections of their own, so that
+   * writes that hang don't hold them up.
    */
   application: z.object({ readPort: z.int(), isProxied: z.boolean() }).exactOptional(),
+  /**
+   * The zone that a partition will cut off. Its client makes the writes that can get lost, so it
+   * keeps old addresses for any time. It sends some writes straight to the server `pinnedTo`.
+   */
+  cutOff: z.object({ zone: z.string(), pinnedTo: pinnedServer.exactOptional() }).exactOptional(),
   /** The time limit of an operation from its start, connecting included. */
   deadlineMs: z.number().positive(),
   /** The login files that the database asks for; absent: no password. */
@@ -58,8 +74,10 @@ export function accessInZone(access: OperationAccess, zone: string): OperationAc
   const helpers = Object.entries(access.helpers ?? {}).map(
     ([name, all]) => [name, all.toSorted((a, b) => distance(a) - distance(b))] as const,
   )
+  const { cutOff, ...common } = access
   return {
-    ...access,
+    ...common,
+    ...(cutOff?.zone === zone && { cutOff }),
     ...(access.helpers && { helpers: Object.fromEntries(helpers) }),
     options: { ...access.options, ...access.optionsByZone?.[zone] },
   }

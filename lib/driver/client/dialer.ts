@@ -6,7 +6,7 @@ import type {
   DatabaseLogin,
   Driver,
 } from '../../model/driver.ts'
-import type { OperationAccess } from './access.ts'
+import { ADDRESS_CACHE_MS, type OperationAccess } from './access.ts'
 import { before, closeQuietly, connectToOneOf, withSignal } from './connecting.ts'
 import { Names } from './names.ts'
 
@@ -26,6 +26,7 @@ export class Dialer {
   readonly #names: Names
   readonly #avoidedUntilMs = new Map<string, number>()
   #located: Address | undefined
+  #locatedAtMs = -Infinity
   #askedAtMs = -Infinity
   #locating: Promise<Address | undefined> | undefined
 
@@ -34,10 +35,12 @@ export class Dialer {
     this.#driver = driver
     this.#access = access
     this.#login = login ?? (access.login ? readLoginFiles(access.login) : {})
-    const { servers = [], helpers = {}, application } = access
+    const { servers = [], helpers = {}, application, cutOff } = access
     const pods = [...servers, ...Object.values(helpers).flat()]
-    const known = pods.flatMap(({ host, ip }) => (ip === undefined ? [] : [[host, [ip]] as const]))
-    this.#names = new Names({ known: application && new Map(known) })
+    const known = pods.flatMap(({ host, ip }) => (ip === undefined ? [] : [[host, ip] as const]))
+    this.#names = new Names(
+      cutOff ? { cacheMs: Infinity, known } : { cacheMs: application ? ADDRESS_CACHE_MS : 0 },
+    )
   }
 
   /**
@@ -108,11 +111,14 @@ export class Dialer {
 
   /**
    * A client that is cut off from the directory stays with the old primary, as an application with
-   * an open connection does. Otherwise nobody would make the writes that get lost.
+   * an open connection does. Otherwise nobody would make the writes that get lost. In a trial's other
+   * zones, the directory's answer expires like one of DNS.
    */
   async #locate(request: Request): Promise<Address | undefined> {
     if (!this.#access.helpers || !this.#driver.locate) return undefined
-    const last = this.#located
+    const { application, cutOff } = this.#access
+    const isOld = performance.now() - this.#locatedAtMs >= ADDRESS_CACHE_MS
+    const last = application && !cutOff && isOld ? undefined : this.#located
     if (last && performance.now() - this.#askedAtMs < RELOCATE_MS) return last
     const locating = (this.#locating ??= this.#askDirectory(request))
     if (!last) return locating
@@ -131,7 +137,7 @@ export class Dialer {
       const found = await withSignal(request.timeoutMs, async (signal) =>
         this.#driver.locate?.({ ...request, signal }),
       )
-      this.#located = found ?? this.#located
+      if (found) [this.#located, this.#locatedAtMs] = [found, performance.now()]
       return found
     } finally {
       this.#askedAtMs = performance.now()

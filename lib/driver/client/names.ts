@@ -12,8 +12,10 @@ const REFRESH_TIMEOUT_MS = 500
 const RESOLV_CONF = '/etc/resolv.conf'
 
 interface NamesOptions {
-  /** The last addresses of each name. They count while no name server answers. */
-  readonly known?: Map<string, readonly string[]> | undefined
+  /** How long the last answer for a name counts while no name server answers; default: not at all. */
+  readonly cacheMs?: number
+  /** Addresses that count as answers from the start. */
+  readonly known?: readonly (readonly [name: string, address: string])[]
   /** Default for both: the system's. */
   readonly nameServers?: readonly string[]
   readonly searchDomains?: readonly string[]
@@ -26,30 +28,31 @@ interface NamesOptions {
 export class Names {
   readonly #options: NamesOptions
   readonly #searchDomains: readonly string[]
+  readonly #answers = new Map<string, { addresses: readonly string[]; atMs: number }>()
 
   constructor(options: NamesOptions = {}) {
     this.#options = options
     this.#searchDomains = options.searchDomains ?? systemSearchDomains()
+    for (const [name, address] of options.known ?? []) this.#remember(name, [address])
   }
 
   /** @throws the error of the name server; NoAnswerInTime */
   async resolve(host: string, limitMs: number): Promise<readonly string[]> {
     if (isIP(host) !== 0) return [host]
     if (host === 'localhost') return ['127.0.0.1']
-    const { known, nameServers } = this.#options
+    const { cacheMs = 0, nameServers } = this.#options
     const resolver = new Resolver({ timeout: RESOLVE_TIMEOUT_MS, tries: 2 })
     if (nameServers) resolver.setServers(nameServers)
-    const last = known?.get(host)
-    const addresses = await before(
+    const answer = this.#answers.get(host)
+    const last = answer && performance.now() - answer.atMs < cacheMs ? answer.addresses : undefined
+    return before(
       last ? REFRESH_TIMEOUT_MS : limitMs,
       () => resolver.cancel(),
-      () => this.#search(resolver, host),
+      async () => this.#remember(host, await this.#search(resolver, host)),
     ).catch((error: unknown) => {
       if (!last || hasNoAddress(error)) throw error
       return last
     })
-    known?.set(host, addresses)
-    return addresses
   }
 
   /** `resolve`, as a socket's option. */
@@ -60,6 +63,11 @@ export class Names {
       const found = addresses.map((address) => ({ address, family: isIP(address) }))
       return all === true ? done(null, found) : done(null, first, isIP(first))
     })
+  }
+
+  #remember(host: string, addresses: readonly string[]): readonly string[] {
+    this.#answers.set(host, { addresses, atMs: performance.now() })
+    return addresses
   }
 
   /** Servers often name one another by short names, such as `mongo-0.mongo`. */

@@ -1,5 +1,6 @@
 import type { Connection } from '../../model/driver.ts'
 import type { OperationAnswer } from '../../model/operation.ts'
+import { CONNECTION_LIFETIME_MS } from './access.ts'
 import { before, closeQuietly } from './connecting.ts'
 import { codeOf } from './operation-outcome.ts'
 
@@ -7,13 +8,7 @@ import { codeOf } from './operation-outcome.ts'
  * The number of workers that take turns. With several, operations spread over the servers behind a
  * Service.
  */
-const WORKERS_IN_TURN = 4
-/**
- * The age at which a connection is replaced. A Service chooses a server only when a connection is
- * made. A client that kept its connections would stay with servers that the Service has given up,
- * and would never use new ones.
- */
-const CONNECTION_LIFETIME_MS = 10_000
+export const WORKERS_IN_TURN = 4
 
 /**
  * A connection that is used by one operation at a time. After any doubt it is thrown away and never
@@ -56,9 +51,13 @@ export interface Pool {
   close(): void | Promise<void>
 }
 
-interface Limits {
+export interface Limits {
   readonly deadlineMs: number
   readonly maxConnections: number
+  /** Default: WORKERS_IN_TURN. */
+  readonly inTurn?: number
+  /** Set if a connection is kept for as long as it works, as in an application's pool. */
+  readonly keepsConnections?: boolean
   /**
    * A slow server or proxy that gets more and more new connections never catches up. If this is set,
    * only a few are opened at once, spare ones are not renewed, and the newest operation goes first.
@@ -80,6 +79,8 @@ export class OperationWorkers implements Pool {
   readonly #server: OperationServer
   readonly #deadlineMs: number
   readonly #maxConnections: number
+  readonly #inTurn: number
+  readonly #lifetimeMs: number
   readonly #isGentle: boolean
   readonly #all = new Set<Worker>()
   /** The free workers, in the order in which they became free. */
@@ -91,12 +92,14 @@ export class OperationWorkers implements Pool {
     this.#server = server
     this.#deadlineMs = limits.deadlineMs
     this.#maxConnections = limits.maxConnections
+    this.#inTurn = limits.inTurn ?? WORKERS_IN_TURN
+    this.#lifetimeMs = limits.keepsConnections ? Infinity : CONNECTION_LIFETIME_MS
     this.#isGentle = limits.isGentle ?? false
   }
 
   /** Opens connections ahead of the first operation. @throws the error that prevented it */
   async connect(): Promise<void> {
-    const workers = Array.from({ length: WORKERS_IN_TURN }, () => this.#freeNow())
+    const workers = Array.from({ length: this.#inTurn }, () => this.#freeNow())
     await Promise.all(
       workers.map(async (worker) => {
         if (!worker) return
@@ -142,7 +145,7 @@ export class OperationWorkers implements Pool {
    */
   async #connected(worker: Worker, limitMs: number): Promise<OperationConnection> {
     const known = worker.connection
-    if (known && isOfUse(known)) return known
+    if (known && this.#isOfUse(known)) return known
     if (this.#server.isFull === undefined) known?.destroy()
     delete worker.connection
     const opening = (worker.opening ??= this.#open(worker, known))
@@ -177,8 +180,8 @@ export class OperationWorkers implements Pool {
       this.#free.push(...this.#free.splice(0).filter((worker) => !this.#dropIfSpare(worker)))
     }
     const connecting = [...this.#all].filter(({ connection }) => !connection).length
-    const isHeldBack = this.#isGentle && connecting >= WORKERS_IN_TURN
-    const isSmall = this.#all.size < WORKERS_IN_TURN
+    const isHeldBack = this.#isGentle && connecting >= this.#inTurn
+    const isSmall = this.#all.size < this.#inTurn
     const canGrow = this.#all.size < this.#maxConnections && !isHeldBack
     if (!isSmall) {
       const known = this.#free.shift()
@@ -218,13 +221,13 @@ export class OperationWorkers implements Pool {
   /** An outage makes many extra workers. They are removed when their connections end. */
   #dropIfSpare(worker: Worker): boolean {
     const { connection, opening } = worker
-    if (this.#all.size <= WORKERS_IN_TURN || opening || (connection && isOfUse(connection)))
+    if (this.#all.size <= this.#inTurn || opening || (connection && this.#isOfUse(connection)))
       return false
     connection?.destroy()
     return this.#all.delete(worker)
   }
-}
 
-function isOfUse({ isDestroyed, openedAtMs }: OperationConnection): boolean {
-  return !isDestroyed && performance.now() - openedAtMs < CONNECTION_LIFETIME_MS
+  #isOfUse({ isDestroyed, openedAtMs }: OperationConnection): boolean {
+    return !isDestroyed && performance.now() - openedAtMs < this.#lifetimeMs
+  }
 }

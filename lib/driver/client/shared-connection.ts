@@ -8,18 +8,28 @@ import type { OperationServer, Pool, Work } from './operation-workers.ts'
 export class SharedConnection implements Pool {
   readonly #server: OperationServer
   readonly #deadlineMs: number
+  readonly #lifetimeMs: number
+  #openedAtMs = 0
   #connection: Connection | undefined
   #opening: Promise<Connection> | undefined
   #isClosed = false
 
-  constructor(server: OperationServer, deadlineMs: number) {
+  /** @param lifetimeMs the age at which the connection is replaced */
+  constructor(server: OperationServer, deadlineMs: number, lifetimeMs: number = Infinity) {
     this.#server = server
     this.#deadlineMs = deadlineMs
+    this.#lifetimeMs = lifetimeMs
   }
 
   async connect(): Promise<Connection> {
-    if (this.#connection && this.#connection.isClosed !== true) return this.#connection
-    return (this.#opening ??= this.#open())
+    const known = this.#connection
+    if (!known || known.isClosed === true) return (this.#opening ??= this.#open())
+    // A library needs a while to find the servers. The old connection serves until that has ended.
+    if (performance.now() - this.#openedAtMs >= this.#lifetimeMs) {
+      this.#opening ??= this.#open()
+      this.#opening.catch(() => undefined)
+    }
+    return known
   }
 
   async run(work: Work): Promise<OperationAnswer> {
@@ -38,14 +48,19 @@ export class SharedConnection implements Pool {
   }
 
   async #open(): Promise<Connection> {
-    void closeQuietly(this.#connection)
-    this.#connection = undefined
+    const old = this.#connection
     try {
       this.#connection = await this.#server.open(this.#deadlineMs)
+      this.#openedAtMs = performance.now()
       if (this.#isClosed) void this.close()
       return this.#connection
+    } catch (error) {
+      this.#connection = undefined
+      throw error
     } finally {
       this.#opening = undefined
+      // Operations that are under way on it may still end.
+      if (old) setTimeout(() => void closeQuietly(old), this.#deadlineMs).unref()
     }
   }
 }

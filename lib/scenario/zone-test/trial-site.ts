@@ -5,6 +5,7 @@ import { awaitRecovery } from '../deployment/recovery.ts'
 import { findEscaped } from '../faults/clear-existing.ts'
 import { liveZone } from '../faults/fault-zones.ts'
 import { FaultsFixture } from '../faults/faults.ts'
+import { cutOffAccess } from './cut-off-client.ts'
 import type { TrialPlan, TrialWorld } from './run-trial.ts'
 import { servedServices } from './served-services.ts'
 import { TrialHistory } from './trial-history.ts'
@@ -19,6 +20,8 @@ export interface SiteOptions {
   readonly plan: TrialPlan
   readonly database: ClientsDatabase
   readonly isSharded: boolean
+  /** The pod that a writer in the cut-off zone stays with. */
+  readonly pinnedPod: string | undefined
   readonly story: TrialWorld['story']
 }
 
@@ -28,10 +31,14 @@ const SETS = { sharded: 96, whole: 48 } as const
 export const liveSite = {
   /** Starts clients in every zone of the scenario's cluster. */
   async open(context: ScenarioContext, options: SiteOptions): Promise<TrialSite> {
-    const { plan, database, isSharded, story } = options
+    const { plan, database, isSharded, pinnedPod, story } = options
     const sets = isSharded && database.latestShare === 0 ? SETS.sharded : SETS.whole
     const { cluster } = context.run
-    const clients = await Clients.prepare(context, { sets }, () => Promise.resolve(database))
+    const deployment = await context.deployment()
+    const access = { ...database.access, ...(await cutOffAccess(deployment, plan, pinnedPod)) }
+    const clients = await Clients.prepare(context, { sets }, () =>
+      Promise.resolve({ ...database, access }),
+    )
     await clients.start()
     const nodes = (await liveZone(context, plan.zone)).nodes.map(({ name }) => name)
     const services = await servedServices(cluster, context.databaseNamespace)

@@ -7,6 +7,7 @@ import { messageOf } from '../../std/message-of.ts'
 import { concludeAll } from '../checks.ts'
 import type { ScenarioContext } from '../context.ts'
 import { byDanger } from './choose-zone.ts'
+import { pinnedWriterDoubts, podToPin } from './cut-off-client.ts'
 import { findCauses } from './find-causes.ts'
 import { judgeTrial } from './judge-trial.ts'
 import { doubtsOfLuck } from './lucky-pass.ts'
@@ -68,7 +69,14 @@ export class ZoneTestFixture {
     const { addresses, ...prepared } = await this.#database.prepareClients(context)
     const { isSharded } = this.#database
     const story = (text: string): void => run.timeline.emit({ kind: STORY, text })
-    const site = await liveSite.open(context, { plan, database: prepared, isSharded, story })
+    const pinnedPod = podToPin(plan, prepared, { pods, primary })
+    const site = await liveSite.open(context, {
+      plan,
+      database: prepared,
+      isSharded,
+      pinnedPod,
+      story,
+    })
     const named = pods.map((pod) => (pod === primary ? `${pod} (the primary)` : pod)).join(', ')
     story(`${zone} has ${named || 'no pod of the database'}. Clients write to ${addresses.writes}.`)
 
@@ -81,6 +89,9 @@ export class ZoneTestFixture {
 
     const { lostServices, notRejoined, error } = course
     const end = error === undefined ? site.clientsAtEnd() : undefined
+    doubts.push(
+      ...pinnedWriterDoubts(pinnedPod, prepared, site.history().records, course.dark.fromNs),
+    )
     const verdict = judgeTrial({
       plan,
       course,
