@@ -15,7 +15,7 @@ const STALL_NS = 1e9
 /**
  * How long operations were not served steadily. An interruption lasts from a failed operation to the
  * first answer of a steady stretch, so a trickle of answers doesn't end it. Interruptions add up.
- * n log n.
+ * Reports keep this measure for their readers; limits apply to `measureOutage`. n log n.
  *
  * @param isServed default: the operation was acknowledged
  */

@@ -38,12 +38,7 @@ export function findMissingWrites(
   for (const [key, ofSet] of Map.groupBy(inserts, (insert) => insert.key)) {
     const answered = readsBySet.get(key) ?? []
     const lasts = lastOfEachZone(answered)
-    const lackedBy = ({ found, sentNs }: OperationRecord): OperationRecord[] => {
-      const shown = new Set(found?.map(({ value }) => value))
-      return ofSet.filter(
-        ({ doneNs, value = '' }) => doneNs + graceNs < sentNs && !shown.has(value),
-      )
-    }
+    const lackedBy = (read: OperationRecord): OperationRecord[] => lacks(read, ofSet, graceNs)
     // A server that never took a write may be the primary itself, restarted under another name.
     const isOld = (server?: string): boolean =>
       server !== undefined &&
@@ -61,6 +56,16 @@ export function findMissingWrites(
     endsStale ||= lasts.some((read) => staleOfSet.has(read))
   }
   return { missing: [...missing], unreadSets, stale, endsStale }
+}
+
+/** Those of a set's inserts that a read did not show, although they were `graceNs` old. */
+export function lacks(
+  { found, sentNs }: OperationRecord,
+  inserts: readonly OperationRecord[],
+  graceNs: number,
+): OperationRecord[] {
+  const shown = new Set(found?.map(({ value }) => value))
+  return inserts.filter(({ doneNs, value = '' }) => doneNs + graceNs < sentNs && !shown.has(value))
 }
 
 function lastOfEachZone(inOrder: readonly OperationRecord[]): OperationRecord[] {

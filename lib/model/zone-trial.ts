@@ -7,7 +7,27 @@ import { causeSchema, riskSchema } from './risk.ts'
  */
 export const DEFAULT_RTO_MS = 150_000
 
-/** How long reads, or writes, were not served steadily in the other zones. */
+/** An outage of reads, or of writes, in bad seconds: docs/checks.md. Shares are from 0 to 1. */
+const outageSchema = z.object({
+  /** The sum of the bad seconds. */
+  badMs: z.number(),
+  /** False if the service was not steady at the end. `badMs` is a lower bound then. */
+  recovered: z.boolean(),
+  /** For how long bad seconds had kept coming at the end; 0 after 20 s without one. */
+  unsteadyMs: z.number(),
+  /** The shares of the bad seconds' operations that failed, and that took over a second. */
+  failed: z.number(),
+  slow: z.number(),
+  /** The share of the other seconds' operations that failed or took over a second. */
+  errorRate: z.number(),
+})
+export type Outage = z.infer<typeof outageSchema>
+
+/**
+ * How long reads, or writes, were not served steadily in the other zones. Limits apply to `outage`
+ * and `afterHeal`, which earlier releases lack. The other fields count from any failure until 20 s
+ * pass without one.
+ */
 const interruptionSchema = z.object({
   /** 0 if they never stopped. */
   stoppedMs: z.number(),
@@ -15,6 +35,10 @@ const interruptionSchema = z.object({
   resumed: z.boolean(),
   /** The share that was still answered in this time, from 0 to 1. */
   answered: z.number(),
+  /** While the zone was dark. */
+  outage: outageSchema.exactOptional(),
+  /** From the heal on, also in the zone that came back. */
+  afterHeal: outageSchema.exactOptional(),
 })
 export type Interruption = z.infer<typeof interruptionSchema>
 
@@ -39,6 +63,8 @@ export const zoneTrialSchema = z.object({
   loss: z.object({ acknowledged: z.int(), lost: z.int(), lostMs: z.number() }).exactOptional(),
   /** How many reads that looked for lost writes were answered by an old primary, with old data. */
   staleReads: z.int().exactOptional(),
+  /** For how long the client in the cut-off zone got stale answers to its reads. */
+  cutOffStaleMs: z.number().exactOptional(),
   /** Services that had endpoints before the fault, and none at its end. */
   lostServices: z.array(z.string()).readonly(),
   /** Why the database wasn't whole again after the heal, although it served its clients. */

@@ -1,9 +1,9 @@
 import type { Cause } from '../model/risk.ts'
 import type { ScenarioOutcome, ScenarioResult } from '../model/scenario.ts'
 import type { RunSummary, ZoneLossAnswer } from '../model/summary.ts'
-import type { Interruption, ZoneTrial } from '../model/zone-trial.ts'
+import type { ZoneTrial } from '../model/zone-trial.ts'
 import { openResults } from './explain.ts'
-import { formatDuration } from './text.ts'
+import { cellSeconds as seconds, outageCell, serviceNotes } from './outage-text.ts'
 
 /** The answer for a database, as the terminal, Markdown and HTML all show it below the heading. */
 export interface AnswerView {
@@ -76,23 +76,10 @@ function rowOf(trial: ZoneTrial): AnswerView['rows'][number] {
       loss
         ? `${loss.lost.toLocaleString('en-US')} of ${loss.acknowledged.toLocaleString('en-US')}`
         : 'not measured',
-      stoppedText(writes),
-      stoppedText(reads),
+      outageCell(writes),
+      outageCell(reads),
     ],
   }
-}
-
-function stoppedText(interruption: Interruption | undefined): string {
-  if (!interruption) return 'not measured'
-  const { stoppedMs, resumed, answered } = interruption
-  if (resumed && stoppedMs === 0) return 'no'
-  const time = resumed ? seconds(stoppedMs) : 'until the heal'
-  return answered < 0.1 ? time : `${time} (${Math.ceil(100 - answered * 100)} %)`
-}
-
-/** Without minutes, so that a column is easy to compare. */
-function seconds(ms: number): string {
-  return ms < 10_000 ? formatDuration(ms) : `${Math.round(ms / 1000)} s`
 }
 
 function sectionsOf(answer: ZoneLossAnswer): AnswerView['sections'] {
@@ -115,11 +102,13 @@ function sectionsOf(answer: ZoneLossAnswer): AnswerView['sections'] {
   ].filter(({ items }) => items.length > 0)
 }
 
-function seenIn({ problems, staleReads, lostServices, notRejoined }: ZoneTrial): string[] {
+function seenIn(trial: ZoneTrial): string[] {
+  const { problems, staleReads, lostServices, notRejoined } = trial
   const reads = `${staleReads?.toLocaleString('en-US')} ${staleReads === 1 ? 'read' : 'reads'}`
   const stale = `An old primary answered ${reads} with stale data. A proxy may have kept its connections to that server.`
   return [
     ...problems,
+    ...serviceNotes(trial),
     ...(staleReads === undefined ? [] : [stale]),
     ...lostServices.map((name) => `The Service ${name} lost all its endpoints.`),
     ...(notRejoined === undefined ? [] : [`Not whole again after the heal. ${notRejoined}`]),

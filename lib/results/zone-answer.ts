@@ -9,7 +9,8 @@ import type { ScenarioInfo, ScenarioResult } from '../model/scenario.ts'
 import type { ZoneLossAnswer } from '../model/summary.ts'
 import type { ZoneTest, ZoneTrial } from '../model/zone-trial.ts'
 import { lostFirst, trialName } from '../report/answer.ts'
-import { firstSentence, formatDuration } from '../report/text.ts'
+import { longestOutagesText } from '../report/outage-text.ts'
+import { firstSentence } from '../report/text.ts'
 import { listOf } from '../std/list-of.ts'
 
 type Verdict = Pick<ZoneLossAnswer, 'survives' | 'onlyZone'> & {
@@ -199,14 +200,11 @@ function measuredText(rows: readonly ZoneTrial[]): string {
   const sum = (of: 'lost' | 'acknowledged'): string =>
     rows.reduce((total, { loss }) => total + (loss?.[of] ?? 0), 0).toLocaleString('en-US')
   const writes = `of ${sum('acknowledged')} acknowledged writes`
-  const stoppedMs = Math.max(...rows.map((row) => row.writes?.stoppedMs ?? 0))
   return [
     sum('lost') === '0'
       ? `None ${writes} was lost.`
       : `It lost ${sum('lost')} ${writes}, which your goal allows.`,
-    stoppedMs === 0
-      ? 'Writes never stopped.'
-      : `Writes stopped for up to ${formatDuration(stoppedMs)}.`,
+    longestOutagesText(rows),
   ].join(' ')
 }
 

@@ -9,6 +9,7 @@ import { findMutants, instrument, type Mutant } from './find-mutants.ts'
 
 const VERDICT = [
   'lib/checkers/missing-writes.ts',
+  'lib/checkers/outage.ts',
   'lib/scenario/zone-test/trial-history.ts',
   'lib/scenario/zone-test/judge-trial.ts',
   'lib/scenario/zone-test/evaluate-data.ts',
@@ -20,6 +21,7 @@ const VERDICT = [
 /** The quick tests come first, so that the slow ones have few mutants left to try. */
 const TESTS = [
   'lib/checkers/missing-writes.test.ts',
+  'lib/checkers/outage.test.ts',
   'lib/results/zone-answer.test.ts',
   'lib/scenario/zone-test/lucky-pass.test.ts',
   'lib/scenario/zone-test/plan-trial.test.ts',

@@ -15,6 +15,7 @@ import { TrialHistory } from './trial-history.ts'
 const S = 1e9
 const DARK = { fromNs: 10 * S, untilNs: 100 * S, steadyNs: 20 * S }
 const AFTER = { fromNs: 100 * S, untilNs: 200 * S, steadyNs: 5 * S }
+const NONE = { badMs: 0, recovered: true, unsteadyMs: 0, failed: 0, slow: 0, errorRate: 0 }
 const FINAL = { id: 'x', reason: '', fix: '', isFinal: true } as const
 
 type What = 'write' | 'latest' | 'replica'
@@ -72,6 +73,7 @@ function judge(given: Given = {}) {
     others: ['b', 'c'],
     fault: 'zone-outage',
     hasOneWriter: true,
+    hasPrimary: true,
     limitMs: 30_000,
     rpoMs: 0,
     holdMs: 0,
@@ -82,7 +84,11 @@ function judge(given: Given = {}) {
     unavailable: [],
     diagnoses: [],
     lostServices: [],
-    ...(!given.isCutShort && { after: AFTER, stoppedNs: 200 * S }),
+    ...(!given.isCutShort && {
+      after: AFTER,
+      returned: { zone: 'a', healedNs: 120 * S },
+      stoppedNs: 200 * S,
+    }),
     ...given.course,
   }
   const history = new TrialHistory(records, readsMayLag, plan.hasOneWriter)
@@ -146,8 +152,14 @@ describe('survives', () => {
       survived: true,
       problems: [],
       darkMs: 90_000,
-      writes: { stoppedMs: 10_001, resumed: true, answered: 0 },
-      reads: { stoppedMs: 0, resumed: true, answered: 1 },
+      writes: {
+        stoppedMs: 10_001,
+        resumed: true,
+        answered: 0,
+        outage: { ...NONE, badMs: 10_000, failed: 1 },
+        afterHeal: NONE,
+      },
+      reads: { stoppedMs: 0, resumed: true, answered: 1, outage: NONE, afterHeal: NONE },
       loss: { acknowledged: 285, lost: 0, lostMs: 0 },
     })
     expect(verdict.wasServedInDark).toBe(true)
@@ -155,9 +167,9 @@ describe('survives', () => {
     expect(verdict.service.summary).toMatch(/^Writes stopped for 10.*, and reads never stopped/)
   })
 
-  test('a slow answer is called a wait', () => {
+  test('a slow answer is not called a stop', () => {
     const { verdict } = judge({ change: during('write', 20, 22, { doneNs: 23 * S }) })
-    expect(verdict.service.summary).toMatch(/^Writes waited for up to 3/)
+    expect(verdict.service.summary).toMatch(/^Writes took over a second each for 2/)
   })
 
   test('a replica is not behind by writes that are lost, or that only a cut-off zone has', () => {
@@ -170,11 +182,15 @@ describe('survives', () => {
   })
 
   test('a stale read is counted, if a later one shows the writes', () => {
-    for (const at of [90, 200]) {
-      const course = { stoppedNs: 199 * S }
+    const notSteady = ['Reads were not seen to be steady without a.']
+    for (const [at, problems] of [
+      [90, notSteady],
+      [200, []],
+    ] as const) {
+      const course = { after: { ...AFTER, untilNs: 199 * S }, stoppedNs: 199 * S }
       const change = during('latest', at - 1, at, oldRows, 'b')
       expect(judge({ change, course })).toMatchObject({
-        survived: true,
+        problems,
         staleReads: 1,
         verdict: { data: { data: { counts: { lost: 0, stale: 0 } } } },
       })
@@ -190,13 +206,13 @@ describe('does not survive', () => {
     [/^Reads stopped for 40 s/, { change: during('replica', 10, 50, { outcome: 'fail' }) }],
     [
       /^Reads stopped/,
-      { shows: (write, read) => read.what !== 'replica' || write.at < 20 || read.at > 90 },
+      { shows: (write, read) => read.what !== 'replica' || write.at < 18 || read.at > 90 },
     ],
     [
       /^Reads stopped/,
       { shows: (write, read) => write.at < 20 || read.at > 90, readsMayLag: false },
     ],
-    [/^Writes were unreliable .* 52 % failed/, { change: during('write', 10, 50, FAILS, 'b') }],
+    [/^Writes were unreliable .* 51 % failed/, { change: during('write', 10, 50, FAILS, 'b') }],
     [/^When a came back, writes stopped for 40 s/, { change: during('write', 110, 150, FAILS) }],
     [
       /^Writes stopped, and could not resume without a/,

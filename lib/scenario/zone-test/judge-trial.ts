@@ -1,16 +1,24 @@
 import type { ServiceWindow } from '../../checkers/interruption.ts'
-import type { Interruption, ZoneTrial } from '../../model/zone-trial.ts'
+import type { Interruption, Outage, ZoneTrial } from '../../model/zone-trial.ts'
+import { outageText, SERVICE_KINDS } from '../../report/outage-text.ts'
 import { formatDuration } from '../../report/text.ts'
 import type { Findings } from '../checks.ts'
 import { evaluateData } from './evaluate-data.ts'
 import type { TrialFacts } from './run-trial.ts'
-import type { Service } from './trial-history.ts'
+import type { ReturnedZone, Service } from './trial-history.ts'
 
 /** The verdict on a trial, with its two checks. */
 export interface TrialVerdict {
   readonly row: Pick<
     ZoneTrial,
-    'survived' | 'problems' | 'darkMs' | 'writes' | 'reads' | 'loss' | 'staleReads'
+    | 'survived'
+    | 'problems'
+    | 'darkMs'
+    | 'writes'
+    | 'reads'
+    | 'loss'
+    | 'staleReads'
+    | 'cutOffStaleMs'
   >
   readonly data: Findings
   readonly service: Findings
@@ -18,39 +26,72 @@ export interface TrialVerdict {
   readonly wasServedInDark: boolean
 }
 
+type Kind = 'writes' | 'reads'
+
+/** How the clients were served in one part of a trial. */
+interface Period extends Service {
+  readonly window: ServiceWindow
+  readonly zones: readonly string[]
+  /** The same for the clients of some of the zones. */
+  readonly of: (zones: readonly string[]) => Service
+}
+
 /** The one meaning of "survived", for all databases: docs/verdict.md. */
 export function judgeTrial(facts: TrialFacts): TrialVerdict {
   const { plan, course, history } = facts
-  const dark = history.service(plan.others, course.dark)
+  const dark = periodOf(facts, course.dark)
+  const after = course.after && periodOf(facts, course.after, course.returned)
   const { loss, staleReads, ...data } = evaluateData(facts)
-  const service = judgeService(facts, dark)
+  const service = judgeService(facts, dark, after)
   const wrong = [...data.wrong, ...service.wrong]
   const unknown = [...(service.unknown ?? []), ...(data.unknown ?? [])]
   const darkMs = Math.round((course.dark.untilNs - course.dark.fromNs) / 1e6)
+  const cutOffStaleMs = history.staleMs(plan.zone, plan.others, course.dark)
+  const measured = (kind: Kind): Interruption => ({
+    ...dark[kind],
+    ...(after ? { afterHeal: after[kind].outage } : {}),
+  })
   return {
     data,
     service,
     wasServedInDark: [dark.writes, dark.reads].every(
-      ({ resumed, stoppedMs }) => resumed && stoppedMs <= plan.limitMs,
+      ({ outage }) => outage.recovered && outage.badMs <= plan.limitMs,
     ),
     row: {
       survived: wrong.length > 0 ? false : unknown.length > 0 ? null : true,
       problems: wrong.length > 0 ? wrong : unknown,
       darkMs,
       // Our own tables say nothing about data of the user that had no service.
-      ...(course.unavailable.length > 0 ? {} : { writes: dark.writes, reads: dark.reads }),
+      ...(course.unavailable.length > 0
+        ? {}
+        : { writes: measured('writes'), reads: measured('reads') }),
       ...(loss ? { loss } : {}),
       ...(staleReads > 0 ? { staleReads } : {}),
+      ...(cutOffStaleMs > 0 ? { cutOffStaleMs } : {}),
     },
   }
 }
 
-function judgeService(facts: TrialFacts, dark: Service): Findings {
+function periodOf(
+  { plan: { others }, history }: TrialFacts,
+  window: ServiceWindow,
+  returned?: ReturnedZone,
+): Period {
+  const zones = returned ? [...others, returned.zone] : others
+  const of = (some: readonly string[]): Service =>
+    history.service(
+      others.filter((zone) => some.includes(zone)),
+      window,
+      some.some((zone) => zone === returned?.zone) ? returned : undefined,
+    )
+  return { ...of(zones), window, zones, of }
+}
+
+function judgeService(facts: TrialFacts, dark: Period, after: Period | undefined): Findings {
   const { plan, course, history, doubts } = facts
-  const { zone, others, limitMs } = plan
+  const { zone, limitMs } = plan
   const limit = formatDuration(limitMs)
   const isFinal = course.diagnoses.some((cause) => cause.isFinal)
-  const after = course.after && { ...history.service(others, course.after), window: course.after }
   const wrong: string[] = []
   // The client of a zone that is cut off must go on too, because it gets the writes that are at risk.
   const cutOff = plan.fault === 'zone-partition' ? history.service([zone], course.dark) : undefined
@@ -60,56 +101,75 @@ function judgeService(facts: TrialFacts, dark: Service): Findings {
       `Our client in ${of} left no record of ${length.toLocaleString('en-US')} operations.`,
   )
   if (course.unavailable.length > 0) wrong.push(`Some of your data was not served without ${zone}.`)
-  for (const [what, kind] of KINDS) {
-    const { stoppedMs, resumed } = dark[kind]
-    const overLimit = (window: ServiceWindow, problem: string): void => {
-      const excuse = isFinal ? undefined : blameOnClients(facts, kind, window)
-      if (excuse === undefined) wrong.push(`${problem} (limit: ${limit}).`)
+  for (const [what, kind] of SERVICE_KINDS) {
+    const { outage } = dark[kind]
+    const overLimit = (period: Period, subject: string): void => {
+      const excuse = isFinal ? undefined : blameOnClients(facts, kind, period)
+      const problem = `${subject} ${overLimitText(period[kind].outage, limitMs)} (limit: ${limit}).`
+      if (excuse === undefined) wrong.push(problem)
       else if (!unknown.includes(excuse)) unknown.unshift(excuse)
     }
-    if (stoppedMs > limitMs) overLimit(course.dark, `${what} ${stopped(dark[kind])}`)
-    else if (!resumed && isFinal && kind === 'writes') {
+    if (breaksLimit(outage, limitMs)) overLimit(dark, what)
+    else if (!outage.recovered && isFinal && kind === 'writes') {
       wrong.push(`${what} stopped, and could not resume without ${zone}.`)
-    } else if (!resumed) unknown.push(`${what} were not seen to be steady without ${zone}.`)
-    else if (after && after[kind].stoppedMs > limitMs) {
-      overLimit(after.window, `When ${zone} came back, ${kind} ${stopped(after[kind])}`)
-    } else if (!after?.[kind].resumed)
+    } else if (!outage.recovered)
+      unknown.push(`${what} were not seen to be steady without ${zone}.`)
+    else if (after && breaksLimit(after[kind].outage, limitMs)) {
+      overLimit(after, `When ${zone} came back, ${kind}`)
+    } else if (!after?.[kind].outage.recovered)
       unknown.push(`${what} were not seen to be steady after the heal.`)
   }
   return {
     wrong,
-    unknown: [...doubts, ...unknown],
-    summary: `Writes ${stopped(dark.writes)}, and reads ${stopped(dark.reads)} (limit: ${limit}).`,
+    unknown: [...doubts, ...unknown, ...failoverDoubts(facts)],
+    summary: `Writes ${outageText(dark.writes.outage)}, and reads ${outageText(dark.reads.outage)} (limit: ${limit}).`,
   }
+}
+
+/** A service that never becomes steady breaks the limit too, even with few bad seconds. */
+function breaksLimit({ badMs, recovered, unsteadyMs }: Outage, limitMs: number): boolean {
+  return badMs > limitMs || (!recovered && unsteadyMs > limitMs)
+}
+
+function overLimitText(outage: Outage, limitMs: number): string {
+  if (outage.badMs > limitMs) return outageText(outage)
+  return `were unreliable for at least ${formatDuration(outage.unsteadyMs)}, and never became steady`
 }
 
 /** Says so if a broken limit holds without the clients of ours that were starved. */
 function blameOnClients(
-  { plan: { others, limitMs }, history }: TrialFacts,
-  kind: 'writes' | 'reads',
-  window: ServiceWindow,
+  { plan: { limitMs }, history }: TrialFacts,
+  kind: Kind,
+  period: Period,
 ): string | undefined {
-  const starved = history.starved(others, window)
-  const punctual = others.filter((zone) => !starved.includes(zone))
-  if (history.service(punctual, window)[kind].stoppedMs > limitMs) return undefined
+  const starved = history.starved(period.zones, period.window)
+  const punctual = period.zones.filter((zone) => !starved.includes(zone))
+  if (breaksLimit(period.of(punctual)[kind].outage, limitMs)) return undefined
   // Even a starved client gets some answers from a database that works.
-  if (history.service(others, window)[kind].answered < HARDLY_ANY) return undefined
+  if (1 - period[kind].outage.failed < HARDLY_ANY) return undefined
   const who = `Our ${starved.length === 1 ? 'client' : 'clients'} in ${starved.join(' and ')}`
   return `${who} sent many operations late, and no other client broke the limit. The machine was probably short of CPU.`
 }
 
+/**
+ * The primary may have left the zone before the fault. A driver's name for a server need not be its
+ * pod's, so the proof is that one server took all writes before the fault, and none in the end.
+ */
+function failoverDoubts({ plan, course: { dark }, history }: TrialFacts): string[] {
+  const { zone, others, hasPrimary, hasOneWriter } = plan
+  if (!hasPrimary || !hasOneWriter) return []
+  const before = history.writers(others, 0, dark.fromNs)
+  if (before.length > 1) {
+    return [`The primary changed before the fault, so it may not have been in ${zone}.`]
+  }
+  const atEnd = history.writers(others, dark.untilNs - dark.steadyNs, dark.untilNs)
+  return before
+    .filter((server) => atEnd.includes(server))
+    .map(
+      (server) =>
+        `No failover was tried: ${server} took the writes before the fault, and still did without ${zone}.`,
+    )
+}
+
 /** With a smaller share of answers, the service has stopped. */
 const HARDLY_ANY = 0.02
-
-const KINDS = [
-  ['Writes', 'writes'],
-  ['Reads', 'reads'],
-] as const
-
-function stopped({ stoppedMs, resumed, answered }: Interruption): string {
-  if (stoppedMs === 0) return 'never stopped'
-  const time = `${resumed ? '' : 'at least '}${formatDuration(stoppedMs)}`
-  if (answered === 1) return `waited for up to ${formatDuration(stoppedMs)}`
-  if (answered < HARDLY_ANY) return `stopped for ${time}`
-  return `were unreliable for ${time}, in which ${Math.ceil((1 - answered) * 100)} % failed`
-}

@@ -1,12 +1,24 @@
 import { expect, test } from 'vitest'
 import { planTrial } from './plan-trial.ts'
 
-const setting = { zones: ['a', 'b'], review: {}, runOptions: {} }
+const members = [
+  { pod: 'db-0', zone: 'a' },
+  { pod: 'db-1', zone: 'b' },
+]
+const setting = { zones: ['a', 'b'], review: { members }, runOptions: {} }
 
 test('only a primary that is the only writer must never overlap with another', () => {
   const reviews = [{ primary: 'db-0' }, { primary: 'db-0', hasManyWriters: true }, {}] as const
-  const plans = reviews.map((review) => planTrial('a', {}, { ...setting, review }))
+  const plans = reviews.map((review) =>
+    planTrial('a', {}, { ...setting, review: { ...review, members } }),
+  )
   expect(plans.map(({ hasOneWriter }) => hasOneWriter)).toEqual([true, false, false])
+})
+
+test('a trial knows whether its zone has the primary', () => {
+  const review = { members, primary: 'db-0' }
+  const plans = ['a', 'b'].map((zone) => planTrial(zone, {}, { ...setting, review }))
+  expect(plans.map(({ hasPrimary }) => hasPrimary)).toEqual([true, false])
 })
 
 test("the goal replaces the scenario's limit", () => {

@@ -1,5 +1,6 @@
 import { UnmetNeedError } from '../../model/errors.ts'
 import { DEFAULT_RTO_MS, type ZoneTrial } from '../../model/zone-trial.ts'
+import type { Placement } from '../../probes/placement.ts'
 import type { RunOptions } from '../../run/records.ts'
 import type { TrialPlan } from './run-trial.ts'
 import type { DatabaseReview } from './tested-database.ts'
@@ -14,7 +15,9 @@ export interface SurviveOptions {
 interface Setting {
   /** The zones with a usable node. */
   readonly zones: readonly string[]
-  readonly review: Pick<DatabaseReview, 'primary' | 'hasManyWriters'>
+  readonly review: Pick<DatabaseReview, 'primary' | 'hasManyWriters'> & {
+    readonly members: readonly Pick<Placement, 'pod' | 'zone'>[]
+  }
   readonly runOptions: Pick<RunOptions, 'goals' | 'holdMs'>
 }
 
@@ -34,5 +37,6 @@ export function planTrial(
     rpoMs: goals?.rpoMs ?? 0,
     holdMs,
     hasOneWriter: review.primary !== undefined && !review.hasManyWriters,
+    hasPrimary: review.members.some((one) => one.pod === review.primary && one.zone === zone),
   }
 }

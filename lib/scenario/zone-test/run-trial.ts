@@ -4,13 +4,15 @@ import type { Cause } from '../../model/risk.ts'
 import type { ZoneTrial } from '../../model/zone-trial.ts'
 import { formatDuration } from '../../report/text.ts'
 import type { Diagnosis } from './tested-database.ts'
-import type { Service, TrialHistory } from './trial-history.ts'
+import type { ReturnedZone, Service, TrialHistory } from './trial-history.ts'
 
 /** One fault in one zone, and what the database may do about it. */
 export interface TrialPlan extends Pick<ZoneTrial, 'zone' | 'fault' | 'limitMs'> {
   /** The zones whose clients must be served. */
   readonly others: readonly string[]
   readonly hasOneWriter: boolean
+  /** The primary is in the zone, so another server must be seen to take over. */
+  readonly hasPrimary: boolean
   /** Acknowledged writes of this age may be lost; 0: none. */
   readonly rpoMs: number
   /** The zone stays dark for at least this long, unless the database has failed already. */
@@ -47,6 +49,8 @@ export interface TrialCourse {
   readonly lostServices: readonly string[]
   /** From the heal to the end of the load; absent if the trial didn't get there. */
   readonly after?: ServiceWindow
+  /** Absent after a failure, because the trial doesn't wait for the zone then. */
+  readonly returned?: ReturnedZone
   readonly stoppedNs?: number
   readonly notRejoined?: string
   /** What ended the trial during or after the heal. A failure before it still counts. */
@@ -96,14 +100,18 @@ export async function runTrial(world: TrialWorld, plan: TrialPlan): Promise<Tria
   const course = { ...seen, lostServices: await world.lostServices() }
   try {
     const notRejoined = await fault.heal(hasFailed)
-    const waitMs = hasFailed ? AFTER_FAILURE_MS : plan.limitMs
-    const { untilNs } = await untilCalm(world, plan.others, waitMs)
+    const returned = hasFailed ? {} : { returned: { zone: plan.zone, healedNs: world.nowNs() } }
+    const since = { fromNs: course.dark.untilNs, ...returned }
+    const { untilNs } = await (hasFailed
+      ? untilCalm(world, plan.others, AFTER_FAILURE_MS, since, isAnswered)
+      : untilCalm(world, plan.others, plan.limitMs + STEADY_NS / 1e6, since))
     await world.settle?.()
     const stoppedNs = world.nowNs()
     await world.stop()
     await repeatStaleReads(world, plan, { stoppedNs, hasFailed })
     const after = { fromNs: course.dark.untilNs, untilNs, steadyNs: CALM_NS }
-    return { ...course, after, stoppedNs, ...(notRejoined === undefined ? {} : { notRejoined }) }
+    const rejoined = notRejoined === undefined ? {} : { notRejoined }
+    return { ...course, after, ...returned, stoppedNs, ...rejoined }
   } catch (error) {
     return { ...course, error }
   }
@@ -130,7 +138,9 @@ async function repeatStaleReads(
 /** Writes for longer than the goal `rpo`. Otherwise even the loss of everything would meet it. */
 async function warmUp(world: TrialWorld, { zone, others, rpoMs }: TrialPlan): Promise<void> {
   const zones = [zone, ...others]
-  const { isCalm } = await untilCalm(world, zones, SERVED_WITHIN_MS)
+  const { isCalm } = await untilCalm(world, zones, SERVED_WITHIN_MS, {
+    fromNs: Math.max(0, world.nowNs()),
+  })
   if (isCalm) return world.sleep(Math.min(rpoMs, MAX_WARM_UP_MS))
   const failures = world.history().records.filter(({ outcome }) => outcome !== 'ok')
   const [commonest] = [...Map.groupBy(failures, ({ error }) => error)].toSorted(
@@ -142,17 +152,27 @@ async function warmUp(world: TrialWorld, { zone, others, rpoMs }: TrialPlan): Pr
   )
 }
 
+/** Where the watched time begins, and the zone that counts too once it is back. */
+interface Since {
+  readonly fromNs: number
+  readonly returned?: ReturnedZone
+}
+
+/** Waits until the clients are served steadily, for some seconds from now on. */
 async function untilCalm(
   world: TrialWorld,
   zones: readonly string[],
   withinMs: number,
+  since: Since,
+  isEnough: typeof isSteady = isSteady,
 ): Promise<{ isCalm: boolean; untilNs: number }> {
-  const fromNs = Math.max(0, world.nowNs())
+  const beganNs = Math.max(0, world.nowNs())
   for (;;) {
-    const { service, window } = await look(world, zones, { fromNs, steadyNs: CALM_NS })
-    const { untilNs } = window
-    const isCalm = isSteady(service, window)
-    if (isCalm || untilNs - fromNs > withinMs * 1e6 + 2 * CALM_NS) return { isCalm, untilNs }
+    const { service, window } = await look(world, zones, { ...since, steadyNs: CALM_NS })
+    const waitedNs = window.untilNs - beganNs
+    const isCalm = waitedNs >= CALM_NS && isEnough(service, window)
+    if (isCalm || waitedNs > withinMs * 1e6 + 2 * CALM_NS)
+      return { isCalm, untilNs: window.untilNs }
   }
 }
 
@@ -173,7 +193,7 @@ async function watchDarkZone(
     const { untilNs } = window
     const end = { dark: window, unavailable, diagnoses: [], hasFailed: true }
     if (unavailable.length > 0) return end
-    if (Math.max(writes.stoppedMs, reads.stoppedMs) > limitMs || untilNs > latestNs) {
+    if (Math.max(writes.outage.badMs, reads.outage.badMs) > limitMs || untilNs > latestNs) {
       return { ...end, diagnoses: await world.diagnose() }
     }
     const last = { fromNs: untilNs - STEADY_NS, untilNs }
@@ -199,14 +219,26 @@ const NOT_STEADY = 'Clients get answers, but not steadily yet.'
 async function look(
   world: TrialWorld,
   zones: readonly string[],
-  since: Omit<ServiceWindow, 'untilNs'>,
+  { returned, ...since }: Since & Pick<ServiceWindow, 'steadyNs'>,
 ): Promise<{ history: TrialHistory; service: Service; window: ServiceWindow }> {
   // A look costs more as the history grows.
   await world.sleep(Math.max(1000, (world.nowNs() - since.fromNs) / 1e6 / 50))
   const nowNs = world.nowNs()
   const history = world.history()
-  const window = { ...since, untilNs: history.settledNs(zones, nowNs - REPORTED_WITHIN_NS, nowNs) }
-  return { history, service: history.service(zones, window), window }
+  const givenUpNs = nowNs - REPORTED_WITHIN_NS
+  const untilNs = Math.min(
+    history.settledNs(zones, givenUpNs, nowNs),
+    returned
+      ? history.settledNs([returned.zone], Math.max(givenUpNs, returned.healedNs), nowNs)
+      : nowNs,
+  )
+  const window = { ...since, untilNs }
+  return { history, service: history.service(zones, window, returned), window }
+}
+
+/** Enough for the last reads, even if the answers are slow or the service is not steady yet. */
+function isAnswered({ writes, reads }: Service): boolean {
+  return writes.resumed && reads.resumed
 }
 
 function isSteady(
@@ -214,5 +246,5 @@ function isSteady(
   { untilNs, steadyNs }: ServiceWindow,
 ): boolean {
   const isRecorded = unrecorded.every(({ dueNs }) => dueNs < untilNs - steadyNs)
-  return isRecorded && writes.resumed && reads.resumed
+  return isRecorded && writes.outage.recovered && reads.outage.recovered
 }

@@ -1,13 +1,21 @@
 import { measureInterruption, type ServiceWindow } from '../../checkers/interruption.ts'
-import { findMissingWrites, isUpToDate, type MissingWrites } from '../../checkers/missing-writes.ts'
+import {
+  findMissingWrites,
+  isUpToDate,
+  lacks,
+  type MissingWrites,
+} from '../../checkers/missing-writes.ts'
+import { type Attempt, measureOutage } from '../../checkers/outage.ts'
 import type { OperationRecord } from '../../model/operation.ts'
-import type { Interruption } from '../../model/zone-trial.ts'
+import type { Interruption, Outage } from '../../model/zone-trial.ts'
 import { NO_RECORD } from '../../workloads/complete-history.ts'
 
 /** A server that is further behind doesn't serve the application any more. */
 const MAX_LAG_NS = 30e9
 /** Under load, a database with several writers may need a moment to show a write everywhere. */
 const SHOWS_WITHIN_NS = 5e9
+/** A single primary shows a write at once. This covers the difference of the clients' clocks. */
+const PRIMARY_SHOWS_WITHIN_NS = 1e9
 /** A client doesn't wait for answers before it sends, so only its own machine can make it late. */
 const STARVED = { lateNs: 5e8, share: 0.1 } as const
 /**
@@ -18,10 +26,16 @@ const CLOCK_MARGIN_NS = 1e8
 
 /** How the clients of some zones were served in a window. */
 export interface Service {
-  readonly writes: Interruption
-  readonly reads: Interruption
+  readonly writes: Interruption & { readonly outage: Outage }
+  readonly reads: Interruption & { readonly outage: Outage }
   /** Operations without a record: our client was dead, or hasn't reported them yet. */
   readonly unrecorded: readonly OperationRecord[]
+}
+
+/** The zone that came back, and when its nodes were known to be back. */
+export interface ReturnedZone {
+  readonly zone: string
+  readonly healedNs: number
 }
 
 /** The clients' history, with the questions that a trial asks of it. */
@@ -46,17 +60,52 @@ export class TrialHistory {
       .reduce((first, { dueNs }) => Math.min(first, dueNs - CLOCK_MARGIN_NS), nowNs)
   }
 
-  service(zones: readonly string[], window: ServiceWindow): Service {
-    const due = this.#due(zones, window.fromNs, window.untilNs)
-    const recorded = due.filter(({ error }) => error !== NO_RECORD)
-    const writes = recorded.filter(({ kind }) => kind === 'insert')
-    const reads = recorded.filter(({ kind, latest }) => kind !== 'insert' && !latest)
-    const isFresh = this.#freshness(zones, window)
+  /** @param returned counts too, from when its client is back */
+  service(zones: readonly string[], window: ServiceWindow, returned?: ReturnedZone): Service {
+    const due = [
+      ...this.#due(zones, window.fromNs, window.untilNs),
+      ...(returned ? this.#sinceReturn(returned, window) : []),
+    ]
+    const { isBehind, isStale } = this.#staleness(zones, window)
+    const writes = due.filter(isClientWrite)
+    const allReads = due.filter(({ kind }) => kind !== 'insert')
+    const reads = allReads.filter(({ latest }) => !latest)
+    // Reads of the primary wait for a failover as writes do, so only their stale answers count.
+    const stale = new Set(allReads.filter(isStale))
+    const outageOf = (operations: readonly OperationRecord[]): Outage =>
+      measureOutage(
+        operations.map((one) => attemptOf(one, stale.has(one))),
+        window,
+      )
+    const isServed = (read: OperationRecord): boolean => read.outcome === 'ok' && !isBehind(read)
     return {
-      writes: measureInterruption(writes, window),
-      reads: measureInterruption(reads, window, (read) => read.outcome === 'ok' && isFresh(read)),
-      unrecorded: due.filter(({ error }) => error === NO_RECORD),
+      writes: {
+        ...measureInterruption(writes.filter(isRecorded), window),
+        outage: outageOf(writes),
+      },
+      reads: {
+        ...measureInterruption(reads.filter(isRecorded), window, isServed),
+        outage: outageOf([...new Set([...reads, ...stale])]),
+      },
+      unrecorded: due.filter((operation) => !isRecorded(operation)),
     }
+  }
+
+  /** For how long a zone's reads did not show the writes of the other zones. */
+  staleMs(zone: string, others: readonly string[], window: ServiceWindow): number {
+    const { isStale } = this.#staleness(others, window)
+    const attempts = this.#due([zone], window.fromNs, window.untilNs)
+      .filter(({ kind }) => kind !== 'insert')
+      .map((read) => ({ zone, dueNs: read.dueNs, doneNs: read.dueNs, hasFailed: isStale(read) }))
+    return measureOutage(attempts, window).badMs
+  }
+
+  /** The servers that acknowledged the writes of these zones in this time, as the driver names them. */
+  writers(zones: readonly string[], fromNs: number, untilNs: number): string[] {
+    const writes = this.acknowledged.filter(
+      ({ zone, doneNs }) => zones.includes(zone) && doneNs >= fromNs && doneNs < untilNs,
+    )
+    return [...new Set(writes.flatMap(({ coordinator }) => coordinator ?? []))]
   }
 
   /** The zones whose clients sent many operations long after they were due. */
@@ -75,8 +124,7 @@ export class TrialHistory {
     graceNs: number = SHOWS_WITHIN_NS,
   ): MissingWrites {
     const reads = this.#due(zones, fromNs, untilNs).filter(
-      ({ kind, outcome, latest }) =>
-        kind === 'read-set' && outcome === 'ok' && (latest === true || !this.readsMayLag),
+      (read) => isAnsweredRead(read) && this.#asksForLatest(read),
     )
     return findMissingWrites(this.acknowledged, reads, graceNs, this.#hasOneWriter)
   }
@@ -87,13 +135,46 @@ export class TrialHistory {
   }
 
   /**
-   * Lost writes are counted as such, and don't make a replica's answer stale as well. Nor do writes
-   * that only a primary in a cut-off zone may have.
+   * Tests whether a read is over 30 s behind the writes of these zones, and whether it is staler than
+   * its kind may be. Lost writes are counted as such, and don't make an answer stale as well. Nor do
+   * writes that only a primary in a cut-off zone may have.
    */
-  #freshness(zones: readonly string[], window: ServiceWindow): (read: OperationRecord) => boolean {
-    const lost = new Set(this.missing(zones, window).missing)
+  #staleness(
+    zones: readonly string[],
+    { untilNs }: ServiceWindow,
+  ): Record<'isBehind' | 'isStale', (read: OperationRecord) => boolean> {
+    const graceNs = this.#hasOneWriter ? PRIMARY_SHOWS_WITHIN_NS : SHOWS_WITHIN_NS
+    const lost = new Set(this.missing(zones, { fromNs: 0, untilNs }, graceNs).missing)
     const kept = this.acknowledged.filter((write) => zones.includes(write.zone) && !lost.has(write))
-    return isUpToDate(kept, MAX_LAG_NS)
+    const keptBySet = Map.groupBy(kept, ({ key }) => key)
+    const isFresh = isUpToDate(kept, MAX_LAG_NS)
+    const lacksWrites = (read: OperationRecord): boolean =>
+      lacks(read, keptBySet.get(read.key) ?? [], graceNs).length > 0
+    return {
+      isBehind: (read) => !isFresh(read),
+      isStale: (read) =>
+        isAnsweredRead(read) && (this.#asksForLatest(read) ? lacksWrites(read) : !isFresh(read)),
+    }
+  }
+
+  /**
+   * The operations of a zone since its nodes and our client were back. An acknowledged write proves
+   * that as well as the end of the heal does. The last seconds always count, so that a client that
+   * stays away shows as unrecorded.
+   */
+  #sinceReturn({ zone, healedNs }: ReturnedZone, window: ServiceWindow): OperationRecord[] {
+    const due = this.#due([zone], window.fromNs, window.untilNs)
+    const servedNs = due
+      .filter((operation) => isClientWrite(operation) && operation.outcome === 'ok')
+      .reduce((first, { doneNs }) => Math.min(first, doneNs), healedNs)
+    const backNs = due
+      .filter((operation) => !isRecorded(operation))
+      .reduce((last, { dueNs }) => Math.max(last, dueNs + 1), servedNs)
+    return due.filter(({ dueNs }) => dueNs >= Math.min(backNs, window.untilNs - window.steadyNs))
+  }
+
+  #asksForLatest({ latest }: OperationRecord): boolean {
+    return latest === true || !this.readsMayLag
   }
 
   #due(zones: readonly string[], fromNs: number, untilNs: number): OperationRecord[] {
@@ -101,4 +182,24 @@ export class TrialHistory {
       ({ zone, dueNs }) => dueNs >= fromNs && dueNs < untilNs && zones.includes(zone),
     )
   }
+}
+
+/** The database is not to blame for an operation that our client left no record of. */
+function attemptOf(operation: OperationRecord, isStale: boolean): Attempt {
+  const { zone, key, dueNs, doneNs, outcome } = operation
+  const hasFailed = isStale || (outcome !== 'ok' && isRecorded(operation))
+  return { zone, key, dueNs, doneNs, hasFailed }
+}
+
+/** A write that is pinned to one server says nothing about the service. */
+function isClientWrite({ kind, pinned }: OperationRecord): boolean {
+  return kind === 'insert' && !pinned
+}
+
+function isRecorded({ error }: OperationRecord): boolean {
+  return error !== NO_RECORD
+}
+
+function isAnsweredRead({ kind, outcome }: OperationRecord): boolean {
+  return kind === 'read-set' && outcome === 'ok'
 }

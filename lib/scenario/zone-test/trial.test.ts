@@ -11,6 +11,7 @@ async function trial(model: Model, given: Partial<TrialPlan> = {}) {
     others: ['b', 'c'],
     fault: 'zone-outage',
     hasOneWriter: true,
+    hasPrimary: true,
     limitMs: DEFAULT_RTO_MS,
     rpoMs: 0,
     holdMs: 0,
@@ -87,7 +88,7 @@ describe('does not survive', () => {
       {
         serves: ({ kind, index }, { since }) => since < 0 || kind !== 'insert' || index % 20 === 0,
       },
-      /^Writes were unreliable .* 96 % failed/,
+      /^Writes stopped for at least/,
     ],
     [
       'writes that stop for good after the failover',
@@ -113,6 +114,11 @@ describe('does not survive', () => {
     ['failures beside a starved client', { serves: flaky, starved: ['c'] }, /^Writes were unrel/],
     ['no write, and starved clients', { serves: noWrites, starved: ['b', 'c'] }, /^Writes stopped/],
     ['a failover that is slower than the goal', { failover: 85 }, /limit: 60 s/],
+    [
+      'an old primary that answers the reads of another zone until the heal',
+      { reachesOldPrimary: ({ zone, latest }, at) => at.isDark && zone === 'b' && latest === true },
+      /^Reads were unreliable/,
+    ],
     ['an old primary that goes on', { oldPrimaryGoesOn: true }, /^Two servers took writes/],
   ])('%s', async (_, model, problem) => {
     const { survived, first } = await trial(model, quick)
@@ -266,12 +272,6 @@ describe('is unknown', () => {
       { serves: ({ zone }, at) => at.since < 0 || at.isDark || zone !== 'c', starved: ['c'] },
       quick,
       'short of CPU',
-    ],
-    [
-      'an old primary answers reads until the heal',
-      { reachesOldPrimary: ({ zone, latest }, at) => at.isDark && zone === 'b' && latest === true },
-      {},
-      'An old primary still answered reads when a came back',
     ],
     ['the heal fails', { healFails: true }, {}, 'after the heal'],
   ])('%s', async (_, model, plan, problem) => {
