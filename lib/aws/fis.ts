@@ -1,14 +1,19 @@
 import type { ExperimentState, FisClient } from '@aws-sdk/client-fis'
 import type { AwsAccess } from '../model/target.ts'
 import { BUDGETS } from '../std/budgets.ts'
+import { firstFew } from '../std/list-of.ts'
 import { until } from '../std/poll.ts'
 import { partitionOf } from './access-policy.ts'
 import { clientOptions } from './client-options.ts'
 import { isAwsError } from './ec2.ts'
 import { whoAmI } from './identity.ts'
+import { inPortions } from './portions.ts'
 import { FIS_ROLE } from './service-role.ts'
 import { untilSettled } from './settled.ts'
 import { TOKEN_TAG } from './tags.ts'
+
+/** One target of an experiment names at most this many resources. */
+const MOST_TARGET_ARNS = 5
 
 /** An action of AWS FIS on a volume. */
 export interface VolumeAction {
@@ -20,12 +25,12 @@ export interface VolumeAction {
   readonly minutes: number
 }
 
-/** AWS Fault Injection Service: experiments with one volume. */
+/** AWS Fault Injection Service: experiments with volumes of one zone. */
 export interface Fis {
   readonly client: FisClient
-  /** Starts an experiment and tags it with the token. Returns before the volume is affected. */
-  breakVolume(
-    volumeId: string,
+  /** Starts an experiment and tags it with the token. Returns before the volumes are affected. */
+  breakVolumes(
+    volumeIds: readonly string[],
     action: VolumeAction,
     token: string,
     tags: Readonly<Record<string, string>>,
@@ -67,30 +72,37 @@ export async function connectFis(access: AwsAccess): Promise<Fis> {
 
   return {
     client,
-    async breakVolume(volumeId, { actionId, parameters, minutes }, token, labels) {
+    async breakVolumes(volumeIds, { actionId, parameters, minutes }, token, labels) {
       const { account, arn } = await whoAmI(access)
       const partition = partitionOf(arn)
       const tags = { ...labels, [TOKEN_TAG]: token }
+      const portions = inPortions(
+        volumeIds.map((id) => `arn:${partition}:ec2:${access.region}:${account}:volume/${id}`),
+        MOST_TARGET_ARNS,
+      ).map((arns, index) => ({ arns, name: `volumes${index + 1}` }))
       const { experimentTemplate: template } = await client.send(
         new sdk.CreateExperimentTemplateCommand({
           clientToken: token,
-          description: `zonefall: ${actionId} on ${volumeId}`,
+          description: `zonefall: ${actionId} on ${firstFew(volumeIds, 3)}`,
           roleArn: `arn:${partition}:iam::${account}:role/${FIS_ROLE.name}`,
           stopConditions: [{ source: 'none' }],
-          targets: {
-            volume: {
-              resourceType: 'aws:ec2:ebs-volume',
-              resourceArns: [`arn:${partition}:ec2:${access.region}:${account}:volume/${volumeId}`],
-              selectionMode: 'ALL',
-            },
-          },
-          actions: {
-            break: {
-              actionId,
-              parameters: { ...parameters, duration: `PT${minutes}M` },
-              targets: { Volumes: 'volume' },
-            },
-          },
+          targets: Object.fromEntries(
+            portions.map(({ name, arns }) => [
+              name,
+              { resourceType: 'aws:ec2:ebs-volume', resourceArns: arns, selectionMode: 'ALL' },
+            ]),
+          ),
+          // Actions without `startAfter` begin together.
+          actions: Object.fromEntries(
+            portions.map(({ name }) => [
+              `break-${name}`,
+              {
+                actionId,
+                parameters: { ...parameters, duration: `PT${minutes}M` },
+                targets: { Volumes: name },
+              },
+            ]),
+          ),
           tags,
         }),
       )

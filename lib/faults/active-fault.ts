@@ -86,7 +86,7 @@ export async function cause<Params, Plan extends FaultPlan, Effect extends Fault
     tell('recovered', `What ${fault.name} took away is back.`)
   }
   const heal: ActiveFault['heal'] = async ({ waits = true } = {}) => {
-    const ended = await fault.endedEarly?.(context, plan)
+    const ended = await fault.endedEarly?.(context, plan, effect)
     await context.takeBack(effect.changes)
     tell('healed', `What ${fault.name} changed is taken back.`)
     refuseEndedByAws(effect.changes)

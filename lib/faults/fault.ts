@@ -25,6 +25,8 @@ export interface FaultContext {
   readonly pods?: PodSet
   /** For how long the user wants faults to last: `--hold`. */
   readonly holdMs?: number | undefined
+  /** Replaces the time after which programs on nodes and experiments end by themselves; for tests. */
+  readonly limitMinutes?: number | undefined
   /** Absent if the target has no AWS access. */
   readonly aws: Aws | undefined
   /** Absent if launches can't be made to fail. */
@@ -127,6 +129,8 @@ export interface Fault<Params, Plan extends FaultPlan, Effect extends FaultEffec
   readonly reach: FaultReach
   /** Set if other people's pods on the nodes keep running. */
   readonly sparesOthers?: true
+  /** Set if it needs privileged pods also on a target with EC2. */
+  readonly needsRootPods?: true
   /** The same fault for a target without EC2, if that needs another method. */
   readonly withoutEc2?: AnyFault
   /** Capabilities that the target must have. A scenario has to name them too. */
@@ -157,7 +161,7 @@ export interface Fault<Params, Plan extends FaultPlan, Effect extends FaultEffec
    * For a fault that may end by itself; called right before the healing.
    * @returns how it ended
    */
-  endedEarly?(context: FaultContext, plan: Plan): Promise<string | undefined>
+  endedEarly?(context: FaultContext, plan: Plan, effect: Effect): Promise<string | undefined>
   /** Waits for everything that the fault took away, except what its undos have waited for. */
   recovered(context: FaultContext, plan: Plan, effect: Effect): Promise<void>
 }

@@ -2,6 +2,9 @@
  * The program of a privileged pod that cuts its node off from everything outside its zone, until
  * the pod is deleted or the time is up. `isolated-nodes.ts` starts it. It uses the node's own
  * iptables, which fits the node's kernel.
+ *
+ * With `LOSS_PERCENT` it drops only that share of the packets to some other nodes and their pods,
+ * and the node stays Ready. `lossy-links.ts` starts it that way.
  */
 import { spawnSync } from 'node:child_process'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
@@ -10,11 +13,14 @@ import { isIP } from 'node:net'
 import { networkInterfaces } from 'node:os'
 import { setTimeout as sleep } from 'node:timers/promises'
 
-const { MAX_SECONDS = '0', KUBERNETES_PORT = '' } = process.env
+const { MAX_SECONDS = '0', KUBERNETES_PORT = '', LOSS_PERCENT } = process.env
 const TOKEN = '/var/run/secrets/kubernetes.io/serviceaccount/token'
 /** The node is cut off when somebody removes this file. */
 const WAITS = '/tmp/waits'
-/** By then, this file has the addresses of the zone's nodes and pods. */
+/**
+ * By then, this file has the addresses of the zone's nodes and pods. For a loss, it has a line with
+ * those of the other nodes and a line with those of their pods, and it may change later.
+ */
 const INPUT = '/tmp/input'
 /** The exit code for a node on which the fault is impossible. */
 const IMPOSSIBLE = 3
@@ -68,7 +74,12 @@ function apply({ tool }: Family, lines: readonly string[]): string | undefined {
 
 const CHAINS = ['FROM', 'TO', 'IN', 'OUT'].map((name) => `${CHAIN}-${name}`)
 const [FROM, TO, IN, OUT] = CHAINS
-const HOOKS = [`INPUT -j ${IN}`, `FORWARD -j ${FROM}`, `FORWARD -j ${TO}`, `POSTROUTING -j ${OUT}`]
+/** A loss has one hook, because a packet that passed two would have two chances to be dropped. */
+const HOOKS = [
+  ...(LOSS_PERCENT ? [] : [`INPUT -j ${IN}`, `FORWARD -j ${FROM}`, `FORWARD -j ${TO}`]),
+  `POSTROUTING -j ${OUT}`,
+]
+const HOOKING = HOOKS.map((hook) => `-I ${hook}`)
 const REMOVAL = [
   ...HOOKS.map((hook) => `-D ${hook}`),
   ...CHAINS.map((chain) => `-F ${chain}`),
@@ -76,15 +87,15 @@ const REMOVAL = [
 ]
 
 /** Rules that apply `action` to each packet whose source or destination is outside the zone. */
-function rules(
+function partitionRules(
   { version, local, spared }: Family,
-  zone: readonly string[],
+  input: string,
   action: string,
 ): string[] {
+  const zone = input.split(/\s+/)
   const inside = [...local, ...new Set([...own, ...zone].filter((one) => isIP(one) === version))]
   const ports = `${FIRST_PORT}:${FIRST_PORT + PORTS - 1}`
   return [
-    ...CHAINS.map((chain) => `:${chain} - [0:0]`),
     ...inside.flatMap((one) => [`-A ${FROM} -s ${one} -j RETURN`, `-A ${TO} -d ${one} -j RETURN`]),
     `-A ${FROM} ${action}`,
     `-A ${TO} ${action}`,
@@ -92,7 +103,48 @@ function rules(
     ...[...spared, `-p tcp --sport ${ports}`].map((match) => `-A ${OUT} ${match} -j RETURN`),
     `-A ${IN} -j ${FROM}`,
     `-A ${OUT} -j ${TO}`,
-    ...HOOKS.map((hook) => `-I ${hook}`),
+  ]
+}
+
+/**
+ * The traffic between nodes that a loss leaves alone. The TCP ports are those of BGP, the API
+ * server, the control plane's etcd and the kubelet. The rest are tunnels (VXLAN, Geneve, WireGuard,
+ * IP in IP, IPsec), whose packets have passed the rules before they were wrapped.
+ */
+const BETWEEN_NODES = [
+  ...[179, 443, '2379:2380', 6443, 10_250].flatMap((port) => [
+    `-p tcp --dport ${port}`,
+    `-p tcp --sport ${port}`,
+  ]),
+  ...[4789, 6081, 8472, '51820:51821', 51_871].map((port) => `-p udp --dport ${port}`),
+  '-p 4',
+  '-p 50',
+]
+
+/**
+ * Rules that apply `action` to a share of the packets for the listed nodes and pods. Nodes count,
+ * because pods may use their network, or be masqueraded by them.
+ */
+function lossRules({ version }: Family, input: string, action: string): string[] {
+  const [nodes = [], pods = []] = input
+    .split('\n')
+    .map((line) => line.split(' ').filter((one) => isIP(one) === version))
+  const share = Number(LOSS_PERCENT) / 100
+  const chance = share < 1 ? `-m statistic --mode random --probability ${share} ` : ''
+  // After -g, a packet that survives doesn't come back for the rest of the list.
+  return [
+    ...pods.map((one) => `-A ${OUT} -d ${one} -g ${TO}`),
+    ...BETWEEN_NODES.map((match) => `-A ${OUT} ${match} -j RETURN`),
+    ...nodes.map((one) => `-A ${OUT} -d ${one} -g ${TO}`),
+    `-A ${TO} ${chance}${action}`,
+  ]
+}
+
+/** Creates the chains, or empties them, and fills them. */
+function rules(family: Family, input: string, action: string): string[] {
+  return [
+    ...CHAINS.map((chain) => `:${chain} - [0:0]`),
+    ...(LOSS_PERCENT ? lossRules : partitionRules)(family, input, action),
   ]
 }
 
@@ -138,10 +190,11 @@ try {
 }
 // A trial with rules that drop nothing.
 for (const family of families) {
-  const error =
-    apply(family, rules(family, [], `${forSeconds(0)} -j RETURN`)) ?? apply(family, REMOVAL)
+  const harmless = rules(family, '', `${forSeconds(0)} -j RETURN`)
+  const error = apply(family, [...harmless, ...HOOKING]) ?? apply(family, REMOVAL)
   if (error === undefined) continue
-  console.error(`it needs ${family.tool} with the match "time": ${error}`)
+  const matches = LOSS_PERCENT ? 'matches "time" and "statistic"' : 'match "time"'
+  console.error(`it needs ${family.tool} with the ${matches}: ${error}`)
   process.exit(IMPOSSIBLE)
 }
 // If the API server doesn't answer, the program fails here, because nobody could end the fault.
@@ -149,13 +202,25 @@ if (await isDeleted().catch(isDeleted)) process.exit()
 writeFileSync(WAITS, '')
 while (existsSync(WAITS)) await sleep(50)
 // The kubelet has to tell that the file was removed.
-await sleep(2000)
+if (!LOSS_PERCENT) await sleep(2000)
 
-const zone = readFileSync(INPUT, 'utf8').split(/\s+/)
 const endMs = performance.now() + Number(MAX_SECONDS) * 1000
-for (const family of families) {
-  const error = apply(family, rules(family, zone, `${forSeconds(Number(MAX_SECONDS))} -j DROP`))
-  if (error !== undefined) throw new Error(error)
+const dropping = `${forSeconds(Number(MAX_SECONDS))} -j DROP`
+let applied: string | undefined
+
+/** Makes the rules fit the input. */
+function followInput(): void {
+  const input = readFileSync(INPUT, 'utf8')
+  if (input === applied) return
+  for (const family of families) {
+    const hooking = applied === undefined ? HOOKING : []
+    const error = apply(family, [...rules(family, input, dropping), ...hooking])
+    if (error !== undefined) throw new Error(error)
+  }
+  applied = input
 }
+
+followInput()
+setInterval(followInput, 100).unref()
 do await sleep(1000)
 while (performance.now() < endMs && !(await isDeleted().catch(() => false)))

@@ -1,11 +1,12 @@
 import { extname, join } from 'node:path'
-import { awaitNodesUsable, readNodes } from '../kube/node-state.ts'
+import { awaitNodesUsable } from '../kube/node-state.ts'
 import { UnmetNeedError } from '../model/errors.ts'
 import type { Zone } from '../model/target.ts'
 import { randomLetters } from '../std/ids.ts'
 import { pollOrLast } from '../std/poll.ts'
 import type { Fault, FaultContext } from './fault.ts'
 import { type CutOffPlan, observeZoneLost, readyExcept } from './lost-zone.ts'
+import { addressesOn } from './node-addresses.ts'
 import {
   cameBackEarly,
   maxSecondsOf,
@@ -15,7 +16,10 @@ import {
 } from './node-programs.ts'
 import { placeWitnesses, reachedWitnesses, type Witnesses } from './witnesses.ts'
 
-const PROGRAM = join(import.meta.dirname, `isolate-node${extname(import.meta.filename)}`)
+export const FIREWALL_PROGRAM = join(
+  import.meta.dirname,
+  `isolate-node${extname(import.meta.filename)}`,
+)
 const PODS = ['zonefall-isolate-*', 'zonefall-witness-*'] as const
 
 /**
@@ -99,26 +103,10 @@ export function isolate(
   maxSeconds = maxSecondsOf(context),
 ): Promise<void> {
   const nodes = pods.map(({ node }) => node)
-  const input = async (): Promise<string> => (await addressesOn(context, nodes)).join(' ')
-  return runOnNodes(context, { file: PROGRAM, done: 'cut off', maxSeconds, input }, pods)
-}
-
-/**
- * The addresses of nodes and their pods. Many network plug-ins ignore a node's `podCIDR`. No new
- * pod starts on a node that is cut off, so the list stays right.
- */
-async function addressesOn({ cluster }: FaultContext, names: readonly string[]): Promise<string[]> {
-  const nodes = await readNodes(cluster, names)
-  // The address of a pod that has ended may belong to another one by now.
-  const { items } = await cluster.core.listPodForAllNamespaces({
-    fieldSelector: 'status.phase!=Succeeded,status.phase!=Failed',
-  })
-  return [
-    ...nodes
-      .flatMap(({ status }) => status?.addresses ?? [])
-      .flatMap(({ type, address }) => (type.endsWith('IP') ? address : [])),
-    ...items
-      .filter(({ spec }) => names.includes(spec?.nodeName ?? ''))
-      .flatMap(({ status }) => (status?.podIPs ?? []).map(({ ip }) => ip)),
-  ]
+  // No new pod starts on a node that is cut off, so the list stays right.
+  const input = async (): Promise<() => string> => {
+    const { ofNodes, ofPods } = await addressesOn(context.cluster, nodes)
+    return () => [...ofNodes, ...ofPods].join(' ')
+  }
+  return runOnNodes(context, { file: FIREWALL_PROGRAM, done: 'cut off', maxSeconds, input }, pods)
 }

@@ -8,6 +8,12 @@ import { statusOfContainer } from './container-process.ts'
 import type { FaultPlan, FaultView } from './fault.ts'
 import { type KeptPod, keptPods } from './kept-pods.ts'
 
+/** A claim's volume is of another kind, which AWS can't break. */
+export class NoEbsVolumeError extends InconclusiveError {
+  /** Reports show this name. */
+  override readonly name: string = InconclusiveError.name
+}
+
 /** The volume of a pod. Without `claim`, it must be the only one. */
 export interface VolumeParams {
   readonly pod: string
@@ -76,10 +82,11 @@ function mountOf(
       `Pod ${name} mounts ${volumes.length} claims${claims ? ` (${claims})` : ''}: name one.`,
     )
   }
-  for (const container of pod.spec?.containers ?? []) {
-    const mount = container.volumeMounts?.find((item) => item.name === volume.name)
-    if (mount) return { claim: volume.claim, container: container.name, path: mount.mountPath }
-  }
+  const mounts = (pod.spec?.containers ?? []).flatMap(({ name: container, volumeMounts = [] }) =>
+    volumeMounts.filter((item) => item.name === volume.name).map((mount) => ({ container, mount })),
+  )
+  const found = mounts.find(({ mount }) => !mount.readOnly) ?? mounts[0]
+  if (found) return { claim: volume.claim, container: found.container, path: found.mount.mountPath }
   throw new InconclusiveError(`No container of pod ${name} mounts claim ${volume.claim}.`)
 }
 
@@ -98,7 +105,8 @@ async function volumeBehind(
   const attachment = items.find(
     ({ spec }) => spec.nodeName === node && spec.source.persistentVolumeName === volume,
   )?.metadata?.name
-  if (!volumeId?.startsWith('vol-') || attachment === undefined) {
+  if (!volumeId?.startsWith('vol-')) throw new NoEbsVolumeError(`Claim ${claim} has no EBS volume.`)
+  if (attachment === undefined) {
     throw new InconclusiveError(`Claim ${claim} has no EBS volume attached to ${node}.`)
   }
   return { volumeId, attachment }

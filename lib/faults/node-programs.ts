@@ -25,8 +25,9 @@ export interface NodeProgram {
   /** Completes "the node can't be …". */
   readonly done: string
   readonly maxSeconds: number
-  /** Text for the program, read at the last moment. */
-  readonly input?: () => Promise<string>
+  readonly env?: readonly { readonly name: string; readonly value: string }[]
+  /** Reads, at the last moment, the text for the program on each node. */
+  readonly input?: () => Promise<(node: string) => string>
 }
 
 export interface ProgramPod {
@@ -36,8 +37,11 @@ export interface ProgramPod {
 }
 
 /** After this time the nodes come back by themselves, even if nobody is left to heal them. */
-export function maxSecondsOf({ holdMs = 0 }: Pick<FaultContext, 'holdMs'>): number {
-  return Math.max(20, Math.ceil(holdMs / 60_000) + 5) * 60
+export function maxSecondsOf({
+  holdMs = 0,
+  limitMinutes,
+}: Pick<FaultContext, 'holdMs' | 'limitMinutes'>): number {
+  return (limitMinutes ?? Math.max(20, Math.ceil(holdMs / 60_000) + 5)) * 60
 }
 
 /**
@@ -85,6 +89,7 @@ export async function runOnNodes(
           ...(kubeletPort === undefined
             ? []
             : [{ name: 'KUBELET_PORT', value: String(kubeletPort) }]),
+          ...(program.env ?? []),
           { name: 'MAX_SECONDS', value: String(program.maxSeconds) },
           { name: 'NODE_EXTRA_CA_CERTS', value: `${CREDENTIALS}/ca.crt` },
         ],
@@ -102,11 +107,25 @@ export async function runOnNodes(
     }
   }
   for (const one of pods) await awaitReady(context, program, one)
-  const input = (await program.input?.()) ?? ''
-  const command = ['sh', '-c', `echo "$1" > ${INPUT} && rm ${WAITS}`, 'sh', input]
-  await Promise.all(
-    pods.map(({ pod }) => execInPod(cluster, { namespace, pod, container: 'root', command })),
-  )
+  const inputOf = await program.input?.()
+  await Promise.all(pods.map(({ pod, node }) => sendInput(context, pod, inputOf?.(node) ?? '')))
+}
+
+/**
+ * Replaces a program's input at once, and lets the program begin if it still waits.
+ *
+ * @throws InconclusiveError if that failed
+ */
+export async function sendInput(
+  { cluster, namespace }: FaultContext,
+  pod: string,
+  input: string,
+): Promise<void> {
+  const script = `echo "$1" > ${INPUT}.new && mv ${INPUT}.new ${INPUT} && rm -f ${WAITS}`
+  const command = ['sh', '-c', script, 'sh', input]
+  const said = await execInPod(cluster, { namespace, pod, container: 'root', command })
+  if (said.exitCode === 0) return
+  throw new InconclusiveError(`Pod ${pod} did not take its input: ${said.stderr.trim()}`)
 }
 
 async function awaitReady(

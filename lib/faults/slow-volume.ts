@@ -25,7 +25,7 @@ export const slowVolume: Fault<SlowParams, BrokenVolumePlan, ExperimentEffect> =
   },
   inject: (context, plan) => {
     const latency = String(plan.slowMs)
-    return startExperiment(context, plan, {
+    return startExperiment(context, [plan], {
       actionId: 'aws:ebs:volume-io-latency',
       parameters: { readIOLatencyMilliseconds: latency, writeIOLatencyMilliseconds: latency },
     })

@@ -8,7 +8,9 @@ import {
 } from './volume-experiment.ts'
 
 /** A write that takes longer than this hangs. */
-const HANGS_MS = 3000
+export const HANGS_MS = 3000
+
+export const PAUSE_IO = { actionId: 'aws:ebs:pause-volume-io', parameters: {} } as const
 
 /**
  * Stops all reads and writes of a volume until the heal. They wait and don't fail, and the node and
@@ -24,6 +26,5 @@ export const stallVolume: Fault<VolumeParams, BrokenVolumePlan, ExperimentEffect
     const text = `Stop the reads and writes of ${volumeId}, the volume of pod ${pod} on ${node}.`
     return { ...volume, text, slowMs: HANGS_MS }
   },
-  inject: (context, plan) =>
-    startExperiment(context, plan, { actionId: 'aws:ebs:pause-volume-io', parameters: {} }),
+  inject: (context, plan) => startExperiment(context, [plan], PAUSE_IO),
 }

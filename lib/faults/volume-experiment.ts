@@ -12,10 +12,15 @@ import { messageOf } from '../std/message-of.ts'
 import { ownFile } from '../std/installation.ts'
 
 /** AWS ends an experiment after this time, so these faults need no schedule that ends them. */
-const EXPERIMENT_MINUTES = 15
+export function experimentMinutes({
+  holdMs = 0,
+  limitMinutes,
+}: Pick<FaultContext, 'holdMs' | 'limitMinutes'>): number {
+  return limitMinutes ?? Math.max(15, Math.ceil(holdMs / 60_000) + 5)
+}
 
 /** A write that is faster than this shows that the volume works. */
-const WORKS_MS = 2000
+export const WORKS_MS = 2000
 
 /** Advice if AWS FIS has no role. */
 export const HOW_TO_MAKE_FIS_ROLE = `Create the role zonefall-fis. The commands are in ${ownFile('docs/eks.md')}, "Access".`
@@ -72,7 +77,7 @@ export const VOLUME_FAULT = {
     const fis = await needAws(context, 'recovered').fis()
     if ((await fis.stateOf(token))?.status === 'completed') {
       throw new InconclusiveError(
-        `AWS ended the fault after ${EXPERIMENT_MINUTES} minutes, before the scenario did.`,
+        `AWS ended the fault after ${experimentMinutes(context)} minutes, before the scenario did.`,
       )
     }
   },
@@ -81,18 +86,21 @@ export const VOLUME_FAULT = {
 /** @throws PreflightError if AWS refuses the experiment */
 export async function startExperiment(
   context: FaultContext,
-  { volumeId, pod }: VolumePlan,
+  volumes: readonly Pick<VolumePlan, 'volumeId' | 'pod'>[],
   action: Omit<VolumeAction, 'minutes'>,
 ): Promise<ExperimentEffect> {
   const fis = await needAws(context, action.actionId).fis()
   const token = `zonefall-${randomLetters(16)}`
+  const ids = volumes.map(({ volumeId }) => volumeId)
+  const named = volumes.map(({ volumeId, pod }) => `${volumeId} of pod ${pod}`)
+  const minutes = experimentMinutes(context)
   const what = {
-    action: `start ${action.actionId} on ${volumeId} of pod ${pod}`,
+    action: `start ${action.actionId} on ${named.join(', ')}`,
     undo: { kind: 'stop-experiment', token },
   } as const
   try {
     const { id } = await context.log.change(what, () =>
-      fis.breakVolume(volumeId, { ...action, minutes: EXPERIMENT_MINUTES }, token, context.labels),
+      fis.breakVolumes(ids, { ...action, minutes }, token, context.labels),
     )
     return { changes: [id], token }
   } catch (error) {

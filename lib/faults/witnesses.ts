@@ -11,11 +11,17 @@ import { randomLetters } from '../std/ids.ts'
 import { poll } from '../std/poll.ts'
 import type { FaultContext, FaultEffect } from './fault.ts'
 
-const PORT = 8099
-const LISTEN = `new net.Server((socket) => socket.destroy()).listen(${PORT})`
+export const WITNESS_PORT = 8099
+/** Accepts connections, and sends each UDP packet back. */
+const LISTEN = `new net.Server((socket) => socket.destroy()).listen(${WITNESS_PORT})
+for (const type of ['udp4', 'udp6']) {
+  const echo = new dgram.Socket({ type, ipv6Only: type === 'udp6', recvBufferSize: 1 << 22 })
+  echo.on('message', (data, from) => echo.send(data, from.port, from.address, () => {}))
+  echo.on('error', () => {}).bind(${WITNESS_PORT})
+}`
 /** Prints those of its arguments that accept a connection. */
 const DIAL = `for (const host of process.argv.slice(1)) {
-  const socket = net.connect({ host, port: ${PORT}, timeout: 2500 }, () => console.log(host))
+  const socket = net.connect({ host, port: ${WITNESS_PORT}, timeout: 2500 }, () => console.log(host))
   socket.on('error', () => {}).on('timeout', () => socket.destroy()).resume()
 }`
 
@@ -35,7 +41,6 @@ export async function placeWitnesses(
   context: FaultContext,
   nodes: readonly string[],
 ): Promise<Witnesses> {
-  const { cluster, namespace, log } = context
   const matchFields = nodes.map((node) => ({
     key: 'metadata.name',
     operator: 'NotIn',
@@ -48,6 +53,17 @@ export async function placeWitnesses(
     inScope({ affinity: { nodeAffinity } }, context.scope),
     ...nodes.map((nodeName) => ({ nodeName })),
   ]
+  const { changes, pods } = await startWitnesses(context, places)
+  const [outside, ...inside] = pods
+  return { changes, outside: outside?.name ?? '', addresses: inside.map(({ address }) => address) }
+}
+
+/** Starts a witness in each place, and returns them in the same order. */
+export async function startWitnesses(
+  context: FaultContext,
+  places: readonly Partial<V1PodSpec>[],
+): Promise<FaultEffect & { readonly pods: readonly { name: string; address: string }[] }> {
+  const { cluster, namespace, log } = context
   const changes: string[] = []
   const names: string[] = []
   for (const place of places) {
@@ -59,9 +75,9 @@ export async function placeWitnesses(
     changes.push(id)
     names.push(name)
   }
-  const addresses: string[] = []
-  for (const name of names) addresses.push(await addressOf(context, name))
-  return { changes, outside: names[0] ?? '', addresses: addresses.slice(1) }
+  const pods: { name: string; address: string }[] = []
+  for (const name of names) pods.push({ name, address: await addressOf(context, name) })
+  return { changes, pods }
 }
 
 /** The addresses that the witness outside can connect to. */

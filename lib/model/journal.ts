@@ -83,6 +83,8 @@ export const undoSchema = z.discriminatedUnion('kind', [
     kind: z.literal('thaw-nodes'),
     namespace: z.string(),
     pods: z.array(z.object({ pod: z.string(), node: z.string() })).readonly(),
+    /** Set if the kubelets still reach the API server. Then it is done when the pods have ended. */
+    nodesStayReady: z.literal(true).exactOptional(),
   }),
   /**
    * Resumes those processes of an Auto Scaling group that were not suspended before. Its instances

@@ -27,8 +27,18 @@ export const FAULT_NAMES = [
   'two-zone-outage',
   'zone-partition',
   'capacity-outage',
+  'zone-packet-loss',
+  'zone-link-cut',
+  'zone-volume-stall',
 ] as const
 export type FaultName = (typeof FAULT_NAMES)[number]
+
+/** The faults of a sick zone: a zone that works badly, although its nodes stay Ready. */
+export const SICK_ZONE_FAULTS: readonly FaultName[] = [
+  'zone-packet-loss',
+  'zone-link-cut',
+  'zone-volume-stall',
+]
 
 export const scenarioNeedsSchema = z.object({
   /** At least this many zones with a usable node. */

@@ -45,6 +45,18 @@ test.for<[string, string, number, string]>([
   })
 })
 
+test('* allows no fault of a sick zone: the consent must name each', () => {
+  const sick = ['zone-packet-loss', 'zone-link-cut', 'zone-volume-stall']
+  const allowed = (faults: string): string[] => {
+    const consent = read({ faults })
+    if ('todo' in consent) throw new Error(consent.text)
+    return consent.faults.filter((fault) => sick.includes(fault))
+  }
+  expect(allowed('*')).toEqual([])
+  expect(allowed('zone-partition stall-volume')).toEqual([])
+  expect(allowed('*\nzone-link-cut')).toEqual(['zone-link-cut'])
+})
+
 test('a list of only comments names no node group', () => {
   expect(read({ nodeGroups: '# *' })).toHaveProperty('text', 'The consent names no node group.')
 })

@@ -1,6 +1,6 @@
 import type { V1ConfigMap } from '@kubernetes/client-node'
 import { type ExistingDatabase, POWER_CUT_WARNING } from '../model/existing-database.ts'
-import { FAULT_NAMES, type FaultName } from '../model/scenario.ts'
+import { FAULT_NAMES, type FaultName, SICK_ZONE_FAULTS } from '../model/scenario.ts'
 import type { Refusal } from '../model/refusal.ts'
 import { CONSENT } from '../model/safety-rules.ts'
 import type { TargetDescription } from '../model/target.ts'
@@ -52,7 +52,7 @@ data:
   # One a line: names of EKS node groups, or of Auto Scaling groups; * means every node.
   nodeGroups: |
 ${nodeGroups.map((group) => `    ${group}`).join('\n')}
-  # One a line; * means every fault that zonefall knows.
+  # One a line; * means every fault except ${SICK_ZONE_FAULTS.join(', ')}.
   faults: |
 ${faults.map((fault) => `    ${fault}`).join('\n')}
   # One a line: namespaces whose pods may go down with these nodes; * means all. kube-system always may.
@@ -120,12 +120,17 @@ export function readConsent(
   return {
     clusterUid: uid,
     nodeGroups,
-    faults: FAULT_NAMES.filter((fault) => named.includes('*') || named.includes(fault)),
+    faults: FAULT_NAMES.filter((fault) => allows(named, fault)),
     namespaces: words('namespaces'),
     eraseDisksOf: words('eraseDisksOf'),
     ...(data['databases'] === undefined ? {} : { databases: words('databases') }),
     ...(data['freezeNodesOf'] === undefined ? {} : { freezeNodesOf: words('freezeNodesOf') }),
   }
+}
+
+/** Owners wrote `*` before the faults of a sick zone existed, so it can't stand for those. */
+function allows(named: readonly string[], fault: FaultName): boolean {
+  return named.includes(fault) || (named.includes('*') && !SICK_ZONE_FAULTS.includes(fault))
 }
 
 export function isRefusal(answer: Consent | Refusal): answer is Refusal {

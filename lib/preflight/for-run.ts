@@ -1,6 +1,6 @@
 import { estimateRunTime } from '../model/run-time.ts'
 import type { SafetyRules } from '../model/safety-rules.ts'
-import type { FaultName, ScenarioInfo } from '../model/scenario.ts'
+import { type FaultName, type ScenarioInfo, SICK_ZONE_FAULTS } from '../model/scenario.ts'
 import type { TargetDescription } from '../model/target.ts'
 import type { StartedTarget, StepEvent, Target } from '../targets/target.ts'
 import { unmetNeeds } from '../project/unmet-needs.ts'
@@ -13,6 +13,9 @@ type Chosen = Pick<RunOptions, 'manifests' | 'timeLimitMs' | 'existing'>
 
 /** The longest time for undoing, collecting and reporting. */
 const ENDING_MS = 15 * 60_000
+
+/** The zone test has an answer without the trials of these faults too. */
+const OPTIONAL_TRIALS: readonly FaultName[] = ['zone-partition', ...SICK_ZONE_FAULTS]
 
 function runningOn(selected: readonly ScenarioInfo[], target: TargetDescription): ScenarioInfo[] {
   return selected.filter((info) => unmetNeeds(info, target).length === 0)
@@ -40,12 +43,10 @@ export function preflightOptions(
     faults: faultsOn(description),
     faultsOn,
     existing: Object.values(existing),
-    // The zone test has an answer without its partition too.
-    optional: running.some(
-      ({ options }) => !options.eachZone && options.faults?.includes('zone-partition'),
-    )
-      ? []
-      : ['zone-partition'],
+    optional: OPTIONAL_TRIALS.filter(
+      (fault) =>
+        !running.some(({ options }) => !options.eachZone && options.faults?.includes(fault)),
+    ),
     plannedMs: (timeLimitMs ?? estimateRunTime(running).onAwsSeconds * 1000) + ENDING_MS,
     manifests: async () =>
       (

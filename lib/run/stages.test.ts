@@ -40,6 +40,7 @@ describe('the radius of scenarios', () => {
       'pause-process',
       'stall-volume',
       'slow-volume',
+      'zone-volume-stall',
     ])
   })
 })

@@ -64,5 +64,7 @@ test('an autoscaler’s mark is no leak, and a frozen node that it removes ends 
   // It reads nothing else of the context and the plan.
   const context = Object.create({ cluster })
   const plan = Object.create({ instances: [{ node: 'node-a' }] })
-  expect(await frozenZone.endedEarly?.(context, plan)).toMatch(/^node-a left the cluster/)
+  expect(await frozenZone.endedEarly?.(context, plan, { changes: [] })).toMatch(
+    /^node-a left the cluster/,
+  )
 })

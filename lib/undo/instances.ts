@@ -10,7 +10,7 @@ import { orAbsent } from '../kube/client/cluster.ts'
 import { awaitHeartbeats, readHeartbeats } from '../kube/node-heartbeat.ts'
 import { awaitNodesUsable, nodeProblems, readNodes } from '../kube/node-state.ts'
 import type { Undo, UndoOf } from '../model/journal.ts'
-import { poll } from '../std/poll.ts'
+import { pollOrLast, poll } from '../std/poll.ts'
 import { untilGone, type UndoTools } from './tools.ts'
 
 /** Starts stopped instances and waits for their nodes. Ignores instances that no longer exist. */
@@ -45,10 +45,10 @@ export async function startInstances(
  * Deletes the pods that froze nodes or cut them off, without a grace period. Their programs then
  * bring the nodes back. Ignores nodes that no longer exist.
  */
-export async function thawNodes(
-  { namespace, pods }: UndoOf<'thaw-nodes'>,
-  { cluster, signal }: UndoTools,
-): Promise<void> {
+export async function thawNodes(undo: UndoOf<'thaw-nodes'>, tools: UndoTools): Promise<void> {
+  const { namespace, pods, nodesStayReady } = undo
+  const { cluster, signal } = tools
+  if (nodesStayReady && (await endPrograms(undo, tools))) return
   const before = await readHeartbeats(cluster)
   for (const { pod: name } of pods) {
     await orAbsent(cluster.core.deleteNamespacedPod({ namespace, name, gracePeriodSeconds: 0 }))
@@ -60,6 +60,28 @@ export async function thawNodes(
   const nodes = found.map(({ metadata }) => metadata?.name ?? '')
   await awaitHeartbeats(cluster, nodes, before, signal)
   await awaitNodesUsable(cluster, nodes, signal)
+}
+
+/**
+ * Deletes the pods with their grace period. Without it, a kubelet that is in touch would kill a
+ * program two seconds later, whether or not it has removed its rules.
+ *
+ * @returns false if a pod stays, for example because its node is down
+ */
+async function endPrograms(
+  { namespace, pods }: UndoOf<'thaw-nodes'>,
+  { cluster: { core }, signal }: UndoTools,
+): Promise<boolean> {
+  for (const { pod: name } of pods) await orAbsent(core.deleteNamespacedPod({ namespace, name }))
+  const left = await pollOrLast(
+    { what: 'the pods that drop packets to end', budget: 'stateVisible', signal },
+    async () => {
+      const { items } = await core.listNamespacedPod({ namespace })
+      return pods.filter(({ pod }) => items.some(({ metadata }) => metadata?.name === pod))
+    },
+    ({ length }) => length === 0,
+  )
+  return left.length === 0
 }
 
 /**

@@ -6,6 +6,7 @@ import { isolatedZone } from '../../lib/faults/isolated-nodes.ts'
 import { CAPACITY_CALLS } from '../../lib/faults/zone-outage.ts'
 import { FAULT_NAMES } from '../../lib/model/scenario.ts'
 import { everyKind } from './crash-every-kind.ts'
+import { CRASH_LIMIT_MINUTES } from './crash-hook.ts'
 import { type CausedFaults, causeTrial, type CrashSite } from './crash-site.ts'
 import { CONTAINERS } from '../benches/probe-set.ts'
 
@@ -43,10 +44,11 @@ function faultOf(name: Exclude<CrashFaultName, typeof EVERY_KIND>): AnyFault {
 export async function goThrough(name: CrashFaultName, site: CrashSite): Promise<void> {
   if (name === EVERY_KIND) return everyKind(site)
   const { zones, observed } = site
-  const context =
-    name === FROZEN || name === ISOLATED
-      ? { ...site.context, aws: undefined, capacity: undefined }
-      : site.context
+  const context = {
+    ...site.context,
+    ...((name === FROZEN || name === ISOLATED) && { aws: undefined, capacity: undefined }),
+    limitMinutes: Number(process.env[CRASH_LIMIT_MINUTES]) || undefined,
+  }
   const caused: CausedFaults = new Map()
   // The process in this container is PID 1, so the node has to send the signal. The pod for that is
   // in the journal too.

@@ -12,6 +12,8 @@ import { RUN_FILES } from '../../lib/run/run.ts'
 export const CRASH_AT = 'ZONEFALL_CRASH_AT'
 /** A planted defect, by its name in `CRASH_DEFECTS`. */
 export const CRASH_DEFECT = 'ZONEFALL_CRASH_DEFECT'
+/** Shortens the time after which a fault ends by itself. */
+export const CRASH_LIMIT_MINUTES = 'ZONEFALL_CRASH_LIMIT_MINUTES'
 /** The file with the steps that a run has reached. The last one is where it was killed. */
 const STEPS_FILE = 'crash-steps.ndjson'
 

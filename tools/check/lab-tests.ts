@@ -78,6 +78,7 @@ export const SECONDS: Readonly<Record<string, number>> = {
   'test/runs/fault-timer.long.lab.test.ts': 1200,
   'test/runs/faults.long.lab.test.ts': 1500,
   'test/runs/isolated-zone.long.lab.test.ts': 1800,
+  'test/runs/sick-zone.long.lab.test.ts': 900,
   'test/runs/login.long.lab.test.ts': 1200,
   'tools/cgroup-v2/cgroup-v2.long.lab.test.ts': 1800,
 }

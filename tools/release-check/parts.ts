@@ -92,6 +92,8 @@ function crashes(): Part[] {
   })
   return SINGLE_FAULTS.flatMap((fault) => {
     const only = ['--fault', fault]
+    // Their witnesses give them 35 steps.
+    if (fault === 'zone-packet-loss' || fault === 'zone-link-cut') return crash(fault, 25, ...only)
     if (fault !== 'terminate-instance') {
       return crash(fault, /outage|partition|out-of-service/.test(fault) ? 10 : 5, ...only)
     }

@@ -44,6 +44,11 @@ test.for<[string, Partial<LimitFacts>, string[]]>([
   ['local disks that may be erased', { ...disks, consent: { eraseDisksOf: ['db'] } }, []],
   ['Karpenter', { nodes: [managed, pooled] }, [...STOPS, 'terminate-instance', 'reboot-instance']],
   ['a shared subnet', { sharedSubnet: 'it is shared' }, ['zone-partition']],
+  [
+    'a ban on privileged pods',
+    { whyNoRootPods: async () => 'no root' },
+    ['zone-packet-loss', 'zone-link-cut'],
+  ],
   ['late repair', repair('db', 30), []],
   ['early repair out of scope', repair('web', 10), []],
   ['early repair', repair('db', 10), [...STOPS, 'reboot-instance', 'zone-partition']],

@@ -43,7 +43,9 @@ export async function faultLimits(
   const impossible: Record<string, string> = {}
   let freezesBecause: string | undefined
   for (const name of faults) {
-    const why = whyNot(faultNamed(name), facts)
+    const fault = faultNamed(name)
+    const why =
+      whyNot(fault, facts) ?? (fault.needsRootPods ? await facts.whyNoRootPods() : undefined)
     if (why === undefined) continue
     const noFreeze = name === 'zone-outage' ? await whyNoFreeze(facts) : why
     if (noFreeze === undefined) freezesBecause = why

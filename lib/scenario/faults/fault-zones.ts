@@ -15,6 +15,11 @@ interface NodesContext {
   readonly faultContext: Pick<FaultContext, 'aws'>
 }
 
+/** All zones, each with the nodes that the run may touch now. */
+export function zonesInScope({ run, faultContext }: NodesContext): Promise<readonly Zone[]> {
+  return liveZones(run.cluster, run.target, faultContext.aws)
+}
+
 /**
  * A zone with its present nodes, which include the replacement of a terminated instance. Outside of
  * the lab only nodes of the groups that the run may touch count.
@@ -22,8 +27,7 @@ interface NodesContext {
  * @throws PreflightError when the target has no such zone
  */
 export async function liveZone(context: NodesContext, name: string): Promise<Zone> {
-  const { cluster, target } = context.run
-  const zones = await liveZones(cluster, target, context.faultContext.aws)
+  const zones = await zonesInScope(context)
   const live = zones.find((zone) => zone.name === name)
   if (!live) {
     const names = zones.map((zone) => zone.name).join(', ')

@@ -6,15 +6,18 @@ import { frozenZone } from '../../faults/frozen-nodes.ts'
 import { FAULTS } from '../../faults/index.ts'
 import type { InstanceParams } from '../../faults/instance-plan.ts'
 import { isolatedZone } from '../../faults/isolated-nodes.ts'
+import type { LinksPlan } from '../../faults/lossy-links.ts'
 import type { CutOffPlan } from '../../faults/lost-zone.ts'
 import type { PartitionPlan } from '../../faults/zone-partition.ts'
+import type { ZoneVolumesPlan } from '../../faults/zone-volume-stall.ts'
 import { AvailabilityError } from '../../model/errors.ts'
 import { freezesNodes } from '../../model/freeze.ts'
 import type { Zone } from '../../model/target.ts'
 import type { ScenarioContext } from '../context.ts'
 import { conclude } from '../checks.ts'
 import { causeFault } from './cause-fault.ts'
-import { instancesOf, zoneToHit, subjectOf } from './fault-zones.ts'
+import { instancesOf, liveZone, zonesInScope, zoneToHit, subjectOf } from './fault-zones.ts'
+import { refuseUnable } from './refuse-unable.ts'
 import type { PodHandle } from '../pods/pod-handle.ts'
 
 /**
@@ -116,6 +119,56 @@ export class FaultsFixture {
       ? FAULTS['zone-partition']
       : isolatedZone
     return this.#onZone(fault, zone)
+  }
+
+  /**
+   * Drops a share of the packets that a zone's pods send to the pods of the other zones, or only to
+   * those of `towards`. The nodes stay Ready. This is the fault `zone-packet-loss`.
+   */
+  degradeZone(
+    zone: string,
+    options: { readonly lossPercent?: number; readonly towards?: string } = {},
+  ): Promise<ActiveFault<LinksPlan>> {
+    const context = this.#context
+    const fault = FAULTS['zone-packet-loss']
+    return causeFault(context, fault, subjectOf(zone), async () => {
+      await refuseUnable(context, fault)
+      return {
+        ...options,
+        zone: await zoneToHit(context, fault.name, zone),
+        zones: await zonesInScope(context),
+      }
+    })
+  }
+
+  /**
+   * Drops all packets between the pods of two zones. Both still reach the other zones and the API
+   * server. This is the fault `zone-link-cut`.
+   */
+  cutBetween(one: string, other: string): Promise<ActiveFault<LinksPlan>> {
+    const context = this.#context
+    const fault = FAULTS['zone-link-cut']
+    return causeFault(context, fault, subjectOf(one, other), async () => {
+      await refuseUnable(context, fault)
+      await instancesOf(context, fault.name, ...new Set([one, other]))
+      return {
+        between: [await liveZone(context, one), await liveZone(context, other)] as const,
+        zones: await zonesInScope(context),
+      }
+    })
+  }
+
+  /**
+   * Stops the reads and writes of all of the deployment's volumes in a zone, until `heal()`. This is
+   * the fault `zone-volume-stall`.
+   */
+  stallZoneVolumes(zone: string): Promise<ActiveFault<ZoneVolumesPlan>> {
+    const context = this.#context
+    const fault = FAULTS['zone-volume-stall']
+    return causeFault(context, fault, subjectOf(zone), async () => {
+      await refuseUnable(context, fault)
+      return liveZone(context, zone)
+    })
   }
 
   /**
