@@ -32,6 +32,7 @@ interface Flags {
   readonly fault?: readonly CrashFaultName[]
   readonly step?: number
   readonly from?: Place
+  readonly toStep?: number
   readonly recovery?: Recovery
   readonly defect?: CrashDefect
   readonly lab: string
@@ -43,7 +44,8 @@ async function main(): Promise<number> {
   if (flags.list) {
     for (const fault of chosenFaults(flags)) {
       const { first, last } = stepsOf(fault, flags)
-      console.log(`${fault}: ${first === last ? `step ${first}` : `from step ${first} to its end`}`)
+      const end = last === MAX_STEPS ? 'its end' : `step ${last}`
+      console.log(`${fault}: ${first === last ? `step ${first}` : `from step ${first} to ${end}`}`)
     }
     return 0
   }
@@ -113,8 +115,14 @@ function chosenFaults({ fault: chosen = NAMES, from }: Flags): readonly CrashFau
   return from === undefined ? chosen : chosen.slice(Math.max(0, chosen.indexOf(from.fault)))
 }
 
-function stepsOf(fault: CrashFaultName, { step, from }: Flags): Record<'first' | 'last', number> {
-  return { first: step ?? (from?.fault === fault ? from.step : 1), last: step ?? MAX_STEPS }
+function stepsOf(
+  fault: CrashFaultName,
+  { step, from, toStep }: Flags,
+): Record<'first' | 'last', number> {
+  return {
+    first: step ?? (from?.fault === fault ? from.step : 1),
+    last: step ?? toStep ?? MAX_STEPS,
+  }
 }
 
 function print(id: string, recovery: Recovery, outcome: CrashOutcome): void {
@@ -132,6 +140,7 @@ function parse(): Flags {
     .option('--fault <name>', 'this fault alone; may be given more than once', addFault)
     .option('--step <number>', 'this step alone, counted from 1', stepNumber)
     .option('--from <fault:step>', 'go on where an earlier crash test ended', place)
+    .option('--to-step <number>', 'end each fault after this step', stepNumber)
     .option('--recovery <how>', `always this one of ${RECOVERIES.join(', ')}`, recovery)
     .option('--defect <name>', `plant one, which must be red: ${DEFECTS.join(', ')}`, plantedDefect)
     .option('--lab <name>', 'which lab; one that is up is used and left up', 'crash-test')

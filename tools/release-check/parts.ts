@@ -92,8 +92,13 @@ function crashes(): Part[] {
   })
   return SINGLE_FAULTS.flatMap((fault) => {
     const only = ['--fault', fault]
-    // Their witnesses give them 35 steps.
-    if (fault === 'zone-packet-loss' || fault === 'zone-link-cut') return crash(fault, 25, ...only)
+    if (fault === 'zone-packet-loss' || fault === 'zone-link-cut') {
+      // Their witnesses give them about 35 steps.
+      return [
+        crash(`${fault}:1`, 12, ...only, '--to-step', '20'),
+        crash(`${fault}:21`, 15, ...only, '--from', `${fault}:21`),
+      ]
+    }
     if (fault !== 'terminate-instance') {
       return crash(fault, /outage|partition|out-of-service/.test(fault) ? 10 : 5, ...only)
     }
