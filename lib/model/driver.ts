@@ -48,6 +48,14 @@ export interface Driver<Options = DriverOptions, Details = unknown> {
    * must change nothing, and closes its own connections.
    */
   inspect?(to: ConnectOptions<Options>): Promise<StorageReport>
+  /**
+   * Asks a healthy database to make the candidate its primary; zonefall then waits until `status`
+   * shows that. It must lose no acknowledged write, and closes its own connections. It changes no
+   * setting, except one that expires by itself, because the run may be killed at any moment.
+   *
+   * @throws UnsupportedError if this deployment or login has no way to do that
+   */
+  promote?(members: Switchover<Options>): Promise<void>
   /** Whether a write with this error was certainly not applied. Default: nobody knows. */
   isRefusal?(error: unknown, options: Options): boolean
   /** Whether `open` failed because of the login. The run then names the setting to change. */
@@ -89,6 +97,15 @@ export interface ConnectOptions<Options = DriverOptions> extends Address {
   readonly signal: AbortSignal
 }
 
+/** The processes of a database, each with the role `member`. Their signal ends the whole switchover. */
+export interface Switchover<Options = DriverOptions> {
+  readonly primary: ConnectOptions<Options>
+  readonly candidate: ConnectOptions<Options>
+  /** The remaining servers. */
+  readonly others: readonly ConnectOptions<Options>[]
+  readonly helpers: readonly ConnectOptions<Options>[]
+}
+
 export interface Connection<Details = unknown> {
   /**
    * The server that answers, by a name that is the same for all clients. With `singleWriter`, either
@@ -123,6 +140,8 @@ export interface MemberStatus<Details = unknown> {
   readonly isPrimary?: boolean
   /** Set if it votes but keeps no data. */
   readonly isArbiter?: boolean
+  /** Set if no failover makes it the primary, or if it can't stay that while all members are up. */
+  readonly isNeverPrimary?: boolean
   /** Why it isn't a working member now, as sentences. A run waits until there are none. */
   readonly problems: readonly string[]
   /** Anything that the definition's `review`, `problems` and `diagnose` need. */
@@ -152,7 +171,10 @@ export interface Loss {
 /** The pattern of a loss's id. */
 export const LOSS_ID = '[a-z][a-z0-9-]*'
 
-/** From `open`, `status` or `setUp`: the driver can't test this server. The run stops at once. */
+/**
+ * From `open`, `status` or `setUp`: the driver can't test this server. The run stops at once.
+ * From `promote`: it can't switch over. The run goes on without that.
+ */
 export class UnsupportedError extends Error {
   override readonly name = 'UnsupportedError'
 }

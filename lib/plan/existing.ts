@@ -37,6 +37,7 @@ export function existingText(existing: readonly PlannedExisting[]): string[] {
     ...text,
     `Clients run in namespace ${pods.namespace}. They write only data whose name begins with zonefall_, which the run removes.`,
     warning,
+    'Before a trial, the run moves the primary into that zone by a switchover, if the consent allows it.',
     '',
   ])
 }

@@ -34,6 +34,13 @@ const GROUPS: ListRule = {
   advice: 'If a name has unusual characters, put it in double quotes.',
 }
 
+const DATABASES: ListRule = {
+  what: 'the name of a database',
+  isValid: matches(DATABASE),
+  hasWildcard: false,
+  advice: 'Write each one as NAMESPACE/NAME, as zonefall survey prints it.',
+}
+
 const LISTS = {
   nodeGroups: GROUPS,
   eraseDisksOf: GROUPS,
@@ -50,12 +57,8 @@ const LISTS = {
     hasWildcard: true,
     advice: 'Write each name in full, as kubectl get namespaces prints it.',
   },
-  databases: {
-    what: 'the name of a database',
-    isValid: matches(DATABASE),
-    hasWildcard: false,
-    advice: 'Write each one as NAMESPACE/NAME, as zonefall survey prints it.',
-  },
+  databases: DATABASES,
+  switchover: DATABASES,
   acceptedLosses: {
     what: 'a loss of a database',
     isValid: matches(`${DATABASE}:${LOSS_ID}`),

@@ -67,6 +67,10 @@ function databasesEntry(databases: readonly string[]): string {
   # Name only databases that may lose data, and have a backup.
   databases: |
 ${databases.map((name) => `    ${name}`).join('\n')}
+  # One a line: those whose primary zonefall may move into a zone before it takes that zone away.
+  # Each switchover stops writes for some seconds. The primary is not moved back.
+  switchover: |
+${databases.map((name) => `    ${name}`).join('\n')}
   # A run is refused if a fault could destroy more than recent writes, for example all data of a
   # server without persistence. zonefall plan names each such loss. To accept one, add a line here.
   acceptedLosses: |

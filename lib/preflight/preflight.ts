@@ -23,6 +23,7 @@ import { judgeNeighbours } from './judges/neighbours.ts'
 import { judgeProduction } from './judges/production.ts'
 import { judgePulls } from './judges/pulls.ts'
 import { judgeConsented, judgeExpected, judgeScope } from './judges/scope.ts'
+import { switchoverNotes } from './judges/switchover.ts'
 import { judgeStorage } from './judges/storage.ts'
 import { explainMissing, missingRights } from './rights/missing-rights.ts'
 import { idleLossNotes, notesOf, pluginNotes } from './notes.ts'
@@ -211,6 +212,7 @@ export async function inspectTarget(
       notes: [
         ...notesOf(isRefusal(consent) ? undefined : groups, zones, known),
         ...(isRefusal(consent) ? [] : idleLossNotes(facts.consent?.data ?? {})),
+        ...(isRefusal(consent) ? [] : switchoverNotes(facts.consent?.data ?? {}, existing)),
         ...limitsInWords(limited),
         ...autoscalerNotes(scope, nodes, known),
         ...architectureNotes(nodes),

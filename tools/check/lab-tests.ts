@@ -38,6 +38,7 @@ export const NOT_IN_CI: Readonly<Record<string, number>> = {
   'test/defects/list.sabotage.lab.test.ts': 220,
   'test/runs/agents.lab.test.ts': 100,
   'test/runs/beside.lab.test.ts': 45,
+  'test/runs/switchover.lab.test.ts': 600,
   'test/runs/cluster-access.lab.test.ts': 50,
   'tools/package.lab.test.ts': 220,
 }

@@ -20,6 +20,14 @@ export function primariesOf({ servers }: DatabaseView): string[] {
   return servers.filter(({ isPrimary }) => isPrimary === true).map(({ pod }) => pod)
 }
 
+function candidatesOf({ servers }: DatabaseView): string[] {
+  return servers
+    .filter(
+      ({ isPrimary, isArbiter, isNeverPrimary }) => isPrimary || !(isArbiter || isNeverPrimary),
+    )
+    .map(({ pod }) => pod)
+}
+
 export function healthOf(database: Judge, view: LiveView): ServerHealth {
   if (view.silent.length > 0) return { problems: view.silent }
   const primaries = primariesOf(view)
@@ -58,7 +66,7 @@ export function reviewView(database: Judge, view: DatabaseView): DatabaseReview 
   const used = `Clients used ${options.join(', ')} (the setting databases.${view.setup}.options).`
   return {
     ...review,
-    ...(primary !== undefined && { primary }),
+    ...(primary !== undefined && { primary, candidates: candidatesOf(view) }),
     ...(!database.singleWriter && { hasManyWriters: true }),
     conditions: [...(options.length > 0 ? [used] : []), ...review.conditions],
   }

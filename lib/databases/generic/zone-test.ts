@@ -10,6 +10,7 @@ import type { ChosenEntrances } from '../sql-zones/choose-entrances.ts'
 import { LATEST_SHARE } from '../sql/load-schema.ts'
 import { healthOf, primariesOf, reviewView } from './judge-view.ts'
 import { readLayout } from './layout.ts'
+import { promoteByDriver } from './promote.ts'
 import { type LiveView, readView } from './read-view.ts'
 import { chooseServices, type Route, routeOf } from './route.ts'
 
@@ -28,13 +29,19 @@ export function genericZoneTest(facts: DatabaseFacts): TestedDatabase {
     isSharded: facts.sharded === true,
 
     async review(context) {
-      const { view, route } = await (inspection ??= inspect(context, facts))
+      const { view, route } = await (inspection = inspect(context, facts))
       const review = reviewView(facts, view)
       return {
         ...review,
         risks: [...review.risks, ...route.risks],
         conditions: [...review.conditions, ...route.conditions],
       }
+    },
+
+    async promote(context, to) {
+      const { view, route } = await inspect(context, facts)
+      inspection = undefined
+      await promoteByDriver(context, view, { to, writesTo: route.addresses.writes })
     },
 
     async prepareClients(context) {

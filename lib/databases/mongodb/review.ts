@@ -35,6 +35,10 @@ const THREE_ZONES = 'Run 3 members with data in 3 zones, each with a vote and a 
 export function problems({ servers }: View): string[] {
   const primary = servers.find(({ isPrimary }) => isPrimary)
   if (!primary) return ['No member is the primary.']
+  const heir = servers.find(({ isNeverPrimary }) => isNeverPrimary === false)
+  if (primary.isNeverPrimary && heir) {
+    return [`${heir.pod} has a higher priority than ${primary.pod}, and has not taken over yet.`]
+  }
   return servers
     .filter(({ details }) => details?.primary !== primary.details?.me)
     .map(({ pod }) => `${pod} doesn't take ${primary.pod} for its primary.`)

@@ -13,6 +13,7 @@ import { connectionWith } from './connections.ts'
 import { readServer, readServers } from './database.ts'
 import { commitWait, semisyncStatus } from './driver/semisync.ts'
 import { galeraCauses, galeraRisks } from './galera-risks.ts'
+import { promoteMember } from './promote.ts'
 import {
   commitsWait,
   groupRisks,
@@ -43,6 +44,11 @@ export const mysqlZoneTest: TestedDatabase = {
       risks: [...risks, ...route.risks],
       conditions: route.conditions,
     }
+  },
+
+  async promote(context, to) {
+    const { views, route } = await inspect(context)
+    await promoteMember(context, views, { to, writesTo: route.addresses.writes })
   },
 
   async prepareClients(context) {

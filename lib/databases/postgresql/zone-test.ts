@@ -16,6 +16,7 @@ import { refusePublished, serverFacts } from './driver/replication.ts'
 import { type Manager, otherManager } from './manager.ts'
 import { patroniManager } from './patroni/manager.ts'
 import { readConfiguration, runsPatroni } from './patroni/read-configuration.ts'
+import { promoteStandby, readCandidates } from './promote.ts'
 import { outageCauses, overrideDoubts, standbyRisks } from './risks.ts'
 
 /** PostgreSQL in the test of each zone, whatever promotes its standbys. */
@@ -33,10 +34,16 @@ export const postgresqlZoneTest: TestedDatabase = {
     const risks = standbyRisks(primary, servers, wait, manager, overrides)
     return {
       primary: primary.pod,
+      ...(await readCandidates(context, primary.pod)),
       risks: [...risks, ...route.risks],
       doubts: overrideDoubts(wait, overrides),
       conditions: [...ofLab, ...route.conditions],
     }
+  },
+
+  async promote(context, to) {
+    const { primary, route } = await inspect(context)
+    await promoteStandby(context, { from: primary.pod, to, writesTo: route.addresses.writes })
   },
 
   async prepareClients(context) {

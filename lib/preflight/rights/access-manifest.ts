@@ -1,7 +1,7 @@
 import { stringify } from 'yaml'
 import type { ExistingDatabase } from '../../model/existing-database.ts'
 import { RUN_LABEL } from '../../model/run-label.ts'
-import { databaseRights, rightsWithoutDeploying } from './existing-rights.ts'
+import { databaseRights, rightsWithoutDeploying, SWITCHOVER_RIGHTS } from './existing-rights.ts'
 import { CONSENT } from '../../model/safety-rules.ts'
 import { MIGRATION_RIGHTS, neededRights, type NeededRight } from './needed-rights.ts'
 
@@ -56,9 +56,12 @@ export function existingManifest(
     ...grant('ClusterRole', { name }, rights.cluster ?? [], NAME),
     ...grant('Role', { name, namespace }, rights.namespace ?? [], NAME),
     ...[...Map.groupBy(databases, ({ pods }) => pods.namespace)].flatMap(([theirs, there]) =>
-      grant('Role', { name, namespace: theirs }, there.flatMap(databaseRights), NAME).concat(
-        keepObjects(theirs),
-      ),
+      grant(
+        'Role',
+        { name, namespace: theirs },
+        [...there.flatMap(databaseRights), ...SWITCHOVER_RIGHTS],
+        NAME,
+      ).concat(keepObjects(theirs)),
     ),
   ]
   return objects.map((object) => stringify(object, { lineWidth: 100 })).join('---\n')

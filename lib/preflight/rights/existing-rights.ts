@@ -46,6 +46,14 @@ export function databaseRights({
   ]
 }
 
+/** Roles that lack this still work: the run then leaves CloudNativePG's primary where it is. */
+export const SWITCHOVER_RIGHTS: readonly NeededRight[] = allow(
+  'patch',
+  'postgresql.cnpg.io',
+  ['clusters/status'],
+  'move the primary of CloudNativePG',
+)
+
 function allow(
   verbs: string,
   group: string,

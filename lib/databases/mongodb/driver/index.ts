@@ -3,6 +3,7 @@ import type { Connection, ConnectOptions, Driver } from '../../../driver/index.t
 import type { Details, Options } from '../review.ts'
 import { connect, isLoginError, logIn } from './connect.ts'
 import { hello, memberStatus } from './member.ts'
+import { promote } from './promote.ts'
 import { readStorage } from './storage.ts'
 
 const driver: Driver<Options, Details> = {
@@ -15,6 +16,7 @@ const driver: Driver<Options, Details> = {
     await using client = await ((await hasAccounts(to)) ? logIn(to) : connect(to))
     return await readStorage(client)
   },
+  promote,
   // A primary that steps down may report an error for a write that it has applied.
   isRefusal: (error) => error instanceof MongoServerSelectionError,
   isLoginError,

@@ -19,7 +19,7 @@ const helloSchema = z.object({
   configsvr: z.optional(z.number()),
 })
 const configSchema = z.object({
-  members: z.array(z.object({ host: z.string(), votes: z.number() })),
+  members: z.array(z.object({ host: z.string(), votes: z.number(), priority: z.number() })),
 })
 const concernSchema = z.object({ w: z.union([z.number(), z.string()]) })
 
@@ -57,7 +57,11 @@ export async function memberStatus(client: MongoClient): Promise<MemberStatus<De
   // The answer has no write concern where the default is w: 1, as in a set with an arbiter.
   const defaultW =
     defaults && (concernSchema.safeParse(defaults['defaultWriteConcern']).data?.w ?? 1)
-  return { isPrimary, problems: [], details: { ...details, voters, defaultW } }
+  // A member with a higher priority takes the role back by itself.
+  const own = config?.members.find(({ host }) => host === me)?.priority ?? Infinity
+  const isOutranked = config?.members.some(({ priority }) => priority > own) ?? false
+  const isNeverPrimary = !details.isElectable || isOutranked
+  return { isPrimary, isNeverPrimary, problems: [], details: { ...details, voters, defaultW } }
 }
 
 /** Undefined if the login may not run the command, or if this server doesn't have it. */

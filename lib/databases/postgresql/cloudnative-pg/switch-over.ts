@@ -1,6 +1,9 @@
+import { type Cluster, refusalOf } from '../../../kube/client/cluster.ts'
+import { UnmetNeedError } from '../../../model/errors.ts'
 import type { PodHandle } from '../../../scenario/pods/pod-handle.ts'
 import { until } from '../../../std/poll.ts'
 import { readRoles, replicationProblem } from '../database.ts'
+import { CNPG_API } from './cluster-spec.ts'
 
 /**
  * Makes a standby the primary, as `kubectl cnpg promote` does, and waits until all other servers
@@ -9,22 +12,12 @@ import { readRoles, replicationProblem } from '../database.ts'
 export async function switchOver({ context, deployment, name }: PodHandle): Promise<void> {
   const { run } = context
   const { namespace, sets } = deployment.workload
-  const cluster = {
-    apiVersion: 'postgresql.cnpg.io/v1',
-    kind: 'Cluster',
-    metadata: { name: sets[0].statefulSet, namespace },
-  }
   await run.timeline.span(
     'step',
     { subject: `pod/${name}`, text: 'switch over to it' },
     async () => {
-      await context.change(deployment, `make ${name} the primary`, ({ objects }) =>
-        objects.changeStatus(cluster, {
-          targetPrimary: name,
-          targetPrimaryTimestamp: new Date().toISOString(),
-          phase: 'Switchover in progress',
-          phaseReason: `Switching over to ${name}`,
-        }),
+      await context.change(deployment, `make ${name} the primary`, (cluster) =>
+        requestSwitchover(cluster, { namespace, name: sets[0].statefulSet }, name),
       )
       await until({ what: `${name} to be the primary`, budget: 'replicaCatchesUp' }, async () => {
         const problem = await replicationProblem(context, deployment)
@@ -34,4 +27,27 @@ export async function switchOver({ context, deployment, name }: PodHandle): Prom
       })
     },
   )
+}
+
+/** Sets the fields of a Cluster's status that ask its operator for a switchover. */
+export async function requestSwitchover(
+  { objects }: Cluster,
+  metadata: Readonly<Record<'namespace' | 'name', string>>,
+  pod: string,
+): Promise<void> {
+  const status = {
+    targetPrimary: pod,
+    targetPrimaryTimestamp: new Date().toISOString(),
+    phase: 'Switchover in progress',
+    phaseReason: `Switching over to ${pod}`,
+  }
+  try {
+    await objects.changeStatus({ apiVersion: CNPG_API, kind: 'Cluster', metadata }, status)
+  } catch (error) {
+    if (refusalOf(error) !== 403) throw error
+    throw new UnmetNeedError('needs the right to patch clusters/status for a switchover', {
+      cause: error,
+      hint: 'Write the roles again with zonefall init, and have them applied.',
+    })
+  }
 }

@@ -22,7 +22,16 @@ export function runsPatroni({ metadata, spec }: V1Pod): boolean {
 }
 
 /** Asks a pod's Patroni for the dynamic configuration; undefined if it doesn't tell. */
-export async function readConfiguration(cluster: Cluster, { metadata }: V1Pod): Promise<unknown> {
+export function readConfiguration(cluster: Cluster, pod: V1Pod): Promise<unknown> {
+  return askPatroni(cluster, pod, '/config')
+}
+
+/** Reads a path of Patroni's API that needs no login; undefined if it doesn't answer. */
+export async function askPatroni(
+  cluster: Cluster,
+  { metadata }: V1Pod,
+  path: string,
+): Promise<unknown> {
   const { namespace = '', name: pod = '', annotations } = metadata ?? {}
   const [, scheme, port = '8008'] = API_URL.exec(annotations?.['status'] ?? '') ?? []
   await using forward = await PodPortForward.open(cluster, {
@@ -33,7 +42,7 @@ export async function readConfiguration(cluster: Cluster, { metadata }: V1Pod): 
   const request = {
     host: '127.0.0.1',
     port: forward.localPort,
-    path: '/config',
+    path,
     agent: false,
     // The API server vouches for the pod, and the request holds no secret.
     rejectUnauthorized: false,

@@ -7,6 +7,7 @@ import {
 } from '../../../driver/index.ts'
 import type { Details, Options } from '../review.ts'
 import { readPersistence } from './persistence.ts'
+import { promote } from './promote.ts'
 import { findPrimary, sentinelStatus } from './sentinel.ts'
 import { info, isLoginError, isReply, logIn, type Session, startSession } from './session.ts'
 
@@ -21,6 +22,7 @@ const driver: Driver<Options, Details> = {
       return readPersistence(session).finally(session.close)
     }),
   locate: async (to) => (to.role === 'write' ? findPrimary(to) : undefined),
+  promote,
   isRefusal: (error) => isReply(error, /^(READONLY|NOREPLICAS|LOADING|MASTERDOWN|MISCONF|OOM) /),
   isFull: (error) => isReply(error, /max number of clients/),
   isLoginError,
@@ -103,6 +105,7 @@ async function serverStatus(session: Session): Promise<MemberStatus<Details>> {
   const isLinked = isPrimary || fields.get('master_link_status') === 'up'
   return {
     isPrimary,
+    isNeverPrimary: fields.get('slave_priority') === '0',
     problems: [
       ...(fields.get('loading') === '1' ? ['It is loading its data.'] : []),
       ...(isLinked ? [] : [`Its link to ${fields.get('master_host')} is down.`]),

@@ -57,7 +57,7 @@ export async function sentinelStatus(session: Session, to: To): Promise<MemberSt
 }
 
 /** Logs in, and returns what the Sentinel knows of this database's primary. */
-async function monitored(session: Session, to: To): Promise<Fields> {
+export async function monitored(session: Session, to: To): Promise<Fields> {
   const all = await logInAndList(session, to)
   const { masterName } = to.options
   const found = all.filter((one) => masterName === undefined || one.get('name') === masterName)
@@ -87,7 +87,7 @@ async function logInAndList(session: Session, { login: { credentials } }: To): P
   })
 }
 
-async function list({ send }: Session, ...command: string[]): Promise<Fields[]> {
+export async function list({ send }: Session, ...command: string[]): Promise<Fields[]> {
   return (await send<string[][]>('SENTINEL', ...command)).map(
     (words) => new Map(words.flatMap((word, at) => (at % 2 ? [] : [[word, words[at + 1] ?? '']]))),
   )

@@ -1,0 +1,115 @@
+import { setTimeout as delay } from 'node:timers/promises'
+import { type ConnectOptions, type Switchover, UnsupportedError } from '../../../driver/index.ts'
+import type { Options } from '../review.ts'
+import { list, monitored } from './sentinel.ts'
+import { info, isReply, logIn, type Session, startSession } from './session.ts'
+
+type To = ConnectOptions<Options>
+
+/** A pause ends by itself after this time. Sentinel reads a replica's offset every 10 s. */
+const PAUSE_MS = 30_000
+
+/**
+ * Has Sentinel fail over to the candidate, with no change of a setting and no loss of a write.
+ *
+ * Sentinel can't be told whom to promote. Among replicas of equal priority, it takes the one that has
+ * applied the most. So the others are paused until Sentinel has seen the candidate ahead of them.
+ * The primary is paused too, because it would take writes until Sentinel demotes it.
+ */
+export async function promote(members: Switchover<Options>): Promise<void> {
+  const [helper] = members.helpers
+  if (!helper) throw new UnsupportedError('Only Sentinel can switch over, and there is none.')
+  await using cleanUp = new AsyncDisposableStack()
+  const open = async (to: To): Promise<Session> => {
+    const session = await connect(to)
+    cleanUp.defer(session.close)
+    return session
+  }
+  const pause = async (to: To): Promise<void> => {
+    const server = await open(to)
+    await server.send('CLIENT', 'PAUSE', `${PAUSE_MS}`, 'WRITE').catch(refused('CLIENT PAUSE'))
+    // Sentinel hangs up on the clients of a server that it reconfigures, so this connects again.
+    cleanUp.defer(() => resume(to).catch(() => resume(to)))
+  }
+  const endsAtMs = performance.now() + PAUSE_MS - 5000
+  const until = async (failure: string, isSo: () => Promise<boolean>): Promise<void> => {
+    while (!(await isSo())) {
+      if (performance.now() > endsAtMs) throw new Error(`${failure} in time.`)
+      await delay(100)
+    }
+  }
+
+  const sentinel = await open(helper)
+  const name = (await monitored(sentinel, helper)).get('name') ?? ''
+  const primary = await open(members.primary)
+  const candidate = await open(members.candidate)
+  const runId = (await info(candidate, 'server')).get('run_id')
+  const asSentinelSees = async (field: string): Promise<string> =>
+    (await list(sentinel, 'REPLICAS', name))
+      .find((one) => one.get('runid') === runId)
+      ?.get(field) ?? ''
+  const address = [await asSentinelSees('ip'), await asSentinelSees('port')]
+
+  // Sentinel prefers the lower number, and never takes 0.
+  const priority = await numberOf(candidate, 'slave_priority')
+  const rivals = new Map<To, Session>()
+  for (const to of members.others) {
+    const other = await open(to)
+    const theirs = await numberOf(other, 'slave_priority')
+    if (theirs === priority) rivals.set(to, other)
+    if (theirs > 0 && theirs < priority) {
+      throw new UnsupportedError('Sentinel prefers another replica, because of replica-priority.')
+    }
+  }
+
+  for (const to of rivals.keys()) await pause(to)
+  // The Sentinels' own messages move the offset, also if no client writes.
+  await until('Sentinel did not see the candidate ahead of the other replicas', async () => {
+    const seen = Number(await asSentinelSees('slave-repl-offset'))
+    const offsets = [...rivals.values()].map((one) => numberOf(one, 'slave_repl_offset'))
+    return (await Promise.all(offsets)).every((offset) => offset < seen)
+  })
+  await pause(members.primary)
+  const end = await numberOf(primary, 'master_repl_offset')
+  await until(
+    'The candidate did not catch up',
+    async () => (await numberOf(candidate, 'slave_repl_offset')) >= end,
+  )
+  await sentinel.send('SENTINEL', 'FAILOVER', name).catch(refused('SENTINEL FAILOVER'))
+  await until('Sentinel did not promote the candidate', async () => {
+    const named = await sentinel.send<string[]>('SENTINEL', 'GET-MASTER-ADDR-BY-NAME', name)
+    return named.join() === address.join()
+  })
+  // Sentinel would send the same commands, but only after 8 s. A server may have no file to rewrite.
+  await primary.send('REPLICAOF', ...address)
+  await primary.send('CONFIG', 'REWRITE').catch(() => undefined)
+  await primary.send('CLIENT', 'KILL', 'TYPE', 'normal')
+}
+
+/** A Sentinel has its own way to log in. */
+function connect(to: To): Promise<Session> {
+  return startSession(to, async (session) => {
+    const { credentials } = to.login
+    if (credentials && to.helper === undefined) {
+      await logIn(session, credentials.username, credentials.password)
+    }
+    return session
+  })
+}
+
+async function resume(to: To): Promise<void> {
+  const server = await connect(to)
+  await server.send('CLIENT', 'UNPAUSE').finally(server.close)
+}
+
+async function numberOf(server: Session, field: string): Promise<number> {
+  return Number((await info(server, 'replication')).get(field))
+}
+
+/** The login may lack the right, the command may be renamed, or the server older than 6.2. */
+function refused(command: string): (error: unknown) => never {
+  return (error) => {
+    if (!isReply(error, /^(NOPERM|ERR) /)) throw error
+    throw new UnsupportedError(`${command} was refused: ${String(error)}`, { cause: error })
+  }
+}
