@@ -29,6 +29,13 @@ test('a member that gives no status is a problem', () => {
   expect(healthOf(SINGLE, { ...view(true), silent: ['db-1'] }).problems).toEqual(['db-1'])
 })
 
+test('arbiters and barred members are no candidates, unless they are the primary', () => {
+  const all = view(true, false, false, false)
+  const traits = [{ isNeverPrimary: true }, { isNeverPrimary: true }, { isArbiter: true }, {}]
+  const servers = all.servers.map((server, at) => Object.assign({}, server, traits[at]))
+  expect(reviewView(SINGLE, { ...all, servers }).candidates).toEqual(['db-0', 'db-3'])
+})
+
 test('the review names the options, and tells a leader from a single writer', () => {
   const { primary, conditions, hasManyWriters } = reviewView(SINGLE, view(false, true))
   expect([primary, hasManyWriters]).toEqual(['db-1', undefined])

@@ -71,7 +71,8 @@ test('promotes each candidate, and loses no write with w: 1', async () => {
     }
   })
   const reader = await driver.open({ ...a, role: 'write' })
-  const kept = new Set(await reader.list('s').finally(() => reader.close()))
+  const kept = new Set(await reader.list('s'))
+  await reader.close()
   expect(acknowledged.length).toBeGreaterThan(10)
   expect(acknowledged.filter((id) => !kept.has(id))).toEqual([])
 })

@@ -35,11 +35,12 @@ export async function switchOverPatroni(
   }
   const patronictl = await findPatronictl(context, pod)
   const synchronous = first.filter(({ isSynchronous }) => isSynchronous).length
-  let members = first
+  let members: readonly PatroniMember[] = first
   for (let step = 0; step < 2 * first.length; step++) {
     const standbys = members.filter(({ isSynchronous }) => isSynchronous)
-    const isDirect = synchronous === 0 || standbys.some(({ name }) => name === wanted.name)
-    const next = isDirect || isIdle ? wanted : standbys.find((one) => one.mayLead && one.pod)
+    const isDirect: boolean = synchronous === 0 || standbys.some(({ name }) => name === wanted.name)
+    const next: PatroniMember | undefined =
+      isDirect || isIdle ? wanted : standbys.find((one) => one.mayLead && one.pod)
     if (!next) break
     const action = isDirect || next !== wanted ? 'switchover' : 'failover'
     // Its exit code is 0 also if Patroni refuses.

@@ -38,8 +38,9 @@ describe.for(['valkey', 'redis'])('%s', (product) => {
       ...problems({ setup: 'x', options, servers, helpers: { sentinel: [helper] } }),
     ]
   }
-  const untilPrimary = ({ port }: To): Promise<void> =>
-    expect.poll(state, { timeout: 60_000, interval: 250 }).toEqual([port])
+  async function untilPrimary({ port }: To): Promise<void> {
+    await expect.poll(state, { timeout: 60_000, interval: 250 }).toEqual([port])
+  }
   const move = (primary: To, candidate: To, other: To): Promise<void> =>
     promote({ primary, candidate, others: [other], helpers: [sentinel] })
 
@@ -67,7 +68,8 @@ describe.for(['valkey', 'redis'])('%s', (product) => {
       }
     })
     const reader = await driver.open(b)
-    const kept = new Set(await reader.list('s').finally(() => reader.close()))
+    const kept = new Set(await reader.list('s'))
+    await reader.close()
     expect(acknowledged.length).toBeGreaterThan(100)
     expect(acknowledged.filter((id) => !kept.has(id))).toEqual([])
   })

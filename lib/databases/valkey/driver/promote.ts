@@ -80,10 +80,24 @@ export async function promote(members: Switchover<Options>): Promise<void> {
     const named = await sentinel.send<string[]>('SENTINEL', 'GET-MASTER-ADDR-BY-NAME', name)
     return named.join() === address.join()
   })
-  // Sentinel would send the same commands, but only after 8 s. A server may have no file to rewrite.
-  await primary.send('REPLICAOF', ...address)
-  await primary.send('CONFIG', 'REWRITE').catch(() => undefined)
-  await primary.send('CLIENT', 'KILL', 'TYPE', 'normal')
+  // Sentinel demotes the old primary only after 8 s. Its commands to a paused replica get lost, and
+  // it repeats them only after its failover-timeout.
+  for (const to of [members.primary, ...rivals.keys()]) {
+    await follow(to, address).catch(() => follow(to, address))
+  }
+}
+
+/** Sends the commands with which Sentinel reconfigures a server. Sentinel may hang up meanwhile. */
+async function follow(to: To, address: readonly string[]): Promise<void> {
+  const server = await connect(to)
+  try {
+    await server.send('REPLICAOF', ...address)
+    // A server may have no file to rewrite.
+    await server.send('CONFIG', 'REWRITE').catch(() => undefined)
+    await server.send('CLIENT', 'KILL', 'TYPE', 'normal')
+  } finally {
+    server.close()
+  }
 }
 
 /** A Sentinel has its own way to log in. */
