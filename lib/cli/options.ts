@@ -4,6 +4,7 @@ import type { Shard } from '../project/shard.ts'
 import { projectRoot } from '../project/root.ts'
 import { nearest } from '../std/nearest.ts'
 import { UNNAMED } from '../project/manifests.ts'
+import { LONGEST_HOLD_MS } from '../model/zone-trial.ts'
 import { durationMs } from '../std/duration.ts'
 
 /** The default folder for runs' folders. */
@@ -46,14 +47,12 @@ export function duration(value: string): number {
 }
 
 /** Frozen nodes come back by themselves after 20 minutes, and the checks need some of them. */
-const MAX_HOLD_MINUTES = 15
-
 /** Parses `--hold` into milliseconds. */
 export function holdTime(value: string): number {
   const ms = duration(value)
-  if (ms <= MAX_HOLD_MINUTES * 60_000) return ms
+  if (ms <= LONGEST_HOLD_MS) return ms
   throw new InvalidArgumentError(
-    `It must be at most ${MAX_HOLD_MINUTES}m: for safety, a longer fault may end by itself.`,
+    `It must be at most ${LONGEST_HOLD_MS / 60_000}m: for safety, a longer fault may end by itself.`,
   )
 }
 

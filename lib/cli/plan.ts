@@ -131,6 +131,8 @@ function zoneTestText({ scenarios, existing }: Plan): string[] {
     ...(trials.some(({ options }) => options.faults?.includes('zone-partition'))
       ? ["  It also cuts off the network of the primary's zone."]
       : []),
+    '  It makes a server of each zone the primary before it takes that zone, if it can.',
+    "  One outage lasts past Kubernetes' evictions, about six minutes, unless run gets --quick.",
     '  It stops at the first failure, unless run gets --keep-going.',
     '',
   ]

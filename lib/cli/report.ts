@@ -16,6 +16,7 @@ import { DEFAULT_OUT } from './options.ts'
 interface ReportFlags {
   readonly out: string
   readonly json?: boolean
+  readonly verbose?: boolean
   readonly against?: string
   readonly merge?: readonly string[] | true
 }
@@ -33,6 +34,7 @@ export function reportCommand(): Command {
         'write one report of several runs, such as shards, and exit with its code (default: all runs in --out)',
       ).conflicts('against'),
     )
+    .option('--verbose', 'also print the fixes of lesser risks')
     .option('--json', 'print JSON')
     .addHelpText(
       'after',
@@ -64,7 +66,12 @@ Examples:
         return
       }
       const chosen = run === undefined ? {} : { run }
-      await showRun({ reportsDir, stream: process.stdout, ...chosen })
+      await showRun({
+        reportsDir,
+        stream: process.stdout,
+        verbose: flags.verbose === true,
+        ...chosen,
+      })
     })
 }
 
@@ -87,6 +94,7 @@ interface ShowOptions {
   readonly isTTY?: boolean
   /** Default: as `isTTY`, unless NO_COLOR is set. */
   readonly color?: boolean
+  readonly verbose?: boolean
 }
 
 /**
@@ -117,7 +125,7 @@ export async function showRun(
     '',
     ...summary.results.flatMap((result) => resultLines(result, style)),
     '',
-    ...summaryLines(summary, dir, style),
+    ...summaryLines(summary, dir, { ...style, verbose: options.verbose === true }),
   ]
   stream.write(`${lines.join('\n')}\n`)
   return { summary, dir }

@@ -173,6 +173,12 @@ export const settingsSchema = z.strictObject({
       rpo: z.union([z.literal(0), duration], 'must be 0, or a time like 10s').exactOptional(),
     })
     .exactOptional(),
+  /** The ids of high risks that don't make the answer unknown, although no trial cleared them. */
+  accept: z
+    .array(
+      z.string().regex(/^[a-z][a-z0-9-]*$/, 'is not the id of a risk, such as failover-by-luck'),
+    )
+    .exactOptional(),
   budgets: z
     .strictObject({
       usd: z.number().nonnegative().exactOptional(),

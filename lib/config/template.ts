@@ -105,6 +105,9 @@ export default defineConfig({
     // rpo: 0,
   },
 
+  // Risks that no trial can clear, and that you accept. Otherwise such a risk makes the answer unknown.
+  // accept: ['failover-by-luck'],
+
   budgets: {
     // Runs that may cost more are refused. The cost includes the cluster's hours.
     // usd: 5,

@@ -24,6 +24,20 @@ export const riskSchema = causeSchema.extend({
   effect: z.enum(['outage', 'data-loss']).exactOptional(),
   /** Chance decides whether a trial meets it, so the answer is at best unknown. */
   needsLuck: z.boolean().exactOptional(),
+  /** What a trial must do to clear it, besides taking one of its zones away. */
+  needs: z
+    .object({
+      /** The zone must be this one, and have the primary. */
+      primaryIn: z.string().exactOptional(),
+      /** These pods must go down with the zone. */
+      pods: z
+        .array(z.object({ name: z.string(), node: z.string() }))
+        .readonly()
+        .exactOptional(),
+      /** The zone must stay dark for this long. */
+      darkMs: z.number().exactOptional(),
+    })
+    .exactOptional(),
 })
 export type Risk = z.infer<typeof riskSchema>
 

@@ -24,6 +24,8 @@ const zoneLossAnswerSchema = z.object({
   /** Without those that are the cause of a row; the worst first. */
   risks: z.array(riskSchema).readonly().exactOptional(),
   addresses: zoneTestSchema.shape.addresses.exactOptional(),
+  /** The risks that no trial cleared, and that the setting `accept` names. */
+  accepted: z.array(z.string()).readonly().exactOptional(),
   conditions: sentences.exactOptional(),
   notTried: sentences.exactOptional(),
 })

@@ -24,6 +24,7 @@ export interface PlacedPod {
   /** Undefined if it is unknown. */
   readonly zone: string | undefined
   readonly isReady: boolean
+  readonly node?: string | undefined
 }
 
 export interface TopologyMember extends PlacedPod {

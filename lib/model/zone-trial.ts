@@ -7,6 +7,22 @@ import { causeSchema, riskSchema } from './risk.ts'
  */
 export const DEFAULT_RTO_MS = 150_000
 
+/** Kubernetes takes a node as lost after this time without a word from it. */
+export const NOTICED_AFTER_SECONDS = 50
+
+/** Faults end by themselves after 20 minutes, and a trial needs some of that time for itself. */
+export const LONGEST_HOLD_MS = 15 * 60_000
+
+/** A container outside the dark zone that restarted during a trial. */
+const restartSchema = z.object({
+  pod: z.string(),
+  container: z.string(),
+  count: z.int(),
+  /** Whether the kubelet killed it because its liveness probe had failed. */
+  byProbe: z.boolean(),
+})
+export type Restart = z.infer<typeof restartSchema>
+
 /** An outage of reads, or of writes, in bad seconds: docs/checks.md. Shares are from 0 to 1. */
 const outageSchema = z.object({
   /** The sum of the bad seconds. */
@@ -49,6 +65,11 @@ export const zoneTrialSchema = z.object({
   /** The database's pods in the zone, and the primary if it was one of them. */
   pods: z.array(z.string()).readonly(),
   primary: z.string().exactOptional(),
+  /** The nodes that the fault hit. */
+  nodes: z.array(z.string()).readonly().exactOptional(),
+  /** Set if the zone was dark until its pods were evicted and all liveness probes could act. */
+  isLong: z.literal(true).exactOptional(),
+  restarts: z.array(restartSchema).readonly().exactOptional(),
   /** Null if the run could not find out. */
   survived: z.boolean().nullable(),
   /** What went wrong, or why nothing can be said; a sentence each, lost data first. */
@@ -77,6 +98,8 @@ export const zoneTestSchema = z.object({
   trial: zoneTrialSchema,
   /** All zones that must have had an outage before the database can be said to survive. */
   zones: z.array(z.string()).readonly(),
+  /** The zones into which a failover can put the primary. The releases did not record them. */
+  primaryZones: z.array(z.string()).readonly().exactOptional(),
   /** What the clients connected to, as the user knows it: `pg-rw`. */
   addresses: z.object({ writes: z.string(), reads: z.string() }),
   /** What the answer assumes, a sentence each: `Clients read and wrote at QUORUM.` */

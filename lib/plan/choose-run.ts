@@ -129,6 +129,8 @@ async function resumedRun(known: readonly ScenarioInfo[], request: RunRequest): 
     ],
     'another --zone': [kept.zone, options.zone],
     'another --hold': [kept.holdMs, options.holdMs],
+    'another --quick': [kept.quick, options.quick],
+    'other accepted risks': [kept.accept, options.accept],
     'no --keep-going': [kept.keepGoing, options.keepGoing],
     'other goals': [kept.goals, options.goals],
     'another --require': [kept.require, options.require],
@@ -146,7 +148,7 @@ async function resumedRun(known: readonly ScenarioInfo[], request: RunRequest): 
     nodeGroups: scope.nodeGroups,
     maxBlastRadius: request.maxBlastRadius ?? scope.maxBlastRadius,
   }
-  const selected = withHold(unfinished, options.holdMs)
+  const selected = withHold(unfinished, options)
   return { selected, options, seed: summary.seed, ...(reach && { reach }) }
 }
 
@@ -184,6 +186,8 @@ async function optionsOf(
     ...(settings.goals === undefined ? {} : { goals: goalsOf(settings.goals) }),
     ...(request.fresh ? { fresh: true } : {}),
     ...(request.keepGoing ? { keepGoing: true } : {}),
+    ...(request.quick ? { quick: true } : {}),
+    ...(settings.accept?.length ? { accept: settings.accept } : {}),
     ...(zone === undefined ? {} : { zone }),
     ...(hold === undefined ? {} : { holdMs: hold }),
     ...(request.unkind ? { unkind: true } : {}),

@@ -2,7 +2,7 @@ import { basename } from 'node:path'
 import { shippedSetups } from '../recognition/known-databases.ts'
 import { fileStem } from '../project/collect.ts'
 import { selectScenarios, selectZoneLoss } from '../project/select.ts'
-import { firstTurns } from '../project/zone-turns.ts'
+import { firstTurns, LAB_ZONES, turnOf } from '../project/zone-turns.ts'
 import { PreflightError } from '../model/errors.ts'
 import { EXISTING_SETUP } from '../model/existing-database.ts'
 import { setupOfId } from '../model/run-time.ts'
@@ -12,6 +12,7 @@ import { type ExistingFlags, resolveExisting } from './discover.ts'
 /** The options of the zone test. */
 export interface ZoneTestFlags {
   readonly keepGoing?: true
+  readonly quick?: true
   readonly zone?: string
   /** In milliseconds. */
   readonly hold?: number
@@ -44,8 +45,13 @@ export function chooseScenarios(known: readonly ScenarioInfo[], params: Params):
     params.existing === undefined
       ? choose(known, params)
       : chooseFor(params.existing, known, params)
-  const { keepGoing, zone, hold } = params
-  const flags = Object.entries({ '--keep-going': keepGoing, '--zone': zone, '--hold': hold })
+  const { keepGoing, zone, hold, quick } = params
+  const flags = Object.entries({
+    '--keep-going': keepGoing,
+    '--zone': zone,
+    '--hold': hold,
+    '--quick': quick,
+  })
   const [flag] = flags.find(([, value]) => value !== undefined) ?? []
   if (flag !== undefined && !choice.selected.some(({ options }) => options.eachZone)) {
     throw new PreflightError(`${flag} is for the test of each zone, which is not chosen.`, {
@@ -53,14 +59,27 @@ export function chooseScenarios(known: readonly ScenarioInfo[], params: Params):
     })
   }
   const selected = zone === undefined ? choice.selected : firstTurns(choice.selected, 1)
-  return { ...choice, selected: withHold(selected, hold) }
+  return { ...choice, selected: withHold(selected, { holdMs: hold, quick }) }
 }
 
-/** Adds `--hold` to the time of each trial, from which all estimates and the cost are made. */
-export function withHold(selected: readonly ScenarioInfo[], holdMs = 0): ScenarioInfo[] {
+/** What the long outage adds to a trial, with Kubernetes' usual timers. */
+const LONG_OUTAGE_SECONDS = 300
+
+/** Adds `--hold` and the long outage to the trials' times, from which all estimates are made. */
+export function withHold(
+  selected: readonly ScenarioInfo[],
+  {
+    holdMs = 0,
+    quick,
+  }: { readonly holdMs?: number | undefined; readonly quick?: true | undefined },
+): ScenarioInfo[] {
+  // The target's zones aren't known yet. Most have three.
+  const usual = firstTurns(selected, LAB_ZONES.length).filter((info) => turnOf(info) > 0)
   return selected.map((info) => {
-    if (!info.options.eachZone || holdMs === 0) return info
-    const typicalSeconds = (info.options.typicalSeconds ?? 0) + Math.ceil(holdMs / 1000)
+    const isLong = !quick && info === usual.findLast(({ file }) => file === info.file)
+    const seconds = Math.max(Math.ceil(holdMs / 1000), isLong ? LONG_OUTAGE_SECONDS : 0)
+    if (!info.options.eachZone || seconds === 0) return info
+    const typicalSeconds = (info.options.typicalSeconds ?? 0) + seconds
     return { ...info, options: { ...info.options, typicalSeconds } }
   })
 }

@@ -27,7 +27,7 @@ export async function planRun(
 ): Promise<PlannedRun> {
   const { reach, ...chosen } = await chooseRun(known, request)
   const { selected } = chosen
-  const { manifests, timers, unkind, holdMs: hold, existingAsked: existing } = chosen.options
+  const { manifests, timers, unkind, quick, holdMs: hold, existingAsked: existing } = chosen.options
   const deployed = await Promise.all(
     setupsOf(selected).map((setup) => setupManifests(setup, manifests)),
   )
@@ -45,6 +45,7 @@ export async function planRun(
       ...reach,
       ...(existing !== undefined && { existing }),
       ...(hold !== undefined && { hold }),
+      ...(quick && { quick }),
       filters: selected.map(({ id }) => id),
       manifests,
       prices: await loadPrices(request.prices),

@@ -1,4 +1,4 @@
-import type { Cause } from '../model/risk.ts'
+import type { Cause, Risk } from '../model/risk.ts'
 import type { ScenarioOutcome, ScenarioResult } from '../model/scenario.ts'
 import type { RunSummary, ZoneLossAnswer } from '../model/summary.ts'
 import type { ZoneTrial } from '../model/zone-trial.ts'
@@ -18,6 +18,8 @@ export interface AnswerItem {
   readonly fix?: string
   /** YAML or commands to paste. Their lines and indentation must stay. */
   readonly code?: string
+  /** Set if a terminal shows `code` only with `--verbose`. */
+  readonly isLesser?: true
 }
 
 export const COLUMNS = ['zone', 'fault', 'writes lost', 'writes stopped', 'reads stopped'] as const
@@ -96,8 +98,8 @@ function sectionsOf(answer: ZoneLossAnswer): AnswerView['sections'] {
     { title: 'How it was tested', items: plain([...testedText(answer), ...conditions]) },
     { title: 'Not tried', items: plain(notTried) },
     {
-      title: 'Risks that this run did not hit',
-      items: risks.map((risk) => withFix(`${risk.reason} (${risk.severity}, ${risk.id})`, risk)),
+      title: 'Risks',
+      items: risks.map((risk) => riskItem(risk)),
     },
   ].filter(({ items }) => items.length > 0)
 }
@@ -123,6 +125,12 @@ function testedText({ addresses, rows: [first] = [] }: ZoneLossAnswer): string[]
       ? `wrote and read through ${writes}`
       : `wrote to ${writes} and read from ${reads}`
   return [`Clients ${used}. They had to be served again within ${seconds(first.limitMs)}.`]
+}
+
+function riskItem(risk: Risk): AnswerItem {
+  const { reason, severity, id } = risk
+  const item = withFix(`${reason} (${severity}, ${id})`, risk)
+  return severity === 'high' ? item : { ...item, isLesser: true }
 }
 
 function withFix(text: string, cause: Cause): AnswerItem {

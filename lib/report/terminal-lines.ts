@@ -220,8 +220,9 @@ function answerLines({ text, rows, sections }: AnswerView, style: LineStyle): st
   }
   for (const { title, items } of sections) {
     lines.push('', `  ${paint(`${title}:`, 'bold', style)}`)
-    for (const { text: item, fix, code } of items) {
+    for (const { text: item, fix, code, isLesser } of items) {
       lines.push(...markedLines('-', item, style, { indent: 2 }))
+      if (code && isLesser && !style.verbose) continue
       if (fix) lines.push(...markedLines('→', fix, style, { indent: 4, mark: 'cyan' }))
       if (code)
         lines.push(
@@ -229,6 +230,9 @@ function answerLines({ text, rows, sections }: AnswerView, style: LineStyle): st
             .split('\n')
             .map((line) => `        ${line}`),
         )
+    }
+    if (!style.verbose && items.some(({ code, isLesser }) => code && isLesser)) {
+      lines.push(`    ${paint('The report and --verbose have all fixes.', 'dim', style)}`)
     }
   }
   return lines

@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest'
 import { FREEZE_EVIDENCE } from '../model/freeze.ts'
-import type { Risk } from '../model/risk.ts'
 import type { ScenarioInfo, ScenarioResult } from '../model/scenario.ts'
 import { summarySchema } from '../model/summary.ts'
 import { toHtml } from '../report/html.ts'
@@ -38,7 +37,7 @@ test.for<[string, boolean | null, number, ScenarioResult[]]>([
   ['but it was not whole again', true, 0, [a, b, tried('partition', 'a', { notRejoined: 'x' })]],
   ['Commits wait for no standby.', null, 2, [a, tried('outage-2', 'b', {}, [ASYNC]), impossible]],
   [
-    'A second deployment had a risk',
+    'No trial cleared the risk async-commits',
     null,
     2,
     [
@@ -77,19 +76,6 @@ test('outages alone do not answer for a database that can lose writes, as Cassan
   expect(summaryOf([a, b], {}, outages).exitCode).toBe(0)
 })
 
-test('a partition answers only for a risk of lost writes that its own primary had', () => {
-  const survives = (ofOutage: Risk, ofPartition: readonly Risk[]): unknown =>
-    summaryOf([tried('outage-1', 'a', {}, [ofOutage]), tried('partition', 'b', {}, ofPartition), b])
-      .zoneLoss?.[0]?.survives
-  const inA = { ...ASYNC, zones: ['a'] }
-  expect(survives(inA, [])).toBeNull()
-  expect(survives(inA, [inA])).toBeNull()
-  expect(survives(inA, [{ ...ASYNC, zones: ['b'], severity: 'medium' }])).toBeNull()
-  expect(survives({ ...inA, severity: 'medium' }, [])).toBe(true)
-  // Such a partition passes only if the goal rpo allows its loss.
-  expect(survives(inA, [{ ...ASYNC, zones: ['b'] }])).toBe(true)
-})
-
 test('--zone passes without "survives", and only if that zone was lost', () => {
   const asked = ['outage-1', 'partition'].map(turn)
   expect(summaryOf([a, cut], { zone: 'a' }, asked)).toMatchObject({
@@ -99,52 +85,6 @@ test('--zone passes without "survives", and only if that zone was lost', () => {
   })
   expect(summaryOf([a, cut], { zone: 'b' }, asked).exitCode).toBe(2)
   expect(summaryOf([down, cut], { zone: 'a' }, asked).zoneLoss).toMatchObject([{ survives: false }])
-})
-
-test('--zone does not pass if no partition tried a risk of lost writes in that zone', () => {
-  const asked = ['outage-1', 'partition'].map(turn)
-  const moved = ended('partition', 'skipped', 'needs the primary in a; it is in b')
-  const summary = (zones: string[]): unknown =>
-    summaryOf([tried('outage-1', 'a', {}, [{ ...ASYNC, zones }]), moved], { zone: 'a' }, asked)
-  expect(summary(['a'])).toMatchObject({
-    exitCode: 2,
-    verdictText: expect.stringContaining('No partition tried'),
-  })
-  expect(summary(['b'])).toMatchObject({ exitCode: 0 })
-})
-
-test('a failover that needs an operator in one zone must have been tried there', () => {
-  const apart: Risk = { id: 'operator-in-one-zone', severity: 'medium', reason: 'In b.', fix: '' }
-  const beside: Risk = { ...apart, severity: 'high', effect: 'outage', zones: ['b'] }
-  const answer = (first: Risk[], second: Risk[], third = second): unknown =>
-    summaryOf([
-      tried('outage-1', 'a', {}, first),
-      tried('outage-2', 'b', {}, second),
-      tried('partition', 'a', {}, third),
-    ]).zoneLoss?.[0]
-  const unknown = { survives: null, text: expect.stringContaining(apart.reason) }
-  expect(answer([apart], [apart])).toMatchObject(unknown)
-  // The primary came to the operator's zone after that zone's turn.
-  expect(answer([apart], [apart], [beside])).toMatchObject(unknown)
-  // The goal rto allowed the time that Kubernetes needs to move the operator.
-  expect(answer([apart], [beside])).toMatchObject({ survives: true })
-  // A second operator was still starting after an outage.
-  expect(answer([], [apart])).toMatchObject({ survives: true })
-  expect(answer([{ ...apart, id: 'other' }], [])).toMatchObject({ survives: true })
-  expect(answer([{ ...apart, severity: 'low' }], [])).toMatchObject({ survives: true })
-})
-
-test('a failover that needs luck never survives, although a goal allows the loss of writes', () => {
-  const luck: Risk = { id: 'x', severity: 'high', reason: 'Two in a.', fix: '', needsLuck: true }
-  const risks = [{ ...ASYNC, zones: ['a'] }, luck]
-  const answer = (first: ScenarioResult, seen: Risk[]): unknown =>
-    summaryOf([first, b, tried('partition', 'a', {}, seen)]).zoneLoss?.[0]
-  expect(answer(a, risks.slice(0, 1))).toMatchObject({ survives: true })
-  expect(answer(a, risks)).toMatchObject({
-    survives: null,
-    text: expect.stringContaining(luck.reason),
-  })
-  expect(answer(down, risks)).toMatchObject({ survives: false })
 })
 
 test('a skipped partition is excused only by an unmet need, or if there is no primary', () => {
@@ -186,21 +126,6 @@ test('a trial counts by its own verdict, whatever became of its scenario', () =>
       { survives: null, text: expect.stringContaining('A client died.') },
     ])
   }
-})
-
-test('a second deployment matters only with a risk of an outage in a zone that had its turn', () => {
-  const survives = (risk: Risk): unknown =>
-    summaryOf([
-      tried('outage-1', 'a', { notRejoined: 'x' }),
-      tried('outage-2', 'b', {}, [risk]),
-      cut,
-    ]).zoneLoss?.[0]?.survives
-  const { effect: _effect, ...harmless } = NEEDS_A
-  expect([NEEDS_A, { ...NEEDS_A, zones: ['b'] }, harmless].map(survives)).toEqual([
-    null,
-    true,
-    true,
-  ])
 })
 
 test("a user's own scenario counts in the one answer, and stays in its shard", () => {

@@ -20,6 +20,8 @@ interface AskedRun {
     readonly asksZoneLoss?: true
     readonly existing?: ExistingBySetup
     readonly zone?: string
+    readonly quick?: true
+    readonly accept?: readonly string[]
     readonly manifestChanges?: Readonly<Record<string, readonly string[]>>
     readonly givenImages?: Readonly<Record<string, readonly string[]>>
   }
@@ -61,7 +63,7 @@ export function answersOf(
       ([other]) => other !== setup && titleOf(other) === titleOf(setup),
     )
     const name = isAmbiguous ? `${title} (${setup})` : title
-    const answer = answerOfTrials(name, asked, results, options.zone)
+    const answer = answerOfTrials(name, asked, results, options)
     const froze = results.some((result) => setupOfId(result.id) === setup && wasFreeze(result))
     const text = noted(froze ? `${answer.text} ${FREEZE_EVIDENCE.summary}` : answer.text)
     const conditions = [...(answer.conditions ?? []), ...(options.manifestChanges?.[setup] ?? [])]

@@ -24,11 +24,13 @@ export const OPERATOR_IN_ONE_ZONE: TopologyRule = {
           ? {
               reason: `The operator ${where}, ${primary ? `as does the primary ${primary.name}` : 'where the primary may be'}. Without that zone there is no failover ${MOVED}.`,
               effect: 'outage',
+              ...(primary && { needs: { primaryIn: zone } }),
             }
           : {
               severity: 'medium',
               reason: `The operator ${where}. If the primary ever shares that zone, there is no failover ${MOVED}.`,
               zones: [],
+              needs: { primaryIn: zone },
             },
       ),
     ]
@@ -127,7 +129,13 @@ function inOneZone(
     const zone = dependency.role === role ? onlyZoneOf(dependency) : undefined
     if (zone === undefined) return []
     const where = `${name} runs only in ${zonesText(topology, [zone])}`
-    return [{ fix, object, zones: [zone], ...describe(where, zone) }]
+    const finding = describe(where, zone)
+    const pods = dependency.pods.flatMap(({ name: pod, node, isReady }) =>
+      isReady && node !== undefined ? [{ name: pod, node }] : [],
+    )
+    const needs = { ...finding.needs, ...(pods.length > 0 && { pods }) }
+    const isTried = finding.severity !== 'low' && Object.keys(needs).length > 0
+    return [{ fix, object, zones: [zone], ...finding, ...(isTried && { needs }) }]
   })
 }
 

@@ -83,6 +83,14 @@ export const SLOW_FAILOVER: TopologyRule = {
   summary: 'A trial reached its time limit while the database still waited before a failover.',
 }
 
+export const SWITCHOVER_FAILED: TopologyRule = {
+  id: 'switchover-failed',
+  severity: 'high',
+  isRunOnly: true,
+  summary:
+    'The run could not move the primary into a zone before it took that zone away. The answer is at best unknown.',
+}
+
 export const REPLICATION_NOT_STARTED: TopologyRule = {
   id: 'replication-not-started',
   severity: 'medium',
@@ -95,6 +103,7 @@ export const FAILOVER_RULES: readonly Rule[] = [
   NO_FAILOVER,
   FAILOVER_BY_LUCK,
   SLOW_FAILOVER,
+  SWITCHOVER_FAILED,
   NO_REPLICATION,
   REPLICATION_NOT_STARTED,
 ]

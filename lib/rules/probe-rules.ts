@@ -1,5 +1,6 @@
 /** A probe that asks about other members lets one lost zone take the pods of all zones. */
 import { zonesOf } from '../model/topology.ts'
+import { NOTICED_AFTER_SECONDS } from '../model/zone-trial.ts'
 import { dataOf } from '../server-config/pod-config.ts'
 import { type Probe, probesOf } from '../server-config/probes.ts'
 import { allSystems } from '../topology/catalog.ts'
@@ -7,9 +8,6 @@ import { type Member, objectOf, type Part } from '../topology/parts.ts'
 import type { ProbeSigns } from '../topology/pitfalls.ts'
 import type { Finding, Rule, Subject } from '../topology/rule.ts'
 import { zonesText } from './findings.ts'
-
-/** A trial can be over after this time, before the kubelet has acted. */
-const SHORTEST_TRIAL_SECONDS = 60
 
 const COMPARISON =
   /(?:\s(-eq|-ne|-ge|-lt|-gt|-le|=)\s|(?<!\s\d)([=!]==?|[<>]=)|\s([<>])\s)\s*["']?(\d+)\b|(?:grep(?: -\w+)* ["']?\^?(?:\w+(?:\W|\\s|\.\*){1,4})?|_nodes[ =](?:>=|ge\()?)(\d+)\b/g
@@ -36,6 +34,14 @@ export const PROBE_NEEDS_OTHERS: Rule = {
         .flatMap((probe) => findingsOf(probe, part, subject)),
     )
   },
+}
+
+export const RESTARTS_WITHOUT_ZONE: Rule = {
+  id: 'restarts-without-zone',
+  severity: 'high',
+  isRunOnly: true,
+  summary:
+    'While a zone was dark, containers in the other zones crashed or failed their liveness probes.',
 }
 
 /** Such a probe leaves a file after its first success, and then asks less. */
@@ -81,8 +87,9 @@ function findingsOf(probe: Probe, part: Part, subject: Subject): Finding[] {
       ? 'the kubelets restart the healthy servers again and again'
       : 'the healthy pods leave their Services'
   const reason = `${which} asks about other members. About ${probe.seconds} s after the loss of ${zonesText(topology, zones)}, ${result}.`
-  const isLate = probe.seconds >= SHORTEST_TRIAL_SECONDS
-  return [{ reason, fix, object, zones, effect: 'outage', ...(isLate && { needsLuck: true }) }]
+  // The other members may count a lost one for as long as Kubernetes does.
+  const needs = { darkMs: (NOTICED_AFTER_SECONDS + probe.seconds) * 1000 }
+  return [{ reason, fix, object, zones, effect: 'outage', needs }]
 }
 
 function needBySigns(

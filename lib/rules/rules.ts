@@ -8,7 +8,7 @@ import { DEPENDENCY_RULES } from './dependency-rules.ts'
 import { FAILOVER_RULES, MAJORITY_IN_ONE_ZONE } from './failover-rules.ts'
 import { riskOf } from './findings.ts'
 import { PLACEMENT_RULES } from './placement-rules.ts'
-import { PROBE_NEEDS_OTHERS } from './probe-rules.ts'
+import { PROBE_NEEDS_OTHERS, RESTARTS_WITHOUT_ZONE } from './probe-rules.ts'
 import { RECOVERY_RULES } from './recovery-rules.ts'
 import { MEMBER_RULES } from './member-rules.ts'
 import { PROXY_KEEPS_CONNECTIONS } from './proxy-rules.ts'
@@ -29,6 +29,7 @@ function rulesWith(own: readonly Rule[]): Rule[] {
     ...PLACEMENT_RULES,
     WRONG_ZONE_NAME,
     PROBE_NEEDS_OTHERS,
+    RESTARTS_WITHOUT_ZONE,
     ...MEMBER_RULES,
     ...RECOVERY_RULES,
     ...DEPENDENCY_RULES,

@@ -50,6 +50,10 @@ export const runOptionsSchema = z.object({
   zone: z.string().exactOptional(),
   /** The zone test keeps each zone dark for at least this long. */
   holdMs: z.number().exactOptional(),
+  /** The zone test has no long outage. */
+  quick: z.literal(true).exactOptional(),
+  /** The ids of the risks that need no trial. */
+  accept: z.array(z.string()).exactOptional(),
   /** Tags whose skipped scenarios count as unknown. */
   require: z.array(z.string()),
   /** The supervisor's limit for all scenarios together, in milliseconds. */

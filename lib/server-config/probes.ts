@@ -34,11 +34,16 @@ export function probesOf({ spec }: V1PodTemplateSpec, configMaps: ConfigMaps): P
     (['liveness', 'readiness'] as const).flatMap((kind) => {
       const probe = container[`${kind}Probe`]
       if (!probe) return []
-      const { periodSeconds = 10, failureThreshold = 3 } = probe
       const text = textOf(probe, container, mountedFiles(spec, configMaps), configMaps)
-      return [{ kind, container: container.name, text, seconds: periodSeconds * failureThreshold }]
+      return [{ kind, container: container.name, text, seconds: failingSeconds(probe) }]
     }),
   )
+}
+
+/** How long a probe must fail before the kubelet acts. A probe that hangs delays the next one. */
+export function failingSeconds(probe: V1Probe): number {
+  const { periodSeconds = 10, timeoutSeconds = 1, failureThreshold = 3 } = probe
+  return Math.max(periodSeconds, timeoutSeconds) * failureThreshold
 }
 
 function textOf(

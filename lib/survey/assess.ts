@@ -46,10 +46,12 @@ export function assessSubjects(
   const rules = allRules()
   return subjects.map((subject) => {
     const accepted = acceptedRisks(subject, rules, warn)
-    const risks = risksOf(subject).map(({ risk, object }): SurveyedRisk => {
-      const reason = accepted.get(risk.id)
-      return { ...risk, object, ...(reason === undefined ? {} : { accepted: reason }) }
-    })
+    const risks = risksOf(subject).map(
+      ({ risk: { needs: _needs, ...risk }, object }): SurveyedRisk => {
+        const reason = accepted.get(risk.id)
+        return { ...risk, object, ...(reason === undefined ? {} : { accepted: reason }) }
+      },
+    )
     const doubt =
       doubtOf(subject) ??
       risks.find(

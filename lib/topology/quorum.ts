@@ -9,7 +9,8 @@ export function isReady({ pod }: Member): boolean {
 }
 
 export function placedPod(member: Member): PlacedPod {
-  return { name: member.name, zone: member.zone, isReady: isReady(member) }
+  const { name, zone, pod } = member
+  return { name, zone, isReady: isReady(member), node: pod?.spec?.nodeName }
 }
 
 /**

@@ -8,6 +8,7 @@ import type { RunSummary } from '../../lib/model/summary.ts'
 import type { ZoneTrial } from '../../lib/model/zone-trial.ts'
 import { samplePassed } from '../../lib/report/testing/sample.ts'
 import { decideExit } from '../../lib/results/exit-code.ts'
+import type { AnswerOptions } from '../../lib/results/zone-coverage.ts'
 import { answersOf } from '../../lib/results/zone-loss.ts'
 
 /** A scenario as `eachZone()` declares it. */
@@ -78,6 +79,7 @@ export function tried(
     zoneTest: {
       trial,
       zones: ['a', 'b'],
+      primaryZones: ['a', 'b'],
       addresses,
       conditions: ['The operator had two pods.'],
       risks,
@@ -87,7 +89,7 @@ export function tried(
 
 export function summaryOf(
   results: readonly ScenarioResult[],
-  options: { readonly zone?: string } = {},
+  options: AnswerOptions = {},
   asked: readonly ScenarioInfo[] = TURNS,
 ): RunSummary {
   const run = { target: { images: [] }, options: { asksZoneLoss: true, ...options } } as const

@@ -13,17 +13,18 @@ const VERDICT = [
   'lib/scenario/zone-test/trial-history.ts',
   'lib/scenario/zone-test/judge-trial.ts',
   'lib/scenario/zone-test/evaluate-data.ts',
-  'lib/scenario/zone-test/lucky-pass.ts',
   'lib/scenario/zone-test/plan-trial.ts',
   'lib/scenario/zone-test/zone-test-fixture.ts',
   'lib/results/zone-answer.ts',
+  'lib/results/zone-coverage.ts',
+  'lib/results/untried-risks.ts',
 ]
 /** The quick tests come first, so that the slow ones have few mutants left to try. */
 const TESTS = [
   'lib/checkers/missing-writes.test.ts',
   'lib/checkers/outage.test.ts',
   'lib/results/zone-answer.test.ts',
-  'lib/scenario/zone-test/lucky-pass.test.ts',
+  'lib/results/untried-risks.test.ts',
   'lib/scenario/zone-test/plan-trial.test.ts',
   'lib/scenario/zone-test/trial-history.test.ts',
   'lib/scenario/zone-test/judge-trial.test.ts',

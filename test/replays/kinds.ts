@@ -2,6 +2,7 @@
 export const KINDS: readonly (readonly [apiVersion: string, kind: string, plural: string])[] = [
   ['v1', 'Node', 'nodes'],
   ['v1', 'Pod', 'pods'],
+  ['v1', 'Event', 'events'],
   ['v1', 'Service', 'services'],
   ['v1', 'ConfigMap', 'configmaps'],
   ['v1', 'PersistentVolume', 'persistentvolumes'],

@@ -48,8 +48,11 @@ function answer({ pathname, searchParams }: URL, { objects, answers }: Moment): 
   return found ? [200, found] : [404]
 }
 
-function fieldsOf({ metadata }: KubernetesObject): Record<string, string> {
-  return { 'metadata.name': metadata?.name ?? '' }
+function fieldsOf({
+  metadata,
+  reason = '',
+}: KubernetesObject & { reason?: string }): Record<string, string> {
+  return { 'metadata.name': metadata?.name ?? '', reason }
 }
 
 function matches(selector: string | null, values: Readonly<Record<string, string>>): boolean {

@@ -6,6 +6,7 @@ import { Argument, program } from 'commander'
 import { $ } from 'zx'
 import { INSTALL_ROOT } from '../../lib/std/installation.ts'
 import { ANSWERS } from '../verdicts/answers.ts'
+import { labWithOneDnsPod } from '../verdicts/one-dns-pod.ts'
 import { writeRecording } from './recording.ts'
 import { shrinkRun } from './shrink-run.ts'
 
@@ -24,7 +25,8 @@ await writeRecording(name, await shrinkRun(join(out, 'latest')))
 
 /** A project's scenario files replace the shipped ones. These install the recorder first. */
 async function runRecorded(): Promise<void> {
-  const { manifests = folder } = ANSWERS[folder] ?? {}
+  const { manifests = folder, needsEksTimers, hasOneDnsPod } = ANSWERS[folder] ?? {}
+  await using _lab = hasOneDnsPod ? await labWithOneDnsPod(process.env) : undefined
   await using project = await mkdtempDisposable(join(tmpdir(), 'zonefall-record-'))
   for (const file of globSync('scenarios/*/each-zone.scenario.ts', { cwd: INSTALL_ROOT })) {
     await mkdir(dirname(join(project.path, file)), { recursive: true })
@@ -36,7 +38,8 @@ await import(${JSON.stringify(join(INSTALL_ROOT, file))})\n`,
     )
   }
   const config = join(INSTALL_ROOT, folder, 'zonefall.config.ts')
-  const args = ['run', '-f', join(INSTALL_ROOT, manifests), '--timers', 'short', '--out', out]
+  const args = ['run', '-f', join(INSTALL_ROOT, manifests), '--out', out]
+  if (!needsEksTimers) args.push('--timers', 'short')
   if (existsSync(config)) args.push('--config', config)
   const run = $({ cwd: project.path, stdio: 'inherit', nothrow: true, timeout: '40m' })
   await run`${process.execPath} ${join(INSTALL_ROOT, 'lib/cli/main.ts')} ${args}`

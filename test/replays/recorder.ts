@@ -9,19 +9,20 @@ import { ScenarioContext } from '../../lib/scenario/context.ts'
 import { liveSite, type TrialSite } from '../../lib/scenario/zone-test/trial-site.ts'
 import { slug } from '../../lib/std/ids.ts'
 import { KINDS } from './kinds.ts'
-import type { Moment, Phase, RecordedTrial } from './recording.ts'
+import type { Phase, RecordedTrial } from './recording.ts'
 import { type Ask, PATRONI, tapServers } from './tap-servers.ts'
 
 /** The folder in a run's folder that gets a file for each trial. */
 export const TRIALS_FOLDER = 'recorded'
 
-const emptyMoments = (): Record<Phase, Moment> => ({
+const emptyMoments = (): RecordedTrial['moments'] => ({
   before: { objects: [], answers: {} },
   dark: { objects: [], answers: {} },
   after: { objects: [], answers: {} },
 })
 let moments = emptyMoments()
-let phase: Phase = 'before'
+let phase: Exclude<Phase, 'first'> = 'before'
+let switchover: RecordedTrial['switchover']
 
 /** Makes this worker write down all that its trials see. The product has no code for that. */
 export function installRecorder(): void {
@@ -41,6 +42,14 @@ export function installRecorder(): void {
     if (this.database) tapDriver(await loadDriver(this.database.facts))
     return ready.call(this)
   })
+  const { switchOver } = liveSite
+  liveSite.switchOver = async (context, database, target) => {
+    const first = { ...moments.before, objects: await listObjects(context.run.cluster) }
+    moments = emptyMoments()
+    switchover = { ...(await switchOver(context, database, target)), pod: target.pod }
+    moments = { ...emptyMoments(), first }
+    return switchover
+  }
   const open = liveSite.open.bind(liveSite)
   liveSite.open = async (context, options) => {
     moments.before.objects = await listObjects(context.run.cluster)
@@ -68,6 +77,7 @@ async function recordingSite(context: ScenarioContext, site: TrialSite): Promise
     workload,
     access,
     moments,
+    switchover,
     calls,
     records: [],
     readsMayLag: false,
@@ -88,6 +98,7 @@ async function recordingSite(context: ScenarioContext, site: TrialSite): Promise
     writeFileSync(file, JSON.stringify([id, { ...trial, records, readsMayLag }]))
     moments = emptyMoments()
     phase = 'before'
+    switchover = undefined
   })
   return {
     ...site,

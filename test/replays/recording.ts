@@ -7,10 +7,11 @@ import type { DatabaseAccess } from '../../lib/model/database-access.ts'
 import type { OperationRecord } from '../../lib/model/operation.ts'
 import type { RunSummary } from '../../lib/model/summary.ts'
 import type { RunFile } from '../../lib/run/records.ts'
+import type { Switchover } from '../../lib/scenario/zone-test/switch-over.ts'
 import type { TrialSite } from '../../lib/scenario/zone-test/trial-site.ts'
 
-/** Before the fault, while the zone is dark, and from the heal on. */
-export type Phase = 'before' | 'dark' | 'after'
+/** Before a switchover, before the fault, while the zone is dark, and from the heal on. */
+export type Phase = 'first' | 'before' | 'dark' | 'after'
 
 /** What a server returned, or the error that it caused. */
 export type ServerAnswer =
@@ -28,7 +29,9 @@ export interface Moment {
 export interface RecordedTrial {
   readonly workload: Workload
   readonly access: DatabaseAccess
-  readonly moments: Readonly<Record<Phase, Moment>>
+  readonly moments: Readonly<Record<Exclude<Phase, 'first'>, Moment>> & { readonly first?: Moment }
+  /** What came of the switchover before the trial, and its pod. */
+  readonly switchover?: (Switchover & { readonly pod: string }) | undefined
   /** When each call of the site began and returned. */
   readonly calls: Record<'inject' | 'heal' | 'stop' | 'readAgain', [number, number][]>
   records: OperationRecord[]

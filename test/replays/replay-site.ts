@@ -14,6 +14,7 @@ const MAX_STALLS = 3
 export function replaySite(
   trial: RecordedTrial,
   { plan, story }: SiteOptions,
+  nodes: readonly string[],
   enter: (phase: Phase) => void,
 ): TrialSite {
   const { records, readsMayLag, clientsAtEnd } = trial
@@ -29,6 +30,7 @@ export function replaySite(
   const asKnownNow = (record: OperationRecord): OperationRecord =>
     record.doneNs <= nowNs ? record : { ...record, outcome: 'info', error: NO_RECORD, found: [] }
   return {
+    nodes,
     nowNs: () => nowNs,
     sleep: async (ms) => {
       const nextCallNs = Math.min(...Object.values(calls).map((left) => left[0]?.[0] ?? Infinity))

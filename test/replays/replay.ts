@@ -19,7 +19,9 @@ import { replaySite } from './replay-site.ts'
 import { type Ask, PATRONI, tapServers } from './tap-servers.ts'
 
 /** The trial that is being replayed. Replays run one at a time. */
-let playing: { readonly trial: RecordedTrial | undefined; phase: Phase } | undefined
+let playing:
+  | { readonly trial: RecordedTrial | undefined; readonly isSkipped: boolean; phase: Phase }
+  | undefined
 let serverPort = 0
 /** The code that asks may swallow an error, so the replay fails at its end. */
 const unanswered = new Set<string>()
@@ -39,13 +41,17 @@ export async function replay(recording: Recording): Promise<RunSummary> {
   const connect = mock.method(cassandra.Client.prototype, 'connect', () => Promise.resolve())
   try {
     const scenarios = await scenariosOf(temp.path, recording)
+    let last: RecordedTrial | undefined
     for (const { info, run: conduct } of scenarios) {
-      playing = { trial: recording.trials[info.id], phase: 'before' }
+      const trial = recording.trials[info.id]
+      last = trial ?? last
+      // A turn that --quick leaves out still looks at the database.
+      playing = { trial: last, phase: trial?.moments.first ? 'first' : 'before', isSkipped: !trial }
       // The run's folder has the result, also of a scenario that throws.
       await conduct(info, () => undefined).catch(() => undefined)
     }
-    const last = scenarios.at(-1)
-    await last?.endFile(last.info.file)
+    const final = scenarios.at(-1)
+    await final?.endFile(final.info.file)
     if (unanswered.size > 0) {
       throw new Error(`Record this run again. It has no answer to: ${[...unanswered].join('; ')}`)
     }
@@ -121,7 +127,23 @@ mock.method(ScenarioContext.prototype, 'ready', async function (this: ScenarioCo
   state.deployment ??= await Deployment.attach(state.run, { database, workload, access, owned })
 })
 
-liveSite.open = async (_context, options) =>
-  replaySite(trialNow(), options, (phase) => {
-    if (playing) playing.phase = phase
-  })
+liveSite.switchOver = async (_context, _database, { pod }) => {
+  const { switchover } = trialNow()
+  if (!playing || switchover?.pod !== pod)
+    throw new Error(`The recorded run did not promote ${pod}.`)
+  playing.phase = 'before'
+  return switchover
+}
+
+liveSite.open = async ({ run }, options) => {
+  if (playing?.isSkipped) throw new Error('The recorded run skipped this trial.')
+  const { nodes = [] } = run.target.zones.find(({ name }) => name === options.plan.zone) ?? {}
+  return replaySite(
+    trialNow(),
+    options,
+    nodes.map(({ name }) => name),
+    (phase) => {
+      if (playing) playing.phase = phase
+    },
+  )
+}

@@ -154,7 +154,7 @@ test('an asynchronous primary that loses nothing in a partition has only been lu
   expect(answer).toMatchObject({
     survives: null,
     exitCode: 2,
-    text: expect.stringContaining('Only luck'),
+    text: expect.stringContaining('No trial cleared the risk async-commits'),
   })
 })
 

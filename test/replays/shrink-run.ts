@@ -36,7 +36,9 @@ export async function shrinkRun(dir: string): Promise<Recording> {
   return { runFile: neutral(await readRunFile(dir)), trials, answered }
 }
 
-function isOfUse({ kind, metadata: { name = '', namespace } = {} }: KubernetesObject): boolean {
+function isOfUse(object: KubernetesObject & { reason?: string }): boolean {
+  const { kind, reason, metadata: { name = '', namespace } = {} } = object
+  if (kind === 'Event') return reason === 'Killing'
   const isOfCluster = namespace?.startsWith('kube-') === true || name === 'kube-root-ca.crt'
   return !name.startsWith('zonefall-agent-') && !(kind === 'ConfigMap' && isOfCluster)
 }

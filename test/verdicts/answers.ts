@@ -11,8 +11,12 @@ const answerSchema = z.strictObject({
   manifests: z.string().optional(),
   /** Another case has the same files, so this one needs no run. */
   sameAs: z.string().optional(),
-  /** The clients ask for less than the servers' default, and no survey can see that. */
-  dependsOnClient: z.boolean().optional(),
+  /** No survey of its files can see the cause, such as clients that ask for less than the default. */
+  needsRun: z.boolean().optional(),
+  /** With short timers, Kubernetes would move a pod within the limit. */
+  needsEksTimers: z.boolean().optional(),
+  /** The lab's DNS is scaled down to one pod first. */
+  hasOneDnsPod: z.boolean().optional(),
 })
 
 /** The answers that real runs gave, by folder. */

@@ -1,12 +1,14 @@
 import { expect, test } from 'vitest'
 import { VERDICT_CASES } from './answers.ts'
-import { runManifests } from './run-manifests.ts'
+import { labWithOneDnsPod } from './one-dns-pod.ts'
+import { LAB_ENV, runManifests } from './run-manifests.ts'
 
 // These runs have the timers of EKS.
 test.for(VERDICT_CASES)(
   '%s',
   { timeout: 40 * 60_000 },
-  async ([folder, { survives, cause, manifests }]) => {
+  async ([folder, { survives, cause, manifests, needsRun, hasOneDnsPod }]) => {
+    await using _lab = hasOneDnsPod ? await labWithOneDnsPod(LAB_ENV) : undefined
     const { zoneLoss, trials, exitCode } = await runManifests(folder, manifests)
     const outages = trials.filter(({ fault }) => fault === 'zone-outage').map(({ zone }) => zone)
 
@@ -15,7 +17,8 @@ test.for(VERDICT_CASES)(
       exitCode: survives === null ? 2 : Number(!survives),
     })
     expect(trials.at(-1)?.causes[0]?.id).toBe(cause)
-    // A failure or a doubt is found by the first trial, and a pass has tried every zone.
-    expect(survives ? new Set(outages).size : trials.length).toBe(survives ? 3 : 1)
+    // A pass has tried every zone, and the first trial finds a failure that a survey can foresee.
+    expect(!survives || new Set(outages).size === 3).toBe(true)
+    expect(survives || needsRun || trials.length === 1).toBe(true)
   },
 )

@@ -8,6 +8,8 @@ import { INSTALL_ROOT } from '../../lib/std/installation.ts'
 
 const reportSchema = summarySchema.pick({ zoneLoss: true, results: true, leaks: true })
 
+export const LAB_ENV = { ZONEFALL_LAB: 'verdicts', ...process.env }
+
 /**
  * Runs `zonefall run --manifests` as a user would. The report stays in `reports/verdicts/`.
  *
@@ -25,11 +27,10 @@ export async function runManifests(folder: string, manifests = folder, ...flags:
     ...(existsSync(config) ? ['--config', config] : []),
     ...flags,
   ]
-  const env = { ZONEFALL_LAB: 'verdicts', ...process.env }
   // A folder with scenarios is a user's project.
   const isProject = existsSync(join(INSTALL_ROOT, folder, 'scenarios'))
   const cwd = isProject ? join(INSTALL_ROOT, folder) : INSTALL_ROOT
-  const options = { cwd, env, stdio: 'inherit' } as const
+  const options = { cwd, env: LAB_ENV, stdio: 'inherit' } as const
   const child = spawn(
     process.execPath,
     [join(INSTALL_ROOT, 'lib/cli/main.ts'), 'run', ...args],

@@ -9,7 +9,7 @@ import { viewOfObjects } from '../../lib/topology/view-of-objects.ts'
 import { ANSWERS } from './answers.ts'
 
 const answers = Object.entries(ANSWERS)
-  .filter(([, { dependsOnClient }]) => !dependsOnClient)
+  .filter(([, { needsRun }]) => !needsRun)
   .map(([path, answer]) => [answer.manifests ?? path, answer] as const)
 
 test('every setup and verdict case has an answer', () => {

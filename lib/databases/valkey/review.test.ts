@@ -57,9 +57,8 @@ test.for([
 ] as const)(
   'servers in %j, Sentinels in %j: a pass depends on the primary not being in %j',
   ([servers, sentinels, zones]) => {
-    expect(review(viewOf(servers, sentinels, 1)).doubts).toEqual(
-      zones.map((zone) => expect.stringContaining(`the primary not in ${zone}.`)),
-    )
+    const { risks = [] } = review(viewOf(servers, sentinels, 1))
+    expect(risks.flatMap(({ needs }) => needs?.primaryIn ?? [])).toEqual(zones)
   },
 )
 

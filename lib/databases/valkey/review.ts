@@ -1,6 +1,6 @@
 import type { DatabaseView, Member, Review } from '../../model/database-definition.ts'
 import { answered } from '../../model/fact.ts'
-import type { Cause } from '../../model/risk.ts'
+import type { Cause, Risk } from '../../model/risk.ts'
 import { answeringMember, type Topology, type TopologyMember } from '../../model/topology.ts'
 import { ASYNC_COMMITS, COMMITS_NEED_ZONE } from '../../rules/commit-rules.ts'
 import { MAJORITY_IN_ONE_ZONE, NO_FAILOVER } from '../../rules/failover-rules.ts'
@@ -83,8 +83,8 @@ export function review(view: View): Review {
     risks: [
       ...(losses.length > 0 || !primary ? losses : [NO_GUARANTEE]),
       ...(otherZones.size > 0 ? risksIn(topology, [...FAILOVER_RULES, COMMITS_NEED_ZONE]) : []),
+      ...[...otherZones].flatMap((zone) => risksWithPrimaryIn(view, zone)),
     ],
-    doubts: [...otherZones].flatMap((zone) => placementDoubts(view, zone)),
     conditions: [
       wait === 0
         ? 'A write counts as acknowledged when the primary has answered, without WAIT.'
@@ -109,17 +109,20 @@ export function diagnose(view: View, zone: string): Cause[] {
 }
 
 /** The loss of a zone with too many Sentinels does no harm until a failover puts the primary there. */
-function placementDoubts(view: View, zone: string): string[] {
+function risksWithPrimaryIn(view: View, zone: string): Risk[] {
   if (sentinelsOf(view).length === 0) return []
   const next = view.servers.find((server) => server.zone === zone)
   const servers = view.servers.map((server) =>
     Object.assign({}, server, { isPrimary: server === next }),
   )
   const topology = topologyOf({ ...view, servers })
-  return risksIn(topology, FAILOVER_RULES).map(
-    ({ reason }) =>
-      `Only by luck is the primary not in ${zone}. ${topology.failover?.obstacle ? 'All Sentinels are there.' : reason} ${SENTINELS_FIX}`,
-  )
+  return risksIn(topology, FAILOVER_RULES).map(({ id, reason }) => ({
+    id,
+    severity: 'medium',
+    reason: `A failover can put the primary into ${zone}. ${topology.failover?.obstacle ? 'All Sentinels are there.' : reason}`,
+    fix: SENTINELS_FIX,
+    needs: { primaryIn: zone },
+  }))
 }
 
 function topologyOf(view: View, missing: readonly TopologyMember[] = []): Topology {

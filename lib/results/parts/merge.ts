@@ -13,6 +13,8 @@ const COMMON: Readonly<Record<string, (part: Part) => unknown>> = {
   '--manifests': ({ options }) => options.manifestsDigest ?? options.manifests,
   '--zone': ({ options }) => options.zone,
   '--hold': ({ options }) => options.holdMs,
+  '--quick': ({ options }) => options.quick,
+  'the accepted risks': ({ options }) => options.accept,
   goals: ({ options }) => options.goals,
   'the planted defect': ({ options }) => options.sabotage,
   'the number of shards': ({ options }) => options.shard?.count,

@@ -1,15 +1,36 @@
 import { expect, test } from 'vitest'
-import { byDanger, type ZoneOutlook } from './choose-zone.ts'
+import { byDanger, type ZoneOutlook, zoneToPartition } from './choose-zone.ts'
 
 const risk = { id: 'r', reason: '', fix: '', severity: 'high', zones: ['a'] } as const
+const outlook: ZoneOutlook = {
+  zones: ['a', 'b', 'c'],
+  podZones: ['b', 'b', 'c'],
+  primaryZone: 'c',
+  primaryZones: ['b', 'c'],
+  risks: [],
+}
 
-test.each<[Partial<ZoneOutlook>, string]>([
-  [{}, 'cba'],
-  [{ hasFailedOver: true }, 'bac'],
-  [{ risks: [{ ...risk, effect: 'outage' }] }, 'acb'],
-  [{ risks: [risk] }, 'cba'],
-])('with the primary in c and two pods in b, %j gives the order %s', (more, order) => {
-  const outlook = { podZones: ['b', 'b', 'c'], primaryZone: 'c', hasFailedOver: false, risks: [] }
+test.each<[Partial<ZoneOutlook>, boolean, string]>([
+  [{}, false, 'cba'],
+  [{}, true, 'bac'],
+  [{ risks: [{ ...risk, effect: 'outage' }] }, false, 'acb'],
+  [{ risks: [{ ...risk, needs: { primaryIn: 'b' } }] }, false, 'bca'],
+  [{ risks: [risk] }, false, 'cba'],
+])(
+  'with the primary in c and two pods in b, %j (failed over: %s) gives %s',
+  (more, after, order) => {
+    expect(byDanger({ ...outlook, ...more }, after).join('')).toBe(order)
+  },
+)
 
-  expect(byDanger(['a', 'b', 'c'], { ...outlook, ...more }).join('')).toBe(order)
+test.each<[Partial<ZoneOutlook>, string | undefined]>([
+  [{}, 'c'],
+  [{ risks: [{ ...risk, effect: 'data-loss', zones: ['b'] }] }, 'b'],
+  [{ risks: [{ ...risk, effect: 'data-loss', zones: ['b', 'c'] }] }, 'c'],
+  [{ risks: [{ ...risk, effect: 'data-loss', severity: 'medium' }] }, 'c'],
+  [{ risks: [{ ...risk, effect: 'outage' }] }, 'c'],
+  [{ primaryZone: undefined, risks: [{ ...risk, effect: 'data-loss' }] }, 'a'],
+  [{ primaryZone: undefined }, undefined],
+])('with %j, the partition goes to %s', (more, zone) => {
+  expect(zoneToPartition({ ...outlook, ...more })).toBe(zone)
 })

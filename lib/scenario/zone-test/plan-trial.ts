@@ -10,6 +10,8 @@ export interface SurviveOptions {
   readonly fault?: ZoneTrial['fault']
   /** How long reads or writes may stop; default 150 s. The goal `rto` replaces it. */
   readonly limitMs?: number
+  /** Keeps the zone dark past Kubernetes' evictions and the liveness probes, unless the run has `--quick`. */
+  readonly long?: boolean
 }
 
 interface Setting {
@@ -19,13 +21,15 @@ interface Setting {
     readonly members: readonly Pick<Placement, 'pod' | 'zone'>[]
   }
   readonly runOptions: Pick<RunOptions, 'goals' | 'holdMs'>
+  /** The time in the dark that this trial needs, whatever `--hold` says. */
+  readonly longMs?: number
 }
 
 /** @throws UnmetNeedError if no other zone can have clients */
 export function planTrial(
   zone: string,
   options: SurviveOptions,
-  { zones, review, runOptions: { goals, holdMs = 0 } }: Setting,
+  { zones, review, runOptions: { goals, holdMs = 0 }, longMs = 0 }: Setting,
 ): TrialPlan {
   const others = zones.filter((name) => name !== zone)
   if (others.length === 0) throw new UnmetNeedError('needs 2 zones with a usable node')
@@ -35,7 +39,7 @@ export function planTrial(
     fault: options.fault ?? 'zone-outage',
     limitMs: goals?.rtoMs ?? options.limitMs ?? DEFAULT_RTO_MS,
     rpoMs: goals?.rpoMs ?? 0,
-    holdMs,
+    holdMs: Math.max(holdMs, longMs),
     hasOneWriter: review.primary !== undefined && !review.hasManyWriters,
     hasPrimary: review.members.some((one) => one.pod === review.primary && one.zone === zone),
   }

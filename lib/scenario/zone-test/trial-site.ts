@@ -8,10 +8,13 @@ import { FaultsFixture } from '../faults/faults.ts'
 import { cutOffAccess } from './cut-off-client.ts'
 import type { TrialPlan, TrialWorld } from './run-trial.ts'
 import { servedServices } from './served-services.ts'
+import { switchOver } from './switch-over.ts'
 import { TrialHistory } from './trial-history.ts'
 
 /** The part of a trial that acts: its clients and its fault. A replay puts a recording in its place. */
 export interface TrialSite extends Omit<TrialWorld, 'unavailableData' | 'diagnose' | 'settle'> {
+  /** The nodes that the fault hits. */
+  readonly nodes: readonly string[]
   /** What is known of the clients after `stop`. */
   clientsAtEnd(): { readonly clockUncertaintyNs: number; readonly lostZones: readonly string[] }
 }
@@ -29,6 +32,8 @@ export interface SiteOptions {
 const SETS = { sharded: 96, whole: 48 } as const
 
 export const liveSite = {
+  switchOver,
+
   /** Starts clients in every zone of the scenario's cluster. */
   async open(context: ScenarioContext, options: SiteOptions): Promise<TrialSite> {
     const { plan, database, isSharded, pinnedPod, story } = options
@@ -43,6 +48,7 @@ export const liveSite = {
     const nodes = (await liveZone(context, plan.zone)).nodes.map(({ name }) => name)
     const services = await servedServices(cluster, context.databaseNamespace)
     return {
+      nodes,
       nowNs: () => clients.nowNs(),
       sleep: (ms) => delay(ms),
       history: () =>

@@ -1,32 +1,30 @@
 import { AvailabilityError, DataLossError } from '../../model/errors.ts'
-import type { Risk } from '../../model/risk.ts'
 import { STORY } from '../../model/timeline.ts'
-import type { Placement } from '../../probes/placement.ts'
-import { readRisks } from '../../rules/read-risks.ts'
+import type { Restart } from '../../model/zone-trial.ts'
+import { formatDuration } from '../../report/text.ts'
 import { messageOf } from '../../std/message-of.ts'
 import { concludeAll } from '../checks.ts'
 import type { ScenarioContext } from '../context.ts'
-import { byDanger } from './choose-zone.ts'
+import { byDanger, type ZoneOutlook, zoneToPartition } from './choose-zone.ts'
 import { pinnedWriterDoubts, podToPin } from './cut-off-client.ts'
 import { findCauses } from './find-causes.ts'
 import { judgeTrial } from './judge-trial.ts'
-import { doubtsOfLuck } from './lucky-pass.ts'
+import { longOutageMs } from './long-outage.ts'
+import { candidatesOf, lookAt, type Outlook } from './outlook.ts'
 import { planTrial, type SurviveOptions } from './plan-trial.ts'
+import { watchRestarts } from './restarts.ts'
 import { runTrial, type TrialWorld } from './run-trial.ts'
-import type { DatabaseReview, TestedDatabase } from './tested-database.ts'
+import type { Switchover } from './switch-over.ts'
+import type { TestedDatabase } from './tested-database.ts'
 import { timerConditions } from './timer-conditions.ts'
 import { liveSite } from './trial-site.ts'
-
-/** The database as it is before a fault. */
-interface Outlook extends DatabaseReview {
-  readonly members: readonly Placement[]
-}
 
 /** The fixture `database`: the same test of a zone's loss for every database. */
 export class ZoneTestFixture {
   readonly context: ScenarioContext
   readonly #database: TestedDatabase
   #outlook: Promise<Outlook> | undefined
+  #ofSwitchover: Omit<Switchover, 'isMade'> = { conditions: [], risks: [] }
 
   constructor(context: ScenarioContext, database: TestedDatabase) {
     this.context = context
@@ -35,23 +33,49 @@ export class ZoneTestFixture {
 
   /** The zone of the only pod that takes writes; undefined if several pods do. */
   async primaryZone(): Promise<string | undefined> {
-    const { members, primary } = await this.#look()
-    return members.find(({ pod }) => pod === primary)?.zone
+    return (await this.outlook()).primaryZone
   }
 
   /** The zone to cut off: the primary's, or else one whose loss puts writes at risk. */
   async partitionZone(): Promise<string | undefined> {
-    const { risks } = await this.#look()
-    const risk = risks.find(({ effect }) => effect === 'data-loss')
-    return (await this.primaryZone()) ?? risk?.zones?.[0]
+    const outlook = await this.outlook()
+    return outlook.primaryZone ?? zoneToPartition(outlook)
   }
 
   /** The target's zones, the most dangerous one first. */
   async zonesByDanger({ hasFailedOver = false } = {}): Promise<string[]> {
-    const { members, risks } = await this.#look()
-    const podZones = members.flatMap(({ zone }) => zone ?? [])
-    const primaryZone = await this.primaryZone()
-    return byDanger(this.#zones, { podZones, primaryZone, hasFailedOver, risks })
+    return byDanger(await this.outlook(), hasFailedOver)
+  }
+
+  /** Where the pods and the primary are, and what is at risk. */
+  async outlook(): Promise<ZoneOutlook> {
+    const review = await this.#look()
+    const { members, primary, risks } = review
+    return {
+      zones: this.#zones,
+      podZones: members.flatMap(({ zone }) => zone ?? []),
+      primaryZone: members.find(({ pod }) => pod === primary)?.zone,
+      primaryZones: [...new Set(candidatesOf(review).flatMap(({ zone }) => zone ?? []))],
+      risks,
+    }
+  }
+
+  /**
+   * Makes a pod in one of these zones the primary. The answer names a switchover that was not made.
+   *
+   * @returns false if the database has no way to do that, or may not, or has failed to
+   */
+  async movePrimaryTo(zones: readonly string[]): Promise<boolean> {
+    const target = candidatesOf(await this.#look()).find(({ zone = '' }) => zones.includes(zone))
+    if (!target) return false
+    const { isMade, conditions, risks } = await liveSite.switchOver(
+      this.context,
+      this.#database,
+      target,
+    )
+    this.#ofSwitchover = { conditions, risks }
+    this.#outlook = undefined
+    return isMade
   }
 
   /**
@@ -63,8 +87,14 @@ export class ZoneTestFixture {
     const { run, control } = context
     const review = await this.#look()
     const { members, primary, risks, conditions } = review
-    const plan = planTrial(zone, options, { zones: this.#zones, review, runOptions: run.options })
-    const doubts = [...(review.doubts ?? []), ...doubtsOfLuck(plan, risks)]
+    const longMs = await this.#longMs(options)
+    const plan = planTrial(zone, options, {
+      zones: this.#zones,
+      review,
+      runOptions: run.options,
+      longMs,
+    })
+    const doubts = [...(review.doubts ?? [])]
     const pods = members.filter((member) => member.zone === zone).map(({ pod }) => pod)
     const { addresses, ...prepared } = await this.#database.prepareClients(context)
     const { isSharded } = this.#database
@@ -83,8 +113,19 @@ export class ZoneTestFixture {
     const settle = async (): Promise<void> => {
       doubts.push(...((await this.#database.settle?.(context)) ?? []))
     }
+    if (longMs > 0)
+      story(
+        `This outage lasts ${formatDuration(plan.holdMs)}, past Kubernetes' evictions and the liveness probes. --quick leaves it out.`,
+      )
+    const { nodes } = site
+    const findRestarts = await watchRestarts(run.cluster, context.databaseNamespace, nodes)
+    let restarts: readonly Restart[] = []
+    const beforeHeal = async (): Promise<readonly string[]> => {
+      restarts = await findRestarts()
+      return site.lostServices()
+    }
     const course = await run.timeline.span('step', { text: 'watch the clients' }, () =>
-      runTrial({ ...site, ...this.#questions(zone), settle }, plan),
+      runTrial({ ...site, ...this.#questions(zone), settle, lostServices: beforeHeal }, plan),
     )
 
     const { lostServices, notRejoined, error } = course
@@ -100,13 +141,16 @@ export class ZoneTestFixture {
       doubts: [...(end ? end.lostZones.map(lostClient) : [messageOf(error)]), ...doubts],
     })
     const lostPrimary = pods.find((pod) => pod === primary)
-    const causes = findCauses(zone, verdict, course, risks)
+    const causes = findCauses(zone, verdict, course, risks, restarts)
     control.zoneTest({
       trial: {
         zone,
         fault: plan.fault,
         pods,
         ...(lostPrimary && { primary: lostPrimary }),
+        nodes,
+        ...(longMs > 0 && { isLong: true }),
+        ...(restarts.length > 0 && { restarts }),
         ...verdict.row,
         causes,
         limitMs: plan.limitMs,
@@ -114,9 +158,14 @@ export class ZoneTestFixture {
         ...(notRejoined === undefined ? {} : { notRejoined }),
       },
       zones: [...new Set([...this.#zones, ...members.flatMap((member) => member.zone ?? [])])],
+      primaryZones: (await this.outlook()).primaryZones,
       addresses,
-      conditions: [...conditions, ...timerConditions(run.target.differences)],
-      risks,
+      conditions: [
+        ...conditions,
+        ...this.#ofSwitchover.conditions,
+        ...timerConditions(run.target.differences),
+      ],
+      risks: [...risks, ...this.#ofSwitchover.risks],
     })
     if (error !== undefined && verdict.row.survived !== false) throw error
     const advice = causes.map(({ reason, fix }) => `${reason} ${fix}`).join('\n')
@@ -125,6 +174,13 @@ export class ZoneTestFixture {
       ['acknowledged writes are kept', DataLossError, { ...verdict.data, ...hint }],
       ['clients are served', AvailabilityError, { ...verdict.service, ...hint }],
     ])
+  }
+
+  /** 0 for a short trial. */
+  async #longMs({ long = false }: SurviveOptions): Promise<number> {
+    const { run, databaseNamespace: namespace } = this.context
+    if (run.options.quick || !long) return 0
+    return longOutageMs((await run.cluster.core.listNamespacedPod({ namespace })).items)
   }
 
   /** What a trial asks the servers while a zone is dark. */
@@ -150,22 +206,6 @@ export class ZoneTestFixture {
     this.#outlook ??= lookAt(this.context, this.#database)
     return this.#outlook
   }
-}
-
-async function lookAt(context: ScenarioContext, database: TestedDatabase): Promise<Outlook> {
-  const deployment = await context.deployment()
-  const members = await deployment.placements()
-  const review = await database.review(context)
-  const ofObjects = await readRisks(
-    context.run.cluster,
-    {
-      namespace: deployment.workload.namespace,
-      pods: members.map(({ pod }) => pod),
-    },
-    deployment.owned !== undefined,
-  )
-  const isNew = ({ id }: Risk): boolean => !review.risks.some((risk) => risk.id === id)
-  return { ...review, members, risks: [...review.risks, ...ofObjects.filter(isNew)] }
 }
 
 /** The client in the lost zone knows the writes that were most at risk. */

@@ -1,0 +1,48 @@
+import { InconclusiveError, UnmetNeedError } from '../../model/errors.ts'
+import { STORY } from '../../model/timeline.ts'
+import type { ZoneTest } from '../../model/zone-trial.ts'
+import type { Placement } from '../../probes/placement.ts'
+import { SWITCHOVER_FAILED } from '../../rules/failover-rules.ts'
+import { riskOf } from '../../rules/findings.ts'
+import { WaitTimeoutError } from '../../std/poll.ts'
+import type { ScenarioContext } from '../context.ts'
+import { awaitRecovery } from '../deployment/recovery.ts'
+import type { TestedDatabase } from './tested-database.ts'
+
+/** What came of a switchover, and what the answer must say about one that was not made. */
+export interface Switchover extends Pick<ZoneTest, 'conditions' | 'risks'> {
+  readonly isMade: boolean
+}
+
+/**
+ * Makes this pod the primary. The trials go on without a switchover, because they may still fail.
+ *
+ * @throws InconclusiveError if a failed switchover has left the database broken
+ */
+export async function switchOver(
+  context: ScenarioContext,
+  database: TestedDatabase,
+  { pod, zone }: Placement,
+): Promise<Switchover> {
+  const { timeline } = context.run
+  if (!database.promote) return { isMade: false, conditions: [], risks: [] }
+  try {
+    await timeline.span('step', { text: `make ${pod} the primary` }, async () =>
+      database.promote?.(context, pod),
+    )
+    timeline.emit({ kind: STORY, text: `A switchover has made ${pod} in ${zone} the primary.` })
+    return { isMade: true, conditions: [], risks: [] }
+  } catch (error) {
+    if (error instanceof UnmetNeedError) {
+      const conditions = [`The run made no switchover: it ${error.message.replace(/\.$/, '')}.`]
+      return { isMade: false, conditions, risks: [] }
+    }
+    if (!(error instanceof InconclusiveError || error instanceof WaitTimeoutError)) throw error
+    if ((await awaitRecovery(context, await context.deployment())) !== undefined) throw error
+    const risk = riskOf(SWITCHOVER_FAILED, {
+      reason: `The run could not make ${pod} the primary, so ${zone} may not have been lost with it. ${error.message}`,
+      fix: `Check that ${pod} can take over.`,
+    })
+    return { isMade: false, conditions: [], risks: [risk] }
+  }
+}

@@ -1,0 +1,77 @@
+import { UnmetNeedError } from '../../model/errors.ts'
+import { type EarlierTrial, nextOutage, zoneToPartition } from './choose-zone.ts'
+import type { SurviveOptions } from './plan-trial.ts'
+import type { ZoneTestFixture } from './zone-test-fixture.ts'
+
+/** What the turns need of the fixture `database`. */
+export type TurnDatabase = Pick<ZoneTestFixture, 'outlook' | 'movePrimaryTo'> & {
+  survive(zone: string, options: SurviveOptions): Promise<void>
+  readonly context: { readonly run: Pick<ZoneTestFixture['context']['run'], 'options'> }
+}
+
+/** What the scenarios of one `eachZone()` have done so far. They all run in one process. */
+export class Turns {
+  readonly #earlier: EarlierTrial[] = []
+  #hasFailed = false
+  #hasHeld = false
+
+  /** Runs a trial, unless an earlier one did not pass. */
+  async take<T extends TurnDatabase>(
+    database: T,
+    trial: (database: T) => Promise<void>,
+  ): Promise<void> {
+    if (this.#hasFailed && !database.context.run.options.keepGoing) {
+      throw new UnmetNeedError('an earlier trial did not pass; --keep-going tries all', {
+        kind: 'earlier-failure',
+      })
+    }
+    try {
+      await trial(database)
+    } catch (error) {
+      this.#hasFailed ||= !(error instanceof UnmetNeedError)
+      throw error
+    }
+  }
+
+  /** Cuts off the primary's zone. The primary moves first, if another zone is asked for or at risk. */
+  async partition(database: TurnDatabase): Promise<void> {
+    const { zone: asked } = database.context.run.options
+    const before = await database.outlook()
+    const chosen = zoneToPartition(before)
+    if (chosen === undefined) throw new UnmetNeedError('needs a database with one primary')
+    const wanted = asked ?? chosen
+    if (wanted !== before.primaryZone && before.zones.includes(wanted)) {
+      await database.movePrimaryTo([wanted])
+    }
+    const { primaryZone: zone = chosen } = await database.outlook()
+    if (zone !== (asked ?? zone)) {
+      throw new UnmetNeedError(`needs the primary in ${asked}; it is in ${zone}`)
+    }
+    await this.#try(database, zone, { fault: 'zone-partition' })
+  }
+
+  /** Cuts the power of the next zone. One outage is long: the last, or the first with a late risk. */
+  async outage(database: TurnDatabase): Promise<void> {
+    const { options } = database.context.run
+    const choose = async (canSwitchOver: boolean): Promise<ReturnType<typeof nextOutage>> =>
+      nextOutage(await database.outlook(), this.#earlier, { ...options, canSwitchOver })
+    const first = await choose(true)
+    const isReady = !first?.primaryTo.length || (await database.movePrimaryTo(first.primaryTo))
+    const turn = isReady ? first : await choose(false)
+    if (!turn) {
+      const why = options.quick ? '--quick leaves it out' : 'no zone is left to try'
+      throw new UnmetNeedError(why, { kind: 'no-turn-left' })
+    }
+    const { risks } = await database.outlook()
+    const isLate = risks.some(({ needs, zones }) => needs?.darkMs && zones?.includes(turn.zone))
+    const long = !this.#hasHeld && (turn.isLast || isLate)
+    this.#hasHeld ||= long
+    await this.#try(database, turn.zone, { long })
+  }
+
+  async #try(database: TurnDatabase, zone: string, options: SurviveOptions): Promise<void> {
+    const hadPrimary = zone === (await database.outlook()).primaryZone
+    this.#earlier.push({ zone, hadPrimary, isOutage: options.fault === undefined })
+    await database.survive(zone, options)
+  }
+}
