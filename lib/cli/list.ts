@@ -1,7 +1,7 @@
 import { Command, Option } from 'commander'
 import { collectScenarios } from '../project/collect.ts'
 import { selectScenarios } from '../project/select.ts'
-import { firstTurns, turnOf } from '../project/zone-turns.ts'
+import { firstTurns, isSickZoneTrial, turnOf } from '../project/zone-turns.ts'
 import { withClaim } from '../model/aliases.ts'
 import type { ScenarioInfo, ScenarioNeeds, Tier } from '../model/scenario.ts'
 import { TARGETS, type TargetOptions } from '../project/choose-target.ts'
@@ -61,7 +61,9 @@ Examples:
       }
       const judged = await judgeScenarios(selected, flags)
       console.log(
-        flags.json ? JSON.stringify(judged.map(withClaim), null, 2) : table(firstTurns(judged, 1)),
+        flags.json
+          ? JSON.stringify(judged.map(withClaim), null, 2)
+          : table(firstTurns(judged, 1).filter((info) => !isSickZoneTrial(info))),
       )
     })
 }

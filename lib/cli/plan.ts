@@ -18,6 +18,7 @@ import { makePlan, type Plan } from '../plan/make-plan.ts'
 import { existingText } from '../plan/existing.ts'
 import type { PlannedObject } from '../plan/objects.ts'
 import { riskText } from './risk-text.ts'
+import { isSickZoneTrial } from '../project/zone-turns.ts'
 import { costOptions, targetOptions, tierOption, zoneTestOptions } from './run.ts'
 
 interface PlanFlags extends TargetOptions, ZoneTestFlags, ExistingFlags {
@@ -130,6 +131,9 @@ function zoneTestText({ scenarios, existing }: Plan): string[] {
     '  It takes the zones down in turn, the most dangerous one first, or only that of --zone.',
     ...(trials.some(({ options }) => options.faults?.includes('zone-partition'))
       ? ["  It also cuts off the network of the primary's zone."]
+      : []),
+    ...(trials.some((info) => isSickZoneTrial(info))
+      ? ['  It also makes a zone sick for 90 s at a time: packet loss, a link cut, hung volumes.']
       : []),
     '  It makes a server of each zone the primary before it takes that zone, if it can.',
     "  One outage lasts past Kubernetes' evictions, about six minutes, unless run gets --quick.",

@@ -138,6 +138,7 @@ export function zoneTestOptions(command: Command): Command {
     .option('--zone <name>', 'take away only this zone, not each in turn')
     .option('--keep-going', 'try the other zones after one has failed')
     .option('--quick', "leave out the long outage, which lasts past Kubernetes' evictions")
+    .option('--sick-zone', 'also try packet loss, a cut between two zones, and hung volumes')
     .option('--hold <time>', 'keep each zone dark for this long, 15m at most: 90s, 10m', holdTime)
 }
 

@@ -58,10 +58,32 @@ const interruptionSchema = z.object({
 })
 export type Interruption = z.infer<typeof interruptionSchema>
 
+/** What the answer calls the faults of trials. */
+export const TRIAL_FAULTS = {
+  'zone-outage': 'outage',
+  'zone-partition': 'partition',
+  'zone-packet-loss': 'packet loss',
+  'zone-link-cut': 'link cut',
+  'zone-volume-stall': 'hung volumes',
+} as const
+
+/** Whether the zone only works badly, and its nodes stay Ready. */
+export function isSickZone({ fault }: Pick<ZoneTrial, 'fault'>): boolean {
+  return fault !== 'zone-outage' && fault !== 'zone-partition'
+}
+
 /** One fault in one zone: a row of the answer. A value that wasn't measured is absent. */
 export const zoneTrialSchema = z.object({
   zone: z.string(),
-  fault: z.enum(['zone-outage', 'zone-partition']),
+  fault: z.enum([
+    'zone-outage',
+    'zone-partition',
+    'zone-packet-loss',
+    'zone-link-cut',
+    'zone-volume-stall',
+  ]),
+  /** The zone at the other end of a link cut. */
+  towards: z.string().exactOptional(),
   /** The database's pods in the zone, and the primary if it was one of them. */
   pods: z.array(z.string()).readonly(),
   primary: z.string().exactOptional(),
@@ -78,6 +100,8 @@ export const zoneTrialSchema = z.object({
   causes: z.array(causeSchema).readonly(),
   darkMs: z.number(),
   limitMs: z.number(),
+  /** Set for a sick zone without the goal `rto`. The limit then holds only after the heal. */
+  hasNoLimit: z.literal(true).exactOptional(),
   writes: interruptionSchema.exactOptional(),
   reads: interruptionSchema.exactOptional(),
   /** `lostMs` is the time from the oldest lost write to the fault, or to the last lost write. */

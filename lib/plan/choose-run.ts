@@ -112,7 +112,11 @@ async function resumedRun(known: readonly ScenarioInfo[], request: RunRequest): 
   const stillAllowed = scope?.nodeGroups.filter(
     (group) => request.settings?.nodeGroups?.includes(group) ?? true,
   )
-  const again = { ...same, ...(kept.zone === undefined ? {} : { zone: kept.zone }) }
+  const again = {
+    ...same,
+    ...(kept.sickZone && { sickZone: true as const }),
+    ...(kept.zone === undefined ? {} : { zone: kept.zone }),
+  }
   const repeated = chooses
     ? fitToZones(chooseScenarios(known, again).selected, summary.target.zones)
     : all
@@ -129,7 +133,8 @@ async function resumedRun(known: readonly ScenarioInfo[], request: RunRequest): 
     ],
     'another --zone': [kept.zone, options.zone],
     'another --hold': [kept.holdMs, options.holdMs],
-    'another --quick': [kept.quick, options.quick],
+    'no --quick': [kept.quick, options.quick],
+    'no --sick-zone': [kept.sickZone, options.sickZone],
     'other accepted risks': [kept.accept, options.accept],
     'no --keep-going': [kept.keepGoing, options.keepGoing],
     'other goals': [kept.goals, options.goals],
@@ -186,6 +191,7 @@ async function optionsOf(
     ...(settings.goals === undefined ? {} : { goals: goalsOf(settings.goals) }),
     ...(request.fresh ? { fresh: true } : {}),
     ...(request.keepGoing ? { keepGoing: true } : {}),
+    ...(request.sickZone ? { sickZone: true } : {}),
     ...(request.quick ? { quick: true } : {}),
     ...(settings.accept?.length ? { accept: settings.accept } : {}),
     ...(zone === undefined ? {} : { zone }),

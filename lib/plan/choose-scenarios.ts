@@ -2,7 +2,7 @@ import { basename } from 'node:path'
 import { shippedSetups } from '../recognition/known-databases.ts'
 import { fileStem } from '../project/collect.ts'
 import { selectScenarios, selectZoneLoss } from '../project/select.ts'
-import { firstTurns, LAB_ZONES, turnOf } from '../project/zone-turns.ts'
+import { firstTurns, isSickZoneTrial, LAB_ZONES, turnOf } from '../project/zone-turns.ts'
 import { PreflightError } from '../model/errors.ts'
 import { EXISTING_SETUP } from '../model/existing-database.ts'
 import { setupOfId } from '../model/run-time.ts'
@@ -13,6 +13,7 @@ import { type ExistingFlags, resolveExisting } from './discover.ts'
 export interface ZoneTestFlags {
   readonly keepGoing?: true
   readonly quick?: true
+  readonly sickZone?: true
   readonly zone?: string
   /** In milliseconds. */
   readonly hold?: number
@@ -40,17 +41,21 @@ export interface Choice {
  *
  * @throws PreflightError if no scenario is left, and for options of the zone test without this test
  */
-export function chooseScenarios(known: readonly ScenarioInfo[], params: Params): Choice {
+export function chooseScenarios(all: readonly ScenarioInfo[], params: Params): Choice {
+  const { keepGoing, zone, hold, quick, sickZone } = params
+  const known = all.filter(
+    (info) => !isSickZoneTrial(info) || sickZone === true || params.filters.includes(info.id),
+  )
   const choice =
     params.existing === undefined
       ? choose(known, params)
       : chooseFor(params.existing, known, params)
-  const { keepGoing, zone, hold, quick } = params
   const flags = Object.entries({
     '--keep-going': keepGoing,
     '--zone': zone,
     '--hold': hold,
     '--quick': quick,
+    '--sick-zone': sickZone,
   })
   const [flag] = flags.find(([, value]) => value !== undefined) ?? []
   if (flag !== undefined && !choice.selected.some(({ options }) => options.eachZone)) {

@@ -1,7 +1,7 @@
 import type { Cause, Risk } from '../model/risk.ts'
 import type { ScenarioOutcome, ScenarioResult } from '../model/scenario.ts'
 import type { RunSummary, ZoneLossAnswer } from '../model/summary.ts'
-import type { ZoneTrial } from '../model/zone-trial.ts'
+import { isSickZone, TRIAL_FAULTS, type ZoneTrial } from '../model/zone-trial.ts'
 import { openResults } from './explain.ts'
 import { cellSeconds as seconds, outageCell, serviceNotes } from './outage-text.ts'
 
@@ -64,8 +64,11 @@ export function lostFirst(rows: readonly ZoneTrial[]): ZoneTrial[] {
 }
 
 /** `Outage of us-east-1a` */
-export function trialName({ fault, zone }: ZoneTrial): string {
-  return `${fault === 'zone-outage' ? 'Outage' : 'Partition'} of ${zone}`
+export function trialName(trial: Pick<ZoneTrial, 'fault' | 'zone' | 'towards'>): string {
+  const { fault, zone, towards } = trial
+  const name = TRIAL_FAULTS[fault].replace(/^./, (letter) => letter.toUpperCase())
+  if (towards !== undefined) return `${name} between ${zone} and ${towards}`
+  return `${name} ${isSickZone(trial) ? 'in' : 'of'} ${zone}`
 }
 
 function rowOf(trial: ZoneTrial): AnswerView['rows'][number] {
@@ -74,7 +77,7 @@ function rowOf(trial: ZoneTrial): AnswerView['rows'][number] {
     outcome: survived === null ? 'unknown' : survived ? 'pass' : 'fail',
     cells: [
       zone,
-      `${fault.replace('zone-', '')}, ${seconds(darkMs)}`,
+      `${TRIAL_FAULTS[fault]}${trial.towards === undefined ? '' : ` to ${trial.towards}`}, ${seconds(darkMs)}`,
       loss
         ? `${loss.lost.toLocaleString('en-US')} of ${loss.acknowledged.toLocaleString('en-US')}`
         : 'not measured',
@@ -105,13 +108,17 @@ function sectionsOf(answer: ZoneLossAnswer): AnswerView['sections'] {
 }
 
 function seenIn(trial: ZoneTrial): string[] {
-  const { problems, staleReads, lostServices, notRejoined } = trial
+  const { problems, staleReads, lostServices, notRejoined, restarts = [] } = trial
   const reads = `${staleReads?.toLocaleString('en-US')} ${staleReads === 1 ? 'read' : 'reads'}`
   const stale = `An old primary answered ${reads} with stale data. A proxy may have kept its connections to that server.`
   return [
     ...problems,
     ...serviceNotes(trial),
     ...(staleReads === undefined ? [] : [stale]),
+    ...(trial.causes.some(({ id }) => id === 'restarts-without-zone') ? [] : restarts).map(
+      ({ pod, container, count, byProbe }) =>
+        `Container ${container} of ${pod} restarted ${count === 1 ? 'once' : `${count} times`}${byProbe ? ', because its liveness probe failed' : ''}.`,
+    ),
     ...lostServices.map((name) => `The Service ${name} lost all its endpoints.`),
     ...(notRejoined === undefined ? [] : [`Not whole again after the heal. ${notRejoined}`]),
   ]

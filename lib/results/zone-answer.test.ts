@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import { FREEZE_EVIDENCE } from '../model/freeze.ts'
 import type { ScenarioInfo, ScenarioResult } from '../model/scenario.ts'
 import { summarySchema } from '../model/summary.ts'
@@ -22,6 +22,7 @@ const lossy = tried('partition', 'a', {
   causes: [ASYNC],
   lostServices: ['pooler'],
 })
+const NO_SICK_ZONE = expect.stringContaining('--sick-zone adds them')
 const NEEDS_A = { ...ASYNC, effect: 'outage', zones: ['a'] } as const
 const unfinished = (name: string): ScenarioResult => missingResult(turn(name), [], 'interrupted.')
 
@@ -94,7 +95,7 @@ test('a skipped partition is excused only by an unmet need, or if there is no pr
     return { ...result, zoneTest: { ...result.zoneTest!, trial } }
   })
   expect(summaryOf([...equals, skipped]).zoneLoss).toMatchObject([
-    { survives: true, notTried: [expect.stringContaining('It was not possible.')] },
+    { survives: true, notTried: [expect.stringContaining('It was not possible.'), NO_SICK_ZONE] },
   ])
   const lesser = tried('outage-2', 'b', {}, [{ ...ASYNC, severity: 'medium' }])
   expect(summaryOf([a, lesser, impossible]).zoneLoss).toMatchObject([
@@ -106,9 +107,11 @@ test('only the partition of the zone test counts as a partition that was not tri
   const own: ScenarioInfo = { ...turn('own'), options: { tags: [], faults: ['zone-partition'] } }
   const results = [a, b, cut, ended('own', 'pass'), ended('outage-3', 'skipped')]
   expect(summaryOf(results, {}, [...TURNS, own, turn('outage-3')]).zoneLoss).toMatchObject([
-    { survives: true, notTried: [] },
+    { survives: true, notTried: [NO_SICK_ZONE] },
   ])
-  expect(summaryOf([a, cut]).zoneLoss).toMatchObject([{ notTried: ['b had no outage.'] }])
+  expect(summaryOf([a, cut]).zoneLoss).toMatchObject([
+    { notTried: ['b had no outage.', NO_SICK_ZONE] },
+  ])
 })
 
 test('servers without replication fail at once, unless a trial has seen them replicate', () => {
@@ -171,4 +174,44 @@ test('all reports have the verdict, lost data, cause, fix, address and risks, in
     )
   }
   expect(pages.join('')).not.toContain('<pg>')
+})
+
+describe('the trials of a sick zone', () => {
+  const asked = [...TURNS, turn('link-cut')]
+  const answer = (...results: ScenarioResult[]) => summaryOf(results, {}, asked).zoneLoss![0]!
+  const stopped = { stoppedMs: 91_000, resumed: false, answered: 0 }
+  const sick = tried('link-cut', 'a', { towards: 'b', hasNoLimit: true, writes: stopped })
+
+  test('have their own figures in the answer', () => {
+    expect(answer(a, b, cut, sick)).toMatchObject({
+      survives: true,
+      text: expect.stringMatching(
+        /up to 85 s\..* In a sick zone: Writes stopped for up to 91 s.*goal rto/,
+      ),
+      notTried: [],
+    })
+    expect(answer(a, b, cut, tried('link-cut', 'a')).text).not.toContain('goal rto')
+  })
+
+  test('fail the answer under their own name', () => {
+    const lost = tried('link-cut', 'a', { towards: 'b', survived: false, problems: ['Lost.'] })
+    expect(answer(a, b, cut, lost)).toMatchObject({
+      survives: false,
+      text: 'Your PostgreSQL does not survive a sick zone. Link cut between a and b: Lost.',
+    })
+    expect(answer(down, b, cut, lost).headline).toContain('the loss of a zone')
+    expect(answer(a, b, cut, ended('link-cut', 'fail')).headline).toContain('the loss of a zone')
+  })
+
+  test('are named if they did not run', () => {
+    expect(answer(a, b, cut, ended('link-cut', 'skipped', 'needs root pods')).notTried).toEqual([
+      'postgresql/each-zone/link-cut did not run: it needs root pods.',
+    ])
+    expect(summaryOf([a, b, cut]).zoneLoss?.[0]?.notTried).toEqual([NO_SICK_ZONE])
+  })
+
+  test('clear no risk of a lost zone', () => {
+    const risky = tried('outage-2', 'b', {}, [NEEDS_A])
+    expect(answer(a, risky, cut, tried('link-cut', 'a', {}, [NEEDS_A])).survives).toBeNull()
+  })
 })

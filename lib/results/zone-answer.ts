@@ -7,12 +7,18 @@ import {
 import { bySeverity, type Risk } from '../model/risk.ts'
 import type { ScenarioInfo, ScenarioResult } from '../model/scenario.ts'
 import type { ZoneLossAnswer } from '../model/summary.ts'
-import type { ZoneTrial } from '../model/zone-trial.ts'
+import { isSickZone, type ZoneTrial } from '../model/zone-trial.ts'
 import { lostFirst, trialName } from '../report/answer.ts'
 import { longestOutagesText } from '../report/outage-text.ts'
 import { listOf } from '../std/list-of.ts'
 import { untriedRisks } from './untried-risks.ts'
-import { type AnswerOptions, coverageOf, hadOutage, reasonOf } from './zone-coverage.ts'
+import {
+  type AnswerOptions,
+  coverageOf,
+  hadOutage,
+  reasonOf,
+  testsOfLostZones,
+} from './zone-coverage.ts'
 
 type Verdict = Pick<ZoneLossAnswer, 'survives' | 'onlyZone'> & {
   readonly headline: string
@@ -54,7 +60,7 @@ export function answerOfTrials(
   }
   const risks = mergeRisks(tests.map((test) => test.risks))
   const { notTried, gaps, limits } = coverageOf(asked, results, options)
-  const untried = untriedRisks(tests, onlyZone)
+  const untried = untriedRisks(testsOfLostZones(results), onlyZone)
   const ids = untried.map(({ id }) => id).filter((id) => accept.includes(id))
   const doubts = [
     ...asked.flatMap((info) => doubtAbout(info, resultOf(info)) ?? []),
@@ -99,7 +105,14 @@ function notSurvived(database: string, survives: false | null, why: string): Ver
 function verdictOf(database: string, findings: Findings, onlyZone?: string): Verdict {
   const { rows, doubts, limits, accepted } = findings
   const failure = failureOf(findings)
-  if (failure !== undefined) return notSurvived(database, false, failure)
+  if (failure !== undefined) {
+    const verdict = notSurvived(database, false, failure)
+    const failed = rows.filter(({ survived }) => survived === false)
+    const isOnlySick = failed.length > 0 && failed.every((row) => isSickZone(row))
+    return isOnlySick
+      ? { ...verdict, headline: `Your ${database} does not survive a sick zone.` }
+      : verdict
+  }
   const [doubt] = doubts
   if (doubt !== undefined) return notSurvived(database, null, doubt)
   const risks = `${accepted.length === 1 ? 'risk' : 'risks'} ${listOf(accepted)}`
@@ -139,12 +152,15 @@ function doubtAbout({ id, options }: ScenarioInfo, result?: ScenarioResult): str
 function measuredText(rows: readonly ZoneTrial[]): string {
   const sum = (of: 'lost' | 'acknowledged'): string =>
     rows.reduce((total, { loss }) => total + (loss?.[of] ?? 0), 0).toLocaleString('en-US')
+  const sick = rows.filter((row) => isSickZone(row))
   const writes = `of ${sum('acknowledged')} acknowledged writes`
   return [
     sum('lost') === '0'
       ? `None ${writes} was lost.`
       : `It lost ${sum('lost')} ${writes}, which your goal allows.`,
-    longestOutagesText(rows),
+    longestOutagesText(rows.filter((row) => !isSickZone(row))),
+    ...(sick.length === 0 ? [] : [`In a sick zone: ${longestOutagesText(sick)}`]),
+    ...(sick.some(({ hasNoLimit }) => hasNoLimit) ? ['Only the goal rto limits that.'] : []),
   ].join(' ')
 }
 

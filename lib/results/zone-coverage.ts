@@ -1,5 +1,6 @@
 import type { ScenarioInfo, ScenarioResult } from '../model/scenario.ts'
-import type { ZoneTest, ZoneTrial } from '../model/zone-trial.ts'
+import { isSickZone, type ZoneTest, type ZoneTrial } from '../model/zone-trial.ts'
+import { isSickZoneTrial } from '../project/zone-turns.ts'
 import { firstSentence, formatDuration } from '../report/text.ts'
 import { listOf } from '../std/list-of.ts'
 
@@ -25,7 +26,7 @@ export function coverageOf(
   results: readonly ScenarioResult[],
   { zone: onlyZone, quick }: AnswerOptions,
 ): Coverage {
-  const tests = results.flatMap(({ zoneTest }) => zoneTest ?? [])
+  const tests = testsOfLostZones(results)
   const rows = tests.map(({ trial }) => trial)
   const wasLost = (zone: string): boolean =>
     hadOutage(rows, zone) || (quick === true && rows.some((row) => row.zone === zone))
@@ -46,10 +47,15 @@ export function coverageOf(
     ? partitions.map(() => `The test for lost writes did not run. ${untested.reason}`)
     : []
   return {
-    notTried: [...noOutage, ...noPartition],
+    notTried: [...noOutage, ...noPartition, ...sickZonesNotTried(asked, results)],
     gaps: [...noOutage, ...noLossTest, ...(isExcused ? [] : noPartition)],
     limits: [...shortOutages(rows), ...rolesNotLost(tests, onlyZone), ...placedOnce(tests)],
   }
+}
+
+/** Only these show what the loss of a zone does. */
+export function testsOfLostZones(results: readonly ScenarioResult[]): ZoneTest[] {
+  return results.flatMap(({ zoneTest }) => zoneTest ?? []).filter(({ trial }) => !isSickZone(trial))
 }
 
 /** @param zone undefined for any zone */
@@ -60,6 +66,19 @@ export function hadOutage(rows: readonly ZoneTrial[], zone?: string): boolean {
 export function reasonOf(result: ScenarioResult | undefined): string {
   const reason = result?.reason ?? 'no reason was given'
   return result?.skip?.kind === 'unmet-need' ? `it ${reason}.` : firstSentence(reason)
+}
+
+function sickZonesNotTried(
+  asked: readonly ScenarioInfo[],
+  results: readonly ScenarioResult[],
+): string[] {
+  const sick = asked.filter((info) => isSickZoneTrial(info))
+  if (sick.length === 0) {
+    return ['Packet loss, a cut between two zones, and hung volumes. --sick-zone adds them.']
+  }
+  return results
+    .filter(({ id, zoneTest }) => !zoneTest && sick.some((info) => info.id === id))
+    .map((result) => `${result.id} did not run: ${reasonOf(result)}`)
 }
 
 function shortOutages(rows: readonly ZoneTrial[]): string[] {

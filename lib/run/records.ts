@@ -52,6 +52,8 @@ export const runOptionsSchema = z.object({
   holdMs: z.number().exactOptional(),
   /** The zone test has no long outage. */
   quick: z.literal(true).exactOptional(),
+  /** The zone test also has the trials of a sick zone. */
+  sickZone: z.literal(true).exactOptional(),
   /** The ids of the risks that need no trial. */
   accept: z.array(z.string()).exactOptional(),
   /** Tags whose skipped scenarios count as unknown. */

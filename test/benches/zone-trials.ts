@@ -11,9 +11,14 @@ import { decideExit } from '../../lib/results/exit-code.ts'
 import type { AnswerOptions } from '../../lib/results/zone-coverage.ts'
 import { answersOf } from '../../lib/results/zone-loss.ts'
 
+function faultOf(name: string): ZoneTrial['fault'] {
+  if (name === 'link-cut') return 'zone-link-cut'
+  return name === 'partition' ? 'zone-partition' : 'zone-outage'
+}
+
 /** A scenario as `eachZone()` declares it. */
 export function turn(name: string): ScenarioInfo {
-  const fault = name === 'partition' ? 'zone-partition' : 'zone-outage'
+  const fault = faultOf(name)
   return {
     id: `postgresql/each-zone/${name}`,
     file: 'scenarios/postgresql/each-zone.scenario.ts',
@@ -59,7 +64,7 @@ export function tried(
 ): ScenarioResult {
   const trial: ZoneTrial = {
     zone,
-    fault: name === 'partition' ? 'zone-partition' : 'zone-outage',
+    fault: faultOf(name),
     pods: ['pg-1'],
     primary: 'pg-1',
     survived: true,

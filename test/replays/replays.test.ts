@@ -210,7 +210,7 @@ describe('every zone must have had an outage', () => {
       Object.assign(runFile.target, { zones })
     })
 
-    expect(answer.notTried).toEqual([expect.stringContaining('us-east-1d had no outage')])
+    expect(answer.notTried?.[0]).toContain('us-east-1d had no outage')
   })
 })
 

@@ -30,7 +30,9 @@ interface Searches {
 export function evaluateData(facts: TrialFacts): DataFindings {
   const { plan, course, history, clockUncertaintyNs } = facts
   const { dark, stoppedNs = Infinity } = course
-  const inDark = history.missing(plan.others, { ...dark, fromNs: dark.untilNs - dark.steadyNs })
+  const found = history.missing(plan.others, { ...dark, fromNs: dark.untilNs - dark.steadyNs })
+  // Without a limit, the database need not answer before the heal. The last reads then decide.
+  const inDark = plan.hasNoLimit ? { ...found, unreadSets: 0, endsStale: false } : found
   const atEnd = history.missingAtEnd([plan.zone, ...plan.others], stoppedNs)
   const { wrong, unknown, summary, loss, lostAcknowledged } = evaluateLoss(facts, { inDark, atEnd })
   if (inDark.endsStale) {

@@ -1,5 +1,5 @@
 import { type Cause, mayApplyTo, type Risk } from '../../model/risk.ts'
-import type { Restart } from '../../model/zone-trial.ts'
+import { isSickZone, type Restart, type ZoneTrial } from '../../model/zone-trial.ts'
 import type { TrialVerdict } from './judge-trial.ts'
 import { restartCauses } from './restarts.ts'
 import type { TrialCourse } from './run-trial.ts'
@@ -9,25 +9,30 @@ import type { TrialCourse } from './run-trial.ts'
  * dark counts more than the risks that were known before.
  */
 export function findCauses(
-  zone: string,
+  plan: Pick<ZoneTrial, 'zone' | 'fault'>,
   { data, service, wasServedInDark }: Omit<TrialVerdict, 'row'>,
   { unavailable, diagnoses }: Pick<TrialCourse, 'unavailable' | 'diagnoses'>,
   risks: readonly Risk[],
   restarts: readonly Restart[] = [],
 ): Cause[] {
+  const { zone } = plan
   const foreseen = (effect: Risk['effect']): Risk[] =>
     risks.filter((risk) => risk.effect === effect && mayApplyTo(risk, zone))
   const unlucky = diagnoses.some(({ id }) => id === 'no-failover')
     ? risks.filter((risk) => risk.needsLuck && mayApplyTo(risk, zone))
     : []
   const seen = [...unavailable, ...diagnoses, ...unlucky]
-  // A container may end because the service has, but a probe that kills it comes first.
-  const restarted = restartCauses(zone, restarts)
-  const known = seen.length > 0 || wasServedInDark ? seen : foreseen('outage')
-  const isKilled = restarts.some(({ byProbe }) => byProbe)
-  const ofOutage = isKilled ? [...restarted, ...known] : [...known, ...restarted]
-  return [
+  // The risks of an outage are about a zone that is gone.
+  const known = seen.length > 0 || wasServedInDark || isSickZone(plan) ? seen : foreseen('outage')
+  const found = [
     ...(data.wrong.length > 0 ? foreseen('data-loss') : []),
-    ...(service.wrong.length > 0 ? ofOutage : []),
-  ].map(({ id, reason, fix }) => ({ id, reason, fix }))
+    ...(service.wrong.length > 0 ? known : []),
+  ]
+  const hasFailed = data.wrong.length + service.wrong.length > 0
+  const restarted = hasFailed && !isSickZone(plan) ? restartCauses(zone, restarts) : []
+  // A container may end because the service has, but a probe that kills it comes first.
+  const isKilled = restarts.some(({ byProbe }) => byProbe)
+  return (isKilled ? [...restarted, ...found] : [...found, ...restarted]).map(
+    ({ id, reason, fix }) => ({ id, reason, fix }),
+  )
 }

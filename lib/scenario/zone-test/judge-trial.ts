@@ -89,7 +89,7 @@ function periodOf(
 
 function judgeService(facts: TrialFacts, dark: Period, after: Period | undefined): Findings {
   const { plan, course, history, doubts } = facts
-  const { zone, limitMs } = plan
+  const { zone, limitMs, hasNoLimit } = plan
   const limit = formatDuration(limitMs)
   const isFinal = course.diagnoses.some((cause) => cause.isFinal)
   const wrong: string[] = []
@@ -109,11 +109,11 @@ function judgeService(facts: TrialFacts, dark: Period, after: Period | undefined
       if (excuse === undefined) wrong.push(problem)
       else if (!unknown.includes(excuse)) unknown.unshift(excuse)
     }
-    if (breaksLimit(outage, limitMs)) overLimit(dark, what)
-    else if (!outage.recovered && isFinal && kind === 'writes') {
+    const isDown = !outage.recovered && !hasNoLimit
+    if (!hasNoLimit && breaksLimit(outage, limitMs)) overLimit(dark, what)
+    else if (isDown && isFinal && kind === 'writes') {
       wrong.push(`${what} stopped, and could not resume without ${zone}.`)
-    } else if (!outage.recovered)
-      unknown.push(`${what} were not seen to be steady without ${zone}.`)
+    } else if (isDown) unknown.push(`${what} were not seen to be steady without ${zone}.`)
     else if (after && breaksLimit(after[kind].outage, limitMs)) {
       overLimit(after, `When ${zone} came back, ${kind}`)
     } else if (!after?.[kind].outage.recovered)
@@ -122,7 +122,7 @@ function judgeService(facts: TrialFacts, dark: Period, after: Period | undefined
   return {
     wrong,
     unknown: [...doubts, ...unknown, ...failoverDoubts(facts)],
-    summary: `Writes ${outageText(dark.writes.outage)}, and reads ${outageText(dark.reads.outage)} (limit: ${limit}).`,
+    summary: `Writes ${outageText(dark.writes.outage)}, and reads ${outageText(dark.reads.outage)} (${hasNoLimit ? 'no limit without the goal rto' : `limit: ${limit}`}).`,
   }
 }
 

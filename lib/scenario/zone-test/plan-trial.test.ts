@@ -30,3 +30,28 @@ test("the goal replaces the scenario's limit", () => {
 test('a trial needs clients in another zone', () => {
   expect(() => planTrial('a', {}, { ...setting, zones: ['a'] })).toThrow('needs 2 zones')
 })
+
+test('a sick zone lasts 90 s, needs no failover, and has a limit only if one is given', () => {
+  const members = [
+    { pod: 'db-0', zone: 'a' },
+    { pod: 'db-1', zone: 'c' },
+  ]
+  const three = { ...setting, zones: ['a', 'b', 'c'], review: { primary: 'db-0', members } }
+  const fault = 'zone-link-cut'
+  expect(planTrial('a', { fault }, three)).toMatchObject({
+    towards: 'c',
+    holdMs: 90_000,
+    hasPrimary: false,
+    hasNoLimit: true,
+  })
+  const others = [
+    planTrial('a', { fault, limitMs: 1 }, three),
+    planTrial('a', { fault }, { ...three, runOptions: { goals: { rtoMs: 1 } } }),
+    planTrial('a', {}, three),
+  ]
+  expect(others.map(({ hasNoLimit, towards, holdMs }) => [hasNoLimit, towards, holdMs])).toEqual([
+    [undefined, 'c', 90_000],
+    [undefined, 'c', 90_000],
+    [undefined, undefined, 0],
+  ])
+})

@@ -1,5 +1,5 @@
 import { UnmetNeedError } from '../../model/errors.ts'
-import { DEFAULT_RTO_MS, type ZoneTrial } from '../../model/zone-trial.ts'
+import { DEFAULT_RTO_MS, isSickZone, type ZoneTrial } from '../../model/zone-trial.ts'
 import type { Placement } from '../../probes/placement.ts'
 import type { RunOptions } from '../../run/records.ts'
 import type { TrialPlan } from './run-trial.ts'
@@ -8,11 +8,16 @@ import type { DatabaseReview } from './tested-database.ts'
 export interface SurviveOptions {
   /** Default: `zone-outage`. The scenario must declare it. */
   readonly fault?: ZoneTrial['fault']
+  /** With `zone-link-cut`: the other zone. Default: the next zone with a pod of the database. */
+  readonly towards?: string
   /** How long reads or writes may stop; default 150 s. The goal `rto` replaces it. */
   readonly limitMs?: number
   /** Keeps the zone dark past Kubernetes' evictions and the liveness probes, unless the run has `--quick`. */
   readonly long?: boolean
 }
+
+/** Long enough for the usual failure detectors and probes to act. */
+const SICK_MS = 90_000
 
 interface Setting {
   /** The zones with a usable node. */
@@ -33,14 +38,23 @@ export function planTrial(
 ): TrialPlan {
   const others = zones.filter((name) => name !== zone)
   if (others.length === 0) throw new UnmetNeedError('needs 2 zones with a usable node')
+  const { fault = 'zone-outage' } = options
+  const isSick = isSickZone({ fault })
+  const withPod = others.find((other) => review.members.some((one) => one.zone === other))
+  const { towards = withPod ?? others[0] } = options
   return {
     zone,
     others,
-    fault: options.fault ?? 'zone-outage',
+    fault,
+    ...(fault === 'zone-link-cut' && towards !== undefined && { towards }),
+    ...(isSick &&
+      goals?.rtoMs === undefined &&
+      options.limitMs === undefined && { hasNoLimit: true }),
     limitMs: goals?.rtoMs ?? options.limitMs ?? DEFAULT_RTO_MS,
     rpoMs: goals?.rpoMs ?? 0,
-    holdMs: Math.max(holdMs, longMs),
+    holdMs: Math.max(holdMs, longMs, isSick ? SICK_MS : 0),
     hasOneWriter: review.primary !== undefined && !review.hasManyWriters,
-    hasPrimary: review.members.some((one) => one.pod === review.primary && one.zone === zone),
+    hasPrimary:
+      !isSick && review.members.some((one) => one.pod === review.primary && one.zone === zone),
   }
 }

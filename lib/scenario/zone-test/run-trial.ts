@@ -1,13 +1,16 @@
 import type { ServiceWindow } from '../../checkers/interruption.ts'
 import { InconclusiveError } from '../../model/errors.ts'
 import type { Cause } from '../../model/risk.ts'
-import type { ZoneTrial } from '../../model/zone-trial.ts'
+import { isSickZone, type ZoneTrial } from '../../model/zone-trial.ts'
 import { formatDuration } from '../../report/text.ts'
 import type { Diagnosis } from './tested-database.ts'
 import type { ReturnedZone, Service, TrialHistory } from './trial-history.ts'
 
 /** One fault in one zone, and what the database may do about it. */
-export interface TrialPlan extends Pick<ZoneTrial, 'zone' | 'fault' | 'limitMs'> {
+export interface TrialPlan extends Pick<
+  ZoneTrial,
+  'zone' | 'fault' | 'towards' | 'limitMs' | 'hasNoLimit'
+> {
   /** The zones whose clients must be served. */
   readonly others: readonly string[]
   readonly hasOneWriter: boolean
@@ -178,9 +181,10 @@ async function untilCalm(
 
 async function watchDarkZone(
   world: TrialWorld,
-  { zone, others, limitMs, holdMs }: TrialPlan,
+  plan: TrialPlan,
   fromNs: number,
 ): Promise<Pick<TrialCourse, 'dark' | 'unavailable' | 'diagnoses'> & { hasFailed: boolean }> {
+  const { zone, others, limitMs, holdMs, hasNoLimit } = plan
   // Answers from before the fault was seen to act prove nothing.
   const seenNs = world.nowNs()
   const earliestNs = Math.max(seenNs + STEADY_NS, fromNs + holdMs * 1e6)
@@ -193,6 +197,10 @@ async function watchDarkZone(
     const { untilNs } = window
     const end = { dark: window, unavailable, diagnoses: [], hasFailed: true }
     if (unavailable.length > 0) return end
+    if (hasNoLimit) {
+      if (untilNs >= earliestNs) return { ...end, hasFailed: false }
+      continue
+    }
     if (Math.max(writes.outage.badMs, reads.outage.badMs) > limitMs || untilNs > latestNs) {
       return { ...end, diagnoses: await world.diagnose() }
     }
@@ -207,7 +215,10 @@ async function watchDarkZone(
     }
     if (untilNs - storyNs > STORY_EVERY_NS) {
       const state = isServed ? 'Clients are served.' : isWritten ? NOT_STEADY : 'Writes still fail.'
-      world.story(`${zone} has been away for ${formatDuration((untilNs - fromNs) / 1e6)}. ${state}`)
+      const how = isSickZone(plan) ? 'sick' : 'away'
+      world.story(
+        `${zone} has been ${how} for ${formatDuration((untilNs - fromNs) / 1e6)}. ${state}`,
+      )
       storyNs = untilNs
     }
   }

@@ -1,19 +1,20 @@
 import { setTimeout as delay } from 'node:timers/promises'
+import { isSickZone } from '../../model/zone-trial.ts'
 import { Clients, type ClientsDatabase } from '../clients/clients.ts'
 import type { ScenarioContext } from '../context.ts'
 import { awaitRecovery } from '../deployment/recovery.ts'
 import { findEscaped } from '../faults/clear-existing.ts'
 import { liveZone } from '../faults/fault-zones.ts'
-import { FaultsFixture } from '../faults/faults.ts'
 import { cutOffAccess } from './cut-off-client.ts'
 import type { TrialPlan, TrialWorld } from './run-trial.ts'
 import { servedServices } from './served-services.ts'
 import { switchOver } from './switch-over.ts'
+import { trialFault } from './trial-fault.ts'
 import { TrialHistory } from './trial-history.ts'
 
 /** The part of a trial that acts: its clients and its fault. A replay puts a recording in its place. */
 export interface TrialSite extends Omit<TrialWorld, 'unavailableData' | 'diagnose' | 'settle'> {
-  /** The nodes that the fault hits. */
+  /** The nodes that the fault takes away; none in a sick zone. */
   readonly nodes: readonly string[]
   /** What is known of the clients after `stop`. */
   clientsAtEnd(): { readonly clockUncertaintyNs: number; readonly lostZones: readonly string[] }
@@ -45,7 +46,8 @@ export const liveSite = {
       Promise.resolve({ ...database, access }),
     )
     await clients.start()
-    const nodes = (await liveZone(context, plan.zone)).nodes.map(({ name }) => name)
+    const lost = isSickZone(plan) ? [] : (await liveZone(context, plan.zone)).nodes
+    const nodes = lost.map(({ name }) => name)
     const services = await servedServices(cluster, context.databaseNamespace)
     return {
       nodes,
@@ -72,21 +74,22 @@ export const liveSite = {
 /** @param nodes those of the zone */
 async function takeZoneAway(
   context: ScenarioContext,
-  { plan: { zone, fault }, story }: SiteOptions,
+  { plan, story }: SiteOptions,
   nodes: readonly string[],
 ): ReturnType<TrialWorld['inject']> {
   const { timeline, options } = context.run
-  const faults = new FaultsFixture(context)
-  const isOutage = fault === 'zone-outage'
-  const what = `the ${isOutage ? 'power' : 'network'} of ${zone}`
-  story(`Cutting ${what}.`)
-  const active = await (isOutage ? faults.zoneOutage(zone) : faults.partitionZone(zone))
+  const { verb, what, cause } = trialFault(context, plan)
+  story(`${verb} ${what}.`)
+  const active = await cause()
   // Unless the database is seen whole again, the next scenario needs another deployment.
   context.state.isStale = true
   return {
     heal: async (hasFailed) => {
-      story(`${hasFailed ? '' : 'Clients are served steadily. '}Restoring ${what}.`)
-      const escaped = hasFailed ? undefined : await findEscaped(context, zone, nodes)
+      story(
+        `${hasFailed || plan.hasNoLimit ? '' : 'Clients are served steadily. '}Restoring ${what}.`,
+      )
+      const escaped =
+        hasFailed || isSickZone(plan) ? undefined : await findEscaped(context, plan.zone, nodes)
       await active.heal({ waits: false })
       if (escaped) throw escaped
       const deployment = await context.deployment()

@@ -158,7 +158,9 @@ describe('does not survive', () => {
     const risk = { ...cause, id: 'other', severity: 'high', effect: 'outage' } as const
 
     expect([survived, darkMs < 70_000]).toEqual([false, true])
-    expect(findCauses('a', verdict, course, [risk])).toEqual([cause])
+    expect(findCauses({ zone: 'a', fault: 'zone-outage' }, verdict, course, [risk])).toEqual([
+      cause,
+    ])
   })
 
   test('a risk that needs luck is a cause if nobody was promoted for its zone', async () => {
@@ -167,9 +169,12 @@ describe('does not survive', () => {
       { ...cause, id: 'luck', severity: 'high', zones: ['a'], needsLuck: true } as const,
     ]
     const ids = (zone: string, id: string): string[] =>
-      findCauses(zone, verdict, { ...course, diagnoses: [{ ...cause, id }] }, risks).map(
-        (one) => one.id,
-      )
+      findCauses(
+        { zone, fault: 'zone-outage' },
+        verdict,
+        { ...course, diagnoses: [{ ...cause, id }] },
+        risks,
+      ).map((one) => one.id)
     expect(ids('a', 'no-failover')).toEqual(['no-failover', 'luck'])
     expect(ids('b', 'no-failover')).toEqual(['no-failover'])
     expect(ids('a', 'slow-failover')).toEqual(['slow-failover'])
@@ -182,8 +187,12 @@ describe('does not survive', () => {
     const dark = await trial({ serves: noWrites }, quick)
 
     expect(later.survived).toBe(false)
-    expect(findCauses('a', later.verdict, later.course, risks)).toEqual([])
-    expect(findCauses('a', dark.verdict, dark.course, risks)).toEqual([cause])
+    expect(
+      findCauses({ zone: 'a', fault: 'zone-outage' }, later.verdict, later.course, risks),
+    ).toEqual([])
+    expect(
+      findCauses({ zone: 'a', fault: 'zone-outage' }, dark.verdict, dark.course, risks),
+    ).toEqual([cause])
   })
 
   test('the user’s own data has no service, although ours has', async () => {
@@ -283,5 +292,28 @@ describe('is unknown', () => {
 
   test('clients that are not served before the fault', async () => {
     await expect(trial({ serves: () => false })).rejects.toThrow('most common error was timeout')
+  })
+})
+
+describe('a sick zone', () => {
+  const sick = { fault: 'zone-volume-stall', hasPrimary: false, holdMs: 90_000 } as const
+  const noLimit = { ...sick, hasNoLimit: true, limitMs: 60_000 } as const
+  const hangs: Model = { serves: (_, { isDark }) => !isDark }
+
+  test('may stop the service, unless a goal limits that', async () => {
+    const { darkMs, ...row } = await trial(hangs, noLimit)
+    expect(row).toMatchObject({ survived: true, writes: { outage: { recovered: false } } })
+    expect(Math.round(darkMs / 10_000)).toBe(9)
+    expect(await trial(hangs, { ...sick, limitMs: 60_000 })).toMatchObject({ survived: false })
+  })
+
+  test('may not lose writes, have two primaries, or stay down after the heal', async () => {
+    const models: Model[] = [
+      { shows: losesAllEarlier },
+      { oldPrimaryGoesOn: true },
+      { serves: (_, { since }) => since < 0 },
+    ]
+    for (const model of models)
+      expect(await trial(model, noLimit)).toMatchObject({ survived: false })
   })
 })

@@ -1,5 +1,6 @@
 import { UnmetNeedError } from '../../model/errors.ts'
-import { type EarlierTrial, nextOutage, zoneToPartition } from './choose-zone.ts'
+import type { ZoneTrial } from '../../model/zone-trial.ts'
+import { byDanger, type EarlierTrial, nextOutage, zoneToPartition } from './choose-zone.ts'
 import type { SurviveOptions } from './plan-trial.ts'
 import type { ZoneTestFixture } from './zone-test-fixture.ts'
 
@@ -67,6 +68,17 @@ export class Turns {
     const long = !this.#hasHeld && (turn.isLast || isLate)
     this.#hasHeld ||= long
     await this.#try(database, turn.zone, { long })
+  }
+
+  /** Makes the primary's zone sick, or the zone with the most pods. Its nodes stay Ready. */
+  async sickZone(database: TurnDatabase, fault: ZoneTrial['fault']): Promise<void> {
+    const { zone: asked } = database.context.run.options
+    if (asked !== undefined && asked !== (await database.outlook()).primaryZone) {
+      await database.movePrimaryTo([asked])
+    }
+    const [zone] = byDanger({ ...(await database.outlook()), risks: [] }, false)
+    if (zone === undefined) throw new UnmetNeedError('needs a zone with a usable node')
+    await database.survive(asked ?? zone, { fault })
   }
 
   async #try(database: TurnDatabase, zone: string, options: SurviveOptions): Promise<void> {

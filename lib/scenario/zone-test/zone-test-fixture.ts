@@ -1,6 +1,6 @@
 import { AvailabilityError, DataLossError } from '../../model/errors.ts'
 import { STORY } from '../../model/timeline.ts'
-import type { Restart } from '../../model/zone-trial.ts'
+import { isSickZone, type Restart } from '../../model/zone-trial.ts'
 import { formatDuration } from '../../report/text.ts'
 import { messageOf } from '../../std/message-of.ts'
 import { concludeAll } from '../checks.ts'
@@ -13,7 +13,7 @@ import { longOutageMs } from './long-outage.ts'
 import { candidatesOf, lookAt, type Outlook } from './outlook.ts'
 import { planTrial, type SurviveOptions } from './plan-trial.ts'
 import { watchRestarts } from './restarts.ts'
-import { runTrial, type TrialWorld } from './run-trial.ts'
+import { runTrial, type TrialPlan, type TrialWorld } from './run-trial.ts'
 import type { Switchover } from './switch-over.ts'
 import type { TestedDatabase } from './tested-database.ts'
 import { timerConditions } from './timer-conditions.ts'
@@ -125,7 +125,7 @@ export class ZoneTestFixture {
       return site.lostServices()
     }
     const course = await run.timeline.span('step', { text: 'watch the clients' }, () =>
-      runTrial({ ...site, ...this.#questions(zone), settle, lostServices: beforeHeal }, plan),
+      runTrial({ ...site, ...this.#questions(plan), settle, lostServices: beforeHeal }, plan),
     )
 
     const { lostServices, notRejoined, error } = course
@@ -141,11 +141,13 @@ export class ZoneTestFixture {
       doubts: [...(end ? end.lostZones.map(lostClient) : [messageOf(error)]), ...doubts],
     })
     const lostPrimary = pods.find((pod) => pod === primary)
-    const causes = findCauses(zone, verdict, course, risks, restarts)
+    const causes = findCauses(plan, verdict, course, risks, restarts)
     control.zoneTest({
       trial: {
         zone,
         fault: plan.fault,
+        ...(plan.towards !== undefined && { towards: plan.towards }),
+        ...(plan.hasNoLimit && { hasNoLimit: true }),
         pods,
         ...(lostPrimary && { primary: lostPrimary }),
         nodes,
@@ -184,8 +186,11 @@ export class ZoneTestFixture {
   }
 
   /** What a trial asks the servers while a zone is dark. */
-  #questions(zone: string): Pick<TrialWorld, 'unavailableData' | 'diagnose'> {
+  #questions(plan: TrialPlan): Pick<TrialWorld, 'unavailableData' | 'diagnose'> {
     const { context } = this
+    const { zone } = plan
+    // The databases' answers assume that the zone is gone.
+    if (isSickZone(plan)) return { unavailableData: async () => [], diagnose: async () => [] }
     return {
       unavailableData: async () => (await this.#database.unavailableData?.(context, zone)) ?? [],
       // A missing cause must not change the verdict. The span records the error.

@@ -1,0 +1,47 @@
+import type { ActiveFault } from '../../faults/active-fault.ts'
+import type { FaultPlan } from '../../faults/fault.ts'
+import type { ScenarioContext } from '../context.ts'
+import { FaultsFixture } from '../faults/faults.ts'
+import type { TrialPlan } from './run-trial.ts'
+
+/** The fault of a trial, and its words in the progress: "Cutting the power of us-east-1a." */
+export interface TrialFault {
+  readonly verb: string
+  readonly what: string
+  readonly cause: () => Promise<Pick<ActiveFault<FaultPlan>, 'heal' | 'recovered'>>
+}
+
+export function trialFault(
+  context: ScenarioContext,
+  { fault, zone, towards = '' }: TrialPlan,
+): TrialFault {
+  const faults = new FaultsFixture(context)
+  const all: Record<TrialPlan['fault'], TrialFault> = {
+    'zone-outage': {
+      verb: 'Cutting',
+      what: `the power of ${zone}`,
+      cause: () => faults.zoneOutage(zone),
+    },
+    'zone-partition': {
+      verb: 'Cutting',
+      what: `the network of ${zone}`,
+      cause: () => faults.partitionZone(zone),
+    },
+    'zone-packet-loss': {
+      verb: 'Dropping packets in',
+      what: `the network of ${zone}`,
+      cause: () => faults.degradeZone(zone),
+    },
+    'zone-link-cut': {
+      verb: 'Cutting',
+      what: `the link between ${zone} and ${towards}`,
+      cause: () => faults.cutBetween(zone, towards),
+    },
+    'zone-volume-stall': {
+      verb: 'Stalling',
+      what: `the volumes in ${zone}`,
+      cause: () => faults.stallZoneVolumes(zone),
+    },
+  }
+  return all[fault]
+}
