@@ -1,6 +1,7 @@
 import { InconclusiveError } from '../../model/errors.ts'
 import type { ScenarioContext } from '../../scenario/context.ts'
 import type { TestedDatabase } from '../../scenario/zone-test/tested-database.ts'
+import { pollOrLast } from '../../std/poll.ts'
 import { applicationRoute, type ApplicationRoute } from '../sql-zones/application-route.ts'
 import { askBriefly } from '../sql-zones/ask-briefly.ts'
 import type { Placed } from '../../model/database-definition.ts'
@@ -28,9 +29,15 @@ export const postgresqlZoneTest: TestedDatabase = {
     const ofLab = await addLabStandby(context)
     const { primary, servers, route } = await inspect(context)
     const connection = await connectionWith(context, deployment, primary.pod)
-    const wait = await commitWait(connection)
-    const overrides = await commitOverrides(connection)
     const manager = await readManager(context, primary.pod)
+    // Patroni names a synchronous standby only in its next cycle after that standby has caught up.
+    const isDue = manager.promotesOnlyCurrent === true && servers.length > 1
+    const wait = await pollOrLast(
+      { what: 'a synchronous standby', budget: 'peerDown', intervalMs: 1000 },
+      () => commitWait(connection),
+      ({ count, disabledBy }) => !isDue || count > 0 || disabledBy !== undefined,
+    )
+    const overrides = await commitOverrides(connection)
     const risks = standbyRisks(primary, servers, wait, manager, overrides)
     return {
       primary: primary.pod,
