@@ -76,6 +76,19 @@ export function finalReads<Options extends SeriesOptions>(
   }))
 }
 
+/** One read of each of these sets, which may be those of another load. The clients take turns. */
+export function readsOfSets(
+  keys: readonly string[],
+  options: Omit<LastReadOptions, 'untilMs'>,
+): Schedule[] {
+  const { clients } = options
+  return clients.map((client, turn) => {
+    const own = keys.filter((_, at) => at % clients.length === turn)
+    const reads = own.map((key) => ({ kind: 'read-set' as const, key }))
+    return { workload: 'set', ...client, operations: lastReadsOf(client, reads, options) }
+  })
+}
+
 /**
  * The index of the set or bank that is read: in half of the cases the newest, otherwise an older
  * one.

@@ -121,6 +121,7 @@ async function recordingSite(context: ScenarioContext, site: TrialSite): Promise
         await site.stop()
       }),
     readAgain: () => timed('readAgain', () => site.readAgain()),
+    earlierWrites: async (course) => (trial.earlierWrites = await site.earlierWrites(course)),
     clientsAtEnd: () => (trial.clientsAtEnd = site.clientsAtEnd()),
   }
 }

@@ -8,6 +8,7 @@ import type { OperationRecord } from '../../lib/model/operation.ts'
 import type { RunSummary } from '../../lib/model/summary.ts'
 import type { RunFile } from '../../lib/run/records.ts'
 import type { Switchover } from '../../lib/scenario/zone-test/switch-over.ts'
+import type { EarlierWrites } from '../../lib/scenario/zone-test/earlier-writes.ts'
 import type { TrialSite } from '../../lib/scenario/zone-test/trial-site.ts'
 
 /** Before a switchover, before the fault, while the zone is dark, and from the heal on. */
@@ -38,6 +39,7 @@ export interface RecordedTrial {
   readsMayLag: boolean
   lostServices: readonly string[]
   notRejoined?: string | undefined
+  earlierWrites?: EarlierWrites | undefined
   clientsAtEnd?: ReturnType<TrialSite['clientsAtEnd']>
 }
 

@@ -57,6 +57,7 @@ export function replaySite(
     lostServices: () => Promise.resolve(trial.lostServices),
     stop: () => play('stop'),
     readAgain: () => play('readAgain'),
+    earlierWrites: () => Promise.resolve(trial.earlierWrites),
     clientsAtEnd: () => {
       if (!clientsAtEnd) throw new Error('The recorded trial did not come to its end.')
       return clientsAtEnd

@@ -110,6 +110,20 @@ describe('a run that survived does not, or is unknown', () => {
       },
     ],
     [
+      '2 of 900 acknowledged writes of earlier trials were lost',
+      false,
+      (trial) => {
+        trial.earlierWrites = { count: 900, lost: 2, unread: 0 }
+      },
+    ],
+    [
+      '30 of 900 acknowledged writes of earlier trials could not be looked for',
+      null,
+      (trial) => {
+        trial.earlierWrites = { count: 900, lost: 0, unread: 30 }
+      },
+    ],
+    [
       'The clock of a client is not known',
       null,
       (trial) => {

@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto'
 import type { Schedule } from '../../model/operation.ts'
 import { availabilitySchedules } from '../../workloads/availability.ts'
 import { bankNames, bankSchedules, finalBankReads } from '../../workloads/bank.ts'
+import { type LastReadOptions, readsOfSets } from '../../workloads/series.ts'
 import { finalSetReads, type SetOptions, setSchedules } from '../../workloads/set.ts'
 import { finalSweepReads, sweepSchedules } from '../../workloads/sweep.ts'
 import type { ScenarioContext } from '../context.ts'
@@ -37,6 +38,8 @@ export interface ClientsLoad {
   readonly schedules: readonly Schedule[]
   /** Each call continues the schedules of the call before. */
   readonly lastReads: (nowMs: number) => readonly Schedule[]
+  /** Continues them with one read of each of these sets. With each call, another zone reads first. */
+  readonly readsOf: (keys: readonly string[], nowMs: number) => readonly Schedule[]
 }
 
 const DEFAULT_RATE_PER_SECOND = 20
@@ -62,28 +65,36 @@ export function loadOf(
     name,
     ...(params.readShare === undefined ? {} : { readShare: params.readShare }),
   }
-  if (params.workload === 'availability') {
-    return { schedules: availabilitySchedules(shared), lastReads: () => [] }
-  }
   const { schedules, finalReads } = workloadOf(params, shared)
-  let latest = schedules
+  let [latest, turns] = [schedules, 0]
+  const next = (nowMs: number): Pick<LastReadOptions, 'firstIndex' | 'startMs'> => ({
+    firstIndex: Math.max(...latest.map(({ operations }) => operations.at(-1)?.index ?? -1)) + 1,
+    startMs: nowMs + FINAL_READS_AFTER_MS,
+  })
   return {
     schedules,
     lastReads: (nowMs) => {
+      if (!finalReads) return []
       const untilMs = Math.min(nowMs, shared.durationMs)
-      const firstIndex =
-        Math.max(...latest.map(({ operations }) => operations.at(-1)?.index ?? -1)) + 1
-      latest = finalReads({ ...shared, firstIndex, untilMs, startMs: nowMs + FINAL_READS_AFTER_MS })
+      latest = finalReads({ ...shared, ...next(nowMs), untilMs })
+      return latest
+    },
+    readsOf: (keys, nowMs) => {
+      const first = turns % zones.length
+      const clients = [...shared.clients.slice(first), ...shared.clients.slice(0, first)]
+      turns += 1
+      latest = readsOfSets(keys, { ...shared, ...next(nowMs), clients })
       return latest
     },
   }
 }
 
-/** The schedules of a workload that ends with last reads, and the way to make these. */
+/** The schedules of a workload, and the way to make its last reads, if it has any. */
 function workloadOf(
   { workload, sets }: LoadParams,
   shared: SetOptions & { readonly latestShare: number },
-): { readonly schedules: readonly Schedule[]; readonly finalReads: typeof finalSetReads } {
+): { readonly schedules: readonly Schedule[]; readonly finalReads?: typeof finalSetReads } {
+  if (workload === 'availability') return { schedules: availabilitySchedules(shared) }
   if (workload === 'bank') return { schedules: bankSchedules(shared), finalReads: finalBankReads }
   if (sets !== undefined) {
     return {

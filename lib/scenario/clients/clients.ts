@@ -10,7 +10,7 @@ import { loginMount } from '../../driver/login/login-files.ts'
 import type { OperationAccess } from '../../driver/client/access.ts'
 import { dataNameOf } from '../../model/data-name.ts'
 import { InconclusiveError } from '../../model/errors.ts'
-import type { OperationRecord } from '../../model/operation.ts'
+import type { OperationRecord, Schedule } from '../../model/operation.ts'
 import type { TimelineEvent } from '../../model/timeline.ts'
 import { writeFileAtomic } from '../../std/atomic-file.ts'
 import { slug } from '../../std/ids.ts'
@@ -208,14 +208,29 @@ export class Clients {
     return this.#step('read everything again', () => this.#readEverything())
   }
 
+  /**
+   * Reads sets of earlier loads, each one once, after all other reads. The histories don't get these
+   * reads, because they lack the inserts.
+   */
+  async readOtherSets(keys: readonly string[]): Promise<readonly OperationRecord[]> {
+    const fromNs = this.nowNs()
+    await this.#step('read the sets of earlier clients', () =>
+      this.#send(this.#load.readsOf(keys, fromNs / 1e6)),
+    )
+    const records = this.#fleet.histories().flatMap((history) => history.records)
+    return records.filter(({ dueNs, key }) => dueNs >= fromNs && keys.includes(key))
+  }
+
+  async #send(schedules: readonly Schedule[]): Promise<void> {
+    await this.#fleet.load(schedules, this.#database.access)
+    await this.#fleet.start()
+    await this.#fleet.allDone()
+    await this.#fleet.stop()
+  }
+
   async #readEverything(): Promise<void> {
     const last = this.context.seams.lastReads(this.#load.lastReads(this.nowNs() / 1e6))
-    if (last.length > 0) {
-      await this.#fleet.load(last, this.#database.access)
-      await this.#fleet.start()
-      await this.#fleet.allDone()
-      await this.#fleet.stop()
-    }
+    if (last.length > 0) await this.#send(last)
     this.#histories = this.#fleet.histories()
     await this.#write(this.#histories)
   }

@@ -4,6 +4,7 @@ import { checkOnePrimary } from '../../checkers/one-primary.ts'
 import type { ZoneTrial } from '../../model/zone-trial.ts'
 import { formatDuration } from '../../report/text.ts'
 import type { Findings } from '../checks.ts'
+import { evaluateEarlierWrites } from './earlier-writes.ts'
 import type { TrialFacts } from './run-trial.ts'
 
 /** What a trial did to the data. */
@@ -35,6 +36,9 @@ export function evaluateData(facts: TrialFacts): DataFindings {
   const inDark = plan.hasNoLimit ? { ...found, unreadSets: 0, endsStale: false } : found
   const atEnd = history.missingAtEnd([plan.zone, ...plan.others], stoppedNs)
   const { wrong, unknown, summary, loss, lostAcknowledged } = evaluateLoss(facts, { inDark, atEnd })
+  const earlier = evaluateEarlierWrites(facts.earlierWrites)
+  wrong.push(...earlier.wrong)
+  unknown.push(...earlier.unknown)
   if (inDark.endsStale) {
     unknown.push(`An old primary still answered reads when ${plan.zone} came back.`)
   }

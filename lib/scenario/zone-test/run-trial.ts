@@ -3,6 +3,7 @@ import { InconclusiveError } from '../../model/errors.ts'
 import type { Cause } from '../../model/risk.ts'
 import { isSickZone, type ZoneTrial } from '../../model/zone-trial.ts'
 import { formatDuration } from '../../report/text.ts'
+import type { EarlierWrites } from './earlier-writes.ts'
 import type { Diagnosis } from './tested-database.ts'
 import type { ReturnedZone, Service, TrialHistory } from './trial-history.ts'
 
@@ -67,6 +68,8 @@ export interface TrialFacts {
   readonly history: TrialHistory
   /** Infinity if a client's clock was never compared with the run's. */
   readonly clockUncertaintyNs: number
+  /** Absent if no earlier trial left writes in this deployment, or if this one broke off. */
+  readonly earlierWrites?: EarlierWrites | undefined
   /** Other reasons why the trial can't prove survival. */
   readonly doubts: readonly string[]
 }

@@ -20,3 +20,16 @@ test('a window stays steady when the next operation reports in with a corrected 
 
   expect(ended.service(['a'], window)).toEqual(waiting.service(['a'], window))
 })
+
+test('pinned writes count for the data, but not for the service', () => {
+  const writes = Array.from({ length: 100 }, (_, i) =>
+    read(i * 1e8, {
+      kind: 'insert',
+      ...(i % 5 === 0 && { pinned: true, outcome: i ? 'fail' : 'ok' }),
+    }),
+  )
+  const history = new TrialHistory(writes, false, true)
+  const { outage } = history.service(['a'], { fromNs: 0, untilNs: 10e9, steadyNs: 5e9 }).writes
+
+  expect([history.acknowledged.length, outage.badMs]).toEqual([81, 0])
+})

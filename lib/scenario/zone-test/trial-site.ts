@@ -2,11 +2,13 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { isSickZone } from '../../model/zone-trial.ts'
 import { Clients, type ClientsDatabase } from '../clients/clients.ts'
 import type { ScenarioContext } from '../context.ts'
+import type { Deployment } from '../deployment/deployment.ts'
 import { awaitRecovery } from '../deployment/recovery.ts'
 import { findEscaped } from '../faults/clear-existing.ts'
 import { liveZone } from '../faults/fault-zones.ts'
 import { cutOffAccess } from './cut-off-client.ts'
-import type { TrialPlan, TrialWorld } from './run-trial.ts'
+import { type EarlierWrites, KeptWrites } from './earlier-writes.ts'
+import type { TrialCourse, TrialPlan, TrialWorld } from './run-trial.ts'
 import { servedServices } from './served-services.ts'
 import { switchOver } from './switch-over.ts'
 import { trialFault } from './trial-fault.ts'
@@ -18,6 +20,8 @@ export interface TrialSite extends Omit<TrialWorld, 'unavailableData' | 'diagnos
   readonly nodes: readonly string[]
   /** What is known of the clients after `stop`. */
   clientsAtEnd(): { readonly clockUncertaintyNs: number; readonly lostZones: readonly string[] }
+  /** Reads the sets of the earlier trials on this deployment. It is the site's last call. */
+  earlierWrites(course: TrialCourse): Promise<EarlierWrites | undefined>
 }
 
 export interface SiteOptions {
@@ -31,6 +35,8 @@ export interface SiteOptions {
 
 /** One client reads this many sets in 15 s. If replicas may lag, it reads each set twice. */
 const SETS = { sharded: 96, whole: 48 } as const
+
+const keptWrites = new WeakMap<Deployment, KeptWrites>()
 
 export const liveSite = {
   switchOver,
@@ -49,12 +55,15 @@ export const liveSite = {
     const lost = isSickZone(plan) ? [] : (await liveZone(context, plan.zone)).nodes
     const nodes = lost.map(({ name }) => name)
     const services = await servedServices(cluster, context.databaseNamespace)
+    const kept = keptWrites.get(deployment) ?? new KeptWrites()
+    keptWrites.set(deployment, kept)
+    const history = (): TrialHistory =>
+      new TrialHistory(clients.recordsSoFar(), clients.readsMayLag, plan.hasOneWriter)
     return {
       nodes,
       nowNs: () => clients.nowNs(),
       sleep: (ms) => delay(ms),
-      history: () =>
-        new TrialHistory(clients.recordsSoFar(), clients.readsMayLag, plan.hasOneWriter),
+      history,
       story,
       inject: () => takeZoneAway(context, options, nodes),
       lostServices: async () => {
@@ -63,6 +72,10 @@ export const liveSite = {
       },
       stop: () => clients.stop(),
       readAgain: () => clients.readAgain(),
+      earlierWrites: ({ stoppedNs = Infinity }) =>
+        kept.afterTrial(history(), { zones: [plan.zone, ...plan.others], stoppedNs }, (keys) =>
+          clients.readOtherSets(keys),
+        ),
       clientsAtEnd: () => ({
         clockUncertaintyNs: clients.clockUncertaintyNs,
         lostZones: clients.histories.filter(({ isLost }) => isLost).map(({ zone }) => zone),

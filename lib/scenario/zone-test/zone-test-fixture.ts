@@ -137,6 +137,7 @@ export class ZoneTestFixture {
       plan,
       course,
       history: site.history(),
+      earlierWrites: await site.earlierWrites(course),
       clockUncertaintyNs: end?.clockUncertaintyNs ?? Infinity,
       doubts: [...(end ? end.lostZones.map(lostClient) : [messageOf(error)]), ...doubts],
     })
