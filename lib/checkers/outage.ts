@@ -59,6 +59,11 @@ export function measureOutage(attempts: readonly Attempt[], window: ServiceWindo
   }
 }
 
+/** A service that never becomes steady breaks a limit too, even with few bad seconds. */
+export function breaksLimit({ badMs, recovered, unsteadyMs }: Outage, limitMs: number): boolean {
+  return badMs > limitMs || (!recovered && unsteadyMs > limitMs)
+}
+
 /** @param attempts of one zone, in order */
 function badSeconds(attempts: readonly Attempt[], window: ServiceWindow): number[] {
   const dueNs = attempts.map((attempt) => attempt.dueNs)

@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { outageSchema } from './zone-trial.ts'
 
 /** The events that may happen between a fault and steady state, mostly in this order. */
 export const FAULT_PHASES = [
@@ -47,6 +48,8 @@ const faultPhaseSchema = z.object({
 })
 export type FaultPhase = z.infer<typeof faultPhaseSchema>
 
+const outagesSchema = z.object({ writes: outageSchema, reads: outageSchema })
+
 /**
  * The service that the clients of one zone got, from the injection until steady state or until the
  * load ended. An operation counts at the time when it was due.
@@ -70,6 +73,10 @@ const zoneServiceSchema = z.object({
   rtoMs: z.number().exactOptional(),
   /** When that outage ended, since the injection. */
   servedAgainMs: z.number().exactOptional(),
+  /** The bad seconds, to which the goal `rto` applies. Absent in reports of earlier versions. */
+  outages: outagesSchema.exactOptional(),
+  /** The same from the beginning of the heal; absent if there was none. */
+  outagesAfterHeal: outagesSchema.exactOptional(),
   /** Latency of acknowledged operations, from the moment when they were due. */
   p99Ms: z.number().exactOptional(),
   p99BeforeMs: z.number().exactOptional(),

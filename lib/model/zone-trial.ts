@@ -23,8 +23,8 @@ const restartSchema = z.object({
 })
 export type Restart = z.infer<typeof restartSchema>
 
-/** An outage of reads, or of writes, in bad seconds: docs/checks.md. Shares are from 0 to 1. */
-const outageSchema = z.object({
+/** An outage of reads, or of writes, in bad seconds: docs/verdict.md. Shares are from 0 to 1. */
+export const outageSchema = z.object({
   /** The sum of the bad seconds. */
   badMs: z.number(),
   /** False if the service was not steady at the end. `badMs` is a lower bound then. */

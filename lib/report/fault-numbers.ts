@@ -40,7 +40,9 @@ export function faultNumbers(
     const { startedAtMs, untilMs, steadyAtMs, moments } = story
     const fromMs = startedAtMs
     const steadyMs = steadyAtMs ?? untilMs
-    const zones = clients.zones.map((zone) => zoneService(zone, { fromMs, steadyMs, untilMs }))
+    const healMs = moments.find(({ phase }) => phase === 'heal-begun')?.atMs
+    const window = { fromMs, healMs, steadyMs, untilMs }
+    const zones = clients.zones.map((zone) => zoneService(zone, window))
     const rtos = zones.map((zone) => zone.rtoMs ?? Number.POSITIVE_INFINITY)
     const rtoMs = Math.max(...rtos)
     // A checker judges a whole history, so its result belongs to the last fault.

@@ -9,7 +9,7 @@ export const SERVICE_KINDS = [
 /** If a larger share of the operations failed or was slow, the service has stopped. */
 const NEARLY_ALL = 0.9
 /** From these error rates on, a trial's notes name it, and the answer's first lines do. */
-const ERROR_RATE = { noted: 0.002, high: 0.01 } as const
+export const ERROR_RATE = { noted: 0.002, high: 0.01 } as const
 
 /** What reads or writes did, for a sentence: `stopped for 40 s`. */
 export function outageText({ badMs, recovered, failed, slow }: Outage): string {
@@ -29,7 +29,9 @@ export function outageCell(interruption: Interruption | undefined): string {
   const { afterHeal } = interruption
   const parts = [
     ...(dark.recovered && dark.badMs === 0 ? [] : [cellPart(dark, 'until the heal')]),
-    ...(afterHeal?.badMs ? [`${cellPart(afterHeal, 'still')} after the heal`] : []),
+    ...(afterHeal?.badMs
+      ? [`${cellPart(afterHeal, `at least ${cellSeconds(afterHeal.badMs)}`)} after the heal`]
+      : []),
   ]
   return parts.join(', ') || 'no'
 }
@@ -70,7 +72,7 @@ export function cellSeconds(ms: number): string {
 }
 
 /** The run folders of earlier releases have no bad seconds, so their own measure stands in. */
-export function outageOf({ outage, stoppedMs, resumed, answered }: Interruption): Outage {
+function outageOf({ outage, stoppedMs, resumed, answered }: Interruption): Outage {
   const shares = { failed: 1 - answered, slow: Number(answered === 1), errorRate: 0 }
   return outage ?? { badMs: stoppedMs, recovered: resumed, unsteadyMs: 0, ...shares }
 }
@@ -89,6 +91,6 @@ function errorRateText(share: string, kind: string): string {
   return `Outside of the outages, ${share} of the ${kind} failed or took over a second.`
 }
 
-function percent(share: number): string {
+export function percent(share: number): string {
   return `${(share * 100).toFixed(share < 0.1 ? 1 : 0)} %`
 }

@@ -72,6 +72,7 @@ async function readJson(path: string): Promise<unknown> {
 }
 
 const operationSchema = z.object({
+  kind: z.string().optional(),
   dueNs: z.number(),
   doneNs: z.number(),
   outcome: z.enum(['ok', 'fail', 'info']),
@@ -87,6 +88,7 @@ async function readOperations(path: string, startsAtMs: number): Promise<ServedO
       dueMs: startsAtMs + data.dueNs / 1e6,
       doneMs: startsAtMs + data.doneNs / 1e6,
       outcome: data.outcome,
+      isRead: data.kind?.startsWith('read') === true,
     })
   }
   return operations

@@ -29,6 +29,7 @@ describe('the service of a zone', () => {
       info: 0,
       longestGapMs: 7000,
       rtoMs: 0,
+      outages: expect.objectContaining({ writes: expect.objectContaining({ slow: 1 }) }),
       p99Ms: 7000,
       p99BeforeMs: 20,
       clockUncertaintyMs: 2,

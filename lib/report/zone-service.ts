@@ -1,3 +1,4 @@
+import { type Attempt, measureOutage } from '../checkers/outage.ts'
 import type { ZoneService } from '../model/fault-numbers.ts'
 import type { OperationOutcome } from '../model/operation.ts'
 
@@ -7,6 +8,7 @@ export interface ServedOperation {
   /** When its outcome was known. */
   readonly doneMs: number
   readonly outcome: OperationOutcome
+  readonly isRead?: boolean
 }
 
 /** The operations of one zone's clients. */
@@ -22,6 +24,8 @@ export interface ZoneOperations {
  */
 export interface ServiceWindow {
   readonly fromMs: number
+  /** When the heal began. */
+  readonly healMs?: number | undefined
   /** Operations that were due later neither count nor fail. */
   readonly steadyMs: number
   /** Acknowledgements count until this time. */
@@ -53,7 +57,7 @@ interface Outage {
  */
 export function zoneService(
   { zone, operations, clockUncertaintyMs }: ZoneOperations,
-  { fromMs, steadyMs, untilMs }: ServiceWindow,
+  { fromMs, healMs, steadyMs, untilMs }: ServiceWindow,
 ): ZoneService {
   const counts: Record<OperationOutcome, number> = { ok: 0, fail: 0, info: 0 }
   for (const { dueMs, outcome } of operations) {
@@ -72,6 +76,7 @@ export function zoneService(
     )
   const p99Ms = latencies((dueMs) => dueMs >= fromMs && dueMs < steadyMs)
   const p99BeforeMs = latencies((dueMs) => dueMs < fromMs)
+  const endMs = Math.min(untilMs, steadyMs + SETTLED_MS, waiting.at(-1)?.dueMs ?? fromMs)
   return {
     zone,
     due: counts.ok + counts.fail + counts.info,
@@ -81,9 +86,32 @@ export function zoneService(
     ...(waiting.length === 0
       ? {}
       : recovery(outages, fromMs, Math.min(untilMs, waiting.at(-1)?.dueMs ?? fromMs))),
+    ...(waiting.length === 0 ? {} : { outages: badSecondsOf(waiting, fromMs, endMs) }),
+    ...(healMs === undefined ? {} : { outagesAfterHeal: badSecondsOf(waiting, healMs, endMs) }),
     ...(p99Ms === undefined ? {} : { p99Ms: round(p99Ms) }),
     ...(p99BeforeMs === undefined ? {} : { p99BeforeMs: round(p99BeforeMs) }),
     clockUncertaintyMs: round(clockUncertaintyMs),
+  }
+}
+
+function badSecondsOf(
+  operations: readonly ServedOperation[],
+  fromMs: number,
+  untilMs: number,
+): NonNullable<ZoneService['outages']> {
+  const window = { fromNs: fromMs * 1e6, untilNs: untilMs * 1e6, steadyNs: SETTLED_MS * 1e6 }
+  const attempts = (areReads: boolean): Attempt[] =>
+    operations
+      .filter(({ isRead = false }) => isRead === areReads)
+      .map(({ dueMs, doneMs, outcome }) => ({
+        zone: '',
+        dueNs: dueMs * 1e6,
+        doneNs: doneMs * 1e6,
+        hasFailed: outcome !== 'ok',
+      }))
+  return {
+    writes: measureOutage(attempts(false), window),
+    reads: measureOutage(attempts(true), window),
   }
 }
 

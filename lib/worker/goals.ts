@@ -1,13 +1,14 @@
-import { LONGEST_OUTAGE } from '../checkers/availability.ts'
+import { breaksLimit } from '../checkers/outage.ts'
 import { InconclusiveError, MissedGoalError } from '../model/errors.ts'
 import type { FaultNumbers, ZoneService } from '../model/fault-numbers.ts'
 import type { Evidence, Measure, ScenarioResult } from '../model/scenario.ts'
 import { zonesWithLimits } from '../report/explain.ts'
+import { ERROR_RATE, percent } from '../report/outage-text.ts'
 import { formatDuration } from '../report/text.ts'
 
 /** Limits that a user sets for every fault, in addition to the checks of the scenarios. */
 export interface Goals {
-  /** The longest time that clients may get no answer. */
+  /** The most bad seconds that a zone's reads, or its writes, may have. */
   readonly rtoMs?: number
   /** Acknowledged writes from this time before the fault may be lost. 0: none. */
   readonly rpoMs?: number
@@ -56,31 +57,34 @@ export function missedGoal({ summary, verdict }: Evidence): MissedGoalError | In
   return new MissedGoalError(summary, { hint: 'The goals are in zonefall.config.ts.' })
 }
 
-function recoveries(
-  { phases, zones }: FaultNumbers,
-  held: ReadonlySet<string>,
-  rtoMs: number,
-): Measure[] {
-  const healedMs = phases.find(({ phase }) => phase === 'heal-begun')?.atMs ?? 0
+function recoveries({ zones }: FaultNumbers, held: ReadonlySet<string>, rtoMs: number): Measure[] {
   return zones
     .filter(({ due }) => due > 0)
-    .map((zone) => {
-      const outMs = outageMs(zone, held.has(zone.zone) ? 0 : healedMs)
-      return {
-        of: zone.zone,
-        what: LONGEST_OUTAGE,
-        value: Number.isFinite(outMs) ? formatDuration(outMs) : 'until the end',
-        limit: `at most ${formatDuration(rtoMs)}`,
-        holds: outMs <= rtoMs,
-      }
-    })
+    .map((zone) => ({
+      of: zone.zone,
+      what: 'total outage',
+      ...recovery(zone, held.has(zone.zone), rtoMs),
+      limit: `at most ${formatDuration(rtoMs)}`,
+    }))
 }
 
-/** @param fromMs since the injection; earlier times don't count */
-function outageMs({ firstFailureMs, rtoMs, servedAgainMs }: ZoneService, fromMs: number): number {
-  if (firstFailureMs === undefined) return 0
-  if (rtoMs === undefined || servedAgainMs === undefined) return Number.POSITIVE_INFINITY
-  return Math.max(0, Math.min(rtoMs, servedAgainMs - fromMs))
+/** @param isHeld the zone had to be served during the fault too */
+function recovery(
+  { outages, outagesAfterHeal = outages, firstFailureMs, servedAgainMs }: ZoneService,
+  isHeld: boolean,
+  rtoMs: number,
+): Pick<Measure, 'value' | 'holds'> {
+  const kinds = Object.values((isHeld ? outages : outagesAfterHeal) ?? {})
+  if (kinds.length === 0) return { value: 'not measured', holds: false }
+  const broken = kinds.filter((outage) => breaksLimit(outage, rtoMs))
+  const isNeverServed = firstFailureMs !== undefined && servedAgainMs === undefined
+  if (isNeverServed || broken.some(({ badMs }) => badMs <= rtoMs)) {
+    return { value: 'until the end', holds: false }
+  }
+  const time = formatDuration(Math.max(...kinds.map(({ badMs }) => badMs)))
+  const rate = Math.max(...kinds.map(({ errorRate }) => errorRate))
+  const errors = rate < ERROR_RATE.high ? '' : `, and ${percent(rate)} of errors outside of it`
+  return { value: `${time}${errors}`, holds: broken.length === 0 }
 }
 
 function losses({ rpo }: FaultNumbers, rpoMs: number): Measure[] {

@@ -259,6 +259,19 @@ describe('Patroni behind PgBouncer', () => {
     expect(doubtsIn(stale.first)).toContain('An old primary still answered reads')
   })
 
+  test.for([true, false])('two primaries at the end are a doubt: %s', async (areTwo) => {
+    const { first } = await edited('patroni-with-goal', (trial) => {
+      const { answers } = trial.moments.after
+      const asked = Object.keys(answers).find((one) => /patroni-0.*pg_is_in_recovery/.test(one))!
+      answers[asked] = { value: [{ standby: !areTwo, lsn: '0/1' }] }
+      trial.notRejoined = 'patroni-0 does not follow.'
+    })
+
+    expect(doubtsIn(first).includes('patroni-0 and patroni-1 were each still a primary')).toBe(
+      areTwo,
+    )
+  })
+
   test('clients whose schema is on none of the servers prove nothing', async () => {
     const { first } = await edited('patroni-with-goal', ({ moments: { after } }) => {
       const asked = Object.keys(after.answers).find((question) => question.includes('schemata'))!

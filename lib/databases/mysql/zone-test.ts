@@ -9,6 +9,7 @@ import { LOAD_SCHEMA_NAME } from '../sql/load-schema.ts'
 import type { Placed } from '../../model/database-definition.ts'
 import { outside, placedServers } from '../sql-zones/placed.ts'
 import { routeDoubts } from '../sql-zones/route-doubts.ts'
+import { writerDoubts } from '../sql-zones/writer-doubts.ts'
 import { connectionWith } from './connections.ts'
 import { readServer, readServers } from './database.ts'
 import { commitWait, semisyncStatus } from './driver/semisync.ts'
@@ -64,7 +65,15 @@ export const mysqlZoneTest: TestedDatabase = {
     }
   },
 
-  settle: async (context) => routeDoubts(context, connectionWith, await schemaOf(context)),
+  async settle(context, { mayHaveTwoPrimaries }) {
+    const doubts = await routeDoubts(context, connectionWith, await schemaOf(context))
+    if (!mayHaveTwoPrimaries) return doubts
+    const ofWriters = await writerDoubts(context, async (deployment, pod) => {
+      const view = await readServer(await connectionWith(context, deployment, pod))
+      return writersOf([view]).length > 0
+    })
+    return [...doubts, ...ofWriters]
+  },
 
   async diagnose(context, zone) {
     const deployment = await context.deployment()

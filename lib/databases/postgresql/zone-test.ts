@@ -7,6 +7,7 @@ import { askBriefly } from '../sql-zones/ask-briefly.ts'
 import type { Placed } from '../../model/database-definition.ts'
 import { outside, placedServers } from '../sql-zones/placed.ts'
 import { routeDoubts } from '../sql-zones/route-doubts.ts'
+import { writerDoubts } from '../sql-zones/writer-doubts.ts'
 import { clusterOf, readCluster, withPoolerPurpose } from './cloudnative-pg/cluster.ts'
 import { addLabStandby } from './cloudnative-pg/lab-standby.ts'
 import { cloudNativePgManager } from './cloudnative-pg/manager.ts'
@@ -62,7 +63,15 @@ export const postgresqlZoneTest: TestedDatabase = {
     return { access: { system: 'postgresql', ...access }, latestShare, addresses }
   },
 
-  settle: (context) => routeDoubts(context, connectionWith),
+  async settle(context, { mayHaveTwoPrimaries }) {
+    const doubts = await routeDoubts(context, connectionWith)
+    if (!mayHaveTwoPrimaries) return doubts
+    const ofWriters = await writerDoubts(context, async (deployment, pod) => {
+      const { isStandby } = await serverFacts(await connectionWith(context, deployment, pod))
+      return !isStandby
+    })
+    return [...doubts, ...ofWriters]
+  },
 
   async diagnose(context, zone) {
     const deployment = await context.deployment()

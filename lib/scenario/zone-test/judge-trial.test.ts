@@ -134,6 +134,36 @@ describe('survives', () => {
       { shows: (write, read) => read.what !== 'replica' || write.at < read.at - 20 },
     ],
     ['a loss is within the goal', { shows: lacks(6, 10), plan: { rpoMs: 5000 } }],
+    [
+      'a zone without the primary',
+      { change: () => ({ coordinator: 'old' }), plan: { hasPrimary: false } },
+    ],
+    [
+      'the same leader among many writers',
+      { change: () => ({ coordinator: 'old' }), plan: { hasOneWriter: false } },
+    ],
+    [
+      'the old primary takes over again after the heal',
+      { change: during('write', 110, 200, { coordinator: 'old' }) },
+    ],
+    [
+      'the zone is not served until it is back',
+      { change: during('write', 10, 120, FAILS, 'a'), plan: { limitMs: 5000 } },
+    ],
+    [
+      'a pinned writer fails after the heal',
+      {
+        change: (one) =>
+          one.at % 4 === 0 && during('write', 10, 200, { ...FAILS, pinned: true }, 'a')(one),
+      },
+    ],
+    [
+      'several writers show a write after 3 s',
+      {
+        shows: (write, read) => write.at < read.at - 4 || read.at > 200,
+        plan: { hasOneWriter: false },
+      },
+    ],
     ['a cause was final, but writes came back', { course: { diagnoses: [FINAL] } }],
     [
       'all servers take writes',
@@ -181,6 +211,22 @@ describe('survives', () => {
     expect([lost.reads?.stoppedMs, cutOff.reads?.stoppedMs]).toEqual([0, 0])
   })
 
+  test('the row says for how long the cut-off zone read stale data', () => {
+    const shows: Given['shows'] = (write, read) =>
+      read.zone !== 'a' || write.at < 10 || read.at > 60
+    expect(judge({ shows })).toMatchObject({ survived: true, cutOffStaleMs: 48_000 })
+  })
+
+  test('the zone that came back counts from its first answer, and not while our client is down', () => {
+    const afterHeal = (change: NonNullable<Given['change']>) => judge({ change }).writes?.afterHeal
+    const down = during('write', 130, 140, SILENT, 'a')
+    expect(afterHeal(during('write', 104, 110, FAILS, 'a'))?.badMs).toBe(6000)
+    expect(afterHeal(during('write', 10, 130, FAILS, 'a'))?.badMs).toBe(10_000)
+    expect(afterHeal((one) => down(one) || during('write', 10, 144, FAILS, 'a')(one))?.badMs).toBe(
+      4000,
+    )
+  })
+
   test('a stale read is counted, if a later one shows the writes', () => {
     const notSteady = ['Reads were not seen to be steady without a.']
     for (const [at, problems] of [
@@ -217,6 +263,19 @@ describe('does not survive', () => {
     [
       /^Writes stopped, and could not resume without a/,
       { change: during('write', 90, 100, FAILS), course: { diagnoses: [FINAL] } },
+    ],
+    [
+      /^When a came back, reads were unreliable/,
+      { change: during('replica', 100, 200, FAILS, 'a') },
+    ],
+    [/^Reads were unreliable for 4/, { change: during('latest', 20, 60, { found: [] }) }],
+    [/^Reads were unreliable/, { shows: (write, read) => write.at < read.at - 4 || read.at > 70 }],
+    [
+      /^Writes were unreliable for at least 8.*never became steady/,
+      {
+        change: (one) => one.at % 10 < 4 && during('write', 10, 100, FAILS)(one),
+        plan: { limitMs: 60_000 },
+      },
     ],
     [/^Some of your data was not served without a/, { course: { unavailable: [FINAL] } }],
     [/^6 of 300 acknowledged writes were lost\.$/, { shows: lacks(6, 10) }],
@@ -267,6 +326,12 @@ describe('is unknown', () => {
   const onlyInA = (write: Operation, read: Operation) =>
     write.zone !== 'a' || write.at < 10 || write.at >= 100 || read.zone === 'a' || read.at >= 100
   test.for<[string[], Given]>([
+    [['No failover was tried: old took'], { change: () => ({ coordinator: 'old' }) }],
+    [
+      ['The primary changed before the fault'],
+      { change: during('write', 0, 2, { coordinator: 'older' }) },
+    ],
+    [['in a left no record'], { change: during('write', 10, 200, SILENT, 'a') }],
     [['A doubt.'], { doubts: ['A doubt.'] }],
     [['The clock of a client'], { clockUncertaintyNs: Infinity }],
     [['which server took the writes'], { hasNames: false }],

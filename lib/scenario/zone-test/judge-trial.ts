@@ -1,4 +1,5 @@
 import type { ServiceWindow } from '../../checkers/interruption.ts'
+import { breaksLimit } from '../../checkers/outage.ts'
 import type { Interruption, Outage, ZoneTrial } from '../../model/zone-trial.ts'
 import { outageText, SERVICE_KINDS } from '../../report/outage-text.ts'
 import { formatDuration } from '../../report/text.ts'
@@ -124,11 +125,6 @@ function judgeService(facts: TrialFacts, dark: Period, after: Period | undefined
     unknown: [...doubts, ...unknown, ...failoverDoubts(facts)],
     summary: `Writes ${outageText(dark.writes.outage)}, and reads ${outageText(dark.reads.outage)} (${hasNoLimit ? 'no limit without the goal rto' : `limit: ${limit}`}).`,
   }
-}
-
-/** A service that never becomes steady breaks the limit too, even with few bad seconds. */
-function breaksLimit({ badMs, recovered, unsteadyMs }: Outage, limitMs: number): boolean {
-  return badMs > limitMs || (!recovered && unsteadyMs > limitMs)
 }
 
 function overLimitText(outage: Outage, limitMs: number): string {

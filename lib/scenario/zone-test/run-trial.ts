@@ -4,7 +4,7 @@ import type { Cause } from '../../model/risk.ts'
 import { isSickZone, type ZoneTrial } from '../../model/zone-trial.ts'
 import { formatDuration } from '../../report/text.ts'
 import type { EarlierWrites } from './earlier-writes.ts'
-import type { Diagnosis } from './tested-database.ts'
+import type { Diagnosis, EndState } from './tested-database.ts'
 import type { ReturnedZone, Service, TrialHistory } from './trial-history.ts'
 
 /** One fault in one zone, and what the database may do about it. */
@@ -38,7 +38,7 @@ export interface TrialWorld {
   diagnose(): Promise<readonly Diagnosis[]>
   lostServices(): Promise<readonly string[]>
   /** Waits until no more writes can be rolled back. */
-  settle?(): Promise<void>
+  settle?(state: EndState): Promise<void>
   /** Ends the load and reads every set once more. */
   stop(): Promise<void>
   /** Reads every set again, after `stop`. */
@@ -111,7 +111,7 @@ export async function runTrial(world: TrialWorld, plan: TrialPlan): Promise<Tria
     const { untilNs } = await (hasFailed
       ? untilCalm(world, plan.others, AFTER_FAILURE_MS, since, isAnswered)
       : untilCalm(world, plan.others, plan.limitMs + STEADY_NS / 1e6, since))
-    await world.settle?.()
+    await world.settle?.({ mayHaveTwoPrimaries: plan.hasOneWriter && notRejoined !== undefined })
     const stoppedNs = world.nowNs()
     await world.stop()
     await repeatStaleReads(world, plan, { stoppedNs, hasFailed })

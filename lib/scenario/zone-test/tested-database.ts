@@ -24,6 +24,12 @@ export interface Diagnosis extends Cause {
   readonly isFinal?: true
 }
 
+/** How a database has come out of a fault. */
+export interface EndState {
+  /** It had one primary, and did not become whole again. */
+  readonly mayHaveTwoPrimaries: boolean
+}
+
 /** What the test of each zone needs of a database. Nothing here may improve the deployment. */
 export interface TestedDatabase {
   /** Whether it spreads keys over its pods, so that clients must write many keys at once. */
@@ -43,5 +49,5 @@ export interface TestedDatabase {
   /** While the zone is dark and clients are not served: what the other servers give as the cause. */
   diagnose?(context: ScenarioContext, zone: string): Promise<readonly Diagnosis[]>
   /** Before the last reads: waits until no more writes can be rolled back. Returns doubts about that. */
-  settle?(context: ScenarioContext): Promise<readonly string[]>
+  settle?(context: ScenarioContext, state: EndState): Promise<readonly string[]>
 }

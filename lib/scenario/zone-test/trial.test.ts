@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { DEFAULT_RTO_MS } from '../../model/zone-trial.ts'
+import { seededRandom } from '../../std/random.ts'
 import { findCauses } from './find-causes.ts'
 import { judgeTrial } from './judge-trial.ts'
 import { runTrial, type TrialPlan } from './run-trial.ts'
@@ -78,6 +79,54 @@ describe('survives', () => {
   })
 })
 
+describe('random errors', () => {
+  const failing = (seed: number, share: number, kinds = ['insert', 'read-set']): Model => {
+    const dice = seededRandom(`${seed}`)
+    const isSpared = (kind: string, since: number) => since < 0 || !kinds.includes(kind)
+    return { serves: ({ kind }, { since }) => isSpared(kind, since) || dice.next() >= share }
+  }
+
+  test.for(Array.from({ length: 12 }, (_, seed) => seed))(
+    '0.5 %% of them pass and are reported, with seed %i',
+    async (seed) => {
+      const { survived, writes } = await trial(failing(seed, 0.005), { limitMs: 15_000 })
+
+      expect(survived).toBe(true)
+      expect(writes?.outage?.errorRate).toBeGreaterThan(0)
+    },
+  )
+
+  test.for(['insert', 'read-set'])('15 %% of them fail, also if only of %s', async (kind) => {
+    expect((await trial(failing(1, 0.15, [kind]), quick)).survived).toBe(false)
+  })
+})
+
+describe('after the heal', () => {
+  test('a stop is in the row', async () => {
+    const serves: Model['serves'] = (_, { since }) => since < 110 || since > 125
+    const { survived, writes } = await trial({ serves }, { holdMs: 80_000 })
+
+    expect(survived).toBe(true)
+    expect(writes?.afterHeal?.badMs).toBeCloseTo(15_000, -3.5)
+  })
+
+  test('the zone that came back must be served too', async () => {
+    const serves: Model['serves'] = ({ zone }, { since }) => since < 0 || zone !== 'a'
+    const { survived, first } = await trial({ serves }, quick)
+
+    expect(survived).toBe(false)
+    expect(first).toMatch(/^When a came back, writes were unreliable/)
+  })
+
+  test('the time in which our client is still down does not count', async () => {
+    const isDead: Model['isDead'] = ({ zone }, { since }) =>
+      zone === 'a' && since > 0 && since < 125
+    const { survived, writes } = await trial({ isDead }, { limitMs: 15_000 })
+
+    expect([survived, writes?.afterHeal?.badMs]).toEqual([true, 0])
+  })
+})
+
 describe('does not survive', () => {
   test.each<[string, Model, RegExp]>([
     ['no write in the dark', { serves: noWrites }, /^Writes stopped for at least 6/],
@@ -110,6 +159,11 @@ describe('does not survive', () => {
       { shows: (_, { latest }, { isDark }) => !isDark || latest === true },
       /^Reads (stopped|were unreliable)/,
     ],
+    [
+      'one second in five is served',
+      { serves: (_, { since }) => since < 0 || since % 5 < 1 },
+      /^Writes stopped for at least/,
+    ],
     ['one zone whose client is not served', { serves: failsInC }, /^Writes were unreliable/],
     ['failures beside a starved client', { serves: flaky, starved: ['c'] }, /^Writes were unrel/],
     ['no write, and starved clients', { serves: noWrites, starved: ['b', 'c'] }, /^Writes stopped/],
@@ -125,6 +179,14 @@ describe('does not survive', () => {
 
     expect(survived).toBe(false)
     expect(first).toMatch(problem)
+  })
+
+  test('writes that take 4.5 s throughout break a goal of 10 s', async () => {
+    const takes: Model['takes'] = ({ kind }, { isDark }) => (isDark && kind === 'insert' ? 4.5 : 0)
+    const { survived, first } = await trial({ failover: 0, takes }, { limitMs: 10_000 })
+
+    expect(survived).toBe(false)
+    expect(first).toMatch(/^Writes took over a second each for at least .*limit: 10 s/)
   })
 
   test.each([{ rpoMs: 10_000 }, { rpoMs: 1000 }, quick])(

@@ -110,8 +110,8 @@ export class ZoneTestFixture {
     const named = pods.map((pod) => (pod === primary ? `${pod} (the primary)` : pod)).join(', ')
     story(`${zone} has ${named || 'no pod of the database'}. Clients write to ${addresses.writes}.`)
 
-    const settle = async (): Promise<void> => {
-      doubts.push(...((await this.#database.settle?.(context)) ?? []))
+    const settle: TrialWorld['settle'] = async (state) => {
+      doubts.push(...((await this.#database.settle?.(context, state)) ?? []))
     }
     if (longMs > 0)
       story(

@@ -26,6 +26,8 @@ export interface Model {
   readonly failover?: number
   readonly serves?: (operation: Operation, at: Moment) => boolean
   readonly shows?: (row: Moment & { zone: string }, read: Operation, at: Moment) => boolean
+  /** How long an answer takes; default 5 ms. */
+  readonly takes?: (operation: Operation, at: Moment) => number
   readonly isDead?: (operation: Operation, at: Moment) => boolean
   /** The zones whose clients send everything 900 ms late. */
   readonly starved?: readonly string[]
@@ -65,7 +67,8 @@ export function modelWorld(model: Model, hasOneWriter: boolean): TrialWorld {
     const isRefused = isAway === true || serves?.(operation, at) === false
     const error = isDead?.(operation, at) ? NO_RECORD : isRefused ? 'timeout' : undefined
     const lateNs = model.starved?.includes(zone) ? 9e8 : 0
-    const sent = { ...operation, dueNs: dueNs - lateNs, sentNs: dueNs, doneNs: dueNs + 5e6 }
+    const doneNs = dueNs + (model.takes?.(operation, at) ?? 0.005) * 1e9
+    const sent = { ...operation, dueNs: dueNs - lateNs, sentNs: dueNs, doneNs }
     if (error !== undefined) return void records.push({ ...sent, outcome: 'info', error })
     const rows = sets.get(key) ?? []
     if (kind === 'insert') sets.set(key, [...rows, { value, zone, at: dueNs / 1e9 }])

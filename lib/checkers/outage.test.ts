@@ -1,0 +1,109 @@
+import { describe, expect, test } from 'vitest'
+import { seededRandom } from '../std/random.ts'
+import { type Attempt, measureOutage } from './outage.ts'
+
+const S = 1e9
+type Fate = (second: number, index: number) => boolean | Partial<Attempt>
+
+/** The operations of one zone. `fate` says whether one fails, or how else it differs. */
+function load(perSecond: number, seconds: number, fate: Fate, zone = 'a'): Attempt[] {
+  return Array.from({ length: perSecond * seconds }, (_, index) => {
+    const dueNs = (index * S) / perSecond
+    const given = fate(dueNs / S, index)
+    const rest = typeof given === 'boolean' ? { hasFailed: given } : given
+    return { zone, dueNs, doneNs: dueNs + 1e6, hasFailed: false, ...rest }
+  })
+}
+const measure = (attempts: readonly Attempt[], until = 100, steady = 20) =>
+  measureOutage(attempts, { fromNs: 0, untilNs: until * S, steadyNs: steady * S })
+const between = (from: number, until: number) => (at: number) => at >= from && at < until
+
+describe('bad seconds', () => {
+  test.for<[string, number, number, Fate]>([
+    ['a stop', 12, 10, between(10, 22)],
+    ['two stops add up', 5, 10, (at) => between(10, 12)(at) || between(50, 53)(at)],
+    ['one second without an answer, at three reads a second', 1, 3, between(10, 11)],
+    ['one error, at three reads a second', 0, 3, (_, index) => index === 30],
+    ['two errors in one second', 0, 5, (_, index) => index === 50 || index === 51],
+    ['one error in each second, at five reads a second', 100, 5, (_, index) => index % 5 === 0],
+    ['exactly 10 % fail', 0, 50, (_, index) => index % 10 === 0],
+    ['answers take 4.5 s', 100, 10, (at) => ({ doneNs: (at + 4.5) * S })],
+    ['answers take 0.9 s', 0, 10, (at) => ({ doneNs: (at + 0.9) * S })],
+    ['an operation every 4 s, of which three fail', 12, 0.25, between(8, 20)],
+    ['one key of 50 fails', 19, 10, (_, at) => ({ key: `${at % 50}`, hasFailed: at % 50 === 0 })],
+  ])('%s: %i', ([, seconds, perSecond, fate]) => {
+    expect(measure(load(perSecond, 100, fate)).badMs).toBe(seconds * 1000)
+  })
+
+  test('a second counts once, and one zone is enough', () => {
+    const quiet = Array.from({ length: 10 }, (_, zone) => load(10, 100, () => false, `${zone}`))
+    const failing = [load(10, 100, between(10, 20), 'a'), load(10, 100, between(15, 25), 'b')]
+    expect(measure([...quiet, ...failing].flat()).badMs).toBe(15_000)
+  })
+
+  test('only the window counts', () => {
+    const window = { fromNs: 15 * S, untilNs: 17.5 * S, steadyNs: S }
+    const attempts = load(10, 100, (at) => at < 17.5)
+    expect(measureOutage(attempts, window)).toMatchObject({ badMs: 2500, failed: 1 })
+    expect(measure(load(10, 100, between(60, 100)), 60)).toMatchObject({ errorRate: 0, failed: 0 })
+  })
+
+  test('the shares tell failures from slow answers, and from the errors that remain', () => {
+    const fate: Fate = (at, index) =>
+      between(10, 20)(at)
+        ? { hasFailed: index % 2 === 0, doneNs: (at + 2) * S }
+        : index % 100 === 50
+    expect(measure(load(10, 100, fate))).toMatchObject({ failed: 0.5, slow: 0.5, errorRate: 0.01 })
+    expect(measure(load(10, 100, (at, index) => at < 10 && index % 2 === 0)).slow).toBe(0)
+  })
+})
+
+describe('the service has recovered', () => {
+  test('after a steady stretch', () => {
+    const attempts = load(10, 100, between(10, 40))
+    expect([59, 60].map((until) => measure(attempts, until).recovered)).toEqual([false, true])
+    expect([59, 70].map((until) => measure(attempts, until).unsteadyMs)).toEqual([30_000, 0])
+    expect([measure([]).recovered, measure(attempts, 4, 5).recovered]).toEqual([false, false])
+  })
+
+  test('after many single errors only if none came for 20 s, or if they were over a minute ago', () => {
+    const flaps = (at: number, index: number) => at < 30 && index % 2 === 0
+    const attempts = load(10, 100, flaps)
+    expect([40, 51].map((until) => measure(attempts, until, 5).recovered)).toEqual([false, true])
+    expect(measure(load(10, 100, (at, index) => flaps(at, index) || at === 90)).recovered).toBe(
+      true,
+    )
+  })
+
+  /** The looks of a trial, once a second from its earliest end on, that would find it steady. */
+  const steadyLooks = (attempts: readonly Attempt[]): number =>
+    Array.from({ length: 50 }, (_, look) => measure(attempts, 70 + look)).filter(
+      ({ recovered }) => recovered,
+    ).length
+  const random = (seed: string, share: number): Fate => {
+    const dice = seededRandom(seed)
+    return () => dice.next() < share
+  }
+
+  test.for([3, 5, 10])('never with 15 %% of errors at %i operations a second', (perSecond) => {
+    const looks = Array.from({ length: 12 }, (_, seed) =>
+      steadyLooks(load(perSecond, 120, random(`${perSecond}/${seed}`, 0.15))),
+    )
+    expect(new Set(looks)).toEqual(new Set([0]))
+  })
+
+  test.for([3, 5, 10])('with 0.5 %% of errors at %i operations a second', (perSecond) => {
+    const outages = Array.from({ length: 12 }, (_, seed) =>
+      measure(load(perSecond, 100, random(`${perSecond}/${seed}`, 0.005))),
+    )
+    expect(outages.filter(({ recovered, badMs }) => !recovered || badMs > 0)).toEqual([])
+  })
+
+  test.for<[string, Fate]>([
+    ['every answer takes 4.5 s', (at) => ({ doneNs: (at + 4.5) * S })],
+    ['one second in five is served', (at) => at % 5 >= 1],
+    ['one second in five is not', (at) => at % 5 < 1],
+  ])('never if %s', ([, fate]) => {
+    expect(steadyLooks(load(5, 120, fate))).toBe(0)
+  })
+})
