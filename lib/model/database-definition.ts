@@ -87,6 +87,8 @@ export interface Member<Details = unknown> extends MemberStatus<Details> {
 export interface Review {
   /** One with the `effect` that a trial then sees is reported as its cause. */
   readonly risks?: readonly Risk[]
+  /** The ids of the rules that the servers have settled. A run drops the risks with these ids that it finds in the objects. */
+  readonly answered?: readonly string[]
   /** What a "survives" depends on, as sentences. */
   readonly conditions?: readonly string[]
   /** Why a trial that goes well still proves nothing. The answer is then never "survives". */

@@ -17,6 +17,8 @@ export const ASYNC_COMMITS: TopologyRule = {
   severity: 'high',
   summary:
     'A commit need not reach another zone before it is acknowledged. In a survey it is medium if that holds only after a switchover, or if clients can avoid it.',
+  isAnswered: (topology) =>
+    topology.commits?.source === 'server' && primaryOf(topology)?.zone !== undefined,
   find({ topology }) {
     const { commits, sharding } = topology
     if (sharding?.unsafeWrites) {
@@ -36,6 +38,7 @@ export const COMMITS_NEED_ZONE: TopologyRule = {
   severity: 'high',
   summary:
     'Commits wait for more standbys or replicas than are left without a zone. Low if each client chooses whether it waits.',
+  isAnswered: ({ writeQuorum }) => writeQuorum?.source === 'server',
   find({ topology }) {
     const { name, writeQuorum } = topology
     const all = serversOf(topology)

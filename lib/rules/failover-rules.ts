@@ -17,6 +17,8 @@ export const MAJORITY_IN_ONE_ZONE: TopologyRule = {
   id: 'majority-in-one-zone',
   severity: 'high',
   summary: 'One zone has half of the votes or more. Arbiters, sentinels and controllers count.',
+  isAnswered: ({ failover }) =>
+    failover?.by.source === 'server' && failover.by.value === 'majority',
   find({ topology }) {
     const { name, failover, isPlanned } = topology
     const found = brokenQuorum(topology)

@@ -7,6 +7,29 @@ export function risksIn(topology: Topology, rules: readonly TopologyRule[]): Ris
   return rules.flatMap((rule) => (rule.find?.({ topology }) ?? []).map((one) => riskOf(rule, one)))
 }
 
+/** What the servers' answers show: the risks, and the ids of the rules that they settle. */
+export interface Answers {
+  readonly risks: readonly Risk[]
+  readonly answered: readonly string[]
+}
+
+export function answersIn(topology: Topology, rules: readonly TopologyRule[]): Answers {
+  return { risks: risksIn(topology, rules), answered: answeredIn(topology, rules) }
+}
+
+export function answeredIn(topology: Topology, rules: readonly TopologyRule[]): string[] {
+  return rules.filter(({ isAnswered }) => isAnswered?.(topology)).map(({ id }) => id)
+}
+
+/** The servers' risks, and those of the objects about which the servers have said nothing. */
+export function joinRisks(
+  { risks, answered = [] }: Pick<Answers, 'risks'> & Partial<Answers>,
+  ofObjects: readonly Risk[],
+): Risk[] {
+  const settled = new Set([...answered, ...risks.map(({ id }) => id)])
+  return [...risks, ...ofObjects.filter(({ id }) => !settled.has(id))]
+}
+
 export function riskOf(
   { id, severity }: Pick<Rule, 'id' | 'severity'>,
   { object: _object, zones = [], ...finding }: Finding,

@@ -69,7 +69,7 @@ test("Bitnami's Elasticsearch takes its roles from a mounted file", () => {
   const env = { ELASTICSEARCH_NODE_ROLES: 'master,data' }
   const objects = [
     manifest('db-master', 'bitnami/elasticsearch', 1, { env }),
-    manifest('db-data', 'bitnami/elasticsearch', 3, { env, ...file }),
+    manifest('db-data', 'bitnami/elasticsearch', 2, { env, ...file }),
   ]
   expect(answersFor(objects).join()).toContain('majority-in-one-zone')
 })

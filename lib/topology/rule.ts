@@ -44,4 +44,7 @@ export interface Rule<Input = Subject> {
 }
 
 /** A rule that needs no object, so that it can judge the answers of servers too. */
-export type TopologyRule = Rule<Pick<Subject, 'topology'>>
+export interface TopologyRule extends Rule<Pick<Subject, 'topology'>> {
+  /** Whether servers have given all facts that it reads. What the objects say then no longer counts. */
+  readonly isAnswered?: (topology: Topology) => boolean
+}

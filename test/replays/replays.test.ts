@@ -237,6 +237,23 @@ describe('Patroni behind PgBouncer', () => {
     expect(answer).toMatchObject({ survives: false, rows: [{ causes: [{ id: 'async-commits' }] }] })
   })
 
+  test('that patronictl has made synchronous no longer has the risk of its bootstrap file', async () => {
+    const { risks = [] } = await edited('patroni-with-goal', (_, { trials }) => {
+      for (const { answers } of Object.values(trials).flatMap((one) =>
+        Object.values(one.moments),
+      )) {
+        answers['patroni /config'] = {
+          value: { synchronous_mode: true, synchronous_mode_strict: true },
+        }
+        for (const question of Object.keys(answers).filter((one) => one.includes('AS standbys')))
+          answers[question] = { value: [{ standbys: 'ANY 1 (*)', level: 'on' }] }
+      }
+    })
+
+    expect(risks.map(({ id }) => id)).toContain('no-disruption-budget')
+    expect(risks.map(({ id }) => id)).not.toContain('async-commits')
+  })
+
   test('an old primary that answers last reads loses no more writes', async () => {
     const { rows } = await edited('patroni-with-goal', () => undefined)
     const stale = await edited('patroni-with-goal', (trial) => {

@@ -12,6 +12,7 @@ type Judge = Pick<DatabaseDefinition, 'title' | 'singleWriter' | 'problems' | 'r
 const sentences = z.array(z.string()).default([])
 const reviewSchema = z.object({
   risks: z.array(riskSchema).default([]),
+  answered: z.array(z.string()).default([]),
   conditions: sentences,
   doubts: sentences,
 })

@@ -52,6 +52,7 @@ test.for([
 test('names the write concern, and a voter whose zone is unknown', () => {
   expect(review(viewOf('ab', 'default'))).toEqual({
     risks: [],
+    answered: [],
     conditions: [expect.stringContaining("w: 'majority'"), expect.stringContaining('db-2')],
   })
 })

@@ -9,7 +9,7 @@ import {
 } from '../../model/topology.ts'
 import { ASYNC_COMMITS, COMMITS_NEED_ZONE } from '../../rules/commit-rules.ts'
 import { MAJORITY_IN_ONE_ZONE, NO_FAILOVER } from '../../rules/failover-rules.ts'
-import { causesWithout, risksIn } from '../../rules/findings.ts'
+import { answeredIn, causesWithout, risksIn } from '../../rules/findings.ts'
 import { defaultsToW1 } from './arbiter.ts'
 
 export type Options = {
@@ -48,8 +48,11 @@ export function review(view: View): Review {
   const strangers = strangersOf(view)
   const topology = topologyOf(view)
   const isKnown = strangers.length === 0 && votersOf(view).length > 0
+  // The objects' risks are about the set's default write concern, and not about the clients' own.
+  const ofDefault = view.options.w === 'default' ? [ASYNC_COMMITS, COMMITS_NEED_ZONE] : []
   return {
     risks: [...risksIn(topology, [ASYNC_COMMITS]), ...(isKnown ? outageRisks(topology) : [])],
+    answered: isKnown ? answeredIn(topology, [MAJORITY_IN_ONE_ZONE, ...ofDefault]) : [],
     conditions: [
       `Your application connects to the replica set, reads from the primary, and writes with ${concernText(view)}.`,
       ...strangers.map((name) => `${name} votes, but is none of the pods that were found.`),

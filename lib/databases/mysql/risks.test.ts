@@ -12,7 +12,7 @@ test.each([
   ['aabc', ['a']],
   ['aabbc', []],
 ])('a group in the zones %s needs %j', (zones, needed) => {
-  const risks = groupRisks(placed(zones), { sets: [{ statefulSet: 'db' }], selector: {} })
+  const { risks } = groupRisks(placed(zones), { sets: [{ statefulSet: 'db' }], selector: {} })
   expect(risks.flatMap((risk) => risk.zones)).toEqual(needed)
 })
 
@@ -26,6 +26,6 @@ test.each([
   ['bbc', endless, ['async-commits']],
   ['b', endless, ['commits-need-zone']],
 ])('replicas in %s with the wait %j risk %j', (zones, wait, ids) => {
-  const risks = replicaRisks({ pod: 'primary', zone: 'a' }, placed(zones), wait, 'MySQL')
+  const { risks } = replicaRisks({ pod: 'primary', zone: 'a' }, placed(zones), wait, 'MySQL')
   expect(risks.map(({ id }) => id)).toEqual(['no-failover', ...ids])
 })

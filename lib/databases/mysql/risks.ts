@@ -4,7 +4,7 @@ import { answeringMember, type Topology } from '../../model/topology.ts'
 import { formatDuration } from '../../report/text.ts'
 import { ASYNC_COMMITS, COMMITS_NEED_ZONE } from '../../rules/commit-rules.ts'
 import { MAJORITY_IN_ONE_ZONE, NO_FAILOVER, SLOW_FAILOVER } from '../../rules/failover-rules.ts'
-import { causeOf, riskOf, risksIn } from '../../rules/findings.ts'
+import { type Answers, answersIn, causeOf, riskOf } from '../../rules/findings.ts'
 import { majorityFix } from '../../topology/fixes.ts'
 import type { Placed } from '../../model/database-definition.ts'
 import { namesOf } from '../sql-zones/placed.ts'
@@ -26,13 +26,13 @@ export function spreadFix(members: readonly Placed[], { sets, selector }: Owners
 }
 
 /** The risks of a group. */
-export function groupRisks(members: readonly Placed[], owners: Owners): Risk[] {
+export function groupRisks(members: readonly Placed[], owners: Owners): Answers {
   const topology: Topology = {
     name: 'the group',
     members: members.map((member) => answeringMember(member, { votes: 1 })),
     failover: { by: answered('majority'), fix: spreadFix(members, owners) },
   }
-  return risksIn(topology, [MAJORITY_IN_ONE_ZONE])
+  return answersIn(topology, [MAJORITY_IN_ONE_ZONE])
 }
 
 /** The risks of a primary with replicas. `wait` is undefined if its commits wait for nobody. */
@@ -41,7 +41,7 @@ export function replicaRisks(
   replicas: readonly Placed[],
   wait: CommitWait | undefined,
   product: Product,
-): Risk[] {
+): Answers {
   const { failover: fix } = FIXES[product]
   const reason = `Only ${primary.pod} takes writes. The servers are no group, so another tool must promote a replica and lead the clients to it.`
   const waitsFor = wait !== undefined && wait.timeoutMs >= ENDLESS_MS ? wait.replicas : 0
@@ -64,7 +64,7 @@ export function replicaRisks(
       fix: replicaCountFix(product, wait),
     }),
   }
-  return risksIn(topology, [NO_FAILOVER, ASYNC_COMMITS, COMMITS_NEED_ZONE])
+  return answersIn(topology, [NO_FAILOVER, ASYNC_COMMITS, COMMITS_NEED_ZONE])
 }
 
 function givesUp(wait: CommitWait | undefined): string | undefined {

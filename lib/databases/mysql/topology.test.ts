@@ -70,7 +70,7 @@ test.each([
   ['ab', [{ size: 3 }, { size: 3 }], []],
   ['abc', [{}, { ignoresQuorum: true }, {}], ['split-brain b']],
 ])('Galera in %s with %j risks %j', (places, changes, expected) => {
-  const risks = galeraRisks(placed(places), galera(...changes), owners)
+  const { risks } = galeraRisks(placed(places), galera(...changes), owners)
   expect(risks.map(({ id, zones }) => `${id} ${zones?.join()}`)).toEqual(expected)
 })
 

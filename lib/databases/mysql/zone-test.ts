@@ -1,6 +1,6 @@
 import { dataNameOf } from '../../model/data-name.ts'
 import { InconclusiveError } from '../../model/errors.ts'
-import type { Risk } from '../../model/risk.ts'
+import type { Answers } from '../../rules/findings.ts'
 import type { ScenarioContext } from '../../scenario/context.ts'
 import type { TestedDatabase } from '../../scenario/zone-test/tested-database.ts'
 import { applicationRoute, type ApplicationRoute } from '../sql-zones/application-route.ts'
@@ -39,10 +39,11 @@ export const mysqlZoneTest: TestedDatabase = {
   async review(context) {
     const inspection = await inspect(context)
     const { primary, hasOneWriter, route } = inspection
-    const risks = await risksOf(context, inspection)
+    const { risks, answered } = await risksOf(context, inspection)
     return {
       ...(hasOneWriter ? { primary: primary.pod } : {}),
       risks: [...risks, ...route.risks],
+      answered,
       conditions: route.conditions,
     }
   },
@@ -91,7 +92,7 @@ export const mysqlZoneTest: TestedDatabase = {
     if (topology === 'galera') return galeraCauses(zone, servers, views, deployment.workload)
     if (topology === 'group') {
       const members = views.flatMap((view) => view.members)
-      const risks = groupRisks(servers, deployment.workload)
+      const { risks } = groupRisks(servers, deployment.workload)
       const hit = risks.filter(({ zones }) => zones?.includes(zone))
       if (hit.length > 0)
         return hit.map(({ id, reason, fix }) => ({ id, reason, fix, isFinal: true }))
@@ -145,17 +146,15 @@ async function inspect(context: ScenarioContext): Promise<Inspection> {
 async function risksOf(
   context: ScenarioContext,
   { servers, primary, views, topology }: Inspection,
-): Promise<Risk[]> {
+): Promise<Answers> {
   const deployment = await context.deployment()
   if (topology === 'galera') return galeraRisks(servers, views, deployment.workload)
   if (topology === 'group') return groupRisks(servers, deployment.workload)
   const product = productOf(views)
   const replicas = servers.filter((server) => server !== primary)
   const wait = await commitWait(await connectionWith(context, deployment, primary.pod))
-  return [
-    ...replicaRisks(primary, replicas, wait, product),
-    ...writableRisks(writableReplicas(views), product),
-  ]
+  const { risks, answered } = replicaRisks(primary, replicas, wait, product)
+  return { risks: [...risks, ...writableRisks(writableReplicas(views), product)], answered }
 }
 
 function productOf(views: readonly ServerView[]): Product {

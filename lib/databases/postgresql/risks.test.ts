@@ -44,7 +44,7 @@ test.each([
 ])('servers in %s with "%s", %s and %i required risk %j', (...row) => {
   const [places, names, level, requiredStandbys, expected] = row
   const state = cnpg({ requiredStandbys })
-  const risks = standbyRisks(
+  const { risks } = standbyRisks(
     { pod: 'pg-1', zone: 'a' },
     placed(places),
     commitWaitOf(names, level),
@@ -68,7 +68,7 @@ test.each([
     { ...otherManager({ hasRepmgr: true }), requiredStandbys },
     cnpg({ requiredStandbys, hasElectionConstraint: true, hasFailoverQuorum: false }),
   ]) {
-    const risks = standbyRisks(primary, placed(places), wait, manager)
+    const { risks } = standbyRisks(primary, placed(places), wait, manager)
     expect(risks.map(({ id, severity, zones }) => `${id} ${severity} ${zones?.join()}`)).toEqual(
       expected,
     )
@@ -91,7 +91,7 @@ test.each([
   ['abc', '"pg-2"', { ...STRICT, pause: true }, ['no-failover high']],
 ])('Patroni in %s with "%s" and %j risks %j', (places, names, settings, expected) => {
   const [wait, manager] = [commitWaitOf(names, 'on'), patroniManager(settings)]
-  const risks = standbyRisks({ pod: 'pg-1', zone: 'a' }, placed(places), wait, manager)
+  const { risks } = standbyRisks({ pod: 'pg-1', zone: 'a' }, placed(places), wait, manager)
   expect(risks.map(({ id, severity }) => `${id} ${severity}`)).toEqual(expected)
   const isSet = 'synchronous_mode' in (settings ?? {})
   expect(risks.filter(({ fix }) => fix.includes('synchronous_mode: true') === isSet)).toEqual([])
@@ -109,7 +109,7 @@ test.each([
   ],
 ])('with "%s", a later primary may need only its own zone (%#)', (names, manager, zones) => {
   const wait = commitWaitOf(names, 'on')
-  const risks = standbyRisks({ pod: 'pg-1', zone: 'a' }, placed('abcc'), wait, manager)
+  const { risks } = standbyRisks({ pod: 'pg-1', zone: 'a' }, placed('abcc'), wait, manager)
   expect(risks.flatMap((risk) => risk.zones)).toEqual(zones)
 })
 
@@ -121,7 +121,7 @@ test('a failover needs luck only if it is limited to standbys that confirm commi
       commitWaitOf('"pg-2"', 'on'),
       manager,
     )
-      .filter(({ needsLuck }) => needsLuck)
+      .risks.filter(({ needsLuck }) => needsLuck)
       .flatMap(({ zones }) => zones)
   expect(lucky(patroniManager(STRICT))).toEqual(['a', 'b', 'c'])
   expect(lucky(cnpg())).toEqual(['a', 'b', 'c'])
@@ -169,6 +169,6 @@ test("another login's synchronous_commit is a doubt, and the test's own is part 
 
   const own = commitWaitOf(ANY, 'local')
   expect(overrideDoubts(own, overrides)).toEqual([])
-  const risks = standbyRisks({ pod: 'pg-1', zone: 'a' }, placed('abc'), own, cnpg(), overrides)
+  const { risks } = standbyRisks({ pod: 'pg-1', zone: 'a' }, placed('abc'), own, cnpg(), overrides)
   expect(risks).toMatchObject([{ id: 'async-commits', fix: reset }])
 })

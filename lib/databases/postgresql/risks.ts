@@ -1,9 +1,9 @@
 import { answered } from '../../model/fact.ts'
-import type { Cause, Risk } from '../../model/risk.ts'
+import type { Cause } from '../../model/risk.ts'
 import { answeringMember, type Topology, zonesOf } from '../../model/topology.ts'
 import { ASYNC_COMMITS, COMMITS_NEED_ZONE } from '../../rules/commit-rules.ts'
 import { FAILOVER_BY_LUCK, NO_FAILOVER } from '../../rules/failover-rules.ts'
-import { causeOf, risksIn } from '../../rules/findings.ts'
+import { type Answers, answersIn, causeOf } from '../../rules/findings.ts'
 import type { Placed } from '../../model/database-definition.ts'
 import { namesOf, outside } from '../sql-zones/placed.ts'
 import { standbys } from './commits.ts'
@@ -17,13 +17,13 @@ export function standbyRisks(
   wait: CommitWait,
   manager: Manager,
   overrides: readonly CommitOverride[] = [],
-): Risk[] {
+): Answers {
   const topology = topologyOf(primary, servers, wait, manager, overrides)
   // Without a failover, it doesn't matter what else would stop one.
   const outages = topology.failover?.obstacle
     ? [NO_FAILOVER]
     : [FAILOVER_BY_LUCK, COMMITS_NEED_ZONE]
-  return risksIn(topology, [ASYNC_COMMITS, ...outages])
+  return answersIn(topology, [ASYNC_COMMITS, ...outages])
 }
 
 function topologyOf(

@@ -39,11 +39,12 @@ export const postgresqlZoneTest: TestedDatabase = {
       ({ count, disabledBy }) => !isDue || count > 0 || disabledBy !== undefined,
     )
     const overrides = await commitOverrides(connection)
-    const risks = standbyRisks(primary, servers, wait, manager, overrides)
+    const { risks, answered } = standbyRisks(primary, servers, wait, manager, overrides)
     return {
       primary: primary.pod,
       ...(await readCandidates(context, primary.pod)),
       risks: [...risks, ...route.risks],
+      answered,
       doubts: overrideDoubts(wait, overrides),
       conditions: [...ofLab, ...route.conditions],
     }

@@ -1,5 +1,6 @@
 import type { Risk } from '../../model/risk.ts'
 import type { Placement } from '../../probes/placement.ts'
+import { joinRisks } from '../../rules/findings.ts'
 import { readRisks } from '../../rules/read-risks.ts'
 import { pollOrLast } from '../../std/poll.ts'
 import type { ScenarioContext } from '../context.ts'
@@ -19,8 +20,7 @@ export async function lookAt(context: ScenarioContext, database: TestedDatabase)
   const members = await deployment.placements()
   const review = await database.review(context)
   const ofObjects = await risksOfObjects(context, deployment, members)
-  const isNew = ({ id }: Risk): boolean => !review.risks.some((risk) => risk.id === id)
-  return { ...review, members, risks: [...review.risks, ...ofObjects.filter(isNew)] }
+  return { ...review, members, risks: joinRisks(review, ofObjects) }
 }
 
 /** After an outage, a pod of the DNS or of an operator may need longer to return than the database. */

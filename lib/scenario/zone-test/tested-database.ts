@@ -13,6 +13,8 @@ export interface DatabaseReview {
   readonly hasManyWriters?: true
   /** Risks that only the servers show. They replace a rule's risk with the same id. */
   readonly risks: readonly Risk[]
+  /** The ids of the rules that the servers have settled, so that the objects' risks no longer count. */
+  readonly answered?: readonly string[]
   readonly conditions: ZoneTest['conditions']
   /** Why a trial that goes well still doesn't prove that the user's data survives. */
   readonly doubts?: readonly string[]
