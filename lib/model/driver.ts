@@ -104,6 +104,8 @@ export interface Switchover<Options = DriverOptions> {
   /** The remaining servers. */
   readonly others: readonly ConnectOptions<Options>[]
   readonly helpers: readonly ConnectOptions<Options>[]
+  /** Set if the run has deployed the database. A setting may then change until `promote` returns. */
+  readonly mayChangeSettings?: boolean
 }
 
 export interface Connection<Details = unknown> {

@@ -56,6 +56,7 @@ export async function promoteByDriver(
       candidate: await reach(to),
       others: await Promise.all(others.map(({ pod }) => reach(pod))),
       helpers,
+      mayChangeSettings: deployment.owned !== undefined,
     })
   }
   await switchPrimary(context, {

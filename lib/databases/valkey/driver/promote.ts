@@ -10,7 +10,7 @@ type To = ConnectOptions<Options>
 const PAUSE_MS = 30_000
 
 /**
- * Has Sentinel fail over to the candidate, with no change of a setting and no loss of a write.
+ * Has Sentinel fail over to the candidate, with no lasting change of a setting and no loss of a write.
  *
  * Sentinel can't be told whom to promote. Among replicas of equal priority, it takes the one that has
  * applied the most. So the others are paused until Sentinel has seen the candidate ahead of them.
@@ -21,15 +21,25 @@ export async function promote(members: Switchover<Options>): Promise<void> {
   if (!helper) throw new UnsupportedError('Only Sentinel can switch over, and there is none.')
   await using cleanUp = new AsyncDisposableStack()
   const open = async (to: To): Promise<Session> => {
-    const session = await connect(to)
-    cleanUp.defer(session.close)
-    return session
+    let session = await connect(to)
+    cleanUp.defer(() => session.close())
+    // Sentinel hangs up on the clients of a server that it reconfigures, also after an earlier failover.
+    const send: Session['send'] = async (...command) => {
+      try {
+        return await session.send(...command)
+      } catch (error) {
+        if (isReply(error, /^/)) throw error
+        session.close()
+        session = await connect(to)
+        return session.send(...command)
+      }
+    }
+    return { ...session, send }
   }
   const pause = async (to: To): Promise<void> => {
     const server = await open(to)
     await server.send('CLIENT', 'PAUSE', `${PAUSE_MS}`, 'WRITE').catch(refused('CLIENT PAUSE'))
-    // Sentinel hangs up on the clients of a server that it reconfigures, so this connects again.
-    cleanUp.defer(() => resume(to).catch(() => resume(to)))
+    cleanUp.defer(async () => void (await server.send('CLIENT', 'UNPAUSE')))
   }
   const endsAtMs = performance.now() + PAUSE_MS - 5000
   const until = async (failure: string, isSo: () => Promise<boolean>): Promise<void> => {
@@ -51,20 +61,35 @@ export async function promote(members: Switchover<Options>): Promise<void> {
   const address = [await asSentinelSees('ip'), await asSentinelSees('port')]
 
   // Sentinel prefers the lower number, and never takes 0.
-  const priority = await numberOf(candidate, 'slave_priority')
-  const rivals = new Map<To, Session>()
-  for (const to of members.others) {
-    const other = await open(to)
-    const theirs = await numberOf(other, 'slave_priority')
-    if (theirs === priority) rivals.set(to, other)
-    if (theirs > 0 && theirs < priority) {
+  const own = await numberOf(candidate, 'slave_priority')
+  const others = await Promise.all(
+    members.others.map(async (to) => {
+      const session = await open(to)
+      return { to, session, priority: await numberOf(session, 'slave_priority') }
+    }),
+  )
+  const priority = Math.min(own, ...others.map((one) => one.priority || Infinity))
+  const rivals = new Map(
+    others.filter((one) => one.priority === priority).map(({ to, session }) => [to, session]),
+  )
+  if (priority !== own) {
+    if (!members.mayChangeSettings) {
       throw new UnsupportedError('Sentinel prefers another replica, because of replica-priority.')
     }
+    const setPriority = (value: number): Promise<unknown> =>
+      candidate.send('CONFIG', 'SET', 'replica-priority', `${value}`).catch(refused('CONFIG SET'))
+    await setPriority(priority)
+    // The promotion writes the changed priority into the server's file.
+    cleanUp.defer(async () => {
+      await setPriority(own)
+      await candidate.send('CONFIG', 'REWRITE').catch(() => undefined)
+    })
   }
 
   for (const to of rivals.keys()) await pause(to)
   // The Sentinels' own messages move the offset, also if no client writes.
   await until('Sentinel did not see the candidate ahead of the other replicas', async () => {
+    if (Number(await asSentinelSees('slave-priority')) !== priority) return false
     const seen = Number(await asSentinelSees('slave-repl-offset'))
     const offsets = [...rivals.values()].map((one) => numberOf(one, 'slave_repl_offset'))
     return (await Promise.all(offsets)).every((offset) => offset < seen)
@@ -109,11 +134,6 @@ function connect(to: To): Promise<Session> {
     }
     return session
   })
-}
-
-async function resume(to: To): Promise<void> {
-  const server = await connect(to)
-  await server.send('CLIENT', 'UNPAUSE').finally(server.close)
 }
 
 async function numberOf(server: Session, field: string): Promise<number> {
