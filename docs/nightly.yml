@@ -26,13 +26,35 @@ env:
   CI: 'true'
 
 jobs:
+  # One suite for each database in zonefall.config.ts, and one for each folder of scenarios/.
+  suites:
+    runs-on: ubuntu-latest
+    timeout-minutes: 20
+    permissions:
+      contents: read
+    outputs:
+      all: ${{ steps.list.outputs.all }}
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 24
+          cache: npm
+      - run: npm ci
+      - id: list
+        run: |
+          npx zonefall list --suites --json > suites.json
+          echo "all=$(tail -n 1 suites.json)" >> "$GITHUB_OUTPUT"
+
   nightly:
+    name: ${{ matrix.suite.name }}
+    needs: suites
     runs-on: ubuntu-latest
     timeout-minutes: 240
     strategy:
       matrix:
-        shard: [1, 2, 3]
-      # The shards share the cluster.
+        suite: ${{ fromJSON(needs.suites.outputs.all) }}
+      # The suites share the cluster.
       max-parallel: 1
       fail-fast: false
     steps:
@@ -52,12 +74,12 @@ jobs:
       - run: aws eks update-kubeconfig --name "$CLUSTER" --alias zonefall
       - run: npx zonefall doctor --target eks --context zonefall
       - run: >-
-          npx zonefall plan --target eks --context zonefall --tier nightly
-          --shard ${{ matrix.shard }}/${{ strategy.job-total }} --time-limit 3h
+          npx zonefall plan --target eks --context zonefall
+          ${{ matrix.suite.args }} --time-limit 3h
       # Its verdict, and why, is on the job's page.
       - run: >-
-          npx zonefall run --target eks --context zonefall --tier nightly
-          --shard ${{ matrix.shard }}/${{ strategy.job-total }} --budget-usd 2 --time-limit 3h
+          npx zonefall run --target eks --context zonefall
+          ${{ matrix.suite.args }} --budget-usd 2 --time-limit 3h
       - name: What an interrupted run left
         if: always()
         run: npx zonefall cleanup --target eks --context zonefall
@@ -67,36 +89,8 @@ jobs:
       - uses: actions/upload-artifact@v4
         if: always()
         with:
-          name: zonefall-shard-${{ matrix.shard }}
+          name: zonefall-${{ strategy.job-index }}
           path: |
             reports/
             !reports/latest
-          overwrite: true
-
-  # One report and one junit.xml, in reports/latest. It fails if a shard is missing.
-  report:
-    needs: nightly
-    if: always()
-    runs-on: ubuntu-latest
-    timeout-minutes: 15
-    permissions:
-      contents: read
-    steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
-        with:
-          node-version: 24
-          cache: npm
-      - run: npm ci
-      - uses: actions/download-artifact@v4
-        with:
-          pattern: zonefall-shard-*
-          merge-multiple: true
-          path: reports/
-      - run: npx zonefall report --merge
-      - uses: actions/upload-artifact@v4
-        if: always()
-        with:
-          name: zonefall-report
-          path: reports/
           overwrite: true

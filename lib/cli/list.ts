@@ -8,6 +8,10 @@ import { TARGETS, type TargetOptions } from '../project/choose-target.ts'
 import { list, oneOf } from './options.ts'
 import { tierOption } from './run.ts'
 import { type Judged, judgeScenarios } from '../plan/runs-where.ts'
+import { suitesOf } from '../plan/suites.ts'
+import { PreflightError } from '../model/errors.ts'
+import { projectRoot } from '../project/root.ts'
+import { scenarioFiles } from '../project/scenario-files.ts'
 import { scenarioPage } from './scenario-page.ts'
 
 interface ListFlags extends Partial<TargetOptions> {
@@ -15,6 +19,7 @@ interface ListFlags extends Partial<TargetOptions> {
   readonly tags?: string[]
   readonly json?: boolean
   readonly markdown?: boolean
+  readonly suites?: boolean
 }
 
 /** `zonefall list`. */
@@ -38,6 +43,12 @@ export function listCommand(): Command {
       list,
     )
     .option('--config <file>', 'default: ZONEFALL_CONFIG, then zonefall.config.ts')
+    .addOption(
+      new Option(
+        '--suites',
+        "print the runs that test this project's own databases and nightly scenarios",
+      ).conflicts(['tier', 'tags', 'target', 'markdown']),
+    )
     .option('--json', 'print JSON')
     .addOption(
       new Option('--markdown', 'print the page docs/scenarios.md').conflicts(['json', 'target']),
@@ -50,6 +61,7 @@ Examples:
   npx zonefall list --target kubeconfig --context staging   what runs on that cluster`,
     )
     .action(async (filters: string[], flags: ListFlags) => {
+      if (flags.suites) return listSuites(filters, flags)
       const selected = selectScenarios(await collectScenarios(), {
         filters,
         tier: flags.tier ?? 'full',
@@ -66,6 +78,15 @@ Examples:
           : table(firstTurns(judged, 1).filter((info) => !isSickZoneTrial(info))),
       )
     })
+}
+
+async function listSuites(filters: readonly string[], flags: ListFlags): Promise<void> {
+  if (filters.length > 0) throw new PreflightError('--suites takes no filter.')
+  const ownFiles = scenarioFiles([projectRoot()])
+  const suites = suitesOf(await collectScenarios(), ownFiles, flags.settings ?? {})
+  const commands = suites.map(({ name, args }) => `# ${name}\nnpx zonefall run ${args}`)
+  // One line, because a workflow passes it on as a job's output.
+  console.log(flags.json ? JSON.stringify(suites) : commands.join('\n'))
 }
 
 /** The needs of a scenario, in words. */

@@ -22,6 +22,8 @@ import type { TargetOptions } from '../project/choose-target.ts'
 import { discoverFor, foundIn, withoutExisting } from './discover.ts'
 import { durationMs } from '../std/duration.ts'
 import type { PlannedRun } from './planned-run.ts'
+import { tellOnce } from '../project/notices.ts'
+import { notesOnLeftOutDatabases } from './suites.ts'
 
 /** What the command line and the settings ask of a run. */
 export interface RunRequest extends TargetOptions, Params {
@@ -56,6 +58,7 @@ async function newRun(known: readonly ScenarioInfo[], request: RunRequest): Prom
   const { shard } = request
   const selected = shard ? selectShard(all, shard) : all
   checkRequired(request.require ?? [], known)
+  for (const note of notesOnLeftOutDatabases(all, request)) tellOnce(note)
   return {
     selected,
     seed: request.seed ?? randomLetters(8),

@@ -46,6 +46,7 @@ import { existingRisks, type PlannedExisting, planExisting } from './existing.ts
 import { type PlannedFault, planFaults } from './faults.ts'
 import { planSystem, type PlannedObject, type PlannedSystem } from './objects.ts'
 import { type PlannedRisk, planRisks } from './risks.ts'
+import { notesOnLeftOutDatabases } from './suites.ts'
 
 export interface PlanOptions extends TargetOptions, ZoneTestFlags, ExistingFlags {
   readonly filters: readonly string[]
@@ -203,7 +204,11 @@ async function planOn(
       ...(cluster && kind !== 'lab' && refusals.length === 0 ? await judgeLease(cluster) : []),
       ...judgeUncreatable(found?.context ?? '', unjudged),
     ],
-    notes: [...notes, ...notesOnMissingDatabases(withoutExisting(running, foundIn(discoveries)))],
+    notes: [
+      ...notes,
+      ...notesOnMissingDatabases(withoutExisting(running, foundIn(discoveries))),
+      ...notesOnLeftOutDatabases(selected, options),
+    ],
     zones: found?.zones ?? null,
     scenarios,
     existing,

@@ -60,7 +60,11 @@ export function initCommand(): Command {
     .addOption(existingOption())
     .option('--role <name>', 'IAM role that runs act as', roleName, 'zonefall')
     .option('--kubeconfig <path>', 'default: KUBECONFIG, then ~/.kube/config')
-    .option('--workflow', `also write ${WORKFLOW_FILE}, for nightly runs on EKS`, false)
+    .option(
+      '--workflow',
+      `also write ${WORKFLOW_FILE}, which tests your databases and scenarios on EKS every night`,
+      false,
+    )
     .option('--print', 'print a config file with every setting, and write nothing', false)
     .option('--force', 'overwrite existing files', false)
     .addHelpText(
@@ -138,6 +142,11 @@ async function init(flags: InitFlags): Promise<void> {
     force,
   )
   if (database) console.log(`The consent names ${database.name}. ${POWER_CUT_WARNING}`)
+  if (database && flags.workflow) {
+    console.log(
+      `The workflow tests the databases of ${CONFIG_FILE}. Add this one: databases: { main: { existing: ${JSON.stringify(flags.existing)} } }`,
+    )
+  }
   if (account && !fitsIntoRole(account.policies.run)) {
     console.log(
       'The policy is too long for IAM. Call init again with --force and fewer --node-groups.',
