@@ -86,6 +86,22 @@ jobs:
       - name: No run has left anything behind
         if: always()
         run: npx zonefall cleanup --audit --target eks --context zonefall
+      # A cache can't be changed, so each job restores the newest history and saves a new one.
+      - uses: actions/cache/restore@v4
+        id: history
+        if: always()
+        with:
+          path: reports/history.ndjson
+          key: zonefall-history-${{ github.run_id }}-${{ github.run_attempt }}-${{ strategy.job-index }}
+          restore-keys: zonefall-history-
+      - name: Nothing got worse
+        if: always()
+        run: npx zonefall report --history reports/history.ndjson --fail-if-worse
+      - uses: actions/cache/save@v4
+        if: always() && hashFiles('reports/history.ndjson') != ''
+        with:
+          path: reports/history.ndjson
+          key: ${{ steps.history.outputs.cache-primary-key }}
       - uses: actions/upload-artifact@v4
         if: always()
         with:

@@ -5,6 +5,10 @@ import { runFolders } from '../results/parts/read-parts.ts'
 import { compareRuns, comparisonLines } from '../report/compare.ts'
 import type { RunSummary } from '../model/summary.ts'
 import { findRun, readRun } from '../report/read-run.ts'
+import { PreflightError } from '../model/errors.ts'
+import { readBasis } from '../report/history/basis.ts'
+import { recordRun } from '../report/history/record-run.ts'
+import { trendLines } from '../report/history/trend-text.ts'
 import { toReportJson } from '../report/json.ts'
 import { type LineStyle, resultLines, summaryLines } from '../report/terminal-lines.ts'
 import type { TerminalStream } from '../report/terminal-live.ts'
@@ -18,6 +22,8 @@ interface ReportFlags {
   readonly json?: boolean
   readonly verbose?: boolean
   readonly against?: string
+  readonly history?: string
+  readonly failIfWorse?: boolean
   readonly merge?: readonly string[] | true
 }
 
@@ -28,6 +34,13 @@ export function reportCommand(): Command {
     .argument('[run]', "a run's id, or the beginning of it")
     .option('--out <folder>', "folder with the runs' folders", DEFAULT_OUT)
     .option('--against <run>', 'print only what got worse since that run')
+    .addOption(
+      new Option(
+        '--history <file>',
+        'add the run to this file, and show its trend here and in its reports',
+      ).conflicts('against'),
+    )
+    .option('--fail-if-worse', 'with --history or --against: exit with 1 if something got worse')
     .addOption(
       new Option(
         '--merge [runs...]',
@@ -42,9 +55,13 @@ export function reportCommand(): Command {
 Examples:
   npx zonefall report 20261121-063012
   npx zonefall report --against 20261121-063012      what got worse since then?
+  npx zonefall report --history nights.ndjson --fail-if-worse
   npx zonefall report --merge --out shards           one report of all runs in shards/`,
     )
     .action(async (named: string | undefined, flags: ReportFlags) => {
+      if (flags.failIfWorse && (flags.history ?? flags.against) === undefined) {
+        throw new PreflightError('--fail-if-worse needs --history or --against.')
+      }
       const reportsDir = resolve(flags.out)
       const run = flags.merge
         ? await merge(
@@ -53,12 +70,14 @@ Examples:
           )
         : named
       if (flags.against !== undefined) {
-        const before = await readRun(await findRun(reportsDir, flags.against))
-        const now = await readRun(await findRun(reportsDir, run))
-        const comparison = compareRuns(before.summary, now.summary)
-        const lines = comparisonLines(comparison).map((line) => cleanLine(line))
-        console.log(flags.json ? JSON.stringify(comparison, null, 2) : lines.join('\n  '))
-        return
+        return showComparison(
+          await findRun(reportsDir, flags.against),
+          await findRun(reportsDir, run),
+          flags,
+        )
+      }
+      if (flags.history !== undefined) {
+        return showTrend(await findRun(reportsDir, run), resolve(flags.history), flags)
       }
       if (flags.json) {
         const { summary } = await readRun(await findRun(reportsDir, run))
@@ -73,6 +92,30 @@ Examples:
         ...chosen,
       })
     })
+}
+
+async function showComparison(
+  beforeDir: string,
+  nowDir: string,
+  flags: ReportFlags,
+): Promise<void> {
+  const { summary: before } = await readRun(beforeDir)
+  const { summary: now } = await readRun(nowDir)
+  const bases = [await readBasis(beforeDir, before), await readBasis(nowDir, now)] as const
+  const comparison = compareRuns(before, now, bases)
+  const lines = comparisonLines(comparison).map((line) => cleanLine(line))
+  console.log(flags.json ? JSON.stringify(comparison, null, 2) : lines.join('\n  '))
+  if (!flags.failIfWorse) return
+  if (comparison.worse.length > 0) process.exitCode = 1
+  else if (comparison.compared === 0 || bases[0] !== bases[1]) process.exitCode = 2
+}
+
+async function showTrend(dir: string, file: string, flags: ReportFlags): Promise<void> {
+  const { trend, isWorse } = await recordRun(dir, file)
+  const lines = trendLines(trend).map((line) => cleanLine(line))
+  console.log(flags.json ? JSON.stringify({ isWorse, ...trend }, null, 2) : lines.join('\n'))
+  // The code of a merged run stays if it says more.
+  if (flags.failIfWorse && isWorse) process.exitCode ||= 1
 }
 
 /** Writes one report of these runs, or of all, into a new folder beside them. Returns its id. */

@@ -38,10 +38,10 @@ test.for<[string, FaultNumbers, string[]]>([
   [
     'slower',
     faultWith(14_000, 97_000),
-    ['clients in a got no answer for 14 s, was 10 s', 'steady state after 97 s, was 60 s'],
+    ['clients not served 14 s, was 10 s', 'steady state after 97 s, was 60 s'],
   ],
-  ['gone', faultWith(undefined, 60_000), ['clients in a never got answers again, and did before']],
-  ['lossy', faultWith(10_000, 60_000, 3), ['lost 3 acknowledged writes, was 0']],
+  ['gone', faultWith(undefined, 60_000), ['clients not served until the end, was 10 s']],
+  ['lossy', faultWith(10_000, 60_000, 3), ['writes lost 3, was 0']],
 ])('%s', ([, fault, told]) => {
   const comparison = compareRuns(before, runWith(fault))
   expect(comparison.worse).toEqual(told.map((text) => `${passed.id}: ${text}`))

@@ -1,10 +1,16 @@
 import { currentId } from '../model/aliases.ts'
 import { PreflightError } from '../model/errors.ts'
-import type { FaultNumbers } from '../model/fault-numbers.ts'
-import type { ScenarioResult } from '../model/scenario.ts'
 import type { RunSummary } from '../model/summary.ts'
-import { outageText } from './fault-numbers.ts'
-import { formatDuration } from './text.ts'
+import { basisOf } from './history/basis.ts'
+import {
+  bySubject,
+  type Figure,
+  figureText,
+  lacksBadSeconds,
+  type Observation,
+  observe,
+  worseVerdict,
+} from './history/figures.ts'
 
 /** Times vary from run to run. A difference counts only if it exceeds both limits. */
 const NOISE = { ms: 3000, share: 0.25 } as const
@@ -26,20 +32,24 @@ export interface Comparison {
 }
 
 /**
- * Compares a run with an older one.
+ * Compares a run with an older one. The last parameter has the target and options of each.
  *
  * @throws PreflightError if both are the same run
  */
-export function compareRuns(before: RunSummary, now: RunSummary): Comparison {
+export function compareRuns(
+  before: RunSummary,
+  now: RunSummary,
+  [basisBefore, basisNow]: readonly [string, string] = [basisOf(before), basisOf(now)],
+): Comparison {
   if (before.runId === now.runId) {
     throw new PreflightError(`Run ${now.runId} can't be compared with itself.`, {
       hint: 'Name an older run after --against. List the runs with: ls reports/',
     })
   }
-  const both = now.results.flatMap((result) => {
-    const other = before.results.find(({ id }) => currentId(id) === currentId(result.id))
-    return other ? [[other, result] as const] : []
-  })
+  const both = now.results.filter((result) =>
+    before.results.some(({ id }) => currentId(id) === currentId(result.id)),
+  )
+  const isAlike = basisBefore === basisNow
   return {
     runId: now.runId,
     against: before.runId,
@@ -48,15 +58,18 @@ export function compareRuns(before: RunSummary, now: RunSummary): Comparison {
       ...now.undoErrors,
       ...now.leaks,
       ...now.harnessErrors.map((error) => `The harness itself broke: ${error}`),
-      ...both.flatMap(([other, result]) =>
-        worse(other, result).map((text) => `${result.id}: ${text}`),
-      ),
+      ...worseResults(before, now, isAlike),
     ],
     notes: [
       ...before.harnessErrors.map((error) => `In ${before.runId}, the harness broke: ${error}`),
       ...onlyIn(before, now),
       ...onlyIn(now, before),
-      ...differentBasis(before, now),
+      ...(isAlike
+        ? []
+        : [
+            `Times were not compared, because the options differ: ${basisNow}; before: ${basisBefore}.`,
+          ]),
+      ...differentMachine(before, now),
     ],
   }
 }
@@ -82,11 +95,8 @@ function onlyIn(run: RunSummary, other: RunSummary): string[] {
   return own.length === 0 ? [] : [`Only in ${run.runId}: ${own.join(', ')}.`]
 }
 
-function differentBasis(before: RunSummary, now: RunSummary): string[] {
+function differentMachine(before: RunSummary, now: RunSummary): string[] {
   const notes: string[] = []
-  if (before.target.kind !== now.target.kind) {
-    notes.push(`The target is ${now.target.kind}, and was ${before.target.kind}.`)
-  }
   const [then, current] = [before.machine, now.machine]
   if (then && current && then.cores !== current.cores) {
     notes.push(`The machine has ${current.cores} cores, and had ${then.cores}.`)
@@ -96,43 +106,34 @@ function differentBasis(before: RunSummary, now: RunSummary): string[] {
   return notes
 }
 
-const RANKS = { pass: 0, skipped: 1, unknown: 2, fail: 3 } as const
-
-function worse(before: ScenarioResult, now: ScenarioResult): string[] {
-  const verdict =
-    RANKS[now.outcome] > RANKS[before.outcome]
-      ? [`${now.outcome}, was ${before.outcome}: ${now.reason ?? 'no reason was given'}`]
-      : []
-  const faults = (now.numbers ?? []).flatMap((fault, index) => {
-    const other = before.numbers?.[index]
-    return other ? worseFault(other, fault) : []
+/** What got worse in each scenario that both runs have. */
+function worseResults(before: RunSummary, now: RunSummary, isAlike: boolean): string[] {
+  const byStops = lacksBadSeconds([...before.results, ...now.results])
+  const subjectsOf = ({ results }: RunSummary): Map<string, Observation> =>
+    bySubject(results.map((result) => observe(result, results, byStops)))
+  const earlier = subjectsOf(before)
+  return [...subjectsOf(now)].flatMap(([subject, seen]) => {
+    // A test of each zone that never came to a fault has no subject but its scenarios' ids.
+    const other = earlier.get(subject) ?? earlier.get(subject.slice(0, subject.lastIndexOf('/')))
+    if (!other) return []
+    const figures = seen.figures
+      .filter(({ unit }) => isAlike || unit === 'writes')
+      .flatMap((figure) =>
+        worseFigure(
+          other.figures.find(({ what }) => what === figure.what),
+          figure,
+        ),
+      )
+    return [...worseVerdict(other, seen), ...figures].map((text) => `${subject}: ${text}`)
   })
-  return [...verdict, ...faults]
 }
 
-function worseFault(before: FaultNumbers, now: FaultNumbers): string[] {
-  const zones = now.zones.flatMap((zone) => {
-    const other = before.zones.find((one) => one.zone === zone.zone)
-    if (!other || outageText(zone) === undefined) return []
-    if (zone.rtoMs === undefined && other.rtoMs !== undefined) {
-      return [`clients in ${zone.zone} never got answers again, and did before`]
-    }
-    return slower(`clients in ${zone.zone} got no answer for`, other.rtoMs, zone.rtoMs)
-  })
-  const steadyMs = ({ phases }: FaultNumbers): number | undefined =>
-    phases.find(({ phase }) => phase === 'steady-state')?.atMs
-  const lost = (now.rpo?.lost ?? 0) - (before.rpo?.lost ?? 0)
-  return [
-    ...(lost > 0
-      ? [`lost ${now.rpo?.lost} acknowledged writes, was ${before.rpo?.lost ?? 0}`]
-      : []),
-    ...zones,
-    ...slower('steady state after', steadyMs(before), steadyMs(now)),
-  ]
-}
-
-function slower(what: string, beforeMs: number | undefined, nowMs: number | undefined): string[] {
-  if (beforeMs === undefined || nowMs === undefined) return []
-  const isWorse = nowMs - beforeMs > Math.max(NOISE.ms, beforeMs * NOISE.share)
-  return isWorse ? [`${what} ${formatDuration(nowMs)}, was ${formatDuration(beforeMs)}`] : []
+function worseFigure(before: Figure | undefined, now: Figure): string[] {
+  const lostBefore =
+    now.unit === 'writes' ? { unit: now.unit, value: 0, what: now.what } : undefined
+  const base: Figure | undefined = before ?? lostBefore
+  if (!base || base.isOpen) return []
+  const noise = now.unit === 'ms' ? Math.max(NOISE.ms, base.value * NOISE.share) : 0
+  const isWorse = now.isOpen ?? now.value - base.value > noise
+  return isWorse ? [`${now.what} ${figureText(now)}, was ${figureText(base)}`] : []
 }

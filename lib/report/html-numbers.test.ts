@@ -40,7 +40,7 @@ test('the page and the screen tell them with the scenario, and nothing of one wi
   if (!first) throw new Error('the sample has no result')
   const results = [{ ...first, numbers }, ...rest]
   const page = toHtml({ ...sampleSummary, results }, [])
-  const cards = page.split('<article ').filter((card) => card.includes('What the fault did'))
+  const cards = page.split('class="entry ').filter((card) => card.includes('What the fault did'))
   expect(cards).toEqual([expect.stringContaining(first.title)])
   const [line = ''] = numbers.map(numbersLine)
   const lines = resultLines({ ...first, numbers }, { color: false, columns: undefined })

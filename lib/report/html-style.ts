@@ -104,7 +104,26 @@ table.data { width: auto; margin: .1rem 0 .3rem; }
 .picture ul, .picture p { margin: .2rem 0 .4rem; }
 .served { fill: var(--wait); } .unserved { fill: var(--fail); } .slow { fill: var(--step); }
 details summary { cursor: pointer; color: var(--soft); font-size: .9rem; margin-top: .5rem; }
+.trend ul { margin: 0; padding-left: 1.2rem; }
+.controls { position: sticky; top: 0; z-index: 1; display: flex; flex-wrap: wrap; gap: .3rem .9rem;
+  align-items: center; padding: .5rem 0; background: var(--ground); font-size: .9rem; }
+.controls label { white-space: nowrap; cursor: pointer; }
+#search { flex: 1 1 12rem; font: inherit; padding: .25rem .5rem; }
+.entry { margin: 0 0 .2rem; padding: .15rem .6rem; border-radius: .3rem; }
+.entry > summary { display: grid; grid-template-columns: 6rem 1fr auto; gap: 0 .6rem; margin: 0;
+  align-items: center; color: inherit; line-height: 1.3; }
+.entry > summary > .word::before { content: "▸ "; } .entry[open] > summary > .word::before { content: "▾ "; }
+.entry > summary small { color: var(--soft); }
+.entry article { padding: .3rem 0 .6rem; scroll-margin-top: 8rem; }
+.nights, .spark { display: inline-flex; gap: 1px; align-items: end; height: 1rem; vertical-align: middle; }
+.nights i, .spark i { width: 4px; min-height: 1px; background: var(--wait); }
+.nights i { height: 100%; background: var(--fail); } .nights .unknown { background: var(--unknown); }
+.nights .pass { height: 45%; background: var(--pass); } .nights .skipped { height: 15%; background: var(--skipped); }
+.spark.worse i:last-child { background: var(--fail); }
+${['pass', 'fail', 'unknown', 'skipped', 'worse', 'flaky'].map((kind) => `main:has(#only-${kind}:checked) .entry:not(.${kind})`).join(',\n')} { display: none; }
 @media (max-width: 40rem) {
+  .controls { position: static; } .nights i, .spark i { width: 2px; }
+  .entry > summary { grid-template-columns: 1fr auto; } .entry > summary .name { grid-area: 2 / 1 / 3 / 3; }
   .picture .lane { grid-template-columns: 1fr auto; padding-top: .2rem; }
   .picture .track { grid-area: 2 / 1 / 3 / 3; }
   th { white-space: normal; }
@@ -115,6 +134,7 @@ details summary { cursor: pointer; color: var(--soft); font-size: .9rem; margin-
 @media print {
   :root { --ground: #fff; --card: #fff; --ink: #000; --soft: #444; --line: #bbb; }
   body { max-width: none; font-size: 10.5pt; padding: 0; }
+  .controls { display: none; }
   .card { break-inside: avoid-page; }
   .row, li, tr { break-inside: avoid; }
   .track, .track * { print-color-adjust: exact; -webkit-print-color-adjust: exact; }

@@ -23,7 +23,8 @@ describe('toHtml', () => {
 
   it('asks for nothing from anywhere', () => {
     expect(page).toContain("default-src 'none'; style-src 'unsafe-inline'")
-    expect(page).not.toMatch(/<(script|link|img|iframe|object|embed)\b/i)
+    expect(page.match(/<script/g)).toHaveLength(1)
+    expect(page).not.toMatch(/<(link|img|iframe|object|embed)\b/i)
     expect(page).not.toMatch(/(src|srcset|action)=|@import|url\(/i)
     const links = [...page.matchAll(/href="([^"]*)"/g)].map(([, href]) => href ?? '')
     expect(links.length).toBeGreaterThan(3)

@@ -5,6 +5,9 @@ import { answerViews, headingOf } from './answer.ts'
 import { measuresOf, outcomeOfRun, whenOf, worstFirst } from './explain.ts'
 import { answerMarkup } from './html-answer.ts'
 import { barChart } from './html-bars.ts'
+import type { SubjectTrend, Trend } from './history/trend.ts'
+import { indexControls, indexRow, SCRIPT, SCRIPT_HASH, WORDS } from './html-index.ts'
+import { seriesTable, trendMarkup } from './html-trend.ts'
 import { dataTables } from './html-data.ts'
 import { numbersMarkup } from './html-numbers.ts'
 import { anchorOf, measuresTable, openScenarios, whatToDo } from './html-open.ts'
@@ -16,16 +19,19 @@ import { pairSpans, type Span } from './spans.ts'
 import { boundText, formatDuration } from './text.ts'
 
 const OUTCOMES: readonly ScenarioOutcome[] = ['pass', 'fail', 'unknown', 'skipped']
-const WORDS = { pass: 'passed', fail: 'failed', unknown: 'unknown', skipped: 'skipped' } as const
 const MARKS = { true: '✔', false: '✘', unknown: '?' } as const
 const TEXT_LIMIT = 16 * 1024
 const MAX_INSTANTS_OF_RUN = 200
 
 /**
- * The run as one page that needs no other file: no script, no font, no request (its content policy
- * forbids them). The input must not contain secrets.
+ * The run as one page that needs no other file: no font and no request (its content policy forbids
+ * them). Only its search needs JavaScript. The input must not contain secrets.
  */
-export function toHtml(summary: RunSummary, events: readonly TimelineEvent[]): string {
+export function toHtml(
+  summary: RunSummary,
+  events: readonly TimelineEvent[],
+  trend?: Trend,
+): string {
   const spans = pairSpans(events)
   const instants = events.filter(({ kind }) => !/\.(begin|end)$/.test(kind) && kind !== PROGRESS)
   return html`<!doctype html>
@@ -34,7 +40,7 @@ export function toHtml(summary: RunSummary, events: readonly TimelineEvent[]): s
         <meta charset="utf-8" />
         <meta
           http-equiv="Content-Security-Policy"
-          content="default-src 'none'; style-src 'unsafe-inline'"
+          content="default-src 'none'; style-src 'unsafe-inline'; script-src '${SCRIPT_HASH}'"
         />
         <meta name="viewport" content="width=device-width, initial-scale=1" />
         <title>${overall(summary)} · zonefall ${summary.runId}</title>
@@ -43,18 +49,23 @@ export function toHtml(summary: RunSummary, events: readonly TimelineEvent[]): s
         </style>
       </head>
       <body>
-        ${header(summary)} ${problems(summary)} ${openScenarios(summary)} ${parts(summary)}
+        ${header(summary)} ${problems(summary)} ${trendMarkup(trend)} ${openScenarios(summary)}
         <main>
           <h2>Scenarios</h2>
+          ${indexControls(summary.results, trend)}
+          ${summary.results.length === 0 ? html`<p class="soft">No scenario ran.</p>` : undefined}
+          ${worstFirst(summary.results).map((result) => {
+            const own = trend?.subjects.find(({ ids }) => ids.includes(result.id))
+            return indexRow(result, own, scenarioCard(result, summary, spans, instants, own))
+          })}
           <p class="soft key">
             In timelines: <b class="step"></b> a step, <b class="wait"></b> a wait,
             <b class="instant"></b> something that happened, <b class="late"></b> what took too long
             or failed.
           </p>
-          ${summary.results.length === 0 ? html`<p class="soft">No scenario ran.</p>` : undefined}
-          ${worstFirst(summary.results).map((result) => scenarioCard(result, summary, spans, instants))}
         </main>
-        ${runTimeline(summary, spans, instants)} ${targetFacts(summary)} ${files(summary)}
+        ${parts(summary)} ${runTimeline(summary, spans, instants)} ${targetFacts(summary)}
+        ${files(summary)} ${SCRIPT}
       </body>
     </html> `.text
 }
@@ -148,6 +159,7 @@ function scenarioCard(
   summary: RunSummary,
   spans: readonly Span[],
   instants: readonly TimelineEvent[],
+  trend: SubjectTrend | undefined,
 ): Markup {
   const from = otherRunOf(summary, result.id)
   const chart = from
@@ -160,16 +172,12 @@ function scenarioCard(
   const why = result.outcome === 'pass' ? undefined : result.reason
   const took = result.outcome === 'skipped' ? [] : [formatDuration(result.durationMs)]
   const facts = [result.id, ...took, result.tags.join(', ')].join(' · ')
-  return html`<article class="card ${result.outcome}" id="${anchorOf(result)}">
-    <div class="head">
-      <h3>${result.title}</h3>
-      <span class="word ${result.outcome}">${WORDS[result.outcome]}</span>
-    </div>
+  return html`<article id="${anchorOf(result)}">
     <p class="soft">
       ${facts}${from && html` · timeline in ${linkToRun(from.runId, anchorOf(result))}`}
     </p>
     ${tries(summary, result.id)} ${why === undefined ? undefined : reason(result.errorClass, why)}
-    ${whatToDo(result, summary)} ${numbersMarkup(result.numbers ?? [])}
+    ${whatToDo(result, summary)} ${seriesTable(trend)} ${numbersMarkup(result.numbers ?? [])}
     ${measured(measuresOf(result))}
     ${result.evidence.length === 0 ? undefined : evidenceLists(result)}
     ${
@@ -279,7 +287,10 @@ function runTimeline(
     ? undefined
     : html`<section>
         <h2>The whole run</h2>
-        ${chart}
+        <details>
+          <summary>Steps and scenarios over time</summary>
+          ${chart}
+        </details>
       </section>`
 }
 

@@ -10,6 +10,15 @@ import {
 } from './answer.ts'
 import { adviceFor, brokenLimits, outcomeOfRun, whatText, worstFirst } from './explain.ts'
 import { numbersLine } from './fault-numbers.ts'
+import { figureText } from './history/figures.ts'
+import {
+  sparkline,
+  tellingSeries,
+  trendHeading,
+  trendSections,
+  usualText,
+} from './history/trend-text.ts'
+import type { Trend } from './history/trend.ts'
 import { triesText } from './parts.ts'
 import { cleanText, cutLine } from './text.ts'
 
@@ -42,6 +51,31 @@ export function toMarkdown(summary: RunSummary): string {
     ...(numbers.length === 0
       ? []
       : [['| scenario | what its fault did |', '|---|---|', ...numbers].join('\n')]),
+  ].join('\n\n')}\n`
+}
+
+/** What is worse, new and flaky, and each outage over the nights. Empty without a trend. */
+export function trendMarkdown(trend: Trend | undefined): string {
+  if (!trend) return ''
+  const rows = trend.subjects.flatMap((one) =>
+    tellingSeries(one).map((series) => [
+      plain(one.subject),
+      plain(series.now.what),
+      `${figureText(series.now)}${series.isWorse ? ` ${MARKS.fail}` : ''}`,
+      usualText(series),
+      sparkline(series),
+    ]),
+  )
+  const head = ['scenario', 'what', 'this run', 'usually', 'the last runs']
+  const table = [head, head.map(() => '---'), ...rows].map((cells) => `| ${cells.join(' | ')} |`)
+  return `\n${[
+    `## ${trendHeading(trend)}`,
+    ...trendSections(trend).flatMap(({ title, items }) => [
+      `### ${title}`,
+      items.map(({ of, text }) => `- ${plain(`${of.subject}: ${text}`)}`).join('\n'),
+    ]),
+    ...trend.notes.map((note) => plain(note)),
+    ...(rows.length === 0 ? [] : [table.join('\n')]),
   ].join('\n\n')}\n`
 }
 

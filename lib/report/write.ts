@@ -7,7 +7,8 @@ import { redactData } from '../std/redact.ts'
 import { toHtml } from './html.ts'
 import { toReportJson } from './json.ts'
 import { toJunitXml } from './junit.ts'
-import { toMarkdown } from './markdown.ts'
+import type { Trend } from './history/trend.ts'
+import { toMarkdown, trendMarkdown } from './markdown.ts'
 import { readTimeline } from './records.ts'
 import { messageOf } from '../std/message-of.ts'
 
@@ -31,6 +32,8 @@ export async function writeReports(
     readonly secrets?: readonly string[]
     /** Default true; false for a run that is not the newest. */
     readonly latest?: boolean
+    /** Adds the trend to the reports for people, and leaves the others as they are. */
+    readonly trend?: Trend
   } = {},
 ): Promise<void> {
   const secrets = [...secretsOf(summary, process.env), ...(options.secrets ?? [])]
@@ -46,18 +49,22 @@ export async function writeReports(
   }
   await mkdir(dir, { recursive: true })
   const [junit, short, json, page] = REPORT_FILES
-  await attempt(junit, () => writeFileAtomic(join(dir, junit), toJunitXml(safe)))
-  await attempt(short, () => writeFileAtomic(join(dir, short), toMarkdown(safe)))
-  await attempt(json, () => writeFileAtomic(join(dir, json), toReportJson(safe)))
+  const trend = options.trend && redactData(options.trend, secrets)
+  if (!trend) await attempt(junit, () => writeFileAtomic(join(dir, junit), toJunitXml(safe)))
+  await attempt(short, () =>
+    writeFileAtomic(join(dir, short), toMarkdown(safe) + trendMarkdown(trend)),
+  )
+  if (!trend) await attempt(json, () => writeFileAtomic(join(dir, json), toReportJson(safe)))
   await attempt(page, () =>
     writeFileAtomic(
       join(dir, page),
-      toHtml(safe, redactData(readTimeline(join(dir, safe.timelineFile)), secrets)),
+      toHtml(safe, redactData(readTimeline(join(dir, safe.timelineFile)), secrets), trend),
     ),
   )
+  const shown = process.env['GITHUB_STEP_SUMMARY'] ?? ''
+  if (trend && shown !== '') await attempt(shown, () => appendFile(shown, trendMarkdown(trend)))
   if (options.latest !== false) {
     await attempt('../latest', () => pointLatestAt(dir))
-    const shown = process.env['GITHUB_STEP_SUMMARY'] ?? ''
     if (shown !== '') await attempt(shown, () => appendFile(shown, toMarkdown(safe)))
   }
   if (errors.length > 0) {

@@ -1,0 +1,38 @@
+import { readFile } from 'node:fs/promises'
+import { dirname, join } from 'node:path'
+import { z } from 'zod'
+import type { RunSummary } from '../../model/summary.ts'
+
+/** The options in `run.json` that change a run's figures or verdicts. */
+const OPTIONS = ['quick', 'timers', 'unkind', 'holdMs', 'zone', 'goals', 'existingAsked'] as const
+
+const optionsSchema = z.object({ options: z.record(z.string(), z.unknown()) })
+
+/** What two runs must share, or their figures mean different things: `lab, timers short`. */
+export function basisOf(
+  { target, sabotage }: RunSummary,
+  options: Readonly<Record<string, unknown>> = {},
+): string {
+  const given = OPTIONS.filter((name) => options[name] !== undefined && options[name] !== 'eks')
+  const word = (name: string, value: unknown): string =>
+    value === true ? name : `${name} ${typeof value === 'string' ? value : JSON.stringify(value)}`
+  return [
+    target.kind === 'lab' ? 'lab' : `${target.kind} ${target.context}`,
+    ...given.map((name) => word(name.replace('Asked', ''), options[name])),
+    ...(sabotage === undefined ? [] : [`defect ${sabotage}`]),
+  ].join(', ')
+}
+
+/** The basis of the run in a folder. A merged report has that of its first run. */
+export async function readBasis(dir: string, summary: RunSummary): Promise<string> {
+  const parts = (summary.parts ?? []).map(({ runId }) => join(dirname(dir), runId))
+  for (const folder of [dir, ...parts]) {
+    try {
+      const text = await readFile(join(folder, 'run.json'), 'utf8')
+      return basisOf(summary, optionsSchema.parse(JSON.parse(text)).options)
+    } catch {
+      // A merged report has no such file, and neither has an answer that needed no run.
+    }
+  }
+  return basisOf(summary)
+}

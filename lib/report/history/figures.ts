@@ -1,0 +1,140 @@
+import { z } from 'zod'
+import { currentId } from '../../model/aliases.ts'
+import type { FaultNumbers, ZoneService } from '../../model/fault-numbers.ts'
+import type { ScenarioOutcome, ScenarioResult } from '../../model/scenario.ts'
+import type { ZoneTrial } from '../../model/zone-trial.ts'
+import { outageOf } from '../outage-text.ts'
+import { formatDuration } from '../text.ts'
+
+/** A measured value that can be compared between runs. Less is better. */
+export const figureSchema = z.object({
+  /** Says what was measured, and names no zone. Figures with the same `what` are compared. */
+  what: z.string(),
+  unit: z.enum(['ms', 'writes']),
+  value: z.number().nonnegative(),
+  /** Set if the service had not returned at the end. The value is a lower bound then. */
+  isOpen: z.literal(true).exactOptional(),
+})
+export type Figure = z.infer<typeof figureSchema>
+
+/** What a run found out about one scenario, in a form that other runs can be compared with. */
+export interface Observation {
+  /** The scenario's id. The trials of `eachZone()` change their order, so they share their file's. */
+  readonly subject: string
+  readonly outcome: ScenarioOutcome
+  readonly reason?: string
+  readonly figures: readonly Figure[]
+}
+
+/** @param byStops measures outages as earlier releases did, to compare with one of their runs */
+export function observe(
+  result: ScenarioResult,
+  all: readonly ScenarioResult[],
+  byStops = false,
+): Observation {
+  const { outcome, reason, zoneTest, numbers = [] } = result
+  const id = currentId(result.id)
+  const isTrial = all.some((other) => other.file === result.file && other.zoneTest)
+  return {
+    subject: isTrial ? id.slice(0, id.lastIndexOf('/')) : id,
+    outcome,
+    ...(reason !== undefined && outcome !== 'pass' && { reason }),
+    figures: zoneTest
+      ? trialFigures(zoneTest.trial, byStops)
+      : numbers.flatMap((fault, at) =>
+          faultFigures(fault).map((figure) =>
+            at === 0 ? figure : { ...figure, what: `fault ${at + 1}: ${figure.what}` },
+          ),
+        ),
+  }
+}
+
+/** Whether some outages of these results were measured before there were bad seconds. */
+export function lacksBadSeconds(results: readonly ScenarioResult[]): boolean {
+  return results.some(({ zoneTest }) => zoneTest?.trial.writes && !zoneTest.trial.writes.outage)
+}
+
+/** One observation for each subject of a run, with the worst verdict and the worst of each figure. */
+export function bySubject(observations: readonly Observation[]): Map<string, Observation> {
+  const weights = { skipped: 0, pass: 1, unknown: 2, fail: 3 }
+  const groups = Map.groupBy(observations, ({ subject }) => subject)
+  return new Map(
+    [...groups].map(([subject, group]) => [
+      subject,
+      {
+        ...group.reduce((a, b) => (weights[b.outcome] > weights[a.outcome] ? b : a)),
+        figures: worstOfEach(group.flatMap(({ figures }) => figures)),
+      },
+    ]),
+  )
+}
+
+const RANKS = { pass: 0, skipped: 1, unknown: 2, fail: 3 } as const
+
+/** A sentence if the verdict got worse. */
+export function worseVerdict(before: Observation, now: Observation): string[] {
+  return RANKS[now.outcome] > RANKS[before.outcome]
+    ? [`${now.outcome}, was ${before.outcome}: ${now.reason ?? 'no reason was given'}`]
+    : []
+}
+
+export function figureText({ unit, value, isOpen }: Omit<Figure, 'what'>): string {
+  if (isOpen) return 'until the end'
+  if (unit === 'writes') return value.toLocaleString('en-US')
+  return value === 0 ? '0 s' : formatDuration(value)
+}
+
+function worstOfEach(figures: readonly Figure[]): Figure[] {
+  const size = ({ isOpen, value }: Figure): number => (isOpen ? Infinity : value)
+  return [...Map.groupBy(figures, ({ what }) => what).values()].map((group) =>
+    group.reduce((a, b) => (size(b) > size(a) ? b : a)),
+  )
+}
+
+function time(what: string, ms: number, hasEnded = true): Figure {
+  return {
+    what,
+    unit: 'ms',
+    value: Math.max(0, Math.round(ms)),
+    ...(!hasEnded && { isOpen: true }),
+  }
+}
+
+function trialFigures(trial: ZoneTrial, byStops: boolean): Figure[] {
+  const place = trial.primary === undefined ? 'a zone' : "the primary's zone"
+  const kind = `${'isLong' in trial ? 'long ' : ''}${trial.fault.replace('zone-', '')} of ${place}`
+  const stops = (['writes', 'reads'] as const).flatMap((service) => {
+    const measured = trial[service]
+    if (!measured) return []
+    const what = `${kind}: ${service} stopped`
+    if (byStops) return [time(what, measured.stoppedMs, measured.resumed)]
+    const { badMs, recovered } = outageOf(measured)
+    const { afterHeal } = measured
+    return [
+      time(what, badMs, recovered),
+      ...(afterHeal ? [time(`${what} after the heal`, afterHeal.badMs, afterHeal.recovered)] : []),
+    ]
+  })
+  return [...stops, ...lostWrites(`${kind}: writes lost`, trial.loss)]
+}
+
+function faultFigures({ zones, phases, rpo, picture }: FaultNumbers): Figure[] {
+  const hit = new Set(picture?.lanes.filter(({ fault }) => fault).map(({ zone }) => zone))
+  const outages = zones.map((zone) =>
+    zoneOutage(`clients ${hit.has(zone.zone) ? 'in the zone of the fault ' : ''}not served`, zone),
+  )
+  const steady = phases.find(({ phase }) => phase === 'steady-state')
+  return [
+    ...worstOfEach(outages),
+    ...(steady ? [time('steady state after', steady.atMs)] : []),
+    ...lostWrites('writes lost', rpo),
+  ]
+}
+
+function zoneOutage(what: string, { rtoMs, firstFailureMs }: ZoneService): Figure {
+  return time(what, rtoMs ?? 0, rtoMs !== undefined || firstFailureMs === undefined)
+}
+
+function lostWrites(what: string, loss: { readonly lost: number } | undefined): Figure[] {
+  return loss ? [{ what, unit: 'writes', value: loss.lost }] : []
+}

@@ -1,0 +1,53 @@
+import { figureText } from './figures.ts'
+import type { Series, SubjectTrend, Trend } from './trend.ts'
+
+const KINDS = [
+  ['worse', 'Worse'],
+  ['news', 'New since the last run'],
+  ['flaky', 'Flaky'],
+] as const
+
+export interface TrendSection {
+  readonly title: string
+  readonly items: readonly { readonly of: SubjectTrend; readonly text: string }[]
+}
+
+export function trendHeading({ nights, subjects }: Trend): string {
+  if (nights === 0) return 'The history has no earlier run to compare with'
+  const what = subjects.some(({ worse }) => worse.length > 0) ? 'Worse' : 'No worse'
+  return `${what} than ${nights === 1 ? 'the earlier run' : `the ${nights} earlier runs`}`
+}
+
+/** What is worse, new and flaky, without the sections that would be empty. */
+export function trendSections({ subjects }: Trend): TrendSection[] {
+  return KINDS.map(([kind, title]) => ({
+    title,
+    items: subjects.flatMap((of) => of[kind].map((text) => ({ of, text }))),
+  })).filter(({ items }) => items.length > 0)
+}
+
+/** The series that were above zero on some night. */
+export function tellingSeries({ series }: SubjectTrend): Series[] {
+  return series.filter(({ values, now }) => now.isOpen ?? values.some((value) => value > 0))
+}
+
+export function usualText({ now: { unit }, usual }: Series): string {
+  return usual === undefined ? '' : figureText({ unit, value: usual })
+}
+
+/** The values as bars of text, from zero to the largest: `▂▂▃█`. */
+export function sparkline({ values }: Series): string {
+  const most = Math.max(1, ...values)
+  return values.map((value) => '▁▂▃▄▅▆▇█'.charAt(Math.round((value / most) * 7))).join('')
+}
+
+export function trendLines(trend: Trend): string[] {
+  return [
+    `${trendHeading(trend)}.`,
+    ...trendSections(trend).flatMap(({ title, items }) => [
+      `${title}:`,
+      ...items.map(({ of, text }) => `- ${of.subject}: ${text}`),
+    ]),
+    ...trend.notes,
+  ]
+}

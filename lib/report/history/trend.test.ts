@@ -1,0 +1,64 @@
+import { expect, test } from 'vitest'
+import type { ScenarioResult } from '../../model/scenario.ts'
+import { seededRandom } from '../../std/random.ts'
+import { compareRuns } from '../compare.ts'
+import { nightRun, trialResult } from '../testing/nights.ts'
+import { entriesOf } from './history-file.ts'
+import { type SubjectTrend, trendOf } from './trend.ts'
+
+const ID = 'db/each-zone/outage-1'
+
+/** What each night says, given the nights before it. */
+function eachNight(nights: readonly (readonly ScenarioResult[])[]): SubjectTrend[] {
+  const entries = nights.map((results, at) => entriesOf(nightRun(at, results), 'lab'))
+  return entries.flatMap((tonight) => trendOf(tonight, entries.flat()).subjects)
+}
+const worseIn = (seconds: readonly number[]): string[] =>
+  eachNight(seconds.map((one) => [trialResult(ID, one)])).map(({ worse }) => worse.join())
+
+test('an outage that grows from 10 s to 90 s is worse', () => {
+  expect(worseIn([10, 90])).toEqual(['', 'outage of a zone: writes stopped 90 s, usually 10 s'])
+})
+
+test('growth of 20 % a night is found within a week, and from then on', () => {
+  const told = worseIn(Array.from({ length: 20 }, (_, at) => 20 * 1.2 ** at))
+  expect(told.slice(6)).not.toContain('')
+})
+
+test('growth of 3 % a night is found within a month', () => {
+  expect(worseIn(Array.from({ length: 30 }, (_, at) => 20 * 1.03 ** at)).at(-1)).toContain(
+    'has grown',
+  )
+})
+
+test.for([2, 10, 60])('noise of 20 %% around %i s is not worse', (seconds) => {
+  const random = seededRandom(`noise ${seconds}`)
+  const nights = Array.from({ length: 100 }, () => seconds * (0.8 + 0.4 * random.next()))
+  expect(new Set(worseIn(nights))).toEqual(new Set(['']))
+})
+
+test('trials are paired by what they hit, whatever their zone and order', () => {
+  const second = 'db/each-zone/outage-2'
+  const before = [trialResult(ID, 74, { primary: 'db-0' }), trialResult(second, 2, { zone: 'b' })]
+  const swapped = (seconds: number) => [
+    trialResult(ID, seconds),
+    trialResult(second, 74, { zone: 'b', primary: 'db-1' }),
+  ]
+  const worse = (now: ScenarioResult[]) => [
+    eachNight([before, now])[1]?.worse.length,
+    compareRuns(nightRun(0, before), nightRun(1, now)).worse.length,
+  ]
+  expect(worse(swapped(2))).toEqual([0, 0])
+  expect(worse(swapped(40))).toEqual([1, 1])
+})
+
+test('a changed verdict is worse or new, and the third change makes a scenario flaky', () => {
+  const outcomes = ['pass', 'fail', 'pass', 'unknown'] as const
+  const told = eachNight(outcomes.map((outcome) => [{ ...trialResult(ID, 1), outcome }]))
+  expect(told.map(({ worse, news, flaky }) => [worse.length, news.length, flaky.length])).toEqual([
+    [0, 0, 0],
+    [1, 0, 0],
+    [0, 1, 0],
+    [1, 0, 1],
+  ])
+})

@@ -1,0 +1,148 @@
+import type { ScenarioOutcome } from '../../model/scenario.ts'
+import { bySubject, type Figure, figureText, type Observation, worseVerdict } from './figures.ts'
+import type { HistoryEntry } from './history-file.ts'
+
+/** How many earlier nights tell what is usual, are drawn, and are searched for slow growth. */
+const NIGHTS = { usual: 14, shown: 30, growth: 60 } as const
+/** A figure is worse if it exceeds the usual one by both of these. */
+const NOISE = { ms: { amount: 5000, share: 0.5 }, writes: { amount: 0, share: 1 } } as const
+
+/** One figure over the nights. */
+export interface Series {
+  readonly now: Figure
+  /** Three of four recent nights were no worse. Absent on the first night. */
+  readonly usual?: number
+  /** The oldest first, with tonight's. */
+  readonly values: readonly number[]
+  readonly isWorse: boolean
+}
+
+/** One scenario, or one test of each zone, over the nights. */
+export interface SubjectTrend {
+  readonly subject: string
+  /** Tonight's scenarios that belong to it. */
+  readonly ids: readonly string[]
+  /** The oldest first, with tonight. */
+  readonly nights: readonly { readonly startedAt: string; readonly outcome: ScenarioOutcome }[]
+  readonly series: readonly Series[]
+  /** Each of these three has sentences. */
+  readonly worse: readonly string[]
+  readonly news: readonly string[]
+  readonly flaky: readonly string[]
+}
+
+export interface Trend {
+  /** The most earlier nights that a scenario was compared with. */
+  readonly nights: number
+  readonly subjects: readonly SubjectTrend[]
+  readonly notes: readonly string[]
+}
+
+type Night = Observation & { readonly startedAt: string }
+
+/** Compares a run with the earlier runs that had the same target and options. */
+export function trendOf(tonight: readonly HistoryEntry[], history: readonly HistoryEntry[]): Trend {
+  const past = Map.groupBy(history, ({ subject }) => subject)
+  const otherBases = new Set<string>()
+  const compared = [...Map.groupBy(tonight, ({ subject }) => subject)].flatMap(([subject, own]) => {
+    const [now] = nightsOf(own).slice(-1)
+    if (!now) return []
+    const before = (past.get(subject) ?? []).filter(
+      ({ runId, startedAt }) =>
+        startedAt < now.startedAt && own.every((one) => one.runId !== runId),
+    )
+    const isAlike = ({ basis }: HistoryEntry): boolean => basis === own[0]?.basis
+    for (const entry of before) if (!isAlike(entry)) otherBases.add(entry.basis)
+    return { now, earlier: nightsOf(before.filter(isAlike)), ids: own.map(({ id }) => id) }
+  })
+  const nights = Math.max(0, ...compared.map(({ earlier }) => earlier.length))
+  return {
+    nights,
+    subjects: compared.map(({ now, earlier, ids }) => ({
+      ...subjectTrend(now, earlier, nights > 0),
+      ids,
+    })),
+    notes: [...otherBases].map(
+      (basis) =>
+        `Runs with other options (${basis}) were not compared with this one (${tonight[0]?.basis}).`,
+    ),
+  }
+}
+
+function nightsOf(entries: readonly HistoryEntry[]): Night[] {
+  return [...Map.groupBy(entries, ({ runId }) => runId).values()]
+    .flatMap((run) =>
+      [...bySubject(run).values()].map((seen) => ({ ...seen, startedAt: run[0]?.startedAt ?? '' })),
+    )
+    .toSorted((a, b) => a.startedAt.localeCompare(b.startedAt))
+}
+
+function subjectTrend(
+  now: Night,
+  earlier: readonly Night[],
+  hasPast: boolean,
+): Omit<SubjectTrend, 'ids'> {
+  const last = earlier.at(-1)
+  const all = [...earlier, now]
+  const figures = now.figures.map((figure) => {
+    const before = earlier.flatMap((night) =>
+      night.figures.filter(({ what }) => what === figure.what),
+    )
+    return { figure, before, worse: worseFigure(figure, before) }
+  })
+  const verdict = last ? worseVerdict(last, now) : []
+  const isBad = now.outcome === 'fail' || now.outcome === 'unknown'
+  const first = !last && hasPast ? [`${now.outcome}, in its first run`] : []
+  const better = last && last.outcome !== now.outcome && verdict.length === 0
+  return {
+    subject: now.subject,
+    nights: all.slice(-NIGHTS.shown).map(({ startedAt, outcome }) => ({ startedAt, outcome })),
+    series: figures.map(({ figure, before, worse }) => ({
+      now: figure,
+      ...(before.length > 0 && { usual: usualOf(before.slice(-NIGHTS.usual)) }),
+      values: [...before, figure].slice(-NIGHTS.shown).map(({ value }) => value),
+      isWorse: worse.length > 0,
+    })),
+    worse: [...verdict, ...(isBad ? first : []), ...figures.flatMap(({ worse }) => worse)],
+    news: [...(isBad ? [] : first), ...(better ? [`${now.outcome}, was ${last.outcome}`] : [])],
+    flaky: flakiness(all.slice(-NIGHTS.usual)),
+  }
+}
+
+function worseFigure(now: Figure, before: readonly Figure[]): string[] {
+  const last = before.at(-1)
+  if (!last) return []
+  const { what, unit } = now
+  const told = `${what} ${figureText(now)}`
+  if (now.isOpen) return last.isOpen ? [] : [`${told}, was ${figureText(last)}`]
+  const { amount, share } = NOISE[unit]
+  const exceeds = (value: number, base: number): boolean =>
+    value - base > Math.max(amount, base * share)
+  const usual = usualOf(before.slice(-NIGHTS.usual))
+  if (exceeds(now.value, usual)) return [`${told}, usually ${figureText({ unit, value: usual })}`]
+  // Slow growth moves the usual value along, so the last three nights also face the oldest week.
+  const window = [...before.slice(-NIGHTS.growth), now]
+  const oldest = usualOf(window.slice(0, 7))
+  return window.length >= 10 && window.slice(-3).every(({ value }) => exceeds(value, oldest))
+    ? [`${told}, has grown from ${figureText({ unit, value: oldest })} in ${window.length} nights`]
+    : []
+}
+
+/** The upper quartile. Unlike the median, it allows for a figure that has two usual values. */
+function usualOf(figures: readonly Figure[]): number {
+  const sorted = figures.map(({ value }) => value).toSorted((a, b) => a - b)
+  return sorted[Math.floor((sorted.length - 1) * 0.75)] ?? 0
+}
+
+/** A scenario that broke once and was mended changed twice. A third change makes it flaky. */
+function flakiness(nights: readonly Night[]): string[] {
+  const passed = nights
+    .filter(({ outcome }) => outcome !== 'skipped')
+    .map(({ outcome }) => outcome === 'pass')
+  const changes = passed.filter((one, at) => at > 0 && one !== passed[at - 1]).length
+  return changes < 3
+    ? []
+    : [
+        `passed ${passed.filter(Boolean).length} of ${passed.length} nights, with ${changes} changes of verdict`,
+      ]
+}
