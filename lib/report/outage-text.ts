@@ -72,7 +72,7 @@ export function cellSeconds(ms: number): string {
 }
 
 /** The run folders of earlier releases have no bad seconds, so their own measure stands in. */
-function outageOf({ outage, stoppedMs, resumed, answered }: Interruption): Outage {
+export function outageOf({ outage, stoppedMs, resumed, answered }: Interruption): Outage {
   const shares = { failed: 1 - answered, slow: Number(answered === 1), errorRate: 0 }
   return outage ?? { badMs: stoppedMs, recovered: resumed, unsteadyMs: 0, ...shares }
 }

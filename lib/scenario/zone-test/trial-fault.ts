@@ -1,5 +1,4 @@
 import type { ActiveFault } from '../../faults/active-fault.ts'
-import type { FaultPlan } from '../../faults/fault.ts'
 import type { ScenarioContext } from '../context.ts'
 import { FaultsFixture } from '../faults/faults.ts'
 import type { TrialPlan } from './run-trial.ts'
@@ -8,7 +7,7 @@ import type { TrialPlan } from './run-trial.ts'
 export interface TrialFault {
   readonly verb: string
   readonly what: string
-  readonly cause: () => Promise<Pick<ActiveFault<FaultPlan>, 'heal' | 'recovered'>>
+  readonly cause: () => Promise<Pick<ActiveFault, 'heal' | 'recovered'>>
 }
 
 export function trialFault(
