@@ -8,6 +8,7 @@ export default {
     'lib/databases/*/driver/{index,operation-client}.ts!',
     'lib/faults/{freeze,isolate}-node.ts!',
     'lib/worker/vitest.scenarios.*.ts!',
+    'lib/worker/assertions/node-assert{,-strict}.ts!',
     'lab/{cli,daemon,artifacts}/main.ts!',
     'fixtures/index.ts!',
     'scenarios/**/*.scenario.ts!',

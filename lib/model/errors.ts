@@ -25,7 +25,9 @@ export abstract class ZonefallError extends Error {
 }
 
 /** The cluster refuted a check: the scenario's verdict is `fail`. */
-export abstract class CheckFailedError extends ZonefallError {}
+export class CheckFailedError extends ZonefallError {}
+/** An assertion of the scenario's own is false: `expect(value)`, `node:assert` or `check()`. */
+export class AssertionFailedError extends CheckFailedError {}
 /** Rows that were acknowledged are missing or differ. */
 export class DataLossError extends CheckFailedError {}
 /** A pod, volume or replica is where it must not be, or isn't where it must be. */

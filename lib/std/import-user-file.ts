@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs'
-import { registerHooks } from 'node:module'
+import { registerHooks, type ResolveHookContext } from 'node:module'
+import { sep } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import { INSTALL_ROOT, ownModule } from './installation.ts'
 
@@ -7,6 +8,12 @@ const ENTRIES: ReadonlyMap<string, string> = new Map([
   ['zonefall', 'fixtures/index.ts'],
   ['zonefall/config', 'lib/config/define-config.ts'],
   ['zonefall/driver', 'lib/driver/index.ts'],
+])
+
+/** These forms of `node:assert` tell the running scenario about each assertion. */
+const ASSERT_MODULES: ReadonlyMap<string, string> = new Map([
+  ['node:assert', 'lib/worker/assertions/node-assert.ts'],
+  ['node:assert/strict', 'lib/worker/assertions/node-assert-strict.ts'],
 ])
 
 /**
@@ -21,6 +28,10 @@ export async function importUserFile(path: string): Promise<unknown> {
         return { url: pathToFileURL(ownModule(entry)).href, shortCircuit: true }
       }
       const found = next(specifier, context)
+      const counted = ASSERT_MODULES.get(found.url)
+      if (counted !== undefined && isImportByUser(context)) {
+        return { url: pathToFileURL(ownModule(counted)).href, shortCircuit: true }
+      }
       return isUserModule(found.url) ? { ...found, format: 'module-typescript' } : found
     },
   })
@@ -29,6 +40,13 @@ export async function importUserFile(path: string): Promise<unknown> {
   } finally {
     hooks.deregister()
   }
+}
+
+/** The assertions of a library are about its own state, so they are no checks of a scenario. */
+function isImportByUser({ parentURL = '', conditions }: ResolveHookContext): boolean {
+  if (!parentURL.startsWith('file:') || !conditions.includes('import')) return false
+  const path = fileURLToPath(parentURL)
+  return !path.startsWith(`${INSTALL_ROOT}/lib/`) && !path.split(sep).includes('node_modules')
 }
 
 function isUserModule(url: string): boolean {

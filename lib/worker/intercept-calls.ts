@@ -28,9 +28,8 @@ export function interceptCalls<Fixtures extends object>(
   return new Proxy(fixtures, {
     get: (target, key) => {
       const fixture: unknown = Reflect.get(target, key)
-      if (!isCallable(fixture)) return instrument(fixture, interceptor)
-      // `expect` only hands out the checks.
-      return (...args: unknown[]) => instrument(fixture(...args), interceptor)
+      // `expect` and `check` report their calls themselves, because a scenario can also import them.
+      return isCallable(fixture) ? fixture : instrument(fixture, interceptor)
     },
   })
 }
@@ -53,7 +52,8 @@ export function withCallbacks(
   )
 }
 
-function instrument(value: unknown, interceptor: Interceptor): unknown {
+/** Sends the calls of one object to an interceptor, and those of all that it returns. */
+export function instrument(value: unknown, interceptor: Interceptor): unknown {
   if (value instanceof Promise) return value.then((given) => instrument(given, interceptor))
   if (!isOwnObject(value) || visited.has(value)) return value
   visited.add(value)
@@ -83,7 +83,8 @@ function wrapMethods(object: object, interceptor: Interceptor): void {
   }
 }
 
-function methodsOf(value: object): Map<string, Callable> {
+/** An object's own and inherited methods, without those that every object has. */
+export function methodsOf(value: object): Map<string, Callable> {
   const members = new Map<string, unknown>()
   let holder: object | null = Array.isArray(value) ? null : value
   for (; holder !== null && holder !== Object.prototype; holder = Reflect.getPrototypeOf(holder)) {
@@ -95,7 +96,7 @@ function methodsOf(value: object): Map<string, Callable> {
 }
 
 /** Lists, plain objects and instances of classes, but no built-in objects such as maps and buffers. */
-function isOwnObject(value: unknown): value is object {
+export function isOwnObject(value: unknown): value is object {
   if (typeof value !== 'object' || value === null || types.isProxy(value)) return false
   return Array.isArray(value) || Object.prototype.toString.call(value) === '[object Object]'
 }

@@ -2,10 +2,16 @@ import { AsyncLocalStorage } from 'node:async_hooks'
 import { basename } from 'node:path'
 import { setImmediate, setTimeout } from 'node:timers/promises'
 import { getCallSites } from 'node:util'
-import { CheckFailedError, InconclusiveError } from '../model/errors.ts'
+import { AssertionFailedError, CheckFailedError, InconclusiveError } from '../model/errors.ts'
 import type { Evidence } from '../model/scenario.ts'
 import { messageOf } from '../std/message-of.ts'
-import { type Call, type Interceptor, interceptCalls, withCallbacks } from './intercept-calls.ts'
+import {
+  type Call,
+  type Interceptor,
+  instrument,
+  interceptCalls,
+  withCallbacks,
+} from './intercept-calls.ts'
 
 /** Enough for a chain or a callback to reach its check. An endless loop stops here. */
 const MAX_CALLS_AFTER_RETURN = 25
@@ -47,21 +53,48 @@ function onUnhandled(error: unknown, promise: Promise<unknown>): void {
 const intercept: Interceptor = (name) => {
   const calls = current.getStore()
   if (!calls) return undefined
-  // The frames are this function, the wrapper of the method, and its caller.
-  const site = getCallSites(3)[2]
-  const place = site?.scriptName ? ` (${basename(site.scriptName)}:${site.lineNumber})` : ''
+  const place = placeOfCaller(2)
   return (call, args) => calls.make(`${name}()${place}`, call, args)
 }
 
+/**
+ * The file and line of a call, for the end of its name: ` (orders.scenario.ts:12)`.
+ *
+ * @param depth 1: the call of the function that asks; 2: the call of its caller
+ */
+export function placeOfCaller(depth = 1): string {
+  const site = getCallSites(depth + 2)[depth + 1]
+  return site?.scriptName ? ` (${basename(site.scriptName)}:${site.lineNumber})` : ''
+}
+
+/** Makes sure that the calls of this object's methods are awaited, like those of a fixture. */
+export function watchCalls(value: object): void {
+  instrument(value, intercept)
+}
+
+/** The scenario whose own code is running. */
+export interface RunningBody {
+  readonly evidence: (item: Evidence) => void
+  /** Notes a call that has no effects and ends at once. It is stray if the body has returned. */
+  note(name: string): void
+  /** Runs work that the scenario must await. It counts as the scenario's own code. */
+  follow<Result>(name: string, work: () => Promise<Result>): Promise<Result>
+}
+
+/** Undefined outside a scenario, and within a fixture, a driver or a library that a fixture calls. */
+export function runningBody(): RunningBody | undefined {
+  return current.getStore()
+}
+
 /** The fixture calls of one scenario's body. */
-class BodyCalls {
+class BodyCalls implements RunningBody {
   readonly unhandled = new Map<Promise<unknown>, unknown>()
   /** Each call's name, by a promise that is fulfilled when the call has ended in any way. */
   readonly #running = new Map<Promise<unknown>, string>()
   readonly #callOfError = new Map<unknown, string>()
   /** The errors of the calls that ended after the body. */
   readonly #lateErrors: unknown[] = []
-  readonly #evidence: (item: Evidence) => void
+  readonly evidence: (item: Evidence) => void
   /** The first sign of a missing `await`, as a clause. */
   #stray: string | undefined
   #phase: 'body' | 'waiting' | 'over' = 'body'
@@ -69,7 +102,7 @@ class BodyCalls {
   #hasRefused = false
 
   constructor(evidence: (item: Evidence) => void) {
-    this.#evidence = evidence
+    this.evidence = evidence
   }
 
   async run(body: () => Promise<void>): Promise<void> {
@@ -77,7 +110,7 @@ class BodyCalls {
     try {
       await current.run(this, body)
     } catch (error) {
-      thrown.push(error)
+      thrown.push(this.#classified(error))
     }
     const errors = await this.#waitForStrays(thrown.length === 0 ? MAX_CALLS_AFTER_RETURN : 0)
     if (thrown.length > 0) {
@@ -92,8 +125,17 @@ class BodyCalls {
     throwAll([...errors, new InconclusiveError(message)])
   }
 
-  make(name: string, call: Call, args: readonly unknown[]): unknown {
+  note(name: string): void {
     if (this.#phase !== 'body') this.#noteStray(`${name} was called after the scenario's end`)
+  }
+
+  follow<Result>(name: string, work: () => Promise<Result>): Promise<Result> {
+    // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- `make` passes the result on.
+    return this.make(name, () => current.run(this, work), []) as Promise<Result>
+  }
+
+  make(name: string, call: Call, args: readonly unknown[]): unknown {
+    this.note(name)
     if (this.#callsLeft === 0) return this.#refuse(name)
     this.#callsLeft -= 1
     let isRunning = true
@@ -151,6 +193,13 @@ class BodyCalls {
     throw new InconclusiveError(`${name} was refused, because its scenario has ended.`)
   }
 
+  /** An assertion of any library refutes the scenario, unless it was made within a fixture. */
+  #classified(error: unknown): unknown {
+    const isAssertion = error instanceof Error && error.name === 'AssertionError'
+    if (!isAssertion || this.#callOfError.has(error)) return error
+    return new AssertionFailedError(error.message, { cause: error })
+  }
+
   /** After a refusal, other errors than a failed check may be only its consequences. */
   #counts(error: unknown): boolean {
     return !this.#hasRefused || error instanceof CheckFailedError
@@ -170,7 +219,7 @@ class BodyCalls {
   }
 
   #tell(summary: string): void {
-    current.run(undefined, this.#evidence, { check: 'awaited', verdict: 'unknown', summary })
+    current.run(undefined, this.evidence, { check: 'awaited', verdict: 'unknown', summary })
   }
 }
 

@@ -19,6 +19,8 @@ const common: Options = {
   runner: ownModule('lib/cli/scenario-runner.ts'),
   // Node imports the files, as it does for `zonefall list`. So a file that can be listed can run.
   experimental: { viteModuleRunner: false, nodeLoader: false },
+  // A report has only the message of a false assertion, and no diff.
+  chaiConfig: { truncateThreshold: 300 },
   pool: 'forks',
   isolate: true,
   maxConcurrency: 1,

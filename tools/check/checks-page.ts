@@ -41,6 +41,7 @@ export function checksPage(root: string): string {
     '# Checks',
     '<!-- Generated: npx vitest run tools/check/checks-page.test.ts -u -->',
     'A scenario checks an object that it got from a fixture, for instance a pod: `await expect(pod).toReturn()`. [Write a scenario](write-a-scenario.md) has an example.',
+    "For any other value, `expect` has vitest's matchers, `node:assert` works, and `check(name, fn)` waits: see [Checks of your own](write-a-scenario.md#checks-of-your-own).",
     ...subjects.flatMap(({ text, checks }) => [
       `## ${headingOf(text)}`,
       checks.flatMap(linesOf).join('\n'),

@@ -54,6 +54,7 @@ export const SECONDS: Readonly<Record<string, number>> = {
   'test/crash/crash.lab.test.ts': 140,
   'test/runs/interrupted.lab.test.ts': 60,
   'test/runs/missing-await.lab.test.ts': 45,
+  'test/runs/own-assertions.lab.test.ts': 20,
   'test/runs/secrets.lab.test.ts': 40,
   'test/runs/supervisor.lab.test.ts': 175,
   'test/verdicts/lost-writes.lab.test.ts': 180,
