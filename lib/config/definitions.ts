@@ -8,6 +8,11 @@ export const setupName = z
 
 const port = z.int().min(1).max(65_535)
 const method = z.function().optional()
+const moduleUrl = (name: string): z.ZodType =>
+  z.custom(
+    (url) => url instanceof URL && url.protocol === 'file:',
+    `must be like new URL('./${name}.ts', import.meta.url)`,
+  )
 
 const shape = z.strictObject({
   name: setupName.refine(
@@ -20,10 +25,8 @@ const shape = z.strictObject({
     .instanceof(RegExp)
     .refine(({ global, sticky }) => !global && !sticky, 'must not have the flag g or y')
     .optional(),
-  driver: z.custom(
-    (url) => url instanceof URL && url.protocol === 'file:',
-    "must be like new URL('./driver.ts', import.meta.url)",
-  ),
+  driver: moduleUrl('driver'),
+  hooks: moduleUrl('hooks').optional(),
   external: z.array(z.string()).optional(),
   singleWriter: z.literal(true).optional(),
   sharded: z.literal(true).optional(),

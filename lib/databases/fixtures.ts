@@ -2,26 +2,12 @@ import { PreflightError } from '../model/errors.ts'
 import type { ScenarioContext } from '../scenario/context.ts'
 import { setupOf } from '../scenario/deployment/read-setup.ts'
 import { ZoneTestFixture } from '../scenario/zone-test/zone-test-fixture.ts'
-import { cassandra } from './cassandra/database.ts'
 import { CassandraFixture } from './cassandra/fixture.ts'
 import { MigrationFixture } from './cassandra/migration/migration.ts'
-import { cassandraZoneTest } from './cassandra/zone-test.ts'
-import { genericDatabase } from './generic/database.ts'
-import { genericZoneTest } from './generic/zone-test.ts'
-import { mysql } from './mysql/database.ts'
+import { applyHooks, type DatabaseHooks } from './hooks.ts'
 import { MySqlFixture } from './mysql/fixture.ts'
-import { mysqlZoneTest } from './mysql/zone-test.ts'
-import { postgresql } from './postgresql/database.ts'
 import { PostgresqlFixture } from './postgresql/fixture.ts'
-import { postgresqlZoneTest } from './postgresql/zone-test.ts'
 import { databaseOf } from '../recognition/known-databases.ts'
-
-/** These know more about their servers than a definition can say. */
-const DEEPER = [
-  { database: cassandra, test: cassandraZoneTest },
-  { database: mysql, test: mysqlZoneTest },
-  { database: postgresql, test: postgresqlZoneTest },
-]
 
 /**
  * The databases that a scenario's body can ask for, by destructuring. The request deploys the
@@ -29,13 +15,16 @@ const DEEPER = [
  */
 export class DatabaseFixtures {
   readonly #context: ScenarioContext
+  readonly #hooks: DatabaseHooks
   readonly #cassandra: CassandraFixture
   readonly #mysql: MySqlFixture
   readonly #postgresql: PostgresqlFixture
   readonly #migration: MigrationFixture
 
-  constructor(context: ScenarioContext) {
+  /** @param hooks those of the database of the file's setup */
+  constructor(context: ScenarioContext, hooks: DatabaseHooks) {
     this.#context = context
+    this.#hooks = hooks
     this.#cassandra = new CassandraFixture(context)
     this.#mysql = new MySqlFixture(context)
     this.#postgresql = new PostgresqlFixture(context)
@@ -51,9 +40,9 @@ export class DatabaseFixtures {
         hint: `Name its manifests: --manifests ${setup}=PATH`,
       })
     }
-    const deeper = DEEPER.find(({ database }) => database.facts.name === facts.name)
-    this.#context.database = deeper?.database ?? genericDatabase(facts)
-    return new ZoneTestFixture(this.#context, deeper?.test ?? genericZoneTest(facts))
+    const { database, trial } = applyHooks(facts, this.#hooks)
+    this.#context.database = database
+    return new ZoneTestFixture(this.#context, trial)
   }
 
   /** Moves a Cassandra from EC2 machines into Kubernetes. Ask for it before `cassandra`. */

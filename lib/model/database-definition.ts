@@ -15,6 +15,11 @@ export interface DatabaseDefinition<Options = DriverOptions, Details = unknown> 
   readonly image?: RegExp
   /** A module whose default export is a `Driver`: `new URL('./driver.ts', import.meta.url)`. */
   readonly driver: URL
+  /**
+   * A module whose default export is a `DatabaseHooks`, for steps that must ask the cluster or the
+   * servers themselves. Only scenarios import it.
+   */
+  readonly hooks?: URL
   /** Optional packages of the client library, which are left out of the bundle. */
   readonly external?: readonly string[]
   /** Set if only the primary acknowledges writes. Two that do so at once then fail the test. */

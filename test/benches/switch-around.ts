@@ -1,24 +1,16 @@
 import assert from 'node:assert/strict'
 import { scenario } from '../../fixtures/index.ts'
-import { genericZoneTest } from '../../lib/databases/generic/zone-test.ts'
-import { mysqlZoneTest } from '../../lib/databases/mysql/zone-test.ts'
+import { applyHooks, loadHooks } from '../../lib/databases/hooks.ts'
 import { readMembers } from '../../lib/databases/postgresql/patroni/members.ts'
 import { switchOverPatroni } from '../../lib/databases/postgresql/patroni/switch-over.ts'
-import { postgresqlZoneTest } from '../../lib/databases/postgresql/zone-test.ts'
 import type { ScenarioContext } from '../../lib/scenario/context.ts'
-import type { TestedDatabase } from '../../lib/scenario/zone-test/tested-database.ts'
-
-const DEEPER: Record<string, TestedDatabase> = {
-  mysql: mysqlZoneTest,
-  postgresql: postgresqlZoneTest,
-}
 
 /** Declares a scenario that makes each of three pods the primary in turn. */
 export function switchAround(): void {
   const options = { title: 'each candidate becomes the primary', typicalSeconds: 240 }
   scenario('around', options, async ({ database: { context } }) => {
     const { facts } = (await context.deployment()).database
-    const tested = DEEPER[facts.name] ?? genericZoneTest(facts)
+    const tested = applyHooks(facts, await loadHooks(facts)).trial
     const first = await tested.review(context)
     const pods = (await (await context.deployment()).placements()).map(({ pod }) => pod)
     assert.deepEqual((first.candidates ?? pods).toSorted(), pods.toSorted())

@@ -123,7 +123,7 @@ test('no change compiles without an own deployment, and the fixtures that make o
   // @ts-expect-error -- It is not the run's own.
   const change = context.change(await context.deployment(), 'harm it', () => Promise.resolve())
   await expect(change).rejects.toThrow(UnmetNeedError)
-  const fixtures = new DatabaseFixtures(context)
+  const fixtures = new DatabaseFixtures(context, {})
   for (const name of ['cassandra', 'mysql', 'postgresql', 'migration'] as const) {
     expect(() => fixtures[name]).toThrow(UnmetNeedError)
   }

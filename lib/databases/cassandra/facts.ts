@@ -17,6 +17,7 @@ const ASKS_FOR_LOGIN =
 export const cassandraFacts = {
   name: 'cassandra',
   driver: new URL('./driver/operation-client.ts', import.meta.url),
+  hooks: new URL('./hooks.ts', import.meta.url),
   title: 'Cassandra',
   port: 9042,
   fewestReplicas: {

@@ -3,6 +3,7 @@ import { type DatabaseFacts, madeAndDeleted } from '../../model/database-facts.t
 export const mysqlFacts = {
   name: 'mysql',
   driver: new URL('./driver/operation-client.ts', import.meta.url),
+  hooks: new URL('./hooks.ts', import.meta.url),
   title: 'MySQL',
   port: 3306,
   fewestReplicas: { count: 2, why: 'each row is to be on a primary and a replica' },

@@ -11,6 +11,7 @@ export const LAB_STANDBY = { namespace: 'cnpg-system', name: 'cnpg-standby' } as
 export const postgresqlFacts = {
   name: 'postgresql',
   driver: new URL('./driver/operation-client.ts', import.meta.url),
+  hooks: new URL('./hooks.ts', import.meta.url),
   title: 'PostgreSQL',
   port: PORT,
   fewestReplicas: { count: 2, why: 'a replica is to take over from the primary' },

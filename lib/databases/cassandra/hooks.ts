@@ -1,0 +1,8 @@
+import type { DatabaseHooks } from '../hooks.ts'
+import { cassandra } from './database.ts'
+import { cassandraZoneTest } from './zone-test.ts'
+
+const hooks: DatabaseHooks = { deployment: () => cassandra, trial: () => cassandraZoneTest }
+
+// oxlint-disable-next-line import/no-default-export -- the definition names this module
+export default hooks
