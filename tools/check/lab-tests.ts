@@ -38,7 +38,6 @@ export const NOT_IN_CI: Readonly<Record<string, number>> = {
   'test/defects/list.sabotage.lab.test.ts': 220,
   'test/runs/agents.lab.test.ts': 100,
   'test/runs/beside.lab.test.ts': 45,
-  'test/runs/switchover.lab.test.ts': 600,
   'test/runs/cluster-access.lab.test.ts': 50,
   'tools/package.lab.test.ts': 220,
 }
@@ -64,9 +63,11 @@ export const SECONDS: Readonly<Record<string, number>> = {
   'lib/databases/cassandra/migration/legacy-ring.long.lab.test.ts': 900,
   'lib/databases/cassandra/migration/migrate-page.long.lab.test.ts': 900,
   'lib/databases/mongodb/driver/driver.long.lab.test.ts': 240,
+  'lib/databases/mongodb/driver/promote.long.lab.test.ts': 120,
   'lib/databases/mysql/tutorial.long.lab.test.ts': 240,
   'lib/databases/postgresql/driver/commit-wait.long.lab.test.ts': 60,
   'lib/databases/valkey/driver/driver.long.lab.test.ts': 120,
+  'lib/databases/valkey/driver/promote.long.lab.test.ts': 150,
   'lib/driver/etcd-example.long.lab.test.ts': 60,
   'lib/kube/client/live-kubeconfig.long.lab.test.ts': 180,
   'lib/scheduling/scheduler-wordings.long.lab.test.ts': 180,
@@ -81,6 +82,7 @@ export const SECONDS: Readonly<Record<string, number>> = {
   'test/runs/faults.long.lab.test.ts': 1500,
   'test/runs/isolated-zone.long.lab.test.ts': 1800,
   'test/runs/sick-zone.long.lab.test.ts': 900,
+  'test/runs/switchover.long.lab.test.ts': 1500,
   'test/runs/login.long.lab.test.ts': 1200,
   'tools/cgroup-v2/cgroup-v2.long.lab.test.ts': 1800,
 }

@@ -1,5 +1,5 @@
 import { type Document, MongoServerError } from 'mongodb'
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 import type { ConnectOptions } from '../../../driver/index.ts'
 import { askMember, connectOptions } from '../../../driver/testing/connect-options.ts'
 import { freeAddress, LabImage } from '../../../driver/testing/lab-image.ts'
@@ -34,7 +34,8 @@ async function untilPrimary(wanted: To): Promise<void> {
       ({ problems, details }) => problems[0] ?? details?.primary,
     )
   const name = `${wanted.host}:${wanted.port}`
-  await expect.poll(roles, { timeout: 120_000, interval: 500 }).toEqual([name, name, name, name])
+  const patient = { timeout: 120_000, interval: 500 }
+  await vi.waitFor(async () => expect(await roles()).toEqual([name, name, name, name]), patient)
 }
 
 beforeAll(async () => {
