@@ -106,7 +106,7 @@ export default defineConfig({
   },
 
   // Risks that no trial can clear, and that you accept. Otherwise such a risk makes the answer unknown.
-  // accept: ['failover-by-luck'],
+  // accept: ['ID-OF-THE-RISK'],
 
   budgets: {
     // Runs that may cost more are refused. The cost includes the cluster's hours.

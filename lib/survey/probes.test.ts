@@ -96,11 +96,9 @@ test("an unknown number gives can't tell", () => {
   expect(answersFor([database({ livenessProbe })])).toEqual(['cant-tell'])
 })
 
-test('a trial can miss only a probe that takes long to fail', () => {
+test('the risk says how long the probe takes to fail', () => {
   const probe = shell('etcdctl endpoint health --cluster')
-  expect(riskOf(database({ livenessProbe: probe }))).not.toHaveProperty('needsLuck')
   expect(riskOf(database({ livenessProbe: { ...probe, failureThreshold: 24 } }))).toMatchObject({
-    needsLuck: true,
     reason: expect.stringContaining('240 s'),
   })
 })

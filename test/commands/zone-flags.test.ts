@@ -16,7 +16,8 @@ const names = (all: readonly ScenarioInfo[]): string => all.map(({ title }) => t
 test.for([{ manifests }, { filters: ['postgresql/each-zone'] }])(
   '%j asks for the answer',
   (params) => {
-    expect(choose(params)).toMatchObject({ selected: trials, asksZoneLoss: true })
+    const selected = trials.map(({ id }) => ({ id }))
+    expect(choose(params)).toMatchObject({ selected, asksZoneLoss: true })
   },
 )
 
@@ -32,9 +33,10 @@ test('there is one outage for each zone, or for the chosen one', () => {
 })
 
 test('--hold is bounded, and counts in the estimate', () => {
-  const seconds = (hold: number): number =>
-    estimateRunTime(choose({ manifests, hold }).selected).typicalSeconds
-  expect(seconds(holdTime('15m')) - seconds(0)).toBe(5 * 900)
+  const seconds = (params: Partial<Params>): number =>
+    estimateRunTime(choose({ manifests, ...params }).selected).typicalSeconds
+  // One outage is long even without --hold.
+  expect(seconds({ hold: holdTime('15m') }) - seconds({})).toBe(5 * 900 - 300)
   expect(() => holdTime('901s')).toThrow('at most 15m')
 })
 

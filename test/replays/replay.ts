@@ -18,6 +18,12 @@ import type { Moment, Phase, RecordedTrial, Recording } from './recording.ts'
 import { replaySite } from './replay-site.ts'
 import { type Ask, PATRONI, tapServers } from './tap-servers.ts'
 
+/**
+ * A real trial heals as soon as its limit is broken. The recorded share of its operations may have
+ * a few bad seconds less by then, so a replay's limit is lower by this time.
+ */
+const SAMPLING_ERROR_MS = 5000
+
 /** The trial that is being replayed. Replays run one at a time. */
 let playing:
   | { readonly trial: RecordedTrial | undefined; readonly isSkipped: boolean; phase: Phase }
@@ -137,6 +143,7 @@ liveSite.switchOver = async (_context, _database, { pod }) => {
 
 liveSite.open = async ({ run }, options) => {
   if (playing?.isSkipped) throw new Error('The recorded run skipped this trial.')
+  Object.assign(options.plan, { limitMs: options.plan.limitMs - SAMPLING_ERROR_MS })
   const { nodes = [] } = run.target.zones.find(({ name }) => name === options.plan.zone) ?? {}
   return replaySite(
     trialNow(),

@@ -27,7 +27,7 @@ function gist({ exitCode, zoneLoss = [] }: Recording['answered']) {
       pods,
       primary,
       survived,
-      causes: causes.map(({ id }) => id),
+      causes: causes.map(({ id }) => id).toSorted(),
       hasLoss: Boolean(loss?.lost),
     })),
   }))
@@ -68,7 +68,7 @@ const doubtsIn = ({ evidence }: RunSummary['results'][number]) =>
 describe('a run that survived does not, or is unknown', () => {
   test.for<[string, boolean | null, (trial: RecordedTrial) => void]>([
     [
-      '1 of 294 acknowledged writes was lost',
+      '1 of 297 acknowledged writes was lost',
       false,
       (trial) => {
         const { value } = trial.records.findLast(isWrite)!
@@ -156,13 +156,9 @@ test('a heal that breaks makes a good trial unknown, and does not hide a failure
 })
 
 test('an asynchronous primary that loses nothing in a partition has only been lucky', async () => {
-  const answer = await edited('valkey', (trial) => {
-    const kept = new Set(
-      lastReads(trial).flatMap(({ found = [] }) => found.map(({ value }) => value)),
-    )
-    trial.records = trial.records.filter((one) => !isWrite(one) || kept.has(one.value!))
-    for (const read of trial.records)
-      read.found &&= read.found.filter(({ value }) => kept.has(value))
+  const answer = await edited('valkey-wait', (_, { runFile, trials }) => {
+    runFile.options.access = {}
+    for (const trial of Object.values(trials)) trial.access = { ...trial.access, options: {} }
   })
 
   expect(answer).toMatchObject({
@@ -203,14 +199,15 @@ describe('every zone must have had an outage', () => {
   test('also one whose nodes the run may not touch, if it has a pod', async () => {
     const answer = await edited('valkey-wait', (_, { runFile }) => {
       const zones = runFile.target.zones.map((zone) =>
-        zone.name === 'us-east-1a' ? { ...zone, nodes: [] } : zone,
+        zone.name === 'us-east-1c' ? { ...zone, nodes: [] } : zone,
       )
       Object.assign(runFile.target, { zones })
+      Object.assign(runFile, { selected: runFile.selected.slice(0, 2) })
     })
 
     expect(answer).toMatchObject({
       survives: null,
-      text: expect.stringContaining('us-east-1a had no outage'),
+      text: expect.stringContaining('us-east-1c had no outage'),
     })
   })
 

@@ -9,8 +9,11 @@ import { INSTALL_ROOT } from '../../lib/std/installation.ts'
 import { TRIALS_FOLDER } from './recorder.ts'
 import type { RecordedTrial, Recording } from './recording.ts'
 
-/** A recording has the operations on every eighth set. They are spread evenly over the time. */
-const EVERY_NTH_SET = 8
+/**
+ * A recording has the operations on every seventh set. They are spread evenly over the time. With an
+ * even number, it would have only the writes on kept connections.
+ */
+const EVERY_NTH_SET = 7
 
 /** Fields that nothing reads, and that make up most of an object. */
 const NOISE = new Set(['managedFields', 'images', 'resourceVersion', 'lastHeartbeatTime'])
