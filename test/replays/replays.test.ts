@@ -68,7 +68,7 @@ const doubtsIn = ({ evidence }: RunSummary['results'][number]) =>
 describe('a run that survived does not, or is unknown', () => {
   test.for<[string, boolean | null, (trial: RecordedTrial) => void]>([
     [
-      '1 of 297 acknowledged writes was lost',
+      '1 of 347 acknowledged writes was lost',
       false,
       (trial) => {
         const { value } = trial.records.findLast(isWrite)!
