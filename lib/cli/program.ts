@@ -2,6 +2,7 @@ import type { Command } from 'commander'
 import { ignoredVariables } from '../config/environment.ts'
 import { loadSettings } from '../config/load-settings.ts'
 import type { Settings } from '../config/settings.ts'
+import type { HelmOptions } from '../manifests/read/helm.ts'
 import { openProject } from '../project/project.ts'
 import { cleanupCommand } from './cleanup.ts'
 import { completionCommand } from './completion.ts'
@@ -22,7 +23,7 @@ import { reportCommand } from './report.ts'
 import { runCommand } from './run.ts'
 import { surveyCommand } from './survey/survey.ts'
 import { BUILT_IN_DATABASES } from '../databases/built-in.ts'
-import { setBuiltInDatabases } from '../recognition/known-databases.ts'
+import { databaseOf, setBuiltInDatabases } from '../recognition/known-databases.ts'
 
 /** The command line. Usage errors throw commander's error after one sentence on stderr. */
 export function makeProgram(): Command {
@@ -98,9 +99,14 @@ async function applySettings(command: Command): Promise<void> {
   // Broken manifests must not keep `cleanup` from its work.
   if (!['run', 'plan', 'list'].includes(command.name())) return
   const manifests = await gatherManifests(command.getOptionValue('manifests') ?? {}, command.opts())
+  // A new value has no source any more.
+  const hasManifestsFlag = given('manifests')
   command.setOptionValue('manifests', manifests)
+  command.setOptionValue('hasManifestsFlag', hasManifestsFlag)
   const { [UNNAMED]: _path, ...named } = manifests
-  await openProject(settings, named)
+  const { namespace } = command.opts<HelmOptions>()
+  const others = await gatherManifests(otherSetups(settings, named), namespace ? { namespace } : {})
+  await openProject(settings, { ...others, ...named })
   const hasChosen =
     ['existing', 'tier', 'tags', 'resume'].some(given) ||
     command.args.length + Object.keys(manifests).length > 0
@@ -108,5 +114,19 @@ async function applySettings(command: Command): Promise<void> {
   if (options.includes('existing') && isMeant && !hasChosen) {
     command.setOptionValue('existing', defaultExisting(settings))
   }
-  if (options.includes('manifests')) refusePathFilters(command.args, given('manifests'))
+  if (options.includes('manifests')) refusePathFilters(command.args, hasManifestsFlag)
+}
+
+/** The other manifests of the config file that the project reads, to recognize their database. */
+function otherSetups(
+  { databases = {} }: Settings,
+  named: Readonly<Record<string, string>>,
+): Record<string, string> {
+  return Object.fromEntries(
+    Object.entries(databases).flatMap(([name, { manifests, database }]) =>
+      manifests === undefined || name in named || (database ?? databaseOf(name)) !== undefined
+        ? []
+        : [[name, manifests]],
+    ),
+  )
 }

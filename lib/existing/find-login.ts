@@ -1,6 +1,6 @@
 import type { V1PodTemplateSpec } from '@kubernetes/client-node'
 import { withOperatorsWork } from '../recognition/recognize.ts'
-import { prefer } from '../recognition/servers.ts'
+import { prefer } from '../std/prefer.ts'
 import { variablesOf } from '../manifests/workload/variables.ts'
 import { textsIn } from '../manifests/without-nulls.ts'
 import { statefulSetSchema } from '../manifests/workload/workload-schema.ts'

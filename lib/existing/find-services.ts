@@ -1,5 +1,5 @@
 import type { V1EndpointSlice, V1Service } from '@kubernetes/client-node'
-import { prefer } from '../recognition/servers.ts'
+import { prefer } from '../std/prefer.ts'
 import { PROXY_IMAGE } from '../manifests/workload/database-sets.ts'
 import { isSubset } from '../manifests/workload/workload-schema.ts'
 import type { Part } from '../topology/parts.ts'

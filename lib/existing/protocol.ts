@@ -1,9 +1,10 @@
 import type { V1Container } from '@kubernetes/client-node'
-import { prefer, type Server, serversIn } from '../recognition/servers.ts'
+import { type Server, serversIn } from '../recognition/servers.ts'
 import { allDatabases } from '../recognition/known-databases.ts'
 import type { DatabaseFacts } from '../model/database-facts.ts'
 import { PreflightError } from '../model/errors.ts'
 import { ownFile } from '../std/installation.ts'
+import { prefer } from '../std/prefer.ts'
 import type { Candidate } from './candidate.ts'
 import { needsSetting } from './choices.ts'
 

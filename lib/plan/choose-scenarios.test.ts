@@ -41,6 +41,19 @@ test('with manifests, a filter, tier or tags choose as usual', () => {
   )
 })
 
+test('with -f, a filter that fits the user’s database chooses no other setup', () => {
+  const given = { manifests: { mysql: '/db' }, hasManifestsFlag: true }
+  const filters = ['each-zone/partition']
+  const own = idsOf({ filters: ['mysql/each-zone/partition'] })
+  expect(idsOf({ ...given, filters }).filter((id) => !id.startsWith('mysql/'))).toEqual([])
+  expect(idsOf({ ...given, filters })).toEqual(expect.arrayContaining(own))
+  expect(chooseScenarios(known, { ...given, filters: ['each-zone'] }).asksZoneLoss).toBe(true)
+  expect(idsOf({ ...given, filters: [...filters, 'cassandra/cordon'] })).toContain(
+    'cassandra/cordon/pending',
+  )
+  expect(idsOf({ manifests: given.manifests, filters })).toEqual(idsOf({ filters }))
+})
+
 test('scenarios that the project’s own manifests fail run only by their full id', () => {
   expect(idsOf({ filters: ['mysql/zone-outage'] })).toEqual([
     'mysql/zone-outage/primary',

@@ -7,6 +7,7 @@ import { PreflightError } from '../model/errors.ts'
 import { EXISTING_SETUP } from '../model/existing-database.ts'
 import { setupOfId } from '../model/run-time.ts'
 import type { ScenarioInfo, Tier } from '../model/scenario.ts'
+import { prefer } from '../std/prefer.ts'
 import { type ExistingFlags, resolveExisting } from './discover.ts'
 
 /** The options of the zone test. */
@@ -26,6 +27,8 @@ export interface Params extends ZoneTestFlags, ExistingFlags {
   readonly tags?: readonly string[]
   /** The user's manifests, by the name of the setup that they replace. */
   readonly manifests?: Readonly<Record<string, string>>
+  /** Set if the command line names the manifests. Those of the config file narrow no filter. */
+  readonly hasManifestsFlag?: boolean
 }
 
 export interface Choice {
@@ -113,7 +116,7 @@ function chooseFor(existing: string, known: readonly ScenarioInfo[], params: Par
 
 function choose(
   known: readonly ScenarioInfo[],
-  { filters, tier, tags = [], manifests = {}, existing }: Params,
+  { filters, tier, tags = [], manifests = {}, hasManifestsFlag, existing }: Params,
 ): Choice {
   const own = Object.keys(manifests)
   if (own.length > 0 && filters.length === 0 && tier === undefined && tags.length === 0) {
@@ -131,7 +134,9 @@ function choose(
   const usual = known.filter(
     (info) => !info.options.onlyAsked || filters.some((filter) => isAsked(info, filter)),
   )
-  const selected = selectScenarios(usual, { filters, tier: effective, tags })
+  const matching = selectScenarios(usual, { filters, tier: effective, tags })
+  const selected =
+    hasManifestsFlag && filters.length > 0 ? preferSetups(own, matching, usual, filters) : matching
   // Some of the trials give no answer, and neither does a run with other scenarios.
   const files = new Set(selected.map(({ file }) => file))
   const isZoneTest =
@@ -140,4 +145,22 @@ function choose(
       (info) => !info.options.eachZone || !files.has(info.file) || selected.includes(info),
     )
   return { selected, tier: effective, ...(isZoneTest && { asksZoneLoss: true }) }
+}
+
+/** A filter that matches scenarios of these setups chooses no others. */
+function preferSetups(
+  setups: readonly string[],
+  selected: readonly ScenarioInfo[],
+  all: readonly ScenarioInfo[],
+  filters: readonly string[],
+): ScenarioInfo[] {
+  const meant = filters.flatMap((filter) =>
+    prefer(
+      selectScenarios(all, { filters: [filter], tier: 'full', tags: [] }).filter((info) =>
+        selected.includes(info),
+      ),
+      ({ id }) => setups.includes(setupOfId(id)),
+    ),
+  )
+  return selected.filter((info) => meant.includes(info))
 }

@@ -53,6 +53,7 @@ export interface PlanOptions extends TargetOptions, ZoneTestFlags, ExistingFlags
   readonly tier?: Tier
   readonly tags?: readonly string[]
   readonly manifests?: Readonly<Record<string, string>>
+  readonly hasManifestsFlag?: boolean
   readonly shard?: Shard
   readonly prices: Prices
   /** In milliseconds. */

@@ -5,12 +5,13 @@ import type { DatabaseFacts } from '../model/database-facts.ts'
 import { PreflightError } from '../model/errors.ts'
 import { imageOf } from '../server-config/pod-config.ts'
 import { ownFile } from '../std/installation.ts'
+import { prefer } from '../std/prefer.ts'
 import { allSystems, resourceOf } from '../topology/catalog.ts'
 import { allDatabases, systemOf } from './known-databases.ts'
 import { manifestText } from './manifest-text.ts'
 import { type ForeignOperator, foreignOperatorOf, missingOperator } from './operators.ts'
 import { type Product, productOf } from './products.ts'
-import { prefer, type Server, serversIn, serversOf } from './servers.ts'
+import { type Server, serversIn, serversOf } from './servers.ts'
 
 /** Whether an operator makes the database's pods from this object, in a way that zonefall can foresee. */
 export function isForOperator({ object }: ManifestObject): boolean {

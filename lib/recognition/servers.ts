@@ -14,6 +14,7 @@ import type { DatabaseFacts } from '../model/database-facts.ts'
 import { Configuration } from '../server-config/configuration.ts'
 import { type ConfigMaps, dataOf, imageOf, podConfigOf } from '../server-config/pod-config.ts'
 import { parseScript } from '../server-config/shell.ts'
+import { prefer } from '../std/prefer.ts'
 import { allSystems } from '../topology/catalog.ts'
 import { allDatabases } from './known-databases.ts'
 import { type Product, productOf } from './products.ts'
@@ -86,11 +87,6 @@ export function serversOf(all: readonly Server[], { port }: Pick<DatabaseFacts, 
   return [...Map.groupBy(withData, ({ one }) => one).values()].flatMap((containers) =>
     prefer(containers, ({ product }) => product !== undefined).slice(0, 1),
   )
-}
-
-/** The items that meet a wish, or all if none does. */
-export function prefer<T>(items: readonly T[], wish: (item: T) => boolean): readonly T[] {
-  return items.some((item) => wish(item)) ? items.filter((item) => wish(item)) : items
 }
 
 /** One setting can turn a product into another. */

@@ -62,6 +62,24 @@ test.skipIf(spawnSync('helm', ['version']).error)(
   },
 )
 
+test.skipIf(spawnSync('helm', ['version']).error)(
+  'list and plan accept a setup of the config file whose manifests are a chart',
+  () => {
+    const { stdout, stderr, status } = bash(`set -e
+      mkdir -p shop/chart/templates shop/scenarios/orders && cd shop && echo {} > package.json
+      echo '{ apiVersion: v2, name: db, version: 1.0.0 }' > chart/Chart.yaml
+      cp "$DB"/*.yaml chart/templates
+      echo "import { eachZone } from 'zonefall'; eachZone()" > scenarios/orders/each-zone.scenario.ts
+      echo "export default { databases: { orders: { manifests: './chart' } } }" > zonefall.config.ts
+      zonefall list orders
+      zonefall plan -f "$DB"/../valkey each-zone/partition`)
+    expect({ status, stderr }).toMatchObject({ status: 0 })
+    expect(stdout).toContain('orders/each-zone/outage-1')
+    expect([...new Set(stdout.match(/[\w-]+(?=\/each-zone\/partition)/g))]).toEqual(['orders', 'valkey'])
+  },
+  180_000,
+)
+
 test('input that would be ignored is refused', async () => {
   await expect(gatherManifests({ db: DB }, { values: ['x'] })).rejects.toThrow('needs a Helm chart')
   await expect(gatherManifests({ db: ['-', '-'] }, {})).rejects.toThrow('only once')
