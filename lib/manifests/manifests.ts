@@ -4,6 +4,7 @@ import { isDeepStrictEqual } from 'node:util'
 import { z } from 'zod'
 import { PreflightError } from '../model/errors.ts'
 import { forNewObjects } from './read/exported.ts'
+import { RENDERED } from './repository/source.ts'
 import { isGitCrypt } from './read/encrypted.ts'
 import { imageWarnings } from './read/image-problems.ts'
 import { findKustomization, renderKustomization } from './read/kustomize.ts'
@@ -88,7 +89,7 @@ export async function readObjects(
     }
   } else {
     const text = await renderKustomization(kustomization)
-    objects.push(...parseManifests(text, `kubectl kustomize ${kustomization}`, tell))
+    objects.push(...parseManifests(text, RENDERED + kustomization, tell))
   }
   if (objects.length === 0) throw noObjectIn(nameOf(path))
   return objects

@@ -78,7 +78,7 @@ const rulesFor = (scope?: 'cluster' | 'namespace' | 'records') =>
 
 describe('doctor', () => {
   test('an administrator lacks no right', async () => {
-    const findings = await checkCluster(api.kubeconfig, api.context)
+    const { findings } = await checkCluster(api.kubeconfig, api.context)
     expect(findings).toContainEqual(
       expect.objectContaining({
         check: 'rights',
@@ -97,7 +97,7 @@ describe('doctor', () => {
       .map((rule) =>
         rule.resources.includes('nodes') ? { ...rule, verbs: ['get', 'list', 'watch'] } : rule,
       )
-    const findings = await checkCluster(await kubeconfigOf('nearly', rules), api.context)
+    const { findings } = await checkCluster(await kubeconfigOf('nearly', rules), api.context)
     expect(findings.filter(({ check }) => check.startsWith('right'))).toEqual([
       {
         check: 'right',
@@ -117,13 +117,13 @@ describe('doctor', () => {
       check === 'right' ? [JSON.parse(todo.slice(todo.indexOf('{')))] : [],
     )
     const healed = await kubeconfigOf('healed', [...rules, ...told])
-    expect(await checkCluster(healed, api.context)).toContainEqual(
+    expect((await checkCluster(healed, api.context)).findings).toContainEqual(
       expect.objectContaining({ check: 'rights', state: 'ok' }),
     )
   })
 
   test('who may not even list nodes is told every right that is missing', async () => {
-    const findings = await checkCluster(await kubeconfigOf('nobody', []), api.context)
+    const { findings } = await checkCluster(await kubeconfigOf('nobody', []), api.context)
     expect(findings[0]).toMatchObject({ check: 'cluster', text: expect.stringContaining('403') })
     expect(findings.filter(({ check }) => check === 'right')).toHaveLength(
       neededRights(true).filter(({ isOptional }) => isOptional !== true).length,
@@ -138,7 +138,7 @@ describe('doctor', () => {
     expect(await kubeconfigOf('tenant', rulesFor('namespace'), 'ours')).toBe(kubeconfig)
     expect(await kubeconfigOf('tenant', rulesFor('records'), 'zonefall')).toBe(kubeconfig)
     const rights = async (namespace?: string) => {
-      const findings = await checkCluster(kubeconfig, api.context, namespace)
+      const { findings } = await checkCluster(kubeconfig, api.context, namespace)
       return findings.filter(({ check }) => check.startsWith('right')).map(({ state }) => state)
     }
     expect(await rights('ours')).toEqual(['ok'])

@@ -8,6 +8,12 @@ import { PreflightError } from '../../model/errors.ts'
 import { describeCluster } from '../../targets/describe.ts'
 import type { Finding } from './finding.ts'
 
+export interface ClusterFindings {
+  readonly findings: Finding[]
+  /** Set if its zones could be read, which all further checks need. */
+  readonly hasZones?: true
+}
+
 /**
  * Whether a cluster has everything that a run needs.
  *
@@ -19,40 +25,35 @@ export async function checkCluster(
   context: string | undefined,
   namespace?: string,
   deploys = true,
-): Promise<Finding[]> {
+): Promise<ClusterFindings> {
   if (context === undefined) {
-    return [
-      {
-        check: 'context',
-        state: 'problem',
-        text: 'none is named',
-        todo: `--context is required unless the target is the lab. ${await contextsHint(kubeconfig)}`,
-      },
-    ]
+    const todo = `--context is required unless the target is the lab. ${await contextsHint(kubeconfig)}`
+    return { findings: [{ check: 'context', state: 'problem', text: 'none is named', todo }] }
   }
   let cluster: Cluster
   try {
     cluster = await Cluster.connect({ kubeconfig, context })
     await cluster.kubeconfig.login()
   } catch (error) {
-    if (error instanceof PreflightError || error instanceof LoginError) return [problemOf(error)]
+    if (error instanceof PreflightError || error instanceof LoginError) return { findings: [problemOf(error)] }
     throw error
   }
   const zones = await checkZones(kubeconfig, context)
   // Without an answer there is nothing more to ask. If only a right is missing, there is.
-  if (!zones.isAnswering) return zones.findings
-  return [
+  if (!zones.isAnswering) return zones
+  const findings = [
     ...zones.findings,
     ...(deploys ? await checkRights(cluster, namespace) : []),
     await checkDriver(cluster),
     ...(await checkDns(cluster)),
   ]
+  return { ...zones, findings }
 }
 
 async function checkZones(
   kubeconfig: string,
   context: string,
-): Promise<{ readonly findings: Finding[]; readonly isAnswering: boolean }> {
+): Promise<ClusterFindings & { readonly isAnswering: boolean }> {
   try {
     const { zones, kubernetesVersion } = await describeCluster(kubeconfig, context)
     const sizes = zones
@@ -79,7 +80,7 @@ async function checkZones(
         todo: 'zonefall-rbac.yaml from npx zonefall init allows it in the namespace of the runs.',
       })
     }
-    return { findings, isAnswering: true }
+    return { findings, isAnswering: true, hasZones: true }
   } catch (error) {
     if (!(error instanceof PreflightError)) throw error
     const { cause } = error

@@ -57,9 +57,8 @@ async function examine(flags: TargetOptions & ExistingFlags): Promise<Finding[]>
     return [...(await checkMachine()), ...(await checkExisting(flags)).findings]
   }
   const { context, kubeconfig = defaultKubeconfig(), namespace } = flags
-  const findings = await checkCluster(kubeconfig, context, namespace, flags.existing === undefined)
-  const isReached = findings.some(({ check, state }) => check === 'API server' && state === 'ok')
-  if (!isReached || context === undefined) return findings
+  const { findings, hasZones } = await checkCluster(kubeconfig, context, namespace, flags.existing === undefined)
+  if (!hasZones || context === undefined) return findings
   const { existing, findings: ofExisting } = await checkExisting(flags)
   return [
     ...findings,

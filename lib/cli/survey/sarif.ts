@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto'
 import { realpathSync, statSync } from 'node:fs'
 import { join, relative, sep } from 'node:path'
 import { kustomizationFile } from '../../manifests/repository/kustomization.ts'
+import { fileOf, RENDERED } from '../../manifests/repository/source.ts'
 import type { Severity } from '../../model/risk.ts'
 import { allRules } from '../../rules/rules.ts'
 import { ACCEPT } from '../../survey/assess.ts'
@@ -83,10 +84,12 @@ const NO_FILE =
   'Some results in the SARIF have no file in this folder, so GitHub shows their alerts without code. Name a file for them with --sarif-location PATH.'
 
 /** The lines of a kustomization's output are in no file, so its own file stands for them. */
-function placeOf(origin: string | undefined, object: string): Place {
-  const [, rendered, path, line] = /^(kubectl kustomize )?(.*):(\d+)$/s.exec(origin ?? '') ?? []
-  if (path === undefined) return { path: join('cluster', object), isMissing: true }
-  if (!rendered) return { line: Number(line), ...placeOfFile(path) }
+function placeOf(given: string | undefined, object: string): Place {
+  const origin = given ?? ''
+  const line = /:(\d+)$/.exec(origin)?.[1]
+  if (line === undefined) return { path: join('cluster', object), isMissing: true }
+  const path = fileOf(origin)
+  if (!origin.startsWith(RENDERED)) return { line: Number(line), ...placeOfFile(path) }
   return placeOfFile(kustomizationFile(path) ?? path)
 }
 

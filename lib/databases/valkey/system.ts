@@ -92,8 +92,8 @@ export const valkeySystem: System = {
   rules: [WAIT_IS_NO_GUARANTEE, ...SENTINEL_RULES],
   witnessImage: /^(redis|valkey)-sentinel$/,
   isWitness,
-  variantOf: ({ title }, config) =>
-    CLUSTER.shownBy?.(config) && !title.endsWith('Cluster')
+  variantOf: ({ title, looksLike }, config) =>
+    CLUSTER.shownBy?.(config) && looksLike === undefined
       ? `${title.toLowerCase()}-cluster`
       : undefined,
   stockImage: {
