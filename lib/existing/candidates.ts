@@ -5,6 +5,7 @@ import { discover } from '../topology/discover.ts'
 import type { Part } from '../topology/parts.ts'
 import { labelsOf } from '../topology/settings.ts'
 import type { Surroundings } from '../topology/surroundings.ts'
+import { workloadRoles } from '../topology/workload-roles.ts'
 import { nearest } from '../std/nearest.ts'
 import { protocolsOf } from './protocol.ts'
 import type { Candidate } from './candidate.ts'
@@ -27,12 +28,9 @@ export function asCandidates(proxies: ReadonlyMap<Database, readonly Part[]>): C
   const allProxies = new Set([...proxies.values()].flat())
   return [...proxies.keys()].flatMap((database): Candidate[] => {
     const { namespace, name, system } = database
-    const parts = database.parts.filter((part) => part.members[0] && !allProxies.has(part))
-    const hasData = ({ members }: Part): boolean =>
-      members.some((member) => database.servers.includes(member))
-    const [first, ...others] = parts.filter(hasData)
+    const { servers, witnesses } = workloadRoles(database, allProxies)
+    const [first, ...others] = servers.filter(({ members }) => members[0])
     if (!first) return []
-    const witnesses = parts.filter((part) => !hasData(part))
     const inFront = (proxies.get(database) ?? []).filter(({ members }) => members[0])
     return [{ namespace, name, system, servers: [first, ...others], witnesses, proxies: inFront }]
   })

@@ -1,5 +1,5 @@
 import type { V1PodTemplateSpec } from '@kubernetes/client-node'
-import { withOperatorsWork } from '../recognition/recognize.ts'
+import { withOperatorsWork } from '../recognition/operators-work.ts'
 import { prefer } from '../std/prefer.ts'
 import { variablesOf } from '../manifests/workload/variables.ts'
 import { textsIn } from '../manifests/without-nulls.ts'

@@ -1,7 +1,7 @@
 import { availableParallelism } from 'node:os'
 import { z } from 'zod'
 import type { V1PodSpec } from '@kubernetes/client-node'
-import { withOperatorsWork } from '../recognition/recognize.ts'
+import { withOperatorsWork } from '../recognition/operators-work.ts'
 import type { Cluster } from '../kube/client/cluster.ts'
 import { cpusOf, ringsThatFit } from '../scheduling/room.ts'
 import type { ScenarioInfo } from '../model/scenario.ts'

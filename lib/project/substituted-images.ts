@@ -1,4 +1,5 @@
-import { poolerImages, withOperatorsWork } from '../recognition/recognize.ts'
+import { withOperatorsWork } from '../recognition/operators-work.ts'
+import { poolerImages } from '../recognition/recognize.ts'
 import { imagesIn } from '../manifests/transform/pulls.ts'
 import type { TargetDescription } from '../model/target.ts'
 import { fullImageName, parseImage } from '../std/image-name.ts'

@@ -16,11 +16,11 @@ import { causeOf } from '../rules/findings.ts'
 import { SINGLE_POD } from '../rules/recovery-rules.ts'
 import { allSystems } from '../topology/catalog.ts'
 import type { StockImage } from '../topology/system.ts'
+import { discoverServers, serversOf } from './discover-servers.ts'
 import { systemOf } from './known-databases.ts'
 import { manifestText } from './manifest-text.ts'
 import { foreignOperatorOf } from './operators.ts'
-import { withOperatorsWork } from './recognize.ts'
-import { type Server, serversIn, serversOf } from './servers.ts'
+import type { Server } from './servers.ts'
 
 /** Images with only a shell and its tools. */
 const TOOLS = /^library\/(busybox|alpine)$/
@@ -43,7 +43,7 @@ export function evidentFailure(
   if (foreignOperatorOf(objects)) return undefined
   // `replica: 3` is a typo to refuse, not one server.
   if (objects.some(({ object }) => unknownFields(object).length > 0)) return undefined
-  const all = serversIn(withOperatorsWork(objects))
+  const all = discoverServers(objects)
   const servers = serversOf(all, facts).filter(({ replicas }) => replicas > 0)
   const count = servers.reduce((sum, { replicas }) => sum + replicas, 0)
   const names = servers.map(({ one }) => one.object.metadata.name).join(', ')

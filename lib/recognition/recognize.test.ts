@@ -4,6 +4,7 @@ import { loadManifests, parseManifests } from '../manifests/manifests.ts'
 import { findWorkload, podsOf } from '../manifests/workload/workload.ts'
 import { INSTALL_ROOT } from '../std/installation.ts'
 import { cassandraFacts } from '../databases/cassandra/facts.ts'
+import { mongodbFacts } from '../databases/mongodb/facts.ts'
 import { mysqlFacts } from '../databases/mysql/facts.ts'
 import { postgresqlFacts } from '../databases/postgresql/facts.ts'
 import { productTitle } from './products.ts'
@@ -188,4 +189,30 @@ test.for([
     ...object('v1', 'ConfigMap', 'db', `data: { my.cnf: "${text}" }`),
   ]
   expect(setupFor(objects, recognize(objects))).toBe(setup)
+})
+
+/** A StatefulSet of MongoDB behind the Service `db`. */
+const mongo = (name: string, container: string) =>
+  servers('mongo:8', 27_017, { name, container }).map((one) => ({
+    ...one,
+    object: JSON.parse(
+      JSON.stringify(one.object).replace(`"serviceName":"${name}"`, '"serviceName":"db"'),
+    ),
+  }))
+
+test('two replica sets that share a Service are two databases, as for survey', () => {
+  const objects = (other: string) => [
+    ...mongo('db', 'args: [--replSet, a]'),
+    ...mongo('more', `args: [--replSet, ${other}]`),
+  ]
+  expect(workloadOf(objects('a'), mongodbFacts).replicas).toBe(6)
+  expect(() => workloadOf(objects('b'), mongodbFacts)).toThrow(
+    'have 2 databases of MongoDB: db, more.',
+  )
+})
+
+test('an arbitrator that only its command shows is no server, as for survey', () => {
+  const third = servers('mariadb:11', 3306, { name: 'third', container: 'command: [garbd]' })
+  const objects = [...servers('mariadb:11', 3306), ...third]
+  expect(workloadOf(objects, mysqlFacts).sets).toMatchObject([{ statefulSet: 'db' }])
 })

@@ -7,11 +7,13 @@ import { imageOf } from '../server-config/pod-config.ts'
 import { ownFile } from '../std/installation.ts'
 import { prefer } from '../std/prefer.ts'
 import { allSystems, resourceOf } from '../topology/catalog.ts'
+import { discoverServers, serversOf } from './discover-servers.ts'
 import { allDatabases, systemOf } from './known-databases.ts'
 import { manifestText } from './manifest-text.ts'
 import { type ForeignOperator, foreignOperatorOf, missingOperator } from './operators.ts'
+import { withOperatorsWork } from './operators-work.ts'
 import { type Product, productOf } from './products.ts'
-import { type Server, serversIn, serversOf } from './servers.ts'
+import type { Server } from './servers.ts'
 
 /** Whether an operator makes the database's pods from this object, in a way that zonefall can foresee. */
 export function isForOperator({ object }: ManifestObject): boolean {
@@ -43,19 +45,7 @@ export function poolerImages(objects: readonly ManifestObject[]): string[] {
 }
 
 /**
- * The manifests with the StatefulSets and Services that operators will make, in place of the objects
- * that they make them from. It is only for reading: an operator may make its pods without a
- * StatefulSet.
- */
-export function withOperatorsWork(objects: readonly ManifestObject[]): ManifestObject[] {
-  return objects.flatMap((one) => {
-    const resource = resourceOf(one.object)
-    return resource?.makesServers ? resource.expand(one) : [one]
-  })
-}
-
-/**
- * Finds a database's workload in its manifests; see `findWorkload`.
+ * The workload of the database that `discover` finds in manifests; see `findWorkload`.
  *
  * @throws PreflightError, also for the object of an operator whose pods can't be foreseen, and for a
  *   product that only looks like the right one
@@ -67,19 +57,29 @@ export function workloadOf(
 ): Workload {
   const foreign = foreignOperatorOf(objects)
   if (foreign) throw missingOperator(foreign, 'cluster')
-  const shown = withOperatorsWork(objects)
-  const all = serversIn(shown)
+  const all = discoverServers(objects)
   const servers = serversOf(all, facts).filter(({ one }) => one.object.kind === 'StatefulSet')
   const lookalike = all.find(({ product, database }) => product?.looksLike && !database)
   if (servers.length === 0 && lookalike?.product) throw noDriver(lookalike.one, lookalike.product)
-  const isOther = (one: ManifestObject): boolean =>
-    one.object.kind === 'StatefulSet' && !servers.some((server) => server.one === one)
-  const own = servers.length === 0 ? shown : shown.filter((one) => !isOther(one))
+  const shown = withOperatorsWork(objects)
+  const others = shown.filter(({ object }) => object.kind !== 'StatefulSet')
+  const own = servers.length === 0 ? shown : [...servers.map(({ one }) => one), ...others]
   const found = findWorkload(own, facts.port, defaultNamespace, {
     mayLackVolumes: !allSystems().some(
       (one) => one.needsVolumes && one.definition?.title === facts.title,
     ),
   })
+  const databases = new Set(servers.flatMap(({ memberOf }) => memberOf ?? []))
+  // The trial asks the servers whether the replicas follow the primary that they name.
+  if (databases.size > 1 && !found.isLed) {
+    const names = [...databases].map(({ name }) => name).join(', ')
+    throw new PreflightError(
+      `The manifests have ${databases.size} databases of ${facts.title}: ${names}.`,
+      {
+        hint: 'A run tests one. Name its files alone. npx zonefall survey -f PATH shows which pods belong to each.',
+      },
+    )
+  }
   const owner = objects.find(
     (one) => isForOperator(one) && one.object.metadata.name === found.sets[0].statefulSet,
   )
@@ -96,7 +96,7 @@ export function workloadOf(
 export function recognize(objects: readonly ManifestObject[], setup?: string): DatabaseFacts {
   const foreign = foreignOperatorOf(objects)
   if (foreign) return databaseOfOperator(foreign, setup)
-  const all = serversIn(withOperatorsWork(objects))
+  const all = discoverServers(objects)
   const wishes: readonly ((server: Server) => boolean)[] = [
     ({ product, database }) => !(product ?? productOf(database?.name ?? ''))?.isAuxiliary,
     ({ database }) => database !== undefined,

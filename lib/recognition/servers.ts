@@ -79,16 +79,6 @@ export function serversIn(objects: readonly ManifestObject[]): Server[] {
   })
 }
 
-/** The servers with the data of one database, one for each workload. */
-export function serversOf(all: readonly Server[], { port }: Pick<DatabaseFacts, 'port'>): Server[] {
-  const own = all.filter(({ database }) => database?.port === port)
-  const listening = prefer(own, ({ ports }) => ports.includes(port))
-  const withData = prefer(listening, ({ isWitness }) => !isWitness)
-  return [...Map.groupBy(withData, ({ one }) => one).values()].flatMap((containers) =>
-    prefer(containers, ({ product }) => product !== undefined).slice(0, 1),
-  )
-}
-
 /** One setting can turn a product into another. */
 function productIn(
   { image = '' }: Container,

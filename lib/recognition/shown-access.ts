@@ -7,7 +7,7 @@ import type { DatabaseAccess } from '../model/database-access.ts'
 import type { DatabaseFacts } from '../model/database-facts.ts'
 import type { ShownLogin } from '../model/variables.ts'
 import { PreflightError } from '../model/errors.ts'
-import { withOperatorsWork } from './recognize.ts'
+import { withOperatorsWork } from './operators-work.ts'
 
 /** The Secret that a run makes for a password that stands in the manifests themselves. */
 const OWN_SECRET = { name: 'zonefall-login', key: 'password' }

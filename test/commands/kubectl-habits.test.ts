@@ -75,7 +75,10 @@ test.skipIf(spawnSync('helm', ['version']).error)(
       zonefall plan -f "$DB"/../valkey each-zone/partition`)
     expect({ status, stderr }).toMatchObject({ status: 0 })
     expect(stdout).toContain('orders/each-zone/outage-1')
-    expect([...new Set(stdout.match(/[\w-]+(?=\/each-zone\/partition)/g))]).toEqual(['orders', 'valkey'])
+    expect([...new Set(stdout.match(/[\w-]+(?=\/each-zone\/partition)/g))]).toEqual([
+      'orders',
+      'valkey',
+    ])
   },
   180_000,
 )

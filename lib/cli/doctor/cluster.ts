@@ -35,7 +35,8 @@ export async function checkCluster(
     cluster = await Cluster.connect({ kubeconfig, context })
     await cluster.kubeconfig.login()
   } catch (error) {
-    if (error instanceof PreflightError || error instanceof LoginError) return { findings: [problemOf(error)] }
+    if (error instanceof PreflightError || error instanceof LoginError)
+      return { findings: [problemOf(error)] }
     throw error
   }
   const zones = await checkZones(kubeconfig, context)

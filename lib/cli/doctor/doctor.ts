@@ -57,7 +57,12 @@ async function examine(flags: TargetOptions & ExistingFlags): Promise<Finding[]>
     return [...(await checkMachine()), ...(await checkExisting(flags)).findings]
   }
   const { context, kubeconfig = defaultKubeconfig(), namespace } = flags
-  const { findings, hasZones } = await checkCluster(kubeconfig, context, namespace, flags.existing === undefined)
+  const { findings, hasZones } = await checkCluster(
+    kubeconfig,
+    context,
+    namespace,
+    flags.existing === undefined,
+  )
   if (!hasZones || context === undefined) return findings
   const { existing, findings: ofExisting } = await checkExisting(flags)
   return [
