@@ -33,6 +33,7 @@ import { markGiven } from './mark-given.ts'
 import { tellOnce } from '../project/notices.ts'
 import { list, namespaceName, oneOf } from './options.ts'
 import { targetOptions } from './run.ts'
+import { imageWarnings } from '../recognition/image-warnings.ts'
 
 /** The longest migration. If the credentials expired earlier, the database would stay drained. */
 const LONGEST_MS = BUDGETS.nodeDrained + BUDGETS.snapshotCompleted + BUDGETS.volumeMade
@@ -141,6 +142,7 @@ async function withBench(
     throw new PreflightError('The namespace is missing.', { hint: 'Add --namespace.' })
   }
   const manifests = await loadManifests(flags.into, tellOnce)
+  for (const warning of imageWarnings(manifests)) tellOnce(`${flags.into}: ${warning}`)
   await withMigrationTarget(flags, changes ? manifests : undefined, LONGEST_MS, async (target) => {
     const { description } = target
     const shell = flags.onInstance === undefined ? labShell(description) : shellOf(flags.onInstance)

@@ -1,25 +1,13 @@
 import type { DatabaseAccess } from '../model/database-access.ts'
+import { turnedOn } from '../server-config/turned-on.ts'
+import { allSystems } from '../topology/catalog.ts'
+import type { TlsSettings } from '../topology/system.ts'
 import { fullName } from './candidates.ts'
 import { literal, needsSetting } from './choices.ts'
 import { requireKeys, type Search } from './search.ts'
 
-const ON = String.raw`["']?\s*[=: ]\s*["']?(yes|true|on|1)\b`
-
-/** Settings with which a server takes only encrypted connections. */
-const REQUIRED = new RegExp(
-  [
-    `((REDIS|VALKEY)_TLS_ENABLED|CLIENT_ENCRYPTION|require.secure.transport)${ON}`,
-    String.raw`client_encryption_options\W+enabled${ON}`,
-    String.raw`tls-port\W+[1-9]|mode\W+require(TLS|SSL)|listen.client.urls\W+https`,
-  ].join('|'),
-  'i',
-)
-/** Settings with which it takes both kinds. */
-const OFFERED = new RegExp(String.raw`(ENABLE_TLS|\bssl)${ON}|mode\W+prefer(TLS|SSL)`, 'i')
-const NEEDS_CERTIFICATE = new RegExp(
-  `(tls.auth.clients|(?<!peer.)client.cert.auth)${ON}|client_encryption_options[^]{0,300}require_client_auth${ON}`,
-  'i',
-)
+/** Many servers and their images take both kinds of connections with these. */
+const OFFERED = turnedOn(/ENABLE_TLS|\bssl/)
 
 const CA_KEY = /(^|[-_.])ca([-_.]?(crt|cert|pem))+$/i
 const BETWEEN_SERVERS = /peer|internode|replication|backup|backrest/
@@ -40,7 +28,12 @@ export async function findTls(search: Search, isProxied: boolean): Promise<Datab
   }
   const { template } = candidate.servers[0]
   const configuration = await holders.configurationOf(template)
-  if (!REQUIRED.test(configuration) && (isProxied || !OFFERED.test(configuration))) return undefined
+  const has = (pattern: RegExp | undefined): boolean =>
+    pattern !== undefined && new RegExp(pattern, 'i').test(configuration)
+  // An image of the user's own shows no system, so the settings of all count.
+  const shows = (kind: keyof TlsSettings): boolean =>
+    allSystems().some(({ tls }) => has(tls?.[kind]))
+  if (!shows('required') && (isProxied || !(has(OFFERED) || shows('offered')))) return undefined
   const all = (await holders.usedBy(template)).flatMap(({ kind, metadata, data }) =>
     Object.entries(data)
       .filter(([key]) => kind === 'Secret' && CA_KEY.test(key))
@@ -55,7 +48,7 @@ export async function findTls(search: Search, isProxied: boolean): Promise<Datab
     return undefined
   }
   // The key in the pods' Secret is the server's, so only the user may give it to clients.
-  const needsCertificate = NEEDS_CERTIFICATE.test(configuration)
+  const needsCertificate = shows('needsCertificate')
   if (found.length === 1 && !needsCertificate) return found[0]
   const own = needsCertificate ? { certKey: 'tls.crt', keyKey: 'tls.key' } : {}
   throw needsSetting(

@@ -5,6 +5,7 @@ import type { DatabaseFacts } from '../model/database-facts.ts'
 import { PreflightError } from '../model/errors.ts'
 import { ownFile } from '../std/installation.ts'
 import { prefer } from '../std/prefer.ts'
+import { allSystems } from '../topology/catalog.ts'
 import type { Candidate } from './candidate.ts'
 import { needsSetting } from './choices.ts'
 
@@ -15,8 +16,10 @@ export interface Protocol {
   readonly port: number
 }
 
-const CLIENT_PORT =
-  /^(tcp-)?(postgres(ql)?|mysql|mariadb|redis|valkey|mongo(db?)?|cql|native|client|sql|db)$/
+function isClientPort(name: string): boolean {
+  const known = ['client', 'sql', 'db', ...allSystems().flatMap(({ portNames = [] }) => portNames)]
+  return known.includes(name.replace(/^tcp-/, ''))
+}
 
 /** The databases in zonefall's list that its containers look like. */
 export function protocolsOf(candidate: Candidate): DatabaseFacts[] {
@@ -44,7 +47,7 @@ export function findProtocol(candidate: Candidate, setup: string, named?: string
     ({ ports = [] }) => ports.some(({ containerPort }) => containerPort === facts?.port),
     ({ name }) => shown.some((one) => one.container.name === name && one.database === facts),
     ({ name }) => shown.some((one) => one.container.name === name && !one.isWitness),
-    ({ ports = [] }) => ports.some(({ name = '' }) => CLIENT_PORT.test(name)),
+    ({ ports = [] }) => ports.some(({ name = '' }) => isClientPort(name)),
   ]
   const [container] = wishes.reduce<readonly V1Container[]>(
     (left, wish) => prefer(left, wish),
@@ -69,7 +72,7 @@ export function findProtocol(candidate: Candidate, setup: string, named?: string
 
 function portOf({ ports = [] }: V1Container, { port }: DatabaseFacts): number {
   if (ports.some(({ containerPort }) => containerPort === port)) return port
-  return ports.find(({ name = '' }) => CLIENT_PORT.test(name))?.containerPort ?? port
+  return ports.find(({ name = '' }) => isClientPort(name))?.containerPort ?? port
 }
 
 /** Recognizes the containers in the same way as those of manifests. */

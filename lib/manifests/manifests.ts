@@ -6,7 +6,6 @@ import { PreflightError } from '../model/errors.ts'
 import { forNewObjects } from './read/exported.ts'
 import { RENDERED } from './repository/source.ts'
 import { isGitCrypt } from './read/encrypted.ts'
-import { imageWarnings } from './read/image-problems.ts'
 import { findKustomization, renderKustomization } from './read/kustomize.ts'
 import { decode, readYaml, refuseLarge } from '../kube/yaml/read-yaml.ts'
 import { addShare, newReadingBudget, type ReadingBudget } from '../kube/yaml/reading-budget.ts'
@@ -39,7 +38,7 @@ export function nameCopy(copy: string, source: string): void {
   sourcesOfCopies.set(copy, source)
 }
 
-const nameOf = (path: string): string => sourcesOfCopies.get(path) ?? path
+export const nameOf = (path: string): string => sourcesOfCopies.get(path) ?? path
 
 /**
  * Reads everything that `kubectl apply` accepts, with the same results: YAML or JSON, Helm's
@@ -55,7 +54,6 @@ export async function loadManifests(
   tell: (notice: string) => void = silently,
 ): Promise<ManifestObject[]> {
   const objects = await readObjects(path, tell)
-  for (const warning of imageWarnings(objects)) tell(`${nameOf(path)}: ${warning}`)
   return forNewObjects(withoutRepeats(objects), (notice) => tell(`${nameOf(path)}: ${notice}`))
 }
 

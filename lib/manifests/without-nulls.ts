@@ -1,3 +1,5 @@
+import { operatorOfGroup } from './operator-objects.ts'
+
 /** Fields whose keys a person chooses. In these, null means an empty text. */
 export const TEXTS: ReadonlySet<string> = new Set([
   'annotations',
@@ -12,10 +14,10 @@ export const TEXTS: ReadonlySet<string> = new Set([
 
 /**
  * Removes fields that are null. For Kubernetes, `replicas:` without a value means no `replicas`.
- * So it is for CloudNativePG. Other resources stay as they are, because null may have a meaning there.
+ * So it is for the operators that zonefall knows. Other resources stay as they are, because null may have a meaning there.
  */
 export function withoutNulls(object: unknown): unknown {
-  if (isRecord(object) && isOfCloudNativePg(object['apiVersion'])) {
+  if (isRecord(object) && operatorOfGroup(object['apiVersion'])) {
     return JSON.parse(JSON.stringify(object), (_key, value: unknown) => value ?? undefined)
   }
   if (!isRecord(object) || !isKubernetesOwn(object['apiVersion'])) return object

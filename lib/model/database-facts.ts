@@ -2,6 +2,9 @@ import type { DatabaseDefinition } from './database-definition.ts'
 import type { DriverOptions } from './driver.ts'
 import type { Capability } from './target.ts'
 
+export const CLIENT_SETTINGS = ['writesTo', 'readsFrom', 'consistency', 'replication'] as const
+type ClientSetting = (typeof CLIENT_SETTINGS)[number]
+
 /** A database's definition, with what only zonefall's own databases can say. */
 export interface DatabaseFacts<
   Options = DriverOptions,
@@ -9,6 +12,8 @@ export interface DatabaseFacts<
 > extends DatabaseDefinition<Options, Details> {
   /** The `options` of its own setups, by setup. The user's settings replace single ones. */
   readonly setupOptions?: Readonly<Record<string, DriverOptions>>
+  /** The settings that say how its clients work. Default: `writesTo` and `readsFrom`. */
+  readonly clientSettings?: readonly ClientSetting[]
   /** With fewer pods, nothing about the database can be tested. */
   readonly fewestReplicas: { readonly count: number; readonly why: string }
   /** Set if only one StatefulSet can have the primary. Others may have its replicas. */
@@ -27,6 +32,8 @@ export interface Operator {
   /** The kind of that object, and its API group: `Cluster`, `postgresql.cnpg.io`. */
   readonly kind: string
   readonly group: string
+  /** What the scenarios declare that need such an object. */
+  readonly capability: Capability
 }
 
 /** The objects that scenarios work on. */

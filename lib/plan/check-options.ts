@@ -13,7 +13,7 @@ import { foreignOperatorOf } from '../recognition/operators.ts'
 import {
   chosenOperator,
   needsOwnNamespace,
-  refuseCloudNativePgScenarios,
+  refuseOperatorScenarios,
   refuseOtherScenarios,
 } from '../project/chosen-operators.ts'
 import { setupsOf } from '../project/setup-manifests.ts'
@@ -105,7 +105,9 @@ export async function checkManifests(
     const operator = foreignOperatorOf(objects)
     if (operator) refuseOtherScenarios(operator, name, selected)
     else checkWorkload(objects, database)
-    if (!objects.some(isForOperator)) refuseCloudNativePgScenarios(name, selected)
+    if (database.operator && !objects.some(isForOperator)) {
+      refuseOperatorScenarios(database.operator, name, selected)
+    }
   }
   return resolved
 }

@@ -1,4 +1,5 @@
 import { type ForeignOperator, foreignOperatorOf } from '../recognition/operators.ts'
+import type { Operator } from '../model/database-facts.ts'
 import { PreflightError } from '../model/errors.ts'
 import type { ScenarioInfo } from '../model/scenario.ts'
 import { setupManifests, setupsOf } from './setup-manifests.ts'
@@ -39,18 +40,19 @@ export function refuseOtherScenarios(
   )
 }
 
-/** @throws PreflightError for a scenario that needs a `Cluster`, which the setup's manifests lack */
-export function refuseCloudNativePgScenarios(
+/** @throws PreflightError for a scenario that needs the operator's object, which the setup's manifests lack */
+export function refuseOperatorScenarios(
+  { title, kind, capability }: Operator,
   setup: string,
   selected: readonly ScenarioInfo[],
 ): void {
   const other = selected.find(
     ({ id, options }) =>
-      id.startsWith(`${setup}/`) && options.needs?.capabilities?.includes('cloudnative-pg'),
+      id.startsWith(`${setup}/`) && options.needs?.capabilities?.includes(capability),
   )
   if (!other) return
   throw new PreflightError(
-    `${other.id} needs a Cluster of CloudNativePG, and the manifests have none.`,
+    `${other.id} needs a ${kind} of ${title}, and the manifests have none.`,
     {
       hint: 'Give only --manifests PATH, without a name, filter, tier or tags. The run then tests each zone.',
     },

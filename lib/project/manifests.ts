@@ -1,8 +1,9 @@
 import { join, resolve } from 'node:path'
 import { type Adapted, adaptForTest } from '../manifests/adapt/for-test.ts'
-import { loadManifests } from '../manifests/manifests.ts'
+import { loadManifests, nameOf } from '../manifests/manifests.ts'
 import type { ManifestObject } from '../manifests/manifest-object.ts'
 import { refuseInvalidNames } from '../manifests/read/invalid-names.ts'
+import { imageWarnings } from '../recognition/image-warnings.ts'
 import { INSTALL_ROOT } from '../std/installation.ts'
 
 interface Loaded extends Adapted {
@@ -48,7 +49,9 @@ function cached(path: string): Promise<Loaded> {
 
 async function load(path: string): Promise<Loaded> {
   const notices: string[] = []
-  const adapted = adaptForTest(await loadManifests(path, (notice) => notices.push(notice)))
+  const objects = await loadManifests(path, (notice) => notices.push(notice))
+  notices.push(...imageWarnings(objects).map((warning) => `${nameOf(path)}: ${warning}`))
+  const adapted = adaptForTest(objects)
   refuseInvalidNames(adapted.objects)
   return { ...adapted, notices }
 }

@@ -6,7 +6,7 @@ import { loadDriver } from '../driver/load-driver.ts'
 import { driverOptions } from '../driver/options.ts'
 import { addSetups, allDatabases, shippedSetups } from '../recognition/known-databases.ts'
 import { recognize } from '../recognition/recognize.ts'
-import type { DatabaseFacts } from '../model/database-facts.ts'
+import { CLIENT_SETTINGS, type DatabaseFacts } from '../model/database-facts.ts'
 import { PreflightError } from '../model/errors.ts'
 import { nearest } from '../std/nearest.ts'
 import { cacheManifests, readManifests } from './manifests.ts'
@@ -126,8 +126,8 @@ export function refuseForeignSettings(
   facts: DatabaseFacts,
 ): void {
   driverOptions(facts, name, settings.options)
-  const foreign =
-    facts.name === 'cassandra' ? ['writesTo', 'readsFrom'] : ['consistency', 'replication']
+  const { clientSettings = ['writesTo', 'readsFrom'] } = facts
+  const foreign = CLIENT_SETTINGS.filter((one) => !clientSettings.includes(one))
   const key =
     (settings.database ?? facts.name) === facts.name
       ? foreign.find((one) => one in settings)

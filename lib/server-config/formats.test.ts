@@ -1,14 +1,9 @@
 import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
-import {
-  iniParser,
-  parseFlags,
-  parsePostgresqlConf,
-  parseProperties,
-  parseValkeyConf,
-  parseYaml,
-} from './formats.ts'
+import { iniParser, parseFlags, parseProperties, parseYaml } from './formats.ts'
 import { parseScript } from './shell.ts'
+import { parsePostgresqlConf } from '../databases/postgresql/settings.ts'
+import { parseValkeyConf } from '../databases/valkey/settings.ts'
 
 const myCnf = iniParser(/^mysqld$/)
 

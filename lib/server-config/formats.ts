@@ -55,22 +55,6 @@ export function iniParser(sections: RegExp): Parser {
   }
 }
 
-/** postgresql.conf, in which the equals sign is optional. */
-export const parsePostgresqlConf: Parser = (text) =>
-  linesOf(text).flatMap((line): Entry[] => {
-    const [, name, value = ''] = /^([\w.]+)\s*=?\s*(.*)$/.exec(beforeComment(line)) ?? []
-    return name === undefined ? [] : [[name, unquoted(value).replaceAll("''", "'")]]
-  })
-
-/** valkey.conf, redis.conf and sentinel.conf. `sentinel monitor` is the name of one directive. */
-export const parseValkeyConf: Parser = (text) =>
-  linesOf(text).flatMap((line): Entry[] => {
-    if (line.startsWith('#')) return []
-    const words = (line.match(/"(?:\\.|[^"\\])*"|'[^']*'|\S+/g) ?? []).map(unquoted)
-    const length = words[0]?.toLowerCase() === 'sentinel' ? 2 : 1
-    return words[0] ? [[words.slice(0, length).join(' '), words.slice(length).join(' ')]] : []
-  })
-
 /** Java's properties, as in server.properties and zoo.cfg. Only a whole line can be a comment. */
 export const parseProperties: Parser = (text) =>
   linesOf(text)
@@ -103,16 +87,16 @@ export function parseFlags(args: readonly string[]): Entry[] {
   })
 }
 
-function linesOf(text: string): string[] {
+export function linesOf(text: string): string[] {
   return text.split('\n').map((line) => line.trim())
 }
 
 /** A `#` outside of quotes begins a comment, also in the middle of a line. */
-function beforeComment(line: string): string {
+export function beforeComment(line: string): string {
   const mark = [...line.matchAll(/"[^"]*"|'[^']*'|#/g)].find(([found]) => found === '#')
   return line.slice(0, mark?.index).trim()
 }
 
-function unquoted(value: string): string {
+export function unquoted(value: string): string {
   return /^(["'])(.*)\1$/.exec(value)?.[2] ?? value
 }

@@ -1,3 +1,4 @@
+import { setOperatorObjects } from '../manifests/operator-objects.ts'
 import { imageOf } from '../server-config/pod-config.ts'
 import type { CustomResource, Operator, Product, System } from './system.ts'
 
@@ -6,6 +7,7 @@ let systems: readonly System[] | undefined
 /** Makes zonefall's own systems known in this process. The core imports none of them. */
 export function setSystems(all: readonly System[]): void {
   systems = all
+  setOperatorObjects(allOperators().flatMap(({ objects }) => objects ?? []))
 }
 
 export function allSystems(): readonly System[] {

@@ -53,8 +53,8 @@ export async function readDetails(
     for (const { namespace, name, kind, system, mode, parts } of queue) {
       const metadata = { namespace, name }
       if (mode.resource && served.has(mode.resource)) {
-        const { rbacName, ...type } = mode.resource
-        await get(rbacName, () => objects.read({ ...type, metadata }))
+        const { rbacName, apiVersion, kind: ownKind } = mode.resource
+        await get(rbacName, () => objects.read({ apiVersion, kind: ownKind, metadata }))
       }
       if (kind === 'Deployment') {
         // A run may list Deployments, but not get one.

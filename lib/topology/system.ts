@@ -9,6 +9,7 @@ import type { Pitfalls } from './pitfalls.ts'
 import type { Reading } from './reading.ts'
 import type { Rule } from './rule.ts'
 import type { Surroundings } from './surroundings.ts'
+import type { OperatorObjects } from '../manifests/operator-objects.ts'
 
 /** All that zonefall knows about one kind of database. Its folder in `lib/databases/` fills it in. */
 export interface System {
@@ -26,6 +27,13 @@ export interface System {
   /** The rules that make sense for no other system. */
   readonly rules?: readonly Rule[]
   readonly pitfalls?: Pitfalls
+  /** The name of its image, for a chart whose own name doesn't show it. */
+  readonly imageOfChart?: (chart: string, repository: string) => string | undefined
+  /** Its images that today's nodes can't pull, also on a mirror, with the rest of a warning. */
+  readonly outdatedImages?: readonly (readonly [name: RegExp, problem: string])[]
+  /** The usual names of its clients' port in a container. */
+  readonly portNames?: readonly string[]
+  readonly tls?: TlsSettings
   /** Matches more images of it, which keep no data of clients. */
   readonly witnessImage?: RegExp
   /** Recognizes a workload under any image. */
@@ -62,6 +70,16 @@ export interface System {
   }) => string | undefined
 }
 
+/** Patterns for its settings. Their case doesn't count. */
+export interface TlsSettings {
+  /** With these, it takes only encrypted connections. */
+  readonly required?: RegExp
+  /** With these, it takes both kinds. */
+  readonly offered?: RegExp
+  /** With these, clients need a certificate. */
+  readonly needsCertificate?: RegExp
+}
+
 /** An image that never replicates unless it is told to. */
 export interface StockImage {
   /** Matches its repository on Docker Hub. */
@@ -94,6 +112,8 @@ export interface Operator {
   readonly kinds?: Readonly<Record<string, string>>
   /** The kinds of its objects whose pods zonefall can foresee. */
   readonly resources?: readonly CustomResource[]
+  /** How a test deploys its objects. */
+  readonly objects?: OperatorObjects
   /** How to find it in a cluster. */
   readonly workload?: OperatorWorkload
 }
@@ -152,6 +172,8 @@ export interface Mode {
     readonly apiVersion: string
     readonly kind: string
     readonly rbacName: string
+    /** What is unknown without the right to read it. */
+    readonly shows: string
   }
   /** What objects don't show, and "no risk found" takes for granted. */
   readonly assumes?: string

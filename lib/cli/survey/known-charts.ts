@@ -4,6 +4,7 @@ import type { Release } from '../../manifests/repository/releases.ts'
 import { isKubernetesOwn, isRecord } from '../../manifests/without-nulls.ts'
 import { PreflightError } from '../../model/errors.ts'
 import { productOf } from '../../recognition/products.ts'
+import { allSystems } from '../../topology/catalog.ts'
 import { discover } from '../../topology/discover.ts'
 import { viewOfObjects } from '../../topology/view-of-objects.ts'
 
@@ -11,21 +12,12 @@ import { viewOfObjects } from '../../topology/view-of-objects.ts'
 const LAYOUT =
   /-(ha|(innodb)?cluster|single|standalone|distributed|replication|replicaset|sentinel|chart|helm)$/
 
-/** The images of charts whose names don't show them. */
-const IMAGES: ReadonlyMap<string, string> = new Map([
-  ['pg-db', 'postgres'],
-  ['pxc-db', 'percona-xtradb-cluster'],
-  ['ps-db', 'mysql'],
-  ['psmdb-db', 'mongo'],
-  ['k8ssandra', 'cassandra'],
-])
-
 /** The title of the database that a release installs, by its chart, its name or its values. */
 export function databaseIn({ chart, repository = '', name, values }: Release): string | undefined {
   // The release of an operator or an exporter often has the name of its database.
   if (/operator|exporter/.test(chart)) return undefined
-  const isCloudNativePg = chart === 'cluster' && /cloudnative-pg|cnpg/.test(repository)
-  const names = [isCloudNativePg ? 'postgres' : (IMAGES.get(chart) ?? chart), ...namesIn(values)]
+  const [image = chart] = allSystems().flatMap((one) => one.imageOfChart?.(chart, repository) ?? [])
+  const names = [image, ...namesIn(values)]
   return [...names, name]
     .map((one) => productOf(one) ?? productOf(one.replace(LAYOUT, '')))
     .find((product) => product !== undefined)?.title

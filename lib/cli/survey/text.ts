@@ -6,6 +6,7 @@ import { firstFew } from '../../std/list-of.ts'
 import { paragraph, riskText } from '../risk-text.ts'
 import { item, leftOutText, more, variablesText } from './left-out-text.ts'
 import { hasSeveralSources, isBroken, type Survey, type SurveyedDatabase } from './survey-result.ts'
+import { allSystems } from '../../topology/catalog.ts'
 
 /** What fits on a screen. `--verbose` prints all. */
 const MOST = { rows: 12, risks: 4, fixes: 1, reasons: 3, charts: 5, names: 3 }
@@ -30,8 +31,14 @@ const UNSEEN: Readonly<Record<string, string>> = {
   services: 'addresses that lead to one pod',
   configmaps: 'replication settings',
   'deployments.apps': 'accepted risks',
-  'clusters.postgresql.cnpg.io': 'what commits wait for',
   'pods of other namespaces': 'operators and DNS',
+}
+
+function unseenWithout(right: string): string | undefined {
+  const modes = allSystems().flatMap((system) => system.modes ?? [])
+  return (
+    UNSEEN[right] ?? modes.find(({ resource }) => resource?.rbacName === right)?.resource?.shows
+  )
 }
 
 /** Notes that most healthy databases get. They come last. */
@@ -284,7 +291,7 @@ function notesText(found: readonly Found[]): string[] {
 function unseenText({ notRead }: Survey): string[] {
   if (notRead.length === 0) return []
   return paragraph(
-    `Not seen, for lack of rights: ${notRead.map((kind) => `${kind} (${UNSEEN[kind]})`).join(', ')}.`,
+    `Not seen, for lack of rights: ${notRead.map((kind) => `${kind} (${unseenWithout(kind)})`).join(', ')}.`,
     '',
   )
 }

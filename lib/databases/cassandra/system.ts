@@ -11,6 +11,9 @@ import { KEYSPACE_REPLICATION, LOGIN_COPIES } from './keyspaces/rules.ts'
 import { CASSANDRA, RACKDC } from './settings.ts'
 import { CASSANDRA_PITFALLS } from './pitfalls.ts'
 import type { Surroundings } from '../../topology/surroundings.ts'
+import { turnedOn } from '../../server-config/turned-on.ts'
+import { SCHEMA_1 } from '../../manifests/read/image-problems.ts'
+import { ownFile } from '../../std/installation.ts'
 
 const RACKS_FIX = `Make each node's zone its rack. A node with data can't change its rack: add a new datacenter with these variables, and rebuild into it. Pods have this label from Kubernetes 1.35 on.
 - name: CASSANDRA_ENDPOINT_SNITCH
@@ -30,6 +33,19 @@ export const cassandraSystem: System = {
   pitfalls: CASSANDRA_PITFALLS,
   precedence: 'first',
   needsVolumes: true,
+  portNames: ['cql', 'native'],
+  tls: {
+    required: turnedOn(/CLIENT_ENCRYPTION|client_encryption_options\W+enabled/),
+    needsCertificate: turnedOn(/client_encryption_options[^]{0,300}require_client_auth/),
+  },
+  imageOfChart: (chart) => (chart === 'k8ssandra' ? 'cassandra' : undefined),
+  outdatedImages: [
+    // Both are older than schema 2 in Google's registry.
+    [
+      /(^|\/)gcr\.io\/google[-_]samples\/cassandra:v1[12](@|$)/,
+      `probably has ${SCHEMA_1}. Use the official cassandra image, like ${ownFile('manifests/cassandra')}.`,
+    ],
+  ],
   products: [
     {
       title: 'Cassandra',

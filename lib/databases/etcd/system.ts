@@ -2,6 +2,7 @@ import { bestSource } from '../../model/fact.ts'
 import type { System } from '../../topology/system.ts'
 import { ETCD_PITFALLS } from './pitfalls.ts'
 import { ETCD } from './settings.ts'
+import { turnedOn } from '../../server-config/turned-on.ts'
 
 const ONE_MEMBER = /^[^,]*=https?:[^,]*:\d+$/
 
@@ -11,6 +12,10 @@ export const etcdSystem: System = {
   exampleDriver: 'examples/etcd',
   pitfalls: ETCD_PITFALLS,
   precedence: 'last',
+  tls: {
+    required: /listen.client.urls\W+https/,
+    needsCertificate: turnedOn(/(?<!peer.)client.cert.auth/),
+  },
   products: [{ title: 'etcd', image: /^etcd$/, word: 'etcd', isAuxiliary: true }],
   modes: [
     {

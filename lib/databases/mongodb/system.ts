@@ -21,6 +21,9 @@ export const mongodbSystem: System = {
   definition: mongodbFacts,
   pitfalls: MONGODB_PITFALLS,
   serverProgram: /\bmongod\b/,
+  portNames: ['mongo', 'mongod', 'mongodb'],
+  tls: { required: /mode\W+require(TLS|SSL)/, offered: /mode\W+prefer(TLS|SSL)/ },
+  imageOfChart: (chart) => (chart === 'psmdb-db' ? 'mongo' : undefined),
   products: [
     { title: 'MongoDB', image: mongodbFacts.image, word: 'mongo' },
     { title: 'sharded MongoDB', image: /^mongodb-sharded$/, looksLike: 'one replica set' },

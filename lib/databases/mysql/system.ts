@@ -5,6 +5,9 @@ import { FIXES } from './fixes.ts'
 import { SPLIT_BRAIN, WRITABLE_REPLICA } from './rules.ts'
 import { MYSQLD } from './settings.ts'
 import { MYSQL_PITFALLS } from './pitfalls.ts'
+import { turnedOn } from '../../server-config/turned-on.ts'
+import { SCHEMA_1 } from '../../manifests/read/image-problems.ts'
+import { ownFile } from '../../std/installation.ts'
 
 const ARBITRATOR = /^garbd?$/
 const ORACLE_LABEL = /^mysql\.oracle\.com\/cluster$/
@@ -78,6 +81,11 @@ const FIXED_PRIMARY: Mode = {
   }),
 }
 
+const CHART_IMAGES = new Map([
+  ['pxc-db', 'percona-xtradb-cluster'],
+  ['ps-db', 'mysql'],
+])
+
 export const mysqlSystem: System = {
   name: 'mysql',
   title: 'MySQL',
@@ -86,6 +94,16 @@ export const mysqlSystem: System = {
   precedence: 'first',
   needsVolumes: true,
   serverProgram: /\b(mysqld|mariadbd)\b/,
+  portNames: ['mysql', 'mariadb'],
+  tls: { required: turnedOn(/require.secure.transport/) },
+  imageOfChart: (chart) => CHART_IMAGES.get(chart),
+  outdatedImages: [
+    // kubernetes/website#47347
+    [
+      /(^|\/)gcr\.io\/google[-_]samples\/xtrabackup:1\.0(@|$)/,
+      `has ${SCHEMA_1}. Use mysql:8.4 and its clone plugin, like ${ownFile('manifests/mysql')}.`,
+    ],
+  ],
   products: [
     { title: 'MySQL', image: /^(mysql|percona)(-server)?$|^community-server$/, word: 'mysql' },
     { title: 'MariaDB', image: /^mariadb(-galera)?$/, word: 'mariadb' },

@@ -3,7 +3,12 @@ import type { ShownLogin, Variables } from '../../model/variables.ts'
 import { dataDirectories, losses } from './losses.ts'
 
 const PORT = 5432
-const OPERATOR = { title: 'CloudNativePG', kind: 'Cluster', group: 'postgresql.cnpg.io' } as const
+const OPERATOR = {
+  title: 'CloudNativePG',
+  kind: 'Cluster',
+  group: 'postgresql.cnpg.io',
+  capability: 'cloudnative-pg',
+} as const
 
 /** The Deployment that gives the lab's operator a second pod. */
 export const LAB_STANDBY = { namespace: 'cnpg-system', name: 'cnpg-standby' } as const

@@ -8,6 +8,7 @@ import { PATRONI_ON_KUBERNETES, PATRONI_WITH_STORE } from './patroni/mode.ts'
 import { POSTGRES } from './settings.ts'
 import { POSTGRESQL_PITFALLS } from './pitfalls.ts'
 import { SLOT_FILLS_DISK } from './slot-rule.ts'
+import { CLOUDNATIVE_PG_OBJECTS } from './cloudnative-pg/objects.ts'
 
 const FIXED_HOST = /-(0|primary|master)\b/
 
@@ -43,6 +44,11 @@ export const postgresqlSystem: System = {
   pitfalls: POSTGRESQL_PITFALLS,
   precedence: 'first',
   rules: [SLOT_FILLS_DISK],
+  portNames: ['postgres', 'postgresql'],
+  imageOfChart: (chart, repository) =>
+    chart === 'pg-db' || (chart === 'cluster' && /cloudnative-pg|cnpg/.test(repository))
+      ? 'postgres'
+      : undefined,
   products: [
     {
       title: 'PostgreSQL',
@@ -55,6 +61,7 @@ export const postgresqlSystem: System = {
     {
       repository: 'cloudnative-pg/cloudnative-pg',
       resources: [CLUSTER, POOLER],
+      objects: CLOUDNATIVE_PG_OBJECTS,
       workload: {
         name: /^(cloudnative-pg|cnpg-controller-manager)$/,
         selector: 'app.kubernetes.io/name=cloudnative-pg',

@@ -18,6 +18,7 @@ import { WAIT_IS_NO_GUARANTEE } from './rules.ts'
 import { VALKEY } from './settings.ts'
 import { VALKEY_PITFALLS } from './pitfalls.ts'
 import { SENTINEL_RULES } from './sentinel-rules.ts'
+import { turnedOn } from '../../server-config/turned-on.ts'
 
 const SENTINEL = /sentinel$/
 const PRIORITY = ['replica-priority', 'slave-priority']
@@ -70,6 +71,11 @@ export const valkeySystem: System = {
   definition: valkeyFacts,
   pitfalls: VALKEY_PITFALLS,
   serverProgram: /\b(redis|valkey)-server\b/,
+  portNames: ['redis', 'valkey'],
+  tls: {
+    required: turnedOn(/(REDIS|VALKEY)_TLS_ENABLED/, /tls-port\W+[1-9]/),
+    needsCertificate: turnedOn(/tls.auth.clients/),
+  },
   products: [
     { title: 'Valkey', image: /^valkey$/, word: 'valkey', isAuxiliary: true },
     { title: 'Redis', image: /^redis(-stack(-server)?)?$/, word: 'redis', isAuxiliary: true },

@@ -1,6 +1,5 @@
 import type { ManifestObject } from '../manifest-object.ts'
-import { isCloudNativePgCluster } from '../transform/transforms.ts'
-import { withoutLiveData } from './live-data.ts'
+import { allOperatorObjects, operatorKindOf } from '../operator-objects.ts'
 import { narrowEgress } from './narrow-egress.ts'
 
 /** Manifests, and a sentence for each change that was made to them. */
@@ -9,6 +8,8 @@ export interface Adapted {
   readonly changes: readonly string[]
 }
 
+const BACKUPS = 'a test must not touch your backups'
+
 /** What a test does without. The patterns match `KIND.GROUP NAME`. */
 const LEFT_OUT: readonly (readonly [why: string, RegExp])[] = [
   [
@@ -16,10 +17,9 @@ const LEFT_OUT: readonly (readonly [why: string, RegExp])[] = [
     /^\w+\.((az)?monitoring\.coreos\.com|monitoring\.googleapis\.com|operator\.victoriametrics\.com|grafana\.integreatly\.org) /,
   ],
   [
-    'a test must not touch your backups',
-    /^\w*(Backup|Restore)\w*\.|^\w+\.(barmancloud\.cnpg\.io|velero\.io|k8up\.io|volsync\.backube) |^CronJob\.batch .*(backup|dump|snapshot)/,
+    BACKUPS,
+    /^\w*(Backup|Restore)\w*\.|^\w+\.(velero\.io|k8up\.io|volsync\.backube) |^CronJob\.batch .*(backup|dump|snapshot)/,
   ],
-  ['a test must not follow another database', /^Subscription\.postgresql\.cnpg\.io /],
   [
     'it could lift the isolation of the test',
     /^\w*NetworkPolicy\.(cilium\.io|(crd\.)?projectcalico\.org) /,
@@ -28,10 +28,7 @@ const LEFT_OUT: readonly (readonly [why: string, RegExp])[] = [
 
 /** Cuts the ties of manifests to the live system: its monitoring, its backups and its servers. */
 export function adaptForTest(all: readonly ManifestObject[]): Adapted {
-  const byReason = Map.groupBy(all, ({ object: { kind, apiVersion = '', metadata } }) => {
-    const name = `${kind}.${apiVersion.split('/')[0]} ${metadata.name}`
-    return LEFT_OUT.find(([, pattern]) => pattern.test(name))?.[0]
-  })
+  const byReason = Map.groupBy(all, whyLeftOut)
   const changes = [...byReason].flatMap(([why, objects]) =>
     why === undefined ? [] : `Left out, because ${why}: ${objects.map(nameOf).join(', ')}.`,
   )
@@ -39,12 +36,22 @@ export function adaptForTest(all: readonly ManifestObject[]): Adapted {
   for (const one of objects) {
     const { object } = one
     const made = [
-      ...(isCloudNativePgCluster(object) ? withoutLiveData(object) : []),
+      ...(operatorKindOf(object).withoutLiveData?.(object) ?? []),
       ...(object.kind === 'NetworkPolicy' ? narrowEgress(object, objects) : []),
     ]
     changes.push(...made.map((text) => `${nameOf(one)} ${text}`))
   }
   return { objects, changes }
+}
+
+function whyLeftOut({ object }: ManifestObject): string | undefined {
+  const [group = ''] = (object.apiVersion ?? '').split('/')
+  const name = `${object.kind}.${group} ${object.metadata.name}`
+  const isOfBackups = allOperatorObjects().some(({ backupGroups }) => backupGroups?.includes(group))
+  return (
+    LEFT_OUT.find(([, pattern]) => pattern.test(name))?.[0] ??
+    (isOfBackups ? BACKUPS : operatorKindOf(object).leftOutBecause)
+  )
 }
 
 function nameOf({ object }: ManifestObject): string {

@@ -1,72 +1,10 @@
 import { PreflightError } from '../../model/errors.ts'
 import type { ManifestObject } from '../manifest-object.ts'
-import { isCloudNativePgCluster } from '../transform/transforms.ts'
+import { operatorKindOf } from '../operator-objects.ts'
 import { isKubernetesOwn, isRecord } from '../without-nulls.ts'
 
-type Fields = Record<string, unknown>
-
-/** The fields by which a `Cluster` gets the data of another database. */
-const SOURCES = [
-  'bootstrap.recovery',
-  'bootstrap.pg_basebackup',
-  'bootstrap.initdb.import',
-  'replica',
-  'externalClusters',
-  ...['storage', 'walStorage'].flatMap((volume) =>
-    ['dataSource', 'dataSourceRef', 'volumeName'].map((field) => `${volume}.pvcTemplate.${field}`),
-  ),
-]
-
-const ARCHIVER = /barman|backrest|wal-?g|backup|archiv|"isWALArchiver":true/
-
-/**
- * Changes a `Cluster` of CloudNativePG so that it starts empty and archives nothing.
- *
- * @returns the changes, each as the rest of a sentence about the object
- */
-export function withoutLiveData(cluster: object): string[] {
-  const spec = fieldsAt(cluster, ['spec'])
-  const bootstrap = fieldsAt(spec, ['bootstrap'])
-  const source = bootstrap['recovery'] ?? bootstrap['pg_basebackup']
-  if (isRecord(source)) {
-    const login = Object.entries(source).filter(([key]) => /^(database|owner|secret)$/.test(key))
-    bootstrap['initdb'] ??= Object.fromEntries(login)
-  }
-  const sources = SOURCES.filter((path) => remove(spec, path))
-  const archives = ['backup'].filter((path) => remove(spec, path))
-  const plugins: unknown[] = Array.isArray(spec['plugins']) ? spec['plugins'] : []
-  const kept = plugins.filter((plugin) => !ARCHIVER.test(JSON.stringify(plugin)))
-  if (kept.length < plugins.length) {
-    spec['plugins'] = kept
-    archives.push('the archiving plugin')
-  }
-  const isMonitored = fieldsAt(spec, ['monitoring'])['enablePodMonitor'] === true
-  const monitors = ['monitoring.enablePodMonitor'].filter(
-    (path) => isMonitored && remove(spec, path),
-  )
-  return Object.entries({
-    'starts empty, and reads no live data': sources,
-    'writes to no archive': archives,
-    'gets no PodMonitor': monitors,
-  }).flatMap(([what, left]) => (left.length === 0 ? [] : `${what}. Left out: ${left.join(', ')}.`))
-}
-
-function fieldsAt(value: unknown, path: readonly string[]): Fields {
-  const found = path.reduce((outer, key) => (isRecord(outer) ? outer[key] : undefined), value)
-  return isRecord(found) ? found : {}
-}
-
-/** @returns whether there was something in the field */
-function remove(spec: Fields, path: string): boolean {
-  const keys = path.split('.')
-  const key = keys.pop() ?? ''
-  const outer = fieldsAt(spec, keys)
-  const was = outer[key]
-  Reflect.deleteProperty(outer, key)
-  return isSet(was)
-}
-
-function isSet(value: unknown): boolean {
+/** Whether a field has a value that turns something on. */
+export function isSet(value: unknown): boolean {
   if (typeof value !== 'object' || value === null) return Boolean(value)
   return Object.keys(value).length > 0 && Reflect.get(value, 'enabled') !== false
 }
@@ -85,7 +23,7 @@ const ARCHIVE_VARIABLE =
  */
 export function refuseArchives(objects: readonly ManifestObject[]): void {
   for (const { object, origin } of objects) {
-    if (isCloudNativePgCluster(object)) continue
+    if (operatorKindOf(object).withoutLiveData) continue
     const found = findArchive(object, [], !isKubernetesOwn(object.apiVersion))
     if (found === undefined) continue
     throw new PreflightError(
@@ -103,7 +41,7 @@ function findArchive(
   isCustom: boolean,
 ): string | undefined {
   if (typeof value !== 'object' || value === null || !isSet(value)) return undefined
-  const { name, value: text, valueFrom } = fieldsAt(value, [])
+  const { name, value: text, valueFrom } = isRecord(value) ? value : {}
   if (typeof name === 'string' && ARCHIVE_VARIABLE.test(name) && isSet(text ?? valueFrom))
     return name
   for (const [key, inner] of Object.entries(value)) {

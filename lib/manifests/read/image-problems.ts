@@ -1,31 +1,4 @@
-import { ownFile } from '../../std/installation.ts'
-import type { ManifestObject } from '../manifest-object.ts'
-import { imagesIn } from '../transform/pulls.ts'
-
-const SCHEMA_1 = "Docker's old schema 1 format, which containerd 2 (as on EKS) can't pull"
-
-/** Images of the Kubernetes tutorials, also on a mirror, with what is wrong with them. */
-const OUTDATED: readonly (readonly [name: RegExp, problem: string])[] = [
-  // kubernetes/website#47347
-  [
-    /(^|\/)gcr\.io\/google[-_]samples\/xtrabackup:1\.0(@|$)/,
-    `has ${SCHEMA_1}. Use mysql:8.4 and its clone plugin, like ${ownFile('manifests/mysql')}.`,
-  ],
-  // Both are older than schema 2 in Google's registry.
-  [
-    /(^|\/)gcr\.io\/google[-_]samples\/cassandra:v1[12](@|$)/,
-    `probably has ${SCHEMA_1}. Use the official cassandra image, like ${ownFile('manifests/cassandra')}.`,
-  ],
-]
-
-/** A warning for each image in the manifests that today's nodes can't pull. */
-export function imageWarnings(objects: readonly ManifestObject[]): string[] {
-  return imagesIn(objects).flatMap((image) =>
-    OUTDATED.filter(([name]) => name.test(image)).map(
-      ([, problem]) => `the image ${image} ${problem}`,
-    ),
-  )
-}
+export const SCHEMA_1 = "Docker's old schema 1 format, which containerd 2 (as on EKS) can't pull"
 
 /** The words of containerd 2.0, and of 2.1 and later. */
 const IS_SCHEMA_1 = /Pulling Schema 1 images|manifest\.v1\+prettyjws\W* is no longer supported/

@@ -4,7 +4,7 @@ import type { Scope } from '../../model/target.ts'
 import { HOSTNAME_LABEL, NO_SCALE_UP, NODE_POOL_LABEL } from '../../kube/autoscalers.ts'
 import type { ManifestObject } from '../manifest-object.ts'
 import { isPodSpec, mapObjects } from './map-objects.ts'
-import { isCloudNativePgCluster } from './transforms.ts'
+import { operatorKindOf } from '../operator-objects.ts'
 import { meets } from '../../kube/volume-affinity.ts'
 
 const list = z.array(z.unknown()).optional()
@@ -67,7 +67,7 @@ export function inScope<Spec extends { readonly affinity?: unknown }>(
   return { ...spec, affinity: { ...affinity, nodeAffinity: { ...nodeAffinity, ...required } } }
 }
 
-/** Manifests whose pods stay on the nodes in scope, also those that CloudNativePG makes. */
+/** Manifests whose pods stay on the nodes in scope, also those that a known operator makes. */
 export function manifestsInScope(
   objects: readonly ManifestObject[],
   scope: Placement | undefined,
@@ -84,9 +84,9 @@ export function manifestsInScope(
   }
   return objects.map(({ object, origin }) => {
     const copy: typeof object & { spec?: object } = mapObjects(object, change)
-    // A Cluster has the affinity of its pods where a pod has its own.
-    if (isCloudNativePgCluster(copy)) {
-      copy.spec = annotated(inScope(copy.spec ?? {}, scope), 'inheritedMetadata')
+    const { podMetadataField } = operatorKindOf(copy)
+    if (podMetadataField !== undefined) {
+      copy.spec = annotated(inScope(copy.spec ?? {}, scope), podMetadataField)
     }
     return { object: copy, origin }
   })

@@ -9,6 +9,7 @@ import {
   DEFAULT_CLASS_ANNOTATIONS,
   defaultClassOf,
 } from '../../kube/storage-class.ts'
+import { operatorKindOf } from '../operator-objects.ts'
 import { isOfCloudNativePg } from '../without-nulls.ts'
 
 /** The namespace, the suffix and the labels that a run gives to the objects of manifests. */
@@ -165,7 +166,6 @@ interface Mutable extends Labelled {
     jobTemplate?: Labelled & { spec?: { template?: Labelled } }
     ttlSecondsAfterFinished?: number
     volumeClaimTemplates?: Labelled[]
-    inheritedMetadata?: { labels?: Record<string, string> }
     persistentVolumeReclaimPolicy?: string
   }
 }
@@ -199,16 +199,19 @@ function own(
   if (kind === 'StorageClass') tagVolumes(result, labels)
   // The run must see whether a Job has completed or failed.
   if (kind === 'Job') delete spec?.ttlSecondsAfterFinished
+  const { needsTemplate, podMetadataField } = operatorKindOf(object)
   // Without a template, its pods would get neither the labels nor the affinity of the run.
-  if (spec && kind === 'Pooler' && isOfCloudNativePg(object.apiVersion)) {
+  if (spec && needsTemplate) {
     spec.template = { spec: { containers: [] }, ...spec.template }
   }
   if (spec?.jobTemplate) addLabels(spec.jobTemplate, labels)
   const pod = kind === 'Pod' ? result : (spec?.jobTemplate?.spec ?? spec)?.template
   if (pod) addLabels(pod, { ...labels, ...podLabels })
   for (const template of spec?.volumeClaimTemplates ?? []) addLabels(template, labels)
-  if (spec && isCloudNativePgCluster(object)) {
-    addLabels({ metadata: (spec.inheritedMetadata ??= {}) }, { ...labels, ...podLabels })
+  if (spec && podMetadataField !== undefined) {
+    const inherited: Labelled = { metadata: Reflect.get(spec, podMetadataField) ?? {} }
+    addLabels(inherited, { ...labels, ...podLabels })
+    Reflect.set(spec, podMetadataField, inherited.metadata)
   }
   return object
 }

@@ -2,6 +2,7 @@ import type { KubernetesObject } from '@kubernetes/client-node'
 import { z } from 'zod'
 import { RUN_LABEL } from '../../model/run-label.ts'
 import { selectorText } from './workload.ts'
+import { operatorKindOf } from '../operator-objects.ts'
 
 const labels = z.record(z.string(), z.string())
 
@@ -15,16 +16,6 @@ const withClaims = z.looseObject({
         z.looseObject({ metadata: z.looseObject({ name: z.string(), labels: labels.optional() }) }),
       )
       .min(1),
-  }),
-})
-
-const cloudNativePg = z.looseObject({
-  apiVersion: z.string().startsWith('postgresql.cnpg.io/'),
-  kind: z.literal('Cluster'),
-  metadata: z.looseObject({ name: z.string() }),
-  spec: z.looseObject({
-    inheritedMetadata: z.looseObject({ labels: labels.nullish() }).nullish(),
-    tablespaces: z.array(z.looseObject({ name: z.string() })).nullish(),
   }),
 })
 
@@ -45,13 +36,13 @@ export interface ClaimsOfSet {
 }
 
 /**
- * The marks of the claims of a StatefulSet or of CloudNativePG's Cluster; undefined for any other
+ * The marks of the claims of a StatefulSet or of a known operator's object; undefined for any other
  * object. Claims have the set's match labels
  * (kubernetes/pkg/controller/statefulset/stateful_set_utils.go).
  */
 export function findClaimsOfSet(object: KubernetesObject): ClaimsOfSet | undefined {
   const { data } = withClaims.safeParse(object)
-  if (!data) return findClaimsOfCluster(object)
+  if (!data) return findClaimsOfOperator(object)
   const { selector, volumeClaimTemplates: templates } = data.spec
   const runs = new Set(templates.map(({ metadata }) => metadata.labels?.[RUN_LABEL]))
   const [run] = runs
@@ -65,20 +56,17 @@ export function findClaimsOfSet(object: KubernetesObject): ClaimsOfSet | undefin
   }
 }
 
-function findClaimsOfCluster(object: KubernetesObject): ClaimsOfSet | undefined {
-  const { data } = cloudNativePg.safeParse(object)
-  if (!data) return undefined
-  const { name } = data.metadata
-  const ofCluster = { 'cnpg.io/cluster': name }
-  const run = data.spec.inheritedMetadata?.labels?.[RUN_LABEL]
-  // The operator turns a tablespace's name into a DNS name (pkg/specs/volumes.go).
-  const tablespaces = (data.spec.tablespaces ?? []).map(({ name: tablespace }) =>
-    tablespace.replace(/^_/, '1').replaceAll(/[_$]/g, '-').toLowerCase(),
-  )
+function findClaimsOfOperator(object: KubernetesObject): ClaimsOfSet | undefined {
+  const claims = operatorKindOf(object).claims?.(object)
+  if (!claims) return undefined
+  const run = claims.inherited[RUN_LABEL]
   return {
-    selector: selectorText({ ...ofCluster, ...(run === undefined ? {} : { [RUN_LABEL]: run }) }),
-    anybodys: selectorText(ofCluster),
-    prefixes: [name, `${name}-*-wal`, ...tablespaces.map((suffix) => `${name}-*-tbs-${suffix}`)],
+    selector: selectorText({
+      ...claims.labels,
+      ...(run === undefined ? {} : { [RUN_LABEL]: run }),
+    }),
+    anybodys: selectorText(claims.labels),
+    prefixes: claims.prefixes,
   }
 }
 

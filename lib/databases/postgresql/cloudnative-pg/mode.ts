@@ -10,7 +10,12 @@ import { askCommits, stopsWaiting, waitsForStandbys } from '../commits.ts'
 import { type ClusterSpec, CNPG_API, neverWaits, specOf, synchronousFix } from './cluster-spec.ts'
 
 export const CLUSTER_LABEL = /^cnpg\.io\/cluster$/
-const RESOURCE = { apiVersion: CNPG_API, kind: 'Cluster', rbacName: 'clusters.postgresql.cnpg.io' }
+const RESOURCE = {
+  apiVersion: CNPG_API,
+  kind: 'Cluster',
+  rbacName: 'clusters.postgresql.cnpg.io',
+  shows: 'what commits wait for',
+}
 const SKIP = 'cnpg.io/reconciliationLoop'
 
 export const CLOUDNATIVE_PG: Mode = {

@@ -1,12 +1,12 @@
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { imageWarnings } from './image-problems.ts'
-import { loadManifests } from '../manifests.ts'
+import { imageWarnings } from './image-warnings.ts'
+import { readManifests } from '../project/manifests.ts'
 
 test("the tutorial's MySQL is accepted, with one warning", async () => {
-  const path = join(import.meta.dirname, '../../databases/mysql/testing/tutorial.yaml')
+  const path = join(import.meta.dirname, '../databases/mysql/testing/tutorial.yaml')
   const notices: string[] = []
-  expect(await loadManifests(path, (notice) => notices.push(notice))).toHaveLength(6)
+  expect(await readManifests(path, (notice) => notices.push(notice))).toHaveLength(6)
   expect(notices).toEqual([
     expect.stringMatching(
       /tutorial\.yaml: the image \S+xtrabackup:1\.0 has .*schema 1.* Use mysql:8\.4/,
