@@ -102,7 +102,9 @@ test('persistence that is turned off during a run stops it before the fault', as
 })
 
 test('a database with persistence is tested', async () => {
-  const { output } = await zonefall(`run --existing safe/valkey --zone ${zone} each-zone/outage`)
+  const { output } = await zonefall(
+    `run --existing safe/valkey --quick --zone ${zone} each-zone/outage`,
+  )
   expect(output).toContain(
     'The servers of safe/valkey are back. zonefall checks only its test data',
   )

@@ -47,7 +47,7 @@ describe.for(SETUPS)('$setup', { timeout: 20 * MINUTE_MS }, (setup) => {
     return shell`${process.execPath} ${main} ${line.split(' ')} --context ${CONTEXTS.run}`
   }
   const run = (options: string): ProcessPromise =>
-    zonefall(`run --existing ${setup.name} --namespace zonefall-runs ${options}`)
+    zonefall(`run --existing ${setup.name} --quick --namespace zonefall-runs ${options}`)
 
   async function expectUnharmed(): Promise<void> {
     // A standby drops the data a moment after the primary.

@@ -68,7 +68,7 @@ test(
     stack.use(await startSmallOperator(cluster))
     expect(await zonefall('plan -f db.json')).toEqual(ended(0, /SmallPostgres orders/))
 
-    const run = await zonefall(`run -f db.json --zone ${zone}`)
+    const run = await zonefall(`run -f db.json --quick --zone ${zone}`)
 
     expect(run).toEqual(ended(0, /Deployment patroni-pgbouncer.*Your PostgreSQL survive/s))
     expect((await cluster.core.listPersistentVolume()).items).toEqual([])
@@ -97,7 +97,9 @@ test(
     expect(await zonefall('doctor --existing shop/patroni')).toEqual(
       ended(0, /3 of 3 servers are Ready/),
     )
-    const first = await zonefall(`run --existing shop/app=patroni --zone ${zone} --time-limit 1s`)
+    const first = await zonefall(
+      `run --existing shop/app=patroni --quick --zone ${zone} --time-limit 1s`,
+    )
     expect(first).toEqual(ended(2, /Found shop\/patroni.*--resume/s))
 
     expect(await zonefall('run --resume')).toEqual(
