@@ -50,6 +50,19 @@ test.for<[string, FaultNumbers, string[]]>([
   )
 })
 
+test('bad seconds are compared only if both runs have them', () => {
+  const measured = (badMs: number) => {
+    const fault = faultWith(10_000, 60_000)
+    const outage = { badMs, recovered: true, unsteadyMs: 0, failed: 1, slow: 0, errorRate: 0 }
+    const outages = { writes: { ...outage, badMs: 0 }, reads: outage }
+    return runWith({ ...fault, zones: fault.zones.map((zone) => ({ ...zone, outages })) })
+  }
+  expect(compareRuns({ ...measured(20_000), runId: 'older' }, measured(90_000)).worse).toEqual([
+    `${passed.id}: clients not served 90 s, was 20 s`,
+  ])
+  expect(compareRuns(before, measured(90_000)).worse).toEqual([])
+})
+
 test('a worse verdict is listed with its reason, a better one is not', () => {
   const results = [{ ...passed, outcome: 'fail' as const, reason: 'It broke.' }]
   const now = { ...sampleSummary, runId: 'now', results }

@@ -42,7 +42,7 @@ export function observe(
     figures: zoneTest
       ? trialFigures(zoneTest.trial, byStops)
       : numbers.flatMap((fault, at) =>
-          faultFigures(fault).map((figure) =>
+          faultFigures(fault, byStops).map((figure) =>
             at === 0 ? figure : { ...figure, what: `fault ${at + 1}: ${figure.what}` },
           ),
         ),
@@ -51,7 +51,11 @@ export function observe(
 
 /** Whether some outages of these results were measured before there were bad seconds. */
 export function lacksBadSeconds(results: readonly ScenarioResult[]): boolean {
-  return results.some(({ zoneTest }) => zoneTest?.trial.writes && !zoneTest.trial.writes.outage)
+  return results.some(({ zoneTest, numbers = [] }) =>
+    zoneTest
+      ? zoneTest.trial.writes && !zoneTest.trial.writes.outage
+      : numbers.some(({ zones }) => zones.some(({ due, outages }) => due > 0 && !outages)),
+  )
 }
 
 /** One observation for each subject of a run, with the worst verdict and the worst of each figure. */
@@ -118,10 +122,14 @@ function trialFigures(trial: ZoneTrial, byStops: boolean): Figure[] {
   return [...stops, ...lostWrites(`${kind}: writes lost`, trial.loss)]
 }
 
-function faultFigures({ zones, phases, rpo, picture }: FaultNumbers): Figure[] {
+function faultFigures({ zones, phases, rpo, picture }: FaultNumbers, byStops: boolean): Figure[] {
   const hit = new Set(picture?.lanes.filter(({ fault }) => fault).map(({ zone }) => zone))
   const outages = zones.map((zone) =>
-    zoneOutage(`clients ${hit.has(zone.zone) ? 'in the zone of the fault ' : ''}not served`, zone),
+    zoneOutage(
+      `clients ${hit.has(zone.zone) ? 'in the zone of the fault ' : ''}not served`,
+      zone,
+      byStops,
+    ),
   )
   const steady = phases.find(({ phase }) => phase === 'steady-state')
   return [
@@ -131,8 +139,10 @@ function faultFigures({ zones, phases, rpo, picture }: FaultNumbers): Figure[] {
   ]
 }
 
-function zoneOutage(what: string, { rtoMs, firstFailureMs }: ZoneService): Figure {
-  return time(what, rtoMs ?? 0, rtoMs !== undefined || firstFailureMs === undefined)
+function zoneOutage(what: string, zone: ZoneService, byStops: boolean): Figure {
+  const { rtoMs, firstFailureMs, outages } = zone
+  const ms = outages && !byStops ? Math.max(outages.writes.badMs, outages.reads.badMs) : rtoMs
+  return time(what, ms ?? 0, rtoMs !== undefined || firstFailureMs === undefined)
 }
 
 function lostWrites(what: string, loss: { readonly lost: number } | undefined): Figure[] {
