@@ -12,6 +12,11 @@ export interface Variables {
   readonly all: Readonly<Record<string, VariableSource>>
   /** Whether there are more of them, in a Secret or a ConfigMap that isn't in the manifests. */
   readonly hasOthers: boolean
+  /** The Secrets in the pod's volumes. `keys` is absent for one that can't be read. */
+  readonly mountedSecrets?: readonly {
+    readonly secret: string
+    readonly keys?: readonly string[]
+  }[]
 }
 
 /** A login that manifests show. */

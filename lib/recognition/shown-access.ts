@@ -54,7 +54,7 @@ export function accessTo(
     throw new PreflightError(
       `${facts.title} asks for a login, but its ${place === 'unknown' ? 'password' : 'user'} can't be read from the manifests.`,
       {
-        hint: `Name a Secret with the keys username and password in zonefall.config.ts: databases: { '${setup}': { credentials: { secret: 'NAME' } } }`,
+        hint: `Name a Secret with the keys username and password in zonefall.config.ts: databases: { '${setup}': { credentials: { secret: 'NAME' } } }\nIf your Secret has only the password, use credentials: { secret: 'NAME', username: 'USER', passwordKey: 'KEY' }`,
       },
     )
   }

@@ -81,6 +81,23 @@ test.for([
   expect(valkeyFacts.login({ all, hasOthers: false }, texts)?.password).toEqual(password)
 })
 
+const acl = ['--aclfile', '/users/users.acl']
+const users = (...keys: string[]) => [{ secret: 'users', keys }]
+test.for([
+  [acl, users('users.acl', 'default-password'), { secret: 'users', key: 'default-password' }],
+  [['echo "aclfile /a" >>conf'], users('default'), { secret: 'users', key: 'default' }],
+  [[...acl, 'user default on >abc ~* +@all'], [], { text: 'abc' }],
+  [[...acl, 'echo "user default on #$HASH ~* +@all"'], [{ secret: 'absent' }], 'unknown'],
+  [[...acl, 'user default off nopass'], [], 'unknown'],
+  [acl, users('users.acl'), 'unknown'],
+  [[...acl, 'user default on nopass ~* +@all'], users('default'), undefined],
+  [acl, users('tls.crt', 'tls.key'), undefined],
+  [['# aclfile /a'], users('default'), undefined],
+] as const)('the password of the ACL file in %j with %j', ([texts, mountedSecrets, password]) => {
+  const variables = { all: {}, hasOthers: false, mountedSecrets }
+  expect(valkeyFacts.login(variables, texts)?.password).toEqual(password)
+})
+
 test.for([{ wait: -1 }, { wait: '1' }, { w: 1 }])('refuses the options %j', (given) => {
   expect(() => valkeyFacts.options(given)).toThrow(`"${Object.keys(given).join()}"`)
 })

@@ -46,6 +46,10 @@ export function variablesOf(
   return {
     all: Object.fromEntries(variables),
     hasOthers: holders.some(({ kind, name }) => contentOf(objects, kind, name) === undefined),
+    mountedSecrets: (volumes ?? []).flatMap(secretsOf).map(({ name }) => {
+      const content = contentOf(objects, 'Secret', name)
+      return { secret: name, ...(content && { keys: Object.keys(content) }) }
+    }),
   }
 }
 
@@ -78,16 +82,23 @@ function secretFile(
     const inside = posix.relative(mountPath, path)
     if (inside.startsWith('..')) continue
     const file = posix.join(subPath ?? '', inside)
-    const volume = (volumes ?? []).find((one) => one.name === name)
-    const { secretName, items } = volume?.secret ?? {}
-    const parts = [
-      ...(secretName === undefined ? [] : [{ name: secretName, items }]),
-      ...(volume?.projected?.sources ?? []).flatMap(({ secret }) => secret ?? []),
-    ]
-    for (const part of parts) {
+    for (const part of (volumes ?? []).filter((one) => one.name === name).flatMap(secretsOf)) {
       const key = part.items ? part.items.find((item) => item.path === file)?.key : file
       if (key !== undefined) return { secret: part.name, key }
     }
   }
   return undefined
+}
+
+interface SecretPart {
+  readonly name: string
+  readonly items?: readonly { readonly key: string; readonly path: string }[] | null | undefined
+}
+
+function secretsOf({ secret, projected }: Volumes[number]): SecretPart[] {
+  const { secretName, items } = secret ?? {}
+  return [
+    ...(secretName === undefined ? [] : [{ name: secretName, items }]),
+    ...(projected?.sources ?? []).flatMap((source) => source.secret ?? []),
+  ]
 }

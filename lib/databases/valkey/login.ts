@@ -1,0 +1,43 @@
+import type { ShownLogin, Variables, VariableSource } from '../../model/variables.ts'
+
+/** Those of Bitnami's images and of most operators, of the chart redis-ha, and of the clients. */
+const PASSWORDS = ['VALKEY_PASSWORD', 'REDIS_PASSWORD', 'AUTH', 'VALKEYCLI_AUTH', 'REDISCLI_AUTH']
+/** The keys under which Valkey's own chart has the password of the user `default`. */
+const ACL_KEYS = ['default-password', 'default']
+
+/** The public images have no variable for the password, so it may be in a flag or a file. */
+export function login(
+  variables: Variables,
+  configuration: readonly string[],
+): ShownLogin | undefined {
+  const text = configuration.join('\n')
+  const [known] = PASSWORDS.flatMap((name) => variables.all[name] ?? [])
+  const password = known ?? requiredPassword(variables, text) ?? aclPassword(variables, text)
+  return password && { username: { text: 'default' }, password }
+}
+
+function requiredPassword({ all }: Variables, configuration: string): VariableSource | undefined {
+  const setting = /^[^#\n]*\brequirepass\s+(?:"([^"\n]*)"|'([^'\n]*)'|([^\s"']+))/m
+  const text = setting.exec(configuration)?.slice(1).join('')
+  if (!text) return undefined
+  const [, variable = ''] = /^\$[({]?(\w+)[)}]?$/.exec(text) ?? []
+  // Scripts of charts have the flag also if no password is set.
+  return text.startsWith('$') ? all[variable] : { text }
+}
+
+/** An ACL file that doesn't name the user `default` lets everybody in. */
+function aclPassword(
+  { mountedSecrets = [] }: Variables,
+  configuration: string,
+): VariableSource | undefined {
+  if (!/^[^#\n]*\baclfile\s/m.test(configuration)) return undefined
+  const rules = /^[^#\n]*\buser default (.*)/m.exec(configuration)?.[1]?.split(/["']?\s+/)
+  if (rules?.includes('nopass') && !rules.includes('off')) return undefined
+  const plain = rules?.find((rule) => /^>[^$]+$/.test(rule))
+  if (plain !== undefined) return { text: plain.slice(1) }
+  const [mounted] = mountedSecrets.flatMap(({ secret, keys }) =>
+    ACL_KEYS.filter((key) => keys?.includes(key)).map((key) => ({ secret, key })),
+  )
+  const mayBeInSecret = mountedSecrets.some(({ keys }) => keys && !keys.includes('tls.key'))
+  return mounted ?? (rules || mayBeInSecret ? 'unknown' : undefined)
+}
