@@ -65,6 +65,10 @@ test.for<[string, V1Pod]>([
     'Running, not Ready yet',
     pod('db-1', { phase: 'Running', containerStatuses: [container('db', running)] }, 'n'),
   ],
+  [
+    'Running, not Ready yet, restarts: 2',
+    pod('db-1', { phase: 'Running', containerStatuses: [container('db', running, 2)] }, 'n'),
+  ],
 ])('a pod that is not there yet: %s', ([state, other]) => {
   expect(progressOf([ready, other], 3)).toBe(`1 of 3 Ready; db-1 ${state}`)
 })

@@ -23,5 +23,6 @@ function stateOf({ metadata, spec, status }: V1Pod): string {
   if (waiting !== undefined) return `${phase}: ${waiting}`
   const init = inits.find(({ state }) => state?.running)
   if (init) return `${phase}: init container ${init.name} runs`
-  return `${phase}, not Ready yet`
+  const restarts = containerStatuses.reduce((sum, { restartCount }) => sum + restartCount, 0)
+  return `${phase}, not Ready yet${restarts > 0 ? `, restarts: ${restarts}` : ''}`
 }

@@ -158,7 +158,7 @@ test('a heal that breaks makes a good trial unknown, and does not hide a failure
 test('an asynchronous primary that loses nothing in a partition has only been lucky', async () => {
   const answer = await edited('valkey-wait', (_, { runFile, trials }) => {
     runFile.options.access = {}
-    for (const trial of Object.values(trials)) trial.access = { ...trial.access, options: {} }
+    for (const trial of Object.values(trials)) Object.assign(trial, { access: {} })
   })
 
   expect(answer).toMatchObject({

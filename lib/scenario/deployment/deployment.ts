@@ -16,6 +16,7 @@ import { type Placement, readPlacement } from '../../probes/placement.ts'
 import { until, WaitTimeoutError } from '../../std/poll.ts'
 import { CreationProblem, failedCreations, type UnmadePod } from './creation-problem.ts'
 import type { DatabaseTraits, ExecTarget } from './database-traits.ts'
+import { SlowStart } from './slow-start.ts'
 import { StartPlacement } from './start-placement.ts'
 import { StartRefusals } from './start-refusals.ts'
 import { StartProblem } from './start-problem.ts'
@@ -197,6 +198,7 @@ export class Deployment<Database extends DatabaseTraits = DatabaseTraits> {
     const problem = new StartProblem()
     const creation = new CreationProblem()
     const refusals = new StartRefusals(cluster, this.workload, this.database)
+    const slow = new SlowStart(cluster)
     const told = new Set<string>()
     const tell = (text: string, about = text): void => {
       if (!told.has(about)) timeline.emit({ kind: NOTICE, text })
@@ -229,6 +231,7 @@ export class Deployment<Database extends DatabaseTraits = DatabaseTraits> {
           }
           for (const { pod, said } of unmade) tell(`Pod ${pod} can't be made yet: ${said}`, pod)
           for (const [container, text] of problem.passing(pods)) tell(text, container)
+          for (const text of await slow.find(pods)) tell(text)
           const ready = pods.filter((pod) => isPodReady(pod)).length
           return (ready === count && pods.length === count) || describePods(pods, unmade)
         },
