@@ -3,6 +3,7 @@ import type { AccessBySystem } from '../model/database-access.ts'
 import { FAULT_NAMES } from '../model/scenario.ts'
 import { consistencySchema, replicationSchema } from '../model/cassandra-settings.ts'
 import { DEFAULT_RULES, type SafetyRules } from '../model/safety-rules.ts'
+import { applicationRequests, checkApplication, headerName } from './application.ts'
 import { definitionsSchema, setupName } from './definitions.ts'
 
 /** A name that Kubernetes accepts for objects. */
@@ -69,6 +70,17 @@ const labels = z.record(
   z.string().regex(new RegExp(`^(${LABEL_WORD})?$`), 'is not the value of a label'),
 )
 
+const application = z
+  .strictObject({
+    ...applicationRequests,
+    /** The key of a Secret for each header's name. */
+    headers: z
+      .record(headerName, z.strictObject({ secret: objectName, key: secretKey }))
+      .exactOptional(),
+    tls: tls.exactOptional(),
+  })
+  .superRefine(checkApplication)
+
 const database = z.strictObject({
   /** Which database a setup with a name of your own has. Default: the one in its manifests. */
   database: z.string().exactOptional(),
@@ -89,6 +101,8 @@ const database = z.strictObject({
   consistency: consistencySchema.exactOptional(),
   /** Cassandra: the replication of keyspaces that the manifests don't create. */
   replication: replicationSchema.exactOptional(),
+  /** The service that uses the database. Clients call it too, and it must survive as well. */
+  application: application.exactOptional(),
 })
 
 /**

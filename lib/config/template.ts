@@ -86,6 +86,8 @@ export default defineConfig({
     // mongodb: { options: { w: 'majority' } },
     // A database that already runs, and the labels by which its NetworkPolicy lets clients in.
     // carts: { existing: 'shop/carts', clientLabels: { 'carts-client': 'true' } },
+    // The service that uses a database. Clients call it too, and it must survive as well.
+    // shop: { manifests: './deploy', application: { url: 'http://shop:8080', read: 'GET /items' } },
   },
 
   // For the scenarios of migrations: a Cassandra on EC2 instances outside the cluster, one in each

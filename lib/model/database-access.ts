@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { applicationRequestsSchema, secretHeadersSchema } from './application.ts'
 import { consistencySchema, replicationSchema } from './cassandra-settings.ts'
 
 /** The account that the harness and its clients use in the database. */
@@ -24,6 +25,13 @@ const tls = z.object({
   serverName: z.string().exactOptional(),
 })
 
+/** The service that uses the database: docs/application.md. */
+const application = applicationRequestsSchema.extend({
+  headers: secretHeadersSchema.exactOptional(),
+  tls: tls.exactOptional(),
+})
+export type Application = z.infer<typeof application>
+
 /**
  * How to connect to a database: names of Secrets and of their keys, never their contents. So it may
  * be written to settings, to `run.json` and to a request to an agent.
@@ -42,6 +50,9 @@ export const databaseAccessSchema = z.object({
   consistency: consistencySchema.exactOptional(),
   /** Cassandra: the replication of keyspaces that the manifests don't create. */
   replication: replicationSchema.exactOptional(),
+  application: application.exactOptional(),
+  /** Only in the access of an application's clients. */
+  headers: secretHeadersSchema.exactOptional(),
 })
 export type DatabaseAccess = z.infer<typeof databaseAccessSchema>
 

@@ -20,6 +20,8 @@ export interface DatabaseLogin {
     readonly database?: string
   }
   readonly tls?: TlsMaterial
+  /** Only for the clients of an application: the headers of each request. */
+  readonly headers?: Readonly<Record<string, string>>
 }
 
 /** PEM texts. `tlsOptions` turns them into Node's options. */

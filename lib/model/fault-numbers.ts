@@ -150,6 +150,8 @@ const faultPictureSchema = z.object({
   steadyMs: z.number().exactOptional(),
   bucketMs: z.number(),
   clients: z.array(servedSchema).readonly(),
+  /** The same for the clients of the application, if it had any. */
+  application: z.array(servedSchema).readonly().exactOptional(),
   lanes: z.array(laneSchema).readonly(),
   /** Number of lanes that were left out because there were too many. */
   omitted: z.number(),
@@ -166,6 +168,8 @@ export const faultNumbersSchema = z.object({
   phases: z.array(faultPhaseSchema).readonly(),
   /** Empty if there were no clients. */
   zones: z.array(zoneServiceSchema).readonly(),
+  /** The same for the clients of the application, if it had any. */
+  application: z.array(zoneServiceSchema).readonly().exactOptional(),
   /**
    * The longest of the zones' RTOs; absent if a zone was not served again, or if it was not
    * measured.

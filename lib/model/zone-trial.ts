@@ -72,6 +72,21 @@ export function isSickZone({ fault }: Pick<ZoneTrial, 'fault'>): boolean {
   return fault !== 'zone-outage' && fault !== 'zone-partition'
 }
 
+/** `lostMs` is the time from the oldest lost write to the fault, or to the last lost write. */
+const lossSchema = z.object({ acknowledged: z.int(), lost: z.int(), lostMs: z.number() })
+
+/** What the application's clients saw. If they only read, it has neither `writes` nor `loss`. */
+const applicationTrialSchema = z.object({
+  url: z.string(),
+  /** The verdicts on the application and on the database. The trial's own needs both. */
+  survived: z.boolean().nullable(),
+  databaseSurvived: z.boolean().nullable(),
+  writes: interruptionSchema.exactOptional(),
+  reads: interruptionSchema.exactOptional(),
+  loss: lossSchema.exactOptional(),
+})
+export type ApplicationTrial = z.infer<typeof applicationTrialSchema>
+
 /** One fault in one zone: a row of the answer. A value that wasn't measured is absent. */
 export const zoneTrialSchema = z.object({
   zone: z.string(),
@@ -104,8 +119,9 @@ export const zoneTrialSchema = z.object({
   hasNoLimit: z.literal(true).exactOptional(),
   writes: interruptionSchema.exactOptional(),
   reads: interruptionSchema.exactOptional(),
-  /** `lostMs` is the time from the oldest lost write to the fault, or to the last lost write. */
-  loss: z.object({ acknowledged: z.int(), lost: z.int(), lostMs: z.number() }).exactOptional(),
+  loss: lossSchema.exactOptional(),
+  /** Set if the database has the setting `application`. */
+  application: applicationTrialSchema.exactOptional(),
   /** How many reads that looked for lost writes were answered by an old primary, with old data. */
   staleReads: z.int().exactOptional(),
   /** For how long the client in the cut-off zone got stale answers to its reads. */

@@ -106,6 +106,7 @@ async function resumedRun(known: readonly ScenarioInfo[], request: RunRequest): 
       access.consistency,
       access.writesTo,
       access.readsFrom,
+      access.application,
     ])
   const ids = (scenarios: readonly { readonly id: string }[]): string[] =>
     scenarios.map(({ id }) => id).toSorted()

@@ -3,12 +3,13 @@ import type { ScenarioOutcome, ScenarioResult } from '../model/scenario.ts'
 import type { RunSummary, ZoneLossAnswer } from '../model/summary.ts'
 import { isSickZone, TRIAL_FAULTS, type ZoneTrial } from '../model/zone-trial.ts'
 import { openResults } from './explain.ts'
-import { cellSeconds as seconds, outageCell, serviceNotes } from './outage-text.ts'
+import { cellSeconds as seconds, inApplication, outageCell, serviceNotes } from './outage-text.ts'
 
 /** The answer for a database, as the terminal, Markdown and HTML all show it below the heading. */
 export interface AnswerView {
   readonly text: string
-  /** The cells are those of `COLUMNS`. */
+  readonly columns: readonly string[]
+  /** A trial with an application has two rows. */
   readonly rows: readonly { readonly outcome: ScenarioOutcome; readonly cells: readonly string[] }[]
   readonly sections: readonly { readonly title: string; readonly items: readonly AnswerItem[] }[]
 }
@@ -22,7 +23,7 @@ export interface AnswerItem {
   readonly isLesser?: true
 }
 
-export const COLUMNS = ['zone', 'fault', 'writes lost', 'writes stopped', 'reads stopped'] as const
+const MEASURES = ['writes lost', 'writes stopped', 'reads stopped'] as const
 
 /** The run's verdict, with each answer cut to its headline. `answerViews` has the rest. */
 export function headingOf({ verdictText, zoneLoss = [] }: RunSummary): string {
@@ -38,9 +39,11 @@ export function answerViews({ zoneLoss = [] }: RunSummary): AnswerView[] {
   return zoneLoss.flatMap((answer) => {
     const { text, headline, rows = [] } = answer
     if (headline === undefined) return []
+    const hasApplication = rows.some(({ application }) => application)
     return {
       text: zoneLoss.length > 1 ? text : text.slice(headline.length).trim(),
-      rows: lostFirst(rows).map(rowOf),
+      columns: ['zone', 'fault', ...(hasApplication ? ['clients of'] : []), ...MEASURES],
+      rows: lostFirst(rows).flatMap((trial) => rowsOf(trial, hasApplication)),
       sections: sectionsOf(answer),
     }
   })
@@ -58,8 +61,8 @@ export function unexplainedResults({ results, zoneLoss }: RunSummary): ScenarioR
 
 /** Trials that lost data, then other failures, then the rest. */
 export function lostFirst(rows: readonly ZoneTrial[]): ZoneTrial[] {
-  const weight = ({ loss, survived }: ZoneTrial): number =>
-    (loss?.lost ? 2 : 0) + (survived === false ? 1 : 0)
+  const weight = ({ loss, application, survived }: ZoneTrial): number =>
+    (loss?.lost || application?.loss?.lost ? 2 : 0) + (survived === false ? 1 : 0)
   return rows.toSorted((a, b) => weight(b) - weight(a))
 }
 
@@ -71,13 +74,26 @@ export function trialName(trial: Pick<ZoneTrial, 'fault' | 'zone' | 'towards'>):
   return `${name} ${isSickZone(trial) ? 'in' : 'of'} ${zone}`
 }
 
-function rowOf(trial: ZoneTrial): AnswerView['rows'][number] {
-  const { zone, fault, survived, darkMs, loss, writes, reads } = trial
+/** @param isNamed whether the table says whose clients a row is about */
+function rowsOf(trial: ZoneTrial, isNamed: boolean): AnswerView['rows'] {
+  const { zone, fault, darkMs, application } = trial
+  const towards = trial.towards === undefined ? '' : ` to ${trial.towards}`
+  const first = [zone, `${TRIAL_FAULTS[fault]}${towards}, ${seconds(darkMs)}`]
+  if (!application) return [rowOf(isNamed ? [...first, 'database'] : first, trial)]
+  return [
+    rowOf([...first, 'database'], { ...trial, survived: application.databaseSurvived }),
+    rowOf([...first, 'application'], application),
+  ]
+}
+
+function rowOf(
+  first: readonly string[],
+  { survived, loss, writes, reads }: Pick<ZoneTrial, 'survived' | 'loss' | 'writes' | 'reads'>,
+): AnswerView['rows'][number] {
   return {
     outcome: survived === null ? 'unknown' : survived ? 'pass' : 'fail',
     cells: [
-      zone,
-      `${TRIAL_FAULTS[fault]}${trial.towards === undefined ? '' : ` to ${trial.towards}`}, ${seconds(darkMs)}`,
+      ...first,
       loss
         ? `${loss.lost.toLocaleString('en-US')} of ${loss.acknowledged.toLocaleString('en-US')}`
         : 'not measured',
@@ -114,6 +130,9 @@ function seenIn(trial: ZoneTrial): string[] {
   return [
     ...problems,
     ...serviceNotes(trial),
+    ...(trial.application ? serviceNotes({ ...trial.application, zone: trial.zone }) : []).map(
+      inApplication,
+    ),
     ...(staleReads === undefined ? [] : [stale]),
     ...(trial.causes.some(({ id }) => id === 'restarts-without-zone') ? [] : restarts).map(
       ({ pod, container, count, byProbe }) =>

@@ -15,6 +15,8 @@ import { type ZoneOperations, zoneService } from './zone-service.ts'
 /** The operations of a scenario's clients, and the fate of their writes. */
 export interface ClientsHistory {
   readonly zones: readonly ZoneOperations[]
+  /** Those of the application's clients, if it had any. */
+  readonly application?: readonly ZoneOperations[]
   /** A checker's result; absent when there was no such check, or it was inconclusive. */
   readonly durability?: {
     readonly acknowledged: number
@@ -51,9 +53,12 @@ export function faultNumbers(
       startedAtMs,
       phases: phasesOf([...moments, ...serviceMoments(zones, fromMs)], fromMs),
       zones,
+      ...(clients.application && {
+        application: clients.application.map((zone) => zoneService(zone, window)),
+      }),
       ...(Number.isFinite(rtoMs) ? { rtoMs } : {}),
       ...(rpo === undefined ? {} : { rpo }),
-      picture: faultPicture(events, of, story, clients.zones),
+      picture: faultPicture(events, of, story, clients.zones, clients.application),
     }
   })
 }
@@ -155,7 +160,7 @@ export function numbersLine(numbers: FaultNumbers): string {
 }
 
 /** What a fault lost, how the clients were served, and what happened when. */
-export function numbersSentences({ phases, zones, rpo }: FaultNumbers): string[] {
+export function numbersSentences({ phases, zones, application = [], rpo }: FaultNumbers): string[] {
   const end = phases.find(({ phase }) => phase === 'steady-state')
   const course = phases
     .filter((row) => row === end || MILESTONES.includes(row.phase))
@@ -167,7 +172,8 @@ export function numbersSentences({ phases, zones, rpo }: FaultNumbers): string[]
     })
   return [
     ...(rpo ? [`Acknowledged writes: ${lossText(rpo)}.`] : []),
-    ...zonesSentences(zones),
+    ...zonesSentences('Clients', zones),
+    ...zonesSentences("The application's clients", application),
     `${['Fault injected', ...course].join(', ')}.`,
   ]
 }
@@ -194,7 +200,7 @@ export function outageText(zone: ZoneService): string | undefined {
   return zone.rtoMs === undefined ? 'not served again' : `failing ${formatDuration(zone.rtoMs)}`
 }
 
-function zonesSentences(zones: readonly ZoneService[]): string[] {
+function zonesSentences(who: string, zones: readonly ZoneService[]): string[] {
   const groups = Map.groupBy(zones, (zone) => {
     if (zone.due === 0) return 'sent no request'
     const share = `had ${shareText(zone)} of their requests served`
@@ -204,7 +210,7 @@ function zonesSentences(zones: readonly ZoneService[]): string[] {
       : `${share}, with failures for ${formatDuration(zone.rtoMs)}`
   })
   return [...groups].map(
-    ([text, group]) => `Clients in ${group.map(({ zone }) => zone).join(', ')} ${text}.`,
+    ([text, group]) => `${who} in ${group.map(({ zone }) => zone).join(', ')} ${text}.`,
   )
 }
 

@@ -51,6 +51,7 @@ export function faultPicture(
   of: StoryOf,
   story: FaultStory,
   clients: readonly ZoneOperations[],
+  application?: readonly ZoneOperations[],
 ): FaultPicture {
   const { startedAtMs, steadyAtMs, untilMs } = story
   const endMs = steadyAtMs ?? untilMs
@@ -74,6 +75,9 @@ export function faultPicture(
     ...(steadyAtMs === undefined ? {} : { steadyMs: since(steadyAtMs) }),
     bucketMs,
     clients: clients.map((zone) => servedOver(zone, { fromMs, bucketMs, buckets })),
+    ...(application && {
+      application: application.map((zone) => servedOver(zone, { fromMs, bucketMs, buckets })),
+    }),
     lanes: lanes.map((lane) => ({
       ...lane,
       states: lane.states.map(({ atMs, state }) => ({ atMs: since(atMs), state })),

@@ -1,13 +1,13 @@
-import { type AnswerItem, type AnswerView, COLUMNS } from './answer.ts'
+import { type AnswerItem, type AnswerView } from './answer.ts'
 import { html, type Markup } from './markup.ts'
 
 const WORDS = { pass: 'survived', fail: 'failed', unknown: 'unknown', skipped: 'skipped' } as const
 
 /** The answer for one database. */
-export function answerMarkup({ text, rows, sections }: AnswerView): Markup {
+export function answerMarkup({ text, columns, rows, sections }: AnswerView): Markup {
   return html`<section class="answer">
     <p>${text}</p>
-    ${rows.length === 0 ? undefined : table(rows)}
+    ${rows.length === 0 ? undefined : table(columns, rows)}
     ${sections.map(
       ({ title, items }) =>
         html`<h4>${title}</h4>
@@ -18,11 +18,11 @@ export function answerMarkup({ text, rows, sections }: AnswerView): Markup {
   </section>`
 }
 
-function table(rows: AnswerView['rows']): Markup {
+function table(columns: AnswerView['columns'], rows: AnswerView['rows']): Markup {
   return html`<div class="trials">
     <table class="whole-words">
       <tr>
-        ${['result', ...COLUMNS].map((name) => html`<th>${name}</th>`)}
+        ${['result', ...columns].map((name) => html`<th>${name}</th>`)}
       </tr>
       ${rows.map(
         ({ outcome, cells }) =>

@@ -58,7 +58,11 @@ type Bar = readonly [number, number]
  * and volumes were away. A thin line means that all is well. A block means a problem, and has a
  * word for it. Rows with more details unfold, also by keyboard.
  */
-export function pictureMarkup({ picture, zones }: FaultNumbers): Markup | undefined {
+export function pictureMarkup({
+  picture,
+  zones,
+  application = [],
+}: FaultNumbers): Markup | undefined {
   if (picture === undefined) return undefined
   const { steadyMs, untilMs, lanes, omitted } = picture
   const at = scaleOf(picture)
@@ -71,12 +75,13 @@ export function pictureMarkup({ picture, zones }: FaultNumbers): Markup | undefi
   const style = `--broken:${at(0)}%;--healed:${at(healedMs)}%;--well:${wellAt}%`
   return html`<figure class="picture" style="${style}">
     ${row({
-      name: picture.clients.length === 0 ? '' : KEY,
+      name: picture.clients.length + application.length === 0 ? '' : KEY,
       track: html`<b style="left:${at(0)}%">▼ broken</b>
         <b style="right:${steadyMs === undefined ? 0 : 100 - wellAt}%">${well}</b>`,
       className: 'axis',
     })}
-    ${clientRows(picture, zones)}
+    ${clientRows(picture, zones, picture.application ? 'database' : 'requests')}
+    ${clientRows({ ...picture, clients: picture.application ?? [] }, application, 'application')}
     ${[...Map.groupBy(lanes, ({ zone }) => zone).values()].map((group) => zoneRows(group, picture))}
     ${row({
       name: html`<small>since the fault began</small>`,
@@ -126,7 +131,11 @@ function ticksOf(untilMs: number): (readonly [number, string])[] {
 }
 
 /** All zones on the same scales: requests from 0, latency in powers of ten. */
-function clientRows({ clients, bucketMs }: FaultPicture, zones: readonly ZoneService[]): Markup[] {
+function clientRows(
+  { clients, bucketMs }: FaultPicture,
+  zones: readonly ZoneService[],
+  what: string,
+): Markup[] {
   const due = clients.flatMap(({ served, unserved }) =>
     served.map((ok, i) => ok + (unserved[i] ?? 0)),
   )
@@ -144,7 +153,7 @@ function clientRows({ clients, bucketMs }: FaultPicture, zones: readonly ZoneSer
       ms === null ? 0 : LEAST + (Math.log10(Math.max(1, ms)) / decades) * (FULL - LEAST),
     ])
     return html`${row({
-      name: html`<b>${zone}</b> <small>requests, up to ${perSecond}/s</small>`,
+      name: html`<b>${zone}</b> <small>${what}, up to ${perSecond}/s</small>`,
       track: chart(served.length, {
         served: bars(served.map((count) => [0, height(count)])),
         unserved: bars(failed, STRIPE),

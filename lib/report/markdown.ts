@@ -4,7 +4,6 @@ import {
   type AnswerItem,
   type AnswerView,
   answerViews,
-  COLUMNS,
   headingOf,
   unexplainedResults,
 } from './answer.ts'
@@ -79,10 +78,10 @@ export function trendMarkdown(trend: Trend | undefined): string {
   ].join('\n\n')}\n`
 }
 
-function answerBlocks({ text, rows, sections }: AnswerView): string[] {
+function answerBlocks({ text, columns, rows, sections }: AnswerView): string[] {
   const table = [
-    ['', ...COLUMNS],
-    ['---', ...COLUMNS.map(() => '---')],
+    ['', ...columns],
+    ['---', ...columns.map(() => '---')],
     ...rows.map(({ outcome, cells }) => [MARKS[outcome], ...cells.map((cell) => plain(cell))]),
   ].map((cells) => `| ${cells.join(' | ')} |`)
   return [

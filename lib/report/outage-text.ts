@@ -1,6 +1,8 @@
 import type { Interruption, Outage, ZoneTrial } from '../model/zone-trial.ts'
 import { formatDuration } from './text.ts'
 
+type Measured = Pick<ZoneTrial, 'writes' | 'reads'>
+
 export const SERVICE_KINDS = [
   ['Writes', 'writes'],
   ['Reads', 'reads'],
@@ -37,25 +39,32 @@ export function outageCell(interruption: Interruption | undefined): string {
 }
 
 /** The longest stops of all trials, and a high error rate, as sentences. */
-export function longestOutagesText(rows: readonly ZoneTrial[]): string {
-  return SERVICE_KINDS.flatMap(([what, kind]) => {
-    const measured = rows.flatMap((row) => row[kind] ?? [])
-    const darkMs = Math.max(0, ...measured.map((one) => outageOf(one).badMs))
-    const afterMs = Math.max(0, ...measured.map(({ afterHeal }) => afterHeal?.badMs ?? 0))
-    const stops = [
-      ...(darkMs > 0 ? [`for up to ${formatDuration(darkMs)}`] : []),
-      ...(afterMs > 0 ? [`for up to ${formatDuration(afterMs)} after the heal`] : []),
-    ]
-    const rate = Math.max(0, ...measured.map(errorRateOf))
-    return [
-      stops.length === 0 ? `${what} never stopped.` : `${what} stopped ${stops.join(', and ')}.`,
-      ...(rate < ERROR_RATE.high ? [] : [errorRateText(`up to ${percent(rate)}`, kind)]),
-    ]
-  }).join(' ')
+export function longestOutagesText(
+  rows: readonly Measured[],
+  kinds: readonly (typeof SERVICE_KINDS)[number][] = SERVICE_KINDS,
+): string {
+  return kinds
+    .flatMap(([what, kind]) => {
+      const measured = rows.flatMap((row) => row[kind] ?? [])
+      const darkMs = Math.max(0, ...measured.map((one) => outageOf(one).badMs))
+      const afterMs = Math.max(0, ...measured.map(({ afterHeal }) => afterHeal?.badMs ?? 0))
+      const stops = [
+        ...(darkMs > 0 ? [`for up to ${formatDuration(darkMs)}`] : []),
+        ...(afterMs > 0 ? [`for up to ${formatDuration(afterMs)} after the heal`] : []),
+      ]
+      const rate = Math.max(0, ...measured.map(errorRateOf))
+      return [
+        stops.length === 0 ? `${what} never stopped.` : `${what} stopped ${stops.join(', and ')}.`,
+        ...(rate < ERROR_RATE.high ? [] : [errorRateText(`up to ${percent(rate)}`, kind)]),
+      ]
+    })
+    .join(' ')
 }
 
 /** What a trial's row in the table leaves out: errors between the outages, and stale reads. */
-export function serviceNotes(trial: ZoneTrial): string[] {
+export function serviceNotes(
+  trial: Measured & Pick<ZoneTrial, 'zone' | 'cutOffStaleMs'>,
+): string[] {
   const { zone, cutOffStaleMs } = trial
   const rates = SERVICE_KINDS.flatMap(([, kind]) => {
     const rate = trial[kind] ? errorRateOf(trial[kind]) : 0
@@ -64,6 +73,11 @@ export function serviceNotes(trial: ZoneTrial): string[] {
   if (cutOffStaleMs === undefined) return rates
   const time = formatDuration(cutOffStaleMs)
   return [...rates, `The client in ${zone} read stale data for ${time} while it was cut off.`]
+}
+
+/** Makes a sentence about clients one about those of the application. */
+export function inApplication(sentence: string): string {
+  return `In the application, ${sentence.replace(/^./, (letter) => letter.toLowerCase())}`
 }
 
 /** Without minutes, so that a column is easy to compare. */

@@ -1,4 +1,4 @@
-import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
+import { appendFile, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
@@ -6,6 +6,7 @@ import type { Evidence } from '../model/scenario.ts'
 import { numbersLine } from './fault-numbers.ts'
 import { harness, OUTAGE, STORY } from './testing/fault-story-sample.ts'
 import { readNumbers } from './read-numbers.ts'
+import { pictureMarkup } from './html-picture.ts'
 import { readRun } from './read-run.ts'
 import { samplePassed } from './testing/sample.ts'
 import { writeReports } from './write.ts'
@@ -51,6 +52,29 @@ async function leaveRun(): Promise<void> {
   const zones = [{ zone: 'us-east-1a', uncertaintyNs: 2_300_000, ok: 1 }]
   await writeFile(join(folder, 'clients.json'), JSON.stringify({ zones, agents: [] }))
 }
+
+test('the clients of an application have their own numbers, start and rows', async () => {
+  await leaveRun()
+  const started = { ...harness(97, 'clients.started', 'application'), data: { startsAtMs: 97_000 } }
+  await appendFile(join(dir, 'timeline.ndjson'), lines([started]))
+  const folder = join(dir, 'history', 'db-outage-a', 'application')
+  await mkdir(folder)
+  const calls = Array.from({ length: 390 }, (_, i) => ({
+    kind: 'read-set',
+    dueNs: i * 1e9,
+    doneNs: i * 1e9 + 5e6,
+    outcome: i >= 20 && i < 120 ? 'info' : 'ok',
+  }))
+  await writeFile(join(folder, 'us-east-1a.ndjson'), lines(calls))
+  const [numbers = expect.unreachable()] = await readNumbers(dir, STORY, [])
+
+  expect(numbers).toMatchObject({
+    zones: [{ fail: 10, firstFailureMs: 16_000 }],
+    application: [{ zone: 'us-east-1a', info: 100, firstFailureMs: 17_000 }],
+  })
+  expect(numbersLine(numbers)).toContain("The application's clients in us-east-1a had 73 %")
+  expect(JSON.stringify(pictureMarkup(numbers))).toMatch(/database, up to.*application, up to/)
+})
 
 test('what became of a bank’s transfers stands with its ledger', async () => {
   await leaveRun()

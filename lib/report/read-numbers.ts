@@ -3,6 +3,7 @@ import { readdir, readFile } from 'node:fs/promises'
 import { basename, join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { z } from 'zod'
+import { APPLICATION } from '../model/application.ts'
 import type { FaultNumbers } from '../model/fault-numbers.ts'
 import type { Evidence } from '../model/scenario.ts'
 import type { TimelineEvent } from '../model/timeline.ts'
@@ -26,19 +27,26 @@ export async function readNumbers(
   const events = readTimeline(join(dir, 'timeline.ndjson'))
   const own = events.filter(({ scenario }) => scenario === of.scenario)
   if (!own.some(({ kind }) => kind === 'fault.injected')) return []
-  const startsAtMs = clientsStart(own)
+  const [databaseMs, applicationMs] = [clientsStart(own, false), clientsStart(own, true)]
+  const startsAtMs = databaseMs ?? applicationMs
   const folder = join(dir, 'history', slug(of.scenario))
+  const below = join(folder, APPLICATION)
   if (startsAtMs === undefined || !existsSync(folder)) return faultNumbers(events, of)
   const durability = durabilityOf(evidence, startsAtMs)
   return faultNumbers(events, of, {
     zones: await readZones(folder, startsAtMs),
+    ...(applicationMs !== undefined &&
+      existsSync(below) && { application: await readZones(below, applicationMs) }),
     ...(durability === undefined ? {} : { durability }),
   })
 }
 
 /** The time on the run's clock at which the clients' times are 0. */
-function clientsStart(own: readonly TimelineEvent[]): number | undefined {
-  const started = own.findLast(({ kind }) => kind === 'clients.started')
+function clientsStart(own: readonly TimelineEvent[], ofApplication: boolean): number | undefined {
+  const started = own.findLast(
+    ({ kind, subject }) =>
+      kind === 'clients.started' && (subject === APPLICATION) === ofApplication,
+  )
   const startsAtMs = started?.data?.['startsAtMs']
   return typeof startsAtMs === 'number' ? startsAtMs : undefined
 }

@@ -2,7 +2,7 @@ import { join } from 'node:path'
 import { styleText } from 'node:util'
 import type { Evidence, ScenarioOutcome, ScenarioResult } from '../model/scenario.ts'
 import { countOutcomes, type OutcomeCounts, type RunSummary } from '../model/summary.ts'
-import { type AnswerView, answerViews, COLUMNS, headingOf, unexplainedResults } from './answer.ts'
+import { type AnswerView, answerViews, headingOf, unexplainedResults } from './answer.ts'
 import { adviceFor, measuresOf, outcomeOfRun, whatText, whenOf } from './explain.ts'
 import { numbersSentences, outageText } from './fault-numbers.ts'
 import { isUnfinished } from './missing-result.ts'
@@ -204,9 +204,9 @@ export function summaryLines(summary: RunSummary, reportDir: string, style: Line
   return lines
 }
 
-function answerLines({ text, rows, sections }: AnswerView, style: LineStyle): string[] {
+function answerLines({ text, columns, rows, sections }: AnswerView, style: LineStyle): string[] {
   const lines = markedLines('', text, style, { indent: 2 })
-  const widths = COLUMNS.map((name, at) =>
+  const widths = columns.map((name, at) =>
     Math.max(name.length, ...rows.map(({ cells }) => cleanLine(cells[at] ?? '').length)),
   )
   const aligned = (cells: readonly string[]): string =>
@@ -214,7 +214,7 @@ function answerLines({ text, rows, sections }: AnswerView, style: LineStyle): st
       .map((cell, at) => cleanLine(cell).padEnd(widths[at] ?? 0))
       .join('  ')
       .trimEnd()
-  if (rows.length > 0) lines.push('', `    ${paint(aligned(COLUMNS), 'dim', style)}`)
+  if (rows.length > 0) lines.push('', `    ${paint(aligned(columns), 'dim', style)}`)
   for (const { outcome, cells } of rows) {
     lines.push(`  ${paint(...MARKS[outcome], style)} ${aligned(cells)}`)
   }

@@ -11,6 +11,7 @@ import { isSickZone, type ZoneTrial } from '../model/zone-trial.ts'
 import { lostFirst, trialName } from '../report/answer.ts'
 import { longestOutagesText } from '../report/outage-text.ts'
 import { listOf } from '../std/list-of.ts'
+import { applicationDoubts, applicationFailure, applicationText } from './application-answer.ts'
 import { untriedRisks } from './untried-risks.ts'
 import {
   type AnswerOptions,
@@ -66,6 +67,7 @@ export function answerOfTrials(
     ...asked.flatMap((info) => doubtAbout(info, resultOf(info)) ?? []),
     ...(hadOutage(rows, onlyZone) ? [] : [`No zone was taken away: ${reasonOf(results[0])}`]),
     ...(onlyZone === undefined ? gaps : []),
+    ...applicationDoubts(rows),
     ...untried
       .filter(({ id }) => !ids.includes(id))
       .map(({ id, text }) => `${text} To accept this risk, set accept: ['${id}'].`),
@@ -106,6 +108,8 @@ function verdictOf(database: string, findings: Findings, onlyZone?: string): Ver
   const { rows, doubts, limits, accepted } = findings
   const failure = failureOf(findings)
   if (failure !== undefined) {
+    const ofApplication = applicationFailure(database, rows, failure)
+    if (ofApplication) return ofApplication
     const verdict = notSurvived(database, false, failure)
     const failed = rows.filter(({ survived }) => survived === false)
     const isOnlySick = failed.length > 0 && failed.every((row) => isSickZone(row))
@@ -113,20 +117,26 @@ function verdictOf(database: string, findings: Findings, onlyZone?: string): Ver
       ? { ...verdict, headline: `Your ${database} does not survive a sick zone.` }
       : verdict
   }
+  const hasApplication = rows.some(({ application }) => application)
+  const tested = hasApplication ? `${database} and your application` : database
+  const survive = hasApplication ? 'survive' : 'survives'
   const [doubt] = doubts
-  if (doubt !== undefined) return notSurvived(database, null, doubt)
+  if (doubt !== undefined) {
+    const headline = `The run could not find out whether your ${tested} ${survive} the loss of a zone.`
+    return { survives: null, headline, why: doubt }
+  }
   const risks = `${accepted.length === 1 ? 'risk' : 'risks'} ${listOf(accepted)}`
   const but = [
     accepted.length > 0 ? `, apart from the accepted ${risks}` : '',
     rows.some(({ notRejoined }) => notRejoined !== undefined)
-      ? ', but it was not whole again afterwards'
+      ? `, but ${hasApplication ? 'the database' : 'it'} was not whole again afterwards`
       : '',
   ].join('')
-  const why = [measuredText(rows), ...limits].join(' ')
+  const why = [measuredText(rows), ...applicationText(rows), ...limits].join(' ')
   if (onlyZone === undefined) {
-    return { survives: true, headline: `Your ${database} survives the loss of a zone${but}.`, why }
+    return { survives: true, headline: `Your ${tested} ${survive} the loss of a zone${but}.`, why }
   }
-  const headline = `Your ${database} survived the loss of ${onlyZone}${but}. Only this zone was tried.`
+  const headline = `Your ${tested} survived the loss of ${onlyZone}${but}. Only this zone was tried.`
   return { survives: null, onlyZone, headline, why }
 }
 

@@ -18,6 +18,7 @@ import { type Part, readParts } from '../results/parts/read-parts.ts'
 import { checkBeforeStart } from '../preflight/before-start.ts'
 import { clearForRun } from '../preflight/for-run.ts'
 import { refuseUnfit } from '../preflight/judges/manifests.ts'
+import { checkOwnApplications, checkRunningApplications } from './check-applications.ts'
 import { recoverOthers, recoverRecorded } from './recover-others.ts'
 import { createRun, type Run } from '../run/run.ts'
 import { planStages } from '../run/stages.ts'
@@ -65,6 +66,7 @@ export async function checkAndOpen(
   await recoverOthers(options)
   interrupts.first.throwIfAborted()
   await checkBeforeStart(target, chosen, options.options.access)
+  await checkOwnApplications(options.selected, options.options)
   const booted = await target.start({ onStep, signal: interrupts.first })
   held.defer(() => booted.stop())
   const lease = lock ? undefined : new RunLease(await Cluster.connect(booted.description))
@@ -74,6 +76,7 @@ export async function checkAndOpen(
     onStep,
     note: (text) => void early.push({ atMs: nowMs(), kind: 'preflight.note', text }),
   })
+  await checkRunningApplications(started.description, options.options)
   const fitted = fitToTarget(options, started)
   await lease?.take(`run ${runId}`, (error) => interrupts.stopAtOnce(error), interrupts.first)
 

@@ -97,3 +97,12 @@ test('without a goal or a fault, there is no result', () => {
   expect(judge({})).toBeUndefined()
   expect(judge({ rtoMs: 1, rpoMs: 0 }, [])).toBeUndefined()
 })
+
+test("the goal rto also limits the outage of an application's clients", () => {
+  const numbers = [{ ...fault, application: [service('b', (at) => at < 50)] }]
+
+  expect(judgeGoals({ rtoMs: 45_000 }, { evidence, numbers })).toMatchObject({
+    verdict: 'false',
+    summary: 'b: total outage of the application: 50 s (goal: at most 45 s).',
+  })
+})

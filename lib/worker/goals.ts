@@ -57,12 +57,16 @@ export function missedGoal({ summary, verdict }: Evidence): MissedGoalError | In
   return new MissedGoalError(summary, { hint: 'The goals are in zonefall.config.ts.' })
 }
 
-function recoveries({ zones }: FaultNumbers, held: ReadonlySet<string>, rtoMs: number): Measure[] {
-  return zones
+function recoveries(
+  { zones, application = [] }: FaultNumbers,
+  held: ReadonlySet<string>,
+  rtoMs: number,
+): Measure[] {
+  return [...zones, ...application]
     .filter(({ due }) => due > 0)
     .map((zone) => ({
       of: zone.zone,
-      what: 'total outage',
+      what: application.includes(zone) ? 'total outage of the application' : 'total outage',
       ...recovery(zone, held.has(zone.zone), rtoMs),
       limit: `at most ${formatDuration(rtoMs)}`,
     }))

@@ -13,10 +13,12 @@ const VERDICT = [
   'lib/scenario/zone-test/trial-history.ts',
   'lib/scenario/zone-test/judge-trial.ts',
   'lib/scenario/zone-test/evaluate-data.ts',
+  'lib/scenario/zone-test/judge-application.ts',
   'lib/scenario/zone-test/plan-trial.ts',
   'lib/scenario/zone-test/zone-test-fixture.ts',
   'lib/results/zone-answer.ts',
   'lib/results/zone-coverage.ts',
+  'lib/results/application-answer.ts',
   'lib/results/untried-risks.ts',
 ]
 /** The quick tests come first, so that the slow ones have few mutants left to try. */
@@ -25,9 +27,11 @@ const TESTS = [
   'lib/checkers/outage.test.ts',
   'lib/results/zone-answer.test.ts',
   'lib/results/untried-risks.test.ts',
+  'lib/results/application-answer.test.ts',
   'lib/scenario/zone-test/plan-trial.test.ts',
   'lib/scenario/zone-test/trial-history.test.ts',
   'lib/scenario/zone-test/judge-trial.test.ts',
+  'lib/scenario/zone-test/judge-application.test.ts',
   'test/replays/',
 ]
 

@@ -20,6 +20,7 @@ const SKIPPED = [
   'coverage/**',
   'dist/**',
   'examples/reports/**',
+  'examples/shop/reports/**',
 ]
 /** A file of the project named in a document, in backticks. */
 const NAMED_FILE =

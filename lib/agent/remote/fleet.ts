@@ -125,9 +125,13 @@ export class AgentFleet implements Disposable {
     )
   }
 
-  /** Starts all agents at one moment, and reads their histories from then on. */
-  async start(): Promise<void> {
-    const startRunNs = this.#startRunNs ?? this.#options.runNowNs() + HEAD_START_NS
+  /**
+   * Starts all agents at one moment, and reads their histories from then on.
+   *
+   * @param atRunNs the start of another fleet, so that both histories count from it
+   */
+  async start(atRunNs?: number): Promise<void> {
+    const startRunNs = this.#startRunNs ?? atRunNs ?? this.#options.runNowNs() + HEAD_START_NS
     const isFirst = this.#startRunNs === undefined
     this.#startRunNs = startRunNs
     await Promise.all(

@@ -24,6 +24,8 @@ export const loginFiles = z.object({
   tls: z
     .object({ hasCertificate: z.boolean(), serverName: z.string().exactOptional() })
     .exactOptional(),
+  /** The names of the headers, in the order of their files. */
+  headers: z.array(z.string()).exactOptional(),
 })
 export type LoginFiles = z.infer<typeof loginFiles>
 
@@ -38,7 +40,7 @@ export interface SecretProjection {
 /**
  * The volume that a pod must mount at LOGIN_FOLDER, and the files that its client then finds there.
  */
-export function loginMount({ credentials, tls }: DatabaseAccess): {
+export function loginMount({ credentials, tls, headers }: DatabaseAccess): {
   readonly sources: readonly SecretProjection[]
   readonly files: LoginFiles
 } {
@@ -59,11 +61,15 @@ export function loginMount({ credentials, tls }: DatabaseAccess): {
     const own = hasCertificate ? { 'tls.crt': cert, 'tls.key': key } : {}
     sources.push(projection(tls.secret, { 'ca.crt': tls.caKey, ...own }))
   }
+  for (const [at, header] of Object.values(headers ?? {}).entries()) {
+    sources.push(projection(header.secret, { [`header-${at}`]: header.key }))
+  }
   const { username: named, database } = credentials ?? {}
   return {
     sources,
     files: {
       folder: LOGIN_FOLDER,
+      ...(headers && { headers: Object.keys(headers) }),
       ...(credentials
         ? {
             credentials: {
@@ -85,9 +91,12 @@ function projection(name: string, keys: Readonly<Record<string, string>>): Secre
 }
 
 /** Reads the files. It runs in the client's pod. @throws the file system's error */
-export function readLoginFiles({ folder, credentials, tls }: LoginFiles): DatabaseLogin {
+export function readLoginFiles({ folder, credentials, tls, headers }: LoginFiles): DatabaseLogin {
   const read = (name: string): string => readFileSync(`${folder}/${name}`, 'utf8')
+  // A Secret that was made from a file often ends in a newline, which no header may have.
+  const values = headers?.map((name, at) => [name, read(`header-${at}`).trim()] as const)
   return {
+    ...(values && { headers: Object.fromEntries(values) }),
     ...(credentials
       ? {
           credentials: {

@@ -107,6 +107,18 @@ function time(what: string, ms: number, hasEnded = true): Figure {
 function trialFigures(trial: ZoneTrial, byStops: boolean): Figure[] {
   const place = trial.primary === undefined ? 'a zone' : "the primary's zone"
   const kind = `${'isLong' in trial ? 'long ' : ''}${trial.fault.replace('zone-', '')} of ${place}`
+  const { application } = trial
+  return [
+    ...clientFigures(kind, trial, byStops),
+    ...(application ? clientFigures(`${kind}, application`, application, byStops) : []),
+  ]
+}
+
+function clientFigures(
+  kind: string,
+  trial: Pick<ZoneTrial, 'writes' | 'reads' | 'loss'>,
+  byStops: boolean,
+): Figure[] {
   const stops = (['writes', 'reads'] as const).flatMap((service) => {
     const measured = trial[service]
     if (!measured) return []

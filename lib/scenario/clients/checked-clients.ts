@@ -5,6 +5,8 @@ import type { ScenarioContext } from '../context.ts'
 /** What checks need of `Clients`. */
 export interface CheckedClients {
   readonly context: ScenarioContext
+  /** Default: those of the database. */
+  readonly subject?: 'clients' | 'application'
   readonly records: readonly OperationRecord[]
   readonly readsMayLag: boolean
   readonly clockUncertaintyNs: number

@@ -10,6 +10,7 @@ import { AvailabilityError, DataLossError, InconclusiveError } from '../../model
 import type { OperationRecord } from '../../model/operation.ts'
 import type { Judgement } from '../../model/verdict.ts'
 import { WaitTimeoutError } from '../../std/poll.ts'
+import type { ScenarioControl } from '../../worker/conduct.ts'
 import { BANK_ACCOUNTS, OPENING_BALANCE } from '../../workloads/bank.ts'
 import { conclude, Expectations, type Findings } from '../checks.ts'
 import { setupOf } from '../deployment/read-setup.ts'
@@ -34,9 +35,12 @@ type Operations = 'writes' | 'reads'
 /** Checks of `clientsInEveryZone()` of `cassandra`, `mysql` and `postgresql`. */
 export class ClientsExpectations extends Expectations {
   readonly #clients: CheckedClients
+  readonly #control: Pick<ScenarioControl, 'evidence'>
 
   constructor(clients: CheckedClients) {
-    super(clients.context, 'clients')
+    const control = controlOf(clients)
+    super({ control, run: clients.context.run }, 'clients')
+    this.#control = control
     this.#clients = clients
   }
 
@@ -57,7 +61,7 @@ export class ClientsExpectations extends Expectations {
           `Each zone should get ${options.operations}.`,
       ]
     }
-    conclude(this.#clients.context.control, 'clients go on', AvailabilityError, {
+    conclude(this.#control, 'clients go on', AvailabilityError, {
       wrong,
       summary: `The clients in ${names} got ${options.operations} or more answers each.`,
       hint: HISTORIES,
@@ -121,6 +125,9 @@ export class ClientsExpectations extends Expectations {
    * needed.
    */
   async toBeOnEveryReplica(options: ReplicasOptions = {}): Promise<void> {
+    if (this.#clients.subject === 'application') {
+      throw new InconclusiveError("zonefall can't find an application's writes on the replicas.")
+    }
     await this.step('are on every replica', () => toBeOnEveryReplica(this.#clients, options))
   }
 
@@ -254,6 +261,15 @@ export class ClientsExpectations extends Expectations {
       const judgement = checkAvailability(records, { clockUncertaintyNs, phases, expectations })
       return { ...availabilityFindings(judgement, options.phase, of), hint }
     })
+  }
+}
+
+/** A scenario may make the same check of the database's clients and of the application's. */
+function controlOf({ context, subject }: CheckedClients): Pick<ScenarioControl, 'evidence'> {
+  if (subject !== 'application') return context.control
+  return {
+    evidence: (item) =>
+      context.control.evidence({ ...item, check: `the application's ${item.check}` }),
   }
 }
 

@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto'
 import type { Schedule } from '../../model/operation.ts'
 import { availabilitySchedules } from '../../workloads/availability.ts'
 import { bankNames, bankSchedules, finalBankReads } from '../../workloads/bank.ts'
+import { readSchedules } from '../../workloads/reads.ts'
 import { type LastReadOptions, readsOfSets } from '../../workloads/series.ts'
 import { finalSetReads, type SetOptions, setSchedules } from '../../workloads/set.ts'
 import { finalSweepReads, sweepSchedules } from '../../workloads/sweep.ts'
@@ -49,11 +50,18 @@ const LAGGING_READ_SHARE = 0.1
 /** The delay until the last reads, because the agents have to receive their schedules first. */
 const FINAL_READS_AFTER_MS = 2000
 
+interface LoadTarget {
+  readonly zones: readonly string[]
+  readonly latestShare: number
+  /** Set for an application that takes no test data. */
+  readonly onlyReads?: boolean | undefined
+}
+
 /** Makes the schedules for the clients of these zones from the run's seed. */
 export function loadOf(
   { run, control }: ScenarioContext,
   params: LoadParams,
-  { zones, latestShare }: { readonly zones: readonly string[]; readonly latestShare: number },
+  { zones, latestShare, onlyReads }: LoadTarget,
 ): ClientsLoad {
   const name = loadName(control.info.id)
   const shared = {
@@ -65,7 +73,9 @@ export function loadOf(
     name,
     ...(params.readShare === undefined ? {} : { readShare: params.readShare }),
   }
-  const { schedules, finalReads } = workloadOf(params, shared)
+  const { schedules, finalReads }: ReturnType<typeof workloadOf> = onlyReads
+    ? { schedules: readSchedules(shared) }
+    : workloadOf(params, shared)
   let [latest, turns] = [schedules, 0]
   const next = (nowMs: number): Pick<LastReadOptions, 'firstIndex' | 'startMs'> => ({
     firstIndex: Math.max(...latest.map(({ operations }) => operations.at(-1)?.index ?? -1)) + 1,

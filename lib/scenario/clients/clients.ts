@@ -1,19 +1,18 @@
-import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
+import type { BundledDatabase } from '../../agent/bundle.ts'
 import { AgentFleet, type ZoneHistory } from '../../agent/remote/fleet.ts'
-import { writeHistory } from '../../agent/remote/history-file.ts'
 import type { RemoteAgent } from '../../agent/remote/remote-agent.ts'
 import type { Phase } from '../../checkers/availability.ts'
 import { checkStaleness, stalenessMeasures } from '../../checkers/staleness.ts'
 import { RUN_FILES } from '../../run/run.ts'
 import { loginMount } from '../../driver/login/login-files.ts'
 import type { OperationAccess } from '../../driver/client/access.ts'
+import { APPLICATION } from '../../model/application.ts'
 import { dataNameOf } from '../../model/data-name.ts'
+import type { DatabaseAccess } from '../../model/database-access.ts'
 import { InconclusiveError } from '../../model/errors.ts'
 import type { OperationRecord, Schedule } from '../../model/operation.ts'
 import type { TimelineEvent } from '../../model/timeline.ts'
-import { writeFileAtomic } from '../../std/atomic-file.ts'
-import { slug } from '../../std/ids.ts'
 import { readNdjson } from '../../std/ndjson.ts'
 import { until, WaitTimeoutError } from '../../std/poll.ts'
 import { banksOf, type ClientsLoad, loadOf, type LoadParams } from './clients-load.ts'
@@ -23,6 +22,7 @@ import { liveZone } from '../faults/fault-zones.ts'
 import { phasesOf, RECOVERED } from './phases.ts'
 import { LEASE_LOST } from './seen-to-act.ts'
 import { setUpData } from './set-up-data.ts'
+import { writeHistories } from './write-histories.ts'
 import { ClientsExpectations } from './clients-expectations.ts'
 
 /** A database that is ready for clients. */
@@ -36,6 +36,13 @@ export interface ClientsDatabase {
   readonly needsSetUp?: true
   /** The share of the reads that must show the latest value; 0 where all reads do. */
   readonly latestShare: number
+  /** Set if the clients call the user's application in place of the database. */
+  readonly ofApplication?: {
+    readonly driver: BundledDatabase
+    readonly login: DatabaseAccess
+    readonly onlyReads: boolean
+    setUp(agents: readonly RemoteAgent[], access: OperationAccess): Promise<void>
+  }
 }
 
 type LoadedDatabase = ClientsDatabase & { readonly access: OperationAccess }
@@ -66,8 +73,9 @@ export class Clients {
       { subject: 'clients', text: 'prepare clients in every zone' },
       async () => {
         const deployment = await context.deployment()
-        const { access, workload } = deployment
         const prepared = await prepareDatabase(banksOf(context.control.info.id, params))
+        const { ofApplication, latestShare } = prepared
+        const access = ofApplication?.login ?? deployment.access
         const login = loginMount(access).files
         const { dataName = dataNameOf(run.id) } = prepared.access
         const isNamed = dataName !== dataNameOf(run.id)
@@ -75,8 +83,8 @@ export class Clients {
         const database = { ...prepared, access: { ...prepared.access, dataName, login } }
         const fleet = await AgentFleet.install({
           ...faultContext,
-          namespace: workload.namespace,
-          database: deployment.database.facts,
+          namespace: deployment.workload.namespace,
+          database: ofApplication?.driver ?? deployment.database.facts,
           access,
           // The zones' present nodes, because a terminated machine may have been replaced.
           zones: await Promise.all(
@@ -85,11 +93,17 @@ export class Clients {
           runNowNs: () => runNowNs(context),
         })
         const zones = fleet.agents.map(({ zone }) => zone)
-        const load = loadOf(context, params, { zones, latestShare: database.latestShare })
+        const load = loadOf(context, params, {
+          zones,
+          latestShare,
+          onlyReads: ofApplication?.onlyReads,
+        })
         const clients = new Clients(context, fleet, load, database)
         context.atEnd(() => clients.#close())
         await fleet.load(load.schedules, database.access)
-        if (prepared.needsSetUp ?? !isNamed) await setUpData(context, fleet.agents, database.access)
+        if (ofApplication) await ofApplication.setUp(fleet.agents, database.access)
+        else if (prepared.needsSetUp ?? !isNamed)
+          await setUpData(context, fleet.agents, database.access)
         return clients
       },
     )
@@ -109,10 +123,24 @@ export class Clients {
 
   /** Starts all clients at the same moment. They go on until `stop()`, whatever happens. */
   async start(): Promise<void> {
-    await this.#step('start the clients', () => this.#fleet.start())
+    await this.#start()
+  }
+
+  /** Starts right after other clients. Both histories then count from the same moment. */
+  async startWith(others: Clients): Promise<void> {
+    await this.#start(others.#fleet.startRunNs)
+  }
+
+  /** Whether these clients call the database or the application. */
+  get subject(): 'clients' | typeof APPLICATION {
+    return this.#database.ofApplication ? APPLICATION : 'clients'
+  }
+
+  async #start(atRunNs?: number): Promise<void> {
+    await this.#step('start the clients', () => this.#fleet.start(atRunNs))
     this.context.run.timeline.emit({
       kind: 'clients.started',
-      subject: 'clients',
+      subject: this.subject,
       text: `A client in each of ${this.#fleet.agents.map(({ zone }) => zone).join(', ')} begins.`,
       data: { startsAtMs: this.#fleet.startRunNs / 1e6 },
     })
@@ -279,6 +307,12 @@ export class Clients {
     return clockUncertaintyNs(this.histories)
   }
 
+  /** What a trial must know of the clients after `stop()`. */
+  get atEnd(): { readonly clockUncertaintyNs: number; readonly lostZones: readonly string[] } {
+    const lostZones = this.histories.filter(({ isLost }) => isLost).map(({ zone }) => zone)
+    return { clockUncertaintyNs: this.clockUncertaintyNs, lostZones }
+  }
+
   /** The time since the scenario's first fault began, milliseconds. */
   sinceFaultMs(): number {
     const beganNs = this.phases()[0]?.untilNs ?? 0
@@ -298,7 +332,7 @@ export class Clients {
   }
 
   async #step(text: string, work: () => Promise<void>): Promise<void> {
-    await this.context.run.timeline.span('step', { subject: 'clients', text }, work)
+    await this.context.run.timeline.span('step', { subject: this.subject, text }, work)
   }
 
   /** Keeps the histories also of a scenario that failed before its `stop()`. */
@@ -307,32 +341,8 @@ export class Clients {
     if (!this.#histories && this.#fleet.isStarted) await this.#write(this.#fleet.histories())
   }
 
-  async #write(histories: readonly ZoneHistory[]): Promise<void> {
-    const { run, control } = this.context
-    const folder = join(run.dir, 'history', slug(control.info.id))
-    await mkdir(folder, { recursive: true })
-    for (const { zone, records } of histories) {
-      await writeHistory(join(folder, `${zone}.ndjson`), records)
-    }
-    const data = { zones: histories.map((history) => summaryOf(history)), agents: this.#agents() }
-    await writeFileAtomic(join(folder, 'clients.json'), `${JSON.stringify(data, null, 2)}\n`)
-    run.timeline.emit({
-      kind: 'clients.stopped',
-      subject: 'clients',
-      text: data.zones
-        .map(({ zone, ok, fail, info }) => `${zone}: ${ok} ok, ${fail} fail, ${info} info`)
-        .join('; '),
-      data,
-    })
-  }
-
-  #agents() {
-    return this.#fleet.agents.map(({ zone, pod, transport, clocks }) => ({
-      zone,
-      pod,
-      transport: transport.name,
-      clocks: clocks.samples,
-    }))
+  #write(histories: readonly ZoneHistory[]): Promise<void> {
+    return writeHistories(this.context, this.subject, histories, this.#fleet.agents)
   }
 
   /** The checks that `expect()` offers. */
@@ -349,12 +359,6 @@ function runNowNs({ run }: ScenarioContext): number {
 /** The number of acknowledged operations in the agent's last report. */
 function acknowledgedBy({ status }: RemoteAgent): number {
   return (status?.clients ?? []).reduce((sum, { counts }) => sum + counts.ok, 0)
-}
-
-function summaryOf({ zone, records, ...rest }: ZoneHistory) {
-  const count = (wanted: OperationRecord['outcome']): number =>
-    records.filter(({ outcome }) => outcome === wanted).length
-  return { zone, ok: count('ok'), fail: count('fail'), info: count('info'), ...rest }
 }
 
 /** The file is our own, so its content has our own types. */

@@ -26,9 +26,22 @@ export async function setUpData(
     bundle,
     connect: accessInZone(access, agent.zone),
   })
+  const { problem, isFinal, isUnsent } = await trySetUp(agent, `the test data ${access.dataName}`)
+  if (problem === undefined) return
+  // Without a connection there is no data, and the clean-up could not connect either.
+  if (change !== undefined && isUnsent) context.run.journal.undone(change)
+  const hint = `Check these settings in databases.${setupOf(context.state.file)}: credentials (the account must be allowed to make it), clientLabels (for a NetworkPolicy) and writesTo.`
+  throw new InconclusiveError(
+    `Our client in ${agent.zone} could not make ${access.dataName}: ${problem.replace(/\.$/, '')}.`,
+    isFinal === true ? {} : { hint },
+  )
+}
+
+/** Repeats the driver's `setUp` until it works or time is up. `isUnsent` is about all attempts. */
+export async function trySetUp(agent: RemoteAgent, what: string): Promise<SetUpAnswer> {
   const attempts: Promise<SetUpAnswer>[] = []
-  const { problem, isFinal } = await pollOrLast(
-    { what: `the test data ${access.dataName}`, budget: 'clientsServed', intervalMs: 2000 },
+  const last = await pollOrLast(
+    { what, budget: 'clientsServed', intervalMs: 2000 },
     () => {
       const answer = agent.setUp().catch((error: unknown): SetUpAnswer => {
         if (!(error instanceof AgentUnreachable)) throw error
@@ -39,13 +52,5 @@ export async function setUpData(
     },
     (answer) => answer.problem === undefined || answer.isFinal === true,
   )
-  if (problem === undefined) return
-  // Without a connection there is no data, and the clean-up could not connect either.
-  if (change !== undefined && (await Promise.all(attempts)).every(({ isUnsent }) => isUnsent))
-    context.run.journal.undone(change)
-  const hint = `Check these settings in databases.${setupOf(context.state.file)}: credentials (the account must be allowed to make it), clientLabels (for a NetworkPolicy) and writesTo.`
-  throw new InconclusiveError(
-    `Our client in ${agent.zone} could not make ${access.dataName}: ${problem.replace(/\.$/, '')}.`,
-    isFinal === true ? {} : { hint },
-  )
+  return { ...last, isUnsent: (await Promise.all(attempts)).every(({ isUnsent }) => isUnsent) }
 }

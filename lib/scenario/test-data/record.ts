@@ -2,6 +2,7 @@ import { agentConfigMap } from '../../agent/remote/agent-pod.ts'
 import { fileStem } from '../../project/collect.ts'
 import { deletionOf } from '../../kube/changes.ts'
 import { dataNameOf } from '../../model/data-name.ts'
+import type { DatabaseAccess } from '../../model/database-access.ts'
 import { randomLetters } from '../../std/ids.ts'
 import type { ScenarioContext } from '../context.ts'
 
@@ -10,6 +11,8 @@ export interface TestDataDriver {
   readonly bundle: Buffer
   /** For the agent, as JSON. It has no secrets, and must still lead to the primary after a failover. */
   readonly connect: object
+  /** Set if the data is written through an application: its name for messages, and its login. */
+  readonly via?: { readonly name: string; readonly access: DatabaseAccess }
 }
 
 /**
@@ -20,17 +23,19 @@ export interface TestDataDriver {
  */
 export async function recordTestData(
   context: ScenarioContext,
-  { bundle, connect }: TestDataDriver,
+  { bundle, connect, via }: TestDataDriver,
 ): Promise<string | undefined> {
   const { owned, found, podSet: pods, access } = await context.deployment()
   const { id, cluster, journal } = context.run
   const ofFile = { scenario: fileStem(context.state.file), scope: 'file' } as const
   if (owned) return undefined
+  const { namespace } = pods
+  const database = via?.name ?? found?.name ?? `${namespace}/${pods.selector}`
   const isRecorded = journal
     .pending()
-    .some(({ scenario, undo }) => scenario === ofFile.scenario && undo.kind === 'drop-test-data')
+    .filter(({ scenario }) => scenario === ofFile.scenario)
+    .some(({ undo }) => undo.kind === 'drop-test-data' && undo.database === database)
   if (isRecorded) return undefined
-  const { namespace } = pods
   const name = `zonefall-agent-drop-${randomLetters(5)}`
   const body = agentConfigMap(name, context.faultContext.labels, bundle)
   body.immutable = true
@@ -42,7 +47,6 @@ export async function recordTestData(
     },
     () => cluster.core.createNamespacedConfigMap({ namespace, body }),
   )
-  const database = found?.name ?? `${namespace}/${pods.selector}`
   const change = await journal.change(
     {
       ...ofFile,
@@ -53,7 +57,7 @@ export async function recordTestData(
         pods,
         configMap: name,
         configMapUid: made.metadata?.uid ?? '',
-        access,
+        access: via?.access ?? access,
         connect: JSON.stringify(connect),
       },
     },

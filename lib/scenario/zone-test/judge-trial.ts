@@ -89,7 +89,7 @@ function periodOf(
 }
 
 function judgeService(facts: TrialFacts, dark: Period, after: Period | undefined): Findings {
-  const { plan, course, history, doubts } = facts
+  const { plan, course, history, doubts, onlyReads } = facts
   const { zone, limitMs, hasNoLimit } = plan
   const limit = formatDuration(limitMs)
   const isFinal = course.diagnoses.some((cause) => cause.isFinal)
@@ -103,6 +103,7 @@ function judgeService(facts: TrialFacts, dark: Period, after: Period | undefined
   )
   if (course.unavailable.length > 0) wrong.push(`Some of your data was not served without ${zone}.`)
   for (const [what, kind] of SERVICE_KINDS) {
+    if (onlyReads && kind === 'writes') continue
     const { outage } = dark[kind]
     const overLimit = (period: Period, subject: string): void => {
       const excuse = isFinal ? undefined : blameOnClients(facts, kind, period)
@@ -123,7 +124,7 @@ function judgeService(facts: TrialFacts, dark: Period, after: Period | undefined
   return {
     wrong,
     unknown: [...doubts, ...unknown, ...failoverDoubts(facts)],
-    summary: `Writes ${outageText(dark.writes.outage)}, and reads ${outageText(dark.reads.outage)} (${hasNoLimit ? 'no limit without the goal rto' : `limit: ${limit}`}).`,
+    summary: `${onlyReads ? 'Reads' : `Writes ${outageText(dark.writes.outage)}, and reads`} ${outageText(dark.reads.outage)} (${hasNoLimit ? 'no limit without the goal rto' : `limit: ${limit}`}).`,
   }
 }
 

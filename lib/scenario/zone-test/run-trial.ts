@@ -4,6 +4,12 @@ import type { Cause } from '../../model/risk.ts'
 import { isSickZone, type ZoneTrial } from '../../model/zone-trial.ts'
 import { formatDuration } from '../../report/text.ts'
 import type { EarlierWrites } from './earlier-writes.ts'
+import {
+  type ApplicationLook,
+  isSteady,
+  lookAtApplication,
+  type WatchedClients,
+} from './steady-service.ts'
 import type { Diagnosis, EndState } from './tested-database.ts'
 import type { ReturnedZone, Service, TrialHistory } from './trial-history.ts'
 
@@ -28,6 +34,8 @@ export interface TrialWorld {
   nowNs(): number
   sleep(ms: number): Promise<void>
   history(): TrialHistory
+  /** The application's clients. The trial waits for them too, but only the database can end it early. */
+  readonly application?: WatchedClients | undefined
   story(text: string): void
   /** Returns when the fault was seen to act. */
   inject(): Promise<{
@@ -66,6 +74,8 @@ export interface TrialFacts {
   readonly plan: TrialPlan
   readonly course: TrialCourse
   readonly history: TrialHistory
+  /** Set for the clients of an application that takes no test data. */
+  readonly onlyReads?: boolean
   /** Infinity if a client's clock was never compared with the run's. */
   readonly clockUncertaintyNs: number
   /** Absent if no earlier trial left writes in this deployment, or if this one broke off. */
@@ -102,12 +112,12 @@ export async function runTrial(world: TrialWorld, plan: TrialPlan): Promise<Tria
   await warmUp(world, plan)
   const fromNs = world.nowNs()
   const fault = await world.inject()
-  const { hasFailed, ...seen } = await watchDarkZone(world, plan, fromNs)
+  const { hasFailed, isApplicationDown, ...seen } = await watchDarkZone(world, plan, fromNs)
   const course = { ...seen, lostServices: await world.lostServices() }
   try {
     const notRejoined = await fault.heal(hasFailed)
     const returned = hasFailed ? {} : { returned: { zone: plan.zone, healedNs: world.nowNs() } }
-    const since = { fromNs: course.dark.untilNs, ...returned }
+    const since = { fromNs: course.dark.untilNs, ...returned, isApplicationDown }
     const { untilNs } = await (hasFailed
       ? untilCalm(world, plan.others, AFTER_FAILURE_MS, since, isAnswered)
       : untilCalm(world, plan.others, plan.limitMs + STEADY_NS / 1e6, since))
@@ -144,14 +154,23 @@ async function repeatStaleReads(
 /** Writes for longer than the goal `rpo`. Otherwise even the loss of everything would meet it. */
 async function warmUp(world: TrialWorld, { zone, others, rpoMs }: TrialPlan): Promise<void> {
   const zones = [zone, ...others]
-  const { isCalm } = await untilCalm(world, zones, SERVED_WITHIN_MS, {
+  const { isCalm, application } = await untilCalm(world, zones, SERVED_WITHIN_MS, {
     fromNs: Math.max(0, world.nowNs()),
   })
   if (isCalm) return world.sleep(Math.min(rpoMs, MAX_WARM_UP_MS))
-  const failures = world.history().records.filter(({ outcome }) => outcome !== 'ok')
+  const isOfApplication = application?.isSteady === false
+  const failures = (isOfApplication ? application.history : world.history()).records.filter(
+    ({ outcome }) => outcome !== 'ok',
+  )
   const [commonest] = [...Map.groupBy(failures, ({ error }) => error)].toSorted(
     ([, a], [, b]) => b.length - a.length,
   )
+  if (isOfApplication) {
+    throw new InconclusiveError(
+      `The application did not answer steadily even before the fault. Its clients' most common error was ${commonest?.[0] ?? 'a slow or stale answer'}.`,
+      { hint: 'Check the setting application in zonefall.config.ts.' },
+    )
+  }
   throw new InconclusiveError(
     `The clients were not served steadily even before the fault. Their most common error was ${commonest?.[0] ?? 'a stale read'}.`,
     { hint: 'If they use the wrong address, set writesTo and readsFrom in zonefall.config.ts.' },
@@ -162,6 +181,8 @@ async function warmUp(world: TrialWorld, { zone, others, rpoMs }: TrialPlan): Pr
 interface Since {
   readonly fromNs: number
   readonly returned?: ReturnedZone
+  /** Set if the application did not recover in the dark, so that it isn't worth a wait. */
+  readonly isApplicationDown?: boolean | undefined
 }
 
 /** Waits until the clients are served steadily, for some seconds from now on. */
@@ -169,16 +190,20 @@ async function untilCalm(
   world: TrialWorld,
   zones: readonly string[],
   withinMs: number,
-  since: Since,
+  { isApplicationDown, ...since }: Since,
   isEnough: typeof isSteady = isSteady,
-): Promise<{ isCalm: boolean; untilNs: number }> {
+): Promise<{ isCalm: boolean; untilNs: number; application: ApplicationLook | undefined }> {
   const beganNs = Math.max(0, world.nowNs())
   for (;;) {
-    const { service, window } = await look(world, zones, { ...since, steadyNs: CALM_NS })
+    const { service, window, application } = await look(world, zones, {
+      ...since,
+      steadyNs: CALM_NS,
+    })
     const waitedNs = window.untilNs - beganNs
-    const isCalm = waitedNs >= CALM_NS && isEnough(service, window)
+    const isAwaited = application?.isSteady === false && !isApplicationDown
+    const isCalm = waitedNs >= CALM_NS && isEnough(service, window) && !isAwaited
     if (isCalm || waitedNs > withinMs * 1e6 + 2 * CALM_NS)
-      return { isCalm, untilNs: window.untilNs }
+      return { isCalm, untilNs: window.untilNs, application }
   }
 }
 
@@ -186,7 +211,10 @@ async function watchDarkZone(
   world: TrialWorld,
   plan: TrialPlan,
   fromNs: number,
-): Promise<Pick<TrialCourse, 'dark' | 'unavailable' | 'diagnoses'> & { hasFailed: boolean }> {
+): Promise<
+  Pick<TrialCourse, 'dark' | 'unavailable' | 'diagnoses'> &
+    Pick<Since, 'isApplicationDown'> & { hasFailed: boolean }
+> {
   const { zone, others, limitMs, holdMs, hasNoLimit } = plan
   // Answers from before the fault was seen to act prove nothing.
   const seenNs = world.nowNs()
@@ -195,7 +223,10 @@ async function watchDarkZone(
   const unavailable = await world.unavailableData()
   let [diagnosedNs, storyNs] = [seenNs, seenNs]
   for (;;) {
-    const { history, service, window } = await look(world, others, { fromNs, steadyNs: STEADY_NS })
+    const { history, service, window, application } = await look(world, others, {
+      fromNs,
+      steadyNs: STEADY_NS,
+    })
     const { writes, reads } = service
     const { untilNs } = window
     const end = { dark: window, unavailable, diagnoses: [], hasFailed: true }
@@ -204,12 +235,20 @@ async function watchDarkZone(
       if (untilNs >= earliestNs) return { ...end, hasFailed: false }
       continue
     }
-    if (Math.max(writes.outage.badMs, reads.outage.badMs) > limitMs || untilNs > latestNs) {
-      return { ...end, diagnoses: await world.diagnose() }
-    }
     const last = { fromNs: untilNs - STEADY_NS, untilNs }
     const isServed = isSteady(service, window) && history.missing(others, last).unreadSets === 0
-    if (isServed && untilNs >= earliestNs) return { ...end, hasFailed: false }
+    const isApplicationDown =
+      application !== undefined &&
+      !(application.isSteady && application.history.missing(others, last).unreadSets === 0)
+    const isLate = untilNs > latestNs
+    const isTooLate = isLate && !(isServed && isApplicationDown)
+    if (Math.max(writes.outage.badMs, reads.outage.badMs) > limitMs || isTooLate) {
+      return { ...end, diagnoses: await world.diagnose() }
+    }
+    const isAwaited = isApplicationDown && application.badMs <= limitMs && !isLate
+    if (isServed && untilNs >= earliestNs && !isAwaited) {
+      return { ...end, hasFailed: false, isApplicationDown }
+    }
     const isWritten = history.acknowledged.some((write) => write.dueNs > last.fromNs)
     if (!isWritten && untilNs - diagnosedNs > DIAGNOSE_EVERY_NS) {
       const diagnoses = await world.diagnose()
@@ -217,7 +256,8 @@ async function watchDarkZone(
       diagnosedNs = world.nowNs()
     }
     if (untilNs - storyNs > STORY_EVERY_NS) {
-      const state = isServed ? 'Clients are served.' : isWritten ? NOT_STEADY : 'Writes still fail.'
+      const served = isApplicationDown ? ONLY_DATABASE : 'Clients are served.'
+      const state = isServed ? served : isWritten ? NOT_STEADY : 'Writes still fail.'
       const how = isSickZone(plan) ? 'sick' : 'away'
       world.story(
         `${zone} has been ${how} for ${formatDuration((untilNs - fromNs) / 1e6)}. ${state}`,
@@ -227,6 +267,7 @@ async function watchDarkZone(
   }
 }
 
+const ONLY_DATABASE = 'The database serves its clients, but the application does not.'
 const NOT_STEADY = 'Clients get answers, but not steadily yet.'
 
 /** Pauses, and then measures the service up to the last moment that the clients have reported. */
@@ -234,31 +275,35 @@ async function look(
   world: TrialWorld,
   zones: readonly string[],
   { returned, ...since }: Since & Pick<ServiceWindow, 'steadyNs'>,
-): Promise<{ history: TrialHistory; service: Service; window: ServiceWindow }> {
+): Promise<{
+  history: TrialHistory
+  service: Service
+  window: ServiceWindow
+  application: ApplicationLook | undefined
+}> {
   // A look costs more as the history grows.
   await world.sleep(Math.max(1000, (world.nowNs() - since.fromNs) / 1e6 / 50))
   const nowNs = world.nowNs()
   const history = world.history()
   const givenUpNs = nowNs - REPORTED_WITHIN_NS
-  const untilNs = Math.min(
-    history.settledNs(zones, givenUpNs, nowNs),
-    returned
-      ? history.settledNs([returned.zone], Math.max(givenUpNs, returned.healedNs), nowNs)
-      : nowNs,
-  )
+  const settledNs = (of: TrialHistory): number =>
+    Math.min(
+      of.settledNs(zones, givenUpNs, nowNs),
+      returned
+        ? of.settledNs([returned.zone], Math.max(givenUpNs, returned.healedNs), nowNs)
+        : nowNs,
+    )
+  const calls = world.application && {
+    history: world.application.history(),
+    onlyReads: world.application.onlyReads,
+  }
+  const untilNs = Math.min(settledNs(history), calls ? settledNs(calls.history) : nowNs)
   const window = { ...since, untilNs }
-  return { history, service: history.service(zones, window, returned), window }
+  const application = calls && lookAtApplication(calls, zones, window, returned)
+  return { history, service: history.service(zones, window, returned), window, application }
 }
 
 /** Enough for the last reads, even if the answers are slow or the service is not steady yet. */
 function isAnswered({ writes, reads }: Service): boolean {
   return writes.resumed && reads.resumed
-}
-
-function isSteady(
-  { writes, reads, unrecorded }: Service,
-  { untilNs, steadyNs }: ServiceWindow,
-): boolean {
-  const isRecorded = unrecorded.every(({ dueNs }) => dueNs < untilNs - steadyNs)
-  return isRecorded && writes.outage.recovered && reads.outage.recovered
 }

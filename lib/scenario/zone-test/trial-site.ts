@@ -6,8 +6,10 @@ import type { Deployment } from '../deployment/deployment.ts'
 import { awaitRecovery } from '../deployment/recovery.ts'
 import { findEscaped } from '../faults/clear-existing.ts'
 import { liveZone } from '../faults/fault-zones.ts'
+import { openApplicationSite } from './application-site.ts'
 import { cutOffAccess } from './cut-off-client.ts'
 import { type EarlierWrites, KeptWrites } from './earlier-writes.ts'
+import type { ApplicationSite } from './judge-application.ts'
 import type { TrialCourse, TrialPlan, TrialWorld } from './run-trial.ts'
 import { servedServices } from './served-services.ts'
 import { switchOver } from './switch-over.ts'
@@ -18,6 +20,7 @@ import { TrialHistory } from './trial-history.ts'
 export interface TrialSite extends Omit<TrialWorld, 'unavailableData' | 'diagnose' | 'settle'> {
   /** The nodes that the fault takes away; none in a sick zone. */
   readonly nodes: readonly string[]
+  readonly application?: ApplicationSite
   /** What is known of the clients after `stop`. */
   clientsAtEnd(): { readonly clockUncertaintyNs: number; readonly lostZones: readonly string[] }
   /** Reads the sets of the earlier trials on this deployment. It is the site's last call. */
@@ -51,7 +54,10 @@ export const liveSite = {
     const clients = await Clients.prepare(context, { sets }, () =>
       Promise.resolve({ ...database, access }),
     )
+    const { application: given } = deployment.access
+    const application = given && (await openApplicationSite(context, given, plan))
     await clients.start()
+    await application?.clients.startWith(clients)
     const lost = isSickZone(plan) ? [] : (await liveZone(context, plan.zone)).nodes
     const nodes = lost.map(({ name }) => name)
     const services = await servedServices(cluster, context.databaseNamespace)
@@ -61,6 +67,7 @@ export const liveSite = {
       new TrialHistory(clients.recordsSoFar(), clients.readsMayLag, plan.hasOneWriter)
     return {
       nodes,
+      ...(application && { application }),
       nowNs: () => clients.nowNs(),
       sleep: (ms) => delay(ms),
       history,
@@ -70,16 +77,13 @@ export const liveSite = {
         const left = await servedServices(cluster, context.databaseNamespace, nodes)
         return services.filter((name) => !left.includes(name))
       },
-      stop: () => clients.stop(),
+      stop: async () => void (await Promise.all([clients.stop(), application?.clients.stop()])),
       readAgain: () => clients.readAgain(),
       earlierWrites: ({ stoppedNs = Infinity }) =>
         kept.afterTrial(history(), { zones: [plan.zone, ...plan.others], stoppedNs }, (keys) =>
           clients.readOtherSets(keys),
         ),
-      clientsAtEnd: () => ({
-        clockUncertaintyNs: clients.clockUncertaintyNs,
-        lostZones: clients.histories.filter(({ isLost }) => isLost).map(({ zone }) => zone),
-      }),
+      clientsAtEnd: () => clients.atEnd,
     }
   },
 }
@@ -93,13 +97,15 @@ async function takeZoneAway(
   const { timeline, options } = context.run
   const { verb, what, cause } = trialFault(context, plan)
   story(`${verb} ${what}.`)
+  const { application } = (await context.deployment()).access
+  const subject = application ? "The database's clients are" : 'Clients are'
   const active = await cause()
   // Unless the database is seen whole again, the next scenario needs another deployment.
   context.state.isStale = true
   return {
     heal: async (hasFailed) => {
       story(
-        `${hasFailed || plan.hasNoLimit ? '' : 'Clients are served steadily. '}Restoring ${what}.`,
+        `${hasFailed || plan.hasNoLimit ? '' : `${subject} served steadily. `}Restoring ${what}.`,
       )
       const escaped =
         hasFailed || isSickZone(plan) ? undefined : await findEscaped(context, plan.zone, nodes)

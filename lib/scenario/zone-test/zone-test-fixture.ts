@@ -8,6 +8,7 @@ import type { ScenarioContext } from '../context.ts'
 import { byDanger, type ZoneOutlook, zoneToPartition } from './choose-zone.ts'
 import { pinnedWriterDoubts, podToPin } from './cut-off-client.ts'
 import { findCauses } from './find-causes.ts'
+import { applicationChecks, judgeApplication } from './judge-application.ts'
 import { judgeTrial } from './judge-trial.ts'
 import { longOutageMs } from './long-outage.ts'
 import { candidatesOf, lookAt, type Outlook } from './outlook.ts'
@@ -142,7 +143,9 @@ export class ZoneTestFixture {
       doubts: [...(end ? end.lostZones.map(lostClient) : [messageOf(error)]), ...doubts],
     })
     const lostPrimary = pods.find((pod) => pod === primary)
-    const causes = findCauses(plan, verdict, course, risks, restarts)
+    const joint = site.application && judgeApplication(site.application, { plan, course }, verdict)
+    const row = { ...verdict.row, ...joint?.row }
+    const causes = [...findCauses(plan, verdict, course, risks, restarts), ...(joint?.causes ?? [])]
     control.zoneTest({
       trial: {
         zone,
@@ -154,7 +157,7 @@ export class ZoneTestFixture {
         nodes,
         ...(longMs > 0 && { isLong: true }),
         ...(restarts.length > 0 && { restarts }),
-        ...verdict.row,
+        ...row,
         causes,
         limitMs: plan.limitMs,
         lostServices,
@@ -164,18 +167,20 @@ export class ZoneTestFixture {
       primaryZones: (await this.outlook()).primaryZones,
       addresses,
       conditions: [
+        ...(joint?.conditions ?? []),
         ...conditions,
         ...this.#ofSwitchover.conditions,
         ...timerConditions(run.target.differences),
       ],
       risks: [...risks, ...this.#ofSwitchover.risks],
     })
-    if (error !== undefined && verdict.row.survived !== false) throw error
+    if (error !== undefined && row.survived !== false) throw error
     const advice = causes.map(({ reason, fix }) => `${reason} ${fix}`).join('\n')
     const hint = advice === '' ? {} : { hint: advice }
     concludeAll(control, [
       ['acknowledged writes are kept', DataLossError, { ...verdict.data, ...hint }],
       ['clients are served', AvailabilityError, { ...verdict.service, ...hint }],
+      ...applicationChecks(joint, hint),
     ])
   }
 

@@ -1,0 +1,51 @@
+import type { V1Service } from '@kubernetes/client-node'
+import { Cluster } from '../kube/client/cluster.ts'
+import type { ScenarioInfo } from '../model/scenario.ts'
+import type { TargetDescription } from '../model/target.ts'
+import { setupManifests, setupsOf } from '../project/setup-manifests.ts'
+import { foreignOperatorOf } from '../recognition/operators.ts'
+import type { RunOptions } from '../run/records.ts'
+import {
+  findApplication,
+  notInManifests,
+  ownUrlOf,
+  selectorOf,
+} from '../scenario/application/find-application.ts'
+
+/**
+ * Checks that the manifests have the Service of each application, before a target starts.
+ *
+ * @throws PreflightError
+ */
+export async function checkOwnApplications(
+  selected: readonly Pick<ScenarioInfo, 'id'>[],
+  { access = {}, manifests }: Pick<RunOptions, 'access' | 'manifests'>,
+): Promise<void> {
+  for (const setup of setupsOf(selected)) {
+    const application = access[setup]?.application
+    if (!application) continue
+    const url = ownUrlOf(application)
+    const objects = await setupManifests(setup, manifests)
+    const service: V1Service | undefined = objects.find(
+      ({ object: { kind, metadata } }) => kind === 'Service' && metadata.name === url.service,
+    )?.object
+    if (service) selectorOf(service, url)
+    else if (!foreignOperatorOf(objects)) throw notInManifests(url)
+  }
+}
+
+/**
+ * Checks that the run may call the applications of running databases, before it changes anything.
+ *
+ * @throws PreflightError
+ */
+export async function checkRunningApplications(
+  target: TargetDescription,
+  { existing = {} }: Pick<RunOptions, 'existing'>,
+): Promise<void> {
+  for (const { access, pods } of Object.values(existing)) {
+    if (!access.application) continue
+    const place = { namespace: pods.namespace, isLab: target.kind === 'lab' }
+    await findApplication(await Cluster.connect(target), access.application, place)
+  }
+}
