@@ -22,6 +22,20 @@ scenario('cordon', { title: 'it waits for a scheduler', tags: [], faults: ['cord
   await faults.cordonZone('a')
 })`
 
+/** Only the compiler reads this. */
+const OWN_CHECKS = `import { check, expect, QueryError, type ScenarioFixtures } from 'zonefall'
+export async function stock({ database }: ScenarioFixtures): Promise<void> {
+  const rows = await database.query<{ n: number }>('SELECT n FROM stock WHERE id = $1', ['a'])
+  expect(rows.map(({ n }) => n)).toEqual([5])
+  await expect(database.command(['DEL', 'stock'])).rejects.toThrow(QueryError)
+  const pod = await database.primary()
+  await check('it logs', async () => expect(await pod.logs()).toContain('ready'))
+  // @ts-expect-error -- a command is a list
+  await pod.exec('ls')
+  // @ts-expect-error -- only a pod has this check
+  expect(rows).toReturn({ sameVolume: true })
+}`
+
 const ROWS = 'scenarios/cassandra/rows.scenario.ts'
 const TARBALL = `./zonefall-${manifest.version}.tgz`
 let project = ''
@@ -88,6 +102,7 @@ test.concurrent('the config and the scenarios have types', async () => {
   // The driver in etcd/ needs the types of Node, which this project lacks.
   const tsconfig = JSON.stringify({ compilerOptions, exclude: ['etcd', 'node_modules'] })
   await writeFile(join(project, 'tsconfig.json'), tsconfig)
+  await writeFile(join(project, 'own-checks.ts'), OWN_CHECKS)
   expect(await run('tsc', '-p', '.').nothrow().text()).toBe('')
 })
 

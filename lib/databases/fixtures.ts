@@ -1,7 +1,7 @@
 import { PreflightError } from '../model/errors.ts'
 import type { ScenarioContext } from '../scenario/context.ts'
 import { setupOf } from '../scenario/deployment/read-setup.ts'
-import { ZoneTestFixture } from '../scenario/zone-test/zone-test-fixture.ts'
+import { AnyDatabaseFixture } from '../scenario/queries/any-database-fixture.ts'
 import { CassandraFixture } from './cassandra/fixture.ts'
 import { MigrationFixture } from './cassandra/migration/migration.ts'
 import { applyHooks, type DatabaseHooks } from './hooks.ts'
@@ -31,8 +31,8 @@ export class DatabaseFixtures {
     this.#migration = new MigrationFixture(context)
   }
 
-  /** The database of the file's setup, whichever it is, for the test that all databases share. */
-  get database(): ZoneTestFixture {
+  /** The database of the file's setup, whichever it is: for queries, and for the test of each zone. */
+  get database(): AnyDatabaseFixture {
     const setup = setupOf(this.#context.state.file)
     const facts = databaseOf(setup)
     if (!facts) {
@@ -42,7 +42,7 @@ export class DatabaseFixtures {
     }
     const { database, trial } = applyHooks(facts, this.#hooks)
     this.#context.database = database
-    return new ZoneTestFixture(this.#context, trial)
+    return new AnyDatabaseFixture(this.#context, trial)
   }
 
   /** Moves a Cassandra from EC2 machines into Kubernetes. Ask for it before `cassandra`. */

@@ -58,6 +58,13 @@ export interface Driver<Options = DriverOptions, Details = unknown> {
    * @throws UnsupportedError if this deployment or login has no way to do that
    */
   promote?(members: Switchover<Options>): Promise<void>
+  /**
+   * Connects to one server for a scenario's own statements or commands. It gets the role `member`,
+   * and is never called for a database that the run has not deployed.
+   */
+  openSession?(to: SessionOptions<Options>): Promise<QuerySession>
+  /** The values that a scenario may give as `consistency`. Default: none. */
+  readonly consistencies?: readonly string[]
   /** Whether a write with this error was certainly not applied. Default: nobody knows. */
   isRefusal?(error: unknown, options: Options): boolean
   /** Whether `open` failed because of the login. The run then names the setting to change. */
@@ -135,6 +142,31 @@ export interface Connection<Details = unknown> {
    */
   run?(operation: PlannedOperation, mayHappen: () => void): Promise<OperationAnswer>
   /** Ends the connection at once, also in the middle of an operation. */
+  close(): void | Promise<void>
+}
+
+export interface SessionOptions<Options = DriverOptions> extends ConnectOptions<Options> {
+  /** The database, schema or keyspace that the scenario names; absent: that of the login. */
+  readonly database?: string | undefined
+  /** One of the driver's `consistencies`. */
+  readonly consistency?: string | undefined
+}
+
+/** A command as words, such as `['GET', 'key']`, or as a document, such as `{ find: 'orders' }`. */
+export type DatabaseCommand =
+  | readonly (string | number | Uint8Array)[]
+  | Readonly<Record<string, unknown>>
+
+/** A connection for a scenario's own requests. It has `query` or `command`, and sends each once. */
+export interface QuerySession {
+  /** `peer`: it takes writes, and so may others. `replica`: writes belong elsewhere. */
+  role(): Promise<'primary' | 'peer' | 'replica'>
+  /** Returns all rows. The parameters must reach the server apart from the statement. */
+  query?(statement: string, parameters: readonly unknown[]): Promise<readonly object[]>
+  command?(command: DatabaseCommand): Promise<unknown>
+  /** The server's code for an error that is its answer; undefined for any other error. */
+  codeOf(error: unknown): string | undefined
+  /** Ends the connection at once, also in the middle of a request. */
   close(): void | Promise<void>
 }
 

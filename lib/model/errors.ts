@@ -49,6 +49,16 @@ export class MissedGoalError extends CheckFailedError {}
  * No verdict is possible: steady state not reached, a fault not observed, an answer not understood.
  */
 export class InconclusiveError extends ZonefallError {}
+/** A server answered a scenario's own statement or command with an error. */
+export class QueryError extends InconclusiveError {
+  /** The server's code: `23505`, `ER_DUP_ENTRY`, `READONLY`. */
+  readonly code: string
+
+  constructor(message: string, code: string, cause: unknown) {
+    super(message, { cause })
+    this.code = code
+  }
+}
 /**
  * The database lacks the feature that the scenario tests. The scenario is skipped and proves
  * nothing.

@@ -47,6 +47,8 @@ export interface FileState {
    * another deployment. For an existing database: it has not been seen whole since.
    */
   isStale: boolean
+  /** Set once a scenario has run its own statement or command. No other file gets the deployment then. */
+  mayBeAltered?: true
   /**
    * The error of a failed deployment. It is kept because not every scenario should try to deploy
    * again.
@@ -134,6 +136,18 @@ export class ScenarioContext implements DatabaseContext, AsyncDisposable {
     const deployment = await this.deployment()
     if (isOwn(deployment)) return deployment
     throw notOwnError()
+  }
+
+  /**
+   * The deployment for a scenario's own statement or command, which may change anything in it.
+   *
+   * @throws UnmetNeedError if the run has not deployed the database
+   */
+  async deploymentToAlter(): Promise<OwnDeployment> {
+    this.refuseExisting()
+    const deployment = await this.ownDeployment()
+    this.state.mayBeAltered = true
+    return deployment
   }
 
   /** Registers something to close when a pod is about to go, or when the scenario ends. */

@@ -4,7 +4,11 @@ import { deleteClaims, deletePersistentVolumes, deleteStatefulSets } from './dep
 import type { ScenarioContext } from './context.ts'
 import type { Database } from './database.ts'
 import { limitDisruption } from './deployment/disruption-budget.ts'
-import { PodHandle } from './pods/pod-handle.ts'
+import { otherPods, type PodAccess } from './pods/pod-access.ts'
+import { type PodHandle, podHandles } from './pods/pod-handle.ts'
+import type { QueryOptions } from './queries/choose-server.ts'
+import { connect, inSession } from './queries/connect.ts'
+import type { Row, Session } from './queries/session.ts'
 import { makePodsInParallel, remake } from './deployment/remake.ts'
 import { scaleDeployment } from './deployment/scale.ts'
 import { type Backup, backUp, restoreVolume } from './volumes/backup.ts'
@@ -49,6 +53,25 @@ export abstract class DatabaseFixture {
   async pods(): Promise<PodHandle[]> {
     const { expected } = await this.context.ownDeployment()
     return this.#handles(Array.from({ length: expected }, (_, index) => index))
+  }
+
+  /** The other pods of the manifests that have these labels, such as an application's. */
+  async otherPods(labels: Readonly<Record<string, string>> = {}): Promise<PodAccess[]> {
+    return otherPods(this.context, labels)
+  }
+
+  /** Runs one statement on a new connection, by default with the primary. Returns all its rows. */
+  async query<Result extends object = Row>(
+    statement: string,
+    parameters: readonly unknown[] = [],
+    options: QueryOptions = {},
+  ): Promise<Result[]> {
+    return inSession(this.context, options, (one) => one.query<Result>(statement, parameters))
+  }
+
+  /** A connection with one server, for a transaction or many statements. It ends with the scenario. */
+  async connect(options: QueryOptions = {}): Promise<Session> {
+    return connect(this.context, options)
   }
 
   /**
@@ -159,9 +182,6 @@ export abstract class DatabaseFixture {
       if (!placement) throw new InconclusiveError(`There is no pod ${name}.`)
       return placement
     })
-    const ids = await deployment.database.memberIds(context, deployment, placements)
-    return placements.map(
-      (placement) => new PodHandle(context, deployment, placement, ids.get(placement.pod)),
-    )
+    return podHandles(context, deployment, placements)
   }
 }

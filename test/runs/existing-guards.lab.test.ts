@@ -31,6 +31,9 @@ import { recordTestData } from '../../lib/scenario/test-data/record.ts'
 import { Deployment } from '../../lib/scenario/deployment/deployment.ts'
 import { requireRecovered, stopIfUnfit } from '../../lib/scenario/deployment/recovery.ts'
 import { postgresql as database } from '../../lib/databases/postgresql/database.ts'
+import { postgresqlZoneTest } from '../../lib/databases/postgresql/zone-test.ts'
+import { PodAccess } from '../../lib/scenario/pods/pod-access.ts'
+import { AnyDatabaseFixture } from '../../lib/scenario/queries/any-database-fixture.ts'
 import { DatabaseFixtures } from '../../lib/databases/fixtures.ts'
 
 /** The guards of an existing database. Its server is missing, so it is never healthy. */
@@ -127,6 +130,23 @@ test('no change compiles without an own deployment, and the fixtures that make o
   for (const name of ['cassandra', 'mysql', 'postgresql', 'migration'] as const) {
     expect(() => fixtures[name]).toThrow(UnmetNeedError)
   }
+})
+
+test("a scenario's own queries and commands skip, and so do the pods that could run one", async () => {
+  const context = await attached()
+  const fixture = new AnyDatabaseFixture(context, postgresqlZoneTest)
+  const pod = new PodAccess(context, { pod: 'orders-0', uid: '', ready: true, volumes: [] }, 'db')
+  const calls = [
+    () => fixture.query('SELECT 1'),
+    () => fixture.command(['PING']),
+    () => fixture.connect({ pod }),
+    () => fixture.primary(),
+    () => fixture.pods(),
+    () => fixture.otherPods(),
+    () => pod.exec(['true']),
+    () => pod.logs(),
+  ]
+  for (const call of calls) await expect(call()).rejects.toThrow(UnmetNeedError)
 })
 
 test('no fault hits a database that is not healthy, and no scenario follows', async () => {

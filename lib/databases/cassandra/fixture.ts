@@ -26,6 +26,7 @@ import type { PodHandle } from '../../scenario/pods/pod-handle.ts'
 import { discardVolume } from '../../scenario/volumes/discard-volume.ts'
 import { served } from './refusal.ts'
 import { RegionRows } from './region-rows.ts'
+import { podsWithRow } from './replicas.ts'
 import { anySession } from './sessions.ts'
 import { CassandraExpectations } from './expectations.ts'
 import { databaseSeams } from '../seams.ts'
@@ -108,6 +109,18 @@ export class CassandraFixture extends DatabaseFixture {
     return Clients.prepare(this.context, options, (banks) =>
       prepareClients(this.context, options, banks),
     )
+  }
+
+  /**
+   * The pods that keep a row, from `nodetool getendpoints`.
+   *
+   * @param options `pod`: the one to ask; default: the first that is Ready
+   */
+  async endpoints(
+    row: Readonly<Record<'keyspace' | 'table' | 'key', string>>,
+    options: { readonly pod?: { readonly name: string } } = {},
+  ): Promise<PodHandle[]> {
+    return podsWithRow(this.context, row, options.pod?.name)
   }
 
   /** Makes a pod's node hand over its data and leave the ring. */

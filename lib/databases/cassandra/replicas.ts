@@ -1,5 +1,6 @@
-import { InconclusiveError } from '../../model/errors.ts'
+import { InconclusiveError, PreflightError } from '../../model/errors.ts'
 import type { ScenarioContext } from '../../scenario/context.ts'
+import { type PodHandle, podHandles } from '../../scenario/pods/pod-handle.ts'
 import { readEndpoints } from './driver/nodetool.ts'
 import { type Replica, replicasAt } from './driver/ring.ts'
 import { hostIdsByPod } from './host-ids.ts'
@@ -38,6 +39,40 @@ export async function replicasByNodetool(
   const addresses = await readEndpoints(context.run.cluster, target, keyspace, table, key)
   const nodes = await (await sessionWith(context, asked)).nodes()
   return replicasAt(addresses, nodes, await hostIdsByPod(context, deployment))
+}
+
+/** nodetool's script splits its arguments at spaces, expands patterns, and takes `-…` for an option. */
+const WORD_FOR_NODETOOL = /^(?!-)[^\s*?[]+$/
+
+/**
+ * The pods that keep a row, as `nodetool getendpoints` names them.
+ *
+ * @throws InconclusiveError if one of the nodes is in no pod now
+ */
+export async function podsWithRow(
+  context: ScenarioContext,
+  row: Readonly<Record<'keyspace' | 'table' | 'key', string>>,
+  asked?: string,
+): Promise<PodHandle[]> {
+  for (const field of ['keyspace', 'table', 'key'] as const) {
+    if (typeof row?.[field] === 'string' && WORD_FOR_NODETOOL.test(row[field])) continue
+    throw new PreflightError(
+      `endpoints() needs the ${field} as text that nodetool can take: without spaces, *, ?, [ or a leading dash.`,
+    )
+  }
+  const deployment = await context.ownDeployment()
+  const members = await deployment.members()
+  const pod = asked ?? members.find(({ ready }) => ready)?.pod
+  if (pod === undefined) throw new InconclusiveError('No Cassandra pod is ready to be asked.')
+  const replicas = await replicasByNodetool(context, pod, row)
+  const found = members.filter((member) => replicas.some((one) => one.pod === member.pod))
+  if (found.length > 0 && found.length === replicas.length) {
+    return podHandles(context, deployment, found)
+  }
+  const addresses = replicas.map(({ address }) => address).join(', ')
+  throw new InconclusiveError(
+    `Key ${row.key} belongs to ${addresses || 'nobody'}; ${found.length} of them are pods.`,
+  )
 }
 
 /**

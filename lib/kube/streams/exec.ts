@@ -25,7 +25,7 @@ const STDERR = 2
 const STATUS = 3
 
 /** The limit for a command's output. Our own commands never print more. The rest is dropped. */
-const MAX_OUTPUT_BYTES = 4 * 1024 * 1024
+export const MAX_OUTPUT_BYTES = 4 * 1024 * 1024
 
 const statusSchema = z.object({
   status: z.string().optional(),

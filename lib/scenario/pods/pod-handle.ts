@@ -6,13 +6,12 @@ import type { PodRecorder } from '../../probes/scheduling.ts'
 import type { ScenarioContext } from '../context.ts'
 import type { OwnDeployment } from '../deployment/ownership.ts'
 import { causeFault } from '../faults/cause-fault.ts'
+import { PodAccess } from './pod-access.ts'
 import { PodExpectations } from './pod-expectations.ts'
 
 /** A pod of the database as it was when the scenario asked for it. */
-export class PodHandle {
-  readonly context: ScenarioContext
+export class PodHandle extends PodAccess {
   readonly deployment: OwnDeployment
-  readonly placement: Placement
   readonly identity: Identity
   /** The record of all events of pods with this name since the deletion. */
   private recorder: PodRecorder | undefined
@@ -27,21 +26,9 @@ export class PodHandle {
     placement: Placement,
     hostId: string | undefined,
   ) {
-    this.context = context
+    super(context, placement, deployment.workload.container)
     this.deployment = deployment
-    this.placement = placement
     this.identity = identityOf(placement, hostId)
-  }
-
-  get name(): string {
-    return this.placement.pod
-  }
-
-  /** Zone that the pod runs in. */
-  get zone(): string {
-    const { zone } = this.placement
-    if (zone === undefined) throw new InconclusiveError(`Pod ${this.name} is in no zone.`)
-    return zone
   }
 
   /** Starts to record the events of pods with this name. `delete()` does so by itself. */
@@ -80,4 +67,16 @@ export class PodHandle {
   get checks(): PodExpectations {
     return new PodExpectations(this)
   }
+}
+
+/** The handles of these pods, with the database's ids for them. */
+export async function podHandles(
+  context: ScenarioContext,
+  deployment: OwnDeployment,
+  placements: readonly Placement[],
+): Promise<PodHandle[]> {
+  const ids = await deployment.database.memberIds(context, deployment, placements)
+  return placements.map(
+    (placement) => new PodHandle(context, deployment, placement, ids.get(placement.pod)),
+  )
 }

@@ -6,9 +6,15 @@ import { execFileSync } from 'node:child_process'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, test } from 'vitest'
 import { expect as that } from '../../../fixtures/expect.ts'
-import { CheckFailedError, UnmetNeedError } from '../../model/errors.ts'
+import {
+  CheckFailedError,
+  InconclusiveError,
+  QueryError,
+  UnmetNeedError,
+} from '../../model/errors.ts'
 import type { Evidence } from '../../model/scenario.ts'
 import { ownModule } from '../../std/installation.ts'
+import { within } from '../../std/poll.ts'
 import { outcomeOfError, outcomeOfEvidence } from '../outcome.ts'
 import { runToEnd } from '../stray-calls.ts'
 import { check } from './check.ts'
@@ -45,7 +51,10 @@ async function conduct(body: Body) {
 }
 
 const SOON = { withinSeconds: 0.3 }
-const refusal = new Error('READONLY')
+const refusal = new QueryError('READONLY', 'READONLY', undefined)
+const noAnswer = new InconclusiveError('no answer')
+const late = (): Promise<void> =>
+  within({ what: 'x', budget: 'exec', budgetMs: 1 }, () => sleep(50))
 
 test.for<[string, Body]>([
   ['toBe', async (shop) => that(await shop.stock()).toBe(5)],
@@ -107,6 +116,12 @@ test.for<[string, RegExp, Body]>([
   ['a true check without await', /await is missing: check\(\)/, () => void check('x', () => true)],
   ['a check of nothing', /returned 5 instead of true/, (shop) => check('x', () => shop.stock())],
   ['a check that throws', /READONLY/, (shop) => check('x', () => shop.fails(refusal), SOON)],
+  [
+    'a query without an answer',
+    /no answer/,
+    (shop) => that(shop.fails(noAnswer)).rejects.toThrow(),
+  ],
+  ['a wait that ran out', /waited/, () => assert.rejects(late)],
   ['a late success', /did not end/, () => check('x', () => sleep(600, true), SOON)],
   ['a bad limit', /withinSeconds must be/, () => check('x', () => true, { withinSeconds: NaN })],
   [

@@ -6,12 +6,12 @@ import {
   UnmetNeedError,
 } from '../../model/errors.ts'
 import type { Evidence } from '../../model/scenario.ts'
-import { budgetMs } from '../../std/budgets.ts'
 import { messageOf } from '../../std/message-of.ts'
 import { inTime, pollOrLast, within } from '../../std/poll.ts'
 import { placeOfCaller, runningBody } from '../stray-calls.ts'
 import { collectAssertions, record } from './record.ts'
 import { showValues } from './show-value.ts'
+import { timeLimitMs } from './time-limit.ts'
 
 export interface CheckOptions {
   /** The time in which a try must succeed; default 30 s. */
@@ -27,8 +27,6 @@ type TryResult = Pick<Evidence, 'verdict' | 'summary'> & { readonly isFinal?: tr
 
 /** More assertions of one try would make its summary unreadable. */
 const MAX_SHOWN = 3
-/** Longer than any fault should last, and within the range of Node's timers. */
-const MAX_SECONDS = 86_400
 
 /**
  * Calls `look` again and again, until it returns true, or all of its assertions hold. The report
@@ -50,7 +48,7 @@ export function check(
       hint: "await check('the stock adds up', async () => expect(await stock()).toBe(5))",
     })
   }
-  const limitMs = limitOf(options.withinSeconds)
+  const limitMs = timeLimitMs('withinSeconds', options.withinSeconds, 'stateVisible')
   return body.follow(`check()${placeOfCaller()}`, async () => {
     const { verdict, summary: seen, data } = await tryUntilTrue(name, look, limitMs)
     const summary =
@@ -61,16 +59,6 @@ export function check(
     if (verdict === 'false') throw new AssertionFailedError(summary)
     if (verdict === 'unknown') throw new InconclusiveError(summary)
   })
-}
-
-/** @throws PreflightError for a value that is no time limit */
-function limitOf(withinSeconds = budgetMs('stateVisible') / 1000): number {
-  if (Number.isFinite(withinSeconds) && withinSeconds > 0 && withinSeconds <= MAX_SECONDS) {
-    return withinSeconds * 1000
-  }
-  throw new PreflightError(
-    `withinSeconds must be a number above 0 and up to ${MAX_SECONDS}, but is ${showValues(withinSeconds)}.`,
-  )
 }
 
 /** The loop of `check()`, without its evidence. A try that ends after the limit doesn't count. */

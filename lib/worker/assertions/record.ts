@@ -3,10 +3,12 @@ import {
   AssertionFailedError,
   CheckFailedError,
   InconclusiveError,
+  QueryError,
   ZonefallError,
 } from '../../model/errors.ts'
 import type { Evidence } from '../../model/scenario.ts'
 import { messageOf } from '../../std/message-of.ts'
+import { WaitTimeoutError } from '../../std/poll.ts'
 import { type RunningBody, runningBody } from '../stray-calls.ts'
 
 /** One call of a matcher of `expect`, or of a function of `node:assert`. */
@@ -76,7 +78,7 @@ export function assertLater(
   return body.follow(name, async () => {
     const promise: unknown = typeof actual === 'function' ? actual() : actual
     await Promise.resolve(promise).catch((error: unknown) => {
-      if (error instanceof ZonefallError && !(error instanceof CheckFailedError)) throw error
+      if (isNoAnswer(error)) throw error
     })
     try {
       await evaluate(promise)
@@ -85,6 +87,11 @@ export function assertLater(
     }
     recordHeld(body, assertion)
   })
+}
+
+function isNoAnswer(error: unknown): boolean {
+  if (error instanceof CheckFailedError || error instanceof QueryError) return false
+  return error instanceof ZonefallError || error instanceof WaitTimeoutError
 }
 
 function recordHeld(body: RunningBody, { name, describe }: OwnAssertion): void {

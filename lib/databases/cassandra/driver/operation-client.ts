@@ -8,6 +8,7 @@ import type { CassandraOptions } from './access.ts'
 import { CONSISTENCY_CODE } from './consistency-code.ts'
 import { driverLogin } from './driver-login.ts'
 import { loadSchema } from './load-schema.ts'
+import { openSession } from './query-session.ts'
 import { inspect } from './storage.ts'
 
 const UNAVAILABLE: number = cassandra.types.responseErrorCodes.unavailableException
@@ -28,6 +29,8 @@ const SCHEMA_AGREEMENT_SECONDS = 20
 const driver: Driver<CassandraOptions> = {
   shared: true,
   inspect,
+  openSession,
+  consistencies: Object.keys(CONSISTENCY_CODE),
   async open(to) {
     const { dataName, options, timeoutMs } = to
     const client = new cassandra.Client(driverOptions(to))

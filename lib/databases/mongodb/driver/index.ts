@@ -4,6 +4,7 @@ import type { Details, Options } from '../review.ts'
 import { connect, isLoginError, logIn } from './connect.ts'
 import { hello, memberStatus } from './member.ts'
 import { promote } from './promote.ts'
+import { openSession } from './query-session.ts'
 import { readStorage } from './storage.ts'
 
 const driver: Driver<Options, Details> = {
@@ -16,6 +17,7 @@ const driver: Driver<Options, Details> = {
     await using client = await ((await hasAccounts(to)) ? logIn(to) : connect(to))
     return await readStorage(client)
   },
+  openSession,
   promote,
   // A primary that steps down may report an error for a write that it has applied.
   isRefusal: (error) => error instanceof MongoServerSelectionError,

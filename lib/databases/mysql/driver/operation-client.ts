@@ -6,6 +6,7 @@ import { sqlConnection } from '../../sql/operation-client.ts'
 import { refusesWrites } from '../../sql/proxied-attempt.ts'
 import type { OperationConnection } from '../../sql/sql-operations.ts'
 import { connectionLogin } from './connection-login.ts'
+import { openSession } from './query-session.ts'
 import { failureOfError } from './sql-failure.ts'
 import { readStorage } from './storage.ts'
 
@@ -53,6 +54,7 @@ const driver: Driver = {
     const connection = await MySqlOperationConnection.open(to)
     return readStorage(connection).finally(() => connection.destroy())
   },
+  openSession,
   isRefusal: (error, options) =>
     REFUSALS.has(codeOf(error)) && !(isGalera(options) && UNSURE_IN_GALERA.has(codeOf(error))),
   isFull: (error) => codeOf(error) === 'ER_CON_COUNT_ERROR',

@@ -69,7 +69,9 @@ export async function serverFacts(connection: PodConnection): Promise<ServerFact
 /**
  * Asks a server for its replication state; undefined when it follows no primary. @throws SqlError
  */
-export async function replicaStatus(connection: PodConnection): Promise<ReplicaStatus | undefined> {
+export async function replicaStatus(
+  connection: Pick<PodConnection, 'query'>,
+): Promise<ReplicaStatus | undefined> {
   const { replica, isMariaDb } = await wordsOf(connection)
   // Without ALL, MariaDB hides connections that have a name, such as that of its operator.
   const [row] = await connection.query(`SHOW ${isMariaDb ? 'ALL SLAVES' : replica} STATUS`)
@@ -92,7 +94,7 @@ export function replicaStatusOf(row: SqlRow): ReplicaStatus {
 }
 
 /** The words that a server understands. @throws SqlError */
-export async function wordsOf(connection: PodConnection): Promise<ReplicationWords> {
+export async function wordsOf(connection: Pick<PodConnection, 'query'>): Promise<ReplicationWords> {
   const [row] = await connection.query('SELECT VERSION() AS version')
   return replicationWords(z.object({ version: z.string() }).parse(row).version)
 }

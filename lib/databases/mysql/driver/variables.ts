@@ -7,7 +7,7 @@ import type { PodConnection } from '../../sql/pod-connection.ts'
  * @throws SqlError
  */
 export async function showGlobal(
-  connection: PodConnection,
+  connection: Pick<PodConnection, 'query'>,
   what: 'VARIABLES' | 'STATUS',
   names: readonly string[],
 ): Promise<Readonly<Record<string, string>>> {

@@ -5,6 +5,7 @@ import type { ConnectOptions, Driver } from '../../../model/driver.ts'
 import { sqlConnection } from '../../sql/operation-client.ts'
 import type { OperationConnection } from '../../sql/sql-operations.ts'
 import { connectTo, type PostgresqlConnection, query } from './connection.ts'
+import { openSession } from './query-session.ts'
 import { inspect } from './storage.ts'
 
 /**
@@ -49,6 +50,7 @@ const driver: Driver = {
     return sqlConnection(connection, to, { identity: IDENTITY_IN_TRANSACTION, upsert })
   },
   inspect,
+  openSession,
   isRefusal,
   isFull: (error) => codeOf(error) === TOO_MANY_CONNECTIONS,
 }

@@ -8,6 +8,7 @@ import {
 import type { Details, Options } from '../review.ts'
 import { readPersistence } from './persistence.ts'
 import { promote } from './promote.ts'
+import { querySessionOf } from './query-session.ts'
 import { findPrimary, sentinelStatus } from './sentinel.ts'
 import { info, isLoginError, isReply, logIn, type Session, startSession } from './session.ts'
 
@@ -20,6 +21,12 @@ const driver: Driver<Options, Details> = {
     startSession(to, async (session) => {
       await greet(session, to)
       return readPersistence(session).finally(session.close)
+    }),
+  openSession: (to) =>
+    startSession(to, async (session) => {
+      await greet(session, to)
+      if (to.database !== undefined) await session.send('SELECT', to.database)
+      return querySessionOf(session)
     }),
   locate: async (to) => (to.role === 'write' ? findPrimary(to) : undefined),
   promote,

@@ -13,7 +13,7 @@ const createClient = RedisClient.factory(PROTOCOL)
 
 /** One connection to a server or a Sentinel. It never reconnects, and never sends twice. */
 export interface Session {
-  readonly send: <Reply>(...command: string[]) => Promise<Reply>
+  readonly send: <Reply>(...command: (string | Buffer)[]) => Promise<Reply>
   readonly isClosed: () => boolean
   readonly close: () => void
 }

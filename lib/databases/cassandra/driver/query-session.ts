@@ -1,0 +1,77 @@
+import cassandra from 'cassandra-driver'
+import { consistencySchema } from '../../../model/cassandra-settings.ts'
+import type { QuerySession, SessionOptions } from '../../../model/driver.ts'
+import { exactNumber } from '../../../std/exact-number.ts'
+import { CONSISTENCY_CODE } from './consistency-code.ts'
+import { pinnedClient } from './pinned-client.ts'
+
+const { types, errors } = cassandra
+
+/** The library's classes whose text says everything. */
+const SHOWN_AS_TEXT = [
+  types.BigDecimal,
+  types.Duration,
+  types.InetAddress,
+  types.LocalDate,
+  types.LocalTime,
+  types.Uuid,
+]
+
+/** A connection for a scenario's own CQL, with one node as the coordinator. */
+export async function openSession(to: SessionOptions): Promise<QuerySession> {
+  const level = consistencySchema.parse(to.consistency ?? 'QUORUM')
+  const options = { consistency: CONSISTENCY_CODE[level], readTimeout: to.timeoutMs }
+  const client = pinnedClient(to.port, to.login)
+  try {
+    await client.connect()
+    if (to.database !== undefined)
+      await client.execute(`USE "${to.database.replaceAll('"', '""')}"`)
+  } catch (error) {
+    await client.shutdown()
+    throw error
+  }
+  return {
+    role: () => Promise.resolve('peer'),
+    async query(statement, parameters) {
+      // Only a prepared statement tells the library the types of the parameters.
+      const prepare = parameters.length > 0
+      const rows: object[] = []
+      let pageState: string | undefined
+      // The library's own iterator ends at an empty page, although more may follow.
+      do {
+        const paging = pageState === undefined ? {} : { pageState }
+        const asked = { ...options, ...paging, prepare }
+        const page = await client.execute(statement, [...parameters], asked)
+        rows.push(...(page.rows ?? []).map((row) => plainFields(row)))
+        pageState = page.pageState ?? undefined
+      } while (pageState !== undefined)
+      return rows
+    },
+    codeOf(error) {
+      if (!(error instanceof errors.ResponseError)) return undefined
+      const known = Object.entries(types.responseErrorCodes).find(([, code]) =>
+        Object.is(code, error.code),
+      )
+      return known?.[0] ?? String(error.code)
+    },
+    close: () => client.shutdown(),
+  }
+}
+
+function plainFields(fields: object): object {
+  return Object.fromEntries(Object.entries(fields).map(([name, value]) => [name, plain(value)]))
+}
+
+/** A value that a scenario can compare without importing the library. */
+function plain(value: unknown): unknown {
+  if (typeof value !== 'object' || value === null) return value
+  if (value instanceof types.Long || value instanceof types.Integer) {
+    return exactNumber(value.toString())
+  }
+  const shown = SHOWN_AS_TEXT.some((type) => value instanceof type)
+  // oxlint-disable-next-line typescript/no-base-to-string -- Each of these classes has its own.
+  if (shown) return String(value)
+  if (value instanceof types.Tuple) return plain(value.elements)
+  if (Array.isArray(value)) return value.map((item) => plain(item))
+  return Object.getPrototypeOf(value) === Object.prototype ? plainFields(value) : value
+}
