@@ -177,7 +177,7 @@ function objectText({ kind, name, zone, why, note }: PlannedObject): string {
 
 function faultsText({ faults }: Plan): string[] {
   if (faults.length === 0) return ['No faults.']
-  return faults.flatMap(({ fault, text, hits, namespaces }) => [
+  return faults.flatMap(({ fault, text, hits, namespaces, consent }) => [
     `Fault ${fault}: ${text}`,
     ...hits.map(({ kind, name, zone, instance, note }) => {
       const about = [zone && `zone ${zone}`, instance, note].filter(Boolean)
@@ -186,6 +186,7 @@ function faultsText({ faults }: Plan): string[] {
     ...(namespaces.length === 0
       ? []
       : [`  Namespaces with pods on these nodes: ${namespaces.join(', ')}`]),
+    ...(consent ? [`  A consent allows it with customFaults: ${consent.join(', ')}`] : []),
   ])
 }
 

@@ -27,17 +27,21 @@ export function nodesHit(faults: readonly FaultName[], zoneSizes: readonly numbe
 /**
  * The part of the target that a scenario needs for itself. `deployment`: only the objects that its
  * file deployed, so no other deployment notices it. `zones`: also nodes, instances, subnets or
- * groups, or the one legacy ring that a user named. Every deployment spreads over all zones, so
- * this overlaps with any other scenario.
+ * groups, objects of others, or the one legacy ring that a user named. Every deployment spreads
+ * over all zones, so this overlaps with any other scenario.
  */
 export type BlastRadius = 'deployment' | 'zones'
 
 /** The radius of several scenarios together, from the faults and needs that they declare. */
 export function radiusOf(
-  scenarios: readonly Pick<ScenarioOptions, 'faults' | 'needs'>[],
+  scenarios: readonly Pick<ScenarioOptions, 'faults' | 'customFaults' | 'needs'>[],
 ): BlastRadius {
   const sharesRing = scenarios.some(({ needs }) => needs?.capabilities?.includes('legacy'))
-  const isWide = sharesRing || reachesNodes(scenarios.flatMap(({ faults = [] }) => faults))
+  const patchesShared = scenarios
+    .flatMap(({ customFaults = [] }) => customFaults.flatMap(({ changes }) => changes))
+    .some(({ namespace }) => namespace !== undefined)
+  const isWide =
+    sharesRing || patchesShared || reachesNodes(scenarios.flatMap(({ faults = [] }) => faults))
   return isWide ? 'zones' : 'deployment'
 }
 

@@ -76,6 +76,8 @@ export class UnmetNeedError extends ZonefallError {
 }
 /** Refused before anything was touched: usage, preflight, interlock. Exit code 3. */
 export class PreflightError extends ZonefallError {}
+/** A call of `scenario()` or `defineFault()` has invalid arguments. */
+export class DeclarationError extends PreflightError {}
 /** The lab itself is broken; the message names the log. */
 export class LabError extends ZonefallError {}
 /** Something could not be undone. Exit code 4. */

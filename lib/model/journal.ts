@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { patchedKindSchema } from './custom-fault.ts'
 import { databaseAccessSchema } from './database-access.ts'
 
 const strings = z.array(z.string()).readonly()
@@ -147,6 +148,27 @@ export const undoSchema = z.discriminatedUnion('kind', [
     annotation: z.string(),
     before: z.string().exactOptional(),
     mark: z.string(),
+  }),
+  /** Gives fields of an object their old values, if it has this mark and they still have the new ones. */
+  z.object({
+    kind: z.literal('restore-fields'),
+    objectKind: patchedKindSchema,
+    namespace: z.string(),
+    name: z.string(),
+    uid: z.string(),
+    mark: z.string(),
+    fields: z
+      .array(
+        z.object({
+          path: strings,
+          /** Null if the object did not have the field. */
+          before: z.number().nullable(),
+          after: z.union([z.string(), z.number()]),
+        }),
+      )
+      .readonly(),
+    /** The number of its pods or endpoints that were ready. */
+    readyBefore: z.int(),
   }),
   containerProcess.extend({ kind: z.literal('continue-process') }),
   /** Removes the run's data from an existing database. Only the run's id says which data that is. */

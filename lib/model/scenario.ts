@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { type CustomFault, customFaultSchema } from './custom-fault.ts'
 import { faultNumbersSchema } from './fault-numbers.ts'
 import { skipSchema, withSkipKind } from './skip.ts'
 import { capabilitiesSchema } from './target.ts'
@@ -30,6 +31,7 @@ export const FAULT_NAMES = [
   'zone-packet-loss',
   'zone-link-cut',
   'zone-volume-stall',
+  'patch-object',
 ] as const
 export type FaultName = (typeof FAULT_NAMES)[number]
 
@@ -57,6 +59,8 @@ export const scenarioOptionsSchema = z.object({
   needs: scenarioNeedsSchema.exactOptional(),
   /** The faults that its body injects; `zonefall plan` lists the objects that each would hit. */
   faults: z.array(z.enum(FAULT_NAMES)).readonly().exactOptional(),
+  /** The definitions of its custom faults. With them, `faults` has `patch-object`. */
+  customFaults: z.array(customFaultSchema).readonly().exactOptional(),
   /**
    * Variables of the database's container, in place of the manifests' own. All scenarios of a file
    * share one deployment, so they must all have the same variables.
@@ -76,9 +80,11 @@ export const scenarioOptionsSchema = z.object({
 export type ScenarioOptions = z.infer<typeof scenarioOptionsSchema>
 
 /** The options as a scenario's author writes them. */
-export interface DeclaredOptions extends Omit<ScenarioOptions, 'tags'> {
+export interface DeclaredOptions extends Omit<ScenarioOptions, 'tags' | 'faults' | 'customFaults'> {
   /** Words by which `--tags` and `--require` choose the scenario. Default: none. */
   readonly tags?: readonly string[]
+  /** All faults that the body may inject: built-in ones by name, and those of `defineFault()`. */
+  readonly faults?: readonly (FaultName | CustomFault)[]
 }
 
 /** The declaration that `scenario()` takes, besides the scenario's name and body. */

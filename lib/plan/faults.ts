@@ -3,21 +3,33 @@ import { nodesToCordon } from '../faults/cordon-zone.ts'
 import type { AnyFault } from '../faults/fault.ts'
 import { faultNamed } from '../faults/index.ts'
 import type { Cluster } from '../kube/client/cluster.ts'
+import {
+  countedIn,
+  CUSTOM_FAULT,
+  type CustomFault,
+  type PatchedKind,
+  patchInWords,
+  pathOf,
+  readyAtMostOf,
+} from '../model/custom-fault.ts'
 import type { FaultName } from '../model/scenario.ts'
 import type { Zone } from '../model/target.ts'
 
 /** A fault with the names of everything that it may hit. */
 export interface PlannedFault {
-  readonly fault: FaultName
+  /** The name of a built-in fault, or of a custom one. */
+  readonly fault: string
   /** The effect of the fault, and the number of objects that it hits at a time. */
   readonly text: string
   readonly hits: readonly PlannedHit[]
   /** Namespaces with pods on the nodes, if it takes these pods down. */
   readonly namespaces: readonly string[]
+  /** Only for a custom fault: its entries under "customFaults" in a consent. */
+  readonly consent?: readonly string[]
 }
 
 export interface PlannedHit {
-  readonly kind: 'Node' | 'Pod' | 'Zone'
+  readonly kind: 'Node' | 'Pod' | 'Zone' | PatchedKind
   readonly name: string
   readonly zone?: string
   /** EC2's id of a node. */
@@ -50,7 +62,8 @@ export async function planFaults(
     zones: zones.map(({ name }) => ({ kind: 'Zone', name })),
   }
   const namespaces = cluster ? await namespacesOn(cluster, zones) : []
-  return [...new Set(faults)].map((name) => {
+  const builtIn = faults.filter((name) => name !== CUSTOM_FAULT)
+  return [...new Set(builtIn)].map((name) => {
     const fault = faultNamed(name, hasEc2, freezes)
     return {
       fault: name,
@@ -59,6 +72,23 @@ export async function planFaults(
       namespaces: hitsOthers(fault) ? namespaces : [],
     }
   })
+}
+
+export function planCustomFault({ name, does, changes }: CustomFault): PlannedFault {
+  const hits = changes.map((change): PlannedHit => {
+    const { kind, namespace } = change
+    return {
+      kind,
+      name: namespace === undefined ? change.name : `${namespace}/${change.name}`,
+      note: [
+        `sets ${patchInWords(change)}`,
+        `proof: at most ${readyAtMostOf(change)} ready ${countedIn(kind)}`,
+        'undo: restores what it has set',
+      ].join('; '),
+    }
+  })
+  const consent = changes.map((change) => `${name}:${pathOf(change)}`)
+  return { fault: name, text: does, hits, namespaces: [], consent }
 }
 
 async function namespacesOn(cluster: Cluster, zones: readonly Zone[]): Promise<string[]> {

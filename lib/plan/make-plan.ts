@@ -22,6 +22,7 @@ import {
 } from '../model/target.ts'
 import { fitToZones } from '../project/zone-turns.ts'
 import { Cluster, orAbsent } from '../kube/client/cluster.ts'
+import { customFaultsOf } from '../model/custom-fault.ts'
 import { PreflightError } from '../model/errors.ts'
 import { estimateRunTime } from '../model/run-time.ts'
 import type { AccessBySystem } from '../model/database-access.ts'
@@ -43,7 +44,7 @@ import { previewRun } from '../preflight/look-at-target.ts'
 import { type NodesBehind, nodesBehind } from './account.ts'
 import { experimentMinutesOf, launchesOf } from './charges.ts'
 import { existingRisks, type PlannedExisting, planExisting } from './existing.ts'
-import { type PlannedFault, planFaults } from './faults.ts'
+import { planCustomFault, type PlannedFault, planFaults } from './faults.ts'
 import { planSystem, type PlannedObject, type PlannedSystem } from './objects.ts'
 import { type PlannedRisk, planRisks } from './risks.ts'
 import { notesOnLeftOutDatabases } from './suites.ts'
@@ -223,13 +224,16 @@ async function planOn(
     unjudged,
     withoutNode,
     risks: [...(await planRisks(manifests, found?.zones)), ...existingRisks(discoveries)],
-    faults: await planFaults(faults, {
-      cluster,
-      zones: found?.zones ?? [],
-      pods: [...new Set(systems.flatMap((system) => system.pods))],
-      hasEc2,
-      freezes,
-    }),
+    faults: [
+      ...(await planFaults(faults, {
+        cluster,
+        zones: found?.zones ?? [],
+        pods: [...new Set(systems.flatMap((system) => system.pods))],
+        hasEc2,
+        freezes,
+      })),
+      ...customFaultsOf(running).map((fault) => planCustomFault(fault)),
+    ],
     legacyRing: running.some(({ options: { needs } }) => needs?.capabilities?.includes('legacy'))
       ? (found?.legacy ?? null)
       : null,
@@ -241,6 +245,7 @@ async function planOn(
         ...(found?.pulls?.pullSecret === undefined ? {} : { pullSecret: found.pulls.pullSecret }),
         objects: place.systems.flatMap(({ objects }) => objects),
         faults: place.faults,
+        customFaults: customFaultsOf(place.running),
         systems: place.systems.map(({ system }) => system),
         existing,
         needs: place.running.flatMap(({ options: { needs } }) => needs?.capabilities ?? []),

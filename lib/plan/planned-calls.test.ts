@@ -20,6 +20,22 @@ const EVERYTHING: CallScope = {
     { kind: 'PersistentVolumeClaim', name: 'data-db-0', namespace: `zonefall-${FUTURE_RUN_ID}` },
   ],
   faults: FAULT_NAMES,
+  customFaults: [
+    {
+      name: 'mine',
+      does: 'patches an object of each kind',
+      changes: [
+        { kind: 'Deployment', name: 'a', patch: { spec: { replicas: 0 } } },
+        { kind: 'StatefulSet', name: 'a', patch: { spec: { replicas: 0 } } },
+        { kind: 'Service', name: 'a', patch: { spec: { selector: { a: 'b' } } } },
+        {
+          kind: 'DaemonSet',
+          name: 'a',
+          patch: { spec: { template: { spec: { nodeSelector: { a: 'b' } } } } },
+        },
+      ],
+    },
+  ],
   systems: ['mysql', 'cassandra-migrated'],
   pods: ['db-0'],
   nodes: [{ name: 'node-a', instanceId: 'i-1' }],
@@ -110,6 +126,7 @@ test('without EC2, faults and a database there is nothing but the namespace', ()
     isShared: false,
     objects: [],
     faults: [],
+    customFaults: [],
     pods: [],
     hasEc2: false,
   }

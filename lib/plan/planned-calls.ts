@@ -1,5 +1,6 @@
 import type { CallTarget } from '../faults/fault.ts'
 import { faultNamed } from '../faults/index.ts'
+import type { CustomFault } from '../model/custom-fault.ts'
 import { type ChangingCall, madeAndDeleted } from '../model/database-facts.ts'
 import type { ExistingDatabase } from '../model/existing-database.ts'
 import type { FaultName } from '../model/scenario.ts'
@@ -46,6 +47,7 @@ export interface CallScope {
     readonly namespace?: string
   }[]
   readonly faults: readonly FaultName[]
+  readonly customFaults?: readonly CustomFault[]
   /** The deployed databases, by the folders of their manifests. */
   readonly systems: readonly string[]
   /** The running databases that the scenarios test. `systems` and `pods` don't have them. */
@@ -116,6 +118,12 @@ function draftsOf(scope: CallScope): [because: string, drafts: readonly Changing
     ...scope.faults.map((fault): [string, readonly ChangingCall[]] => [
       fault,
       faultCalls(fault, scope),
+    ]),
+    ...(scope.customFaults ?? []).map((fault): [string, readonly ChangingCall[]] => [
+      fault.name,
+      fault.changes.map(({ kind, namespace = scope.namespace, name }) =>
+        kube(`patch ${resourceOf(kind)}`, `${namespace}/${name}`),
+      ),
     ]),
   ]
 }

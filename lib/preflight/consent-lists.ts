@@ -1,3 +1,4 @@
+import { CUSTOM_FAULT, FAULT_NAME, OBJECT_NAME, patchedKindSchema } from '../model/custom-fault.ts'
 import { LOSS_ID } from '../model/driver.ts'
 import type { Refusal } from '../model/refusal.ts'
 import { FAULT_NAMES } from '../model/scenario.ts'
@@ -41,15 +42,24 @@ const DATABASES: ListRule = {
   advice: 'Write each one as NAMESPACE/NAME, as zonefall survey prints it.',
 }
 
+const BUILT_IN_FAULTS = FAULT_NAMES.filter((fault) => fault !== CUSTOM_FAULT)
+const PATCHED_KIND = patchedKindSchema.options.join('|').toLowerCase()
+
 const LISTS = {
   nodeGroups: GROUPS,
   eraseDisksOf: GROUPS,
   freezeNodesOf: GROUPS,
   faults: {
     what: 'a fault',
-    isValid: ({ name }) => FAULT_NAMES.some((fault) => fault === name),
+    isValid: ({ name }) => BUILT_IN_FAULTS.some((fault) => fault === name),
     hasWildcard: true,
-    advice: `The faults are ${FAULT_NAMES.join(', ')}.`,
+    advice: `The faults are ${BUILT_IN_FAULTS.join(', ')}. Custom faults go under "customFaults".`,
+  },
+  customFaults: {
+    what: 'a custom fault with its object',
+    isValid: matches(`${FAULT_NAME}:(?:${NAMESPACE}/)?(?:${PATCHED_KIND})/${OBJECT_NAME}`),
+    hasWildcard: false,
+    advice: 'Write each one as FAULT:NAMESPACE/KIND/NAME, as zonefall plan prints it.',
   },
   namespaces: {
     what: 'the name of a namespace',

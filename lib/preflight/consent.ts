@@ -1,4 +1,5 @@
 import type { V1ConfigMap } from '@kubernetes/client-node'
+import { CUSTOM_FAULT } from '../model/custom-fault.ts'
 import { type ExistingDatabase, POWER_CUT_WARNING } from '../model/existing-database.ts'
 import { FAULT_NAMES, type FaultName, SICK_ZONE_FAULTS } from '../model/scenario.ts'
 import type { Refusal } from '../model/refusal.ts'
@@ -25,6 +26,8 @@ export interface Consent {
   readonly freezeNodesOf?: readonly string[]
   /** The running databases that may be tested, each as `NAMESPACE/NAME`. There is no `*`. */
   readonly databases?: readonly string[]
+  /** Each object that a custom fault may patch: `no-dns:kube-system/deployment/coredns`. */
+  readonly customFaults?: readonly string[]
 }
 
 /** The ConfigMap that allows runs on a cluster, as YAML to apply. */
@@ -54,7 +57,7 @@ data:
 ${nodeGroups.map((group) => `    ${group}`).join('\n')}
   # One a line; * means every fault except ${SICK_ZONE_FAULTS.join(', ')}.
   faults: |
-${faults.map((fault) => `    ${fault}`).join('\n')}
+${faults.flatMap((fault) => (fault === CUSTOM_FAULT ? [] : `    ${fault}`)).join('\n')}
   # One a line: namespaces whose pods may go down with these nodes; * means all. kube-system always may.
   namespaces: |
 ${namespaces.map((name) => `    ${name}`).join('\n')}
@@ -128,12 +131,14 @@ export function readConsent(
     namespaces: words('namespaces'),
     eraseDisksOf: words('eraseDisksOf'),
     ...(data['databases'] === undefined ? {} : { databases: words('databases') }),
+    ...(data['customFaults'] === undefined ? {} : { customFaults: words('customFaults') }),
     ...(data['freezeNodesOf'] === undefined ? {} : { freezeNodesOf: words('freezeNodesOf') }),
   }
 }
 
 /** Owners wrote `*` before the faults of a sick zone existed, so it can't stand for those. */
 function allows(named: readonly string[], fault: FaultName): boolean {
+  if (fault === CUSTOM_FAULT) return false
   return named.includes(fault) || (named.includes('*') && !SICK_ZONE_FAULTS.includes(fault))
 }
 

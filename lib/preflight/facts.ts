@@ -1,5 +1,6 @@
 import type { _InstanceType } from '@aws-sdk/client-ec2'
 import type {
+  KubernetesObject,
   V1ConfigMap,
   V1Deployment,
   V1Namespace,
@@ -11,6 +12,8 @@ import type {
 } from '@kubernetes/client-node'
 import type { EksCluster } from '../aws/eks-cluster.ts'
 import type { CallerIdentity } from '../aws/identity.ts'
+import type { ObjectRef } from '../kube/patched-object.ts'
+import type { ObjectChange } from '../model/custom-fault.ts'
 import type { ExistingDatabase } from '../model/existing-database.ts'
 import type { SafetyRules } from '../model/safety-rules.ts'
 import type { FaultName } from '../model/scenario.ts'
@@ -56,6 +59,16 @@ export interface ClusterFacts {
   /** Network policies of plug-ins, in addition to Kubernetes' own. */
   readonly pluginPolicies: PluginPolicies
   readonly existing?: readonly ExistingFact[]
+  readonly patched?: readonly PatchedFact[]
+}
+
+/** An object that a custom fault would patch. */
+export interface PatchedFact {
+  /** The name of the custom fault. */
+  readonly fault: string
+  readonly change: ObjectChange
+  readonly ref: ObjectRef
+  readonly found: KubernetesObject | undefined
 }
 
 /** A running database that the run tests, with all its pods. */

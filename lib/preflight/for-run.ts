@@ -1,3 +1,4 @@
+import { customFaultsOf } from '../model/custom-fault.ts'
 import { estimateRunTime } from '../model/run-time.ts'
 import type { SafetyRules } from '../model/safety-rules.ts'
 import { type FaultName, type ScenarioInfo, SICK_ZONE_FAULTS } from '../model/scenario.ts'
@@ -17,7 +18,11 @@ const ENDING_MS = 15 * 60_000
 /** The zone test has an answer without the trials of these faults too. */
 const OPTIONAL_TRIALS: readonly FaultName[] = ['zone-partition', ...SICK_ZONE_FAULTS]
 
-function runningOn(selected: readonly ScenarioInfo[], target: TargetDescription): ScenarioInfo[] {
+/** The scenarios that can run on a target. */
+export function runningOn(
+  selected: readonly ScenarioInfo[],
+  target: TargetDescription,
+): ScenarioInfo[] {
   return selected.filter((info) => unmetNeeds(info, target).length === 0)
 }
 
@@ -42,6 +47,7 @@ export function preflightOptions(
     rules,
     faults: faultsOn(description),
     faultsOn,
+    customFaults: customFaultsOf(running),
     existing: Object.values(existing),
     optional: OPTIONAL_TRIALS.filter(
       (fault) =>
@@ -77,7 +83,8 @@ export async function clearForRun(
     const { description } = started
     const existing = Object.values(chosen.options.existing ?? {})
     const faults = faultsOf(chosen.selected, description)
-    const { refusals, notes } = await inspectLab(description, existing, faults)
+    const custom = customFaultsOf(runningOn(chosen.selected, description))
+    const { refusals, notes } = await inspectLab(description, existing, faults, custom)
     if (refusals.length > 0) throw asError(refusals, description)
     for (const text of notes) tell.note(text)
     return started

@@ -1,7 +1,8 @@
-import { faultsOf, preflightOptions } from './for-run.ts'
+import { faultsOf, preflightOptions, runningOn } from './for-run.ts'
 import { narrowToScope } from './narrow-to-scope.ts'
 import { type Inspection, inspectLab, inspectTarget } from './preflight.ts'
 import type { RunOptions } from '../run/records.ts'
+import { customFaultsOf } from '../model/custom-fault.ts'
 import type { ScenarioInfo } from '../model/scenario.ts'
 import type { TargetDescription } from '../model/target.ts'
 import { findRunningLab } from '../targets/running-lab.ts'
@@ -30,7 +31,9 @@ export async function previewRun(
   if (!started) return undefined
   if (!rules) {
     const existing = Object.values(options.existing ?? {})
-    return inspectLab(started.description, existing, faultsOf(selected, started.description))
+    const { description } = started
+    const custom = customFaultsOf(runningOn(selected, description))
+    return inspectLab(description, existing, faultsOf(selected, description), custom)
   }
   const found = await inspectTarget(started, preflightOptions(selected, started, options, rules))
   const { description } = found

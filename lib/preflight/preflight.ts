@@ -2,6 +2,7 @@ import { Aws } from '../aws/aws.ts'
 import { reachesNodes } from '../faults/reach.ts'
 import { Cluster, orAbsent } from '../kube/client/cluster.ts'
 import type { ManifestObject } from '../manifests/manifest-object.ts'
+import type { CustomFault } from '../model/custom-fault.ts'
 import type { ExistingDatabase } from '../model/existing-database.ts'
 import { CONSENT, DEFAULT_RULES, type SafetyRules } from '../model/safety-rules.ts'
 import { FAULT_NAMES, type FaultName } from '../model/scenario.ts'
@@ -14,9 +15,15 @@ import type { Request } from './facts.ts'
 import { limitsInWords } from './judges/fault-limits.ts'
 import { forbiddenFaults } from './judges/forbidden-faults.ts'
 import { architectureNotes, judgeArchitecture } from './judges/architecture.ts'
+import {
+  judgeCustomConsent,
+  judgeCustomRights,
+  judgePatched,
+  readPatched,
+} from './judges/custom-faults.ts'
 import { judgeClients, judgeDatabases, judgeReach, readExisting } from './judges/existing.ts'
 import { judgeFargate } from './judges/fargate.ts'
-import { judgeHarness } from './judges/harness.ts'
+import { judgeHarness, judgeHarnessPatched } from './judges/harness.ts'
 import { judgeLosses } from './judges/losses.ts'
 import { judgeNamespace } from './judges/namespace.ts'
 import { judgeNeighbours } from './judges/neighbours.ts'
@@ -49,6 +56,8 @@ export interface PreflightOptions {
   readonly faultsOn?: (target: TargetDescription) => readonly FaultName[]
   /** If one of these faults is not allowed, its scenarios are skipped and the run is not refused. */
   readonly optional?: readonly FaultName[]
+  /** The definitions of the chosen scenarios' custom faults. */
+  readonly customFaults?: readonly CustomFault[]
   /** The longest time that the run may take, in milliseconds. */
   readonly plannedMs: number
   /** Reads the manifests that the run deploys. */
@@ -82,7 +91,7 @@ export async function inspectTarget(
   options: PreflightOptions,
 ): Promise<Inspection> {
   const { kubeconfig, context, namespace } = description
-  const { rules = DEFAULT_RULES, plannedMs, existing = [] } = options
+  const { rules = DEFAULT_RULES, plannedMs, existing = [], customFaults = [] } = options
   const refused = (refusals: readonly Refusal[]): Inspection => ({
     description,
     refusals,
@@ -105,9 +114,11 @@ export async function inspectTarget(
   const rights = await judgeRights(cluster, place, manifests, existing, init)
   if (rights.length > 0)
     return refused([...(await judgeBareConsent(cluster, context, clusterUid, init)), ...rights])
+  const customRights = await judgeCustomRights(cluster, customFaults, place)
   const facts = {
     ...(await readCluster(cluster, description, clusterUid, manifests)),
     existing: await readExisting(cluster, existing),
+    patched: customRights.length > 0 ? [] : await readPatched(cluster, customFaults),
   }
   const consent = readConsent(facts.consent, clusterUid, context, init)
   const aws = description.aws && new Aws(description.aws)
@@ -166,7 +177,11 @@ export async function inspectTarget(
     })
     const allowed = isRefusal(consent)
       ? [consent]
-      : [...judgeDatabases(existing, consent), ...judgeConsented(named, consent)]
+      : [
+          ...judgeDatabases(existing, consent),
+          ...judgeConsented(named, consent),
+          ...judgeCustomConsent(customFaults, consent),
+        ]
     // If this answer is wrong, the later ones mean nothing.
     const isStrangeScope = allowed.some(({ check }) => check === 'node groups')
     const unchecked: string[] = []
@@ -176,6 +191,8 @@ export async function inspectTarget(
     const losses = await judgeLosses(cluster, mayLogIn ? existing : [], faults)
     const refusals = [
       ...allowed,
+      ...customRights,
+      ...judgePatched(facts.patched, facts.existing),
       ...owned,
       ...unread,
       ...production,
@@ -183,6 +200,7 @@ export async function inspectTarget(
       ...(isStrangeScope ? [] : judgeScope(named, facts, zones, scope, known?.instances)),
       ...(isStrangeScope ? [] : judgeReach(facts.existing, zones)),
       ...judgeHarness(named, facts, zones),
+      ...judgeHarnessPatched(facts),
       ...(isRefusal(consent) ? [] : judgeNeighbours(named, facts, zones, consent)),
       ...judgeArchitecture(manifests, nodes),
       ...(existing.length > 0 && manifests.length === 0 ? [] : judgeStorage(named, facts)),
@@ -232,12 +250,15 @@ export async function inspectLab(
   description: TargetDescription,
   existing: readonly ExistingDatabase[],
   faults: readonly FaultName[],
+  customFaults: readonly CustomFault[] = [],
 ): Promise<Inspection> {
-  if (existing.length === 0) return { description, refusals: [], notes: [] }
-  return {
-    description,
-    ...(await judgeLosses(await Cluster.connect(description), existing, faults)),
-  }
+  if (existing.length + customFaults.length === 0) return { description, refusals: [], notes: [] }
+  const cluster = await Cluster.connect(description)
+  const patched = await readPatched(cluster, customFaults)
+  const unpatchable =
+    patched.length === 0 ? [] : judgePatched(patched, await readExisting(cluster, existing))
+  const { refusals, notes } = await judgeLosses(cluster, existing, faults)
+  return { description, refusals: [...unpatchable, ...refusals], notes }
 }
 
 /**

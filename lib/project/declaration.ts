@@ -2,18 +2,17 @@ import { inspect } from 'node:util'
 import { distance } from 'fastest-levenshtein'
 import { z } from 'zod'
 import { isRecord } from '../manifests/without-nulls.ts'
-import { PreflightError } from '../model/errors.ts'
+import { CUSTOM_FAULT, type CustomFault } from '../model/custom-fault.ts'
+import { DeclarationError } from '../model/errors.ts'
 import {
   scenarioNeedsSchema,
   type ScenarioOptions,
   scenarioOptionsSchema,
 } from '../model/scenario.ts'
 import { CAPABILITIES } from '../model/target.ts'
+import { readCustomFault } from './define-fault.ts'
 
-/** A call of `scenario()` has invalid arguments. */
-export class DeclarationError extends PreflightError {}
-
-const declarationSchema = scenarioOptionsSchema.extend({
+const declarationSchema = scenarioOptionsSchema.omit({ customFaults: true }).extend({
   title: z.string().exactOptional(),
   // The schema of stored runs drops the capabilities that it doesn't know.
   needs: scenarioNeedsSchema
@@ -52,7 +51,7 @@ export function readDeclaration(file: string, name: unknown, declared: unknown):
   if (typeof name !== 'string') {
     throw new DeclarationError(`${file}: the name of a scenario must be a string.`)
   }
-  const given = withoutUndefined(declared)
+  const { given, customFaults } = splitFaults(file, withoutUndefined(declared))
   const where = `${file}: in the scenario ${name},`
   const parsed = declarationSchema.safeParse(given, { reportInput: true })
   if (!parsed.success) throw refusalOf(file, where, parsed.error.issues[0])
@@ -64,8 +63,24 @@ export function readDeclaration(file: string, name: unknown, declared: unknown):
   const { title, ...options } = parsed.data
   return {
     title,
-    options,
+    options: customFaults.length === 0 ? options : { ...options, customFaults },
     notes: ignored.map((field) => `${file}: zonefall ignores the field ${field}.`),
+  }
+}
+
+/** Takes the custom faults out of `faults`, and puts the fault that carries them out in their place. */
+function splitFaults(
+  file: string,
+  declared: unknown,
+): { readonly given: unknown; readonly customFaults: readonly CustomFault[] } {
+  const faults: unknown = isRecord(declared) ? declared['faults'] : undefined
+  if (!isRecord(declared) || !Array.isArray(faults)) return { given: declared, customFaults: [] }
+  const names = new Set(faults.map((one: unknown) => (isRecord(one) ? CUSTOM_FAULT : one)))
+  return {
+    given: { ...declared, faults: [...names] },
+    customFaults: faults
+      .filter((one) => isRecord(one))
+      .map((one) => readCustomFault(one, `${file}: in`)),
   }
 }
 
@@ -77,7 +92,7 @@ function refusalOf(file: string, where: string, issue?: z.core.$ZodIssue): Decla
     return word === undefined
       ? new DeclarationError(`${where} ${path} must be true or absent, but is ${value}.`)
       : new DeclarationError(`${file}: there is no ${word} ${String(issue.input)}.`, {
-          hint: `Choose from: ${issue.values.join(', ')}.`,
+          hint: `Choose from: ${issue.values.filter((one) => one !== CUSTOM_FAULT).join(', ')}.${word === 'fault' ? ' For a fault of your own, list what defineFault() returns.' : ''}`,
         })
   }
   const expected = issue?.code === 'invalid_type' ? issue.expected : 'int'

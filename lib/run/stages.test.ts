@@ -41,6 +41,7 @@ describe('the radius of scenarios', () => {
       'stall-volume',
       'slow-volume',
       'zone-volume-stall',
+      'patch-object',
     ])
   })
 })

@@ -16,6 +16,7 @@ import { releaseNode } from './hold-nodes.ts'
 import { deleteClaims } from './claims.ts'
 import { awaitReplacement, resumeProcesses, startInstances, thawNodes } from './instances.ts'
 import { deleteObject, removeTaint, scaleStatefulSet } from './objects.ts'
+import { restoreFields } from './restore-fields.ts'
 import type { UndoTools } from './tools.ts'
 
 /** Everything about one kind of undo, except its data: `lib/model/journal.ts` has their schema. */
@@ -106,6 +107,14 @@ export const UNDO_KINDS: { readonly [Kind in Undo['kind']]: UndoKind<UndoOf<Kind
     budget: 'undoOne',
     subject: ({ zone }) => `zone/${zone}`,
     // Instances need it to start.
+    rank: -1,
+    nodes: noNodes,
+  },
+  'restore-fields': {
+    execute: restoreFields,
+    budget: 'undoOne',
+    subject: ({ objectKind, name }) => `${objectKind.toLowerCase()}/${name}`,
+    // Nodes, volumes and clients may need the object: DNS, a network plug-in or a CSI driver.
     rank: -1,
     nodes: noNodes,
   },

@@ -1,6 +1,7 @@
 import { needAws } from '../../lib/aws/aws.ts'
 import { awaitSnapshot, beginSnapshot, volumeFrom } from '../../lib/aws/copies.ts'
 import { launchLike } from '../../lib/aws/launch.ts'
+import { cause } from '../../lib/faults/active-fault.ts'
 import type { FaultContext } from '../../lib/faults/fault.ts'
 import { FAULTS } from '../../lib/faults/index.ts'
 import type { Zone } from '../../lib/model/target.ts'
@@ -28,6 +29,7 @@ export async function everyKind(site: CrashSite): Promise<void> {
   const ended = zones.find((_, index) => pods[index] === undefined) ?? zones[2]
   const [dark = zones[0], kept = zones[1]] = zones.filter((zone) => zone !== ended)
   await leaveObject(context)
+  await leavePatch(context)
   await holdNode(
     { id: 'crash', cluster: context.cluster, journal: context.log },
     await context.cluster.core.readNode({ name: kept.nodes[0]?.name ?? '' }),
@@ -65,6 +67,18 @@ async function leaveObject({ cluster, log, namespace }: FaultContext): Promise<v
   await log.change({ action: `create ConfigMap ${name}`, undo }, () =>
     cluster.core.createNamespacedConfigMap({ namespace, body: { metadata: { name } } }),
   )
+}
+
+/** Leaves a patch. The other faults may need DNS, so one of its two pods stays. */
+async function leavePatch(context: FaultContext): Promise<void> {
+  const change = {
+    kind: 'Deployment',
+    namespace: 'kube-system',
+    name: 'coredns',
+    patch: { spec: { replicas: 1 } },
+  } as const
+  const fault = { name: 'less-dns', does: 'scales CoreDNS down', changes: [change] }
+  await cause(FAULTS['patch-object'], context, fault)
 }
 
 /**

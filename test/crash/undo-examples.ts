@@ -25,6 +25,7 @@ export const UNDO_EXAMPLES: Readonly<Record<Undo['kind'], Example>> = {
   'set-unschedulable': { fault: FAULTS['cordon-zone'], zone: 'kept' },
   'remount-volume': { fault: FAULTS['detach-volume'], zone: 'kept' },
   'continue-process': { fault: FAULTS['pause-process'], zone: 'kept' },
+  'restore-fields': 'by hand',
   'restore-capacity': { fault: FAULTS['capacity-outage'], zone: 'kept' },
   'thaw-nodes': { fault: frozenZone, zone: 'kept' },
   'restore-acl-association': { fault: FAULTS['zone-partition'], zone: 'kept' },

@@ -1,5 +1,7 @@
 import { networkInterfaces } from 'node:os'
 import { reachesNodes } from '../../faults/reach.ts'
+import { isPodOf } from '../../kube/owned-pods.ts'
+import { pathOf } from '../../model/custom-fault.ts'
 import type { Zone } from '../../model/target.ts'
 import type { ClusterFacts, Request } from '../facts.ts'
 import type { Refusal } from '../../model/refusal.ts'
@@ -38,4 +40,21 @@ export function judgeHarness(
       todo: 'Run it outside the cluster, or on a node of another group, and name the groups to break with --node-groups.',
     },
   ]
+}
+
+/** Refuses a custom fault that could take the harness's own pod away, or its DNS or network. */
+export function judgeHarnessPatched(
+  { pods, patched = [] }: Pick<ClusterFacts, 'pods' | 'patched'>,
+  own: readonly string[] = ownAddresses(),
+): Refusal[] {
+  const ours = pods.filter(({ status }) => status?.podIPs?.some(({ ip }) => own.includes(ip)))
+  return patched
+    .filter(({ ref, found }) =>
+      ours.some((pod) => ref.namespace === 'kube-system' || (found && isPodOf(pod, found))),
+    )
+    .map(({ fault, ref }) => ({
+      check: 'own place',
+      text: `zonefall itself runs in this cluster, and may depend on ${pathOf(ref)}. Then nobody could undo the fault ${fault}.`,
+      todo: 'Run it outside the cluster.',
+    }))
 }

@@ -1,3 +1,4 @@
+import { pathOf } from '../../model/custom-fault.ts'
 import type { Zone } from '../../model/target.ts'
 import type { AccountFacts, ClusterFacts, Request } from '../facts.ts'
 import type { Refusal } from '../../model/refusal.ts'
@@ -16,7 +17,7 @@ interface Marked {
 
 type MarkedFacts = Pick<
   ClusterFacts,
-  'target' | 'nodes' | 'namespaces' | 'pods' | 'volumes' | 'existing'
+  'target' | 'nodes' | 'namespaces' | 'pods' | 'volumes' | 'existing' | 'patched'
 >
 
 /** Refuses if an object that would be touched is marked as production. */
@@ -117,6 +118,7 @@ function marked(
         tags: labels,
         unmark: (key: string) => `${kubectl} label namespace ${name} ${key}-`,
       })),
+    ...patchedMarks(facts, kubectl),
     ...existing.flatMap(({ database, pods: members }): Marked[] => [
       {
         what: `The database ${database.name}`,
@@ -162,4 +164,24 @@ function marked(
       unmark: untag(id),
     })),
   ]
+}
+
+/** The objects of custom faults, and their namespaces. Those of kube-system serve all namespaces. */
+function patchedMarks({ patched = [], namespaces }: MarkedFacts, kubectl: string): Marked[] {
+  return patched.flatMap(({ fault, ref, found }): Marked[] => [
+    {
+      what: `${pathOf(ref)}, which the fault ${fault} patches,`,
+      name: ref.name,
+      tags: found?.metadata?.labels,
+      unmark: (key) => `${kubectl} -n ${ref.namespace} label ${ref.kind} ${ref.name} ${key}-`,
+    },
+    ...namespaces
+      .filter(({ metadata }) => ['kube-system', metadata?.name].includes(ref.namespace))
+      .map(({ metadata: { name, labels } = {} }) => ({
+        what: `The namespace ${name}, which the fault ${fault} would hit,`,
+        name,
+        tags: labels,
+        unmark: (key: string) => `${kubectl} label namespace ${name} ${key}-`,
+      })),
+  ])
 }

@@ -1,5 +1,6 @@
 import { nodesHit, reachesNodes } from '../../faults/reach.ts'
 import { takesRunPods } from '../../manifests/transform/in-scope.ts'
+import { CUSTOM_FAULT } from '../../model/custom-fault.ts'
 import type { Scope, Zone } from '../../model/target.ts'
 import { EDIT_CONSENT } from '../../model/safety-rules.ts'
 import type { Consent } from '../consent.ts'
@@ -42,7 +43,10 @@ export function judgeConsented({ rules, faults }: Request, consent: Consent): Re
   const strangers = (rules.nodeGroups ?? []).filter(
     (group) => !allowed.includes('*') && !allowed.includes(group),
   )
-  const unallowed = faults.filter((fault) => !consent.faults.includes(fault))
+  // `judgeCustomConsent` checks each custom fault.
+  const unallowed = faults.filter(
+    (fault) => fault !== CUSTOM_FAULT && !consent.faults.includes(fault),
+  )
   const unsettled = faults.filter((fault) => rules.faults && !rules.faults.includes(fault))
   return [
     ...(strangers.length === 0

@@ -62,7 +62,14 @@ function isFor(right: NeededRight, manifests: readonly ManifestObject[]): boolea
 }
 
 /** The impossible action, and the rule that allows it. */
-export function explainMissing({ group, resource, verbs, purpose, namespace }: MissingRight): {
+export function explainMissing({
+  group,
+  resource,
+  name,
+  verbs,
+  purpose,
+  namespace,
+}: MissingRight): {
   readonly text: string
   readonly todo: string
 } {
@@ -70,9 +77,10 @@ export function explainMissing({ group, resource, verbs, purpose, namespace }: M
     namespace === undefined
       ? ['ClusterRole', 'in the whole cluster']
       : ['Role', `in namespace ${namespace}`]
-  const rule = JSON.stringify({ apiGroups: [group], resources: [resource], verbs })
+  const resourceNames = name === undefined ? undefined : [name]
+  const rule = JSON.stringify({ apiGroups: [group], resources: [resource], resourceNames, verbs })
   return {
-    text: `may not ${verbs.join(', ')} ${resource} ${where}, so a run can't ${purpose}`,
+    text: `may not ${verbs.join(', ')} ${resource}${name === undefined ? '' : `/${name}`} ${where}, so a run can't ${purpose}`,
     todo: `Add to a ${role} that is bound to the user of this context: ${rule}`,
   }
 }
@@ -87,9 +95,9 @@ async function isNamespaceThere(cluster: Cluster, name: string): Promise<boolean
   }
 }
 
-async function missingVerbs(
+export async function missingVerbs(
   cluster: Cluster,
-  { group, resource: path, verbs }: NeededRight,
+  { group, resource: path, name, verbs }: NeededRight,
   namespace: string | undefined,
 ): Promise<string[]> {
   const [resource = '', subresource] = path.split('/')
@@ -102,6 +110,7 @@ async function missingVerbs(
               group,
               resource,
               verb,
+              ...(name === undefined ? {} : { name }),
               ...(subresource === undefined ? {} : { subresource }),
               ...(namespace === undefined ? {} : { namespace }),
             },

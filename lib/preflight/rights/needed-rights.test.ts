@@ -26,6 +26,8 @@ describe('the rights in the roles', () => {
     '**/*.test.ts',
     '**/defects/**',
     '**/lab-standby.ts',
+    // The owner grants the rights of a custom fault for each of its objects.
+    'lib/kube/patched-object.ts',
     // It reaches no cluster. Its one object stands in for a database that was not read.
     'lib/cli/survey/survey-files.ts',
     ...MIGRATION,

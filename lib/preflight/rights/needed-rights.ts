@@ -4,6 +4,8 @@ export interface NeededRight {
   readonly group: string
   /** May include a subresource: `pods/exec`. */
   readonly resource: string
+  /** Set if the right is needed only for the object of this name. */
+  readonly name?: string
   readonly verbs: readonly string[]
   /**
    * The place where the right is needed: the whole cluster, the namespace of the scenarios, or the

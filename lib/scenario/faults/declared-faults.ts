@@ -1,4 +1,5 @@
 import type { FaultName } from '../../model/scenario.ts'
+import { CUSTOM_FAULT } from '../../model/custom-fault.ts'
 import { PreflightError } from '../../model/errors.ts'
 import type { ScenarioContext } from '../context.ts'
 
@@ -15,6 +16,8 @@ export function refuseUndeclared(
   const { faults = [] } = control.info.options
   if (faults.includes(fault)) return
   throw new PreflightError(`The scenario injects ${fault}, but doesn't declare it.`, {
-    hint: `Write faults: [${[...faults, fault].map((name) => `'${name}'`).join(', ')}] beside its tags.`,
+    hint: faults.includes(CUSTOM_FAULT)
+      ? `Add '${fault}' to its faults.`
+      : `Write faults: [${[...faults, fault].map((name) => `'${name}'`).join(', ')}] beside its tags.`,
   })
 }

@@ -8,14 +8,17 @@ import type { InstanceParams } from '../../faults/instance-plan.ts'
 import { isolatedZone } from '../../faults/isolated-nodes.ts'
 import type { LinksPlan } from '../../faults/lossy-links.ts'
 import type { CutOffPlan } from '../../faults/lost-zone.ts'
+import type { PatchPlan } from '../../faults/patch-object.ts'
 import type { PartitionPlan } from '../../faults/zone-partition.ts'
 import type { ZoneVolumesPlan } from '../../faults/zone-volume-stall.ts'
+import type { CustomFault } from '../../model/custom-fault.ts'
 import { AvailabilityError } from '../../model/errors.ts'
 import { freezesNodes } from '../../model/freeze.ts'
 import type { Zone } from '../../model/target.ts'
 import type { ScenarioContext } from '../context.ts'
 import { conclude } from '../checks.ts'
 import { causeFault } from './cause-fault.ts'
+import { causeCustomFault } from './custom-fault.ts'
 import { instancesOf, liveZone, zonesInScope, zoneToHit, subjectOf } from './fault-zones.ts'
 import { refuseUnable } from './refuse-unable.ts'
 import type { PodHandle } from '../pods/pod-handle.ts'
@@ -200,6 +203,11 @@ export class FaultsFixture {
   /** Makes launches in a zone fail because of missing capacity. */
   withoutCapacity(zone: string) {
     return this.#onZone(FAULTS['capacity-outage'], zone)
+  }
+
+  /** Causes a fault of your own, which `defineFault()` has returned. */
+  inject(fault: CustomFault): Promise<ActiveFault<PatchPlan>> {
+    return causeCustomFault(this.#context, fault)
   }
 
   #onInstances<Plan extends FaultPlan>(
