@@ -5,6 +5,8 @@ export interface OperatorObjects {
   readonly group: string
   /** Other API groups, of its plugins for backups. A test leaves out their objects. */
   readonly backupGroups?: readonly string[]
+  /** The Secrets and ConfigMaps that one of its objects names in fields of its own. */
+  readonly references?: (object: object) => readonly Reference[]
   readonly kinds: Readonly<Record<string, OperatorKind>>
 }
 
@@ -27,6 +29,17 @@ export interface OperatorKind {
   readonly withoutLiveData?: (object: ManifestObject['object']) => string[]
   /** The claims that the operator makes; undefined if the object doesn't have the right fields. */
   readonly claims?: (object: object) => OperatorClaims | undefined
+  /** The objects that the operator adds, as `Kind/name`. */
+  readonly makes?: (object: ManifestObject['object']) => readonly string[]
+  /** The account whose password is in this Secret, if the Secret must name it too. */
+  readonly accountIn?: (object: ManifestObject['object'], secret: string) => string | undefined
+}
+
+export interface Reference {
+  readonly kind: 'Secret' | 'ConfigMap'
+  readonly name: string
+  /** The servers start without it. */
+  readonly isOptional: boolean
 }
 
 export interface OperatorClaims {

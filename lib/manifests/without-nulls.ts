@@ -47,10 +47,6 @@ export function isKubernetesOwn(apiVersion: unknown): boolean {
   return version === undefined || !group.includes('.') || group.endsWith('.k8s.io')
 }
 
-export function isOfCloudNativePg(apiVersion: unknown): boolean {
-  return typeof apiVersion === 'string' && apiVersion.startsWith('postgresql.cnpg.io/')
-}
-
 export function isRecord(value: unknown): value is Record<string, unknown> {
   return typeof value === 'object' && value !== null && !Array.isArray(value)
 }

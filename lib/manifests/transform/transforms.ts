@@ -10,7 +10,6 @@ import {
   defaultClassOf,
 } from '../../kube/storage-class.ts'
 import { operatorKindOf } from '../operator-objects.ts'
-import { isOfCloudNativePg } from '../without-nulls.ts'
 
 /** The namespace, the suffix and the labels that a run gives to the objects of manifests. */
 export interface Retargeting {
@@ -131,11 +130,6 @@ export function retarget(
       })
       return { origin, object: own(mapObjects(moved, withoutPublicNames), nameOf, options) }
     })
-}
-
-/** Whether CloudNativePG makes pods and claims from an object. They get what its fields name. */
-export function isCloudNativePgCluster({ kind, apiVersion }: ManifestObject['object']): boolean {
-  return kind === 'Cluster' && isOfCloudNativePg(apiVersion)
 }
 
 interface Labelled {

@@ -1,7 +1,7 @@
 import { foreignOperatorOf } from '../../recognition/operators.ts'
 import type { ManifestObject } from '../../manifests/manifest-object.ts'
-import { isCloudNativePgCluster } from '../../manifests/transform/transforms.ts'
-import { isOfCloudNativePg, isRecord, textsIn } from '../../manifests/without-nulls.ts'
+import { operatorKindOf, operatorOfGroup } from '../../manifests/operator-objects.ts'
+import { isRecord } from '../../manifests/without-nulls.ts'
 import type { DatabaseAccess } from '../../model/database-access.ts'
 
 /** An object that must exist before a database is deployed. */
@@ -78,11 +78,12 @@ export function neededObjects(
   if (tls) need('Secret', tls.secret, [tls.caKey, tls.certKey, tls.keyKey])
   for (const { object } of objects) {
     collectReferences(object, need)
-    if (isOfCloudNativePg(object.apiVersion)) collectOperatorReferences(object, need)
+    const references = operatorOfGroup(object.apiVersion)?.references?.(object) ?? []
+    for (const { kind, name, isOptional } of references) need(kind, name, [], isOptional)
   }
   const brought = new Set([
     ...EVERYWHERE,
-    ...objects.flatMap(madeByOperator),
+    ...objects.flatMap(({ object }) => operatorKindOf(object).makes?.(object) ?? []),
     ...objects.map(({ object }) => `${object.kind}/${object.metadata.name}`),
   ])
   // Its operator may make any of them.
@@ -95,34 +96,6 @@ export function neededObjects(
       keys: [...keys],
       ...(isOptional || isForOperator ? { isOptional: true } : {}),
     }))
-}
-
-/** The objects that CloudNativePG adds to a `Cluster`, unless it is told to use them. */
-function madeByOperator({ object }: ManifestObject): string[] {
-  if (!isCloudNativePgCluster(object)) return []
-  const named = textsIn(object)
-  const secrets = ['app', 'superuser', 'ca', 'server', 'replication']
-    .map((purpose) => `${object.metadata.name}-${purpose}`)
-    .filter((name) => !named.includes(name))
-  return ['ConfigMap/cnpg-default-monitoring', ...secrets.map((name) => `Secret/${name}`)]
-}
-
-/** CloudNativePG has fields of its own: `superuserSecret`, `serverTLSSecret`, `configMapRefs`. */
-function collectOperatorReferences(object: object, need: Need): void {
-  JSON.stringify(object, function (this: Record<string, unknown>, field, value: unknown) {
-    if (/^(metadata|parameters)$/.test(field)) return undefined
-    if (!/(Secrets?|ConfigMap|secretRefs|configMapRefs)$/.test(field)) return value
-    // The servers start without these.
-    const isOptional =
-      /^(imagePull|customQueries|password)/.test(field) ||
-      (field === 'superuserSecret' && this['enableSuperuserAccess'] !== true)
-    for (const item of [value].flat()) {
-      const name = isRecord(item) ? item['name'] : item
-      const kind = /secret/i.test(field) ? 'Secret' : 'ConfigMap'
-      if (typeof name === 'string' && name !== '') need(kind, name, [], isOptional)
-    }
-    return value
-  })
 }
 
 interface Demands {

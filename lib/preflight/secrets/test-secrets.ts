@@ -3,7 +3,7 @@ import type { Adapted } from '../../manifests/adapt/for-test.ts'
 import type { ManifestObject } from '../../manifests/manifest-object.ts'
 import { addSecretsOf } from '../../manifests/read/secret-values.ts'
 import { listAt, textAt } from '../../manifests/repository/fields.ts'
-import { isCloudNativePgCluster } from '../../manifests/transform/transforms.ts'
+import { operatorKindOf } from '../../manifests/operator-objects.ts'
 import type { DatabaseAccess } from '../../model/database-access.ts'
 import type { TargetDescription } from '../../model/target.ts'
 import { listOf } from '../../std/list-of.ts'
@@ -115,7 +115,9 @@ function fill(
   objects: readonly ManifestObject[],
   password: string,
 ): { values: Record<string, string>; missing: string[]; asked: readonly string[] } {
-  const role = roleOf(secret.name, objects)
+  const [role] = objects.flatMap(
+    ({ object }) => operatorKindOf(object).accountIn?.(object, secret.name) ?? [],
+  )
   const asked = role === undefined ? wanted : [...wanted, 'username', 'password']
   const variables = variablesFrom(secret.name, objects)
   const madeUp = (key: string): string | undefined =>
@@ -154,25 +156,6 @@ function valueFor(key: string, password: string): string | undefined {
   if (/user(name)?$/.test(name))
     return /repl/.test(name) ? 'replicator' : /super|admin|root/.test(name) ? 'admin' : 'app'
   return /(^|[_-])(db|database)([_-]?name)?$/.test(name) ? 'app' : undefined
-}
-
-/** CloudNativePG wants the name of the role beside its password. */
-function roleOf(secret: string, objects: readonly ManifestObject[]): string | undefined {
-  const roles = objects
-    .filter(({ object }) => isCloudNativePgCluster(object))
-    .flatMap(({ object }) => {
-      const initdb = (field: string): string | undefined =>
-        textAt(object, `spec.bootstrap.initdb.${field}`)
-      return [
-        [initdb('secret.name'), initdb('owner') ?? initdb('database') ?? 'app'],
-        [textAt(object, 'spec.superuserSecret.name'), 'postgres'],
-        ...listAt(object, 'spec.managed.roles').map((role) => [
-          textAt(role, 'passwordSecret.name'),
-          textAt(role, 'name'),
-        ]),
-      ]
-    })
-  return roles.find(([name]) => name === secret)?.[1]
 }
 
 /** The variable that each key of a Secret becomes. Its name may show what the key's name doesn't. */

@@ -1,13 +1,15 @@
 import { z } from 'zod'
 import type { OperatorClaims, OperatorObjects } from '../../../manifests/operator-objects.ts'
 import { withoutLiveData } from './live-data.ts'
+import { accountIn, makes, references } from './secrets.ts'
 
 /** How a test deploys the objects of CloudNativePG. */
 export const CLOUDNATIVE_PG_OBJECTS: OperatorObjects = {
   group: 'postgresql.cnpg.io',
   backupGroups: ['barmancloud.cnpg.io'],
+  references,
   kinds: {
-    Cluster: { podMetadataField: 'inheritedMetadata', withoutLiveData, claims },
+    Cluster: { podMetadataField: 'inheritedMetadata', withoutLiveData, claims, makes, accountIn },
     Pooler: { needsTemplate: true },
     Subscription: { leftOutBecause: 'a test must not follow another database' },
   },
