@@ -71,6 +71,7 @@ export const labAccess = z.object({
   kubernetesVersion: z.string(),
   images: z.array(z.object({ name: z.string(), standsBehind: z.string() })),
   differences: z.array(z.string()),
+  hasShortTimers: z.boolean(),
   reused: z.boolean(),
 })
 
@@ -200,6 +201,7 @@ function accessTo(
     // An image that the user has loaded replaces the lab's own.
     images: imageTable().filter(({ name }) => !isLoaded(name)),
     differences: differencesOf(lab),
+    hasShortTimers: lab.timers === 'short',
     reused: lab.reused,
   }
 }

@@ -1,6 +1,5 @@
 import { extname, join } from 'node:path'
 import { UNREACHABLE_TAINT } from '../kube/node-state.ts'
-import { FREEZE_ACTION } from '../model/freeze.ts'
 import { randomLetters } from '../std/ids.ts'
 import type { Fault, FaultContext, FaultPlan } from './fault.ts'
 import { type InstanceParams, podsOn } from './instance-plan.ts'
@@ -68,8 +67,13 @@ export const frozenZone: Fault<InstanceParams, FrozenPlan> = {
     }))
     const { id } = await log.change(
       {
-        action: FREEZE_ACTION + instances.map(({ node }) => node).join(', '),
-        undo: { kind: 'thaw-nodes', namespace, pods: pods.map(({ node, pod }) => ({ node, pod })) },
+        action: `freeze ${instances.map(({ node }) => node).join(', ')}`,
+        undo: {
+          kind: 'thaw-nodes',
+          namespace,
+          pods: pods.map(({ node, pod }) => ({ node, pod })),
+          isFreeze: true,
+        },
       },
       () => freeze(context, pods),
     )

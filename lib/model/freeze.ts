@@ -9,9 +9,6 @@ export function freezesNodes({
   return aws === undefined || freezesBecause !== undefined
 }
 
-/** How the action of a freeze begins in a journal. A partition has the same kind of undo. */
-export const FREEZE_ACTION = 'freeze '
-
 /** Part of the result of every scenario whose zone outage was a freeze. */
 export const FREEZE_EVIDENCE: Evidence = {
   check: 'freeze',

@@ -86,6 +86,8 @@ export const undoSchema = z.discriminatedUnion('kind', [
     pods: z.array(z.object({ pod: z.string(), node: z.string() })).readonly(),
     /** Set if the kubelets still reach the API server. Then it is done when the pods have ended. */
     nodesStayReady: z.literal(true).exactOptional(),
+    /** Set if the nodes are frozen in place of a power cut. A partition has the same undo. */
+    isFreeze: z.literal(true).exactOptional(),
   }),
   /**
    * Resumes those processes of an Auto Scaling group that were not suspended before. Its instances

@@ -137,6 +137,8 @@ export const targetSchema = z.object({
   images: z.array(z.object({ name: z.string(), standsBehind: z.string() })).readonly(),
   /** Differences between this target and EKS, one sentence each; empty except on the lab. */
   differences: strings,
+  /** Whether Kubernetes notices a lost node sooner than on EKS; absent except on the lab. */
+  hasShortTimers: z.boolean().exactOptional(),
   kubernetesVersion: z.string(),
   /** Whether NetworkPolicies have an effect. If absent, a run finds out. */
   networkPolicies: z.boolean().exactOptional(),

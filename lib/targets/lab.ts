@@ -57,6 +57,7 @@ const labUpSchema = z.object({
   logs: z.string(),
   images: z.array(z.object({ name: z.string(), standsBehind: z.string() })),
   differences: z.array(z.string()),
+  hasShortTimers: z.boolean().default(false),
   reused: z.boolean(),
 })
 type LabUp = z.infer<typeof labUpSchema>
@@ -144,6 +145,7 @@ async function startLab(
         capabilities: CAPABILITIES,
         images,
         differences,
+        hasShortTimers: up.hasShortTimers,
         networkPolicies: options.networkPolicy === true,
       },
     }

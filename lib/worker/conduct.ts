@@ -2,7 +2,7 @@ import { join } from 'node:path'
 import { reachesNodes } from '../faults/reach.ts'
 import { CleanupError, InconclusiveError } from '../model/errors.ts'
 import type { FaultNumbers } from '../model/fault-numbers.ts'
-import { FREEZE_ACTION, FREEZE_EVIDENCE } from '../model/freeze.ts'
+import { FREEZE_EVIDENCE } from '../model/freeze.ts'
 import type { Evidence, ScenarioInfo, ScenarioResult } from '../model/scenario.ts'
 import { FAILED } from '../model/timeline.ts'
 import type { ZoneTest } from '../model/zone-trial.ts'
@@ -188,7 +188,7 @@ function hasFrozen({ journal }: Run, { id }: ScenarioInfo): boolean {
       entry.step === 'intent' &&
       entry.scenario === id &&
       entry.undo.kind === 'thaw-nodes' &&
-      entry.action.startsWith(FREEZE_ACTION),
+      entry.undo.isFreeze === true,
   )
 }
 

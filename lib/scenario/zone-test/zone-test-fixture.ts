@@ -170,7 +170,7 @@ export class ZoneTestFixture {
         ...(joint?.conditions ?? []),
         ...conditions,
         ...this.#ofSwitchover.conditions,
-        ...timerConditions(run.target.differences),
+        ...timerConditions(run),
       ],
       risks: [...risks, ...this.#ofSwitchover.risks],
     })
