@@ -69,6 +69,12 @@ const LISTS = {
   },
   databases: DATABASES,
   switchover: DATABASES,
+  applications: {
+    what: 'NAMESPACE/SERVICE',
+    isValid: matches(`${NAMESPACE}/${NAMESPACE}`),
+    hasWildcard: false,
+    advice: 'Name each Service with its namespace.',
+  },
   acceptedLosses: {
     what: 'a loss of a database',
     isValid: matches(`${DATABASE}:${LOSS_ID}`),

@@ -3,6 +3,11 @@ import { allSystems } from '../topology/catalog.ts'
 import type { DiscoveredDatabase } from '../topology/discover.ts'
 import { objectOf } from '../topology/parts.ts'
 import type { Rule } from '../topology/rule.ts'
+import {
+  APPLICATION_DOES_NOT_RECOVER,
+  APPLICATION_IN_ONE_ZONE,
+  APPLICATION_LOSES_WRITES,
+} from './application-rules.ts'
 import { COMMIT_RULES } from './commit-rules.ts'
 import { DEPENDENCY_RULES } from './dependency-rules.ts'
 import { FAILOVER_RULES, MAJORITY_IN_ONE_ZONE } from './failover-rules.ts'
@@ -35,6 +40,9 @@ function rulesWith(own: readonly Rule[]): Rule[] {
     ...DEPENDENCY_RULES,
     WEBHOOK_IN_ONE_ZONE,
     PROXY_KEEPS_CONNECTIONS,
+    APPLICATION_IN_ONE_ZONE,
+    APPLICATION_DOES_NOT_RECOVER,
+    APPLICATION_LOSES_WRITES,
   ]
 }
 

@@ -9,7 +9,7 @@ import {
 import { PreflightError } from '../../model/errors.ts'
 import { RUN_LABEL } from '../../model/run-label.ts'
 import { CONSENT, EDIT_CONSENT } from '../../model/safety-rules.ts'
-import { listedWords } from '../../std/name-list.ts'
+import { judgeLists, namesIn } from '../../preflight/consent-lists.ts'
 
 /** The database that an application belongs to. */
 export interface ApplicationPlace {
@@ -119,16 +119,10 @@ async function requireConsent({ core }: Cluster, name: string): Promise<void> {
   const consent = await orAbsent(
     core.readNamespacedConfigMap({ namespace: CONSENT.namespace, name: CONSENT.name }),
   )
-  const words = listedWords(consent?.data?.['applications'] ?? '')
-  // Such a word may be meant as the start of a comment.
-  const odd = words.find((word) => !/^[-a-z0-9]+\/[-a-z0-9]+$/.test(word.name))
-  if (odd) {
-    throw new PreflightError(
-      `Line ${odd.line} of "applications" in the consent has ${JSON.stringify(odd.text)}, which is not NAMESPACE/SERVICE.`,
-      { hint: `A comment begins with a space and #. To correct it: ${EDIT_CONSENT}` },
-    )
-  }
-  if (words.some((word) => word.name === name)) return
+  const data = consent?.data ?? {}
+  const refusal = judgeLists(data)
+  if (refusal) throw new PreflightError(refusal.text, { hint: refusal.todo })
+  if (namesIn(data, 'applications').includes(name)) return
   throw new PreflightError(`The consent does not name the application ${name}.`, {
     hint: `If its owner agrees, add ${name} to "applications": ${EDIT_CONSENT}`,
   })

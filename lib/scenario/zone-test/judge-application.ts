@@ -3,6 +3,12 @@ import { AvailabilityError, DataLossError } from '../../model/errors.ts'
 import type { Cause } from '../../model/risk.ts'
 import type { ApplicationTrial, ZoneTrial } from '../../model/zone-trial.ts'
 import { inApplication } from '../../report/outage-text.ts'
+import {
+  APPLICATION_DOES_NOT_RECOVER,
+  APPLICATION_IN_ONE_ZONE,
+  APPLICATION_LOSES_WRITES,
+} from '../../rules/application-rules.ts'
+import { causeOf } from '../../rules/findings.ts'
 import { listOf } from '../../std/list-of.ts'
 import type { concludeAll, Findings } from '../checks.ts'
 import { judgeTrial, type TrialVerdict } from './judge-trial.ts'
@@ -115,25 +121,28 @@ function causesOf(
 ): Cause[] {
   const causes: Cause[] = []
   if (own.data.wrong.length > 0 && database.data.wrong.length === 0) {
-    causes.push({
-      id: 'application-loses-writes',
-      reason: `The writes through ${url} went wrong, although those straight to the database did not.`,
-      fix: 'Answer a write only after its commit, with the settings of the database’s own clients. Make a repeated write harmless, and read from the primary.',
-    })
+    causes.push(
+      causeOf(APPLICATION_LOSES_WRITES, {
+        reason: `The writes through ${url} went wrong, although those straight to the database did not.`,
+        fix: 'Answer a write only after its commit, with the settings of the database’s own clients. Make a repeated write harmless, and read from the primary.',
+      }),
+    )
   }
   if (own.service.wrong.length === 0) return causes
   if (pods.every((pod) => pod.zone === zone)) {
-    causes.push({
-      id: 'application-in-one-zone',
-      reason: `All pods of ${url} were in ${zone}.`,
-      fix: 'Run at least two pods, and spread them with topologySpreadConstraints on topology.kubernetes.io/zone.',
-    })
+    causes.push(
+      causeOf(APPLICATION_IN_ONE_ZONE, {
+        reason: `All pods of ${url} were in ${zone}.`,
+        fix: 'Run at least two pods, and spread them with topologySpreadConstraints on topology.kubernetes.io/zone.',
+      }),
+    )
   } else if (database.wasServedInDark && database.service.wrong.length === 0) {
-    causes.push({
-      id: 'application-does-not-recover',
-      reason: `The database served its own clients in time, but ${url} did not. Often a pool waits on connections to a lost server, which never closes them.`,
-      fix: 'Set time limits for connecting and for each query in the client library, and drop a connection after an error. Then check the application’s probes, and what else it needs.',
-    })
+    causes.push(
+      causeOf(APPLICATION_DOES_NOT_RECOVER, {
+        reason: `The database served its own clients in time, but ${url} did not. Often a pool waits on connections to a lost server, which never closes them.`,
+        fix: 'Set time limits for connecting and for each query in the client library, and drop a connection after an error. Then check the application’s probes, and what else it needs.',
+      }),
+    )
   }
   return causes
 }

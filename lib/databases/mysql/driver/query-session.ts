@@ -55,8 +55,8 @@ async function run(
 
 async function roleOf(connection: Connection): ReturnType<QuerySession['role']> {
   const server: Pick<PodConnection, 'query'> = {
-    query: async (sql, values: readonly unknown[] = []) =>
-      (await connection.query<RowDataPacket[]>(sql, [...values]))[0],
+    query: async (sql, values) =>
+      (await connection.query<RowDataPacket[]>(sql, values && [...values]))[0],
   }
   const mode = 'group_replication_single_primary_mode'
   const variables = await showGlobal(server, 'VARIABLES', ['read_only', mode])
