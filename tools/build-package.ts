@@ -26,8 +26,8 @@ async function build(): Promise<void> {
   const { allKeys } = await import('../lab/artifacts/ensure-artifacts.ts')
   const { PACKED_KEYS } = await import('../lab/artifacts/cache-key.ts')
   writeFileSync(join(DIST, PACKED_KEYS), JSON.stringify([...allKeys()]))
-  const { type, version } = manifest
-  writeFileSync(join(DIST, 'package.json'), JSON.stringify({ type, version }))
+  const { type, version, labArchive } = manifest
+  writeFileSync(join(DIST, 'package.json'), JSON.stringify({ type, version, labArchive }))
 }
 
 // For an install from git, npm runs only `prepare`. It also runs it after `npm ci` in a checkout,

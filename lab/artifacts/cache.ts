@@ -6,7 +6,7 @@ import { join, relative, sep } from 'node:path'
 import { LabError, LabRefusal } from '../std/lab-error.ts'
 import { lock } from '../std/lock.ts'
 import { ArtifactError } from './artifact-error.ts'
-import type { BuildContext, Recipe, RecipeName } from './recipe.ts'
+import type { BuildContext, PackageCount, Recipe, RecipeName } from './recipe.ts'
 import { runCommand } from './run-command.ts'
 import { differences, looksWhole, seal, sealPaths } from './seal.ts'
 import { BUILD_TOOLS, buildEnvironment, toolsToFetch } from './tools/build-tools.ts'
@@ -19,6 +19,8 @@ export interface ArtifactProgress {
   readonly artifact: RecipeName
   /** The current step, in a few words. */
   readonly step: string
+  /** Set when the step has begun earlier, and only reports how far it is. */
+  readonly packages?: PackageCount | undefined
   /** Time since the work on this artifact began. */
   readonly elapsedMs: number
   readonly state: 'present' | 'waiting' | 'building' | 'built' | 'failed'
@@ -61,9 +63,9 @@ export class Cache {
   ): Promise<string> {
     const dir = this.pathOf(recipe.name, key)
     const startedAt = performance.now()
-    const say = (state: ArtifactProgress['state'], step: string): void => {
+    const say = (state: ArtifactProgress['state'], step: string, packages?: PackageCount): void => {
       const elapsedMs = Math.round(performance.now() - startedAt)
-      tell({ artifact: recipe.name, step, elapsedMs, state })
+      tell({ artifact: recipe.name, step, packages, elapsedMs, state })
     }
     if (await looksWhole(dir)) {
       await markUsed(dir)
@@ -80,7 +82,7 @@ export class Cache {
       return dir
     }
     try {
-      await this.#build(recipe, key, dir, input, (step) => say('building', step), signal)
+      await this.#build(recipe, key, dir, input, (...step) => say('building', ...step), signal)
     } catch (error) {
       const why = error instanceof Error ? error.message : String(error)
       say('failed', signal?.aborted ? `stopped: ${recipe.purpose}` : why)
@@ -95,7 +97,7 @@ export class Cache {
     key: string,
     dir: string,
     input: (name: RecipeName) => string,
-    step: (text: string) => void,
+    step: BuildContext['step'],
     signal: AbortSignal | undefined,
   ): Promise<void> {
     const startedAt = performance.now()

@@ -30,9 +30,9 @@ import { go } from './tools/go.ts'
 import { micromamba } from './tools/micromamba.ts'
 
 /** The longest chain of builds. It waits for no other. */
-const CRITICAL_PATH: readonly RecipeName[] = ['micromamba', 'go', 'binaries']
+export const CRITICAL_PATH: readonly RecipeName[] = ['micromamba', 'go', 'binaries']
 /** Number of other builds at a time. They mostly wait for network or disk. */
-const CONCURRENT_BUILDS = 2
+export const CONCURRENT_BUILDS = 2
 
 const RECIPES: readonly Recipe[] = [
   micromamba,

@@ -32,7 +32,8 @@ try {
   })
   const artifacts = await ensureArtifacts({
     ...(options.only === undefined ? {} : { only: options.only.map(recipeName) }),
-    onProgress({ artifact, step, elapsedMs, state }) {
+    onProgress({ artifact, step, packages, elapsedMs, state }) {
+      if (packages !== undefined) return
       console.log(`${(elapsedMs / 1000).toFixed(1).padStart(7)} s  ${artifact}  ${state}: ${step}`)
     },
   })

@@ -53,9 +53,15 @@ export interface BuildContext {
   /** The finished artifact of a recipe in `dependsOn`. */
   input(name: RecipeName): string
   /** Shows the current step on the screen. */
-  step(text: string): void
+  step(text: string, packages?: PackageCount): void
   /** Runs a command with its output in the build's log; throws an ArtifactError if it fails. */
   run(command: readonly string[], options?: RunOptions): Promise<void>
+}
+
+/** How many of its packages a step has compiled. */
+export interface PackageCount {
+  readonly done: number
+  readonly total: number
 }
 
 export interface RunOptions {

@@ -5,6 +5,7 @@ import { createReadStream, createWriteStream, existsSync } from 'node:fs'
 import { mkdir, rename, rm, utimes } from 'node:fs/promises'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
+import type { Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { constants, createZstdCompress, createZstdDecompress } from 'node:zlib'
 
@@ -12,12 +13,12 @@ import { codeOf, messageOf } from '../std/error-facts.ts'
 import { LabRefusal } from '../std/lab-error.ts'
 import { LOCK_TIMEOUT_MS } from './cache.ts'
 import type { Cache } from './cache.ts'
-import { download } from './download.ts'
+import { download, downloadChecked, type DownloadProgress } from './download.ts'
 import { lock } from '../std/lock.ts'
 import type { RecipeName } from './recipe.ts'
 import { differences, looksWhole, sealPaths } from './seal.ts'
 
-type Keys = ReadonlyMap<RecipeName, string>
+export type Keys = ReadonlyMap<RecipeName, string>
 
 /**
  * Options of `tar` that keep owners, times to the nanosecond, extended attributes and device nodes.
@@ -83,12 +84,20 @@ export async function exportArtifacts(
   return names
 }
 
+export interface ImportOptions {
+  /** Called when another process is building one of the artifacts. */
+  readonly onWait?: () => void
+  /** The digest of an archive at a URL, in hex. Nothing is unpacked before it has been compared. */
+  readonly sha256?: string
+  /** Called during the download of an archive with a digest. */
+  readonly onDownload?: (progress: DownloadProgress) => void
+}
+
 /**
  * Puts the artifacts of an archive into the cache, except those that are there already. It first
  * checks each artifact against its digests, and writes its seal last. Needs root, to restore
  * owners.
  * @param source path, or URL with http or https
- * @param onWait called when another process is building one of them
  * @returns the names of those that are new
  * @throws LabRefusal if the file is no archive, is damaged, or has another version
  */
@@ -96,12 +105,13 @@ export async function importArtifacts(
   cache: Cache,
   keys: Keys,
   source: string,
-  onWait?: () => void,
+  { onWait, sha256, onDownload }: ImportOptions = {},
 ): Promise<RecipeName[]> {
   // The name is like that of a build's folder, so that `prune` removes the files of an interrupted
   // import.
   const id = `import-${versionOf(keys)}`
   const unpacked = join(cache.root, 'tmp', `${id}-unpacked`)
+  const downloaded = join(cache.root, 'tmp', `${id}-downloaded`)
   await using locks = new AsyncDisposableStack()
   for (const one of [id, ...[...keys].map(([name, key]) => `${name}-${key}`)]) {
     locks.use(await lockArtifact(cache, one, onWait))
@@ -109,7 +119,8 @@ export async function importArtifacts(
   await rm(unpacked, { recursive: true, force: true })
   await mkdir(unpacked, { recursive: true })
   try {
-    await unpack(source, keys, unpacked)
+    if (sha256 !== undefined) await downloadChecked(source, sha256, downloaded, onDownload)
+    await unpack(await open(sha256 === undefined ? source : downloaded), source, keys, unpacked)
     const found: { name: RecipeName; from: string; to: string }[] = []
     for (const [name, key] of keys) {
       const from = join(unpacked, `${name}-${key}`)
@@ -128,6 +139,7 @@ export async function importArtifacts(
     for (const { from, to } of found) await place(cache, from, to)
     return found.map(({ name }) => name)
   } finally {
+    await rm(downloaded, { force: true })
     await rm(unpacked, { recursive: true, force: true })
   }
 }
@@ -141,8 +153,11 @@ async function place(cache: Cache, from: string, to: string): Promise<void> {
   await rename(sealPaths(from).seal, sealPaths(to).seal)
 }
 
-async function unpack(source: string, keys: Keys, dir: string): Promise<void> {
-  const archive = /^https?:\/\//.test(source) ? await download(source) : createReadStream(source)
+async function open(source: string): Promise<Readable> {
+  return /^https?:\/\//.test(source) ? download(source) : createReadStream(source)
+}
+
+async function unpack(archive: Readable, source: string, keys: Keys, dir: string): Promise<void> {
   const tar = startTar(['--extract', labelOf(keys), `--directory=${dir}`])
   const [problem, said, code] = await Promise.all([
     pipeline(archive, createZstdDecompress(CHUNK), tar.process.stdin).then(

@@ -23,7 +23,8 @@ Examples:
       const { prepareHost } = await import('./prepare-host.ts')
       await checkSystem()
       const { share } = await shareAsRoot()
-      await prepareHost({ only: [...share[1].keys()] }, createProgress(process.stderr))
+      const wanted = { only: [...share[1].keys()], skipRelease: true }
+      await prepareHost(wanted, createProgress(process.stderr))
       console.log('Everything is built.')
     })
 
@@ -55,7 +56,7 @@ Examples:
       const { importArtifacts, share } = await shareAsRoot()
       const onWait = (): void =>
         console.error('Waiting for another process that is building the same artifacts.')
-      const names = await importArtifacts(...share, source, onWait)
+      const names = await importArtifacts(...share, source, { onWait })
       console.log(names.length === 0 ? 'All of it was there already.' : `New: ${names.join(', ')}.`)
     })
 

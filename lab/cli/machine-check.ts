@@ -10,7 +10,7 @@ import { LabRefusal } from '../std/lab-error.ts'
 import type { LabPaths } from '../std/paths.ts'
 import { checkInotify } from './inotify.ts'
 import { checkModules, unloadedModules } from './kernel-modules.ts'
-import { plannedChanges } from './prepare-host.ts'
+import { plannedChanges, releaseToTake } from './prepare-host.ts'
 
 export const DEFAULT_ZONES = 3
 const GIB = 2 ** 30
@@ -187,7 +187,9 @@ async function checkAppArmor(): Promise<string | Note> {
 }
 
 async function checkPrograms(): Promise<string | Note> {
-  const changes = plannedChanges(willImport() ? [] : await missingRecipes())
+  const release = await releaseToTake()
+  const changes = plannedChanges(willImport() || release ? [] : await missingRecipes())
+  if (release) changes.push(`download its software from ${release.url}, or else build it`)
   return changes.length === 0 ? 'all to boot a lab' : { note: `the lab will ${changes.join('; ')}` }
 }
 

@@ -1,5 +1,7 @@
+import { BuildProgress } from '../artifacts/build-progress.ts'
 import { type ArtifactProgress, Cache } from '../artifacts/cache.ts'
 import {
+  areBuilt,
   type Artifacts,
   ensureArtifacts,
   type EnsureOptions,
@@ -14,37 +16,60 @@ import {
   requireApt,
 } from '../artifacts/host-packages.ts'
 import { FETCHED_TOOLS, type Recipe } from '../artifacts/recipe.ts'
-import { importArtifacts } from '../artifacts/share.ts'
+import { readReleaseArchive, type ReleaseArchive } from '../artifacts/release-archive.ts'
 import type { BootEvent } from '../daemon/config.ts'
+import { importOwnArchive, tryReleaseArchive } from './import-step.ts'
+import { longStep } from './progress.ts'
+
+interface Wanted extends Pick<EnsureOptions, 'only' | 'onDemand'> {
+  /** Whether to build even if the release has an archive. */
+  readonly skipRelease?: boolean
+}
 
 /** Imports or builds the artifacts, and installs packages. It first says what it will install. */
 export async function prepareHost(
-  wanted: Pick<EnsureOptions, 'only' | 'onDemand'>,
+  wanted: Wanted,
   onEvent: (event: BootEvent) => void,
 ): Promise<Artifacts> {
-  const archive = process.env['ZONEFALL_LAB_CACHE']
-  if (archive && (await missingRecipes(wanted)).length > 0) await importCache(archive, onEvent)
+  if ((await missingRecipes(wanted)).length > 0) {
+    const own = process.env['ZONEFALL_LAB_CACHE']
+    const release = wanted.skipRelease ? undefined : await releaseToTake()
+    if (own) await importOwnArchive(new Cache(), labKeys(), own, onEvent)
+    else if (release) await tryReleaseArchive(new Cache(), labKeys(), release, onEvent)
+  }
   const recipes = await missingRecipes(wanted)
   for (const text of plannedChanges(recipes)) {
     onEvent({ step: 'notice', state: 'end', text: `The lab will ${text}.`, elapsedMs: 0 })
   }
-  const onProgress = (progress: ArtifactProgress | HostPackagesProgress): void => {
+  const report = (name: string, progress: ArtifactProgress | HostPackagesProgress): void => {
     const { step: text, elapsedMs, state } = progress
-    const step = `artifact.${'artifact' in progress ? progress.artifact : 'host-packages'}`
+    const step = `artifact.${name}`
     if (state === 'built' || state === 'installed') onEvent({ step, state: 'end', text, elapsedMs })
     else if (state === 'failed') onEvent({ step, state: 'fail', text, elapsedMs })
     else if (state !== 'present') onEvent({ step, state: 'begin', text })
   }
-  await ensureHostPackages({ packages: packagesFor(recipes), onProgress })
-  return ensureArtifacts({ ...wanted, onProgress })
+  await ensureHostPackages({
+    packages: packagesFor(recipes),
+    onProgress: (progress) => report('host-packages', progress),
+  })
+  if (recipes.length === 0) return ensureArtifacts(wanted)
+  const build = new BuildProgress(recipes)
+  const onProgress = (progress: ArtifactProgress): void => {
+    build.record(progress, performance.now())
+    if (progress.packages === undefined) report(progress.artifact, progress)
+  }
+  const describe = (): string => build.describe(performance.now())
+  return longStep({ step: 'artifact.all', text: 'build the lab', describe }, onEvent, () =>
+    ensureArtifacts({ ...wanted, onProgress }),
+  )
 }
 
-async function importCache(archive: string, onEvent: (event: BootEvent) => void): Promise<void> {
-  const begin = performance.now()
-  const step = { step: 'artifact.import', text: 'import the lab from ZONEFALL_LAB_CACHE' }
-  onEvent({ ...step, state: 'begin' })
-  await importArtifacts(new Cache(), labKeys(), archive)
-  onEvent({ ...step, state: 'end', elapsedMs: Math.round(performance.now() - begin) })
+/**
+ * The release's archive, unless the user names another. Only a first run takes it: one more image
+ * is not worth the download of all.
+ */
+export async function releaseToTake(): Promise<ReleaseArchive | undefined> {
+  return process.env['ZONEFALL_LAB_CACHE'] || (await areBuilt()) ? undefined : readReleaseArchive()
 }
 
 /**

@@ -66,6 +66,8 @@ export type DaemonConfig = z.infer<typeof daemonConfig>
 /** A step of the boot as the screen shows it; one line of the progress stream. */
 export const bootEvent = z.union([
   z.object({ step: z.string(), state: z.literal('begin'), text: z.string() }),
+  // The text says how far a step is that has begun.
+  z.object({ step: z.string(), state: z.literal('progress'), text: z.string() }),
   z.object({
     step: z.string(),
     state: z.enum(['end', 'fail']),

@@ -35,3 +35,29 @@ test('a log leaves out short steps unless asked, and is never silent for long', 
   ])
   expect(logOf('steps')).toContain('begin   apply')
 })
+
+test("a log says how far the lab's build is, whichever of its parts began last", () => {
+  vi.useFakeTimers()
+  onTestFinished(() => void vi.useRealTimers())
+  const stream = new PassThrough()
+  const reporter = createReporter({ stream, isTTY: false, detail: 'story' })
+  const build = { id: 'lab.artifact.all', text: 'build the lab' }
+  const part = { id: 'lab.artifact.ami', text: 'sealing' }
+  reporter.step({ ...build, state: 'begin' })
+  reporter.progress({ id: build.id, text: '0 of 2 parts built' })
+  reporter.step({ ...part, state: 'begin' })
+  reporter.progress({ id: build.id, text: '1 of 2 parts built' })
+  vi.advanceTimersByTime(30_000)
+  reporter.step({ ...part, state: 'end' })
+  reporter.step({ ...build, state: 'end' })
+  reporter.step({ id: 'lab.image.db:1', text: 'pulling db:1', state: 'begin' })
+  vi.advanceTimersByTime(60_000)
+  reporter.step({ id: 'lab.etcd', text: 'etcd', state: 'begin' })
+  vi.advanceTimersByTime(60_000)
+  expect(String(stream.read()).match(/In progress: .*/g)).toEqual([
+    'In progress: build the lab (0 of 2 parts built)',
+    'In progress: build the lab (1 of 2 parts built)',
+    'In progress: pulling db:1',
+    'In progress: start the lab',
+  ])
+})

@@ -3,6 +3,13 @@ import type { Reporter, StepEvent } from './reporter.ts'
 /** After this long without a line, the log says what the run is doing. Then half as often. */
 const SILENCE_MS = 30_000
 
+/** The step around the builds of the lab's parts. Its progress speaks for all of them. */
+const LAB_BUILD = 'lab.artifact.all'
+
+/** The boot's steps are short. What the lab waits for, fetches or builds before it can be long. */
+const isBoot = ({ id }: StepEvent): boolean =>
+  id.startsWith('lab.') && !/^lab\.(turn$|artifact\.|image\.)/.test(id)
+
 /** Leaves the steps out of a log, unless one takes long, or fails outside of a scenario. */
 export function briefly(log: Reporter): Reporter {
   const ongoing = new Map<string, StepEvent & { progress?: string }>()
@@ -13,9 +20,8 @@ export function briefly(log: Reporter): Reporter {
     silence = setTimeout(printCurrent, silenceMs).unref()
   }
   const printCurrent = (): void => {
-    const step = [...ongoing.values()].at(-1)
-    const isBoot = step?.id.startsWith('lab.') && step.id !== 'lab.turn'
-    const text = isBoot ? 'start the lab' : step?.text
+    const step = ongoing.get(LAB_BUILD) ?? [...ongoing.values()].at(-1)
+    const text = step && isBoot(step) ? 'start the lab' : step?.text
     const progress = step?.progress === undefined ? '' : ` (${step.progress})`
     log.message(text === undefined ? 'Still running.' : `In progress: ${text}${progress}`)
     printed(silence === undefined ? SILENCE_MS : 2 * SILENCE_MS)
@@ -26,11 +32,16 @@ export function briefly(log: Reporter): Reporter {
       if (event.state === 'begin') ongoing.set(event.id, event)
       else ongoing.delete(event.id)
       if (event.state === 'fail' && event.scenario === undefined) log.step(event)
-      if (silence === undefined) printCurrent()
+      if (silence === undefined && event.id !== LAB_BUILD) printCurrent()
     },
-    progress({ text, scenario }) {
-      const step = [...ongoing.values()].findLast((one) => one.scenario === scenario)
-      if (step) ongoing.set(step.id, { ...step, progress: text })
+    progress({ id, text, scenario }) {
+      const step = [...ongoing.values()].findLast((one) =>
+        id === undefined ? one.scenario === scenario : one.id === id,
+      )
+      if (step === undefined) return
+      ongoing.set(step.id, { ...step, progress: text })
+      // The reader learns at once how long the build will take.
+      if (id === LAB_BUILD && step.progress === undefined) printCurrent()
     },
     scenarioStarted(info) {
       // Its trials tell their own story.

@@ -15,8 +15,11 @@ export interface StepEvent {
 /** Shows the progress of a run to a person, or in a log. */
 export interface Reporter {
   step(event: StepEvent): void
-  /** Shows the progress of the newest step that has not ended, of a scenario or of the run. */
-  progress(event: Pick<StepEvent, 'text' | 'scenario'>): void
+  /**
+   * Shows the progress of the step with this `id`. Without one, it is the newest step that has not
+   * ended, of a scenario or of the run.
+   */
+  progress(event: Pick<StepEvent, 'text' | 'scenario'> & { readonly id?: string }): void
   scenarioStarted(info: Pick<ScenarioInfo, 'id' | 'title'> & Partial<ScenarioInfo>): void
   /** @param isQuiet prints nothing, because a message says it */
   scenarioFinished(result: ScenarioResult, isQuiet?: boolean): void

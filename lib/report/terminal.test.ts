@@ -259,3 +259,16 @@ it('goes on when nobody reads any more', () => {
   reporter.message('heard')
   expect(raw()).toContain('heard')
 })
+
+it('shows progress below the step that it names, although another began later', () => {
+  const { reporter, lines } = screen({ isTTY: true, color: false })
+  reporter.step({ id: 'all', text: 'build the lab', state: 'begin' })
+  reporter.step({ id: 'part', text: 'compiling', state: 'begin' })
+  reporter.progress({ id: 'all', text: '1 of 2 parts built' })
+  expect(lines()).toEqual([
+    expect.stringContaining('build the lab'),
+    expect.stringContaining('1 of 2 parts built'),
+    expect.stringContaining('compiling'),
+  ])
+  reporter.finish(sampleSummary)
+})

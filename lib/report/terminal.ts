@@ -91,9 +91,11 @@ function terminalReporter(stream: TerminalStream, color: boolean): Reporter {
       const look = { indent: began ? indentOf(began) : 0, mark: colour }
       return live.print(markedLines(mark, text + tookText(tookMs), style(), look))
     },
-    progress({ text, scenario }) {
-      const step = [...ongoing].findLast(
-        ([, item]) => item.isStep && item.tookMs === undefined && item.scenario === scenario,
+    progress({ id, text, scenario }) {
+      const step = [...ongoing].findLast(([key, item]) =>
+        id === undefined
+          ? item.isStep && item.tookMs === undefined && item.scenario === scenario
+          : key === `step ${id}`,
       )
       if (step) ongoing.set(step[0], { ...step[1], progress: text })
       live.print([])

@@ -67,7 +67,11 @@ export async function checkAndOpen(
   interrupts.first.throwIfAborted()
   await checkBeforeStart(target, chosen, options.options.access)
   await checkOwnApplications(options.selected, options.options)
-  const booted = await target.start({ onStep, signal: interrupts.first })
+  const booted = await target.start({
+    onStep,
+    onProgress: (event) => reporter.progress(event),
+    signal: interrupts.first,
+  })
   held.defer(() => booted.stop())
   const lease = lock ? undefined : new RunLease(await Cluster.connect(booted.description))
   held.defer(() => lease?.release())

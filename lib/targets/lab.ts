@@ -64,7 +64,7 @@ type LabUp = z.infer<typeof labUpSchema>
 
 const stepSchema = z.object({
   step: z.string(),
-  state: z.enum(['begin', 'end', 'fail']),
+  state: z.enum(['begin', 'progress', 'end', 'fail']),
   text: z.string(),
   elapsedMs: z.number().optional(),
 })
@@ -124,7 +124,7 @@ async function startLab(
   try {
     const up = await within(
       { what: 'the lab to be up', owner: 'lab', budget: 'labUp', signal: start.signal },
-      () => untilUp(child, onStep),
+      () => untilUp(child, { ...start, onStep }),
     )
     const { kubeconfig, context, region, ec2Endpoint: endpoint } = up
     const { accessKeyId, secretAccessKey, images, differences } = up
@@ -159,7 +159,7 @@ async function startLab(
 }
 
 /** Follows `lab up` to its last line on stdout, and reports its steps. */
-async function untilUp(child: ChildProcess, onStep: (event: StepEvent) => void): Promise<LabUp> {
+async function untilUp(child: ChildProcess, { onStep, onProgress }: StartOptions): Promise<LabUp> {
   let lastError: string | undefined
   let lastOutput = ''
   const { stdout, stderr } = child
@@ -168,7 +168,9 @@ async function untilUp(child: ChildProcess, onStep: (event: StepEvent) => void):
     const event = parse(stepSchema, line)
     if (event) {
       const { step, state, text, elapsedMs } = event
-      onStep({ id: `lab.${step}`, text, state, ...(elapsedMs === undefined ? {} : { elapsedMs }) })
+      const id = `lab.${step}`
+      if (state === 'progress') onProgress?.({ id, text })
+      else onStep({ id, text, state, ...(elapsedMs === undefined ? {} : { elapsedMs }) })
     } else if (line.trim() !== '') {
       lastError = line
     }

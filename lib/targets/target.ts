@@ -11,6 +11,8 @@ export interface StepEvent {
 
 export interface StartOptions {
   readonly onStep: (event: StepEvent) => void
+  /** Says how far a long step is, such as the build of the lab. */
+  readonly onProgress?: (event: Pick<StepEvent, 'id' | 'text'>) => void
   /** Aborted when the run is interrupted: the start then ends soon, and leaves nothing behind. */
   readonly signal: AbortSignal
 }
