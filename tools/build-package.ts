@@ -1,5 +1,5 @@
 /**
- * Writes `dist/`, which is what the package holds. It has the checkout's layout, with JavaScript and
+ * Writes `dist/`, which is the code of the package. It has the checkout's layout, with JavaScript and
  * declarations in place of TypeScript: Node strips no types below node_modules.
  */
 import { execFileSync } from 'node:child_process'
@@ -10,9 +10,8 @@ import manifest from '../package.json' with { type: 'json' }
 const ROOT = join(import.meta.dirname, '..')
 const DIST = join(ROOT, 'dist')
 
-const ASSETS = ['{lib,lab,manifests,docs}/**', 'examples/scenarios/**', 'reports/README.md']
-const LEFT_OUT =
-  /^(lib|lab)\/.*\.[jt]s$|\/(testing|testdata|__snapshots__|node_modules)\/|_test\.go$|^manifests\/verdicts\//
+const ASSETS = '{lib,lab}/**'
+const LEFT_OUT = /\.[jt]s$|\/(testing|testdata|__snapshots__|node_modules)\/|_test\.go$/
 
 async function build(): Promise<void> {
   rmSync(DIST, { recursive: true, force: true })
@@ -20,7 +19,6 @@ async function build(): Promise<void> {
   for (const file of globSync(ASSETS, { cwd: ROOT })) {
     if (LEFT_OUT.test(file) || !statSync(join(ROOT, file)).isFile()) continue
     mkdirSync(dirname(join(DIST, file)), { recursive: true })
-    // This follows links. Some manifests are links, and npm packs none.
     copyFileSync(join(ROOT, file), join(DIST, file))
   }
   const { allKeys } = await import('../lab/artifacts/ensure-artifacts.ts')

@@ -1,4 +1,4 @@
-import { globSync } from 'node:fs'
+import { existsSync, globSync, readFileSync } from 'node:fs'
 import { chown, cp, mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -9,6 +9,7 @@ import { loadManifests } from '../lib/manifests/manifests.ts'
 import { startThreeZoneApiServer } from '../lib/kube/testing/api-server.ts'
 import { INSTALL_ROOT } from '../lib/std/installation.ts'
 import manifest from '../package.json' with { type: 'json' }
+import { deadLinks } from './check/docs.ts'
 import { NOBODY, withoutProc } from './without-proc.ts'
 
 /** The test API server starts no pods, so this scenario has no database to check. */
@@ -38,7 +39,12 @@ export async function stock({ database }: ScenarioFixtures): Promise<void> {
 
 const ROWS = 'scenarios/cassandra/rows.scenario.ts'
 const TARBALL = `./zonefall-${manifest.version}.tgz`
+const NAMED_IN_HINT = /(?<=ownFile\('|exampleDriver: ')[^']+/g
 let project = ''
+
+function installed(): string {
+  return join(project, 'node_modules/zonefall')
+}
 
 function run(...command: readonly string[]): ProcessPromise {
   const env = {
@@ -86,9 +92,39 @@ test.concurrent('the tarball passes publint and has no tests', async () => {
   expect(files.filter((file) => /[._]test\.|\/testing\//.test(file))).toEqual([])
 })
 
-test.concurrent('the package has the manifests of every setup, also those that are links', () => {
-  const installed = join(project, 'node_modules/zonefall/dist')
-  expect(manifestsIn(installed)).toEqual(manifestsIn(INSTALL_ROOT))
+test.concurrent('the package has the manifests of every setup, although npm packs no symbolic link', () => {
+  expect(manifestsIn(installed())).toEqual(manifestsIn(INSTALL_ROOT))
+})
+
+test.concurrent('the links of the installed manual lead somewhere', () => {
+  const pages = globSync('**/*.md', { cwd: installed(), exclude: ['node_modules'] })
+  expect(pages).toEqual(expect.arrayContaining(['README.md', 'docs/run.md']))
+  expect(pages.flatMap((page) => deadLinks(installed(), page))).toEqual([])
+})
+
+test.concurrent('the installed package has each file that a hint names', async () => {
+  const named = globSync('dist/**/*.js', { cwd: installed() }).flatMap(
+    (file) => readFileSync(join(installed(), file), 'utf8').match(NAMED_IN_HINT) ?? [],
+  )
+  expect(named).toContain('docs/eks.md')
+  const program = `import { ownFile } from './node_modules/zonefall/dist/lib/std/installation.js'
+    for (const path of process.argv.slice(1)) console.log(ownFile(path))`
+  const shown = await run('node', '--input-type=module', '--eval', program, ...named).lines()
+  expect(shown).toHaveLength(named.length)
+  expect(shown.filter((path) => !existsSync(join(project, path)))).toEqual([])
+})
+
+test.concurrent.for([
+  ['npx zonefall sur', 'survey'],
+  ['npx zonefall run orders/each-zone/p', 'orders/each-zone/partition'],
+  ['npx zonefall lab kube', 'kubeconfig'],
+  ['npx other sur', ''],
+])('without zonefall on the PATH, bash completes "%s" to "%s"', async ([typed, offered]) => {
+  const script = `type zonefall && exit 1
+    source <(npx zonefall completion bash) && complete -p npx
+    COMP_WORDS=(${typed}); COMP_CWORD=$((\${#COMP_WORDS[@]} - 1)); _zonefall; echo "\${COMPREPLY[*]}"`
+  const { stdout } = await $({ cwd: project, quiet: true })`bash -c ${script}`
+  expect(stdout).toBe(`complete -o default -F _zonefall npx\n${offered}\n`)
 })
 
 test.concurrent('the project gets the command and the workflow, and keeps its own Node', async () => {

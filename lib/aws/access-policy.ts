@@ -1,5 +1,6 @@
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { PACKAGE_ROOT } from '../std/installation.ts'
 
 /** The values of an account that the policies in manifests/access/ need. */
 export interface PolicyPlace {
@@ -19,7 +20,7 @@ export interface PolicyPlace {
   readonly subnetIds?: readonly string[]
 }
 
-const FOLDER = join(import.meta.dirname, '../../manifests/access')
+const FOLDER = join(PACKAGE_ROOT, 'manifests/access')
 
 /**
  * Fills in a policy from manifests/access/ for an account, as input for `aws iam put-role-policy`: the

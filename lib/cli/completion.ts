@@ -9,7 +9,16 @@ const VALUES: Readonly<Record<string, string>> = {
   '--timers': TIMERS.join(' '),
   '--context': '$(kubectl config get-contexts -o name 2>/dev/null)',
 }
-const SCENARIO_IDS = String.raw`$(zonefall list 2>/dev/null | sed -n 's/^  \([^ ,][^ ,]*\).*/\1/p')`
+const SCENARIO_IDS = String.raw`$(_zonefall_call list | sed -n 's/^  \([^ ,][^ ,]*\).*/\1/p')`
+
+/** The lab has a command line of its own, so its help says what it takes. */
+const LAB_COMMANDS = String.raw`sed -n '/^Commands:/,/^$/s/^  \([a-z][a-z-]*\).*/\1/p'`
+const LAB_OPTIONS = String.raw`sed -n 's/^  [-a-z, ]\{0,4\}\(--[a-z][a-z0-9-]*\).*/\1/p'`
+const LAB_CASES = [
+  `    'lab |'*) offered="$(_zonefall_call lab --help | ${LAB_COMMANDS})" ;;`,
+  `    'lab cache |'*) offered="$(_zonefall_call lab cache --help | ${LAB_COMMANDS})" ;;`,
+  `    'lab up '*'|-'*) offered="$(_zonefall_call lab up --help | ${LAB_OPTIONS})" ;;`,
+]
 
 /** `zonefall completion`. */
 export function completionCommand(): Command {
@@ -24,19 +33,29 @@ export function completionCommand(): Command {
     })
 }
 
-/** It filters the words itself, because `compgen -W` would run what a context's name contains. */
+/**
+ * Completes `zonefall` and `npx zonefall`, and never lets npx download a package. It filters the
+ * words itself, because `compgen -W` would run what a context's name contains.
+ */
 export function completionScript(program: Command): string {
-  return `_zonefall() {
-  local typed="\${COMP_WORDS[COMP_CWORD]}" offered= one
-  case "\${COMP_WORDS[*]:1:$((COMP_CWORD - 1))} |$typed" in
-${casesOf(program, '').join('\n')}
-  esac
+  return `_zonefall_call() {
+  if [[ \${COMP_WORDS[0]} == npx ]]; then npx --no --offline -- zonefall "$@"; else zonefall "$@"; fi 2>/dev/null
+}
+_zonefall() {
+  local typed="\${COMP_WORDS[COMP_CWORD]}" first=1 offered= one
   COMPREPLY=()
+  if [[ \${COMP_WORDS[0]} == npx ]]; then
+    if [[ $COMP_CWORD == 1 || \${COMP_WORDS[1]} != zonefall ]]; then return 0; fi
+    first=2
+  fi
+  case "\${COMP_WORDS[*]:$first:$((COMP_CWORD - first))} |$typed" in
+${[...LAB_CASES, ...casesOf(program, '')].join('\n')}
+  esac
   while read -r one; do
     if [[ -n $one && $one == "$typed"* ]]; then COMPREPLY+=("$one"); fi
   done <<< "$(tr ' ' '\\n' <<< "$offered")"
 }
-complete -o default -F _zonefall zonefall`
+complete -o default -F _zonefall zonefall npx`
 }
 
 /** Patterns for `earlier words |typed`, the most specific first. */

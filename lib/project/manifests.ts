@@ -4,7 +4,7 @@ import { loadManifests, nameOf } from '../manifests/manifests.ts'
 import type { ManifestObject } from '../manifests/manifest-object.ts'
 import { refuseInvalidNames } from '../manifests/read/invalid-names.ts'
 import { imageWarnings } from '../recognition/image-warnings.ts'
-import { INSTALL_ROOT } from '../std/installation.ts'
+import { PACKAGE_ROOT } from '../std/installation.ts'
 
 interface Loaded extends Adapted {
   readonly notices: readonly string[]
@@ -14,7 +14,7 @@ let cache: Map<string, Promise<Loaded>> | undefined
 
 /** The folder of a setup that comes with zonefall. */
 export function shippedManifests(setup: string): string {
-  return join(INSTALL_ROOT, 'manifests', setup)
+  return join(PACKAGE_ROOT, 'manifests', setup)
 }
 
 /** From now on this process reads each path once, so all its checks see the same objects. */

@@ -1,5 +1,5 @@
-# The tutorial's MySQL, but for this: a commit waits for its replica. The other files are those of
-# ../mysql, and so is the StatefulSet's way to set the primary, always mysql-0, apart from its replicas.
+# The tutorial's MySQL, but for this: a commit waits for its replica. The other files are copies of
+# those in ../mysql. As there, the primary is always mysql-0.
 apiVersion: v1
 kind: ConfigMap
 metadata:

@@ -143,6 +143,9 @@ test.for([
   ['plan --target k', 'kubeconfig'],
   ['migrate r', 'run'],
   ['run -f c', ''],
+  ['lab kube', 'kubeconfig'],
+  ['lab cache ex', 'export'],
+  ['lab up --zones 2 --tim', '--timers'],
 ])('bash completes "%s" to "%s"', ([typed, offered]) => {
   const { stdout } = bash(`${completionScript(makeProgram())}
     COMP_WORDS=(zonefall ${typed}); COMP_CWORD=$((\${#COMP_WORDS[@]} - 1)); _zonefall; echo "\${COMPREPLY[*]}"`)

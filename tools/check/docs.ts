@@ -114,6 +114,13 @@ function documentFaults(
   })
 }
 
+/** The links of a document that lead nowhere. */
+export function deadLinks(root: string, file: string): string[] {
+  return [...readFileSync(join(root, file), 'utf8').matchAll(LINK)]
+    .flatMap(([, target = '']) => linkFault(root, file, target) ?? [])
+    .map((fault) => `${file} ${fault}`)
+}
+
 function linkFault(root: string, file: string, target: string): string | undefined {
   if (/^[a-z]+:/.test(target)) return undefined
   const [path = '', anchor] = target.split('#')

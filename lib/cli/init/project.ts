@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { projectRoot } from '../../project/root.ts'
 import { scenarioFiles } from '../../project/scenario-files.ts'
-import { INSTALL_ROOT } from '../../std/installation.ts'
+import { PACKAGE_ROOT } from '../../std/installation.ts'
 
 export const EXAMPLE_FILE = 'scenarios/cassandra/example.scenario.ts'
 export const WORKFLOW_FILE = '.github/workflows/zonefall.yml'
@@ -10,9 +10,9 @@ export const WORKFLOW_FILE = '.github/workflows/zonefall.yml'
 /** The example scenario by its path, for a project that has no scenario yet. */
 export function exampleFiles(): Record<string, string> {
   if (scenarioFiles([projectRoot()]).length > 0) return {}
-  return { [EXAMPLE_FILE]: readFileSync(join(INSTALL_ROOT, 'examples', EXAMPLE_FILE), 'utf8') }
+  return { [EXAMPLE_FILE]: readFileSync(join(PACKAGE_ROOT, 'examples', EXAMPLE_FILE), 'utf8') }
 }
 
 export function workflowFiles(): Record<string, string> {
-  return { [WORKFLOW_FILE]: readFileSync(join(INSTALL_ROOT, 'docs/nightly.yml'), 'utf8') }
+  return { [WORKFLOW_FILE]: readFileSync(join(PACKAGE_ROOT, 'docs/nightly.yml'), 'utf8') }
 }
