@@ -170,3 +170,16 @@ test('with --quick, the partition of a zone stands for its outage', () => {
     summaryOf([...results.slice(0, 2), tried('partition', 'b')], { quick: true }).exitCode,
   ).toBe(2)
 })
+
+test('a passed trial in which a probe killed a container proves nothing about a longer outage', () => {
+  const withRestart = (byProbe: boolean, options = {}) => {
+    const restarts = [{ pod: 'pg-2', container: 'db', count: 1, byProbe }]
+    return answer([], tried('outage-2', 'b', { restarts }), options)
+  }
+  expect(withRestart(true)).toMatchObject({
+    survives: null,
+    text: expect.stringContaining('the liveness probe of container db failed in pg-2'),
+  })
+  expect(withRestart(true, { accept: ['restarts-without-zone'] }).survives).toBe(true)
+  expect(withRestart(false).survives).toBe(true)
+})

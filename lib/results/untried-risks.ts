@@ -1,6 +1,7 @@
 import { mayApplyTo, type Risk } from '../model/risk.ts'
-import type { ZoneTest, ZoneTrial } from '../model/zone-trial.ts'
+import { isSickZone, type ZoneTest, type ZoneTrial } from '../model/zone-trial.ts'
 import { formatDuration } from '../report/text.ts'
+import { RESTARTS_WITHOUT_ZONE } from '../rules/probe-rules.ts'
 import { listOf } from '../std/list-of.ts'
 
 /** A risk that stands between the trials and "survives". */
@@ -24,7 +25,16 @@ export function untriedRisks(tests: readonly ZoneTest[], onlyZone?: string): Unt
       id: risk.id,
       text: `No trial cleared the risk ${risk.id}. ${risk.reason}${whyNot(risk, tests)}`,
     }))
+    .concat(tests.flatMap(({ trial }) => (isSickZone(trial) ? [] : killedContainers(trial))))
   return open.filter(({ id }, at) => open.findIndex((other) => other.id === id) === at)
+}
+
+/** The kubelet waits longer before each restart, up to five minutes, so a longer outage would be worse. */
+function killedContainers({ zone, survived, restarts = [] }: ZoneTrial): UntriedRisk[] {
+  const killed = restarts.find(({ byProbe }) => byProbe)
+  if (!killed || survived !== true) return []
+  const text = `Without ${zone}, the liveness probe of container ${killed.container} failed in ${killed.pod}. Clients were served in time, but a longer outage can restart it again and again.`
+  return [{ id: RESTARTS_WITHOUT_ZONE.id, text }]
 }
 
 /** A lesser risk counts too if a failover or another placement would make it a high one. */

@@ -34,3 +34,18 @@ test('the cause names the probe only if the kubelet killed that container', () =
   expect(reasonWith(killing('a', 'other'))).toContain('db ended and restarted in a and b')
   expect(restartCauses('z', [])).toEqual([])
 })
+
+test('a sidecar among the init containers counts too', () => {
+  const withSidecar = (restartCount: number): V1Pod => {
+    const { metadata, spec, status } = pod('a', restartCount)
+    return {
+      metadata: metadata!,
+      spec: { containers: [], initContainers: spec!.containers },
+      status: { initContainerStatuses: status!.containerStatuses! },
+    }
+  }
+  const kill = { metadata: {}, involvedObject: { uid: 'a', fieldPath: 'spec.initContainers{db}' } }
+  expect(restartsBetween([withSidecar(0)], [withSidecar(1)], [kill])).toEqual([
+    { pod: 'a', container: 'db', count: 1, byProbe: true },
+  ])
+})

@@ -1,4 +1,4 @@
-import type { CoreV1Event, V1Pod } from '@kubernetes/client-node'
+import type { CoreV1Event, V1ContainerStatus, V1Pod, V1PodStatus } from '@kubernetes/client-node'
 import type { Cluster } from '../../kube/client/cluster.ts'
 import type { Cause } from '../../model/risk.ts'
 import type { Restart } from '../../model/zone-trial.ts'
@@ -38,18 +38,23 @@ export function restartsBetween(
   kills: readonly CoreV1Event[],
 ): Restart[] {
   return now.flatMap(({ metadata: { name: pod = '', uid } = {}, spec, status }) => {
-    const earlier = before.find(({ metadata }) => metadata?.uid === uid)?.status?.containerStatuses
-    return (status?.containerStatuses ?? []).flatMap(({ name: container, restartCount }) => {
-      const known = earlier?.find(({ name }) => name === container)
+    const earlier = statusesOf(before.find(({ metadata }) => metadata?.uid === uid)?.status)
+    const containers = [...(spec?.containers ?? []), ...(spec?.initContainers ?? [])]
+    return statusesOf(status).flatMap(({ name: container, restartCount }) => {
+      const known = earlier.find(({ name }) => name === container)
       const count = restartCount - (known?.restartCount ?? restartCount)
       const isKilled = kills.some(
-        ({ involvedObject: of }) =>
-          of.uid === uid && of.fieldPath === `spec.containers{${container}}`,
+        ({ involvedObject: of }) => of.uid === uid && of.fieldPath?.endsWith(`{${container}}`),
       )
-      const hasProbe = spec?.containers.some((one) => one.name === container && one.livenessProbe)
+      const hasProbe = containers.some((one) => one.name === container && one.livenessProbe)
       return count > 0 ? [{ pod, container, count, byProbe: isKilled && hasProbe === true }] : []
     })
   })
+}
+
+/** With those of the sidecars, which Kubernetes counts among the init containers. */
+function statusesOf(status: V1PodStatus | undefined): V1ContainerStatus[] {
+  return [...(status?.containerStatuses ?? []), ...(status?.initContainerStatuses ?? [])]
 }
 
 /** The restarts in the other zones as the cause of an outage; none without a restart. */

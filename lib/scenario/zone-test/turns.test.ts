@@ -9,6 +9,7 @@ interface Model {
   readonly pods?: string
   readonly primaries?: string
   readonly canSwitchOver?: boolean
+  readonly canPartition?: boolean
   readonly partitionAt?: number
   readonly options?: Partial<RunOptions>
   readonly risks?: readonly Risk[]
@@ -43,6 +44,7 @@ async function trialsOf(model: Model) {
       return primary === to
     },
     survive: async (zone, { fault, long }: SurviveOptions) => {
+      if (fault && model.canPartition === false) throw new UnmetNeedError('needs EC2')
       const name = zone === primary ? zone.toUpperCase() : zone
       trials.push(`${fault ? 'cut ' : long && !options.quick ? 'long ' : ''}${name}`)
       if (zone !== primary) return
@@ -123,4 +125,14 @@ test('--quick leaves out no outage of a zone with a risk', async () => {
 test('the partition goes to the zone in which writes are at risk', async () => {
   const [first] = await trialsOf({ risks: [{ ...risk, effect: 'data-loss', zones: ['b'] }] })
   expect(first).toBe('cut B')
+})
+
+test('each zone with a risk that shows late gets a long outage', async () => {
+  const risks = [{ ...risk, zones: ['b', 'c'], needs: { darkMs: 300_000 } }]
+  expect(await trialsOf({ risks })).toEqual(['cut A', 'long B', 'long C', 'a'])
+})
+
+test('a partition that was skipped does not count as the loss of the primary’s zone', async () => {
+  const trials = await trialsOf({ canPartition: false })
+  expect(zonesIn(trials)).toEqual(['A', 'B', 'C'])
 })

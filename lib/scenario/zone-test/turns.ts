@@ -51,7 +51,7 @@ export class Turns {
     await this.#try(database, zone, { fault: 'zone-partition' })
   }
 
-  /** Cuts the power of the next zone. One outage is long: the last, or the first with a late risk. */
+  /** Cuts the power of the next zone. The outage is long if the zone has a late risk, or else the last one is. */
   async outage(database: TurnDatabase): Promise<void> {
     const { options } = database.context.run
     const choose = async (canSwitchOver: boolean): Promise<ReturnType<typeof nextOutage>> =>
@@ -65,7 +65,7 @@ export class Turns {
     }
     const { risks } = await database.outlook()
     const isLate = risks.some(({ needs, zones }) => needs?.darkMs && zones?.includes(turn.zone))
-    const long = !this.#hasHeld && (turn.isLast || isLate)
+    const long = isLate || (turn.isLast && !this.#hasHeld)
     this.#hasHeld ||= long
     await this.#try(database, turn.zone, { long })
   }
@@ -84,6 +84,12 @@ export class Turns {
   async #try(database: TurnDatabase, zone: string, options: SurviveOptions): Promise<void> {
     const hadPrimary = zone === (await database.outlook()).primaryZone
     this.#earlier.push({ zone, hadPrimary, isOutage: options.fault === undefined })
-    await database.survive(zone, options)
+    try {
+      await database.survive(zone, options)
+    } catch (error) {
+      // A skipped partition leaves the zone's loss with the primary to an outage.
+      if (error instanceof UnmetNeedError && options.fault !== undefined) this.#earlier.pop()
+      throw error
+    }
   }
 }
