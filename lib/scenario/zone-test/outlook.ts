@@ -5,40 +5,46 @@ import { readRisks } from '../../rules/read-risks.ts'
 import { pollOrLast } from '../../std/poll.ts'
 import type { ScenarioContext } from '../context.ts'
 import type { Deployment } from '../deployment/deployment.ts'
+import type { Layout } from './moved-pods.ts'
 import type { DatabaseReview, TestedDatabase } from './tested-database.ts'
 
 /** The database as it is before a fault. */
 export interface Outlook extends DatabaseReview {
   readonly members: readonly Placement[]
+  /** The pods and risks before the deployment's first trial, and before this one. */
+  readonly layouts: { readonly first: Layout; readonly now: Layout }
 }
 
-/** The risks of each deployment's objects before its first trial. */
-const asDeployed = new WeakMap<Deployment, readonly Risk[]>()
+/** Each deployment's pods, and the risks of its objects, before its first trial. */
+const asDeployed = new WeakMap<Deployment, Layout>()
 
 export async function lookAt(context: ScenarioContext, database: TestedDatabase): Promise<Outlook> {
   const deployment = await context.deployment()
   const members = await deployment.placements()
   const review = await database.review(context)
   const ofObjects = await risksOfObjects(context, deployment, members)
-  return { ...review, members, risks: joinRisks(review, ofObjects) }
+  const { namespace } = deployment.workload
+  const { items: pods } = await context.run.cluster.core.listNamespacedPod({ namespace })
+  const now = { pods, risks: ofObjects }
+  const first = asDeployed.get(deployment) ?? now
+  asDeployed.set(deployment, first)
+  return { ...review, members, layouts: { first, now }, risks: joinRisks(review, ofObjects) }
 }
 
 /** After an outage, a pod of the DNS or of an operator may need longer to return than the database. */
-async function risksOfObjects(
+function risksOfObjects(
   { run: { cluster } }: ScenarioContext,
   deployment: Deployment,
   members: readonly Placement[],
 ): Promise<Risk[]> {
   const database = { namespace: deployment.workload.namespace, pods: members.map(({ pod }) => pod) }
-  const first = asDeployed.get(deployment)
-  const risks = await pollOrLast(
+  const first = asDeployed.get(deployment)?.risks
+  return pollOrLast(
     { what: 'the pods that the database needs', budget: 'containerStarts', intervalMs: 2000 },
     () => readRisks(cluster, database, deployment.owned !== undefined),
     (found) =>
       found.every(({ id, needs }) => !needs?.pods || (first ?? found).some((one) => one.id === id)),
   )
-  asDeployed.set(deployment, first ?? risks)
-  return risks
 }
 
 /** The pods that can be the one primary; none for a database without one. */

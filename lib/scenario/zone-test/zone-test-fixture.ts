@@ -11,6 +11,7 @@ import { findCauses } from './find-causes.ts'
 import { applicationChecks, judgeApplication } from './judge-application.ts'
 import { judgeTrial } from './judge-trial.ts'
 import { longOutageMs } from './long-outage.ts'
+import { movedPodCauses } from './moved-pods.ts'
 import { candidatesOf, lookAt, type Outlook } from './outlook.ts'
 import { planTrial, type SurviveOptions } from './plan-trial.ts'
 import { watchRestarts } from './restarts.ts'
@@ -145,7 +146,13 @@ export class ZoneTestFixture {
     const lostPrimary = pods.find((pod) => pod === primary)
     const joint = site.application && judgeApplication(site.application, { plan, course }, verdict)
     const row = { ...verdict.row, ...joint?.row }
-    const causes = [...findCauses(plan, verdict, course, risks, restarts), ...(joint?.causes ?? [])]
+    const isLost = verdict.service.wrong.length > 0 && !isSickZone(plan)
+    const moved = isLost ? movedPodCauses({ zone, nodes }, review.layouts) : []
+    const causes = [
+      ...moved,
+      ...findCauses(plan, verdict, course, risks, restarts),
+      ...(joint?.causes ?? []),
+    ]
     control.zoneTest({
       trial: {
         zone,

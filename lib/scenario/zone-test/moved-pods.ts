@@ -1,0 +1,41 @@
+import type { V1Pod } from '@kubernetes/client-node'
+import type { Cause, Risk } from '../../model/risk.ts'
+import { listOf } from '../../std/list-of.ts'
+
+/** The pods of the database's namespace and its risks, before a trial. */
+export interface Layout {
+  readonly pods: readonly V1Pod[]
+  readonly risks: readonly Risk[]
+}
+
+/**
+ * The missing rule to spread pods, as the cause of a failure in a zone into which an earlier trial has
+ * moved some. The user's pods were spread at first, so advice to spread them would not help.
+ *
+ * @param nodes those of the zone
+ */
+export function movedPodCauses(
+  { zone, nodes }: { readonly zone: string; readonly nodes: readonly string[] },
+  { first, now }: { readonly first: Layout; readonly now: Layout },
+): Cause[] {
+  const risk = first.risks.find(({ id }) => id === 'no-zone-spread')
+  if (!risk) return []
+  const inZone = ({ pods }: Layout): Map<string | undefined, V1Pod[]> =>
+    Map.groupBy(
+      pods.filter(
+        ({ metadata, spec }) =>
+          !metadata?.deletionTimestamp && nodes.includes(spec?.nodeName ?? ''),
+      ),
+      ({ metadata }) => metadata?.ownerReferences?.find(({ controller }) => controller)?.uid,
+    )
+  const before = inZone(first)
+  const moved = [...inZone(now)].flatMap(([owner, pods]) => {
+    const earlier = before.get(owner) ?? []
+    if (owner === undefined || pods.length <= Math.max(1, earlier.length)) return []
+    const names = new Set(earlier.map(({ metadata }) => metadata?.name))
+    return pods.flatMap(({ metadata }) => (names.has(metadata?.name) ? [] : (metadata?.name ?? [])))
+  })
+  if (moved.length === 0) return []
+  const reason = `After an earlier trial, Kubernetes started ${listOf(moved)} in ${zone}, beside another pod of the same workload. No rule keeps them in different zones.`
+  return [{ id: risk.id, reason, fix: risk.fix }]
+}
