@@ -67,6 +67,8 @@ export interface Failover {
   readonly delay?:
     | Fact<{ readonly seconds: number; readonly setting: string; readonly fix: string }>
     | undefined
+  /** The members whose settings let them take writes without a majority. */
+  readonly writersWithoutMajority?: Fact<readonly string[]> | undefined
   /** Why the members without `mayLead` can't be elected, and how to change that. */
   readonly electability?: Advice | undefined
   /** Set if only a server that is sure to have all commits may take over. */

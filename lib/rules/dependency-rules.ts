@@ -60,7 +60,7 @@ export const SERVICE_TO_ONE_POD: TopologyRule = {
   id: 'service-to-one-pod',
   severity: 'high',
   summary:
-    "A Service selects one pod by its name, so it doesn't follow a failover. A Service for each pod is fine. Medium if a trial's clients use another Service.",
+    "A Service selects one pod by its name, or leads to it through a proxy or an ExternalName. It then doesn't follow a failover. A Service for each pod is fine. Medium if a trial's clients use another Service.",
   find: ({ topology: { failover, endpoints = [] } }) =>
     endpoints
       .filter(({ isPinned }) => isPinned && failover?.by.value !== 'fixed')

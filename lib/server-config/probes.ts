@@ -30,7 +30,8 @@ const MAX_DEPTH = 3
 const MAX_LENGTH = 100_000
 
 export function probesOf({ spec }: V1PodTemplateSpec, configMaps: ConfigMaps): Probe[] {
-  return (spec?.containers ?? []).flatMap((container) =>
+  // An init container can have probes only if it keeps running, as a sidecar.
+  return [...(spec?.containers ?? []), ...(spec?.initContainers ?? [])].flatMap((container) =>
     (['liveness', 'readiness'] as const).flatMap((kind) => {
       const probe = container[`${kind}Probe`]
       if (!probe) return []
@@ -47,11 +48,12 @@ export function failingSeconds(probe: V1Probe): number {
 }
 
 function textOf(
-  { exec, httpGet }: V1Probe,
+  { exec, httpGet, tcpSocket }: V1Probe,
   container: V1Container,
   files: readonly ConfigFile[],
   configMaps: ConfigMaps,
 ): string {
+  if (tcpSocket) return wordsOf([tcpSocket.host]).join('')
   if (httpGet) return wordsOf([httpGet.host, httpGet.path]).join('')
   const command = wordsOf(exec?.command)
     .map((word) => parseScript(word).text)

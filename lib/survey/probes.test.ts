@@ -49,6 +49,10 @@ test.for([
     "mongosh --eval 'rs.status().members.filter(m => m.health === 1).length === 3'",
     "mongosh --eval 'rs.status().members.filter(m => m.health === 1).length >= 2'",
   ],
+  [
+    "curl -s :8008/cluster | jq -e '.members | length == 3'",
+    "curl -s :8008/cluster | jq -e '.members | length >= 2'",
+  ],
   ['rabbitmqctl await_online_nodes 3', 'rabbitmq-diagnostics ping'],
   [
     'for i in 0 1 2; do nc -z db-$i.db 1 || exit 1; done',
@@ -89,6 +93,14 @@ test('readiness counts unless all Services ignore it, and a startup probe never 
   expect(riskOf(database({ readinessProbe: probe }), service(false))?.severity).toBe('high')
   expect(riskOf(database({ readinessProbe: probe }), service(true))).toBeUndefined()
   expect(riskOf(database({ startupProbe: probe }))).toBeUndefined()
+})
+
+test('the host of a TCP probe counts, and so do the probes of a sidecar', () => {
+  const probe = (host?: string) => ({ livenessProbe: { tcpSocket: { host, port: 1 } } })
+  const sidecar = { name: 'watch', image: 'busybox', restartPolicy: 'Always', ...probe('db-0.db') }
+  expect(riskOf(database(probe('db-0.db')))?.severity).toBe('high')
+  expect(riskOf(database({}, { spec: { initContainers: [sidecar] } }))?.severity).toBe('high')
+  expect(riskOf(database(probe()))).toBeUndefined()
 })
 
 test("an unknown number gives can't tell", () => {

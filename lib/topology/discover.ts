@@ -3,6 +3,7 @@ import { type Database, databasesOf } from './databases.ts'
 import { dependenciesOf, endpointsOf } from './dependencies.ts'
 import { threeZonesFix } from './fixes.ts'
 import { outlookOf } from './outlook.ts'
+import { pinnedRoutesOf } from './pinned-routes.ts'
 import { proxiesOf } from './proxies.ts'
 import { placedPod, primaryMember } from './quorum.ts'
 import type { ClusterView } from './read-cluster.ts'
@@ -41,7 +42,7 @@ export function discover(
       const topology: Topology = {
         ...topologyOf(database, found.reading),
         isPlanned: around.view.isPlanned ?? false,
-        endpoints: endpointsOf(database, around),
+        endpoints: [...endpointsOf(database, around), ...pinnedRoutesOf(found)],
         dependencies: dependenciesOf(found),
       }
       return Object.assign(found, { topology })

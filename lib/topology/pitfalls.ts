@@ -13,6 +13,8 @@ export interface Pitfalls {
   readonly zoneName?: ZoneName
   /** The setting with which a server founds a cluster each time it starts. */
   readonly founder?: (workload: Configuration) => Founder | undefined
+  /** The hosts to which its proxy sends all clients, if the proxy finds no others by itself. */
+  readonly proxyHosts?: (proxy: Configuration) => string[]
   /** How to make its proxy close the connections to a lost server, unless it does. */
   readonly proxyTimeoutFix?: (proxy: Part, around: Surroundings) => string | undefined
 }

@@ -56,7 +56,7 @@ function isProxy(part: Part, system: System, around: Surroundings): boolean {
     )
   )
     return true
-  if (imageOf(main) === 'haproxy') {
+  if (/^haproxy\b/.test(imageOf(main))) {
     const files = around.configOf(part).text
     if (ports.some((port) => new RegExp(`^\\s*server.*:${port}\\b`, 'm').test(files))) return true
   }

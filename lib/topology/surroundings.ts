@@ -26,6 +26,7 @@ export class Surroundings {
   readonly #configs = new Map<Part, Configuration>()
   readonly #scripts = new Map<string, string>()
   readonly #read = new Map<unknown, Map<string, unknown>>()
+  #aliases: ReadonlyMap<string | undefined, V1Service[]> | undefined
   #pods: ReadonlyMap<string | undefined, V1Pod[]> | undefined
 
   constructor(view: ClusterView) {
@@ -70,6 +71,15 @@ export class Surroundings {
   }
 
   /** The configuration of a workload, with its ConfigMaps as far as they were read. */
+  /** The Services of the type ExternalName. */
+  aliasesIn(namespace: string): readonly V1Service[] {
+    this.#aliases ??= Map.groupBy(
+      (this.view.services ?? []).filter(({ spec }) => spec?.type === 'ExternalName'),
+      ({ metadata }) => metadata?.namespace,
+    )
+    return this.#aliases.get(namespace) ?? []
+  }
+
   configOf(part: Part): Configuration {
     return cached(this.#configs, part, () =>
       this.#configOf(part.shared.namespace, part.name, part.template),

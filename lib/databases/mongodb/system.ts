@@ -1,6 +1,7 @@
 import { bestSource, type Fact, guessed, isCertain, parsed } from '../../model/fact.ts'
-import type { Advice, Commits, WriteQuorum } from '../../model/topology.ts'
+import type { Advice, Commits, Failover, WriteQuorum } from '../../model/topology.ts'
 import type { Configuration } from '../../server-config/configuration.ts'
+import { listOf } from '../../std/list-of.ts'
 import { systemOfImage } from '../../topology/catalog.ts'
 import type { Layout } from '../../topology/layout.ts'
 import type { Surroundings } from '../../topology/surroundings.ts'
@@ -8,7 +9,7 @@ import type { Reading } from '../../topology/reading.ts'
 import type { System } from '../../topology/system.ts'
 import { defaultsToW1 } from './arbiter.ts'
 import { mongodbFacts } from './facts.ts'
-import { mongoScriptsIn } from './scripts.ts'
+import { type MongoScripts, mongoScriptsIn } from './scripts.ts'
 import { MONGOD } from './settings.ts'
 import { MONGODB_PITFALLS } from './pitfalls.ts'
 
@@ -94,16 +95,37 @@ function setNamesOf(config: Configuration): Fact<string>[] {
 
 function read(database: Layout, around: Surroundings): Reading {
   const weak = weakDefault(database, around)
+  const scripts = around.fromScripts(database.namespace, mongoScriptsIn)
   return {
+    doubt: doubtAboutList(database, scripts),
     commits: weak && { source: weak.source, value: unconfirmed(weak.value) },
     writeQuorum: writeQuorumOf(database, around, weak !== undefined),
     failover: {
+      delay: delayOf(scripts),
       electability: {
         reason: 'The others are hidden, or have priority 0.',
         fix: 'Give a member in another zone a priority above 0. It needs a vote, and must not be hidden.',
       },
     },
   }
+}
+
+function doubtAboutList(
+  { members }: Layout,
+  { roles, mayAddMore }: MongoScripts,
+): string | undefined {
+  const missing = members.filter(({ name }) => !roles.has(name)).map(({ name }) => name)
+  if (mayAddMore || missing.length === 0 || missing.length === members.length) return undefined
+  return `The script that lists the members of the replica set leaves out ${listOf(missing)}.`
+}
+
+function delayOf({ electionTimeoutMs }: MongoScripts): Failover['delay'] {
+  if (electionTimeoutMs === undefined) return undefined
+  return guessed({
+    seconds: Math.floor(electionTimeoutMs / 1000),
+    setting: 'electionTimeoutMillis',
+    fix: 'In the settings of the replica set, leave electionTimeoutMillis at 10000.',
+  })
 }
 
 /** What a write with the default write concern waits for, or else one with w: "majority". */

@@ -1,8 +1,8 @@
 import { answered } from '../../model/fact.ts'
 import type { Cause } from '../../model/risk.ts'
-import { answeringMember, type Topology, zonesOf } from '../../model/topology.ts'
+import { answeringMember, type Topology } from '../../model/topology.ts'
 import { MAJORITY_IN_ONE_ZONE } from '../../rules/failover-rules.ts'
-import { type Answers, answersIn, causeOf, riskOf } from '../../rules/findings.ts'
+import { type Answers, answersIn, causeOf } from '../../rules/findings.ts'
 import type { Placed } from '../../model/database-definition.ts'
 import { namesOf, outside } from '../sql-zones/placed.ts'
 import type { GaleraView } from './driver/galera.ts'
@@ -15,27 +15,22 @@ export function galeraRisks(
   views: readonly GaleraView[],
   owners: Owners,
 ): Answers {
-  const careless = views.filter(({ galera }) => galera?.ignoresQuorum)
-  if (careless.length > 0) {
-    const risk = riskOf(SPLIT_BRAIN, {
-      zones: zonesOf(servers.filter(({ pod }) => careless.some((one) => one.pod === pod))),
-      effect: 'data-loss',
-      reason: `The settings let ${namesOf(careless)} take writes without a majority. After a partition, the writes of one side are lost.`,
-      fix: 'Remove pc.ignore_sb and pc.ignore_quorum from wsrep_provider_options.',
-    })
-    return { risks: [risk], answered: [] }
-  }
+  const careless = views.filter(({ galera }) => galera?.ignoresQuorum).map(({ pod }) => pod)
   // An arbitrator votes too, and the servers don't know its zone.
-  if (views.some(({ galera }) => galera?.size !== servers.length))
-    return { risks: [], answered: [] }
+  const hasArbitrator = views.some(({ galera }) => galera?.size !== servers.length)
   const weights = new Map(views.map(({ pod, galera }) => [pod, galera?.weight]))
   const equal = new Set(weights.values()).size > 1 ? 'Give all members the same pc.weight. ' : ''
   const topology: Topology = {
     name: 'Galera',
     members: servers.map((one) => answeringMember(one, { votes: weights.get(one.pod) ?? 1 })),
-    failover: { by: answered('majority'), fix: equal + spreadFix(servers, owners) },
+    failover: {
+      by: answered('majority'),
+      fix: equal + spreadFix(servers, owners),
+      writersWithoutMajority: answered(careless),
+    },
   }
-  return answersIn(topology, [MAJORITY_IN_ONE_ZONE])
+  const needsMajority = careless.length === 0 && !hasArbitrator
+  return answersIn(topology, [needsMajority ? MAJORITY_IN_ONE_ZONE : SPLIT_BRAIN])
 }
 
 /** The members that are left can't tell how many votes the dark zone has. */

@@ -1,10 +1,23 @@
-import type { Rule } from '../../topology/rule.ts'
+import { zonesOf } from '../../model/topology.ts'
+import { listOf } from '../../std/list-of.ts'
+import type { Rule, TopologyRule } from '../../topology/rule.ts'
 
-export const SPLIT_BRAIN: Rule = {
+export const SPLIT_BRAIN: TopologyRule = {
   id: 'split-brain',
   severity: 'high',
-  isRunOnly: true,
   summary: "Galera's settings let a member take writes without a majority.",
+  find({ topology: { members, failover } }) {
+    const names = failover?.writersWithoutMajority?.value ?? []
+    if (names.length === 0 || members.length < 2) return []
+    return [
+      {
+        zones: zonesOf(members.filter(({ name }) => names.includes(name))),
+        effect: 'data-loss',
+        reason: `The settings let ${listOf(names)} take writes without a majority. After a partition, the writes of one side are lost.`,
+        fix: 'Remove pc.ignore_sb and pc.ignore_quorum from wsrep_provider_options.',
+      },
+    ]
+  },
 }
 
 export const WRITABLE_REPLICA: Rule = {

@@ -1,7 +1,9 @@
-import { bestSource, isCertain } from '../../model/fact.ts'
+import { bestSource, derived, isCertain } from '../../model/fact.ts'
 import type { Mode, System } from '../../topology/system.ts'
 import { mysqlFacts } from './facts.ts'
 import { FIXES } from './fixes.ts'
+import { providerOption } from './provider-options.ts'
+import { galeraDelay, groupDelay } from './read-timers.ts'
 import { SPLIT_BRAIN, WRITABLE_REPLICA } from './rules.ts'
 import { MYSQLD } from './settings.ts'
 import { MYSQL_PITFALLS } from './pitfalls.ts'
@@ -28,6 +30,7 @@ const GROUP: Mode = {
       config.mentions(/group[-_]replication|(?<!collect\.perf_schema\.)replication_group_members/i),
     )
   },
+  read: ({ config }) => ({ failover: { delay: groupDelay(config.settings(MYSQLD)) } }),
 }
 
 const GALERA: Mode = {
@@ -54,13 +57,21 @@ const GALERA: Mode = {
         .some(isCertain)
     )
   },
-  read({ config }) {
+  read({ config, servers }) {
     const settings = config.settings(MYSQLD)
     const isLeftOff =
       config.hasImage(/^mariadb$/) &&
       !config.hasImage(/galera|^mariadb-operator$/) &&
       settings.values('wsrep_on').length === 0
+    const careless = ['pc.ignore_sb', 'pc.ignore_quorum']
+      .flatMap((name) => providerOption(settings, name))
+      .find(({ value }) => /^(true|yes|on|1)$/i.test(value))
+    const names = servers.map(({ name }) => name)
     return {
+      failover: {
+        delay: galeraDelay(settings),
+        writersWithoutMajority: careless && derived(names, careless),
+      },
       doubt: isLeftOff
         ? 'MariaDB replicates with Galera only if wsrep_on is set, and that setting was not seen.'
         : settings.doubtAbout('wsrep_on'),

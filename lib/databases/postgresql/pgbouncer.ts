@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import type { Configuration } from '../../server-config/configuration.ts'
 import { iniParser } from '../../server-config/formats.ts'
 import type { Dialect } from '../../server-config/settings.ts'
 import type { Part } from '../../topology/parts.ts'
@@ -13,11 +14,21 @@ const PGBOUNCER: Dialect = {
 /** Keepalives don't help, because Linux sends none while data waits for its acknowledgement. */
 const TIMEOUTS = ['tcp_user_timeout', 'query_timeout']
 
+const DATABASE_LINE = /^[ \t]*[^\s=]+[ \t]*=(?:.*\s)?host=([^\s'"]+)/gm
+const HOST_VARIABLE = /^(DB|DATABASES?|POSTGRESQL)_HOST$/
+
 const poolerSchema = z.object({
   spec: z.object({
     pgbouncer: z.object({ parameters: z.record(z.string(), z.unknown()).optional() }).optional(),
   }),
 })
+
+/** The hosts in the section `[databases]`, or in the variables from which an image writes it. */
+export function pgbouncerHosts(config: Configuration): string[] {
+  const lists = Array.from(config.text.matchAll(DATABASE_LINE), ([, hosts = '']) => hosts)
+  const variables = config.hasImage(/pgbouncer/) ? config.variables(HOST_VARIABLE) : []
+  return [...lists, ...variables.map(({ value }) => value)].flatMap((list) => list.split(','))
+}
 
 /** How to make a PgBouncer close its connections to a lost server; undefined if it does, or if its settings were not read. */
 export function pgbouncerTimeoutFix(proxy: Part, around: Surroundings): string | undefined {

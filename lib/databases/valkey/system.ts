@@ -15,6 +15,7 @@ import type { Reading } from '../../topology/reading.ts'
 import type { Mode, System } from '../../topology/system.ts'
 import { valkeyFacts } from './facts.ts'
 import { WAIT_IS_NO_GUARANTEE } from './rules.ts'
+import { sentinelDelay } from './sentinel-delay.ts'
 import { VALKEY } from './settings.ts'
 import { VALKEY_PITFALLS } from './pitfalls.ts'
 import { SENTINEL_RULES } from './sentinel-rules.ts'
@@ -171,6 +172,7 @@ function read(database: Layout): Reading {
     ),
     failover: {
       obstacle: obstacleOf(database, priorities),
+      delay: sentinelDelay(config),
       quorum:
         quorum &&
         derived(

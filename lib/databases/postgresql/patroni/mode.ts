@@ -1,6 +1,6 @@
 import { bestSource, derived, type Fact, isCertain, riskiest } from '../../../model/fact.ts'
 import { waitsForNoStandby } from '../../../model/synchronous-commit.ts'
-import { type Advice, zonesOf } from '../../../model/topology.ts'
+import { type Advice, type Failover, zonesOf } from '../../../model/topology.ts'
 import type { Configuration } from '../../../server-config/configuration.ts'
 import { parseYaml } from '../../../server-config/formats.ts'
 import type { Dialect, Settings } from '../../../server-config/settings.ts'
@@ -69,7 +69,7 @@ export const PATRONI_ON_KUBERNETES: Mode = {
     const settings = database.config.settings(PATRONI)
     return {
       ...commitsOf(database, settings),
-      failover: { obstacle: obstacleOf(database, settings) },
+      failover: { obstacle: obstacleOf(database, settings), delay: delayOf(settings) },
       doubt: settings.matching(/^bootstrap\.dcs\.standby\.cluster\./).some(({ value }) => value)
         ? "It starts as a standby cluster, and the objects don't show the primary that it follows."
         : settings.doubtAbout(...DECIDING),
@@ -138,6 +138,13 @@ function exemptRole(name: string, config: Configuration): Advice | undefined {
   }
 }
 
+/** A standby is promoted only after the lock of the old primary has expired. */
+function delayOf(settings: Settings): Failover['delay'] {
+  const ttl = riskiest(settings.numbers(`${DCS}.ttl`), (seconds) => seconds)
+  const fix = "Set in Patroni's dynamic configuration:\nttl: 30\nloop_wait: 10\nretry_timeout: 10"
+  return ttl && derived({ seconds: ttl.value, setting: 'ttl', fix }, ttl)
+}
+
 function obstacleOf({ name, parts }: Layout, settings: Settings): Fact<Advice> | undefined {
   const switches = (path: string): Fact<string>[] =>
     settings
@@ -146,6 +153,8 @@ function obstacleOf({ name, parts }: Layout, settings: Settings): Fact<Advice> |
   const priorities = settings.numbers('tags.failover_priority')
   const tags = [
     ...switches('tags.nofailover'),
+    // In synchronous mode, only a synchronous standby is promoted.
+    ...(switches(`${DCS}.synchronous_mode`).length > 0 ? switches('tags.nosync') : []),
     ...(priorities.every(({ value }) => value === 0) ? priorities : []).map((fact) =>
       derived('failover_priority: 0', fact),
     ),

@@ -1,0 +1,12 @@
+import { derived, type Fact } from '../../model/fact.ts'
+import type { Settings } from '../../server-config/settings.ts'
+
+/** The values of one of Galera's options. They all stand in one setting, as `name=value;…`. */
+export function providerOption(settings: Settings, name: string): Fact<string>[] {
+  return settings.resolved('wsrep_provider_options').flatMap((fact) =>
+    fact.value.split(';').flatMap((option) => {
+      const [key, value = ''] = option.split('=').map((part) => part.trim())
+      return key === name ? [derived(value, fact)] : []
+    }),
+  )
+}

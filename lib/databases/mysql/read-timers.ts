@@ -1,0 +1,28 @@
+/** What the settings say about how long the other members wait for a lost one. */
+import { derived, type Fact, riskiest } from '../../model/fact.ts'
+import type { Failover } from '../../model/topology.ts'
+import type { Settings } from '../../server-config/settings.ts'
+import { providerOption } from './provider-options.ts'
+
+const EXPEL_TIMEOUT = 'group_replication_member_expel_timeout'
+const SUSPECT_TIMEOUT = 'evs.suspect_timeout'
+const PERIOD = /^P(?:(\d+)D)?T?(?:(\d+)H)?(?:(\d+)M)?(?:([\d.]+)S)?$/i
+
+export function groupDelay(settings: Settings): Failover['delay'] {
+  return longest(settings.numbers(EXPEL_TIMEOUT), EXPEL_TIMEOUT, `Set ${EXPEL_TIMEOUT}=5.`)
+}
+
+export function galeraDelay(settings: Settings): Failover['delay'] {
+  const periods = providerOption(settings, SUSPECT_TIMEOUT).map((fact) => {
+    const [, days = 0, hours = 0, minutes = 0, seconds = 0] = PERIOD.exec(fact.value) ?? []
+    const total = ((Number(days) * 24 + Number(hours)) * 60 + Number(minutes)) * 60
+    return derived(total + Number(seconds), fact)
+  })
+  const fix = `In wsrep_provider_options, set ${SUSPECT_TIMEOUT}=PT30S or less.`
+  return longest(periods, SUSPECT_TIMEOUT, fix)
+}
+
+function longest(all: readonly Fact<number>[], setting: string, fix: string): Failover['delay'] {
+  const seconds = riskiest(all, (value) => value)
+  return seconds && derived({ seconds: seconds.value, setting, fix }, seconds)
+}
