@@ -15,6 +15,8 @@ const LOOP = /\bfor +\w+ +in\b|\bfor *\(\(|\bxargs\b/
 const ONE_IS_ENOUGH =
   /(?:&&|\bthen)\s*\{?\s*(?:(?:exit|return) 0|(?:exit|return|break)\s*(?:[;}]|$))/m
 const COUNTS = /\+\+|\+ ?1\b|\+=|\bwc -l|\bgrep -\w*c/
+/** A headless Service has one address for each Ready pod. */
+const COUNTS_ADDRESSES = /\b(getent hosts|dig)\b[^;&\n]*\| *(wc -l|grep -\w*c)/
 
 /** What a probe needs: these members, or so many of them. */
 type Need = { readonly each: readonly Member[] } | { readonly count: number } | 'unclear'
@@ -117,6 +119,7 @@ function needByCount(text: string, uncounted: number, members: readonly Member[]
 }
 
 function needByNames(text: string, part: Part, members: readonly Member[]): Need | undefined {
+  if (COUNTS_ADDRESSES.test(text)) return needByCount(text, 0, members)
   const byName = new Map(members.map((member) => [member.name, member]))
   const namedIn = (code: string): Member[] =>
     [...new Set(hostsIn(code, members))].flatMap((host) => byName.get(host) ?? [])

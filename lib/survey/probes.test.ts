@@ -53,6 +53,7 @@ test.for([
     "curl -s :8008/cluster | jq -e '.members | length == 3'",
     "curl -s :8008/cluster | jq -e '.members | length >= 2'",
   ],
+  ['[ $(getent hosts db | wc -l) -ge 3 ]', '[ $(getent hosts db | wc -l) -ge 2 ]'],
   ['rabbitmqctl await_online_nodes 3', 'rabbitmq-diagnostics ping'],
   [
     'for i in 0 1 2; do nc -z db-$i.db 1 || exit 1; done',

@@ -47,7 +47,7 @@ export function restartsBetween(
         ({ involvedObject: of }) => of.uid === uid && of.fieldPath?.endsWith(`{${container}}`),
       )
       const hasProbe = containers.some((one) => one.name === container && one.livenessProbe)
-      return count > 0 ? [{ pod, container, count, byProbe: isKilled && hasProbe === true }] : []
+      return count > 0 ? [{ pod, container, count, byProbe: isKilled && hasProbe }] : []
     })
   })
 }
