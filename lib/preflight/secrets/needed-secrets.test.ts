@@ -89,3 +89,16 @@ spec:
   volumes: [{ name: ca, configMap: { name: kube-root-ca.crt } }]`
   expect(neededObjects(parseManifests(pod, 'pod.yaml'))).toEqual([])
 })
+
+test('the Secrets of an application are needed before the deployment', () => {
+  const application = {
+    url: 'https://shop',
+    read: 'GET /',
+    headers: { 'X-Token': { secret: 'login', key: 'token' } },
+    tls: { secret: 'shop-ca', caKey: 'ca.crt' },
+  }
+  expect(neededObjects([], { application })).toEqual([
+    { kind: 'Secret', name: 'shop-ca', keys: ['ca.crt'] },
+    { kind: 'Secret', name: 'login', keys: ['token'] },
+  ])
+})

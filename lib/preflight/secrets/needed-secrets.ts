@@ -61,7 +61,7 @@ type Need = (
  */
 export function neededObjects(
   objects: readonly ManifestObject[],
-  { credentials, tls }: DatabaseAccess = {},
+  { credentials, tls, application }: DatabaseAccess = {},
 ): NeededObject[] {
   const found = new Map<string, Omit<NeededObject, 'keys' | 'isOptional'> & Demands>()
   const need: Need = (kind, name, keys, isOptional = false) => {
@@ -75,7 +75,12 @@ export function neededObjects(
     need('Secret', secret, [username === undefined ? usernameKey : undefined, passwordKey])
     need('Secret', secret, [credentials.helperPasswordKey])
   }
-  if (tls) need('Secret', tls.secret, [tls.caKey, tls.certKey, tls.keyKey])
+  for (const one of [tls, application?.tls]) {
+    if (one) need('Secret', one.secret, [one.caKey, one.certKey, one.keyKey])
+  }
+  for (const { secret, key } of Object.values(application?.headers ?? {})) {
+    need('Secret', secret, [key])
+  }
   for (const { object } of objects) {
     collectReferences(object, need)
     const references = operatorOfGroup(object.apiVersion)?.references?.(object) ?? []
