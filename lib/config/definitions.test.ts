@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { assert, expect, test } from 'vitest'
 import { driverOptions } from '../driver/options.ts'
-import { databaseOf, definitionsOption } from '../recognition/known-databases.ts'
+import { databaseOf, definitionsOption, shippedSetups } from '../recognition/known-databases.ts'
 import { loadSettings } from './load-settings.ts'
 
 const KV = `const kv = {
@@ -29,6 +29,14 @@ test("a user's database is known with its options, and workers can find it", asy
     'databases.orders.options: acks is negative.',
   )
   expect(() => driverOptions({ title: 'X' }, 'orders', { acks: 1 })).toThrow('has no options')
+})
+
+test('a definition replaces the built-in database of its name, and is no shipped setup', async () => {
+  await load(`definitions: [{ ...kv, name: 'mongodb' }]`)
+  expect(databaseOf('mongodb')?.title).toBe('KV')
+  expect(shippedSetups()).not.toContain('mongodb')
+  await load('')
+  expect(databaseOf('mongodb')?.title).toBe('MongoDB')
 })
 
 test.each([

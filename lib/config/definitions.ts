@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { shippedSetups } from '../recognition/known-databases.ts'
+import { reservedNames } from '../recognition/known-databases.ts'
 import type { DatabaseDefinition } from '../model/database-definition.ts'
 
 export const setupName = z
@@ -16,7 +16,7 @@ const moduleUrl = (name: string): z.ZodType =>
 
 const shape = z.strictObject({
   name: setupName.refine(
-    (name) => ![...shippedSetups(), 'existing'].includes(name),
+    (name) => ![...reservedNames(), 'existing'].includes(name),
     "is taken by one of zonefall's own setups",
   ),
   title: z.string().min(1),

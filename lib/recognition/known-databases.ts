@@ -24,9 +24,22 @@ export function addSetups(databases: Readonly<Record<string, string>> = {}): voi
   for (const [setup, name] of Object.entries(databases)) addedSetups.set(setup, name)
 }
 
-/** zonefall's own databases, and those that the user's settings define. */
+/**
+ * zonefall's own databases, and those that the user's settings define. A definition replaces the
+ * built-in one of its name, so that a project keeps its driver when a release adds that database.
+ */
 export function allDatabases(): readonly DatabaseFacts[] {
-  return [...allSystems().flatMap(({ definition }) => definition ?? []), ...defined]
+  const own = builtIn().filter(({ name }) => defined.every((one) => one.name !== name))
+  return [...own, ...defined]
+}
+
+/** The names that no definition may have. These setups have scenarios that need the built-in driver. */
+export function reservedNames(): string[] {
+  return builtIn().flatMap(({ setups }) => (setups.length > 1 ? setups : []))
+}
+
+function builtIn(): DatabaseFacts[] {
+  return allSystems().flatMap(({ definition }) => definition ?? [])
 }
 
 /** Undefined for a database that only the user's settings define. */
