@@ -52,4 +52,6 @@ export interface TestedDatabase {
   diagnose?(context: ScenarioContext, zone: string): Promise<readonly Diagnosis[]>
   /** Before the last reads: waits until no more writes can be rolled back. Returns doubts about that. */
   settle?(context: ScenarioContext, state: EndState): Promise<readonly string[]>
+  /** After a trial: the risks that its failover has left behind. It is asked again while there are some. */
+  risksLeftBehind?(context: ScenarioContext, zone: string): Promise<readonly Risk[]>
 }

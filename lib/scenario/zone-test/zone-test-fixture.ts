@@ -10,6 +10,7 @@ import { pinnedWriterDoubts, podToPin } from './cut-off-client.ts'
 import { findCauses } from './find-causes.ts'
 import { applicationChecks, judgeApplication } from './judge-application.ts'
 import { judgeTrial } from './judge-trial.ts'
+import { risksLeftBehind } from './left-behind.ts'
 import { longOutageMs } from './long-outage.ts'
 import { movedPodCauses } from './moved-pods.ts'
 import { candidatesOf, lookAt, type Outlook } from './outlook.ts'
@@ -153,6 +154,9 @@ export class ZoneTestFixture {
       ...findCauses(plan, verdict, course, risks, restarts),
       ...(joint?.causes ?? []),
     ]
+    const leftBehind = await risksLeftBehind(site, row.survived === true, async () =>
+      this.#database.risksLeftBehind?.(context, zone),
+    )
     control.zoneTest({
       trial: {
         zone,
@@ -179,7 +183,7 @@ export class ZoneTestFixture {
         ...this.#ofSwitchover.conditions,
         ...timerConditions(run),
       ],
-      risks: [...risks, ...this.#ofSwitchover.risks],
+      risks: [...risks, ...this.#ofSwitchover.risks, ...leftBehind],
     })
     if (error !== undefined && row.survived !== false) throw error
     const advice = causes.map(({ reason, fix }) => `${reason} ${fix}`).join('\n')
