@@ -11,6 +11,7 @@ import { OTHER_SYSTEMS } from './others/systems.ts'
 import { postgresqlSystem } from './postgresql/system.ts'
 import { rabbitmqSystem } from './rabbitmq/system.ts'
 import { valkeySystem } from './valkey/system.ts'
+import { valkeyClusterSystem } from './valkey-cluster/system.ts'
 import { zookeeperSystem } from './zookeeper/system.ts'
 
 /** Every database that zonefall knows. Each entry point hands them to `setBuiltInDatabases`. */
@@ -19,6 +20,7 @@ export const BUILT_IN_DATABASES: readonly System[] = [
   mysqlSystem,
   postgresqlSystem,
   valkeySystem,
+  valkeyClusterSystem,
   mongodbSystem,
   zookeeperSystem,
   kafkaSystem,

@@ -1,3 +1,4 @@
+import type { Configuration } from '../server-config/configuration.ts'
 import type { Part } from '../topology/parts.ts'
 import type { System } from '../topology/system.ts'
 
@@ -6,6 +7,7 @@ export interface Candidate {
   readonly namespace: string
   readonly name: string
   readonly system: System | undefined
+  readonly config: Configuration
   readonly servers: readonly [Part, ...Part[]]
   readonly witnesses: readonly Part[]
   /** Those that may lead to it. */

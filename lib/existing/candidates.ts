@@ -7,6 +7,7 @@ import { labelsOf } from '../topology/settings.ts'
 import type { Surroundings } from '../topology/surroundings.ts'
 import { workloadRoles } from '../topology/workload-roles.ts'
 import { nearest } from '../std/nearest.ts'
+import { prefer } from '../std/prefer.ts'
 import { protocolsOf } from './protocol.ts'
 import type { Candidate } from './candidate.ts'
 
@@ -27,12 +28,14 @@ export function candidatesOf(around: Surroundings): Candidate[] {
 export function asCandidates(proxies: ReadonlyMap<Database, readonly Part[]>): Candidate[] {
   const allProxies = new Set([...proxies.values()].flat())
   return [...proxies.keys()].flatMap((database): Candidate[] => {
-    const { namespace, name, system } = database
+    const { namespace, name, system, config } = database
     const { servers, witnesses } = workloadRoles(database, allProxies)
     const [first, ...others] = servers.filter(({ members }) => members[0])
     if (!first) return []
     const inFront = (proxies.get(database) ?? []).filter(({ members }) => members[0])
-    return [{ namespace, name, system, servers: [first, ...others], witnesses, proxies: inFront }]
+    return [
+      { namespace, name, system, config, servers: [first, ...others], witnesses, proxies: inFront },
+    ]
   })
 }
 
@@ -101,10 +104,14 @@ function isMadeFor({ servers }: Candidate, name: string): boolean {
   )
 }
 
-/** Leaves out what comes with a database, such as the host of its backups. */
+/** Leaves out what comes with a database, such as the host of its backups, a cache or a store for elections. */
 function testable(found: readonly Candidate[]): readonly Candidate[] {
-  const withDriver = found.filter((one) => protocolsOf(one).length > 0)
-  return withDriver.length > 0 ? withDriver : found
+  const wishes: readonly ((one: Candidate) => boolean)[] = [
+    (one) => protocolsOf(one).length > 0,
+    ({ system }) => !system?.products.every(({ isAuxiliary }) => isAuxiliary),
+    ({ system }) => system?.precedence !== 'last',
+  ]
+  return wishes.reduce((left, wish) => prefer(left, wish), found)
 }
 
 function joined(a: Candidate, b: Candidate): Candidate {

@@ -1,6 +1,7 @@
 import type { V1Container } from '@kubernetes/client-node'
 import { type Server, serversIn } from '../recognition/servers.ts'
 import { allDatabases } from '../recognition/known-databases.ts'
+import { productOf } from '../recognition/products.ts'
 import type { DatabaseFacts } from '../model/database-facts.ts'
 import { PreflightError } from '../model/errors.ts'
 import { ownFile } from '../std/installation.ts'
@@ -76,9 +77,12 @@ function portOf({ ports = [] }: V1Container, { port }: DatabaseFacts): number {
 }
 
 /** Recognizes the containers in the same way as those of manifests. */
-function containersOf({ servers: [{ name, template }] }: Candidate): Server[] {
+function containersOf({ servers: [{ name, template }], config }: Candidate): Server[] {
   const containers = (template.spec?.containers ?? []).map((one) => {
-    return { name: one.name, image: one.image, ports: one.ports }
+    // A setting can turn a product into another, and only `discover` has read the settings.
+    const product = productOf(one.image ?? '')
+    const variant = product?.system.variantOf?.(product, config)
+    return { name: one.name, image: variant ?? one.image, ports: one.ports }
   })
   const spec = { template: { spec: { containers } } }
   const object = { apiVersion: 'apps/v1', kind: 'StatefulSet', metadata: { name }, spec }

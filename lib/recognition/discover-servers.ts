@@ -38,9 +38,10 @@ export function discoverServers(objects: readonly ManifestObject[]): DiscoveredS
 /** The servers with the data that speak a database's protocol, one for each workload. */
 export function serversOf<T extends Server>(
   all: readonly T[],
-  { port }: Pick<DatabaseFacts, 'port'>,
+  { port, title }: Pick<DatabaseFacts, 'port' | 'title'>,
 ): T[] {
-  const own = all.filter(({ database }) => database?.port === port)
+  const speaking = all.filter(({ database }) => database?.port === port)
+  const own = prefer(speaking, ({ database }) => database?.title === title)
   const listening = prefer(own, ({ ports }) => ports.includes(port))
   const withData = prefer(listening, ({ isWitness }) => !isWitness)
   return [...Map.groupBy(withData, ({ one }) => one).values()].flatMap((containers) =>

@@ -38,7 +38,7 @@ const HIDDEN =
  */
 export function evidentFailure(
   objects: readonly ManifestObject[],
-  facts: Pick<DatabaseFacts, 'name' | 'port'>,
+  facts: Pick<DatabaseFacts, 'name' | 'port' | 'title'>,
 ): EvidentFailure | undefined {
   if (foreignOperatorOf(objects)) return undefined
   // `replica: 3` is a typo to refuse, not one server.

@@ -176,8 +176,10 @@ test('a Cluster of CloudNativePG does not run as patroni because of an image bes
 
 test('Redis in cluster mode is not taken for a primary with replicas', () => {
   const objects = servers('redis:7', 6379, { container: 'args: [--cluster-enabled, "yes"]' })
-  expect(() => recognize(objects)).toThrow('is Redis Cluster, not Redis with one primary.')
+  expect(recognize(objects).name).toBe('valkey-cluster')
   expect(recognize(servers('redis:7', 6379)).name).toBe('valkey')
+  const both = [...objects, ...servers('redis:7', 6379, { name: 'cache' })]
+  expect(workloadOf(both, recognize(objects)).sets).toMatchObject([{ statefulSet: 'db' }])
 })
 
 test.for([

@@ -24,6 +24,7 @@ function aboutPods({ parts, members, outlook, topology }: DiscoveredDatabase): s
 function aboutReplication(subject: DiscoveredDatabase): string | undefined {
   const { system, mode, members, voters, servers, outlook, topology, reading } = subject
   if (mode.decides === 'unknown' && members.length > 1) {
+    if (reading.doubt !== undefined) return reading.doubt
     const lost = outlook.quorumLostWith
     const left =
       lost.length === 0

@@ -15,6 +15,7 @@ program
   .description('Runs the test of each zone on the lab, and stores what it saw for the replays.')
   .addArgument(new Argument('<folder>', 'a case with a known answer').choices(Object.keys(ANSWERS)))
   .option('--stored', 'use the last run of this case in reports/replays/, and start no lab')
+  .option('--quick', 'pass --quick to the run')
   .parse()
 
 const [folder = ''] = program.args
@@ -40,6 +41,7 @@ await import(${JSON.stringify(join(INSTALL_ROOT, file))})\n`,
   const config = join(INSTALL_ROOT, folder, 'zonefall.config.ts')
   const args = ['run', '-f', join(INSTALL_ROOT, manifests), '--out', out]
   if (!needsEksTimers) args.push('--timers', 'short')
+  if (program.opts<{ quick?: true }>().quick) args.push('--quick')
   if (existsSync(config)) args.push('--config', config)
   const run = $({ cwd: project.path, stdio: 'inherit', nothrow: true, timeout: '40m' })
   await run`${process.execPath} ${join(INSTALL_ROOT, 'lib/cli/main.ts')} ${args}`

@@ -46,10 +46,10 @@ test.for(answers.filter(([, { survives }]) => survives === false))(
       .map(({ id }) => id)
       .filter((id) => id === cause)
     expect(await survey(path)).toMatchObject([
-      // Sentinel's risk is medium, because clients can avoid it.
+      // Valkey's risk is medium, because clients can avoid it.
       {
         result: 'at-risk',
-        [path === 'manifests/valkey' ? 'all' : 'high']: expect.arrayContaining(causes),
+        [path.startsWith('manifests/valkey') ? 'all' : 'high']: expect.arrayContaining(causes),
       },
     ])
   },

@@ -67,6 +67,7 @@ export const SECONDS: Readonly<Record<string, number>> = {
   'lib/databases/mysql/tutorial.long.lab.test.ts': 240,
   'lib/databases/postgresql/driver/commit-wait.long.lab.test.ts': 60,
   'lib/databases/queries.long.lab.test.ts': 60,
+  'lib/databases/valkey-cluster/driver/driver.long.lab.test.ts': 120,
   'lib/databases/valkey/driver/driver.long.lab.test.ts': 120,
   'lib/databases/valkey/driver/promote.long.lab.test.ts': 150,
   'lib/driver/etcd-example.long.lab.test.ts': 60,

@@ -1,5 +1,9 @@
+import { bestSource, type Source } from '../../model/fact.ts'
+import type { Configuration } from '../../server-config/configuration.ts'
 import { type Entry, linesOf, type Parser, unquoted } from '../../server-config/formats.ts'
 import type { Dialect } from '../../server-config/settings.ts'
+import { turnedOn } from '../../server-config/turned-on.ts'
+import type { TlsSettings } from '../../topology/system.ts'
 
 /** valkey.conf, redis.conf and sentinel.conf. `sentinel monitor` is the name of one directive. */
 export const parseValkeyConf: Parser = (text) =>
@@ -16,4 +20,21 @@ export const VALKEY: Dialect = {
   parse: parseValkeyConf,
   programs: /^(redis|valkey)(-server|-sentinel|-stack(-server)?)?$/,
   repeatable: /^(sentinel\.|save$)/,
+}
+
+export const VALKEY_TLS: TlsSettings = {
+  required: turnedOn(/(REDIS|VALKEY)_TLS_ENABLED/, /tls-port\W+[1-9]/),
+  needsCertificate: turnedOn(/tls.auth.clients/),
+}
+
+/** What shows that servers run in cluster mode. The variable is that of Opstree's image. */
+export function clusterModeIn(config: Configuration): Source | undefined {
+  return bestSource(
+    config.hasImage(/^(redis|valkey)-cluster$/),
+    config.variables(/^SETUP_MODE$/, /^cluster$/),
+    config
+      .settings(VALKEY)
+      .booleans('cluster-enabled')
+      .filter(({ value }) => value),
+  )
 }

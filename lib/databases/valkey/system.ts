@@ -16,27 +16,13 @@ import type { Mode, System } from '../../topology/system.ts'
 import { valkeyFacts } from './facts.ts'
 import { WAIT_IS_NO_GUARANTEE } from './rules.ts'
 import { sentinelDelay } from './sentinel-delay.ts'
-import { VALKEY } from './settings.ts'
+import { clusterModeIn, VALKEY, VALKEY_TLS } from './settings.ts'
 import { VALKEY_PITFALLS } from './pitfalls.ts'
 import { SENTINEL_RULES } from './sentinel-rules.ts'
-import { turnedOn } from '../../server-config/turned-on.ts'
 
 const SENTINEL = /sentinel$/
 const PRIORITY = ['replica-priority', 'slave-priority']
 const TO_WRITE = ['min-replicas-to-write', 'min-slaves-to-write']
-
-const CLUSTER: Mode = {
-  title: 'Redis Cluster',
-  decides: 'unknown',
-  shownBy: (config) =>
-    bestSource(
-      config.hasImage(/^\w+-cluster$/),
-      config
-        .settings(VALKEY)
-        .booleans('cluster-enabled')
-        .filter(({ value }) => value),
-    ),
-}
 
 const WITH_SENTINEL: Mode = {
   title: 'Redis Sentinel',
@@ -73,15 +59,10 @@ export const valkeySystem: System = {
   pitfalls: VALKEY_PITFALLS,
   serverProgram: /\b(redis|valkey)-server\b/,
   portNames: ['redis', 'valkey'],
-  tls: {
-    required: turnedOn(/(REDIS|VALKEY)_TLS_ENABLED/, /tls-port\W+[1-9]/),
-    needsCertificate: turnedOn(/tls.auth.clients/),
-  },
+  tls: VALKEY_TLS,
   products: [
     { title: 'Valkey', image: /^valkey$/, word: 'valkey', isAuxiliary: true },
     { title: 'Redis', image: /^redis(-stack(-server)?)?$/, word: 'redis', isAuxiliary: true },
-    { title: 'Redis Cluster', image: /^redis-cluster$/, looksLike: 'Redis with one primary' },
-    { title: 'Valkey Cluster', image: /^valkey-cluster$/, looksLike: 'Valkey with one primary' },
   ],
   operators: [
     {
@@ -90,19 +71,14 @@ export const valkeySystem: System = {
     },
     {
       repository: 'OT-CONTAINER-KIT/redis-operator',
-      kinds: {
-        'RedisReplication.redis.redis.opstreelabs.in': 'redis',
-        'RedisCluster.redis.redis.opstreelabs.in': 'redis-cluster',
-      },
+      kinds: { 'RedisReplication.redis.redis.opstreelabs.in': 'redis' },
     },
   ],
   rules: [WAIT_IS_NO_GUARANTEE, ...SENTINEL_RULES],
   witnessImage: /^(redis|valkey)-sentinel$/,
   isWitness,
-  variantOf: ({ title, looksLike }, config) =>
-    CLUSTER.shownBy?.(config) && looksLike === undefined
-      ? `${title.toLowerCase()}-cluster`
-      : undefined,
+  variantOf: ({ title }, config) =>
+    clusterModeIn(config) ? `${title.toLowerCase()}-cluster` : undefined,
   stockImage: {
     name: /^(library\/redis|valkey\/valkey)$/,
     starts: /replicaof|slaveof|cluster(?!IP)|sentinel/i,
@@ -111,7 +87,7 @@ export const valkeySystem: System = {
   namesPeer: /--(replicaof|slaveof)\s+[a-z\d]/i,
   ports: [6379],
   proxy: /twemproxy|predixy/,
-  modes: [CLUSTER, WITH_SENTINEL, FIXED_PRIMARY],
+  modes: [WITH_SENTINEL, FIXED_PRIMARY],
 }
 
 function runsSentinel(config: Configuration): Source | undefined {

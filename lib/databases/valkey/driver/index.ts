@@ -2,7 +2,6 @@ import {
   type Connection,
   type ConnectOptions,
   type Driver,
-  type MemberStatus,
   UnsupportedError,
 } from '../../../driver/index.ts'
 import type { Details, Options } from '../review.ts'
@@ -10,7 +9,9 @@ import { readPersistence } from './persistence.ts'
 import { promote } from './promote.ts'
 import { querySessionOf } from './query-session.ts'
 import { findPrimary, sentinelStatus } from './sentinel.ts'
+import { serverStatus } from './server-status.ts'
 import { info, isLoginError, isReply, logIn, type Session, startSession } from './session.ts'
+import { addMember, listMembers, waitForReplicas } from './sorted-set.ts'
 
 const driver: Driver<Options, Details> = {
   open: (to) =>
@@ -43,7 +44,7 @@ async function greet(session: Session, { login, role }: ConnectOptions<Options>)
   const fields = await info(session, 'server', 'cluster', 'replication')
   if (fields.get('cluster_enabled') === '1') {
     throw new UnsupportedError(
-      'This server is part of a Redis Cluster or Valkey Cluster. zonefall tests only one primary with its replicas. `zonefall survey` shows where the pods are.',
+      "This server is part of a Redis Cluster or Valkey Cluster, which its objects don't show. Name that database: --manifests valkey-cluster=PATH, or with --existing the setting database: 'valkey-cluster'",
     )
   }
   if (role === 'write') assertPrimary(fields)
@@ -51,10 +52,6 @@ async function greet(session: Session, { login, role }: ConnectOptions<Options>)
   return `the server with run id ${fields.get('run_id')?.slice(0, 8)}`
 }
 
-/**
- * All sets are in one sorted set, as members `"set"id`. So `tearDown` deletes one key, and never has
- * to scan the user's keys.
- */
 function connectionOf(
   session: Session,
   to: ConnectOptions<Options>,
@@ -72,55 +69,22 @@ function connectionOf(
       await send('DEL', key)
     },
     async add(set, id): Promise<void> {
-      await send('ZADD', key, '0', `${JSON.stringify(set)}${id}`)
-      if (to.options.wait > 0) await waitForReplicas(session, to)
+      await addMember(session, key, set, id)
+      await waitForReplicas(session, to)
     },
     async list(set): Promise<string[]> {
-      const prefix = JSON.stringify(set)
-      const [members] = await Promise.all([
-        // `#` is the character after the closing quote.
-        send<string[]>('ZRANGEBYLEX', key, `[${prefix}`, `(${prefix.slice(0, -1)}#`),
+      const [ids] = await Promise.all([
+        listMembers(session, key, set),
         // A primary may have become a replica without hanging up.
         to.role === 'write' && info(session, 'replication').then(assertPrimary),
       ])
-      return members.map((member) => member.slice(prefix.length))
+      return ids
     },
     status: () => (to.helper === undefined ? serverStatus(session) : sentinelStatus(session, to)),
     close,
   }
 }
 
-/** The primary has applied the write, so no error from here may pass for a refusal. */
-async function waitForReplicas(
-  { send }: Session,
-  { options: { wait }, timeoutMs }: ConnectOptions<Options>,
-): Promise<void> {
-  const limitMs = Math.ceil(timeoutMs * 0.8)
-  const count = await send<number>('WAIT', `${wait}`, `${limitMs}`).catch((error: unknown) => {
-    throw new Error(`WAIT failed: ${String(error)}`, { cause: error })
-  })
-  if (count < wait) throw new Error(`WAIT ${wait} answered ${count}`)
-}
-
 function assertPrimary(fields: ReadonlyMap<string, string>): void {
   if (fields.get('role') !== 'master') throw new Error('not the primary')
-}
-
-async function serverStatus(session: Session): Promise<MemberStatus<Details>> {
-  const fields = await info(session, 'server', 'replication', 'persistence')
-  const isPrimary = fields.get('role') === 'master'
-  const isLinked = isPrimary || fields.get('master_link_status') === 'up'
-  return {
-    isPrimary,
-    isNeverPrimary: fields.get('slave_priority') === '0',
-    problems: [
-      ...(fields.get('loading') === '1' ? ['It is loading its data.'] : []),
-      ...(isLinked ? [] : [`Its link to ${fields.get('master_host')} is down.`]),
-    ],
-    details: {
-      runId: fields.get('run_id') ?? '',
-      replicationId: fields.get('master_replid') ?? '',
-      limitsLoss: fields.has('min_slaves_good_slaves'),
-    },
-  }
 }

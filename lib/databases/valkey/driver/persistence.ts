@@ -35,7 +35,7 @@ export async function readPersistence(session: Session): Promise<StorageReport<P
 }
 
 /** Undefined if `CONFIG` is renamed, or if an ACL denies it. */
-async function setting({ send }: Session, name: string): Promise<string | undefined> {
+export async function setting({ send }: Session, name: string): Promise<string | undefined> {
   try {
     return (await send<string[]>('CONFIG', 'GET', name))[1]
   } catch (error) {

@@ -1,0 +1,1 @@
+export default { databases: { 'valkey-cluster': { options: { wait: 1 } } } }
