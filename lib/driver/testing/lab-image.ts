@@ -16,7 +16,7 @@ const run = promisify(execFile)
 const NAMESPACES = ['--mount', '--pid', '--fork', '--kill-child']
 /** Java finds no file system for a path unless the root is a mount point. */
 const ENTER = `mount --bind "$0" "$0"; cd "$0"; mkdir -p proc sys dev; mount -t proc proc proc
-  mount --rbind /sys sys; mount --rbind /dev dev; exec chroot . "$@"`
+  mount --rbind /sys sys; mount --rbind /dev dev; exec env "$@"`
 const env = { PATH: '/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin', HOME: '/tmp' }
 
 const descriptor = z.object({ digest: z.string() })
@@ -99,7 +99,10 @@ export class LabImage {
   }
 
   #inside(command: readonly string[]): string[] {
-    return [...NAMESPACES, 'sh', '-ec', ENTER, this.#root, 'env', ...this.#variables, ...command]
+    // An image may lack `env`, so the variables are set outside, also those before the program.
+    const at = command.findIndex((word) => !/^\w+=/.test(word))
+    const inRoot = command.toSpliced(at, 0, '/usr/sbin/chroot', '.')
+    return [...NAMESPACES, 'sh', '-ec', ENTER, this.#root, ...this.#variables, ...inRoot]
   }
 }
 
