@@ -199,8 +199,17 @@ test("a script's variables are not taken for those of Flux", async () => {
   })
   const survey = await makeSurvey({ file: [root] })
   expect(survey.variables).toEqual([])
-  expect(surveyText(survey)).toContain('A run of etcd needs a driver')
-  expect(surveyText(survey)).not.toContain('zonefall run')
+})
+
+test('a system without a driver gets no command, also beside one that has', async () => {
+  const textOf = async (...images: string[]): Promise<string> => {
+    const files = images.map((one) => [`${one}/db.yaml`, workload(one, one, 'a b c').slice(0, 1)])
+    return surveyText(await makeSurvey({ file: [repositoryOf(Object.fromEntries(files))] }))
+  }
+  const [alone, beside] = [await textOf('consul'), await textOf('consul', 'etcd')]
+  for (const text of [alone, beside]) expect(text).toContain('A run of Consul needs a driver')
+  expect(alone).not.toContain('zonefall run')
+  expect(beside.match(/zonefall run .*/g)).toEqual([expect.stringMatching(/\/etcd$/)])
 })
 
 test('the template of a database is named, and alone passes no gate', async () => {

@@ -100,8 +100,8 @@ function surveySource(source: Source, namespace: string | undefined): Partial<Su
         return { ...unread(assessed, why ?? ''), ...place }
       }
       const risky = new Set(assessed.risks.map(({ object }) => object))
-      const canRun = view.isPlanned && testable.has(`${assessed.namespace}/${assessed.name}`)
-      const run = canRun ? runCommand(source, origin) : undefined
+      const hasDriver = testable.has(`${assessed.namespace}/${assessed.name}`)
+      const run = view.isPlanned && hasDriver ? runCommand(source, origin) : undefined
       return {
         ...withDoubts(assessed, objects, own, { lack, assumes: source.assumes }),
         ...place,
@@ -110,7 +110,7 @@ function surveySource(source: Source, namespace: string | undefined): Partial<Su
             origins.has(object) ? [[object, origins.get(object) ?? '']] : [],
           ),
         ),
-        ...(view.isPlanned && assessed.replicas > 0 && { hasDriver: canRun === true }),
+        ...(assessed.replicas > 0 && { hasDriver }),
         ...(run !== undefined && { run }),
       }
     })

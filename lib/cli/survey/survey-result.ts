@@ -29,8 +29,9 @@ export interface Survey {
   readonly variables: readonly UnsetVariable[]
 }
 
-/** Only a survey of files has the further fields. */
+/** Only a survey of files has the fields after the first. */
 export interface SurveyedDatabase extends Assessment {
+  readonly hasDriver?: boolean
   /** The file, folder, overlay or chart that deploys it. */
   readonly source?: string
   /** `db.yaml:12` */
@@ -43,7 +44,6 @@ export interface SurveyedDatabase extends Assessment {
   readonly unreadAccepted?: string
   /** For a chart that was not rendered: the command that renders and surveys it. */
   readonly render?: string
-  readonly hasDriver?: boolean
   /** The command that tests it on the lab. */
   readonly run?: string
 }

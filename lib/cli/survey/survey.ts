@@ -15,7 +15,7 @@ import { tellOnce } from '../../project/notices.ts'
 import { namespaceName } from '../options.ts'
 import { type FileFlags, namedAndInvalid, readFiles } from './files.ts'
 import { checkGate, type GateFlags, refusalOf } from './gate.ts'
-import { proofsOf } from './proofs.ts'
+import { proofsOf, withDriver } from './proofs.ts'
 import { surveyJunit, writeReport } from './reports.ts'
 import { surveySarif } from './sarif.ts'
 import { type SurveyParts, surveyContents } from './survey-files.ts'
@@ -164,9 +164,14 @@ async function surveyFiles(flags: SurveyFlags): Promise<SurveyParts> {
 async function surveyCluster(flags: SurveyFlags): Promise<SurveyParts> {
   const view = await viewOfCluster(flags)
   const subjects = discover(view)
-  const databases = assessSubjects(subjects, (notice) => tellOnce(cleanLine(notice))).filter(
-    ({ namespace }) => namespace === (flags.namespace ?? namespace),
-  )
+  const testable = withDriver(subjects)
+  const databases = assessSubjects(subjects, (notice) => tellOnce(cleanLine(notice)))
+    .filter(({ namespace }) => namespace === (flags.namespace ?? namespace))
+    .map((one) =>
+      one.replicas > 0
+        ? Object.assign(one, { hasDriver: testable.has(`${one.namespace}/${one.name}`) })
+        : one,
+    )
   const proofs = proofsOf(subjects, view, flags)
   return { views: [view], databases, proofs, leftOut: [], variables: [] }
 }
