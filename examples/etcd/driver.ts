@@ -1,71 +1,46 @@
-import http from 'node:http'
-import https from 'node:https'
+import { Agent, type IncomingMessage, request } from 'node:http'
 import { text } from 'node:stream/consumers'
-import { type Connection, type ConnectOptions, type Driver, tlsOptions } from 'zonefall/driver'
+import type { ConnectOptions, Driver } from 'zonefall/driver'
 
 /** The fields that this driver reads from the answers of etcd's JSON gateway. */
 interface Answer {
   readonly header: { readonly member_id: string }
-  readonly token?: string
   readonly kvs?: readonly { readonly key: string }[]
   readonly leader?: string
   readonly errors?: readonly string[]
 }
 
-type Call = (path: string, body: object) => Promise<Answer>
-
+/** Each id is a key: `DATA_NAME/SET/ID`. Every member takes writes, and reads are linearizable. */
 const driver: Driver = {
   async open(to) {
-    const { credentials, tls } = to.login
-    const socket = { keepAlive: true, lookup: to.lookup }
-    const agent = tls ? new https.Agent({ ...socket, ...tlsOptions(tls) }) : new http.Agent(socket)
-    const close = (): void => agent.destroy()
-    const headers: Record<string, string> = {}
-    const call: Call = (path, body) => post(to, { agent, headers, path: `/v3/${path}` }, body)
-    try {
-      if (credentials) {
-        const { username: name, password } = credentials
-        const { token = '' } = await call('auth/authenticate', { name, password })
-        headers['authorization'] = token
-      }
-      // Fails here if the server is gone, so that zonefall knows that no write was sent.
-      await call('kv/range', { key: base64(to.dataName), serializable: true })
-      return { ...operations(call, to.dataName), close }
-    } catch (error) {
-      close()
-      throw error
+    const agent = new Agent({ keepAlive: true, lookup: to.lookup })
+    const call = (path: string, body: object): Promise<Answer> => post(to, agent, path, body)
+    const folderOf = (set: string): string => `${to.dataName}/${encodeURIComponent(set)}`
+    // Fails here if the server is gone, so that zonefall knows that no write was sent.
+    await call('kv/range', { key: base64(to.dataName), serializable: true })
+    return {
+      setUp: () => Promise.resolve(),
+      async tearDown() {
+        await call('kv/deleterange', below(to.dataName))
+      },
+      async add(set, id) {
+        await call('kv/put', { key: base64(`${folderOf(set)}/${id}`) })
+      },
+      async list(set) {
+        const { kvs = [] } = await call('kv/range', { ...below(folderOf(set)), keys_only: true })
+        const keys = kvs.map(({ key }) => Buffer.from(key, 'base64').toString())
+        return keys.map((key) => key.slice(folderOf(set).length + 1))
+      },
+      async status() {
+        // The errors include alarms, and "no leader".
+        const { header, leader, errors = [] } = await call('maintenance/status', {})
+        return { isPrimary: leader === header.member_id, problems: errors }
+      },
+      close: () => agent.destroy(),
     }
   },
-  isLoginError: (error) =>
-    /authentication (failed|is not enabled)|user name is empty|permission denied/.test(
-      String(error),
-    ),
 }
 export default driver
-
-/** Each id is a key: `DATA_NAME/SET/ID`. Every member takes writes, and reads are linearizable. */
-function operations(call: Call, dataName: string): Omit<Connection, 'close'> {
-  const folderOf = (set: string): string => `${dataName}/${encodeURIComponent(set)}`
-  return {
-    setUp: () => Promise.resolve(),
-    async tearDown() {
-      await call('kv/deleterange', below(dataName))
-    },
-    async add(set, id) {
-      await call('kv/put', { key: base64(`${folderOf(set)}/${id}`) })
-    },
-    async list(set) {
-      const { kvs = [] } = await call('kv/range', { ...below(folderOf(set)), keys_only: true })
-      const keys = kvs.map(({ key }) => Buffer.from(key, 'base64').toString())
-      return keys.map((key) => key.slice(folderOf(set).length + 1))
-    },
-    async status() {
-      // The errors include alarms, and "no leader".
-      const { header, leader, errors = [] } = await call('maintenance/status', {})
-      return { isPrimary: leader === header.member_id, problems: errors }
-    },
-  }
-}
 
 /** The range of the keys in a folder. `0` is the character after `/`. */
 function below(folder: string): { key: string; range_end: string } {
@@ -76,14 +51,10 @@ function base64(plain: string): string {
   return Buffer.from(plain).toString('base64')
 }
 
-async function post(
-  { host, port, signal, login }: ConnectOptions,
-  options: http.RequestOptions,
-  body: object,
-): Promise<Answer> {
-  const { request } = login.tls ? https : http
-  const response = await new Promise<http.IncomingMessage>((resolve, reject) => {
-    request({ ...options, host, port, signal, method: 'POST' }, resolve)
+async function post(to: ConnectOptions, agent: Agent, path: string, body: object): Promise<Answer> {
+  const { host, port, signal } = to
+  const response = await new Promise<IncomingMessage>((resolve, reject) => {
+    request({ agent, host, port, signal, method: 'POST', path: `/v3/${path}` }, resolve)
       .on('error', reject)
       .end(JSON.stringify(body))
   })

@@ -149,15 +149,11 @@ const WITHOUT_DRIVER =
   'To find its risks without a run: npx zonefall survey -f PATH, or --context NAME'
 
 function noDriver({ object, origin }: ManifestObject, product: Product): PreflightError {
-  const { title, looksLike, system } = product
+  const { title, looksLike } = product
   const what = looksLike === undefined ? title : `${title}, not ${looksLike}`
-  const how =
-    system.exampleDriver === undefined
-      ? 'You can write one'
-      : `Copy the one in ${ownFile(system.exampleDriver)}`
   return new PreflightError(
     `${origin}: ${object.kind} ${object.metadata.name} is ${what}. zonefall has no built-in driver for it.`,
-    { hint: `${how}. See ${ownFile('docs/add-a-database.md')}. ${WITHOUT_DRIVER}` },
+    { hint: `You can write one. See ${ownFile('docs/add-a-database.md')}. ${WITHOUT_DRIVER}` },
   )
 }
 

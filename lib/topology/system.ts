@@ -18,8 +18,6 @@ export interface System {
   readonly title: string
   /** The definition with its driver. Without one, only `survey` can judge it. */
   readonly definition?: DatabaseFacts
-  /** The folder of the package that has a definition to copy. */
-  readonly exampleDriver?: string
   readonly products: readonly Product[]
   readonly operators?: readonly Operator[]
   /** Its ways to replicate. The first one that the objects show counts. Without any, it is only named. */

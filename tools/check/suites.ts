@@ -59,7 +59,7 @@ export const SUITES: Readonly<Record<string, readonly string[]>> = {
   'fixtures/': [PINS, TRIAL, RUNS, PACKAGE, SABOTAGE],
   'scenarios/': [PINS, SABOTAGE, TRIAL],
   'manifests/': [PREFLIGHT, TRIAL, COMMANDS, SABOTAGE],
-  'examples/': [PACKAGE, 'lib/driver/'],
+  'examples/': [PACKAGE, 'lib/databases/etcd/'],
 
   'test/': ['test/', PREFLIGHT, 'lib/'],
   'test/commands/': [],

@@ -1,6 +1,5 @@
 import type { PackagedImage } from './packaged-image.ts'
 
-/** For the driver in examples/etcd. */
 export const etcd: PackagedImage = {
   name: 'etcd',
   names: ['quay.io/coreos/etcd:v3.5.16', 'gcr.io/etcd-development/etcd:v3.5.16'],

@@ -1,5 +1,6 @@
 import { bestSource } from '../../model/fact.ts'
 import type { System } from '../../topology/system.ts'
+import { etcdFacts } from './facts.ts'
 import { ETCD_PITFALLS } from './pitfalls.ts'
 import { ETCD } from './settings.ts'
 import { turnedOn } from '../../server-config/turned-on.ts'
@@ -9,7 +10,7 @@ const ONE_MEMBER = /^[^,]*=https?:[^,]*:\d+$/
 export const etcdSystem: System = {
   name: 'etcd',
   title: 'etcd',
-  exampleDriver: 'examples/etcd',
+  definition: etcdFacts,
   pitfalls: ETCD_PITFALLS,
   precedence: 'last',
   tls: {

@@ -1,0 +1,17 @@
+import type { DatabaseView } from '../../model/database-definition.ts'
+import { listOf } from '../../std/list-of.ts'
+
+export interface Details {
+  readonly clusterId: string
+}
+
+/** Why the members are not one cluster. */
+export function problems({ servers }: DatabaseView<unknown, Details>): string[] {
+  const leaders = servers.filter(({ isPrimary }) => isPrimary)
+  const [leader] = leaders
+  if (!leader) return ['None of the pods is the leader.']
+  if (leaders.length > 1) return [`${listOf(leaders.map(({ pod }) => pod))} are each a leader.`]
+  return servers
+    .filter(({ details }) => details?.clusterId !== leader.details?.clusterId)
+    .map(({ pod }) => `${pod} is in another cluster than ${leader.pod}.`)
+}
