@@ -26,7 +26,7 @@ export const SUITES: Readonly<Record<string, readonly string[]>> = {
   'lib/cli/': [PINS, COMMANDS, RUNS, PACKAGE],
   'lib/config/': [PINS, COMMANDS, PACKAGE],
   'lib/databases/': [TRIAL, SABOTAGE, SURVEY, 'lib/existing/', 'test/slow-replica/'],
-  'lib/driver-test/': ['lib/driver/', 'lib/databases/', PACKAGE],
+  'lib/driver-test/': ['lib/databases/', PACKAGE],
   'lib/driver/': [TRIAL, PACKAGE, 'test/runs/agents', 'lib/databases/'],
   'lib/existing/': [EXISTING, 'test/commands/existing'],
   'lib/faults/': [CRASH, TRIAL, 'lib/scenario/faults/', RUNS, EKS],

@@ -314,10 +314,11 @@ function proofText(
   const driver = `A run of ${[...lacking].join(' or ')} needs a driver of your own: ${ownFile('docs/add-a-database.md')}`
   const needs = lacking.size > 0 ? [driver] : []
   if (commands.length === 0) return ['Only a run proves that a database survives.', ...needs]
+  const shown = most.names - needs.length
   return [
     `Only a run proves that a database survives${isPlanned ? '' : '. It causes real outages, so not in production'}:`,
-    ...commands.slice(0, most.names).map((command) => `  ${cleanLine(command)}`),
-    ...more(commands.length - most.names, '  '),
+    ...commands.slice(0, shown).map((command) => `  ${cleanLine(command)}`),
+    ...more(commands.length - shown, '  '),
     ...needs,
   ]
 }

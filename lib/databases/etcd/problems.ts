@@ -1,4 +1,5 @@
 import type { DatabaseView } from '../../model/database-definition.ts'
+import type { DriverOptions } from '../../model/driver.ts'
 import { listOf } from '../../std/list-of.ts'
 
 export interface Details {
@@ -6,7 +7,7 @@ export interface Details {
 }
 
 /** Why the members are not one cluster. */
-export function problems({ servers }: DatabaseView<unknown, Details>): string[] {
+export function problems({ servers }: DatabaseView<DriverOptions, Details>): string[] {
   const leaders = servers.filter(({ isPrimary }) => isPrimary)
   const [leader] = leaders
   if (!leader) return ['None of the pods is the leader.']

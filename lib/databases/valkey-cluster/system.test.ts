@@ -23,6 +23,11 @@ test.for<[string, TestObject[][], string]>([
     '',
   ],
   [
+    'a long timeout',
+    [manifest('db', 'redis', 6, { file: `${file}\ncluster-node-timeout 180000` })],
+    'no-failover no-failback',
+  ],
+  [
     'two zones',
     [nodes(), workload('db', 'valkey', 'a1 a2 a1 b1 b2 b1', { container })],
     'primaries-in-one-zone',

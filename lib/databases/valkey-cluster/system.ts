@@ -1,11 +1,13 @@
-import { parsed } from '../../model/fact.ts'
+import { derived, parsed, riskiest } from '../../model/fact.ts'
 import type { Layout } from '../../topology/layout.ts'
 import type { Reading } from '../../topology/reading.ts'
 import type { System } from '../../topology/system.ts'
 import { VALKEY_PITFALLS } from '../valkey/pitfalls.ts'
-import { clusterModeIn, VALKEY_TLS } from '../valkey/settings.ts'
+import { clusterModeIn, VALKEY, VALKEY_TLS } from '../valkey/settings.ts'
 import { valkeyClusterFacts } from './facts.ts'
 import { NO_FAILBACK, PRIMARIES_IN_ONE_ZONE, SHARD_IN_ONE_ZONE } from './rules.ts'
+
+const TIMEOUT = 'cluster-node-timeout'
 
 export const valkeyClusterSystem: System = {
   name: 'valkey-cluster',
@@ -33,7 +35,13 @@ export const valkeyClusterSystem: System = {
   modes: [{ decides: 'unknown', read }],
 }
 
-function read({ name }: Layout): Reading {
+function read({ name, config }: Layout): Reading {
+  const timeoutMs = riskiest(config.settings(VALKEY).numbers(TIMEOUT), (ms) => ms)
+  const delay = {
+    seconds: Math.floor((timeoutMs?.value ?? 0) / 1000),
+    setting: TIMEOUT,
+    fix: `Set ${TIMEOUT} to 15000 or less.`,
+  }
   const clientsChoice = {
     reason: `${name} acknowledges a write before a replica has it. Unless clients send WAIT 1, a failover loses the last writes.`,
     fix: 'Give each shard a server in each of 3 zones, and send WAIT 1 after each write that matters. Then, or if it is only a cache, annotate its workload:\nzonefall.io/accept-async-commits: Clients wait for the writes that matter.',
@@ -41,6 +49,7 @@ function read({ name }: Layout): Reading {
   const { fix } = clientsChoice
   return {
     doubt: 'Only its servers know which pods form a shard, and where the primaries are.',
+    failover: { delay: timeoutMs && derived(delay, timeoutMs) },
     commits: parsed({ confirmations: 0, replica: 'replica', fix, clientsChoice }),
   }
 }

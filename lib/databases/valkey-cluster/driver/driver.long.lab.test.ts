@@ -40,8 +40,13 @@ describe.for([
     const tls = ['port 0', 'tls-port PORT', 'tls-cluster yes', 'tls-replication yes']
     const files = ['tls-cert-file /tls.pem', 'tls-key-file /tls.pem', 'tls-ca-cert-file /ca.pem']
     const all = [
-      ...['bind 127.0.0.1', 'port PORT', 'dir /tmp', 'dbfilename PORT.rdb'],
-      ...['requirepass secret', 'masterauth secret', 'repl-diskless-sync-delay 0'],
+      'bind 127.0.0.1',
+      'port PORT',
+      'dir /tmp',
+      'dbfilename PORT.rdb',
+      'requirepass secret',
+      'masterauth secret',
+      'repl-diskless-sync-delay 0',
       ...(hasTls ? [...tls, ...files] : []),
       ...lines,
     ]
@@ -78,8 +83,11 @@ describe.for([
     for (const _ of ZONES) {
       const bus = (await freeAddress()).port
       const server = await start(
-        ...['cluster-enabled yes', `cluster-port ${bus}`, 'cluster-node-timeout 3000'],
-        ...['cluster-config-file /var/PORT.nodes', `user app on >other ${APP_RIGHTS}`],
+        'cluster-enabled yes',
+        `cluster-port ${bus}`,
+        'cluster-node-timeout 3000',
+        'cluster-config-file /var/PORT.nodes',
+        `user app on >other ${APP_RIGHTS}`,
       )
       if (servers[0]) await send(servers[0], `CLUSTER MEET 127.0.0.1 ${server.port} ${bus}`)
       servers.push(server)
