@@ -18,6 +18,7 @@ import { cassandraRootfs } from './recipes/cassandra-rootfs.ts'
 import { debianPackages } from './recipes/debian-packages.ts'
 import { infraImages } from './recipes/infra-images.ts'
 import { java } from './recipes/java.ts'
+import { kafkaImage } from './recipes/kafka-image.ts'
 import { logind } from './recipes/logind.ts'
 import { mysqlImage } from './recipes/mysql-image.ts'
 import { networkPolicy } from './recipes/network-policy.ts'
@@ -47,6 +48,7 @@ const RECIPES: readonly Recipe[] = [
   cassandra5Image,
   mysqlImage,
   postgresqlImage,
+  kafkaImage,
   cassandraRootfs,
   ami,
   networkPolicy,

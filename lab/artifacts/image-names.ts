@@ -91,6 +91,11 @@ export const IMAGES = {
     recipe: 'postgresql-image',
     standsBehind: `CloudNativePG ${OPERATOR}, built from its Go module`,
   },
+  kafka: {
+    names: [`docker.io/apache/kafka:${IMAGE_CONTENTS.kafka.version}`],
+    recipe: 'kafka-image',
+    standsBehind: `Apache Kafka ${IMAGE_CONTENTS.kafka.version} from Maven on Debian's OpenJDK 21, without Connect and Streams`,
+  },
 } as const satisfies Record<string, ImageEntry>
 
 /** Every image that the lab offers. */

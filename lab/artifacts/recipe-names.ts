@@ -15,6 +15,7 @@ export const RECIPE_NAMES: readonly RecipeName[] = [
 export const IMAGES_ON_DEMAND: Readonly<Record<string, RecipeName>> = {
   mysql: 'mysql-image',
   postgresql: 'postgresql-image',
+  kafka: 'kafka-image',
   'cassandra-5.0': 'cassandra-5.0-image',
   ...Object.fromEntries(PACKAGED_IMAGES.map(({ name }) => [name, `${name}-image` as const])),
 }

@@ -12,6 +12,7 @@ export const OWN_RECIPE_NAMES = [
   'cassandra-5.0-image',
   'mysql-image',
   'postgresql-image',
+  'kafka-image',
   'cassandra-rootfs',
   'ami',
   'network-policy',

@@ -12,6 +12,7 @@ export interface Component {
     | 'the signed Release file of the Debian archive'
     | 'images/cassandra-3.11/jars.sha256'
     | 'images/cassandra-5.0/jars.sha256'
+    | 'images/kafka/jars.sha256'
     | 'images/cassandra/requirements.txt'
     | "conda-forge's index"
     | "the repository's checksum"
@@ -106,6 +107,11 @@ export const IMAGE_CONTENTS = {
     version: 'trixie',
     use: 'behind ghcr.io/cloudnative-pg/postgresql:17; PostgreSQL 17 of this Debian release',
     checkedBy: DEBIAN,
+  },
+  kafka: {
+    version: '4.1.1',
+    use: 'behind docker.io/apache/kafka; from Maven',
+    checkedBy: 'images/kafka/jars.sha256',
   },
   mavenDependencyPlugin: {
     version: '3.6.1',
