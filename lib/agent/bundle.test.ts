@@ -9,16 +9,34 @@ import { allDatabases } from '../recognition/known-databases.ts'
 import { bundleAgent } from './bundle.ts'
 
 test.each(allDatabases())(
-  'the bundle of $title has no other driver, and nothing of Kubernetes',
+  'the bundle of $title starts, has no other driver, and nothing of Kubernetes',
   async (database) => {
     const bundle = await bundleAgent(database)
     expect(bundle.length).toBeLessThan(512 * 1024)
     const code = gunzipSync(bundle).toString('utf8')
     expect(code.includes('NoHostAvailableError')).toBe(database.name === 'cassandra')
     expect(/kubeconfig|CoreV1Api/i.test(code)).toBe(false)
+
+    await using folder = await mkdtempDisposable(join(tmpdir(), 'zonefall-bundle-'))
+    await writeFile(join(folder.path, 'agent.mjs'), code)
+    const start = ['-e', "import('./agent.mjs')", 'agent.mjs', 'ctl']
+    expect(spawnSync(process.execPath, start, { cwd: folder.path }).status).toBe(0)
   },
   30_000,
 )
+
+test("an alias replaces a module that the bundle can't have", async () => {
+  await using folder = await mkdtempDisposable(join(tmpdir(), 'zonefall-bundle-'))
+  const bundleOf = async (name: string, alias: Record<string, string>): Promise<Buffer> => {
+    const source = join(folder.path, name)
+    await writeFile(source, "import 'codec'\nexport default { open() {} }")
+    return bundleAgent({ title: 'X', driver: pathToFileURL(source), alias })
+  }
+  const plain = join(folder.path, 'plain.js')
+  await writeFile(plain, 'export {}')
+  await expect(bundleOf('a.ts', {})).rejects.toThrow("doesn't start from a bundle")
+  await expect(bundleOf('b.ts', { codec: plain })).resolves.toBeInstanceOf(Buffer)
+}, 30_000)
 
 test("the bundle alone removes the data of a user's driver, and says why it could not", async () => {
   await using folder = await mkdtempDisposable(join(tmpdir(), 'zonefall-bundle-'))

@@ -14,7 +14,7 @@ import { ownModule } from '../std/installation.ts'
 const MAX_KIB = 1024
 const ENTRY = '\0agent'
 
-export type BundledDatabase = Pick<DatabaseDefinition, 'title' | 'driver' | 'external'>
+export type BundledDatabase = Pick<DatabaseDefinition, 'title' | 'driver' | 'external' | 'alias'>
 
 const made = new Map<string, Promise<Buffer>>()
 
@@ -57,11 +57,11 @@ async function tryOut({ title }: BundledDatabase, code: string): Promise<void> {
   })
   if (status === 0) return
   throw new PreflightError(`The driver of ${title} doesn't start from a bundle: ${stderr.trim()}`, {
-    hint: 'Its client library must be plain JavaScript, without native modules or files of its own.',
+    hint: 'Its client library must be plain JavaScript, without native modules or files of its own. `alias` in the definition can name another build of it.',
   })
 }
 
-async function link({ driver, external = [] }: BundledDatabase): Promise<string> {
+async function link({ driver, external = [], alias }: BundledDatabase): Promise<string> {
   const entry = [
     `import driver from ${JSON.stringify(driverPath(driver))}`,
     `import { main } from ${JSON.stringify(ownModule('lib/agent/main.ts'))}`,
@@ -72,7 +72,7 @@ async function link({ driver, external = [] }: BundledDatabase): Promise<string>
     platform: 'node',
     tsconfig: false,
     external: [...external],
-    resolve: { alias: { 'zonefall/driver': ownModule('lib/driver/index.ts') } },
+    resolve: { alias: { ...alias, 'zonefall/driver': ownModule('lib/driver/index.ts') } },
     plugins: [
       {
         name: 'entry',

@@ -28,6 +28,7 @@ const shape = z.strictObject({
   driver: moduleUrl('driver'),
   hooks: moduleUrl('hooks').optional(),
   external: z.array(z.string()).optional(),
+  alias: z.record(z.string(), z.string()).optional(),
   singleWriter: z.literal(true).optional(),
   sharded: z.literal(true).optional(),
   helpers: z.record(z.string(), port).optional(),

@@ -22,6 +22,8 @@ export interface DatabaseDefinition<Options = DriverOptions, Details = unknown> 
   readonly hooks?: URL
   /** Optional packages of the client library, which are left out of the bundle. */
   readonly external?: readonly string[]
+  /** Modules that the bundle gets in place of others, such as a variant that needs no file of its own. */
+  readonly alias?: Readonly<Record<string, string>>
   /** Set if only the primary acknowledges writes. Two that do so at once then fail the test. */
   readonly singleWriter?: true
   /** Set if it spreads keys over its servers. Clients then write more keys at once. */

@@ -154,8 +154,8 @@ test.for([
 })
 
 test('nobody is told to install an operator for a product without a driver', () => {
-  expect(() => recognize(object('kafka.strimzi.io/v1', 'Kafka', 'bus'))).toThrow(
-    'Kafka bus is Kafka. zonefall has no built-in driver for it.',
+  expect(() => recognize(object('pingcap.com/v1alpha1', 'TidbCluster', 'db'))).toThrow(
+    'TidbCluster db is TiDB, not MySQL. zonefall has no built-in driver for it.',
   )
 })
 

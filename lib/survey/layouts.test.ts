@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { ZONE_LABEL } from '../kube/volume-affinity.ts'
 import { CNPG_API } from '../databases/postgresql/cloudnative-pg/cluster-spec.ts'
-import { answersFor, manifest, object } from './testing/manifests.ts'
+import { answersFor, KAFKA_COPIES, manifest, object } from './testing/manifests.ts'
 import { assess, type TestObject } from './testing/objects.ts'
 
 type Case = [string, TestObject[][], ...string[]]
@@ -88,7 +88,7 @@ const onePerZone = {
 }
 const kafka = (role: string): TestObject[] =>
   manifest(`db-${role}`, 'kafka', 3, {
-    env: { KAFKA_PROCESS_ROLES: role },
+    env: { ...KAFKA_COPIES, KAFKA_PROCESS_ROLES: role },
     labels: { all: 'db' },
     spread: { all: 'db' },
   })

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { ZONE_LABEL } from '../kube/volume-affinity.ts'
-import { answersFor, job, manifest } from './testing/manifests.ts'
+import { answersFor, job, KAFKA_COPIES, manifest } from './testing/manifests.ts'
 import type { TestObject } from './testing/objects.ts'
 
 type Case = [name: string, objects: TestObject[][], answers: string]
@@ -16,7 +16,7 @@ describe('names of zones', () => {
     }),
     cockroach: (zone) => ({ container: { args: ['--join=db', `--locality=zone=${zone}`] } }),
     kafka: (zone) => ({
-      env: { KAFKA_PROCESS_ROLES: 'broker,controller', KAFKA_BROKER_RACK: zone },
+      env: { ...KAFKA_COPIES, KAFKA_PROCESS_ROLES: 'broker,controller', KAFKA_BROKER_RACK: zone },
     }),
     cassandra: (zone) => ({
       env: {
@@ -82,6 +82,7 @@ describe('names of zones', () => {
       [
         manifest('db', 'kafka', 6, {
           file: 'process.roles=broker,controller\nbroker.rack=RACK',
+          env: KAFKA_COPIES,
           container: { command: ['sh', '-c', 'sed -i s/RACK/$(cat /r)/ f'] },
         }),
       ],
@@ -122,6 +123,7 @@ describe('one cluster in several StatefulSets', () => {
       'KRaft',
       pair('kafka', {
         env: {
+          ...KAFKA_COPIES,
           KAFKA_PROCESS_ROLES: 'broker,controller',
           KAFKA_CONTROLLER_QUORUM_VOTERS: hosts.map((host, id) => `${id}@${host}:9093`).join(),
         },

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { ZONE_LABEL } from '../kube/volume-affinity.ts'
 import { CNPG_API } from '../databases/postgresql/cloudnative-pg/cluster-spec.ts'
-import { answersFor, job, manifest, object } from './testing/manifests.ts'
+import { answersFor, job, KAFKA_COPIES, manifest, object } from './testing/manifests.ts'
 import { nodes, type TestObject, workload } from './testing/objects.ts'
 
 type Case = [string, TestObject[][], ...string[]]
@@ -123,7 +123,10 @@ test.for<Case>([
 })
 
 const kafka = (env: Record<string, string>): TestObject[] =>
-  manifest('db', 'cp-kafka', 3, { env: { KAFKA_PROCESS_ROLES: 'broker,controller', ...env } })
+  manifest('db', 'cp-kafka', 3, {
+    env: { ...KAFKA_COPIES, KAFKA_PROCESS_ROLES: 'broker,controller', ...env },
+  })
+const topic = (flags: string): TestObject[] => job(`kafka-topics.sh --create --topic a ${flags}`)
 const elastic = (name: string, count: number, roles: string): TestObject[] =>
   manifest(name, 'elasticsearch', count, { file: `discovery.seed_hosts: db\n${roles}` })
 
@@ -144,11 +147,39 @@ test.for<Case>([
     [kafka({ KAFKA_DEFAULT_REPLICATION_FACTOR: '3', KAFKA_MIN_INSYNC_REPLICAS: '2' })],
     CLEAR,
   ],
+  ['one copy in sync', [kafka({ KAFKA_MIN_INSYNC_REPLICAS: '1' })], 'one-in-sync-replica'],
+  [
+    'the defaults',
+    [manifest('db', 'kafka', 3, { file: 'process.roles=broker,controller' })],
+    'too-few-copies one-in-sync-replica',
+  ],
+  [
+    'unclean elections',
+    [kafka({ KAFKA_UNCLEAN_LEADER_ELECTION_ENABLE: 'true' })],
+    'unclean-election',
+  ],
+  [
+    'two copies of the transaction log, whose writes need two by default',
+    [
+      kafka({
+        KAFKA_TRANSACTION_STATE_LOG_REPLICATION_FACTOR: '2',
+        KAFKA_MIN_INSYNC_REPLICAS: '1',
+      }),
+    ],
+    'too-few-copies one-in-sync-replica',
+  ],
+  ['a topic with two copies', [kafka({}), topic('--replication-factor=2')], 'topic-replication'],
+  ['a topic with three', [kafka({}), topic('--replication-factor 3')], CLEAR],
+  [
+    'a topic that needs all three',
+    [kafka({}), topic('--replication-factor 3 \\\n --config min.insync.replicas=3')],
+    'topic-replication',
+  ],
   [
     'one controller, by a file',
     [
       manifest('db-controller', 'kafka', 1, { file: 'process.roles=controller' }),
-      manifest('db-broker', 'kafka', 3, { file: 'process.roles=broker' }),
+      manifest('db-broker', 'kafka', 3, { file: 'process.roles=broker', env: KAFKA_COPIES }),
     ],
     'majority-in-one-zone',
   ],

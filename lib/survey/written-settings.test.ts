@@ -13,7 +13,8 @@ const sh = (text: string) => ({ command: ['sh', '-c', text] })
 const answer = (image: string, more: Parameters<typeof manifest>[3]) =>
   answersFor([manifest('db', image, 3, more)]).join()
 
-const KAFKA = 'process.roles=broker,controller\nmin.insync.replicas=2\n'
+const KAFKA =
+  'process.roles=broker,controller\ndefault.replication.factor=3\nmin.insync.replicas=2\n'
 const START = 'exec kafka-server-start.sh server.properties'
 
 test.for<[string, Record<string, string>, string]>([

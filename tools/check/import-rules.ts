@@ -35,7 +35,7 @@ const TEST_HELPERS: Ban = { regex: '/testing/', message: 'Only tests import thei
 const LAB = outside(['lab'], 'The lab is reached only by its command line.')
 const FIXTURES = outside(['fixtures', 'scenarios'], 'lib imports no fixture and no scenario.')
 const CLIENT_LIBRARIES: Ban = {
-  regex: '^(cassandra-driver|mysql2|pg|mongodb|@redis)(/|$)',
+  regex: '^(cassandra-driver|mysql2|pg|mongodb|@redis|@platformatic)(/|$)',
   message: "Only lib/databases imports a database's client library.",
 }
 

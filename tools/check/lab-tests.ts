@@ -63,6 +63,7 @@ export const SECONDS: Readonly<Record<string, number>> = {
   'lib/databases/cassandra/migration/legacy-ring.long.lab.test.ts': 900,
   'lib/databases/cassandra/migration/migrate-page.long.lab.test.ts': 900,
   'lib/databases/etcd/driver/driver.long.lab.test.ts': 60,
+  'lib/databases/kafka/driver/driver.long.lab.test.ts': 240,
   'lib/databases/mongodb/driver/driver.long.lab.test.ts': 240,
   'lib/databases/mongodb/driver/promote.long.lab.test.ts': 120,
   'lib/databases/mysql/tutorial.long.lab.test.ts': 240,

@@ -3,17 +3,28 @@ import type { Configuration } from '../../server-config/configuration.ts'
 import type { Layout } from '../../topology/layout.ts'
 import type { Reading } from '../../topology/reading.ts'
 import type { Role, System } from '../../topology/system.ts'
-import { COPIES, TOO_FEW_COPIES } from './rules.ts'
+import { kafkaFacts } from './facts.ts'
+import {
+  COPIES,
+  IN_SYNC,
+  ONE_IN_SYNC_REPLICA,
+  TOO_FEW_COPIES,
+  TOPIC_REPLICATION,
+  UNCLEAN,
+  UNCLEAN_ELECTION,
+} from './rules.ts'
 import { KAFKA } from './settings.ts'
 import { KAFKA_PITFALLS } from './pitfalls.ts'
-
-const IN_SYNC = ['min.insync.replicas', 'transaction.state.log.min.isr'] as const
 
 export const kafkaSystem: System = {
   name: 'kafka',
   title: 'Kafka',
+  definition: kafkaFacts,
   pitfalls: KAFKA_PITFALLS,
-  products: [{ title: 'Kafka', image: /^((cp-)?kafka|cp-server)$/, word: 'kafka' }],
+  serverProgram: /\bkafka-server-start\b|\/etc\/kafka\/docker\/run\b/,
+  portNames: ['kafka', 'broker'],
+  tls: { required: /SSL:\/\/[^,\s]*:9092\b|\bCLIENT:(SASL_)?SSL\b/ },
+  products: [{ title: 'Kafka', image: kafkaFacts.image, word: 'kafka' }],
   operators: [
     {
       repository: 'strimzi/strimzi-kafka-operator',
@@ -32,7 +43,7 @@ export const kafkaSystem: System = {
   isWitness: (workload) =>
     workload.hasLabel(/^strimzi\.io\/broker-role$/, /^false$/) ||
     workload.settings(KAFKA).only('process.roles')?.value === 'controller',
-  rules: [TOO_FEW_COPIES],
+  rules: [TOO_FEW_COPIES, TOPIC_REPLICATION, ONE_IN_SYNC_REPLICA, UNCLEAN_ELECTION],
   modes: [
     {
       decides: 'majority',
@@ -86,6 +97,6 @@ function read({ name, config }: Layout): Reading {
   return {
     writeQuorum: derived({ servers, reason, fix }, inSync),
     sharding: { isZoneAware },
-    doubt: settings.doubtAbout(...IN_SYNC, ...COPIES),
+    doubt: settings.doubtAbout(...IN_SYNC, ...COPIES, UNCLEAN),
   }
 }

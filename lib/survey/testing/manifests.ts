@@ -12,6 +12,12 @@ interface Manifest extends Workload {
   readonly spread?: Record<string, string>
 }
 
+/** The settings without which a Kafka has risks. */
+export const KAFKA_COPIES = {
+  KAFKA_DEFAULT_REPLICATION_FACTOR: '3',
+  KAFKA_MIN_INSYNC_REPLICAS: '2',
+}
+
 function fileNameOf(image: string): string {
   if (/mysql|mariadb/.test(image)) return 'my.cnf'
   if (/kafka|zookeeper/.test(image)) return 'server.properties'

@@ -1,0 +1,7 @@
+# Replace it in your copy.
+apiVersion: v1
+kind: Secret
+metadata:
+  name: kafka
+stringData:
+  password: only-for-tests

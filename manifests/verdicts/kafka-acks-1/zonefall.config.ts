@@ -1,0 +1,1 @@
+export default { databases: { kafka: { options: { acks: 1 } } } }

@@ -1,0 +1,1 @@
+../../kafka/20-secret.yaml

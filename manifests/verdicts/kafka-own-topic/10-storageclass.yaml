@@ -1,0 +1,1 @@
+../../kafka/10-storageclass.yaml

@@ -1,0 +1,1 @@
+../../kafka/40-service.yaml

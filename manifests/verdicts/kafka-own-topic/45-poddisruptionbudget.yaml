@@ -1,0 +1,1 @@
+../../kafka/45-poddisruptionbudget.yaml

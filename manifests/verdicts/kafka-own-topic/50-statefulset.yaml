@@ -1,0 +1,1 @@
+../../kafka/50-statefulset.yaml
