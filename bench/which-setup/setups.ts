@@ -36,4 +36,7 @@ export const SETUPS: readonly Setup[] = [
     manifests: 'valkey',
     settings: 'valkey-wait',
   },
+  { name: 'valkey-cluster', about: 'Valkey Cluster, defaults' },
+  { name: 'etcd', about: 'etcd' },
+  { name: 'kafka', about: 'Kafka, `acks=all`' },
 ]
