@@ -17,7 +17,7 @@ import type { VpcCniMode } from '../ec2/network-interfaces/vpc-cni.ts'
 import type { Timers } from '../cluster/timers.ts'
 import { REGION } from '../network/vpc.ts'
 import { isLoaded, loadedImages } from '../registry/loaded-images.ts'
-import { pullMissing } from '../registry/pull-missing.ts'
+import { preparePulls, pullMissing } from '../registry/pull-missing.ts'
 import { imageTable } from '../registry/registry.ts'
 import { lock } from '../std/lock.ts'
 import type { LabPaths } from '../std/paths.ts'
@@ -123,6 +123,7 @@ export async function up(
   const onDemand = networkPolicy ? [...wanted, 'network-policy' as const] : wanted
   if (unkind) onDemand.push('logind')
   const artifacts = await prepareHost({ onDemand }, onEvent)
+  if (!options.tied) await preparePulls(onEvent)
   await pruneCache(onEvent)
   try {
     const record = await launchDaemon({

@@ -3,10 +3,10 @@ import { VPC_CNI_MODES } from '../ec2/network-interfaces/vpc-cni.ts'
 import type { Role } from '../iam/role.ts'
 
 /**
- * File descriptors that the daemon inherits: two sockets opened in the host's network, and the
- * stream for its progress.
+ * File descriptors that the daemon inherits: two sockets opened in the host's network, the stream
+ * for its progress, and the host's network namespace, in which it pulls images.
  */
-export const DESCRIPTORS = { apiServer: 3, ec2: 4, progress: 5 } as const
+export const DESCRIPTORS = { apiServer: 3, ec2: 4, progress: 5, hostNetwork: 6 } as const
 
 /**
  * `throttled`: some calls fail with RequestLimitExceeded. `eventual`: answers may be out of date.

@@ -47,7 +47,7 @@ let access: LabAccess
 
 beforeAll(async () => {
   for (const name of [NAME, OTHER]) await labCommand(name, 'down')
-  // On a new machine, the first `lab load` installs them, which changes /etc.
+  // On a new machine, the first `lab up` installs them, which changes /etc.
   await ensureHostPackages({ packages: LOADING_PACKAGES })
   before = await hostState()
   access = await labUp(NAME)
@@ -80,7 +80,7 @@ describe('a lab that is up', () => {
     }
   })
 
-  it('starts a pod whose image is pinned by the digest for all platforms', async () => {
+  it('pulls the image of a pod, which is pinned by the digest for all platforms', async () => {
     const { binaries } = await ensureArtifacts({ only: ['binaries'] })
     const folder = await mkdtemp(join(tmpdir(), 'zonefall-pinned-'))
     await makeImage(join(folder, 'layout'), 'example.com/team/pause:1', join(binaries, 'pause'))
@@ -89,7 +89,6 @@ describe('a lab that is up', () => {
     const pods = kubeClient(access, CoreV1Api)
     const pod = { namespace: 'default', name: 'pinned' }
     try {
-      expect(await labCommand(NAME, 'load', image)).toMatchObject({ code: 0 })
       const spec = { containers: [{ name: 'pause', image }], terminationGracePeriodSeconds: 0 }
       await pods.createNamespacedPod({ ...pod, body: { metadata: { name: pod.name }, spec } })
       await until('the pod', { timeoutMs: 120_000, intervalMs: 250 }, async () => {

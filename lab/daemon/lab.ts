@@ -33,6 +33,7 @@ import {
   VPC_ID,
 } from '../network/vpc.ts'
 import { policiesEnforced } from '../network/policies-enforced.ts'
+import { pullOnDemand } from '../registry/pull-on-demand.ts'
 import { createRegistry } from '../registry/registry.ts'
 import { createKms } from '../kms/kms-service.ts'
 import { createScheduler } from '../scheduler/create-scheduler.ts'
@@ -149,10 +150,13 @@ export class Lab {
     })
     this.#ec2 = ec2
     await this.#serve(ec2.listener, EC2_PORT, DESCRIPTORS.ec2)
+    const hostNetwork = `/proc/${process.pid}/fd/${DESCRIPTORS.hostNetwork}`
     await this.#serve(
       createRegistry({
         images: config.artifacts.imageLayouts,
         loaded: config.artifacts.loadedImages,
+        // A run that boots a lab for itself has pulled its images before.
+        ...(config.tied ? {} : { pull: pullOnDemand(config.artifacts.loadedImages, hostNetwork) }),
       }).listener,
       REGISTRY_PORT,
     )

@@ -39,6 +39,7 @@ export async function launchDaemon(options: {
   const [apiServer, ec2] = await Promise.all([listenOnLoopback(), listenOnLoopback()])
   const ports = { apiServer: portOf(apiServer), ec2: portOf(ec2) }
   const log = openSync(join(paths.logs, 'daemon.log'), 'a')
+  const hostNetwork = openSync('/proc/self/ns/net', 'r')
   const child = spawn(
     'unshare',
     [
@@ -65,11 +66,13 @@ export async function launchDaemon(options: {
         descriptorOf(apiServer),
         descriptorOf(ec2),
         'pipe',
+        hostNetwork,
       ],
       env: { ...process.env, ZONEFALL_LAB_CONFIG: JSON.stringify({ ...config, ports }) },
     },
   )
   closeSync(log)
+  closeSync(hostNetwork)
   apiServer.close()
   ec2.close()
   if (child.pid === undefined) {

@@ -9,6 +9,7 @@ import { ensureHostPackages } from '../artifacts/host-packages.ts'
 import { run } from '../std/run.ts'
 import { loadImage, LOADING_PACKAGES } from './load-image.ts'
 import { labCommand } from '../testing/lab-under-test.ts'
+import { pullOnDemand } from './pull-on-demand.ts'
 import { createRegistry } from './registry.ts'
 import { makeImage } from './testing/make-image.ts'
 import { serveIndex } from './testing/serve-index.ts'
@@ -152,6 +153,39 @@ it('keeps the digest of an image for several platforms', async () => {
   const platforms = manifests.map(({ digest }) => manifestOf(`${repository}@${digest}`))
   // That of this machine, and none for the others.
   expect((await Promise.all(platforms)).map(({ status }) => status)).toEqual([200, 404])
+})
+
+/** A registry that pulls on demand. Returns how containerd asks it for an image. */
+async function pulling(name: string): Promise<(host: string, path: string) => Promise<Response>> {
+  const loaded = join(folder, name)
+  const pull = pullOnDemand(loaded, `/proc/${process.pid}/ns/net`)
+  const address = await serve(createRegistry({ images: [], loaded, pull }).listener)
+  return (host, path) => fetch(`http://${address}/v2/${path}?ns=${host}`, { method: 'HEAD' })
+}
+
+it('pulls an image once when three nodes ask for it', async () => {
+  const { listener } = createRegistry({ images: [layout] })
+  let lookups = 0
+  const host = await serve((request, response) => {
+    if (request.url?.endsWith('/manifests/1.4')) lookups++
+    listener(request, response)
+  })
+  const ask = await pulling('on-demand')
+  const node = async () => (await ask(host, 'team/database/manifests/1.4')).status
+  expect(await Promise.all([node(), node(), node()])).toEqual([200, 200, 200])
+  expect([await node(), lookups]).toEqual([200, 1])
+})
+
+it('says in the status line why it could not pull, and tries again for the next request', async () => {
+  const ask = await pulling('refused')
+  const { status, statusText } = await ask(theirs, 'team/database/manifests/1.4')
+  expect(status).toBe(424)
+  expect(statusText).toContain(`sudo skopeo login ${theirs}`)
+  expect(statusText).toMatch(/unauthorized|authentication required/)
+  const file = join(folder, 'later.json')
+  await writeFile(file, JSON.stringify({ auths: { [theirs]: { auth: LOGIN } } }))
+  vi.stubEnv('REGISTRY_AUTH_FILE', file)
+  expect((await ask(theirs, 'team/database/manifests/1.4')).status).toBe(200)
 })
 
 it('refuses an archive for a name with the digest of another image', async () => {

@@ -52,6 +52,19 @@ export async function loadImage(source: string, folder: string, as?: string): Pr
   return images.map(({ name }) => pulledImageName(name))
 }
 
+/**
+ * Like `loadImage`, but never takes the name for that of a file.
+ *
+ * @param wrapper a command that runs skopeo
+ */
+export function copyFromRegistry(
+  name: string,
+  folder: string,
+  wrapper: readonly string[],
+): Promise<void> {
+  return copyImage(`docker://${name}`, name, folder, wrapper)
+}
+
 interface Found {
   /** Its name for skopeo. */
   readonly from: string
@@ -84,13 +97,19 @@ async function readArchive(file: string): Promise<Found[]> {
  *
  * @throws Error also if the name has a digest that isn't the image's
  */
-async function copyImage(from: string, name: string, folder: string): Promise<void> {
+async function copyImage(
+  from: string,
+  name: string,
+  folder: string,
+  wrapper: readonly string[] = [],
+): Promise<void> {
   const beside = join(folder, `.${randomBytes(4).toString('hex')}`)
   const blobs = join(beside, 'blobs/sha256')
   // Like Docker, use HTTP for a registry on this machine.
   const plain = /^docker:\/\/(localhost|127\.\d+\.\d+\.\d+)[:/]/.test(from)
   const source = from.startsWith('docker://') ? from.slice('docker://'.length) : undefined
-  const skopeo = ['env', ...(source === undefined ? [] : await loginVariables(source)), 'skopeo']
+  const login = source === undefined ? [] : await loginVariables(source)
+  const skopeo = [...wrapper, 'env', ...login, 'skopeo']
   try {
     await mkdir(blobs, { recursive: true })
     const top = join(beside, 'top.json')

@@ -28,11 +28,7 @@ export async function pullMissing(
     const elapsed = () => ({ elapsedMs: Math.round(performance.now() - begin) })
     onEvent({ step, state: 'begin', text: `pulling ${name}` })
     try {
-      for (const missing of missingPackages(LOADING_PACKAGES)) {
-        const text = `The lab will install with apt-get: ${missing}.`
-        onEvent({ step: 'notice', state: 'end', text, elapsedMs: 0 })
-      }
-      await ensureHostPackages({ packages: LOADING_PACKAGES })
+      await installPuller(onEvent)
       await loadImage(name, loadedImages())
       onEvent({ step, state: 'end', text: `pulled ${name}`, ...elapsed() })
     } catch (error) {
@@ -44,6 +40,24 @@ export async function pullMissing(
       })
     }
   }
+}
+
+/** Prepares the host for the pulls of pods. A lab is of use without them, so a failure is only told. */
+export async function preparePulls(onEvent: (event: BootEvent) => void): Promise<void> {
+  try {
+    await installPuller(onEvent)
+  } catch (error) {
+    const text = `Pods can't pull images until skopeo is installed: ${messageOf(error)}`
+    onEvent({ step: 'notice', state: 'end', text, elapsedMs: 0 })
+  }
+}
+
+async function installPuller(onEvent: (event: BootEvent) => void): Promise<void> {
+  for (const missing of missingPackages(LOADING_PACKAGES)) {
+    const text = `The lab will install with apt-get: ${missing}.`
+    onEvent({ step: 'notice', state: 'end', text, elapsedMs: 0 })
+  }
+  await ensureHostPackages({ packages: LOADING_PACKAGES })
 }
 
 /** What to do instead of pulling an image: take one that the lab has, or load it. */

@@ -4,7 +4,7 @@ import type { Server } from 'node:http'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 
 import { readLayout } from '../artifacts/oci-layout.ts'
 import { createRegistry, imageTable } from './registry.ts'
@@ -34,6 +34,22 @@ beforeAll(async () => {
 afterAll(async () => {
   server.close()
   await rm(folder, { recursive: true })
+})
+
+it('pulls no image that the lab builds itself, and nothing that is not the name of an image', async () => {
+  const asked: string[] = []
+  const pull = (name: string): Promise<void> => Promise.resolve(void asked.push(name))
+  const own = createServer(createRegistry({ images: [], pull }).listener).listen(0, '127.0.0.1')
+  onTestFinished(() => void own.close())
+  await new Promise((resolve) => own.once('listening', resolve))
+  const address = own.address()
+  if (address === null || typeof address === 'string') throw new Error('no port')
+  const ask = (path: string) => fetch(`http://127.0.0.1:${address.port}/v2/${path}`)
+  const built = await ask('library/mongo/manifests/8.0?ns=docker.io')
+  expect(built.statusText).toContain('lab up --images mongodb builds it')
+  expect((await ask('db/manifests/1?ns=--help')).status).toBe(404)
+  await ask('library/mongo/manifests/7.0?ns=docker.io')
+  expect(asked).toEqual(['docker.io/library/mongo:7.0'])
 })
 
 describe('manifests', () => {

@@ -7,9 +7,11 @@ import { pipeline } from 'node:stream/promises'
 import { z } from 'zod'
 
 import { loadedLayouts } from './loaded-images.ts'
+import type { Pull } from './pull-on-demand.ts'
 import { parseImage } from '../../lib/std/image-name.ts'
 import { ALL_IMAGES, demandFor } from '../artifacts/image-names.ts'
 import { blobPath, readLayout } from '../artifacts/oci-layout.ts'
+import { messageOf } from '../std/error-facts.ts'
 
 /** One name of an image and the real software behind it, for reports. */
 export interface ImageTableRow {
@@ -23,6 +25,8 @@ export function imageTable(): ImageTableRow[] {
     names.map((name) => ({ name, standsBehind })),
   )
 }
+
+const IMAGE_NAME = /^[a-z\d][\w.:-]*(?:\/\w[\w.-]*)+(?::\w[\w.-]*|@sha256:[\da-f]{64})$/i
 
 const indexShape = z.object({
   manifests: z
@@ -65,6 +69,8 @@ export function createRegistry(options: {
   readonly images: readonly string[]
   /** Folder with the layouts of images that users have loaded. */
   readonly loaded?: string
+  /** Gets an image into `loaded` when a node asks for one that the lab doesn't have. */
+  readonly pull?: Pull
 }): { listener: RequestListener } {
   let offer: Promise<Offer> | undefined
   const upToDate = async (): Promise<Offer> => {
@@ -77,7 +83,7 @@ export function createRegistry(options: {
   }
   return {
     listener: (request, response) => {
-      answer(request, response, upToDate).catch((error: unknown) => {
+      answer(request, response, upToDate, options.pull).catch((error: unknown) => {
         if (response.headersSent) response.destroy()
         else fail(response, 500, 'UNKNOWN', String(error))
       })
@@ -124,6 +130,7 @@ async function answer(
   request: IncomingMessage,
   response: ServerResponse,
   offered: () => Promise<Offer>,
+  pull: Pull | undefined,
 ): Promise<void> {
   response.setHeader('Docker-Distribution-Api-Version', 'registry/2.0')
   if (request.method !== 'GET' && request.method !== 'HEAD') {
@@ -148,10 +155,22 @@ async function answer(
     return
   }
   const host = url.searchParams.get('ns') ?? undefined
-  const manifest = findManifest(offer, host, repository, reference)
+  const separator = reference.includes(':') ? '@' : ':'
+  const name = `${host === undefined ? '' : `${host}/`}${repository}${separator}${reference}`
+  let manifest = findManifest(offer, host, repository, reference)
+  if (manifest === undefined && host !== undefined && pull && IMAGE_NAME.test(name)) {
+    try {
+      // A pulled image would replace the lab's own, also in later labs.
+      const advice = howToHave(name)
+      if (advice !== undefined) throw new Error(`The lab has its own build of it: ${advice}.`)
+      await pull(name)
+    } catch (error) {
+      failPull(response, `The lab has not pulled ${name}. ${messageOf(error)}`)
+      return
+    }
+    manifest = findManifest(await offered(), host, repository, reference)
+  }
   if (manifest === undefined) {
-    const separator = reference.includes(':') ? '@' : ':'
-    const name = `${host === undefined ? '' : `${host}/`}${repository}${separator}${reference}`
     fail(
       response,
       404,
@@ -241,6 +260,15 @@ function rangeOf(
   const start = first === '' ? Math.max(0, size - Number(last)) : Number(first)
   const end = first === '' || last === '' ? size - 1 : Math.min(Number(last), size - 1)
   return start >= size || start > end ? 'unsatisfiable' : { start, end }
+}
+
+/**
+ * containerd asks with HEAD, so it gets no body, and it reports a 404 only as "not found". For other
+ * codes, it puts the status line into the pod's events.
+ */
+function failPull(response: ServerResponse, message: string): void {
+  response.statusMessage = message.replaceAll(/[^ -~]+/g, ' ').slice(0, 1000)
+  fail(response, 424, 'MANIFEST_UNKNOWN', message)
 }
 
 function fail(response: ServerResponse, status: number, code: string, message: string): void {

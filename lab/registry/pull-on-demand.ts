@@ -1,0 +1,33 @@
+import { missingPackages } from '../artifacts/host-packages.ts'
+import { messageOf } from '../std/error-facts.ts'
+import { copyFromRegistry, LOADING_PACKAGES } from './load-image.ts'
+import { loginHint } from './registry-login.ts'
+
+/** Gets an image into the registry's folder, or throws an error that says why it can't. */
+export type Pull = (name: string) => Promise<void>
+
+/**
+ * Pulls the images that nodes ask for. The nodes of three zones ask at the same time, and ask again
+ * if a pull takes long, so all requests for an image share one pull.
+ *
+ * @param folder that of the loaded images
+ * @param hostNetwork the file of the host's network namespace, because the lab's has no way out
+ */
+export function pullOnDemand(folder: string, hostNetwork: string): Pull {
+  const pulls = new Map<string, Promise<void>>()
+  const pull = async (name: string): Promise<void> => {
+    const missing = missingPackages(LOADING_PACKAGES).join(' ')
+    if (missing !== '')
+      throw new Error(`The host lacks ${missing}: sudo apt-get install ${missing}`)
+    try {
+      await copyFromRegistry(name, folder, ['nsenter', `--net=${hostNetwork}`])
+    } catch (cause) {
+      throw new Error(`${loginHint(name)}. ${messageOf(cause)}`, { cause })
+    }
+  }
+  return (name) => {
+    const running = pulls.get(name) ?? pull(name).finally(() => pulls.delete(name))
+    pulls.set(name, running)
+    return running
+  }
+}
