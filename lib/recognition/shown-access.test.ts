@@ -1,9 +1,12 @@
 import { expect, test } from 'vitest'
 import { parseManifests } from '../manifests/manifests.ts'
 import type { DatabaseFacts } from '../model/database-facts.ts'
+import { PreflightError } from '../model/errors.ts'
 import { cassandraFacts } from '../databases/cassandra/facts.ts'
+import { mongodbFacts } from '../databases/mongodb/facts.ts'
 import { mysqlFacts } from '../databases/mysql/facts.ts'
 import { postgresqlFacts } from '../databases/postgresql/facts.ts'
+import { valkeyFacts } from '../databases/valkey/facts.ts'
 import { workloadOf } from './recognize.ts'
 import { accessTo } from './shown-access.ts'
 
@@ -120,6 +123,49 @@ test('a login that the manifests don’t show is refused, with the setting to ad
   }
   const open = 'env: [{ name: MYSQL_ALLOW_EMPTY_PASSWORD, value: "1" }]'
   expect(credentials(mysqlFacts, open)).toBe(undefined)
+})
+
+/** What a run does about the login of a database with these arguments, and this file in a Secret. */
+function outcomeOf(facts: DatabaseFacts, args: readonly string[], file = ''): string {
+  const text = database(facts, `args: ${JSON.stringify(args)}`).replace(
+    'MYSQL_ROOT_PASSWORD: R2VoZWlt',
+    `settings: "${btoa(file)}"`,
+  )
+  try {
+    const [made] = shown(facts, text).secrets
+    return made ? atob(made.data['password'] ?? '') : 'open'
+  } catch (error) {
+    if (error instanceof PreflightError && error.hint?.includes('credentials')) return 'refused'
+    throw error
+  }
+}
+
+const MD5 = 'host all all 0.0.0.0/0 md5'
+const superuser = (password: string): string =>
+  `postgresql:\n  authentication: { superuser: { password: '${password}' } }\n  pg_hba:\n    - ${MD5}`
+
+test.for<[string, DatabaseFacts, string[], string, string]>([
+  ['MongoDB with --auth', mongodbFacts, ['--auth'], '', 'refused'],
+  ['MongoDB with a key file', mongodbFacts, ['-c', 'exec mongod --keyFile /k'], '', 'refused'],
+  ['mongod.conf', mongodbFacts, [], 'security: { authorization: enabled }', 'refused'],
+  [
+    'mongod.conf without a login',
+    mongodbFacts,
+    [],
+    'security: { authorization: disabled }',
+    'open',
+  ],
+  ['MongoDB in transition', mongodbFacts, ['--keyFile=/k', '--transitionToAuth'], '', 'open'],
+  ['a flag under a condition', mongodbFacts, ['if [ "$A" ]; then mongod --auth; fi'], '', 'open'],
+  ['pg_hba.conf', postgresqlFacts, [], `host all all 127.0.0.1/32 trust\n${MD5}`, 'refused'],
+  ['pg_hba.conf with trust', postgresqlFacts, [], `host all all 10.0.0.0/8 trust\n${MD5}`, 'open'],
+  ['a password for standbys', postgresqlFacts, [], 'host replication all all md5', 'open'],
+  ['patroni.yaml', postgresqlFacts, [], superuser('Geheim'), 'Geheim'],
+  ['a template of patroni.yaml', postgresqlFacts, [], superuser('${PASSWORD}'), 'refused'],
+  ['valkey.conf', valkeyFacts, [], 'requirepass Geheim', 'Geheim'],
+  ['cassandra.yaml', cassandraFacts, [], 'authenticator: PasswordAuthenticator', 'refused'],
+])('the login is settled before a deployment: %s', ([, facts, args, file, expected]) => {
+  expect(outcomeOf(facts, args, file)).toBe(expected)
 })
 
 test.for<[string, string, object]>([

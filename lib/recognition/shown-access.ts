@@ -87,6 +87,20 @@ function shownLogin(
   const found = containers.find(({ name }) => name === container)
   if (!found) return undefined
   const settings = objects.filter(({ object: { kind } }) => kind === 'ConfigMap')
-  const configuration = [set, ...settings].flatMap(({ object }) => textsIn(object))
-  return login(variablesOf(found, volumes, objects), configuration)
+  const variables = variablesOf(found, volumes, objects)
+  const mounted = new Set(variables.mountedSecrets?.map(({ secret }) => secret))
+  const secrets = objects.filter(
+    ({ object: { kind, metadata } }) => kind === 'Secret' && mounted.has(metadata.name),
+  )
+  return login(variables, [
+    ...[set, ...settings].flatMap(({ object }) => textsIn(object)),
+    ...secrets.flatMap((secret) => filesOf(secret)),
+  ])
+}
+
+/** A file of settings that has a password is often kept in a Secret. */
+function filesOf({ object }: ManifestObject): string[] {
+  const { data, stringData }: Readonly<Record<string, unknown>> = { ...object }
+  const decoded = textsIn(data).map((text) => Buffer.from(text, 'base64').toString())
+  return [...decoded, ...textsIn(stringData)]
 }

@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import type { DatabaseFacts } from '../../model/database-facts.ts'
-import type { ShownLogin, Variables } from '../../model/variables.ts'
+import { login } from './login.ts'
 import { type Details, diagnose, type Options, problems, review } from './review.ts'
 
 const error = "must be 'majority', 'default', a number from 1 to 50, or a custom concern's name"
@@ -16,14 +16,6 @@ const optionsSchema = z
     path: ['journal'],
     error: 'can be set only together with w',
   })
-
-/** The variables with user and password: Docker's image, MongoDB's, Bitnami's, Percona's operator. */
-const ACCOUNTS = [
-  ['MONGO_INITDB_ROOT_USERNAME', 'MONGO_INITDB_ROOT_PASSWORD'],
-  ['MONGODB_INITDB_ROOT_USERNAME', 'MONGODB_INITDB_ROOT_PASSWORD'],
-  ['MONGODB_ROOT_USER', 'MONGODB_ROOT_PASSWORD'],
-  ['MONGODB_DATABASE_ADMIN_USER', 'MONGODB_DATABASE_ADMIN_PASSWORD'],
-] as const
 
 /** A replica set of MongoDB. */
 export const mongodbFacts = {
@@ -45,11 +37,3 @@ export const mongodbFacts = {
   // Those of Docker's image, of Bitnami's, and of MongoDB's operator.
   dataDirectories: () => ['/data/db', '/bitnami/mongodb/data/db', '/data/journal'],
 } as const satisfies DatabaseFacts<Options, Details>
-
-function login({ all }: Variables): ShownLogin | undefined {
-  for (const [user, secret] of ACCOUNTS) {
-    const password = all[secret]
-    if (password) return { username: all[user] ?? { text: 'root' }, password }
-  }
-  return undefined
-}

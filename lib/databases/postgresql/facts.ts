@@ -1,5 +1,5 @@
 import { type DatabaseFacts, madeAndDeleted } from '../../model/database-facts.ts'
-import type { ShownLogin, Variables } from '../../model/variables.ts'
+import { login } from './login.ts'
 import { dataDirectories, losses } from './losses.ts'
 
 const PORT = 5432
@@ -36,28 +36,3 @@ export const postgresqlFacts = {
     ]
   },
 } as const satisfies DatabaseFacts
-
-/** The variables for a password, its user and its database. Those of superusers come first. */
-const LOGINS: readonly (readonly string[])[] = [
-  ['PATRONI_SUPERUSER_PASSWORD', 'PATRONI_SUPERUSER_USERNAME'],
-  // Zalando's Spilo
-  ['PGPASSWORD_SUPERUSER', 'PGUSER_SUPERUSER'],
-  // Bitnami's images, and Docker's official one
-  ['POSTGRES_POSTGRES_PASSWORD'],
-  ['POSTGRESQL_POSTGRES_PASSWORD'],
-  ['POSTGRES_PASSWORD', 'POSTGRES_USER', 'POSTGRES_DB', 'POSTGRES_DATABASE'],
-  ['POSTGRESQL_PASSWORD', 'POSTGRESQL_USERNAME', 'POSTGRESQL_DATABASE'],
-  ['PGPASSWORD', 'PGUSER', 'PGDATABASE'],
-]
-
-function login({ all }: Variables): ShownLogin | undefined {
-  for (const names of LOGINS) {
-    const [password, username = { text: 'postgres' }, ...databases] = names.map((name) => all[name])
-    if (password === undefined) continue
-    // Without a name, the server looks for a database that is called like the user.
-    const database = databases.length === 0 ? { text: 'postgres' } : databases.find(Boolean)
-    const isKnown = typeof database === 'object' && 'text' in database
-    return { username, password, ...(isKnown ? { database: database.text } : {}) }
-  }
-  return undefined
-}
