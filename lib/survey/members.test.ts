@@ -152,6 +152,27 @@ describe('a server that founds a cluster at each start', () => {
   ]
   const first = (command: string) =>
     galera(`if [ "$HOSTNAME" = db-0 ]; then ${command}; fi\nexec mariadbd`)
+  const recovery = (value: string, before = '') => [
+    manifest('db', 'mariadb-galera', 3, {
+      container: {
+        env: [{ name: 'RECOVER', value }],
+        command: [
+          'bash',
+          '-c',
+          `${before}
+          if [ ! -d /data/mysql ]; then
+            NEW=--wsrep-new-cluster
+          elif [ "$RECOVER" = "true" ]; then
+            if [ -f /data/grastate.dat ]; then
+              sed -i 's/safe_to_bootstrap: 0/safe_to_bootstrap: 1/' /data/grastate.dat
+            fi
+            NEW=--wsrep-new-cluster
+          fi
+          exec mariadbd $NEW`,
+        ],
+      },
+    }),
+  ]
   const group = (value: string) => [
     manifest('db', 'mysql', 3, {
       file: `[mysqld]\nloose-group_replication_group_name=x\nloose-group_replication_bootstrap_group=${value}`,
@@ -170,6 +191,10 @@ describe('a server that founds a cluster at each start', () => {
     ['the empty address', first('exec mariadbd --wsrep-cluster-address=gcomm://'), FOUNDS],
     ['only without data', first('[ -d /data/mysql ] || exec mariadbd --wsrep-new-cluster'), CLEAR],
     ['only without peers', first('getent hosts db || exec mariadbd --wsrep-new-cluster'), CLEAR],
+    ['a recovery that is switched on', recovery('true'), FOUNDS],
+    ['a recovery that is switched off', recovery('false'), CLEAR],
+    ['a recovery that the script switches on', recovery('false', 'RECOVER=true'), FOUNDS],
+    ['a switch with an unknown value', recovery('$(OTHER)'), FOUNDS],
     ['Group Replication', group('ON'), FOUNDS],
     ['Group Replication, mended', group('OFF'), CLEAR],
     ['etcd', etcd('true'), FOUNDS],

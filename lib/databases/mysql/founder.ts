@@ -1,5 +1,6 @@
 import { isCertain } from '../../model/fact.ts'
 import type { Configuration } from '../../server-config/configuration.ts'
+import { scriptsThatCanRun } from '../../server-config/dead-branches.ts'
 import type { Founder } from '../../topology/pitfalls.ts'
 import { MYSQLD } from './settings.ts'
 
@@ -21,7 +22,7 @@ export function founderOf(workload: Configuration): Founder | undefined {
     ?.value.match(/^(off|0|false)$/i)
   if (isOn('group_replication_bootstrap_group') && !startsByHand)
     return { setting: 'group_replication_bootstrap_group', isForced: true }
-  const scripts = workload.pods.flatMap((pod) => pod.scripts).join('\n')
+  const scripts = workload.pods.flatMap((pod) => scriptsThatCanRun(pod)).join('\n')
   const isForced = MARKS_SAFE.test(scripts)
   const isGuarded = ASKS_PEERS.test(scripts) || (!isForced && LOOKS_AT_DATA.test(scripts))
   const variable = (name: RegExp): string | undefined =>
