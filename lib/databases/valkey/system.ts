@@ -130,7 +130,7 @@ function read(database: Layout): Reading {
     doubt:
       settings.doubtAbout(...TO_WRITE, ...PRIORITY) ??
       (priorities.some(({ value }) => value === 0)
-        ? 'Sentinel never promotes a server with replica-priority 0, and some of its servers have it.'
+        ? 'Sentinel never promotes a server with replica-priority 0, and some of its servers may have it.'
         : undefined),
     commits: parsed({
       confirmations: 0,
