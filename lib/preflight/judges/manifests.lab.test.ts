@@ -53,6 +53,12 @@ async function refusal(chosen: Chosen, target: { kind: 'kubeconfig'; namespace: 
 const POD = '      terminationGracePeriodSeconds: 1800\n'
 const SPREAD = 'topologySpreadConstraint: [{maxSkew: 1}]\n'
 
+test('a lab may lack an operator, because a run installs it', async () => {
+  const chosen = { scenarios: [{ id: 'postgresql/x/y' }], manifests: {} }
+  expect(await judgeManifests(api.cluster, { ...NEW, kind: 'lab' }, chosen)).toEqual([])
+  expect(await refusal(chosen)).toContain("a kind that the cluster doesn't have")
+})
+
 test("the project's own manifests are taken, and nothing is made", async () => {
   const { items: before } = await api.cluster.storage.listStorageClass()
   // This cluster has no operators.

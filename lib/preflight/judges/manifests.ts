@@ -108,7 +108,15 @@ export async function judgeManifests(
   const asked = await namespaceToAsk(cluster, target.namespace)
   const placed = { ...target, namespace: asked }
   const objects = placeManifests(await read(chosen, target), placed, newRunId(new Date()))
-  return judgeIn(cluster, objects, { asked, isHome: asked === target.namespace })
+  // A lab that is up gets an operator only when a run needs it.
+  const isToCome = async (one: ManifestObject): Promise<boolean> =>
+    target.kind === 'lab' &&
+    !isBuiltIn(one.object) &&
+    isKnownOnLab(one, objects) &&
+    !(await isKnown(cluster, one))
+  const toCome = await Promise.all(objects.map(isToCome))
+  const present = objects.filter((_, index) => !toCome[index])
+  return judgeIn(cluster, present, { asked, isHome: asked === target.namespace })
 }
 
 /** Does the same as `judgeManifests` for objects that are applied to a namespace unchanged. */
