@@ -172,6 +172,22 @@ Examples:
   })
 
 program
+  .command('images')
+  .description('list the images that the lab builds itself, and those that it has pulled or loaded')
+  .option('--json', 'as JSON')
+  .addHelpText('after', '\nExample:\n  npx zonefall lab images')
+  .action(async (flags: { json?: true }) => {
+    const { ownImages } = await import('../registry/registry.ts')
+    const { loadedNames } = await import('../registry/loaded-images.ts')
+    const [own, loaded] = [ownImages(), loadedNames()]
+    const lines = [
+      ...own.map(({ name, standsBehind }) => `${name}  ${standsBehind}`),
+      ...loaded.map((name) => `${name}  pulled or loaded`),
+    ]
+    console.log(flags.json ? JSON.stringify({ own, loaded }) : lines.join('\n'))
+  })
+
+program
   .command('check')
   .description('check whether this machine can run the lab, and print the findings as JSON')
   .action(async () => {

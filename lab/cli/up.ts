@@ -16,9 +16,9 @@ import { DEFAULT_INSTANCE_TYPE } from '../ec2/instances/instance-types.ts'
 import type { VpcCniMode } from '../ec2/network-interfaces/vpc-cni.ts'
 import type { Timers } from '../cluster/timers.ts'
 import { REGION } from '../network/vpc.ts'
-import { isLoaded, loadedImages } from '../registry/loaded-images.ts'
+import { loadedImages } from '../registry/loaded-images.ts'
 import { preparePulls, pullMissing } from '../registry/pull-missing.ts'
-import { imageTable } from '../registry/registry.ts'
+import { ownImages } from '../registry/registry.ts'
 import { lock } from '../std/lock.ts'
 import type { LabPaths } from '../std/paths.ts'
 import { installOperator } from '../cluster/install-operator.ts'
@@ -199,8 +199,7 @@ function accessTo(
     ...(lab.iamPolicy === undefined ? LAB_CREDENTIALS : RESTRICTED_CREDENTIALS),
     logs: paths.logs,
     kubernetesVersion: GO_MODULES['k8s.io/kubernetes'].version,
-    // An image that the user has loaded replaces the lab's own.
-    images: imageTable().filter(({ name }) => !isLoaded(name)),
+    images: ownImages(),
     differences: differencesOf(lab),
     hasShortTimers: lab.timers === 'short',
     reused: lab.reused,

@@ -1,5 +1,5 @@
 import { existsSync, readdirSync } from 'node:fs'
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
 import { unescape } from 'node:querystring'
 import { pulledImageName } from '../../lib/std/image-name.ts'
 import { Cache } from '../artifacts/cache.ts'
@@ -25,6 +25,10 @@ export function loadedLayouts(folder: string, image?: string): string[] {
     .toSorted((a, b) => Number(a.path === a.due) - Number(b.path === b.due))
     .map(({ path }) => path)
 }
+
+/** The names by which nodes pull the loaded images. */
+export const loadedNames = (): string[] =>
+  loadedLayouts(loadedImages()).map((path) => pulledImageName(unescape(basename(path))))
 
 export const isLoaded = (image: string, folder: string = loadedImages()): boolean =>
   loadedLayouts(folder, image).length > 0

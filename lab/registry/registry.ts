@@ -6,7 +6,7 @@ import { pipeline } from 'node:stream/promises'
 
 import { z } from 'zod'
 
-import { loadedLayouts } from './loaded-images.ts'
+import { isLoaded, loadedLayouts } from './loaded-images.ts'
 import type { Pull } from './pull-on-demand.ts'
 import { parseImage } from '../../lib/std/image-name.ts'
 import { ALL_IMAGES, demandFor } from '../artifacts/image-names.ts'
@@ -24,6 +24,11 @@ export function imageTable(): ImageTableRow[] {
   return ALL_IMAGES.flatMap(({ names, standsBehind }) =>
     names.map((name) => ({ name, standsBehind })),
   )
+}
+
+/** The lab's own images that nodes get. An image that the user has loaded replaces one of them. */
+export function ownImages(): ImageTableRow[] {
+  return imageTable().filter(({ name }) => !isLoaded(name))
 }
 
 const IMAGE_NAME = /^[a-z\d][\w.:-]*(?:\/\w[\w.-]*)+(?::\w[\w.-]*|@sha256:[\da-f]{64})$/i

@@ -8,7 +8,7 @@ import { LAB_COMMAND } from '../targets/lab.ts'
 export function labCommand(): Command {
   return new Command('lab')
     .description(
-      'use the lab on its own: up, load IMAGE, check, down, status, capacity ZONE on|off, ssh NODE, kubeconfig, cache',
+      'use the lab on its own: up, load IMAGE, images, check, down, status, capacity ZONE on|off, ssh NODE, kubeconfig, cache',
     )
     .argument('[args...]', "the lab's command and options; `lab --help` lists them")
     .helpOption(false)

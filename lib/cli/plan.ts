@@ -8,6 +8,7 @@ import { FUTURE_RUN_ID, type PlannedCall } from '../plan/planned-calls.ts'
 import { withClaim } from '../model/aliases.ts'
 import type { Tier } from '../model/scenario.ts'
 import { evidentAnswers, printAnswers } from './answer-at-once.ts'
+import { chartAdvice, type ChartFlags } from './chart-advice.ts'
 import type { ZoneTestFlags } from '../plan/choose-scenarios.ts'
 import type { TargetOptions } from '../project/choose-target.ts'
 import { checkManifests, nameManifests } from '../plan/check-options.ts'
@@ -17,11 +18,12 @@ import { needsInWords } from './list.ts'
 import { makePlan, type Plan } from '../plan/make-plan.ts'
 import { existingText } from '../plan/existing.ts'
 import type { PlannedObject } from '../plan/objects.ts'
+import { cleanLine } from '../report/text.ts'
 import { riskText } from './risk-text.ts'
 import { isSickZoneTrial } from '../project/zone-turns.ts'
 import { costOptions, targetOptions, tierOption, zoneTestOptions } from './run.ts'
 
-interface PlanFlags extends TargetOptions, ZoneTestFlags, ExistingFlags {
+interface PlanFlags extends TargetOptions, ZoneTestFlags, ExistingFlags, ChartFlags {
   readonly tier?: Tier
   readonly tags?: string[]
   readonly manifests?: Record<string, string>
@@ -67,14 +69,14 @@ export function planCommand(): Command {
         prices,
       })
       const json = { version: 1, ...plan, scenarios: plan.scenarios.map(withClaim) }
-      console.log(flags.json ? JSON.stringify(json, null, 2) : planText(plan))
+      console.log(flags.json ? JSON.stringify(json, null, 2) : planText(plan, flags))
       if (plan.refusals.length > 0) process.exitCode = 3
       if (flags.budgetUsd !== undefined) refuseAboveBudget(plan, flags.budgetUsd)
     })
 }
 
 /** A plan for a person to read. */
-export function planText(plan: Plan): string {
+export function planText(plan: Plan, flags: ChartFlags = {}): string {
   return [
     ...whereText(plan),
     ...plan.notes,
@@ -88,7 +90,8 @@ export function planText(plan: Plan): string {
     ]),
     '',
     ...zoneTestText(plan),
-    ...risksText(plan),
+    ...risksText(plan, flags),
+    ...imagesText(plan),
     ...(plan.creates.length > 0
       ? ['Created for each scenario file, and deleted when it ends:']
       : []),
@@ -142,14 +145,26 @@ function zoneTestText({ scenarios, existing }: Plan): string[] {
   ]
 }
 
-function risksText({ risks, existing }: Plan): string[] {
+function risksText({ risks, existing }: Plan, { surveyCommands }: ChartFlags): string[] {
   return risks.length === 0
     ? []
     : [
         `Risks that the ${existing.length > 0 ? 'objects' : 'manifests'} show:`,
         ...risks.flatMap((risk) => riskText(risk, risk.setup)),
+        ...chartAdvice(surveyCommands),
         '',
       ]
+}
+
+const IMAGE_SOURCES = { loaded: 'was pulled or loaded before', pulled: 'must be pulled' } as const
+
+function imagesText({ images }: Plan): string[] {
+  const lines = images.map((image) =>
+    image.source === 'replaced'
+      ? `  ${image.name} is replaced by the lab's own: ${image.standsBehind}`
+      : `  ${cleanLine(image.name)} ${IMAGE_SOURCES[image.source]}`,
+  )
+  return lines.length === 0 ? [] : ['Images:', ...lines, '']
 }
 
 function whereText({ target, context, namespace, tier, zones }: Plan): string[] {

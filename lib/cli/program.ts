@@ -8,6 +8,7 @@ import { cleanupCommand } from './cleanup.ts'
 import { completionCommand } from './completion.ts'
 import { doctorCommand } from './doctor/doctor.ts'
 import { defaultExisting } from '../plan/discover.ts'
+import { surveyCommandsFor } from './chart-advice.ts'
 import { gatherManifests, refusePathFilters } from './gather-manifests.ts'
 import { initCommand } from './init/init.ts'
 import { addKubectlFlags } from './kubectl-flags.ts'
@@ -98,7 +99,10 @@ async function applySettings(command: Command): Promise<void> {
   command.setOptionValueWithSource('settings', settings, 'config')
   // Broken manifests must not keep `cleanup` from its work.
   if (!['run', 'plan', 'list'].includes(command.name())) return
-  const manifests = await gatherManifests(command.getOptionValue('manifests') ?? {}, command.opts())
+  const paths: Record<string, string | string[]> = command.getOptionValue('manifests') ?? {}
+  const manifests = await gatherManifests(paths, command.opts())
+  const charts = surveyCommandsFor(Object.values(paths).flat(), command.opts())
+  command.setOptionValue('surveyCommands', charts)
   // A new value has no source any more.
   const hasManifestsFlag = given('manifests')
   command.setOptionValue('manifests', manifests)

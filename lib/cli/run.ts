@@ -8,6 +8,7 @@ import { createReporter } from '../report/terminal.ts'
 import { toReportJson } from '../report/json.ts'
 import { redactData } from '../std/redact.ts'
 import { refuseUnfitHost } from '../targets/lab-host.ts'
+import { chartAdvice, type ChartFlags } from './chart-advice.ts'
 import { evidentAnswers, reportAnswers } from './answer-at-once.ts'
 import { checkManifests, checkSabotage, nameManifests } from '../plan/check-options.ts'
 import type { RunRequest } from '../plan/choose-run.ts'
@@ -28,7 +29,7 @@ import {
 import { type CostLimit, planRun } from '../plan/plan-run.ts'
 import type { SuperviseOptions } from '../supervisor/supervise-options.ts'
 
-interface RunFlags extends Omit<RunRequest, 'filters'>, CostLimit {
+interface RunFlags extends Omit<RunRequest, 'filters'>, CostLimit, ChartFlags {
   readonly verbose?: boolean
   readonly json?: boolean
 }
@@ -172,6 +173,11 @@ async function run(filters: readonly string[], flags: RunFlags): Promise<void> {
   const { dir, summary } = await superviseRun({ ...planned, reporter, interrupts, out })
 
   reporter.finish(summary, dir)
+  const hasFix = summary.zoneLoss?.some(
+    ({ causes = [], risks = [] }) => causes.length + risks.length > 0,
+  )
+  // Scripts read the counts in the last line of stdout.
+  if (hasFix) for (const line of chartAdvice(flags.surveyCommands)) console.error(line)
   if (flags.json) process.stdout.write(toReportJson(redactData(summary)))
   process.exitCode = summary.exitCode
 }

@@ -45,6 +45,7 @@ import { type NodesBehind, nodesBehind } from './account.ts'
 import { experimentMinutesOf, launchesOf } from './charges.ts'
 import { existingRisks, type PlannedExisting, planExisting } from './existing.ts'
 import { planCustomFault, type PlannedFault, planFaults } from './faults.ts'
+import { planImages, type PlannedImage } from './images.ts'
 import { planSystem, type PlannedObject, type PlannedSystem } from './objects.ts'
 import { type PlannedRisk, planRisks } from './risks.ts'
 import { notesOnLeftOutDatabases } from './suites.ts'
@@ -84,6 +85,8 @@ export interface Plan {
   readonly withoutNode: readonly string[]
   /** What the rules find in the manifests that the user gave. */
   readonly risks: readonly PlannedRisk[]
+  /** Where the lab gets the images of those manifests; empty for other targets. */
+  readonly images: readonly PlannedImage[]
   readonly faults: readonly PlannedFault[]
   /** Machines whose database is drained and restarted by commands; null if there are none. */
   readonly legacyRing: LegacyRing | null
@@ -224,6 +227,7 @@ async function planOn(
     unjudged,
     withoutNode,
     risks: [...(await planRisks(manifests, found?.zones)), ...existingRisks(discoveries)],
+    images: kind === 'lab' ? await planImages(manifests) : [],
     faults: [
       ...(await planFaults(faults, {
         cluster,

@@ -202,6 +202,7 @@ test.skipIf(!hasHelm)(
         result: 'at-risk',
         origin: `${chart}/templates/db.yaml:1`,
         run: `npx zonefall run --manifests ${chart} --values ${values}`,
+        recheck: `npx zonefall survey -f ${chart} --values ${values} --verbose`,
       },
     ])
     const other = repositoryOf({

@@ -1,6 +1,7 @@
 import { dirname, extname } from 'node:path'
 import type { Contents } from '../../manifests/repository/read-repository.ts'
 import { isSops } from '../../manifests/read/encrypted.ts'
+import { isChart } from '../../manifests/read/helm.ts'
 import type { Release } from '../../manifests/repository/releases.ts'
 import {
   fileOf,
@@ -20,6 +21,7 @@ import { shellWord } from '../../std/shell-word.ts'
 import { type Assessment, assessSubjects } from '../../survey/assess.ts'
 import type { ClusterView } from '../../topology/read-cluster.ts'
 import { viewOfObjects } from '../../topology/view-of-objects.ts'
+import { surveyCommandWith } from '../chart-advice.ts'
 import { databaseIn, mayBeDatabase } from './known-charts.ts'
 import { proofsOf, withDriver } from './proofs.ts'
 import type { SurveyedDatabase, UnsetVariable } from './survey-result.ts'
@@ -102,6 +104,8 @@ function surveySource(source: Source, namespace: string | undefined): Partial<Su
       const risky = new Set(assessed.risks.map(({ object }) => object))
       const hasDriver = testable.has(`${assessed.namespace}/${assessed.name}`)
       const run = view.isPlanned && hasDriver ? runCommand(source, origin) : undefined
+      const { args = [] } = source
+      const isInChart = risky.size > 0 && args[0] !== undefined && isChart(args[0])
       return {
         ...withDoubts(assessed, objects, own, { lack, assumes: source.assumes }),
         ...place,
@@ -112,6 +116,7 @@ function surveySource(source: Source, namespace: string | undefined): Partial<Su
         ),
         ...(assessed.replicas > 0 && { hasDriver }),
         ...(run !== undefined && { run }),
+        ...(isInChart && { recheck: surveyCommandWith(args) }),
       }
     })
   return { views: [view], databases, proofs: proofsOf(subjects, view, {}), leftOut, variables }

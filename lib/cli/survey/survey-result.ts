@@ -46,6 +46,8 @@ export interface SurveyedDatabase extends Assessment {
   readonly render?: string
   /** The command that tests it on the lab. */
   readonly run?: string
+  /** For a chart with risks: the command that shows whether other values have fixed them. */
+  readonly recheck?: string
 }
 
 export interface UnsetVariable extends Variable {

@@ -3,6 +3,7 @@ import { type Assessment, type Result, RESULTS, type SurveyedRisk } from '../../
 import { cleanLine } from '../../report/text.ts'
 import { ownFile } from '../../std/installation.ts'
 import { firstFew } from '../../std/list-of.ts'
+import { chartAdvice } from '../chart-advice.ts'
 import { paragraph, riskText } from '../risk-text.ts'
 import { item, leftOutText, more, variablesText } from './left-out-text.ts'
 import { hasSeveralSources, isBroken, type Survey, type SurveyedDatabase } from './survey-result.ts'
@@ -234,7 +235,16 @@ function risksText(found: readonly Found[], survey: Survey, most: Limits): strin
       )
     }),
   )
-  return [...lines, ...more(groups.length - most.risks, '  ')]
+  const fixed = groups
+    .slice(0, most.fixes)
+    .flat()
+    .filter(({ risk }) => risk.accepted === undefined)
+  const rechecks = new Set(fixed.flatMap(({ database }) => database.recheck ?? []))
+  return [
+    ...lines,
+    ...more(groups.length - most.risks, '  '),
+    ...chartAdvice([...rechecks].slice(0, most.charts)).map((line) => `  ${line}`),
+  ]
 }
 
 function reasonsText(databases: readonly Assessment[], most: Limits): string[] {

@@ -1,0 +1,70 @@
+import { spawnSync } from 'node:child_process'
+import { mkdirSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { isInstalled } from '../../lib/cli/survey/testing/results.ts'
+import { repositoryOf } from '../../lib/manifests/testing/repository.ts'
+
+const ROOT = join(import.meta.dirname, '../..')
+
+const CLUSTER = `
+apiVersion: postgresql.cnpg.io/v1
+kind: Cluster
+metadata: { name: orders }
+spec:
+  instances: 3
+  imageName: ghcr.io/cloudnative-pg/postgresql:17
+  storage: { size: 1Gi }
+  postgresql: SETTINGS
+`
+const HELPER = `
+apiVersion: v1
+kind: Pod
+metadata: { name: helper }
+spec:
+  containers: [{ name: a, image: 'example.com/new:1' }, { name: b, image: 'known' }]
+`
+
+function zonefall(cwd: string, ...args: string[]): string {
+  const { status, stdout, stderr } = spawnSync(
+    process.execPath,
+    [join(ROOT, 'lib/cli/bin.js'), ...args],
+    {
+      cwd,
+      encoding: 'utf8',
+      env: { ...process.env, ZONEFALL_LAB: 'never-up', XDG_CACHE_HOME: join(cwd, 'cache') },
+    },
+  )
+  if (status !== 0) throw new Error(stderr)
+  return stdout
+}
+
+test('plan says where the lab gets each image', { timeout: 120_000 }, () => {
+  const root = repositoryOf({ 'db/a.yaml': CLUSTER.replace('SETTINGS', '{}'), 'db/b.yaml': HELPER })
+  const known = encodeURIComponent('docker.io/library/known:latest')
+  mkdirSync(join(root, 'cache/zonefall/loaded', known), { recursive: true })
+  const text = zonefall(root, 'plan', '-f', 'db')
+  expect(/^Images:\n(.*?)\n\n/ms.exec(text)?.[1]?.split('\n')).toEqual([
+    expect.stringContaining("postgresql:17 is replaced by the lab's own: PostgreSQL 17"),
+    '  example.com/new:1 must be pulled',
+    '  docker.io/library/known was pulled or loaded before',
+  ])
+  expect(text).not.toContain('rendered object')
+})
+
+test.skipIf(!isInstalled('helm'))(
+  'the command that plan prints for a chart shows whether new values have fixed a risk',
+  { timeout: 120_000 },
+  () => {
+    const root = repositoryOf({
+      'chart/Chart.yaml': { apiVersion: 'v2', name: 'orders', version: '1.0.0' },
+      'chart/templates/db.yaml': CLUSTER.replace('SETTINGS', '{{ toJson .Values.server }}'),
+      'mine.yaml': { server: {} },
+    })
+    const plan = zonefall(root, 'plan', '-f', 'chart', '--values', 'mine.yaml')
+    const [, command = ''] = /rendered object[^]*?npx zonefall (.*)/.exec(plan) ?? []
+    expect(zonefall(root, ...command.split(' '))).toMatch(/async-commits[^]*rendered object/)
+    writeFileSync(join(root, 'mine.yaml'), 'server: { synchronous: { method: any, number: 1 } }')
+    expect(zonefall(root, ...command.split(' '))).not.toContain('async-commits')
+  },
+)
