@@ -11,8 +11,9 @@ if ((EUID == 0)); then
   exec setpriv --reuid=mongodb --regid=mongodb --clear-groups "$0" "$@"
 fi
 
-# The flags and the configuration file, merged by mongod itself.
-settings=$("$@" --outputConfig)
+# The flags and the configuration file, merged by mongod itself. The new flag comes first, because
+# some charts wait until `ps` shows their own command line, and take that for the final server.
+settings=$(mongod --outputConfig "${@:2}")
 setting() { sed -nE "s/^ +($1): //p" <<< "$settings"; }
 data=$(setting dbPath)
 data=${data:-/data/db}
