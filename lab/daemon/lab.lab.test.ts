@@ -96,6 +96,7 @@ describe('a lab that is up', () => {
         if (seen?.ready !== true) throw new Error(`its state is ${JSON.stringify(seen?.state)}`)
         return true
       })
+      expect((await labCommand(NAME, 'images')).stdout).toContain(`@${registry.digest}  pulled`)
     } finally {
       for (const dir of [folder, layoutFor(image, loadedImages())])
         await rm(dir, { recursive: true, force: true })
