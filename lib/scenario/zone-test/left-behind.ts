@@ -1,4 +1,5 @@
 import type { Risk } from '../../model/risk.ts'
+import type { ZoneTrial } from '../../model/zone-trial.ts'
 import type { TrialWorld } from './run-trial.ts'
 
 /** The time in which an operator or a script may undo what a failover has left behind. */
@@ -7,15 +8,14 @@ const PAUSE_MS = 5000
 
 /**
  * The risks that a trial has left behind, and that nothing repairs soon.
- *
- * @param hasPassed if not, a repair is not worth a wait, and no error may hide the trial's verdict
+ * After a trial that did not pass, a repair is not worth a wait, and no error may hide the trial's verdict
  */
 export async function risksLeftBehind(
   world: Pick<TrialWorld, 'sleep' | 'story'>,
-  hasPassed: boolean,
+  { survived }: Pick<ZoneTrial, 'survived'>,
   ask: () => Promise<readonly Risk[] | undefined>,
 ): Promise<readonly Risk[]> {
-  if (!hasPassed) return (await ask().catch(() => [])) ?? []
+  if (survived !== true) return (await ask().catch(() => [])) ?? []
   for (let waitedMs = 0; ; waitedMs += PAUSE_MS) {
     const risks = (await ask()) ?? []
     const [first] = risks

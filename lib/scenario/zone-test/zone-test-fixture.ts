@@ -154,7 +154,7 @@ export class ZoneTestFixture {
       ...findCauses(plan, verdict, course, risks, restarts),
       ...(joint?.causes ?? []),
     ]
-    const leftBehind = await risksLeftBehind(site, row.survived === true, async () =>
+    const leftBehind = await risksLeftBehind(site, row, async () =>
       this.#database.risksLeftBehind?.(context, zone),
     )
     control.zoneTest({
