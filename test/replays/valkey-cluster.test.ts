@@ -56,7 +56,9 @@ test('a shard within one zone fails at once, although the clients were served', 
   })
   expect(answer).toMatchObject({
     survives: false,
-    rows: [{ zone: 'us-east-1a', causes: expect.arrayContaining([causeWith('shard-in-one-zone')]) }],
+    rows: [
+      { zone: 'us-east-1a', causes: expect.arrayContaining([causeWith('shard-in-one-zone')]) },
+    ],
   })
 })
 

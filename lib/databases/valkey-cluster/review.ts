@@ -180,8 +180,8 @@ function noGuarantee(shards: readonly Shard[]): Risk {
     effect: 'data-loss',
     zones: zonesOf(shards.map(({ primary }) => primary)),
     reason:
-      'WAIT makes a loss unlikely, but not impossible. An election may promote a replica that lacks a write.',
-    fix: 'Keep data that must never be lost in a database that commits by majority.',
+      'WAIT makes a loss unlikely, but not impossible. An election may promote a replica that lacks a write. A primary that nobody has replaced returns from a power cut without its last second, and its replicas then drop that too.',
+    fix: 'Set appendfsync always against the second case. Keep data that must never be lost in a database that commits by majority.',
   })
 }
 

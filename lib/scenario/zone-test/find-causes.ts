@@ -24,9 +24,12 @@ export function findCauses(
   const seen = [...unavailable, ...diagnoses, ...unlucky]
   // The risks of an outage are about a zone that is gone.
   const known = seen.length > 0 || wasServedInDark || isSickZone(plan) ? seen : foreseen('outage')
+  const losses = data.wrong.length > 0 ? foreseen('data-loss') : []
   const found = [
-    ...(data.wrong.length > 0 ? foreseen('data-loss') : []),
+    ...losses.filter(({ severity }) => severity !== 'low'),
     ...(service.wrong.length > 0 ? known : []),
+    // An unlikely loss mostly follows from the outage, such as a restart without a failover.
+    ...losses.filter(({ severity }) => severity === 'low'),
   ]
   const hasFailed = data.wrong.length + service.wrong.length > 0
   const restarted = hasFailed && !isSickZone(plan) ? restartCauses(zone, restarts) : []
