@@ -39,7 +39,7 @@ export async function stock({ database }: ScenarioFixtures): Promise<void> {
 
 const ROWS = 'scenarios/cassandra/rows.scenario.ts'
 const TARBALL = `./zonefall-${manifest.version}.tgz`
-const NAMED_IN_HINT = /(?<=ownFile\('|exampleDriver: ')[^']+/g
+const NAMED_IN_HINT = /(?<=ownFile\(')[^']+/g
 let project = ''
 
 function installed(): string {
