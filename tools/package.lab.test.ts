@@ -114,17 +114,21 @@ test.concurrent('the installed package has each file that a hint names', async (
   expect(shown.filter((path) => !existsSync(join(project, path)))).toEqual([])
 })
 
-test.concurrent.for([
-  ['npx zonefall sur', 'survey'],
-  ['npx zonefall run orders/each-zone/p', 'orders/each-zone/partition'],
-  ['npx zonefall lab kube', 'kubeconfig'],
-  ['npx other sur', ''],
-])('without zonefall on the PATH, bash completes "%s" to "%s"', async ([typed, offered]) => {
+test.concurrent('without zonefall on the PATH, bash completes npx zonefall and nothing else', async () => {
+  const typed = ['zonefall sur', 'zonefall run orders/each-zone/p', 'zonefall lab ku', 'other sur']
   const script = `type zonefall && exit 1
     source <(npx zonefall completion bash) && complete -p npx
-    COMP_WORDS=(${typed}); COMP_CWORD=$((\${#COMP_WORDS[@]} - 1)); _zonefall; echo "\${COMPREPLY[*]}"`
-  const { stdout } = await $({ cwd: project, quiet: true })`bash -c ${script}`
-  expect(stdout).toBe(`complete -o default -F _zonefall npx\n${offered}\n`)
+    for line; do
+      COMP_WORDS=(npx $line); COMP_CWORD=$((\${#COMP_WORDS[@]} - 1)); _zonefall; echo "[\${COMPREPLY[*]}]"
+    done`
+  const { stdout } = await $({ cwd: project, quiet: true })`bash -c ${script} bash ${typed}`
+  expect(stdout.trimEnd().split('\n')).toEqual([
+    'complete -o default -F _zonefall npx',
+    '[survey]',
+    '[orders/each-zone/partition]',
+    '[kubeconfig]',
+    '[]',
+  ])
 })
 
 test.concurrent('the project gets the command and the workflow, and keeps its own Node', async () => {
