@@ -59,6 +59,8 @@ export interface Details {
   readonly mayHideTopics?: boolean
   /** The ids of the controllers. Undefined if the login may not ask, or if none of them leads. */
   readonly voters?: readonly number[] | undefined
+  /** Set if it reaches no active controller. */
+  readonly lacksController?: boolean
 }
 
 export function isTestTopic({ name }: Pick<Topic, 'name'>): boolean {

@@ -2,7 +2,7 @@ import { z } from 'zod'
 import type { DatabaseFacts } from '../../model/database-facts.ts'
 import { type Details, MECHANISMS, type Options } from './cluster.ts'
 import { login } from './login.ts'
-import { problems, review } from './review.ts'
+import { diagnose, problems, review } from './review.ts'
 
 const count = z.int().min(1).max(100).exactOptional()
 const optionsSchema = z.strictObject({
@@ -31,4 +31,5 @@ export const kafkaFacts = {
   login,
   problems,
   review,
+  diagnose,
 } as const satisfies DatabaseFacts<Options, Details>

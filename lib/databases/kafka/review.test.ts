@@ -3,7 +3,7 @@ import type { Member } from '../../model/database-definition.ts'
 import type { Defaults, Details, Options, Topic } from './cluster.ts'
 import { kafkaFacts } from './facts.ts'
 import type { View } from './placement.ts'
-import { problems, review, unavailableWithout } from './review.ts'
+import { diagnose, problems, review, unavailableWithout } from './review.ts'
 
 const SAFE = { copies: 3, minInSync: 2 }
 const DEFAULTS: Defaults = { topics: SAFE, offsets: SAFE, transactions: SAFE, electsUnclean: false }
@@ -133,6 +133,13 @@ test.for<[string, Cluster]>([
 test("the objects' risk stays if the controllers' pods are not found", () => {
   expect(review(viewOf()).answered).toContain('majority-in-one-zone')
   expect(review(viewOf({ voters: [7, 8, 9] })).answered).not.toContain('majority-in-one-zone')
+})
+
+test('brokers without an active controller give that as the cause', () => {
+  expect(diagnose(viewOf({ lacksController: true }), 'a')).toMatchObject([
+    { id: 'majority-in-one-zone' },
+  ])
+  expect(diagnose(viewOf(), 'a')).toEqual([])
 })
 
 test('the cluster is not whole while a broker is missing or a replica lags', () => {

@@ -4,7 +4,7 @@ import type { Cause, Risk } from '../../model/risk.ts'
 import { answeringMember, zonesOf } from '../../model/topology.ts'
 import { ASYNC_COMMITS, COMMITS_NEED_ZONE } from '../../rules/commit-rules.ts'
 import { MAJORITY_IN_ONE_ZONE } from '../../rules/failover-rules.ts'
-import { risksIn } from '../../rules/findings.ts'
+import { causeOf, risksIn } from '../../rules/findings.ts'
 import { listOf } from '../../std/list-of.ts'
 import { isTestTopic, testReplication, weakestTopic } from './cluster.ts'
 import { clusterOf, placedBrokers, placedVoters, type View } from './placement.ts'
@@ -16,6 +16,8 @@ import {
 } from './rules.ts'
 import { existingTopicRisks, laggingFollowerRisks, namesOf, newTopicRisks } from './topic-risks.ts'
 
+const THREE_CONTROLLERS =
+  'Run 3 controllers in 3 zones. Without a majority of them, no partition gets a new leader.'
 const RIGHTS = 'Give it Describe and DescribeConfigs on the cluster and on all topics.'
 
 /** The cluster is whole when each server knows all others as live brokers, and all replicas are in sync. */
@@ -61,6 +63,12 @@ export function review(view: View): Review {
   }
 }
 
+export function diagnose({ servers }: View, zone: string): Cause[] {
+  if (servers.length === 0 || servers.some(({ details }) => !details?.lacksController)) return []
+  const reason = `Without ${zone}, no broker reached an active controller.`
+  return [causeOf(MAJORITY_IN_ONE_ZONE, { reason, fix: THREE_CONTROLLERS })]
+}
+
 /** Of a review's risks, those that are certain to stop the user's own topics while the zone is dark. */
 export function unavailableWithout(zone: string, risks: readonly Risk[]): Cause[] {
   return risks
@@ -77,14 +85,16 @@ function unreplicatedWrites({ setup, servers, options }: View): Risk[] {
 }
 
 function lostMajority({ setup }: View, voters: readonly Placed[]): Risk[] {
-  const fix =
-    'Run 3 controllers in 3 zones. Without a majority of them, no partition gets a new leader.'
   const members = voters.map((voter) => answeringMember(voter, { votes: 1 }))
   const [only] = voters
   // The shared rule needs two members.
   const others = only && voters.length === 1 ? [answeringMember({ ...only, pod: '' })] : []
   return risksIn(
-    { name: setup, members: [...members, ...others], failover: { by: answered('majority'), fix } },
+    {
+      name: setup,
+      members: [...members, ...others],
+      failover: { by: answered('majority'), fix: THREE_CONTROLLERS },
+    },
     [MAJORITY_IN_ONE_ZONE],
   )
 }

@@ -14,6 +14,7 @@ const MAX_VOTER_LAG_MS = 10_000n
 interface Quorum {
   readonly leader?: number
   readonly voters?: readonly number[]
+  readonly lacksController?: true
   readonly problems: readonly string[]
 }
 
@@ -43,7 +44,7 @@ export async function memberStatus(connection: Connection): Promise<MemberStatus
   const hasAcls = self === undefined || Boolean(self.settings['authorizer.class.name'])
   const stored = hasAcls ? await storedTopics(connection) : []
   const seen = new Set(topics.map(({ name }) => name))
-  const { leader, voters, problems } = await describeQuorum(connection)
+  const { leader, voters, lacksController = false, problems } = await describeQuorum(connection)
   return {
     isPrimary: leader !== undefined && leader === self?.id,
     problems,
@@ -54,6 +55,7 @@ export async function memberStatus(connection: Connection): Promise<MemberStatus
       topics,
       mayHideTopics: stored?.some((name) => !seen.has(name) && !isTestTopic({ name })) ?? true,
       voters,
+      lacksController,
     },
   }
 }
@@ -78,7 +80,10 @@ export async function readStorage(connection: Connection): Promise<StorageReport
 
 async function describeQuorum(connection: Connection): Promise<Quorum> {
   const log = { topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }
-  const leaderless = { problems: ['It reaches no active controller.'] }
+  const leaderless: Quorum = {
+    lacksController: true,
+    problems: ['It reaches no active controller.'],
+  }
   try {
     const answer = await Promise.race([
       describeQuorumV1.api.async(connection, [log]),
