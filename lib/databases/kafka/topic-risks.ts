@@ -56,28 +56,23 @@ export function newTopicRisks(
   const risk = (
     what: string,
     replication: Replication,
-    settings: readonly [string, string],
+    copiesFix: string,
     weight: Partial<Risk>,
   ): Risk[] => {
     const { copies, minInSync } = replication
     const zones = zonesThatStopNewTopic(brokers, replication)
     const isPlacement = copies >= 3 && minInSync < copies
     const reason = `${what} gets ${copies === 1 ? '1 replica' : `${copies} replicas`}, and a write needs ${minInSync}. Without ${zones.join(' or ')}, some partitions can have too few.`
-    const fix = isPlacement
-      ? RACKS
-      : `Set these on 3 brokers in 3 zones:\n${settings[0]}=3\n${settings[1]}=2`
+    const fix = isPlacement ? RACKS : copiesFix
     return zones.length === 0 ? [] : [riskOf(TOO_FEW_COPIES, { reason, fix, zones, ...weight })]
   }
   const { copies = defaults.topics.copies, minInSync = defaults.topics.minInSync } =
     testReplication(topics, options)
   const isDefault = copies === defaults.topics.copies && minInSync === defaults.topics.minInSync
-  const ofTopics = ['default.replication.factor', 'min.insync.replicas'] as const
+  const onBrokers = (ofCopies: string, ofInSync = 'min.insync.replicas'): string =>
+    `Set these on 3 brokers in 3 zones:\n${ofCopies}=3\n${ofInSync}=2`
   // No trial uses Kafka's own topics, so none can clear their risk.
-  const internal = (
-    name: string,
-    what: string,
-    ...rest: [Replication, readonly [string, string]]
-  ): Risk[] =>
+  const internal = (name: string, what: string, ...rest: [Replication, string]): Risk[] =>
     topics.some((topic) => topic.name === name)
       ? []
       : risk(`The topic for ${what}, ${name}, doesn't exist yet. It`, ...rest, { needsLuck: true })
@@ -85,22 +80,31 @@ export function newTopicRisks(
     ...risk(
       'A new topic',
       defaults.topics,
-      ofTopics,
+      onBrokers('default.replication.factor'),
       isDefault ? { effect: 'outage' } : { severity: 'medium' },
     ),
     ...(isDefault
       ? []
-      : risk("The test's topic", { copies, minInSync }, ['replication.factor', ofTopics[1]], {
-          effect: 'outage',
-        })),
-    ...internal('__consumer_offsets', "the consumers' offsets", defaults.offsets, [
-      'offsets.topic.replication.factor',
-      ofTopics[1],
-    ]),
-    ...internal('__transaction_state', 'transactions', defaults.transactions, [
-      'transaction.state.log.replication.factor',
-      'transaction.state.log.min.isr',
-    ]),
+      : risk(
+          "The test's topic",
+          { copies, minInSync },
+          'Give your topics 3 replicas in 3 zones, and min.insync.replicas=2.',
+          {
+            effect: 'outage',
+          },
+        )),
+    ...internal(
+      '__consumer_offsets',
+      "the consumers' offsets",
+      defaults.offsets,
+      onBrokers('offsets.topic.replication.factor'),
+    ),
+    ...internal(
+      '__transaction_state',
+      'transactions',
+      defaults.transactions,
+      onBrokers('transaction.state.log.replication.factor', 'transaction.state.log.min.isr'),
+    ),
   ]
 }
 
