@@ -104,6 +104,16 @@ spec:
             requests:
               cpu: 200m
               memory: 512Mi
+          # Kafka doesn't flush this file when it formats a volume, and never starts again if a power cut empties it.
+          startupProbe:
+            exec:
+              command:
+                - sh
+                - -c
+                - cd /var/lib/kafka/data/log && test -s bootstrap.checkpoint && sync -f .
+            periodSeconds: 5
+            timeoutSeconds: 10
+            failureThreshold: 60
           readinessProbe:
             tcpSocket:
               port: client
