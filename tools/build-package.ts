@@ -10,8 +10,10 @@ import manifest from '../package.json' with { type: 'json' }
 const ROOT = join(import.meta.dirname, '..')
 const DIST = join(ROOT, 'dist')
 
-const ASSETS = '{lib,lab}/**'
-const LEFT_OUT = /\.[jt]s$|\/(testing|testdata|__snapshots__|node_modules)\/|_test\.go$/
+/** Hints of 0.2.0 named the manifests below `dist`, so users' commands may still do so. */
+const ASSETS = '{lib,lab,manifests}/**'
+const LEFT_OUT =
+  /\.[jt]s$|\/(testing|testdata|__snapshots__|node_modules)\/|_test\.go$|^manifests\/verdicts\//
 
 async function build(): Promise<void> {
   rmSync(DIST, { recursive: true, force: true })
