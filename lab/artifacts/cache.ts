@@ -115,6 +115,7 @@ export class Cache {
     const context: BuildContext = {
       outDir: join(workDir, 'out'),
       scratchDir,
+      logPath,
       input: (name) => {
         if (recipe.dependsOn.includes(name)) return input(name)
         throw new ArtifactError(`The recipe ${recipe.name} uses ${name} without depending on it.`)

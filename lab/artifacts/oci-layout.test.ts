@@ -23,6 +23,7 @@ async function context(name: string): Promise<BuildContext> {
   return {
     outDir,
     scratchDir,
+    logPath: join(folder, 'log'),
     input: () => '',
     step: () => {},
     run: (command, options) => runCommand(command, join(folder, 'log'), options),

@@ -51,6 +51,8 @@ export interface BuildContext {
   readonly outDir: string
   /** Empty folder on the same file system, removed afterwards. */
   readonly scratchDir: string
+  /** The file with the output of the commands. */
+  readonly logPath: string
   /** The finished artifact of a recipe in `dependsOn`. */
   input(name: RecipeName): string
   /** Shows the current step on the screen. */

@@ -1,8 +1,9 @@
-import { cp, rename, symlink } from 'node:fs/promises'
+import { rename, symlink } from 'node:fs/promises'
 import { join } from 'node:path'
 
-import { REPOSITORY } from '../cache-key.ts'
+import { GO_BUILD_SOURCE, GoModule } from '../go-build.ts'
 import type { BuildContext, Recipe } from '../recipe.ts'
+import { trimAwsClient } from '../trim-aws-client.ts'
 import { GO_MODULES } from '../versions.ts'
 
 const KUBERNETES = GO_MODULES['k8s.io/kubernetes'].version
@@ -11,8 +12,12 @@ const ATTACHER = 'github.com/kubernetes-csi/external-attacher/v4'
 const PROVISIONER = 'github.com/kubernetes-csi/external-provisioner/v6'
 const DRIVER = 'github.com/kubernetes-sigs/aws-ebs-csi-driver'
 
-/** Large packages, of which little is called. Without optimisation they compile faster. */
-const AWS_CLIENTS = 'github.com/aws/aws-sdk-go-v2/service/...'
+const MODULE = 'lab/artifacts/go'
+
+/** Large clients of AWS's SDK, of which little is called. */
+const AWS_CLIENTS = ['ec2', 'sagemaker', 'autoscaling', 'kms', 'elasticloadbalancingv2']
+/** The modules that import them. */
+const AWS_CALLERS = [DRIVER, 'k8s.io/cloud-provider-aws']
 
 /** The components in the executable `kubernetes`. */
 const COMPONENTS = [
@@ -38,7 +43,12 @@ const STAMPS = [
 
 const GO_BUILD = {
   dependsOn: [],
-  sources: ['lab/artifacts/go', 'lab/artifacts/recipes/binaries.ts'],
+  sources: [
+    MODULE,
+    GO_BUILD_SOURCE,
+    'lab/artifacts/recipes/binaries.ts',
+    'lab/artifacts/trim-aws-client.ts',
+  ],
   parameters: GO_MODULES,
   tools: { go: 'Go 1.26.5 or newer' },
 } satisfies Partial<Recipe>
@@ -66,8 +76,11 @@ export const binaries: Recipe = {
   purpose: 'Kubernetes, CoreDNS, CSI driver and sidecars, cloud controller',
   ...GO_BUILD,
   async build(context: BuildContext): Promise<void> {
-    context.step('compiling Kubernetes, CoreDNS, CSI driver and cloud controller')
-    await build(context, [...PACKAGES, ...Object.keys(SIDECARS)])
+    const module = await GoModule.copyOf(context, MODULE)
+    context.step("fetching AWS's SDK")
+    await trimAwsClients(module)
+    const packages = [...PACKAGES, ...Object.keys(SIDECARS)]
+    await module.build('compiling Kubernetes', packages, optionsOf(context))
     for (const name of COMPONENTS) await symlink('kubernetes', join(context.outDir, name))
     // Go names an executable after its folder, which is `cmd`.
     await rename(join(context.outDir, 'cmd'), join(context.outDir, 'aws-ebs-csi-driver'))
@@ -80,25 +93,28 @@ export const kubectl: Recipe = {
   purpose: 'kubectl',
   ...GO_BUILD,
   async build(context: BuildContext): Promise<void> {
-    context.step('compiling kubectl')
-    await build(context, ['k8s.io/kubernetes/cmd/kubectl'])
+    const module = await GoModule.copyOf(context, MODULE)
+    await module.build('compiling kubectl', ['k8s.io/kubernetes/cmd/kubectl'], optionsOf(context))
   },
 }
 
-async function build(context: BuildContext, packages: readonly string[]): Promise<void> {
-  // A copy, so that files which appear in the folder meanwhile have no part in it.
-  const module = join(context.scratchDir, 'go')
-  await cp(join(REPOSITORY, 'lab/artifacts/go'), module, { recursive: true })
-  const env = { CGO_ENABLED: '0', GOFLAGS: '-mod=readonly', GOWORK: 'off', GOARCH: 'amd64' }
-  const flags = [
-    '-trimpath',
-    '-buildvcs=false',
-    `-gcflags=${AWS_CLIENTS}=-N -l`,
+/** Replaces each client with a copy that has only the operations that are called. */
+async function trimAwsClients(module: GoModule): Promise<void> {
+  const callers: string[] = []
+  for (const path of AWS_CALLERS) callers.push(join(await module.folderOf(path), 'pkg'))
+  for (const name of AWS_CLIENTS) {
+    const path = `github.com/aws/aws-sdk-go-v2/service/${name}`
+    await trimAwsClient(await module.folderOf(path), join(module.dir, name), callers)
+    await module.go('mod', 'edit', `-replace=${path}=./${name}`)
+  }
+}
+
+function optionsOf(context: BuildContext): string[] {
+  return [
     `-ldflags=-s -w ${STAMPS.join(' ')}`,
     ...Object.entries(SIDECARS).map(
       ([path, version]) => `-ldflags=${path}=-s -w -X main.version=${version}`,
     ),
+    `-o=${context.outDir}/`,
   ]
-  const command = ['go', 'build', ...flags, '-o', `${context.outDir}/`, ...packages]
-  await context.run(command, { cwd: module, env })
 }

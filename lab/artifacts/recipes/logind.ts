@@ -1,6 +1,4 @@
-import { join } from 'node:path'
-
-import { REPOSITORY } from '../cache-key.ts'
+import { GO_BUILD_SOURCE, GoModule } from '../go-build.ts'
 import type { BuildContext, Recipe } from '../recipe.ts'
 
 const MODULE = 'lab/artifacts/logind'
@@ -10,14 +8,11 @@ export const logind: Recipe = {
   name: 'logind',
   purpose: 'graceful node shutdown',
   dependsOn: [],
-  sources: [MODULE, 'lab/artifacts/recipes/logind.ts'],
+  sources: [MODULE, GO_BUILD_SOURCE, 'lab/artifacts/recipes/logind.ts'],
   parameters: {},
   tools: { go: 'Go 1.26 or newer' },
   async build(context: BuildContext): Promise<void> {
-    context.step('compiling logind')
-    await context.run(['go', 'build', '-trimpath', '-buildvcs=false', '-o', `${context.outDir}/`], {
-      cwd: join(REPOSITORY, MODULE),
-      env: { CGO_ENABLED: '0', GOFLAGS: '-mod=readonly', GOWORK: 'off', GOARCH: 'amd64' },
-    })
+    const module = await GoModule.copyOf(context, MODULE)
+    await module.build('compiling logind', ['.'], [`-o=${context.outDir}/`])
   },
 }

@@ -1,7 +1,7 @@
-import { cp, mkdir, readdir, rm, symlink, writeFile } from 'node:fs/promises'
+import { copyFile, mkdir, readdir, rm, symlink, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 
-import { REPOSITORY } from '../cache-key.ts'
+import { GO_BUILD_SOURCE, GoModule } from '../go-build.ts'
 import { IMAGES } from '../image-names.ts'
 import { mmdebstrap } from '../mmdebstrap.ts'
 import { OciLayout } from '../oci-layout.ts'
@@ -59,6 +59,7 @@ export const postgresqlImage: Recipe = {
   dependsOn: [],
   sources: [
     MODULE,
+    GO_BUILD_SOURCE,
     'lab/artifacts/recipes/postgresql-image.ts',
     'lab/artifacts/mmdebstrap.ts',
     'lab/artifacts/oci-layout.ts',
@@ -75,7 +76,6 @@ export const postgresqlImage: Recipe = {
   },
   async build(context: BuildContext): Promise<void> {
     const folder = (name: string): string => join(context.scratchDir, name)
-    context.step('compiling CloudNativePG, and fetching PostgreSQL')
     // One of them computes, and the other waits for the network.
     await Promise.all([operator(context, folder('operator')), postgresql(context, folder('root'))])
     context.step('packing the images')
@@ -106,22 +106,14 @@ export const postgresqlImage: Recipe = {
 
 /** Places the operator's program as its own image does. Each PostgreSQL pod copies it from there. */
 async function operator(context: BuildContext, target: string): Promise<void> {
-  const module = join(context.scratchDir, 'go')
-  await cp(join(REPOSITORY, MODULE), module, { recursive: true })
-  const env = { CGO_ENABLED: '0', GOFLAGS: '-mod=readonly', GOWORK: 'off', GOARCH: 'amd64' }
+  const module = await GoModule.copyOf(context, MODULE)
   await mkdir(join(target, 'operator'), { recursive: true })
   const stamp = `-X ${OPERATOR}/pkg/versions.buildVersion=${VERSION}`
-  const options = ['-trimpath', '-buildvcs=false', `-ldflags=-s -w ${stamp}`]
-  const program = join(target, 'operator/manager_amd64')
-  await context.run(['go', 'build', ...options, '-o', program, `${OPERATOR}/cmd/manager`], {
-    cwd: module,
-    env,
-  })
+  const options = [`-ldflags=-s -w ${stamp}`, `-o=${join(target, 'operator/manager_amd64')}`]
+  await module.build('compiling CloudNativePG', [`${OPERATOR}/cmd/manager`], options)
   await symlink('operator/manager_amd64', join(target, 'manager'))
-  // The manifest is a file of the module, and Go knows where the module is.
-  const copy = `cp "$(go list -m -f '{{.Dir}}' ${OPERATOR})/releases/cnpg-${VERSION}.yaml" "$1"`
-  const manifest = join(context.outDir, 'operator.yaml')
-  await context.run(['sh', '-c', copy, 'copy', manifest], { cwd: module, env })
+  const manifest = join(await module.folderOf(OPERATOR), `releases/cnpg-${VERSION}.yaml`)
+  await copyFile(manifest, join(context.outDir, 'operator.yaml'))
 }
 
 /** Unpacks PostgreSQL, and does what the installation scripts of the packages would do. */

@@ -19,6 +19,7 @@ export async function makeImage(outDir: string, name: string, file: string): Pro
     const layout = await OciLayout.create({
       outDir,
       scratchDir,
+      logPath: join(scratchDir, 'log'),
       input: () => '',
       step: () => {},
       run: (command) => runCommand(command, join(scratchDir, 'log')),
