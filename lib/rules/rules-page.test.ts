@@ -16,8 +16,8 @@ test('docs/rules.md has every rule and every system', async () => {
   const rules = allRules()
     .toSorted(bySeverity)
     .map(
-      ({ id, severity, summary, isDoubt, isRunOnly }) =>
-        `| \`${id}\` | ${severity} | ${isRunOnly ? '`survey` never raises it. ' : ''}${summary}${isDoubt ? ' The result is at best "can\'t tell".' : ''} |`,
+      ({ id, severity, summary, isDoubt, isRunOnly, isSurveyOnly }) =>
+        `| \`${id}\` | ${severity} | ${isRunOnly ? '`survey` never raises it. ' : ''}${summary}${isDoubt ? ' The result is at best "can\'t tell".' : ''}${isSurveyOnly ? ' A run ignores what the objects say about it.' : ''} |`,
     )
   const systems = allSystems().flatMap((system) =>
     (system.modes ?? []).map(
@@ -27,7 +27,7 @@ test('docs/rules.md has every rule and every system', async () => {
   )
   await expect(`# Rules
 
-[\`survey\`](survey.md), \`plan\` and \`run\` share these rules. Each prints its fix with the names of your objects.
+[\`survey\`](survey.md), \`plan\` and \`run\` share these rules, except where a row says otherwise. Each prints its fix with the names of your objects.
 \`npx vitest run lib/rules -u\` generates this page.
 
 | id | highest severity | when |
