@@ -70,7 +70,6 @@ export class Surroundings {
     )
   }
 
-  /** The configuration of a workload, with its ConfigMaps as far as they were read. */
   /** The Services of the type ExternalName. */
   aliasesIn(namespace: string): readonly V1Service[] {
     this.#aliases ??= Map.groupBy(
@@ -80,6 +79,7 @@ export class Surroundings {
     return this.#aliases.get(namespace) ?? []
   }
 
+  /** The configuration of a workload, with its ConfigMaps as far as they were read. */
   configOf(part: Part): Configuration {
     return cached(this.#configs, part, () =>
       this.#configOf(part.shared.namespace, part.name, part.template),

@@ -1,7 +1,8 @@
 /** What the settings say about how long the other members wait for a lost one. */
-import { derived, type Fact, riskiest } from '../../model/fact.ts'
+import { derived } from '../../model/fact.ts'
 import type { Failover } from '../../model/topology.ts'
 import type { Settings } from '../../server-config/settings.ts'
+import { longestDelay } from '../../topology/failover-delay.ts'
 import { providerOption } from './provider-options.ts'
 
 const EXPEL_TIMEOUT = 'group_replication_member_expel_timeout'
@@ -9,7 +10,7 @@ const SUSPECT_TIMEOUT = 'evs.suspect_timeout'
 const PERIOD = /^P(?:(\d+)D)?T?(?:(\d+)H)?(?:(\d+)M)?(?:([\d.]+)S)?$/i
 
 export function groupDelay(settings: Settings): Failover['delay'] {
-  return longest(settings.numbers(EXPEL_TIMEOUT), EXPEL_TIMEOUT, `Set ${EXPEL_TIMEOUT}=5.`)
+  return longestDelay(settings.numbers(EXPEL_TIMEOUT), EXPEL_TIMEOUT, `Set ${EXPEL_TIMEOUT}=5.`)
 }
 
 export function galeraDelay(settings: Settings): Failover['delay'] {
@@ -19,10 +20,5 @@ export function galeraDelay(settings: Settings): Failover['delay'] {
     return derived(total + Number(seconds), fact)
   })
   const fix = `In wsrep_provider_options, set ${SUSPECT_TIMEOUT}=PT30S or less.`
-  return longest(periods, SUSPECT_TIMEOUT, fix)
-}
-
-function longest(all: readonly Fact<number>[], setting: string, fix: string): Failover['delay'] {
-  const seconds = riskiest(all, (value) => value)
-  return seconds && derived({ seconds: seconds.value, setting, fix }, seconds)
+  return longestDelay(periods, SUSPECT_TIMEOUT, fix)
 }

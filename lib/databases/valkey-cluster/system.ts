@@ -1,4 +1,5 @@
-import { derived, parsed, riskiest } from '../../model/fact.ts'
+import { parsed } from '../../model/fact.ts'
+import { inWholeSeconds, longestDelay } from '../../topology/failover-delay.ts'
 import type { Layout } from '../../topology/layout.ts'
 import type { Reading } from '../../topology/reading.ts'
 import type { System } from '../../topology/system.ts'
@@ -36,12 +37,7 @@ export const valkeyClusterSystem: System = {
 }
 
 function read({ name, config }: Layout): Reading {
-  const timeoutMs = riskiest(config.settings(VALKEY).numbers(TIMEOUT), (ms) => ms)
-  const delay = {
-    seconds: Math.floor((timeoutMs?.value ?? 0) / 1000),
-    setting: TIMEOUT,
-    fix: `Set ${TIMEOUT} to 15000 or less.`,
-  }
+  const timeouts = config.settings(VALKEY).numbers(TIMEOUT).map(inWholeSeconds)
   const clientsChoice = {
     reason: `${name} acknowledges a write before a replica has it. Unless clients send WAIT 1, a failover loses the last writes.`,
     fix: 'Give each shard a server in each of 3 zones, and send WAIT 1 after each write that matters. Then, or if it is only a cache, annotate its workload:\nzonefall.io/accept-async-commits: Clients wait for the writes that matter.',
@@ -49,7 +45,7 @@ function read({ name, config }: Layout): Reading {
   const { fix } = clientsChoice
   return {
     doubt: 'Only its servers know which pods form a shard, and where the primaries are.',
-    failover: { delay: timeoutMs && derived(delay, timeoutMs) },
+    failover: { delay: longestDelay(timeouts, TIMEOUT, `Set ${TIMEOUT} to 15000 or less.`) },
     commits: parsed({ confirmations: 0, replica: 'replica', fix, clientsChoice }),
   }
 }

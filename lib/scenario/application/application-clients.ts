@@ -5,7 +5,7 @@ import { applyObjects } from '../../manifests/apply.ts'
 import type { Application, DatabaseAccess } from '../../model/database-access.ts'
 import { InconclusiveError, PreflightError } from '../../model/errors.ts'
 import { copiesOf, findNeeded } from '../../preflight/secrets/find-secrets.ts'
-import type { NeededObject } from '../../preflight/secrets/needed-secrets.ts'
+import { neededObjects } from '../../preflight/secrets/needed-secrets.ts'
 import { fileStem } from '../../project/collect.ts'
 import type { LoadParams } from '../clients/clients-load.ts'
 import { Clients } from '../clients/clients.ts'
@@ -48,7 +48,7 @@ export async function prepareApplicationClients(
     ...(tls && { tls }),
     ...(clientLabels && { clientLabels }),
   }
-  await provideSecrets(context, login)
+  await provideSecrets(context, application)
   const { host, port } = found
   const load = { ratePerSecond: APPLICATION_RATE_PER_SECOND, ...params }
   const clients = await Clients.prepare(context, load, async () => ({
@@ -80,21 +80,9 @@ export async function prepareApplicationClients(
 /** As with a database's login, a Secret that is missing may be copied from the namespace zonefall. */
 async function provideSecrets(
   { run, state, databaseNamespace: namespace }: ScenarioContext,
-  { headers = {}, tls }: DatabaseAccess,
+  application: Application,
 ): Promise<void> {
-  const keys = [
-    ...Object.values(headers),
-    ...(tls
-      ? [tls.caKey, tls.certKey, tls.keyKey].map((key) => ({ secret: tls.secret, key }))
-      : []),
-  ]
-  const needed = [...Map.groupBy(keys, ({ secret }) => secret)].map(
-    ([name, own]): NeededObject => ({
-      kind: 'Secret',
-      name,
-      keys: own.flatMap(({ key }) => key ?? []),
-    }),
-  )
+  const needed = neededObjects([], { application })
   const { toCopy, problems } = await findNeeded(run.cluster, namespace, needed)
   if (problems[0]) throw new PreflightError(problems[0].text, { hint: problems[0].todo })
   await applyObjects(run.cluster, run.journal, copiesOf(toCopy, run.id), {

@@ -4,6 +4,7 @@ import { type Advice, type Failover, zonesOf } from '../../../model/topology.ts'
 import type { Configuration } from '../../../server-config/configuration.ts'
 import { parseYaml } from '../../../server-config/formats.ts'
 import type { Dialect, Settings } from '../../../server-config/settings.ts'
+import { longestDelay } from '../../../topology/failover-delay.ts'
 import type { Layout } from '../../../topology/layout.ts'
 import type { Reading } from '../../../topology/reading.ts'
 import type { Mode } from '../../../topology/system.ts'
@@ -140,9 +141,8 @@ function exemptRole(name: string, config: Configuration): Advice | undefined {
 
 /** A standby is promoted only after the lock of the old primary has expired. */
 function delayOf(settings: Settings): Failover['delay'] {
-  const ttl = riskiest(settings.numbers(`${DCS}.ttl`), (seconds) => seconds)
   const fix = "Set in Patroni's dynamic configuration:\nttl: 30\nloop_wait: 10\nretry_timeout: 10"
-  return ttl && derived({ seconds: ttl.value, setting: 'ttl', fix }, ttl)
+  return longestDelay(settings.numbers(`${DCS}.ttl`), 'ttl', fix)
 }
 
 function obstacleOf({ name, parts }: Layout, settings: Settings): Fact<Advice> | undefined {
