@@ -189,7 +189,9 @@ export function summaryLines(summary: RunSummary, reportDir: string, style: Line
     summary.parts?.some((part) => part.runId === summary.runId && part.scenarios.includes(id)) ??
     true
   if (summary.interruptedBy && open.some((result) => isUnfinished(result) && isOwn(result.id))) {
-    const text = `To run the rest, repeat the command with --resume ${summary.runId}`
+    const hasTrials = summary.results.some(({ zoneTest }) => zoneTest)
+    const caveat = hasTrials ? 'An unfinished test of each zone starts over. ' : ''
+    const text = `${caveat}To run the rest, repeat the command with --resume ${summary.runId}`
     lines.push(...markedLines('→', text, style, { mark: 'cyan' }))
   }
   if (lines.length > 0) lines.push('')

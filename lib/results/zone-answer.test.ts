@@ -157,6 +157,16 @@ test('trials of different runs never add up, and a resumed test starts over', ()
   expect(leftToRun([down, ...rest], TURNS)).toEqual([])
 })
 
+test('the hint after an interruption says that finished trials are run again', () => {
+  const screen = (...results: ScenarioResult[]) =>
+    summaryLines({ ...summaryOf(results), interruptedBy: 'SIGINT' }, '.', {
+      color: false,
+      columns: undefined,
+    }).join('\n')
+  expect(screen(a, unfinished('outage-2'))).toMatch(/each zone starts over.*--resume/)
+  expect(screen(unfinished('outage-1'))).toMatch(/→ To run the rest.*--resume/)
+})
+
 test('all reports have the verdict, lost data, cause, fix, address and risks, in this order', () => {
   const risk = { id: 'no-zone-spread', severity: 'low', reason: 'As deployed.', fix: 'x' } as const
   const results = [
