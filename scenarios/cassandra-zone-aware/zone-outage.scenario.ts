@@ -2,8 +2,8 @@ import { scenario } from '../../fixtures/index.ts'
 
 /**
  * Six pods of `cassandra:5.0` whose racks are their zones: each zone has two pods and a copy of
- * each key. The tutorial's manifests don't promise that; `cassandra/one-rack` counts what the same
- * outage costs there.
+ * each key. The ring of manifests/cassandra doesn't promise that; `cassandra/one-rack` counts what
+ * the same outage costs there.
  */
 scenario(
   'placement',

@@ -1,7 +1,7 @@
 import { scenario } from '../../fixtures/index.ts'
 
 /**
- * The fail-over test of the tutorial's Cassandra. One deployment serves all scenarios. Each begins
+ * The fail-over test of manifests/cassandra. One deployment serves all scenarios. Each begins
  * by proving steady state, so each also runs alone, and in any order. While a zone is cordoned, its
  * pod stays Pending for the reasons that the live nodes give, QUORUM works and ALL doesn't. The pod
  * comes back with its name, claim, volume, host ID and rows, and with a new address.

@@ -1,7 +1,8 @@
 import { scenario } from '../../fixtures/index.ts'
 
 /**
- * The tutorial has one rack and SimpleStrategy, so chance decides where a key's three copies are.
+ * The ring of manifests/cassandra has one rack, and the scenario's keyspace uses SimpleStrategy.
+ * So chance decides where a key's three copies are.
  * With three pods that makes no difference. With six, two in each zone, some keys have two copies
  * in one zone, and lose their quorum with it. The report counts them. A ring in several racks has no
  * such keys, and the scenario is skipped.

@@ -1,7 +1,7 @@
 import { scenario } from '../../fixtures/index.ts'
 
 /**
- * The primary's volume is lost for good, and somebody promotes the replica, because the tutorial
+ * The primary's volume is lost for good, and somebody promotes the replica, because manifests/mysql
  * has no automatic fail-over. Replication is asynchronous, so rows are lost that were acknowledged
  * but had not reached the replica. The report says how many; no number makes the scenario fail,
  * because there is no upper bound. An empty server then comes back under the primary's name.

@@ -5,8 +5,8 @@ import { scenario, type ScenarioFixtures } from '../../fixtures/index.ts'
  * of the primary, all writes fail. Without the zone of the replica, they continue. If the power cut
  * damages the relay log of the replica, the replica is cloned again.
  * `writes` is for your own MySQL. `writes-without-pods` is for
- * clusters that don't allow privileged pods. The MySQL of the tutorial fails both, because it has no
- * automatic failover.
+ * clusters that don't allow privileged pods. The MySQL of manifests/mysql fails both, because it has
+ * no automatic failover.
  */
 const needs = { zones: 2, capabilities: ['exec', 'outage'] } as const
 const tags = ['mysql', 'zone'] as const
