@@ -181,7 +181,7 @@ export const settingsSchema = z.strictObject({
   /** Limits for every fault. A scenario that exceeds them fails, even if all its checks pass. */
   goals: z
     .strictObject({
-      /** The longest time that clients may get no answer. */
+      /** The limit for the bad seconds of writes, and for those of reads: docs/verdict.md. */
       rto: duration.exactOptional(),
       /** Acknowledged writes from this time before a fault may be lost. 0: none. */
       rpo: z.union([z.literal(0), duration], 'must be 0, or a time like 10s').exactOptional(),

@@ -100,8 +100,8 @@ export default defineConfig({
   // },
 
   goals: {
-    // The longest time that clients may get no answer. If the fault takes a zone away, the time for this
-    // zone starts when it is back.
+    // For how many seconds in all reads, or writes, may fail or be slow. If the fault takes a zone away,
+    // the clients in that zone count only once it is back.
     // rto: '60s',
     // The acknowledged writes that may be lost. 0: none; '10s': those from the last 10 s before the fault.
     // rpo: 0,
