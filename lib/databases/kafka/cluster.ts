@@ -1,4 +1,7 @@
 /** What a broker says about its cluster, as plain data. The driver and the review share it. */
+import { firstFew } from '../../std/list-of.ts'
+
+const NAMED_TOPICS = 3
 
 export type Options = {
   readonly acks: 'all' | 1
@@ -65,6 +68,12 @@ export interface Details {
 
 export function isTestTopic({ name }: Pick<Topic, 'name'>): boolean {
   return name.startsWith('zonefall_')
+}
+
+/** `topic a`, or `topics a, b, c and 4 more` */
+export function namesOf(topics: readonly Pick<Topic, 'name'>[]): string {
+  const names = topics.map(({ name }) => name)
+  return `${topics.length === 1 ? 'topic' : 'topics'} ${firstFew(names, NAMED_TOPICS)}`
 }
 
 export function copiesOf({ partitions }: Topic): number {

@@ -6,7 +6,7 @@ import { ASYNC_COMMITS, COMMITS_NEED_ZONE } from '../../rules/commit-rules.ts'
 import { MAJORITY_IN_ONE_ZONE } from '../../rules/failover-rules.ts'
 import { causeOf, risksIn } from '../../rules/findings.ts'
 import { listOf } from '../../std/list-of.ts'
-import { isTestTopic, testReplication, weakestTopic } from './cluster.ts'
+import { isTestTopic, namesOf, testReplication, weakestTopic } from './cluster.ts'
 import { clusterOf, placedBrokers, placedVoters, type View } from './placement.ts'
 import {
   ONE_IN_SYNC_REPLICA,
@@ -14,7 +14,7 @@ import {
   TOPIC_REPLICATION,
   UNCLEAN_ELECTION,
 } from './rules.ts'
-import { existingTopicRisks, laggingFollowerRisks, namesOf, newTopicRisks } from './topic-risks.ts'
+import { existingTopicRisks, laggingFollowerRisks, newTopicRisks } from './topic-risks.ts'
 
 const THREE_CONTROLLERS =
   'Run 3 controllers in 3 zones. Without a majority of them, no partition gets a new leader.'

@@ -1,8 +1,10 @@
 import { riskiest } from '../../model/fact.ts'
 import { type Advice, zonesOf } from '../../model/topology.ts'
 import type { Settings } from '../../server-config/settings.ts'
+import type { Member } from '../../topology/parts.ts'
 import type { Finding, Rule } from '../../topology/rule.ts'
-import { KAFKA } from './settings.ts'
+import { namesOf } from './cluster.ts'
+import { KAFKA, startsFromSample } from './settings.ts'
 import { topicsIn } from './topics-in-scripts.ts'
 
 export const COPIES = [
@@ -18,31 +20,40 @@ export const TOO_FEW_COPIES: Rule = {
   id: 'too-few-copies',
   severity: 'high',
   summary:
-    "Kafka's settings give new or internal topics no more copies than a write needs. Medium if only the default of one copy does, which topics may override.",
-  find({ name, servers, config }) {
+    "Kafka's settings leave new or internal topics fewer copies than a write needs when a zone is lost. Medium if only the default of one copy does, which topics may override.",
+  find({ name, parts, servers, config, around }) {
     const settings = config.settings(KAFKA)
     const zones = zonesOf(servers)
     if (zones.length < 2) return []
+    const hasSample = parts
+      .filter(({ members }) => members.some((one) => servers.includes(one)))
+      .some((part) => around.configOf(part).pods.some(startsFromSample))
+    // Kafka's own topics get 3 copies by default, and 1 from its sample file.
+    const ofInternal = hasSample ? 1 : 3
     const low = COPIES.flatMap((setting) => {
-      const copies = lowest(settings, setting)
+      const isDefault = setting !== COPIES[0] && hasDefault(settings, setting)
+      const copies = isDefault ? ofInternal : lowest(settings, setting)
+      const inSyncSetting = IN_SYNC[setting === COPIES[2] ? 1 : 0]
       const inSync =
-        setting === COPIES[2]
-          ? (highest(settings, IN_SYNC[1]) ?? 2)
-          : (highest(settings, IN_SYNC[0]) ?? 1)
-      // A higher number is another rule's risk.
-      const needed = Math.min(inSync, 2)
-      return copies !== undefined && copies <= needed ? [{ setting, copies, needed }] : []
+        highest(settings, inSyncSetting) ?? (setting === COPIES[2] && !hasSample ? 2 : 1)
+      // A number that is too high for the brokers that are left is another rule's risk.
+      const needed = inSync > fewestLeft(servers) ? Math.min(inSync, 2) : inSync
+      if (copies === undefined || copiesLeft(copies, zones) >= needed) return []
+      const from = isDefault && hasSample ? " from Kafka's sample server.properties" : ''
+      const reason = `${name} has ${setting}=${copies}${from}, and a write needs ${copiesText(needed)}. Without a zone, some partitions take no writes.`
+      const lines = [
+        ...(copies === 3 ? [] : [`${setting}=3`]),
+        ...(needed > 2 ? [`${inSyncSetting}=2`] : []),
+      ]
+      return [{ reason, lines }]
     })
-    const fix = (names: readonly string[]): string =>
-      `Set these on 3 brokers in 3 zones. Topics that exist keep their copies: add more with kafka-reassign-partitions.sh first.\n${names.map((setting) => `${setting}=3`).join('\n')}`
     if (low[0]) {
-      const { setting, copies, needed } = low[0]
-      const reason = `${name} has ${setting}=${copies}, and a write needs ${copiesText(needed)}. Without a zone, some partitions take no writes.`
-      return [{ reason, fix: fix(low.map((one) => one.setting)), zones, effect: 'outage' }]
+      const fix = copiesFix(low.flatMap(({ lines }) => lines))
+      return [{ reason: low[0].reason, fix, zones, effect: 'outage' }]
     }
     if (!hasDefault(settings, COPIES[0])) return []
     const reason = `Nothing was seen that sets ${COPIES[0]} for ${name}. A topic that is created without a replication factor gets 1 copy, and stops with that copy's zone.`
-    return [{ severity: 'medium', reason, fix: fix([COPIES[0]]) }]
+    return [{ severity: 'medium', reason, fix: copiesFix([`${COPIES[0]}=3`]) }]
   },
 }
 
@@ -55,15 +66,20 @@ export const TOPIC_REPLICATION: Rule = {
   find({ namespace, servers, config, around }) {
     const zones = zonesOf(servers)
     if (zones.length < 2) return []
-    const usual = highest(config.settings(KAFKA), IN_SYNC[0]) ?? 1
-    return around
-      .fromScripts(namespace, topicsIn)
-      .flatMap(({ name, copies, minInSync = usual }): Finding[] => {
-        if (copies > minInSync) return []
-        const reason = `A script gives topic ${name} ${copiesText(copies)}, and a write needs ${minInSync}. Without a zone, some of its partitions take no writes.`
-        const fix = `Create it with these flags. If it exists, add replicas with kafka-reassign-partitions.sh.\n--replication-factor 3 --config min.insync.replicas=2`
-        return [{ reason, fix, zones, effect: 'outage' }]
-      })
+    const settings = config.settings(KAFKA)
+    const usual = highest(settings, IN_SYNC[0]) ?? 1
+    return (
+      around
+        .fromScripts(namespace, topicsIn)
+        // What a topic takes from the brokers alone is another rule's risk.
+        .filter(({ copies, minInSync }) => (copies ?? minInSync) !== undefined)
+        .flatMap(({ name, copies = lowest(settings, COPIES[0]), minInSync = usual }): Finding[] => {
+          if (copies === undefined || copiesLeft(copies, zones) >= minInSync) return []
+          const reason = `A script gives topic ${name} ${copiesText(copies)}, and a write needs ${minInSync}. Without a zone, some of its partitions take no writes.`
+          const fix = `Create it with these flags. If it exists, add replicas with kafka-reassign-partitions.sh.\n--replication-factor 3 --config min.insync.replicas=2`
+          return [{ reason, fix, zones, effect: 'outage' }]
+        })
+    )
   },
 }
 
@@ -72,10 +88,15 @@ export const ONE_IN_SYNC_REPLICA: Rule = {
   severity: 'medium',
   summary:
     'With `min.insync.replicas=1`, which is the default, a leader of Kafka whose followers lag acknowledges writes alone, even with `acks=all`.',
-  find({ name, servers, config }) {
+  find({ name, namespace, servers, config, around }) {
+    if (zonesOf(servers).length < 2) return []
     const settings = config.settings(KAFKA)
     const isOne = hasDefault(settings, IN_SYNC[0]) || lowest(settings, IN_SYNC[0]) === 1
-    return isOne && zonesOf(servers).length > 1 ? [oneInSync(`the topics of ${name}`)] : []
+    if (isOne) return [oneInSync(`the topics of ${name}`)]
+    const own = around
+      .fromScripts(namespace, topicsIn)
+      .filter(({ copies, minInSync }) => minInSync === 1 && copies !== 1)
+    return own.length === 0 ? [] : [oneInSync(namesOf(own))]
   },
 }
 
@@ -83,12 +104,15 @@ export const UNCLEAN_ELECTION: Rule = {
   id: 'unclean-election',
   severity: 'medium',
   summary: 'Kafka may make a replica the leader although it lacks acknowledged writes.',
-  find({ name, servers, config }) {
+  find({ name, namespace, servers, config, around }) {
+    if (zonesOf(servers).length < 2) return []
     const isOn = config
       .settings(KAFKA)
       .booleans(UNCLEAN)
       .some(({ value }) => value)
-    return isOn && zonesOf(servers).length > 1 ? [uncleanElection(`the topics of ${name}`)] : []
+    if (isOn) return [uncleanElection(`the topics of ${name}`)]
+    const own = around.fromScripts(namespace, topicsIn).filter(({ electsUnclean }) => electsUnclean)
+    return own.length === 0 ? [] : [uncleanElection(namesOf(own))]
   },
 }
 
@@ -104,6 +128,21 @@ export function uncleanElection(topics: string): Advice {
     reason: `For ${topics}, ${UNCLEAN} is true. If a zone is lost with all replicas that are in sync, one that lags takes over, and acknowledged writes are lost.`,
     fix: `Set this on the brokers and controllers, and on topics that have a value of their own:\n${UNCLEAN}=false`,
   }
+}
+
+/** The copies that are left at best. Fewer than 3 zones are another rule's risk. */
+function copiesLeft(copies: number, zones: readonly string[]): number {
+  return copies - Math.ceil(copies / Math.max(zones.length, 3))
+}
+
+function fewestLeft(servers: readonly Member[]): number {
+  return Math.min(
+    ...zonesOf(servers).map((lost) => servers.filter(({ zone }) => zone !== lost).length),
+  )
+}
+
+function copiesFix(lines: readonly string[]): string {
+  return `Set these on 3 brokers in 3 zones. Topics that exist keep their copies: add more with kafka-reassign-partitions.sh first.\n${[...new Set(lines)].join('\n')}`
 }
 
 /** Every server has `process.roles`. Without it, the objects don't show its settings at all. */

@@ -15,6 +15,7 @@ import {
 } from './rules.ts'
 import { KAFKA } from './settings.ts'
 import { KAFKA_PITFALLS } from './pitfalls.ts'
+import { doubtAboutVoters, listedRoles } from './voters.ts'
 
 export const kafkaSystem: System = {
   name: 'kafka',
@@ -63,20 +64,8 @@ function roleOf(workload: Configuration): Fact<Role> {
   return derived({ votes: roles?.value.includes('controller') ?? false }, roles)
 }
 
-/** Only the controllers in the list of voters vote. */
-function listedRoles({
-  config,
-  members,
-}: Pick<Layout, 'config' | 'members'>): Map<string, Fact<Role>> {
-  const list = config.settings(KAFKA).only('controller.quorum.voters')
-  const hosts = new Set(list?.value.match(/(?<=\d@)[\w-]+(?=[\w.-]*:\d)/g))
-  const others = members.filter(({ name }) => !hosts.has(name))
-  // A list with other host names, such as those of Services, says nothing about the pods.
-  if (hosts.size === 0 || others.length + hosts.size !== members.length) return new Map()
-  return new Map(others.map(({ name }) => [name, derived({ votes: false }, list)]))
-}
-
-function read({ name, config }: Layout): Reading {
+function read(database: Layout): Reading {
+  const { name, config } = database
   const settings = config.settings(KAFKA)
   const [ofTopics, ofTransactions] = IN_SYNC.map((setting) =>
     riskiest(settings.numbers(setting), (count) => count),
@@ -97,6 +86,6 @@ function read({ name, config }: Layout): Reading {
   return {
     writeQuorum: derived({ servers, reason, fix }, inSync),
     sharding: { isZoneAware },
-    doubt: settings.doubtAbout(...IN_SYNC, ...COPIES, UNCLEAN),
+    doubt: settings.doubtAbout(...IN_SYNC, ...COPIES, UNCLEAN) ?? doubtAboutVoters(database),
   }
 }

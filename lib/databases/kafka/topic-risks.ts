@@ -2,11 +2,11 @@
 import type { Risk } from '../../model/risk.ts'
 import { zonesOf } from '../../model/topology.ts'
 import { riskOf } from '../../rules/findings.ts'
-import { firstFew } from '../../std/list-of.ts'
 import {
   copiesOf,
   type Details,
   isTestTopic,
+  namesOf,
   type Options,
   type Replication,
   testReplication,
@@ -23,7 +23,6 @@ import {
   uncleanElection,
 } from './rules.ts'
 
-const NAMED_TOPICS = 3
 const RACKS = "Run brokers in 3 zones, and set each one's broker.rack to its zone."
 
 /** One risk for each zone whose loss stops some partitions of the user's topics, or of Kafka's own. */
@@ -125,12 +124,6 @@ export function laggingFollowerRisks({ topics, defaults }: Details): Risk[] {
       defaults?.electsUnclean === true,
     ).map((subject) => riskOf(UNCLEAN_ELECTION, uncleanElection(subject))),
   ]
-}
-
-/** `topic a`, or `topics a, b, c and 4 more` */
-export function namesOf(topics: readonly Topic[]): string {
-  const names = topics.map(({ name }) => name)
-  return `${topics.length === 1 ? 'topic' : 'topics'} ${firstFew(names, NAMED_TOPICS)}`
 }
 
 function reassignFix(topic: Topic, brokers: readonly PlacedBroker[]): string {
