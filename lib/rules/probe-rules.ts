@@ -68,7 +68,7 @@ function findingsOf(probe: Probe, part: Part, subject: Subject): Finding[] {
     const need = signs && needBySigns(probe.text, signs, members)
     return need ? [{ need, signs }] : []
   })[0]
-  const need = bySign?.need ?? needByNames(probe.text, part, members)
+  const need = bySign?.need ?? needByNames(withDefaultHosts(probe), part, members)
   if (need === undefined) return []
   const which = `The ${probe.kind} probe of container ${probe.container} in ${part.name}`
   const fix = `Let that probe ask only about its own server${bySign ? `:\n${bySign.signs.instead}` : ', at 127.0.0.1.'}`
@@ -92,6 +92,21 @@ function findingsOf(probe: Probe, part: Part, subject: Subject): Finding[] {
   // The other members may count a lost one for as long as Kubernetes does.
   const needs = { darkMs: (NOTICED_AFTER_SECONDS + probe.seconds) * 1000 }
   return [{ reason, fix, object, zones, effect: 'outage', needs }]
+}
+
+/** Writes the host that a client takes from a variable into its command. */
+function withDefaultHosts({ text, variables }: Probe): string {
+  const all = allSystems().flatMap(({ pitfalls }) => pitfalls?.probes?.defaultHost ?? [])
+  // A semicolon may be part of a query, so it doesn't end a command here.
+  return text.replaceAll(/(?:(?!&&|\|\|).)+/g, (command) =>
+    all.reduce((result, { variables: names, client, namesHost }) => {
+      const host = names.map((name) => variables.get(name)).find(Boolean)
+      const hasOwn = namesHost.test(command) || names.some((name) => command.includes(`${name}=`))
+      return host === undefined || hasOwn
+        ? result
+        : result.replace(client, (call) => `${call} ${host}`)
+    }, command),
+  )
 }
 
 function needBySigns(

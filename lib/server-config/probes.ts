@@ -15,6 +15,8 @@ export interface Probe {
   readonly container: string
   /** Its URL, or the code that it runs. A match in it is only a guess. It may hold passwords. */
   readonly text: string
+  /** Those of its container and of its code. */
+  readonly variables: ReadonlyMap<string, string>
   /** How long it must fail before the kubelet acts. */
   readonly seconds: number
 }
@@ -35,8 +37,8 @@ export function probesOf({ spec }: V1PodTemplateSpec, configMaps: ConfigMaps): P
     (['liveness', 'readiness'] as const).flatMap((kind) => {
       const probe = container[`${kind}Probe`]
       if (!probe) return []
-      const text = textOf(probe, container, mountedFiles(spec, configMaps), configMaps)
-      return [{ kind, container: container.name, text, seconds: failingSeconds(probe) }]
+      const code = codeOfProbe(probe, container, mountedFiles(spec, configMaps), configMaps)
+      return [{ kind, container: container.name, ...code, seconds: failingSeconds(probe) }]
     }),
   )
 }
@@ -47,14 +49,15 @@ export function failingSeconds(probe: V1Probe): number {
   return Math.max(periodSeconds, timeoutSeconds) * failureThreshold
 }
 
-function textOf(
+function codeOfProbe(
   { exec, httpGet, tcpSocket }: V1Probe,
   container: V1Container,
   files: readonly ConfigFile[],
   configMaps: ConfigMaps,
-): string {
-  if (tcpSocket) return wordsOf([tcpSocket.host]).join('')
-  if (httpGet) return wordsOf([httpGet.host, httpGet.path]).join('')
+): Pick<Probe, 'text' | 'variables'> {
+  const variables = variablesOf(container, configMaps)
+  if (tcpSocket) return { text: wordsOf([tcpSocket.host]).join(''), variables }
+  if (httpGet) return { text: wordsOf([httpGet.host, httpGet.path]).join(''), variables }
   const command = wordsOf(exec?.command)
     .map((word) => parseScript(word).text)
     .join(' ')
@@ -67,7 +70,6 @@ function textOf(
     functions.set(name ?? other, line ?? body)
     return ''
   })
-  const variables = variablesOf(container, configMaps)
   const text = withCalled(main, functions).replaceAll(
     CONSTANT,
     (_all, name: string, value: string) => {
@@ -77,7 +79,8 @@ function textOf(
   )
   // Clients take their addresses from such variables by themselves.
   const implicit = [...variables].filter(([name]) => name.endsWith('CTL_ENDPOINTS'))
-  return [expanded(text, variables), ...implicit.map((entry) => entry.join('='))].join('\n')
+  const lines = [expanded(text, variables), ...implicit.map((entry) => entry.join('='))]
+  return { text: lines.join('\n'), variables }
 }
 
 /** Puts each piece of code after the first line that names it. */

@@ -104,6 +104,25 @@ test('the host of a TCP probe counts, and so do the probes of a sidecar', () => 
   expect(riskOf(database(probe()))).toBeUndefined()
 })
 
+test.for([
+  ['PGHOST', 'pg_isready -U app', 'pg_isready -h 127.0.0.1'],
+  ['PGHOST', "psql -c 'SELECT 1'", "psql -c 'SELECT 1;' --host=localhost"],
+  ['PGHOST', 'psql -l', 'PGHOST=/tmp psql -l'],
+  ['PGHOST', 'psql -l', 'psql postgresql://localhost/app -l'],
+  ['MYSQL_HOST', "mysql -e 'SELECT 1'", "mysql -h127.0.0.1 -e 'SELECT 1'"],
+  ['MYSQL_HOST', "mariadb -e 'SELECT 1'", 'test -S /run/mysql/mysql.sock'],
+  ['CQLSH_HOST', "cqlsh -e 'SHOW HOST'", "cqlsh localhost -e 'SHOW HOST'"],
+  ['CONSUL_HTTP_ADDR', 'consul info', 'consul info -http-addr=localhost:8500'],
+  ['COCKROACH_HOST', "cockroach sql -e 'SELECT 1'", "cockroach sql --host=localhost -e 'SELECT 1'"],
+])('%s leads %s to another pod, but not %s', ([variable = '', faulty = '', mended = '']) => {
+  const riskWith = (host: string, script: string) =>
+    riskOf(database({ livenessProbe: shell(script) }, { env: { ...ENV, [variable]: host } }))
+  expect(riskWith('db-0.db', faulty)?.severity).toBe('high')
+  expect(riskWith('localhost', `export ${variable}=db-0.db; ${faulty}`)?.severity).toBe('high')
+  expect(riskWith('db-0.db', mended)).toBeUndefined()
+  expect(riskWith('localhost', faulty)).toBeUndefined()
+})
+
 test("an unknown number gives can't tell", () => {
   const livenessProbe = shell('[ $(nodetool status | grep -c UN) -ge $(cat /wanted) ]')
   expect(answersFor([database({ livenessProbe })])).toEqual(['cant-tell'])

@@ -27,8 +27,18 @@ export interface ProbeSigns {
   readonly countsMembers?: RegExp
   /** The same, without the member that answers. */
   readonly countsOthers?: RegExp
+  /** How a client finds its server if its command line names none. */
+  readonly defaultHost?: DefaultHost
   /** A probe that asks only about its own server. */
   readonly instead: string
+}
+
+export interface DefaultHost {
+  readonly variables: readonly string[]
+  /** Matches a command that runs such a client. */
+  readonly client: RegExp
+  /** Matches a command that names a host itself. */
+  readonly namesHost: RegExp
 }
 
 /** The setting by which a server tells its zone, so that the copies of a key are kept apart. */

@@ -10,6 +10,11 @@ export const CASSANDRA_PITFALLS: Pitfalls = {
     ],
     countsMembers:
       /^(?![^]*(podIP|POD_IP|hostname -[iI]))[^]*\bnodetool\b.*\bstatus\b[^]*(wc -l|grep -\w*c)/,
+    defaultHost: {
+      variables: ['CQLSH_HOST'],
+      client: /\bcqlsh(?=\s+-)/,
+      namesHost: /\s(localhost|127\.0\.0\.1)\b|podIP|hostname/i,
+    },
     instead: "exec: { command: [sh, -c, 'nodetool statusbinary | grep -qx running'] }",
   },
 }

@@ -7,6 +7,11 @@ export const MYSQL_PITFALLS: Pitfalls = {
     countsMembers:
       /wsrep_cluster_size|^(?![^]*member_(id|host)\s*=)[^]*count\(.*replication_group_members/i,
     countsOthers: /rpl_semi_sync_(master|source)_clients/i,
+    defaultHost: {
+      variables: ['MARIADB_HOST', 'MYSQL_HOST'],
+      client: /(?<![^\s(`]|-\w\s)(\S*bin\/)?(mysql|mariadb)(?=\s+[-<]|$)/,
+      namesHost: /\s-[a-zA-Z]?[hS]|--(host|socket)\b/,
+    },
     instead: 'exec: { command: [mysqladmin, ping] }',
   },
   memberLists: (workload) => [

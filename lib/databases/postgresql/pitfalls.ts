@@ -6,6 +6,11 @@ export const POSTGRESQL_PITFALLS: Pitfalls = {
     countsMembers:
       /\bpatronictl\b.*\blist\b[^]*(wc -l|grep -\w*c|\blength\b)|\/cluster\b[^]*\blength\b/,
     countsOthers: /count\(.*pg_stat_replication/i,
+    defaultHost: {
+      variables: ['PGHOST'],
+      client: /\b(psql|pg_isready)(?=\s|$)/,
+      namesHost: /\s-[a-zA-Z]*h|--host\b|\bhost(addr)?=|:\/\//,
+    },
     instead: 'exec: { command: [pg_isready] }',
   },
   proxyHosts: pgbouncerHosts,
