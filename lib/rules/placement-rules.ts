@@ -8,7 +8,7 @@ import type { Finding, Rule, Subject } from '../topology/rule.ts'
 import { isKeptApart } from '../topology/spread.ts'
 import { zonesThatBreakQuorum } from './failover-rules.ts'
 import { zonesText } from './findings.ts'
-import { keepsMajority } from './spread-of-parts.ts'
+import { keepsMajority, spreadsEachShard } from './spread-of-parts.ts'
 
 /** Azure's fault domains, OpenStack's default, and AWS's Local Zones and Wavelength Zones. */
 const NO_AVAILABILITY_ZONE = /^(\d*|nova|default|[a-z]{2}-[a-z]+-\d-(wl\d-.*|[a-z]{3}-\d[a-z]))$/
@@ -59,7 +59,8 @@ export const PLACEMENT_RULES: readonly Rule[] = [
         (group) =>
           zonesOf(group).length > 1 &&
           !isKeptApart(group, 1, near) &&
-          !keepsMajority(subject, group, near),
+          !keepsMajority(subject, group, near) &&
+          !spreadsEachShard(subject, near),
       )
       if (loose === undefined || zonesThatBreakQuorum(subject.topology).length > 0) return []
       const fix = subject.reading.fixes?.spread ?? spreadFix(subject, loose)

@@ -20,3 +20,13 @@ export function keepsMajority(
     )
   return voters.length > 0 && most.reduce((sum, count) => sum + count, 0) * 2 < group.length
 }
+
+/** Whether each workload may be a shard, and a rule keeps its own pods in different zones. */
+export function spreadsEachShard({ mode, parts }: Subject, near: readonly Member[]): boolean {
+  return (
+    mode.decides === 'unknown' &&
+    parts.every(
+      ({ members }) => members.length > 1 && hasZoneRule(members) && isKeptApart(members, 1, near),
+    )
+  )
+}

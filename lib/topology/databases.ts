@@ -31,6 +31,9 @@ const ROLE =
   /^rf[rs]-|-(arb(iter)?|garbd?|hidden|nv|sentinel|master|primary|leader|source|replicas?|secondary|slaves?|standby|followers?|read|controllers?|brokers?|data|ingest|coordinating)$/
 /** `-1` or `-a`: the end of the name of a workload that is one member. */
 const NUMBER = /-?\d+$|-[a-f]$/
+/** The same for a shard, or the end of a zone's name: `-1a`. */
+const SHARD_NUMBER = /-?\d+[a-f]?$|-[a-f]$/
+const FEWEST_SHARDS = 3
 const HELPER = /proxy|exporter|metrics|sidecar|agent|backup|log|fluent|vector|reload|config|init/
 const UNKNOWN = parsed<Mode>({ decides: 'unknown' })
 
@@ -65,6 +68,7 @@ export function databasesOf(around: Surroundings): Database[] {
   )
   return [...Map.groupBy(byName, scopeOf).values()]
     .map((groups) => joinMembers(groups, around))
+    .map((groups) => joinShards(groups))
     .map((groups) => joinListed(groups, around))
     .flatMap((groups) => withWitnesses(groups, around))
     .map((group) => databaseOf(group, around))
@@ -144,6 +148,23 @@ function joinMembers(groups: readonly Group[], around: Surroundings): Group[] {
     )
     return join(siblings, ({ name }) => (linked.has(name) ? [stem] : [name]))
   })
+}
+
+/** Joins `cache-0`, `cache-1` and `cache-2` if each is too small to be a cluster. They are its shards or its zones. */
+function joinShards(groups: readonly Group[]): Group[] {
+  const stemOf = ({ name }: Group): string => name.replace(SHARD_NUMBER, '')
+  const keyOf = (group: Group): string | undefined => {
+    const { system, name, parts } = group
+    const isSmall = parts.flatMap(({ members }) => members).length < (system?.fewestServers ?? 0)
+    return isSmall && SHARD_NUMBER.test(name)
+      ? `${stemOf(group)} ${labelsOf(parts[0])[INSTANCE_LABEL]}`
+      : undefined
+  }
+  return [...Map.groupBy(groups, keyOf)].flatMap(([key, siblings]) =>
+    key === undefined || siblings.length < FEWEST_SHARDS
+      ? siblings
+      : join(siblings, (group) => [stemOf(group)]),
+  )
 }
 
 /** Joins the workloads whose pods stand in one list of members, such as that of zoo.cfg. */

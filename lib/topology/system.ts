@@ -42,6 +42,8 @@ export interface System {
   readonly clusterLabels?: readonly string[]
   /** Tells apart the databases that share a Service, such as shards. */
   readonly groupOf?: (workload: Configuration) => string | undefined
+  /** With fewer servers it can't fail over. So smaller workloads with numbered names are parts of one database. */
+  readonly fewestServers?: number
   /** The ports at which it or its proxies take clients. */
   readonly ports?: readonly number[]
   /** Matches the name of a proxy's image, container or program. */

@@ -3,7 +3,7 @@ import { threeZonesFix } from '../../topology/fixes.ts'
 import type { Rule } from '../../topology/rule.ts'
 
 /** A failover needs three shards, and a replica in each. */
-const FEWEST_SERVERS = 6
+export const FEWEST_SERVERS = 6
 
 export const FAILBACK_FIX =
   'When a zone is back, let a script or an operator send CLUSTER FAILOVER to its former primaries. manifests/valkey-cluster has such a script.'

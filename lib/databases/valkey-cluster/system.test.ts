@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import { byName, candidatesOf } from '../../existing/candidates.ts'
 import { findProtocol } from '../../existing/protocol.ts'
+import { ZONE_LABEL } from '../../kube/volume-affinity.ts'
 import { answersFor, job, manifest } from '../../survey/testing/manifests.ts'
 import { assess, nodes, type TestObject, workload } from '../../survey/testing/objects.ts'
 import { Surroundings } from '../../topology/surroundings.ts'
@@ -8,6 +9,9 @@ import { viewOfObjects } from '../../topology/view-of-objects.ts'
 
 const file = 'cluster-enabled yes'
 const container = { args: ['--cluster-enabled', 'yes'] }
+
+const numbered = (servers: number, names = ['db-0', 'db-1', 'db-2']): TestObject[][] =>
+  names.map((name) => manifest(name, 'redis', servers, { file }))
 
 test.for<[string, TestObject[][], string]>([
   ['six servers', [manifest('db', 'redis', 6, { file })], 'no-failback'],
@@ -27,6 +31,30 @@ test.for<[string, TestObject[][], string]>([
     [manifest('db', 'redis', 6, { file: `${file}\ncluster-node-timeout 180000` })],
     'no-failover no-failback',
   ],
+  ['a workload of two servers for each shard', numbered(2), 'no-failback'],
+  ['one of three servers for each shard', numbered(3), 'no-failback'],
+  [
+    'a workload for each zone',
+    ['us-east-1a', 'us-east-1b', 'us-east-1c'].map((zone) =>
+      manifest(`db-${zone}`, 'redis', 2, { file, spec: { nodeSelector: { [ZONE_LABEL]: zone } } }),
+    ),
+    'no-failback',
+  ],
+  [
+    'replicas that never take over',
+    [manifest('db', 'redis', 6, { file: `${file}\ncluster-replica-no-failover yes` })],
+    'no-failover no-failback',
+  ],
+  [
+    'six servers whose writes need a replica',
+    [manifest('db', 'redis', 6, { file: `${file}\nmin-replicas-to-write 1` })],
+    'commits-need-zone no-failback',
+  ],
+  [
+    'nine such servers',
+    [manifest('db', 'redis', 9, { file: `${file}\nmin-replicas-to-write 1` })],
+    'no-failback',
+  ],
   [
     'two zones',
     [nodes(), workload('db', 'valkey', 'a1 a2 a1 b1 b2 b1', { container })],
@@ -37,6 +65,11 @@ test.for<[string, TestObject[][], string]>([
   expect(answersFor(objects).map((ids) => ids.replace(/ ?async-commits/, '').trim())).toEqual([
     risks,
   ])
+})
+
+test('numbered workloads stay apart if each can be a cluster, or if they are too few for shards', () => {
+  expect(assess(...numbered(6))).toHaveLength(3)
+  expect(assess(...numbered(3, ['db-1', 'db-2']))).toHaveLength(2)
 })
 
 test('a survey always says that only the servers know the shards', () => {

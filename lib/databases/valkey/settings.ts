@@ -22,6 +22,8 @@ export const VALKEY: Dialect = {
   repeatable: /^(sentinel\.|save$)/,
 }
 
+export const TO_WRITE = ['min-replicas-to-write', 'min-slaves-to-write']
+
 export const VALKEY_TLS: TlsSettings = {
   required: turnedOn(/(REDIS|VALKEY)_TLS_ENABLED/, /tls-port\W+[1-9]/),
   needsCertificate: turnedOn(/tls.auth.clients/),

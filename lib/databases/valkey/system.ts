@@ -16,13 +16,12 @@ import type { Mode, System } from '../../topology/system.ts'
 import { valkeyFacts } from './facts.ts'
 import { WAIT_IS_NO_GUARANTEE } from './rules.ts'
 import { sentinelDelay } from './sentinel-delay.ts'
-import { clusterModeIn, VALKEY, VALKEY_TLS } from './settings.ts'
+import { clusterModeIn, TO_WRITE, VALKEY, VALKEY_TLS } from './settings.ts'
 import { VALKEY_PITFALLS } from './pitfalls.ts'
 import { SENTINEL_RULES } from './sentinel-rules.ts'
 
 const SENTINEL = /sentinel$/
 const PRIORITY = ['replica-priority', 'slave-priority']
-const TO_WRITE = ['min-replicas-to-write', 'min-slaves-to-write']
 
 const WITH_SENTINEL: Mode = {
   title: 'Redis Sentinel',
