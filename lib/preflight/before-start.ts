@@ -10,17 +10,32 @@ import { type NeededObject, neededObjects } from './secrets/needed-secrets.ts'
 import { withTestSecrets } from './secrets/test-secrets.ts'
 import { chosenOperator } from '../project/chosen-operators.ts'
 import { setupManifests, setupsOf } from '../project/setup-manifests.ts'
+import { tellOnce } from '../project/notices.ts'
+import type { ManifestObject } from '../manifests/manifest-object.ts'
+import { type CustomFault, customFaultsOf } from '../model/custom-fault.ts'
+import { setupOfId } from '../model/run-time.ts'
+import { nearest } from '../std/nearest.ts'
+import { refuseUnknownTargets } from './judges/custom-faults.ts'
+import { refuseLackingKeys } from './secrets/lacking-keys.ts'
+import { noteOnMissingTls } from './secrets/missing-tls.ts'
 import { type Chosen, refuseUnknownFields } from './judges/manifests.ts'
+
+interface ChosenWithFaults extends Chosen {
+  readonly scenarios: readonly {
+    readonly id: string
+    readonly options?: { readonly customFaults?: readonly CustomFault[] }
+  }[]
+}
 
 /**
  * Checks all that is known of manifests without a cluster, because a lab takes a while to boot.
  *
- * @throws PreflightError for unknown fields and kinds, for objects that a new lab can't have, and for
- *   a database whose login is unknown
+ * @throws PreflightError for unknown fields and kinds, for objects that a new lab can't have, for
+ *   missing keys, for a custom fault without its object, and for a database whose login is unknown
  */
 export async function checkBeforeStart(
   { kind }: Pick<Target, 'kind'>,
-  chosen: Chosen,
+  chosen: ChosenWithFaults,
   access: AccessBySystem = {},
 ): Promise<void> {
   if (kind === 'lab') {
@@ -40,21 +55,42 @@ export async function checkBeforeStart(
     }
     const missing = neededObjects(objects, given).filter(({ isOptional }) => !isOptional)
     // Somebody may have put them into a lab that is up.
-    if (kind === 'lab' && missing.length > 0 && !(await findRunningLab())) refuseMissing(missing)
+    if (kind === 'lab' && missing.length > 0 && !(await findRunningLab()))
+      refuseMissing(missing, objects)
+    // Its operator may make any object or key.
+    if (foreignOperatorOf(objects)) continue
+    refuseLackingKeys(objects, given)
+    if (setup in chosen.manifests) {
+      const own = chosen.scenarios.filter(({ id }) => setupOfId(id) === setup)
+      const faults = customFaultsOf(own.map(({ options = {} }) => ({ options })))
+      refuseUnknownTargets(faults, objects, setup)
+    }
     const database = databaseOf(setup)
-    if (!database || objects.length === 0 || foreignOperatorOf(objects)) continue
+    if (!database || objects.length === 0) continue
     accessTo(objects, workloadOf(objects, database), database, { setup, given })
+    const note = noteOnMissingTls(objects, database, { setup, given })
+    if (note !== undefined) tellOnce(note)
   }
 }
 
-function refuseMissing(missing: readonly NeededObject[]): never {
+function refuseMissing(
+  missing: readonly NeededObject[],
+  objects: readonly ManifestObject[],
+): never {
   const names = missing.map(({ kind, name, keys }) => {
     return `the ${kind} ${name}${keys.length === 0 ? '' : ` (keys: ${keys.join(', ')})`}`
   })
+  const [guess] = missing.flatMap(({ kind, name }) => {
+    const there = objects.flatMap(({ object }) =>
+      object.kind === kind ? object.metadata.name : [],
+    )
+    return nearest(name, there) ?? []
+  })
+  const add = guess === undefined ? 'Add' : `Did you mean ${guess}? Otherwise, add`
   throw new PreflightError(
     `The database needs ${names.join(', ')}, which a new lab doesn't have.`,
     {
-      hint: `Add ${missing.length === 1 ? 'it' : 'them'} to the manifests.`,
+      hint: `${add} ${missing.length === 1 ? 'it' : 'them'} to the manifests.`,
     },
   )
 }

@@ -4,10 +4,14 @@ import type { Cluster } from '../../kube/client/cluster.ts'
 import { isPodOf } from '../../kube/owned-pods.ts'
 import { markOf, type ObjectRef, readObject, valueAt } from '../../kube/patched-object.ts'
 import { resourceOf } from '../../kube/resource-of.ts'
+import type { ManifestObject } from '../../manifests/manifest-object.ts'
+import { isBuiltIn } from '../../manifests/read/known-fields.ts'
 import { isRecord } from '../../manifests/without-nulls.ts'
 import { type CustomFault, type ObjectChange, pathOf } from '../../model/custom-fault.ts'
+import { PreflightError } from '../../model/errors.ts'
 import type { Refusal } from '../../model/refusal.ts'
 import { EDIT_CONSENT } from '../../model/safety-rules.ts'
+import { nearest } from '../../std/nearest.ts'
 import type { Consent } from '../consent.ts'
 import type { ExistingFact, PatchedFact } from '../facts.ts'
 import { explainMissing, missingVerbs } from '../rights/missing-rights.ts'
@@ -33,6 +37,34 @@ export function judgeCustomConsent(
       },
     ]
   })
+}
+
+/** @throws PreflightError for a change without a namespace that names no object of the manifests */
+export function refuseUnknownTargets(
+  faults: readonly CustomFault[],
+  objects: readonly ManifestObject[],
+  setup: string,
+): void {
+  // An operator makes workloads and Services that the manifests don't show.
+  if (faults.length === 0 || !objects.every(({ object }) => isBuiltIn(object))) return
+  for (const { name: fault, changes } of faults) {
+    for (const change of changes.filter(({ namespace }) => namespace === undefined)) {
+      const names = objects
+        .filter(({ object }) => object.kind === change.kind)
+        .map(({ object }) => object.metadata.name)
+      if (names.includes(change.name)) continue
+      const guess = nearest(change.name, names)
+      throw new PreflightError(
+        `The custom fault ${fault} can't patch ${pathOf(change)}: the manifests of ${setup} have no such object.`,
+        {
+          hint:
+            guess === undefined
+              ? 'Correct its kind or name. An object outside the manifests needs its namespace.'
+              : `Did you mean ${guess}?`,
+        },
+      )
+    }
+  }
 }
 
 /**
