@@ -13,6 +13,10 @@ export function readHabits(program: Command, args: readonly string[]): readonly 
   if (first === 'test') {
     throw new PreflightError("unknown command 'test'", { hint: 'Did you mean run?' })
   }
+  refuseHelmSet(
+    program.commands.find((command) => command.name() === first),
+    args,
+  )
   const [flag = ''] = first.split('=')
   const takers = program.commands
     .filter(({ options }) => options.some(({ long, short }) => flag === long || flag === short))
@@ -21,5 +25,15 @@ export function readHabits(program: Command, args: readonly string[]): readonly 
   const command = takers.find((name) => args.includes(name)) ?? 'COMMAND'
   throw new PreflightError(`${flag} must come after the command.`, {
     hint: `npx zonefall ${command} ${flag} …`,
+  })
+}
+
+/** @throws PreflightError for helm's `--set` and its variants, in a command that renders charts */
+function refuseHelmSet(command: Command | undefined, args: readonly string[]): void {
+  if (!command?.options.some(({ long }) => long === '--values')) return
+  const flag = args.map((arg) => /^--set(-\w+)?(?==|$)/.exec(arg)?.[0]).find(Boolean)
+  if (flag === undefined) return
+  throw new PreflightError(`unknown option '${flag}'`, {
+    hint: 'Put the values into a file, and use --values FILE.',
   })
 }

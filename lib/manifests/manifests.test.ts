@@ -139,6 +139,7 @@ describe('parseManifests', () => {
 
   test.for<[string, string, string]>([
     ['5', 'an object is missing.', 'helm template'],
+    ['replicas: 3', 'apiVersion, kind, metadata is missing.', '-f CHART --values FILE'],
     [
       'apiVersion: v1\nkind: Service\nmetadata: {name: no}\n',
       'metadata.name must be a string.',

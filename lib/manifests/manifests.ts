@@ -145,6 +145,7 @@ export function parseManifests(
 }
 
 const NAME_HINT = 'Give it a metadata.name: other objects can’t refer to a name that is generated.'
+const VALUES_HINT = 'If these are the values of a Helm chart, use -f CHART --values FILE.'
 const HELM_HINT = 'Render Helm charts first: helm template NAME CHART > rendered.yaml'
 
 const QUOTES_HINT =
@@ -176,10 +177,12 @@ function objectsOf(value: unknown, originOf: (part: unknown) => string): Manifes
     const missing = issues.filter(({ message }) => message.endsWith('received undefined'))
     const names = (missing.length > 0 ? missing : issues).map(({ path }) => path.join('.'))
     const isOther = names.some((name) => name !== 'metadata.name')
+    const mayBeValues = names.includes('apiVersion') && names.includes('kind')
+    const otherHint = mayBeValues ? VALUES_HINT : HELM_HINT
     throw missing.length > 0 || names.includes('')
       ? new PreflightError(
           `${origin}: this is not a Kubernetes object: ${names.join(', ') || 'an object'} is missing.`,
-          { hint: isOther ? HELM_HINT : NAME_HINT },
+          { hint: isOther ? otherHint : NAME_HINT },
         )
       : new PreflightError(`${origin}: ${names.join(', ')} must be a string.`, {
           hint: QUOTES_HINT,

@@ -96,6 +96,8 @@ test.for([
   ['-A survey', 'npx zonefall survey -A …'],
   ['--namespace=shop', 'npx zonefall COMMAND --namespace …'],
   ['test', 'Did you mean run?'],
+  ['survey -f chart --set a=1', 'Put the values into a file, and use --values FILE.'],
+  ['plan -f chart --set-string=a=1', 'Put the values into a file, and use --values FILE.'],
 ])('"%s" gets the hint "%s"', ([typed = '', hint]) => {
   expect(() => readHabits(makeProgram(), typed.split(' '))).toThrow(
     expect.objectContaining({ hint }),
