@@ -66,6 +66,8 @@ test.for([
   const params = { filters: [], settings, ...flags }
   const { selected } = chooseScenarios([...shipped, ...trials], params)
   expect(notesOnLeftOutDatabases(selected, params)).toEqual(
-    names.map((name) => expect.stringContaining(`leaves out your database ${name}.`)),
+    names.map((name) =>
+      expect.stringContaining(`leaves out your database ${name}. To test it: npx zonefall run --`),
+    ),
   )
 })

@@ -95,7 +95,10 @@ export function notesOnLeftOutDatabases(
       : [resolveExisting(existing, settings).setup]
   return configuredDatabases(settings)
     .filter(({ name }) => !tested.includes(name))
-    .map(({ name, args }) => `This run leaves out your database ${name}. To test it: run ${args}`)
+    .map(
+      ({ name, args }) =>
+        `This run leaves out your database ${name}. To test it: npx zonefall run ${args}`,
+    )
 }
 
 /** The databases with manifests or a running server, each with the arguments that test its zones. */
