@@ -146,6 +146,13 @@ test.for<[string, string, NodeJS.ProcessEnv, RegExp]>([
     {},
     /goals\.rpo: must be 0, or a time/,
   ],
+  [
+    'a custom fault',
+    `export default { faults: [{ name: 'no-dns' }] }`,
+    {},
+    /faults\.0: must be a fault's name\. A custom fault belongs in the faults of its scenario\./,
+  ],
+  ['a misspelt fault', `export default { faults: ['powercut'] }`, {}, /faults\.0: .*"power-cut"/],
   ['no time', `export default { budgets: { timeLimit: '0s' } }`, {}, /budgets\.timeLimit: must be/],
   [
     'a volume for an instance',

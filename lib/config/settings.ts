@@ -177,7 +177,16 @@ export const settingsSchema = z.strictObject({
     })
     .exactOptional(),
   /** Faults that may be injected; they must be in the consent too. */
-  faults: z.array(z.enum(FAULT_NAMES)).exactOptional(),
+  faults: z
+    .array(
+      z.enum(FAULT_NAMES, {
+        error: ({ input }) =>
+          typeof input === 'object'
+            ? "must be a fault's name. A custom fault belongs in the faults of its scenario"
+            : undefined,
+      }),
+    )
+    .exactOptional(),
   /** Limits for every fault. A scenario that exceeds them fails, even if all its checks pass. */
   goals: z
     .strictObject({
