@@ -34,15 +34,11 @@ const PARTS = {
 }
 type Part = keyof typeof PARTS
 
-function route(parts: readonly Part[], writesTo?: string, more: readonly V1Pod[] = []): Route {
+function route(parts: readonly Part[], writesTo?: string): Route {
   const layout: Layout = {
     namespace: 'shop',
     port: 6379,
-    servers: [
-      pod('db-0', { app: 'db', role: 'primary' }, 6379),
-      pod('db-1', { app: 'db' }, 6379),
-      ...more,
-    ],
+    servers: [pod('db-0', { app: 'db', role: 'primary' }, 6379), pod('db-1', { app: 'db' }, 6379)],
     others: parts.flatMap((part) => PARTS[part].others),
     services: [
       service('pods', { app: 'db' }, 6379),
@@ -71,14 +67,6 @@ test.each<[Part[], string | undefined, string]>([
   [['proxy', 'sentinel'], 'sentinel', 'the server that the sentinel names'],
 ])('with %j and writesTo %s, clients write to %s', (parts, writesTo, writes) => {
   expect(route(parts, writesTo).addresses.writes).toBe(writes)
-})
-
-test('many servers are counted, and not listed', () => {
-  const more = ['db-2', 'db-3'].map((name) => pod(name, { app: 'db' }, 6379))
-  expect(route([], undefined, more).addresses).toEqual({
-    writes: 'the 4 servers',
-    reads: 'the 4 servers',
-  })
 })
 
 test('pods are reached by name, and helpers without one through their Service', () => {

@@ -11,8 +11,6 @@ import type { Placed } from '../../model/database-definition.ts'
 import { helperPods } from '../../existing/pod-ports.ts'
 import { addressesOf, helperAddresses, type Layout, nameOf } from './layout.ts'
 
-const MOST_NAMES = 3
-
 /** How a database's clients can find its servers. */
 export interface Finding {
   readonly driver: Pick<Driver, 'shared' | 'locate'>
@@ -79,7 +77,9 @@ export function routeOf(layout: Layout, finding: Finding, chosen: ChosenEntrance
   )
   const [directory] = directoriesOf(layout, finding)
   const found =
-    directory === undefined ? serversText(layout) : `the server that the ${directory} names`
+    directory === undefined
+      ? servers.map((pod) => nameOf(pod)).join(', ')
+      : `the server that the ${directory} names`
   const searches = !writes && directory === undefined && !finding.driver.shared
   const podsBehind = ({ selector }: Entrance): Placed[] =>
     [...servers, ...others]
@@ -105,10 +105,4 @@ export function routeOf(layout: Layout, finding: Finding, chosen: ChosenEntrance
     ],
     risks: entranceRisks(chosen, podsBehind),
   }
-}
-
-function serversText({ servers }: Layout): string {
-  return servers.length > MOST_NAMES
-    ? `the ${servers.length} servers`
-    : servers.map((pod) => nameOf(pod)).join(', ')
 }
