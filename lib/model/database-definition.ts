@@ -34,10 +34,12 @@ export interface DatabaseDefinition<Options = DriverOptions, Details = unknown> 
    * The login that a server's container shows; undefined if it shows none.
    *
    * @param configuration the texts that may have settings of the database
+   * @param jobs for each Job of the manifests, its texts and those of its ConfigMaps. A Job may turn a login on
    */
   readonly login?: (
     variables: Variables,
     configuration: readonly string[],
+    jobs?: readonly string[],
   ) => ShownLogin | undefined
   /**
    * Checks a setup's `options` and adds the defaults. The answer names the result. Without this, a

@@ -3,6 +3,8 @@ import { parseManifests } from '../manifests/manifests.ts'
 import type { DatabaseFacts } from '../model/database-facts.ts'
 import { PreflightError } from '../model/errors.ts'
 import { cassandraFacts } from '../databases/cassandra/facts.ts'
+import { etcdFacts } from '../databases/etcd/facts.ts'
+import { kafkaFacts } from '../databases/kafka/facts.ts'
 import { mongodbFacts } from '../databases/mongodb/facts.ts'
 import { mysqlFacts } from '../databases/mysql/facts.ts'
 import { postgresqlFacts } from '../databases/postgresql/facts.ts'
@@ -131,6 +133,10 @@ function outcomeOf(facts: DatabaseFacts, args: readonly string[], file = ''): st
     'MYSQL_ROOT_PASSWORD: R2VoZWlt',
     `settings: "${btoa(file)}"`,
   )
+  return outcomeIn(facts, text)
+}
+
+function outcomeIn(facts: DatabaseFacts, text: string): string {
   try {
     const [made] = shown(facts, text).secrets
     return made ? atob(made.data['password'] ?? '') : 'open'
@@ -163,9 +169,71 @@ test.for<[string, DatabaseFacts, string[], string, string]>([
   ['patroni.yaml', postgresqlFacts, [], superuser('Geheim'), 'Geheim'],
   ['a template of patroni.yaml', postgresqlFacts, [], superuser('${PASSWORD}'), 'refused'],
   ['valkey.conf', valkeyFacts, [], 'requirepass Geheim', 'Geheim'],
+  ['a default user that is off', valkeyFacts, [], 'port 6379\nuser default off', 'refused'],
+  [
+    'one that is off, with a password',
+    valkeyFacts,
+    [],
+    'requirepass a\nuser default off >a',
+    'refused',
+  ],
+  ['one with a hash', valkeyFacts, [], 'port 6379\nuser default on #abc ~* +@all', 'refused'],
+  ['one with a password', valkeyFacts, [], 'port 6379\nuser default on >Geheim ~* +@all', 'Geheim'],
+  ['one without', valkeyFacts, [], 'port 6379\nuser default on nopass ~* +@all', 'open'],
+  ['one in a comment', valkeyFacts, [], 'port 6379\n# user default off', 'open'],
+  ['that of Sentinel', valkeyFacts, [], 'sentinel monitor a db-0 6379 2\nuser default off', 'open'],
+  ['an ACL file that is not used', valkeyFacts, [], 'user default off\nuser a on nopass', 'open'],
+  ['SASL in server.properties', kafkaFacts, [], 'listeners=SASL_SSL://:9092', 'refused'],
   ['cassandra.yaml', cassandraFacts, [], 'authenticator: PasswordAuthenticator', 'refused'],
 ])('the login is settled before a deployment: %s', ([, facts, args, file, expected]) => {
   expect(outcomeOf(facts, args, file)).toBe(expected)
+})
+
+test.for([
+  ['CLIENT://:9092,PEER://:9094', 'CLIENT:SASL_PLAINTEXT,PEER:PLAINTEXT', 'refused'],
+  ['CLIENT://:9092,PEER://:9094', 'CLIENT:PLAINTEXT,PEER:SASL_PLAINTEXT', 'open'],
+  ['SASL_SSL://0.0.0.0:9092', '', 'refused'],
+  ['PLAINTEXT://:9092', 'PLAINTEXT:PLAINTEXT,SASL_SSL:SASL_SSL', 'open'],
+] as const)(
+  'Kafka with the listeners %s and the protocols %j is %s',
+  ([listeners, map, expected]) => {
+    const env = [
+      { name: 'KAFKA_LISTENERS', value: listeners },
+      { name: 'KAFKA_LISTENER_SECURITY_PROTOCOL_MAP', value: map },
+    ]
+    expect(outcomeIn(kafkaFacts, database(kafkaFacts, `env: ${JSON.stringify(env)}`))).toBe(
+      expected,
+    )
+  },
+)
+
+test.for<[string, DatabaseFacts, string[], string]>([
+  ['a script', etcdFacts, ['sh', '-c', 'etcdctl user add root && etcdctl auth enable'], 'refused'],
+  ['a command', etcdFacts, ['etcdctl', '--endpoints=db:2379', 'auth', 'enable'], 'refused'],
+  ['a mounted script', etcdFacts, ['sh', '/scripts/auth.sh'], 'refused'],
+  ['a comment', etcdFacts, ['sh', '-c', 'etcdctl put a b # auth enable'], 'open'],
+  ['a command for Vault', etcdFacts, ['vault', 'auth', 'enable', 'kubernetes'], 'open'],
+  ['a server of its own', mongodbFacts, ['mongod', '--auth'], 'open'],
+])('a Job that turns on a login in %s', ([, facts, command, expected]) => {
+  const volumes = command.includes('/scripts/auth.sh')
+    ? '{ name: s, configMap: { name: scripts } }'
+    : ''
+  const job = `---
+apiVersion: v1
+kind: ConfigMap
+metadata: { name: scripts }
+data: { auth.sh: etcdctl auth enable }
+---
+apiVersion: batch/v1
+kind: Job
+metadata: { name: init }
+spec:
+  template:
+    spec:
+      containers: [{ name: init, image: tools, command: ${JSON.stringify(command)} }]
+      volumes: [${volumes}]
+`
+  expect(outcomeIn(facts, database(facts, '') + job)).toBe(expected)
 })
 
 test.for<[string, string, object]>([

@@ -92,10 +92,23 @@ function shownLogin(
   const secrets = objects.filter(
     ({ object: { kind, metadata } }) => kind === 'Secret' && mounted.has(metadata.name),
   )
-  return login(variables, [
+  const configuration = [
     ...[set, ...settings].flatMap(({ object }) => textsIn(object)),
     ...secrets.flatMap((secret) => filesOf(secret)),
-  ])
+  ]
+  // A Job's flags are not the servers' settings, so they are kept apart.
+  const jobs = objects.filter(({ object: { kind } }) => kind === 'Job')
+  return login(
+    variables,
+    configuration,
+    jobs.map((job) => textOfJob(job, settings)),
+  )
+}
+
+function textOfJob({ object }: ManifestObject, configMaps: readonly ManifestObject[]): string {
+  const own = textsIn(Reflect.get(object, 'spec'))
+  const used = configMaps.filter((one) => own.includes(one.object.metadata.name))
+  return [...own, ...used.flatMap((one) => textsIn(one.object))].join('\n')
 }
 
 /** A file of settings that has a password is often kept in a Secret. */

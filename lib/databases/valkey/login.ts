@@ -11,9 +11,17 @@ export function login(
   configuration: readonly string[],
 ): ShownLogin | undefined {
   const text = configuration.join('\n')
+  const rules = configuration.map((one) => rulesInSettings(one)).find(Boolean)
+  if (rules?.includes('off')) return { username: 'unknown', password: 'unknown' }
   const [known] = PASSWORDS.flatMap((name) => variables.all[name] ?? [])
-  const password = known ?? requiredPassword(variables, text) ?? aclPassword(variables, text)
+  const password = known ?? requiredPassword(variables, text) ?? aclPassword(variables, text, rules)
   return password && { username: { text: 'default' }, password }
+}
+
+/** The rules of the user `default` in a server's settings. Sentinel's file and an ACL file are not those. */
+function rulesInSettings(text: string): string[] | undefined {
+  const isOfServer = /^[ \t]*(?!user\s)[a-z]/m.test(text) && !/^[ \t]*sentinel\s/m.test(text)
+  return isOfServer ? /^[ \t]*user default (.*)/m.exec(text)?.[1]?.split(/\s+/) : undefined
 }
 
 function requiredPassword({ all }: Variables, configuration: string): VariableSource | undefined {
@@ -29,9 +37,11 @@ function requiredPassword({ all }: Variables, configuration: string): VariableSo
 function aclPassword(
   { mountedSecrets = [] }: Variables,
   configuration: string,
+  inSettings: readonly string[] | undefined,
 ): VariableSource | undefined {
-  if (!/^[^#\n]*\baclfile\s/m.test(configuration)) return undefined
-  const rules = /^[^#\n]*\buser default (.*)/m.exec(configuration)?.[1]?.split(/["']?\s+/)
+  if (!inSettings && !/^[^#\n]*\baclfile\s/m.test(configuration)) return undefined
+  const rules =
+    inSettings ?? /^[^#\n]*\buser default (.*)/m.exec(configuration)?.[1]?.split(/["']?\s+/)
   if (rules?.includes('nopass') && !rules.includes('off')) return undefined
   const plain = rules?.find((rule) => /^>[^$]+$/.test(rule))
   if (plain !== undefined) return { text: plain.slice(1) }
