@@ -24,6 +24,7 @@ import { durationMs } from '../std/duration.ts'
 import type { PlannedRun } from './planned-run.ts'
 import { tellOnce } from '../project/notices.ts'
 import { notesOnLeftOutDatabases } from './suites.ts'
+import { notesOnUnusedSettings } from './unused-settings.ts'
 
 /** What the command line and the settings ask of a run. */
 export interface RunRequest extends TargetOptions, Params {
@@ -174,6 +175,8 @@ async function optionsOf(
     request.manifests ?? {},
     withoutExisting(selected, existing),
   )
+  const tested = Object.keys({ ...manifests, ...existing })
+  for (const note of notesOnUnusedSettings(tested, settings)) tellOnce(note)
   return {
     keep: request.keep ?? false,
     manifests,

@@ -49,6 +49,7 @@ import { planImages, type PlannedImage } from './images.ts'
 import { planSystem, type PlannedObject, type PlannedSystem } from './objects.ts'
 import { type PlannedRisk, planRisks } from './risks.ts'
 import { notesOnLeftOutDatabases } from './suites.ts'
+import { notesOnUnusedSettings } from './unused-settings.ts'
 
 export interface PlanOptions extends TargetOptions, ZoneTestFlags, ExistingFlags {
   readonly filters: readonly string[]
@@ -213,6 +214,7 @@ async function planOn(
       ...notes,
       ...notesOnMissingDatabases(withoutExisting(running, foundIn(discoveries))),
       ...notesOnLeftOutDatabases(selected, options),
+      ...notesOnUnusedSettings(Object.keys({ ...manifests, ...discoveries }), options.settings),
     ],
     zones: found?.zones ?? null,
     scenarios,

@@ -59,6 +59,15 @@ test.for([
   await expect(open(databases)).rejects.toThrow(message)
 })
 
+test.for([
+  ['redis', /^Use valkey or valkey-cluster\./],
+  ['mariadb', /^Use mysql, [^.]*galera/],
+] as const)('the name of the product %s leads to its setups', async ([name, setups]) => {
+  await expect(open({ [name]: {} })).rejects.toMatchObject({
+    hint: expect.stringMatching(setups),
+  })
+})
+
 test('manifests are read once', async () => {
   const manifests = join(root, 'copy')
   await cp(join(root, 'db'), manifests, { recursive: true })

@@ -5,6 +5,7 @@ import type { Settings } from '../config/settings.ts'
 import { loadDriver } from '../driver/load-driver.ts'
 import { driverOptions } from '../driver/options.ts'
 import { addSetups, allDatabases, shippedSetups } from '../recognition/known-databases.ts'
+import { productOf } from '../recognition/products.ts'
 import { recognize } from '../recognition/recognize.ts'
 import { CLIENT_SETTINGS, type DatabaseFacts } from '../model/database-facts.ts'
 import { PreflightError } from '../model/errors.ts'
@@ -110,9 +111,18 @@ async function loadSetup(name: string, path: string, named?: DatabaseFacts): Pro
 
 /** A misspelled name must not leave the run with zonefall's own manifests. */
 function unknownSetup(source: string, name: string, folders: readonly string[]): PreflightError {
+  const message = `${source}: unknown name ${name}.`
+  const port = databaseNamed(productOf(name)?.engine)?.port
+  const fitting = allDatabases().flatMap((one) => (one.port === port ? one.setups : []))
+  if (fitting.length > 0) {
+    const names = new Intl.ListFormat('en', { type: 'disjunction' }).format(fitting)
+    return new PreflightError(message, {
+      hint: `Use ${names}. The name for your manifests is the first part of the scenario ids that npx zonefall plan -f PATH prints.`,
+    })
+  }
   const known = [...new Set([...shippedSetups(), ...folders])]
   const guess = nearest(name, known)
-  return new PreflightError(`${source}: unknown name ${name}.`, {
+  return new PreflightError(message, {
     hint:
       (guess === undefined ? '' : `Did you mean ${guess}? `) +
       `Choose from: ${known.join(', ')}. For a new setup, write scenarios/${name}/each-zone.scenario.ts: import { eachZone } from 'zonefall'; eachZone()`,
