@@ -1,12 +1,13 @@
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { loadManifests, parseManifests } from '../manifests/manifests.ts'
-import { findWorkload, podsOf } from '../manifests/workload/workload.ts'
+import { findWorkload, hostOf, podsOf } from '../manifests/workload/workload.ts'
 import { INSTALL_ROOT } from '../std/installation.ts'
 import { cassandraFacts } from '../databases/cassandra/facts.ts'
 import { mongodbFacts } from '../databases/mongodb/facts.ts'
 import { mysqlFacts } from '../databases/mysql/facts.ts'
 import { postgresqlFacts } from '../databases/postgresql/facts.ts'
+import { valkeyClusterFacts } from '../databases/valkey-cluster/facts.ts'
 import { productTitle } from './products.ts'
 import { neededOnLab, recognize, refuseUnfit, setupFor, workloadOf } from './recognize.ts'
 import { cluster, object, servers } from './testing/objects.ts'
@@ -217,4 +218,32 @@ test('an arbitrator that only its command shows is no server, as for survey', ()
   const third = servers('mariadb:11', 3306, { name: 'third', container: 'command: [garbd]' })
   const objects = [...servers('mariadb:11', 3306), ...third]
   expect(workloadOf(objects, mysqlFacts).sets).toMatchObject([{ statefulSet: 'db' }])
+})
+
+const clustered = (...names: string[]) =>
+  names.flatMap((name) =>
+    servers('redis:7.4', 6379, { name, container: "args: [--cluster-enabled, 'yes']" }),
+  )
+
+test.for([[['db-0', 'db-1', 'db-2']], [['db-leader', 'db-follower']]] as const)(
+  'the StatefulSets %j of one cluster may each have their own Service',
+  ([names]) => {
+    const workload = workloadOf(clustered(...names), valkeyClusterFacts)
+    expect(workload.replicas).toBe(names.length * 3)
+    expect(names.map((name) => hostOf(workload, `${name}-1`))).toEqual(
+      names.map((name) => `${name}-1.${name}`),
+    )
+  },
+)
+
+test.for([[['carts', 'sessions']], [['db-0', 'db-1', 'db-2', 'sessions']]] as const)(
+  'the unrelated clusters %j are refused',
+  ([names]) => {
+    expect(() => workloadOf(clustered(...names), valkeyClusterFacts)).toThrow('not of one database')
+  },
+)
+
+test('the StatefulSets of a ring must share their Service', () => {
+  const objects = ['db', 'db-data'].flatMap((name) => servers('cassandra:5.0', 9042, { name }))
+  expect(() => workloadOf(objects, cassandraFacts)).toThrow('their serviceName is db and db-data')
 })

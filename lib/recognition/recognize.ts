@@ -64,12 +64,13 @@ export function workloadOf(
   const shown = withOperatorsWork(objects)
   const others = shown.filter(({ object }) => object.kind !== 'StatefulSet')
   const own = servers.length === 0 ? shown : [...servers.map(({ one }) => one), ...others]
-  const found = findWorkload(own, facts.port, defaultNamespace, {
-    mayLackVolumes: !allSystems().some(
-      (one) => one.needsVolumes && one.definition?.title === facts.title,
-    ),
-  })
+  const system = allSystems().find(({ definition }) => definition?.title === facts.title)
   const databases = new Set(servers.flatMap(({ memberOf }) => memberOf ?? []))
+  const isJoined = databases.size === 1 && servers.every(({ memberOf }) => memberOf)
+  const found = findWorkload(own, facts.port, defaultNamespace, {
+    mayLackVolumes: !system?.needsVolumes,
+    mayHaveOwnServices: isJoined && !system?.needsOneService,
+  })
   // The trial asks the servers whether the replicas follow the primary that they name.
   if (databases.size > 1 && !found.isLed) {
     const names = [...databases].map(({ name }) => name).join(', ')

@@ -56,6 +56,8 @@ export interface System {
   readonly precedence?: 'first' | 'last'
   /** Set if its scenarios work on volumes, so that `run` refuses servers without any. */
   readonly needsVolumes?: true
+  /** Set if its clients find all servers through one headless Service, so that `run` refuses several. */
+  readonly needsOneService?: true
   /** Matches the names of its server programs in a command line. */
   readonly serverProgram?: RegExp
   /** Lets `run` answer at once for servers that nothing joins. */

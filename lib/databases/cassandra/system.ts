@@ -33,6 +33,7 @@ export const cassandraSystem: System = {
   pitfalls: CASSANDRA_PITFALLS,
   precedence: 'first',
   needsVolumes: true,
+  needsOneService: true,
   portNames: ['cql', 'native'],
   tls: {
     required: turnedOn(/CLIENT_ENCRYPTION|client_encryption_options\W+enabled/),

@@ -63,6 +63,12 @@ export interface WorkloadPod {
   readonly claims: readonly (WorkloadSet['claims'][number] & { readonly name: string })[]
 }
 
+interface Allowances {
+  readonly mayLackVolumes?: boolean
+  /** Set if the StatefulSets are known to be one database, so that their `serviceName` may differ. */
+  readonly mayHaveOwnServices?: boolean
+}
+
 /**
  * Finds a database's StatefulSets, its container and its Services.
  *
@@ -73,7 +79,7 @@ export function findWorkload(
   objects: readonly ManifestObject[],
   databasePort: number,
   defaultNamespace = 'default',
-  { mayLackVolumes = false }: { readonly mayLackVolumes?: boolean } = {},
+  { mayLackVolumes = false, mayHaveOwnServices = false }: Allowances = {},
 ): Workload {
   const services = objects
     .filter(({ object }) => object.kind === 'Service')
@@ -95,7 +101,8 @@ export function findWorkload(
   const namespace = sameInAll('namespace', found, ({ metadata }) => {
     return metadata.namespace ?? defaultNamespace
   })
-  if (!isLed) sameInAll('serviceName', found, ({ spec }) => spec.serviceName ?? '')
+  if (!isLed && !mayHaveOwnServices)
+    sameInAll('serviceName', found, ({ spec }) => spec.serviceName ?? '')
   const container = sameInAll('database container', found, (set) => {
     return containerFor(set, databasePort).name
   })
