@@ -15,7 +15,10 @@ export const etcdSystem: System = {
   precedence: 'last',
   tls: {
     required: /listen.client.urls\W+https/,
-    needsCertificate: turnedOn(/(?<!peer.)client.cert.auth/),
+    needsCertificate: turnedOn(
+      /(?<!peer.)client.cert.auth/,
+      /(?<![\w-])--?client-cert-auth(?![\w=-])/,
+    ),
   },
   products: [{ title: 'etcd', image: /^etcd$/, word: 'etcd', isAuxiliary: true }],
   modes: [

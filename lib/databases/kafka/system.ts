@@ -17,6 +17,10 @@ import { KAFKA } from './settings.ts'
 import { KAFKA_PITFALLS } from './pitfalls.ts'
 import { doubtAboutVoters, listedRoles } from './voters.ts'
 
+/** The clients' listener has the setting, or the broker has it. A listener with SASL ignores the broker's (KIP-684). */
+const NEEDS_CERTIFICATE =
+  /(listener.name.(client|ssl|sasl_ssl).|^(?![^]*(CLIENT:SASL_SSL|SASL_SSL:\/\/[^,\s]*:9092))[^]*(?<!listener.name.[\w-]+.))ssl.client.auth\W+required/
+
 export const kafkaSystem: System = {
   name: 'kafka',
   title: 'Kafka',
@@ -24,7 +28,10 @@ export const kafkaSystem: System = {
   pitfalls: KAFKA_PITFALLS,
   serverProgram: /\bkafka-server-start\b|\/etc\/kafka\/docker\/run\b/,
   portNames: ['kafka', 'broker'],
-  tls: { required: /SSL:\/\/[^,\s]*:9092\b|\bCLIENT:(SASL_)?SSL\b/ },
+  tls: {
+    required: /SSL:\/\/[^,\s]*:9092\b|\bCLIENT:(SASL_)?SSL\b/,
+    needsCertificate: NEEDS_CERTIFICATE,
+  },
   products: [{ title: 'Kafka', image: kafkaFacts.image, word: 'kafka' }],
   operators: [
     {

@@ -1,7 +1,9 @@
 import { expect, test } from 'vitest'
 import { etcdFacts } from '../../databases/etcd/facts.ts'
+import { kafkaFacts } from '../../databases/kafka/facts.ts'
 import { parseManifests } from '../../manifests/manifests.ts'
 import type { DatabaseAccess } from '../../model/database-access.ts'
+import { servers } from '../../recognition/testing/objects.ts'
 import { noteOnMissingTls } from './missing-tls.ts'
 
 function noteOn(args: readonly string[], given?: DatabaseAccess): string | undefined {
@@ -49,3 +51,32 @@ test('a CA is not enough for servers that ask for a certificate', () => {
   expect(noteOn(args, { tls })).toContain("certKey: 'tls.crt', keyKey: 'tls.key'")
   expect(noteOn(args, { tls: { ...tls, certKey: 'tls.crt', keyKey: 'tls.key' } })).toBeUndefined()
 })
+
+test.for([
+  ['--client-cert-auth', true],
+  ['--client-cert-auth=false', false],
+  ['--peer-client-cert-auth', false],
+] as const)('etcd with %s asks for a certificate: %s', ([flag, asks]) => {
+  expect(noteOn([flag, HTTPS], { tls }) !== undefined).toBe(asks)
+})
+
+test.for([
+  ['SSL', 'KAFKA_SSL_CLIENT_AUTH', 'required', true],
+  ['SSL', 'KAFKA_SSL_CLIENT_AUTH', 'requested', false],
+  ['SSL', 'KAFKA_LISTENER_NAME_CONTROLLER_SSL_CLIENT_AUTH', 'required', false],
+  ['SASL_SSL', 'KAFKA_SSL_CLIENT_AUTH', 'required', false],
+  ['SASL_SSL', 'KAFKA_LISTENER_NAME_CLIENT_SSL_CLIENT_AUTH', 'required', true],
+] as const)(
+  'Kafka with %s and %s=%s asks for a certificate: %s',
+  ([protocol, name, value, asks]) => {
+    const env = [
+      { name: 'KAFKA_LISTENER_SECURITY_PROTOCOL_MAP', value: `CLIENT:${protocol}` },
+      { name, value },
+    ]
+    const objects = servers('apache/kafka:4.1.0', 9092, {
+      container: `env: ${JSON.stringify(env)}`,
+    })
+    const note = noteOnMissingTls(objects, kafkaFacts, { setup: 'kafka', given: { tls } })
+    expect(note !== undefined).toBe(asks)
+  },
+)
