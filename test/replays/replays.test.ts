@@ -180,7 +180,7 @@ test('a failure names its cause, its fix and what the answer assumes', async () 
   )
 })
 
-test('a survivor has the risks of its servers and its objects, and says that a pod did not rejoin', async () => {
+test('a survivor with WAIT has only the risk that WAIT leaves, and says that a pod did not rejoin', async () => {
   const {
     survives,
     headline,
@@ -190,9 +190,7 @@ test('a survivor has the risks of its servers and its objects, and says that a p
   })
 
   expect([survives, headline]).toEqual([true, expect.stringContaining('not whole again')])
-  expect(risks.map(({ id }) => id)).toEqual(
-    expect.arrayContaining(['async-commits', 'wait-is-no-guarantee']),
-  )
+  expect(risks.map(({ id }) => id)).toEqual(['wait-is-no-guarantee'])
 })
 
 describe('every zone must have had an outage', () => {

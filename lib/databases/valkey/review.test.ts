@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import type { DatabaseView } from '../../model/database-definition.ts'
+import { joinRisks } from '../../rules/findings.ts'
 import { valkeyFacts } from './facts.ts'
 import { type Details, type Options, problems, review } from './review.ts'
 
@@ -61,6 +62,17 @@ test.for([
     expect(risks.flatMap(({ needs }) => needs?.primaryIn ?? [])).toEqual(zones)
   },
 )
+
+test.for([
+  ['abc', 1, 'wait-is-no-guarantee low'],
+  ['abc', 0, 'async-commits high'],
+  ['aabc', 1, 'async-commits high'],
+] as const)('servers in %j with WAIT %i replace the advice to send WAIT', ([zones, wait, risk]) => {
+  const { risks = [], answered = [] } = review(viewOf(zones, 'abc', wait))
+  const ofObjects = { id: 'async-commits', severity: 'medium', reason: '', fix: '' } as const
+  const joined = joinRisks({ risks, answered }, [ofObjects])
+  expect(joined.map(({ id, severity }) => `${id} ${severity}`)).toEqual([risk])
+})
 
 test('a trial waits until each Sentinel knows all replicas and all Sentinels', () => {
   expect(problems(viewOf('abc', 'abc', 0))).toEqual([])

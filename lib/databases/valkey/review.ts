@@ -4,7 +4,7 @@ import type { Cause, Risk } from '../../model/risk.ts'
 import { answeringMember, type Topology, type TopologyMember } from '../../model/topology.ts'
 import { ASYNC_COMMITS, COMMITS_NEED_ZONE } from '../../rules/commit-rules.ts'
 import { MAJORITY_IN_ONE_ZONE, NO_FAILOVER } from '../../rules/failover-rules.ts'
-import { causesWithout, riskOf, risksIn } from '../../rules/findings.ts'
+import { answeredIn, causesWithout, riskOf, risksIn } from '../../rules/findings.ts'
 import { WAIT_IS_NO_GUARANTEE } from './rules.ts'
 
 export type Options = {
@@ -85,6 +85,7 @@ export function review(view: View): Review {
       ...(otherZones.size > 0 ? risksIn(topology, [...FAILOVER_RULES, COMMITS_NEED_ZONE]) : []),
       ...[...otherZones].flatMap((zone) => risksWithPrimaryIn(view, zone)),
     ],
+    answered: answeredIn(topology, [ASYNC_COMMITS]),
     conditions: [
       wait === 0
         ? 'A write counts as acknowledged when the primary has answered, without WAIT.'
