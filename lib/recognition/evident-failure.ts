@@ -49,7 +49,8 @@ export function evidentFailure(
   const names = servers.map(({ one }) => one.object.metadata.name).join(', ')
   if (count === 1 && !mayHaveMore(servers, all, objects)) {
     const reason = `${names} has one server. Nobody can read or write while its zone is away.`
-    return { survives: false, cause: causeOf(SINGLE_POD, { reason, fix: REPLICATION_FIX }) }
+    const fix = systemOf(facts)?.replicationFix ?? REPLICATION_FIX
+    return { survives: false, cause: causeOf(SINGLE_POD, { reason, fix }) }
   }
   if (count < 2) return undefined
   const text = manifestText(objects)

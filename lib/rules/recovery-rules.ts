@@ -7,6 +7,9 @@ import type { Finding, Rule, Subject } from '../topology/rule.ts'
 import { spreadObstacle } from '../topology/spread.ts'
 import { zonesText } from './findings.ts'
 
+export const ACCEPT_SINGLE_POD =
+  'If it may stop, say so in its metadata:\nannotations:\n  zonefall.io/accept-single-pod: It may stop until its zone is back.'
+
 export const SINGLE_POD: Rule = {
   id: 'single-pod',
   severity: 'high',
@@ -30,7 +33,7 @@ export const SINGLE_POD: Rule = {
         reason: `${name} has one pod, so it stops with ${zonesText(subject.topology, zones) || 'its zone'}.${next}`,
         fix:
           reading.fixes?.replicate ??
-          'Set up replication with failover to other zones: more pods alone copy no data. If it may stop, say so in its metadata:\nannotations:\n  zonefall.io/accept-single-pod: It may stop until its zone is back.',
+          `Set up replication with failover to other zones: more pods alone copy no data. ${ACCEPT_SINGLE_POD}`,
         zones,
         effect: 'outage',
       },

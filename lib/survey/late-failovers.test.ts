@@ -45,6 +45,14 @@ test.for<[string, (seconds: number) => TestObject[]]>([
     'electionTimeoutMillis',
     (seconds) => initiate(['', '', ''], `electionTimeoutMillis: ${seconds * 1000}`),
   ],
+  [
+    'broker.session.timeout.ms',
+    (seconds) =>
+      three(
+        'kafka',
+        `process.roles=broker,controller\nbroker.session.timeout.ms=${seconds * 1000}`,
+      ),
+  ],
   ['down-after-milliseconds', (seconds) => sentinel(seconds * 1000)],
 ])('a long %s delays the failover', ([setting, objects]) => {
   const reasonWith = (seconds: number) =>

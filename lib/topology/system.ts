@@ -58,6 +58,8 @@ export interface System {
   readonly needsVolumes?: true
   /** Set if its clients find all servers through one headless Service, so that `run` refuses several. */
   readonly needsOneService?: true
+  /** How to get from one server to several, if the general advice doesn't fit. */
+  readonly replicationFix?: string
   /** Matches the names of its server programs in a command line. */
   readonly serverProgram?: RegExp
   /** Lets `run` answer at once for servers that nothing joins. */

@@ -1,6 +1,9 @@
 import { expect, test } from 'vitest'
+import { evidentFailure } from '../../recognition/evident-failure.ts'
+import { servers } from '../../recognition/testing/objects.ts'
 import { answersFor, job, KAFKA_COPIES, manifest } from '../../survey/testing/manifests.ts'
-import type { TestObject } from '../../survey/testing/objects.ts'
+import { assess, type TestObject } from '../../survey/testing/objects.ts'
+import { kafkaFacts } from './facts.ts'
 
 type Case = [name: string, objects: TestObject[][], answer: string]
 type Variables = Record<string, string>
@@ -120,4 +123,16 @@ test.for<Case>([
   ],
 ])('of three controllers, the voters are %s', ([, objects, answer]) => {
   expect(answersFor(objects)).toEqual([answer])
+})
+
+test('a single server is told what Kafka needs to copy its data', () => {
+  const [database] = assess(manifest('db', 'kafka', 1, { env: COMBINED }))
+  const fix = database?.risks.find(({ id }) => id === 'single-pod')?.fix
+  expect(fix).toContain('default.replication.factor=3')
+  expect(fix).toContain('zonefall.io/accept-single-pod')
+})
+
+test('a run gives a single server the same advice', () => {
+  const failure = evidentFailure(servers('apache/kafka:4.1.0', 9092, { replicas: 1 }), kafkaFacts)
+  expect(failure?.cause.fix).toContain('default.replication.factor=3')
 })

@@ -1,5 +1,7 @@
 import { derived, type Fact, parsed, riskiest, shown } from '../../model/fact.ts'
+import { ACCEPT_SINGLE_POD } from '../../rules/recovery-rules.ts'
 import type { Configuration } from '../../server-config/configuration.ts'
+import { inWholeSeconds, longestDelay } from '../../topology/failover-delay.ts'
 import type { Layout } from '../../topology/layout.ts'
 import type { Reading } from '../../topology/reading.ts'
 import type { Role, System } from '../../topology/system.ts'
@@ -16,6 +18,12 @@ import {
 import { KAFKA } from './settings.ts'
 import { KAFKA_PITFALLS } from './pitfalls.ts'
 import { doubtAboutVoters, listedRoles } from './voters.ts'
+
+const REPLICATION_FIX =
+  'Run 3 brokers and 3 controllers in 3 zones; a pod can be both. Set default.replication.factor=3 and min.insync.replicas=2, and give existing and internal topics 3 replicas.'
+
+/** The controller moves a broker's partitions only after this long without a heartbeat. */
+const SESSION_TIMEOUT = 'broker.session.timeout.ms'
 
 /** The clients' listener has the setting, or the broker has it. A listener with SASL ignores the broker's (KIP-684). */
 const NEEDS_CERTIFICATE =
@@ -47,6 +55,7 @@ export const kafkaSystem: System = {
       kinds: { 'Redpanda.cluster.redpanda.com': 'redpanda' },
     },
   ],
+  replicationFix: REPLICATION_FIX,
   clusterLabels: ['strimzi.io/cluster'],
   isWitness: (workload) =>
     workload.hasLabel(/^strimzi\.io\/broker-role$/, /^false$/) ||
@@ -90,9 +99,18 @@ function read(database: Layout): Reading {
     config.variables(/RACK_TOPOLOGY_KEY$/, /zone/i),
     config.mentions(/broker.rack=.*zone/i),
   )
+  const timeouts = settings.numbers(SESSION_TIMEOUT).map(inWholeSeconds)
   return {
+    failover: {
+      delay: longestDelay(
+        timeouts,
+        SESSION_TIMEOUT,
+        `Set ${SESSION_TIMEOUT}=9000, which is the default.`,
+      ),
+    },
     writeQuorum: derived({ servers, reason, fix }, inSync),
     sharding: { isZoneAware },
+    fixes: { replicate: `${REPLICATION_FIX} ${ACCEPT_SINGLE_POD}` },
     doubt: settings.doubtAbout(...IN_SYNC, ...COPIES, UNCLEAN) ?? doubtAboutVoters(database),
   }
 }
