@@ -65,7 +65,7 @@ export async function promoteByDriver(
     writesTo,
     request: () =>
       withSignal(budgetMs('replicaCatchesUp'), callDriver).catch((cause: unknown) => {
-        const said = messageOf(cause)
+        const said = messageOf(cause).replace(/\.?$/, '.')
         throw cause instanceof UnsupportedError
           ? new UnmetNeedError(`needs a switchover to ${to}. ${said}`, { cause })
           : new InconclusiveError(`The switchover to ${to} failed: ${said}`, { cause })

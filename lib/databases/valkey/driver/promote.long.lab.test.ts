@@ -1,3 +1,5 @@
+import { once } from 'node:events'
+import { connect, createServer } from 'node:net'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { type Address, type ConnectOptions, UnsupportedError } from '../../../driver/index.ts'
 import { askMember, connectOptions } from '../../../driver/testing/connect-options.ts'
@@ -14,6 +16,27 @@ const options = { wait: 0 }
 const to = (address: Address): To => connectOptions({ ...address, options })
 const send = (server: To, ...words: string[]): Promise<unknown> =>
   startSession(server, (session) => session.send(...words).finally(session.close))
+
+/** A way to a server that hangs up the first two times that it gets each of these commands. */
+async function hangingUp(server: To, commands: readonly string[]) {
+  const left = [...commands, ...commands]
+  const proxy = createServer((client) => {
+    const upstream = connect(server.port, server.host)
+    for (const one of [client, upstream]) one.on('error', () => undefined)
+    upstream.pipe(client).on('close', () => upstream.destroy())
+    client.on('data', (data) => {
+      const at = left.findIndex((command) => data.includes(command))
+      if (at === -1) upstream.write(data)
+      else {
+        left.splice(at, 1)
+        client.destroy()
+      }
+    })
+  })
+  const address = await freeAddress()
+  await once(proxy.listen(address.port, address.host), 'listening')
+  return { to: to(address), left, [Symbol.dispose]: () => proxy.close() }
+}
 
 describe.for(['valkey', 'redis'])('%s', (product) => {
   let image: LabImage
@@ -72,6 +95,16 @@ describe.for(['valkey', 'redis'])('%s', (product) => {
     await reader.close()
     expect(acknowledged.length).toBeGreaterThan(100)
     expect(acknowledged.filter((id) => !kept.has(id))).toEqual([])
+  })
+
+  test('goes on if a server hangs up several times, as it does while Sentinel reconfigures it', async () => {
+    await untilPrimary(b)
+    using other = await hangingUp(a, ['REPLICAOF', 'UNPAUSE'])
+    await move(b, c, other.to)
+    await untilPrimary(c)
+    expect(other.left).toEqual([])
+    await move(c, b, a)
+    await untilPrimary(b)
   })
 
   test("doesn't work against the priorities", async () => {

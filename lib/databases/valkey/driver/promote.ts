@@ -1,4 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises'
+import pRetry from 'p-retry'
 import { type ConnectOptions, type Switchover, UnsupportedError } from '../../../driver/index.ts'
 import type { Options } from '../review.ts'
 import { list, monitored } from './sentinel.ts'
@@ -21,19 +22,16 @@ export async function promote(members: Switchover<Options>): Promise<void> {
   if (!helper) throw new UnsupportedError('Only Sentinel can switch over, and there is none.')
   await using cleanUp = new AsyncDisposableStack()
   const open = async (to: To): Promise<Session> => {
-    let session = await connect(to)
+    let session = await despiteHangUps(() => connect(to))
     cleanUp.defer(() => session.close())
-    // Sentinel hangs up on the clients of a server that it reconfigures, also after an earlier failover.
-    const send: Session['send'] = async (...command) => {
-      try {
-        return await session.send(...command)
-      } catch (error) {
-        if (isReply(error, /^/)) throw error
-        session.close()
-        session = await connect(to)
+    const send: Session['send'] = (...command) =>
+      despiteHangUps(async (attempt) => {
+        if (attempt > 1) {
+          session.close()
+          session = await connect(to)
+        }
         return session.send(...command)
-      }
-    }
+      })
     return { ...session, send }
   }
   const pause = async (to: To): Promise<void> => {
@@ -108,11 +106,23 @@ export async function promote(members: Switchover<Options>): Promise<void> {
   // Sentinel demotes the old primary only after 8 s. Its commands to a paused replica get lost, and
   // it repeats them only after its failover-timeout.
   for (const to of [members.primary, ...rivals.keys()]) {
-    await follow(to, address).catch(() => follow(to, address))
+    await despiteHangUps(() => follow(to, address))
   }
 }
 
-/** Sends the commands with which Sentinel reconfigures a server. Sentinel may hang up meanwhile. */
+/**
+ * Each Sentinel hangs up on the clients of a server that it reconfigures, also after an earlier failover.
+ * The end of a pause releases such commands, so it may happen several times in a row.
+ */
+function despiteHangUps<Result>(work: (attempt: number) => Promise<Result>): Promise<Result> {
+  return pRetry(work, {
+    retries: 5,
+    minTimeout: 0,
+    shouldRetry: ({ error }) => !isReply(error, /^/),
+  })
+}
+
+/** Sends the commands with which Sentinel reconfigures a server. */
 async function follow(to: To, address: readonly string[]): Promise<void> {
   const server = await connect(to)
   try {
