@@ -82,6 +82,8 @@ export interface Placed {
 export interface DatabaseView<Options = DriverOptions, Details = unknown> {
   /** The setup's name, for a fix such as `databases.NAME.options`. */
   readonly setup: string
+  /** `NAMESPACE/NAME` of a database that already runs. Sentences call any other by its setup. */
+  readonly name?: string
   readonly options: Options
   readonly servers: readonly Member<Details>[]
   readonly helpers: Readonly<Record<string, readonly Member<Details>[]>>

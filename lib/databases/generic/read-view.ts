@@ -93,6 +93,7 @@ export async function readView(
   ])
   return {
     setup,
+    ...(deployment.found && { name: deployment.found.name }),
     options,
     servers,
     helpers: Object.fromEntries(helpers),

@@ -54,6 +54,14 @@ const risksOf = (cluster: Cluster): string[] =>
     [id, severity, zones.join(''), needsLuck && 'untried'].filter(Boolean).join(' '),
   )
 
+test('risks name a database that already runs, and their fixes name its setup', () => {
+  const view = viewOf({ voters: [1], options: { acks: 1 } })
+  const { risks = [] } = review({ ...view, setup: 'existing', name: 'bus/kafka' })
+  expect(risks.map(({ reason }) => reason.includes('existing'))).toEqual([false, false])
+  expect(risks.map(({ reason }) => reason).join()).toContain('members of bus/kafka')
+  expect(risks.map(({ fix }) => fix).join()).toContain("databases: { 'existing':")
+})
+
 test.for<[string, Cluster, ...string[]]>([
   ['three racks', { topics: [topic([0, 1, 2])] }],
   ['one broker in each zone, without racks', { racks: '' }],

@@ -77,21 +77,21 @@ export function unavailableWithout(zone: string, risks: readonly Risk[]): Cause[
     .map(({ id, reason, fix }) => ({ id, reason, fix }))
 }
 
-function unreplicatedWrites({ setup, servers, options }: View): Risk[] {
+function unreplicatedWrites({ setup, name = setup, servers, options }: View): Risk[] {
   if (options.acks === 'all') return []
   const fix = `Produce with acks=all, to topics with min.insync.replicas=2. To test that, set this in zonefall.config.ts:\ndatabases: { '${setup}': { options: { acks: 'all' } } }`
   const unsafeWrites = answered({ writes: 'A write with acks=1', zones: zonesOf(servers), fix })
-  return risksIn({ name: setup, members: [], sharding: { unsafeWrites } }, [ASYNC_COMMITS])
+  return risksIn({ name, members: [], sharding: { unsafeWrites } }, [ASYNC_COMMITS])
 }
 
-function lostMajority({ setup }: View, voters: readonly Placed[]): Risk[] {
+function lostMajority({ setup, name = setup }: View, voters: readonly Placed[]): Risk[] {
   const members = voters.map((voter) => answeringMember(voter, { votes: 1 }))
   const [only] = voters
   // The shared rule needs two members.
   const others = only && voters.length === 1 ? [answeringMember({ ...only, pod: '' })] : []
   return risksIn(
     {
-      name: setup,
+      name,
       members: [...members, ...others],
       failover: { by: answered('majority'), fix: THREE_CONTROLLERS },
     },

@@ -95,7 +95,7 @@ function topologyOf(view: View, missing: readonly TopologyMember[] = []): Topolo
   const servers = copiesOf(view)
   const voting = members.filter(({ votes }) => votes.value > 0).map(({ name }) => name)
   return {
-    name: view.setup,
+    name: view.name ?? view.setup,
     members: [...members, ...missing],
     failover: {
       by: answered('majority'),

@@ -129,6 +129,7 @@ function risksWithPrimaryIn(view: View, zone: string): Risk[] {
 function topologyOf(view: View, missing: readonly TopologyMember[] = []): Topology {
   const {
     setup,
+    name = setup,
     servers,
     options: { wait },
   } = view
@@ -144,7 +145,7 @@ function topologyOf(view: View, missing: readonly TopologyMember[] = []): Topolo
   const reason = `${zone} has the primary, and no other zone has a Sentinel on port 26379. So a failover depends on something else, such as an operator.`
   const isWatched = needed.length > 0
   return {
-    name: setup,
+    name,
     members: [...members, ...(isWatched ? sentinels.map(sentinelAt) : [])],
     failover: {
       by: answered('majority'),
