@@ -1,23 +1,7 @@
-import { mkdtemp, rm } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
-import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { ensureHostPackages } from '../../lab/artifacts/host-packages.ts'
-import { makeGuestDisk } from './guest-disk.ts'
-import { Guest } from './guest.ts'
+import { describe, expect, test } from 'vitest'
+import { guestOfFile, HOUR_MS } from './guest-of-file.ts'
 
-const HOUR_MS = 60 * 60_000
-let folder = ''
-let guest: Guest
-
-beforeAll(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'zonefall-guest-'))
-  await ensureHostPackages({ packages: { 'qemu-system-x86': 'qemu-system-x86_64' } })
-  guest = new Guest(await makeGuestDisk(folder), folder)
-  return () => guest[Symbol.asyncDispose]()
-}, HOUR_MS)
-// The console's log stays.
-afterAll(() => rm(join(folder, 'disk.img'), { force: true }))
+const guest = guestOfFile()
 
 const inEachZone = (pattern: RegExp): unknown[] =>
   Array.from({ length: 3 }, (): unknown => expect.stringMatching(pattern))

@@ -16,7 +16,9 @@ import { INSTALL_ROOT } from '../../lib/std/installation.ts'
 const SUITE = 'trixie'
 const PACKAGES = ['linux-image-cloud-amd64', 'systemd-sysv', 'udev', 'libatomic1']
 const TSC = join(INSTALL_ROOT, 'node_modules/.bin/tsc')
-const SOURCES = ['lib', 'lab', 'tools', 'manifests', 'node_modules', 'package.json']
+/** The guest has the layout of the package: its code and the code's own files are in `dist`. */
+const IN_PACKAGE = ['manifests', 'node_modules', 'package.json']
+const IN_DIST = ['lib', 'lab', 'package.json']
 
 const SERVICE = `[Unit]
 After=basic.target
@@ -24,7 +26,7 @@ After=basic.target
 User=root
 Environment=NODE_COMPILE_CACHE=/var/cache/node
 WorkingDirectory=/zonefall
-ExecStart=/zonefall/node_modules/.bin/node tools/cgroup-v2/serve-calls.js
+ExecStart=/zonefall/node_modules/.bin/node dist/tools/cgroup-v2/serve-calls.js
 StandardOutput=kmsg+console
 TasksMax=infinity
 ExecStopPost=reboot -ff
@@ -40,27 +42,30 @@ export interface GuestFiles {
 
 /** Makes a disk with a new Debian, this checkout, and the lab's artifacts. */
 export async function makeGuestDisk(folder: string): Promise<GuestFiles> {
-  await ensureArtifacts()
+  await ensureArtifacts({ onDemand: ['etcd-image'] })
   const cache = new Cache()
   const debian = await ensureDebian(cache)
   const artifacts = [...labKeys()]
-    .filter(([name]) => !BUILT_ON_DEMAND.includes(name))
+    .filter(([name]) => name === 'etcd-image' || !BUILT_ON_DEMAND.includes(name))
     .map(([name, key]) => cache.pathOf(name, key))
     .flatMap((path) => [path, sealPaths(path).seal])
   const disk = join(folder, 'disk.img')
   const root = join(folder, 'root')
+  const dist = join(root, 'zonefall/dist')
+  const ours = (names: readonly string[]): string[] => names.map((name) => join(INSTALL_ROOT, name))
   await mkdir(root)
   await run`mkfs.ext4 -q ${disk} 20G`
   // `mkfs.ext4 -d` would round the times of files, and so break the artifacts' seals.
   await run`mount -o loop ${disk} ${root}`
   try {
     await run`cp -aT ${debian} ${root}`
-    await run`mkdir -p ${root}/zonefall ${root}/root/.cache/zonefall`
+    await run`mkdir -p ${dist} ${root}/root/.cache/zonefall`
     await run`cp -a ${artifacts} ${root}/root/.cache/zonefall`
-    await run`cp -a ${SOURCES.map((name) => join(INSTALL_ROOT, name))} ${root}/zonefall`
+    await run`cp -a ${ours(IN_PACKAGE)} ${root}/zonefall`
+    await run`cp -a ${ours(IN_DIST)} ${dist}`
     // In the guest, Node would need minutes to strip the types.
-    await run`${TSC} -p ${import.meta.dirname}/tsconfig.guest.json --outDir ${root}/zonefall`
-    await writeFile(join(root, 'zonefall', PACKED_KEYS), JSON.stringify([...allKeys()]))
+    await run`${TSC} -p ${import.meta.dirname}/tsconfig.guest.json --outDir ${dist}`
+    await writeFile(join(dist, PACKED_KEYS), JSON.stringify([...allKeys()]))
     await writeFile(join(root, 'etc/systemd/system/calls.service'), SERVICE)
   } finally {
     await run`umount ${root}`
