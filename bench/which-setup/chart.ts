@@ -1,6 +1,7 @@
 import { DEFAULT_RTO_MS } from '../../lib/model/zone-trial.ts'
+import { outageCell, outageOf } from '../../lib/report/outage-text.ts'
 import type { Trial } from './measurements.ts'
-import { type Row, stopText } from './page.ts'
+import type { Row } from './page.ts'
 
 const WIDTH = 860
 const LEFT = 170
@@ -40,12 +41,13 @@ export function whichSetupChart(rows: readonly Row[]): string {
 
 function trialBar(y: number, colour: string, trial: Trial): string {
   const { writes, loss } = trial
-  const seconds = writes?.resumed === false ? LIMIT_SECONDS : (writes?.stoppedMs ?? 0) / 1000
+  const outage = writes && outageOf(writes)
+  const seconds = outage?.recovered === false ? LIMIT_SECONDS : (outage?.badMs ?? 0) / 1000
   const width = Math.max(1, Math.round(Math.min(seconds, LIMIT_SECONDS) * PIXELS_PER_SECOND))
   const lost = loss?.lost
     ? `<tspan fill="#b00020" font-weight="bold"> · ${loss.lost.toLocaleString('en-US')} lost</tspan>`
     : ''
-  return bar(LEFT, y, width, colour, stopText(trial) + lost)
+  return bar(LEFT, y, width, colour, outageCell(writes) + lost)
 }
 
 function bar(x: number, y: number, width: number, colour: string, label: string): string {

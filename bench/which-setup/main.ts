@@ -50,6 +50,7 @@ async function measure(setup: Setup): Promise<void> {
     `--manifests=${manifests}=manifests/${manifests}`,
     ...(settings ? [`--config=manifests/verdicts/${settings}/zonefall.config.ts`] : []),
     '--keep-going',
+    '--quick',
     '--timers=eks',
     `--out=${out}`,
   ]

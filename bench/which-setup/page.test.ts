@@ -21,7 +21,26 @@ function measured(partition: Trial): Measurement[] {
 
 test.for<[Trial, string]>([
   [passed, '| 61 s | 0 of 2,000 | 61 s | 0 of 2,000 | ✔ pass |'],
-  [{ survived: null }, '| 61 s | 0 of 2,000 | unknown | unknown | unknown |'],
+  [{ survived: null }, '| 61 s | 0 of 2,000 | not measured | unknown | unknown |'],
+  [
+    {
+      ...passed,
+      writes: {
+        stoppedMs: 70_000,
+        resumed: true,
+        answered: 0.8,
+        outage: {
+          badMs: 45_000,
+          recovered: true,
+          unsteadyMs: 0,
+          failed: 0.3,
+          slow: 0,
+          errorRate: 0,
+        },
+      },
+    },
+    '| 45 s (30 %) | 0 of 2,000 | ✔ pass |',
+  ],
   [
     {
       survived: false,
@@ -29,12 +48,24 @@ test.for<[Trial, string]>([
       writes: { stoppedMs: 20_000, resumed: false, answered: 0 },
       loss: { acknowledged: 2000, lost: 7, lostMs: 900 },
     },
-    '| until the zone is back | **7 of 2,000** | ✘ fail: `async-commits` |',
+    '| until the heal | **7 of 2,000** | ✘ fail: `async-commits` |',
   ],
 ])('a row passes only if both trials do: %#', ([partition, cells]) => {
   const page = whichSetup(SETUPS, measured(partition))
   expect(page).toContain(cells)
   expect(page).toContain('Not measured: `postgresql`, `postgresql-sync`, `patroni-sync`')
+})
+
+test('the page says how many rows have no bad seconds', () => {
+  const outage = { badMs: 1, recovered: true, unsteadyMs: 0, failed: 1, slow: 0, errorRate: 0 }
+  const [old] = measured(passed)
+  const current = {
+    ...old!,
+    setup: 'etcd',
+    powerCut: { ...passed, writes: { ...passed.writes!, outage } },
+  }
+  expect(whichSetup(SETUPS, [old!, current])).toContain('1 of the 2 rows come from')
+  expect(whichSetup(SETUPS, [current])).not.toContain('rows come from')
 })
 
 test('every setup with a test of each zone has a row', () => {

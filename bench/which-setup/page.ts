@@ -1,3 +1,4 @@
+import { outageCell } from '../../lib/report/outage-text.ts'
 import { listOf } from '../../lib/std/list-of.ts'
 import type { Measurement, Trial } from './measurements.ts'
 import type { Setup } from './setups.ts'
@@ -17,13 +18,14 @@ export function rowsOf(setups: readonly Setup[], measurements: readonly Measurem
 export function whichSetup(setups: readonly Setup[], measurements: readonly Measurement[]): string {
   const rows = rowsOf(setups, measurements)
   const missing = setups.filter((setup) => rows.every(({ about }) => about !== setup))
+  const outdated = rows.filter(({ powerCut }) => !powerCut.writes?.outage)
   const distinct = (pick: (row: Row) => string): string =>
     listOf([...new Set(rows.map(pick))].toSorted())
   return `# Which setup survives what
 
 <!-- Generated: npm run which-setup -->
 
-Each setup lost its most dangerous zone twice: by a power cut, and by a partition that left the primary running with its own clients.
+Each setup lost a zone twice: by a power cut, and by a partition that left the primary running with its own clients.
 
 ![How long writes stop, and how many are lost, for each setup. The table has the same figures.](which-setup.svg)
 
@@ -31,7 +33,7 @@ Each setup lost its most dangerous zone twice: by a power cut, and by a partitio
 |---|---|---|---|---|---|---|
 ${rows.map(tableLine).join('\n')}
 ${missing.length === 0 ? '' : `\nNot measured: ${missing.map(({ name }) => `\`${name}\``).join(', ')}.\n`}
-- **Writes stop** is the time in which clients in the other zones were not served steadily.
+- **Writes stop** counts the [bad seconds](verdict.md) of the clients in the other zones. If only some writes failed or were slow in those seconds, their share is in brackets.
 - **Writes lost** counts acknowledged writes, of all that were acknowledged in the trial.
 - **Result** judges these trials by [the usual rules](verdict.md), and names the cause of a failure. "Survives" needs a run that tries every zone.
 - Where every server takes writes, no zone is cut off.
@@ -43,9 +45,9 @@ Valkey's \`WAIT\` is no guarantee. Its failover takes about ten seconds after ei
 
 ## Method
 
-\`npm run which-setup\` measures the setups one at a time, each on a new lab with the timers of EKS. It refuses to start on a busy machine.
+\`npm run which-setup\` measures the setups one at a time, each on a new lab with \`--quick\` and the timers of EKS. It refuses to start on a busy machine.
 The databases are [the lab's builds](lab.md) of their images.
-
+${outdated.length === 0 ? '' : `\n${outdated.length} of the ${rows.length} rows come from release 0.2.0. Its clients needed no DNS, and it counted from any failure until 20 s passed without one. A run today may give other times.\n`}
 Measured on ${distinct(({ day }) => day)}, with Kubernetes ${distinct(({ kubernetesVersion }) => kubernetesVersion)}, on ${distinct(({ machine }) => `${machine.cores} cores and ${machine.memoryGib} GiB`)}.
 `
 }
@@ -56,16 +58,11 @@ function tableLine({ about, powerCut, partition }: Row): string {
     `[${name}](../manifests/${manifests})`,
     about.about,
     ...[powerCut, partition].flatMap((trial) =>
-      trial ? [stopText(trial), lossText(trial)] : ['–', '–'],
+      trial ? [outageCell(trial.writes), lossText(trial)] : ['–', '–'],
     ),
     resultText(partition ? [partition, powerCut] : [powerCut]),
   ]
   return `| ${cells.join(' | ')} |`
-}
-
-export function stopText({ writes }: Trial): string {
-  if (!writes) return 'unknown'
-  return writes.resumed ? `${Math.round(writes.stoppedMs / 1000)} s` : 'until the zone is back'
 }
 
 function lossText({ loss }: Trial): string {
