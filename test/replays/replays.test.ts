@@ -12,7 +12,9 @@ vi.setConfig({ testTimeout: 120_000 })
 const recorded = readdirSync(join(import.meta.dirname, 'recordings')).map((file) =>
   basename(file, '.json.gz'),
 )
-const cases = Object.entries(ANSWERS).filter(([folder]) => recorded.includes(basename(folder)))
+// This run of patroni-with-goal had no pinned writer, so its partition did not measure the loss.
+const answers: typeof ANSWERS = { ...ANSWERS, 'patroni-unpinned': { survives: null } }
+const cases = Object.entries(answers).filter(([folder]) => recorded.includes(basename(folder)))
 
 /** What must not depend on the share of the history that a recording has. */
 function gist({ exitCode, zoneLoss = [] }: Recording['answered']) {
@@ -225,7 +227,7 @@ describe('every zone must have had an outage', () => {
 
 describe('Patroni behind PgBouncer', () => {
   test('loses writes, unless a goal allows that', async () => {
-    const answer = await edited('patroni-with-goal', (_, { runFile }) => {
+    const answer = await edited('patroni-unpinned', (_, { runFile }) => {
       delete runFile.options.goals
     })
 
@@ -233,7 +235,7 @@ describe('Patroni behind PgBouncer', () => {
   })
 
   test('that patronictl has made synchronous no longer has the risk of its bootstrap file', async () => {
-    const { risks = [] } = await edited('patroni-with-goal', (_, { trials }) => {
+    const { risks = [] } = await edited('patroni-unpinned', (_, { trials }) => {
       for (const { answers } of Object.values(trials).flatMap((one) =>
         Object.values(one.moments),
       )) {
@@ -250,8 +252,8 @@ describe('Patroni behind PgBouncer', () => {
   })
 
   test('an old primary that answers last reads loses no more writes', async () => {
-    const { rows } = await edited('patroni-with-goal', () => undefined)
-    const stale = await edited('patroni-with-goal', (trial) => {
+    const { rows } = await edited('patroni-unpinned', () => undefined)
+    const stale = await edited('patroni-unpinned', (trial) => {
       const { coordinator: old } = trial.records.find(isWrite)!
       const ofOld = new Set(
         trial.records
@@ -272,7 +274,7 @@ describe('Patroni behind PgBouncer', () => {
   })
 
   test.for([true, false])('two primaries at the end are a doubt: %s', async (areTwo) => {
-    const { first } = await edited('patroni-with-goal', (trial) => {
+    const { first } = await edited('patroni-unpinned', (trial) => {
       const { answers } = trial.moments.after
       const asked = Object.keys(answers).find((one) => /patroni-0.*pg_is_in_recovery/.test(one))!
       answers[asked] = { value: [{ standby: !areTwo, lsn: '0/1' }] }
@@ -285,7 +287,7 @@ describe('Patroni behind PgBouncer', () => {
   })
 
   test('clients whose schema is on none of the servers prove nothing', async () => {
-    const { first } = await edited('patroni-with-goal', ({ moments: { after } }) => {
+    const { first } = await edited('patroni-unpinned', ({ moments: { after } }) => {
       const asked = Object.keys(after.answers).find((question) => question.includes('schemata'))!
       for (const pod of ['patroni-0', 'patroni-1', 'patroni-2']) {
         after.answers[asked.replace(/patroni-\d/, pod)] = { value: [] }

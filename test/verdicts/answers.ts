@@ -11,7 +11,7 @@ const answerSchema = z.strictObject({
   manifests: z.string().optional(),
   /** Another case has the same files, so this one needs no run. */
   sameAs: z.string().optional(),
-  /** No survey of its files can see the cause, such as clients that ask for less than the default. */
+  /** No survey of its files can see the reason, such as a goal, or clients that ask for less than the default. */
   needsRun: z.boolean().optional(),
   /** With short timers, Kubernetes would move a pod within the limit. */
   needsEksTimers: z.boolean().optional(),
