@@ -67,6 +67,8 @@ export async function makeGuestDisk(folder: string): Promise<GuestFiles> {
     await run`${TSC} -p ${import.meta.dirname}/tsconfig.guest.json --outDir ${dist}`
     await writeFile(join(dist, PACKED_KEYS), JSON.stringify([...allKeys()]))
     await writeFile(join(root, 'etc/systemd/system/calls.service'), SERVICE)
+    // A lab that boots meanwhile keeps a copy of the mount, and `umount` would then write nothing out.
+    await run`mount -o remount,ro ${root}`
   } finally {
     await run`umount ${root}`
   }
