@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { expect, onTestFinished, test } from 'vitest'
-import { procTable, psTable } from './process-table.ts'
+import { environmentOf, procTable, psTable } from './process-table.ts'
 
 test.for([
   ['/proc', procTable],
@@ -22,4 +22,15 @@ test.for([
   child.kill()
   await once(child, 'exit')
   expect(table.status(pid)).toBeUndefined()
+})
+
+test('a process that has only just begun shows its environment', () => {
+  const env = { PATH: process.env['PATH'], RUN: 'new' }
+  const missed = Array.from({ length: 300 }).filter(() => {
+    const child = spawn('sleep', ['600'], { env, stdio: 'ignore' })
+    const entries = environmentOf(child.pid ?? 0)
+    child.kill('SIGKILL')
+    return !entries.includes('RUN=new')
+  })
+  expect(missed).toHaveLength(0)
 })

@@ -21,10 +21,7 @@ export interface ProcessTable {
 
 export const procTable: ProcessTable = {
   status: (pid) => {
-    const stat = readOrEmpty(`/proc/${pid}/stat`)
-    // The name in parentheses may hold anything. The third field of proc(5) follows it.
-    const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ')
-    const { 0: state = '', 2: group, 19: start } = fields
+    const { 0: state = '', 2: group, 19: start } = statFields(pid)
     return start === undefined
       ? undefined
       : { start, group: Number(group), isZombie: /[ZX]/.test(state) }
@@ -33,12 +30,35 @@ export const procTable: ProcessTable = {
   withEnv: (entry) =>
     readdirSync('/proc')
       .map(Number)
-      .filter(
-        (pid) =>
-          Number.isInteger(pid) && readOrEmpty(`/proc/${pid}/environ`).split('\0').includes(entry),
-      ),
+      .filter((pid) => Number.isInteger(pid) && environmentOf(pid).includes(entry)),
   bootId: () => readOrEmpty('/proc/sys/kernel/random/boot_id').trim(),
   pidNamespace: () => readlinkSync('/proc/self/ns/pid'),
+}
+
+/** How often to look again at a process that is loading a program, and the pause before each look. */
+const EXEC_WAIT = { looks: 200, pauseMs: 5 } as const
+
+/** The entries `NAME=value` of a process. Linux shows none in the middle of `execve`, so this waits for its end. */
+export function environmentOf(pid: number): string[] {
+  const read = (): string => readOrEmpty(`/proc/${pid}/environ`)
+  const first = read()
+  if (first !== '') return first.split('\0')
+  for (let look = 0; look < EXEC_WAIT.looks && isInExec(pid); look += 1) {
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, EXEC_WAIT.pauseMs)
+  }
+  return read().split('\0')
+}
+
+/** Such a process has memory, but no code yet. Zombies and the kernel's threads have neither. */
+function isInExec(pid: number): boolean {
+  const { 20: memorySize, 24: endOfCode } = statFields(pid)
+  return memorySize !== '0' && endOfCode === '0'
+}
+
+/** The fields of /proc/PID/stat from the third on. The name before them may hold anything. */
+function statFields(pid: number): string[] {
+  const stat = readOrEmpty(`/proc/${pid}/stat`)
+  return stat.slice(stat.lastIndexOf(')') + 2).split(' ')
 }
 
 let bootSession: string | undefined
