@@ -1,5 +1,5 @@
 import type { DatabaseAccess } from '../model/database-access.ts'
-import { turnedOn } from '../server-config/turned-on.ts'
+import { hasSetting, turnedOn } from '../server-config/turned-on.ts'
 import { allSystems } from '../topology/catalog.ts'
 import type { TlsSettings } from '../topology/system.ts'
 import { fullName } from './candidates.ts'
@@ -28,12 +28,14 @@ export async function findTls(search: Search, isProxied: boolean): Promise<Datab
   }
   const { template } = candidate.servers[0]
   const configuration = await holders.configurationOf(template)
-  const has = (pattern: RegExp | undefined): boolean =>
-    pattern !== undefined && new RegExp(pattern, 'i').test(configuration)
   // An image of the user's own shows no system, so the settings of all count.
   const shows = (kind: keyof TlsSettings): boolean =>
-    allSystems().some(({ tls }) => has(tls?.[kind]))
-  if (!shows('required') && (isProxied || !(has(OFFERED) || shows('offered')))) return undefined
+    allSystems().some(({ tls }) => hasSetting(configuration, tls?.[kind]))
+  if (
+    !shows('required') &&
+    (isProxied || !(hasSetting(configuration, OFFERED) || shows('offered')))
+  )
+    return undefined
   const all = (await holders.usedBy(template)).flatMap(({ kind, metadata, data }) =>
     Object.entries(data)
       .filter(([key]) => kind === 'Secret' && CA_KEY.test(key))

@@ -12,7 +12,8 @@ import {
 } from '../manifests/workload/workload-schema.ts'
 import type { DatabaseFacts } from '../model/database-facts.ts'
 import { Configuration } from '../server-config/configuration.ts'
-import { type ConfigMaps, dataOf, imageOf, podConfigOf } from '../server-config/pod-config.ts'
+import { imageOf, podConfigOf } from '../server-config/pod-config.ts'
+import { configMapsIn } from './config-maps.ts'
 import { parseScript } from '../server-config/shell.ts'
 import { prefer } from '../std/prefer.ts'
 import { allSystems } from '../topology/catalog.ts'
@@ -87,18 +88,13 @@ function productIn(
 ): Product | undefined {
   const product = productOf(image)
   if (!product?.system.variantOf) return product
-  const configMaps: ConfigMaps = (name) =>
-    dataOf(
-      objects.find(({ object }) => object.kind === 'ConfigMap' && object.metadata.name === name)
-        ?.object,
-    )
   const pod: V1PodTemplateSpec = JSON.parse(
     JSON.stringify(template),
     (_key, value: unknown) => value ?? undefined,
   )
   const variant = product.system.variantOf(
     product,
-    new Configuration([podConfigOf('', pod, configMaps)]),
+    new Configuration([podConfigOf('', pod, configMapsIn(objects))]),
   )
   return variant === undefined ? product : productOf(variant)
 }

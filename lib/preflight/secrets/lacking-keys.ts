@@ -1,3 +1,4 @@
+import { resourceOf } from '../../kube/resource-of.ts'
 import type { ManifestObject } from '../../manifests/manifest-object.ts'
 import { listAt, recordAt, textsAt } from '../../manifests/repository/fields.ts'
 import type { DatabaseAccess } from '../../model/database-access.ts'
@@ -50,7 +51,7 @@ function refuseLacking(
 
 /** Whether a role of the manifests lets a pod add keys to objects of this kind. */
 function mayBeWritten(objects: readonly ManifestObject[], kind: string): boolean {
-  const resources = new Set(['*', `${kind.toLowerCase()}s`])
+  const resources = new Set(['*', resourceOf(kind)])
   return objects
     .filter(({ object }) => /^(Cluster)?Role$/.test(object.kind ?? ''))
     .flatMap(({ object }) => listAt(object, 'rules'))

@@ -1,33 +1,19 @@
 import { expect, test } from 'vitest'
 import { etcdFacts } from '../../databases/etcd/facts.ts'
 import { kafkaFacts } from '../../databases/kafka/facts.ts'
-import { parseManifests } from '../../manifests/manifests.ts'
 import type { DatabaseAccess } from '../../model/database-access.ts'
-import { servers } from '../../recognition/testing/objects.ts'
+import { object, servers } from '../../recognition/testing/objects.ts'
 import { noteOnMissingTls } from './missing-tls.ts'
 
 function noteOn(args: readonly string[], given?: DatabaseAccess): string | undefined {
-  const text = `
-apiVersion: v1
-kind: Secret
-metadata: { name: certs }
-stringData: { ca.crt: a, tls.crt: b, tls.key: c }
----
-apiVersion: apps/v1
-kind: StatefulSet
-metadata: { name: db }
-spec:
-  serviceName: db
-  replicas: 3
-  selector: { matchLabels: { app: db } }
-  template:
-    metadata: { labels: { app: db } }
-    spec:
-      containers:
-        - { name: db, image: quay.io/coreos/etcd:v3.5.21, command: ${JSON.stringify(['etcd', ...args])} }
-      volumes: [{ name: certs, secret: { secretName: certs } }]
-`
-  return noteOnMissingTls(parseManifests(text, 'db.yaml'), etcdFacts, { setup: 'votes', given })
+  const objects = [
+    ...object('v1', 'Secret', 'certs', 'stringData: { ca.crt: a, tls.crt: b, tls.key: c }'),
+    ...servers('quay.io/coreos/etcd:v3.5.21', 2379, {
+      container: `command: ${JSON.stringify(['etcd', ...args])}`,
+      pod: 'volumes: [{ name: certs, secret: { secretName: certs } }]',
+    }),
+  ]
+  return noteOnMissingTls(objects, etcdFacts, { setup: 'votes', given })
 }
 
 const HTTPS = '--listen-client-urls=https://0.0.0.0:2379'

@@ -3,10 +3,12 @@ import type { ManifestObject } from '../../manifests/manifest-object.ts'
 import { variablesOf } from '../../manifests/workload/variables.ts'
 import type { DatabaseAccess } from '../../model/database-access.ts'
 import type { DatabaseFacts } from '../../model/database-facts.ts'
+import { configMapsIn } from '../../recognition/config-maps.ts'
 import { discoverServers, serversOf } from '../../recognition/discover-servers.ts'
 import { systemOf } from '../../recognition/known-databases.ts'
 import { Configuration } from '../../server-config/configuration.ts'
-import { type ConfigMaps, dataOf, podConfigOf } from '../../server-config/pod-config.ts'
+import { podConfigOf } from '../../server-config/pod-config.ts'
+import { hasSetting } from '../../server-config/turned-on.ts'
 
 /**
  * A warning if the servers seem to demand TLS or a client certificate, and the settings give clients
@@ -21,18 +23,12 @@ export function noteOnMissingTls(
   if (!patterns || given?.tls?.certKey !== undefined) return undefined
   const [server] = serversOf(discoverServers(objects), database)
   if (!server?.memberOf) return undefined
-  const configMaps: ConfigMaps = (name) =>
-    dataOf(
-      objects.find(({ object }) => object.kind === 'ConfigMap' && object.metadata.name === name)
-        ?.object,
-    )
+  const configMaps = configMapsIn(objects)
   const { text } = new Configuration(
     server.memberOf.parts.map(({ name, template }) => podConfigOf(name, template, configMaps)),
   )
-  const has = (pattern: RegExp | undefined): boolean =>
-    pattern !== undefined && new RegExp(pattern, 'i').test(text)
-  const needsCertificate = has(patterns.needsCertificate)
-  if (!has(patterns.required) || (given?.tls && !needsCertificate)) return undefined
+  const needsCertificate = hasSetting(text, patterns.needsCertificate)
+  if (!hasSetting(text, patterns.required) || (given?.tls && !needsCertificate)) return undefined
   const { mountedSecrets = [] } = variablesOf(
     server.container,
     server.template.spec.volumes,
