@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { seededRandom } from '../std/random.ts'
-import { type Attempt, measureOutage } from './outage.ts'
+import { type Attempt, breaksLimit, measureOutage } from './outage.ts'
 
 const S = 1e9
 type Fate = (second: number, index: number) => boolean | Partial<Attempt>
@@ -106,4 +106,11 @@ describe('the service has recovered', () => {
   ])('never if %s', ([, fate]) => {
     expect(steadyLooks(load(5, 120, fate))).toBe(0)
   })
+})
+
+test('a few bad seconds over a long time break a limit only while they go on', () => {
+  const attempts = load(10, 110, (at) => at < 100 && at % 10 < 1)
+  const breaks = (until: number) => breaksLimit(measure(attempts, until, 5), 30_000)
+
+  expect([92, 99].map(breaks)).toEqual([true, false])
 })

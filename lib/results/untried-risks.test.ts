@@ -2,6 +2,7 @@ import { expect, test } from 'vitest'
 import { ASYNC, ended, summaryOf, tried, turn } from '../../test/benches/zone-trials.ts'
 import type { Risk } from '../model/risk.ts'
 import type { ScenarioResult } from '../model/scenario.ts'
+import { untriedRisks } from './untried-risks.ts'
 
 const LOSS = { loss: { acknowledged: 1000, lost: 7, lostMs: 900 } }
 const HIGH: Risk = { id: 'r', severity: 'high', effect: 'outage', reason: 'It is bad.', fix: '' }
@@ -65,13 +66,17 @@ test('an accepted risk allows "survives", and the headline names it', () => {
 })
 
 test('a dependency is tried only if its pods went down', () => {
-  const needs = { pods: [{ name: 'operator-1', node: 'general-b' }] }
+  const pods = [
+    { name: 'operator-0', node: 'db-b' },
+    { name: 'operator-1', node: 'general-b' },
+  ]
+  const needs = { pods }
   const hit = (...nodes: string[]) =>
     answer([{ ...inB, needs }], tried('outage-2', 'b', { nodes }, [{ ...inB, needs }]))
   expect(hit('db-b', 'general-b').survives).toBe(true)
   expect(hit('db-b')).toMatchObject({
     survives: null,
-    text: expect.stringContaining('The faults spared operator-1'),
+    text: expect.stringContaining('The faults spared operator-1, on nodes'),
   })
 })
 
@@ -152,6 +157,20 @@ test('the answer names the zones that never had the primary, and a replica that 
   expect(summaryOf(all).zoneLoss?.[0]?.text).not.toContain('primary')
 })
 
+test('the answer speaks of the primary only in zones that were asked for and can have it', () => {
+  const [a, cut] = [tried('outage-1', 'a'), tried('partition', 'a')]
+  const textOf = (...given: Parameters<typeof summaryOf>) => summaryOf(...given).zoneLoss?.[0]?.text
+  const withoutPod = asReplica(tried('outage-2', 'b', { pods: [] }))
+  const withPrimaryIn = (zones: string[], results: ScenarioResult[]) =>
+    textOf(results.map((result) => changed(result, (test) => (test.primaryZones = zones))))
+
+  expect(textOf([a, cut], { zone: 'a' }, ['outage-1', 'partition'].map(turn))).not.toContain(
+    'never lost',
+  )
+  expect(withPrimaryIn(['a'], [a, withoutPod, cut])).toContain('Each lost zone with a server')
+  expect(withPrimaryIn([], [a, tried('outage-2', 'b'), cut])).not.toContain('primary')
+})
+
 test('the answer says if only luck has spread the pods', () => {
   const loose: Risk = { ...NO_EFFECT, id: 'no-zone-spread', severity: 'medium' }
   const others: Risk[] = [
@@ -183,3 +202,13 @@ test('a passed trial in which a probe killed a container proves nothing about a 
   expect(withRestart(true, { accept: ['restarts-without-zone'] }).survives).toBe(true)
   expect(withRestart(false).survives).toBe(true)
 })
+
+test.for([{ survived: false }, { survived: null }])(
+  'a trial whose verdict is $survived clears no risk, and adds none',
+  ({ survived }) => {
+    const restarts = [{ pod: 'pg-2', container: 'db', count: 1, byProbe: true }]
+    const { zoneTest } = tried('outage-2', 'b', { survived, restarts }, [inB])
+
+    expect(untriedRisks([zoneTest!]).map(({ id }) => id)).toEqual(['r'])
+  },
+)

@@ -1,5 +1,5 @@
 import { mayApplyTo, type Risk } from '../model/risk.ts'
-import { isSickZone, type ZoneTest, type ZoneTrial } from '../model/zone-trial.ts'
+import type { ZoneTest, ZoneTrial } from '../model/zone-trial.ts'
 import { formatDuration } from '../report/text.ts'
 import { RESTARTS_WITHOUT_ZONE } from '../rules/probe-rules.ts'
 import { listOf } from '../std/list-of.ts'
@@ -14,6 +14,7 @@ export interface UntriedRisk {
 /**
  * The one rule about luck: a high risk that no trial has cleared makes the answer unknown.
  *
+ * @param tests those of lost zones; a sick zone clears no risk
  * @param onlyZone leaves out the risks that are not about this zone
  */
 export function untriedRisks(tests: readonly ZoneTest[], onlyZone?: string): UntriedRisk[] {
@@ -25,7 +26,7 @@ export function untriedRisks(tests: readonly ZoneTest[], onlyZone?: string): Unt
       id: risk.id,
       text: `No trial cleared the risk ${risk.id}. ${risk.reason}${whyNot(risk, tests)}`,
     }))
-    .concat(tests.flatMap(({ trial }) => (isSickZone(trial) ? [] : killedContainers(trial))))
+    .concat(tests.flatMap(({ trial }) => killedContainers(trial)))
   return open.filter(({ id }, at) => open.findIndex((other) => other.id === id) === at)
 }
 

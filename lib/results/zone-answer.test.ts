@@ -201,6 +201,7 @@ describe('the trials of a sick zone', () => {
       notTried: [],
     })
     expect(answer(a, b, cut, tried('link-cut', 'a')).text).not.toContain('goal rto')
+    expect(summaryOf([a, b, cut]).zoneLoss?.[0]?.text).not.toContain('sick zone')
   })
 
   test('fail the answer under their own name', () => {
@@ -218,6 +219,9 @@ describe('the trials of a sick zone', () => {
       'postgresql/each-zone/link-cut did not run: it needs root pods.',
     ])
     expect(summaryOf([a, b, cut]).zoneLoss?.[0]?.notTried).toEqual([NO_SICK_ZONE])
+    expect(answer(a, ended('outage-2', 'skipped'), cut, sick).notTried).toEqual([
+      'b had no outage.',
+    ])
   })
 
   test('clear no risk of a lost zone', () => {

@@ -14,7 +14,7 @@ let active: string | undefined
 function mutate(id: string, replacement: boolean | readonly never[], value: unknown): unknown {
   if (id === active) return replacement
   if (typeof replacement === 'boolean') {
-    if (active === undefined && Boolean(value) !== replacement) touched.add(id)
+    if (active === undefined && value !== replacement) touched.add(id)
     return value
   }
   const items: unknown[] = Array.from(Object(value))

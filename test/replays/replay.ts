@@ -11,7 +11,11 @@ import { reportRun } from '../../lib/results/report-run.ts'
 import { createRun, type Run } from '../../lib/run/run.ts'
 import { ScenarioContext } from '../../lib/scenario/context.ts'
 import { Deployment } from '../../lib/scenario/deployment/deployment.ts'
-import { liveSite } from '../../lib/scenario/zone-test/trial-site.ts'
+import {
+  liveSite,
+  type SiteOptions,
+  type TrialSite,
+} from '../../lib/scenario/zone-test/trial-site.ts'
 import { INSTALL_ROOT } from '../../lib/std/installation.ts'
 import { serveObjects } from './object-server.ts'
 import type { Moment, Phase, RecordedTrial, Recording } from './recording.ts'
@@ -24,10 +28,14 @@ import { type Ask, PATRONI, tapServers } from './tap-servers.ts'
  */
 const SAMPLING_ERROR_MS = 5000
 
+/** Lets a test add to a trial what its recording lacks, such as an application. */
+export type ChangeSite = (site: TrialSite, options: SiteOptions, run: Run) => TrialSite
+
 /** The trial that is being replayed. Replays run one at a time. */
 let playing:
   | { readonly trial: RecordedTrial | undefined; readonly isSkipped: boolean; phase: Phase }
   | undefined
+let changeSite: ChangeSite
 let serverPort = 0
 /** The code that asks may swallow an error, so the replay fails at its end. */
 const unanswered = new Set<string>()
@@ -37,7 +45,11 @@ const unanswered = new Set<string>()
  * the trials, their verdicts, the answer and the reports. Only the cluster, the servers and the
  * clients are replaced. The deployment is taken to be there.
  */
-export async function replay(recording: Recording): Promise<RunSummary> {
+export async function replay(
+  recording: Recording,
+  change: ChangeSite = (site) => site,
+): Promise<RunSummary> {
+  changeSite = change
   await using temp = await mkdtempDisposable(join(tmpdir(), 'zonefall-replay-'))
   await using server = await serveObjects(momentNow)
   serverPort = server.port
@@ -145,7 +157,7 @@ liveSite.open = async ({ run }, options) => {
   if (playing?.isSkipped) throw new Error('The recorded run skipped this trial.')
   Object.assign(options.plan, { limitMs: options.plan.limitMs - SAMPLING_ERROR_MS })
   const { nodes = [] } = run.target.zones.find(({ name }) => name === options.plan.zone) ?? {}
-  return replaySite(
+  const site = replaySite(
     trialNow(),
     options,
     nodes.map(({ name }) => name),
@@ -153,4 +165,5 @@ liveSite.open = async ({ run }, options) => {
       if (playing) playing.phase = phase
     },
   )
+  return changeSite(site, options, run)
 }

@@ -23,12 +23,14 @@ function gist({ exitCode, zoneLoss = [] }: Recording['answered']) {
     survives,
     headline,
     addresses,
-    rows: rows.map(({ zone, fault, pods, primary, survived, causes, loss }) => ({
+    rows: rows.map(({ zone, fault, pods, primary, survived, causes, loss, isLong, restarts }) => ({
       zone,
       fault,
       pods,
       primary,
       survived,
+      isLong,
+      restarts,
       causes: causes.map(({ id }) => id).toSorted(),
       hasLoss: Boolean(loss?.lost),
     })),

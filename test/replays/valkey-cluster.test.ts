@@ -46,20 +46,44 @@ test('a primary that had left the zone before the fault makes the trial unknown'
   })
 })
 
+/** Leaves the primary 0 with one replica, in its own zone. */
+function gatherFirstShard({ moments: { before } }: RecordedTrial): void {
+  const [own, other] = [selfIn(before, 0).id, selfIn(before, 3).id]
+  editNodes(before, ({ primaryId }) => primaryId === own && { primaryId: other })
+  const neighbour = selfIn(before, 4).id
+  editNodes(before, ({ id }) => id === neighbour && { primaryId: own })
+}
+
 test('a shard within one zone fails at once, although the clients were served', async () => {
-  const answer = await edited(([first]) => {
-    const { before } = first!.moments
-    const [own, other] = [selfIn(before, 0).id, selfIn(before, 3).id]
-    editNodes(before, ({ primaryId }) => primaryId === own && { primaryId: other })
-    const neighbour = selfIn(before, 4).id
-    editNodes(before, ({ id }) => id === neighbour && { primaryId: own })
-  })
+  const answer = await edited(([first]) => gatherFirstShard(first!))
   expect(answer).toMatchObject({
     survives: false,
     rows: [
       { zone: 'us-east-1a', causes: expect.arrayContaining([causeWith('shard-in-one-zone')]) },
     ],
   })
+})
+
+test('a shard within one zone does not fail a trial in which that zone is only sick', async () => {
+  const { runFile, trials, answered } = await readRecording('valkey-cluster-wait')
+  const first = runFile.selected[0]!
+  const id = first.id.replace(/[^/]+$/, 'link-cut')
+  gatherFirstShard(trials[first.id]!)
+  Object.assign(runFile, { selected: [{ ...first, id }] })
+  runFile.options.zone = 'us-east-1a'
+
+  const { zoneLoss } = await replay(
+    { runFile, trials: { [id]: trials[first.id]! }, answered },
+    (site, { plan }) => {
+      // The recorded zone came back before a sick one would.
+      Object.assign(plan, { holdMs: 0 })
+      return { ...site, nodes: [] }
+    },
+  )
+
+  expect(zoneLoss?.[0]?.rows).toMatchObject([
+    { fault: 'zone-link-cut', towards: 'us-east-1b', hasNoLimit: true, survived: true, causes: [] },
+  ])
 })
 
 test('primaries that stay together after the last trial make the answer unknown', async () => {

@@ -196,6 +196,14 @@ describe('if the database fails', () => {
   })
 })
 
+test('the application gets no cause if it is not known whether the database served in time', async () => {
+  const serves: Model['serves'] = ({ zone }, { isDark }) => !isDark || zone !== 'c'
+  const seen = await trial(hangs, { database: { serves, starved: ['c'] } })
+
+  expect(seen.verdicts).toEqual({ trial: false, database: null, application: false })
+  expect(seen.causes).toEqual([])
+})
+
 describe('is unknown', () => {
   test.for<[string, Given]>([
     ['No fault can reach shop-x', { pods: [...PODS, { pod: 'shop-x', zone: undefined }] }],

@@ -109,14 +109,14 @@ const lacks =
     write.at < from || write.at >= until || read.at < 10 || read.at >= readUntil
 /** Makes these zones' clients late, and lets some operations fail for a minute. */
 const starved =
-  (zones: string, fails: (one: Operation) => boolean): NonNullable<Given['change']> =>
+  (zones: string, fails: (one: Operation) => boolean, from = 10): NonNullable<Given['change']> =>
   (one) => ({
     ...(zones.includes(one.zone) && {
       sentNs: (one.at + 0.6) * S,
       dueNs: one.at * S,
       doneNs: (one.at + 0.7) * S,
     }),
-    ...(one.at >= 10 && one.at < 70 && fails(one) && FAILS),
+    ...(one.at >= from && one.at < from + 60 && fails(one) && FAILS),
   })
 const inC = ({ zone }: Operation) => zone === 'c'
 const oldRows = { coordinator: 'old', found: [] }
@@ -372,6 +372,10 @@ describe('is unknown', () => {
     [
       ['client in c sent many operations late'],
       { change: starved('c', inC), plan: { hasOneWriter: false } },
+    ],
+    [
+      ['client in a sent many operations late'],
+      { change: starved('a', ({ zone }) => zone === 'a', 124), plan: { hasOneWriter: false } },
     ],
   ])('%j', ([problems, given]) => {
     const row = judge(given)

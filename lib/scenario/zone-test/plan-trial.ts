@@ -37,16 +37,17 @@ export function planTrial(
   { zones, review, runOptions: { goals, holdMs = 0 }, longMs = 0 }: Setting,
 ): TrialPlan {
   const others = zones.filter((name) => name !== zone)
-  if (others.length === 0) throw new UnmetNeedError('needs 2 zones with a usable node')
+  const [next] = others
+  if (next === undefined) throw new UnmetNeedError('needs 2 zones with a usable node')
   const { fault = 'zone-outage' } = options
   const isSick = isSickZone({ fault })
   const withPod = others.find((other) => review.members.some((one) => one.zone === other))
-  const { towards = withPod ?? others[0] } = options
+  const { towards = withPod ?? next } = options
   return {
     zone,
     others,
     fault,
-    ...(fault === 'zone-link-cut' && towards !== undefined && { towards }),
+    ...(fault === 'zone-link-cut' && { towards }),
     ...(isSick &&
       goals?.rtoMs === undefined &&
       options.limitMs === undefined && { hasNoLimit: true }),

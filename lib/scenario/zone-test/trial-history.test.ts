@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { record } from '../../checkers/testing/records.ts'
+import { found, record } from '../../checkers/testing/records.ts'
 import { NO_RECORD } from '../../workloads/complete-history.ts'
 import { TrialHistory } from './trial-history.ts'
 
@@ -32,4 +32,26 @@ test('pinned writes count for the data, but not for the service', () => {
   const { outage } = history.service(['a'], { fromNs: 0, untilNs: 10e9, steadyNs: 5e9 }).writes
 
   expect([history.acknowledged.length, outage.badMs]).toEqual([81, 0])
+})
+
+test('reads stop while they fail, and while a replica is over 30 s behind', () => {
+  const write = read(0, { kind: 'insert', value: 'v' })
+  const stoppedMs = (bad: object) => {
+    const reads = Array.from({ length: 60 }, (_, at) =>
+      read(at * 1e9, { found: found('v'), ...(at >= 20 && at < 40 && bad) }),
+    )
+    const window = { fromNs: 0, untilNs: 60e9, steadyNs: 5e9 }
+    return new TrialHistory([write, ...reads], true, true).service(['a'], window).reads.stoppedMs
+  }
+
+  expect([{ outcome: 'fail' }, { found: [] }].map(stoppedMs)).toEqual([20_001, 9001])
+})
+
+test('the writers of some zones leave out the server that a cut-off zone writes to', () => {
+  const writes = [
+    read(0, { kind: 'insert', coordinator: 'old' }),
+    read(0, { kind: 'insert', coordinator: 'new', zone: 'b' }),
+  ]
+
+  expect(new TrialHistory(writes, false, true).writers(['b'], 0, 1e9)).toEqual(['new'])
 })

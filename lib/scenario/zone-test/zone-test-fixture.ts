@@ -147,7 +147,7 @@ export class ZoneTestFixture {
     const lostPrimary = pods.find((pod) => pod === primary)
     const joint = site.application && judgeApplication(site.application, { plan, course }, verdict)
     const row = { ...verdict.row, ...joint?.row }
-    const isLost = verdict.service.wrong.length > 0 && !isSickZone(plan)
+    const isLost = verdict.service.wrong.length > 0
     const moved = isLost ? movedPodCauses({ zone, nodes }, review.layouts) : []
     const causes = [
       ...moved,

@@ -1,0 +1,119 @@
+import type { V1Pod } from '@kubernetes/client-node'
+import { expect, test, vi } from 'vitest'
+import type { OperationRecord } from '../../lib/model/operation.ts'
+import { TrialHistory } from '../../lib/scenario/zone-test/trial-history.ts'
+import { readRecording } from './recording.ts'
+import { type ChangeSite, replay } from './replay.ts'
+
+/** What a trial learns besides the history of the database's clients must reach the answer too. */
+
+vi.setConfig({ testTimeout: 120_000 })
+
+test("a doubt of the database's review makes a good trial unknown", async () => {
+  const recording = await readRecording('kafka')
+  for (const { moments } of Object.values(recording.trials)) {
+    for (const answer of Object.values(moments.before.answers)) {
+      Object.assign(Object(answer).value?.details ?? {}, { mayHideTopics: true })
+    }
+  }
+
+  expect((await replay(recording)).zoneLoss).toMatchObject([
+    { survives: null, text: expect.stringContaining('The login may not see all topics') },
+  ])
+})
+
+test('an application that loses a write fails a trial that the database survives', async () => {
+  const recording = await readRecording('valkey-wait')
+  const { records, readsMayLag } = recording.trials[recording.runFile.selected[0]!.id]!
+  const lost = records.findLast(({ kind, outcome }) => kind === 'insert' && outcome === 'ok')!
+  const withoutIt = (record: OperationRecord) => ({
+    ...record,
+    found: record.found?.filter(({ value }) => value !== lost.value) ?? [],
+  })
+  const withApplication: ChangeSite = (site) => ({
+    ...site,
+    application: {
+      requests: { url: 'http://shop', read: 'GET /items', write: 'PUT /items' },
+      pods: [],
+      onlyReads: false,
+      history: () => new TrialHistory(site.history().records.map(withoutIt), readsMayLag, false),
+      clientsAtEnd: () => site.clientsAtEnd(),
+    },
+  })
+
+  const { exitCode, results, zoneLoss } = await replay(recording, withApplication)
+
+  expect([exitCode, results[0]?.errorClass]).toEqual([1, 'DataLossError'])
+  expect(zoneLoss?.[0]).toMatchObject({
+    survives: false,
+    headline: 'Your application does not survive the loss of a zone.',
+    rows: [
+      { application: { databaseSurvived: true }, causes: [{ id: 'application-loses-writes' }] },
+    ],
+    conditions: expect.arrayContaining([expect.stringContaining('called http://shop')]),
+  })
+})
+
+test('the answer says why a switchover was not made', async () => {
+  const recording = await readRecording('patroni-with-goal')
+  const risk = { id: 'switchover-failed', severity: 'medium', reason: 'No.', fix: 'Check it.' }
+  const trial = Object.values(recording.trials).find(({ switchover }) => switchover)!
+  Object.assign(trial.switchover!, { isMade: false, conditions: ['It may not.'], risks: [risk] })
+
+  expect((await replay(recording)).zoneLoss?.[0]).toMatchObject({
+    conditions: expect.arrayContaining(['It may not.']),
+    risks: expect.arrayContaining([risk]),
+  })
+})
+
+test('only the long outage says beforehand how long it lasts', async () => {
+  const announced: boolean[] = []
+  await replay(await readRecording('valkey-wait'), (site, _, { timeline }) => {
+    const emit = vi.spyOn(timeline, 'emit').mockClear()
+    const inject = () => {
+      announced.push(JSON.stringify(emit.mock.calls).includes('This outage lasts'))
+      return site.inject()
+    }
+    return { ...site, inject }
+  })
+
+  expect(announced).toEqual([false, false, false, true])
+})
+
+test('pods that have gathered in a zone are the cause only if its trial fails', async () => {
+  const recording = await readRecording('valkey-lone-labeler')
+  const { selected, target } = recording.runFile
+  const [first, ...later] = selected.flatMap(({ id }) => recording.trials[id] ?? [])
+  const proxy = (name: string, nodeName: string): V1Pod => ({
+    apiVersion: 'v1',
+    kind: 'Pod',
+    metadata: {
+      name,
+      namespace: first!.workload.namespace,
+      ownerReferences: [{ apiVersion: '', kind: '', name: '', uid: 'proxy', controller: true }],
+    },
+    spec: { nodeName, containers: [] },
+  })
+  for (const object of first!.moments.before.objects) {
+    const { spec } = Object(object)
+    for (const pod of [spec, spec?.template?.spec]) {
+      delete pod?.affinity
+      delete pod?.topologySpreadConstraints
+    }
+  }
+  const gathered = target.zones.flatMap(({ name, nodes }) =>
+    [1, 2].map((count) => proxy(`proxy-${name}-${count}`, nodes[0]!.name)),
+  )
+  for (const { moments } of later) moments.before.objects.push(...gathered)
+
+  const { zoneLoss } = await replay(recording)
+
+  expect(zoneLoss?.[0]?.rows).toMatchObject([
+    { survived: true, causes: [] },
+    { survived: true, causes: [] },
+    {
+      survived: false,
+      causes: [{ reason: expect.stringContaining('started proxy-us-east-1c-1') }],
+    },
+  ])
+})
