@@ -10,7 +10,7 @@ export const OPERATOR_IN_ONE_ZONE: TopologyRule = {
   id: 'operator-in-one-zone',
   severity: 'high',
   summary:
-    "The operator runs in one zone. Medium while the primary is in another, and low if failover doesn't need the operator.",
+    "The operator, or a tool that promotes replicas, runs in one zone. Medium while the primary is in another, and low if failover doesn't need the operator.",
   find({ topology }) {
     if (topology.members.length < 2) return []
     const primary = primaryOf(topology)

@@ -1,6 +1,7 @@
 import { driverOfVolume } from '../kube/volume-source.ts'
 import type { Dependency, Endpoint } from '../model/topology.ts'
 import { allOperators } from './catalog.ts'
+import type { Database } from './databases.ts'
 import type { Layout } from './layout.ts'
 import { presentOf, replicasFix, sharedLabels } from './fixes.ts'
 import { objectOf, type Part } from './parts.ts'
@@ -15,7 +16,7 @@ const CSI_CONTROLLER = /^(csi-attacher|external-attacher|.*csi.*-controller)$/
 const POD_LABEL =
   /^(statefulset\.kubernetes\.io\/pod-name|apps\.kubernetes\.io\/pod-index|.*\/instanceName)$/
 
-type Found = Omit<Subject, 'topology'>
+type Found = Omit<Subject, 'topology'> & Pick<Database, 'system'>
 
 /** The workloads that a database and its clients need beside its own pods. */
 export function dependenciesOf(database: Found): Dependency[] {
@@ -26,6 +27,7 @@ export function dependenciesOf(database: Found): Dependency[] {
     )
   return [
     ...operatorsOf(database),
+    ...failoverToolsOf(database),
     ...proxiesOf(database),
     ...dependencyOn('dns', dns),
     ...csiControllersOf(database),
@@ -68,6 +70,15 @@ function operatorsOf({ config, around }: Found): Dependency[] {
   const found = dependencyOn(role, around.workloadsOf(operator.name, operator.manages))
   // In a cluster it must run somewhere, although it was not seen.
   return found.length > 0 || around.view.isPlanned ? found : [{ role, name: '', pods: [], fix: '' }]
+}
+
+/** A tool in the database's namespace that may promote a replica, where nothing else was seen to do so. */
+function failoverToolsOf({ system, mode, namespace, around, proxies }: Found): Dependency[] {
+  if (!system?.failoverTool || mode.decides !== 'unknown') return []
+  const tools = around
+    .named(system.failoverTool)
+    .filter((part) => part.shared.namespace === namespace && !proxies.includes(part))
+  return dependencyOn('promoter', tools)
 }
 
 function proxiesOf({ proxies, around, reading, isRedeployed }: Found): Dependency[] {

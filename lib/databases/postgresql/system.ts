@@ -5,6 +5,7 @@ import { CLOUDNATIVE_PG, CLUSTER_LABEL } from './cloudnative-pg/mode.ts'
 import { CLUSTER, POOLER } from './cloudnative-pg/resources.ts'
 import { postgresqlFacts } from './facts.ts'
 import { PATRONI_ON_KUBERNETES, PATRONI_WITH_STORE } from './patroni/mode.ts'
+import { STORE_IN_ONE_ZONE, STORE_NOT_FOUND } from './patroni/store-rules.ts'
 import { POSTGRES } from './settings.ts'
 import { POSTGRESQL_PITFALLS } from './pitfalls.ts'
 import { SLOT_FILLS_DISK } from './slot-rule.ts'
@@ -43,7 +44,7 @@ export const postgresqlSystem: System = {
   definition: postgresqlFacts,
   pitfalls: POSTGRESQL_PITFALLS,
   precedence: 'first',
-  rules: [SLOT_FILLS_DISK],
+  rules: [STORE_IN_ONE_ZONE, STORE_NOT_FOUND, SLOT_FILLS_DISK],
   portNames: ['postgres', 'postgresql'],
   imageOfChart: (chart, repository) =>
     chart === 'pg-db' || (chart === 'cluster' && /cloudnative-pg|cnpg/.test(repository))

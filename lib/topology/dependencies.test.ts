@@ -1,0 +1,20 @@
+import { expect, test } from 'vitest'
+import { risksOf } from '../rules/rules.ts'
+import { nodes, stateless, type TestObject, workload } from '../survey/testing/objects.ts'
+import { discover } from './discover.ts'
+import { viewOfObjects } from './view-of-objects.ts'
+
+function needsOf(tool: TestObject[]) {
+  const env = { MYSQL_REPLICATION_MODE: 'slave' }
+  const objects = [...nodes(), ...workload('db', 'mysql', 'a1 b1 c1', { env }), ...tool]
+  const { view } = viewOfObjects(objects.map((object) => ({ object, origin: 'db.yaml:1' })))
+  return risksOf(discover(view)[0]!).flatMap(({ risk }) => risk.needs?.pods ?? [])
+}
+
+test('a trial must take down the tool that promotes a replica, if that runs in one zone', () => {
+  const orchestrator = (on: string, namespace = 'shop') =>
+    needsOf(stateless('orchestrator', 'orchestrator', on, { namespace }))
+
+  expect(orchestrator('a2')).toEqual([{ name: 'orchestrator-0', node: 'a2' }])
+  expect([orchestrator('a2 b2 c2'), orchestrator('a2', 'other')]).toEqual([[], []])
+})
