@@ -1,17 +1,22 @@
 import { ZONE_LABEL } from '../kube/volume-affinity.ts'
 import { isCertain } from '../model/fact.ts'
-import { serversOf, zonesOf } from '../model/topology.ts'
+import { type Advice, serversOf, zonesOf } from '../model/topology.ts'
+import { selects } from '../scheduling/pod-neighbours.ts'
+import { firstFew } from '../std/list-of.ts'
 import { ownersOf, sharedLabels, spreadYaml, threeZonesFix } from '../topology/fixes.ts'
-import type { Member } from '../topology/parts.ts'
+import type { Member, Part } from '../topology/parts.ts'
 import { isReady } from '../topology/quorum.ts'
 import type { Finding, Rule, Subject } from '../topology/rule.ts'
-import { isKeptApart } from '../topology/spread.ts'
+import { labelsOf } from '../topology/settings.ts'
+import { countedWith, isKeptApart } from '../topology/spread.ts'
 import { zonesThatBreakQuorum } from './failover-rules.ts'
 import { zonesText } from './findings.ts'
 import { keepsMajority, spreadsEachShard } from './spread-of-parts.ts'
 
 /** Azure's fault domains, OpenStack's default, and AWS's Local Zones and Wavelength Zones. */
 const NO_AVAILABILITY_ZONE = /^(\d*|nova|default|[a-z]{2}-[a-z]+-\d-(wl\d-.*|[a-z]{3}-\d[a-z]))$/
+
+const MOST_NAMES = 3
 
 /** Rules about the zones of a database's own pods. */
 export const PLACEMENT_RULES: readonly Rule[] = [
@@ -53,8 +58,12 @@ export const PLACEMENT_RULES: readonly Rule[] = [
     summary:
       'No required rule keeps the pods in different zones. Low in the survey of a cluster, where they are placed already.',
     find(subject) {
-      const { name, voters, servers, members, proxies, isRedeployed } = subject
-      const near = [...members, ...proxies.flatMap((part) => part.members)]
+      const { name, namespace, parts, voters, servers, members, around, isRedeployed } = subject
+      const counted = new Set(
+        parts.flatMap((part) => countedWith(part, around.workloadsIn(namespace))),
+      )
+      const strangers = [...counted].filter((part) => !parts.includes(part))
+      const near = [...members, ...strangers.flatMap((part) => part.members)]
       const loose = [voters, servers].find(
         (group) =>
           zonesOf(group).length > 1 &&
@@ -63,9 +72,13 @@ export const PLACEMENT_RULES: readonly Rule[] = [
           !spreadsEachShard(subject, near),
       )
       if (loose === undefined || zonesThatBreakQuorum(subject.topology).length > 0) return []
+      const severity = isRedeployed ? 'medium' : 'low'
+      if (strangers.length > 0 && isKeptApart(loose, 1, members)) {
+        return [{ severity, ...tooWide(subject, loose, strangers) }]
+      }
       const fix = subject.reading.fixes?.spread ?? spreadFix(subject, loose)
       const reason = `Nothing keeps the pods of ${name} in different zones. Where a zone has several nodes, they are spread only by luck.`
-      return [{ severity: isRedeployed ? 'medium' : 'low', reason, fix }]
+      return [{ severity, reason, fix }]
     },
   },
   {
@@ -140,6 +153,23 @@ function spreadFix(subject: Subject, members: readonly Member[]): string {
   return Object.keys(labels).length > 0
     ? `Add to ${where}:\n${spreadYaml(labels)}`
     : `Give ${where} the label database: ${subject.name}, and add:\n${spreadYaml({ database: subject.name })}`
+}
+
+/** A spread constraint that counts the pods of other workloads. */
+function tooWide(subject: Subject, members: readonly Member[], others: readonly Part[]): Advice {
+  const { name } = subject
+  const shared = sharedLabels(members)
+  const isShared = others.some(
+    ({ members: [one] }) => one && selects({ matchLabels: shared }, labelsOf(one)),
+  )
+  const labels = isShared ? { database: name } : shared
+  return {
+    reason: `The spread constraint of ${name} also counts the pods of ${firstFew(
+      others.map((part) => part.name),
+      MOST_NAMES,
+    )}. It keeps only the sum even, so the pods of ${name} can share a zone.`,
+    fix: `In the pod template of ${ownersOf(subject, members)}, ${isShared ? `add the label database: ${name}, and ` : ''}give that constraint this selector:\nlabelSelector:\n  matchLabels: ${JSON.stringify(labels)}`,
+  }
 }
 
 function findCopiesInOneZone(subject: Subject): Finding[] {

@@ -228,3 +228,38 @@ test('the fix for pods without a common label does not select the whole namespac
     /the label database: etcd[^]*matchLabels: \{"database":"etcd"\}/,
   )
 })
+
+const ofShop = { labels: { part: 'shop' }, spread: { part: 'shop' } }
+const web = (labels: Record<string, string>): TestObject[] =>
+  manifest('web', 'nginx', 6, { kind: 'Deployment', labels })
+const byKeys = (...matchLabelKeys: string[]): TestObject[] => {
+  const constraint = { maxSkew: 1, topologyKey: ZONE_LABEL, whenUnsatisfiable: 'DoNotSchedule' }
+  const labelSelector = { matchLabels: ofShop.spread }
+  return etcd({
+    ...ofShop,
+    spec: { topologySpreadConstraints: [{ ...constraint, labelSelector, matchLabelKeys }] },
+  })
+}
+
+test.for<Case>([
+  ['counts the pods of the application', [etcd(ofShop), web(ofShop.labels)], 'no-zone-spread'],
+  ['leaves those pods out', [etcd(ofShop), web({})], CLEAR],
+  ['leaves them out by a key', [byKeys('app'), web(ofShop.labels)], CLEAR],
+  ['leaves them out by a hash', [byKeys('controller-revision-hash'), web(ofShop.labels)], CLEAR],
+  ['has a key that they share', [byKeys('part'), web(ofShop.labels)], 'no-zone-spread'],
+])('a spread constraint that %s', ([, objects, ...expected]) => {
+  expect(answersFor(objects)).toEqual(expected)
+})
+
+test.for([
+  [ofShop.labels, '{"app":"db","part":"shop"}'],
+  [{ ...ofShop.labels, app: 'db' }, '{"database":"db"}'],
+] as const)(
+  'the fix of such a constraint selects no pod with the labels %j',
+  ([labels, selector]) => {
+    expect(assess(etcd(ofShop), web(labels))[0]?.risks[0]).toMatchObject({
+      reason: expect.stringContaining('also counts the pods of web'),
+      fix: expect.stringContaining(`matchLabels: ${selector}`),
+    })
+  },
+)

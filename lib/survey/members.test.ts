@@ -138,7 +138,7 @@ describe('one cluster in several StatefulSets', () => {
       CLEAR,
     ],
     ['MongoDB, which only a script joins', [...pair('mongo:8', mongo), initiate], UNKNOWN],
-    ['two replica sets', pair('mongo:8', mongo), `${CLEAR}, majority-in-one-zone`],
+    ['two replica sets', pair('mongo:8', mongo), 'no-zone-spread, majority-in-one-zone'],
     ['a missing StatefulSet', [manifest('blue', 'zookeeper', 3, zoo)], UNKNOWN],
   ])('%s', ([, objects, answers]) => {
     expect(answersFor(objects).join(', ')).toBe(answers)

@@ -7,7 +7,7 @@ import { selects } from '../scheduling/pod-neighbours.ts'
 import { isZoneKey } from '../kube/volume-affinity.ts'
 import { isPinned } from './allowed-zones.ts'
 import { cached } from './node-index.ts'
-import type { Member } from './parts.ts'
+import type { Member, Part } from './parts.ts'
 import { labelsOf } from './settings.ts'
 
 function zoneConstraints({ template }: Member): V1TopologySpreadConstraint[] {
@@ -41,6 +41,23 @@ export function hasZoneRule(members: readonly Member[]): boolean {
   return rules.some(({ labelSelector }) =>
     members.every((one) => selects(labelSelector, labelsOf(one))),
   )
+}
+
+/** The workloads whose pods a spread constraint of this one counts too. */
+export function countedWith({ members: [own] }: Part, others: readonly Part[]): Part[] {
+  if (own === undefined) return []
+  const labels = labelsOf(own)
+  return zoneConstraints(own).flatMap(({ labelSelector, matchLabelKeys = [] }) => {
+    // Each workload has a hash of its own, but planned pods don't show it.
+    if (matchLabelKeys.some((key) => key.endsWith('-hash'))) return []
+    const keys = matchLabelKeys.filter((key) => labels[key] !== undefined)
+    return others.filter(({ members: [other] }) => {
+      const theirs = other && other !== own ? labelsOf(other) : undefined
+      return (
+        theirs && selects(labelSelector, theirs) && keys.every((key) => theirs[key] === labels[key])
+      )
+    })
+  })
 }
 
 /**

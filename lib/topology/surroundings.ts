@@ -26,6 +26,7 @@ export class Surroundings {
   readonly #configs = new Map<Part, Configuration>()
   readonly #scripts = new Map<string, string>()
   readonly #read = new Map<unknown, Map<string, unknown>>()
+  #inNamespace: ReadonlyMap<string, Part[]> | undefined
   #aliases: ReadonlyMap<string | undefined, V1Service[]> | undefined
   #pods: ReadonlyMap<string | undefined, V1Pod[]> | undefined
 
@@ -68,6 +69,11 @@ export class Surroundings {
     return this.named(name).filter(
       (part) => !manages(this.configOf(part)) && !/-(webhook|cert-controller)$/.test(part.name),
     )
+  }
+
+  workloadsIn(namespace: string): readonly Part[] {
+    this.#inNamespace ??= Map.groupBy(this.workloads, ({ shared }) => shared.namespace)
+    return this.#inNamespace.get(namespace) ?? []
   }
 
   /** The Services of the type ExternalName. */
