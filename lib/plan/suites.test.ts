@@ -71,3 +71,11 @@ test.for([
     ),
   )
 })
+
+test("a run of a database's manifests under another name says that it lacks their settings", () => {
+  const params = { filters: [], settings, manifests: { patroni: './my db.yaml' } }
+  const { selected } = chooseScenarios(shipped, params)
+  expect(notesOnLeftOutDatabases(selected, params)[0]).toContain(
+    'has the manifests of your database orders, but not its settings',
+  )
+})

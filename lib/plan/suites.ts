@@ -1,4 +1,4 @@
-import { relative } from 'node:path'
+import { relative, resolve } from 'node:path'
 import { CONFIG_FILE } from '../config/load-settings.ts'
 import type { Settings } from '../config/settings.ts'
 import { PreflightError } from '../model/errors.ts'
@@ -87,18 +87,21 @@ function inShards(
 /** A sentence for each database of the config file that none of these scenarios tests. */
 export function notesOnLeftOutDatabases(
   selected: readonly ScenarioInfo[],
-  { settings = {}, existing }: Pick<Params, 'settings' | 'existing'>,
+  { settings = {}, existing, manifests = {} }: Pick<Params, 'settings' | 'existing' | 'manifests'>,
 ): string[] {
   const tested =
     existing === undefined
       ? selected.map(({ id }) => setupOfId(id))
       : [resolveExisting(existing, settings).setup]
+  const paths = tested.flatMap((setup) => manifests[setup] ?? []).map((path) => resolve(path))
   return configuredDatabases(settings)
     .filter(({ name }) => !tested.includes(name))
-    .map(
-      ({ name, args }) =>
-        `This run leaves out your database ${name}. To test it: npx zonefall run ${args}`,
-    )
+    .map(({ name, args }) => {
+      const own = settings.databases?.[name]?.manifests
+      return own !== undefined && paths.includes(resolve(own))
+        ? `This run has the manifests of your database ${name}, but not its settings and scenarios. To use them: npx zonefall run ${args}`
+        : `This run leaves out your database ${name}. To test it: npx zonefall run ${args}`
+    })
 }
 
 /** The databases with manifests or a running server, each with the arguments that test its zones. */
