@@ -152,9 +152,9 @@ test('the answer names the zones that never had the primary, and a replica that 
     true,
     expect.stringContaining(' b was never lost with the primary in it.'),
   ])
-  expect(answer([]).text).toContain('Each lost zone with a server had the primary.')
+  expect(answer([]).text).toContain('No trial took away a zone that had only replicas.')
   const all = [asReplica(tried('outage-1', 'a')), tried('outage-2', 'b'), tried('partition', 'a')]
-  expect(summaryOf(all).zoneLoss?.[0]?.text).not.toContain('primary')
+  expect(summaryOf(all).zoneLoss?.[0]?.text).not.toMatch(/primary|replicas/)
 })
 
 test('the answer speaks of the primary only in zones that were asked for and can have it', () => {
@@ -167,8 +167,8 @@ test('the answer speaks of the primary only in zones that were asked for and can
   expect(textOf([a, cut], { zone: 'a' }, ['outage-1', 'partition'].map(turn))).not.toContain(
     'never lost',
   )
-  expect(withPrimaryIn(['a'], [a, withoutPod, cut])).toContain('Each lost zone with a server')
-  expect(withPrimaryIn([], [a, tried('outage-2', 'b'), cut])).not.toContain('primary')
+  expect(withPrimaryIn(['a'], [a, withoutPod, cut])).toContain('had only replicas')
+  expect(withPrimaryIn([], [a, tried('outage-2', 'b'), cut])).not.toMatch(/primary|replicas/)
 })
 
 test('the answer says if only luck has spread the pods', () => {

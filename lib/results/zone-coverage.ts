@@ -98,7 +98,9 @@ function rolesNotLost(tests: readonly ZoneTest[], onlyZone?: string): string[] {
     return [`${listOf(without)} ${verb} never lost with the primary in it.`]
   }
   const hadReplica = rows.some(({ pods, primary }) => pods.length > 0 && primary === undefined)
-  return zones.length === 0 || hadReplica ? [] : ['Each lost zone with a server had the primary.']
+  return zones.length === 0 || hadReplica
+    ? []
+    : ['No trial took away a zone that had only replicas.']
 }
 
 function placedOnce(tests: readonly ZoneTest[]): string[] {
