@@ -38,12 +38,6 @@ test.for<[id: string, advised: string, present: RegExp, objects: TestObject[][]]
     [patroni('postgresql: { parameters: { synchronous_commit: local } }')],
   ],
   [
-    'commits-need-zone',
-    'synchronous_node_count: 1',
-    /synchronous_mode/,
-    [patroni('synchronous_node_count: 2')],
-  ],
-  [
     'majority-in-one-zone',
     'at least 3 members',
     /topologySpread/,

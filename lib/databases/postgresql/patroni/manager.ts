@@ -18,7 +18,6 @@ const settingsSchema = z.object({
   pause: flag,
   synchronous_mode: flag,
   synchronous_mode_strict: flag,
-  synchronous_node_count: z.coerce.number().catch(1),
 })
 
 const WHERE = "Patroni's dynamic configuration (patronictl edit-config, or your operator's object)"
@@ -38,9 +37,8 @@ export function patroniManager(configuration: unknown): Manager {
   const settings = settingsSchema.safeParse(configuration).data
   const { synchronous_mode: isOn = false, synchronous_mode_strict: isStrict = false } =
     settings ?? {}
-  const nodeCount = settings?.synchronous_node_count ?? 1
   const synchronousFix: Manager['synchronousFix'] = ({ hasThreeZones, isLevelOff }) =>
-    commitsFix(hasThreeZones, WHERE, missingSettings({ isOn, isStrict, nodeCount, isLevelOff }))
+    commitsFix(hasThreeZones, WHERE, missingSettings({ isOn, isStrict, isLevelOff }))
   if (!settings) return { synchronousFix, whyNotPromoted: () => UNEXPLAINED }
   const { ttl, pause } = settings
   const reason = isOn

@@ -1,15 +1,16 @@
 import { bestSource, derived, type Fact, isCertain, riskiest } from '../../../model/fact.ts'
 import { waitsForNoStandby } from '../../../model/synchronous-commit.ts'
 import { type Advice, type Failover, zonesOf } from '../../../model/topology.ts'
-import type { Configuration } from '../../../server-config/configuration.ts'
 import { parseYaml } from '../../../server-config/formats.ts'
 import type { Dialect, Settings } from '../../../server-config/settings.ts'
 import { longestDelay } from '../../../topology/failover-delay.ts'
 import type { Layout } from '../../../topology/layout.ts'
 import type { Reading } from '../../../topology/reading.ts'
 import type { Mode } from '../../../topology/system.ts'
+import { exemptionsIn, exemptRole } from '../commit-statements.ts'
 import { askCommits, commitsFix, stopsWaiting, waitsForStandbys } from '../commits.ts'
 import { missingSettings } from './missing-settings.ts'
+import { type TaggedServer, TAGS, tagsOf } from './tags.ts'
 
 export const PATRONI: Dialect = {
   files: /\.(ya?ml|json)(\.(tm?pl|template))?$|^patroni\.conf$|^(PATRONI|SPILO)_CONFIGURATION$/,
@@ -31,12 +32,8 @@ const DECIDING = [
   ...LEVELS,
   ...['mode', 'mode_strict', 'node_count'].map((name) => `${DCS}.synchronous_${name}`),
   `${DCS}.pause`,
-  'tags.nofailover',
-  'tags.failover_priority',
+  ...TAGS,
 ]
-
-const LEVEL_OF_ROLE =
-  /\bALTER\s+(?:ROLE|USER)\s+(\S+)(?:\s+IN\s+DATABASE\s+\S+)?\s+SET\s+synchronous_commit(?:\s*=|\s+TO)[\s'"\\]*(\w+)/gi
 
 export const PATRONI_WITH_STORE: Mode = {
   title: 'Patroni with a store of its own',
@@ -66,11 +63,21 @@ export const PATRONI_ON_KUBERNETES: Mode = {
       config.runs(/^patroni$/),
       config.mentions(/patroni|spilo/i),
     ),
-  read(database) {
+  roleOf(workload) {
+    const { noFailover } = tagsOf(workload.settings(PATRONI))
+    return noFailover && derived({ mayLead: false }, noFailover)
+  },
+  read(database, around) {
     const settings = database.config.settings(PATRONI)
+    const servers = database.parts.flatMap((part) => {
+      const tags = tagsOf(around.configOf(part).settings(PATRONI))
+      return part.members
+        .filter((member) => database.servers.includes(member))
+        .map((member): TaggedServer => ({ ...member, ...tags, workload: part.name }))
+    })
     return {
-      ...commitsOf(database, settings),
-      failover: { obstacle: obstacleOf(database, settings), delay: delayOf(settings) },
+      ...commitsOf(database, servers, settings),
+      failover: { obstacle: obstacleOf(database, servers, settings), delay: delayOf(settings) },
       doubt: settings.matching(/^bootstrap\.dcs\.standby\.cluster\./).some(({ value }) => value)
         ? "It starts as a standby cluster, and the objects don't show the primary that it follows."
         : settings.doubtAbout(...DECIDING),
@@ -80,15 +87,11 @@ export const PATRONI_ON_KUBERNETES: Mode = {
 }
 
 function commitsOf(
-  { name, servers, config }: Layout,
+  { name, config }: Layout,
+  servers: readonly TaggedServer[],
   settings: Settings,
 ): Pick<Reading, 'commits' | 'writeQuorum'> {
-  const modes = [
-    ...settings.booleans(`${DCS}.synchronous_mode`),
-    ...settings
-      .resolved(`${DCS}.synchronous_mode`)
-      .flatMap((fact) => (fact.value === 'quorum' ? [derived(true, fact)] : [])),
-  ]
+  const modes = synchronousModes(settings)
   const stricts = settings.booleans(`${DCS}.synchronous_mode_strict`)
   const counts = settings.numbers(`${DCS}.synchronous_node_count`)
   const level = LEVELS.flatMap((path) => settings.resolved(path)).find(({ value }) =>
@@ -97,11 +100,10 @@ function commitsOf(
   // A setting is taken at its worst: off for the loss of writes, and on for an outage.
   const [isOn, isStrict] = [modes, stricts].map((facts) => riskiest(facts, (value) => !value))
   const [mayBeOn, mayBeStrict] = [modes, stricts].map((facts) => riskiest(facts, (value) => value))
-  const most = riskiest(counts, (count) => count)?.value ?? 1
-  const fewest = Math.min(
-    riskiest(counts, (count) => -count)?.value ?? 1,
-    counts.some(isCertain) ? most : 1,
-  )
+  const confirmers = servers.filter(({ noSync }) => !noSync).map((server) => server.name)
+  // Patroni lowers synchronous_node_count to the standbys that are left, in strict mode to 1.
+  const wanted = counts.some(isCertain) ? counts.map(({ value }) => value) : [1]
+  const fewest = Math.max(1, Math.min(...wanted, confirmers.length - 1))
   const isSurely = (fact: Fact<boolean> | undefined): boolean => !!fact?.value && isCertain(fact)
   const fix = commitsFix(
     zonesOf(servers).length === 3 && servers.length === 3,
@@ -109,34 +111,50 @@ function commitsOf(
     missingSettings({
       isOn: isSurely(isOn),
       isStrict: isSurely(isStrict),
-      nodeCount: most,
       isLevelOff: level !== undefined,
     }),
   )
   const commits = { replica: 'standby', fix }
   if (level) return { commits: derived({ ...commits, confirmations: 0 }, level) }
-  const loophole = isSurely(isStrict) ? exemptRole(name, config) : stopsWaiting(name, fix)
-  const quorum = { servers: most + 1, reason: waitsForStandbys(name, most), fix }
+  const loophole = isSurely(isStrict)
+    ? exemptRole(name, exemptionsIn(config.text))
+    : stopsWaiting(name, fix)
+  const barred = servers.find(({ noSync }) => noSync)
+  const quorum = {
+    servers: 2,
+    reason: waitsForStandbys(name, 1),
+    fix,
+    // Without any confirmer, the obstacle to a failover names the tag.
+    ...(barred?.noSync &&
+      confirmers.length > 0 && {
+        among: confirmers,
+        reason: `${waitsForStandbys(name, 1)} With ${barred.noSync.value}, ${barred.workload} doesn't count.`,
+        fix: `Run servers without ${barred.noSync.value} in 3 zones.`,
+      }),
+  }
+  // A tag can clear a risk of lost writes, so a guess at one leaves a doubt.
+  const tags = servers.flatMap(({ noFailover, noSync }) => [noFailover, noSync])
   return {
     // These are only Patroni's first settings, so a missing one says nothing.
     commits:
-      isOn && derived({ ...commits, confirmations: isOn.value ? fewest : 0, loophole }, isOn),
+      isOn &&
+      derived(
+        { ...commits, confirmations: isOn.value ? fewest : 0, confirmers, loophole },
+        isOn,
+        ...tags,
+      ),
     writeQuorum:
       mayBeOn?.value && mayBeStrict?.value ? derived(quorum, mayBeOn, mayBeStrict) : undefined,
   }
 }
 
-/** The objects don't show which role the application has, so one role's setting is only a note. */
-function exemptRole(name: string, config: Configuration): Advice | undefined {
-  const [role] = Array.from(config.text.matchAll(LEVEL_OF_ROLE))
-    .flatMap(([, one = '', level = '']) => (waitsForNoStandby(level) ? [one] : []))
-    .map((one) => one.replaceAll('\\', ''))
-    .toSorted()
-  if (role === undefined) return undefined
-  return {
-    reason: `A script lets the role ${role} commit to ${name} without a standby. A failover can lose the last writes of this role.`,
-    fix: `If its writes matter, remove the statement from the script, and run:\nALTER ROLE ${role} RESET synchronous_commit;`,
-  }
+function synchronousModes(settings: Settings): Fact<boolean>[] {
+  return [
+    ...settings.booleans(`${DCS}.synchronous_mode`),
+    ...settings
+      .resolved(`${DCS}.synchronous_mode`)
+      .flatMap((fact) => (fact.value === 'quorum' ? [derived(true, fact)] : [])),
+  ]
 }
 
 /** A standby is promoted only after the lock of the old primary has expired. */
@@ -145,23 +163,27 @@ function delayOf(settings: Settings): Failover['delay'] {
   return longestDelay(settings.numbers(`${DCS}.ttl`), 'ttl', fix)
 }
 
-function obstacleOf({ name, parts }: Layout, settings: Settings): Fact<Advice> | undefined {
-  const switches = (path: string): Fact<string>[] =>
-    settings
-      .booleans(path)
-      .flatMap((fact) => (fact.value ? [derived(`${path.split('.').at(-1)}: true`, fact)] : []))
-  const priorities = settings.numbers('tags.failover_priority')
-  const tags = [
-    ...switches('tags.nofailover'),
-    // In synchronous mode, only a synchronous standby is promoted.
-    ...(switches(`${DCS}.synchronous_mode`).length > 0 ? switches('tags.nosync') : []),
-    ...(priorities.every(({ value }) => value === 0) ? priorities : []).map((fact) =>
-      derived('failover_priority: 0', fact),
-    ),
-  ]
-  // One of several workloads may be meant to stay a standby.
-  const [setting] = [...switches(`${DCS}.pause`), ...(parts.length > 1 ? [] : tags)]
-  if (!setting) return undefined
-  const reason = `With ${setting.value}, no standby of ${name} is promoted. Without the primary's zone, writes stop.`
-  return derived({ reason, fix: `Remove ${setting.value} from Patroni's configuration.` }, setting)
+function obstacleOf(
+  { name }: Layout,
+  servers: readonly TaggedServer[],
+  settings: Settings,
+): Fact<Advice> | undefined {
+  const obstacle = (setting: Fact<string>, workload?: string): Fact<Advice> => {
+    const [where, which] = workload ? [` in ${workload}`, ' in another zone'] : ['', '']
+    const reason = `With ${setting.value}${where}, no standby of ${name}${which} is promoted. Without the primary's zone, writes stop.`
+    const fix = `Remove ${setting.value} from Patroni's configuration${where}.`
+    return derived({ reason, fix }, setting)
+  }
+  const pause = settings.booleans(`${DCS}.pause`).find(({ value }) => value)
+  if (pause) return obstacle(derived('pause: true', pause))
+  // In synchronous mode, only a synchronous standby is promoted.
+  const needsSync = synchronousModes(settings).some(({ value }) => value)
+  const tagOf = ({ noFailover, noSync }: TaggedServer): Fact<string> | undefined =>
+    noFailover ?? (needsSync ? noSync : undefined)
+  const candidates = servers.filter((server) => !tagOf(server))
+  const zones = zonesOf(candidates)
+  const barred = servers.find((one) => tagOf(one) && !zones.some((zone) => zone === one.zone))
+  const tag = barred && tagOf(barred)
+  if (!tag || zones.length > 1) return undefined
+  return obstacle(tag, candidates.length > 0 ? barred.workload : undefined)
 }
