@@ -10,7 +10,13 @@ export const clusterSpecSchema = z.looseObject({
   minSyncReplicas: z.number().optional(),
   maxSyncReplicas: z.number().optional(),
   failoverDelay: z.number().default(0),
-  replica: z.looseObject({ enabled: z.boolean().optional() }).optional(),
+  replica: z
+    .looseObject({
+      enabled: z.boolean().optional(),
+      self: z.string().optional(),
+      primary: z.string().optional(),
+    })
+    .optional(),
   affinity: z
     .looseObject({
       enablePodAntiAffinity: z.boolean().optional(),
@@ -40,6 +46,11 @@ export type ClusterSpec = z.infer<typeof clusterSpecSchema>
 /** Undefined without a Cluster. */
 export function specOf(cluster: unknown): ClusterSpec | undefined {
   return z.looseObject({ spec: clusterSpecSchema }).safeParse(cluster).data?.spec
+}
+
+/** Whether the Cluster follows another one. The operator's `Cluster.IsReplica` decides in the same way. */
+export function isReplica(name: string, { replica }: ClusterSpec): boolean {
+  return replica !== undefined && (replica.enabled ?? (replica.self || name) !== replica.primary)
 }
 
 /** Whether `synchronous_commit` keeps commits from waiting. */

@@ -1,4 +1,4 @@
-import { bestSource, parsed } from '../../../model/fact.ts'
+import { bestSource, guessed, parsed } from '../../../model/fact.ts'
 import type { Layout } from '../../../topology/layout.ts'
 import { presentOf, spreadYaml } from '../../../topology/fixes.ts'
 import type { Part } from '../../../topology/parts.ts'
@@ -6,8 +6,17 @@ import { labelsOf } from '../../../topology/settings.ts'
 import type { Surroundings } from '../../../topology/surroundings.ts'
 import type { Reading } from '../../../topology/reading.ts'
 import type { Mode } from '../../../topology/system.ts'
+import { exemptRole } from '../commit-statements.ts'
 import { askCommits, stopsWaiting, waitsForStandbys } from '../commits.ts'
-import { type ClusterSpec, CNPG_API, neverWaits, specOf, synchronousFix } from './cluster-spec.ts'
+import {
+  type ClusterSpec,
+  CNPG_API,
+  isReplica,
+  neverWaits,
+  specOf,
+  synchronousFix,
+} from './cluster-spec.ts'
+import { type InitExemptions, initExemptions } from './init-sql.ts'
 
 export const CLUSTER_LABEL = /^cnpg\.io\/cluster$/
 const RESOURCE = {
@@ -37,7 +46,7 @@ function read(database: Layout, around: Surroundings): Reading {
     fix: `Remove the annotation ${SKIP} from Cluster ${name}.`,
   }
   return {
-    ...(spec && commitsOf(name, spec, fix)),
+    ...(spec && commitsOf(name, spec, fix, initExemptions(spec, namespace, around))),
     failover: {
       obstacle: cluster?.metadata?.annotations?.[SKIP] === 'disabled' ? parsed(skipped) : undefined,
       delay:
@@ -48,9 +57,10 @@ function read(database: Layout, around: Surroundings): Reading {
           fix: `In the spec of Cluster ${name}:\nfailoverDelay: 0`,
         }),
     },
-    doubt: spec?.replica?.enabled
-      ? 'It is a replica of another cluster, which takes the writes.'
-      : undefined,
+    doubt:
+      spec && isReplica(name, spec)
+        ? 'It is a replica of another cluster, which takes the writes.'
+        : undefined,
     unreadDoubt: isUnread
       ? 'A standby can take over, but its Cluster may not be read, so it is unknown what commits wait for.'
       : undefined,
@@ -71,15 +81,26 @@ function commitsOf(
   name: string,
   spec: ClusterSpec,
   fix: string,
+  { all, ofApplication }: InitExemptions,
 ): Pick<Reading, 'commits' | 'writeQuorum'> {
   const { synchronous } = spec.postgresql ?? {}
   const confirmations = neverWaits(spec) ? 0 : (synchronous?.number ?? spec.maxSyncReplicas ?? 0)
   // Otherwise the operator lowers the number when standbys are missing.
   const isRequired = confirmations > 0 && synchronous && synchronous.dataDurability !== 'preferred'
-  const loophole = isRequired ? undefined : stopsWaiting(name, fix)
+  const loophole = isRequired ? exemptRole(name, all) : stopsWaiting(name, fix)
   const quorum = { servers: confirmations + 1, reason: waitsForStandbys(name, confirmations), fix }
+  const resets = ofApplication.map(({ of }) => `ALTER ${of} RESET synchronous_commit;`)
+  const exempt = {
+    confirmations: 0,
+    replica: 'standby',
+    setting: 'the SQL in bootstrap.initdb sets synchronous_commit',
+    fix: `Remove synchronous_commit from the SQL in bootstrap.initdb of Cluster ${name}. If the Cluster exists already, also run:\n${resets.join('\n')}`,
+  }
   return {
-    commits: parsed({ confirmations, replica: 'standby', fix, loophole }),
+    commits:
+      confirmations > 0 && resets.length > 0
+        ? guessed(exempt)
+        : parsed({ confirmations, replica: 'standby', fix, loophole }),
     writeQuorum: isRequired ? parsed(quorum) : undefined,
   }
 }
