@@ -34,11 +34,22 @@ const MEMBERS_NOT_FOUND: Rule = {
   severity: 'low',
   isDoubt: true,
   isSurveyOnly: true,
-  summary: 'The settings list more members than there are pods, so their zones are unknown.',
+  summary:
+    'The settings list more members than there are pods, or leave out pods that must be listed to vote. So the zones of the voters are unknown.',
   find({ name, pitfalls, config, members, voters }) {
     const listed = listedMembers(pitfalls, config).filter(isCertain)
-    const hosts = new Set(listed.map(({ value }) => value).filter((host) => /\d$/.test(host)))
-    if (voters.length < 2 || hosts.size <= members.length) return []
+    const all = new Set(listed.map(({ value }) => value))
+    const hosts = new Set([...all].filter((host) => /\d$/.test(host)))
+    if (voters.length < 2 || hosts.size === 0) return []
+    if (pitfalls?.listsAllVoters && all.size < voters.length) {
+      return [
+        {
+          reason: `The settings of ${name} list only ${all.size} of its ${voters.length} pods as members. The others vote only if they are added at run time.`,
+          fix: 'Check that the running cluster has all pods as members, and list them all in the settings.',
+        },
+      ]
+    }
+    if (hosts.size <= members.length) return []
     return [
       {
         reason: `The settings of ${name} list ${hosts.size} members, but only ${members.length} pods were found.`,

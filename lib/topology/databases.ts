@@ -86,7 +86,15 @@ function systemOf(part: Part, around: Surroundings): System | undefined {
     (part.isStateful
       ? allSystems().find(({ isMarked }) => isMarked?.(around.configOf(part)))
       : undefined) ?? containers.map(systemOfImage).find(Boolean)
-  return system?.proxy?.test(part.shared.container) ? undefined : system
+  if (system === undefined || system.proxy?.test(part.shared.container)) return undefined
+  return runsAsProxy(part, system, around) ? undefined : system
+}
+
+/** Only the first container counts. A proxy in a later one serves only the program beside it. */
+export function runsAsProxy(part: Part, system: System, around: Surroundings): boolean {
+  const { containers = [], volumes = [] } = part.template.spec ?? {}
+  const template = { spec: { containers: containers.slice(0, 1), volumes } }
+  return system.runsAsProxy?.(around.configOf({ ...part, template })) ?? false
 }
 
 function mountsClaim({ volumeMounts = [] }: V1Container, { template }: Part): boolean {

@@ -8,6 +8,8 @@ export interface Pitfalls {
   readonly probes?: ProbeSigns
   /** The settings by which a workload names the other members of its cluster. */
   readonly memberLists?: (workload: Configuration) => Fact<string>[]
+  /** Set if these lists are no seeds: a server that they lack doesn't join by itself. */
+  readonly listsAllVoters?: true
   /** Reads such lists from the scripts of a namespace, if no setting has it. */
   readonly listsInScripts?: (scripts: string) => readonly string[]
   readonly zoneName?: ZoneName

@@ -1,7 +1,7 @@
 import type { V1Service } from '@kubernetes/client-node'
 import { imageOf } from '../server-config/pod-config.ts'
 import { systemOfImage } from './catalog.ts'
-import { type Database, INSTANCE_LABEL } from './databases.ts'
+import { type Database, INSTANCE_LABEL, runsAsProxy } from './databases.ts'
 import type { Member, Part } from './parts.ts'
 import { labelsOf } from './settings.ts'
 import type { Surroundings } from './surroundings.ts'
@@ -23,8 +23,9 @@ export function proxiesOf(
   )
   for (const [namespace, neighbours] of Map.groupBy(known, (database) => database.namespace)) {
     for (const [system, candidates] of Map.groupBy(neighbours, (database) => database.system)) {
+      const direct = new Set(candidates.flatMap(({ servers }) => servicesOf(servers, around)))
       for (const part of others.get(namespace) ?? []) {
-        if (system === undefined || !isProxy(part, system, around)) continue
+        if (system === undefined || !isProxy(part, system, direct, around)) continue
         for (const database of behind(part, system, candidates, around))
           proxies.get(database)?.push(part)
       }
@@ -34,18 +35,27 @@ export function proxiesOf(
 }
 
 /** Its own workloads without data or votes, to which a Service sends the clients. */
-function gatewaysOf({ parts, members, voters, servers }: Database, around: Surroundings): Part[] {
+function gatewaysOf({ parts, voters, servers }: Database, around: Surroundings): Part[] {
   if (voters.length === 0 || parts.length < 2) return []
-  const needed = new Set([...voters, ...servers])
-  const servicesOf = (those: readonly Member[]): V1Service[] =>
-    those.flatMap(({ pod }) => (pod ? around.servicesOf(pod) : []))
-  const direct = new Set(servicesOf(members.filter((one) => needed.has(one))))
+  const direct = new Set(servicesOf([...voters, ...servers], around))
   return parts.filter((part) =>
-    servicesOf(part.members).some((one) => one.spec?.clusterIP !== 'None' && !direct.has(one)),
+    servicesOf(part.members, around).some(
+      (one) => one.spec?.clusterIP !== 'None' && !direct.has(one),
+    ),
   )
 }
 
-function isProxy(part: Part, system: System, around: Surroundings): boolean {
+function servicesOf(members: readonly Member[], around: Surroundings): V1Service[] {
+  return members.flatMap(({ pod }) => (pod ? around.servicesOf(pod) : []))
+}
+
+/** @param direct the Services of the servers. Another pod that they select is no proxy for that reason */
+function isProxy(
+  part: Part,
+  system: System,
+  direct: ReadonlySet<V1Service>,
+  around: Surroundings,
+): boolean {
   const { proxy, ports = [] } = system
   // A proxy in a later container serves only the application beside it.
   const [main] = part.template.spec?.containers ?? []
@@ -56,6 +66,7 @@ function isProxy(part: Part, system: System, around: Surroundings): boolean {
     )
   )
     return true
+  if (runsAsProxy(part, system, around)) return true
   if (/^haproxy\b/.test(imageOf(main))) {
     const files = around.configOf(part).text
     if (ports.some((port) => new RegExp(`^\\s*server.*:${port}\\b`, 'm').test(files))) return true
@@ -63,7 +74,7 @@ function isProxy(part: Part, system: System, around: Surroundings): boolean {
   const isCalledSo = /proxy|router|pooler/.test(`${part.name} ${main.name} ${imageOf(main)}`)
   if (!isCalledSo && (part.isStateful || systemOfImage(main) === system)) return false
   if (proxy && labelsOf(part)['app.kubernetes.io/component'] === 'haproxy') return true
-  const services = around.servicesOf(part.members[0]?.pod ?? {})
+  const services = around.servicesOf(part.members[0]?.pod ?? {}).filter((one) => !direct.has(one))
   return [
     ...(main.ports ?? []).map(({ containerPort }) => containerPort),
     ...services.flatMap(({ spec }) => spec?.ports ?? []).map(({ port }) => port),

@@ -48,6 +48,8 @@ export interface System {
   readonly ports?: readonly number[]
   /** Matches the name of a proxy's image, container or program. */
   readonly proxy?: RegExp
+  /** Whether a container starts its server program as a proxy. */
+  readonly runsAsProxy?: (container: Configuration) => boolean
   /** Matches the workloads that may promote a replica of a fixed primary. */
   readonly failoverTool?: RegExp
   /** The name of another product's image, if a setting turns this product into that one. */

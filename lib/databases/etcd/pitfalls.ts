@@ -12,6 +12,16 @@ export const ETCD_PITFALLS: Pitfalls = {
     instead: 'httpGet: { path: /health?serializable=true, port: 2379 }',
   },
   memberLists: (workload) => workload.settings(ETCD).matching(/^initial\.cluster$/),
+  listsAllVoters: true,
+  proxyHosts: (proxy) => {
+    const settings = proxy.settings(ETCD)
+    if (settings.matching(/^(endpoints\.auto\.sync\.interval|discovery\.srv)$/).length > 0)
+      return []
+    return settings
+      .matching(/^endpoints$/)
+      .flatMap(({ value }) => value.split(','))
+      .map((endpoint) => endpoint.replaceAll(/^\w+:\/\/|:\d+$/g, ''))
+  },
   founder: (workload) =>
     workload
       .settings(ETCD)

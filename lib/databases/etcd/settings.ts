@@ -7,6 +7,7 @@ export const ETCD: Dialect = {
   parse: parseYaml,
   programs: /^etcd$/,
   variables: /^ETCD_/,
+  repeatable: /^endpoints$/,
   // With a file, etcd ignores all variables. Bitnami's image passes one that it finds.
   fileWins: (pod) =>
     (pod.isBitnami && mountsFile(pod, 'etcd.yaml')) ||

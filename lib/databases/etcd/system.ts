@@ -1,11 +1,13 @@
 import { bestSource } from '../../model/fact.ts'
 import type { System } from '../../topology/system.ts'
 import { etcdFacts } from './facts.ts'
+import { addsLearner, learnerRole } from './learners.ts'
 import { ETCD_PITFALLS } from './pitfalls.ts'
 import { ETCD } from './settings.ts'
 import { turnedOn } from '../../server-config/turned-on.ts'
 
 const ONE_MEMBER = /^[^,]*=https?:[^,]*:\d+$/
+const PROXY_COMMANDS = new Set(['grpc-proxy', 'gateway'])
 
 export const etcdSystem: System = {
   name: 'etcd',
@@ -13,6 +15,11 @@ export const etcdSystem: System = {
   definition: etcdFacts,
   pitfalls: ETCD_PITFALLS,
   precedence: 'last',
+  ports: [etcdFacts.port],
+  runsAsProxy: ({ pods }) => {
+    const started = pods.flatMap((pod) => pod.commands).filter(({ program }) => program === 'etcd')
+    return started.length > 0 && started.every(({ value }) => PROXY_COMMANDS.has(value[0] ?? ''))
+  },
   tls: {
     required: /listen.client.urls\W+https/,
     needsCertificate: turnedOn(
@@ -25,6 +32,12 @@ export const etcdSystem: System = {
     {
       decides: 'majority',
       mayBeJoinedByHand: true,
+      roleOf: learnerRole,
+      read: ({ namespace }, around) => ({
+        doubt: around.fromScripts(namespace, addsLearner)
+          ? "A script adds a learner. The objects don't show whether it has been promoted to a voter."
+          : undefined,
+      }),
       joinedBy: (config) =>
         bestSource(
           config.settings(ETCD).matching(/^discovery(\.srv|\.token)?$/),
