@@ -140,6 +140,12 @@ describe('one cluster in several StatefulSets', () => {
     ['MongoDB, which only a script joins', [...pair('mongo:8', mongo), initiate], UNKNOWN],
     ['two replica sets', pair('mongo:8', mongo), 'no-zone-spread, majority-in-one-zone'],
     ['a missing StatefulSet', [manifest('blue', 'zookeeper', 3, zoo)], UNKNOWN],
+    ['more pods than the list has', [manifest('blue', 'zookeeper', 7, zoo)], UNKNOWN],
+    [
+      'a short list of seeds',
+      [manifest('db', 'cockroach', 3, { container: { args: ['--join=db-0.db,db-1.db'] } })],
+      CLEAR,
+    ],
   ])('%s', ([, objects, answers]) => {
     expect(answersFor(objects).join(', ')).toBe(answers)
   })

@@ -55,7 +55,12 @@ test("Bitnami's Kafka ignores its variables if it gets a server.properties", () 
 })
 
 test.for<[string, string, string, Record<string, string>]>([
-  ['zookeeper', 'zoo.cfg', 'tickTime=2000', { ZOO_SERVERS: 'db-0:2888:3888 db-1:2888:3888' }],
+  [
+    'zookeeper',
+    'zoo.cfg',
+    'tickTime=2000',
+    { ZOO_SERVERS: 'db-0:2888:3888 db-1:2888:3888 db-2:2888:3888' },
+  ],
   ['bitnami/etcd', 'etcd.yaml', 'name: a', { ETCD_INITIAL_CLUSTER: 'a=http://a:1,b=http://b:1' }],
   ['bitnami/mongodb', 'mongodb.conf', 'net: {}', { MONGODB_REPLICA_SET_MODE: 'primary' }],
   ['bitnami/cassandra', 'cassandra.yaml', 'num_tokens: 8', { CASSANDRA_SEEDS: 'db-0.db' }],
