@@ -49,6 +49,19 @@ test.for([
   },
 )
 
+test.for([
+  ['default', ['commits-need-zone a', 'commits-need-zone b']],
+  [2, ['commits-need-zone a', 'commits-need-zone b']],
+  [1, ['async-commits a']],
+] as const)('a delayed member in c with w: %j: %j', ([w, expected]) => {
+  const view = viewOf('abc', w)
+  for (const { details } of view.servers) Object.assign(details!, { delayed: ['db-2'] })
+  const { risks = [] } = review(view)
+  expect(risks.flatMap(({ id, zones = [] }) => zones.map((zone) => `${id} ${zone}`))).toEqual(
+    expected,
+  )
+})
+
 test('names the write concern, and a voter whose zone is unknown', () => {
   expect(review(viewOf('ab', 'default'))).toEqual({
     risks: [],

@@ -6,11 +6,13 @@ import {
   type Commits,
   type Topology,
   type TopologyMember,
+  type WriteQuorum,
 } from '../../model/topology.ts'
 import { ASYNC_COMMITS, COMMITS_NEED_ZONE } from '../../rules/commit-rules.ts'
 import { MAJORITY_IN_ONE_ZONE, NO_FAILOVER } from '../../rules/failover-rules.ts'
 import { answeredIn, causesWithout, risksIn } from '../../rules/findings.ts'
 import { defaultsToW1 } from './arbiter.ts'
+import { delayedAdvice } from './delayed.ts'
 
 export type Options = {
   /** The write concern. With `default` clients send none, so that of the replica set counts. */
@@ -26,6 +28,8 @@ export interface Details {
   /** The names of all members that vote. This and the default need the role clusterMonitor. */
   readonly voters?: readonly string[] | undefined
   readonly defaultW?: number | string | undefined
+  /** The names of the members that apply writes late. This needs that role, too. */
+  readonly delayed?: readonly string[] | undefined
 }
 
 type View = DatabaseView<Options, Details>
@@ -92,8 +96,7 @@ function topologyOf(view: View, missing: readonly TopologyMember[] = []): Topolo
     }),
   )
   const commits = commitsOf(view)
-  const servers = copiesOf(view)
-  const voting = members.filter(({ votes }) => votes.value > 0).map(({ name }) => name)
+  const writeQuorum = writeQuorumOf(view)
   return {
     name: view.name ?? view.setup,
     members: [...members, ...missing],
@@ -103,15 +106,27 @@ function topologyOf(view: View, missing: readonly TopologyMember[] = []): Topolo
       electability: { reason: 'The others have priority 0.', fix: THREE_ZONES },
     },
     commits: commits && answered(commits),
-    writeQuorum:
-      servers === undefined
-        ? undefined
-        : answered({
-            servers,
-            among: concernOf(view) === 'majority' ? voting : undefined,
-            reason: `With ${concernText(view)}, a write waits for ${servers} members with data.`,
-            fix: THREE_ZONES,
-          }),
+    writeQuorum: writeQuorum && answered(writeQuorum),
+  }
+}
+
+function writeQuorumOf(view: View): WriteQuorum | undefined {
+  const servers = copiesOf(view)
+  if (servers === undefined) return undefined
+  const counted = view.servers.filter(
+    ({ details }) => concernOf(view) !== 'majority' || votersOf(view).includes(details?.me ?? ''),
+  )
+  const delayedHosts = view.servers.flatMap(({ details }) => details?.delayed ?? [])
+  const delayed = counted
+    .filter(({ details }) => delayedHosts.includes(details?.me ?? ''))
+    .map(({ pod }) => pod)
+  const advice = delayed.length > 0 ? delayedAdvice(delayed) : undefined
+  const reason = `With ${concernText(view)}, a write waits for ${servers} members with data.`
+  return {
+    servers,
+    among: counted.map(({ pod }) => pod).filter((pod) => !delayed.includes(pod)),
+    reason: advice ? `${reason} ${advice.reason}` : reason,
+    fix: advice?.fix ?? THREE_ZONES,
   }
 }
 

@@ -8,7 +8,9 @@ import type { Surroundings } from '../../topology/surroundings.ts'
 import type { Reading } from '../../topology/reading.ts'
 import type { System } from '../../topology/system.ts'
 import { defaultsToW1 } from './arbiter.ts'
+import { delayedAdvice } from './delayed.ts'
 import { mongodbFacts } from './facts.ts'
+import { isLimited } from './members-in-scripts.ts'
 import { type MongoScripts, mongoScriptsIn } from './scripts.ts'
 import { MONGOD } from './settings.ts'
 import { MONGODB_PITFALLS } from './pitfalls.ts'
@@ -68,7 +70,7 @@ export const mongodbSystem: System = {
       roleOf: (workload) =>
         parsed({
           votes: !hasRole(workload, /^nonVoting/i),
-          mayLead: !hasRole(workload, /^hidden$/),
+          mayLead: !hasRole(workload, /^hidden$/i),
         }),
       listedRoles: ({ namespace }, around) => around.fromScripts(namespace, mongoScriptsIn).roles,
       read,
@@ -80,7 +82,7 @@ export const mongodbSystem: System = {
 function hasRole(workload: Configuration, role: RegExp): boolean {
   return (
     workload.hasLabel(/(component|role)$/, role) ||
-    workload.variables(/_MODE$/, role).some(isCertain)
+    workload.variables(/_MODE$|^MONGOTYPE$/, role).some(isCertain)
   )
 }
 
@@ -97,7 +99,7 @@ function read(database: Layout, around: Surroundings): Reading {
   const weak = weakDefault(database, around)
   const scripts = around.fromScripts(database.namespace, mongoScriptsIn)
   return {
-    doubt: doubtAboutList(database, scripts),
+    doubt: doubtAboutRoles(scripts, around) ?? doubtAboutList(database, scripts),
     commits: weak && { source: weak.source, value: unconfirmed(weak.value) },
     writeQuorum: writeQuorumOf(database, around, weak !== undefined),
     failover: {
@@ -110,13 +112,21 @@ function read(database: Layout, around: Surroundings): Reading {
   }
 }
 
-function doubtAboutList(
-  { members }: Layout,
-  { roles, mayAddMore }: MongoScripts,
+function doubtAboutRoles(
+  { roles, hasUnreadRoles }: MongoScripts,
+  { workloads }: Surroundings,
 ): string | undefined {
+  const isPod = (host: string): boolean =>
+    workloads.some(({ members }) => members.some(({ name }) => name === host))
+  return hasUnreadRoles || [...roles].some(([host, { value }]) => isLimited(value) && !isPod(host))
+    ? "A script sets the members' votes, priorities, delays or arbiters in a way that the survey can't follow. A run can tell."
+    : undefined
+}
+
+function doubtAboutList({ members }: Layout, { roles, unnamed }: MongoScripts): string | undefined {
   const missing = members.filter(({ name }) => !roles.has(name)).map(({ name }) => name)
-  if (mayAddMore || missing.length === 0 || missing.length === members.length) return undefined
-  return `The script that lists the members of the replica set leaves out ${listOf(missing)}.`
+  if (missing.length <= unnamed || missing.length === members.length) return undefined
+  return `The script that lists the members of the replica set leaves out ${unnamed > 0 ? 'all but one of ' : ''}${listOf(missing)}.`
 }
 
 function delayOf({ electionTimeoutMs }: MongoScripts): Failover['delay'] {
@@ -134,10 +144,24 @@ function writeQuorumOf(
   around: Surroundings,
   isDefaultWeak: boolean,
 ): Fact<WriteQuorum> | undefined {
-  const { defaultConcern } = around.fromScripts(namespace, mongoScriptsIn)
+  const { defaultConcern, roles } = around.fromScripts(namespace, mongoScriptsIn)
   const hasArbiter = voters.some((voter) => !servers.includes(voter))
   const majority = Math.floor(voters.length / 2) + 1
   const count = Number(defaultConcern)
+  const counted = (count > 1 ? servers : voters).map((one) => one.name)
+  const delayed = counted.filter((one) => roles.get(one)?.value.isDelayed)
+  if (delayed.length > 0) {
+    const needed = count > 1 ? count : majority
+    const concern = count > 1 ? `w: ${count}` : 'w: "majority"'
+    const { reason, fix } = delayedAdvice(delayed)
+    return guessed({
+      servers: needed,
+      among: counted.filter((one) => !delayed.includes(one)),
+      reason: `With ${concern}, a write to ${name} waits for ${needed} members with data. ${reason}`,
+      fix,
+      onlyWith: isDefaultWeak && defaultConcern !== 'majority' ? concern : undefined,
+    })
+  }
   if (count > 1) {
     const reason = `A script sets the default write concern of ${name} to w: ${count}.`
     const fix = hasArbiter
@@ -175,7 +199,7 @@ function weakDefault(
     'Add w=majority to the URI of each client. From MongoDB 4.4 on, you can make it the default:\ndb.adminCommand({ setDefaultRWConcern: 1, defaultWriteConcern: { w: "majority" } })'
   if (defaultConcern === '1') return guessed({ reason: `Because of a script, ${result}`, fix })
   const isOld = servers[0]?.template.spec?.containers.some(
-    (one) => systemOfImage(one) === mongodbSystem && /:[34](\.\d[^/]*)?$/.test(one.image ?? ''),
+    (one) => systemOfImage(one) === mongodbSystem && /:[34]([.@-][^/]*)?$/.test(one.image ?? ''),
   )
   if (!isOld) return undefined
   return parsed({

@@ -19,7 +19,16 @@ const helloSchema = z.object({
   configsvr: z.optional(z.number()),
 })
 const configSchema = z.object({
-  members: z.array(z.object({ host: z.string(), votes: z.number(), priority: z.number() })),
+  members: z.array(
+    z.object({
+      host: z.string(),
+      votes: z.number(),
+      priority: z.number(),
+      secondaryDelaySecs: z.optional(z.number()),
+      /** The same before MongoDB 5.0. */
+      slaveDelay: z.optional(z.number()),
+    }),
+  ),
 })
 const concernSchema = z.object({ w: z.union([z.number(), z.string()]) })
 
@@ -53,6 +62,9 @@ export async function memberStatus(client: MongoClient): Promise<MemberStatus<De
   if ((await ask(client, 'shardingState'))?.['enabled']) throw new UnsupportedError(SHARDED)
   const config = configSchema.safeParse((await ask(client, 'replSetGetConfig'))?.['config']).data
   const voters = config?.members.filter(({ votes }) => votes > 0).map(({ host }) => host)
+  const delayed = config?.members
+    .filter(({ secondaryDelaySecs, slaveDelay }) => (secondaryDelaySecs ?? slaveDelay ?? 0) > 0)
+    .map(({ host }) => host)
   const defaults = await ask(client, 'getDefaultRWConcern')
   // The answer has no write concern where the default is w: 1, as in a set with an arbiter.
   const defaultW =
@@ -61,7 +73,12 @@ export async function memberStatus(client: MongoClient): Promise<MemberStatus<De
   const own = config?.members.find(({ host }) => host === me)?.priority ?? Infinity
   const isOutranked = config?.members.some(({ priority }) => priority > own) ?? false
   const isNeverPrimary = !details.isElectable || isOutranked
-  return { isPrimary, isNeverPrimary, problems: [], details: { ...details, voters, defaultW } }
+  return {
+    isPrimary,
+    isNeverPrimary,
+    problems: [],
+    details: { ...details, voters, defaultW, delayed },
+  }
 }
 
 /** Undefined if the login may not run the command, or if this server doesn't have it. */
