@@ -147,6 +147,8 @@ export interface Dependency {
   readonly pods: readonly PlacedPod[]
   /** False if its pods will be placed anew, and no required rule keeps them in different zones. */
   readonly staysSpread?: boolean
+  /** Set for a proxy that a run's clients may go around, because they don't know its image. */
+  readonly mayBeBypassed?: true
   /** How to run it in several zones. */
   readonly fix: string
   /** `Deployment/shop/router` */

@@ -125,7 +125,7 @@ function inOneZone(
   describe: (where: string, zone: string) => Omit<Finding, 'fix'>,
 ): Finding[] {
   return (topology.dependencies ?? []).flatMap((dependency) => {
-    const { name, fix, object } = dependency
+    const { name, fix, object, mayBeBypassed } = dependency
     const zone = dependency.role === role ? onlyZoneOf(dependency) : undefined
     if (zone === undefined) return []
     const where = `${name} runs only in ${zonesText(topology, [zone])}`
@@ -135,7 +135,16 @@ function inOneZone(
     )
     const needs = { ...finding.needs, ...(pods.length > 0 && { pods }) }
     const isTried = finding.severity !== 'low' && Object.keys(needs).length > 0
-    return [{ fix, object, zones: [zone], ...finding, ...(isTried && { needs }) }]
+    return [
+      {
+        fix,
+        object,
+        zones: [zone],
+        ...finding,
+        ...(isTried && { needs }),
+        ...(mayBeBypassed && { needsLuck: true }),
+      },
+    ]
   })
 }
 

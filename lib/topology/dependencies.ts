@@ -1,4 +1,5 @@
 import { driverOfVolume } from '../kube/volume-source.ts'
+import { PROXY_IMAGE } from '../manifests/workload/database-sets.ts'
 import type { Dependency, Endpoint } from '../model/topology.ts'
 import { allOperators } from './catalog.ts'
 import type { Database } from './databases.ts'
@@ -92,7 +93,14 @@ function proxiesOf({ proxies, around, reading, isRedeployed }: Found): Dependenc
     const members = parts.flatMap((part) => part.members)
     const fix = parts[0] && reading.fixes?.proxy?.(parts[0])
     const staysSpread = !isRedeployed || isKeptApart(members, members.length - 1)
-    return dependencyOn('proxy', parts, { staysSpread, ...(fix !== undefined && { fix }) })
+    const isKnown = parts.every(({ template }) =>
+      PROXY_IMAGE.test(template.spec?.containers[0]?.image ?? ''),
+    )
+    return dependencyOn('proxy', parts, {
+      staysSpread,
+      ...(!isKnown && { mayBeBypassed: true }),
+      ...(fix !== undefined && { fix }),
+    })
   })
 }
 
