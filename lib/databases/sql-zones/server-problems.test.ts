@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import { NotReplicatedError } from '../../model/no-replication.ts'
-import { type ServerHealth, serverProblems } from './server-problems.ts'
+import { SqlError } from '../sql/pod-connection.ts'
+import { lookForPrimary, type ServerHealth, serverProblems } from './server-problems.ts'
 
 const alone: ServerHealth = { problems: ['2 servers take writes.'], independent: ['db-0', 'db-1'] }
 
@@ -20,4 +21,14 @@ test('gives up on servers that stay independent', async () => {
 test('waits while somebody sets them up, and if they have replicated before', async () => {
   expect(await everyMinute(alone, { problems: ['db-1 restarts.'] }, alone)).toEqual(alone.problems)
   expect(await everyMinute({ problems: [] }, alone, alone, alone)).toEqual(alone.problems)
+})
+
+test('a wait for a switchover goes on when the old primary ends a connection', async () => {
+  const ended = new SqlError('pg-3', 'connection', 'terminating connection')
+  const look = (read: () => Promise<string>) => lookForPrimary('pg-1', read)
+
+  expect(await look(() => Promise.reject(ended))).toContain('terminating connection')
+  expect(await look(() => Promise.resolve('pg-3'))).toBe('The primary is pg-3.')
+  expect(await look(() => Promise.resolve('pg-1'))).toBe(true)
+  await expect(look(() => Promise.reject(new TypeError('a bug')))).rejects.toThrow('a bug')
 })

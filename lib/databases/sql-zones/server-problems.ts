@@ -26,18 +26,36 @@ export async function serverProblems(
   ask: () => Promise<ServerHealth>,
   nowMs: number = performance.now(),
 ): Promise<readonly string[] | undefined> {
-  const { problems, independent } = await ask().catch((error: unknown): ServerHealth => {
-    // The login was tried for long enough, even for a server that has just started.
-    if (error instanceof LoginRefusedError) throw error
-    // A server that is still starting doesn't answer. That is a state, and no reason to stop.
-    if (error instanceof ZonefallError || error instanceof WaitTimeoutError) {
-      return { problems: [error.message] }
-    }
-    throw error
-  })
+  const { problems, independent } = await ask().catch((error: unknown): ServerHealth => ({
+    problems: [asState(error)],
+  }))
   const sinceMs = problems.length === 0 ? Infinity : (independentSince.get(deployment) ?? nowMs)
   if (independent && nowMs - sinceMs >= SETUP_MS) throw new NotReplicatedError(independent)
   if (independent || sinceMs === Infinity) independentSince.set(deployment, sinceMs)
   else independentSince.delete(deployment)
   return problems.length === 0 ? undefined : problems
+}
+
+/**
+ * One look of a wait for a switchover: true if this pod is the primary, or else what was seen. The
+ * old primary may end its connections at any moment, even just after it seemed healthy.
+ */
+export async function lookForPrimary(
+  pod: string,
+  readPrimary: () => Promise<string | undefined>,
+): Promise<true | string> {
+  try {
+    const primary = await readPrimary()
+    return primary === pod || `The primary is ${primary ?? 'unknown'}.`
+  } catch (error) {
+    return asState(error)
+  }
+}
+
+/** A server that is starting or stopping doesn't answer. That is a state, and no reason to stop. */
+function asState(error: unknown): string {
+  // The login was tried for long enough, even for a server that has just started.
+  if (error instanceof LoginRefusedError) throw error
+  if (error instanceof ZonefallError || error instanceof WaitTimeoutError) return error.message
+  throw error
 }

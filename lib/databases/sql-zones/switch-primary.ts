@@ -6,6 +6,7 @@ import { findProblems } from '../../scenario/deployment/steady-state.ts'
 import { clearExisting } from '../../scenario/faults/clear-existing.ts'
 import { until, WaitTimeoutError } from '../../std/poll.ts'
 import { type Entrance, entrancesOf } from './entrances.ts'
+import { lookForPrimary } from './server-problems.ts'
 
 /** One planned change of the primary. */
 export interface PrimarySwitch {
@@ -47,9 +48,8 @@ export async function switchPrimary(context: ScenarioContext, plan: PrimarySwitc
   const isDone = async (): Promise<true | string> => {
     const problems = await findProblems(context, deployment)
     if (problems) return problems.join(' ')
-    const primary = await plan.readPrimary()
-    if (primary !== to) return `The primary is ${primary ?? 'unknown'}.`
-    if (!mustFollow) return true
+    const seen = await lookForPrimary(to, plan.readPrimary)
+    if (seen !== true || !mustFollow) return seen
     const led = (await readEntrance(context, deployment, writesTo))?.pods.join(' and ')
     return led === to || `The Service ${writesTo} leads to ${led || 'nobody'}.`
   }

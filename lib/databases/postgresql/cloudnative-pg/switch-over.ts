@@ -2,6 +2,7 @@ import { type Cluster, refusalOf } from '../../../kube/client/cluster.ts'
 import { UnmetNeedError } from '../../../model/errors.ts'
 import type { PodHandle } from '../../../scenario/pods/pod-handle.ts'
 import { until } from '../../../std/poll.ts'
+import { lookForPrimary } from '../../sql-zones/server-problems.ts'
 import { readRoles, replicationProblem } from '../database.ts'
 import { CNPG_API } from './cluster-spec.ts'
 
@@ -22,8 +23,7 @@ export async function switchOver({ context, deployment, name }: PodHandle): Prom
       await until({ what: `${name} to be the primary`, budget: 'replicaCatchesUp' }, async () => {
         const problem = await replicationProblem(context, deployment)
         if (problem) return problem
-        const { primary } = await readRoles(context, deployment)
-        return primary === name || (primary ?? 'no primary')
+        return lookForPrimary(name, async () => (await readRoles(context, deployment)).primary)
       })
     },
   )
