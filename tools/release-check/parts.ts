@@ -35,7 +35,7 @@ export function allParts(tests: readonly LabTest[], scenarios: readonly Scenario
     always: [
       { name: 'smoke', minutes: 7, command: ['npm', 'test'], counts: 'step' },
       { name: 'check', minutes: 17, command: script('check'), counts: 'step' },
-      { name: 'mutants', minutes: 3, command: script('mutants'), counts: 'step' },
+      { name: 'mutants', minutes: 7, command: script('mutants'), counts: 'step' },
       {
         name: 'lab',
         minutes: Math.ceil(secondsInPairs(notInCi) / 60),
@@ -45,7 +45,7 @@ export function allParts(tests: readonly LabTest[], scenarios: readonly Scenario
       ...nightShards(scenarios),
     ],
     pools: [
-      { name: 'known verdicts', shareMinutes: 35, cases: verdicts() },
+      { name: 'known verdicts', shareMinutes: 30, cases: verdicts() },
       { name: 'crashes', shareMinutes: 16, cases: crashes() },
       { name: 'long tests, planted defects and other scenarios', shareMinutes: 31, cases: long },
     ],
@@ -77,7 +77,7 @@ function verdicts(): Part[] {
   return VERDICT_CASES.map(([folder, { survives }]) => ({
     name: `verdict:${folder.split('/').at(-1)}`,
     // A failure ends the run after one trial.
-    minutes: survives ? 12 : 5,
+    minutes: survives ? 20 : 5,
     command: vitestOnLab('verdicts', '-t', titled(folder)),
     counts: 'vitest-named',
   }))
