@@ -3,7 +3,7 @@ import { zonesOf } from '../../../model/topology.ts'
 import { zonesText } from '../../../rules/findings.ts'
 import type { Configuration } from '../../../server-config/configuration.ts'
 import { listOf } from '../../../std/list-of.ts'
-import { majorityFix, ownersOf, presentOf, sharedLabels } from '../../../topology/fixes.ts'
+import { threeZonesFix } from '../../../topology/fixes.ts'
 import { objectOf, type Part } from '../../../topology/parts.ts'
 import type { Finding, Rule, Subject } from '../../../topology/rule.ts'
 import { PATRONI, PATRONI_WITH_STORE } from './mode.ts'
@@ -31,11 +31,7 @@ export const STORE_IN_ONE_ZONE: Rule = {
       return [
         {
           reason: `Without ${zonesText(subject.topology, [zone])}, the store ${listOf(parts.map(({ name }) => name))} has no majority. Patroni can then elect no primary of ${subject.name}, and by default it demotes the old one.`,
-          fix: majorityFix(
-            ownersOf({ parts: [first] }, members),
-            sharedLabels(members),
-            presentOf(members),
-          ),
+          fix: threeZonesFix({ parts: [first] }, {}, members),
           object: objectOf(first),
           zones: [zone],
           effect: 'outage',
@@ -65,11 +61,12 @@ export const STORE_NOT_FOUND: Rule = {
 
 /** With Raft or an etcd in each pod, the store is lost and tested with the servers. */
 function needsStore({ mode, config, members }: Subject): boolean {
+  if (mode !== PATRONI_WITH_STORE || members.length < 2) return false
   const isBuiltIn =
     config.settings(PATRONI).matching(/^raft\b/).length > 0 ||
     config.hasImage(/^etcd$/) ||
     config.runs(/^etcd$/) !== undefined
-  return mode === PATRONI_WITH_STORE && members.length > 1 && !isBuiltIn
+  return !isBuiltIn
 }
 
 /** The workloads behind the Services that Patroni's addresses name. */
