@@ -73,7 +73,10 @@ export function chooseScenarios(all: readonly ScenarioInfo[], params: Params): C
 /** What the long outage adds to a trial, with Kubernetes' usual timers. */
 const LONG_OUTAGE_SECONDS = 300
 
-/** Adds `--hold` and the long outage to the trials' times, from which all estimates are made. */
+/**
+ * Adds `--hold` and the long outage to the trials' times, from which all estimates are made.
+ * With `--quick`, a partition usually takes the place of the last outage.
+ */
 export function withHold(
   selected: readonly ScenarioInfo[],
   {
@@ -83,7 +86,15 @@ export function withHold(
 ): ScenarioInfo[] {
   // The target's zones aren't known yet. Most have three.
   const usual = firstTurns(selected, LAB_ZONES.length).filter((info) => turnOf(info) > 0)
+  const withPartition = new Set(
+    selected
+      .filter(({ options }) => options.eachZone && options.faults?.includes('zone-partition'))
+      .map(({ file }) => file),
+  )
   return selected.map((info) => {
+    if (quick && turnOf(info) === LAB_ZONES.length && withPartition.has(info.file)) {
+      return { ...info, options: { ...info.options, typicalSeconds: 0 } }
+    }
     const isLong = !quick && info === usual.findLast(({ file }) => file === info.file)
     const seconds = Math.max(Math.ceil(holdMs / 1000), isLong ? LONG_OUTAGE_SECONDS : 0)
     if (!info.options.eachZone || seconds === 0) return info

@@ -40,6 +40,17 @@ test('--hold is bounded, and counts in the estimate', () => {
   expect(() => holdTime('901s')).toThrow('at most 15m')
 })
 
+test('with --quick, the estimate leaves out the outage that the partition stands for', () => {
+  const seconds = (params: Partial<Params>) =>
+    fitToZones(choose({ quick: true, ...params }).selected, undefined).map(
+      ({ options }) => options.typicalSeconds,
+    )
+  expect(seconds({ manifests })).toEqual([100, 100, 0, 100])
+  expect(seconds({ manifests, hold: 60_000 })).toEqual([160, 160, 0, 160])
+  expect(seconds({ manifests, zone: 'a' })).toEqual([100, 100])
+  expect(seconds({ filters: ['each-zone/outage'] })).toEqual([100, 100, 100])
+})
+
 test.for<Partial<Params>>([{ keepGoing: true }, { zone: 'a' }, { hold: 1 }])(
   '%j needs the zone test',
   (flag) => {
