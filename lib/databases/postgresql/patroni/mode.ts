@@ -35,16 +35,17 @@ const DECIDING = [
   ...TAGS,
 ]
 
+/** The variables by which Patroni and Spilo find an etcd, Consul or ZooKeeper. */
+export const STORE_VARIABLE =
+  /^(PATRONI_)?(ETCD3?|CONSUL|ZOOKEEPER)_(HOSTS?|URL|PROXY|SRV|DISCOVERY_DOMAIN)$/
+
 export const PATRONI_WITH_STORE: Mode = {
   title: 'Patroni with a store of its own',
   decides: 'unknown',
   shownBy: (config) =>
     bestSource(
       config.settings(PATRONI).matching(/^(etcd3?|consul|zookeeper|exhibitor|raft)(\.|$)/),
-      config.variables(
-        /^(PATRONI_)?(ETCD3?|CONSUL|ZOOKEEPER)_(HOSTS?|URL|SRV|DISCOVERY_DOMAIN)$/,
-        /./,
-      ),
+      config.variables(STORE_VARIABLE, /./),
       config.mentions(/^\s*(etcd3?|consul|zookeeper|raft):|"(etcd3?|consul|zookeeper|raft)"\s*:/m),
     ),
 }

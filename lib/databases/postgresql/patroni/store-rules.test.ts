@@ -47,6 +47,7 @@ test.for<[string, Record<string, string>, TestObject[], string[]]>([
     ['store-not-found'],
   ],
   ['a store outside the cluster', { CONSUL_HOST: '10.0.0.5' }, [], ['store-not-found']],
+  ['a proxy for etcd', { PATRONI_ETCD_PROXY: 'http://10.0.0.5' }, [], ['store-not-found']],
   ['Raft among its own pods', inFile('raft: {data_dir: /raft}'), [], []],
   ['no store besides Kubernetes', {}, etcd('a2'), []],
 ])("Patroni's store: %s", ([, env, store, expected]) => {

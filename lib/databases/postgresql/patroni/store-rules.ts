@@ -6,12 +6,10 @@ import { listOf } from '../../../std/list-of.ts'
 import { threeZonesFix } from '../../../topology/fixes.ts'
 import { objectOf, type Part } from '../../../topology/parts.ts'
 import type { Finding, Rule, Subject } from '../../../topology/rule.ts'
-import { PATRONI, PATRONI_WITH_STORE } from './mode.ts'
+import { PATRONI, PATRONI_WITH_STORE, STORE_VARIABLE } from './mode.ts'
 
 const STORE = /^(etcd|consul|(cp-)?zookeeper)$/
 const ADDRESS_SETTING = /^(etcd3?|consul|zookeeper)\.(hosts?|url|proxy|srv)\b/
-const ADDRESS_VARIABLE =
-  /^(PATRONI_)?(ETCD3?|CONSUL|ZOOKEEPER)_(HOSTS?|URL|PROXY|SRV|DISCOVERY_DOMAIN)$/
 
 export const STORE_IN_ONE_ZONE: Rule = {
   id: 'store-in-one-zone',
@@ -91,7 +89,7 @@ function storeOf({ namespace, config, around }: Subject): Part[] {
 function hostsOf(config: Configuration): string[][] {
   const addresses = [
     ...config.settings(PATRONI).matching(ADDRESS_SETTING),
-    ...config.variables(ADDRESS_VARIABLE),
+    ...config.variables(STORE_VARIABLE),
   ]
   return addresses
     .flatMap(({ value }) => value.replaceAll(/\w+:\/\//g, ' ').match(/[a-z][a-z\d.-]*/g) ?? [])
