@@ -68,8 +68,11 @@ export const FAILOVER_BY_LUCK: TopologyRule = {
   find({ topology }) {
     const { failover, commits } = topology
     if (!failover?.promotesOnlyCurrent || !commits?.value.confirmations) return []
-    const { confirmations, replica } = commits.value
-    const servers = serversOf(topology)
+    const { confirmations, confirmers, replica } = commits.value
+    const servers = serversOf(topology).filter(
+      ({ name, isPrimary, mayLead }) =>
+        isPrimary || mayLead || (confirmers?.includes(name) ?? true),
+    )
     const zones = zonesOf(servers).filter(
       (zone) => servers.filter((one) => one.zone === zone).length > confirmations,
     )

@@ -22,6 +22,8 @@ export interface Manager {
   readonly requiredStandbys?: number
   /** Whether it picks the standbys that confirm commits without regard to zones; absent if it picks none. */
   readonly takesAnyStandby?: boolean
+  /** The pods that it never lets confirm a commit, and the setting that says so. */
+  readonly passesOver?: { readonly pods: readonly string[]; readonly setting: string }
   /** Whether it promotes only a standby that is sure to have all commits. */
   readonly promotesOnlyCurrent?: boolean
   /** How to let each commit wait for one standby in another zone. It leaves out what is set already. */

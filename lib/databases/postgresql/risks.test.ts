@@ -4,6 +4,7 @@ import { cloudNativePgManager, type ClusterState } from './cloudnative-pg/manage
 import { commitWaitOf } from './driver/commit-wait.ts'
 import { type Manager, otherManager } from './manager.ts'
 import { patroniManager } from './patroni/manager.ts'
+import { membersOf } from './patroni/members.ts'
 import { type Outage, outageCauses, overrideDoubts, standbyRisks } from './risks.ts'
 
 const placed = (zones: string): Placed[] =>
@@ -95,6 +96,33 @@ test.each([
   expect(risks.map(({ id, severity }) => `${id} ${severity}`)).toEqual(expected)
   const isSet = 'synchronous_mode' in (settings ?? {})
   expect(risks.filter(({ fix }) => fix.includes('synchronous_mode: true') === isSet)).toEqual([])
+})
+
+test.each([
+  // A replica for reports shares a zone with another server.
+  ['abca', STRICT, ['pg-4'], []],
+  ['abcb', STRICT, ['pg-4'], []],
+  ['abca', STRICT, ['pg-3'], ['async-commits a', 'failover-by-luck a', 'commits-need-zone a']],
+  ['abc', STRICT, ['pg-3'], ['commits-need-zone a,b']],
+  ['abc', STRICT, ['pg-1'], []],
+  ['aab', { synchronous_mode: true }, ['pg-3'], ['async-commits a', 'failover-by-luck a']],
+  // Without synchronous_mode, the list of standbys is not Patroni's.
+  ['abca', {}, ['pg-4'], ['async-commits a']],
+])('Patroni in %s with %j and nosync on %j risks %j', (places, settings, tagged, expected) => {
+  const servers = placed(places)
+  const members = servers.map(({ pod }) => ({
+    name: pod,
+    role: pod === 'pg-1' ? 'leader' : 'replica',
+    state: 'running',
+    tags: tagged.includes(pod) ? { nosync: true } : {},
+  }))
+  const pods = servers.map(({ pod }) => ({ metadata: { name: pod } }))
+  const manager = patroniManager(settings, membersOf({ members }, pods))
+  const { risks } = standbyRisks(servers[0], servers, commitWaitOf('*', 'on'), manager)
+  expect(risks.map(({ id, zones }) => `${id} ${zones.join()}`)).toEqual(expected)
+  for (const { id, reason } of risks) {
+    expect(reason.includes('nosync')).toBe(id === 'commits-need-zone')
+  }
 })
 
 test.each([

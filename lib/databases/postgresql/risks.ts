@@ -4,6 +4,7 @@ import { answeringMember, type Topology, zonesOf } from '../../model/topology.ts
 import { ASYNC_COMMITS, COMMITS_NEED_ZONE } from '../../rules/commit-rules.ts'
 import { FAILOVER_BY_LUCK, NO_FAILOVER } from '../../rules/failover-rules.ts'
 import { type Answers, answersIn, causeOf } from '../../rules/findings.ts'
+import { listOf } from '../../std/list-of.ts'
 import type { Placed } from '../../model/database-definition.ts'
 import { namesOf, outside } from '../sql-zones/placed.ts'
 import { standbys } from './commits.ts'
@@ -33,7 +34,7 @@ function topologyOf(
   manager: Manager,
   overrides: readonly CommitOverride[],
 ): Topology {
-  const { requiredStandbys = count, takesAnyStandby, loophole } = manager
+  const { requiredStandbys = count, takesAnyStandby, loophole, passesOver } = manager
   const isLevelOff = disabledBy !== undefined
   const fix = manager.synchronousFix({
     hasThreeZones: hasThreeZones(servers),
@@ -48,10 +49,27 @@ function topologyOf(
     outside(primary.zone, servers).length === 0
       ? { reason: `All servers are in ${primary.zone}, so no standby is left to take over.`, fix }
       : manager.noFailover
+  const eligible = servers.map(({ pod }) => pod).filter((pod) => !passesOver?.pods.includes(pod))
   const reason = `Commits wait for ${standbys(requiredStandbys)}.`
+  const quorum = {
+    servers: requiredStandbys + 1,
+    reason,
+    fix,
+    ...(passesOver &&
+      requiredStandbys > 0 && {
+        among: [primary.pod, ...eligible],
+        reason: `${reason} With ${passesOver.setting}, ${listOf(passesOver.pods)} can't confirm them.`,
+        fix: `Run servers without ${passesOver.setting} in 3 zones.`,
+      }),
+  }
   return {
     name: 'the database',
-    members: servers.map((one) => answeringMember(one, { isPrimary: one.pod === primary.pod })),
+    members: servers.map((one) =>
+      answeringMember(one, {
+        isPrimary: one.pod === primary.pod,
+        mayLead: eligible.includes(one.pod),
+      }),
+    ),
     failover: {
       by: answered('unknown'),
       fix,
@@ -60,14 +78,14 @@ function topologyOf(
     },
     commits: answered({
       confirmations: count,
-      confirmers: isAny ? undefined : names,
+      confirmers: isAny ? eligible : names,
       followsPrimary: takesAnyStandby === false,
       replica: 'standby',
       setting: isLevelOff ? `synchronous_commit is ${disabledBy}` : undefined,
       fix: lossFix,
       loophole: loophole === undefined ? undefined : { reason: loophole, fix: lossFix },
     }),
-    writeQuorum: count === 0 ? undefined : answered({ servers: requiredStandbys + 1, reason, fix }),
+    writeQuorum: count === 0 ? undefined : answered(quorum),
   }
 }
 

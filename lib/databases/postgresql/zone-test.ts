@@ -17,6 +17,7 @@ import { commitOverrides, commitWait, waitingCommits } from './driver/commit-wai
 import { refusePublished, serverFacts } from './driver/replication.ts'
 import { type Manager, otherManager } from './manager.ts'
 import { patroniManager } from './patroni/manager.ts'
+import { readMembers } from './patroni/members.ts'
 import { readConfiguration, runsPatroni } from './patroni/read-configuration.ts'
 import { promoteStandby, readCandidates } from './promote.ts'
 import { outageCauses, overrideDoubts, standbyRisks } from './risks.ts'
@@ -113,10 +114,17 @@ async function inspect(
 
 /** @param name a pod that answers */
 async function readManager(context: ScenarioContext, name: string): Promise<Manager> {
-  const { namespace } = (await context.deployment()).workload
+  const deployment = await context.deployment()
+  const { namespace } = deployment.workload
   const pod = await context.run.cluster.core.readNamespacedPod({ namespace, name })
   const cluster = clusterOf([pod])
   if (cluster !== undefined) return cloudNativePgManager(await readCluster(context, cluster))
-  if (runsPatroni(pod)) return patroniManager(await readConfiguration(context.run.cluster, pod))
+  if (runsPatroni(pod)) {
+    const [configuration, members] = await Promise.all([
+      readConfiguration(context.run.cluster, pod),
+      readMembers(context.run.cluster, pod, await deployment.pods()),
+    ])
+    return patroniManager(configuration, members)
+  }
   return otherManager({ hasRepmgr: /repmgr/i.test(JSON.stringify(pod.spec?.containers)) })
 }

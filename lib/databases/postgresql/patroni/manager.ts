@@ -3,6 +3,7 @@ import { NO_FAILOVER, SLOW_FAILOVER } from '../../../rules/failover-rules.ts'
 import { causeOf } from '../../../rules/findings.ts'
 import { commitsFix } from '../commits.ts'
 import type { Manager } from '../manager.ts'
+import type { PatroniMember } from './members.ts'
 import { missingSettings } from './missing-settings.ts'
 
 /** Patroni also takes words and numbers for true. */
@@ -33,7 +34,10 @@ const UNEXPLAINED = causeOf(NO_FAILOVER, {
 })
 
 /** @param configuration Patroni's dynamic configuration; undefined if it could not be read */
-export function patroniManager(configuration: unknown): Manager {
+export function patroniManager(
+  configuration: unknown,
+  members: readonly PatroniMember[] = [],
+): Manager {
   const settings = settingsSchema.safeParse(configuration).data
   const { synchronous_mode: isOn = false, synchronous_mode_strict: isStrict = false } =
     settings ?? {}
@@ -48,10 +52,12 @@ export function patroniManager(configuration: unknown): Manager {
     reason: `Patroni promoted no standby in time. It first waits ${ttl} s for the old primary's lock to expire.`,
     fix: `Allow more time with the goal rto, or set in ${WHERE}:\nttl: 30\nloop_wait: 10\nretry_timeout: 10`,
   })
+  const noSync = members.flatMap(({ pod, isNoSync }) => (isNoSync && pod ? [pod] : []))
   return {
     synchronousFix,
     // Patroni lowers synchronous_node_count to the standbys that are left, in strict mode to 1.
     ...(isOn ? { requiredStandbys: Number(isStrict), takesAnyStandby: true } : {}),
+    ...(isOn && noSync.length > 0 && { passesOver: { pods: noSync, setting: 'nosync: true' } }),
     promotesOnlyCurrent: isOn,
     ...(isOn && isStrict ? {} : { loophole: reason }),
     ...(pause ? { noFailover: PAUSED } : {}),

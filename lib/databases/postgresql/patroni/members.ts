@@ -13,6 +13,8 @@ export interface PatroniMember {
   readonly isRunning: boolean
   /** Whether a failover could promote it, now or after it has become the synchronous standby. */
   readonly mayLead: boolean
+  /** Whether it has the tag `nosync`. Older versions ignore `nostream` and `sync_priority`, so those don't count. */
+  readonly isNoSync: boolean
 }
 
 const tag = z.unknown().optional()
@@ -57,6 +59,7 @@ export function membersOf(answer: unknown, pods: readonly V1Pod[]): PatroniMembe
       isSynchronous: isSynchronous(role),
       isRunning: ['running', 'streaming'].includes(state),
       mayLead: !data.pause && !isBarred && !(needsSync && tags.nosync),
+      isNoSync: Boolean(tags.nosync),
     }
   })
 }
