@@ -3,7 +3,7 @@ import { isCertain } from '../model/fact.ts'
 import { type Advice, serversOf, zonesOf } from '../model/topology.ts'
 import { selects } from '../scheduling/pod-neighbours.ts'
 import { firstFew } from '../std/list-of.ts'
-import { ownersOf, sharedLabels, spreadYaml, threeZonesFix } from '../topology/fixes.ts'
+import { ownersOf, presentOf, sharedLabels, spreadYaml, threeZonesFix } from '../topology/fixes.ts'
 import type { Member, Part } from '../topology/parts.ts'
 import { isReady } from '../topology/quorum.ts'
 import type { Finding, Rule, Subject } from '../topology/rule.ts'
@@ -149,10 +149,11 @@ export const PLACEMENT_RULES: readonly Rule[] = [
 function spreadFix(subject: Subject, members: readonly Member[]): string {
   const labels = sharedLabels(members)
   const where = `the pod template of ${ownersOf(subject, members)}`
+  const present = presentOf(members)
   // An empty selector would count all pods of the namespace.
   return Object.keys(labels).length > 0
-    ? `Add to ${where}:\n${spreadYaml(labels)}`
-    : `Give ${where} the label database: ${subject.name}, and add:\n${spreadYaml({ database: subject.name })}`
+    ? `Add to ${where}:\n${spreadYaml(labels, present)}`
+    : `Give ${where} the label database: ${subject.name}, and add:\n${spreadYaml({ database: subject.name }, present)}`
 }
 
 /** A spread constraint that counts the pods of other workloads. */

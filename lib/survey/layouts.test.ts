@@ -247,8 +247,64 @@ test.for<Case>([
   ['leaves them out by a key', [byKeys('app'), web(ofShop.labels)], CLEAR],
   ['leaves them out by a hash', [byKeys('controller-revision-hash'), web(ofShop.labels)], CLEAR],
   ['has a key that they share', [byKeys('part'), web(ofShop.labels)], 'no-zone-spread'],
+  [
+    'has a hash that only Deployments have',
+    [byKeys('pod-template-hash'), web(ofShop.labels)],
+    'no-zone-spread',
+  ],
 ])('a spread constraint that %s', ([, objects, ...expected]) => {
   expect(answersFor(objects)).toEqual(expected)
+})
+
+test.for<[string[], string]>([
+  [[], CLEAR],
+  [['part'], CLEAR],
+  [['pod-template-hash'], CLEAR],
+  [['app'], 'no-zone-spread'],
+  [['controller-revision-hash'], 'no-zone-spread'],
+])(
+  'a StatefulSet for each member, and rules with the keys %j: %s',
+  ([matchLabelKeys, expected]) => {
+    const rule = {
+      topologyKey: ZONE_LABEL,
+      labelSelector: { matchLabels: ofShop.labels },
+      matchLabelKeys,
+    }
+    for (const spec of [
+      { topologySpreadConstraints: [{ ...rule, maxSkew: 1, whenUnsatisfiable: 'DoNotSchedule' }] },
+      { affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [rule] } } },
+    ]) {
+      const sets = [1, 2, 3].map((n) =>
+        manifest(`etcd${n}`, 'etcd', 1, {
+          env,
+          ...ofShop,
+          spec: { topologySpreadConstraints: [], ...spec },
+        }),
+      )
+      expect(answersFor(sets)).toEqual([expected])
+    }
+  },
+)
+
+test('the fix replaces a constraint that is too loose, because a pod may not have two alike', () => {
+  const fixFor = (whenUnsatisfiable: string) => {
+    const constraint = { maxSkew: 2, topologyKey: ZONE_LABEL, whenUnsatisfiable, labelSelector: {} }
+    return assess(etcd({ spec: { topologySpreadConstraints: [constraint] } }))[0]?.risks[0]?.fix
+  }
+  expect(fixFor('DoNotSchedule')).toContain('# This replaces the present constraint')
+  expect(fixFor('ScheduleAnyway')).toContain('topologySpreadConstraints:\n  - maxSkew: 1')
+})
+
+test('an anti-affinity with mismatchLabelKeys keeps only the pods of others away', () => {
+  const answers = (mismatchLabelKeys: string[]) => {
+    const rule = { topologyKey: ZONE_LABEL, labelSelector: {}, mismatchLabelKeys }
+    const podAntiAffinity = { requiredDuringSchedulingIgnoredDuringExecution: [rule] }
+    return answersFor([
+      etcd({ spec: { topologySpreadConstraints: [], affinity: { podAntiAffinity } } }),
+    ])
+  }
+  expect(answers([])).toEqual([CLEAR])
+  expect(answers(['app'])).toEqual(['no-zone-spread'])
 })
 
 test.for([

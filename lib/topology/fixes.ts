@@ -3,7 +3,7 @@ import { ZONE_LABEL } from '../kube/volume-affinity.ts'
 import type { Layout } from './layout.ts'
 import type { Member } from './parts.ts'
 import { labelsOf } from './settings.ts'
-import { hasZoneRule } from './spread.ts'
+import { hasZoneRule, zoneConstraints } from './spread.ts'
 import type { Reading } from './reading.ts'
 
 type Labels = Readonly<Record<string, string>>
@@ -13,15 +13,23 @@ export interface Present {
   readonly replicas?: number
   /** Whether a required rule spreads its pods over zones. */
   readonly hasZoneRule?: boolean
+  /** Whether it has a required spread constraint for zones, even one that is too loose. */
+  readonly hasConstraint?: boolean
 }
 
 export function presentOf(members: readonly Member[]): Present {
-  return { replicas: members.length, hasZoneRule: hasZoneRule(members) }
+  return {
+    replicas: members.length,
+    hasZoneRule: hasZoneRule(members),
+    hasConstraint: members.some((one) => zoneConstraints(one).length > 0),
+  }
 }
 
 /** The YAML of a pod's spec that spreads the pods with these labels evenly over the zones. */
-export function spreadYaml(labels: Labels): string {
-  return `topologySpreadConstraints:
+export function spreadYaml(labels: Labels, { hasConstraint }: Present): string {
+  // The API server refuses two constraints with the same topologyKey and whenUnsatisfiable.
+  const note = hasConstraint ? '\n  # This replaces the present constraint for zones.' : ''
+  return `topologySpreadConstraints:${note}
   - maxSkew: 1
     topologyKey: ${ZONE_LABEL}
     whenUnsatisfiable: DoNotSchedule
@@ -41,7 +49,7 @@ export function majorityFix(owner: string, labels: Labels, present: Present = {}
   const move = 'A member that has a volume moves only with a new one: replace one at a time.'
   return present.hasZoneRule
     ? `${change}. ${move}`
-    : `${change}, and add the lines below. ${move}\n${spreadYaml(labels)}`
+    : `${change}, and add the lines below. ${move}\n${spreadYaml(labels, present)}`
 }
 
 /** How to get these members of a database into three zones. */
@@ -66,7 +74,7 @@ export function replicasFix(owner: string, labels: Labels, present: Present = {}
   if (present.hasZoneRule)
     return `${change}. Its pods need nodes in 2 zones, and move only when they are made anew.`
   return `${change}, and add:
-${spreadYaml(labels)}
+${spreadYaml(labels, present)}
     matchLabelKeys: [pod-template-hash]
     nodeTaintsPolicy: Honor`
 }

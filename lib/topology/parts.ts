@@ -38,9 +38,12 @@ export interface Part {
   readonly isOrdered: boolean
 }
 
+type Owner = Pick<Part, 'kind' | 'name'>
+
 /** A pod that a part should have. */
 export interface Member {
   readonly name: string
+  readonly owner: Owner
   /** Undefined while the pod doesn't exist. */
   readonly pod: V1Pod | undefined
   /** The pod, or its template while it doesn't exist. */
@@ -103,9 +106,9 @@ function partOfSet(set: V1StatefulSet, view: Lookup): Part {
   const { namespace = '', name = '' } = metadata ?? {}
   const names = { statefulSet: name, firstOrdinal: spec?.ordinals?.start ?? 0 }
   const template = spec?.template ?? {}
+  const owner = { kind: 'StatefulSet', name }
   return {
-    kind: 'StatefulSet',
-    name,
+    ...owner,
     isStateful: true,
     template,
     shared: {
@@ -119,7 +122,7 @@ function partOfSet(set: V1StatefulSet, view: Lookup): Part {
       const claims = (spec?.volumeClaimTemplates ?? []).map((template) =>
         claimNameOf(names, template.metadata?.name ?? '', index),
       )
-      return memberOf(pod, view.podOf.get(keyOf(pod)), claims, template, view)
+      return { ...memberOf(pod, view.podOf.get(keyOf(pod)), claims, template, view), owner }
     }),
     isOrdered: isOrdered(set),
   }
@@ -130,8 +133,6 @@ function partOfOpaque({ kind = '', metadata = {} }: KubernetesObject): Part {
   const shared = { namespace, serviceName: '', container: '' }
   return { kind, name, shared, isStateful: true, template: {}, members: [], isOrdered: false }
 }
-
-type Owner = Pick<Part, 'kind' | 'name'>
 
 /** The workload of a pod; undefined for pods of StatefulSets and of nodes, and for pods that end. */
 function ownerOf({ metadata = {}, spec, status }: V1Pod): Owner | undefined {
@@ -170,7 +171,10 @@ function partOfPods(
       serviceName: spec?.subdomain ?? '',
       container: spec?.containers[0]?.name ?? '',
     },
-    members: made.map(({ pod }) => memberOf(pod.metadata ?? {}, pod, [], pod, view)),
+    members: made.map(({ pod, owner }) => ({
+      ...memberOf(pod.metadata ?? {}, pod, [], pod, view),
+      owner,
+    })),
     isOrdered: false,
   }
 }
@@ -182,7 +186,7 @@ function memberOf(
   expectedClaims: readonly string[],
   template: V1PodTemplateSpec,
   view: Lookup,
-): Member {
+): Omit<Member, 'owner'> {
   const tiedTo = view.index.tieOf(template)
   const found = (pod ? claimsOf(pod) : expectedClaims).map((claim) => ({
     claim,

@@ -1,16 +1,12 @@
-import type {
-  V1LabelSelector,
-  V1PodAffinityTerm,
-  V1TopologySpreadConstraint,
-} from '@kubernetes/client-node'
-import { selects } from '../scheduling/pod-neighbours.ts'
+import type { V1PodAffinityTerm, V1TopologySpreadConstraint } from '@kubernetes/client-node'
 import { isZoneKey } from '../kube/volume-affinity.ts'
 import { isPinned } from './allowed-zones.ts'
 import { cached } from './node-index.ts'
 import type { Member, Part } from './parts.ts'
-import { labelsOf } from './settings.ts'
+import { type PodRule, type Scope, isIn, scopeOf } from './rule-scope.ts'
 
-function zoneConstraints({ template }: Member): V1TopologySpreadConstraint[] {
+/** The spread constraints that a pod must keep to for zones. */
+export function zoneConstraints({ template }: Member): V1TopologySpreadConstraint[] {
   return (template.spec?.topologySpreadConstraints ?? []).filter(
     ({ topologyKey, whenUnsatisfiable }) =>
       isZoneKey(topologyKey) && whenUnsatisfiable === 'DoNotSchedule',
@@ -25,9 +21,7 @@ function zoneAntiAffinity({ template }: Member): V1PodAffinityTerm[] {
 
 /** Whether a pod's anti-affinity keeps the other pods of its workload out of its zone. */
 export function isOnePerZone(member: Member): boolean {
-  return zoneAntiAffinity(member).some(({ labelSelector }) =>
-    selects(labelSelector, labelsOf(member)),
-  )
+  return zoneAntiAffinity(member).some((rule) => isIn(scopeOf(member, rule), member))
 }
 
 /** Whether a required rule spreads all these pods evenly over the zones that they may use. */
@@ -38,25 +32,17 @@ export function hasZoneRule(members: readonly Member[]): boolean {
     ...zoneConstraints(first).filter(({ maxSkew }) => maxSkew === 1),
     ...zoneAntiAffinity(first),
   ]
-  return rules.some(({ labelSelector }) =>
-    members.every((one) => selects(labelSelector, labelsOf(one))),
-  )
+  return rules
+    .map((rule) => scopeOf(first, rule))
+    .some((scope) => members.every((one) => isIn(scope, one)))
 }
 
 /** The workloads whose pods a spread constraint of this one counts too. */
 export function countedWith({ members: [own] }: Part, others: readonly Part[]): Part[] {
   if (own === undefined) return []
-  const labels = labelsOf(own)
-  return zoneConstraints(own).flatMap(({ labelSelector, matchLabelKeys = [] }) => {
-    // Each workload has a hash of its own, but planned pods don't show it.
-    if (matchLabelKeys.some((key) => key.endsWith('-hash'))) return []
-    const keys = matchLabelKeys.filter((key) => labels[key] !== undefined)
-    return others.filter(({ members: [other] }) => {
-      const theirs = other && other !== own ? labelsOf(other) : undefined
-      return (
-        theirs && selects(labelSelector, theirs) && keys.every((key) => theirs[key] === labels[key])
-      )
-    })
+  return zoneConstraints(own).flatMap((rule) => {
+    const scope = scopeOf(own, rule)
+    return others.filter(({ members: [other] }) => other && other !== own && isIn(scope, other))
   })
 }
 
@@ -75,9 +61,9 @@ export function isKeptApart(
   const own = new Set(members)
   const others = near.filter((one) => !own.has(one))
   const sums = new Map<string, boolean>()
-  const isOwn = ({ labelSelector }: V1TopologySpreadConstraint): boolean =>
-    cached(sums, JSON.stringify(labelSelector), () => {
-      const more = others.filter((one) => selects(labelSelector, labelsOf(one))).length
+  const isOwn = (scope: Scope): boolean =>
+    cached(sums, JSON.stringify(scope), () => {
+      const more = others.filter((one) => isIn(scope, one)).length
       return more === 0 || members.length + more <= 3
     })
   return members.every(
@@ -85,12 +71,13 @@ export function isKeptApart(
       member.tiedTo !== null ||
       isPinned(member.template) ||
       [
-        ...zoneConstraints(member).filter((one) => one.maxSkew <= maxSkew && isOwn(one)),
-        ...zoneAntiAffinity(member),
-      ].some(({ labelSelector }) =>
-        cached(answers, JSON.stringify(labelSelector), () =>
-          members.every((other) => selects(labelSelector, labelsOf(other))),
-        ),
+        ...zoneConstraints(member)
+          .filter((rule) => rule.maxSkew <= maxSkew)
+          .map((rule) => scopeOf(member, rule))
+          .filter(isOwn),
+        ...zoneAntiAffinity(member).map((rule) => scopeOf(member, rule)),
+      ].some((scope) =>
+        cached(answers, JSON.stringify(scope), () => members.every((other) => isIn(scope, other))),
       ),
   )
 }
@@ -101,19 +88,16 @@ export function spreadObstacle(
   members: readonly Member[],
   left: readonly string[],
 ): string | undefined {
-  const fewest = (selector: V1LabelSelector | undefined): number =>
-    Math.min(
-      ...left.map(
-        (zone) =>
-          members.filter((one) => one.zone === zone && selects(selector, labelsOf(one))).length,
-      ),
-    )
-  if (zoneAntiAffinity(lost).some(({ labelSelector }) => fewest(labelSelector) > 0))
+  const fewest = (rule: PodRule): number => {
+    const scope = scopeOf(lost, rule)
+    const counted = members.filter((one) => isIn(scope, one))
+    return Math.min(...left.map((zone) => counted.filter((one) => one.zone === zone).length))
+  }
+  if (zoneAntiAffinity(lost).some((rule) => fewest(rule) > 0))
     return 'its anti-affinity allows one pod in each zone'
-  for (const { labelSelector, maxSkew, minDomains = 1, nodeTaintsPolicy } of zoneConstraints(
-    lost,
-  )) {
-    if (fewest(labelSelector) < maxSkew) continue
+  for (const constraint of zoneConstraints(lost)) {
+    const { maxSkew, minDomains = 1, nodeTaintsPolicy } = constraint
+    if (fewest(constraint) < maxSkew) continue
     if (minDomains > left.length) return `minDomains asks for ${minDomains} zones`
     if (nodeTaintsPolicy !== 'Honor')
       return 'its spread constraint counts the dead nodes until they are deleted'

@@ -118,8 +118,8 @@ test.each([
   }))
   const pods = servers.map(({ pod }) => ({ metadata: { name: pod } }))
   const manager = patroniManager(settings, membersOf({ members }, pods))
-  const { risks } = standbyRisks(servers[0], servers, commitWaitOf('*', 'on'), manager)
-  expect(risks.map(({ id, zones }) => `${id} ${zones.join()}`)).toEqual(expected)
+  const { risks } = standbyRisks(servers[0]!, servers, commitWaitOf('*', 'on'), manager)
+  expect(risks.map(({ id, zones }) => `${id} ${zones?.join()}`)).toEqual(expected)
   for (const { id, reason } of risks) {
     expect(reason.includes('nosync')).toBe(id === 'commits-need-zone')
   }

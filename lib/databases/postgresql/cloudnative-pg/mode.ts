@@ -69,7 +69,7 @@ function read(database: Layout, around: Surroundings): Reading {
     operatorBudgets: [`${name}-primary`],
     fixes: {
       threeZones: `A server that has a volume moves only with a new one: replace one standby at a time. ${fix}`,
-      spread: `Add to the spec of Cluster ${name}:\n${spreadYaml({ 'cnpg.io/cluster': name, 'cnpg.io/podRole': 'instance' })}`,
+      spread: `Add to the spec of Cluster ${name}:\n${spreadYaml({ 'cnpg.io/cluster': name, 'cnpg.io/podRole': 'instance' }, presentOf(database.members))}`,
       replicate: fix,
       askCommits: askCommits(database),
       proxy: poolerFix,
@@ -108,8 +108,9 @@ function commitsOf(
 function poolerFix(proxy: Part): string | undefined {
   const pooler = labelsOf(proxy)['cnpg.io/poolerName']
   if (pooler === undefined) return undefined
-  const { replicas = 0, hasZoneRule } = presentOf(proxy.members)
-  const spread = spreadYaml({ 'cnpg.io/poolerName': pooler }).replaceAll(/^/gm, '    ')
+  const present = presentOf(proxy.members)
+  const { replicas = 0, hasZoneRule } = present
+  const spread = spreadYaml({ 'cnpg.io/poolerName': pooler }, present).replaceAll(/^/gm, '    ')
   const lines = [
     ...(replicas < 2 ? ['instances: 2'] : []),
     ...(hasZoneRule ? [] : [`template:\n  spec:\n    containers: []\n${spread}`]),

@@ -74,7 +74,7 @@ export const PATRONI_ON_KUBERNETES: Mode = {
       const tags = tagsOf(around.configOf(part).settings(PATRONI))
       return part.members
         .filter((member) => database.servers.includes(member))
-        .map((member): TaggedServer => ({ ...member, ...tags, workload: part.name }))
+        .map((member): TaggedServer => ({ ...member, ...tags }))
     })
     return {
       ...commitsOf(database, servers, settings),
@@ -129,7 +129,7 @@ function commitsOf(
     ...(barred?.noSync &&
       confirmers.length > 0 && {
         among: confirmers,
-        reason: `${waitsForStandbys(name, 1)} With ${barred.noSync.value}, ${barred.workload} doesn't count.`,
+        reason: `${waitsForStandbys(name, 1)} With ${barred.noSync.value}, ${barred.owner.name} doesn't count.`,
         fix: `Run servers without ${barred.noSync.value} in 3 zones.`,
       }),
   }
@@ -186,5 +186,5 @@ function obstacleOf(
   const barred = servers.find((one) => tagOf(one) && !zones.some((zone) => zone === one.zone))
   const tag = barred && tagOf(barred)
   if (!tag || zones.length > 1) return undefined
-  return obstacle(tag, candidates.length > 0 ? barred.workload : undefined)
+  return obstacle(tag, candidates.length > 0 ? barred.owner.name : undefined)
 }

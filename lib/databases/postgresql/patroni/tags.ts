@@ -12,9 +12,7 @@ export interface Tags {
   readonly noSync: Fact<string> | undefined
 }
 
-export interface TaggedServer extends Member, Tags {
-  readonly workload: string
-}
+export type TaggedServer = Member & Tags
 
 /** @param settings those of one workload */
 export function tagsOf(settings: Settings): Tags {
