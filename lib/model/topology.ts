@@ -131,8 +131,10 @@ export interface Sharding {
 export interface Endpoint {
   readonly service: string
   readonly pods: readonly PlacedPod[]
-  /** Whether it selects one pod by its name. */
+  /** Whether it always leads to the same pod. */
   readonly isPinned: boolean
+  /** Set if a proxy pins it, and not the Service itself. */
+  readonly advice?: Advice | undefined
   /** What the clients use it for; absent if that is unknown. */
   readonly usedFor?: 'writes' | 'reads' | 'nothing'
   /** `Service/shop/db` */

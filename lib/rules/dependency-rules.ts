@@ -60,13 +60,14 @@ export const SERVICE_TO_ONE_POD: TopologyRule = {
   id: 'service-to-one-pod',
   severity: 'high',
   summary:
-    "A Service selects one pod by its name, or leads to it through a proxy or an ExternalName. It then doesn't follow a failover. A Service for each pod is fine. Medium if a trial's clients use another Service.",
+    "A Service always selects the same pod, or leads to it through a proxy or an ExternalName. It then doesn't follow a failover. A Service for each pod is fine. Medium if a trial's clients use another Service.",
   find: ({ topology: { failover, endpoints = [] } }) =>
     endpoints
       .filter(({ isPinned }) => isPinned && failover?.by.value !== 'fixed')
-      .map(({ service, pods, usedFor, object }) => ({
+      .map(({ service, pods, usedFor, object, advice }) => ({
         reason: `Service ${service} leads only to ${listOf(pods.map(({ name }) => name))}. Without the zone of that pod, its clients reach nobody.`,
         fix: `Delete Service ${service}, or give it the selector of a proxy that follows the primary and has pods in 2 zones.`,
+        ...advice,
         object,
         ...(usedFor === 'nothing'
           ? { severity: 'medium' }

@@ -319,3 +319,31 @@ test.for([
     })
   },
 )
+
+test.for<[object, string]>([
+  [{ namespaces: ['staging'] }, 'no-zone-spread'],
+  [{ namespaces: ['staging', 'default'] }, CLEAR],
+  [{ namespaces: ['staging'], namespaceSelector: {} }, CLEAR],
+  [{ mismatchLabelKeys: ['controller-revision-hash'] }, 'no-zone-spread'],
+])('an anti-affinity with %j: %s', ([more, expected]) => {
+  const rule = { topologyKey: ZONE_LABEL, labelSelector: {}, ...more }
+  const podAntiAffinity = { requiredDuringSchedulingIgnoredDuringExecution: [rule] }
+  const spec = { topologySpreadConstraints: [], affinity: { podAntiAffinity } }
+  expect(answersFor([etcd({ spec })])).toEqual([expected])
+})
+
+test.for<[string[], string]>([
+  [['2', '1', '1'], 'majority-in-one-zone'],
+  [['1', '1', '0'], 'majority-in-one-zone'],
+  [['3', '2', '2'], CLEAR],
+  [['$WEIGHT', '1', '1'], 'cant-tell'],
+])('Galera with the weights %j: %s', ([weights, expected]) => {
+  const sets = weights.map((weight, n) =>
+    manifest(`db-${n}`, 'mariadb', 1, {
+      ...ofShop,
+      serviceName: 'db',
+      file: `[galera]\nwsrep_on=ON\nwsrep_cluster_address=gcomm://db\nwsrep_provider_options="gcache.size=1G; pc.weight=${weight}"`,
+    }),
+  )
+  expect(answersFor(sets)).toEqual([expected])
+})

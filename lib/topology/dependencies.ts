@@ -1,21 +1,16 @@
 import { driverOfVolume } from '../kube/volume-source.ts'
 import { PROXY_IMAGE } from '../manifests/workload/database-sets.ts'
-import type { Dependency, Endpoint } from '../model/topology.ts'
+import type { Dependency } from '../model/topology.ts'
 import { allOperators } from './catalog.ts'
 import type { Database } from './databases.ts'
-import type { Layout } from './layout.ts'
 import { presentOf, replicasFix, sharedLabels } from './fixes.ts'
 import { objectOf, type Part } from './parts.ts'
 import { placedPod } from './quorum.ts'
 import type { Subject } from './rule.ts'
 import { isKeptApart } from './spread.ts'
-import type { Surroundings } from './surroundings.ts'
 
 const DNS = /^(kube-dns|coredns)$/
 const CSI_CONTROLLER = /^(csi-attacher|external-attacher|.*csi.*-controller)$/
-/** Labels by which Kubernetes and operators name one pod. */
-const POD_LABEL =
-  /^(statefulset\.kubernetes\.io\/pod-name|apps\.kubernetes\.io\/pod-index|.*\/instanceName)$/
 
 type Found = Omit<Subject, 'topology'> & Pick<Database, 'system'>
 
@@ -33,35 +28,6 @@ export function dependenciesOf(database: Found): Dependency[] {
     ...dependencyOn('dns', dns),
     ...csiControllersOf(database),
   ]
-}
-
-/** The Services that lead straight to servers. One for each pod is no address for clients, and is left out. */
-export function endpointsOf({ namespace, servers }: Layout, around: Surroundings): Endpoint[] {
-  const links = servers.flatMap((member) =>
-    (member.pod ? around.servicesOf(member.pod) : []).map(({ metadata, spec }) => ({
-      member,
-      service: metadata?.name ?? '',
-      isPinned: Object.keys(spec?.selector ?? {}).some((key) => POD_LABEL.test(key)),
-    })),
-  )
-  const pinned = Map.groupBy(
-    links.filter(({ isPinned }) => isPinned),
-    ({ member }) => member,
-  )
-  const usual = Math.min(
-    ...servers.flatMap((one) => (one.pod ? [pinned.get(one)?.length ?? 0] : [])),
-  )
-  const forClients = links.filter(
-    ({ member, service, isPinned }) =>
-      !isPinned ||
-      ((pinned.get(member)?.length ?? 0) > usual && (usual === 0 || !/-\d+\b/.test(service))),
-  )
-  return [...Map.groupBy(forClients, ({ service }) => service)].map(([service, own]) => ({
-    service,
-    pods: own.map(({ member }) => placedPod(member)),
-    isPinned: own.some(({ isPinned }) => isPinned),
-    object: `Service/${namespace}/${service}`,
-  }))
 }
 
 function operatorsOf({ config, around }: Found): Dependency[] {

@@ -1,6 +1,7 @@
 import type { Topology } from '../model/topology.ts'
 import { type Database, databasesOf } from './databases.ts'
-import { dependenciesOf, endpointsOf } from './dependencies.ts'
+import { dependenciesOf } from './dependencies.ts'
+import { endpointsOf } from './endpoints.ts'
 import { threeZonesFix } from './fixes.ts'
 import { outlookOf } from './outlook.ts'
 import { pinnedRoutesOf } from './pinned-routes.ts'
@@ -59,7 +60,7 @@ function topologyOf(database: Database, reading: Reading): Topology {
     members: members.map((member) => ({
       ...placedPod(member),
       hasData: serving.has(member),
-      votes: {
+      votes: reading.weights?.get(member) ?? {
         value: Number(voting.has(member)),
         source: guessedVotes.includes(member) ? 'guess' : 'field',
       },

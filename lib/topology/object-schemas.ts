@@ -19,7 +19,16 @@ const selector = some({ matchLabels: texts, matchExpressions: expressions })
 const terms = z.looseObject({
   nodeSelectorTerms: list({ matchExpressions: expressions, matchFields: expressions }),
 })
-const topology = z.array(z.looseObject({ topologyKey: text, labelSelector: selector.optional() }))
+const names = z.array(text).optional()
+const topology = z.array(
+  z.looseObject({
+    topologyKey: text,
+    labelSelector: selector.optional(),
+    matchLabelKeys: names,
+    mismatchLabelKeys: names,
+    namespaces: names,
+  }),
+)
 const nodeAffinity = some({ requiredDuringSchedulingIgnoredDuringExecution: terms })
 const podAffinity = some({ requiredDuringSchedulingIgnoredDuringExecution: topology })
 const containers = list({

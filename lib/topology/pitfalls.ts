@@ -15,10 +15,21 @@ export interface Pitfalls {
   readonly zoneName?: ZoneName
   /** The setting with which a server founds a cluster each time it starts. */
   readonly founder?: (workload: Configuration) => Founder | undefined
-  /** The hosts to which its proxy sends all clients, if the proxy finds no others by itself. */
-  readonly proxyHosts?: (proxy: Configuration) => string[]
+  /** Where its proxy sends the clients, if the proxy finds no other servers by itself. */
+  readonly proxyRoutes?: (proxy: Configuration) => ProxyRoute[]
   /** How to make its proxy close the connections to a lost server, unless it does. */
   readonly proxyTimeoutFix?: (proxy: Part, around: Surroundings) => string | undefined
+}
+
+/** The hosts among which a proxy chooses for some of its clients. */
+export interface ProxyRoute {
+  /** As the end of "the clients of …". */
+  readonly name: string
+  readonly hosts: readonly string[]
+  /** The proxy's ports that lead there. Default: all. */
+  readonly ports?: readonly number[] | undefined
+  /** What to do if it has only one server. */
+  readonly fix: string
 }
 
 /** Each pattern is matched against all that a probe runs, with the values of its variables. */

@@ -10,7 +10,7 @@ import { readWebhooks } from './read-webhooks.ts'
 
 const CALLS_AT_ONCE = 8
 /** Only their files tell to which servers they lead, and when they give one up. */
-const PROXIES = /^(haproxy|pgbouncer)$/
+const PROXIES = /^(haproxy|pgbouncer|proxysql)$/
 
 /** The pods outside its namespace that a database may depend on, beside its operator. */
 const ADD_ONS = ['k8s-app=kube-dns', 'app=ebs-csi-controller']

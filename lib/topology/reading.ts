@@ -1,3 +1,4 @@
+import type { Fact } from '../model/fact.ts'
 import type { Failover, Topology } from '../model/topology.ts'
 import type { Member, Part } from './parts.ts'
 
@@ -5,6 +6,8 @@ import type { Member, Part } from './parts.ts'
 export interface Reading extends Pick<Topology, 'commits' | 'writeQuorum' | 'sharding'> {
   readonly failover?: Partial<Omit<Failover, 'by'>>
   readonly rackOf?: (member: Member) => string | undefined
+  /** The votes of the members whose settings give them a weight. */
+  readonly weights?: ReadonlyMap<Member, Fact<number>> | undefined
   /** Why the settings allow no "no risk found". */
   readonly doubt?: string | undefined
   /** The same, because of an object that the user may not read. */

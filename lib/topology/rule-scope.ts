@@ -13,6 +13,8 @@ export interface Scope {
   readonly selector: V1LabelSelector | undefined
   /** Set if only the pods of this workload count. */
   readonly owner: Member['owner'] | undefined
+  /** Set if the pods of this workload don't count. */
+  readonly notOwner: Member['owner'] | undefined
 }
 
 /** The label that a controller gives its pods. Each workload has its own value, but planned pods don't show it. */
@@ -39,12 +41,12 @@ export function scopeOf(member: Member, rule: PodRule): Scope {
       matchExpressions: [...(labelSelector.matchExpressions ?? []), ...requirements],
     },
     owner: matchLabelKeys.some((key) => key === hash) ? member.owner : undefined,
+    notOwner: mismatchLabelKeys.some((key) => key === hash) ? member.owner : undefined,
   }
 }
 
-export function isIn({ selector, owner }: Scope, member: Member): boolean {
-  const { kind, name } = owner ?? member.owner
-  return (
-    kind === member.owner.kind && name === member.owner.name && selects(selector, labelsOf(member))
-  )
+export function isIn({ selector, owner, notOwner }: Scope, member: Member): boolean {
+  const owns = (one: Scope['owner']): boolean =>
+    one?.kind === member.owner.kind && one.name === member.owner.name
+  return (!owner || owns(owner)) && !owns(notOwner) && selects(selector, labelsOf(member))
 }

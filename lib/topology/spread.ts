@@ -13,10 +13,13 @@ export function zoneConstraints({ template }: Member): V1TopologySpreadConstrain
   )
 }
 
-function zoneAntiAffinity({ template }: Member): V1PodAffinityTerm[] {
+function zoneAntiAffinity({ template, pod }: Member): V1PodAffinityTerm[] {
   const terms =
     template.spec?.affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? []
-  return terms.filter(({ topologyKey }) => isZoneKey(topologyKey))
+  const own = pod?.metadata?.namespace
+  const isElsewhere = ({ namespaces = [], namespaceSelector }: V1PodAffinityTerm): boolean =>
+    own !== undefined && !namespaceSelector && namespaces.length > 0 && !namespaces.includes(own)
+  return terms.filter((term) => isZoneKey(term.topologyKey) && !isElsewhere(term))
 }
 
 /** Whether a pod's anti-affinity keeps the other pods of its workload out of its zone. */

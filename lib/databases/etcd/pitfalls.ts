@@ -13,14 +13,15 @@ export const ETCD_PITFALLS: Pitfalls = {
   },
   memberLists: (workload) => workload.settings(ETCD).matching(/^initial\.cluster$/),
   listsAllVoters: true,
-  proxyHosts: (proxy) => {
+  proxyRoutes: (proxy) => {
     const settings = proxy.settings(ETCD)
     if (settings.matching(/^(endpoints\.auto\.sync\.interval|discovery\.srv)$/).length > 0)
       return []
-    return settings
+    const hosts = settings
       .matching(/^endpoints$/)
       .flatMap(({ value }) => value.split(','))
       .map((endpoint) => endpoint.replaceAll(/^\w+:\/\/|:\d+$/g, ''))
+    return [{ name: 'etcd', hosts, fix: 'List all members in its flag --endpoints.' }]
   },
   founder: (workload) =>
     workload

@@ -6,6 +6,7 @@ import { type Answers, answersIn, causeOf } from '../../rules/findings.ts'
 import type { Placed } from '../../model/database-definition.ts'
 import { namesOf, outside } from '../sql-zones/placed.ts'
 import type { GaleraView } from './driver/galera.ts'
+import { EQUAL_WEIGHTS } from './galera-weights.ts'
 import { type Owners, spreadFix } from './risks.ts'
 import { SPLIT_BRAIN } from './rules.ts'
 
@@ -19,7 +20,7 @@ export function galeraRisks(
   // An arbitrator votes too, and the servers don't know its zone.
   const hasArbitrator = views.some(({ galera }) => galera?.size !== servers.length)
   const weights = new Map(views.map(({ pod, galera }) => [pod, galera?.weight]))
-  const equal = new Set(weights.values()).size > 1 ? 'Give all members the same pc.weight. ' : ''
+  const equal = new Set(weights.values()).size > 1 ? `${EQUAL_WEIGHTS} ` : ''
   const topology: Topology = {
     name: 'Galera',
     members: servers.map((one) => answeringMember(one, { votes: weights.get(one.pod) ?? 1 })),

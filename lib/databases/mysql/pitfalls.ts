@@ -1,6 +1,7 @@
 import type { Pitfalls } from '../../topology/pitfalls.ts'
 import { MYSQLD } from './settings.ts'
 import { founderOf } from './founder.ts'
+import { proxySqlRoutes } from './proxysql.ts'
 
 export const MYSQL_PITFALLS: Pitfalls = {
   probes: {
@@ -21,4 +22,5 @@ export const MYSQL_PITFALLS: Pitfalls = {
     ...workload.variables(/_GALERA_CLUSTER_ADDRESS$/),
   ],
   founder: founderOf,
+  proxyRoutes: proxySqlRoutes,
 }

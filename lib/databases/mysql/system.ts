@@ -2,6 +2,7 @@ import { bestSource, derived, isCertain } from '../../model/fact.ts'
 import type { Mode, System } from '../../topology/system.ts'
 import { mysqlFacts } from './facts.ts'
 import { FIXES } from './fixes.ts'
+import { EQUAL_WEIGHTS, galeraWeights } from './galera-weights.ts'
 import { providerOption } from './provider-options.ts'
 import { galeraDelay, groupDelay } from './read-timers.ts'
 import { SPLIT_BRAIN, WRITABLE_REPLICA } from './rules.ts'
@@ -57,7 +58,8 @@ const GALERA: Mode = {
         .some(isCertain)
     )
   },
-  read({ config, servers }) {
+  read(database, around) {
+    const { config, servers, voters } = database
     const settings = config.settings(MYSQLD)
     const isLeftOff =
       config.hasImage(/^mariadb$/) &&
@@ -67,14 +69,21 @@ const GALERA: Mode = {
       .flatMap((name) => providerOption(settings, name))
       .find(({ value }) => /^(true|yes|on|1)$/i.test(value))
     const names = servers.map(({ name }) => name)
+    const weights = galeraWeights(database, around)
+    const isUnequal = new Set(voters.map((one) => weights?.get(one)?.value ?? 1)).size > 1
+    const aboutWeights = weights
+      ? undefined
+      : "The objects don't show the pc.weight of each member."
     return {
+      weights,
       failover: {
+        ...(isUnequal && { fix: `${EQUAL_WEIGHTS} Keep fewer than half of them in each zone.` }),
         delay: galeraDelay(settings),
         writersWithoutMajority: careless && derived(names, careless),
       },
       doubt: isLeftOff
         ? 'MariaDB replicates with Galera only if wsrep_on is set, and that setting was not seen.'
-        : settings.doubtAbout('wsrep_on'),
+        : (settings.doubtAbout('wsrep_on') ?? aboutWeights),
     }
   },
 }

@@ -3,6 +3,7 @@ import type { Configuration } from '../../server-config/configuration.ts'
 import { iniParser } from '../../server-config/formats.ts'
 import type { Dialect } from '../../server-config/settings.ts'
 import type { Part } from '../../topology/parts.ts'
+import type { ProxyRoute } from '../../topology/pitfalls.ts'
 import { labelsOf } from '../../topology/settings.ts'
 import type { Surroundings } from '../../topology/surroundings.ts'
 
@@ -14,7 +15,7 @@ const PGBOUNCER: Dialect = {
 /** Keepalives don't help, because Linux sends none while data waits for its acknowledgement. */
 const TIMEOUTS = ['tcp_user_timeout', 'query_timeout']
 
-const DATABASE_LINE = /^[ \t]*[^\s=]+[ \t]*=(?:.*\s)?host=([^\s'"]+)/gm
+const DATABASE_LINE = /^[ \t]*([^\s=]+)[ \t]*=(?:.*\s)?host=([^\s'"]+)/gm
 const HOST_VARIABLE = /^(DB|DATABASES?|POSTGRESQL)_HOST$/
 
 const poolerSchema = z.object({
@@ -24,10 +25,18 @@ const poolerSchema = z.object({
 })
 
 /** The hosts in the section `[databases]`, or in the variables from which an image writes it. */
-export function pgbouncerHosts(config: Configuration): string[] {
-  const lists = Array.from(config.text.matchAll(DATABASE_LINE), ([, hosts = '']) => hosts)
+export function pgbouncerRoutes(config: Configuration): ProxyRoute[] {
+  const route = (database: string, list: string): ProxyRoute => ({
+    name: database === '*' ? 'all databases' : `database ${database}`,
+    hosts: list.split(','),
+    fix: 'In place of that pod, name a Service that follows a failover.',
+  })
+  const lines = [...config.text.matchAll(DATABASE_LINE)]
   const variables = config.hasImage(/pgbouncer/) ? config.variables(HOST_VARIABLE) : []
-  return [...lists, ...variables.map(({ value }) => value)].flatMap((list) => list.split(','))
+  return [
+    ...lines.map(([, database = '', list = '']) => route(database, list)),
+    ...variables.map(({ value }) => route('*', value)),
+  ]
 }
 
 /** How to make a PgBouncer close its connections to a lost server; undefined if it does, or if its settings were not read. */

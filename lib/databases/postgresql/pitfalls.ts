@@ -1,5 +1,5 @@
 import type { Pitfalls } from '../../topology/pitfalls.ts'
-import { pgbouncerHosts, pgbouncerTimeoutFix } from './pgbouncer.ts'
+import { pgbouncerRoutes, pgbouncerTimeoutFix } from './pgbouncer.ts'
 
 export const POSTGRESQL_PITFALLS: Pitfalls = {
   probes: {
@@ -13,6 +13,6 @@ export const POSTGRESQL_PITFALLS: Pitfalls = {
     },
     instead: 'exec: { command: [pg_isready] }',
   },
-  proxyHosts: pgbouncerHosts,
+  proxyRoutes: pgbouncerRoutes,
   proxyTimeoutFix: pgbouncerTimeoutFix,
 }
