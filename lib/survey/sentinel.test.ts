@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { answersFor, manifest, object } from './testing/manifests.ts'
+import { assess } from './testing/objects.ts'
 
 const GOOD = {
   flags: '--appendonly yes',
@@ -42,4 +43,43 @@ test.for<[Partial<typeof GOOD>, string]>([
   [{ publishNotReadyAddresses: false }, ''],
 ])('%j gives "%s"', ([changes, id]) => {
   expect(risksWith(changes)).toEqual([`async-commits ${id}`.trim()])
+})
+
+test.for<[Partial<typeof GOOD>, string]>([
+  [{ lines: 'rename-command CONFIG ""\nrename-command FLUSHALL ""' }, 'no-failover'],
+  [{ lines: 'rename-command slaveof secret' }, 'no-failover'],
+  [{ flags: "--rename-command CLIENT ''" }, 'no-failover'],
+  [{ flags: `; echo 'rename-command CONFIG ""' >> /data/v.conf` }, 'no-failover'],
+  [{ lines: 'rename-command CONFIG x\nsentinel rename-command main CONFIG x' }, ''],
+  [{ lines: 'rename-command CONFIG x\nsentinel rename-command main INFO y' }, 'no-failover'],
+  [{ lines: 'rename-command FLUSHALL ""\nrename-command REPLICAOF ""' }, ''],
+  [{ lines: '# rename-command CONFIG ""' }, ''],
+])('Sentinel needs some commands: %j gives "%s"', ([changes, id]) => {
+  expect(risksWith(changes)[0]?.replace('async-commits', '').trim()).toBe(id)
+})
+
+const apart = (server: string, sentinel: string, env = {}) =>
+  assess(
+    manifest('db', 'redis', 3, { file: server, env }),
+    manifest('db-sentinel', 'redis', 3, {
+      file: `sentinel monitor main db-0.db 6379 2\n${sentinel}`,
+    }),
+  )[0]!
+
+test("Bitnami's variable switches commands off", () => {
+  const reasonWith = (REDIS_DISABLE_COMMANDS: string) =>
+    apart('', '', { REDIS_DISABLE_COMMANDS }).risks.find(({ id }) => id === 'no-failover')?.reason
+  expect(reasonWith('FLUSHDB,CONFIG')).toContain('CONFIG')
+  expect(reasonWith('FLUSHDB,FLUSHALL')).toBeUndefined()
+})
+
+test.for<[string, string, string | undefined]>([
+  ['requirepass a\nmasterauth a', '', 'sentinel auth-pass'],
+  ['requirepass a', 'sentinel auth-pass main a', 'masterauth'],
+  ['requirepass a\nprimaryauth a', 'sentinel auth-pass main a', undefined],
+  ['requirepass ""', '', undefined],
+  ['', 'requirepass a', undefined],
+])('servers with %j and Sentinels with %j lack %s', ([server, sentinel, missing]) => {
+  const { doubt } = apart(server, sentinel)
+  expect(doubt ? (/"(.*)"/.exec(doubt)?.[1] ?? doubt) : undefined).toBe(missing)
 })

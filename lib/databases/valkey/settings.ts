@@ -19,7 +19,7 @@ export const VALKEY: Dialect = {
   files: /\.conf$/,
   parse: parseValkeyConf,
   programs: /^(redis|valkey)(-server|-sentinel|-stack(-server)?)?$/,
-  repeatable: /^(sentinel\.|save$)/,
+  repeatable: /^(sentinel\.|save$|rename\.command$)/,
 }
 
 export const TO_WRITE = ['min-replicas-to-write', 'min-slaves-to-write']

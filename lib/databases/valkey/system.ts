@@ -12,9 +12,11 @@ import type { Advice } from '../../model/topology.ts'
 import type { Configuration } from '../../server-config/configuration.ts'
 import type { Layout } from '../../topology/layout.ts'
 import type { Reading } from '../../topology/reading.ts'
+import type { Surroundings } from '../../topology/surroundings.ts'
 import type { Mode, System } from '../../topology/system.ts'
 import { valkeyFacts } from './facts.ts'
 import { WAIT_IS_NO_GUARANTEE } from './rules.ts'
+import { doubtAboutPasswords, missingCommand } from './sentinel-access.ts'
 import { sentinelDelay } from './sentinel-delay.ts'
 import { clusterModeIn, TO_WRITE, VALKEY, VALKEY_TLS } from './settings.ts'
 import { VALKEY_PITFALLS } from './pitfalls.ts'
@@ -110,7 +112,7 @@ function isWitness(workload: Configuration): boolean {
   )
 }
 
-function read(database: Layout): Reading {
+function read(database: Layout, around: Surroundings): Reading {
   const { name, config, voters } = database
   const settings = config.settings(VALKEY)
   const toWrite = riskiest(
@@ -128,6 +130,7 @@ function read(database: Layout): Reading {
   return {
     doubt:
       settings.doubtAbout(...TO_WRITE, ...PRIORITY) ??
+      doubtAboutPasswords(database, around) ??
       (priorities.some(({ value }) => value === 0)
         ? 'Sentinel never promotes a server with replica-priority 0, and some of its servers may have it.'
         : undefined),
@@ -146,7 +149,7 @@ function read(database: Layout): Reading {
       toWrite,
     ),
     failover: {
-      obstacle: obstacleOf(database, priorities),
+      obstacle: obstacleOf(database, priorities) ?? missingCommand(database),
       delay: sentinelDelay(config),
       quorum:
         quorum &&

@@ -1,0 +1,52 @@
+/** Settings that protect the servers, and so lock Sentinel or the replicas out. */
+import { derived, type Fact } from '../../model/fact.ts'
+import type { Advice } from '../../model/topology.ts'
+import type { Configuration } from '../../server-config/configuration.ts'
+import type { Layout } from '../../topology/layout.ts'
+import type { Surroundings } from '../../topology/surroundings.ts'
+import { VALKEY } from './settings.ts'
+
+/** Without any one of these, Redis 7.0 and Valkey 9.1 promote no replica. They don't need REPLICAOF. */
+const NEEDED = new Set(['CLIENT', 'CONFIG', 'EXEC', 'INFO', 'PING', 'SLAVEOF', 'SUBSCRIBE'])
+
+/** Says so if the servers lack a command that Sentinel sends. */
+export function missingCommand({ name, config }: Layout): Fact<Advice> | undefined {
+  const settings = config.settings(VALKEY)
+  const wordsOf = ({ value }: Fact<string>): string[] => value.toUpperCase().split(/[\s,]+/)
+  const known = new Set(settings.values('sentinel rename-command').map((one) => wordsOf(one)[1]))
+  const missing = [
+    ...settings.resolved('rename-command').map((one) => derived(wordsOf(one)[0] ?? '', one)),
+    // Bitnami's images write a rename-command for each of these.
+    ...config
+      .variables(/^(REDIS|VALKEY)_DISABLE_COMMANDS$/)
+      .flatMap((list) => wordsOf(list).map((command) => derived(command, list))),
+  ].find(({ value }) => NEEDED.has(value) && !known.has(value))
+  if (!missing) return undefined
+  const advice = {
+    reason: `The servers of ${name} rename or disable the command ${missing.value}, which Sentinel needs for a failover. Without the primary's zone, writes stop.`,
+    fix: `Keep ${missing.value}, and deny it to your applications with an ACL. Or give it a new name, and tell each Sentinel:\nsentinel rename-command MASTER_NAME ${missing.value} NEW_NAME`,
+  }
+  return derived(advice, missing)
+}
+
+/** It is only a doubt, because the missing line may come from a Secret. */
+export function doubtAboutPasswords(
+  { config, parts, servers }: Layout,
+  around: Surroundings,
+): string | undefined {
+  // An operator gives the running processes their passwords.
+  if (parts.some(({ madeFor }) => madeFor !== undefined)) return undefined
+  const withData = parts.filter(({ members }) => members.some((one) => servers.includes(one)))
+  if (!withData.some((part) => asksForPassword(around.configOf(part)))) return undefined
+  if (config.variables(/^(REDIS|VALKEY)_(MASTER|PRIMARY)_PASSWORD/).length > 0) return undefined
+  if (!config.mentions(/(master|primary)auth/i))
+    return 'Its servers ask for a password, but no "masterauth" was seen. Without it, the replicas copy nothing.'
+  return config.mentions(/\bsentinel monitor\b/i) && !config.mentions(/\bauth-pass\b/i)
+    ? 'Its servers ask for a password, but no "sentinel auth-pass" was seen. Without it, Sentinel promotes no replica.'
+    : undefined
+}
+
+function asksForPassword(config: Configuration): boolean {
+  const passwords = config.settings(VALKEY).values('requirepass')
+  return passwords.some(({ value }) => value !== '')
+}
