@@ -60,7 +60,7 @@ export class Configuration {
     return this.pods.flatMap((pod) =>
       pod.variables
         .filter((one) => name.test(one.name) && value.test(one.value))
-        .map((one) => (dialect.fileWins?.(pod) ? guessed(one.value) : one)),
+        .map((one) => (dialect.ignoresVariables?.(pod) ? guessed(one.value) : one)),
     )
   }
 

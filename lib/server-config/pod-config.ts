@@ -12,6 +12,8 @@ export interface Command extends Fact<readonly string[]> {
   readonly program: string
   /** Set if it has ended before the servers start. */
   readonly isInit?: boolean
+  /** Set if an entry point starts it. */
+  readonly hasEntryPoint?: boolean
 }
 
 export interface ConfigFile {
@@ -135,6 +137,12 @@ export function mountsFile({ files, mountPaths }: PodConfig, name: string): bool
   )
 }
 
+/** Whether a pod starts such a server itself, so that no entry point turns variables into settings. */
+export function skipsEntryPoint({ commands }: PodConfig, program: RegExp): boolean {
+  const starts = commands.filter((one) => !one.isInit && program.test(one.program))
+  return starts.some(({ hasEntryPoint }) => !hasEntryPoint)
+}
+
 /**
  * A file without its comments. Unless its name shows another language, it is read like a shell script.
  * MySQL and MariaDB run a comment that begins with `!` or `M!`.
@@ -204,7 +212,10 @@ function startOf(
       (isPath || SHELL_FILE.test(name) || text.startsWith('#!')),
   )
   const text = file?.text ?? (isShell ? operand : undefined)
-  if (text === undefined) return { variables, commands: [own] }
+  if (text === undefined) {
+    const hasEntryPoint = own.hasEntryPoint === true || wordsOf(container.command).length === 0
+    return { variables, commands: [{ ...own, hasEntryPoint }] }
+  }
   const script = parseScript(text)
   // A script that passes its arguments on is an entry point.
   const passed =
@@ -245,19 +256,21 @@ function expanded(text: string, variables: ReadonlyMap<string, string>): string 
 
 function commandOf({ value: words, source }: Fact<readonly string[]>, image: string): Command {
   let at = 0
+  let hasEntryPoint = false
   for (let word = words[0]; word !== undefined; word = words[at]) {
     const name = posix.basename(word)
     const isEntryPoint = /(^|docker-)entrypoint(\.sh)?$/.test(name) && at < words.length - 1
     const own = isEntryPoint || ASSIGNMENT.test(word) ? 0 : WRAPPERS.get(name)
     if (own === undefined) break
+    hasEntryPoint ||= isEntryPoint
     at += own + 1
     if (name !== 'numactl') continue
     while (words[at]?.startsWith('-')) at += /^-[imNCp]$/.test(words[at] ?? '') ? 2 : 1
   }
   const [first = '-', ...args] = words.slice(at)
   return first.startsWith('-')
-    ? { program: image, value: words.slice(at), source }
-    : { program: posix.basename(first), value: args, source }
+    ? { program: image, value: words.slice(at), source, hasEntryPoint: true }
+    : { program: posix.basename(first), value: args, source, hasEntryPoint }
 }
 
 /** The arguments of a program are certain only if the script always starts it, and in one place. */

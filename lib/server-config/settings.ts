@@ -16,8 +16,8 @@ export interface Dialect {
   readonly variables?: RegExp
   /** Set if only the image's entry point reads these variables, and the programs don't. */
   readonly needsEntryPoint?: true
-  /** Whether the pod mounts a file that makes its image ignore these variables. They are then guesses. */
-  readonly fileWins?: (pod: PodConfig) => boolean
+  /** Whether the pod makes its image ignore these variables, as a mounted file may. They are then guesses. */
+  readonly ignoresVariables?: (pod: PodConfig) => boolean
   /** Matches the variables that hold more flags. */
   readonly flagVariables?: RegExp
   /** Set if the server itself puts variables into its files. */
@@ -169,7 +169,7 @@ export class Settings {
           ? one
           : Object.assign(one, { meanings: asGuess(one).meanings }),
       )
-    const areIgnored = dialect.fileWins?.(pod)
+    const areIgnored = dialect.ignoresVariables?.(pod)
     const inVariables = own.flatMap(({ name, value, source }) =>
       prefix?.test(name)
         ? read([[name.replace(prefix, ''), value]], areIgnored ? 'guess' : source)

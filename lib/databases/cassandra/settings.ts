@@ -1,5 +1,5 @@
 import { parseProperties, parseYaml } from '../../server-config/formats.ts'
-import { mountsFile } from '../../server-config/pod-config.ts'
+import { mountsFile, type PodConfig, skipsEntryPoint } from '../../server-config/pod-config.ts'
 import type { Dialect } from '../../server-config/settings.ts'
 
 /** cass-operator puts all files into the variable CONFIG_FILE_DATA. */
@@ -8,11 +8,16 @@ export const CASSANDRA: Dialect = {
   parse: parseYaml,
   programs: /^(cassandra|scylla)$/,
   variables: /^CASSANDRA_(CFG_YAML_)?/,
-  fileWins: (pod) => pod.isBitnami && mountsFile(pod, 'cassandra.yaml'),
+  ignoresVariables: (pod) => keepsFile(pod, 'cassandra.yaml'),
 }
 
 export const RACKDC: Dialect = {
   files: /^cassandra-rackdc\.properties$/,
   parse: parseProperties,
-  fileWins: (pod) => pod.isBitnami && mountsFile(pod, 'cassandra-rackdc.properties'),
+  ignoresVariables: (pod) => keepsFile(pod, 'cassandra-rackdc.properties'),
+}
+
+/** Only the entry point writes the variables into a file. Bitnami's leaves a mounted file alone. */
+function keepsFile(pod: PodConfig, name: string): boolean {
+  return skipsEntryPoint(pod, /^cassandra$/) || (pod.isBitnami && mountsFile(pod, name))
 }

@@ -148,7 +148,7 @@ function constantRack(workload: Configuration): string | undefined {
   const [variable] = workload.variables(/^CASSANDRA_RACK$/)
   const isWritten = workload.pods.some(({ scripts }) => scripts.some((text) => /rackdc/.test(text)))
   const inFile = isWritten ? undefined : workload.settings(RACKDC).only('rack')
-  const isIgnored = workload.pods.some((pod) => RACKDC.fileWins?.(pod))
+  const isIgnored = workload.pods.some((pod) => RACKDC.ignoresVariables?.(pod))
   const rack = isIgnored ? inFile : (variable ?? inFile)
   return rack && isCertain(rack) && !rack.value.includes('$') ? rack.value : undefined
 }

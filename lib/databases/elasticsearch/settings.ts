@@ -9,6 +9,6 @@ export const ELASTICSEARCH: Dialect = {
   expandsFiles: true,
   programs: /^(elasticsearch|opensearch|eswrapper)$/,
   variables: /^(ELASTICSEARCH_|OPENSEARCH_|ES_SETTING_)?/,
-  fileWins: (pod) =>
+  ignoresVariables: (pod) =>
     pod.isBitnami && ['elasticsearch.yml', 'opensearch.yml'].some((name) => mountsFile(pod, name)),
 }

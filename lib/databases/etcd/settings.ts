@@ -9,7 +9,7 @@ export const ETCD: Dialect = {
   variables: /^ETCD_/,
   repeatable: /^endpoints$/,
   // With a file, etcd ignores all variables. Bitnami's image passes one that it finds.
-  fileWins: (pod) =>
+  ignoresVariables: (pod) =>
     (pod.isBitnami && mountsFile(pod, 'etcd.yaml')) ||
     pod.variables.some(({ name }) => name === 'ETCD_CONFIG_FILE') ||
     pod.commands.some(

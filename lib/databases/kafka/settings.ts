@@ -1,14 +1,37 @@
+import { isCertain } from '../../model/fact.ts'
+import type { Configuration } from '../../server-config/configuration.ts'
 import { parseProperties } from '../../server-config/formats.ts'
-import { mountsFile, type PodConfig } from '../../server-config/pod-config.ts'
+import { mountsFile, type PodConfig, skipsEntryPoint } from '../../server-config/pod-config.ts'
 import type { Dialect } from '../../server-config/settings.ts'
+
+const SERVER = /^kafka-server-start(\.sh)?$/
 
 export const KAFKA: Dialect = {
   files: /\.(properties|config)$/,
   parse: parseProperties,
-  programs: /^kafka-server-start(\.sh)?$/,
+  programs: SERVER,
   variables: /^KAFKA_(CFG_)?/,
   needsEntryPoint: true,
-  fileWins: (pod) => pod.isBitnami && mountsFile(pod, 'server.properties'),
+  ignoresVariables: (pod) =>
+    skipsEntryPoint(pod, SERVER) || (pod.isBitnami && mountsFile(pod, 'server.properties')),
+}
+
+/** Says so if one of these settings may never reach the server. */
+export function doubtAboutVariables(
+  config: Configuration,
+  names: readonly string[],
+): string | undefined {
+  if (!config.pods.some((pod) => KAFKA.ignoresVariables?.(pod))) return undefined
+  const name = names.find((one) => {
+    const variable = new RegExp(`^KAFKA_(CFG_)?${one}$`, 'i')
+    return (
+      config.variables(variable).length > 0 && !config.settings(KAFKA).values(one).some(isCertain)
+    )
+  })
+  return (
+    name &&
+    `A variable sets ${name}, but the image ignores it if a pod brings its own command or file.`
+  )
 }
 
 const SAMPLE_FILE = /(^|\/)config\/(kraft\/)?(server|broker)\.properties$/

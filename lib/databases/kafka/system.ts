@@ -15,7 +15,7 @@ import {
   UNCLEAN,
   UNCLEAN_ELECTION,
 } from './rules.ts'
-import { KAFKA } from './settings.ts'
+import { doubtAboutVariables, KAFKA } from './settings.ts'
 import { KAFKA_PITFALLS } from './pitfalls.ts'
 import { doubtAboutVoters, listedRoles } from './voters.ts'
 
@@ -111,6 +111,9 @@ function read(database: Layout): Reading {
     writeQuorum: derived({ servers, reason, fix }, inSync),
     sharding: { isZoneAware },
     fixes: { replicate: `${REPLICATION_FIX} ${ACCEPT_SINGLE_POD}` },
-    doubt: settings.doubtAbout(...IN_SYNC, ...COPIES, UNCLEAN) ?? doubtAboutVoters(database),
+    doubt:
+      settings.doubtAbout(...IN_SYNC, ...COPIES, UNCLEAN) ??
+      doubtAboutVoters(database) ??
+      doubtAboutVariables(database.config, [...IN_SYNC, ...COPIES]),
   }
 }

@@ -1,6 +1,7 @@
+import { ScriptValues } from '../../server-config/script-values.ts'
 import { parseScript } from '../../server-config/shell.ts'
 
-/** A topic that a script creates with kafka-topics.sh. What it leaves out, or takes from a variable, is undefined. */
+/** A topic that a script creates with kafka-topics.sh. What it leaves out, or takes from an unknown variable, is undefined. */
 export interface CreatedTopic {
   readonly name: string
   readonly copies: number | undefined
@@ -8,7 +9,13 @@ export interface CreatedTopic {
   readonly electsUnclean: boolean
 }
 
-export function topicsIn(scripts: string): CreatedTopic[] {
+export function topicsIn(all: string, ofEachWorkload: readonly string[] = [all]): CreatedTopic[] {
+  return ofEachWorkload.flatMap(topicsOfWorkload)
+}
+
+function topicsOfWorkload(scripts: string): CreatedTopic[] {
+  const values = new ScriptValues(scripts)
+  const countsOf = (word = ''): number[] => values.numbers(word).filter((count) => count > 0)
   return scripts
     .replaceAll(/\\\n/g, ' ')
     .split('\n')
@@ -20,13 +27,13 @@ export function topicsIn(scripts: string): CreatedTopic[] {
       if (!words.includes('--create') || name === undefined) return []
       const settings = valuesOf('--config')
       const [inSync] = settings.flatMap(
-        (one) => /^min\.insync\.replicas=(\d+)$/.exec(one)?.[1] ?? [],
+        (one) => /^min\.insync\.replicas=(.+)$/.exec(one)?.[1] ?? [],
       )
       return [
         {
-          name,
-          copies: countOf(valuesOf('--replication-factor')[0]),
-          minInSync: countOf(inSync),
+          name: values.name(name),
+          copies: countsOf(valuesOf('--replication-factor')[0]).at(0),
+          minInSync: countsOf(inSync).at(-1),
           electsUnclean: settings.includes('unclean.leader.election.enable=true'),
         },
       ]
@@ -39,8 +46,4 @@ function callsIn(line: string): (readonly string[])[] {
   const commands = parseScript(line).commands.map(({ words }) => words)
   const quoted = commands.flat().filter((word) => word.length < line.length && /\s/.test(word))
   return [...commands, ...quoted.flatMap((word) => callsIn(word))]
-}
-
-function countOf(text: string | undefined): number | undefined {
-  return Number(text) > 0 ? Number(text) : undefined
 }

@@ -10,6 +10,6 @@ export const MONGOD: Dialect = {
   programs: /^(mongod?|mongodb(-.*-server)?|percona-server-mongodb)$/,
   flagVariables: /^MONGODB_EXTRA_FLAGS$/,
   // Only Bitnami's image reads variables, and names its file so.
-  fileWins: (pod) => mountsFile(pod, 'mongodb.conf'),
+  ignoresVariables: (pod) => mountsFile(pod, 'mongodb.conf'),
   isNested: true,
 }

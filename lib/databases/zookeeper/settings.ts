@@ -10,7 +10,7 @@ const ZOOKEEPER: Dialect = {
   programs: /^start-zookeeper$/,
   variables: /^(ZOO|ZK|ZOOKEEPER)_/,
   // The official image and Bitnami's write this file only if there is none.
-  fileWins: (pod) => mountsFile(pod, 'zoo.cfg'),
+  ignoresVariables: (pod) => mountsFile(pod, 'zoo.cfg'),
 }
 
 export function serverLists(config: Configuration): Fact<string>[] {

@@ -1,29 +1,47 @@
+import { ScriptValues } from '../../../server-config/script-values.ts'
+
 /** A keyspace as a script leaves it. */
 export interface Keyspace {
-  /** As CQL writes it, with quotes if it has any. */
+  /** As CQL writes it, with quotes if it has any. It may contain a variable whose value is unknown. */
   readonly name: string
   /** In all datacenters together. */
   readonly copies: number
   readonly isSimple: boolean
 }
 
-const STATEMENT =
-  /\b(?:CREATE|ALTER)\s+KEYSPACE\s+(?:IF\s+(?:NOT\s+)?EXISTS\s+)?("\w+"|\w+)\s+WITH\s[^;{]{0,80}\{([^}]{0,500})\}/gi
+/** Its `copies` are NaN if a number is unknown. */
+interface Statement extends Keyspace {
+  readonly isAlter: boolean
+}
 
-/** The keyspaces of the CQL in a text. Those whose numbers are variables are left out. */
-export function keyspacesIn(text: string): Keyspace[] {
-  const isAlter = ([statement]: RegExpExecArray): number => Number(/^ALTER/i.test(statement))
-  const statements = [...text.replaceAll('\\', '').matchAll(STATEMENT)].toSorted(
-    (a, b) => isAlter(a) - isAlter(b),
+const STATEMENT =
+  /\b(CREATE|ALTER)\s+KEYSPACE\s+(?:IF\s+(?:NOT\s+)?EXISTS\s+)?([^\s;]+)\s+WITH\s[^;{]{0,80}\{((?:[^{}]|\{[^{}]{0,100}\}){0,500})\}/gi
+const COUNT = /:\s*['"]*(\d+|\$[^\s,'"]+)/g
+
+/** The keyspaces of the CQL in scripts. Those whose numbers are unknown are left out. */
+export function keyspacesIn(all: string, ofEachWorkload: readonly string[] = [all]): Keyspace[] {
+  const statements = ofEachWorkload
+    .flatMap(statementsIn)
+    .toSorted((a, b) => Number(a.isAlter) - Number(b.isAlter))
+  // One variable may stand for several keyspaces, so a later statement doesn't replace it.
+  const last = new Map(
+    statements.map((one) => [one.name.includes('$') ? JSON.stringify(one) : one.name, one]),
   )
-  const last = new Map(statements.map(([, name = '', replication = '']) => [name, replication]))
-  return [...last].flatMap(([name, replication]) => {
-    const copies = [...replication.matchAll(/:\s*'?(\d+)/g)].reduce(
-      (sum, [, count]) => sum + Number(count),
+  return [...last.values()]
+    .filter(({ copies }) => copies > 0)
+    .map(({ name, copies, isSimple }) => ({ name, copies, isSimple }))
+}
+
+function statementsIn(script: string): Statement[] {
+  const values = new ScriptValues(script)
+  const matches = script.replaceAll('\\', '').matchAll(STATEMENT)
+  return Array.from(matches, ([, verb = '', name = '', replication = '']) => ({
+    name: values.name(name),
+    copies: [...replication.matchAll(COUNT)].reduce(
+      (sum, [, count = '']) => sum + (values.numbers(count)[0] ?? Number.NaN),
       0,
-    )
-    return copies === 0 || /:\s*'?\$/.test(replication)
-      ? []
-      : [{ name, copies, isSimple: replication.includes('SimpleStrategy') }]
-  })
+    ),
+    isSimple: replication.includes('SimpleStrategy'),
+    isAlter: verb.toUpperCase() === 'ALTER',
+  }))
 }
