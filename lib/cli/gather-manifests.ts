@@ -2,6 +2,7 @@ import { createReadStream, existsSync, globSync, rmSync, statSync } from 'node:f
 import { mkdtemp, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
+import type { Settings } from '../config/settings.ts'
 import { databaseOf } from '../recognition/known-databases.ts'
 import { type HelmOptions, isChart, renderChart } from '../manifests/read/helm.ts'
 import { findKustomization } from '../manifests/read/kustomize.ts'
@@ -22,6 +23,7 @@ const MAX_MIB = 64
 export async function gatherManifests(
   given: Readonly<Record<string, string | readonly string[]>>,
   helm: HelmOptions,
+  databases: Settings['databases'] = {},
 ): Promise<Record<string, string>> {
   const all = Object.values(given).flat()
   if (helm.values && !all.some(isChart)) {
@@ -41,10 +43,21 @@ export async function gatherManifests(
   const gathered: Record<string, string> = {}
   for (const [name, value] of Object.entries(given)) {
     const [path = '', ...more] = [value].flat()
+    const own = databases[name]
+    if (own?.values && own.manifests !== undefined && !isChart(own.manifests)) {
+      throw new PreflightError(`databases.${name}.values needs a Helm chart.`, {
+        hint: `${own.manifests} is no folder with a Chart.yaml.`,
+      })
+    }
     const staysPut = more.length === 0 && !isStream(path) && !isChart(path)
-    gathered[name] = staysPut ? path : await copyAll([path, ...more], helm)
+    gathered[name] = staysPut ? path : await copyAll([path, ...more], withValues(helm, own))
   }
   return gathered
+}
+
+/** The files of `--values` come last, so that they override those of a database's settings. */
+export function withValues(helm: HelmOptions, own: Pick<HelmOptions, 'values'> = {}): HelmOptions {
+  return { ...helm, values: [...(own.values ?? []), ...(helm.values ?? [])] }
 }
 
 /**

@@ -17,6 +17,8 @@ export function readHabits(program: Command, args: readonly string[]): readonly 
     program.commands.find((command) => command.name() === first),
     args,
   )
+  // The long form of -f has another name in `run` and `plan`.
+  if (first === 'survey') return args.map((arg) => arg.replace(/^--manifests(?==|$)/, '--file'))
   const [flag = ''] = first.split('=')
   const takers = program.commands
     .filter(({ options }) => options.some(({ long, short }) => flag === long || flag === short))

@@ -9,7 +9,7 @@ import { completionCommand } from './completion.ts'
 import { doctorCommand } from './doctor/doctor.ts'
 import { defaultExisting } from '../plan/discover.ts'
 import { surveyCommandsFor } from './chart-advice.ts'
-import { gatherManifests, refusePathFilters } from './gather-manifests.ts'
+import { gatherManifests, refusePathFilters, withValues } from './gather-manifests.ts'
 import { initCommand } from './init/init.ts'
 import { addKubectlFlags } from './kubectl-flags.ts'
 import { labCommand } from './lab.ts'
@@ -100,8 +100,11 @@ async function applySettings(command: Command): Promise<void> {
   // Broken manifests must not keep `cleanup` from its work.
   if (!['run', 'plan', 'list'].includes(command.name())) return
   const paths: Record<string, string | string[]> = command.getOptionValue('manifests') ?? {}
-  const manifests = await gatherManifests(paths, command.opts())
-  const charts = surveyCommandsFor(Object.values(paths).flat(), command.opts())
+  const { databases = {} } = settings
+  const manifests = await gatherManifests(paths, command.opts(), databases)
+  const charts = Object.entries(paths).flatMap(([name, own]) =>
+    surveyCommandsFor([own].flat(), withValues(command.opts(), databases[name])),
+  )
   command.setOptionValue('surveyCommands', charts)
   // A new value has no source any more.
   const hasManifestsFlag = given('manifests')
@@ -109,7 +112,11 @@ async function applySettings(command: Command): Promise<void> {
   command.setOptionValue('hasManifestsFlag', hasManifestsFlag)
   const { [UNNAMED]: _path, ...named } = manifests
   const { namespace } = command.opts<HelmOptions>()
-  const others = await gatherManifests(otherSetups(settings, named), namespace ? { namespace } : {})
+  const others = await gatherManifests(
+    otherSetups(settings, named),
+    namespace ? { namespace } : {},
+    databases,
+  )
   await openProject(settings, { ...others, ...named })
   const hasChosen =
     ['existing', 'tier', 'tags', 'resume'].some(given) ||

@@ -169,6 +169,12 @@ test.for<[string, string, NodeJS.ProcessEnv, RegExp]>([
   ['unknown fault', `export default { faults: ['cordon'] }`, {}, /config-\d+\.ts: faults\.0: /],
   ['no default', 'export const x = 1', {}, /has no default export/],
   ['no TypeScript', 'export default {', {}, /can't be loaded/],
+  [
+    'values without a chart',
+    `export default { databases: { a: { values: ['v'] } } }`,
+    {},
+    /databases\.a: can have values only beside manifests/,
+  ],
   ['no pattern', `export default { production: { values: '(' } }`, {}, /not a regular expression/],
   ['a variable', 'export default {}', { ZONEFALL_BUDGET_USD: 'x' }, /^ZONEFALL_BUDGET_USD: budg/],
   ['no setting at all', 'export default 3', {}, /the settings: /],

@@ -1,5 +1,6 @@
 import { stat } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
+import { pathToFileURL } from 'node:url'
 import { allDatabases, setDefinitions } from '../recognition/known-databases.ts'
 import { PreflightError } from '../model/errors.ts'
 import { importUserFile } from '../std/import-user-file.ts'
@@ -62,15 +63,22 @@ async function importDefault(path: string): Promise<unknown> {
   try {
     loaded = await importUserFile(path)
   } catch (error) {
-    throw new PreflightError(`The config file ${path} can't be loaded.`, {
+    throw new PreflightError(`The config file ${path}${lineOf(error, path)} can't be loaded.`, {
       cause: error,
-      hint: `node --check ${path} shows where; npx zonefall init writes a new one.`,
+      hint: 'npx zonefall init --print shows a whole config file.',
     })
   }
   if (typeof loaded === 'object' && loaded !== null && 'default' in loaded) return loaded.default
   throw new PreflightError(`The config file ${path} has no default export.`, {
     hint: 'It should end in: export default defineConfig({ … })',
   })
+}
+
+/** `:12` if the error's stack names line 12 of the file; otherwise empty. */
+function lineOf(error: unknown, path: string): string {
+  // V8 gives the previous statement's line for an unknown name right after `export default`.
+  if (!(error instanceof Error) || error instanceof ReferenceError) return ''
+  return /^:\d+/.exec(error.stack?.split(pathToFileURL(path).href)[1] ?? '')?.[0] ?? ''
 }
 
 /** An error names the variable if the environment has the wrong setting, otherwise the file. */

@@ -86,6 +86,8 @@ const database = z.strictObject({
   database: z.string().exactOptional(),
   /** Your own manifests in place of `manifests/NAME`. */
   manifests: z.string().exactOptional(),
+  /** Files with values, if `manifests` is a Helm chart. A later file overrides an earlier one. */
+  values: z.array(z.string().min(1)).exactOptional(),
   /** A database that already runs: `NAMESPACE/NAME` or `NAMESPACE/SELECTOR`. */
   existing: z.string().min(1).exactOptional(),
   /** For the database's driver, such as the write concern. */
@@ -154,10 +156,15 @@ export const settingsSchema = z.strictObject({
   databases: z
     .record(
       setupName,
-      database.refine(
-        ({ manifests, existing }) => manifests === undefined || existing === undefined,
-        'can have manifests or existing, but not both',
-      ),
+      database
+        .refine(
+          ({ manifests, existing }) => manifests === undefined || existing === undefined,
+          'can have manifests or existing, but not both',
+        )
+        .refine(
+          ({ manifests, values }) => manifests !== undefined || values === undefined,
+          'can have values only beside manifests',
+        ),
     )
     .exactOptional(),
   /**
@@ -226,8 +233,16 @@ export type Settings = z.infer<typeof settingsSchema>
 export function accessOf({ databases = {} }: Settings): AccessBySystem {
   return Object.fromEntries(
     Object.entries(databases).flatMap(
-      ([name, { database: _database, manifests: _manifests, existing: _existing, ...access }]) =>
-        Object.keys(access).length === 0 ? [] : [[name, access] as const],
+      ([
+        name,
+        {
+          database: _database,
+          manifests: _manifests,
+          values: _values,
+          existing: _existing,
+          ...access
+        },
+      ]) => (Object.keys(access).length === 0 ? [] : [[name, access] as const]),
     ),
   )
 }

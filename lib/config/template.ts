@@ -82,6 +82,8 @@ export default defineConfig({
     // A setup with a name of your own. Its scenarios are in scenarios/orders/. Without \`database\`,
     // zonefall recognizes it in the manifests.
     // orders: { manifests: './deploy/orders', database: 'postgresql' },
+    // A Helm chart, and the files with its values.
+    // payments: { manifests: './charts/payments', values: ['./production.yaml'] },
     // Options of the driver, as your applications have them.
     // mongodb: { options: { w: 'majority' } },
     // A database that already runs, and the labels by which its NetworkPolicy lets clients in.

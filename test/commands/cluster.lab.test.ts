@@ -1,3 +1,4 @@
+import { spawnSync } from 'node:child_process'
 import { cp, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -204,6 +205,21 @@ describe('Secrets of a database', () => {
       await core.deleteNamespacedSecret({ name: 'root', namespace })
     }
     expect(await checkSecrets(tenant, 'ours', settings)).toMatchObject([{ state: 'problem' }])
+  })
+
+  test.skipIf(spawnSync('helm', ['version']).error)('are looked for in a chart', async () => {
+    const [manifests, values] = [join(dir, 'payments'), join(dir, 'values.yaml')]
+    await cp(join(INSTALL_ROOT, 'examples/charts/payments'), manifests, { recursive: true })
+    const container = '{ name: c, envFrom: [{ secretRef: { name: {{ .Values.secret }} } }] }'
+    await writeFile(
+      join(manifests, 'templates/job.yaml'),
+      `apiVersion: batch/v1\nkind: Job\nmetadata: { name: j }\nspec: { template: { spec: { containers: [${container}] } } }`,
+    )
+    await writeFile(values, 'secret: from-values')
+    const databases = { payments: { manifests, values: [values] } }
+    expect(await checkSecrets(api, undefined, { databases })).toMatchObject([
+      { state: 'problem', text: expect.stringContaining('The Secret from-values') },
+    ])
   })
 })
 

@@ -83,6 +83,46 @@ test.skipIf(spawnSync('helm', ['version']).error)(
   180_000,
 )
 
+test.skipIf(spawnSync('helm', ['version']).error)(
+  'the command of a suite renders its chart with the setting values, and then with --values',
+  () => {
+    const { stdout, stderr, status } = bash(`set -e
+      mkdir -p valued/chart/templates valued/scenarios/orders && cd valued && echo {} > package.json
+      echo '{ apiVersion: v2, name: db, version: 1.0.0 }' > chart/Chart.yaml
+      cp "$DB"/*.yaml chart/templates
+      echo '{ apiVersion: v1, kind: ConfigMap, metadata: { name: {{ required "a" .Values.a }}-{{ .Values.b }} } }' > chart/templates/map.yaml
+      echo '{ a: setting, b: setting }' > prod.yaml
+      echo '{ b: flag }' > more.yaml
+      echo "import { eachZone } from 'zonefall'; eachZone()" > scenarios/orders/each-zone.scenario.ts
+      echo "export default { databases: { orders: { manifests: './chart', values: ['prod.yaml'] } } }" > zonefall.config.ts
+      zonefall plan $(zonefall list --suites | sed -n 's/^npx zonefall run //p') --values more.yaml`)
+    expect({ status, stderr }).toMatchObject({ status: 0 })
+    expect(stdout).toContain('setting-flag')
+    expect(stdout).toContain('survey -f chart --values prod.yaml --values more.yaml')
+  },
+  180_000,
+)
+
+test('the setting values is refused for manifests that are no chart', async () => {
+  const databases = { db: { manifests: DB, values: ['prod.yaml'] } }
+  await expect(gatherManifests({ db: DB }, {}, databases)).rejects.toThrow(
+    'databases.db.values needs a Helm chart',
+  )
+})
+
+test('survey takes the long flag of run for its files', () => {
+  expect(bash('zonefall survey --manifests "$DB"').stdout).toContain('Cassandra')
+}, 60_000)
+
+test.for([
+  ['export default { a: 1,, }', "config.ts:3 can't"],
+  ['export default { a: process.env.NONE.trim() }', "config.ts:3 can't"],
+  ['export default defineConfig({})', "config.ts can't be loaded. (defineConfig is not defined)"],
+])('an error in the config file is located: %s', { timeout: 60_000 }, ([text, expected]) => {
+  writeFileSync(join(dir, 'broken config.ts'), `\n\n${text}`)
+  expect(bash('zonefall list --config "broken config.ts"').stderr).toContain(expected)
+})
+
 test('input that would be ignored is refused', async () => {
   await expect(gatherManifests({ db: DB }, { values: ['x'] })).rejects.toThrow('needs a Helm chart')
   await expect(gatherManifests({ db: ['-', '-'] }, {})).rejects.toThrow('only once')

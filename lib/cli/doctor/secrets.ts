@@ -5,6 +5,7 @@ import { CONSENT } from '../../model/safety-rules.ts'
 import { setupManifests } from '../../project/setup-manifests.ts'
 import { Cluster, explainApiError } from '../../kube/client/cluster.ts'
 import { EXISTING_SETUP } from '../../model/existing-database.ts'
+import { gatherManifests } from '../gather-manifests.ts'
 import type { Finding } from './finding.ts'
 
 /**
@@ -22,8 +23,9 @@ export async function checkSecrets(
   const findings: Finding[] = []
   for (const [setup, database] of Object.entries(settings.databases ?? {})) {
     if (setup === EXISTING_SETUP || database.existing !== undefined) continue
-    const given = database.manifests === undefined ? {} : { [setup]: database.manifests }
+    const paths = database.manifests === undefined ? {} : { [setup]: database.manifests }
     try {
+      const given = await gatherManifests(paths, namespace ? { namespace } : {}, settings.databases)
       const needed = neededObjects(await setupManifests(setup, given), access[setup])
       if (needed.length === 0) continue
       const found = await findNeeded(cluster, namespace ?? CONSENT.namespace, needed)
