@@ -6,9 +6,9 @@ const SUMMARIES: Readonly<Record<string, string>> = {
   run: 'run scenarios on a target, undo everything, and report',
   list: 'list scenarios with their tier, tags and needs',
   plan: 'show what a run would touch, how long it takes and what it costs',
-  survey: "tell which databases of a cluster wouldn't survive; only reads",
+  survey: 'find the risks of databases in manifests or a cluster; only reads',
   doctor: 'check this machine or a cluster, and say how to fix problems',
-  init: "write a config file, an example scenario or a cluster's consent",
+  init: "write a config file, an example, a workflow or a cluster's consent",
   cleanup: 'undo what interrupted runs and runs with --keep left behind',
   report: 'print the result of a past run',
   lab: 'use the lab on its own',
@@ -24,7 +24,9 @@ export function overview(
   commands: readonly Command[] = Object.keys(SUMMARIES).map((name) => new Command(name)),
 ): Command {
   const program = new Command('zonefall')
-    .description('Proves that a database on Kubernetes survives the loss of an availability zone.')
+    .description(
+      'Tests whether a database on Kubernetes survives the loss of an availability zone.',
+    )
     .enablePositionalOptions()
     .version(manifest.version)
     .configureHelp({

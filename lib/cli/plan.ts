@@ -75,8 +75,12 @@ export function planCommand(): Command {
     })
 }
 
+interface QuickFlag {
+  readonly quick?: boolean | undefined
+}
+
 /** A plan for a person to read. */
-export function planText(plan: Plan, flags: ChartFlags = {}): string {
+export function planText(plan: Plan, flags: ChartFlags & QuickFlag = {}): string {
   return [
     ...whereText(plan),
     ...plan.notes,
@@ -89,7 +93,7 @@ export function planText(plan: Plan, flags: ChartFlags = {}): string {
       ...(skippedBecause === null ? [] : [`  would be skipped: ${skippedBecause}`]),
     ]),
     '',
-    ...zoneTestText(plan),
+    ...zoneTestText(plan, flags),
     ...risksText(plan, flags),
     ...imagesText(plan),
     ...(plan.creates.length > 0
@@ -124,7 +128,7 @@ export function planText(plan: Plan, flags: ChartFlags = {}): string {
   ].join('\n')
 }
 
-function zoneTestText({ scenarios, existing }: Plan): string[] {
+function zoneTestText({ scenarios, existing }: Plan, { quick }: QuickFlag): string[] {
   const trials = scenarios.filter(
     ({ options, skippedBecause }) => options.eachZone && skippedBecause === null,
   )
@@ -139,7 +143,9 @@ function zoneTestText({ scenarios, existing }: Plan): string[] {
       ? ['  It also makes a zone sick for 90 s at a time: packet loss, a link cut, hung volumes.']
       : []),
     '  It makes a server of each zone the primary before it takes that zone, if it can.',
-    "  One outage lasts past Kubernetes' evictions, about six minutes, unless run gets --quick.",
+    quick
+      ? '  With --quick, no outage is long. A zone that was cut off gets no outage, unless a risk calls for one.'
+      : "  One outage lasts past Kubernetes' evictions, about six minutes, unless run gets --quick.",
     '  It stops at the first failure, unless run gets --keep-going.',
     '',
   ]

@@ -146,7 +146,8 @@ export function parseManifests(
 
 const NAME_HINT = 'Give it a metadata.name: other objects can’t refer to a name that is generated.'
 const VALUES_HINT = 'If these are the values of a Helm chart, use -f CHART --values FILE.'
-const HELM_HINT = 'Render Helm charts first: helm template NAME CHART > rendered.yaml'
+const HELM_HINT =
+  'If this is part of a Helm chart, give -f the folder with its Chart.yaml, or the output of helm template.'
 
 const QUOTES_HINT =
   'Put it in quotes: without them, no, on and y are true or false, and 1e3 is a number.'

@@ -33,7 +33,7 @@ test('a file with a few aliases needs only its own share, so any number of them 
 })
 
 test.each([
-  ['name: {{ .Values.name }}', 'Render Helm charts first'],
+  ['name: {{ .Values.name }}', 'the folder with its Chart.yaml'],
   ['[{"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "a"}}]', 'kind: List'],
   [`a: b: "${'{{'.repeat(500_000)}"\n\u{A0}`, 'no-break spaces'],
 ])('a text that is no manifest gets its own hint (%#)', (text, hint) => {
