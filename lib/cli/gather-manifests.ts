@@ -2,13 +2,13 @@ import { createReadStream, existsSync, globSync, rmSync, statSync } from 'node:f
 import { mkdtemp, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
-import type { Settings } from '../config/settings.ts'
 import { databaseOf } from '../recognition/known-databases.ts'
 import { type HelmOptions, isChart, renderChart } from '../manifests/read/helm.ts'
 import { findKustomization } from '../manifests/read/kustomize.ts'
 import { loadManifests, nameCopy } from '../manifests/manifests.ts'
 import { PreflightError } from '../model/errors.ts'
 import { tellOnce } from '../project/notices.ts'
+import { type Databases, type ManifestPaths, withValues } from './chart-values.ts'
 
 const STDIN = '-'
 /** A pipe may never end. The reader of manifests has its own, lower limit. */
@@ -21,9 +21,9 @@ const MAX_MIB = 64
  * @throws PreflightError for input that can't be read or rendered
  */
 export async function gatherManifests(
-  given: Readonly<Record<string, string | readonly string[]>>,
+  given: ManifestPaths,
   helm: HelmOptions,
-  databases: Settings['databases'] = {},
+  databases: Databases = {},
 ): Promise<Record<string, string>> {
   const all = Object.values(given).flat()
   if (helm.values && !all.some(isChart)) {
@@ -53,11 +53,6 @@ export async function gatherManifests(
     gathered[name] = staysPut ? path : await copyAll([path, ...more], withValues(helm, own))
   }
   return gathered
-}
-
-/** The files of `--values` come last, so that they override those of a database's settings. */
-export function withValues(helm: HelmOptions, own: Pick<HelmOptions, 'values'> = {}): HelmOptions {
-  return { ...helm, values: [...(own.values ?? []), ...(helm.values ?? [])] }
 }
 
 /**

@@ -9,7 +9,8 @@ import { completionCommand } from './completion.ts'
 import { doctorCommand } from './doctor/doctor.ts'
 import { defaultExisting } from '../plan/discover.ts'
 import { surveyCommandsFor } from './chart-advice.ts'
-import { gatherManifests, refusePathFilters, withValues } from './gather-manifests.ts'
+import { tellOfSharedValues, withUnnamedChart, withValues } from './chart-values.ts'
+import { gatherManifests, refusePathFilters } from './gather-manifests.ts'
 import { initCommand } from './init/init.ts'
 import { addKubectlFlags } from './kubectl-flags.ts'
 import { labCommand } from './lab.ts'
@@ -100,7 +101,8 @@ async function applySettings(command: Command): Promise<void> {
   // Broken manifests must not keep `cleanup` from its work.
   if (!['run', 'plan', 'list'].includes(command.name())) return
   const paths: Record<string, string | string[]> = command.getOptionValue('manifests') ?? {}
-  const { databases = {} } = settings
+  const databases = withUnnamedChart(settings.databases ?? {}, paths, command.args)
+  tellOfSharedValues(paths, command.opts())
   const manifests = await gatherManifests(paths, command.opts(), databases)
   const charts = Object.entries(paths).flatMap(([name, own]) =>
     surveyCommandsFor([own].flat(), withValues(command.opts(), databases[name])),

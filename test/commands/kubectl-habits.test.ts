@@ -95,9 +95,11 @@ test.skipIf(spawnSync('helm', ['version']).error)(
       echo '{ b: flag }' > more.yaml
       echo "import { eachZone } from 'zonefall'; eachZone()" > scenarios/orders/each-zone.scenario.ts
       echo "export default { databases: { orders: { manifests: './chart', values: ['prod.yaml'] } } }" > zonefall.config.ts
-      zonefall plan $(zonefall list --suites | sed -n 's/^npx zonefall run //p') --values more.yaml`)
+      zonefall plan $(zonefall list --suites | sed -n 's/^npx zonefall run //p') --values more.yaml
+      zonefall plan -f ./chart`)
     expect({ status, stderr }).toMatchObject({ status: 0 })
     expect(stdout).toContain('setting-flag')
+    expect(stdout).toContain('setting-setting')
     expect(stdout).toContain('survey -f chart --values prod.yaml --values more.yaml')
   },
   180_000,
