@@ -170,3 +170,22 @@ test('CloudNativePG passes the labels on to the pods that it makes', async () =>
     spec: { inheritedMetadata: { labels: { 'zonefall.io/run': 'r1', role: 'database' } } },
   })
 })
+
+test.for([
+  ['{ name: p, namespace: db }', 'db', 'default'],
+  ['{ name: p }', 'default', 'default'],
+  ['{ name: p, namespace: db }', 'other', 'other'],
+  ['{ name: p, namespace: db }', 'default', 'default-k3f9'],
+])('the pod %s keeps the meaning of an anti-affinity for %s', ([metadata, before, after]) => {
+  const terms = `[{ topologyKey: zone, namespaces: [${before}] }]`
+  const text = `{ apiVersion: v1, kind: Pod, metadata: ${metadata}, spec: { affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: ${terms} } } } }`
+  const moved = retarget(parseManifests(text, 'pod.yaml'), { ...OPTIONS, namespace: 'default' })
+  expect(JSON.stringify(moved)).toContain(`"namespaces":["${after}"]`)
+})
+
+test('an expression that selects the namespace by its name follows the objects', () => {
+  const selector = '{ matchExpressions: [{ key: kubernetes.io/metadata.name, values: [db, a] }] }'
+  const text = `{ apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, metadata: { name: p, namespace: db }, spec: { ingress: [{ from: [{ namespaceSelector: ${selector} }] }] } }`
+  const moved = retarget(parseManifests(text, 'policy.yaml'), OPTIONS)
+  expect(JSON.stringify(moved)).toContain('"values":["zonefall-x","a"]')
+})

@@ -115,6 +115,12 @@ export function retarget(
   const nameOf = (kind: string, name: string): string =>
     renamed.has(`${kind}/${name}`) ? `${name}${options.suffix}` : name
   const { homes, rewrite } = ownNames(objects, options.namespace)
+  const used = new Set(objects.map(({ object }) => object.metadata.namespace))
+  // A rule about the pods of a foreign namespace must not begin to apply to the database's own.
+  const inAffinity = (namespace: string, { metadata }: ManifestObject['object']): string => {
+    if ((metadata.namespace === undefined ? homes : used).has(namespace)) return options.namespace
+    return namespace === options.namespace ? `${namespace}${options.suffix}` : namespace
+  }
   return objects
     .filter(({ object }) => object.kind !== 'Namespace')
     .map(({ object, origin }) => {
@@ -124,7 +130,9 @@ export function retarget(
         // References such as roleRef and subjects.
         if (key === 'name' && typeof beside['kind'] === 'string')
           return nameOf(beside['kind'], text)
-        const field = key === 'value' && typeof beside['name'] === 'string' ? beside['name'] : key
+        if (key === 'namespaces' && 'topologyKey' in beside) return inAffinity(text, object)
+        const label = key === 'value' ? beside['name'] : key === 'values' ? beside['key'] : key
+        const field = typeof label === 'string' ? label : key
         if (NAMESPACE_FIELD.test(field) && homes.has(text)) return options.namespace
         return rewrite(text)
       })
