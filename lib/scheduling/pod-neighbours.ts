@@ -98,22 +98,26 @@ export function breaksPodAffinity(node: V1Node, { pod, nodes, pods }: Neighbourh
   return !together.every((term) => wanted.some(({ at }) => isNear(at, term)))
 }
 
-/**
- * Whether a term of one pod applies to another pod. The only known label of a namespace is its
- * name.
- */
-function isMeant(
+/** Whether a term of one pod applies to another pod. */
+function isMeant(other: V1Pod, owner: V1Pod, term: V1PodAffinityTerm): boolean {
+  return (
+    isInItsNamespaces(other, owner, term) &&
+    selects(term.labelSelector, other.metadata?.labels ?? {})
+  )
+}
+
+/** The only known label of a namespace is its name. */
+export function isInItsNamespaces(
   other: V1Pod,
   owner: V1Pod,
-  { labelSelector, namespaces = [], namespaceSelector }: V1PodAffinityTerm,
+  { namespaces = [], namespaceSelector }: V1PodAffinityTerm,
 ): boolean {
   const namespace = other.metadata?.namespace ?? ''
   const isOwn = namespaces.length === 0 && namespaceSelector === undefined
-  const isThere = isOwn
+  return isOwn
     ? namespace === (owner.metadata?.namespace ?? '')
     : namespaces.includes(namespace) ||
-      selects(namespaceSelector, { 'kubernetes.io/metadata.name': namespace })
-  return isThere && selects(labelSelector, other.metadata?.labels ?? {})
+        selects(namespaceSelector, { 'kubernetes.io/metadata.name': namespace })
 }
 
 /**

@@ -26,8 +26,15 @@ export class ScriptValues {
       .toSorted((a, b) => a - b)
   }
 
-  #valuesOf(word: string): string[] {
-    this.#variables ??= assignmentsIn(this.#script)
-    return resolved(guessed(word), this.#variables).map(({ value }) => value)
+  #valuesOf(text: string): string[] {
+    this.#variables ??= assignmentsIn(withoutDefaultArguments(this.#script))
+    return resolved(guessed(withoutDefaultArguments(text)), this.#variables).map(
+      ({ value }) => value,
+    )
   }
+}
+
+/** The default in `${2:-1}` says nothing about the calls of a function. */
+function withoutDefaultArguments(text: string): string {
+  return text.replaceAll(/\$\{(\d):?-[^{}]*\}/g, '$$$1')
 }

@@ -324,6 +324,11 @@ test.for<[object, string]>([
   [{ namespaces: ['staging'] }, 'no-zone-spread'],
   [{ namespaces: ['staging', 'default'] }, CLEAR],
   [{ namespaces: ['staging'], namespaceSelector: {} }, CLEAR],
+  [
+    { namespaceSelector: { matchLabels: { 'kubernetes.io/metadata.name': 'a' } } },
+    'no-zone-spread',
+  ],
+  [{ namespaceSelector: { matchLabels: { 'kubernetes.io/metadata.name': 'default' } } }, CLEAR],
   [{ mismatchLabelKeys: ['controller-revision-hash'] }, 'no-zone-spread'],
 ])('an anti-affinity with %j: %s', ([more, expected]) => {
   const rule = { topologyKey: ZONE_LABEL, labelSelector: {}, ...more }

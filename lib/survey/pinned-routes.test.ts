@@ -21,6 +21,7 @@ const server = (n: number, options = 'check') => `  server s${n} db-${n}.db:3306
 const listen = (port: number, ...lines: string[]) =>
   `listen l${port}\n  bind *:${port}\n${lines.join('')}`
 const all = [0, 1, 2].map((n) => server(n))
+const unchecked = [0, 1, 2].map((n) => server(n, ''))
 const backups = server(1, 'backup') + server(2, 'backup')
 const split = listen(3306, server(0)) + listen(3307, server(1), server(2))
 const backends = `backend first\n${server(0)}backend rest\n${server(1)}${server(2)}`
@@ -42,6 +43,16 @@ test.for<[string, string, string, object[]?]>([
     listen(3307, '  default-server check\n', ...all) + listen(3306, server(0, ''), backups),
     PINNED,
   ],
+  ['three servers, and no check', listen(3306, ...unchecked), PINNED],
+  ['no check, but redispatch', listen(3306, '  option redispatch\n', ...unchecked), CLEAR],
+  [
+    'backups, and redispatch',
+    listen(3306, '  option redispatch\n', server(0, ''), backups),
+    PINNED,
+  ],
+  ['backups, and only resolvers', listen(3306, server(0, 'resolvers dns'), backups), PINNED],
+  ['a variable for the namespace', listen(3306, 'server s "db-0.db.${NS}.svc:3306" check'), PINNED],
+  ['a pod of another namespace', listen(3306, 'server s db-0.db.other.svc:3306 check'), CLEAR],
   ['a frontend with one backend', frontend + backends, PINNED],
   [
     'a frontend with a second backend',
@@ -62,9 +73,23 @@ test.for<[string, string, string, object[]?]>([
 test('the fix for unused backups is a check', () => {
   const [database] = assess(galera, proxy('haproxy', listen(3306, server(0, ''), backups)))
   expect(database?.risks[0]).toMatchObject({
-    reason: expect.stringContaining('listen l3306 only to db-0'),
+    reason: expect.stringContaining('listen l3306 to db-0. It has no check'),
     fix: expect.stringContaining('default-server check'),
   })
+})
+
+test.for([
+  ['db-0', PINNED],
+  ['db-0.default.svc.cluster.local', PINNED],
+  ['db-0.other.svc', CLEAR],
+])('HAProxy in front of the Service %s, which each pod has', ([host, expected]) => {
+  const services = [0, 1, 2].flatMap((n) =>
+    object('Service', `db-${n}`, {
+      spec: { selector: { 'statefulset.kubernetes.io/pod-name': `db-${n}` } },
+    }),
+  )
+  const front = proxy('haproxy', listen(3306, `server s ${host}:3306 check`))
+  expect(answersFor([galera, services, front])).toEqual([expected])
 })
 
 test('the proxies behind one Service may each lead to another server', () => {
@@ -93,15 +118,48 @@ test.for<[string, TestObject[], string]>([
   ['three writers', proxySql([10, 10, 10]), CLEAR],
   ['hostgroups for Galera', proxySql([10, 20, 20], moving('galera')), CLEAR],
   ['those hostgroups, but one server', proxySql([10], moving('galera')), PINNED],
+  ['those hostgroups in a comment', proxySql([10, 20, 20], `/*\n${moving('galera')}\n*/`), PINNED],
   ['a scheduler', proxySql([10, 20, 20], 'scheduler=({ id=1, filename="/check" })'), CLEAR],
 ])('ProxySQL with %s', ([, objects, expected]) => {
   expect(answersFor([galera, objects])).toEqual([expected])
 })
 
-test('PgBouncer with one server for writes, and the others for reads', () => {
-  const patroni = manifest('db', 'patroni', 3, {
-    file: 'bootstrap: { dcs: { synchronous_mode: true, synchronous_mode_strict: true } }',
+const patroni = manifest('db', 'patroni', 3, {
+  file: 'bootstrap: { dcs: { synchronous_mode: true, synchronous_mode_strict: true } }',
+})
+
+test('HAProxy must ask for the primary if only one server takes writes', () => {
+  const withCheck = (lines: string) =>
+    assess(
+      patroni,
+      proxy('haproxy', listen(3306, `${lines}\n`, server(0), backups).replaceAll('3306', '5432')),
+    )[0]!.risks.filter(({ id }) => id === PINNED)
+  const [risk] = withCheck('')
+  expect(risk).toMatchObject({ id: PINNED, reason: expect.stringContaining('for its role') })
+  expect(withCheck(risk!.fix.replace(/.*\n/, ''))).toEqual([])
+})
+
+test.for<[string, Record<string, string>, string]>([
+  ['* = host = db-0.db port = 5432', {}, PINNED],
+  ["app = dbname=app host='db-0.db'", {}, PINNED],
+  [';app = host=db-0.db\napp = host=db', {}, CLEAR],
+  ['app = host=${PRIMARY}', { PRIMARY: 'db-0.db' }, PINNED],
+  ['', { DB_HOST: 'db-0.db.$(NS).svc.cluster.local' }, PINNED],
+  ['', { DATABASE_URL: 'postgres://app:p@ss@db-0.db:5432/app' }, PINNED],
+  ['', { DATABASE_URLS: 'postgres://app:pw@db/a,postgres://app:pw@db-0.db/b' }, PINNED],
+  ['', { DATABASE_URL: 'postgres://app:pw@db:5432/app' }, CLEAR],
+  ['', { PGBOUNCER_DSN_0: 'app=host=db-0.db port=5432' }, PINNED],
+])('PgBouncer with %j and the variables %j', ([lines, env, expected]) => {
+  const front = manifest('front', 'pgbouncer', 3, {
+    kind: 'Deployment',
+    file: `[databases]\n${lines}`,
+    env: { ...env, TCP_USER_TIMEOUT: '10000' },
   })
+  const service = object('Service', 'front', { spec: { selector: { app: 'front' } } })
+  expect(answersFor([patroni, front, service])).toEqual([expected])
+})
+
+test('PgBouncer with one server for writes, and the others for reads', () => {
   const answersWith = (host: string) =>
     answersFor([
       patroni,

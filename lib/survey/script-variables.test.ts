@@ -21,6 +21,20 @@ test.for<[string, TestObject[][], string[]]>([
   ['a number from Kubernetes', [job(cql('shop', "'$(RF)'"), { RF: '2' })], ['shop 2']],
   ['a default', [job(cql('shop', '${RF:-1}'))], ['shop 1']],
   ['a default that is replaced', [job(`RF=\${RF:-1}\n${cql('shop', '$RF')}`, { RF: '3' })], []],
+  [
+    'its map in a variable',
+    [
+      job('cqlsh -e "CREATE KEYSPACE shop WITH replication = ${MAP};"', {
+        MAP: "{'class': 'SimpleStrategy', 'replication_factor': 1}",
+      }),
+    ],
+    ['shop 1'],
+  ],
+  [
+    'its class in a variable',
+    [job(cql('shop', '1').replace('NetworkTopologyStrategy', '${STRATEGY}'))],
+    ['shop 1'],
+  ],
   ['an unknown number', [job(cql('shop', '$RF'))], []],
   [
     'two Jobs with the same variables',
@@ -52,6 +66,21 @@ test.for<[Record<string, string>, string[]]>([
     'kafka-topics.sh --create --topic $T --replication-factor "$RF" --config min.insync.replicas=${ISR:-2}'
   const kafka = manifest('db', 'kafka', 3, { env: kafkaEnv })
   expect(found('topic-replication', kafka, job(script, { T: 'orders', ...env }))).toEqual(expected)
+})
+
+test.for<[string, string[]]>([
+  [
+    'KT="kafka-topics.sh --bootstrap-server db"\n$KT --create --topic a --replication-factor 1',
+    ['a 1'],
+  ],
+  ['f() {\nkafka-topics.sh --create --topic a --replication-factor ${1:-1}\n}\nf 3', []],
+  [
+    'f() {\nlocal rf=${1:-1}\nkafka-topics.sh --create --topic a --replication-factor $rf\n}\nf 3',
+    [],
+  ],
+])('a topic of the script %j', ([script, expected]) => {
+  const kafka = manifest('db', 'kafka', 3, { env: kafkaEnv })
+  expect(found('topic-replication', kafka, job(script))).toEqual(expected)
 })
 
 test.for<[object, boolean]>([

@@ -54,6 +54,13 @@ test.for<[Partial<typeof GOOD>, string]>([
   [{ lines: 'rename-command CONFIG x\nsentinel rename-command main INFO y' }, 'no-failover'],
   [{ lines: 'rename-command FLUSHALL ""\nrename-command REPLICAOF ""' }, ''],
   [{ lines: '# rename-command CONFIG ""' }, ''],
+  [{ lines: 'user default on nopass ~* &* +@all -@dangerous' }, 'no-failover'],
+  [{ flags: `--user default on nopass "~*" +@all -config --port 6379` }, 'no-failover'],
+  [{ lines: 'user default on nopass +@all -@admin +client +config|rewrite +slaveof' }, ''],
+  [{ lines: 'user default on nopass +@all -flushall\nuser app on nopass +@read' }, ''],
+  [{ lines: 'user default on nopass +get\nsentinel auth-user main watcher' }, ''],
+  [{ lines: 'user watcher on nopass +info\nsentinel auth-user main watcher' }, 'no-failover'],
+  [{ lines: 'user default on nopass -@all +ping +sentinel|masters' }, ''],
 ])('Sentinel needs some commands: %j gives "%s"', ([changes, id]) => {
   expect(risksWith(changes)[0]?.replace('async-commits', '').trim()).toBe(id)
 })

@@ -43,7 +43,7 @@ export function endpointsOf(database: Layout, around: Surroundings): Endpoint[] 
   }))
 }
 
-function namesPod({ spec }: V1Service): boolean {
+export function namesPod({ spec }: V1Service): boolean {
   return Object.keys(spec?.selector ?? {}).some((key) => POD_LABEL.test(key))
 }
 

@@ -10,16 +10,28 @@ interface Section {
 }
 
 const SECTION = /^(global|defaults|frontend|backend|listen|resolvers|peers|ring)$/
-/** With any of these options, HAProxy can notice that a server is lost. */
-const WATCHES = /^(check|agent-check|track|resolvers)$/
+/** With any of these options, HAProxy notices a lost server. `resolvers` needs DNS to drop its name. */
+const WATCHES = /^(check|agent-check|track)$/
+/** Checks that can ask a server for its role. */
+const ASKS_ROLE = /\b(httpchk|tcp-check|external-check|agent-check)\b/
 
 const ADD_SERVERS =
   'List all servers there, with a check that only a server for these clients passes.'
-const ADD_CHECK =
-  'HAProxy uses a backup only after a check has failed. Add this before the servers:\ndefault-server check on-marked-down shutdown-sessions'
+const ADD_CHECK = 'default-server check on-marked-down shutdown-sessions'
 
-/** One route for each listener. If the text has none, all its backends are one route. */
-export function haproxyRoutes(text: string): ProxyRoute[] {
+interface Server {
+  readonly host: string
+  readonly isBackup: boolean
+  readonly isWatched: boolean
+}
+
+/**
+ * One route for each listener. If the text has none, all its backends are one route.
+ *
+ * @param primaryCheck see `Pitfalls`
+ */
+export function haproxyRoutes(text: string, primaryCheck?: string): ProxyRoute[] {
+  const missingCheck = ASKS_ROLE.test(text) ? undefined : primaryCheck
   const sections = sectionsOf(text)
   const backends = sections.filter(({ kind }) => kind === 'backend' || kind === 'listen')
   const routes = sections
@@ -30,32 +42,62 @@ export function haproxyRoutes(text: string): ProxyRoute[] {
       const used = backends.filter(
         (one) => one === listener || isComputed || names.includes(one.name),
       )
-      return routeTo(used, `${listener.kind} ${listener.name}`, portsOf(listener))
+      const name = `${listener.kind} ${listener.name}`
+      return { name, ports: portsOf(listener), ...choiceAmong(used, missingCheck) }
     })
     .filter(({ hosts }) => hosts.length > 0)
-  return routes.length > 0 ? routes : [routeTo(backends, 'its backend')]
+  return routes.length > 0
+    ? routes
+    : [{ name: 'its backend', ...choiceAmong(backends, missingCheck) }]
 }
 
-function routeTo(backends: readonly Section[], name: string, ports?: number[]): ProxyRoute {
+/** @param missingCheck the lines that would find the primary, unless the proxy has such a check */
+function choiceAmong(
+  backends: readonly Section[],
+  missingCheck: string | undefined,
+): Omit<ProxyRoute, 'name'> {
   const servers = backends.flatMap(serversOf)
-  const used = servers.filter(({ isUsed }) => isUsed)
-  const fix = used.length < servers.length ? ADD_CHECK : ADD_SERVERS
-  return { name, hosts: used.map(({ host }) => host), ports, fix }
+  const [first, ...others] = servers.filter(({ isBackup }) => !isBackup)
+  const hosts = servers.map(({ host }) => host)
+  if (!first || new Set(hosts).size < 2) return { hosts, fix: ADD_SERVERS }
+  if (missingCheck !== undefined && others.length === 0) {
+    return {
+      hosts: [first.host],
+      why: 'It asks no server for its role, so it does not follow a failover.',
+      fix: `Let HAProxy find the primary. Add a check such as this before the servers:\n${missingCheck}`,
+    }
+  }
+  const stuck = backends
+    .filter((backend) => !triesAnother(backend))
+    .flatMap(serversOf)
+    .find(({ isBackup, isWatched }) => !isBackup && !isWatched)
+  if (!stuck) return { hosts, fix: ADD_SERVERS }
+  return {
+    hosts: [stuck.host],
+    why: 'It has no check for that server, so it goes on choosing it when its zone is lost.',
+    fix: `Add this before the servers:\n${ADD_CHECK}`,
+  }
 }
 
-function serversOf(backend: Section): { host: string; isUsed: boolean }[] {
+/** With `redispatch`, a connection that fails goes to another server, but not to a backup. */
+function triesAnother(backend: Section): boolean {
+  return (
+    argumentsOf(backend, /^option$/).some(([option]) => option === 'redispatch') &&
+    serversOf(backend).filter(({ isBackup }) => !isBackup).length > 1
+  )
+}
+
+function serversOf(backend: Section): Server[] {
   const usual = argumentsOf(backend, /^default-server$/).flat()
-  const servers = [
+  return [
     ...argumentsOf(backend, /^server$/),
     // A template has a count before its address.
     ...argumentsOf(backend, /^server-template$/).map((words) => words.slice(1)),
   ].map(([, address = '', ...options]) => ({
-    host: address.replace(/:.*/, ''),
+    host: address.replaceAll(/["']|:(?![^{]*\}).*/g, ''),
     isBackup: options.includes('backup'),
     isWatched: [...usual, ...options].some((word) => WATCHES.test(word)),
   }))
-  const usesBackups = servers.every(({ isBackup, isWatched }) => isBackup || isWatched)
-  return servers.map(({ host, isBackup }) => ({ host, isUsed: usesBackups || !isBackup }))
 }
 
 function portsOf(listener: Section): number[] | undefined {

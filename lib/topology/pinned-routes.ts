@@ -1,6 +1,9 @@
 /** The Services that reach one pod by its host name, and not by a selector. */
 import type { V1Service } from '@kubernetes/client-node'
+import { guessed } from '../model/fact.ts'
 import type { Advice, Endpoint } from '../model/topology.ts'
+import { resolved } from '../server-config/variables.ts'
+import { namesPod } from './endpoints.ts'
 import { haproxyRoutes } from './haproxy.ts'
 import type { Member, Part } from './parts.ts'
 import type { ProxyRoute } from './pitfalls.ts'
@@ -37,10 +40,15 @@ function pinsOfProxies(database: Found): Pin[] {
   const { proxies, pitfalls, around } = database
   const links = proxies.flatMap((proxy) => {
     const config = around.configOf(proxy)
+    const variables = config.pods.flatMap((pod) => pod.variables)
+    const valuesOf = (host: string): string[] =>
+      resolved(guessed(host), variables).flatMap(({ value }) => value.split(','))
     const routes = [
-      ...haproxyRoutes(config.text),
+      ...haproxyRoutes(config.text, pitfalls?.primaryCheck),
       ...(pitfalls?.proxyRoutes?.(config) ?? []),
-    ].filter(({ hosts }) => hosts.length > 0)
+    ]
+      .filter(({ hosts }) => hosts.length > 0)
+      .map((route) => ({ ...route, hosts: route.hosts.flatMap(valuesOf) }))
     const services = routes.length > 0 ? around.servicesOf(proxy.members[0]?.pod ?? {}) : []
     return services.map((service) => ({ service, pin: pinOf(service, proxy, routes, database) }))
   })
@@ -61,11 +69,15 @@ function pinOf(
   // Beside a route to several servers, one for each server is no address for applications.
   const usual = Number(pinned.has(undefined) && servers.every((one) => pinned.has(one)))
   for (const [server, own] of pinned) {
-    const route = own.find((one) => isOffered(one, service))
-    if (!server || !route || own.length <= usual) continue
+    const offered = own.filter((one) => isOffered(one, service))
+    const route = offered.find(({ why }) => why !== undefined) ?? offered[0]
+    if (!server || !route || (own.length <= usual && route.why === undefined)) continue
     // A server that never leads, such as one for reports, may have a route of its own.
     if (pinned.size > 1 && !electable.includes(server)) continue
-    const reason = `The proxy ${proxy.name} sends the clients of ${route.name} only to ${server.name}. Without the zone of that pod, they reach nobody.`
+    const reason =
+      route.why === undefined
+        ? `The proxy ${proxy.name} sends the clients of ${route.name} only to ${server.name}. Without the zone of that pod, they reach nobody.`
+        : `The proxy ${proxy.name} sends clients of ${route.name} to ${server.name}. ${route.why}`
     return { service, server, advice: { reason, fix: route.fix } }
   }
   return undefined
@@ -78,13 +90,21 @@ function isOffered({ ports }: ProxyRoute, { spec }: V1Service): boolean {
   return targets.some((target) => typeof target !== 'number' || ports.includes(target))
 }
 
-function onlyServer(hosts: readonly string[], { namespace, servers }: Found): Member | undefined {
-  const names = new Set(hosts.map((host) => podOf(host, namespace)))
-  return names.size === 1 ? servers.find(({ name }) => names.has(name)) : undefined
+function onlyServer(hosts: readonly string[], database: Found): Member | undefined {
+  const [only, ...others] = new Set(hosts.map((host) => serverAt(host, database)))
+  return others.length === 0 ? only : undefined
 }
 
-/** A pod of a StatefulSet has the host name `POD.SERVICE.NAMESPACE.svc`. */
-function podOf(host: string, namespace: string): string | undefined {
-  const [pod, service, space = namespace] = host.split('.')
-  return service !== undefined && space === namespace ? pod : undefined
+/** The host is `POD.SERVICE.NAMESPACE.svc`, or `SERVICE.NAMESPACE.svc` with a Service for one pod. */
+function serverAt(host: string, { namespace, servers, around }: Found): Member | undefined {
+  const [first, second, third] = host.split('.')
+  // A variable in that place is usually the pod's own namespace.
+  const isHere = (label = namespace): boolean => label === namespace || label.startsWith('$')
+  const byName = servers.find(({ name }) => name === first)
+  if (byName && second !== undefined && isHere(third)) return byName
+  if (!isHere(second)) return undefined
+  return servers.find(
+    ({ pod }) =>
+      pod && around.servicesOf(pod).some((one) => one.metadata?.name === first && namesPod(one)),
+  )
 }

@@ -15,6 +15,8 @@ export interface Pitfalls {
   readonly zoneName?: ZoneName
   /** The setting with which a server founds a cluster each time it starts. */
   readonly founder?: (workload: Configuration) => Founder | undefined
+  /** The lines with which HAProxy finds the primary. Set if only one server ever takes writes. */
+  readonly primaryCheck?: string
   /** Where its proxy sends the clients, if the proxy finds no other servers by itself. */
   readonly proxyRoutes?: (proxy: Configuration) => ProxyRoute[]
   /** How to make its proxy close the connections to a lost server, unless it does. */
@@ -28,6 +30,8 @@ export interface ProxyRoute {
   readonly hosts: readonly string[]
   /** The proxy's ports that lead there. Default: all. */
   readonly ports?: readonly number[] | undefined
+  /** Why the proxy stays with its only host, as a sentence. Default: it knows no other. */
+  readonly why?: string
   /** What to do if it has only one server. */
   readonly fix: string
 }

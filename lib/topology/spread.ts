@@ -1,5 +1,6 @@
 import type { V1PodAffinityTerm, V1TopologySpreadConstraint } from '@kubernetes/client-node'
 import { isZoneKey } from '../kube/volume-affinity.ts'
+import { isInItsNamespaces } from '../scheduling/pod-neighbours.ts'
 import { isPinned } from './allowed-zones.ts'
 import { cached } from './node-index.ts'
 import type { Member, Part } from './parts.ts'
@@ -16,10 +17,9 @@ export function zoneConstraints({ template }: Member): V1TopologySpreadConstrain
 function zoneAntiAffinity({ template, pod }: Member): V1PodAffinityTerm[] {
   const terms =
     template.spec?.affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? []
-  const own = pod?.metadata?.namespace
-  const isElsewhere = ({ namespaces = [], namespaceSelector }: V1PodAffinityTerm): boolean =>
-    own !== undefined && !namespaceSelector && namespaces.length > 0 && !namespaces.includes(own)
-  return terms.filter((term) => isZoneKey(term.topologyKey) && !isElsewhere(term))
+  return terms.filter(
+    (term) => isZoneKey(term.topologyKey) && (!pod || isInItsNamespaces(pod, pod, term)),
+  )
 }
 
 /** Whether a pod's anti-affinity keeps the other pods of its workload out of its zone. */

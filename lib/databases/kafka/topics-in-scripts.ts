@@ -14,6 +14,7 @@ export function topicsIn(all: string, ofEachWorkload: readonly string[] = [all])
 }
 
 function topicsOfWorkload(scripts: string): CreatedTopic[] {
+  if (!scripts.includes('kafka-topics')) return []
   const values = new ScriptValues(scripts)
   const countsOf = (word = ''): number[] => values.numbers(word).filter((count) => count > 0)
   return scripts
@@ -42,7 +43,8 @@ function topicsOfWorkload(scripts: string): CreatedTopic[] {
 
 /** The words of each command. A script may also keep a whole command in quotes, and run it later. */
 function callsIn(line: string): (readonly string[])[] {
-  if (!line.includes('kafka-topics')) return []
+  // A script may keep the program's name in a variable.
+  if (!line.includes('kafka-topics') && !/\$.*--create\b/.test(line)) return []
   const commands = parseScript(line).commands.map(({ words }) => words)
   const quoted = commands.flat().filter((word) => word.length < line.length && /\s/.test(word))
   return [...commands, ...quoted.flatMap((word) => callsIn(word))]

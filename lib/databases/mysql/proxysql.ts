@@ -5,13 +5,16 @@ type Row = ReadonlyMap<string, string>
 
 /** A row in any of these lists moves servers between hostgroups. */
 const MOVING = ['mysql_(?:group_replication|replication|galera)_hostgroups', 'scheduler']
+/** The text has lost its other comments. */
+const COMMENT = /(?<!\S)(?:\/\*[^]*?\*\/|\/\/.*)/g
 const FIELD = /(\w+)\s*[=:]\s*(?:"([^"]*)"|([^\s,;}]+))/g
 
 const FIX =
   'List all servers in mysql_servers. Let ProxySQL choose the writer, with mysql_group_replication_hostgroups, mysql_galera_hostgroups or mysql_replication_hostgroups.'
 
 /** The hostgroups of ProxySQL's users, as proxysql.cnf has them. Its admin interface may have changed them. */
-export function proxySqlRoutes({ text }: Configuration): ProxyRoute[] {
+export function proxySqlRoutes(config: Configuration): ProxyRoute[] {
+  const text = config.text.replaceAll(COMMENT, '')
   const servers = rowsOf(text, 'mysql_servers').map((row) => ({
     host: row.get('address') ?? row.get('hostname') ?? '',
     hostgroup: row.get('hostgroup') ?? row.get('hostgroup_id') ?? '0',

@@ -15,7 +15,11 @@ const PGBOUNCER: Dialect = {
 /** Keepalives don't help, because Linux sends none while data waits for its acknowledgement. */
 const TIMEOUTS = ['tcp_user_timeout', 'query_timeout']
 
-const DATABASE_LINE = /^[ \t]*([^\s=]+)[ \t]*=(?:.*\s)?host=([^\s'"]+)/gm
+/** Bitnami's image takes a whole line from each `PGBOUNCER_DSN_N`. A comment begins with `;`. */
+const DATABASE_LINE =
+  /^[ \t]*(?:PGBOUNCER_DSN_\d+=)?([^\s=;]+)[ \t]*=(?:.*[ \t])?host[ \t]*=[ \t]*'?([^\s'"]+)/gm
+const URL_VARIABLE = /^DATABASE_URLS?$/
+const URL = /:\/\/(?:[^\s,]*@)?([^\s:/,]+)[^\s/,]*\/([^\s?,]*)/g
 const HOST_VARIABLE = /^(DB|DATABASES?|POSTGRESQL)_HOST$/
 
 const poolerSchema = z.object({
@@ -32,10 +36,13 @@ export function pgbouncerRoutes(config: Configuration): ProxyRoute[] {
     fix: 'In place of that pod, name a Service that follows a failover.',
   })
   const lines = [...config.text.matchAll(DATABASE_LINE)]
-  const variables = config.hasImage(/pgbouncer/) ? config.variables(HOST_VARIABLE) : []
+  const valuesOf = (name: RegExp): string[] =>
+    config.hasImage(/pgbouncer/) ? config.variables(name).map(({ value }) => value) : []
+  const urls = valuesOf(URL_VARIABLE).flatMap((value) => [...value.matchAll(URL)])
   return [
     ...lines.map(([, database = '', list = '']) => route(database, list)),
-    ...variables.map(({ value }) => route('*', value)),
+    ...valuesOf(HOST_VARIABLE).map((list) => route('*', list)),
+    ...urls.map(([, host = '', database]) => route(database || '*', host)),
   ]
 }
 

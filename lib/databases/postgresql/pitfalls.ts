@@ -13,6 +13,7 @@ export const POSTGRESQL_PITFALLS: Pitfalls = {
     },
     instead: 'exec: { command: [pg_isready] }',
   },
+  primaryCheck: 'option httpchk GET /primary\ndefault-server check port 8008',
   proxyRoutes: pgbouncerRoutes,
   proxyTimeoutFix: pgbouncerTimeoutFix,
 }

@@ -1,9 +1,10 @@
 /** Settings that protect the servers, and so lock Sentinel or the replicas out. */
-import { derived, type Fact } from '../../model/fact.ts'
+import { derived, type Fact, guessed } from '../../model/fact.ts'
 import type { Advice } from '../../model/topology.ts'
 import type { Configuration } from '../../server-config/configuration.ts'
 import type { Layout } from '../../topology/layout.ts'
 import type { Surroundings } from '../../topology/surroundings.ts'
+import { missingForSentinel, rulesOfUser } from './acl.ts'
 import { VALKEY } from './settings.ts'
 
 /** Without any one of these, Redis 7.0 and Valkey 9.1 promote no replica. They don't need REPLICAOF. */
@@ -27,6 +28,19 @@ export function missingCommand({ name, config }: Layout): Fact<Advice> | undefin
     fix: `Keep ${missing.value}, and deny it to your applications with an ACL. Or give it a new name, and tell each Sentinel:\nsentinel rename-command MASTER_NAME ${missing.value} NEW_NAME`,
   }
   return derived(advice, missing)
+}
+
+/** Says so if the ACL of the user as which Sentinel logs in denies such a command. */
+export function deniedCommand({ name, config }: Layout): Fact<Advice> | undefined {
+  const [, user = 'default'] = /\bauth-user[ \t]+\S+[ \t]+["']?([^\s"']+)/.exec(config.text) ?? []
+  const missing = rulesOfUser(config.text, user)
+    .map(missingForSentinel)
+    .find((rules) => rules.length > 0)
+  if (!missing) return undefined
+  return guessed({
+    reason: `Sentinel logs in to the servers of ${name} as the user ${user}, whose ACL denies commands that a failover needs. Without the primary's zone, writes stop.`,
+    fix: `Give Sentinel another user with "sentinel auth-user", or add this to the ACL of ${user}:\n${missing.join(' ')}`,
+  })
 }
 
 /** It is only a doubt, because the missing line may come from a Secret. */

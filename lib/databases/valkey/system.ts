@@ -16,7 +16,7 @@ import type { Surroundings } from '../../topology/surroundings.ts'
 import type { Mode, System } from '../../topology/system.ts'
 import { valkeyFacts } from './facts.ts'
 import { WAIT_IS_NO_GUARANTEE } from './rules.ts'
-import { doubtAboutPasswords, missingCommand } from './sentinel-access.ts'
+import { deniedCommand, doubtAboutPasswords, missingCommand } from './sentinel-access.ts'
 import { sentinelDelay } from './sentinel-delay.ts'
 import { clusterModeIn, TO_WRITE, VALKEY, VALKEY_TLS } from './settings.ts'
 import { VALKEY_PITFALLS } from './pitfalls.ts'
@@ -57,7 +57,11 @@ export const valkeySystem: System = {
   name: 'valkey',
   title: 'Redis or Valkey',
   definition: valkeyFacts,
-  pitfalls: VALKEY_PITFALLS,
+  pitfalls: {
+    ...VALKEY_PITFALLS,
+    primaryCheck:
+      'option tcp-check\ntcp-check send info\\ replication\\r\\n\ntcp-check expect string role:master',
+  },
   serverProgram: /\b(redis|valkey)-server\b/,
   portNames: ['redis', 'valkey'],
   tls: VALKEY_TLS,
@@ -149,7 +153,8 @@ function read(database: Layout, around: Surroundings): Reading {
       toWrite,
     ),
     failover: {
-      obstacle: obstacleOf(database, priorities) ?? missingCommand(database),
+      obstacle:
+        obstacleOf(database, priorities) ?? missingCommand(database) ?? deniedCommand(database),
       delay: sentinelDelay(config),
       quorum:
         quorum &&
