@@ -112,6 +112,7 @@ async function applySettings(command: Command): Promise<void> {
   const hasManifestsFlag = given('manifests')
   command.setOptionValue('manifests', manifests)
   command.setOptionValue('hasManifestsFlag', hasManifestsFlag)
+  command.setOptionValue('unnamedPaths', [paths[UNNAMED] ?? []].flat())
   const { [UNNAMED]: _path, ...named } = manifests
   const { namespace } = command.opts<HelmOptions>()
   const others = await gatherManifests(

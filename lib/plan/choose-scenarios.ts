@@ -29,6 +29,8 @@ export interface Params extends ZoneTestFlags, ExistingFlags {
   readonly manifests?: Readonly<Record<string, string>>
   /** Set if the command line names the manifests. Those of the config file narrow no filter. */
   readonly hasManifestsFlag?: boolean
+  /** What `-f` gave without a name. For a chart, `manifests` has only a rendered copy. */
+  readonly unnamedPaths?: readonly string[]
 }
 
 export interface Choice {

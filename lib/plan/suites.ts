@@ -87,13 +87,20 @@ function inShards(
 /** A sentence for each database of the config file that none of these scenarios tests. */
 export function notesOnLeftOutDatabases(
   selected: readonly ScenarioInfo[],
-  { settings = {}, existing, manifests = {} }: Pick<Params, 'settings' | 'existing' | 'manifests'>,
+  {
+    settings = {},
+    existing,
+    manifests = {},
+    unnamedPaths = [],
+  }: Pick<Params, 'settings' | 'existing' | 'manifests' | 'unnamedPaths'>,
 ): string[] {
   const tested =
     existing === undefined
       ? selected.map(({ id }) => setupOfId(id))
       : [resolveExisting(existing, settings).setup]
-  const paths = tested.flatMap((setup) => manifests[setup] ?? []).map((path) => resolve(path))
+  const paths = [...tested.flatMap((setup) => manifests[setup] ?? []), ...unnamedPaths].map(
+    (path) => resolve(path),
+  )
   return configuredDatabases(settings)
     .filter(({ name }) => !tested.includes(name))
     .map(({ name, args }) => {

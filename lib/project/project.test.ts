@@ -51,6 +51,7 @@ test("a setup's database is recognized, unless the settings name it", async () =
 
 test.for([
   [{ casandra: { manifests: './db' } }, 'unknown name casandra'],
+  [{ payments: { manifests: './db' } }, 'payments has no scenario file'],
   [{ orders: { manifests: './gone' } }, 'The manifests of orders: there is no file'],
   [{ mysql: { database: 'cassandra' } }, "databases.mysql.database doesn't apply"],
   [{ cassandra: { writesTo: 'router' } }, "databases.cassandra.writesTo doesn't apply"],

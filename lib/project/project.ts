@@ -122,10 +122,14 @@ function unknownSetup(source: string, name: string, folders: readonly string[]):
   }
   const known = [...new Set([...shippedSetups(), ...folders])]
   const guess = nearest(name, known)
-  return new PreflightError(message, {
-    hint:
-      (guess === undefined ? '' : `Did you mean ${guess}? `) +
-      `Choose from: ${known.join(', ')}. For a new setup, write scenarios/${name}/each-zone.scenario.ts: import { eachZone } from 'zonefall'; eachZone()`,
+  const file = `scenarios/${name}/each-zone.scenario.ts with: import { eachZone } from 'zonefall'; eachZone()`
+  if (guess !== undefined) {
+    return new PreflightError(message, {
+      hint: `Did you mean ${guess}? For a new setup, write ${file}`,
+    })
+  }
+  return new PreflightError(`${source}: ${name} has no scenario file.`, {
+    hint: `Write ${file}\n  Or use one of these names: ${known.join(', ')}.`,
   })
 }
 

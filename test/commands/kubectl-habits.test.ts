@@ -100,6 +100,7 @@ test.skipIf(spawnSync('helm', ['version']).error)(
     expect({ status, stderr }).toMatchObject({ status: 0 })
     expect(stdout).toContain('setting-flag')
     expect(stdout).toContain('setting-setting')
+    expect(stdout).toContain('This run has the manifests of your database orders')
     expect(stdout).toContain('survey -f chart --values prod.yaml --values more.yaml')
   },
   180_000,

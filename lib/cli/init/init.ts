@@ -14,6 +14,7 @@ import { type ExistingDatabase, POWER_CUT_WARNING } from '../../model/existing-d
 import { faultNamed } from '../../faults/index.ts'
 import { FAULT_NAMES } from '../../model/scenario.ts'
 import { isErrno } from '../../std/errno.ts'
+import { ownFile } from '../../std/installation.ts'
 import { existingOption, list, namespaceName, oneOf } from '../options.ts'
 import { askCluster, type ClusterChoice, type FoundCluster } from './cluster.ts'
 import { findForInit } from './existing.ts'
@@ -172,6 +173,9 @@ async function initProject(
   if (EXAMPLE_FILE in example) {
     console.log('Runs write to reports/. Add it to your .gitignore.')
     console.log('To run the example on the lab: npx zonefall run cassandra/example')
+  }
+  if (Object.keys(workflow).length > 0) {
+    console.log(`The workflow needs an EKS cluster and a role. See ${ownFile('docs/eks.md')}`)
   }
   console.log("For a cluster's consent: npx zonefall init --context NAME")
 }
