@@ -56,18 +56,6 @@ test.for<[Trial, string]>([
   expect(page).toContain('Not measured: `postgresql`, `postgresql-sync`, `patroni-sync`')
 })
 
-test('the page says how many rows have no bad seconds', () => {
-  const outage = { badMs: 1, recovered: true, unsteadyMs: 0, failed: 1, slow: 0, errorRate: 0 }
-  const [old] = measured(passed)
-  const current = {
-    ...old!,
-    setup: 'etcd',
-    powerCut: { ...passed, writes: { ...passed.writes!, outage } },
-  }
-  expect(whichSetup(SETUPS, [old!, current])).toContain('1 of the 2 rows come from')
-  expect(whichSetup(SETUPS, [current])).not.toContain('rows come from')
-})
-
 test('every setup with a test of each zone has a row', () => {
   const tested = globSync('scenarios/*/each-zone.scenario.ts', { cwd: INSTALL_ROOT })
   const names = tested.map((file) => file.split('/')[1]).filter((name) => name !== 'existing')

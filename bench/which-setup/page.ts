@@ -18,7 +18,6 @@ export function rowsOf(setups: readonly Setup[], measurements: readonly Measurem
 export function whichSetup(setups: readonly Setup[], measurements: readonly Measurement[]): string {
   const rows = rowsOf(setups, measurements)
   const missing = setups.filter((setup) => rows.every(({ about }) => about !== setup))
-  const outdated = rows.filter(({ powerCut }) => !powerCut.writes?.outage)
   const distinct = (pick: (row: Row) => string): string =>
     listOf([...new Set(rows.map(pick))].toSorted())
   return `# Which setup survives what
@@ -34,12 +33,13 @@ Each setup lost a zone twice: by a power cut, and by a partition that left the p
 ${rows.map(tableLine).join('\n')}
 ${missing.length === 0 ? '' : `\nNot measured: ${missing.map(({ name }) => `\`${name}\``).join(', ')}.\n`}
 - **Writes stop** counts the [bad seconds](verdict.md) of the clients in the other zones. If only some writes failed or were slow in those seconds, their share is in brackets.
+  The **heal** brings the zone back. After the heal, the client in that zone counts too.
 - **Writes lost** counts acknowledged writes, of all that were acknowledged in the trial.
 - **Result** judges these trials by [the usual rules](verdict.md), and names the cause of a failure. "Survives" needs a run that tries every zone.
 - Where every server takes writes, no zone is cut off.
 
-Each figure is one trial, with 20 operations a second from each zone and little data. Times can differ widely between trials: the setup's timers
-and those of Kubernetes add up, and the second fault may follow a failover by seconds. A power cut can lose asynchronous writes too, but rarely does at this load.
+Each figure is one trial, with 20 operations a second from each zone and little data. Times can differ widely between trials.
+All servers and clients share one machine, so servers that start after the heal can slow the others down. A power cut can lose asynchronous writes too, but rarely does at this load.
 
 Valkey's \`WAIT\` is no guarantee. Its failover takes about ten seconds after either fault, but over a minute [if the zone also had a DNS pod](databases.md#valkey-and-redis).
 
@@ -47,7 +47,7 @@ Valkey's \`WAIT\` is no guarantee. Its failover takes about ten seconds after ei
 
 \`npm run which-setup\` measures the setups one at a time, each on a new lab with \`--quick\` and the timers of EKS. It refuses to start on a busy machine.
 The databases are [the lab's builds](lab.md) of their images.
-${outdated.length === 0 ? '' : `\n${outdated.length} of the ${rows.length} rows come from release 0.2.0. Its clients needed no DNS, and it counted from any failure until 20 s passed without one. A run today may give other times.\n`}
+
 Measured on ${distinct(({ day }) => day)}, with Kubernetes ${distinct(({ kubernetesVersion }) => kubernetesVersion)}, on ${distinct(({ machine }) => `${machine.cores} cores and ${machine.memoryGib} GiB`)}.
 `
 }
