@@ -50,6 +50,11 @@ test.for<[string, string, string, object[]?]>([
     listen(3306, '  option redispatch\n', server(0, ''), backups),
     PINNED,
   ],
+  [
+    'redispatch, but a hash',
+    listen(3306, 'option redispatch\nbalance source\n', ...unchecked),
+    PINNED,
+  ],
   ['backups, and only resolvers', listen(3306, server(0, 'resolvers dns'), backups), PINNED],
   ['a variable for the namespace', listen(3306, 'server s "db-0.db.${NS}.svc:3306" check'), PINNED],
   ['a pod of another namespace', listen(3306, 'server s db-0.db.other.svc:3306 check'), CLEAR],

@@ -79,9 +79,11 @@ function choiceAmong(
   }
 }
 
-/** With `redispatch`, a connection that fails goes to another server, but not to a backup. */
+/** With `redispatch`, a connection that fails goes to another server, but not to a backup. A hash may choose the same one again. */
 function triesAnother(backend: Section): boolean {
+  const [balance = ''] = argumentsOf(backend, /^balance$/).at(-1) ?? []
   return (
+    !/^(source|hash)$/.test(balance) &&
     argumentsOf(backend, /^option$/).some(([option]) => option === 'redispatch') &&
     serversOf(backend).filter(({ isBackup }) => !isBackup).length > 1
   )
