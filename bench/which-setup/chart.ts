@@ -3,7 +3,7 @@ import { outageCell, outageOf } from '../../lib/report/outage-text.ts'
 import type { Trial } from './measurements.ts'
 import type { Row } from './page.ts'
 
-const WIDTH = 860
+const WIDTH = 980
 const LEFT = 170
 const TOP = 64
 const ROW_HEIGHT = 38
