@@ -35,7 +35,7 @@ test('no risk or cause has an id that the list of rules lacks', () => {
 
 test('the shared rules name no product', () => {
   const product =
-    /postgres|patroni|cnpg|cloudnative|mysql|galera|mongo|\bredis|valkey|cassandra|kafka/i
+    /postgres|patroni|cnpg|cloudnative|mysql|galera|mongo|\bredis(?!patch)|valkey|cassandra|kafka/i
   const shared = sources.filter(({ file }) => /^lib\/(rules|survey|topology)\//.test(file))
   expect(shared.filter(({ text }) => product.test(text)).map(({ file }) => file)).toEqual([])
 })
