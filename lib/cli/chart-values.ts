@@ -3,6 +3,7 @@ import { resolve } from 'node:path'
 import type { Settings } from '../config/settings.ts'
 import { type HelmOptions, isChart } from '../manifests/read/helm.ts'
 import { PreflightError } from '../model/errors.ts'
+import { namesSetup } from '../plan/check-options.ts'
 import { UNNAMED } from '../project/manifests.ts'
 import { tellOnce } from '../project/notices.ts'
 
@@ -28,7 +29,7 @@ export function withUnnamedChart(
   const charts = [given[UNNAMED] ?? []].flat().filter((path) => isChart(path))
   if (charts.length === 0) return databases
   const all = Object.entries(databases).filter(([, { manifests }]) => manifests !== undefined)
-  const named = all.filter(([name]) => filters.some((filter) => filter.split('/').includes(name)))
+  const named = all.filter(([name]) => namesSetup(filters, name))
   const fitting =
     named.length > 0
       ? named

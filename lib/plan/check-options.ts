@@ -46,7 +46,7 @@ export async function nameManifests(
   const facts = recognize(objects)
   const own = [...currentProject().setups.keys()]
   const name =
-    own.find((setup) => filters.some((filter) => filter.split('/').includes(setup))) ??
+    own.find((setup) => namesSetup(filters, setup)) ??
     facts.setups.find((setup) => filters.some((filter) => filter.startsWith(`${setup}/`))) ??
     setupFor(objects, facts)
   const access = accessOf(settings)
@@ -66,6 +66,11 @@ export async function nameManifests(
   }
   if (named[name] === undefined) return { ...named, [name]: full }
   throw new PreflightError(`--manifests: ${full} and ${named[name]} are both for ${name}.`)
+}
+
+/** Whether a filter names one of the user's own setups. */
+export function namesSetup(filters: readonly string[], setup: string): boolean {
+  return filters.some((filter) => filter.split('/').includes(setup))
 }
 
 /** @throws PreflightError for a path that doesn't exist */

@@ -9,6 +9,11 @@ const CATEGORIES: Readonly<Record<string, readonly string[]>> = {
   subscribe: ['pubsub', 'slow'],
 }
 
+/** Without any one of these, Redis 7.0 and Valkey 9.1 promote no replica. They don't need REPLICAOF. */
+export const NEEDED: ReadonlySet<string> = new Set(
+  Object.keys(CATEGORIES).map((command) => command.replace(/\|.*/, '').toUpperCase()),
+)
+
 /** A user in a file, in a command that writes one, or in the flag `--user`. */
 const USER = /(?:^|[\s"']|--)user[ \t]+([\w.-]+)((?:[ \t]+(?!--)\S+)+)/gm
 

@@ -4,11 +4,8 @@ import type { Advice } from '../../model/topology.ts'
 import type { Configuration } from '../../server-config/configuration.ts'
 import type { Layout } from '../../topology/layout.ts'
 import type { Surroundings } from '../../topology/surroundings.ts'
-import { missingForSentinel, rulesOfUser } from './acl.ts'
+import { missingForSentinel, NEEDED, rulesOfUser } from './acl.ts'
 import { VALKEY } from './settings.ts'
-
-/** Without any one of these, Redis 7.0 and Valkey 9.1 promote no replica. They don't need REPLICAOF. */
-const NEEDED = new Set(['CLIENT', 'CONFIG', 'EXEC', 'INFO', 'PING', 'SLAVEOF', 'SUBSCRIBE'])
 
 /** Says so if the servers lack a command that Sentinel sends. */
 export function missingCommand({ name, config }: Layout): Fact<Advice> | undefined {
