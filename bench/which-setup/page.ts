@@ -38,7 +38,8 @@ ${missing.length === 0 ? '' : `\nNot measured: ${missing.map(({ name }) => `\`${
 - **Result** judges these trials by [the usual rules](verdict.md), and names the cause of a failure. "Survives" needs a run that tries every zone.
 - Where every server takes writes, no zone is cut off.
 
-Each figure is one trial, with 20 operations a second from each zone and little data. Times can differ widely between trials.
+Each figure is one trial, with 20 operations a second from each zone and little data. Times can differ widely between trials, because the setup's timers and those of Kubernetes add up.
+The second fault may also follow a failover by seconds.
 All servers and clients share one machine, so servers that start after the heal can slow the others down. A power cut can lose asynchronous writes too, but rarely does at this load.
 
 Valkey's \`WAIT\` is no guarantee. Its failover takes about ten seconds after either fault, but over a minute [if the zone also had a DNS pod](databases.md#valkey-and-redis).
