@@ -1,4 +1,4 @@
-import { outageCell } from '../../lib/report/outage-text.ts'
+import { outageCell } from '../../lib/model/outage-text.ts'
 import { listOf } from '../../lib/std/list-of.ts'
 import type { Measurement, Trial } from './measurements.ts'
 import type { Setup } from './setups.ts'

@@ -1,3 +1,4 @@
+import type { OperationRecord } from '../model/operation.ts'
 import type { Outage } from '../model/zone-trial.ts'
 import { firstAbove } from './findings.ts'
 import type { ServiceWindow } from './interruption.ts'
@@ -9,7 +10,35 @@ export interface Attempt {
   readonly doneNs: number
   readonly hasFailed: boolean
   /** Given if the load takes its keys in turn, so that one key without service shows. */
-  readonly key?: string
+  readonly key?: string | undefined
+}
+
+/** The part of a history's line that says how well a client was served. */
+type ServedRecord = Omit<Attempt, 'hasFailed'> & Pick<OperationRecord, 'kind' | 'latest' | 'pinned'>
+
+/**
+ * The one input of `measureOutage`, for trials and goals. A pinned write says nothing about the
+ * service. Reads of the primary wait for a failover as writes do, so only their stale answers count.
+ */
+export function attemptsOf<One extends ServedRecord>(
+  history: readonly One[],
+  hasFailed: (operation: One) => boolean,
+  isStale: (read: One) => boolean = () => false,
+): Record<'writes' | 'reads', Attempt[]> {
+  const attempts: Record<'writes' | 'reads', Attempt[]> = { writes: [], reads: [] }
+  for (const operation of history) {
+    const { zone, kind, key, dueNs, doneNs, latest, pinned } = operation
+    const isOld = isStale(operation)
+    if (pinned || (latest && !isOld)) continue
+    attempts[kind.startsWith('read') ? 'reads' : 'writes'].push({
+      zone,
+      key,
+      dueNs,
+      doneNs,
+      hasFailed: isOld || hasFailed(operation),
+    })
+  }
+  return attempts
 }
 
 const SECOND_NS = 1e9

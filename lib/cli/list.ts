@@ -1,9 +1,14 @@
 import { Command, Option } from 'commander'
 import { collectScenarios } from '../project/collect.ts'
 import { selectScenarios } from '../project/select.ts'
-import { firstTurns, isSickZoneTrial, turnOf } from '../project/zone-turns.ts'
+import { firstTurns, turnOf } from '../project/zone-turns.ts'
 import { withClaim } from '../model/aliases.ts'
-import type { ScenarioInfo, ScenarioNeeds, Tier } from '../model/scenario.ts'
+import {
+  type ScenarioInfo,
+  type ScenarioNeeds,
+  type Tier,
+  isSickZoneTrial,
+} from '../model/scenario.ts'
 import { TARGETS, type TargetOptions } from '../project/choose-target.ts'
 import { list, oneOf } from './options.ts'
 import { tierOption } from './run.ts'

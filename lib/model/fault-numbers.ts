@@ -166,6 +166,8 @@ export const faultNumbersSchema = z.object({
   /** When the injection of the first fault began, since the start of the run. */
   startedAtMs: z.number(),
   phases: z.array(faultPhaseSchema).readonly(),
+  /** The zones that an outage or a partition was seen to take away; absent if there are none. */
+  lostZones: z.array(z.string()).readonly().exactOptional(),
   /** Empty if there were no clients. */
   zones: z.array(zoneServiceSchema).readonly(),
   /** The same for the clients of the application, if it had any. */
@@ -180,3 +182,10 @@ export const faultNumbersSchema = z.object({
   picture: faultPictureSchema.exactOptional(),
 })
 export type FaultNumbers = z.infer<typeof faultNumbersSchema>
+
+/** Whether the longest outage of a zone's clients began before the heal and ended after it. */
+export function lastsUntilHeal({ zones, phases }: FaultNumbers, zone: ZoneService): boolean {
+  const healMs = phases.find(({ phase }) => phase === 'heal-begun')?.atMs ?? Infinity
+  const { servedAgainMs = 0, rtoMs = 0 } = zone
+  return zones.includes(zone) && servedAgainMs > healMs && servedAgainMs - rtoMs < healMs
+}

@@ -186,6 +186,8 @@ export const undoSchema = z.discriminatedUnion('kind', [
     /** JSON that only this agent reads. */
     connect: z.string(),
   }),
+  /** Due from before a fault until a running database is seen healthy. No undo can heal it, so the user is told. */
+  z.object({ kind: z.literal('report-health'), database: z.string() }),
   /** Nothing to take back (a pod was deleted). Kept because the journal records every change. */
   z.object({ kind: z.literal('none') }),
 ])
@@ -246,4 +248,12 @@ export function dueChanges(entries: readonly DueEntry[]): string[] {
     if (step === 'undone' || step === 'refused') due.delete(id)
   }
   return [...due].toReversed()
+}
+
+/** The running databases that these due changes have left without a proof of health. */
+export function notSeenHealthyIn(due: readonly { readonly undo?: unknown }[]): string[] {
+  const undos = due.map(({ undo }) => undoSchema.safeParse(undo).data)
+  return [
+    ...new Set(undos.flatMap((undo) => (undo?.kind === 'report-health' ? undo.database : []))),
+  ]
 }

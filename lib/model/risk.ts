@@ -24,6 +24,8 @@ export const riskSchema = causeSchema.extend({
   effect: z.enum(['outage', 'data-loss']).exactOptional(),
   /** Chance decides whether a trial meets it, so the answer is at best unknown. */
   needsLuck: z.boolean().exactOptional(),
+  /** Set if the other servers' volumes grow for as long as a zone is away. */
+  fillsVolumes: z.boolean().exactOptional(),
   /** What a trial must do to clear it, besides taking one of its zones away. */
   needs: z
     .object({

@@ -204,3 +204,26 @@ export const scenarioResultSchema = withTitle(
 )
 export type ScenarioResult = z.infer<typeof scenarioResultSchema>
 export type ScenarioOutcome = ScenarioResult['outcome']
+
+/** Whether this is one of the trials that `--sick-zone` adds. */
+export function isSickZoneTrial({ options }: Pick<ScenarioInfo, 'options'>): boolean {
+  return (
+    options.eachZone === true && SICK_ZONE_FAULTS.some((name) => options.faults?.includes(name))
+  )
+}
+
+/** The zones for which a check sets a limit. Their clients should be served during the fault too. */
+export function zonesWithLimits(evidence: readonly Evidence[]): ReadonlySet<string> {
+  const measures = evidence.flatMap((one) => one.measures ?? [])
+  return new Set(measures.flatMap(({ of, limit }) => (limit === undefined ? [] : of)))
+}
+
+/** `longest time without an answer during the fault` */
+export function whatText({ what, phase }: Measure): string {
+  return phase === undefined ? what : `${what} ${phase} the fault`
+}
+
+/** The measured values that broke their limit. */
+export function brokenLimits({ evidence }: Pick<ScenarioResult, 'evidence'>): Measure[] {
+  return evidence.flatMap(({ measures = [] }) => measures).filter(({ holds }) => holds === false)
+}

@@ -97,6 +97,8 @@ export const summarySchema = z.object({
   zoneLoss: z.array(zoneLossAnswerSchema).readonly().exactOptional(),
   /** Images of the given manifests that the lab replaced with its own. */
   substitutedImages: targetSchema.shape.images.exactOptional(),
+  /** The running databases that were not seen healthy after the run's last fault, as `NAMESPACE/NAME`. */
+  notSeenHealthy: z.array(z.string()).readonly().exactOptional(),
   /** Leftovers of the run, and objects that are missing after it; one sentence each. */
   leaks: sentences,
   /** Changes that could not be undone; one sentence each. */
@@ -113,6 +115,14 @@ export const summarySchema = z.object({
   logFiles: z.array(z.string()).readonly(),
 })
 export type RunSummary = z.infer<typeof summarySchema>
+
+/** Puts the warning about these databases before anything else that the end of a run has to say. */
+export function withHealthWarning(notSeenHealthy: readonly string[], text: string): string {
+  const warnings = notSeenHealthy.map(
+    (name) => `Your database ${name} was not seen healthy again. Look after it now.`,
+  )
+  return [...warnings, text].join(' ')
+}
 
 /** Counts of all four outcomes. The last line of a run always shows them, so skips can't hide. */
 export interface OutcomeCounts {

@@ -23,6 +23,25 @@ const restartSchema = z.object({
 })
 export type Restart = z.infer<typeof restartSchema>
 
+/** A pod of the database outside the dark zone that was deleted during a trial. */
+const displacementSchema = z.object({
+  pod: z.string(),
+  /** What Kubernetes gave as the reason; absent if somebody else deleted the pod. */
+  by: z.enum(['preemption', 'eviction']).exactOptional(),
+  /** Whether a Ready pod has taken its place. */
+  isReplaced: z.boolean(),
+})
+export type Displacement = z.infer<typeof displacementSchema>
+
+/** A volume outside the dark zone that grew steadily during a trial. */
+const fillingVolumeSchema = z.object({
+  pod: z.string(),
+  claim: z.string(),
+  /** From the beginning of the fault. */
+  fullAfterMs: z.number(),
+})
+export type FillingVolume = z.infer<typeof fillingVolumeSchema>
+
 /** An outage of reads, or of writes, in bad seconds: docs/verdict.md. Shares are from 0 to 1. */
 export const outageSchema = z.object({
   /** The sum of the bad seconds. */
@@ -107,10 +126,15 @@ export const zoneTrialSchema = z.object({
   /** Set if the zone was dark until its pods were evicted and all liveness probes could act. */
   isLong: z.literal(true).exactOptional(),
   restarts: z.array(restartSchema).readonly().exactOptional(),
+  displaced: z.array(displacementSchema).readonly().exactOptional(),
+  /** The one that would be full first. Only the volumes of a running database are watched. */
+  filling: fillingVolumeSchema.exactOptional(),
   /** Null if the run could not find out. */
   survived: z.boolean().nullable(),
   /** What went wrong, or why nothing can be said; a sentence each, lost data first. */
   problems: z.array(z.string()).readonly(),
+  /** The kind of each of the `problems`: see `lib/verdict/trial/findings.ts`. Absent before 0.3.0. */
+  problemKinds: z.array(z.string()).readonly().exactOptional(),
   /** Why it went wrong. Empty if it survived, or if no cause is known. */
   causes: z.array(causeSchema).readonly(),
   darkMs: z.number(),
@@ -146,5 +170,22 @@ export const zoneTestSchema = z.object({
   conditions: z.array(z.string()).readonly(),
   /** As they were before this fault. */
   risks: z.array(riskSchema).readonly(),
+  /** The serious risks that the database had after the trial, and not before. */
+  newRisks: z.array(riskSchema).readonly().exactOptional(),
 })
 export type ZoneTest = z.infer<typeof zoneTestSchema>
+
+/** Trials that lost data, then other failures, then the rest. */
+export function lostFirst(rows: readonly ZoneTrial[]): ZoneTrial[] {
+  const weight = ({ loss, application, survived }: ZoneTrial): number =>
+    (loss?.lost || application?.loss?.lost ? 2 : 0) + (survived === false ? 1 : 0)
+  return rows.toSorted((a, b) => weight(b) - weight(a))
+}
+
+/** `Outage of us-east-1a` */
+export function trialName(trial: Pick<ZoneTrial, 'fault' | 'zone' | 'towards'>): string {
+  const { fault, zone, towards } = trial
+  const name = TRIAL_FAULTS[fault].replace(/^./, (letter) => letter.toUpperCase())
+  if (towards !== undefined) return `${name} between ${zone} and ${towards}`
+  return `${name} ${isSickZone(trial) ? 'in' : 'of'} ${zone}`
+}

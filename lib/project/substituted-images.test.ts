@@ -2,10 +2,11 @@ import { mkdtempDisposable, readFile, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
+import type { LabImages } from '../model/lab-images.ts'
 import type { ScenarioResult } from '../model/scenario.ts'
 import { INSTALL_ROOT } from '../std/installation.ts'
-import { givenImages, type LabImages, substitutesFor } from './substituted-images.ts'
-import { answersOf } from '../results/zone-loss.ts'
+import { givenImages, substitutesFor } from './substituted-images.ts'
+import { answersOf } from '../results/answers.ts'
 
 const TUTORIAL: string = join(INSTALL_ROOT, 'lib/databases/mysql/testing/tutorial.yaml')
 const OWN: LabImages = [

@@ -1,13 +1,9 @@
+import type { LabImages } from '../model/lab-images.ts'
 import { withOperatorsWork } from '../recognition/operators-work.ts'
 import { poolerImages } from '../recognition/recognize.ts'
 import { imagesIn } from '../manifests/transform/pulls.ts'
-import type { TargetDescription } from '../model/target.ts'
 import { fullImageName, parseImage } from '../std/image-name.ts'
-import { listOf } from '../std/list-of.ts'
 import { readManifests } from './manifests.ts'
-
-/** Images that the lab builds itself, and serves under the names of others. */
-export type LabImages = TargetDescription['images']
 
 /**
  * The full names of the images in the user's manifests, by setup. The tag is `*` if an operator
@@ -33,12 +29,4 @@ export function substitutesFor(given: readonly string[], own: LabImages): LabIma
   // Older run folders have names such as `docker.io/mongo:8.0`.
   const names = new Set(given.map(fullImageName))
   return own.filter(({ name }) => names.has(name) || names.has(`${parseImage(name).repository}:*`))
-}
-
-/** Adds to a verdict that it is about the lab's images, if it is. */
-export function withSubstitutes(verdict: string, images: LabImages = []): string {
-  if (images.length === 0) return verdict
-  const names = listOf(images.map(({ name }) => name.replace('docker.io/library/', '')))
-  const note = `The lab used its own ${images.length === 1 ? 'image' : 'images'} in place of ${names}`
-  return verdict.endsWith('.') ? `${verdict} ${note}.` : `${verdict}. ${note}`
 }

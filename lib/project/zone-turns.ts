@@ -1,5 +1,5 @@
 import { PreflightError } from '../model/errors.ts'
-import { type ScenarioInfo, SICK_ZONE_FAULTS } from '../model/scenario.ts'
+import type { ScenarioInfo } from '../model/scenario.ts'
 import type { Zone } from '../model/target.ts'
 
 /** The zones of a lab that is booted for the run. */
@@ -8,13 +8,6 @@ export const LAB_ZONES = ['us-east-1a', 'us-east-1b', 'us-east-1c']
 /** 2 for `outage-2` of `eachZone()`; 0 for every scenario that is not one of these outages. */
 export function turnOf({ id, options }: Pick<ScenarioInfo, 'id' | 'options'>): number {
   return options.eachZone ? Number(/\/outage-(\d+)$/.exec(id)?.[1] ?? 0) : 0
-}
-
-/** Whether this is one of the trials that `--sick-zone` adds. */
-export function isSickZoneTrial({ options }: Pick<ScenarioInfo, 'options'>): boolean {
-  return (
-    options.eachZone === true && SICK_ZONE_FAULTS.some((name) => options.faults?.includes(name))
-  )
 }
 
 /**

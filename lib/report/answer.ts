@@ -1,9 +1,15 @@
 import type { Cause, Risk } from '../model/risk.ts'
 import type { ScenarioOutcome, ScenarioResult } from '../model/scenario.ts'
 import type { RunSummary, ZoneLossAnswer } from '../model/summary.ts'
-import { isSickZone, TRIAL_FAULTS, type ZoneTrial } from '../model/zone-trial.ts'
+import { TRIAL_FAULTS, type ZoneTrial, lostFirst, trialName } from '../model/zone-trial.ts'
 import { openResults } from './explain.ts'
-import { cellSeconds as seconds, inApplication, outageCell, serviceNotes } from './outage-text.ts'
+import {
+  cellSeconds as seconds,
+  inApplication,
+  outageCell,
+  serviceNotes,
+  fillingText,
+} from '../model/outage-text.ts'
 
 /** The answer for a database, as the terminal, Markdown and HTML all show it below the heading. */
 export interface AnswerView {
@@ -57,21 +63,6 @@ export function unexplainedResults({ results, zoneLoss }: RunSummary): ScenarioR
       causes === undefined ||
       (zoneTest?.trial.survived !== false && !causes.some((cause) => cause.reason === reason)),
   )
-}
-
-/** Trials that lost data, then other failures, then the rest. */
-export function lostFirst(rows: readonly ZoneTrial[]): ZoneTrial[] {
-  const weight = ({ loss, application, survived }: ZoneTrial): number =>
-    (loss?.lost || application?.loss?.lost ? 2 : 0) + (survived === false ? 1 : 0)
-  return rows.toSorted((a, b) => weight(b) - weight(a))
-}
-
-/** `Outage of us-east-1a` */
-export function trialName(trial: Pick<ZoneTrial, 'fault' | 'zone' | 'towards'>): string {
-  const { fault, zone, towards } = trial
-  const name = TRIAL_FAULTS[fault].replace(/^./, (letter) => letter.toUpperCase())
-  if (towards !== undefined) return `${name} between ${zone} and ${towards}`
-  return `${name} ${isSickZone(trial) ? 'in' : 'of'} ${zone}`
 }
 
 /** @param isNamed whether the table says whose clients a row is about */
@@ -138,6 +129,7 @@ function seenIn(trial: ZoneTrial): string[] {
       ({ pod, container, count, byProbe }) =>
         `Container ${container} of ${pod} restarted ${count === 1 ? 'once' : `${count} times`}${byProbe ? ', because its liveness probe failed' : ''}.`,
     ),
+    ...(trial.filling ? [fillingText(trial.filling)] : []),
     ...lostServices.map((name) => `The Service ${name} lost all its endpoints.`),
     ...(notRejoined === undefined ? [] : [`Not whole again after the heal. ${notRejoined}`]),
   ]

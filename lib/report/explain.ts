@@ -1,6 +1,12 @@
 import { PreflightError } from '../model/errors.ts'
 import type { FaultPhaseName } from '../model/fault-numbers.ts'
-import type { Evidence, Measure, ScenarioOutcome, ScenarioResult } from '../model/scenario.ts'
+import {
+  type Evidence,
+  type Measure,
+  type ScenarioOutcome,
+  type ScenarioResult,
+  zonesWithLimits,
+} from '../model/scenario.ts'
 import type { RunSummary } from '../model/summary.ts'
 import { outageText, shareText } from './fault-numbers.ts'
 
@@ -38,12 +44,6 @@ export function whenOf(
     : 'after the fault'
 }
 
-/** The zones for which a check sets a limit. Their clients should be served during the fault too. */
-export function zonesWithLimits(evidence: readonly Evidence[]): ReadonlySet<string> {
-  const measures = evidence.flatMap((one) => one.measures ?? [])
-  return new Set(measures.flatMap(({ of, limit }) => (limit === undefined ? [] : of)))
-}
-
 /**
  * The values that a scenario's checks measured, broken limits first. It includes zones that had an
  * outage but no limit, so that the report shows why the outage is not a failure.
@@ -63,16 +63,6 @@ export function measuresOf({
     })
   const all = held.size === 0 ? measures : [...measures, ...free]
   return all.toSorted((a, b) => Number(a.holds ?? true) - Number(b.holds ?? true))
-}
-
-/** The measured values that broke their limit. */
-export function brokenLimits(result: Pick<ScenarioResult, 'evidence' | 'numbers'>): Measure[] {
-  return measuresOf(result).filter(({ holds }) => holds === false)
-}
-
-/** `longest time without an answer during the fault` */
-export function whatText({ what, phase }: Measure): string {
-  return phase === undefined ? what : `${what} ${phase} the fault`
 }
 
 /** Advice about a result: the hint of its error, then whether the machine was overloaded. */

@@ -49,8 +49,14 @@ export function faultNumbers(
     const rtoMs = Math.max(...rtos)
     // A checker judges a whole history, so its result belongs to the last fault.
     const rpo = index === stories.length - 1 ? recoveryPoint(clients, fromMs) : undefined
+    const lostZones = lostZonesIn(
+      events.filter(
+        ({ scenario, atMs }) => scenario === of.scenario && atMs >= fromMs && atMs <= untilMs,
+      ),
+    )
     return {
       startedAtMs,
+      ...(lostZones.length > 0 && { lostZones }),
       phases: phasesOf([...moments, ...serviceMoments(zones, fromMs)], fromMs),
       zones,
       ...(clients.application && {
@@ -61,6 +67,13 @@ export function faultNumbers(
       picture: faultPicture(events, of, story, clients.zones, clients.application),
     }
   })
+}
+
+function lostZonesIn(events: readonly TimelineEvent[]): string[] {
+  return events
+    .filter(({ kind }) => kind === 'fault.observed')
+    .filter(({ data }) => data?.['fault'] === 'zone-outage' || data?.['fault'] === 'zone-partition')
+    .map(({ subject = '' }) => subject.slice('zone/'.length))
 }
 
 function recoveryPoint(
@@ -216,11 +229,4 @@ function zonesSentences(who: string, zones: readonly ZoneService[]): string[] {
 
 function grouped(count: number): string {
   return count.toLocaleString('en-US')
-}
-
-/** Whether the longest outage of a zone's clients began before the heal and ended after it. */
-export function lastsUntilHeal({ zones, phases }: FaultNumbers, zone: ZoneService): boolean {
-  const healMs = phases.find(({ phase }) => phase === 'heal-begun')?.atMs ?? Infinity
-  const { servedAgainMs = 0, rtoMs = 0 } = zone
-  return zones.includes(zone) && servedAgainMs > healMs && servedAgainMs - rtoMs < healMs
 }

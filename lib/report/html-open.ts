@@ -1,8 +1,8 @@
-import type { ScenarioResult, Measure } from '../model/scenario.ts'
+import { type ScenarioResult, type Measure, brokenLimits, whatText } from '../model/scenario.ts'
 import type { RunSummary } from '../model/summary.ts'
 import { slug } from '../std/ids.ts'
 import { unexplainedResults } from './answer.ts'
-import { adviceFor, brokenLimits, whatText } from './explain.ts'
+import { adviceFor } from './explain.ts'
 import { html, type Markup } from './markup.ts'
 import { cutLine } from './text.ts'
 

@@ -1,4 +1,4 @@
-import type { ScenarioResult } from '../model/scenario.ts'
+import { type ScenarioResult, brokenLimits, whatText } from '../model/scenario.ts'
 import { countOutcomes, type RunSummary } from '../model/summary.ts'
 import {
   type AnswerItem,
@@ -7,7 +7,7 @@ import {
   headingOf,
   unexplainedResults,
 } from './answer.ts'
-import { adviceFor, brokenLimits, outcomeOfRun, whatText, worstFirst } from './explain.ts'
+import { adviceFor, outcomeOfRun, worstFirst } from './explain.ts'
 import { numbersLine } from './fault-numbers.ts'
 import { figureText } from './history/figures.ts'
 import {

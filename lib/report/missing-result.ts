@@ -1,6 +1,7 @@
 import { CheckFailedError } from '../model/errors.ts'
 import type { ScenarioInfo, ScenarioResult } from '../model/scenario.ts'
 import { FAILED, type TimelineEvent } from '../model/timeline.ts'
+import { zoneTestSchema } from '../model/zone-trial.ts'
 
 const NO_RESULT = 'NoResult'
 
@@ -29,7 +30,11 @@ export function missingResult(
   const events = allEvents.filter(({ scenario = '' }) => !beside.has(scenario))
   const times = events.filter(({ scenario }) => scenario === info.id).map(({ atMs }) => atMs)
   const startedAtMs = times.length === 0 ? 0 : Math.min(...times)
-  const failure = events.find(({ kind, scenario }) => kind === FAILED && scenario === info.id)
+  const failures = events.filter(({ kind, scenario }) => kind === FAILED && scenario === info.id)
+  const [failure] = failures
+  const zoneTest = failures
+    .flatMap(({ data }) => zoneTestSchema.safeParse(data?.['zoneTest']).data ?? [])
+    .at(-1)
   return {
     id: info.id,
     file: info.file,
@@ -43,6 +48,7 @@ export function missingResult(
       errorClass: CheckFailedError.name,
       reason: `${failure.text} (It did not end: ${why})`,
     }),
+    ...(zoneTest && { zoneTest }),
     evidence: [],
     startedAtMs,
     durationMs: times.length === 0 ? 0 : lastBeforeNext(info.id, events, startedAtMs) - startedAtMs,

@@ -5,6 +5,7 @@ import { createInterface } from 'node:readline'
 import { z } from 'zod'
 import { APPLICATION } from '../model/application.ts'
 import type { FaultNumbers } from '../model/fault-numbers.ts'
+import { operationRecordSchema } from '../model/operation.ts'
 import type { Evidence } from '../model/scenario.ts'
 import type { TimelineEvent } from '../model/timeline.ts'
 import { slug } from '../std/ids.ts'
@@ -80,7 +81,10 @@ async function readJson(path: string): Promise<unknown> {
 }
 
 const operationSchema = z.object({
-  kind: z.string().optional(),
+  kind: operationRecordSchema.shape.kind.exactOptional(),
+  key: z.string().exactOptional(),
+  latest: z.literal(true).exactOptional(),
+  pinned: z.literal(true).exactOptional(),
   dueNs: z.number(),
   doneNs: z.number(),
   outcome: z.enum(['ok', 'fail', 'info']),
@@ -93,10 +97,9 @@ async function readOperations(path: string, startsAtMs: number): Promise<ServedO
     const { data } = operationSchema.safeParse(parse(line))
     if (!data) continue
     operations.push({
+      ...data,
       dueMs: startsAtMs + data.dueNs / 1e6,
       doneMs: startsAtMs + data.doneNs / 1e6,
-      outcome: data.outcome,
-      isRead: data.kind?.startsWith('read') === true,
     })
   }
   return operations

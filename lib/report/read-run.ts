@@ -3,10 +3,10 @@ import { readdir, readFile } from 'node:fs/promises'
 import { basename, dirname, join, resolve } from 'node:path'
 import type { z } from 'zod'
 import { PreflightError } from '../model/errors.ts'
-import { dueChanges } from '../model/journal.ts'
+import { dueChanges, notSeenHealthyIn } from '../model/journal.ts'
 import { type ScenarioResult, scenarioResultSchema } from '../model/scenario.ts'
 import { scenariosBeside } from '../model/stage.ts'
-import { type RunSummary, summarySchema } from '../model/summary.ts'
+import { type RunSummary, summarySchema, withHealthWarning } from '../model/summary.ts'
 import { isAlive } from '../std/process-identity.ts'
 import { missingResult } from './missing-result.ts'
 import { readNumbers } from './read-numbers.ts'
@@ -88,7 +88,7 @@ async function rebuild(
     state === 'running'
       ? 'the run is still going on'
       : 'the run was killed before it could write its reports'
-  const undone = dueActions(join(dir, 'journal.ndjson'))
+  const undone = dueIntents(join(dir, 'journal.ndjson'))
   const stillDue = `is not taken back: run npx zonefall cleanup --run ${run.runId}`
   const logs = await readdir(join(dir, 'logs'), { recursive: true, withFileTypes: true }).catch(
     () => [],
@@ -110,10 +110,14 @@ async function rebuild(
       )),
     ],
     leaks: [],
-    undoErrors: state === 'running' ? [] : undone.map((action) => `"${action}" ${stillDue}.`),
+    undoErrors:
+      state === 'running' ? [] : undone.map(({ id, action = id }) => `"${action}" ${stillDue}.`),
     harnessErrors: state === 'running' ? [] : [`${why}.`],
     exitCode: state === 'running' ? 2 : undone.length > 0 ? 4 : 5,
-    verdictText: `${why}; ${written.size} of ${run.selected.length} scenarios had ended`,
+    verdictText: withHealthWarning(
+      state === 'running' ? [] : notSeenHealthyIn(undone),
+      `${why}; ${written.size} of ${run.selected.length} scenarios had ended`,
+    ),
     timelineFile: 'timeline.ndjson',
     journalFile: 'journal.ndjson',
     logFiles: logs
@@ -136,10 +140,10 @@ async function cutShort(
 }
 
 /** Changes that were made, or perhaps made, and not undone; youngest first. */
-function dueActions(journal: string): string[] {
+function dueIntents(journal: string): z.infer<typeof journalSchema>[] {
   const entries = readLines(journal, journalSchema)
   const intents = entries.filter(({ step }) => step === 'intent')
-  return dueChanges(entries).map((due) => intents.find(({ id }) => id === due)?.action ?? due)
+  return dueChanges(entries).flatMap((due) => intents.filter(({ id }) => id === due))
 }
 
 async function readJson<T>(path: string, schema: z.ZodType<T>): Promise<T | undefined> {

@@ -46,7 +46,7 @@ export const journalSchema = z.object({
   id: z.string(),
   action: z.string().exactOptional(),
   error: z.string().exactOptional(),
-  undo: z.object({ kind: z.string() }).exactOptional(),
+  undo: z.looseObject({ kind: z.string() }).exactOptional(),
 })
 
 /**

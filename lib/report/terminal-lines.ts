@@ -1,9 +1,14 @@
 import { join } from 'node:path'
 import { styleText } from 'node:util'
-import type { Evidence, ScenarioOutcome, ScenarioResult } from '../model/scenario.ts'
+import {
+  type Evidence,
+  type ScenarioOutcome,
+  type ScenarioResult,
+  whatText,
+} from '../model/scenario.ts'
 import { countOutcomes, type OutcomeCounts, type RunSummary } from '../model/summary.ts'
 import { type AnswerView, answerViews, headingOf, unexplainedResults } from './answer.ts'
-import { adviceFor, measuresOf, outcomeOfRun, whatText, whenOf } from './explain.ts'
+import { adviceFor, measuresOf, outcomeOfRun, whenOf } from './explain.ts'
 import { numbersSentences, outageText } from './fault-numbers.ts'
 import { isUnfinished } from './missing-result.ts'
 import { triesText } from './parts.ts'

@@ -1,14 +1,15 @@
-import { type Attempt, measureOutage } from '../checkers/outage.ts'
+import { measureOutage, attemptsOf } from '../checkers/outage.ts'
 import type { ZoneService } from '../model/fault-numbers.ts'
-import type { OperationOutcome } from '../model/operation.ts'
+import type { OperationOutcome, OperationRecord } from '../model/operation.ts'
 
 /** An operation of a client; times are milliseconds of the run's clock. */
-export interface ServedOperation {
+export interface ServedOperation extends Partial<
+  Pick<OperationRecord, 'kind' | 'key' | 'latest' | 'pinned'>
+> {
   readonly dueMs: number
   /** When its outcome was known. */
   readonly doneMs: number
   readonly outcome: OperationOutcome
-  readonly isRead?: boolean
 }
 
 /** The operations of one zone's clients. */
@@ -100,19 +101,15 @@ function badSecondsOf(
   untilMs: number,
 ): NonNullable<ZoneService['outages']> {
   const window = { fromNs: fromMs * 1e6, untilNs: untilMs * 1e6, steadyNs: SETTLED_MS * 1e6 }
-  const attempts = (areReads: boolean): Attempt[] =>
-    operations
-      .filter(({ isRead = false }) => isRead === areReads)
-      .map(({ dueMs, doneMs, outcome }) => ({
-        zone: '',
-        dueNs: dueMs * 1e6,
-        doneNs: doneMs * 1e6,
-        hasFailed: outcome !== 'ok',
-      }))
-  return {
-    writes: measureOutage(attempts(false), window),
-    reads: measureOutage(attempts(true), window),
-  }
+  const history = operations.map(({ kind = 'write', ...operation }) => ({
+    ...operation,
+    kind,
+    zone: '',
+    dueNs: operation.dueMs * 1e6,
+    doneNs: operation.doneMs * 1e6,
+  }))
+  const { writes, reads } = attemptsOf(history, ({ outcome }) => outcome !== 'ok')
+  return { writes: measureOutage(writes, window), reads: measureOutage(reads, window) }
 }
 
 function outagesOf(

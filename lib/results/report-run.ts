@@ -3,13 +3,13 @@ import type { RunSummary } from '../model/summary.ts'
 import { writeReports } from '../report/write.ts'
 import type { Run } from '../run/run.ts'
 import type { CleanUpResult } from '../undo/clean-up.ts'
-import { decideExit } from './exit-code.ts'
+import { decideExit } from '../verdict/run/exit-code.ts'
 import { machineFacts } from './machine-facts.ts'
 import { withOtherParts } from './parts/combine.ts'
 import type { Part } from './parts/read-parts.ts'
 import { assembleResults } from './results.ts'
 import { type Ending, type RunFacts, summarize } from './summarize.ts'
-import { answersOf } from './zone-loss.ts'
+import { answersOf } from './answers.ts'
 
 /** What only the supervisor knows about the end of a run. The rest is in the run's folder. */
 export interface RunEnd extends CleanUpResult {

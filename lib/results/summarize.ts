@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import type { RunSummary } from '../model/summary.ts'
 import { RUN_FILES } from '../run/run.ts'
-import { decideExit } from './exit-code.ts'
+import { decideExit } from '../verdict/run/exit-code.ts'
 import { filesBelow } from './files-below.ts'
 
 /** What a summary says about the run itself. */
@@ -12,7 +12,13 @@ export type RunFacts = Pick<
 
 export type Ending = Pick<
   RunSummary,
-  'results' | 'zoneLoss' | 'undoErrors' | 'leaks' | 'harnessErrors' | 'interruptedBy'
+  | 'results'
+  | 'zoneLoss'
+  | 'undoErrors'
+  | 'leaks'
+  | 'harnessErrors'
+  | 'interruptedBy'
+  | 'notSeenHealthy'
 >
 
 /** Adds the exit code, and the files of the run's folder. */

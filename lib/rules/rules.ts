@@ -17,6 +17,7 @@ import { PROBE_NEEDS_OTHERS, RESTARTS_WITHOUT_ZONE } from './probe-rules.ts'
 import { RECOVERY_RULES } from './recovery-rules.ts'
 import { MEMBER_RULES } from './member-rules.ts'
 import { PROXY_KEEPS_CONNECTIONS } from './proxy-rules.ts'
+import { TRIAL_RULES } from './trial-rules.ts'
 import { WEBHOOK_IN_ONE_ZONE } from './webhook-rules.ts'
 import { WRONG_ZONE_NAME } from './zone-name-rules.ts'
 
@@ -35,6 +36,7 @@ function rulesWith(own: readonly Rule[]): Rule[] {
     WRONG_ZONE_NAME,
     PROBE_NEEDS_OTHERS,
     RESTARTS_WITHOUT_ZONE,
+    ...TRIAL_RULES,
     ...MEMBER_RULES,
     ...RECOVERY_RULES,
     ...DEPENDENCY_RULES,

@@ -2,13 +2,14 @@ import { readdir } from 'node:fs/promises'
 import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { Cluster, explainApiError } from '../kube/client/cluster.ts'
-import { CleanupError, PreflightError } from '../model/errors.ts'
+import { PreflightError } from '../model/errors.ts'
 import type { JournalEntry } from '../model/journal.ts'
+import { withHealthWarning } from '../model/summary.ts'
 import { writeReports } from '../report/write.ts'
 import { isLocked, tryLock } from '../std/lock-file.ts'
 import { isAlive } from '../std/process-identity.ts'
 import { describeCluster } from '../targets/describe.ts'
-import { cleanUp } from '../undo/clean-up.ts'
+import { cleanUp, type CleanUpResult } from '../undo/clean-up.ts'
 import { RunLease } from '../run/run-lease.ts'
 import { RunRecord } from '../run/run-record.ts'
 import { Journal } from '../run/journal.ts'
@@ -21,7 +22,7 @@ import type { UndoOptions } from '../undo/undo.ts'
 import { readForUndo } from '../run/unreadable-runs.ts'
 import { killProcessesOfRun } from './scenario-worker.ts'
 import { summarize } from '../results/summarize.ts'
-import { answersOf } from '../results/zone-loss.ts'
+import { answersOf } from '../results/answers.ts'
 
 /** A run that ended without undoing everything. */
 export interface InterruptedRun {
@@ -158,10 +159,15 @@ async function undoRun(
     const result = await cleanUp(opened, { ...options, keep: false })
     await report(run, result)
     const errors = [...result.undoErrors, ...result.leaks]
+    const warned = (text: string): string => withHealthWarning(result.notSeenHealthy ?? [], text)
     if (errors.length > 0) {
-      throw new CleanupError(errors.join(' '), { hint: 'npx zonefall cleanup tries again.' })
+      return { run, outcome: 'failed', text: warned(`Run ${file.runId}: ${errors.join(' ')}`) }
     }
-    return { run, outcome: 'undone', text: `Run ${file.runId}: ${due} changes were undone.` }
+    return {
+      run,
+      outcome: 'undone',
+      text: warned(`Run ${file.runId}: ${due} changes were undone.`),
+    }
   } finally {
     opened.close()
   }
@@ -194,10 +200,7 @@ async function lookFor(
   }
 }
 
-async function report(
-  { dir, file }: InterruptedRun,
-  cleaned: { readonly undoErrors: readonly string[]; readonly leaks: readonly string[] },
-): Promise<void> {
+async function report({ dir, file }: InterruptedRun, cleaned: CleanUpResult): Promise<void> {
   if (existsSync(join(dir, RUN_FILES.report))) return
   const results = assembleResults(
     dir,

@@ -1,6 +1,8 @@
 import { join } from 'node:path'
 import { explainApiError } from '../kube/client/cluster.ts'
 import { CleanupError } from '../model/errors.ts'
+import { notSeenHealthyIn } from '../model/journal.ts'
+import { withHealthWarning } from '../model/summary.ts'
 import type { StartedTarget } from '../targets/target.ts'
 import { cleanUp, type CleanUpResult } from '../undo/clean-up.ts'
 import { copyLogs } from '../worker/collect-logs.ts'
@@ -47,7 +49,11 @@ async function cleanUpVisibly(run: Run, options: SuperviseOptions): Promise<Clea
       cleanUp(run, { keep, signal: interrupts.second, tell: (text) => reporter.message(text) }),
     )
   } catch (error) {
-    return { undoErrors: [`The clean-up broke: ${explainApiError(error)}`], leaks: [] }
+    return {
+      undoErrors: [`The clean-up broke: ${explainApiError(error)}`],
+      leaks: [],
+      notSeenHealthy: notSeenHealthyIn(run.journal.pending()),
+    }
   }
 }
 
@@ -56,5 +62,8 @@ function stoppedAtOnce(run: Run, started: StartedTarget, { reason, second }: Int
   const rest = started.owned
     ? 'The lab is taken down, so nothing is left.'
     : `${run.journal.pending().length} changes are not undone: npx zonefall cleanup --run ${run.id}`
-  return new InterruptedError(reason ?? 'SIGINT', `Stopped at once. ${rest}`)
+  return new InterruptedError(
+    reason ?? 'SIGINT',
+    withHealthWarning(notSeenHealthyIn(run.journal.pending()), `Stopped at once. ${rest}`),
+  )
 }

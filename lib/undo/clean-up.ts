@@ -1,4 +1,6 @@
 import { explainApiError } from '../kube/client/cluster.ts'
+import { notSeenHealthyIn } from '../model/journal.ts'
+import { withHealthWarning } from '../model/summary.ts'
 import { within } from '../std/poll.ts'
 import { leakScope } from './leaks/leak-scope.ts'
 import { compareResourceSnapshots, settledLeaks } from './leaks/leaks.ts'
@@ -13,6 +15,8 @@ import { undoToTheEnd, type UndoOptions } from './undo.ts'
 export interface CleanUpResult {
   readonly undoErrors: readonly string[]
   readonly leaks: readonly string[]
+  /** The running databases that the run has not seen healthy since its last fault. */
+  readonly notSeenHealthy?: readonly string[]
 }
 
 /**
@@ -23,11 +27,26 @@ export async function cleanUp(
   run: Run,
   options: UndoOptions & { readonly keep: boolean },
 ): Promise<CleanUpResult> {
+  const notSeenHealthy = notSeenHealthyIn(run.journal.pending())
+  if (notSeenHealthy.length === 0) return undoAndCompare(run, options)
+  // At once, because the undo can take minutes if the database is down.
+  options.tell?.(withHealthWarning(notSeenHealthy, 'The changes of the run are being undone.'))
+  return { ...(await undoAndCompare(run, options)), notSeenHealthy }
+}
+
+async function undoAndCompare(
+  run: Run,
+  options: UndoOptions & { readonly keep: boolean },
+): Promise<CleanUpResult> {
   const { keep, signal } = options
   const due = run.journal.pending().filter(({ scope }) => scope === 'scenario' || !keep)
   // An autoscaler may remove a node as soon as it is released. That must not count as a leak.
-  const { holds = [], changes = [] } = Object.groupBy(due, ({ undo }) =>
-    undo.kind === 'release-node' ? 'holds' : 'changes',
+  const {
+    holds = [],
+    warnings = [],
+    changes = [],
+  } = Object.groupBy(due, ({ undo }) =>
+    undo.kind === 'release-node' ? 'holds' : undo.kind === 'report-health' ? 'warnings' : 'changes',
   )
   const failures = await run.timeline.span('cleanup', { text: `${due.length} changes` }, () =>
     undoToTheEnd(run, changes, options),
@@ -46,6 +65,8 @@ export async function cleanUp(
   if (holds.length > 0) {
     undoErrors.push(...(await undoToTheEnd(run, holds, options)).map(({ text }) => text))
   }
+  // As long as anything else is due, each further clean-up repeats the warning.
+  if (undoErrors.length === 0) await undoToTheEnd(run, warnings, options)
   try {
     await run.journal.closeRecord(keep)
   } catch (error) {

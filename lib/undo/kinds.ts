@@ -229,6 +229,14 @@ export const UNDO_KINDS: { readonly [Kind in Undo['kind']]: UndoKind<UndoOf<Kind
     },
     nodes: noNodes,
   },
+  'report-health': {
+    // `cleanUp` reports it.
+    execute: () => Promise.resolve(),
+    budget: 'undoOne',
+    subject: ({ database }) => `database/${database}`,
+    rank: 0,
+    nodes: noNodes,
+  },
   none: {
     execute: () => Promise.resolve(),
     budget: 'undoOne',

@@ -14,7 +14,7 @@ import { within } from '../std/poll.ts'
 import { fileStem } from '../project/collect.ts'
 import { collectCluster } from './collect-logs.ts'
 import { dueWithFile, type Kept } from './due-with-file.ts'
-import { judgeGoals, missedGoal, unmeasuredGoals } from './goals.ts'
+import { judgeGoals, missedGoal, unmeasuredGoals } from '../verdict/scenario/goals.ts'
 import { holdNodes, whyGrown } from '../undo/hold-nodes.ts'
 import { readJournal } from '../run/journal.ts'
 import { outcomeOfError, outcomeOfEvidence, type VerdictFields } from './outcome.ts'
@@ -30,7 +30,7 @@ export interface ScenarioControl {
   readonly info: ScenarioInfo
   /** Adds the facts behind an assertion to the report. A scenario without any is `unknown`. */
   evidence(item: Evidence): void
-  /** Adds a trial of a zone to the result. The trial has judged the goals already. */
+  /** Adds a trial of a zone to the result. The trial has judged the goals already. A failed one counts at once. */
   zoneTest(test: ZoneTest): void
 }
 
@@ -103,11 +103,13 @@ export async function conductScenario(
   return inScenario(info.id, async () => {
     run.timeline.emit({ kind: 'scenario.begin', text: info.title })
     // At once, so that --resume doesn't repeat a failed scenario that is interrupted while it heals.
-    const failed = (text = ''): void =>
+    const failed = (text = '', test?: ZoneTest): void =>
       run.timeline.emit({
         kind: FAILED,
         scenario: info.id,
-        text: redactData(text, [run.target.aws?.secretAccessKey ?? '']),
+        ...redactData({ text, ...(test && { data: { zoneTest: test } }) }, [
+          run.target.aws?.secretAccessKey ?? '',
+        ]),
       })
     let verdict: VerdictFields
     let thrown: { readonly error: unknown } | undefined
@@ -123,6 +125,7 @@ export async function conductScenario(
       },
       zoneTest: (test) => {
         zoneTest = test
+        if (test.trial.survived === false) failed(test.trial.problems[0], test)
       },
     }
     try {

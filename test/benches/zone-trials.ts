@@ -7,9 +7,9 @@ import {
 import type { RunSummary } from '../../lib/model/summary.ts'
 import type { ZoneTrial } from '../../lib/model/zone-trial.ts'
 import { samplePassed } from '../../lib/report/testing/sample.ts'
-import { decideExit } from '../../lib/results/exit-code.ts'
-import type { AnswerOptions } from '../../lib/results/zone-coverage.ts'
-import { answersOf } from '../../lib/results/zone-loss.ts'
+import { decideExit } from '../../lib/verdict/run/exit-code.ts'
+import type { AnswerOptions } from '../../lib/verdict/run/zone-coverage.ts'
+import { answersOf } from '../../lib/results/answers.ts'
 
 function faultOf(name: string): ZoneTrial['fault'] {
   if (name === 'link-cut') return 'zone-link-cut'

@@ -40,5 +40,6 @@ export const UNDO_EXAMPLES: Readonly<Record<Undo['kind'], Example>> = {
   'terminate-launched': 'by hand',
   'delete-copies': 'by hand',
   'restart-databases': 'none',
+  'report-health': 'none',
   none: 'none',
 }

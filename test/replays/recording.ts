@@ -8,8 +8,8 @@ import type { OperationRecord } from '../../lib/model/operation.ts'
 import type { RunSummary } from '../../lib/model/summary.ts'
 import type { RunFile } from '../../lib/run/records.ts'
 import type { Switchover } from '../../lib/scenario/zone-test/switch-over.ts'
-import type { EarlierWrites } from '../../lib/scenario/zone-test/earlier-writes.ts'
 import type { TrialSite } from '../../lib/scenario/zone-test/trial-site.ts'
+import type { EarlierWrites } from '../../lib/verdict/trial/record.ts'
 
 /** Before a switchover, before the fault, while the zone is dark, and from the heal on. */
 export type Phase = 'first' | 'before' | 'dark' | 'after'

@@ -1,5 +1,5 @@
 import type { OperationRecord } from '../../lib/model/operation.ts'
-import { TrialHistory } from '../../lib/scenario/zone-test/trial-history.ts'
+import { TrialHistory } from '../../lib/verdict/trial/trial-history.ts'
 import type { SiteOptions, TrialSite } from '../../lib/scenario/zone-test/trial-site.ts'
 import { NO_RECORD } from '../../lib/workloads/complete-history.ts'
 import type { Phase, RecordedTrial } from './recording.ts'

@@ -36,6 +36,8 @@ let playing:
   | { readonly trial: RecordedTrial | undefined; readonly isSkipped: boolean; phase: Phase }
   | undefined
 let changeSite: ChangeSite
+/** Older recordings lack the review at a trial's end. The other reviews stand in, above all the next one. */
+let ofReviews: Moment['answers'] = {}
 let serverPort = 0
 /** The code that asks may swallow an error, so the replay fails at its end. */
 const unanswered = new Set<string>()
@@ -63,6 +65,14 @@ export async function replay(
     for (const { info, run: conduct } of scenarios) {
       const trial = recording.trials[info.id]
       last = trial ?? last
+      const all = scenarios.flatMap((one) => recording.trials[one.info.id] ?? [])
+      const next = all[all.findIndex((one) => one === trial) + 1]?.moments
+      const reviews = [
+        ...all.map(({ moments }) => moments.before),
+        trial?.moments.before,
+        next?.first ?? next?.before,
+      ]
+      ofReviews = Object.fromEntries(reviews.flatMap((one) => Object.entries(one?.answers ?? {})))
       // A turn that --quick leaves out still looks at the database.
       playing = { trial: last, phase: trial?.moments.first ? 'first' : 'before', isSkipped: !trial }
       // The run's folder has the result, also of a scenario that throws.
@@ -115,7 +125,10 @@ function trialNow(): RecordedTrial {
 }
 
 function momentNow(): Moment {
-  return playing?.trial?.moments[playing.phase] ?? { objects: [], answers: {} }
+  const moment = playing?.trial?.moments[playing.phase] ?? { objects: [], answers: {} }
+  return playing?.phase === 'after'
+    ? { ...moment, answers: { ...ofReviews, ...moment.answers } }
+    : moment
 }
 
 const recordedAnswer: Ask = async <Answer>(question: string): Promise<Answer> => {

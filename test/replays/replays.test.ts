@@ -184,17 +184,17 @@ test('a failure names its cause, its fix and what the answer assumes', async () 
   )
 })
 
-test('a survivor with WAIT has only the risk that WAIT leaves, and says that a pod did not rejoin', async () => {
+test('a pod that did not rejoin is an uncleared risk, although the later trials pass', async () => {
   const {
     survives,
-    headline,
+    text,
     risks = [],
   } = await edited('valkey-wait', (trial) => {
     trial.notRejoined = 'valkey-0 is not Ready.'
   })
 
-  expect([survives, headline]).toEqual([true, expect.stringContaining('not whole again')])
-  expect(risks.map(({ id }) => id)).toEqual(['wait-is-no-guarantee'])
+  expect([survives, text]).toEqual([null, expect.stringContaining('valkey-0 is not Ready.')])
+  expect(risks.map(({ id }) => id)).toEqual(['does-not-rejoin', 'wait-is-no-guarantee'])
 })
 
 describe('every zone must have had an outage', () => {

@@ -9,7 +9,7 @@ import {
 import type { ScenarioInfo, ScenarioOutcome, ScenarioResult } from '../../lib/model/scenario.ts'
 import { WaitTimeoutError } from '../../lib/std/poll.ts'
 import { unmetNeeds } from '../../lib/project/unmet-needs.ts'
-import { decideExit, type Ending } from '../../lib/results/exit-code.ts'
+import { decideExit, type Ending } from '../../lib/verdict/run/exit-code.ts'
 import { Interrupts } from '../../lib/supervisor/interrupts.ts'
 import { outcomeOfError, outcomeOfEvidence } from '../../lib/worker/outcome.ts'
 import { selectScenarios } from '../../lib/project/select.ts'

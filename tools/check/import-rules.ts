@@ -14,7 +14,7 @@ export const LAYERS: readonly (readonly string[])[] = [
   ['project'],
   ['existing', 'driver-test'],
   ['config', 'targets', 'faults', 'probes', 'report', 'migrate', 'agent'],
-  ['recognition', 'survey'],
+  ['verdict', 'recognition', 'survey'],
   ['rules'],
   ['topology'],
   ['scheduling', 'driver'],

@@ -52,6 +52,7 @@ export const SUITES: Readonly<Record<string, readonly string[]>> = {
   'lib/targets/': [EKS, TRIAL, COMMANDS],
   'lib/topology/': [SURVEY, TRIAL, 'lib/existing/', COMMANDS],
   'lib/undo/': [CRASH, 'lib/supervisor/', PINS, RUNS],
+  'lib/verdict/': [TRIAL, PINS, RUNS, SABOTAGE],
   'lib/worker/': [RUNS, PINS, PACKAGE],
   'lib/workloads/': [TRIAL, 'test/runs/agents'],
 

@@ -28,6 +28,7 @@ export const cassandraZoneTest: TestedDatabase = {
   isSharded: true,
 
   async review(context) {
+    beforeFault.delete(context)
     const { ring, groups, conditions, doubts } = await keyspacesOf(context)
     const risks = groups.flatMap((group) => keyspaceRisks(ring, group))
     return { risks, conditions: [...conditions, RESOLVED_ONCE], doubts }
@@ -66,7 +67,7 @@ export const cassandraZoneTest: TestedDatabase = {
 
 const beforeFault = new WeakMap<ScenarioContext, Promise<JudgedKeyspaces>>()
 
-/** Read once for each scenario, because the nodes of a dark zone can't be asked. */
+/** Read once for each review, because the nodes of a dark zone can't be asked. */
 function keyspacesOf(context: ScenarioContext): Promise<JudgedKeyspaces> {
   const judged = beforeFault.get(context) ?? readAndJudge(context)
   beforeFault.set(context, judged)

@@ -6,11 +6,13 @@ import { pollOrLast } from '../../std/poll.ts'
 import { type LiveView, readView } from '../generic/read-view.ts'
 import { problems } from './problems.ts'
 import { gatheredPrimaries, shardsWithin } from './review.ts'
+import { PRIMARIES_IN_ONE_ZONE } from './rules.ts'
 import { selfOf, shardsOf, type View } from './shards.ts'
 
 /** A cluster has many primaries, so these steps follow where they are before, in and after a trial. */
 export function clusterZoneTest(defaults: TestedDatabase): TestedDatabase {
   let before: View | undefined
+  let lostZone: string | undefined
   let doubts: readonly string[] = []
   return {
     ...defaults,
@@ -28,23 +30,27 @@ export function clusterZoneTest(defaults: TestedDatabase): TestedDatabase {
         },
         ({ isCalm }) => isCalm,
       )
-      if (!look.isCalm) throw new InconclusiveError('The primaries kept changing before the fault.')
-      before = look.view
-      return look.review
+      if (!look.isCalm) throw new InconclusiveError('The primaries kept changing.')
+      if (!before || lostZone === undefined) {
+        before = look.view
+        return look.review
+      }
+      // After a trial, primaries that are together show that nothing moves them back.
+      const others = look.review.risks.filter(({ id }) => id !== PRIMARIES_IN_ONE_ZONE.id)
+      return {
+        ...look.review,
+        risks: [...gatheredPrimaries(before, look.view, lostZone), ...others],
+      }
     },
 
     async unavailableData(context, zone) {
       if (!before) throw new InconclusiveError('The shards were not read before the fault.')
+      lostZone = zone
       doubts = movedPrimaries(before, await viewOf(context, zone), zone)
       return shardsWithin(before, zone).map((risk) => causeOf(risk, risk))
     },
 
     settle: () => Promise.resolve(doubts),
-
-    async risksLeftBehind(context, zone) {
-      const after = await viewOf(context)
-      return before && isWhole(after) ? gatheredPrimaries(before, after, zone) : []
-    },
   }
 }
 

@@ -3,7 +3,7 @@ import { currentId } from '../../model/aliases.ts'
 import type { FaultNumbers, ZoneService } from '../../model/fault-numbers.ts'
 import type { ScenarioOutcome, ScenarioResult } from '../../model/scenario.ts'
 import type { ZoneTrial } from '../../model/zone-trial.ts'
-import { outageOf } from '../outage-text.ts'
+import { outageOf } from '../../model/outage-text.ts'
 import { formatDuration } from '../text.ts'
 
 /** A measured value that can be compared between runs. Less is better. */

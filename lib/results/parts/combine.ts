@@ -1,10 +1,10 @@
 import type { ScenarioInfo, ScenarioResult } from '../../model/scenario.ts'
 import type { RunSummary } from '../../model/summary.ts'
 import { isUnfinished, missingResult } from '../../report/missing-result.ts'
-import { decideExit } from '../exit-code.ts'
+import { decideExit } from '../../verdict/run/exit-code.ts'
 import { withRequired } from '../results.ts'
 import type { Run } from '../../run/run.ts'
-import { answersOf } from '../zone-loss.ts'
+import { answersOf } from '../answers.ts'
 import type { Part } from './read-parts.ts'
 
 /** The error in the report of a run whose supervisor was killed. Resuming the run makes up for it. */
@@ -67,8 +67,13 @@ export function combine(
   const givenImages = Object.fromEntries(
     parts.flatMap(({ options }) => Object.entries(options.givenImages ?? {})),
   )
+  // A run that resumes another begins by proving the database healthy.
+  const notSeenHealthy = [
+    ...new Set(summaries.flatMap((one) => (isResumed(one) ? [] : (one.notSeenHealthy ?? [])))),
+  ]
   const ending = {
     results,
+    ...(notSeenHealthy.length > 0 && { notSeenHealthy }),
     ...answersOf({ target, options: { ...asked?.options, givenImages } }, expected, results),
     leaks: all(({ leaks }) => leaks),
     undoErrors: all(({ undoErrors }) => undoErrors),

@@ -1,3 +1,4 @@
+import type { PendingUndo } from '../../run/journal.ts'
 import { stopRun, whyStopped } from '../../run/run-stop.ts'
 import { InconclusiveError, UnmetNeedError } from '../../model/errors.ts'
 import { STORY } from '../../model/timeline.ts'
@@ -8,6 +9,36 @@ import type { Deployment } from './deployment.ts'
 import { existingOf } from './read-setup.ts'
 import { findProblems } from './steady-state.ts'
 import type { Database } from '../database.ts'
+
+/** The running databases whose recovery was awaited in vain. */
+const givenUp = new WeakSet<Deployment>()
+
+/** Call it before anything that can make a running database unhealthy. However the run ends, it then says so. */
+export async function markUnproven({ run, state }: ScenarioContext): Promise<void> {
+  const database = existingOf(run, state.file)?.name
+  if (database === undefined || unprovenMarks({ run, state }).length > 0) return
+  // It belongs to no scenario, so only `markHealthy` and the run's clean-up take it back.
+  await run.journal.change(
+    {
+      scenario: '',
+      action: `put the health of ${database} at risk`,
+      undo: { kind: 'report-health', database },
+    },
+    () => Promise.resolve(),
+  )
+}
+
+export function markHealthy(context: ScenarioContext): void {
+  for (const { id } of unprovenMarks(context)) context.run.journal.undone(id)
+}
+
+function unprovenMarks({ run, state }: Pick<ScenarioContext, 'run' | 'state'>): PendingUndo[] {
+  const name = existingOf(run, state.file)?.name
+  if (name === undefined) return []
+  return run.journal
+    .pending()
+    .filter(({ undo }) => undo.kind === 'report-health' && undo.database === name)
+}
 
 /**
  * Waits until the database is whole after a heal. If an existing one isn't, the run stops.
@@ -34,9 +65,11 @@ export async function awaitRecovery(
     if (!(error instanceof WaitTimeoutError)) throw error
     const problem = String(error.lastSeen)
     if (name !== undefined) stop(context, `${name} did not recover. Look after it now: ${problem}`)
+    givenUp.add(deployment)
     return problem
   }
   state.isStale = false
+  markHealthy(context)
   if (name !== undefined)
     story(`The servers of ${name} are back. zonefall checks only its test data, not yours.`)
   const subject = deployment.database.facts.name
@@ -52,8 +85,13 @@ export async function awaitRecovery(
  */
 export async function requireRecovered(context: ScenarioContext): Promise<void> {
   const { deployment, isStale } = context.state
-  if (!deployment || deployment.owned || !isStale) return
-  if (whyStopped(context.run) === undefined) await awaitRecovery(context, deployment)
+  if (!deployment || deployment.owned) return
+  const isUnproven = unprovenMarks(context).length > 0
+  if (!isStale && !isUnproven) return
+  const isWorthWaiting = isUnproven
+    ? !givenUp.has(deployment)
+    : whyStopped(context.run) === undefined
+  if (isWorthWaiting) await awaitRecovery(context, deployment)
   const why = whyStopped(context.run)
   if (why !== undefined) throw new InconclusiveError(why)
 }

@@ -2,10 +2,13 @@ import { type ActiveFault, cause } from '../../faults/active-fault.ts'
 import type { Fault, FaultEffect, FaultPlan } from '../../faults/fault.ts'
 import { orAbsent } from '../../kube/client/cluster.ts'
 import { InconclusiveError } from '../../model/errors.ts'
+import { healedEarlyText } from '../../verdict/harm.ts'
 import type { ScenarioContext } from '../context.ts'
+import { markUnproven } from '../deployment/recovery.ts'
 import { clearExisting } from './clear-existing.ts'
 import { refuseUndeclared } from './declared-faults.ts'
 import { refuseBound } from '../pods/pod-pending.ts'
+import { HarmWatch } from './harm-watch.ts'
 
 /**
  * Causes a fault for a scenario, which must have declared it, and checks that it took effect.
@@ -23,17 +26,49 @@ export async function causeFault<Params, Plan extends FaultPlan, Effect extends 
   const { run, seams } = context
   const faultContext = seams.faultContext(context.faultContext)
   return run.timeline.span('fault', { subject, text: fault.name }, async () => {
-    const active = await cause(fault, faultContext, await params(), async (plan, inject) => {
+    const watch = new HarmWatch(context)
+    const injected = Promise.withResolvers<FaultEffect>()
+    const observed = cause(fault, faultContext, await params(), async (plan, inject) => {
       await clearExisting(context)
+      await watch.start(fault, plan)
+      await markUnproven(context)
       context.hasCausedFault = true
       await closeSessions(context, plan)
       const effect = await seams.fault(context, plan, inject)
       // A deletion is over once it has happened. Nothing stays closed because of it.
       if (effect.changes.length > 0) context.healedAtMs = undefined
+      injected.resolve(effect)
       return effect
     })
-    return { ...active, heal: (options) => heal(context, fault.name, active, options) }
+    // Kubernetes needs a minute to notice a lost node, and a volume may not have that long.
+    const active = await Promise.race([observed, Promise.all([watch.found, injected.promise])])
+    if (Array.isArray(active)) {
+      const [harm, { changes }] = active
+      await faultContext.takeBack(changes)
+      throw await watch.errorOf(harm, healedEarlyText(harm))
+    }
+    return {
+      ...active,
+      heal: healOnHarm(watch, active, (options) => heal(context, fault.name, active, options)),
+    }
   })
+}
+
+/** Heals as soon as the watch finds harm, whatever the scenario is doing. Its own heal then only waits. */
+function healOnHarm(
+  watch: HarmWatch,
+  active: ActiveFault,
+  healNow: ActiveFault['heal'],
+): ActiveFault['heal'] {
+  const early = watch.found.then(() => healNow({ waits: false }))
+  // The scenario's heal gets the error. Without one, the changes stay due in the journal.
+  early.catch(() => undefined)
+  return async (options) => {
+    watch.stop()
+    if (!watch.harm) return healNow(options)
+    await early
+    if (options?.waits !== false) await active.recovered()
+  }
 }
 
 async function heal(

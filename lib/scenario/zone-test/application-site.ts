@@ -1,11 +1,17 @@
 import { isPodReady } from '../../kube/pod-state.ts'
 import type { Application } from '../../model/database-access.ts'
+import type { TrialPlan, ApplicationRecord, ClientsAtEnd } from '../../verdict/trial/record.ts'
 import { prepareApplicationClients } from '../application/application-clients.ts'
 import type { Clients } from '../clients/clients.ts'
 import type { ScenarioContext } from '../context.ts'
-import type { ApplicationSite } from './judge-application.ts'
-import type { TrialPlan } from './run-trial.ts'
-import { TrialHistory } from './trial-history.ts'
+import { TrialHistory } from '../../verdict/trial/trial-history.ts'
+import type { WatchedClients } from './steady-service.ts'
+
+/** The application's running clients. */
+export interface ApplicationSite
+  extends WatchedClients, Pick<ApplicationRecord, 'requests' | 'pods'> {
+  clientsAtEnd(): ClientsAtEnd
+}
 
 /** One client reads this many sets in 8 s. */
 const SETS = 24

@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest'
 import type { OperationRecord } from '../../model/operation.ts'
-import { type EarlierWrites, KeptWrites } from './earlier-writes.ts'
-import { TrialHistory } from './trial-history.ts'
+import type { EarlierWrites } from '../../verdict/trial/record.ts'
+import { KeptWrites } from './earlier-writes.ts'
+import { TrialHistory } from '../../verdict/trial/trial-history.ts'
 
 const END = { zones: ['a'], stoppedNs: 10 }
 const at = (

@@ -1,14 +1,6 @@
 import type { OperationRecord } from '../../model/operation.ts'
-import type { Findings } from '../checks.ts'
-import type { TrialHistory } from './trial-history.ts'
-
-/** What has become of the acknowledged writes that earlier trials left in the same deployment. */
-export interface EarlierWrites {
-  readonly count: number
-  readonly lost: number
-  /** Those whose sets could not be read. */
-  readonly unread: number
-}
+import type { EarlierWrites } from '../../verdict/trial/record.ts'
+import type { TrialHistory } from '../../verdict/trial/trial-history.ts'
 
 /** Reads each of these sets once. */
 type ReadSets = (keys: readonly string[]) => Promise<readonly OperationRecord[]>
@@ -69,22 +61,4 @@ export class KeptWrites {
 
 function countOf(idsBySet: ReadonlyMap<string, readonly string[]>): number {
   return [...idsBySet.values()].reduce((sum, { length }) => sum + length, 0)
-}
-
-/** No goal `rpo` allows this loss: the writes had outlasted a fault, and the database was whole again. */
-export function evaluateEarlierWrites(
-  earlier: EarlierWrites | undefined,
-): Required<Pick<Findings, 'wrong' | 'unknown'>> {
-  if (!earlier) return { wrong: [], unknown: [] }
-  const { count, lost, unread } = earlier
-  const share = (part: number): string =>
-    `${part.toLocaleString('en-US')} of ${count.toLocaleString('en-US')} acknowledged writes of earlier trials`
-  const [was, it] = lost === 1 ? ['was', 'It was'] : ['were', 'They were']
-  return {
-    wrong:
-      lost === 0
-        ? []
-        : [`${share(lost)} ${was} lost. ${it} still there when the last trial ended.`],
-    unknown: unread === 0 ? [] : [`${share(unread)} could not be looked for.`],
-  }
 }

@@ -22,5 +22,12 @@ test.for<[string, Partial<V1PodSpec>, number]>([
   ['a probe that hangs', probed({ timeoutSeconds: 60, failureThreshold: 10 }), 705],
   ['a probe that needs hours', probed({ failureThreshold: 1000 }), 900],
 ])('the long outage lasts past %s', ([, spec, seconds]) => {
-  expect(longOutageMs([{ spec: { containers: [], ...spec } }])).toBe(seconds * 1000)
+  expect(
+    longOutageMs([{ metadata: { name: 'db' }, spec: { containers: [], ...spec } }], ['db']),
+  ).toBe(seconds * 1000)
+})
+
+test("an unrelated pod's long toleration does not prolong the outage", () => {
+  const mailer = { metadata: { name: 'mailer' }, spec: { containers: [], ...tolerates(3600) } }
+  expect(longOutageMs([mailer], ['db'])).toBe(375_000)
 })

@@ -2,7 +2,7 @@ import { UnmetNeedError } from '../../model/errors.ts'
 import { DEFAULT_RTO_MS, isSickZone, type ZoneTrial } from '../../model/zone-trial.ts'
 import type { Placement } from '../../probes/placement.ts'
 import type { RunOptions } from '../../run/records.ts'
-import type { TrialPlan } from './run-trial.ts'
+import type { TrialPlan } from '../../verdict/trial/record.ts'
 import type { DatabaseReview } from './tested-database.ts'
 
 export interface SurviveOptions {

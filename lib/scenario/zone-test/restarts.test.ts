@@ -1,6 +1,7 @@
 import type { V1Pod } from '@kubernetes/client-node'
 import { expect, test } from 'vitest'
-import { restartCauses, restartsBetween } from './restarts.ts'
+import { restartCauses } from '../../verdict/trial/survivors.ts'
+import { restartsBetween } from './restarts.ts'
 
 const pod = (name: string, restartCount: number, uid = name): V1Pod => ({
   metadata: { name, uid },

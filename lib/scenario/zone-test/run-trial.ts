@@ -1,33 +1,21 @@
+import { isDeepStrictEqual } from 'node:util'
 import type { ServiceWindow } from '../../checkers/interruption.ts'
 import { InconclusiveError } from '../../model/errors.ts'
 import type { Cause } from '../../model/risk.ts'
-import { isSickZone, type ZoneTrial } from '../../model/zone-trial.ts'
+import { isSickZone, type Displacement } from '../../model/zone-trial.ts'
 import { formatDuration } from '../../report/text.ts'
-import type { EarlierWrites } from './earlier-writes.ts'
+import { listOf } from '../../std/list-of.ts'
+import { messageOf } from '../../std/message-of.ts'
+import type { Diagnosis, TrialCourse, TrialPlan } from '../../verdict/trial/record.ts'
 import {
   type ApplicationLook,
   isSteady,
   lookAtApplication,
   type WatchedClients,
 } from './steady-service.ts'
-import type { Diagnosis, EndState } from './tested-database.ts'
-import type { ReturnedZone, Service, TrialHistory } from './trial-history.ts'
-
-/** One fault in one zone, and what the database may do about it. */
-export interface TrialPlan extends Pick<
-  ZoneTrial,
-  'zone' | 'fault' | 'towards' | 'limitMs' | 'hasNoLimit'
-> {
-  /** The zones whose clients must be served. */
-  readonly others: readonly string[]
-  readonly hasOneWriter: boolean
-  /** The primary is in the zone, so another server must be seen to take over. */
-  readonly hasPrimary: boolean
-  /** Acknowledged writes of this age may be lost; 0: none. */
-  readonly rpoMs: number
-  /** The zone stays dark for at least this long, unless the database has failed already. */
-  readonly holdMs: number
-}
+import type { Survivors } from './survivors.ts'
+import type { EndState } from './tested-database.ts'
+import type { ReturnedZone, Service, TrialHistory } from '../../verdict/trial/trial-history.ts'
 
 /** The cluster and its running clients. Times count from the clients' start. */
 export interface TrialWorld {
@@ -45,43 +33,18 @@ export interface TrialWorld {
   unavailableData(): Promise<readonly Cause[]>
   diagnose(): Promise<readonly Diagnosis[]>
   lostServices(): Promise<readonly string[]>
+  /** What has happened to the pods in the other zones since the fault began. */
+  survivors?(): Promise<Survivors>
+  /** Why the fault is being ended to protect a running database; undefined while it isn't. */
+  harm?(): Cause | undefined
+  /** Gets what is known when the heal begins. A run may not live to see the recovery. */
+  healing?(course: TrialCourse): void
   /** Waits until no more writes can be rolled back. */
   settle?(state: EndState): Promise<void>
   /** Ends the load and reads every set once more. */
   stop(): Promise<void>
   /** Reads every set again, after `stop`. */
   readAgain(): Promise<void>
-}
-
-/** What a trial saw besides the history. */
-export interface TrialCourse {
-  readonly dark: ServiceWindow
-  readonly unavailable: readonly Cause[]
-  readonly diagnoses: readonly Diagnosis[]
-  readonly lostServices: readonly string[]
-  /** From the heal to the end of the load; absent if the trial didn't get there. */
-  readonly after?: ServiceWindow
-  /** Absent after a failure, because the trial doesn't wait for the zone then. */
-  readonly returned?: ReturnedZone
-  readonly stoppedNs?: number
-  readonly notRejoined?: string
-  /** What ended the trial during or after the heal. A failure before it still counts. */
-  readonly error?: unknown
-}
-
-/** Everything that a verdict on a trial rests on. */
-export interface TrialFacts {
-  readonly plan: TrialPlan
-  readonly course: TrialCourse
-  readonly history: TrialHistory
-  /** Set for the clients of an application that takes no test data. */
-  readonly onlyReads?: boolean
-  /** Infinity if a client's clock was never compared with the run's. */
-  readonly clockUncertaintyNs: number
-  /** Absent if no earlier trial left writes in this deployment, or if this one broke off. */
-  readonly earlierWrites?: EarlierWrites | undefined
-  /** Other reasons why the trial can't prove survival. */
-  readonly doubts: readonly string[]
 }
 
 /** Longer than the clients need to read every set once. */
@@ -92,6 +55,8 @@ const CALM_NS = 5e9
 const REPORTED_WITHIN_NS = 20e9
 /** Faults end by themselves after 20 minutes. */
 const MAX_DARK_NS = 17 * 60e9
+/** The time that a deleted pod in another zone gets to end, and its successor to become Ready. */
+const DISPLACED_WITHIN_NS = 5 * 60e9
 const MAX_WARM_UP_MS = 120_000
 const SERVED_WITHIN_MS = 60_000
 /** After a failure, only the count of lost writes is worth a wait. */
@@ -104,17 +69,25 @@ const STORY_EVERY_NS = 45e9
 
 /**
  * Takes a zone away until the clients of the others are served steadily or the limit is over. Then
- * brings it back. `judgeTrial` gives the verdict.
+ * brings it back. `evaluateTrial` gives the verdict.
  *
  * @throws InconclusiveError if the clients aren't served before the fault
  */
-export async function runTrial(world: TrialWorld, plan: TrialPlan): Promise<TrialCourse> {
+export async function runTrial(
+  world: TrialWorld,
+  plan: TrialPlan,
+): Promise<TrialCourse & { readonly thrown?: unknown }> {
   await warmUp(world, plan)
   const fromNs = world.nowNs()
   const fault = await world.inject()
   const { hasFailed, isApplicationDown, ...seen } = await watchDarkZone(world, plan, fromNs)
-  const course = { ...seen, lostServices: await world.lostServices() }
+  const course = {
+    ...seen,
+    ...(await world.survivors?.()),
+    lostServices: await world.lostServices(),
+  }
   try {
+    world.healing?.(course)
     const notRejoined = await fault.heal(hasFailed)
     const returned = hasFailed ? {} : { returned: { zone: plan.zone, healedNs: world.nowNs() } }
     const since = { fromNs: course.dark.untilNs, ...returned, isApplicationDown }
@@ -129,7 +102,7 @@ export async function runTrial(world: TrialWorld, plan: TrialPlan): Promise<Tria
     const rejoined = notRejoined === undefined ? {} : { notRejoined }
     return { ...course, after, ...returned, stoppedNs, ...rejoined }
   } catch (error) {
-    return { ...course, error }
+    return { ...course, error: messageOf(error), thrown: error }
   }
 }
 
@@ -212,14 +185,17 @@ async function watchDarkZone(
   plan: TrialPlan,
   fromNs: number,
 ): Promise<
-  Pick<TrialCourse, 'dark' | 'unavailable' | 'diagnoses'> &
+  Pick<TrialCourse, 'dark' | 'unavailable' | 'diagnoses' | 'cutShort'> &
     Pick<Since, 'isApplicationDown'> & { hasFailed: boolean }
 > {
-  const { zone, others, limitMs, holdMs, hasNoLimit } = plan
+  const { zone, others, limitMs, holdMs, hasNoLimit, deadline } = plan
   // Answers from before the fault was seen to act prove nothing.
   const seenNs = world.nowNs()
-  const earliestNs = Math.max(seenNs + STEADY_NS, fromNs + holdMs * 1e6)
-  const latestNs = Math.min(earliestNs + limitMs * 1e6 + STEADY_NS, fromNs + MAX_DARK_NS)
+  let earliestNs = Math.max(seenNs + STEADY_NS, fromNs + holdMs * 1e6)
+  const isUnsettled = watchDisplaced(
+    world,
+    Math.min(earliestNs + DISPLACED_WITHIN_NS, fromNs + MAX_DARK_NS - 2 * STEADY_NS),
+  )
   const unavailable = await world.unavailableData()
   let [diagnosedNs, storyNs] = [seenNs, seenNs]
   for (;;) {
@@ -230,9 +206,12 @@ async function watchDarkZone(
     const { writes, reads } = service
     const { untilNs } = window
     const end = { dark: window, unavailable, diagnoses: [], hasFailed: true }
-    if (unavailable.length > 0) return end
+    if (unavailable.length > 0 || world.harm?.()) return end
+    const cutShort =
+      deadline && world.nowNs() >= fromNs + deadline.ms * 1e6 ? deadline.reason : undefined
     if (hasNoLimit) {
       if (untilNs >= earliestNs) return { ...end, hasFailed: false }
+      if (cutShort !== undefined) return { ...end, cutShort }
       continue
     }
     const last = { fromNs: untilNs - STEADY_NS, untilNs }
@@ -240,15 +219,17 @@ async function watchDarkZone(
     const isApplicationDown =
       application !== undefined &&
       !(application.isSteady && application.history.missing(others, last).unreadSets === 0)
-    const isLate = untilNs > latestNs
+    const isLate = untilNs > Math.min(earliestNs + limitMs * 1e6 + STEADY_NS, fromNs + MAX_DARK_NS)
     const isTooLate = isLate && !(isServed && isApplicationDown)
     if (Math.max(writes.outage.badMs, reads.outage.badMs) > limitMs || isTooLate) {
       return { ...end, diagnoses: await world.diagnose() }
     }
     const isAwaited = isApplicationDown && application.badMs <= limitMs && !isLate
     if (isServed && untilNs >= earliestNs && !isAwaited) {
-      return { ...end, hasFailed: false, isApplicationDown }
+      if (!(await isUnsettled())) return { ...end, hasFailed: false, isApplicationDown }
+      earliestNs = world.nowNs() + STEADY_NS
     }
+    if (cutShort !== undefined) return { ...end, cutShort }
     const isWritten = history.acknowledged.some((write) => write.dueNs > last.fromNs)
     if (!isWritten && untilNs - diagnosedNs > DIAGNOSE_EVERY_NS) {
       const diagnoses = await world.diagnose()
@@ -264,6 +245,28 @@ async function watchDarkZone(
       )
       storyNs = untilNs
     }
+  }
+}
+
+/**
+ * A server that is being shut down still serves, so its loss shows only later.
+ *
+ * @returns a function that says whether a pod in another zone is away, or was replaced since its last call
+ */
+function watchDisplaced(world: TrialWorld, untilNs: number): () => Promise<boolean> {
+  let known: readonly Displacement[] = []
+  return async () => {
+    const { displaced = [] } = (await world.survivors?.()) ?? {}
+    const hasChanged = !isDeepStrictEqual(displaced, known)
+    if (hasChanged && known.length === 0) {
+      world.story(
+        `The other zones have lost ${listOf(displaced.map(({ pod }) => pod))} too. The fault goes on until that has settled.`,
+      )
+    }
+    known = displaced
+    return (
+      world.nowNs() < untilNs && (hasChanged || displaced.some(({ isReplaced }) => !isReplaced))
+    )
   }
 }
 

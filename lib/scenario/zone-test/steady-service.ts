@@ -1,5 +1,5 @@
 import type { ServiceWindow } from '../../checkers/interruption.ts'
-import type { ReturnedZone, Service, TrialHistory } from './trial-history.ts'
+import type { ReturnedZone, Service, TrialHistory } from '../../verdict/trial/trial-history.ts'
 
 /** The application's clients. Their history has the same clock as that of the database's. */
 export interface WatchedClients {

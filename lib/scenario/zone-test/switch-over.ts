@@ -6,7 +6,7 @@ import { SWITCHOVER_FAILED } from '../../rules/failover-rules.ts'
 import { riskOf } from '../../rules/findings.ts'
 import { WaitTimeoutError } from '../../std/poll.ts'
 import type { ScenarioContext } from '../context.ts'
-import { awaitRecovery } from '../deployment/recovery.ts'
+import { awaitRecovery, markHealthy, markUnproven } from '../deployment/recovery.ts'
 import type { TestedDatabase } from './tested-database.ts'
 
 /** What came of a switchover, and what the answer must say about one that was not made. */
@@ -26,14 +26,17 @@ export async function switchOver(
 ): Promise<Switchover> {
   const { timeline } = context.run
   if (!database.promote) return { isMade: false, conditions: [], risks: [] }
+  await markUnproven(context)
   try {
     await timeline.span('step', { text: `make ${pod} the primary` }, async () =>
       database.promote?.(context, pod),
     )
+    markHealthy(context)
     timeline.emit({ kind: STORY, text: `A switchover has made ${pod} in ${zone} the primary.` })
     return { isMade: true, conditions: [], risks: [] }
   } catch (error) {
     if (error instanceof UnmetNeedError) {
+      markHealthy(context)
       const conditions = [`The run made no switchover: it ${error.message.replace(/\.$/, '')}.`]
       return { isMade: false, conditions, risks: [] }
     }

@@ -1,9 +1,10 @@
 import type { Cause, Risk } from '../../model/risk.ts'
 import type { ZoneTest } from '../../model/zone-trial.ts'
+import type { Diagnosis } from '../../verdict/trial/record.ts'
 import type { ClientsDatabase } from '../clients/clients.ts'
 import type { ScenarioContext } from '../context.ts'
 
-/** What the servers say about themselves before a fault. */
+/** What the servers say about themselves before a fault, and again at the trial's end. */
 export interface DatabaseReview {
   /** The only pod that takes writes; absent if several do. */
   readonly primary?: string
@@ -18,12 +19,6 @@ export interface DatabaseReview {
   readonly conditions: ZoneTest['conditions']
   /** Why a trial that goes well still doesn't prove that the user's data survives. */
   readonly doubts?: readonly string[]
-}
-
-/** A cause that the servers give while a zone is dark. */
-export interface Diagnosis extends Cause {
-  /** Nothing but the zone's return can end it, so the trial need not wait for its limit. */
-  readonly isFinal?: true
 }
 
 /** How a database has come out of a fault. */
@@ -52,6 +47,6 @@ export interface TestedDatabase {
   diagnose?(context: ScenarioContext, zone: string): Promise<readonly Diagnosis[]>
   /** Before the last reads: waits until no more writes can be rolled back. Returns doubts about that. */
   settle?(context: ScenarioContext, state: EndState): Promise<readonly string[]>
-  /** After a trial: the risks that its failover has left behind. It is asked again while there are some. */
+  /** @deprecated Report them in `review`, which also runs after each trial. These risks join that review. */
   risksLeftBehind?(context: ScenarioContext, zone: string): Promise<readonly Risk[]>
 }

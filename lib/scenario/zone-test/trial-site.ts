@@ -1,20 +1,25 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { isSickZone } from '../../model/zone-trial.ts'
+import type {
+  TrialCourse,
+  TrialPlan,
+  EarlierWrites,
+  ClientsAtEnd,
+} from '../../verdict/trial/record.ts'
 import { Clients, type ClientsDatabase } from '../clients/clients.ts'
 import type { ScenarioContext } from '../context.ts'
 import type { Deployment } from '../deployment/deployment.ts'
 import { awaitRecovery } from '../deployment/recovery.ts'
 import { findEscaped } from '../faults/clear-existing.ts'
 import { liveZone } from '../faults/fault-zones.ts'
-import { openApplicationSite } from './application-site.ts'
+import { openApplicationSite, type ApplicationSite } from './application-site.ts'
 import { cutOffAccess } from './cut-off-client.ts'
-import { type EarlierWrites, KeptWrites } from './earlier-writes.ts'
-import type { ApplicationSite } from './judge-application.ts'
-import type { TrialCourse, TrialPlan, TrialWorld } from './run-trial.ts'
+import { KeptWrites } from './earlier-writes.ts'
+import type { TrialWorld } from './run-trial.ts'
 import { servedServices } from './served-services.ts'
 import { switchOver } from './switch-over.ts'
 import { trialFault } from './trial-fault.ts'
-import { TrialHistory } from './trial-history.ts'
+import { TrialHistory } from '../../verdict/trial/trial-history.ts'
 
 /** The part of a trial that acts: its clients and its fault. A replay puts a recording in its place. */
 export interface TrialSite extends Omit<TrialWorld, 'unavailableData' | 'diagnose' | 'settle'> {
@@ -22,7 +27,7 @@ export interface TrialSite extends Omit<TrialWorld, 'unavailableData' | 'diagnos
   readonly nodes: readonly string[]
   readonly application?: ApplicationSite
   /** What is known of the clients after `stop`. */
-  clientsAtEnd(): { readonly clockUncertaintyNs: number; readonly lostZones: readonly string[] }
+  clientsAtEnd(): ClientsAtEnd
   /** Reads the sets of the earlier trials on this deployment. It is the site's last call. */
   earlierWrites(course: TrialCourse): Promise<EarlierWrites | undefined>
 }

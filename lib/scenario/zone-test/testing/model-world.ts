@@ -5,11 +5,16 @@ import type {
   Schedule,
 } from '../../../model/operation.ts'
 import type { Cause } from '../../../model/risk.ts'
+import type {
+  Diagnosis,
+  TrialCourse,
+  TrialPlan,
+  TrialRecord,
+} from '../../../verdict/trial/record.ts'
 import { NO_RECORD } from '../../../workloads/complete-history.ts'
 import { finalSweepReads, sweepSchedules } from '../../../workloads/sweep.ts'
 import type { TrialWorld } from '../run-trial.ts'
-import type { Diagnosis } from '../tested-database.ts'
-import { TrialHistory } from '../trial-history.ts'
+import { TrialHistory } from '../../../verdict/trial/trial-history.ts'
 
 type Operation = PlannedOperation & Client
 
@@ -115,6 +120,27 @@ export function modelWorld(model: Model, hasOneWriter: boolean): TrialWorld {
     lostServices: () => Promise.resolve([]),
     stop: readEverything,
     readAgain: readEverything,
+  }
+}
+
+/** The record of a trial on a model, whose reviews have found nothing. */
+export function recordOf(world: TrialWorld, plan: TrialPlan, course: TrialCourse): TrialRecord {
+  const end = { clockUncertaintyNs: 5e6, lostZones: [] }
+  return {
+    plan,
+    hit: { pods: ['db-0'] },
+    before: {
+      zones: ['a', 'b', 'c'],
+      addresses: { writes: 'db', reads: 'db' },
+      conditions: [],
+      risks: [],
+    },
+    doubts: [],
+    gathered: [],
+    course,
+    clients: { operations: world.history().records, readsMayLag: true, end },
+    volumes: [],
+    after: { risks: [] },
   }
 }
 

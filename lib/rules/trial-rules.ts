@@ -1,0 +1,30 @@
+/** What a trial can do to the servers outside the lost zone, and to those that return. */
+import type { Rule } from '../topology/rule.ts'
+
+export const DOES_NOT_REJOIN: Rule = {
+  id: 'does-not-rejoin',
+  severity: 'high',
+  isRunOnly: true,
+  summary: 'The database did not become healthy again after the zone was back.',
+}
+
+export const DISPLACED_WITHOUT_ZONE: Rule = {
+  id: 'displaced-without-zone',
+  severity: 'high',
+  isRunOnly: true,
+  summary:
+    'While a zone was dark, a pod of the database in another zone was preempted, evicted, or deleted and not replaced.',
+}
+
+export const VOLUME_FILLS_UP: Rule = {
+  id: 'volume-fills-up',
+  severity: 'high',
+  isRunOnly: true,
+  summary: 'A volume of a running database was about to fill up, so the run ended the fault.',
+}
+
+export const TRIAL_RULES: readonly Rule[] = [
+  DOES_NOT_REJOIN,
+  DISPLACED_WITHOUT_ZONE,
+  VOLUME_FILLS_UP,
+]

@@ -1,0 +1,114 @@
+/** When a fault must end at once, because it is about to damage a running database. */
+import type { Cause, Risk } from '../model/risk.ts'
+import type { FillingVolume, Restart } from '../model/zone-trial.ts'
+import { formatDuration } from '../report/text.ts'
+import { causeOf } from '../rules/findings.ts'
+import { RESTARTS_WITHOUT_ZONE } from '../rules/probe-rules.ts'
+import { VOLUME_FILLS_UP } from '../rules/trial-rules.ts'
+
+export interface VolumeSample {
+  readonly atMs: number
+  readonly freeBytes: number
+  readonly sizeBytes: number
+}
+
+/** The free space of a server's volume, from just before a fault on. No samples if it can't be read. */
+export interface VolumeSeries {
+  readonly pod: string
+  readonly claim: string
+  readonly samples: readonly VolumeSample[]
+}
+
+const MIB = 2 ** 20
+/** With less free space, even a modest load fills a volume before a healed zone is back. */
+const RESERVE = { bytes: 256 * MIB, shareOfSmallVolume: 0.25 } as const
+/** A volume goes on growing after the heal, until the lost server has started and caught up. */
+const RECOVERY_MS = 5 * 60_000
+/** The short one notices a fast growth early, and the long one sees large files that come seldom. */
+const WINDOWS_MS = [20_000, 120_000] as const
+/** One restart can be a server's way to take a new role. */
+const CRASH_LOOP = 2
+/** The test's own writes fill any volume in the end. */
+const WORTH_TELLING_MS = 7 * 24 * 3_600_000
+
+/** Says so if the volume is nearly full, or would be full before a healed zone is back. */
+export function volumeHarm({ pod, claim, samples }: VolumeSeries): Cause | undefined {
+  const last = samples.at(-1)
+  if (!last) return undefined
+  const { atMs, freeBytes, sizeBytes } = last
+  const rates = WINDOWS_MS.map(
+    (windowMs) => repeatedGrowth(samples.filter((one) => one.atMs >= atMs - windowMs)) / windowMs,
+  )
+  const fullInMs = freeBytes / Math.max(...rates)
+  const reserve = Math.min(RESERVE.bytes, sizeBytes * RESERVE.shareOfSmallVolume)
+  if (freeBytes >= reserve && fullInMs >= RECOVERY_MS) return undefined
+  const danger =
+    freeBytes < reserve
+      ? `A fault needs a reserve of ${mebibytes(reserve)}`
+      : `It would have been full within ${formatDuration(fullInMs)}`
+  return causeOf(VOLUME_FILLS_UP, {
+    reason: `The volume ${claim} of ${pod} had only ${mebibytes(freeBytes)} free. ${danger}.`,
+    fix: 'Enlarge the volumes, or limit what the servers keep for a lost one.',
+  })
+}
+
+/** A database allocates a whole log file now and then, so the largest step is left out. */
+function repeatedGrowth(samples: readonly VolumeSample[]): number {
+  const steps = samples.map(
+    ({ freeBytes }, at) => (samples[at - 1]?.freeBytes ?? freeBytes) - freeBytes,
+  )
+  return Math.max(0, steps.reduce((sum, step) => sum + step, 0) - Math.max(0, ...steps))
+}
+
+/** @param restarts those of the servers that the fault has not hit, since it began */
+export function crashHarm(restarts: readonly Restart[]): Cause | undefined {
+  const crashing = restarts.find(({ count }) => count >= CRASH_LOOP)
+  if (!crashing) return undefined
+  const { pod, container, count } = crashing
+  return causeOf(RESTARTS_WITHOUT_ZONE, {
+    reason: `The server in ${pod} restarted ${count} times, although the fault did not hit it.`,
+    fix: `Check its liveness probe and its log: kubectl logs --previous ${pod} --container ${container}`,
+  })
+}
+
+export function healedEarlyText({ reason }: Cause): string {
+  return `The run ended the fault early, to protect your database. ${reason}`
+}
+
+/** The harm, and the known risks that explain it. */
+export function harmCauses(harm: Cause, risks: readonly Risk[]): Cause[] {
+  const known = risks.filter(({ fillsVolumes }) => fillsVolumes && harm.id === VOLUME_FILLS_UP.id)
+  return [harm, ...known.map((risk) => causeOf(risk, risk))]
+}
+
+/** Of the volumes that kept growing in the second half of a fault, the one that would be full first. */
+export function fillingVolume(volumes: readonly VolumeSeries[]): FillingVolume | undefined {
+  return volumes
+    .map(({ pod, claim, samples }) => ({ pod, claim, fullAfterMs: timeUntilFullMs(samples) }))
+    .toSorted((a, b) => a.fullAfterMs - b.fullAfterMs)
+    .find(({ fullAfterMs }) => fullAfterMs < WORTH_TELLING_MS)
+}
+
+/** The first half has the failover, in which nothing may be written. */
+function timeUntilFullMs(samples: readonly VolumeSample[]): number {
+  const late = samples.slice(Math.floor(samples.length / 2))
+  const timeOf = (some: readonly VolumeSample[]): number =>
+    (some.at(-1)?.atMs ?? 0) - (some[0]?.atMs ?? 0)
+  const freeBytes = late.at(-1)?.freeBytes ?? 0
+  const growth = (late[0]?.freeBytes ?? 0) - freeBytes
+  const isSteady = repeatedGrowth(late) > Math.abs(growth) / 3
+  return isSteady ? Math.round(timeOf(samples) + (freeBytes / growth) * timeOf(late)) : Infinity
+}
+
+/** A sentence for the answer if a volume could have filled up unseen. */
+export function unwatchedVolumes(volumes: readonly VolumeSeries[]): string[] {
+  return volumes.some(({ samples }) => samples.length === 0)
+    ? [
+        'The run could not watch the free space of every volume, because df did not work in its pod.',
+      ]
+    : []
+}
+
+function mebibytes(bytes: number): string {
+  return `${Math.round(bytes / MIB).toLocaleString('en-US')} MiB`
+}

@@ -1,0 +1,41 @@
+import { FREEZE_EVIDENCE, wasFreeze } from '../../model/freeze.ts'
+import { type LabImages, withSubstitutes } from '../../model/lab-images.ts'
+import type { ScenarioInfo, ScenarioResult } from '../../model/scenario.ts'
+import type { ZoneLossAnswer } from '../../model/summary.ts'
+import { answerOfScenarios } from './scenario-answer.ts'
+import { answerOfTrials } from './zone-answer.ts'
+import type { AnswerOptions } from './zone-coverage.ts'
+
+/** What a run has found out about one database, as plain data. */
+export interface DatabaseRun {
+  readonly setup: string
+  /** What the answer calls the database. */
+  readonly name: string
+  /** The scenarios of this setup. */
+  readonly asked: readonly ScenarioInfo[]
+  readonly results: readonly ScenarioResult[]
+  readonly options: AnswerOptions
+  readonly onlyDnsZone: string | undefined
+  readonly substitutes: LabImages
+  readonly manifestChanges: readonly string[]
+}
+
+/** Whether the database survives the loss of a zone. */
+export function evaluateRun(run: DatabaseRun): ZoneLossAnswer {
+  const { setup, name, asked, options } = run
+  const results = run.results.filter(({ id }) => asked.some((info) => info.id === id))
+  const noted = (text: string): string =>
+    withSubstitutes(
+      results.some(wasFreeze) ? `${text} ${FREEZE_EVIDENCE.summary}` : text,
+      run.substitutes,
+    )
+  if (asked.some((info) => info.options.eachZone)) {
+    const answer = answerOfTrials(name, asked, results, options)
+    const conditions = [...(answer.conditions ?? []), ...run.manifestChanges]
+    return { ...answer, setup, text: noted(answer.text), conditions }
+  }
+  const { survives, text } = answerOfScenarios(name, asked, results, options.goals)
+  if (survives === true || run.onlyDnsZone === undefined) return { survives, text: noted(text) }
+  const dns = `All pods of CoreDNS were in ${run.onlyDnsZone}. If this zone was lost, DNS may be the cause.`
+  return { survives, text: noted(`${text} ${dns}`) }
+}

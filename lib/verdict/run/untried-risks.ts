@@ -1,0 +1,106 @@
+import { mayApplyTo, type Risk } from '../../model/risk.ts'
+import { type ZoneTest, type ZoneTrial, isSickZone, trialName } from '../../model/zone-trial.ts'
+import { formatDuration } from '../../report/text.ts'
+import { causeOf, riskOf } from '../../rules/findings.ts'
+import { DOES_NOT_REJOIN } from '../../rules/trial-rules.ts'
+import { listOf } from '../../std/list-of.ts'
+import { displacementCauses, restartCauses } from '../trial/survivors.ts'
+
+/** A risk that stands between the trials and "survives". */
+export interface UntriedRisk {
+  readonly id: string
+  /** The risk, and what the trials lacked, as sentences. */
+  readonly text: string
+}
+
+/**
+ * The one rule about luck: a high risk that no trial has cleared makes the answer unknown.
+ *
+ * @param onlyZone leaves out the risks that are not about this zone, unless the run has caused them
+ */
+export function untriedRisks(all: readonly ZoneTest[], onlyZone?: string): UntriedRisk[] {
+  // A sick zone clears no risk.
+  const tests = all.filter(({ trial }) => !isSickZone(trial))
+  const raised = all.flatMap((test) =>
+    risksRaisedBy(test)
+      .filter(
+        (risk) =>
+          !tests.some((other) => all.indexOf(other) > all.indexOf(test) && clears(other, risk)),
+      )
+      .map(({ id, reason }) => ({
+        id,
+        text: `${trialName(test.trial)}: The trial raised the risk ${id}. ${reason}`,
+      })),
+  )
+  const known = tests
+    .flatMap((test) => test.risks.filter((risk) => mustBeTried(risk, test)))
+    .filter((risk) => onlyZone === undefined || zonesOf(risk)?.includes(onlyZone) !== false)
+    .filter((risk) => !tests.some((test) => clears(test, risk)))
+    .map((risk) => ({
+      id: risk.id,
+      text: `No trial cleared the risk ${risk.id}. ${risk.reason}${whyNot(risk, tests)}`,
+    }))
+  const open = [...raised, ...known]
+  return open.filter(({ id }, at) => open.findIndex((other) => other.id === id) === at)
+}
+
+/**
+ * What a trial did to the database, although its clients may have been served. For example, the kubelet
+ * waits longer before each restart, so a longer outage would be worse.
+ */
+export function risksRaisedBy({ trial, newRisks = [] }: ZoneTest): Risk[] {
+  const { zone, survived, notRejoined, restarts = [], displaced = [] } = trial
+  const seen =
+    survived === true && !isSickZone(trial)
+      ? [...displacementCauses(zone, displaced), ...restartCauses(zone, restarts)]
+      : []
+  if (notRejoined !== undefined) {
+    seen.unshift(
+      causeOf(DOES_NOT_REJOIN, {
+        reason: `The database was not whole again after ${zone} came back. ${notRejoined}`,
+        fix: 'Read the log of that server, and let it rejoin by itself after a failover. Until it is repaired, the next failure meets a weaker database.',
+      }),
+    )
+  }
+  return [...seen.map((cause) => riskOf({ id: cause.id, severity: 'high' }, cause)), ...newRisks]
+}
+
+/** A lesser risk counts too if a failover or another placement would make it a high one. */
+function mustBeTried(risk: Risk, { primaryZones }: ZoneTest): boolean {
+  if (risk.severity === 'high' || risk.needsLuck === true) return true
+  // The runs of the releases name neither the zones that can have the primary nor what a risk needs.
+  if (!primaryZones) return risk.id === 'operator-in-one-zone' && risk.severity === 'medium'
+  return primaryZones.some((zone) => zone === risk.needs?.primaryIn)
+}
+
+function zonesOf({ zones, needs }: Risk): readonly string[] | undefined {
+  return needs?.primaryIn === undefined ? zones : [needs.primaryIn]
+}
+
+function clears({ trial, risks }: ZoneTest, risk: Risk): boolean {
+  const { id, effect, needs: { primaryIn, darkMs = 0 } = {} } = risk
+  if (trial.survived !== true || risk.needsLuck === true) return false
+  if (trial.darkMs < darkMs || sparedPods(risk, trial).length > 0) return false
+  if (primaryIn !== undefined) return trial.zone === primaryIn && trial.primary !== undefined
+  // A risk can move with the primary or with a new deployment, so the trial must have had it too.
+  const hadIt = risks.some(
+    (own) => own.id === id && own.severity === 'high' && own.zones?.includes(trial.zone),
+  )
+  // Lost writes pass only within the goal rpo. A trial that lost none has measured nothing.
+  if (effect === 'data-loss') {
+    return hadIt && trial.fault === 'zone-partition' && Boolean(trial.loss?.lost)
+  }
+  return hadIt && mayApplyTo(risk, trial.zone)
+}
+
+function sparedPods({ needs }: Risk, { nodes = [] }: ZoneTrial): string[] {
+  return (needs?.pods ?? []).filter(({ node }) => !nodes.includes(node)).map(({ name }) => name)
+}
+
+function whyNot(risk: Risk, tests: readonly ZoneTest[]): string {
+  const trials = tests.map(({ trial }) => trial).filter(({ zone }) => zonesOf(risk)?.includes(zone))
+  const spared = trials[0] ? sparedPods(risk, trials[0]) : []
+  if (spared.length > 0) return ` The faults spared ${listOf(spared)}, on nodes out of scope.`
+  const { darkMs = 0 } = risk.needs ?? {}
+  return darkMs > 0 ? ` It takes an outage of ${formatDuration(darkMs)} to try that.` : ''
+}

@@ -1,0 +1,127 @@
+import { fillingText } from '../../model/outage-text.ts'
+import { type ScenarioInfo, type ScenarioResult, isSickZoneTrial } from '../../model/scenario.ts'
+import { isSickZone, type ZoneTest, type ZoneTrial } from '../../model/zone-trial.ts'
+import { firstSentence, formatDuration } from '../../report/text.ts'
+import { listOf } from '../../std/list-of.ts'
+import type { Goals } from '../scenario/goals.ts'
+
+/** The options of a run that change its answer. */
+export interface AnswerOptions {
+  readonly goals?: Goals
+  readonly zone?: string
+  readonly quick?: true
+  readonly accept?: readonly string[]
+}
+
+/** What the trials have left out, as sentences. */
+export interface Coverage {
+  readonly notTried: readonly string[]
+  /** Why the run can't say "survives" of all zones. */
+  readonly gaps: readonly string[]
+  /** What a "survives" must add. */
+  readonly limits: readonly string[]
+}
+
+/** @param results those of the scenarios that were asked for */
+export function coverageOf(
+  asked: readonly ScenarioInfo[],
+  results: readonly ScenarioResult[],
+  { zone: onlyZone, quick }: AnswerOptions,
+): Coverage {
+  const tests = testsOfLostZones(results)
+  const rows = tests.map(({ trial }) => trial)
+  const wasLost = (zone: string): boolean =>
+    hadOutage(rows, zone) || (quick === true && rows.some((row) => row.zone === zone))
+  const zonesLeft = [...new Set(tests.flatMap(({ zones }) => zones))].filter((one) => !wasLost(one))
+  const noOutage = zonesLeft.length === 0 ? [] : [`${listOf(zonesLeft)} had no outage.`]
+  const partitions = asked
+    .filter(({ options }) => options.eachZone && options.faults?.includes('zone-partition'))
+    .flatMap(({ id }) => results.filter((result) => result.id === id && !result.zoneTest))
+  const noPartition = partitions.map(
+    (result) => `The primary's zone was not cut off from the network: ${reasonOf(result)}`,
+  )
+  // Only a target that can't cut a zone off excuses the partition, and only if nothing hints at loss.
+  const isExcused =
+    partitions.every((result) => result.skip?.kind === 'unmet-need') ||
+    rows.every(({ primary }) => primary === undefined)
+  const untested = tests.flatMap((test) => test.risks).find(({ effect }) => effect === 'data-loss')
+  const noLossTest = untested
+    ? partitions.map(() => `The test for lost writes did not run. ${untested.reason}`)
+    : []
+  return {
+    notTried: [...noOutage, ...noPartition, ...sickZonesNotTried(asked, results)],
+    gaps: [...noOutage, ...noLossTest, ...(isExcused ? [] : noPartition)],
+    limits: [
+      ...shortOutages(rows),
+      ...rolesNotLost(tests, onlyZone),
+      ...placedOnce(tests),
+      ...fillingVolumes(rows),
+    ],
+  }
+}
+
+/** Only these show what the loss of a zone does. */
+function testsOfLostZones(results: readonly ScenarioResult[]): ZoneTest[] {
+  return results.flatMap(({ zoneTest }) => zoneTest ?? []).filter(({ trial }) => !isSickZone(trial))
+}
+
+/** @param zone undefined for any zone */
+export function hadOutage(rows: readonly ZoneTrial[], zone?: string): boolean {
+  return rows.some((row) => row.fault === 'zone-outage' && row.zone === (zone ?? row.zone))
+}
+
+export function reasonOf(result: ScenarioResult | undefined): string {
+  const reason = result?.reason ?? 'no reason was given'
+  return result?.skip?.kind === 'unmet-need' ? `it ${reason}.` : firstSentence(reason)
+}
+
+function sickZonesNotTried(
+  asked: readonly ScenarioInfo[],
+  results: readonly ScenarioResult[],
+): string[] {
+  const sick = asked.filter((info) => isSickZoneTrial(info))
+  if (sick.length === 0) {
+    return ['Packet loss, a cut between two zones, and hung volumes. --sick-zone adds them.']
+  }
+  return results
+    .filter(({ id, zoneTest }) => !zoneTest && sick.some((info) => info.id === id))
+    .map((result) => `${result.id} did not run: ${reasonOf(result)}`)
+}
+
+function shortOutages(rows: readonly ZoneTrial[]): string[] {
+  if (rows.some(({ isLong }) => isLong)) return []
+  const longest = formatDuration(Math.max(0, ...rows.map(({ darkMs }) => darkMs)))
+  return [`This holds for outages of up to ${longest}.`]
+}
+
+function rolesNotLost(tests: readonly ZoneTest[], onlyZone?: string): string[] {
+  const rows = tests.map(({ trial }) => trial)
+  const zones = [...new Set(tests.flatMap(({ primaryZones = [] }) => primaryZones))].toSorted()
+  const without = zones
+    .filter((zone) => zone === (onlyZone ?? zone))
+    .filter((zone) => !rows.some((row) => row.zone === zone && row.primary !== undefined))
+  if (without.length > 0) {
+    const verb = without.length === 1 ? 'was' : 'were'
+    return [`${listOf(without)} ${verb} never lost with the primary in it.`]
+  }
+  const hadReplica = rows.some(({ pods, primary }) => pods.length > 0 && primary === undefined)
+  return zones.length === 0 || hadReplica
+    ? []
+    : ['No trial took away a zone that had only replicas.']
+}
+
+function placedOnce(tests: readonly ZoneTest[]): string[] {
+  const isLoose = tests[0]?.risks.some(
+    ({ id, severity }) => id === 'no-zone-spread' && severity !== 'low',
+  )
+  return isLoose ? ['The pods were in different zones, but no rule keeps them there.'] : []
+}
+
+/** A real outage lasts for hours, so the answer says how long the volumes would. */
+function fillingVolumes(rows: readonly ZoneTrial[]): string[] {
+  return rows
+    .flatMap(({ filling }) => filling ?? [])
+    .toSorted((a, b) => a.fullAfterMs - b.fullAfterMs)
+    .slice(0, 1)
+    .map(fillingText)
+}

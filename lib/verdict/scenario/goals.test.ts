@@ -1,0 +1,108 @@
+import { expect, test } from 'vitest'
+import type { FaultNumbers, ZoneService } from '../../model/fault-numbers.ts'
+import type { Evidence } from '../../model/scenario.ts'
+import { type ServedOperation, zoneService } from '../../report/zone-service.ts'
+import { judgeGoals } from './goals.ts'
+
+/** 20 operations a second, of which every fourth is a read. The heal begins at second 60. */
+function service(
+  zone: string,
+  fate: (second: number, index: number) => boolean | Partial<ServedOperation>,
+): ZoneService {
+  const operations = Array.from({ length: 2600 }, (_, index): ServedOperation => {
+    const given = fate(index / 20, index)
+    const sent = { dueMs: index * 50, doneMs: index * 50 + 5, isRead: index % 4 === 0 }
+    return { ...sent, outcome: given === true ? 'fail' : 'ok', ...(given === true ? {} : given) }
+  })
+  const window = { fromMs: 0, healMs: 60_000, steadyMs: 120_000, untilMs: 130_000 }
+  return zoneService({ zone, operations, clockUncertaintyMs: 1 }, window)
+}
+/**
+ * Zone b fails for 16 s. The fault takes zone a away, and its clients are served again 40 s after
+ * it is back.
+ */
+const fault: FaultNumbers = {
+  startedAtMs: 0,
+  phases: [{ phase: 'heal-begun', atMs: 60_000, deltaMs: 0, evidence: '' }],
+  zones: [service('a', (at) => at < 100), service('b', (at) => at < 16), service('c', () => false)],
+  rpo: { acknowledged: 3725, lost: 3, lostMs: 4000 },
+}
+const evidence: readonly Evidence[] = [
+  {
+    check: 'clients are served during',
+    verdict: 'true',
+    summary: '',
+    measures: ['b', 'c'].map((of) => ({
+      of,
+      what: 'longest gap',
+      value: '1.6 s',
+      limit: 'at most 5 s',
+      holds: true,
+    })),
+  },
+]
+const judge = (goals: Parameters<typeof judgeGoals>[0], numbers = [fault]) =>
+  judgeGoals(goals, { evidence, numbers })
+const missed = (goals: Parameters<typeof judgeGoals>[0], numbers = [fault]) =>
+  judge(goals, numbers)?.measures?.flatMap(({ of, holds }) => (holds ? [] : of))
+
+test.for([
+  [41_000, []],
+  [39_000, ['a']],
+  [15_000, ['a', 'b']],
+] as const)('the goal of %i ms without an answer is missed in %j', ([rtoMs, zones]) => {
+  expect(missed({ rtoMs })).toEqual(zones)
+  expect(judge({ rtoMs })?.verdict).toBe(zones.length === 0 ? 'true' : 'false')
+})
+
+test('in a zone with a limit, the time starts at the first failure', () => {
+  const late = service('b', (at) => at < 90)
+  expect(missed({ rtoMs: 60_000 }, [{ ...fault, zones: [late] }])).toEqual(['b'])
+})
+
+test('a zone that never gets answers again misses every goal', () => {
+  const gone = zoneService(
+    { zone: 'c', operations: [{ dueMs: 5, doneMs: 9, outcome: 'fail' }], clockUncertaintyMs: 1 },
+    { fromMs: 0, steadyMs: 10, untilMs: 10 },
+  )
+  const seen = judge({ rtoMs: 3_600_000 }, [{ ...fault, zones: [gone] }])
+  expect(seen).toMatchObject({
+    verdict: 'false',
+    summary: 'c: total outage: until the end (goal: at most 1 h 00 min).',
+  })
+})
+
+test.for<[string, boolean, Parameters<typeof service>[1]]>([
+  ['2 min 05 s', false, (at, index) => index % 4 > 0 && { doneMs: at * 1000 + 4500 }],
+  ['12 s', false, (at) => at < 6 || (at >= 50 && at < 56)],
+  ['30 s', false, (at, index) => at < 30 && index % 4 === 0],
+  ['until the end', false, (at) => at >= 100 && at % 4 < 1],
+  ['0 ms, and 1.7 % of errors outside of it', true, (_, index) => index % 80 === 41],
+])('a goal of 10 s counts bad seconds: %s', ([value, holds, fate]) => {
+  const numbers = [{ ...fault, zones: [service('b', fate)] }]
+  expect(judge({ rtoMs: 10_000 }, numbers)?.measures).toMatchObject([{ value, holds }])
+})
+
+test('the goal for lost writes is none, or only those from a time before the fault', () => {
+  expect(judge({ rpoMs: 0 })?.summary).toBe(
+    'all zones: loss of acknowledged writes: 3 of 3,725, up to 4.0 s old (goal: none).',
+  )
+  expect(missed({ rpoMs: 3_000 })).toEqual(['all zones'])
+  expect(missed({ rpoMs: 5_000 })).toEqual([])
+  const none = { ...fault, rpo: { acknowledged: 9, lost: 0, lostMs: 0 } }
+  expect(missed({ rpoMs: 0 }, [none])).toEqual([])
+})
+
+test('without a goal or a fault, there is no result', () => {
+  expect(judge({})).toBeUndefined()
+  expect(judge({ rtoMs: 1, rpoMs: 0 }, [])).toBeUndefined()
+})
+
+test("the goal rto also limits the outage of an application's clients", () => {
+  const numbers = [{ ...fault, application: [service('b', (at) => at < 50)] }]
+
+  expect(judgeGoals({ rtoMs: 45_000 }, { evidence, numbers })).toMatchObject({
+    verdict: 'false',
+    summary: 'b: total outage of the application: 50 s (goal: at most 45 s).',
+  })
+})

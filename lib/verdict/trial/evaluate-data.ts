@@ -1,0 +1,166 @@
+import { checkDurability } from '../../checkers/durability.ts'
+import type { MissingWrites } from '../../checkers/missing-writes.ts'
+import { checkOnePrimary } from '../../checkers/one-primary.ts'
+import type { ZoneTrial } from '../../model/zone-trial.ts'
+import { formatDuration } from '../../report/text.ts'
+import { meetsRpo } from '../scenario/goals.ts'
+import type { Doubt, Problem, TrialFindings } from './findings.ts'
+import type { ClientsFacts, EarlierWrites } from './record.ts'
+
+/** What a trial did to the data. */
+interface DataFindings extends TrialFindings, Pick<ZoneTrial, 'loss'> {
+  readonly staleReads: number
+}
+
+interface LossFindings extends Pick<ZoneTrial, 'loss'> {
+  readonly wrong: Problem[]
+  readonly unknown: Doubt[]
+  readonly summary: string
+  /** As the durability checker reports it, for the reports' pictures. */
+  readonly lostAcknowledged?: { count: number; firstAtMs: number; lastAtMs: number }
+}
+
+/** The two moments at which a trial looks for every write. */
+interface Searches {
+  /** The last steady stretch before the heal, in the other zones. */
+  readonly inDark: MissingWrites
+  readonly atEnd: MissingWrites
+}
+
+/** The verdict's conditions about data: nothing is lost or made up, and there is one primary. */
+export function evaluateData(facts: ClientsFacts): DataFindings {
+  const { plan, course, history, clockUncertaintyNs } = facts
+  const { dark, stoppedNs = Infinity } = course
+  const found = history.missing(plan.others, { ...dark, fromNs: dark.untilNs - dark.steadyNs })
+  // Without a limit, the database need not answer before the heal. The last reads then decide.
+  const inDark = plan.hasNoLimit ? { ...found, unreadSets: 0, endsStale: false } : found
+  const atEnd = history.missingAtEnd([plan.zone, ...plan.others], stoppedNs)
+  const { wrong, unknown, summary, loss, lostAcknowledged } = evaluateLoss(facts, { inDark, atEnd })
+  const earlier = evaluateEarlierWrites(facts.earlierWrites)
+  wrong.push(...earlier.wrong)
+  unknown.push(...earlier.unknown)
+  if (inDark.endsStale) {
+    unknown.push({
+      kind: 'stale-reads',
+      text: `An old primary still answered reads when ${plan.zone} came back.`,
+    })
+  }
+  if (atEnd.endsStale) {
+    unknown.push({
+      kind: 'stale-reads',
+      text: 'An old primary still answered reads at the end, so writes may yet be lost.',
+    })
+  }
+  if (!Number.isFinite(clockUncertaintyNs))
+    unknown.push({ kind: 'clock-unknown', text: 'The clock of a client is not known.' })
+  const stale = new Set([...inDark.stale, ...atEnd.stale])
+  const records = history.records.filter((record) => !stale.has(record))
+  if (plan.hasOneWriter) {
+    const { verdict, summary: text, evidence } = checkOnePrimary(records, { clockUncertaintyNs })
+    if (verdict === 'false') wrong.push({ kind: 'two-primaries', text })
+    if (evidence.terms.length === 0)
+      unknown.push({
+        kind: 'writer-unknown',
+        text: 'It is not known which server took the writes.',
+      })
+  }
+  const { readsMayLag } = history
+  const { counts } = checkDurability(records, { clockUncertaintyNs, readsMayLag }).evidence
+  if (counts.duplicated > 0)
+    wrong.push({
+      kind: 'duplicated-writes',
+      text: `${count(counts.duplicated)} writes showed up twice.`,
+    })
+  if (counts.unexpected > 0) {
+    wrong.push({
+      kind: 'refused-writes',
+      text: `${count(counts.unexpected)} writes showed up although they had been refused.`,
+    })
+  }
+  return {
+    wrong,
+    unknown,
+    summary,
+    staleReads: stale.size,
+    ...(loss ? { loss, data: { counts, lostAcknowledged } } : {}),
+  }
+}
+
+/** A write that only the zone's return brings back is lost too: a zone may never come back. */
+function evaluateLoss(
+  { plan: { zone, rpoMs }, course: { dark }, history }: ClientsFacts,
+  { inDark, atEnd }: Searches,
+): LossFindings {
+  const times = [...new Set([...inDark.missing, ...atEnd.missing])]
+    .map(({ doneNs }) => doneNs / 1e6)
+    .toSorted((a, b) => a - b)
+  const acknowledged = history.acknowledged.length
+  const all = `${count(acknowledged)} acknowledged writes`
+  const unknown = [
+    ...(inDark.unreadSets > 0 ? [`Not all writes could be looked for without ${zone}.`] : []),
+    ...(atEnd.unreadSets > 0 ? ['Not all writes could be looked for after the heal.'] : []),
+  ].map((text): Doubt => ({ kind: 'unread-writes', text }))
+  const [firstAtMs] = times
+  if (firstAtMs === undefined) {
+    const loss = atEnd.unreadSets > 0 ? {} : { loss: { acknowledged, lost: 0, lostMs: 0 } }
+    return { wrong: [], unknown, summary: `None of ${all} was lost.`, ...loss }
+  }
+  const lastAtMs = times.at(-1) ?? firstAtMs
+  const lostMs = Math.round(Math.max(dark.fromNs / 1e6, lastAtMs) - firstAtMs)
+  const cameBack = atEnd.unreadSets === 0 && atEnd.missing.length === 0
+  const how = cameBack ? `missing until ${zone} was back` : 'lost'
+  const goal =
+    rpoMs === 0 ? '' : `, from a span of ${formatDuration(lostMs)} (goal: ${formatDuration(rpoMs)})`
+  const summary = `${count(times.length)} of ${all} ${times.length === 1 ? 'was' : 'were'} ${how}${goal}.`
+  if (history.acknowledged.every(({ doneNs }) => doneNs / 1e6 >= firstAtMs)) {
+    unknown.push({
+      kind: 'loss-unbounded',
+      text: `${summary} The first write is among them, so the loss may reach further back.`,
+    })
+  }
+  if (inDark.missing.some(({ doneNs }) => doneNs >= dark.untilNs - dark.steadyNs)) {
+    unknown.push({
+      kind: 'loss-unbounded',
+      text: `${summary} The loss was still growing when ${zone} came back. To see where it ends, add --hold with a longer time than the goal.`,
+    })
+  }
+  return {
+    wrong: meetsRpo({ lost: times.length, lostMs }, rpoMs)
+      ? []
+      : [{ kind: 'lost-writes', text: summary }],
+    unknown,
+    summary,
+    loss: { acknowledged, lost: times.length, lostMs },
+    lostAcknowledged: { count: times.length, firstAtMs, lastAtMs },
+  }
+}
+
+function count(value: number): string {
+  return value.toLocaleString('en-US')
+}
+
+/** No goal `rpo` allows this loss: the writes had outlasted a fault, and the database was whole again. */
+export function evaluateEarlierWrites(
+  earlier: EarlierWrites | undefined,
+): Pick<TrialFindings, 'wrong' | 'unknown'> {
+  if (!earlier) return { wrong: [], unknown: [] }
+  const { lost, unread } = earlier
+  const share = (part: number): string =>
+    `${count(part)} of ${count(earlier.count)} acknowledged writes of earlier trials`
+  const [was, it] = lost === 1 ? ['was', 'It was'] : ['were', 'They were']
+  return {
+    wrong:
+      lost === 0
+        ? []
+        : [
+            {
+              kind: 'lost-earlier-writes',
+              text: `${share(lost)} ${was} lost. ${it} still there when the last trial ended.`,
+            },
+          ],
+    unknown:
+      unread === 0
+        ? []
+        : [{ kind: 'unread-writes', text: `${share(unread)} could not be looked for.` }],
+  }
+}

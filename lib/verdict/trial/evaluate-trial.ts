@@ -1,0 +1,112 @@
+import type { Cause, Risk } from '../../model/risk.ts'
+import type { ZoneTest } from '../../model/zone-trial.ts'
+import { fillingVolume, harmCauses, healedEarlyText, unwatchedVolumes } from '../harm.ts'
+import { evaluateApplication } from './evaluate-application.ts'
+import { evaluateClients } from './evaluate-clients.ts'
+import { findCauses } from './find-causes.ts'
+import { type Checks, conclusionOf, type Doubt } from './findings.ts'
+import { pinnedWriterDoubts } from './pinned-writer.ts'
+import type { TrialRecord } from './record.ts'
+import { TrialHistory } from './trial-history.ts'
+
+/** What a trial adds to the answer, and the checks behind that. */
+export interface TrialVerdict {
+  readonly test: ZoneTest
+  readonly database: Checks
+  readonly application: Checks | undefined
+}
+
+/** The one meaning of "survived", for all databases: docs/verdict.md. */
+export function evaluateTrial(record: TrialRecord): TrialVerdict {
+  const { plan, hit, before, course, clients, volumes, after } = record
+  const { zone, fault, towards, limitMs, hasNoLimit } = plan
+  const { lostServices, notRejoined, harm, restarts = [], displaced = [] } = course
+  const database = evaluateClients({
+    plan,
+    course,
+    history: new TrialHistory(clients.operations, clients.readsMayLag, plan.hasOneWriter),
+    earlierWrites: record.earlierWrites,
+    clockUncertaintyNs: clients.end?.clockUncertaintyNs ?? Infinity,
+    doubts: doubtsAbout(record),
+  })
+  const application =
+    record.application && evaluateApplication(record.application, record, database)
+  const causes: Cause[] = [
+    ...(harm ? harmCauses(harm, before.risks) : []),
+    ...(database.service.wrong.length > 0 ? record.gathered : []),
+    ...findCauses(plan, database, course, before.risks),
+    ...(application?.causes ?? []),
+  ]
+  // It comes last, because a trial that ends badly often has no such review.
+  const unknown = [...database.data.unknown, ...lastReviewDoubts(record)]
+  const checks = { service: database.service, data: { ...database.data, unknown } }
+  const filling = fillingVolume(volumes)
+  const trial = {
+    zone,
+    fault,
+    ...(towards !== undefined && { towards }),
+    ...(hasNoLimit && { hasNoLimit }),
+    ...hit,
+    ...(restarts.length > 0 && { restarts }),
+    ...(displaced.length > 0 && { displaced }),
+    ...(filling && { filling }),
+    ...database.row,
+    ...conclusionOf(application ? [checks, application] : [checks]),
+    ...(application && { application: application.row }),
+    causes,
+    limitMs,
+    lostServices,
+    ...(notRejoined !== undefined && { notRejoined }),
+  }
+  const conditions = [
+    ...(application?.conditions ?? []),
+    ...before.conditions,
+    ...unwatchedVolumes(volumes),
+  ]
+  const newRisks = newRisksIn(after?.risks ?? [], before.risks)
+  const risks = [...before.risks, ...(after?.leftBehind ?? [])]
+  return { test: { ...before, trial, conditions, risks, newRisks }, database: checks, application }
+}
+
+/** The serious risks that the database did not have before. One that has only changed its zone is not new. */
+export function newRisksIn(now: readonly Risk[], before: readonly Risk[]): Risk[] {
+  const seriousById = (risks: readonly Risk[]): Map<string, Risk[]> =>
+    Map.groupBy(
+      risks.filter(({ severity, needsLuck }) => severity === 'high' || needsLuck === true),
+      ({ id }) => id,
+    )
+  const known = seriousById(before)
+  return [...seriousById(now)].flatMap(([id, risks]) => {
+    const earlier = known.get(id) ?? []
+    // A risk of lost writes is about the settings, however the primaries are divided among the zones.
+    const isKnown = risks.length <= earlier.length || earlier[0]?.effect === 'data-loss'
+    return isKnown ? [] : risks
+  })
+}
+
+function doubtsAbout({ course, clients, doubts, pinnedWriter }: TrialRecord): Doubt[] {
+  const { harm, cutShort, error, dark } = course
+  const doubt = (kind: Doubt['kind'], text: string | undefined): Doubt[] =>
+    text === undefined ? [] : [{ kind, text }]
+  return [
+    ...doubt('harm', harm && healedEarlyText(harm)),
+    ...doubt('cut-short', cutShort),
+    ...doubt('broke-off', error),
+    // The client in the lost zone knows the writes that were most at risk.
+    ...(clients.end?.lostZones ?? []).flatMap((zone) =>
+      doubt(
+        'client-lost',
+        `Our client in ${zone} did not come back, so its last writes are not known.`,
+      ),
+    ),
+    ...doubts.flatMap((text) => doubt('review', text)),
+    ...(pinnedWriter ? pinnedWriterDoubts(pinnedWriter, clients.operations, dark.fromNs) : []),
+  ]
+}
+
+/** A database that did not rejoin can't be reviewed, and that is a risk of its own. */
+function lastReviewDoubts({ after, course }: TrialRecord): Doubt[] {
+  if (course.notRejoined !== undefined || after?.risks) return []
+  const text = `The database was not reviewed after the trial. ${after?.error ?? ''}`.trim()
+  return [{ kind: 'no-last-review', text }]
+}

@@ -1,0 +1,55 @@
+/** What the loss of a zone did to the pods in the other zones, as causes and risks. */
+import type { Cause } from '../../model/risk.ts'
+import type { Displacement, Restart } from '../../model/zone-trial.ts'
+import { causeOf } from '../../rules/findings.ts'
+import { RESTARTS_WITHOUT_ZONE } from '../../rules/probe-rules.ts'
+import { DISPLACED_WITHOUT_ZONE } from '../../rules/trial-rules.ts'
+import { listOf } from '../../std/list-of.ts'
+
+/** The restarts in the other zones as the cause of an outage; none without a restart. */
+export function restartCauses(zone: string, restarts: readonly Restart[]): Cause[] {
+  const killed = restarts.filter(({ byProbe }) => byProbe)
+  const [first] = killed.length > 0 ? killed : restarts
+  if (!first) return []
+  const { pod, container, byProbe } = first
+  const pods = listOf(
+    restarts
+      .filter((one) => one.container === container && one.byProbe === byProbe)
+      .map((one) => one.pod),
+  )
+  const advice = byProbe
+    ? {
+        reason: `Without ${zone}, the liveness probe of container ${container} failed in ${pods}, and the kubelet restarted it.`,
+        fix: 'Let that probe ask only whether its own process answers, and not about other members.',
+      }
+    : {
+        reason: `Without ${zone}, container ${container} ended and restarted in ${pods}.`,
+        fix: `Its log may say why: kubectl logs --previous ${pod} --container ${container}`,
+      }
+  return [causeOf(RESTARTS_WITHOUT_ZONE, advice)]
+}
+
+const DISPLACED = {
+  preemption: {
+    how: 'was preempted to make room for a pod with a higher priority',
+    fix: 'Give the database a priorityClassName that is at least as high as that of its neighbours, or keep room for their pods in each zone.',
+  },
+  eviction: {
+    how: 'was evicted from its node',
+    fix: 'Let the requests of the database cover what it uses, and give it a PodDisruptionBudget.',
+  },
+  other: {
+    how: 'was deleted, and no Ready pod took its place',
+    fix: 'Find out what deleted it. A StatefulSet needs podManagementPolicy: Parallel to replace a pod while another is away.',
+  },
+} as const
+
+/** An operator may replace a pod as part of a failover, so that alone is no cause. */
+export function displacementCauses(zone: string, displaced: readonly Displacement[]): Cause[] {
+  return displaced
+    .filter(({ by, isReplaced }) => by !== undefined || !isReplaced)
+    .map(({ pod, by }) => {
+      const { how, fix } = DISPLACED[by ?? 'other']
+      return causeOf(DISPLACED_WITHOUT_ZONE, { reason: `Without ${zone}, ${pod} ${how}.`, fix })
+    })
+}
