@@ -9,22 +9,14 @@ import {
   quantilesMs,
   seconds,
 } from './findings.ts'
+import { needsProof, type Phase } from './phases.ts'
 
 /** What the measures of outages are called. Some say in brackets for which operations. */
 export const LONGEST_OUTAGE = 'longest time without an answer'
 
-/** A stretch of the run: `before`, `during` or `after` a fault. */
-export interface Phase {
-  readonly name: string
-  readonly fromNs: number
-  readonly untilNs: number
-  /** When each fault of the phase was seen to act. It may have acted at any time before. */
-  readonly seenNs?: readonly number[]
-}
-
 /**
- * The expected availability for the clients of one zone in one phase. Absent limits are not
- * checked.
+ * The expected availability for the clients of one zone in every phase of a name. Absent limits
+ * are not checked.
  */
 export interface AvailabilityExpectation {
   readonly zone: string
@@ -93,7 +85,8 @@ interface ZoneHistory {
  *   before. So if all operations of a phase are expected to succeed, end the phase earlier, by the
  *   longest time that an operation may take.
  * - A gap is time without an acknowledgement in the zone while an operation waits. It begins when
- *   the next operation was due. It is cut at the phase's ends, and ends with the load.
+ *   the next operation was due. It is cut at the phase's ends, unless `gapsGoOn`, and ends with the
+ *   load.
  * - The first success is the first acknowledgement of an operation that was sent in the phase.
  * - Until a fault was seen to act, failures and gaps count, but answers prove nothing: `countedFor`.
  *
@@ -115,16 +108,13 @@ export function checkAvailability(
   const measures: Measure[] = []
   const summaries: string[] = []
   const unknown: string[] = expectations.length === 0 ? ['Nothing is expected of any zone.'] : []
-  for (const expected of expectations) {
-    const phase = phases.find(({ name }) => name === expected.phase)
-    if (phase === undefined) {
-      throw new RangeError(
-        `There is no phase ${expected.phase}; there are ${phases.map(({ name }) => name).join(', ')}.`,
-      )
-    }
+  for (const { expected, phase, mustProve } of expectations.flatMap((one) =>
+    casesOf(one, phases),
+  )) {
     const ofZone = zones.get(expected.zone)
     const counted = ofZone && countedFor(expected, ofZone, phase, clockUncertaintyNs)
     if (counted === undefined || counted.all.row.due === 0) {
+      if (!mustProve) continue
       unknown.push(
         `No operation of zone ${expected.zone} was due ${within(counted?.all.phase ?? phase)}.`,
       )
@@ -135,11 +125,13 @@ export function checkAvailability(
     measures.push(...limits.map(({ sentence: _sentence, ...measure }) => measure))
     const details = limits.filter(({ holds }) => !holds).map(({ sentence }) => sentence)
     if (details.length > 0) {
-      wrong.push({ headline: `Zone ${expected.zone}, ${phase.name}`, details })
+      const isOfSeveral = phase.faults && phases.some(({ faults }) => faults?.includes(2))
+      const which = isOfSeveral ? ` (fault ${phase.faults.join(', ')})` : ''
+      wrong.push({ headline: `Zone ${expected.zone}, ${phase.name}${which}`, details })
     }
     const needed = expected.minAcknowledged ?? (expected.maxRatio === undefined ? 1 : 0)
     const { row, phase: proven } = counted.proven
-    if (row.ok < needed || row.due === 0) {
+    if (mustProve && (row.ok < needed || row.due === 0)) {
       unknown.push(
         `${row.ok} of ${row.due} operations of zone ${expected.zone} were acknowledged ` +
           `${within(proven)}; ${needed || 'some'} are needed to say anything.`,
@@ -147,6 +139,19 @@ export function checkAvailability(
     }
   }
   return judge(wrong, unknown, summaries.join(' '), { zones: seen, measures })
+}
+
+function casesOf(
+  expected: AvailabilityExpectation,
+  phases: readonly Phase[],
+): { expected: AvailabilityExpectation; phase: Phase; mustProve: boolean }[] {
+  const named = phases.filter(({ name }) => name === expected.phase)
+  if (named.length === 0) {
+    throw new RangeError(
+      `There is no phase ${expected.phase}; there are ${phases.map(({ name }) => name).join(', ')}.`,
+    )
+  }
+  return named.map((phase) => ({ expected, phase, mustProve: needsProof(phase, named) }))
 }
 
 function zonesOf(history: Iterable<OperationRecord>): Map<string, ZoneHistory> {
@@ -201,7 +206,7 @@ function countedFor(
   const { firstSuccessMs } = proven.row
   // The wait for the first answer may have begun, and even ended, before the fault was seen.
   const untilNs = proven.phase.fromNs + (firstSuccessMs ?? 0) * 1e6
-  const waitedMs = longestGap(ofZone, { ...whole, untilNs }).lengthMs
+  const waitedMs = longestGap(ofZone, { fromNs: whole.fromNs, untilNs }).lengthMs
   const first =
     firstSuccessMs === undefined ? {} : { firstSuccessMs: Math.max(firstSuccessMs, waitedMs) }
   return {
@@ -245,13 +250,18 @@ function measure(
   }
 }
 
-function longestGap({ okNs, dueNs }: ZoneHistory, phase: Phase): ZoneAvailability['longestGap'] {
-  const endNs = Math.min(phase.untilNs, dueNs.at(-1) ?? phase.fromNs)
+function longestGap(
+  { okNs, dueNs }: ZoneHistory,
+  phase: Omit<Phase, 'name'>,
+): ZoneAvailability['longestGap'] {
+  const nextOkNs = okNs[firstAbove(okNs, phase.untilNs - 1)] ?? Infinity
+  const endNs = Math.min(phase.gapsGoOn ? nextOkNs : phase.untilNs, dueNs.at(-1) ?? phase.fromNs)
   const inside = okNs.slice(firstAbove(okNs, phase.fromNs), firstAbove(okNs, endNs - 1))
   let longest = { fromMs: phase.fromNs / 1e6, lengthMs: 0 }
   let lastNs = phase.fromNs
   for (const okOrEndNs of [...inside, endNs]) {
     const waitingFromNs = dueNs[firstAbove(dueNs, lastNs - 1)] ?? okOrEndNs
+    if (waitingFromNs >= phase.untilNs) break
     const lengthMs = (okOrEndNs - waitingFromNs) / 1e6
     if (lengthMs > longest.lengthMs) longest = { fromMs: waitingFromNs / 1e6, lengthMs }
     lastNs = okOrEndNs

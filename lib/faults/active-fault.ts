@@ -1,8 +1,10 @@
+import { z } from 'zod'
 import type { Reason } from '../scheduling/scheduler-explanation.ts'
 import { InconclusiveError } from '../model/errors.ts'
 import { WaitTimeoutError } from '../std/poll.ts'
 import { refuseEndedByAws } from './timer.ts'
 import type { AnyFault, Fault, FaultContext, FaultEffect, FaultPlan, Observation } from './fault.ts'
+import { withOptions } from '../model/call-options.ts'
 
 /**
  * The nodes that a fault has closed. The scheduler must give this reason for them, and for no
@@ -69,7 +71,7 @@ export async function cause<Params, Plan extends FaultPlan, Effect extends Fault
     })
   tell('planned', text, { touches })
   const effect = await through(plan, () => fault.inject(context, plan))
-  tell('injected', text)
+  tell('injected', text, { changes: effect.changes.length })
   let observation: Observation
   try {
     observation = await fault.observe(context, plan, effect)
@@ -93,7 +95,10 @@ export async function cause<Params, Plan extends FaultPlan, Effect extends Fault
     if (ended !== undefined) throw new InconclusiveError(ended)
     if (waits) await recovered()
   }
-  return { plan, effect, observation, expectedReasons: reasonsFor(fault, plan), heal, recovered }
+  return withOptions(
+    { plan, effect, observation, expectedReasons: reasonsFor(fault, plan), heal, recovered },
+    { heal: [0, { waits: z.boolean().optional() }], recovered: [0, {}] },
+  )
 }
 
 function reasonsFor(

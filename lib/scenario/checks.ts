@@ -2,6 +2,7 @@ import type { ScenarioControl } from '../worker/conduct.ts'
 import type { Run } from '../run/run.ts'
 import { type CheckFailedError, InconclusiveError } from '../model/errors.ts'
 import type { BarChart, Measure } from '../model/scenario.ts'
+import { withoutOtherOptions } from '../worker/intercept-calls.ts'
 
 /** The result of a check. It passed if nothing is wrong and nothing is unknown. */
 export interface Findings {
@@ -83,7 +84,7 @@ export function withChecks<Subject extends object, Checks>(
   return Object.assign(subject, { checks: new Checks(subject) })
 }
 
-/** The base of all classes of checks. */
+/** The base of all classes of checks. A check that has options declares them by `withOptions`. */
 export abstract class Expectations {
   readonly #control: Pick<ScenarioControl, 'evidence'>
   readonly #run: Run
@@ -97,6 +98,7 @@ export abstract class Expectations {
     this.#control = control
     this.#run = run
     this.#subject = subject === undefined ? {} : { subject }
+    withoutOtherOptions(this)
   }
 
   /**

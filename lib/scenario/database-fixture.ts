@@ -1,3 +1,4 @@
+import { z } from 'zod'
 import { InconclusiveError, UnmetNeedError } from '../model/errors.ts'
 import type { Adoption } from './deployment/adoption.ts'
 import { deleteClaims, deletePersistentVolumes, deleteStatefulSets } from './deployment/clean-up.ts'
@@ -15,6 +16,7 @@ import { type Backup, backUp, restoreVolume } from './volumes/backup.ts'
 import { readVolumeSet, type VolumeSet } from './volumes/volume-set.ts'
 import { VolumesExpectations } from './volumes/volumes-expectations.ts'
 import { type Checked, withChecks } from './checks.ts'
+import { withOptions } from '../model/call-options.ts'
 
 /**
  * The actions that scenarios have for every database: on its pods, its volumes and its StatefulSet.
@@ -25,6 +27,10 @@ export abstract class DatabaseFixture {
 
   constructor(context: ScenarioContext) {
     this.context = context
+    withOptions(this, {
+      deleteAtOnce: [1, {}],
+      limitDisruption: [0, { minAvailable: z.int().nonnegative() }],
+    })
   }
 
   /**

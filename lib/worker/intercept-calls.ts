@@ -1,4 +1,6 @@
 import { types } from 'node:util'
+import { type CallOptions, optionsOf, withOptions } from '../model/call-options.ts'
+import { parseArguments } from './parse-options.ts'
 
 /** Makes a call with these arguments, and returns its result. */
 export type Call = (args: readonly unknown[]) => unknown
@@ -69,6 +71,15 @@ export function instrument(value: unknown, interceptor: Interceptor): unknown {
   return value
 }
 
+/** Declares that all methods of a fixture whose options are not declared have none. */
+export function withoutOtherOptions<Fixture extends object>(fixture: Fixture): Fixture {
+  const none = [...methodsOf(fixture)].map(([name, { length }]): [string, CallOptions] => [
+    name,
+    [length, {}],
+  ])
+  return withOptions(fixture, { ...Object.fromEntries(none), ...optionsOf(fixture) })
+}
+
 function wrapMethods(object: object, interceptor: Interceptor): void {
   if (wrapped.has(object)) return
   wrapped.add(object)
@@ -76,7 +87,9 @@ function wrapMethods(object: object, interceptor: Interceptor): void {
     const apply = (target: Callable, self: unknown, args: unknown[]): unknown => {
       const make = interceptor(name)
       if (!make) return Reflect.apply(target, self, args)
-      return make((given) => instrument(Reflect.apply(target, self, given), interceptor), args)
+      const options = new Map(Object.entries(optionsOf(object))).get(name)
+      const parsed = options ? parseArguments(`${name}()`, options, args) : args
+      return make((given) => instrument(Reflect.apply(target, self, given), interceptor), parsed)
     }
     const value = new Proxy(method, { apply })
     Reflect.defineProperty(object, name, { configurable: true, writable: true, value })

@@ -24,7 +24,7 @@ test('a check has its options with their comments', () => {
   expect(page).toContain('- `toBeHeld({ holdSeconds? })`: ')
   expect(page).toContain('  - `holdSeconds?`: The time for which the pod is watched; default 30 s.')
   // The types of these are written in the method, or have another name in another file.
-  expect(page).toMatch(/`toHaveBeenRefusedIn\(zones, \{ phase, maxRatio\?, of\? \}\)`/)
+  expect(page).toMatch(/`toHaveBeenRefusedIn\(zones, \{ phase, maxRatio\?, of\?, fault\? \}\)`/)
   expect(page).toMatch(/`toReturn\(\{ .*sameHostId\?.* \}\)`/)
   expect(page).not.toMatch(/\boptions\)`/)
 })

@@ -1,3 +1,4 @@
+import { z } from 'zod'
 import { foreignRacks, notSeenDown } from './driver/ring.ts'
 import { AvailabilityError, InconclusiveError, PlacementError } from '../../model/errors.ts'
 import { pollOrLast } from '../../std/poll.ts'
@@ -8,6 +9,7 @@ import { nodeViews, ringProblem, ringViews } from './database.ts'
 import { zonesNeededToLogIn } from './quorum-forecast.ts'
 import { keyReplicas } from './replicas.ts'
 import { anySession } from './sessions.ts'
+import { namedSchema, withOptions } from '../../model/call-options.ts'
 
 /** Checks of `cassandra`. */
 export class CassandraExpectations extends PlacementExpectations {
@@ -16,6 +18,7 @@ export class CassandraExpectations extends PlacementExpectations {
   constructor(cassandra: DatabaseFixture) {
     super(cassandra)
     this.#cassandra = cassandra
+    withOptions(this, { toSeeDown: z.array(namedSchema) })
   }
 
   /** `nodetool status` in every pod shows all of them, and nobody else, as up and normal. */

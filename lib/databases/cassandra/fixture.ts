@@ -33,6 +33,10 @@ import { databaseSeams } from '../seams.ts'
 import { KeysExpectations } from './keys-expectations.ts'
 import { RowsExpectations } from './rows-expectations.ts'
 import { type Checked, withChecks } from '../../scenario/checks.ts'
+import type { ScenarioContext } from '../../scenario/context.ts'
+import { withOptions } from '../../model/call-options.ts'
+import { LOAD_OPTIONS } from '../../scenario/clients/clients-options.ts'
+import { consistencySchema } from '../../model/cassandra-settings.ts'
 
 /**
  * The number of keys. In a ring of six nodes, with two in each zone, one key in five has copies on
@@ -43,6 +47,13 @@ const DEFAULT_KEYS = 300
 /** The Cassandra of the manifests, for use in scenarios. It is deployed when first asked for. */
 export class CassandraFixture extends DatabaseFixture {
   protected readonly database = cassandra
+
+  constructor(context: ScenarioContext) {
+    super(context)
+    withOptions(this, {
+      clientsInEveryZone: [0, { ...LOAD_OPTIONS, consistency: consistencySchema.optional() }],
+    })
+  }
 
   /** Makes the tutorial's table and writes its two rows. Both are then acknowledged. */
   async writeAwsRegions(options: {

@@ -14,6 +14,8 @@ import type { RegionRows, RowReplicas } from './region-rows.ts'
 import { REPLICATION_FACTOR } from './facts.ts'
 import { sessionWith, anySession } from './sessions.ts'
 import { databaseSeams } from '../seams.ts'
+import { withOptions } from '../../model/call-options.ts'
+import { consistencySchema } from '../../model/cassandra-settings.ts'
 
 /**
  * The time for which a replica may lack a row that the others acknowledged. A write at QUORUM may
@@ -29,6 +31,7 @@ export class RowsExpectations extends Expectations {
   constructor(rows: RegionRows) {
     super(rows.context, 'rows')
     this.#rows = rows
+    withOptions(this, { toReadBack: [0, { consistency: consistencySchema }] })
   }
 
   /** Every row is served, by any ready node at this level, exactly as it was written. */

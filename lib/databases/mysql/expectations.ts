@@ -1,3 +1,4 @@
+import { z } from 'zod'
 import { serverFacts } from './driver/replication.ts'
 import { SqlError } from '../sql/pod-connection.ts'
 import { AvailabilityError, DataLossError, IdentityError } from '../../model/errors.ts'
@@ -11,6 +12,7 @@ import { findPrimary, replicationProblem } from './database.ts'
 import { PlacementExpectations } from '../../scenario/pods/placement-expectations.ts'
 import type { PodHandle } from '../../scenario/pods/pod-handle.ts'
 import { connectionWith } from './connections.ts'
+import { namedSchema, withOptions } from '../../model/call-options.ts'
 
 /**
  * The number of connections that are made to find out which servers a Service leads to. It picks a
@@ -31,6 +33,9 @@ export class MySqlExpectations extends PlacementExpectations {
   constructor(mysql: CheckedMySql) {
     super(mysql)
     this.#mysql = mysql
+    withOptions(this, {
+      toHaveErrantTransactionsOn: [1, { missingOn: namedSchema, rows: z.array(z.string()) }],
+    })
   }
 
   /** Only the primary takes writes. All other servers refuse them and replicate. */

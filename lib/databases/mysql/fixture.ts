@@ -1,3 +1,4 @@
+import { z } from 'zod'
 import { serverFacts } from './driver/replication.ts'
 import { execInPod } from '../../kube/streams/exec.ts'
 import { isPodReady } from '../../kube/pod-state.ts'
@@ -21,6 +22,9 @@ import type { PodHandle } from '../../scenario/pods/pod-handle.ts'
 import { connectionWith } from './connections.ts'
 import { MySqlExpectations } from './expectations.ts'
 import { MessagesExpectations } from './messages-expectations.ts'
+import type { ScenarioContext } from '../../scenario/context.ts'
+import { withOptions } from '../../model/call-options.ts'
+import { LOAD_OPTIONS } from '../../scenario/clients/clients-options.ts'
 
 /** A wait that is longer than any fault takes to hit a waiting commit. */
 const WAITS_FOR_MS = 3_600_000
@@ -55,6 +59,17 @@ export class MySqlFixture extends DatabaseFixture {
   #primaryService: PrimaryService | undefined
   /** The host for writes, once it is no longer the first pod's own name. */
   #writesTo: string | undefined
+
+  constructor(context: ScenarioContext) {
+    super(context)
+    const host = z.string().min(1).optional()
+    withOptions(this, {
+      clientsInEveryZone: [0, { ...LOAD_OPTIONS, writesTo: host, readsFrom: host }],
+      loseVolume: [1, {}],
+      holdBack: [1, {}],
+      breakReadiness: [1, {}],
+    })
+  }
 
   /** The tutorial's client, started when first asked for. */
   client(): Promise<MySqlClient> {

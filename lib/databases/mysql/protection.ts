@@ -1,3 +1,4 @@
+import { z } from 'zod'
 import { setTimeout as delay } from 'node:timers/promises'
 import { mysqlDriver } from './driver/mysql-driver.ts'
 import { PodConnection } from '../sql/pod-connection.ts'
@@ -9,6 +10,7 @@ import type { PodHandle } from '../../scenario/pods/pod-handle.ts'
 import { pollOrLast } from '../../std/poll.ts'
 import { connectionWith } from './connections.ts'
 import { type ProtectionReading, readProtection } from './read-protection.ts'
+import { withOptions } from '../../model/call-options.ts'
 
 const LOOK_EVERY_MS = 250
 
@@ -118,6 +120,7 @@ class ProtectionExpectations extends Expectations {
   constructor(protection: Protection) {
     super(protection.context, `pod/${protection.primary.name}`)
     this.#protection = protection
+    withOptions(this, { toHaveHeldUntil: [0, { stoodStillAtMs: z.number() }] })
   }
 
   /**

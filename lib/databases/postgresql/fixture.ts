@@ -1,3 +1,4 @@
+import { z } from 'zod'
 import { AvailabilityError, InconclusiveError } from '../../model/errors.ts'
 import { conclude } from '../../scenario/checks.ts'
 import type { LoadParams } from '../../scenario/clients/clients-load.ts'
@@ -13,10 +14,22 @@ import { podsForWrites } from './cloudnative-pg/cluster.ts'
 import { removeLabStandby } from './cloudnative-pg/lab-standby.ts'
 import { zoneOfOperator } from './cloudnative-pg/operator.ts'
 import { switchOver } from './cloudnative-pg/switch-over.ts'
+import type { ScenarioContext } from '../../scenario/context.ts'
+import { withOptions } from '../../model/call-options.ts'
+import { LOAD_OPTIONS } from '../../scenario/clients/clients-options.ts'
 
 /** The PostgreSQL of the manifests, for use in scenarios. It is deployed when first asked for. */
 export class PostgresqlFixture extends DatabaseFixture {
   protected readonly database = postgresql
+
+  constructor(context: ScenarioContext) {
+    super(context)
+    withOptions(this, {
+      clientsInEveryZone: [0, LOAD_OPTIONS],
+      primaryInZone: [0, { ofOperator: z.boolean() }],
+      loseVolume: [1, {}],
+    })
+  }
 
   /** The server that takes writes. */
   async primary(): Promise<PodHandle> {

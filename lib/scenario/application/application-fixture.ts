@@ -4,6 +4,8 @@ import type { Clients } from '../clients/clients.ts'
 import type { ScenarioContext } from '../context.ts'
 import { setupOf } from '../deployment/read-setup.ts'
 import { prepareApplicationClients } from './application-clients.ts'
+import { withOptions } from '../../model/call-options.ts'
+import { RATE_OPTIONS } from '../clients/clients-options.ts'
 
 /** The fixture `application`: the service that the setting of this name describes. */
 export class ApplicationFixture {
@@ -14,6 +16,7 @@ export class ApplicationFixture {
   constructor(context: ScenarioContext, askForDatabase: () => unknown) {
     this.#context = context
     this.#askForDatabase = askForDatabase
+    withOptions(this, { clientsInEveryZone: [0, RATE_OPTIONS] })
   }
 
   /**

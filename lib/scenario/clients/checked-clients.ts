@@ -1,4 +1,4 @@
-import type { Phase } from '../../checkers/availability.ts'
+import type { Phase } from '../../checkers/phases.ts'
 import type { OperationRecord } from '../../model/operation.ts'
 import type { ScenarioContext } from '../context.ts'
 

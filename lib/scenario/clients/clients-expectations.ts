@@ -16,8 +16,11 @@ import { conclude, Expectations, type Findings } from '../checks.ts'
 import { setupOf } from '../deployment/read-setup.ts'
 import type { CheckedClients } from './checked-clients.ts'
 import { type ReplicasOptions, toBeOnEveryReplica } from './clients-replicas.ts'
-import { type PhaseName, REFUSED_MAX_RATIO, servedLimits } from './clients-limits.ts'
+import { REFUSED_MAX_RATIO, servedLimits } from './clients-limits.ts'
 import { measuredLoss } from './measured-loss.ts'
+import { needsProof, type Phase, type PhaseName, phasesToCheck } from '../../checkers/phases.ts'
+import { withOptions } from '../../model/call-options.ts'
+import { CLIENTS_CHECKS } from './clients-options.ts'
 
 /** With fewer acknowledged operations the verdict is unknown, because the load was not there. */
 const MIN_ACKNOWLEDGED = 20
@@ -42,6 +45,7 @@ export class ClientsExpectations extends Expectations {
     super({ control, run: clients.context.run }, 'clients')
     this.#control = control
     this.#clients = clients
+    withOptions(this, CLIENTS_CHECKS)
   }
 
   /** During a fault, the clients of each of these zones get at least this many more answers. */
@@ -143,15 +147,18 @@ export class ClientsExpectations extends Expectations {
   }
 
   /**
-   * The clients of these zones were served in this phase. `servedLimits` has the default limits. The
-   * verdict is unknown if they weren't served before the fault. During a fault, failures and gaps count
-   * from its injection, but answers prove service only from when it was seen to act.
+   * The clients of these zones were served in this phase of every fault. `servedLimits` has the
+   * default limits. The verdict is unknown if they weren't served before the fault. During a fault,
+   * failures and gaps count from its injection, but answers prove service only from when it was seen
+   * to act.
    */
   async toHaveBeenAvailableIn(
     zones: Zones,
     options: {
       /** `before`, `during` or `after` the fault, or `recovering` from it. */
       readonly phase: PhaseName
+      /** Only the phases of this fault, where the first is 1; default: those of all faults. */
+      readonly fault?: number
       /** The share of the due operations that must be acknowledged, 0 to 1. */
       readonly minRatio?: number
       /** The longest time without an acknowledged operation. */
@@ -180,7 +187,12 @@ export class ClientsExpectations extends Expectations {
    */
   async toHaveBeenRefusedIn(
     zones: Zones,
-    options: { readonly phase: PhaseName; readonly maxRatio?: number; readonly of?: Operations },
+    options: {
+      readonly phase: PhaseName
+      readonly maxRatio?: number
+      readonly of?: Operations
+      readonly fault?: number
+    },
   ): Promise<void> {
     await this.#available(`are refused ${options.phase}`, zones, {
       maxRatio: REFUSED_MAX_RATIO,
@@ -194,8 +206,8 @@ export class ClientsExpectations extends Expectations {
   }
 
   /**
-   * In these zones nothing was acknowledged for about this long, once. Then the waiting operations
-   * went on. A shorter gap fails the check too, because then nothing waited.
+   * In these zones nothing was acknowledged for about this long, at each fault. Then the waiting
+   * operations went on. A shorter gap fails the check too, because then nothing waited.
    */
   async toHaveStalledIn(
     zones: Zones,
@@ -204,13 +216,25 @@ export class ClientsExpectations extends Expectations {
       readonly minMs: number
       readonly maxMs: number
       readonly of?: Operations
+      readonly fault?: number
     },
   ): Promise<void> {
-    const { phase, minMs, maxMs, of } = options
+    const { phase, minMs, maxMs, of, fault } = options
     const names = zones.map((zone) => (typeof zone === 'string' ? zone : zone.name))
     const step = `stall in ${names.join(', ')}`
     await this.check([`clients stall ${phase}`, step], AvailabilityError, () => {
-      const rows = this.#seen(of).filter((row) => row.phase === phase && names.includes(row.zone))
+      const phases = phasesToCheck(this.#clients.phases(), phase, fault).filter(
+        ({ name }) => name === phase,
+      )
+      const seen = phases.flatMap((one) =>
+        this.#seen(one, of)
+          .filter(({ zone, due }) => names.includes(zone) && due > 0)
+          .map((row) => ({ row, mustStall: needsProof(one, phases) })),
+      )
+      const rows = seen
+        .filter(({ row, mustStall }) => mustStall || row.longestGap.lengthMs > maxMs)
+        .map(({ row }) => row)
+      const needed = names.length * phases.filter((one) => needsProof(one, phases)).length
       const gaps = rows.map(({ zone, longestGap }) => ({
         zone,
         ms: Math.round(longestGap.lengthMs),
@@ -223,7 +247,7 @@ export class ClientsExpectations extends Expectations {
             ({ zone, ms }) =>
               `The longest time without an acknowledgement in zone ${zone} was ${ms} ms, not ${minMs} to ${maxMs}.`,
           ),
-        unknown: rows.length === names.length ? [] : ['Not every zone had clients then.'],
+        unknown: rows.length >= Math.max(1, needed) ? [] : ['Not every zone had clients then.'],
         summary: `The longest time without an acknowledgement, by zone: ${told}.`,
         data: { gaps, zones: rows },
         hint: HISTORIES,
@@ -231,9 +255,9 @@ export class ClientsExpectations extends Expectations {
     })
   }
 
-  #seen(of: Operations | undefined): readonly ZoneAvailability[] {
+  #seen(phase: Phase, of: Operations | undefined): readonly ZoneAvailability[] {
     const { clockUncertaintyNs, records } = this.#clients
-    const phases = this.#clients.phases()
+    const phases = [phase]
     const only = records.filter((record) => isOf(record, of))
     return checkAvailability(only, { clockUncertaintyNs, phases, expectations: [] }).evidence.zones
   }
@@ -243,20 +267,24 @@ export class ClientsExpectations extends Expectations {
     zones: Zones,
     {
       of,
+      fault,
       hint = HISTORIES,
       ...options
-    }: { readonly phase: PhaseName; readonly of?: Operations; readonly hint?: string },
+    }: {
+      readonly phase: PhaseName
+      readonly fault?: number
+      readonly of?: Operations
+      readonly hint?: string
+    },
   ): Promise<void> {
     const names = zones.map((zone) => (typeof zone === 'string' ? zone : zone.name))
-    const what = of === undefined ? verb : `${verb} (${of})`
+    const only = [of, fault && `fault ${fault}`].filter(Boolean).join(', ')
+    const what = only === '' ? verb : `${verb} (${only})`
     const step = `${what} in ${names.join(', ')}`
     await this.check([`clients ${what}`, step], AvailabilityError, () => {
       const { clockUncertaintyNs } = this.#clients
       const records = this.#clients.records.filter((record) => isOf(record, of))
-      const known = this.#clients.phases()
-      const phases = known.some(({ name }) => name === options.phase)
-        ? known
-        : [...known, { name: options.phase, fromNs: 0, untilNs: 0 }]
+      const phases = phasesToCheck(this.#clients.phases(), options.phase, fault)
       const expectations = names.map((zone) => ({ zone, ...options }))
       const judgement = checkAvailability(records, { clockUncertaintyNs, phases, expectations })
       return { ...availabilityFindings(judgement, options.phase, of), hint }

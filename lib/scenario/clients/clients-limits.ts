@@ -1,7 +1,7 @@
 import type { AvailabilityExpectation } from '../../checkers/availability.ts'
+import type { PhaseName } from '../../checkers/phases.ts'
 import type { Database } from '../database.ts'
 
-export type PhaseName = 'before' | 'during' | 'recovering' | 'after'
 type Limits = Pick<AvailabilityExpectation, 'minRatio' | 'maxGapMs'>
 
 /**

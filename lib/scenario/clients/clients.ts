@@ -2,7 +2,7 @@ import { join } from 'node:path'
 import type { BundledDatabase } from '../../agent/bundle.ts'
 import { AgentFleet, type ZoneHistory } from '../../agent/remote/fleet.ts'
 import type { RemoteAgent } from '../../agent/remote/remote-agent.ts'
-import type { Phase } from '../../checkers/availability.ts'
+import type { Phase } from '../../checkers/phases.ts'
 import { checkStaleness, stalenessMeasures } from '../../checkers/staleness.ts'
 import { RUN_FILES } from '../../run/run.ts'
 import { loginMount } from '../../driver/login/login-files.ts'
@@ -24,6 +24,8 @@ import { LEASE_LOST } from './seen-to-act.ts'
 import { setUpData } from './set-up-data.ts'
 import { writeHistories } from './write-histories.ts'
 import { ClientsExpectations } from './clients-expectations.ts'
+import { withOptions } from '../../model/call-options.ts'
+import { UNTIL_SERVED } from './clients-options.ts'
 
 /** A database that is ready for clients. */
 export interface ClientsDatabase {
@@ -119,6 +121,7 @@ export class Clients {
     this.#fleet = fleet
     this.#load = load
     this.#database = database
+    withOptions(this, { untilServed: UNTIL_SERVED, start: [0, {}], stop: [0, {}] })
   }
 
   /** Starts all clients at the same moment. They go on until `stop()`, whatever happens. */
@@ -161,6 +164,11 @@ export class Clients {
     const wanted = this.#fleet.agents.filter(
       ({ zone }) => zones?.some(({ name }) => name === zone) ?? true,
     )
+    const known = this.context.run.target.zones.map(({ name }) => name)
+    const stray = zones?.find(({ name }) => !known.includes(name))
+    if (stray || wanted.length === 0) {
+      throw new InconclusiveError(`There are no clients in ${stray?.name ?? 'the given zones'}.`)
+    }
     const before = new Map(wanted.map((agent) => [agent, acknowledgedBy(agent)]))
     const what = `${operations} operations to be acknowledged in each zone`
     await this.#step(`wait for ${what}`, async () => {
@@ -319,7 +327,7 @@ export class Clients {
     return (runNowNs(this.context) - this.#fleet.startRunNs - beganNs) / 1e6
   }
 
-  /** Before, during and after the scenario's fault, as far as the clients lived through it. */
+  /** The phases of the scenario's faults, as far as the clients lived through them. */
   phases(): Phase[] {
     const { run, control } = this.context
     const { records } = readNdjson(join(run.dir, RUN_FILES.timeline), asEvent)

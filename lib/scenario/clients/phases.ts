@@ -1,4 +1,4 @@
-import type { Phase } from '../../checkers/availability.ts'
+import { divideIntoPhases, type Phase } from '../../checkers/phases.ts'
 import { type PhaseEvent, seenToActMs } from './seen-to-act.ts'
 
 /** Event by which a scenario says that everything is as before, after a fault that nobody heals. */
@@ -10,56 +10,100 @@ export const RECOVERED = 'clients.recovered'
  */
 export const DATABASE_UP = 'database.up'
 
+/** The events that end a fault, in their order. */
+const MENDING = ['heal.begin', 'fault.healed', 'fault.recovered']
+
+interface InjectedFault {
+  readonly beginMs: number
+  readonly injected: PhaseEvent
+  readonly mending: PhaseEvent[]
+}
+
 /**
- * Divides the time of a scenario's clients into phases, by the events of its timeline. `before`
- * ends when the injection begins. `during` lasts from then until the heal begins, and says when its
- * faults were seen to act. `recovering` lasts from the heal until everything that the fault took
- * away is back, and until the database was seen whole, if the scenario looks for that. `after` is
- * the rest. The time in which a fault is being healed belongs to no phase. Without a fault
- * everything is `before`. Without a heal the fault lasts until the clients stop.
+ * Divides the time of a scenario's clients into phases, by the events of its timeline.
  *
  * @param span from the clients' start to their stop, milliseconds on the run's clock
  * @returns times from the clients' start
  */
 export function phasesOf(
   events: readonly PhaseEvent[],
-  span: { readonly fromMs: number; readonly untilMs: number },
+  { fromMs, untilMs }: { readonly fromMs: number; readonly untilMs: number },
 ): Phase[] {
-  const { fromMs, untilMs } = span
-  const times = (...kinds: readonly string[]): number[] =>
-    events
-      .filter(({ kind, atMs }) => kinds.includes(kind) && atMs >= fromMs && atMs <= untilMs)
-      .map(({ atMs }) => atMs)
-  const beginMs = Math.min(untilMs, ...times('fault.begin', 'fault.injected'))
-  const phases: { name: string; fromMs: number; untilMs: number; seenMs?: number[] }[] = [
-    { name: 'before', fromMs, untilMs: beginMs },
-  ]
-  const injectedMs = Math.min(...times('fault.injected'))
-  if (Number.isFinite(injectedMs)) {
-    const later = (...kinds: readonly string[]): number[] =>
-      times(...kinds).filter((atMs) => atMs >= injectedMs)
-    const healed = later('fault.healed')
-    const recovered = later('fault.recovered', RECOVERED)
-    const endMs = Math.min(untilMs, ...later('heal.begin'), ...healed, ...recovered)
-    const seenMs = events
-      .filter(({ kind, atMs }) => kind === 'fault.injected' && atMs >= injectedMs && atMs <= endMs)
-      .map((injected) => Math.min(endMs, seenToActMs(events, injected)))
-    phases.push({ name: 'during', fromMs: beginMs, untilMs: endMs, seenMs })
-    const mendedMs = Math.max(...healed, ...recovered)
-    // A node that is back coordinates operations before gossip has told it of the others. That time
-    // isn't `after` yet.
-    const wholeMs = later(DATABASE_UP).find((atMs) => atMs >= mendedMs)
-    const backMs = wholeMs ?? mendedMs
-    if (healed.length > 0 && backMs > Math.max(...healed)) {
-      phases.push({ name: 'recovering', fromMs: Math.max(...healed), untilMs: backMs })
-    }
-    if (Number.isFinite(backMs)) phases.push({ name: 'after', fromMs: backMs, untilMs })
-  }
   const toNs = (atMs: number): number => Math.round((atMs - fromMs) * 1e6)
-  return phases.map((phase) => ({
-    name: phase.name,
-    fromNs: toNs(phase.fromMs),
-    untilNs: toNs(phase.untilMs),
-    ...(phase.seenMs ? { seenNs: phase.seenMs.map(toNs) } : {}),
-  }))
+  const faults = faultsIn(events).filter(
+    ({ injected }) => injected.atMs >= fromMs || !isInstant(injected),
+  )
+  const times = faults.map((fault) => {
+    const { endMs, backMs } = endOf(fault, events)
+    return {
+      beginNs: toNs(fault.beginMs),
+      seenNs: toNs(seenToActMs(events, fault.injected)),
+      endNs: toNs(endMs),
+      backNs: toNs(backMs),
+    }
+  })
+  return divideIntoPhases(times, timesOf(events, [DATABASE_UP]).map(toNs), toNs(untilMs))
+}
+
+function faultsIn(events: readonly PhaseEvent[]): InjectedFault[] {
+  const faults: InjectedFault[] = []
+  let begun: PhaseEvent[] = []
+  for (const event of events) {
+    const { kind, subject, data } = event
+    if (kind === 'fault.begin') begun.push(event)
+    if (kind === 'fault.end') begun = begun.filter((one) => one.data?.['span'] !== data?.['span'])
+    if (kind === 'fault.injected') {
+      // The subject of a span is what the scenario named, which may not be that of the plan.
+      const begin = begun.find((one) => nameOf(one) === nameOf(event)) ?? event
+      begun = begun.filter((one) => one !== begin)
+      faults.push({ beginMs: begin.atMs, injected: event, mending: [] })
+    }
+    if (!MENDING.includes(kind)) continue
+    const waiting = faults.filter(
+      ({ injected, mending }) =>
+        injected.subject === subject &&
+        nameOf(injected) === nameOf(event) &&
+        mending.every((step) => MENDING.indexOf(step.kind) < MENDING.indexOf(kind)),
+    )
+    const fault = waiting.findLast(({ mending }) => mending.length > 0) ?? waiting.at(-1)
+    fault?.mending.push(event)
+  }
+  return faults
+}
+
+/**
+ * A fault that nobody heals lasts until the scenario says that all is back. One that leaves nothing
+ * to undo, such as the deletion of a pod, also ends with the heal of another.
+ */
+function endOf(
+  { injected, mending }: InjectedFault,
+  events: readonly PhaseEvent[],
+): { readonly endMs: number; readonly backMs: number } {
+  const [first, last] = [mending[0], mending.at(-1)]
+  if (!first || !last) {
+    const ends = isInstant(injected) ? [RECOVERED, 'heal.begin'] : [RECOVERED]
+    const [endMs = Infinity] = timesOf(events, ends, injected.atMs)
+    return { endMs, backMs: endMs }
+  }
+  if (last.kind === 'heal.begin') return { endMs: first.atMs, backMs: Infinity }
+  const [nextMs = Infinity] = timesOf(events, ['fault.injected'], last.atMs)
+  const markedMs = timesOf(events, [RECOVERED]).filter((atMs) => atMs < nextMs)
+  return { endMs: first.atMs, backMs: Math.max(last.atMs, ...markedMs) }
+}
+
+function timesOf(
+  events: readonly PhaseEvent[],
+  kinds: readonly string[],
+  fromMs = -Infinity,
+): number[] {
+  return events.flatMap(({ kind, atMs }) => (kinds.includes(kind) && atMs >= fromMs ? atMs : []))
+}
+
+/** The spans `fault` and `heal` have the fault's name as their text. */
+function nameOf({ data, text }: PhaseEvent): unknown {
+  return data?.['fault'] ?? text
+}
+
+function isInstant({ data }: PhaseEvent): boolean {
+  return data?.['changes'] === 0
 }

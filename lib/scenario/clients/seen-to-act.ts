@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import type { TimelineEvent } from '../../model/timeline.ts'
 
-export type PhaseEvent = Pick<TimelineEvent, 'kind' | 'atMs' | 'subject' | 'data'>
+export type PhaseEvent = Pick<TimelineEvent, 'kind' | 'atMs' | 'subject' | 'text' | 'data'>
 
 /** The supervisor's event for a kubelet that has not renewed its Lease for the Lease's duration. */
 export const LEASE_LOST = 'lease.lost'

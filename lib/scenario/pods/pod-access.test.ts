@@ -9,7 +9,7 @@ test.for<['exec' | 'logs', unknown[], string]>([
   ['exec', ['ls -l'], 'needs a list of strings'],
   ['exec', [[]], 'needs a list of strings'],
   ['exec', [['sleep', 5]], 'needs a list of strings'],
-  ['exec', [['ls'], { contaner: 'db' }], 'Unrecognized key: "contaner"'],
+  ['exec', [['ls'], { contaner: 'db' }], 'has no option contaner. Did you mean container?'],
   ['exec', [['ls'], { timeoutSeconds: -1 }], 'timeoutSeconds must be'],
   ['logs', [{ tailLines: 0 }], 'tailLines'],
   ['logs', ['sentinel'], 'The options of logs() are wrong.'],

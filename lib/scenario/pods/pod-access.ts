@@ -6,7 +6,7 @@ import { type Placement, readPlacement } from '../../probes/placement.ts'
 import { messageOf } from '../../std/message-of.ts'
 import { timeLimitMs } from '../../worker/assertions/time-limit.ts'
 import type { ScenarioContext } from '../context.ts'
-import { parseOptions } from '../queries/parse-options.ts'
+import { parseOptions } from '../../worker/parse-options.ts'
 
 export interface ExecOptions {
   /** Default: the database's container, or the first one of another pod. */

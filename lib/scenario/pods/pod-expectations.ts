@@ -1,3 +1,4 @@
+import { z } from 'zod'
 import { LeftoverError } from '../../model/errors.ts'
 import { readPlacement, readVolume, type VolumePlacement } from '../../probes/placement.ts'
 import { conclude, Expectations } from '../checks.ts'
@@ -7,6 +8,7 @@ import { type HeldOptions, toBeHeld, toStayMissing, toStayReady } from './pod-he
 import { toBeKnownByName } from './pod-name.ts'
 import { type PendingOptions, toStayPending } from './pod-pending.ts'
 import { type ReturnOptions, toReturn } from './pod-return.ts'
+import { amountSchema, withOptions } from '../../model/call-options.ts'
 
 /** Checks of a pod: `cassandra.pod(0)`, `mysql.pod(0)`. */
 export class PodExpectations extends Expectations {
@@ -15,6 +17,16 @@ export class PodExpectations extends Expectations {
   constructor(pod: ScenarioPod) {
     super(pod.context, `pod/${pod.name}`)
     this.#pod = pod
+    const held = { holdSeconds: amountSchema.optional() }
+    const flag = z.boolean().optional()
+    const reasons = z.object({ closedNodes: z.array(z.string()), because: z.string() })
+    withOptions(this, {
+      toStayPending: [0, { ...held, reasons, meanwhile: z.function().optional() }],
+      toBeHeld: [0, held],
+      toStayMissing: [0, held],
+      toStayReady: [0, held],
+      toReturn: [0, { sameName: flag, sameVolume: flag, sameHostId: flag, newAddress: flag }],
+    })
   }
 
   /**

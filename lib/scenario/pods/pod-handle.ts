@@ -8,6 +8,7 @@ import type { OwnDeployment } from '../deployment/ownership.ts'
 import { causeFault } from '../faults/cause-fault.ts'
 import { PodAccess } from './pod-access.ts'
 import { PodExpectations } from './pod-expectations.ts'
+import { withOptions } from '../../model/call-options.ts'
 
 /** A pod of the database as it was when the scenario asked for it. */
 export class PodHandle extends PodAccess {
@@ -29,6 +30,7 @@ export class PodHandle extends PodAccess {
     super(context, placement, deployment.workload.container)
     this.deployment = deployment
     this.identity = identityOf(placement, hostId)
+    withOptions(this, { delete: [0, {}] })
   }
 
   /** Starts to record the events of pods with this name. `delete()` does so by itself. */

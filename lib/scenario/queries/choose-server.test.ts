@@ -84,7 +84,7 @@ test('after a request without an answer, the session is closed', async () => {
 })
 
 test.for<[object, string]>([
-  [{ pods: { name: '1' } }, 'Unrecognized key: "pods"'],
+  [{ pods: { name: '1' } }, 'has no option pods. Did you mean pod?'],
   [{ pod: 'db-1' }, 'pod: Invalid input'],
   [{ timeoutSeconds: 0 }, 'timeoutSeconds must be'],
   [{ consistency: 'ALL' }, 'Shop has no option consistency.'],

@@ -6,7 +6,7 @@ import { budgetMs } from '../../std/budgets.ts'
 import { messageOf } from '../../std/message-of.ts'
 import { poll, type ProbeResult, WaitTimeoutError, within } from '../../std/poll.ts'
 import { timeLimitMs } from '../../worker/assertions/time-limit.ts'
-import { parseOptions } from './parse-options.ts'
+import { parseOptions } from '../../worker/parse-options.ts'
 import { type ServerLink, Session } from './session.ts'
 
 export interface QueryOptions {
@@ -50,7 +50,11 @@ type Open = (pod: string, signal: AbortSignal) => Promise<ServerLink>
  */
 export async function openSession(servers: Servers, given: QueryOptions): Promise<Session> {
   const { title, driver } = servers
-  const { pod, timeoutSeconds, ...chosen } = parseOptions('a query', optionsSchema, given)
+  const { pod, timeoutSeconds, ...chosen } = parseOptions(
+    'query() or connect()',
+    optionsSchema,
+    given,
+  )
   const timeoutMs = timeLimitMs('timeoutSeconds', timeoutSeconds, 'sqlQuery')
   const openDriver = driver.openSession?.bind(driver)
   if (!openDriver) throw new UnmetNeedError(`needs a driver of ${title} with openSession`)

@@ -1,3 +1,4 @@
+import { z } from 'zod'
 import {
   AssertionFailedError,
   CheckFailedError,
@@ -12,6 +13,7 @@ import { placeOfCaller, runningBody } from '../stray-calls.ts'
 import { collectAssertions, record } from './record.ts'
 import { showValues } from './show-value.ts'
 import { timeLimitMs } from './time-limit.ts'
+import { parseOptions } from '../parse-options.ts'
 
 export interface CheckOptions {
   /** The time in which a try must succeed; default 30 s. */
@@ -48,6 +50,7 @@ export function check(
       hint: "await check('the stock adds up', async () => expect(await stock()).toBe(5))",
     })
   }
+  parseOptions('check()', z.strictObject({ withinSeconds: z.unknown().optional() }), options)
   const limitMs = timeLimitMs('withinSeconds', options.withinSeconds, 'stateVisible')
   return body.follow(`check()${placeOfCaller()}`, async () => {
     const { verdict, summary: seen, data } = await tryUntilTrue(name, look, limitMs)

@@ -1,3 +1,4 @@
+import { z } from 'zod'
 import { execInPod } from '../../../kube/streams/exec.ts'
 import { CqlError } from '../driver/pod-session.ts'
 import type { TableDigest } from '../driver/table-digest.ts'
@@ -25,6 +26,7 @@ import type { MigrationPlan } from '../../../migrate/plan.ts'
 import type { ScenarioContext } from '../../../scenario/context.ts'
 import type { Copies } from '../../../migrate/copies.ts'
 import type { LegacyCluster } from './legacy-cluster.ts'
+import { withOptions } from '../../../model/call-options.ts'
 
 /** Cassandra's message when a table or its keyspace doesn't exist. */
 const NO_TABLE = /keyspace \S+ does not exist|unconfigured table/i
@@ -104,6 +106,8 @@ export class MigratedExpectations extends Expectations {
   constructor(migrated: Migrated) {
     super({ run: migrated.context.run, control: migrated.control })
     this.#migrated = migrated
+    const caught = { mistake: z.string(), saying: z.instanceof(RegExp) }
+    withOptions(this, { toBeRefuted: [1, caught], toBeRefusedByTheDatabase: [1, caught] })
   }
 
   /**

@@ -1,3 +1,4 @@
+import { z } from 'zod'
 import { AvailabilityError, DataLossError } from '../../../model/errors.ts'
 import {
   extrapolatedMs,
@@ -11,6 +12,7 @@ import { conclude, Expectations, type Findings } from '../../../scenario/checks.
 import { keyspaceOf, LOADING_WAYS, type LoadingWay } from './loading-ways.ts'
 import type { Transfers } from './transfers.ts'
 import { openSession } from '../sessions.ts'
+import { withOptions } from '../../../model/call-options.ts'
 
 /** Checks of `migration.transfers(legacy)`. */
 export class TransfersExpectations extends Expectations {
@@ -19,6 +21,8 @@ export class TransfersExpectations extends Expectations {
   constructor(transfers: Transfers) {
     super(transfers.context)
     this.#transfers = transfers
+    const reported = z.object({ who: z.string(), megabytesPerSecond: z.number().positive() })
+    withOptions(this, { toFavourAdoption: [0, { gigabytes: z.number().positive(), reported }] })
   }
 
   /** Each replica has the legacy rows in its own storage, write times included. */
