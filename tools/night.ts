@@ -41,7 +41,10 @@ async function setUp(lab: NewEksCluster): Promise<number> {
   // As the page says about PostgreSQL.
   const consent = join(dir, INIT_FILES.consent)
   const text = await readFile(consent, 'utf8')
-  await writeFile(consent, text.replace('namespaces: |\n', '$&    cnpg-system\n'))
+  await writeFile(
+    consent,
+    text.replaceAll(/(?:namespaces|evictions): \|\n/g, '$&    cnpg-system\n'),
+  )
   for (const file of [INIT_FILES.rbac, INIT_FILES.consent]) {
     for (const { object } of await loadManifests(join(dir, file))) {
       // Both files have the namespace zonefall.

@@ -127,7 +127,13 @@ export function planText(plan: Plan, flags: ChartFlags & QuickFlag = {}): string
   ].join('\n')
 }
 
-function zoneTestText({ scenarios, existing }: Plan, { quick }: QuickFlag): string[] {
+/** With Kubernetes' usual timers, and with the time that its trial needs to decide. */
+const LONG_OUTAGE_MS = 405_000
+
+function zoneTestText(
+  { scenarios, existing, outageLimitMs = Infinity }: Plan,
+  { quick }: QuickFlag,
+): string[] {
   const trials = scenarios.filter(
     ({ options, skippedBecause }) => options.eachZone && skippedBecause === null,
   )
@@ -144,7 +150,9 @@ function zoneTestText({ scenarios, existing }: Plan, { quick }: QuickFlag): stri
     '  It makes a server of each zone the primary before it takes that zone, if it can.',
     quick
       ? '  With --quick, no outage is long. A zone that was cut off gets no outage, unless a risk calls for one.'
-      : "  One outage lasts past Kubernetes' evictions, about six minutes, unless run gets --quick.",
+      : outageLimitMs < LONG_OUTAGE_MS
+        ? "  As with --quick, no outage lasts past Kubernetes' evictions where the limit above applies."
+        : "  One outage lasts past Kubernetes' evictions, about six minutes, unless run gets --quick.",
     '  It stops at the first failure, unless run gets --keep-going.',
     '',
   ]

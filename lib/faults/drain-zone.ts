@@ -49,6 +49,7 @@ export const drainZone: Fault<DrainWish, DrainPlan, Drained> = {
   name: 'drain-zone',
   does: 'cordons the nodes of one zone and evicts their pods',
   hits: 'nodes',
+  evicts: 'database',
   reach: 'zone',
   needs: [],
   calls: [

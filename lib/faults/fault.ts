@@ -27,6 +27,8 @@ export interface FaultContext {
   readonly holdMs?: number | undefined
   /** Replaces the time after which programs on nodes and experiments end by themselves; for tests. */
   readonly limitMinutes?: number | undefined
+  /** The latest time at which programs on nodes must end, if the planned nodes set one. */
+  readonly timerMs?: () => number | undefined
   /** Absent if the target has no AWS access. */
   readonly aws: Aws | undefined
   /** Absent if launches can't be made to fail. */
@@ -129,6 +131,11 @@ export interface Fault<Params, Plan extends FaultPlan, Effect extends FaultEffec
   readonly reach: FaultReach
   /** Set if other people's pods on the nodes keep running. */
   readonly sparesOthers?: true
+  /**
+   * Whose pods it removes from its nodes, however soon it is healed. A kubelet does that too, when
+   * its node shuts down in an orderly way.
+   */
+  readonly evicts?: 'all' | 'database'
   /** Set if it needs privileged pods also on a target with EC2. */
   readonly needsRootPods?: true
   /** The same fault for a target without EC2, if that needs another method. */

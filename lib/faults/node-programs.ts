@@ -40,8 +40,10 @@ export interface ProgramPod {
 export function maxSecondsOf({
   holdMs = 0,
   limitMinutes,
-}: Pick<FaultContext, 'holdMs' | 'limitMinutes'>): number {
-  return (limitMinutes ?? Math.max(20, Math.ceil(holdMs / 60_000) + 5)) * 60
+  timerMs,
+}: Pick<FaultContext, 'holdMs' | 'limitMinutes' | 'timerMs'>): number {
+  const minutes = limitMinutes ?? Math.max(20, Math.ceil(holdMs / 60_000) + 5)
+  return Math.min(minutes * 60, (timerMs?.() ?? Infinity) / 1000)
 }
 
 /**

@@ -28,6 +28,7 @@ export const outOfService: Fault<{ readonly node: string }, OutOfServicePlan> = 
   name: 'out-of-service',
   does: 'marks the node of an instance without power as out of service',
   hits: 'nodes',
+  evicts: 'all',
   reach: 'node',
   needs: [],
   calls: [['kubernetes', 'patch nodes', 'nodes']],

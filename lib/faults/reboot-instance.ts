@@ -10,6 +10,7 @@ export const rebootInstance: Fault<InstanceParams, InstancePlan> = {
   name: 'reboot-instance',
   does: 'reboots an instance',
   hits: 'nodes',
+  evicts: 'all',
   reach: 'zone',
   needs: ['ec2'],
   calls: [['ec2', 'RebootInstances', 'instances']],

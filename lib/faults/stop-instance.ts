@@ -10,6 +10,7 @@ export const stopInstance: Fault<InstanceParams, InstancePlan> = {
   ...STOPPED,
   name: 'stop-instance',
   does: 'stops an instance in an orderly way, and starts it again',
+  evicts: 'all',
   reach: 'zone',
   plan: (view, params) => planInstances(view, 'stop-instance', 'Stop', params),
   inject: (context, plan) => injectStop(context, plan, 'orderly'),

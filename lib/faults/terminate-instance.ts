@@ -30,6 +30,7 @@ export const terminateInstance: Fault<InstanceParams, TerminationPlan> = {
   name: 'terminate-instance',
   does: 'terminates an instance, which its group replaces',
   hits: 'nodes',
+  evicts: 'all',
   reach: 'node',
   needs: ['ec2'],
   calls: [['ec2', 'TerminateInstances', 'instances']],

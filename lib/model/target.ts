@@ -131,6 +131,8 @@ export const targetSchema = z.object({
   impossible: z.record(z.string(), z.string()).exactOptional(),
   /** Why a zone outage freezes the nodes, although the target has EC2. */
   freezesBecause: z.string().exactOptional(),
+  /** The node groups in scope whose lost nodes EKS replaces. */
+  repairedGroups: strings.exactOptional(),
   /** AWS access for faults; absent without the `ec2` capability. Keys are here only for the lab. */
   aws: awsAccessSchema.exactOptional(),
   /** The images that really run under these names on this target; empty except on the lab. */

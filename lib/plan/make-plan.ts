@@ -73,6 +73,8 @@ export interface Plan {
   readonly refusals: readonly Refusal[]
   /** Facts about the target that are good to know; one sentence each. */
   readonly notes: readonly string[]
+  /** For how long a fault may take nodes away. Absent without a limit; a note gives the reason. */
+  readonly outageLimitMs?: number
   /** Null for a lab that is not up: it has three zones with a node each. */
   readonly zones: readonly Zone[] | null
   readonly scenarios: readonly (ScenarioInfo & { readonly skippedBecause: string | null })[]
@@ -128,6 +130,8 @@ export async function makePlan(
   const preview = await previewRun(target, selected, {
     manifests,
     existing,
+    holdMs: options.hold,
+    zone: options.zone,
     ...(options.timeLimit === undefined ? {} : { timeLimitMs: options.timeLimit }),
   })
   try {
@@ -216,6 +220,7 @@ async function planOn(
       ...notesOnLeftOutDatabases(selected, options),
       ...notesOnUnusedSettings(Object.keys({ ...manifests, ...discoveries }), options.settings),
     ],
+    ...(preview?.outageLimit && { outageLimitMs: preview.outageLimit.ms }),
     zones: found?.zones ?? null,
     scenarios,
     existing,
@@ -262,6 +267,7 @@ async function planOn(
         hasEc2,
         freezes,
         holdsNodes: found?.scope?.autoscalers !== undefined,
+        postponesEvictions: preview?.outageLimit !== undefined,
         hasCapacity: capabilities.includes('capacity'),
       })),
     ),

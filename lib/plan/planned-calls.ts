@@ -69,6 +69,8 @@ export interface CallScope {
   readonly freezes?: boolean
   /** Whether the run keeps autoscalers away from the nodes. */
   readonly holdsNodes?: boolean
+  /** Whether the run may remove the taints that evict the pods of a lost node. */
+  readonly postponesEvictions?: boolean
   /** Whether launches can be made to fail. */
   readonly hasCapacity: boolean
 }
@@ -106,6 +108,10 @@ function draftsOf(scope: CallScope): [because: string, drafts: readonly Changing
     [
       'autoscalers',
       scope.holdsNodes ? [kube('patch nodes', ...scope.nodes.map(({ name }) => name))] : [],
+    ],
+    [
+      'postponed evictions',
+      scope.postponesEvictions ? [kube('patch nodes', ...scope.nodes.map(({ name }) => name))] : [],
     ],
     ...(scope.isShared ? [['recovery', RECORD_CALLS] as [string, readonly ChangingCall[]]] : []),
     ...(scope.pods.length > 0

@@ -35,6 +35,13 @@ const GROUPS: ListRule = {
   advice: 'If a name has unusual characters, put it in double quotes.',
 }
 
+const NAMESPACES: ListRule = {
+  what: 'the name of a namespace',
+  isValid: matches(NAMESPACE),
+  hasWildcard: true,
+  advice: 'Write each name in full, as kubectl get namespaces prints it.',
+}
+
 const DATABASES: ListRule = {
   what: 'the name of a database',
   isValid: matches(DATABASE),
@@ -61,12 +68,8 @@ const LISTS = {
     hasWildcard: false,
     advice: 'Write each one as FAULT:NAMESPACE/KIND/NAME, as zonefall plan prints it.',
   },
-  namespaces: {
-    what: 'the name of a namespace',
-    isValid: matches(NAMESPACE),
-    hasWildcard: true,
-    advice: 'Write each name in full, as kubectl get namespaces prints it.',
-  },
+  namespaces: NAMESPACES,
+  evictions: NAMESPACES,
   databases: DATABASES,
   switchover: DATABASES,
   applications: {

@@ -102,6 +102,10 @@ test('an accepted loss of a database that the consent does not name gets a note'
   ])
 })
 
+test.each(['shop', '*'])('a loss of a neighbour counts if "namespaces" has %s', (namespaces) => {
+  expect(idleLossNotes({ namespaces, acceptedLosses: 'shop/cache:no-volume' })).toEqual([])
+})
+
 test('the example in the manual is a valid consent', () => {
   const page = readFileSync(new URL('../../docs/safety.md', import.meta.url), 'utf8')
   const example = parse(/```yaml\n(apiVersion.*?)```/s.exec(page)?.[1] ?? '')

@@ -61,6 +61,11 @@ ${faults.flatMap((fault) => (fault === CUSTOM_FAULT ? [] : `    ${fault}`)).join
   # One a line: namespaces whose pods may go down with these nodes; * means all. kube-system always may.
   namespaces: |
 ${namespaces.map((name) => `    ${name}`).join('\n')}
+  # One a line: namespaces whose pods may also be evicted; * means all. kube-system always may.
+  # That can't be undone: a pod loses its emptyDir, and its replacement may stay in another zone.
+  # Nodes with pods of other namespaces are away for at most 4 minutes, so they get no long outage.
+  evictions: |
+${databases.map((name) => `    # ${name.split('/')[0]}`).join('\n')}
 ${databases.length === 0 ? '' : databasesEntry(databases)}`
 }
 

@@ -7,10 +7,11 @@ import type { StartedTarget, StepEvent, Target } from '../targets/target.ts'
 import { unmetNeeds } from '../project/unmet-needs.ts'
 import type { RunOptions } from '../run/records.ts'
 import { setupManifests, setupsOf } from '../project/setup-manifests.ts'
+import type { OutageOptions } from './outage/judge-outages.ts'
 import { clearTarget, inspectLab, type PreflightOptions } from './preflight.ts'
 import { asError } from './refusal.ts'
 
-type Chosen = Pick<RunOptions, 'manifests' | 'timeLimitMs' | 'existing'>
+type Chosen = Pick<RunOptions, 'manifests' | 'timeLimitMs' | 'existing'> & OutageOptions
 
 /** The longest time for undoing, collecting and reporting. */
 const ENDING_MS = 15 * 60_000
@@ -38,13 +39,15 @@ export function faultsOf(
 export function preflightOptions(
   selected: readonly ScenarioInfo[],
   { description }: Pick<StartedTarget, 'description'>,
-  { manifests, timeLimitMs, existing = {} }: Chosen,
+  { manifests, timeLimitMs, existing = {}, holdMs, zone }: Chosen,
   rules: SafetyRules,
 ): PreflightOptions {
   const faultsOn = (target: TargetDescription): FaultName[] => faultsOf(selected, target)
   const running = runningOn(selected, description)
   return {
     rules,
+    holdMs,
+    zone,
     faults: faultsOn(description),
     faultsOn,
     customFaults: customFaultsOf(running),
@@ -84,10 +87,11 @@ export async function clearForRun(
     const existing = Object.values(chosen.options.existing ?? {})
     const faults = faultsOf(chosen.selected, description)
     const custom = customFaultsOf(runningOn(chosen.selected, description))
-    const { refusals, notes } = await inspectLab(description, existing, faults, custom)
+    const found = await inspectLab(description, existing, faults, custom, chosen.options)
+    const { refusals, notes } = found
     if (refusals.length > 0) throw asError(refusals, description)
     for (const text of notes) tell.note(text)
-    return started
+    return { ...started, description: found.description }
   }
   const beganMs = performance.now()
   const step = { id: 'preflight', text: 'Check whether the cluster may be touched' }

@@ -141,7 +141,7 @@ describe('consent', () => {
       namespaces: ['b'],
     })
     expect(text).toMatch(
-      /nodeGroups: \|\n {4}a\n[^]*faults: \|\n {4}delete-pod\n[^]*namespaces: \|\n {4}b\n$/,
+      /nodeGroups: \|\n {4}a\n[^]*faults: \|\n {4}delete-pod\n[^]*namespaces: \|\n {4}b\n[^]*evictions: \|\n\n$/,
     )
   })
 

@@ -1,5 +1,6 @@
 import { faultsOf, preflightOptions, runningOn } from './for-run.ts'
 import { narrowToScope } from './narrow-to-scope.ts'
+import type { OutageOptions } from './outage/judge-outages.ts'
 import { type Inspection, inspectLab, inspectTarget } from './preflight.ts'
 import type { RunOptions } from '../run/records.ts'
 import { customFaultsOf } from '../model/custom-fault.ts'
@@ -24,7 +25,7 @@ export async function lookAtTarget(target: Target): Promise<TargetDescription | 
 export async function previewRun(
   target: Target,
   selected: readonly ScenarioInfo[],
-  options: Pick<RunOptions, 'manifests' | 'timeLimitMs' | 'existing'>,
+  options: Pick<RunOptions, 'manifests' | 'timeLimitMs' | 'existing'> & OutageOptions,
 ): Promise<Inspection | undefined> {
   const started = await reach(target)
   const { rules } = target
@@ -33,7 +34,7 @@ export async function previewRun(
     const existing = Object.values(options.existing ?? {})
     const { description } = started
     const custom = customFaultsOf(runningOn(selected, description))
-    return inspectLab(description, existing, faultsOf(selected, description), custom)
+    return inspectLab(description, existing, faultsOf(selected, description), custom, options)
   }
   const found = await inspectTarget(started, preflightOptions(selected, started, options, rules))
   const { description } = found

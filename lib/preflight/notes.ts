@@ -28,14 +28,16 @@ export function notesOf(
   ]
 }
 
-/** Notes on accepted losses of databases that no run may test, which are often misspelt. */
+/** Notes on accepted losses of databases that no run may hit, which are often misspelt. */
 export function idleLossNotes(consent: ConsentData): string[] {
   const databases = namesIn(consent, 'databases')
+  const namespaces = ['kube-system', ...namesIn(consent, 'namespaces')]
   return namesIn(consent, 'acceptedLosses')
     .filter((entry) => !databases.some((name) => entry.startsWith(`${name}:`)))
+    .filter((entry) => !namespaces.some((name) => name === '*' || entry.startsWith(`${name}/`)))
     .map(
       (entry) =>
-        `The entry ${entry} of "acceptedLosses" has no effect, because the consent doesn't name that database under "databases".`,
+        `The entry ${entry} of "acceptedLosses" has no effect, because the consent names neither that database under "databases" nor its namespace under "namespaces".`,
     )
 }
 

@@ -9,7 +9,7 @@ import { FAULT_NAMES, type FaultName } from '../model/scenario.ts'
 import type { TargetDescription } from '../model/target.ts'
 import type { StartedTarget } from '../targets/target.ts'
 import { ownFile } from '../std/installation.ts'
-import { autoscalerNotes, autoscalersOf } from './judges/autoscalers.ts'
+import { autoscalerNotes, autoscalersOf, repairedGroupsOf } from './judges/autoscalers.ts'
 import { initCommand, isRefusal, readConsent } from './consent.ts'
 import type { Request } from './facts.ts'
 import { limitsInWords } from './judges/fault-limits.ts'
@@ -34,6 +34,9 @@ import { switchoverNotes } from './judges/switchover.ts'
 import { judgeStorage } from './judges/storage.ts'
 import { explainMissing, missingRights } from './rights/missing-rights.ts'
 import { idleLossNotes, notesOf, pluginNotes } from './notes.ts'
+import { evictingFaults, judgeOutages, type OutageOptions } from './outage/judge-outages.ts'
+import { readOutageFacts } from './outage/outage-facts.ts'
+import type { OutageLimit } from './outage/outage-limit.ts'
 import { readCluster } from './read-cluster.ts'
 import { asError } from './refusal.ts'
 import type { Refusal } from '../model/refusal.ts'
@@ -48,7 +51,7 @@ import {
   readSubnets,
 } from './ask-aws.ts'
 
-export interface PreflightOptions {
+export interface PreflightOptions extends OutageOptions {
   readonly rules?: SafetyRules
   /** Faults of the chosen scenarios; `consented`: all that the consent allows. */
   readonly faults: readonly FaultName[] | 'consented'
@@ -77,6 +80,8 @@ export interface Inspection {
   readonly refusals: readonly Refusal[]
   /** Facts that are good to know; one sentence each. */
   readonly notes: readonly string[]
+  /** For how long the faults may take nodes away, if there is a limit. */
+  readonly outageLimit?: OutageLimit | undefined
 }
 
 /**
@@ -161,10 +166,22 @@ export async function inspectTarget(
             },
           )
         : {}
-    const impossible = { ...limits.impossible, ...forbidden }
+    const repairedGroups = repairedGroupsOf(nodes, known)
+    const outageFacts = {
+      ...facts,
+      target: { ...description, zones: isRefusal(consent) ? [] : zones, repairedGroups },
+      existing,
+      consent: facts.consent?.data,
+    }
+    const impossible = {
+      ...evictingFaults(outageFacts, wanted.faults),
+      ...limits.impossible,
+      ...forbidden,
+    }
     const limited: TargetDescription = {
       ...description,
       ...limits,
+      ...(repairedGroups.length > 0 && { repairedGroups }),
       ...(Object.keys(impossible).length === 0 ? {} : { impossible }),
     }
     const faults =
@@ -189,6 +206,7 @@ export async function inspectTarget(
     // Nothing logs in to a database that may not be tested.
     const mayLogIn = allowed.length + owned.length + production.length === 0
     const losses = await judgeLosses(cluster, mayLogIn ? existing : [], faults)
+    const outages = judgeOutages(outageFacts, faults, options)
     const refusals = [
       ...allowed,
       ...customRights,
@@ -202,6 +220,7 @@ export async function inspectTarget(
       ...judgeHarness(named, facts, zones),
       ...judgeHarnessPatched(facts),
       ...(isRefusal(consent) ? [] : judgeNeighbours(named, facts, zones, consent)),
+      ...outages.refusals,
       ...judgeArchitecture(manifests, nodes),
       ...(existing.length > 0 && manifests.length === 0 ? [] : judgeStorage(named, facts)),
       ...judgeFargate(facts, known),
@@ -227,11 +246,13 @@ export async function inspectTarget(
               scope: { ...scope, namespaces: consent.namespaces },
             },
       refusals,
+      outageLimit: outages.limit,
       notes: [
         ...notesOf(isRefusal(consent) ? undefined : groups, zones, known),
         ...(isRefusal(consent) ? [] : idleLossNotes(facts.consent?.data ?? {})),
         ...(isRefusal(consent) ? [] : switchoverNotes(facts.consent?.data ?? {}, existing)),
         ...limitsInWords(limited),
+        ...outages.notes,
         ...autoscalerNotes(scope, nodes, known),
         ...architectureNotes(nodes),
         ...unchecked,
@@ -251,14 +272,30 @@ export async function inspectLab(
   existing: readonly ExistingDatabase[],
   faults: readonly FaultName[],
   customFaults: readonly CustomFault[] = [],
+  options: OutageOptions = {},
 ): Promise<Inspection> {
-  if (existing.length + customFaults.length === 0) return { description, refusals: [], notes: [] }
+  if (existing.length + customFaults.length === 0 && !reachesNodes(faults)) {
+    return { description, refusals: [], notes: [] }
+  }
   const cluster = await Cluster.connect(description)
   const patched = await readPatched(cluster, customFaults)
   const unpatchable =
     patched.length === 0 ? [] : judgePatched(patched, await readExisting(cluster, existing))
   const { refusals, notes } = await judgeLosses(cluster, existing, faults)
-  return { description, refusals: [...unpatchable, ...refusals], notes }
+  const facts = await readOutageFacts(cluster, { target: description, existing })
+  const impossible = { ...description.impossible, ...evictingFaults(facts, faults) }
+  const outages = judgeOutages(
+    facts,
+    faults.filter((fault) => !impossible[fault]),
+    options,
+  )
+  return {
+    description:
+      Object.keys(impossible).length === 0 ? description : { ...description, impossible },
+    refusals: [...unpatchable, ...refusals, ...outages.refusals],
+    notes: [...notes, ...limitsInWords({ impossible }), ...outages.notes],
+    outageLimit: outages.limit,
+  }
 }
 
 /**

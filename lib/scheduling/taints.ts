@@ -1,13 +1,29 @@
-import type { V1Node, V1Pod, V1Taint } from '@kubernetes/client-node'
+import type { V1Node, V1Pod, V1Taint, V1Toleration } from '@kubernetes/client-node'
+import { UNREACHABLE_TAINT } from '../kube/node-state.ts'
 
 /** The taint that a cordon puts on a node, in addition to `spec.unschedulable`. */
 export const UNSCHEDULABLE_TAINT = 'node.kubernetes.io/unschedulable'
+
+/** With the effect NoExecute, these evict the pods of a lost node. It may get one after the other. */
+export const LOST_NODE_TAINTS: readonly string[] = [
+  UNREACHABLE_TAINT,
+  'node.kubernetes.io/not-ready',
+]
+
+/** For how long a pod stays on a node with such a taint; Infinity if it is never evicted. */
+export function lostNodeToleranceMs(pod: Pick<V1Pod, 'spec'>): number {
+  const seconds = LOST_NODE_TAINTS.map((key) => {
+    const toleration = tolerationOf(pod, { key, effect: 'NoExecute' })
+    return toleration ? (toleration.tolerationSeconds ?? Infinity) : 0
+  })
+  return Math.min(...seconds) * 1000
+}
 
 /** The taints of a node that keep a pod off it. */
 export function untolerated(pod: Pick<V1Pod, 'spec'>, node: V1Node): V1Taint[] {
   return (node.spec?.taints ?? []).filter(
     (taint) =>
-      (taint.effect === 'NoSchedule' || taint.effect === 'NoExecute') && !tolerates(pod, taint),
+      (taint.effect === 'NoSchedule' || taint.effect === 'NoExecute') && !tolerationOf(pod, taint),
   )
 }
 
@@ -16,9 +32,9 @@ export function toleratesAll(pod: Pick<V1Pod, 'spec'>, node: V1Node): boolean {
   return untolerated(pod, node).length === 0
 }
 
-/** Whether a pod may go to, or stay on, a node with this taint. */
-function tolerates(pod: Pick<V1Pod, 'spec'>, taint: V1Taint): boolean {
-  return (pod.spec?.tolerations ?? []).some(({ effect, key, operator, value }) => {
+/** What lets a pod go to, or stay on, a node with this taint. Kubernetes takes the first match. */
+function tolerationOf(pod: Pick<V1Pod, 'spec'>, taint: V1Taint): V1Toleration | undefined {
+  return (pod.spec?.tolerations ?? []).find(({ effect, key, operator, value }) => {
     if (effect !== undefined && effect !== '' && effect !== taint.effect) return false
     if (operator === 'Exists') return key === undefined || key === '' || key === taint.key
     return key === taint.key && (value ?? '') === (taint.value ?? '')

@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import { reachesNodes } from '../faults/reach.ts'
-import { CleanupError, InconclusiveError } from '../model/errors.ts'
+import { CleanupError, DataLossError, InconclusiveError } from '../model/errors.ts'
 import type { FaultNumbers } from '../model/fault-numbers.ts'
 import { FREEZE_EVIDENCE } from '../model/freeze.ts'
 import type { Evidence, ScenarioInfo, ScenarioResult } from '../model/scenario.ts'
@@ -32,6 +32,11 @@ export interface ScenarioControl {
   evidence(item: Evidence): void
   /** Adds a trial of a zone to the result. The trial has judged the goals already. A failed one counts at once. */
   zoneTest(test: ZoneTest): void
+  /**
+   * Makes the scenario unknown, because its fault has ended behind its back. An earlier failure
+   * still counts, and so does lost data.
+   */
+  spoil?(error: InconclusiveError): void
 }
 
 export interface ConductHooks {
@@ -115,17 +120,21 @@ export async function conductScenario(
     let thrown: { readonly error: unknown } | undefined
     let held: readonly string[] = []
     let afterResult: (() => void) | undefined
+    let spoiled: InconclusiveError | undefined
     const control: ScenarioControl = {
       run,
       info,
       evidence: (item) => {
         evidence.push({ atMs: run.timeline.nowMs(), ...item })
-        if (item.verdict === 'false') failed(item.summary)
+        if (item.verdict === 'false' && !spoiled) failed(item.summary)
         afterResult?.()
       },
       zoneTest: (test) => {
         zoneTest = test
         if (test.trial.survived === false) failed(test.trial.problems[0], test)
+      },
+      spoil: (error) => {
+        if (!evidence.some((item) => item.verdict === 'false')) spoiled ??= error
       },
     }
     try {
@@ -139,6 +148,10 @@ export async function conductScenario(
       // It may explain the error, but must not replace it.
       await noteGrowth(held).catch(() => undefined)
       if (verdict.outcome !== 'skipped') thrown = { error }
+    }
+    if (spoiled && verdict.errorClass !== DataLossError.name) {
+      verdict = outcomeOfError(spoiled)
+      thrown = { error: spoiled }
     }
     if (verdict.outcome === 'fail' && !evidence.some((item) => item.verdict === 'false')) {
       failed(verdict.reason)

@@ -4,10 +4,9 @@ import type { Discovery } from '../../existing/find-existing.ts'
 import { isPodReady } from '../../kube/pod-state.ts'
 import { PreflightError } from '../../model/errors.ts'
 import type { ExistingDatabase } from '../../model/existing-database.ts'
-import type { TargetOptions } from '../../project/choose-target.ts'
-import { Cluster } from '../../kube/client/cluster.ts'
-import { judgeLosses } from '../../preflight/judges/losses.ts'
-import { findRunningLab } from '../../targets/running-lab.ts'
+import { chooseTarget, type TargetOptions } from '../../project/choose-target.ts'
+import { lookAtTarget } from '../../preflight/look-at-target.ts'
+import { inspectLab } from '../../preflight/preflight.ts'
 import { stateOfNote } from './safety.ts'
 import type { Finding } from './finding.ts'
 import { discover, type ExistingFlags, existingSetups } from '../../plan/discover.ts'
@@ -25,7 +24,7 @@ export async function checkExisting(
       existing.push(discovery.found)
       findings.push(...findingsOf(discovery))
       // On other targets this is one of the checks of safety, which come after the consent.
-      if (flags.target === 'lab') findings.push(...(await lossesOnLab(discovery.found)))
+      if (flags.target === 'lab') findings.push(...(await safetyOnLab(flags, discovery.found)))
     } catch (error) {
       if (!(error instanceof PreflightError)) throw error
       const { message: text, hint: todo } = error
@@ -53,13 +52,12 @@ function findingsOf(discovery: Discovery): Finding[] {
   ]
 }
 
-async function lossesOnLab(found: ExistingDatabase): Promise<Finding[]> {
-  const lab = await findRunningLab()
+async function safetyOnLab(flags: TargetOptions, found: ExistingDatabase): Promise<Finding[]> {
+  const lab = await lookAtTarget(await chooseTarget(flags))
   if (!lab) return []
-  const cluster = await Cluster.connect(lab)
-  const { refusals, notes } = await judgeLosses(cluster, [found], ['zone-outage', 'zone-partition'])
+  const { refusals, notes } = await inspectLab(lab, [found], ['zone-outage', 'zone-partition'])
   return [
-    ...notes.map((text): Finding => ({ check: 'data loss', state: stateOfNote(text), text })),
+    ...notes.map((text): Finding => ({ check: 'safety', state: stateOfNote(text), text })),
     ...refusals.map(({ check, text, todo }): Finding => ({ check, state: 'problem', text, todo })),
   ]
 }

@@ -28,23 +28,30 @@ export function autoscalersOf(
   return found
 }
 
+/** The groups of these nodes that have auto-repair. */
+export function repairedGroupsOf(
+  nodes: readonly V1Node[],
+  account: Pick<AccountFacts, 'eks'> | undefined,
+): string[] {
+  const groups = new Set(nodes.flatMap((node) => groupsOf(node)))
+  return (account?.eks?.nodeGroups ?? []).flatMap(
+    ({ nodegroupName: name = '', nodeRepairConfig }) =>
+      nodeRepairConfig?.enabled === true && groups.has(name) ? name : [],
+  )
+}
+
 /** What could add or replace the nodes in scope, and what the run does about it. */
 export function autoscalerNotes(
   { autoscalers = [] }: Scope,
   nodes: readonly V1Node[],
   account: Pick<AccountFacts, 'eks'> | undefined,
 ): string[] {
-  const groups = new Set(nodes.flatMap((node) => groupsOf(node)))
-  const repaired = (account?.eks?.nodeGroups ?? []).flatMap(
-    ({ nodegroupName: name = '', nodeRepairConfig }) =>
-      nodeRepairConfig?.enabled === true && groups.has(name) ? name : [],
-  )
   return [
     ...autoscalers.map(
       (name) =>
         `The run keeps ${name} from adding nodes for its pods, and from removing its nodes.`,
     ),
-    ...repaired.map(
+    ...repairedGroupsOf(nodes, account).map(
       (name) =>
         `Node group ${name} has auto-repair. By default it replaces a node that is lost for ${REPAIR_MINUTES} minutes.`,
     ),

@@ -7,6 +7,7 @@ import type { ScenarioContext } from '../context.ts'
 import { markUnproven } from '../deployment/recovery.ts'
 import { clearExisting } from './clear-existing.ts'
 import { refuseUndeclared } from './declared-faults.ts'
+import { OutageGuard } from './outage-guard.ts'
 import { refuseBound } from '../pods/pod-pending.ts'
 import { HarmWatch } from './harm-watch.ts'
 
@@ -24,17 +25,20 @@ export async function causeFault<Params, Plan extends FaultPlan, Effect extends 
   refuseUndeclared(context, fault.name)
   await context.ready()
   const { run, seams } = context
-  const faultContext = seams.faultContext(context.faultContext)
+  const guard = new OutageGuard(context)
+  const faultContext = seams.faultContext({ ...context.faultContext, timerMs: () => guard.timerMs })
   return run.timeline.span('fault', { subject, text: fault.name }, async () => {
     const watch = new HarmWatch(context)
     const injected = Promise.withResolvers<FaultEffect>()
     const observed = cause(fault, faultContext, await params(), async (plan, inject) => {
       await clearExisting(context)
+      await guard.clear(fault, plan)
       await watch.start(fault, plan)
       await markUnproven(context)
       context.hasCausedFault = true
       await closeSessions(context, plan)
       const effect = await seams.fault(context, plan, inject)
+      guard.watch(effect, faultContext)
       // A deletion is over once it has happened. Nothing stays closed because of it.
       if (effect.changes.length > 0) context.healedAtMs = undefined
       injected.resolve(effect)
@@ -44,12 +48,16 @@ export async function causeFault<Params, Plan extends FaultPlan, Effect extends 
     const active = await Promise.race([observed, Promise.all([watch.found, injected.promise])])
     if (Array.isArray(active)) {
       const [harm, { changes }] = active
+      await guard.release()
       await faultContext.takeBack(changes)
       throw await watch.errorOf(harm, healedEarlyText(harm))
     }
     return {
       ...active,
-      heal: healOnHarm(watch, active, (options) => heal(context, fault.name, active, options)),
+      heal: healOnHarm(watch, active, async (options) => {
+        await guard.release()
+        await heal(context, fault.name, active, options)
+      }),
     }
   })
 }

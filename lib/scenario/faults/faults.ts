@@ -15,6 +15,7 @@ import type { CustomFault } from '../../model/custom-fault.ts'
 import { AvailabilityError } from '../../model/errors.ts'
 import { freezesNodes } from '../../model/freeze.ts'
 import type { Zone } from '../../model/target.ts'
+import { withoutOtherOptions } from '../../worker/intercept-calls.ts'
 import type { ScenarioContext } from '../context.ts'
 import { conclude } from '../checks.ts'
 import { causeFault } from './cause-fault.ts'
@@ -184,7 +185,7 @@ export class FaultsFixture {
       ...(await zoneToHit(context, 'drain-zone', zone)),
       ...options,
     }))
-    return Object.assign(drain, { checks: new DrainExpectations(drain) })
+    return Object.assign(drain, { checks: withoutOtherOptions(new DrainExpectations(drain)) })
   }
 
   /**

@@ -1,8 +1,11 @@
-import { AvailabilityError, SchedulingError } from '../../model/errors.ts'
+import { AvailabilityError, SchedulingError, UnmetNeedError } from '../../model/errors.ts'
+import { outageLimit } from '../../preflight/outage/outage-limit.ts'
 import type { PodRecorder, PodSighting } from '../../probes/scheduling.ts'
+import { BUDGETS } from '../../std/budgets.ts'
 import { inTime, within } from '../../std/poll.ts'
 import { conclude } from '../checks.ts'
 import type { ScenarioPod } from '../context.ts'
+import { outageFactsOf } from '../faults/outage-guard.ts'
 
 export interface HeldOptions {
   /** The time for which the pod is watched; default 30 s. */
@@ -20,6 +23,12 @@ const DEFAULT_HOLD_SECONDS = 30
 export async function toBeHeld(pod: ScenarioPod, options: HeldOptions): Promise<void> {
   const { context, name } = pod
   const { recorder, oldUid } = pod.deletion()
+  const limit = outageLimit(await outageFactsOf(context.run), [pod.placement.node ?? ''])
+  if (limit && limit.ms < BUDGETS.podEvicted) {
+    // Nothing has failed, but the deployment is left in the middle of a fault.
+    context.state.isStale = true
+    throw new UnmetNeedError(`needs an outage that lasts past the evictions (${limit.why})`)
+  }
   await untilMarked(pod, recorder, oldUid)
   await context.seams.whileHeld(pod)
   const { heldMs, ...watched } = await watchFor(

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
-import { planTrial } from './plan-trial.ts'
+import { node, outageFacts, pod } from '../../preflight/testing/outage-facts.ts'
+import { limitTrial, planTrial } from './plan-trial.ts'
 
 const members = [
   { pod: 'db-0', zone: 'a' },
@@ -54,4 +55,37 @@ test('a sick zone lasts 90 s, needs no failover, and has a limit only if one is 
     [undefined, 'c', 90_000],
     [undefined, undefined, 0],
   ])
+})
+
+const limited = (given: Parameters<typeof outageFacts>[0], longMs = 375_000) =>
+  limitTrial(planTrial('a', {}, setting), longMs, outageFacts(given), ['a1'])
+
+test('the long outage needs consent to its evictions, and the answer says how to give it', () => {
+  const pods = [pod('shop')]
+  expect(limited({ pods })).toMatchObject({
+    plan: { holdMs: 0, deadline: { ms: 240_000 } },
+    longMs: 0,
+    conditions: [expect.stringMatching(/--quick.*add shop to "evictions"/)],
+  })
+  expect(limited({ pods, consent: { evictions: 'shop' } })).toEqual({
+    plan: { ...planTrial('a', {}, setting), holdMs: 375_000 },
+    longMs: 375_000,
+    conditions: [],
+  })
+})
+
+test('the long outage ends before the repair of GKE, but not before that of AKS', () => {
+  const trials = ['gce://p/a/a1', 'azure:///a1'].map((providerID) =>
+    limited({ nodes: [node('a1', { providerID })] }),
+  )
+  expect(trials.map(({ plan }) => [plan.holdMs, plan.deadline?.ms])).toEqual([
+    [375_000, 480_000],
+    [0, 240_000],
+  ])
+})
+
+test('with postponed evictions no outage counts as long, and none waits until it fails', () => {
+  const ownerReferences = [{ kind: 'ReplicaSet', apiVersion: 'apps/v1', name: 'web', uid: 'u' }]
+  const { plan, longMs } = limited({ pods: [pod('shop', 30, { ownerReferences })] }, 105_000)
+  expect([longMs, plan.deadline?.ms]).toEqual([0, 140_000])
 })

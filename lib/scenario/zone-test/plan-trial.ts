@@ -1,8 +1,26 @@
 import { UnmetNeedError } from '../../model/errors.ts'
-import { DEFAULT_RTO_MS, isSickZone, type ZoneTrial } from '../../model/zone-trial.ts'
+import {
+  DEFAULT_RTO_MS,
+  isSickZone,
+  NOTICED_AFTER_SECONDS,
+  type ZoneTrial,
+} from '../../model/zone-trial.ts'
+import { howToAllow, podNames, protectedPods } from '../../preflight/outage/evictions.ts'
+import type { OutageFacts } from '../../preflight/outage/outage-facts.ts'
+import {
+  limitInWords,
+  longestHoldMs,
+  outageLimit,
+  postponedInWords,
+  postponedPods,
+} from '../../preflight/outage/outage-limit.ts'
 import type { Placement } from '../../probes/placement.ts'
 import type { RunOptions } from '../../run/records.ts'
 import type { TrialPlan } from '../../verdict/trial/record.ts'
+import { lostNodeToleranceMs } from '../../scheduling/taints.ts'
+import type { ScenarioContext } from '../context.ts'
+import { liveZone } from '../faults/fault-zones.ts'
+import { outageFactsOf } from '../faults/outage-guard.ts'
 import type { DatabaseReview } from './tested-database.ts'
 
 export interface SurviveOptions {
@@ -57,5 +75,74 @@ export function planTrial(
     hasOneWriter: review.primary !== undefined && !review.hasManyWriters,
     hasPrimary:
       !isSick && review.members.some((one) => one.pod === review.primary && one.zone === zone),
+  }
+}
+
+export interface AllowedTrial {
+  readonly plan: TrialPlan
+  /** 0 if the outage must not be long. */
+  readonly longMs: number
+  /** What the answer must say about the limits. */
+  readonly conditions: readonly string[]
+}
+
+/** Plans a trial that ends before a forbidden eviction, and before a cloud repairs the nodes. */
+export async function planAllowedTrial(
+  context: ScenarioContext,
+  zone: string,
+  options: SurviveOptions,
+  setting: Setting,
+): Promise<AllowedTrial> {
+  const nodes = (await liveZone(context, zone)).nodes.map(({ name }) => name)
+  const plan = planTrial(zone, options, { ...setting, longMs: 0 })
+  return limitTrial(plan, setting.longMs ?? 0, await outageFactsOf(context.run), nodes)
+}
+
+/** @param wantedMs the length of the long outage; 0 for a short trial */
+export function limitTrial(
+  plan: TrialPlan,
+  wantedMs: number,
+  facts: OutageFacts,
+  nodes: readonly string[],
+): AllowedTrial {
+  const limit = isSickZone(plan) ? undefined : outageLimit(facts, nodes)
+  const long = { ...plan, holdMs: Math.max(plan.holdMs, wantedMs) }
+  if (!limit) return { plan: long, longMs: wantedMs, conditions: [] }
+  const postponed = postponedPods(facts, nodes)
+  const isShortened = wantedMs > 0 && (postponed.length > 0 || wantedMs > longestHoldMs(limit))
+  const early = beforeFalseFailure(plan, facts, nodes)
+  const deadline =
+    early && early.ms < limit.ms
+      ? early
+      : { ms: limit.ms, reason: limitInWords('The trial had to end undecided after', limit) }
+  const lead = 'As with --quick, the long outage was left out. A fault could last at most'
+  return {
+    plan: { ...(isShortened ? plan : long), deadline },
+    longMs: isShortened ? 0 : wantedMs,
+    conditions: [
+      ...(isShortened ? [limitInWords(lead, limit)] : []),
+      ...postponedInWords(postponed),
+    ],
+  }
+}
+
+/** A pod that the run keeps from moving might have restored the service within the limit. */
+function beforeFalseFailure(
+  { limitMs }: TrialPlan,
+  facts: OutageFacts,
+  nodes: readonly string[],
+): TrialPlan['deadline'] {
+  if (facts.target.hasShortTimers) return undefined
+  const movable = postponedPods(facts, nodes).filter(
+    (pod) =>
+      pod.metadata?.ownerReferences?.some(({ kind }) => kind === 'ReplicaSet') &&
+      NOTICED_AFTER_SECONDS * 1000 + lostNodeToleranceMs(pod) < limitMs,
+  )
+  if (movable.length === 0) return undefined
+  const todo = howToAllow(protectedPods(facts, nodes), facts.consent)
+  return {
+    // A trial looks at its clients only every few seconds.
+    ms: limitMs - 10_000,
+    reason: `The trial ended undecided, because a real outage would have moved ${podNames(movable)} to another zone by now. ${todo}`,
   }
 }

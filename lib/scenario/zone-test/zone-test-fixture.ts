@@ -4,7 +4,7 @@ import type { ScenarioContext } from '../context.ts'
 import { byDanger, type ZoneOutlook, zoneToPartition } from './choose-zone.ts'
 import { longOutageMs } from './long-outage.ts'
 import { candidatesOf, lookAt, type Outlook } from './outlook.ts'
-import { planTrial, type SurviveOptions } from './plan-trial.ts'
+import { planAllowedTrial, type SurviveOptions } from './plan-trial.ts'
 import { recordTrial } from './record-trial.ts'
 import { relatedPods } from './related-pods.ts'
 import type { Switchover } from './switch-over.ts'
@@ -81,17 +81,21 @@ export class ZoneTestFixture {
     const { run, control } = context
     const review = await this.#look()
     const { members, risks, conditions } = review
-    const longMs = await this.#longMs(options)
-    const plan = planTrial(zone, options, {
+    const { plan, longMs, ...allowed } = await planAllowedTrial(context, zone, options, {
       zones: this.#zones,
       review,
       runOptions: run.options,
-      longMs,
+      longMs: await this.#longMs(options),
     })
     const before = {
       zones: [...new Set([...this.#zones, ...members.flatMap((member) => member.zone ?? [])])],
       primaryZones: (await this.outlook()).primaryZones,
-      conditions: [...conditions, ...this.#ofSwitchover.conditions, ...timerConditions(run)],
+      conditions: [
+        ...conditions,
+        ...allowed.conditions,
+        ...this.#ofSwitchover.conditions,
+        ...timerConditions(run),
+      ],
       risks: [...risks, ...this.#ofSwitchover.risks],
     }
     const trial = { context, database: this.#database, plan, isLong: longMs > 0, review, before }
