@@ -26,6 +26,8 @@ export const riskSchema = causeSchema.extend({
   needsLuck: z.boolean().exactOptional(),
   /** Set if the other servers' volumes grow for as long as a zone is away. */
   fillsVolumes: z.boolean().exactOptional(),
+  /** Set for a loss that the consent accepts. It then counts like a risk in the setting `accept`. */
+  isAccepted: z.boolean().exactOptional(),
   /** What a trial must do to clear it, besides taking one of its zones away. */
   needs: z
     .object({

@@ -1,9 +1,14 @@
 import type { Cluster } from '../kube/client/cluster.ts'
 import { type Risk, bySeverity } from '../model/risk.ts'
-import { discover } from '../topology/discover.ts'
+import { discover, type DiscoveredDatabase } from '../topology/discover.ts'
 import { readCluster } from '../topology/read-cluster.ts'
 import { readDetails } from '../topology/read-details.ts'
 import { risksOf } from './rules.ts'
+
+interface PodNames {
+  readonly namespace: string
+  readonly pods: readonly string[]
+}
 
 /**
  * The risks that the cluster's objects show for the database with these pods, the worst first.
@@ -13,17 +18,25 @@ import { risksOf } from './rules.ts'
  */
 export async function readRisks(
   cluster: Cluster,
-  { namespace, pods }: { readonly namespace: string; readonly pods: readonly string[] },
+  database: PodNames,
   isRedeployed = true,
 ): Promise<Risk[]> {
+  const subjects = await readDatabases(cluster, database, isRedeployed)
+  const risks = subjects.flatMap((subject) => risksOf(subject, ({ isSurveyOnly }) => !isSurveyOnly))
+  return [...new Map(risks.map(({ risk }) => [risk.reason, risk])).values()].toSorted(bySeverity)
+}
+
+/** The databases to which these pods belong. */
+export async function readDatabases(
+  cluster: Cluster,
+  { namespace, pods }: PodNames,
+  isRedeployed = false,
+): Promise<DiscoveredDatabase[]> {
   const view = await readDetails(cluster, await readCluster(cluster, namespace), namespace, {
     withWebhooks: false,
   })
-  const risks = discover(view, isRedeployed)
-    .filter(
-      (subject) =>
-        subject.namespace === namespace && subject.members.some(({ name }) => pods.includes(name)),
-    )
-    .flatMap((subject) => risksOf(subject, ({ isSurveyOnly }) => !isSurveyOnly))
-  return [...new Map(risks.map(({ risk }) => [risk.reason, risk])).values()].toSorted(bySeverity)
+  return discover(view, isRedeployed).filter(
+    (subject) =>
+      subject.namespace === namespace && subject.members.some(({ name }) => pods.includes(name)),
+  )
 }

@@ -12,6 +12,7 @@ import { COMMIT_RULES } from './commit-rules.ts'
 import { DEPENDENCY_RULES } from './dependency-rules.ts'
 import { FAILOVER_RULES, MAJORITY_IN_ONE_ZONE } from './failover-rules.ts'
 import { riskOf } from './findings.ts'
+import { allHazards, shownLosses } from './hazards/shown-losses.ts'
 import { PLACEMENT_RULES } from './placement-rules.ts'
 import { PROBE_NEEDS_OTHERS, RESTARTS_WITHOUT_ZONE } from './probe-rules.ts'
 import { RECOVERY_RULES } from './recovery-rules.ts'
@@ -23,7 +24,7 @@ import { WRONG_ZONE_NAME } from './zone-name-rules.ts'
 
 /** The rules of `survey`, `plan` and `run`. Among risks of one severity, the first is shown first. */
 export function allRules(): Rule[] {
-  return rulesWith(allSystems().flatMap(({ rules = [] }) => rules))
+  return [...rulesWith(allSystems().flatMap(({ rules = [] }) => rules)), ...allHazards()]
 }
 
 function rulesWith(own: readonly Rule[]): Rule[] {
@@ -55,7 +56,17 @@ export function risksOf(
 ): { risk: Risk; object: string }[] {
   if (subject.members.length === 0) return []
   const { isPlanned } = subject.topology
-  return rulesWith(subject.system?.rules ?? [])
+  const losses = shownLosses(subject)
+  const hazards = allHazards().map((hazard): Rule => ({
+    ...hazard,
+    // A run asks the servers too, and joins both in `findLosses`.
+    isSurveyOnly: true,
+    find: () =>
+      losses.flatMap(({ id, text, ...rest }) =>
+        id === hazard.id ? { reason: text, ...rest } : [],
+      ),
+  }))
+  return [...rulesWith(subject.system?.rules ?? []), ...hazards]
     .filter(isWanted)
     .flatMap((rule) =>
       (rule.find?.(subject) ?? []).map((finding) => ({

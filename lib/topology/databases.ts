@@ -2,10 +2,10 @@ import type { V1Container } from '@kubernetes/client-node'
 import { derived, type Fact, guessed, isCertain, parsed } from '../model/fact.ts'
 import { Configuration } from '../server-config/configuration.ts'
 import { imageOf } from '../server-config/pod-config.ts'
-import { allSystems, systemOfImage } from './catalog.ts'
+import { allSystems, identify, systemOfImage } from './catalog.ts'
 import type { Layout } from './layout.ts'
 import type { Member, Part } from './parts.ts'
-import { labelsOf } from './settings.ts'
+import { configMapsOf, labelsOf } from './settings.ts'
 import type { Surroundings } from './surroundings.ts'
 import type { Mode, Role, System } from './system.ts'
 import { hostsIn, listedMembers } from './listed-members.ts'
@@ -46,7 +46,8 @@ export function databasesOf(around: Surroundings): Database[] {
   const singles = workloads.flatMap((part): Group[] => {
     const system = systemOf(part, around)
     const isWitness = isWitnessOf(system, part, around)
-    return part.isStateful || isWitness || (system && hasDataOnNode(part))
+    const isCache = around.view.withCaches === true && mayRunServer(part, system, around)
+    return part.isStateful || isWitness || isCache || (system && hasDataOnNode(part))
       ? [{ system, name: part.name, isWitness, parts: [part] }]
       : []
   })
@@ -110,6 +111,23 @@ function hasDataOnNode({ template: { spec } }: Part): boolean {
     ({ name, mountPath }) =>
       /^\/(data|bitnami|var\/lib)\b|\/data$/.test(mountPath) &&
       spec?.volumes?.some((volume) => volume.name === name && volume.hostPath),
+  )
+}
+
+/** Clients and tools often run in the image of their database. */
+function mayRunServer(part: Part, system: System | undefined, around: Surroundings): boolean {
+  const containers = part.template.spec?.containers ?? []
+  if (!system) return identify(containers[0]?.image ?? '')?.product?.keepsData ?? false
+  const { storage, definition } = system
+  if (storage && around.configOf(part).runs(storage.program)) return true
+  const { command, args: [first = '-'] = [], ports = [] } = containers.find(systemOfImage) ?? {}
+  return (
+    (!command && /^-|\.conf$/.test(first)) ||
+    ports.some(({ containerPort }) => containerPort === definition?.port) ||
+    // A script that was not read may start one.
+    configMapsOf(part.template).some(
+      (name) => !around.object('ConfigMap', part.shared.namespace, name),
+    )
   )
 }
 

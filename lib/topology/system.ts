@@ -10,6 +10,7 @@ import type { Reading } from './reading.ts'
 import type { Rule } from './rule.ts'
 import type { Surroundings } from './surroundings.ts'
 import type { OperatorObjects } from '../manifests/operator-objects.ts'
+import type { Storage } from './storage.ts'
 
 /** All that zonefall knows about one kind of database. Its folder in `lib/databases/` fills it in. */
 export interface System {
@@ -25,6 +26,8 @@ export interface System {
   /** The rules that make sense for no other system. */
   readonly rules?: readonly Rule[]
   readonly pitfalls?: Pitfalls
+  /** Without it, any persistent volume of a server counts as the one with its data. */
+  readonly storage?: Storage
   /** The name of its image, for a chart whose own name doesn't show it. */
   readonly imageOfChart?: (chart: string, repository: string) => string | undefined
   /** Its images that today's nodes can't pull, also on a mirror, with the rest of a warning. */
@@ -109,6 +112,8 @@ export interface Product {
   readonly looksLike?: string
   /** Set if it often serves another database, as a cache or to elect a primary. */
   readonly isAuxiliary?: true
+  /** For a product that is only named: set if each of its servers needs a persistent volume. */
+  readonly keepsData?: true
 }
 
 export interface Operator {

@@ -20,7 +20,7 @@ import { INSTALL_ROOT } from '../../lib/std/installation.ts'
 import { serveObjects } from './object-server.ts'
 import type { Moment, Phase, RecordedTrial, Recording } from './recording.ts'
 import { replaySite } from './replay-site.ts'
-import { type Ask, PATRONI, tapServers } from './tap-servers.ts'
+import { type Ask, INSPECT, PATRONI, tapServers } from './tap-servers.ts'
 
 /**
  * A real trial heals as soon as its limit is broken. The recorded share of its operations may have
@@ -131,8 +131,12 @@ function momentNow(): Moment {
     : moment
 }
 
+/** Older recordings lack `inspect()`. They are judged by their volumes, as with a driver that has none. */
+const NO_REPORT = { value: { losses: [] } }
+
 const recordedAnswer: Ask = async <Answer>(question: string): Promise<Answer> => {
-  const answer = momentNow().answers[question]
+  const answer =
+    momentNow().answers[question] ?? (question.startsWith(INSPECT) ? NO_REPORT : undefined)
   if (!answer) unanswered.add(question)
   if (!answer || 'error' in answer) throw Object.assign(new Error(question), answer?.error)
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the same question got this answer

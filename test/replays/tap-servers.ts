@@ -10,9 +10,12 @@ export type Ask = <Answer>(question: string, live: () => Promise<Answer>) => Pro
 /** Patroni is asked over HTTP, and has the same configuration on all members. */
 export const PATRONI = { port: 8008, path: '/config', question: 'patroni /config' } as const
 
+/** With a pod and its port, the question how a server keeps its data. */
+export const INSPECT = 'inspect'
+
 /**
  * Passes every question that the harness asks a server through `ask`: SQL, CQL and a driver's
- * `status()`. The code that reads the answers stays as it is.
+ * `status()` and `inspect()`. The code that reads the answers stays as it is.
  *
  * @param isLive false if there are no servers to connect to
  * @returns a function to call once for each driver
@@ -29,7 +32,11 @@ export function tapServers(ask: Ask, isLive: boolean): (driver: Driver) => void 
   })
   const tapped = new Set<Driver>()
   return (driver) => {
-    if (!tapped.has(driver)) tapStatus(ask, driver, targets)
+    if (tapped.has(driver)) return
+    tapStatus(ask, driver, targets)
+    const inspect = driver.inspect?.bind(driver)
+    if (inspect)
+      driver.inspect = (to) => ask(`${INSPECT} ${targets.get(to.port)}`, () => inspect(to))
     tapped.add(driver)
   }
 }

@@ -14,6 +14,7 @@ import type { Surroundings } from '../../topology/surroundings.ts'
 import { turnedOn } from '../../server-config/turned-on.ts'
 import { SCHEMA_1 } from '../../manifests/read/image-problems.ts'
 import { ownFile } from '../../std/installation.ts'
+import { CASSANDRA_STORAGE } from './storage.ts'
 
 const RACKS_FIX = `Make each node's zone its rack. A node with data can't change its rack: add a new datacenter with these variables, and rebuild into it. Pods have this label from Kubernetes 1.35 on.
 - name: CASSANDRA_ENDPOINT_SNITCH
@@ -47,6 +48,7 @@ export const cassandraSystem: System = {
       `probably has ${SCHEMA_1}. Use the official cassandra image, like ${ownFile('manifests/cassandra')}.`,
     ],
   ],
+  storage: CASSANDRA_STORAGE,
   products: [
     {
       title: 'Cassandra',

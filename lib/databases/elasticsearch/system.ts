@@ -3,11 +3,13 @@ import type { Configuration } from '../../server-config/configuration.ts'
 import type { System } from '../../topology/system.ts'
 import { ELASTICSEARCH_PITFALLS } from './pitfalls.ts'
 import { ELASTICSEARCH } from './settings.ts'
+import { ELASTICSEARCH_STORAGE } from './storage.ts'
 
 export const elasticsearchSystem: System = {
   name: 'elasticsearch',
   title: 'Elasticsearch or OpenSearch',
   pitfalls: ELASTICSEARCH_PITFALLS,
+  storage: ELASTICSEARCH_STORAGE,
   products: [
     { title: 'Elasticsearch', image: /^elasticsearch$/ },
     { title: 'OpenSearch', image: /^opensearch$/ },

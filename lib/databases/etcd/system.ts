@@ -5,6 +5,7 @@ import { addsLearner, learnerRole } from './learners.ts'
 import { ETCD_PITFALLS } from './pitfalls.ts'
 import { ETCD } from './settings.ts'
 import { turnedOn } from '../../server-config/turned-on.ts'
+import { ETCD_STORAGE } from './storage.ts'
 
 const ONE_MEMBER = /^[^,]*=https?:[^,]*:\d+$/
 const PROXY_COMMANDS = new Set(['grpc-proxy', 'gateway'])
@@ -27,6 +28,7 @@ export const etcdSystem: System = {
       /(?<![\w-])--?client-cert-auth(?![\w=-])/,
     ),
   },
+  storage: ETCD_STORAGE,
   products: [{ title: 'etcd', image: /^etcd$/, word: 'etcd', isAuxiliary: true }],
   modes: [
     {

@@ -18,6 +18,7 @@ import {
 import { doubtAboutVariables, KAFKA } from './settings.ts'
 import { KAFKA_PITFALLS } from './pitfalls.ts'
 import { doubtAboutVoters, listedRoles } from './voters.ts'
+import { KAFKA_STORAGE } from './storage.ts'
 
 const REPLICATION_FIX =
   'Run 3 brokers and 3 controllers in 3 zones; a pod can be both. Set default.replication.factor=3 and min.insync.replicas=2, and give existing and internal topics 3 replicas.'
@@ -40,6 +41,7 @@ export const kafkaSystem: System = {
     required: /SSL:\/\/[^,\s]*:9092\b|\bCLIENT:(SASL_)?SSL\b/,
     needsCertificate: NEEDS_CERTIFICATE,
   },
+  storage: KAFKA_STORAGE,
   products: [{ title: 'Kafka', image: kafkaFacts.image, word: 'kafka' }],
   operators: [
     {

@@ -14,6 +14,7 @@ import { isLimited } from './members-in-scripts.ts'
 import { type MongoScripts, mongoScriptsIn } from './scripts.ts'
 import { MONGOD } from './settings.ts'
 import { MONGODB_PITFALLS } from './pitfalls.ts'
+import { MONGODB_STORAGE } from './storage.ts'
 
 const REPLACE_ARBITER = 'Replace the arbiter by a member with data, in a third zone.'
 const SET_LABEL = /(replset|shard)$/
@@ -27,6 +28,7 @@ export const mongodbSystem: System = {
   portNames: ['mongo', 'mongod', 'mongodb'],
   tls: { required: /mode\W+require(TLS|SSL)/, offered: /mode\W+prefer(TLS|SSL)/ },
   imageOfChart: (chart) => (chart === 'psmdb-db' ? 'mongo' : undefined),
+  storage: MONGODB_STORAGE,
   products: [
     { title: 'MongoDB', image: mongodbFacts.image, word: 'mongo' },
     { title: 'sharded MongoDB', image: /^mongodb-sharded$/, looksLike: 'one replica set' },

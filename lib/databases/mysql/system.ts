@@ -11,6 +11,7 @@ import { MYSQL_PITFALLS } from './pitfalls.ts'
 import { turnedOn } from '../../server-config/turned-on.ts'
 import { SCHEMA_1 } from '../../manifests/read/image-problems.ts'
 import { ownFile } from '../../std/installation.ts'
+import { MYSQL_STORAGE } from './storage.ts'
 
 const ARBITRATOR = /^garbd?$/
 const ORACLE_LABEL = /^mysql\.oracle\.com\/cluster$/
@@ -124,6 +125,7 @@ export const mysqlSystem: System = {
       `has ${SCHEMA_1}. Use mysql:8.4 and its clone plugin, like ${ownFile('manifests/mysql')}.`,
     ],
   ],
+  storage: MYSQL_STORAGE,
   products: [
     { title: 'MySQL', image: /^(mysql|percona)(-server)?$|^community-server$/, word: 'mysql' },
     { title: 'MariaDB', image: /^mariadb(-galera)?$/, word: 'mariadb' },

@@ -4,14 +4,19 @@ function named(product: Product, ...operators: readonly Operator[]): System {
   return { name: product.title.toLowerCase(), title: product.title, products: [product], operators }
 }
 
-const LIKE_REDIS = { looksLike: 'Redis', isAuxiliary: true } as const
+const LIKE_REDIS = { looksLike: 'Redis', isAuxiliary: true, keepsData: true } as const
 
 /** Products that zonefall only names, so that no driver takes them for the database they look like. */
 export const OTHER_SYSTEMS: readonly System[] = [
-  named({ title: 'ClickHouse', image: /^clickhouse(-server)?$/ }),
-  named({ title: 'YugabyteDB', image: /^yugabyte(db)?$/, looksLike: 'PostgreSQL or Cassandra' }),
-  named({ title: 'CrateDB', image: /^crate(db)?$/, looksLike: 'PostgreSQL' }),
-  named({ title: 'Citus', image: /^citus$/, looksLike: 'plain PostgreSQL' }),
+  named({ title: 'ClickHouse', image: /^clickhouse(-server)?$/, keepsData: true }),
+  named({
+    title: 'YugabyteDB',
+    image: /^yugabyte(db)?$/,
+    looksLike: 'PostgreSQL or Cassandra',
+    keepsData: true,
+  }),
+  named({ title: 'CrateDB', image: /^crate(db)?$/, looksLike: 'PostgreSQL', keepsData: true }),
+  named({ title: 'Citus', image: /^citus$/, looksLike: 'plain PostgreSQL', keepsData: true }),
   named(
     { title: 'TiDB', image: /^ti(db|kv)$/, looksLike: 'MySQL' },
     { repository: 'pingcap/tidb-operator', kinds: { 'TidbCluster.pingcap.com': 'tidb' } },

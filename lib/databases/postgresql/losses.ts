@@ -1,6 +1,15 @@
 import { firstFew } from '../../std/list-of.ts'
 import type { StorageView } from '../../model/database-definition.ts'
 import type { Loss } from '../../model/driver.ts'
+import type { Hazard } from '../../model/hazards.ts'
+
+export const LOGICAL_SLOTS: Hazard = {
+  id: 'logical-slots',
+  severity: 'high',
+  isRunOnly: true,
+  summary:
+    'A standby of PostgreSQL lacks a logical replication slot, so a failover loses the slot.',
+}
 
 export interface Slots {
   readonly isStandby: boolean
@@ -9,7 +18,7 @@ export interface Slots {
 }
 
 /** Those of Docker's image up to 17 and from 18 on, and of Bitnami, Spilo and Crunchy Data. */
-const USUAL_DIRECTORIES = [
+export const USUAL_DIRECTORIES = [
   '/var/lib/postgresql/data',
   '/var/lib/postgresql/18/docker',
   '/bitnami/postgresql/data',
@@ -35,7 +44,7 @@ export function losses({ servers }: StorageView<Slots>): Loss[] {
     const missing = slots.filter((slot) => !details?.logicalSlots.includes(slot))
     if (!details?.isStandby || missing.length === 0) return []
     return {
-      id: 'logical-slots',
+      id: LOGICAL_SLOTS.id,
       text: `The standby ${pod} lacks these logical replication slots: ${firstFew(missing, 5)}. After a failover, their consumers stop and miss changes.`,
       fix: "Synchronize the slots: with failover slots and sync_replication_slots from PostgreSQL 17 on, Patroni's permanent slots, or CloudNativePG's synchronizeLogicalDecoding.",
     }

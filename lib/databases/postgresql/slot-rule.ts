@@ -23,7 +23,6 @@ const clusterSchema = z.object({
 export const SLOT_FILLS_DISK: Rule = {
   id: 'slot-fills-disk',
   severity: 'low',
-  isSurveyOnly: true,
   summary: `PostgreSQL keeps all WAL for the slot of a lost standby, because \`${LIMIT}\` is not set.`,
   find(subject) {
     const change = zonesOf(subject.servers).length > 1 ? missingLimit(subject) : undefined

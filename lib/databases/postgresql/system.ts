@@ -10,6 +10,7 @@ import { POSTGRES } from './settings.ts'
 import { POSTGRESQL_PITFALLS } from './pitfalls.ts'
 import { SLOT_FILLS_DISK } from './slot-rule.ts'
 import { CLOUDNATIVE_PG_OBJECTS } from './cloudnative-pg/objects.ts'
+import { POSTGRESQL_STORAGE } from './storage.ts'
 
 const FIXED_HOST = /-(0|primary|master)\b/
 
@@ -50,6 +51,7 @@ export const postgresqlSystem: System = {
     chart === 'pg-db' || (chart === 'cluster' && /cloudnative-pg|cnpg/.test(repository))
       ? 'postgres'
       : undefined,
+  storage: POSTGRESQL_STORAGE,
   products: [
     {
       title: 'PostgreSQL',

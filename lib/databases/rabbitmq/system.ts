@@ -3,6 +3,7 @@ import { iniParser } from '../../server-config/formats.ts'
 import type { Dialect } from '../../server-config/settings.ts'
 import type { System } from '../../topology/system.ts'
 import { RABBITMQ_PITFALLS } from './pitfalls.ts'
+import { RABBITMQ_STORAGE } from './storage.ts'
 
 const RABBITMQ: Dialect = { files: /\.conf$/, parse: iniParser(/^$/) }
 
@@ -10,6 +11,7 @@ export const rabbitmqSystem: System = {
   name: 'rabbitmq',
   title: 'RabbitMQ',
   pitfalls: RABBITMQ_PITFALLS,
+  storage: RABBITMQ_STORAGE,
   products: [{ title: 'RabbitMQ', image: /^rabbitmq$/, isAuxiliary: true }],
   ports: [5672],
   proxy: /^amqproxy$/,

@@ -1,5 +1,6 @@
 import type { StorageView } from '../../model/database-definition.ts'
 import type { Loss } from '../../model/driver.ts'
+import { OLD_SNAPSHOT } from '../../model/hazards.ts'
 
 /** A restart with a changed file alone would begin with an empty append-only file. */
 export const TURN_ON =
@@ -19,7 +20,7 @@ export function losses({ servers }: StorageView<Persistence>): Loss[] {
   if (pods.length === 0) return []
   return [
     {
-      id: 'old-snapshot',
+      id: OLD_SNAPSHOT.id,
       text: `Only snapshots keep the data of ${pods.join(', ')}. A primary that is back before a failover has only its last snapshot, and its replicas drop all later writes.`,
       fix: TURN_ON,
     },

@@ -21,6 +21,7 @@ import { sentinelDelay } from './sentinel-delay.ts'
 import { clusterModeIn, TO_WRITE, VALKEY, VALKEY_TLS } from './settings.ts'
 import { VALKEY_PITFALLS } from './pitfalls.ts'
 import { SENTINEL_RULES } from './sentinel-rules.ts'
+import { VALKEY_STORAGE } from './storage.ts'
 
 const SENTINEL = /sentinel$/
 const PRIORITY = ['replica-priority', 'slave-priority']
@@ -65,6 +66,7 @@ export const valkeySystem: System = {
   serverProgram: /\b(redis|valkey)-server\b/,
   portNames: ['redis', 'valkey'],
   tls: VALKEY_TLS,
+  storage: VALKEY_STORAGE,
   products: [
     { title: 'Valkey', image: /^valkey$/, word: 'valkey', isAuxiliary: true },
     { title: 'Redis', image: /^redis(-stack(-server)?)?$/, word: 'redis', isAuxiliary: true },

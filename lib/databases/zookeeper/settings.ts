@@ -4,7 +4,7 @@ import { parseProperties } from '../../server-config/formats.ts'
 import { mountsFile } from '../../server-config/pod-config.ts'
 import type { Dialect } from '../../server-config/settings.ts'
 
-const ZOOKEEPER: Dialect = {
+export const ZOOKEEPER: Dialect = {
   files: /\.(cfg|properties)(\.dynamic)?$/,
   parse: parseProperties,
   programs: /^start-zookeeper$/,

@@ -3,11 +3,13 @@ import type { Configuration } from '../../server-config/configuration.ts'
 import type { Role, System } from '../../topology/system.ts'
 import { ZOOKEEPER_PITFALLS } from './pitfalls.ts'
 import { serverLists } from './settings.ts'
+import { ZOOKEEPER_STORAGE } from './storage.ts'
 
 export const zookeeperSystem: System = {
   name: 'zookeeper',
   title: 'ZooKeeper',
   pitfalls: ZOOKEEPER_PITFALLS,
+  storage: ZOOKEEPER_STORAGE,
   products: [{ title: 'ZooKeeper', image: /^(cp-)?zookeeper$/, isAuxiliary: true }],
   witnessImage: /^clickhouse-keeper$/,
   isMarked: (workload) => workload.hasContainer(/^zookeeper$/),

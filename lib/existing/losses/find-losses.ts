@@ -6,12 +6,17 @@ import type { Cluster } from '../../kube/client/cluster.ts'
 import { isPodReady } from '../../kube/pod-state.ts'
 import { PodPortForward } from '../../kube/streams/port-forward.ts'
 import { zoneOfNode } from '../../kube/volume-affinity.ts'
+import type { Workload } from '../../manifests/workload/workload.ts'
+import type { DatabaseAccess } from '../../model/database-access.ts'
 import type { Placed, StorageView } from '../../model/database-definition.ts'
 import type { DatabaseFacts } from '../../model/database-facts.ts'
 import type { DatabaseLogin, Driver, Loss, StorageReport } from '../../model/driver.ts'
 import { PreflightError } from '../../model/errors.ts'
 import { EXISTING_SETUP, type ExistingDatabase } from '../../model/existing-database.ts'
 import type { FaultName } from '../../model/scenario.ts'
+import { NO_ANSWER, NO_VOLUME } from '../../model/hazards.ts'
+import { shownLosses } from '../../rules/hazards/shown-losses.ts'
+import { readDatabases } from '../../rules/read-risks.ts'
 import { messageOf } from '../../std/message-of.ts'
 import { existingPods } from '../existing-pods.ts'
 import { helperPods } from '../pod-ports.ts'
@@ -20,7 +25,14 @@ import { readFilesystem } from './read-filesystem.ts'
 
 /** A running database, and how to ask its servers. */
 export interface LossQuestion {
-  readonly found: ExistingDatabase
+  readonly found: Pick<ExistingDatabase, 'pods' | 'companions'> & {
+    readonly workload: Pick<Workload, 'container' | 'image' | 'port'>
+    readonly access: DatabaseAccess
+  }
+  /** Default: all of `found.pods`. */
+  readonly servers?: readonly V1Pod[]
+  /** The setup whose options the driver gets. Default: that of `--existing`. */
+  readonly setup?: string
   readonly facts: DatabaseFacts
   readonly login: DatabaseLogin
   readonly faults: readonly FaultName[]
@@ -63,7 +75,7 @@ export async function findLosses(cluster: Cluster, question: LossQuestion): Prom
   const ofWhole = lossesShape.safeParse(facts.losses?.(view) ?? []).data
   if (!ofWhole) {
     throw new PreflightError(
-      `The definition of ${found.database} must return losses with an id such as no-persistence, a text and a fix.`,
+      `The definition of ${facts.name} must return losses with an id such as no-persistence, a text and a fix.`,
     )
   }
   return {
@@ -72,10 +84,48 @@ export async function findLosses(cluster: Cluster, question: LossQuestion): Prom
         losses.map(({ id, text, fix }) => ({ id, text, fix, pod })),
       ),
       ...ofWhole,
+      ...(await furtherLosses(cluster, found.pods.namespace, servers, view.servers)),
     ],
     silent: silent.toSorted((a, b) => a.pod.localeCompare(b.pod)),
     isInspected: driver.inspect !== undefined,
   }
+}
+
+/** A server that doesn't answer may have any loss. */
+export function silentLosses(silent: LossAnswer['silent']): FoundLoss[] {
+  return silent.map(({ pod, why }) => ({
+    id: NO_ANSWER.id,
+    pod,
+    text: `The server did not say what a restart would destroy: ${why}.`,
+    fix: 'Check the server and the login, and run again.',
+  }))
+}
+
+/** What the driver can't ask: the settings of a failover manager, and a directory that only the objects name. */
+async function furtherLosses(
+  cluster: Cluster,
+  namespace: string,
+  servers: readonly V1Pod[],
+  reports: StorageView['servers'],
+): Promise<Loss[]> {
+  const pod = servers.find(({ metadata }) => metadata?.name === reports[0]?.pod)
+  if (!pod) return []
+  const areVolumesJudged = reports.every(
+    ({ directories, losses }) => directories !== undefined || losses.some(isNoVolume),
+  )
+  const found: Loss[] = []
+  for (const database of await readDatabases(cluster, {
+    namespace,
+    pods: reports.map((one) => one.pod),
+  })) {
+    if (!areVolumesJudged) found.push(...shownLosses(database).filter(isNoVolume))
+    found.push(...((await database.system?.storage?.ask?.(cluster, pod, database)) ?? []))
+  }
+  return found
+}
+
+function isNoVolume({ id }: Loss): boolean {
+  return id === NO_VOLUME.id
 }
 
 interface Members {
@@ -84,10 +134,13 @@ interface Members {
   readonly place: (pod: V1Pod) => Placed
 }
 
-async function readMembers(cluster: Cluster, { found, facts }: LossQuestion): Promise<Members> {
+async function readMembers(
+  cluster: Cluster,
+  { found, facts, servers: given }: LossQuestion,
+): Promise<Members> {
   const { pods, workload } = found
   const [servers, all, { items: services }, nodes] = await Promise.all([
-    existingPods(cluster, { pods, companions: [] }),
+    given ?? existingPods(cluster, { pods, companions: [] }),
     existingPods(cluster, found),
     cluster.core.listNamespacedService({ namespace: pods.namespace }),
     cluster.core.listNode(),
@@ -108,13 +161,19 @@ async function readMembers(cluster: Cluster, { found, facts }: LossQuestion): Pr
 
 async function askServer(
   cluster: Cluster,
-  { found: { pods, workload, access }, facts, login, timeoutMs }: LossQuestion,
+  {
+    found: { pods, workload, access },
+    setup = EXISTING_SETUP,
+    facts,
+    login,
+    timeoutMs,
+  }: LossQuestion,
   driver: Driver,
   pod: V1Pod,
 ): Promise<StorageReport> {
   if (!isPodReady(pod)) throw new Error('it is not Ready')
   const target = { namespace: pods.namespace, pod: pod.metadata?.name ?? '', port: workload.port }
-  const options = driverOptions(facts, EXISTING_SETUP, access.options)
+  const options = driverOptions(facts, setup, access.options)
   await using tunnel = await PodPortForward.open(cluster, target)
   const to = { host: '127.0.0.1', port: tunnel.localPort, login, options, timeoutMs }
   return await inspectStorage(driver, to).catch((cause: unknown) => {
@@ -142,7 +201,10 @@ async function judgeVolumes(
 }
 
 /** The servers of a second StatefulSet may have another name for their container. */
-function serverContainer({ spec }: V1Pod, workload: ExistingDatabase['workload']): V1Container {
+function serverContainer(
+  { spec }: V1Pod,
+  workload: LossQuestion['found']['workload'],
+): V1Container {
   const all = spec?.containers ?? []
   const container =
     all.find(({ name }) => name === workload.container) ??

@@ -1,6 +1,8 @@
-import type { V1Container, V1Pod, V1Volume } from '@kubernetes/client-node'
+import type { V1Container, V1Pod } from '@kubernetes/client-node'
 import { posix } from 'node:path'
 import type { Loss } from '../../model/driver.ts'
+import { NO_VOLUME, UNKNOWN_DIRECTORY } from '../../model/hazards.ts'
+import { mountAt, mountsOf } from '../../kube/mounts.ts'
 
 /** What a running container shows of its files. */
 export interface Filesystem {
@@ -18,23 +20,6 @@ export interface DataPlaces {
   readonly usual?: readonly string[] | undefined
 }
 
-interface Mount {
-  readonly path: string
-  /** What it is, if it doesn't follow a pod to another node. */
-  readonly passing: string | undefined
-}
-
-/** The kinds of volumes that outlive a pod and its node. */
-const LASTING = [
-  'persistentVolumeClaim',
-  'awsElasticBlockStore',
-  'nfs',
-  'iscsi',
-  'fc',
-  'rbd',
-  'cephfs',
-] as const satisfies readonly (keyof V1Volume)[]
-
 /**
  * Compares the directories of a server's data with the mounts of its container.
  *
@@ -47,19 +32,13 @@ export function volumeLosses(
   seen?: Filesystem,
 ): Loss[] {
   const real = (path: string): string => seen?.realPaths.get(path) ?? posix.resolve('/', path)
-  const mounts: Mount[] = [
-    ...(container.volumeMounts ?? []).map(({ name, mountPath, readOnly }) => ({
-      path: real(mountPath),
-      passing: readOnly ? `the read-only volume ${name}` : passingVolume(pod, name),
-    })),
-    { path: '/', passing: "the container's own file system" },
-    ...(seen?.mountPoints ?? []).map((path) => ({ path, passing: 'a volume of the image' })),
-  ]
-  // The deepest mount counts, and among equals the first.
-  const deepestFirst = mounts.toSorted((a, b) => b.path.length - a.path.length)
+  const volumeMounts = (container.volumeMounts ?? []).map((mount) => ({
+    ...mount,
+    mountPath: real(mount.mountPath),
+  }))
+  const mounts = mountsOf({ ...container, volumeMounts }, pod.spec?.volumes, seen?.mountPoints)
   const passingAt = (directory: string): string | undefined =>
-    deepestFirst.find(({ path }) => path === '/' || `${real(directory)}/`.startsWith(`${path}/`))
-      ?.passing
+    mountAt(mounts, real(directory)).passing
   if (reported) {
     return reported.flatMap((directory) => {
       const passing = passingAt(directory)
@@ -73,24 +52,16 @@ export function volumeLosses(
   if (!present || present.some((directory) => passingAt(directory) === undefined)) return []
   return [
     {
-      id: 'unknown-directory',
+      id: UNKNOWN_DIRECTORY.id,
       text: `The server does not tell this login where its data is, and no persistent volume holds a usual place: ${usual?.join(', ')}.`,
       fix: 'Use a login that may read the settings of the server.',
     },
   ]
 }
 
-function passingVolume({ spec }: V1Pod, name: string): string | undefined {
-  const volume = spec?.volumes?.find((one) => one.name === name)
-  if (LASTING.some((kind) => volume?.[kind])) return undefined
-  const [kind = 'unknown'] =
-    Object.entries(volume ?? {}).find(([key, value]) => key !== 'name' && value) ?? []
-  return `the ${kind} volume ${name}`
-}
-
 function noVolume(where: string): Loss {
   return {
-    id: 'no-volume',
+    id: NO_VOLUME.id,
     text: `${where} A server that is restarted or replaced can come back empty, and others may copy that.`,
     fix: 'Back the data up, and mount a PersistentVolumeClaim at its directory.',
   }

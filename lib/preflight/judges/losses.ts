@@ -7,6 +7,8 @@ import { CONSENT, EDIT_CONSENT } from '../../model/safety-rules.ts'
 import type { FaultName } from '../../model/scenario.ts'
 import { allDatabases } from '../../recognition/known-databases.ts'
 import { cleanLine } from '../../report/text.ts'
+import type { Risk } from '../../model/risk.ts'
+import { allHazards } from '../../rules/hazards/shown-losses.ts'
 import { hideSecrets } from '../../std/known-secrets.ts'
 import { type ConsentData, judgeLists, namesIn } from '../consent-lists.ts'
 
@@ -92,6 +94,28 @@ export function judgeAccepted(
     todo: `${shown(fixes)} Or, if its owner accepts the loss, add ${entries} to "acceptedLosses" in the consent: ${how}`,
   }
   return { refusals: [refusal], notes }
+}
+
+/** The ids of the losses that the consent accepts for a database. */
+export async function readAcceptedLosses(cluster: Cluster, database: string): Promise<string[]> {
+  const { data = {} } = (await orAbsent(cluster.core.readNamespacedConfigMap(CONSENT))) ?? {}
+  const entries = judgeLists(data) ? [] : namesIn(data, 'acceptedLosses')
+  const prefix = `${database}:`
+  return entries.flatMap((entry) => (entry.startsWith(prefix) ? entry.slice(prefix.length) : []))
+}
+
+/** One risk for each kind of loss. It names no zone, so no trial clears it. */
+export function risksOfLosses(losses: readonly FoundLoss[], accepted: readonly string[]): Risk[] {
+  return Array.from(
+    Map.groupBy(losses, ({ id }) => id),
+    ([id, same]) => ({
+      id,
+      severity: allHazards().find((hazard) => hazard.id === id)?.severity ?? 'high',
+      reason: sentences(same).join(' '),
+      fix: shown([...new Set(same.map(({ fix }) => fix))].join(' ')),
+      ...(accepted.includes(id) && { isAccepted: true }),
+    }),
+  )
 }
 
 /** Says each loss once, with all the pods that have it. */

@@ -1,8 +1,9 @@
 import { existingPods } from '../../existing/existing-pods.ts'
 import { OPERATION_DEADLINE_MS } from '../../driver/client/access.ts'
-import { findLosses } from '../../existing/losses/find-losses.ts'
+import { findLosses, silentLosses } from '../../existing/losses/find-losses.ts'
 import type { ExistingDatabase } from '../../model/existing-database.ts'
 import { canDestroy, INSPECTION_MS, judgeByConsent } from '../../preflight/judges/losses.ts'
+import { judgeOtherDatabases, takesNodesDown } from '../../preflight/judges/other-databases.ts'
 import { stopRun } from '../../run/run-stop.ts'
 import { judgeReach, readExisting } from '../../preflight/judges/existing.ts'
 import { liveZones } from '../../targets/live-zones.ts'
@@ -13,8 +14,8 @@ import type { Deployment } from '../deployment/deployment.ts'
 import { readinessProblems } from '../deployment/steady-state.ts'
 
 /**
- * The last look at an existing database before a fault. Its owner may have changed
- * it since the steady state was proven.
+ * The last look before a fault at the databases that the run has not deployed. Their owners may have
+ * changed them since the preflight checks.
  *
  * @throws InconclusiveError if the fault could destroy what the consent doesn't give up; before a
  *   scenario's first fault, also if a pod isn't Ready or is out of the fault's reach
@@ -22,6 +23,7 @@ import { readinessProblems } from '../deployment/steady-state.ts'
 export async function clearExisting(context: ScenarioContext): Promise<void> {
   const { run, state } = context
   const { deployment } = state
+  await refuseLossesOfOthers(context)
   if (!deployment?.found) return
   if (!context.hasCausedFault) {
     const problems = await readinessProblems(run, deployment)
@@ -36,6 +38,22 @@ export async function clearExisting(context: ScenarioContext): Promise<void> {
   }
   if (!deployment.owned) await refuseLosses(context, deployment, deployment.found)
   state.isStale ||= !deployment.owned
+}
+
+async function refuseLossesOfOthers(context: ScenarioContext): Promise<void> {
+  const { run, control } = context
+  const { faults = [] } = control.info.options
+  if (!takesNodesDown(faults)) return
+  const { refusals } = await judgeOtherDatabases(run.cluster, {
+    faults,
+    zones: await liveZones(run.cluster, run.target, context.faultContext.aws),
+    existing: Object.values(run.options.existing ?? {}),
+    runId: run.id,
+  })
+  const [refusal] = refusals
+  if (!refusal) return
+  stopRun(run, 'The run stops, because a fault could destroy data in another database.')
+  throw new InconclusiveError(refusal.text, { hint: refusal.todo })
 }
 
 async function refuseLosses(
@@ -54,12 +72,7 @@ async function refuseLosses(
     timeoutMs: hasCausedFault ? OPERATION_DEADLINE_MS : INSPECTION_MS,
   })
   // An earlier fault of the scenario may hold servers down. They were asked before that one.
-  const unasked = (hasCausedFault ? [] : silent).map(({ pod, why }) => ({
-    id: 'no-answer',
-    pod,
-    text: `The server did not say what a restart would destroy: ${why}.`,
-    fix: 'Check the server and the login, and run again.',
-  }))
+  const unasked = hasCausedFault ? [] : silentLosses(silent)
   const { refusals } = await judgeByConsent(run.cluster, found.name, [...losses, ...unasked])
   const [refusal] = refusals
   if (!refusal) return

@@ -5,6 +5,7 @@ import { readRisks } from '../../rules/read-risks.ts'
 import { pollOrLast } from '../../std/poll.ts'
 import type { ScenarioContext } from '../context.ts'
 import type { Deployment } from '../deployment/deployment.ts'
+import { lossRisks } from './loss-risks.ts'
 import type { Layout } from './moved-pods.ts'
 import type { DatabaseReview, TestedDatabase } from './tested-database.ts'
 
@@ -28,7 +29,8 @@ export async function lookAt(context: ScenarioContext, database: TestedDatabase)
   const now = { pods, risks: ofObjects }
   const first = asDeployed.get(deployment) ?? now
   asDeployed.set(deployment, first)
-  return { ...review, members, layouts: { first, now }, risks: joinRisks(review, ofObjects) }
+  const risks = [...joinRisks(review, ofObjects), ...(await lossRisks(context, deployment))]
+  return { ...review, members, layouts: { first, now }, risks }
 }
 
 /** After an outage, a pod of the DNS or of an operator may need longer to return than the database. */

@@ -1,5 +1,5 @@
 import { ZONE_LABEL } from '../../kube/volume-affinity.ts'
-import { assess, type TestObject, type Workload } from './objects.ts'
+import { assess, dataMounts, type TestObject, type Workload } from './objects.ts'
 
 interface Manifest extends Workload {
   /** The content of a ConfigMap that its pods mount. */
@@ -44,7 +44,7 @@ export function manifest(
           name: 'main',
           image,
           env,
-          volumeMounts: [{ name: 'data', mountPath: '/data' }],
+          volumeMounts: dataMounts(image),
           ...more.container,
         },
       ],

@@ -1,4 +1,4 @@
-import type { V1Container, V1PodSpec } from '@kubernetes/client-node'
+import type { V1Container, V1PodSpec, V1VolumeMount } from '@kubernetes/client-node'
 import type { ManifestObject } from '../../manifests/manifest-object.ts'
 import { ZONE_LABEL } from '../../kube/volume-affinity.ts'
 import { assessCluster, type Assessment } from '../assess.ts'
@@ -32,6 +32,22 @@ export interface Workload {
   readonly disk?: readonly string[] | false
 }
 
+const DATA_PATHS: readonly (readonly [image: RegExp, path: string])[] = [
+  [/bitnami/, '/bitnami'],
+  [/cassandra|cass-|scylla|mysql|mariadb|percona-xtradb|rabbitmq|etcd|kafka|cp-/, '/var/lib'],
+  [/mongo/, '/data/db'],
+  [/postg|patroni|spilo|timescale/, '/var/lib/postgresql/data'],
+  [/search/, '/usr/share'],
+  [/zookeeper/, '/datalog'],
+  [/apache\/kafka/, '/tmp'],
+]
+
+/** Mounts the volume `data` where an image keeps its data. */
+export function dataMounts(image: string): V1VolumeMount[] {
+  const paths = DATA_PATHS.flatMap(([name, path]) => (name.test(image) ? path : []))
+  return ['/data', ...paths].map((mountPath) => ({ name: 'data', mountPath }))
+}
+
 /** A workload with its pods and volumes. @param on the pods' nodes; `a1?` is a pod that isn't ready */
 export function workload(
   name: string,
@@ -48,7 +64,7 @@ export function workload(
   } = options
   const labels = { app: name, ...options.labels }
   const env = Object.entries(options.env ?? {}).map(([name, value]) => ({ name, value }))
-  const volumeMounts = disk === false ? [] : [{ name: 'data', mountPath: '/data' }]
+  const volumeMounts = disk === false ? [] : dataMounts(image)
   const spec = {
     containers: [{ name: image, image, env, volumeMounts, ...options.container }],
     ...options.spec,

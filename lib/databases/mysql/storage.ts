@@ -1,0 +1,50 @@
+import { isCertain } from '../../model/fact.ts'
+import { NO_CRASH_SAFETY } from '../../model/hazards.ts'
+import { byPublisher, type Storage } from '../../topology/storage.ts'
+import { MYSQLD } from './settings.ts'
+
+export const MYSQL_STORAGE: Storage = {
+  program: /^(mysqld|mariadbd)([-_]safe)?$/,
+  directories(server) {
+    const settings = server.config.settings(MYSQLD)
+    const bitnami = `/bitnami/${server.repository.includes('mariadb') ? 'mariadb' : 'mysql'}/data`
+    const paths = { library: '/var/lib/mysql', bitnami }
+    return [
+      { named: settings.resolved('datadir'), ...byPublisher(server, paths, '/var/lib/mysql/data') },
+      // A relative path is inside `datadir`.
+      ...['innodb_data_home_dir', 'innodb_log_group_home_dir'].map((name) => ({
+        named: settings.resolved(name).filter(({ value }) => value.startsWith('/')),
+      })),
+    ]
+  },
+  losses({ part, config }) {
+    const settings = config.settings(MYSQLD)
+    const off = [
+      ...settings.booleans('innodb_doublewrite').filter(({ value }) => !value),
+      ...settings.booleans('skip_innodb_doublewrite').filter(({ value }) => value),
+    ]
+    if (off.length === 0) return []
+    return [
+      {
+        id: NO_CRASH_SAFETY.id,
+        severity: off.some(isCertain) ? 'medium' : 'low',
+        text: `${part.name} turns off innodb_doublewrite, so a power cut can corrupt tables.`,
+        fix: 'Turn on innodb_doublewrite.',
+      },
+    ]
+  },
+  hazards: [
+    {
+      id: 'memory-tables',
+      severity: 'high',
+      isRunOnly: true,
+      summary: 'A table has the engine MEMORY, so a restart empties it.',
+    },
+    {
+      id: 'myisam-tables',
+      severity: 'high',
+      isRunOnly: true,
+      summary: 'A table has the engine MyISAM, so a power cut can corrupt it.',
+    },
+  ],
+}

@@ -1,0 +1,62 @@
+import type { V1Pod } from '@kubernetes/client-node'
+import { z } from 'zod'
+import type { Cluster } from '../../../kube/client/cluster.ts'
+import { isCertain } from '../../../model/fact.ts'
+import type { Hazard } from '../../../model/hazards.ts'
+import type { Configuration } from '../../../server-config/configuration.ts'
+import type { Layout } from '../../../topology/layout.ts'
+import type { ShownLoss } from '../../../topology/storage.ts'
+import { PATRONI } from './mode.ts'
+import { readConfiguration, runsPatroni } from './read-configuration.ts'
+
+export const NO_REWIND: Hazard = {
+  id: 'no-rewind',
+  severity: 'high',
+  summary:
+    "Patroni may neither rewind nor clone an old primary, so it can't rejoin after a failover. Low in a survey, which sees only Patroni's first settings.",
+}
+
+const REWIND = 'use_pg_rewind'
+const CLONE = 'remove_data_directory_on_diverged_timelines'
+
+const dynamicSchema = z.object({ postgresql: z.record(z.string(), z.unknown()).catch({}) })
+
+export async function askRewind(
+  cluster: Cluster,
+  pod: V1Pod,
+  database: Layout,
+): Promise<ShownLoss[]> {
+  if (!runsPatroni(pod)) return []
+  return rewindLosses(database.config, database, await readConfiguration(cluster, pod))
+}
+
+/** @param answer Patroni's dynamic configuration. Without it, the bootstrap settings count */
+export function rewindLosses(
+  config: Configuration,
+  { name, servers }: Pick<Layout, 'name' | 'servers'>,
+  answer?: unknown,
+): ShownLoss[] {
+  const settings = config.settings(PATRONI)
+  const dynamic = dynamicSchema.safeParse(answer).data?.postgresql
+  const valueOf = (setting: string): boolean | undefined => {
+    // A server's own file overrides the dynamic configuration.
+    const local = settings.booleans(`postgresql.${setting}`).filter(isCertain)
+    if (local.length === 0 && dynamic) return Boolean(dynamic[setting])
+    const facts = local[0] ? local : settings.booleans(`bootstrap.dcs.postgresql.${setting}`)
+    return facts[0] && facts.every(({ value }) => value)
+  }
+  // Spilo's entry point adds use_pg_rewind to the settings that it is given.
+  const isSpilo =
+    config.variables(/^SPILO_CONFIGURATION$/).length > 0 ||
+    (config.hasImage(/spilo/) && !config.runs(/^patroni$/))
+  const isOffByDefault = !isSpilo && settings.matching(/^bootstrap\.dcs\./).length > 0
+  if (servers.length < 2 || valueOf(CLONE) || (valueOf(REWIND) ?? !isOffByDefault)) return []
+  return [
+    {
+      id: NO_REWIND.id,
+      severity: 'low',
+      text: `${name} runs without ${REWIND}. After a failover, an old primary with WAL that the new one lacks can't rejoin until somebody clones it again.`,
+      fix: `Set ${REWIND}: true under postgresql in Patroni's dynamic configuration (patronictl edit-config, and bootstrap.dcs in its file).`,
+    },
+  ]
+}
