@@ -9,12 +9,17 @@ const sources = globSync('lib/**/*.ts', { cwd: INSTALL_ROOT })
   .filter((file) => !/\.test\.ts$|\/(testing|cli|driver)\//.test(file))
   .map((file) => ({ file, text: readFileSync(join(INSTALL_ROOT, file), 'utf8') }))
 const ids = allRules().map(({ id }) => id)
+/** These words also name how a query can fail. */
+const HOMONYMS = new Set(['no-answer'])
 
 test('each id stands in one place, except in comparisons', () => {
   const places = ids.map((id) => ({
     id,
     files: sources.flatMap(({ file, text }) =>
-      Array.from(text.matchAll(new RegExp(`(?<![=!]== )'${id}'`, 'g')), () => file),
+      Array.from(
+        text.matchAll(new RegExp(HOMONYMS.has(id) ? `id: '${id}'` : `(?<![=!]== )'${id}'`, 'g')),
+        () => file,
+      ),
     ),
   }))
   expect(places.filter(({ files }) => files.length !== 1)).toEqual([])

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { answersFor, job, manifest, object } from './testing/manifests.ts'
-import type { TestObject } from './testing/objects.ts'
+import { dataMounts, type TestObject } from './testing/objects.ts'
 
 type Case = [name: string, objects: TestObject[][], answers: string]
 
@@ -36,7 +36,7 @@ describe('proxies', () => {
   const withSidecar = (image: string, more: object = {}): object => ({
     spec: {
       containers: [
-        { name: 'main', image, ...more },
+        { name: 'main', image, volumeMounts: dataMounts(image), ...more },
         { name: 'local', image: 'etcd', command: ['etcd', 'gateway', 'start'] },
       ],
     },

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { ZONE_LABEL } from '../kube/volume-affinity.ts'
 import { CNPG_API } from '../databases/postgresql/cloudnative-pg/cluster-spec.ts'
 import { answersFor, KAFKA_COPIES, manifest, object } from './testing/manifests.ts'
-import { assess, type TestObject } from './testing/objects.ts'
+import { assess, dataMounts, type TestObject } from './testing/objects.ts'
 
 type Case = [string, TestObject[][], ...string[]]
 const CLEAR = 'no-risk-found'
@@ -146,7 +146,7 @@ const sidecar = [
 ]
 const meshed = [
   { name: 'linkerd-proxy', image: 'proxy' },
-  { name: 'etcd', image: 'etcd', args: ['--initial-cluster=x'] },
+  { name: 'etcd', image: 'etcd', args: ['--initial-cluster=x'], volumeMounts: dataMounts('etcd') },
 ]
 const onHost = {
   kind: 'Deployment',
@@ -156,7 +156,7 @@ const onHost = {
 const pod = (image: string): TestObject[] =>
   object('Pod', 'db', {
     spec: {
-      containers: [{ name: 'db', image }],
+      containers: [{ name: 'db', image, volumeMounts: dataMounts(image) }],
       volumes: [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }],
     },
   })

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { ZONE_LABEL } from '../kube/volume-affinity.ts'
 import { CNPG_API } from '../databases/postgresql/cloudnative-pg/cluster-spec.ts'
 import { answersFor, job, KAFKA_COPIES, manifest, object } from './testing/manifests.ts'
-import { nodes, type TestObject, workload } from './testing/objects.ts'
+import { dataMounts, nodes, type TestObject, workload } from './testing/objects.ts'
 
 type Case = [string, TestObject[][], ...string[]]
 const CLEAR = 'no-risk-found'
@@ -40,6 +40,7 @@ const exporter = { name: 'metrics', args: ['--collect.perf_schema.replication_gr
 const mysql = {
   name: 'mysql',
   image: 'mysql',
+  volumeMounts: dataMounts('mysql'),
   env: [{ name: 'MYSQL_REPLICATION_MODE', value: 'slave' }],
 }
 

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { codeOf } from '../server-config/pod-config.ts'
 import { isDatabaseKind } from '../topology/catalog.ts'
 import { answersFor, manifest } from './testing/manifests.ts'
-import { assess } from './testing/objects.ts'
+import { assess, dataMounts } from './testing/objects.ts'
 
 const CLEAR = 'no-risk-found'
 const UNKNOWN = 'cant-tell'
@@ -47,7 +47,12 @@ test("Bitnami's Kafka ignores its variables if it gets a server.properties", () 
   const file = `${KAFKA}default.replication.factor=1`
   const env = { KAFKA_CFG_DEFAULT_REPLICATION_FACTOR: '3' }
   const mountPath = '/bitnami/kafka/config/server.properties'
-  const container = { volumeMounts: [{ name: 'file', mountPath, subPath: 'a.properties' }] }
+  const container = {
+    volumeMounts: [
+      ...dataMounts('bitnami/kafka'),
+      { name: 'file', mountPath, subPath: 'a.properties' },
+    ],
+  }
   expect(answer('bitnami/kafka', { file, env })).toBe(TOO_FEW)
   expect(answer('mirror/kafka', { file, env })).toBe(TOO_FEW)
   expect(answer('bitnami/kafka', { file, env, container, fileName: 'a.properties' })).toBe(TOO_FEW)

@@ -24,7 +24,9 @@ import { BUDGETS } from '../../lib/std/budgets.ts'
 import { ScenarioContext } from '../../lib/scenario/context.ts'
 import { NO_SABOTAGE } from '../../lib/scenario/seams.ts'
 import type { FaultName } from '../../lib/model/scenario.ts'
+import { judgeOtherDatabases } from '../../lib/preflight/judges/other-databases.ts'
 import { judgeLosses } from '../../lib/preflight/judges/losses.ts'
+import { liveZones } from '../../lib/targets/live-zones.ts'
 import { clearExisting, findEscaped } from '../../lib/scenario/faults/clear-existing.ts'
 import { FaultsFixture } from '../../lib/scenario/faults/faults.ts'
 import { recordTestData } from '../../lib/scenario/test-data/record.ts'
@@ -262,4 +264,46 @@ test('no fault hits a server that does not say what it would lose, unless the co
   const body = { metadata: { name: 'consent' }, data: { acceptedLosses: 'shop/orders:no-answer' } }
   await core.createNamespacedConfigMap({ namespace: 'zonefall', body })
   await expect(clearExisting(await attached('delete-pod'))).resolves.toBeUndefined()
+})
+
+test('with these roles, no node goes down under a database of another namespace that would lose data', async () => {
+  const { core } = api.cluster
+  await core.createNamespace({ body: { metadata: { name: 'blog' } } })
+  const add = async (name: string, kind: string, container: object, nodeName = 'node-a') => {
+    const ownerReferences = [{ apiVersion: 'apps/v1', kind, name, uid: name, controller: true }]
+    const volumes = [
+      { name: 'data', persistentVolumeClaim: { claimName: name } },
+      { name: 'file', configMap: { name } },
+    ].filter((volume) => JSON.stringify(container).includes(`"${volume.name}"`))
+    const spec = { nodeName, volumes, containers: [{ name: 'db', image: 'redis', ...container }] }
+    const body = { metadata: { name: `${name}-0`, ownerReferences }, spec }
+    await core.createNamespacedPod({ namespace: 'blog', body })
+  }
+  const zones = await liveZones(runner, { kind: 'lab' }, undefined)
+  const judge = (cluster = runner, fault: FaultName = 'zone-outage') =>
+    judgeOtherDatabases(cluster, { faults: [fault], zones, existing: [ORDERS] })
+  const entries = async (cluster = runner) =>
+    (await judge(cluster)).refusals.flatMap(({ todo }) => todo.match(/blog\/\w+:[\w-]+/g) ?? [])
+  const data = { name: 'data', mountPath: '/data' }
+
+  await add('sound', 'StatefulSet', { args: ['--appendonly', 'yes'], volumeMounts: [data] })
+  await add('client', 'ReplicaSet', { command: ['redis-cli', 'monitor'] })
+  await add('elsewhere', 'StatefulSet', {}, 'node-out-of-scope')
+  expect(await judge()).toEqual({ refusals: [], notes: [expect.stringContaining(': blog/sound.')] })
+
+  await add('cache', 'ReplicaSet', { args: ['--save', ''] })
+  await add('hidden', 'StatefulSet', {
+    volumeMounts: [data, { name: 'file', mountPath: '/etc/r' }],
+  })
+  const file = { metadata: { name: 'hidden' }, data: { 'redis.conf': 'appendonly yes' } }
+  await core.createNamespacedConfigMap({ namespace: 'blog', body: file })
+  const ofCache = ['blog/cache:no-volume', 'blog/cache:no-persistence']
+  expect(await entries(api.cluster)).toEqual(ofCache)
+  expect(await entries()).toEqual([...ofCache, 'blog/hidden:unknown-persistence'])
+  expect((await judge(runner, 'cordon-zone')).refusals).toEqual([])
+  await expect(clearExisting(await attached('zone-outage'))).rejects.toThrow('in blog/cache')
+
+  const body = { metadata: { name: 'consent' }, data: { acceptedLosses: (await entries()).join() } }
+  await core.replaceNamespacedConfigMap({ namespace: 'zonefall', name: 'consent', body })
+  expect((await judge()).refusals).toEqual([])
 })

@@ -19,6 +19,7 @@ const SERVER: Dialect = {
   files: /^(?!.*sentinel).*\.conf$/,
   flagVariables: /^(REDIS|VALKEY)_(EXTRA_FLAGS|ARGS)$/,
 }
+const WRITES_DIR = /(^\s*|["'])dir +["'/$]/m
 const NO_SNAPSHOTS = /^(""|''|on)?$/
 
 /** For servers with one primary, and for those of a cluster. */
@@ -30,7 +31,8 @@ export const VALKEY_STORAGE: Storage = {
     const bitnami = `/bitnami/${server.repository.includes('valkey') ? 'valkey' : 'redis'}/data`
     // Scripts have the word `dir` for many other things.
     const isSet =
-      settings.matching(/^dir$/).length > 0 || server.config.mentions(/(^\s*|["'])dir +["'/$]/m)
+      settings.matching(/^dir$/).length > 0 ||
+      server.config.pods.some(({ scripts }) => scripts.some((text) => WRITES_DIR.test(text)))
     const named = (isSet ? settings.resolved('dir') : []).map((fact) =>
       fact.value.startsWith('.') ? derived(posix.join(own, fact.value), fact) : fact,
     )

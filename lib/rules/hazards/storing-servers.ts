@@ -1,5 +1,6 @@
 import type { V1Container, V1Volume } from '@kubernetes/client-node'
 import { mountsOf } from '../../kube/mounts.ts'
+import type { Configuration } from '../../server-config/configuration.ts'
 import { prefer } from '../../std/prefer.ts'
 import { identify } from '../../topology/catalog.ts'
 import type { DiscoveredDatabase } from '../../topology/discover.ts'
@@ -15,10 +16,7 @@ export function storingServers(database: DiscoveredDatabase): StoringServer[] {
   return workloadRoles(database, new Set(proxies)).servers.flatMap((part) => {
     const container = part.members[0] && serverContainer(part, database)
     if (!container) return []
-    const { metadata = {}, spec } = part.template
-    const isAlone = spec?.containers.length === 1
-    const template = { metadata, spec: { ...spec, containers: [container] } }
-    const config = around.configOf(isAlone ? part : { ...part, template })
+    const config = configOf(container, part, around)
     const unread = configMapsFor(container, part).filter(
       (name) => !around.object('ConfigMap', namespace, name),
     )
@@ -53,8 +51,19 @@ function serverContainer(
     ({ ports = [] }) =>
       ports.some(({ containerPort }) => containerPort === system.definition?.port),
     (one) => mountsOf(one, volumesOf(part, around)).some(({ passing }) => passing === undefined),
+    // A watcher may have the same image and the same volume.
+    (one) => configOf(one, part, around).runs(system.storage?.program ?? /^/) !== undefined,
   ]
-  return wishes.reduce<readonly V1Container[]>((left, wish) => prefer(left, wish), all)[0]
+  return wishes.reduce<readonly V1Container[]>(
+    (left, wish) => (left[1] ? prefer(left, wish) : left),
+    all,
+  )[0]
+}
+
+function configOf(container: V1Container, part: Part, around: Surroundings): Configuration {
+  const { metadata = {}, spec } = part.template
+  const template = { metadata, spec: { ...spec, containers: [container] } }
+  return around.configOf(spec?.containers.length === 1 ? part : { ...part, template })
 }
 
 /** An init container may copy a file for the server. A sidecar's files say nothing about it. */

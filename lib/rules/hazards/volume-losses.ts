@@ -14,7 +14,8 @@ export function volumeLoss(
   const losses = (storage?.directories(server) ?? []).flatMap((directory) => {
     const { imageVolume } = directory
     const mounts = imageVolume ? mountsOf(server.container, volumes, [imageVolume]) : all
-    return judgeDirectory(server, directory, mounts, storage) ?? []
+    const named = directory.named.filter((fact) => !isOfInitContainer(fact, server, all))
+    return judgeDirectory(server, { ...directory, named }, mounts, storage) ?? []
   })
   const certain = losses.find(({ id }) => id === NO_VOLUME.id)
   if (certain || all.some(isLasting)) return certain ?? losses[0]
@@ -49,6 +50,19 @@ function judgeDirectory(
   const mayBeMoved =
     named.some(({ value }) => value !== '') || (!isMeant && mayHideSetting(server, mounts))
   return mayBeMoved ? unknownDirectory(server) : offVolume(server, byDefault, mounts)
+}
+
+/** An init container may prepare the data under a path that the server doesn't have. */
+function isOfInitContainer(
+  fact: Fact<string>,
+  { part }: StoringServer,
+  own: readonly Mount[],
+): boolean {
+  if (isCertain(fact)) return false
+  return (part.template.spec?.initContainers ?? []).some((container) => {
+    const { path } = mountAt(mountsOf(container), fact.value)
+    return own.every((mount) => mount.path !== path)
+  })
 }
 
 function pathsIn({ value }: Fact<string>): string[] {

@@ -1,7 +1,6 @@
 import { existingPods } from '../../existing/existing-pods.ts'
 import { OPERATION_DEADLINE_MS } from '../../driver/client/access.ts'
 import { findLosses, silentLosses } from '../../existing/losses/find-losses.ts'
-import type { ExistingDatabase } from '../../model/existing-database.ts'
 import { canDestroy, INSPECTION_MS, judgeByConsent } from '../../preflight/judges/losses.ts'
 import { judgeOtherDatabases, takesNodesDown } from '../../preflight/judges/other-databases.ts'
 import { stopRun } from '../../run/run-stop.ts'
@@ -10,7 +9,6 @@ import { liveZones } from '../../targets/live-zones.ts'
 import { zoneOfNode } from '../../kube/volume-affinity.ts'
 import { InconclusiveError } from '../../model/errors.ts'
 import type { ScenarioContext } from '../context.ts'
-import type { Deployment } from '../deployment/deployment.ts'
 import { readinessProblems } from '../deployment/steady-state.ts'
 
 /**
@@ -36,7 +34,7 @@ export async function clearExisting(context: ScenarioContext): Promise<void> {
     )
     if (refusal) throw new InconclusiveError(refusal.text, { hint: refusal.todo })
   }
-  if (!deployment.owned) await refuseLosses(context, deployment, deployment.found)
+  await refuseLosses(context)
   state.isStale ||= !deployment.owned
 }
 
@@ -56,12 +54,12 @@ async function refuseLossesOfOthers(context: ScenarioContext): Promise<void> {
   throw new InconclusiveError(refusal.text, { hint: refusal.todo })
 }
 
-async function refuseLosses(
-  context: ScenarioContext,
-  deployment: Deployment,
-  found: ExistingDatabase,
-): Promise<void> {
-  const { run, hasCausedFault } = context
+/** @throws InconclusiveError if the tested database already ran, and has a loss that the consent doesn't accept */
+export async function refuseLosses(context: ScenarioContext): Promise<void> {
+  const { run, state, hasCausedFault } = context
+  const { deployment } = state
+  if (!deployment?.found || deployment.owned) return
+  const { found } = deployment
   const { faults = [] } = context.control.info.options
   if (!canDestroy(faults)) return
   const { losses, silent } = await findLosses(run.cluster, {

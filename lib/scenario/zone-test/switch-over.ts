@@ -7,6 +7,7 @@ import { riskOf } from '../../rules/findings.ts'
 import { WaitTimeoutError } from '../../std/poll.ts'
 import type { ScenarioContext } from '../context.ts'
 import { awaitRecovery, markHealthy, markUnproven } from '../deployment/recovery.ts'
+import { refuseLosses } from '../faults/clear-existing.ts'
 import type { TestedDatabase } from './tested-database.ts'
 
 /** What came of a switchover, and what the answer must say about one that was not made. */
@@ -27,6 +28,8 @@ export async function switchOver(
   const { timeline } = context.run
   if (!database.promote) return { isMade: false, conditions: [], risks: [] }
   await markUnproven(context)
+  // A switchover can destroy as much as a failover.
+  await refuseLosses(context)
   try {
     await timeline.span('step', { text: `make ${pod} the primary` }, async () =>
       database.promote?.(context, pod),

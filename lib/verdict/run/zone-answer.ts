@@ -55,7 +55,9 @@ export function answerOfTrials(
   const risks = mergeRisks([...tests.map(risksRaisedBy), ...tests.map((test) => test.risks)])
   const { notTried, gaps, limits } = coverageOf(asked, results, options)
   const untried = untriedRisks(tests, onlyZone)
-  const ids = untried.map(({ id }) => id).filter((id) => accept.includes(id))
+  const bySettings = untried.filter(({ id }) => accept.includes(id))
+  const byConsent = risks.filter(({ isAccepted }) => isAccepted)
+  const ids = [...new Set([...bySettings, ...byConsent].map(({ id }) => id))]
   const doubts = [
     ...asked.flatMap((info) => doubtAbout(info, resultOf(info)) ?? []),
     ...(hadOutage(rows, onlyZone) ? [] : [`No zone was taken away: ${reasonOf(results[0])}`]),
