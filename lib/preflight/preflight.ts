@@ -27,6 +27,7 @@ import { judgeHarness, judgeHarnessPatched } from './judges/harness.ts'
 import { judgeLosses } from './judges/losses.ts'
 import { judgeNamespace } from './judges/namespace.ts'
 import { judgeNeighbours } from './judges/neighbours.ts'
+import { judgeOtherDatabases } from './judges/other-databases.ts'
 import { judgeProduction } from './judges/production.ts'
 import { judgePulls } from './judges/pulls.ts'
 import { judgeConsented, judgeExpected, judgeScope } from './judges/scope.ts'
@@ -206,6 +207,11 @@ export async function inspectTarget(
     // Nothing logs in to a database that may not be tested.
     const mayLogIn = allowed.length + owned.length + production.length === 0
     const losses = await judgeLosses(cluster, mayLogIn ? existing : [], faults)
+    const others = await judgeOtherDatabases(cluster, {
+      faults: mayLogIn ? faults : [],
+      zones,
+      existing,
+    })
     const outages = judgeOutages(outageFacts, faults, options)
     const refusals = [
       ...allowed,
@@ -220,6 +226,7 @@ export async function inspectTarget(
       ...judgeHarness(named, facts, zones),
       ...judgeHarnessPatched(facts),
       ...(isRefusal(consent) ? [] : judgeNeighbours(named, facts, zones, consent)),
+      ...others.refusals,
       ...outages.refusals,
       ...judgeArchitecture(manifests, nodes),
       ...(existing.length > 0 && manifests.length === 0 ? [] : judgeStorage(named, facts)),
@@ -257,6 +264,7 @@ export async function inspectTarget(
         ...architectureNotes(nodes),
         ...unchecked,
         ...losses.notes,
+        ...others.notes,
         ...whereHelpersRun(facts),
         ...pluginNotes(facts.pluginPolicies),
       ],
@@ -282,6 +290,7 @@ export async function inspectLab(
   const unpatchable =
     patched.length === 0 ? [] : judgePatched(patched, await readExisting(cluster, existing))
   const { refusals, notes } = await judgeLosses(cluster, existing, faults)
+  const others = await judgeOtherDatabases(cluster, { faults, zones: description.zones, existing })
   const facts = await readOutageFacts(cluster, { target: description, existing })
   const impossible = { ...description.impossible, ...evictingFaults(facts, faults) }
   const outages = judgeOutages(
@@ -292,8 +301,8 @@ export async function inspectLab(
   return {
     description:
       Object.keys(impossible).length === 0 ? description : { ...description, impossible },
-    refusals: [...unpatchable, ...refusals, ...outages.refusals],
-    notes: [...notes, ...limitsInWords({ impossible }), ...outages.notes],
+    refusals: [...unpatchable, ...refusals, ...others.refusals, ...outages.refusals],
+    notes: [...notes, ...others.notes, ...limitsInWords({ impossible }), ...outages.notes],
     outageLimit: outages.limit,
   }
 }

@@ -20,7 +20,7 @@ const labels = { [RUN_LABEL]: 'r' }
 const { target } = outageFacts({})
 const recent = pod('runs', 300, { creationTimestamp: new Date(2000) })
 const tolerant: V1Pod = {
-  ...pod('shop'),
+  metadata: { namespace: 'shop' },
   spec: { nodeName: 'a1', containers: [], tolerations: [{ operator: 'Exists' }] },
 }
 const aks = [node('a1', { providerID: 'azure:///subscriptions/x/db/0' })]
@@ -95,11 +95,18 @@ test('faults that evict at once are ruled out, and a drain only for a running da
 
 const cordoned = node('a1', { unschedulable: true })
 const marked = {
-  ...cordoned,
-  metadata: { ...cordoned.metadata, annotations: { 'zonefall.io/cordoned-by': 'r' } },
+  spec: { unschedulable: true },
+  metadata: {
+    name: 'a1',
+    labels: { 'topology.kubernetes.io/zone': 'a' },
+    annotations: { 'zonefall.io/cordoned-by': 'r' },
+  },
 }
 const volumes = [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }]
-const stateful = { ...pod('kube-system'), spec: { nodeName: 'a1', containers: [], volumes } }
+const stateful = {
+  metadata: { namespace: 'kube-system' },
+  spec: { nodeName: 'a1', containers: [], volumes },
+}
 const rest = [node('b1'), node('c1')]
 
 test.each<[string, boolean, Given]>([

@@ -16,7 +16,7 @@ export function node(name: string, spec: V1NodeSpec = {}, ready = 'True'): V1Nod
 export function pod(
   namespace: string,
   tolerationSeconds = 300,
-  metadata: V1ObjectMeta = {},
+  metadata: Partial<V1ObjectMeta> = {},
 ): V1Pod {
   const tolerations = LOST_NODE_TAINTS.map((key) => ({
     key,
