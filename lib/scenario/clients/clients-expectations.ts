@@ -21,6 +21,7 @@ import { measuredLoss } from './measured-loss.ts'
 import { needsProof, type Phase, type PhaseName, phasesToCheck } from '../../checkers/phases.ts'
 import { withOptions } from '../../model/call-options.ts'
 import { CLIENTS_CHECKS } from './clients-options.ts'
+import { outagesIn, withOutages } from '../../checkers/phase-outages.ts'
 
 /** With fewer acknowledged operations the verdict is unknown, because the load was not there. */
 const MIN_ACKNOWLEDGED = 20
@@ -163,6 +164,8 @@ export class ClientsExpectations extends Expectations {
       readonly minRatio?: number
       /** The longest time without an acknowledged operation. */
       readonly maxGapMs?: number
+      /** The longest outage in bad seconds, as trials measure it. It also sees a partial outage. */
+      readonly maxOutageMs?: number
       /** The longest time until the first success of an operation that was sent in the phase. */
       readonly maxFirstSuccessMs?: number
       /** With fewer acknowledged operations the verdict is unknown; default 20. */
@@ -268,9 +271,13 @@ export class ClientsExpectations extends Expectations {
     {
       of,
       fault,
+      maxOutageMs,
       hint = HISTORIES,
       ...options
     }: {
+      readonly maxOutageMs?: number
+      readonly maxRatio?: number
+
       readonly phase: PhaseName
       readonly fault?: number
       readonly of?: Operations
@@ -283,11 +290,23 @@ export class ClientsExpectations extends Expectations {
     const step = `${what} in ${names.join(', ')}`
     await this.check([`clients ${what}`, step], AvailabilityError, () => {
       const { clockUncertaintyNs } = this.#clients
-      const records = this.#clients.records.filter((record) => isOf(record, of))
+      // As in a trial, a pinned write is no service. But it does refute that all were refused.
+      const records = this.#clients.records.filter(
+        (record) => isOf(record, of) && (!record.pinned || options.maxRatio !== undefined),
+      )
       const phases = phasesToCheck(this.#clients.phases(), options.phase, fault)
       const expectations = names.map((zone) => ({ zone, ...options }))
       const judgement = checkAvailability(records, { clockUncertaintyNs, phases, expectations })
-      return { ...availabilityFindings(judgement, options.phase, of), hint }
+      if (maxOutageMs === undefined)
+        return { ...availabilityFindings(judgement, options.phase, of), hint }
+      const outages = outagesIn(
+        records.filter(({ zone }) => names.includes(zone)),
+        phases.filter(({ name }) => name === options.phase),
+      )
+      return {
+        ...availabilityFindings(withOutages(judgement, outages, maxOutageMs), options.phase, of),
+        hint,
+      }
     })
   }
 }

@@ -52,6 +52,7 @@ export const CLIENTS_CHECKS: Readonly<Record<string, CallOptions>> = {
       ...inPhase,
       minRatio: share,
       maxGapMs: amount,
+      maxOutageMs: amount,
       maxFirstSuccessMs: amount,
       minAcknowledged: amount,
       hint: z.string().optional(),

@@ -5,6 +5,7 @@ import type { OperationRecord } from '../../model/operation.ts'
 import type { ScenarioContext } from '../context.ts'
 import { ClientsExpectations } from './clients-expectations.ts'
 import { phasesOf } from './phases.ts'
+import { TrialHistory } from '../../verdict/trial/trial-history.ts'
 
 type Seconds = readonly [from: number, until: number]
 
@@ -97,5 +98,25 @@ test('a check covers all faults, unless it names one', async () => {
   await expect(checks.toHaveStalledIn(['a'], stall)).rejects.toThrow(AvailabilityError)
   await expect(checks.toHaveBeenAvailableIn(['a'], { phase, fault: 3 })).rejects.toThrow(
     InconclusiveError,
+  )
+})
+
+test('one key without service leaves no gap, but is an outage as in a trial', async () => {
+  const failing = writes([20, 60])
+  const records = writes().map((one, at) => (one.key === 'k0' ? (failing[at] ?? one) : one))
+  const checks = checksOf([FIRST, [20, 80]], records)
+  const check = (maxOutageMs: number): Promise<void> =>
+    checks.toHaveBeenAvailableIn(['a'], { phase: 'during', maxOutageMs })
+  const window = { fromNs: 10e9, untilNs: 80e9, steadyNs: 0 }
+  const { badMs } = new TrialHistory(records, false, true).service(['a'], window).writes.outage
+  await expect(check(badMs)).resolves.toBeUndefined()
+  await expect(check(badMs - 1)).rejects.toThrow('outage of 19')
+})
+
+test('writes that are pinned to one server hide no gap', async () => {
+  const pinned = writes().map((one): OperationRecord => ({ ...one, pinned: true }))
+  const checks = checksOf([FIRST], [...writes([12, 25]), ...pinned])
+  await expect(checks.toHaveBeenAvailableIn(['a'], { phase: 'during' })).rejects.toThrow(
+    AvailabilityError,
   )
 })
