@@ -1,6 +1,6 @@
 import type { V1PersistentVolume, V1PersistentVolumeClaim } from '@kubernetes/client-node'
 import { isClaimNameOf } from '../manifests/workload/claim-selector.ts'
-import { orAbsent } from '../kube/client/cluster.ts'
+import { orAbsent, type Cluster } from '../kube/client/cluster.ts'
 import { volumeIdOf } from '../kube/volume-source.ts'
 import type { UndoOf } from '../model/journal.ts'
 import { describeRemains, isOurs, unlessReplaced, untilGone, type UndoTools } from './tools.ts'
@@ -19,6 +19,10 @@ const PROVISIONED_BY = 'pv.kubernetes.io/provisioned-by'
  */
 export async function deleteClaims(undo: UndoOf<'delete-claims'>, tools: UndoTools): Promise<void> {
   const { namespace, selector, prefixes } = undo
+  // An operator that is down, or sets no owners, leaves its pods behind, and they hold the claims.
+  if (selector === '' && namespace.includes(tools.runId)) {
+    await deleteAllStatefulSets(tools.cluster, namespace)
+  }
   const isOfSet = (name = ''): boolean => prefixes === undefined || isClaimNameOf(prefixes, name)
   const { items } = await tools.cluster.core.listNamespacedPersistentVolumeClaim({
     namespace,
@@ -27,6 +31,13 @@ export async function deleteClaims(undo: UndoOf<'delete-claims'>, tools: UndoToo
   const claims = items.filter(({ metadata }) => isOfSet(metadata?.name))
   const volumes = await volumesOf(namespace, claims, isOfSet, tools)
   await deleteThese(namespace, claims, volumes, tools)
+}
+
+/** Only for a namespace that the run has made. */
+export async function deleteAllStatefulSets({ apps }: Cluster, namespace: string): Promise<void> {
+  for (const { metadata } of (await apps.listNamespacedStatefulSet({ namespace })).items) {
+    await orAbsent(apps.deleteNamespacedStatefulSet({ namespace, name: metadata?.name ?? '' }))
+  }
 }
 
 /** Deletes one claim by name; see `deleteClaims`. */

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { KubernetesObject } from '@kubernetes/client-node'
+import type { KubernetesObject, V1PodSpec, V1StatefulSet } from '@kubernetes/client-node'
 import type { Cluster } from '../../lib/kube/client/cluster.ts'
 import { readManifests, shippedManifests } from '../../lib/project/manifests.ts'
 import { poll, until } from '../../lib/std/poll.ts'
@@ -25,18 +25,26 @@ const DEFINITION = {
  * An operator in this process, which makes Patroni behind PgBouncer from a `SmallPostgres`. It is
  * untidy: it passes on no labels, leaves Secrets and claims behind, retains volumes, and puts the
  * password into a variable.
+ *
+ * @param patch changes the servers' pods, as an operator's own settings can
  */
-export async function startSmallOperator({ objects }: Cluster): Promise<AsyncDisposable> {
+export async function startSmallOperator(
+  { objects }: Cluster,
+  patch: (spec: V1PodSpec) => void = () => undefined,
+): Promise<AsyncDisposable> {
   const { apiVersion, kind } = SMALL_POSTGRES
   const text = JSON.stringify(
     (await readManifests(shippedManifests('patroni-sync'))).map(({ object }) => object),
   )
-  const all: KubernetesObject[] = JSON.parse(text, (key, value: { name?: string } | null) => {
-    if (key === 'reclaimPolicy') return 'Retain'
-    return value?.name === 'PATRONI_SUPERUSER_PASSWORD'
-      ? { name: value.name, value: SMALL_PASSWORD }
-      : value
-  })
+  const all: (KubernetesObject & Pick<V1StatefulSet, 'spec'>)[] = JSON.parse(
+    text,
+    (key, value: { name?: string } | null) => {
+      if (key === 'reclaimPolicy') return 'Retain'
+      return value?.name === 'PATRONI_SUPERUSER_PASSWORD'
+        ? { name: value.name, value: SMALL_PASSWORD }
+        : value
+    },
+  )
   const classes = all.filter((one) => one.kind === 'StorageClass')
   for (const one of [DEFINITION, ...classes]) await objects.create(one)
   await until(
@@ -49,7 +57,9 @@ export async function startSmallOperator({ objects }: Cluster): Promise<AsyncDis
     const { name = '', namespace = '', uid = '' } = metadata ?? {}
     if (done.has(uid)) return
     done.add(uid)
-    for (const one of all.filter((other) => !classes.includes(other))) {
+    for (const one of structuredClone(all.filter((other) => !classes.includes(other)))) {
+      const servers = one.kind === 'StatefulSet' ? one.spec?.template.spec : undefined
+      if (servers) patch(servers)
       const ownerReferences =
         one.kind === 'Secret' ? [] : [{ apiVersion, kind, name, uid, controller: true }]
       await objects.create({

@@ -2,7 +2,8 @@ import { execFile } from 'node:child_process'
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import type { V1PodSpec } from '@kubernetes/client-node'
+import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
 import { neededOnLab } from '../../lib/recognition/recognize.ts'
 import { SMALL_PASSWORD, SMALL_POSTGRES, startSmallOperator } from '../benches/small-operator.ts'
 import { Cluster } from '../../lib/kube/client/cluster.ts'
@@ -17,6 +18,7 @@ const stack = new AsyncDisposableStack()
 const timeout = 900_000
 let cluster: Cluster
 let zone = ''
+let patch: ((spec: V1PodSpec) => void) | undefined
 
 function zonefall(command: string): Promise<{ code: unknown; output: string }> {
   const args = [join(import.meta.dirname, '../../lib/cli/bin.js'), ...command.split(' ')]
@@ -58,27 +60,64 @@ beforeAll(async () => {
   cluster = await Cluster.connect(lab.description)
   zone = lab.description.zones[1]?.name ?? ''
 }, timeout)
+afterEach(() => {
+  patch = undefined
+})
 afterAll(() => stack.disposeAsync())
 
-test(
-  "an operator's object needs its operator, and leaves nothing behind",
+test("an operator's object needs its operator", { timeout }, async () => {
+  expect(await zonefall('plan -f db.json')).toEqual(ended(3, /Install the operator.*--existing/s))
+  stack.use(await startSmallOperator(cluster, (spec) => patch?.(spec)))
+  expect(await zonefall('plan -f db.json')).toEqual(ended(0, /SmallPostgres orders/))
+})
+
+test.for(['plan', 'run'])(
+  '%s stops at a reference to another namespace',
   { timeout },
-  async () => {
-    expect(await zonefall('plan -f db.json')).toEqual(ended(3, /Install the operator.*--existing/s))
-    stack.use(await startSmallOperator(cluster))
-    expect(await zonefall('plan -f db.json')).toEqual(ended(0, /SmallPostgres orders/))
-
-    const run = await zonefall(`run -f db.json --quick --zone ${zone}`)
-
-    expect(run).toEqual(ended(0, /Deployment patroni-pgbouncer.*Your PostgreSQL survive/s))
-    expect((await cluster.core.listPersistentVolume()).items).toEqual([])
-    expect(
-      (await cluster.core.listSecretForAllNamespaces({ fieldSelector: 'metadata.name=patroni' }))
-        .items,
-    ).toEqual([])
-    expect(filesWithPassword()).toEqual([])
+  async (command) => {
+    const spec = { serverRef: { name: 'ledger', namespace: 'shop' } }
+    writeFileSync(
+      join(cwd, 'ref.json'),
+      JSON.stringify({ ...SMALL_POSTGRES, metadata: { name: 'orders' }, spec }),
+    )
+    expect(await zonefall(`${command} -f ref.json`)).toEqual(ended(3, /spec\.serverRef\.namespace/))
   },
 )
+
+test('a run stops if the operator gives its pods a bucket', { timeout }, async () => {
+  patch = ({ containers }) => containers[0]?.env?.push({ name: 'WAL_S3_BUCKET', value: 'invented' })
+  expect(await zonefall('run -f db.json --quick')).toEqual(ended(2, /WAL_S3_BUCKET/))
+})
+
+test("a run stops if the operator's pods look for a foreign server", { timeout }, async () => {
+  // A system pod of this test's lab stands in for a live server.
+  const { items } = await cluster.core.listNamespacedPod({ namespace: 'kube-system' })
+  const address = items.find(({ spec, status }) => !spec?.hostNetwork && status?.podIP)?.status
+    ?.podIP
+  expect(address).toBeDefined()
+  const command = [
+    'bash',
+    '-c',
+    `while :; do timeout 20 bash -c '</dev/tcp/${address}/5432'; sleep 1; done`,
+  ]
+  patch = ({ containers }) =>
+    containers.push({ name: 'joiner', image: containers[0]?.image ?? '', command })
+  expect(await zonefall('run -f db.json --quick')).toEqual(
+    ended(2, /tried\s+to\s+reach.*kube-system/s),
+  )
+})
+
+test("an operator's database is tested, and leaves nothing behind", { timeout }, async () => {
+  const run = await zonefall(`run -f db.json --quick --zone ${zone}`)
+
+  expect(run).toEqual(ended(0, /Deployment patroni-pgbouncer.*Your PostgreSQL survive/s))
+  expect((await cluster.core.listPersistentVolume()).items).toEqual([])
+  expect(
+    (await cluster.core.listSecretForAllNamespaces({ fieldSelector: 'metadata.name=patroni' }))
+      .items,
+  ).toEqual([])
+  expect(filesWithPassword()).toEqual([])
+})
 
 test(
   '--existing finds the same database, and a run of it can be resumed',

@@ -35,6 +35,11 @@ export function refuseArchives(objects: readonly ManifestObject[]): void {
   }
 }
 
+/** The name of a variable that leads to an archive, in the specs of pods or the data that they read. */
+export function archiveVariableIn(parts: readonly unknown[]): string | undefined {
+  return parts.map((part) => findArchive(part, [], false)).find((name) => name !== undefined)
+}
+
 function findArchive(
   value: unknown,
   path: readonly string[],

@@ -1,4 +1,5 @@
 import { refuseArchives } from '../adapt/live-data.ts'
+import { refuseOutsideReferences } from '../adapt/outside-references.ts'
 import { isolationPolicy } from '../isolation-policy.ts'
 import { manifestsInScope } from './in-scope.ts'
 import type { ManifestObject } from '../manifest-object.ts'
@@ -29,6 +30,7 @@ export function placeManifests(
     labels,
     podLabels,
   })
+  refuseOutsideReferences(placed, namespace)
   const pods = { ...labels, ...podLabels }
   const policy = isolationPolicy(ISOLATION_POLICY, { namespace, labels, pods })
   return [{ object: policy, origin: 'zonefall' }, ...manifestsInScope(placed, scope)]

@@ -23,6 +23,8 @@ import { setupOf } from './read-setup.ts'
 import { StartPlacement } from './start-placement.ts'
 import { StartProblem } from './start-problem.ts'
 import { progressTeller } from './tell-progress.ts'
+import { OperatorPods } from './operator-pods.ts'
+import { StrangerWatch } from './stranger-watch.ts'
 
 /** An operator that looks done may still add a proxy in its next round. */
 const QUIET_MS = 15_000
@@ -31,13 +33,13 @@ const QUIET_MS = 15_000
  * Applies manifests whose pods an operator makes, and waits until it is done. What it makes is
  * deleted with the run's namespace.
  *
- * @throws InconclusiveError if it makes no pods, or they don't get ready
+ * @throws InconclusiveError if it makes no pods, they don't get ready, or they lead to live data
  */
 export async function applyForOperator(
   run: Run,
   file: string,
   objects: readonly ManifestObject[],
-  operator: ForeignOperator,
+  { operator, database }: { readonly operator: ForeignOperator; readonly database: Database },
 ): Promise<void> {
   const { cluster, journal, id: runId } = run
   const { namespace } = run.target
@@ -51,7 +53,8 @@ export async function applyForOperator(
   const isolated = withOperatorsIsolation(objects, operator, { namespace, runId })
   await applyObjects(cluster, journal, isolated, { namespace, ...about })
   try {
-    await awaitOperator(run, operator)
+    const made = new OperatorPods(run, operator, database)
+    await new StrangerWatch(run, made).during(() => awaitOperator(run, operator, made))
   } catch (error) {
     if (!(error instanceof WaitTimeoutError)) throw error
     const { kind, metadata } = operator.one.object
@@ -70,7 +73,11 @@ export async function applyForOperator(
   }
 }
 
-async function awaitOperator(run: Run, { one, title }: ForeignOperator): Promise<void> {
+async function awaitOperator(
+  run: Run,
+  { one, title }: ForeignOperator,
+  made: OperatorPods,
+): Promise<void> {
   const { namespace } = run.target
   const {
     apiVersion = '',
@@ -92,6 +99,7 @@ async function awaitOperator(run: Run, { one, title }: ForeignOperator): Promise
       })
       const around = await readNamespace(run.cluster, namespace)
       const pods = around.view.pods.filter(({ metadata }) => metadata?.namespace === namespace)
+      await made.refuseArchives(pods)
       const hopeless = [...(await placement.find(pods)), ...problem.hopeless(pods)]
       if (hopeless.length > 0) throw new InconclusiveError(hopeless.join(' '))
       if (pods.length === 0 && performance.now() - beganMs > budgetMs('containerStarts')) {

@@ -25,7 +25,7 @@ import { existingOf, readSetup, setupOf, setupPath } from './read-setup.ts'
 import type { Seams } from '../seams.ts'
 import { scaleTo, sizesOf } from './scale.ts'
 import { progressTeller } from './tell-progress.ts'
-import { StrangerWatch } from './stranger-watch.ts'
+import { startingPodsOf, StrangerWatch } from './stranger-watch.ts'
 import { awaitCompanions } from './await-companions.ts'
 import { type Companion, companionsOf } from './companions.ts'
 import { Deployment, type OwnedDeployment } from './deployment.ts'
@@ -74,7 +74,7 @@ export async function deploy(
   if (operator) {
     const copied = await copiesFor(run, read, givenAccess(run, file).given)
     await step(`wait for ${operator.title}`, () =>
-      applyForOperator(run, file, [...copied, ...read], operator),
+      applyForOperator(run, file, [...copied, ...read], { operator, database }),
     )
     return attachToOperators(run, database, ownership(run, { madeBy: file, predictions: [] }, []))
   }
@@ -141,14 +141,14 @@ export async function reopen(
 async function startGuarded(run: Run, deployment: Deployment): Promise<void> {
   const { namespace } = deployment.workload
   const { cluster } = run
-  const watch = new StrangerWatch(run, deployment)
+  const watch = new StrangerWatch(run, startingPodsOf(run, deployment))
   await watch.during(async () => {
     // An operator starts the pods one after another, and the others know only the first.
     if (deployment.workload.owner !== 'StatefulSet') return deployment.awaitReady()
     if (deployment.database.startsTogether) return deployment.awaitReady()
     deployment.expected = 1
     await deployment.awaitReady(1)
-    await watch.afterFirst()
+    await watch.afterFirst(deployment.execTarget(deployment.podName(0)))
     await scaleTo(deployment, deployment.replicas, ({ set: { statefulSet: name }, replicas }) =>
       setReplicas(cluster, { namespace, name, replicas }),
     )
