@@ -1,3 +1,4 @@
+import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { seededRandom } from '../std/random.ts'
 import { type Attempt, breaksLimit, measureOutage } from './outage.ts'
@@ -113,4 +114,34 @@ test('a few bad seconds over a long time break a limit only while they go on', (
   const breaks = (until: number) => breaksLimit(measure(attempts, until, 5), 30_000)
 
   expect([92, 99].map(breaks)).toEqual([true, false])
+})
+
+test('turning a served operation into a failure never shortens an outage', () => {
+  const window = { fromNs: 0, untilNs: 30e9, steadyNs: 5e9 }
+  const operation = fc
+    .record({
+      zone: fc.constantFrom('a', 'b'),
+      key: fc.constantFrom('k', 'l', 'm', 'n'),
+      dueMs: fc.nat(29_999),
+      luck: fc.nat(9),
+    })
+    .map(({ zone, key, dueMs, luck }) => ({
+      zone,
+      key,
+      dueNs: dueMs * 1e6,
+      doneNs: dueMs * 1e6 + (luck === 5 ? 2e9 : 5e6),
+      hasFailed: luck === 4,
+    }))
+  const property = fc.property(
+    fc.array(operation, { minLength: 1, maxLength: 400, size: 'max' }),
+    fc.nat(),
+    (before, pick) => {
+      const at = pick % before.length
+      const after = before.with(at, { ...before[at]!, hasFailed: true })
+      expect(measureOutage(after, window).badMs).toBeGreaterThanOrEqual(
+        measureOutage(before, window).badMs,
+      )
+    },
+  )
+  fc.assert(property, { seed: 64, numRuns: 150 })
 })

@@ -117,3 +117,30 @@ test('pods that have gathered in a zone are the cause only if its trial fails', 
     },
   ])
 })
+
+test.for<[string, boolean | null]>([
+  ['mailer', true],
+  ['a server', null],
+])('if %s in another zone keeps restarting, survives is %s', async ([who, survives]) => {
+  const recording = await readRecording('valkey-wait')
+  const { moments, workload } = recording.trials[recording.runFile.selected[0]!.id]!
+  const { primary } = recording.answered.zoneLoss![0]!.rows![0]!
+  const server: V1Pod = moments.before.objects.find(
+    ({ kind, metadata }) =>
+      kind === 'Pod' && /^valkey-\d$/.test(metadata!.name!) && metadata!.name !== primary,
+  )!
+  const mailer = {
+    ...server,
+    metadata: { name: who, uid: who, namespace: workload.namespace },
+    spec: { nodeName: server.spec!.nodeName!, containers: [] },
+  }
+  const restarted = structuredClone(who === 'mailer' ? mailer : server)
+  restarted.status!.containerStatuses![0]!.restartCount += 5
+  moments.before.objects.push(mailer)
+  moments.dark.objects = [
+    restarted,
+    ...moments.dark.objects.filter(({ metadata }) => metadata?.uid !== restarted.metadata?.uid),
+  ]
+
+  expect((await replay(recording)).zoneLoss).toMatchObject([{ survives }])
+})

@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest'
 import { FREEZE_EVIDENCE } from '../../model/freeze.ts'
 import type { ScenarioInfo, ScenarioResult } from '../../model/scenario.ts'
 import { summarySchema } from '../../model/summary.ts'
+import { FAILED } from '../../model/timeline.ts'
 import { toHtml } from '../../report/html.ts'
 import { toMarkdown } from '../../report/markdown.ts'
 import { missingResult } from '../../report/missing-result.ts'
@@ -11,6 +12,7 @@ import type { Part } from '../../results/parts/read-parts.ts'
 import { leftToRun } from '../../results/parts/resume.ts'
 import { selectShard } from '../../project/shard.ts'
 import { ASYNC, ended, summaryOf, tried, turn, TURNS } from '../../../test/benches/zone-trials.ts'
+import { decideExit } from './exit-code.ts'
 
 const [a, b, cut] = [tried('outage-1', 'a'), tried('outage-2', 'b'), tried('partition', 'a')]
 const impossible = ended('partition', 'skipped', 'needs the capability ec2')
@@ -229,4 +231,48 @@ describe('the trials of a sick zone', () => {
     const risky = tried('outage-2', 'b', {}, [NEEDS_A])
     expect(answer(a, risky, cut, tried('link-cut', 'a', {}, [NEEDS_A])).survives).toBeNull()
   })
+})
+
+test('a run that ends during the recovery has the failed trial, and first warns of the database', () => {
+  const event = {
+    atMs: 1,
+    source: 'scenario',
+    kind: FAILED,
+    scenario: down.id,
+    text: 'Writes stopped.',
+    data: { zoneTest: down.zoneTest },
+  } as const
+  const summary = summaryOf([missingResult(turn('outage-1'), [event], 'the time limit ran out.')])
+
+  expect(summary.zoneLoss).toMatchObject([{ survives: false, rows: [{ zone: 'a' }] }])
+  expect(
+    decideExit({ ...summary, undoErrors: ['Test data is left.'], notSeenHealthy: ['shop/db'] }),
+  ).toEqual({
+    exitCode: 4,
+    verdictText: expect.stringMatching(
+      /^Your database shop\/db was not seen healthy again.*does not survive/,
+    ),
+  })
+  expect(decideExit({ ...summaryOf([a, b, cut]), notSeenHealthy: ['shop/db'] }).exitCode).toBe(2)
+})
+
+test('only a later trial of its zone clears a new risk', () => {
+  const raising = (result: ScenarioResult) => ({
+    ...result,
+    zoneTest: { ...result.zoneTest!, newRisks: [NEEDS_A] },
+  })
+  expect(summaryOf([a, raising(b), tried('partition', 'a', {}, [NEEDS_A])]).exitCode).toBe(0)
+  expect(summaryOf([tried('outage-1', 'a', {}, [NEEDS_A]), raising(b), cut]).exitCode).toBe(2)
+  expect(summaryOf([a, raising(b), cut], { accept: [NEEDS_A.id] }).zoneLoss).toMatchObject([
+    { survives: true, accepted: [NEEDS_A.id], risks: [NEEDS_A] },
+  ])
+})
+
+test('"survives" says when the first volume would be full', () => {
+  const [early, late] = [1, 5].map((hours) => ({
+    filling: { pod: 'db-1', claim: 'data', fullAfterMs: hours * 3_600_000 },
+  }))
+  expect(
+    summaryOf([tried('outage-1', 'a', late), tried('outage-2', 'b', early), cut]).verdictText,
+  ).toContain('full after about 1 h 00 min')
 })

@@ -1,7 +1,9 @@
 import { expect, test } from 'vitest'
+import { record } from '../../checkers/testing/records.ts'
 import type { FaultNumbers, ZoneService } from '../../model/fault-numbers.ts'
 import type { Evidence } from '../../model/scenario.ts'
 import { type ServedOperation, zoneService } from '../../report/zone-service.ts'
+import { TrialHistory } from '../trial/trial-history.ts'
 import { judgeGoals } from './goals.ts'
 
 /** 20 operations a second, of which every fourth is a read. The heal begins at second 60. */
@@ -11,7 +13,11 @@ function service(
 ): ZoneService {
   const operations = Array.from({ length: 2600 }, (_, index): ServedOperation => {
     const given = fate(index / 20, index)
-    const sent = { dueMs: index * 50, doneMs: index * 50 + 5, isRead: index % 4 === 0 }
+    const sent = {
+      dueMs: index * 50,
+      doneMs: index * 50 + 5,
+      kind: index % 4 === 0 ? 'read' : 'write',
+    } as const
     return { ...sent, outcome: given === true ? 'fail' : 'ok', ...(given === true ? {} : given) }
   })
   const window = { fromMs: 0, healMs: 60_000, steadyMs: 120_000, untilMs: 130_000 }
@@ -105,4 +111,42 @@ test("the goal rto also limits the outage of an application's clients", () => {
     verdict: 'false',
     summary: 'b: total outage of the application: 50 s (goal: at most 45 s).',
   })
+})
+
+test('one key without service is the same outage for a goal as for a trial', () => {
+  const records = Array.from({ length: 4400 }, (_, at) =>
+    record({
+      kind: 'insert',
+      zone: 'a',
+      key: `key-${at % 48}`,
+      dueNs: at * 50e6,
+      sentNs: at * 50e6,
+      doneNs: at * 50e6 + 5e6,
+      outcome: at % 48 === 0 && at < 3600 ? 'fail' : 'ok',
+    }),
+  )
+  const ofTrial = new TrialHistory(records, false, false).service(['a'], {
+    fromNs: 0,
+    untilNs: 220e9,
+    steadyNs: 20e9,
+  })
+  const operations = records.map(({ kind, key, outcome, dueNs, doneNs }) => ({
+    kind,
+    key,
+    outcome,
+    dueMs: dueNs / 1e6,
+    doneMs: doneNs / 1e6,
+  }))
+  const zone = zoneService(
+    { zone: 'a', operations, clockUncertaintyMs: 0 },
+    { fromMs: 0, steadyMs: 215_000, untilMs: 220_000 },
+  )
+
+  expect(ofTrial.writes.outage.badMs).toBe(74_000)
+  expect(
+    judgeGoals(
+      { rtoMs: 60_000 },
+      { evidence: [], numbers: [{ startedAtMs: 0, phases: [], zones: [zone] }] },
+    ),
+  ).toMatchObject({ verdict: 'false', measures: [{ value: '74 s' }] })
 })

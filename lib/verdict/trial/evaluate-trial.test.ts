@@ -1,0 +1,187 @@
+import fc from 'fast-check'
+import { describe, expect, test } from 'vitest'
+import type { OperationRecord } from '../../model/operation.ts'
+import type { Risk } from '../../model/risk.ts'
+import { runTrial, type TrialWorld } from '../../scenario/zone-test/run-trial.ts'
+import { type Model, modelWorld, recordOf } from '../../scenario/zone-test/testing/model-world.ts'
+import { NO_RECORD } from '../../workloads/complete-history.ts'
+import { untriedRisks } from '../run/untried-risks.ts'
+import { evaluateTrial } from './evaluate-trial.ts'
+import type { TrialPlan, TrialRecord } from './record.ts'
+
+const PLAN: TrialPlan = {
+  zone: 'a',
+  others: ['b', 'c'],
+  fault: 'zone-outage',
+  hasOneWriter: true,
+  hasPrimary: true,
+  limitMs: 30_000,
+  rpoMs: 0,
+  holdMs: 0,
+}
+const RISK: Risk = {
+  id: 'majority-in-one-zone',
+  severity: 'high',
+  reason: 'Two of three.',
+  fix: '',
+  zones: ['b'],
+}
+const HARM = { id: 'volume-fills-up', reason: 'It is full.', fix: '' }
+
+async function recorded(
+  model: Model = {},
+  more: (world: TrialWorld) => Partial<TrialWorld> = () => ({}),
+  plan = PLAN,
+) {
+  const world = modelWorld(model, true)
+  return recordOf(world, plan, await runTrial({ ...world, ...more(world) }, plan))
+}
+const GOOD = await recorded()
+const rowOf = (record: TrialRecord) => evaluateTrial(record).test.trial
+const withCourse = (course: Partial<TrialRecord['course']>) => ({
+  ...GOOD,
+  course: { ...GOOD.course, ...course },
+})
+const uncleared = (record: TrialRecord) =>
+  untriedRisks([evaluateTrial(record).test], 'a').map(({ id }) => id)
+
+test('a record is plain data', () => {
+  expect(rowOf(GOOD).survived).toBe(true)
+  expect(evaluateTrial(JSON.parse(JSON.stringify(GOOD)))).toEqual(evaluateTrial(GOOD))
+})
+
+const DOUBTFUL: [string, TrialRecord][] = [
+  ['harm', withCourse({ harm: HARM })],
+  ['cut-short', withCourse({ cutShort: 'Time is up.' })],
+  ['broke-off', withCourse({ error: 'No capacity.' })],
+  ['review', { ...GOOD, doubts: ['A doubt.'] }],
+  ['no-last-review', { ...GOOD, after: undefined }],
+  ['no-last-review', { ...GOOD, after: { error: 'No answer.' } }],
+  ['no-pinned-writer', { ...GOOD, pinnedWriter: { pod: 'db-0', isProxied: true } }],
+  ['clock-unknown', { ...GOOD, clients: { ...GOOD.clients, end: undefined } }],
+  [
+    'client-lost',
+    { ...GOOD, clients: { ...GOOD.clients, end: { clockUncertaintyNs: 0, lostZones: ['a'] } } },
+  ],
+]
+
+test.for(DOUBTFUL)('the doubt %s keeps a good trial from passing', ([kind, record]) => {
+  expect(rowOf(record)).toMatchObject({ survived: null, problemKinds: [kind] })
+})
+
+describe('a trial that passes leaves an uncleared risk, also with --zone,', () => {
+  test.for<[string, Risk[], Risk[], string[]]>([
+    ['a new high risk', [], [RISK], [RISK.id]],
+    ['a risk that has become high', [{ ...RISK, severity: 'medium' }], [RISK], [RISK.id]],
+    ['the same risk in a further zone', [RISK], [RISK, { ...RISK, zones: ['c'] }], [RISK.id]],
+    [
+      'a new risk that needs luck',
+      [],
+      [{ ...RISK, severity: 'medium', needsLuck: true }],
+      [RISK.id],
+    ],
+    ['no lesser risk', [], [{ ...RISK, severity: 'medium' }], []],
+    ['no risk that has moved', [RISK], [{ ...RISK, zones: ['c'] }], []],
+    ['no known loss of writes', [{ ...RISK, effect: 'data-loss' }], [RISK, RISK], []],
+  ])('for %s', ([, risks, after, ids]) => {
+    expect(
+      uncleared({ ...GOOD, before: { ...GOOD.before, risks }, after: { risks: after } }),
+    ).toEqual(ids)
+  })
+
+  test.for<[Partial<TrialRecord['course']>, string[]]>([
+    [{ notRejoined: 'db-0 does not follow.' }, ['does-not-rejoin']],
+    [
+      { restarts: [{ pod: 'db-1', container: 'db', count: 5, byProbe: false }] },
+      ['restarts-without-zone'],
+    ],
+    [
+      { displaced: [{ pod: 'db-1', by: 'eviction', isReplaced: true }] },
+      ['displaced-without-zone'],
+    ],
+    [{ displaced: [{ pod: 'db-1', isReplaced: false }] }, ['displaced-without-zone']],
+    [{ displaced: [{ pod: 'db-1', isReplaced: true }] }, []],
+  ])('for %j: %j', ([course, ids]) => {
+    expect(uncleared(withCourse(course))).toEqual(ids)
+  })
+})
+
+describe('the fault', () => {
+  test('lasts until a preempted server has shut down, and names that as the cause', async () => {
+    const stopsLate: Model = { serves: (_, { since, isDark }) => !isDark || since < 90 }
+    const displaced = [{ pod: 'db-1', by: 'preemption', isReplaced: false }] as const
+    const record = await recorded(stopsLate, () => ({
+      survivors: async () => ({ restarts: [], displaced }),
+    }))
+
+    expect(rowOf(GOOD).darkMs).toBeLessThan(90_000)
+    expect(rowOf(record)).toMatchObject({
+      survived: false,
+      causes: [
+        { id: 'displaced-without-zone', reason: expect.stringContaining('db-1 was preempted') },
+      ],
+    })
+  })
+
+  test('ends for harm, and at its deadline', async () => {
+    const long = { ...PLAN, holdMs: 200_000 }
+    const harmed = await recorded({}, () => ({ harm: () => HARM }), long)
+    const late = await recorded({}, undefined, {
+      ...long,
+      deadline: { ms: 60_000, reason: 'Time is up.' },
+    })
+
+    expect([rowOf(harmed).darkMs, rowOf(late).darkMs]).toEqual([55_000, 61_000])
+    expect(rowOf(late)).toMatchObject({ survived: null, problems: ['Time is up.'] })
+    expect(rowOf(withCourse({ harm: HARM })).causes).toEqual([HARM])
+  })
+
+  test.for<[number, boolean | null]>([
+    [10, null],
+    [500, false],
+  ])('with a failover of %i s has the verdict %s before its heal', async ([failover, survived]) => {
+    const early: unknown[] = []
+    await recorded({ failover }, (world) => ({
+      healing: (course) => void early.push(rowOf(recordOf(world, PLAN, course)).survived),
+    }))
+    expect(early).toEqual([survived])
+  })
+})
+
+test('removing evidence never turns unknown into a pass', async () => {
+  const ofHistory = await Promise.all([
+    recorded({ isDead: ({ zone }, { since }) => zone === 'b' && since > 20 && since < 25 }),
+    recorded({ reachesOldPrimary: ({ zone }, { round }) => zone === 'b' && round > 0 }),
+  ])
+  const removals = fc.record({
+    record: fc.oneof(fc.nat(1), fc.nat(DOUBTFUL.length + 1)),
+    zones: fc.subarray(['a', 'b', 'c'], { minLength: 1 }),
+    part: fc.constantFrom(0, 1, 2, 3),
+    lacks: fc.constantFrom('operations', 'operations', 'end', 'after'),
+  })
+  const property = fc.property(removals, ({ record: at, zones, part, lacks }) => {
+    const record = ofHistory[at] ?? DOUBTFUL[at - ofHistory.length]![1]
+    const {
+      clients,
+      course: { dark, stoppedNs },
+    } = record
+    const borders = [0, dark.fromNs, dark.untilNs, stoppedNs!, Infinity]
+    const forget = (one: OperationRecord): OperationRecord =>
+      zones.includes(one.zone) && one.dueNs >= borders[part]! && one.dueNs < borders[part + 1]!
+        ? { ...one, outcome: 'info', error: NO_RECORD, found: [] }
+        : one
+    const less = {
+      operations: { clients: { ...clients, operations: clients.operations.map(forget) } },
+      end: { clients: { ...clients, end: undefined } },
+      after: { after: undefined },
+    }[lacks]
+    return rowOf({ ...record, ...less }).survived !== true
+  })
+
+  expect(ofHistory.map((record) => rowOf(record).survived)).toEqual([null, null])
+  fc.assert(property, {
+    seed: 64,
+    numRuns: 40,
+    examples: [[{ record: 1, zones: ['b'], part: 3, lacks: 'operations' }]],
+  })
+})
