@@ -134,9 +134,23 @@ function momentNow(): Moment {
 /** Older recordings lack `inspect()`. They are judged by their volumes, as with a driver that has none. */
 const NO_REPORT = { value: { losses: [] } }
 
+/** If no review of such a recording has asked the new primary, it has the settings of the old one. */
+function ofOldPrimary(question: string): Moment['answers'][string] | undefined {
+  if (playing?.phase !== 'after') return undefined
+  return Object.entries(ofReviews).find(
+    ([asked]) => withoutPod(asked) === withoutPod(question),
+  )?.[1]
+}
+
+function withoutPod(question: string): string {
+  return question.replace(/^sql \S+/, '')
+}
+
 const recordedAnswer: Ask = async <Answer>(question: string): Promise<Answer> => {
   const answer =
-    momentNow().answers[question] ?? (question.startsWith(INSPECT) ? NO_REPORT : undefined)
+    momentNow().answers[question] ??
+    ofOldPrimary(question) ??
+    (question.startsWith(INSPECT) ? NO_REPORT : undefined)
   if (!answer) unanswered.add(question)
   if (!answer || 'error' in answer) throw Object.assign(new Error(question), answer?.error)
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the same question got this answer

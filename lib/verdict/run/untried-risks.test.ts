@@ -190,7 +190,7 @@ test('with --quick, the partition of a zone stands for its outage', () => {
   ).toBe(2)
 })
 
-test('a passed trial in which a probe killed a container proves nothing about a longer outage', () => {
+test('a passed trial in which a container restarted proves nothing about a longer outage', () => {
   const withRestart = (byProbe: boolean, options = {}) => {
     const restarts = [{ pod: 'pg-2', container: 'db', count: 1, byProbe }]
     return answer([], tried('outage-2', 'b', { restarts }), options)
@@ -200,7 +200,7 @@ test('a passed trial in which a probe killed a container proves nothing about a 
     text: expect.stringContaining('the liveness probe of container db failed in pg-2'),
   })
   expect(withRestart(true, { accept: ['restarts-without-zone'] }).survives).toBe(true)
-  expect(withRestart(false).survives).toBe(true)
+  expect(withRestart(false).survives).toBeNull()
 })
 
 test.for([{ survived: false }, { survived: null }])(

@@ -187,6 +187,7 @@ describe('survives', () => {
     expect(row).toEqual({
       survived: true,
       problems: [],
+      problemKinds: [],
       darkMs: 90_000,
       writes: {
         stoppedMs: 10_001,

@@ -95,6 +95,8 @@ function evaluateService(
   // The client of a zone that is cut off must go on too, because it gets the writes that are at risk.
   const cutOff = plan.fault === 'zone-partition' ? history.service([zone], course.dark) : undefined
   const unrecorded = [dark, after, cutOff].flatMap((service) => service?.unrecorded ?? [])
+  // A last read without a record may be the one that an old primary has answered.
+  unrecorded.push(...history.unrecordedSince(course.stoppedNs ?? Infinity))
   const unknown = [...Map.groupBy(unrecorded, (operation) => operation.zone)].map(
     ([of, { length }]): Doubt => ({
       kind: 'unrecorded',

@@ -85,6 +85,10 @@ export class TrialHistory {
     }
   }
 
+  unrecordedSince(sinceNs: number): OperationRecord[] {
+    return this.records.filter((one) => one.dueNs >= sinceNs && !isRecorded(one))
+  }
+
   /** For how long a zone's reads did not show the writes of the other zones. */
   staleMs(zone: string, others: readonly string[], window: ServiceWindow): number {
     const { isStale } = this.#staleness(others, window)
