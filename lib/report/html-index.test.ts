@@ -7,8 +7,9 @@ import { seededRandom } from '../std/random.ts'
 import { entriesOf } from './history/history-file.ts'
 import { trendOf } from './history/trend.ts'
 import { toHtml } from './html.ts'
-import { CHROMIUM, openTab } from './testing/chromium.ts'
+import { openTab } from './testing/chromium.ts'
 import { nightRun, trialResult } from './testing/nights.ts'
+import { needsTool } from '../std/testing/needs-tool.ts'
 
 const MARKUP = '"><img src=x></script><b id="mine">'
 const random = seededRandom('index')
@@ -36,14 +37,14 @@ test('only scenarios that did not pass are unfolded, and their texts stay text',
   expect(page).not.toMatch(/<img|<b id/)
 })
 
-test.skipIf(CHROMIUM === undefined)(
+test.runIf(needsTool('chromium'))(
   'in Chromium, 70 scenarios of 30 nights can be filtered and searched',
   { timeout: 120_000 },
   async () => {
     await using folder = await mkdtempDisposable(join(tmpdir(), 'zonefall-index-'))
     const file = join(folder.path, 'report.html')
     await writeFile(file, page)
-    await using tab = await openTab(CHROMIUM ?? '', join(folder.path, 'profile'))
+    await using tab = await openTab('chromium', join(folder.path, 'profile'))
     const shown = () =>
       tab.evaluate(
         `[...document.querySelectorAll('.entry small')].filter((id) => id.offsetParent).map((id) => id.textContent.split('/')[0])`,

@@ -1,4 +1,3 @@
-import { spawnSync } from 'node:child_process'
 import { cp, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -18,6 +17,7 @@ import { checkCluster } from '../../lib/cli/doctor/cluster.ts'
 import { checkSecrets } from '../../lib/cli/doctor/secrets.ts'
 import { neededRights } from '../../lib/preflight/rights/needed-rights.ts'
 import { judgeScenarios } from '../../lib/plan/runs-where.ts'
+import { needsTool } from '../../lib/std/testing/needs-tool.ts'
 
 /** The commands' reports about a cluster before they touch anything, against a real API server. */
 let api: TestApiServer
@@ -207,7 +207,7 @@ describe('Secrets of a database', () => {
     expect(await checkSecrets(tenant, 'ours', settings)).toMatchObject([{ state: 'problem' }])
   })
 
-  test.skipIf(spawnSync('helm', ['version']).error)('are looked for in a chart', async () => {
+  test.runIf(needsTool('helm'))('are looked for in a chart', async () => {
     const [manifests, values] = [join(dir, 'payments'), join(dir, 'values.yaml')]
     await cp(join(INSTALL_ROOT, 'examples/charts/payments'), manifests, { recursive: true })
     const container = '{ name: c, envFrom: [{ secretRef: { name: {{ .Values.secret }} } }] }'

@@ -1,14 +1,14 @@
-import { spawnSync } from 'node:child_process'
 import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { $ } from 'zx'
 import { INSTALL_ROOT, ownModule } from '../../lib/std/installation.ts'
+import { needsTool } from '../../lib/std/testing/needs-tool.ts'
 
 const PAGE = readFileSync(join(INSTALL_ROOT, 'docs/getting-started.md'), 'utf8')
 
-test.skipIf(spawnSync('helm', ['version']).error)(
+test.runIf(needsTool('helm'))(
   'the chart gets the surveys of the page, before and after its fix',
   async () => {
     const cwd = mkdtempSync(join(tmpdir(), 'zonefall-started-'))

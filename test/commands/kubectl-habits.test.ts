@@ -11,6 +11,7 @@ import { completionScript } from '../../lib/cli/completion.ts'
 import { gatherManifests, refusePathFilters } from '../../lib/cli/gather-manifests.ts'
 import { readHabits } from '../../lib/cli/habits.ts'
 import { makeProgram } from '../../lib/cli/program.ts'
+import { needsTool } from '../../lib/std/testing/needs-tool.ts'
 
 const DB = join(import.meta.dirname, '../../manifests/cassandra')
 const dir = mkdtempSync(join(tmpdir(), 'zonefall-habits-'))
@@ -43,26 +44,21 @@ test('manifests come from a file, a pipe and <(…) at once, and no copy stays',
   expect(readdirSync(dir).filter((name) => name.startsWith('zonefall-manifests'))).toEqual([])
 }, 180_000)
 
-test.skipIf(spawnSync('helm', ['version']).error)(
-  'helm renders a chart with --values',
-  async () => {
-    const chart = join(dir, 'chart')
-    mkdirSync(join(chart, 'templates'), { recursive: true })
-    writeFileSync(join(chart, 'Chart.yaml'), '{ apiVersion: v2, name: db, version: 1.0.0 }')
-    writeFileSync(
-      join(chart, 'templates/a.yaml'),
-      'apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: {{ .Release.Name }}-{{ .Values.is }}',
-    )
-    writeFileSync(join(dir, 'prod.yaml'), 'is: prod')
-    const { db = '' } = await gatherManifests({ db: chart }, { values: [join(dir, 'prod.yaml')] })
-    expect(await loadManifests(db)).toMatchObject([
-      { object: { metadata: { name: 'chart-prod' } } },
-    ])
-    rmSync(db, { recursive: true })
-  },
-)
+test.runIf(needsTool('helm'))('helm renders a chart with --values', async () => {
+  const chart = join(dir, 'chart')
+  mkdirSync(join(chart, 'templates'), { recursive: true })
+  writeFileSync(join(chart, 'Chart.yaml'), '{ apiVersion: v2, name: db, version: 1.0.0 }')
+  writeFileSync(
+    join(chart, 'templates/a.yaml'),
+    'apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: {{ .Release.Name }}-{{ .Values.is }}',
+  )
+  writeFileSync(join(dir, 'prod.yaml'), 'is: prod')
+  const { db = '' } = await gatherManifests({ db: chart }, { values: [join(dir, 'prod.yaml')] })
+  expect(await loadManifests(db)).toMatchObject([{ object: { metadata: { name: 'chart-prod' } } }])
+  rmSync(db, { recursive: true })
+})
 
-test.skipIf(spawnSync('helm', ['version']).error)(
+test.runIf(needsTool('helm'))(
   'list and plan accept a setup of the config file whose manifests are a chart',
   () => {
     const { stdout, stderr, status } = bash(`set -e
@@ -83,7 +79,7 @@ test.skipIf(spawnSync('helm', ['version']).error)(
   180_000,
 )
 
-test.skipIf(spawnSync('helm', ['version']).error)(
+test.runIf(needsTool('helm'))(
   'the command of a suite renders its chart with the setting values, and then with --values',
   () => {
     const { stdout, stderr, status } = bash(`set -e

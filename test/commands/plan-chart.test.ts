@@ -2,8 +2,8 @@ import { spawnSync } from 'node:child_process'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { isInstalled } from '../../lib/cli/survey/testing/results.ts'
 import { repositoryOf } from '../../lib/manifests/testing/repository.ts'
+import { needsTool } from '../../lib/std/testing/needs-tool.ts'
 
 const ROOT = join(import.meta.dirname, '../..')
 
@@ -52,7 +52,7 @@ test('plan says where the lab gets each image', { timeout: 120_000 }, () => {
   expect(text).not.toContain('rendered object')
 })
 
-test.skipIf(!isInstalled('helm'))(
+test.runIf(needsTool('helm'))(
   'the command that plan prints for a chart shows whether new values have fixed a risk',
   { timeout: 120_000 },
   () => {

@@ -45,7 +45,7 @@ describe('.ci/run', () => {
     expect(code).toBe(0)
     expect(lines).not.toContain('there is input')
     expect(readFileSync(join(root, 'calls'), 'utf8').trim().split('\n')).toEqual(
-      ['ci', 'test', 'ci', 'run check'].map((call) => `${call} CI=true`),
+      ['ci', 'test', 'ci', 'run test-tools', 'run check'].map((call) => `${call} CI=true`),
     )
   })
 

@@ -4,10 +4,10 @@ import { stringify } from 'yaml'
 import { checkGate } from './gate.ts'
 import { repositoryOf } from '../../manifests/testing/repository.ts'
 import { makeSurvey } from './survey.ts'
-import { exitCodeOf, isInstalled, postgres, rowsOf } from './testing/results.ts'
+import { exitCodeOf, postgres, rowsOf } from './testing/results.ts'
 import { surveyText } from './text.ts'
+import { needsTool } from '../../std/testing/needs-tool.ts'
 
-const hasHelm = isInstalled('helm')
 vi.setConfig({ testTimeout: 120_000 })
 afterEach(() => vi.unstubAllEnvs())
 
@@ -136,7 +136,7 @@ test('an unrendered database fails a gate that checked another, unless it is exc
   expect(exitCodeOf(await makeSurvey({ file: [root], exclude: ['a.yaml'] }))).toBe(0)
 })
 
-test.each([{}, ...(isInstalled('kubectl') ? [{ namePrefix: 'x-' }] : [])])(
+test.each([{}, ...(needsTool('kubectl') ? [{ namePrefix: 'x-' }] : [])])(
   '--exclude leaves out a release that the named kustomization lists (%j)',
   async (changes) => {
     const root = repositoryOf({
@@ -189,7 +189,7 @@ const CHART = {
   ),
 }
 
-test.skipIf(!hasHelm)(
+test.runIf(needsTool('helm'))(
   'a chart is rendered with its own values, with --values, or with those of its release',
   async () => {
     const root = repositoryOf({ ...CHART, 'small.yaml': { count: 1 } })

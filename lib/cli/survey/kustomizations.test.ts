@@ -4,9 +4,9 @@ import { join } from 'node:path'
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest'
 import { repositoryOf } from '../../manifests/testing/repository.ts'
 import { makeSurvey } from './survey.ts'
-import { exitCodeOf, isInstalled, leftOutOf, postgres, rowsOf } from './testing/results.ts'
+import { exitCodeOf, leftOutOf, postgres, rowsOf } from './testing/results.ts'
+import { needsTool } from '../../std/testing/needs-tool.ts'
 
-const canRender = isInstalled('kubectl') || isInstalled('kustomize')
 vi.setConfig({ testTimeout: 120_000 })
 afterEach(() => vi.unstubAllEnvs())
 
@@ -36,7 +36,7 @@ const OVERLAYS = {
   'small/patch.yaml': oneInstance,
 }
 
-test.skipIf(!canRender)(
+test.runIf(needsTool('kubectl'))(
   'each overlay is a source, and its base and components are none',
   async () => {
     const root = repositoryOf(OVERLAYS)
@@ -66,7 +66,7 @@ test("without kustomize, a patched database is can't tell, and no gate passes", 
   expect(exitCodeOf(survey)).toBe(3)
 })
 
-test.skipIf(!canRender)(
+test.runIf(needsTool('kubectl'))(
   'an overlay may name files anywhere in the repository, but none outside',
   async () => {
     const root = repositoryOf({
@@ -89,7 +89,7 @@ test.skipIf(!canRender)(
   },
 )
 
-test.skipIf(!canRender)(
+test.runIf(needsTool('kubectl'))(
   'nothing remote is fetched, and the local part is still surveyed',
   async () => {
     const asked: unknown[] = []
@@ -180,7 +180,7 @@ test("Flux's Kustomizations give a folder its namespace and variables", async ()
   expect(survey.variables).toEqual([])
 })
 
-test.skipIf(!canRender)('the patches of Flux and Argo CD are applied', async () => {
+test.runIf(needsTool('kubectl'))('the patches of Flux and Argo CD are applied', async () => {
   const patches = [{ patch: JSON.stringify(oneInstance) }]
   const source = { repoURL: 'https://example.com/x.git', path: 'base', kustomize: { patches } }
   const root = repositoryOf({
@@ -199,7 +199,7 @@ test.skipIf(!canRender)('the patches of Flux and Argo CD are applied', async () 
   ])
 })
 
-test.skipIf(!canRender)(
+test.runIf(needsTool('kubectl'))(
   'a component that nothing uses is surveyed without what it patches',
   async () => {
     const root = repositoryOf({

@@ -1,4 +1,4 @@
-import { execFileSync, spawn, spawnSync } from 'node:child_process'
+import { execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { readFile, writeFile } from 'node:fs/promises'
 import { createServer as createHttpServer, type Server } from 'node:http'
@@ -12,6 +12,7 @@ import { requestPod } from '../streams/pod-proxy.ts'
 import { openPodStream } from '../streams/pod-stream.ts'
 import { type ShortCertificates, startShortCertificates } from '../testing/short-certificates.ts'
 import { WatchConnection } from '../watch/watch-connection.ts'
+import { needsTool } from '../../std/testing/needs-tool.ts'
 
 /**
  * A TLS server that checks its clients' certificates on each request, as the API server does. It
@@ -177,8 +178,7 @@ test('a server whose certificate is for another name is refused in all ways', as
   })
 })
 
-const hasKubectl = spawnSync('kubectl', ['version', '--client']).status === 0
-test.runIf(hasKubectl).for(['', '/k8s/clusters/c-xyz'])(
+test.runIf(needsTool('kubectl')).for(['', '/k8s/clusters/c-xyz'])(
   'kubectl proxy serves in all ways, at path "%s"',
   async (path) => {
     await clusterWith({ server: `https://127.0.0.1:${port}`, ...named })

@@ -1,9 +1,10 @@
-import { execFileSync, spawnSync } from 'node:child_process'
+import { execFileSync } from 'node:child_process'
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { delimiter, dirname, join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
 import { absoluteKubeconfig, readContext } from './kubeconfig.ts'
+import { needsTool } from '../../std/testing/needs-tool.ts'
 
 const dir = mkdtempSync(join(tmpdir(), 'zonefall-kubeconfig-'))
 afterAll(() => rmSync(dir, { recursive: true }))
@@ -126,9 +127,8 @@ async function asWeRead(kubeconfig: string, name: string): Promise<object> {
 }
 
 const ABSENT = join(dir, 'absent')
-const hasKubectl = spawnSync('kubectl', ['version', '--client']).status === 0
 
-test.runIf(hasKubectl).for([
+test.runIf(needsTool('kubectl')).for([
   [[A], 'files'],
   [[A], 'both'],
   [[A], 'relative'],

@@ -1,15 +1,7 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { existsSync } from 'node:fs'
-import { delimiter, join } from 'node:path'
 import { Readable, Writable } from 'node:stream'
 import { z } from 'zod'
-
-/** Chromium's path, if it is installed. */
-export const CHROMIUM = (process.env['PATH'] ?? '')
-  .split(delimiter)
-  .map((folder) => join(folder, 'chromium'))
-  .find((path) => existsSync(path))
 
 const FLAGS = [
   '--headless',
@@ -40,6 +32,7 @@ export async function openTab(program: string, profile: string): Promise<Tab> {
   const child = spawn(program, [...FLAGS, ...asRoot, `--user-data-dir=${profile}`], {
     stdio: ['ignore', 'ignore', 'ignore', 'pipe', 'pipe'],
   })
+  await once(child, 'spawn')
   const [input, output] = child.stdio.slice(3)
   if (!(input instanceof Writable && output instanceof Readable)) throw new Error('No pipes.')
   const waiting = new Map<unknown, (result: Record<string, unknown>) => void>()

@@ -1,11 +1,6 @@
-import { spawnSync } from 'node:child_process'
 import { PreflightError } from '../../../model/errors.ts'
 import { checkGate, type GateFlags } from '../gate.ts'
 import type { Survey } from '../survey-result.ts'
-
-export function isInstalled(program: string): boolean {
-  return spawnSync(program, ['--help'], { timeout: 60_000 }).status === 0
-}
 
 /** A Cluster of CloudNativePG. With 3 instances it has no risk. */
 export function postgres(name: string, instances: number | string = 3, spec: object = {}): object {
