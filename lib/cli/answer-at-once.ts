@@ -3,17 +3,15 @@ import { writeFile } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
 import { evidentFailure } from '../recognition/evident-failure.ts'
 import { productTitle } from '../recognition/products.ts'
-import { isForOperator } from '../recognition/recognize.ts'
 import { databaseOf } from '../recognition/known-databases.ts'
 import { type RunFacts, summarize } from '../results/summarize.ts'
 import { answerWithoutFault } from '../verdict/run/zone-answer.ts'
+import { unknownFields } from '../manifests/read/known-fields.ts'
 import { imagesIn } from '../manifests/transform/pulls.ts'
 import { AvailabilityError, InconclusiveError } from '../model/errors.ts'
 import type { ScenarioResult } from '../model/scenario.ts'
 import type { ZoneLossAnswer } from '../model/summary.ts'
-import { discover } from '../topology/discover.ts'
-import { viewOfObjects } from '../topology/view-of-objects.ts'
-import { readManifests } from '../project/manifests.ts'
+import { readInventory, readManifests } from '../project/manifests.ts'
 import { toReportJson } from '../report/json.ts'
 import { createReporter } from '../report/terminal.ts'
 import { cleanText } from '../report/text.ts'
@@ -48,11 +46,14 @@ export async function evidentAnswers(
     const facts = databaseOf(setup)
     if (!facts || !existsSync(path)) continue
     const objects = await readManifests(path)
-    const failure = evidentFailure(objects, facts)
+    // The plan names a misspelt field better than the search for servers would.
+    if (objects.some(({ object }) => unknownFields(object).length > 0)) continue
+    const inventory = await readInventory(path)
+    const failure = evidentFailure(inventory, facts)
     if (!failure) continue
     const { survives, cause } = failure
-    const [made] = discover(viewOfObjects(objects.filter(isForOperator)).view)
-    const fix = made?.reading.fixes?.replicate ?? cause.fix
+    const made = inventory.servers.find(({ part, one }) => part.kind !== one.object.kind)
+    const fix = made?.memberOf?.reading.fixes?.replicate ?? cause.fix
     const title = productTitle(facts, imagesIn(objects))
     const answer = answerWithoutFault(title, { survives, cause: { ...cause, fix } })
     answers.push({ ...answer, setup, conditions: [NOT_DEPLOYED] })

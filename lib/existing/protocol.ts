@@ -1,7 +1,6 @@
 import type { V1Container } from '@kubernetes/client-node'
-import { type Server, serversIn } from '../recognition/servers.ts'
+import { containersOf } from '../recognition/servers.ts'
 import { allDatabases } from '../recognition/known-databases.ts'
-import { productOf } from '../recognition/products.ts'
 import type { DatabaseFacts } from '../model/database-facts.ts'
 import { PreflightError } from '../model/errors.ts'
 import { ownFile } from '../std/installation.ts'
@@ -24,7 +23,7 @@ function isClientPort(name: string): boolean {
 
 /** The databases in zonefall's list that its containers look like. */
 export function protocolsOf(candidate: Candidate): DatabaseFacts[] {
-  const all = containersOf(candidate)
+  const all = containersOf(candidate.servers[0], candidate.config)
   if (all.some(({ product, database }) => product?.looksLike && !database)) return []
   const known = prefer(
     all.filter(({ product, database }) => product ?? database),
@@ -42,7 +41,7 @@ export function findProtocol(candidate: Candidate, setup: string, named?: string
   const fitting = allDatabases().filter(({ name }) => name === named)
   const found = named === undefined ? protocolsOf(candidate) : fitting
   const [facts, ...others] = found
-  const shown = containersOf(candidate)
+  const shown = containersOf(candidate.servers[0], candidate.config)
   const { containers = [] } = candidate.servers[0].template.spec ?? {}
   const wishes: readonly ((container: V1Container) => boolean)[] = [
     ({ ports = [] }) => ports.some(({ containerPort }) => containerPort === facts?.port),
@@ -74,17 +73,4 @@ export function findProtocol(candidate: Candidate, setup: string, named?: string
 function portOf({ ports = [] }: V1Container, { port }: DatabaseFacts): number {
   if (ports.some(({ containerPort }) => containerPort === port)) return port
   return ports.find(({ name = '' }) => isClientPort(name))?.containerPort ?? port
-}
-
-/** Recognizes the containers in the same way as those of manifests. */
-function containersOf({ servers: [{ name, template }], config }: Candidate): Server[] {
-  const containers = (template.spec?.containers ?? []).map((one) => {
-    // A setting can turn a product into another, and only `discover` has read the settings.
-    const product = productOf(one.image ?? '')
-    const variant = product?.system.variantOf?.(product, config)
-    return { name: one.name, image: variant ?? one.image, ports: one.ports }
-  })
-  const spec = { template: { spec: { containers } } }
-  const object = { apiVersion: 'apps/v1', kind: 'StatefulSet', metadata: { name }, spec }
-  return containers.length === 0 ? [] : serversIn([{ object, origin: 'the cluster' }])
 }

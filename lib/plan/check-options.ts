@@ -9,7 +9,6 @@ import {
   setupFor,
   workloadOf,
 } from '../recognition/recognize.ts'
-import { foreignOperatorOf } from '../recognition/operators.ts'
 import {
   chosenOperator,
   needsOwnNamespace,
@@ -18,12 +17,10 @@ import {
 } from '../project/chosen-operators.ts'
 import { setupsOf } from '../project/setup-manifests.ts'
 import { AUTO_NAMESPACE } from '../model/target.ts'
-import type { ManifestObject } from '../manifests/manifest-object.ts'
 import { refuseMisspelt } from '../preflight/judges/manifests.ts'
-import type { DatabaseFacts } from '../model/database-facts.ts'
 import { PreflightError } from '../model/errors.ts'
 import type { ScenarioInfo } from '../model/scenario.ts'
-import { readManifests, shippedManifests, UNNAMED } from '../project/manifests.ts'
+import { readInventory, readManifests, shippedManifests, UNNAMED } from '../project/manifests.ts'
 import { currentProject, noManifests } from '../project/project.ts'
 import { nearest } from '../std/nearest.ts'
 import { tellOnce } from '../project/notices.ts'
@@ -42,8 +39,9 @@ export async function nameManifests(
   const { [UNNAMED]: path, ...named } = given
   if (path === undefined) return named
   const full = await existing(path)
-  const objects = await readManifests(full)
-  const facts = recognize(objects)
+  const inventory = await readInventory(full)
+  const { objects } = inventory
+  const facts = recognize(inventory)
   const own = [...currentProject().setups.keys()]
   const name =
     own.find((setup) => namesSetup(filters, setup)) ??
@@ -106,10 +104,16 @@ export async function checkManifests(
     const own = currentProject().setups.get(name)
     if (own) resolved[name] ??= own.manifests
     if (resolved[name] === undefined && !database.setups.includes(name)) throw noManifests(name)
-    const objects = await readManifests(resolved[name] ?? shippedManifests(name), tellOnce)
-    const operator = foreignOperatorOf(objects)
-    if (operator) refuseOtherScenarios(operator, name, selected)
-    else checkWorkload(objects, database)
+    const path = resolved[name] ?? shippedManifests(name)
+    const objects = await readManifests(path, tellOnce)
+    try {
+      const inventory = await readInventory(path)
+      if (inventory.operator) refuseOtherScenarios(inventory.operator, name, selected)
+      else refuseUnfit(workloadOf(inventory, database), database)
+    } catch (error) {
+      refuseMisspelt(objects)
+      throw error
+    }
     if (database.operator && !objects.some(isForOperator)) {
       refuseOperatorScenarios(database.operator, name, selected)
     }
@@ -125,15 +129,6 @@ export function notesOnMissingDatabases(selected: readonly ScenarioInfo[]): stri
       (name) =>
         `The setup ${name} has no manifests, so its scenarios can't ask for a database. To give it one, set databases.${name} in zonefall.config.ts.`,
     )
-}
-
-function checkWorkload(objects: readonly ManifestObject[], database: DatabaseFacts): void {
-  try {
-    refuseUnfit(workloadOf(objects, database), database)
-  } catch (error) {
-    refuseMisspelt(objects)
-    throw error
-  }
 }
 
 /**

@@ -18,7 +18,7 @@ import { IN_ORDER } from '../topology/outlook.ts'
 import { isOrdered } from '../topology/parts.ts'
 import { accessTo } from '../recognition/shown-access.ts'
 import { databaseOf } from '../recognition/known-databases.ts'
-import { foreignOperatorOf } from '../recognition/operators.ts'
+import { type Inventory, inventoryOf } from '../recognition/inventory.ts'
 import { withOperatorsWork } from '../recognition/operators-work.ts'
 import { workloadOf } from '../recognition/recognize.ts'
 import { tellOnce } from '../project/notices.ts'
@@ -69,13 +69,14 @@ export async function planSystem(
   const adapted = await withLabClass(tested.objects, target, cluster)
   for (const change of [...tested.changes, ...adapted.changes]) tellOnce(change)
   const objects = placeManifests(adapted.objects, target, FUTURE_RUN_ID)
-  const operator = foreignOperatorOf(objects)
+  const inventory = inventoryOf(objects)
+  const { operator } = inventory
   if (operator) {
     const { namespace } = target
     const isolated = withOperatorsIsolation(objects, operator, { namespace, runId: FUTURE_RUN_ID })
     const note = `Pods and claims come from ${operator.title}, so their number and cost are unknown.`
     const all = [
-      ...(await copiesOf(objects, namespace, options)),
+      ...(await copiesOf(inventory, namespace, options)),
       ...plannedObjects(isolated, namespace, tested.made),
       {
         kind: 'Secret',
@@ -88,7 +89,7 @@ export async function planSystem(
     return { system, objects: all, pods: ['*'], volumes: [] }
   }
   const database = databaseOf(system) ?? { port: 0, title: system }
-  const workload = workloadOf(objects, database, target.namespace)
+  const workload = workloadOf(inventory, database, target.namespace)
   const login = { setup: system, given: options.access }
   const { secrets } = accessTo(objects, workload, database, login)
   const pods = podsOf(workload, workload.replicas)
@@ -113,7 +114,7 @@ export async function planSystem(
       ...secrets.map(({ kind, metadata: { name } }) => {
         return { kind, name, namespace: target.namespace }
       }),
-      ...(await copiesOf(objects, target.namespace, options)),
+      ...(await copiesOf(inventory, target.namespace, options)),
       ...plannedObjects(objects, target.namespace, tested.made),
       ...claims,
     ],
@@ -127,11 +128,11 @@ export async function planSystem(
  * copy.
  */
 async function copiesOf(
-  objects: readonly ManifestObject[],
+  { objects, operator }: Inventory,
   namespace: string,
   { cluster, access, home }: Pick<Parameters<typeof planSystem>[2], 'cluster' | 'access' | 'home'>,
 ): Promise<PlannedObject[]> {
-  const needed = neededObjects(objects, access)
+  const needed = neededObjects(objects, access, operator)
   if (!cluster) {
     const copied = needed.filter(({ kind }) => kind === 'Secret' || kind === 'ConfigMap')
     return copied.map(({ kind, name }) => ({ kind, name, namespace }))

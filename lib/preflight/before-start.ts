@@ -1,6 +1,6 @@
 import { accessTo } from '../recognition/shown-access.ts'
 import { databaseOf } from '../recognition/known-databases.ts'
-import { foreignOperatorOf, missingOperator } from '../recognition/operators.ts'
+import { missingOperator } from '../recognition/operators.ts'
 import { workloadOf } from '../recognition/recognize.ts'
 import type { AccessBySystem } from '../model/database-access.ts'
 import { PreflightError } from '../model/errors.ts'
@@ -9,7 +9,7 @@ import type { Target } from '../targets/target.ts'
 import { type NeededObject, neededObjects } from './secrets/needed-secrets.ts'
 import { withTestSecrets } from './secrets/test-secrets.ts'
 import { chosenOperator } from '../project/chosen-operators.ts'
-import { setupManifests, setupsOf } from '../project/setup-manifests.ts'
+import { setupInventory, setupsOf } from '../project/setup-manifests.ts'
 import { tellOnce } from '../project/notices.ts'
 import type { ManifestObject } from '../manifests/manifest-object.ts'
 import { type CustomFault, customFaultsOf } from '../model/custom-fault.ts'
@@ -46,8 +46,10 @@ export async function checkBeforeStart(
   }
   for (const setup of setupsOf(chosen.scenarios)) {
     const given = access[setup]
-    const written = await setupManifests(setup, chosen.manifests)
-    const { objects, problems } = withTestSecrets(written, { kind }, { access: given })
+    const written = await setupInventory(setup, chosen.manifests)
+    // Its operator may make any object or key.
+    if (written.operator) continue
+    const { objects, problems } = withTestSecrets(written.objects, { kind }, { access: given })
     if (problems[0] !== undefined) {
       throw new PreflightError(problems[0], {
         hint: 'Put a plain Secret of that name, with values for the test, in its place.',
@@ -57,8 +59,6 @@ export async function checkBeforeStart(
     // Somebody may have put them into a lab that is up.
     if (kind === 'lab' && missing.length > 0 && !(await findRunningLab()))
       refuseMissing(missing, objects)
-    // Its operator may make any object or key.
-    if (foreignOperatorOf(objects)) continue
     refuseLackingKeys(objects, given)
     if (setup in chosen.manifests) {
       const own = chosen.scenarios.filter(({ id }) => setupOfId(id) === setup)
@@ -67,8 +67,8 @@ export async function checkBeforeStart(
     }
     const database = databaseOf(setup)
     if (!database || objects.length === 0) continue
-    accessTo(objects, workloadOf(objects, database), database, { setup, given })
-    const note = noteOnMissingTls(objects, database, { setup, given })
+    accessTo(objects, workloadOf(written, database), database, { setup, given })
+    const note = noteOnMissingTls({ ...written, objects }, database, { setup, given })
     if (note !== undefined) tellOnce(note)
   }
 }

@@ -1,8 +1,8 @@
-import { type ForeignOperator, foreignOperatorOf } from '../recognition/operators.ts'
+import type { ForeignOperator } from '../recognition/operators.ts'
 import type { Operator } from '../model/database-facts.ts'
 import { PreflightError } from '../model/errors.ts'
 import type { ScenarioInfo } from '../model/scenario.ts'
-import { setupManifests, setupsOf } from './setup-manifests.ts'
+import { setupInventory, setupsOf } from './setup-manifests.ts'
 
 /** The first object in the scenarios' manifests whose pods zonefall can't foresee. */
 export async function chosenOperator(
@@ -10,8 +10,8 @@ export async function chosenOperator(
   manifests: Readonly<Record<string, string>>,
 ): Promise<ForeignOperator | undefined> {
   for (const setup of setupsOf(scenarios).filter((name) => name in manifests)) {
-    const found = foreignOperatorOf(await setupManifests(setup, manifests))
-    if (found) return found
+    const { operator } = await setupInventory(setup, manifests)
+    if (operator) return operator
   }
   return undefined
 }

@@ -4,10 +4,12 @@ import { loadManifests, nameOf } from '../manifests/manifests.ts'
 import type { ManifestObject } from '../manifests/manifest-object.ts'
 import { refuseInvalidNames } from '../manifests/read/invalid-names.ts'
 import { imageWarnings } from '../recognition/image-warnings.ts'
+import { type Inventory, inventoryOf } from '../recognition/inventory.ts'
 import { PACKAGE_ROOT } from '../std/installation.ts'
 
 interface Loaded extends Adapted {
   readonly notices: readonly string[]
+  inventory?: Inventory
 }
 
 let cache: Map<string, Promise<Loaded>> | undefined
@@ -30,6 +32,16 @@ export async function readManifests(
   const { objects, notices, changes } = await cached(path)
   for (const notice of [...notices, ...changes]) tell?.(notice)
   return structuredClone([...objects])
+}
+
+/**
+ * What the manifests hold. They are searched once, and all callers share the result.
+ *
+ * @throws PreflightError for a field of the wrong type
+ */
+export async function readInventory(path: string): Promise<Inventory> {
+  const loaded = await cached(path)
+  return (loaded.inventory ??= inventoryOf(loaded.objects))
 }
 
 /** What `readManifests` changes in the manifests of each setup. */

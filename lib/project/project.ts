@@ -10,7 +10,7 @@ import { recognize } from '../recognition/recognize.ts'
 import { CLIENT_SETTINGS, type DatabaseFacts } from '../model/database-facts.ts'
 import { PreflightError } from '../model/errors.ts'
 import { nearest } from '../std/nearest.ts'
-import { cacheManifests, readManifests } from './manifests.ts'
+import { cacheManifests, readInventory } from './manifests.ts'
 import { projectRoot } from './root.ts'
 import { scenarioFiles } from './scenario-files.ts'
 
@@ -106,7 +106,7 @@ async function loadSetup(name: string, path: string, named?: DatabaseFacts): Pro
   if (!existsSync(manifests)) {
     throw new PreflightError(`The manifests of ${name}: there is no file or folder ${manifests}.`)
   }
-  return { name, manifests, database: named ?? recognize(await readManifests(manifests), name) }
+  return { name, manifests, database: named ?? recognize(await readInventory(manifests), name) }
 }
 
 /** A misspelled name must not leave the run with zonefall's own manifests. */

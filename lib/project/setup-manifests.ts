@@ -1,7 +1,9 @@
-import { stat } from 'node:fs/promises'
+import { existsSync } from 'node:fs'
 import type { ManifestObject } from '../manifests/manifest-object.ts'
 import type { ScenarioInfo } from '../model/scenario.ts'
-import { readManifests, shippedManifests } from './manifests.ts'
+import type { Inventory } from '../recognition/inventory.ts'
+import { databaseOf } from '../recognition/known-databases.ts'
+import { readInventory, readManifests, shippedManifests } from './manifests.ts'
 import { setupOfId } from '../model/run-time.ts'
 
 /** The setups that these scenarios deploy, by the names of their folders. */
@@ -19,9 +21,15 @@ export async function setupManifests(
   given: Readonly<Record<string, string>>,
 ): Promise<ManifestObject[]> {
   const path = given[setup] ?? shippedManifests(setup)
-  const isThere = await stat(path).then(
-    () => true,
-    () => false,
-  )
-  return isThere ? readManifests(path) : []
+  return existsSync(path) ? readManifests(path) : []
+}
+
+/** What the manifests of a setup hold; see `setupManifests`. */
+export async function setupInventory(
+  setup: string,
+  given: Readonly<Record<string, string>>,
+): Promise<Inventory> {
+  const path = given[setup] ?? shippedManifests(setup)
+  if (databaseOf(setup) && existsSync(path)) return readInventory(path)
+  return { objects: await setupManifests(setup, given), servers: [], operator: undefined }
 }

@@ -6,10 +6,11 @@ import type { ManifestObject } from '../manifests/manifest-object.ts'
 import { INSTALL_ROOT } from '../std/installation.ts'
 import { evidentFailure } from './evident-failure.ts'
 import { recognize } from './recognize.ts'
+import { inventoryOf } from './inventory.ts'
 import { cluster, object, servers } from './testing/objects.ts'
 
 const causeOf = (objects: readonly ManifestObject[]): string | undefined =>
-  evidentFailure(objects, recognize(objects))?.cause.id
+  evidentFailure(inventoryOf(objects), recognize(inventoryOf(objects)))?.cause.id
 const mysql = (options?: Parameters<typeof servers>[2]): ManifestObject[] =>
   servers('mysql:8.4', 3306, options)
 const CLIENT = 'spec: { containers: [{ name: c, image: mysql, command: [sleep, "9"] }] }'

@@ -16,11 +16,10 @@ import { causeOf } from '../rules/findings.ts'
 import { SINGLE_POD } from '../rules/recovery-rules.ts'
 import { allSystems } from '../topology/catalog.ts'
 import type { StockImage } from '../topology/system.ts'
-import { discoverServers, serversOf } from './discover-servers.ts'
+import type { Inventory, Server } from './inventory.ts'
 import { systemOf } from './known-databases.ts'
 import { manifestText } from './manifest-text.ts'
-import { foreignOperatorOf } from './operators.ts'
-import type { Server } from './servers.ts'
+import { serversOf } from './servers.ts'
 
 /** Images with only a shell and its tools. */
 const TOOLS = /^library\/(busybox|alpine)$/
@@ -37,13 +36,12 @@ const HIDDEN =
  * or nothing makes its servers replicate. If they are only prepared for it, the answer is unknown.
  */
 export function evidentFailure(
-  objects: readonly ManifestObject[],
+  { objects, servers: all, operator }: Inventory,
   facts: Pick<DatabaseFacts, 'name' | 'port' | 'title'>,
 ): EvidentFailure | undefined {
-  if (foreignOperatorOf(objects)) return undefined
+  if (operator) return undefined
   // `replica: 3` is a typo to refuse, not one server.
   if (objects.some(({ object }) => unknownFields(object).length > 0)) return undefined
-  const all = discoverServers(objects)
   const servers = serversOf(all, facts).filter(({ replicas }) => replicas > 0)
   const count = servers.reduce((sum, { replicas }) => sum + replicas, 0)
   const names = servers.map(({ one }) => one.object.metadata.name).join(', ')

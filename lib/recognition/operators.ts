@@ -2,7 +2,7 @@ import { isBuiltIn } from '../manifests/read/known-fields.ts'
 import type { ManifestObject } from '../manifests/manifest-object.ts'
 import { PreflightError } from '../model/errors.ts'
 import { allOperators, allSystems, resourceOf } from '../topology/catalog.ts'
-import { serversIn } from './servers.ts'
+import type { ServerContainer } from './servers.ts'
 
 /** An object from which an operator makes the database, in a way that zonefall can't foresee. */
 export interface ForeignOperator {
@@ -20,7 +20,10 @@ const ACCESSORY =
   /(Secret|Store|Certificate|Issuer|Monitor|Rule|Policy|Route|User|Grant|Backup|Config|Catalog|Pooler)$/
 
 /** Undefined if the manifests show the database's pods, or have no object for an operator. */
-export function foreignOperatorOf(objects: readonly ManifestObject[]): ForeignOperator | undefined {
+export function operatorAmong(
+  objects: readonly ManifestObject[],
+  servers: readonly ServerContainer[],
+): ForeignOperator | undefined {
   if (objects.some(({ object }) => resourceOf(object)?.makesServers)) return undefined
   const found = objects
     .filter(({ object }) => !isBuiltIn(object) && !ACCESSORY.test(object.kind ?? ''))
@@ -28,9 +31,9 @@ export function foreignOperatorOf(objects: readonly ManifestObject[]): ForeignOp
     .map(describe)
   if (found.length === 0) return undefined
   // A pod with the server's image but without a port is a client.
-  const sets = serversIn(objects).filter(
-    ({ one, database, ports }) =>
-      one.object.kind === 'StatefulSet' || (database !== undefined && ports.length > 0),
+  const sets = servers.filter(
+    ({ part, database, ports }) =>
+      part.kind === 'StatefulSet' || (database !== undefined && ports.length > 0),
   )
   if (sets.some(({ database, product }) => database && !product?.isAuxiliary)) return undefined
   const known = found.find(({ install }) => install !== undefined)

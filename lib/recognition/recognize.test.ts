@@ -10,6 +10,7 @@ import { postgresqlFacts } from '../databases/postgresql/facts.ts'
 import { valkeyClusterFacts } from '../databases/valkey-cluster/facts.ts'
 import { productTitle } from './products.ts'
 import { neededOnLab, recognize, refuseUnfit, setupFor, workloadOf } from './recognize.ts'
+import { inventoryOf } from './inventory.ts'
 import { cluster, object, servers } from './testing/objects.ts'
 
 test.for([
@@ -22,7 +23,7 @@ test.for([
   ['postgresql-sync', 'postgresql'],
 ] as const)('the manifests of %s are for %s', async ([folder, name]) => {
   const objects = await loadManifests(join(INSTALL_ROOT, 'manifests', folder))
-  expect(recognize(objects).name).toBe(name)
+  expect(recognize(inventoryOf(objects)).name).toBe(name)
 })
 
 const setWith = (container: string) =>
@@ -41,14 +42,16 @@ spec:
 test('a database is recognized by its port, or by the name of its image', () => {
   const byPort =
     '{ name: db, image: registry.example.com/ring:1, ports: [{ containerPort: 9042 }] }'
-  expect(recognize(setWith(byPort)).name).toBe('cassandra')
-  expect(recognize(setWith('{ name: db, image: bitnami/mysql:8.0 }')).name).toBe('mysql')
+  expect(recognize(inventoryOf(setWith(byPort))).name).toBe('cassandra')
+  expect(recognize(inventoryOf(setWith('{ name: db, image: bitnami/mysql:8.0 }'))).name).toBe(
+    'mysql',
+  )
 })
 
 test('an unknown database is refused, with its images and ports', () => {
   const graph = '{ name: db, image: "neo4j:5", ports: [{ containerPort: 7687 }] }'
-  expect(() => recognize(setWith(graph))).toThrow(/Images: neo4j:5\. Ports: 7687\./)
-  expect(() => recognize(setWith(graph))).toThrow(
+  expect(() => recognize(inventoryOf(setWith(graph)))).toThrow(/Images: neo4j:5\. Ports: 7687\./)
+  expect(() => recognize(inventoryOf(setWith(graph)))).toThrow(
     expect.objectContaining({ hint: expect.stringContaining('Cassandra (port 9042)') }),
   )
 })
@@ -78,7 +81,7 @@ spec: ${spec}
 
 test('a Cluster of CloudNativePG is read as what the operator makes of it', () => {
   const spec = '{ instances: 3, storage: { storageClass: fast }, walStorage: { size: 2Gi } }'
-  const workload = workloadOf(clusterWith(spec), postgresqlFacts)
+  const workload = workloadOf(inventoryOf(clusterWith(spec)), postgresqlFacts)
   expect(workload).toMatchObject({ owner: 'Cluster', container: 'postgres', replicas: 3 })
   expect(podsOf(workload, 2)).toMatchObject([
     { name: 'pg-1', claims: [{ name: 'pg-1', storageClass: 'fast' }, { name: 'pg-1-wal' }] },
@@ -97,7 +100,7 @@ test('the lab gets CloudNativePG for every Cluster, whatever its image is', () =
 
 test('a null in a Cluster is a field without a value', () => {
   const objects = cluster('instances: 3, postgresql: null, bootstrap: { initdb: null }')
-  expect(workloadOf(objects, postgresqlFacts).replicas).toBe(3)
+  expect(workloadOf(inventoryOf(objects), postgresqlFacts).replicas).toBe(3)
 })
 
 test.for([
@@ -106,9 +109,12 @@ test.for([
   ['example.com/ours:1', 5432, 'postgresql', 'PostgreSQL'],
 ] as const)('%s in a StatefulSet is accepted, under its own name', ([image, port, name, title]) => {
   const objects = servers(image, port)
-  const facts = recognize(objects)
+  const facts = recognize(inventoryOf(objects))
   expect([facts.name, productTitle(facts, [image])]).toEqual([name, title])
-  expect(workloadOf(objects, facts)).toMatchObject({ owner: 'StatefulSet', replicas: 3 })
+  expect(workloadOf(inventoryOf(objects), facts)).toMatchObject({
+    owner: 'StatefulSet',
+    replicas: 3,
+  })
 })
 
 test.for([
@@ -119,12 +125,14 @@ test.for([
   ['a store for elections', servers('quay.io/coreos/etcd:v3', 2379, { name: 'store' })],
 ] as const)('%s is not a server of the database', ([, other]) => {
   const objects = [...other, ...servers('postgres:17', 5432)]
-  expect(workloadOf(objects, recognize(objects)).sets).toMatchObject([{ statefulSet: 'db' }])
+  expect(workloadOf(inventoryOf(objects), recognize(inventoryOf(objects))).sets).toMatchObject([
+    { statefulSet: 'db' },
+  ])
 })
 
 test('of two databases, the user must choose', () => {
   const objects = [...servers('postgres:17', 5432), ...servers('mysql:8', 3306, { name: 'b' })]
-  expect(() => recognize(objects)).toThrow('several databases: PostgreSQL, MySQL.')
+  expect(() => recognize(inventoryOf(objects))).toThrow('several databases: PostgreSQL, MySQL.')
 })
 
 test.for([
@@ -134,8 +142,8 @@ test.for([
 ] as const)(
   '%s is named as what it is, even if the user says otherwise',
   ([image, facts, text]) => {
-    expect(() => recognize(servers(image, facts.port))).toThrow(text)
-    expect(() => workloadOf(servers(image, facts.port), facts)).toThrow(text)
+    expect(() => recognize(inventoryOf(servers(image, facts.port)))).toThrow(text)
+    expect(() => workloadOf(inventoryOf(servers(image, facts.port)), facts)).toThrow(text)
   },
 )
 
@@ -148,14 +156,14 @@ test.for([
     ...servers('example.com/app', 80, { kind: 'Deployment' }),
     ...object(api, kind, 'shop'),
   ]
-  expect(recognize(objects).name).toBe(name)
-  expect(() => workloadOf(objects, recognize(objects))).toThrow(
+  expect(recognize(inventoryOf(objects)).name).toBe(name)
+  expect(() => workloadOf(inventoryOf(objects), recognize(inventoryOf(objects)))).toThrow(
     expect.objectContaining({ hint: expect.stringContaining(hint) }),
   )
 })
 
 test('nobody is told to install an operator for a product without a driver', () => {
-  expect(() => recognize(object('pingcap.com/v1alpha1', 'TidbCluster', 'db'))).toThrow(
+  expect(() => recognize(inventoryOf(object('pingcap.com/v1alpha1', 'TidbCluster', 'db')))).toThrow(
     'TidbCluster db is TiDB, not MySQL. zonefall has no built-in driver for it.',
   )
 })
@@ -165,7 +173,9 @@ test.for(['', 'selector: { app: db, role: primary }'])(
   (selector) => {
     const service = object('v1', 'Service', 'db', `spec: { ports: [{ port: 5432 }], ${selector} }`)
     const objects = [...servers('patroni', 5432).slice(0, 1), ...service]
-    expect(workloadOf(objects, postgresqlFacts).services).toMatchObject([{ name: 'db' }])
+    expect(workloadOf(inventoryOf(objects), postgresqlFacts).services).toMatchObject([
+      { name: 'db' },
+    ])
     expect(setupFor(objects, postgresqlFacts)).toBe('patroni')
   },
 )
@@ -177,10 +187,12 @@ test('a Cluster of CloudNativePG does not run as patroni because of an image bes
 
 test('Redis in cluster mode is not taken for a primary with replicas', () => {
   const objects = servers('redis:7', 6379, { container: 'args: [--cluster-enabled, "yes"]' })
-  expect(recognize(objects).name).toBe('valkey-cluster')
-  expect(recognize(servers('redis:7', 6379)).name).toBe('valkey')
+  expect(recognize(inventoryOf(objects)).name).toBe('valkey-cluster')
+  expect(recognize(inventoryOf(servers('redis:7', 6379))).name).toBe('valkey')
   const both = [...objects, ...servers('redis:7', 6379, { name: 'cache' })]
-  expect(workloadOf(both, recognize(objects)).sets).toMatchObject([{ statefulSet: 'db' }])
+  expect(workloadOf(inventoryOf(both), recognize(inventoryOf(objects))).sets).toMatchObject([
+    { statefulSet: 'db' },
+  ])
 })
 
 test.for([
@@ -191,7 +203,7 @@ test.for([
     ...servers('mariadb', 3306),
     ...object('v1', 'ConfigMap', 'db', `data: { my.cnf: "${text}" }`),
   ]
-  expect(setupFor(objects, recognize(objects))).toBe(setup)
+  expect(setupFor(objects, recognize(inventoryOf(objects)))).toBe(setup)
 })
 
 /** A StatefulSet of MongoDB behind the Service `db`. */
@@ -208,8 +220,8 @@ test('two replica sets that share a Service are two databases, as for survey', (
     ...mongo('db', 'args: [--replSet, a]'),
     ...mongo('more', `args: [--replSet, ${other}]`),
   ]
-  expect(workloadOf(objects('a'), mongodbFacts).replicas).toBe(6)
-  expect(() => workloadOf(objects('b'), mongodbFacts)).toThrow(
+  expect(workloadOf(inventoryOf(objects('a')), mongodbFacts).replicas).toBe(6)
+  expect(() => workloadOf(inventoryOf(objects('b')), mongodbFacts)).toThrow(
     'have 2 databases of MongoDB: db, more.',
   )
 })
@@ -217,7 +229,7 @@ test('two replica sets that share a Service are two databases, as for survey', (
 test('an arbitrator that only its command shows is no server, as for survey', () => {
   const third = servers('mariadb:11', 3306, { name: 'third', container: 'command: [garbd]' })
   const objects = [...servers('mariadb:11', 3306), ...third]
-  expect(workloadOf(objects, mysqlFacts).sets).toMatchObject([{ statefulSet: 'db' }])
+  expect(workloadOf(inventoryOf(objects), mysqlFacts).sets).toMatchObject([{ statefulSet: 'db' }])
 })
 
 const clustered = (...names: string[]) =>
@@ -228,7 +240,7 @@ const clustered = (...names: string[]) =>
 test.for([[['db-0', 'db-1', 'db-2']], [['db-leader', 'db-follower']]] as const)(
   'the StatefulSets %j of one cluster may each have their own Service',
   ([names]) => {
-    const workload = workloadOf(clustered(...names), valkeyClusterFacts)
+    const workload = workloadOf(inventoryOf(clustered(...names)), valkeyClusterFacts)
     expect(workload.replicas).toBe(names.length * 3)
     expect(names.map((name) => hostOf(workload, `${name}-1`))).toEqual(
       names.map((name) => `${name}-1.${name}`),
@@ -239,11 +251,15 @@ test.for([[['db-0', 'db-1', 'db-2']], [['db-leader', 'db-follower']]] as const)(
 test.for([[['carts', 'sessions']], [['db-0', 'db-1', 'db-2', 'sessions']]] as const)(
   'the unrelated clusters %j are refused',
   ([names]) => {
-    expect(() => workloadOf(clustered(...names), valkeyClusterFacts)).toThrow('not of one database')
+    expect(() => workloadOf(inventoryOf(clustered(...names)), valkeyClusterFacts)).toThrow(
+      'not of one database',
+    )
   },
 )
 
 test('the StatefulSets of a ring must share their Service', () => {
   const objects = ['db', 'db-data'].flatMap((name) => servers('cassandra:5.0', 9042, { name }))
-  expect(() => workloadOf(objects, cassandraFacts)).toThrow('their serviceName is db and db-data')
+  expect(() => workloadOf(inventoryOf(objects), cassandraFacts)).toThrow(
+    'their serviceName is db and db-data',
+  )
 })

@@ -7,13 +7,13 @@ import { imageOf } from '../server-config/pod-config.ts'
 import { ownFile } from '../std/installation.ts'
 import { prefer } from '../std/prefer.ts'
 import { allSystems, resourceOf } from '../topology/catalog.ts'
-import { discoverServers, serversOf } from './discover-servers.ts'
+import type { Inventory, Server } from './inventory.ts'
 import { allDatabases, systemOf } from './known-databases.ts'
 import { manifestText } from './manifest-text.ts'
-import { type ForeignOperator, foreignOperatorOf, missingOperator } from './operators.ts'
+import { type ForeignOperator, missingOperator } from './operators.ts'
 import { withOperatorsWork } from './operators-work.ts'
 import { type Product, productOf } from './products.ts'
-import type { Server } from './servers.ts'
+import { serversOf } from './servers.ts'
 
 /** Whether an operator makes the database's pods from this object, in a way that zonefall can foresee. */
 export function isForOperator({ object }: ManifestObject): boolean {
@@ -51,13 +51,11 @@ export function poolerImages(objects: readonly ManifestObject[]): string[] {
  *   product that only looks like the right one
  */
 export function workloadOf(
-  objects: readonly ManifestObject[],
+  { objects, servers: all, operator }: Inventory,
   facts: Pick<DatabaseFacts, 'port' | 'title'>,
   defaultNamespace?: string,
 ): Workload {
-  const foreign = foreignOperatorOf(objects)
-  if (foreign) throw missingOperator(foreign, 'cluster')
-  const all = discoverServers(objects)
+  if (operator) throw missingOperator(operator, 'cluster')
   const servers = serversOf(all, facts).filter(({ one }) => one.object.kind === 'StatefulSet')
   const lookalike = all.find(({ product, database }) => product?.looksLike && !database)
   if (servers.length === 0 && lookalike?.product) throw noDriver(lookalike.one, lookalike.product)
@@ -94,10 +92,8 @@ export function workloadOf(
  * @param setup the name that the user gave them, if any
  * @throws PreflightError if the manifests fit no database, or several
  */
-export function recognize(objects: readonly ManifestObject[], setup?: string): DatabaseFacts {
-  const foreign = foreignOperatorOf(objects)
-  if (foreign) return databaseOfOperator(foreign, setup)
-  const all = discoverServers(objects)
+export function recognize({ servers: all, operator }: Inventory, setup?: string): DatabaseFacts {
+  if (operator) return databaseOfOperator(operator, setup)
   const wishes: readonly ((server: Server) => boolean)[] = [
     ({ product, database }) => !(product ?? productOf(database?.name ?? ''))?.isAuxiliary,
     ({ database }) => database !== undefined,

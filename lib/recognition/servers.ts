@@ -1,38 +1,22 @@
-import type { V1PodTemplateSpec } from '@kubernetes/client-node'
-import { z } from 'zod'
+import type { V1Container, V1Service } from '@kubernetes/client-node'
 import { PROXY_IMAGE } from '../manifests/workload/database-sets.ts'
-import type { ManifestObject } from '../manifests/manifest-object.ts'
 import { textsIn } from '../manifests/without-nulls.ts'
-import {
-  type Container,
-  maySelect,
-  parse,
-  serviceSchema,
-  statefulSetSchema,
-} from '../manifests/workload/workload-schema.ts'
+import { maySelect } from '../manifests/workload/workload-schema.ts'
 import type { DatabaseFacts } from '../model/database-facts.ts'
-import { Configuration } from '../server-config/configuration.ts'
-import { imageOf, podConfigOf } from '../server-config/pod-config.ts'
-import { configMapsIn } from './config-maps.ts'
+import type { Configuration } from '../server-config/configuration.ts'
+import { imageOf } from '../server-config/pod-config.ts'
 import { parseScript } from '../server-config/shell.ts'
 import { prefer } from '../std/prefer.ts'
 import { allSystems } from '../topology/catalog.ts'
+import type { Part } from '../topology/parts.ts'
+import { labelsOf } from '../topology/settings.ts'
 import { allDatabases } from './known-databases.ts'
 import { type Product, productOf } from './products.ts'
 
-const templateSchema = statefulSetSchema.shape.spec.shape.template
-const controllerSchema = z.looseObject({
-  spec: z.looseObject({ replicas: z.number().default(1), template: templateSchema }),
-})
-type Template = z.infer<typeof templateSchema>
-
-/** A container of the manifests that may keep data, and what it looks like. */
-export interface Server {
-  /** The object that makes its pods. */
-  readonly one: ManifestObject
-  readonly replicas: number
-  readonly template: Template
-  readonly container: Container
+/** A container of a workload that may keep data, and what it looks like. */
+export interface ServerContainer {
+  readonly part: Part
+  readonly container: V1Container
   /** Those that it declares, or else those that Services lead to. */
   readonly ports: readonly number[]
   readonly product: Product | undefined
@@ -41,61 +25,62 @@ export interface Server {
   readonly isWitness: boolean
 }
 
-const RUNS_PODS = /^(StatefulSet|Deployment|ReplicaSet|ReplicationController|Pod)$/
 const TOOL_IMAGE = /exporter|proxy|operator|admin|express|commander|insight|reaper|backup/
+/** `discover` knows no roles of a user's own database, so a name counts too. */
 const WITNESS = /(^|-)(arb(iter)?|garbd?|sentinels?|witness)$/
 
-/** @throws PreflightError for a workload or a Service that is not understood */
-export function serversIn(objects: readonly ManifestObject[]): Server[] {
-  const services = objects
-    .filter(({ object }) => object.kind === 'Service' && object.apiVersion === 'v1')
-    .map((one) => parse(serviceSchema, one).spec)
-  return objects.flatMap((one) => {
-    const { kind = '' } = one.object
-    if (!RUNS_PODS.test(kind)) return []
-    const { replicas, template } =
-      kind === 'Pod'
-        ? { replicas: 1, template: parse(templateSchema, one) }
-        : parse(controllerSchema, one).spec
-    const served = services
-      .filter(({ selector = {} }) => maySelect(selector, template.metadata?.labels ?? {}))
-      .flatMap(({ ports = [] }) => ports.map(({ port, targetPort = port }) => targetPort))
-      .filter((port) => typeof port === 'number')
-    const all = template.spec.containers.flatMap(declaredPorts)
-    return template.spec.containers.flatMap((container): Server[] => {
-      const { image = '', command, args } = container
-      if (PROXY_IMAGE.test(image) || TOOL_IMAGE.test(imageOf({ image }))) return []
-      const declared = declaredPorts(container)
-      const ports = declared.length > 0 ? declared : served.filter((port) => !all.includes(port))
-      const product = productIn(container, template, objects)
-      const hasClaim = template.spec.volumes?.some((volume) => 'persistentVolumeClaim' in volume)
-      // A client has the server's image and a command of its own. A proxy has only the port.
-      const isStarted = command === undefined || startsServer(textsIn([command, args]), product)
-      const isServer = product ? ports.length > 0 || isStarted : hasClaim
-      if (kind !== 'StatefulSet' && !isServer) return []
-      const database = databaseFor(image, ports, product)
-      const isWitness = namesOf(one, template, container).some((name) => WITNESS.test(name))
-      return [{ one, replicas, template, container, ports, product, database, isWitness }]
-    })
+/** Which protocol each container of a discovered workload speaks, in files or in a cluster. */
+export function containersOf(
+  part: Part,
+  config: Configuration,
+  services: readonly V1Service[] = [],
+): ServerContainer[] {
+  const { containers = [] } = part.template.spec ?? {}
+  const all = containers.flatMap(declaredPorts)
+  const served = services
+    .filter(({ spec }) => maySelect(spec?.selector ?? {}, labelsOf(part)))
+    .flatMap(({ spec }) => spec?.ports ?? [])
+    .map(({ port, targetPort = port }) => targetPort)
+    .filter((port) => typeof port === 'number')
+  return containers.flatMap((container): ServerContainer[] => {
+    const { image = '' } = container
+    if (PROXY_IMAGE.test(image) || TOOL_IMAGE.test(imageOf({ image }))) return []
+    const declared = declaredPorts(container)
+    const ports = declared.length > 0 ? declared : served.filter((port) => !all.includes(port))
+    const product = productIn(image, config)
+    const database = databaseFor(image, ports, product)
+    const isWitness = namesOf(part, container).some((name) => WITNESS.test(name))
+    return [{ part, container, ports, product, database, isWitness }]
   })
 }
 
+/** A client has the server's image and a command of its own. A proxy has only the port. */
+export function isServer({ part, container, ports, product }: ServerContainer): boolean {
+  if (!product) return part.isStateful
+  const { command, args } = container
+  return (
+    ports.length > 0 || command === undefined || startsServer(textsIn([command, args]), product)
+  )
+}
+
+/** The servers with the data that speak a database's protocol, one for each workload. */
+export function serversOf<T extends ServerContainer>(
+  all: readonly T[],
+  { port, title }: Pick<DatabaseFacts, 'port' | 'title'>,
+): T[] {
+  const speaking = all.filter(({ database }) => database?.port === port)
+  const own = prefer(speaking, ({ database }) => database?.title === title)
+  const listening = prefer(own, ({ ports }) => ports.includes(port))
+  const withData = prefer(listening, ({ isWitness }) => !isWitness)
+  return [...Map.groupBy(withData, ({ part }) => part).values()].flatMap((containers) =>
+    prefer(containers, ({ product }) => product !== undefined).slice(0, 1),
+  )
+}
+
 /** One setting can turn a product into another. */
-function productIn(
-  { image = '' }: Container,
-  template: Template,
-  objects: readonly ManifestObject[],
-): Product | undefined {
+function productIn(image: string, config: Configuration): Product | undefined {
   const product = productOf(image)
-  if (!product?.system.variantOf) return product
-  const pod: V1PodTemplateSpec = JSON.parse(
-    JSON.stringify(template),
-    (_key, value: unknown) => value ?? undefined,
-  )
-  const variant = product.system.variantOf(
-    product,
-    new Configuration([podConfigOf('', pod, configMapsIn(objects))]),
-  )
+  const variant = product?.system.variantOf?.(product, config)
   return variant === undefined ? product : productOf(variant)
 }
 
@@ -106,16 +91,14 @@ function startsServer(words: readonly string[], product: Product | undefined): b
   )
 }
 
-function declaredPorts({ ports = [] }: Container): number[] {
+function declaredPorts({ ports = [] }: V1Container): number[] {
   return ports.flatMap(({ containerPort }) => containerPort ?? [])
 }
 
-function namesOf({ object }: ManifestObject, { metadata }: Template, own: Container): string[] {
-  const roles = Object.entries(metadata?.labels ?? {}).filter(([key]) =>
-    /(component|role)$/.test(key),
-  )
+function namesOf(part: Part, own: V1Container): string[] {
+  const roles = Object.entries(labelsOf(part)).filter(([key]) => /(component|role)$/.test(key))
   const modes = (own.env ?? []).filter(({ name }) => name.endsWith('_MODE'))
-  return textsIn([object.metadata.name, own.name, roles, modes])
+  return textsIn([part.name, own.name, roles, modes])
 }
 
 function databaseFor(

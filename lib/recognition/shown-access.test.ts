@@ -10,6 +10,7 @@ import { mysqlFacts } from '../databases/mysql/facts.ts'
 import { postgresqlFacts } from '../databases/postgresql/facts.ts'
 import { valkeyFacts } from '../databases/valkey/facts.ts'
 import { workloadOf } from './recognize.ts'
+import { inventoryOf } from './inventory.ts'
 import { accessTo } from './shown-access.ts'
 
 const SETTINGS = `
@@ -53,7 +54,10 @@ spec:
 
 function shown(facts: DatabaseFacts, text: string, given = {}) {
   const objects = parseManifests(text, 'db.yaml')
-  return accessTo(objects, workloadOf(objects, facts), facts, { setup: facts.name, given })
+  return accessTo(objects, workloadOf(inventoryOf(objects), facts), facts, {
+    setup: facts.name,
+    given,
+  })
 }
 const credentials = (facts: DatabaseFacts, container: string) =>
   shown(facts, database(facts, container)).access.credentials

@@ -2,8 +2,7 @@ import type { V1Service } from '@kubernetes/client-node'
 import { Cluster } from '../kube/client/cluster.ts'
 import type { ScenarioInfo } from '../model/scenario.ts'
 import type { TargetDescription } from '../model/target.ts'
-import { setupManifests, setupsOf } from '../project/setup-manifests.ts'
-import { foreignOperatorOf } from '../recognition/operators.ts'
+import { setupInventory, setupsOf } from '../project/setup-manifests.ts'
 import type { RunOptions } from '../run/records.ts'
 import {
   findApplication,
@@ -25,12 +24,12 @@ export async function checkOwnApplications(
     const application = access[setup]?.application
     if (!application) continue
     const url = ownUrlOf(application)
-    const objects = await setupManifests(setup, manifests)
+    const { objects, operator } = await setupInventory(setup, manifests)
     const service: V1Service | undefined = objects.find(
       ({ object: { kind, metadata } }) => kind === 'Service' && metadata.name === url.service,
     )?.object
     if (service) selectorOf(service, url)
-    else if (!foreignOperatorOf(objects)) throw notInManifests(url)
+    else if (!operator) throw notInManifests(url)
   }
 }
 

@@ -34,7 +34,7 @@ const podAffinity = some({ requiredDuringSchedulingIgnoredDuringExecution: topol
 const containers = list({
   name: text,
   image: text,
-  env: list({ value: text }),
+  env: z.array(z.looseObject({ name: text, value: text.optional() })),
   envFrom: list({}),
   volumeMounts: list({}),
   ports: list({}),
@@ -70,6 +70,8 @@ const workload = withSpec(
 export const OBJECT_SCHEMAS = {
   StatefulSet: workload,
   Deployment: workload,
+  ReplicaSet: workload,
+  ReplicationController: workload,
   Job: workload,
   Pod: pod,
   Node: some({ metadata }),

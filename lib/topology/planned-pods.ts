@@ -10,6 +10,8 @@ import type {
   V1Pod,
   V1PodDisruptionBudget,
   V1PodTemplateSpec,
+  V1ReplicaSet,
+  V1ReplicationController,
   V1Service,
   V1StatefulSet,
   V1StorageClass,
@@ -24,6 +26,8 @@ import type { ClusterView } from './read-cluster.ts'
 export interface Kinds {
   StatefulSet: V1StatefulSet
   Deployment: V1Deployment
+  ReplicaSet: V1ReplicaSet
+  ReplicationController: V1ReplicationController
   Job: V1Job
   Pod: V1Pod
   Node: V1Node
@@ -91,9 +95,15 @@ export function plannedPods(
     })
   const podsOfSet = (owner: KubernetesObject, { spec }: V1StatefulSet): V1Pod[] =>
     podsOf(owner, spec?.template, spec?.replicas, spec?.ordinals?.start, spec?.volumeClaimTemplates)
+  // An export of a namespace also has the ReplicaSets of its Deployments.
+  const bare = [...all('ReplicaSet'), ...all('ReplicationController')].filter(
+    (one) => !isOwned(one),
+  )
   const pods = [
     ...all('StatefulSet').flatMap((set) => podsOfSet(set, set)),
-    ...all('Deployment').flatMap((one) => podsOf(one, one.spec?.template, one.spec?.replicas)),
+    ...[...all('Deployment'), ...bare].flatMap((one) =>
+      podsOf(one, one.spec?.template, one.spec?.replicas),
+    ),
     ...all('Pod')
       .filter(isServer)
       .flatMap((pod) => podsOf(pod, pod)),
@@ -121,11 +131,19 @@ function identityOf(
   return label === undefined ? undefined : { [label]: pod }
 }
 
-/** A Pod with a claim may also be a shell that looks into it. */
+function isOwned({ metadata }: KubernetesObject): boolean {
+  return (metadata?.ownerReferences?.length ?? 0) > 0
+}
+
+/** A Pod with a database's image may also be a client, or a shell that looks into a claim. */
 function isServer(pod: V1Pod): boolean {
   const [main] = pod.spec?.containers ?? []
-  if (main === undefined || main.command || claimsOf(pod).length === 0) return false
-  return systemOfImage(main) !== undefined
+  const system = main && systemOfImage(main)
+  if (!system) return false
+  if (isOwned(pod)) return !main.command && claimsOf(pod).length > 0
+  const [program] = main.command ?? []
+  const listens = (main.ports?.length ?? 0) > 0
+  return program === undefined || listens || system.serverProgram?.test(program) === true
 }
 
 function volumesOf(claims: readonly V1PersistentVolumeClaim[], all: All): V1PersistentVolume[] {

@@ -3,6 +3,7 @@ import { dirname, join } from 'node:path'
 import type { ManifestObject } from '../../lib/manifests/manifest-object.ts'
 import { readObjects } from '../../lib/manifests/manifests.ts'
 import { evidentFailure } from '../../lib/recognition/evident-failure.ts'
+import { inventoryOf } from '../../lib/recognition/inventory.ts'
 import { recognize, setupFor, workloadOf } from '../../lib/recognition/recognize.ts'
 import { INSTALL_ROOT } from '../../lib/std/installation.ts'
 import { assessCluster } from '../../lib/survey/assess.ts'
@@ -34,12 +35,13 @@ export function surveyLines(objects: readonly ManifestObject[]): string[] {
 
 /** What `plan` and `run` take the manifests for. */
 export function planLines(objects: readonly ManifestObject[]): string[] {
-  const facts = recognize(objects)
-  const { owner, sets, container, port, services } = workloadOf(objects, facts)
+  const inventory = inventoryOf(objects)
+  const facts = recognize(inventory)
+  const { owner, sets, container, port, services } = workloadOf(inventory, facts)
   const pods = sets.map(({ statefulSet, replicas }) => `${statefulSet} × ${replicas}`)
   const addresses = services.map(({ name }) => name).toSorted()
   return [
-    `plan: ${facts.name} as ${setupFor(objects, facts)}, ${evidentFailure(objects, facts)?.cause.id ?? 'needs a run'}`,
+    `plan: ${facts.name} as ${setupFor(objects, facts)}, ${evidentFailure(inventory, facts)?.cause.id ?? 'needs a run'}`,
     `  ${owner} ${pods.join(', ')}; container ${container}:${port}; Services: ${addresses.join(' ') || 'none'}`,
   ]
 }

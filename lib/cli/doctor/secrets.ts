@@ -2,7 +2,7 @@ import { accessOf, type Settings } from '../../config/settings.ts'
 import { findNeeded } from '../../preflight/secrets/find-secrets.ts'
 import { neededObjects } from '../../preflight/secrets/needed-secrets.ts'
 import { CONSENT } from '../../model/safety-rules.ts'
-import { setupManifests } from '../../project/setup-manifests.ts'
+import { setupInventory } from '../../project/setup-manifests.ts'
 import { Cluster, explainApiError } from '../../kube/client/cluster.ts'
 import { EXISTING_SETUP } from '../../model/existing-database.ts'
 import { gatherManifests } from '../gather-manifests.ts'
@@ -26,7 +26,8 @@ export async function checkSecrets(
     const paths = database.manifests === undefined ? {} : { [setup]: database.manifests }
     try {
       const given = await gatherManifests(paths, namespace ? { namespace } : {}, settings.databases)
-      const needed = neededObjects(await setupManifests(setup, given), access[setup])
+      const { objects, operator } = await setupInventory(setup, given)
+      const needed = neededObjects(objects, access[setup], operator)
       if (needed.length === 0) continue
       const found = await findNeeded(cluster, namespace ?? CONSENT.namespace, needed)
       const names = needed.map(({ name }) => name).join(', ')

@@ -3,6 +3,7 @@ import { evidentFailure } from '../../recognition/evident-failure.ts'
 import { servers } from '../../recognition/testing/objects.ts'
 import { answersFor, job, KAFKA_COPIES, manifest } from '../../survey/testing/manifests.ts'
 import { assess, type TestObject } from '../../survey/testing/objects.ts'
+import { inventoryOf } from '../../recognition/inventory.ts'
 import { kafkaFacts } from './facts.ts'
 
 type Case = [name: string, objects: TestObject[][], answer: string]
@@ -133,6 +134,9 @@ test('a single server is told what Kafka needs to copy its data', () => {
 })
 
 test('a run gives a single server the same advice', () => {
-  const failure = evidentFailure(servers('apache/kafka:4.1.0', 9092, { replicas: 1 }), kafkaFacts)
+  const failure = evidentFailure(
+    inventoryOf(servers('apache/kafka:4.1.0', 9092, { replicas: 1 })),
+    kafkaFacts,
+  )
   expect(failure?.cause.fix).toContain('default.replication.factor=3')
 })

@@ -10,7 +10,7 @@ import type { TargetDescription } from '../../model/target.ts'
 import { withTestSecrets } from './test-secrets.ts'
 import { type NeededObject, neededObjects } from './needed-secrets.ts'
 import { CONSENT } from '../../model/safety-rules.ts'
-import { setupManifests, setupsOf } from '../../project/setup-manifests.ts'
+import { setupInventory, setupsOf } from '../../project/setup-manifests.ts'
 
 /** Results of the search for the objects that a database needs. */
 export interface FoundObjects {
@@ -178,9 +178,9 @@ export async function refuseMissingSecrets(
   },
 ): Promise<void> {
   for (const setup of setupsOf(selected)) {
-    const written = await setupManifests(setup, manifests)
-    const { objects } = withTestSecrets(written, target, { runId, access: access[setup] })
-    const needed = neededObjects(objects, access[setup])
+    const written = await setupInventory(setup, manifests)
+    const { objects } = withTestSecrets(written.objects, target, { runId, access: access[setup] })
+    const needed = neededObjects(objects, access[setup], written.operator)
     const [problem] = (await findNeeded(cluster, namespace, needed)).problems
     if (problem) throw new PreflightError(problem.text, { hint: problem.todo })
   }

@@ -3,6 +3,7 @@ import { etcdFacts } from '../../databases/etcd/facts.ts'
 import { kafkaFacts } from '../../databases/kafka/facts.ts'
 import type { DatabaseAccess } from '../../model/database-access.ts'
 import { object, servers } from '../../recognition/testing/objects.ts'
+import { inventoryOf } from '../../recognition/inventory.ts'
 import { noteOnMissingTls } from './missing-tls.ts'
 
 function noteOn(args: readonly string[], given?: DatabaseAccess): string | undefined {
@@ -13,7 +14,7 @@ function noteOn(args: readonly string[], given?: DatabaseAccess): string | undef
       pod: 'volumes: [{ name: certs, secret: { secretName: certs } }]',
     }),
   ]
-  return noteOnMissingTls(objects, etcdFacts, { setup: 'votes', given })
+  return noteOnMissingTls(inventoryOf(objects), etcdFacts, { setup: 'votes', given })
 }
 
 const HTTPS = '--listen-client-urls=https://0.0.0.0:2379'
@@ -62,7 +63,10 @@ test.for([
     const objects = servers('apache/kafka:4.1.0', 9092, {
       container: `env: ${JSON.stringify(env)}`,
     })
-    const note = noteOnMissingTls(objects, kafkaFacts, { setup: 'kafka', given: { tls } })
+    const note = noteOnMissingTls(inventoryOf(objects), kafkaFacts, {
+      setup: 'kafka',
+      given: { tls },
+    })
     expect(note !== undefined).toBe(asks)
   },
 )

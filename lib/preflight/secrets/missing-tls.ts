@@ -1,13 +1,11 @@
 import { literal } from '../../existing/choices.ts'
-import type { ManifestObject } from '../../manifests/manifest-object.ts'
 import { variablesOf } from '../../manifests/workload/variables.ts'
+import { parse, statefulSetSchema } from '../../manifests/workload/workload-schema.ts'
 import type { DatabaseAccess } from '../../model/database-access.ts'
 import type { DatabaseFacts } from '../../model/database-facts.ts'
-import { configMapsIn } from '../../recognition/config-maps.ts'
-import { discoverServers, serversOf } from '../../recognition/discover-servers.ts'
+import type { Inventory } from '../../recognition/inventory.ts'
+import { serversOf } from '../../recognition/servers.ts'
 import { systemOf } from '../../recognition/known-databases.ts'
-import { Configuration } from '../../server-config/configuration.ts'
-import { podConfigOf } from '../../server-config/pod-config.ts'
 import { hasSetting } from '../../server-config/turned-on.ts'
 
 /**
@@ -15,25 +13,23 @@ import { hasSetting } from '../../server-config/turned-on.ts'
  * none. It is no refusal, because a script may leave a setting out, or open a second port.
  */
 export function noteOnMissingTls(
-  objects: readonly ManifestObject[],
+  { objects, servers }: Inventory,
   database: DatabaseFacts,
   { setup, given }: { readonly setup: string; readonly given: DatabaseAccess | undefined },
 ): string | undefined {
   const patterns = systemOf(database)?.tls
   if (!patterns || given?.tls?.certKey !== undefined) return undefined
-  const [server] = serversOf(discoverServers(objects), database)
-  if (!server?.memberOf) return undefined
-  const configMaps = configMapsIn(objects)
-  const { text } = new Configuration(
-    server.memberOf.parts.map(({ name, template }) => podConfigOf(name, template, configMaps)),
+  const [server] = serversOf(servers, database).filter(
+    ({ one }) => one.object.kind === 'StatefulSet',
   )
+  if (!server?.memberOf) return undefined
+  const { text } = server.memberOf.config
   const needsCertificate = hasSetting(text, patterns.needsCertificate)
   if (!hasSetting(text, patterns.required) || (given?.tls && !needsCertificate)) return undefined
-  const { mountedSecrets = [] } = variablesOf(
-    server.container,
-    server.template.spec.volumes,
-    objects,
-  )
+  const { containers, volumes } = parse(statefulSetSchema, server.one).spec.template.spec
+  const mountedSecrets = containers
+    .filter(({ name }) => name === server.container.name)
+    .flatMap((container) => variablesOf(container, volumes, objects).mountedSecrets ?? [])
   const withCa = mountedSecrets.filter(({ keys }) => keys?.includes('ca.crt'))
   const secret = given?.tls?.secret ?? (withCa.length === 1 ? withCa[0]?.secret : undefined)
   const tls = literal({

@@ -1,4 +1,4 @@
-import { foreignOperatorOf } from '../../recognition/operators.ts'
+import type { ForeignOperator } from '../../recognition/operators.ts'
 import type { ManifestObject } from '../../manifests/manifest-object.ts'
 import { operatorKindOf, operatorOfGroup } from '../../manifests/operator-objects.ts'
 import { isRecord } from '../../manifests/without-nulls.ts'
@@ -58,10 +58,13 @@ type Need = (
 /**
  * The objects that a database's pods refer to, and the Secrets with its clients' logins. Left out
  * are objects that its manifests contain, and optional references.
+ *
+ * @param operator that of the manifests. It may make any of the objects
  */
 export function neededObjects(
   objects: readonly ManifestObject[],
   { credentials, tls, application }: DatabaseAccess = {},
+  operator?: ForeignOperator,
 ): NeededObject[] {
   const found = new Map<string, Omit<NeededObject, 'keys' | 'isOptional'> & Demands>()
   const need: Need = (kind, name, keys, isOptional = false) => {
@@ -91,15 +94,13 @@ export function neededObjects(
     ...objects.flatMap(({ object }) => operatorKindOf(object).makes?.(object) ?? []),
     ...objects.map(({ object }) => `${object.kind}/${object.metadata.name}`),
   ])
-  // Its operator may make any of them.
-  const isForOperator = foreignOperatorOf(objects) !== undefined
   return [...found]
     .filter(([id]) => !brought.has(id))
     .map(([, { kind, name, keys, isOptional }]) => ({
       kind,
       name,
       keys: [...keys],
-      ...(isOptional || isForOperator ? { isOptional: true } : {}),
+      ...(isOptional || operator ? { isOptional: true } : {}),
     }))
 }
 
