@@ -8,8 +8,6 @@ import type { Deployment } from '../../scenario/deployment/deployment.ts'
 /** A database's own objects, as they are now. */
 export interface Layout extends PodsAndServices {
   readonly namespace: string
-  /** For a database that was found in the cluster: the Services that lead to its port. */
-  readonly foundServices?: readonly string[] | undefined
   readonly zoneOf: (pod: V1Pod) => string
 }
 
@@ -42,7 +40,6 @@ export async function readLayout(
     services: services.items.filter((service) =>
       [...servers, ...others].some((pod) => selects(service, pod)),
     ),
-    foundServices: deployment.found?.services,
     zoneOf: ({ spec }) => zones.get(spec?.nodeName) ?? '',
   }
 }

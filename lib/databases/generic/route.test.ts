@@ -1,7 +1,8 @@
 import type { V1Pod, V1Service } from '@kubernetes/client-node'
 import { expect, test } from 'vitest'
+import { entrancesOf } from '../sql-zones/entrances.ts'
 import type { Layout } from './layout.ts'
-import { chooseServices, type Finding, type Route, routeOf } from './route.ts'
+import { chooseServices, ownEntrances, type Route, routeOf, type ServerLookup } from './route.ts'
 
 function pod(name: string, labels: Record<string, string>, containerPort: number): V1Pod {
   const container = { name: 'main', image: name, ports: [{ containerPort }] }
@@ -32,9 +33,13 @@ const PARTS = {
     others: [pod('redis', { app: 'c' }, 6379)],
   },
 }
+const SENTINELS: ServerLookup = {
+  driver: { locate: async () => undefined },
+  helpers: { sentinel: 26_379 },
+}
 type Part = keyof typeof PARTS
 
-function route(parts: readonly Part[], writesTo?: string): Route {
+function route(parts: readonly Part[], writesTo?: string, lookup: ServerLookup = SENTINELS): Route {
   const layout: Layout = {
     namespace: 'shop',
     port: 6379,
@@ -47,15 +52,19 @@ function route(parts: readonly Part[], writesTo?: string): Route {
     ],
     zoneOf: () => 'a',
   }
-  const finding: Finding = {
-    driver: { locate: async () => undefined },
-    helpers: { sentinel: 26_379 },
-  }
-  return routeOf(
+  const pods = [...layout.servers, ...layout.others, pod('haproxy-of-others', { app: 'o' }, 6379)]
+  const services = [...layout.services, service('a-neighbour', { app: 'o' }, 6379)]
+  const all = ownEntrances(
     layout,
-    finding,
-    chooseServices(layout, finding, ['db-0'], writesTo ? { writesTo } : {}),
+    entrancesOf({ services, pods, servers: ['db-0', 'db-1'], port: 6379 }),
   )
+  const chosen = chooseServices(
+    layout,
+    lookup,
+    { all, writers: ['db-0'] },
+    writesTo ? { writesTo } : {},
+  )
+  return routeOf(layout, lookup, chosen, pods)
 }
 
 test.each<[Part[], string | undefined, string]>([
@@ -85,4 +94,16 @@ test('clients of a proxy get no way around it', () => {
   expect(risks.filter(({ severity }) => severity === 'high')).toMatchObject([
     { id: 'proxy-in-one-zone' },
   ])
+})
+
+test('clients that take one host use it only if no Service leads to the primary', () => {
+  const hostOf = (parts: Part[], fallbackHost: string) =>
+    route(parts, undefined, { fallbackHost }).access.writesTo
+  expect(hostOf([], 'pods')).toBe('pods.shop.svc.cluster.local')
+  expect(hostOf(['primary'], '')).toBe('primary')
+  expect(() => hostOf([], '')).toThrow('No Service in shop')
+})
+
+test("a neighbour's Service is refused, even if the settings name it", () => {
+  expect(() => route([], 'a-neighbour')).toThrow('is not among the Services')
 })

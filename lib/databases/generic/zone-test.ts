@@ -2,25 +2,19 @@ import type { DatabaseFacts } from '../../model/database-facts.ts'
 import { InconclusiveError } from '../../model/errors.ts'
 import { causeSchema } from '../../model/risk.ts'
 import type { ScenarioContext } from '../../scenario/context.ts'
-import type { Deployment } from '../../scenario/deployment/deployment.ts'
 import type { TestedDatabase } from '../../scenario/zone-test/tested-database.ts'
 import { pollOrLast } from '../../std/poll.ts'
 import { loadDriver } from '../../driver/load-driver.ts'
-import type { ChosenEntrances } from '../sql-zones/choose-entrances.ts'
-import { LATEST_SHARE } from '../sql/load-schema.ts'
 import { healthOf, primariesOf, reviewView } from './judge-view.ts'
-import { readLayout } from './layout.ts'
 import { promoteByDriver } from './promote.ts'
 import { type LiveView, readView } from './read-view.ts'
-import { chooseServices, type Route, routeOf } from './route.ts'
+import { readRoute } from './read-route.ts'
+import type { Route } from './route.ts'
 
 interface Inspection {
   readonly view: LiveView
   readonly route: Route
 }
-
-/** An application doesn't get another address after a failover, so the first choice stays. */
-const choices = new WeakMap<Deployment, ChosenEntrances>()
 
 /** Any database in the test of each zone, by its definition and its driver. For one scenario. */
 export function genericZoneTest(facts: DatabaseFacts): TestedDatabase {
@@ -48,7 +42,7 @@ export function genericZoneTest(facts: DatabaseFacts): TestedDatabase {
       const { view, route } = await (inspection ??= inspect(context, facts))
       return {
         access: { ...route.access, system: facts.name, options: view.options },
-        latestShare: route.access.readsFrom === undefined ? 0 : LATEST_SHARE,
+        latestShare: route.latestShare,
         addresses: route.addresses,
       }
     },
@@ -85,13 +79,9 @@ async function inspect(context: ScenarioContext, facts: DatabaseFacts): Promise<
   )
   const problems = healthOf(facts, view).problems.join(' ')
   if (problems !== '') throw new InconclusiveError(`The database did not stay healthy: ${problems}`)
-  const layout = await readLayout(context, deployment)
-  const finding = { driver: await loadDriver(facts), helpers: facts.helpers ?? {} }
+  const lookup = { driver: await loadDriver(facts), helpers: facts.helpers ?? {} }
   const writers = facts.singleWriter
     ? primariesOf(view)
     : view.servers.filter(({ isArbiter }) => isArbiter !== true).map(({ pod }) => pod)
-  const chosen =
-    choices.get(deployment) ?? chooseServices(layout, finding, writers, deployment.access)
-  choices.set(deployment, chosen)
-  return { view, route: routeOf(layout, finding, chosen) }
+  return { view, route: await readRoute(context, { ...lookup, writers }) }
 }

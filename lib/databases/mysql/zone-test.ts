@@ -3,7 +3,8 @@ import { InconclusiveError } from '../../model/errors.ts'
 import type { Answers } from '../../rules/findings.ts'
 import type { ScenarioContext } from '../../scenario/context.ts'
 import type { TestedDatabase } from '../../scenario/zone-test/tested-database.ts'
-import { applicationRoute, type ApplicationRoute } from '../sql-zones/application-route.ts'
+import { readRoute } from '../generic/read-route.ts'
+import type { Route } from '../generic/route.ts'
 import { askBriefly } from '../sql-zones/ask-briefly.ts'
 import { LOAD_SCHEMA_NAME } from '../sql/load-schema.ts'
 import type { Placed } from '../../model/database-definition.ts'
@@ -119,7 +120,7 @@ interface Inspection {
   readonly hasOneWriter: boolean
   readonly views: readonly ServerView[]
   readonly topology: Topology
-  readonly route: ApplicationRoute
+  readonly route: Route
 }
 
 async function inspect(context: ScenarioContext): Promise<Inspection> {
@@ -136,9 +137,11 @@ async function inspect(context: ScenarioContext): Promise<Inspection> {
   const own = (await deployment.pods()).find(({ metadata }) => metadata?.name === primary.pod)
   const { hostname, subdomain } = own?.spec ?? {}
   const writesTo = topology === 'replicas' && subdomain ? `${hostname}.${subdomain}` : all
-  const route = await applicationRoute(context, {
+  const route = await readRoute(context, {
     writers,
-    otherwise: writesTo,
+    fallbackHost: writesTo,
+    // Routers have ports of their own. `routeDoubts` notices one that leads to another database.
+    usable: (entrances) => entrances,
   })
   return { servers, primary, hasOneWriter: writers.length === 1, views, topology, route }
 }

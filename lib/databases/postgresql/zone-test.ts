@@ -2,7 +2,8 @@ import { InconclusiveError } from '../../model/errors.ts'
 import type { ScenarioContext } from '../../scenario/context.ts'
 import type { TestedDatabase } from '../../scenario/zone-test/tested-database.ts'
 import { pollOrLast } from '../../std/poll.ts'
-import { applicationRoute, type ApplicationRoute } from '../sql-zones/application-route.ts'
+import { readRoute } from '../generic/read-route.ts'
+import type { Route } from '../generic/route.ts'
 import { askBriefly } from '../sql-zones/ask-briefly.ts'
 import type { Placed } from '../../model/database-definition.ts'
 import { outside, placedServers } from '../sql-zones/placed.ts'
@@ -98,16 +99,16 @@ export const postgresqlZoneTest: TestedDatabase = {
 
 async function inspect(
   context: ScenarioContext,
-): Promise<{ primary: Placed; servers: Placed[]; route: ApplicationRoute }> {
+): Promise<{ primary: Placed; servers: Placed[]; route: Route }> {
   const deployment = await context.deployment()
   const roles = await readRoles(context, deployment)
   const servers = await placedServers(deployment)
   const primary = servers.find(({ pod }) => pod === roles.primary)
   if (!primary) throw new InconclusiveError('There is not exactly one primary.')
-  const route = await applicationRoute(context, {
+  const route = await readRoute(context, {
     writers: [primary.pod],
-    otherwise: deployment.workload.sets[0].governingService,
-    refine: (entrance) => withPoolerPurpose(context, entrance),
+    fallbackHost: deployment.workload.sets[0].governingService,
+    usable: (entrances) => Promise.all(entrances.map((one) => withPoolerPurpose(context, one))),
   })
   return { primary, servers, route }
 }

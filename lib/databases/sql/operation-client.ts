@@ -1,4 +1,3 @@
-import type { OperationAccess } from '../../driver/client/access.ts'
 import { setsByRun } from '../../driver/client/sets-by-run.ts'
 import type { Connection, ConnectOptions } from '../../model/driver.ts'
 import type { OperationAnswer } from '../../model/operation.ts'
@@ -7,9 +6,6 @@ import { onPrimaryBehindProxy } from './proxied-attempt.ts'
 import { type Attempt, type OperationConnection, send } from './sql-operations.ts'
 
 export { OPERATION_DEADLINE_MS } from '../../driver/client/access.ts'
-
-/** The settings with which clients reach a database that speaks SQL. */
-export type SqlAccess = Omit<OperationAccess, 'system' | 'dataName'>
 
 /** The statements that differ between database servers. */
 export interface SqlDialect {

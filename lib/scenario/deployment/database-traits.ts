@@ -14,7 +14,7 @@ export interface DatabaseTraits {
   /** The ports at which its members reach one another. */
   readonly peerPorts: readonly number[]
   /** Set if one pod alone may never get Ready, for lack of a quorum. All are watched as they start. */
-  readonly startsTogether?: true
+  readonly startsTogether?: boolean
   /**
    * Addresses of all members that a pod's node knows, itself included; absent if the database keeps
    * none.
