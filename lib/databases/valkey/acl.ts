@@ -15,13 +15,37 @@ export const NEEDED: ReadonlySet<string> = new Set(
 )
 
 /** A user in a file, in a command that writes one, or in the flag `--user`. */
-const USER = /(?:^|[\s"']|--)user[ \t]+([\w.-]+)((?:[ \t]+(?!--)\S+)+)/gm
+const USER = /(?:^|[\s"']|--)user[ \t]+([\w.-]+)((?:[ \t]+(?!--)\S+)+)/g
+/** What follows the text that a command prints: `" >> users.acl`. */
+const REDIRECTION = /(?<=["'])\s+(?:>>|>\s|>\/|\|).*/
+
+export interface Acl {
+  readonly rules: readonly string[]
+  /** Whether it is a line of its own, as in a file, and no part of a command. */
+  readonly isDirective: boolean
+}
+
+/** Each ACL that a text gives to this user. Lines that are comments don't count. */
+export function aclsOf(text: string, user: string): Acl[] {
+  const lines = text.replaceAll('\\\n', ' ').split('\n')
+  return lines.flatMap((line) =>
+    [...line.matchAll(USER)].flatMap(({ 1: name, 2: rest = '', index }): Acl[] => {
+      // Elsewhere in a line, `#` may begin the hash of a password.
+      if (name !== user || /^\s*#|\s#(\s|$)/.test(line.slice(0, index))) return []
+      const isDirective = /^\s*user\s/.test(line)
+      const words = (isDirective ? rest : rest.replace(REDIRECTION, '')).trim().split(/\s+/)
+      const rules = words.map((word) =>
+        isDirective && word.startsWith('>') ? word : word.replaceAll(/^["']+|["']+[;,]?$/g, ''),
+      )
+      return [{ rules, isDirective }]
+    }),
+  )
+}
 
 /** Each list of rules that a text gives to this user of the servers, if it has rules for commands. */
-export function rulesOfUser(text: string, user: string): string[][] {
-  return [...text.replaceAll('\\\n', ' ').matchAll(USER)]
-    .filter(([, name]) => name === user)
-    .map(([, , rules = '']) => rules.split(/[\s"']+/))
+export function rulesOfUser(text: string, user: string): (readonly string[])[] {
+  return aclsOf(text, user)
+    .map(({ rules }) => rules)
     .filter((rules) => rules.includes('on') && rules.some((rule) => /^[+-]/.test(rule)))
     .filter((rules) => !rules.some((rule) => /^\+sentinel\b|^[+-]?\$/i.test(rule)))
 }

@@ -1,4 +1,5 @@
 import type { ShownLogin, Variables, VariableSource } from '../../model/variables.ts'
+import { aclsOf } from './acl.ts'
 
 /** Those of Bitnami's images and of most operators, of the chart redis-ha, and of the clients. */
 const PASSWORDS = ['VALKEY_PASSWORD', 'REDIS_PASSWORD', 'AUTH', 'VALKEYCLI_AUTH', 'REDISCLI_AUTH']
@@ -19,9 +20,9 @@ export function login(
 }
 
 /** The rules of the user `default` in a server's settings. Sentinel's file and an ACL file are not those. */
-function rulesInSettings(text: string): string[] | undefined {
+function rulesInSettings(text: string): readonly string[] | undefined {
   const isOfServer = /^[ \t]*(?!user\s)[a-z]/m.test(text) && !/^[ \t]*sentinel\s/m.test(text)
-  return isOfServer ? /^[ \t]*user default (.*)/m.exec(text)?.[1]?.split(/\s+/) : undefined
+  return isOfServer ? aclsOf(text, 'default').find((acl) => acl.isDirective)?.rules : undefined
 }
 
 function requiredPassword({ all }: Variables, configuration: string): VariableSource | undefined {
@@ -40,8 +41,7 @@ function aclPassword(
   inSettings: readonly string[] | undefined,
 ): VariableSource | undefined {
   if (!inSettings && !/^[^#\n]*\baclfile\s/m.test(configuration)) return undefined
-  const rules =
-    inSettings ?? /^[^#\n]*\buser default (.*)/m.exec(configuration)?.[1]?.split(/["']?\s+/)
+  const rules = inSettings ?? aclsOf(configuration, 'default')[0]?.rules
   if (rules?.includes('nopass') && !rules.includes('off')) return undefined
   const plain = rules?.find((rule) => /^>[^$]+$/.test(rule))
   if (plain !== undefined) return { text: plain.slice(1) }
