@@ -5,18 +5,10 @@ import { cqlName } from '../driver/cql-text.ts'
 import { DATA_NAME } from '../../../model/data-name.ts'
 import { LOAD_KEYSPACE } from '../driver/load-schema.ts'
 import type { PodSession } from '../driver/pod-session.ts'
+import { UNNEEDED_KEYSPACES } from './system-keyspaces.ts'
 import type { RingNode, TokenRange, TokenRing } from './token-ring.ts'
 
-/** Applications don't depend on these. A user's keyspace may begin with `system_` too. */
-const NOT_THE_USERS: ReadonlySet<string> = new Set([
-  'system',
-  'system_schema',
-  'system_traces',
-  'system_distributed',
-  'system_cluster_metadata',
-  'system_accord',
-  LOAD_KEYSPACE,
-])
+const NOT_THE_USERS: ReadonlySet<string> = new Set([...UNNEEDED_KEYSPACES, LOAD_KEYSPACE])
 
 const RING_SIZES: Readonly<Record<string, bigint>> = {
   'org.apache.cassandra.dht.Murmur3Partitioner': 2n ** 64n,

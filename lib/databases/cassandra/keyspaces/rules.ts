@@ -3,6 +3,10 @@ import { zonesOf } from '../../../model/topology.ts'
 import type { Rule } from '../../../topology/rule.ts'
 import { CASSANDRA } from '../settings.ts'
 import { keyspacesIn } from './in-scripts.ts'
+import { UNNEEDED_KEYSPACES } from './system-keyspaces.ts'
+
+/** CQL ignores the case of a name, unless it is in quotes. */
+const storedName = (name: string): string => /^"(.*)"$/.exec(name)?.[1] ?? name.toLowerCase()
 
 export const KEYSPACE_REPLICATION: Rule = {
   id: 'keyspace-replication',
@@ -18,6 +22,7 @@ export const KEYSPACE_REPLICATION: Rule = {
       : undefined
     return around
       .fromScripts(namespace, keyspacesIn)
+      .filter(({ name }) => !UNNEEDED_KEYSPACES.has(storedName(name)))
       .filter(
         ({ copies, isSimple }) =>
           copies < 3 || (isSimple && servers.length > Math.max(copies, zones.length)),
