@@ -4,16 +4,18 @@ import type { RunSummary } from '../model/summary.ts'
 import { basisOf } from './history/basis.ts'
 import {
   bySubject,
+  exceeds,
   type Figure,
   figureText,
   lacksBadSeconds,
+  type Noise,
   type Observation,
   observe,
   worseVerdict,
 } from './history/figures.ts'
 
-/** Times vary from run to run. A difference counts only if it exceeds both limits. */
-const NOISE = { ms: 3000, share: 0.25 } as const
+/** Times, in ms, vary from run to run. A difference counts only if it exceeds both limits. */
+const NOISE: Noise = { amount: 3000, share: 0.25 }
 
 /** What two runs say about each other. */
 export interface Comparison {
@@ -120,7 +122,7 @@ function worseResults(before: RunSummary, now: RunSummary, isAlike: boolean): st
       .filter(({ unit }) => isAlike || unit === 'writes')
       .flatMap((figure) =>
         worseFigure(
-          other.figures.find(({ what }) => what === figure.what),
+          other.figures.find(({ id }) => id === figure.id),
           figure,
         ),
       )
@@ -129,11 +131,9 @@ function worseResults(before: RunSummary, now: RunSummary, isAlike: boolean): st
 }
 
 function worseFigure(before: Figure | undefined, now: Figure): string[] {
-  const lostBefore =
-    now.unit === 'writes' ? { unit: now.unit, value: 0, what: now.what } : undefined
+  const lostBefore = now.unit === 'writes' ? { ...now, value: 0 } : undefined
   const base: Figure | undefined = before ?? lostBefore
   if (!base || base.isOpen) return []
-  const noise = now.unit === 'ms' ? Math.max(NOISE.ms, base.value * NOISE.share) : 0
-  const isWorse = now.isOpen ?? now.value - base.value > noise
+  const isWorse = now.isOpen ?? exceeds(now, base.value, NOISE)
   return isWorse ? [`${now.what} ${figureText(now)}, was ${figureText(base)}`] : []
 }

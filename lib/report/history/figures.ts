@@ -8,7 +8,9 @@ import { formatDuration } from '../text.ts'
 
 /** A measured value that can be compared between runs. Less is better. */
 export const figureSchema = z.object({
-  /** Says what was measured, and names no zone. Figures with the same `what` are compared. */
+  /** Figures with the same id are compared. Histories store it, so it must never change. */
+  id: z.string(),
+  /** Says what was measured, and names no zone. */
   what: z.string(),
   unit: z.enum(['ms', 'writes']),
   value: z.number().nonnegative(),
@@ -43,7 +45,7 @@ export function observe(
       ? trialFigures(zoneTest.trial, byStops)
       : numbers.flatMap((fault, at) =>
           faultFigures(fault, byStops).map((figure) =>
-            at === 0 ? figure : { ...figure, what: `fault ${at + 1}: ${figure.what}` },
+            within(`fault-${at + 1}`, at === 0 ? '' : `fault ${at + 1}: `, figure),
           ),
         ),
   }
@@ -82,7 +84,18 @@ export function worseVerdict(before: Observation, now: Observation): string[] {
     : []
 }
 
-export function figureText({ unit, value, isOpen }: Omit<Figure, 'what'>): string {
+/** A figure is worse if it exceeds another by both an amount and a share. */
+export type Noise = Readonly<Record<'amount' | 'share', number>>
+
+/** How many writes a fault loses depends on its moment. Any loss is worse than none. */
+const LOSS_NOISE: Noise = { amount: 0, share: 1 }
+
+export function exceeds({ unit, value }: Figure, base: number, ofTimes: Noise): boolean {
+  const { amount, share } = unit === 'writes' ? LOSS_NOISE : ofTimes
+  return value - base > Math.max(amount, base * share)
+}
+
+export function figureText({ unit, value, isOpen }: Omit<Figure, 'id' | 'what'>): string {
   if (isOpen) return 'until the end'
   if (unit === 'writes') return value.toLocaleString('en-US')
   return value === 0 ? '0 s' : formatDuration(value)
@@ -90,13 +103,18 @@ export function figureText({ unit, value, isOpen }: Omit<Figure, 'what'>): strin
 
 function worstOfEach(figures: readonly Figure[]): Figure[] {
   const size = ({ isOpen, value }: Figure): number => (isOpen ? Infinity : value)
-  return [...Map.groupBy(figures, ({ what }) => what).values()].map((group) =>
+  return [...Map.groupBy(figures, ({ id }) => id).values()].map((group) =>
     group.reduce((a, b) => (size(b) > size(a) ? b : a)),
   )
 }
 
-function time(what: string, ms: number, hasEnded = true): Figure {
+function within(scope: string, label: string, figure: Figure): Figure {
+  return { ...figure, id: `${scope}/${figure.id}`, what: label + figure.what }
+}
+
+function time(id: string, what: string, ms: number, hasEnded = true): Figure {
   return {
+    id,
     what,
     unit: 'ms',
     value: Math.max(0, Math.round(ms)),
@@ -106,38 +124,51 @@ function time(what: string, ms: number, hasEnded = true): Figure {
 
 function trialFigures(trial: ZoneTrial, byStops: boolean): Figure[] {
   const place = trial.primary === undefined ? 'a zone' : "the primary's zone"
-  const kind = `${'isLong' in trial ? 'long ' : ''}${trial.fault.replace('zone-', '')} of ${place}`
-  const { application } = trial
+  const [fault, isLong] = [trial.fault.replace('zone-', ''), 'isLong' in trial]
+  const kind = `${isLong ? 'long ' : ''}${fault} of ${place}`
+  const scope = `${fault}${isLong ? '/long' : ''}${trial.primary === undefined ? '' : '/primary'}`
+  const ofApplication = trial.application ? clientFigures(trial.application, byStops) : []
   return [
-    ...clientFigures(kind, trial, byStops),
-    ...(application ? clientFigures(`${kind}, application`, application, byStops) : []),
+    ...clientFigures(trial, byStops).map((figure) => within(scope, `${kind}: `, figure)),
+    ...ofApplication.map((figure) =>
+      within(`${scope}/application`, `${kind}, application: `, figure),
+    ),
   ]
 }
 
 function clientFigures(
-  kind: string,
   trial: Pick<ZoneTrial, 'writes' | 'reads' | 'loss'>,
   byStops: boolean,
 ): Figure[] {
   const stops = (['writes', 'reads'] as const).flatMap((service) => {
     const measured = trial[service]
     if (!measured) return []
-    const what = `${kind}: ${service} stopped`
-    if (byStops) return [time(what, measured.stoppedMs, measured.resumed)]
+    const what = `${service} stopped`
+    if (byStops) return [time(service, what, measured.stoppedMs, measured.resumed)]
     const { badMs, recovered } = outageOf(measured)
     const { afterHeal } = measured
     return [
-      time(what, badMs, recovered),
-      ...(afterHeal ? [time(`${what} after the heal`, afterHeal.badMs, afterHeal.recovered)] : []),
+      time(service, what, badMs, recovered),
+      ...(afterHeal
+        ? [
+            time(
+              `${service}-after-heal`,
+              `${what} after the heal`,
+              afterHeal.badMs,
+              afterHeal.recovered,
+            ),
+          ]
+        : []),
     ]
   })
-  return [...stops, ...lostWrites(`${kind}: writes lost`, trial.loss)]
+  return [...stops, ...lostWrites(trial.loss)]
 }
 
 function faultFigures({ zones, phases, rpo, picture }: FaultNumbers, byStops: boolean): Figure[] {
   const hit = new Set(picture?.lanes.filter(({ fault }) => fault).map(({ zone }) => zone))
   const outages = zones.map((zone) =>
     zoneOutage(
+      hit.has(zone.zone) ? 'outage-in-zone' : 'outage',
       `clients ${hit.has(zone.zone) ? 'in the zone of the fault ' : ''}not served`,
       zone,
       byStops,
@@ -146,17 +177,17 @@ function faultFigures({ zones, phases, rpo, picture }: FaultNumbers, byStops: bo
   const steady = phases.find(({ phase }) => phase === 'steady-state')
   return [
     ...worstOfEach(outages),
-    ...(steady ? [time('steady state after', steady.atMs)] : []),
-    ...lostWrites('writes lost', rpo),
+    ...(steady ? [time('steady-state', 'steady state after', steady.atMs)] : []),
+    ...lostWrites(rpo),
   ]
 }
 
-function zoneOutage(what: string, zone: ZoneService, byStops: boolean): Figure {
+function zoneOutage(id: string, what: string, zone: ZoneService, byStops: boolean): Figure {
   const { rtoMs, firstFailureMs, outages } = zone
   const ms = outages && !byStops ? Math.max(outages.writes.badMs, outages.reads.badMs) : rtoMs
-  return time(what, ms ?? 0, rtoMs !== undefined || firstFailureMs === undefined)
+  return time(id, what, ms ?? 0, rtoMs !== undefined || firstFailureMs === undefined)
 }
 
-function lostWrites(what: string, loss: { readonly lost: number } | undefined): Figure[] {
-  return loss ? [{ what, unit: 'writes', value: loss.lost }] : []
+function lostWrites(loss: { readonly lost: number } | undefined): Figure[] {
+  return loss ? [{ id: 'lost', what: 'writes lost', unit: 'writes', value: loss.lost }] : []
 }

@@ -8,6 +8,11 @@ import { NdjsonAppender } from '../../std/ndjson.ts'
 import { otherRunOf } from '../parts.ts'
 import { cutLine } from '../text.ts'
 import { figureSchema, observe } from './figures.ts'
+import { idOfLabel } from './older-labels.ts'
+
+const storedFigure = figureSchema
+  .partial({ id: true })
+  .transform((figure) => ({ ...figure, id: figure.id ?? idOfLabel(figure.what) }))
 
 /** One line of a history file: one scenario in one run. */
 const entrySchema = z.object({
@@ -20,7 +25,7 @@ const entrySchema = z.object({
   subject: z.string(),
   outcome: z.enum(['pass', 'fail', 'unknown', 'skipped']),
   reason: z.string().exactOptional(),
-  figures: z.array(figureSchema).readonly(),
+  figures: z.array(storedFigure).readonly(),
 })
 export type HistoryEntry = z.infer<typeof entrySchema>
 

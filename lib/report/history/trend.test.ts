@@ -1,9 +1,13 @@
-import { expect, test } from 'vitest'
+import { mkdtemp, rm, writeFile } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { expect, onTestFinished, test } from 'vitest'
 import type { ScenarioResult } from '../../model/scenario.ts'
 import { seededRandom } from '../../std/random.ts'
 import { compareRuns } from '../compare.ts'
 import { nightRun, trialResult } from '../testing/nights.ts'
-import { entriesOf } from './history-file.ts'
+import { samplePassed } from '../testing/sample.ts'
+import { addToHistory, entriesOf } from './history-file.ts'
 import { type SubjectTrend, trendOf } from './trend.ts'
 
 const ID = 'db/each-zone/outage-1'
@@ -61,4 +65,47 @@ test('a changed verdict is worse or new, and the third change makes a scenario f
     [0, 1, 0],
     [1, 0, 1],
   ])
+})
+
+const losing = (lost: number): ScenarioResult[] => [
+  trialResult(ID, 1, { loss: { acknowledged: 5000, lost, lostMs: 0 } }),
+]
+
+test.for([
+  [620, 621, 0],
+  [620, 1241, 1],
+  [0, 1, 1],
+] as const)('both comparisons agree on %i and then %i lost writes', ([before, now, worse]) => {
+  expect(eachNight([losing(before), losing(now)])[1]?.worse).toHaveLength(worse)
+  expect(compareRuns(nightRun(0, losing(before)), nightRun(1, losing(now))).worse).toHaveLength(
+    worse,
+  )
+})
+
+test.for([
+  ['another label', (key: string, value: unknown) => (key === 'what' ? 'reworded' : value)],
+  [
+    'no id',
+    (key: string, value: unknown) =>
+      key === 'figures' ? JSON.parse(JSON.stringify(value, ['what', 'unit', 'value'])) : value,
+  ],
+] as const)('stored figures with %s are still compared', async ([, rewrite]) => {
+  const folder = await mkdtemp(join(tmpdir(), 'zonefall-history-'))
+  onTestFinished(() => rm(folder, { recursive: true }))
+  const results = [
+    ...samplePassed.results,
+    ...losing(3),
+    trialResult(`${ID}0`, 9, { primary: 'db-0', isLong: true }),
+  ]
+  const file = join(folder, 'history.ndjson')
+  const lines = entriesOf(nightRun(0, results), 'lab').map(
+    (one) => `${JSON.stringify(one, rewrite)}\n`,
+  )
+  await writeFile(file, lines.join(''))
+  const { entries } = await addToHistory(file, [])
+  const { subjects } = trendOf(entriesOf(nightRun(1, results), 'lab'), entries)
+  const series = subjects.flatMap((one) => one.series)
+
+  expect(series.length).toBeGreaterThan(2)
+  expect(series.map(({ usual }) => usual)).toEqual(series.map(({ now }) => now.value))
 })

@@ -1,11 +1,19 @@
 import type { ScenarioOutcome } from '../../model/scenario.ts'
-import { bySubject, type Figure, figureText, type Observation, worseVerdict } from './figures.ts'
+import {
+  bySubject,
+  exceeds,
+  type Figure,
+  figureText,
+  type Noise,
+  type Observation,
+  worseVerdict,
+} from './figures.ts'
 import type { HistoryEntry } from './history-file.ts'
 
 /** How many earlier nights tell what is usual, are drawn, and are searched for slow growth. */
 const NIGHTS = { usual: 14, shown: 30, growth: 60 } as const
-/** A figure is worse if it exceeds the usual one by both of these. */
-const NOISE = { ms: { amount: 5000, share: 0.5 }, writes: { amount: 0, share: 1 } } as const
+/** Of times, in ms. */
+const NOISE: Noise = { amount: 5000, share: 0.5 }
 
 /** One figure over the nights. */
 export interface Series {
@@ -85,9 +93,7 @@ function subjectTrend(
   const last = earlier.at(-1)
   const all = [...earlier, now]
   const figures = now.figures.map((figure) => {
-    const before = earlier.flatMap((night) =>
-      night.figures.filter(({ what }) => what === figure.what),
-    )
+    const before = earlier.flatMap((night) => night.figures.filter(({ id }) => id === figure.id))
     return { figure, before, worse: worseFigure(figure, before) }
   })
   const verdict = last ? worseVerdict(last, now) : []
@@ -115,15 +121,12 @@ function worseFigure(now: Figure, before: readonly Figure[]): string[] {
   const { what, unit } = now
   const told = `${what} ${figureText(now)}`
   if (now.isOpen) return last.isOpen ? [] : [`${told}, was ${figureText(last)}`]
-  const { amount, share } = NOISE[unit]
-  const exceeds = (value: number, base: number): boolean =>
-    value - base > Math.max(amount, base * share)
   const usual = usualOf(before.slice(-NIGHTS.usual))
-  if (exceeds(now.value, usual)) return [`${told}, usually ${figureText({ unit, value: usual })}`]
+  if (exceeds(now, usual, NOISE)) return [`${told}, usually ${figureText({ unit, value: usual })}`]
   // Slow growth moves the usual value along, so the last three nights also face the oldest week.
   const window = [...before.slice(-NIGHTS.growth), now]
   const oldest = usualOf(window.slice(0, 7))
-  return window.length >= 10 && window.slice(-3).every(({ value }) => exceeds(value, oldest))
+  return window.length >= 10 && window.slice(-3).every((figure) => exceeds(figure, oldest, NOISE))
     ? [`${told}, has grown from ${figureText({ unit, value: oldest })} in ${window.length} nights`]
     : []
 }
