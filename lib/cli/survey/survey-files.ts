@@ -7,7 +7,6 @@ import {
   fileOf,
   invalid,
   type LeftOut,
-  RENDERED,
   type Source,
   type SourceObject,
 } from '../../manifests/repository/source.ts'
@@ -17,13 +16,13 @@ import { tellOnce } from '../../project/notices.ts'
 import { cleanLine } from '../../report/text.ts'
 import { discover } from '../../topology/discover.ts'
 import { listOf } from '../../std/list-of.ts'
-import { shellWord } from '../../std/shell-word.ts'
 import { type Assessment, assessSubjects } from '../../survey/assess.ts'
 import type { ClusterView } from '../../topology/read-cluster.ts'
 import { viewOfObjects } from '../../topology/view-of-objects.ts'
 import { surveyCommandWith } from '../chart-advice.ts'
 import { databaseIn, mayBeDatabase } from './known-charts.ts'
 import { proofsOf, withDriver } from './proofs.ts'
+import { runCommand } from './run-command.ts'
 import type { SurveyedDatabase, UnsetVariable } from './survey-result.ts'
 
 export interface SurveyParts {
@@ -103,7 +102,13 @@ function surveySource(source: Source, namespace: string | undefined): Partial<Su
       }
       const risky = new Set(assessed.risks.map(({ object }) => object))
       const hasDriver = testable.has(`${assessed.namespace}/${assessed.name}`)
-      const run = view.isPlanned && hasDriver ? runCommand(source, origin) : undefined
+      const subject = subjects.find(
+        (one) => one.namespace === assessed.namespace && one.name === assessed.name,
+      )
+      const run =
+        view.isPlanned && hasDriver && subject
+          ? runCommand(source, subject, subjects, origin)
+          : undefined
       const { args = [] } = source
       const isInChart = risky.size > 0 && args[0] !== undefined && isChart(args[0])
       return {
@@ -206,14 +211,6 @@ function withDoubts(
   ].flat()
   if (assumed.length === 0) return assessed
   return { ...assessed, reason: `${assessed.reason} The survey used ${listOf(assumed)}.` }
-}
-
-function runCommand({ name, args, command }: Source, origin = ''): string | undefined {
-  if (args?.length === 0) return undefined
-  if (!args && command !== undefined) return `${command} | npx zonefall run --manifests -`
-  const file = fileOf(origin)
-  const path = file === name || origin.startsWith(RENDERED) ? file : dirname(file)
-  return `npx zonefall run --manifests ${(args ?? [path]).map(shellWord).join(' ')}`
 }
 
 /** A database of which only the name is known. */

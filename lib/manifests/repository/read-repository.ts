@@ -15,7 +15,7 @@ import { type Release, releasesOfHelmfile } from './releases.ts'
 import { readChart } from './render-chart.ts'
 import { foldersUp, isFolder, realPath, Repository, type RepositoryOptions } from './repository.ts'
 import { Scratch } from './scratch.ts'
-import { invalid, type LeftOut, type Source } from './source.ts'
+import { invalid, type LeftOut, type Source, type SourcePath } from './source.ts'
 
 export interface ReadOptions extends RepositoryOptions, Interests {
   /** For the charts among the paths. */
@@ -268,8 +268,32 @@ class Reader {
       places.filter((some) => !isSnapshot(some)).flat(),
       this.#options.namespace,
     )
+    const byFolder = Map.groupBy(pieces, ({ path }) => dirname(path))
     for (const group of groupFiles(pieces))
-      await this.#follower.add(withDefaults(this.#sourceOf(group)))
+      await this.#follower.add(
+        withDefaults({ ...this.#sourceOf(group), paths: this.#pathsOf(group, byFolder) }),
+      )
+  }
+
+  /** A run reads all files of a folder, so a folder with alternatives is given file by file. */
+  #pathsOf(
+    { pieces }: Group<NamedPiece>,
+    all: ReadonlyMap<string, readonly Piece[]>,
+  ): SourcePath[] {
+    const pathOf = (path: string, some: readonly NamedPiece[]): SourcePath => {
+      const args = some[0]?.source?.args ?? [this.#repository.nameOf(path)]
+      return {
+        args: args.length > 0 ? args : ['PATH'],
+        objects: some.flatMap(({ objects }) => objects),
+        isNamed: this.#named.length > 1 && some.some(({ isNamed }) => isNamed),
+      }
+    }
+    return [...Map.groupBy(pieces, ({ path }) => dirname(path))].flatMap(([folder, some]) => {
+      const isPlain = some.every(({ path, source }) => !source && !this.#named.includes(path))
+      return isPlain && some.length === all.get(folder)?.length
+        ? [pathOf(folder, some)]
+        : some.map((piece) => pathOf(piece.path, [piece]))
+    })
   }
 
   #sourceOf({ path, pieces, borrowed }: Group<NamedPiece>): Source {

@@ -8,6 +8,8 @@ export interface Source {
   readonly objects: readonly SourceObject[]
   /** The arguments after `--manifests` with which a run reads it. Absent for plain files. */
   readonly args?: readonly string[]
+  /** Without `args`: the files and folders from which a run can take its objects. */
+  readonly paths?: readonly SourcePath[]
   /** The shell command that prints its objects, if they differ from those in its files. */
   readonly command?: string
   /** A sentence about something that was left out and may change its objects. */
@@ -16,6 +18,14 @@ export interface Source {
   readonly assumes?: string
   /** Set if it could not be rendered, so that its objects only show what it contains. */
   readonly isGuess?: true
+}
+
+/** What one `--manifests` reads. */
+export interface SourcePath {
+  readonly args: readonly string[]
+  readonly objects: readonly ManifestObject[]
+  /** Whether it is one of several paths that the user named. */
+  readonly isNamed: boolean
 }
 
 export interface SourceObject extends ManifestObject {

@@ -1,0 +1,82 @@
+import { dirname } from 'node:path'
+import type { ManifestObject } from '../../manifests/manifest-object.ts'
+import {
+  fileOf,
+  RENDERED,
+  type Source,
+  type SourcePath,
+} from '../../manifests/repository/source.ts'
+import { textsIn } from '../../manifests/without-nulls.ts'
+import { shellWord } from '../../std/shell-word.ts'
+import type { DiscoveredDatabase } from '../../topology/discover.ts'
+import type { Part } from '../../topology/parts.ts'
+
+/** The kinds that a pod refers to by name. */
+const MOUNTED = /^(Secret|ConfigMap|PersistentVolumeClaim|ServiceAccount)$/
+
+/**
+ * The command that tests one database of a source.
+ *
+ * @param all the databases of that source
+ * @param origin the place of the database's first object
+ */
+export function runCommand(
+  { name, args, command, paths = [] }: Source,
+  database: DiscoveredDatabase,
+  all: readonly DiscoveredDatabase[],
+  origin = '',
+): string | undefined {
+  if (args?.length === 0) return undefined
+  if (!args && command !== undefined) return `${command} | npx zonefall run --manifests -`
+  const file = fileOf(origin)
+  const own = file === name || origin.startsWith(RENDERED) ? file : dirname(file)
+  const needed = args ? [args] : neededPaths(paths, database, all).map((path) => path.args)
+  const flags = (needed.length > 0 ? needed : [[own]]).flatMap((some) => ['--manifests', ...some])
+  return `npx zonefall run ${flags.map(shellWord).join(' ')}`
+}
+
+/** Those with the database's objects. The others that the user named count too, unless they hold a rival. */
+function neededPaths(
+  paths: readonly SourcePath[],
+  database: DiscoveredDatabase,
+  all: readonly DiscoveredDatabase[],
+): SourcePath[] {
+  const { parts, proxies, namespace, system, around } = database
+  const workloads = [...parts, ...proxies]
+  const mentioned = new Set(workloads.flatMap(({ template }) => textsIn(template.spec)))
+  const services = new Set(
+    workloads
+      .flatMap(({ members }) => members.flatMap(({ pod }) => (pod ? around.servicesOf(pod) : [])))
+      .map(({ metadata }) => metadata?.name),
+  )
+  const isUsed = ({ object: { kind = '', metadata } }: ManifestObject): boolean =>
+    metadata.namespace === namespace &&
+    (kind === 'Service'
+      ? services.has(metadata.name)
+      : MOUNTED.test(kind) && mentioned.has(metadata.name))
+  // A run takes a cache or a store for elections as a companion, but can't choose between two databases.
+  const rivals = all
+    .filter((other) => other !== database && other.system)
+    .filter((other) => other.system === system || isCompanion(database) || !isCompanion(other))
+    .flatMap((other) => other.parts)
+  return paths.filter(
+    (path) =>
+      holdsAny(path, workloads) ||
+      (!holdsAny(path, rivals) && (path.isNamed || path.objects.some(isUsed))),
+  )
+}
+
+function isCompanion({ system }: DiscoveredDatabase): boolean {
+  return system?.precedence === 'last' || system?.products.every((one) => one.isAuxiliary) === true
+}
+
+function holdsAny({ objects }: SourcePath, parts: readonly Part[]): boolean {
+  return objects.some(({ object: { kind, metadata } }) =>
+    parts.some(
+      (part) =>
+        part.kind === kind &&
+        part.name === metadata.name &&
+        part.shared.namespace === metadata.namespace,
+    ),
+  )
+}
