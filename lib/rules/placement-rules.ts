@@ -8,7 +8,7 @@ import type { Member, Part } from '../topology/parts.ts'
 import { isReady } from '../topology/quorum.ts'
 import type { Finding, Rule, Subject } from '../topology/rule.ts'
 import { labelsOf } from '../topology/settings.ts'
-import { countedWith, isKeptApart } from '../topology/spread.ts'
+import { countedWith, hasZonalVolume, isKeptApart, settlesForFewer } from '../topology/spread.ts'
 import { zonesThatBreakQuorum } from './failover-rules.ts'
 import { zonesText } from './findings.ts'
 import { keepsMajority, spreadsEachShard } from './spread-of-parts.ts'
@@ -79,6 +79,25 @@ export const PLACEMENT_RULES: readonly Rule[] = [
       const fix = subject.reading.fixes?.spread ?? spreadFix(subject, loose)
       const reason = `Nothing keeps the pods of ${name} in different zones. Where a zone has several nodes, they are spread only by luck.`
       return [{ severity, reason, fix }]
+    },
+  },
+  {
+    id: 'no-min-domains',
+    severity: 'low',
+    isSurveyOnly: true,
+    summary:
+      'In manifests, pods with zonal volumes are spread without `minDomains`. The scheduler then counts only the zones that have nodes.',
+    find(subject) {
+      const { name, members, isRedeployed } = subject
+      const zones = Math.min(3, zonesOf(members).length)
+      const loose = members.filter((one) => hasZonalVolume(one) && settlesForFewer(one, zones))
+      if (!isRedeployed || loose.length === 0) return []
+      return [
+        {
+          reason: `The spread of ${name} counts only zones that have nodes. If fewer than ${zones} have some at the first start, as in an autoscaled pool, pods share a zone, and their volumes keep them there.`,
+          fix: `Set this in the spread constraint for zones of ${ownersOf(subject, loose)}:\nminDomains: ${zones}`,
+        },
+      ]
     },
   },
   {

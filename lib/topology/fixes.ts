@@ -3,7 +3,7 @@ import { ZONE_LABEL } from '../kube/volume-affinity.ts'
 import type { Layout } from './layout.ts'
 import type { Member } from './parts.ts'
 import { labelsOf } from './settings.ts'
-import { hasZoneRule, zoneConstraints } from './spread.ts'
+import { hasZonalVolume, hasZoneRule, zoneConstraints } from './spread.ts'
 import type { Reading } from './reading.ts'
 
 type Labels = Readonly<Record<string, string>>
@@ -15,6 +15,8 @@ export interface Present {
   readonly hasZoneRule?: boolean
   /** Whether it has a required spread constraint for zones, even one that is too loose. */
   readonly hasConstraint?: boolean
+  /** Whether its volumes keep each pod in the zone of its first start. */
+  readonly hasZonalVolumes?: boolean
 }
 
 export function presentOf(members: readonly Member[]): Present {
@@ -22,15 +24,18 @@ export function presentOf(members: readonly Member[]): Present {
     replicas: members.length,
     hasZoneRule: hasZoneRule(members),
     hasConstraint: members.some((one) => zoneConstraints(one).length > 0),
+    hasZonalVolumes: members.some(hasZonalVolume),
   }
 }
 
 /** The YAML of a pod's spec that spreads the pods with these labels evenly over the zones. */
-export function spreadYaml(labels: Labels, { hasConstraint }: Present): string {
+export function spreadYaml(labels: Labels, { hasConstraint, hasZonalVolumes }: Present): string {
   // The API server refuses two constraints with the same topologyKey and whenUnsatisfiable.
   const note = hasConstraint ? '\n  # This replaces the present constraint for zones.' : ''
+  // Without it, only the zones that have nodes at the first start count.
+  const domains = hasZonalVolumes ? '\n    minDomains: 3' : ''
   return `topologySpreadConstraints:${note}
-  - maxSkew: 1
+  - maxSkew: 1${domains}
     topologyKey: ${ZONE_LABEL}
     whenUnsatisfiable: DoNotSchedule
     labelSelector:
@@ -49,7 +54,7 @@ export function majorityFix(owner: string, labels: Labels, present: Present = {}
   const move = 'A member that has a volume moves only with a new one: replace one at a time.'
   return present.hasZoneRule
     ? `${change}. ${move}`
-    : `${change}, and add the lines below. ${move}\n${spreadYaml(labels, present)}`
+    : `${change}, and add the lines below. ${move}\n${spreadYaml(labels, { hasZonalVolumes: true, ...present })}`
 }
 
 /** How to get these members of a database into three zones. */

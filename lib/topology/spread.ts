@@ -1,4 +1,5 @@
 import type { V1PodAffinityTerm, V1TopologySpreadConstraint } from '@kubernetes/client-node'
+import { claimsOf } from '../kube/pod-state.ts'
 import { isZoneKey } from '../kube/volume-affinity.ts'
 import { isInItsNamespaces } from '../scheduling/pod-neighbours.ts'
 import { isPinned } from './allowed-zones.ts'
@@ -38,6 +39,18 @@ export function hasZoneRule(members: readonly Member[]): boolean {
   return rules
     .map((rule) => scopeOf(first, rule))
     .some((scope) => members.every((one) => isIn(scope, one)))
+}
+
+/** A claim whose volume is not known yet counts as a disk in one zone. */
+export function hasZonalVolume({ pod, volumes, volumeZones }: Member): boolean {
+  return volumeZones !== undefined || (pod !== undefined && claimsOf(pod).length > volumes.length)
+}
+
+/** Whether only constraints spread a pod, and nodes in fewer zones than these satisfy them. */
+export function settlesForFewer(member: Member, zones: number): boolean {
+  const constraints = zoneConstraints(member)
+  if (constraints.length === 0 || member.tiedTo !== null || isOnePerZone(member)) return false
+  return constraints.every(({ minDomains = 1 }) => minDomains < zones)
 }
 
 /** The workloads whose pods a spread constraint of this one counts too. */
