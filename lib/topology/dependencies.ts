@@ -5,8 +5,10 @@ import { allOperators } from './catalog.ts'
 import type { Database } from './databases.ts'
 import { presentOf, replicasFix, sharedLabels } from './fixes.ts'
 import { objectOf, type Part } from './parts.ts'
+import { pinningOf } from './pinned-service.ts'
 import { placedPod } from './quorum.ts'
 import type { Subject } from './rule.ts'
+import { serviceMoversOf } from './service-movers.ts'
 import { isKeptApart } from './spread.ts'
 
 const DNS = /^(kube-dns|coredns)$/
@@ -21,20 +23,27 @@ export function dependenciesOf(database: Found): Dependency[] {
     .filter(
       ({ name, shared }) => shared.namespace === 'kube-system' && !name.includes('autoscaler'),
     )
+  const known = [...operatorsOf(database), ...failoverToolsOf(database)]
   return [
-    ...operatorsOf(database),
-    ...failoverToolsOf(database),
+    ...known,
+    ...moversOf(database, known),
     ...proxiesOf(database),
     ...dependencyOn('dns', dns),
     ...csiControllersOf(database),
   ]
 }
 
-function operatorsOf({ config, around }: Found): Dependency[] {
+function operatorsOf({ config, around, servers }: Found): Dependency[] {
+  // Whoever elects the primary, clients then reach it only after the operator has acted.
+  const repoints = servers.some(
+    ({ pod }) => pod && around.servicesOf(pod).some((one) => pinningOf(one) === 'repointed'),
+  )
   const operator = allOperators().find(({ workload }) => workload?.manages(config))?.workload
-  if (!operator) return []
-  const role = operator.promotes ? 'promoter' : 'operator'
-  const found = dependencyOn(role, around.workloadsOf(operator.name, operator.manages))
+  if (!operator && !repoints) return []
+  const role = repoints || operator?.promotes ? 'promoter' : 'operator'
+  const found = operator
+    ? dependencyOn(role, around.workloadsOf(operator.name, operator.manages))
+    : []
   // In a cluster it must run somewhere, although it was not seen.
   return found.length > 0 || around.view.isPlanned ? found : [{ role, name: '', pods: [], fix: '' }]
 }
@@ -46,6 +55,13 @@ function failoverToolsOf({ system, mode, namespace, around, proxies }: Found): D
     .named(system.failoverTool)
     .filter((part) => part.shared.namespace === namespace && !proxies.includes(part))
   return dependencyOn('promoter', tools)
+}
+
+/** After a failover, clients wait for whoever points their Service at the new primary. */
+function moversOf(database: Found, known: readonly Dependency[]): Dependency[] {
+  return serviceMoversOf(database)
+    .filter((part) => known.every(({ object }) => object !== objectOf(part)))
+    .flatMap((part) => dependencyOn('promoter', [part]))
 }
 
 function proxiesOf({ proxies, around, reading, isRedeployed }: Found): Dependency[] {

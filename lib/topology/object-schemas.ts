@@ -87,5 +87,10 @@ export const OBJECT_SCHEMAS = {
   }),
 } as const
 
+export const ROLE_SCHEMA = some({
+  rules: list({ apiGroups: names, resources: names, resourceNames: names, verbs: names }),
+})
+export const BINDING_SCHEMA = z.looseObject({ roleRef: some({}), subjects: list({}).optional() })
+
 /** For the schemas of operators' objects, which repeat parts of a pod. */
 export const POD_FIELDS = { count, metadata, texts, nodeAffinity, podAffinity, topology, placing }

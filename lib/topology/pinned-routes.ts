@@ -3,9 +3,9 @@ import type { V1Service } from '@kubernetes/client-node'
 import { guessed } from '../model/fact.ts'
 import type { Advice, Endpoint } from '../model/topology.ts'
 import { resolved } from '../server-config/variables.ts'
-import { namesPod } from './endpoints.ts'
 import { haproxyRoutes } from './haproxy.ts'
 import type { Member, Part } from './parts.ts'
+import { pinningOf } from './pinned-service.ts'
 import type { ProxyRoute } from './pitfalls.ts'
 import { placedPod } from './quorum.ts'
 import type { Subject } from './rule.ts'
@@ -105,6 +105,9 @@ function serverAt(host: string, { namespace, servers, around }: Found): Member |
   if (!isHere(second)) return undefined
   return servers.find(
     ({ pod }) =>
-      pod && around.servicesOf(pod).some((one) => one.metadata?.name === first && namesPod(one)),
+      pod &&
+      around
+        .servicesOf(pod)
+        .some((one) => one.metadata?.name === first && pinningOf(one) === 'pinned'),
   )
 }

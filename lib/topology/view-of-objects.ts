@@ -5,7 +5,7 @@ import { isKubernetesOwn } from '../manifests/without-nulls.ts'
 import { PreflightError } from '../model/errors.ts'
 import { objectOf } from './parts.ts'
 import { isDatabaseKind, resourceOf } from './catalog.ts'
-import { OBJECT_SCHEMAS } from './object-schemas.ts'
+import { BINDING_SCHEMA, OBJECT_SCHEMAS, ROLE_SCHEMA } from './object-schemas.ts'
 import { placePods } from './place-pods.ts'
 import { type Kinds, plannedPods } from './planned-pods.ts'
 import type { ClusterView } from './read-cluster.ts'
@@ -64,12 +64,24 @@ export function viewOfObjects(
       ? [{ object: checked<ManifestObject['object']>(one, schema), origin: one.origin }]
       : []
   })
+  // A role that the API server would refuse grants nothing, and is no reason to doubt a database.
+  const rbac = (kind: string, schema: z.ZodType): KubernetesObject[] =>
+    [kind, `Cluster${kind}`]
+      .flatMap((one) => byKind.get(one) ?? [])
+      .map((one) => copyOf(one))
+      .filter((copy) => schema.safeParse(copy).success)
   const given = {
     sets: all('StatefulSet'),
     nodes: all('Node'),
     budgets: all('PodDisruptionBudget'),
     services: all('Service'),
-    details: [...all('ConfigMap'), ...all('Deployment'), ...custom.map(({ object }) => object)],
+    details: [
+      ...all('ConfigMap'),
+      ...all('Deployment'),
+      ...rbac('Role', ROLE_SCHEMA),
+      ...rbac('RoleBinding', BINDING_SCHEMA),
+      ...custom.map(({ object }) => object),
+    ],
     webhooks: WEBHOOK_KINDS.flatMap((kind) => byKind.get(kind) ?? []).map((one) =>
       checked(one, webhooksSchema),
     ),

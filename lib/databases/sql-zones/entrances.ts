@@ -1,6 +1,7 @@
 import type { V1EndpointSlice, V1Pod, V1Service, V1ServicePort } from '@kubernetes/client-node'
 import { PROXY_IMAGE } from '../../manifests/workload/database-sets.ts'
 import { isSubset } from '../../manifests/workload/workload-schema.ts'
+import { FOR_WRITES, pinningOf } from '../../topology/pinned-service.ts'
 
 /** A port of a Service, and what is behind it. */
 export interface Entrance {
@@ -44,12 +45,6 @@ const OTHER_PORTS = new Set([
 ])
 const OTHER_NAME = /metrics|exporter|prom|stats|admin|http|web|health|mysqlx|proxy-protocol/
 const FOR_READS = /(?:^|-)(?:r|ro|read(?:s|ers?|only)?|repl(?:icas?)?|secondary|slaves?|standbys?)$/
-const FOR_WRITES = /(?:^|-)(?:rw|(?:read)?write[rs]?|primary|master|leader)$/
-const PINNING_LABELS = [
-  'statefulset.kubernetes.io/pod-name',
-  'apps.kubernetes.io/pod-index',
-  'cnpg.io/instanceName',
-]
 
 /** All ports of the Services that lead to pods, by name and number. */
 export function entrancesOf(around: Surroundings): Entrance[] {
@@ -58,7 +53,8 @@ export function entrancesOf(around: Surroundings): Entrance[] {
     .toSorted((a, b) => a.service.localeCompare(b.service, 'en') || a.port - b.port)
 }
 
-function entrancesOfService({ metadata, spec = {} }: V1Service, around: Surroundings): Entrance[] {
+function entrancesOfService(object: V1Service, around: Surroundings): Entrance[] {
+  const { metadata, spec = {} } = object
   const { selector = {}, clusterIP: clusterIp = 'None', ports = [{ port: around.port }] } = spec
   const service = metadata?.name ?? ''
   const hasSelector = Object.keys(selector).length > 0
@@ -66,8 +62,6 @@ function entrancesOfService({ metadata, spec = {} }: V1Service, around: Surround
     ? around.pods.filter((pod) => isBehind(selector, pod))
     : serversListedFor(service, around)
   if (!hasSelector && selected.length === 0) return []
-  // An operator changes the selector of its Service for the primary.
-  const isRepointed = metadata?.ownerReferences !== undefined && purposeOf(service) === 'writes'
   const pods = selected.map((pod) => pod.metadata?.name ?? '')
   const hasServers = pods.some((pod) => around.servers.includes(pod))
   const containers = selected.flatMap((pod) => pod.spec?.containers ?? [])
@@ -95,7 +89,7 @@ function entrancesOfService({ metadata, spec = {} }: V1Service, around: Surround
       pods,
       leadsTo: leadsTo(one, target),
       purpose: READ_PORTS.has(target) ? 'reads' : (purposeOf(one.name) ?? purposeOf(service)),
-      isPinned: !isRepointed && PINNING_LABELS.some((label) => label in selector),
+      isPinned: pinningOf(object) === 'pinned',
     }
   })
 }
