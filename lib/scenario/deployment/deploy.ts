@@ -1,4 +1,5 @@
-import { foreignOperatorOf } from '../../recognition/operators.ts'
+import { inventoryOf } from '../../recognition/inventory.ts'
+import type { ForeignOperator } from '../../recognition/operators.ts'
 import { refuseUnfit, workloadOf } from '../../recognition/recognize.ts'
 import { accessTo } from '../../recognition/shown-access.ts'
 import { fileStem } from '../../project/collect.ts'
@@ -70,15 +71,16 @@ export async function deploy(
     )
     return seams.manifests(adoption?.change(asWritten) ?? asWritten)
   })
-  const operator = foreignOperatorOf(read)
+  const inventory = inventoryOf(read)
+  const { operator } = inventory
   if (operator) {
-    const copied = await copiesFor(run, read, givenAccess(run, file).given)
+    const copied = await copiesFor(run, read, givenAccess(run, file).given, operator)
     await step(`wait for ${operator.title}`, () =>
       applyForOperator(run, file, [...copied, ...read], { operator, database }),
     )
     return attachToOperators(run, database, ownership(run, { madeBy: file, predictions: [] }, []))
   }
-  const workload = workloadOf(read, database.facts, run.target.namespace)
+  const workload = workloadOf(inventory, database.facts, run.target.namespace)
   const objects = withContainerEnv(read, workload.container, env)
   refuseUnfit(workload, database.facts)
   const predictions = await step('predict the zones of the volumes', () =>
@@ -127,8 +129,9 @@ export async function reopen(
   database: Database,
 ): Promise<Deployment<Database>> {
   const objects = await readSetup(run, left.madeBy)
-  if (foreignOperatorOf(objects)) return attachToOperators(run, database, ownership(run, left, []))
-  const workload = workloadOf(objects, database.facts, run.target.namespace)
+  const inventory = inventoryOf(objects)
+  if (inventory.operator) return attachToOperators(run, database, ownership(run, left, []))
+  const workload = workloadOf(inventory, database.facts, run.target.namespace)
   const owned = ownership(run, left, companionsOf(objects, workload))
   const given = givenAccess(run, left.madeBy)
   const { access } = accessTo(objects, workload, database.facts, given)
@@ -191,8 +194,9 @@ async function copiesFor(
   run: Run,
   objects: readonly ManifestObject[],
   access: DatabaseAccess | undefined,
+  operator?: ForeignOperator,
 ): Promise<ManifestObject[]> {
-  const needed = neededObjects(objects, access)
+  const needed = neededObjects(objects, access, operator)
   const { cluster, target, namespace } = run
   const { toCopy, problems } = await findNeeded(cluster, target.namespace, needed, namespace)
   const [problem] = problems
