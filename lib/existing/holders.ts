@@ -3,7 +3,7 @@ import { type Cluster, orAbsent } from '../kube/client/cluster.ts'
 import { addSecretsOf } from '../manifests/read/secret-values.ts'
 import { Configuration } from '../server-config/configuration.ts'
 import { podConfigOf } from '../server-config/pod-config.ts'
-import { withoutComments } from '../server-config/shell.ts'
+import { withoutComments } from '../server-config/in-text.ts'
 import { allPages, unlessForbidden } from '../topology/read-cluster.ts'
 import { configMapsOf } from '../topology/settings.ts'
 

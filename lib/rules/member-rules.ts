@@ -8,13 +8,20 @@ import type { Finding, Rule } from '../topology/rule.ts'
 const FOUNDS_SECOND_CLUSTER: Rule = {
   id: 'founds-second-cluster',
   severity: 'high',
+  isDoubt: true,
   summary:
-    'A setting for the first start or for a recovery is still on, so a server that returns founds a cluster of its own. Medium if it may refuse to start instead.',
+    'A setting for the first start or for a recovery is still on, so a server that returns founds a cluster of its own. Medium if it may refuse to start instead. Low if it is unclear whether a script prevents that.',
   find: ({ name, pitfalls, parts, members, around }) =>
     parts.flatMap((part): Finding[] => {
       const founder = pitfalls?.founder?.(around.configOf(part))
       if (!founder || members.length < 2) return []
       const { setting, isForced } = founder
+      if (founder.isUnclear) {
+        const reason = `A script of ${name} may use ${setting}, and it is unclear whether it does so while other servers run.`
+        const fix =
+          'Use that setting only if no other server answers. A run shows whether a server rejoins.'
+        return [{ severity: 'low', reason, fix, object: objectOf(part) }]
+      }
       const cause = `With ${setting}, a server of ${name} doesn't join the others when its zone returns.`
       const advice = {
         fix: `Remove ${setting} from ${part.kind} ${part.name}. It is meant for one start, while no other server runs.`,

@@ -2,7 +2,9 @@
 import { ZONE_LABEL } from '../kube/volume-affinity.ts'
 import { zonesOf } from '../model/topology.ts'
 import type { Configuration } from '../server-config/configuration.ts'
-import { expanded } from '../server-config/probes.ts'
+import { writtenBy } from '../server-config/in-text.ts'
+import { SETUP_ROLES } from '../server-config/pod-config.ts'
+import { expanded } from '../server-config/variables.ts'
 import { objectOf } from '../topology/parts.ts'
 import type { ZoneName } from '../topology/pitfalls.ts'
 import type { Rule } from '../topology/rule.ts'
@@ -66,22 +68,18 @@ export const WRONG_ZONE_NAME: Rule = {
 
 /** The name that all pods of a workload give; undefined if each pod looks its zone up. */
 function nameOf(workload: Configuration, { valuesOf }: ZoneName): string | undefined {
-  const variables = new Map(
-    [
-      ...Map.groupBy(
-        workload.pods.flatMap((pod) => pod.variables),
-        ({ name }) => name,
-      ),
-    ]
-      .filter(([, same]) => new Set(same.map(({ value }) => value)).size === 1)
-      .map(([name, same]) => [name, same[0]?.value ?? '']),
-  )
+  const variables = workload.pods.flatMap((pod) => pod.variables)
   const [said, ...others] = new Set(
     valuesOf(workload).map(({ value }) => expanded(value, variables).trim()),
   )
   if (!said || others.length > 0) return undefined
   if (/[$`]/.test(said)) return NO_ZONE.test(said) ? said : undefined
-  const lines = workload.pods.flatMap(({ scripts }) => scripts).flatMap((text) => text.split('\n'))
-  const isPlaceholder = lines.some((line) => /\bsed\b/.test(line) && line.includes(said))
+  // What `sed` replaces is no longer in what it writes.
+  const isPlaceholder = workload
+    .shellCommands(...SETUP_ROLES)
+    .some(
+      ({ program, text }) =>
+        program === 'sed' && writtenBy(text).split(said).length < text.split(said).length,
+    )
   return isPlaceholder ? undefined : said
 }

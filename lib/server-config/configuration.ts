@@ -1,7 +1,8 @@
 import { bestSource, type Fact, guessed, type Source } from '../model/fact.ts'
-import type { PodConfig } from './pod-config.ts'
+import { withoutComments } from './in-text.ts'
+import { assignedIn, type PodConfig, type ScriptRole, type Variable } from './pod-config.ts'
 import { type Dialect, Settings } from './settings.ts'
-import { withoutComments } from './shell.ts'
+import type { ShellCommand } from './shell/script.ts'
 
 /** What the pods of one or more workloads say about their servers. It may hold passwords. */
 export class Configuration {
@@ -75,12 +76,24 @@ export class Configuration {
     )
   }
 
+  /** The commands of the scripts that have one of these roles. */
+  shellCommands(...roles: readonly ScriptRole[]): ShellCommand[] {
+    return this.pods
+      .flatMap(({ shellScripts }) => shellScripts)
+      .flatMap(({ role, commands }) => (roles.includes(role) ? commands : []))
+  }
+
+  /** The variables of the pods, and those that any of their scripts sets. They are only for guesses. */
+  get scriptVariables(): Variable[] {
+    return this.pods.flatMap((pod) => [...pod.variables, ...assignedIn(pod)])
+  }
+
   /** Whether a script, a file or a variable has such a text. That is never more than a guess. */
   mentions(text: RegExp): 'guess' | undefined {
     return text.test(this.text) ? 'guess' : undefined
   }
 
-  /** All scripts, files and variables, without comments, labels and annotations. It is only for guesses. */
+  /** All scripts, files and variables, without comments, messages, probes and `preStop` hooks. It is only for guesses. */
   get text(): string {
     return (this.#text ??= this.pods
       .flatMap(({ scripts, files, variables }) => [

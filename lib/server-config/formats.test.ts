@@ -50,28 +50,6 @@ test('flags have their values after a sign, or in the next words', () => {
   })
 })
 
-test.for([
-  ['a # b\n# c\nd', 'a \n\nd'],
-  ['a "# b" \'# c\' ${d##*-} $# e#f', 'a "# b" \'# c\' ${d##*-} $# e#f'],
-  ['a "$(b "c # d")" # e', 'a "$(b "c # d")" '],
-  ["a # it's\nb # c", 'a \nb '],
-  ["cat << END # a\nit's\n# b\nEND\nc # d", "cat << END \nit's\n\nEND\n\nc "],
-] as const)('the script %j has the code %j', ([script, text]) => {
-  expect(parseScript(script).text).toBe(text)
-})
-
-test.for([
-  ['a; b | c\nd \\\n --e "f g"', ['a', 'b', 'c', 'd --e f g']],
-  ['if a; then b; else c; fi; d', ['d']],
-  ['f() { a; }\nfunction g {\nb\n}\nc', ['f', 'c']],
-  ['case $x in a) b ;; esac; while c; do d; done; (e); f', ['f']],
-  ['cd x && a; [ y ] && b && c; d || e', ['cd x', 'a', '[ y ]', 'd']],
-  ['cat <<-"END"\na\n\tEND\nb', ['cat', 'b']],
-] as const)('%j always runs %j', ([script, expected]) => {
-  const always = parseScript(script).commands.filter(({ isAlwaysRun }) => isAlwaysRun)
-  expect(always.map(({ words }) => words.join(' '))).toEqual(expected)
-})
-
 test('no text makes a parser throw', () => {
   const pieces = fc.constantFrom(
     ...'a " \' ` $( ${ ) } \\ # << <<E E && ; = : [ - & *'.split(' '),

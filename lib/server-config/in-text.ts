@@ -23,3 +23,10 @@ export function settingInText(name: string): RegExp {
   const end = String.raw`,? -[-a-z]|, | [>|&]|[ \t]*(?:["'\\;}]|$)`
   return new RegExp(String.raw`(?<![a-z\d])${words}${separator}((?:${piece})*?)(?=${end})`, 'gim')
 }
+
+export const COMMENT = /(?<!\S)(?:#|\/\/ ).*$|(?<=^[ \t]{0,80}|; )-- .*$/gm
+
+/** For a text in an unknown language: removes what is a comment in a shell, YAML, SQL or JavaScript. */
+export function withoutComments(text: string): string {
+  return text.replaceAll(COMMENT, '')
+}

@@ -1,7 +1,11 @@
 import { posix } from 'node:path'
 import type { V1Container, V1PodTemplateSpec } from '@kubernetes/client-node'
 import { type Fact, guessed, parsed } from '../model/fact.ts'
-import { parseScript, type Script, withoutComments } from './shell.ts'
+import { withoutComments } from './in-text.ts'
+import { parseScript } from './shell.ts'
+import { isEntryPoint, isShellFile, withoutWrappers } from './shell/programs.ts'
+import type { Script } from './shell/script.ts'
+import { withoutShellComments } from './shell/words.ts'
 
 export interface Variable extends Fact<string> {
   readonly name: string
@@ -21,6 +25,16 @@ export interface ConfigFile {
   readonly text: string
 }
 
+/** `mounted` is a file that nothing was seen to run, although its image may. */
+export type ScriptRole = 'start' | 'postStart' | 'preStop' | 'probe' | 'mounted'
+
+/** The scripts that may set a server up. */
+export const SETUP_ROLES: readonly ScriptRole[] = ['start', 'postStart', 'mounted']
+
+export interface PodScript extends Script {
+  readonly role: ScriptRole
+}
+
 /** How the containers of a workload are started. It may hold passwords: never print it. */
 export interface PodConfig {
   readonly workload: string
@@ -38,31 +52,15 @@ export interface PodConfig {
   readonly commands: readonly Command[]
   /** The mounted files that are no scripts. */
   readonly files: readonly ConfigFile[]
-  /** Scripts, command lines and probes, without their comments. A match in them is only a guess. */
+  readonly shellScripts: readonly PodScript[]
+  /** The text of the scripts that may set a server up, in any language. A match in it is only a guess. */
   readonly scripts: readonly string[]
 }
 
 /** The data of a ConfigMap; undefined if it was not read. */
 export type ConfigMaps = (name: string) => Readonly<Record<string, string>> | undefined
 
-/** Some entry points start a shell if their first argument is `shell`. */
-const SHELL = /^(?:(?:ba|a|da)?sh|shell)$/
-const SHELL_FILE = /\.(?:ba)?sh$/
 const CODE_FILE = /\.(?:[cs]ql|m?js|py)$/
-/** Programs that only start the next one, and the number of their own arguments. */
-const WRAPPERS = new Map(
-  Object.entries({
-    exec: 0,
-    env: 0,
-    tini: 0,
-    'dumb-init': 0,
-    '--': 0,
-    numactl: 0,
-    gosu: 1,
-    'su-exec': 1,
-  }),
-)
-const ASSIGNMENT = /^(\w+)=([^]*)$/
 
 /** `mysql` for `example.com/library/mysql:8.4`. */
 export function imageOf({ image = '' }: { readonly image?: string | undefined }): string {
@@ -83,14 +81,24 @@ export function podConfigOf(
   const { containers = [], initContainers = [] } = spec ?? {}
   const all = [...initContainers, ...containers]
   const mounted = mountedFiles(spec, configMaps)
-  const started = all.map((container) => startOf(container, mounted, configMaps))
-  const shellFiles = mounted.filter(
+  const started = all.map((container) => startOf(container, spec, configMaps))
+  const called = started.flatMap(({ scripts }) => scripts)
+  const others = mounted.filter(
     (file) =>
-      SHELL_FILE.test(file.name) ||
-      file.text.startsWith('#!') ||
-      started.some((one) => one.file === file),
+      !started.some(({ files }) =>
+        files.some(({ name, text }) => name === file.name && text === file.text),
+      ),
   )
-  const codeFiles = mounted.filter(({ name }) => CODE_FILE.test(name))
+  const shellFiles = others.filter(({ name, text }) => isShellFile(name, text))
+  const codeFiles = others.filter((file) => isOtherCode(file))
+  const shellScripts = [
+    ...called,
+    ...shellFiles.map(({ text }): PodScript =>
+      Object.assign({}, parseScript(text, { files: byName(mounted) }), {
+        role: 'mounted' as const,
+      }),
+    ),
+  ]
   const variables = started.flatMap((one) => one.variables)
   const mountPaths = all.flatMap(({ volumeMounts = [] }) =>
     volumeMounts.flatMap(({ mountPath }) => wordsOf(mountPath)),
@@ -110,23 +118,31 @@ export function podConfigOf(
       const isInit = index < initContainers.length && all[index]?.restartPolicy !== 'Always'
       return commands.map((command) => ({ ...command, isInit }))
     }),
-    files: mounted.filter((file) => !shellFiles.includes(file) && !codeFiles.includes(file)),
+    files: others.filter((file) => !shellFiles.includes(file) && !codeFiles.includes(file)),
+    shellScripts,
     scripts: [
-      ...all
-        .flatMap(({ command, args, readinessProbe, lifecycle }) => [
-          [command, args].flatMap(wordsOf),
-          readinessProbe?.exec?.command,
-          lifecycle?.postStart?.exec?.command,
-          lifecycle?.preStop?.exec?.command,
-        ])
-        .map((words) =>
-          wordsOf(words)
-            .map((word) => parseScript(word).text)
-            .join(' '),
-        ),
-      ...[...shellFiles, ...codeFiles].map(codeOf),
+      ...shellScripts.filter(({ role }) => SETUP_ROLES.includes(role)).map(({ text }) => text),
+      ...codeFiles.map(codeOf),
     ].filter((text) => text !== ''),
   }
+}
+
+/** Whether a file is a script in another language than the shell's. */
+function isOtherCode({ name, text }: ConfigFile): boolean {
+  return !isShellFile(name, text) && (CODE_FILE.test(name) || text.startsWith('#!'))
+}
+
+function byName(files: readonly ConfigFile[]): Map<string, string> {
+  return new Map(files.map(({ name, text }) => [name, text]))
+}
+
+/** Each value that a script may give to a variable. */
+export function assignedIn({ shellScripts }: PodConfig): Variable[] {
+  const all = shellScripts
+    .flatMap(({ role, commands }) => (SETUP_ROLES.includes(role) ? commands : []))
+    .flatMap(({ assignments }) => assignments)
+    .map(({ name, value }): [string, Variable] => [`${name}=${value}`, { name, ...guessed(value) }])
+  return [...new Map(all).values()]
 }
 
 /** Whether a pod gets a file with this name, also from a Secret or under another key. */
@@ -150,7 +166,7 @@ export function skipsEntryPoint({ commands }: PodConfig, program: RegExp): boole
 export function codeOf({ name, text }: ConfigFile): string {
   return CODE_FILE.test(name)
     ? withoutComments(text.replaceAll(/(?<!\S)\/\*(?!M?!)[^]*?\*\//g, ''))
-    : parseScript(text).text
+    : withoutShellComments(text)
 }
 
 /** No API server has checked the objects of a file. */
@@ -160,10 +176,7 @@ export function wordsOf(value: unknown): string[] {
     .flatMap((word) => (/^(string|number|boolean)$/.test(typeof word) ? [String(word)] : []))
 }
 
-export function mountedFiles(
-  spec: V1PodTemplateSpec['spec'],
-  configMaps: ConfigMaps,
-): ConfigFile[] {
+function mountedFiles(spec: V1PodTemplateSpec['spec'], configMaps: ConfigMaps): ConfigFile[] {
   const mounts = [...(spec?.initContainers ?? []), ...(spec?.containers ?? [])].flatMap(
     ({ volumeMounts = [] }) => volumeMounts,
   )
@@ -191,42 +204,66 @@ export function mountedFiles(
   })
 }
 
-/** What a container starts. `file` is the mounted script that does it. */
+/** The files that a container may run. Of two with one name, that of its own volume counts. */
+export function filesOf(
+  container: V1Container,
+  spec: V1PodTemplateSpec['spec'],
+  configMaps: ConfigMaps,
+): Map<string, string> {
+  const volumes = (spec?.volumes ?? []).filter(({ name }) =>
+    container.volumeMounts?.some((mount) => mount.name === name),
+  )
+  const own = mountedFiles({ containers: [container], volumes }, configMaps)
+  return byName([...mountedFiles(spec, configMaps), ...own])
+}
+
+/** Parses a command line of a container, and the scripts that it runs. */
+export function scriptOf(
+  command: unknown,
+  files: ReadonlyMap<string, string>,
+  variables: ReadonlyMap<string, string>,
+): Script {
+  return parseScript(
+    wordsOf(command).map((word) => withReferences(word, variables)),
+    { files, variables },
+  )
+}
+
+/** What a container runs. `files` are the mounted scripts among that. */
 function startOf(
   container: V1Container,
-  mounted: readonly ConfigFile[],
+  spec: V1PodTemplateSpec['spec'],
   configMaps: ConfigMaps,
-): Pick<PodConfig, 'variables' | 'commands'> & { file?: ConfigFile | undefined } {
+): Pick<PodConfig, 'variables' | 'commands' | 'files'> & { scripts: PodScript[] } {
+  const { command, args, lifecycle, startupProbe, livenessProbe, readinessProbe } = container
   const given = variablesOf(container, configMaps)
-  const variables = [...given].map(([name, value]) => ({ name, ...parsed(value) }))
-  const words = [container.command, container.args].flatMap(wordsOf)
-  const image = imageOf(container)
-  const own = commandOf(parsed(words.map((word) => expanded(word, given))), image)
-  const isShell = SHELL.test(own.program)
-  const operand = isShell ? own.value.find((word) => !/^([-+]|pipefail$)/.test(word)) : own.program
-  // An inline script may end with the name of a file that is no script.
-  const isPath = !/\s/.test(operand?.trim() ?? '')
-  const file = mounted.find(
-    ({ name, text }) =>
-      name === posix.basename(operand?.trim() ?? '') &&
-      (isPath || SHELL_FILE.test(name) || text.startsWith('#!')),
-  )
-  const text = file?.text ?? (isShell ? operand : undefined)
-  if (text === undefined) {
-    const hasEntryPoint = own.hasEntryPoint === true || wordsOf(container.command).length === 0
-    return { variables, commands: [{ ...own, hasEntryPoint }] }
-  }
-  const script = parseScript(text)
-  // A script that passes its arguments on is an entry point.
-  const passed =
-    file && /\$\{?@/.test(script.text) ? own.value.filter((word) => word !== operand) : []
+  const files = filesOf(container, spec, configMaps)
+  const read = (role: ScriptRole, words: unknown): PodScript => ({
+    role,
+    ...scriptOf(words, files, given),
+  })
+  const start = read('start', [command, args].flatMap(wordsOf))
+  const scripts = [
+    start,
+    read('postStart', lifecycle?.postStart?.exec?.command),
+    read('preStop', lifecycle?.preStop?.exec?.command),
+    ...[startupProbe, livenessProbe, readinessProbe].map((one) =>
+      read('probe', one?.exec?.command),
+    ),
+  ]
+  const [first] = start.commands
+  const own = commandOf(parsed(first?.words ?? []), imageOf(container))
+  const hasEntryPoint = own.hasEntryPoint === true || wordsOf(command).length === 0
   return {
-    variables: [...variables, ...exportsOf(script)],
-    commands: [
-      ...commandsOf(script, image),
-      ...(passed[0] ? [commandOf(parsed(passed), image)] : []),
+    variables: [
+      ...Array.from(given, ([name, value]) => ({ name, ...parsed(value) })),
+      ...exportsOf(start),
     ],
-    file,
+    commands: first?.isCall ? commandsOf(start, imageOf(container)) : [{ ...own, hasEntryPoint }],
+    files: scripts.flatMap((one) =>
+      Array.from(one.files, (name) => ({ name, text: files.get(name) ?? '' })),
+    ),
+    scripts,
   }
 }
 
@@ -243,40 +280,31 @@ export function variablesOf(
     const { configMapKeyRef: ref, fieldRef } = valueFrom ?? {}
     const fromMap = ref && configMaps(ref.name ?? '')?.[ref.key]
     const origin = `$(${fieldRef?.fieldPath ?? ''})`
-    const text = valueFrom ? (fromMap ?? origin) : expanded(wordsOf(value).join(), variables)
+    const text = valueFrom ? (fromMap ?? origin) : withReferences(wordsOf(value).join(), variables)
     variables.set(wordsOf(name).join(), text)
   }
   return variables
 }
 
 /** Kubernetes puts the value of `X` in the place of `$(X)`. */
-function expanded(text: string, variables: ReadonlyMap<string, string>): string {
+function withReferences(text: string, variables: ReadonlyMap<string, string>): string {
   return text.replaceAll(/\$\((\w+)\)/g, (whole, name: string) => variables.get(name) ?? whole)
 }
 
-function commandOf({ value: words, source }: Fact<readonly string[]>, image: string): Command {
-  let at = 0
-  let hasEntryPoint = false
-  for (let word = words[0]; word !== undefined; word = words[at]) {
-    const name = posix.basename(word)
-    const isEntryPoint = /(^|docker-)entrypoint(\.sh)?$/.test(name) && at < words.length - 1
-    const own = isEntryPoint || ASSIGNMENT.test(word) ? 0 : WRAPPERS.get(name)
-    if (own === undefined) break
-    hasEntryPoint ||= isEntryPoint
-    at += own + 1
-    if (name !== 'numactl') continue
-    while (words[at]?.startsWith('-')) at += /^-[imNCp]$/.test(words[at] ?? '') ? 2 : 1
-  }
-  const [first = '-', ...args] = words.slice(at)
+function commandOf({ value, source }: Fact<readonly string[]>, image: string): Command {
+  const words = withoutWrappers(value)
+  const [first = '-', ...args] = words
+  if (isEntryPoint(first) && args.length > 0)
+    return { ...commandOf({ value: args, source }, image), hasEntryPoint: true }
   return first.startsWith('-')
-    ? { program: image, value: words.slice(at), source, hasEntryPoint: true }
-    : { program: posix.basename(first), value: args, source, hasEntryPoint }
+    ? { program: image, value: words, source, hasEntryPoint: true }
+    : { program: posix.basename(first), value: args, source, hasEntryPoint: false }
 }
 
 /** The arguments of a program are certain only if the script always starts it, and in one place. */
 function commandsOf({ commands }: Script, image: string): Command[] {
   const all = commands
-    .filter(({ words }) => !words.every((word) => ASSIGNMENT.test(word)))
+    .filter(({ program, isCall, isCaptured }) => program !== '' && !isCall && !isCaptured)
     .map(({ words, isAlwaysRun }) => commandOf((isAlwaysRun ? parsed : guessed)(words), image))
   return [...Map.groupBy(all, ({ program }) => program).values()].flatMap((same) =>
     same.length === 1 ? same : same.map((command) => ({ ...command, ...guessed(command.value) })),
@@ -290,14 +318,15 @@ function exportsOf({ commands }: Script): Variable[] {
       .filter(({ words, isAlwaysRun }) => isAlwaysRun && words[0] === 'export')
       .flatMap(({ words }) => words.map((word) => word.split('=')[0])),
   )
-  const assignments = commands.flatMap(({ words, isAlwaysRun }) =>
-    words
-      .slice(words[0] === 'export' ? 1 : 0, words[0] === 'export' ? undefined : 1)
-      .flatMap((word) => {
-        const [, name, value = ''] = ASSIGNMENT.exec(word) ?? []
-        return name === undefined ? [] : [{ name, value, isAlwaysRun }]
-      }),
-  )
+  const assignments = commands
+    .filter(({ program, isCaptured }) => program !== 'local' && !isCaptured)
+    .flatMap((one) =>
+      one.assignments.map(({ name, written }) => ({
+        name,
+        value: written,
+        isAlwaysRun: one.isAlwaysRun,
+      })),
+    )
   return [...Map.groupBy(assignments, ({ name }) => name).values()].flatMap((same) =>
     same.map(({ name, value, isAlwaysRun }) => ({
       name,

@@ -1,35 +1,30 @@
-import type { V1Container, V1PodTemplateSpec, V1Probe } from '@kubernetes/client-node'
-import {
-  type ConfigFile,
-  type ConfigMaps,
-  codeOf,
-  mountedFiles,
-  variablesOf,
-  wordsOf,
-} from './pod-config.ts'
-import { parseScript } from './shell.ts'
+import type { V1PodTemplateSpec, V1Probe } from '@kubernetes/client-node'
+import { guessed } from '../model/fact.ts'
+import { codeOf, type ConfigMaps, filesOf, scriptOf, variablesOf, wordsOf } from './pod-config.ts'
+import { canHold } from './shell/conditions.ts'
+import { DECLARES } from './shell/programs.ts'
+import { lineOf, type ShellCommand } from './shell/script.ts'
+import { codeOfWord } from './shell/words.ts'
+import { resolved } from './variables.ts'
 
 /** A probe that the kubelet repeats for as long as its container runs. */
 export interface Probe {
   readonly kind: 'liveness' | 'readiness'
   readonly container: string
-  /** Its URL, or the code that it runs. A match in it is only a guess. It may hold passwords. */
-  readonly text: string
-  /** Those of its container and of its code. */
-  readonly variables: ReadonlyMap<string, string>
+  /** What it runs each time. The request of an HTTP or TCP probe is one command. */
+  readonly steps: readonly ProbeStep[]
+  readonly isUnderstood: boolean
   /** How long it must fail before the kubelet acts. */
   readonly seconds: number
 }
 
-const FUNCTION =
-  /^([ \t]*)(?:function +([\w-]+) *(?:\(\))?|([\w-]+) *\(\))\s*\{(?:(.*)\}[ \t]*$|([^]*?)^\1\})/gm
-/** An assignment that runs no command. */
-const CONSTANT =
-  /(?<=^[ \t]{0,80}|; )(?:(?:export|local|readonly) +)?(\w+)=(\([^()`]*\)|"[^"(`]*"|'[^']*'|[^\s;"'(`]*)[ \t]*(?:;|$)/gm
-const VARIABLE = /\$(?:\{(\w+)(?:\[[@*]\]|:?-([^{}]*))?\}|\((\w+)\)|(\w+))/g
-/** Variables may name one another, and themselves. */
-const MAX_DEPTH = 3
-const MAX_LENGTH = 100_000
+export interface ProbeStep {
+  readonly command: ShellCommand
+  /** With its variables, and the files that it names. A match in it is only a guess. It may hold passwords. */
+  readonly text: string
+  /** Those of its container, and those that the probe has set. */
+  readonly variables: ReadonlyMap<string, string>
+}
 
 export function probesOf({ spec }: V1PodTemplateSpec, configMaps: ConfigMaps): Probe[] {
   // An init container can have probes only if it keeps running, as a sidecar.
@@ -37,7 +32,11 @@ export function probesOf({ spec }: V1PodTemplateSpec, configMaps: ConfigMaps): P
     (['liveness', 'readiness'] as const).flatMap((kind) => {
       const probe = container[`${kind}Probe`]
       if (!probe) return []
-      const code = codeOfProbe(probe, container, mountedFiles(spec, configMaps), configMaps)
+      const code = codeOfProbe(
+        probe,
+        filesOf(container, spec, configMaps),
+        variablesOf(container, configMaps),
+      )
       return [{ kind, container: container.name, ...code, seconds: failingSeconds(probe) }]
     }),
   )
@@ -51,59 +50,46 @@ export function failingSeconds(probe: V1Probe): number {
 
 function codeOfProbe(
   { exec, httpGet, tcpSocket }: V1Probe,
-  container: V1Container,
-  files: readonly ConfigFile[],
-  configMaps: ConfigMaps,
-): Pick<Probe, 'text' | 'variables'> {
-  const variables = variablesOf(container, configMaps)
-  if (tcpSocket) return { text: wordsOf([tcpSocket.host]).join(''), variables }
-  if (httpGet) return { text: wordsOf([httpGet.host, httpGet.path]).join(''), variables }
-  const command = wordsOf(exec?.command)
-    .map((word) => parseScript(word).text)
-    .join(' ')
-    .replace(/^\S*sh (?:-\w+ )+/, '')
-  const scripts = new Map(files.map((file) => [file.name, codeOf(file)]))
-  const code = withCalled(command, scripts)
-  // A library that the probe loads has functions and lists that only other scripts use.
-  const functions = new Map<string, string>()
-  const main = code.replaceAll(FUNCTION, (_all, _indent, name, other, line, body) => {
-    functions.set(name ?? other, line ?? body)
-    return ''
-  })
-  const text = withCalled(main, functions).replaceAll(
-    CONSTANT,
-    (_all, name: string, value: string) => {
-      variables.set(name, expanded(value.replace(/^["'(]([^]*).$/, '$1'), variables))
-      return ''
-    },
-  )
-  // Clients take their addresses from such variables by themselves.
-  const implicit = [...variables].filter(([name]) => name.endsWith('CTL_ENDPOINTS'))
-  const lines = [expanded(text, variables), ...implicit.map((entry) => entry.join('='))]
-  return { text: lines.join('\n'), variables }
-}
-
-/** Puts each piece of code after the first line that names it. */
-function withCalled(text: string, pieces: Map<string, string>): string {
-  return text.replaceAll(/.+/g, (line) => {
-    const called = line.split(/[^\w.-]+/).flatMap((word) => {
-      const piece = pieces.get(word)
-      pieces.delete(word)
-      return piece === undefined ? [] : [withCalled(piece, pieces)]
+  files: ReadonlyMap<string, string>,
+  given: ReadonlyMap<string, string>,
+): Pick<Probe, 'steps' | 'isUnderstood'> {
+  const address = wordsOf([tcpSocket?.host, httpGet?.host, httpGet?.path]).join('')
+  const script = scriptOf(exec?.command ?? ['connect', address], files, given)
+  let inherited = given
+  const steps = repeated(script.commands).flatMap((command): ProbeStep[] => {
+    const { program, args, assignments, redirects } = command
+    const variables = new Map([
+      ...inherited,
+      ...assignments.map(({ name, value }) => [name, value] as const),
+    ])
+    const onlyAssigns = program === '' || DECLARES.test(program)
+    if (onlyAssigns || command.isCall) inherited = variables
+    if (command.isCall || (onlyAssigns && redirects.length === 0)) return []
+    const named = [program, ...args, ...redirects].flatMap((word) => {
+      const name = word.split('/').at(-1) ?? ''
+      const text = files.get(name)
+      return text === undefined ? [] : [codeOf({ name, text })]
     })
-    return [line, ...called].join('\n')
+    // Clients take their addresses from such variables by themselves.
+    const implicit = [...variables]
+      .filter(([name]) => name === `${program.toUpperCase()}_ENDPOINTS`)
+      .map((entry) => entry.join('='))
+    const known = command.variables.filter(({ name, value }) => value !== `$${name}`)
+    const lines = resolved(guessed([lineOf(command), ...redirects, ...implicit].join(' ')), known)
+    const text = [...lines.map(({ value }) => codeOfWord(value)), ...named].join('\n')
+    return [{ command, text, variables }]
   })
+  return { steps, isUnderstood: script.isUnderstood }
 }
 
-/** Puts in the values of the variables that are known. */
-export function expanded(text: string, variables: ReadonlyMap<string, string>): string {
-  let result = text
-  for (let depth = 0; depth < MAX_DEPTH && result.length < MAX_LENGTH; depth++) {
-    result = result.replaceAll(
-      VARIABLE,
-      (whole, braced, fallback, ofKubernetes, plain) =>
-        variables.get(braced ?? ofKubernetes ?? plain)?.slice(0, 1000) ?? fallback ?? whole,
-    )
-  }
-  return result
+/** A probe may leave a file after its first success, and then ask less. */
+function repeated(commands: readonly ShellCommand[]): ShellCommand[] {
+  const operandsOf = (name: string): string[] =>
+    commands.flatMap(({ program, args }) => (program === name ? args : []))
+  const markers = operandsOf('touch').filter((file) => !operandsOf('rm').includes(file))
+  const findsMarker = ({ program, args: [flag = '', file = ''] }: ShellCommand): boolean =>
+    program === 'test' && /^-[ef]$/.test(flag) && markers.includes(file)
+  return commands.filter(
+    ({ when }) => canHold(when, (one) => (findsMarker(one) ? 'succeeds' : 'either')) !== 'no',
+  )
 }

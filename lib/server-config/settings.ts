@@ -1,9 +1,9 @@
 import { type Fact, guessed, isCertain } from '../model/fact.ts'
 import { type Entry, parseFlags, type Parser } from './formats.ts'
-import { settingInText, writtenBy } from './in-text.ts'
-import type { PodConfig, Variable } from './pod-config.ts'
-import { parseScript, withoutComments } from './shell.ts'
-import { assignmentsIn, resolved } from './variables.ts'
+import { settingInText, withoutComments, writtenBy } from './in-text.ts'
+import { assignedIn, type PodConfig, type Variable } from './pod-config.ts'
+import { wordsIn } from './shell/words.ts'
+import { resolved } from './variables.ts'
 
 /** The ways in which one server program takes its settings. */
 export interface Dialect {
@@ -143,7 +143,7 @@ export class Settings {
     const dialect = this.#dialect
     const { parse, programs, variables: prefix, ignoredText = /^$/g } = dialect
     const given = new Set(pod.variables.map(({ name }) => name))
-    const local = scripts.flatMap(assignmentsIn).filter(({ name }) => !given.has(name))
+    const local = assignedIn(pod).filter(({ name }) => !given.has(name))
     const variables = [...pod.variables, ...local]
     const addText = (text: string, name = ''): void => {
       const isBase = dialect.baseFiles?.test(name) ?? false
@@ -182,7 +182,7 @@ export class Settings {
       ...own
         .filter(({ name }) => dialect.flagVariables?.test(name))
         .map(({ value, source }) => ({
-          value: parseScript(value).commands.flatMap(({ words }) => words),
+          value: wordsIn(value),
           source,
         })),
       ...started,

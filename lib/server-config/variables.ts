@@ -3,7 +3,6 @@ import type { Variable } from './pod-config.ts'
 
 /** `$X`, `$(X)`, `${X}`, `${X:-1}`, and Elasticsearch's `${X:true}`. */
 const REFERENCE = /\$(?:\{(\w+)(?:(?::?[-=]|:(?=[a-z]))([^{}]*))?\}|\((\w+)\)|(\w+))/i
-const ASSIGNMENT = /(?<![^\s;])(\w+)=(?:"([^"\n]*)"|'([^'\n]*)'|([^\s;]*))/g
 /** Variables may name one another, and each may have several values. */
 const MAX_STEPS = 64
 const MAX_LENGTH = 10_000
@@ -25,7 +24,9 @@ export function resolved(text: Fact<string>, variables: readonly Variable[]): Fa
         usable.filter((other) => other !== one),
       ),
     )
-    if (values.length === 0) values.push(guessed(fallback ?? whole))
+    // The default in `${2:-1}` says nothing about the calls of a function.
+    if (values.length === 0)
+      values.push(guessed(/^\d/.test(braced ?? '') ? whole : (fallback ?? whole)))
     const before = fact.value.slice(0, match.index)
     const rests = resolve({ ...fact, value: fact.value.slice(match.index + whole.length) }, usable)
     return values
@@ -36,10 +37,26 @@ export function resolved(text: Fact<string>, variables: readonly Variable[]): Fa
   return resolve(text, variables)
 }
 
-/** What looks like the assignment of a variable, anywhere in a script. */
-export function assignmentsIn(script: string): Variable[] {
-  return Array.from(script.matchAll(ASSIGNMENT), ([, name = '', double, single, bare]) => ({
-    name,
-    ...guessed(double ?? single ?? bare ?? ''),
-  }))
+/** A guess at a text with its variables put in. It stays as it is if it may have several values. */
+export function expanded(text: string, variables: readonly Variable[]): string {
+  const [only = text, ...others] = new Set(guessesAt(text, variables))
+  return others.length === 0 ? only : text
+}
+
+/** The name that a word stands for, or else the word. */
+export function nameIn(word: string, variables: readonly Variable[]): string {
+  const name = expanded(word, variables)
+  return /^[\w."-]+$/.test(name) ? name : word
+}
+
+/** The whole numbers that a word may stand for, from the lowest to the highest. */
+export function numbersIn(word: string, variables: readonly Variable[]): number[] {
+  return guessesAt(word, variables)
+    .filter((value) => /^\d+$/.test(value))
+    .map(Number)
+    .toSorted((a, b) => a - b)
+}
+
+function guessesAt(text: string, variables: readonly Variable[]): string[] {
+  return resolved(guessed(text), variables).map(({ value }) => value)
 }

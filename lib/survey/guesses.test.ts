@@ -23,10 +23,10 @@ test.for<[string, TestObject[][], string]>([
   ],
   [
     'a script against a field',
-    [script('patroni', 'echo "synchronous_mode: true"', dcs('{ synchronous_mode: false }'))],
+    [script('patroni', 'echo "synchronous_mode: true" >>f', dcs('{ synchronous_mode: false }'))],
     'async-commits',
   ],
-  ['a script alone', [script('patroni', 'echo "synchronous_mode: true"')], UNKNOWN],
+  ['a script alone', [script('patroni', 'echo "synchronous_mode: true" >>f')], UNKNOWN],
   [
     'a setting in the wrong place',
     [script('patroni', 'patroni', 'synchronous_mode: true')],
@@ -51,7 +51,7 @@ test.for<[string, TestObject[][], string]>([
   ],
   [
     'a group in a script, beside a fixed primary',
-    [script('mysql', `echo group_replication; ${FOLLOW}`)],
+    [script('mysql', `echo group_replication >>f; ${FOLLOW}`)],
     'no-failover',
   ],
   [

@@ -64,6 +64,24 @@ test.for([
     'for h in db-{0..2}; do nc -z $h 1 && n=$((n+1)); done; [ $n -ge 2 ]',
   ],
   ['nc -z db-0.db 1 && nc -z db-1.db 1', 'nc -z db-0.db 1 || nc -z db-1.db 1'],
+  ['[ -f /tmp/log ] || touch /tmp/log; nc -z db-0.db 1', 'echo db-0.db; nc -z localhost 1'],
+  [
+    '[ -f /tmp/f ] && exit 0; touch /tmp/f; nc -z db-0.db 1; rm /tmp/f',
+    '[ -f /tmp/f ] && exit 0; nc -z db-0.db 1 && touch /tmp/f',
+  ],
+  ['nc -z $POD_IP 1 && ! nodetool status | grep DN', 'nodetool status | grep $POD_IP | grep -v DN'],
+  [
+    'echo not yellow; curl :9200/_cat/health | grep green',
+    's=$(curl :9200/_cat/health); [ "$s" = green ] || [ "$s" = yellow ]',
+  ],
+  [
+    'rm f || true; for h in db-0 db-1; do nc -z $h 1 || exit 1; done',
+    'for h in db-0 db-1\ndo\nif nc -z $h 1\nthen\necho up\nexit 0\nfi\ndone; exit 1',
+  ],
+  [
+    'for h in db-0 db-1; do nc -z $h 1 || ok=no; done; [ -z "$ok" ]',
+    'for h in db-0 db-1; do nc -z $h 1 || true; done',
+  ],
   ['nc -z db-0.db 1', '[ "$HOSTNAME" = db-0 ] || nc -z localhost 1'],
 ])('%s needs other zones, and its mended form does not', ([faulty = '', mended = '']) => {
   expect(answersFor([database({ livenessProbe: shell(faulty) })])).toEqual([ID])

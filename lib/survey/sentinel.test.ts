@@ -29,15 +29,21 @@ test.for<[Partial<typeof GOOD>, string]>([
   [{}, ''],
   [{ flags: "--save '' --appendonly no" }, 'primary-returns-empty'],
   [{ flags: '', lines: 'save ""' }, 'primary-returns-empty'],
-  [{ volumeMounts: [], lines: 'sentinel myid x' }, 'primary-returns-empty'],
   [{ flags: '' }, ''],
   [{ flags: "--save '' --appendonly yes" }, ''],
   [{ flags: "--save ''", lines: 'sentinel master-reboot-down-after-period main 5000' }, ''],
   [{ sentinel: IN_TMP }, 'sentinels-forget-ids'],
   [{ sentinel: GOOD.sentinel.replace(' -n', '') }, 'sentinels-forget-ids'],
-  [{ sentinel: `echo sentinel announce-ip $POD_IP; ${IN_TMP}` }, 'sentinels-forget-ids'],
-  [{ sentinel: `echo sentinel announce-ip $HOSTNAME.db; ${IN_TMP}` }, ''],
-  [{ sentinel: `echo sentinel myid $(hostname | sha1sum); ${IN_TMP}` }, ''],
+  [
+    { sentinel: `echo sentinel announce-ip $POD_IP >>/config/s.conf; ${IN_TMP}` },
+    'sentinels-forget-ids',
+  ],
+  [{ sentinel: `echo sentinel announce-ip $HOSTNAME.db >>/config/s.conf; ${IN_TMP}` }, ''],
+  [{ sentinel: `echo sentinel myid $(hostname | sha1sum) >>/config/s.conf; ${IN_TMP}` }, ''],
+  [
+    { sentinel: `echo Set sentinel myid x, or run sentinel reset; ${IN_TMP}` },
+    'sentinels-forget-ids',
+  ],
   [{ lines: NAMES, publishNotReadyAddresses: false }, 'primary-name-disappears'],
   [{ lines: NAMES }, ''],
   [{ publishNotReadyAddresses: false }, ''],
@@ -49,7 +55,10 @@ test.for<[Partial<typeof GOOD>, string]>([
   [{ lines: 'rename-command CONFIG ""\nrename-command FLUSHALL ""' }, 'no-failover'],
   [{ lines: 'rename-command slaveof secret' }, 'no-failover'],
   [{ flags: "--rename-command CLIENT ''" }, 'no-failover'],
-  [{ flags: `; echo 'rename-command CONFIG ""' >> /data/v.conf` }, 'no-failover'],
+  [
+    { sentinel: `echo 'rename-command CONFIG ""' >> /data/v.conf; ${GOOD.sentinel}` },
+    'no-failover',
+  ],
   [{ lines: 'rename-command CONFIG x\nsentinel rename-command main CONFIG x' }, ''],
   [{ lines: 'rename-command CONFIG x\nsentinel rename-command main INFO y' }, 'no-failover'],
   [{ lines: 'rename-command FLUSHALL ""\nrename-command REPLICAOF ""' }, ''],
@@ -63,6 +72,12 @@ test.for<[Partial<typeof GOOD>, string]>([
   [{ lines: 'user default on nopass -@all +ping +sentinel|masters' }, ''],
 ])('Sentinel needs some commands: %j gives "%s"', ([changes, id]) => {
   expect(risksWith(changes)[0]?.replace('async-commits', '').trim()).toBe(id)
+})
+
+test('a primary without a volume returns empty', () => {
+  expect(risksWith({ volumeMounts: [], lines: 'sentinel myid x' })).toEqual([
+    'no-volume async-commits primary-returns-empty',
+  ])
 })
 
 const apart = (server: string, sentinel: string, env = {}) =>

@@ -5,6 +5,8 @@ import { isRecord } from '../manifests/without-nulls.ts'
 import { ZONE_LABEL } from '../kube/volume-affinity.ts'
 import { keyspacesIn } from '../databases/cassandra/keyspaces/in-scripts.ts'
 import { CNPG_API } from '../databases/postgresql/cloudnative-pg/cluster-spec.ts'
+import { Configuration } from '../server-config/configuration.ts'
+import { podConfigOf } from '../server-config/pod-config.ts'
 import { assess, type TestObject, workload } from './testing/objects.ts'
 
 const set = (spec: Partial<V1PodSpec> = {}) => workload('db', 'etcd', 'a b c', { spec }).slice(0, 1)
@@ -113,5 +115,12 @@ test('the ALTER of a keyspace counts, and a variable says nothing', () => {
   const script = `ALTER KEYSPACE a WITH replication = {'class': 'NetworkTopologyStrategy', 'dc1': '3'};
     create keyspace a with replication = {'class': 'SimpleStrategy', 'replication_factor': 1};
     CREATE KEYSPACE b WITH replication = {'class': 'SimpleStrategy', 'replication_factor': $N};`
-  expect(keyspacesIn(script)).toEqual([{ name: 'a', copies: 3, isSimple: false }])
+  const pod = podConfigOf(
+    '',
+    { spec: { containers: [{ name: 'init', args: [script] }] } },
+    () => undefined,
+  )
+  expect(keyspacesIn(script, [new Configuration([pod])])).toEqual([
+    { name: 'a', copies: 3, isSimple: false },
+  ])
 })

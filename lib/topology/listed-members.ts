@@ -1,6 +1,6 @@
 import type { Fact } from '../model/fact.ts'
 import type { Configuration } from '../server-config/configuration.ts'
-import { expanded } from '../server-config/probes.ts'
+import { resolved } from '../server-config/variables.ts'
 import type { Pitfalls } from './pitfalls.ts'
 
 /** The first label of each host name that a workload lists as a member of its cluster. */
@@ -10,11 +10,11 @@ export function listedMembers(
 ): Fact<string>[] {
   const lists = pitfalls?.memberLists?.(workload) ?? []
   if (lists.length === 0) return []
-  const variables = new Map(
-    workload.pods.flatMap((pod) => pod.variables).map(({ name, value }) => [name, value]),
-  )
+  const variables = workload.pods.flatMap((pod) => pod.variables)
   return lists.flatMap(({ value, source }) =>
-    hostsIn(expanded(value, variables)).map((host) => ({ value: host, source })),
+    [...new Set(resolved({ value, source }, variables).flatMap((one) => hostsIn(one.value)))].map(
+      (host) => ({ value: host, source }),
+    ),
   )
 }
 

@@ -72,4 +72,6 @@ export interface Founder {
   readonly setting: string
   /** False if the server may refuse to start instead. */
   readonly isForced: boolean
+  /** Set if a script uses the setting under a condition that is too hard to read. */
+  readonly isUnclear?: boolean
 }

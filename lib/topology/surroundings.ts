@@ -24,7 +24,7 @@ export class Surroundings {
   readonly #objects: ReadonlyMap<string, KubernetesObject>
   readonly #named = new Map<RegExp, readonly Part[]>()
   readonly #configs = new Map<Part, Configuration>()
-  readonly #scripts = new Map<string, readonly string[]>()
+  readonly #scripts = new Map<string, readonly Configuration[]>()
   readonly #read = new Map<unknown, Map<string, unknown>>()
   #inNamespace: ReadonlyMap<string, Part[]> | undefined
   #aliases: ReadonlyMap<string | undefined, V1Service[]> | undefined
@@ -95,7 +95,7 @@ export class Surroundings {
   /** What `read` finds in the commands and files of all pods of a namespace, those of Jobs too. It is a guess. */
   fromScripts<T>(
     namespace: string,
-    read: (all: string, ofEachWorkload: readonly string[]) => T,
+    read: (all: string, workloads: readonly Configuration[]) => T,
   ): T {
     const pods = (this.#pods ??= Map.groupBy(this.view.pods, ({ metadata }) => metadata?.namespace))
     const scripts = cached(this.#scripts, namespace, () => {
@@ -105,11 +105,13 @@ export class Surroundings {
       })
       return [...byOwner.keys()]
         .toSorted()
-        .map((owner) => this.#configOf(namespace, owner, byOwner.get(owner)?.[0] ?? {}).text)
+        .map((owner) => this.#configOf(namespace, owner, byOwner.get(owner)?.[0] ?? {}))
     })
     const found = cached(this.#read, read, () => new Map<string, unknown>())
     // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- only `read` fills its map
-    return cached(found, namespace, () => read(scripts.join('\n'), scripts)) as T
+    return cached(found, namespace, () =>
+      read(scripts.map(({ text }) => text).join('\n'), scripts),
+    ) as T
   }
 
   #configOf(namespace: string, name: string, template: V1PodTemplateSpec): Configuration {

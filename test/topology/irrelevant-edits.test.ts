@@ -1,8 +1,11 @@
 import * as fc from 'fast-check'
+import { parse } from 'unbash'
+import { print } from 'unbash/printer'
 import { expect, test } from 'vitest'
 import type { ManifestObject } from '../../lib/manifests/manifest-object.ts'
 import { isRecord } from '../../lib/manifests/without-nulls.ts'
 import { servers } from '../../lib/recognition/testing/objects.ts'
+import { manifest } from '../../lib/survey/testing/manifests.ts'
 import { planLines, readShipped, SHIPPED, surveyLines } from './results.ts'
 
 /** Each would change a result, if it were a setting. */
@@ -14,16 +17,40 @@ const COMMENTS = [
   'cluster-enabled yes, min-replicas-to-write 3, sentinel monitor main db-0 6379 3',
   'Ec2Snitch, PasswordAuthenticator, --replSet rs9',
   'curl, git and START REPLICA',
+  "kubectl's log: sentinel myid x, sentinel reset, CLUSTER FAILOVER, POD_IP, yellow",
+  'safe_to_bootstrap: 1, --wsrep-new-cluster, member add --learner, min.insync.replicas=3',
 ]
 const WORDS =
   'git group-replication patroni repmgr spilo sentinel replset seed Ec2Snitch wsrep GALERA_CLUSTER replication PasswordAuthenticator'.split(
     ' ',
   )
 
+const LAYOUTS: readonly ((script: string) => string)[] = [
+  (script) => print(parse(script)),
+  (script) => script.replaceAll(/; (then|do)\b/g, '\n$1'),
+  (script) => `whole() {\n${script}\n}\nwhole "$@"`,
+  (script) => `now=$(\n# the pod's clock\ndate\n)\n[ -f /tmp/log ] || touch /tmp/log\n${script}`,
+]
+const MESSAGES = [
+  'echo "@"',
+  'printf "%s" "@" >&2',
+  'say() { echo "$*"; }; say "@"',
+  'cat <<E\n@\nE',
+]
+const PROBES = [
+  'mariadb-admin ping -h 127.0.0.1',
+  'curl localhost:8008/patroni',
+  'test -d /var/lib/mysql/mysql',
+  'grep -E "sentinel myid x|Ec2Snitch|group_replication" /etc/conf',
+]
+
 const edit = fc.record({
   comment: fc.constantFrom(...COMMENTS),
   key: fc.constantFrom('roadmap', 'source', 'example.com/team', 'example.com/patroni'),
   word: fc.constantFrom(...WORDS),
+  layout: fc.constantFrom(...LAYOUTS),
+  message: fc.constantFrom(...MESSAGES),
+  probe: fc.constantFrom(...PROBES),
   order: fc.infiniteStream(fc.nat()),
 })
 type Edit = typeof edit extends fc.Arbitrary<infer T> ? T : never
@@ -43,6 +70,30 @@ function commented(file: string, text: string, { comment }: Edit): string {
     : /^[ \w-]+[:=][\w .]*$/gm
   const body = /\.(sh|ya?ml|cnf)$/.test(file) ? text.replaceAll(mayFollow, `$& # ${comment}`) : text
   return `${body}\n${mark} ${comment}\n`
+}
+
+function rewritten(script: string, { layout, message, comment }: Edit): string {
+  return layout(`${message.replace('@', comment.replaceAll('"', ''))}\n${script}`)
+}
+
+/** Gives each script another layout and a message, and each container the probes that it lacks. */
+function withOtherScripts(value: unknown, how: Edit, field = ''): unknown {
+  if (typeof value === 'string') return field.endsWith('.sh') ? rewritten(value, how) : value
+  if (Array.isArray(value))
+    return value.map((item, at) =>
+      /sh,-\w*c$/.test(value.slice(0, at).join())
+        ? rewritten(String(item), how)
+        : withOtherScripts(item, how, field),
+    )
+  if (!isRecord(value)) return value
+  const probe = { exec: { command: ['sh', '-c', how.probe] } }
+  const probes = field === 'containers' && { readinessProbe: probe, startupProbe: probe }
+  return Object.fromEntries(
+    Object.entries({ ...probes, ...value }).map(([key, item]) => [
+      key,
+      withOtherScripts(item, how, key),
+    ]),
+  )
 }
 
 function edited(value: unknown, how: Edit, field = ''): unknown {
@@ -72,11 +123,16 @@ const resultOf = (objects: readonly ManifestObject[]) => [
 ]
 
 /** The first edit that changes the result, and that result. */
-function changeOf(objects: readonly ManifestObject[], numRuns: number, read = resultOf): string[] {
+function changeOf(
+  objects: readonly ManifestObject[],
+  numRuns: number,
+  read = resultOf,
+  change = edited,
+): string[] {
   const expected = read(objects)
   for (const how of fc.sample(edit, { seed: 51, numRuns })) {
     const changed = shuffled(objects, how).map(({ object, origin }) => ({
-      object: Object.assign({ metadata: object.metadata }, edited(object, how)),
+      object: Object.assign({ metadata: object.metadata }, change(object, how)),
       origin,
     }))
     const result = read(changed)
@@ -106,4 +162,41 @@ test('they change nothing in the survey of a database with several workloads', (
     servers('mysql', 3306, { name, container }),
   )
   expect(changeOf(objects, 15, surveyLines)).toEqual([])
+})
+
+test.for(SHIPPED)(
+  'layout, messages and unrelated probes change no survey of %s',
+  async (folder) => {
+    expect(changeOf(await readShipped(folder), 6, surveyLines, withOtherScripts)).toEqual([])
+  },
+)
+
+const sh = (script: string) => ({ command: ['bash', '-c', script] })
+
+test.for<[string, string, object]>([
+  [
+    'founds-second-cluster',
+    'mariadb-galera',
+    sh('if [ $HOSTNAME = db-0 ]; then exec mariadbd --wsrep-new-cluster; fi; exec mariadbd'),
+  ],
+  [
+    'probe-needs-others',
+    'cassandra',
+    { livenessProbe: { exec: sh('if nodetool status | grep DN; then exit 1; fi') } },
+  ],
+  ['no-failback', 'valkey', sh('exec valkey-server --cluster-enabled yes')],
+  [
+    'sentinels-forget-ids',
+    'valkey',
+    sh(
+      'echo sentinel monitor a db-0 6379 2 >/tmp/s.conf; valkey-server & if true; then valkey-server /tmp/s.conf --sentinel; fi',
+    ),
+  ],
+])('they leave the risk %s as it is', ([id, image, container]) => {
+  const objects = manifest('db', image, 3, { container }).map((object) => ({
+    object,
+    origin: 'db.yaml:1',
+  }))
+  expect(surveyLines(objects).join()).toContain(id)
+  expect(changeOf(objects, 40, surveyLines, withOtherScripts)).toEqual([])
 })

@@ -1,5 +1,9 @@
-import { ScriptValues } from '../../server-config/script-values.ts'
+import { isCertain } from '../../model/fact.ts'
+import type { Configuration } from '../../server-config/configuration.ts'
+import { SETUP_ROLES } from '../../server-config/pod-config.ts'
 import { parseScript } from '../../server-config/shell.ts'
+import type { ShellCommand } from '../../server-config/shell/script.ts'
+import { nameIn, numbersIn } from '../../server-config/variables.ts'
 
 /** A topic that a script creates with kafka-topics.sh. What it leaves out, or takes from an unknown variable, is undefined. */
 export interface CreatedTopic {
@@ -9,43 +13,52 @@ export interface CreatedTopic {
   readonly electsUnclean: boolean
 }
 
-export function topicsIn(all: string, ofEachWorkload: readonly string[] = [all]): CreatedTopic[] {
-  return ofEachWorkload.flatMap(topicsOfWorkload)
+export function topicsIn(_all: string, workloads: readonly Configuration[]): CreatedTopic[] {
+  const topics = workloads.flatMap(topicsOfWorkload)
+  return [...new Map(topics.map((topic) => [JSON.stringify(topic), topic])).values()]
 }
 
-function topicsOfWorkload(scripts: string): CreatedTopic[] {
-  if (!scripts.includes('kafka-topics')) return []
-  const values = new ScriptValues(scripts)
-  const countsOf = (word = ''): number[] => values.numbers(word).filter((count) => count > 0)
-  return scripts
-    .replaceAll(/\\\n/g, ' ')
-    .split('\n')
-    .flatMap((line) => callsIn(line))
-    .flatMap((all) => {
-      const words = all.flatMap((word) => /^(--[\w-]+)=(.*)/.exec(word)?.slice(1) ?? word)
-      const valuesOf = (flag: string): string[] => words.filter((_, at) => words[at - 1] === flag)
-      const [name] = valuesOf('--topic')
-      if (!words.includes('--create') || name === undefined) return []
-      const settings = valuesOf('--config')
-      const [inSync] = settings.flatMap(
-        (one) => /^min\.insync\.replicas=(.+)$/.exec(one)?.[1] ?? [],
-      )
-      return [
-        {
-          name: values.name(name),
-          copies: countsOf(valuesOf('--replication-factor')[0]).at(0),
-          minInSync: countsOf(inSync).at(-1),
-          electsUnclean: settings.includes('unclean.leader.election.enable=true'),
-        },
-      ]
-    })
+function topicsOfWorkload(workload: Configuration): CreatedTopic[] {
+  if (!workload.mentions(/kafka-topics/)) return []
+  const variables = workload.scriptVariables
+  const countsOf = (word = ''): number[] => numbersIn(word, variables).filter((count) => count > 0)
+  const texts = workload.pods.flatMap((pod) => [
+    ...pod.files.map(({ text }) => text),
+    ...pod.variables.filter(isCertain).map(({ value }) => value),
+  ])
+  return [
+    ...workload.shellCommands(...SETUP_ROLES).flatMap((command) => callsIn(command)),
+    ...texts.flatMap(callsInText),
+  ].flatMap((all) => {
+    const words = all.flatMap((word) => /^(--[\w-]+)=(.*)/.exec(word)?.slice(1) ?? word)
+    const valuesOf = (flag: string): string[] => words.filter((_, at) => words[at - 1] === flag)
+    const [name] = valuesOf('--topic')
+    if (!words.includes('--create') || name === undefined) return []
+    const settings = valuesOf('--config')
+    const [inSync] = settings.flatMap((one) => /^min\.insync\.replicas=(.+)$/.exec(one)?.[1] ?? [])
+    return [
+      {
+        name: nameIn(name, variables),
+        copies: countsOf(valuesOf('--replication-factor')[0]).at(0),
+        minInSync: countsOf(inSync).at(-1),
+        electsUnclean: settings.includes('unclean.leader.election.enable=true'),
+      },
+    ]
+  })
 }
 
 /** The words of each command. A script may also keep a whole command in quotes, and run it later. */
-function callsIn(line: string): (readonly string[])[] {
-  // A script may keep the program's name in a variable.
-  if (!line.includes('kafka-topics') && !/\$.*--create\b/.test(line)) return []
-  const commands = parseScript(line).commands.map(({ words }) => words)
-  const quoted = commands.flat().filter((word) => word.length < line.length && /\s/.test(word))
-  return [...commands, ...quoted.flatMap((word) => callsIn(word))]
+function callsIn(command: ShellCommand, longest = Infinity): (readonly string[])[] {
+  const { words, args, documents, assignments, isCall } = command
+  // An array may hold one command after another.
+  const kept = assignments.flatMap(({ value }) => value.split(/(?=kafka-topics)/))
+  const texts = [...words.slice(0, 1), ...args, ...documents, ...kept].filter(
+    ({ length }) => length < longest,
+  )
+  return isCall ? [] : [args, ...texts.flatMap(callsInText)]
+}
+
+function callsInText(text: string): (readonly string[])[] {
+  if (!/\s--create\b/.test(text)) return []
+  return parseScript(text).commands.flatMap((command) => callsIn(command, text.length))
 }

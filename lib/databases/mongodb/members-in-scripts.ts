@@ -93,13 +93,11 @@ const ALL_MAY_LEAD =
   /(?:(\w+) of \w+\.members\)|\.members\.forEach\(\(?(\w+)\)? *=>)[\s{(]*\1\2\.priority *= *[1-9]/
 const ADDED_WITHOUT_VOTE = /(?<=\.add\(\{\s*host:\s*"?\$?\w+"?)(,\s*(priority|votes):\s*0){2}/g
 const GETS_VOTE = /\[[a-z]\w*\]\.votes *= *1\b[^]{0,80}\]\.priority *= *[1-9]/
-const FOR_OTHER_WORKLOADS = /^( *)init_hidden\(\) \{$[^]*?^\1\}|\.addArb\("\$arbiter"\)/gm
 
-/** Leaves out the limits that hold only while a set is formed, or that a workload shows by itself. */
+/** Leaves out the limits that hold only while a set is formed. */
 function lastingSteps(text: string): string {
   let script = text.replaceAll(/\$\{[^{}]*\}/g, '$$VARIABLE').replaceAll(TAGS, '')
   if (ALL_MAY_LEAD.test(script)) script = script.replaceAll(/\bpriority"?\s*:/g, '')
   if (GETS_VOTE.test(script)) script = script.replaceAll(ADDED_WITHOUT_VOTE, '')
-  // Charts give all workloads one script, and this variable chooses the steps that run.
-  return script.includes('$MONGOTYPE') ? script.replaceAll(FOR_OTHER_WORKLOADS, '') : script
+  return script
 }

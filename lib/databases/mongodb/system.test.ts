@@ -73,18 +73,6 @@ test.for<[name: string, script: string, answer: string]>([
     cfg.members[i].votes = 1; cfg.members[i].priority = 1; rs.reconfig(cfg)`,
     CLEAR,
   ],
-  [
-    "a chart's functions for other workloads",
-    `${FIRST}; rs.add("$NEW")
-    add_arbiter() {
-      result=$(mongosh --eval "rs.addArb('$arbiter')")
-    }
-    init_hidden() {
-      mongosh --eval "cfg.members[i].priority=0; rs.reconfig(cfg)"
-    }
-    if [ "$MONGOTYPE" = "ARBITER" ]; then add_arbiter $HOSTNAME; fi`,
-    CLEAR,
-  ],
   ['a delay', list(['', '', `${PASSIVE}, secondaryDelaySecs: 3600`]), 'commits-need-zone'],
   ['a delay by its old name', list(['', '', `${PASSIVE}, slaveDelay: 3600`]), 'commits-need-zone'],
   ['a delay of 0', list(['', '', `${PASSIVE}, secondaryDelaySecs: 0`]), CLEAR],
@@ -99,6 +87,23 @@ test('a delayed member without a vote holds up no write', () => {
   expect(answersFor([servers('mongo:8.0', 4), job(script)])).toEqual([
     expect.not.stringContaining('commits-need-zone'),
   ])
+})
+
+test("a chart's functions for other workloads limit no member", () => {
+  const script = `mongosh --eval 'rs.initiate(); rs.add(next)'
+    add_arbiter() { result=$(mongosh --eval "rs.addArb('$arbiter')"); }
+    hide() { mongosh --eval "cfg.members[i].priority=0; rs.reconfig(cfg)"; }
+    case $MONGOTYPE in ARBITER) add_arbiter ;; HIDDEN) hide ;; esac`
+  const answersAfter = (more: string) =>
+    answersFor([
+      servers('mongo:8.0', 3),
+      manifest('init', 'tools', 1, {
+        kind: 'Job',
+        container: { command: ['sh', '-c', script + more] },
+      }),
+    ])
+  expect(answersAfter('')).toEqual([CLEAR])
+  expect(answersAfter('; hide')).toEqual(['cant-tell'])
 })
 
 test("a chart's variable marks the hidden members", () => {

@@ -1,16 +1,22 @@
 import { isCertain } from '../../model/fact.ts'
 import type { Configuration } from '../../server-config/configuration.ts'
-import { scriptsThatCanRun } from '../../server-config/dead-branches.ts'
+import { writtenBy } from '../../server-config/in-text.ts'
+import { SETUP_ROLES } from '../../server-config/pod-config.ts'
+import {
+  canHold,
+  likeliest,
+  type Outcome,
+  type Possibility,
+} from '../../server-config/shell/conditions.ts'
+import { lineOf, type ShellCommand } from '../../server-config/shell/script.ts'
 import type { Founder } from '../../topology/pitfalls.ts'
+import { outcomesOnReturn } from './start-guards.ts'
 import { MYSQLD } from './settings.ts'
 
 const YES = /^(yes|true|1)$/i
 const NEW_CLUSTER = /--wsrep[-_]new[-_]cluster|\bgalera_new_cluster/
-const EMPTY_ADDRESS = /^gcomm:\/\/$/
-const MARKS_SAFE = /\b(sed|echo|printf)\b.*safe_to_bootstrap: *1/
-const ASKS_PEERS =
-  /\b(getent|nslookup|dig|nc|peer-finder|peer-list|kubectl|curl)\b|\/dev\/tcp\/|\b(mysql|mariadb)(-?admin)? .*(-h|--host)/
-const LOOKS_AT_DATA = /(\[|\btest) +(! +)?-[defs] |\bgrep\b.*safe_to_bootstrap|\bls -A\b/
+const EMPTY_ADDRESS = /gcomm:\/\/\\?["']*(\s|$)/
+const MARKS_SAFE = /safe_to_bootstrap: *1/
 
 /** A script that first looks for other servers, or for data, founds a cluster only once. */
 export function founderOf(workload: Configuration): Founder | undefined {
@@ -22,28 +28,75 @@ export function founderOf(workload: Configuration): Founder | undefined {
     ?.value.match(/^(off|0|false)$/i)
   if (isOn('group_replication_bootstrap_group') && !startsByHand)
     return { setting: 'group_replication_bootstrap_group', isForced: true }
-  const scripts = workload.pods.flatMap((pod) => scriptsThatCanRun(pod)).join('\n')
-  const isForced = MARKS_SAFE.test(scripts)
-  const isGuarded = ASKS_PEERS.test(scripts) || (!isForced && LOOKS_AT_DATA.test(scripts))
-  const variable = (name: RegExp): string | undefined =>
+  const commands = workload.shellCommands(...SETUP_ROLES)
+  const mounts = workload.pods.flatMap(({ mountPaths }) => mountPaths)
+  const isForced = canUse(MARKS_SAFE, commands, outcomesOnReturn(commands, mounts, false)) !== 'no'
+  const outcomeOf = outcomesOnReturn(commands, mounts, isForced)
+  const byVariable = (name: RegExp, forces: boolean): Founder[] =>
     workload.pods
       .flatMap(({ variables }) => variables)
-      .find(
-        (one) =>
-          name.test(one.name) &&
-          YES.test(one.value) &&
-          (isCertain(one) || !ASKS_PEERS.test(scripts)),
-      )?.name
-  // Bitnami's image founds a cluster at each start with the first of these variables.
-  const forcing = variable(/_GALERA_FORCE_SAFETOBOOTSTRAP$/)
-  if (forcing !== undefined) return { setting: `${forcing}=yes`, isForced: true }
-  const asking = variable(/_GALERA_CLUSTER_BOOTSTRAP$/)
-  if (asking !== undefined) return { setting: `${asking}=yes`, isForced }
-  if (isOn('wsrep_new_cluster') || (NEW_CLUSTER.test(scripts) && !isGuarded))
-    return { setting: '--wsrep-new-cluster', isForced }
-  const isEmpty =
-    settings.values('wsrep_cluster_address').some(({ value }) => EMPTY_ADDRESS.test(value)) &&
-    // Scripts fill in the address of a template, and switch to the empty one for the first pod.
-    /(HOSTNAME|hostname|ordinal|ORDINAL).*\b0\b[^]{0,200}gcomm:\/\/["']?([\s;]|$)/.test(scripts)
-  return isEmpty && !isGuarded ? { setting: 'the empty address gcomm://', isForced } : undefined
+      .filter((one) => name.test(one.name) && YES.test(one.value))
+      .flatMap((one) => {
+        const setters = commands.filter(({ assignments }) =>
+          assignments.some((set) => set.name === one.name && set.written === one.value),
+        )
+        const isSet = isCertain(one)
+          ? 'yes'
+          : likeliest(setters.map(({ when }) => canHold(when, outcomeOf)))
+        return founders(`${one.name}=yes`, forces, isSet)
+      })
+  const all = [
+    // Bitnami's image founds a cluster at each start with the first of these variables.
+    ...byVariable(/_GALERA_FORCE_SAFETOBOOTSTRAP$/, true),
+    ...byVariable(/_GALERA_CLUSTER_BOOTSTRAP$/, isForced),
+    ...founders(
+      '--wsrep-new-cluster',
+      isForced,
+      isOn('wsrep_new_cluster') ? 'yes' : canUse(NEW_CLUSTER, commands, outcomeOf),
+    ),
+    // A script that always writes the empty address fills it in later.
+    ...founders(
+      'the empty address gcomm://',
+      isForced,
+      canUse(EMPTY_ADDRESS, commands, outcomeOf, ({ when }) => when !== true),
+    ),
+  ]
+  return all.find(({ isUnclear }) => !isUnclear) ?? all[0]
+}
+
+function founders(setting: string, isForced: boolean, isUsed: Possibility): Founder[] {
+  return isUsed === 'no' ? [] : [{ setting, isForced, isUnclear: isUsed === 'unclear' }]
+}
+
+/** Whether a command can get such a text, in its own words or through variables. */
+function canUse(
+  text: RegExp,
+  commands: readonly ShellCommand[],
+  outcomeOf: (guard: ShellCommand) => Outcome,
+  counts: (origin: ShellCommand) => boolean = () => true,
+): Possibility {
+  const both = (a: Possibility, when: ShellCommand['when']): Possibility => {
+    const b = a === 'no' ? a : canHold(when, outcomeOf)
+    return b === 'yes' ? a : b
+  }
+  const gets = new Map<ShellCommand, Possibility>()
+  for (const command of commands) {
+    const isOwn = counts(command) && text.test(writtenBy(command.text))
+    const passed = command.variables.map(({ setBy, value, when }) =>
+      both(setBy ? (gets.get(setBy) ?? 'no') : text.test(value) ? 'yes' : 'no', when),
+    )
+    const ofCall =
+      command.call && (text.test(lineOf(command)) || lineOf(command).includes('$'))
+        ? gets.get(command.call)
+        : undefined
+    gets.set(command, both(isOwn ? 'yes' : likeliest([...passed, ofCall ?? 'no']), command.when))
+  }
+  const read = new Set(commands.flatMap(({ variables }) => variables.map(({ name }) => name)))
+  const passesOn = ({ program, assignments, isCall }: ShellCommand): boolean =>
+    isCall ||
+    (/^(|local|readonly|declare)$/.test(program) &&
+      assignments.every(({ name }) => read.has(name) && !MYSQLD.flagVariables?.test(name)))
+  // A variable that no command reads may still be for the image's entry point.
+  const users = commands.filter((one) => !passesOn(one) && !/^(test|grep)$/.test(one.program))
+  return likeliest(users.map((one) => gets.get(one) ?? 'no'))
 }

@@ -1,6 +1,8 @@
 import { zonesOf } from '../../model/topology.ts'
+import type { Configuration } from '../../server-config/configuration.ts'
 import { threeZonesFix } from '../../topology/fixes.ts'
 import type { Rule } from '../../topology/rule.ts'
+import { keepsSending } from '../valkey/in-scripts.ts'
 
 /** A failover needs three shards, and a replica in each. */
 export const FEWEST_SERVERS = 6
@@ -49,13 +51,13 @@ export const NO_FAILBACK: Rule = {
     const hasOperator = parts.some(({ madeFor }) => madeFor !== undefined)
     if (zonesOf(servers).length < 3 || hasOperator) return []
     const reason = `After the loss of a zone, the primaries of ${name} stay in the other zones, and the next loss can stop the cluster.`
-    // A script is only a guess, which can't clear a risk.
+    // Only a run shows whether the command goes to the right servers.
     return around.fromScripts(namespace, movesPrimaries)
       ? [{ severity: 'low', reason: `${reason} A script may move them back.`, fix: 'A run tells.' }]
       : [{ severity: 'medium', reason, fix: FAILBACK_FIX }]
   },
 }
 
-function movesPrimaries(scripts: string): boolean {
-  return /\bcluster\W+failover\b/i.test(scripts)
+function movesPrimaries(_all: string, workloads: readonly Configuration[]): boolean {
+  return workloads.some((workload) => keepsSending(workload, /\bcluster failover\b/i))
 }

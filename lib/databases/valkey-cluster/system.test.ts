@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { byName, candidatesOf } from '../../existing/candidates.ts'
 import { findProtocol } from '../../existing/protocol.ts'
 import { ZONE_LABEL } from '../../kube/volume-affinity.ts'
-import { answersFor, job, manifest } from '../../survey/testing/manifests.ts'
+import { answersFor, manifest } from '../../survey/testing/manifests.ts'
 import { assess, nodes, type TestObject, workload } from '../../survey/testing/objects.ts'
 import { Surroundings } from '../../topology/surroundings.ts'
 import { viewOfObjects } from '../../topology/view-of-objects.ts'
@@ -23,7 +23,13 @@ test.for<[string, TestObject[][], string]>([
   ],
   [
     'a script that moves primaries',
-    [manifest('db', 'redis', 6, { file }), job('redis-cli -h db-0 cluster failover')],
+    [
+      manifest('db', 'redis', 6, { file }),
+      manifest('failback', 'tools', 1, {
+        kind: 'Deployment',
+        container: { command: ['sh', '-c', 'redis-cli -h db-0 cluster failover'] },
+      }),
+    ],
     '',
   ],
   [

@@ -1,11 +1,12 @@
 /** Mistakes that keep Sentinel's failover from working, or undo it. */
 import type { V1Container } from '@kubernetes/client-node'
-import { type Fact, isCertain } from '../../model/fact.ts'
+import { bestSource, type Fact, isCertain } from '../../model/fact.ts'
 import { zonesOf } from '../../model/topology.ts'
 import type { Configuration } from '../../server-config/configuration.ts'
-import { expanded } from '../../server-config/probes.ts'
+import { resolved } from '../../server-config/variables.ts'
 import { type Member, objectOf, type Part } from '../../topology/parts.ts'
 import type { Finding, Rule, Subject } from '../../topology/rule.ts'
+import { keepsSending, sentinelDirectives, sentinelNumbers } from './in-scripts.ts'
 import { VALKEY } from './settings.ts'
 
 const DEFAULT_DOWN_AFTER_MS = 30_000
@@ -19,9 +20,11 @@ const PRIMARY_RETURNS_EMPTY: Rule = {
   find(subject) {
     const { name, config, servers, voters, around } = subject
     if (voters.length === 0 || servers.length < 2) return []
-    if (millisecondsOf(config, '(master|primary)-reboot-down-after-period').some((ms) => ms > 0))
-      return []
-    const waits = millisecondsOf(config, 'down-after-milliseconds')
+    const periods = ['master', 'primary'].flatMap((word) =>
+      sentinelNumbers(config, `${word}-reboot-down-after-period`, 2),
+    )
+    if (periods.some(isCertain) && periods.every(({ value }) => value > 0)) return []
+    const waits = sentinelNumbers(config, 'down-after-milliseconds', 2).map(({ value }) => value)
     const seconds = (waits.length > 0 ? Math.max(...waits) : DEFAULT_DOWN_AFTER_MS) / 1000
     return partsWith(subject, servers)
       .flatMap((part): Finding[] => {
@@ -49,22 +52,31 @@ const PRIMARY_RETURNS_EMPTY: Rule = {
 const SENTINELS_FORGET_IDS: Rule = {
   id: 'sentinels-forget-ids',
   severity: 'medium',
+  isDoubt: true,
   summary:
-    'A new pod of Sentinel gets a new id and a new address. The others still count the old one, so a majority needs more votes than a lost zone leaves.',
+    'A new pod of Sentinel gets a new id and a new address. The others still count the old one, so a majority needs more votes than a lost zone leaves. Low if it is unclear whether a start script prevents that.',
   find(subject) {
     const { name, namespace, voters, around } = subject
     if (voters.length < 2) return []
     return partsWith(subject, voters).flatMap((part): Finding[] => {
       const config = around.configOf(part)
       // Operators reset the Sentinels that count too many.
-      const isReset =
-        part.madeFor !== undefined ||
-        config.hasLabel(/managed-by$/, /operator/) ||
-        around.fromScripts(namespace, resetsSentinels)
-      if (isReset || config.mentions(/\bsentinel myid\b/i)) return []
+      if (part.madeFor !== undefined || config.hasLabel(/managed-by$/, /operator/)) return []
       // Its file may come from a Secret, or from a ConfigMap that was not read.
       if (!config.mentions(/\bsentinel monitor\b|_(MASTER|PRIMARY)_(HOST|SET)=/)) return []
-      if (keepsItsFile(part, config) || keepsItsAddress(part, config)) return []
+      const remedy = bestSource(
+        keepsItsFile(part, config),
+        sentinelDirectives(config, 'myid'),
+        lastingAddresses(part, config),
+        around.fromScripts(namespace, resetsSentinels) && 'guess',
+      )
+      if (remedy === 'field') return []
+      if (remedy === 'guess') {
+        const reason = `It is unclear whether a script keeps the Sentinels of ${name} from counting the ids of former pods.`
+        const fix =
+          'After a rollout, check that each Sentinel lists only the running ones:\nSENTINEL SENTINELS MASTER_NAME'
+        return [{ severity: 'low', reason, fix, object: objectOf(part) }]
+      }
       const where =
         part.kind === 'StatefulSet'
           ? `In StatefulSet ${part.name}`
@@ -133,14 +145,8 @@ function partsWith({ parts }: Subject, members: readonly Member[]): Part[] {
   return parts.filter((part) => part.members.some((one) => members.includes(one)))
 }
 
-function resetsSentinels(scripts: string): boolean {
-  return /\bsentinel reset\b/i.test(scripts)
-}
-
-/** The values of a directive of the form `sentinel NAME GROUP MILLISECONDS`. */
-function millisecondsOf({ text }: Configuration, name: string): number[] {
-  const lines = text.matchAll(new RegExp(String.raw`${name} \S+ (?<ms>\d+)`, 'g'))
-  return Array.from(lines, ({ groups }) => Number(groups?.['ms']))
+function resetsSentinels(_all: string, workloads: readonly Configuration[]): boolean {
+  return workloads.some((workload) => keepsSending(workload, /\bsentinel reset\b/i))
 }
 
 /** By default a server writes snapshots, but no append-only file. */
@@ -176,34 +182,36 @@ function mountsOf(
 }
 
 /** Sentinel writes its id into the file from which it was started. */
-function keepsItsFile(part: Part, { pods }: Configuration): boolean {
+function keepsItsFile(part: Part, config: Configuration): boolean {
   const containers = part.template.spec?.containers ?? []
   const own = containers.filter(({ name, image }) => /sentinel/.test(`${name} ${image}`))
   const kept = (own.length > 0 ? own : containers).flatMap((one) => mountsOf(one, part, 'pod'))
-  const commands = pods.flatMap((pod) => pod.commands)
+  const commands = config.pods.flatMap((pod) => pod.commands)
   const file = commands
     .filter(({ program, value }) => program.endsWith('-sentinel') || value.includes('--sentinel'))
     .flatMap(({ value }) => value.filter((word) => /^\/[^$]*\.conf$/.test(word)))[0]
   if (file === undefined) return kept.length > 0
-  const isReplaced = commands.some(
-    (copy) =>
-      copy.program === 'cp' &&
-      isCertain(copy) &&
-      !copy.value.some((word) => /^(-[a-z]*[nu]|--no-clobber|--update)/.test(word)) &&
-      copy.value.some((word) => word.endsWith('.conf')) &&
-      [file, file.replace(/\/[^/]*$/, '')].includes(copy.value.at(-1)?.replace(/\/$/, '') ?? ''),
-  )
+  const isReplaced = config
+    .shellCommands('start')
+    .some(
+      ({ program, args, isAlwaysRun }) =>
+        program === 'cp' &&
+        isAlwaysRun &&
+        !args.some((word) => /^(-[a-z]*[nu]|--no-clobber|--update)/.test(word)) &&
+        args.some((word) => word.endsWith(file.slice(file.lastIndexOf('/')))) &&
+        [file, file.replace(/\/[^/]*$/, '')].includes(args.at(-1)?.replace(/\/$/, '') ?? ''),
+    )
   return !isReplaced && kept.some((folder) => file.startsWith(folder))
 }
 
 /** A Sentinel with a new id replaces the one that had its address. */
-function keepsItsAddress({ kind }: Part, config: Configuration): boolean {
-  const variables = new Map(
-    config.pods.flatMap((pod) => pod.variables).map(({ name, value }) => [name, value]),
-  )
-  const announced = config.text.match(/sentinel.announce.ip[ =].*/gi) ?? []
-  return (
-    kind === 'StatefulSet' &&
-    announced.some((line) => !/podIP|POD_IP|hostname -i/i.test(expanded(line, variables)))
-  )
+function lastingAddresses({ kind }: Part, config: Configuration): Fact<string>[] {
+  const announced = [
+    ...sentinelDirectives(config, 'announce-ip'),
+    ...config.variables(/SENTINEL_ANNOUNCE_IP$/),
+  ]
+  const changes = announced
+    .flatMap((one) => resolved(one, config.scriptVariables))
+    .some(({ value }) => /podIP|POD_IP|hostname -i/i.test(value))
+  return kind === 'StatefulSet' && !changes ? announced : []
 }

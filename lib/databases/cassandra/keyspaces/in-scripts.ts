@@ -1,4 +1,5 @@
-import { ScriptValues } from '../../../server-config/script-values.ts'
+import type { Configuration } from '../../../server-config/configuration.ts'
+import { expanded, nameIn, numbersIn } from '../../../server-config/variables.ts'
 
 /** A keyspace as a script leaves it. */
 export interface Keyspace {
@@ -16,16 +17,14 @@ interface Statement extends Keyspace {
 
 const STATEMENT =
   /\b(CREATE|ALTER)\s+KEYSPACE\s+(?:IF\s+(?:NOT\s+)?EXISTS\s+)?([^\s;]+)\s+WITH\s[^;{]{0,80}\{((?:[^{}]|\{[^{}]{0,100}\}){0,500})\}/gi
-/** A variable that holds the whole map, and then its assignment in a script or among the pod's variables. */
+/** A variable that holds the whole map. */
 const WHOLE_MAP = /(?<=\bWITH\s+replication\s*=\s*)\$[({]?(\w+)[)}]?/gi
-const assignmentOf = (name: string): RegExp =>
-  new RegExp(String.raw`\b${name}="?(\{(?:[^{}]|\{[^{}]{0,100}\}){0,500}\})`, 'g')
 const CLASS = /class['"]*\s*:\s*['"]*([^\s,'"]+)/
 const COUNT = /:\s*['"]*(\d+|\$[^\s,'"]+)/g
 
 /** The keyspaces of the CQL in scripts. Those whose numbers are unknown are left out. */
-export function keyspacesIn(all: string, ofEachWorkload: readonly string[] = [all]): Keyspace[] {
-  const statements = ofEachWorkload
+export function keyspacesIn(_all: string, workloads: readonly Configuration[]): Keyspace[] {
+  const statements = workloads
     .flatMap(statementsIn)
     .toSorted((a, b) => Number(a.isAlter) - Number(b.isAlter))
   // One variable may stand for several keyspaces, so a later statement doesn't replace it.
@@ -37,27 +36,21 @@ export function keyspacesIn(all: string, ofEachWorkload: readonly string[] = [al
     .map(({ name, copies, isSimple }) => ({ name, copies, isSimple }))
 }
 
-function statementsIn(script: string): Statement[] {
-  const values = new ScriptValues(script)
-  const matches = withMaps(script.replaceAll('\\', '')).matchAll(STATEMENT)
+function statementsIn({ text, scriptVariables: variables }: Configuration): Statement[] {
+  const matches = text
+    .replaceAll('\\', '')
+    .replaceAll(WHOLE_MAP, (reference) => expanded(reference, variables))
+    .matchAll(STATEMENT)
   return Array.from(matches, ([, verb = '', name = '', replication = '']) => {
     const [, strategy = ''] = CLASS.exec(replication) ?? []
     return {
-      name: values.name(name),
+      name: nameIn(name, variables),
       copies: [...replication.replace(CLASS, '').matchAll(COUNT)].reduce(
-        (sum, [, count = '']) => sum + (values.numbers(count)[0] ?? Number.NaN),
+        (sum, [, count = '']) => sum + (numbersIn(count, variables)[0] ?? Number.NaN),
         0,
       ),
-      isSimple: values.name(strategy).includes('SimpleStrategy'),
+      isSimple: nameIn(strategy, variables).includes('SimpleStrategy'),
       isAlter: verb.toUpperCase() === 'ALTER',
     }
-  })
-}
-
-/** Puts in the maps of replication that have only one value. */
-function withMaps(script: string): string {
-  return script.replaceAll(WHOLE_MAP, (reference, name: string) => {
-    const maps = Array.from(script.matchAll(assignmentOf(name)), ([, map = '']) => map)
-    return new Set(maps).size === 1 ? (maps[0] ?? '') : reference
   })
 }
