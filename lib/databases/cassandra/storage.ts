@@ -20,10 +20,11 @@ export const CASSANDRA_STORAGE: Storage = {
       const roots = own.length > 0 ? [] : settings.resolved('cassandra.storagedir')
       return [...own, ...roots.map((root) => derived(posix.join(root.value, folder), root))]
     }
+    const product = server.repository.endsWith('/scylladb') ? 'scylladb' : 'cassandra'
     const defaults = (folder: string): ReturnType<typeof byPublisher> =>
       byPublisher(
         server,
-        { library: `/var/lib/cassandra/${folder}`, bitnami: `/bitnami/cassandra/data/${folder}` },
+        { library: `/var/lib/cassandra/${folder}`, bitnami: `/bitnami/${product}/data/${folder}` },
         `/cassandra_data/${folder}`,
         `/var/lib/scylla/${folder}`,
       )

@@ -1,4 +1,5 @@
 import { posix } from 'node:path'
+import { isInside, mountsOf } from '../../kube/mounts.ts'
 import { derived, type Fact, isCertain, parsed } from '../../model/fact.ts'
 import { NO_PERSISTENCE, OLD_SNAPSHOT, UNKNOWN_PERSISTENCE } from '../../model/hazards.ts'
 import type { Dialect } from '../../server-config/settings.ts'
@@ -13,10 +14,10 @@ import {
 import { DATA_DIRECTORIES, TURN_ON } from './losses.ts'
 import { clusterModeIn, VALKEY } from './settings.ts'
 
-/** A Sentinel's file, which often shares the ConfigMap, has a `dir` of its own. */
+/** A Sentinel's file, which often shares the ConfigMap, has a `dir` of its own. Bitnami's variables override its default file. */
 const SERVER: Dialect = {
   ...VALKEY,
-  files: /^(?!.*sentinel).*\.conf$/,
+  files: /^(?!.*sentinel|(redis|valkey)-default).*\.conf$/,
   flagVariables: /^(REDIS|VALKEY)_(EXTRA_FLAGS|ARGS)$/,
 }
 const WRITES_DIR = /(^\s*|["'])dir +["'/$]/m
@@ -71,11 +72,14 @@ function losses(server: StoringServer, { voters }: Layout): ShownLoss[] {
 function appendOnly(server: StoringServer): readonly Fact<boolean>[] {
   const { config, repository } = server
   const settings = config.settings(SERVER)
-  if (settings.values('appendonly').length > 0) return settings.booleans('appendonly')
+  const takesVariables =
+    isBitnami(server) &&
+    !config.hasFile(/^(redis|valkey)\.conf$/) &&
+    !config.runs(VALKEY_STORAGE.program)
+  const written = takesVariables ? settings.matching(/^appendonly$/) : settings.values('appendonly')
+  if (written.length > 0) return settings.booleans('appendonly')
   if (hasUnreadFile(server)) return []
-  const hasFile = config.hasFile(/^(redis|valkey)\.conf$/)
-  if (isBitnami(server) && !hasFile && !config.runs(VALKEY_STORAGE.program))
-    return [parsed(config.variables(/_AOF_ENABLED$/, /^(?!yes$)/).length === 0)]
+  if (takesVariables) return [parsed(config.variables(/_AOF_ENABLED$/, /^(?!yes$)/).length === 0)]
   // The entry point of Opstree's image turns it on.
   if (repository.startsWith('opstree/'))
     return [parsed(config.variables(/^PERSISTENCE_ENABLED$/, /^true$/).length > 0)]
@@ -84,10 +88,13 @@ function appendOnly(server: StoringServer): readonly Fact<boolean>[] {
 }
 
 function hasUnreadFile({ config, unread, container, part }: StoringServer): boolean {
-  const isSecret = ({ name }: { name: string }): boolean =>
-    part.template.spec?.volumes?.some((volume) => volume.name === name && volume.secret) ?? false
-  const mayBeSecret = container.volumeMounts?.some(isSecret) && config.mentions(/\.conf\b/)
-  return unread.length > 0 || Boolean(mayBeSecret)
+  const files = config.text.split(/[^\w./-]+/).filter((word) => word.endsWith('.conf'))
+  // Most Secrets have only a password or a certificate.
+  const hasSecretFile = mountsOf(container, part.template.spec?.volumes).some(
+    ({ volume, path }) =>
+      volume?.secret && (/(etc|\.conf)$/.test(path) || files.some((file) => isInside(file, path))),
+  )
+  return unread.length > 0 || hasSecretFile
 }
 
 function isBitnami({ repository }: StoringServer): boolean {

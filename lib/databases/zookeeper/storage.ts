@@ -10,6 +10,8 @@ const PATHS = {
 export const ZOOKEEPER_STORAGE: Storage = {
   program: /^(zkServer\.sh|start-zookeeper|zookeeper-server-start(\.sh)?)$/,
   directories(server) {
+    // ClickHouse Keeper speaks the protocol, but has other settings.
+    if (server.repository.endsWith('/clickhouse-keeper')) return []
     const settings = server.config.settings(ZOOKEEPER)
     const [data = [], log = []] = [
       ['dataDir', 'data_dir'],

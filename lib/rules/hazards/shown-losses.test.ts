@@ -96,6 +96,13 @@ test.for<[string, Server, string]>([
   ['redis', { name: 'db-sentinel' }, ''],
   ['bitnami/redis', { claim: '/bitnami' }, ''],
   ['bitnami/redis', { claim: '/bitnami', env: { REDIS_AOF_ENABLED: 'no' } }, 'no-persistence'],
+  [
+    'bitnami/redis-cluster',
+    { claim: '/bitnami', file: 'appendonly no', fileName: 'redis-default.conf' },
+    '',
+  ],
+  ['bitnami/scylladb', { claim: '/bitnami/scylladb' }, ''],
+  ['bitnami/clickhouse-keeper', { claim: '/bitnami/clickhouse-keeper' }, ''],
   ['alertmanager', { emptyDir: '/data' }, ''],
 ])('%s with %j has the hazards "%s"', ([image, server, expected]) => {
   const ids = survey(image, server).risks.map(({ id }) => id)
