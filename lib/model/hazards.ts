@@ -12,6 +12,8 @@ export interface Hazard {
   /** Set if only the servers show it. */
   readonly isRunOnly?: true
   readonly isDoubt?: true
+  /** The id of the worst that it can turn out to be. A consent to that covers it. */
+  readonly atWorst?: string
 }
 
 export const NO_VOLUME: Hazard = {
@@ -25,6 +27,7 @@ export const UNKNOWN_DIRECTORY: Hazard = {
   id: 'unknown-directory',
   severity: 'medium',
   isDoubt: true,
+  atWorst: NO_VOLUME.id,
   summary: 'A server has a persistent volume, but may keep its data elsewhere. Low in a survey.',
 }
 
@@ -44,6 +47,7 @@ export const OLD_SNAPSHOT: Hazard = {
 export const UNKNOWN_PERSISTENCE: Hazard = {
   id: 'unknown-persistence',
   severity: 'high',
+  atWorst: NO_PERSISTENCE.id,
   summary: "The settings that decide what a server keeps can't be read. Low in a survey.",
 }
 

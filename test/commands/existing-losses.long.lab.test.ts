@@ -80,6 +80,14 @@ test.for(['plan', 'doctor', 'run'])('%s refuses a database that would be wiped',
   expect(await keyCounts()).toEqual(['1000', '1000', '1000'])
 })
 
+test.for(['plan --existing safe/valkey', `run -f ${shippedManifests('valkey')}`])(
+  '%s refuses to wipe the database beside it',
+  async (command) => {
+    expect(await zonefall(command)).toEqual(ended(3, /same nodes.*shop\/valkey:no-persistence/))
+    expect(await keyCounts()).toEqual(['1000', '1000', '1000'])
+  },
+)
+
 test('a consent on the lab accepts the losses', async () => {
   await cluster.core.createNamespace({ body: { metadata: { name: 'zonefall' } } })
   const data = { acceptedLosses: 'shop/valkey:no-persistence,shop/valkey:no-volume' }

@@ -38,6 +38,14 @@ test.for([
   expect(judge(text).refusals[0]?.todo).toContain('add shop/db:no-persistence to')
 })
 
+test('a consent to a loss covers the doubt about it, but not the other way round', () => {
+  const doubt = [{ ...empty, id: 'unknown-directory' }]
+  expect(judgeAccepted('shop/db', doubt, { acceptedLosses: 'shop/db:no-volume' }).refusals).toEqual(
+    [],
+  )
+  expect(judge('shop/db:no-persistence shop/db:unknown-directory').refusals).toHaveLength(1)
+})
+
 test.for(['*', 'shop/db:*', 'shop/db', 'not shop/db:no-volume shop/db:no-persistence'])(
   '%j is no valid list',
   (text) => {

@@ -77,8 +77,8 @@ export function judgeAccepted(
   const invalid = consent && judgeLists(consent)
   if (invalid) return { refusals: [invalid], notes: [] }
   const entryOf = ({ id }: FoundLoss): string => `${database}:${id}`
-  const accepted = namesIn(consent ?? {}, 'acceptedLosses')
-  const open = losses.filter((loss) => !accepted.includes(entryOf(loss)))
+  const accepted = acceptedIn(consent ?? {}, database)
+  const open = losses.filter(({ id }) => !accepted.includes(id))
   const notes = sentences(losses.filter((loss) => !open.includes(loss))).map(
     (text) => `The consent accepts this loss in ${database}. ${text}`,
   )
@@ -99,9 +99,16 @@ export function judgeAccepted(
 /** The ids of the losses that the consent accepts for a database. */
 export async function readAcceptedLosses(cluster: Cluster, database: string): Promise<string[]> {
   const { data = {} } = (await orAbsent(cluster.core.readNamespacedConfigMap(CONSENT))) ?? {}
-  const entries = judgeLists(data) ? [] : namesIn(data, 'acceptedLosses')
+  return judgeLists(data) ? [] : acceptedIn(data, database)
+}
+
+function acceptedIn(consent: ConsentData, database: string): string[] {
   const prefix = `${database}:`
-  return entries.flatMap((entry) => (entry.startsWith(prefix) ? entry.slice(prefix.length) : []))
+  const named = namesIn(consent, 'acceptedLosses').flatMap((entry) =>
+    entry.startsWith(prefix) ? entry.slice(prefix.length) : [],
+  )
+  const covered = allHazards().filter(({ atWorst }) => named.some((id) => id === atWorst))
+  return [...named, ...covered.map(({ id }) => id)]
 }
 
 /** One risk for each kind of loss. It names no zone, so no trial clears it. */
