@@ -28,18 +28,20 @@ const ROOT: Mount = { path: '/', passing: "the container's own file system" }
  * All that a container has mounted. A mount without a volume is that of a claim template.
  *
  * @param imageVolumes further mount points, which the pod doesn't list
+ * @param real follows the symbolic links in a path
  */
 export function mountsOf(
   { volumeMounts = [] }: V1Container,
   volumes: readonly V1Volume[] = [],
   imageVolumes: readonly string[] = [],
+  real = (path: string): string => posix.resolve('/', path),
 ): Mount[] {
   return [
     ...volumeMounts.map(({ name, mountPath, readOnly }) => {
       const volume = volumes.find((one) => one.name === name)
       const passing = readOnly ? `the read-only volume ${name}` : volume && passingVolume(volume)
       // No API server has checked the objects of a file.
-      return { path: posix.resolve('/', [mountPath].join()), passing, volume }
+      return { path: real([mountPath].join()), passing, volume }
     }),
     ROOT,
     ...imageVolumes.map((path) => ({ path, passing: 'a volume of the image' })),

@@ -1,6 +1,6 @@
 import { mkdtemp, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { afterAll, beforeAll, expect, expectTypeOf, onTestFinished, test } from 'vitest'
+import { afterAll, beforeAll, expect, expectTypeOf, onTestFinished, test, vi } from 'vitest'
 import { parseAllDocuments } from 'yaml'
 import { existingManifest } from '../../lib/preflight/rights/access-manifest.ts'
 import { cleanUp } from '../../lib/undo/clean-up.ts'
@@ -267,17 +267,22 @@ test('no fault hits a server that does not say what it would lose, unless the co
 })
 
 test('with these roles, no node goes down under a database of another namespace that would lose data', async () => {
-  const { core } = api.cluster
+  const { core, apps } = api.cluster
   await core.createNamespace({ body: { metadata: { name: 'blog' } } })
   const add = async (name: string, kind: string, container: object, nodeName = 'node-a') => {
-    const ownerReferences = [{ apiVersion: 'apps/v1', kind, name, uid: name, controller: true }]
     const volumes = [
       { name: 'data', persistentVolumeClaim: { claimName: name } },
       { name: 'file', configMap: { name } },
     ].filter((volume) => JSON.stringify(container).includes(`"${volume.name}"`))
     const spec = { nodeName, volumes, containers: [{ name: 'db', image: 'redis', ...container }] }
-    const body = { metadata: { name: `${name}-0`, ownerReferences }, spec }
-    await core.createNamespacedPod({ namespace: 'blog', body })
+    const metadata = { name, labels: { app: name } }
+    if (kind === 'Pod') {
+      await core.createNamespacedPod({ namespace: 'blog', body: { metadata, spec } })
+      return
+    }
+    const set = { selector: { matchLabels: metadata.labels }, template: { metadata, spec } }
+    await apps.createNamespacedStatefulSet({ namespace: 'blog', body: { metadata, spec: set } })
+    await vi.waitFor(() => core.readNamespacedPod({ namespace: 'blog', name: `${name}-0` }), 30_000)
   }
   const zones = await liveZones(runner, { kind: 'lab' }, undefined)
   const judge = (cluster = runner, fault: FaultName = 'zone-outage') =>
@@ -287,11 +292,11 @@ test('with these roles, no node goes down under a database of another namespace 
   const data = { name: 'data', mountPath: '/data' }
 
   await add('sound', 'StatefulSet', { args: ['--appendonly', 'yes'], volumeMounts: [data] })
-  await add('client', 'ReplicaSet', { command: ['redis-cli', 'monitor'] })
+  await add('client', 'Pod', { command: ['redis-cli', 'monitor'] })
   await add('elsewhere', 'StatefulSet', {}, 'node-out-of-scope')
   expect(await judge()).toEqual({ refusals: [], notes: [expect.stringContaining(': blog/sound.')] })
 
-  await add('cache', 'ReplicaSet', { args: ['--save', ''] })
+  await add('cache', 'Pod', { args: ['--save', ''] })
   await add('hidden', 'StatefulSet', {
     volumeMounts: [data, { name: 'file', mountPath: '/etc/r' }],
   })

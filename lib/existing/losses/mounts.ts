@@ -32,11 +32,7 @@ export function volumeLosses(
   seen?: Filesystem,
 ): Loss[] {
   const real = (path: string): string => seen?.realPaths.get(path) ?? posix.resolve('/', path)
-  const volumeMounts = (container.volumeMounts ?? []).map((mount) => ({
-    ...mount,
-    mountPath: real(mount.mountPath),
-  }))
-  const mounts = mountsOf({ ...container, volumeMounts }, pod.spec?.volumes, seen?.mountPoints)
+  const mounts = mountsOf(container, pod.spec?.volumes, seen?.mountPoints, real)
   const passingAt = (directory: string): string | undefined =>
     mountAt(mounts, real(directory)).passing
   if (reported) {

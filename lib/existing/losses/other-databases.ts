@@ -42,7 +42,7 @@ export async function findOtherDatabases(
     // An operator's StatefulSets are told apart by their owners, as in a survey.
     const sets = ofPods.sets.map((set) => {
       const real = listed?.items.find(({ metadata }) => metadata?.name === set.metadata?.name)
-      return real?.metadata ? { ...set, metadata: real.metadata } : set
+      return real?.metadata ? Object.assign(set, { metadata: real.metadata }) : set
     })
     const view = await readDetails(cluster, { ...ofPods, sets }, namespace, { withWebhooks: false })
     const hit = discover(view).filter(({ members, servers }) => servers[0] && members.some(isHit))
@@ -116,9 +116,8 @@ function withOwner(pod: V1Pod): V1Pod {
     uid: '',
     controller: true,
   }
-  return {
-    ...pod,
-    metadata: { ...metadata, ownerReferences: [owner] },
-    spec: { ...spec, restartPolicy: 'Always' },
-  }
+  return Object.assign({}, pod, {
+    metadata: Object.assign({}, metadata, { ownerReferences: [owner] }),
+    spec: Object.assign({}, spec, { restartPolicy: 'Always' }),
+  })
 }

@@ -62,7 +62,7 @@ function serverContainer(
 
 function configOf(container: V1Container, part: Part, around: Surroundings): Configuration {
   const { metadata = {}, spec } = part.template
-  const template = { metadata, spec: { ...spec, containers: [container] } }
+  const template = { metadata, spec: Object.assign({}, spec, { containers: [container] }) }
   return around.configOf(spec?.containers.length === 1 ? part : { ...part, template })
 }
 
