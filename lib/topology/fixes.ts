@@ -38,8 +38,7 @@ export function spreadYaml(labels: Labels, { hasConstraint, hasZonalVolumes }: P
   - maxSkew: 1${domains}
     topologyKey: ${ZONE_LABEL}
     whenUnsatisfiable: DoNotSchedule
-    labelSelector:
-      matchLabels: ${JSON.stringify(labels)}`
+    labelSelector: { matchLabels: ${JSON.stringify(labels)} }`
 }
 
 /** @param owner such as `StatefulSet orders` */

@@ -43,7 +43,7 @@ function unseenWithout(right: string): string | undefined {
 }
 
 /** Notes that most healthy databases get. They come last. */
-const COMMON = new Set(['no-disruption-budget', 'no-other-node'])
+const COMMON = new Set(['no-disruption-budget', 'no-min-domains', 'no-other-node'])
 
 /** A survey for a person: a table of databases by zones, the worst first, and then the reasons. */
 export function surveyText(

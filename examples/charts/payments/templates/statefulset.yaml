@@ -20,6 +20,7 @@ spec:
       serviceAccountName: {{ .Release.Name }}
       topologySpreadConstraints:
         - maxSkew: 1
+          minDomains: 3
           topologyKey: topology.kubernetes.io/zone
           whenUnsatisfiable: DoNotSchedule
           labelSelector:
