@@ -6,7 +6,22 @@ import { isOnePerZone } from '../topology/spread.ts'
 
 /** Why it means little that no rule found a risk. */
 export function doubtOf(subject: DiscoveredDatabase): string | undefined {
-  return aboutPods(subject) ?? aboutReplication(subject) ?? aboutCluster(subject)
+  return (
+    aboutPods(subject) ??
+    aboutReplication(subject) ??
+    aboutScripts(subject) ??
+    aboutCluster(subject)
+  )
+}
+
+function aboutScripts({ config }: DiscoveredDatabase): string | undefined {
+  const pod = config.pods.find(({ shellScripts }) =>
+    shellScripts.some(({ role, isUnderstood }) => role === 'start' && !isUnderstood),
+  )
+  return (
+    pod &&
+    `A start script of ${pod.workload} doesn't parse, or is too hard to follow. A run can tell.`
+  )
 }
 
 function aboutPods({ parts, members, outlook, topology }: DiscoveredDatabase): string | undefined {

@@ -50,6 +50,7 @@ test.for([
   ['case ${RECOVER:-no} in yes|true) FOUND ;; esac', CLEAR],
   ['echo "To recover, use --wsrep-new-cluster"', CLEAR],
   ['[ $(dig +short db | wc -l) -lt 1 ] && FOUND', UNKNOWN],
+  ['if true; then', UNKNOWN],
   ['if should-bootstrap; then FOUND; fi', UNKNOWN],
   ['[ -f /var/lib/mysql/recover ] && FOUND', UNKNOWN],
 ])('%j gives %s', ([short = '', expected]) => {

@@ -2,7 +2,6 @@ import {
   bestSource,
   derived,
   type Fact,
-  guessed,
   isCertain,
   parsed,
   riskiest,
@@ -15,6 +14,7 @@ import type { Reading } from '../../topology/reading.ts'
 import type { Surroundings } from '../../topology/surroundings.ts'
 import type { Mode, System } from '../../topology/system.ts'
 import { valkeyFacts } from './facts.ts'
+import { quorumsOf } from './in-scripts.ts'
 import { WAIT_IS_NO_GUARANTEE } from './rules.ts'
 import { deniedCommand, doubtAboutPasswords, missingCommand } from './sentinel-access.ts'
 import { sentinelDelay } from './sentinel-delay.ts'
@@ -184,19 +184,4 @@ function obstacleOf(
     reason: `With replica-priority 0, no replica of ${name} is promoted. Without the primary's zone, writes stop.`,
     fix: 'Remove replica-priority 0 from the settings of the servers.',
   })
-}
-
-/** `sentinel monitor NAME HOST PORT QUORUM`, or the variable from which an image writes that line. */
-function quorumsOf(config: Configuration): Fact<number>[] {
-  const monitors: Fact<string>[] = [
-    ...config.settings(VALKEY).resolved('sentinel monitor'),
-    // In a script, the host is often a quoted variable.
-    ...Array.from(config.text.matchAll(/(?<=sentinel monitor )\S+ \S+ \S+ \d+/g), ([line]) =>
-      guessed(line),
-    ),
-  ]
-  return [
-    ...monitors.map(({ value, source }) => ({ value: value.split(/\s+/)[3] ?? '', source })),
-    ...config.variables(/^(\w*SENTINEL_)?QUORUM$/),
-  ].flatMap(({ value, source }) => (/^\d+$/.test(value) ? [{ value: Number(value), source }] : []))
 }
