@@ -245,7 +245,7 @@ function measure(
     ...(firstOkNs === Number.POSITIVE_INFINITY
       ? {}
       : { firstSuccessMs: (firstOkNs - phase.fromNs) / 1e6 }),
-    ...(latencyMs === undefined ? {} : { latencyMs }),
+    ...(counts.ok === 0 ? {} : { latencyMs }),
     errors: Object.fromEntries([...errors].toSorted(([, a], [, b]) => b - a)),
   }
 }

@@ -197,8 +197,8 @@ function seenOf(
     ids: Object.fromEntries(
       nameable.filter((kind) => numberOf(kind) > 0).map((kind) => [kind, named(kind)]),
     ),
-    ...(stable === undefined ? {} : { stableLatencyMs: stable }),
-    ...(lost === undefined ? {} : { lostLatencyMs: lost }),
+    ...(fates.stable.length === 0 ? {} : { stableLatencyMs: stable }),
+    ...(fates.lost.length === 0 ? {} : { lostLatencyMs: lost }),
     ...(lostAtMs.length === 0
       ? {}
       : {
@@ -260,18 +260,17 @@ const tell = {
     'the checker needs unique ids.',
 }
 
+/** Only an id that somebody inserted can be lost, stale or never read. */
 function subject({ element, reads, knownNs }: Fate): string {
   const { insert, value } = element
-  if (insert === undefined) return `Id ${value} of ${reads.key}, inserted by nobody`
-  const by = `Id ${value} of ${reads.key}, inserted by ${insert.process} in ${insert.zone}`
-  const warned = insert.warning === undefined ? '' : ` with the warning "${insert.warning}"`
-  return insert.outcome === 'ok'
+  const by = `Id ${value} of ${reads.key}, inserted by ${insert?.process} in ${insert?.zone}`
+  const warned = insert?.warning === undefined ? '' : ` with the warning "${insert.warning}"`
+  return insert?.outcome === 'ok'
     ? `${by} and acknowledged at ${seconds(insert.doneNs)}${warned}`
-    : `${by} at ${seconds(insert.sentNs)}, not acknowledged but found at ${seconds(knownNs)}`
+    : `${by} at ${seconds(insert?.sentNs ?? 0)}, not acknowledged but found at ${seconds(knownNs)}`
 }
 
 function readBy(read: OperationRecord | undefined): string {
-  if (read === undefined) return 'no read'
-  const { process, zone, sentNs, doneNs } = read
+  const { process, zone, sentNs = 0, doneNs = 0 } = read ?? {}
   return `the read by ${process} in ${zone} from ${seconds(sentNs)} to ${seconds(doneNs)}`
 }

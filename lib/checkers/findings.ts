@@ -54,9 +54,8 @@ export interface Quantiles {
   readonly max: number
 }
 
-/** Quantiles of lengths of time, in milliseconds; undefined of none. */
-export function quantilesMs(lengthsNs: readonly number[]): Quantiles | undefined {
-  if (lengthsNs.length === 0) return undefined
+/** Quantiles of lengths of time, in milliseconds; 0 of none. */
+export function quantilesMs(lengthsNs: readonly number[]): Quantiles {
   const sorted = Float64Array.from(lengthsNs).toSorted()
   const at = (share: number): number =>
     (sorted[Math.max(0, Math.ceil(share * sorted.length) - 1)] ?? 0) / 1e6

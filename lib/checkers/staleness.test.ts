@@ -94,6 +94,37 @@ test('registers are as old as the oldest write that came after what they show', 
   ])
 })
 
+const readRegister = (sentNs: number, more: Partial<OperationRecord> = {}) =>
+  record({ kind: 'read', sentNs, doneNs: sentNs + 10e6, ...more })
+
+test.for<[OperationRecord['outcome'], string[], number]>([
+  ['info', ['a'], 110],
+  ['info', [], 0],
+  ['fail', ['a'], 0],
+])(
+  'a write to a register that ends as %s, and shows as %j, is missed by at most %i ms',
+  ([outcome, shown, max]) => {
+    const history = [
+      record({ kind: 'write', value: 'a', sentNs: 0, doneNs: 10e6, outcome }),
+      readRegister(100e6),
+      readRegister(200e6, { outcome: 'fail' }),
+      readRegister(300e6, { latest: true, found: found(...shown) }),
+    ]
+    expect(checkStaleness(history, NO_DOUBT)).toMatchObject({
+      summary: 'None of 1 reads is known to be behind.',
+      evidence: { servers: [{ atMostMs: { max } }] },
+    })
+  },
+)
+
+test('the servers are listed zone by zone', () => {
+  const reads = ['b', 'a'].map((zone) => readRegister(0, { zone }))
+  expect(checkStaleness(reads, NO_DOUBT).evidence.servers).toMatchObject([
+    { zone: 'a' },
+    { zone: 'b' },
+  ])
+})
+
 test('reads of the latest say nothing of replicas, and without others nothing is known', () => {
   const { verdict, summary } = checkStaleness([insert('a', 0, 10e6), last('a')], NO_DOUBT)
   expect([verdict, summary]).toEqual(['unknown', 'No read was answered by a server that may lag.'])
@@ -150,7 +181,7 @@ test('the truth lies between the bounds, in 5,000 histories of a replica that la
       const [server] = checkStaleness(history, { clockUncertaintyNs: uncertaintyNs }).evidence
         .servers
       const truth = quantilesMs(truthsNs)
-      if (server === undefined || truth === undefined) throw new Error('nothing was measured')
+      if (server === undefined) throw new Error('nothing was measured')
       for (const name of ['p50', 'p95', 'max'] as const) {
         const bounds = [server.atLeastMs[name], truth[name], server.atMostMs[name]]
         const isBetween = bounds.every((bound, i) => bound >= (bounds[i - 1] ?? 0))

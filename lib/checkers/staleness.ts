@@ -60,22 +60,23 @@ export function checkStaleness(
       atMostNs: Math.max(0, atMostNs + 2 * clockUncertaintyNs),
     }),
   )
-  const groups = Map.groupBy(ages, ({ read }) => JSON.stringify([read.zone, read.coordinator]))
-  const servers = [...groups.values()]
-    .flatMap((group) => measure(group))
+  const servers = [...Map.groupBy(ages, ({ read }) => read.zone)]
+    .flatMap(([zone, ofZone]) => measure(zone, ofZone))
     .toSorted((a, b) => a.zone.localeCompare(b.zone) || a.server.localeCompare(b.server))
   const unknown = servers.length === 0 ? ['No read was answered by a server that may lag.'] : []
   return judge([], unknown, told(servers), { servers })
 }
 
-function measure(ages: readonly Age[]): ServerStaleness[] {
-  const [first] = ages
-  const atLeastMs = quantilesMs(ages.map(({ atLeastNs }) => atLeastNs))
-  const atMostMs = quantilesMs(ages.map(({ atMostNs }) => atMostNs))
-  if (first === undefined || atLeastMs === undefined || atMostMs === undefined) return []
-  const { zone, coordinator: server = 'nobody knows whom' } = first.read
-  const behind = ages.filter(({ atLeastNs }) => atLeastNs > 0).length
-  return [{ zone, server, reads: ages.length, behind, atLeastMs, atMostMs }]
+function measure(zone: string, ofZone: readonly Age[]): ServerStaleness[] {
+  const servers = Map.groupBy(ofZone, ({ read }) => read.coordinator ?? 'nobody knows whom')
+  return Array.from(servers, ([server, ages]) => ({
+    zone,
+    server,
+    reads: ages.length,
+    behind: ages.filter(({ atLeastNs }) => atLeastNs > 0).length,
+    atLeastMs: quantilesMs(ages.map(({ atLeastNs }) => atLeastNs)),
+    atMostMs: quantilesMs(ages.map(({ atMostNs }) => atMostNs)),
+  }))
 }
 
 function agesOfSets(records: readonly OperationRecord[]): Age[] {
@@ -85,9 +86,7 @@ function agesOfSets(records: readonly OperationRecord[]): Age[] {
     const acknowledged = all
       .filter(({ insert }) => insert?.outcome === 'ok')
       .toSorted((a, b) => endOf(a) - endOf(b))
-    const possible = all
-      .filter(({ insert, lastFoundBy }) => insert?.outcome === 'ok' || lastFoundBy !== undefined)
-      .toSorted((a, b) => beginOf(a) - beginOf(b))
+    const possible = all.toSorted((a, b) => beginOf(a) - beginOf(b))
     return reads.records.filter(mayLag).map((read): Age => {
       const found = new Set(read.found?.map(({ value }) => value))
       const isMissed = ({ value, lastFoundNs }: Element): boolean =>
@@ -112,10 +111,7 @@ function beginOf({ insert }: Element): number {
 }
 
 function agesOfRegisters(records: readonly OperationRecord[]): Age[] {
-  const registers = Map.groupBy(
-    records.filter(({ kind }) => kind === 'read' || kind === 'write'),
-    ({ key }) => key,
-  )
+  const registers = Map.groupBy(records, ({ key }) => key)
   return [...registers.values()].flatMap((register) => {
     const reads = register.filter(({ kind, outcome }) => kind === 'read' && outcome === 'ok')
     const shown = new Set(reads.map(({ found }) => found?.[0]?.value))
@@ -151,8 +147,8 @@ function mayLag({ latest }: OperationRecord): boolean {
 /** Describes the server with the oldest read. The table has all servers. */
 function told(servers: readonly ServerStaleness[]): string {
   const [reads, behind] = [sum(servers, 'reads'), sum(servers, 'behind')]
-  const oldest = servers.toSorted((a, b) => b.atMostMs.max - a.atMostMs.max)[0]
-  return oldest === undefined || behind === 0
+  const [oldest] = behind === 0 ? [] : servers.toSorted((a, b) => b.atMostMs.max - a.atMostMs.max)
+  return oldest === undefined
     ? `None of ${reads} reads is known to be behind.`
     : `${behind} of ${reads} reads were behind, the oldest by ${rangeOf(oldest)} (${oldest.server}, read from ${oldest.zone}).`
 }
