@@ -2,6 +2,7 @@ import { array, assert, nat, property, tuple } from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import type { OperationRecord } from '../model/operation.ts'
 import { type AvailabilityExpectation, checkAvailability } from './availability.ts'
+import type { Phase } from './phases.ts'
 import { agree, digits, record, Tally } from './testing/records.ts'
 
 const SECOND = 1e9
@@ -202,6 +203,103 @@ test('a pause of the load is no gap', () => {
   }
 })
 
+/** The fault is injected at 0 s, seen to act at 15 s, and healed at 29 s. */
+test.each<[string, (second: number) => boolean, Partial<AvailabilityExpectation>, string]>([
+  ['answers before it acts do not refute a refusal', (s) => s > 12, { maxRatio: 0.05 }, 'true'],
+  ['answers after it was seen do', (s) => s > 20, { maxRatio: 0.05 }, 'false'],
+  ['answers before it acts are no service', (s) => s > 12, { maxGapMs: 30_000 }, 'unknown'],
+  ['nor are they after a stray failure', (s) => s === 1 || s > 12, {}, 'unknown'],
+  ['nor do they raise the share', (s) => s === 1 || s > 20, { minRatio: 0.6 }, 'false'],
+  ['nor are they the first success', (s) => s > 8 && s < 16, { maxFirstSuccessMs: 5000 }, 'false'],
+  ['a gap before it was seen counts', (s) => s > 2 && s < 10, { maxGapMs: 5000 }, 'false'],
+  ['so do failures', (s) => s > 2 && s < 10, { minRatio: 0.9 }, 'false'],
+  [
+    'a short gap passes',
+    (s) => s > 8 && s < 10,
+    { maxGapMs: 5000, maxFirstSuccessMs: 5000 },
+    'true',
+  ],
+])('a late fault: %s', (_what, fails, limits, verdict) => {
+  const judgement = checkAvailability(
+    load('b', (second) => (fails(second) ? timedOut : {})),
+    {
+      clockUncertaintyNs: 0,
+      phases: [{ name: 'during', fromNs: 0, untilNs: 29e9, seenNs: [15e9] }],
+      expectations: [{ zone: 'b', phase: 'during', ...limits }],
+    },
+  )
+  expect(judgement.verdict).toBe(verdict)
+})
+
+const failing = (from: number, until = Infinity) =>
+  load('b', (at) => (at >= from && at < until ? timedOut : {}))
+const during = (from: number, until: number, rest: Partial<Phase> = {}): Phase => ({
+  name: 'during',
+  fromNs: from * SECOND,
+  untilNs: until * SECOND,
+  ...rest,
+})
+const checkIn = (
+  phases: Phase[],
+  history: OperationRecord[],
+  limits: Partial<AvailabilityExpectation> = {},
+) =>
+  checkAvailability(history, {
+    clockUncertaintyNs: 0,
+    phases,
+    expectations: [{ zone: 'b', phase: 'during', ...limits }],
+  })
+
+test('operations count from the first sign of the fault in its own phase', () => {
+  const due = (history: OperationRecord[]) =>
+    checkIn([during(5, 20, { seenNs: [15e9] })], history).evidence.zones[0]?.due
+  expect([failing(1, 2), failing(10, 11)].map(due)).toEqual([10, 20])
+})
+
+test('refusals prove nothing if the load ended before the fault was seen', () => {
+  const phases = [during(0, 20, { seenNs: [15e9] })]
+  expect(checkIn(phases, failing(5).slice(0, 20), { maxRatio: 0 }).verdict).toBe('unknown')
+})
+
+test.for<[string, number, Partial<Phase>, number]>([
+  ['is cut at the end of its phase', 18, {}, 2000],
+  ['can go on after it', 18, { gapsGoOn: true }, 7100],
+  ['does not count if it begins after it', 20, { gapsGoOn: true }, 100],
+])('a gap %s', ([, from, rest, lengthMs]) => {
+  const { zones } = checkIn([during(10, 20, rest)], failing(from, 25)).evidence
+  expect(zones[0]?.longestGap.lengthMs).toBe(lengthMs)
+})
+
+test.for([
+  [12, '2.1 s'],
+  [20, 'none came'],
+] as const)('the first answer in a phase, after failures until %i s: %s', ([until, value]) => {
+  const { evidence } = checkIn([during(10, 20)], failing(10, until), { maxFirstSuccessMs: 1 })
+  expect(evidence.measures).toMatchObject([{ value }])
+})
+
+describe('of several faults', () => {
+  test('refusals are expected from the first, and service must outlast the last', () => {
+    const phases = [during(0, 29, { seenNs: [5e9, 15e9] })]
+    expect(checkIn(phases, failing(12), { maxRatio: 0 }).verdict).toBe('false')
+    expect(checkIn(phases, failing(12)).verdict).toBe('unknown')
+  })
+
+  test.for([10.2, 10.7])('the moment between two heals, until %d s, needs no answer', (until) => {
+    const phases = [during(0, 10.1, { seenNs: [0, 0] }), during(10.1, until)]
+    expect(checkIn(phases, failing(10.5, 11)).verdict).toBe('true')
+  })
+
+  test('a failure names its own', () => {
+    const phases = [PHASES[0]!, during(10, 20, { faults: [1] }), during(20, 30, { faults: [2] })]
+    const headline = (some: Phase[], phase: string) =>
+      checkIn(some, failing(0, 15), { phase, minRatio: 1 }).summary.split(':')[0]
+    expect(headline(phases, 'during')).toBe('Zone b, during (fault 1)')
+    expect(headline(phases, 'before')).toBe('Zone b, before')
+    expect(headline(phases.slice(0, 2), 'during')).toBe('Zone b, during')
+  })
+})
+
 /** Figures of a zone in a phase, found by trying every stretch of whole ticks. */
 function oracle(records: readonly OperationRecord[], fromNs: number, untilNs: number, off: number) {
   const due = records.filter(({ dueNs }) => dueNs - off >= fromNs && dueNs + off < untilNs)
@@ -273,32 +371,4 @@ test('its figures are the ones of trying every stretch, of 10,000 small historie
     { numRuns: 10_000 },
   )
   for (const what of ['due', 'ok', 'gap', 'first']) expect(met.of(what)).toBeGreaterThan(1000)
-})
-
-/** The fault is injected at 0 s, seen to act at 15 s, and healed at 29 s. */
-test.each<[string, (second: number) => boolean, Partial<AvailabilityExpectation>, string]>([
-  ['answers before it acts do not refute a refusal', (s) => s > 12, { maxRatio: 0.05 }, 'true'],
-  ['answers after it was seen do', (s) => s > 20, { maxRatio: 0.05 }, 'false'],
-  ['answers before it acts are no service', (s) => s > 12, { maxGapMs: 30_000 }, 'unknown'],
-  ['nor are they after a stray failure', (s) => s === 1 || s > 12, {}, 'unknown'],
-  ['nor do they raise the share', (s) => s === 1 || s > 20, { minRatio: 0.6 }, 'false'],
-  ['nor are they the first success', (s) => s > 8 && s < 16, { maxFirstSuccessMs: 5000 }, 'false'],
-  ['a gap before it was seen counts', (s) => s > 2 && s < 10, { maxGapMs: 5000 }, 'false'],
-  ['so do failures', (s) => s > 2 && s < 10, { minRatio: 0.9 }, 'false'],
-  [
-    'a short gap passes',
-    (s) => s > 8 && s < 10,
-    { maxGapMs: 5000, maxFirstSuccessMs: 5000 },
-    'true',
-  ],
-])('a late fault: %s', (_what, fails, limits, verdict) => {
-  const judgement = checkAvailability(
-    load('b', (second) => (fails(second) ? timedOut : {})),
-    {
-      clockUncertaintyNs: 0,
-      phases: [{ name: 'during', fromNs: 0, untilNs: 29e9, seenNs: [15e9] }],
-      expectations: [{ zone: 'b', phase: 'during', ...limits }],
-    },
-  )
-  expect(judgement.verdict).toBe(verdict)
 })

@@ -109,6 +109,11 @@ describe('each anomaly is told exactly', () => {
 
 test.for<[string, OperationRecord[], string]>([
   ['no snapshot', [transfer('t1', 1), ledger('t1')], 'No bank was read.'],
+  [
+    'no answered snapshot',
+    [transfer('t1', 1), { ...snapshot([]), outcome: 'fail' }, ledger('t1')],
+    'No bank was read.',
+  ],
   ['no ledger', [transfer('t1', 1), snapshot(GOOD)], 'Transfers: No set was read.'],
   [
     'no transfer',
@@ -117,6 +122,11 @@ test.for<[string, OperationRecord[], string]>([
   ],
 ])('what proves nothing is unknown: %s', ([, history, said]) => {
   expect(checkBank(history, options)).toMatchObject({ verdict: 'unknown', summary: said })
+})
+
+test('the details name each lost transfer', () => {
+  const history = [transfer('t1', 1), transfer('t2', 3), snapshot(GOOD), ledger()]
+  expect(checkBank(history, options).evidence.details.join()).toMatch(/Id t1 .*Id t2 /)
 })
 
 test('a replica may show an old snapshot and an old ledger', () => {

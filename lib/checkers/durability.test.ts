@@ -43,6 +43,11 @@ describe('an id that was found once may be gone since', () => {
     expect(checkDurability(history, { ...exact, readsMayLag: true }).verdict).toBe('unknown')
   })
 
+  test('a set without an acknowledged id needs no last read', () => {
+    const refused = insert('a-2', 1, 2, { key: 'l', outcome: 'fail' })
+    expect(checkDurability([...seen, refused], exact).verdict).toBe('true')
+  })
+
   test('unknown if a clock was never compared', () => {
     const options = { clockUncertaintyNs: Number.POSITIVE_INFINITY }
     expect(checkDurability([...seen, read(5, 6, [])], options).verdict).toBe('unknown')
@@ -144,7 +149,8 @@ describe('each anomaly is told exactly', () => {
     expect(summary).toBe(
       `1 id unexpected: Id x of k, found by the read by client-b in us-east-1b from 3.000 s to 4.000 s, ${end}`,
     )
-    expect(evidence.ids).toMatchObject({ unexpected: ['x'] })
+    expect(evidence.ids).toEqual({ unexpected: ['x'] })
+    expect(evidence.counts.attempted).toBe(1 + inserts.length)
   })
 })
 

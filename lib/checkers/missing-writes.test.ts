@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { findMissingWrites } from './missing-writes.ts'
+import { findMissingWrites, isUpToDate } from './missing-writes.ts'
 import { found, record } from './testing/records.ts'
 
 const S = 1e9
@@ -102,4 +102,13 @@ test('a write without the name of its server does not change who the primary is'
 
 test('a write that was acknowledged just before the read need not show', () => {
   expect(search([write('fresh', 'new', 199.5)], [read('a', 'new', [])])).toEqual(clean)
+})
+
+test('a write that the current primary took and does not show is lost', () => {
+  expect(search(failover, [read('a', 'new', ['before'])])).toEqual({ ...clean, missing: ['after'] })
+})
+
+test('a replica is up to date if it lacks only recent writes', () => {
+  const reads = [read('a', 'r', ALL), read('a', 'r', ['before'], 100), read('a', 'r', ['before'])]
+  expect(reads.map(isUpToDate(failover, 30 * S))).toEqual([true, true, false])
 })

@@ -51,3 +51,13 @@ test('a read by the old primary is no write', () => {
   ]
   expect(checkOnePrimary(history, exact).verdict).toBe('true')
 })
+
+test('only an acknowledged write with the name of its server shows a primary', () => {
+  const refused = { ...inserts('a@50')[0]!, outcome: 'fail' } as const
+  const { coordinator: _server, ...unnamed } = inserts('a@60')[0]!
+  const { terms } = checkOnePrimary([...inserts('a@1 b@10'), refused, unnamed], exact).evidence
+  expect(terms).toMatchObject([
+    { server: 'a', writes: 1 },
+    { server: 'b', writes: 1 },
+  ])
+})

@@ -1,7 +1,9 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
+import type { OperationRecord } from '../model/operation.ts'
 import { seededRandom } from '../std/random.ts'
-import { type Attempt, breaksLimit, measureOutage } from './outage.ts'
+import { type Attempt, attemptsOf, breaksLimit, measureOutage } from './outage.ts'
+import { record } from './testing/records.ts'
 
 const S = 1e9
 type Fate = (second: number, index: number) => boolean | Partial<Attempt>
@@ -18,6 +20,33 @@ function load(perSecond: number, seconds: number, fate: Fate, zone = 'a'): Attem
 const measure = (attempts: readonly Attempt[], until = 100, steady = 20) =>
   measureOutage(attempts, { fromNs: 0, untilNs: until * S, steadyNs: steady * S })
 const between = (from: number, until: number) => (at: number) => at >= from && at < until
+
+test.for<[string, Partial<OperationRecord>, boolean[]]>([
+  ['an answered read is served', {}, [false]],
+  ['a refused read has failed', { outcome: 'fail' }, [true]],
+  ['a stale read of the primary has failed', { latest: true, coordinator: 'old' }, [true]],
+  ['a refused read of the primary does not count', { latest: true, outcome: 'fail' }, []],
+  ['a pinned write does not count', { kind: 'insert', pinned: true }, []],
+])('%s', ([, fields, failures]) => {
+  const { reads, writes } = attemptsOf(
+    [record({ kind: 'read-set', sentNs: 0, doneNs: 1, ...fields })],
+    ({ outcome }) => outcome !== 'ok',
+    ({ coordinator }) => coordinator === 'old',
+  )
+  expect([...reads, ...writes].map(({ hasFailed }) => hasFailed)).toEqual(failures)
+})
+
+test('whatever is no read counts as a write', () => {
+  const kinds = ['read-bank', 'insert', 'transfer'] as const
+  const history = kinds.map((kind) => record({ kind, sentNs: 0, doneNs: 1 }))
+  const { reads, writes } = attemptsOf(history, () => false)
+  expect([reads.length, writes.length]).toEqual([1, 2])
+})
+
+test('a long outage breaks a limit although it is over, and a short one that goes on does not', () => {
+  const breaks = (fate: Fate) => breaksLimit(measure(load(1, 100, fate)), 30_000)
+  expect([between(0, 31), between(90, 100)].map(breaks)).toEqual([true, false])
+})
 
 describe('bad seconds', () => {
   test.for<[string, number, number, Fate]>([

@@ -78,14 +78,40 @@ test('the long outage ends before the repair of GKE, but not before that of AKS'
   const trials = ['gce://p/a/a1', 'azure:///a1'].map((providerID) =>
     limited({ nodes: [node('a1', { providerID })] }),
   )
-  expect(trials.map(({ plan }) => [plan.holdMs, plan.deadline?.ms])).toEqual([
-    [375_000, 480_000],
-    [0, 240_000],
+  expect(trials.map(({ plan, longMs }) => [longMs, plan.holdMs, plan.deadline?.ms])).toEqual([
+    [375_000, 375_000, 480_000],
+    [0, 0, 240_000],
   ])
 })
 
+const ownerReferences = [{ kind: 'ReplicaSet', apiVersion: 'apps/v1', name: 'web', uid: 'u' }]
+
 test('with postponed evictions no outage counts as long, and none waits until it fails', () => {
-  const ownerReferences = [{ kind: 'ReplicaSet', apiVersion: 'apps/v1', name: 'web', uid: 'u' }]
   const { plan, longMs } = limited({ pods: [pod('shop', 30, { ownerReferences })] }, 105_000)
   expect([longMs, plan.deadline?.ms]).toEqual([0, 140_000])
+})
+
+const movable = outageFacts({ pods: [pod('shop', 30, { ownerReferences })] })
+
+test.for<[string, number, Parameters<typeof outageFacts>[0]]>([
+  ['no ReplicaSet would replace the pod', 150_000, { pods: [pod('shop', 30)] }],
+  ['the pod would move only after the limit', 60_000, movable],
+  ['the consent ends the fault before the limit', 600_000, movable],
+  [
+    'the target has short timers',
+    150_000,
+    { ...movable, target: { ...movable.target, hasShortTimers: true } },
+  ],
+])('a postponed eviction ends no trial early if %s', ([, limitMs, given]) => {
+  const { plan } = limitTrial(planTrial('a', { limitMs }, setting), 0, outageFacts(given), ['a1'])
+  expect(plan.deadline?.ms).toBe(240_000)
+})
+
+test('a short trial names the postponed evictions, and no long outage', () => {
+  expect(limited(movable, 0).conditions).toEqual([expect.stringContaining('Pods of shop tolerate')])
+})
+
+test('a sick zone evicts nothing, so it has no deadline', () => {
+  const plan = planTrial('a', { fault: 'zone-link-cut' }, setting)
+  expect(limitTrial(plan, 0, movable, ['a1'])).toEqual({ plan, longMs: 0, conditions: [] })
 })

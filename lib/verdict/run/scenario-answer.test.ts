@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { FREEZE_EVIDENCE } from '../../model/freeze.ts'
-import type { ScenarioInfo, ScenarioResult } from '../../model/scenario.ts'
+import type { Measure, ScenarioInfo, ScenarioResult } from '../../model/scenario.ts'
 import { decideExit } from './exit-code.ts'
 import { answersOf } from '../../results/answers.ts'
 
@@ -216,3 +216,32 @@ test('lost data comes first, and a missed goal does not hide the check that fail
     ': 240 of 3,725 acknowledged writes were lost; Two primaries took writes.',
   )
 })
+
+test.for<[string, string, Measure]>([
+  ['in c, the longest time', 'served', { ...unanswered, of: 'c' }],
+  ['in b, the share', 'served', { ...unanswered, what: 'share' }],
+  ['An assertion failed.', 'goals', unanswered],
+])(
+  'the wait of b for the lost zone does not explain another failure: %s',
+  ([text, check, measure]) => {
+    const failed = result({
+      outcome: 'fail',
+      reason: 'An assertion failed.',
+      numbers: [
+        {
+          startedAtMs: 0,
+          phases: [{ phase: 'heal-begun', atMs: 60_000, deltaMs: 0, evidence: '' }],
+          zones: [
+            { ...served, rtoMs: 70_000, servedAgainMs: 71_000 },
+            { ...served, zone: 'c' },
+          ],
+        },
+      ],
+      evidence: [
+        { check: 'one primary', verdict: 'true', summary: '' },
+        { check, verdict: 'false', summary: '', measures: [measure] },
+      ],
+    })
+    expect(answerZoneLoss([info], [failed])[0]?.text).toContain(text)
+  },
+)

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest'
 import { ASYNC, ended, summaryOf, tried, turn } from '../../../test/benches/zone-trials.ts'
 import type { Risk } from '../../model/risk.ts'
 import type { ScenarioResult } from '../../model/scenario.ts'
+import type { ZoneTest } from '../../model/zone-trial.ts'
 import { untriedRisks } from './untried-risks.ts'
 
 const LOSS = { loss: { acknowledged: 1000, lost: 7, lostMs: 900 } }
@@ -44,6 +45,39 @@ test('a high risk is cleared by a passed trial of its zone, if that trial had th
     })
   }
   expect(answer([{ ...inB, zones: ['c'] }], [inB]).survives).toBeNull()
+})
+
+const testOf = (...args: Parameters<typeof tried>) => tried(...args).zoneTest!
+const knows = testOf('outage-1', 'a', {}, [inB])
+const raises = { ...testOf('outage-1', 'a'), newRisks: [inB] }
+const tries = testOf('outage-2', 'b', {}, [inB])
+const displaced = [{ pod: 'pg-2', isReplaced: false }]
+
+test.for<[string, ZoneTest[], string[]]>([
+  ['a risk of two trials is named once', [knows, knows], ['r']],
+  ['a sick zone clears no risk', [knows, testOf('link-cut', 'b', {}, [inB])], ['r']],
+  ['a later trial clears a new risk', [raises, tries], []],
+  ['an earlier trial clears no new risk', [tries, raises], ['r']],
+  [
+    'a displaced pod is a risk',
+    [testOf('outage-1', 'a', { displaced })],
+    ['displaced-without-zone'],
+  ],
+  ['a displaced pod is no risk of a sick zone', [testOf('link-cut', 'a', { displaced })], []],
+  [
+    'a server must rejoin after a sick zone too',
+    [testOf('link-cut', 'a', { notRejoined: 'x' })],
+    ['does-not-rejoin'],
+  ],
+])('%s', ([, tests, ids]) => {
+  expect(untriedRisks(tests).map(({ id }) => id)).toEqual(ids)
+})
+
+test('a risk that the consent accepts needs no setting', () => {
+  expect(answer([{ ...NO_EFFECT, isAccepted: true }])).toMatchObject({
+    survives: true,
+    accepted: ['r'],
+  })
 })
 
 test('no trial clears a high risk that needs luck or is about no zone', () => {
@@ -212,3 +246,11 @@ test.for([{ survived: false }, { survived: null }])(
     expect(untriedRisks([zoneTest!]).map(({ id }) => id)).toEqual(['r'])
   },
 )
+
+test('a sick zone does not count as a lost one, even with --quick', () => {
+  const results = [tried('outage-1', 'a'), tried('link-cut', 'b')]
+  const { zoneLoss } = summaryOf(results, { quick: true }, ['outage-1', 'link-cut'].map(turn))
+  expect(zoneLoss).toMatchObject([
+    { survives: null, text: expect.stringContaining('b had no outage') },
+  ])
+})

@@ -1,10 +1,11 @@
 import { expect, test } from 'vitest'
 import { record } from '../../checkers/testing/records.ts'
+import { InconclusiveError, MissedGoalError } from '../../model/errors.ts'
 import type { FaultNumbers, ZoneService } from '../../model/fault-numbers.ts'
 import type { Evidence } from '../../model/scenario.ts'
 import { type ServedOperation, zoneService } from '../../report/zone-service.ts'
 import { TrialHistory } from '../trial/trial-history.ts'
-import { judgeGoals } from './goals.ts'
+import { judgeGoals, meetsRpo, missedGoal, unmeasuredGoals } from './goals.ts'
 
 /** 20 operations a second, of which every fourth is a read. The heal begins at second 60. */
 function service(
@@ -97,6 +98,40 @@ test('the goal for lost writes is none, or only those from a time before the fau
   expect(missed({ rpoMs: 5_000 })).toEqual([])
   const none = { ...fault, rpo: { acknowledged: 9, lost: 0, lostMs: 0 } }
   expect(missed({ rpoMs: 0 }, [none])).toEqual([])
+})
+
+test('the goal 0 allows no loss, however recent', () => {
+  expect(meetsRpo({ lost: 1, lostMs: 0 }, 0)).toBe(false)
+})
+
+test('a goal that is met is told with its value', () => {
+  const none = { ...fault, rpo: { acknowledged: 9, lost: 0, lostMs: 0 } }
+  expect(judge({ rpoMs: 5000 }, [none])?.summary).toContain(
+    ': 0 of 9 (goal: only from the last 5.0 s)',
+  )
+})
+
+test('a zone whose operations were not measured misses the goal, unless none was due', () => {
+  const idle = {
+    zone: 'b',
+    due: 0,
+    ok: 0,
+    fail: 0,
+    info: 0,
+    longestGapMs: 0,
+    clockUncertaintyMs: 0,
+  }
+  const numbers = [
+    { startedAtMs: 0, phases: [], zones: [idle, { ...idle, zone: 'c', due: 1, ok: 1 }] },
+  ]
+  expect(missed({ rtoMs: 1000, rpoMs: 0 }, numbers)).toEqual(['c'])
+})
+
+test('a goal that could not be checked is unknown, and only a missed one fails', () => {
+  const verdicts = [{}, { rtoMs: 1 }, { rpoMs: 0 }].map((goals) => unmeasuredGoals(goals)?.verdict)
+  expect(verdicts).toEqual([undefined, 'unknown', 'unknown'])
+  expect(missedGoal(unmeasuredGoals({ rpoMs: 0 })!)).toBeInstanceOf(InconclusiveError)
+  expect(missedGoal(judge({ rpoMs: 0 })!)).toBeInstanceOf(MissedGoalError)
 })
 
 test('without a goal or a fault, there is no result', () => {

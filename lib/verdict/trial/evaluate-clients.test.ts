@@ -3,7 +3,7 @@ import { found, record } from '../../checkers/testing/records.ts'
 import type { OperationRecord } from '../../model/operation.ts'
 import { NO_RECORD } from '../../workloads/complete-history.ts'
 import { evaluateClients } from './evaluate-clients.ts'
-import type { TrialCourse, TrialPlan } from './record.ts'
+import type { EarlierWrites, TrialCourse, TrialPlan } from './record.ts'
 import { TrialHistory } from './trial-history.ts'
 
 /**
@@ -34,6 +34,8 @@ interface Given {
   readonly readsMayLag?: false
   readonly clockUncertaintyNs?: number
   readonly doubts?: string[]
+  readonly onlyReads?: true
+  readonly earlierWrites?: EarlierWrites
 }
 
 function judge(given: Given = {}) {
@@ -97,6 +99,8 @@ function judge(given: Given = {}) {
     course,
     history,
     clockUncertaintyNs,
+    earlierWrites: given.earlierWrites,
+    onlyReads: given.onlyReads ?? false,
     doubts: doubts.map((text) => ({ kind: 'review', text })),
   })
   return { ...verdict.row, verdict }
@@ -126,6 +130,18 @@ const starved =
   })
 const inC = ({ zone }: Operation) => zone === 'c'
 const oldRows = { coordinator: 'old', found: [] }
+
+test.for<[Partial<EarlierWrites>, boolean | null, string[]]>([
+  [{}, true, []],
+  [{ lost: 1 }, false, ['lost-earlier-writes']],
+  [{ unread: 1 }, null, ['unread-writes']],
+])(
+  'with %j of earlier writes, survived is %s whatever the goal',
+  ([fate, survived, problemKinds]) => {
+    const earlierWrites = { count: 9, lost: 0, unread: 0, ...fate }
+    expect(judge({ earlierWrites, plan: { rpoMs: 1e9 } })).toMatchObject({ survived, problemKinds })
+  },
+)
 
 describe('survives', () => {
   test.for<[string, Given]>([
@@ -169,6 +185,14 @@ describe('survives', () => {
         shows: (write, read) => write.at < read.at - 4 || read.at > 200,
         plan: { hasOneWriter: false },
       },
+    ],
+    [
+      'nothing is served in a sick zone without a limit',
+      { change: ({ at }) => at >= 10 && at < 100 && FAILS, plan: { hasNoLimit: true } },
+    ],
+    [
+      'clients that only read need no writes',
+      { change: during('write', 10, 60, FAILS), onlyReads: true },
     ],
     ['a cause was final, but writes came back', { course: { diagnoses: [FINAL] } }],
     [
@@ -284,6 +308,9 @@ describe('does not survive', () => {
         plan: { limitMs: 60_000 },
       },
     ],
+    [/^Reads stopped/, { change: during('replica', 10, 50, FAILS), onlyReads: true }],
+    [/^1 of 9 .* was lost/, { earlierWrites: { count: 9, lost: 1, unread: 0 } }],
+    [/^2 of 9 .* were lost/, { earlierWrites: { count: 9, lost: 2, unread: 0 } }],
     [/^Some of your data was not served without a/, { course: { unavailable: [FINAL] } }],
     [/^6 of 300 acknowledged writes were lost\.$/, { shows: lacks(6, 10) }],
     [/^3 of 300 acknowledged writes were lost\.$/, { shows: lacks(20, 22) }],
@@ -343,6 +370,7 @@ describe('is unknown', () => {
     [['The clock of a client'], { clockUncertaintyNs: Infinity }],
     [['which server took the writes'], { hasNames: false }],
     [['in b left no record of 25'], { change: during('write', 10, 60, SILENT, 'b') }],
+    [['in b left no record of 1'], { change: during('latest', 200, 300, SILENT, 'b') }],
     [['in c left no record of 1'], { change: during('write', 150, 152, SILENT, 'c') }],
     [
       ['in a left no record of 1'],

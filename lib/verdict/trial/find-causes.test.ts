@@ -1,0 +1,59 @@
+import { expect, test } from 'vitest'
+import type { Risk } from '../../model/risk.ts'
+import { findCauses } from './find-causes.ts'
+import type { Problem } from './findings.ts'
+import type { TrialCourse, TrialPlan } from './record.ts'
+
+const cause = (id: string) => ({ id, reason: '', fix: '' })
+const RISKS: Risk[] = [
+  { ...cause('outage'), severity: 'high', effect: 'outage' },
+  { ...cause('unlikely-loss'), severity: 'low', effect: 'data-loss' },
+  { ...cause('loss'), severity: 'high', effect: 'data-loss' },
+  { ...cause('luck'), severity: 'medium', needsLuck: true },
+  { ...cause('elsewhere'), severity: 'high', effect: 'outage', needsLuck: true, zones: ['b'] },
+]
+const restart = { pod: 'db-1', container: 'db', count: 1, byProbe: false }
+const displaced = [{ pod: 'db-1', isReplaced: false }]
+
+interface Given extends Partial<TrialCourse> {
+  readonly problems?: Problem['kind'][]
+  readonly fault?: TrialPlan['fault']
+  readonly wasServedInDark?: boolean
+}
+
+function causesOf(given: Given): string[] {
+  const { problems = ['over-limit'], fault = 'zone-outage', wasServedInDark = false } = given
+  const check = (kind: Problem['kind']) => ({
+    wrong: problems.includes(kind) ? [{ kind, text: '' }] : [],
+    unknown: [],
+    summary: '',
+  })
+  const dark = { fromNs: 0, untilNs: 1, steadyNs: 1 }
+  return findCauses(
+    { zone: 'a', fault },
+    { data: check('lost-writes'), service: check('over-limit'), wasServedInDark },
+    { dark, unavailable: [], diagnoses: [], lostServices: [], ...given },
+    RISKS,
+  ).map(({ id }) => id)
+}
+
+test.for<[string, Given, string[]]>([
+  ['a trial that passed', { problems: [], restarts: [restart], displaced }, []],
+  ['an outage', {}, ['outage']],
+  ['a loss', { problems: ['lost-writes'] }, ['loss', 'unlikely-loss']],
+  ['both', { problems: ['lost-writes', 'over-limit'] }, ['loss', 'outage', 'unlikely-loss']],
+  ['an outage after the heal', { wasServedInDark: true }, []],
+  ['an outage in a sick zone', { fault: 'zone-packet-loss', restarts: [restart] }, []],
+  ['data without service', { unavailable: [cause('one-copy')] }, ['one-copy']],
+  ['an outage that the servers explain', { diagnoses: [cause('no-quorum')] }, ['no-quorum']],
+  ['a failover that never came', { diagnoses: [cause('no-failover')] }, ['no-failover', 'luck']],
+  ['an outage with a crash', { restarts: [restart] }, ['outage', 'restarts-without-zone']],
+  [
+    'an outage with a kill by a probe',
+    { restarts: [{ ...restart, byProbe: true }] },
+    ['restarts-without-zone', 'outage'],
+  ],
+  ['an outage with a deleted pod', { displaced }, ['displaced-without-zone', 'outage']],
+])('the causes of %s', ([, given, ids]) => {
+  expect(causesOf(given)).toEqual(ids)
+})
