@@ -51,8 +51,7 @@ function removalsIn(node: SyntaxNode): Removal[] {
   const { type, test, left, right, operator } = node
   if (type === 'IfStatement' || type === 'ConditionalExpression') {
     const { consequent, alternate } = node
-    const isName = (fieldOf(alternate, 'name') ?? 'undefined') !== 'undefined'
-    if (isText(consequent) && (isText(alternate) || isName)) return []
+    if (isWording(node)) return []
     // An absent field and an undefined one are the same in a report.
     if (isEmptyObject(consequent)) return [[test, 'true']]
     if (isEmptyObject(alternate)) return [[test, 'false']]
@@ -84,6 +83,15 @@ function filterOf(node: SyntaxNode): Removal[] {
   return method === 'filter' && isExpression
     ? [[fieldOf(node['arguments'], '0', 'body'), 'true']]
     : []
+}
+
+/** A single word may be data, such as the verdict `unknown`, unless it is a singular or a plural. */
+function isWording({ test, consequent, alternate }: SyntaxNode): boolean {
+  const word = fieldOf(consequent, 'value')
+  if (typeof word === 'string' && /^[a-z-]+$/.test(word))
+    return fieldOf(test, 'right', 'value') === 1
+  const isName = (fieldOf(alternate, 'name') ?? 'undefined') !== 'undefined'
+  return isText(consequent) && (isText(alternate) || isName)
 }
 
 function isEmptyObject(node: unknown): boolean {

@@ -1,3 +1,4 @@
+import { globSync, readFileSync } from 'node:fs'
 import { mkdtempDisposable, readFile, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join, relative } from 'node:path'
@@ -5,38 +6,23 @@ import { startVitest } from 'vitest/node'
 import { INSTALL_ROOT } from '../../lib/std/installation.ts'
 import { findMutants, instrument, type Mutant } from './find-mutants.ts'
 
-/** `npm run mutants`: removes each condition of the verdict in turn, and wants a test to turn red. */
+/**
+ * `npm run mutants -- [FILTER…]`: removes each condition of the verdict in turn, and wants a test to
+ * turn red. A filter is a part of a source's path.
+ */
 
-const VERDICT = [
-  'lib/checkers/missing-writes.ts',
-  'lib/checkers/outage.ts',
-  'lib/verdict/trial/trial-history.ts',
-  'lib/verdict/trial/evaluate-clients.ts',
-  'lib/verdict/trial/evaluate-data.ts',
-  'lib/verdict/trial/evaluate-application.ts',
-  'lib/scenario/zone-test/plan-trial.ts',
-  'lib/scenario/zone-test/zone-test-fixture.ts',
-  'lib/verdict/run/zone-answer.ts',
-  'lib/verdict/run/zone-coverage.ts',
-  'lib/verdict/run/application-answer.ts',
-  'lib/verdict/run/untried-risks.ts',
-]
-/** The quick tests come first, so that the slow ones have few mutants left to try. */
-const TESTS = [
-  'lib/checkers/missing-writes.test.ts',
-  'lib/checkers/outage.test.ts',
-  'lib/verdict/run/zone-answer.test.ts',
-  'lib/verdict/run/untried-risks.test.ts',
-  'lib/verdict/run/application-answer.test.ts',
-  'lib/scenario/zone-test/plan-trial.test.ts',
-  'lib/verdict/trial/trial-history.test.ts',
-  'lib/verdict/trial/evaluate-clients.test.ts',
-  'lib/verdict/trial/evaluate-application.test.ts',
-  'test/replays/',
-]
+const VERDICT = ['lib/{verdict,checkers}/**/*.ts', 'lib/**/plan-trial{,.test}.ts']
+
+const filters = process.argv.slice(2)
+const files = globSync(VERDICT, { cwd: INSTALL_ROOT, exclude: ['**/testing/**'] }).toSorted()
+const tests = files.filter((file) => file.endsWith('.test.ts'))
+const sources = files.filter((file) => !tests.includes(file))
+const wrong = filters.find((filter) => !sources.some((file) => file.includes(filter)))
+if (wrong !== undefined) throw new Error(`No source of the verdict has "${wrong}" in its path.`)
 
 const mutants = new Map<string, readonly Mutant[]>()
-for (const file of VERDICT) {
+for (const file of sources) {
+  if (filters.length > 0 && !filters.some((filter) => file.includes(filter))) continue
   mutants.set(file, findMutants(file, await readFile(join(INSTALL_ROOT, file), 'utf8')))
 }
 await using temp = await mkdtempDisposable(join(tmpdir(), 'zonefall-mutants-'))
@@ -56,20 +42,35 @@ const options = {
   reporters: ['dot'],
   maxWorkers: 1,
   hookTimeout: 0,
-  env: { KILLED_MUTANTS: killedFile },
+  // On a busy machine, a test that runs out of time would seem to have noticed its mutant.
+  testTimeout: 0,
+  // The cache would keep a source as an earlier run with other filters has left it.
+  fsModuleCache: false,
 }
 const setupFiles = [join(import.meta.dirname, 'try-mutants.ts')]
-for (const tests of TESTS) {
-  const vitest = await startVitest('test', [tests], options, {
-    plugins: [plugin],
-    test: { setupFiles },
-  })
+
+const ofWholeTrials = tests.filter((test) =>
+  readFileSync(join(INSTALL_ROOT, test), 'utf8').includes('/run-trial.ts'),
+)
+/** Each source's own test comes first, so that the slow tests have few mutants left to try. */
+const rounds = [
+  { scope: 'own', paths: tests.filter((test) => mutants.has(test.replace('.test.ts', '.ts'))) },
+  { scope: 'all', paths: tests.filter((test) => !ofWholeTrials.includes(test)) },
+  { scope: 'all', paths: [...ofWholeTrials, 'test/replays/'] },
+]
+const all = [...mutants.values()].flat()
+let unnoticed = all
+for (const { scope, paths } of rounds) {
+  if (unnoticed.length === 0 || paths.length === 0) continue
+  console.log(`Mutants to try: ${unnoticed.length}`)
+  const env = { KILLED_MUTANTS: killedFile, MUTANTS_SCOPE: scope }
+  const overrides = { plugins: [plugin], test: { setupFiles } }
+  const vitest = await startVitest('test', paths, { ...options, env }, overrides)
   await vitest.close()
+  const killed = new Set((await readFile(killedFile, 'utf8')).split('\n'))
+  unnoticed = all.filter(({ id }) => !killed.has(id))
 }
 
-const killed = new Set((await readFile(killedFile, 'utf8')).split('\n'))
-const all = [...mutants.values()].flat()
-const unnoticed = all.filter(({ id }) => !killed.has(id))
 for (const { id } of unnoticed) console.log(`No test noticed: ${id}`)
 console.log(`${all.length - unnoticed.length} passed, ${unnoticed.length} failed, 0 skipped`)
 if (unnoticed.length > 0) process.exitCode = 1

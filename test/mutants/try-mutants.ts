@@ -1,4 +1,5 @@
 import { appendFileSync, readFileSync } from 'node:fs'
+import { configureGlobal } from 'fast-check'
 import { afterEach, beforeEach, TestRunner } from 'vitest'
 
 /**
@@ -7,34 +8,58 @@ import { afterEach, beforeEach, TestRunner } from 'vitest'
  */
 
 const killedFile = process.env['KILLED_MUTANTS'] ?? ''
+const triesOnlyOwn = process.env['MUTANTS_SCOPE'] === 'own'
 const killed = new Set(readFileSync(killedFile, 'utf8').split('\n'))
 const touched = new Set<string>()
 let active: string | undefined
+/** The conditions that a test has evaluated. No timer can end a loop that never yields, but a count can. */
+let steps = 0
+let maxSteps = Infinity
 
 function mutate(id: string, replacement: boolean | readonly never[], value: unknown): unknown {
+  steps += 1
+  if (steps > maxSteps) throw new Error(`This mutant loops for ever: ${active}`)
   if (id === active) return replacement
+  if (active !== undefined) return value
   if (typeof replacement === 'boolean') {
-    if (active === undefined && value !== replacement) touched.add(id)
+    if (value !== replacement) touched.add(id)
     return value
   }
   const items: unknown[] = Array.from(Object(value))
-  if (active === undefined && items.length > 0) touched.add(id)
+  if (items.length > 0) touched.add(id)
   return items
 }
 Object.assign(globalThis, { mutate })
 
-beforeEach(() => touched.clear())
+// Each mutant meets the same cases, and nobody needs the smallest one that fails.
+configureGlobal({ seed: 1, endOnFailure: true })
+
+beforeEach(() => {
+  touched.clear()
+  steps = 0
+})
 
 afterEach(async ({ task }) => {
   if (task.result?.state !== 'pass') return
-  for (const id of [...touched].filter((one) => !killed.has(one))) {
+  const repeat = TestRunner.getTestFn(task)
+  const prefix = triesOnlyOwn ? task.file.name.replace('.test.ts', '.ts') : ''
+  const noticed: string[] = []
+  maxSteps = 100 * steps + 1e6
+  for (const id of [...touched].filter((one) => one.startsWith(prefix) && !killed.has(one))) {
     active = id
+    steps = 0
     try {
-      await TestRunner.getTestFn(task)()
+      await repeat()
     } catch {
-      killed.add(id)
-      appendFileSync(killedFile, `${id}\n`)
+      noticed.push(id)
     }
   }
   active = undefined
+  maxSteps = Infinity
+  // A test that passes only the first time would seem to notice every mutant.
+  if (noticed.length > 0) await repeat()
+  for (const id of noticed) {
+    killed.add(id)
+    appendFileSync(killedFile, `${id}\n`)
+  }
 })
