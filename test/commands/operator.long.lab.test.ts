@@ -9,7 +9,7 @@ import { SMALL_PASSWORD, SMALL_POSTGRES, startSmallOperator } from '../benches/s
 import { Cluster } from '../../lib/kube/client/cluster.ts'
 import { isPodReady } from '../../lib/kube/pod-state.ts'
 import { readManifests, shippedManifests } from '../../lib/project/manifests.ts'
-import { until } from '../../lib/std/poll.ts'
+import { poll, until } from '../../lib/std/poll.ts'
 import { labTarget } from '../../lib/targets/lab.ts'
 
 const name = `${process.env['ZONEFALL_LAB'] ?? 'test'}-op`
@@ -90,21 +90,24 @@ test('a run stops if the operator gives its pods a bucket', { timeout }, async (
 })
 
 test("a run stops if the operator's pods look for a foreign server", { timeout }, async () => {
-  // A system pod of this test's lab stands in for a live server.
-  const { items } = await cluster.core.listNamespacedPod({ namespace: 'kube-system' })
-  const address = items.find(({ spec, status }) => !spec?.hostNetwork && status?.podIP)?.status
-    ?.podIP
-  expect(address).toBeDefined()
-  const command = [
-    'bash',
-    '-c',
-    `while :; do timeout 20 bash -c '</dev/tcp/${address}/5432'; sleep 1; done`,
-  ]
-  patch = ({ containers }) =>
-    containers.push({ name: 'joiner', image: containers[0]?.image ?? '', command })
-  expect(await zonefall('run -f db.json --quick')).toEqual(
-    ended(2, /tried\s+to\s+reach.*kube-system/s),
-  )
+  const image = 'ghcr.io/zalando/spilo-17:4.0-p2'
+  const live = { namespace: 'default', name: 'live' }
+  const server = { name: 'live', image, command: ['python3', '-m', 'http.server', '5432'] }
+  await cluster.core.createNamespacedPod({
+    ...live,
+    body: { metadata: live, spec: { containers: [server], terminationGracePeriodSeconds: 0 } },
+  })
+  const address = await poll({ what: 'the live server', budget: 'podReady' }, async () => {
+    const { status } = await cluster.core.readNamespacedPod(live)
+    return status?.podIP
+      ? { done: true, value: status.podIP }
+      : { done: false, seen: status?.phase }
+  })
+  const command = ['bash', '-c', `while :; do cat </dev/tcp/${address}/5432; sleep 1; done`]
+  patch = ({ containers }) => containers.push({ name: 'joiner', image, command })
+  const run = await zonefall('run -f db.json --quick')
+  await cluster.core.deleteNamespacedPod(live)
+  expect(run).toEqual(ended(2, /reach.*default\/live/s))
 })
 
 test("an operator's database is tested, and leaves nothing behind", { timeout }, async () => {
