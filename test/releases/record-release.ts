@@ -1,13 +1,14 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync } from 'node:fs'
-import { cp, mkdir, mkdtempDisposable, readFile, writeFile } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
-import { basename, join, resolve } from 'node:path'
+import { cp, mkdir, mkdtempDisposable, readdir, readFile, writeFile } from 'node:fs/promises'
+import { homedir, tmpdir } from 'node:os'
+import { join, resolve } from 'node:path'
 import { program } from 'commander'
+import { $ } from 'zx'
 import { Supervision } from '../benches/supervision.ts'
 import { startThreeZoneApiServer } from '../../lib/kube/testing/api-server.ts'
-import { RELEASED, releasedLines, SURFACE_FILE } from './surface.ts'
+import { RELEASED, releasedLines, releases, SURFACE_FILE } from './surface.ts'
 import { declared, labCommands } from './surface/declared.ts'
 import { exportsOfPackage } from './surface/exports.ts'
 import { printedOffline, printedOnCluster, zonefall } from './surface/printed.ts'
@@ -16,12 +17,16 @@ import { risksOf, rulesOf } from './surface/rule-ids.ts'
 program
   .name('node test/releases/record-release.ts')
   .description('Runs the code of a release, and adds what it offers and writes to released/.')
-  .argument('<checkout>', 'folder with the release and its node_modules, named after the release')
+  .argument('<checkout>', 'folder with the release and its node_modules')
+  .option('--run <folder>', 'a run of the release on the lab, which is kept with all its files')
+  .option('--history <file>', 'the file that its report --history wrote for that run')
   .parse()
 
 const FILES = ['run.json', 'report.json', 'results.ndjson', 'journal.ndjson', 'timeline.ndjson']
 const root = resolve(program.args[0] ?? '')
-const recorded = join(RELEASED, basename(root))
+const commit = (await $({ cwd: root })`git rev-parse --short=8 HEAD`).stdout.trim()
+const recorded = join(RELEASED, releases().find((name) => commit.startsWith(name)) ?? commit)
+const given = program.opts<{ run?: string; history?: string }>()
 await using api = await startThreeZoneApiServer()
 
 // What a release wrote is never recorded again. Its surface is, when new kinds of lines are added.
@@ -29,6 +34,13 @@ if (!existsSync(join(recorded, 'finished'))) {
   await record('finished', ['a-cordon-is-taken-back', 'this-one-fails'])
   await record('killed', ['a-cordon-is-taken-back', 'this-one-never-ends'])
   await recordConsent()
+}
+if (given.run !== undefined) await recordWhole(given.run)
+if (given.history !== undefined) {
+  await writeFile(
+    join(recorded, 'history.ndjson'),
+    withoutLocalPaths(await readFile(given.history, 'utf8')),
+  )
 }
 const lines = new Set([
   ...releasedLines(),
@@ -71,9 +83,26 @@ async function record(name: 'finished' | 'killed', filters: readonly string[]): 
     const neutral = text
       .replaceAll(api.kubeconfig, '/nonexistent/kubeconfig')
       .replaceAll(supervision.out, '/zonefall/reports')
-      .replaceAll(root, '/zonefall')
-      .replaceAll(/(\/[\w.-]+)+\/node_modules/g, '/zonefall/node_modules')
-      .replaceAll(/("(?:bootId|system)": ?)"[^"]*"/g, '$1"recorded"')
-    await writeFile(join(recorded, name, file), neutral)
+    await writeFile(join(recorded, name, file), withoutLocalPaths(neutral))
   }
+}
+
+/** Keeps a run as an archive, because its histories and logs are large. */
+async function recordWhole(folder: string): Promise<void> {
+  await using temp = await mkdtempDisposable(join(tmpdir(), 'zonefall-whole-'))
+  await cp(folder, join(temp.path, 'whole'), { recursive: true, dereference: true })
+  for (const entry of await readdir(temp.path, { recursive: true, withFileTypes: true })) {
+    const path = join(entry.parentPath, entry.name)
+    if (entry.isFile()) await writeFile(path, withoutLocalPaths(await readFile(path, 'utf8')))
+  }
+  await $`tar -czf ${join(recorded, 'whole.tar.gz')} -C ${temp.path} whole`
+}
+
+function withoutLocalPaths(text: string): string {
+  return (given.history === undefined ? text : text.replaceAll(given.history, 'history.ndjson'))
+    .replaceAll(root, '/zonefall')
+    .replaceAll(`${homedir()}/`, '/nonexistent/')
+    .replaceAll(/(\/[\w.-]+)+\/node_modules/g, '/zonefall/node_modules')
+    .replaceAll(/("kubeconfig": ?)"\/[^"]*"/g, '$1"/nonexistent/kubeconfig"')
+    .replaceAll(/("(?:bootId|system)": ?)"[^"]*"/g, '$1"recorded"')
 }

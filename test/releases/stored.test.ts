@@ -1,8 +1,10 @@
 import { globSync } from 'node:fs'
-import { readFile } from 'node:fs/promises'
+import { cp, mkdtempDisposable, readFile } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
-import { expect, test } from 'vitest'
+import { afterAll, expect, test } from 'vitest'
 import { z } from 'zod'
+import { $ } from 'zx'
 import { parseManifests } from '../../lib/manifests/manifests.ts'
 import { journalEntrySchema } from '../../lib/model/journal.ts'
 import { scenarioResultSchema } from '../../lib/model/scenario.ts'
@@ -16,16 +18,29 @@ import { readTimeline } from '../../lib/report/records.ts'
 import { readRunFile } from '../../lib/run/run.ts'
 import { readNdjson } from '../../lib/std/ndjson.ts'
 import { RELEASED } from './surface.ts'
+import { readHistory } from '../../lib/agent/remote/history-file.ts'
+import { readBasis } from '../../lib/report/history/basis.ts'
+import { addToHistory, entriesOf } from '../../lib/report/history/history-file.ts'
+import { trendOf } from '../../lib/report/history/trend.ts'
+import { namesIn } from '../../lib/preflight/consent-lists.ts'
 
 /** What a release has stored opens whole. */
 
-const stored = (pattern: string) => globSync(pattern, { cwd: RELEASED }).toSorted()
+const unpacked = await mkdtempDisposable(join(tmpdir(), 'zonefall-stored-'))
+afterAll(() => unpacked.remove())
+await cp(RELEASED, unpacked.path, { recursive: true })
+for (const archive of globSync(join(unpacked.path, '*/*.tar.gz'))) {
+  await $`tar -xzf ${archive} -C ${dirname(archive)}`
+}
+
+const linesIn = (path: string) => readNdjson(path, (line) => z.looseObject({}).parse(line)).records
+const stored = (pattern: string) => globSync(pattern, { cwd: unpacked.path }).toSorted()
 const runsWith = (file: string) => stored(`*/*/${file}`).map((path) => dirname(path))
 
 test.for(runsWith('report.json'))(
   'the run %s is reported with all its fields and values',
   async (run) => {
-    const dir = join(RELEASED, run)
+    const dir = join(unpacked.path, run)
     const then: object = JSON.parse(await readFile(join(dir, 'report.json'), 'utf8'))
     const { summary } = await readRun(dir)
     expect(JSON.parse(toReportJson(summary))).toMatchObject({ ...then, version: 2 })
@@ -40,7 +55,7 @@ test.for(runsWith('report.json'))(
 test.for(runsWith('run.json'))(
   'each line of the run %s is read with all its fields',
   async (run) => {
-    const dir = join(RELEASED, run)
+    const dir = join(unpacked.path, run)
     await expect(readRunFile(dir)).resolves.toHaveProperty('runId')
     const schemas = {
       results: scenarioResultSchema,
@@ -48,9 +63,7 @@ test.for(runsWith('run.json'))(
       timeline: timelineEventSchema,
     }
     for (const [name, schema] of Object.entries(schemas)) {
-      const { records } = readNdjson(join(dir, `${name}.ndjson`), (line) =>
-        z.looseObject({}).parse(line),
-      )
+      const records = linesIn(join(dir, `${name}.ndjson`))
       expect(records.length).toBeGreaterThan(0)
       for (const { claim, ...line } of records) {
         const now = claim === undefined ? line : { ...line, title: claim }
@@ -61,7 +74,7 @@ test.for(runsWith('run.json'))(
 )
 
 test.for(stored('*/consent*.yaml'))('%s allows what it names, and no more', async (file) => {
-  const objects = parseManifests(await readFile(join(RELEASED, file), 'utf8'), file)
+  const objects = parseManifests(await readFile(join(unpacked.path, file), 'utf8'), file)
   const { data } = z
     .object({ data: z.record(z.string(), z.string()) })
     .parse(objects.at(-1)?.object)
@@ -75,11 +88,43 @@ test.for(stored('*/consent*.yaml'))('%s allows what it names, and no more', asyn
     namespaces: [],
     eraseDisksOf: [],
   })
+  expect(namesIn(data, 'switchover')).toEqual(linesOf('switchover'))
+  expect(namesIn(data, 'acceptedLosses')).toEqual([])
 })
 
 test('a stored trial keeps its answer, and the turns after it get a kind of skip', async () => {
-  const { summary } = await readRun(join(RELEASED, 'cc91d556/trials'))
+  const { summary } = await readRun(join(unpacked.path, 'cc91d556/trials'))
   expect(summary.zoneLoss).toMatchObject([{ survives: false, rows: [{ loss: { lost: 620 } }] }])
   const kinds = summary.results.map(({ skip }) => skip?.kind)
   expect(kinds).toEqual([undefined, 'earlier-failure', 'earlier-failure', 'earlier-failure'])
 })
+
+test("the clients' histories are read with all their operations", async () => {
+  const files = stored('*/whole/history/**/*.ndjson').map((file) => join(unpacked.path, file))
+  expect(files.length).toBeGreaterThanOrEqual(3)
+  for (const file of files) {
+    const then = linesIn(file).map(({ foundDelta, ...line }) =>
+      foundDelta === undefined ? line : { ...line, found: expect.any(Array) },
+    )
+    expect(await readHistory(file)).toMatchObject(then)
+  }
+})
+
+test.for(stored('*/history.ndjson'))(
+  '%s opens whole, and a later run is compared with each figure',
+  async (file) => {
+    const path = join(unpacked.path, file)
+    const history = await addToHistory(path, [])
+    expect(history).toMatchObject({ entries: linesIn(path), damaged: [] })
+
+    const dir = join(dirname(path), 'whole')
+    const { summary } = await readRun(dir)
+    const later = { ...summary, runId: 'later', startedAt: '2100-01-01T00:00:00.000Z' }
+    const { subjects } = trendOf(entriesOf(later, await readBasis(dir, summary)), history.entries)
+    const series = subjects.flatMap((subject) => subject.series)
+    expect(series.length).toBeGreaterThan(0)
+    expect(series.map(({ values }) => values)).toEqual(
+      series.map(({ now }) => [now.value, now.value]),
+    )
+  },
+)
