@@ -1,5 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
+import { record as operation } from '../../checkers/testing/records.ts'
 import type { OperationRecord } from '../../model/operation.ts'
 import type { Risk } from '../../model/risk.ts'
 import { runTrial, type TrialWorld } from '../../scenario/zone-test/run-trial.ts'
@@ -44,6 +45,85 @@ const withCourse = (course: Partial<TrialRecord['course']>) => ({
 })
 const uncleared = (record: TrialRecord) =>
   untriedRisks([evaluateTrial(record).test], 'a').map(({ id }) => id)
+
+describe('the result', () => {
+  const idle = { ...GOOD, clients: { ...GOOD.clients, operations: [] } }
+
+  test('keeps what the plan and the course say', () => {
+    const planned = { fault: 'zone-link-cut', towards: 'b', hasNoLimit: true } as const
+    const seen = {
+      restarts: [{ pod: 'db-1', container: 'db', count: 1, byProbe: false }],
+      displaced: [{ pod: 'db-1', isReplaced: true }],
+      notRejoined: 'db-0 does not follow.',
+    }
+    const row = rowOf({
+      ...idle,
+      plan: { ...PLAN, ...planned },
+      course: { ...GOOD.course, ...seen },
+      after: undefined,
+    })
+    expect(row).toMatchObject({ ...planned, ...seen })
+    expect(row.problemKinds).not.toContain('no-last-review')
+  })
+
+  test('keeps the risks and conditions of the reviews', () => {
+    const before = { ...GOOD.before, risks: [RISK], conditions: ['Light load.'] }
+    const left = { ...RISK, id: 'left-behind' }
+    expect(evaluateTrial({ ...idle, before, after: { leftBehind: [left] } }).test).toMatchObject({
+      risks: [RISK, left],
+      conditions: ['Light load.'],
+    })
+  })
+
+  test('names a volume that fills up, and says that another was not watched', () => {
+    const samples = Array.from({ length: 10 }, (_, at) => ({
+      atMs: at * 1000,
+      freeBytes: 100 - at,
+      sizeBytes: 100,
+    }))
+    const volumes = [
+      { pod: 'db-1', claim: 'data', samples },
+      { pod: 'db-2', claim: 'data', samples: [] },
+    ]
+    expect(evaluateTrial({ ...idle, volumes }).test).toMatchObject({
+      trial: { filling: { pod: 'db-1', fullAfterMs: 100_000 } },
+      conditions: [expect.stringContaining('could not watch')],
+    })
+  })
+
+  test('says first why the fault was ended early', () => {
+    const { problems } = rowOf({ ...idle, course: { ...GOOD.course, harm: HARM } })
+    expect(problems[0]).toMatch(/ended the fault early.* It is full/)
+  })
+
+  test('has the failure of the application, its cause and its conditions', () => {
+    const { fromNs: sentNs, untilNs: doneNs } = GOOD.course.dark
+    const hanging = operation({ kind: 'read-set', zone: 'b', outcome: 'info', sentNs, doneNs })
+    const application = {
+      requests: { url: 'http://shop', read: 'GET /' },
+      pods: [{ pod: 'shop', zone: 'a' }],
+      operations: [hanging],
+    }
+    expect(evaluateTrial({ ...idle, application }).test).toMatchObject({
+      trial: {
+        survived: false,
+        application: { survived: false },
+        causes: [{ id: 'application-in-one-zone' }],
+      },
+      conditions: [expect.stringContaining('http://shop')],
+    })
+  })
+
+  test('blames gathered pods only for an outage', () => {
+    const gathered = [{ id: 'gathered', reason: '', fix: '' }]
+    const unavailable = [{ id: 'one-copy', reason: '', fix: '' }]
+    expect(rowOf({ ...idle, gathered }).causes).toEqual([])
+    expect(rowOf({ ...idle, gathered, course: { ...GOOD.course, unavailable } }).causes).toEqual([
+      ...gathered,
+      ...unavailable,
+    ])
+  })
+})
 
 test('a record is plain data', () => {
   expect(rowOf(GOOD).survived).toBe(true)

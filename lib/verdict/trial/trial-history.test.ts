@@ -29,9 +29,13 @@ test('pinned writes count for the data, but not for the service', () => {
     }),
   )
   const history = new TrialHistory(writes, false, true)
-  const { outage } = history.service(['a'], { fromNs: 0, untilNs: 10e9, steadyNs: 5e9 }).writes
+  const { outage, stoppedMs } = history.service(['a'], {
+    fromNs: 0,
+    untilNs: 10e9,
+    steadyNs: 5e9,
+  }).writes
 
-  expect([history.acknowledged.length, outage.badMs]).toEqual([81, 0])
+  expect([history.acknowledged.length, outage.badMs, stoppedMs]).toEqual([81, 0, 0])
 })
 
 test('reads stop while they fail, and while a replica is over 30 s behind', () => {
