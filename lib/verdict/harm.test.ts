@@ -30,7 +30,7 @@ test.for<[string, ReturnType<typeof volume>, string | undefined]>([
   ['has grown long ago', volume(200, (second) => Math.max(400, 900 - second * 10)), undefined],
   ['is being emptied', volume(20, (second) => 400 + second * 10), undefined],
 ])('a volume that %s', ([, series, reason]) => {
-  expect(volumeHarm(series)?.reason).toEqual(reason && expect.stringContaining(reason))
+  expect(volumeHarm(series)?.reason ?? '').toMatch(reason ?? /^$/)
 })
 
 test('a volume that cannot be read ends no fault, and the answer says so', () => {
