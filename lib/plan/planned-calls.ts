@@ -196,6 +196,10 @@ function deploymentCalls(scope: CallScope): ChangingCall[] {
         )
       : []),
     ...made.flatMap((one) => madeAndDeleted(resourceOf(one.kind), path(one))),
+    // The run deletes what an operator has made, if it must stop it or the operator leaves it.
+    ...(scope.pods.includes('*')
+      ? ['statefulsets', 'pods'].map((what) => kube(`delete ${what}`, `${namespace}/*`))
+      : []),
     // This includes the claims of pods that a scenario added.
     kube('delete persistentvolumeclaims', ...claims.map((one) => path(one).replace(/-\d+$/, '-*'))),
     ...(claims.length > 0
