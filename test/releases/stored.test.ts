@@ -102,9 +102,10 @@ test('a stored trial keeps its answer, and the turns after it get a kind of skip
 test("the clients' histories are read with all their operations", async () => {
   const files = stored('*/whole/history/**/*.ndjson').map((file) => join(unpacked.path, file))
   expect(files.length).toBeGreaterThanOrEqual(3)
+  const found: unknown = expect.any(Array)
   for (const file of files) {
     const then = linesIn(file).map(({ foundDelta, ...line }) =>
-      foundDelta === undefined ? line : { ...line, found: expect.any(Array) },
+      foundDelta === undefined ? line : { ...line, found },
     )
     expect(await readHistory(file)).toMatchObject(then)
   }

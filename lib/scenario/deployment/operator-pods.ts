@@ -37,7 +37,7 @@ export class OperatorPods implements StartingPods {
     return [...new Set([...servers, ...all])].map(({ name }) => name)
   }
 
-  async deleteOwners(): Promise<void> {
+  async preventRestarts(): Promise<void> {
     const { cluster } = this.#run
     await orAbsent(cluster.objects.delete(this.#operator.one.object))
     await deleteAllStatefulSets(cluster, this.namespace)

@@ -18,7 +18,7 @@ export interface StartingPods {
   /** The containers that may be the server's, the likeliest first. */
   containersOf(pod: V1Pod): readonly string[]
   /** Deletes whatever would start the pods again. */
-  deleteOwners(): Promise<void>
+  preventRestarts(): Promise<void>
 }
 
 export function startingPodsOf({ cluster }: Run, deployment: Deployment): StartingPods {
@@ -34,7 +34,7 @@ export function startingPodsOf({ cluster }: Run, deployment: Deployment): Starti
     database,
     pods: () => deployment.pods(),
     containersOf: ({ metadata }) => [deployment.execTarget(metadata?.name ?? '').container],
-    async deleteOwners() {
+    async preventRestarts() {
       for (const { statefulSet: name } of sets) {
         const header = { ...kind, metadata: { name, namespace } }
         await orAbsent(
@@ -50,7 +50,7 @@ export async function killPods({ cluster }: Run, starting: StartingPods): Promis
   const { namespace } = starting
   // Read the pods first: once orphaned, they no longer show their owner.
   const pods = await starting.pods()
-  await starting.deleteOwners()
+  await starting.preventRestarts()
   for (const { metadata } of pods) {
     const name = metadata?.name ?? ''
     await orAbsent(cluster.core.deleteNamespacedPod({ namespace, name, gracePeriodSeconds: 0 }))
