@@ -35,7 +35,7 @@ export function allParts(tests: readonly LabTest[], scenarios: readonly Scenario
     always: [
       { name: 'smoke', minutes: 7, command: ['npm', 'test'], counts: 'step' },
       { name: 'check', minutes: 17, command: script('check'), counts: 'step' },
-      { name: 'mutants', minutes: 7, command: script('mutants'), counts: 'step' },
+      { name: 'mutants', minutes: 5, command: script('mutants'), counts: 'step' },
       {
         name: 'lab',
         minutes: Math.ceil(secondsInPairs(notInCi) / 60),

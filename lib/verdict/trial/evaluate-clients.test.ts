@@ -1,110 +1,20 @@
 import { describe, expect, test } from 'vitest'
-import { found, record } from '../../checkers/testing/records.ts'
+import { found } from '../../checkers/testing/records.ts'
 import type { OperationRecord } from '../../model/operation.ts'
 import { NO_RECORD } from '../../workloads/complete-history.ts'
-import { evaluateClients } from './evaluate-clients.ts'
-import type { EarlierWrites, TrialCourse, TrialPlan } from './record.ts'
-import { TrialHistory } from './trial-history.ts'
+import type { EarlierWrites } from './record.ts'
+import {
+  AFTER,
+  DARK,
+  type Given,
+  judge,
+  type Operation,
+  S,
+  type What,
+} from './testing/small-trial.ts'
 
-/**
- * Each condition of the verdict, on a history that is small enough to read. Zone a is dark from
- * second 10 to 100, the load ends at 200, and the last reads are at 202. A client writes an id every
- * other second, and then reads it from the primary and from a replica.
- */
-
-const S = 1e9
-const DARK = { fromNs: 10 * S, untilNs: 100 * S, steadyNs: 20 * S }
-const AFTER = { fromNs: 100 * S, untilNs: 200 * S, steadyNs: 5 * S }
 const NONE = { badMs: 0, recovered: true, unsteadyMs: 0, failed: 0, slow: 0, errorRate: 0 }
 const FINAL = { id: 'x', reason: '', fix: '', isFinal: true } as const
-
-type What = 'write' | 'latest' | 'replica'
-interface Operation {
-  readonly what: What
-  readonly zone: string
-  readonly at: number
-}
-interface Given {
-  readonly change?: (operation: Operation) => Partial<OperationRecord> | false
-  readonly shows?: (write: Operation, read: Operation) => boolean
-  readonly plan?: Partial<TrialPlan>
-  readonly course?: Partial<TrialCourse>
-  readonly hasNames?: false
-  readonly isCutShort?: true
-  readonly readsMayLag?: false
-  readonly clockUncertaintyNs?: number
-  readonly doubts?: string[]
-  readonly onlyReads?: true
-  readonly earlierWrites?: EarlierWrites
-}
-
-function judge(given: Given = {}) {
-  const { change, shows, readsMayLag = true, clockUncertaintyNs = 0, doubts = [] } = given
-  const records: OperationRecord[] = []
-  const written: Operation[] = []
-  const idOf = ({ zone, at }: Operation) => `${zone}${at}`
-  const send = (operation: Operation) => {
-    const { what, zone, at } = operation
-    const ids = written.filter((write) => shows?.(write, operation) ?? true).map(idOf)
-    const sent = record({
-      ...(what === 'write'
-        ? { kind: 'insert', value: idOf(operation) }
-        : { kind: 'read-set', found: found(...ids) }),
-      ...(what === 'latest' && { latest: true }),
-      zone,
-      process: zone,
-      ...(given.hasNames !== false && { coordinator: at < 10 ? 'old' : 'new' }),
-      sentNs: at * S,
-      doneNs: at * S + 1e6,
-      ...change?.(operation),
-    })
-    records.push(sent)
-    if (what === 'write' && sent.outcome === 'ok') written.push(operation)
-  }
-  const zones = ['a', 'b', 'c']
-  for (let at = 0; at < 200; at += 2) {
-    for (const zone of zones) send({ what: 'write', zone, at })
-    for (const zone of zones) {
-      if (readsMayLag) send({ what: 'latest', zone, at: at + 1 })
-      send({ what: 'replica', zone, at: at + 1 })
-    }
-  }
-  for (const zone of zones) send({ what: readsMayLag ? 'latest' : 'replica', zone, at: 202 })
-  const plan: TrialPlan = {
-    zone: 'a',
-    others: ['b', 'c'],
-    fault: 'zone-outage',
-    hasOneWriter: true,
-    hasPrimary: true,
-    limitMs: 30_000,
-    rpoMs: 0,
-    holdMs: 0,
-    ...given.plan,
-  }
-  const course = {
-    dark: DARK,
-    unavailable: [],
-    diagnoses: [],
-    lostServices: [],
-    ...(!given.isCutShort && {
-      after: AFTER,
-      returned: { zone: 'a', healedNs: 120 * S },
-      stoppedNs: 200 * S,
-    }),
-    ...given.course,
-  }
-  const history = new TrialHistory(records, readsMayLag, plan.hasOneWriter)
-  const verdict = evaluateClients({
-    plan,
-    course,
-    history,
-    clockUncertaintyNs,
-    earlierWrites: given.earlierWrites,
-    onlyReads: given.onlyReads ?? false,
-    doubts: doubts.map((text) => ({ kind: 'review', text })),
-  })
-  return { ...verdict.row, verdict }
-}
 
 /** Changes the operations of one kind in a time, in some zones. */
 const during =

@@ -1,0 +1,104 @@
+import type { ServiceWindow } from '../../../checkers/interruption.ts'
+import { found, record } from '../../../checkers/testing/records.ts'
+import type { OperationRecord } from '../../../model/operation.ts'
+import { type ClientsVerdict, evaluateClients } from '../evaluate-clients.ts'
+import type { EarlierWrites, TrialCourse, TrialPlan } from '../record.ts'
+import { TrialHistory } from '../trial-history.ts'
+
+/**
+ * A trial for the verdict's tests, with a history that is small enough to read. Zone a is dark from
+ * second 10 to 100, the load ends at 200, and the last reads are at 202. A client writes an id every
+ * other second, and then reads it from the primary and from a replica.
+ */
+
+export const S = 1e9
+export const DARK: ServiceWindow = { fromNs: 10 * S, untilNs: 100 * S, steadyNs: 20 * S }
+export const AFTER: ServiceWindow = { fromNs: 100 * S, untilNs: 200 * S, steadyNs: 5 * S }
+
+export type What = 'write' | 'latest' | 'replica'
+export interface Operation {
+  readonly what: What
+  readonly zone: string
+  readonly at: number
+}
+export interface Given {
+  readonly change?: (operation: Operation) => Partial<OperationRecord> | false
+  readonly shows?: (write: Operation, read: Operation) => boolean
+  readonly plan?: Partial<TrialPlan>
+  readonly course?: Partial<TrialCourse>
+  readonly hasNames?: false
+  readonly isCutShort?: true
+  readonly readsMayLag?: false
+  readonly clockUncertaintyNs?: number
+  readonly doubts?: string[]
+  readonly onlyReads?: true
+  readonly earlierWrites?: EarlierWrites
+}
+
+export function judge(given: Given = {}): ClientsVerdict['row'] & { verdict: ClientsVerdict } {
+  const { change, shows, readsMayLag = true, clockUncertaintyNs = 0, doubts = [] } = given
+  const records: OperationRecord[] = []
+  const written: Operation[] = []
+  const idOf = ({ zone, at }: Operation): string => `${zone}${at}`
+  const send = (operation: Operation): void => {
+    const { what, zone, at } = operation
+    const ids = written.filter((write) => shows?.(write, operation) ?? true).map(idOf)
+    const sent = record({
+      ...(what === 'write'
+        ? { kind: 'insert', value: idOf(operation) }
+        : { kind: 'read-set', found: found(...ids) }),
+      ...(what === 'latest' && { latest: true }),
+      zone,
+      process: zone,
+      ...(given.hasNames !== false && { coordinator: at < 10 ? 'old' : 'new' }),
+      sentNs: at * S,
+      doneNs: at * S + 1e6,
+      ...change?.(operation),
+    })
+    records.push(sent)
+    if (what === 'write' && sent.outcome === 'ok') written.push(operation)
+  }
+  const zones = ['a', 'b', 'c']
+  for (let at = 0; at < 200; at += 2) {
+    for (const zone of zones) send({ what: 'write', zone, at })
+    for (const zone of zones) {
+      if (readsMayLag) send({ what: 'latest', zone, at: at + 1 })
+      send({ what: 'replica', zone, at: at + 1 })
+    }
+  }
+  for (const zone of zones) send({ what: readsMayLag ? 'latest' : 'replica', zone, at: 202 })
+  const plan: TrialPlan = {
+    zone: 'a',
+    others: ['b', 'c'],
+    fault: 'zone-outage',
+    hasOneWriter: true,
+    hasPrimary: true,
+    limitMs: 30_000,
+    rpoMs: 0,
+    holdMs: 0,
+    ...given.plan,
+  }
+  const course = {
+    dark: DARK,
+    unavailable: [],
+    diagnoses: [],
+    lostServices: [],
+    ...(!given.isCutShort && {
+      after: AFTER,
+      returned: { zone: 'a', healedNs: 120 * S },
+      stoppedNs: 200 * S,
+    }),
+    ...given.course,
+  }
+  const history = new TrialHistory(records, readsMayLag, plan.hasOneWriter)
+  const verdict = evaluateClients({
+    plan,
+    course,
+    history,
+    clockUncertaintyNs,
+    earlierWrites: given.earlierWrites,
+    onlyReads: given.onlyReads ?? false,
+    doubts: doubts.map((text) => ({ kind: 'review', text })),
+  })
+  return { ...verdict.row, verdict }
+}
