@@ -4,12 +4,13 @@ import type { KnipConfig } from 'knip'
 export default {
   entry: [
     'lib/cli/{bin.js,main.ts,scenario-runner.ts}!',
-    'lib/{config/define-config,driver/index,driver-test/index,agent/main}.ts!',
+    'lib/runner/config/define-config.ts!',
+    'lib/traffic/{driver/index,driver-test/index,agent/main}.ts!',
     'lib/databases/*/driver/{index,operation-client}.ts!',
-    'lib/driver/http/driver.ts!',
+    'lib/traffic/driver/http/driver.ts!',
     'lib/faults/{freeze,isolate}-node.ts!',
-    'lib/worker/vitest.scenarios.*.ts!',
-    'lib/worker/assertions/node-assert{,-strict}.ts!',
+    'lib/runner/worker/vitest.scenarios.*.ts!',
+    'lib/runner/worker/assertions/node-assert{,-strict}.ts!',
     'lab/{cli,daemon,artifacts}/main.ts!',
     'fixtures/index.ts!',
     'scenarios/**/*.scenario.ts!',
@@ -25,7 +26,7 @@ export default {
     'test/benches/{supervise,demo-process,hold-lease,kill-preload,switch-around}.ts',
     'tools/{check/docs,cgroup-v2/serve-calls}.ts',
     'lab/{scheduler/testing/serve,testing/machine-on-v2}.ts',
-    'lib/agent/testing/cassandra-agent.ts',
+    'lib/traffic/agent/testing/cassandra-agent.ts',
   ],
   project: [
     '{lib,lab,fixtures,scenarios}/**/*.{ts,js}!',

@@ -1,5 +1,5 @@
 import { defineConfig } from 'vitest/config'
-import { HOW_TO_RUN } from './lib/model/how-to-run.ts'
+import { HOW_TO_RUN } from './lib/base/model/how-to-run.ts'
 
 // People who name a scenario file learn how to run it, instead of reading "no test files found".
 if (process.argv.some((arg) => /(^|\/)scenarios(\/|$)|\.scenario\.ts$/.test(arg))) {
@@ -9,7 +9,7 @@ if (process.argv.some((arg) => /(^|\/)scenarios(\/|$)|\.scenario\.ts$/.test(arg)
 /**
  * What `npx vitest` in an editor finds: the unit tests, which stand beside their file.
  * Scenarios change a cluster, so they run only under the supervisor (`npx zonefall run`), which
- * owns signals, the journal and the clean-up; its vitest uses `lib/worker/vitest.scenarios.config.ts`.
+ * owns signals, the journal and the clean-up; its vitest uses `lib/runner/worker/vitest.scenarios.config.ts`.
  */
 export default defineConfig({
   test: {

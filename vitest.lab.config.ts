@@ -55,8 +55,8 @@ export default defineConfig({
           sequence: { groupOrder: 1 },
           env: { ZONEFALL_LONG: 'yes' },
           // The examples resolve this name to the installed package.
-          alias: { 'zonefall/driver': join(import.meta.dirname, 'lib/driver/index.ts') },
-          include: [`${ours}/*.long.lab.test.ts`, 'lib/kube/watch/hub.lab.test.ts'],
+          alias: { 'zonefall/driver': join(import.meta.dirname, 'lib/traffic/driver/index.ts') },
+          include: [`${ours}/*.long.lab.test.ts`, 'lib/cluster/kube/watch/hub.lab.test.ts'],
           exclude: ['**/node_modules/**'],
         },
       },

@@ -1,12 +1,12 @@
 import { realpathSync } from 'node:fs'
-import { checkAvailability } from '../lib/checkers/availability.ts'
-import { checkDurability } from '../lib/checkers/durability.ts'
-import { checkStaleness } from '../lib/checkers/staleness.ts'
-import { simulate } from '../lib/checkers/testing/simulate.ts'
-import type { OperationRecord } from '../lib/model/operation.ts'
-import type { Verdict } from '../lib/model/verdict.ts'
-import { availabilitySchedules } from '../lib/workloads/availability.ts'
-import { setSchedules } from '../lib/workloads/set.ts'
+import { checkAvailability } from '../lib/verdict/checkers/availability.ts'
+import { checkDurability } from '../lib/verdict/checkers/durability.ts'
+import { checkStaleness } from '../lib/verdict/checkers/staleness.ts'
+import { simulate } from '../lib/verdict/checkers/testing/simulate.ts'
+import type { OperationRecord } from '../lib/base/model/operation.ts'
+import type { Verdict } from '../lib/base/model/verdict.ts'
+import { availabilitySchedules } from '../lib/traffic/workloads/availability.ts'
+import { setSchedules } from '../lib/traffic/workloads/set.ts'
 
 const OPERATIONS = 1_000_000
 const CLIENTS = ['a', 'b', 'c'].map((letter) => ({

@@ -1,11 +1,11 @@
 import { existsSync, realpathSync } from 'node:fs'
 import { join } from 'node:path'
 import { Command } from 'commander'
-import type { TimelineEvent } from '../lib/model/timeline.ts'
+import type { TimelineEvent } from '../lib/base/model/timeline.ts'
 import { readRun } from '../lib/report/read-run.ts'
 import { readTimeline } from '../lib/report/records.ts'
 import { coveredMs, pairSpans, uncovered } from '../lib/report/spans.ts'
-import { formatDuration } from '../lib/report/text.ts'
+import { formatDuration } from '../lib/base/std/text.ts'
 
 /** A stretch of a run in which the harness itself took the time. */
 export interface OverheadGap {

@@ -7,7 +7,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { stringify } from 'yaml'
-import { workload } from '../lib/survey/testing/objects.ts'
+import { workload } from '../lib/discovery/survey/testing/objects.ts'
 
 const SIZES = [500, 5000] as const
 const MOST_RATIO = 12
@@ -18,7 +18,7 @@ const lib = (path: string): string =>
 /** The command's work. It prints how long that took, without the start of the process. */
 const SURVEY = `
   import { BUILT_IN_DATABASES } from ${lib('databases/built-in.ts')}
-  import { setBuiltInDatabases } from ${lib('recognition/known-databases.ts')}
+  import { setBuiltInDatabases } from ${lib('discovery/recognition/known-databases.ts')}
   import { surveyCommand } from ${lib('cli/survey/survey.ts')}
   setBuiltInDatabases(BUILT_IN_DATABASES)
   const start = performance.now()

@@ -9,7 +9,12 @@ import { createServer } from 'node:http'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { nodes, stateless, type TestObject, workload } from '../lib/survey/testing/objects.ts'
+import {
+  nodes,
+  stateless,
+  type TestObject,
+  workload,
+} from '../lib/discovery/survey/testing/objects.ts'
 
 const IMAGES = ['etcd', 'mysql', 'cassandra', 'mongo', 'own']
 const PRINT_USAGE =

@@ -3,9 +3,9 @@ import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { randomLetters } from '../lib/std/ids.ts'
-import { INSTALL_ROOT } from '../lib/std/installation.ts'
-import { processesWithEnv } from '../lib/std/process-identity.ts'
+import { randomLetters } from '../lib/base/std/ids.ts'
+import { INSTALL_ROOT } from '../lib/base/std/installation.ts'
+import { processesWithEnv } from '../lib/base/std/process-identity.ts'
 import labConfig from '../vitest.lab.config.ts'
 
 const HANGING = `

@@ -1,5 +1,5 @@
 // Tests and their programs use the core without the command line, which would do this for them.
 import { BUILT_IN_DATABASES } from '../lib/databases/built-in.ts'
-import { setBuiltInDatabases } from '../lib/recognition/known-databases.ts'
+import { setBuiltInDatabases } from '../lib/discovery/recognition/known-databases.ts'
 
 setBuiltInDatabases(BUILT_IN_DATABASES)

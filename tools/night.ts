@@ -1,9 +1,9 @@
 import { spawnSync } from 'node:child_process'
 import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { CONFIG_FILE } from '../lib/config/load-settings.ts'
-import { orAbsent } from '../lib/kube/client/cluster.ts'
-import { loadManifests } from '../lib/manifests/manifests.ts'
+import { CONFIG_FILE } from '../lib/runner/config/load-settings.ts'
+import { orAbsent } from '../lib/cluster/kube/client/cluster.ts'
+import { loadManifests } from '../lib/cluster/manifests/manifests.ts'
 import { INIT_FILES } from '../lib/cli/init/steps.ts'
 import {
   CONTEXTS,

@@ -5,9 +5,9 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 import { $, type ProcessPromise } from 'zx'
 import { allKeys } from '../lab/artifacts/ensure-artifacts.ts'
-import { loadManifests } from '../lib/manifests/manifests.ts'
-import { startThreeZoneApiServer } from '../lib/kube/testing/api-server.ts'
-import { INSTALL_ROOT } from '../lib/std/installation.ts'
+import { loadManifests } from '../lib/cluster/manifests/manifests.ts'
+import { startThreeZoneApiServer } from '../lib/cluster/kube/testing/api-server.ts'
+import { INSTALL_ROOT } from '../lib/base/std/installation.ts'
 import manifest from '../package.json' with { type: 'json' }
 import { deadLinks } from './check/docs.ts'
 import { NOBODY, withoutProc } from './without-proc.ts'
@@ -108,7 +108,7 @@ test.concurrent('the installed package has each file that a hint names', async (
     (file) => readFileSync(join(installed(), file), 'utf8').match(NAMED_IN_HINT) ?? [],
   )
   expect(named).toContain('docs/eks.md')
-  const program = `import { ownFile } from './node_modules/zonefall/dist/lib/std/installation.js'
+  const program = `import { ownFile } from './node_modules/zonefall/dist/lib/base/std/installation.js'
     for (const path of process.argv.slice(1)) console.log(ownFile(path))`
   const shown = await run('node', '--input-type=module', '--eval', program, ...named).lines()
   expect(shown).toHaveLength(named.length)
@@ -151,7 +151,7 @@ test.concurrent("the agent bundles, and the lab loads with the checkout's cache 
   const dist = './node_modules/zonefall/dist'
   const program = `import '${dist}/lab/cli/up.js'
     import { allKeys } from '${dist}/lab/artifacts/ensure-artifacts.js'
-    import { bundleAgent } from '${dist}/lib/agent/bundle.js'
+    import { bundleAgent } from '${dist}/lib/traffic/agent/bundle.js'
     import { postgresqlFacts } from '${dist}/lib/databases/postgresql/facts.js'
     await bundleAgent(postgresqlFacts)
     console.log(JSON.stringify([...allKeys()]))`

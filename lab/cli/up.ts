@@ -1,7 +1,7 @@
 import { rename, rm } from 'node:fs/promises'
 import { randomBytes } from 'node:crypto'
 import { z } from 'zod'
-import { pulledImageName } from '../../lib/std/image-name.ts'
+import { pulledImageName } from '../../lib/base/std/image-name.ts'
 import { LOCK_TIMEOUT_MS } from '../artifacts/cache.ts'
 import { pruneArtifacts } from '../artifacts/ensure-artifacts.ts'
 import { demandFor } from '../artifacts/image-names.ts'

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { unescape } from 'node:querystring'
-import { pulledImageName } from '../../lib/std/image-name.ts'
+import { pulledImageName } from '../../lib/base/std/image-name.ts'
 import { Cache } from '../artifacts/cache.ts'
 
 /** The folder with the images that this user has loaded. Each has an OCI layout there. */

@@ -1,4 +1,4 @@
-import { parseImage, pulledImageName } from '../../lib/std/image-name.ts'
+import { parseImage, pulledImageName } from '../../lib/base/std/image-name.ts'
 import { ensureHostPackages, missingPackages } from '../artifacts/host-packages.ts'
 import type { BootEvent } from '../daemon/config.ts'
 import { messageOf } from '../std/error-facts.ts'

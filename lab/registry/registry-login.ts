@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
 import { z } from 'zod'
-import { parseImage } from '../../lib/std/image-name.ts'
+import { parseImage } from '../../lib/base/std/image-name.ts'
 import { run } from '../std/run.ts'
 
 const dockerConfig = z.object({

@@ -8,7 +8,7 @@ import { z } from 'zod'
 
 import { isLoaded, loadedLayouts } from './loaded-images.ts'
 import type { Pull } from './pull-on-demand.ts'
-import { parseImage } from '../../lib/std/image-name.ts'
+import { parseImage } from '../../lib/base/std/image-name.ts'
 import { ALL_IMAGES, demandFor } from '../artifacts/image-names.ts'
 import { blobPath, readLayout } from '../artifacts/oci-layout.ts'
 import { messageOf } from '../std/error-facts.ts'

@@ -1,7 +1,7 @@
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 
-/** Ends the process now. `lib/std/exit.ts` says why it collects garbage first. */
+/** Ends the process now. `lib/base/std/exit.ts` says why it collects garbage first. */
 export function exit(code: number): never {
   setFlagsFromString('--expose-gc')
   runInNewContext('gc()')

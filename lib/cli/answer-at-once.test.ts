@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
-import { servers } from '../recognition/testing/objects.ts'
+import { servers } from '../discovery/recognition/testing/objects.ts'
 import { readRun } from '../report/read-run.ts'
 import { evidentAnswers } from './answer-at-once.ts'
 

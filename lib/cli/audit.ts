@@ -1,9 +1,15 @@
-import { type Audit, auditAccount, auditTarget, type LeftOver, NOTHING } from '../undo/audit.ts'
-import { Cluster } from '../kube/client/cluster.ts'
-import { CleanupError, PreflightError } from '../model/errors.ts'
-import { ownFile } from '../std/installation.ts'
-import { chooseTarget, type TargetOptions } from '../project/choose-target.ts'
-import { lookAtTarget } from '../preflight/look-at-target.ts'
+import {
+  type Audit,
+  auditAccount,
+  auditTarget,
+  type LeftOver,
+  NOTHING,
+} from '../runner/undo/audit.ts'
+import { Cluster } from '../cluster/kube/client/cluster.ts'
+import { CleanupError, PreflightError } from '../base/model/errors.ts'
+import { ownFile } from '../base/std/installation.ts'
+import { chooseTarget, type TargetOptions } from '../runner/project/choose-target.ts'
+import { lookAtTarget } from '../runner/preflight/look-at-target.ts'
 
 export interface AuditOptions extends TargetOptions {
   readonly run?: string

@@ -1,6 +1,6 @@
-import { type HelmOptions, isChart } from '../manifests/read/helm.ts'
-import { cleanLine } from '../report/text.ts'
-import { shellWord } from '../std/shell-word.ts'
+import { type HelmOptions, isChart } from '../cluster/manifests/read/helm.ts'
+import { cleanLine } from '../base/std/text.ts'
+import { shellWord } from '../base/std/shell-word.ts'
 import { paragraph } from './risk-text.ts'
 
 export interface ChartFlags {

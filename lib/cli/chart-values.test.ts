@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { UNNAMED } from '../project/manifests.ts'
-import { INSTALL_ROOT } from '../std/installation.ts'
+import { UNNAMED } from '../runner/project/manifests.ts'
+import { INSTALL_ROOT } from '../base/std/installation.ts'
 import { type Databases, withUnnamedChart } from './chart-values.ts'
 
 const chart = join(INSTALL_ROOT, 'examples/charts/payments')

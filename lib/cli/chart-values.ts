@@ -1,11 +1,11 @@
 /** Decides which files with values each chart of a command gets. */
 import { resolve } from 'node:path'
-import type { Settings } from '../config/settings.ts'
-import { type HelmOptions, isChart } from '../manifests/read/helm.ts'
-import { PreflightError } from '../model/errors.ts'
-import { namesSetup } from '../plan/check-options.ts'
-import { UNNAMED } from '../project/manifests.ts'
-import { tellOnce } from '../project/notices.ts'
+import type { Settings } from '../runner/config/settings.ts'
+import { type HelmOptions, isChart } from '../cluster/manifests/read/helm.ts'
+import { PreflightError } from '../base/model/errors.ts'
+import { namesSetup } from '../runner/plan/check-options.ts'
+import { UNNAMED } from '../runner/project/manifests.ts'
+import { tellOnce } from '../runner/project/notices.ts'
 
 export type Databases = NonNullable<Settings['databases']>
 export type ManifestPaths = Readonly<Record<string, string | readonly string[]>>

@@ -1,7 +1,7 @@
-import { deleteSnapshots } from '../aws/copies.ts'
-import { findMigration, type MigrationRemains, undoMigration } from '../undo/migration.ts'
-import { PreflightError } from '../model/errors.ts'
-import type { TargetOptions } from '../project/choose-target.ts'
+import { deleteSnapshots } from '../cluster/aws/copies.ts'
+import { findMigration, type MigrationRemains, undoMigration } from '../runner/undo/migration.ts'
+import { PreflightError } from '../base/model/errors.ts'
+import type { TargetOptions } from '../runner/project/choose-target.ts'
 import { whileLocked, withMigrationTarget } from './migration-target.ts'
 
 export interface MigrationCleanup extends TargetOptions {

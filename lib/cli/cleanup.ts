@@ -1,19 +1,19 @@
 import { resolve } from 'node:path'
 import { Command, Option } from 'commander'
-import { Interrupts } from '../supervisor/interrupts.ts'
-import { findRunsOn } from '../supervisor/restore-runs.ts'
-import { RunLease } from '../run/run-lease.ts'
+import { Interrupts } from '../runner/supervisor/interrupts.ts'
+import { findRunsOn } from '../runner/supervisor/restore-runs.ts'
+import { RunLease } from '../runner/run/run-lease.ts'
 import {
   findInterruptedRuns,
   type InterruptedRun,
   recoverRun,
   type Recovery,
-} from '../supervisor/recover.ts'
-import { findUnreadableRuns } from '../run/unreadable-runs.ts'
-import { Cluster } from '../kube/client/cluster.ts'
-import { CleanupError, PreflightError } from '../model/errors.ts'
+} from '../runner/supervisor/recover.ts'
+import { findUnreadableRuns } from '../runner/run/unreadable-runs.ts'
+import { Cluster } from '../cluster/kube/client/cluster.ts'
+import { CleanupError, PreflightError } from '../base/model/errors.ts'
 import { printAudit } from './audit.ts'
-import { chooseTarget, type TargetOptions } from '../project/choose-target.ts'
+import { chooseTarget, type TargetOptions } from '../runner/project/choose-target.ts'
 import { cleanUpMigration } from './cleanup-migration.ts'
 import { DEFAULT_OUT, namespaceName } from './options.ts'
 import { targetOptions } from './run.ts'

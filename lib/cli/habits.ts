@@ -1,5 +1,5 @@
 import type { Command } from 'commander'
-import { PreflightError } from '../model/errors.ts'
+import { PreflightError } from '../base/model/errors.ts'
 
 /**
  * Handles what people type because other tools take it. Returns the arguments to parse.

@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { constants } from 'node:os'
 import { Command } from 'commander'
-import { LAB_COMMAND } from '../targets/lab.ts'
+import { LAB_COMMAND } from '../cluster/targets/lab.ts'
 
 /** `zonefall lab`: passes everything on to the lab's own command line. */
 export function labCommand(): Command {

@@ -1,22 +1,22 @@
 import { Command, Option } from 'commander'
-import { collectScenarios } from '../project/collect.ts'
-import { selectScenarios } from '../project/select.ts'
-import { firstTurns, turnOf } from '../project/zone-turns.ts'
-import { withClaim } from '../model/aliases.ts'
+import { collectScenarios } from '../runner/project/collect.ts'
+import { selectScenarios } from '../runner/project/select.ts'
+import { firstTurns, turnOf } from '../runner/project/zone-turns.ts'
+import { withClaim } from '../base/model/aliases.ts'
 import {
   type ScenarioInfo,
   type ScenarioNeeds,
   type Tier,
   isSickZoneTrial,
-} from '../model/scenario.ts'
-import { TARGETS, type TargetOptions } from '../project/choose-target.ts'
+} from '../base/model/scenario.ts'
+import { TARGETS, type TargetOptions } from '../runner/project/choose-target.ts'
 import { list, oneOf } from './options.ts'
 import { tierOption } from './run.ts'
-import { type Judged, judgeScenarios } from '../plan/runs-where.ts'
-import { suitesOf } from '../plan/suites.ts'
-import { PreflightError } from '../model/errors.ts'
-import { projectRoot } from '../project/root.ts'
-import { scenarioFiles } from '../project/scenario-files.ts'
+import { type Judged, judgeScenarios } from '../runner/plan/runs-where.ts'
+import { suitesOf } from '../runner/plan/suites.ts'
+import { PreflightError } from '../base/model/errors.ts'
+import { projectRoot } from '../runner/project/root.ts'
+import { scenarioFiles } from '../runner/project/scenario-files.ts'
 import { scenarioPage } from './scenario-page.ts'
 
 interface ListFlags extends Partial<TargetOptions> {

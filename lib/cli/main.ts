@@ -1,6 +1,6 @@
 import { enableCompileCache } from 'node:module'
-import { exit } from '../std/exit.ts'
-import { compileCacheFolder } from '../std/installation.ts'
+import { exit } from '../base/std/exit.ts'
+import { compileCacheFolder } from '../base/std/installation.ts'
 
 // Node has to read a few hundred sources, which takes longer than most commands. It keeps the
 // compiled code here, also for the processes that this one starts.

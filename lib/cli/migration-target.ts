@@ -1,13 +1,13 @@
-import { Aws } from '../aws/aws.ts'
-import type { Ec2 } from '../aws/ec2.ts'
-import { clearTarget } from '../preflight/preflight.ts'
-import { Cluster } from '../kube/client/cluster.ts'
-import type { ManifestObject } from '../manifests/manifest-object.ts'
-import { PreflightError } from '../model/errors.ts'
-import type { TargetDescription } from '../model/target.ts'
-import { isLocked, tryLock } from '../std/lock-file.ts'
-import { findRunningLab } from '../targets/running-lab.ts'
-import { chooseTarget, type TargetOptions } from '../project/choose-target.ts'
+import { Aws } from '../cluster/aws/aws.ts'
+import type { Ec2 } from '../cluster/aws/ec2.ts'
+import { clearTarget } from '../runner/preflight/preflight.ts'
+import { Cluster } from '../cluster/kube/client/cluster.ts'
+import type { ManifestObject } from '../cluster/manifests/manifest-object.ts'
+import { PreflightError } from '../base/model/errors.ts'
+import type { TargetDescription } from '../base/model/target.ts'
+import { isLocked, tryLock } from '../base/std/lock-file.ts'
+import { findRunningLab } from '../cluster/targets/running-lab.ts'
+import { chooseTarget, type TargetOptions } from '../runner/project/choose-target.ts'
 
 /** A cluster and the account of its nodes, between which volumes are copied. */
 export interface MigrationTarget {

@@ -1,11 +1,11 @@
 import { InvalidArgumentError, Option } from 'commander'
 import { join } from 'node:path'
-import type { Shard } from '../project/shard.ts'
-import { projectRoot } from '../project/root.ts'
-import { nearest } from '../std/nearest.ts'
-import { UNNAMED } from '../project/manifests.ts'
-import { LONGEST_HOLD_MS } from '../model/zone-trial.ts'
-import { durationMs } from '../std/duration.ts'
+import type { Shard } from '../runner/project/shard.ts'
+import { projectRoot } from '../runner/project/root.ts'
+import { nearest } from '../base/std/nearest.ts'
+import { UNNAMED } from '../runner/project/manifests.ts'
+import { LONGEST_HOLD_MS } from '../base/model/zone-trial.ts'
+import { durationMs } from '../base/std/duration.ts'
 
 /** The default folder for runs' folders. */
 export const DEFAULT_OUT = join(projectRoot(), 'reports')

@@ -1,5 +1,5 @@
-import type { SurveyedRisk } from '../survey/assess.ts'
-import { cleanLine, cleanText, wrapText } from '../report/text.ts'
+import type { SurveyedRisk } from '../discovery/survey/assess.ts'
+import { cleanLine, cleanText, wrapText } from '../base/std/text.ts'
 
 const COLUMNS = 110
 

@@ -1,18 +1,18 @@
 import { resolve } from 'node:path'
 import { Command, Option } from 'commander'
-import { collectScenarios } from '../project/collect.ts'
-import { Interrupts } from '../supervisor/interrupts.ts'
-import { superviseRun } from '../supervisor/supervisor.ts'
-import { TIERS } from '../model/scenario.ts'
+import { collectScenarios } from '../runner/project/collect.ts'
+import { Interrupts } from '../runner/supervisor/interrupts.ts'
+import { superviseRun } from '../runner/supervisor/supervisor.ts'
+import { TIERS } from '../base/model/scenario.ts'
 import { createReporter } from '../report/terminal.ts'
 import { toReportJson } from '../report/json.ts'
-import { redactData } from '../std/redact.ts'
-import { refuseUnfitHost } from '../targets/lab-host.ts'
+import { redactData } from '../base/std/redact.ts'
+import { refuseUnfitHost } from '../cluster/targets/lab-host.ts'
 import { chartAdvice, type ChartFlags } from './chart-advice.ts'
 import { evidentAnswers, reportAnswers } from './answer-at-once.ts'
-import { checkManifests, checkSabotage, nameManifests } from '../plan/check-options.ts'
-import type { RunRequest } from '../plan/choose-run.ts'
-import { TARGETS, TIMERS } from '../project/choose-target.ts'
+import { checkManifests, checkSabotage, nameManifests } from '../runner/plan/check-options.ts'
+import type { RunRequest } from '../runner/plan/choose-run.ts'
+import { TARGETS, TIMERS } from '../runner/project/choose-target.ts'
 import {
   amount,
   count,
@@ -26,8 +26,8 @@ import {
   oneOf,
   shard,
 } from './options.ts'
-import { type CostLimit, planRun } from '../plan/plan-run.ts'
-import type { SuperviseOptions } from '../supervisor/supervise-options.ts'
+import { type CostLimit, planRun } from '../runner/plan/plan-run.ts'
+import type { SuperviseOptions } from '../runner/supervisor/supervise-options.ts'
 
 interface RunFlags extends Omit<RunRequest, 'filters'>, CostLimit, ChartFlags {
   readonly verbose?: boolean

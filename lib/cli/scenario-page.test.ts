@@ -1,8 +1,8 @@
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { collectScenarios } from '../project/collect.ts'
-import { INSTALL_ROOT } from '../std/installation.ts'
+import { collectScenarios } from '../runner/project/collect.ts'
+import { INSTALL_ROOT } from '../base/std/installation.ts'
 import { describedAs, scenarioPage } from './scenario-page.ts'
 
 const scenarios = await collectScenarios()

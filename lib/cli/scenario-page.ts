@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs'
-import { fileStem } from '../project/collect.ts'
-import { projectRoot } from '../project/root.ts'
-import { scenarioPath } from '../project/scenario-files.ts'
-import { type ScenarioInfo, TIERS } from '../model/scenario.ts'
-import { CAPABILITIES, type Capability } from '../model/target.ts'
-import { CAPABILITIES_OF } from '../plan/runs-where.ts'
-import { setupOfId } from '../model/run-time.ts'
+import { fileStem } from '../runner/project/collect.ts'
+import { projectRoot } from '../runner/project/root.ts'
+import { scenarioPath } from '../runner/project/scenario-files.ts'
+import { type ScenarioInfo, TIERS } from '../base/model/scenario.ts'
+import { CAPABILITIES, type Capability } from '../base/model/target.ts'
+import { CAPABILITIES_OF } from '../runner/plan/runs-where.ts'
+import { setupOfId } from '../base/model/run-time.ts'
 
 /** Explains each capability to somebody who chooses scenarios. */
 const MEANINGS: Readonly<Record<Capability, string>> = {

@@ -1,4 +1,4 @@
-import type { System } from '../topology/system.ts'
+import type { System } from '../discovery/topology/system.ts'
 import { cassandraSystem } from './cassandra/system.ts'
 import { cockroachdbSystem } from './cockroachdb/system.ts'
 import { consulSystem } from './consul/system.ts'

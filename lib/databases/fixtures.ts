@@ -1,13 +1,13 @@
-import { PreflightError } from '../model/errors.ts'
-import type { ScenarioContext } from '../scenario/context.ts'
-import { setupOf } from '../scenario/deployment/read-setup.ts'
-import { AnyDatabaseFixture } from '../scenario/queries/any-database-fixture.ts'
+import { PreflightError } from '../base/model/errors.ts'
+import type { ScenarioContext } from '../runner/scenario/context.ts'
+import { setupOf } from '../runner/scenario/deployment/read-setup.ts'
+import { AnyDatabaseFixture } from '../runner/scenario/queries/any-database-fixture.ts'
 import { CassandraFixture } from './cassandra/fixture.ts'
 import { MigrationFixture } from './cassandra/migration/migration.ts'
 import { applyHooks, type DatabaseHooks } from './hooks.ts'
 import { MySqlFixture } from './mysql/fixture.ts'
 import { PostgresqlFixture } from './postgresql/fixture.ts'
-import { databaseOf } from '../recognition/known-databases.ts'
+import { databaseOf } from '../discovery/recognition/known-databases.ts'
 
 /**
  * The databases that a scenario's body can ask for, by destructuring. The request deploys the

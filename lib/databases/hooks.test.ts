@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { expect, test } from 'vitest'
-import { allDatabases } from '../recognition/known-databases.ts'
+import { allDatabases } from '../discovery/recognition/known-databases.ts'
 import { applyHooks, loadHooks } from './hooks.ts'
 import { valkeyFacts } from './valkey/facts.ts'
 

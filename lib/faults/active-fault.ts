@@ -1,10 +1,10 @@
 import { z } from 'zod'
-import type { Reason } from '../scheduling/scheduler-explanation.ts'
-import { InconclusiveError } from '../model/errors.ts'
-import { WaitTimeoutError } from '../std/poll.ts'
+import type { Reason } from '../cluster/scheduling/scheduler-explanation.ts'
+import { InconclusiveError } from '../base/model/errors.ts'
+import { WaitTimeoutError } from '../base/std/poll.ts'
 import { refuseEndedByAws } from './timer.ts'
 import type { AnyFault, Fault, FaultContext, FaultEffect, FaultPlan, Observation } from './fault.ts'
-import { withOptions } from '../model/call-options.ts'
+import { withOptions } from '../base/model/call-options.ts'
 
 /**
  * The nodes that a fault has closed. The scheduler must give this reason for them, and for no

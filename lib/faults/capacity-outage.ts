@@ -1,11 +1,16 @@
-import { needAws } from '../aws/aws.ts'
-import { isLaunchRefused, launchLike, type LaunchModel, launchModelOf } from '../aws/launch.ts'
-import { InconclusiveError, PreflightError } from '../model/errors.ts'
-import type { Zone } from '../model/target.ts'
-import { randomLetters } from '../std/ids.ts'
+import { needAws } from '../cluster/aws/aws.ts'
+import {
+  isLaunchRefused,
+  launchLike,
+  type LaunchModel,
+  launchModelOf,
+} from '../cluster/aws/launch.ts'
+import { InconclusiveError, PreflightError } from '../base/model/errors.ts'
+import type { Zone } from '../base/model/target.ts'
+import { randomLetters } from '../base/std/ids.ts'
 import type { Fault, FaultContext, FaultPlan } from './fault.ts'
 import { CAPACITY_CALLS, refuseLaunches } from './zone-outage.ts'
-import { messageOf } from '../std/message-of.ts'
+import { messageOf } from '../base/std/message-of.ts'
 
 export interface CapacityPlan extends FaultPlan {
   readonly zone: string

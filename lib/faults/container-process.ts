@@ -1,8 +1,8 @@
 import type { V1ContainerStatus, V1Pod } from '@kubernetes/client-node'
-import { type Cluster, orAbsent } from '../kube/client/cluster.ts'
-import { execInPod } from '../kube/streams/exec.ts'
-import { InconclusiveError } from '../model/errors.ts'
-import type { ContainerProcess } from '../model/journal.ts'
+import { type Cluster, orAbsent } from '../cluster/kube/client/cluster.ts'
+import { execInPod } from '../cluster/kube/streams/exec.ts'
+import { InconclusiveError } from '../base/model/errors.ts'
+import type { ContainerProcess } from '../base/model/journal.ts'
 import type { FaultPlan, FaultView } from './fault.ts'
 
 /** The container whose process is meant; by default the pod's first. */

@@ -1,6 +1,6 @@
-import { explainApiError, orAbsent, statusOf } from '../kube/client/cluster.ts'
-import { InconclusiveError } from '../model/errors.ts'
-import { until } from '../std/poll.ts'
+import { explainApiError, orAbsent, statusOf } from '../cluster/kube/client/cluster.ts'
+import { InconclusiveError } from '../base/model/errors.ts'
+import { until } from '../base/std/poll.ts'
 import type { Fault, FaultPlan } from './fault.ts'
 import { type KeptPod, keptPods, keptPodsBack } from './kept-pods.ts'
 

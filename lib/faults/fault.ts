@@ -1,12 +1,12 @@
-import type { Aws } from '../aws/aws.ts'
-import type { ChangeLog, EventSink } from '../kube/changes.ts'
-import type { Cluster } from '../kube/client/cluster.ts'
-import type { ChangingCall } from '../model/database-facts.ts'
-import type { PodSet } from '../model/pod-set.ts'
-import { RUN_LABEL } from '../model/run-label.ts'
-import type { FaultName } from '../model/scenario.ts'
-import type { Capability, PullRules, Scope, Zone } from '../model/target.ts'
-import { randomLetters } from '../std/ids.ts'
+import type { Aws } from '../cluster/aws/aws.ts'
+import type { ChangeLog, EventSink } from '../cluster/kube/changes.ts'
+import type { Cluster } from '../cluster/kube/client/cluster.ts'
+import type { ChangingCall } from '../base/model/database-facts.ts'
+import type { PodSet } from '../base/model/pod-set.ts'
+import { RUN_LABEL } from '../base/model/run-label.ts'
+import type { FaultName } from '../base/model/scenario.ts'
+import type { Capability, PullRules, Scope, Zone } from '../base/model/target.ts'
+import { randomLetters } from '../base/std/ids.ts'
 
 /** The tools and objects that a fault works with. */
 export interface FaultContext {

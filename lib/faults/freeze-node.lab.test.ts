@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process'
 import { existsSync, mkdirSync, rmdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import { poll } from '../std/poll.ts'
+import { poll } from '../base/std/poll.ts'
 
 /**
  * Runs the program that freezes a node in its own namespaces. There is a container in a pod's

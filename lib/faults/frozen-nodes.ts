@@ -1,6 +1,6 @@
 import { extname, join } from 'node:path'
-import { UNREACHABLE_TAINT } from '../kube/node-state.ts'
-import { randomLetters } from '../std/ids.ts'
+import { UNREACHABLE_TAINT } from '../cluster/kube/node-state.ts'
+import { randomLetters } from '../base/std/ids.ts'
 import type { Fault, FaultContext, FaultPlan } from './fault.ts'
 import { type InstanceParams, podsOn } from './instance-plan.ts'
 import { type KeptPod, keptPods, keptPodsBack } from './kept-pods.ts'

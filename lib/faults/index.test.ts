@@ -11,7 +11,7 @@ import {
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { FAULT_NAMES } from '../model/scenario.ts'
+import { FAULT_NAMES } from '../base/model/scenario.ts'
 import { faultNamed } from './index.ts'
 
 const ROOT = join(import.meta.dirname, '../..')
@@ -56,15 +56,15 @@ test('a new fault is a file, a name and a line in the list, and a new undo a sch
       join(copy, 'lib/faults/list.ts'),
       "export { whole } from './whole.ts'\nexport { lacking } from './lacking.ts'\n",
     )
-    const names = readFileSync(join(copy, 'lib/model/scenario.ts'), 'utf8')
+    const names = readFileSync(join(copy, 'lib/base/model/scenario.ts'), 'utf8')
     writeFileSync(
-      join(copy, 'lib/model/scenario.ts'),
+      join(copy, 'lib/base/model/scenario.ts'),
       names.replace('FAULT_NAMES = [', "$&'whole', 'lacking', 'unlisted',"),
     )
 
-    const journal = readFileSync(join(copy, 'lib/model/journal.ts'), 'utf8')
+    const journal = readFileSync(join(copy, 'lib/base/model/journal.ts'), 'utf8')
     writeFileSync(
-      join(copy, 'lib/model/journal.ts'),
+      join(copy, 'lib/base/model/journal.ts'),
       journal.replace(
         "discriminatedUnion('kind', [",
         "$&\n  z.object({ kind: z.literal('unrecorded') }),",
@@ -74,7 +74,7 @@ test('a new fault is a file, a name and a line in the list, and a new undo a sch
     expect(typeErrors(copy)).toEqual([
       expect.stringMatching(/^lib\/faults\/index\.ts.*'unlisted' is missing/),
       expect.stringMatching(/^lib\/faults\/lacking\.ts.*'reach' is missing/),
-      expect.stringMatching(/^lib\/undo\/kinds\.ts.*'unrecorded' is missing/),
+      expect.stringMatching(/^lib\/runner\/undo\/kinds\.ts.*'unrecorded' is missing/),
       expect.stringMatching(/^test\/crash\/undo-examples\.ts.*'unrecorded' is missing/),
     ])
   } finally {

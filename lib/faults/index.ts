@@ -1,4 +1,4 @@
-import type { FaultName } from '../model/scenario.ts'
+import type { FaultName } from '../base/model/scenario.ts'
 import type { AnyFault } from './fault.ts'
 import * as list from './list.ts'
 

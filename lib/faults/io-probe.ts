@@ -1,6 +1,6 @@
-import { execInPod } from '../kube/streams/exec.ts'
-import type { Cluster } from '../kube/client/cluster.ts'
-import { InconclusiveError } from '../model/errors.ts'
+import { execInPod } from '../cluster/kube/streams/exec.ts'
+import type { Cluster } from '../cluster/kube/client/cluster.ts'
+import { InconclusiveError } from '../base/model/errors.ts'
 
 /** The place where a volume is mounted in a container. */
 export interface Mount {

@@ -1,8 +1,8 @@
 import type { V1Pod } from '@kubernetes/client-node'
-import { progressOf } from '../kube/pod-progress.ts'
-import { isPodReady } from '../kube/pod-state.ts'
-import type { BudgetName } from '../std/budgets.ts'
-import { until } from '../std/poll.ts'
+import { progressOf } from '../cluster/kube/pod-progress.ts'
+import { isPodReady } from '../cluster/kube/pod-state.ts'
+import type { BudgetName } from '../base/std/budgets.ts'
+import { until } from '../base/std/poll.ts'
 import type { FaultView } from './fault.ts'
 import { podSetOf } from './pod-set-of.ts'
 

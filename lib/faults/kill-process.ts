@@ -1,6 +1,6 @@
-import { orAbsent } from '../kube/client/cluster.ts'
-import { InconclusiveError } from '../model/errors.ts'
-import { poll } from '../std/poll.ts'
+import { orAbsent } from '../cluster/kube/client/cluster.ts'
+import { InconclusiveError } from '../base/model/errors.ts'
+import { poll } from '../base/std/poll.ts'
 import {
   planProcess,
   type ProcessPlan,

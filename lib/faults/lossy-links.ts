@@ -1,10 +1,10 @@
-import { awaitHeartbeats, readHeartbeats } from '../kube/node-heartbeat.ts'
-import { isNodeReady, readNodes } from '../kube/node-state.ts'
-import { InconclusiveError, UnmetNeedError } from '../model/errors.ts'
-import type { Zone } from '../model/target.ts'
-import { firstFew } from '../std/list-of.ts'
-import { messageOf } from '../std/message-of.ts'
-import { pollOrLast } from '../std/poll.ts'
+import { awaitHeartbeats, readHeartbeats } from '../cluster/kube/node-heartbeat.ts'
+import { isNodeReady, readNodes } from '../cluster/kube/node-state.ts'
+import { InconclusiveError, UnmetNeedError } from '../base/model/errors.ts'
+import type { Zone } from '../base/model/target.ts'
+import { firstFew } from '../base/std/list-of.ts'
+import { messageOf } from '../base/std/message-of.ts'
+import { pollOrLast } from '../base/std/poll.ts'
 import type { Fault, FaultContext, FaultPlan, FaultView, Observation } from './fault.ts'
 import {
   deviationsOf,

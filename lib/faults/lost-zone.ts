@@ -1,7 +1,7 @@
 import type { V1Node } from '@kubernetes/client-node'
-import { isNodeReady, readNodes } from '../kube/node-state.ts'
-import { InconclusiveError } from '../model/errors.ts'
-import { until } from '../std/poll.ts'
+import { isNodeReady, readNodes } from '../cluster/kube/node-state.ts'
+import { InconclusiveError } from '../base/model/errors.ts'
+import { until } from '../base/std/poll.ts'
 import type { FaultContext, FaultPlan, Observation } from './fault.ts'
 
 /** The plan of a fault that cuts a zone off the network. */

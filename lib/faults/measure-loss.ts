@@ -1,6 +1,6 @@
 import { z } from 'zod'
-import { execInPod } from '../kube/streams/exec.ts'
-import { InconclusiveError } from '../model/errors.ts'
+import { execInPod } from '../cluster/kube/streams/exec.ts'
+import { InconclusiveError } from '../base/model/errors.ts'
 import type { FaultContext } from './fault.ts'
 import { WITNESS_PORT } from './witnesses.ts'
 

@@ -1,5 +1,5 @@
-import type { Cluster } from '../kube/client/cluster.ts'
-import { readNodes } from '../kube/node-state.ts'
+import type { Cluster } from '../cluster/kube/client/cluster.ts'
+import { readNodes } from '../cluster/kube/node-state.ts'
 
 /** Both lists are sorted, and no address is in both. */
 export interface NodeAddresses {

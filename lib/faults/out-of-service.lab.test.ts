@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { Aws } from '../aws/aws.ts'
-import { instances, scriptedEc2 } from '../aws/testing/scripted-ec2.ts'
-import { startTestApiServer, type TestApiServer } from '../kube/testing/api-server.ts'
+import { Aws } from '../cluster/aws/aws.ts'
+import { instances, scriptedEc2 } from '../cluster/aws/testing/scripted-ec2.ts'
+import { startTestApiServer, type TestApiServer } from '../cluster/kube/testing/api-server.ts'
 import { outOfService } from './out-of-service.ts'
 
 let api: TestApiServer

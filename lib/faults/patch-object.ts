@@ -1,5 +1,5 @@
 import type { KubernetesObject } from '@kubernetes/client-node'
-import { type Cluster, explainApiError, refusalOf } from '../kube/client/cluster.ts'
+import { type Cluster, explainApiError, refusalOf } from '../cluster/kube/client/cluster.ts'
 import {
   changeFields,
   countReady,
@@ -8,7 +8,7 @@ import {
   type ObjectRef,
   readObject,
   valueAt,
-} from '../kube/patched-object.ts'
+} from '../cluster/kube/patched-object.ts'
 import {
   countedIn,
   CUSTOM_FAULT,
@@ -18,10 +18,10 @@ import {
   patchInWords,
   pathOf,
   readyAtMostOf,
-} from '../model/custom-fault.ts'
-import { InconclusiveError, PreflightError } from '../model/errors.ts'
-import type { UndoOf } from '../model/journal.ts'
-import { pollOrLast, until } from '../std/poll.ts'
+} from '../base/model/custom-fault.ts'
+import { InconclusiveError, PreflightError } from '../base/model/errors.ts'
+import type { UndoOf } from '../base/model/journal.ts'
+import { pollOrLast, until } from '../base/std/poll.ts'
 import { type Fault, type FaultContext, type FaultPlan, type FaultView, newMark } from './fault.ts'
 
 /** A change of a custom fault, with the object's state before it. */

@@ -1,5 +1,5 @@
-import { InconclusiveError } from '../model/errors.ts'
-import { poll, until } from '../std/poll.ts'
+import { InconclusiveError } from '../base/model/errors.ts'
+import { poll, until } from '../base/std/poll.ts'
 import {
   planProcess,
   type ProcessPlan,

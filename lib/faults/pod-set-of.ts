@@ -1,4 +1,4 @@
-import type { PodSet } from '../model/pod-set.ts'
+import type { PodSet } from '../base/model/pod-set.ts'
 import type { FaultView } from './fault.ts'
 
 /** The pods that a fault may pick. Without a database, these are all of the run's namespace. */

@@ -1,13 +1,13 @@
 import type { V1Pod } from '@kubernetes/client-node'
-import { deletionOf } from '../kube/changes.ts'
-import { type Cluster, explainApiError, orAbsent } from '../kube/client/cluster.ts'
-import { execInPod } from '../kube/streams/exec.ts'
-import { withPulls } from '../manifests/transform/pulls.ts'
-import { InconclusiveError } from '../model/errors.ts'
-import type { ContainerProcess } from '../model/journal.ts'
-import { ROLE_LABEL } from '../model/run-label.ts'
-import { randomLetters } from '../std/ids.ts'
-import { poll } from '../std/poll.ts'
+import { deletionOf } from '../cluster/kube/changes.ts'
+import { type Cluster, explainApiError, orAbsent } from '../cluster/kube/client/cluster.ts'
+import { execInPod } from '../cluster/kube/streams/exec.ts'
+import { withPulls } from '../cluster/manifests/transform/pulls.ts'
+import { InconclusiveError } from '../base/model/errors.ts'
+import type { ContainerProcess } from '../base/model/journal.ts'
+import { ROLE_LABEL } from '../base/model/run-label.ts'
+import { randomLetters } from '../base/std/ids.ts'
+import { poll } from '../base/std/poll.ts'
 import {
   type ProcessPlan,
   type ProcessParams,

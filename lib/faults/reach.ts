@@ -1,4 +1,4 @@
-import type { FaultName, ScenarioOptions } from '../model/scenario.ts'
+import type { FaultName, ScenarioOptions } from '../base/model/scenario.ts'
 import type { FaultReach } from './fault.ts'
 import { faultNamed } from './index.ts'
 

@@ -1,8 +1,12 @@
-import { needAws } from '../aws/aws.ts'
-import { inServiceIn, REPLACING_PROCESSES, suspendedProcesses } from '../aws/auto-scaling.ts'
-import { awaitStates, readStates } from '../aws/instances.ts'
-import { PreflightError } from '../model/errors.ts'
-import { until } from '../std/poll.ts'
+import { needAws } from '../cluster/aws/aws.ts'
+import {
+  inServiceIn,
+  REPLACING_PROCESSES,
+  suspendedProcesses,
+} from '../cluster/aws/auto-scaling.ts'
+import { awaitStates, readStates } from '../cluster/aws/instances.ts'
+import { PreflightError } from '../base/model/errors.ts'
+import { until } from '../base/std/poll.ts'
 import type { Fault, FaultView } from './fault.ts'
 import {
   type InstancePlan,
@@ -11,7 +15,7 @@ import {
   type TargetInstance,
 } from './instance-plan.ts'
 import { keptPodsBack } from './kept-pods.ts'
-import { readNodes } from '../kube/node-state.ts'
+import { readNodes } from '../cluster/kube/node-state.ts'
 
 export interface TerminationPlan extends InstancePlan {
   /** The number of members that each instance's group had in its zone before. */

@@ -1,12 +1,12 @@
-import { type Aws, needAws } from '../aws/aws.ts'
-import { isRefused } from '../aws/refused.ts'
-import type { ScheduledCall } from '../aws/scheduler.ts'
-import { InconclusiveError, PreflightError } from '../model/errors.ts'
-import { NOTICE } from '../model/timeline.ts'
-import { randomLetters } from '../std/ids.ts'
+import { type Aws, needAws } from '../cluster/aws/aws.ts'
+import { isRefused } from '../cluster/aws/refused.ts'
+import type { ScheduledCall } from '../cluster/aws/scheduler.ts'
+import { InconclusiveError, PreflightError } from '../base/model/errors.ts'
+import { NOTICE } from '../base/model/timeline.ts'
+import { randomLetters } from '../base/std/ids.ts'
 import type { CallTarget, FaultCall, FaultContext } from './fault.ts'
-import { messageOf } from '../std/message-of.ts'
-import { ownFile } from '../std/installation.ts'
+import { messageOf } from '../base/std/message-of.ts'
+import { ownFile } from '../base/std/installation.ts'
 
 /** The calls that a timer needs. */
 export const TIMER_CALLS: readonly FaultCall[] = [

@@ -1,4 +1,4 @@
-import { InconclusiveError } from '../model/errors.ts'
+import { InconclusiveError } from '../base/model/errors.ts'
 import type { Fault } from './fault.ts'
 import { type InstanceParams, planInstances } from './instance-plan.ts'
 import { planZones, zoneOutage, type ZoneOutagePlan } from './zone-outage.ts'

@@ -1,15 +1,15 @@
-import { needAws } from '../aws/aws.ts'
-import { hasEnded, type VolumeAction } from '../aws/fis.ts'
-import { isRefused } from '../aws/refused.ts'
-import { InconclusiveError, PreflightError } from '../model/errors.ts'
-import { randomLetters } from '../std/ids.ts'
-import { until } from '../std/poll.ts'
+import { needAws } from '../cluster/aws/aws.ts'
+import { hasEnded, type VolumeAction } from '../cluster/aws/fis.ts'
+import { isRefused } from '../cluster/aws/refused.ts'
+import { InconclusiveError, PreflightError } from '../base/model/errors.ts'
+import { randomLetters } from '../base/std/ids.ts'
+import { until } from '../base/std/poll.ts'
 import type { Fault, FaultContext, FaultEffect } from './fault.ts'
 import { isWriteLate } from './io-probe.ts'
 import { keptPodsBack } from './kept-pods.ts'
 import type { VolumePlan, VolumeParams } from './mounted-volume.ts'
-import { messageOf } from '../std/message-of.ts'
-import { ownFile } from '../std/installation.ts'
+import { messageOf } from '../base/std/message-of.ts'
+import { ownFile } from '../base/std/installation.ts'
 
 /** AWS ends an experiment after this time, so these faults need no schedule that ends them. */
 export function experimentMinutes({

@@ -1,5 +1,5 @@
-import { PreflightError, UnmetNeedError } from '../model/errors.ts'
-import type { Zone } from '../model/target.ts'
+import { PreflightError, UnmetNeedError } from '../base/model/errors.ts'
+import type { Zone } from '../base/model/target.ts'
 import { LINK_FAULT, type LinkFault, nodeNames, planWitnesses } from './lossy-links.ts'
 
 export interface PacketLossParams {

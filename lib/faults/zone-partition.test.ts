@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { subnetsOf } from '../aws/instances.ts'
+import { subnetsOf } from '../cluster/aws/instances.ts'
 import { refuseStrangers } from './zone-partition.ts'
 
 const refuse = (interfaces: Parameters<typeof refuseStrangers>[3]) =>

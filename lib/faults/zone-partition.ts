@@ -1,12 +1,17 @@
 import type { Instance } from '@aws-sdk/client-ec2'
-import { needAws } from '../aws/aws.ts'
-import { subnetsOf } from '../aws/instances.ts'
-import { createDenyAllAcl, interfacesIn, readAssociation, replaceAcl } from '../aws/network-acls.ts'
-import { awaitNodesUsable } from '../kube/node-state.ts'
-import { InconclusiveError, PreflightError } from '../model/errors.ts'
-import type { Zone } from '../model/target.ts'
-import { randomLetters } from '../std/ids.ts'
-import { firstFew } from '../std/list-of.ts'
+import { needAws } from '../cluster/aws/aws.ts'
+import { subnetsOf } from '../cluster/aws/instances.ts'
+import {
+  createDenyAllAcl,
+  interfacesIn,
+  readAssociation,
+  replaceAcl,
+} from '../cluster/aws/network-acls.ts'
+import { awaitNodesUsable } from '../cluster/kube/node-state.ts'
+import { InconclusiveError, PreflightError } from '../base/model/errors.ts'
+import type { Zone } from '../base/model/target.ts'
+import { randomLetters } from '../base/std/ids.ts'
+import { firstFew } from '../base/std/list-of.ts'
 import type { Fault, FaultView } from './fault.ts'
 import { isolatedZone } from './isolated-nodes.ts'
 import { type CutOffPlan, observeZoneLost, readyExcept } from './lost-zone.ts'

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { zonesOfVolume } from '../kube/volume-affinity.ts'
+import { zonesOfVolume } from '../cluster/kube/volume-affinity.ts'
 import { adoptionObjects } from './adoption-objects.ts'
 import type { MigrationPlan } from './plan.ts'
 

@@ -1,4 +1,4 @@
-import { budgetMs } from '../std/budgets.ts'
+import { budgetMs } from '../base/std/budgets.ts'
 import type { NodeIdentity } from './facts.ts'
 import { type InstanceShell, runOn, type ShellHost } from './instance-shell.ts'
 

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { InconclusiveError } from '../model/errors.ts'
-import { budgetMs } from '../std/budgets.ts'
+import { InconclusiveError } from '../base/model/errors.ts'
+import { budgetMs } from '../base/std/budgets.ts'
 
 /** A way to run commands on machines outside of Kubernetes: ssh, or the lab's own. */
 export interface InstanceShell {

@@ -1,6 +1,6 @@
-import { refusedKeys } from '../aws/keys.ts'
-import type { AwsAccess } from '../model/target.ts'
-import { ownFile } from '../std/installation.ts'
+import { refusedKeys } from '../cluster/aws/keys.ts'
+import type { AwsAccess } from '../base/model/target.ts'
+import { ownFile } from '../base/std/installation.ts'
 import type { SourceNode } from './facts.ts'
 import { type Finding, refuse } from './judge.ts'
 

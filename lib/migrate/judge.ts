@@ -1,4 +1,4 @@
-import { claimNameOf, podNameOf, type SetNames } from '../manifests/workload/workload.ts'
+import { claimNameOf, podNameOf, type SetNames } from '../cluster/manifests/workload/workload.ts'
 import type { HandMadeVolume, MigrationFacts, SourceNode } from './facts.ts'
 import { latestSnapshot } from './plan.ts'
 

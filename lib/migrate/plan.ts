@@ -1,5 +1,5 @@
-import { claimNameOf, podNameOf, type SetNames } from '../manifests/workload/workload.ts'
-import { PreflightError } from '../model/errors.ts'
+import { claimNameOf, podNameOf, type SetNames } from '../cluster/manifests/workload/workload.ts'
+import { PreflightError } from '../base/model/errors.ts'
 import type { MigrationFacts, SnapshotFacts, SourceVolume } from './facts.ts'
 
 /** The ways to describe an EBS volume to Kubernetes: the CSI driver's, or the older in-tree one. */

@@ -1,6 +1,6 @@
 import type { Instance, Volume } from '@aws-sdk/client-ec2'
-import type { Ec2 } from '../aws/ec2.ts'
-import { stateOf } from '../aws/instances.ts'
+import type { Ec2 } from '../cluster/aws/ec2.ts'
+import { stateOf } from '../cluster/aws/instances.ts'
 import type { SourceNode, SourceVolume } from './facts.ts'
 import { readIdentity, readServing } from './identity.ts'
 import type { InstanceShell } from './instance-shell.ts'

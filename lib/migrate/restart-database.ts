@@ -1,5 +1,5 @@
-import { budgetMs } from '../std/budgets.ts'
-import { until } from '../std/poll.ts'
+import { budgetMs } from '../base/std/budgets.ts'
+import { until } from '../base/std/poll.ts'
 import { readIdentity } from './identity.ts'
 import { type InstanceShell, runOn, type ShellHost } from './instance-shell.ts'
 

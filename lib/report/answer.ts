@@ -1,7 +1,7 @@
-import type { Cause, Risk } from '../model/risk.ts'
-import type { ScenarioOutcome, ScenarioResult } from '../model/scenario.ts'
-import type { RunSummary, ZoneLossAnswer } from '../model/summary.ts'
-import { TRIAL_FAULTS, type ZoneTrial, lostFirst, trialName } from '../model/zone-trial.ts'
+import type { Cause, Risk } from '../base/model/risk.ts'
+import type { ScenarioOutcome, ScenarioResult } from '../base/model/scenario.ts'
+import type { RunSummary, ZoneLossAnswer } from '../base/model/summary.ts'
+import { TRIAL_FAULTS, type ZoneTrial, lostFirst, trialName } from '../base/model/zone-trial.ts'
 import { openResults } from './explain.ts'
 import {
   cellSeconds as seconds,
@@ -9,7 +9,7 @@ import {
   outageCell,
   serviceNotes,
   fillingText,
-} from '../model/outage-text.ts'
+} from '../base/wording/outage-text.ts'
 
 /** The answer for a database, as the terminal, Markdown and HTML all show it below the heading. */
 export interface AnswerView {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { FaultNumbers } from '../model/fault-numbers.ts'
+import type { FaultNumbers } from '../base/model/fault-numbers.ts'
 import { compareRuns, comparisonLines } from './compare.ts'
 import { sampleResults, sampleSummary } from './testing/sample.ts'
 

@@ -1,6 +1,6 @@
-import { currentId } from '../model/aliases.ts'
-import { PreflightError } from '../model/errors.ts'
-import type { RunSummary } from '../model/summary.ts'
+import { currentId } from '../base/model/aliases.ts'
+import { PreflightError } from '../base/model/errors.ts'
+import type { RunSummary } from '../base/model/summary.ts'
 import { basisOf } from './history/basis.ts'
 import {
   bySubject,

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import type { FaultNumbers, ZoneService } from '../model/fault-numbers.ts'
-import type { Measure } from '../model/scenario.ts'
+import type { FaultNumbers, ZoneService } from '../base/model/fault-numbers.ts'
+import type { Measure } from '../base/model/scenario.ts'
 import { adviceFor, measuresOf, whenOf, worstFirst } from './explain.ts'
 import { sampleResults, sampleSummary } from './testing/sample.ts'
 

@@ -1,13 +1,13 @@
-import { PreflightError } from '../model/errors.ts'
-import type { FaultPhaseName } from '../model/fault-numbers.ts'
+import { PreflightError } from '../base/model/errors.ts'
+import type { FaultPhaseName } from '../base/model/fault-numbers.ts'
 import {
   type Evidence,
   type Measure,
   type ScenarioOutcome,
   type ScenarioResult,
   zonesWithLimits,
-} from '../model/scenario.ts'
-import type { RunSummary } from '../model/summary.ts'
+} from '../base/model/scenario.ts'
+import type { RunSummary } from '../base/model/summary.ts'
 import { outageText, shareText } from './fault-numbers.ts'
 
 /** The outcome whose colour and mark the whole run gets. */

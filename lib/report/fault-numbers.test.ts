@@ -4,7 +4,7 @@ import {
   type FaultNumbers,
   type FaultPhaseName,
   type ZoneService,
-} from '../model/fault-numbers.ts'
+} from '../base/model/fault-numbers.ts'
 import { faultNumbers, numbersLine, shareText } from './fault-numbers.ts'
 import { cluster, OUTAGE, STORY } from './testing/fault-story-sample.ts'
 import type { ServedOperation, ZoneOperations } from './zone-service.ts'

@@ -5,11 +5,11 @@ import {
   type FaultPhaseName,
   type RecoveryPoint,
   type ZoneService,
-} from '../model/fault-numbers.ts'
-import type { TimelineEvent } from '../model/timeline.ts'
+} from '../base/model/fault-numbers.ts'
+import type { TimelineEvent } from '../base/model/timeline.ts'
 import { faultPicture } from './fault-picture.ts'
 import { faultStories, type Moment, type StoryOf } from './fault-story.ts'
-import { formatDuration } from './text.ts'
+import { formatDuration } from '../base/std/text.ts'
 import { type ZoneOperations, zoneService } from './zone-service.ts'
 
 /** The operations of a scenario's clients, and the fate of their writes. */

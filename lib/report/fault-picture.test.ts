@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import type { FaultPicture } from '../model/fault-numbers.ts'
-import type { TimelineEvent } from '../model/timeline.ts'
+import type { FaultPicture } from '../base/model/fault-numbers.ts'
+import type { TimelineEvent } from '../base/model/timeline.ts'
 import { faultNumbers } from './fault-numbers.ts'
 import { cluster, harness, OUTAGE, STORY, ZONE_NODE } from './testing/fault-story-sample.ts'
 import type { ServedOperation, ZoneOperations } from './zone-service.ts'

@@ -1,5 +1,5 @@
-import type { FaultPicture, Lane, LaneState, Served } from '../model/fault-numbers.ts'
-import { concerns, type TimelineEvent } from '../model/timeline.ts'
+import type { FaultPicture, Lane, LaneState, Served } from '../base/model/fault-numbers.ts'
+import { concerns, type TimelineEvent } from '../base/model/timeline.ts'
 import { agentsOf, type FaultStory, type StoryOf } from './fault-story.ts'
 import { p99, type ZoneOperations } from './zone-service.ts'
 

@@ -1,5 +1,5 @@
 import { describe, expect, it, test } from 'vitest'
-import type { TimelineEvent } from '../model/timeline.ts'
+import type { TimelineEvent } from '../base/model/timeline.ts'
 import {
   BEFORE,
   cluster,

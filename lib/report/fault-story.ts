@@ -1,6 +1,6 @@
-import type { FaultPhaseName } from '../model/fault-numbers.ts'
-import type { Zone } from '../model/target.ts'
-import { concerns, type TimelineEvent } from '../model/timeline.ts'
+import type { FaultPhaseName } from '../base/model/fault-numbers.ts'
+import type { Zone } from '../base/model/target.ts'
+import { concerns, type TimelineEvent } from '../base/model/timeline.ts'
 
 /** The scenario that a story is about. */
 export interface StoryOf {

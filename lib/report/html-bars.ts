@@ -1,6 +1,6 @@
-import type { BarChart } from '../model/scenario.ts'
+import type { BarChart } from '../base/model/scenario.ts'
 import { html, type Markup } from './markup.ts'
-import { cutLine } from './text.ts'
+import { cutLine } from '../base/std/text.ts'
 
 /** The shortest bar for a value above 0, even beside a very long one; of 1000. */
 const LEAST = 2

@@ -1,5 +1,5 @@
 import { html, type Markup } from './markup.ts'
-import { formatValue } from './text.ts'
+import { formatValue } from '../base/std/text.ts'
 
 /** With at most this many rows in a table, a page stays readable and small. */
 const MAX_ROWS = 50

@@ -1,5 +1,5 @@
 import { hash } from 'node:crypto'
-import type { ScenarioResult } from '../model/scenario.ts'
+import type { ScenarioResult } from '../base/model/scenario.ts'
 import type { SubjectTrend, Trend } from './history/trend.ts'
 import { nightsMarkup } from './html-trend.ts'
 import { html, Markup } from './markup.ts'

@@ -1,8 +1,8 @@
-import type { FaultNumbers, FaultPhase } from '../model/fault-numbers.ts'
+import type { FaultNumbers, FaultPhase } from '../base/model/fault-numbers.ts'
 import { numbersLine, PHASE_WORDS } from './fault-numbers.ts'
 import { pictureMarkup } from './html-picture.ts'
 import { html, type Markup } from './markup.ts'
-import { boundText, formatDuration } from './text.ts'
+import { boundText, formatDuration } from '../base/std/text.ts'
 
 /** Long enough for a scheduler's explanation; longer texts are in the timeline. */
 const EVIDENCE_LIMIT = 600

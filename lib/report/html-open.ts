@@ -1,10 +1,15 @@
-import { type ScenarioResult, type Measure, brokenLimits, whatText } from '../model/scenario.ts'
-import type { RunSummary } from '../model/summary.ts'
-import { slug } from '../std/ids.ts'
+import {
+  type ScenarioResult,
+  type Measure,
+  brokenLimits,
+  whatText,
+} from '../base/model/scenario.ts'
+import type { RunSummary } from '../base/model/summary.ts'
+import { slug } from '../base/std/ids.ts'
 import { unexplainedResults } from './answer.ts'
 import { adviceFor } from './explain.ts'
 import { html, type Markup } from './markup.ts'
-import { cutLine } from './text.ts'
+import { cutLine } from '../base/std/text.ts'
 
 const REASON_LIMIT = 400
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { FaultNumbers } from '../model/fault-numbers.ts'
+import type { FaultNumbers } from '../base/model/fault-numbers.ts'
 import { pictureMarkup } from './html-picture.ts'
 
 const zone = { zone: 'us-east-1a', due: 40, ok: 30, fail: 8, info: 2, longestGapMs: 4000 }

@@ -4,11 +4,11 @@ import type {
   Lane,
   LaneState,
   ZoneService,
-} from '../model/fault-numbers.ts'
+} from '../base/model/fault-numbers.ts'
 import { outageText, shareText } from './fault-numbers.ts'
 import { isWhole } from './fault-picture.ts'
 import { html, type Markup } from './markup.ts'
-import { formatDuration } from './text.ts'
+import { formatDuration } from '../base/std/text.ts'
 
 /** The number of times on the axis that fit on a phone. */
 const MAX_TICKS = 5

@@ -1,7 +1,7 @@
-import type { TimelineEvent } from '../model/timeline.ts'
+import type { TimelineEvent } from '../base/model/timeline.ts'
 import { html, type Markup } from './markup.ts'
 import type { Span } from './spans.ts'
-import { cutLine, formatDuration } from './text.ts'
+import { cutLine, formatDuration } from '../base/std/text.ts'
 
 /** With at most this many rows, a bar chart stays readable and the page small. */
 const MAX_ROWS = 60

@@ -1,6 +1,6 @@
-import type { Evidence, Measure, ScenarioOutcome, ScenarioResult } from '../model/scenario.ts'
-import { countOutcomes, type RunSummary } from '../model/summary.ts'
-import { concerns, PROGRESS, type TimelineEvent } from '../model/timeline.ts'
+import type { Evidence, Measure, ScenarioOutcome, ScenarioResult } from '../base/model/scenario.ts'
+import { countOutcomes, type RunSummary } from '../base/model/summary.ts'
+import { concerns, PROGRESS, type TimelineEvent } from '../base/model/timeline.ts'
 import { answerViews, headingOf } from './answer.ts'
 import { measuresOf, outcomeOfRun, whenOf, worstFirst } from './explain.ts'
 import { answerMarkup } from './html-answer.ts'
@@ -16,7 +16,7 @@ import { timelineChart } from './html-timeline.ts'
 import { html, Markup } from './markup.ts'
 import { otherRunOf, triesText } from './parts.ts'
 import { pairSpans, type Span } from './spans.ts'
-import { boundText, formatDuration } from './text.ts'
+import { boundText, formatDuration } from '../base/std/text.ts'
 
 const OUTCOMES: readonly ScenarioOutcome[] = ['pass', 'fail', 'unknown', 'skipped']
 const MARKS = { true: '✔', false: '✘', unknown: '?' } as const

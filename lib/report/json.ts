@@ -1,6 +1,6 @@
-import { withClaim } from '../model/aliases.ts'
-import { countOutcomes, type OutcomeCounts, type RunSummary } from '../model/summary.ts'
-import { safeJson } from './text.ts'
+import { withClaim } from '../base/model/aliases.ts'
+import { countOutcomes, type OutcomeCounts, type RunSummary } from '../base/model/summary.ts'
+import { safeJson } from '../base/std/text.ts'
 
 /**
  * Version of `report.json`. It rises when a field is removed or gets another meaning; new fields
@@ -15,7 +15,7 @@ export interface ReportJson extends RunSummary {
   readonly counts: OutcomeCounts
 }
 
-/** The run as data for other programs; the fields are those of `RunSummary` (lib/model/summary.ts). */
+/** The run as data for other programs; the fields are those of `RunSummary` (lib/base/model/summary.ts). */
 export function toReportJson(summary: RunSummary): string {
   const report: ReportJson = {
     schema: 'zonefall-report',

@@ -1,8 +1,8 @@
-import type { Evidence, ScenarioResult } from '../model/scenario.ts'
-import type { RunSummary } from '../model/summary.ts'
+import type { Evidence, ScenarioResult } from '../base/model/scenario.ts'
+import type { RunSummary } from '../base/model/summary.ts'
 import { numbersLine } from './fault-numbers.ts'
 import { otherRunOf, triesText } from './parts.ts'
-import { boundText, cleanLine, cleanText, formatValue } from './text.ts'
+import { boundText, cleanLine, cleanText, formatValue } from '../base/std/text.ts'
 
 /** The most UTF-16 units in one text of the file; long logs are in files beside it. */
 const TEXT_LIMIT = 64 * 1024

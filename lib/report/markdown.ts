@@ -1,5 +1,5 @@
-import { type ScenarioResult, brokenLimits, whatText } from '../model/scenario.ts'
-import { countOutcomes, type RunSummary } from '../model/summary.ts'
+import { type ScenarioResult, brokenLimits, whatText } from '../base/model/scenario.ts'
+import { countOutcomes, type RunSummary } from '../base/model/summary.ts'
 import {
   type AnswerItem,
   type AnswerView,
@@ -19,7 +19,7 @@ import {
 } from './history/trend-text.ts'
 import type { Trend } from './history/trend.ts'
 import { triesText } from './parts.ts'
-import { cleanText, cutLine } from './text.ts'
+import { cleanText, cutLine } from '../base/std/text.ts'
 
 const REASON_LIMIT = 400
 const ANSWER_LIMIT = 2_000

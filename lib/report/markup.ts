@@ -1,4 +1,4 @@
-import { cleanText } from './text.ts'
+import { cleanText } from '../base/std/text.ts'
 
 /** HTML that is safe to put into a page. Only `html` makes it. */
 export class Markup {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { TimelineEvent } from '../model/timeline.ts'
+import type { TimelineEvent } from '../base/model/timeline.ts'
 import { missingResult } from './missing-result.ts'
 
 const info = { id: 'a/b/c', file: 'scenarios/a/b.scenario.ts', title: 'c', options: { tags: [] } }

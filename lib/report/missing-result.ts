@@ -1,7 +1,7 @@
-import { CheckFailedError } from '../model/errors.ts'
-import type { ScenarioInfo, ScenarioResult } from '../model/scenario.ts'
-import { FAILED, type TimelineEvent } from '../model/timeline.ts'
-import { zoneTestSchema } from '../model/zone-trial.ts'
+import { CheckFailedError } from '../base/model/errors.ts'
+import type { ScenarioInfo, ScenarioResult } from '../base/model/scenario.ts'
+import { FAILED, type TimelineEvent } from '../base/model/timeline.ts'
+import { zoneTestSchema } from '../base/model/zone-trial.ts'
 
 const NO_RESULT = 'NoResult'
 

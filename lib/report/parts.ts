@@ -1,4 +1,4 @@
-import type { RunSummary } from '../model/summary.ts'
+import type { RunSummary } from '../base/model/summary.ts'
 
 type Part = NonNullable<RunSummary['parts']>[number]
 

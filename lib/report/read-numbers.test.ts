@@ -2,7 +2,7 @@ import { appendFile, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/pro
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import type { Evidence } from '../model/scenario.ts'
+import type { Evidence } from '../base/model/scenario.ts'
 import { numbersLine } from './fault-numbers.ts'
 import { harness, OUTAGE, STORY } from './testing/fault-story-sample.ts'
 import { readNumbers } from './read-numbers.ts'

@@ -3,12 +3,12 @@ import { readdir, readFile } from 'node:fs/promises'
 import { basename, join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { z } from 'zod'
-import { APPLICATION } from '../model/application.ts'
-import type { FaultNumbers } from '../model/fault-numbers.ts'
-import { operationRecordSchema } from '../model/operation.ts'
-import type { Evidence } from '../model/scenario.ts'
-import type { TimelineEvent } from '../model/timeline.ts'
-import { slug } from '../std/ids.ts'
+import { APPLICATION } from '../base/model/application.ts'
+import type { FaultNumbers } from '../base/model/fault-numbers.ts'
+import { operationRecordSchema } from '../base/model/operation.ts'
+import type { Evidence } from '../base/model/scenario.ts'
+import type { TimelineEvent } from '../base/model/timeline.ts'
+import { slug } from '../base/std/ids.ts'
 import { type ClientsHistory, faultNumbers } from './fault-numbers.ts'
 import type { StoryOf } from './fault-story.ts'
 import { readTimeline } from './records.ts'
@@ -122,7 +122,7 @@ const durabilitySchema = z.object({
 })
 
 /**
- * The checker's result about the clients' writes (lib/checkers/durability.ts), unless it is
+ * The checker's result about the clients' writes (lib/verdict/checkers/durability.ts), unless it is
  * unknown.
  */
 function durabilityOf(
@@ -130,7 +130,7 @@ function durabilityOf(
   startsAtMs: number,
 ): ClientsHistory['durability'] {
   for (const { verdict, data } of evidence) {
-    // A bank's result is in its ledger (lib/checkers/bank.ts).
+    // A bank's result is in its ledger (lib/verdict/checkers/bank.ts).
     const found = durabilitySchema.safeParse(data?.['ledger'] ?? data).data
     if (!found || verdict === 'unknown') continue
     const { counts, lostAcknowledged: lost } = found

@@ -1,14 +1,14 @@
 import { z } from 'zod'
-import { TIERS, withTitle } from '../model/scenario.ts'
-import { stageSchema } from '../model/stage.ts'
-import { awsAccessSchema, targetSchema } from '../model/target.ts'
-import { type TimelineEvent, timelineEventSchema } from '../model/timeline.ts'
-import { readNdjson } from '../std/ndjson.ts'
-import { processIdentitySchema } from '../std/process-identity.ts'
+import { TIERS, withTitle } from '../base/model/scenario.ts'
+import { stageSchema } from '../base/model/stage.ts'
+import { awsAccessSchema, targetSchema } from '../base/model/target.ts'
+import { type TimelineEvent, timelineEventSchema } from '../base/model/timeline.ts'
+import { readNdjson } from '../base/std/ndjson.ts'
+import { processIdentitySchema } from '../base/std/process-identity.ts'
 
 /**
  * The fields of `run.json` that a report needs. Another version may have written the file, so the
- * others are not read (lib/run/records.ts has all). Nor are the keys of `aws`.
+ * others are not read (lib/runner/run/records.ts has all). Nor are the keys of `aws`.
  */
 export const pastRunSchema = z.object({
   runId: z.string(),

@@ -1,5 +1,5 @@
-import type { ScenarioInfo, ScenarioResult } from '../model/scenario.ts'
-import type { RunSummary } from '../model/summary.ts'
+import type { ScenarioInfo, ScenarioResult } from '../base/model/scenario.ts'
+import type { RunSummary } from '../base/model/summary.ts'
 
 /** A step of bring-up, tear-down or a scenario. The same `id` begins and ends. */
 export interface StepEvent {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import type { TimelineEvent } from '../model/timeline.ts'
+import type { TimelineEvent } from '../base/model/timeline.ts'
 import { coveredMs, pairSpans, uncovered } from './spans.ts'
 
 const event = (atMs: number, kind: string, rest: Partial<TimelineEvent> = {}): TimelineEvent => ({

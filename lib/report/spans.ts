@@ -1,4 +1,4 @@
-import type { TimelineEvent } from '../model/timeline.ts'
+import type { TimelineEvent } from '../base/model/timeline.ts'
 
 /** A named stretch of time in the timeline: a wait, a step, a scenario. */
 export interface Span {

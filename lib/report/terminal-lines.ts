@@ -5,14 +5,21 @@ import {
   type ScenarioOutcome,
   type ScenarioResult,
   whatText,
-} from '../model/scenario.ts'
-import { countOutcomes, type OutcomeCounts, type RunSummary } from '../model/summary.ts'
+} from '../base/model/scenario.ts'
+import { countOutcomes, type OutcomeCounts, type RunSummary } from '../base/model/summary.ts'
 import { type AnswerView, answerViews, headingOf, unexplainedResults } from './answer.ts'
 import { adviceFor, measuresOf, outcomeOfRun, whenOf } from './explain.ts'
 import { numbersSentences, outageText } from './fault-numbers.ts'
 import { isUnfinished } from './missing-result.ts'
 import { triesText } from './parts.ts'
-import { cleanLine, cleanText, cutLine, formatDuration, formatValue, wrapText } from './text.ts'
+import {
+  cleanLine,
+  cleanText,
+  cutLine,
+  formatDuration,
+  formatValue,
+  wrapText,
+} from '../base/std/text.ts'
 
 /** How lines are made: with which colours, and how wide. */
 export interface LineStyle {

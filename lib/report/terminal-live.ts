@@ -1,5 +1,5 @@
 import type { Writable } from 'node:stream'
-import { cutLine } from './text.ts'
+import { cutLine } from '../base/std/text.ts'
 
 /** The properties of a terminal that are used here. */
 export type TerminalStream = Writable & { readonly columns?: number; readonly rows?: number }

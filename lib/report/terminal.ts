@@ -1,9 +1,9 @@
 import { join } from 'node:path'
-import type { ScenarioResult } from '../model/scenario.ts'
+import type { ScenarioResult } from '../base/model/scenario.ts'
 import { briefly } from './brief.ts'
 import { type LineStyle, markedLines, paint, resultLines, summaryLines } from './terminal-lines.ts'
 import { type LiveLine, LiveRegion, type TerminalStream } from './terminal-live.ts'
-import { cleanLine, formatDuration } from './text.ts'
+import { cleanLine, formatDuration } from '../base/std/text.ts'
 import type { Reporter } from './reporter.ts'
 
 export interface ReporterOptions {

@@ -1,16 +1,16 @@
 import { randomBytes } from 'node:crypto'
 import { appendFile, mkdir, rename, rm, symlink } from 'node:fs/promises'
 import { basename, dirname, join, resolve } from 'node:path'
-import type { RunSummary } from '../model/summary.ts'
-import { syncDirectory, writeFileAtomic } from '../std/atomic-file.ts'
-import { redactData } from '../std/redact.ts'
+import type { RunSummary } from '../base/model/summary.ts'
+import { syncDirectory, writeFileAtomic } from '../base/std/atomic-file.ts'
+import { redactData } from '../base/std/redact.ts'
 import { toHtml } from './html.ts'
 import { toReportJson } from './json.ts'
 import { toJunitXml } from './junit.ts'
 import type { Trend } from './history/trend.ts'
 import { toMarkdown, trendMarkdown } from './markdown.ts'
 import { readTimeline } from './records.ts'
-import { messageOf } from '../std/message-of.ts'
+import { messageOf } from '../base/std/message-of.ts'
 
 /** The reports in the order in which they are written: CI's files come first. */
 const REPORT_FILES = ['junit.xml', 'summary.md', 'report.json', 'report.html'] as const

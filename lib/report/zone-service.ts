@@ -1,6 +1,6 @@
-import { measureOutage, attemptsOf } from '../checkers/outage.ts'
-import type { ZoneService } from '../model/fault-numbers.ts'
-import type { OperationOutcome, OperationRecord } from '../model/operation.ts'
+import { measureOutage, attemptsOf } from '../verdict/checkers/outage.ts'
+import type { ZoneService } from '../base/model/fault-numbers.ts'
+import type { OperationOutcome, OperationRecord } from '../base/model/operation.ts'
 
 /** An operation of a client; times are milliseconds of the run's clock. */
 export interface ServedOperation extends Partial<

@@ -1,10 +1,10 @@
 /** When a fault must end at once, because it is about to damage a running database. */
-import type { Cause, Risk } from '../model/risk.ts'
-import type { FillingVolume, Restart } from '../model/zone-trial.ts'
-import { formatDuration } from '../report/text.ts'
-import { causeOf } from '../rules/findings.ts'
-import { RESTARTS_WITHOUT_ZONE } from '../rules/probe-rules.ts'
-import { VOLUME_FILLS_UP } from '../rules/trial-rules.ts'
+import type { Cause, Risk } from '../base/model/risk.ts'
+import type { FillingVolume, Restart } from '../base/model/zone-trial.ts'
+import { formatDuration } from '../base/std/text.ts'
+import { causeOf } from '../discovery/rules/findings.ts'
+import { RESTARTS_WITHOUT_ZONE } from '../discovery/rules/probe-rules.ts'
+import { VOLUME_FILLS_UP } from '../discovery/rules/trial-rules.ts'
 
 export interface VolumeSample {
   readonly atMs: number

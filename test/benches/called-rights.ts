@@ -7,7 +7,7 @@ import {
   PolicyV1Api,
   StorageV1Api,
 } from '@kubernetes/client-node'
-import { resourceOf } from '../../lib/kube/resource-of.ts'
+import { resourceOf } from '../../lib/cluster/kube/resource-of.ts'
 
 /** The harness's API clients, with the API group of each. */
 const CLIENTS: readonly (readonly [group: string, methods: object])[] = [

@@ -5,13 +5,16 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { parse, stringify } from 'yaml'
 import { z } from 'zod'
-import { endpointVariables } from '../../lib/aws/testing/endpoint-variables.ts'
-import { accessManifest, migrationManifest } from '../../lib/preflight/rights/access-manifest.ts'
+import { endpointVariables } from '../../lib/cluster/aws/testing/endpoint-variables.ts'
+import {
+  accessManifest,
+  migrationManifest,
+} from '../../lib/runner/preflight/rights/access-manifest.ts'
 import { restrictedKubeconfig, writeLabPolicy } from './restricted-access.ts'
-import { Cluster, orAbsent } from '../../lib/kube/client/cluster.ts'
-import { loadManifests } from '../../lib/manifests/manifests.ts'
-import { INSTALL_ROOT } from '../../lib/std/installation.ts'
-import { LAB_COMMAND } from '../../lib/targets/lab.ts'
+import { Cluster, orAbsent } from '../../lib/cluster/kube/client/cluster.ts'
+import { loadManifests } from '../../lib/cluster/manifests/manifests.ts'
+import { INSTALL_ROOT } from '../../lib/base/std/installation.ts'
+import { LAB_COMMAND } from '../../lib/cluster/targets/lab.ts'
 
 /** The result of a command. */
 export interface Outcome {

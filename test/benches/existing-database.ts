@@ -1,4 +1,4 @@
-import type { ExistingDatabase } from '../../lib/model/existing-database.ts'
+import type { ExistingDatabase } from '../../lib/base/model/existing-database.ts'
 
 /** A database with one server, as a run would find it. */
 export const ORDERS: ExistingDatabase = {

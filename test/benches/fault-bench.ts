@@ -2,27 +2,30 @@ import { spawnSync } from 'node:child_process'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { Aws } from '../../lib/aws/aws.ts'
-import { untilSettled } from '../../lib/aws/settled.ts'
-import { loadRequestCheck, refuseWrongRequests } from '../../lib/aws/testing/check-request.ts'
+import { Aws } from '../../lib/cluster/aws/aws.ts'
+import { untilSettled } from '../../lib/cluster/aws/settled.ts'
+import {
+  loadRequestCheck,
+  refuseWrongRequests,
+} from '../../lib/cluster/aws/testing/check-request.ts'
 import type { FaultContext } from '../../lib/faults/fault.ts'
-import { Cluster } from '../../lib/kube/client/cluster.ts'
-import type { Zone } from '../../lib/model/target.ts'
-import { newRunId } from '../../lib/std/ids.ts'
-import { describeCluster } from '../../lib/targets/describe.ts'
-import { labTarget } from '../../lib/targets/lab.ts'
-import type { StartedTarget } from '../../lib/targets/target.ts'
-import { faultContextOf } from '../../lib/scenario/fault-context.ts'
-import type { PendingUndo } from '../../lib/run/journal.ts'
-import { leakScope } from '../../lib/undo/leaks/leak-scope.ts'
+import { Cluster } from '../../lib/cluster/kube/client/cluster.ts'
+import type { Zone } from '../../lib/base/model/target.ts'
+import { newRunId } from '../../lib/base/std/ids.ts'
+import { describeCluster } from '../../lib/cluster/targets/describe.ts'
+import { labTarget } from '../../lib/cluster/targets/lab.ts'
+import type { StartedTarget } from '../../lib/cluster/targets/target.ts'
+import { faultContextOf } from '../../lib/runner/scenario/fault-context.ts'
+import type { PendingUndo } from '../../lib/runner/run/journal.ts'
+import { leakScope } from '../../lib/runner/undo/leaks/leak-scope.ts'
 import {
   compareResourceSnapshots,
   settledLeaks,
   takeResourceSnapshot,
-} from '../../lib/undo/leaks/leaks.ts'
-import { createRun, type Run } from '../../lib/run/run.ts'
+} from '../../lib/runner/undo/leaks/leaks.ts'
+import { createRun, type Run } from '../../lib/runner/run/run.ts'
 import { restrictedKubeconfig, writeLabPolicy } from './restricted-access.ts'
-import { undoAll } from '../../lib/undo/undo.ts'
+import { undoAll } from '../../lib/runner/undo/undo.ts'
 
 const MAIN = join(import.meta.dirname, '../../lib/cli/main.ts')
 

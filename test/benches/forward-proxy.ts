@@ -2,8 +2,8 @@ import { once } from 'node:events'
 import { createServer as createHttpServer, request as httpRequest } from 'node:http'
 import { createServer as createHttpsServer } from 'node:https'
 import { type AddressInfo, connect, type Socket } from 'node:net'
-import { testCertificates } from '../../lib/driver/login/testing/test-certificates.ts'
-import { closeServer, listenOnLoopback } from '../../lib/std/testing/listen.ts'
+import { testCertificates } from '../../lib/traffic/driver/login/testing/test-certificates.ts'
+import { closeServer, listenOnLoopback } from '../../lib/base/std/testing/listen.ts'
 
 /**
  * A company's proxy: the only way to these hosts for a process without another route, because none

@@ -1,5 +1,5 @@
-import { Cluster } from '../../lib/kube/client/cluster.ts'
-import { RunLease } from '../../lib/run/run-lease.ts'
+import { Cluster } from '../../lib/cluster/kube/client/cluster.ts'
+import { RunLease } from '../../lib/runner/run/run-lease.ts'
 
 /**
  * Holds the Lease of a cluster in its own process, until it is killed or the Lease is lost.

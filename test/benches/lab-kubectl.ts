@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { buildArtifact } from '../../lib/driver/testing/build-artifact.ts'
+import { buildArtifact } from '../../lib/traffic/driver/testing/build-artifact.ts'
 
 let built: Promise<unknown> | undefined
 

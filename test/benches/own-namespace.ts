@@ -1,5 +1,5 @@
-import { type Cluster, orAbsent } from '../../lib/kube/client/cluster.ts'
-import { CONSENT } from '../../lib/model/safety-rules.ts'
+import { type Cluster, orAbsent } from '../../lib/cluster/kube/client/cluster.ts'
+import { CONSENT } from '../../lib/base/model/safety-rules.ts'
 
 /** Creates zonefall's own namespace unless it exists. On EKS, the file that `zonefall init` writes has it. */
 export async function createOwnNamespace({ core }: Cluster): Promise<void> {

@@ -1,6 +1,6 @@
 import type { V1StatefulSet } from '@kubernetes/client-node'
-import type { Cluster } from '../../lib/kube/client/cluster.ts'
-import { poll } from '../../lib/std/poll.ts'
+import type { Cluster } from '../../lib/cluster/kube/client/cluster.ts'
+import { poll } from '../../lib/base/std/poll.ts'
 
 export const NAMESPACE = 'default'
 /** A set of three pods, `probe-0` to `probe-2`. Each has its own zone and an EBS volume. */

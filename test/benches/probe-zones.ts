@@ -1,6 +1,6 @@
 import type { FaultContext } from '../../lib/faults/fault.ts'
 import type { InstanceParams } from '../../lib/faults/instance-plan.ts'
-import type { Zone } from '../../lib/model/target.ts'
+import type { Zone } from '../../lib/base/model/target.ts'
 
 /** The nodes of zones, as parameters of faults that hit instances. */
 export function nodesOf(...zones: readonly Zone[]): InstanceParams {

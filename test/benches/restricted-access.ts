@@ -2,10 +2,10 @@ import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { parse, parseAllDocuments, stringify } from 'yaml'
 import { z } from 'zod'
-import { accessPolicy } from '../../lib/aws/access-policy.ts'
-import { type Cluster, statusOf } from '../../lib/kube/client/cluster.ts'
-import { accessManifest } from '../../lib/preflight/rights/access-manifest.ts'
-import { INSTALL_ROOT } from '../../lib/std/installation.ts'
+import { accessPolicy } from '../../lib/cluster/aws/access-policy.ts'
+import { type Cluster, statusOf } from '../../lib/cluster/kube/client/cluster.ts'
+import { accessManifest } from '../../lib/runner/preflight/rights/access-manifest.ts'
+import { INSTALL_ROOT } from '../../lib/base/std/installation.ts'
 
 /** The lab's account, with the values that its EC2 reports too. */
 export const LAB = {

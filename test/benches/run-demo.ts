@@ -1,11 +1,11 @@
 import { join } from 'node:path'
-import { collectScenarios } from '../../lib/project/collect.ts'
-import { Interrupts } from '../../lib/supervisor/interrupts.ts'
-import { selectScenarios } from '../../lib/project/select.ts'
-import { superviseRun, type SuperviseResult } from '../../lib/supervisor/supervisor.ts'
-import { DEFAULT_RULES } from '../../lib/model/safety-rules.ts'
+import { collectScenarios } from '../../lib/runner/project/collect.ts'
+import { Interrupts } from '../../lib/runner/supervisor/interrupts.ts'
+import { selectScenarios } from '../../lib/runner/project/select.ts'
+import { superviseRun, type SuperviseResult } from '../../lib/runner/supervisor/supervisor.ts'
+import { DEFAULT_RULES } from '../../lib/base/model/safety-rules.ts'
 import { createReporter } from '../../lib/report/terminal.ts'
-import { eksTarget } from '../../lib/targets/eks.ts'
+import { eksTarget } from '../../lib/cluster/targets/eks.ts'
 import type { EksBench } from './eks-bench.ts'
 
 const ROOT = join(import.meta.dirname, '../project')

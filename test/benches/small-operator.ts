@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { KubernetesObject, V1PodSpec, V1StatefulSet } from '@kubernetes/client-node'
-import type { Cluster } from '../../lib/kube/client/cluster.ts'
-import { readManifests, shippedManifests } from '../../lib/project/manifests.ts'
-import { poll, until } from '../../lib/std/poll.ts'
+import type { Cluster } from '../../lib/cluster/kube/client/cluster.ts'
+import { readManifests, shippedManifests } from '../../lib/runner/project/manifests.ts'
+import { poll, until } from '../../lib/base/std/poll.ts'
 
 export const SMALL_POSTGRES = { apiVersion: 'example.com/v1', kind: 'SmallPostgres' } as const
 export const SMALL_PASSWORD = 'example-superuser-password'

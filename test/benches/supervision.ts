@@ -6,9 +6,9 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Readable } from 'node:stream'
 import { PatchStrategy, setHeaderOptions } from '@kubernetes/client-node'
-import type { TestApiServer } from '../../lib/kube/testing/api-server.ts'
-import { poll, until } from '../../lib/std/poll.ts'
-import type { RunOptions } from '../../lib/run/records.ts'
+import type { TestApiServer } from '../../lib/cluster/kube/testing/api-server.ts'
+import { poll, until } from '../../lib/base/std/poll.ts'
+import type { RunOptions } from '../../lib/runner/run/records.ts'
 
 /** A supervisor that runs in its own process. */
 export interface Supervised {

@@ -3,7 +3,7 @@ import { scenario } from '../../fixtures/index.ts'
 import { applyHooks, loadHooks } from '../../lib/databases/hooks.ts'
 import { readMembers } from '../../lib/databases/postgresql/patroni/members.ts'
 import { switchOverPatroni } from '../../lib/databases/postgresql/patroni/switch-over.ts'
-import type { ScenarioContext } from '../../lib/scenario/context.ts'
+import type { ScenarioContext } from '../../lib/runner/scenario/context.ts'
 
 /** Declares a scenario that makes each of three pods the primary in turn. */
 export function switchAround(): void {

@@ -1,4 +1,4 @@
-import { FUTURE_RUN_ID, matches, type PlannedCall } from '../../lib/plan/planned-calls.ts'
+import { FUTURE_RUN_ID, matches, type PlannedCall } from '../../lib/runner/plan/planned-calls.ts'
 
 /** A recorded call, in the same words as in a plan. */
 export type MadeCall = Pick<PlannedCall, 'api' | 'call' | 'targets'>

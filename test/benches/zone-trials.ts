@@ -1,15 +1,15 @@
-import type { Risk } from '../../lib/model/risk.ts'
+import type { Risk } from '../../lib/base/model/risk.ts'
 import {
   type ScenarioInfo,
   type ScenarioResult,
   scenarioResultSchema,
-} from '../../lib/model/scenario.ts'
-import type { RunSummary } from '../../lib/model/summary.ts'
-import type { ZoneTrial } from '../../lib/model/zone-trial.ts'
+} from '../../lib/base/model/scenario.ts'
+import type { RunSummary } from '../../lib/base/model/summary.ts'
+import type { ZoneTrial } from '../../lib/base/model/zone-trial.ts'
 import { samplePassed } from '../../lib/report/testing/sample.ts'
 import { decideExit } from '../../lib/verdict/run/exit-code.ts'
 import type { AnswerOptions } from '../../lib/verdict/run/zone-coverage.ts'
-import { answersOf } from '../../lib/results/answers.ts'
+import { answersOf } from '../../lib/runner/results/answers.ts'
 
 function faultOf(name: string): ZoneTrial['fault'] {
   if (name === 'link-cut') return 'zone-link-cut'

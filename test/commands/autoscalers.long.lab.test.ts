@@ -1,11 +1,11 @@
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
-import { Aws } from '../../lib/aws/aws.ts'
-import { CONSENT } from '../../lib/model/safety-rules.ts'
+import { Aws } from '../../lib/cluster/aws/aws.ts'
+import { CONSENT } from '../../lib/base/model/safety-rules.ts'
 import { type EksBench, startEksBench } from '../benches/eks-bench.ts'
 import { powerCut } from '../../lib/faults/power-cut.ts'
-import { changeNode } from '../../lib/kube/node-state.ts'
-import { zonesOf } from '../../lib/targets/describe.ts'
+import { changeNode } from '../../lib/cluster/kube/node-state.ts'
+import { zonesOf } from '../../lib/cluster/targets/describe.ts'
 import { runDemo } from '../benches/run-demo.ts'
 
 const ROOT = join(import.meta.dirname, '../autoscaled-project')

@@ -1,12 +1,12 @@
 import { join } from 'node:path'
 import { PatchStrategy, setHeaderOptions } from '@kubernetes/client-node'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
-import { Aws } from '../../lib/aws/aws.ts'
-import { launchLike, launchModelOf } from '../../lib/aws/launch.ts'
+import { Aws } from '../../lib/cluster/aws/aws.ts'
+import { launchLike, launchModelOf } from '../../lib/cluster/aws/launch.ts'
 import { type EksBench, startEksBench } from '../benches/eks-bench.ts'
-import { instanceIdOf, nodeProblems } from '../../lib/kube/node-state.ts'
+import { instanceIdOf, nodeProblems } from '../../lib/cluster/kube/node-state.ts'
 import { readTimeline } from '../../lib/report/records.ts'
-import { poll } from '../../lib/std/poll.ts'
+import { poll } from '../../lib/base/std/poll.ts'
 import { runDemo } from '../benches/run-demo.ts'
 
 /** A cluster with a node of another team, in a node group that the consent doesn't name. */

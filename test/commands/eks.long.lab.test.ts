@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest'
-import { readJournal } from '../../lib/run/journal.ts'
-import { RUN_FILES } from '../../lib/run/run.ts'
+import { readJournal } from '../../lib/runner/run/journal.ts'
+import { RUN_FILES } from '../../lib/runner/run/run.ts'
 import { type EksBench, startEksBench } from '../benches/eks-bench.ts'
 import { runDemo } from '../benches/run-demo.ts'
 

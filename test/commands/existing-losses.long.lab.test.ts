@@ -3,11 +3,11 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
-import { Cluster } from '../../lib/kube/client/cluster.ts'
-import { isPodReady } from '../../lib/kube/pod-state.ts'
-import { execInPod } from '../../lib/kube/streams/exec.ts'
-import { readManifests, shippedManifests } from '../../lib/project/manifests.ts'
-import { labTarget } from '../../lib/targets/lab.ts'
+import { Cluster } from '../../lib/cluster/kube/client/cluster.ts'
+import { isPodReady } from '../../lib/cluster/kube/pod-state.ts'
+import { execInPod } from '../../lib/cluster/kube/streams/exec.ts'
+import { readManifests, shippedManifests } from '../../lib/runner/project/manifests.ts'
+import { labTarget } from '../../lib/cluster/targets/lab.ts'
 
 /** `shop/valkey` would lose its keys in an outage. `safe/valkey` has Sentinel and persistence. */
 const name = `${process.env['ZONEFALL_LAB'] ?? 'test'}-loss`

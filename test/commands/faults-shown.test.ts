@@ -1,11 +1,11 @@
 import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
 import { expect, test, vi } from 'vitest'
-import { loadPrices } from '../../lib/plan/cost/prices.ts'
-import { collectScenarios } from '../../lib/project/collect.ts'
-import { consentManifest, readConsent } from '../../lib/preflight/consent.ts'
-import { FAULT_NAMES, TIERS } from '../../lib/model/scenario.ts'
-import { makePlan } from '../../lib/plan/make-plan.ts'
+import { loadPrices } from '../../lib/runner/plan/cost/prices.ts'
+import { collectScenarios } from '../../lib/runner/project/collect.ts'
+import { consentManifest, readConsent } from '../../lib/runner/preflight/consent.ts'
+import { FAULT_NAMES, TIERS } from '../../lib/base/model/scenario.ts'
+import { makePlan } from '../../lib/runner/plan/make-plan.ts'
 
 /**
  * The texts and data about faults that people and programs read. `npx vitest run

@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { $ } from 'zx'
-import { INSTALL_ROOT, ownModule } from '../../lib/std/installation.ts'
-import { needsTool } from '../../lib/std/testing/needs-tool.ts'
+import { INSTALL_ROOT, ownModule } from '../../lib/base/std/installation.ts'
+import { needsTool } from '../../lib/base/std/testing/needs-tool.ts'
 
 const PAGE = readFileSync(join(INSTALL_ROOT, 'docs/getting-started.md'), 'utf8')
 

@@ -3,15 +3,15 @@ import { cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } fr
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
-import { loadManifests } from '../../lib/manifests/manifests.ts'
-import { guessFilter } from '../../lib/project/guess-filter.ts'
+import { loadManifests } from '../../lib/cluster/manifests/manifests.ts'
+import { guessFilter } from '../../lib/runner/project/guess-filter.ts'
 import { samplePassed } from '../../lib/report/testing/sample.ts'
 import { writeReports } from '../../lib/report/write.ts'
 import { completionScript } from '../../lib/cli/completion.ts'
 import { gatherManifests, refusePathFilters } from '../../lib/cli/gather-manifests.ts'
 import { readHabits } from '../../lib/cli/habits.ts'
 import { makeProgram } from '../../lib/cli/program.ts'
-import { needsTool } from '../../lib/std/testing/needs-tool.ts'
+import { needsTool } from '../../lib/base/std/testing/needs-tool.ts'
 
 const DB = join(import.meta.dirname, '../../manifests/cassandra')
 const dir = mkdtempSync(join(tmpdir(), 'zonefall-habits-'))

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { runOn } from '../../lib/migrate/instance-shell.ts'
-import { budgetMs } from '../../lib/std/budgets.ts'
+import { budgetMs } from '../../lib/base/std/budgets.ts'
 import { MigrationBench, NAMESPACE } from '../benches/migration-bench.ts'
 
 /**

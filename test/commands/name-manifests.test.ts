@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, test, vi } from 'vitest'
 import { turn } from '../benches/zone-trials.ts'
-import { shippedManifests, UNNAMED } from '../../lib/project/manifests.ts'
-import { checkManifests, nameManifests } from '../../lib/plan/check-options.ts'
+import { shippedManifests, UNNAMED } from '../../lib/runner/project/manifests.ts'
+import { checkManifests, nameManifests } from '../../lib/runner/plan/check-options.ts'
 
 test("settings under the database's name are not silently ignored for another setup", async () => {
   const path = shippedManifests('patroni')

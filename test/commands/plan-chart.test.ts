@@ -2,8 +2,8 @@ import { spawnSync } from 'node:child_process'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { repositoryOf } from '../../lib/manifests/testing/repository.ts'
-import { needsTool } from '../../lib/std/testing/needs-tool.ts'
+import { repositoryOf } from '../../lib/cluster/manifests/testing/repository.ts'
+import { needsTool } from '../../lib/base/std/testing/needs-tool.ts'
 
 const ROOT = join(import.meta.dirname, '../..')
 

@@ -1,9 +1,9 @@
 import { beforeEach, expect, test, vi } from 'vitest'
 import { planText } from '../../lib/cli/plan.ts'
-import { scenarioOptionsSchema } from '../../lib/model/scenario.ts'
-import { loadPrices } from '../../lib/plan/cost/prices.ts'
-import { makePlan } from '../../lib/plan/make-plan.ts'
-import { judgeScenarios } from '../../lib/plan/runs-where.ts'
+import { scenarioOptionsSchema } from '../../lib/base/model/scenario.ts'
+import { loadPrices } from '../../lib/runner/plan/cost/prices.ts'
+import { makePlan } from '../../lib/runner/plan/make-plan.ts'
+import { judgeScenarios } from '../../lib/runner/plan/runs-where.ts'
 
 beforeEach(() => {
   vi.stubEnv('ZONEFALL_LAB', 'never-up')

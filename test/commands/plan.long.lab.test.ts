@@ -4,26 +4,26 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
 import { z } from 'zod'
-import { Aws } from '../../lib/aws/aws.ts'
+import { Aws } from '../../lib/cluster/aws/aws.ts'
 import {
   isReading,
   type RecordedAwsCall,
   type RecordingAwsProxy,
   startRecordingAwsProxy,
-} from '../../lib/aws/testing/recording-proxy.ts'
-import { loadPrices } from '../../lib/plan/cost/prices.ts'
-import { collectScenarios } from '../../lib/project/collect.ts'
-import { Interrupts } from '../../lib/supervisor/interrupts.ts'
-import { MADE_BY_THE_RUN } from '../../lib/plan/planned-calls.ts'
-import { selectScenarios } from '../../lib/project/select.ts'
-import { superviseRun } from '../../lib/supervisor/supervisor.ts'
+} from '../../lib/cluster/aws/testing/recording-proxy.ts'
+import { loadPrices } from '../../lib/runner/plan/cost/prices.ts'
+import { collectScenarios } from '../../lib/runner/project/collect.ts'
+import { Interrupts } from '../../lib/runner/supervisor/interrupts.ts'
+import { MADE_BY_THE_RUN } from '../../lib/runner/plan/planned-calls.ts'
+import { selectScenarios } from '../../lib/runner/project/select.ts'
+import { superviseRun } from '../../lib/runner/supervisor/supervisor.ts'
 import { type MadeCall, unplannedCalls, withRunId } from '../benches/unplanned-calls.ts'
-import { Cluster } from '../../lib/kube/client/cluster.ts'
-import { RUN_LABEL } from '../../lib/model/run-label.ts'
+import { Cluster } from '../../lib/cluster/kube/client/cluster.ts'
+import { RUN_LABEL } from '../../lib/base/model/run-label.ts'
 import { createReporter } from '../../lib/report/terminal.ts'
-import { labTarget } from '../../lib/targets/lab.ts'
-import type { StartedTarget, Target } from '../../lib/targets/target.ts'
-import { makePlan } from '../../lib/plan/make-plan.ts'
+import { labTarget } from '../../lib/cluster/targets/lab.ts'
+import type { StartedTarget, Target } from '../../lib/cluster/targets/target.ts'
+import { makePlan } from '../../lib/runner/plan/make-plan.ts'
 
 /**
  * A run of nearly every fault, with the calls that it made as both APIs saw them: the API server by

@@ -1,15 +1,15 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
-import { Aws } from '../../lib/aws/aws.ts'
-import { awaitStates, startStopped, stopInstances } from '../../lib/aws/instances.ts'
+import { Aws } from '../../lib/cluster/aws/aws.ts'
+import { awaitStates, startStopped, stopInstances } from '../../lib/cluster/aws/instances.ts'
 import {
   awaitNodesUsable,
   instanceIdOf,
   isNodeReady,
   readNodes,
-} from '../../lib/kube/node-state.ts'
-import { CONSENT } from '../../lib/model/safety-rules.ts'
-import { until } from '../../lib/std/poll.ts'
+} from '../../lib/cluster/kube/node-state.ts'
+import { CONSENT } from '../../lib/base/model/safety-rules.ts'
+import { until } from '../../lib/base/std/poll.ts'
 import { type EksBench, startEksBench } from '../benches/eks-bench.ts'
 
 /** A cluster as eksctl makes it by default: public subnets, and two interfaces on each node. */

@@ -2,13 +2,16 @@ import { spawnSync } from 'node:child_process'
 import { readFile, writeFile } from 'node:fs/promises'
 import { basename, join } from 'node:path'
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest'
-import { collectScenarios } from '../../lib/project/collect.ts'
-import { INSTALL_ROOT } from '../../lib/std/installation.ts'
+import { collectScenarios } from '../../lib/runner/project/collect.ts'
+import { INSTALL_ROOT } from '../../lib/base/std/installation.ts'
 import { Supervision } from '../benches/supervision.ts'
-import { startThreeZoneApiServer, type TestApiServer } from '../../lib/kube/testing/api-server.ts'
-import type { RunSummary } from '../../lib/model/summary.ts'
+import {
+  startThreeZoneApiServer,
+  type TestApiServer,
+} from '../../lib/cluster/kube/testing/api-server.ts'
+import type { RunSummary } from '../../lib/base/model/summary.ts'
 import { readRun } from '../../lib/report/read-run.ts'
-import { chooseRun, type RunRequest } from '../../lib/plan/choose-run.ts'
+import { chooseRun, type RunRequest } from '../../lib/runner/plan/choose-run.ts'
 
 const known = await collectScenarios(join(INSTALL_ROOT, 'test/project'))
 

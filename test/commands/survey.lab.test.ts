@@ -6,11 +6,14 @@ import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { PatchStrategy, setHeaderOptions } from '@kubernetes/client-node'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { Cluster } from '../../lib/kube/client/cluster.ts'
-import { startThreeZoneApiServer, type TestApiServer } from '../../lib/kube/testing/api-server.ts'
-import { readRisks } from '../../lib/rules/read-risks.ts'
-import { readCluster } from '../../lib/topology/read-cluster.ts'
-import { until } from '../../lib/std/poll.ts'
+import { Cluster } from '../../lib/cluster/kube/client/cluster.ts'
+import {
+  startThreeZoneApiServer,
+  type TestApiServer,
+} from '../../lib/cluster/kube/testing/api-server.ts'
+import { readRisks } from '../../lib/discovery/rules/read-risks.ts'
+import { readCluster } from '../../lib/discovery/topology/read-cluster.ts'
+import { until } from '../../lib/base/std/poll.ts'
 
 /** `zonefall survey` against a real API server, as users who may list a few kinds and nothing else. */
 let api: TestApiServer

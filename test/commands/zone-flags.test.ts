@@ -1,9 +1,13 @@
 import { expect, test } from 'vitest'
 import { turn } from '../benches/zone-trials.ts'
-import { fitToZones } from '../../lib/project/zone-turns.ts'
-import { estimateRunTime } from '../../lib/model/run-time.ts'
-import type { ScenarioInfo } from '../../lib/model/scenario.ts'
-import { type Choice, chooseScenarios, type Params } from '../../lib/plan/choose-scenarios.ts'
+import { fitToZones } from '../../lib/runner/project/zone-turns.ts'
+import { estimateRunTime } from '../../lib/base/model/run-time.ts'
+import type { ScenarioInfo } from '../../lib/base/model/scenario.ts'
+import {
+  type Choice,
+  chooseScenarios,
+  type Params,
+} from '../../lib/runner/plan/choose-scenarios.ts'
 import { holdTime } from '../../lib/cli/options.ts'
 
 const trials = ['outage-1', 'outage-2', 'outage-3', 'outage-4', 'partition'].map(turn)

@@ -2,9 +2,9 @@ import { spawn } from 'node:child_process'
 import { appendFileSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { z } from 'zod'
-import { NdjsonAppender } from '../../lib/std/ndjson.ts'
-import { journalEntrySchema } from '../../lib/model/journal.ts'
-import { RUN_FILES } from '../../lib/run/run.ts'
+import { NdjsonAppender } from '../../lib/base/std/ndjson.ts'
+import { journalEntrySchema } from '../../lib/base/model/journal.ts'
+import { RUN_FILES } from '../../lib/runner/run/run.ts'
 
 /**
  * The step at which a process is killed: a number from 1, or its text. If absent, none is killed.

@@ -1,6 +1,6 @@
 import { type ActiveFault, cause } from '../../lib/faults/active-fault.ts'
 import type { AnyFault, FaultContext } from '../../lib/faults/fault.ts'
-import type { Zone } from '../../lib/model/target.ts'
+import type { Zone } from '../../lib/base/model/target.ts'
 import { nodesOf, podIn } from '../benches/probe-zones.ts'
 
 /** The place where a fault is tried: three zones, each with a pod of the probe set. */

@@ -1,7 +1,7 @@
 import type { AnyFault } from '../../lib/faults/fault.ts'
 import { frozenZone } from '../../lib/faults/frozen-nodes.ts'
 import { FAULTS } from '../../lib/faults/index.ts'
-import type { Undo } from '../../lib/model/journal.ts'
+import type { Undo } from '../../lib/base/model/journal.ts'
 
 /**
  * The zones of the crash test. The instance of `kept` goes on running, the one of `dark` loses its

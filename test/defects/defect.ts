@@ -1,6 +1,6 @@
-import type { Seams } from '../../lib/scenario/seams.ts'
+import type { Seams } from '../../lib/runner/scenario/seams.ts'
 import type { DatabaseSeams } from '../../lib/databases/seams.ts'
-import type { ScenarioContext } from '../../lib/scenario/context.ts'
+import type { ScenarioContext } from '../../lib/runner/scenario/context.ts'
 
 /** The failure that a planted defect must cause in its scenario. */
 export interface ExpectedRed {

@@ -1,10 +1,10 @@
 import type { FaultContext, FaultEffect, FaultPlan } from '../../lib/faults/fault.ts'
 import { refuseLaunches, zoneOutage } from '../../lib/faults/zone-outage.ts'
-import { awaitNodesUsable } from '../../lib/kube/node-state.ts'
-import { InconclusiveError } from '../../lib/model/errors.ts'
-import { randomLetters } from '../../lib/std/ids.ts'
-import type { ScenarioContext } from '../../lib/scenario/context.ts'
-import { instancesOf } from '../../lib/scenario/faults/fault-zones.ts'
+import { awaitNodesUsable } from '../../lib/cluster/kube/node-state.ts'
+import { InconclusiveError } from '../../lib/base/model/errors.ts'
+import { randomLetters } from '../../lib/base/std/ids.ts'
+import type { ScenarioContext } from '../../lib/runner/scenario/context.ts'
+import { instancesOf } from '../../lib/runner/scenario/faults/fault-zones.ts'
 
 /** Pretends that a fault was injected, and does nothing. */
 export function injectNothing<Effect>(): Promise<Effect> {

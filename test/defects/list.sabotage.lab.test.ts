@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { z } from 'zod'
-import { INSTALL_ROOT } from '../../lib/std/installation.ts'
+import { INSTALL_ROOT } from '../../lib/base/std/installation.ts'
 import type { ExpectedRed } from './defect.ts'
 import { DEFECT_RUNS, DEFECTS } from './list.ts'
 

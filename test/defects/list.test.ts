@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest'
-import { loadManifests } from '../../lib/manifests/manifests.ts'
-import { collectScenarios, fileStem } from '../../lib/project/collect.ts'
-import { INSTALL_ROOT } from '../../lib/std/installation.ts'
+import { loadManifests } from '../../lib/cluster/manifests/manifests.ts'
+import { collectScenarios, fileStem } from '../../lib/runner/project/collect.ts'
+import { INSTALL_ROOT } from '../../lib/base/std/installation.ts'
 import { DEFECT_RUNS, DEFECTS, sabotageSeams } from './list.ts'
 import { loadSeams } from '../../fixtures/load-seams.ts'
-import { NO_SABOTAGE } from '../../lib/scenario/seams.ts'
+import { NO_SABOTAGE } from '../../lib/runner/scenario/seams.ts'
 import { databaseSeams } from '../../lib/databases/seams.ts'
 
 /** Collected once, because a file that was already imported declares nothing any more. */

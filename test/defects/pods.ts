@@ -2,8 +2,8 @@ import { setTimeout } from 'node:timers/promises'
 import { cause } from '../../lib/faults/active-fault.ts'
 import type { FaultEffect, FaultPlan } from '../../lib/faults/fault.ts'
 import { pauseProcess } from '../../lib/faults/pause-process.ts'
-import { servedLimits } from '../../lib/scenario/clients/clients-limits.ts'
-import type { ScenarioContext, ScenarioPod } from '../../lib/scenario/context.ts'
+import { servedLimits } from '../../lib/runner/scenario/clients/clients-limits.ts'
+import type { ScenarioContext, ScenarioPod } from '../../lib/runner/scenario/context.ts'
 
 /** Deletes a pod without waiting for its kubelet, which could not report that the pod has ended. */
 export async function deleteByForce({

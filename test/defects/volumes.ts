@@ -1,19 +1,19 @@
-import type { ManifestObject } from '../../lib/manifests/manifest-object.ts'
+import type { ManifestObject } from '../../lib/cluster/manifests/manifest-object.ts'
 import {
   PatchStrategy,
   setHeaderOptions,
   type V1PersistentVolume,
   type V1PersistentVolumeClaim,
 } from '@kubernetes/client-node'
-import { deletionOf } from '../../lib/kube/changes.ts'
-import { orAbsent } from '../../lib/kube/client/cluster.ts'
-import { podsOf } from '../../lib/manifests/workload/workload.ts'
-import { InconclusiveError } from '../../lib/model/errors.ts'
-import { randomLetters } from '../../lib/std/ids.ts'
-import { until } from '../../lib/std/poll.ts'
-import type { ScenarioContext, ScenarioPod } from '../../lib/scenario/context.ts'
-import type { OwnDeployment } from '../../lib/scenario/deployment/ownership.ts'
-import { scaleDeployment } from '../../lib/scenario/deployment/scale.ts'
+import { deletionOf } from '../../lib/cluster/kube/changes.ts'
+import { orAbsent } from '../../lib/cluster/kube/client/cluster.ts'
+import { podsOf } from '../../lib/cluster/manifests/workload/workload.ts'
+import { InconclusiveError } from '../../lib/base/model/errors.ts'
+import { randomLetters } from '../../lib/base/std/ids.ts'
+import { until } from '../../lib/base/std/poll.ts'
+import type { ScenarioContext, ScenarioPod } from '../../lib/runner/scenario/context.ts'
+import type { OwnDeployment } from '../../lib/runner/scenario/deployment/ownership.ts'
+import { scaleDeployment } from '../../lib/runner/scenario/deployment/scale.ts'
 
 const MERGE_PATCH = setHeaderOptions('Content-Type', PatchStrategy.MergePatch)
 

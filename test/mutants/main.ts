@@ -3,7 +3,7 @@ import { mkdtempDisposable, readFile, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join, relative } from 'node:path'
 import { startVitest } from 'vitest/node'
-import { INSTALL_ROOT } from '../../lib/std/installation.ts'
+import { INSTALL_ROOT } from '../../lib/base/std/installation.ts'
 import { findMutants, instrument, type Mutant } from './find-mutants.ts'
 
 /**
@@ -11,7 +11,7 @@ import { findMutants, instrument, type Mutant } from './find-mutants.ts'
  * turn red. A filter is a part of a source's path.
  */
 
-const VERDICT = ['lib/{verdict,checkers}/**/*.ts', 'lib/**/plan-trial{,.test}.ts']
+const VERDICT = ['lib/verdict/**/*.ts', 'lib/**/plan-trial{,.test}.ts']
 
 const filters = process.argv.slice(2)
 const files = globSync(VERDICT, { cwd: INSTALL_ROOT, exclude: ['**/testing/**'] }).toSorted()

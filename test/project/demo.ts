@@ -1,8 +1,12 @@
-import { slug } from '../../lib/std/ids.ts'
-import { declareScenario } from '../../lib/project/collect.ts'
-import { conductScenario, type ScenarioControl, tearDownFile } from '../../lib/worker/conduct.ts'
-import { openRun, runOfFile } from '../../lib/run/run.ts'
-import type { ScenarioOptions } from '../../lib/model/scenario.ts'
+import { slug } from '../../lib/base/std/ids.ts'
+import { declareScenario } from '../../lib/runner/project/collect.ts'
+import {
+  conductScenario,
+  type ScenarioControl,
+  tearDownFile,
+} from '../../lib/runner/worker/conduct.ts'
+import { openRun, runOfFile } from '../../lib/runner/run/run.ts'
+import type { ScenarioOptions } from '../../lib/base/model/scenario.ts'
 
 /**
  * Declares a scenario for the supervisor's tests. It does the same as fixtures, but without them.

@@ -1,10 +1,10 @@
 import type { FaultContext } from '../../lib/faults/fault.ts'
-import { applyObjects } from '../../lib/manifests/apply.ts'
-import { loadManifests } from '../../lib/manifests/manifests.ts'
-import { isPodReady } from '../../lib/kube/pod-state.ts'
-import { until } from '../../lib/std/poll.ts'
-import type { ScenarioControl } from '../../lib/worker/conduct.ts'
-import { placeManifests } from '../../lib/manifests/transform/place-manifests.ts'
+import { applyObjects } from '../../lib/cluster/manifests/apply.ts'
+import { loadManifests } from '../../lib/cluster/manifests/manifests.ts'
+import { isPodReady } from '../../lib/cluster/kube/pod-state.ts'
+import { until } from '../../lib/base/std/poll.ts'
+import type { ScenarioControl } from '../../lib/runner/worker/conduct.ts'
+import { placeManifests } from '../../lib/cluster/manifests/transform/place-manifests.ts'
 
 /**
  * Deploys the set of `manifests/cassandra.yaml`, which starts quickly, and waits until it exists.

@@ -2,12 +2,15 @@ import { cp, mkdtempDisposable, readFile, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { INSTALL_ROOT } from '../../lib/std/installation.ts'
-import { findInterruptedRuns, recoverRun } from '../../lib/supervisor/recover.ts'
-import { readRunFile } from '../../lib/run/run.ts'
-import { startThreeZoneApiServer, type TestApiServer } from '../../lib/kube/testing/api-server.ts'
+import { INSTALL_ROOT } from '../../lib/base/std/installation.ts'
+import { findInterruptedRuns, recoverRun } from '../../lib/runner/supervisor/recover.ts'
+import { readRunFile } from '../../lib/runner/run/run.ts'
+import {
+  startThreeZoneApiServer,
+  type TestApiServer,
+} from '../../lib/cluster/kube/testing/api-server.ts'
 import { readRun } from '../../lib/report/read-run.ts'
-import { describeCluster } from '../../lib/targets/describe.ts'
+import { describeCluster } from '../../lib/cluster/targets/describe.ts'
 import { RELEASED, releasedLines, releases } from './surface.ts'
 import { needsCluster, printedOnCluster } from './surface/printed.ts'
 

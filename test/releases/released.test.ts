@@ -2,9 +2,9 @@ import { mkdir, mkdtempDisposable, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, test, vi } from 'vitest'
-import { collectScenarios } from '../../lib/project/collect.ts'
-import { INSTALL_ROOT } from '../../lib/std/installation.ts'
-import { selectScenarios } from '../../lib/project/select.ts'
+import { collectScenarios } from '../../lib/runner/project/collect.ts'
+import { INSTALL_ROOT } from '../../lib/base/std/installation.ts'
+import { selectScenarios } from '../../lib/runner/project/select.ts'
 import { compareRuns } from '../../lib/report/compare.ts'
 import { readRun } from '../../lib/report/read-run.ts'
 import { RELEASED, releasedLines } from './surface.ts'
@@ -15,7 +15,7 @@ import { possibleRisksOf, rulesOf } from './surface/rule-ids.ts'
 
 /**
  * What was released keeps working. record-release.ts wrote the list, and it may only grow: if this
- * test fails, add an alias to lib/model/aliases.ts. The compiler holds the fixtures and the fields
+ * test fails, add an alias to lib/base/model/aliases.ts. The compiler holds the fixtures and the fields
  * of exported types, in fixtures/testing/released.ts.
  */
 

@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest'
-import { risksOfLosses } from '../../lib/preflight/judges/losses.ts'
+import { risksOfLosses } from '../../lib/runner/preflight/judges/losses.ts'
 import { readRecording, type Recording } from './recording.ts'
 import { replay } from './replay.ts'
 import { INSPECT, PATRONI } from './tap-servers.ts'

@@ -1,6 +1,6 @@
 import { createServer } from 'node:http'
 import type { KubernetesObject } from '@kubernetes/client-node'
-import { TcpListener } from '../../lib/std/tcp-listener.ts'
+import { TcpListener } from '../../lib/base/std/tcp-listener.ts'
 import { KINDS } from './kinds.ts'
 import type { Moment } from './recording.ts'
 import { PATRONI } from './tap-servers.ts'

@@ -1,8 +1,8 @@
 import { mock } from 'node:test'
 import { CqlError, PodSession } from '../../lib/databases/cassandra/driver/pod-session.ts'
 import { PodConnection, type SqlDriver } from '../../lib/databases/sql/pod-connection.ts'
-import { PodPortForward } from '../../lib/kube/streams/port-forward.ts'
-import type { Connection, Driver } from '../../lib/model/driver.ts'
+import { PodPortForward } from '../../lib/cluster/kube/streams/port-forward.ts'
+import type { Connection, Driver } from '../../lib/base/model/driver.ts'
 
 /** Gets the answer to a question: from the server, or from a recording. */
 export type Ask = <Answer>(question: string, live: () => Promise<Answer>) => Promise<Answer>

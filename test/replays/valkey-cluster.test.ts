@@ -1,6 +1,6 @@
 import { assert, expect, test, vi } from 'vitest'
 import type { ClusterNode, Details } from '../../lib/databases/valkey-cluster/shards.ts'
-import type { ZoneLossAnswer } from '../../lib/model/summary.ts'
+import type { ZoneLossAnswer } from '../../lib/base/model/summary.ts'
 import { type Moment, readRecording, type RecordedTrial } from './recording.ts'
 import { replay } from './replay.ts'
 

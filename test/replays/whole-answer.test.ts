@@ -1,6 +1,6 @@
 import type { V1Pod } from '@kubernetes/client-node'
 import { expect, test, vi } from 'vitest'
-import type { OperationRecord } from '../../lib/model/operation.ts'
+import type { OperationRecord } from '../../lib/base/model/operation.ts'
 import { TrialHistory } from '../../lib/verdict/trial/trial-history.ts'
 import { readRecording } from './recording.ts'
 import { type ChangeSite, replay } from './replay.ts'

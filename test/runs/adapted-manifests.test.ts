@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest'
-import { withLabClass } from '../../lib/manifests/transform/lab-class.ts'
-import { neededObjects } from '../../lib/preflight/secrets/needed-secrets.ts'
-import { placeManifests } from '../../lib/manifests/transform/place-manifests.ts'
-import { adaptForTest } from '../../lib/manifests/adapt/for-test.ts'
-import { OPEN_PORTS } from '../../lib/manifests/isolation-policy.ts'
-import { assessCluster } from '../../lib/survey/assess.ts'
-import { viewOfObjects } from '../../lib/topology/view-of-objects.ts'
-import { cluster, object, servers } from '../../lib/recognition/testing/objects.ts'
+import { withLabClass } from '../../lib/cluster/manifests/transform/lab-class.ts'
+import { neededObjects } from '../../lib/runner/preflight/secrets/needed-secrets.ts'
+import { placeManifests } from '../../lib/cluster/manifests/transform/place-manifests.ts'
+import { adaptForTest } from '../../lib/cluster/manifests/adapt/for-test.ts'
+import { OPEN_PORTS } from '../../lib/cluster/manifests/isolation-policy.ts'
+import { assessCluster } from '../../lib/discovery/survey/assess.ts'
+import { viewOfObjects } from '../../lib/discovery/topology/view-of-objects.ts'
+import { cluster, object, servers } from '../../lib/discovery/recognition/testing/objects.ts'
 
 test('monitoring and backups are left out, and each is named', () => {
   const kept = [...cluster(''), ...object('batch/v1', 'CronJob', 'vacuum')]

@@ -1,16 +1,16 @@
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { cassandraAccess } from '../../lib/databases/cassandra/driver/access.ts'
 import { cassandraFacts } from '../../lib/databases/cassandra/facts.ts'
-import { AgentFleet, type FleetOptions } from '../../lib/agent/remote/fleet.ts'
+import { AgentFleet, type FleetOptions } from '../../lib/traffic/agent/remote/fleet.ts'
 import { cause } from '../../lib/faults/active-fault.ts'
 import { killProcess } from '../../lib/faults/kill-process.ts'
 import { zonePartition } from '../../lib/faults/zone-partition.ts'
-import { Cluster } from '../../lib/kube/client/cluster.ts'
-import type { OperationRecord, Schedule } from '../../lib/model/operation.ts'
-import { poll, until } from '../../lib/std/poll.ts'
-import { availabilitySchedules } from '../../lib/workloads/availability.ts'
+import { Cluster } from '../../lib/cluster/kube/client/cluster.ts'
+import type { OperationRecord, Schedule } from '../../lib/base/model/operation.ts'
+import { poll, until } from '../../lib/base/std/poll.ts'
+import { availabilitySchedules } from '../../lib/traffic/workloads/availability.ts'
 import { type BenchRun, FaultBench } from '../benches/fault-bench.ts'
-import { undoAll } from '../../lib/undo/undo.ts'
+import { undoAll } from '../../lib/runner/undo/undo.ts'
 
 /**
  * Agents in pods of real zones, without a database. Every operation is refused, but every one must

@@ -1,11 +1,14 @@
 import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest'
-import { startThreeZoneApiServer, type TestApiServer } from '../../lib/kube/testing/api-server.ts'
-import { fileStem } from '../../lib/project/collect.ts'
+import {
+  startThreeZoneApiServer,
+  type TestApiServer,
+} from '../../lib/cluster/kube/testing/api-server.ts'
+import { fileStem } from '../../lib/runner/project/collect.ts'
 import { readRun } from '../../lib/report/read-run.ts'
 import { readTimeline } from '../../lib/report/records.ts'
-import { poll } from '../../lib/std/poll.ts'
-import { processesWithEnv } from '../../lib/std/process-identity.ts'
+import { poll } from '../../lib/base/std/poll.ts'
+import { processesWithEnv } from '../../lib/base/std/process-identity.ts'
 import { STANDS } from '../project/beside.ts'
 import { type Supervised, Supervision } from '../benches/supervision.ts'
 

@@ -9,19 +9,22 @@ import {
 } from '@kubernetes/client-node'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { cassandra } from '../../lib/databases/cassandra/database.ts'
-import { Journal } from '../../lib/run/journal.ts'
-import { placeManifests } from '../../lib/manifests/transform/place-manifests.ts'
-import { Timeline } from '../../lib/run/timeline.ts'
-import { undoAll } from '../../lib/undo/undo.ts'
+import { Journal } from '../../lib/runner/run/journal.ts'
+import { placeManifests } from '../../lib/cluster/manifests/transform/place-manifests.ts'
+import { Timeline } from '../../lib/runner/run/timeline.ts'
+import { undoAll } from '../../lib/runner/undo/undo.ts'
 import { drainZone } from '../../lib/faults/drain-zone.ts'
-import { applyObjects } from '../../lib/manifests/apply.ts'
-import { parseManifests } from '../../lib/manifests/manifests.ts'
-import { startTestApiServer, type TestApiServer } from '../../lib/kube/testing/api-server.ts'
-import { findWorkload, podsOf } from '../../lib/manifests/workload/workload.ts'
-import { DATABASE_ROLE, ROLE_LABEL } from '../../lib/model/run-label.ts'
-import { awaitCompanions } from '../../lib/scenario/deployment/await-companions.ts'
-import { companionsOf, findUnready } from '../../lib/scenario/deployment/companions.ts'
-import { Deployment } from '../../lib/scenario/deployment/deployment.ts'
+import { applyObjects } from '../../lib/cluster/manifests/apply.ts'
+import { parseManifests } from '../../lib/cluster/manifests/manifests.ts'
+import {
+  startTestApiServer,
+  type TestApiServer,
+} from '../../lib/cluster/kube/testing/api-server.ts'
+import { findWorkload, podsOf } from '../../lib/cluster/manifests/workload/workload.ts'
+import { DATABASE_ROLE, ROLE_LABEL } from '../../lib/base/model/run-label.ts'
+import { awaitCompanions } from '../../lib/runner/scenario/deployment/await-companions.ts'
+import { companionsOf, findUnready } from '../../lib/runner/scenario/deployment/companions.ts'
+import { Deployment } from '../../lib/runner/scenario/deployment/deployment.ts'
 
 const CONTROLLERS = [
   'job',

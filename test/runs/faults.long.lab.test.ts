@@ -1,15 +1,15 @@
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
-import { REPLACING_PROCESSES, suspendedProcesses } from '../../lib/aws/auto-scaling.ts'
+import { REPLACING_PROCESSES, suspendedProcesses } from '../../lib/cluster/aws/auto-scaling.ts'
 import { cause } from '../../lib/faults/active-fault.ts'
 import { FAULTS } from '../../lib/faults/index.ts'
 import type { InstanceParams } from '../../lib/faults/instance-plan.ts'
-import { orAbsent } from '../../lib/kube/client/cluster.ts'
-import type { Zone } from '../../lib/model/target.ts'
-import { until } from '../../lib/std/poll.ts'
+import { orAbsent } from '../../lib/cluster/kube/client/cluster.ts'
+import type { Zone } from '../../lib/base/model/target.ts'
+import { until } from '../../lib/base/std/poll.ts'
 import { FaultBench } from '../benches/fault-bench.ts'
 import { CONTAINERS, deployProbeSet, NAMESPACE, probeSetReady } from '../benches/probe-set.ts'
 import * as probeZones from '../benches/probe-zones.ts'
-import { undoAll } from '../../lib/undo/undo.ts'
+import { undoAll } from '../../lib/runner/undo/undo.ts'
 
 /**
  * Tests every fault once: it is planned, injected, seen by another source, and undone. A process

@@ -1,11 +1,14 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest'
-import { orAbsent } from '../../lib/kube/client/cluster.ts'
-import { startThreeZoneApiServer, type TestApiServer } from '../../lib/kube/testing/api-server.ts'
+import { orAbsent } from '../../lib/cluster/kube/client/cluster.ts'
+import {
+  startThreeZoneApiServer,
+  type TestApiServer,
+} from '../../lib/cluster/kube/testing/api-server.ts'
 import { readRun } from '../../lib/report/read-run.ts'
-import { until } from '../../lib/std/poll.ts'
-import { findInterruptedRuns, recoverRun } from '../../lib/supervisor/recover.ts'
+import { until } from '../../lib/base/std/poll.ts'
+import { findInterruptedRuns, recoverRun } from '../../lib/runner/supervisor/recover.ts'
 import { CTRL_C, heard, Supervision } from '../benches/supervision.ts'
 
 /**

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
-import { Aws } from '../../lib/aws/aws.ts'
-import { describeState, stopInstances } from '../../lib/aws/instances.ts'
+import { Aws } from '../../lib/cluster/aws/aws.ts'
+import { describeState, stopInstances } from '../../lib/cluster/aws/instances.ts'
 import { judgeKeys as judgeCopies } from '../../lib/migrate/judge-keys.ts'
-import { judgeKeys } from '../../lib/preflight/read-account.ts'
+import { judgeKeys } from '../../lib/runner/preflight/read-account.ts'
 import { startSimulatedAccount } from '../benches/simulated-account.ts'
 
 const KEY = 'arn:aws:kms:us-east-1:123456789012:key/1234abcd-12ab-34cd-56ef-1234567890ab'

@@ -5,14 +5,14 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { PodSession } from '../../lib/databases/cassandra/driver/pod-session.ts'
-import type { DatabaseLogin } from '../../lib/driver/login/login.ts'
-import { Cluster, orAbsent } from '../../lib/kube/client/cluster.ts'
-import { labTarget } from '../../lib/targets/lab.ts'
-import type { StartedTarget } from '../../lib/targets/target.ts'
+import type { DatabaseLogin } from '../../lib/traffic/driver/login/login.ts'
+import { Cluster, orAbsent } from '../../lib/cluster/kube/client/cluster.ts'
+import { labTarget } from '../../lib/cluster/targets/lab.ts'
+import type { StartedTarget } from '../../lib/cluster/targets/target.ts'
 import {
   testCertificates,
   type TestCertificate,
-} from '../../lib/driver/login/testing/test-certificates.ts'
+} from '../../lib/traffic/driver/login/testing/test-certificates.ts'
 
 /**
  * Databases that ask their clients for a login. The runs use the command line as a person does. The
@@ -118,7 +118,7 @@ async function filesWith(folder: string, texts: readonly string[]): Promise<stri
 const secretOf = ({ 'tls.key': key }: TestCertificate): string => key.split('\n')[1] ?? ''
 
 const manifests = (system: string): string =>
-  join(import.meta.dirname, '../../lib/driver/login/testing', `${system}-login.yaml`)
+  join(import.meta.dirname, '../../lib/traffic/driver/login/testing', `${system}-login.yaml`)
 
 const CASSANDRA = {
   manifests: manifests('cassandra'),

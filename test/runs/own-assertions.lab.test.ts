@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { startThreeZoneApiServer } from '../../lib/kube/testing/api-server.ts'
+import { startThreeZoneApiServer } from '../../lib/cluster/kube/testing/api-server.ts'
 import { readRun } from '../../lib/report/read-run.ts'
 import { Supervision } from '../benches/supervision.ts'
 

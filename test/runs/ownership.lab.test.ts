@@ -4,18 +4,21 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { PatchStrategy, setHeaderOptions } from '@kubernetes/client-node'
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
-import { scriptedEc2 } from '../../lib/aws/testing/scripted-ec2.ts'
+import { scriptedEc2 } from '../../lib/cluster/aws/testing/scripted-ec2.ts'
 import { cordonZone } from '../../lib/faults/cordon-zone.ts'
-import { applyObjects } from '../../lib/manifests/apply.ts'
-import { orAbsent } from '../../lib/kube/client/cluster.ts'
-import { parseManifests } from '../../lib/manifests/manifests.ts'
-import { startTestApiServer, type TestApiServer } from '../../lib/kube/testing/api-server.ts'
-import type { Undo } from '../../lib/model/journal.ts'
-import { collectCluster } from '../../lib/worker/collect-logs.ts'
-import { faultContextOf } from '../../lib/scenario/fault-context.ts'
-import { Journal, readJournal } from '../../lib/run/journal.ts'
-import { Timeline } from '../../lib/run/timeline.ts'
-import { undoAll, type UndoContext } from '../../lib/undo/undo.ts'
+import { applyObjects } from '../../lib/cluster/manifests/apply.ts'
+import { orAbsent } from '../../lib/cluster/kube/client/cluster.ts'
+import { parseManifests } from '../../lib/cluster/manifests/manifests.ts'
+import {
+  startTestApiServer,
+  type TestApiServer,
+} from '../../lib/cluster/kube/testing/api-server.ts'
+import type { Undo } from '../../lib/base/model/journal.ts'
+import { collectCluster } from '../../lib/runner/worker/collect-logs.ts'
+import { faultContextOf } from '../../lib/runner/scenario/fault-context.ts'
+import { Journal, readJournal } from '../../lib/runner/run/journal.ts'
+import { Timeline } from '../../lib/runner/run/timeline.ts'
+import { undoAll, type UndoContext } from '../../lib/runner/undo/undo.ts'
 
 /** A run never touches objects that it did not create, even if their names and labels match. */
 let api: TestApiServer

@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { $ } from 'zx/core'
-import { filesBelow } from '../../lib/results/files-below.ts'
-import { INSTALL_ROOT } from '../../lib/std/installation.ts'
+import { filesBelow } from '../../lib/runner/results/files-below.ts'
+import { INSTALL_ROOT } from '../../lib/base/std/installation.ts'
 
 const PASSWORD = 'canary-4f7a91'
 const PACKED = Buffer.from(PASSWORD).toString('base64')

@@ -5,11 +5,14 @@ import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest'
 import { readRun } from '../../lib/report/read-run.ts'
 import { readTimeline } from '../../lib/report/records.ts'
-import { until } from '../../lib/std/poll.ts'
-import { processesWithEnv } from '../../lib/std/process-identity.ts'
-import { findInterruptedRuns, recoverRun } from '../../lib/supervisor/recover.ts'
-import { startThreeZoneApiServer, type TestApiServer } from '../../lib/kube/testing/api-server.ts'
-import type { RunOptions } from '../../lib/run/records.ts'
+import { until } from '../../lib/base/std/poll.ts'
+import { processesWithEnv } from '../../lib/base/std/process-identity.ts'
+import { findInterruptedRuns, recoverRun } from '../../lib/runner/supervisor/recover.ts'
+import {
+  startThreeZoneApiServer,
+  type TestApiServer,
+} from '../../lib/cluster/kube/testing/api-server.ts'
+import type { RunOptions } from '../../lib/runner/run/records.ts'
 import { CTRL_C, heard, Supervision } from '../benches/supervision.ts'
 
 /**

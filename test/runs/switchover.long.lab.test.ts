@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { $ } from 'zx'
-import { INSTALL_ROOT } from '../../lib/std/installation.ts'
+import { INSTALL_ROOT } from '../../lib/base/std/installation.ts'
 
 const BENCH = join(INSTALL_ROOT, 'test/benches/switch-around.ts')
 

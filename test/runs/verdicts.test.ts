@@ -1,18 +1,22 @@
 import { describe, expect, test } from 'vitest'
-import { ApiError } from '../../lib/kube/client/transient.ts'
+import { ApiError } from '../../lib/cluster/kube/client/transient.ts'
 import {
   DataLossError,
   InconclusiveError,
   PlacementError,
   UnmetNeedError,
-} from '../../lib/model/errors.ts'
-import type { ScenarioInfo, ScenarioOutcome, ScenarioResult } from '../../lib/model/scenario.ts'
-import { WaitTimeoutError } from '../../lib/std/poll.ts'
-import { unmetNeeds } from '../../lib/project/unmet-needs.ts'
+} from '../../lib/base/model/errors.ts'
+import type {
+  ScenarioInfo,
+  ScenarioOutcome,
+  ScenarioResult,
+} from '../../lib/base/model/scenario.ts'
+import { WaitTimeoutError } from '../../lib/base/std/poll.ts'
+import { unmetNeeds } from '../../lib/runner/project/unmet-needs.ts'
 import { decideExit, type Ending } from '../../lib/verdict/run/exit-code.ts'
-import { Interrupts } from '../../lib/supervisor/interrupts.ts'
-import { outcomeOfError, outcomeOfEvidence } from '../../lib/worker/outcome.ts'
-import { selectScenarios } from '../../lib/project/select.ts'
+import { Interrupts } from '../../lib/runner/supervisor/interrupts.ts'
+import { outcomeOfError, outcomeOfEvidence } from '../../lib/runner/worker/outcome.ts'
+import { selectScenarios } from '../../lib/runner/project/select.ts'
 
 describe('what an error makes of a scenario', () => {
   test('only a check that failed makes a scenario fail; a time-out is unknown and no defect', () => {

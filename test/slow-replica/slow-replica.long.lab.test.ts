@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { $ } from 'zx'
-import { ownModule } from '../../lib/std/installation.ts'
+import { ownModule } from '../../lib/base/std/installation.ts'
 
 test("Cassandra's dynamic snitch does not keep a check from reading a slow replica", async () => {
   await using out = await mkdtempDisposable(join(tmpdir(), 'zonefall-slow-replica-'))

@@ -1,13 +1,13 @@
 import { globSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import type { ManifestObject } from '../../lib/manifests/manifest-object.ts'
-import { readObjects } from '../../lib/manifests/manifests.ts'
-import { evidentFailure } from '../../lib/recognition/evident-failure.ts'
-import { inventoryOf } from '../../lib/recognition/inventory.ts'
-import { recognize, setupFor, workloadOf } from '../../lib/recognition/recognize.ts'
-import { INSTALL_ROOT } from '../../lib/std/installation.ts'
-import { assessCluster } from '../../lib/survey/assess.ts'
-import { viewOfObjects } from '../../lib/topology/view-of-objects.ts'
+import type { ManifestObject } from '../../lib/cluster/manifests/manifest-object.ts'
+import { readObjects } from '../../lib/cluster/manifests/manifests.ts'
+import { evidentFailure } from '../../lib/discovery/recognition/evident-failure.ts'
+import { inventoryOf } from '../../lib/discovery/recognition/inventory.ts'
+import { recognize, setupFor, workloadOf } from '../../lib/discovery/recognition/recognize.ts'
+import { INSTALL_ROOT } from '../../lib/base/std/installation.ts'
+import { assessCluster } from '../../lib/discovery/survey/assess.ts'
+import { viewOfObjects } from '../../lib/discovery/topology/view-of-objects.ts'
 
 /** The folders of all databases that zonefall ships. */
 export const SHIPPED: readonly string[] = [

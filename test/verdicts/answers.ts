@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { z } from 'zod'
-import { INSTALL_ROOT } from '../../lib/std/installation.ts'
+import { INSTALL_ROOT } from '../../lib/base/std/installation.ts'
 
 const answerSchema = z.strictObject({
   /** Null if the answer is unknown. */

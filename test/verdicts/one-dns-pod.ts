@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import { $ } from 'zx'
-import { INSTALL_ROOT } from '../../lib/std/installation.ts'
+import { INSTALL_ROOT } from '../../lib/base/std/installation.ts'
 import { labKubectl } from '../benches/lab-kubectl.ts'
 
 /** Boots a lab whose DNS has one pod, for a run of Patroni. The lab goes down when this is disposed. */

@@ -3,8 +3,8 @@ import { once } from 'node:events'
 import { existsSync } from 'node:fs'
 import { readFile, rm } from 'node:fs/promises'
 import { basename, join } from 'node:path'
-import { summarySchema } from '../../lib/model/summary.ts'
-import { INSTALL_ROOT } from '../../lib/std/installation.ts'
+import { summarySchema } from '../../lib/base/model/summary.ts'
+import { INSTALL_ROOT } from '../../lib/base/std/installation.ts'
 
 const reportSchema = summarySchema.pick({ zoneLoss: true, results: true, leaks: true })
 

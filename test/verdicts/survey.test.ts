@@ -1,11 +1,11 @@
 import { globSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { expect, test } from 'vitest'
-import { readObjects } from '../../lib/manifests/manifests.ts'
-import { INSTALL_ROOT } from '../../lib/std/installation.ts'
-import { allRules } from '../../lib/rules/rules.ts'
-import { assessCluster } from '../../lib/survey/assess.ts'
-import { viewOfObjects } from '../../lib/topology/view-of-objects.ts'
+import { readObjects } from '../../lib/cluster/manifests/manifests.ts'
+import { INSTALL_ROOT } from '../../lib/base/std/installation.ts'
+import { allRules } from '../../lib/discovery/rules/rules.ts'
+import { assessCluster } from '../../lib/discovery/survey/assess.ts'
+import { viewOfObjects } from '../../lib/discovery/topology/view-of-objects.ts'
 import { ANSWERS } from './answers.ts'
 
 const answers = Object.entries(ANSWERS)

@@ -11,7 +11,7 @@ import { BUILT_ON_DEMAND } from '../../lab/artifacts/recipe-names.ts'
 import { runCommand } from '../../lab/artifacts/run-command.ts'
 import { sealPaths } from '../../lab/artifacts/seal.ts'
 import { runWithin } from '../../lab/std/run.ts'
-import { INSTALL_ROOT } from '../../lib/std/installation.ts'
+import { INSTALL_ROOT } from '../../lib/base/std/installation.ts'
 
 const SUITE = 'trixie'
 const PACKAGES = ['linux-image-cloud-amd64', 'systemd-sysv', 'udev', 'libatomic1']

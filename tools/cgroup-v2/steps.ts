@@ -14,10 +14,10 @@ import { cause } from '../../lib/faults/active-fault.ts'
 import type { FaultContext } from '../../lib/faults/fault.ts'
 import { frozenZone } from '../../lib/faults/frozen-nodes.ts'
 import { FAULTS } from '../../lib/faults/index.ts'
-import { execInPod } from '../../lib/kube/streams/exec.ts'
-import type { Zone } from '../../lib/model/target.ts'
+import { execInPod } from '../../lib/cluster/kube/streams/exec.ts'
+import type { Zone } from '../../lib/base/model/target.ts'
 import { readRun } from '../../lib/report/read-run.ts'
-import { ownModule, PACKAGE_ROOT } from '../../lib/std/installation.ts'
+import { ownModule, PACKAGE_ROOT } from '../../lib/base/std/installation.ts'
 
 type Seen = Promise<Record<string, unknown>>
 

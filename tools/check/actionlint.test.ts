@@ -5,7 +5,7 @@ import { homedir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { promisify } from 'node:util'
 import { expect, test } from 'vitest'
-import { goEnvironment } from '../../lib/scheduling/testing/run-go.ts'
+import { goEnvironment } from '../../lib/cluster/scheduling/testing/run-go.ts'
 
 /** The name in Go's modules. */
 const MODULE = 'github.com/rhysd/actionlint/cmd/actionlint'

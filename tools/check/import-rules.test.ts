@@ -3,38 +3,42 @@ import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } fr
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { INSTALL_ROOT } from '../../lib/std/installation.ts'
+import { INSTALL_ROOT } from '../../lib/base/std/installation.ts'
 import { importRules } from './import-rules.ts'
 
 const BANNED = [
-  ['lib/model/a.ts', '../std/b.ts'],
-  ['lib/kube/client/a.ts', '../../faults/b.ts'],
-  ['lib/checkers/a.ts', '../kube/b.ts'],
-  ['lib/faults/a.ts', '../probes/b.ts'],
-  ['lib/scenario/a.ts', '../databases/cassandra/b.ts'],
-  ['lib/plan/a.ts', '../databases/built-in.ts'],
-  ['lib/supervisor/a.ts', '../cli/b.ts'],
-  ['lib/run/a.ts', '../../fixtures/b.ts'],
-  ['lib/run/b.ts', 'mysql2/promise'],
-  ['lib/run/c.ts', '../../test/benches/b.ts'],
-  ['lib/run/d.ts', '../kube/testing/b.ts'],
-  ['lib/targets/a.ts', '../../lab/ec2/b.ts'],
-  ['lib/targets/a.test.ts', '../../lab/ec2/b.ts'],
-  ['lab/ec2/a.ts', '../../lib/model/b.ts'],
-  ['lab/ec2/volumes/a.ts', '../../../lib/std/poll.ts'],
-  ['lib/std/image-name.ts', './poll.ts'],
-  ['scenarios/cassandra/a.scenario.ts', '../../lib/model/b.ts'],
+  ['lib/base/model/a.ts', '../std/b.ts'],
+  ['lib/cluster/kube/client/a.ts', '../../../faults/b.ts'],
+  ['lib/verdict/trial/a.ts', '../../cluster/kube/b.ts'],
+  ['lib/verdict/trial/b.ts', '../../discovery/rules/read-risks.ts'],
+  ['lib/verdict/checkers/a.ts', 'node:fs'],
+  ['lib/cluster/probes/a.ts', '../../discovery/rules/b.ts'],
+  ['lib/faults/a.ts', '../cluster/probes/b.ts'],
+  ['lib/runner/scenario/a.ts', '../../databases/cassandra/b.ts'],
+  ['lib/runner/plan/a.ts', '../../databases/built-in.ts'],
+  ['lib/runner/supervisor/a.ts', '../../cli/b.ts'],
+  ['lib/runner/run/a.ts', '../../../fixtures/b.ts'],
+  ['lib/runner/run/b.ts', 'mysql2/promise'],
+  ['lib/runner/run/c.ts', '../../../test/benches/b.ts'],
+  ['lib/runner/run/d.ts', '../../cluster/kube/testing/b.ts'],
+  ['lib/cluster/targets/a.ts', '../../../lab/ec2/b.ts'],
+  ['lib/cluster/targets/a.test.ts', '../../../lab/ec2/b.ts'],
+  ['lab/ec2/a.ts', '../../lib/base/model/b.ts'],
+  ['lab/ec2/volumes/a.ts', '../../../lib/base/std/poll.ts'],
+  ['lib/base/std/image-name.ts', './poll.ts'],
+  ['scenarios/cassandra/a.scenario.ts', '../../lib/base/model/b.ts'],
   ['scenarios/cassandra/c.scenario.ts', './b.scenario.ts'],
   ['fixtures/a.ts', '../lib/cli/main.ts'],
 ] as const
 const ALLOWED = [
-  ['lab/registry/a.ts', '../../lib/std/image-name.ts'],
+  ['lib/verdict/run/a.ts', '../../discovery/rules/trial-rules.ts'],
+  ['lab/registry/a.ts', '../../lib/base/std/image-name.ts'],
   ['scenarios/mysql/a.scenario.ts', '../../fixtures/b.ts'],
   ['fixtures/c.ts', '../lib/databases/fixtures.ts'],
   ['lib/cli/a.ts', '../databases/built-in.ts'],
-  ['lib/faults/c.ts', '../aws/b.ts'],
+  ['lib/faults/c.ts', '../cluster/aws/b.ts'],
   ['lib/databases/cassandra/a.ts', 'cassandra-driver'],
-  ['lib/kube/a.test.ts', '../../test/benches/b.ts'],
+  ['lib/cluster/kube/a.test.ts', '../../../test/benches/b.ts'],
 ] as const
 
 const root = mkdtempSync(join(tmpdir(), 'zonefall-imports-'))
@@ -53,7 +57,7 @@ beforeAll(() => {
   for (const [from, to] of [...BANNED, ...ALLOWED]) {
     plant(from, `import type { X } from '${to}'\nexport type Y = X\n`)
   }
-  plant('lib/std/late.ts', `export const cli = await import('../cli/b.ts')\n`)
+  plant('lib/base/std/late.ts', `export const cli = await import('../../cli/b.ts')\n`)
   const args = ['node_modules/oxlint/bin/oxlint', '--format=unix']
   findings = spawnSync(process.execPath, args, { cwd: root, encoding: 'utf8' }).stdout
 })
@@ -62,7 +66,7 @@ afterAll(() => rmSync(root, { recursive: true }))
 const rulesBrokenBy = (file: string): string[] =>
   findings.split('\n').flatMap((line) => (line.startsWith(`${file}:`) ? line : []))
 
-test.for([...BANNED, ['lib/std/late.ts', 'anything above it later']])(
+test.for([...BANNED, ['lib/base/std/late.ts', 'anything above it later']])(
   '%s must not import %s',
   ([from]) => {
     expect(rulesBrokenBy(from)).toEqual([expect.stringContaining('no-restricted-imports')])

@@ -2,25 +2,55 @@ import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import type { OxlintOverride } from 'oxlint'
 
-/** The folders of `lib/`. Each imports only those of the lines below its own. */
+/** The folders of `lib/`. Each imports only those after it. */
+const FOLDERS: readonly string[] = [
+  'cli',
+  'databases',
+  'runner',
+  'report',
+  'verdict',
+  'discovery',
+  'migrate',
+  'faults',
+  'traffic',
+  'cluster',
+  'base',
+]
+
+/** The finer layers. Each imports only those of the lines below its own. */
 export const LAYERS: readonly (readonly string[])[] = [
   ['cli'],
-  ['supervisor', 'databases'],
-  ['plan', 'scenario'],
-  ['worker'],
-  ['preflight', 'results'],
-  ['undo'],
-  ['run'],
-  ['project'],
-  ['existing', 'driver-test'],
-  ['config', 'targets', 'faults', 'probes', 'report', 'migrate', 'agent'],
-  ['verdict', 'recognition', 'survey'],
-  ['rules'],
-  ['topology'],
-  ['scheduling', 'driver'],
-  ['manifests'],
-  ['kube', 'aws', 'checkers', 'workloads', 'server-config'],
-  ['model', 'std'],
+  ['runner/supervisor', 'databases'],
+  ['runner/plan', 'runner/scenario'],
+  ['runner/worker'],
+  ['runner/preflight', 'runner/results'],
+  ['runner/undo'],
+  ['runner/run'],
+  ['runner/project'],
+  ['discovery/existing', 'traffic/driver-test'],
+  [
+    'runner/config',
+    'cluster/targets',
+    'faults',
+    'cluster/probes',
+    'report',
+    'migrate',
+    'traffic/agent',
+  ],
+  ['verdict', 'discovery/recognition', 'discovery/survey'],
+  ['discovery/rules'],
+  ['discovery/topology'],
+  ['cluster/scheduling', 'traffic/driver'],
+  ['cluster/manifests'],
+  [
+    'cluster/kube',
+    'cluster/aws',
+    'verdict/checkers',
+    'traffic/workloads',
+    'discovery/server-config',
+  ],
+  ['base/wording'],
+  ['base/model', 'base/std'],
 ]
 
 type Ban = ({ readonly regex: string } | { readonly group: string[] }) & {
@@ -28,7 +58,7 @@ type Ban = ({ readonly regex: string } | { readonly group: string[] }) & {
 }
 
 /** The only file of `lib/` that the lab may import. */
-const SHARED = 'lib/std/image-name.ts'
+const SHARED = 'lib/base/std/image-name.ts'
 
 const NOT_SHIPPED = outside(['test', 'tools', 'bench'], 'Shipped code imports no test and no tool.')
 const TEST_HELPERS: Ban = { regex: '/testing/', message: 'Only tests import their helpers.' }
@@ -39,9 +69,28 @@ const CLIENT_LIBRARIES: Ban = {
   message: "Only lib/databases imports a database's client library.",
 }
 
+const IMPURE: readonly Ban[] = [
+  {
+    regex: '^[^.]',
+    message: 'The verdict is pure, so it imports no package and no module of Node.',
+  },
+  {
+    group: [
+      '../**/{cluster,faults,migrate,discovery,traffic}/**',
+      '!../**/discovery/rules/{findings,*-rules}.ts',
+      '!../**/traffic/workloads/*.ts',
+    ],
+    message: 'The verdict decides on plain data, and never reaches the cluster.',
+  },
+]
+
 /** The linter's settings that make imports run one way. Tests may import any part of `lib/`. */
 export function importRules(root: string): OxlintOverride[] {
-  const folders = readdirSync(join(root, 'lib'))
+  const folders = readdirSync(join(root, 'lib')).flatMap((folder) =>
+    FOLDERS.includes(folder) && !LAYERS.flat().includes(folder)
+      ? readdirSync(join(root, 'lib', folder)).map((inner) => `${folder}/${inner}`)
+      : folder,
+  )
   const unplaced = folders.find((folder) => !LAYERS.flat().includes(folder))
   if (unplaced !== undefined) {
     throw new Error(`lib/${unplaced} has no layer. Give it one in tools/check/import-rules.ts.`)
@@ -49,12 +98,16 @@ export function importRules(root: string): OxlintOverride[] {
   const shipped = [NOT_SHIPPED, TEST_HELPERS, LAB]
   const layered = LAYERS.flatMap((layer, index) =>
     layer.map((folder) => {
-      const above = LAYERS.slice(0, index + 1)
+      const [top = ''] = folder.split('/')
+      // Within a top folder, an import's path doesn't name that folder.
+      const finer = LAYERS.slice(0, index + 1)
         .flat()
         .filter((other) => other !== folder)
+        .map((other) => other.replace(`${top}/`, ''))
+      const above = [...FOLDERS.slice(0, FOLDERS.indexOf(top)), ...finer]
       return ban(`lib/${folder}/**`, [
         ...(above.length === 0 ? [] : [outside(above, `${folder} imports only lower layers.`)]),
-        ...(folder === 'databases' ? [] : [CLIENT_LIBRARIES]),
+        ...(top === 'verdict' ? IMPURE : top === 'databases' ? [] : [CLIENT_LIBRARIES]),
         ...shipped,
         FIXTURES,
       ])

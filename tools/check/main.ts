@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import { Command, InvalidArgumentError } from 'commander'
-import { shellWord } from '../../lib/std/shell-word.ts'
+import { shellWord } from '../../lib/base/std/shell-word.ts'
 import { addCounts, formatCounts, NONE } from './counts.ts'
 import { changeSince } from './git.ts'
 import { type LabTest, labTests } from './lab-tests.ts'

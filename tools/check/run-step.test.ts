@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { processTable } from '../../lib/std/process-table.ts'
+import { processTable } from '../../lib/base/std/process-table.ts'
 import { runStep } from './run-step.ts'
 import { type CheckStep, checkSteps } from './steps.ts'
 

@@ -1,4 +1,4 @@
-import { INTERRUPT_CODES } from '../../lib/model/summary.ts'
+import { INTERRUPT_CODES } from '../../lib/base/model/summary.ts'
 
 /** A mistake of the person who called a tool. */
 export class UsageError extends Error {}

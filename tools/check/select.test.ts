@@ -3,7 +3,7 @@ import { mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
-import { INSTALL_ROOT } from '../../lib/std/installation.ts'
+import { INSTALL_ROOT } from '../../lib/base/std/installation.ts'
 import { changeSince } from './git.ts'
 import { labTests, NOT_IN_CI, SECONDS, secondsInPairs } from './lab-tests.ts'
 import { LAB_BUDGET_SECONDS, selectionLines, selectLabTests } from './select.ts'
@@ -17,16 +17,16 @@ const chosenFor = (...changed: string[]) =>
 
 describe('the lab tests of a change', () => {
   test('documents and unit tests select none', () => {
-    const changed = ['docs/eks.md', 'docs/report.png', 'README.md', 'lib/undo/kinds.test.ts']
+    const changed = ['docs/eks.md', 'docs/report.png', 'README.md', 'lib/runner/undo/kinds.test.ts']
     expect(selectLabTests(changed, TESTS)).toEqual({ chosen: [], left: [], unknown: [] })
   })
 
   test('the undo selects its own tests and the crash test, and a checker the failing trial', () => {
-    expect(chosenFor('lib/undo/kinds.ts')).toEqual(
-      expect.arrayContaining([CRASH, 'lib/undo/undo.lab.test.ts']),
+    expect(chosenFor('lib/runner/undo/kinds.ts')).toEqual(
+      expect.arrayContaining([CRASH, 'lib/runner/undo/undo.lab.test.ts']),
     )
-    expect(chosenFor('lib/undo/kinds.ts')).not.toContain(TRIAL)
-    expect(chosenFor('lib/checkers/durability.ts')).toContain(TRIAL)
+    expect(chosenFor('lib/runner/undo/kinds.ts')).not.toContain(TRIAL)
+    expect(chosenFor('lib/verdict/checkers/durability.ts')).toContain(TRIAL)
   })
 
   test.for(['lib/new/thing.ts', 'new.config.ts'])('%s has no row, and affects all', (path) => {
@@ -37,11 +37,11 @@ describe('the lab tests of a change', () => {
   })
 
   test('the budget holds, and every test beyond it is named with who runs it', () => {
-    const selection = selectLabTests(['lib/std/poll.ts', 'lab/ec2/x.ts'], TESTS)
+    const selection = selectLabTests(['lib/base/std/poll.ts', 'lab/ec2/x.ts'], TESTS)
     expect(secondsInPairs(selection.chosen)).toBeLessThanOrEqual(LAB_BUDGET_SECONDS)
     const text = selectionLines(selection).join('\n')
     for (const { file } of TESTS) expect(text).toContain(`  ${file} (`)
-    expect(text).toContain(`${TRIAL} (lib/std/ changed)`)
+    expect(text).toContain(`${TRIAL} (lib/base/std/ changed)`)
     expect(text).toMatch(/left to the release check:\n( {2}.*\n)* {2}tools\/package/)
   })
 
@@ -81,7 +81,7 @@ describe('the tables', () => {
       expect.arrayContaining([
         TRIAL,
         CRASH,
-        'lib/preflight/preflight.lab.test.ts',
+        'lib/runner/preflight/preflight.lab.test.ts',
         'test/runs/existing-guards.lab.test.ts',
         'test/commands/eks.lab.test.ts',
         'test/releases/released.lab.test.ts',

@@ -1,4 +1,4 @@
-import { formatDuration } from '../../lib/report/text.ts'
+import { formatDuration } from '../../lib/base/std/text.ts'
 import { type LabTest, secondsInPairs } from './lab-tests.ts'
 import { EVERYTHING, SUITES } from './suites.ts'
 

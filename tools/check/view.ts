@@ -1,7 +1,7 @@
 import { type LineStyle, markedLines, paint } from '../../lib/report/terminal-lines.ts'
 import { LiveRegion } from '../../lib/report/terminal-live.ts'
 import { terminalMode } from '../../lib/report/terminal.ts'
-import { cleanText, formatDuration } from '../../lib/report/text.ts'
+import { cleanText, formatDuration } from '../../lib/base/std/text.ts'
 import { formatCounts } from './counts.ts'
 import type { StepResult } from './run-step.ts'
 import type { CheckStep } from './steps.ts'

@@ -1,7 +1,7 @@
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { z } from 'zod'
-import { NdjsonAppender, readNdjson } from '../../lib/std/ndjson.ts'
+import { NdjsonAppender, readNdjson } from '../../lib/base/std/ndjson.ts'
 
 const attemptSchema = z.object({
   part: z.string(),

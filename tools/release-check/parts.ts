@@ -1,8 +1,8 @@
-import { estimateRunTime } from '../../lib/model/run-time.ts'
-import type { ScenarioInfo } from '../../lib/model/scenario.ts'
-import { fileStem } from '../../lib/project/collect.ts'
-import { selectScenarios } from '../../lib/project/select.ts'
-import { selectShard } from '../../lib/project/shard.ts'
+import { estimateRunTime } from '../../lib/base/model/run-time.ts'
+import type { ScenarioInfo } from '../../lib/base/model/scenario.ts'
+import { fileStem } from '../../lib/runner/project/collect.ts'
+import { selectScenarios } from '../../lib/runner/project/select.ts'
+import { selectShard } from '../../lib/runner/project/shard.ts'
 import { SINGLE_FAULTS } from '../../test/crash/crash-faults.ts'
 import { DEFECT_RUNS } from '../../test/defects/list.ts'
 import { VERDICT_CASES } from '../../test/verdicts/answers.ts'
@@ -114,7 +114,7 @@ function crashes(): Part[] {
 
 function longTests(tests: readonly LabTest[]): Part[] {
   // The project `long` also runs this file, with ten times as many disconnects.
-  const hub = { file: 'lib/kube/watch/hub.lab.test.ts', seconds: 180 }
+  const hub = { file: 'lib/cluster/kube/watch/hub.lab.test.ts', seconds: 180 }
   return [...tests.filter(({ tier }) => tier === 'long'), hub].map(({ file, seconds }) => ({
     name: `long:${file.replace(/(\.long)?\.lab\.test\.ts$/, '')}`,
     minutes: Math.ceil(seconds / 60),

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { collectScenarios } from '../../lib/project/collect.ts'
-import { INSTALL_ROOT } from '../../lib/std/installation.ts'
+import { collectScenarios } from '../../lib/runner/project/collect.ts'
+import { INSTALL_ROOT } from '../../lib/base/std/installation.ts'
 import { SINGLE_FAULTS } from '../../test/crash/crash-faults.ts'
 import { DEFECT_RUNS } from '../../test/defects/list.ts'
 import { VERDICT_CASES } from '../../test/verdicts/answers.ts'

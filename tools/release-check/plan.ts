@@ -1,4 +1,4 @@
-import { shellWord } from '../../lib/std/shell-word.ts'
+import { shellWord } from '../../lib/base/std/shell-word.ts'
 import type { Part, Parts } from './parts.ts'
 import { roundsOf, totalMinutes } from './rotation.ts'
 

@@ -1,4 +1,4 @@
-import { formatDuration } from '../../lib/report/text.ts'
+import { formatDuration } from '../../lib/base/std/text.ts'
 import type { Attempt } from './attempts.ts'
 import type { Part } from './parts.ts'
 

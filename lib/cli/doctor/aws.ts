@@ -1,10 +1,10 @@
-import { Aws } from '../../aws/aws.ts'
-import { NEEDED_ACTIONS, type NeededAction } from '../../aws/needed-actions.ts'
-import { type Trial, tryAction } from '../../aws/try-actions.ts'
-import { tryReads } from '../../aws/try-reads.ts'
-import { ATTACH_POLICY } from '../../aws/judge-error.ts'
-import { RUN_LABEL } from '../../model/run-label.ts'
-import type { AwsAccess } from '../../model/target.ts'
+import { Aws } from '../../cluster/aws/aws.ts'
+import { NEEDED_ACTIONS, type NeededAction } from '../../cluster/aws/needed-actions.ts'
+import { type Trial, tryAction } from '../../cluster/aws/try-actions.ts'
+import { tryReads } from '../../cluster/aws/try-reads.ts'
+import { ATTACH_POLICY } from '../../cluster/aws/judge-error.ts'
+import { RUN_LABEL } from '../../base/model/run-label.ts'
+import type { AwsAccess } from '../../base/model/target.ts'
 import type { Finding } from './finding.ts'
 
 /**

@@ -1,8 +1,8 @@
-import { inspectTarget } from '../../preflight/preflight.ts'
-import { explainApiError } from '../../kube/client/cluster.ts'
-import { PreflightError } from '../../model/errors.ts'
-import type { ExistingDatabase } from '../../model/existing-database.ts'
-import { chooseTarget, type TargetOptions } from '../../project/choose-target.ts'
+import { inspectTarget } from '../../runner/preflight/preflight.ts'
+import { explainApiError } from '../../cluster/kube/client/cluster.ts'
+import { PreflightError } from '../../base/model/errors.ts'
+import type { ExistingDatabase } from '../../base/model/existing-database.ts'
+import { chooseTarget, type TargetOptions } from '../../runner/project/choose-target.ts'
 import { checkAwsRights } from './aws.ts'
 import type { Finding } from './finding.ts'
 

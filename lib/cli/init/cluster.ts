@@ -1,11 +1,11 @@
-import type { TemplateFacts } from '../../config/template.ts'
-import { CONSENT } from '../../model/safety-rules.ts'
-import { groupsOf } from '../../targets/scope.ts'
-import { AUTO_NAMESPACE, type TargetDescription } from '../../model/target.ts'
-import { Cluster } from '../../kube/client/cluster.ts'
-import { PreflightError } from '../../model/errors.ts'
-import { eksTarget } from '../../targets/eks.ts'
-import { kubeconfigTarget } from '../../targets/kubeconfig.ts'
+import type { TemplateFacts } from '../../runner/config/template.ts'
+import { CONSENT } from '../../base/model/safety-rules.ts'
+import { groupsOf } from '../../cluster/targets/scope.ts'
+import { AUTO_NAMESPACE, type TargetDescription } from '../../base/model/target.ts'
+import { Cluster } from '../../cluster/kube/client/cluster.ts'
+import { PreflightError } from '../../base/model/errors.ts'
+import { eksTarget } from '../../cluster/targets/eks.ts'
+import { kubeconfigTarget } from '../../cluster/targets/kubeconfig.ts'
 
 /** What `init` reads from a cluster. */
 export interface FoundCluster {

@@ -1,9 +1,9 @@
-import { loadSettings } from '../../config/load-settings.ts'
-import { CONSENT } from '../../model/safety-rules.ts'
-import { PreflightError } from '../../model/errors.ts'
-import type { ExistingDatabase } from '../../model/existing-database.ts'
-import type { TargetDescription } from '../../model/target.ts'
-import { discover } from '../../plan/discover.ts'
+import { loadSettings } from '../../runner/config/load-settings.ts'
+import { CONSENT } from '../../base/model/safety-rules.ts'
+import { PreflightError } from '../../base/model/errors.ts'
+import type { ExistingDatabase } from '../../base/model/existing-database.ts'
+import type { TargetDescription } from '../../base/model/target.ts'
+import { discover } from '../../runner/plan/discover.ts'
 
 /**
  * Finds the database of `init --existing` as a run will.

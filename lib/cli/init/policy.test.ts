@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { Aws } from '../../aws/aws.ts'
+import { Aws } from '../../cluster/aws/aws.ts'
 import { startSimulatedAccount } from '../../../test/benches/simulated-account.ts'
 import { policyFor } from './policy.ts'
 

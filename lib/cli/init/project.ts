@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { projectRoot } from '../../project/root.ts'
-import { scenarioFiles } from '../../project/scenario-files.ts'
-import { PACKAGE_ROOT } from '../../std/installation.ts'
+import { projectRoot } from '../../runner/project/root.ts'
+import { scenarioFiles } from '../../runner/project/scenario-files.ts'
+import { PACKAGE_ROOT } from '../../base/std/installation.ts'
 
 export const EXAMPLE_FILE = 'scenarios/cassandra/example.scenario.ts'
 export const WORKFLOW_FILE = '.github/workflows/zonefall.yml'

@@ -1,6 +1,6 @@
 import { stringify } from 'yaml'
-import { accessManifest } from '../../preflight/rights/access-manifest.ts'
-import { lacksPodZoneLabels } from '../../model/kubernetes-version.ts'
+import { accessManifest } from '../../runner/preflight/rights/access-manifest.ts'
+import { lacksPodZoneLabels } from '../../base/model/kubernetes-version.ts'
 
 const apiGroup = 'rbac.authorization.k8s.io'
 

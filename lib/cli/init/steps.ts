@@ -1,4 +1,4 @@
-import { partitionOf } from '../../aws/access-policy.ts'
+import { partitionOf } from '../../cluster/aws/access-policy.ts'
 import type { AccountSetup } from './policy.ts'
 
 /** The files that `init` writes, besides the settings. */

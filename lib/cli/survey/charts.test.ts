@@ -2,11 +2,11 @@ import { join } from 'node:path'
 import { afterEach, expect, test, vi } from 'vitest'
 import { stringify } from 'yaml'
 import { checkGate } from './gate.ts'
-import { repositoryOf } from '../../manifests/testing/repository.ts'
+import { repositoryOf } from '../../cluster/manifests/testing/repository.ts'
 import { makeSurvey } from './survey.ts'
 import { exitCodeOf, postgres, rowsOf } from './testing/results.ts'
 import { surveyText } from './text.ts'
-import { needsTool } from '../../std/testing/needs-tool.ts'
+import { needsTool } from '../../base/std/testing/needs-tool.ts'
 
 vi.setConfig({ testTimeout: 120_000 })
 afterEach(() => vi.unstubAllEnvs())

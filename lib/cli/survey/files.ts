@@ -1,15 +1,18 @@
 import { type Stats, statSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
-import { decode, refuseLarge } from '../../kube/yaml/read-yaml.ts'
-import type { ManifestObject } from '../../manifests/manifest-object.ts'
-import { parseManifests, readObjects } from '../../manifests/manifests.ts'
-import { isChart } from '../../manifests/read/helm.ts'
-import { KUSTOMIZATION_FILES } from '../../manifests/read/kustomize.ts'
-import { type Contents, readRepository } from '../../manifests/repository/read-repository.ts'
-import type { LeftOut } from '../../manifests/repository/source.ts'
-import { isWithin } from '../../manifests/repository/repository.ts'
-import { PreflightError } from '../../model/errors.ts'
-import { tellOnce } from '../../project/notices.ts'
+import { decode, refuseLarge } from '../../cluster/kube/yaml/read-yaml.ts'
+import type { ManifestObject } from '../../cluster/manifests/manifest-object.ts'
+import { parseManifests, readObjects } from '../../cluster/manifests/manifests.ts'
+import { isChart } from '../../cluster/manifests/read/helm.ts'
+import { KUSTOMIZATION_FILES } from '../../cluster/manifests/read/kustomize.ts'
+import {
+  type Contents,
+  readRepository,
+} from '../../cluster/manifests/repository/read-repository.ts'
+import type { LeftOut } from '../../cluster/manifests/repository/source.ts'
+import { isWithin } from '../../cluster/manifests/repository/repository.ts'
+import { PreflightError } from '../../base/model/errors.ts'
+import { tellOnce } from '../../runner/project/notices.ts'
 import { databaseIn, mayBeDatabase } from './known-charts.ts'
 
 export interface FileFlags {

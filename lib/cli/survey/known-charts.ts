@@ -1,12 +1,12 @@
-import type { ManifestObject } from '../../manifests/manifest-object.ts'
-import { groupKindOf } from '../../manifests/repository/fields.ts'
-import type { Release } from '../../manifests/repository/releases.ts'
-import { isKubernetesOwn, isRecord } from '../../manifests/without-nulls.ts'
-import { PreflightError } from '../../model/errors.ts'
-import { productOf } from '../../recognition/products.ts'
-import { allSystems } from '../../topology/catalog.ts'
-import { discover } from '../../topology/discover.ts'
-import { viewOfObjects } from '../../topology/view-of-objects.ts'
+import type { ManifestObject } from '../../cluster/manifests/manifest-object.ts'
+import { groupKindOf } from '../../cluster/manifests/repository/fields.ts'
+import type { Release } from '../../cluster/manifests/repository/releases.ts'
+import { isKubernetesOwn, isRecord } from '../../cluster/manifests/without-nulls.ts'
+import { PreflightError } from '../../base/model/errors.ts'
+import { productOf } from '../../discovery/recognition/products.ts'
+import { allSystems } from '../../discovery/topology/catalog.ts'
+import { discover } from '../../discovery/topology/discover.ts'
+import { viewOfObjects } from '../../discovery/topology/view-of-objects.ts'
 
 /** What charts add to the name of a database: `postgresql-ha`, `timescaledb-single`. */
 const LAYOUT =

@@ -2,10 +2,10 @@ import { once } from 'node:events'
 import { createServer } from 'node:http'
 import { join } from 'node:path'
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest'
-import { repositoryOf } from '../../manifests/testing/repository.ts'
+import { repositoryOf } from '../../cluster/manifests/testing/repository.ts'
 import { makeSurvey } from './survey.ts'
 import { exitCodeOf, leftOutOf, postgres, rowsOf } from './testing/results.ts'
-import { needsTool } from '../../std/testing/needs-tool.ts'
+import { needsTool } from '../../base/std/testing/needs-tool.ts'
 
 vi.setConfig({ testTimeout: 120_000 })
 afterEach(() => vi.unstubAllEnvs())

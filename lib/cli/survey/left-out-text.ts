@@ -1,6 +1,6 @@
-import type { LeftOut, LeftOutKind } from '../../manifests/repository/source.ts'
-import { cleanLine } from '../../report/text.ts'
-import { firstFew } from '../../std/list-of.ts'
+import type { LeftOut, LeftOutKind } from '../../cluster/manifests/repository/source.ts'
+import { cleanLine } from '../../base/std/text.ts'
+import { firstFew } from '../../base/std/list-of.ts'
 import { paragraph } from '../risk-text.ts'
 import { isBroken, type Survey } from './survey-result.ts'
 

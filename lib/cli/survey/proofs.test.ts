@@ -1,7 +1,7 @@
 import { expect, test, vi } from 'vitest'
-import { discover } from '../../topology/discover.ts'
-import { nodes, workload } from '../../survey/testing/objects.ts'
-import { viewOfObjects } from '../../topology/view-of-objects.ts'
+import { discover } from '../../discovery/topology/discover.ts'
+import { nodes, workload } from '../../discovery/survey/testing/objects.ts'
+import { viewOfObjects } from '../../discovery/topology/view-of-objects.ts'
 import { proofsOf } from './proofs.ts'
 
 test('only a database that a run can test gets a command, which a shell reads as written', () => {

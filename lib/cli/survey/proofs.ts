@@ -1,10 +1,10 @@
-import type { Candidate } from '../../existing/candidate.ts'
-import { asCandidates, fullName } from '../../existing/candidates.ts'
-import { protocolsOf } from '../../existing/protocol.ts'
-import type { DiscoveredDatabase } from '../../topology/discover.ts'
-import { shellWord } from '../../std/shell-word.ts'
-import { zonesOf } from '../../model/topology.ts'
-import type { ClusterView } from '../../topology/read-cluster.ts'
+import type { Candidate } from '../../discovery/existing/candidate.ts'
+import { asCandidates, fullName } from '../../discovery/existing/candidates.ts'
+import { protocolsOf } from '../../discovery/existing/protocol.ts'
+import type { DiscoveredDatabase } from '../../discovery/topology/discover.ts'
+import { shellWord } from '../../base/std/shell-word.ts'
+import { zonesOf } from '../../base/model/topology.ts'
+import type { ClusterView } from '../../discovery/topology/read-cluster.ts'
 
 interface Place {
   readonly context?: string

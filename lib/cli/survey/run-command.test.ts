@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, relative } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
-import { job, manifest, object } from '../../survey/testing/manifests.ts'
+import { job, manifest, object } from '../../discovery/survey/testing/manifests.ts'
 import { makeSurvey } from './survey.ts'
 
 const root = mkdtempSync(join(tmpdir(), 'zonefall-run-command-'))

@@ -1,15 +1,15 @@
 import { dirname } from 'node:path'
-import type { ManifestObject } from '../../manifests/manifest-object.ts'
+import type { ManifestObject } from '../../cluster/manifests/manifest-object.ts'
 import {
   fileOf,
   RENDERED,
   type Source,
   type SourcePath,
-} from '../../manifests/repository/source.ts'
-import { textsIn } from '../../manifests/without-nulls.ts'
-import { shellWord } from '../../std/shell-word.ts'
-import type { DiscoveredDatabase } from '../../topology/discover.ts'
-import type { Part } from '../../topology/parts.ts'
+} from '../../cluster/manifests/repository/source.ts'
+import { textsIn } from '../../cluster/manifests/without-nulls.ts'
+import { shellWord } from '../../base/std/shell-word.ts'
+import type { DiscoveredDatabase } from '../../discovery/topology/discover.ts'
+import type { Part } from '../../discovery/topology/parts.ts'
 
 /** The kinds that a pod refers to by name. */
 const MOUNTED = /^(Secret|ConfigMap|PersistentVolumeClaim|ServiceAccount)$/

@@ -1,11 +1,11 @@
 import { createHash } from 'node:crypto'
 import { realpathSync, statSync } from 'node:fs'
 import { join, relative, sep } from 'node:path'
-import { kustomizationFile } from '../../manifests/repository/kustomization.ts'
-import { fileOf, RENDERED } from '../../manifests/repository/source.ts'
-import type { Severity } from '../../model/risk.ts'
-import { allRules } from '../../rules/rules.ts'
-import { ACCEPT } from '../../survey/assess.ts'
+import { kustomizationFile } from '../../cluster/manifests/repository/kustomization.ts'
+import { fileOf, RENDERED } from '../../cluster/manifests/repository/source.ts'
+import type { Severity } from '../../base/model/risk.ts'
+import { allRules } from '../../discovery/rules/rules.ts'
+import { ACCEPT } from '../../discovery/survey/assess.ts'
 import { hasSeveralSources, isBroken, type Survey } from './survey-result.ts'
 
 const LEVELS: Readonly<Record<Severity, string>> = { high: 'error', medium: 'warning', low: 'note' }

@@ -1,24 +1,24 @@
 import { dirname, extname } from 'node:path'
-import type { Contents } from '../../manifests/repository/read-repository.ts'
-import { isSops } from '../../manifests/read/encrypted.ts'
-import { isChart } from '../../manifests/read/helm.ts'
-import type { Release } from '../../manifests/repository/releases.ts'
+import type { Contents } from '../../cluster/manifests/repository/read-repository.ts'
+import { isSops } from '../../cluster/manifests/read/encrypted.ts'
+import { isChart } from '../../cluster/manifests/read/helm.ts'
+import type { Release } from '../../cluster/manifests/repository/releases.ts'
 import {
   fileOf,
   invalid,
   type LeftOut,
   type Source,
   type SourceObject,
-} from '../../manifests/repository/source.ts'
-import { textsIn } from '../../manifests/without-nulls.ts'
-import { PreflightError } from '../../model/errors.ts'
-import { tellOnce } from '../../project/notices.ts'
-import { cleanLine } from '../../report/text.ts'
-import { discover } from '../../topology/discover.ts'
-import { listOf } from '../../std/list-of.ts'
-import { type Assessment, assessSubjects } from '../../survey/assess.ts'
-import type { ClusterView } from '../../topology/read-cluster.ts'
-import { viewOfObjects } from '../../topology/view-of-objects.ts'
+} from '../../cluster/manifests/repository/source.ts'
+import { textsIn } from '../../cluster/manifests/without-nulls.ts'
+import { PreflightError } from '../../base/model/errors.ts'
+import { tellOnce } from '../../runner/project/notices.ts'
+import { cleanLine } from '../../base/std/text.ts'
+import { discover } from '../../discovery/topology/discover.ts'
+import { listOf } from '../../base/std/list-of.ts'
+import { type Assessment, assessSubjects } from '../../discovery/survey/assess.ts'
+import type { ClusterView } from '../../discovery/topology/read-cluster.ts'
+import { viewOfObjects } from '../../discovery/topology/view-of-objects.ts'
 import { surveyCommandWith } from '../chart-advice.ts'
 import { databaseIn, mayBeDatabase } from './known-charts.ts'
 import { proofsOf, withDriver } from './proofs.ts'

@@ -1,5 +1,5 @@
-import type { LeftOut, Variable } from '../../manifests/repository/source.ts'
-import type { Assessment } from '../../survey/assess.ts'
+import type { LeftOut, Variable } from '../../cluster/manifests/repository/source.ts'
+import type { Assessment } from '../../discovery/survey/assess.ts'
 
 /** What puts databases at risk when a zone is lost. `survey --json` prints it. */
 export interface Survey {

@@ -4,8 +4,13 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { XMLParser } from 'fast-xml-parser'
 import { afterAll, expect, test } from 'vitest'
-import { nodes, stateless, type TestObject, workload } from '../../survey/testing/objects.ts'
-import { planRisks } from '../../plan/risks.ts'
+import {
+  nodes,
+  stateless,
+  type TestObject,
+  workload,
+} from '../../discovery/survey/testing/objects.ts'
+import { planRisks } from '../../runner/plan/risks.ts'
 import { failingRisks, surveyJunit } from './reports.ts'
 import { surveySarif } from './sarif.ts'
 import { surveyText } from './text.ts'

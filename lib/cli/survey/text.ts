@@ -1,13 +1,18 @@
-import { type Severity, bySeverity } from '../../model/risk.ts'
-import { type Assessment, type Result, RESULTS, type SurveyedRisk } from '../../survey/assess.ts'
-import { cleanLine } from '../../report/text.ts'
-import { ownFile } from '../../std/installation.ts'
-import { firstFew } from '../../std/list-of.ts'
+import { type Severity, bySeverity } from '../../base/model/risk.ts'
+import {
+  type Assessment,
+  type Result,
+  RESULTS,
+  type SurveyedRisk,
+} from '../../discovery/survey/assess.ts'
+import { cleanLine } from '../../base/std/text.ts'
+import { ownFile } from '../../base/std/installation.ts'
+import { firstFew } from '../../base/std/list-of.ts'
 import { chartAdvice } from '../chart-advice.ts'
 import { paragraph, riskText } from '../risk-text.ts'
 import { item, leftOutText, more, variablesText } from './left-out-text.ts'
 import { hasSeveralSources, isBroken, type Survey, type SurveyedDatabase } from './survey-result.ts'
-import { allSystems } from '../../topology/catalog.ts'
+import { allSystems } from '../../discovery/topology/catalog.ts'
 
 /** What fits on a screen. `--verbose` prints all. */
 const MOST = { rows: 12, risks: 4, fixes: 1, reasons: 3, charts: 5, names: 3 }

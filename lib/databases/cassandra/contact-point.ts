@@ -1,8 +1,8 @@
 import type { V1Pod, V1Service } from '@kubernetes/client-node'
-import { isSubset } from '../../manifests/workload/workload-schema.ts'
-import type { Workload } from '../../manifests/workload/workload.ts'
-import { PreflightError } from '../../model/errors.ts'
-import type { ScenarioContext } from '../../scenario/context.ts'
+import { isSubset } from '../../cluster/manifests/workload/workload-schema.ts'
+import type { Workload } from '../../cluster/manifests/workload/workload.ts'
+import { PreflightError } from '../../base/model/errors.ts'
+import type { ScenarioContext } from '../../runner/scenario/context.ts'
 
 export interface ContactPoint {
   /** The Service. */

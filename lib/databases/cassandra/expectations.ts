@@ -1,15 +1,15 @@
 import { z } from 'zod'
 import { foreignRacks, notSeenDown } from './driver/ring.ts'
-import { AvailabilityError, InconclusiveError, PlacementError } from '../../model/errors.ts'
-import { pollOrLast } from '../../std/poll.ts'
-import type { DatabaseFixture } from '../../scenario/database-fixture.ts'
-import { PlacementExpectations } from '../../scenario/pods/placement-expectations.ts'
-import type { PodHandle } from '../../scenario/pods/pod-handle.ts'
+import { AvailabilityError, InconclusiveError, PlacementError } from '../../base/model/errors.ts'
+import { pollOrLast } from '../../base/std/poll.ts'
+import type { DatabaseFixture } from '../../runner/scenario/database-fixture.ts'
+import { PlacementExpectations } from '../../runner/scenario/pods/placement-expectations.ts'
+import type { PodHandle } from '../../runner/scenario/pods/pod-handle.ts'
 import { nodeViews, ringProblem, ringViews } from './database.ts'
 import { zonesNeededToLogIn } from './quorum-forecast.ts'
 import { keyReplicas } from './replicas.ts'
 import { anySession } from './sessions.ts'
-import { namedSchema, withOptions } from '../../model/call-options.ts'
+import { namedSchema, withOptions } from '../../base/model/call-options.ts'
 
 /** Checks of `cassandra`. */
 export class CassandraExpectations extends PlacementExpectations {

@@ -3,7 +3,7 @@ import {
   type DatabaseFacts,
   madeAndDeleted,
   type ScenarioScope,
-} from '../../model/database-facts.ts'
+} from '../../base/model/database-facts.ts'
 
 /** The number of nodes that keep each row. */
 export const REPLICATION_FACTOR = 3

@@ -1,5 +1,5 @@
-import type { DatabaseContext } from '../../scenario/database-context.ts'
-import type { Deployment } from '../../scenario/deployment/deployment.ts'
+import type { DatabaseContext } from '../../runner/scenario/database-context.ts'
+import type { Deployment } from '../../runner/scenario/deployment/deployment.ts'
 import { openSession } from './sessions.ts'
 
 /** What each pod last said of itself, by the pod's name. */

@@ -1,7 +1,7 @@
 import { checkableOptions } from './driver/aws-regions.ts'
 import { cqlString } from './driver/cql-text.ts'
 import type { PodSession } from './driver/pod-session.ts'
-import type { ScenarioContext } from '../../scenario/context.ts'
+import type { ScenarioContext } from '../../runner/scenario/context.ts'
 import { databaseSeams } from '../seams.ts'
 
 /** The facts about a ring that are needed to make keyspaces and tables on it. */

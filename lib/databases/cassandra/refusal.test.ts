@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
 import { CqlError } from './driver/pod-session.ts'
 import { clientTimeout, serverTimeout, unavailable } from './driver/testing/driver-errors.ts'
-import { AvailabilityError, InconclusiveError } from '../../model/errors.ts'
-import type { Evidence } from '../../model/scenario.ts'
+import { AvailabilityError, InconclusiveError } from '../../base/model/errors.ts'
+import type { Evidence } from '../../base/model/scenario.ts'
 import { served } from './refusal.ts'
 
 async function endOf(cause: Error): Promise<{ error: unknown; kept: Evidence[] }> {

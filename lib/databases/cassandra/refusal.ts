@@ -1,7 +1,7 @@
-import type { ScenarioControl } from '../../worker/conduct.ts'
+import type { ScenarioControl } from '../../runner/worker/conduct.ts'
 import { CqlError, type Refusal } from './driver/pod-session.ts'
-import { AvailabilityError } from '../../model/errors.ts'
-import { conclude } from '../../scenario/checks.ts'
+import { AvailabilityError } from '../../base/model/errors.ts'
+import { conclude } from '../../runner/scenario/checks.ts'
 
 /**
  * Runs requests that the database should serve. If it refuses one because too few replicas are up,

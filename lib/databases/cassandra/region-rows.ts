@@ -1,8 +1,8 @@
 import { KEYSPACE, TABLE, type WrittenRegion } from './driver/aws-regions.ts'
 import type { Replica } from './driver/ring.ts'
 import { replicasByNodetool, replicasByToken } from './replicas.ts'
-import type { ScenarioContext } from '../../scenario/context.ts'
-import type { Deployment } from '../../scenario/deployment/deployment.ts'
+import type { ScenarioContext } from '../../runner/scenario/context.ts'
+import type { Deployment } from '../../runner/scenario/deployment/deployment.ts'
 
 /** The nodes and pods that keep a row. */
 export interface RowReplicas {

@@ -5,17 +5,17 @@ import {
   writeRegions,
 } from './driver/aws-regions.ts'
 import type { Consistency } from './driver/pod-session.ts'
-import { AvailabilityError, DataLossError, PlacementError } from '../../model/errors.ts'
-import type { Placement } from '../../probes/placement.ts'
-import { pollOrLast } from '../../std/poll.ts'
-import { Expectations } from '../../scenario/checks.ts'
+import { AvailabilityError, DataLossError, PlacementError } from '../../base/model/errors.ts'
+import type { Placement } from '../../cluster/probes/placement.ts'
+import { pollOrLast } from '../../base/std/poll.ts'
+import { Expectations } from '../../runner/scenario/checks.ts'
 import { type Outcome, outcomeOf, served } from './refusal.ts'
 import type { RegionRows, RowReplicas } from './region-rows.ts'
 import { REPLICATION_FACTOR } from './facts.ts'
 import { sessionWith, anySession } from './sessions.ts'
 import { databaseSeams } from '../seams.ts'
-import { withOptions } from '../../model/call-options.ts'
-import { consistencySchema } from '../../model/cassandra-settings.ts'
+import { withOptions } from '../../base/model/call-options.ts'
+import { consistencySchema } from '../../base/model/cassandra-settings.ts'
 
 /**
  * The time for which a replica may lack a row that the others acknowledged. A write at QUORUM may

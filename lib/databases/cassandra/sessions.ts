@@ -1,10 +1,10 @@
-import { isPodReady } from '../../kube/pod-state.ts'
-import { InconclusiveError } from '../../model/errors.ts'
-import type { ScenarioContext } from '../../scenario/context.ts'
-import type { Deployment } from '../../scenario/deployment/deployment.ts'
-import { PodConnections } from '../../scenario/pod-connections.ts'
+import { isPodReady } from '../../cluster/kube/pod-state.ts'
+import { InconclusiveError } from '../../base/model/errors.ts'
+import type { ScenarioContext } from '../../runner/scenario/context.ts'
+import type { Deployment } from '../../runner/scenario/deployment/deployment.ts'
+import { PodConnections } from '../../runner/scenario/pod-connections.ts'
 import { PodSession } from './driver/pod-session.ts'
-import type { DatabaseContext } from '../../scenario/database-context.ts'
+import type { DatabaseContext } from '../../runner/scenario/database-context.ts'
 
 const sessions = new PodConnections((...args) => PodSession.open(...args))
 

@@ -1,6 +1,10 @@
-import { parseProperties, parseYaml } from '../../server-config/formats.ts'
-import { mountsFile, type PodConfig, skipsEntryPoint } from '../../server-config/pod-config.ts'
-import type { Dialect } from '../../server-config/settings.ts'
+import { parseProperties, parseYaml } from '../../discovery/server-config/formats.ts'
+import {
+  mountsFile,
+  type PodConfig,
+  skipsEntryPoint,
+} from '../../discovery/server-config/pod-config.ts'
+import type { Dialect } from '../../discovery/server-config/settings.ts'
 
 /** cass-operator puts all files into the variable CONFIG_FILE_DATA. */
 export const CASSANDRA: Dialect = {

@@ -1,7 +1,7 @@
 import { posix } from 'node:path'
-import { derived, type Fact } from '../../model/fact.ts'
-import type { Dialect } from '../../server-config/settings.ts'
-import { byPublisher, type Storage } from '../../topology/storage.ts'
+import { derived, type Fact } from '../../base/model/fact.ts'
+import type { Dialect } from '../../discovery/server-config/settings.ts'
+import { byPublisher, type Storage } from '../../discovery/topology/storage.ts'
 import { CASSANDRA } from './settings.ts'
 
 const FILES: Dialect = { ...CASSANDRA, ignoresVariables: () => true }

@@ -1,4 +1,4 @@
-import type { Pitfalls } from '../../topology/pitfalls.ts'
+import type { Pitfalls } from '../../discovery/topology/pitfalls.ts'
 import { COCKROACH } from './settings.ts'
 
 export const COCKROACHDB_PITFALLS: Pitfalls = {

@@ -1,3 +1,3 @@
-import type { Dialect } from '../../server-config/settings.ts'
+import type { Dialect } from '../../discovery/server-config/settings.ts'
 
 export const COCKROACH: Dialect = { programs: /^cockroach(db|\.sh)?$/ }

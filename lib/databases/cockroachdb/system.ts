@@ -1,5 +1,5 @@
-import { shown } from '../../model/fact.ts'
-import type { System } from '../../topology/system.ts'
+import { shown } from '../../base/model/fact.ts'
+import type { System } from '../../discovery/topology/system.ts'
 import { COCKROACHDB_PITFALLS } from './pitfalls.ts'
 import { COCKROACH } from './settings.ts'
 

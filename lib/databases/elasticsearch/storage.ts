@@ -1,4 +1,4 @@
-import { byPublisher, type Storage } from '../../topology/storage.ts'
+import { byPublisher, type Storage } from '../../discovery/topology/storage.ts'
 import { ELASTICSEARCH } from './settings.ts'
 
 export const ELASTICSEARCH_STORAGE: Storage = {

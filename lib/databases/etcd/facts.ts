@@ -1,5 +1,5 @@
-import type { DatabaseFacts } from '../../model/database-facts.ts'
-import type { DriverOptions } from '../../model/driver.ts'
+import type { DatabaseFacts } from '../../base/model/database-facts.ts'
+import type { DriverOptions } from '../../base/model/driver.ts'
 import { login } from './login.ts'
 import { type Details, problems } from './problems.ts'
 

@@ -1,7 +1,7 @@
 /** A learner has the data but no vote, until somebody promotes it. Only scripts show either step. */
-import { type Fact, guessed } from '../../model/fact.ts'
-import type { Configuration } from '../../server-config/configuration.ts'
-import type { Role } from '../../topology/system.ts'
+import { type Fact, guessed } from '../../base/model/fact.ts'
+import type { Configuration } from '../../discovery/server-config/configuration.ts'
+import type { Role } from '../../discovery/topology/system.ts'
 import { ETCD } from './settings.ts'
 
 export function addsLearner(scripts: string): boolean {

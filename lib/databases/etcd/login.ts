@@ -1,5 +1,5 @@
-import type { ShownLogin, Variables } from '../../model/variables.ts'
-import { withoutComments } from '../../server-config/in-text.ts'
+import type { ShownLogin, Variables } from '../../base/model/variables.ts'
+import { withoutComments } from '../../discovery/server-config/in-text.ts'
 
 /** The variable of Bitnami's image. Other logins are named in the setting `credentials`. */
 export function login(

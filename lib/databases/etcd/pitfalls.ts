@@ -1,6 +1,6 @@
-import type { Pitfalls } from '../../topology/pitfalls.ts'
+import type { Pitfalls } from '../../discovery/topology/pitfalls.ts'
 import { ETCD } from './settings.ts'
-import { isCertain } from '../../model/fact.ts'
+import { isCertain } from '../../base/model/fact.ts'
 
 export const ETCD_PITFALLS: Pitfalls = {
   probes: {

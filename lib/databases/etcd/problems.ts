@@ -1,6 +1,6 @@
-import type { DatabaseView } from '../../model/database-definition.ts'
-import type { DriverOptions } from '../../model/driver.ts'
-import { listOf } from '../../std/list-of.ts'
+import type { DatabaseView } from '../../base/model/database-definition.ts'
+import type { DriverOptions } from '../../base/model/driver.ts'
+import { listOf } from '../../base/std/list-of.ts'
 
 export interface Details {
   readonly clusterId: string

@@ -1,6 +1,6 @@
-import { parseYaml } from '../../server-config/formats.ts'
-import { mountsFile } from '../../server-config/pod-config.ts'
-import type { Dialect } from '../../server-config/settings.ts'
+import { parseYaml } from '../../discovery/server-config/formats.ts'
+import { mountsFile } from '../../discovery/server-config/pod-config.ts'
+import type { Dialect } from '../../discovery/server-config/settings.ts'
 
 export const ETCD: Dialect = {
   files: /\.ya?ml$/,

@@ -1,4 +1,4 @@
-import { byPublisher, type Storage } from '../../topology/storage.ts'
+import { byPublisher, type Storage } from '../../discovery/topology/storage.ts'
 import { ETCD } from './settings.ts'
 
 export const ETCD_STORAGE: Storage = {

@@ -1,10 +1,10 @@
-import { bestSource } from '../../model/fact.ts'
-import type { System } from '../../topology/system.ts'
+import { bestSource } from '../../base/model/fact.ts'
+import type { System } from '../../discovery/topology/system.ts'
 import { etcdFacts } from './facts.ts'
 import { addsLearner, learnerRole } from './learners.ts'
 import { ETCD_PITFALLS } from './pitfalls.ts'
 import { ETCD } from './settings.ts'
-import { turnedOn } from '../../server-config/turned-on.ts'
+import { turnedOn } from '../../discovery/server-config/turned-on.ts'
 import { ETCD_STORAGE } from './storage.ts'
 
 const ONE_MEMBER = /^[^,]*=https?:[^,]*:\d+$/

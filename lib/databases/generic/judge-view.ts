@@ -1,9 +1,9 @@
 import { inspect } from 'node:util'
 import { z } from 'zod'
-import type { DatabaseDefinition, DatabaseView } from '../../model/database-definition.ts'
-import { InconclusiveError } from '../../model/errors.ts'
-import { riskSchema } from '../../model/risk.ts'
-import type { DatabaseReview } from '../../scenario/zone-test/tested-database.ts'
+import type { DatabaseDefinition, DatabaseView } from '../../base/model/database-definition.ts'
+import { InconclusiveError } from '../../base/model/errors.ts'
+import { riskSchema } from '../../base/model/risk.ts'
+import type { DatabaseReview } from '../../runner/scenario/zone-test/tested-database.ts'
 import type { ServerHealth } from '../sql-zones/server-problems.ts'
 import type { LiveView } from './read-view.ts'
 

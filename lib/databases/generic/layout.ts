@@ -1,9 +1,9 @@
 import type { V1Pod, V1Service } from '@kubernetes/client-node'
-import type { PlacedAddress } from '../../driver/client/access.ts'
-import { zoneOfNode } from '../../kube/volume-affinity.ts'
-import { type PodsAndServices, portTo, selects } from '../../existing/pod-ports.ts'
-import type { DatabaseContext } from '../../scenario/database-context.ts'
-import type { Deployment } from '../../scenario/deployment/deployment.ts'
+import type { PlacedAddress } from '../../traffic/driver/client/access.ts'
+import { zoneOfNode } from '../../cluster/kube/volume-affinity.ts'
+import { type PodsAndServices, portTo, selects } from '../../discovery/existing/pod-ports.ts'
+import type { DatabaseContext } from '../../runner/scenario/database-context.ts'
+import type { Deployment } from '../../runner/scenario/deployment/deployment.ts'
 
 /** A database's own objects, as they are now. */
 export interface Layout extends PodsAndServices {

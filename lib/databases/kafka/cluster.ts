@@ -1,5 +1,5 @@
 /** What a broker says about its cluster, as plain data. The driver and the review share it. */
-import { firstFew } from '../../std/list-of.ts'
+import { firstFew } from '../../base/std/list-of.ts'
 
 const NAMED_TOPICS = 3
 

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import type { DatabaseFacts } from '../../model/database-facts.ts'
+import type { DatabaseFacts } from '../../base/model/database-facts.ts'
 import { type Details, MECHANISMS, type Options } from './cluster.ts'
 import { login } from './login.ts'
 import { diagnose, problems, review } from './review.ts'

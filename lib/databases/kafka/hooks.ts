@@ -1,6 +1,6 @@
-import { MAJORITY_IN_ONE_ZONE } from '../../rules/failover-rules.ts'
-import type { DatabaseReview } from '../../scenario/zone-test/tested-database.ts'
-import { pollOrLast } from '../../std/poll.ts'
+import { MAJORITY_IN_ONE_ZONE } from '../../discovery/rules/failover-rules.ts'
+import type { DatabaseReview } from '../../runner/scenario/zone-test/tested-database.ts'
+import { pollOrLast } from '../../base/std/poll.ts'
 import type { DatabaseHooks } from '../hooks.ts'
 import { unavailableWithout } from './review.ts'
 

@@ -1,5 +1,5 @@
-import type { ShownLogin, Variables, VariableSource } from '../../model/variables.ts'
-import { parseProperties } from '../../server-config/formats.ts'
+import type { ShownLogin, Variables, VariableSource } from '../../base/model/variables.ts'
+import { parseProperties } from '../../discovery/server-config/formats.ts'
 
 /** The first client of Bitnami's image, or else an account in the JAAS settings of SASL/PLAIN. */
 export function login(

@@ -1,5 +1,5 @@
 /** Where the brokers and the controllers of a running cluster are. */
-import type { DatabaseView, Member, Placed } from '../../model/database-definition.ts'
+import type { DatabaseView, Member, Placed } from '../../base/model/database-definition.ts'
 import type { Broker, Details, Options, Replication } from './cluster.ts'
 
 export type View = DatabaseView<Options, Details>

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { Member } from '../../model/database-definition.ts'
+import type { Member } from '../../base/model/database-definition.ts'
 import type { Defaults, Details, Options, Topic } from './cluster.ts'
 import { kafkaFacts } from './facts.ts'
 import type { View } from './placement.ts'

@@ -1,8 +1,12 @@
-import { isCertain } from '../../model/fact.ts'
-import type { Configuration } from '../../server-config/configuration.ts'
-import { parseProperties } from '../../server-config/formats.ts'
-import { mountsFile, type PodConfig, skipsEntryPoint } from '../../server-config/pod-config.ts'
-import type { Dialect } from '../../server-config/settings.ts'
+import { isCertain } from '../../base/model/fact.ts'
+import type { Configuration } from '../../discovery/server-config/configuration.ts'
+import { parseProperties } from '../../discovery/server-config/formats.ts'
+import {
+  mountsFile,
+  type PodConfig,
+  skipsEntryPoint,
+} from '../../discovery/server-config/pod-config.ts'
+import type { Dialect } from '../../discovery/server-config/settings.ts'
 
 const SERVER = /^kafka-server-start(\.sh)?$/
 

@@ -1,4 +1,4 @@
-import { byPublisher, type Storage } from '../../topology/storage.ts'
+import { byPublisher, type Storage } from '../../discovery/topology/storage.ts'
 import { KAFKA } from './settings.ts'
 
 const PATHS = {

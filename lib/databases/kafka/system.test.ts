@@ -1,9 +1,14 @@
 import { expect, test } from 'vitest'
-import { evidentFailure } from '../../recognition/evident-failure.ts'
-import { servers } from '../../recognition/testing/objects.ts'
-import { answersFor, job, KAFKA_COPIES, manifest } from '../../survey/testing/manifests.ts'
-import { assess, type TestObject } from '../../survey/testing/objects.ts'
-import { inventoryOf } from '../../recognition/inventory.ts'
+import { evidentFailure } from '../../discovery/recognition/evident-failure.ts'
+import { servers } from '../../discovery/recognition/testing/objects.ts'
+import {
+  answersFor,
+  job,
+  KAFKA_COPIES,
+  manifest,
+} from '../../discovery/survey/testing/manifests.ts'
+import { assess, type TestObject } from '../../discovery/survey/testing/objects.ts'
+import { inventoryOf } from '../../discovery/recognition/inventory.ts'
 import { kafkaFacts } from './facts.ts'
 
 type Case = [name: string, objects: TestObject[][], answer: string]

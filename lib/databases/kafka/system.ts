@@ -1,10 +1,10 @@
-import { derived, type Fact, parsed, riskiest, shown } from '../../model/fact.ts'
-import { ACCEPT_SINGLE_POD } from '../../rules/recovery-rules.ts'
-import type { Configuration } from '../../server-config/configuration.ts'
-import { inWholeSeconds, longestDelay } from '../../topology/failover-delay.ts'
-import type { Layout } from '../../topology/layout.ts'
-import type { Reading } from '../../topology/reading.ts'
-import type { Role, System } from '../../topology/system.ts'
+import { derived, type Fact, parsed, riskiest, shown } from '../../base/model/fact.ts'
+import { ACCEPT_SINGLE_POD } from '../../discovery/rules/recovery-rules.ts'
+import type { Configuration } from '../../discovery/server-config/configuration.ts'
+import { inWholeSeconds, longestDelay } from '../../discovery/topology/failover-delay.ts'
+import type { Layout } from '../../discovery/topology/layout.ts'
+import type { Reading } from '../../discovery/topology/reading.ts'
+import type { Role, System } from '../../discovery/topology/system.ts'
 import { kafkaFacts } from './facts.ts'
 import {
   COPIES,

@@ -1,7 +1,7 @@
 /** The risks of the topics that a running cluster has, and of those that it will make. */
-import type { Risk } from '../../model/risk.ts'
-import { zonesOf } from '../../model/topology.ts'
-import { riskOf } from '../../rules/findings.ts'
+import type { Risk } from '../../base/model/risk.ts'
+import { zonesOf } from '../../base/model/topology.ts'
+import { riskOf } from '../../discovery/rules/findings.ts'
 import {
   copiesOf,
   type Details,

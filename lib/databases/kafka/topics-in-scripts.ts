@@ -1,9 +1,9 @@
-import { isCertain } from '../../model/fact.ts'
-import type { Configuration } from '../../server-config/configuration.ts'
-import { SETUP_ROLES } from '../../server-config/pod-config.ts'
-import { parseScript } from '../../server-config/shell.ts'
-import type { ShellCommand } from '../../server-config/shell/script.ts'
-import { nameIn, numbersIn } from '../../server-config/variables.ts'
+import { isCertain } from '../../base/model/fact.ts'
+import type { Configuration } from '../../discovery/server-config/configuration.ts'
+import { SETUP_ROLES } from '../../discovery/server-config/pod-config.ts'
+import { parseScript } from '../../discovery/server-config/shell.ts'
+import type { ShellCommand } from '../../discovery/server-config/shell/script.ts'
+import { nameIn, numbersIn } from '../../discovery/server-config/variables.ts'
 
 /** A topic that a script creates with kafka-topics.sh. What it leaves out, or takes from an unknown variable, is undefined. */
 export interface CreatedTopic {

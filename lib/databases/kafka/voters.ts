@@ -1,8 +1,8 @@
 /** What the objects show about which controllers vote. */
-import { derived, type Fact, isCertain } from '../../model/fact.ts'
-import type { Configuration } from '../../server-config/configuration.ts'
-import type { Layout } from '../../topology/layout.ts'
-import type { Role } from '../../topology/system.ts'
+import { derived, type Fact, isCertain } from '../../base/model/fact.ts'
+import type { Configuration } from '../../discovery/server-config/configuration.ts'
+import type { Layout } from '../../discovery/topology/layout.ts'
+import type { Role } from '../../discovery/topology/system.ts'
 import { KAFKA } from './settings.ts'
 
 const VOTERS = 'controller.quorum.voters'

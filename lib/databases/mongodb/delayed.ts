@@ -1,5 +1,5 @@
-import type { Advice } from '../../model/topology.ts'
-import { listOf } from '../../std/list-of.ts'
+import type { Advice } from '../../base/model/topology.ts'
+import { listOf } from '../../base/std/list-of.ts'
 
 /** Why delayed members don't count among those that a write waits for. */
 export function delayedAdvice(delayed: readonly string[]): Advice {

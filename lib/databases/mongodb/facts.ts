@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import type { DatabaseFacts } from '../../model/database-facts.ts'
+import type { DatabaseFacts } from '../../base/model/database-facts.ts'
 import { login } from './login.ts'
 import { type Details, diagnose, type Options, problems, review } from './review.ts'
 

@@ -1,6 +1,6 @@
-import type { ShownLogin, Variables } from '../../model/variables.ts'
-import { parseYaml } from '../../server-config/formats.ts'
-import { parseScript } from '../../server-config/shell.ts'
+import type { ShownLogin, Variables } from '../../base/model/variables.ts'
+import { parseYaml } from '../../discovery/server-config/formats.ts'
+import { parseScript } from '../../discovery/server-config/shell.ts'
 
 /** The variables with user and password: Docker's image, MongoDB's, Bitnami's, Percona's operator. */
 const ACCOUNTS = [

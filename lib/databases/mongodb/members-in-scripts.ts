@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util'
-import { type Fact, guessed } from '../../model/fact.ts'
-import type { Role } from '../../topology/system.ts'
+import { type Fact, guessed } from '../../base/model/fact.ts'
+import type { Role } from '../../discovery/topology/system.ts'
 
 export interface MongoRole extends Role {
   /** It applies writes late, so it can't confirm them in time. */

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { DatabaseView } from '../../model/database-definition.ts'
+import type { DatabaseView } from '../../base/model/database-definition.ts'
 import { mongodbFacts } from './facts.ts'
 import { type Details, type Options, review } from './review.ts'
 

@@ -1,7 +1,7 @@
-import type { Configuration } from '../../server-config/configuration.ts'
-import { SETUP_ROLES } from '../../server-config/pod-config.ts'
-import { canHold } from '../../server-config/shell/conditions.ts'
-import type { ShellCommand } from '../../server-config/shell/script.ts'
+import type { Configuration } from '../../discovery/server-config/configuration.ts'
+import { SETUP_ROLES } from '../../discovery/server-config/pod-config.ts'
+import { canHold } from '../../discovery/server-config/shell/conditions.ts'
+import type { ShellCommand } from '../../discovery/server-config/shell/script.ts'
 import { type ListedMembers, listedMembersIn } from './members-in-scripts.ts'
 
 /** What the scripts of a namespace suggest about MongoDB's replica sets. */

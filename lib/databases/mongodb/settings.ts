@@ -1,6 +1,6 @@
-import { iniParser, parseYaml } from '../../server-config/formats.ts'
-import { mountsFile } from '../../server-config/pod-config.ts'
-import type { Dialect } from '../../server-config/settings.ts'
+import { iniParser, parseYaml } from '../../discovery/server-config/formats.ts'
+import { mountsFile } from '../../discovery/server-config/pod-config.ts'
+import type { Dialect } from '../../discovery/server-config/settings.ts'
 
 export const MONGOD: Dialect = {
   files: /\.(conf|ya?ml)$/,

@@ -1,5 +1,5 @@
-import { NO_PERSISTENCE } from '../../model/hazards.ts'
-import { byPublisher, type Storage } from '../../topology/storage.ts'
+import { NO_PERSISTENCE } from '../../base/model/hazards.ts'
+import { byPublisher, type Storage } from '../../discovery/topology/storage.ts'
 import { MONGOD } from './settings.ts'
 
 const PATHS = { library: '/data/db', bitnami: '/bitnami/mongodb/data/db' }

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { answersFor, job, manifest } from '../../survey/testing/manifests.ts'
-import type { TestObject } from '../../survey/testing/objects.ts'
+import { answersFor, job, manifest } from '../../discovery/survey/testing/manifests.ts'
+import type { TestObject } from '../../discovery/survey/testing/objects.ts'
 
 const CLEAR = 'no-risk-found'
 const UNKNOWN = 'cant-tell'

@@ -1,8 +1,8 @@
 import { executedGtids, gtidsMissing, gtidsOf } from './driver/gtids.ts'
 import { serverFacts } from './driver/replication.ts'
-import { IdentityError } from '../../model/errors.ts'
-import { conclude, type Findings } from '../../scenario/checks.ts'
-import type { PodHandle } from '../../scenario/pods/pod-handle.ts'
+import { IdentityError } from '../../base/model/errors.ts'
+import { conclude, type Findings } from '../../runner/scenario/checks.ts'
+import type { PodHandle } from '../../runner/scenario/pods/pod-handle.ts'
 import { connectionWith } from './connections.ts'
 
 export interface ErrantOptions {

@@ -1,4 +1,4 @@
-import { ownFile } from '../../std/installation.ts'
+import { ownFile } from '../../base/std/installation.ts'
 import type { CommitWait } from './driver/semisync.ts'
 
 /** A primary that waits this long for a replica is taken to wait for ever. */

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { manifest } from '../../survey/testing/manifests.ts'
-import { assess } from '../../survey/testing/objects.ts'
+import { manifest } from '../../discovery/survey/testing/manifests.ts'
+import { assess } from '../../discovery/survey/testing/objects.ts'
 
 const CLEAR = 'no-risk-found'
 const UNKNOWN = 'cant-tell'

@@ -1,15 +1,15 @@
-import { isCertain } from '../../model/fact.ts'
-import type { Configuration } from '../../server-config/configuration.ts'
-import { writtenBy } from '../../server-config/in-text.ts'
-import { SETUP_ROLES } from '../../server-config/pod-config.ts'
+import { isCertain } from '../../base/model/fact.ts'
+import type { Configuration } from '../../discovery/server-config/configuration.ts'
+import { writtenBy } from '../../discovery/server-config/in-text.ts'
+import { SETUP_ROLES } from '../../discovery/server-config/pod-config.ts'
 import {
   canHold,
   likeliest,
   type Outcome,
   type Possibility,
-} from '../../server-config/shell/conditions.ts'
-import { lineOf, type ShellCommand } from '../../server-config/shell/script.ts'
-import type { Founder } from '../../topology/pitfalls.ts'
+} from '../../discovery/server-config/shell/conditions.ts'
+import { lineOf, type ShellCommand } from '../../discovery/server-config/shell/script.ts'
+import type { Founder } from '../../discovery/topology/pitfalls.ts'
 import { outcomesOnReturn } from './start-guards.ts'
 import { MYSQLD } from './settings.ts'
 

@@ -1,7 +1,7 @@
-import { derived, type Fact } from '../../model/fact.ts'
-import type { Layout } from '../../topology/layout.ts'
-import type { Member } from '../../topology/parts.ts'
-import type { Surroundings } from '../../topology/surroundings.ts'
+import { derived, type Fact } from '../../base/model/fact.ts'
+import type { Layout } from '../../discovery/topology/layout.ts'
+import type { Member } from '../../discovery/topology/parts.ts'
+import type { Surroundings } from '../../discovery/topology/surroundings.ts'
 import { providerOption } from './provider-options.ts'
 import { MYSQLD } from './settings.ts'
 

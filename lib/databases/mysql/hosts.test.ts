@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { loadManifests } from '../../manifests/manifests.ts'
-import { findWorkload, podsOf } from '../../manifests/workload/workload.ts'
+import { loadManifests } from '../../cluster/manifests/manifests.ts'
+import { findWorkload, podsOf } from '../../cluster/manifests/workload/workload.ts'
 import { mysqlFacts } from './facts.ts'
 import { hostsFor } from './hosts.ts'
 

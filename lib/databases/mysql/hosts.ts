@@ -1,6 +1,6 @@
-import { hostOf, type Workload } from '../../manifests/workload/workload.ts'
-import { isSubset } from '../../manifests/workload/workload-schema.ts'
-import type { Deployment } from '../../scenario/deployment/deployment.ts'
+import { hostOf, type Workload } from '../../cluster/manifests/workload/workload.ts'
+import { isSubset } from '../../cluster/manifests/workload/workload-schema.ts'
+import type { Deployment } from '../../runner/scenario/deployment/deployment.ts'
 import type { Primary } from './database.ts'
 
 export const POD_NAME_LABEL = 'statefulset.kubernetes.io/pod-name'

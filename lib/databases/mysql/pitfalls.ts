@@ -1,4 +1,4 @@
-import type { Pitfalls } from '../../topology/pitfalls.ts'
+import type { Pitfalls } from '../../discovery/topology/pitfalls.ts'
 import { MYSQLD } from './settings.ts'
 import { founderOf } from './founder.ts'
 import { proxySqlRoutes } from './proxysql.ts'

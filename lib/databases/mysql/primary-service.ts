@@ -1,7 +1,7 @@
-import { applyObjects } from '../../manifests/apply.ts'
-import { orAbsent } from '../../kube/client/cluster.ts'
-import type { ScenarioContext } from '../../scenario/context.ts'
-import type { Deployment } from '../../scenario/deployment/deployment.ts'
+import { applyObjects } from '../../cluster/manifests/apply.ts'
+import { orAbsent } from '../../cluster/kube/client/cluster.ts'
+import type { ScenarioContext } from '../../runner/scenario/context.ts'
+import type { Deployment } from '../../runner/scenario/deployment/deployment.ts'
 import { POD_NAME_LABEL } from './hosts.ts'
 
 /**

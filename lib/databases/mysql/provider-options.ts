@@ -1,5 +1,5 @@
-import { derived, type Fact } from '../../model/fact.ts'
-import type { Settings } from '../../server-config/settings.ts'
+import { derived, type Fact } from '../../base/model/fact.ts'
+import type { Settings } from '../../discovery/server-config/settings.ts'
 
 /** The values of one of Galera's options. They all stand in one setting, as `name=value;…`. */
 export function providerOption(settings: Settings, name: string): Fact<string>[] {

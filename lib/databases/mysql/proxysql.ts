@@ -1,5 +1,5 @@
-import type { Configuration } from '../../server-config/configuration.ts'
-import type { ProxyRoute } from '../../topology/pitfalls.ts'
+import type { Configuration } from '../../discovery/server-config/configuration.ts'
+import type { ProxyRoute } from '../../discovery/topology/pitfalls.ts'
 
 type Row = ReadonlyMap<string, string>
 

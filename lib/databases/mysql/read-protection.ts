@@ -1,4 +1,4 @@
-import { InconclusiveError } from '../../model/errors.ts'
+import { InconclusiveError } from '../../base/model/errors.ts'
 import type { PodConnection } from '../sql/pod-connection.ts'
 import { type SemisyncStatus, semisyncStatus } from './driver/semisync.ts'
 

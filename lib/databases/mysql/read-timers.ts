@@ -1,8 +1,8 @@
 /** What the settings say about how long the other members wait for a lost one. */
-import { derived } from '../../model/fact.ts'
-import type { Failover } from '../../model/topology.ts'
-import type { Settings } from '../../server-config/settings.ts'
-import { longestDelay } from '../../topology/failover-delay.ts'
+import { derived } from '../../base/model/fact.ts'
+import type { Failover } from '../../base/model/topology.ts'
+import type { Settings } from '../../discovery/server-config/settings.ts'
+import { longestDelay } from '../../discovery/topology/failover-delay.ts'
 import { providerOption } from './provider-options.ts'
 
 const EXPEL_TIMEOUT = 'group_replication_member_expel_timeout'

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { Placed } from '../../model/database-definition.ts'
+import type { Placed } from '../../base/model/database-definition.ts'
 import { groupRisks, replicaRisks } from './risks.ts'
 
 const placed = (zones: string): Placed[] =>

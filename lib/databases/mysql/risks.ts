@@ -1,12 +1,16 @@
-import { answered } from '../../model/fact.ts'
-import type { Cause, Risk } from '../../model/risk.ts'
-import { answeringMember, type Topology } from '../../model/topology.ts'
-import { formatDuration } from '../../report/text.ts'
-import { ASYNC_COMMITS, COMMITS_NEED_ZONE } from '../../rules/commit-rules.ts'
-import { MAJORITY_IN_ONE_ZONE, NO_FAILOVER, SLOW_FAILOVER } from '../../rules/failover-rules.ts'
-import { type Answers, answersIn, causeOf, riskOf } from '../../rules/findings.ts'
-import { majorityFix } from '../../topology/fixes.ts'
-import type { Placed } from '../../model/database-definition.ts'
+import { answered } from '../../base/model/fact.ts'
+import type { Cause, Risk } from '../../base/model/risk.ts'
+import { answeringMember, type Topology } from '../../base/model/topology.ts'
+import { formatDuration } from '../../base/std/text.ts'
+import { ASYNC_COMMITS, COMMITS_NEED_ZONE } from '../../discovery/rules/commit-rules.ts'
+import {
+  MAJORITY_IN_ONE_ZONE,
+  NO_FAILOVER,
+  SLOW_FAILOVER,
+} from '../../discovery/rules/failover-rules.ts'
+import { type Answers, answersIn, causeOf, riskOf } from '../../discovery/rules/findings.ts'
+import { majorityFix } from '../../discovery/topology/fixes.ts'
+import type { Placed } from '../../base/model/database-definition.ts'
 import { namesOf } from '../sql-zones/placed.ts'
 import type { CommitWait } from './driver/semisync.ts'
 import { commitsFix, ENDLESS_MS, FIXES, type Product, replicaCountFix } from './fixes.ts'

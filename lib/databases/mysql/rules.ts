@@ -1,6 +1,6 @@
-import { zonesOf } from '../../model/topology.ts'
-import { listOf } from '../../std/list-of.ts'
-import type { Rule, TopologyRule } from '../../topology/rule.ts'
+import { zonesOf } from '../../base/model/topology.ts'
+import { listOf } from '../../base/std/list-of.ts'
+import type { Rule, TopologyRule } from '../../discovery/topology/rule.ts'
 
 export const SPLIT_BRAIN: TopologyRule = {
   id: 'split-brain',

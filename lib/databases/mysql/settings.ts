@@ -1,5 +1,5 @@
-import { iniParser } from '../../server-config/formats.ts'
-import type { Dialect } from '../../server-config/settings.ts'
+import { iniParser } from '../../discovery/server-config/formats.ts'
+import type { Dialect } from '../../discovery/server-config/settings.ts'
 
 /** For MySQL and MariaDB. */
 export const MYSQLD: Dialect = {

@@ -1,7 +1,11 @@
 /** How the checks of a start script end for a server that returns with its data, while the others run. */
-import { guardsOf, type Outcome, prevents } from '../../server-config/shell/conditions.ts'
-import { lineOf, type ShellCommand, withInputs } from '../../server-config/shell/script.ts'
-import { expanded } from '../../server-config/variables.ts'
+import { guardsOf, type Outcome, prevents } from '../../discovery/server-config/shell/conditions.ts'
+import {
+  lineOf,
+  type ShellCommand,
+  withInputs,
+} from '../../discovery/server-config/shell/script.ts'
+import { expanded } from '../../discovery/server-config/variables.ts'
 
 const CLIENT = /^(mysql|mariadb)(-?admin)?$/
 const NETWORK_TOOL =

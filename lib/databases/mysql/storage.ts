@@ -1,6 +1,6 @@
-import { isCertain } from '../../model/fact.ts'
-import { NO_CRASH_SAFETY } from '../../model/hazards.ts'
-import { byPublisher, type Storage } from '../../topology/storage.ts'
+import { isCertain } from '../../base/model/fact.ts'
+import { NO_CRASH_SAFETY } from '../../base/model/hazards.ts'
+import { byPublisher, type Storage } from '../../discovery/topology/storage.ts'
 import { MYSQLD } from './settings.ts'
 
 export const MYSQL_STORAGE: Storage = {

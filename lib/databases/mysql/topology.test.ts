@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { Placed } from '../../model/database-definition.ts'
+import type { Placed } from '../../base/model/database-definition.ts'
 import type { GaleraStatus } from './driver/galera.ts'
 import type { ReplicaStatus } from './driver/replication.ts'
 import { galeraCauses, galeraRisks } from './galera-risks.ts'

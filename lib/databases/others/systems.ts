@@ -1,4 +1,4 @@
-import type { Operator, Product, System } from '../../topology/system.ts'
+import type { Operator, Product, System } from '../../discovery/topology/system.ts'
 
 function named(product: Product, ...operators: readonly Operator[]): System {
   return { name: product.title.toLowerCase(), title: product.title, products: [product], operators }

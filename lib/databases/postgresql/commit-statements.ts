@@ -1,5 +1,5 @@
-import { waitsForNoStandby } from '../../model/synchronous-commit.ts'
-import type { Advice } from '../../model/topology.ts'
+import { waitsForNoStandby } from '../../base/model/synchronous-commit.ts'
+import type { Advice } from '../../base/model/topology.ts'
 
 const SETS_LEVEL =
   /\bALTER\s+(SYSTEM|DATABASE\s+\S+|(?:ROLE|USER)\s+(\S+)(?:\s+IN\s+DATABASE\s+\S+)?)\s+SET\s+synchronous_commit(?:\s*=|\s+TO)[\s'"\\]*(\w+)/gi

@@ -1,6 +1,6 @@
-import type { Advice } from '../../model/topology.ts'
-import type { Layout } from '../../topology/layout.ts'
-import { primaryMember } from '../../topology/quorum.ts'
+import type { Advice } from '../../base/model/topology.ts'
+import type { Layout } from '../../discovery/topology/layout.ts'
+import { primaryMember } from '../../discovery/topology/quorum.ts'
 
 /** `a standby`, `2 standbys` */
 export function standbys(count: number): string {

@@ -1,4 +1,4 @@
-import { type DatabaseFacts, madeAndDeleted } from '../../model/database-facts.ts'
+import { type DatabaseFacts, madeAndDeleted } from '../../base/model/database-facts.ts'
 import { login } from './login.ts'
 import { dataDirectories, losses } from './losses.ts'
 

@@ -1,5 +1,5 @@
-import type { ShownLogin, Variables } from '../../model/variables.ts'
-import { parseYaml } from '../../server-config/formats.ts'
+import type { ShownLogin, Variables } from '../../base/model/variables.ts'
+import { parseYaml } from '../../discovery/server-config/formats.ts'
 
 /** The variables for a password, its user and its database. Those of superusers come first. */
 const LOGINS: readonly (readonly string[])[] = [

@@ -1,7 +1,7 @@
-import { firstFew } from '../../std/list-of.ts'
-import type { StorageView } from '../../model/database-definition.ts'
-import type { Loss } from '../../model/driver.ts'
-import type { Hazard } from '../../model/hazards.ts'
+import { firstFew } from '../../base/std/list-of.ts'
+import type { StorageView } from '../../base/model/database-definition.ts'
+import type { Loss } from '../../base/model/driver.ts'
+import type { Hazard } from '../../base/model/hazards.ts'
 
 export const LOGICAL_SLOTS: Hazard = {
   id: 'logical-slots',

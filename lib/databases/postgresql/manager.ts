@@ -1,9 +1,9 @@
-import type { Cause } from '../../model/risk.ts'
-import type { Advice } from '../../model/topology.ts'
-import { NO_FAILOVER } from '../../rules/failover-rules.ts'
-import { causeOf } from '../../rules/findings.ts'
-import { ownFile } from '../../std/installation.ts'
-import type { Placed } from '../../model/database-definition.ts'
+import type { Cause } from '../../base/model/risk.ts'
+import type { Advice } from '../../base/model/topology.ts'
+import { NO_FAILOVER } from '../../discovery/rules/failover-rules.ts'
+import { causeOf } from '../../discovery/rules/findings.ts'
+import { ownFile } from '../../base/std/installation.ts'
+import type { Placed } from '../../base/model/database-definition.ts'
 import { commitsFix } from './commits.ts'
 
 /** What the servers show, beside the settings of their manager. */

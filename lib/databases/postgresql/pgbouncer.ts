@@ -1,11 +1,11 @@
 import { z } from 'zod'
-import type { Configuration } from '../../server-config/configuration.ts'
-import { iniParser } from '../../server-config/formats.ts'
-import type { Dialect } from '../../server-config/settings.ts'
-import type { Part } from '../../topology/parts.ts'
-import type { ProxyRoute } from '../../topology/pitfalls.ts'
-import { labelsOf } from '../../topology/settings.ts'
-import type { Surroundings } from '../../topology/surroundings.ts'
+import type { Configuration } from '../../discovery/server-config/configuration.ts'
+import { iniParser } from '../../discovery/server-config/formats.ts'
+import type { Dialect } from '../../discovery/server-config/settings.ts'
+import type { Part } from '../../discovery/topology/parts.ts'
+import type { ProxyRoute } from '../../discovery/topology/pitfalls.ts'
+import { labelsOf } from '../../discovery/topology/settings.ts'
+import type { Surroundings } from '../../discovery/topology/surroundings.ts'
 
 const PGBOUNCER: Dialect = {
   files: /\.ini$/,

@@ -1,4 +1,4 @@
-import type { Pitfalls } from '../../topology/pitfalls.ts'
+import type { Pitfalls } from '../../discovery/topology/pitfalls.ts'
 import { pgbouncerRoutes, pgbouncerTimeoutFix } from './pgbouncer.ts'
 
 export const POSTGRESQL_PITFALLS: Pitfalls = {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { Placed } from '../../model/database-definition.ts'
+import type { Placed } from '../../base/model/database-definition.ts'
 import { cloudNativePgManager, type ClusterState } from './cloudnative-pg/manager.ts'
 import { commitWaitOf } from './driver/commit-wait.ts'
 import { type Manager, otherManager } from './manager.ts'

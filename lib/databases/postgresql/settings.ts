@@ -4,8 +4,8 @@ import {
   linesOf,
   type Parser,
   unquoted,
-} from '../../server-config/formats.ts'
-import type { Dialect } from '../../server-config/settings.ts'
+} from '../../discovery/server-config/formats.ts'
+import type { Dialect } from '../../discovery/server-config/settings.ts'
 
 /** postgresql.conf, in which the equals sign is optional. */
 export const parsePostgresqlConf: Parser = (text) =>

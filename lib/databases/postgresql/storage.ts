@@ -1,12 +1,12 @@
-import { derived, type Fact, isCertain } from '../../model/fact.ts'
-import { NO_CRASH_SAFETY } from '../../model/hazards.ts'
+import { derived, type Fact, isCertain } from '../../base/model/fact.ts'
+import { NO_CRASH_SAFETY } from '../../base/model/hazards.ts'
 import {
   byPublisher,
   type DataDirectory,
   type ShownLoss,
   type Storage,
   type StoringServer,
-} from '../../topology/storage.ts'
+} from '../../discovery/topology/storage.ts'
 import { LOGICAL_SLOTS, USUAL_DIRECTORIES } from './losses.ts'
 import { PATRONI } from './patroni/mode.ts'
 import { askRewind, NO_REWIND, rewindLosses } from './patroni/rewind.ts'

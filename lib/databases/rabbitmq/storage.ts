@@ -1,4 +1,4 @@
-import { byPublisher, type Storage } from '../../topology/storage.ts'
+import { byPublisher, type Storage } from '../../discovery/topology/storage.ts'
 
 const PATHS = { library: '/var/lib/rabbitmq/mnesia' }
 /** Bitnami's chart has used both. */

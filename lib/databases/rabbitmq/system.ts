@@ -1,7 +1,7 @@
-import { bestSource } from '../../model/fact.ts'
-import { iniParser } from '../../server-config/formats.ts'
-import type { Dialect } from '../../server-config/settings.ts'
-import type { System } from '../../topology/system.ts'
+import { bestSource } from '../../base/model/fact.ts'
+import { iniParser } from '../../discovery/server-config/formats.ts'
+import type { Dialect } from '../../discovery/server-config/settings.ts'
+import type { System } from '../../discovery/topology/system.ts'
 import { RABBITMQ_PITFALLS } from './pitfalls.ts'
 import { RABBITMQ_STORAGE } from './storage.ts'
 

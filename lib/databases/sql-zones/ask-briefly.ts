@@ -1,5 +1,5 @@
-import { ZonefallError } from '../../model/errors.ts'
-import { inTime, within } from '../../std/poll.ts'
+import { ZonefallError } from '../../base/model/errors.ts'
+import { inTime, within } from '../../base/std/poll.ts'
 
 /** A server's answer during a fault; undefined if it gives none within seconds. */
 export async function askBriefly<T>(pod: string, ask: () => Promise<T>): Promise<T | undefined> {

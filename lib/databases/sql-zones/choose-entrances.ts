@@ -1,5 +1,5 @@
-import type { DatabaseAccess } from '../../model/database-access.ts'
-import { InconclusiveError } from '../../model/errors.ts'
+import type { DatabaseAccess } from '../../base/model/database-access.ts'
+import { InconclusiveError } from '../../base/model/errors.ts'
 import type { Entrance } from './entrances.ts'
 
 /** The entrances that an application would use; undefined where it would use the pods' names. */

@@ -1,15 +1,15 @@
-import type { Risk } from '../../model/risk.ts'
-import { answeringMember, type Dependency, type Endpoint } from '../../model/topology.ts'
+import type { Risk } from '../../base/model/risk.ts'
+import { answeringMember, type Dependency, type Endpoint } from '../../base/model/topology.ts'
 import {
   PROXY_IN_ONE_ZONE,
   READS_IN_ONE_ZONE,
   SERVICE_TO_ONE_POD,
-} from '../../rules/dependency-rules.ts'
-import { risksIn } from '../../rules/findings.ts'
-import { replicasFix } from '../../topology/fixes.ts'
+} from '../../discovery/rules/dependency-rules.ts'
+import { risksIn } from '../../discovery/rules/findings.ts'
+import { replicasFix } from '../../discovery/topology/fixes.ts'
 import type { ChosenEntrances } from './choose-entrances.ts'
 import type { Entrance } from './entrances.ts'
-import type { Placed } from '../../model/database-definition.ts'
+import type { Placed } from '../../base/model/database-definition.ts'
 
 type PodsBehind = (entrance: Entrance) => readonly Placed[]
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { assess, nodes, workload } from '../../survey/testing/objects.ts'
+import { assess, nodes, workload } from '../../discovery/survey/testing/objects.ts'
 import { entrancesOf } from './entrances.ts'
 
 test.for([

@@ -1,6 +1,6 @@
-import type { Placed } from '../../model/database-definition.ts'
-import type { Deployment } from '../../scenario/deployment/deployment.ts'
-import { listOf } from '../../std/list-of.ts'
+import type { Placed } from '../../base/model/database-definition.ts'
+import type { Deployment } from '../../runner/scenario/deployment/deployment.ts'
+import { listOf } from '../../base/std/list-of.ts'
 
 /** The database's pods that have a zone. One without a node has that of its volume. */
 export async function placedServers(deployment: Deployment): Promise<Placed[]> {

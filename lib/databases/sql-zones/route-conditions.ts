@@ -1,4 +1,4 @@
-import { ADDRESS_CACHE_MS, CONNECTION_LIFETIME_MS } from '../../driver/client/access.ts'
+import { ADDRESS_CACHE_MS, CONNECTION_LIFETIME_MS } from '../../traffic/driver/client/access.ts'
 import type { ChosenEntrances } from './choose-entrances.ts'
 
 /**

@@ -1,6 +1,6 @@
-import { dataNameOf } from '../../model/data-name.ts'
-import type { ScenarioContext } from '../../scenario/context.ts'
-import type { Deployment } from '../../scenario/deployment/deployment.ts'
+import { dataNameOf } from '../../base/model/data-name.ts'
+import type { ScenarioContext } from '../../runner/scenario/context.ts'
+import type { Deployment } from '../../runner/scenario/deployment/deployment.ts'
 import type { PodConnection } from '../sql/pod-connection.ts'
 import { askBriefly } from './ask-briefly.ts'
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { NotReplicatedError } from '../../model/no-replication.ts'
+import { NotReplicatedError } from '../../base/model/no-replication.ts'
 import { SqlError } from '../sql/pod-connection.ts'
 import { lookForPrimary, type ServerHealth, serverProblems } from './server-problems.ts'
 

@@ -1,7 +1,7 @@
-import { ZonefallError } from '../../model/errors.ts'
-import { NotReplicatedError } from '../../model/no-replication.ts'
-import { WaitTimeoutError } from '../../std/poll.ts'
-import { LoginRefusedError } from '../../driver/login/login-problem.ts'
+import { ZonefallError } from '../../base/model/errors.ts'
+import { NotReplicatedError } from '../../base/model/no-replication.ts'
+import { WaitTimeoutError } from '../../base/std/poll.ts'
+import { LoginRefusedError } from '../../traffic/driver/login/login-problem.ts'
 
 /** What the servers say about their replication. */
 export interface ServerHealth {

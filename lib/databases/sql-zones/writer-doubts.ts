@@ -1,5 +1,5 @@
-import type { ScenarioContext } from '../../scenario/context.ts'
-import type { Deployment } from '../../scenario/deployment/deployment.ts'
+import type { ScenarioContext } from '../../runner/scenario/context.ts'
+import type { Deployment } from '../../runner/scenario/deployment/deployment.ts'
 import { askBriefly } from './ask-briefly.ts'
 
 /** Says so if several servers take writes. Those that aren't Ready count, because sessions can reach them. */

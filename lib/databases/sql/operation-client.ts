@@ -1,11 +1,11 @@
-import { setsByRun } from '../../driver/client/sets-by-run.ts'
-import type { Connection, ConnectOptions } from '../../model/driver.ts'
-import type { OperationAnswer } from '../../model/operation.ts'
+import { setsByRun } from '../../traffic/driver/client/sets-by-run.ts'
+import type { Connection, ConnectOptions } from '../../base/model/driver.ts'
+import type { OperationAnswer } from '../../base/model/operation.ts'
 import { dropSchema, loadSchema } from './load-schema.ts'
 import { onPrimaryBehindProxy } from './proxied-attempt.ts'
 import { type Attempt, type OperationConnection, send } from './sql-operations.ts'
 
-export { OPERATION_DEADLINE_MS } from '../../driver/client/access.ts'
+export { OPERATION_DEADLINE_MS } from '../../traffic/driver/client/access.ts'
 
 /** The statements that differ between database servers. */
 export interface SqlDialect {

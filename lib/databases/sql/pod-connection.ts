@@ -1,10 +1,10 @@
-import type { Cluster } from '../../kube/client/cluster.ts'
-import { PodPortForward } from '../../kube/streams/port-forward.ts'
-import { InconclusiveError } from '../../model/errors.ts'
-import { budgetMs } from '../../std/budgets.ts'
-import { poll, within, WaitTimeoutError } from '../../std/poll.ts'
-import type { DatabaseLogin } from '../../driver/login/login.ts'
-import { messageOf } from '../../std/message-of.ts'
+import type { Cluster } from '../../cluster/kube/client/cluster.ts'
+import { PodPortForward } from '../../cluster/kube/streams/port-forward.ts'
+import { InconclusiveError } from '../../base/model/errors.ts'
+import { budgetMs } from '../../base/std/budgets.ts'
+import { poll, within, WaitTimeoutError } from '../../base/std/poll.ts'
+import type { DatabaseLogin } from '../../traffic/driver/login/login.ts'
+import { messageOf } from '../../base/std/message-of.ts'
 
 const RECONNECT_MS = 250
 

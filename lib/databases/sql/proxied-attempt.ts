@@ -1,5 +1,5 @@
-import type { OperationAnswer } from '../../model/operation.ts'
-import { codeOf } from '../../driver/client/operation-outcome.ts'
+import type { OperationAnswer } from '../../base/model/operation.ts'
+import { codeOf } from '../../traffic/driver/client/operation-outcome.ts'
 import type { Attempt } from './sql-operations.ts'
 
 /**

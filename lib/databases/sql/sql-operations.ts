@@ -1,5 +1,5 @@
-import type { FoundValue, OperationAnswer, PlannedOperation } from '../../model/operation.ts'
-import { codeOf } from '../../driver/client/operation-outcome.ts'
+import type { FoundValue, OperationAnswer, PlannedOperation } from '../../base/model/operation.ts'
+import { codeOf } from '../../traffic/driver/client/operation-outcome.ts'
 
 /** A client's connection with a server that speaks SQL. */
 export interface OperationConnection {

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import type { DatabaseFacts } from '../../model/database-facts.ts'
+import type { DatabaseFacts } from '../../base/model/database-facts.ts'
 import { login } from '../valkey/login.ts'
 import { DATA_DIRECTORIES } from '../valkey/losses.ts'
 import { problems } from './problems.ts'

@@ -1,7 +1,7 @@
-import { zonesOf } from '../../model/topology.ts'
-import type { Configuration } from '../../server-config/configuration.ts'
-import { threeZonesFix } from '../../topology/fixes.ts'
-import type { Rule } from '../../topology/rule.ts'
+import { zonesOf } from '../../base/model/topology.ts'
+import type { Configuration } from '../../discovery/server-config/configuration.ts'
+import { threeZonesFix } from '../../discovery/topology/fixes.ts'
+import type { Rule } from '../../discovery/topology/rule.ts'
 import { keepsSending } from '../valkey/in-scripts.ts'
 
 /** A failover needs three shards, and a replica in each. */

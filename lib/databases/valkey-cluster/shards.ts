@@ -1,4 +1,4 @@
-import type { DatabaseView, Member } from '../../model/database-definition.ts'
+import type { DatabaseView, Member } from '../../base/model/database-definition.ts'
 import type { SlotRange } from './slots.ts'
 
 export type Options = {

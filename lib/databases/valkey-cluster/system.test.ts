@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest'
-import { byName, candidatesOf } from '../../existing/candidates.ts'
-import { findProtocol } from '../../existing/protocol.ts'
-import { ZONE_LABEL } from '../../kube/volume-affinity.ts'
-import { answersFor, manifest } from '../../survey/testing/manifests.ts'
-import { assess, nodes, type TestObject, workload } from '../../survey/testing/objects.ts'
-import { Surroundings } from '../../topology/surroundings.ts'
-import { viewOfObjects } from '../../topology/view-of-objects.ts'
+import { byName, candidatesOf } from '../../discovery/existing/candidates.ts'
+import { findProtocol } from '../../discovery/existing/protocol.ts'
+import { ZONE_LABEL } from '../../cluster/kube/volume-affinity.ts'
+import { answersFor, manifest } from '../../discovery/survey/testing/manifests.ts'
+import { assess, nodes, type TestObject, workload } from '../../discovery/survey/testing/objects.ts'
+import { Surroundings } from '../../discovery/topology/surroundings.ts'
+import { viewOfObjects } from '../../discovery/topology/view-of-objects.ts'
 
 const file = 'cluster-enabled yes'
 const container = { args: ['--cluster-enabled', 'yes'] }

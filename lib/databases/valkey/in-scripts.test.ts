@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
-import { Configuration } from '../../server-config/configuration.ts'
-import { podConfigOf } from '../../server-config/pod-config.ts'
-import { manifest } from '../../survey/testing/manifests.ts'
-import { assess } from '../../survey/testing/objects.ts'
+import { Configuration } from '../../discovery/server-config/configuration.ts'
+import { podConfigOf } from '../../discovery/server-config/pod-config.ts'
+import { manifest } from '../../discovery/survey/testing/manifests.ts'
+import { assess } from '../../discovery/survey/testing/objects.ts'
 import { quorumsOf } from './in-scripts.ts'
 
 const sh = (script: string) => ({ command: ['sh', '-c', script] })

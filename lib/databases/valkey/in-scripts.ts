@@ -1,11 +1,11 @@
 /** The directives that scripts write for Sentinel, and the commands that they send to servers. */
-import { type Fact, guessed, parsed } from '../../model/fact.ts'
-import type { Configuration } from '../../server-config/configuration.ts'
-import { writtenBy } from '../../server-config/in-text.ts'
-import { SETUP_ROLES } from '../../server-config/pod-config.ts'
-import { lineOf, withInputs } from '../../server-config/shell/script.ts'
-import { wordsIn } from '../../server-config/shell/words.ts'
-import { resolved } from '../../server-config/variables.ts'
+import { type Fact, guessed, parsed } from '../../base/model/fact.ts'
+import type { Configuration } from '../../discovery/server-config/configuration.ts'
+import { writtenBy } from '../../discovery/server-config/in-text.ts'
+import { SETUP_ROLES } from '../../discovery/server-config/pod-config.ts'
+import { lineOf, withInputs } from '../../discovery/server-config/shell/script.ts'
+import { wordsIn } from '../../discovery/server-config/shell/words.ts'
+import { resolved } from '../../discovery/server-config/variables.ts'
 import { VALKEY } from './settings.ts'
 
 /** What follows `sentinel NAME`. It is certain in a file, and if a start script always prints it. */

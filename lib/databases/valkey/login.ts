@@ -1,4 +1,4 @@
-import type { ShownLogin, Variables, VariableSource } from '../../model/variables.ts'
+import type { ShownLogin, Variables, VariableSource } from '../../base/model/variables.ts'
 import { aclsOf } from './acl.ts'
 
 /** Those of Bitnami's images and of most operators, of the chart redis-ha, and of the clients. */

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { FaultName } from '../../model/scenario.ts'
+import type { FaultName } from '../../base/model/scenario.ts'
 import { losses } from './losses.ts'
 
 test.for<[boolean, FaultName, string[]]>([

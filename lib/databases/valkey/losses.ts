@@ -1,6 +1,6 @@
-import type { StorageView } from '../../model/database-definition.ts'
-import type { Loss } from '../../model/driver.ts'
-import { OLD_SNAPSHOT } from '../../model/hazards.ts'
+import type { StorageView } from '../../base/model/database-definition.ts'
+import type { Loss } from '../../base/model/driver.ts'
+import { OLD_SNAPSHOT } from '../../base/model/hazards.ts'
 
 /** A restart with a changed file alone would begin with an empty append-only file. */
 export const TURN_ON =

@@ -1,4 +1,4 @@
-import type { Pitfalls } from '../../topology/pitfalls.ts'
+import type { Pitfalls } from '../../discovery/topology/pitfalls.ts'
 
 export const VALKEY_PITFALLS: Pitfalls = {
   probes: {

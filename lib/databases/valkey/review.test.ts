@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import type { DatabaseView } from '../../model/database-definition.ts'
-import { joinRisks } from '../../rules/findings.ts'
+import type { DatabaseView } from '../../base/model/database-definition.ts'
+import { joinRisks } from '../../discovery/rules/findings.ts'
 import { valkeyFacts } from './facts.ts'
 import { type Details, type Options, problems, review } from './review.ts'
 

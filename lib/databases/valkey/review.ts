@@ -1,10 +1,10 @@
-import type { DatabaseView, Member, Review } from '../../model/database-definition.ts'
-import { answered } from '../../model/fact.ts'
-import type { Cause, Risk } from '../../model/risk.ts'
-import { answeringMember, type Topology, type TopologyMember } from '../../model/topology.ts'
-import { ASYNC_COMMITS, COMMITS_NEED_ZONE } from '../../rules/commit-rules.ts'
-import { MAJORITY_IN_ONE_ZONE, NO_FAILOVER } from '../../rules/failover-rules.ts'
-import { answeredIn, causesWithout, riskOf, risksIn } from '../../rules/findings.ts'
+import type { DatabaseView, Member, Review } from '../../base/model/database-definition.ts'
+import { answered } from '../../base/model/fact.ts'
+import type { Cause, Risk } from '../../base/model/risk.ts'
+import { answeringMember, type Topology, type TopologyMember } from '../../base/model/topology.ts'
+import { ASYNC_COMMITS, COMMITS_NEED_ZONE } from '../../discovery/rules/commit-rules.ts'
+import { MAJORITY_IN_ONE_ZONE, NO_FAILOVER } from '../../discovery/rules/failover-rules.ts'
+import { answeredIn, causesWithout, riskOf, risksIn } from '../../discovery/rules/findings.ts'
 import { WAIT_IS_NO_GUARANTEE } from './rules.ts'
 
 export type Options = {

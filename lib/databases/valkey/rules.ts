@@ -1,4 +1,4 @@
-import type { Rule } from '../../topology/rule.ts'
+import type { Rule } from '../../discovery/topology/rule.ts'
 
 export const WAIT_IS_NO_GUARANTEE: Rule = {
   id: 'wait-is-no-guarantee',

@@ -1,9 +1,9 @@
 /** Settings that protect the servers, and so lock Sentinel or the replicas out. */
-import { derived, type Fact, guessed } from '../../model/fact.ts'
-import type { Advice } from '../../model/topology.ts'
-import type { Configuration } from '../../server-config/configuration.ts'
-import type { Layout } from '../../topology/layout.ts'
-import type { Surroundings } from '../../topology/surroundings.ts'
+import { derived, type Fact, guessed } from '../../base/model/fact.ts'
+import type { Advice } from '../../base/model/topology.ts'
+import type { Configuration } from '../../discovery/server-config/configuration.ts'
+import type { Layout } from '../../discovery/topology/layout.ts'
+import type { Surroundings } from '../../discovery/topology/surroundings.ts'
 import { missingForSentinel, NEEDED, rulesOfUser } from './acl.ts'
 import { VALKEY } from './settings.ts'
 

@@ -1,6 +1,6 @@
-import type { Failover } from '../../model/topology.ts'
-import type { Configuration } from '../../server-config/configuration.ts'
-import { inWholeSeconds, longestDelay } from '../../topology/failover-delay.ts'
+import type { Failover } from '../../base/model/topology.ts'
+import type { Configuration } from '../../discovery/server-config/configuration.ts'
+import { inWholeSeconds, longestDelay } from '../../discovery/topology/failover-delay.ts'
 import { sentinelNumbers } from './in-scripts.ts'
 
 const SETTING = 'down-after-milliseconds'

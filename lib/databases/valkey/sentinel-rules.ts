@@ -1,11 +1,11 @@
 /** Mistakes that keep Sentinel's failover from working, or undo it. */
 import type { V1Container } from '@kubernetes/client-node'
-import { bestSource, type Fact, isCertain } from '../../model/fact.ts'
-import { zonesOf } from '../../model/topology.ts'
-import type { Configuration } from '../../server-config/configuration.ts'
-import { resolved } from '../../server-config/variables.ts'
-import { type Member, objectOf, type Part } from '../../topology/parts.ts'
-import type { Finding, Rule, Subject } from '../../topology/rule.ts'
+import { bestSource, type Fact, isCertain } from '../../base/model/fact.ts'
+import { zonesOf } from '../../base/model/topology.ts'
+import type { Configuration } from '../../discovery/server-config/configuration.ts'
+import { resolved } from '../../discovery/server-config/variables.ts'
+import { type Member, objectOf, type Part } from '../../discovery/topology/parts.ts'
+import type { Finding, Rule, Subject } from '../../discovery/topology/rule.ts'
 import { keepsSending, sentinelDirectives, sentinelNumbers } from './in-scripts.ts'
 import { VALKEY } from './settings.ts'
 

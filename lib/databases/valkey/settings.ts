@@ -1,9 +1,14 @@
-import { bestSource, type Source } from '../../model/fact.ts'
-import type { Configuration } from '../../server-config/configuration.ts'
-import { type Entry, linesOf, type Parser, unquoted } from '../../server-config/formats.ts'
-import type { Dialect } from '../../server-config/settings.ts'
-import { turnedOn } from '../../server-config/turned-on.ts'
-import type { TlsSettings } from '../../topology/system.ts'
+import { bestSource, type Source } from '../../base/model/fact.ts'
+import type { Configuration } from '../../discovery/server-config/configuration.ts'
+import {
+  type Entry,
+  linesOf,
+  type Parser,
+  unquoted,
+} from '../../discovery/server-config/formats.ts'
+import type { Dialect } from '../../discovery/server-config/settings.ts'
+import { turnedOn } from '../../discovery/server-config/turned-on.ts'
+import type { TlsSettings } from '../../discovery/topology/system.ts'
 
 /** valkey.conf, redis.conf and sentinel.conf. `sentinel monitor` is the name of one directive. */
 export const parseValkeyConf: Parser = (text) =>

@@ -1,16 +1,16 @@
 import { posix } from 'node:path'
-import { isInside, mountsOf } from '../../kube/mounts.ts'
-import { derived, type Fact, isCertain, parsed } from '../../model/fact.ts'
-import { NO_PERSISTENCE, OLD_SNAPSHOT, UNKNOWN_PERSISTENCE } from '../../model/hazards.ts'
-import type { Dialect } from '../../server-config/settings.ts'
-import { prefer } from '../../std/prefer.ts'
-import type { Layout } from '../../topology/layout.ts'
+import { isInside, mountsOf } from '../../cluster/kube/mounts.ts'
+import { derived, type Fact, isCertain, parsed } from '../../base/model/fact.ts'
+import { NO_PERSISTENCE, OLD_SNAPSHOT, UNKNOWN_PERSISTENCE } from '../../base/model/hazards.ts'
+import type { Dialect } from '../../discovery/server-config/settings.ts'
+import { prefer } from '../../base/std/prefer.ts'
+import type { Layout } from '../../discovery/topology/layout.ts'
 import {
   byPublisher,
   type ShownLoss,
   type Storage,
   type StoringServer,
-} from '../../topology/storage.ts'
+} from '../../discovery/topology/storage.ts'
 import { DATA_DIRECTORIES, TURN_ON } from './losses.ts'
 import { clusterModeIn, VALKEY } from './settings.ts'
 

@@ -6,13 +6,13 @@ import {
   parsed,
   riskiest,
   type Source,
-} from '../../model/fact.ts'
-import type { Advice } from '../../model/topology.ts'
-import type { Configuration } from '../../server-config/configuration.ts'
-import type { Layout } from '../../topology/layout.ts'
-import type { Reading } from '../../topology/reading.ts'
-import type { Surroundings } from '../../topology/surroundings.ts'
-import type { Mode, System } from '../../topology/system.ts'
+} from '../../base/model/fact.ts'
+import type { Advice } from '../../base/model/topology.ts'
+import type { Configuration } from '../../discovery/server-config/configuration.ts'
+import type { Layout } from '../../discovery/topology/layout.ts'
+import type { Reading } from '../../discovery/topology/reading.ts'
+import type { Surroundings } from '../../discovery/topology/surroundings.ts'
+import type { Mode, System } from '../../discovery/topology/system.ts'
 import { valkeyFacts } from './facts.ts'
 import { quorumsOf } from './in-scripts.ts'
 import { WAIT_IS_NO_GUARANTEE } from './rules.ts'

@@ -1,8 +1,8 @@
-import type { Fact } from '../../model/fact.ts'
-import type { Configuration } from '../../server-config/configuration.ts'
-import { parseProperties } from '../../server-config/formats.ts'
-import { mountsFile } from '../../server-config/pod-config.ts'
-import type { Dialect } from '../../server-config/settings.ts'
+import type { Fact } from '../../base/model/fact.ts'
+import type { Configuration } from '../../discovery/server-config/configuration.ts'
+import { parseProperties } from '../../discovery/server-config/formats.ts'
+import { mountsFile } from '../../discovery/server-config/pod-config.ts'
+import type { Dialect } from '../../discovery/server-config/settings.ts'
 
 export const ZOOKEEPER: Dialect = {
   files: /\.(cfg|properties)(\.dynamic)?$/,

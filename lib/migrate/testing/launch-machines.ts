@@ -1,6 +1,6 @@
-import type { Ec2 } from '../../aws/ec2.ts'
-import { awaitStates } from '../../aws/instances.ts'
-import { awsTags } from '../../aws/tags.ts'
+import type { Ec2 } from '../../cluster/aws/ec2.ts'
+import { awaitStates } from '../../cluster/aws/instances.ts'
+import { awsTags } from '../../cluster/aws/tags.ts'
 import type { ShellHost } from '../instance-shell.ts'
 
 /**

@@ -1,6 +1,6 @@
-import type { Ec2 } from '../../aws/ec2.ts'
-import { parseManifests } from '../../manifests/manifests.ts'
-import { until } from '../../std/poll.ts'
+import type { Ec2 } from '../../cluster/aws/ec2.ts'
+import { parseManifests } from '../../cluster/manifests/manifests.ts'
+import { until } from '../../base/std/poll.ts'
 import { type InstanceShell, runOn, type ShellHost } from '../instance-shell.ts'
 import { launchMachines } from './launch-machines.ts'
 

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { z } from 'zod'
-import type { RunSummary } from '../../model/summary.ts'
+import type { RunSummary } from '../../base/model/summary.ts'
 
 /** The options in `run.json` that change a run's figures or verdicts. */
 const OPTIONS = ['quick', 'timers', 'unkind', 'holdMs', 'zone', 'goals', 'existingAsked'] as const

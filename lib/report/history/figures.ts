@@ -1,10 +1,10 @@
 import { z } from 'zod'
-import { currentId } from '../../model/aliases.ts'
-import type { FaultNumbers, ZoneService } from '../../model/fault-numbers.ts'
-import type { ScenarioOutcome, ScenarioResult } from '../../model/scenario.ts'
-import type { ZoneTrial } from '../../model/zone-trial.ts'
-import { outageOf } from '../../model/outage-text.ts'
-import { formatDuration } from '../text.ts'
+import { currentId } from '../../base/model/aliases.ts'
+import type { FaultNumbers, ZoneService } from '../../base/model/fault-numbers.ts'
+import type { ScenarioOutcome, ScenarioResult } from '../../base/model/scenario.ts'
+import type { ZoneTrial } from '../../base/model/zone-trial.ts'
+import { outageOf } from '../../base/wording/outage-text.ts'
+import { formatDuration } from '../../base/std/text.ts'
 
 /** A measured value that can be compared between runs. Less is better. */
 export const figureSchema = z.object({

@@ -1,4 +1,4 @@
-import type { ScenarioOutcome } from '../../model/scenario.ts'
+import type { ScenarioOutcome } from '../../base/model/scenario.ts'
 import {
   bySubject,
   exceeds,

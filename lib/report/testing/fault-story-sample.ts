@@ -1,5 +1,5 @@
-import type { FaultPhaseName } from '../../model/fault-numbers.ts'
-import type { TimelineEvent } from '../../model/timeline.ts'
+import type { FaultPhaseName } from '../../base/model/fault-numbers.ts'
+import type { TimelineEvent } from '../../base/model/timeline.ts'
 import type { StoryOf } from '../fault-story.ts'
 
 /**

@@ -1,6 +1,6 @@
-import type { ScenarioResult } from '../../model/scenario.ts'
-import type { RunSummary } from '../../model/summary.ts'
-import type { ZoneTrial } from '../../model/zone-trial.ts'
+import type { ScenarioResult } from '../../base/model/scenario.ts'
+import type { RunSummary } from '../../base/model/summary.ts'
+import type { ZoneTrial } from '../../base/model/zone-trial.ts'
 import { samplePassed } from './sample.ts'
 
 /** A passed trial whose writes stopped for this long. */

@@ -1,7 +1,7 @@
-import type { ScenarioResult } from '../../model/scenario.ts'
-import type { RunSummary } from '../../model/summary.ts'
-import type { TargetDescription } from '../../model/target.ts'
-import type { TimelineEvent } from '../../model/timeline.ts'
+import type { ScenarioResult } from '../../base/model/scenario.ts'
+import type { RunSummary } from '../../base/model/summary.ts'
+import type { TargetDescription } from '../../base/model/target.ts'
+import type { TimelineEvent } from '../../base/model/timeline.ts'
 
 /** A made-up run for the tests of the reports: all four outcomes, hard texts, and a timeline. */
 

@@ -1,5 +1,5 @@
-import { isSickZone, type ZoneTrial, trialName } from '../../model/zone-trial.ts'
-import { inApplication, longestOutagesText, SERVICE_KINDS } from '../../model/outage-text.ts'
+import { isSickZone, type ZoneTrial, trialName } from '../../base/model/zone-trial.ts'
+import { inApplication, longestOutagesText, SERVICE_KINDS } from '../../base/wording/outage-text.ts'
 
 /** "Survives" needs the application in every trial. The parts of a merged run may differ in that. */
 export function applicationDoubts(rows: readonly ZoneTrial[]): string[] {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { ended } from '../../../test/benches/zone-trials.ts'
-import { FREEZE_EVIDENCE } from '../../model/freeze.ts'
+import { FREEZE_EVIDENCE } from '../../base/model/freeze.ts'
 import { decideExit, type Ending } from './exit-code.ts'
 
 const passed = ended('a', 'pass')

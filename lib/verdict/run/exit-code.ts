@@ -1,12 +1,12 @@
-import { FREEZE_EVIDENCE, wasFreeze } from '../../model/freeze.ts'
-import { type LabImages, withSubstitutes } from '../../model/lab-images.ts'
+import { FREEZE_EVIDENCE, wasFreeze } from '../../base/model/freeze.ts'
+import { type LabImages, withSubstitutes } from '../../base/wording/lab-images.ts'
 import {
   countOutcomes,
   INTERRUPT_CODES,
   type OutcomeCounts,
   type RunSummary,
   withHealthWarning,
-} from '../../model/summary.ts'
+} from '../../base/model/summary.ts'
 
 /** The facts that decide a run's exit code. */
 export type Ending = Pick<RunSummary, 'results' | 'leaks' | 'undoErrors' | 'harnessErrors'> & {

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
-import { FREEZE_EVIDENCE } from '../../model/freeze.ts'
-import type { Measure, ScenarioInfo, ScenarioResult } from '../../model/scenario.ts'
+import { FREEZE_EVIDENCE } from '../../base/model/freeze.ts'
+import type { Measure, ScenarioInfo, ScenarioResult } from '../../base/model/scenario.ts'
 import { decideExit } from './exit-code.ts'
-import { answersOf } from '../../results/answers.ts'
+import { answersOf } from '../../runner/results/answers.ts'
 
 const info: ScenarioInfo = {
   id: 'mysql/zone-outage/writes',

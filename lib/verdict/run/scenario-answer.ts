@@ -1,16 +1,20 @@
-import { LONGEST_OUTAGE } from '../../checkers/availability.ts'
-import { MissedGoalError } from '../../model/errors.ts'
-import { type FaultNumbers, lastsUntilHeal, type RecoveryPoint } from '../../model/fault-numbers.ts'
+import { LONGEST_OUTAGE } from '../checkers/availability.ts'
+import { MissedGoalError } from '../../base/model/errors.ts'
+import {
+  type FaultNumbers,
+  lastsUntilHeal,
+  type RecoveryPoint,
+} from '../../base/model/fault-numbers.ts'
 import {
   brokenLimits,
   type Measure,
   type ScenarioInfo,
   type ScenarioResult,
   whatText,
-} from '../../model/scenario.ts'
-import type { ZoneLossAnswer } from '../../model/summary.ts'
-import { DEFAULT_RTO_MS } from '../../model/zone-trial.ts'
-import { firstSentence } from '../../report/text.ts'
+} from '../../base/model/scenario.ts'
+import type { ZoneLossAnswer } from '../../base/model/summary.ts'
+import { DEFAULT_RTO_MS } from '../../base/model/zone-trial.ts'
+import { firstSentence } from '../../base/std/text.ts'
 import { type Goals, meetsRpo, recovery } from '../scenario/goals.ts'
 
 type Answer = Pick<ZoneLossAnswer, 'survives' | 'text'>

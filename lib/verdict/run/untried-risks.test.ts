@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
 import { ASYNC, ended, summaryOf, tried, turn } from '../../../test/benches/zone-trials.ts'
-import type { Risk } from '../../model/risk.ts'
-import type { ScenarioResult } from '../../model/scenario.ts'
-import type { ZoneTest } from '../../model/zone-trial.ts'
+import type { Risk } from '../../base/model/risk.ts'
+import type { ScenarioResult } from '../../base/model/scenario.ts'
+import type { ZoneTest } from '../../base/model/zone-trial.ts'
 import { untriedRisks } from './untried-risks.ts'
 
 const LOSS = { loss: { acknowledged: 1000, lost: 7, lostMs: 900 } }

@@ -1,9 +1,14 @@
-import { mayApplyTo, type Risk } from '../../model/risk.ts'
-import { type ZoneTest, type ZoneTrial, isSickZone, trialName } from '../../model/zone-trial.ts'
-import { formatDuration } from '../../report/text.ts'
-import { causeOf, riskOf } from '../../rules/findings.ts'
-import { DOES_NOT_REJOIN } from '../../rules/trial-rules.ts'
-import { listOf } from '../../std/list-of.ts'
+import { mayApplyTo, type Risk } from '../../base/model/risk.ts'
+import {
+  type ZoneTest,
+  type ZoneTrial,
+  isSickZone,
+  trialName,
+} from '../../base/model/zone-trial.ts'
+import { formatDuration } from '../../base/std/text.ts'
+import { causeOf, riskOf } from '../../discovery/rules/findings.ts'
+import { DOES_NOT_REJOIN } from '../../discovery/rules/trial-rules.ts'
+import { listOf } from '../../base/std/list-of.ts'
 import { displacementCauses, restartCauses } from '../trial/survivors.ts'
 
 /** A risk that stands between the trials and "survives". */

@@ -3,13 +3,13 @@ import {
   NO_REPLICATION,
   NO_REPLICATION_FIX,
   NotReplicatedError,
-} from '../../model/no-replication.ts'
-import { bySeverity, type Risk } from '../../model/risk.ts'
-import type { ScenarioInfo, ScenarioResult } from '../../model/scenario.ts'
-import type { ZoneLossAnswer } from '../../model/summary.ts'
-import { isSickZone, type ZoneTrial, lostFirst, trialName } from '../../model/zone-trial.ts'
-import { longestOutagesText } from '../../model/outage-text.ts'
-import { listOf } from '../../std/list-of.ts'
+} from '../../base/model/no-replication.ts'
+import { bySeverity, type Risk } from '../../base/model/risk.ts'
+import type { ScenarioInfo, ScenarioResult } from '../../base/model/scenario.ts'
+import type { ZoneLossAnswer } from '../../base/model/summary.ts'
+import { isSickZone, type ZoneTrial, lostFirst, trialName } from '../../base/model/zone-trial.ts'
+import { longestOutagesText } from '../../base/wording/outage-text.ts'
+import { listOf } from '../../base/std/list-of.ts'
 import { applicationDoubts, applicationFailure, applicationText } from './application-answer.ts'
 import { untriedRisks, risksRaisedBy } from './untried-risks.ts'
 import { type AnswerOptions, coverageOf, hadOutage, reasonOf } from './zone-coverage.ts'

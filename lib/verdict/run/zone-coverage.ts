@@ -1,8 +1,12 @@
-import { fillingText } from '../../model/outage-text.ts'
-import { type ScenarioInfo, type ScenarioResult, isSickZoneTrial } from '../../model/scenario.ts'
-import { isSickZone, type ZoneTest, type ZoneTrial } from '../../model/zone-trial.ts'
-import { firstSentence, formatDuration } from '../../report/text.ts'
-import { listOf } from '../../std/list-of.ts'
+import { fillingText } from '../../base/wording/outage-text.ts'
+import {
+  type ScenarioInfo,
+  type ScenarioResult,
+  isSickZoneTrial,
+} from '../../base/model/scenario.ts'
+import { isSickZone, type ZoneTest, type ZoneTrial } from '../../base/model/zone-trial.ts'
+import { firstSentence, formatDuration } from '../../base/std/text.ts'
+import { listOf } from '../../base/std/list-of.ts'
 import type { Goals } from '../scenario/goals.ts'
 
 /** The options of a run that change its answer. */

@@ -1,14 +1,14 @@
-import { breaksLimit } from '../../checkers/outage.ts'
-import { InconclusiveError, MissedGoalError } from '../../model/errors.ts'
-import type { FaultNumbers, ZoneService, RecoveryPoint } from '../../model/fault-numbers.ts'
+import { breaksLimit } from '../checkers/outage.ts'
+import { InconclusiveError, MissedGoalError } from '../../base/model/errors.ts'
+import type { FaultNumbers, ZoneService, RecoveryPoint } from '../../base/model/fault-numbers.ts'
 import {
   type Evidence,
   type Measure,
   type ScenarioResult,
   zonesWithLimits,
-} from '../../model/scenario.ts'
-import { ERROR_RATE, percent } from '../../model/outage-text.ts'
-import { formatDuration } from '../../report/text.ts'
+} from '../../base/model/scenario.ts'
+import { ERROR_RATE, percent } from '../../base/wording/outage-text.ts'
+import { formatDuration } from '../../base/std/text.ts'
 
 /** Limits that a user sets for every fault, in addition to the checks of the scenarios. */
 export interface Goals {

@@ -1,9 +1,13 @@
 import { describe, expect, test } from 'vitest'
-import type { OperationRecord } from '../../model/operation.ts'
-import type { ApplicationSite } from '../../scenario/zone-test/application-site.ts'
-import { checksOf } from '../../scenario/zone-test/trial-checks.ts'
-import { runTrial, type TrialWorld } from '../../scenario/zone-test/run-trial.ts'
-import { type Model, modelWorld, recordOf } from '../../scenario/zone-test/testing/model-world.ts'
+import type { OperationRecord } from '../../base/model/operation.ts'
+import type { ApplicationSite } from '../../runner/scenario/zone-test/application-site.ts'
+import { checksOf } from '../../runner/scenario/zone-test/trial-checks.ts'
+import { runTrial, type TrialWorld } from '../../runner/scenario/zone-test/run-trial.ts'
+import {
+  type Model,
+  modelWorld,
+  recordOf,
+} from '../../runner/scenario/zone-test/testing/model-world.ts'
 import { evaluateTrial } from './evaluate-trial.ts'
 import type { TrialPlan } from './record.ts'
 import { TrialHistory } from './trial-history.ts'

@@ -1,13 +1,13 @@
-import type { Cause } from '../../model/risk.ts'
-import type { ApplicationTrial } from '../../model/zone-trial.ts'
-import { inApplication } from '../../model/outage-text.ts'
+import type { Cause } from '../../base/model/risk.ts'
+import type { ApplicationTrial } from '../../base/model/zone-trial.ts'
+import { inApplication } from '../../base/wording/outage-text.ts'
 import {
   APPLICATION_DOES_NOT_RECOVER,
   APPLICATION_IN_ONE_ZONE,
   APPLICATION_LOSES_WRITES,
-} from '../../rules/application-rules.ts'
-import { causeOf } from '../../rules/findings.ts'
-import { listOf } from '../../std/list-of.ts'
+} from '../../discovery/rules/application-rules.ts'
+import { causeOf } from '../../discovery/rules/findings.ts'
+import { listOf } from '../../base/std/list-of.ts'
 import { evaluateClients, type ClientsVerdict } from './evaluate-clients.ts'
 import type { Checks, Doubt, TrialFindings } from './findings.ts'
 import type { TrialPlan, ApplicationRecord, TrialRecord } from './record.ts'

@@ -1,8 +1,8 @@
-import type { ServiceWindow } from '../../checkers/interruption.ts'
-import { breaksLimit } from '../../checkers/outage.ts'
-import type { Interruption, Outage, ZoneTrial } from '../../model/zone-trial.ts'
-import { outageText, SERVICE_KINDS } from '../../model/outage-text.ts'
-import { formatDuration } from '../../report/text.ts'
+import type { ServiceWindow } from '../checkers/interruption.ts'
+import { breaksLimit } from '../checkers/outage.ts'
+import type { Interruption, Outage, ZoneTrial } from '../../base/model/zone-trial.ts'
+import { outageText, SERVICE_KINDS } from '../../base/wording/outage-text.ts'
+import { formatDuration } from '../../base/std/text.ts'
 import { evaluateData } from './evaluate-data.ts'
 import {
   type Conclusion,

@@ -1,5 +1,5 @@
-import type { Cause, Risk } from '../../model/risk.ts'
-import type { ZoneTest } from '../../model/zone-trial.ts'
+import type { Cause, Risk } from '../../base/model/risk.ts'
+import type { ZoneTest } from '../../base/model/zone-trial.ts'
 import { fillingVolume, harmCauses, healedEarlyText, unwatchedVolumes } from '../harm.ts'
 import { evaluateApplication } from './evaluate-application.ts'
 import { evaluateClients } from './evaluate-clients.ts'

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { Risk } from '../../model/risk.ts'
+import type { Risk } from '../../base/model/risk.ts'
 import { findCauses } from './find-causes.ts'
 import type { Problem } from './findings.ts'
 import type { TrialCourse, TrialPlan } from './record.ts'

@@ -1,5 +1,5 @@
-import { type Cause, mayApplyTo, type Risk } from '../../model/risk.ts'
-import { isSickZone, type ZoneTrial } from '../../model/zone-trial.ts'
+import { type Cause, mayApplyTo, type Risk } from '../../base/model/risk.ts'
+import { isSickZone, type ZoneTrial } from '../../base/model/zone-trial.ts'
 import type { ClientsVerdict } from './evaluate-clients.ts'
 import type { TrialCourse } from './record.ts'
 import { restartCauses, displacementCauses } from './survivors.ts'

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { OperationRecord } from '../../model/operation.ts'
+import type { OperationRecord } from '../../base/model/operation.ts'
 import { pinnedWriterDoubts } from './pinned-writer.ts'
 
 function pinned(second: number, error?: string): OperationRecord {

@@ -1,4 +1,4 @@
-import type { OperationRecord } from '../../model/operation.ts'
+import type { OperationRecord } from '../../base/model/operation.ts'
 import type { Doubt } from './findings.ts'
 import type { PinnedWriter } from './record.ts'
 

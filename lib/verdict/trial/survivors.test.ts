@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { Restart } from '../../model/zone-trial.ts'
+import type { Restart } from '../../base/model/zone-trial.ts'
 import { displacementCauses, restartCauses } from './survivors.ts'
 
 const crash = (pod: string, container = 'db') => ({ pod, container, count: 1, byProbe: false })

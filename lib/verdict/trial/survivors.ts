@@ -1,10 +1,10 @@
 /** What the loss of a zone did to the pods in the other zones, as causes and risks. */
-import type { Cause } from '../../model/risk.ts'
-import type { Displacement, Restart } from '../../model/zone-trial.ts'
-import { causeOf } from '../../rules/findings.ts'
-import { RESTARTS_WITHOUT_ZONE } from '../../rules/probe-rules.ts'
-import { DISPLACED_WITHOUT_ZONE } from '../../rules/trial-rules.ts'
-import { listOf } from '../../std/list-of.ts'
+import type { Cause } from '../../base/model/risk.ts'
+import type { Displacement, Restart } from '../../base/model/zone-trial.ts'
+import { causeOf } from '../../discovery/rules/findings.ts'
+import { RESTARTS_WITHOUT_ZONE } from '../../discovery/rules/probe-rules.ts'
+import { DISPLACED_WITHOUT_ZONE } from '../../discovery/rules/trial-rules.ts'
+import { listOf } from '../../base/std/list-of.ts'
 
 /** The restarts in the other zones as the cause of an outage; none without a restart. */
 export function restartCauses(zone: string, restarts: readonly Restart[]): Cause[] {

@@ -2,11 +2,11 @@ import { writeRegions } from '../../../lib/databases/cassandra/driver/aws-region
 import { LOAD_KEYSPACE } from '../../../lib/databases/cassandra/driver/load-schema.ts'
 import { nodetool, readRing } from '../../../lib/databases/cassandra/driver/nodetool.ts'
 import type { PodSession } from '../../../lib/databases/cassandra/driver/pod-session.ts'
-import { until } from '../../../lib/std/poll.ts'
-import { InconclusiveError } from '../../../lib/model/errors.ts'
-import type { OperationRecord } from '../../../lib/model/operation.ts'
-import type { ScenarioContext } from '../../../lib/scenario/context.ts'
-import type { Deployment } from '../../../lib/scenario/deployment/deployment.ts'
+import { until } from '../../../lib/base/std/poll.ts'
+import { InconclusiveError } from '../../../lib/base/model/errors.ts'
+import type { OperationRecord } from '../../../lib/base/model/operation.ts'
+import type { ScenarioContext } from '../../../lib/runner/scenario/context.ts'
+import type { Deployment } from '../../../lib/runner/scenario/deployment/deployment.ts'
 import { anySession, sessionWith } from '../../../lib/databases/cassandra/sessions.ts'
 
 /** Gives one replica a value of a row that differs from the others. */

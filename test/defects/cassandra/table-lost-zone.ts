@@ -1,6 +1,6 @@
 import { type Defect, runEachAlone } from '../defect.ts'
-import { changeStatefulSet } from '../../../lib/scenario/deployment/change-stateful-set.ts'
-import { makePodsInParallel } from '../../../lib/scenario/deployment/remake.ts'
+import { changeStatefulSet } from '../../../lib/runner/scenario/deployment/change-stateful-set.ts'
+import { makePodsInParallel } from '../../../lib/runner/scenario/deployment/remake.ts'
 
 /** Defects for the scenarios of a lost zone. Each run plants one of them. */
 export const LOST_ZONE_DEFECTS: readonly Defect[] = [

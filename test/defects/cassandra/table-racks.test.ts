@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
-import { INSTALL_ROOT } from '../../../lib/std/installation.ts'
-import { loadManifests } from '../../../lib/manifests/manifests.ts'
-import type { ManifestObject } from '../../../lib/manifests/manifest-object.ts'
+import { INSTALL_ROOT } from '../../../lib/base/std/installation.ts'
+import { loadManifests } from '../../../lib/cluster/manifests/manifests.ts'
+import type { ManifestObject } from '../../../lib/cluster/manifests/manifest-object.ts'
 import { inOneRack, unevenly } from './table-racks.ts'
 
 const manifests = await loadManifests(`${INSTALL_ROOT}/manifests/cassandra-zone-aware`)

@@ -1,6 +1,6 @@
 import type { V1StatefulSet } from '@kubernetes/client-node'
 import type { Defect, DefectRun } from '../defect.ts'
-import type { ManifestObject } from '../../../lib/manifests/manifest-object.ts'
+import type { ManifestObject } from '../../../lib/cluster/manifests/manifest-object.ts'
 
 /** Defects for the scenarios of racks. */
 export const RACK_DEFECTS: readonly Defect[] = [

@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { INSTALL_ROOT } from '../../../lib/std/installation.ts'
-import { loadManifests } from '../../../lib/manifests/manifests.ts'
+import { INSTALL_ROOT } from '../../../lib/base/std/installation.ts'
+import { loadManifests } from '../../../lib/cluster/manifests/manifests.ts'
 import { MYSQL_DEFECTS } from './table.ts'
 
 const ofManifests = MYSQL_DEFECTS.filter(({ seams }) => seams.manifests)

@@ -1,3 +1,4 @@
+import { globSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Argument, Command, Option } from 'commander'
 import { z } from 'zod'
@@ -6,8 +7,10 @@ import { propertiesOf } from './shapes.ts'
 
 /** The commands, flags, arguments, settings and variables of a checkout, and the fields of its report. */
 export async function declared(root: string): Promise<string[]> {
+  // Releases before 0.3.0 have these folders at the top of lib/.
+  const find = (file: string): string => globSync(`lib/{,*/}${file}`, { cwd: root })[0] ?? file
   const load = async <T>(file: string, name: string, schema: z.ZodType<T>): Promise<T> =>
-    schema.parse(Reflect.get(await import(join(root, 'lib', file)), name))
+    schema.parse(Reflect.get(await import(join(root, find(file))), name))
   const makeProgram = await load('cli/program.ts', 'makeProgram', z.custom<() => Command>())
   const settings = await load('config/settings.ts', 'settingsSchema', z.custom<z.ZodType>())
   const summary = await load('model/summary.ts', 'summarySchema', z.custom<z.ZodType>().optional())

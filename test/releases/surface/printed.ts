@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { z } from 'zod'
 import { $ } from 'zx'
-import type { TestApiServer } from '../../../lib/kube/testing/api-server.ts'
-import { until } from '../../../lib/std/poll.ts'
+import type { TestApiServer } from '../../../lib/cluster/kube/testing/api-server.ts'
+import { until } from '../../../lib/base/std/poll.ts'
 import { elementsOf, fieldsOf } from './shapes.ts'
 
 const listSchema = z.array(

@@ -10,7 +10,7 @@ export function rulesOf(root: string): string[] {
 
 /** The ids of the risks and causes that trials raise. No command lists them, so they come from the source. */
 export function risksOf(root: string): string[] {
-  const sources = sourcesOf(root, 'lib/{databases,model,recognition,results,scenario}/**/*.ts')
+  const sources = sourcesOf(root, 'lib/**/{databases,model,recognition,results,scenario}/**/*.ts')
   return sources.flatMap((text) =>
     [...text.matchAll(/\bid: '([a-z]+(?:-[a-z\d]+)+)'/g)].map(([, id]) => `risk ${id}`),
   )

@@ -1,4 +1,4 @@
-import { PreflightError } from '../../../model/errors.ts'
+import { PreflightError } from '../../../base/model/errors.ts'
 import { checkGate, type GateFlags } from '../gate.ts'
 import type { Survey } from '../survey-result.ts'
 

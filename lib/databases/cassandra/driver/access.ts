@@ -1,4 +1,4 @@
-import type { OperationAccess } from '../../../driver/client/access.ts'
+import type { OperationAccess } from '../../../traffic/driver/client/access.ts'
 import type { CONSISTENCY_CODE } from './consistency-code.ts'
 import { LOAD_KEYSPACE } from './load-schema.ts'
 

@@ -1,5 +1,5 @@
 import cassandra from 'cassandra-driver'
-import type { ConsistencyLevel } from '../../../model/cassandra-settings.ts'
+import type { ConsistencyLevel } from '../../../base/model/cassandra-settings.ts'
 
 const { consistencies } = cassandra.types
 

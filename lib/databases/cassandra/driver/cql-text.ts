@@ -1,4 +1,4 @@
-import type { ReplicationOptions } from '../../../model/cassandra-settings.ts'
+import type { ReplicationOptions } from '../../../base/model/cassandra-settings.ts'
 
 export function cqlString(text: string): string {
   return `'${text.replaceAll("'", "''")}'`

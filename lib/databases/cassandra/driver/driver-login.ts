@@ -1,6 +1,6 @@
 import cassandra from 'cassandra-driver'
 import type { ClientOptions } from 'cassandra-driver'
-import { type DatabaseLogin, tlsOptions } from '../../../driver/login/login.ts'
+import { type DatabaseLogin, tlsOptions } from '../../../traffic/driver/login/login.ts'
 
 /** A login in the form of the driver's options. */
 export function driverLogin({

@@ -1,4 +1,4 @@
-import { within } from '../../../std/poll.ts'
+import { within } from '../../../base/std/poll.ts'
 import type { PodSession } from './pod-session.ts'
 
 /**

@@ -1,8 +1,8 @@
-import type { Cluster } from '../../../kube/client/cluster.ts'
-import { execInPod } from '../../../kube/streams/exec.ts'
-import { InconclusiveError } from '../../../model/errors.ts'
-import { ipAddressIn } from '../../../std/ip-address.ts'
-import { messageOf } from '../../../std/message-of.ts'
+import type { Cluster } from '../../../cluster/kube/client/cluster.ts'
+import { execInPod } from '../../../cluster/kube/streams/exec.ts'
+import { InconclusiveError } from '../../../base/model/errors.ts'
+import { ipAddressIn } from '../../../base/std/ip-address.ts'
+import { messageOf } from '../../../base/std/message-of.ts'
 
 /** A pod that runs a Cassandra node. */
 export interface CassandraPod {

@@ -1,6 +1,6 @@
 import { afterEach, expect, test } from 'vitest'
-import { OperationClient } from '../../../driver/client/operation-client.ts'
-import type { OperationAnswer, PlannedOperation } from '../../../model/operation.ts'
+import { OperationClient } from '../../../traffic/driver/client/operation-client.ts'
+import type { OperationAnswer, PlannedOperation } from '../../../base/model/operation.ts'
 import { cassandraAccess } from './access.ts'
 import driver from './operation-client.ts'
 import { CqlNode, type Reply } from './testing/cql-node.ts'

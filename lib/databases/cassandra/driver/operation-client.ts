@@ -1,8 +1,12 @@
 import cassandra from 'cassandra-driver'
 import type { Client, QueryOptions } from 'cassandra-driver'
-import { setsByRun } from '../../../driver/client/sets-by-run.ts'
-import type { ConnectOptions, Driver } from '../../../model/driver.ts'
-import type { FoundValue, OperationAnswer, PlannedOperation } from '../../../model/operation.ts'
+import { setsByRun } from '../../../traffic/driver/client/sets-by-run.ts'
+import type { ConnectOptions, Driver } from '../../../base/model/driver.ts'
+import type {
+  FoundValue,
+  OperationAnswer,
+  PlannedOperation,
+} from '../../../base/model/operation.ts'
 import { failureOf } from './operation-outcome.ts'
 import type { CassandraOptions } from './access.ts'
 import { CONSISTENCY_CODE } from './consistency-code.ts'

@@ -1,6 +1,6 @@
 import cassandra from 'cassandra-driver'
-import type { OperationOutcome } from '../../../model/operation.ts'
-import { messageOf } from '../../../std/message-of.ts'
+import type { OperationOutcome } from '../../../base/model/operation.ts'
+import { messageOf } from '../../../base/std/message-of.ts'
 
 /**
  * The outcome of an operation that the database did not acknowledge, and the code of the reason.

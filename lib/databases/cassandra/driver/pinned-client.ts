@@ -1,6 +1,6 @@
 import cassandra from 'cassandra-driver'
 import type { Client, Host } from 'cassandra-driver'
-import type { DatabaseLogin } from '../../../model/driver.ts'
+import type { DatabaseLogin } from '../../../base/model/driver.ts'
 import { driverLogin } from './driver-login.ts'
 
 /**

@@ -1,7 +1,7 @@
 import cassandra from 'cassandra-driver'
-import { consistencySchema } from '../../../model/cassandra-settings.ts'
-import type { QuerySession, SessionOptions } from '../../../model/driver.ts'
-import { exactNumber } from '../../../std/exact-number.ts'
+import { consistencySchema } from '../../../base/model/cassandra-settings.ts'
+import type { QuerySession, SessionOptions } from '../../../base/model/driver.ts'
+import { exactNumber } from '../../../base/std/exact-number.ts'
 import { CONSISTENCY_CODE } from './consistency-code.ts'
 import { pinnedClient } from './pinned-client.ts'
 

@@ -1,4 +1,4 @@
-import { InconclusiveError } from '../../../model/errors.ts'
+import { InconclusiveError } from '../../../base/model/errors.ts'
 import type { PodSession, Row } from './pod-session.ts'
 import { LOAD_KEYSPACE } from './load-schema.ts'
 import { notServedBy, readTrace } from './trace.ts'

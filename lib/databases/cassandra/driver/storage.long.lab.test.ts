@@ -1,6 +1,6 @@
 import { hostname } from 'node:os'
 import { expect, onTestFinished, test } from 'vitest'
-import { freeAddress, LabImage } from '../../../driver/testing/lab-image.ts'
+import { freeAddress, LabImage } from '../../../traffic/driver/testing/lab-image.ts'
 import { pinnedClient } from './pinned-client.ts'
 import { inspect } from './storage.ts'
 

@@ -1,7 +1,7 @@
 import cassandra from 'cassandra-driver'
 import type { Client } from 'cassandra-driver'
-import { firstFew } from '../../../std/list-of.ts'
-import type { Address, DatabaseLogin, StorageReport } from '../../../model/driver.ts'
+import { firstFew } from '../../../base/std/list-of.ts'
+import type { Address, DatabaseLogin, StorageReport } from '../../../base/model/driver.ts'
 import { pinnedClient } from './pinned-client.ts'
 
 const KEYSPACES = 'SELECT keyspace_name, durable_writes FROM system_schema.keyspaces'

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
-import { InconclusiveError } from '../../../model/errors.ts'
-import { inTime, poll } from '../../../std/poll.ts'
+import { InconclusiveError } from '../../../base/model/errors.ts'
+import { inTime, poll } from '../../../base/std/poll.ts'
 import { CqlError, type PodSession, type Row } from './pod-session.ts'
 
 /** A digest of all rows of a table that one node itself has. */

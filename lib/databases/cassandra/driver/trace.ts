@@ -1,5 +1,5 @@
-import { ipAddressIn } from '../../../std/ip-address.ts'
-import { inTime, poll } from '../../../std/poll.ts'
+import { ipAddressIn } from '../../../base/std/ip-address.ts'
+import { inTime, poll } from '../../../base/std/poll.ts'
 import type { PodSession } from './pod-session.ts'
 
 /** The server's record of a request. `sources` are the nodes that wrote an event. */

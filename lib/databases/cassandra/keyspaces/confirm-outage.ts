@@ -1,5 +1,5 @@
-import { InconclusiveError } from '../../../model/errors.ts'
-import type { Cause } from '../../../model/risk.ts'
+import { InconclusiveError } from '../../../base/model/errors.ts'
+import type { Cause } from '../../../base/model/risk.ts'
 import type { PodSession } from '../driver/pod-session.ts'
 import { outcomeOf } from '../refusal.ts'
 import type { KeyspaceGroup } from './judge-keyspaces.ts'

@@ -1,5 +1,5 @@
-import type { Configuration } from '../../../server-config/configuration.ts'
-import { expanded, nameIn, numbersIn } from '../../../server-config/variables.ts'
+import type { Configuration } from '../../../discovery/server-config/configuration.ts'
+import { expanded, nameIn, numbersIn } from '../../../discovery/server-config/variables.ts'
 
 /** A keyspace as a script leaves it. */
 export interface Keyspace {

@@ -1,5 +1,8 @@
-import { PreflightError } from '../../../model/errors.ts'
-import type { ConsistencyLevel, ReplicationOptions } from '../../../model/cassandra-settings.ts'
+import { PreflightError } from '../../../base/model/errors.ts'
+import type {
+  ConsistencyLevel,
+  ReplicationOptions,
+} from '../../../base/model/cassandra-settings.ts'
 import { cqlReplication } from '../driver/cql-text.ts'
 import { REPLICATION_FACTOR } from '../facts.ts'
 import { readsSeeWrites } from './client-routing.ts'
@@ -18,7 +21,7 @@ import {
   type Usage,
   zonesOf,
 } from './token-ring.ts'
-import { listOf } from '../../../std/list-of.ts'
+import { listOf } from '../../../base/std/list-of.ts'
 
 export const AUTH_KEYSPACE = 'system_auth'
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { ReplicationOptions } from '../../../model/cassandra-settings.ts'
+import type { ReplicationOptions } from '../../../base/model/cassandra-settings.ts'
 import { clientDatacenters, readsSeeWrites } from './client-routing.ts'
 import { judgeKeyspaces, type KeyspaceFacts } from './judge-keyspaces.ts'
 import { keyspaceRisks } from './keyspace-risks.ts'

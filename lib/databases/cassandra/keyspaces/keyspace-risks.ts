@@ -1,9 +1,9 @@
-import { ownFile } from '../../../std/installation.ts'
-import { answered } from '../../../model/fact.ts'
-import type { Cause, Risk } from '../../../model/risk.ts'
-import { ASYNC_COMMITS } from '../../../rules/commit-rules.ts'
-import { MAJORITY_IN_ONE_ZONE } from '../../../rules/failover-rules.ts'
-import { risksIn } from '../../../rules/findings.ts'
+import { ownFile } from '../../../base/std/installation.ts'
+import { answered } from '../../../base/model/fact.ts'
+import type { Cause, Risk } from '../../../base/model/risk.ts'
+import { ASYNC_COMMITS } from '../../../discovery/rules/commit-rules.ts'
+import { MAJORITY_IN_ONE_ZONE } from '../../../discovery/rules/failover-rules.ts'
+import { risksIn } from '../../../discovery/rules/findings.ts'
 import { cqlName } from '../driver/cql-text.ts'
 import {
   AUTH_KEYSPACE,

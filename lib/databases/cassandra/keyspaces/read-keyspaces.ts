@@ -1,8 +1,11 @@
 import { z } from 'zod'
-import type { ConsistencyLevel, ReplicationOptions } from '../../../model/cassandra-settings.ts'
-import { InconclusiveError } from '../../../model/errors.ts'
+import type {
+  ConsistencyLevel,
+  ReplicationOptions,
+} from '../../../base/model/cassandra-settings.ts'
+import { InconclusiveError } from '../../../base/model/errors.ts'
 import { cqlName } from '../driver/cql-text.ts'
-import { DATA_NAME } from '../../../model/data-name.ts'
+import { DATA_NAME } from '../../../base/model/data-name.ts'
 import { LOAD_KEYSPACE } from '../driver/load-schema.ts'
 import type { PodSession } from '../driver/pod-session.ts'
 import { UNNEEDED_KEYSPACES } from './system-keyspaces.ts'

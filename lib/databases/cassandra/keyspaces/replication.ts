@@ -1,6 +1,6 @@
-import type { ReplicationOptions } from '../../../model/cassandra-settings.ts'
+import type { ReplicationOptions } from '../../../base/model/cassandra-settings.ts'
 import { cqlReplication } from '../driver/cql-text.ts'
-import { listOf } from '../../../std/list-of.ts'
+import { listOf } from '../../../base/std/list-of.ts'
 
 /** The number of copies in the ring (SimpleStrategy), or in each datacenter (NetworkTopologyStrategy). */
 export type Replication = number | ReadonlyMap<string, number>

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { answersFor, job, manifest } from '../../../survey/testing/manifests.ts'
+import { answersFor, job, manifest } from '../../../discovery/survey/testing/manifests.ts'
 
 test.for([
   ['system_traces', false],

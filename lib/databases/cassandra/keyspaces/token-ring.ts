@@ -1,4 +1,4 @@
-import type { ConsistencyLevel } from '../../../model/cassandra-settings.ts'
+import type { ConsistencyLevel } from '../../../base/model/cassandra-settings.ts'
 import { type Replication, totalCopies } from './replication.ts'
 
 export interface RingNode {

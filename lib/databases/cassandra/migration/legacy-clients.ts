@@ -1,8 +1,8 @@
 import { setTimeout } from 'node:timers/promises'
 import { CqlError, type PodSession } from '../driver/pod-session.ts'
 import { makeTables } from '../driver/make-tables.ts'
-import { until } from '../../../std/poll.ts'
-import type { ScenarioContext } from '../../../scenario/context.ts'
+import { until } from '../../../base/std/poll.ts'
+import type { ScenarioContext } from '../../../runner/scenario/context.ts'
 
 /** The table that the clients write to. */
 export const ARRIVALS = 'arrivals'

@@ -1,9 +1,9 @@
-import type { Ec2 } from '../../../aws/ec2.ts'
-import { awaitStates } from '../../../aws/instances.ts'
-import { awsTags, TOKEN_TAG } from '../../../aws/tags.ts'
-import { InconclusiveError } from '../../../model/errors.ts'
-import { randomLetters } from '../../../std/ids.ts'
-import type { ScenarioContext } from '../../../scenario/context.ts'
+import type { Ec2 } from '../../../cluster/aws/ec2.ts'
+import { awaitStates } from '../../../cluster/aws/instances.ts'
+import { awsTags, TOKEN_TAG } from '../../../cluster/aws/tags.ts'
+import { InconclusiveError } from '../../../base/model/errors.ts'
+import { randomLetters } from '../../../base/std/ids.ts'
+import type { ScenarioContext } from '../../../runner/scenario/context.ts'
 import { type LegacySettings, legacyUserData } from './legacy-user-data.ts'
 
 /**

@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process'
 import { createServer } from 'node:net'
 import type { LocalForward } from '../driver/pod-session.ts'
 import { type InstanceShell, type ShellHost, shellWords } from '../../../migrate/instance-shell.ts'
-import { TcpListener } from '../../../std/tcp-listener.ts'
+import { TcpListener } from '../../../base/std/tcp-listener.ts'
 
 /**
  * Forwards a port of this machine to a port of a machine that can only be reached by a shell. For

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { INSTALL_ROOT } from '../../../std/installation.ts'
+import { INSTALL_ROOT } from '../../../base/std/installation.ts'
 
 const read = (path: string): Promise<string> => readFile(join(INSTALL_ROOT, path), 'utf8')
 

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { execInPod } from '../../../kube/streams/exec.ts'
+import { execInPod } from '../../../cluster/kube/streams/exec.ts'
 import { CqlError } from '../driver/pod-session.ts'
 import type { TableDigest } from '../driver/table-digest.ts'
 import {
@@ -9,24 +9,24 @@ import {
   InconclusiveError,
   LeftoverError,
   PlacementError,
-} from '../../../model/errors.ts'
+} from '../../../base/model/errors.ts'
 import { IDENTITY_SCRIPT, parseIdentity } from '../../../migrate/identity.ts'
-import { budgetMs } from '../../../std/budgets.ts'
+import { budgetMs } from '../../../base/std/budgets.ts'
 import type { CassandraFixture } from '../fixture.ts'
-import { conclude, Expectations } from '../../../scenario/checks.ts'
-import type { Deployment } from '../../../scenario/deployment/deployment.ts'
+import { conclude, Expectations } from '../../../runner/scenario/checks.ts'
+import type { Deployment } from '../../../runner/scenario/deployment/deployment.ts'
 import type { LegacyClients } from './legacy-clients.ts'
 import { otherRows } from './other-rows.ts'
 import { openSession } from '../sessions.ts'
 import { databaseSeams } from '../../seams.ts'
-import type { Ec2 } from '../../../aws/ec2.ts'
-import type { ScenarioControl } from '../../../worker/conduct.ts'
+import type { Ec2 } from '../../../cluster/aws/ec2.ts'
+import type { ScenarioControl } from '../../../runner/worker/conduct.ts'
 import type { NodeIdentity } from '../../../migrate/facts.ts'
 import type { MigrationPlan } from '../../../migrate/plan.ts'
-import type { ScenarioContext } from '../../../scenario/context.ts'
+import type { ScenarioContext } from '../../../runner/scenario/context.ts'
 import type { Copies } from '../../../migrate/copies.ts'
 import type { LegacyCluster } from './legacy-cluster.ts'
-import { withOptions } from '../../../model/call-options.ts'
+import { withOptions } from '../../../base/model/call-options.ts'
 
 /** Cassandra's message when a table or its keyspace doesn't exist. */
 const NO_TABLE = /keyspace \S+ does not exist|unconfigured table/i

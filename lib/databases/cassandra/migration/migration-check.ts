@@ -1,7 +1,7 @@
 import type { Finding, FindingId } from '../../../migrate/judge.ts'
-import { PlacementError } from '../../../model/errors.ts'
-import { Expectations, type Findings } from '../../../scenario/checks.ts'
-import type { ScenarioContext } from '../../../scenario/context.ts'
+import { PlacementError } from '../../../base/model/errors.ts'
+import { Expectations, type Findings } from '../../../runner/scenario/checks.ts'
+import type { ScenarioContext } from '../../../runner/scenario/context.ts'
 
 /** The findings of `zonefall migrate check`. */
 export class MigrationCheck {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
-import { INSTALL_ROOT } from '../../../std/installation.ts'
-import { loadManifests } from '../../../manifests/manifests.ts'
-import { findWorkload } from '../../../manifests/workload/workload.ts'
+import { INSTALL_ROOT } from '../../../base/std/installation.ts'
+import { loadManifests } from '../../../cluster/manifests/manifests.ts'
+import { findWorkload } from '../../../cluster/manifests/workload/workload.ts'
 import { requesting, setting, templateNamedAndProvisioned } from './migration-mistakes.ts'
 
 const CQL_PORT = 9042

@@ -1,9 +1,9 @@
 import type { V1PersistentVolume, V1StorageClass } from '@kubernetes/client-node'
-import type { ManifestObject } from '../../../manifests/manifest-object.ts'
-import { claimNameOf } from '../../../manifests/workload/workload.ts'
+import type { ManifestObject } from '../../../cluster/manifests/manifest-object.ts'
+import { claimNameOf } from '../../../cluster/manifests/workload/workload.ts'
 import { type AdoptionObject, adoptionObjects } from '../../../migrate/adoption-objects.ts'
-import type { Adoption } from '../../../scenario/deployment/adoption.ts'
-import { changeStatefulSet } from '../../../scenario/deployment/change-stateful-set.ts'
+import type { Adoption } from '../../../runner/scenario/deployment/adoption.ts'
+import { changeStatefulSet } from '../../../runner/scenario/deployment/change-stateful-set.ts'
 import type { Copies } from '../../../migrate/copies.ts'
 
 /**

@@ -1,8 +1,8 @@
-import { until } from '../../../std/poll.ts'
-import { attachmentState, detachVolume } from '../../../aws/attachments.ts'
-import { awaitVolume } from '../../../aws/copies.ts'
-import type { Ec2 } from '../../../aws/ec2.ts'
-import { awsTags, TOKEN_TAG } from '../../../aws/tags.ts'
+import { until } from '../../../base/std/poll.ts'
+import { attachmentState, detachVolume } from '../../../cluster/aws/attachments.ts'
+import { awaitVolume } from '../../../cluster/aws/copies.ts'
+import type { Ec2 } from '../../../cluster/aws/ec2.ts'
+import { awsTags, TOKEN_TAG } from '../../../cluster/aws/tags.ts'
 
 /**
  * Makes a single volume, empty or from a snapshot. It has the same tag as copies, so `deleteCopies`

@@ -1,5 +1,5 @@
-import { InconclusiveError } from '../../../model/errors.ts'
-import { shellWord } from '../../../std/shell-word.ts'
+import { InconclusiveError } from '../../../base/model/errors.ts'
+import { shellWord } from '../../../base/std/shell-word.ts'
 import { LEGACY_DATA } from './legacy-user-data.ts'
 
 /** Name of the snapshot that `nodetool` makes of the sample. */

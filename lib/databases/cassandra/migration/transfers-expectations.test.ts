@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { Transfer } from '../../../model/transfer.ts'
+import type { Transfer } from '../../../base/model/transfer.ts'
 import { transferFindings } from './transfers-expectations.ts'
 
 const MB = 1e6

@@ -1,18 +1,18 @@
 import { z } from 'zod'
-import { AvailabilityError, DataLossError } from '../../../model/errors.ts'
+import { AvailabilityError, DataLossError } from '../../../base/model/errors.ts'
 import {
   extrapolatedMs,
   type Transfer,
   transferMs,
   transferRate,
   type TransferStage,
-} from '../../../model/transfer.ts'
-import { formatDuration } from '../../../report/text.ts'
-import { conclude, Expectations, type Findings } from '../../../scenario/checks.ts'
+} from '../../../base/model/transfer.ts'
+import { formatDuration } from '../../../base/std/text.ts'
+import { conclude, Expectations, type Findings } from '../../../runner/scenario/checks.ts'
 import { keyspaceOf, LOADING_WAYS, type LoadingWay } from './loading-ways.ts'
 import type { Transfers } from './transfers.ts'
 import { openSession } from '../sessions.ts'
-import { withOptions } from '../../../model/call-options.ts'
+import { withOptions } from '../../../base/model/call-options.ts'
 
 /** Checks of `migration.transfers(legacy)`. */
 export class TransfersExpectations extends Expectations {

@@ -1,5 +1,5 @@
 import { type AdoptionObject, adoptionObjects } from '../../../migrate/adoption-objects.ts'
-import { changeStatefulSet } from '../../../scenario/deployment/change-stateful-set.ts'
+import { changeStatefulSet } from '../../../runner/scenario/deployment/change-stateful-set.ts'
 import type { Copies } from '../../../migrate/copies.ts'
 
 /** The label of the volumes that the claims of a StatefulSet may have. */

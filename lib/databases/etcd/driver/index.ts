@@ -7,7 +7,7 @@ import {
   type Driver,
   type DriverOptions,
   tlsOptions,
-} from '../../../driver/index.ts'
+} from '../../../traffic/driver/index.ts'
 import type { Details } from '../problems.ts'
 
 /** The fields that this driver reads from the answers of etcd's JSON gateway. */

@@ -1,6 +1,6 @@
 import { isIP } from 'node:net'
 import { Connection, saslHandshakeV1 } from '@platformatic/kafka'
-import { type Address, type ConnectOptions, tlsOptions } from '../../../driver/index.ts'
+import { type Address, type ConnectOptions, tlsOptions } from '../../../traffic/driver/index.ts'
 import { MECHANISMS, type Options } from '../cluster.ts'
 import { hasCode, KafkaError, rethrowRoot, rootOf } from './errors.ts'
 

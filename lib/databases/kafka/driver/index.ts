@@ -1,4 +1,4 @@
-import type { Connection, Driver } from '../../../driver/index.ts'
+import type { Connection, Driver } from '../../../traffic/driver/index.ts'
 import type { Details, Options } from '../cluster.ts'
 import { Brokers } from './brokers.ts'
 import { hangUp, isLoginError, type To } from './connect.ts'

@@ -1,6 +1,10 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { apiVersionsV3, type Connection, describeQuorumV1 } from '@platformatic/kafka'
-import { type MemberStatus, type StorageReport, UnsupportedError } from '../../../driver/index.ts'
+import {
+  type MemberStatus,
+  type StorageReport,
+  UnsupportedError,
+} from '../../../traffic/driver/index.ts'
 import { type Details, isTestTopic } from '../cluster.ts'
 import { hangUp, logIn, refuseMissingLogin, type To } from './connect.ts'
 import { defaultsIn, describeSelf, describeTopics, storedTopics } from './describe.ts'

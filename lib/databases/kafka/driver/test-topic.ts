@@ -7,7 +7,7 @@ import {
   listOffsetsV7,
   produceV9,
 } from '@platformatic/kafka'
-import { type Connection, UnsupportedError } from '../../../driver/index.ts'
+import { type Connection, UnsupportedError } from '../../../traffic/driver/index.ts'
 import { type Details, testReplication } from '../cluster.ts'
 import type { Brokers, Leader } from './brokers.ts'
 import type { To } from './connect.ts'

@@ -1,6 +1,6 @@
 import { isIPv6 } from 'node:net'
 import { MongoClient, type MongoClientOptions, MongoServerError } from 'mongodb'
-import { type ConnectOptions, tlsOptions } from '../../../driver/index.ts'
+import { type ConnectOptions, tlsOptions } from '../../../traffic/driver/index.ts'
 import type { Options } from '../review.ts'
 
 /** Unauthorized, and AuthenticationFailed. */

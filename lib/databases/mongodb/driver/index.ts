@@ -1,5 +1,5 @@
 import { type MongoClient, MongoServerError, MongoServerSelectionError } from 'mongodb'
-import type { Connection, ConnectOptions, Driver } from '../../../driver/index.ts'
+import type { Connection, ConnectOptions, Driver } from '../../../traffic/driver/index.ts'
 import type { Details, Options } from '../review.ts'
 import { connect, isLoginError, logIn } from './connect.ts'
 import { hello, memberStatus } from './member.ts'

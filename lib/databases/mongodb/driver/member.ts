@@ -1,6 +1,6 @@
 import { type Document, type MongoClient, MongoServerError } from 'mongodb'
 import { z } from 'zod/mini'
-import { type MemberStatus, UnsupportedError } from '../../../driver/index.ts'
+import { type MemberStatus, UnsupportedError } from '../../../traffic/driver/index.ts'
 import type { Details } from '../review.ts'
 
 const flag = z.optional(z.boolean())

@@ -1,6 +1,10 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { type MongoClient, MongoServerError } from 'mongodb'
-import { type ConnectOptions, type Switchover, UnsupportedError } from '../../../driver/index.ts'
+import {
+  type ConnectOptions,
+  type Switchover,
+  UnsupportedError,
+} from '../../../traffic/driver/index.ts'
 import type { Options } from '../review.ts'
 import { connect, isLoginError, logIn } from './connect.ts'
 import { hello } from './member.ts'

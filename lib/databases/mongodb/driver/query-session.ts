@@ -1,5 +1,9 @@
 import { type ClientSession, type Db, type Document, MongoServerError } from 'mongodb'
-import { type QuerySession, type SessionOptions, UnsupportedError } from '../../../driver/index.ts'
+import {
+  type QuerySession,
+  type SessionOptions,
+  UnsupportedError,
+} from '../../../traffic/driver/index.ts'
 import type { Options } from '../review.ts'
 import { logIn } from './connect.ts'
 import { hello } from './member.ts'

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { connectOptions } from '../../../driver/testing/connect-options.ts'
-import { freeAddress, LabImage } from '../../../driver/testing/lab-image.ts'
-import type { Address } from '../../../model/driver.ts'
+import { connectOptions } from '../../../traffic/driver/testing/connect-options.ts'
+import { freeAddress, LabImage } from '../../../traffic/driver/testing/lab-image.ts'
+import type { Address } from '../../../base/model/driver.ts'
 import { logIn } from './connect.ts'
 import driver from './index.ts'
 

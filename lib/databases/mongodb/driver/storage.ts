@@ -1,6 +1,6 @@
 import type { MongoClient } from 'mongodb'
 import { z } from 'zod/mini'
-import type { Loss, StorageReport } from '../../../driver/index.ts'
+import type { Loss, StorageReport } from '../../../traffic/driver/index.ts'
 import { ask, hello } from './member.ts'
 
 const statusSchema = z.object({

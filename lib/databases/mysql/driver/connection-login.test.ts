@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { LoginRefusedError } from '../../../driver/login/login-problem.ts'
+import { LoginRefusedError } from '../../../traffic/driver/login/login-problem.ts'
 import { connectionLogin, refusedLogin } from './connection-login.ts'
 
 const failed = (fields: object): Error => Object.assign(new Error('so it is.'), fields)

@@ -1,8 +1,8 @@
 import type { ConnectionOptions } from 'mysql2/promise'
-import type { InconclusiveError } from '../../../model/errors.ts'
-import type { DatabaseLogin } from '../../../driver/login/login.ts'
-import { isCertificateProblem, loginRefused } from '../../../driver/login/login-problem.ts'
-import { messageOf } from '../../../std/message-of.ts'
+import type { InconclusiveError } from '../../../base/model/errors.ts'
+import type { DatabaseLogin } from '../../../traffic/driver/login/login.ts'
+import { isCertificateProblem, loginRefused } from '../../../traffic/driver/login/login-problem.ts'
+import { messageOf } from '../../../base/std/message-of.ts'
 
 /**
  * The codes of ER_ACCESS_DENIED_ERROR and of the same errors for databases and roles; Server Error

@@ -1,6 +1,6 @@
 import { connect } from 'node:net'
 import { createConnection, type RowDataPacket } from 'mysql2/promise'
-import { budgetMs } from '../../../std/budgets.ts'
+import { budgetMs } from '../../../base/std/budgets.ts'
 import type { SqlDriver } from '../../sql/pod-connection.ts'
 import { connectionLogin, refusedLogin } from './connection-login.ts'
 import { failureOfError } from './sql-failure.ts'

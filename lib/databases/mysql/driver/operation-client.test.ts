@@ -1,6 +1,6 @@
 import { afterEach, expect, test } from 'vitest'
-import { OperationClient } from '../../../driver/client/operation-client.ts'
-import type { OperationAnswer, PlannedOperation } from '../../../model/operation.ts'
+import { OperationClient } from '../../../traffic/driver/client/operation-client.ts'
+import type { OperationAnswer, PlannedOperation } from '../../../base/model/operation.ts'
 import driver from './operation-client.ts'
 import { type Reply, SqlServer } from './testing/sql-server.ts'
 

@@ -1,5 +1,5 @@
-import { budgetMs } from '../../../std/budgets.ts'
-import { InconclusiveError } from '../../../model/errors.ts'
+import { budgetMs } from '../../../base/std/budgets.ts'
+import { InconclusiveError } from '../../../base/model/errors.ts'
 import type { PodConnection } from '../../sql/pod-connection.ts'
 import { hasApplied, type LogPosition, replicaStatus, wordsOf } from './replication.ts'
 

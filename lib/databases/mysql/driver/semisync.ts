@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { budgetMs } from '../../../std/budgets.ts'
+import { budgetMs } from '../../../base/std/budgets.ts'
 import type { PodConnection, SqlRow } from '../../sql/pod-connection.ts'
 
 /**

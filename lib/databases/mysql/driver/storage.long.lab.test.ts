@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { inspectStorage } from '../../../driver/client/inspect-storage.ts'
-import { freeAddress, LabImage } from '../../../driver/testing/lab-image.ts'
-import type { Address } from '../../../model/driver.ts'
+import { inspectStorage } from '../../../traffic/driver/client/inspect-storage.ts'
+import { freeAddress, LabImage } from '../../../traffic/driver/testing/lab-image.ts'
+import type { Address } from '../../../base/model/driver.ts'
 import driver from './operation-client.ts'
 
 const SERVER = ['--no-defaults', '--user=root', '--datadir=/tmp/data']

@@ -1,5 +1,5 @@
-import { firstFew } from '../../../std/list-of.ts'
-import type { Loss, StorageReport } from '../../../model/driver.ts'
+import { firstFew } from '../../../base/std/list-of.ts'
+import type { Loss, StorageReport } from '../../../base/model/driver.ts'
 import type { OperationConnection } from '../../sql/sql-operations.ts'
 
 type Connection = Pick<OperationConnection, 'query'>

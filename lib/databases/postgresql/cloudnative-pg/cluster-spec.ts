@@ -1,6 +1,6 @@
 import { z } from 'zod'
-import { isZoneKey, ZONE_LABEL } from '../../../kube/volume-affinity.ts'
-import { waitsForNoStandby } from '../../../model/synchronous-commit.ts'
+import { isZoneKey, ZONE_LABEL } from '../../../cluster/kube/volume-affinity.ts'
+import { waitsForNoStandby } from '../../../base/model/synchronous-commit.ts'
 
 export const CNPG_API = 'postgresql.cnpg.io/v1'
 

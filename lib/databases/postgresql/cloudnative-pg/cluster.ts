@@ -1,6 +1,6 @@
 import type { V1Pod } from '@kubernetes/client-node'
 import { z } from 'zod'
-import type { ScenarioContext } from '../../../scenario/context.ts'
+import type { ScenarioContext } from '../../../runner/scenario/context.ts'
 import type { Entrance } from '../../sql-zones/entrances.ts'
 import { clusterSpecSchema, CNPG_API } from './cluster-spec.ts'
 import type { ClusterState } from './manager.ts'

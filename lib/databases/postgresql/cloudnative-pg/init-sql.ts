@@ -1,6 +1,6 @@
 import { z } from 'zod'
-import { dataOf } from '../../../server-config/pod-config.ts'
-import type { Surroundings } from '../../../topology/surroundings.ts'
+import { dataOf } from '../../../discovery/server-config/pod-config.ts'
+import type { Surroundings } from '../../../discovery/topology/surroundings.ts'
 import { type Exemption, exemptionsIn } from '../commit-statements.ts'
 
 const FIELDS = ['postInitSQL', 'postInitTemplateSQL', 'postInitApplicationSQL']

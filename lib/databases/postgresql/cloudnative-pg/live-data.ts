@@ -1,5 +1,5 @@
-import { isSet } from '../../../manifests/adapt/live-data.ts'
-import { isRecord } from '../../../manifests/without-nulls.ts'
+import { isSet } from '../../../cluster/manifests/adapt/live-data.ts'
+import { isRecord } from '../../../cluster/manifests/without-nulls.ts'
 
 type Fields = Record<string, unknown>
 

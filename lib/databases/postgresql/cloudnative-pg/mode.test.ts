@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { answersFor, object } from '../../../survey/testing/manifests.ts'
-import { assess, type TestObject } from '../../../survey/testing/objects.ts'
+import { answersFor, object } from '../../../discovery/survey/testing/manifests.ts'
+import { assess, type TestObject } from '../../../discovery/survey/testing/objects.ts'
 
 const CLEAR = 'no-risk-found'
 const ASYNC = 'async-commits'

@@ -1,5 +1,8 @@
 import { z } from 'zod'
-import type { OperatorClaims, OperatorObjects } from '../../../manifests/operator-objects.ts'
+import type {
+  OperatorClaims,
+  OperatorObjects,
+} from '../../../cluster/manifests/operator-objects.ts'
 import { withoutLiveData } from './live-data.ts'
 import { accountIn, makes, references } from './secrets.ts'
 

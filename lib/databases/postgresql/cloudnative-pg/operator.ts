@@ -1,8 +1,8 @@
 import type { V1Pod } from '@kubernetes/client-node'
-import type { Cluster } from '../../../kube/client/cluster.ts'
-import { zoneOfNode } from '../../../kube/volume-affinity.ts'
-import { InconclusiveError } from '../../../model/errors.ts'
-import { inTime, poll } from '../../../std/poll.ts'
+import type { Cluster } from '../../../cluster/kube/client/cluster.ts'
+import { zoneOfNode } from '../../../cluster/kube/volume-affinity.ts'
+import { InconclusiveError } from '../../../base/model/errors.ts'
+import { inTime, poll } from '../../../base/std/poll.ts'
 
 /** The label of CloudNativePG's own pods, and the Lease of the one that works. */
 export const OPERATOR_LABELS = { 'app.kubernetes.io/name': 'cloudnative-pg' }

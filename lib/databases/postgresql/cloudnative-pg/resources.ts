@@ -1,8 +1,8 @@
 import { z } from 'zod'
-import type { ManifestObject } from '../../../manifests/manifest-object.ts'
-import { parse } from '../../../manifests/workload/workload-schema.ts'
-import { POD_FIELDS } from '../../../topology/object-schemas.ts'
-import type { CustomResource } from '../../../topology/system.ts'
+import type { ManifestObject } from '../../../cluster/manifests/manifest-object.ts'
+import { parse } from '../../../cluster/manifests/workload/workload-schema.ts'
+import { POD_FIELDS } from '../../../discovery/topology/object-schemas.ts'
+import type { CustomResource } from '../../../discovery/topology/system.ts'
 import { clusterSpecSchema, CNPG_API } from './cluster-spec.ts'
 
 const PORT = 5432

@@ -1,6 +1,6 @@
 import { Client } from 'pg'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { freeAddress, LabImage } from '../../../driver/testing/lab-image.ts'
+import { freeAddress, LabImage } from '../../../traffic/driver/testing/lab-image.ts'
 import { commitOverrides } from './commit-wait.ts'
 
 const BIN = '/usr/lib/postgresql/17/bin'

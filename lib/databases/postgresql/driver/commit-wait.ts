@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { waitsForNoStandby } from '../../../model/synchronous-commit.ts'
+import { waitsForNoStandby } from '../../../base/model/synchronous-commit.ts'
 import type { PodConnection } from '../../sql/pod-connection.ts'
 
 /** What a commit waits for before it is acknowledged. */

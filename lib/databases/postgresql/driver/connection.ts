@@ -1,7 +1,7 @@
 import { Socket } from 'node:net'
 import { Client, type ClientConfig, DatabaseError } from 'pg'
-import type { DatabaseLogin } from '../../../driver/login/login.ts'
-import { tlsOptions } from '../../../driver/login/login.ts'
+import type { DatabaseLogin } from '../../../traffic/driver/login/login.ts'
+import { tlsOptions } from '../../../traffic/driver/login/login.ts'
 
 /** A connection with PostgreSQL, with the socket that ends it at once. */
 export interface PostgresqlConnection {

@@ -1,10 +1,10 @@
-import { isCertificateProblem, loginRefused } from '../../../driver/login/login-problem.ts'
-import { budgetMs } from '../../../std/budgets.ts'
-import { before } from '../../../driver/client/connecting.ts'
+import { isCertificateProblem, loginRefused } from '../../../traffic/driver/login/login-problem.ts'
+import { budgetMs } from '../../../base/std/budgets.ts'
+import { before } from '../../../traffic/driver/client/connecting.ts'
 import type { SqlDriver } from '../../sql/pod-connection.ts'
-import { codeOf } from '../../../driver/client/operation-outcome.ts'
+import { codeOf } from '../../../traffic/driver/client/operation-outcome.ts'
 import { connectTo, query } from './connection.ts'
-import { messageOf } from '../../../std/message-of.ts'
+import { messageOf } from '../../../base/std/message-of.ts'
 
 /** read_only_sql_transaction */
 const READ_ONLY = '25006'

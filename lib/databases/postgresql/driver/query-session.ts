@@ -1,6 +1,6 @@
 import { type CustomTypesConfig, DatabaseError, type QueryResult, types } from 'pg'
-import type { QuerySession, SessionOptions } from '../../../model/driver.ts'
-import { exactNumber } from '../../../std/exact-number.ts'
+import type { QuerySession, SessionOptions } from '../../../base/model/driver.ts'
+import { exactNumber } from '../../../base/std/exact-number.ts'
 import { connectTo } from './connection.ts'
 
 /** The library returns every `bigint` as text, even the result of `count(*)`. */

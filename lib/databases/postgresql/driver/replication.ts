@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { InconclusiveError } from '../../../model/errors.ts'
+import { InconclusiveError } from '../../../base/model/errors.ts'
 import type { PodConnection } from '../../sql/pod-connection.ts'
 
 const factsSchema = z.object({ standby: z.boolean(), lsn: z.string().nullable() })

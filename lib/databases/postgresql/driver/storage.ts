@@ -1,6 +1,6 @@
 import { DatabaseError } from 'pg'
-import { firstFew } from '../../../std/list-of.ts'
-import type { ConnectOptions, Loss, StorageReport } from '../../../model/driver.ts'
+import { firstFew } from '../../../base/std/list-of.ts'
+import type { ConnectOptions, Loss, StorageReport } from '../../../base/model/driver.ts'
 import type { Slots } from '../losses.ts'
 import { connectTo, query } from './connection.ts'
 

@@ -1,6 +1,6 @@
 import { z } from 'zod'
-import { NO_FAILOVER, SLOW_FAILOVER } from '../../../rules/failover-rules.ts'
-import { causeOf } from '../../../rules/findings.ts'
+import { NO_FAILOVER, SLOW_FAILOVER } from '../../../discovery/rules/failover-rules.ts'
+import { causeOf } from '../../../discovery/rules/findings.ts'
 import { commitsFix } from '../commits.ts'
 import type { Manager } from '../manager.ts'
 import type { PatroniMember } from './members.ts'

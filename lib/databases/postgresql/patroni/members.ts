@@ -1,6 +1,6 @@
 import type { V1Pod } from '@kubernetes/client-node'
 import { z } from 'zod'
-import type { Cluster } from '../../../kube/client/cluster.ts'
+import type { Cluster } from '../../../cluster/kube/client/cluster.ts'
 import { askPatroni } from './read-configuration.ts'
 
 /** A member, as Patroni's `/cluster` has it. */

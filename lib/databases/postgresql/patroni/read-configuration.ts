@@ -2,9 +2,9 @@ import { get as getPlain, type IncomingMessage } from 'node:http'
 import { get as getEncrypted } from 'node:https'
 import { json } from 'node:stream/consumers'
 import type { V1Pod } from '@kubernetes/client-node'
-import type { Cluster } from '../../../kube/client/cluster.ts'
-import { PodPortForward } from '../../../kube/streams/port-forward.ts'
-import { budgetMs } from '../../../std/budgets.ts'
+import type { Cluster } from '../../../cluster/kube/client/cluster.ts'
+import { PodPortForward } from '../../../cluster/kube/streams/port-forward.ts'
+import { budgetMs } from '../../../base/std/budgets.ts'
 
 /** The address of its API, as Patroni writes it into an annotation of its pod. */
 const API_URL = /"api_url": ?"(https?):[^"]*:(\d+)\/patroni"/

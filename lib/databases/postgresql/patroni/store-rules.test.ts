@@ -1,9 +1,14 @@
 import { expect, test } from 'vitest'
 import { summaryOf, tried } from '../../../../test/benches/zone-trials.ts'
-import { risksOf } from '../../../rules/rules.ts'
-import { nodes, type TestObject, type Workload, workload } from '../../../survey/testing/objects.ts'
-import { discover } from '../../../topology/discover.ts'
-import { viewOfObjects } from '../../../topology/view-of-objects.ts'
+import { risksOf } from '../../../discovery/rules/rules.ts'
+import {
+  nodes,
+  type TestObject,
+  type Workload,
+  workload,
+} from '../../../discovery/survey/testing/objects.ts'
+import { discover } from '../../../discovery/topology/discover.ts'
+import { viewOfObjects } from '../../../discovery/topology/view-of-objects.ts'
 
 const HOSTS = { ETCD3_HOSTS: 'etcd:2379' }
 

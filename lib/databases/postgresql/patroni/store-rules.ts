@@ -1,11 +1,11 @@
 /** Rules about the etcd, Consul or ZooKeeper in which Patroni keeps the lock of its primary. */
-import { zonesOf } from '../../../model/topology.ts'
-import { zonesText } from '../../../rules/findings.ts'
-import type { Configuration } from '../../../server-config/configuration.ts'
-import { listOf } from '../../../std/list-of.ts'
-import { threeZonesFix } from '../../../topology/fixes.ts'
-import { objectOf, type Part } from '../../../topology/parts.ts'
-import type { Finding, Rule, Subject } from '../../../topology/rule.ts'
+import { zonesOf } from '../../../base/model/topology.ts'
+import { zonesText } from '../../../discovery/rules/findings.ts'
+import type { Configuration } from '../../../discovery/server-config/configuration.ts'
+import { listOf } from '../../../base/std/list-of.ts'
+import { threeZonesFix } from '../../../discovery/topology/fixes.ts'
+import { objectOf, type Part } from '../../../discovery/topology/parts.ts'
+import type { Finding, Rule, Subject } from '../../../discovery/topology/rule.ts'
 import { PATRONI, PATRONI_WITH_STORE, STORE_VARIABLE } from './mode.ts'
 
 const STORE = /^(etcd|consul|(cp-)?zookeeper)$/

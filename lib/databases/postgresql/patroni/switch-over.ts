@@ -1,9 +1,9 @@
 import { basename } from 'node:path/posix'
 import type { V1Pod } from '@kubernetes/client-node'
-import { execInPod, type ExecResult } from '../../../kube/streams/exec.ts'
-import { InconclusiveError, UnmetNeedError } from '../../../model/errors.ts'
-import type { ScenarioContext } from '../../../scenario/context.ts'
-import { poll } from '../../../std/poll.ts'
+import { execInPod, type ExecResult } from '../../../cluster/kube/streams/exec.ts'
+import { InconclusiveError, UnmetNeedError } from '../../../base/model/errors.ts'
+import type { ScenarioContext } from '../../../runner/scenario/context.ts'
+import { poll } from '../../../base/std/poll.ts'
 import { replicationProblem } from '../database.ts'
 import { type PatroniMember, readMembers } from './members.ts'
 

@@ -1,6 +1,6 @@
-import { derived, type Fact, isCertain, riskiest } from '../../../model/fact.ts'
-import type { Settings } from '../../../server-config/settings.ts'
-import type { Member } from '../../../topology/parts.ts'
+import { derived, type Fact, isCertain, riskiest } from '../../../base/model/fact.ts'
+import type { Settings } from '../../../discovery/server-config/settings.ts'
+import type { Member } from '../../../discovery/topology/parts.ts'
 
 export const TAGS = ['nofailover', 'failover_priority', 'nosync', 'sync_priority', 'nostream'].map(
   (name) => `tags.${name}`,

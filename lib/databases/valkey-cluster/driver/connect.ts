@@ -1,4 +1,4 @@
-import type { ConnectOptions } from '../../../driver/index.ts'
+import type { ConnectOptions } from '../../../traffic/driver/index.ts'
 import { logIn, type Session, startSession } from '../../valkey/driver/session.ts'
 import type { Options } from '../shards.ts'
 

@@ -3,7 +3,7 @@ import {
   type ConnectOptions,
   type Driver,
   type StorageReport,
-} from '../../../driver/index.ts'
+} from '../../../traffic/driver/index.ts'
 import { readPersistence, setting } from '../../valkey/driver/persistence.ts'
 import { isLoginError, isReply, type Session } from '../../valkey/driver/session.ts'
 import { addMember, listMembers, waitForReplicas } from '../../valkey/driver/sorted-set.ts'

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { ErrorReply } from '@redis/client'
-import type { Address, ConnectOptions } from '../../../driver/index.ts'
+import type { Address, ConnectOptions } from '../../../traffic/driver/index.ts'
 import type { Session } from '../../valkey/driver/session.ts'
 import type { Options } from '../shards.ts'
 import { isInRange, type SlotRange } from '../slots.ts'

@@ -1,4 +1,4 @@
-import { type MemberStatus, UnsupportedError } from '../../../driver/index.ts'
+import { type MemberStatus, UnsupportedError } from '../../../traffic/driver/index.ts'
 import { serverStatus } from '../../valkey/driver/server-status.ts'
 import { info, type Session } from '../../valkey/driver/session.ts'
 import type { ClusterNode, Details } from '../shards.ts'

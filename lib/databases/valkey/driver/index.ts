@@ -3,7 +3,7 @@ import {
   type ConnectOptions,
   type Driver,
   UnsupportedError,
-} from '../../../driver/index.ts'
+} from '../../../traffic/driver/index.ts'
 import type { Details, Options } from '../review.ts'
 import { readPersistence } from './persistence.ts'
 import { promote } from './promote.ts'

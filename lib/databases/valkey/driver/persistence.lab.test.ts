@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { inspectStorage } from '../../../driver/client/inspect-storage.ts'
-import { loadDriver } from '../../../driver/load-driver.ts'
-import { freeAddress, LabImage } from '../../../driver/testing/lab-image.ts'
+import { inspectStorage } from '../../../traffic/driver/client/inspect-storage.ts'
+import { loadDriver } from '../../../traffic/driver/load-driver.ts'
+import { freeAddress, LabImage } from '../../../traffic/driver/testing/lab-image.ts'
 import { valkeyFacts } from '../facts.ts'
 
 const NO_CONFIG = 'user default on nopass ~zonefall_* +zadd +zrangebylex +del +wait +info'

@@ -1,4 +1,4 @@
-import type { Loss, StorageReport } from '../../../driver/index.ts'
+import type { Loss, StorageReport } from '../../../traffic/driver/index.ts'
 import { type Persistence, TURN_ON } from '../losses.ts'
 import { info, isReply, type Session } from './session.ts'
 

@@ -1,10 +1,14 @@
 import { once } from 'node:events'
 import { connect, createServer } from 'node:net'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { type Address, type ConnectOptions, UnsupportedError } from '../../../driver/index.ts'
-import { askMember, connectOptions } from '../../../driver/testing/connect-options.ts'
-import { freeAddress, LabImage } from '../../../driver/testing/lab-image.ts'
-import { writeThrough } from '../../../driver/testing/write-through.ts'
+import {
+  type Address,
+  type ConnectOptions,
+  UnsupportedError,
+} from '../../../traffic/driver/index.ts'
+import { askMember, connectOptions } from '../../../traffic/driver/testing/connect-options.ts'
+import { freeAddress, LabImage } from '../../../traffic/driver/testing/lab-image.ts'
+import { writeThrough } from '../../../traffic/driver/testing/write-through.ts'
 import { type Options, problems } from '../review.ts'
 import driver from './index.ts'
 import { promote } from './promote.ts'

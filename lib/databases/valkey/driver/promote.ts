@@ -1,6 +1,10 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import pRetry from 'p-retry'
-import { type ConnectOptions, type Switchover, UnsupportedError } from '../../../driver/index.ts'
+import {
+  type ConnectOptions,
+  type Switchover,
+  UnsupportedError,
+} from '../../../traffic/driver/index.ts'
 import type { Options } from '../review.ts'
 import { list, monitored } from './sentinel.ts'
 import { info, isReply, logIn, type Session, startSession } from './session.ts'

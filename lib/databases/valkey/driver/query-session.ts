@@ -1,5 +1,5 @@
 import { ErrorReply } from '@redis/client'
-import { type QuerySession, UnsupportedError } from '../../../driver/index.ts'
+import { type QuerySession, UnsupportedError } from '../../../traffic/driver/index.ts'
 import { info, type Session } from './session.ts'
 
 const USAGE = "A command of Valkey is a list of strings, numbers or bytes: ['SET', 'stock', 5]."

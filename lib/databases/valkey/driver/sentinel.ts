@@ -3,7 +3,7 @@ import {
   type ConnectOptions,
   type MemberStatus,
   UnsupportedError,
-} from '../../../driver/index.ts'
+} from '../../../traffic/driver/index.ts'
 import type { Details, Options } from '../review.ts'
 import { info, isLoginError, logIn, type Session, startSession } from './session.ts'
 

@@ -1,4 +1,4 @@
-import type { MemberStatus } from '../../../driver/index.ts'
+import type { MemberStatus } from '../../../traffic/driver/index.ts'
 import type { Details } from '../review.ts'
 import { info, type Session } from './session.ts'
 

@@ -1,5 +1,5 @@
 import { ErrorReply, RedisClient } from '@redis/client'
-import { type ConnectOptions, tlsOptions } from '../../../driver/index.ts'
+import { type ConnectOptions, tlsOptions } from '../../../traffic/driver/index.ts'
 import type { Options } from '../review.ts'
 
 /** RESP 2 needs no `HELLO`, and all versions speak it. */

@@ -1,5 +1,5 @@
 /** Several sets share one sorted set, as members `"set"id`. So `tearDown` never has to scan the user's keys. */
-import type { ConnectOptions } from '../../../driver/index.ts'
+import type { ConnectOptions } from '../../../traffic/driver/index.ts'
 import type { Options } from '../review.ts'
 import type { Session } from './session.ts'
 

@@ -1,9 +1,9 @@
 import { expect } from 'vitest'
 import { demo } from '../../../project/demo.ts'
 import { deployCalls } from '../../../project/deploy-calls.ts'
-import { ScenarioContext } from '../../../../lib/scenario/context.ts'
-import { NO_SABOTAGE } from '../../../../lib/scenario/seams.ts'
-import { FaultsFixture } from '../../../../lib/scenario/faults/faults.ts'
+import { ScenarioContext } from '../../../../lib/runner/scenario/context.ts'
+import { NO_SABOTAGE } from '../../../../lib/runner/scenario/seams.ts'
+import { FaultsFixture } from '../../../../lib/runner/scenario/faults/faults.ts'
 
 const tags = ['autoscalers']
 

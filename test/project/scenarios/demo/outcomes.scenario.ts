@@ -1,4 +1,4 @@
-import { DataLossError, InconclusiveError } from '../../../../lib/model/errors.ts'
+import { DataLossError, InconclusiveError } from '../../../../lib/base/model/errors.ts'
 import { cordon, demo } from '../../demo.ts'
 
 const seen = { check: 'seen', verdict: 'true', summary: 'something was seen' } as const

@@ -1,5 +1,5 @@
 import { setTimeout } from 'node:timers/promises'
-import type { ScenarioControl } from '../../../../lib/worker/conduct.ts'
+import type { ScenarioControl } from '../../../../lib/runner/worker/conduct.ts'
 import { cordon, demo } from '../../demo.ts'
 
 /** Sees a verdict and hangs. In a resumed run it passes. */

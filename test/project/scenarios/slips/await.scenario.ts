@@ -1,8 +1,8 @@
 import { setTimeout } from 'node:timers/promises'
 import { scenario, type ScenarioFixtures } from '../../../../fixtures/index.ts'
-import { PlacementError } from '../../../../lib/model/errors.ts'
-import { Expectations } from '../../../../lib/scenario/checks.ts'
-import type { ScenarioContext } from '../../../../lib/scenario/context.ts'
+import { PlacementError } from '../../../../lib/base/model/errors.ts'
+import { Expectations } from '../../../../lib/runner/scenario/checks.ts'
+import type { ScenarioContext } from '../../../../lib/runner/scenario/context.ts'
 
 /** Scenarios that lack an `await`, and one that looks at what they left. None has tags. */
 

@@ -1,5 +1,5 @@
 import { createServer, type Socket } from 'node:net'
-import { TcpListener } from '../../../../std/tcp-listener.ts'
+import { TcpListener } from '../../../../base/std/tcp-listener.ts'
 
 /** A node's answer to a statement. */
 export type Reply =

@@ -1,13 +1,13 @@
 import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { connectEc2, type Ec2 } from '../../../../aws/ec2.ts'
-import { INSTALL_ROOT } from '../../../../std/installation.ts'
+import { connectEc2, type Ec2 } from '../../../../cluster/aws/ec2.ts'
+import { INSTALL_ROOT } from '../../../../base/std/installation.ts'
 import { type EksBench, startEksBench } from '../../../../../test/benches/eks-bench.ts'
 import { labKubectl } from '../../../../../test/benches/lab-kubectl.ts'
 import { type InstanceShell, runOn, type ShellHost } from '../../../../migrate/instance-shell.ts'
 import { launchMachines } from '../../../../migrate/testing/launch-machines.ts'
-import { until } from '../../../../std/poll.ts'
-import { LAB_COMMAND } from '../../../../targets/lab.ts'
+import { until } from '../../../../base/std/poll.ts'
+import { LAB_COMMAND } from '../../../../cluster/targets/lab.ts'
 import { LEGACY_NAMES, LEGACY_RESTART, legacyUserData } from '../legacy-user-data.ts'
 
 const ZONES = ['us-east-1a', 'us-east-1b', 'us-east-1c'] as const

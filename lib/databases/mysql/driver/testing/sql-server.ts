@@ -1,6 +1,6 @@
 import { createServer, type Socket } from 'node:net'
 import mysql from 'mysql2'
-import { TcpListener } from '../../../../std/tcp-listener.ts'
+import { TcpListener } from '../../../../base/std/tcp-listener.ts'
 
 /** A server's answer to a statement. */
 export type Reply =

@@ -1,0 +1,57 @@
+import { readFileSync } from 'node:fs'
+import { registerHooks, type ResolveHookContext } from 'node:module'
+import { sep } from 'node:path'
+import { fileURLToPath, pathToFileURL } from 'node:url'
+import { INSTALL_ROOT, ownModule } from './installation.ts'
+
+const ENTRIES: ReadonlyMap<string, string> = new Map([
+  ['zonefall', 'fixtures/index.ts'],
+  ['zonefall/config', 'lib/runner/config/define-config.ts'],
+  ['zonefall/driver', 'lib/traffic/driver/index.ts'],
+])
+
+/** These forms of `node:assert` tell the running scenario about each assertion. */
+const ASSERT_MODULES: ReadonlyMap<string, string> = new Map([
+  ['node:assert', 'lib/runner/worker/assertions/node-assert.ts'],
+  ['node:assert/strict', 'lib/runner/worker/assertions/node-assert-strict.ts'],
+])
+
+/**
+ * Imports a config or scenario file. In it, `zonefall` is the installation that is running, even a
+ * global one. It may use `import` in a CommonJS project, which is what `npm init` makes.
+ */
+export async function importUserFile(path: string): Promise<unknown> {
+  const hooks = registerHooks({
+    resolve: (specifier, context, next) => {
+      const entry = ENTRIES.get(specifier)
+      if (entry !== undefined) {
+        return { url: pathToFileURL(ownModule(entry)).href, shortCircuit: true }
+      }
+      const found = next(specifier, context)
+      const counted = ASSERT_MODULES.get(found.url)
+      if (counted !== undefined && isImportByUser(context)) {
+        return { url: pathToFileURL(ownModule(counted)).href, shortCircuit: true }
+      }
+      return isUserModule(found.url) ? { ...found, format: 'module-typescript' } : found
+    },
+  })
+  try {
+    return await import(pathToFileURL(path).href)
+  } finally {
+    hooks.deregister()
+  }
+}
+
+/** The assertions of a library are about its own state, so they are no checks of a scenario. */
+function isImportByUser({ parentURL = '', conditions }: ResolveHookContext): boolean {
+  if (!parentURL.startsWith('file:') || !conditions.includes('import')) return false
+  const path = fileURLToPath(parentURL)
+  return !path.startsWith(`${INSTALL_ROOT}/lib/`) && !path.split(sep).includes('node_modules')
+}
+
+function isUserModule(url: string): boolean {
+  if (!url.startsWith('file:') || !url.endsWith('.ts')) return false
+  const path = fileURLToPath(url)
+  if (path.startsWith(`${INSTALL_ROOT}/lib/`)) return false
+  return /^\s*(import|export)\s/m.test(readFileSync(path, 'utf8'))
+}

@@ -1,0 +1,33 @@
+import { Agent } from 'node:https'
+import { PreflightError } from '../../base/model/errors.ts'
+import type { AwsAccess } from '../../base/model/target.ts'
+import { BUDGETS } from '../../base/std/budgets.ts'
+
+/**
+ * The options of every client of the SDK: limits for each call, the endpoint, the region and the
+ * credentials. Without keys in `access`, the SDK's usual chain finds credentials. Calls to AWS use
+ * the proxy in HTTPS_PROXY, unless NO_PROXY excludes them.
+ *
+ * @throws PreflightError when only one of a pair of keys is given
+ */
+export function clientOptions(access: AwsAccess) {
+  const { accessKeyId, secretAccessKey, endpoint, region, profile } = access
+  if ((accessKeyId === undefined) !== (secretAccessKey === undefined)) {
+    throw new PreflightError('AWS access needs both an access key id and a secret access key.')
+  }
+  return {
+    region,
+    maxAttempts: 4,
+    requestHandler: {
+      connectionTimeout: BUDGETS.apiReachable,
+      requestTimeout: BUDGETS.apiCall,
+      throwOnRequestTimeout: true,
+      httpsAgent: new Agent({ keepAlive: true, proxyEnv: process.env }),
+    },
+    ...(profile === undefined ? {} : { profile }),
+    ...(endpoint === undefined ? {} : { endpoint }),
+    ...(accessKeyId === undefined || secretAccessKey === undefined
+      ? {}
+      : { credentials: { accessKeyId, secretAccessKey } }),
+  }
+}

@@ -1,0 +1,99 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterEach, beforeEach, expect, test, vi } from 'vitest'
+import { poll } from '../../base/std/poll.ts'
+import { connectEc2 } from './ec2.ts'
+import { whoAmI } from './identity.ts'
+import { scriptedEc2 } from './testing/scripted-ec2.ts'
+
+let dir = ''
+beforeEach(() => {
+  dir = mkdtempSync(join(tmpdir(), 'zonefall-identity-'))
+})
+afterEach(() => {
+  vi.unstubAllEnvs()
+  rmSync(dir, { recursive: true })
+})
+
+const ROLE_ENDS = '2099-01-01T01:00:00.000Z'
+const SESSION_ENDS = '2099-01-01T00:20:00.000Z'
+const STS = {
+  AssumeRole: [
+    {
+      xml: `<AssumeRoleResult><Credentials><AccessKeyId>ASIA</AccessKeyId>
+        <SecretAccessKey>s</SecretAccessKey><SessionToken>t</SessionToken>
+        <Expiration>${ROLE_ENDS}</Expiration></Credentials></AssumeRoleResult>`,
+    },
+  ],
+  GetCallerIdentity: [
+    {
+      xml: '<GetCallerIdentityResult><Account>1</Account><Arn>arn</Arn></GetCallerIdentityResult>',
+    },
+  ],
+}
+
+const LASTING = `source_profile = person
+[profile person]
+aws_access_key_id = AKIA
+aws_secret_access_key = s
+`
+const SESSION = `${LASTING}aws_session_token = t\n`
+const ENVIRONMENT = 'credential_source = Environment'
+const KEYS = {
+  AWS_ACCESS_KEY_ID: 'ASIA',
+  AWS_SECRET_ACCESS_KEY: 's',
+  AWS_SESSION_TOKEN: 't',
+  AWS_CREDENTIAL_EXPIRATION: SESSION_ENDS,
+}
+const THROUGH_ANOTHER = `source_profile = other\n[profile other]\nrole_arn = arn:aws:iam::1:role/o\n`
+
+test.for<[string, string, boolean, string]>([
+  ['keys that last', LASTING, false, ROLE_ENDS],
+  ['keys of a session', SESSION, true, ROLE_ENDS],
+  ['a session by way of another role', `${THROUGH_ANOTHER}${SESSION}`, true, ROLE_ENDS],
+  ['a session that says when it ends', ENVIRONMENT, true, SESSION_ENDS],
+])('a role assumed with %s', async ([, source, isFixedSession, ends]) => {
+  const config = join(dir, 'config')
+  writeFileSync(config, `[profile chaos]\nrole_arn = arn:aws:iam::1:role/r\n${source}`)
+  await using sts = await scriptedEc2(STS, 0)
+  const environment = {
+    AWS_CONFIG_FILE: config,
+    AWS_SHARED_CREDENTIALS_FILE: join(dir, 'none'),
+    AWS_ENDPOINT_URL_STS: sts.url,
+    ...(source === ENVIRONMENT ? KEYS : {}),
+  }
+  for (const [name, value] of Object.entries(environment)) vi.stubEnv(name, value)
+  expect(await whoAmI({ region: 'us-east-1', profile: 'chaos' })).toEqual({
+    account: '1',
+    arn: 'arn',
+    expiresAt: new Date(ends),
+    isFixedSession,
+    isAssumed: true,
+  })
+})
+
+test('a wait without a login ends at once, and its error may be gone later', async () => {
+  const config = join(dir, 'config')
+  writeFileSync(config, '[profile chaos]\ncredential_process = false')
+  vi.stubEnv('AWS_CONFIG_FILE', config)
+  await using scripted = await scriptedEc2({}, 0)
+  vi.stubEnv('AWS_ENDPOINT_URL_EC2', scripted.url)
+  const ec2 = await connectEc2({ region: 'us-east-1', profile: 'chaos' })
+  const waiting = poll({ what: 'instances', budget: 'stateVisible' }, async () => {
+    return { done: true, value: await ec2.listInstances() }
+  })
+  await expect(waiting).rejects.toMatchObject({
+    name: 'CredentialsProviderError',
+    isMomentary: true,
+  })
+})
+
+test('a role that can’t be assumed without a network can be assumed later', async () => {
+  const config = join(dir, 'config')
+  writeFileSync(config, `[profile chaos]\nrole_arn = arn:aws:iam::1:role/r\n${LASTING}`)
+  vi.stubEnv('AWS_CONFIG_FILE', config)
+  vi.stubEnv('AWS_ENDPOINT_URL_STS', 'http://127.0.0.1:1')
+  const asked = whoAmI({ region: 'us-east-1', profile: 'chaos' })
+  await expect(asked).rejects.toMatchObject({ code: 'ECONNREFUSED', isMomentary: true })
+})

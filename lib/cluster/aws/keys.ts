@@ -1,0 +1,53 @@
+import type { AwsAccess } from '../../base/model/target.ts'
+import { isMomentary } from '../../base/std/poll.ts'
+import { clientOptions } from './client-options.ts'
+import { isAwsError } from './ec2.ts'
+import { whoAmI } from './identity.ts'
+
+/** A KMS key that EC2 may not use for the credentials. */
+export interface RefusedKey {
+  readonly key: string
+  /** The reason that KMS gives. */
+  readonly why: string
+}
+
+/**
+ * Finds the KMS keys that EC2 may not use for these credentials. EC2 checks this only after it has
+ * accepted a call: an instance stops again, and a new volume disappears.
+ *
+ * EC2 needs `kms:CreateGrant`. A dry run asks KMS for this right, with a grant that allows only
+ * DescribeKey: so the policies in manifests/access/ need not allow other grants outside of EC2.
+ *
+ * @param keys ARNs; keys that AWS manages are never refused
+ */
+export async function refusedKeys(
+  access: AwsAccess,
+  keys: readonly string[],
+): Promise<RefusedKey[]> {
+  if (keys.length === 0) return []
+  const [sdk, { markMomentary }, { arn }] = await Promise.all([
+    import('@aws-sdk/client-kms'),
+    import('./momentary.ts'),
+    whoAmI(access),
+  ])
+  const client = new sdk.KMSClient(clientOptions(access))
+  markMomentary(client)
+  const refused: RefusedKey[] = []
+  try {
+    for (const KeyId of new Set(keys)) {
+      try {
+        const { KeyMetadata } = await client.send(new sdk.DescribeKeyCommand({ KeyId }))
+        if (KeyMetadata?.KeyManager === 'AWS') continue
+        const grant = { GranteePrincipal: arn, Operations: ['DescribeKey' as const] }
+        await client.send(new sdk.CreateGrantCommand({ KeyId, ...grant, DryRun: true }))
+      } catch (error) {
+        if (isAwsError(error, 'DryRunOperationException')) continue
+        if (!(error instanceof sdk.KMSServiceException) || isMomentary(error)) throw error
+        refused.push({ key: KeyId, why: error.message.replace(/\.$/, '') || error.name })
+      }
+    }
+    return refused
+  } finally {
+    client.destroy()
+  }
+}

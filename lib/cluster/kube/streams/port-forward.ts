@@ -1,0 +1,108 @@
+import { createServer, type Socket } from 'node:net'
+import { TcpListener } from '../../../base/std/tcp-listener.ts'
+import type { Cluster } from '../client/cluster.ts'
+import { openPodStream, type PodSocket } from './pod-stream.ts'
+import { messageOf } from '../../../base/std/message-of.ts'
+
+/** The amount of unsent data at which the sender is paused. */
+const HIGH_WATER_BYTES = 1024 * 1024
+
+/** Channels of `v4.channel.k8s.io` for one port. Each begins with the port number in two bytes. */
+const DATA = 0
+const ERROR = 1
+
+export interface PodPort {
+  readonly namespace: string
+  readonly pod: string
+  readonly port: number
+}
+
+/**
+ * Forwards a port of 127.0.0.1 to a pod's port through the API server. The harness can't reach a
+ * pod's address, neither on EKS nor in the lab. Each connection has its own WebSocket.
+ *
+ * client-node's `PortForward` is not used. It never closes the local socket when the pod's side
+ * ends, so a driver would wait for ever for a dead node. It also never pauses a fast sender.
+ */
+export class PodPortForward implements AsyncDisposable {
+  readonly target: PodPort
+  /** The reason of the last connection that ended with an error. */
+  lastError: string | undefined
+  readonly #cluster: Cluster
+  readonly #listener: TcpListener
+
+  static async open(cluster: Cluster, target: PodPort): Promise<PodPortForward> {
+    const server = createServer({ pauseOnConnect: true, noDelay: true })
+    const forward = new PodPortForward(cluster, target, await TcpListener.open(server))
+    server.on('connection', (socket) => {
+      forward.#join(socket).catch((error: unknown) => {
+        forward.lastError = messageOf(error)
+        socket.destroy()
+      })
+    })
+    return forward
+  }
+
+  private constructor(cluster: Cluster, target: PodPort, listener: TcpListener) {
+    this.#cluster = cluster
+    this.target = target
+    this.#listener = listener
+  }
+
+  get localPort(): number {
+    return this.#listener.port
+  }
+
+  /** Closes the listener and all its connections. */
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#listener[Symbol.asyncDispose]()
+  }
+
+  async #join(socket: Socket): Promise<void> {
+    const { namespace, pod, port } = this.target
+    socket.on('error', (error) => (this.lastError = error.message))
+    let remote: PodSocket | undefined
+    const toSkip = [2, 2]
+    const path = `/api/v1/namespaces/${namespace}/pods/${pod}/portforward?ports=${port}`
+    remote = await openPodStream(this.#cluster, path, (channel, data) => {
+      const skip = Math.min(toSkip[channel] ?? 0, data.length)
+      toSkip[channel] = (toSkip[channel] ?? 0) - skip
+      const rest = data.subarray(skip)
+      if (rest.length === 0) return
+      if (channel === DATA) {
+        if (!socket.destroyed && !socket.write(rest)) {
+          remote?.pause()
+        }
+      } else if (channel === ERROR) {
+        this.lastError = rest.toString('utf8')
+        socket.destroy()
+      }
+    })
+    this.#pump(socket, remote)
+  }
+
+  #pump(socket: Socket, remote: PodSocket): void {
+    socket.on('drain', () => remote.resume())
+    socket.on('data', (chunk: Buffer) => {
+      const framed = Buffer.allocUnsafe(chunk.length + 1)
+      framed[0] = DATA
+      chunk.copy(framed, 1)
+      remote.send(framed, (error) => {
+        if (error) socket.destroy()
+        else if (socket.isPaused() && remote.bufferedAmount < HIGH_WATER_BYTES) socket.resume()
+      })
+      if (remote.bufferedAmount >= HIGH_WATER_BYTES) socket.pause()
+    })
+    // The protocol has no half-closed state. When one side ends, the other must end too.
+    socket.on('close', () => remote.terminate())
+    socket.on('end', () => remote.terminate())
+    remote.on('close', () => socket.end())
+    remote.on('error', () => socket.destroy())
+    if (remote.readyState > 1 || socket.destroyed) {
+      remote.terminate()
+      socket.destroy()
+      return
+    }
+    socket.resume()
+  }
+}

@@ -1,0 +1,279 @@
+import { readdir, readFile, stat } from 'node:fs/promises'
+import { join, resolve } from 'node:path'
+import { isDeepStrictEqual } from 'node:util'
+import { z } from 'zod'
+import { PreflightError } from '../../base/model/errors.ts'
+import { forNewObjects } from './read/exported.ts'
+import { RENDERED } from './repository/source.ts'
+import { isGitCrypt } from './read/encrypted.ts'
+import { findKustomization, renderKustomization } from './read/kustomize.ts'
+import { decode, readYaml, refuseLarge } from '../kube/yaml/read-yaml.ts'
+import { addShare, newReadingBudget, type ReadingBudget } from '../kube/yaml/reading-budget.ts'
+import { addPasswordsIn, addSecretsOf } from './read/secret-values.ts'
+import { isKubernetesOwn, isRecord, TEXTS, withoutNulls } from './without-nulls.ts'
+import type { ManifestObject } from './manifest-object.ts'
+
+const objectSchema = z.looseObject({
+  apiVersion: z.string().min(1),
+  kind: z.string().min(1),
+  metadata: z.looseObject({ name: z.string().min(1), namespace: z.string().optional() }),
+})
+
+const listSchema = z.looseObject({ kind: z.string().endsWith('List'), items: z.array(z.unknown()) })
+
+/**
+ * A hook that `helm install` doesn't run, such as a chart's test. The others are part of the
+ * deployment: they often make its Secrets or its schema.
+ */
+const otherHookSchema = z.object({
+  'helm.sh/hook': z.string().refine((events) => !/\b(pre|post)-install\b/.test(events)),
+})
+
+const silently = (): void => undefined
+
+const sourcesOfCopies = new Map<string, string>()
+
+/** Makes messages name the source of a temporary file or folder, which is gone when users read them. */
+export function nameCopy(copy: string, source: string): void {
+  sourcesOfCopies.set(copy, source)
+}
+
+export const nameOf = (path: string): string => sourcesOfCopies.get(path) ?? path
+
+/**
+ * Reads everything that `kubectl apply` accepts, with the same results: YAML or JSON, Helm's
+ * rendered output, objects exported from a cluster. The path may be a file, a folder, whose files
+ * are read in the order of their names, or a kustomization. Empty documents, hooks that
+ * `helm install` doesn't run and objects that Kubernetes makes itself are left out.
+ *
+ * @param tell gets notices about things that are accepted but probably not meant
+ * @throws PreflightError with the file and the line of the first error
+ */
+export async function loadManifests(
+  path: string,
+  tell: (notice: string) => void = silently,
+): Promise<ManifestObject[]> {
+  const objects = await readObjects(path, tell)
+  return forNewObjects(withoutRepeats(objects), (notice) => tell(`${nameOf(path)}: ${notice}`))
+}
+
+/** The objects of a path as they are written, with their status; see `loadManifests`. */
+export async function readObjects(
+  path: string,
+  tell: (notice: string) => void = silently,
+): Promise<ManifestObject[]> {
+  const kustomization = await findKustomization(path)
+  const objects: ManifestObject[] = []
+  if (kustomization === undefined) {
+    const files = await manifestFiles(path)
+    const sizes = await Promise.all(
+      files.map(async (file) => (await stat(file).catch(refuseUnreadable(file))).size),
+    )
+    refuseLarge(
+      nameOf(path),
+      sizes.reduce((sum, size) => sum + size, 0),
+    )
+    const budget = newReadingBudget()
+    for (const file of files) {
+      const bytes = await readFile(file).catch(refuseUnreadable(file))
+      if (isGitCrypt(bytes)) {
+        throw new PreflightError(`${nameOf(file)} is encrypted with git-crypt.`, {
+          hint: 'Run git-crypt unlock, or name the other files and a Secret with values for the test.',
+        })
+      }
+      objects.push(
+        ...parseManifests(decode(bytes, nameOf(file), tell), nameOf(file), tell, { budget }),
+      )
+    }
+  } else {
+    const text = await renderKustomization(kustomization)
+    objects.push(...parseManifests(text, RENDERED + kustomization, tell))
+  }
+  if (objects.length === 0) throw noObjectIn(nameOf(path))
+  return objects
+}
+
+export function noObjectIn(path: string): PreflightError {
+  // A name such as . would run into the full stop.
+  const name = path.endsWith('.') ? resolve(path) : path
+  return new PreflightError(`There is no Kubernetes object in ${name}.`)
+}
+
+/** @throws PreflightError for two objects with the same name that differ */
+export function withoutRepeats(objects: readonly ManifestObject[]): ManifestObject[] {
+  const seen = new Map<string, ManifestObject>()
+  for (const item of objects) {
+    const { kind, metadata } = item.object
+    const key = `${kind} ${metadata.namespace ?? ''}/${metadata.name}`
+    const other = seen.get(key)
+    if (other !== undefined && !isDeepStrictEqual(other.object, item.object)) {
+      throw new PreflightError(
+        `${item.origin}: ${kind} ${metadata.name} is already in ${other.origin}.`,
+      )
+    }
+    if (other === undefined) seen.set(key, item)
+  }
+  return [...seen.values()]
+}
+
+interface ParseOptions {
+  /** The parts of a document that count. The rest is skipped, whatever it is. */
+  readonly select?: (document: unknown) => unknown[]
+  /** Pass the same one for files that are read together. */
+  readonly budget?: ReadingBudget
+}
+
+/** Reads the objects in the text of one file; see `loadManifests`. */
+export function parseManifests(
+  text: string,
+  file: string,
+  tell: (notice: string) => void = silently,
+  { select = (document) => [document], budget = newReadingBudget() }: ParseOptions = {},
+): ManifestObject[] {
+  addShare(budget, text.length)
+  try {
+    return readYaml(text, file, tell, budget).flatMap(({ value, lineOf }) =>
+      select(value).flatMap((one) => objectsOf(one, (part) => `${file}:${lineOf(part)}`)),
+    )
+  } catch (error) {
+    // The message may quote the text.
+    addPasswordsIn(text)
+    if (!(error instanceof PreflightError) || error.hint !== undefined) throw error
+    const hint = HINTS.find(([form]) => form.test(text))?.[1]
+    throw hint === undefined ? error : new PreflightError(error.message, { hint })
+  }
+}
+
+const NAME_HINT = 'Give it a metadata.name: other objects can’t refer to a name that is generated.'
+const VALUES_HINT = 'If these are the values of a Helm chart, use -f CHART --values FILE.'
+const HELM_HINT =
+  'If this is part of a Helm chart, give -f the folder with its Chart.yaml, or the output of helm template.'
+
+const QUOTES_HINT =
+  'Put it in quotes: without them, no, on and y are true or false, and 1e3 is a number.'
+
+/** Advice for common errors in files, by a pattern that finds them in the text. */
+const HINTS: readonly (readonly [RegExp, string])[] = [
+  [/\{\{[^{\n]*\}\}/, HELM_HINT],
+  [
+    /[{[][^\n"'{[]{0,200}\$\{\w/,
+    'Put a variable such as ${NAME} in quotes, or substitute it first.',
+  ],
+  [/\u{A0}/u, 'It has no-break spaces, as texts from web pages do. Replace them by plain ones.'],
+  [/^```/m, 'Leave out the lines with ```, which are of the page that it was copied from.'],
+]
+
+function objectsOf(value: unknown, originOf: (part: unknown) => string): ManifestObject[] {
+  const list = listSchema.safeParse(value)
+  if (list.success) return list.data.items.flatMap((item) => objectsOf(item, originOf))
+  const origin = originOf(value)
+  if (Array.isArray(value)) {
+    throw new PreflightError(`${origin}: this is an array, and not a Kubernetes object.`, {
+      hint: 'Put the objects under items, in an object with apiVersion: v1 and kind: List.',
+    })
+  }
+  const parsed = objectSchema.safeParse(withoutNulls(value))
+  if (!parsed.success) {
+    const { issues } = parsed.error
+    const missing = issues.filter(({ message }) => message.endsWith('received undefined'))
+    const names = (missing.length > 0 ? missing : issues).map(({ path }) => path.join('.'))
+    const isOther = names.some((name) => name !== 'metadata.name')
+    const mayBeValues = names.includes('apiVersion') && names.includes('kind')
+    const otherHint = mayBeValues ? VALUES_HINT : HELM_HINT
+    throw missing.length > 0 || names.includes('')
+      ? new PreflightError(
+          `${origin}: this is not a Kubernetes object: ${names.join(', ') || 'an object'} is missing.`,
+          { hint: isOther ? otherHint : NAME_HINT },
+        )
+      : new PreflightError(`${origin}: ${names.join(', ')} must be a string.`, {
+          hint: QUOTES_HINT,
+        })
+  }
+  addSecretsOf(parsed.data)
+  if (otherHookSchema.safeParse(parsed.data.metadata['annotations']).success) return []
+  const noText = findNoText(parsed.data)
+  if (noText) {
+    const { kind, metadata } = parsed.data
+    const isPrivate = kind === 'Secret'
+    throw new PreflightError(
+      `${origin}: ${kind} ${metadata.name}: ${noText.path} must be a string, but is ${isPrivate ? `a ${typeof noText.value}` : noText.value}.`,
+      { hint: QUOTES_HINT },
+    )
+  }
+  // The schema has checked everything that the type requires. The API server checks the rest.
+  // oxlint-disable-next-line typescript/no-unsafe-type-assertion
+  return [{ object: parsed.data as ManifestObject['object'], origin }]
+}
+
+/** The files of the Node project in which zonefall is installed. */
+const PROJECT_FILE = /^((package(-lock)?|tsconfig)\.json|pnpm-(lock|workspace)\.yaml)$/
+
+const isManifest = (name: string): boolean =>
+  /\.(ya?ml|json)$/.test(name) && !PROJECT_FILE.test(name)
+
+/** Turns an error of the file system into a refusal that names the path. */
+function refuseUnreadable(path: string): (cause: unknown) => never {
+  return (cause) => {
+    throw new PreflightError(`The manifests ${path} can't be read.`, { cause })
+  }
+}
+
+async function manifestFiles(path: string): Promise<string[]> {
+  if (!(await stat(path).catch(refuseUnreadable(path))).isDirectory()) return [path]
+  const entries = await readdir(path, { withFileTypes: true }).catch(refuseUnreadable(path))
+  if (entries.some(({ name }) => name === 'Chart.yaml')) {
+    throw new PreflightError(`${path} is a Helm chart, which has to be rendered first.`, {
+      hint: `helm template NAME ${path} > rendered.yaml`,
+    })
+  }
+  const names = entries.filter((entry) => !entry.isDirectory() && isManifest(entry.name))
+  if (names.length === 0) {
+    const folders = entries.filter((entry) => entry.isDirectory()).map(({ name }) => name)
+    throw new PreflightError(`There is no .yaml, .yml or .json file in ${path}.`, {
+      hint:
+        folders.length === 0
+          ? 'Name a file, or the folder with the manifests.'
+          : `Subfolders are not read. Name one of them: ${folders.toSorted().join(', ')}`,
+    })
+  }
+  return names.map(({ name }) => join(path, name)).toSorted()
+}
+
+/** Fields of a container that are lists of texts. */
+const LISTS = new Set(['args', 'command'])
+
+/** A field that has another value where Kubernetes accepts only a text. */
+interface NoText {
+  /** The path, such as `spec.template.spec.containers.0.env.2.value`. */
+  readonly path: string
+  readonly value: number | boolean
+}
+
+/**
+ * Finds the first number, true or false in a place where the API server accepts only texts: `value:
+ * 9042` of a variable, `enabled: yes` in a ConfigMap. The server would refuse the object.
+ */
+function findNoText(object: unknown): NoText | undefined {
+  if (!isRecord(object) || !isKubernetesOwn(object['apiVersion'])) return undefined
+  return search(object, [])
+}
+
+function search(value: unknown, path: readonly string[]): NoText | undefined {
+  if (typeof value === 'number' || typeof value === 'boolean') {
+    return isForText(path) ? { path: path.join('.'), value } : undefined
+  }
+  if (typeof value !== 'object' || value === null) return undefined
+  for (const [key, item] of Object.entries(value)) {
+    const found = search(item, [...path, key])
+    if (found) return found
+  }
+  return undefined
+}
+
+function isForText(path: readonly string[]): boolean {
+  const [list, , field] = path.slice(-3)
+  const within = path.at(-2) ?? ''
+  // The parameters of devices, which are deeper in the object, may have any type.
+  if (within === 'parameters') return path.length === 2
+  return TEXTS.has(within) || LISTS.has(within) || (list === 'env' && field === 'value')
+}

@@ -1,0 +1,57 @@
+import { execFile } from 'node:child_process'
+import { existsSync } from 'node:fs'
+import { basename, join, resolve } from 'node:path'
+import { promisify } from 'node:util'
+import { PreflightError } from '../../../base/model/errors.ts'
+import { isErrno } from '../../../base/std/errno.ts'
+import { slug } from '../../../base/std/ids.ts'
+
+export interface HelmOptions {
+  /** Files; a later one overrides an earlier one. */
+  readonly values?: readonly string[]
+  readonly namespace?: string
+  /** Of the release. Default: that of the chart's folder. */
+  readonly name?: string
+  /** `NAME=VALUE`; these override the files. */
+  readonly set?: readonly string[]
+}
+
+const LIMIT_MS = 2 * 60_000
+
+export function isChart(path: string): boolean {
+  return existsSync(join(path, 'Chart.yaml'))
+}
+
+/**
+ * Renders a chart with the installed helm.
+ *
+ * @throws PreflightError with helm's message, or if there is no helm
+ */
+export async function renderChart(
+  folder: string,
+  { values = [], namespace = 'default', name, set = [] }: HelmOptions,
+): Promise<string> {
+  const chart = resolve(folder)
+  const files = values.map((file) => `--values=${resolve(file)}`)
+  const args = [
+    'template',
+    name ?? slug(basename(chart), 40),
+    chart,
+    `--namespace=${namespace}`,
+    ...files,
+    ...set.map((one) => `--set=${one}`),
+  ]
+  try {
+    return (await promisify(execFile)('helm', args, { timeout: LIMIT_MS, maxBuffer: 2 ** 28 }))
+      .stdout
+  } catch (error) {
+    if (isErrno(error, 'ENOENT')) {
+      throw new PreflightError(`${folder} is a Helm chart, and there is no helm on the PATH.`, {
+        hint: `Install helm, or render it elsewhere: helm template NAME ${folder} > rendered.yaml`,
+      })
+    }
+    const { stderr, killed } = Object.assign({ stderr: '', killed: false }, error)
+    const why = killed ? `it took more than ${LIMIT_MS / 60_000} minutes.` : stderr.trim()
+    throw new PreflightError(`helm can't render ${folder}: ${why || String(error)}`)
+  }
+}

@@ -1,0 +1,270 @@
+import { dirname, join, relative, resolve } from 'node:path'
+import { shellWord } from '../../../base/std/shell-word.ts'
+import type { ManifestObject } from '../manifest-object.ts'
+import { isChart } from '../read/helm.ts'
+import { listAt, recordAt, textAt } from './fields.ts'
+import { fluxCommand, type Install, installsOf } from './gitops.ts'
+import {
+  type Kustomization,
+  kustomizationFile,
+  Kustomizations,
+  withIncluded,
+} from './kustomization.ts'
+import { isSops } from '../read/encrypted.ts'
+import { type Release, releaseOf, releasesOfKustomization } from './releases.ts'
+import { readChart, readInstalledChart, type RenderedChart } from './render-chart.ts'
+import { KustomizationRenderer, withMetadata } from './render-kustomization.ts'
+import { foldersUp, isFolder, isWithin, realPath, type Repository } from './repository.ts'
+import type { Scratch } from './scratch.ts'
+import { fileOf, type Source } from './source.ts'
+import { substitute } from './variables.ts'
+
+export interface Interests {
+  /** Whether an object may be a database, or become one by a patch. */
+  readonly isDatabase: (one: ManifestObject) => boolean
+  readonly isDatabaseRelease: (release: Release) => boolean
+}
+
+interface Added {
+  readonly source: Source
+  /** The source with the object that installs it. */
+  readonly parent?: Added
+  readonly install?: Install
+  readonly folder?: string
+}
+
+interface Target {
+  readonly folder: string
+  readonly root: string
+}
+
+/** Collects sources, and follows the objects of Flux and Argo CD in them to the folders that they install. */
+export class Follower {
+  readonly kustomizations: Kustomizations
+  /** The files and folders that are part of a source by now. */
+  readonly reached = new Set<string>()
+  readonly #repository: Repository
+  readonly #scratch: Scratch
+  readonly #renderer: KustomizationRenderer
+  readonly #added: Added[] = []
+  readonly #followed = new Set<string>()
+  readonly #releases: Release[] = []
+  readonly #remote: (readonly [Install, Source])[] = []
+  /** Objects of all files, by kind and name. */
+  readonly #known = new Map<string, Set<ManifestObject>>()
+
+  constructor(
+    repository: Repository,
+    scratch: Scratch,
+    { isDatabase, isDatabaseRelease }: Interests,
+  ) {
+    this.#repository = repository
+    this.#scratch = scratch
+    this.kustomizations = new Kustomizations(repository)
+    const isOfInterest = (install: Install): boolean =>
+      install.path !== undefined ||
+      isDatabaseRelease(releaseOf(install, { name: '' }, (kind, name) => this.#find(kind, name)))
+    this.#renderer = new KustomizationRenderer(
+      repository,
+      scratch,
+      (one) => isDatabase(one) || installsOf(one).some(isOfInterest),
+    )
+  }
+
+  /** Where several sources have one name, each is named with what installs it. */
+  get sources(): Source[] {
+    const byName = Map.groupBy(this.#added, ({ source }) => source.name)
+    const viaOf = ({ install }: Added): string => (install ? fileOf(install.by.origin) : '')
+    const byVia = Map.groupBy(this.#added, (one) => `${one.source.name} ${viaOf(one)}`)
+    return this.#added.map((one) => {
+      const { source, parent } = one
+      if (!parent || byName.get(source.name)?.length === 1) return source
+      const isUnique = byVia.get(`${source.name} ${viaOf(one)}`)?.length === 1
+      return { ...source, name: `${source.name} via ${isUnique ? viaOf(one) : parent.source.name}` }
+    })
+  }
+
+  get releases(): Release[] {
+    const [root = '.'] = this.#repository.roots
+    const remote = this.#remote.map(([install, source]) => {
+      const find = (kind: string, name: string): ManifestObject | undefined =>
+        source.objects.find((one) => keyOf(one) === `${kind} ${name}`) ?? this.#find(kind, name)
+      return releaseOf(install, source, find, this.#repository.nameOf(root))
+    })
+    return [...this.#releases, ...remote]
+  }
+
+  /** Makes objects known that others may name, wherever they are. */
+  remember(objects: readonly ManifestObject[]): void {
+    for (const one of objects)
+      this.#known.set(keyOf(one), (this.#known.get(keyOf(one)) ?? new Set()).add(one))
+  }
+
+  /** The folder of this repository that an object installs. */
+  targetOf({ path }: Install): Target | undefined {
+    if (path === undefined) return undefined
+    for (const root of [...this.#repository.roots, ...this.#repository.namedFolders]) {
+      const folder = realPath(join(root, path))
+      if (folder !== undefined && isFolder(folder) && this.#repository.contains(folder))
+        return { folder, root }
+    }
+    return undefined
+  }
+
+  /** Adds a source as it is, and what its objects install. */
+  async add(source: Source, from: Omit<Added, 'source'> = {}): Promise<void> {
+    const added = { ...from, source }
+    this.#added.push(added)
+    for (const install of source.objects.flatMap(installsOf)) await this.#follow(install, added)
+  }
+
+  async addKustomization(top: Kustomization): Promise<void> {
+    await this.add(withDefaults(await this.render(top)), { folder: top.folder })
+  }
+
+  async addChart(folder: string, namespace: string | undefined): Promise<void> {
+    const chart = await readChart(
+      this.#repository,
+      folder,
+      namespace === undefined ? {} : { namespace },
+    )
+    const source = { ...this.takeChart(folder, chart), assumes: "the chart's own values" }
+    await this.add(source, { folder })
+  }
+
+  takeChart(folder: string, { source, releases }: RenderedChart): Source {
+    this.reached.add(folder)
+    this.#releases.push(...releases)
+    return source
+  }
+
+  async render(top: Kustomization): Promise<Source> {
+    this.reach(top)
+    const source = await this.#renderer.render(top)
+    this.#releases.push(
+      ...withIncluded(top).flatMap((one) => releasesOfKustomization(one, top, source.name)),
+    )
+    return source
+  }
+
+  reach(top: Kustomization): void {
+    for (const { folder, resources, inputs } of withIncluded(top))
+      for (const path of [folder, ...resources.values(), ...inputs.values()]) this.reached.add(path)
+  }
+
+  async #follow(install: Install, parent: Added): Promise<void> {
+    const target = this.targetOf(install)
+    const isOwnRoot = install.sourceRef?.name === 'flux-system'
+    if (!target || (target.folder === target.root && !isOwnRoot && !isChart(target.folder))) {
+      // A generator fills in such a path. The folders that it finds here are read on their own.
+      if (!install.path?.includes('{{')) this.#remote.push([install, parent.source])
+      return
+    }
+    const { folder } = target
+    if (this.#repository.isExcluded(folder) || installsItself(install, folder)) return
+    const chain = chainOf(parent)
+    const values =
+      install.postBuild === undefined ? undefined : this.#valuesOf(install.postBuild, chain)
+    const { by, ...settings } = install
+    const key = JSON.stringify([folder, by.origin, settings, [...(values ?? [])]])
+    if (this.#followed.has(key) || chain.some((one) => one.folder === folder)) return
+    this.#followed.add(key)
+    const source = isChart(folder)
+      ? this.takeChart(
+          folder,
+          await readInstalledChart(this.#repository, this.#scratch, install, target),
+        )
+      : await this.#renderInstalled(install, folder, values)
+    const { namespace } = install
+    const objects = source.objects.map((one) =>
+      namespace === undefined || one.object.metadata.namespace
+        ? one
+        : withMetadata(one, { namespace }),
+    )
+    await this.add({ ...source, objects }, { parent, install, folder })
+  }
+
+  async #renderInstalled(
+    install: Install,
+    folder: string,
+    values: ReadonlyMap<string, string> | undefined,
+  ): Promise<Source> {
+    const changes = Object.entries(install.kustomize ?? {}).filter(
+      ([, value]) => [value ?? []].flat().length > 0,
+    )
+    const hasOwn = kustomizationFile(folder) !== undefined
+    const top = this.kustomizations.changed(folder, (fields) => ({
+      ...(hasOwn ? fields : { resources: this.#resourcesIn(folder, install.isRecursive) }),
+      ...Object.fromEntries(
+        changes.map(([key, value]) => [
+          key,
+          Array.isArray(value) ? [...listAt(fields, key), ...value] : value,
+        ]),
+      ),
+    }))
+    const rendered = await this.render(top)
+    const source = { ...rendered, objects: rendered.objects.map((one) => substitute(one, values)) }
+    if (changes.length === 0 && values === undefined) return source
+    const isFlux = install.by.object.kind === 'Kustomization'
+    const command = isFlux
+      ? fluxCommand(install, source.name)
+      : `argocd app manifests ${shellWord(install.name)}`
+    const { args: _args, ...rest } = source
+    return { ...rest, command }
+  }
+
+  /** What is applied of a folder without a kustomization. A subfolder with one counts as a whole. */
+  #resourcesIn(folder: string, isRecursive = false): string[] {
+    const parts = this.#repository.walk(folder).flatMap((file) => {
+      const between = foldersUp(dirname(file)).filter(
+        (one) => one !== folder && isWithin(one, folder),
+      )
+      if ((between.length > 0 && !isRecursive) || between.some(isChart)) return []
+      const whole = between.findLast((one) => kustomizationFile(one) !== undefined)
+      if (whole !== undefined) return whole
+      const { objects, leftOut } = this.#repository.peek(file)
+      return objects.length > 0 || leftOut ? file : []
+    })
+    return [...new Set(parts)].map((path) => relative(folder, path))
+  }
+
+  /** The variables of `postBuild`. A ConfigMap counts if a parent has it, or if only one has its name. */
+  #valuesOf(postBuild: unknown, chain: readonly Added[]): Map<string, string> {
+    const maps = listAt(postBuild, 'substituteFrom').map((from) => {
+      const key = `${textAt(from, 'kind')} ${textAt(from, 'name')}`
+      if (!key.startsWith('ConfigMap ')) return {}
+      const known = [...(this.#known.get(key) ?? [])]
+      const found =
+        chain.flatMap(({ source }) => source.objects).find((one) => keyOf(one) === key) ??
+        (known.length === 1 ? known[0] : undefined)
+      return isSops(found?.object) ? {} : recordAt(found?.object, 'data')
+    })
+    const entries = [...maps, recordAt(postBuild, 'substitute')].flatMap((one) =>
+      Object.entries(one),
+    )
+    const texts = entries.map(([name, value]) => [name, String(value)] as const)
+    return new Map(texts.filter(([, value]) => !value.includes('${')))
+  }
+
+  #find(kind: string, name: string): ManifestObject | undefined {
+    return this.#known.get(`${kind} ${name}`)?.values().next().value
+  }
+}
+
+/** The first Kustomization of Flux, or an Application of applications, is in the folder that it installs. */
+export function installsItself({ by }: Install, folder: string): boolean {
+  return isWithin(realPath(resolve(fileOf(by.origin))) ?? '', folder)
+}
+
+/** Gives variables their defaults, in a source that nothing is known to install. */
+export function withDefaults(source: Source): Source {
+  return { ...source, objects: source.objects.map((one) => substitute(one)) }
+}
+
+function chainOf(added: Added | undefined): Added[] {
+  return added ? [added, ...chainOf(added.parent)] : []
+}
+
+function keyOf({ object }: ManifestObject): string {
+  return `${object.kind} ${object.metadata.name}`
+}

@@ -1,0 +1,349 @@
+import { statSync } from 'node:fs'
+import { basename, dirname, resolve } from 'node:path'
+import { PreflightError } from '../../../base/model/errors.ts'
+import { shellWord } from '../../../base/std/shell-word.ts'
+import type { ManifestObject } from '../manifest-object.ts'
+import { noObjectIn, readObjects, withoutRepeats } from '../manifests.ts'
+import { isChart } from '../read/helm.ts'
+import { KUSTOMIZATION_FILES } from '../read/kustomize.ts'
+import { listAt, textAt, valueAt } from './fields.ts'
+import { Follower, installsItself, type Interests, withDefaults } from './follow.ts'
+import { installsOf } from './gitops.ts'
+import { type Group, groupFiles, identityOf, type Piece, withNamespaces } from './group-files.ts'
+import { type Kustomization, kustomizationFile, withIncluded } from './kustomization.ts'
+import { type Release, releasesOfHelmfile } from './releases.ts'
+import { readChart } from './render-chart.ts'
+import { foldersUp, isFolder, realPath, Repository, type RepositoryOptions } from './repository.ts'
+import { Scratch } from './scratch.ts'
+import { invalid, type LeftOut, type Source, type SourcePath } from './source.ts'
+
+export interface ReadOptions extends RepositoryOptions, Interests {
+  /** For the charts among the paths. */
+  readonly values?: readonly string[] | undefined
+  /** For objects without one. */
+  readonly namespace?: string | undefined
+  /** Objects that came through a pipe. They count as a named file. */
+  readonly piped?: readonly ManifestObject[]
+}
+
+export interface Contents {
+  readonly sources: readonly Source[]
+  readonly releases: readonly Release[]
+  readonly leftOut: readonly LeftOut[]
+}
+
+/**
+ * Reads files, charts and folders with their subfolders, as the tools that deploy them would. A base
+ * or a folder that something else includes is only read as a part of that.
+ *
+ * @param paths files and folders that exist
+ */
+export async function readRepository(
+  paths: readonly string[],
+  options: ReadOptions,
+): Promise<Contents> {
+  const scratch = new Scratch()
+  try {
+    return await new Reader(paths, options, scratch).read()
+  } finally {
+    scratch.remove()
+  }
+}
+
+interface NamedPiece extends Piece {
+  /** Whether the user named it or its folder. */
+  readonly isNamed: boolean
+  /** Set if it was rendered. */
+  readonly source?: Source
+}
+
+class Reader {
+  readonly #named: readonly string[]
+  readonly #options: ReadOptions
+  readonly #repository: Repository
+  readonly #follower: Follower
+
+  constructor(paths: readonly string[], options: ReadOptions, scratch: Scratch) {
+    this.#named = [...new Set(paths.flatMap((path) => realPath(path) ?? []))]
+    this.#options = options
+    this.#repository = new Repository(paths, options)
+    this.#follower = new Follower(this.#repository, scratch, options)
+  }
+
+  async read(): Promise<Contents> {
+    const [repository, follower] = [this.#repository, this.#follower]
+    const { charts, kustomizations, files } = this.#findAll()
+    const included = new Set(
+      kustomizations.flatMap(({ folders, resources, inputs }) => [
+        ...[...folders.values()].map(({ folder }) => folder),
+        ...resources.values(),
+        ...inputs.values(),
+      ]),
+    )
+    const installed = this.#installedFolders(files)
+    const isInstalled = (path: string): boolean => foldersUp(path).some((one) => installed.has(one))
+    const isOpen = (path: string): boolean => !follower.reached.has(path)
+    let pieces = await this.#namedPieces()
+    // What nothing refers to comes first. The later rounds take what was referred to in vain.
+    const rounds: readonly ((path: string) => boolean)[] = [
+      (path) => !included.has(path) && !isInstalled(path),
+      (path) => !included.has(path),
+      () => true,
+    ]
+    for (const isDue of rounds) {
+      const due = files.filter((file) => isOpen(file) && isDue(file) && !included.has(file))
+      await this.#addPlain([...pieces, ...due.flatMap((file) => this.#pieceOf(file))])
+      pieces = []
+      const tops = kustomizations
+        .filter(({ folder }) => isDue(folder))
+        .toSorted((a, b) => Number(included.has(a.folder)) - Number(included.has(b.folder)))
+      // A component may yet be reached through an object of Flux.
+      for (const top of tops.filter((one) => !isComponent(one) || isDue === rounds.at(-1)))
+        if (isOpen(top.folder)) await follower.addKustomization(top)
+      for (const chart of charts.filter(isDue))
+        if (isOpen(chart)) await follower.addChart(chart, this.#options.namespace)
+    }
+    const helmfiles = [...files, ...this.#named.filter((path) => !isFolder(path))].flatMap((file) =>
+      releasesOfHelmfile(file, repository.nameOf(file)),
+    )
+    const releases = [...follower.releases, ...helmfiles]
+    this.#refuseEmpty()
+    return { sources: follower.sources, releases, leftOut: repository.leftOut }
+  }
+
+  /** A folder without objects is a mistake, such as a chart whose output went elsewhere. */
+  #refuseEmpty(): void {
+    const repository = this.#repository
+    const hasContent = (file: string): boolean => {
+      const { objects, leftOut } = repository.peek(file)
+      return (
+        objects.length > 0 ||
+        leftOut !== undefined ||
+        releasesOfHelmfile(file, '').length > 0 ||
+        isKustomizationFile(file) ||
+        basename(file) === 'Chart.yaml'
+      )
+    }
+    for (const path of this.#named) {
+      if ((isFolder(path) ? repository.walk(path) : [path]).some(hasContent)) continue
+      const name = repository.nameOf(path)
+      repository.leaveOut(invalid(name, noObjectIn(name)))
+    }
+  }
+
+  #findAll(): { charts: string[]; kustomizations: Kustomization[]; files: string[] } {
+    const folders = this.#named.filter((path) => isFolder(path) && !isChart(path))
+    const all = [...new Set(folders.flatMap((folder) => this.#repository.walk(folder)))]
+    const charts = new Set(all.filter((file) => basename(file) === 'Chart.yaml').map(dirname))
+    const isInChart = (path: string): boolean =>
+      foldersUp(dirname(path)).some((one) => charts.has(one))
+    const files = all.filter((file) => !isInChart(file))
+    return {
+      charts: [...charts].filter((chart) => !isInChart(chart)),
+      kustomizations: files
+        .filter(isKustomizationFile)
+        .flatMap((file) => this.#follower.kustomizations.at(dirname(file)) ?? []),
+      files: files.filter((file) => !isKustomizationFile(file) && !this.#named.includes(file)),
+    }
+  }
+
+  /** The folders that objects of Flux or Argo CD name, before anything is rendered. */
+  #installedFolders(files: readonly string[]): Set<string> {
+    const objects = files.flatMap((file) => this.#repository.peek(file).objects)
+    this.#follower.remember(objects)
+    return new Set(
+      objects.flatMap(installsOf).flatMap((install) => {
+        const folder = this.#follower.targetOf(install)?.folder
+        return folder === undefined || installsItself(install, folder) ? [] : folder
+      }),
+    )
+  }
+
+  /** The files, charts and kustomizations that the user named. They are read as `run` reads them. */
+  async #namedPieces(): Promise<NamedPiece[]> {
+    const { piped = [], values = [], namespace } = this.#options
+    const pieces: NamedPiece[] = []
+    if (piped.length > 0) {
+      const source = { name: 'stdin', objects: piped, args: ['PATH'] }
+      pieces.push({ path: resolve('stdin'), objects: piped, isNamed: true, source })
+    }
+    for (const path of this.#named) {
+      const folder = isKustomizationFile(path) ? dirname(path) : path
+      let source: Source | undefined
+      if (isChart(path)) {
+        const options = { values, ...(namespace !== undefined && { namespace }) }
+        source = this.#follower.takeChart(
+          path,
+          await readChart(this.#repository, path, options, true),
+        )
+      } else if (isFolder(folder) && kustomizationFile(folder))
+        source = await this.#renderNamed(folder)
+      else if (!isFolder(path) && releasesOfHelmfile(path, '').length === 0) {
+        this.#follower.reached.add(path)
+        pieces.push({ path, objects: this.#repository.read(path, true).objects, isNamed: true })
+      }
+      if (source?.isGuess) await this.#follower.add(withDefaults(source))
+      else if (source)
+        pieces.push({
+          path: resolve(folder, '(rendered)'),
+          objects: source.objects,
+          isNamed: true,
+          source,
+        })
+    }
+    return pieces
+  }
+
+  /** A named kustomization may have remote bases. If it can't be rendered in place, a copy is tried. */
+  async #renderNamed(folder: string): Promise<Source | undefined> {
+    const top = this.#follower.kustomizations.at(folder)
+    if (!top) return undefined
+    const name = this.#repository.nameOf(folder)
+    // In place, kustomize would also read what --exclude leaves out.
+    const files = withIncluded(top).flatMap(({ resources }) => [...resources.values()])
+    if (files.some((file) => this.#repository.isExcluded(file))) return this.#follower.render(top)
+    try {
+      const objects = await readObjects(name, this.#repository.tell)
+      this.#follower.reach(top)
+      for (const file of files) this.#noteEncrypted(file)
+      return { name, objects, args: [name], command: `kubectl kustomize ${shellWord(name)}` }
+    } catch (error) {
+      if (!(error instanceof PreflightError)) throw error
+      const source = await this.#follower.render(top)
+      const gaps = withIncluded(top).flatMap((one) => one.gaps)
+      const isIncomplete =
+        source.doubt !== undefined || gaps.some(({ kind }) => kind === 'external')
+      const isEmpty = source.objects.length + gaps.length + top.helmCharts.length === 0
+      if ((isIncomplete && !source.isGuess) || isEmpty)
+        this.#repository.leaveOut(invalid(name, error))
+      return source
+    }
+  }
+
+  #noteEncrypted(file: string): void {
+    const { leftOut } = this.#repository.peek(file)
+    if (leftOut && leftOut.kind !== 'invalid') this.#repository.leaveOut(leftOut)
+  }
+
+  /** A file that no kustomization lists is not deployed if it lies beside one, or if it is a patch. */
+  #pieceOf(file: string): NamedPiece[] {
+    const [folder, path] = [dirname(file), this.#repository.nameOf(file)]
+    this.#follower.reached.add(file)
+    const { objects, leftOut } = this.#repository.peek(file)
+    if (objects.length === 0 && !leftOut) return []
+    const isBelowOne = (): boolean =>
+      foldersUp(folder).some((one) => this.#repository.contains(one) && kustomizationFile(one))
+    if (kustomizationFile(folder) === undefined && !(objects.some(isPatch) && isBelowOne()))
+      return [
+        {
+          path: file,
+          objects: this.#repository.read(file).objects,
+          isNamed: this.#named.includes(folder),
+        },
+      ]
+    this.#noteEncrypted(file)
+    if (
+      leftOut?.kind === 'invalid' ||
+      objects.some((one) => this.#options.isDatabase(one) || installsOf(one).length > 0)
+    )
+      this.#repository.leaveOut({ kind: 'unused', path, reason: `No kustomization lists ${path}.` })
+    return []
+  }
+
+  async #addPlain(all: readonly NamedPiece[]): Promise<void> {
+    const valid = all.filter((piece) => piece.objects.length > 0 && this.#hasNoRepeats(piece))
+    // Nodes turn the files beside them into the snapshot of a cluster.
+    const places = [
+      ...Map.groupBy(valid, ({ path, isNamed }) => (isNamed ? '' : dirname(path))).values(),
+    ]
+    const isSnapshot = (some: readonly Piece[]): boolean =>
+      some.some(({ objects }) =>
+        objects.some(({ object }) => object.kind === 'Node' && object.apiVersion === 'v1'),
+      )
+    for (const some of places.filter(isSnapshot)) {
+      const name = this.#repository.nameOf(dirname(some[0]?.path ?? ''))
+      await this.#follower.add({ name, objects: distinct(some.flatMap(({ objects }) => objects)) })
+    }
+    const pieces = withNamespaces(
+      places.filter((some) => !isSnapshot(some)).flat(),
+      this.#options.namespace,
+    )
+    const byFolder = Map.groupBy(pieces, ({ path }) => dirname(path))
+    for (const group of groupFiles(pieces))
+      await this.#follower.add(
+        withDefaults({ ...this.#sourceOf(group), paths: this.#pathsOf(group, byFolder) }),
+      )
+  }
+
+  /** A run reads all files of a folder, so a folder with alternatives is given file by file. */
+  #pathsOf(
+    { pieces }: Group<NamedPiece>,
+    all: ReadonlyMap<string, readonly Piece[]>,
+  ): SourcePath[] {
+    const pathOf = (path: string, some: readonly NamedPiece[]): SourcePath => {
+      const args = some[0]?.source?.args ?? [this.#repository.nameOf(path)]
+      return {
+        args: args.length > 0 ? args : ['PATH'],
+        objects: some.flatMap(({ objects }) => objects),
+        isNamed: this.#named.length > 1 && some.some(({ isNamed }) => isNamed),
+      }
+    }
+    return [...Map.groupBy(pieces, ({ path }) => dirname(path))].flatMap(([folder, some]) => {
+      const isPlain = some.every(({ path, source }) => !source && !this.#named.includes(path))
+      return isPlain && some.length === all.get(folder)?.length
+        ? [pathOf(folder, some)]
+        : some.map((piece) => pathOf(piece.path, [piece]))
+    })
+  }
+
+  #sourceOf({ path, pieces, borrowed }: Group<NamedPiece>): Source {
+    const objects = distinct([...pieces.flatMap((piece) => piece.objects), ...borrowed])
+    const [only] = pieces.length === 1 ? pieces : []
+    if (only?.source) return { ...only.source, objects }
+    const doubt = pieces.find(({ source }) => source?.doubt)?.source?.doubt
+    const isNamed = pieces.every((piece) => piece.source ?? this.#named.includes(piece.path))
+    const args = pieces.map((piece) => piece.source?.args ?? [this.#repository.nameOf(piece.path)])
+    return {
+      name: this.#repository.nameOf(isNamed && only ? only.path : path),
+      objects,
+      ...(isNamed && {
+        args: args
+          .flatMap((some) => ['--manifests', ...(some.length > 0 ? some : ['PATH'])])
+          .slice(1),
+      }),
+      ...(doubt !== undefined && { doubt }),
+    }
+  }
+
+  #hasNoRepeats({ path, objects, source }: NamedPiece): boolean {
+    try {
+      return withoutRepeats(objects).length > 0
+    } catch (error) {
+      if (!(error instanceof PreflightError)) throw error
+      this.#repository.leaveOut(invalid(source?.name ?? this.#repository.nameOf(path), error))
+      return false
+    }
+  }
+}
+
+function distinct(objects: readonly ManifestObject[]): ManifestObject[] {
+  return [...Map.groupBy(objects, identityOf).values()].flatMap((same) => same.slice(0, 1))
+}
+
+function isKustomizationFile(path: string): boolean {
+  return KUSTOMIZATION_FILES.includes(basename(path)) && statSync(path).isFile()
+}
+
+function isComponent({ fields }: Kustomization): boolean {
+  return fields['kind'] === 'Component'
+}
+
+/** A workload without an image is only a part of one. */
+function isPatch({ object }: ManifestObject): boolean {
+  const containers = listAt(object, 'spec.template.spec.containers')
+  const isWorkload = object.kind === 'StatefulSet' || object.kind === 'Deployment'
+  return (
+    isWorkload &&
+    (!textAt(containers[0], 'image') || valueAt(object, 'spec.selector') === undefined)
+  )
+}

@@ -1,0 +1,94 @@
+import { writeFileSync } from 'node:fs'
+import { basename, join } from 'node:path'
+import { PreflightError } from '../../../base/model/errors.ts'
+import { slug } from '../../../base/std/ids.ts'
+import { shellWord } from '../../../base/std/shell-word.ts'
+import { noObjectIn, parseManifests } from '../manifests.ts'
+import { type HelmOptions, renderChart } from '../read/helm.ts'
+import type { Install } from './gitops.ts'
+import { isLibraryChart, type Release, releasesOfChart } from './releases.ts'
+import { realPath, type Repository } from './repository.ts'
+import type { Scratch } from './scratch.ts'
+import { fileOf, invalid, type Source } from './source.ts'
+
+/** A chart that can't be rendered has no objects, but releases. */
+export interface RenderedChart {
+  readonly source: Source
+  readonly releases: readonly Release[]
+}
+
+/** Renders a chart of the repository. Each object's origin is its template. */
+export async function readChart(
+  repository: Repository,
+  folder: string,
+  options: HelmOptions,
+  isNamed = false,
+): Promise<RenderedChart> {
+  const name = repository.nameOf(folder)
+  const file = join(folder, 'Chart.yaml')
+  const values = (options.values ?? []).flatMap((one) => ['--values', one])
+  try {
+    if (!isNamed && repository.hasOutwardLink(folder)) {
+      throw new PreflightError(
+        `${name} has a link out of the repository, which helm would follow.`,
+        {
+          hint: 'To render it anyway, name the chart with -f.',
+        },
+      )
+    }
+    if (!isNamed && isLibraryChart(file)) return { source: { name, objects: [] }, releases: [] }
+    const text = await renderChart(name, options)
+    const objects = text.split(/^(?=---\n# Source: )/m).flatMap((part) => {
+      const [, template = ''] = /^---\n# Source: [^/\n]*\/(.*)/.exec(part) ?? []
+      const isFile = template !== '' && realPath(join(folder, template)) !== undefined
+      const origin = `${join(name, isFile ? template : 'Chart.yaml')}:1`
+      return parseManifests(part, `${fileOf(origin)} (rendered)`, repository.tell, {
+        budget: repository.budget,
+      }).map(({ object }) => {
+        return { object, origin }
+      })
+    })
+    if (isNamed && objects.length === 0) throw noObjectIn(name)
+    return { source: { name, objects, args: [name, ...values] }, releases: [] }
+  } catch (error) {
+    if (!(error instanceof PreflightError)) throw error
+    repository.leaveOut(invalid(name, error))
+    const words = [options.name ?? slug(basename(folder), 40), name, ...(isNamed ? values : [])]
+    const command = `helm template ${words.map(shellWord).join(' ')}`
+    const releases = repository.contains(realPath(file) ?? '')
+      ? releasesOfChart(file, name, command)
+      : []
+    return { source: { name, objects: [] }, releases }
+  }
+}
+
+/** Renders a chart of the repository with the values of the object that installs it. */
+export async function readInstalledChart(
+  repository: Repository,
+  scratch: Scratch,
+  { name, namespace, helm }: Install,
+  { folder, root }: { readonly folder: string; readonly root: string },
+): Promise<RenderedChart> {
+  const { inline, files = [], set = [], elsewhere = [] } = helm ?? {}
+  const lacks = [...elsewhere]
+  const values = files.flatMap((file) => {
+    const path = realPath(join(file.startsWith('/') ? root : folder, file))
+    if (path !== undefined && repository.contains(path)) return path
+    lacks.push(file)
+    return []
+  })
+  if (inline !== undefined) {
+    const file = scratch.newPath()
+    writeFileSync(file, typeof inline === 'string' ? inline : JSON.stringify(inline))
+    values.push(file)
+  }
+  const options = {
+    name: slug(name, 53),
+    values,
+    set,
+    ...(namespace !== undefined && { namespace }),
+  }
+  const { source, releases } = await readChart(repository, folder, options)
+  const doubt = lacks.length > 0 && { doubt: `Its chart was rendered without ${lacks.join(', ')}.` }
+  return { source: { name: source.name, objects: source.objects, args: [], ...doubt }, releases }
+}

@@ -1,0 +1,93 @@
+import type { V1Node, V1NodeSelectorRequirement } from '@kubernetes/client-node'
+import { z } from 'zod'
+import type { Scope } from '../../../base/model/target.ts'
+import { HOSTNAME_LABEL, NO_SCALE_UP, NODE_POOL_LABEL } from '../../kube/autoscalers.ts'
+import type { ManifestObject } from '../manifest-object.ts'
+import { isPodSpec, mapObjects } from './map-objects.ts'
+import { operatorKindOf } from '../operator-objects.ts'
+import { meets } from '../../kube/volume-affinity.ts'
+
+const list = z.array(z.unknown()).optional()
+const termSchema = z.looseObject({ matchExpressions: list, matchFields: list })
+const affinitySchema = z.looseObject({
+  nodeAffinity: z
+    .looseObject({
+      requiredDuringSchedulingIgnoredDuringExecution: z
+        .looseObject({ nodeSelectorTerms: z.array(termSchema) })
+        .nullish(),
+    })
+    .nullish(),
+})
+
+const metadataSchema = z.looseObject({ annotations: z.looseObject({}).nullish() })
+
+type Placement = Pick<Scope, 'label' | 'autoscalers'>
+
+/** What a node must meet to take pods of the run. Karpenter makes no node that meets it. */
+function requirementsOf({ label, autoscalers }: Placement): V1NodeSelectorRequirement[] {
+  const avoidsKarpenter = autoscalers?.includes('Karpenter') && label?.key !== HOSTNAME_LABEL
+  return [
+    ...(label === undefined ? [] : [{ key: label.key, operator: 'In', values: [...label.values] }]),
+    ...(avoidsKarpenter ? [{ key: NODE_POOL_LABEL, operator: 'DoesNotExist' }] : []),
+  ]
+}
+
+/** Whether the node affinity of the run's pods allows this node. */
+export function takesRunPods({ metadata }: V1Node, scope: Placement): boolean {
+  return requirementsOf(scope).every((one) => meets(metadata?.labels ?? {}, one))
+}
+
+/** A pod's metadata that keeps Cluster Autoscaler from adding a node for it. */
+export function withoutScaleUp<Metadata>(metadata: Metadata, scope: Placement = {}): Metadata {
+  const { data } = metadataSchema.safeParse(metadata ?? {})
+  if (data === undefined || !scope.autoscalers?.includes('Cluster Autoscaler')) return metadata
+  return { ...metadata, annotations: { ...data.annotations, ...NO_SCALE_UP } }
+}
+
+/** A pod's spec that keeps it on the nodes in scope. Its own node affinity still applies. */
+export function inScope<Spec extends { readonly affinity?: unknown }>(
+  spec: Spec,
+  scope: Placement = {},
+): Spec {
+  const expressions = requirementsOf(scope)
+  if (expressions.length === 0) return spec
+  const { data: affinity } = affinitySchema.safeParse(spec.affinity ?? {})
+  // The API server refuses such an affinity, and says what is wrong with it.
+  if (affinity === undefined) return spec
+  const { nodeAffinity } = affinity
+  const own = nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms
+  // A node needs to match only one term, so each term gets the expression.
+  const nodeSelectorTerms = own?.map((term) => {
+    const { matchExpressions = [], matchFields = [] } = term
+    // An empty term matches no node. With the expression it would match some.
+    if (matchExpressions.length + matchFields.length === 0) return term
+    return { ...term, matchExpressions: [...matchExpressions, ...expressions] }
+  }) ?? [{ matchExpressions: expressions }]
+  const required = { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } }
+  return { ...spec, affinity: { ...affinity, nodeAffinity: { ...nodeAffinity, ...required } } }
+}
+
+/** Manifests whose pods stay on the nodes in scope, also those that a known operator makes. */
+export function manifestsInScope(
+  objects: readonly ManifestObject[],
+  scope: Placement | undefined,
+): readonly ManifestObject[] {
+  if (scope?.label === undefined && scope?.autoscalers === undefined) return objects
+  const annotated = (item: object, field: string): object => {
+    const metadata = withoutScaleUp<unknown>(Reflect.get(item, field), scope)
+    return metadata === undefined ? item : { ...item, [field]: metadata }
+  }
+  const change = (item: object): object => {
+    if (isPodSpec(item)) return inScope(item, scope)
+    const isPod = 'spec' in item && item.spec instanceof Object && isPodSpec(item.spec)
+    return isPod ? annotated(item, 'metadata') : item
+  }
+  return objects.map(({ object, origin }) => {
+    const copy: typeof object & { spec?: object } = mapObjects(object, change)
+    const { podMetadataField } = operatorKindOf(copy)
+    if (podMetadataField !== undefined) {
+      copy.spec = annotated(inScope(copy.spec ?? {}, scope), podMetadataField)
+    }
+    return { object: copy, origin }
+  })
+}

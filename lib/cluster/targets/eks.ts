@@ -1,0 +1,101 @@
+import { Cluster } from '../kube/client/cluster.ts'
+import { PreflightError } from '../../base/model/errors.ts'
+import { DEFAULT_RULES, type SafetyRules } from '../../base/model/safety-rules.ts'
+import type { AwsAccess, Capability, LegacyRing } from '../../base/model/target.ts'
+import { describeCluster } from './describe.ts'
+import { readEksContext } from './eks-context.ts'
+import { needContext, type ContextOptions } from './kubeconfig.ts'
+import { reachTarget, type StartedTarget, type Target } from './target.ts'
+
+/** The capabilities of an EKS cluster. */
+export const EKS_CAPABILITIES: readonly Capability[] = ['exec', 'outage', 'ec2', 'nacl']
+
+export interface EksTargetOptions extends ContextOptions {
+  readonly namespace: string
+  readonly rules?: SafetyRules
+  /** Default: AWS_PROFILE, then the profile with which the context gets its tokens. */
+  readonly profile?: string
+  readonly legacy?: LegacyRing
+}
+
+/**
+ * An EKS cluster, with the faults of EC2. This function only finds the way to the cluster;
+ * preflight decides whether it may be touched.
+ *
+ * @throws PreflightError when no context is named or the kubeconfig lacks it.
+ */
+export async function eksTarget(options: EksTargetOptions): Promise<Target> {
+  const { kubeconfig, context } = needContext(options)
+  const cluster = await Cluster.connect({ kubeconfig, context })
+  return {
+    kind: 'eks',
+    rules: options.rules ?? DEFAULT_RULES,
+    lockKey: `cluster ${cluster.kubeconfig.getCurrentCluster()?.server ?? kubeconfig}`,
+    start: ({ onStep }) =>
+      reachTarget(context, onStep, async () => ({
+        ...(await describeEks({ ...options, kubeconfig, context })),
+        owned: false,
+        stop: () => Promise.resolve(),
+      })),
+  }
+}
+
+/** The way to reach a cluster with EC2 behind it. */
+interface EksAccess {
+  readonly kubeconfig: string
+  readonly context: string
+  readonly namespace: string
+  readonly profile?: string
+  /** Endpoints and keys that are given, so that nothing has to be found out. */
+  readonly aws?: AwsAccess
+  readonly legacy?: LegacyRing
+}
+
+/**
+ * Reads a cluster's identity, and finds the AWS account behind it. The lab is such a cluster too.
+ *
+ * @throws PreflightError when it can't be reached or says contradictory things
+ */
+export async function describeEks(
+  access: EksAccess,
+): Promise<Pick<StartedTarget, 'clusterUid' | 'description' | 'eks'>> {
+  const { kubeconfig, context, namespace, legacy } = access
+  const { zones, kubernetesVersion, clusterUid, operators } = await describeCluster(
+    kubeconfig,
+    context,
+  )
+  const cluster = await Cluster.connect({ kubeconfig, context })
+  const { items: nodes } = await cluster.core.listNode()
+  const found = readEksContext(cluster.kubeconfig, nodes)
+  if (!zones.some((zone) => zone.nodes.some(({ instanceId }) => instanceId !== undefined))) {
+    throw new PreflightError(`No node of context ${context} is an EC2 instance.`, {
+      hint: 'Faults without EC2 work on any cluster: --target kubeconfig.',
+    })
+  }
+  // Recorded wherever it comes from, because the clean-up may be called without that variable.
+  const profile = access.profile ?? (process.env['AWS_PROFILE'] || found.profile)
+  return {
+    clusterUid,
+    eks: {
+      ...(found.clusterName === undefined ? {} : { clusterName: found.clusterName }),
+      ...(found.account === undefined ? {} : { account: found.account }),
+    },
+    description: {
+      kind: 'eks',
+      kubeconfig,
+      context,
+      namespace,
+      zones,
+      capabilities: [
+        ...EKS_CAPABILITIES,
+        ...operators,
+        ...(legacy === undefined ? [] : (['legacy'] as const)),
+      ],
+      ...(legacy === undefined ? {} : { legacy }),
+      aws: access.aws ?? { region: found.region, ...(profile === undefined ? {} : { profile }) },
+      images: [],
+      differences: [],
+      kubernetesVersion,
+    },
+  }
+}

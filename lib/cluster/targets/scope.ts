@@ -1,0 +1,101 @@
+import type { V1Node } from '@kubernetes/client-node'
+import { GROUP_TAG } from '../aws/auto-scaling.ts'
+import { HOSTNAME_LABEL, NODE_POOL_LABEL, nodePoolOf } from '../kube/autoscalers.ts'
+import { instanceIdOf } from '../kube/node-state.ts'
+import type { Scope, TargetDescription, Zone } from '../../base/model/target.ts'
+import type { InstanceFact } from './read-instances.ts'
+
+/** Labels that name a node's group, set by managed node groups and by eksctl. */
+const GROUP_LABELS = ['eks.amazonaws.com/nodegroup', 'alpha.eksctl.io/nodegroup-name'] as const
+const COMPUTE_TYPE = 'eks.amazonaws.com/compute-type'
+
+/**
+ * Names of a node's groups: the node group, and the Auto Scaling group behind it. A NodePool is
+ * `karpenter/NAME`, so that the consent to a node group never includes a pool of the same name.
+ */
+export function groupsOf(node: V1Node, instances: readonly InstanceFact[] = []): string[] {
+  const id = instanceIdOf(node)
+  const behind = instances.find((instance) => instance.id === id)?.tags[GROUP_TAG]
+  const labels = GROUP_LABELS.flatMap((label) => node.metadata?.labels?.[label] ?? [])
+  const pool = isEksOwned(node) ? undefined : nodePoolOf(node)
+  if (pool !== undefined) labels.unshift(`karpenter/${pool}`)
+  return [...new Set([...labels, ...(behind === undefined ? [] : [behind])])]
+}
+
+/** Whether EKS itself runs the node. Users can't stop its instance. */
+export function isEksOwned({ metadata }: V1Node): boolean {
+  return ['fargate', 'auto', 'hybrid'].includes(metadata?.labels?.[COMPUTE_TYPE] ?? '')
+}
+
+/**
+ * The zones with only those nodes that are in one of the groups. Zones without such nodes are left
+ * out.
+ */
+export function scopedZones(
+  { kind, zones }: Pick<TargetDescription, 'kind' | 'zones'>,
+  nodes: readonly V1Node[],
+  groups: readonly string[],
+  instances: readonly InstanceFact[] = [],
+): Zone[] {
+  const inScope = new Set(
+    nodes
+      .filter((node) => !isEksOwned(node))
+      .filter((node) => kind !== 'eks' || instanceIdOf(node) !== undefined)
+      .filter(
+        (node) =>
+          groups.includes('*') || groupsOf(node, instances).some((group) => groups.includes(group)),
+      )
+      .flatMap(({ metadata }) => metadata?.name ?? []),
+  )
+  return zones
+    .map(({ name, nodes: all }) => ({ name, nodes: all.filter((node) => inScope.has(node.name)) }))
+    .filter((zone) => zone.nodes.length > 0)
+}
+
+/**
+ * The part of a cluster that a run may touch, with the label that keeps its pods there.
+ *
+ * @param zones the result of `scopedZones` for these nodes
+ */
+export function scopeOf(
+  nodes: readonly V1Node[],
+  zones: readonly Zone[],
+  { nodeGroups, maxBlastRadius, autoscalers = [] }: Omit<Scope, 'label'>,
+): Scope {
+  const ours = nodesIn(nodes, zones)
+  const others = openOutsiders(nodes, zones)
+  const isWhole = nodeGroups.includes('*') && others.length === 0
+  const isPinned = autoscalers.length > 0 && ours.some((node) => nodePoolOf(node) !== undefined)
+  const keys = isPinned ? [HOSTNAME_LABEL] : isWhole ? [] : [...GROUP_LABELS, NODE_POOL_LABEL]
+  const [label] = keys.flatMap((key) => {
+    const valueOf = ({ metadata }: V1Node) => metadata?.labels?.[key]
+    const values = new Set(ours.map(valueOf))
+    if (values.has(undefined) || others.some((node) => values.has(valueOf(node)))) return []
+    return [{ key, values: [...values].flatMap((value) => value ?? []).toSorted() }]
+  })
+  return {
+    nodeGroups,
+    maxBlastRadius,
+    ...(label === undefined ? {} : { label }),
+    ...(autoscalers.length === 0 ? {} : { autoscalers }),
+  }
+}
+
+/** The nodes of these zones. */
+export function nodesIn(nodes: readonly V1Node[], zones: readonly Zone[]): V1Node[] {
+  return nodes.filter((node) => isIn(zones, node))
+}
+
+/** Nodes outside the scope that would accept a pod. */
+export function openOutsiders(nodes: readonly V1Node[], zones: readonly Zone[]): V1Node[] {
+  return nodes.filter(
+    (node) =>
+      !isIn(zones, node) &&
+      node.spec?.unschedulable !== true &&
+      !(node.spec?.taints ?? []).some(({ effect }) => effect !== 'PreferNoSchedule'),
+  )
+}
+
+function isIn(zones: readonly Zone[], { metadata }: V1Node): boolean {
+  return zones.some((zone) => zone.nodes.some(({ name }) => name === metadata?.name))
+}

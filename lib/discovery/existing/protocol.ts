@@ -1,0 +1,76 @@
+import type { V1Container } from '@kubernetes/client-node'
+import { containersOf } from '../recognition/servers.ts'
+import { allDatabases } from '../recognition/known-databases.ts'
+import type { DatabaseFacts } from '../../base/model/database-facts.ts'
+import { PreflightError } from '../../base/model/errors.ts'
+import { ownFile } from '../../base/std/installation.ts'
+import { prefer } from '../../base/std/prefer.ts'
+import { allSystems } from '../topology/catalog.ts'
+import type { Candidate } from './candidate.ts'
+import { needsSetting } from './choices.ts'
+
+/** Which driver talks to a database, and where in its pods the server is. */
+export interface Protocol {
+  readonly facts: DatabaseFacts
+  readonly container: V1Container
+  readonly port: number
+}
+
+function isClientPort(name: string): boolean {
+  const known = ['client', 'sql', 'db', ...allSystems().flatMap(({ portNames = [] }) => portNames)]
+  return known.includes(name.replace(/^tcp-/, ''))
+}
+
+/** The databases in zonefall's list that its containers look like. */
+export function protocolsOf(candidate: Candidate): DatabaseFacts[] {
+  const all = containersOf(candidate.servers[0], candidate.config)
+  if (all.some(({ product, database }) => product?.looksLike && !database)) return []
+  const known = prefer(
+    all.filter(({ product, database }) => product ?? database),
+    ({ product }) => !product?.isAuxiliary,
+  )
+  if (known.length > 0) return [...new Set(known.flatMap(({ database }) => database ?? []))]
+  return allDatabases().filter(({ title }) => title === candidate.system?.title)
+}
+
+/**
+ * @param named the setting `database`
+ * @throws PreflightError if no driver fits, or several
+ */
+export function findProtocol(candidate: Candidate, setup: string, named?: string): Protocol {
+  const fitting = allDatabases().filter(({ name }) => name === named)
+  const found = named === undefined ? protocolsOf(candidate) : fitting
+  const [facts, ...others] = found
+  const shown = containersOf(candidate.servers[0], candidate.config)
+  const { containers = [] } = candidate.servers[0].template.spec ?? {}
+  const wishes: readonly ((container: V1Container) => boolean)[] = [
+    ({ ports = [] }) => ports.some(({ containerPort }) => containerPort === facts?.port),
+    ({ name }) => shown.some((one) => one.container.name === name && one.database === facts),
+    ({ name }) => shown.some((one) => one.container.name === name && !one.isWitness),
+    ({ ports = [] }) => ports.some(({ name = '' }) => isClientPort(name)),
+  ]
+  const [container] = wishes.reduce<readonly V1Container[]>(
+    (left, wish) => prefer(left, wish),
+    containers,
+  )
+  if (facts && container && others.length === 0) {
+    return { facts, container, port: portOf(container, facts) }
+  }
+  const name = `${candidate.namespace}/${candidate.name}`
+  const product = shown.find((one) => one.product)?.product?.title ?? candidate.system?.title
+  if (!facts && product !== undefined) {
+    throw new PreflightError(`${name} is ${product}. zonefall has no built-in driver for it.`, {
+      hint: `You can write one: ${ownFile('docs/add-a-database.md')}. npx zonefall survey finds its risks without a run.`,
+    })
+  }
+  throw needsSetting(
+    `zonefall can't tell which database ${name} is. Images: ${containers.map(({ image }) => image).join(', ')}.`,
+    setup,
+    (facts ? found : allDatabases()).map((one) => `database: '${one.name}'`),
+  )
+}
+
+function portOf({ ports = [] }: V1Container, { port }: DatabaseFacts): number {
+  if (ports.some(({ containerPort }) => containerPort === port)) return port
+  return ports.find(({ name = '' }) => isClientPort(name))?.containerPort ?? port
+}

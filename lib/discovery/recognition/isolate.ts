@@ -1,0 +1,29 @@
+import type { ForeignOperator } from './operators.ts'
+import { isolationPolicy } from '../../cluster/manifests/isolation-policy.ts'
+import type { ManifestObject } from '../../cluster/manifests/manifest-object.ts'
+import { DATABASE_ROLE, ROLE_LABEL, RUN_LABEL } from '../../base/model/run-label.ts'
+
+/**
+ * Isolates an operator's pods like those of manifests. They either inherit the labels of its object,
+ * or have none of the run's.
+ *
+ * @param objects after `placeManifests`
+ */
+export function withOperatorsIsolation(
+  objects: readonly ManifestObject[],
+  { one }: ForeignOperator,
+  { namespace, runId }: { readonly namespace: string; readonly runId: string },
+): ManifestObject[] {
+  const labelled = structuredClone(one)
+  const { metadata } = labelled.object
+  metadata.labels = { ...metadata.labels, [ROLE_LABEL]: DATABASE_ROLE }
+  const labels = { [RUN_LABEL]: runId }
+  const policy = isolationPolicy('zonefall-operator-isolation', { namespace, labels, pods: {} })
+  const podSelector = { matchExpressions: [{ key: RUN_LABEL, operator: 'DoesNotExist' }] }
+  policy.spec = Object.assign({}, policy.spec, { podSelector })
+  return [
+    { object: policy, origin: 'zonefall' },
+    ...objects.filter((other) => other !== one),
+    labelled,
+  ]
+}

@@ -1,0 +1,134 @@
+import type { V1Volume } from '@kubernetes/client-node'
+import { isInside, type Mount, mountAt, mountsOf } from '../../../cluster/kube/mounts.ts'
+import { type Fact, isCertain } from '../../../base/model/fact.ts'
+import { NO_VOLUME, UNKNOWN_DIRECTORY } from '../../../base/model/hazards.ts'
+import type { DataDirectory, ShownLoss, Storage, StoringServer } from '../../topology/storage.ts'
+
+/** Compares the directories that the objects show with the mounts of a server. Returns the worst loss. */
+export function volumeLoss(
+  server: StoringServer,
+  volumes: readonly V1Volume[],
+  storage: Storage | undefined,
+): ShownLoss | undefined {
+  const all = mountsOf(server.container, volumes)
+  const losses = (storage?.directories(server) ?? []).flatMap((directory) => {
+    const { imageVolume } = directory
+    const mounts = imageVolume ? mountsOf(server.container, volumes, [imageVolume]) : all
+    const named = directory.named.filter((fact) => !isOfInitContainer(fact, server, all))
+    return judgeDirectory(server, { ...directory, named }, mounts, storage) ?? []
+  })
+  const certain = losses.find(({ id }) => id === NO_VOLUME.id)
+  if (certain || all.some(isLasting)) return certain ?? losses[0]
+  const onNode = all.find(({ volume }) => volume?.hostPath)
+  return noVolume(server, 'has no persistent volume', 'its data directory', onNode)
+}
+
+function judgeDirectory(
+  server: StoringServer,
+  { named, byDefault, usual = [] }: DataDirectory,
+  mounts: readonly Mount[],
+  storage: Storage | undefined,
+): ShownLoss | undefined {
+  const isOff = (path: string): boolean => !isLasting(mountAt(mounts, path))
+  const absolute = named.filter((fact) => pathsIn(fact).length > 0)
+  const certain = absolute.filter((fact) => isCertain(fact) || isInEachStart(fact, server, storage))
+  const off = (certain.length > 0 ? certain : absolute).map((fact) => pathsIn(fact).find(isOff))
+  const path = off.find((one) => one !== undefined)
+  if (path !== undefined) {
+    const isAgreed = certain.length > 0 && !off.includes(undefined)
+    return isAgreed ? offVolume(server, path, mounts) : unknownDirectory(server)
+  }
+  if (certain.length > 0) return undefined
+  // Such a value comes from a Secret, or is relative to a folder that the objects don't show.
+  if (named.some((fact) => isCertain(fact) && fact.value !== '')) return unknownDirectory(server)
+  if (byDefault === undefined) {
+    const isPlausible = absolute.length > 0 || usual.length === 0 || !usual.every(isOff)
+    return isPlausible ? undefined : unknownDirectory(server)
+  }
+  if (!isOff(byDefault)) return undefined
+  const isMeant = mountAt(mounts, byDefault).volume !== undefined
+  const mayBeMoved =
+    named.some(({ value }) => value !== '') || (!isMeant && mayHideSetting(server, mounts))
+  return mayBeMoved ? unknownDirectory(server) : offVolume(server, byDefault, mounts)
+}
+
+/** An init container may prepare the data under a path that the server doesn't have. */
+function isOfInitContainer(
+  fact: Fact<string>,
+  { part }: StoringServer,
+  own: readonly Mount[],
+): boolean {
+  if (isCertain(fact)) return false
+  return (part.template.spec?.initContainers ?? []).some((container) => {
+    const { path } = mountAt(mountsOf(container), fact.value)
+    return own.every((mount) => mount.path !== path)
+  })
+}
+
+function pathsIn({ value }: Fact<string>): string[] {
+  return value.split(/\s*,\s*/).filter((path) => path.startsWith('/'))
+}
+
+/** A script may start its server in several branches, and give it the same directory in each. */
+function isInEachStart(
+  { value }: Fact<string>,
+  { config }: StoringServer,
+  storage?: Storage,
+): boolean {
+  const starts = config.pods
+    .flatMap(({ commands }) => commands)
+    .filter(({ isInit, program }) => !isInit && storage?.program.test(program))
+  const hasIt = (word: string): boolean => word === value || word.endsWith(`=${value}`)
+  return starts.length > 0 && starts.every((start) => start.value.some(hasIt))
+}
+
+/** Whether something that no parser has read may lead the server to its volume. */
+function mayHideSetting(
+  { container, config, unread }: StoringServer,
+  mounts: readonly Mount[],
+): boolean {
+  const words = config.text.split(/[^\w./-]+/)
+  return (
+    unread.length > 0 ||
+    (container.envFrom ?? []).some(({ secretRef }) => secretRef) ||
+    mounts.some(({ volume }) => volume?.secret) ||
+    mounts.some((one) => isLasting(one) && words.some((word) => isInside(word || '.', one.path)))
+  )
+}
+
+function offVolume(server: StoringServer, path: string, mounts: readonly Mount[]): ShownLoss {
+  const lasting = mounts.filter(isLasting)
+  const mayBeLinked = lasting.length > 0 && server.config.mentions(/\bln +-\S*s/)
+  if (mayBeLinked || lasting.some((one) => isInside(one.path, path)))
+    return unknownDirectory(server)
+  const mount = mountAt(mounts, path)
+  return noVolume(server, `keeps data in ${path}, which is on ${mount.passing}`, path, mount)
+}
+
+function isLasting({ passing }: Mount): boolean {
+  return passing === undefined
+}
+
+function noVolume(
+  { part, container }: StoringServer,
+  problem: string,
+  where: string,
+  mount?: Mount,
+): ShownLoss {
+  return {
+    id: NO_VOLUME.id,
+    // Such data is still there if the pod returns to its node.
+    severity: mount?.volume?.hostPath ? 'low' : 'high',
+    text: `${part.name} ${problem}. A server that is restarted or replaced can come back without that data.`,
+    fix: `Back the data up. Then give container ${container.name} of ${part.kind} ${part.name} a PersistentVolumeClaim that holds ${where}.`,
+  }
+}
+
+function unknownDirectory({ part }: StoringServer): ShownLoss {
+  return {
+    id: UNKNOWN_DIRECTORY.id,
+    severity: 'low',
+    text: `The objects don't show whether ${part.name} keeps its data on its persistent volume.`,
+    fix: 'Name a directory on that volume in a flag, a variable or a ConfigMap of the server.',
+  }
+}

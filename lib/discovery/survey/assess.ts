@@ -1,0 +1,108 @@
+import type { Risk } from '../../base/model/risk.ts'
+import { allRules, risksOf } from '../rules/rules.ts'
+import { discover, type DiscoveredDatabase } from '../topology/discover.ts'
+import type { Outlook } from '../topology/outlook.ts'
+import type { ClusterView } from '../topology/read-cluster.ts'
+import type { Rule } from '../topology/rule.ts'
+import { doubtOf } from './doubts.ts'
+
+/** The worst comes first. None of them is "survives": only a run shows that. */
+export const RESULTS = ['at-risk', 'cant-tell', 'no-risk-found'] as const
+export type Result = (typeof RESULTS)[number]
+
+/** With a rule's id after it, the annotation that accepts a risk. Its value is the reason. */
+export const ACCEPT = 'zonefall.io/accept-'
+
+export interface SurveyedRisk extends Risk {
+  /** The reason that the annotation gives. */
+  readonly accepted?: string
+  /** The object to change: `Deployment/shop/router`. */
+  readonly object: string
+}
+
+export interface Assessment extends Outlook {
+  /** Null if zonefall doesn't know it. */
+  readonly system: string | null
+  readonly result: Result
+  readonly reason: string
+  /** What the objects don't tell, also for a database that is at risk. */
+  readonly doubt: string | null
+  readonly risks: readonly SurveyedRisk[]
+}
+
+/**
+ * Judges all databases of a view, sorted by namespace and name.
+ *
+ * @param warn gets the annotations that accept nothing
+ */
+export function assessCluster(view: ClusterView, warn?: (notice: string) => void): Assessment[] {
+  return assessSubjects(discover(view), warn)
+}
+
+export function assessSubjects(
+  subjects: readonly DiscoveredDatabase[],
+  warn?: (notice: string) => void,
+): Assessment[] {
+  const rules = allRules()
+  return subjects.map((subject) => {
+    const accepted = acceptedRisks(subject, rules, warn)
+    const risks = risksOf(subject).map(
+      ({ risk: { needs: _needs, ...risk }, object }): SurveyedRisk => {
+        const reason = accepted.get(risk.id)
+        return { ...risk, object, ...(reason === undefined ? {} : { accepted: reason }) }
+      },
+    )
+    const doubt =
+      doubtOf(subject) ??
+      risks.find(
+        ({ id, severity }) =>
+          severity === 'low' && rules.some((rule) => rule.id === id && rule.isDoubt),
+      )?.reason ??
+      null
+    const system = subject.mode.title ?? subject.system?.title ?? null
+    return { ...subject.outlook, system, ...resultOf(subject, risks, doubt), doubt, risks }
+  })
+}
+
+function acceptedRisks(
+  { namespace, name, parts, around }: DiscoveredDatabase,
+  rules: readonly Rule[],
+  warn?: (notice: string) => void,
+): Map<string, string> {
+  const accepted = new Map<string, string>()
+  const annotations = parts
+    .flatMap((part) => [part.template, around.object(part.kind, namespace, part.name)])
+    .flatMap((object) => Object.entries(object?.metadata?.annotations ?? {}))
+  for (const [key, reason] of new Map(annotations)) {
+    if (!key.startsWith(ACCEPT)) continue
+    const id = key.slice(ACCEPT.length)
+    const fault = rules.every((rule) => rule.id !== id)
+      ? `there is no rule ${id}`
+      : reason.trim() === ''
+        ? 'its value must give a reason'
+        : undefined
+    if (fault === undefined) accepted.set(id, reason.trim())
+    else warn?.(`${namespace}/${name}: the annotation ${key} accepts nothing: ${fault}.`)
+  }
+  return accepted
+}
+
+function resultOf(
+  subject: DiscoveredDatabase,
+  risks: readonly Risk[],
+  doubt: string | null,
+): Pick<Assessment, 'result' | 'reason'> {
+  const [worst] = risks
+  if (worst && worst.severity !== 'low') return { result: 'at-risk', reason: worst.reason }
+  if (doubt !== null) return { result: 'cant-tell', reason: doubt }
+  const { mode, reading } = subject
+  const left =
+    mode.decides === 'kubernetes'
+      ? 'a server is left that can be the primary'
+      : `a majority of ${mode.decides === 'copies' ? 'copies' : 'votes'} is left`
+  const assumes = reading.assumes ?? mode.assumes
+  return {
+    result: 'no-risk-found',
+    reason: `Without any one zone, ${left}. This assumes ${assumes ? `${assumes}. It also assumes ` : ''}that the zone fails cleanly, and that the API server stays up.`,
+  }
+}

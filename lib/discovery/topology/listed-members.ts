@@ -1,0 +1,28 @@
+import type { Fact } from '../../base/model/fact.ts'
+import type { Configuration } from '../server-config/configuration.ts'
+import { resolved } from '../server-config/variables.ts'
+import type { Pitfalls } from './pitfalls.ts'
+
+/** The first label of each host name that a workload lists as a member of its cluster. */
+export function listedMembers(
+  pitfalls: Pitfalls | undefined,
+  workload: Configuration,
+): Fact<string>[] {
+  const lists = pitfalls?.memberLists?.(workload) ?? []
+  if (lists.length === 0) return []
+  const variables = workload.pods.flatMap((pod) => pod.variables)
+  return lists.flatMap(({ value, source }) =>
+    [...new Set(resolved({ value, source }, variables).flatMap((one) => hostsIn(one.value)))].map(
+      (host) => ({ value: host, source }),
+    ),
+  )
+}
+
+/** Reads `1@db-0.db:9093`, `db-0=http://db-0.db:2380` and `db-0:2888:3888;2181`. */
+export function hostsIn(list: string): string[] {
+  return list
+    .split(/[\s,;]+/)
+    .flatMap(
+      (item) => /^(?:.*(?:@|\/\/|=))?["']?([a-z][a-z\d-]*)(?=["'.:?]|$)/.exec(item)?.[1] ?? [],
+    )
+}

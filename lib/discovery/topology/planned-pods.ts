@@ -1,0 +1,207 @@
+import type {
+  KubernetesObject,
+  V1ConfigMap,
+  V1Deployment,
+  V1Job,
+  V1Node,
+  V1PersistentVolume,
+  V1PersistentVolumeClaim,
+  V1PersistentVolumeSpec,
+  V1Pod,
+  V1PodDisruptionBudget,
+  V1PodTemplateSpec,
+  V1ReplicaSet,
+  V1ReplicationController,
+  V1Service,
+  V1StatefulSet,
+  V1StorageClass,
+} from '@kubernetes/client-node'
+import { ZONE_LABEL } from '../../cluster/kube/volume-affinity.ts'
+import { claimsOf } from '../../cluster/kube/pod-state.ts'
+import type { ManifestObject } from '../../cluster/manifests/manifest-object.ts'
+import { claimNameOf } from '../../cluster/manifests/workload/workload.ts'
+import { resourceOf, systemOfImage } from './catalog.ts'
+import type { ClusterView } from './read-cluster.ts'
+
+export interface Kinds {
+  StatefulSet: V1StatefulSet
+  Deployment: V1Deployment
+  ReplicaSet: V1ReplicaSet
+  ReplicationController: V1ReplicationController
+  Job: V1Job
+  Pod: V1Pod
+  Node: V1Node
+  ConfigMap: V1ConfigMap
+  Service: V1Service
+  PodDisruptionBudget: V1PodDisruptionBudget
+  PersistentVolume: V1PersistentVolume
+  PersistentVolumeClaim: V1PersistentVolumeClaim
+  StorageClass: V1StorageClass
+}
+
+type All = <K extends keyof Kinds>(kind: K) => Kinds[K][]
+
+/** Drivers and classes of network storage, whose volumes name no zone. */
+const NETWORK_STORAGE = /\b(efs|nfs|smb|fsx|file|azurefile|filestore|rwx|longhorn|ceph|cephfs)\b/
+
+/**
+ * The pods that controllers would make of manifests, and the volumes of which something is known.
+ *
+ * @param custom the objects of operators whose pods can be foreseen
+ */
+export function plannedPods(
+  all: All,
+  custom: readonly ManifestObject[],
+): Pick<ClusterView, 'pods' | 'volumes'> {
+  const claims: V1PersistentVolumeClaim[] = []
+  const podsOf = (
+    owner: KubernetesObject,
+    template: V1PodTemplateSpec = {},
+    count = 1,
+    first = 0,
+    templates: readonly V1PersistentVolumeClaim[] = [],
+  ): V1Pod[] =>
+    Array.from({ length: count }, (_, index) => {
+      const {
+        apiVersion = '',
+        kind = '',
+        metadata: { namespace = '', name: ownerName = '' } = {},
+      } = owner
+      const name = `${ownerName}-${first + index}`
+      const volumes = templates.map(({ metadata, spec = {} }) => {
+        const claimName = claimNameOf(
+          { statefulSet: ownerName, firstOrdinal: first },
+          metadata?.name ?? '',
+          index,
+        )
+        claims.push({ metadata: { namespace, name: claimName }, spec })
+        return { name: claimName, persistentVolumeClaim: { claimName } }
+      })
+      const identity = identityOf(owner, name, first + index)
+      return {
+        metadata: {
+          namespace,
+          // A Job or a Deployment may have the name of a StatefulSet.
+          name: identity ? name : `${name}-${kind.toLowerCase()}`,
+          labels: { ...template.metadata?.labels, ...identity },
+          annotations: template.metadata?.annotations ?? {},
+          ownerReferences: [{ apiVersion, kind, name: ownerName, uid: '', controller: true }],
+        },
+        spec: Object.assign({ containers: [] }, template.spec, {
+          volumes: [...(template.spec?.volumes ?? []), ...volumes],
+        }),
+        status: { conditions: [{ type: 'Ready', status: 'True' }] },
+      }
+    })
+  const podsOfSet = (owner: KubernetesObject, { spec }: V1StatefulSet): V1Pod[] =>
+    podsOf(owner, spec?.template, spec?.replicas, spec?.ordinals?.start, spec?.volumeClaimTemplates)
+  // An export of a namespace also has the ReplicaSets of its Deployments.
+  const bare = [...all('ReplicaSet'), ...all('ReplicationController')].filter(
+    (one) => !isOwned(one),
+  )
+  const pods = [
+    ...all('StatefulSet').flatMap((set) => podsOfSet(set, set)),
+    ...[...all('Deployment'), ...bare].flatMap((one) =>
+      podsOf(one, one.spec?.template, one.spec?.replicas),
+    ),
+    ...all('Pod')
+      .filter(isServer)
+      .flatMap((pod) => podsOf(pod, pod)),
+    ...all('Job').flatMap((job) => podsOf(job, job.spec?.template)),
+    ...custom.flatMap((one) =>
+      podsOfSet(one.object, resourceOf(one.object)?.expand(one)[0]?.object ?? {}),
+    ),
+  ]
+  return { pods, volumes: volumesOf([...claims, ...all('PersistentVolumeClaim')], all) }
+}
+
+/** The labels that name one pod; undefined if its owner gives it no stable name. */
+function identityOf(
+  owner: KubernetesObject,
+  pod: string,
+  ordinal: number,
+): Record<string, string> | undefined {
+  if (owner.kind === 'StatefulSet') {
+    return {
+      'statefulset.kubernetes.io/pod-name': pod,
+      'apps.kubernetes.io/pod-index': String(ordinal),
+    }
+  }
+  const label = resourceOf(owner)?.podNameLabel
+  return label === undefined ? undefined : { [label]: pod }
+}
+
+function isOwned({ metadata }: KubernetesObject): boolean {
+  return (metadata?.ownerReferences?.length ?? 0) > 0
+}
+
+/** A Pod with a database's image may also be a client, or a shell that looks into a claim. */
+function isServer(pod: V1Pod): boolean {
+  const [main] = pod.spec?.containers ?? []
+  const system = main && systemOfImage(main)
+  if (!system) return false
+  if (isOwned(pod)) return !main.command && claimsOf(pod).length > 0
+  const [program] = main.command ?? []
+  const listens = (main.ports?.length ?? 0) > 0
+  return program === undefined || listens || system.serverProgram?.test(program) === true
+}
+
+function volumesOf(claims: readonly V1PersistentVolumeClaim[], all: All): V1PersistentVolume[] {
+  const classes = all('StorageClass')
+  const written = all('PersistentVolume')
+  const asked = new Set(claims.map(({ spec }) => spec?.volumeName))
+  const free = Map.groupBy(
+    written.filter(({ metadata, spec }) => !spec?.claimRef && !asked.has(metadata?.name)),
+    ({ spec }) => spec?.storageClassName ?? '',
+  )
+  return claims.flatMap(
+    ({
+      metadata: { namespace = '', name = '' } = {},
+      spec: { storageClassName, volumeName, accessModes = [] } = {},
+    }) => {
+      const own =
+        written.find(
+          ({ metadata, spec }) => metadata?.name === volumeName || spec?.claimRef?.name === name,
+        ) ?? (storageClassName === undefined ? undefined : free.get(storageClassName)?.shift())
+      const storageClass = classes.find(({ metadata }) =>
+        storageClassName === undefined
+          ? metadata?.annotations?.['storageclass.kubernetes.io/is-default-class'] === 'true'
+          : metadata?.name === storageClassName,
+      )
+      const spec =
+        own?.spec ??
+        provisioned(storageClass ?? { provisioner: storageClassName ?? '' }, accessModes)
+      return spec
+        ? [
+            {
+              spec: Object.assign({}, spec, { claimRef: { namespace, name } }),
+              status: { phase: 'Bound' },
+            },
+          ]
+        : []
+    },
+  )
+}
+
+/** A volume with all the zones that its class allows; undefined if it just follows its pod. */
+function provisioned(
+  { provisioner, allowedTopologies, parameters = {} }: V1StorageClass,
+  accessModes: readonly string[],
+): V1PersistentVolumeSpec | undefined {
+  // The older way, which the drivers of AWS and Google still take.
+  const zones = (parameters['zones'] ?? parameters['zone'])?.split(/\s*,\s*/)
+  const topologies =
+    allowedTopologies ??
+    (zones ? [{ matchLabelExpressions: [{ key: ZONE_LABEL, values: zones }] }] : [])
+  const nodeSelectorTerms = topologies.map(({ matchLabelExpressions = [] }) => ({
+    matchExpressions: matchLabelExpressions.map(({ key, values }) => ({
+      key,
+      values,
+      operator: 'In',
+    })),
+  }))
+  if (nodeSelectorTerms.length > 0) return { nodeAffinity: { required: { nodeSelectorTerms } } }
+  return NETWORK_STORAGE.test(provisioner) || accessModes.includes('ReadWriteMany')
+    ? { csi: { driver: provisioner, volumeHandle: '' } }
+    : undefined
+}

@@ -1,0 +1,110 @@
+import type {
+  KubernetesObject,
+  V1ListMeta,
+  V1Node,
+  V1PersistentVolume,
+  V1Pod,
+  V1PodDisruptionBudget,
+  V1Service,
+  V1StatefulSet,
+} from '@kubernetes/client-node'
+import { type Cluster, statusOf } from '../../cluster/kube/client/cluster.ts'
+
+/** The objects of a cluster that decide how well its databases survive the loss of a zone. */
+export interface ClusterView {
+  readonly sets: readonly V1StatefulSet[]
+  /** Pods of all namespaces, or of the chosen one. */
+  readonly pods: readonly V1Pod[]
+  readonly nodes: readonly V1Node[]
+  readonly volumes: readonly V1PersistentVolume[]
+  readonly budgets: readonly V1PodDisruptionBudget[]
+  /** Kinds that the user may not list, as RBAC names them. Their lists are empty. */
+  readonly forbidden: readonly string[]
+  readonly services?: readonly V1Service[]
+  /** The ConfigMaps, Deployments and operators' objects of the databases. */
+  readonly details?: readonly KubernetesObject[]
+  /** The configurations of admission webhooks. */
+  readonly webhooks?: readonly KubernetesObject[]
+  /** Optional kinds that the user may not read. */
+  readonly unread?: readonly string[]
+  /** The pods don't exist: they are those of manifests, spread as well as their rules allow. */
+  readonly isPlanned?: boolean
+  /** Set if a known server counts as a database even without a StatefulSet and a volume. */
+  readonly withCaches?: true
+  /** Operators' objects in manifests whose pods zonefall can't foresee. */
+  readonly opaque?: readonly KubernetesObject[]
+}
+
+/**
+ * Objects in one answer, the same as kubectl's. One answer with all pods of a large cluster would
+ * take too long.
+ */
+const PAGE_SIZE = 500
+
+interface Page<T> {
+  readonly items: readonly T[]
+  readonly metadata?: V1ListMeta
+}
+
+type ReadPage<T> = (page: { limit: number; _continue?: string }) => Promise<Page<T>>
+
+export async function allPages<T>(read: ReadPage<T>, limit = PAGE_SIZE): Promise<T[]> {
+  const found: T[] = []
+  let next: string | undefined
+  do {
+    const page = await read({ limit, ...(next ? { _continue: next } : {}) })
+    found.push(...page.items)
+    next = page.metadata?._continue
+  } while (next)
+  return found
+}
+
+/** The answer to a call; undefined if the user lacks the right. */
+export async function unlessForbidden<T>(call: Promise<T>): Promise<T | undefined> {
+  try {
+    return await call
+  } catch (error) {
+    if (statusOf(error) !== 403) throw error
+    return undefined
+  }
+}
+
+/**
+ * Reads each kind once, and changes nothing.
+ *
+ * @param namespace undefined: all
+ * @param limit the most objects in one answer
+ * @throws ApiError when the cluster doesn't answer, or for another reason than a missing right
+ */
+export async function readCluster(
+  { apps, core, policy }: Cluster,
+  namespace?: string,
+  limit = PAGE_SIZE,
+): Promise<ClusterView> {
+  const forbidden: string[] = []
+  const all = async <T>(resource: string, read: ReadPage<T>): Promise<T[]> => {
+    const found = await unlessForbidden(allPages(read, limit))
+    if (found === undefined) forbidden.push(resource)
+    return found ?? []
+  }
+  const [sets, pods, budgets, nodes, volumes] = await Promise.all([
+    all('statefulsets', (page) =>
+      namespace === undefined
+        ? apps.listStatefulSetForAllNamespaces(page)
+        : apps.listNamespacedStatefulSet({ namespace, ...page }),
+    ),
+    all('pods', (page) =>
+      namespace === undefined
+        ? core.listPodForAllNamespaces(page)
+        : core.listNamespacedPod({ namespace, ...page }),
+    ),
+    all('poddisruptionbudgets', (page) =>
+      namespace === undefined
+        ? policy.listPodDisruptionBudgetForAllNamespaces(page)
+        : policy.listNamespacedPodDisruptionBudget({ namespace, ...page }),
+    ),
+    all('nodes', (page) => core.listNode(page)),
+    all('persistentvolumes', (page) => core.listPersistentVolume(page)),
+  ])
+  return { sets, pods, budgets, nodes, volumes, forbidden: forbidden.toSorted() }
+}

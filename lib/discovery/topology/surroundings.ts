@@ -1,0 +1,146 @@
+import type {
+  KubernetesObject,
+  V1LabelSelector,
+  V1Pod,
+  V1PodDisruptionBudget,
+  V1PodTemplateSpec,
+  V1Service,
+} from '@kubernetes/client-node'
+import { selects } from '../../cluster/scheduling/pod-neighbours.ts'
+import { Configuration } from '../server-config/configuration.ts'
+import { type ConfigMaps, dataOf, imageOf, podConfigOf } from '../server-config/pod-config.ts'
+import { cached, NodeIndex } from './node-index.ts'
+import { type Part, partsOf } from './parts.ts'
+import type { ClusterView } from './read-cluster.ts'
+import { labelsOf } from './settings.ts'
+
+/** A view with the indexes by which rules look beyond one database. */
+export class Surroundings {
+  readonly view: ClusterView
+  readonly nodes: NodeIndex
+  readonly workloads: readonly Part[]
+  readonly budgetsOf: (pod: V1Pod) => V1PodDisruptionBudget[]
+  readonly servicesOf: (pod: V1Pod) => V1Service[]
+  readonly #objects: ReadonlyMap<string, KubernetesObject>
+  readonly #named = new Map<RegExp, readonly Part[]>()
+  readonly #configs = new Map<Part, Configuration>()
+  readonly #scripts = new Map<string, readonly Configuration[]>()
+  readonly #read = new Map<unknown, Map<string, unknown>>()
+  #inNamespace: ReadonlyMap<string, Part[]> | undefined
+  #aliases: ReadonlyMap<string | undefined, V1Service[]> | undefined
+  #pods: ReadonlyMap<string | undefined, V1Pod[]> | undefined
+
+  constructor(view: ClusterView) {
+    this.view = view
+    this.nodes = new NodeIndex(view.nodes, view.pods)
+    this.workloads = partsOf(view, this.nodes)
+    this.budgetsOf = bySelector(view.budgets, ({ spec }) => spec?.selector)
+    this.servicesOf = bySelector(view.services ?? [], ({ spec }) =>
+      spec?.selector && Object.keys(spec.selector).length > 0
+        ? { matchLabels: spec.selector }
+        : undefined,
+    )
+    const objects = [
+      ...view.sets.map(({ metadata = {} }) => ({ kind: 'StatefulSet', metadata })),
+      ...(view.details ?? []),
+    ]
+    this.#objects = new Map(
+      objects.map((one) => [`${one.kind}/${one.metadata?.namespace}/${one.metadata?.name}`, one]),
+    )
+  }
+
+  object(kind: string, namespace: string, name: string): KubernetesObject | undefined {
+    return this.#objects.get(`${kind}/${namespace}/${name}`)
+  }
+
+  /** The workloads of all namespaces whose name, image or application matches. */
+  named(pattern: RegExp): readonly Part[] {
+    return cached(this.#named, pattern, () =>
+      this.workloads.filter((part) => {
+        const { 'app.kubernetes.io/name': name = '', 'k8s-app': addOn = '' } = labelsOf(part)
+        const images = part.template.spec?.containers.map(imageOf) ?? []
+        return [part.name, name, addOn, ...images].some((one) => pattern.test(one))
+      }),
+    )
+  }
+
+  /** The workloads of an operator. The pods that it manages may have its image or name, too. */
+  workloadsOf(name: RegExp, manages: (workload: Configuration) => boolean): Part[] {
+    return this.named(name).filter(
+      (part) => !manages(this.configOf(part)) && !/-(webhook|cert-controller)$/.test(part.name),
+    )
+  }
+
+  workloadsIn(namespace: string): readonly Part[] {
+    this.#inNamespace ??= Map.groupBy(this.workloads, ({ shared }) => shared.namespace)
+    return this.#inNamespace.get(namespace) ?? []
+  }
+
+  /** The Services of the type ExternalName. */
+  aliasesIn(namespace: string): readonly V1Service[] {
+    this.#aliases ??= Map.groupBy(
+      (this.view.services ?? []).filter(({ spec }) => spec?.type === 'ExternalName'),
+      ({ metadata }) => metadata?.namespace,
+    )
+    return this.#aliases.get(namespace) ?? []
+  }
+
+  /** The configuration of a workload, with its ConfigMaps as far as they were read. */
+  configOf(part: Part): Configuration {
+    return cached(this.#configs, part, () =>
+      this.#configOf(part.shared.namespace, part.name, part.template),
+    )
+  }
+
+  /** What `read` finds in the commands and files of all pods of a namespace, those of Jobs too. It is a guess. */
+  fromScripts<T>(
+    namespace: string,
+    read: (all: string, workloads: readonly Configuration[]) => T,
+  ): T {
+    const pods = (this.#pods ??= Map.groupBy(this.view.pods, ({ metadata }) => metadata?.namespace))
+    const scripts = cached(this.#scripts, namespace, () => {
+      const byOwner = Map.groupBy(pods.get(namespace) ?? [], ({ metadata }) => {
+        const [owner] = metadata?.ownerReferences ?? []
+        return `${owner?.kind}/${(owner ?? metadata)?.name}`
+      })
+      return [...byOwner.keys()]
+        .toSorted()
+        .map((owner) => this.#configOf(namespace, owner, byOwner.get(owner)?.[0] ?? {}))
+    })
+    const found = cached(this.#read, read, () => new Map<string, unknown>())
+    // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- only `read` fills its map
+    return cached(found, namespace, () =>
+      read(scripts.map(({ text }) => text).join('\n'), scripts),
+    ) as T
+  }
+
+  #configOf(namespace: string, name: string, template: V1PodTemplateSpec): Configuration {
+    const configMaps: ConfigMaps = (map) => dataOf(this.object('ConfigMap', namespace, map))
+    return new Configuration([podConfigOf(name, template, configMaps)])
+  }
+}
+
+/** Finds the objects that select a pod. Each is filed under the rarest label that it asks for. */
+function bySelector<T extends KubernetesObject>(
+  objects: readonly T[],
+  selectorOf: (object: T) => V1LabelSelector | undefined,
+): (pod: V1Pod) => T[] {
+  const keysOf = (
+    { metadata }: KubernetesObject,
+    labels: Record<string, string> = {},
+  ): string[] => [
+    ...Object.entries(labels).map(([key, value]) => `${metadata?.namespace} ${key}=${value}`),
+    metadata?.namespace ?? '',
+  ]
+  const asked = (object: T): string[] => keysOf(object, selectorOf(object)?.matchLabels)
+  const uses = Map.groupBy(objects.flatMap(asked), (key) => key)
+  const count = (key: string): number => uses.get(key)?.length ?? 0
+  const filed = Map.groupBy(
+    objects,
+    (object) => asked(object).toSorted((a, b) => count(a) - count(b))[0],
+  )
+  return (pod) =>
+    keysOf(pod, pod.metadata?.labels)
+      .flatMap((key) => filed.get(key) ?? [])
+      .filter((object) => selects(selectorOf(object), pod.metadata?.labels ?? {}))
+}

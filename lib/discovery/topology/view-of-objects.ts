@@ -1,0 +1,110 @@
+import type { KubernetesObject } from '@kubernetes/client-node'
+import { z } from 'zod'
+import type { ManifestObject } from '../../cluster/manifests/manifest-object.ts'
+import { isKubernetesOwn } from '../../cluster/manifests/without-nulls.ts'
+import { PreflightError } from '../../base/model/errors.ts'
+import { objectOf } from './parts.ts'
+import { isDatabaseKind, resourceOf } from './catalog.ts'
+import { BINDING_SCHEMA, OBJECT_SCHEMAS, ROLE_SCHEMA } from './object-schemas.ts'
+import { placePods } from './place-pods.ts'
+import { type Kinds, plannedPods } from './planned-pods.ts'
+import type { ClusterView } from './read-cluster.ts'
+import { Surroundings } from './surroundings.ts'
+import { WEBHOOK_KINDS, webhooksSchema } from './webhooks.ts'
+
+interface Assumptions {
+  /** Of objects without one. Default: the only one that the others name, or else `default`. */
+  readonly namespace?: string | undefined
+  /** Default: three. */
+  readonly zones?: readonly string[] | undefined
+}
+
+/**
+ * The cluster that the objects of files describe. With Nodes, they are a snapshot of one. Without,
+ * they are manifests, whose pods are planned. `origins` has the place of each `Kind/namespace/name`.
+ *
+ * @throws PreflightError for a field of the wrong type, with its file and line
+ */
+export function viewOfObjects(
+  objects: readonly ManifestObject[],
+  assumptions: Assumptions = {},
+): { view: ClusterView; origins: Map<string, string> } {
+  const named = new Set(objects.flatMap(({ object }) => object.metadata.namespace || []))
+  const home = assumptions.namespace ?? (named.size === 1 ? [...named].join() : 'default')
+  const origins = new Map<string, string>()
+  // oxlint-disable-next-line typescript/no-unnecessary-type-parameters -- `all` checks the type
+  const copyOf = <T extends KubernetesObject>({ object, origin }: ManifestObject): T => {
+    const metadata = Object.assign({}, object.metadata, {
+      namespace: object.metadata.namespace || home,
+    })
+    origins.set(`${object.kind}/${metadata.namespace}/${metadata.name}`, origin)
+    // The API server drops the nulls of operators' objects, too.
+    return JSON.parse(
+      JSON.stringify({ ...object, metadata }),
+      (_key, value: unknown) => value ?? undefined,
+    )
+  }
+  // oxlint-disable-next-line typescript/no-unnecessary-type-parameters -- the schema checks the type
+  const checked = <T extends KubernetesObject>(one: ManifestObject, schema: z.ZodType): T => {
+    const copy = copyOf<T>(one)
+    const issue = schema.safeParse(copy).error?.issues[0]
+    if (issue === undefined) return copy
+    throw new PreflightError(
+      `${one.origin}: ${one.object.kind} ${one.object.metadata.name}: ${z.core.toDotPath(issue.path)}: ${issue.message}.`,
+    )
+  }
+  const own = objects.filter(({ object }) => isKubernetesOwn(object.apiVersion))
+  const others = objects.filter(({ object }) => !isKubernetesOwn(object.apiVersion))
+  const byKind = Map.groupBy(own, ({ object }) => object.kind)
+  const all = <K extends keyof Kinds>(kind: K): Kinds[K][] =>
+    (byKind.get(kind) ?? []).map((one) => checked<Kinds[K]>(one, OBJECT_SCHEMAS[kind]))
+  const custom = others.flatMap((one) => {
+    const schema = resourceOf(one.object)?.schema
+    return schema
+      ? [{ object: checked<ManifestObject['object']>(one, schema), origin: one.origin }]
+      : []
+  })
+  // A role that the API server would refuse grants nothing, and is no reason to doubt a database.
+  const rbac = (kind: string, schema: z.ZodType): KubernetesObject[] =>
+    [kind, `Cluster${kind}`]
+      .flatMap((one) => byKind.get(one) ?? [])
+      .map((one) => copyOf(one))
+      .filter((copy) => schema.safeParse(copy).success)
+  const given = {
+    sets: all('StatefulSet'),
+    nodes: all('Node'),
+    budgets: all('PodDisruptionBudget'),
+    services: all('Service'),
+    details: [
+      ...all('ConfigMap'),
+      ...all('Deployment'),
+      ...rbac('Role', ROLE_SCHEMA),
+      ...rbac('RoleBinding', BINDING_SCHEMA),
+      ...custom.map(({ object }) => object),
+    ],
+    webhooks: WEBHOOK_KINDS.flatMap((kind) => byKind.get(kind) ?? []).map((one) =>
+      checked(one, webhooksSchema),
+    ),
+    forbidden: [],
+  }
+  if (given.nodes.length > 0) {
+    const view = { ...given, pods: all('Pod'), volumes: all('PersistentVolume') }
+    // Where a snapshot lacks a workload, its first pod stands for it.
+    for (const part of new Surroundings(view).workloads) {
+      const origin =
+        origins.get(objectOf(part)) ??
+        origins.get(`Pod/${part.shared.namespace}/${part.members[0]?.name}`)
+      if (origin !== undefined) origins.set(objectOf(part), origin)
+    }
+    return { view, origins }
+  }
+  const opaque = others
+    .filter(
+      ({ object: { kind = '' }, object }) =>
+        !resourceOf(object) && (isDatabaseKind(kind) || kind === 'StatefulSet'),
+    )
+    .map(copyOf)
+  const view = { ...given, ...plannedPods(all, custom), opaque, isPlanned: true }
+  placePods(view, all('PersistentVolumeClaim'), assumptions.zones)
+  return { view, origins }
+}

@@ -1,0 +1,103 @@
+import { stat } from 'node:fs/promises'
+import { join, resolve } from 'node:path'
+import { pathToFileURL } from 'node:url'
+import { allDatabases, setDefinitions } from '../../discovery/recognition/known-databases.ts'
+import { PreflightError } from '../../base/model/errors.ts'
+import { importUserFile } from '../../base/std/import-user-file.ts'
+import { VARIABLES, withEnvironment } from './environment.ts'
+import { type Settings, settingsSchema } from './settings.ts'
+
+/** The file's name in the folder where zonefall is called. */
+export const CONFIG_FILE = 'zonefall.config.ts'
+
+export interface LoadOptions {
+  /** The file that `--config` names; default: ZONEFALL_CONFIG, then zonefall.config.ts in `cwd`. */
+  readonly path?: string
+  readonly cwd?: string
+  readonly env?: NodeJS.ProcessEnv
+}
+
+/**
+ * The settings of the config file, if there is one, replaced by those from the environment.
+ * Afterwards this process knows the databases that the file defines.
+ *
+ * @throws PreflightError that names the file, or the variable, and the setting
+ */
+export async function loadSettings(options: LoadOptions = {}): Promise<Settings> {
+  const { cwd = process.cwd(), env = process.env } = options
+  const named = options.path ?? (env['ZONEFALL_CONFIG'] || undefined)
+  const path = named === undefined ? join(cwd, CONFIG_FILE) : resolve(cwd, named)
+  const isThere = await stat(path).then(
+    (found) => found.isFile(),
+    () => false,
+  )
+  if (!isThere && named !== undefined) {
+    throw new PreflightError(`There is no config file ${path}.`, {
+      hint: 'npx zonefall init writes one.',
+    })
+  }
+  const { definitions = [], ...fromFile }: Settings = isThere
+    ? check(await importDefault(path), path, {})
+    : {}
+  setDefinitions(definitions, path)
+  refuseUnknownDatabases(fromFile, path)
+  const settings = check(withEnvironment(fromFile, env), path, env)
+  return definitions.length === 0 ? settings : { ...settings, definitions }
+}
+
+function refuseUnknownDatabases({ databases = {} }: Settings, path: string): void {
+  const known = allDatabases().map(({ name }) => name)
+  for (const [setup, { database }] of Object.entries(databases)) {
+    if (database === undefined || known.includes(database)) continue
+    throw new PreflightError(
+      `${path}: databases.${setup}.database: unknown database ${database}.`,
+      {
+        hint: `Choose from: ${known.join(', ')}. Or add it to the setting definitions.`,
+      },
+    )
+  }
+}
+
+async function importDefault(path: string): Promise<unknown> {
+  let loaded: unknown
+  try {
+    loaded = await importUserFile(path)
+  } catch (error) {
+    throw new PreflightError(`The config file ${path}${lineOf(error, path)} can't be loaded.`, {
+      cause: error,
+      hint: 'npx zonefall init --print shows a whole config file.',
+    })
+  }
+  if (typeof loaded === 'object' && loaded !== null && 'default' in loaded) return loaded.default
+  throw new PreflightError(`The config file ${path} has no default export.`, {
+    hint: 'It should end in: export default defineConfig({ … })',
+  })
+}
+
+/** `:12` if the error's stack names line 12 of the file; otherwise empty. */
+function lineOf(error: unknown, path: string): string {
+  // V8 gives the previous statement's line for an unknown name right after `export default`.
+  if (!(error instanceof Error) || error instanceof ReferenceError) return ''
+  return /^:\d+/.exec(error.stack?.split(pathToFileURL(path).href)[1] ?? '')?.[0] ?? ''
+}
+
+/** An error names the variable if the environment has the wrong setting, otherwise the file. */
+function check(settings: unknown, path: string, env: NodeJS.ProcessEnv): Settings {
+  const result = settingsSchema.safeParse(settings)
+  if (result.success) return result.data
+  const [issue] = result.error.issues
+  const reason = issue?.code === 'invalid_key' ? issue.issues[0] : issue
+  const where = issue?.path.join('.') ?? ''
+  const variable = Object.entries(VARIABLES).find(
+    ([name, setting]) =>
+      (env[name] ?? '') !== '' && (where === setting.path || where.startsWith(`${setting.path}.`)),
+  )
+  const source = variable?.[0] ?? path
+  const said =
+    issue?.code === 'unrecognized_keys'
+      ? `unknown setting ${[where, issue.keys.join(', ')].filter(Boolean).join('.')}`
+      : `${where === '' ? 'the settings' : where}: ${reason?.message ?? 'is not understood'}`
+  throw new PreflightError(`${source}: ${said}.`, {
+    hint: 'npx zonefall init --print shows every setting there is.',
+  })
+}

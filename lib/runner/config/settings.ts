@@ -1,0 +1,266 @@
+import { z } from 'zod'
+import type { AccessBySystem } from '../../base/model/database-access.ts'
+import { FAULT_NAMES } from '../../base/model/scenario.ts'
+import { consistencySchema, replicationSchema } from '../../base/model/cassandra-settings.ts'
+import { DEFAULT_RULES, type SafetyRules } from '../../base/model/safety-rules.ts'
+import { applicationRequests, checkApplication, headerName } from './application.ts'
+import { definitionsSchema, setupName } from './definitions.ts'
+
+/** A name that Kubernetes accepts for objects. */
+const objectName = z
+  .string()
+  .regex(/^[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?$/, 'is not a valid name in Kubernetes')
+
+const pattern = z.string().refine((text) => {
+  try {
+    return new RegExp(text, 'i') instanceof RegExp
+  } catch {
+    return false
+  }
+}, 'is not a regular expression')
+
+const duration = z
+  .string()
+  .regex(/^(?!0+(\.0+)?[smh])\d+(\.\d+)?[smh]$/, 'must be a time like 90s, 20m or 2h')
+
+const service = z
+  .string()
+  .regex(/^[a-z0-9]([-a-z0-9]*[a-z0-9])?(:\d{1,5})?$/, 'is not the name of a Service, or NAME:PORT')
+
+const secretKey = z.string().regex(/^[-._a-zA-Z0-9]{1,253}$/, 'is not a valid key of a Secret')
+
+/**
+ * Settings only name Secrets and never contain them. A Secret of type kubernetes.io/basic-auth has
+ * these keys.
+ */
+const credentials = z.strictObject({
+  secret: objectName,
+  /** The user's name itself, if the Secret holds only a password. */
+  username: z.string().min(1).exactOptional(),
+  usernameKey: secretKey.default('username'),
+  passwordKey: secretKey.default('password'),
+  /** For helpers with a password of their own, such as Sentinel. */
+  helperPasswordKey: secretKey.exactOptional(),
+  /** The database to log in to. */
+  database: z.string().min(1).exactOptional(),
+})
+
+const tls = z
+  .strictObject({
+    /** A Secret with the keys that cert-manager uses. */
+    secret: objectName,
+    /** Key of the certificate of the CA that signed the server's certificate. */
+    caKey: secretKey.default('ca.crt'),
+    /** Keys of the client's own certificate, if the server asks for one: `tls.crt` and `tls.key`. */
+    certKey: secretKey.exactOptional(),
+    keyKey: secretKey.exactOptional(),
+    /**
+     * The name that the server's certificate must be for. Without it, every certificate from the CA
+     * is accepted.
+     */
+    serverName: z.string().min(1).exactOptional(),
+  })
+  .refine(({ certKey, keyKey }) => (certKey === undefined) === (keyKey === undefined), {
+    message: 'needs certKey and keyKey together, or neither',
+  })
+
+const LABEL_WORD = '[a-zA-Z0-9]([-._a-zA-Z0-9]{0,61}[a-zA-Z0-9])?'
+const labels = z.record(
+  z.string().regex(new RegExp(`^([-.a-z0-9]{1,253}/)?${LABEL_WORD}$`), 'is not the key of a label'),
+  z.string().regex(new RegExp(`^(${LABEL_WORD})?$`), 'is not the value of a label'),
+)
+
+const application = z
+  .strictObject({
+    ...applicationRequests,
+    /** The key of a Secret for each header's name. */
+    headers: z
+      .record(headerName, z.strictObject({ secret: objectName, key: secretKey }))
+      .exactOptional(),
+    tls: tls.exactOptional(),
+  })
+  .superRefine(checkApplication)
+
+const database = z.strictObject({
+  /** Which database a setup with a name of your own has. Default: the one in its manifests. */
+  database: z.string().exactOptional(),
+  /** Your own manifests in place of `manifests/NAME`. */
+  manifests: z.string().exactOptional(),
+  /** Files with values, if `manifests` is a Helm chart. A later file overrides an earlier one. */
+  values: z.array(z.string().min(1)).exactOptional(),
+  /** A database that already runs: `NAMESPACE/NAME` or `NAMESPACE/SELECTOR`. */
+  existing: z.string().min(1).exactOptional(),
+  /** For the database's driver, such as the write concern. */
+  options: z.record(z.string(), z.json()).exactOptional(),
+  /** More labels for the clients' pods, so that NetworkPolicies let them in. */
+  clientLabels: labels.exactOptional(),
+  credentials: credentials.exactOptional(),
+  tls: tls.exactOptional(),
+  /** The Services that applications use. Default: the run finds one for writes, and reads there. */
+  writesTo: service.exactOptional(),
+  readsFrom: service.exactOptional(),
+  /** Cassandra: the consistency level that applications use. */
+  consistency: consistencySchema.exactOptional(),
+  /** Cassandra: the replication of keyspaces that the manifests don't create. */
+  replication: replicationSchema.exactOptional(),
+  /** The service that uses the database. Clients call it too, and it must survive as well. */
+  application: application.exactOptional(),
+})
+
+/**
+ * The schema of a `zonefall.config.ts`. Every setting is optional. Unknown ones are refused, so
+ * that a typing error does not switch a guard off.
+ */
+export const settingsSchema = z.strictObject({
+  /** The default for `--target`. */
+  target: z.enum(['lab', 'kubeconfig', 'eks']).exactOptional(),
+  kubeconfig: z.string().exactOptional(),
+  /**
+   * The only context that `--context` may name. The command line must still name it: a file that is
+   * just there must not choose the cluster.
+   */
+  context: z.string().exactOptional(),
+  /** The expected cluster behind the context; another one is refused. */
+  cluster: z
+    .strictObject({
+      name: z.string().exactOptional(),
+      region: z.string().exactOptional(),
+      account: z
+        .string()
+        .regex(/^\d{12}$/, 'must be 12 digits in quotes')
+        .exactOptional(),
+    })
+    .exactOptional(),
+  /** The AWS profile, if it is not the one in AWS_PROFILE or the context's. */
+  profile: z.string().exactOptional(),
+  /** Node groups that runs may touch; they must be in the consent too. */
+  nodeGroups: z.array(z.string().min(1)).min(1).exactOptional(),
+  /** The namespace for everything that is deployed; default: one of the run's own. */
+  namespace: objectName.max(63).exactOptional(),
+  images: z
+    .strictObject({
+      /** `registry.example.com/mirror`: images are pulled from there, under the same names. */
+      mirror: z
+        .string()
+        .regex(/^[a-z0-9.-]+(:\d+)?(\/[a-z0-9._/-]+)?$/, 'must be like registry.example.com/mirror')
+        .exactOptional(),
+      /**
+       * A Secret of type kubernetes.io/dockerconfigjson in the namespace zonefall, which a run
+       * copies; if `namespace` is set, a Secret in that namespace.
+       */
+      pullSecret: objectName.exactOptional(),
+    })
+    .exactOptional(),
+  /** Databases that zonefall doesn't know by itself: docs/add-a-database.md. */
+  definitions: definitionsSchema.exactOptional(),
+  databases: z
+    .record(
+      setupName,
+      database
+        .refine(
+          ({ manifests, existing }) => manifests === undefined || existing === undefined,
+          'can have manifests or existing, but not both',
+        )
+        .refine(
+          ({ manifests, values }) => manifests !== undefined || values === undefined,
+          'can have values only beside manifests',
+        ),
+    )
+    .exactOptional(),
+  /**
+   * A Cassandra on EC2 instances for the scenarios of migrations. They write to it, drain it and
+   * restart it: never name one that anybody needs.
+   */
+  legacy: z
+    .strictObject({
+      /** One in each zone, in the order of the pods that will replace them. */
+      instances: z.array(z.string().regex(/^i-[0-9a-f]+$/, 'is not the id of an instance')).min(1),
+      /** Runs a command on an instance: `ssh ec2-user@{address} sudo`. */
+      onInstance: z.string().min(1),
+      /** The command that restarts the database there: `systemctl restart cassandra`. */
+      restart: z.string().min(1),
+      /** Folder of the database's files. */
+      data: z.string().startsWith('/', 'must be an absolute path').default('/var/lib/cassandra'),
+    })
+    .exactOptional(),
+  /** Faults that may be injected; they must be in the consent too. */
+  faults: z
+    .array(
+      z.enum(FAULT_NAMES, {
+        error: ({ input }) =>
+          typeof input === 'object'
+            ? "must be a fault's name. A custom fault belongs in the faults of its scenario"
+            : undefined,
+      }),
+    )
+    .exactOptional(),
+  /** Limits for every fault. A scenario that exceeds them fails, even if all its checks pass. */
+  goals: z
+    .strictObject({
+      /** The limit for the bad seconds of writes, and for those of reads: docs/verdict.md. */
+      rto: duration.exactOptional(),
+      /** Acknowledged writes from this time before a fault may be lost. 0: none. */
+      rpo: z.union([z.literal(0), duration], 'must be 0, or a time like 10s').exactOptional(),
+    })
+    .exactOptional(),
+  /** The ids of high risks that don't make the answer unknown, although no trial cleared them. */
+  accept: z
+    .array(
+      z.string().regex(/^[a-z][a-z0-9-]*$/, 'is not the id of a risk, such as failover-by-luck'),
+    )
+    .exactOptional(),
+  budgets: z
+    .strictObject({
+      usd: z.number().nonnegative().exactOptional(),
+      timeLimit: duration.exactOptional(),
+      /** How many nodes one fault may hit at once; default 10. */
+      maxBlastRadius: z.int().positive().exactOptional(),
+    })
+    .exactOptional(),
+  production: z
+    .strictObject({
+      keys: z.array(z.string().min(1)).exactOptional(),
+      values: pattern.exactOptional(),
+      names: pattern.exactOptional(),
+    })
+    .exactOptional(),
+})
+
+/** The checked settings of a `zonefall.config.ts`. */
+export type Settings = z.infer<typeof settingsSchema>
+
+/** How clients use the databases, by the name of their setup. */
+export function accessOf({ databases = {} }: Settings): AccessBySystem {
+  return Object.fromEntries(
+    Object.entries(databases).flatMap(
+      ([
+        name,
+        {
+          database: _database,
+          manifests: _manifests,
+          values: _values,
+          existing: _existing,
+          ...access
+        },
+      ]) => (Object.keys(access).length === 0 ? [] : [[name, access] as const]),
+    ),
+  )
+}
+
+/** The rules for a shared target from the settings. */
+export function rulesOf(settings: Settings): SafetyRules {
+  const { context, cluster = {}, nodeGroups, faults, budgets, production } = settings
+  const { name, region, account } = cluster
+  return {
+    maxBlastRadius: budgets?.maxBlastRadius ?? DEFAULT_RULES.maxBlastRadius,
+    production: { ...DEFAULT_RULES.production, ...production },
+    ...(nodeGroups === undefined ? {} : { nodeGroups }),
+    ...(faults === undefined ? {} : { faults }),
+    expected: {
+      ...(context === undefined ? {} : { context }),
+      ...(name === undefined ? {} : { cluster: name }),
+      ...(region === undefined ? {} : { region }),
+      ...(account === undefined ? {} : { account }),
+    },
+  }
+}

@@ -1,0 +1,32 @@
+import { faultNamed } from '../../faults/index.ts'
+import { nodesHit } from '../../faults/reach.ts'
+import type { ScenarioInfo } from '../../base/model/scenario.ts'
+import type { Zone } from '../../base/model/target.ts'
+
+/** The most instances that faults start or replace; a start is charged like a launch. */
+export function launchesOf(
+  running: readonly ScenarioInfo[],
+  zones: readonly Zone[],
+  freezes: boolean,
+): number {
+  const sizes = zones.map(({ nodes }) => nodes.length)
+  return running
+    .flatMap(({ options }) => options.faults ?? [])
+    .filter((fault) =>
+      faultNamed(fault, !freezes).calls.some(
+        ([, call, on]) => /^(Start|Terminate)Instances$/.test(call) && on === 'instances',
+      ),
+    )
+    .reduce((sum, fault) => sum + nodesHit([fault], sizes), 0)
+}
+
+/**
+ * The longest time that AWS FIS works for these scenarios: a fault is shorter than its scenario.
+ */
+export function experimentMinutesOf(running: readonly ScenarioInfo[]): number {
+  return running
+    .filter(({ options: { faults = [] } }) =>
+      faults.some((fault) => faultNamed(fault).calls.some(([api]) => api === 'fis')),
+    )
+    .reduce((sum, { options: { typicalSeconds = 0 } }) => sum + Math.ceil(typicalSeconds / 60), 0)
+}

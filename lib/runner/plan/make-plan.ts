@@ -1,0 +1,397 @@
+import { accessOf } from '../config/settings.ts'
+import { type Cost, estimateCost } from './cost/estimate.ts'
+import type { Prices } from './cost/prices.ts'
+import { BOOTED_LAB, unmetNeeds } from '../project/unmet-needs.ts'
+import { ALLOW_POLICY } from '../../base/model/run-label.ts'
+import { howManyAtOnce } from './how-many-at-once.ts'
+import { RunLease } from '../run/run-lease.ts'
+import { judgeRoom } from '../preflight/judges/room.ts'
+import { FUTURE_RUN_ID, type PlannedCall, plannedCalls } from './planned-calls.ts'
+import { checkBeforeStart } from '../preflight/before-start.ts'
+import { judgeManifests, judgeUncreatable } from '../preflight/judges/manifests.ts'
+import type { Inspection } from '../preflight/preflight.ts'
+import { asError } from '../preflight/refusal.ts'
+import type { Refusal } from '../../base/model/refusal.ts'
+import { namespacesOf, placeOfFile, planStages } from '../run/stages.ts'
+import {
+  AUTO_NAMESPACE,
+  CAPABILITIES,
+  type LegacyRing,
+  type TargetDescription,
+  type Zone,
+} from '../../base/model/target.ts'
+import { fitToZones } from '../project/zone-turns.ts'
+import { Cluster, orAbsent } from '../../cluster/kube/client/cluster.ts'
+import { customFaultsOf } from '../../base/model/custom-fault.ts'
+import { PreflightError } from '../../base/model/errors.ts'
+import { estimateRunTime } from '../../base/model/run-time.ts'
+import type { AccessBySystem } from '../../base/model/database-access.ts'
+import type { FaultName, ScenarioInfo, Tier } from '../../base/model/scenario.ts'
+import { shippedSetups } from '../../discovery/recognition/known-databases.ts'
+import { selectShard, type Shard } from '../project/shard.ts'
+import type { Target } from '../../cluster/targets/target.ts'
+import { checkManifests, notesOnMissingDatabases, operatorsNamespace } from './check-options.ts'
+import { chooseScenarios, type ZoneTestFlags } from './choose-scenarios.ts'
+import { chooseTarget, type TargetOptions } from '../project/choose-target.ts'
+import {
+  type Discoveries,
+  discoverFor,
+  type ExistingFlags,
+  foundIn,
+  withoutExisting,
+} from './discover.ts'
+import { previewRun } from '../preflight/look-at-target.ts'
+import { type NodesBehind, nodesBehind } from './account.ts'
+import { experimentMinutesOf, launchesOf } from './charges.ts'
+import { existingRisks, type PlannedExisting, planExisting } from './existing.ts'
+import { planCustomFault, type PlannedFault, planFaults } from './faults.ts'
+import { planImages, type PlannedImage } from './images.ts'
+import { planSystem, type PlannedObject, type PlannedSystem } from './objects.ts'
+import { type PlannedRisk, planRisks } from './risks.ts'
+import { notesOnLeftOutDatabases } from './suites.ts'
+import { notesOnUnusedSettings } from './unused-settings.ts'
+
+export interface PlanOptions extends TargetOptions, ZoneTestFlags, ExistingFlags {
+  readonly filters: readonly string[]
+  readonly tier?: Tier
+  readonly tags?: readonly string[]
+  readonly manifests?: Readonly<Record<string, string>>
+  readonly hasManifestsFlag?: boolean
+  readonly shard?: Shard
+  readonly prices: Prices
+  /** In milliseconds. */
+  readonly timeLimit?: number
+}
+
+/** The plan of a run: its objects, faults, calls and cost. */
+export interface Plan {
+  readonly target: TargetDescription['kind']
+  readonly context: string | null
+  readonly namespace: string
+  readonly tier: Tier
+  /** Why a run would be refused; empty if it would begin. */
+  readonly refusals: readonly Refusal[]
+  /** Facts about the target that are good to know; one sentence each. */
+  readonly notes: readonly string[]
+  /** For how long a fault may take nodes away. Absent without a limit; a note gives the reason. */
+  readonly outageLimitMs?: number
+  /** Null for a lab that is not up: it has three zones with a node each. */
+  readonly zones: readonly Zone[] | null
+  readonly scenarios: readonly (ScenarioInfo & { readonly skippedBecause: string | null })[]
+  /** The databases that already run. */
+  readonly existing: readonly PlannedExisting[]
+  /** Objects that are made for a file of scenarios, and deleted at its end. */
+  readonly creates: readonly PlannedObject[]
+  /** Objects that the API server could not be asked about, because the user may not create them. */
+  readonly unjudged: readonly string[]
+  /** Reasons why some of its pods would now have to wait for a node; one sentence each. */
+  readonly withoutNode: readonly string[]
+  /** What the rules find in the manifests that the user gave. */
+  readonly risks: readonly PlannedRisk[]
+  /** Where the lab gets the images of those manifests; empty for other targets. */
+  readonly images: readonly PlannedImage[]
+  readonly faults: readonly PlannedFault[]
+  /** Machines whose database is drained and restarted by commands; null if there are none. */
+  readonly legacyRing: LegacyRing | null
+  /** All changing calls that the run may make; it makes no others. */
+  readonly calls: readonly PlannedCall[]
+  /** The usual time of the scenarios on the lab, without those that don't state one. */
+  readonly typicalSeconds: number
+  readonly withoutTypicalSeconds: number
+  /**
+   * 0 on the lab, where nothing is bought. Null if the nodes are not EC2 instances, because their
+   * prices are unknown.
+   */
+  readonly costUsd: number | null
+  /** The items of the cost; null if it is 0 or unknown. */
+  readonly cost: Cost | null
+}
+
+/**
+ * Finds out what a run with these options would touch, without touching it.
+ *
+ * @param known all scenarios that exist
+ * @throws PreflightError for a refusal that leaves nothing to plan; the plan has the others
+ */
+export async function makePlan(
+  known: readonly ScenarioInfo[],
+  options: PlanOptions,
+): Promise<Plan> {
+  const { selected: all, tier } = chooseScenarios(known, options)
+  const selected = options.shard ? selectShard(all, options.shard) : all
+  const discoveries = await discoverFor(selected, options)
+  const existing = foundIn(discoveries)
+  const manifests = await checkManifests(
+    options.manifests ?? {},
+    withoutExisting(selected, existing),
+  )
+  const place = await operatorsNamespace(selected, manifests, options.namespace)
+  const target = await chooseTarget({ ...options, ...place })
+  const preview = await previewRun(target, selected, {
+    manifests,
+    existing,
+    holdMs: options.hold,
+    zone: options.zone,
+    ...(options.timeLimit === undefined ? {} : { timeLimitMs: options.timeLimit }),
+  })
+  try {
+    const fitting = fitToZones(selected, preview?.description.zones, options.zone)
+    return await planOn(target, preview, fitting, { ...options, tier, manifests, discoveries })
+  } catch (error) {
+    if (error instanceof PreflightError || !preview?.refusals.length) throw error
+    // Missing rights or credentials break the plan too, and the refusal says how to get them.
+    throw asError(preview.refusals, preview.description)
+  }
+}
+
+async function planOn(
+  target: Target,
+  preview: Inspection | undefined,
+  selected: readonly ScenarioInfo[],
+  options: PlanOptions &
+    Required<Pick<PlanOptions, 'tier' | 'manifests'>> & { readonly discoveries: Discoveries },
+): Promise<Plan> {
+  const { kind } = target
+  const { tier, manifests, discoveries } = options
+  const existing = planExisting(discoveries)
+  const { description: found, refusals = [], notes = [] } = preview ?? {}
+  const freezes = found?.freezesBecause !== undefined
+  const cluster = found && (await Cluster.connect(found))
+  const namespace = namespaceOf(found, options, kind)
+  // The lab has all capabilities.
+  const capabilities = found?.capabilities ?? CAPABILITIES
+  const hasEc2 = capabilities.includes('ec2')
+  const scenarios = selected.map((info) => {
+    const unmet = unmetNeeds(info, found ?? BOOTED_LAB)
+    return { ...info, skippedBecause: unmet.length > 0 ? `needs ${unmet.join(' and ')}` : null }
+  })
+  const running = scenarios.filter(({ skippedBecause }) => skippedBecause === null)
+  const chosen = { scenarios: running, manifests }
+  const access = accessOf(options.settings ?? {})
+  await checkBeforeStart(target, chosen, access)
+  const unjudged =
+    found && cluster ? await judgeManifests(cluster, { ...found, namespace }, chosen) : []
+  const withoutNode = cluster ? await judgeRoom(cluster, chosen, found?.scope) : []
+  const places = await placesOf(selected, running, { namespace, found, cluster, manifests })
+  const planned = await Promise.all(
+    places.map(async (place) => ({
+      ...place,
+      systems: await planSystems(place, kind, {
+        manifests,
+        access,
+        cluster,
+        home: namespace,
+      }),
+      makesNamespace: !(await isThere(place.namespace, kind, cluster)),
+    })),
+  )
+  const systems = planned.flatMap((place) => place.systems)
+  const faults = [...new Set(planned.flatMap((place) => place.faults))]
+  const behind: NodesBehind =
+    found && cluster ? await nodesBehind(cluster, found) : UNKNOWN_LAB_ACCOUNT
+  const { onAwsSeconds, ...time } = estimateRunTime(running)
+  const cost =
+    kind === 'lab' || behind.types === undefined
+      ? null
+      : estimateCost(
+          {
+            seconds: onAwsSeconds,
+            volumes: systems.flatMap((system) => system.volumes),
+            nodes: behind.types,
+            kubernetesVersion: found?.kubernetesVersion,
+            launches: launchesOf(running, found?.zones ?? [], freezes),
+            experimentMinutes: experimentMinutesOf(running),
+          },
+          options.prices,
+        )
+  return {
+    target: kind,
+    context: found?.context ?? null,
+    namespace,
+    tier,
+    refusals: [
+      ...refusals,
+      ...(cluster && kind !== 'lab' && refusals.length === 0 ? await judgeLease(cluster) : []),
+      ...judgeUncreatable(found?.context ?? '', unjudged),
+    ],
+    notes: [
+      ...notes,
+      ...notesOnMissingDatabases(withoutExisting(running, foundIn(discoveries))),
+      ...notesOnLeftOutDatabases(selected, options),
+      ...notesOnUnusedSettings(Object.keys({ ...manifests, ...discoveries }), options.settings),
+    ],
+    ...(preview?.outageLimit && { outageLimitMs: preview.outageLimit.ms }),
+    zones: found?.zones ?? null,
+    scenarios,
+    existing,
+    creates: planned.flatMap((place) => [
+      ...(place.makesNamespace ? [{ kind: 'Namespace', name: place.namespace }] : []),
+      ...(place.makesNamespace && kind !== 'lab'
+        ? [{ kind: 'NetworkPolicy', name: ALLOW_POLICY, namespace: place.namespace }]
+        : []),
+      ...place.systems.flatMap(({ objects }) => objects),
+    ]),
+    unjudged,
+    withoutNode,
+    risks: [...(await planRisks(manifests, found?.zones)), ...existingRisks(discoveries)],
+    images: kind === 'lab' ? await planImages(manifests) : [],
+    faults: [
+      ...(await planFaults(faults, {
+        cluster,
+        zones: found?.zones ?? [],
+        pods: [...new Set(systems.flatMap((system) => system.pods))],
+        hasEc2,
+        freezes,
+      })),
+      ...customFaultsOf(running).map((fault) => planCustomFault(fault)),
+    ],
+    legacyRing: running.some(({ options: { needs } }) => needs?.capabilities?.includes('legacy'))
+      ? (found?.legacy ?? null)
+      : null,
+    calls: plannedCalls(
+      ...planned.map((place) => ({
+        namespace: place.namespace,
+        makesNamespace: place.makesNamespace,
+        isShared: kind !== 'lab',
+        ...(found?.pulls?.pullSecret === undefined ? {} : { pullSecret: found.pulls.pullSecret }),
+        objects: place.systems.flatMap(({ objects }) => objects),
+        faults: place.faults,
+        customFaults: customFaultsOf(place.running),
+        systems: place.systems.map(({ system }) => system),
+        existing,
+        needs: place.running.flatMap(({ options: { needs } }) => needs?.capabilities ?? []),
+        pods: place.systems.flatMap((system) => system.pods),
+        zones: found?.zones.map(({ name }) => name) ?? ['*'],
+        nodes: found?.zones.flatMap(({ nodes }) => nodes) ?? [{ name: '*' }],
+        ...behind,
+        hasEc2,
+        freezes,
+        holdsNodes: found?.scope?.autoscalers !== undefined,
+        postponesEvictions: preview?.outageLimit !== undefined,
+        hasCapacity: capabilities.includes('capacity'),
+      })),
+    ),
+    ...time,
+    costUsd: kind === 'lab' ? 0 : (cost?.totalUsd ?? null),
+    cost,
+  }
+}
+
+async function judgeLease(cluster: Cluster): Promise<Refusal[]> {
+  try {
+    await new RunLease(cluster).check()
+    return []
+  } catch (error) {
+    if (!(error instanceof PreflightError)) throw error
+    return [{ check: 'other run', text: error.message, todo: error.hint ?? '' }]
+  }
+}
+
+/** The names in a lab's account are known only when the lab is up. */
+const UNKNOWN_LAB_ACCOUNT: NodesBehind = {
+  groups: ['*'],
+  subnets: ['subnet-*'],
+  vpcs: ['vpc-*'],
+  acls: ['acl-*'],
+  types: undefined,
+}
+
+function namespaceOf(
+  found: TargetDescription | undefined,
+  options: PlanOptions,
+  kind: TargetDescription['kind'],
+): string {
+  const namespace =
+    found?.namespace ?? options.namespace ?? (kind === 'lab' ? 'default' : AUTO_NAMESPACE)
+  return namespace === AUTO_NAMESPACE ? `zonefall-${FUTURE_RUN_ID}` : namespace
+}
+
+/** A namespace of the run, and the work of the scenario files in it. */
+interface Place {
+  readonly namespace: string
+  readonly running: readonly ScenarioInfo[]
+  readonly faults: readonly FaultName[]
+}
+
+/** The run's namespace first; files that run side by side have one each. */
+async function placesOf(
+  selected: readonly ScenarioInfo[],
+  running: readonly ScenarioInfo[],
+  about: {
+    readonly namespace: string
+    readonly found: TargetDescription | undefined
+    readonly cluster: Cluster | undefined
+    readonly manifests: Readonly<Record<string, string>>
+  },
+): Promise<Place[]> {
+  const { namespace, found, cluster, manifests } = about
+  const run = { tier: 'full', keep: false, manifests, require: [] } as const
+  const isLab = found === undefined || found.kind === 'lab'
+  const parallel =
+    found && cluster
+      ? await howManyAtOnce(cluster, selected, {
+          run: { ...run, manifests: { ...manifests }, require: [] },
+          zones: found.zones,
+          isLab,
+          mayMakeNamespaces: isLab || !(await isThere(namespace, found.kind, cluster)),
+        })
+      : 1
+  const stages = planStages(selected, { parallel, namespace, runId: FUTURE_RUN_ID })
+  const namespaces = new Set([namespace, ...namespacesOf(stages)])
+  const places = [...namespaces].map((name): Place => {
+    const inIt = running.filter(
+      ({ file }) => (placeOfFile(stages, file)?.namespace ?? namespace) === name,
+    )
+    return {
+      namespace: name,
+      running: inIt,
+      faults: [...new Set(inIt.flatMap((info) => info.options.faults ?? []))],
+    }
+  })
+  return places.filter((place) => place.running.length > 0 || place.namespace === namespace)
+}
+
+async function planSystems(
+  { running, namespace }: Place,
+  kind: TargetDescription['kind'],
+  {
+    manifests,
+    access,
+    cluster,
+    home,
+  }: {
+    readonly manifests: Readonly<Record<string, string>>
+    readonly access: AccessBySystem
+    readonly cluster: Cluster | undefined
+    readonly home: string
+  },
+): Promise<PlannedSystem[]> {
+  const systems = [...new Set([...shippedSetups(), ...Object.keys(manifests)])].filter((system) =>
+    running.some(({ id }) => id.startsWith(`${system}/`)),
+  )
+  return Promise.all(
+    systems.map((system) =>
+      planSystem(
+        system,
+        { kind, namespace },
+        {
+          home,
+          ...(manifests[system] === undefined ? {} : { path: manifests[system] }),
+          ...(access[system] === undefined ? {} : { access: access[system] }),
+          ...(cluster === undefined ? {} : { cluster }),
+        },
+      ),
+    ),
+  )
+}
+
+/** Whether the namespace exists already: then a run uses it, and doesn't delete it. */
+async function isThere(
+  name: string,
+  kind: Plan['target'],
+  cluster: Cluster | undefined,
+): Promise<boolean> {
+  if (kind === 'lab' && name === 'default') return true
+  if (!cluster || name.includes(FUTURE_RUN_ID.slice(-5))) return false
+  return (await orAbsent(cluster.core.readNamespace({ name }))) !== undefined
+}

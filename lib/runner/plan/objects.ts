@@ -1,0 +1,163 @@
+import { readManifests, shippedManifests } from '../project/manifests.ts'
+import { findNeeded } from '../preflight/secrets/find-secrets.ts'
+import { neededObjects } from '../preflight/secrets/needed-secrets.ts'
+import { withTestSecrets } from '../preflight/secrets/test-secrets.ts'
+import { withLabClass } from '../../cluster/manifests/transform/lab-class.ts'
+import { withOperatorsIsolation } from '../../discovery/recognition/isolate.ts'
+import { placeManifests } from '../../cluster/manifests/transform/place-manifests.ts'
+import { FUTURE_RUN_ID } from './planned-calls.ts'
+import type { Cluster } from '../../cluster/kube/client/cluster.ts'
+import type { ManifestObject } from '../../cluster/manifests/manifest-object.ts'
+import { isClusterScoped } from '../../cluster/manifests/transform/transforms.ts'
+import { podsOf } from '../../cluster/manifests/workload/workload.ts'
+import type { DatabaseAccess } from '../../base/model/database-access.ts'
+import { PreflightError } from '../../base/model/errors.ts'
+import type { TargetDescription } from '../../base/model/target.ts'
+import { predictVolumes } from '../../cluster/probes/predict-volumes.ts'
+import { IN_ORDER } from '../../discovery/topology/outlook.ts'
+import { isOrdered } from '../../discovery/topology/parts.ts'
+import { accessTo } from '../../discovery/recognition/shown-access.ts'
+import { databaseOf } from '../../discovery/recognition/known-databases.ts'
+import { type Inventory, inventoryOf } from '../../discovery/recognition/inventory.ts'
+import { withOperatorsWork } from '../../discovery/recognition/operators-work.ts'
+import { workloadOf } from '../../discovery/recognition/recognize.ts'
+import { tellOnce } from '../project/notices.ts'
+import { volumesOf } from './volumes.ts'
+
+/** An object that a run would make, and delete at its end. */
+export interface PlannedObject {
+  readonly kind: string
+  readonly name: string
+  /** Absent where the kind has none. */
+  readonly namespace?: string
+  /** For a claim: the zone of its future volume, and why, as far as it is known. */
+  readonly zone?: string
+  readonly why?: string
+  /** A sentence about the object in an outage. */
+  readonly note?: string
+}
+
+export interface PlannedSystem {
+  readonly system: string
+  readonly objects: readonly PlannedObject[]
+  /** Names of the database's pods, in the order in which they start. */
+  readonly pods: readonly string[]
+  /** Volumes of its claims, each with the size that the claim asks for. */
+  readonly volumes: readonly { readonly type: string; readonly gib: number }[]
+}
+
+/**
+ * The objects, pods and volumes that a system's manifests make on a target.
+ *
+ * @param path of the manifests; default: those of the project
+ * @param cluster for the zones of claims; undefined when there is none yet
+ * @throws PreflightError for objects that its pods need and that exist nowhere
+ */
+export async function planSystem(
+  system: string,
+  target: Pick<TargetDescription, 'kind' | 'namespace'>,
+  options: {
+    readonly path?: string
+    readonly cluster?: Cluster
+    readonly access?: DatabaseAccess
+    /** The run's home namespace, if it is another one. */
+    readonly home?: string
+  },
+): Promise<PlannedSystem> {
+  const { path = shippedManifests(system), cluster } = options
+  const tested = withTestSecrets(await readManifests(path), target, { access: options.access })
+  const adapted = await withLabClass(tested.objects, target, cluster)
+  for (const change of [...tested.changes, ...adapted.changes]) tellOnce(change)
+  const objects = placeManifests(adapted.objects, target, FUTURE_RUN_ID)
+  const inventory = inventoryOf(objects)
+  const { operator } = inventory
+  if (operator) {
+    const { namespace } = target
+    const isolated = withOperatorsIsolation(objects, operator, { namespace, runId: FUTURE_RUN_ID })
+    const note = `Pods and claims come from ${operator.title}, so their number and cost are unknown.`
+    const all = [
+      ...(await copiesOf(inventory, namespace, options)),
+      ...plannedObjects(isolated, namespace, tested.made),
+      {
+        kind: 'Secret',
+        name: 'zonefall-login-*',
+        namespace,
+        note: 'Only if the password is in no Secret.',
+      },
+      { kind: 'PersistentVolumeClaim', name: '*', namespace, note },
+    ]
+    return { system, objects: all, pods: ['*'], volumes: [] }
+  }
+  const database = databaseOf(system) ?? { port: 0, title: system }
+  const workload = workloadOf(inventory, database, target.namespace)
+  const login = { setup: system, given: options.access }
+  const { secrets } = accessTo(objects, workload, database, login)
+  const pods = podsOf(workload, workload.replicas)
+  const predictions = cluster
+    ? await predictVolumes(cluster, objects, workload, workload.replicas)
+    : []
+  const claims = pods.flatMap((pod) =>
+    pod.claims.map(({ name }): PlannedObject => {
+      const prediction = predictions.find(({ claim }) => claim === name)
+      return {
+        kind: 'PersistentVolumeClaim',
+        name,
+        namespace: workload.namespace,
+        ...(prediction?.zone === undefined ? {} : { zone: prediction.zone }),
+        ...(prediction === undefined ? {} : { why: prediction.why }),
+      }
+    }),
+  )
+  return {
+    system,
+    objects: [
+      ...secrets.map(({ kind, metadata: { name } }) => {
+        return { kind, name, namespace: target.namespace }
+      }),
+      ...(await copiesOf(inventory, target.namespace, options)),
+      ...plannedObjects(objects, target.namespace, tested.made),
+      ...claims,
+    ],
+    pods: pods.map(({ name }) => name),
+    volumes: await volumesOf(withOperatorsWork(objects), workload, cluster),
+  }
+}
+
+/**
+ * The objects that a run copies into its namespace. Without a cluster: all that it may have to
+ * copy.
+ */
+async function copiesOf(
+  { objects, operator }: Inventory,
+  namespace: string,
+  { cluster, access, home }: Pick<Parameters<typeof planSystem>[2], 'cluster' | 'access' | 'home'>,
+): Promise<PlannedObject[]> {
+  const needed = neededObjects(objects, access, operator)
+  if (!cluster) {
+    const copied = needed.filter(({ kind }) => kind === 'Secret' || kind === 'ConfigMap')
+    return copied.map(({ kind, name }) => ({ kind, name, namespace }))
+  }
+  const { toCopy, problems } = await findNeeded(cluster, namespace, needed, home)
+  const [problem] = problems
+  if (problem) throw new PreflightError(problem.text, { hint: problem.todo })
+  return toCopy.map(({ kind, metadata }) => ({ kind, name: metadata?.name ?? '', namespace }))
+}
+
+function plannedObjects(
+  objects: readonly ManifestObject[],
+  home: string,
+  testSecrets: readonly string[],
+): PlannedObject[] {
+  return objects.map(({ object }): PlannedObject => {
+    const { kind = '', metadata } = object
+    const namespace = isClusterScoped(kind) ? undefined : (metadata.namespace ?? home)
+    return {
+      kind,
+      name: metadata.name,
+      ...(namespace === undefined ? {} : { namespace }),
+      ...(kind === 'Secret' &&
+        testSecrets.includes(metadata.name) && { note: 'It has a test password.' }),
+      ...(kind === 'StatefulSet' && isOrdered(object) ? { note: `${IN_ORDER}.` } : {}),
+    }
+  })
+}

@@ -1,0 +1,278 @@
+import type { CallTarget } from '../../faults/fault.ts'
+import { faultNamed } from '../../faults/index.ts'
+import type { CustomFault } from '../../base/model/custom-fault.ts'
+import { type ChangingCall, madeAndDeleted } from '../../base/model/database-facts.ts'
+import type { ExistingDatabase } from '../../base/model/existing-database.ts'
+import type { FaultName } from '../../base/model/scenario.ts'
+import type { Capability } from '../../base/model/target.ts'
+import { databaseOf } from '../../discovery/recognition/known-databases.ts'
+import { resourceOf } from '../../cluster/kube/resource-of.ts'
+import { isClusterScoped } from '../../cluster/manifests/transform/transforms.ts'
+import { ALLOW_POLICY, ISOLATION_PROBE } from '../../base/model/run-label.ts'
+import { CONSENT } from '../../base/model/safety-rules.ts'
+
+/** A call that changes something, and its targets. */
+export interface PlannedCall {
+  readonly api: ChangingCall[0]
+  /** Verb and resource, or the action: `patch nodes`, `StopInstances`. */
+  readonly call: string
+  /**
+   * Names, with their namespace if they have one. `*` stands for random letters that are drawn when
+   * the object is made.
+   */
+  readonly targets: readonly string[]
+  /** The reasons for the call: faults, or `deployment`, `clients`, `scenarios`, `recovery`, `autoscalers`. */
+  readonly because: readonly string[]
+}
+
+/** The objects that a run will work on. */
+export interface CallScope {
+  readonly namespace: string
+  /** Whether the run creates the namespace. */
+  readonly makesNamespace: boolean
+  /**
+   * Whether others use the cluster too. Then the run adds a policy to its namespace, and a record
+   * to the cluster.
+   */
+  readonly isShared: boolean
+  /** The Secret that is copied into a namespace of the run. */
+  readonly pullSecret?: string
+  /**
+   * Objects of the manifests. The StatefulSet's controller makes the claims, and the run deletes
+   * them.
+   */
+  readonly objects: readonly {
+    readonly kind: string
+    readonly name: string
+    readonly namespace?: string
+  }[]
+  readonly faults: readonly FaultName[]
+  readonly customFaults?: readonly CustomFault[]
+  /** The deployed databases, by the folders of their manifests. */
+  readonly systems: readonly string[]
+  /** The running databases that the scenarios test. `systems` and `pods` don't have them. */
+  readonly existing?: readonly ExistingDatabase[]
+  /** Capabilities of the target that any of the scenarios needs. */
+  readonly needs?: readonly Capability[]
+  /** Pods of the database. */
+  readonly pods: readonly string[]
+  readonly nodes: readonly { readonly name: string; readonly instanceId?: string }[]
+  readonly zones: readonly string[]
+  /** Auto Scaling groups that the nodes belong to. */
+  readonly groups: readonly string[]
+  readonly subnets: readonly string[]
+  readonly vpcs: readonly string[]
+  /** The subnets' present network ACLs, which they get back. */
+  readonly acls: readonly string[]
+  readonly hasEc2: boolean
+  /** Whether a zone outage is a freeze, although there is EC2. */
+  readonly freezes?: boolean
+  /** Whether the run keeps autoscalers away from the nodes. */
+  readonly holdsNodes?: boolean
+  /** Whether the run may remove the taints that evict the pods of a lost node. */
+  readonly postponesEvictions?: boolean
+  /** Whether launches can be made to fail. */
+  readonly hasCapacity: boolean
+}
+
+type Api = ChangingCall[0]
+
+/**
+ * All calls of a run that may change something, each once.
+ *
+ * @param scopes one for each namespace that scenarios run in
+ */
+export function plannedCalls(...scopes: readonly CallScope[]): PlannedCall[] {
+  const merged = new Map<string, { api: Api; call: string; on: Set<string>; by: Set<string> }>()
+  for (const [because, drafts] of scopes.flatMap((scope) => draftsOf(scope))) {
+    for (const [api, call, targets] of drafts) {
+      if (targets.length === 0) continue
+      const key = `${api} ${call}`
+      const entry = merged.get(key) ?? { api, call, on: new Set(), by: new Set() }
+      for (const target of targets) entry.on.add(target)
+      entry.by.add(because)
+      merged.set(key, entry)
+    }
+  }
+  return [...merged.values()].map(({ api, call, on, by }) => ({
+    api,
+    call,
+    targets: withoutCovered([...on]),
+    because: [...by],
+  }))
+}
+
+function draftsOf(scope: CallScope): [because: string, drafts: readonly ChangingCall[]][] {
+  return [
+    ['deployment', deploymentCalls(scope)],
+    [
+      'autoscalers',
+      scope.holdsNodes ? [kube('patch nodes', ...scope.nodes.map(({ name }) => name))] : [],
+    ],
+    [
+      'postponed evictions',
+      scope.postponesEvictions ? [kube('patch nodes', ...scope.nodes.map(({ name }) => name))] : [],
+    ],
+    ...(scope.isShared ? [['recovery', RECORD_CALLS] as [string, readonly ChangingCall[]]] : []),
+    ...(scope.pods.length > 0
+      ? ([
+          ['scenarios', scenarioCalls(scope)],
+          ['clients', clientCalls(scope)],
+        ] as [string, readonly ChangingCall[]][])
+      : []),
+    ['clients', (scope.existing ?? []).flatMap((database) => existingCalls(database))],
+    ...scope.faults.map((fault): [string, readonly ChangingCall[]] => [
+      fault,
+      faultCalls(fault, scope),
+    ]),
+    ...(scope.customFaults ?? []).map((fault): [string, readonly ChangingCall[]] => [
+      fault.name,
+      fault.changes.map(({ kind, namespace = scope.namespace, name }) =>
+        kube(`patch ${resourceOf(kind)}`, `${namespace}/${name}`),
+      ),
+    ]),
+  ]
+}
+
+/** Removes names that the pattern of another name covers. */
+function withoutCovered(targets: readonly string[]): string[] {
+  return targets.filter(
+    (target) => !targets.some((other) => other !== target && matches(other, target)),
+  )
+}
+
+/** Stands for the id that a run gets when it starts. Names are built from it as from a real id. */
+export const FUTURE_RUN_ID = 'DATE-TIME-XXXX'
+
+/** Whether a pattern in a plan covers this name. */
+export function matches(pattern: string, target: string): boolean {
+  const [first = '', ...rest] = pattern.split('*')
+  if (rest.length === 0) return pattern === target
+  if (!target.startsWith(first)) return false
+  let from = first.length
+  for (const part of rest) {
+    const at = target.indexOf(part, from)
+    if (at < 0) return false
+    from = at + part.length
+  }
+  return pattern.endsWith('*') || from === target.length
+}
+
+const kube = (call: string, ...targets: readonly string[]): ChangingCall => [
+  'kubernetes',
+  call,
+  targets,
+]
+const ec2 = (call: string, ...targets: readonly string[]): ChangingCall => ['ec2', call, targets]
+
+/**
+ * The calls for the run's Lease and record. They let another machine undo the run, and keep other
+ * runs away.
+ */
+const RECORD_CALLS: readonly ChangingCall[] = [
+  ...madeAndDeleted('leases', `${CONSENT.namespace}/run`),
+  kube('replace leases', `${CONSENT.namespace}/run`),
+  ...madeAndDeleted('secrets', `${CONSENT.namespace}/run-${FUTURE_RUN_ID}`),
+  kube('patch secrets', `${CONSENT.namespace}/run-${FUTURE_RUN_ID}`),
+]
+
+function deploymentCalls(scope: CallScope): ChangingCall[] {
+  const { namespace, objects, makesNamespace, isShared, pullSecret, hasEc2 } = scope
+  const made = objects.filter(({ kind }) => kind !== 'PersistentVolumeClaim')
+  const claims = objects.filter(({ kind }) => kind === 'PersistentVolumeClaim')
+  const path = (one: CallScope['objects'][number]): string =>
+    isClusterScoped(one.kind) ? one.name : `${one.namespace ?? namespace}/${one.name}`
+  return [
+    ...(makesNamespace ? madeAndDeleted('namespaces', namespace) : []),
+    ...(makesNamespace && isShared
+      ? ['networkpolicies', ...(pullSecret === undefined ? [] : ['secrets'])].flatMap((what) => {
+          const name = what === 'secrets' ? pullSecret : ALLOW_POLICY
+          return madeAndDeleted(what, `${namespace}/${name}`)
+        })
+      : []),
+    ...(isShared && (objects.length > 0 || !scope.existing?.length)
+      ? ['networkpolicies', 'pods'].flatMap((what) =>
+          madeAndDeleted(what, `${namespace}/${ISOLATION_PROBE}*`),
+        )
+      : []),
+    ...made.flatMap((one) => madeAndDeleted(resourceOf(one.kind), path(one))),
+    // The run deletes what an operator has made, if it must stop it or the operator leaves it.
+    ...(scope.pods.includes('*')
+      ? ['statefulsets', 'pods'].map((what) => kube(`delete ${what}`, `${namespace}/*`))
+      : []),
+    // This includes the claims of pods that a scenario added.
+    kube('delete persistentvolumeclaims', ...claims.map((one) => path(one).replace(/-\d+$/, '-*'))),
+    ...(claims.length > 0
+      ? [
+          kube('delete persistentvolumes', CLAIMED_VOLUMES),
+          ...(hasEc2 ? [ec2('DeleteVolume', ANY_VOLUME)] : []),
+        ]
+      : []),
+  ]
+}
+
+/** Names of claimed volumes. The provisioner builds them from the claims' UIDs. */
+const CLAIMED_VOLUMES = 'pvc-*'
+const ANY_VOLUME = 'vol-*'
+const ANY_INSTANCE = 'i-*'
+
+function scenarioCalls(scope: CallScope): ChangingCall[] {
+  const { namespace, objects, pods, systems, needs = [] } = scope
+  const namesOf = (wanted: string): string[] =>
+    objects.filter(({ kind }) => kind === wanted).map(({ name }) => name)
+  const own = { namespace, namesOf, pods, needs, isLab: !scope.isShared }
+  const on = namesOf('StatefulSet').map((name) => `${namespace}/${name}`)
+  // After scaling up, a set has pods with higher ordinals.
+  const members = [...new Set(pods.map((pod) => `${namespace}/${pod.replace(/-\d+$/, '-*')}`))]
+  return [
+    kube('create pods/exec', ...members),
+    kube('create pods/portforward', ...members),
+    kube('patch statefulsets/scale', ...on),
+    ...madeAndDeleted('poddisruptionbudgets', ...on),
+    ...systems.flatMap((setup) => databaseOf(setup)?.calls?.(setup, own) ?? []),
+  ]
+}
+
+function existingCalls({ pods, workload, makesSecret }: ExistingDatabase): ChangingCall[] {
+  const servers = workload.sets.map(({ statefulSet }) => `${pods.namespace}/${statefulSet}*`)
+  return [
+    ...clientCalls(pods),
+    kube('create pods/exec', ...servers),
+    kube('create pods/portforward', ...servers),
+    ...(makesSecret ? madeAndDeleted('secrets', `${pods.namespace}/zonefall-login-*`) : []),
+  ]
+}
+
+function clientCalls({ namespace }: Pick<CallScope, 'namespace'>): ChangingCall[] {
+  const agents = `${namespace}/zonefall-agent-*`
+  return [
+    ...madeAndDeleted('configmaps', agents),
+    ...madeAndDeleted('pods', agents),
+    kube('create pods/proxy', agents),
+    kube('create pods/exec', agents),
+  ]
+}
+
+/** Stands for the ids of objects that the same run has made. */
+export const MADE_BY_THE_RUN = 'what the run made'
+
+function faultCalls(fault: FaultName, scope: CallScope): ChangingCall[] {
+  const { namespace, pods, nodes, groups, subnets, vpcs, acls, zones, hasCapacity, hasEc2 } = scope
+  const targets: Readonly<Record<string, readonly string[]>> = {
+    instances: nodes.map(({ instanceId }) => instanceId ?? ANY_INSTANCE),
+    nodes: nodes.map(({ name }) => name),
+    pods: pods.map((pod) => `${namespace}/${pod}`),
+    volumes: [ANY_VOLUME],
+    groups,
+    subnets,
+    vpcs,
+    acls,
+    capacity: hasCapacity ? zones : [],
+    made: [MADE_BY_THE_RUN],
+  } satisfies Record<CallTarget, readonly string[]>
+  return faultNamed(fault, hasEc2, scope.freezes).calls.map(([api, call, ...on]) => [
+    api,
+    call,
+    on.flatMap((target) => targets[target] ?? [`${namespace}/${target}`]),
+  ])
+}

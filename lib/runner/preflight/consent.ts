@@ -1,0 +1,152 @@
+import type { V1ConfigMap } from '@kubernetes/client-node'
+import { CUSTOM_FAULT } from '../../base/model/custom-fault.ts'
+import { type ExistingDatabase, POWER_CUT_WARNING } from '../../base/model/existing-database.ts'
+import { FAULT_NAMES, type FaultName, SICK_ZONE_FAULTS } from '../../base/model/scenario.ts'
+import type { Refusal } from '../../base/model/refusal.ts'
+import { CONSENT } from '../../base/model/safety-rules.ts'
+import type { TargetDescription } from '../../base/model/target.ts'
+import { shellWord } from '../../base/std/shell-word.ts'
+import { judgeLists, type ListKey, namesIn } from './consent-lists.ts'
+
+/** The permissions that the owners of a cluster give. */
+export interface Consent {
+  /**
+   * UID of the namespace kube-system. It makes a consent invalid that was copied from another
+   * cluster.
+   */
+  readonly clusterUid: string
+  /** `*`: all. */
+  readonly nodeGroups: readonly string[]
+  readonly faults: readonly FaultName[]
+  /** Namespaces whose pods may go down with those nodes; `*`: all. */
+  readonly namespaces: readonly string[]
+  /** Node groups whose local disks a fault may erase. */
+  readonly eraseDisksOf: readonly string[]
+  /** Node groups whose nodes a zone outage may freeze, if their instances must not be stopped. */
+  readonly freezeNodesOf?: readonly string[]
+  /** The running databases that may be tested, each as `NAMESPACE/NAME`. There is no `*`. */
+  readonly databases?: readonly string[]
+  /** Each object that a custom fault may patch: `no-dns:kube-system/deployment/coredns`. */
+  readonly customFaults?: readonly string[]
+}
+
+/** The ConfigMap that allows runs on a cluster, as YAML to apply. */
+export function consentManifest({
+  clusterUid,
+  nodeGroups,
+  faults,
+  namespaces,
+  databases = [],
+}: Omit<Consent, 'eraseDisksOf'>): string {
+  return `apiVersion: v1
+kind: Namespace
+metadata:
+  name: ${CONSENT.namespace}
+---
+# If you apply this, you allow zonefall to break these node groups with these faults.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: ${CONSENT.name}
+  namespace: ${CONSENT.namespace}
+data:
+  # kubectl get namespace kube-system -o jsonpath='{.metadata.uid}'
+  clusterUid: ${JSON.stringify(clusterUid)}
+  # One a line: names of EKS node groups, or of Auto Scaling groups; * means every node.
+  nodeGroups: |
+${nodeGroups.map((group) => `    ${group}`).join('\n')}
+  # One a line; * means every fault except ${SICK_ZONE_FAULTS.join(', ')}.
+  faults: |
+${faults.flatMap((fault) => (fault === CUSTOM_FAULT ? [] : `    ${fault}`)).join('\n')}
+  # One a line: namespaces whose pods may go down with these nodes; * means all. kube-system always may.
+  namespaces: |
+${namespaces.map((name) => `    ${name}`).join('\n')}
+  # One a line: namespaces whose pods may also be evicted; * means all. kube-system always may.
+  # That can't be undone: a pod loses its emptyDir, and its replacement may stay in another zone.
+  # Nodes with pods of other namespaces are away for at most 4 minutes, so they get no long outage.
+  evictions: |
+${databases.map((name) => `    # ${name.split('/')[0]}`).join('\n')}
+${databases.length === 0 ? '' : databasesEntry(databases)}`
+}
+
+function databasesEntry(databases: readonly string[]): string {
+  return `  # One a line: running databases that zonefall may take down, and write its own test data to.
+  # ${POWER_CUT_WARNING}
+  # Name only databases that may lose data, and have a backup.
+  databases: |
+${databases.map((name) => `    ${name}`).join('\n')}
+  # One a line: those whose primary zonefall may move into a zone before it takes that zone away.
+  # Each switchover stops writes for some seconds. The primary is not moved back.
+  switchover: |
+${databases.map((name) => `    ${name}`).join('\n')}
+  # A run is refused if a fault could destroy more than recent writes, for example all data of a
+  # server without persistence. zonefall plan names each such loss. To accept one, add a line here.
+  acceptedLosses: |
+    # ${databases[0]}:no-persistence
+`
+}
+
+/** The command that writes the consent and the roles for a run like this one. */
+export function initCommand(
+  { context, kind }: Pick<TargetDescription, 'context' | 'kind'>,
+  [existing]: readonly Pick<ExistingDatabase, 'name'>[],
+): string {
+  const words = [
+    ...(kind === 'kubeconfig' ? ['--target', kind] : []),
+    ...(existing ? ['--existing', existing.name] : []),
+  ]
+  return `npx zonefall init --context ${[context, ...words].map(shellWord).join(' ')}`
+}
+
+/**
+ * Reads the ConfigMap, or explains why it allows nothing.
+ *
+ * @param init the command that would write it
+ */
+export function readConsent(
+  found: V1ConfigMap | undefined,
+  clusterUid: string,
+  context: string,
+  init = `npx zonefall init --context ${context}`,
+): Consent | Refusal {
+  const apply = `${init} writes the consent. An administrator applies it: kubectl --context ADMIN_CONTEXT apply -f zonefall-consent.yaml`
+  const refuse = (text: string): Refusal => ({ check: 'consent', text, todo: apply })
+  if (!found) {
+    return refuse(
+      `The cluster of context ${context} has not consented: there is no ConfigMap ${CONSENT.name} in its namespace ${CONSENT.namespace}.`,
+    )
+  }
+  const { data = {} } = found
+  const uid = data['clusterUid']?.trim() ?? ''
+  if (uid !== clusterUid) {
+    return refuse(
+      `The consent in the cluster of context ${context} is for another cluster: it names ${uid || 'none'}, and this one is ${clusterUid}.`,
+    )
+  }
+  const invalid = judgeLists(data)
+  if (invalid) return invalid
+  const words = (key: ListKey): string[] => namesIn(data, key)
+  const named = words('faults')
+  const nodeGroups = words('nodeGroups')
+  if (nodeGroups.length === 0) return refuse('The consent names no node group.')
+  return {
+    clusterUid: uid,
+    nodeGroups,
+    faults: FAULT_NAMES.filter((fault) => allows(named, fault)),
+    namespaces: words('namespaces'),
+    eraseDisksOf: words('eraseDisksOf'),
+    ...(data['databases'] === undefined ? {} : { databases: words('databases') }),
+    ...(data['customFaults'] === undefined ? {} : { customFaults: words('customFaults') }),
+    ...(data['freezeNodesOf'] === undefined ? {} : { freezeNodesOf: words('freezeNodesOf') }),
+  }
+}
+
+/** Owners wrote `*` before the faults of a sick zone existed, so it can't stand for those. */
+function allows(named: readonly string[], fault: FaultName): boolean {
+  if (fault === CUSTOM_FAULT) return false
+  return named.includes(fault) || (named.includes('*') && !SICK_ZONE_FAULTS.includes(fault))
+}
+
+export function isRefusal(answer: Consent | Refusal): answer is Refusal {
+  return 'todo' in answer
+}

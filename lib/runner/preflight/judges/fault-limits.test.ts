@@ -1,0 +1,100 @@
+import type { V1Node } from '@kubernetes/client-node'
+import { expect, test } from 'vitest'
+import { FAULT_NAMES } from '../../../base/model/scenario.ts'
+import type { Capability } from '../../../base/model/target.ts'
+import { firstSentence } from '../../../base/std/text.ts'
+import { unmetNeeds } from '../../project/unmet-needs.ts'
+import { type FaultLimits, faultLimits, type LimitFacts } from './fault-limits.ts'
+import { targetLike } from '../testing/target-like.ts'
+
+const nodeOf = (id: string, labels: Record<string, string>): V1Node => ({
+  metadata: { name: id, labels },
+  spec: { providerID: `aws:///us-east-1a/${id}` },
+})
+const managed = nodeOf('i-1', { 'eks.amazonaws.com/nodegroup': 'db' })
+const pooled = nodeOf('i-2', { 'karpenter.sh/nodepool': 'db' })
+const instance = { id: 'i-1', ownerId: '1', tags: {} }
+const spot = { instances: [{ ...instance, isSpot: true }] }
+const unaddressed = { instances: [{ ...instance, losesAddressAtStop: true }] }
+const disks = { instances: [{ ...instance, hasInstanceStore: true }] }
+const repair = (nodegroupName: string, minRepairWaitTimeMins: number): Partial<LimitFacts> => {
+  const nodeRepairConfig = { enabled: true, nodeRepairConfigOverrides: [{ minRepairWaitTimeMins }] }
+  return { nodeGroups: [{ nodegroupName, nodeRepairConfig }] }
+}
+
+const limits = (facts: Partial<LimitFacts>): Promise<FaultLimits> =>
+  faultLimits(FAULT_NAMES, {
+    nodes: [managed],
+    instances: [instance],
+    nodeGroups: [],
+    consent: {},
+    sharedSubnet: undefined,
+    whyNoRootPods: () => Promise.resolve(undefined),
+    ...facts,
+  })
+
+const STOPS = ['stop-instance', 'power-cut', 'out-of-service', 'zone-outage', 'two-zone-outage']
+
+test.for<[string, Partial<LimitFacts>, string[]]>([
+  ['ordinary nodes', {}, []],
+  ['Spot', spot, STOPS],
+  ['Spot out of scope', { instances: [{ ...instance, id: 'i-9', isSpot: true }] }, []],
+  ['a public address that a stop takes away', unaddressed, STOPS],
+  ['local disks', disks, [...STOPS, 'terminate-instance']],
+  ['local disks that may be erased', { ...disks, consent: { eraseDisksOf: ['db'] } }, []],
+  ['Karpenter', { nodes: [managed, pooled] }, [...STOPS, 'terminate-instance', 'reboot-instance']],
+  ['a shared subnet', { sharedSubnet: 'it is shared' }, ['zone-partition']],
+  [
+    'a ban on privileged pods',
+    { whyNoRootPods: async () => 'no root' },
+    ['zone-packet-loss', 'zone-link-cut'],
+  ],
+  ['late repair', repair('db', 30), []],
+  ['early repair out of scope', repair('web', 10), []],
+  ['early repair', repair('db', 10), [...STOPS, 'reboot-instance', 'zone-partition']],
+])('faults that are ruled out by %s', async ([, facts, faults]) => {
+  const { impossible = {}, freezesBecause } = await limits(facts)
+  expect(Object.keys(impossible).toSorted()).toEqual(faults.toSorted())
+  expect(freezesBecause).toBeUndefined()
+})
+
+const consent = { freezeNodesOf: ['db'] }
+
+test.for<[string, Partial<LimitFacts>, RegExp]>([
+  ['the consent is from before freezes', { consent: {} }, /"freezeNodesOf" .* not name db$/],
+  ['it names only a group like the pool', { nodes: [managed, pooled] }, /not name karpenter\/db$/],
+  ['pods may not be privileged', { whyNoRootPods: async () => 'no root' }, /because no root$/],
+  ['the nodes would be repaired', repair('db', 10), /because node auto-repair/],
+])('no freeze if %s', async ([, facts, why]) => {
+  const { impossible, freezesBecause } = await limits({ ...spot, consent, ...facts })
+  expect([impossible?.['zone-outage'], freezesBecause]).toEqual([
+    expect.stringMatching(why),
+    undefined,
+  ])
+})
+
+test('a freeze replaces the outage, except in scenarios that need EC2', async () => {
+  const found = await limits({ ...spot, consent })
+  const target = targetLike({ capabilities: ['outage', 'ec2'], ...found })
+  const unmet = (...capabilities: Capability[]): string[] => {
+    const options = { tags: [], faults: ['zone-outage'], needs: { capabilities } } as const
+    return unmetNeeds({ id: 'a/b/c', file: 'f', title: 't', options }, target)
+  }
+  expect(unmet('outage')).toEqual([])
+  expect(unmet('outage', 'ec2')).toEqual([
+    "a real power cut (EC2 can't stop the Spot instances of db)",
+  ])
+})
+
+test('nodes that would lose their public addresses are frozen, if the consent allows it', async () => {
+  const { impossible, freezesBecause } = await limits({ ...unaddressed, consent })
+  expect(impossible).not.toHaveProperty('zone-outage')
+  expect(freezesBecause).toMatch(/^a stopped node of db would lose its public address/)
+})
+
+test('an answer that quotes only the first sentence still says how to allow a freeze', async () => {
+  const { impossible } = await limits({ nodes: [managed, pooled] })
+  expect(firstSentence(`needs the fault zone-outage (${impossible?.['zone-outage']})`)).toContain(
+    '"freezeNodesOf" in the consent does not name db, karpenter/db)',
+  )
+})

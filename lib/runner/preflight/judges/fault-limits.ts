@@ -1,0 +1,161 @@
+import type { Nodegroup } from '@aws-sdk/client-eks'
+import type { V1Node } from '@kubernetes/client-node'
+import type { AnyFault } from '../../../faults/fault.ts'
+import { faultNamed } from '../../../faults/index.ts'
+import { nodePoolOf } from '../../../cluster/kube/autoscalers.ts'
+import { instanceIdOf } from '../../../cluster/kube/node-state.ts'
+import type { FaultName } from '../../../base/model/scenario.ts'
+import type { TargetDescription } from '../../../base/model/target.ts'
+import { ownFile } from '../../../base/std/installation.ts'
+import type { Consent } from '../consent.ts'
+import type { InstanceFact } from '../../../cluster/targets/read-instances.ts'
+import { groupsOf } from '../../../cluster/targets/scope.ts'
+
+/** The faults that the nodes in scope rule out, and whether a freeze replaces the power cut. */
+export type FaultLimits = Pick<TargetDescription, 'impossible' | 'freezesBecause'>
+
+/** Facts about the nodes in scope of an EKS cluster. */
+export interface LimitFacts {
+  readonly nodes: readonly V1Node[]
+  readonly instances: readonly InstanceFact[]
+  readonly nodeGroups: readonly Nodegroup[]
+  readonly consent: Partial<Pick<Consent, 'eraseDisksOf' | 'freezeNodesOf'>>
+  /** Why their subnets must not be cut off. */
+  readonly sharedSubnet: string | undefined
+  /** Asks why the run can't have privileged pods. */
+  readonly whyNoRootPods: () => Promise<string | undefined>
+}
+
+interface Obstacle {
+  readonly rulesOut: (fault: AnyFault) => boolean
+  readonly isOn: (node: V1Node) => boolean
+  readonly why: (groups: string) => string
+}
+
+/** The default wait of node auto-repair for a node that is not Ready. A freeze ends before it. */
+export const REPAIR_MINUTES = 30
+
+/** Finds the faults that would not work on these nodes, or could not be undone. */
+export async function faultLimits(
+  faults: readonly FaultName[],
+  facts: LimitFacts,
+): Promise<FaultLimits> {
+  const impossible: Record<string, string> = {}
+  let freezesBecause: string | undefined
+  for (const name of faults) {
+    const fault = faultNamed(name)
+    const why =
+      whyNot(fault, facts) ?? (fault.needsRootPods ? await facts.whyNoRootPods() : undefined)
+    if (why === undefined) continue
+    const noFreeze = name === 'zone-outage' ? await whyNoFreeze(facts) : why
+    if (noFreeze === undefined) freezesBecause = why
+    else
+      impossible[name] =
+        noFreeze === why ? why : `${why}, and a freeze is ruled out because ${noFreeze}`
+  }
+  return {
+    ...(Object.keys(impossible).length === 0 ? {} : { impossible }),
+    ...(freezesBecause === undefined ? {} : { freezesBecause }),
+  }
+}
+
+/** The limits for people; one sentence for each reason. */
+export function limitsInWords({ impossible = {}, freezesBecause }: FaultLimits): string[] {
+  const byReason = Map.groupBy(Object.keys(impossible), (fault) => impossible[fault])
+  return [
+    ...[...byReason].map(([why, all]) => `Scenarios with ${all.join(', ')} are skipped: ${why}.`),
+    ...(freezesBecause === undefined
+      ? []
+      : [`A zone outage is a freeze, not a power cut: ${freezesBecause}.`]),
+  ]
+}
+
+function whyNot(fault: AnyFault, facts: LimitFacts): string | undefined {
+  for (const { rulesOut, isOn, why } of obstaclesOf(facts)) {
+    const nodes = facts.nodes.filter(isOn)
+    if (nodes.length > 0 && rulesOut(fault)) return why(groupNames(nodes, facts))
+  }
+  return fault.needs.includes('nacl') ? facts.sharedSubnet : undefined
+}
+
+async function whyNoFreeze(facts: LimitFacts): Promise<string | undefined> {
+  const unsafe = whyNot(faultNamed('zone-outage', false), facts)
+  if (unsafe !== undefined) return unsafe
+  const { freezeNodesOf: allowed = [] } = facts.consent
+  const others = facts.nodes.filter((node) => !isInGroups(node, allowed, facts))
+  return others.length === 0 || allowed.includes('*')
+    ? facts.whyNoRootPods()
+    : `"freezeNodesOf" in the consent does not name ${groupNames(others, facts)}`
+}
+
+function obstaclesOf(facts: LimitFacts): Obstacle[] {
+  const { instances, nodeGroups, consent } = facts
+  const instanceOf = (node: V1Node): InstanceFact | undefined =>
+    instances.find(({ id }) => id === instanceIdOf(node))
+  const early = nodeGroups.filter(repairsEarly).flatMap(({ nodegroupName }) => nodegroupName ?? [])
+  return [
+    {
+      // It reacts to the stop itself, and to a status check of EC2 that fails for two minutes.
+      rulesOut: (fault) => stops(fault) || calls(fault, 'RebootInstances', 'TerminateInstances'),
+      isOn: (node) => nodePoolOf(node) !== undefined,
+      why: (groups) => `Karpenter replaces an instance of ${groups} that goes down`,
+    },
+    {
+      rulesOut: stops,
+      isOn: (node) => instanceOf(node)?.isSpot === true,
+      why: (groups) => `EC2 can't stop the Spot instances of ${groups}`,
+    },
+    {
+      rulesOut: stops,
+      isOn: (node) => instanceOf(node)?.losesAddressAtStop === true,
+      why: (groups) =>
+        `a stopped node of ${groups} would lose its public address for good, as ${ownFile('docs/eks.md')} explains`,
+    },
+    {
+      rulesOut: (fault) => stops(fault) || calls(fault, 'TerminateInstances'),
+      isOn: (node) =>
+        instanceOf(node)?.hasInstanceStore === true &&
+        !isInGroups(node, consent.eraseDisksOf ?? [], facts),
+      why: (groups) =>
+        `EC2 would erase the local disks of ${groups}, which "eraseDisksOf" in the consent does not name`,
+    },
+    {
+      rulesOut: (fault) => fault.closesNodesBy === 'taint' && !calls(fault, 'TerminateInstances'),
+      isOn: (node) => isInGroups(node, early, facts),
+      why: (groups) =>
+        `node auto-repair replaces a lost node of ${groups} in less than ${REPAIR_MINUTES} minutes`,
+    },
+  ]
+}
+
+function calls(fault: AnyFault, ...names: readonly string[]): boolean {
+  return fault.calls.some(([, call, on]) => names.includes(call) && on === 'instances')
+}
+
+/** Whether a fault stops an instance, or needs a stopped one. */
+function stops(fault: AnyFault): boolean {
+  return calls(fault, 'StopInstances') || fault.name === 'out-of-service'
+}
+
+function repairsEarly({ nodeRepairConfig }: Nodegroup): boolean {
+  const { enabled = false, nodeRepairConfigOverrides: overrides = [] } = nodeRepairConfig ?? {}
+  return (
+    enabled &&
+    overrides.some(
+      ({ nodeMonitoringCondition, repairAction, minRepairWaitTimeMins = REPAIR_MINUTES }) =>
+        // No fault touches GPUs.
+        nodeMonitoringCondition !== 'AcceleratedHardwareReady' &&
+        repairAction !== 'NoAction' &&
+        minRepairWaitTimeMins < REPAIR_MINUTES,
+    )
+  )
+}
+
+function isInGroups(node: V1Node, groups: readonly string[], { instances }: LimitFacts): boolean {
+  return groupsOf(node, instances).some((group) => groups.includes(group))
+}
+
+function groupNames(nodes: readonly V1Node[], { instances }: LimitFacts): string {
+  const names = nodes.map((node) => groupsOf(node, instances)[0] ?? 'nodes without a group')
+  return [...new Set(names)].join(', ')
+}

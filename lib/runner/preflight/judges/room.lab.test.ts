@@ -1,0 +1,117 @@
+import { mkdtemp, rm, writeFile } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { PatchStrategy, setHeaderOptions } from '@kubernetes/client-node'
+import { afterAll, beforeAll, expect, test } from 'vitest'
+import {
+  startThreeZoneApiServer,
+  type TestApiServer,
+} from '../../../cluster/kube/testing/api-server.ts'
+import { judgeRoom } from './room.ts'
+import { Supervision } from '../../../../test/benches/supervision.ts'
+
+const MERGE_PATCH = setHeaderOptions('Content-Type', PatchStrategy.MergePatch)
+const scenarios = [{ id: 'demo/good/a' }]
+const TOO_LARGE =
+  'demo: ring-0 asks for 5 GiB of memory, and the roomiest node that may take it has 4 GiB.'
+
+let api: TestApiServer
+let dir = ''
+
+beforeAll(async () => {
+  dir = await mkdtemp(join(tmpdir(), 'zonefall-room-'))
+  api = await startThreeZoneApiServer()
+  const has = { cpu: '2', memory: '4Gi', pods: '17' }
+  for (const name of ['node-a', 'node-b', 'node-c']) {
+    await api.cluster.core.patchNode({ name, body: { spec: { taints: null } } }, MERGE_PATCH)
+    const body = { status: { capacity: has, allocatable: has } }
+    await api.cluster.core.patchNodeStatus({ name, body }, MERGE_PATCH)
+  }
+})
+
+afterAll(async () => {
+  await api[Symbol.asyncDispose]()
+  await rm(dir, { recursive: true })
+})
+
+/** Writes the manifests of a ring of three pods that each request this much memory. */
+async function ring(memory: string): Promise<{ demo: string }> {
+  const demo = join(dir, `${memory}.yaml`)
+  const containers = [{ name: 'db', image: 'db', resources: { limits: { memory } } }]
+  const labels = { app: 'ring' }
+  const template = { metadata: { labels }, spec: { containers } }
+  const spec = { replicas: 3, serviceName: 'ring', selector: { matchLabels: labels }, template }
+  const set = { apiVersion: 'apps/v1', kind: 'StatefulSet', metadata: { name: 'ring' }, spec }
+  await writeFile(demo, JSON.stringify(set))
+  return { demo }
+}
+
+test('a ring with room goes unmentioned, one that has to wait for some is named', async () => {
+  const { cluster } = api
+  expect(await judgeRoom(cluster, { scenarios, manifests: await ring('3Gi') })).toEqual([])
+
+  await cluster.core.patchNode(
+    { name: 'node-b', body: { spec: { unschedulable: true } } },
+    MERGE_PATCH,
+  )
+  expect(await judgeRoom(cluster, { scenarios, manifests: await ring('3Gi') })).toEqual([
+    'demo: ring-2 asks for 3 GiB of memory, and the roomiest node that may take it has 1 GiB free.',
+  ])
+  await cluster.core.patchNode(
+    { name: 'node-b', body: { spec: { unschedulable: null } } },
+    MERGE_PATCH,
+  )
+})
+
+test('only nodes in scope have room, also for the pods of an operator', async () => {
+  const key = 'eks.amazonaws.com/nodegroup'
+  for (const name of ['node-a', 'node-b']) {
+    await api.cluster.core.patchNode(
+      { name, body: { metadata: { labels: { [key]: 'chaos' } } } },
+      MERGE_PATCH,
+    )
+  }
+  const cluster = {
+    apiVersion: 'postgresql.cnpg.io/v1',
+    kind: 'Cluster',
+    metadata: { name: 'ring' },
+    spec: { instances: 3, resources: { limits: { memory: '3Gi' } } },
+  }
+  const operated = join(dir, 'cluster.yaml')
+  await writeFile(operated, JSON.stringify(cluster))
+  const label = { key, values: ['chaos'] }
+  const scope = { nodeGroups: ['chaos'], maxBlastRadius: 10, label }
+  for (const manifests of [await ring('3Gi'), { demo: operated }]) {
+    expect(await judgeRoom(api.cluster, { scenarios, manifests })).toEqual([])
+    expect(await judgeRoom(api.cluster, { scenarios, manifests }, scope)).toEqual([
+      expect.stringMatching(/^demo: ring-\d asks for 3 GiB of memory, .* has 1 GiB free\.$/),
+    ])
+  }
+})
+
+test('a run whose pods are larger than every node is refused before anything is made', async () => {
+  await using supervision = await Supervision.open(api, 'demo')
+  const run = supervision.start(['demo/good'], { manifests: await ring('5Gi') })
+  await run.ended
+  expect(run.output()).toContain(`PreflightError: ${TOO_LARGE}`)
+  expect(await supervision.hasNamespace()).toBe(false)
+})
+
+test('where an autoscaler may make a larger node, it is only told', async () => {
+  const labels = { app: 'karpenter' }
+  const containers = [{ name: 'c', image: 'public.ecr.aws/karpenter/controller:1.8.1' }]
+  const spec = {
+    selector: { matchLabels: labels },
+    template: { metadata: { labels }, spec: { containers } },
+  }
+  const name = 'karpenter'
+  const namespace = 'default'
+  await api.cluster.apps.createNamespacedDeployment({
+    namespace,
+    body: { metadata: { name }, spec },
+  })
+  expect(await judgeRoom(api.cluster, { scenarios, manifests: await ring('5Gi') })).toEqual([
+    `${TOO_LARGE} This affects 3 pods in total.`,
+  ])
+  await api.cluster.apps.deleteNamespacedDeployment({ namespace, name })
+})

@@ -1,0 +1,52 @@
+import { faultsOf, preflightOptions, runningOn } from './for-run.ts'
+import { narrowToScope } from './narrow-to-scope.ts'
+import type { OutageOptions } from './outage/judge-outages.ts'
+import { type Inspection, inspectLab, inspectTarget } from './preflight.ts'
+import type { RunOptions } from '../run/records.ts'
+import { customFaultsOf } from '../../base/model/custom-fault.ts'
+import type { ScenarioInfo } from '../../base/model/scenario.ts'
+import type { TargetDescription } from '../../base/model/target.ts'
+import { findRunningLab } from '../../cluster/targets/running-lab.ts'
+import type { StartedTarget, Target } from '../../cluster/targets/target.ts'
+
+/**
+ * Describes a target as a run would find it: its zones, the nodes that the run may touch, and the
+ * target's capabilities. Reads only. Undefined for a lab that is not up, because it is not booted
+ * for this.
+ *
+ * @throws PreflightError if it can't be reached
+ */
+export async function lookAtTarget(target: Target): Promise<TargetDescription | undefined> {
+  const started = await reach(target)
+  return started && target.rules ? narrowToScope(started, target.rules) : started?.description
+}
+
+/** Does the same with the checks of a run of these scenarios, and returns their results too. */
+export async function previewRun(
+  target: Target,
+  selected: readonly ScenarioInfo[],
+  options: Pick<RunOptions, 'manifests' | 'timeLimitMs' | 'existing'> & OutageOptions,
+): Promise<Inspection | undefined> {
+  const started = await reach(target)
+  const { rules } = target
+  if (!started) return undefined
+  if (!rules) {
+    const existing = Object.values(options.existing ?? {})
+    const { description } = started
+    const custom = customFaultsOf(runningOn(selected, description))
+    return inspectLab(description, existing, faultsOf(selected, description), custom, options)
+  }
+  const found = await inspectTarget(started, preflightOptions(selected, started, options, rules))
+  const { description } = found
+  if (description.scope) return found
+  return { ...found, description: await narrowToScope({ ...started, description }, rules) }
+}
+
+async function reach(target: Target): Promise<StartedTarget | undefined> {
+  if (target.kind === 'lab' && !(await findRunningLab())) return undefined
+  const { signal } = new AbortController()
+  const started = await target.start({ onStep: () => undefined, signal })
+  // This started nothing: the lab was up already, and other targets are only reached.
+  await started.stop()
+  return started
+}

@@ -1,0 +1,78 @@
+import type { ManifestObject } from '../../../cluster/manifests/manifest-object.ts'
+import {
+  groupKindOf,
+  listAt,
+  recordAt,
+  textAt,
+} from '../../../cluster/manifests/repository/fields.ts'
+import { isSops } from '../../../cluster/manifests/read/encrypted.ts'
+
+/** A Secret whose values are not in the manifests, or are encrypted there. */
+export interface HiddenSecret {
+  /** Such as `the ExternalSecret orders-login`. */
+  readonly title: string
+  readonly name: string
+  readonly type: string | undefined
+  /** The known keys. A value is the readable text, which may have `{{ .key }}` for hidden parts. */
+  readonly keys: ReadonlyMap<string, string | undefined>
+}
+
+const isEncrypted = (value: unknown): boolean => String(value).startsWith('ENC[')
+
+/** Undefined for any other object. */
+export function hiddenSecretOf({ object }: ManifestObject): HiddenSecret | undefined {
+  const { name } = object.metadata
+  const hidden = (path: string): (readonly [string, undefined])[] =>
+    Object.keys(recordAt(object, path)).map((key) => [key, undefined])
+  const texts = (path: string): (readonly [string, string | undefined])[] =>
+    Object.entries(recordAt(object, path)).map(([key, value]) => [
+      key,
+      isEncrypted(value) ? undefined : String(value),
+    ])
+  switch (groupKindOf(object)) {
+    case 'Secret.': {
+      if (!isSops(object)) return undefined
+      const type = textAt(object, 'type')
+      const decoded = texts('data').map(
+        ([key, value]) => [key, value && Buffer.from(value, 'base64').toString()] as const,
+      )
+      const keys = new Map([...decoded, ...texts('stringData')])
+      return {
+        title: `the SOPS Secret ${name}`,
+        name,
+        type: isEncrypted(type) ? undefined : type,
+        keys,
+      }
+    }
+    case 'SealedSecret.bitnami.com': {
+      const keys = new Map([...hidden('spec.encryptedData'), ...texts('spec.template.data')])
+      return {
+        title: `the SealedSecret ${name}`,
+        name,
+        type: textAt(object, 'spec.template.type'),
+        keys,
+      }
+    }
+    case 'ExternalSecret.external-secrets.io': {
+      const made = texts('spec.target.template.data')
+      const isMerged =
+        made.length === 0 || textAt(object, 'spec.target.template.mergePolicy') === 'Merge'
+      const fetched = listAt(object, 'spec.data').map(
+        (one) => [textAt(one, 'secretKey') ?? '', undefined] as const,
+      )
+      return {
+        title: `the ExternalSecret ${name}`,
+        name: textAt(object, 'spec.target.name') ?? name,
+        type: textAt(object, 'spec.target.template.type'),
+        keys: new Map([...(isMerged ? fetched : []), ...made]),
+      }
+    }
+    default:
+      return undefined
+  }
+}
+
+/** The stores and generators from which ExternalSecrets get their values. */
+export function isSecretStore({ object }: ManifestObject): boolean {
+  return groupKindOf(object).endsWith('.external-secrets.io') && object.kind !== 'ExternalSecret'
+}

@@ -1,0 +1,152 @@
+import type { ForeignOperator } from '../../../discovery/recognition/operators.ts'
+import type { ManifestObject } from '../../../cluster/manifests/manifest-object.ts'
+import { operatorKindOf, operatorOfGroup } from '../../../cluster/manifests/operator-objects.ts'
+import { isRecord } from '../../../cluster/manifests/without-nulls.ts'
+import type { DatabaseAccess } from '../../../base/model/database-access.ts'
+
+/** An object that must exist before a database is deployed. */
+export interface NeededObject {
+  readonly kind: NeededKind
+  readonly name: string
+  /** The keys that a Secret or a ConfigMap must contain. */
+  readonly keys: readonly string[]
+  /** Pods start without it. It is copied if it exists. */
+  readonly isOptional?: true
+}
+
+export type NeededKind =
+  | 'Secret'
+  | 'ConfigMap'
+  | 'ServiceAccount'
+  | 'PriorityClass'
+  | 'RuntimeClass'
+
+/** Fields that contain a reference with a name, and the kind that each refers to. */
+const REFERENCES: Readonly<Record<string, NeededKind>> = {
+  secretKeyRef: 'Secret',
+  secretRef: 'Secret',
+  secret: 'Secret',
+  configMapKeyRef: 'ConfigMap',
+  configMapRef: 'ConfigMap',
+  configMap: 'ConfigMap',
+}
+
+/** Fields of a pod's spec whose value is itself a name. */
+const NAMES: Readonly<Record<string, NeededKind>> = {
+  serviceAccountName: 'ServiceAccount',
+  // The older name of `serviceAccountName`. The API server fills in the other one.
+  serviceAccount: 'ServiceAccount',
+  priorityClassName: 'PriorityClass',
+  runtimeClassName: 'RuntimeClass',
+}
+
+/** Objects that Kubernetes puts into each cluster or namespace. */
+const EVERYWHERE = [
+  'ServiceAccount/default',
+  'ConfigMap/kube-root-ca.crt',
+  'PriorityClass/system-cluster-critical',
+  'PriorityClass/system-node-critical',
+]
+
+type Need = (
+  kind: NeededKind,
+  name: string,
+  keys: readonly (string | undefined)[],
+  isOptional?: boolean,
+) => void
+
+/**
+ * The objects that a database's pods refer to, and the Secrets with its clients' logins. Left out
+ * are objects that its manifests contain, and optional references.
+ *
+ * @param operator that of the manifests. It may make any of the objects
+ */
+export function neededObjects(
+  objects: readonly ManifestObject[],
+  { credentials, tls, application }: DatabaseAccess = {},
+  operator?: ForeignOperator,
+): NeededObject[] {
+  const found = new Map<string, Omit<NeededObject, 'keys' | 'isOptional'> & Demands>()
+  const need: Need = (kind, name, keys, isOptional = false) => {
+    const id = `${kind}/${name}`
+    const known = found.get(id) ?? { kind, name, keys: new Set<string>(), isOptional }
+    for (const key of keys) if (key !== undefined) known.keys.add(key)
+    found.set(id, { ...known, isOptional: known.isOptional && isOptional })
+  }
+  if (credentials) {
+    const { secret, username, usernameKey, passwordKey } = credentials
+    need('Secret', secret, [username === undefined ? usernameKey : undefined, passwordKey])
+    need('Secret', secret, [credentials.helperPasswordKey])
+  }
+  for (const one of [tls, application?.tls]) {
+    if (one) need('Secret', one.secret, [one.caKey, one.certKey, one.keyKey])
+  }
+  for (const { secret, key } of Object.values(application?.headers ?? {})) {
+    need('Secret', secret, [key])
+  }
+  for (const { object } of objects) {
+    collectReferences(object, need)
+    const references = operatorOfGroup(object.apiVersion)?.references?.(object) ?? []
+    for (const { kind, name, isOptional } of references) need(kind, name, [], isOptional)
+  }
+  const brought = new Set([
+    ...EVERYWHERE,
+    ...objects.flatMap(({ object }) => operatorKindOf(object).makes?.(object) ?? []),
+    ...objects.map(({ object }) => `${object.kind}/${object.metadata.name}`),
+  ])
+  return [...found]
+    .filter(([id]) => !brought.has(id))
+    .map(([, { kind, name, keys, isOptional }]) => ({
+      kind,
+      name,
+      keys: [...keys],
+      ...(isOptional || operator ? { isOptional: true } : {}),
+    }))
+}
+
+interface Demands {
+  readonly keys: Set<string>
+  readonly isOptional: boolean
+}
+
+/**
+ * Finds the references in a pod's spec. Single variables, `envFrom` and volumes name Secrets and
+ * ConfigMaps. Fields of the spec itself name the other objects.
+ */
+function collectReferences(value: unknown, need: Need): void {
+  if (Array.isArray(value)) {
+    for (const item of value) collectReferences(item, need)
+    return
+  }
+  if (!isRecord(value)) return
+  if (Array.isArray(value['containers'])) collectNames(value, need)
+  for (const [field, inner] of Object.entries(value)) {
+    const kind = REFERENCES[field]
+    if (!isRecord(inner) || kind === undefined) continue
+    const { optional, name, secretName, key, items } = inner
+    const named = secretName ?? name
+    if (typeof named === 'string' && optional !== true) {
+      const keys = Array.isArray(items)
+        ? items.map((item: unknown) => (isRecord(item) ? item['key'] : undefined))
+        : [key]
+      need(
+        kind,
+        named,
+        keys.map((one) => (typeof one === 'string' ? one : undefined)),
+      )
+    }
+  }
+  for (const inner of Object.values(value)) collectReferences(inner, need)
+}
+
+function collectNames(spec: Readonly<Record<string, unknown>>, need: Need): void {
+  for (const [field, kind] of Object.entries(NAMES)) {
+    const name = spec[field]
+    if (typeof name === 'string' && name !== '') need(kind, name, [])
+  }
+  const pulls: unknown = spec['imagePullSecrets']
+  for (const pull of Array.isArray(pulls) ? pulls : []) {
+    // The Secret may be unnecessary: a node may have the image, or its own login.
+    if (isRecord(pull) && typeof pull['name'] === 'string') need('Secret', pull['name'], [], true)
+  }
+}

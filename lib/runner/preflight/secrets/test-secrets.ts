@@ -1,0 +1,170 @@
+import { hash } from 'node:crypto'
+import type { Adapted } from '../../../cluster/manifests/adapt/for-test.ts'
+import type { ManifestObject } from '../../../cluster/manifests/manifest-object.ts'
+import { addSecretsOf } from '../../../cluster/manifests/read/secret-values.ts'
+import { listAt, textAt } from '../../../cluster/manifests/repository/fields.ts'
+import { operatorKindOf } from '../../../cluster/manifests/operator-objects.ts'
+import type { DatabaseAccess } from '../../../base/model/database-access.ts'
+import type { TargetDescription } from '../../../base/model/target.ts'
+import { listOf } from '../../../base/std/list-of.ts'
+import { type HiddenSecret, hiddenSecretOf, isSecretStore } from './hidden-secrets.ts'
+import { neededObjects } from './needed-secrets.ts'
+
+export interface WithTestSecrets extends Adapted {
+  /** The names of the Secrets that were made. */
+  readonly made: readonly string[]
+  /** A sentence for each value that the database needs and that can't be made up. */
+  readonly problems: readonly string[]
+}
+
+/**
+ * The lab can neither decrypt a Secret nor reach a store. So there, a Secret with a test password
+ * stands in for each SOPS Secret, SealedSecret and ExternalSecret. A run has one password, because
+ * two Secrets may have to agree.
+ */
+export function withTestSecrets(
+  given: readonly ManifestObject[],
+  { kind }: Pick<TargetDescription, 'kind'>,
+  {
+    runId = '',
+    access,
+  }: { readonly runId?: string; readonly access?: DatabaseAccess | undefined } = {},
+): WithTestSecrets {
+  const hidden =
+    kind === 'lab'
+      ? given.flatMap((one) => {
+          const secret = hiddenSecretOf(one)
+          return secret ? { one, secret } : []
+        })
+      : []
+  if (hidden.length === 0) return { objects: given, changes: [], made: [], problems: [] }
+  const stores = given.filter(isSecretStore)
+  const others = given.filter((one) => !isSecretStore(one) && !hiddenSecretOf(one))
+  const needs = neededObjects(others, access).filter((one) => one.kind === 'Secret')
+  const password = `Zf${hash('sha256', `test password ${runId}`).slice(0, 22)}`
+  const all = hidden
+    // The user may have added a plain Secret for the test.
+    .filter(
+      ({ secret }) =>
+        !others.some(
+          ({ object }) => object.kind === 'Secret' && object.metadata.name === secret.name,
+        ),
+    )
+    .map(({ one, secret }) => {
+      const need = needs.find(({ name }) => name === secret.name)
+      return {
+        one,
+        secret,
+        ...fill(secret, need?.keys ?? [], others, password),
+        isNeeded: need !== undefined && !need.isOptional,
+      }
+    })
+  const secrets = all.map(({ one, secret: { name, type }, values, missing }): ManifestObject => {
+    const { namespace, labels = {} } = one.object.metadata
+    const readable = Object.entries(labels).filter(([, value]) => !value.startsWith('ENC['))
+    const metadata = {
+      name,
+      ...(namespace !== undefined && { namespace }),
+      labels: Object.fromEntries(readable),
+    }
+    // The API server checks that a Secret has the keys of its type.
+    const typed = type !== undefined &&
+      missing.length === 0 &&
+      Object.keys(values).length > 0 && { type }
+    const object = { apiVersion: 'v1', kind: 'Secret', metadata, ...typed, stringData: values }
+    addSecretsOf(object)
+    return { object, origin: one.origin }
+  })
+  const changes = all.map(({ secret, values, missing }) => {
+    const [keys, lacks] = [
+      Object.keys(values),
+      missing.length > 0 ? ` It lacks ${listOf(missing)}.` : '',
+    ]
+    const what =
+      keys.length > 0
+        ? `a Secret with a test password (keys: ${keys.join(', ')})`
+        : 'an empty Secret'
+    return `The lab can't read ${secret.title}, so the run makes ${what}.${lacks}`
+  })
+  if (stores.length > 0)
+    changes.push(
+      `Left out, because the lab reaches no store of secrets: ${stores.map(({ object }) => `${object.kind} ${object.metadata.name}`).join(', ')}.`,
+    )
+  const problems = all.flatMap(({ one, secret, values, missing, asked, isNeeded }) => {
+    const lacking =
+      Object.keys(values).length === 0 ? missing : missing.filter((key) => asked.includes(key))
+    if (!isNeeded || (lacking.length === 0 && Object.keys(values).length > 0)) return []
+    const why =
+      lacking.length > 0
+        ? `A test password can't stand in for ${listOf(lacking)}.`
+        : "The manifests don't show its keys."
+    return `${one.origin}: the database needs ${secret.title}, which the lab can't read. ${why}`
+  })
+  return {
+    objects: [...secrets, ...others],
+    changes,
+    made: all.map(({ secret }) => secret.name),
+    problems,
+  }
+}
+
+/** The values of a Secret, the keys that got none, and the keys that the manifests ask for. */
+function fill(
+  secret: HiddenSecret,
+  wanted: readonly string[],
+  objects: readonly ManifestObject[],
+  password: string,
+): { values: Record<string, string>; missing: string[]; asked: readonly string[] } {
+  const [role] = objects.flatMap(
+    ({ object }) => operatorKindOf(object).accountIn?.(object, secret.name) ?? [],
+  )
+  const asked = role === undefined ? wanted : [...wanted, 'username', 'password']
+  const variables = variablesFrom(secret.name, objects)
+  const madeUp = (key: string): string | undefined =>
+    key === 'username' && role !== undefined
+      ? role
+      : (valueFor(key, password) ?? valueFor(variables.get(key) ?? '', password))
+  const entries = [...new Set([...secret.keys.keys(), ...asked])].map((key) => {
+    const text = secret.keys.get(key)
+    if (text === undefined) return [key, madeUp(key)] as const
+    const whole = /^\s*\{\{[^{}]*\}\}\s*$/.test(text) ? madeUp(key) : undefined
+    const filled = text.replaceAll(
+      /\{\{-?\s*\.(\w+)\s*(\|\s*(toString|trim)\s*)?-?\}\}/g,
+      (part, inner: string) => madeUp(inner) ?? part,
+    )
+    return [key, whole ?? (filled.includes('{{') ? undefined : filled)] as const
+  })
+  return {
+    values: Object.fromEntries(
+      entries.flatMap(([key, value]) => (value === undefined ? [] : [[key, value]])),
+    ),
+    missing: entries.flatMap(([key, value]) => (value === undefined ? key : [])),
+    asked,
+  }
+}
+
+/** Undefined for what can't be made up, such as a certificate, a file of settings or an address. */
+function valueFor(key: string, password: string): string | undefined {
+  const name = key.toLowerCase()
+  if (
+    /\.(crt|key|pem|ca?nf|conf|acl|ini|json|ya?ml|sql|sh)$|tls|ssl|cert|(empty|random_root)_password/.test(
+      name,
+    )
+  )
+    return undefined
+  if (/(pass(word|wd|phrase)?|pwd|secret|token|cookie|key(file)?|auth)$/.test(name)) return password
+  if (/user(name)?$/.test(name))
+    return /repl/.test(name) ? 'replicator' : /super|admin|root/.test(name) ? 'admin' : 'app'
+  return /(^|[_-])(db|database)([_-]?name)?$/.test(name) ? 'app' : undefined
+}
+
+/** The variable that each key of a Secret becomes. Its name may show what the key's name doesn't. */
+function variablesFrom(secret: string, objects: readonly ManifestObject[]): Map<string, string> {
+  const all = objects
+    .flatMap(({ object }) => listAt(object, 'spec.template.spec.containers'))
+    .flatMap((container) => listAt(container, 'env'))
+    .filter((variable) => textAt(variable, 'valueFrom.secretKeyRef.name') === secret)
+  return new Map(
+    all.map((one) => [textAt(one, 'valueFrom.secretKeyRef.key') ?? '', textAt(one, 'name') ?? '']),
+  )
+}

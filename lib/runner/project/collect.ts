@@ -1,0 +1,143 @@
+import { sep } from 'node:path'
+import { formerScenarioNote } from '../../base/model/aliases.ts'
+import type { DeclaredOptions, ScenarioInfo } from '../../base/model/scenario.ts'
+import { DeclarationError, PreflightError } from '../../base/model/errors.ts'
+import { readDeclaration } from './declaration.ts'
+import { projectRoot } from './root.ts'
+import { scenarioFiles, scenarioPath } from './scenario-files.ts'
+import { slug } from '../../base/std/ids.ts'
+import { importUserFile } from '../../base/std/import-user-file.ts'
+import { INSTALL_ROOT } from '../../base/std/installation.ts'
+import { HOW_TO_RUN } from '../../base/model/how-to-run.ts'
+
+const SUFFIX = '.scenario.ts'
+
+/**
+ * A file's part of its scenarios' ids: `cassandra/failover` of
+ * `scenarios/cassandra/failover.scenario.ts`.
+ */
+export function fileStem(file: string): string {
+  const path = file.split(sep).join('/')
+  const below = path.slice(path.lastIndexOf('scenarios/') + 'scenarios/'.length)
+  return below.endsWith(SUFFIX) ? below.slice(0, -SUFFIX.length) : below
+}
+
+/** A scenario that a file declares, with the code that runs it. */
+export interface DeclaredScenario {
+  readonly info: ScenarioInfo
+  /** It was declared without a name, so its id is made of its title. */
+  readonly isUnnamed: boolean
+  /** Sentences about fields of its declaration that have no effect. */
+  readonly notes: readonly string[]
+  readonly run: (info: ScenarioInfo, skip: (reason: string) => void) => Promise<void>
+  /** Runs once, after the last scenario of the file. */
+  readonly endFile: (file: string) => Promise<void>
+}
+
+/** The file that is being imported, and what gets its scenarios. */
+let importing:
+  | { readonly file: string; readonly declared: (scenario: DeclaredScenario) => void }
+  | undefined
+
+/**
+ * Gives a scenario to the code that imports its file.
+ *
+ * @throws DeclarationError if the declaration is invalid
+ */
+export function declareScenario(
+  name: string,
+  declaration: DeclaredOptions & { readonly title?: string },
+  code: Pick<DeclaredScenario, 'run' | 'endFile'>,
+): void {
+  if (!importing) throw new Error(HOW_TO_RUN)
+  const { file, declared } = importing
+  const { title: given, options, notes } = readDeclaration(file, name, declaration)
+  const title = given ?? name
+  const isUnnamed = given === undefined
+  const id = `${fileStem(file)}/${isUnnamed ? slug(title) : name}`
+  declared({ info: { id, file, title, options }, isUnnamed, notes, ...code })
+}
+
+/** @throws DeclarationError if a scenario's body is not a function */
+export function requireBody(name: string, body: unknown): void {
+  if (!importing || typeof body === 'function') return
+  throw new DeclarationError(`${importing.file}: the scenario ${name} has no body.`, {
+    hint: `Pass three arguments: scenario('${name}', { title: '…' }, async ({ … }) => { … }).`,
+  })
+}
+
+/**
+ * Imports a scenario file, which runs nothing. Import one file at a time, and each only once.
+ *
+ * @param file one of `scenarioFiles`
+ * @param declared gets each scenario while the file declares it
+ * @throws PreflightError if the file can't be imported
+ */
+export async function importScenarios(
+  root: string,
+  file: string,
+  declared: (scenario: DeclaredScenario) => void,
+): Promise<void> {
+  importing = { file, declared }
+  try {
+    await importUserFile(scenarioPath(root, file))
+  } catch (error) {
+    if (error instanceof DeclarationError) throw error
+    throw new PreflightError(`The scenario file ${file} can't be imported.`, { cause: error })
+  } finally {
+    importing = undefined
+  }
+}
+
+/**
+ * Finds zonefall's scenarios and the project's by importing their files, which runs nothing. They
+ * are in the order of the files, and within a file in its own order.
+ *
+ * @param only a folder whose `scenarios/` is searched instead
+ * @throws PreflightError if a file can't be imported, or if a declaration is invalid
+ */
+export async function collectScenarios(only?: string): Promise<ScenarioInfo[]> {
+  const root = only ?? projectRoot()
+  const declared: DeclaredScenario[] = []
+  for (const file of scenarioFiles(only === undefined ? [INSTALL_ROOT, root] : [only])) {
+    await importScenarios(root, file, (scenario) => declared.push(scenario))
+  }
+  checkNames(declared)
+  const outdated = declared.filter(({ isUnnamed }) => isUnnamed).map(({ info }) => info.file)
+  for (const file of new Set(outdated)) console.error(`note: ${formerScenarioNote(file)}`)
+  for (const note of new Set(declared.flatMap(({ notes }) => notes))) console.error(`note: ${note}`)
+  return declared.map(({ info }) => info)
+}
+
+/** A scenario's name within its file. It is short and simple because people type it. */
+const NAME = /^(?=.{1,40}$)[a-z0-9]+(-[a-z0-9]+)*$/
+
+function checkNames(scenarios: readonly DeclaredScenario[]): void {
+  const byFolder = new Map<string, string>()
+  for (const { info, isUnnamed } of scenarios) {
+    const { id, file, title } = info
+    const name = id.slice(fileStem(file).length + 1)
+    if (!isUnnamed && !NAME.test(name)) {
+      throw new PreflightError(`${file}: a scenario can't have the name "${name}".`, {
+        hint: "Use lower-case words with dashes, 40 characters at most: scenario('cordon', { title: '…', … }, …).",
+      })
+    }
+    if (title.trim() === '') {
+      throw new PreflightError(`${file}: the scenario ${name} has no title.`, {
+        hint: `Say in one sentence what it proves: scenario('${name}', { title: '…', … }, …).`,
+      })
+    }
+    // A scenario's files are in a folder of this name.
+    const folder = slug(id)
+    const other = byFolder.get(folder)
+    if (other !== undefined) {
+      throw new PreflightError(
+        other === id
+          ? `${file}: two scenarios have the name ${name}.`
+          : `${file}: the ids ${other} and ${id} ${isUnnamed ? 'begin with the same words' : 'differ only by a slash'}.`,
+        { hint: 'Give one of them another name.' },
+      )
+    }
+    byFolder.set(folder, id)
+  }
+}

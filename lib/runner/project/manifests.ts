@@ -1,0 +1,72 @@
+import { join, resolve } from 'node:path'
+import { type Adapted, adaptForTest } from '../../cluster/manifests/adapt/for-test.ts'
+import { loadManifests, nameOf } from '../../cluster/manifests/manifests.ts'
+import type { ManifestObject } from '../../cluster/manifests/manifest-object.ts'
+import { refuseInvalidNames } from '../../cluster/manifests/read/invalid-names.ts'
+import { imageWarnings } from '../../discovery/recognition/image-warnings.ts'
+import { type Inventory, inventoryOf } from '../../discovery/recognition/inventory.ts'
+import { PACKAGE_ROOT } from '../../base/std/installation.ts'
+
+interface Loaded extends Adapted {
+  readonly notices: readonly string[]
+  inventory?: Inventory
+}
+
+let cache: Map<string, Promise<Loaded>> | undefined
+
+/** The folder of a setup that comes with zonefall. */
+export function shippedManifests(setup: string): string {
+  return join(PACKAGE_ROOT, 'manifests', setup)
+}
+
+/** From now on this process reads each path once, so all its checks see the same objects. */
+export function cacheManifests(): void {
+  cache ??= new Map()
+}
+
+/** The manifests as a test deploys them. Each caller gets its own copy, and all notices. */
+export async function readManifests(
+  path: string,
+  tell?: (notice: string) => void,
+): Promise<ManifestObject[]> {
+  const { objects, notices, changes } = await cached(path)
+  for (const notice of [...notices, ...changes]) tell?.(notice)
+  return structuredClone([...objects])
+}
+
+/**
+ * What the manifests hold. They are searched once, and all callers share the result.
+ *
+ * @throws PreflightError for a field of the wrong type
+ */
+export async function readInventory(path: string): Promise<Inventory> {
+  const loaded = await cached(path)
+  return (loaded.inventory ??= inventoryOf(loaded.objects))
+}
+
+/** What `readManifests` changes in the manifests of each setup. */
+export async function manifestChanges(
+  paths: Readonly<Record<string, string>>,
+): Promise<Record<string, readonly string[]>> {
+  const changes: Record<string, readonly string[]> = {}
+  for (const [setup, path] of Object.entries(paths)) changes[setup] = (await cached(path)).changes
+  return changes
+}
+
+function cached(path: string): Promise<Loaded> {
+  const loading = cache?.get(resolve(path)) ?? load(path)
+  cache?.set(resolve(path), loading)
+  return loading
+}
+
+async function load(path: string): Promise<Loaded> {
+  const notices: string[] = []
+  const objects = await loadManifests(path, (notice) => notices.push(notice))
+  notices.push(...imageWarnings(objects).map((warning) => `${nameOf(path)}: ${warning}`))
+  const adapted = adaptForTest(objects)
+  refuseInvalidNames(adapted.objects)
+  return { ...adapted, notices }
+}
+
+/** The key of manifests that were given without a name; see `nameManifests`. */
+export const UNNAMED = ''

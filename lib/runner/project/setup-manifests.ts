@@ -1,0 +1,35 @@
+import { existsSync } from 'node:fs'
+import type { ManifestObject } from '../../cluster/manifests/manifest-object.ts'
+import type { ScenarioInfo } from '../../base/model/scenario.ts'
+import type { Inventory } from '../../discovery/recognition/inventory.ts'
+import { databaseOf } from '../../discovery/recognition/known-databases.ts'
+import { readInventory, readManifests, shippedManifests } from './manifests.ts'
+import { setupOfId } from '../../base/model/run-time.ts'
+
+/** The setups that these scenarios deploy, by the names of their folders. */
+export function setupsOf(scenarios: readonly Pick<ScenarioInfo, 'id'>[]): string[] {
+  return [...new Set(scenarios.map(({ id }) => setupOfId(id)))]
+}
+
+/**
+ * The manifests of a setup: the user's, or else zonefall's own. Empty if there are neither.
+ *
+ * @throws PreflightError for manifests that can't be read
+ */
+export async function setupManifests(
+  setup: string,
+  given: Readonly<Record<string, string>>,
+): Promise<ManifestObject[]> {
+  const path = given[setup] ?? shippedManifests(setup)
+  return existsSync(path) ? readManifests(path) : []
+}
+
+/** What the manifests of a setup hold; see `setupManifests`. */
+export async function setupInventory(
+  setup: string,
+  given: Readonly<Record<string, string>>,
+): Promise<Inventory> {
+  const path = given[setup] ?? shippedManifests(setup)
+  if (databaseOf(setup) && existsSync(path)) return readInventory(path)
+  return { objects: await setupManifests(setup, given), servers: [], operator: undefined }
+}

@@ -1,0 +1,41 @@
+import { PreflightError } from '../../base/model/errors.ts'
+import { estimateEach, setupOfId } from '../../base/model/run-time.ts'
+import type { ScenarioInfo } from '../../base/model/scenario.ts'
+
+/** `--shard 1/3` */
+export interface Shard {
+  readonly index: number
+  readonly count: number
+}
+
+/**
+ * The scenarios of one shard. Each shard gets whole files that follow one another, so they still
+ * share deployments. The shards take about the same time, and none is empty.
+ *
+ * @throws PreflightError if there are more shards than files
+ */
+export function selectShard(all: readonly ScenarioInfo[], { index, count }: Shard): ScenarioInfo[] {
+  // One shard gets all that a database's answer depends on, or it could say "survives" too early.
+  const answers = all.every(({ options }) => options.eachZone ?? options.zoneLoss)
+  const files = [...Map.groupBy(all, ({ id, file }) => (answers ? setupOfId(id) : file)).values()]
+  if (count > files.length) {
+    throw new PreflightError(
+      `--shard ${index}/${count}: there are more shards than scenario files.`,
+      {
+        hint: `Use at most ${files.length}, or choose more scenarios.`,
+      },
+    )
+  }
+  const each = estimateEach(all)
+  const seconds = (infos: readonly ScenarioInfo[] = []): number =>
+    infos.reduce((sum, { id }) => sum + (each.get(id) ?? 0), 0)
+  const shards: ScenarioInfo[][] = []
+  for (let left = count; left > 1; left -= 1) {
+    const share = seconds(files.flat()) / left
+    const shard: ScenarioInfo[] = []
+    do shard.push(...(files.shift() ?? []))
+    while (files.length >= left && seconds(shard) + seconds(files[0]) / 2 <= share)
+    shards.push(shard)
+  }
+  return shards[index - 1] ?? files.flat()
+}

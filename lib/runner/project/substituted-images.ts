@@ -1,0 +1,32 @@
+import type { LabImages } from '../../base/wording/lab-images.ts'
+import { withOperatorsWork } from '../../discovery/recognition/operators-work.ts'
+import { poolerImages } from '../../discovery/recognition/recognize.ts'
+import { imagesIn } from '../../cluster/manifests/transform/pulls.ts'
+import { fullImageName, parseImage } from '../../base/std/image-name.ts'
+import { readManifests } from './manifests.ts'
+
+/**
+ * The full names of the images in the user's manifests, by setup. The tag is `*` if an operator
+ * chooses it.
+ *
+ * @param manifests their paths, by setup
+ */
+export async function givenImages(
+  manifests: Readonly<Record<string, string>>,
+): Promise<Record<string, string[]>> {
+  const images: Record<string, string[]> = {}
+  for (const [setup, path] of Object.entries(manifests)) {
+    const objects = await readManifests(path)
+    const named = imagesIn(objects)
+    const chosen = imagesIn(withOperatorsWork(objects)).filter((name) => !named.includes(name))
+    images[setup] = [...named, ...[...chosen, ...poolerImages(objects)].map((name) => `${name}:*`)]
+  }
+  return images
+}
+
+/** The lab's images that take the place of these `givenImages`. */
+export function substitutesFor(given: readonly string[], own: LabImages): LabImages {
+  // Older run folders have names such as `docker.io/mongo:8.0`.
+  const names = new Set(given.map(fullImageName))
+  return own.filter(({ name }) => names.has(name) || names.has(`${parseImage(name).repository}:*`))
+}

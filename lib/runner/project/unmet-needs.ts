@@ -1,0 +1,50 @@
+import type { ScenarioInfo } from '../../base/model/scenario.ts'
+import { CAPABILITIES, type TargetDescription } from '../../base/model/target.ts'
+import { LAB_ZONES } from './zone-turns.ts'
+
+/** What a lab offers that is booted for the run. */
+export const BOOTED_LAB = {
+  kind: 'lab',
+  capabilities: CAPABILITIES,
+  zones: LAB_ZONES.map((zone) => ({ nodes: [{ zone }] })),
+} as const
+
+/** The scenario's needs that the target doesn't meet, each as the end of "needs …". */
+export function unmetNeeds(
+  info: ScenarioInfo,
+  target: Pick<
+    TargetDescription,
+    'capabilities' | 'missing' | 'kind' | 'impossible' | 'freezesBecause'
+  > & { readonly zones: readonly { readonly nodes: readonly unknown[] }[] },
+): string[] {
+  const { zones = 0, nodesPerZone = 0, capabilities = [] } = info.options.needs ?? {}
+  const unmet: string[] = []
+  const usable = target.zones.filter((zone) => zone.nodes.length > 0)
+  if (usable.length < zones) {
+    unmet.push(`${zones} zones with a usable node (the target has ${usable.length})`)
+  }
+  const smallest = Math.min(...usable.map((zone) => zone.nodes.length))
+  if (nodesPerZone > 0 && (usable.length === 0 || smallest < nodesPerZone)) {
+    unmet.push(
+      `${nodesPerZone} nodes in each zone (the smallest has ${usable.length ? smallest : 0})`,
+    )
+  }
+  for (const capability of capabilities) {
+    if (!target.capabilities.includes(capability)) {
+      const why = target.missing?.[capability] ?? `target ${target.kind} lacks it`
+      unmet.push(`the capability ${capability} (${why})`)
+    }
+  }
+  const { faults = [] } = info.options
+  const impossible = faults.find((fault) => target.impossible?.[fault] !== undefined)
+  if (impossible !== undefined) {
+    unmet.push(`the fault ${impossible} (${target.impossible?.[impossible]})`)
+  } else if (
+    target.freezesBecause &&
+    faults.includes('zone-outage') &&
+    capabilities.includes('ec2')
+  ) {
+    unmet.push(`a real power cut (${target.freezesBecause})`)
+  }
+  return unmet
+}

@@ -1,0 +1,63 @@
+import type { LabImages } from '../../base/wording/lab-images.ts'
+import { productTitle } from '../../discovery/recognition/products.ts'
+import { databaseOf } from '../../discovery/recognition/known-databases.ts'
+import type { ExistingBySetup } from '../../base/model/existing-database.ts'
+import { setupOfId } from '../../base/model/run-time.ts'
+import type { ScenarioInfo, ScenarioResult } from '../../base/model/scenario.ts'
+import type { ZoneLossAnswer } from '../../base/model/summary.ts'
+import { substitutesFor } from '../project/substituted-images.ts'
+import { evaluateRun } from '../../verdict/run/evaluate-run.ts'
+import type { AnswerOptions } from '../../verdict/run/zone-coverage.ts'
+
+interface AskedRun {
+  readonly target: { readonly images: LabImages; readonly onlyDnsZone?: string }
+  readonly options: AnswerOptions & {
+    readonly asksZoneLoss?: true
+    readonly existing?: ExistingBySetup
+    readonly manifestChanges?: Readonly<Record<string, readonly string[]>>
+    readonly givenImages?: Readonly<Record<string, readonly string[]>>
+  }
+}
+
+/** What a run says about the user's databases: whether they survive, and with whose images. */
+export function answersOf(
+  { target, options }: AskedRun,
+  selected: readonly ScenarioInfo[],
+  results: readonly ScenarioResult[],
+): { zoneLoss?: ZoneLossAnswer[]; substitutedImages?: LabImages } {
+  const substitutesIn = (scenarios: readonly ScenarioInfo[]): LabImages =>
+    substitutesFor(
+      scenarios.flatMap(({ id }) => options.givenImages?.[setupOfId(id)] ?? []),
+      target.images,
+    )
+  const substitutedImages = substitutesIn(selected)
+  const images = substitutedImages.length === 0 ? {} : { substitutedImages }
+  if (!options.asksZoneLoss) return images
+  const setups = [...Map.groupBy(selected, ({ id }) => setupOfId(id))]
+  const zoneLoss = setups.map(([setup, asked]) => {
+    const found = options.existing?.[setup]
+    const title = found
+      ? `${titleOf(setup, [found.workload.image ?? ''])} ${found.name}`
+      : titleOf(setup, options.givenImages?.[setup])
+    const isAmbiguous = setups.some(
+      ([other]) => other !== setup && titleOf(other) === titleOf(setup),
+    )
+    const name = isAmbiguous ? `${title} (${setup})` : title
+    return evaluateRun({
+      setup,
+      name,
+      asked,
+      results,
+      options,
+      onlyDnsZone: target.onlyDnsZone,
+      substitutes: substitutesIn(asked),
+      manifestChanges: options.manifestChanges?.[setup] ?? [],
+    })
+  })
+  return { zoneLoss, ...images }
+}
+
+function titleOf(setup: string, images: readonly string[] = []): string {
+  const facts = databaseOf(setup)
+  return facts ? productTitle(facts, images) : 'database'
+}

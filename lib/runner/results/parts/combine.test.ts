@@ -1,0 +1,87 @@
+import { expect, test } from 'vitest'
+import type { RunSummary } from '../../../base/model/summary.ts'
+import { FAILED } from '../../../base/model/timeline.ts'
+import { toHtml } from '../../../report/html.ts'
+import { toJunitXml } from '../../../report/junit.ts'
+import { toMarkdown } from '../../../report/markdown.ts'
+import { missingResult } from '../../../report/missing-result.ts'
+import { summaryLines } from '../../../report/terminal-lines.ts'
+import { samplePassed } from '../../../report/testing/sample.ts'
+import type { RunOptions } from '../../run/records.ts'
+import { combine } from './combine.ts'
+import type { Part } from './read-parts.ts'
+
+const info = { id: 'db/f/a', file: 'f', title: 'It holds.', options: { tags: ['zone'] } }
+const begin = { atMs: 5, source: 'scenario', kind: 'scenario.begin', scenario: info.id } as const
+const ended = { ...info, tags: ['zone'], evidence: [], startedAtMs: 5, durationMs: 1 }
+const RESULTS = {
+  pass: { ...ended, outcome: 'pass' },
+  fail: { ...ended, outcome: 'fail' },
+  unknown: { ...ended, outcome: 'unknown' },
+  skipped: { ...ended, outcome: 'skipped' },
+  'not begun': missingResult(info, [], 'stopped'),
+  'cut short': missingResult(info, [begin], 'stopped'),
+  'cut short after a failure': missingResult(info, [begin, { ...begin, kind: FAILED }], 'stopped'),
+} as const
+type Kind = keyof typeof RESULTS
+
+function part(
+  runId: string,
+  kind: Kind,
+  more: Partial<RunSummary> = {},
+  options: Partial<RunOptions> = {},
+): Part {
+  return {
+    selected: [info],
+    options: { tier: 'full', keep: false, manifests: {}, require: [], ...options },
+    summary: { ...samplePassed, runId, results: [RESULTS[kind]], ...more },
+  }
+}
+
+function resume(first: Part, kind: Kind): RunSummary {
+  const second = part('two', kind, {}, { resumes: 'one' })
+  return combine([first, second], second.summary)
+}
+
+test.for<[Kind, Kind, string, number]>([
+  ['not begun', 'pass', 'pass', 0],
+  ['cut short', 'pass', 'pass', 1],
+  ['cut short', 'skipped', 'unknown', 0],
+  ['cut short', 'not begun', 'unknown', 0],
+  ['cut short after a failure', 'pass', 'fail', 1],
+  ['fail', 'pass', 'fail', 1],
+  ['pass', 'fail', 'fail', 1],
+  ['unknown', 'pass', 'unknown', 1],
+])('%s, then %s, is %s with %i other tries', ([first, second, outcome, tries]) => {
+  const whole = resume(part('one', first), second)
+  expect(whole.results).toMatchObject([{ outcome }])
+  expect(whole.otherTries).toHaveLength(tries)
+})
+
+test.for<[Partial<RunSummary>, number, number]>([
+  [{ interruptedBy: 'SIGINT' }, 0, 130],
+  [{ harnessErrors: ['The supervisor was killed.'] }, 0, 5],
+  [{ harnessErrors: ['The target could not be stopped'] }, 5, 5],
+  [{ leaks: ['a volume'] }, 4, 4],
+  [{ undoErrors: ['a cordon'] }, 4, 4],
+])(
+  'a run with %j exits with %i if it is resumed, and %i if only merged',
+  ([problem, resumed, merged]) => {
+    const first = part('one', 'cut short', problem)
+    expect(resume(first, 'pass').exitCode).toBe(resumed)
+    expect(combine([first, part('two', 'pass')], samplePassed).exitCode).toBe(merged)
+  },
+)
+
+test('--require holds for a run that was killed before it could apply it', () => {
+  const { results } = combine([part('one', 'skipped', {}, { require: ['zone'] })], samplePassed)
+  expect(results).toMatchObject([{ outcome: 'unknown' }])
+})
+
+test('every report names a second try', () => {
+  const whole = resume(part('one', 'cut short'), 'pass')
+  const screen = summaryLines(whole, '.', { color: false, columns: undefined }).join('\n')
+  for (const text of [screen, toJunitXml(whole), toMarkdown(whole), toHtml(whole, [])]) {
+    expect(text).toContain('db/f/a was also tried in run one: unknown. It did not end: stopped')
+  }
+})

@@ -1,0 +1,120 @@
+import { once } from 'node:events'
+import { appendFile, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
+import { createServer } from 'node:http'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { expect, onTestFinished, test } from 'vitest'
+import { z } from 'zod'
+import { kubeconfigFor } from '../../cluster/kube/testing/api-server.ts'
+import { createRun, type Run } from '../run/run.ts'
+import { conductScenario, type ScenarioControl } from '../worker/conduct.ts'
+import { reportRun } from './report-run.ts'
+import { withoutResult } from './results.ts'
+
+const scenarioNamed = (name: string) => ({
+  id: `db/file/${name}`,
+  file: 'scenarios/db/file.scenario.ts',
+  title: name,
+  options: { tags: [] },
+})
+const [one, two] = [scenarioNamed('one'), scenarioNamed('two')]
+const seen = { check: 'seen', verdict: 'true', summary: 'It was seen.' } as const
+const doubt = { check: 'awaited', verdict: 'unknown', summary: 'An await is missing.' } as const
+
+/** A run of two scenarios that change nothing, so its cluster needs no objects. */
+async function newRun(): Promise<Run> {
+  const out = await mkdtemp(join(tmpdir(), 'zonefall-report-run-'))
+  const server = createServer((_, response) => response.writeHead(404).end()).listen(0, '127.0.0.1')
+  await once(server, 'listening')
+  const { port } = z.object({ port: z.number() }).parse(server.address())
+  const kubeconfig = join(out, 'kubeconfig')
+  await writeFile(kubeconfig, kubeconfigFor(`https://127.0.0.1:${port}`, 'lab'))
+  const lists = { zones: [], capabilities: [], images: [], differences: [] }
+  const run = await createRun(join(out, 'run'), {
+    format: 2,
+    runId: '20260101-000000-k3f9',
+    startedAt: '2026-01-01T00:00:00.000Z',
+    startedAtEpochMs: Date.now(),
+    seed: 's',
+    target: {
+      kind: 'lab',
+      kubeconfig,
+      context: 'lab',
+      namespace: 'default',
+      kubernetesVersion: 'v1',
+      ...lists,
+    },
+    options: { tier: 'full', keep: false, manifests: {}, require: [] },
+    selected: [one, two],
+    supervisor: { pid: 1, startTicks: '0', bootId: '' },
+    clusterUid: '',
+    lockKey: '',
+    before: {},
+  })
+  onTestFinished(async () => {
+    run.close()
+    server.close()
+    await rm(out, { recursive: true })
+  })
+  return run
+}
+
+async function pass(run: Run, info = one, afterHeal = async (_control: ScenarioControl) => {}) {
+  const controls: ScenarioControl[] = []
+  const body = async (control: ScenarioControl) => {
+    control.evidence(seen)
+    controls.push(control)
+  }
+  await conductScenario(run, info, body, { afterHeal })
+  return controls[0]!
+}
+
+async function report(run: Run) {
+  const end = {
+    whyMissing: 'the worker died.',
+    harnessErrors: [],
+    interruptedBy: undefined,
+    undoErrors: [],
+    leaks: [],
+  }
+  const summary = await reportRun(run, [], end)
+  for (const file of ['junit.xml', 'report.html']) {
+    expect(await readFile(join(run.dir, file), 'utf8')).toContain(two.id)
+  }
+  return summary
+}
+
+test('a worker that died while it wrote a result leaves all reports', async () => {
+  const run = await newRun()
+  await pass(run)
+  await appendFile(join(run.dir, 'results.ndjson'), `{"id":"${two.id}","outcome":"pa`)
+  expect((await report(run)).results).toMatchObject([
+    { outcome: 'pass' },
+    { outcome: 'unknown', reason: 'It never began: the worker died.' },
+  ])
+})
+
+test('an invalid result is a defect of the harness, and the others are reported', async () => {
+  const run = await newRun()
+  await pass(run)
+  await appendFile(join(run.dir, 'results.ndjson'), `null\n{"id":"${two.id}","outcome":"pass"}\n`)
+  expect(withoutResult(run.dir, run.selected)).toEqual([])
+  expect(await report(run)).toMatchObject({
+    exitCode: 5,
+    results: [
+      { outcome: 'pass' },
+      { outcome: 'unknown', reason: expect.stringContaining('is invalid: file:') },
+    ],
+  })
+})
+
+test('a doubt takes a pass back, during the clean-up and after it', async () => {
+  const run = await newRun()
+  await expect(pass(run, one, async (control) => control.evidence(doubt))).rejects.toThrow(
+    doubt.summary,
+  )
+  const control = await pass(run, two)
+  control.evidence(doubt)
+  const unknown = { outcome: 'unknown', reason: doubt.summary }
+  expect(await report(run)).toMatchObject({ exitCode: 2, results: [unknown, unknown] })
+})

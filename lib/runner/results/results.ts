@@ -1,0 +1,84 @@
+import { join } from 'node:path'
+import { z } from 'zod'
+import {
+  type ScenarioInfo,
+  type ScenarioResult,
+  scenarioResultSchema,
+} from '../../base/model/scenario.ts'
+import { scenariosBeside, type Stage } from '../../base/model/stage.ts'
+import { readNdjson } from '../../base/std/ndjson.ts'
+import { missingResult } from '../../report/missing-result.ts'
+import { readTimeline } from '../../report/records.ts'
+import { RUN_FILES } from '../run/run.ts'
+
+/**
+ * The scenarios of a run, and the stages of their files. Both a run and its `run.json` have these
+ * fields.
+ */
+interface ChosenScenarios {
+  readonly selected: readonly ScenarioInfo[]
+  readonly stages?: readonly Stage[]
+}
+
+/**
+ * The result of every chosen scenario, in their order. Scenarios without a result from the workers
+ * become `unknown`, with the reason of `whyMissing`. A skipped scenario with a tag of `required` is
+ * unknown too.
+ */
+export function assembleResults(
+  dir: string,
+  { selected, stages = [] }: ChosenScenarios,
+  required: readonly string[],
+  whyMissing: string,
+): ScenarioResult[] {
+  const written = readResults(dir)
+  const events = readTimeline(join(dir, RUN_FILES.timeline))
+  return selected.map((info) => {
+    const line = written.get(info.id)
+    if (line?.success) return withRequired(line.data, required)
+    const beside = scenariosBeside(stages, selected, info.file)
+    if (!line) return missingResult(info, events, whyMissing, beside)
+    const missing = missingResult(info, events, 'its result is invalid.', beside)
+    const problems = line.error.issues.map(
+      ({ path, message }) => `${z.core.toDotPath(path)}: ${message}`,
+    )
+    const invalid = `Its line in ${RUN_FILES.results} is invalid: ${problems.join('; ')}.`
+    const reason = missing.outcome === 'fail' ? `${missing.reason} ${invalid}` : invalid
+    return { ...missing, reason, foreign: true }
+  })
+}
+
+/** Makes a skipped scenario unknown if it has one of these tags. */
+export function withRequired(result: ScenarioResult, required: readonly string[]): ScenarioResult {
+  const tag = required.find((item) => result.tags.includes(item))
+  if (result.outcome !== 'skipped' || tag === undefined) return result
+  const { skip: _skip, ...rest } = result
+  return {
+    ...rest,
+    outcome: 'unknown',
+    errorClass: 'SkippedButRequired',
+    reason: `It was skipped, but --require ${tag} asks for it: ${result.reason ?? ''}`,
+  }
+}
+
+/** Ids of the scenarios that have no result yet. */
+export function withoutResult(dir: string, selected: readonly ScenarioInfo[]): string[] {
+  const written = readResults(dir)
+  return selected.map(({ id }) => id).filter((id) => !written.has(id))
+}
+
+const namedLine = z.object({ id: z.string() })
+
+/**
+ * The last line of each scenario, valid or not. An invalid line must not throw, because the undo and
+ * the reports are still to come.
+ */
+function readResults(dir: string): Map<string | undefined, z.ZodSafeParseResult<ScenarioResult>> {
+  const { records } = readNdjson(join(dir, RUN_FILES.results), (line) => line)
+  return new Map(
+    records.map((line) => [
+      namedLine.safeParse(line).data?.id,
+      scenarioResultSchema.safeParse(line),
+    ]),
+  )
+}

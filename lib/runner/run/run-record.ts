@@ -1,0 +1,152 @@
+import { gunzipSync, gzipSync } from 'node:zlib'
+import { PatchStrategy, setHeaderOptions, type V1Secret } from '@kubernetes/client-node'
+import pRetry from 'p-retry'
+import { type Cluster, orAbsent, statusOf } from '../../cluster/kube/client/cluster.ts'
+import { PreflightError } from '../../base/model/errors.ts'
+import { type JournalEntry, journalEntrySchema } from '../../base/model/journal.ts'
+import { RUN_LABEL } from '../../base/model/run-label.ts'
+import { BUDGETS } from '../../base/std/budgets.ts'
+import { isMomentary } from '../../base/std/poll.ts'
+import { CONSENT } from '../../base/model/safety-rules.ts'
+import { type RunFile, runFileSchema } from './records.ts'
+
+const { namespace } = CONSENT
+/** The type of all these Secrets. Others in the namespace hold passwords. */
+const TYPE = 'zonefall.io/run'
+const KEPT_LABEL = 'zonefall.io/kept'
+const RUN_KEY = 'run.json.gz'
+
+/** A cluster's data about a run. */
+export interface RecordedRun {
+  readonly file: RunFile
+  /** The changes that are not undone, oldest first. */
+  readonly journal: readonly JournalEntry[]
+  /** Whether the run kept its deployment: `--keep`. */
+  readonly isKept: boolean
+}
+
+/**
+ * A Secret in the cluster with `run.json` and the journal entries of all changes that are not
+ * undone. With it, any machine can undo the run.
+ */
+export class RunRecord {
+  readonly #cluster: Cluster
+  readonly #name: string
+  /** Entries to write, by the id of their change. Undefined deletes them. */
+  readonly #waiting = new Map<string, readonly JournalEntry[] | undefined>()
+  #writing: Promise<void> = Promise.resolve()
+
+  constructor(cluster: Cluster, runId: string) {
+    this.#cluster = cluster
+    this.#name = nameOf(runId)
+  }
+
+  /** Creates the record. Call it before the first change. */
+  static async create(cluster: Cluster, file: RunFile): Promise<void> {
+    const { runId } = file
+    await cluster.core.createNamespacedSecret({
+      namespace,
+      body: {
+        metadata: { name: nameOf(runId), labels: { [RUN_LABEL]: runId } },
+        type: TYPE,
+        data: { [RUN_KEY]: gzipSync(JSON.stringify(file)).toString('base64') },
+      },
+    })
+  }
+
+  /** The records of all runs in the cluster. */
+  static async list({ core }: Cluster): Promise<RecordedRun[]> {
+    const { items } = await core.listNamespacedSecret({ namespace, fieldSelector: `type=${TYPE}` })
+    return items.map((item) => readRecord(item))
+  }
+
+  /** The record of a run; undefined if there is none. */
+  static async read({ core }: Cluster, runId: string): Promise<RecordedRun | undefined> {
+    const found = await orAbsent(core.readNamespacedSecret({ name: nameOf(runId), namespace }))
+    return found && readRecord(found)
+  }
+
+  /** UID of the namespace that has the records and the Lease; undefined if it doesn't exist. */
+  static async home({ core }: Cluster): Promise<string | undefined> {
+    return (await orAbsent(core.readNamespace({ name: namespace })))?.metadata?.uid
+  }
+
+  /**
+   * Writes the entries of a change, or deletes them if there are none. Concurrent writes share a
+   * call.
+   *
+   * @throws PreflightError if the record is gone, because another machine has undone the run
+   */
+  write(id: string, entries: readonly JournalEntry[] | undefined): Promise<void> {
+    this.#waiting.set(id, entries)
+    this.#writing = this.#writing.catch(() => undefined).then(() => this.#writeWaiting())
+    return this.#writing
+  }
+
+  /** Deletes the record, after everything is undone. */
+  async delete(): Promise<void> {
+    await this.#writing.catch(() => undefined)
+    await orAbsent(this.#cluster.core.deleteNamespacedSecret({ name: this.#name, namespace }))
+  }
+
+  /** Marks the run as kept, so that the next run doesn't undo it. */
+  async keep(): Promise<void> {
+    await this.#patch({ metadata: { labels: { [KEPT_LABEL]: 'true' } } })
+  }
+
+  async #writeWaiting(): Promise<void> {
+    if (this.#waiting.size === 0) return
+    const batch = new Map(this.#waiting)
+    this.#waiting.clear()
+    const encode = (entries: readonly JournalEntry[] | undefined): string | null =>
+      entries === undefined ? null : Buffer.from(JSON.stringify(entries)).toString('base64')
+    try {
+      await this.#patch({
+        data: Object.fromEntries([...batch].map(([id, entries]) => [id, encode(entries)])),
+      })
+    } catch (error) {
+      if (statusOf(error) === 404) {
+        throw new PreflightError('The run stopped, because it was undone from another machine.', {
+          cause: error,
+          hint: 'Start it again.',
+        })
+      }
+      for (const [id, entries] of batch) {
+        if (!this.#waiting.has(id)) this.#waiting.set(id, entries)
+      }
+      throw error
+    }
+  }
+
+  /** Retries after temporary errors, because a patch has the same effect if it is made twice. */
+  async #patch(body: object): Promise<void> {
+    const options = setHeaderOptions('Content-Type', PatchStrategy.MergePatch)
+    await pRetry(
+      () =>
+        this.#cluster.core.patchNamespacedSecret({ name: this.#name, namespace, body }, options),
+      {
+        retries: Infinity,
+        maxTimeout: 5000,
+        maxRetryTime: BUDGETS.recordWritten,
+        shouldRetry: ({ error }) => isMomentary(error),
+      },
+    )
+  }
+}
+
+function nameOf(runId: string): string {
+  return `run-${runId}`
+}
+
+function readRecord({ metadata, data = {} }: V1Secret): RecordedRun {
+  const { [RUN_KEY]: file = '', ...changes } = data
+  const decode = (text: string): Buffer => Buffer.from(text, 'base64')
+  const journal = Object.values(changes)
+    .map((entries) => journalEntrySchema.array().parse(JSON.parse(decode(entries).toString())))
+    .toSorted(([a], [b]) => (a?.at ?? '').localeCompare(b?.at ?? ''))
+  return {
+    file: runFileSchema.parse(JSON.parse(gunzipSync(decode(file)).toString())),
+    journal: journal.flat(),
+    isKept: metadata?.labels?.[KEPT_LABEL] !== undefined,
+  }
+}

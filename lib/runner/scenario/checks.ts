@@ -1,0 +1,127 @@
+import type { ScenarioControl } from '../worker/conduct.ts'
+import type { Run } from '../run/run.ts'
+import { type CheckFailedError, InconclusiveError } from '../../base/model/errors.ts'
+import type { BarChart, Measure } from '../../base/model/scenario.ts'
+import { withoutOtherOptions } from '../worker/intercept-calls.ts'
+
+/** The result of a check. It passed if nothing is wrong and nothing is unknown. */
+export interface Findings {
+  /** The reasons why the check fails, as sentences. */
+  readonly wrong: readonly string[]
+  /** The things that could not be found out, as sentences. */
+  readonly unknown?: readonly string[]
+  /** One sentence about what was seen, for a check that passes. */
+  readonly summary: string
+  /** Advice for a check that fails. */
+  readonly hint?: string
+  readonly data?: Readonly<Record<string, unknown>>
+  readonly measures?: readonly Measure[]
+  readonly chart?: BarChart
+}
+
+type CheckFailedClass = new (
+  message: string,
+  options: { hint?: string; evidence?: Readonly<Record<string, unknown>> },
+) => CheckFailedError
+
+/**
+ * Keeps the findings of a check as evidence, and ends the scenario if the check failed.
+ *
+ * @param check name for reports: `stays pending`
+ * @param failure thrown when something is wrong
+ * @throws InconclusiveError when something is unknown
+ */
+export function conclude(
+  control: Pick<ScenarioControl, 'evidence'>,
+  check: string,
+  failure: CheckFailedClass,
+  { wrong, unknown = [], summary, hint, data, measures = [], chart }: Findings,
+): void {
+  const verdict = wrong.length > 0 ? 'false' : unknown.length > 0 ? 'unknown' : 'true'
+  const said = { true: [summary], false: wrong, unknown }[verdict].join(' ')
+  control.evidence({
+    check,
+    verdict,
+    summary: said,
+    ...(data === undefined ? {} : { data }),
+    ...(measures.length === 0 ? {} : { measures }),
+    ...(chart === undefined ? {} : { chart }),
+  })
+  if (verdict === 'true') return
+  const options = {
+    ...(hint === undefined ? {} : { hint }),
+    ...(data === undefined ? {} : { evidence: data }),
+  }
+  if (verdict === 'false') throw new failure(said, options)
+  throw new InconclusiveError(said, options)
+}
+
+/** Keeps the findings of all these checks. Then the first failure ends the scenario, or else a doubt. */
+export function concludeAll(
+  control: Pick<ScenarioControl, 'evidence'>,
+  checks: readonly (readonly [check: string, failure: CheckFailedClass, findings: Findings])[],
+): void {
+  const errors: unknown[] = []
+  for (const check of checks) {
+    try {
+      conclude(control, ...check)
+    } catch (error) {
+      errors.push(error)
+    }
+  }
+  if (errors.length === 0) return
+  throw errors.find((error) => !(error instanceof InconclusiveError)) ?? errors[0]
+}
+
+/** A subject as a scenario gets it: with the checks that `expect()` offers. */
+export type Checked<Subject, Checks> = Subject & { readonly checks: Checks }
+
+/** Gives a subject its checks, so that it need not import them. */
+export function withChecks<Subject extends object, Checks>(
+  subject: Subject,
+  Checks: new (subject: NoInfer<Subject>) => Checks,
+): Checked<Subject, Checks> {
+  return Object.assign(subject, { checks: new Checks(subject) })
+}
+
+/** The base of all classes of checks. A check that has options declares them by `withOptions`. */
+export abstract class Expectations {
+  readonly #control: Pick<ScenarioControl, 'evidence'>
+  readonly #run: Run
+  readonly #subject: { readonly subject?: string }
+
+  /** @param subject of the steps on the timeline: `pod/cassandra-0` */
+  constructor(
+    { control, run }: { readonly control: Pick<ScenarioControl, 'evidence'>; readonly run: Run },
+    subject?: string,
+  ) {
+    this.#control = control
+    this.#run = run
+    this.#subject = subject === undefined ? {} : { subject }
+    withoutOtherOptions(this)
+  }
+
+  /**
+   * Makes a check, as one step of the timeline; see `conclude`.
+   *
+   * @param name for reports, and for the timeline unless a second text is given for that
+   */
+  protected async check(
+    name: string | readonly [name: string, step: string],
+    failure: CheckFailedClass,
+    find: () => Findings | Promise<Findings>,
+  ): Promise<void> {
+    const [check, step] = typeof name === 'string' ? [name, name] : name
+    const { subject = '' } = this.#subject
+    const isPredicate = check.startsWith(`${subject} `) && !step.includes(subject)
+    const text = isPredicate
+      ? `check that ${subject} ${step}`
+      : `${`check ${subject}`.trim()}: ${step}`
+    await this.step(text, async () => conclude(this.#control, check, failure, await find()))
+  }
+
+  /** Shows some work on the timeline. */
+  protected async step(text: string, work: () => void | Promise<void>): Promise<void> {
+    await this.#run.timeline.span('step', { ...this.#subject, text }, async () => work())
+  }
+}

@@ -1,0 +1,132 @@
+import { createHash } from 'node:crypto'
+import type { Schedule } from '../../../base/model/operation.ts'
+import { availabilitySchedules } from '../../../traffic/workloads/availability.ts'
+import { bankNames, bankSchedules, finalBankReads } from '../../../traffic/workloads/bank.ts'
+import { readSchedules } from '../../../traffic/workloads/reads.ts'
+import { type LastReadOptions, readsOfSets } from '../../../traffic/workloads/series.ts'
+import { finalSetReads, type SetOptions, setSchedules } from '../../../traffic/workloads/set.ts'
+import { finalSweepReads, sweepSchedules } from '../../../traffic/workloads/sweep.ts'
+import type { ScenarioContext } from '../context.ts'
+
+/** The load that a scenario asks for. */
+export interface LoadParams {
+  /**
+   * The kind of operations. `set` (the default) inserts unique ids and reads them back.
+   * `availability` uses registers. `bank` makes transfers and needs a database with transactions.
+   */
+  readonly workload?: 'set' | 'availability' | 'bank'
+  /** Operations per second in each zone; default 20. */
+  readonly ratePerSecond?: number
+  /**
+   * The share of reads among the operations. The default for `set` is 0.05, or 0.1 where replicas
+   * may lag. The default for `bank` is 0.2. In Cassandra, a read at QUORUM repairs the rows that it
+   * finds different.
+   */
+  readonly readShare?: number
+  /**
+   * For `set`: fills and reads this many sets at once, in place of one after the other. A third of
+   * the operations are reads then.
+   */
+  readonly sets?: number
+  /** The clients end by themselves after this time; milliseconds, default 30 minutes. */
+  readonly atMostMs?: number
+  /** The zones of the clients; default: every zone. */
+  readonly zones?: readonly { readonly name: string }[]
+}
+
+/** The schedules of a load, and of the last reads after it was stopped. */
+export interface ClientsLoad {
+  readonly schedules: readonly Schedule[]
+  /** Each call continues the schedules of the call before. */
+  readonly lastReads: (nowMs: number) => readonly Schedule[]
+  /** Continues them with one read of each of these sets. With each call, another zone reads first. */
+  readonly readsOf: (keys: readonly string[], nowMs: number) => readonly Schedule[]
+}
+
+const DEFAULT_RATE_PER_SECOND = 20
+const DEFAULT_AT_MOST_MS = 30 * 60_000
+/** Half of the reads of a `set` show which ids are there. The others show how far replicas lag. */
+const LAGGING_READ_SHARE = 0.1
+/** The delay until the last reads, because the agents have to receive their schedules first. */
+const FINAL_READS_AFTER_MS = 2000
+
+interface LoadTarget {
+  readonly zones: readonly string[]
+  readonly latestShare: number
+  /** Set for an application that takes no test data. */
+  readonly onlyReads?: boolean | undefined
+}
+
+/** Makes the schedules for the clients of these zones from the run's seed. */
+export function loadOf(
+  { run, control }: ScenarioContext,
+  params: LoadParams,
+  { zones, latestShare, onlyReads }: LoadTarget,
+): ClientsLoad {
+  const name = loadName(control.info.id)
+  const shared = {
+    seed: `${run.seed}/${control.info.id}`,
+    clients: zones.map((zone) => ({ process: `${name}-${zone}`, zone })),
+    durationMs: params.atMostMs ?? DEFAULT_AT_MOST_MS,
+    ratePerSecond: params.ratePerSecond ?? DEFAULT_RATE_PER_SECOND,
+    latestShare,
+    name,
+    ...(params.readShare === undefined ? {} : { readShare: params.readShare }),
+  }
+  const { schedules, finalReads }: ReturnType<typeof workloadOf> = onlyReads
+    ? { schedules: readSchedules(shared) }
+    : workloadOf(params, shared)
+  let [latest, turns] = [schedules, 0]
+  const next = (nowMs: number): Pick<LastReadOptions, 'firstIndex' | 'startMs'> => ({
+    firstIndex: Math.max(...latest.map(({ operations }) => operations.at(-1)?.index ?? -1)) + 1,
+    startMs: nowMs + FINAL_READS_AFTER_MS,
+  })
+  return {
+    schedules,
+    lastReads: (nowMs) => {
+      if (!finalReads) return []
+      const untilMs = Math.min(nowMs, shared.durationMs)
+      latest = finalReads({ ...shared, ...next(nowMs), untilMs })
+      return latest
+    },
+    readsOf: (keys, nowMs) => {
+      const first = turns % zones.length
+      const clients = [...shared.clients.slice(first), ...shared.clients.slice(0, first)]
+      turns += 1
+      latest = readsOfSets(keys, { ...shared, ...next(nowMs), clients })
+      return latest
+    },
+  }
+}
+
+/** The schedules of a workload, and the way to make its last reads, if it has any. */
+function workloadOf(
+  { workload, sets }: LoadParams,
+  shared: SetOptions & { readonly latestShare: number },
+): { readonly schedules: readonly Schedule[]; readonly finalReads?: typeof finalSetReads } {
+  if (workload === 'availability') return { schedules: availabilitySchedules(shared) }
+  if (workload === 'bank') return { schedules: bankSchedules(shared), finalReads: finalBankReads }
+  if (sets !== undefined) {
+    return {
+      schedules: sweepSchedules({ ...shared, sets }),
+      finalReads: (last) => finalSweepReads({ ...last, sets }),
+    }
+  }
+  const setShare = shared.latestShare > 0 ? { readShare: LAGGING_READ_SHARE } : {}
+  return { schedules: setSchedules({ ...setShare, ...shared }), finalReads: finalSetReads }
+}
+
+/** The banks between whose accounts a load moves money. They must exist before the load begins. */
+export function banksOf(scenario: string, params: LoadParams): string[] {
+  if (params.workload !== 'bank') return []
+  const durationMs = params.atMostMs ?? DEFAULT_AT_MOST_MS
+  return bankNames({ name: loadName(scenario), durationMs })
+}
+
+/**
+ * The name of the load's data. Each scenario has its own, because the scenarios of a file share the
+ * tables.
+ */
+function loadName(scenario: string): string {
+  return createHash('sha256').update(scenario).digest('hex').slice(0, 6)
+}

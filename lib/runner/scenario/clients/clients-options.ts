@@ -1,0 +1,63 @@
+import { z } from 'zod'
+import { PHASE_NAMES } from '../../../verdict/checkers/phases.ts'
+import {
+  amountSchema,
+  type CallOptions,
+  namedSchema,
+  shareSchema,
+} from '../../../base/model/call-options.ts'
+
+const amount = amountSchema.optional()
+const share = shareSchema.optional()
+const zones = z.array(namedSchema).optional()
+const inPhase = {
+  phase: z.enum(PHASE_NAMES),
+  fault: z.int().positive().optional(),
+  of: z.enum(['writes', 'reads']).optional(),
+}
+
+/** The options of every `clientsInEveryZone()`. */
+export const RATE_OPTIONS = {
+  ratePerSecond: z.number().positive().optional(),
+  readShare: share,
+  atMostMs: amount,
+  zones,
+}
+
+/** The options of a database's `clientsInEveryZone()`. */
+export const LOAD_OPTIONS = {
+  ...RATE_OPTIONS,
+  workload: z.enum(['set', 'availability', 'bank']).optional(),
+  sets: z.int().positive().optional(),
+}
+
+export const UNTIL_SERVED: CallOptions = [0, { operations: amountSchema, zones }]
+
+export const CLIENTS_CHECKS: Readonly<Record<string, CallOptions>> = {
+  toGoOnIn: [1, { operations: amountSchema }],
+  toHaveLostNothing: [0, { minAcknowledged: amount }],
+  toHaveKeptTheirMoney: [0, { minAcknowledged: amount }],
+  toBeOnEveryReplica: [
+    0,
+    {
+      repairFrom: namedSchema.optional(),
+      needsRepair: z.boolean().optional(),
+      withinSeconds: amount,
+      minAcknowledged: amount,
+    },
+  ],
+  toHaveBeenAvailableIn: [
+    1,
+    {
+      ...inPhase,
+      minRatio: share,
+      maxGapMs: amount,
+      maxOutageMs: amount,
+      maxFirstSuccessMs: amount,
+      minAcknowledged: amount,
+      hint: z.string().optional(),
+    },
+  ],
+  toHaveBeenRefusedIn: [1, { ...inPhase, maxRatio: share }],
+  toHaveStalledIn: [1, { ...inPhase, minMs: amountSchema, maxMs: amountSchema }],
+}

@@ -1,0 +1,167 @@
+import { DataLossError, InconclusiveError } from '../../../base/model/errors.ts'
+import type { OperationRecord } from '../../../base/model/operation.ts'
+import { pollOrLast } from '../../../base/std/poll.ts'
+import { conclude } from '../checks.ts'
+import type { CheckedClients } from './checked-clients.ts'
+import type { PodHandle } from '../pods/pod-handle.ts'
+
+export interface ReplicasOptions {
+  /**
+   * The pod from which the clients' keyspace is repaired if waiting was not enough; default: no
+   * repair.
+   */
+  readonly repairFrom?: PodHandle
+  /**
+   * Ids must be missing until the repair, because the scenario shows that the repair is needed. The
+   * check then doesn't wait before the repair. The verdict is unknown if no id is missing.
+   */
+  readonly needsRepair?: boolean
+  /**
+   * After a loss of copies: the time in which all copies must be there again. It counts from the
+   * beginning of the fault.
+   */
+  readonly withinSeconds?: number
+  /** With fewer acknowledged inserts the verdict is unknown; default 20. */
+  readonly minAcknowledged?: number
+}
+
+/**
+ * The time in which replicas must become equal by themselves. Hints are replayed within 10 s of a
+ * node's return, and then as fast as their throttle allows.
+ */
+const HINTS_MS = 60_000
+const MIN_ACKNOWLEDGED = 20
+/** The number of missing ids that the evidence lists, and that a message names for one replica. */
+const NAMED = 5
+const NAMED_PER_REPLICA = 3
+
+/** See `ClientsExpectations.toBeOnEveryReplica`. */
+export async function toBeOnEveryReplica(
+  clients: CheckedClients,
+  options: ReplicasOptions,
+): Promise<void> {
+  const { context } = clients
+  const { minAcknowledged = MIN_ACKNOWLEDGED, needsRepair = false, repairFrom } = options
+  const { replicas } = (await context.deployment()).database
+  const sets = acknowledgedIds(await clients.endLoad())
+  const count = [...sets.values()].reduce((sum, ids) => sum + ids.size, 0)
+  const first = await (needsRepair ? compare(clients, sets) : untilEqual(clients, sets))
+  const repair = first.missing.length > 0 && repairFrom ? replicas.repair : undefined
+  const repaired = repair !== undefined
+  if (repair && repairFrom) await context.seams.repair(() => repair(repairFrom))
+  const last = repaired ? await compare(clients, sets) : first
+  const { withinSeconds } = options
+  const measures = withinSeconds === undefined ? [] : [timeWithoutCopies(clients, withinSeconds)]
+  const how = repaired
+    ? `after a repair, before which ${first.missing.length} copies of them were missing`
+    : `made equal by ${replicas.madeEqualBy}`
+  conclude(context.control, 'clients’ ids are on every replica', DataLossError, {
+    wrong: [
+      ...(last.missing.length === 0 ? [] : [describeMissing(last.missing)]),
+      ...measures
+        .filter(({ holds }) => !holds)
+        .map(({ value, limit }) => `The rows lacked copies for ${value}; allowed is ${limit}.`),
+    ],
+    unknown: [
+      ...last.unproven,
+      ...(count < minAcknowledged
+        ? [`Only ${count} of ${minAcknowledged} inserts were acknowledged.`]
+        : []),
+      ...(needsRepair && !repaired
+        ? ['No id was missing before the repair, so it is not shown what one does.']
+        : []),
+    ],
+    summary: `Each of ${last.pods.join(', ')} has all ${count} acknowledged ids, ${how}.`,
+    data: {
+      acknowledged: count,
+      sets: sets.size,
+      pods: last.pods,
+      madeEqualBy: repaired ? 'repair' : replicas.madeEqualBy,
+      missingBefore: first.missing.length,
+      missing: last.missing.slice(0, NAMED),
+    },
+    measures,
+    hint: replicas.hint,
+  })
+}
+
+/** The time from the beginning of the fault until now. */
+function timeWithoutCopies(clients: CheckedClients, limitSeconds: number) {
+  const seconds = Math.ceil(clients.sinceFaultMs() / 1000)
+  return {
+    of: 'rows',
+    what: 'time until each had all its copies again',
+    value: `${seconds} s`,
+    limit: `at most ${limitSeconds} s`,
+    holds: seconds <= limitSeconds,
+  }
+}
+
+interface Comparison {
+  readonly pods: readonly string[]
+  readonly missing: readonly { readonly pod: string; readonly id: string }[]
+  /** Reads for which it is not known which replica served them, as sentences. */
+  readonly unproven: readonly string[]
+}
+
+/** The acknowledged ids by the name of their set. */
+function acknowledgedIds(records: readonly OperationRecord[]): Map<string, Set<string>> {
+  const sets = new Map<string, Set<string>>()
+  for (const { kind, outcome, key, value = '' } of records) {
+    if (kind !== 'insert' || outcome !== 'ok') continue
+    sets.set(key, (sets.get(key) ?? new Set()).add(value))
+  }
+  return sets
+}
+
+/** Compares until nothing is missing. Returns the last comparison, also when time runs out. */
+function untilEqual(
+  clients: CheckedClients,
+  sets: ReadonlyMap<string, ReadonlySet<string>>,
+): Promise<Comparison> {
+  return pollOrLast(
+    { what: 'all ids on every replica', budget: 'ringUp', budgetMs: HINTS_MS },
+    () => compare(clients, sets),
+    ({ missing, unproven }) => missing.length + unproven.length === 0,
+  )
+}
+
+/**
+ * Reads each set from each replica's own storage, with reads at ONE because they repair nothing.
+ */
+async function compare(
+  { context }: CheckedClients,
+  sets: ReadonlyMap<string, ReadonlySet<string>>,
+): Promise<Comparison> {
+  const deployment = await context.deployment()
+  const placements = await deployment.placements()
+  const { reader, copies = placements.length } = deployment.database.replicas
+  if (placements.length !== copies) {
+    throw new InconclusiveError(
+      `${placements.length} pods keep ${copies} copies: which keep a set is not known.`,
+    )
+  }
+  const missing: { pod: string; id: string }[] = []
+  const unproven: string[] = []
+  for (const placement of placements) {
+    const { pod } = placement
+    const read = await reader(context, deployment, placement)
+    for (const [name, ids] of sets) {
+      const found = await read(name)
+      if (!found) unproven.push(`No trace proves that ${pod} itself served set ${name}.`)
+      else missing.push(...[...ids].filter((id) => !found.has(id)).map((id) => ({ pod, id })))
+    }
+  }
+  return { pods: placements.map(({ pod }) => pod), missing, unproven }
+}
+
+/** Names every replica that lacks ids. An id that several replicas lack counts once. */
+export function describeMissing(missing: Comparison['missing']): string {
+  const count = new Set(missing.map(({ id }) => id)).size
+  const byPod = [...Map.groupBy(missing, ({ pod }) => pod)].map(([pod, lacked]) => {
+    const named = lacked.slice(0, NAMED_PER_REPLICA).map(({ id }) => id)
+    const more = lacked.length > named.length ? ', …' : ''
+    return `${lacked.length} on ${pod} (${named.join(', ')}${more})`
+  })
+  return `${count} acknowledged ${count === 1 ? 'id is' : 'ids are'} missing: ${byPod.join('; ')}.`
+}

@@ -1,0 +1,376 @@
+import { join } from 'node:path'
+import type { BundledDatabase } from '../../../traffic/agent/bundle.ts'
+import { AgentFleet, type ZoneHistory } from '../../../traffic/agent/remote/fleet.ts'
+import type { RemoteAgent } from '../../../traffic/agent/remote/remote-agent.ts'
+import type { Phase } from '../../../verdict/checkers/phases.ts'
+import { checkStaleness, stalenessMeasures } from '../../../verdict/checkers/staleness.ts'
+import { RUN_FILES } from '../../run/run.ts'
+import { loginMount } from '../../../traffic/driver/login/login-files.ts'
+import type { OperationAccess } from '../../../traffic/driver/client/access.ts'
+import { APPLICATION } from '../../../base/model/application.ts'
+import { dataNameOf } from '../../../base/model/data-name.ts'
+import type { DatabaseAccess } from '../../../base/model/database-access.ts'
+import { InconclusiveError } from '../../../base/model/errors.ts'
+import type { OperationRecord, Schedule } from '../../../base/model/operation.ts'
+import type { TimelineEvent } from '../../../base/model/timeline.ts'
+import { readNdjson } from '../../../base/std/ndjson.ts'
+import { until, WaitTimeoutError } from '../../../base/std/poll.ts'
+import { banksOf, type ClientsLoad, loadOf, type LoadParams } from './clients-load.ts'
+import { clockUncertaintyNs } from './clock-uncertainty.ts'
+import type { ScenarioContext } from '../context.ts'
+import { liveZone } from '../faults/fault-zones.ts'
+import { phasesOf, RECOVERED } from './phases.ts'
+import { LEASE_LOST } from './seen-to-act.ts'
+import { setUpData } from './set-up-data.ts'
+import { writeHistories } from './write-histories.ts'
+import { ClientsExpectations } from './clients-expectations.ts'
+import { withOptions } from '../../../base/model/call-options.ts'
+import { UNTIL_SERVED } from './clients-options.ts'
+
+/** A database that is ready for clients. */
+export interface ClientsDatabase {
+  /**
+   * By default the data has the run's name, and the driver makes it. Another `dataName` needs a
+   * database that the run has deployed.
+   */
+  readonly access: Omit<OperationAccess, 'dataName'> & { readonly dataName?: string }
+  /** Set if the driver must make the tables of another `dataName` too. */
+  readonly needsSetUp?: true
+  /** The share of the reads that must show the latest value; 0 where all reads do. */
+  readonly latestShare: number
+  /** Set if the clients call the user's application in place of the database. */
+  readonly ofApplication?: {
+    readonly driver: BundledDatabase
+    readonly login: DatabaseAccess
+    readonly onlyReads: boolean
+    setUp(agents: readonly RemoteAgent[], access: OperationAccess): Promise<void>
+  }
+}
+
+type LoadedDatabase = ClientsDatabase & { readonly access: OperationAccess }
+
+/** Clients of the database in every zone, from their start to their stop. */
+export class Clients {
+  readonly context: ScenarioContext
+  readonly #fleet: AgentFleet
+  readonly #load: ClientsLoad
+  readonly #database: LoadedDatabase
+  #histories: readonly ZoneHistory[] | undefined
+  #stoppedAtMs: number | undefined
+
+  /**
+   * Starts agents in every zone and gives them their schedules. No operation is sent yet.
+   *
+   * @param prepareDatabase makes the tables that the clients work on, with these banks, on every
+   *   node
+   */
+  static async prepare(
+    context: ScenarioContext,
+    params: LoadParams,
+    prepareDatabase: (banks: readonly string[]) => Promise<ClientsDatabase>,
+  ): Promise<Clients> {
+    const { run, faultContext } = context
+    return run.timeline.span(
+      'step',
+      { subject: 'clients', text: 'prepare clients in every zone' },
+      async () => {
+        const deployment = await context.deployment()
+        const prepared = await prepareDatabase(banksOf(context.control.info.id, params))
+        const { ofApplication, latestShare } = prepared
+        const access = ofApplication?.login ?? deployment.access
+        const login = loginMount(access).files
+        const { dataName = dataNameOf(run.id) } = prepared.access
+        const isNamed = dataName !== dataNameOf(run.id)
+        if (isNamed) deployment.requireOwned()
+        const database = { ...prepared, access: { ...prepared.access, dataName, login } }
+        const fleet = await AgentFleet.install({
+          ...faultContext,
+          namespace: deployment.workload.namespace,
+          database: ofApplication?.driver ?? deployment.database.facts,
+          access,
+          // The zones' present nodes, because a terminated machine may have been replaced.
+          zones: await Promise.all(
+            (params.zones ?? run.target.zones).map(({ name }) => liveZone(context, name)),
+          ),
+          runNowNs: () => runNowNs(context),
+        })
+        const zones = fleet.agents.map(({ zone }) => zone)
+        const load = loadOf(context, params, {
+          zones,
+          latestShare,
+          onlyReads: ofApplication?.onlyReads,
+        })
+        const clients = new Clients(context, fleet, load, database)
+        context.atEnd(() => clients.#close())
+        await fleet.load(load.schedules, database.access)
+        if (ofApplication) await ofApplication.setUp(fleet.agents, database.access)
+        else if (prepared.needsSetUp ?? !isNamed)
+          await setUpData(context, fleet.agents, database.access)
+        return clients
+      },
+    )
+  }
+
+  private constructor(
+    context: ScenarioContext,
+    fleet: AgentFleet,
+    load: ClientsLoad,
+    database: LoadedDatabase,
+  ) {
+    this.context = context
+    this.#fleet = fleet
+    this.#load = load
+    this.#database = database
+    withOptions(this, { untilServed: UNTIL_SERVED, start: [0, {}], stop: [0, {}] })
+  }
+
+  /** Starts all clients at the same moment. They go on until `stop()`, whatever happens. */
+  async start(): Promise<void> {
+    await this.#start()
+  }
+
+  /** Starts right after other clients. Both histories then count from the same moment. */
+  async startWith(others: Clients): Promise<void> {
+    await this.#start(others.#fleet.startRunNs)
+  }
+
+  /** Whether these clients call the database or the application. */
+  get subject(): 'clients' | typeof APPLICATION {
+    return this.#database.ofApplication ? APPLICATION : 'clients'
+  }
+
+  async #start(atRunNs?: number): Promise<void> {
+    await this.#step('start the clients', () => this.#fleet.start(atRunNs))
+    this.context.run.timeline.emit({
+      kind: 'clients.started',
+      subject: this.subject,
+      text: `A client in each of ${this.#fleet.agents.map(({ zone }) => zone).join(', ')} begins.`,
+      data: { startsAtMs: this.#fleet.startRunNs / 1e6 },
+    })
+  }
+
+  /**
+   * Waits until the clients of these zones each have this many more operations acknowledged. A
+   * phase without acknowledged operations proves nothing.
+   *
+   * @throws InconclusiveError when they don't within the budget `clientsServed`
+   */
+  async untilServed(options: {
+    readonly operations: number
+    /** Default: all. */
+    readonly zones?: readonly { readonly name: string }[]
+  }): Promise<void> {
+    const { operations, zones } = options
+    const wanted = this.#fleet.agents.filter(
+      ({ zone }) => zones?.some(({ name }) => name === zone) ?? true,
+    )
+    const known = this.context.run.target.zones.map(({ name }) => name)
+    const stray = zones?.find(({ name }) => !known.includes(name))
+    if (stray || wanted.length === 0) {
+      throw new InconclusiveError(`There are no clients in ${stray?.name ?? 'the given zones'}.`)
+    }
+    const before = new Map(wanted.map((agent) => [agent, acknowledgedBy(agent)]))
+    const what = `${operations} operations to be acknowledged in each zone`
+    await this.#step(`wait for ${what}`, async () => {
+      try {
+        await until({ what, budget: 'clientsServed' }, () => {
+          const counts = wanted.map((agent) => acknowledgedBy(agent) - (before.get(agent) ?? 0))
+          return (
+            counts.every((count) => count >= operations) ||
+            wanted.map(({ zone }, i) => `${zone}: ${counts[i]}`)
+          )
+        })
+      } catch (error) {
+        if (!(error instanceof WaitTimeoutError)) throw error
+        throw new InconclusiveError('The clients are not served, so nothing can be said of them.', {
+          cause: error,
+        })
+      }
+    })
+  }
+
+  /**
+   * Says that everything is as before the fault. The phase `after` then begins. It is for faults
+   * without a heal of their own.
+   */
+  markRecovered(): void {
+    this.context.run.timeline.emit({ kind: RECOVERED, subject: 'clients', text: 'All is back.' })
+  }
+
+  /**
+   * Ends the load and fetches the histories. After that nothing is written, and nothing was read
+   * yet that a read at QUORUM could repair. `stop()` calls this by itself.
+   *
+   * @throws InconclusiveError when a history has a gap
+   */
+  async endLoad(): Promise<readonly OperationRecord[]> {
+    if (this.#stoppedAtMs === undefined) {
+      await this.#step('stop the clients and read their histories', async () => {
+        this.#stoppedAtMs = runNowNs(this.context) / 1e6
+        await this.#fleet.stop()
+      })
+    }
+    return this.recordsSoFar()
+  }
+
+  /** All operations that were due until now. One that isn't reported yet has no record. */
+  recordsSoFar(): readonly OperationRecord[] {
+    return (this.#histories ?? this.#fleet.histories()).flatMap(({ records }) => records)
+  }
+
+  /** The time since the clients' start, as in their records. */
+  nowNs(): number {
+    return runNowNs(this.context) - this.#fleet.startRunNs
+  }
+
+  /**
+   * Ends the load, reads everything that was written once more in every zone, and fetches the rest
+   * of the histories. They are then in `history/<scenario>/<zone>.ndjson`.
+   *
+   * @throws InconclusiveError when a history has a gap
+   */
+  async stop(): Promise<void> {
+    if (this.#histories) return
+    const seen = await this.endLoad()
+    await this.#step('read everything for the last time', async () => {
+      await this.context.seams.beforeLastReads(this.context, seen)
+      await this.#readEverything()
+      if (this.readsMayLag) this.#tellStaleness()
+    })
+  }
+
+  /** Reads everything once more, after `stop()`. The histories then have these reads too. */
+  readAgain(): Promise<void> {
+    return this.#step('read everything again', () => this.#readEverything())
+  }
+
+  /**
+   * Reads sets of earlier loads, each one once, after all other reads. The histories don't get these
+   * reads, because they lack the inserts.
+   */
+  async readOtherSets(keys: readonly string[]): Promise<readonly OperationRecord[]> {
+    const fromNs = this.nowNs()
+    await this.#step('read the sets of earlier clients', () =>
+      this.#send(this.#load.readsOf(keys, fromNs / 1e6)),
+    )
+    const records = this.#fleet.histories().flatMap((history) => history.records)
+    return records.filter(({ dueNs, key }) => dueNs >= fromNs && keys.includes(key))
+  }
+
+  async #send(schedules: readonly Schedule[]): Promise<void> {
+    await this.#fleet.load(schedules, this.#database.access)
+    await this.#fleet.start()
+    await this.#fleet.allDone()
+    await this.#fleet.stop()
+  }
+
+  async #readEverything(): Promise<void> {
+    const last = this.context.seams.lastReads(this.#load.lastReads(this.nowNs() / 1e6))
+    if (last.length > 0) await this.#send(last)
+    this.#histories = this.#fleet.histories()
+    await this.#write(this.#histories)
+  }
+
+  /**
+   * Reports the staleness of reads as a result, not as a check, because no database promises a
+   * limit.
+   */
+  #tellStaleness(): void {
+    const { records, clockUncertaintyNs } = this
+    const { verdict, summary, evidence } = checkStaleness(records, { clockUncertaintyNs })
+    if (verdict !== 'true') return
+    const check = 'how old was what replicas showed'
+    const measures = stalenessMeasures(evidence.servers)
+    this.context.control.evidence({ check, verdict, summary, data: evidence, measures })
+  }
+
+  /**
+   * The operations of each zone's client and their outcomes.
+   *
+   * @throws InconclusiveError before they have stopped
+   */
+  get histories(): readonly ZoneHistory[] {
+    if (!this.#histories) {
+      throw new InconclusiveError(
+        'The clients have not been stopped, so their history is not whole.',
+        {
+          hint: 'Await clients.stop() before you check anything of them.',
+        },
+      )
+    }
+    return this.#histories
+  }
+
+  get records(): readonly OperationRecord[] {
+    return this.histories.flatMap(({ records }) => records)
+  }
+
+  /** Whether replicas that may lag serve the reads that don't ask for the latest value. */
+  get readsMayLag(): boolean {
+    return this.#database.latestShare > 0
+  }
+
+  /** The largest difference that any client's clock may have from the run's clock. */
+  get clockUncertaintyNs(): number {
+    return clockUncertaintyNs(this.histories)
+  }
+
+  /** What a trial must know of the clients after `stop()`. */
+  get atEnd(): { readonly clockUncertaintyNs: number; readonly lostZones: readonly string[] } {
+    const lostZones = this.histories.filter(({ isLost }) => isLost).map(({ zone }) => zone)
+    return { clockUncertaintyNs: this.clockUncertaintyNs, lostZones }
+  }
+
+  /** The time since the scenario's first fault began, milliseconds. */
+  sinceFaultMs(): number {
+    const beganNs = this.phases()[0]?.untilNs ?? 0
+    return (runNowNs(this.context) - this.#fleet.startRunNs - beganNs) / 1e6
+  }
+
+  /** The phases of the scenario's faults, as far as the clients lived through them. */
+  phases(): Phase[] {
+    const { run, control } = this.context
+    const { records } = readNdjson(join(run.dir, RUN_FILES.timeline), asEvent)
+    const events = records.filter(
+      ({ scenario, kind }) => scenario === control.info.id || kind === LEASE_LOST,
+    )
+    const fromMs = this.#fleet.startRunNs / 1e6
+    const untilMs = this.#stoppedAtMs ?? runNowNs(this.context) / 1e6
+    return phasesOf(events, { fromMs, untilMs })
+  }
+
+  async #step(text: string, work: () => Promise<void>): Promise<void> {
+    await this.context.run.timeline.span('step', { subject: this.subject, text }, work)
+  }
+
+  /** Keeps the histories also of a scenario that failed before its `stop()`. */
+  async #close(): Promise<void> {
+    this.#fleet[Symbol.dispose]()
+    if (!this.#histories && this.#fleet.isStarted) await this.#write(this.#fleet.histories())
+  }
+
+  #write(histories: readonly ZoneHistory[]): Promise<void> {
+    return writeHistories(this.context, this.subject, histories, this.#fleet.agents)
+  }
+
+  /** The checks that `expect()` offers. */
+  get checks(): ClientsExpectations {
+    return new ClientsExpectations(this)
+  }
+}
+
+/** The run's clock to the nanosecond; the timeline rounds it. */
+function runNowNs({ run }: ScenarioContext): number {
+  return Math.round((performance.timeOrigin - run.startedAtEpochMs + performance.now()) * 1e6)
+}
+
+/** The number of acknowledged operations in the agent's last report. */
+function acknowledgedBy({ status }: RemoteAgent): number {
+  return (status?.clients ?? []).reduce((sum, { counts }) => sum + counts.ok, 0)
+}
+
+/** The file is our own, so its content has our own types. */
+function asEvent(value: unknown): TimelineEvent {
+  // oxlint-disable-next-line typescript/no-unsafe-type-assertion
+  return value as TimelineEvent
+}

@@ -1,0 +1,39 @@
+import { z } from 'zod'
+import type { TimelineEvent } from '../../../base/model/timeline.ts'
+
+export type PhaseEvent = Pick<TimelineEvent, 'kind' | 'atMs' | 'subject' | 'text' | 'data'>
+
+/** The supervisor's event for a kubelet that has not renewed its Lease for the Lease's duration. */
+export const LEASE_LOST = 'lease.lost'
+
+/** A kubelet renews its Lease after a quarter of the duration. The rest allows for its jitter. */
+const RENEWED_WITHIN = 0.3
+
+const touchesSchema = z.array(z.string()).catch([])
+
+/**
+ * The earliest time by which an injected fault is known to have acted. That is when it was
+ * observed, or before that, when the last of its nodes missed a heartbeat. The API's answer proves
+ * nothing, because AWS acts later. What the database does is no proof either: it is being judged.
+ *
+ * @returns milliseconds on the run's clock; Infinity for a fault that was never observed
+ */
+export function seenToActMs(events: readonly PhaseEvent[], injected: PhaseEvent): number {
+  const own = events.filter(({ subject }) => subject === injected.subject)
+  const plan = own.findLast(({ kind, atMs }) => kind === 'fault.planned' && atMs <= injected.atMs)
+  const observed = own.find(({ kind, atMs }) => kind === 'fault.observed' && atMs >= injected.atMs)
+  if (observed === undefined) return Infinity
+  const missedMs = touchesSchema
+    .parse(plan?.data?.['touches'])
+    .filter((item) => item.startsWith('node/'))
+    .map((node) => {
+      const lost = events.findLast(
+        ({ kind, subject, atMs }) =>
+          kind === LEASE_LOST && subject === node && atMs <= observed.atMs,
+      )
+      const seconds = lost?.data?.['seconds']
+      if (!lost || lost.atMs < injected.atMs || typeof seconds !== 'number') return observed.atMs
+      return lost.atMs - seconds * 1000 * (1 - RENEWED_WITHIN)
+    })
+  return missedMs.length === 0 ? observed.atMs : Math.max(injected.atMs, ...missedMs)
+}

@@ -1,0 +1,56 @@
+import { bundleAgent } from '../../../traffic/agent/bundle.ts'
+import type { SetUpAnswer } from '../../../traffic/agent/protocol.ts'
+import type { RemoteAgent } from '../../../traffic/agent/remote/remote-agent.ts'
+import { AgentUnreachable } from '../../../traffic/agent/remote/transport.ts'
+import { accessInZone, type OperationAccess } from '../../../traffic/driver/client/access.ts'
+import { InconclusiveError } from '../../../base/model/errors.ts'
+import { pollOrLast } from '../../../base/std/poll.ts'
+import type { ScenarioContext } from '../context.ts'
+import { setupOf } from '../deployment/read-setup.ts'
+import { recordTestData } from '../test-data/record.ts'
+
+/**
+ * Puts the test data into the journal, and lets the first client's driver make it.
+ *
+ * @throws InconclusiveError with the driver's last error
+ */
+export async function setUpData(
+  context: ScenarioContext,
+  [agent]: readonly RemoteAgent[],
+  access: OperationAccess,
+): Promise<void> {
+  if (!agent) throw new InconclusiveError('No zone has a node for a client.')
+  const { database } = await context.deployment()
+  const bundle = await bundleAgent(database.facts)
+  const change = await recordTestData(context, {
+    bundle,
+    connect: accessInZone(access, agent.zone),
+  })
+  const { problem, isFinal, isUnsent } = await trySetUp(agent, `the test data ${access.dataName}`)
+  if (problem === undefined) return
+  // Without a connection there is no data, and the clean-up could not connect either.
+  if (change !== undefined && isUnsent) context.run.journal.undone(change)
+  const hint = `Check these settings in databases.${setupOf(context.state.file)}: credentials (the account must be allowed to make it), clientLabels (for a NetworkPolicy) and writesTo.`
+  throw new InconclusiveError(
+    `Our client in ${agent.zone} could not make ${access.dataName}: ${problem.replace(/\.$/, '')}.`,
+    isFinal === true ? {} : { hint },
+  )
+}
+
+/** Repeats the driver's `setUp` until it works or time is up. `isUnsent` is about all attempts. */
+export async function trySetUp(agent: RemoteAgent, what: string): Promise<SetUpAnswer> {
+  const attempts: Promise<SetUpAnswer>[] = []
+  const last = await pollOrLast(
+    { what, budget: 'clientsServed', intervalMs: 2000 },
+    () => {
+      const answer = agent.setUp().catch((error: unknown): SetUpAnswer => {
+        if (!(error instanceof AgentUnreachable)) throw error
+        return { problem: error.message }
+      })
+      attempts.push(answer)
+      return answer
+    },
+    (answer) => answer.problem === undefined || answer.isFinal === true,
+  )
+  return { ...last, isUnsent: (await Promise.all(attempts)).every(({ isUnsent }) => isUnsent) }
+}

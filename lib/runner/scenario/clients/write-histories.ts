@@ -1,0 +1,49 @@
+import { mkdir } from 'node:fs/promises'
+import { join } from 'node:path'
+import type { ZoneHistory } from '../../../traffic/agent/remote/fleet.ts'
+import { writeHistory } from '../../../traffic/agent/remote/history-file.ts'
+import type { RemoteAgent } from '../../../traffic/agent/remote/remote-agent.ts'
+import { APPLICATION } from '../../../base/model/application.ts'
+import type { OperationRecord } from '../../../base/model/operation.ts'
+import { writeFileAtomic } from '../../../base/std/atomic-file.ts'
+import { slug } from '../../../base/std/ids.ts'
+import type { ScenarioContext } from '../context.ts'
+
+/** Writes `history/<scenario>/`. The histories of an application's clients go into a folder below it. */
+export async function writeHistories(
+  { run, control }: ScenarioContext,
+  subject: string,
+  histories: readonly ZoneHistory[],
+  agents: readonly RemoteAgent[],
+): Promise<void> {
+  const below = subject === APPLICATION ? APPLICATION : ''
+  const folder = join(run.dir, 'history', slug(control.info.id), below)
+  await mkdir(folder, { recursive: true })
+  for (const { zone, records } of histories) {
+    await writeHistory(join(folder, `${zone}.ndjson`), records)
+  }
+  const data = {
+    zones: histories.map((history) => summaryOf(history)),
+    agents: agents.map(({ zone, pod, transport, clocks }) => ({
+      zone,
+      pod,
+      transport: transport.name,
+      clocks: clocks.samples,
+    })),
+  }
+  await writeFileAtomic(join(folder, 'clients.json'), `${JSON.stringify(data, null, 2)}\n`)
+  run.timeline.emit({
+    kind: 'clients.stopped',
+    subject,
+    text: data.zones
+      .map(({ zone, ok, fail, info }) => `${zone}: ${ok} ok, ${fail} fail, ${info} info`)
+      .join('; '),
+    data,
+  })
+}
+
+function summaryOf({ zone, records, ...rest }: ZoneHistory) {
+  const count = (wanted: OperationRecord['outcome']): number =>
+    records.filter(({ outcome }) => outcome === wanted).length
+  return { zone, ok: count('ok'), fail: count('fail'), info: count('info'), ...rest }
+}

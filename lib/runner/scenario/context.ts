@@ -1,0 +1,271 @@
+import { isDeepStrictEqual } from 'node:util'
+import { Aws } from '../../cluster/aws/aws.ts'
+import { fileStem } from '../project/collect.ts'
+import type { ScenarioControl } from '../worker/conduct.ts'
+import { faultContextOf } from './fault-context.ts'
+import { NOTICE } from '../../base/model/timeline.ts'
+import type { Run } from '../run/run.ts'
+import type { FaultContext } from '../../faults/fault.ts'
+import type { Cluster } from '../../cluster/kube/client/cluster.ts'
+import { WatchHub } from '../../cluster/kube/watch/hub.ts'
+import { InconclusiveError } from '../../base/model/errors.ts'
+import { PodRecorder } from '../../cluster/probes/scheduling.ts'
+import type { Adoption } from './deployment/adoption.ts'
+import type { Database } from './database.ts'
+import { deploy, reopen } from './deployment/deploy.ts'
+import type { Deployment } from './deployment/deployment.ts'
+import { guarded, type GuardedRun } from './deployment/guarded-run.ts'
+import { isOwn, notOwnError, type OwnDeployment } from './deployment/ownership.ts'
+import { existingOf } from './deployment/read-setup.ts'
+import type { WatchedPod } from './pods/watched-pod.ts'
+import type { Seams } from './seams.ts'
+import { takeLeftDeployment } from './deployment/left-deployment.ts'
+import { awaitImagesOnDisk } from './deployment/fresh-images.ts'
+import { findProblems, proveSteadyState } from './deployment/steady-state.ts'
+import type { DatabaseContext } from './database-context.ts'
+
+/**
+ * The seams of a scenario. Without an id: the seams of the deployment that a file's scenarios
+ * share.
+ */
+export type SeamsOf = (scenario?: string) => Seams<ScenarioContext>
+
+/** A pod of a running scenario. */
+export type ScenarioPod = WatchedPod<ScenarioContext>
+
+/** The state that the scenarios of one file share in a worker. */
+export interface FileState {
+  readonly run: Run
+  readonly file: string
+  readonly seams: SeamsOf
+  /** Variables that the file's scenarios ask for in the database's container. */
+  readonly env: Readonly<Record<string, string>>
+  adoption: Adoption | undefined
+  deployment: Deployment<Database> | undefined
+  /**
+   * Set once a scenario failed or took parts of the deployment away. The next scenario then needs
+   * another deployment. For an existing database: it has not been seen whole since.
+   */
+  isStale: boolean
+  /** Set once a scenario has run its own statement or command. No other file gets the deployment then. */
+  mayBeAltered?: true
+  /**
+   * The error of a failed deployment. It is kept because not every scenario should try to deploy
+   * again.
+   */
+  failure: unknown
+  /** The process's view of the cluster; started when first asked for. */
+  hub: Promise<WatchHub> | undefined
+}
+
+/**
+ * One scenario while it runs: the tools of its fixtures, and everything that must be closed at its
+ * end.
+ */
+export class ScenarioContext implements DatabaseContext, AsyncDisposable {
+  readonly control: ScenarioControl
+  readonly state: FileState
+  /**
+   * The database that the scenario's body asks for. If it is set, its steady state is proven first.
+   */
+  database: Database | undefined
+  /** When the last fault was healed, by `performance.now()`; undefined while one is in effect. */
+  healedAtMs: number | undefined
+  hasCausedFault = false
+  /** Timestamp of the last acknowledged write of each row, microseconds since 1970. */
+  readonly lastWrites = new Map<string, number>()
+  /** Pods that are expected to wait for their zone. */
+  readonly waiting: ScenarioPod[] = []
+  #aws: Aws | undefined
+  #ready: Promise<void> | undefined
+  readonly #podEndings = new Map<string, readonly (() => Promise<void>)[]>()
+  readonly #recorders: PodRecorder[] = []
+  readonly #endings: (() => Promise<void>)[] = []
+
+  constructor(control: ScenarioControl, state: FileState) {
+    this.control = control
+    this.state = state
+  }
+
+  get run(): GuardedRun {
+    return guarded(this.state.run)
+  }
+
+  /** The namespace of the database's pods and of its clients. */
+  get databaseNamespace(): string {
+    return existingOf(this.run, this.state.file)?.pods.namespace ?? this.run.target.namespace
+  }
+
+  get seams(): Seams<ScenarioContext> {
+    return this.state.seams(this.control.info.id)
+  }
+
+  get faultContext(): FaultContext {
+    const { run } = this
+    this.#aws ??= run.target.aws === undefined ? undefined : new Aws(run.target.aws)
+    const pods = this.state.deployment?.podSet
+    return { ...faultContextOf(run, run.target.namespace, this.#aws), ...(pods && { pods }) }
+  }
+
+  /**
+   * Deploys the database that the file needs, unless it is there, and proves steady state before
+   * anything is broken. This happens once per scenario.
+   *
+   * @throws InconclusiveError when it can't be reached
+   */
+  ready(): Promise<void> {
+    this.#ready ??= this.#prepare()
+    return this.#ready
+  }
+
+  /** The deployment, in steady state when first asked for. */
+  async deployment(): Promise<Deployment<Database>> {
+    await this.ready()
+    const { deployment } = this.state
+    if (!deployment) throw new InconclusiveError('The deployment was taken down by the scenario.')
+    return deployment
+  }
+
+  /** @throws UnmetNeedError if the file's database runs already, so that the scenario is skipped */
+  refuseExisting(): void {
+    if (existingOf(this.run, this.state.file)) throw notOwnError()
+  }
+
+  /** @throws UnmetNeedError if the run has not deployed the database */
+  async ownDeployment(): Promise<OwnDeployment> {
+    const deployment = await this.deployment()
+    if (isOwn(deployment)) return deployment
+    throw notOwnError()
+  }
+
+  /**
+   * The deployment for a scenario's own statement or command, which may change anything in it.
+   *
+   * @throws UnmetNeedError if the run has not deployed the database
+   */
+  async deploymentToAlter(): Promise<OwnDeployment> {
+    this.refuseExisting()
+    const deployment = await this.ownDeployment()
+    this.state.mayBeAltered = true
+    return deployment
+  }
+
+  /** Registers something to close when a pod is about to go, or when the scenario ends. */
+  whenPodGoes(uid: string, close: () => Promise<void>): void {
+    this.#podEndings.set(uid, [...(this.#podEndings.get(uid) ?? []), close])
+  }
+
+  /** Closes the connections with a pod that is about to go. */
+  async closeConnections(uid: string): Promise<void> {
+    const endings = this.#podEndings.get(uid) ?? []
+    this.#podEndings.delete(uid)
+    await Promise.all(endings.map((close) => close()))
+  }
+
+  /**
+   * The hub that watches the pods, nodes, volumes and other objects of the run; shared by the file.
+   */
+  hub(): Promise<WatchHub> {
+    const { run } = this
+    this.state.hub ??= WatchHub.start(run.cluster, { namespace: this.databaseNamespace })
+    return this.state.hub
+  }
+
+  /** Starts to record all events of pods with this name, until the scenario's end. */
+  async record(pod: string): Promise<PodRecorder> {
+    const recorder = new PodRecorder(await this.hub(), pod)
+    this.#recorders.push(recorder)
+    return recorder
+  }
+
+  /**
+   * Changes something as a user would. The change has no undo of its own, because the undo of the
+   * deployment covers it.
+   */
+  async change(
+    deployment: OwnDeployment,
+    action: string,
+    work: (cluster: Cluster) => Promise<unknown>,
+  ): Promise<void> {
+    // Nothing checks the types of a scenario before it runs.
+    deployment.requireOwned()
+    const { journal, cluster } = this.state.run
+    await journal.change({ action, undo: { kind: 'none' } }, () => work(cluster))
+  }
+
+  /** Registers something to close when the scenario ends, however it ends. */
+  atEnd(close: () => Promise<void>): void {
+    this.#endings.push(close)
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await Promise.allSettled(this.#endings.map((close) => close()))
+    for (const recorder of this.#recorders) recorder[Symbol.dispose]()
+    await Promise.allSettled([
+      ...[...this.#podEndings.keys()].map((uid) => this.closeConnections(uid)),
+      ...(this.#aws ? [this.#aws.close()] : []),
+    ])
+  }
+
+  async #prepare(): Promise<void> {
+    const { state, database } = this
+    if (!database) return
+    if (state.failure !== undefined) {
+      throw new InconclusiveError('The deployment failed for an earlier scenario of this file.', {
+        cause: state.failure,
+      })
+    }
+    if (state.isStale && !existingOf(state.run, state.file)) {
+      await state.deployment?.owned?.tearDown()
+      state.deployment = undefined
+      state.isStale = false
+    }
+    state.deployment ??= await this.#goOnWithLeft(database)
+    if (!state.deployment) {
+      try {
+        state.deployment = await deploy(state.run, state.file, {
+          database,
+          seams: state.seams(),
+          env: state.env,
+          adoption: state.adoption,
+        })
+      } catch (error) {
+        state.failure = error
+        throw error
+      }
+    }
+    const { deployment } = state
+    // The engine has undone any scaling by an earlier scenario.
+    deployment.expected = deployment.replicas
+    await awaitImagesOnDisk(
+      this.run,
+      this.databaseNamespace,
+      this.control.info.options.faults ?? [],
+    )
+    await this.run.timeline.span('step', { text: 'prove steady state' }, () =>
+      proveSteadyState(this, deployment),
+    )
+  }
+
+  /**
+   * Takes over the deployment that an earlier file left, if it is healthy and these scenarios would
+   * deploy the same. Otherwise it is deleted.
+   */
+  async #goOnWithLeft(database: Database): Promise<Deployment<Database> | undefined> {
+    const { run, env, adoption } = this.state
+    const left = await takeLeftDeployment(run)
+    if (!left) return undefined
+    const deployment = await reopen(run, left, database)
+    if (adoption === undefined && isDeepStrictEqual(left.env, env)) {
+      const problems = await findProblems(this, deployment)
+      const of = `the deployment of ${fileStem(left.madeBy)}`
+      run.timeline.emit({
+        kind: NOTICE,
+        text: problems ? `Replacing ${of}. ${problems.join(' ')}` : `Going on with ${of}.`,
+      })
+      if (!problems) return deployment
+    }
+    await deployment.requireOwned().tearDown()
+    return undefined
+  }
+}

@@ -1,0 +1,193 @@
+import { z } from 'zod'
+import { InconclusiveError, UnmetNeedError } from '../../base/model/errors.ts'
+import type { Adoption } from './deployment/adoption.ts'
+import { deleteClaims, deletePersistentVolumes, deleteStatefulSets } from './deployment/clean-up.ts'
+import type { ScenarioContext } from './context.ts'
+import type { Database } from './database.ts'
+import { limitDisruption } from './deployment/disruption-budget.ts'
+import { otherPods, type PodAccess } from './pods/pod-access.ts'
+import { type PodHandle, podHandles } from './pods/pod-handle.ts'
+import type { QueryOptions } from './queries/choose-server.ts'
+import { connect, inSession } from './queries/connect.ts'
+import type { Row, Session } from './queries/session.ts'
+import { makePodsInParallel, remake } from './deployment/remake.ts'
+import { scaleDeployment } from './deployment/scale.ts'
+import { type Backup, backUp, restoreVolume } from './volumes/backup.ts'
+import { readVolumeSet, type VolumeSet } from './volumes/volume-set.ts'
+import { VolumesExpectations } from './volumes/volumes-expectations.ts'
+import { type Checked, withChecks } from './checks.ts'
+import { withOptions } from '../../base/model/call-options.ts'
+
+/**
+ * The actions that scenarios have for every database: on its pods, its volumes and its StatefulSet.
+ */
+export abstract class DatabaseFixture {
+  readonly context: ScenarioContext
+  protected abstract readonly database: Database
+
+  constructor(context: ScenarioContext) {
+    this.context = context
+    withOptions(this, {
+      deleteAtOnce: [1, {}],
+      limitDisruption: [0, { minAvailable: z.int().nonnegative() }],
+    })
+  }
+
+  /**
+   * Says that the scenario needs this database. The first action then waits until it is deployed.
+   *
+   * @throws UnmetNeedError for an existing database, because these actions change data and settings
+   */
+  deployed(): this {
+    this.context.refuseExisting()
+    this.context.database = this.database
+    return this
+  }
+
+  /**
+   * A pod as it is now, with its zone, its volume and the database's id for it.
+   *
+   * @param index 0 for the first, whatever its ordinal is
+   */
+  async pod(index: number): Promise<PodHandle> {
+    const [pod] = await this.#handles([index])
+    if (!pod) throw new InconclusiveError(`There is no pod of index ${index}.`)
+    return pod
+  }
+
+  /** All pods as they are now. */
+  async pods(): Promise<PodHandle[]> {
+    const { expected } = await this.context.ownDeployment()
+    return this.#handles(Array.from({ length: expected }, (_, index) => index))
+  }
+
+  /** The other pods of the manifests that have these labels, such as an application's. */
+  async otherPods(labels: Readonly<Record<string, string>> = {}): Promise<PodAccess[]> {
+    return otherPods(this.context, labels)
+  }
+
+  /** Runs one statement on a new connection, by default with the primary. Returns all its rows. */
+  async query<Result extends object = Row>(
+    statement: string,
+    parameters: readonly unknown[] = [],
+    options: QueryOptions = {},
+  ): Promise<Result[]> {
+    return inSession(this.context, options, (one) => one.query<Result>(statement, parameters))
+  }
+
+  /** A connection with one server, for a transaction or many statements. It ends with the scenario. */
+  async connect(options: QueryOptions = {}): Promise<Session> {
+    return connect(this.context, options)
+  }
+
+  /**
+   * The last two pods of one StatefulSet in different zones. By default, a StatefulSet creates the second
+   * one only while the first is Ready. The first pods may be seeds, without which no other starts.
+   *
+   * @throws UnmetNeedError if each zone has its own StatefulSet
+   */
+  async podsInOrder(): Promise<readonly [PodHandle, PodHandle]> {
+    const pods = await this.pods()
+    const listed = await (await this.context.ownDeployment()).pods()
+    const owners = new Map(
+      listed.map(({ metadata }) => [metadata?.name, metadata?.ownerReferences?.[0]?.name]),
+    )
+    const sets = pods.map(({ name }) => owners.get(name))
+    for (const [at, first] of [...pods.entries()].toReversed()) {
+      const second = pods.find(
+        ({ zone }, other) => other > at && sets[other] === sets[at] && zone !== first.zone,
+      )
+      if (second) return [first, second]
+    }
+    throw new UnmetNeedError('needs a StatefulSet with pods in two zones')
+  }
+
+  /** The zone with the most pods, and these pods. If several zones have equally many, the one of the first pod. */
+  async fullestZone(): Promise<{ readonly zone: string; readonly pods: readonly PodHandle[] }> {
+    const zones = [...Map.groupBy(await this.pods(), ({ zone }) => zone)]
+    const [fullest] = zones.toSorted(([, a], [, b]) => b.length - a.length)
+    if (!fullest) throw new InconclusiveError('The database has no pod.')
+    const [zone, pods] = fullest
+    return { zone, pods }
+  }
+
+  /** Changes the StatefulSets to `podManagementPolicy: Parallel`. Their pods keep running. */
+  async makePodsInParallel(): Promise<void> {
+    await makePodsInParallel(this.context)
+  }
+
+  /** Makes a snapshot of a pod's volume, while the database writes to it. */
+  async backUp(pod: PodHandle): Promise<Backup> {
+    return backUp(pod)
+  }
+
+  /**
+   * Gives up a lost pod's volume. The pod then starts in another zone, on a volume made from the
+   * backup.
+   */
+  async restore(pod: PodHandle, backup: Backup, zone: { readonly name: string }): Promise<void> {
+    const { context, deployment } = pod
+    const asBefore: Adoption['change'] = (objects) => objects
+    await remake(context, deployment, asBefore, () => restoreVolume(pod, backup, zone.name))
+  }
+
+  /** Deletes pods all at once and waits until each is gone. */
+  async deleteAtOnce(pods: readonly PodHandle[]): Promise<void> {
+    await Promise.all(pods.map((pod) => pod.delete()))
+    await this.context.seams.afterMassDeletion(this.context, await this.context.ownDeployment())
+  }
+
+  /** Claims, persistent volumes and volumes of the database as they are now. */
+  async volumes(): Promise<Checked<VolumeSet, VolumesExpectations>> {
+    const volumes = await readVolumeSet(this.context, await this.context.ownDeployment())
+    return withChecks(volumes, VolumesExpectations)
+  }
+
+  /** Changes the number of replicas and waits until they are ready; undone with the scenario. */
+  async scaleTo(replicas: number): Promise<void> {
+    await scaleDeployment(this.context, await this.context.ownDeployment(), replicas)
+  }
+
+  /** Puts a PodDisruptionBudget on the database's pods; it goes with the scenario. */
+  async limitDisruption(limit: { readonly minAvailable: number }): Promise<void> {
+    await limitDisruption(this.context, await this.context.ownDeployment(), limit)
+  }
+
+  /** `kubectl delete statefulset …`: deletes all StatefulSets of the database, and their pods. */
+  async deleteStatefulSet(): Promise<void> {
+    const deployment = await this.context.ownDeployment()
+    this.context.state.isStale = true
+    await deleteStatefulSets(this.context, deployment)
+  }
+
+  /** `kubectl delete pv …` for each volume, without waiting for the end of the deletion. */
+  async deletePersistentVolumes(volumes: VolumeSet): Promise<void> {
+    await deletePersistentVolumes(this.context, volumes)
+  }
+
+  /** `kubectl delete pvc …` for each claim, without waiting for the end of the deletion. */
+  async deleteClaims(volumes: VolumeSet): Promise<void> {
+    await deleteClaims(this.context, volumes)
+  }
+
+  /** Deletes the rest of the deployment: its Services and its StorageClass. */
+  async deleteTheRest(): Promise<void> {
+    const deployment = await this.context.ownDeployment()
+    await deployment.owned.tearDown()
+    this.context.state.deployment = undefined
+    this.context.state.isStale = false
+  }
+
+  async #handles(indexes: readonly number[]): Promise<PodHandle[]> {
+    const { context } = this
+    const deployment = await context.ownDeployment()
+    const members = await deployment.members()
+    const placements = indexes.map((index) => {
+      const name = deployment.podName(index)
+      const placement = members.find(({ pod }) => pod === name)
+      if (!placement) throw new InconclusiveError(`There is no pod ${name}.`)
+      return placement
+    })
+    return podHandles(context, deployment, placements)
+  }
+}

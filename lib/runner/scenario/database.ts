@@ -1,0 +1,59 @@
+import type { Placement } from '../../cluster/probes/placement.ts'
+import type { DatabaseContext } from './database-context.ts'
+import type { Deployment } from './deployment/deployment.ts'
+import type { DatabaseTraits } from './deployment/database-traits.ts'
+import type { Identity } from '../../cluster/probes/identity.ts'
+
+/** A pod of the database as it was when the scenario asked for it. */
+export interface MemberPod {
+  readonly context: DatabaseContext
+  readonly deployment: Deployment
+  readonly name: string
+  readonly identity: Identity
+}
+
+/** The interface between scenarios and a database. Not every database has the optional parts. */
+export interface Database extends DatabaseTraits {
+  /**
+   * Problems of the database as a whole, once all its pods are Ready; undefined when all is well.
+   *
+   * @throws only for errors that say nothing about the state of the database
+   */
+  readonly problems: (
+    context: DatabaseContext,
+    deployment: Deployment,
+  ) => Promise<readonly string[] | undefined>
+  /**
+   * The database's own ids for the nodes in these pods, by pod. Pods that it doesn't know are left
+   * out.
+   */
+  readonly memberIds: (
+    context: DatabaseContext,
+    deployment: Deployment,
+    placements: readonly Placement[],
+  ) => Promise<ReadonlyMap<string, string>>
+  /** The database's own id for the node in a pod that came back; undefined if it can't be told. */
+  readonly memberId: (pod: MemberPod, address: string) => Promise<string | undefined>
+  readonly replicas: Replicas
+}
+
+/** How copies of rows become equal, and how to read each copy. */
+export interface Replicas {
+  /** The mechanism that makes them equal when nobody helps: `replication`. */
+  readonly madeEqualBy: string
+  /** Advice for the case that rows stay missing, as a question. */
+  readonly hint: string
+  /** The number of pods that keep each row; absent: all. */
+  readonly copies?: number
+  /**
+   * Reads the ids that one pod itself keeps of the sets that clients wrote, by the set's name. The
+   * ids are undefined if it is not proven which pod answered.
+   */
+  readonly reader: (
+    context: DatabaseContext,
+    deployment: Deployment,
+    placement: Placement,
+  ) => Promise<(set: string) => Promise<ReadonlySet<string> | undefined>>
+  /** Makes all copies of the clients' rows equal, as an operator does after a loss. */
+  readonly repair?: (from: MemberPod) => Promise<void>
+}

@@ -1,0 +1,110 @@
+import type { PendingUndo } from '../../run/journal.ts'
+import { stopRun, whyStopped } from '../../run/run-stop.ts'
+import { InconclusiveError, UnmetNeedError } from '../../../base/model/errors.ts'
+import { STORY } from '../../../base/model/timeline.ts'
+import { until, WaitTimeoutError } from '../../../base/std/poll.ts'
+import { DATABASE_UP } from '../clients/phases.ts'
+import type { ScenarioContext } from '../context.ts'
+import type { Deployment } from './deployment.ts'
+import { existingOf } from './read-setup.ts'
+import { findProblems } from './steady-state.ts'
+import type { Database } from '../database.ts'
+
+/** The running databases whose recovery was awaited in vain. */
+const givenUp = new WeakSet<Deployment>()
+
+/** Call it before anything that can make a running database unhealthy. However the run ends, it then says so. */
+export async function markUnproven({ run, state }: ScenarioContext): Promise<void> {
+  const database = existingOf(run, state.file)?.name
+  if (database === undefined || unprovenMarks({ run, state }).length > 0) return
+  // It belongs to no scenario, so only `markHealthy` and the run's clean-up take it back.
+  await run.journal.change(
+    {
+      scenario: '',
+      action: `put the health of ${database} at risk`,
+      undo: { kind: 'report-health', database },
+    },
+    () => Promise.resolve(),
+  )
+}
+
+export function markHealthy(context: ScenarioContext): void {
+  for (const { id } of unprovenMarks(context)) context.run.journal.undone(id)
+}
+
+function unprovenMarks({ run, state }: Pick<ScenarioContext, 'run' | 'state'>): PendingUndo[] {
+  const name = existingOf(run, state.file)?.name
+  if (name === undefined) return []
+  return run.journal
+    .pending()
+    .filter(({ undo }) => undo.kind === 'report-health' && undo.database === name)
+}
+
+/**
+ * Waits until the database is whole after a heal. If an existing one isn't, the run stops.
+ *
+ * @param nodesBack waits for what the fault took away
+ * @returns why it isn't whole
+ */
+export async function awaitRecovery(
+  context: ScenarioContext,
+  deployment: Deployment<Database>,
+  nodesBack: () => Promise<unknown> = () => Promise.resolve(),
+): Promise<string | undefined> {
+  const { run, state } = context
+  const name = existingOf(run, state.file)?.name
+  const story = (text: string): void => run.timeline.emit({ kind: STORY, text })
+  if (name !== undefined) story(`Waiting until the servers of ${name} are back.`)
+  try {
+    await nodesBack()
+    await until(
+      { what: 'the database to be whole again', budget: 'ringUp', intervalMs: 1000 },
+      async () => (await findProblems(context, deployment))?.join(' ') ?? true,
+    )
+  } catch (error) {
+    if (!(error instanceof WaitTimeoutError)) throw error
+    const problem = String(error.lastSeen)
+    if (name !== undefined) stop(context, `${name} did not recover. Look after it now: ${problem}`)
+    givenUp.add(deployment)
+    return problem
+  }
+  state.isStale = false
+  markHealthy(context)
+  if (name !== undefined)
+    story(`The servers of ${name} are back. zonefall checks only its test data, not yours.`)
+  const subject = deployment.database.facts.name
+  const text = name === undefined ? 'The database is whole again.' : 'The servers are back.'
+  run.timeline.emit({ kind: DATABASE_UP, subject, text })
+  return undefined
+}
+
+/**
+ * For the end of a scenario, however it ended: an existing database must have been seen whole.
+ *
+ * @throws InconclusiveError if it hasn't recovered
+ */
+export async function requireRecovered(context: ScenarioContext): Promise<void> {
+  const { deployment, isStale } = context.state
+  if (!deployment || deployment.owned) return
+  const isUnproven = unprovenMarks(context).length > 0
+  if (!isStale && !isUnproven) return
+  const isWorthWaiting = isUnproven
+    ? !givenUp.has(deployment)
+    : whyStopped(context.run) === undefined
+  if (isWorthWaiting) await awaitRecovery(context, deployment)
+  const why = whyStopped(context.run)
+  if (why !== undefined) throw new InconclusiveError(why)
+}
+
+/** Stops the run if a scenario on an existing database went wrong even before its first fault. */
+export function stopIfUnfit(context: ScenarioContext, error: unknown): void {
+  const name = existingOf(context.run, context.state.file)?.name
+  if (name === undefined || context.hasCausedFault || error instanceof UnmetNeedError) return
+  stop(context, `the checks of ${name} before a fault did not pass.`)
+}
+
+function stop({ run }: ScenarioContext, because: string): void {
+  const text = `The run stops, because ${because}`
+  stopRun(run, text)
+  run.timeline.emit({ kind: STORY, text })
+}

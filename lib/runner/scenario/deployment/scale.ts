@@ -1,0 +1,84 @@
+import { setReplicas } from '../../../cluster/kube/set-replicas.ts'
+import {
+  podsOf,
+  setNames,
+  type Workload,
+  type WorkloadSet,
+} from '../../../cluster/manifests/workload/workload.ts'
+import type { DatabaseContext } from '../database-context.ts'
+import type { Deployment } from './deployment.ts'
+import type { OwnDeployment } from './ownership.ts'
+
+/** A number of replicas for one StatefulSet of a database. */
+export interface SetSize {
+  readonly set: WorkloadSet
+  readonly replicas: number
+}
+
+/** The number of pods of each StatefulSet when the database has `count` pods. */
+export function sizesOf(workload: Pick<Workload, 'sets' | 'isLed'>, count: number): SetSize[] {
+  const pods = podsOf(workload, count)
+  return workload.sets.map((set) => ({
+    set,
+    replicas: pods.filter((pod) => pod.set === set).length,
+  }))
+}
+
+/**
+ * The numbers of pods by which a database grows or shrinks. A single StatefulSet starts its pods as
+ * its own policy says. Several StatefulSets don't wait for each other, but nodes must not join at
+ * the same time. Each pod is then a step.
+ */
+export function stepsTo({ sets }: Pick<Workload, 'sets'>, from: number, to: number): number[] {
+  if (sets.length === 1 || to <= from) return [to]
+  return Array.from({ length: to - from }, (_, index) => from + index + 1)
+}
+
+/**
+ * Gives a database this many pods and waits until they are Ready.
+ *
+ * @param resize changes the size of one StatefulSet
+ */
+export async function scaleTo(
+  deployment: Deployment,
+  count: number,
+  resize: (size: SetSize) => Promise<unknown>,
+): Promise<void> {
+  deployment.requireOwned()
+  const { workload } = deployment
+  for (const step of stepsTo(workload, deployment.expected, count)) {
+    const now = sizesOf(workload, deployment.expected)
+    const next = sizesOf(workload, step)
+    for (const size of next.filter(({ replicas }, at) => replicas !== now[at]?.replicas)) {
+      await resize(size)
+    }
+    deployment.expected = step
+    await deployment.awaitReady(step)
+  }
+}
+
+/**
+ * Sets the number of pods and waits until that many are Ready. The undo at the scenario's end
+ * removes the added pods, but not their claims. The claims are deleted with the deployment.
+ */
+export async function scaleDeployment(
+  context: DatabaseContext,
+  deployment: OwnDeployment,
+  count: number,
+): Promise<void> {
+  const { workload } = deployment
+  const { namespace } = workload
+  const { cluster, journal, timeline } = context.run
+  await timeline.span('step', { text: `scale ${setNames(workload)} to ${count}` }, () =>
+    scaleTo(deployment, count, ({ set, replicas }) => {
+      const { statefulSet: name, replicas: before } = set
+      return journal.change(
+        {
+          action: `scale StatefulSet ${name} to ${replicas}`,
+          undo: { kind: 'scale-statefulset', namespace, name, replicas: before },
+        },
+        () => setReplicas(cluster, { namespace, name, replicas }),
+      )
+    }),
+  )
+}

@@ -1,0 +1,115 @@
+import type { V1Node, V1Pod } from '@kubernetes/client-node'
+import { existingPods } from '../../../discovery/existing/existing-pods.ts'
+import type { Run } from '../../run/run.ts'
+import { InconclusiveError } from '../../../base/model/errors.ts'
+import { inScope } from '../../../cluster/manifests/transform/in-scope.ts'
+import { isPodReady } from '../../../cluster/kube/pod-state.ts'
+import { isSelected } from '../../../cluster/kube/volume-affinity.ts'
+import { until, WaitTimeoutError } from '../../../base/std/poll.ts'
+import { formatDuration } from '../../../base/std/text.ts'
+import type { DatabaseContext } from '../database-context.ts'
+import { findUnready, isLasting } from './companions.ts'
+import type { Deployment } from './deployment.ts'
+import { progressTeller } from './tell-progress.ts'
+import type { Database } from '../database.ts'
+
+/**
+ * Proves the state that every scenario starts from: all pods are Ready, the database says that it
+ * is well, and the cluster's nodes are as schedulable as at the start of the run.
+ *
+ * @throws InconclusiveError when that isn't reached, because a fault would then prove nothing
+ */
+export async function proveSteadyState(
+  context: DatabaseContext,
+  deployment: Deployment<Database>,
+): Promise<void> {
+  const tell = progressTeller(context.run)
+  try {
+    await until({ what: 'steady state', budget: 'ringUp', intervalMs: 1000 }, async () => {
+      const problems = await findProblems(context, deployment)
+      if (problems === undefined) return true
+      const seen = problems.join(' ')
+      tell(seen)
+      return seen
+    })
+  } catch (error) {
+    if (!(error instanceof WaitTimeoutError)) throw error
+    const waited = formatDuration(error.waitedMs)
+    throw new InconclusiveError(
+      `The scenario could not begin, because the database was not healthy after ${waited}: ${String(error.lastSeen)}`,
+    )
+  }
+}
+
+/** The reasons why the deployment isn't in steady state now; undefined when it is. */
+export async function findProblems(
+  context: DatabaseContext,
+  deployment: Deployment<Database>,
+): Promise<readonly string[] | undefined> {
+  const { run } = context
+  return (
+    (await readinessProblems(run, deployment)) ??
+    nodeProblems((await run.cluster.core.listNode()).items, run) ??
+    (await deployment.database.problems(context, deployment))
+  )
+}
+
+/** The pods of the database, and of its companions, that are missing or not Ready. */
+export async function readinessProblems(
+  run: Run,
+  deployment: Deployment,
+): Promise<string[] | undefined> {
+  return (await podProblems(deployment)) ?? companionProblems(run, deployment)
+}
+
+async function companionProblems(
+  { cluster }: Run,
+  { owned, found }: Deployment,
+): Promise<string[] | undefined> {
+  const unready = await findUnready(cluster, owned?.companions.filter(isLasting) ?? [])
+  return orNone([
+    ...unready.map(({ problem }) => problem),
+    ...notReady(found ? await existingPods(cluster, found) : []),
+  ])
+}
+
+function notReady(pods: readonly V1Pod[]): string[] {
+  return pods
+    .filter((pod) => !isPodReady(pod))
+    .map(({ metadata }) => `Pod ${metadata?.name ?? '?'} is not ready.`)
+}
+
+async function podProblems(deployment: Deployment): Promise<string[] | undefined> {
+  const pods = await deployment.pods()
+  const missing = deployment.replicas - pods.length
+  return orNone([
+    ...notReady(pods),
+    ...(missing === 0 ? [] : [`${pods.length} pods instead of ${deployment.replicas}.`]),
+  ])
+}
+
+/**
+ * The nodes that were cordoned or opened since the start of the run. Those out of scope don't
+ * count, because others may cordon them at any time.
+ */
+export function nodeProblems(
+  nodes: readonly V1Node[],
+  { before, target }: Pick<Run, 'before'> & { readonly target: Pick<Run['target'], 'scope'> },
+): string[] | undefined {
+  const pod = { spec: { containers: [], ...inScope({}, target.scope) } }
+  return orNone(
+    nodes.flatMap((node) => {
+      if (!isSelected(node, pod)) return []
+      const { metadata, spec } = node
+      const name = metadata?.name ?? '?'
+      const was = before['Node']?.[name]?.startsWith('cordoned') ?? false
+      const is = spec?.unschedulable === true
+      if (was === is) return []
+      return [`Node ${name} ${is ? 'is cordoned' : 'is no longer cordoned'}.`]
+    }),
+  )
+}
+
+function orNone(problems: string[]): string[] | undefined {
+  return problems.length === 0 ? undefined : problems
+}

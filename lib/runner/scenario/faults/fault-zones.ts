@@ -1,0 +1,104 @@
+import { readExisting } from '../../preflight/judges/existing.ts'
+import { judgeNeighbours } from '../../preflight/judges/neighbours.ts'
+import { liveZones } from '../../../cluster/targets/live-zones.ts'
+import type { Run } from '../../run/run.ts'
+import type { FaultContext } from '../../../faults/fault.ts'
+import type { InstanceParams } from '../../../faults/instance-plan.ts'
+import { PreflightError } from '../../../base/model/errors.ts'
+import type { FaultName } from '../../../base/model/scenario.ts'
+import type { Zone } from '../../../base/model/target.ts'
+import type { PodHandle } from '../pods/pod-handle.ts'
+
+/** The part of a scenario's context that knows the nodes. */
+interface NodesContext {
+  readonly run: Pick<Run, 'cluster' | 'target'> & Partial<Pick<Run, 'options'>>
+  readonly faultContext: Pick<FaultContext, 'aws'>
+}
+
+/** All zones, each with the nodes that the run may touch now. */
+export function zonesInScope({ run, faultContext }: NodesContext): Promise<readonly Zone[]> {
+  return liveZones(run.cluster, run.target, faultContext.aws)
+}
+
+/**
+ * A zone with its present nodes, which include the replacement of a terminated instance. Outside of
+ * the lab only nodes of the groups that the run may touch count.
+ *
+ * @throws PreflightError when the target has no such zone
+ */
+export async function liveZone(context: NodesContext, name: string): Promise<Zone> {
+  const zones = await zonesInScope(context)
+  const live = zones.find((zone) => zone.name === name)
+  if (!live) {
+    const names = zones.map((zone) => zone.name).join(', ')
+    throw new PreflightError(`There is no zone ${name}; the target has ${names}.`)
+  }
+  return live
+}
+
+/**
+ * The zone for a fault that hits all of it.
+ *
+ * @throws PreflightError when the fault may not hit the nodes that the zone has now
+ */
+export async function zoneToHit(
+  context: NodesContext,
+  fault: FaultName,
+  name: string,
+): Promise<Zone> {
+  const zone = await liveZone(context, name)
+  await refuseChanged(context, fault, zone)
+  return zone
+}
+
+/**
+ * The instances of zones, or the instance that a pod runs on.
+ *
+ * @throws PreflightError when the fault may not hit them now
+ */
+export async function instancesOf(
+  context: NodesContext,
+  fault: FaultName,
+  ...places: readonly (string | PodHandle)[]
+): Promise<InstanceParams> {
+  const nodes: Zone['nodes'][number][] = []
+  for (const place of places) {
+    const zone = await liveZone(context, typeof place === 'string' ? place : place.zone)
+    nodes.push(
+      ...zone.nodes.filter(
+        ({ name }) => typeof place === 'string' || name === place.placement.node,
+      ),
+    )
+  }
+  const subject = subjectOf(...places)
+  await refuseChanged(context, fault, { name: subject, nodes })
+  return { subject, nodes }
+}
+
+/** Checks the nodes again: since preflight, groups may have grown, and others may have deployed. */
+async function refuseChanged({ run }: NodesContext, fault: FaultName, zone: Zone): Promise<void> {
+  refuseTooMany(run.target, zone.nodes)
+  const { namespaces } = run.target.scope ?? {}
+  if (namespaces === undefined) return
+  const { items: pods } = await run.cluster.core.listPodForAllNamespaces()
+  const existing = await readExisting(run.cluster, Object.values(run.options?.existing ?? {}))
+  const facts = { pods, target: run.target, existing }
+  const [refusal] = judgeNeighbours({ faults: [fault] }, facts, [zone], { namespaces })
+  if (refusal) throw new PreflightError(refusal.text, { hint: refusal.todo })
+}
+
+function refuseTooMany({ scope }: Run['target'], nodes: Zone['nodes']): void {
+  const { maxBlastRadius = Number.POSITIVE_INFINITY } = scope ?? {}
+  if (nodes.length <= maxBlastRadius) return
+  throw new PreflightError(
+    `The fault would hit ${nodes.length} nodes by now, more than the ${maxBlastRadius} of --max-blast-radius.`,
+    { hint: `Add --max-blast-radius ${nodes.length} if that is meant.` },
+  )
+}
+
+/** The name under which the timeline files a fault: `zone/us-east-1a`, `pod/cassandra-0`. */
+export function subjectOf(...places: readonly (string | PodHandle)[]): string {
+  return places
+    .map((place) => (typeof place === 'string' ? `zone/${place}` : `pod/${place.name}`))
+    .join(', ')
+}

@@ -1,0 +1,280 @@
+import type { ActiveFault } from '../../../faults/active-fault.ts'
+import type { ProcessParams } from '../../../faults/container-process.ts'
+import type { Drained, DrainPlan } from '../../../faults/drain-zone.ts'
+import type { Fault, FaultPlan } from '../../../faults/fault.ts'
+import { frozenZone } from '../../../faults/frozen-nodes.ts'
+import { FAULTS } from '../../../faults/index.ts'
+import type { InstanceParams } from '../../../faults/instance-plan.ts'
+import { isolatedZone } from '../../../faults/isolated-nodes.ts'
+import type { LinksPlan } from '../../../faults/lossy-links.ts'
+import type { CutOffPlan } from '../../../faults/lost-zone.ts'
+import type { PatchPlan } from '../../../faults/patch-object.ts'
+import type { PartitionPlan } from '../../../faults/zone-partition.ts'
+import type { ZoneVolumesPlan } from '../../../faults/zone-volume-stall.ts'
+import type { CustomFault } from '../../../base/model/custom-fault.ts'
+import { AvailabilityError } from '../../../base/model/errors.ts'
+import { freezesNodes } from '../../../base/model/freeze.ts'
+import type { Zone } from '../../../base/model/target.ts'
+import { withoutOtherOptions } from '../../worker/intercept-calls.ts'
+import type { ScenarioContext } from '../context.ts'
+import { conclude } from '../checks.ts'
+import { causeFault } from './cause-fault.ts'
+import { causeCustomFault } from './custom-fault.ts'
+import { instancesOf, liveZone, zonesInScope, zoneToHit, subjectOf } from './fault-zones.ts'
+import { refuseUnable } from './refuse-unable.ts'
+import type { PodHandle } from '../pods/pod-handle.ts'
+
+/**
+ * The faults that a scenario can ask for. Each method returns once the fault was seen to take
+ * effect. Otherwise the verdict is unknown. A fault ends with `heal()`, or at the scenario's end.
+ */
+export class FaultsFixture {
+  readonly #context: ScenarioContext
+
+  constructor(context: ScenarioContext) {
+    this.#context = context
+  }
+
+  /** Cordons every node of a zone. */
+  cordonZone(zone: string) {
+    return this.#onZone(FAULTS['cordon-zone'], zone)
+  }
+
+  /** Stops the instances of a zone, or the instance of a pod, in an orderly way. */
+  stopInstance(place: string | PodHandle) {
+    return this.#onInstances(FAULTS['stop-instance'], place)
+  }
+
+  /** Cuts the power of the instances of a zone, or of a pod's instance. */
+  powerCut(place: string | PodHandle) {
+    return this.#onInstances(FAULTS['power-cut'], place)
+  }
+
+  /** Marks a node without power as out of service. Heal this fault only after the power is back. */
+  outOfService(pod: PodHandle) {
+    const { node = '' } = pod.placement
+    return causeFault(this.#context, FAULTS['out-of-service'], `node/${node}`, () =>
+      Promise.resolve({ node }),
+    )
+  }
+
+  /**
+   * Terminates the instance of a pod. `heal()` waits for the replacement that its group launches.
+   */
+  terminateInstance(pod: PodHandle) {
+    return this.#onInstances(FAULTS['terminate-instance'], pod)
+  }
+
+  /**
+   * Reboots the instances of a zone, or the instance of a pod. `heal()` waits until all is back.
+   */
+  rebootInstance(place: string | PodHandle) {
+    return this.#onInstances(FAULTS['reboot-instance'], place)
+  }
+
+  /** Takes a pod's volume away while it is mounted. */
+  detachVolume(
+    pod: PodHandle,
+    options: { readonly force?: boolean; readonly claim?: string } = {},
+  ) {
+    const { force = false, claim } = options
+    return causeFault(this.#context, FAULTS['detach-volume'], subjectOf(pod), () =>
+      Promise.resolve({ pod: pod.name, force, ...(claim === undefined ? {} : { claim }) }),
+    )
+  }
+
+  /** Stops the reads and writes of a pod's volume. They wait until `heal()`. */
+  stallVolume(pod: PodHandle, options: { readonly claim?: string } = {}) {
+    return causeFault(this.#context, FAULTS['stall-volume'], subjectOf(pod), () =>
+      Promise.resolve({ pod: pod.name, ...options }),
+    )
+  }
+
+  /** Delays each read and write of a pod's volume, by default by 500 ms. */
+  slowVolume(
+    pod: PodHandle,
+    options: { readonly latencyMs?: number; readonly claim?: string } = {},
+  ) {
+    return causeFault(this.#context, FAULTS['slow-volume'], subjectOf(pod), () =>
+      Promise.resolve({ pod: pod.name, ...options }),
+    )
+  }
+
+  /**
+   * Cuts the power of a whole zone. Where possible, it also prevents launches in the zone. Without
+   * EC2, or if the instances must not be stopped, it freezes the nodes from inside. A scenario that
+   * needs the capability `ec2` never gets a freeze.
+   */
+  zoneOutage(zone: string) {
+    const fault: Fault<InstanceParams, FaultPlan> = freezesNodes(this.#context.run.target)
+      ? frozenZone
+      : FAULTS['zone-outage']
+    return this.#onInstances(fault, zone)
+  }
+
+  /** Does the same to two or more zones, up to all, in one call: the fault `two-zone-outage`. */
+  multiZoneOutage(zones: readonly string[]) {
+    return this.#onInstances(FAULTS['two-zone-outage'], ...zones)
+  }
+
+  /** Cuts a zone off the network: by the ACL of its subnets, or without EC2 from inside its nodes. */
+  partitionZone(zone: string) {
+    const fault: Fault<Zone, CutOffPlan & Partial<PartitionPlan>> = this.#context.run.target.aws
+      ? FAULTS['zone-partition']
+      : isolatedZone
+    return this.#onZone(fault, zone)
+  }
+
+  /**
+   * Drops a share of the packets that a zone's pods send to the pods of the other zones, or only to
+   * those of `towards`. The nodes stay Ready. This is the fault `zone-packet-loss`.
+   */
+  degradeZone(
+    zone: string,
+    options: { readonly lossPercent?: number; readonly towards?: string } = {},
+  ): Promise<ActiveFault<LinksPlan>> {
+    const context = this.#context
+    const fault = FAULTS['zone-packet-loss']
+    return causeFault(context, fault, subjectOf(zone), async () => {
+      await refuseUnable(context, fault)
+      return {
+        ...options,
+        zone: await zoneToHit(context, fault.name, zone),
+        zones: await zonesInScope(context),
+      }
+    })
+  }
+
+  /**
+   * Drops all packets between the pods of two zones. Both still reach the other zones and the API
+   * server. This is the fault `zone-link-cut`.
+   */
+  cutBetween(one: string, other: string): Promise<ActiveFault<LinksPlan>> {
+    const context = this.#context
+    const fault = FAULTS['zone-link-cut']
+    return causeFault(context, fault, subjectOf(one, other), async () => {
+      await refuseUnable(context, fault)
+      await instancesOf(context, fault.name, ...new Set([one, other]))
+      return {
+        between: [await liveZone(context, one), await liveZone(context, other)] as const,
+        zones: await zonesInScope(context),
+      }
+    })
+  }
+
+  /**
+   * Stops the reads and writes of all of the deployment's volumes in a zone, until `heal()`. This is
+   * the fault `zone-volume-stall`.
+   */
+  stallZoneVolumes(zone: string): Promise<ActiveFault<ZoneVolumesPlan>> {
+    const context = this.#context
+    const fault = FAULTS['zone-volume-stall']
+    return causeFault(context, fault, subjectOf(zone), async () => {
+      await refuseUnable(context, fault)
+      return liveZone(context, zone)
+    })
+  }
+
+  /**
+   * Cordons a zone and evicts its pods. `effect.refused` has the evictions that disruption budgets
+   * refused.
+   */
+  async drainZone(zone: string, options: { readonly giveUpMs?: number } = {}) {
+    const context = this.#context
+    const drain = await causeFault(context, FAULTS['drain-zone'], subjectOf(zone), async () => ({
+      ...(await zoneToHit(context, 'drain-zone', zone)),
+      ...options,
+    }))
+    return Object.assign(drain, { checks: withoutOtherOptions(new DrainExpectations(drain)) })
+  }
+
+  /**
+   * Sends SIGKILL to a pod's database process. The kubelet restarts it, and `heal()` waits for
+   * that.
+   */
+  killProcess(pod: PodHandle) {
+    return this.#onDatabase(FAULTS['kill-process'], pod)
+  }
+
+  /** Sends SIGSTOP to a pod's database process. It stays paused until `heal()`. */
+  pauseProcess(pod: PodHandle) {
+    return this.#onDatabase(FAULTS['pause-process'], pod)
+  }
+
+  /** Makes launches in a zone fail because of missing capacity. */
+  withoutCapacity(zone: string) {
+    return this.#onZone(FAULTS['capacity-outage'], zone)
+  }
+
+  /** Causes a fault of your own, which `defineFault()` has returned. */
+  inject(fault: CustomFault): Promise<ActiveFault<PatchPlan>> {
+    return causeCustomFault(this.#context, fault)
+  }
+
+  #onInstances<Plan extends FaultPlan>(
+    fault: Fault<InstanceParams, Plan>,
+    ...places: readonly (string | PodHandle)[]
+  ): Promise<ActiveFault<Plan>> {
+    const context = this.#context
+    return causeFault(context, fault, subjectOf(...places), () =>
+      instancesOf(context, fault.name, ...places),
+    )
+  }
+
+  #onZone<Plan extends FaultPlan>(
+    fault: Fault<Zone, Plan>,
+    zone: string,
+  ): Promise<ActiveFault<Plan>> {
+    const context = this.#context
+    return causeFault(context, fault, subjectOf(zone), () => zoneToHit(context, fault.name, zone))
+  }
+
+  #onDatabase<Plan extends FaultPlan>(
+    fault: Fault<ProcessParams, Plan>,
+    pod: PodHandle,
+  ): Promise<ActiveFault<Plan>> {
+    const { container } = pod.deployment.workload
+    return causeFault(this.#context, fault, subjectOf(pod), () =>
+      Promise.resolve({ pod: pod.name, container }),
+    )
+  }
+}
+
+/** Checks of `faults.drainZone(zone)`. */
+class DrainExpectations {
+  readonly #drain: ActiveFault<DrainPlan, Drained>
+
+  constructor(drain: ActiveFault<DrainPlan, Drained>) {
+    this.#drain = drain
+  }
+
+  /** The pod's eviction was granted, at once or after some refusals. */
+  toHaveEvicted(pod: PodHandle): void {
+    const { evicted, refused } = this.#drain.effect
+    const refusal = refused.find((item) => item.pod === pod.name)
+    conclude(pod.context.control, 'is evicted', AvailabilityError, {
+      wrong: evicted.some(({ uid }) => uid === pod.placement.uid)
+        ? []
+        : [
+            `Pod ${pod.name} was not evicted from zone ${this.#drain.plan.zone}: ${refusal?.said ?? 'nobody asked'}`,
+          ],
+      summary: `Pod ${pod.name} was evicted from zone ${this.#drain.plan.zone}.`,
+      data: { evicted, refused },
+      hint: 'Which PodDisruptionBudget covers it?',
+    })
+  }
+
+  /** A disruption budget refused the pod's eviction for as long as the drain asked for it. */
+  toHaveBeenRefusedFor(pod: PodHandle): void {
+    const { evicted, refused } = this.#drain.effect
+    const refusal = refused.find((item) => item.pod === pod.name)
+    conclude(pod.context.control, 'is not evicted', AvailabilityError, {
+      wrong: evicted.some(({ uid }) => uid === pod.placement.uid)
+        ? [`Pod ${pod.name} was evicted while others were away: its disruption budget allows it.`]
+        : [],
+      unknown: refusal === undefined ? [`Nobody asked to evict pod ${pod.name}.`] : [],
+      summary: `Eviction of pod ${pod.name} was refused ${refusal?.times ?? 0} times: ${refusal?.said ?? ''}`,
+      data: { evicted, refused },
+    })
+  }
+}

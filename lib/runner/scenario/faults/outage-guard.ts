@@ -1,0 +1,137 @@
+import { setTimeout as delay } from 'node:timers/promises'
+import type { V1Pod } from '@kubernetes/client-node'
+import type { AnyFault, FaultContext, FaultEffect, FaultPlan } from '../../../faults/fault.ts'
+import { zoneOfNode } from '../../../cluster/kube/volume-affinity.ts'
+import { InconclusiveError, UnmetNeedError } from '../../../base/model/errors.ts'
+import { NOTICE } from '../../../base/model/timeline.ts'
+import { protectedPods, whyEvicts } from '../../preflight/outage/evictions.ts'
+import { judgeOtherZones, takesZone } from '../../preflight/outage/other-zones.ts'
+import { type OutageFacts, readOutageFacts } from '../../preflight/outage/outage-facts.ts'
+import {
+  judgeTolerations,
+  limitInWords,
+  type OutageLimit,
+  outageLimit,
+} from '../../preflight/outage/outage-limit.ts'
+import type { Run } from '../../run/run.ts'
+import { messageOf } from '../../../base/std/message-of.ts'
+import type { ScenarioContext } from '../context.ts'
+import { EvictionPostponer } from './postpone-evictions.ts'
+
+/** A trial heals at the limit. The guard does so this much later, and then the nodes' own timer. */
+const GRACE_MS = 15_000
+const POSTPONE_EVERY_MS = 2000
+
+/** The zones that each scenario has hit. Their state is the run's own doing. */
+const takenZones = new WeakMap<ScenarioContext, readonly string[]>()
+
+export function outageFactsOf({
+  cluster,
+  target,
+  options,
+  startedAtEpochMs,
+}: Run): Promise<OutageFacts> {
+  const existing = Object.values(options.existing ?? {})
+  return readOutageFacts(cluster, { target, existing, startedAtEpochMs })
+}
+
+/** Keeps one fault from evicting protected pods, and from lasting until a cloud repairs its nodes. */
+export class OutageGuard {
+  readonly #context: ScenarioContext
+  #limit: OutageLimit | undefined
+  #pods: readonly V1Pod[] = []
+  #timer: NodeJS.Timeout | undefined
+  #healing: Promise<InconclusiveError> | undefined
+
+  constructor(context: ScenarioContext) {
+    this.#context = context
+  }
+
+  /** When programs on the nodes must end by themselves; known after `clear`. */
+  get timerMs(): number | undefined {
+    return this.#limit && this.#limit.ms + 2 * GRACE_MS
+  }
+
+  /**
+   * Repeats the preflight's checks for the nodes of this plan.
+   *
+   * @throws UnmetNeedError if the fault itself is an eviction that the consent doesn't allow
+   * @throws InconclusiveError if the nodes must not be taken now
+   */
+  async clear(fault: AnyFault, { touches }: FaultPlan): Promise<void> {
+    if (!takesZone(fault)) return
+    const context = this.#context
+    const facts = await outageFactsOf(context.run)
+    const hit = facts.nodes.filter(({ metadata }) => touches.includes(`node/${metadata?.name}`))
+    const nodes = hit.flatMap(({ metadata }) => metadata?.name ?? [])
+    const why = whyEvicts(fault, facts, nodes)
+    if (why !== undefined) throw new UnmetNeedError(`needs the fault ${fault.name} (${why})`)
+    const taken = [
+      ...(takenZones.get(context) ?? []),
+      ...hit.flatMap((node) => zoneOfNode(node) ?? []),
+    ]
+    const lost = fault.closesNodesBy === 'taint' ? nodes : []
+    const [refusal] = [...judgeOtherZones(facts, taken), ...judgeTolerations(facts, lost)]
+    if (refusal) throw new InconclusiveError(refusal.text, { hint: refusal.todo })
+    takenZones.set(context, taken)
+    this.#limit = outageLimit(facts, lost)
+    this.#pods = protectedPods(facts, lost)
+  }
+
+  /** Watches the injected fault, and heals it at its limit if the scenario has not. */
+  watch({ changes }: FaultEffect, faultContext: Pick<FaultContext, 'takeBack'>): void {
+    const limit = this.#limit
+    if (!limit) return
+    const heal = async (): Promise<InconclusiveError> => {
+      const error = new InconclusiveError(
+        limitInWords('zonefall ended the fault. It may last only', limit),
+      )
+      this.#context.control.spoil?.(error)
+      this.#tell(error.message)
+      // What fails here stays in the journal, and the scenario's end tries again.
+      await faultContext
+        .takeBack(changes)
+        .catch((failure: unknown) => this.#tell(messageOf(failure)))
+      return error
+    }
+    // Node.js fires a longer timer at once.
+    const afterMs = Math.min(limit.ms + GRACE_MS, 2 ** 31 - 1)
+    this.#timer = setTimeout(() => void (this.#healing = heal()), afterMs).unref()
+    this.#context.atEnd(() => this.release())
+    // It fails only if the run's files are closed.
+    if (this.#pods.length > 0) this.#postponeEvictions(changes).catch(() => undefined)
+  }
+
+  /**
+   * Leaves the heal to the caller.
+   *
+   * @throws InconclusiveError if the guard has healed the fault already
+   */
+  async release(): Promise<void> {
+    clearTimeout(this.#timer)
+    if (this.#healing) throw await this.#healing
+  }
+
+  /** Goes on until the undo has seen the nodes again, which may be after the scenario's end. */
+  async #postponeEvictions(changes: readonly string[]): Promise<void> {
+    const { cluster, journal } = this.#context.run
+    const postponer = new EvictionPostponer(cluster, this.#pods)
+    let hasFailed = false
+    while (journal.pending().some(({ id }) => changes.includes(id))) {
+      try {
+        await postponer.postpone(performance.now())
+      } catch (error) {
+        if (!hasFailed)
+          this.#tell(
+            `Pods may be evicted, because a call for their node failed: ${messageOf(error)}`,
+          )
+        hasFailed = true
+      }
+      await delay(POSTPONE_EVERY_MS, undefined, { ref: false })
+    }
+  }
+
+  #tell(text: string): void {
+    this.#context.run.timeline.emit({ kind: NOTICE, text })
+  }
+}

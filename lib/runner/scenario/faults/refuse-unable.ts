@@ -1,0 +1,17 @@
+import type { AnyFault } from '../../../faults/fault.ts'
+import { whyNoRootPods } from '../../../cluster/manifests/root-pod.ts'
+import { UnmetNeedError } from '../../../base/model/errors.ts'
+import { unmetNeeds } from '../../project/unmet-needs.ts'
+import type { ScenarioContext } from '../context.ts'
+
+/** @throws UnmetNeedError if the target can't cause the fault, whatever the scenario has declared */
+export async function refuseUnable(
+  { run: { cluster, target }, control: { info } }: ScenarioContext,
+  { name, needs, needsRootPods }: Pick<AnyFault, 'name' | 'needs' | 'needsRootPods'>,
+): Promise<void> {
+  const options = { tags: [], faults: [name], needs: { capabilities: needs } }
+  const unmet = unmetNeeds({ ...info, options }, target)
+  if (unmet.length > 0) throw new UnmetNeedError(`needs ${unmet.join(', and ')}`)
+  const why = needsRootPods && (await whyNoRootPods(cluster, target.namespace))
+  if (why) throw new UnmetNeedError(`needs the fault ${name} (${why})`)
+}

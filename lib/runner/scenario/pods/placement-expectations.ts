@@ -1,0 +1,110 @@
+import { AvailabilityError, PlacementError } from '../../../base/model/errors.ts'
+import { misplacements } from '../../../cluster/probes/placement.ts'
+import type { BudgetName } from '../../../base/std/budgets.ts'
+import { pollOrLast } from '../../../base/std/poll.ts'
+import { conclude, Expectations } from '../checks.ts'
+import { DATABASE_UP } from '../clients/phases.ts'
+import type { DatabaseFixture } from '../database-fixture.ts'
+import type { Database } from '../database.ts'
+import type { Deployment } from '../deployment/deployment.ts'
+import { concludePrediction, settlePredictions } from './prediction.ts'
+
+/** Checks of every database: `cassandra`, `mysql`, `postgresql`. */
+export abstract class PlacementExpectations extends Expectations {
+  readonly #database: DatabaseFixture
+
+  constructor(database: DatabaseFixture) {
+    const { context } = database
+    super(context, context.database?.facts.name ?? 'database')
+    this.#database = database
+  }
+
+  /**
+   * Every claim is bound to a volume in the zone that was predicted before anything was applied; of a
+   * class that waits for its first consumer, in the zone of the node that the scheduler picked.
+   */
+  async toHaveItsVolumesWherePredicted(): Promise<void> {
+    await this.step('volumes are where predicted', async () => {
+      const { context } = this.#database
+      const deployment = await context.deployment()
+      const predictions = await settlePredictions(
+        context.run.cluster,
+        deployment.workload.namespace,
+        deployment.predictions.filter(({ index }) => index < deployment.expected),
+      )
+      const volumes = (await deployment.placements()).flatMap((placement) => placement.volumes)
+      concludePrediction(context.control, predictions, volumes)
+    })
+  }
+
+  /** Every pod is there and runs in a zone that its volume admits. */
+  async toRunWhereItsVolumesAre(): Promise<void> {
+    await this.check('pods run where their volumes are', PlacementError, async () => {
+      const { context } = this.#database
+      const deployment = await context.deployment()
+      const placements = await deployment.placements()
+      const wrong = placements.flatMap((placement) => misplacements(placement))
+      if (placements.length !== deployment.expected) {
+        wrong.push(`There are ${placements.length} pods, not ${deployment.expected}.`)
+      }
+      return {
+        wrong,
+        summary: placements.map(({ pod, zone }) => `${pod} in ${zone ?? '?'}`).join(', '),
+        data: { placements },
+      }
+    })
+  }
+
+  /** The pods are in at least so many zones. */
+  async toBeSpreadOver(zones: number): Promise<void> {
+    const step = `pods are in ${zones} or more zones`
+    await this.check(['pods are spread over zones', step], PlacementError, async () => {
+      const { context } = this.#database
+      const placements = await (await context.deployment()).placements()
+      const used = new Set(placements.flatMap(({ zone }) => zone ?? []))
+      const where = placements.map(({ pod, zone }) => `${pod} in ${zone ?? '?'}`).join(', ')
+      return {
+        wrong:
+          used.size >= zones
+            ? []
+            : [`The pods are in ${used.size === 1 ? 'one zone' : `${used.size} zones`}: ${where}.`],
+        summary: where,
+        data: { placements },
+        hint: 'Without a topologySpreadConstraint the scheduler only prefers to spread them.',
+      }
+    })
+  }
+
+  /**
+   * Waits until there are no problems. The clients' phase `after` begins then.
+   *
+   * @param check its name, for the timeline and the report
+   */
+  protected async toBecomeWhole(
+    check: string,
+    options: {
+      readonly problems: Database['problems']
+      readonly budget: BudgetName
+      /** The sentence for the report if there are no problems. */
+      readonly summary: (deployment: Deployment) => string
+    },
+  ): Promise<void> {
+    await this.step(check, async () => {
+      const { context } = this.#database
+      const { budget, problems, summary } = options
+      const deployment = await context.deployment()
+      const wrong = await pollOrLast(
+        { what: 'the database to be whole', budget, intervalMs: 1000 },
+        async () => (await problems(context, deployment)) ?? [],
+        (found) => found.length === 0,
+      )
+      const text = summary(deployment)
+      conclude(context.control, check, AvailabilityError, { wrong, summary: text })
+      context.run.timeline.emit({
+        kind: DATABASE_UP,
+        subject: deployment.database.facts.name,
+        text,
+      })
+    })
+  }
+}

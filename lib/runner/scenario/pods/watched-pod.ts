@@ -1,0 +1,14 @@
+import type { Placement } from '../../../cluster/probes/placement.ts'
+import type { PodRecorder } from '../../../cluster/probes/scheduling.ts'
+import type { DatabaseContext } from '../database-context.ts'
+import type { MemberPod } from '../database.ts'
+import type { OwnDeployment } from '../deployment/ownership.ts'
+
+/** What checks, faults and seams need of a `PodHandle`. */
+export interface WatchedPod<Context extends DatabaseContext = DatabaseContext> extends MemberPod {
+  readonly context: Context
+  readonly deployment: OwnDeployment
+  readonly placement: Placement
+  waitsForHeal: boolean
+  deletion(): { readonly recorder: PodRecorder; readonly oldUid: string }
+}

@@ -1,0 +1,62 @@
+import { loadDriver } from '../../../traffic/driver/load-driver.ts'
+import { driverOptions } from '../../../traffic/driver/options.ts'
+import { isPodReady } from '../../../cluster/kube/pod-state.ts'
+import { PodPortForward } from '../../../cluster/kube/streams/port-forward.ts'
+import { dataNameOf } from '../../../base/model/data-name.ts'
+import type { ScenarioContext } from '../context.ts'
+import { setupOf } from '../deployment/read-setup.ts'
+import { openSession, type QueryOptions, type Servers } from './choose-server.ts'
+import type { Session } from './session.ts'
+
+/**
+ * Connects to a server of the scenario's database, through the API server. The session ends with the
+ * scenario.
+ *
+ * @throws UnmetNeedError if the run has not deployed the database
+ */
+export async function connect(context: ScenarioContext, options: QueryOptions): Promise<Session> {
+  const session = await openSession(await serversOf(context), options)
+  context.atEnd(() => session.close())
+  return session
+}
+
+/** `connect`, for a session that ends with `work`. */
+export async function inSession<Result>(
+  context: ScenarioContext,
+  options: QueryOptions,
+  work: (session: Session) => Promise<Result> | Result,
+): Promise<Result> {
+  const session = await openSession(await serversOf(context), options)
+  try {
+    return await work(session)
+  } finally {
+    await session.close()
+  }
+}
+
+async function serversOf(context: ScenarioContext): Promise<Servers> {
+  const deployment = await context.deploymentToAlter()
+  const { facts } = deployment.database
+  const { namespace, port } = deployment.workload
+  return {
+    title: facts.title,
+    driver: await loadDriver(facts),
+    access: {
+      login: await deployment.login(),
+      options: driverOptions(facts, setupOf(context.state.file), deployment.access.options),
+      dataName: dataNameOf(context.run.id),
+    },
+    ready: async () =>
+      (await deployment.pods()).flatMap((pod) =>
+        isPodReady(pod) ? (pod.metadata?.name ?? []) : [],
+      ),
+    async reach(pod) {
+      const tunnel = await PodPortForward.open(context.run.cluster, { namespace, pod, port })
+      return {
+        host: '127.0.0.1',
+        port: tunnel.localPort,
+        [Symbol.asyncDispose]: () => tunnel[Symbol.asyncDispose](),
+      }
+    },
+  }
+}

@@ -1,0 +1,66 @@
+import type { Cluster } from '../../cluster/kube/client/cluster.ts'
+import type { FaultContext, FaultEffect, FaultPlan } from '../../faults/fault.ts'
+import type { ManifestObject } from '../../cluster/manifests/manifest-object.ts'
+import type { OperationRecord, Schedule } from '../../base/model/operation.ts'
+import type { Deployment } from './deployment/deployment.ts'
+import type { WatchedPod } from './pods/watched-pod.ts'
+import type { DatabaseContext } from './database-context.ts'
+
+/**
+ * The places where a planted defect can take hold. In a normal run none of them does anything. The
+ * proof that the checks can fail puts defects in (see test/defects/list.ts).
+ */
+export interface Seams<Context extends DatabaseContext> {
+  /** Before the manifests are applied. */
+  manifests(objects: readonly ManifestObject[]): readonly ManifestObject[]
+  /** Before each replica is asked for its own copy. */
+  beforeReplicaReads(context: Context, deployment: Deployment): Promise<void>
+  /** The tools that faults work with. */
+  faultContext(context: FaultContext): FaultContext
+  /** Around the injection of a fault. */
+  fault<Effect extends FaultEffect>(
+    context: Context,
+    plan: FaultPlan,
+    inject: () => Promise<Effect>,
+  ): Promise<Effect>
+  /** Around the healing of a fault. */
+  heal(heal: () => Promise<void>): Promise<void>
+  /** Around a repair of the clients' keyspace. */
+  repair(repair: () => Promise<void>): Promise<void>
+  /** The number of pods that a disruption budget keeps. */
+  minAvailable(asked: number): number
+  /** After a pod whose node is away was marked for deletion. */
+  whileHeld(pod: WatchedPod<Context>): Promise<void>
+  /** While a pod waits for its zone. */
+  whilePending(cluster: Cluster, nodes: readonly string[]): Promise<void>
+  /** Before a zone is opened again. Nobody uses the volume of the waiting pod at that time. */
+  whileClosed(context: Context, pods: readonly WatchedPod<Context>[]): Promise<void>
+  /** After pods were deleted all at once. */
+  afterMassDeletion(context: Context, deployment: Deployment): Promise<void>
+  /** When the clients have stopped, before they read everything for the last time. */
+  beforeLastReads(context: Context, records: readonly OperationRecord[]): Promise<void>
+  /** The clients' last reads. */
+  lastReads(schedules: readonly Schedule[]): readonly Schedule[]
+  /** The claims that are really deleted, of those that should be. */
+  claimsToDelete(claims: readonly string[]): readonly string[]
+}
+
+const nothing = (): Promise<void> => Promise.resolve()
+
+/** The seams of a run without planted defects. */
+export const NO_SABOTAGE: Seams<DatabaseContext> = {
+  manifests: (objects) => objects,
+  beforeReplicaReads: nothing,
+  faultContext: (context) => context,
+  fault: (_context, _plan, inject) => inject(),
+  heal: (heal) => heal(),
+  repair: (repair) => repair(),
+  minAvailable: (asked) => asked,
+  whileHeld: nothing,
+  whilePending: nothing,
+  whileClosed: nothing,
+  afterMassDeletion: nothing,
+  beforeLastReads: nothing,
+  lastReads: (schedules) => schedules,
+  claimsToDelete: (claims) => claims,
+}

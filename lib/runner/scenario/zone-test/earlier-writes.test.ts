@@ -1,0 +1,76 @@
+import { expect, test } from 'vitest'
+import type { OperationRecord } from '../../../base/model/operation.ts'
+import type { EarlierWrites } from '../../../verdict/trial/record.ts'
+import { KeptWrites } from './earlier-writes.ts'
+import { TrialHistory } from '../../../verdict/trial/trial-history.ts'
+
+const END = { zones: ['a'], stoppedNs: 10 }
+const at = (
+  ns: number,
+): Pick<OperationRecord, 'index' | 'process' | 'zone' | 'dueNs' | 'sentNs' | 'doneNs'> => ({
+  index: ns,
+  process: 'p',
+  zone: 'a',
+  dueNs: ns,
+  sentNs: ns,
+  doneNs: ns,
+})
+
+function read(key: string, ids: readonly string[] | undefined): OperationRecord {
+  const answer = ids
+    ? { outcome: 'ok' as const, found: ids.map((value) => ({ value })) }
+    : { outcome: 'fail' as const }
+  return { ...at(20), kind: 'read-set', key, ...answer }
+}
+
+/** A trial that has the ids x, y and z acknowledged in one set, and finds these at its end. */
+function trial(key: string, found: readonly string[] | undefined): TrialHistory {
+  const writes = ['x', 'y', 'z'].map((value): OperationRecord => ({
+    ...at(1),
+    kind: 'insert',
+    key,
+    value,
+    outcome: 'ok',
+  }))
+  return new TrialHistory([...writes, read(key, found)], false, true)
+}
+
+/** @returns a function that ends a trial, whose reads of earlier sets get these answers in turn */
+function deployment(): (
+  history: TrialHistory,
+  ...answers: (readonly string[] | undefined | Error)[]
+) => Promise<EarlierWrites | undefined> {
+  const kept = new KeptWrites()
+  return (history, ...answers) =>
+    kept.afterTrial(history, END, async (keys) => {
+      const answer = answers.shift()
+      if (answer instanceof Error) throw answer
+      return keys.map((key) => read(key, answer))
+    })
+}
+
+const ALL = ['x', 'y', 'z']
+
+test('a write that outlasted its own trial fails the trial that loses it, and only that one', async () => {
+  const end = deployment()
+  expect(await end(trial('first', ['x', 'y']))).toBeUndefined()
+  expect(await end(trial('second', ['x']), ['x'])).toEqual({ count: 2, lost: 1, unread: 0 })
+  expect(await end(trial('third', ALL), ['x'])).toEqual({ count: 2, lost: 0, unread: 0 })
+})
+
+test('a set that cannot be read is tried again, and is never taken as lost or as kept', async () => {
+  const end = deployment()
+  await end(trial('first', ALL))
+  expect(await end(trial('second', ALL), undefined, new Error('gone'), ALL)).toEqual({
+    count: 3,
+    lost: 0,
+    unread: 0,
+  })
+  expect(await end(trial('third', ALL))).toEqual({ count: 6, lost: 0, unread: 6 })
+})
+
+test('writes that nobody saw at the end of their trial are not looked for', async () => {
+  const end = deployment()
+  await end(trial('first', undefined))
+  expect(await end(trial('second', ALL), [])).toBeUndefined()
+})

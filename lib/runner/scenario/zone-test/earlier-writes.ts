@@ -1,0 +1,64 @@
+import type { OperationRecord } from '../../../base/model/operation.ts'
+import type { EarlierWrites } from '../../../verdict/trial/record.ts'
+import type { TrialHistory } from '../../../verdict/trial/trial-history.ts'
+
+/** Reads each of these sets once. */
+type ReadSets = (keys: readonly string[]) => Promise<readonly OperationRecord[]>
+
+/** A set that could not be read is tried again, by another zone's client. */
+const MAX_ROUNDS = 3
+
+/**
+ * The acknowledged ids that were there at the end of their trials. A trial's own sets are only
+ * minutes old. They can't show that a member came back without older data, and later took over.
+ */
+export class KeptWrites {
+  readonly #idsBySet = new Map<string, readonly string[]>()
+
+  /**
+   * Looks for the writes of the earlier trials, and then adds those of this one.
+   *
+   * @param zones those of all clients
+   * @param stoppedNs the end of this trial's load; Infinity if it broke off before its last reads
+   * @returns undefined if there are none, or if this trial's own last reads are in doubt
+   */
+  async afterTrial(
+    history: TrialHistory,
+    { zones, stoppedNs }: { readonly zones: readonly string[]; readonly stoppedNs: number },
+    read: ReadSets,
+  ): Promise<EarlierWrites | undefined> {
+    const { missing, unreadSets, endsStale } = history.missingAtEnd(zones, stoppedNs)
+    if (unreadSets > 0 || endsStale) return undefined
+    const earlier = this.#idsBySet.size === 0 ? undefined : await this.#lookFor(read)
+    const lost = new Set(missing)
+    const kept = history.acknowledged.filter((write) => !lost.has(write))
+    for (const [key, writes] of Map.groupBy(kept, (write) => write.key)) {
+      const ids = writes.flatMap(({ value }) => value ?? [])
+      this.#idsBySet.set(key, ids)
+    }
+    return earlier
+  }
+
+  /** Forgets the lost ids, so that only one trial fails for them. */
+  async #lookFor(read: ReadSets): Promise<EarlierWrites> {
+    const unread = new Map(this.#idsBySet)
+    const count = countOf(unread)
+    for (let round = 0; round < MAX_ROUNDS && unread.size > 0; round += 1) {
+      // An error must not hide what the trial has found. Its step in the timeline records it.
+      const reads = await read([...unread.keys()]).catch(() => [])
+      for (const { key, outcome, found } of reads) {
+        const ids = unread.get(key)
+        if (outcome !== 'ok' || !ids) continue
+        const shown = new Set(found?.map(({ value }) => value))
+        const left = ids.filter((id) => shown.has(id))
+        this.#idsBySet.set(key, left)
+        unread.delete(key)
+      }
+    }
+    return { count, lost: count - countOf(this.#idsBySet), unread: countOf(unread) }
+  }
+}
+
+function countOf(idsBySet: ReadonlyMap<string, readonly string[]>): number {
+  return [...idsBySet.values()].reduce((sum, { length }) => sum + length, 0)
+}

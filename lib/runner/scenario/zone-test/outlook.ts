@@ -1,0 +1,61 @@
+import type { Risk } from '../../../base/model/risk.ts'
+import type { Placement } from '../../../cluster/probes/placement.ts'
+import { joinRisks } from '../../../discovery/rules/findings.ts'
+import { readRisks } from '../../../discovery/rules/read-risks.ts'
+import { pollOrLast } from '../../../base/std/poll.ts'
+import type { ScenarioContext } from '../context.ts'
+import type { Deployment } from '../deployment/deployment.ts'
+import { lossRisks } from './loss-risks.ts'
+import type { Layout } from './moved-pods.ts'
+import type { DatabaseReview, TestedDatabase } from './tested-database.ts'
+
+/** The database as it is before a fault. */
+export interface Outlook extends DatabaseReview {
+  readonly members: readonly Placement[]
+  /** The pods and risks before the deployment's first trial, and before this one. */
+  readonly layouts: { readonly first: Layout; readonly now: Layout }
+}
+
+/** Each deployment's pods, and the risks of its objects, before its first trial. */
+const asDeployed = new WeakMap<Deployment, Layout>()
+
+export async function lookAt(context: ScenarioContext, database: TestedDatabase): Promise<Outlook> {
+  const deployment = await context.deployment()
+  const members = await deployment.placements()
+  const review = await database.review(context)
+  const ofObjects = await risksOfObjects(context, deployment, members)
+  const { namespace } = deployment.workload
+  const { items: pods } = await context.run.cluster.core.listNamespacedPod({ namespace })
+  const now = { pods, risks: ofObjects }
+  const first = asDeployed.get(deployment) ?? now
+  asDeployed.set(deployment, first)
+  const risks = [...joinRisks(review, ofObjects), ...(await lossRisks(context, deployment))]
+  return { ...review, members, layouts: { first, now }, risks }
+}
+
+/** After an outage, a pod of the DNS or of an operator may need longer to return than the database. */
+function risksOfObjects(
+  { run: { cluster } }: ScenarioContext,
+  deployment: Deployment,
+  members: readonly Placement[],
+): Promise<Risk[]> {
+  const database = { namespace: deployment.workload.namespace, pods: members.map(({ pod }) => pod) }
+  const first = asDeployed.get(deployment)?.risks
+  return pollOrLast(
+    { what: 'the pods that the database needs', budget: 'containerStarts', intervalMs: 2000 },
+    () => readRisks(cluster, database, deployment.owned !== undefined),
+    (found) =>
+      found.every(({ id, needs }) => !needs?.pods || (first ?? found).some((one) => one.id === id)),
+  )
+}
+
+/** The pods that can be the one primary; none for a database without one. */
+export function candidatesOf({
+  members,
+  primary,
+  candidates,
+  hasManyWriters,
+}: Outlook): Placement[] {
+  if (primary === undefined || hasManyWriters) return []
+  return members.filter(({ pod }) => candidates?.includes(pod) ?? true)
+}

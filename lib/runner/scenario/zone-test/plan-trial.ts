@@ -1,0 +1,148 @@
+import { UnmetNeedError } from '../../../base/model/errors.ts'
+import {
+  DEFAULT_RTO_MS,
+  isSickZone,
+  NOTICED_AFTER_SECONDS,
+  type ZoneTrial,
+} from '../../../base/model/zone-trial.ts'
+import { howToAllow, podNames, protectedPods } from '../../preflight/outage/evictions.ts'
+import type { OutageFacts } from '../../preflight/outage/outage-facts.ts'
+import {
+  limitInWords,
+  longestHoldMs,
+  outageLimit,
+  postponedInWords,
+  postponedPods,
+} from '../../preflight/outage/outage-limit.ts'
+import type { Placement } from '../../../cluster/probes/placement.ts'
+import type { RunOptions } from '../../run/records.ts'
+import type { TrialPlan } from '../../../verdict/trial/record.ts'
+import { lostNodeToleranceMs } from '../../../cluster/scheduling/taints.ts'
+import type { ScenarioContext } from '../context.ts'
+import { liveZone } from '../faults/fault-zones.ts'
+import { outageFactsOf } from '../faults/outage-guard.ts'
+import type { DatabaseReview } from './tested-database.ts'
+
+export interface SurviveOptions {
+  /** Default: `zone-outage`. The scenario must declare it. */
+  readonly fault?: ZoneTrial['fault']
+  /** With `zone-link-cut`: the other zone. Default: the next zone with a pod of the database. */
+  readonly towards?: string
+  /** How long reads or writes may stop; default 150 s. The goal `rto` replaces it. */
+  readonly limitMs?: number
+  /** Keeps the zone dark past Kubernetes' evictions and the liveness probes, unless the run has `--quick`. */
+  readonly long?: boolean
+}
+
+/** Long enough for the usual failure detectors and probes to act. */
+const SICK_MS = 90_000
+
+interface Setting {
+  /** The zones with a usable node. */
+  readonly zones: readonly string[]
+  readonly review: Pick<DatabaseReview, 'primary' | 'hasManyWriters'> & {
+    readonly members: readonly Pick<Placement, 'pod' | 'zone'>[]
+  }
+  readonly runOptions: Pick<RunOptions, 'goals' | 'holdMs'>
+  /** The time in the dark that this trial needs, whatever `--hold` says. */
+  readonly longMs?: number
+}
+
+/** @throws UnmetNeedError if no other zone can have clients */
+export function planTrial(
+  zone: string,
+  options: SurviveOptions,
+  { zones, review, runOptions: { goals, holdMs = 0 }, longMs = 0 }: Setting,
+): TrialPlan {
+  const others = zones.filter((name) => name !== zone)
+  const [next] = others
+  if (next === undefined) throw new UnmetNeedError('needs 2 zones with a usable node')
+  const { fault = 'zone-outage' } = options
+  const isSick = isSickZone({ fault })
+  const withPod = others.find((other) => review.members.some((one) => one.zone === other))
+  const { towards = withPod ?? next } = options
+  return {
+    zone,
+    others,
+    fault,
+    ...(fault === 'zone-link-cut' && { towards }),
+    ...(isSick &&
+      goals?.rtoMs === undefined &&
+      options.limitMs === undefined && { hasNoLimit: true }),
+    limitMs: goals?.rtoMs ?? options.limitMs ?? DEFAULT_RTO_MS,
+    rpoMs: goals?.rpoMs ?? 0,
+    holdMs: Math.max(holdMs, longMs, isSick ? SICK_MS : 0),
+    hasOneWriter: review.primary !== undefined && !review.hasManyWriters,
+    hasPrimary:
+      !isSick && review.members.some((one) => one.pod === review.primary && one.zone === zone),
+  }
+}
+
+export interface AllowedTrial {
+  readonly plan: TrialPlan
+  /** 0 if the outage must not be long. */
+  readonly longMs: number
+  /** What the answer must say about the limits. */
+  readonly conditions: readonly string[]
+}
+
+/** Plans a trial that ends before a forbidden eviction, and before a cloud repairs the nodes. */
+export async function planAllowedTrial(
+  context: ScenarioContext,
+  zone: string,
+  options: SurviveOptions,
+  setting: Setting,
+): Promise<AllowedTrial> {
+  const nodes = (await liveZone(context, zone)).nodes.map(({ name }) => name)
+  const plan = planTrial(zone, options, { ...setting, longMs: 0 })
+  return limitTrial(plan, setting.longMs ?? 0, await outageFactsOf(context.run), nodes)
+}
+
+/** @param wantedMs the length of the long outage; 0 for a short trial */
+export function limitTrial(
+  plan: TrialPlan,
+  wantedMs: number,
+  facts: OutageFacts,
+  nodes: readonly string[],
+): AllowedTrial {
+  const limit = isSickZone(plan) ? undefined : outageLimit(facts, nodes)
+  const long = { ...plan, holdMs: Math.max(plan.holdMs, wantedMs) }
+  if (!limit) return { plan: long, longMs: wantedMs, conditions: [] }
+  const postponed = postponedPods(facts, nodes)
+  const isShortened = wantedMs > 0 && (postponed.length > 0 || wantedMs > longestHoldMs(limit))
+  const early = beforeFalseFailure(plan, facts, nodes)
+  const deadline =
+    early && early.ms < limit.ms
+      ? early
+      : { ms: limit.ms, reason: limitInWords('The trial had to end undecided after', limit) }
+  const lead = 'As with --quick, the long outage was left out. A fault could last at most'
+  return {
+    plan: { ...(isShortened ? plan : long), deadline },
+    longMs: isShortened ? 0 : wantedMs,
+    conditions: [
+      ...(isShortened ? [limitInWords(lead, limit)] : []),
+      ...postponedInWords(postponed),
+    ],
+  }
+}
+
+/** A pod that the run keeps from moving might have restored the service within the limit. */
+function beforeFalseFailure(
+  { limitMs }: TrialPlan,
+  facts: OutageFacts,
+  nodes: readonly string[],
+): TrialPlan['deadline'] {
+  if (facts.target.hasShortTimers) return undefined
+  const movable = postponedPods(facts, nodes).filter(
+    (pod) =>
+      pod.metadata?.ownerReferences?.some(({ kind }) => kind === 'ReplicaSet') &&
+      NOTICED_AFTER_SECONDS * 1000 + lostNodeToleranceMs(pod) < limitMs,
+  )
+  if (movable.length === 0) return undefined
+  const todo = howToAllow(protectedPods(facts, nodes), facts.consent)
+  return {
+    // A trial looks at its clients only every few seconds.
+    ms: limitMs - 10_000,
+    reason: `The trial ended undecided, because a real outage would have moved ${podNames(movable)} to another zone by now. ${todo}`,
+  }
+}

@@ -1,0 +1,312 @@
+import { isDeepStrictEqual } from 'node:util'
+import type { ServiceWindow } from '../../../verdict/checkers/interruption.ts'
+import { InconclusiveError } from '../../../base/model/errors.ts'
+import type { Cause } from '../../../base/model/risk.ts'
+import { isSickZone, type Displacement } from '../../../base/model/zone-trial.ts'
+import { formatDuration } from '../../../base/std/text.ts'
+import { listOf } from '../../../base/std/list-of.ts'
+import { messageOf } from '../../../base/std/message-of.ts'
+import type { Diagnosis, TrialCourse, TrialPlan } from '../../../verdict/trial/record.ts'
+import {
+  type ApplicationLook,
+  isSteady,
+  lookAtApplication,
+  type WatchedClients,
+} from './steady-service.ts'
+import type { Survivors } from './survivors.ts'
+import type { EndState } from './tested-database.ts'
+import type { ReturnedZone, Service, TrialHistory } from '../../../verdict/trial/trial-history.ts'
+
+/** The cluster and its running clients. Times count from the clients' start. */
+export interface TrialWorld {
+  nowNs(): number
+  sleep(ms: number): Promise<void>
+  history(): TrialHistory
+  /** The application's clients. The trial waits for them too, but only the database can end it early. */
+  readonly application?: WatchedClients | undefined
+  story(text: string): void
+  /** Returns when the fault was seen to act. */
+  inject(): Promise<{
+    /** Brings the zone back. Returns why the database isn't whole again, if it waited in vain. */
+    heal(hasFailed: boolean): Promise<string | undefined>
+  }>
+  unavailableData(): Promise<readonly Cause[]>
+  diagnose(): Promise<readonly Diagnosis[]>
+  lostServices(): Promise<readonly string[]>
+  /** What has happened to the pods in the other zones since the fault began. */
+  survivors?(): Promise<Survivors>
+  /** Why the fault is being ended to protect a running database; undefined while it isn't. */
+  harm?(): Cause | undefined
+  /** Gets what is known when the heal begins. A run may not live to see the recovery. */
+  healing?(course: TrialCourse): void
+  /** Waits until no more writes can be rolled back. */
+  settle?(state: EndState): Promise<void>
+  /** Ends the load and reads every set once more. */
+  stop(): Promise<void>
+  /** Reads every set again, after `stop`. */
+  readAgain(): Promise<void>
+}
+
+/** Longer than the clients need to read every set once. */
+const STEADY_NS = 20e9
+/** Enough before the fault and after the heal, when the servers have said that all is well. */
+const CALM_NS = 5e9
+/** No operation takes longer, including its way to us. */
+const REPORTED_WITHIN_NS = 20e9
+/** Faults end by themselves after 20 minutes. */
+const MAX_DARK_NS = 17 * 60e9
+/** The time that a deleted pod in another zone gets to end, and its successor to become Ready. */
+const DISPLACED_WITHIN_NS = 5 * 60e9
+const MAX_WARM_UP_MS = 120_000
+const SERVED_WITHIN_MS = 60_000
+/** After a failure, only the count of lost writes is worth a wait. */
+const AFTER_FAILURE_MS = 20_000
+/** The pause before stale last reads are repeated. The clients have replaced their connections then. */
+const READ_AGAIN_AFTER_MS = 10_000
+const MAX_READS_AGAIN = 6
+const DIAGNOSE_EVERY_NS = 10e9
+const STORY_EVERY_NS = 45e9
+
+/**
+ * Takes a zone away until the clients of the others are served steadily or the limit is over. Then
+ * brings it back. `evaluateTrial` gives the verdict.
+ *
+ * @throws InconclusiveError if the clients aren't served before the fault
+ */
+export async function runTrial(
+  world: TrialWorld,
+  plan: TrialPlan,
+): Promise<TrialCourse & { readonly thrown?: unknown }> {
+  await warmUp(world, plan)
+  const fromNs = world.nowNs()
+  const fault = await world.inject()
+  const { hasFailed, isApplicationDown, ...seen } = await watchDarkZone(world, plan, fromNs)
+  const course = {
+    ...seen,
+    ...(await world.survivors?.()),
+    lostServices: await world.lostServices(),
+  }
+  try {
+    world.healing?.(course)
+    const notRejoined = await fault.heal(hasFailed)
+    const returned = hasFailed ? {} : { returned: { zone: plan.zone, healedNs: world.nowNs() } }
+    const since = { fromNs: course.dark.untilNs, ...returned, isApplicationDown }
+    const { untilNs } = await (hasFailed
+      ? untilCalm(world, plan.others, AFTER_FAILURE_MS, since, isAnswered)
+      : untilCalm(world, plan.others, plan.limitMs + STEADY_NS / 1e6, since))
+    await world.settle?.({ mayHaveTwoPrimaries: plan.hasOneWriter && notRejoined !== undefined })
+    const stoppedNs = world.nowNs()
+    await world.stop()
+    await repeatStaleReads(world, plan, { stoppedNs, hasFailed })
+    const after = { fromNs: course.dark.untilNs, untilNs, steadyNs: CALM_NS }
+    const rejoined = notRejoined === undefined ? {} : { notRejoined }
+    return { ...course, after, ...returned, stoppedNs, ...rejoined }
+  } catch (error) {
+    return { ...course, error: messageOf(error), thrown: error }
+  }
+}
+
+/**
+ * Repeats the last reads while an old primary answers some of them. After a failure, one answer of
+ * the current primary for each set is enough to count the lost writes.
+ */
+async function repeatStaleReads(
+  world: TrialWorld,
+  { zone, others }: TrialPlan,
+  { stoppedNs, hasFailed }: { readonly stoppedNs: number; readonly hasFailed: boolean },
+): Promise<void> {
+  for (let round = 0; round < MAX_READS_AGAIN; round += 1) {
+    const { endsStale, unreadSets } = world.history().missingAtEnd([zone, ...others], stoppedNs)
+    if (!endsStale || (hasFailed && unreadSets === 0)) return
+    if (round === 0) world.story('An old primary answered some of the last reads. Reading again.')
+    await world.sleep(READ_AGAIN_AFTER_MS)
+    await world.readAgain()
+  }
+}
+
+/** Writes for longer than the goal `rpo`. Otherwise even the loss of everything would meet it. */
+async function warmUp(world: TrialWorld, { zone, others, rpoMs }: TrialPlan): Promise<void> {
+  const zones = [zone, ...others]
+  const { isCalm, application } = await untilCalm(world, zones, SERVED_WITHIN_MS, {
+    fromNs: Math.max(0, world.nowNs()),
+  })
+  if (isCalm) return world.sleep(Math.min(rpoMs, MAX_WARM_UP_MS))
+  const isOfApplication = application?.isSteady === false
+  const failures = (isOfApplication ? application.history : world.history()).records.filter(
+    ({ outcome }) => outcome !== 'ok',
+  )
+  const [commonest] = [...Map.groupBy(failures, ({ error }) => error)].toSorted(
+    ([, a], [, b]) => b.length - a.length,
+  )
+  if (isOfApplication) {
+    throw new InconclusiveError(
+      `The application did not answer steadily even before the fault. Its clients' most common error was ${commonest?.[0] ?? 'a slow or stale answer'}.`,
+      { hint: 'Check the setting application in zonefall.config.ts.' },
+    )
+  }
+  throw new InconclusiveError(
+    `The clients were not served steadily even before the fault. Their most common error was ${commonest?.[0] ?? 'a stale read'}.`,
+    { hint: 'If they use the wrong address, set writesTo and readsFrom in zonefall.config.ts.' },
+  )
+}
+
+/** Where the watched time begins, and the zone that counts too once it is back. */
+interface Since {
+  readonly fromNs: number
+  readonly returned?: ReturnedZone
+  /** Set if the application did not recover in the dark, so that it isn't worth a wait. */
+  readonly isApplicationDown?: boolean | undefined
+}
+
+/** Waits until the clients are served steadily, for some seconds from now on. */
+async function untilCalm(
+  world: TrialWorld,
+  zones: readonly string[],
+  withinMs: number,
+  { isApplicationDown, ...since }: Since,
+  isEnough: typeof isSteady = isSteady,
+): Promise<{ isCalm: boolean; untilNs: number; application: ApplicationLook | undefined }> {
+  const beganNs = Math.max(0, world.nowNs())
+  for (;;) {
+    const { service, window, application } = await look(world, zones, {
+      ...since,
+      steadyNs: CALM_NS,
+    })
+    const waitedNs = window.untilNs - beganNs
+    const isAwaited = application?.isSteady === false && !isApplicationDown
+    const isCalm = waitedNs >= CALM_NS && isEnough(service, window) && !isAwaited
+    if (isCalm || waitedNs > withinMs * 1e6 + 2 * CALM_NS)
+      return { isCalm, untilNs: window.untilNs, application }
+  }
+}
+
+async function watchDarkZone(
+  world: TrialWorld,
+  plan: TrialPlan,
+  fromNs: number,
+): Promise<
+  Pick<TrialCourse, 'dark' | 'unavailable' | 'diagnoses' | 'cutShort'> &
+    Pick<Since, 'isApplicationDown'> & { hasFailed: boolean }
+> {
+  const { zone, others, limitMs, holdMs, hasNoLimit, deadline } = plan
+  // Answers from before the fault was seen to act prove nothing.
+  const seenNs = world.nowNs()
+  let earliestNs = Math.max(seenNs + STEADY_NS, fromNs + holdMs * 1e6)
+  const isUnsettled = watchDisplaced(
+    world,
+    Math.min(earliestNs + DISPLACED_WITHIN_NS, fromNs + MAX_DARK_NS - 2 * STEADY_NS),
+  )
+  const unavailable = await world.unavailableData()
+  let [diagnosedNs, storyNs] = [seenNs, seenNs]
+  for (;;) {
+    const { history, service, window, application } = await look(world, others, {
+      fromNs,
+      steadyNs: STEADY_NS,
+    })
+    const { writes, reads } = service
+    const { untilNs } = window
+    const end = { dark: window, unavailable, diagnoses: [], hasFailed: true }
+    if (unavailable.length > 0 || world.harm?.()) return end
+    const cutShort =
+      deadline && world.nowNs() >= fromNs + deadline.ms * 1e6 ? deadline.reason : undefined
+    if (hasNoLimit) {
+      if (untilNs >= earliestNs) return { ...end, hasFailed: false }
+      if (cutShort !== undefined) return { ...end, cutShort }
+      continue
+    }
+    const last = { fromNs: untilNs - STEADY_NS, untilNs }
+    const isServed = isSteady(service, window) && history.missing(others, last).unreadSets === 0
+    const isApplicationDown =
+      application !== undefined &&
+      !(application.isSteady && application.history.missing(others, last).unreadSets === 0)
+    const isLate = untilNs > Math.min(earliestNs + limitMs * 1e6 + STEADY_NS, fromNs + MAX_DARK_NS)
+    const isTooLate = isLate && !(isServed && isApplicationDown)
+    if (Math.max(writes.outage.badMs, reads.outage.badMs) > limitMs || isTooLate) {
+      return { ...end, diagnoses: await world.diagnose() }
+    }
+    const isAwaited = isApplicationDown && application.badMs <= limitMs && !isLate
+    if (isServed && untilNs >= earliestNs && !isAwaited) {
+      if (!(await isUnsettled())) return { ...end, hasFailed: false, isApplicationDown }
+      earliestNs = world.nowNs() + STEADY_NS
+    }
+    if (cutShort !== undefined) return { ...end, cutShort }
+    const isWritten = history.acknowledged.some((write) => write.dueNs > last.fromNs)
+    if (!isWritten && untilNs - diagnosedNs > DIAGNOSE_EVERY_NS) {
+      const diagnoses = await world.diagnose()
+      if (diagnoses.some(({ isFinal }) => isFinal)) return { ...end, diagnoses }
+      diagnosedNs = world.nowNs()
+    }
+    if (untilNs - storyNs > STORY_EVERY_NS) {
+      const served = isApplicationDown ? ONLY_DATABASE : 'Clients are served.'
+      const state = isServed ? served : isWritten ? NOT_STEADY : 'Writes still fail.'
+      const how = isSickZone(plan) ? 'sick' : 'away'
+      world.story(
+        `${zone} has been ${how} for ${formatDuration((untilNs - fromNs) / 1e6)}. ${state}`,
+      )
+      storyNs = untilNs
+    }
+  }
+}
+
+/**
+ * A server that is being shut down still serves, so its loss shows only later.
+ *
+ * @returns a function that says whether a pod in another zone is away, or was replaced since its last call
+ */
+function watchDisplaced(world: TrialWorld, untilNs: number): () => Promise<boolean> {
+  let known: readonly Displacement[] = []
+  return async () => {
+    const { displaced = [] } = (await world.survivors?.()) ?? {}
+    const hasChanged = !isDeepStrictEqual(displaced, known)
+    if (hasChanged && known.length === 0) {
+      world.story(
+        `The other zones have lost ${listOf(displaced.map(({ pod }) => pod))} too. The fault goes on until that has settled.`,
+      )
+    }
+    known = displaced
+    return (
+      world.nowNs() < untilNs && (hasChanged || displaced.some(({ isReplaced }) => !isReplaced))
+    )
+  }
+}
+
+const ONLY_DATABASE = 'The database serves its clients, but the application does not.'
+const NOT_STEADY = 'Clients get answers, but not steadily yet.'
+
+/** Pauses, and then measures the service up to the last moment that the clients have reported. */
+async function look(
+  world: TrialWorld,
+  zones: readonly string[],
+  { returned, ...since }: Since & Pick<ServiceWindow, 'steadyNs'>,
+): Promise<{
+  history: TrialHistory
+  service: Service
+  window: ServiceWindow
+  application: ApplicationLook | undefined
+}> {
+  // A look costs more as the history grows.
+  await world.sleep(Math.max(1000, (world.nowNs() - since.fromNs) / 1e6 / 50))
+  const nowNs = world.nowNs()
+  const history = world.history()
+  const givenUpNs = nowNs - REPORTED_WITHIN_NS
+  const settledNs = (of: TrialHistory): number =>
+    Math.min(
+      of.settledNs(zones, givenUpNs, nowNs),
+      returned
+        ? of.settledNs([returned.zone], Math.max(givenUpNs, returned.healedNs), nowNs)
+        : nowNs,
+    )
+  const calls = world.application && {
+    history: world.application.history(),
+    onlyReads: world.application.onlyReads,
+  }
+  const untilNs = Math.min(settledNs(history), calls ? settledNs(calls.history) : nowNs)
+  const window = { ...since, untilNs }
+  const application = calls && lookAtApplication(calls, zones, window, returned)
+  return { history, service: history.service(zones, window, returned), window, application }
+}
+
+/** Enough for the last reads, even if the answers are slow or the service is not steady yet. */
+function isAnswered({ writes, reads }: Service): boolean {
+  return writes.resumed && reads.resumed
+}

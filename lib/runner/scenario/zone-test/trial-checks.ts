@@ -1,0 +1,25 @@
+import { AvailabilityError, DataLossError } from '../../../base/model/errors.ts'
+import type { TrialVerdict } from '../../../verdict/trial/evaluate-trial.ts'
+import type { TrialFindings } from '../../../verdict/trial/findings.ts'
+import type { concludeAll, Findings } from '../checks.ts'
+
+type Check = Parameters<typeof concludeAll>[1][number]
+
+/** A trial's verdict as the checks of its scenario. */
+export function checksOf({ test: { trial }, database, application }: TrialVerdict): Check[] {
+  const hint = trial.causes.map(({ reason, fix }) => `${reason} ${fix}`).join('\n')
+  const worded = (findings: TrialFindings): Findings => ({
+    ...findings,
+    wrong: findings.wrong.map(({ text }) => text),
+    unknown: findings.unknown.map(({ text }) => text),
+    ...(hint !== '' && { hint }),
+  })
+  const checks: Check[] = [
+    ['acknowledged writes are kept', DataLossError, worded(database.data)],
+    ['clients are served', AvailabilityError, worded(database.service)],
+  ]
+  if (!application) return checks
+  if (trial.application?.writes)
+    checks.push(['the application keeps its writes', DataLossError, worded(application.data)])
+  return [...checks, ['the application answers', AvailabilityError, worded(application.service)]]
+}

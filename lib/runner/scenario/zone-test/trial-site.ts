@@ -1,0 +1,127 @@
+import { setTimeout as delay } from 'node:timers/promises'
+import { isSickZone } from '../../../base/model/zone-trial.ts'
+import type {
+  TrialCourse,
+  TrialPlan,
+  EarlierWrites,
+  ClientsAtEnd,
+} from '../../../verdict/trial/record.ts'
+import { Clients, type ClientsDatabase } from '../clients/clients.ts'
+import type { ScenarioContext } from '../context.ts'
+import type { Deployment } from '../deployment/deployment.ts'
+import { awaitRecovery } from '../deployment/recovery.ts'
+import { findEscaped } from '../faults/clear-existing.ts'
+import { liveZone } from '../faults/fault-zones.ts'
+import { openApplicationSite, type ApplicationSite } from './application-site.ts'
+import { cutOffAccess } from './cut-off-client.ts'
+import { KeptWrites } from './earlier-writes.ts'
+import type { TrialWorld } from './run-trial.ts'
+import { servedServices } from './served-services.ts'
+import { switchOver } from './switch-over.ts'
+import { trialFault } from './trial-fault.ts'
+import { TrialHistory } from '../../../verdict/trial/trial-history.ts'
+
+/** The part of a trial that acts: its clients and its fault. A replay puts a recording in its place. */
+export interface TrialSite extends Omit<TrialWorld, 'unavailableData' | 'diagnose' | 'settle'> {
+  /** The nodes that the fault takes away; none in a sick zone. */
+  readonly nodes: readonly string[]
+  readonly application?: ApplicationSite
+  /** What is known of the clients after `stop`. */
+  clientsAtEnd(): ClientsAtEnd
+  /** Reads the sets of the earlier trials on this deployment. It is the site's last call. */
+  earlierWrites(course: TrialCourse): Promise<EarlierWrites | undefined>
+}
+
+export interface SiteOptions {
+  readonly plan: TrialPlan
+  readonly database: ClientsDatabase
+  readonly isSharded: boolean
+  /** The pod that a writer in the cut-off zone stays with. */
+  readonly pinnedPod: string | undefined
+  readonly story: TrialWorld['story']
+}
+
+/** One client reads this many sets in 15 s. If replicas may lag, it reads each set twice. */
+const SETS = { sharded: 96, whole: 48 } as const
+
+const keptWrites = new WeakMap<Deployment, KeptWrites>()
+
+export const liveSite = {
+  switchOver,
+
+  /** Starts clients in every zone of the scenario's cluster. */
+  async open(context: ScenarioContext, options: SiteOptions): Promise<TrialSite> {
+    const { plan, database, isSharded, pinnedPod, story } = options
+    const sets = isSharded && database.latestShare === 0 ? SETS.sharded : SETS.whole
+    const { cluster } = context.run
+    const deployment = await context.deployment()
+    const access = { ...database.access, ...(await cutOffAccess(deployment, plan, pinnedPod)) }
+    const clients = await Clients.prepare(context, { sets }, () =>
+      Promise.resolve({ ...database, access }),
+    )
+    const { application: given } = deployment.access
+    const application = given && (await openApplicationSite(context, given, plan))
+    await clients.start()
+    await application?.clients.startWith(clients)
+    const lost = isSickZone(plan) ? [] : (await liveZone(context, plan.zone)).nodes
+    const nodes = lost.map(({ name }) => name)
+    const services = await servedServices(cluster, context.databaseNamespace)
+    const kept = keptWrites.get(deployment) ?? new KeptWrites()
+    keptWrites.set(deployment, kept)
+    const history = (): TrialHistory =>
+      new TrialHistory(clients.recordsSoFar(), clients.readsMayLag, plan.hasOneWriter)
+    return {
+      nodes,
+      ...(application && { application }),
+      nowNs: () => clients.nowNs(),
+      sleep: (ms) => delay(ms),
+      history,
+      story,
+      inject: () => takeZoneAway(context, options, nodes),
+      lostServices: async () => {
+        const left = await servedServices(cluster, context.databaseNamespace, nodes)
+        return services.filter((name) => !left.includes(name))
+      },
+      stop: async () => void (await Promise.all([clients.stop(), application?.clients.stop()])),
+      readAgain: () => clients.readAgain(),
+      earlierWrites: ({ stoppedNs = Infinity }) =>
+        kept.afterTrial(history(), { zones: [plan.zone, ...plan.others], stoppedNs }, (keys) =>
+          clients.readOtherSets(keys),
+        ),
+      clientsAtEnd: () => clients.atEnd,
+    }
+  },
+}
+
+/** @param nodes those of the zone */
+async function takeZoneAway(
+  context: ScenarioContext,
+  { plan, story }: SiteOptions,
+  nodes: readonly string[],
+): ReturnType<TrialWorld['inject']> {
+  const { timeline, options } = context.run
+  const { verb, what, cause } = trialFault(context, plan)
+  story(`${verb} ${what}.`)
+  const { application } = (await context.deployment()).access
+  const subject = application ? "The database's clients are" : 'Clients are'
+  const active = await cause()
+  // Unless the database is seen whole again, the next scenario needs another deployment.
+  context.state.isStale = true
+  return {
+    heal: async (hasFailed) => {
+      story(
+        `${hasFailed || plan.hasNoLimit ? '' : `${subject} served steadily. `}Restoring ${what}.`,
+      )
+      const escaped =
+        hasFailed || isSickZone(plan) ? undefined : await findEscaped(context, plan.zone, nodes)
+      await active.heal({ waits: false })
+      if (escaped) throw escaped
+      const deployment = await context.deployment()
+      if (hasFailed && !options.keepGoing && deployment.owned) return undefined
+      const text = 'wait until the database is whole again'
+      return timeline.span('step', { text }, () =>
+        awaitRecovery(context, deployment, () => active.recovered()),
+      )
+    },
+  }
+}

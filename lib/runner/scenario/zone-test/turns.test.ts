@@ -1,0 +1,138 @@
+import { describe, expect, test } from 'vitest'
+import { UnmetNeedError } from '../../../base/model/errors.ts'
+import type { Risk } from '../../../base/model/risk.ts'
+import type { RunOptions } from '../../run/records.ts'
+import type { SurviveOptions } from './plan-trial.ts'
+import { type TurnDatabase, Turns } from './turns.ts'
+
+interface Model {
+  readonly pods?: string
+  readonly primaries?: string
+  readonly canSwitchOver?: boolean
+  readonly canPartition?: boolean
+  readonly partitionAt?: number
+  readonly options?: Partial<RunOptions>
+  readonly risks?: readonly Risk[]
+  /** Each bit chooses the winner of one election. */
+  readonly elections?: number
+}
+
+/** Runs the turns on a database whose primary begins in a. A capital letter is a zone with the primary. */
+async function trialsOf(model: Model) {
+  const {
+    pods = 'abc',
+    primaries = pods,
+    canSwitchOver = true,
+    partitionAt = 0,
+    risks = [],
+  } = model
+  let [primary, elections] = [primaries[0], model.elections ?? 0]
+  const trials: string[] = []
+  const options = { tier: 'full', keep: false, manifests: {}, require: [], ...model.options }
+  const database: TurnDatabase = {
+    context: { run: { options: { ...options, tier: 'full' } } },
+    outlook: async () => ({
+      zones: ['a', 'b', 'c'],
+      podZones: pods.split(''),
+      primaryZone: primary,
+      primaryZones: primaries.split(''),
+      risks,
+    }),
+    movePrimaryTo: async (zones) => {
+      const to = zones.find((zone) => primaries.includes(zone))
+      if (canSwitchOver && to) primary = to
+      return primary === to
+    },
+    survive: async (zone, { fault, long }: SurviveOptions) => {
+      if (fault && model.canPartition === false) throw new UnmetNeedError('needs EC2')
+      const name = zone === primary ? zone.toUpperCase() : zone
+      trials.push(`${fault ? 'cut ' : long && !options.quick ? 'long ' : ''}${name}`)
+      if (zone !== primary) return
+      const others = primaries.replace(zone, '')
+      primary = others[elections % others.length]
+      elections >>= 1
+    },
+  }
+  const turns = new Turns()
+  for (let turn = 0; turn < 4; turn++) {
+    const trial = turn === partitionAt ? turns.partition(database) : turns.outage(database)
+    await trial.catch((error: unknown) => {
+      if (!(error instanceof UnmetNeedError)) throw error
+    })
+  }
+  return trials
+}
+
+const zonesIn = (trials: readonly string[]) => trials.map((one) => one.at(-1)!).toSorted()
+
+describe.for([0, 1])('with the partition at turn %i, whoever wins the elections', (partitionAt) => {
+  const runs = (model: Model) =>
+    Promise.all(
+      Array.from({ length: 16 }, (_, elections) => trialsOf({ ...model, partitionAt, elections })),
+    )
+
+  test('each zone is lost with the primary, one also with a replica, and the last outage is long', async () => {
+    for (const trials of await runs({})) {
+      expect(zonesIn(trials).join('')).toMatch(/^ABC[abc]$/)
+      expect(trials.findIndex((one) => one.startsWith('long'))).toBe(3)
+    }
+  })
+
+  test('--quick loses each zone once, with the primary', async () => {
+    for (const trials of await runs({ options: { quick: true } })) {
+      expect(zonesIn(trials)).toEqual(['A', 'B', 'C'])
+    }
+  })
+
+  test('without a switchover, each zone still has an outage', async () => {
+    for (const trials of await runs({ canSwitchOver: false })) {
+      const outages = trials.filter((one) => !one.startsWith('cut'))
+      expect(zonesIn(outages.map((one) => one.toLowerCase()))).toEqual(['a', 'b', 'c'])
+    }
+  })
+})
+
+test("without a switchover, the run keeps taking the primary's zone", async () => {
+  const trials = await trialsOf({ canSwitchOver: false, elections: 0b100 })
+  expect(trials).toEqual(['cut A', 'B', 'A', 'long C'])
+})
+
+test('the long outage takes a zone with pods', async () => {
+  expect(await trialsOf({ pods: 'ab' })).toEqual(['cut A', 'B', 'long a', 'c'])
+})
+
+test('a database without a primary has three outages', async () => {
+  expect(await trialsOf({ primaries: '' })).toEqual(['a', 'b', 'long c'])
+})
+
+test('--zone moves the primary into that zone', async () => {
+  expect(await trialsOf({ options: { zone: 'c' } })).toEqual(['cut C', 'long c'])
+  expect(await trialsOf({ options: { zone: 'c' }, canSwitchOver: false })).toEqual(['long c'])
+})
+
+const risk: Risk = { id: 'r', severity: 'high', reason: '', fix: '', effect: 'outage' }
+
+test('a risk that shows late gets the one long outage at once', async () => {
+  const risks = [{ ...risk, zones: ['c'], needs: { darkMs: 300_000 } }]
+  expect(await trialsOf({ risks })).toEqual(['cut A', 'long C', 'B', 'a'])
+})
+
+test('--quick leaves out no outage of a zone with a risk', async () => {
+  const trials = await trialsOf({ risks: [{ ...risk, zones: ['a'] }], options: { quick: true } })
+  expect(trials).toEqual(['cut A', 'a', 'B', 'C'])
+})
+
+test('the partition goes to the zone in which writes are at risk', async () => {
+  const [first] = await trialsOf({ risks: [{ ...risk, effect: 'data-loss', zones: ['b'] }] })
+  expect(first).toBe('cut B')
+})
+
+test('each zone with a risk that shows late gets a long outage', async () => {
+  const risks = [{ ...risk, zones: ['b', 'c'], needs: { darkMs: 300_000 } }]
+  expect(await trialsOf({ risks })).toEqual(['cut A', 'long B', 'long C', 'a'])
+})
+
+test('a partition that was skipped does not count as the loss of the primary’s zone', async () => {
+  const trials = await trialsOf({ canPartition: false })
+  expect(zonesIn(trials)).toEqual(['A', 'B', 'C'])
+})

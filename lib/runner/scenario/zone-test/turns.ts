@@ -1,0 +1,95 @@
+import { UnmetNeedError } from '../../../base/model/errors.ts'
+import type { ZoneTrial } from '../../../base/model/zone-trial.ts'
+import { byDanger, type EarlierTrial, nextOutage, zoneToPartition } from './choose-zone.ts'
+import type { SurviveOptions } from './plan-trial.ts'
+import type { ZoneTestFixture } from './zone-test-fixture.ts'
+
+/** What the turns need of the fixture `database`. */
+export type TurnDatabase = Pick<ZoneTestFixture, 'outlook' | 'movePrimaryTo'> & {
+  survive(zone: string, options: SurviveOptions): Promise<void>
+  readonly context: { readonly run: Pick<ZoneTestFixture['context']['run'], 'options'> }
+}
+
+/** What the scenarios of one `eachZone()` have done so far. They all run in one process. */
+export class Turns {
+  readonly #earlier: EarlierTrial[] = []
+  #hasFailed = false
+  #hasHeld = false
+
+  /** Runs a trial, unless an earlier one did not pass. */
+  async take<T extends TurnDatabase>(
+    database: T,
+    trial: (database: T) => Promise<void>,
+  ): Promise<void> {
+    if (this.#hasFailed && !database.context.run.options.keepGoing) {
+      throw new UnmetNeedError('an earlier trial did not pass; --keep-going tries all', {
+        kind: 'earlier-failure',
+      })
+    }
+    try {
+      await trial(database)
+    } catch (error) {
+      this.#hasFailed ||= !(error instanceof UnmetNeedError)
+      throw error
+    }
+  }
+
+  /** Cuts off the primary's zone. The primary moves first, if another zone is asked for or at risk. */
+  async partition(database: TurnDatabase): Promise<void> {
+    const { zone: asked } = database.context.run.options
+    const before = await database.outlook()
+    const chosen = zoneToPartition(before)
+    if (chosen === undefined) throw new UnmetNeedError('needs a database with one primary')
+    const wanted = asked ?? chosen
+    if (wanted !== before.primaryZone && before.zones.includes(wanted)) {
+      await database.movePrimaryTo([wanted])
+    }
+    const { primaryZone: zone = chosen } = await database.outlook()
+    if (zone !== (asked ?? zone)) {
+      throw new UnmetNeedError(`needs the primary in ${asked}; it is in ${zone}`)
+    }
+    await this.#try(database, zone, { fault: 'zone-partition' })
+  }
+
+  /** Cuts the power of the next zone. The outage is long if the zone has a late risk, or else the last one is. */
+  async outage(database: TurnDatabase): Promise<void> {
+    const { options } = database.context.run
+    const choose = async (canSwitchOver: boolean): Promise<ReturnType<typeof nextOutage>> =>
+      nextOutage(await database.outlook(), this.#earlier, { ...options, canSwitchOver })
+    const first = await choose(true)
+    const isReady = !first?.primaryTo.length || (await database.movePrimaryTo(first.primaryTo))
+    const turn = isReady ? first : await choose(false)
+    if (!turn) {
+      const why = options.quick ? '--quick leaves it out' : 'no zone is left to try'
+      throw new UnmetNeedError(why, { kind: 'no-turn-left' })
+    }
+    const { risks } = await database.outlook()
+    const isLate = risks.some(({ needs, zones }) => needs?.darkMs && zones?.includes(turn.zone))
+    const long = isLate || (turn.isLast && !this.#hasHeld)
+    this.#hasHeld ||= long
+    await this.#try(database, turn.zone, { long })
+  }
+
+  /** Makes the primary's zone sick, or the zone with the most pods. Its nodes stay Ready. */
+  async sickZone(database: TurnDatabase, fault: ZoneTrial['fault']): Promise<void> {
+    const { zone: asked } = database.context.run.options
+    if (asked !== undefined && asked !== (await database.outlook()).primaryZone) {
+      await database.movePrimaryTo([asked])
+    }
+    const [zone] = byDanger({ ...(await database.outlook()), risks: [] }, false)
+    if (zone === undefined) throw new UnmetNeedError('needs a zone with a usable node')
+    await database.survive(asked ?? zone, { fault })
+  }
+
+  async #try(database: TurnDatabase, zone: string, options: SurviveOptions): Promise<void> {
+    const hadPrimary = zone === (await database.outlook()).primaryZone
+    this.#earlier.push({ zone, hadPrimary, isOutage: options.fault === undefined })
+    try {
+      await database.survive(zone, options)
+    } catch (error) {
+      // A skipped partition leaves the zone's loss with the primary to an outage.
+      if (error instanceof UnmetNeedError && options.fault !== undefined) this.#earlier.pop()
+      throw error
+    }
+  }
+}

@@ -1,0 +1,128 @@
+import { evaluateTrial } from '../../../verdict/trial/evaluate-trial.ts'
+import { concludeAll } from '../checks.ts'
+import type { ScenarioContext } from '../context.ts'
+import { byDanger, type ZoneOutlook, zoneToPartition } from './choose-zone.ts'
+import { longOutageMs } from './long-outage.ts'
+import { candidatesOf, lookAt, type Outlook } from './outlook.ts'
+import { planAllowedTrial, type SurviveOptions } from './plan-trial.ts'
+import { recordTrial } from './record-trial.ts'
+import { relatedPods } from './related-pods.ts'
+import type { Switchover } from './switch-over.ts'
+import type { TestedDatabase } from './tested-database.ts'
+import { timerConditions } from './timer-conditions.ts'
+import { checksOf } from './trial-checks.ts'
+import { liveSite } from './trial-site.ts'
+
+/** The fixture `database`: the same test of a zone's loss for every database. */
+export class ZoneTestFixture {
+  readonly context: ScenarioContext
+  readonly #database: TestedDatabase
+  #outlook: Promise<Outlook> | undefined
+  #ofSwitchover: Omit<Switchover, 'isMade'> = { conditions: [], risks: [] }
+
+  constructor(context: ScenarioContext, database: TestedDatabase) {
+    this.context = context
+    this.#database = database
+  }
+
+  /** The zone of the only pod that takes writes; undefined if several pods do. */
+  async primaryZone(): Promise<string | undefined> {
+    return (await this.outlook()).primaryZone
+  }
+
+  /** The zone to cut off: the primary's, or else one whose loss puts writes at risk. */
+  async partitionZone(): Promise<string | undefined> {
+    const outlook = await this.outlook()
+    return outlook.primaryZone ?? zoneToPartition(outlook)
+  }
+
+  /** The target's zones, the most dangerous one first. */
+  async zonesByDanger({ hasFailedOver = false } = {}): Promise<string[]> {
+    return byDanger(await this.outlook(), hasFailedOver)
+  }
+
+  /** Where the pods and the primary are, and what is at risk. */
+  async outlook(): Promise<ZoneOutlook> {
+    const review = await this.#look()
+    const { members, primary, risks } = review
+    return {
+      zones: this.#zones,
+      podZones: members.flatMap(({ zone }) => zone ?? []),
+      primaryZone: members.find(({ pod }) => pod === primary)?.zone,
+      primaryZones: [...new Set(candidatesOf(review).flatMap(({ zone }) => zone ?? []))],
+      risks,
+    }
+  }
+
+  /**
+   * Makes a pod in one of these zones the primary. The answer names a switchover that was not made.
+   *
+   * @returns false if the database has no way to do that, or may not, or has failed to
+   */
+  async movePrimaryTo(zones: readonly string[]): Promise<boolean> {
+    const target = candidatesOf(await this.#look()).find(({ zone = '' }) => zones.includes(zone))
+    if (!target) return false
+    const { isMade, conditions, risks } = await liveSite.switchOver(
+      this.context,
+      this.#database,
+      target,
+    )
+    this.#ofSwitchover = { conditions, risks }
+    this.#outlook = undefined
+    return isMade
+  }
+
+  /**
+   * Takes a zone away while clients read and write, and checks that the database survives
+   * (docs/verdict.md). A scenario can do this once.
+   */
+  async survive(zone: string, options: SurviveOptions = {}): Promise<void> {
+    const { context } = this
+    const { run, control } = context
+    const review = await this.#look()
+    const { members, risks, conditions } = review
+    const { plan, longMs, ...allowed } = await planAllowedTrial(context, zone, options, {
+      zones: this.#zones,
+      review,
+      runOptions: run.options,
+      longMs: await this.#longMs(options),
+    })
+    const before = {
+      zones: [...new Set([...this.#zones, ...members.flatMap((member) => member.zone ?? [])])],
+      primaryZones: (await this.outlook()).primaryZones,
+      conditions: [
+        ...conditions,
+        ...allowed.conditions,
+        ...this.#ofSwitchover.conditions,
+        ...timerConditions(run),
+      ],
+      risks: [...risks, ...this.#ofSwitchover.risks],
+    }
+    const trial = { context, database: this.#database, plan, isLong: longMs > 0, review, before }
+    const { record, thrown } = await recordTrial(trial, (soFar) => {
+      const { test } = evaluateTrial(soFar)
+      if (test.trial.survived === false) control.zoneTest(test)
+    })
+    const verdict = evaluateTrial(record)
+    control.zoneTest(verdict.test)
+    if (thrown !== undefined && verdict.test.trial.survived !== false) throw thrown
+    concludeAll(control, checksOf(verdict))
+  }
+
+  /** 0 for a short trial. */
+  async #longMs({ long = false }: SurviveOptions): Promise<number> {
+    const { run } = this.context
+    if (run.options.quick || !long) return 0
+    const { layouts } = await this.#look()
+    return longOutageMs(layouts.now.pods, await relatedPods(this.context))
+  }
+
+  get #zones(): string[] {
+    return this.context.run.target.zones.flatMap(({ name, nodes }) => (nodes[0] ? [name] : []))
+  }
+
+  #look(): Promise<Outlook> {
+    this.#outlook ??= lookAt(this.context, this.#database)
+    return this.#outlook
+  }
+}

@@ -1,0 +1,176 @@
+import { join } from 'node:path'
+import { Cluster, orAbsent } from '../../cluster/kube/client/cluster.ts'
+import { PreflightError } from '../../base/model/errors.ts'
+import type { ScenarioInfo } from '../../base/model/scenario.ts'
+import { NOTICE } from '../../base/model/timeline.ts'
+import { newRunId } from '../../base/std/ids.ts'
+import { isLocked, type LockFile, tryLock } from '../../base/std/lock-file.ts'
+import { observeWaits } from '../../base/std/poll.ts'
+import { identify } from '../../base/std/process-identity.ts'
+import type { StartedTarget, StepEvent, Target } from '../../cluster/targets/target.ts'
+import { unmetNeeds } from '../project/unmet-needs.ts'
+import { refuseMissingSecrets } from '../preflight/secrets/find-secrets.ts'
+import { howManyAtOnce } from '../plan/how-many-at-once.ts'
+import { RunLease } from '../run/run-lease.ts'
+import { takeResourceSnapshot } from '../undo/leaks/leaks.ts'
+import { judgeRoom } from '../preflight/judges/room.ts'
+import { type Part, readParts } from '../results/parts/read-parts.ts'
+import { checkBeforeStart } from '../preflight/before-start.ts'
+import { clearForRun } from '../preflight/for-run.ts'
+import { refuseUnfit } from '../preflight/judges/manifests.ts'
+import { checkOwnApplications, checkRunningApplications } from './check-applications.ts'
+import { recoverOthers, recoverRecorded } from './recover-others.ts'
+import { createRun, type Run } from '../run/run.ts'
+import { planStages } from '../run/stages.ts'
+import { asTimelineEvent } from './steps.ts'
+import type { NewTimelineEvent } from '../run/timeline.ts'
+import { fitToZones } from '../project/zone-turns.ts'
+import { AUTO_NAMESPACE } from '../../base/model/target.ts'
+import type { SuperviseOptions } from './supervise-options.ts'
+
+/** A run that may begin. It has its folder, and its target to itself. */
+export interface OpenedRun {
+  readonly run: Run
+  readonly started: StartedTarget
+  /** The runs that this one resumes. */
+  readonly earlier: readonly Part[]
+}
+
+/**
+ * Makes sure that no other run uses the target, undoes the changes of dead runs, starts the target
+ * and runs the preflight checks. Only a run that passes them gets a folder.
+ *
+ * @param held gets all that must be released when the run ends, also if this throws
+ */
+export async function checkAndOpen(
+  options: SuperviseOptions,
+  held: AsyncDisposableStack,
+): Promise<OpenedRun> {
+  const { target, interrupts, reporter } = options
+  const startedAtEpochMs = performance.timeOrigin + performance.now()
+  const runId = newRunId(new Date(startedAtEpochMs))
+  const chosen = { scenarios: options.selected, manifests: options.options.manifests }
+  const lock = target.kind === 'lab' ? await lockLab(target, runId) : undefined
+  held.defer(() => lock?.release())
+  // Keeps events from before the run has a folder, and writes them as soon as it has one.
+  const early: NewTimelineEvent[] = []
+  const nowMs = (): number =>
+    Math.round((performance.timeOrigin + performance.now() - startedAtEpochMs) * 10) / 10
+  observeWaits({ emit: (event) => void early.push({ atMs: nowMs(), ...event }) })
+  held.defer(() => observeWaits(undefined))
+  const onStep = (event: StepEvent): void => {
+    reporter.step(event)
+    early.push({ atMs: nowMs(), ...asTimelineEvent(event) })
+  }
+
+  await recoverOthers(options)
+  interrupts.first.throwIfAborted()
+  await checkBeforeStart(target, chosen, options.options.access)
+  await checkOwnApplications(options.selected, options.options)
+  const booted = await target.start({
+    onStep,
+    onProgress: (event) => reporter.progress(event),
+    signal: interrupts.first,
+  })
+  held.defer(() => booted.stop())
+  const lease = lock ? undefined : new RunLease(await Cluster.connect(booted.description))
+  held.defer(() => lease?.release())
+  if (lease) await recoverRecorded(booted, lease, options)
+  const started = await clearForRun(target, booted, options, {
+    onStep,
+    note: (text) => void early.push({ atMs: nowMs(), kind: 'preflight.note', text }),
+  })
+  await checkRunningApplications(started.description, options.options)
+  const fitted = fitToTarget(options, started)
+  await lease?.take(`run ${runId}`, (error) => interrupts.stopAtOnce(error), interrupts.first)
+
+  // Only now, because the clean-up above writes the report of a run that was killed.
+  const { resumes } = options.options
+  const earlier = resumes === undefined ? [] : await readParts(join(options.out, resumes))
+  const run = await openNewRun(fitted, started, runId, startedAtEpochMs)
+  held.defer(() => run.close())
+  for (const event of early) run.timeline.emit(event)
+  return { run, started, earlier }
+}
+
+function fitToTarget(run: SuperviseOptions, { description }: StartedTarget): SuperviseOptions {
+  const { shard, zone } = run.options
+  const fit = (all: readonly ScenarioInfo[]): ScenarioInfo[] =>
+    fitToZones(all, description.zones, zone)
+  const options = shard ? { ...run.options, shard: { ...shard, all: fit(shard.all) } } : run.options
+  return { ...run, options, selected: fit(run.selected) }
+}
+
+/** A lab needs a lock on this machine, because it can't have a Lease while it boots. */
+async function lockLab(target: Target, runId: string): Promise<LockFile> {
+  const lock = await tryLock(target.lockKey, `run ${runId}`)
+  if (isLocked(lock)) return lock
+  throw new PreflightError(
+    `Another run is using this lab: ${lock.what}, process ${lock.holder.pid}, since ${lock.since}.`,
+    { hint: `Wait for it, or stop it with: kill -INT ${lock.holder.pid}` },
+  )
+}
+
+async function openNewRun(
+  options: SuperviseOptions,
+  started: StartedTarget,
+  runId: string,
+  startedAtEpochMs: number,
+): Promise<Run> {
+  const { description } = started
+  const target =
+    description.namespace === AUTO_NAMESPACE
+      ? { ...description, namespace: `zonefall-${runId}` }
+      : description
+  const { kubeconfig, context, namespace } = target
+  const supervisor = identify()
+  if (!supervisor) throw new PreflightError('zonefall needs /proc, which only Linux has.')
+  const cluster = await Cluster.connect({ kubeconfig, context })
+  const existing = await orAbsent(cluster.core.readNamespace({ name: namespace }))
+  const running = options.selected.filter((info) => unmetNeeds(info, target).length === 0)
+  const { manifests } = options.options
+  const chosen = { scenarios: running, manifests }
+  await refuseUnfit(cluster, target, chosen)
+  await refuseMissingSecrets(cluster, namespace, {
+    ...options.options,
+    selected: running,
+    target,
+    runId,
+  })
+  const notices = await judgeRoom(cluster, chosen, target.scope)
+  const before = await takeResourceSnapshot({
+    cluster,
+    target,
+    runId,
+    ownsNamespace: !existing,
+    existing: options.options.existing,
+  })
+  const parallel = await howManyAtOnce(cluster, options.selected, {
+    run: options.options,
+    zones: target.zones,
+    mayMakeNamespaces: target.kind === 'lab' || !existing,
+    isLab: target.kind === 'lab',
+  })
+  const dir = join(options.out, runId)
+  const run = await createRun(dir, {
+    format: 2,
+    runId,
+    startedAt: new Date(startedAtEpochMs).toISOString(),
+    startedAtEpochMs,
+    seed: options.seed,
+    target,
+    options: options.options,
+    selected: [...options.selected],
+    stages: planStages(options.selected, { parallel, namespace, runId }),
+    supervisor,
+    clusterUid: started.clusterUid,
+    lockKey: options.target.lockKey,
+    ...(target.kind === 'lab' ? {} : { isRecorded: true }),
+    before,
+  })
+  for (const text of notices) {
+    options.reporter.message(text)
+    run.timeline.emit({ kind: NOTICE, text })
+  }
+  return run
+}

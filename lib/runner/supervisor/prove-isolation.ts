@@ -1,0 +1,145 @@
+import type { V1Pod } from '@kubernetes/client-node'
+import { applyObjects } from '../../cluster/manifests/apply.ts'
+import { isolationPolicy } from '../../cluster/manifests/isolation-policy.ts'
+import { withPulls } from '../../cluster/manifests/transform/pulls.ts'
+import { NODE_IMAGE } from '../../cluster/manifests/root-pod.ts'
+import { ISOLATION_PROBE, ROLE_LABEL, RUN_LABEL } from '../../base/model/run-label.ts'
+import { poll } from '../../base/std/poll.ts'
+import type { Run } from '../run/run.ts'
+import { undoAll, type UndoContext } from '../undo/undo.ts'
+
+/**
+ * AWS's policy agent identifies a pod by its name up to the last dash. It gives the same rules to
+ * all pods of a node that share this part.
+ */
+export const PROBE_PODS = {
+  free: `${ISOLATION_PROBE}-free-0`,
+  held: `${ISOLATION_PROBE}-held-0`,
+} as const
+
+/** The port of every node's kubelet. The policy doesn't allow it. */
+const KUBELET_PORT = 10_250
+
+/**
+ * Connects to the address in its first argument until the result matches its second argument,
+ * `open` or `closed`. It tries for ten seconds, because some network plug-ins restrict a new pod
+ * only after a moment.
+ */
+const DIAL = `
+const [host, wanted] = process.argv.slice(1)
+const dial = () => new Promise((resolve) => {
+  const socket = require('net').connect({ host, port: ${KUBELET_PORT} })
+  const end = (state) => { socket.destroy(); resolve(state) }
+  socket.setTimeout(1000, () => end('closed'))
+  socket.on('connect', () => end('open')).on('error', () => end('closed'))
+})
+const pause = () => new Promise((resolve) => setTimeout(resolve, 250))
+const main = async () => {
+  const until = Date.now() + 10_000
+  while (Date.now() < until) {
+    if ((await dial()) === wanted) process.exit(0)
+    await pause()
+  }
+  process.exit(1)
+}
+main()`
+
+/** A `Run` has all of these fields. */
+type Isolated = UndoContext & Pick<Run, 'target'>
+
+/**
+ * Finds out whether NetworkPolicies separate pods on this cluster. Two pods connect to the same
+ * address. One has the policy of the database's pods. The other is free, and shows that the address
+ * answers.
+ *
+ * @returns undefined if the test isn't possible: there is only one node, or the free pod gets no
+ * answer
+ */
+export async function proveIsolation(run: Isolated): Promise<boolean | undefined> {
+  const { cluster, target, id, journal } = run
+  const { namespace } = target
+  const [first, second] = target.zones.flatMap(({ nodes }) => nodes.map(({ name }) => name))
+  const { items } = await cluster.core.listNode()
+  const address = items
+    .find(({ metadata }) => metadata?.name === first)
+    ?.status?.addresses?.find(({ type }) => type === 'InternalIP')?.address
+  if (address === undefined || second === undefined) return undefined
+
+  const labels = { [RUN_LABEL]: id }
+  const held = { [ROLE_LABEL]: ISOLATION_PROBE }
+  const dialler = (name: string, wanted: string, more: Readonly<Record<string, string>>) => ({
+    apiVersion: 'v1',
+    kind: 'Pod',
+    metadata: { name, labels: { ...labels, ...more } },
+    spec: withPulls(diallerSpec(second, [address, wanted]), target.pulls ?? {}),
+  })
+  const free = dialler(PROBE_PODS.free, 'open', {})
+  const restrained = dialler(PROBE_PODS.held, 'closed', held)
+  const policy = isolationPolicy(ISOLATION_PROBE, { namespace, labels, pods: held })
+  const objects = [policy, free, restrained].map((object) => ({ object, origin: 'zonefall' }))
+  try {
+    await applyObjects(cluster, journal, objects, {
+      namespace,
+      scope: 'file',
+      scenario: ISOLATION_PROBE,
+    })
+    const [isOpen, isHeld] = await Promise.all(
+      [free, restrained].map(({ metadata }) => succeeds(run, metadata.name)),
+    )
+    return isOpen === true ? isHeld : undefined
+  } finally {
+    const made = journal.pending().filter(({ scenario }) => scenario === ISOLATION_PROBE)
+    await undoAll(run, made)
+  }
+}
+
+/**
+ * Records in the timeline whether NetworkPolicies separate the run's database from others.
+ *
+ * @returns a sentence for the screen if they don't
+ */
+export async function recordIsolation(run: Run): Promise<string | undefined> {
+  // A lab knows the answer from its settings, and most labs have no pods of other people.
+  const holds = run.target.networkPolicies ?? (await proveIsolation(run))
+  const text = holds
+    ? 'NetworkPolicies hold here: outside its namespace, the database reaches only DNS, HTTPS, and other ports that its manifests open by number.'
+    : `NetworkPolicies ${holds === undefined ? 'may not' : 'don’t'} hold here. The run watches whom its database talks to, and ends if that is a stranger.`
+  run.timeline.emit({ kind: 'isolation', text, data: { holds: holds ?? 'unknown' } })
+  return holds || run.target.kind === 'lab' ? undefined : text
+}
+
+async function succeeds({ cluster, target }: Isolated, name: string): Promise<boolean> {
+  const { namespace } = target
+  return poll({ what: `pod ${name} to end`, budget: 'podReady' }, async () => {
+    const { status } = await cluster.core.readNamespacedPod({ namespace, name })
+    const { phase } = status ?? {}
+    return phase === 'Succeeded' || phase === 'Failed'
+      ? { done: true, value: phase === 'Succeeded' }
+      : { done: false, seen: phase }
+  })
+}
+
+/** It complies with Pod Security's `restricted`. */
+function diallerSpec(node: string, args: readonly string[]): NonNullable<V1Pod['spec']> {
+  return {
+    nodeSelector: { 'kubernetes.io/hostname': node },
+    tolerations: [{ operator: 'Exists' }],
+    restartPolicy: 'Never',
+    terminationGracePeriodSeconds: 0,
+    automountServiceAccountToken: false,
+    securityContext: {
+      runAsNonRoot: true,
+      runAsUser: 1000,
+      seccompProfile: { type: 'RuntimeDefault' },
+    },
+    containers: [
+      {
+        name: 'dial',
+        image: NODE_IMAGE,
+        command: ['node', '-e', DIAL, ...args],
+        resources: { requests: { cpu: '10m', memory: '64Mi' }, limits: { memory: '128Mi' } },
+        securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] } },
+      },
+    ],
+  }
+}

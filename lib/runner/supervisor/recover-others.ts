@@ -1,0 +1,82 @@
+import { statusOf } from '../../cluster/kube/client/cluster.ts'
+import { PreflightError } from '../../base/model/errors.ts'
+import type { Reporter } from '../../report/reporter.ts'
+import type { StartedTarget } from '../../cluster/targets/target.ts'
+import { findRunsOn } from './restore-runs.ts'
+import type { RunLease } from '../run/run-lease.ts'
+import { findInterruptedRuns, type InterruptedRun, recoverRun } from './recover.ts'
+import type { SuperviseOptions } from './supervise-options.ts'
+import { findUnreadableRuns } from '../run/unreadable-runs.ts'
+
+type Options = Pick<SuperviseOptions, 'out' | 'target' | 'interrupts'> & {
+  readonly reporter: Pick<Reporter, 'message'>
+}
+
+/**
+ * Undoes the dead runs of this machine on a target, except those with `--keep` and those that a
+ * shared cluster has recorded: see `recoverRecorded`.
+ *
+ * @throws PreflightError if something can't be undone
+ */
+export async function recoverOthers(options: Options): Promise<void> {
+  const { out, target } = options
+  for (const { text } of await findUnreadableRuns(out)) options.reporter.message(text)
+  const found = await findInterruptedRuns(out)
+  const own = found.filter(({ file }) => !file.isRecorded && file.lockKey === target.lockKey)
+  await recoverAll(own, options)
+}
+
+/**
+ * Undoes the dead runs of all machines on a shared cluster, except those with `--keep`.
+ *
+ * @throws PreflightError if another run uses the cluster, or something can't be undone
+ */
+export async function recoverRecorded(
+  started: StartedTarget,
+  lease: RunLease,
+  options: Options,
+): Promise<void> {
+  let found: readonly InterruptedRun[]
+  try {
+    await lease.check(options.interrupts.first)
+    found = await findRunsOn(started, options.out)
+  } catch (error) {
+    // The preflight checks come next. They refuse the run and name the missing right.
+    if (statusOf(error) === 403) return
+    throw error
+  }
+  await recoverAll(found, options, lease)
+}
+
+async function recoverAll(
+  runs: readonly InterruptedRun[],
+  { reporter, target, interrupts }: Options,
+  lease?: RunLease,
+): Promise<void> {
+  for (const run of runs) {
+    if (run.state === 'kept') continue
+    const { text, outcome, hint } = await recoverRun(run, {
+      holdsLockOf: target.lockKey,
+      ...(lease ? { lease } : {}),
+      // The first interrupt asks for an orderly end, which includes the undo.
+      signal: interrupts.second,
+      tell: (said) => reporter.message(said),
+    })
+    reporter.message(text)
+    interrupts.first.throwIfAborted()
+    if (outcome === 'refused') throw new PreflightError(text, hint === undefined ? {} : { hint })
+    if (outcome === 'unreachable') {
+      throw new PreflightError(text, {
+        hint:
+          target.kind === 'lab'
+            ? 'Try again, or take the lab down: npx zonefall lab down'
+            : `When the cluster can be reached again: npx zonefall cleanup --run ${run.file.runId}`,
+      })
+    }
+    if (outcome === 'failed') {
+      throw new PreflightError(`The changes of an earlier run could not be undone. ${text}`, {
+        hint: 'To try again: npx zonefall cleanup',
+      })
+    }
+  }
+}

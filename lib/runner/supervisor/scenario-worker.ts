@@ -1,0 +1,144 @@
+import { type ChildProcess, spawn } from 'node:child_process'
+import { closeSync, openSync } from 'node:fs'
+import { readFile, writeFile } from 'node:fs/promises'
+import { createRequire } from 'node:module'
+import { join } from 'node:path'
+import { projectRoot } from '../project/root.ts'
+import { compileCacheFolder, INSTALL_ROOT, ownModule } from '../../base/std/installation.ts'
+import { hideSecrets } from '../../base/std/known-secrets.ts'
+import { until } from '../../base/std/poll.ts'
+import { processesWithEnv } from '../../base/std/process-identity.ts'
+import { RUN_FILES } from '../run/run.ts'
+
+/** How vitest ended. */
+export interface WorkerEnd {
+  readonly code: number | null
+  readonly signal: NodeJS.Signals | null
+}
+
+export interface WorkerOptions {
+  /** The run's folder. */
+  readonly dir: string
+  /** Folder that holds `scenarios/`. */
+  readonly root?: string
+}
+
+/** Environment variable that identifies the processes of a run. */
+export const RUN_DIR_VARIABLE = 'ZONEFALL_RUN_DIR'
+
+/**
+ * vitest as the supervisor's child. It has its own process group, so that Ctrl-C in the terminal
+ * reaches only the supervisor. Its output goes to a file, so that no pipe fills up.
+ */
+export class ScenarioWorker {
+  readonly logFile: string
+  /** Resolves when vitest has ended, in any way. */
+  readonly ended: Promise<WorkerEnd>
+  readonly #child: ChildProcess
+  readonly #dir: string
+
+  constructor(options: WorkerOptions) {
+    this.#dir = options.dir
+    this.logFile = join(options.dir, RUN_FILES.logs, 'vitest.log')
+    const root = options.root ?? projectRoot()
+    const log = openSync(this.logFile, 'a')
+    try {
+      this.#child = spawn(process.execPath, vitestArguments(), {
+        cwd: root,
+        env: {
+          // With this cache, vitest and the clients are compiled once, not in every run.
+          NODE_COMPILE_CACHE: compileCacheFolder(),
+          ...cleanEnvironment(),
+          [RUN_DIR_VARIABLE]: options.dir,
+          NO_COLOR: '1',
+        },
+        stdio: ['ignore', log, log],
+        detached: true,
+      })
+    } finally {
+      closeSync(log)
+    }
+    this.ended = new Promise((resolve, reject) => {
+      this.#child.once('exit', (code, signal) => resolve({ code, signal }))
+      this.#child.once('error', reject)
+    })
+    // The caller that awaits it later gets the error. Until then it doesn't count as unhandled.
+    this.ended.catch(() => undefined)
+  }
+
+  get pid(): number | undefined {
+    return this.#child.pid
+  }
+
+  /**
+   * Kills vitest and its workers and waits until all are gone, so that nobody changes the cluster
+   * while the supervisor undoes. It uses SIGKILL at once, because everything important is already
+   * in the journal.
+   */
+  async stop(): Promise<void> {
+    killGroup(this.#child.pid)
+    await killProcessesOfRun(this.#dir)
+    // vitest prints the errors of scenarios as they are. A full disk must not hold up the undo.
+    await readFile(this.logFile, 'utf8')
+      .then((log) => writeFile(this.logFile, hideSecrets(log)))
+      .catch(() => undefined)
+  }
+}
+
+/**
+ * Kills the remaining workers of a run, also of a dead supervisor, and waits until they are gone.
+ */
+export async function killProcessesOfRun(dir: string): Promise<void> {
+  await until(
+    {
+      what: `the workers of ${dir} to end`,
+      owner: 'supervisor',
+      budget: 'workerStops',
+      intervalMs: 50,
+    },
+    () => {
+      const left = processesWithEnv(RUN_DIR_VARIABLE, dir)
+      for (const pid of left) kill(pid)
+      return left.length === 0 || left
+    },
+  )
+}
+
+/**
+ * The configuration reads from the run's folder which scenarios to run. The project is the
+ * working directory.
+ */
+function vitestArguments(): string[] {
+  return [
+    join(createRequire(import.meta.url).resolve('vitest/package.json'), '../vitest.mjs'),
+    'run',
+    '--config',
+    ownModule('lib/runner/worker/vitest.scenarios.config.ts'),
+    // The default loader writes into the installation, which may be read-only.
+    '--configLoader',
+    'native',
+    '--root',
+    INSTALL_ROOT,
+  ]
+}
+
+/** The environment without the variables that an outer vitest or Node sets for its own children. */
+function cleanEnvironment(): NodeJS.ProcessEnv {
+  return Object.fromEntries(
+    Object.entries(process.env).filter(
+      ([name]) => !/^(VITEST|TEST$|NODE_ENV$|NODE_OPTIONS$|NODE_CHANNEL|FORCE_COLOR$)/.test(name),
+    ),
+  )
+}
+
+function killGroup(pid: number | undefined): void {
+  if (pid !== undefined) kill(-pid)
+}
+
+function kill(pid: number): void {
+  try {
+    process.kill(pid, 'SIGKILL')
+  } catch {
+    // The process has already ended.
+  }
+}

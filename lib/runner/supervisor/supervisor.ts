@@ -1,0 +1,37 @@
+import type { RunSummary } from '../../base/model/summary.ts'
+import { reportRun } from '../results/report-run.ts'
+import { checkAndOpen } from './check-and-open.ts'
+import { HarnessErrors } from './harness-errors.ts'
+import { runScenarios } from './run-scenarios.ts'
+import type { SuperviseOptions } from './supervise-options.ts'
+import { undoRun } from './undo-run.ts'
+
+export interface SuperviseResult {
+  readonly dir: string
+  readonly summary: RunSummary
+}
+
+/**
+ * Conducts a planned run: check, run, undo, report. The last two follow however the scenarios end.
+ *
+ * @throws PreflightError or LabError before it has changed anything; InterruptedError after an
+ * interrupt before the first scenario, or after the second interrupt
+ */
+export async function superviseRun(options: SuperviseOptions): Promise<SuperviseResult> {
+  const held = new AsyncDisposableStack()
+  const errors = new HarnessErrors()
+  try {
+    const opened = await checkAndOpen(options, held)
+    const ran = await runScenarios(opened, options, errors)
+    const undone = await undoRun(opened, ran, options, errors)
+    const summary = await reportRun(opened.run, opened.earlier, {
+      ...undone,
+      whyMissing: ran.whyMissing,
+      harnessErrors: errors.texts,
+      interruptedBy: options.interrupts.reason,
+    })
+    return { dir: opened.run.dir, summary }
+  } finally {
+    await held.disposeAsync()
+  }
+}

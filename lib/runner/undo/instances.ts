@@ -1,0 +1,214 @@
+import type { AutoScalingGroup } from '@aws-sdk/client-auto-scaling'
+import type { V1Node } from '@kubernetes/client-node'
+import { needAws } from '../../cluster/aws/aws.ts'
+import {
+  inServiceIn,
+  REPLACING_PROCESSES,
+  suspendedProcesses,
+} from '../../cluster/aws/auto-scaling.ts'
+import { isAwsError } from '../../cluster/aws/ec2.ts'
+import { awaitStates, readStates, startStopped } from '../../cluster/aws/instances.ts'
+import { isLeftWithoutAddress } from '../../cluster/aws/public-address.ts'
+import { untilSettled } from '../../cluster/aws/settled.ts'
+import { orAbsent } from '../../cluster/kube/client/cluster.ts'
+import { awaitHeartbeats, readHeartbeats } from '../../cluster/kube/node-heartbeat.ts'
+import { awaitNodesUsable, nodeProblems, readNodes } from '../../cluster/kube/node-state.ts'
+import type { Undo, UndoOf } from '../../base/model/journal.ts'
+import { pollOrLast, poll } from '../../base/std/poll.ts'
+import { untilGone, type UndoTools } from './tools.ts'
+
+/** Starts stopped instances and waits for their nodes. Ignores instances that no longer exist. */
+export async function startInstances(
+  { instances, hadPublicAddress = [] }: UndoOf<'start-instances'>,
+  { signal, ...tools }: UndoTools,
+): Promise<void> {
+  const { cluster } = tools
+  const ec2 = await needAws(tools, 'start-instances').ec2()
+  const ids = instances.map(({ id }) => id)
+  const started = await startStopped(ec2, ids, signal)
+  const nodes = instances.filter(({ id }) => started.includes(id)).map(({ node }) => node)
+  if (nodes.length === 0) return
+  // The nodes were off until now, or are running. So kubelets' next reports are about the present
+  // boot.
+  const before = await readHeartbeats(cluster)
+  await awaitStates(ec2, started, ['running'], signal)
+  // An interface can arrive after the last check before the stop. The wait goes on, because an
+  // Elastic IP and a reboot still bring the node back.
+  for (const { InstanceId: id } of (await ec2.listInstances(hadPublicAddress)).filter(
+    isLeftWithoutAddress,
+  )) {
+    tools.tell(
+      `Instance ${id} has started without a public address, because it got a second network interface. Its node may never become Ready. Give it an Elastic IP and reboot it, or terminate it so that its group replaces it.`,
+    )
+  }
+  await awaitHeartbeats(cluster, nodes, before, signal)
+  await awaitNodesUsable(cluster, nodes, signal)
+}
+
+/**
+ * Deletes the pods that froze nodes or cut them off, without a grace period. Their programs then
+ * bring the nodes back. Ignores nodes that no longer exist.
+ */
+export async function thawNodes(undo: UndoOf<'thaw-nodes'>, tools: UndoTools): Promise<void> {
+  const { namespace, pods, nodesStayReady } = undo
+  const { cluster, signal } = tools
+  if (nodesStayReady && (await endPrograms(undo, tools))) return
+  const before = await readHeartbeats(cluster)
+  for (const { pod: name } of pods) {
+    await orAbsent(cluster.core.deleteNamespacedPod({ namespace, name, gracePeriodSeconds: 0 }))
+  }
+  const found = await readNodes(
+    cluster,
+    pods.map(({ node }) => node),
+  )
+  const nodes = found.map(({ metadata }) => metadata?.name ?? '')
+  await awaitHeartbeats(cluster, nodes, before, signal)
+  await awaitNodesUsable(cluster, nodes, signal)
+}
+
+/**
+ * Deletes the pods with their grace period. Without it, a kubelet that is in touch would kill a
+ * program two seconds later, whether or not it has removed its rules.
+ *
+ * @returns false if a pod stays, for example because its node is down
+ */
+async function endPrograms(
+  { namespace, pods }: UndoOf<'thaw-nodes'>,
+  { cluster: { core }, signal }: UndoTools,
+): Promise<boolean> {
+  for (const { pod: name } of pods) await orAbsent(core.deleteNamespacedPod({ namespace, name }))
+  const left = await pollOrLast(
+    { what: 'the pods that drop packets to end', budget: 'stateVisible', signal },
+    async () => {
+      const { items } = await core.listNamespacedPod({ namespace })
+      return pods.filter(({ pod }) => items.some(({ metadata }) => metadata?.name === pod))
+    },
+    ({ length }) => length === 0,
+  )
+  return left.length === 0
+}
+
+/**
+ * Sets a group's members Healthy. Then resumes the processes that the run suspended, unless another
+ * fault still needs that: the last undo resumes them for all. It reads nothing first, because the
+ * answer might be old, and both calls are harmless if there is nothing to do. Ignores groups and
+ * members that no longer exist.
+ */
+export async function resumeProcesses(
+  { group, instances }: UndoOf<'resume-processes'>,
+  tools: UndoTools,
+): Promise<void> {
+  const autoScaling = await needAws(tools, 'resume-processes').autoScaling()
+  for (const id of instances) {
+    try {
+      await autoScaling.setHealthy(id)
+    } catch (error) {
+      // Auto Scaling has the same error for an instance that left its group and for a wrong request.
+      if (!isAwsError(error, 'ValidationError')) throw error
+      const found = await autoScaling.findGroup(group)
+      if (found?.Instances?.some(({ InstanceId }) => InstanceId === id)) throw error
+    }
+  }
+  const ofGroup = (undo: Undo): undo is UndoOf<'resume-processes'> =>
+    undo.kind === 'resume-processes' && undo.group === group
+  const siblings = tools.siblings()
+  if (siblings.due.some(ofGroup)) return
+  const ours = new Set(siblings.all.filter(ofGroup).flatMap(({ processes }) => processes))
+  if (ours.size === 0) return
+  try {
+    await autoScaling.resume(group, [...ours])
+  } catch (error) {
+    if (!isAwsError(error, 'ValidationError') || (await autoScaling.findGroup(group))) throw error
+  }
+}
+
+/**
+ * Waits until a group has as many members in the zone as before, each with a Ready node. Also waits
+ * until the volumes of the terminated instance are released, because until then their pods can't
+ * start.
+ */
+export async function awaitReplacement(
+  undo: UndoOf<'await-replacement'>,
+  tools: UndoTools,
+): Promise<void> {
+  const isKept = await isNotTerminated(undo, tools)
+  await awaitMembers(undo, isKept ? 1 : 0, tools)
+  if (!isKept) await awaitVolumesReleased(undo, tools)
+}
+
+/** Whether the instance was never terminated, so that there is nothing to replace. */
+async function isNotTerminated(
+  { instance: { id } }: UndoOf<'await-replacement'>,
+  tools: UndoTools,
+): Promise<boolean> {
+  const ec2 = await needAws(tools, 'await-replacement').ec2()
+  const ending = await untilSettled(
+    ec2,
+    `instance ${id} to be seen ending`,
+    async () => {
+      const { [id]: state = 'absent' } = await readStates(ec2, [id])
+      return ['shutting-down', 'terminated', 'absent'].includes(state) ? state : undefined
+    },
+    tools.signal,
+  )
+  return ending === undefined
+}
+
+async function awaitMembers(
+  { group, zone, count, instance }: UndoOf<'await-replacement'>,
+  kept: number,
+  tools: UndoTools,
+): Promise<void> {
+  const autoScaling = await needAws(tools, 'await-replacement').autoScaling()
+  await poll(
+    {
+      what: `group ${group} to have ${count} member${count === 1 ? '' : 's'} in zone ${zone} again`,
+      budget: 'nodeReplaced',
+      intervalMs: 1000,
+      signal: tools.signal,
+    },
+    async () => {
+      const found = await autoScaling.findGroup(group)
+      if (!found) return { done: true, value: true }
+      const serving = inServiceIn(found, zone).filter((id) => id !== instance.id)
+      const { items } = await tools.cluster.core.listNode()
+      const ready = serving.filter((id) =>
+        items.some((node) => isNodeOf(node, id) && nodeProblems(node).length === 0),
+      )
+      if (ready.length + kept >= count) return { done: true, value: true }
+      const stopped = suspendedProcesses(found).filter((name) =>
+        REPLACING_PROCESSES.some((known) => known === name),
+      )
+      const elsewhere = membersElsewhere(found, zone)
+      return { done: false, seen: { serving, ready, elsewhere, suspended: stopped } }
+    },
+  )
+}
+
+/** Number of a group's members in each other zone. A replacement may have been started there. */
+function membersElsewhere({ Instances = [] }: AutoScalingGroup, zone: string) {
+  const zones = Instances.flatMap((item) => item.AvailabilityZone ?? []).filter(
+    (item) => item !== zone,
+  )
+  return Object.fromEntries(
+    [...new Set(zones)].map((name) => [name, zones.filter((item) => item === name).length]),
+  )
+}
+
+async function awaitVolumesReleased(
+  { instance: { id, node: name } }: UndoOf<'await-replacement'>,
+  { cluster, signal }: UndoTools,
+): Promise<void> {
+  await untilGone(`the attachments of volumes to ${name}`, 'volumesReleased', signal, async () => {
+    const { items: nodes } = await cluster.core.listNode()
+    const isNameTaken = nodes.some((node) => node.metadata?.name === name && !isNodeOf(node, id))
+    if (isNameTaken) return undefined
+    const { items } = await cluster.storage.listVolumeAttachment()
+    const left = items.filter(({ spec }) => spec.nodeName === name)
+    return left.map(({ spec }) => spec.source.persistentVolumeName).join(', ') || undefined
+  })
+}
+
+function isNodeOf({ spec }: V1Node, instanceId: string): boolean {
+  return spec?.providerID?.endsWith(`/${instanceId}`) ?? false
+}

@@ -1,0 +1,219 @@
+import type { Volume } from '@aws-sdk/client-ec2'
+import type { KubernetesObject } from '@kubernetes/client-node'
+import { z } from 'zod'
+import { deleteCopies, GIVEN_TAG, listCopies, SOURCE_TAG } from '../../cluster/aws/copies.ts'
+import type { Ec2 } from '../../cluster/aws/ec2.ts'
+import { tagOf } from '../../cluster/aws/tags.ts'
+import {
+  type Cluster,
+  explainApiError,
+  orAbsent,
+  statusOf,
+} from '../../cluster/kube/client/cluster.ts'
+import { MIGRATION_LABEL } from '../../migrate/adoption-objects.ts'
+import { PreflightError } from '../../base/model/errors.ts'
+import { readMark } from '../../migrate/given-mark.ts'
+import { until } from '../../base/std/poll.ts'
+import { AUDITED_KINDS } from './audit.ts'
+import { deleteByUid, describeRemains } from './tools.ts'
+
+/** An object that a migration made. */
+interface MadeObject {
+  readonly apiVersion: string
+  readonly kind: string
+  readonly name: string
+  readonly namespace: string | undefined
+  readonly object: KubernetesObject
+}
+
+/** All objects with the mark of one migration. */
+export interface MigrationRemains {
+  readonly token: string
+  readonly objects: readonly MadeObject[]
+  readonly volumeIds: readonly string[]
+  readonly snapshotIds: readonly string[]
+  /** Reasons why the copies may contain data that exists nowhere else; one sentence each. */
+  readonly uses: readonly string[]
+  /** No volume of these snapshots exists, so they may be the only copy. */
+  readonly unusedSnapshotIds: readonly string[]
+}
+
+/** Pods, and kinds that create pods. They are deleted before the volumes that the pods mount. */
+const WORKLOADS = ['StatefulSet', 'Deployment', 'DaemonSet', 'CronJob', 'Job', 'Pod']
+/** These kinds are deleted in this order, after all other objects. The copies follow after them. */
+const LAST = ['PersistentVolumeClaim', 'PersistentVolume', 'StorageClass']
+const KINDS = [...AUDITED_KINDS, ['v1', 'PersistentVolume'] as const].map(
+  ([apiVersion, ...kinds]) =>
+    [apiVersion, ...kinds.filter((kind) => kind !== 'Namespace')] as const,
+)
+
+/**
+ * Finds everything that a migration made, by its label and its tag. It needs no journal, so any
+ * machine can do it. Only reads.
+ */
+export async function findMigration(
+  {
+    cluster,
+    clusterUid,
+    ec2,
+  }: { readonly cluster: Cluster; readonly clusterUid: string; readonly ec2: Ec2 },
+  token: string,
+): Promise<MigrationRemains> {
+  const [objects, copies] = await Promise.all([madeObjects(cluster, token), listCopies(ec2, token)])
+  const all = [...copies.volumes, ...copies.snapshots]
+  const sources = [...new Set(all.flatMap((one) => tagOf(one, SOURCE_TAG) ?? []))]
+  const there = new Set((await ec2.listVolumes(sources)).map(({ VolumeId }) => VolumeId))
+  const used = new Set(copies.volumes.map(({ SnapshotId }) => SnapshotId))
+  return {
+    token,
+    objects,
+    volumeIds: copies.volumes.flatMap(({ VolumeId }) => VolumeId ?? []),
+    snapshotIds: copies.snapshots.flatMap(({ SnapshotId }) => SnapshotId ?? []),
+    uses: [
+      ...gifts(copies.volumes, objects, clusterUid),
+      ...objects.flatMap(useOf),
+      ...copies.volumes.flatMap(({ VolumeId, State, Attachments = [] }) =>
+        State === 'in-use'
+          ? [`${VolumeId} is attached to ${Attachments[0]?.InstanceId ?? 'an instance'}.`]
+          : [],
+      ),
+      ...sources
+        .filter((id) => !there.has(id))
+        .map((id) => `${id}, which was copied, no longer exists.`),
+    ],
+    unusedSnapshotIds: copies.snapshots.flatMap(({ SnapshotId }) =>
+      SnapshotId === undefined || used.has(SnapshotId) ? [] : [SnapshotId],
+    ),
+  }
+}
+
+/**
+ * Reads the mark on the volumes, because the StatefulSet may be gone, or this may be another
+ * cluster.
+ */
+function gifts(
+  volumes: readonly Volume[],
+  objects: readonly MadeObject[],
+  clusterUid: string,
+): string[] {
+  const there = new Set(objects.map(labelOf))
+  return [...new Set(volumes.flatMap((one) => tagOf(one, GIVEN_TAG) ?? []))].map((mark) => {
+    const { name, isHere } = readMark(mark, clusterUid)
+    const given = `The copies were given to StatefulSet ${name}`
+    if (!isHere) return `${given} of another cluster.`
+    return there.has(`StatefulSet ${name}`) ? `${given}.` : `${given}, which is not there.`
+  })
+}
+
+const withPhase = z.looseObject({ status: z.looseObject({ phase: z.string() }) })
+
+/**
+ * Signs that an object's data was used. The pods of a StatefulSet may have written. A volume whose
+ * claim was deleted was in use.
+ */
+function useOf({ kind, name, namespace, object }: MadeObject): string[] {
+  if (kind === 'StatefulSet') return [`StatefulSet ${namespace}/${name} has the copies.`]
+  const phase = withPhase.safeParse(object).data?.status.phase
+  return kind === 'PersistentVolume' && (phase === 'Released' || phase === 'Failed')
+    ? [`Somebody deleted the claim of PersistentVolume ${name}, which pods may have used.`]
+    : []
+}
+
+/**
+ * Deletes only what a migration made: first pods, then claims and persistent volumes, and the
+ * copies when nothing uses them. Namespaces stay, because they may contain other objects. The
+ * original machines and volumes have no mark, so they stay too.
+ *
+ * @param tell called for each deleted object, and for objects that stay
+ */
+export async function undoMigration(
+  cluster: Cluster,
+  ec2: Ec2,
+  { token, objects }: MigrationRemains,
+  tell: (text: string) => void,
+): Promise<void> {
+  for (const one of objects.toSorted((a, b) => turnOf(a) - turnOf(b))) {
+    const isGone = await deleteMade(cluster, one)
+    tell(
+      isGone
+        ? `deleted ${labelOf(one)}`
+        : `${labelOf(one)} now belongs to somebody else, so it was left alone`,
+    )
+  }
+  await deleteCopies(ec2, token, { tell })
+}
+
+async function madeObjects(cluster: Cluster, token: string): Promise<MadeObject[]> {
+  const found = await Promise.all(
+    KINDS.flatMap(([apiVersion, ...kinds]) =>
+      kinds.map((kind) => list(cluster, apiVersion, kind, `${MIGRATION_LABEL}=${token}`)),
+    ),
+  )
+  return found.flat()
+}
+
+async function list(
+  cluster: Cluster,
+  apiVersion: string,
+  kind: string,
+  label: string,
+): Promise<MadeObject[]> {
+  try {
+    const { items } = await cluster.objects.list(
+      apiVersion,
+      kind,
+      undefined,
+      undefined,
+      undefined,
+      undefined,
+      undefined,
+      label,
+    )
+    return items.map((object) => ({
+      apiVersion,
+      kind,
+      name: object.metadata?.name ?? '?',
+      namespace: object.metadata?.namespace,
+      object,
+    }))
+  } catch (error) {
+    // A cluster without this kind has no such objects. A user who may not list a kind has created
+    // none.
+    if (statusOf(error) === 404 || (statusOf(error) === 403 && !needed(kind))) return []
+    throw new PreflightError(`Objects of kind ${kind} can't be listed: ${explainApiError(error)}`, {
+      cause: error,
+    })
+  }
+}
+
+/** Kinds that every migration creates. If they can't be listed, the search has no result. */
+function needed(kind: string): boolean {
+  return ['StatefulSet', 'PersistentVolumeClaim', 'PersistentVolume'].includes(kind)
+}
+
+function turnOf({ kind }: MadeObject): number {
+  const workload = WORKLOADS.indexOf(kind)
+  if (workload >= 0) return workload
+  return WORKLOADS.length + 1 + LAST.indexOf(kind)
+}
+
+const labelOf = ({ kind, name, namespace }: MadeObject): string =>
+  `${kind} ${namespace === undefined ? name : `${namespace}/${name}`}`
+
+/** Returns whether the object is gone; false if another object has its name. */
+async function deleteMade(cluster: Cluster, made: MadeObject): Promise<boolean> {
+  const { apiVersion, kind, name, namespace, object } = made
+  const uid = object.metadata?.uid
+  const header = {
+    apiVersion,
+    kind,
+    metadata: { name, ...(namespace === undefined ? {} : { namespace }) },
+  }
+  const policy = WORKLOADS.includes(kind) ? 'Foreground' : 'Background'
+  if (!(await deleteByUid(cluster, header, uid, policy))) return false
+  await until({ what: `${labelOf(made)} to be gone`, budget: 'claimsGone' }, async () => {
+    const left = await orAbsent(cluster.objects.read(header))
+    return left === undefined || left.metadata?.uid !== uid || describeRemains(left)
+  })
+  return true
+}

@@ -1,0 +1,62 @@
+import { type Assertion, expect } from 'vitest'
+import { InconclusiveError } from '../../../base/model/errors.ts'
+import { placeOfCaller } from '../stray-calls.ts'
+import { assertLater, assertNow } from './record.ts'
+import { showValues } from './show-value.ts'
+
+type Snapshot = `${string}Snapshot`
+type MatcherName = Exclude<Extract<keyof Assertion, `to${Capitalize<string>}`>, 'to' | Snapshot>
+type Matchers<Result extends void | Promise<void>, Value> = Pick<
+  Assertion<Result, Value>,
+  MatcherName
+>
+type Negatable<Checks> = Checks & { readonly not: Checks }
+
+/** vitest's matchers, except those for snapshots. */
+export type ValueChecks<Value> = Negatable<Matchers<void, Value>> & {
+  readonly resolves: Negatable<Matchers<Promise<void>, Awaited<Value>>>
+  readonly rejects: Negatable<Matchers<Promise<void>, unknown>>
+}
+
+const MODIFIERS: ReadonlySet<string> = new Set(['not', 'resolves', 'rejects'])
+
+/** vitest's matchers for a value. Each call is a check of the running scenario. */
+export function valueChecks(actual: unknown, message?: string, path: string[] = []): object {
+  const get = (_target: object, key: string | symbol): unknown => {
+    // `await` and `inspect` ask for such members.
+    if (typeof key !== 'string' || key === 'then') return undefined
+    const names = [...path, key]
+    if (MODIFIERS.has(key)) return valueChecks(actual, message, names)
+    if (!isMatcher(key)) {
+      throw new InconclusiveError(`expect(${showValues(actual)}) has no check ${key}.`, {
+        hint:
+          actual instanceof Promise
+            ? 'Is an await missing before the value?'
+            : "A plain value has vitest's matchers, such as toBe and toEqual, except those for snapshots.",
+      })
+    }
+    return (...args: unknown[]): unknown => {
+      const assertion = {
+        name: `${names.join('.')}()${placeOfCaller()}`,
+        actual,
+        describe: () => `expect(${showValues(actual)}).${names.join('.')}(${showValues(...args)})`,
+      }
+      const evaluate = (value: unknown): unknown => {
+        const owner = path.reduce<object>(
+          (chain, name) => Reflect.get(chain, name),
+          expect(value, message),
+        )
+        return Reflect.apply(Reflect.get(owner, key), owner, args)
+      }
+      return path.some((name) => name !== 'not')
+        ? assertLater(assertion, evaluate)
+        : assertNow(assertion, () => evaluate(actual))
+    }
+  }
+  return new Proxy({}, { get })
+}
+
+function isMatcher(name: string): boolean {
+  // oxlint-disable-next-line vitest/valid-expect -- It only lists the matchers.
+  return /^to[A-Z]/.test(name) && !name.endsWith('Snapshot') && name in expect(undefined)
+}

@@ -1,0 +1,110 @@
+import { AsyncLocalStorage } from 'node:async_hooks'
+import {
+  AssertionFailedError,
+  CheckFailedError,
+  InconclusiveError,
+  QueryError,
+  ZonefallError,
+} from '../../../base/model/errors.ts'
+import type { Evidence } from '../../../base/model/scenario.ts'
+import { messageOf } from '../../../base/std/message-of.ts'
+import { WaitTimeoutError } from '../../../base/std/poll.ts'
+import { type RunningBody, runningBody } from '../stray-calls.ts'
+
+/** One call of a matcher of `expect`, or of a function of `node:assert`. */
+export interface OwnAssertion {
+  /** With its file and line: `toBe() (orders.scenario.ts:12)`. */
+  readonly name: string
+  /** The value under test. */
+  readonly actual: unknown
+  /** The call with its values, which is worded only if it is recorded: `expect(3).toBe(3)`. */
+  readonly describe: () => string
+}
+
+/** The assertions of one try of `check()`. They are no evidence, because another try may follow. */
+const tries = new AsyncLocalStorage<Evidence[]>()
+/** The lines of each scenario that have held. A loop would otherwise flood the report. */
+const held = new WeakMap<RunningBody, Set<string>>()
+
+/** Runs `work`, and puts its assertions into `found` instead of the scenario's evidence. */
+export function collectAssertions<Result>(found: Evidence[], work: () => Result): Result {
+  return tries.run(found, work)
+}
+
+/** Adds evidence to the running try of `check()`, or else to the scenario. */
+export function record(body: RunningBody, item: Evidence): void {
+  const found = tries.getStore()
+  if (found) found.push(item)
+  else body.evidence(item)
+}
+
+/**
+ * Makes an assertion that ends at once. Outside a scenario's own code it only calls `evaluate`.
+ *
+ * @throws AssertionFailedError if `evaluate` throws; InconclusiveError if the value is a promise
+ */
+export function assertNow(assertion: OwnAssertion, evaluate: () => unknown): unknown {
+  const body = runningBody()
+  if (!body) return evaluate()
+  body.note(assertion.name)
+  if (assertion.actual instanceof Promise) {
+    // A promise is truthy and defined, whatever it will hold.
+    const summary = `An await is missing: ${assertion.name} got a promise instead of its value.`
+    body.evidence({ check: 'awaited', verdict: 'unknown', summary })
+    throw new InconclusiveError(summary)
+  }
+  try {
+    const result = evaluate()
+    recordHeld(body, assertion)
+    return result
+  } catch (error) {
+    throw refuted(body, assertion, error)
+  }
+}
+
+/**
+ * Makes an assertion about how a promise ends. The promise may come from a function.
+ *
+ * @throws the promise's error if it says only that zonefall could not make a call. Otherwise an
+ *   assertion that a write is refused would hold although the database never saw the write.
+ */
+export function assertLater(
+  assertion: OwnAssertion,
+  evaluate: (settled: unknown) => unknown,
+): unknown {
+  const body = runningBody()
+  const { actual, name } = assertion
+  if (!body) return evaluate(actual)
+  return body.follow(name, async () => {
+    const promise: unknown = typeof actual === 'function' ? actual() : actual
+    await Promise.resolve(promise).catch((error: unknown) => {
+      if (isNoAnswer(error)) throw error
+    })
+    try {
+      await evaluate(promise)
+    } catch (error) {
+      throw refuted(body, assertion, error)
+    }
+    recordHeld(body, assertion)
+  })
+}
+
+function isNoAnswer(error: unknown): boolean {
+  if (error instanceof CheckFailedError || error instanceof QueryError) return false
+  return error instanceof ZonefallError || error instanceof WaitTimeoutError
+}
+
+function recordHeld(body: RunningBody, { name, describe }: OwnAssertion): void {
+  if (!tries.getStore()) {
+    const names = held.get(body) ?? new Set()
+    if (names.has(name)) return
+    held.set(body, names.add(name))
+  }
+  record(body, { check: name, verdict: 'true', summary: `${describe()} holds.` })
+}
+
+function refuted(body: RunningBody, { name }: OwnAssertion, cause: unknown): AssertionFailedError {
+  const summary = `${name} failed: ${messageOf(cause).trim().replaceAll(/\s+/g, ' ')}`
+  record(body, { check: name, verdict: 'false', summary })
+  return new AssertionFailedError(summary)
+}

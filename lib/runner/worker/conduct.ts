@@ -1,0 +1,300 @@
+import { join } from 'node:path'
+import { reachesNodes } from '../../faults/reach.ts'
+import { CleanupError, DataLossError, InconclusiveError } from '../../base/model/errors.ts'
+import type { FaultNumbers } from '../../base/model/fault-numbers.ts'
+import { FREEZE_EVIDENCE } from '../../base/model/freeze.ts'
+import type { Evidence, ScenarioInfo, ScenarioResult } from '../../base/model/scenario.ts'
+import { FAILED } from '../../base/model/timeline.ts'
+import type { ZoneTest } from '../../base/model/zone-trial.ts'
+import { readNumbers } from '../../report/read-numbers.ts'
+import { slug } from '../../base/std/ids.ts'
+import { NdjsonAppender } from '../../base/std/ndjson.ts'
+import { redactData } from '../../base/std/redact.ts'
+import { within } from '../../base/std/poll.ts'
+import { fileStem } from '../project/collect.ts'
+import { collectCluster } from './collect-logs.ts'
+import { dueWithFile, type Kept } from './due-with-file.ts'
+import { judgeGoals, missedGoal, unmeasuredGoals } from '../../verdict/scenario/goals.ts'
+import { holdNodes, whyGrown } from '../undo/hold-nodes.ts'
+import { readJournal } from '../run/journal.ts'
+import { outcomeOfError, outcomeOfEvidence, type VerdictFields } from './outcome.ts'
+import { RUN_FILES, type Run } from '../run/run.ts'
+import { whyStopped } from '../run/run-stop.ts'
+import { inScenario } from '../run/timeline.ts'
+import { undoAll } from '../undo/undo.ts'
+import { unmetNeeds } from '../project/unmet-needs.ts'
+
+/** The engine's objects and functions for a scenario's body. */
+export interface ScenarioControl {
+  readonly run: Run
+  readonly info: ScenarioInfo
+  /** Adds the facts behind an assertion to the report. A scenario without any is `unknown`. */
+  evidence(item: Evidence): void
+  /** Adds a trial of a zone to the result. The trial has judged the goals already. A failed one counts at once. */
+  zoneTest(test: ZoneTest): void
+  /**
+   * Makes the scenario unknown, because its fault has ended behind its back. An earlier failure
+   * still counts, and so does lost data.
+   */
+  spoil?(error: InconclusiveError): void
+}
+
+export interface ConductHooks {
+  /** Tells the test runner why the scenario can't run; may throw to do so. */
+  readonly skip?: (reason: string) => void
+  /** The last check, once all faults are healed. An earlier error of the scenario comes first. */
+  readonly afterHeal?: (control: ScenarioControl) => Promise<void>
+}
+
+/**
+ * Runs one scenario. Checks its needs, records the events, and appends the result. At the end it
+ * always undoes the scenario's changes, youngest first. Changes of scope `file` stay for the file's
+ * other scenarios; see `tearDownFile`.
+ *
+ * @throws the error of the body, or a CleanupError, so that the test runner shows red
+ */
+export async function conductScenario(
+  run: Run,
+  info: ScenarioInfo,
+  body: (control: ScenarioControl) => Promise<void>,
+  hooks: ConductHooks = {},
+): Promise<ScenarioResult> {
+  const startedAtMs = run.timeline.nowMs()
+  const evidence: Evidence[] = []
+  let zoneTest: ZoneTest | undefined
+  const finish = (
+    verdict: VerdictFields,
+    numbers: readonly FaultNumbers[] = [],
+  ): ScenarioResult => {
+    const result = redactData<ScenarioResult>(
+      {
+        id: info.id,
+        file: info.file,
+        title: info.title,
+        tags: info.options.tags,
+        ...verdict,
+        evidence,
+        ...(numbers.length === 0 ? {} : { numbers }),
+        ...(zoneTest === undefined ? {} : { zoneTest }),
+        startedAtMs,
+        durationMs: Math.round(run.timeline.nowMs() - startedAtMs),
+      },
+      [run.target.aws?.secretAccessKey ?? ''],
+    )
+    recordResult(run, result)
+    return result
+  }
+
+  const stopped = whyStopped(run)
+  if (stopped !== undefined) {
+    finish({ outcome: 'unknown', errorClass: InconclusiveError.name, reason: stopped })
+    throw new InconclusiveError(stopped)
+  }
+
+  const unmet = unmetNeeds(info, run.target)
+  if (unmet.length > 0) {
+    const reason = `needs ${unmet.join(' and ')}`
+    const result = finish({ outcome: 'skipped', reason, skip: { kind: 'unmet-need' } })
+    hooks.skip?.(reason)
+    return result
+  }
+
+  const noteGrowth = async (held: readonly string[]): Promise<void> => {
+    const summary = reachesNodes(info.options.faults ?? []) ? await whyGrown(run, held) : undefined
+    if (summary === undefined) return
+    evidence.push({ atMs: run.timeline.nowMs(), check: 'same nodes', verdict: 'unknown', summary })
+  }
+
+  return inScenario(info.id, async () => {
+    run.timeline.emit({ kind: 'scenario.begin', text: info.title })
+    // At once, so that --resume doesn't repeat a failed scenario that is interrupted while it heals.
+    const failed = (text = '', test?: ZoneTest): void =>
+      run.timeline.emit({
+        kind: FAILED,
+        scenario: info.id,
+        ...redactData({ text, ...(test && { data: { zoneTest: test } }) }, [
+          run.target.aws?.secretAccessKey ?? '',
+        ]),
+      })
+    let verdict: VerdictFields
+    let thrown: { readonly error: unknown } | undefined
+    let held: readonly string[] = []
+    let afterResult: (() => void) | undefined
+    let spoiled: InconclusiveError | undefined
+    const control: ScenarioControl = {
+      run,
+      info,
+      evidence: (item) => {
+        evidence.push({ atMs: run.timeline.nowMs(), ...item })
+        if (item.verdict === 'false' && !spoiled) failed(item.summary)
+        afterResult?.()
+      },
+      zoneTest: (test) => {
+        zoneTest = test
+        if (test.trial.survived === false) failed(test.trial.problems[0], test)
+      },
+      spoil: (error) => {
+        if (!evidence.some((item) => item.verdict === 'false')) spoiled ??= error
+      },
+    }
+    try {
+      held = await holdNodes(run)
+      await body(control)
+      await noteGrowth(held)
+      verdict = outcomeOfEvidence(evidence)
+      if (verdict.outcome !== 'pass') thrown = { error: new Error(verdict.reason) }
+    } catch (error) {
+      verdict = outcomeOfError(error)
+      // It may explain the error, but must not replace it.
+      await noteGrowth(held).catch(() => undefined)
+      if (verdict.outcome !== 'skipped') thrown = { error }
+    }
+    if (spoiled && verdict.errorClass !== DataLossError.name) {
+      verdict = outcomeOfError(spoiled)
+      thrown = { error: spoiled }
+    }
+    if (verdict.outcome === 'fail' && !evidence.some((item) => item.verdict === 'false')) {
+      failed(verdict.reason)
+    }
+    if (thrown) await collectEvidence(run, info)
+    const failures =
+      (await healScenario(run, info.id)) ??
+      (await hooks.afterHeal?.(control).catch((error: unknown) => error))
+    if (failures !== undefined) {
+      if (!thrown) verdict = outcomeOfError(failures)
+      thrown ??= { error: failures }
+    }
+    const numbers = await measureFaults(run, info, startedAtMs, evidence)
+    if (verdict.outcome === 'pass') {
+      // A callback that the body did not await may have added evidence during the clean-up.
+      verdict = outcomeOfEvidence(evidence)
+      if (verdict.outcome !== 'pass') thrown = { error: new Error(verdict.reason) }
+    }
+    const wanted = zoneTest ? {} : (run.options.goals ?? {})
+    const goals = numbers ? judgeGoals(wanted, { evidence, numbers }) : unmeasuredGoals(wanted)
+    if (goals) evidence.push({ atMs: run.timeline.nowMs(), ...goals })
+    if (goals && goals.verdict !== 'true' && verdict.outcome === 'pass') {
+      thrown = { error: missedGoal(goals) }
+      verdict = outcomeOfError(thrown.error)
+    }
+    // Only after the verdict, because it proves nothing about the database.
+    if (hasFrozen(run, info)) evidence.push({ atMs: run.timeline.nowMs(), ...FREEZE_EVIDENCE })
+    const result = finish(verdict, numbers)
+    // Even later evidence takes a pass back, because the last line of a scenario counts.
+    afterResult = () => {
+      const revised = outcomeOfEvidence(evidence)
+      if (verdict.outcome !== 'pass' || revised.outcome === 'pass') return
+      verdict = revised
+      finish(revised, numbers)
+    }
+    run.timeline.emit({
+      kind: 'scenario.end',
+      text: result.reason ?? result.outcome,
+      data: { outcome: result.outcome, durationMs: result.durationMs },
+    })
+    if (thrown) throw thrown.error
+    if (result.outcome === 'skipped') hooks.skip?.(result.reason ?? '')
+    return result
+  })
+}
+
+function hasFrozen({ journal }: Run, { id }: ScenarioInfo): boolean {
+  return readJournal(journal.path).some(
+    (entry) =>
+      entry.step === 'intent' &&
+      entry.scenario === id &&
+      entry.undo.kind === 'thaw-nodes' &&
+      entry.undo.isFreeze === true,
+  )
+}
+
+/**
+ * Undoes all changes that a file's scenarios share, and those that they left. Waits until it is
+ * done.
+ *
+ * @param kept default: by the run's `--keep`
+ *
+ * @throws CleanupError that lists the changes that could not be undone
+ */
+export async function tearDownFile(
+  run: Run,
+  file: string,
+  kept: Kept = run.options.keep ? 'all' : 'nothing',
+): Promise<void> {
+  const stem = fileStem(file)
+  const due = dueWithFile(run.journal.pending(), file, kept)
+  if (due.length === 0) return
+  const failures = await run.timeline.span(
+    'teardown',
+    { scenario: stem, text: `Take down ${stem}` },
+    () => undoAll(run, due),
+  )
+  if (failures.length > 0) throw cleanupError(failures)
+}
+
+/**
+ * Appends to `results.ndjson` and waits until it is on the disk, so that no reported result is
+ * lost.
+ */
+function recordResult(run: Pick<Run, 'dir'>, result: ScenarioResult): void {
+  const file = new NdjsonAppender(join(run.dir, RUN_FILES.results))
+  try {
+    file.append(result, { durable: true })
+  } finally {
+    file.close()
+  }
+}
+
+/**
+ * Writes the API server's view of the run's namespace to `logs/<scenario>/`, before the healing.
+ */
+async function collectEvidence(run: Run, info: ScenarioInfo): Promise<void> {
+  const { target, dir } = run
+  const logs = join(dir, RUN_FILES.logs, slug(info.id))
+  try {
+    await run.timeline.span('collect', { text: 'Collect logs and state' }, () =>
+      within({ what: 'logs and state of a failed scenario', budget: 'collect' }, () =>
+        collectCluster(run, target.namespace, logs),
+      ),
+    )
+  } catch {
+    // The span has recorded the error. A missing log must not change the verdict.
+  }
+}
+
+/** The effects of the scenario's faults, from the files that the run has written until now. */
+async function measureFaults(
+  run: Run,
+  info: ScenarioInfo,
+  startedAtMs: number,
+  evidence: readonly Evidence[],
+): Promise<readonly FaultNumbers[] | undefined> {
+  const { zones } = run.target
+  const of = { scenario: info.id, startedAtMs, endedAtMs: run.timeline.nowMs(), zones }
+  try {
+    return await run.timeline.span('numbers', { text: 'Work out what the faults did' }, () =>
+      readNumbers(run.dir, of, evidence),
+    )
+  } catch {
+    // The span has recorded the error. Only goals depend on the numbers.
+    return undefined
+  }
+}
+
+async function healScenario(run: Run, id: string): Promise<CleanupError | undefined> {
+  const due = run.journal
+    .pending()
+    .filter(({ scenario, scope }) => scenario === id && scope === 'scenario')
+  if (due.length === 0) return undefined
+  const failures = await run.timeline.span('heal', { text: `Heal what ${id} broke` }, () =>
+    undoAll(run, due),
+  )
+  return failures.length > 0 ? cleanupError(failures) : undefined
+}
+
+function cleanupError(failures: readonly { text: string; error: unknown }[]): CleanupError {
+  return new CleanupError(failures.map(({ text }) => text).join(' '), {
+    cause: failures[0]?.error,
+    hint: 'npx zonefall cleanup tries again.',
+  })
+}

@@ -1,0 +1,89 @@
+import {
+  CheckFailedError,
+  InconclusiveError,
+  UnmetNeedError,
+  ZonefallError,
+} from '../../base/model/errors.ts'
+import type { Evidence, ScenarioResult } from '../../base/model/scenario.ts'
+import { worst } from '../../base/model/verdict.ts'
+import { WaitTimeoutError } from '../../base/std/poll.ts'
+
+/** The fields of a scenario's result that come from its error. */
+export type VerdictFields = Pick<
+  ScenarioResult,
+  'outcome' | 'errorClass' | 'reason' | 'skip' | 'hint' | 'stack' | 'foreign'
+>
+
+/**
+ * The outcome for a scenario that ended with an error. Only a `CheckFailedError` refutes the
+ * scenario's title, and an `UnmetNeedError` skips it. After any other error the verdict is unknown.
+ * Among several errors, the worst counts. An error that zonefall doesn't raise itself is also a
+ * defect of the harness.
+ */
+export function outcomeOfError(error: unknown): VerdictFields {
+  if (error instanceof UnmetNeedError) {
+    return { outcome: 'skipped', reason: error.message, skip: { kind: error.kind } }
+  }
+  if (error instanceof AggregateError && error.errors.length > 0) return ofSeveral(error)
+  const outcome = error instanceof CheckFailedError ? 'fail' : 'unknown'
+  const foreign = !(error instanceof ZonefallError || error instanceof WaitTimeoutError)
+  if (!(error instanceof Error)) {
+    return { outcome, errorClass: typeof error, reason: String(error), foreign: true }
+  }
+  return {
+    outcome,
+    errorClass: error.name === 'Error' ? error.constructor.name : error.name,
+    reason: withCauses(error),
+    ...(error instanceof ZonefallError && error.hint !== undefined ? { hint: error.hint } : {}),
+    ...(error.stack === undefined ? {} : { stack: error.stack }),
+    ...(foreign ? { foreign: true } : {}),
+  }
+}
+
+/**
+ * The outcome for a scenario that ended without an error. If it has no evidence, it has checked
+ * nothing and proven nothing.
+ */
+export function outcomeOfEvidence(evidence: readonly Evidence[]): VerdictFields {
+  if (evidence.length === 0) {
+    return {
+      outcome: 'unknown',
+      errorClass: InconclusiveError.name,
+      reason: 'The scenario ended without a single check.',
+    }
+  }
+  const verdict = worst(evidence.map((item) => item.verdict))
+  if (verdict === 'true') return { outcome: 'pass' }
+  return {
+    outcome: verdict === 'false' ? 'fail' : 'unknown',
+    errorClass: verdict === 'false' ? CheckFailedError.name : InconclusiveError.name,
+    reason: evidence.find((item) => item.verdict === verdict)?.summary ?? verdict,
+  }
+}
+
+function ofSeveral(error: AggregateError): VerdictFields {
+  const each = error.errors.map((item) => outcomeOfError(item))
+  const decisive =
+    each.find((item) => item.outcome === 'fail') ??
+    each.find((item) => item.outcome === 'unknown') ??
+    each[0]
+  return {
+    ...(decisive ?? { outcome: 'unknown' }),
+    reason: each.map((item) => item.reason ?? '').join(' · '),
+    ...(each.some((item) => item.foreign) ? { foreign: true } : {}),
+  }
+}
+
+function withCauses(error: Error): string {
+  const parts = [error.message]
+  let cause = error.cause
+  for (let depth = 0; depth < 5 && cause instanceof Error; depth += 1) {
+    const { message } = cause
+    if (!parts.some((part) => part.includes(message))) parts.push(message)
+    cause = cause.cause
+  }
+  // A cause continues the sentence.
+  return parts
+    .map((part, at) => (at < parts.length - 1 ? part.replace(/\.$/, '') : part))
+    .join(': ')
+}

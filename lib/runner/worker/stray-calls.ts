@@ -1,0 +1,234 @@
+import { AsyncLocalStorage } from 'node:async_hooks'
+import { basename } from 'node:path'
+import { setImmediate, setTimeout } from 'node:timers/promises'
+import { getCallSites } from 'node:util'
+import {
+  AssertionFailedError,
+  CheckFailedError,
+  InconclusiveError,
+} from '../../base/model/errors.ts'
+import type { Evidence } from '../../base/model/scenario.ts'
+import { messageOf } from '../../base/std/message-of.ts'
+import {
+  type Call,
+  type Interceptor,
+  instrument,
+  interceptCalls,
+  withCallbacks,
+} from './intercept-calls.ts'
+
+/** Enough for a chain or a callback to reach its check. An endless loop stops here. */
+const MAX_CALLS_AFTER_RETURN = 25
+/** A loop that catches each refusal must leave time for the clean-up. */
+const REFUSAL_DELAY_MS = 200
+
+/** Set in a scenario's own code, and unset within the fixtures, which await their work themselves. */
+const current = new AsyncLocalStorage<BodyCalls | undefined>()
+/** The rejections that nobody has handled so far, each with the scenario that it belongs to. */
+const owners = new WeakMap<Promise<unknown>, BodyCalls>()
+
+/**
+ * Runs a scenario's body, and then waits for the fixture calls that it has left running. Later calls
+ * are refused, so that they can't disturb the clean-up or the next scenario.
+ *
+ * @param evidence gets an unknown verdict if an `await` is missing, even after this has returned
+ * @throws the errors of the body and of its stray calls, or InconclusiveError for a missing `await`
+ */
+export async function runToEnd<Fixtures extends object>(
+  body: (fixtures: Fixtures) => Promise<void>,
+  fixtures: Fixtures,
+  evidence: (item: Evidence) => void,
+): Promise<void> {
+  if (!process.listeners('unhandledRejection').includes(onUnhandled)) {
+    process.on('unhandledRejection', onUnhandled)
+    process.on('rejectionHandled', (promise) => owners.get(promise)?.unhandled.delete(promise))
+  }
+  await new BodyCalls(evidence).run(() => body(interceptCalls(fixtures, intercept)))
+}
+
+/** Node calls this in the asynchronous context of the rejection. */
+function onUnhandled(error: unknown, promise: Promise<unknown>): void {
+  const calls = current.getStore()
+  if (calls) calls.addUnhandled(promise, error)
+  // The test runner is silent about rejections once there is another listener.
+  else console.error('Unhandled rejection:', error)
+}
+
+const intercept: Interceptor = (name) => {
+  const calls = current.getStore()
+  if (!calls) return undefined
+  const place = placeOfCaller(2)
+  return (call, args) => calls.make(`${name}()${place}`, call, args)
+}
+
+/**
+ * The file and line of a call, for the end of its name: ` (orders.scenario.ts:12)`.
+ *
+ * @param depth 1: the call of the function that asks; 2: the call of its caller
+ */
+export function placeOfCaller(depth = 1): string {
+  const site = getCallSites(depth + 2)[depth + 1]
+  return site?.scriptName ? ` (${basename(site.scriptName)}:${site.lineNumber})` : ''
+}
+
+/** Makes sure that the calls of this object's methods are awaited, like those of a fixture. */
+export function watchCalls(value: object): void {
+  instrument(value, intercept)
+}
+
+/** The scenario whose own code is running. */
+export interface RunningBody {
+  readonly evidence: (item: Evidence) => void
+  /** Notes a call that has no effects and ends at once. It is stray if the body has returned. */
+  note(name: string): void
+  /** Runs work that the scenario must await. It counts as the scenario's own code. */
+  follow<Result>(name: string, work: () => Promise<Result>): Promise<Result>
+}
+
+/** Undefined outside a scenario, and within a fixture, a driver or a library that a fixture calls. */
+export function runningBody(): RunningBody | undefined {
+  return current.getStore()
+}
+
+/** The fixture calls of one scenario's body. */
+class BodyCalls implements RunningBody {
+  readonly unhandled = new Map<Promise<unknown>, unknown>()
+  /** Each call's name, by a promise that is fulfilled when the call has ended in any way. */
+  readonly #running = new Map<Promise<unknown>, string>()
+  readonly #callOfError = new Map<unknown, string>()
+  /** The errors of the calls that ended after the body. */
+  readonly #lateErrors: unknown[] = []
+  readonly evidence: (item: Evidence) => void
+  /** The first sign of a missing `await`, as a clause. */
+  #stray: string | undefined
+  #phase: 'body' | 'waiting' | 'over' = 'body'
+  #callsLeft = Infinity
+  #hasRefused = false
+
+  constructor(evidence: (item: Evidence) => void) {
+    this.evidence = evidence
+  }
+
+  async run(body: () => Promise<void>): Promise<void> {
+    const thrown: unknown[] = []
+    try {
+      await current.run(this, body)
+    } catch (error) {
+      thrown.push(this.#classified(error))
+    }
+    const errors = await this.#waitForStrays(thrown.length === 0 ? MAX_CALLS_AFTER_RETURN : 0)
+    if (thrown.length > 0) {
+      // A failed `Promise.all` leaves calls running too, so the `await` may be there.
+      if (this.#stray !== undefined) this.#tell(`${this.#stray}. Is an await missing?`)
+      const failures = errors.filter((error) => error instanceof CheckFailedError)
+      throwAll([...new Set([...thrown, ...failures])])
+    }
+    if (this.#stray === undefined) return
+    const message = `An await is missing: ${this.#stray}.`
+    this.#tell(message)
+    throwAll([...errors, new InconclusiveError(message)])
+  }
+
+  note(name: string): void {
+    if (this.#phase !== 'body') this.#noteStray(`${name} was called after the scenario's end`)
+  }
+
+  follow<Result>(name: string, work: () => Promise<Result>): Promise<Result> {
+    // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- `make` passes the result on.
+    return this.make(name, () => current.run(this, work), []) as Promise<Result>
+  }
+
+  make(name: string, call: Call, args: readonly unknown[]): unknown {
+    this.note(name)
+    if (this.#callsLeft === 0) return this.#refuse(name)
+    this.#callsLeft -= 1
+    let isRunning = true
+    // A callback such as `meanwhile` is the scenario's code again. One that outlives the call belongs
+    // to the fixture.
+    const given = withCallbacks(args, (callback) =>
+      isRunning ? current.run(this, callback) : callback(),
+    )
+    const result = current.run(undefined, call, given)
+    if (!(result instanceof Promise)) {
+      isRunning = false
+      return result
+    }
+    const ended = result
+      .catch((error: unknown) => {
+        this.#callOfError.set(error, name)
+        if (this.#phase !== 'body' && this.#counts(error)) this.#lateErrors.push(error)
+      })
+      .finally(() => {
+        isRunning = false
+        this.#running.delete(ended)
+      })
+    this.#running.set(ended, name)
+    // The scenario gets a promise of its own, so that Node sees whether the scenario handles it.
+    return result.then((value: unknown) => value)
+  }
+
+  addUnhandled(promise: Promise<unknown>, error: unknown): void {
+    if (!this.#counts(error)) return
+    if (this.#phase === 'over') this.#noteStray(this.#rejection(error))
+    owners.set(promise, this)
+    this.unhandled.set(promise, error)
+  }
+
+  /** @returns the errors that nobody has awaited */
+  async #waitForStrays(callsLeft: number): Promise<unknown[]> {
+    this.#phase = 'waiting'
+    this.#callsLeft = callsLeft
+    const [name] = this.#running.values()
+    if (name !== undefined) this.#noteStray(`${name} was still running at the scenario's end`)
+    do {
+      await Promise.all(this.#running.keys())
+      // Chains go on, and Node reports rejections, before the event loop's next turn.
+      await setImmediate()
+    } while (this.#running.size > 0)
+    for (const error of this.unhandled.values()) this.#noteStray(this.#rejection(error))
+    this.#phase = 'over'
+    this.#callsLeft = 0
+    return [...new Set([...this.unhandled.values(), ...this.#lateErrors])]
+  }
+
+  async #refuse(name: string): Promise<never> {
+    this.#hasRefused = true
+    await setTimeout(REFUSAL_DELAY_MS)
+    throw new InconclusiveError(`${name} was refused, because its scenario has ended.`)
+  }
+
+  /** An assertion of any library refutes the scenario, unless it was made within a fixture. */
+  #classified(error: unknown): unknown {
+    const isAssertion = error instanceof Error && error.name === 'AssertionError'
+    if (!isAssertion || this.#callOfError.has(error)) return error
+    return new AssertionFailedError(error.message, { cause: error })
+  }
+
+  /** After a refusal, other errors than a failed check may be only its consequences. */
+  #counts(error: unknown): boolean {
+    return !this.#hasRefused || error instanceof CheckFailedError
+  }
+
+  #rejection(error: unknown): string {
+    const name = this.#callOfError.get(error)
+    return name === undefined
+      ? `nothing handled the error "${messageOf(error)}"`
+      : `nothing handled the error of ${name}`
+  }
+
+  #noteStray(clause: string): void {
+    if (this.#stray !== undefined) return
+    this.#stray = clause
+    if (this.#phase === 'over') this.#tell(`An await is missing: ${clause}.`)
+  }
+
+  #tell(summary: string): void {
+    current.run(undefined, this.evidence, { check: 'awaited', verdict: 'unknown', summary })
+  }
+}
+
+function throwAll(errors: readonly unknown[]): never {
+  throw errors.length === 1
+    ? errors[0]
+    : new AggregateError(errors, errors.map((error) => messageOf(error)).join(' '))
+}

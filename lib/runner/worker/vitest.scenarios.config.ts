@@ -1,0 +1,89 @@
+import { readFileSync } from 'node:fs'
+import { join, relative } from 'node:path'
+import { defineConfig, type ViteUserConfig } from 'vitest/config'
+import { BaseSequencer, type TestSpecification } from 'vitest/node'
+import { scenarioPath } from '../project/scenario-files.ts'
+import { INSTALL_ROOT, ownModule } from '../../base/std/installation.ts'
+import { runFileSchema } from '../run/records.ts'
+
+type Options = NonNullable<ViteUserConfig['test']>
+
+const runDir = process.env['ZONEFALL_RUN_DIR']
+
+/**
+ * Configuration for scenarios. They have no retries, because a check that fails once has failed. They
+ * have no time-outs, because vitest would abandon a scenario without healing. Budgets and the
+ * supervisor's `--time-limit` limit everything instead.
+ */
+const common: Options = {
+  runner: ownModule('lib/cli/scenario-runner.ts'),
+  // Node imports the files, as it does for `zonefall list`. So a file that can be listed can run.
+  experimental: { viteModuleRunner: false, nodeLoader: false },
+  // A report has only the message of a false assertion, and no diff.
+  chaiConfig: { truncateThreshold: 300 },
+  pool: 'forks',
+  isolate: true,
+  maxConcurrency: 1,
+  retry: 0,
+  testTimeout: 0,
+  hookTimeout: 0,
+  watch: false,
+}
+
+export default defineConfig({ test: runDir === undefined ? inEditor() : inRun(runDir) })
+
+/** An editor starts single scenarios. Each gets a run of its own. */
+function inEditor(): Options {
+  return {
+    ...common,
+    root: INSTALL_ROOT,
+    include: ['scenarios/**/*.scenario.ts'],
+    fileParallelism: false,
+  }
+}
+
+/**
+ * The supervisor's vitest runs one stage at a time, with as many files in parallel as the stage
+ * allows, because scenarios whose blast radii overlap must not run together.
+ */
+function inRun(dir: string): Options {
+  const { stages } = runFileSchema
+    .pick({ stages: true })
+    .required()
+    .parse(JSON.parse(readFileSync(join(dir, 'run.json'), 'utf8')))
+  const pathOf = (file: string): string => scenarioPath(process.cwd(), file)
+  const planned = stages.flatMap(({ files }) => files)
+  class PlannedOrder extends BaseSequencer {
+    override sort(files: TestSpecification[]): Promise<TestSpecification[]> {
+      const rank = (spec: TestSpecification): number =>
+        planned.findIndex(({ file }) => spec.moduleId === pathOf(file))
+      return Promise.resolve(files.toSorted((a, b) => rank(a) - rank(b)))
+    }
+  }
+  return {
+    ...common,
+    globalSetup: [ownModule('lib/runner/worker/vitest.scenarios.global-setup.ts')],
+    setupFiles: [ownModule('lib/runner/worker/vitest.scenarios.setup.ts')],
+    sequence: { sequencer: PlannedOrder, concurrent: false, shuffle: false },
+    // By default vitest skips node_modules, where a package has its scenarios.
+    exclude: [],
+    cache: false,
+    reporters: ['verbose'],
+    projects: stages.map(({ atOnce, files }, index) => ({
+      extends: true,
+      test: {
+        name: `stage ${index + 1}`,
+        include: files.map(({ file }) => asPattern(relative(INSTALL_ROOT, pathOf(file)))),
+        maxWorkers: atOnce,
+        fileParallelism: atOnce > 1,
+        // The order starts at 1, because vitest lets files of order 0 that run one at a time wait
+        // for all others.
+        sequence: { groupOrder: index + 1 },
+      },
+    })),
+  }
+}
+
+function asPattern(path: string): string {
+  return path.replaceAll(/[()[\]{}*?|\\]/g, String.raw`\$&`)
+}

@@ -1,0 +1,329 @@
+import { type ChangeLog, deletionOf, type EventSink } from '../../../cluster/kube/changes.ts'
+import { type Cluster, explainApiError, orAbsent } from '../../../cluster/kube/client/cluster.ts'
+import { InconclusiveError } from '../../../base/model/errors.ts'
+import type { DatabaseAccess } from '../../../base/model/database-access.ts'
+import type { OperationRecord, Schedule } from '../../../base/model/operation.ts'
+import type { PullRules, Zone } from '../../../base/model/target.ts'
+import { randomLetters } from '../../../base/std/ids.ts'
+import { inTime, poll } from '../../../base/std/poll.ts'
+import { accessInZone, type OperationAccess } from '../../driver/client/access.ts'
+import { loginMount } from '../../driver/login/login-files.ts'
+import { completeHistory } from '../../workloads/complete-history.ts'
+import { bundleAgent, type BundledDatabase } from '../bundle.ts'
+import { agentConfigMap, agentPod } from './agent-pod.ts'
+import { AgentFollower } from './follow-agent.ts'
+import { RemoteAgent } from './remote-agent.ts'
+import { AgentUnreachable, reachAgent } from './transport.ts'
+
+/** The cluster, the zones and the tools that agents are installed with. */
+export interface FleetOptions {
+  readonly cluster: Cluster
+  readonly database: BundledDatabase
+  readonly log: ChangeLog
+  readonly events: EventSink
+  readonly namespace: string
+  readonly labels: Readonly<Record<string, string>>
+  readonly pulls?: PullRules
+  /** The database's credentials and TLS settings; their Secrets are mounted. */
+  readonly access?: DatabaseAccess
+  /** One agent for each zone; zones without a node are left out. */
+  readonly zones: readonly Zone[]
+  /** The run's clock, nanoseconds since its start. */
+  readonly runNowNs: () => number
+}
+
+/** A zone's history, whole, on the run's clock. */
+export interface ZoneHistory {
+  readonly zone: string
+  readonly records: readonly OperationRecord[]
+  /** The largest difference between its times and the run's clock. */
+  readonly uncertaintyNs: number
+  /** Whether the agent could not be asked at the end. */
+  readonly isLost: boolean
+  /** How many operations left no record: they count as `info`. */
+  readonly withoutRecord: number
+  /** Records of a process whose clock could never be compared. */
+  readonly unmeasured: number
+}
+
+/** One agent and its orders. */
+interface Member {
+  readonly agent: RemoteAgent
+  follower?: AgentFollower
+  isLost: boolean
+  /** In the order in which they were loaded. After `untilNs`, nothing of the schedule was sent. */
+  readonly loads: { readonly schedule: Schedule; untilNs?: number }[]
+}
+
+/** Time between the order to start and the start, so that all agents have received the order. */
+const HEAD_START_NS = 1.5e9
+
+/** The agents of a scenario, one in each zone. */
+export class AgentFleet implements Disposable {
+  readonly #options: FleetOptions
+  readonly #members: readonly Member[]
+  #startRunNs: number | undefined
+
+  /**
+   * Starts the agents and compares their clocks. Everything that this makes is in the journal.
+   *
+   * @throws InconclusiveError when one doesn't start or can't be reached
+   */
+  static async install(options: FleetOptions): Promise<AgentFleet> {
+    const { namespace, labels, zones, cluster } = options
+    const name = `zonefall-agent-${randomLetters(5)}`
+    const bundle = await bundleAgent(options.database)
+    await create(options, 'ConfigMap', name, () =>
+      cluster.core.createNamespacedConfigMap({
+        namespace,
+        body: agentConfigMap(name, labels, bundle),
+      }),
+    )
+    const members = await Promise.all(
+      zones
+        .filter(({ nodes }) => nodes.length > 0)
+        .map(async (zone): Promise<Member> => {
+          const agent = await bringUp(options, {
+            name: `${name}-${zone.name}`,
+            configMap: name,
+            zone,
+          })
+          return { agent, isLost: false, loads: [] }
+        }),
+    )
+    return new AgentFleet(options, members)
+  }
+
+  private constructor(options: FleetOptions, members: readonly Member[]) {
+    this.#options = options
+    this.#members = members
+  }
+
+  get agents(): readonly RemoteAgent[] {
+    return this.#members.map(({ agent }) => agent)
+  }
+
+  get isStarted(): boolean {
+    return this.#startRunNs !== undefined
+  }
+
+  /** The time on the run's clock at which the workload's time is 0; nanoseconds. */
+  get startRunNs(): number {
+    if (this.#startRunNs === undefined) throw new InconclusiveError('No agent has been started.')
+    return this.#startRunNs
+  }
+
+  /** Gives each zone's agent its schedules; those of lost agents are dropped. */
+  async load(schedules: readonly Schedule[], database: OperationAccess): Promise<void> {
+    await Promise.all(
+      this.#present.map(async ({ agent, loads }) => {
+        for (const schedule of schedules.filter(({ zone }) => zone === agent.zone)) {
+          await agent.load(schedule, accessInZone(database, agent.zone))
+          loads.push({ schedule })
+        }
+      }),
+    )
+  }
+
+  /**
+   * Starts all agents at one moment, and reads their histories from then on.
+   *
+   * @param atRunNs the start of another fleet, so that both histories count from it
+   */
+  async start(atRunNs?: number): Promise<void> {
+    const startRunNs = this.#startRunNs ?? atRunNs ?? this.#options.runNowNs() + HEAD_START_NS
+    const isFirst = this.#startRunNs === undefined
+    this.#startRunNs = startRunNs
+    await Promise.all(
+      this.#present.map(async (member) => {
+        await (isFirst ? member.agent.start(startRunNs) : member.agent.goOn())
+        member.follower = new AgentFollower(member.agent, this.#options.events)
+      }),
+    )
+  }
+
+  /** Waits until every agent that can be asked has sent all it was given and knows its end. */
+  async allDone(): Promise<void> {
+    await Promise.all(
+      this.#present.map((member) =>
+        this.#until(member, 'to have sent everything', ({ clients }) =>
+          clients.every(({ nextDueNs, inFlight }) => nextDueNs === undefined && inFlight === 0),
+        ),
+      ),
+    )
+  }
+
+  /**
+   * Makes all agents stop sending, waits for running operations, reads the rest of their histories
+   * and compares the clocks again. An agent that can't be asked within the budget `clientsStop` is
+   * lost.
+   */
+  async stop(): Promise<void> {
+    await Promise.all(
+      this.#present.map(async (member) => {
+        await member.follower?.end()
+        const stopped = await this.#until(member, 'to stop', async () => {
+          await member.agent.stop()
+          return (
+            member.agent.status?.phase !== 'stopping' && member.agent.status?.phase !== 'running'
+          )
+        })
+        if (!stopped) return this.#lose(member)
+        await member.agent.readOn()
+        await member.agent.compareClocks()
+        const { status } = member.agent
+        if (status?.problem !== undefined) {
+          throw new InconclusiveError(`Agent ${member.agent.pod}: ${status.problem}`)
+        }
+        for (const load of member.loads) {
+          if (load.untilNs !== undefined) continue
+          const client = status?.clients.find(({ process }) => process === load.schedule.process)
+          load.untilNs = client?.nextDueNs ?? Number.POSITIVE_INFINITY
+        }
+      }),
+    )
+  }
+
+  /** Closes the connections; the journal undoes the installation. */
+  [Symbol.dispose](): void {
+    for (const { agent, follower } of this.#members) {
+      void follower?.end().catch(() => undefined)
+      agent.transport.close()
+    }
+  }
+
+  /** The outcomes of all operations, zone by zone. */
+  histories(): ZoneHistory[] {
+    return this.#members.map((member) => this.#history(member))
+  }
+
+  get #present(): Member[] {
+    return this.#members.filter(({ isLost }) => !isLost)
+  }
+
+  #history({ agent, loads, isLost }: Member): ZoneHistory {
+    const { records, uncertaintyNs, unmeasured } = agent.history.records(
+      agent.clocks,
+      this.startRunNs,
+    )
+    // If nobody has stopped a load, the operations that are due later were not sent yet.
+    const nowNs = this.#options.runNowNs() - this.startRunNs
+    const whole = loads.flatMap(({ schedule, untilNs = nowNs }) => {
+      const { process, operations } = schedule
+      const first = operations[0]?.index ?? 0
+      const last = operations.at(-1)?.index ?? -1
+      const own = records.filter(
+        (record) => record.process === process && record.index >= first && record.index <= last,
+      )
+      return completeHistory(schedule, own, untilNs)
+    })
+    return {
+      zone: agent.zone,
+      records: whole.toSorted((a, b) => a.dueNs - b.dueNs),
+      uncertaintyNs,
+      isLost,
+      withoutRecord: whole.length - records.length,
+      unmeasured,
+    }
+  }
+
+  /** Marks an agent as lost: nobody knows which operations it has sent until now. */
+  #lose(member: Member): void {
+    member.isLost = true
+    const nowNs = this.#options.runNowNs() - this.startRunNs
+    for (const load of member.loads) load.untilNs ??= nowNs
+    this.#options.events.emit({
+      kind: 'agent.lost',
+      subject: `zone/${member.agent.zone}`,
+      text: `The agent of zone ${member.agent.zone} could not be asked: what it did after its last report is unknown.`,
+      data: { pod: member.agent.pod, lastChunk: member.agent.history.last },
+    })
+  }
+
+  /** @returns false when the agent could not be asked, or did not get there in time */
+  async #until(
+    { agent }: Member,
+    what: string,
+    isSo: (status: NonNullable<RemoteAgent['status']>) => boolean | Promise<boolean>,
+  ): Promise<boolean> {
+    const { cluster, namespace } = this.#options
+    const isThere = await inTime(
+      poll(
+        { what: `agent ${agent.pod} ${what}`, budget: 'clientsStop', intervalMs: 250 },
+        async () => {
+          try {
+            if (await isSo(await agent.readOn())) return { done: true, value: true }
+            return { done: false, seen: agent.status?.clients }
+          } catch (error) {
+            if (!(error instanceof AgentUnreachable)) throw error
+            const pod = await orAbsent(
+              cluster.core.readNamespacedPod({ namespace, name: agent.pod }),
+            )
+            // The history is gone with the pod. A graceful node shutdown ends a pod for good, too.
+            const hasEnded = ['Succeeded', 'Failed'].includes(pod?.status?.phase ?? '')
+            if (!pod || hasEnded) return { done: true, value: false }
+            return { done: false, seen: explainApiError(error) }
+          }
+        },
+      ),
+    )
+    return isThere ?? false
+  }
+}
+
+async function bringUp(
+  options: FleetOptions,
+  place: { readonly name: string; readonly configMap: string; readonly zone: Zone },
+): Promise<RemoteAgent> {
+  const { cluster, namespace, labels, pulls, access, events, runNowNs } = options
+  const { name: pod, zone } = place
+  await create(options, 'Pod', pod, () =>
+    cluster.core.createNamespacedPod({
+      namespace,
+      body: agentPod({
+        ...place,
+        labels: { ...access?.clientLabels, ...labels },
+        pulls: pulls ?? {},
+        login: loginMount(access ?? {}).sources,
+      }),
+    }),
+  )
+  const transport = await reachAgent(cluster, { namespace, pod })
+  const agent = new RemoteAgent({ zone: zone.name, pod }, transport, runNowNs)
+  await agent.compareClocks()
+  await agent.readOn()
+  const [sample] = agent.clocks.samples
+  events.emit({
+    kind: 'agent.ready',
+    subject: `zone/${zone.name}`,
+    text: `The agent of zone ${zone.name} is asked by ${transport.name === 'proxy' ? "the API server's proxy" : 'exec'}.`,
+    data: { pod, transport: transport.name, clockUncertaintyNs: sample?.uncertaintyNs },
+  })
+  return agent
+}
+
+async function create(
+  { log, namespace }: FleetOptions,
+  objectKind: 'ConfigMap' | 'Pod',
+  name: string,
+  make: () => Promise<unknown>,
+): Promise<void> {
+  await log.change(
+    {
+      action: `create ${objectKind} ${name}`,
+      undo: deletionOf(objectKind, namespace, name),
+    },
+    async () => {
+      try {
+        return await make()
+      } catch (error) {
+        throw new InconclusiveError(
+          `${objectKind} ${name} was refused: ${explainApiError(error)}`,
+          {
+            cause: error,
+          },
+        )
+      }
+    },
+  )
+}

@@ -1,0 +1,116 @@
+import type { Client, PlannedOperation, Schedule } from '../../base/model/operation.ts'
+import type { Random } from '../../base/std/random.ts'
+import { DEFAULT_RATE_PER_SECOND, type LoadOptions, NS_PER_MS, NS_PER_SECOND } from './pace.ts'
+
+/**
+ * Options of a load that fills sets or banks one after the other, and reads all of them at its end.
+ */
+export interface SeriesOptions extends LoadOptions {
+  /**
+   * The share of operations that read the present set or bank, or an older one; the others write.
+   */
+  readonly readShare?: number
+  /**
+   * The time between the end of the load and the last reads, milliseconds. It must be longer than
+   * an operation may take. Otherwise nobody looks for a write that is acknowledged late. Default
+   * 5000.
+   */
+  readonly settleMs?: number
+  /** Part of the names of the sets or banks, so that two loads on one table don't meet. */
+  readonly name?: string
+}
+
+/** Options of the last reads for a load that was stopped before its own last reads. */
+export interface LastReadOptions extends LoadOptions {
+  /** Sets or banks that were begun before this time are read; milliseconds. */
+  readonly untilMs: number
+  /** When the first read is due: after the last write has ended. */
+  readonly startMs: number
+  /** Index of the first read: higher than those that the client had before. */
+  readonly firstIndex: number
+}
+
+const DEFAULT_SETTLE_MS = 5_000
+
+/**
+ * The parts of a kind of load: `load` makes a client's operations, and `reads` makes its last
+ * reads, of everything that was begun before `untilMs`.
+ */
+export interface Series<Options extends SeriesOptions> {
+  readonly workload: string
+  load(options: Options, client: Client): PlannedOperation[]
+  reads(options: Options, untilMs: number): Pick<PlannedOperation, 'kind' | 'key'>[]
+}
+
+/** A schedule for each client: its load and, after a pause, a read of everything. */
+export function seriesSchedules<Options extends SeriesOptions>(
+  series: Series<Options>,
+  options: Options,
+): Schedule[] {
+  const { clients, durationMs, settleMs = DEFAULT_SETTLE_MS } = options
+  const reads = series.reads(options, durationMs)
+  return clients.map((client) => {
+    const load = series.load(options, client)
+    const last = lastReadsOf(client, reads, {
+      ...options,
+      startMs: durationMs + settleMs,
+      firstIndex: (load.at(-1)?.index ?? -1) + 1,
+    })
+    return { workload: series.workload, ...client, operations: [...load, ...last] }
+  })
+}
+
+/**
+ * A read of everything by each client, for a load that was stopped before its end. Otherwise nobody
+ * would look for the last writes.
+ */
+export function finalReads<Options extends SeriesOptions>(
+  series: Series<Options>,
+  options: Options & LastReadOptions,
+): Schedule[] {
+  const reads = series.reads(options, options.untilMs)
+  return options.clients.map((client) => ({
+    workload: series.workload,
+    ...client,
+    operations: lastReadsOf(client, reads, options),
+  }))
+}
+
+/** One read of each of these sets, which may be those of another load. The clients take turns. */
+export function readsOfSets(
+  keys: readonly string[],
+  options: Omit<LastReadOptions, 'untilMs'>,
+): Schedule[] {
+  const { clients } = options
+  return clients.map((client, turn) => {
+    const own = keys.filter((_, at) => at % clients.length === turn)
+    const reads = own.map((key) => ({ kind: 'read-set' as const, key }))
+    return { workload: 'set', ...client, operations: lastReadsOf(client, reads, options) }
+  })
+}
+
+/**
+ * The index of the set or bank that is read: in half of the cases the newest, otherwise an older
+ * one.
+ */
+export function pickNewestOrOlder(random: Random, newest: number): number {
+  const older = random.int(newest)
+  return newest === 0 || random.next() < 0.5 ? newest : older
+}
+
+/** The reads at the end of a load, at its rate. If replicas may lag, they read the latest state. */
+function lastReadsOf(
+  client: Client,
+  reads: readonly Pick<PlannedOperation, 'kind' | 'key'>[],
+  options: Omit<LastReadOptions, 'untilMs'>,
+): PlannedOperation[] {
+  const { startMs, firstIndex, clients } = options
+  const { ratePerSecond = DEFAULT_RATE_PER_SECOND, latestShare = 0 } = options
+  const turn = clients.indexOf(client) / clients.length
+  return reads.map((read, i) => ({
+    index: firstIndex + i,
+    ...read,
+    ...(latestShare > 0 ? { latest: true as const } : {}),
+    dueNs: Math.floor(startMs * NS_PER_MS + ((i + turn) / ratePerSecond) * NS_PER_SECOND),
+  }))
+}

@@ -1,0 +1,372 @@
+import type { OperationOutcome, OperationRecord } from '../../base/model/operation.ts'
+import type { Measure } from '../../base/model/scenario.ts'
+import type { Judgement } from '../../base/model/verdict.ts'
+import {
+  type Finding,
+  firstAbove,
+  judge,
+  type Quantiles,
+  quantilesMs,
+  seconds,
+} from './findings.ts'
+import { needsProof, type Phase } from './phases.ts'
+
+/** What the measures of outages are called. Some say in brackets for which operations. */
+export const LONGEST_OUTAGE = 'longest time without an answer'
+
+/**
+ * The expected availability for the clients of one zone in every phase of a name. Absent limits
+ * are not checked.
+ */
+export interface AvailabilityExpectation {
+  readonly zone: string
+  readonly phase: string
+  /**
+   * With fewer acknowledged operations nothing is proven: the verdict is unknown, unless refuted.
+   * Default 1, or 0 if `maxRatio` expects them to fail.
+   */
+  readonly minAcknowledged?: number
+  /** The share of due operations that was acknowledged, 0 … 1. */
+  readonly minRatio?: number
+  readonly maxRatio?: number
+  readonly maxGapMs?: number
+  /** Until the first success of an operation that was sent in the phase. */
+  readonly maxFirstSuccessMs?: number
+}
+
+export interface AvailabilityOptions {
+  /** The largest difference between any client's clock and the clock that the phases use. */
+  readonly clockUncertaintyNs: number
+  readonly phases: readonly Phase[]
+  readonly expectations: readonly AvailabilityExpectation[]
+}
+
+/** The observed availability for one zone in one phase. */
+export type ZoneAvailability = {
+  readonly zone: string
+  readonly phase: string
+  readonly due: number
+  readonly ok: number
+  readonly fail: number
+  readonly info: number
+  /** `ok / due`; absent when nothing was due. */
+  readonly ratio?: number
+  readonly longestGap: { readonly fromMs: number; readonly lengthMs: number }
+  /**
+   * From the phase's begin; absent when nothing succeeded. After a fault or a heal, this is the
+   * RTO.
+   */
+  readonly firstSuccessMs?: number
+  /** From the time when an acknowledged operation was due. */
+  readonly latencyMs?: Quantiles
+  /** Why operations were not acknowledged, and how many. */
+  readonly errors: Readonly<Record<string, number>>
+}
+
+export type AvailabilityEvidence = {
+  readonly zones: readonly ZoneAvailability[]
+  /** The values that have a limit. */
+  readonly measures: readonly Measure[]
+  readonly details: readonly string[]
+}
+
+interface ZoneHistory {
+  readonly records: readonly OperationRecord[]
+  /** When each acknowledgement came, rising. */
+  readonly okNs: readonly number[]
+  /** When each operation was due, rising. */
+  readonly dueNs: readonly number[]
+}
+
+/**
+ * Whether the clients of a zone were served, phase by phase.
+ * - An operation belongs to the phase in which it was due (open loop), if the clocks are exact
+ *   enough to be sure. An operation that was due just before a fault and was hit by it counts as
+ *   before. So if all operations of a phase are expected to succeed, end the phase earlier, by the
+ *   longest time that an operation may take.
+ * - A gap is time without an acknowledgement in the zone while an operation waits. It begins when
+ *   the next operation was due. It is cut at the phase's ends, unless `gapsGoOn`, and ends with the
+ *   load.
+ * - The first success is the first acknowledgement of an operation that was sent in the phase.
+ * - Until a fault was seen to act, failures and gaps count, but answers prove nothing: `countedFor`.
+ *
+ * The verdict is false when an expectation is not met. It is unknown when too few operations were
+ * acknowledged, or none was due. Operations without a record count as `info`: see
+ * `completeHistory`. n log n.
+ *
+ * @throws RangeError on an expectation about a phase that doesn't exist
+ */
+export function checkAvailability(
+  history: Iterable<OperationRecord>,
+  { clockUncertaintyNs, phases, expectations }: AvailabilityOptions,
+): Judgement<AvailabilityEvidence> {
+  const zones = zonesOf(history)
+  const seen = [...zones].flatMap(([zone, ofZone]) =>
+    phases.map((phase) => countedFor({ zone }, ofZone, phase, clockUncertaintyNs).all.row),
+  )
+  const wrong: Finding[] = []
+  const measures: Measure[] = []
+  const summaries: string[] = []
+  const unknown: string[] = expectations.length === 0 ? ['Nothing is expected of any zone.'] : []
+  for (const { expected, phase, mustProve } of expectations.flatMap((one) =>
+    casesOf(one, phases),
+  )) {
+    const ofZone = zones.get(expected.zone)
+    const counted = ofZone && countedFor(expected, ofZone, phase, clockUncertaintyNs)
+    if (counted === undefined || counted.all.row.due === 0) {
+      if (!mustProve) continue
+      unknown.push(
+        `No operation of zone ${expected.zone} was due ${within(counted?.all.phase ?? phase)}.`,
+      )
+      continue
+    }
+    summaries.push(told(counted, phase))
+    const limits = limitsOf(expected, counted, (2 * clockUncertaintyNs) / 1e6)
+    measures.push(...limits.map(({ sentence: _sentence, ...measure }) => measure))
+    const details = limits.filter(({ holds }) => !holds).map(({ sentence }) => sentence)
+    if (details.length > 0) {
+      const isOfSeveral = phase.faults && phases.some(({ faults }) => faults?.includes(2))
+      const which = isOfSeveral ? ` (fault ${phase.faults.join(', ')})` : ''
+      wrong.push({ headline: `Zone ${expected.zone}, ${phase.name}${which}`, details })
+    }
+    const needed = expected.minAcknowledged ?? (expected.maxRatio === undefined ? 1 : 0)
+    const { row, phase: proven } = counted.proven
+    if (mustProve && (row.ok < needed || row.due === 0)) {
+      unknown.push(
+        `${row.ok} of ${row.due} operations of zone ${expected.zone} were acknowledged ` +
+          `${within(proven)}; ${needed || 'some'} are needed to say anything.`,
+      )
+    }
+  }
+  return judge(wrong, unknown, summaries.join(' '), { zones: seen, measures })
+}
+
+function casesOf(
+  expected: AvailabilityExpectation,
+  phases: readonly Phase[],
+): { expected: AvailabilityExpectation; phase: Phase; mustProve: boolean }[] {
+  const named = phases.filter(({ name }) => name === expected.phase)
+  if (named.length === 0) {
+    throw new RangeError(
+      `There is no phase ${expected.phase}; there are ${phases.map(({ name }) => name).join(', ')}.`,
+    )
+  }
+  return named.map((phase) => ({ expected, phase, mustProve: needsProof(phase, named) }))
+}
+
+function zonesOf(history: Iterable<OperationRecord>): Map<string, ZoneHistory> {
+  const zones = new Map<string, OperationRecord[]>()
+  for (const record of history) {
+    const records = zones.get(record.zone)
+    if (records === undefined) zones.set(record.zone, [record])
+    else records.push(record)
+  }
+  return new Map(
+    [...zones].map(([zone, records]) => {
+      const okNs = records.filter(({ outcome }) => outcome === 'ok').map(({ doneNs }) => doneNs)
+      const dueNs = records.map((record) => record.dueNs)
+      return [zone, { records, okNs: rising(okNs), dueNs: rising(dueNs) }]
+    }),
+  )
+}
+
+/** A part of a phase, and what a zone saw in it. */
+interface Part {
+  readonly phase: Phase
+  readonly row: ZoneAvailability
+}
+
+interface Counted {
+  /** From the first sign of a fault, be it only a failed operation. Gaps are the whole phase's. */
+  readonly all: Part
+  /** From when the faults were seen to act. Only these answers were surely given under them. */
+  readonly proven: Part
+}
+
+/** Of several faults, refusals are expected from the first, and service must outlast the last. */
+function countedFor(
+  { zone, maxRatio }: Pick<AvailabilityExpectation, 'zone' | 'maxRatio'>,
+  ofZone: ZoneHistory,
+  whole: Phase,
+  uncertaintyNs: number,
+): Counted {
+  const from = (fromNs: number): Part => {
+    const phase = { ...whole, fromNs: Math.max(whole.fromNs, fromNs) }
+    return { phase, row: measure(zone, ofZone, phase, uncertaintyNs) }
+  }
+  const { seenNs = [] } = whole
+  const proven = from(
+    maxRatio === undefined ? Math.max(...seenNs) : (rising(seenNs)[0] ?? -Infinity),
+  )
+  if (seenNs.length === 0) return { all: proven, proven }
+  const failed = ofZone.records.filter((one) => one.outcome !== 'ok' && one.dueNs >= whole.fromNs)
+  const [failedNs = Infinity] = rising(failed.map(({ dueNs }) => dueNs - Math.ceil(uncertaintyNs)))
+  const { phase, row } = from(Math.min(failedNs, ...seenNs))
+  const { firstSuccessMs: _unproven, ...counts } = row
+  const { firstSuccessMs } = proven.row
+  // The wait for the first answer may have begun, and even ended, before the fault was seen.
+  const untilNs = proven.phase.fromNs + (firstSuccessMs ?? 0) * 1e6
+  const waitedMs = longestGap(ofZone, { fromNs: whole.fromNs, untilNs }).lengthMs
+  const first =
+    firstSuccessMs === undefined ? {} : { firstSuccessMs: Math.max(firstSuccessMs, waitedMs) }
+  return {
+    all: { phase, row: { ...counts, ...first, longestGap: longestGap(ofZone, whole) } },
+    proven,
+  }
+}
+
+function measure(
+  zone: string,
+  ofZone: ZoneHistory,
+  phase: Phase,
+  uncertaintyNs: number,
+): ZoneAvailability {
+  const counts: Record<OperationOutcome, number> = { ok: 0, fail: 0, info: 0 }
+  const errors = new Map<string, number>()
+  const latenciesNs: number[] = []
+  let firstOkNs = Number.POSITIVE_INFINITY
+  for (const { dueNs, sentNs, doneNs, outcome, error = 'without a code' } of ofZone.records) {
+    const inPhase = sentNs - uncertaintyNs > phase.fromNs && doneNs < phase.untilNs
+    if (outcome === 'ok' && inPhase) firstOkNs = Math.min(firstOkNs, doneNs)
+    if (dueNs - uncertaintyNs < phase.fromNs || dueNs + uncertaintyNs >= phase.untilNs) continue
+    counts[outcome] += 1
+    if (outcome === 'ok') latenciesNs.push(doneNs - dueNs)
+    else errors.set(error, (errors.get(error) ?? 0) + 1)
+  }
+  const due = counts.ok + counts.fail + counts.info
+  const latencyMs = quantilesMs(latenciesNs)
+  return {
+    zone,
+    phase: phase.name,
+    due,
+    ...counts,
+    ...(due === 0 ? {} : { ratio: counts.ok / due }),
+    longestGap: longestGap(ofZone, phase),
+    ...(firstOkNs === Number.POSITIVE_INFINITY
+      ? {}
+      : { firstSuccessMs: (firstOkNs - phase.fromNs) / 1e6 }),
+    ...(counts.ok === 0 ? {} : { latencyMs }),
+    errors: Object.fromEntries([...errors].toSorted(([, a], [, b]) => b - a)),
+  }
+}
+
+function longestGap(
+  { okNs, dueNs }: ZoneHistory,
+  phase: Omit<Phase, 'name'>,
+): ZoneAvailability['longestGap'] {
+  const nextOkNs = okNs[firstAbove(okNs, phase.untilNs - 1)] ?? Infinity
+  const endNs = Math.min(phase.gapsGoOn ? nextOkNs : phase.untilNs, dueNs.at(-1) ?? phase.fromNs)
+  const inside = okNs.slice(firstAbove(okNs, phase.fromNs), firstAbove(okNs, endNs - 1))
+  let longest = { fromMs: phase.fromNs / 1e6, lengthMs: 0 }
+  let lastNs = phase.fromNs
+  for (const okOrEndNs of [...inside, endNs]) {
+    const waitingFromNs = dueNs[firstAbove(dueNs, lastNs - 1)] ?? okOrEndNs
+    if (waitingFromNs >= phase.untilNs) break
+    const lengthMs = (okOrEndNs - waitingFromNs) / 1e6
+    if (lengthMs > longest.lengthMs) longest = { fromMs: waitingFromNs / 1e6, lengthMs }
+    lastNs = okOrEndNs
+  }
+  return longest
+}
+
+function rising(numbers: readonly number[]): number[] {
+  return numbers.toSorted((a, b) => a - b)
+}
+
+/** A measured value with its limit, and the sentence for a broken limit. */
+interface Limited extends Measure {
+  readonly holds: boolean
+  readonly sentence: string
+}
+
+/** Compares a zone with each limit of an expectation. */
+function limitsOf(
+  expected: AvailabilityExpectation,
+  { all, proven }: Counted,
+  toleranceMs: number,
+): Limited[] {
+  const { zone, minRatio, maxRatio, maxGapMs, maxFirstSuccessMs } = expected
+  const { row, phase } = all
+  const { longestGap: gap, firstSuccessMs } = row
+  const about = { of: zone, phase: phase.name }
+  const limits: Limited[] = []
+  if (minRatio !== undefined) {
+    const worse = (proven.row.ratio ?? 1) < (row.ratio ?? 0) ? proven : all
+    const share = shareOf(worse, `at least ${percent(minRatio)}`, `; ${causes(worse.row)}`)
+    limits.push({ ...about, ...share, holds: (worse.row.ratio ?? 0) >= minRatio })
+  }
+  if (maxRatio !== undefined) {
+    const share = shareOf(proven, `at most ${percent(maxRatio)}`)
+    limits.push({ ...about, ...share, holds: (proven.row.ratio ?? 0) <= maxRatio })
+  }
+  if (maxGapMs !== undefined) {
+    const [length, longest] = [seconds(gap.lengthMs * 1e6), seconds(maxGapMs * 1e6)]
+    limits.push({
+      ...about,
+      what: LONGEST_OUTAGE,
+      value: tenths(gap.lengthMs),
+      limit: `at most ${tenths(maxGapMs)}`,
+      holds: gap.lengthMs <= maxGapMs + toleranceMs,
+      sentence:
+        `Nothing was acknowledged in zone ${zone} from ${seconds(gap.fromMs * 1e6)} for ` +
+        `${length}, longer than ${longest}; ${causes(row)}.`,
+    })
+  }
+  if (maxFirstSuccessMs !== undefined) {
+    const observedMs = (phase.untilNs - phase.fromNs) / 1e6
+    const first =
+      firstSuccessMs === undefined
+        ? `Nothing that was sent in zone ${zone} ${within(phase)} was acknowledged in it`
+        : `The first success in zone ${zone} came ${seconds(firstSuccessMs * 1e6)} into the phase ${phase.name}`
+    const latest = seconds(maxFirstSuccessMs * 1e6)
+    limits.push({
+      ...about,
+      what: 'time to the first answer',
+      value: firstSuccessMs === undefined ? 'none came' : tenths(firstSuccessMs),
+      limit: `at most ${tenths(maxFirstSuccessMs)}`,
+      holds: (firstSuccessMs ?? observedMs) <= maxFirstSuccessMs + toleranceMs,
+      sentence: `${first}; it was due within ${latest}.`,
+    })
+  }
+  return limits
+}
+
+function shareOf(
+  { row, phase }: Part,
+  limit: string,
+  why = '',
+): Omit<Limited, 'holds' | 'of' | 'phase'> {
+  const value = percent(row.ratio ?? 0)
+  const sentence =
+    `${row.ok} of ${row.due} operations that were due in zone ${row.zone} ${within(phase)} were ` +
+    `acknowledged (${value}), not ${limit}${why}.`
+  return { what: 'share of operations answered', value, limit, sentence }
+}
+
+function told({ all: { row }, proven }: Counted, { fromNs, seenNs }: Phase): string {
+  const gap = seconds(row.longestGap.lengthMs * 1e6)
+  const delay = seenNs
+    ? `; the fault was seen to act after ${seconds(proven.phase.fromNs - fromNs)}`
+    : ''
+  return `Zone ${row.zone} ${row.phase}: ${row.ok} of ${row.due} acknowledged, longest gap ${gap}${delay}.`
+}
+
+function causes({ errors }: ZoneAvailability): string {
+  const counted = Object.entries(errors).slice(0, 3)
+  return counted.length === 0
+    ? 'no operation was refused'
+    : `the others: ${counted.map(([error, count]) => `${count} × ${error}`).join(', ')}`
+}
+
+function within({ name, fromNs, untilNs }: Phase): string {
+  return `${name} (${seconds(fromNs)} to ${seconds(untilNs)})`
+}
+
+/** For a table: `61.2 s`. */
+function tenths(ms: number): string {
+  return `${(ms / 1000).toFixed(1)} s`
+}
+
+function percent(ratio: number): string {
+  return `${(ratio * 100).toFixed(2)} %`
+}

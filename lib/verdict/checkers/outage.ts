@@ -1,0 +1,151 @@
+import type { OperationRecord } from '../../base/model/operation.ts'
+import type { Outage } from '../../base/model/zone-trial.ts'
+import { firstAbove } from './findings.ts'
+import type { ServiceWindow } from './interruption.ts'
+
+/** What the measure of an outage needs to know of an operation. */
+export interface Attempt {
+  readonly zone: string
+  readonly dueNs: number
+  readonly doneNs: number
+  readonly hasFailed: boolean
+  /** Given if the load takes its keys in turn, so that one key without service shows. */
+  readonly key?: string | undefined
+}
+
+/** The part of a history's line that says how well a client was served. */
+type ServedRecord = Omit<Attempt, 'hasFailed'> & Pick<OperationRecord, 'kind' | 'latest' | 'pinned'>
+
+/**
+ * The one input of `measureOutage`, for trials and goals. A pinned write says nothing about the
+ * service. Reads of the primary wait for a failover as writes do, so only their stale answers count.
+ */
+export function attemptsOf<One extends ServedRecord>(
+  history: readonly One[],
+  hasFailed: (operation: One) => boolean,
+  isStale: (read: One) => boolean = () => false,
+): Record<'writes' | 'reads', Attempt[]> {
+  const attempts: Record<'writes' | 'reads', Attempt[]> = { writes: [], reads: [] }
+  for (const operation of history) {
+    const { zone, kind, key, dueNs, doneNs, latest, pinned } = operation
+    const isOld = isStale(operation)
+    if (pinned || (latest && !isOld)) continue
+    attempts[kind.startsWith('read') ? 'reads' : 'writes'].push({
+      zone,
+      key,
+      dueNs,
+      doneNs,
+      hasFailed: isOld || hasFailed(operation),
+    })
+  }
+  return attempts
+}
+
+const SECOND_NS = 1e9
+/** An answer that takes longer is as bad as none. */
+const SLOW_NS = 1e9
+const BAD_SHARE = 0.1
+/** A client sends only a few reads a second, so this many errors in one may be chance. */
+const BY_CHANCE = { errors: 2, aroundNs: 5e9 } as const
+/** A service that keeps failing now and then can get through a few seconds by luck. */
+const FLAPPING = { withinNs: 60e9, share: 0.03, times: 2, endsAfterNs: 20e9 } as const
+
+/**
+ * The one measure of an outage, for trials and goals: the sum of its bad seconds. A second is bad if
+ * over 10 % of a zone's operations that were due in it failed or took over a second.
+ * - One or two such operations count only if the share is as high in the 5 s before and after.
+ * - A second is also bad if a key fails twice in a row, however small its share is.
+ * - A second in which nothing was due is like the one before.
+ *
+ * @param attempts of one kind, such as writes
+ */
+export function measureOutage(attempts: readonly Attempt[], window: ServiceWindow): Outage {
+  const { fromNs, untilNs, steadyNs } = window
+  const due = attempts
+    .filter(({ dueNs }) => dueNs >= fromNs && dueNs < untilNs)
+    .toSorted((a, b) => a.dueNs - b.dueNs)
+  const zones = [...Map.groupBy(due, ({ zone }) => zone).values()]
+  const bad = new Set(zones.flatMap((ofZone) => badSeconds(ofZone, window)))
+  const endOf = (startNs: number): number => Math.min(startNs + SECOND_NS, untilNs)
+  const starts = [...bad].toSorted((a, b) => a - b).map((second) => fromNs + second * SECOND_NS)
+  const lastNs = endOf(starts.at(-1) ?? fromNs - SECOND_NS)
+  const unsteadyFromNs = [...starts, untilNs].findLast(
+    (startNs, at) => startNs - (starts[at - 1] ?? -Infinity) > FLAPPING.endsAfterNs,
+  )
+  const inBad = due.filter((attempt) => bad.has(secondOf(attempt, window)))
+  const during = inBad.slice(inBad.findIndex(isBad), inBad.findLastIndex(isBad) + 1)
+  const outside = due.filter((attempt) => !bad.has(secondOf(attempt, window)))
+  return {
+    badMs: Math.round(starts.reduce((sum, startNs) => sum + endOf(startNs) - startNs, 0) / 1e6),
+    recovered:
+      due.length > 0 &&
+      untilNs - lastNs >= steadyNs &&
+      !zones.some((ofZone) => isFlapping(ofZone, untilNs)),
+    unsteadyMs: Math.round(Math.max(0, lastNs - (unsteadyFromNs ?? untilNs)) / 1e6),
+    failed: shareOf(during, ({ hasFailed }) => hasFailed),
+    slow: shareOf(during, (attempt) => !attempt.hasFailed && isBad(attempt)),
+    errorRate: shareOf(outside, isBad),
+  }
+}
+
+/** A service that never becomes steady breaks a limit too, even with few bad seconds. */
+export function breaksLimit({ badMs, recovered, unsteadyMs }: Outage, limitMs: number): boolean {
+  return badMs > limitMs || (!recovered && unsteadyMs > limitMs)
+}
+
+/** @param attempts of one zone, in order */
+function badSeconds(attempts: readonly Attempt[], window: ServiceWindow): number[] {
+  const dueNs = attempts.map((attempt) => attempt.dueNs)
+  const repeated = repeatedFailures(attempts)
+  const isBadSecond = (second: number, own: readonly Attempt[]): boolean => {
+    if (own.some((attempt) => repeated.has(attempt))) return true
+    if (shareOf(own, isBad) <= BAD_SHARE) return false
+    if (own.filter(isBad).length > BY_CHANCE.errors) return true
+    const startNs = window.fromNs + second * SECOND_NS
+    const around = attempts.slice(
+      firstAbove(dueNs, startNs - BY_CHANCE.aroundNs),
+      firstAbove(dueNs, startNs + SECOND_NS + BY_CHANCE.aroundNs),
+    )
+    return shareOf(around, isBad) > BAD_SHARE
+  }
+  const seconds = [...Map.groupBy(attempts, (attempt) => secondOf(attempt, window))]
+  const end = Math.ceil((window.untilNs - window.fromNs) / SECOND_NS)
+  return seconds.flatMap(([second, own], at) => {
+    const length = (seconds[at + 1]?.[0] ?? end) - second
+    return isBadSecond(second, own) ? Array.from({ length }, (_, later) => second + later) : []
+  })
+}
+
+function repeatedFailures(attempts: readonly Attempt[]): Set<Attempt> {
+  const keyed = attempts.filter(({ key }) => key !== undefined)
+  return new Set([...Map.groupBy(keyed, ({ key }) => key).values()].flatMap(badAgain))
+}
+
+/** The bad ones that follow a bad one. */
+function badAgain(attempts: readonly Attempt[]): Attempt[] {
+  const bad = attempts.map(isBad)
+  return attempts.filter((_, at) => bad[at] === true && bad[at - 1] === true)
+}
+
+/** Whether a zone's operations have often begun to fail in the last minute, and still do. */
+function isFlapping(attempts: readonly Attempt[], untilNs: number): boolean {
+  const recent = attempts.filter(({ dueNs }) => dueNs >= untilNs - FLAPPING.withinNs)
+  const bad = recent.filter(isBad)
+  const times = bad.length - badAgain(recent).length
+  return (
+    times > Math.max(FLAPPING.times, recent.length * FLAPPING.share) &&
+    bad.some(({ dueNs }) => untilNs - dueNs < FLAPPING.endsAfterNs)
+  )
+}
+
+function isBad({ hasFailed, dueNs, doneNs }: Attempt): boolean {
+  return hasFailed || doneNs - dueNs > SLOW_NS
+}
+
+function secondOf({ dueNs }: Attempt, { fromNs }: ServiceWindow): number {
+  return Math.floor((dueNs - fromNs) / SECOND_NS)
+}
+
+function shareOf(attempts: readonly Attempt[], counts: (attempt: Attempt) => boolean): number {
+  return attempts.filter(counts).length / Math.max(1, attempts.length)
+}
