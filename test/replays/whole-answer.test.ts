@@ -130,7 +130,8 @@ test.for<[string, boolean | null]>([
       kind === 'Pod' && /^valkey-\d$/.test(metadata!.name!) && metadata!.name !== primary,
   )!
   const mailer = {
-    ...server,
+    kind: 'Pod',
+    status: server.status!,
     metadata: { name: who, uid: who, namespace: workload.namespace },
     spec: { nodeName: server.spec!.nodeName!, containers: [] },
   }

@@ -27,9 +27,9 @@ export async function switchOver(
 ): Promise<Switchover> {
   const { timeline } = context.run
   if (!database.promote) return { isMade: false, conditions: [], risks: [] }
-  await markUnproven(context)
   // A switchover can destroy as much as a failover.
   await refuseLosses(context)
+  await markUnproven(context)
   try {
     await timeline.span('step', { text: `make ${pod} the primary` }, async () =>
       database.promote?.(context, pod),
