@@ -9,8 +9,13 @@ export const MYSQL_STORAGE: Storage = {
     const settings = server.config.settings(MYSQLD)
     const bitnami = `/bitnami/${server.repository.includes('mariadb') ? 'mariadb' : 'mysql'}/data`
     const paths = { library: '/var/lib/mysql', bitnami }
+    // For a server, -h is short for --datadir.
+    const short = settings.matching(/^h$/).filter(({ value }) => value.startsWith('/'))
     return [
-      { named: settings.resolved('datadir'), ...byPublisher(server, paths, '/var/lib/mysql/data') },
+      {
+        named: [...settings.resolved('datadir'), ...short],
+        ...byPublisher(server, paths, '/var/lib/mysql/data'),
+      },
       // A relative path is inside `datadir`.
       ...['innodb_data_home_dir', 'innodb_log_group_home_dir'].map((name) => ({
         named: settings.resolved(name).filter(({ value }) => value.startsWith('/')),

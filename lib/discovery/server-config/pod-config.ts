@@ -256,7 +256,10 @@ function startOf(
   const hasEntryPoint = own.hasEntryPoint === true || wordsOf(command).length === 0
   return {
     variables: [
-      ...Array.from(given, ([name, value]) => ({ name, ...parsed(value) })),
+      ...Array.from(given, ([name, value]) => ({
+        name,
+        ...(mayReplace(start, name, value) ? guessed : parsed)(value),
+      })),
       ...exportsOf(start),
     ],
     commands: first?.isCall ? commandsOf(start, imageOf(container)) : [{ ...own, hasEntryPoint }],
@@ -308,6 +311,18 @@ function commandsOf({ commands }: Script, image: string): Command[] {
     .map(({ words, isAlwaysRun }) => commandOf((isAlwaysRun ? parsed : guessed)(words), image))
   return [...Map.groupBy(all, ({ program }) => program).values()].flatMap((same) =>
     same.length === 1 ? same : same.map((command) => ({ ...command, ...guessed(command.value) })),
+  )
+}
+
+/** Whether a script may unset a variable of its container, or give it an unrelated value. */
+function mayReplace({ commands }: Script, name: string, value: string): boolean {
+  return commands.some(
+    ({ program, args, assignments }) =>
+      (program === 'unset' && args.includes(name)) ||
+      (program !== 'local' &&
+        assignments.some(
+          (one) => one.name === name && one.value !== value && !one.written.includes(name),
+        )),
   )
 }
 

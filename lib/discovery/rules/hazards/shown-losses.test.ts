@@ -33,6 +33,7 @@ function survey(
 }
 
 const ETCD = 'quay.io/coreos/etcd:v3.5.16'
+const ON_CLAIM = { claim: '/d', env: { ETCD_DATA_DIR: '/d/etcd' } }
 const RING = '/var/lib/cassandra'
 const PG = '/var/lib/postgresql'
 const APPENDS = ['--appendonly', 'yes']
@@ -71,6 +72,11 @@ test.for<[string, Server, string]>([
     { claim: '/d', script: 'if a; then etcd --data-dir /d; else etcd; fi' },
     'unknown-directory',
   ],
+  [ETCD, { ...ON_CLAIM, script: 'ETCD_DATA_DIR=/tmp/e exec etcd' }, 'unknown-directory'],
+  [ETCD, { ...ON_CLAIM, script: 'unset ETCD_DATA_DIR; exec etcd' }, 'unknown-directory'],
+  [ETCD, { ...ON_CLAIM, script: 'ETCD_DATA_DIR=${ETCD_DATA_DIR:-/e}; exec etcd' }, ''],
+  [ETCD, { ...ON_CLAIM, emptyDir: '/d/etcd/member' }, 'unknown-directory'],
+  ['mariadb', { claim: '/var/lib/mysql', args: ['-h', '/tmp/d'] }, 'no-volume'],
   ['postgres:17', { claim: PG }, 'no-volume'],
   ['postgres:17', { claim: PG, env: { PGDATA: `${PG}/17` } }, ''],
   ['postgres:18', { claim: PG }, ''],

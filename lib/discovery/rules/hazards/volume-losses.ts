@@ -38,14 +38,19 @@ function judgeDirectory(
     const isAgreed = certain.length > 0 && !off.includes(undefined)
     return isAgreed ? offVolume(server, path, mounts) : unknownDirectory(server)
   }
-  if (certain.length > 0) return undefined
+  // An `emptyDir` inside the directory may hide the very folder that has the data.
+  const coverLoss = (paths: readonly string[]): ShownLoss | undefined =>
+    mounts.some((one) => one.volume?.emptyDir && paths.some((own) => isInside(one.path, own)))
+      ? unknownDirectory(server)
+      : undefined
+  if (certain.length > 0) return coverLoss(certain.flatMap(pathsIn))
   // Such a value comes from a Secret, or is relative to a folder that the objects don't show.
   if (named.some((fact) => isCertain(fact) && fact.value !== '')) return unknownDirectory(server)
   if (byDefault === undefined) {
     const isPlausible = absolute.length > 0 || usual.length === 0 || !usual.every(isOff)
     return isPlausible ? undefined : unknownDirectory(server)
   }
-  if (!isOff(byDefault)) return undefined
+  if (!isOff(byDefault)) return coverLoss([byDefault])
   const isMeant = mountAt(mounts, byDefault).volume !== undefined
   const mayBeMoved =
     named.some(({ value }) => value !== '') || (!isMeant && mayHideSetting(server, mounts))
