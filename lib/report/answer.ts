@@ -8,7 +8,7 @@ import {
   inApplication,
   outageCell,
   serviceNotes,
-  fillingText,
+  fillingVolumes,
 } from '../base/wording/outage-text.ts'
 
 /** The answer for a database, as the terminal, Markdown and HTML all show it below the heading. */
@@ -101,6 +101,7 @@ function sectionsOf(answer: ZoneLossAnswer): AnswerView['sections'] {
     [answer, ...rows].flatMap((one) => one.causes ?? []).map((cause) => [cause.reason, cause]),
   )
   const seen = rows.flatMap((row) => seenIn(row).map((text) => `${trialName(row)}: ${text}`))
+  seen.push(...fillingVolumes(rows))
   const plain = (texts: readonly string[]): AnswerItem[] => texts.map((text) => ({ text }))
   return [
     { title: 'Cause', items: [...causes.values()].map((cause) => withFix(cause.reason, cause)) },
@@ -129,7 +130,6 @@ function seenIn(trial: ZoneTrial): string[] {
       ({ pod, container, count, byProbe }) =>
         `Container ${container} of ${pod} restarted ${count === 1 ? 'once' : `${count} times`}${byProbe ? ', because its liveness probe failed' : ''}.`,
     ),
-    ...(trial.filling ? [fillingText(trial.filling)] : []),
     ...lostServices.map((name) => `The Service ${name} lost all its endpoints.`),
     ...(notRejoined === undefined ? [] : [`Not whole again after the heal. ${notRejoined}`]),
   ]

@@ -109,6 +109,15 @@ export function percent(share: number): string {
   return `${(share * 100).toFixed(share < 0.1 ? 1 : 0)} %`
 }
 
-export function fillingText({ claim, pod, fullAfterMs }: FillingVolume): string {
+function fillingText({ claim, pod, fullAfterMs }: FillingVolume): string {
   return `Under this load, the volume ${claim} of ${pod} would be full after about ${formatDuration(fullAfterMs)} without the zone.`
+}
+
+/** A real outage lasts for hours, so the answer says how long the volumes would. */
+export function fillingVolumes(rows: readonly ZoneTrial[]): string[] {
+  return rows
+    .flatMap(({ filling }) => filling ?? [])
+    .toSorted((a, b) => a.fullAfterMs - b.fullAfterMs)
+    .slice(0, 1)
+    .map(fillingText)
 }

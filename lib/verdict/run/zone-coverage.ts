@@ -1,4 +1,4 @@
-import { fillingText } from '../../base/wording/outage-text.ts'
+import { fillingVolumes } from '../../base/wording/outage-text.ts'
 import {
   type ScenarioInfo,
   type ScenarioResult,
@@ -119,13 +119,4 @@ function placedOnce(tests: readonly ZoneTest[]): string[] {
     ({ id, severity }) => id === 'no-zone-spread' && severity !== 'low',
   )
   return isLoose ? ['The pods were in different zones, but no rule keeps them there.'] : []
-}
-
-/** A real outage lasts for hours, so the answer says how long the volumes would. */
-function fillingVolumes(rows: readonly ZoneTrial[]): string[] {
-  return rows
-    .flatMap(({ filling }) => filling ?? [])
-    .toSorted((a, b) => a.fullAfterMs - b.fullAfterMs)
-    .slice(0, 1)
-    .map(fillingText)
 }

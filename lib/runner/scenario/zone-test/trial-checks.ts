@@ -1,6 +1,9 @@
-import { AvailabilityError, DataLossError } from '../../../base/model/errors.ts'
+import { AvailabilityError, DataLossError, CheckFailedError } from '../../../base/model/errors.ts'
+import type { ZoneTest } from '../../../base/model/zone-trial.ts'
+import { risksRaisedBy } from '../../../verdict/run/untried-risks.ts'
 import type { TrialVerdict } from '../../../verdict/trial/evaluate-trial.ts'
 import type { TrialFindings } from '../../../verdict/trial/findings.ts'
+import type { RunOptions } from '../../run/records.ts'
 import type { concludeAll, Findings } from '../checks.ts'
 
 type Check = Parameters<typeof concludeAll>[1][number]
@@ -22,4 +25,16 @@ export function checksOf({ test: { trial }, database, application }: TrialVerdic
   if (trial.application?.writes)
     checks.push(['the application keeps its writes', DataLossError, worded(application.data)])
   return [...checks, ['the application answers', AvailabilityError, worded(application.service)]]
+}
+
+/** A run of single trials gives no answer, so a trial itself must say what it did to a running database. */
+export function raisedRiskChecks(
+  test: ZoneTest,
+  { asksZoneLoss, existing, accept = [] }: Pick<RunOptions, 'asksZoneLoss' | 'existing' | 'accept'>,
+): Check[] {
+  const raised = risksRaisedBy(test).filter(({ id }) => !accept.includes(id))
+  if (asksZoneLoss || !existing || raised.length === 0) return []
+  const unknown = raised.map(({ id, reason }) => `The trial raised the risk ${id}. ${reason}`)
+  const hint = raised.map(({ fix }) => fix).join('\n')
+  return [['no new risk', CheckFailedError, { wrong: [], unknown, summary: '', hint }]]
 }

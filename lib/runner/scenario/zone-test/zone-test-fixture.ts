@@ -10,7 +10,7 @@ import { relatedPods } from './related-pods.ts'
 import type { Switchover } from './switch-over.ts'
 import type { TestedDatabase } from './tested-database.ts'
 import { timerConditions } from './timer-conditions.ts'
-import { checksOf } from './trial-checks.ts'
+import { checksOf, raisedRiskChecks } from './trial-checks.ts'
 import { liveSite } from './trial-site.ts'
 
 /** The fixture `database`: the same test of a zone's loss for every database. */
@@ -106,7 +106,7 @@ export class ZoneTestFixture {
     const verdict = evaluateTrial(record)
     control.zoneTest(verdict.test)
     if (thrown !== undefined && verdict.test.trial.survived !== false) throw thrown
-    concludeAll(control, checksOf(verdict))
+    concludeAll(control, [...checksOf(verdict), ...raisedRiskChecks(verdict.test, run.options)])
   }
 
   /** 0 for a short trial. */
