@@ -55,7 +55,7 @@ export function selectLabTests(
 
 function affectedBy(path: string, test: LabTest): Affected | undefined {
   const row = rowOf(path)
-  const folder = /^[^/]+\/[^/]+\//.exec(path)?.[0]
+  const folder = path.startsWith('lib/') ? row : /^[^/]+\/[^/]+\//.exec(path)?.[0]
   if (folder !== undefined && test.file.startsWith(folder)) {
     return { ...test, cause: folder, rank: SAME_FOLDER }
   }

@@ -140,13 +140,15 @@ test('the report of a dead run has the answer that its scenario gave', async () 
   const selected = [{ ...info, options: { tags: [] } }]
   const options = { ...run.options, asksZoneLoss: true }
   writeFileSync(join(dir, 'run.json'), JSON.stringify({ ...run, options, selected }))
-  const passed = { outcome: 'pass', tags: [], evidence: [], startedAtMs: 0, durationMs: 1 }
-  writeFileSync(join(dir, 'results.ndjson'), `${JSON.stringify({ ...info, ...passed })}\n`)
+  const failed = { outcome: 'fail', tags: [], evidence: [], startedAtMs: 0, durationMs: 1 }
+  writeFileSync(join(dir, 'results.ndjson'), `${JSON.stringify({ ...info, ...failed })}\n`)
   await new Promise((resolve) => server.close(resolve))
   await recover()
   expect(JSON.parse(readFileSync(join(dir, 'report.json'), 'utf8'))).toMatchObject({
     exitCode: 5,
-    verdictText: expect.stringMatching(/^Your MySQL survives .* The harness itself broke: /),
+    verdictText: expect.stringMatching(
+      /^Your MySQL does not survive .* The harness itself broke: /,
+    ),
   })
 })
 
