@@ -39,7 +39,7 @@ test("the answer names the user's images that the lab replaced", async () => {
   const { zoneLoss, substitutedImages } = await answers('mysql', { mysql: TUTORIAL }, OWN)
   expect(substitutedImages).toEqual(OWN.slice(0, 2))
   expect(zoneLoss?.[0]?.text).toContain(
-    'not counted. The lab used its own images in place of mysql:5.7 and gcr.io/google-samples/xtrabackup:1.0.',
+    'a partition. The lab used its own images in place of mysql:5.7 and gcr.io/google-samples/xtrabackup:1.0.',
   )
 })
 
@@ -60,6 +60,6 @@ test.for<[string, string, LabImages]>([
   ['of manifests that were not deployed', 'postgresql', OWN],
 ])('it names no images %s', async ([, setup, images]) => {
   expect(await answers(setup, { mysql: TUTORIAL }, images)).toEqual({
-    zoneLoss: [{ survives: true, text: expect.stringMatching(/not counted\.$/) }],
+    zoneLoss: [{ survives: null, text: expect.stringMatching(/a partition\.$/) }],
   })
 })
