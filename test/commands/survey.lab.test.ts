@@ -72,7 +72,16 @@ async function deploy(name: string, nodes: readonly string[]): Promise<void> {
         selector: { matchLabels: labels },
         template: {
           metadata: { labels },
-          spec: { containers: [{ name: 'c', image: 'etcd' }] },
+          spec: {
+            containers: [
+              {
+                name: 'c',
+                image: 'etcd',
+                volumeMounts: [{ name: 'data', mountPath: '/var/lib/etcd' }],
+              },
+            ],
+            volumes: [{ name: 'data', nfs: { server: 'files', path: '/' } }],
+          },
         },
       },
     },
@@ -236,6 +245,7 @@ test("the Cluster of CloudNativePG is read, and its operator's pods in another n
     { id: 'async-commits', effect: 'data-loss' },
     { id: 'operator-in-one-zone', zones: ['a'] },
     { id: 'no-zone-spread' },
+    { id: 'slot-fills-disk' },
   ])
 
   await start('kube-system', 'policy', ['b'], { app: 'policy' }, [])

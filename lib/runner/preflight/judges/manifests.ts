@@ -111,7 +111,9 @@ export async function judgeManifests(
   target: Pick<TargetDescription, 'kind' | 'namespace' | 'pulls' | 'scope'>,
   chosen: Chosen,
 ): Promise<string[]> {
-  const operator = await chosenOperator(chosen.scenarios, chosen.manifests)
+  const finding = chosenOperator(chosen.scenarios, chosen.manifests)
+  // That search stops at the first invalid field. The cluster names all of them, so it speaks first.
+  const operator = await finding.catch(() => undefined)
   if (operator && !(await isKnown(cluster, operator.one)))
     throw missingOperator(operator, 'cluster')
   const asked = await namespaceToAsk(cluster, target.namespace)
@@ -125,7 +127,9 @@ export async function judgeManifests(
     !(await isKnown(cluster, one))
   const toCome = await Promise.all(objects.map(isToCome))
   const present = objects.filter((_, index) => !toCome[index])
-  return judgeIn(cluster, present, { asked, isHome: asked === target.namespace })
+  const forbidden = await judgeIn(cluster, present, { asked, isHome: asked === target.namespace })
+  await finding
+  return forbidden
 }
 
 /** Does the same as `judgeManifests` for objects that are applied to a namespace unchanged. */
