@@ -70,7 +70,8 @@ export class Interrupts {
         : setInterval(() => {
             if (process.ppid === shell) return
             clearInterval(check)
-            handle('SIGTERM')
+            // Timers run before signals. A closed terminal also sends SIGHUP, which is the true reason.
+            setImmediate(() => handle('SIGTERM'))
           }, SHELL_CHECK_MS).unref()
     return () => {
       clearInterval(check)
