@@ -151,6 +151,8 @@ export const settingsSchema = z.strictObject({
       pullSecret: objectName.exactOptional(),
     })
     .exactOptional(),
+  /** Whether the lab pulls the real images of your manifests, or uses its own builds: docs/lab.md. */
+  labImages: z.enum(['auto', 'real', 'own']).exactOptional(),
   /** Databases that zonefall doesn't know by itself: docs/add-a-database.md. */
   definitions: definitionsSchema.exactOptional(),
   databases: z

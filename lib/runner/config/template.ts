@@ -56,6 +56,10 @@ export default defineConfig({
     // pullSecret: 'mirror-pull',
   },
 
+  // On the lab, 'auto' pulls the images of your manifests, and falls back on the lab's own builds.
+  // 'real' never falls back, and 'own' prefers those builds.
+  // labImages: 'auto',
+
   // Databases that zonefall doesn't know by itself, each made with defineDatabase().
   // definitions: [],
 
