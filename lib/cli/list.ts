@@ -7,6 +7,7 @@ import {
   type ScenarioInfo,
   type ScenarioNeeds,
   type Tier,
+  isSecondFailureTrial,
   isSickZoneTrial,
 } from '../base/model/scenario.ts'
 import { TARGETS, type TargetOptions } from '../runner/project/choose-target.ts'
@@ -80,7 +81,11 @@ Examples:
       console.log(
         flags.json
           ? JSON.stringify(judged.map(withClaim), null, 2)
-          : table(firstTurns(judged, 1).filter((info) => !isSickZoneTrial(info))),
+          : table(
+              firstTurns(judged, 1).filter(
+                (info) => !isSickZoneTrial(info) && !isSecondFailureTrial(info),
+              ),
+            ),
       )
     })
 }

@@ -212,6 +212,11 @@ export function isSickZoneTrial({ options }: Pick<ScenarioInfo, 'options'>): boo
   )
 }
 
+/** Whether this is one of the trials that `--second-failure` adds. No other trial deletes a pod. */
+export function isSecondFailureTrial({ options }: Pick<ScenarioInfo, 'options'>): boolean {
+  return options.eachZone === true && options.faults?.includes('delete-pod') === true
+}
+
 /** The zones for which a check sets a limit. Their clients should be served during the fault too. */
 export function zonesWithLimits(evidence: readonly Evidence[]): ReadonlySet<string> {
   const measures = evidence.flatMap((one) => one.measures ?? [])

@@ -6,7 +6,12 @@ import { firstTurns, LAB_ZONES, turnOf } from '../project/zone-turns.ts'
 import { PreflightError } from '../../base/model/errors.ts'
 import { EXISTING_SETUP } from '../../base/model/existing-database.ts'
 import { setupOfId } from '../../base/model/run-time.ts'
-import { type ScenarioInfo, type Tier, isSickZoneTrial } from '../../base/model/scenario.ts'
+import {
+  type ScenarioInfo,
+  type Tier,
+  isSecondFailureTrial,
+  isSickZoneTrial,
+} from '../../base/model/scenario.ts'
 import { prefer } from '../../base/std/prefer.ts'
 import { type ExistingFlags, resolveExisting } from './discover.ts'
 
@@ -15,6 +20,7 @@ export interface ZoneTestFlags {
   readonly keepGoing?: true
   readonly quick?: true
   readonly sickZone?: true
+  readonly secondFailure?: true
   readonly zone?: string
   /** In milliseconds. */
   readonly hold?: number
@@ -47,10 +53,18 @@ export interface Choice {
  * @throws PreflightError if no scenario is left, and for options of the zone test without this test
  */
 export function chooseScenarios(all: readonly ScenarioInfo[], params: Params): Choice {
-  const { keepGoing, zone, hold, quick, sickZone } = params
-  const known = all.filter(
-    (info) => !isSickZoneTrial(info) || sickZone === true || params.filters.includes(info.id),
-  )
+  const { keepGoing, zone, hold, quick, sickZone, secondFailure } = params
+  if (secondFailure && params.existing !== undefined) {
+    throw new PreflightError(
+      '--second-failure deletes pods and volumes, so it is not for --existing.',
+      {
+        hint: 'Let the run deploy the database, with -f PATH.',
+      },
+    )
+  }
+  const isLeftOut = (info: ScenarioInfo): boolean =>
+    (isSickZoneTrial(info) && !sickZone) || (isSecondFailureTrial(info) && !secondFailure)
+  const known = all.filter((info) => !isLeftOut(info) || params.filters.includes(info.id))
   const choice =
     params.existing === undefined
       ? choose(known, params)
@@ -61,6 +75,7 @@ export function chooseScenarios(all: readonly ScenarioInfo[], params: Params): C
     '--hold': hold,
     '--quick': quick,
     '--sick-zone': sickZone,
+    '--second-failure': secondFailure,
   })
   const [flag] = flags.find(([, value]) => value !== undefined) ?? []
   if (flag !== undefined && !choice.selected.some(({ options }) => options.eachZone)) {

@@ -54,6 +54,8 @@ export const runOptionsSchema = z.object({
   quick: z.literal(true).exactOptional(),
   /** The zone test also has the trials of a sick zone. */
   sickZone: z.literal(true).exactOptional(),
+  /** The zone test also has the trials with a second failure. */
+  secondFailure: z.literal(true).exactOptional(),
   /** The ids of the risks that need no trial. */
   accept: z.array(z.string()).exactOptional(),
   /** Tags whose skipped scenarios count as unknown. */
