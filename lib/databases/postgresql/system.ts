@@ -78,6 +78,7 @@ export const postgresqlSystem: System = {
       workload: {
         name: /^postgres-operator$/,
         manages: (workload) => workload.hasLabel(/^application$/, /^spilo$/),
+        runsAlone: true,
       },
     },
     {

@@ -116,6 +116,7 @@ export interface Product {
   readonly keepsData?: true
 }
 
+/** All that zonefall knows about one operator. An operator without a record can be tested too. */
 export interface Operator {
   /** On GitHub. */
   readonly repository: string
@@ -125,7 +126,7 @@ export interface Operator {
   readonly resources?: readonly CustomResource[]
   /** How a test deploys its objects. */
   readonly objects?: OperatorObjects
-  /** How to find it in a cluster. */
+  /** How to find it in a cluster. Default: a run looks for the name of its repository. */
   readonly workload?: OperatorWorkload
 }
 
@@ -151,11 +152,13 @@ export interface CustomResource {
 export interface OperatorWorkload {
   /** Matches its image or its name. */
   readonly name: RegExp
-  /** Selects its pods in other namespaces, for a survey of one namespace. */
+  /** Selects its pods in other namespaces, so that not all pods of the cluster must be listed. */
   readonly selector?: string
   readonly manages: (workload: Configuration) => boolean
   /** Set if there is no failover without it. */
   readonly promotes?: true
+  /** Set if it elects no leader, so that it must have only one pod. */
+  readonly runsAlone?: true
 }
 
 /** One way in which a system replicates. */

@@ -14,6 +14,8 @@ export interface HelmOptions {
   readonly name?: string
   /** `NAME=VALUE`; these override the files. */
   readonly set?: readonly string[]
+  /** Adds the chart's folder `crds`, as `helm install` does. */
+  readonly withDefinitions?: true
 }
 
 const LIMIT_MS = 2 * 60_000
@@ -29,7 +31,7 @@ export function isChart(path: string): boolean {
  */
 export async function renderChart(
   folder: string,
-  { values = [], namespace = 'default', name, set = [] }: HelmOptions,
+  { values = [], namespace = 'default', name, set = [], withDefinitions }: HelmOptions,
 ): Promise<string> {
   const chart = resolve(folder)
   const files = values.map((file) => `--values=${resolve(file)}`)
@@ -39,6 +41,7 @@ export async function renderChart(
     chart,
     `--namespace=${namespace}`,
     ...files,
+    ...(withDefinitions ? ['--include-crds'] : []),
     ...set.map((one) => `--set=${one}`),
   ]
   try {

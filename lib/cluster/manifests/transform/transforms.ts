@@ -10,6 +10,7 @@ import {
   defaultClassOf,
 } from '../../kube/storage-class.ts'
 import { operatorKindOf } from '../operator-objects.ts'
+import { isKubernetesOwn } from '../without-nulls.ts'
 
 /** The namespace, the suffix and the labels that a run gives to the objects of manifests. */
 export interface Retargeting {
@@ -53,6 +54,7 @@ const REFERENCES: Readonly<Record<string, string>> = {
   storageClassName: 'StorageClass',
   // In objects of operators.
   storageClass: 'StorageClass',
+  class: 'StorageClass',
   [CLASS_ANNOTATION]: 'StorageClass',
   volumeName: 'PersistentVolume',
   priorityClassName: 'PriorityClass',
@@ -206,10 +208,12 @@ function own(
   if (spec && needsTemplate) {
     spec.template = { spec: { containers: [] }, ...spec.template }
   }
-  if (spec?.jobTemplate) addLabels(spec.jobTemplate, labels)
-  const pod = kind === 'Pod' ? result : (spec?.jobTemplate?.spec ?? spec)?.template
+  // In other kinds, a field with the name of a template may have any form.
+  const known = needsTemplate || isKubernetesOwn(object.apiVersion) ? spec : undefined
+  if (known?.jobTemplate) addLabels(known.jobTemplate, labels)
+  const pod = kind === 'Pod' ? result : (known?.jobTemplate?.spec ?? known)?.template
   if (pod) addLabels(pod, { ...labels, ...podLabels })
-  for (const template of spec?.volumeClaimTemplates ?? []) addLabels(template, labels)
+  for (const template of known?.volumeClaimTemplates ?? []) addLabels(template, labels)
   if (spec && podMetadataField !== undefined) {
     const inherited: Labelled = { metadata: Reflect.get(spec, podMetadataField) ?? {} }
     addLabels(inherited, { ...labels, ...podLabels })

@@ -1,0 +1,48 @@
+import type { ManifestObject } from './manifest-object.ts'
+
+/** What `--operator` installs on the lab before the database. */
+export interface GivenOperators {
+  /** Where the database goes. */
+  readonly namespace: string
+  /** In the order of their installation. */
+  readonly installations: readonly Installation[]
+}
+
+/** The objects of one path. */
+export interface Installation {
+  readonly path: string
+  /** For the objects that name none. */
+  readonly namespace: string
+  readonly objects: readonly ManifestObject[]
+}
+
+export function isDefinition({ object }: ManifestObject): boolean {
+  return object.kind === 'CustomResourceDefinition'
+}
+
+export function isWorkload({ object }: ManifestObject): boolean {
+  return (
+    object.apiVersion === 'apps/v1' && ['Deployment', 'StatefulSet'].includes(object.kind ?? '')
+  )
+}
+
+/** Without the definitions, whose schemas look like pods to a search for fields. */
+export function objectsOfOperators(operators: GivenOperators | undefined): ManifestObject[] {
+  return (operators?.installations ?? [])
+    .flatMap(({ objects }) => objects)
+    .filter((one) => !isDefinition(one))
+}
+
+/** One sentence for each path, for `plan`. */
+export function notesOnOperators(operators: GivenOperators | undefined): string[] {
+  return (operators?.installations ?? []).map(({ path, namespace, objects }) => {
+    const workloads = objects
+      .filter(isWorkload)
+      .map(
+        ({ object: { kind, metadata } }) =>
+          `${kind} ${metadata.namespace ?? namespace}/${metadata.name}`,
+      )
+    const among = workloads.length > 0 ? `, with ${workloads.join(', ')}` : ''
+    return `The run installs ${path} on the lab${among}.`
+  })
+}

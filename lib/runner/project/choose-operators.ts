@@ -1,0 +1,129 @@
+import { resolve } from 'node:path'
+import { z } from 'zod'
+import { PreflightError } from '../../base/model/errors.ts'
+import {
+  type GivenOperators,
+  type Installation,
+  isDefinition,
+  isWorkload,
+} from '../../cluster/manifests/given-operators.ts'
+import type { ManifestObject } from '../../cluster/manifests/manifest-object.ts'
+import { isBuiltIn } from '../../cluster/manifests/read/known-fields.ts'
+import { type OperatorSource, readOperator } from '../../cluster/manifests/read-operator.ts'
+import { isForOperator } from '../../discovery/recognition/recognize.ts'
+import type { TargetOptions } from './choose-target.ts'
+import { readInventory } from './manifests.ts'
+import { tellOnce } from './notices.ts'
+
+export interface OperatorFlags {
+  /** The paths of `--operator`. */
+  readonly operator?: readonly string[]
+  /** Set if they have been read already, because a pipe can be read only once. */
+  readonly operators?: GivenOperators | undefined
+}
+
+/**
+ * Reads the operators of the flags, or else of the settings. The settings apply only to an operator's
+ * database on the lab.
+ *
+ * @param manifests the user's, by setup
+ * @throws PreflightError for flags that can't apply, and for operators that don't fit the database
+ */
+export async function chooseOperators(
+  request: OperatorFlags & Pick<TargetOptions, 'target' | 'namespace' | 'settings'>,
+  manifests: Readonly<Record<string, string>>,
+): Promise<GivenOperators | undefined> {
+  if (request.operators) return request.operators
+  const { operator: paths = [], target, settings } = request
+  const configured: readonly OperatorSource[] = settings?.operators ?? []
+  if (paths.length > 0) refuseMisplacedFlag(target, Object.keys(manifests).length > 0)
+  else if (target !== 'lab' || configured.length === 0) return undefined
+  const inventories = await Promise.all(Object.values(manifests).map((path) => readInventory(path)))
+  const databases = inventories.flatMap(
+    ({ operator, objects }) => operator?.one ?? objects.filter(isForOperator),
+  )
+  if (paths.length === 0 && databases.length === 0) return undefined
+  const flagged = paths.map(
+    (path) => configured.find((one) => resolve(one.path) === resolve(path)) ?? { path },
+  )
+  const home = request.namespace ?? databases[0]?.object.metadata.namespace
+  const installations: Installation[] = []
+  for (const source of paths.length > 0 ? flagged : configured)
+    installations.push(await readOperator(source, home ?? 'default', tellOnce))
+  refuseIncomplete(installations, databases)
+  // Many operators watch only their own namespace.
+  const last = installations.findLast(({ objects }) => objects.some(isWorkload))
+  const beside = last?.objects.find(isWorkload)?.object.metadata.namespace ?? last?.namespace
+  const mayShare = databases.length > 0 && beside !== 'kube-system'
+  return { namespace: home ?? (mayShare ? beside : undefined) ?? 'default', installations }
+}
+
+function refuseMisplacedFlag(target: string, hasManifests: boolean): void {
+  if (target !== 'lab') {
+    throw new PreflightError('--operator works only on the lab.', {
+      hint: 'An operator changes a cluster for everybody. Omit --operator to use the one that the cluster has.',
+    })
+  }
+  if (hasManifests) return
+  throw new PreflightError('--operator needs the manifests of a database.', {
+    hint: 'Add -f PATH. A database that already runs has its operator.',
+  })
+}
+
+const definitionSchema = z.object({
+  spec: z.object({
+    group: z.string(),
+    names: z.object({ kind: z.string() }),
+    versions: z.array(z.object({ name: z.string(), served: z.boolean() })),
+  }),
+})
+
+const texts = z.array(z.string()).default([])
+const roleSchema = z.object({ rules: z.array(z.object({ resources: texts, verbs: texts })) })
+
+function refuseIncomplete(
+  installations: readonly Installation[],
+  databases: readonly ManifestObject[],
+): void {
+  const all = installations.flatMap(({ objects }) => objects)
+  const paths = installations.map(({ path }) => path).join(', ')
+  if (databases.length > 0 && !all.some(isWorkload)) {
+    throw new PreflightError(`--operator: there is no Deployment or StatefulSet in ${paths}.`, {
+      hint: 'Repeat --operator with the chart or the manifests of the operator itself.',
+    })
+  }
+  const defined = all
+    .filter(isDefinition)
+    .flatMap(({ object }) => definitionSchema.safeParse(object).data?.spec ?? [])
+  const problems = [...all.filter(({ object }) => !isBuiltIn(object)), ...databases].flatMap(
+    ({ object, origin }) => {
+      const [group, version] = (object.apiVersion ?? '').split('/')
+      const served = defined
+        .filter((one) => one.group === group && one.names.kind === object.kind)
+        .flatMap(({ versions }) => versions.flatMap((one) => (one.served ? one.name : [])))
+      const what = `${origin}: ${object.kind} ${object.metadata.name}`
+      if (served.some((one) => one === version)) return []
+      if (served.length > 0)
+        return `${what} has the version ${version}, but the operator serves only ${served.join(', ')}.`
+      return all.some(mayDefineKinds)
+        ? []
+        : `${what} needs a CustomResourceDefinition of ${group}, which is not in ${paths}.`
+    },
+  )
+  if (problems.length === 0) return
+  throw new PreflightError(problems.join('\n'), {
+    hint: 'Repeat --operator for each part, in the order of installation: cert-manager, the definitions, the operator.',
+  })
+}
+
+/** Some operators register their kinds when they start. */
+function mayDefineKinds({ object }: ManifestObject): boolean {
+  const has = (list: readonly string[], wanted: string): boolean =>
+    list.includes(wanted) || list.includes('*')
+  return (
+    object.kind === 'ClusterRole' &&
+    (roleSchema.safeParse(object).data?.rules ?? []).some(
+      ({ resources, verbs }) => has(resources, 'customresourcedefinitions') && has(verbs, 'create'),
+    )
+  )
+}
