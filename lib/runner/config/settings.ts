@@ -153,6 +153,18 @@ export const settingsSchema = z.strictObject({
     .exactOptional(),
   /** Whether the lab pulls the real images of your manifests, or uses its own builds: docs/lab.md. */
   labImages: z.enum(['auto', 'real', 'own']).exactOptional(),
+  /** What a run installs on the lab for an operator's database, in this order: docs/operators.md. */
+  operators: z
+    .array(
+      z.strictObject({
+        path: z.string().min(1),
+        values: z.array(z.string().min(1)).exactOptional(),
+        namespace: objectName.max(63).exactOptional(),
+        /** Of the Helm release. */
+        name: objectName.exactOptional(),
+      }),
+    )
+    .exactOptional(),
   /** Databases that zonefall doesn't know by itself: docs/add-a-database.md. */
   definitions: definitionsSchema.exactOptional(),
   databases: z

@@ -60,6 +60,9 @@ export default defineConfig({
   // 'real' never falls back, and 'own' prefers those builds.
   // labImages: 'auto',
 
+  // The operators that a run installs on the lab, in this order: manifests or Helm charts.
+  // operators: [{ path: './operator-chart', values: ['./operator.yaml'], namespace: 'operators', name: 'operator' }],
+
   // Databases that zonefall doesn't know by itself, each made with defineDatabase().
   // definitions: [],
 
