@@ -1,6 +1,6 @@
 import { request } from 'node:http'
 import { z } from 'zod'
-import { EC2_TRAITS } from '../daemon/config.ts'
+import { EC2_TRAITS, labShape } from '../daemon/config.ts'
 import { LabError, LabRefusal } from '../std/lab-error.ts'
 import type { LabPaths } from '../std/paths.ts'
 
@@ -10,6 +10,7 @@ const labStatus = z.looseObject({
   hint: z.string().optional(),
   log: z.string().optional(),
   zoneCount: z.int().optional(),
+  shape: labShape.optional(),
   instanceType: z.string().optional(),
   timers: z.enum(['eks', 'short']).optional(),
   vpcCni: z.string().optional(),

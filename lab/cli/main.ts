@@ -2,6 +2,7 @@ import { spawnSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { Argument, Command, CommanderError, Option } from 'commander'
+import type { LabShape } from '../../lib/base/model/lab-shape.ts'
 import { ON_DEMAND } from '../artifacts/image-names.ts'
 import { type BootEvent, EC2_TRAITS, type Ec2Trait, ROLES } from '../daemon/config.ts'
 import { liveDaemon, removeLab } from '../daemon/remains.ts'
@@ -13,7 +14,7 @@ import { type LabPaths, labPaths } from '../std/paths.ts'
 import { useRootDefaults } from '../std/root-defaults.ts'
 import { addCacheCommands } from './cache-commands.ts'
 import { readStatus, setCapacity } from './control.ts'
-import { ec2Traits, images, readPolicy, rolePolicy, wholeNumber } from './parse-options.ts'
+import { ec2Traits, images, readPolicy, rolePolicy, wholeNumber, shape } from './parse-options.ts'
 import { createProgress } from './progress.ts'
 
 const REFUSED_EXIT = 3
@@ -55,7 +56,13 @@ program
   .description('boot the lab, unless it is up already; builds what is missing first')
   .option('--json', 'print steps on stderr and access data on stdout, one line of JSON each')
   .option('--tied', 'take the lab down when standard input ends')
-  .option('--zones <n>', 'number of zones, with a machine in each (default: 3)', wholeNumber)
+  .option('--zones <n>', 'number of zones (default: 3)', wholeNumber)
+  .option('--nodes-per-zone <n>', 'number of machines in each zone (default: 1)', wholeNumber)
+  .addOption(
+    new Option('--shape <json>', 'zones and nodes, as `plan --json` prints them in `lab`')
+      .argParser(shape)
+      .conflicts(['zones', 'nodesPerZone']),
+  )
   .addOption(
     new Option(
       '--instance-type <type>',
@@ -111,6 +118,8 @@ program
       paths(),
       {
         zones: flags.zones,
+        nodesPerZone: flags.nodesPerZone,
+        shape: flags.shape,
         instanceType: flags.instanceType,
         timers: flags.timers,
         vpcCni: flags.vpcCni,
@@ -305,6 +314,8 @@ interface UpFlags {
   json?: true
   tied?: true
   zones?: number
+  nodesPerZone?: number
+  shape?: LabShape
   instanceType?: string
   timers?: 'eks' | 'short'
   vpcCni?: VpcCniMode

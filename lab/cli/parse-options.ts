@@ -1,7 +1,9 @@
 import { readFileSync } from 'node:fs'
 import { InvalidArgumentError } from 'commander'
+import { z } from 'zod'
+import type { LabShape } from '../../lib/base/model/lab-shape.ts'
 import { demandFor, ON_DEMAND } from '../artifacts/image-names.ts'
-import { EC2_TRAITS, type Ec2Trait, ROLES } from '../daemon/config.ts'
+import { EC2_TRAITS, type Ec2Trait, ROLES, labShape } from '../daemon/config.ts'
 import { parsePolicy } from '../iam/policy.ts'
 import { messageOf } from '../std/error-facts.ts'
 import { LabRefusal } from '../std/lab-error.ts'
@@ -54,4 +56,14 @@ export function ec2Traits(text: string): Ec2Trait[] {
     }
     return trait
   })
+}
+
+export function shape(text: string): LabShape {
+  try {
+    return labShape.parse(JSON.parse(text))
+  } catch (error) {
+    throw new InvalidArgumentError(
+      error instanceof z.ZodError ? z.prettifyError(error) : messageOf(error),
+    )
+  }
 }

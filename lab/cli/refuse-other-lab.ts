@@ -5,6 +5,7 @@ import type { LabStatus } from './control.ts'
 /** The lab that `lab up` was asked for. If a field is undefined, any value is accepted. */
 export interface WantedLab {
   readonly zones: number | undefined
+  readonly nodesPerZone?: number | undefined
   readonly instanceType: string | undefined
   readonly timers: string | undefined
   readonly vpcCni?: string | undefined
@@ -33,6 +34,9 @@ export function refuseOtherLab(name: string, wanted: WantedLab, lab: LabStatus):
   const differs = <T>(asked: T | undefined, is: T): boolean => asked !== undefined && asked !== is
   if (differs(wanted.zones, zones)) {
     refuse(`${zones} ${zones === 1 ? 'zone' : 'zones'}`, `pass --zones ${zones}`)
+  }
+  if (differs(wanted.nodesPerZone, lab.shape?.pools[0]?.nodesPerZone ?? 1)) {
+    refuse('another number of nodes in each zone', 'omit --nodes-per-zone')
   }
   if (differs(wanted.instanceType, instanceType)) {
     refuse(`machines of type ${instanceType}`, `pass --instance-type ${instanceType}`)

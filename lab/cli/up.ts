@@ -1,6 +1,7 @@
 import { rename, rm } from 'node:fs/promises'
 import { randomBytes } from 'node:crypto'
 import { z } from 'zod'
+import { type LabShape, nodeCountOf, plainShape } from '../../lib/base/model/lab-shape.ts'
 import { pulledImageName } from '../../lib/base/std/image-name.ts'
 import { LOCK_TIMEOUT_MS } from '../artifacts/cache.ts'
 import { pruneArtifacts } from '../artifacts/ensure-artifacts.ts'
@@ -23,9 +24,10 @@ import { lock } from '../std/lock.ts'
 import type { LabPaths } from '../std/paths.ts'
 import { installOperator } from '../cluster/install-operator.ts'
 import { loadModules } from './kernel-modules.ts'
-import { checkMachine, DEFAULT_ZONES } from './machine-check.ts'
+import { checkMachine } from './machine-check.ts'
 import { readStatus } from './control.ts'
 import { differencesOf } from './differences.ts'
+import { refuseTooManyNodes } from './node-count.ts'
 import { prepareHost } from './prepare-host.ts'
 import { refuseOtherLab } from './refuse-other-lab.ts'
 
@@ -35,6 +37,10 @@ const UNUSED_DAYS = 14
 export interface UpOptions {
   /** Number of zones. Default: that of the lab that is up already, or three. */
   readonly zones: number | undefined
+  /** Default: that of the lab that is up already, or one. */
+  readonly nodesPerZone?: number | undefined
+  /** In place of those two numbers. A lab that is up already keeps its shape. */
+  readonly shape?: LabShape | undefined
   /** Type of the machines. Default: that of the lab that is up already, or t3.medium. */
   readonly instanceType: string | undefined
   /** Default: the timers of the lab that is up already, or those of EKS. */
@@ -87,8 +93,10 @@ export async function up(
   options: UpOptions,
   onEvent: (event: BootEvent) => void,
 ): Promise<LabAccess> {
+  const shape = options.shape ?? plainShape(options.zones, options.nodesPerZone)
   if ((await liveDaemon(paths)) === undefined) {
-    await checkMachine({ paths, zones: options.zones ?? DEFAULT_ZONES })
+    refuseTooManyNodes(nodeCountOf(shape))
+    await checkMachine({ paths, zones: nodeCountOf(shape) })
     loadModules(onEvent)
   }
   await using _turn = await lock(paths.lock, {
@@ -119,7 +127,7 @@ export async function up(
   await removeLab(paths)
   await rm(`${paths.logs}.previous`, { recursive: true, force: true })
   await rename(paths.logs, `${paths.logs}.previous`).catch(() => undefined)
-  const { zones = DEFAULT_ZONES, timers = 'eks', unkind = false, networkPolicy } = options
+  const { timers = 'eks', unkind = false, networkPolicy } = options
   const onDemand = networkPolicy ? [...wanted, 'network-policy' as const] : wanted
   if (unkind) onDemand.push('logind')
   const artifacts = await prepareHost({ onDemand }, onEvent)
@@ -131,7 +139,7 @@ export async function up(
       onEvent,
       config: {
         name: paths.name,
-        zones,
+        shape,
         instanceType: options.instanceType ?? DEFAULT_INSTANCE_TYPE,
         timers,
         vpcCni: options.vpcCni ?? 'prefixes',

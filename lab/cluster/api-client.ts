@@ -43,6 +43,10 @@ export class ApiClient {
     return this.#call('GET', path)
   }
 
+  async delete(path: string): Promise<void> {
+    await this.#call('DELETE', path)
+  }
+
   /** Creates the object or changes it to this state, by a server-side apply. */
   async apply(object: KubeObject): Promise<void> {
     const path = `${collectionPath(object)}/${object.metadata.name}`
@@ -90,6 +94,8 @@ export class ApiClient {
 
 const CLUSTER_SCOPED = new Set([
   'Namespace',
+  'Node',
+  'PersistentVolume',
   'ClusterRole',
   'ClusterRoleBinding',
   'CSIDriver',

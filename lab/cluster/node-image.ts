@@ -2,10 +2,12 @@ import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { cpus, totalmem } from 'node:os'
 import { dirname, join } from 'node:path'
 import { stringify } from 'yaml'
+import type { NodeLabels, NodeSize } from '../../lib/base/model/lab-shape.ts'
 import type { MachineSpec } from '../ec2/backend.ts'
 import { cgroups } from '../machine/cgroups.ts'
 import { type MachineImage, type MachineSite, NO_INTERNET_FILE } from '../machine/machines.ts'
 import { instanceType } from '../ec2/instances/instance-types.ts'
+import { isKubeletLabel } from './node-labels.ts'
 import { nodeShape } from './node-shape.ts'
 import { type Timers, TIMERS } from './timers.ts'
 import { CONTROL_PLANE_IP, DNS_SERVICE_IP, POD_CIDR, REGION, SERVICE_CIDR } from '../network/vpc.ts'
@@ -39,6 +41,9 @@ export interface NodeImageOptions {
   readonly networkPolicy?: string
   /** If given, nodes pull all images, and this program announces a shutdown to their kubelets. */
   readonly unkind?: { readonly logind: string }
+  /** What a node offers to pods, in place of what its instance type does. */
+  readonly size: NodeSize | undefined
+  readonly labelsOf: (spec: MachineSpec) => NodeLabels
   readonly ec2Endpoint: string
   readonly timers: Timers
   /** Port of the image registry on the control plane's address. */
@@ -114,9 +119,16 @@ async function nodeFiles(
   const unkind = options.unkind
     ? `SHUTDOWN_GRACE=${GRACEFUL_SHUTDOWN.shutdownGracePeriod}\n${await script('unkind-node.sh')}`
     : ''
+  const { size } = options
+  const large = size
+    ? `NODE_CPUS=${size.cpus} NODE_MIB=${size.memoryMiB}\n${await script('large-node.sh')}`
+    : ''
+  const mke2fs = await readFile(join(options.rootfs, 'etc/mke2fs.conf'), 'utf8')
   return {
+    // Without this, the journal and the inode tables of a large volume would fill the host's disk.
+    'etc/mke2fs.conf': mke2fs.replace('ext4 = {', '$&\n\t\toptions = assume_storage_prezeroed=1'),
     'opt/zonefall/services.sh': services,
-    'opt/zonefall/image.sh': NEEDS_INTERNET + unkind + imageScript(options, spec),
+    'opt/zonefall/image.sh': NEEDS_INTERNET + unkind + large + imageScript(options, spec),
     [`usr/lib/cni/${IPAM_PLUGIN}`]: await script('../network/reuse-address.sh'),
     'etc/machine-id': `${spec.instanceId.slice(2).padStart(32, '0')}\n`,
     'etc/hosts': `127.0.0.1 localhost\n${spec.privateIp} ${name}\n`,
@@ -139,13 +151,15 @@ async function nodeFiles(
 }
 
 function imageScript(options: NodeImageOptions, spec: MachineSpec): string {
-  const labels = [
-    `topology.kubernetes.io/region=${REGION}`,
-    `topology.kubernetes.io/zone=${spec.zone}`,
-    `node.kubernetes.io/instance-type=${spec.instanceType}`,
-    'eks.amazonaws.com/nodegroup=zonefall',
-    'eks.amazonaws.com/capacityType=ON_DEMAND',
-  ].join(',')
+  const labels = Object.entries({
+    'topology.kubernetes.io/region': REGION,
+    'topology.kubernetes.io/zone': spec.zone,
+    'node.kubernetes.io/instance-type': spec.instanceType,
+    'eks.amazonaws.com/capacityType': 'ON_DEMAND',
+    ...options.labelsOf(spec),
+  })
+    .flatMap(([key, value]) => (isKubeletLabel(key) ? `${key}=${value}` : []))
+    .join(',')
   const environment = Object.entries(awsEnvironment(options.ec2Endpoint))
     .map(([key, value]) => `export ${key}='${value}'`)
     .join('\n')
@@ -228,7 +242,7 @@ export function cgroupSettings(version: 1 | 2, cgroup: string): Record<string, u
 function kubeletConfig(
   spec: MachineSpec,
   site: MachineSite,
-  { timers, unkind }: NodeImageOptions,
+  { timers, unkind, size }: NodeImageOptions,
 ): string {
   const totalMiB = Math.floor(totalmem() / 2 ** 20)
   const shape = nodeShape(instanceType(spec.instanceType))
@@ -249,13 +263,15 @@ function kubeletConfig(
     clusterDNS: [DNS_SERVICE_IP],
     clusterDomain: 'cluster.local',
     resolvConf: '/etc/resolv.conf',
-    maxPods: shape.maxPods,
+    maxPods: size?.pods ?? shape.maxPods,
     providerID: `aws:///${spec.zone}/${spec.instanceId}`,
     // The host is larger than an instance. The difference is reserved for the system.
-    systemReserved: {
-      cpu: `${Math.max(0, cpus().length * 1000 - shape.cpuMillis) + shape.reservedCpuMillis}m`,
-      memory: `${Math.max(0, totalMiB - shape.allocatableMiB)}Mi`,
-    },
+    systemReserved: size
+      ? {}
+      : {
+          cpu: `${Math.max(0, cpus().length * 1000 - shape.cpuMillis) + shape.reservedCpuMillis}m`,
+          memory: `${Math.max(0, totalMiB - shape.allocatableMiB)}Mi`,
+        },
     imageGCHighThresholdPercent: 100,
     evictionHard: {
       'nodefs.available': '0%',

@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { type LabShape, MAX_LAB_ZONES } from '../../lib/base/model/lab-shape.ts'
 import { VPC_CNI_MODES } from '../ec2/network-interfaces/vpc-cni.ts'
 import type { Role } from '../iam/role.ts'
 
@@ -23,10 +24,25 @@ export const ROLES: readonly Role[] = [
   { name: 'zonefall-fis', trusts: ['fis.amazonaws.com'] },
 ]
 
+/** Names and labels reach a node's start script, so they have only the characters of a label. */
+const labelValue = z.string().regex(/^[\w.-]{0,63}$/)
+const labels = z.record(z.string().regex(/^[\w./-]+$/), labelValue)
+const count = z.int().positive()
+
+export const labShape: z.ZodType<LabShape> = z.strictObject({
+  zones: z
+    .array(z.strictObject({ name: labelValue, labels }))
+    .min(1)
+    .max(MAX_LAB_ZONES),
+  pools: z.array(z.strictObject({ labels, zones: z.array(labelValue), nodesPerZone: count })),
+  nodeSize: z.strictObject({ cpus: count, memoryMiB: count, pods: count }).optional(),
+  hasLocalDisks: z.boolean(),
+})
+
 /** The configuration that the launcher passes to the daemon in `ZONEFALL_LAB_CONFIG`. */
 export const daemonConfig = z.strictObject({
   name: z.string(),
-  zones: z.int(),
+  shape: labShape,
   /** The machines' instance type in EC2. */
   instanceType: z.string(),
   timers: z.enum(['eks', 'short']),

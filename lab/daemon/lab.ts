@@ -4,13 +4,17 @@ import { once } from 'node:events'
 import { createWriteStream } from 'node:fs'
 import { chmod, mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { nodeCountOf, type NodeLabels } from '../../lib/base/model/lab-shape.ts'
 import { seedContainerdRoot } from '../artifacts/seed-containerd.ts'
 import { GO_MODULES } from '../artifacts/versions.ts'
 import { applyAddons, addonsReady } from '../cluster/addons.ts'
 import { ControlPlane, LAB_CREDENTIALS, RESTRICTED_CREDENTIALS } from '../cluster/control-plane.ts'
+import { LocalDisks } from '../cluster/local-disks.ts'
 import { nodeImage, NODE_IMAGE } from '../cluster/node-image.ts'
+import { addReservedLabels, isKubeletLabel } from '../cluster/node-labels.ts'
 import { FileBlockStore } from '../ebs/block-store.ts'
 import { type AutoScaling, createAutoScaling } from '../auto-scaling/create-auto-scaling.ts'
+import type { MachineSpec } from '../ec2/backend.ts'
 import { createEc2 } from '../ec2/create-ec2.ts'
 import { LATE_FAULTS_MS } from '../ec2/latency.ts'
 import { createEks } from '../eks/eks-service.ts'
@@ -37,10 +41,11 @@ import { pullOnDemand } from '../registry/pull-on-demand.ts'
 import { createRegistry } from '../registry/registry.ts'
 import { createKms } from '../kms/kms-service.ts'
 import { createScheduler } from '../scheduler/create-scheduler.ts'
+import { keepDoing } from '../std/keep-doing.ts'
 import type { LabError } from '../std/lab-error.ts'
 import type { LabPaths } from '../std/paths.ts'
 import { type DaemonConfig, DESCRIPTORS, ROLES } from './config.ts'
-import { CLUSTER_NAME, nodegroup } from './nodegroup.ts'
+import { CLUSTER_NAME, nodegroup, labelsOfNode } from './nodegroup.ts'
 
 const EC2_PORT = 8000
 const REGISTRY_PORT = 5000
@@ -79,13 +84,17 @@ export class Lab {
   async boot(steps: Steps, onDeath: (error: LabError) => void): Promise<void> {
     const { config, paths } = this
     const { networkPolicy } = config.artifacts
-    const zones = labZones(config.zones)
+    const { shape } = config
+    const zones = labZones(shape.zones)
+    const nodes = nodeCountOf(shape)
+    const labelsOf = (spec: MachineSpec | undefined): NodeLabels =>
+      spec ? labelsOfNode(shape, this.#scaling?.snapshot() ?? [], spec) : {}
     const ec2Endpoint = `http://${CONTROL_PLANE_IP}:${EC2_PORT}`
     await mkdir(paths.logs, { recursive: true })
     const vpc = new Vpc(zones)
     await steps('network', 'the VPC and its zones', () => vpc.create())
 
-    const machines = new LabMachines({
+    const machines: LabMachines = new LabMachines({
       cgroupPrefix: paths.cgroupPrefix,
       folder: paths.machines,
       logs: paths.logs,
@@ -97,6 +106,8 @@ export class Lab {
           bin: config.artifacts.binaries,
           ...(networkPolicy === undefined ? {} : { networkPolicy }),
           ...(config.unkind ? { unkind: { logind: config.artifacts.logind } } : {}),
+          size: shape.nodeSize,
+          labelsOf,
           ec2Endpoint,
           timers: config.timers,
           registryPort: REGISTRY_PORT,
@@ -109,11 +120,13 @@ export class Lab {
           resolver: CONTROL_PLANE_IP,
         }),
       ],
+      beforeRestart: (instanceId) => localDisks.emptyStoreOf(instanceId),
       onDeath: (instanceId) => this.#ec2?.machineStopped(instanceId),
     })
     this.#machines = machines
     const blocks = new FileBlockStore(paths.volumes, (id) => machines.host(id))
     machines.useBlocks(blocks)
+    const localDisks = new LocalDisks(blocks, machines)
     const ec2Log = createWriteStream(join(paths.logs, 'ec2.log'), { flags: 'a' })
     const eventLog = (line: string) => ec2Log.write(`${new Date().toISOString()} ${line}\n`)
     const ec2 = createEc2({
@@ -225,12 +238,19 @@ export class Lab {
     // Both at the same time: a kubelet that starts first tries again until the API server answers.
     await Promise.all([
       steps('control-plane', 'etcd, the API server and its controllers', () => plane.start()),
-      steps('machines', `${zones.length} machines, one in each zone`, () => {
-        const name = scaling.createGroup(nodegroup(zones, config.instanceType))
-        return scaling.inService(name, MACHINE_TIMEOUT_MS)
-      }),
+      steps(
+        'machines',
+        `${nodes} machines${nodes === zones.length ? ', one in each zone' : ''}`,
+        () =>
+          Promise.all(
+            shape.pools.map((pool, index) => {
+              const name = scaling.createGroup(nodegroup(pool, index, zones, config.instanceType))
+              return scaling.inService(name, MACHINE_TIMEOUT_MS)
+            }),
+          ),
+      ),
     ])
-    const wanted = { nodes: zones.length, logs: paths.logs }
+    const wanted = { nodes, logs: paths.logs }
     await steps('nodes', 'the nodes on them Ready', () =>
       applyAddons(plane.api, {
         ...wanted,
@@ -241,6 +261,19 @@ export class Lab {
     await steps('add-ons', 'CoreDNS and the EBS CSI driver answering', () =>
       addonsReady(plane.api, wanted),
     )
+    if (
+      [...shape.zones, ...shape.pools].some(
+        ({ labels }) => !Object.keys(labels).every(isKubeletLabel),
+      )
+    ) {
+      await keepDoing(() =>
+        addReservedLabels(plane.api, (node) => labelsOf(machines.find(node)?.spec)),
+      )
+    }
+    if (shape.hasLocalDisks) {
+      await LocalDisks.addClasses(plane.api)
+      await keepDoing(() => localDisks.reconcile(plane.api))
+    }
     if (config.unkind) {
       // A real cluster has pulled the images of its add-ons long before a run.
       await Promise.all(machines.all.map((one) => one.run(['sync', '-f', '/var/lib/containerd'])))
@@ -261,7 +294,8 @@ export class Lab {
   status(): Record<string, unknown> {
     return {
       name: this.config.name,
-      zoneCount: this.config.zones,
+      zoneCount: this.config.shape.zones.length,
+      shape: this.config.shape,
       instanceType: this.config.instanceType,
       timers: this.config.timers,
       vpcCni: this.config.vpcCni,

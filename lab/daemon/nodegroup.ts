@@ -1,26 +1,47 @@
+import type { LabPool, LabShape, NodeLabels } from '../../lib/base/model/lab-shape.ts'
 import type { GroupOptions } from '../auto-scaling/create-group.ts'
+import type { GroupStatus } from '../auto-scaling/status.ts'
 import { NODE_IMAGE } from '../cluster/node-image.ts'
+import type { MachineSpec } from '../ec2/backend.ts'
 import type { LabZone } from '../network/vpc.ts'
 
 /** The cluster's name in the nodes' tags and in the cloud controller's configuration. */
 export const CLUSTER_NAME = 'zonefall-lab'
-/** The value of the nodes' label `eks.amazonaws.com/nodegroup`. */
-const NODEGROUP = 'zonefall'
+const nameOf = (index: number): string => (index === 0 ? 'zonefall' : `zonefall-${index + 1}`)
 
-/**
- * The Auto Scaling group of the lab's nodes, like the one that EKS creates for a managed node
- * group.
- */
-export function nodegroup(zones: readonly LabZone[], instanceType: string): GroupOptions {
-  const count = zones.length
+/** The labels that a node gets from its zone and its pool. */
+export function labelsOfNode(
+  { zones, pools }: LabShape,
+  groups: readonly GroupStatus[],
+  { instanceId, zone }: MachineSpec,
+): NodeLabels {
+  const found = groups.findIndex(({ members }) =>
+    members.some((one) => one.instanceId === instanceId),
+  )
   return {
-    namePrefix: `eks-${NODEGROUP}-`,
+    'eks.amazonaws.com/nodegroup': nameOf(Math.max(0, found)),
+    ...zones.find(({ name }) => name === zone)?.labels,
+    ...pools[found]?.labels,
+  }
+}
+
+/** The Auto Scaling group of a pool, like the one that EKS creates for a managed node group. */
+export function nodegroup(
+  pool: LabPool,
+  index: number,
+  all: readonly LabZone[],
+  instanceType: string,
+): GroupOptions {
+  const zones = all.filter(({ name }) => pool.zones.includes(name))
+  const count = zones.length * pool.nodesPerZone
+  return {
+    namePrefix: `eks-${nameOf(index)}-`,
     zones: zones.map(({ name, subnetId }) => ({ name, subnetId })),
     launch: { imageId: NODE_IMAGE.id, instanceType },
     tags: {
       Name: 'zonefall-lab-node',
       'eks:cluster-name': CLUSTER_NAME,
-      'eks:nodegroup-name': NODEGROUP,
+      'eks:nodegroup-name': nameOf(index),
       'k8s.io/cluster-autoscaler/enabled': 'true',
       [`k8s.io/cluster-autoscaler/${CLUSTER_NAME}`]: 'owned',
       [`kubernetes.io/cluster/${CLUSTER_NAME}`]: 'owned',

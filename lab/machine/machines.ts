@@ -40,6 +40,8 @@ export interface LabMachinesOptions {
   readonly vpc: Vpc
   readonly zones: readonly LabZone[]
   readonly images: readonly MachineImage[]
+  /** Called before a stopped machine is powered on again. */
+  readonly beforeRestart: (instanceId: string) => Promise<void>
   /** Called when a machine goes off by itself. */
   readonly onDeath: (instanceId: string) => void
 }
@@ -95,6 +97,7 @@ export class LabMachines implements Machines {
 
   async powerOn(instanceId: string, { hasInternet }: { hasInternet: boolean }): Promise<void> {
     const { machine, site, setup } = this.#resident(instanceId)
+    await this.#options.beforeRestart(instanceId)
     const marker = join(site.rootDisk, NO_INTERNET_FILE)
     await (hasInternet ? rm(marker, { force: true }) : writeFile(marker, ''))
     await this.#options.vpc.setLink(machine.spec.privateIp, 'up')

@@ -8,7 +8,7 @@ import { labZones, Vpc } from ${JSON.stringify(import.meta.resolve('./vpc.ts'))}
 const sh = (command) => execSync(command, { encoding: 'utf8' })
 const router = () => JSON.parse(sh('ip -json link show zone-a'))[0].address
 sh('mount -t tmpfs tmpfs /run')
-const [zone] = labZones(1)
+const [zone] = labZones([{ name: 'us-east-1a' }])
 const vpc = new Vpc([zone])
 await vpc.create()
 const seen = []

@@ -1,4 +1,5 @@
 import { writeFile } from 'node:fs/promises'
+import { LAB_REGION } from '../../lib/base/model/lab-shape.ts'
 import type { Network, SubnetAcl } from '../ec2/backend.ts'
 import { run } from '../std/run.ts'
 import { aclRuleset, type PodRoute } from './acl-ruleset.ts'
@@ -15,7 +16,7 @@ export interface LabZone {
   readonly gateway: string
 }
 
-export const REGION = 'us-east-1'
+export const REGION = LAB_REGION
 export const VPC_ID = 'vpc-00000000000000001'
 export const VPC_CIDR = '10.0.0.0/16'
 export const ACCOUNT_ID = '000000000000'
@@ -28,15 +29,11 @@ export const CONTROL_PLANE_SUBNET = { subnetId: 'subnet-00000000000000000', cidr
 export const POD_CIDR = '10.1.0.0/16'
 export const SERVICE_CIDR = '10.100.0.0/16'
 export const DNS_SERVICE_IP = '10.100.0.10'
-const MAX_ZONES = 6
 
-/** The first `count` zones of the region. */
-export function labZones(count: number): LabZone[] {
-  if (!Number.isInteger(count) || count < 1 || count > MAX_ZONES) {
-    throw new RangeError(`a lab has 1 to ${MAX_ZONES} zones, not ${count}`)
-  }
-  return Array.from({ length: count }, (_, index) => ({
-    name: `${REGION}${'abcdef'[index]}`,
+/** The zones with these names. The lab's AWS keeps its region, whatever the names are. */
+export function labZones(named: readonly { readonly name: string }[]): LabZone[] {
+  return named.map(({ name }, index) => ({
+    name,
     id: `use1-az${index + 1}`,
     subnetId: `subnet-0000000000000000${index + 1}`,
     cidr: `10.0.${index + 1}.0/24`,
@@ -44,7 +41,7 @@ export function labZones(count: number): LabZone[] {
   }))
 }
 
-const bridgeOf = (zone: LabZone) => `zone-${zone.name.at(-1)}`
+const bridgeOf = (zone: LabZone) => `zone-${zone.id.at(-1)}`
 
 /**
  * The lab's network, inside the daemon's own network namespace. It has a bridge for each zone, and

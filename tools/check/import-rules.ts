@@ -27,7 +27,7 @@ export const LAYERS: readonly (readonly string[])[] = [
   ['runner/undo'],
   ['runner/run'],
   ['runner/project'],
-  ['discovery/existing', 'traffic/driver-test'],
+  ['discovery/existing', 'discovery/lab-shape', 'traffic/driver-test'],
   [
     'runner/config',
     'cluster/targets',
@@ -57,8 +57,8 @@ type Ban = ({ readonly regex: string } | { readonly group: string[] }) & {
   readonly message: string
 }
 
-/** The only file of `lib/` that the lab may import. */
-const SHARED = 'lib/base/std/image-name.ts'
+/** The only files of `lib/` that the lab may import. */
+const SHARED = 'lib/base/{std/image-name,model/lab-shape}.ts'
 
 const NOT_SHIPPED = outside(['test', 'tools', 'bench'], 'Shipped code imports no test and no tool.')
 const TEST_HELPERS: Ban = { regex: '/testing/', message: 'Only tests import their helpers.' }

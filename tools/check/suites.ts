@@ -38,6 +38,7 @@ export const SUITES: Readonly<Record<string, readonly string[]>> = {
   'lib/runner/preflight/': [COMMANDS, EXISTING],
   'lib/cluster/probes/': [TRIAL, PREFLIGHT, 'lib/runner/scenario/', RUNS],
   'lib/runner/project/': [PINS, COMMANDS, PACKAGE],
+  'lib/discovery/lab-shape/': [TRIAL, COMMANDS],
   'lib/discovery/recognition/': [SURVEY, TRIAL, 'lib/discovery/existing/'],
   'lib/report/': [PINS, RUNS],
   'lib/runner/results/': [TRIAL, PINS, RUNS],

@@ -1,0 +1,60 @@
+export type NodeLabels = Readonly<Record<string, string>>
+
+/** The zones and nodes of a lab. The lab imports this file too. */
+export interface LabShape {
+  /** All nodes of a zone have its labels. */
+  readonly zones: readonly { readonly name: string; readonly labels: NodeLabels }[]
+  readonly pools: readonly LabPool[]
+  /** What each node offers to pods. By default, that is what its instance type offers. */
+  readonly nodeSize?: NodeSize | undefined
+  /** Whether the lab makes the volumes of `LOCAL_DISKS`. */
+  readonly hasLocalDisks: boolean
+}
+
+/** A node group. */
+export interface LabPool {
+  readonly labels: NodeLabels
+  readonly zones: readonly string[]
+  readonly nodesPerZone: number
+}
+
+export interface NodeSize {
+  readonly cpus: number
+  readonly memoryMiB: number
+  readonly pods: number
+}
+
+/** The classes of volumes that are tied to their node. An instance that stops loses its store. */
+export const LOCAL_DISKS = {
+  instanceStore: { name: 'instance-store', provisioner: 'zonefall.dev/instance-store' },
+  nodeDisk: { name: 'node-disk', provisioner: 'zonefall.dev/node-disk' },
+} as const
+
+export const LAB_REGION = 'us-east-1'
+export const MAX_LAB_ZONES = 6
+
+/** The lab that zonefall's own scenarios get. */
+export function plainShape(zoneCount = 3, nodesPerZone = 1): LabShape {
+  const zones = Array.from({ length: zoneCount }, (_, index) => `${LAB_REGION}${'abcdef'[index]}`)
+  return {
+    zones: zones.map((name) => ({ name, labels: {} })),
+    pools: [{ labels: {}, zones, nodesPerZone }],
+    hasLocalDisks: false,
+  }
+}
+
+export function nodeCountOf({ pools }: LabShape): number {
+  return pools.reduce((sum, { zones, nodesPerZone }) => sum + zones.length * nodesPerZone, 0)
+}
+
+/** docs/lab.md says how these were measured. */
+const CONTROL_PLANE_MIB = 1024
+const NODE_MIB = 256
+/** The least that a server with a small heap needs. */
+const SERVER_MIB = 512
+
+/** The most nodes that a machine can run with a server on each. Three are always tried. */
+export function mostNodesIn(memoryBytes: number): number {
+  const leftMiB = memoryBytes / 2 ** 20 - CONTROL_PLANE_MIB
+  return Math.max(3, Math.floor(leftMiB / (NODE_MIB + SERVER_MIB)))
+}
