@@ -120,6 +120,7 @@ async function resumedRun(known: readonly ScenarioInfo[], request: RunRequest): 
   const again = {
     ...same,
     ...(kept.sickZone && { sickZone: true as const }),
+    ...(kept.secondFailure && { secondFailure: true as const }),
     ...(kept.zone === undefined ? {} : { zone: kept.zone }),
   }
   const repeated = chooses
@@ -140,6 +141,7 @@ async function resumedRun(known: readonly ScenarioInfo[], request: RunRequest): 
     'another --hold': [kept.holdMs, options.holdMs],
     'no --quick': [kept.quick, options.quick],
     'no --sick-zone': [kept.sickZone, options.sickZone],
+    'no --second-failure': [kept.secondFailure, options.secondFailure],
     'other accepted risks': [kept.accept, options.accept],
     'no --keep-going': [kept.keepGoing, options.keepGoing],
     'other goals': [kept.goals, options.goals],
@@ -199,6 +201,7 @@ async function optionsOf(
     ...(request.fresh ? { fresh: true } : {}),
     ...(request.keepGoing ? { keepGoing: true } : {}),
     ...(request.sickZone ? { sickZone: true } : {}),
+    ...(request.secondFailure ? { secondFailure: true } : {}),
     ...(request.quick ? { quick: true } : {}),
     ...(settings.accept?.length ? { accept: settings.accept } : {}),
     ...(zone === undefined ? {} : { zone }),
