@@ -56,6 +56,8 @@ export const runOptionsSchema = z.object({
   sickZone: z.literal(true).exactOptional(),
   /** The zone test also has the trials with a second failure. */
   secondFailure: z.literal(true).exactOptional(),
+  /** The workloads that `--operator` has installed, each with its size and images. */
+  operators: z.array(z.string()).exactOptional(),
   /** The ids of the risks that need no trial. */
   accept: z.array(z.string()).exactOptional(),
   /** Tags whose skipped scenarios count as unknown. */
