@@ -1,4 +1,5 @@
 import { Command } from 'commander'
+import { shapeText } from '../discovery/lab-shape/describe.ts'
 import { refuseAboveBudget, usd } from '../runner/plan/cost/budget.ts'
 import type { CostItem } from '../runner/plan/cost/estimate.ts'
 import { loadPrices } from '../runner/plan/cost/prices.ts'
@@ -180,12 +181,12 @@ function imagesText({ images }: Plan): string[] {
   return lines.length === 0 ? [] : ['Images:', ...lines, '']
 }
 
-function whereText({ target, context, namespace, tier, zones }: Plan): string[] {
+function whereText({ target, context, namespace, tier, zones, lab }: Plan): string[] {
   const what = `namespace ${namespace}; tier ${tier}.`
   if (zones === null) {
     return [
-      `Target: the lab, which is booted for the run: three zones with a node each; ${what}`,
-      'To see the names of nodes and the zones of volumes, boot it first: npx zonefall lab up',
+      `Target: the lab, which is booted for the run; ${what}`,
+      ...(lab ? shapeText(lab) : []).map((line) => `  ${line}`),
     ]
   }
   const where = target === 'lab' ? 'the lab that is up' : `context ${context}`

@@ -1,3 +1,5 @@
+import type { KubernetesObject, V1StorageClass } from '@kubernetes/client-node'
+
 /**
  * The old annotation for `spec.storageClassName`. It is still valid, and wins if a claim has both.
  */
@@ -61,4 +63,19 @@ export function findStorageClass<T extends Annotated>(
   return name === undefined
     ? defaultClassOf(classes)
     : classes.find(({ metadata }) => metadata?.name === name)
+}
+
+export function isClass<T extends KubernetesObject>(object: T): object is T & V1StorageClass {
+  return object.kind === 'StorageClass' && 'provisioner' in object
+}
+
+/** The zones in which a class makes volumes; empty if it names none. */
+export function allowedZonesOf({ allowedTopologies = [], parameters }: V1StorageClass): string[] {
+  const zones = [
+    ...allowedTopologies
+      .flatMap(({ matchLabelExpressions = [] }) => matchLabelExpressions)
+      .flatMap(({ key, values }) => (key.endsWith('zone') ? values : [])),
+    ...((parameters?.['zones'] ?? parameters?.['zone'])?.split(/, */) ?? []),
+  ]
+  return [...new Set(zones)]
 }

@@ -72,7 +72,7 @@ export function whyNever(pod: V1Pod, nodes: readonly V1Node[]): string | undefin
 }
 
 /** The reason why no node has room at the moment. */
-function whyNotNow(
+export function whyNotNow(
   pod: V1Pod,
   nodes: readonly V1Node[],
   pods: readonly V1Pod[],

@@ -2,6 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import { createInterface } from 'node:readline'
 import { z } from 'zod'
 import { LabError, PreflightError } from '../../base/model/errors.ts'
+import type { LabShape } from '../../base/model/lab-shape.ts'
 import { ownModule } from '../../base/std/installation.ts'
 import { within } from '../../base/std/poll.ts'
 import { describeEks } from './eks.ts'
@@ -14,6 +15,8 @@ export interface LabTargetOptions {
   /** Leave the lab up at the end; it is then not tied to this process. */
   readonly keep: boolean
   readonly zones?: number
+  /** In place of `zones`. A lab that is up keeps its own shape. */
+  readonly shape?: LabShape
   /** `eks`: Kubernetes' own timers; `short`: node loss is noticed in seconds. */
   readonly timers?: 'eks' | 'short'
   /** Whether the lab also imitates what is slow on EKS, such as late faults and image pulls. */
@@ -99,6 +102,7 @@ async function startLab(
     '--json',
     ...(options.keep ? [] : ['--tied']),
     ...(options.zones === undefined ? [] : ['--zones', String(options.zones)]),
+    ...(options.shape ? ['--shape', JSON.stringify(options.shape)] : []),
     ...(options.timers === undefined ? [] : ['--timers', options.timers]),
     ...(options.unkind ? ['--unkind'] : []),
     ...(options.iamPolicy === undefined ? [] : ['--iam-policy', options.iamPolicy]),

@@ -1,7 +1,10 @@
+import type { LabShape } from '../../base/model/lab-shape.ts'
 import { accessOf } from '../config/settings.ts'
+import { labFor } from '../project/lab-for.ts'
+import { setupsOf } from '../project/setup-manifests.ts'
 import { type Cost, estimateCost } from './cost/estimate.ts'
 import type { Prices } from './cost/prices.ts'
-import { BOOTED_LAB, unmetNeeds } from '../project/unmet-needs.ts'
+import { bootedLab, unmetNeeds } from '../project/unmet-needs.ts'
 import { ALLOW_POLICY } from '../../base/model/run-label.ts'
 import { howManyAtOnce } from './how-many-at-once.ts'
 import { RunLease } from '../run/run-lease.ts'
@@ -75,8 +78,10 @@ export interface Plan {
   readonly notes: readonly string[]
   /** For how long a fault may take nodes away. Absent without a limit; a note gives the reason. */
   readonly outageLimitMs?: number
-  /** Null for a lab that is not up: it has three zones with a node each. */
+  /** Null for a lab that is not up. */
   readonly zones: readonly Zone[] | null
+  /** The lab that the run would boot. */
+  readonly lab?: LabShape
   readonly scenarios: readonly (ScenarioInfo & { readonly skippedBecause: string | null })[]
   /** The databases that already run. */
   readonly existing: readonly PlannedExisting[]
@@ -135,8 +140,19 @@ export async function makePlan(
     ...(options.timeLimit === undefined ? {} : { timeLimitMs: options.timeLimit }),
   })
   try {
-    const fitting = fitToZones(selected, preview?.description.zones, options.zone)
-    return await planOn(target, preview, fitting, { ...options, tier, manifests, discoveries })
+    const lab = preview ? undefined : (await labFor(setupsOf(selected), manifests)).shape
+    const fitting = fitToZones(
+      selected,
+      (preview?.description ?? bootedLab(lab)).zones,
+      options.zone,
+    )
+    return await planOn(target, preview, fitting, {
+      ...options,
+      tier,
+      manifests,
+      discoveries,
+      ...(lab && { shape: lab }),
+    })
   } catch (error) {
     if (error instanceof PreflightError || !preview?.refusals.length) throw error
     // Missing rights or credentials break the plan too, and the refusal says how to get them.
@@ -162,7 +178,7 @@ async function planOn(
   const capabilities = found?.capabilities ?? CAPABILITIES
   const hasEc2 = capabilities.includes('ec2')
   const scenarios = selected.map((info) => {
-    const unmet = unmetNeeds(info, found ?? BOOTED_LAB)
+    const unmet = unmetNeeds(info, found ?? bootedLab(options.shape))
     return { ...info, skippedBecause: unmet.length > 0 ? `needs ${unmet.join(' and ')}` : null }
   })
   const running = scenarios.filter(({ skippedBecause }) => skippedBecause === null)
@@ -222,6 +238,7 @@ async function planOn(
     ],
     ...(preview?.outageLimit && { outageLimitMs: preview.outageLimit.ms }),
     zones: found?.zones ?? null,
+    ...(options.shape && { lab: options.shape }),
     scenarios,
     existing,
     creates: planned.flatMap((place) => [

@@ -1,5 +1,6 @@
 import type { ScenarioInfo } from '../../base/model/scenario.ts'
 import { chooseTarget } from '../project/choose-target.ts'
+import { labFor } from '../project/lab-for.ts'
 import { setupManifests, setupsOf } from '../project/setup-manifests.ts'
 import { neededOnLab } from '../../discovery/recognition/recognize.ts'
 import { operatorsNamespace } from './check-options.ts'
@@ -35,6 +36,7 @@ export async function planRun(
     ...request,
     ...reach,
     ...(await operatorsNamespace(selected, manifests, request.namespace)),
+    ...(request.target === 'lab' && { shape: (await labFor(setupsOf(selected), manifests)).shape }),
     ...(timers && { timers }),
     ...(unkind && { unkind }),
     images: neededOnLab(deployed.flat()),

@@ -1,4 +1,4 @@
-import { BOOTED_LAB, unmetNeeds } from '../project/unmet-needs.ts'
+import { bootedLab, unmetNeeds } from '../project/unmet-needs.ts'
 import { PreflightError } from '../../base/model/errors.ts'
 import type { ScenarioInfo } from '../../base/model/scenario.ts'
 import { CAPABILITIES, type Capability, type TargetDescription } from '../../base/model/target.ts'
@@ -47,7 +47,7 @@ export async function judgeScenarios(
     target?.kind === 'eks'
       ? (await previewRun(target, scenarios, { manifests: {} }))?.description
       : target && (await lookAtTarget(target))
-  const known = found ?? (kind === 'lab' ? BOOTED_LAB : undefined)
+  const known = found ?? (kind === 'lab' ? bootedLab() : undefined)
   return scenarios.map((info) => ({
     ...info,
     lacks: known

@@ -6,6 +6,7 @@ import type { AccessBySystem } from '../../base/model/database-access.ts'
 import { PreflightError } from '../../base/model/errors.ts'
 import { findRunningLab } from '../../cluster/targets/running-lab.ts'
 import type { Target } from '../../cluster/targets/target.ts'
+import { refuseUnfitLab } from './judges/lab-shape.ts'
 import { type NeededObject, neededObjects } from './secrets/needed-secrets.ts'
 import { withTestSecrets } from './secrets/test-secrets.ts'
 import { chosenOperator } from '../project/chosen-operators.ts'
@@ -43,6 +44,7 @@ export async function checkBeforeStart(
     // A lab that is up may have the operator. Its API server then checks the manifests.
     if (!operator) await refuseUnknownFields(chosen)
     else if (!(await findRunningLab())) throw missingOperator(operator, 'lab')
+    await refuseUnfitLab(chosen)
   }
   for (const setup of setupsOf(chosen.scenarios)) {
     const given = access[setup]

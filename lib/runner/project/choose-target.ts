@@ -1,3 +1,4 @@
+import type { LabShape } from '../../base/model/lab-shape.ts'
 import { loadSettings } from '../config/load-settings.ts'
 import { rulesOf, type Settings } from '../config/settings.ts'
 import { AUTO_NAMESPACE } from '../../base/model/target.ts'
@@ -21,6 +22,7 @@ export interface TargetOptions {
   readonly keep?: boolean
   readonly timers?: (typeof TIMERS)[number]
   readonly unkind?: boolean
+  readonly shape?: LabShape
   /** All images that will be deployed, because the lab builds or pulls some only on request. */
   readonly images?: readonly string[]
   /** Narrow what the consent allows. */
@@ -42,6 +44,7 @@ export async function chooseTarget(options: TargetOptions): Promise<Target> {
     return labTarget({
       namespace: namespace ?? 'default',
       keep,
+      ...(options.shape && { shape: options.shape }),
       ...(timers === undefined ? {} : { timers }),
       ...(options.unkind ? { unkind: true } : {}),
       ...(options.images ? { images: options.images } : {}),

@@ -9,6 +9,7 @@ import { PACKAGE_ROOT } from '../../base/std/installation.ts'
 
 interface Loaded extends Adapted {
   readonly notices: readonly string[]
+  readonly nodePools: readonly ManifestObject[]
   inventory?: Inventory
 }
 
@@ -44,6 +45,11 @@ export async function readInventory(path: string): Promise<Inventory> {
   return (loaded.inventory ??= inventoryOf(loaded.objects))
 }
 
+/** The manifests' node pools. A test leaves them out, but the lab follows their zones. */
+export async function readNodePools(path: string): Promise<readonly ManifestObject[]> {
+  return (await cached(path)).nodePools
+}
+
 /** What `readManifests` changes in the manifests of each setup. */
 export async function manifestChanges(
   paths: Readonly<Record<string, string>>,
@@ -65,7 +71,11 @@ async function load(path: string): Promise<Loaded> {
   notices.push(...imageWarnings(objects).map((warning) => `${nameOf(path)}: ${warning}`))
   const adapted = adaptForTest(objects)
   refuseInvalidNames(adapted.objects)
-  return { ...adapted, notices }
+  return {
+    ...adapted,
+    notices,
+    nodePools: objects.filter(({ object }) => object.kind === 'NodePool'),
+  }
 }
 
 /** The key of manifests that were given without a name; see `nameManifests`. */

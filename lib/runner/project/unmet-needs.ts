@@ -1,13 +1,22 @@
+import { type LabShape, plainShape } from '../../base/model/lab-shape.ts'
 import type { ScenarioInfo } from '../../base/model/scenario.ts'
 import { CAPABILITIES, type TargetDescription } from '../../base/model/target.ts'
-import { LAB_ZONES } from './zone-turns.ts'
+import type { CountedZone } from './zone-turns.ts'
 
 /** What a lab offers that is booted for the run. */
-export const BOOTED_LAB = {
-  kind: 'lab',
-  capabilities: CAPABILITIES,
-  zones: LAB_ZONES.map((zone) => ({ nodes: [{ zone }] })),
-} as const
+export function bootedLab(
+  { zones, pools }: LabShape = plainShape(),
+): Pick<TargetDescription, 'kind' | 'capabilities'> & { readonly zones: readonly CountedZone[] } {
+  const nodesIn = (zone: string): unknown[] =>
+    pools.flatMap((pool) =>
+      Array.from({ length: pool.zones.includes(zone) ? pool.nodesPerZone : 0 }),
+    )
+  return {
+    kind: 'lab',
+    capabilities: CAPABILITIES,
+    zones: zones.map(({ name }) => ({ name, nodes: nodesIn(name) })),
+  }
+}
 
 /** The scenario's needs that the target doesn't meet, each as the end of "needs …". */
 export function unmetNeeds(

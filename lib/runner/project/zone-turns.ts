@@ -1,8 +1,12 @@
 import { PreflightError } from '../../base/model/errors.ts'
 import type { ScenarioInfo } from '../../base/model/scenario.ts'
-import type { Zone } from '../../base/model/target.ts'
 
-/** The zones of a lab that is booted for the run. */
+export interface CountedZone {
+  readonly name: string
+  readonly nodes: readonly unknown[]
+}
+
+/** The zones of the plain lab. */
 export const LAB_ZONES = ['us-east-1a', 'us-east-1b', 'us-east-1c']
 
 /** 2 for `outage-2` of `eachZone()`; 0 for every scenario that is not one of these outages. */
@@ -20,7 +24,7 @@ export function turnOf({ id, options }: Pick<ScenarioInfo, 'id' | 'options'>): n
  */
 export function fitToZones(
   selected: readonly ScenarioInfo[],
-  zones: readonly Zone[] | undefined,
+  zones: readonly CountedZone[] | undefined,
   only?: string,
 ): ScenarioInfo[] {
   const names = zones?.filter(({ nodes }) => nodes.length > 0).map(({ name }) => name) ?? LAB_ZONES

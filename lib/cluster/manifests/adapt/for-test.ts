@@ -12,6 +12,7 @@ const BACKUPS = 'a test must not touch your backups'
 
 /** What a test does without. The patterns match `KIND.GROUP NAME`. */
 const LEFT_OUT: readonly (readonly [why: string, RegExp])[] = [
+  ['a test adds no node pools', /^\w+\.karpenter\.(sh|k8s\.aws) /],
   [
     'a test needs no monitoring',
     /^\w+\.((az)?monitoring\.coreos\.com|monitoring\.googleapis\.com|operator\.victoriametrics\.com|grafana\.integreatly\.org) /,

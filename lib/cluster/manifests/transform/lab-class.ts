@@ -1,11 +1,19 @@
 import { isDeepStrictEqual } from 'node:util'
-import type { V1StorageClass } from '@kubernetes/client-node'
+import type { V1PersistentVolume, V1StorageClass } from '@kubernetes/client-node'
+import { LOCAL_DISKS } from '../../../base/model/lab-shape.ts'
 import type { Adapted } from '../adapt/for-test.ts'
 import type { Cluster } from '../../kube/client/cluster.ts'
 import type { ManifestObject } from '../manifest-object.ts'
+import { withLabArchitecture } from './lab-architecture.ts'
+import { disksInWords, isLocalOnLab, localDisksNamed, withLocalClasses } from './local-classes.ts'
 import { mapStrings, type Place } from './map-strings.ts'
 import { nameClass } from './name-class.ts'
-import { CLASS_ANNOTATION, defaultClassOf } from '../../kube/storage-class.ts'
+import {
+  CLASS_ANNOTATION,
+  defaultClassOf,
+  allowedZonesOf,
+  isClass,
+} from '../../kube/storage-class.ts'
 import { zoneOfNode } from '../../kube/volume-affinity.ts'
 import type { TargetDescription } from '../../../base/model/target.ts'
 
@@ -15,20 +23,24 @@ const CLASS_FIELDS = new Set(['storageClassName', 'storageClass', CLASS_ANNOTATI
 
 interface LabStorage {
   readonly classes: readonly V1StorageClass[]
-  readonly zones: readonly string[]
+  /** Absent for a lab that is not up, which will have the zones that the manifests name. */
+  readonly zones?: readonly string[]
 }
 
 const NEW_LAB: LabStorage = {
   classes: [
     { metadata: { name: 'gp2' }, provisioner: 'kubernetes.io/aws-ebs' },
     { metadata: { name: LAB_CLASS }, provisioner: LAB_DRIVER },
+    ...Object.values(LOCAL_DISKS).map(({ name, provisioner }) => ({
+      metadata: { name },
+      provisioner,
+    })),
   ],
-  zones: ['us-east-1a', 'us-east-1b', 'us-east-1c'],
 }
 
 /**
  * Like EKS, the lab has only EBS, and no default StorageClass. But manifests are often written for
- * another cluster. So on the lab, all their claims get EBS volumes.
+ * another cluster. So on the lab, their claims get EBS volumes, unless they ask for local disks.
  *
  * @param cluster undefined for a lab that is not up
  */
@@ -39,22 +51,59 @@ export async function withLabClass(
 ): Promise<Adapted> {
   if (kind !== 'lab') return { objects: given, changes: [] }
   const lab = cluster ? await storageOf(cluster) : NEW_LAB
-  const copies = structuredClone(given)
+  const handMade = (await cluster?.core.listPersistentVolume())?.items ?? []
+  const forX86 = withLabArchitecture(given)
+  const { objects, changes } = withClassesOf(lab, forX86.objects, handMade)
+  return { objects, changes: [...forX86.changes, ...changes] }
+}
+
+/** Whether a claim of these manifests gets a local disk on a lab that has them. */
+export function needsLocalDisks(given: readonly ManifestObject[]): boolean {
+  const { objects } = withClassesOf(NEW_LAB, given, [])
+  const classes = [...objects.map(({ object }) => object).filter(isClass), ...NEW_LAB.classes]
+  const used = new Set([defaultClassOf(classes)?.metadata?.name, ...classesIn(objects)])
+  return classes.some((one) => used.has(one.metadata?.name) && isLocalOnLab(one))
+}
+
+function classesIn(value: unknown): string[] {
+  const names: string[] = []
+  JSON.stringify(value, (key, item: unknown) => {
+    if (CLASS_FIELDS.has(key) && typeof item === 'string') names.push(item)
+    return item
+  })
+  return names
+}
+
+function withClassesOf(
+  lab: LabStorage,
+  given: readonly ManifestObject[],
+  handMade: readonly V1PersistentVolume[],
+): Adapted {
+  const hasDisks = lab.classes.some(isLocalOnLab)
+  const local = hasDisks ? withLocalClasses(given) : { objects: given, changes: [] }
+  const copies = structuredClone(local.objects)
   const brought = copies.flatMap(({ object }) => (isClass(object) ? [object] : []))
-  const changes = brought.flatMap((one) => useLabDriver(one, lab))
+  const changes = [...local.changes, ...brought.flatMap((one) => useLabDriver(one, lab))]
   const classes = [...brought, ...lab.classes]
   // Volumes that are made by hand may have a class that is only a name.
   const volumes = [
     ...copies.flatMap(({ object }) => (object.kind === 'PersistentVolume' ? [object] : [])),
-    ...((await cluster?.core.listPersistentVolume())?.items ?? []),
+    ...handMade,
   ]
-  const known = new Set(['', ...classes.map(({ metadata }) => metadata?.name)])
-  JSON.stringify(volumes, (key, value: unknown) => {
-    if (CLASS_FIELDS.has(key)) known.add(String(value))
-    return value
-  })
+  const known = new Set([
+    '',
+    ...classes.map(({ metadata }) => metadata?.name),
+    ...classesIn(volumes),
+  ])
   const onLab = (text: string, { key }: Place): string => {
     if (!CLASS_FIELDS.has(key) || known.has(text)) return text
+    const disks = hasDisks ? localDisksNamed(text) : undefined
+    if (disks) {
+      changes.push(
+        `The lab has no StorageClass ${text}. Going by its name, it gives ${disksInWords(disks)}. If yours doesn't, add it to the manifests.`,
+      )
+      return disks.name
+    }
     changes.push(
       `The lab has no StorageClass ${text}, so its claims get ${LAB_CLASS}, which makes each volume in the zone of its pod. If yours doesn't, add it to the manifests.`,
     )
@@ -79,28 +128,22 @@ async function storageOf({ storage, core }: Cluster): Promise<LabStorage> {
   return { classes: classes.items, zones: [...zones].toSorted() }
 }
 
-function isClass(object: ManifestObject['object']): object is typeof object & V1StorageClass {
-  return object.kind === 'StorageClass' && 'provisioner' in object
-}
-
-/** Keeps the binding mode and the number of allowed zones, because they decide where the data is. */
+/** Keeps the binding mode and the allowed zones, because they decide where the data is. */
 function useLabDriver(one: V1StorageClass, { classes, zones }: LabStorage): string[] {
-  const { provisioner, allowedTopologies = [], metadata } = one
+  const { provisioner, metadata } = one
   const isThere = [...NEW_LAB.classes, ...classes].some((own) => own.provisioner === provisioner)
   if (isThere || provisioner === 'kubernetes.io/no-provisioner') return []
-  const allowed = new Set([
-    ...allowedTopologies
-      .flatMap(({ matchLabelExpressions = [] }) => matchLabelExpressions)
-      .flatMap(({ key, values }) => (key.endsWith('zone') ? values : [])),
-    ...((one.parameters?.['zones'] ?? one.parameters?.['zone'])?.split(',') ?? []),
-  ])
-  const values = zones.slice(0, allowed.size)
+  const allowed = allowedZonesOf(one)
+  const values =
+    !zones || allowed.every((zone) => zones.includes(zone))
+      ? allowed
+      : zones.slice(0, allowed.length)
   const term = { matchLabelExpressions: [{ key: 'topology.kubernetes.io/zone', values }] }
   one.provisioner = LAB_DRIVER
   one.parameters = { type: LAB_CLASS }
   one.allowedTopologies = values.length === 0 ? [] : [term]
   delete one.mountOptions
-  const where = values.length === 0 ? '' : ` Its allowed zones become ${values.join(', ')}.`
+  const where = values === allowed ? '' : ` Its allowed zones become ${values.join(', ')}.`
   return [
     `On the lab, StorageClass ${metadata?.name} gets the driver ${LAB_DRIVER} in place of ${provisioner}, so each volume is in one zone.${where}`,
   ]

@@ -45,7 +45,7 @@ export async function judgeRoom(
     if (!worst) continue
     if (worst.isForGood && (scope?.autoscalers !== undefined || !(await mayGetNodes(cluster)))) {
       throw new PreflightError(`${setup}: ${worst.text}`, {
-        hint: 'Lower the requests of the pods in the manifests (--manifests), or add a node that is large enough. On the lab: npx zonefall lab up --instance-type m5.xlarge',
+        hint: 'Add such a node, or change the pods in the manifests. A lab that the run boots gets the nodes that they need.',
       })
     }
     const others = missing.length > 1 ? ` This affects ${missing.length} pods in total.` : ''

@@ -31,11 +31,11 @@ afterAll(async () => {
 })
 
 /** Makes a pod that fits on no node, and waits until the scheduler has said so. */
-async function unplaced(name: string, memory: string): Promise<V1Pod> {
+async function unplaced(name: string, memory: string, more = {}): Promise<V1Pod> {
   const containers = [{ name: 'db', image: 'db', resources: { requests: { memory } } }]
   await api.cluster.core.createNamespacedPod({
     namespace,
-    body: { metadata: { name }, spec: { containers } },
+    body: { metadata: { name }, spec: { containers, ...more } },
   })
   return poll({ what: `word of pod ${name}`, budget: 'schedulerExplains' }, async () => {
     const pod = await api.cluster.core.readNamespacedPod({ namespace, name })
@@ -64,4 +64,29 @@ test('a pod that waits for room is told, one that is too large for every node is
     'db-1 asks for 5 GiB of memory, and the roomiest node that may take it has 4 GiB.',
   ])
   expect(told.size).toBe(2)
+})
+
+test('a pod that its own rules keep off every node is given up within a minute, but not for a cordon', async () => {
+  const { core } = api.cluster
+  const placement = new StartPlacement(api.cluster, () => undefined)
+  const cordoned = await unplaced('db-2', '1Mi')
+  for (const name of ['node-a', 'node-b', 'node-c']) {
+    await core.patchNode({ name, body: { spec: { unschedulable: false } } }, MERGE_PATCH)
+  }
+  const byRack = await unplaced('db-3', '1Mi', {
+    topologySpreadConstraints: [
+      { topologyKey: 'rack', maxSkew: 1, whenUnsatisfiable: 'DoNotSchedule' },
+    ],
+  })
+  expect(await placement.find([cordoned, byRack], 0)).toEqual([])
+  await expect
+    .poll(
+      async () =>
+        placement.find(
+          [cordoned, await core.readNamespacedPod({ namespace, name: 'db-3' })],
+          50_000,
+        ),
+      { timeout: 30_000 },
+    )
+    .toEqual([expect.stringMatching(/^db-3 gets no node: .*missing required label/)])
 })

@@ -1,13 +1,33 @@
 import type { V1Pod } from '@kubernetes/client-node'
+import { isNodeReady } from '../../../cluster/kube/node-state.ts'
 import { mayGetNodes } from '../../preflight/judges/room.ts'
 import type { Cluster } from '../../../cluster/kube/client/cluster.ts'
-import { UNBOUND_CLAIMS } from '../../../cluster/scheduling/scheduler-explanation.ts'
+import {
+  UNBOUND_CLAIMS,
+  parseSchedulerMessage,
+  type Reason,
+} from '../../../cluster/scheduling/scheduler-explanation.ts'
 import { whyNever } from '../../../cluster/scheduling/why-no-room.ts'
+
+/** A provisioner, or the pod that another one must be near, gets this long to appear. */
+const PATIENCE_MS = 40_000
+/** A provisioner doubles its pause after each failure, so it has tried for half a minute by then. */
+const MAX_PROVISIONING_FAILURES = 6
+
+/** These come from the manifests' own rules. Taints, cordons and the lack of room may pass. */
+const LASTING: ReadonlySet<Reason> = new Set([
+  'node-affinity',
+  'pod-affinity',
+  'pod-topology-spread',
+  'no-volume-to-bind',
+])
 
 /** Finds the pods that wait for a node, and among them those that no node can ever take. */
 export class StartPlacement {
   readonly #cluster: Cluster
   readonly #tell: (text: string) => void
+  /** When each pod was first seen without a node, by its UID. */
+  readonly #sinceMs = new Map<string | undefined, number>()
   #mayGetNodes: Promise<boolean> | undefined
 
   /**
@@ -19,7 +39,16 @@ export class StartPlacement {
   }
 
   /** Returns one sentence for each pod that no node can ever take. Call it repeatedly. */
-  async find(pods: readonly V1Pod[]): Promise<string[]> {
+  async find(pods: readonly V1Pod[], nowMs: number = performance.now()): Promise<string[]> {
+    const unplaced = pods.filter(({ spec }) => spec?.nodeName === undefined)
+    const before = this.#sinceMs
+    for (const { metadata } of unplaced)
+      before.set(metadata?.uid, before.get(metadata?.uid) ?? nowMs)
+    const overdue = unplaced.filter(
+      ({ metadata }) => nowMs - (before.get(metadata?.uid) ?? nowMs) >= PATIENCE_MS,
+    )
+    const unmade = await Promise.all(overdue.map((pod) => failedVolumes(this.#cluster, pod)))
+    if (unmade.flat().length > 0) return unmade.flat()
     const waiting = pods.flatMap((pod) => {
       const why = whyWaiting(pod)
       return why === undefined ? [] : [{ pod, why }]
@@ -30,7 +59,13 @@ export class StartPlacement {
       this.#tell(text)
     }
     const { items: nodes } = await this.#cluster.core.listNode()
-    const hopeless = waiting.flatMap(({ pod }) => whyNever(pod, nodes) ?? [])
+    const isSettled =
+      nodes.every((node) => isNodeReady(node)) &&
+      pods.every(({ metadata }) => metadata?.deletionTimestamp === undefined)
+    const hopeless = waiting.flatMap(({ pod, why }) => {
+      const isStuck = isSettled && overdue.includes(pod) && isLasting(why)
+      return whyNever(pod, nodes) ?? (isStuck ? `${pod.metadata?.name} gets no node: ${why}` : [])
+    })
     if (hopeless.length === 0) return []
     this.#mayGetNodes ??= mayGetNodes(this.#cluster)
     return (await this.#mayGetNodes) ? [] : hopeless
@@ -48,4 +83,28 @@ function whyWaiting({ spec, status }: V1Pod): string | undefined {
   )?.message
   const isWaiting = spec?.nodeName === undefined && why?.includes(UNBOUND_CLAIMS) === false
   return isWaiting ? why : undefined
+}
+
+function isLasting(message: string): boolean {
+  const { clauses = [] } = parseSchedulerMessage(message) ?? {}
+  return clauses.length > 0 && clauses.every(({ reason }) => LASTING.has(reason))
+}
+
+/** The pod's claims for which no volume can be made. A run goes on if it may not read events. */
+async function failedVolumes({ core }: Cluster, { metadata, spec }: V1Pod): Promise<string[]> {
+  const namespace = metadata?.namespace ?? ''
+  const events = await core
+    .listNamespacedEvent({ namespace, fieldSelector: 'reason=ProvisioningFailed' })
+    .catch(() => undefined)
+  if (!events?.items.length) return []
+  const mounted = new Set(spec?.volumes?.map((one) => one.persistentVolumeClaim?.claimName))
+  const { items: claims } = await core.listNamespacedPersistentVolumeClaim({ namespace })
+  return claims.flatMap((claim) => {
+    const { name = '', uid } = claim.metadata ?? {}
+    const own = events.items.filter(({ involvedObject }) => involvedObject.uid === uid)
+    const failures = own.reduce((sum, { count = 1 }) => sum + count, 0)
+    const isHopeless =
+      mounted.has(name) && !claim.spec?.volumeName && failures >= MAX_PROVISIONING_FAILURES
+    return isHopeless ? `Claim ${name} gets no volume: ${own.at(-1)?.message}` : []
+  })
 }

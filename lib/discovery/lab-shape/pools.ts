@@ -1,0 +1,117 @@
+import type { V1NodeSelectorRequirement } from '@kubernetes/client-node'
+import { z } from 'zod'
+import type { NodeLabels } from '../../base/model/lab-shape.ts'
+import { HOSTNAME_LABEL, NODE_POOL_LABEL } from '../../cluster/kube/autoscalers.ts'
+import { meets } from '../../cluster/kube/volume-affinity.ts'
+import type { ManifestObject } from '../../cluster/manifests/manifest-object.ts'
+import { labelsOf, type ShapedNode } from './nodes.ts'
+import { demandsOf, requirementSchema, type WantedPods } from './wanted-pods.ts'
+import { followsZone, type ShapedZone, zoneIn } from './zones.ts'
+
+type Demands = readonly V1NodeSelectorRequirement[]
+
+/** A pool that the manifests define themselves. */
+export interface KnownPool {
+  /** Each value that a label of its nodes may have. */
+  readonly labels: readonly (readonly [key: string, value: string])[]
+  readonly zones: Demands
+}
+
+const nodePoolSchema = z.object({
+  apiVersion: z.string().startsWith('karpenter.sh/'),
+  kind: z.literal('NodePool'),
+  spec: z.object({
+    template: z.object({
+      metadata: z
+        .object({ labels: z.record(z.string(), z.coerce.string()).default({}) })
+        .prefault({}),
+      spec: z.object({ requirements: z.array(requirementSchema).default([]) }),
+    }),
+  }),
+})
+
+/** The NodePools of Karpenter among these objects. */
+export function knownPools(objects: readonly ManifestObject[]): KnownPool[] {
+  return objects.flatMap(({ object }) => {
+    const template = nodePoolSchema.safeParse(object).data?.spec.template
+    if (!template) return []
+    const { requirements } = template.spec
+    const chosen = requirements.flatMap(({ key, operator, values }) =>
+      operator === 'In' ? values.map((value) => [key, value] as const) : [],
+    )
+    const fixed = { ...template.metadata.labels, [NODE_POOL_LABEL]: object.metadata.name }
+    return {
+      labels: [...Object.entries(fixed), ...chosen],
+      zones: requirements.filter(({ key }) => followsZone(key)),
+    }
+  })
+}
+
+/**
+ * One node for each set of labels that the pods need in this zone. Pods share a node unless their
+ * demands contradict each other.
+ */
+export function nodesIn(
+  zone: ShapedZone,
+  pods: readonly WantedPods[],
+  known: readonly KnownPool[],
+): ShapedNode[] {
+  const groups: Demands[] = [[]]
+  const isPossible = (demands: Demands): boolean => labelsFor(demands, zone, known) !== undefined
+  for (const demands of pods.map((one) => demandsOf(one).find(isPossible))) {
+    if (!demands) continue
+    const at = groups.findIndex((others) => isPossible([...others, ...demands]))
+    if (at === -1) groups.push(demands)
+    else groups[at] = [...(groups[at] ?? []), ...demands]
+  }
+  return groups.map((demands) => ({ zone, labels: labelsFor(demands, zone, known) ?? {} }))
+}
+
+/** The labels that a node needs beyond the usual ones; undefined if no node in the zone can do. */
+function labelsFor(
+  demands: Demands,
+  zone: ShapedZone,
+  known: readonly KnownPool[],
+): NodeLabels | undefined {
+  const usual = labelsOf({ zone, labels: {} }, 0)
+  const labels: Record<string, string> = {}
+  for (const [key, all] of Map.groupBy(demands, (one) => one.key)) {
+    if (all.every((one) => meets(usual, one))) continue
+    if (followsZone(key) || key === HOSTNAME_LABEL || key.endsWith('kubernetes.io/os'))
+      return undefined
+    const ofPools = known.flatMap((pool) =>
+      pool.labels.flatMap(([name, value]) => (name === key ? value : [])),
+    )
+    const value = [...all.flatMap(candidatesOf), ...(ofPools.length > 0 ? ofPools : ['true'])].find(
+      (candidate) =>
+        /^[\w.-]{0,63}$/.test(candidate) &&
+        all.every((one) => meets({ [key]: candidate }, one)) &&
+        reaches([key, candidate], zone, known),
+    )
+    if (value === undefined) return undefined
+    labels[key] = value
+  }
+  return labels
+}
+
+function candidatesOf({ operator, values = [] }: V1NodeSelectorRequirement): string[] {
+  if (operator === 'Gt') return [String(Number(values[0]) + 1)]
+  if (operator === 'Lt') return [String(Number(values[0]) - 1)]
+  return operator === 'In' ? values : []
+}
+
+/** A pool stays in the zones of its definition, or else in the zone that its name has in it. */
+function reaches(
+  [key, value]: readonly [string, string],
+  zone: ShapedZone,
+  known: readonly KnownPool[],
+): boolean {
+  const defined = known.filter(({ labels }) =>
+    labels.some((one) => one[0] === key && one[1] === value),
+  )
+  const usual = labelsOf({ zone, labels: {} }, 0)
+  if (defined.length > 0)
+    return defined.some(({ zones }) => zones.every((one) => meets(usual, one)))
+  const letter = /[-_.](?:\d|(?:az|zone)-?)([a-c])$/.exec(value)?.[1]
+  return zone.name.endsWith(zoneIn(value) ?? letter ?? '')
+}

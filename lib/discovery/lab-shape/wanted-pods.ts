@@ -1,0 +1,161 @@
+import type {
+  V1NodeSelectorRequirement,
+  V1NodeSelectorTerm,
+  V1Pod,
+  V1PodSpec,
+  V1StorageClass,
+} from '@kubernetes/client-node'
+import { z } from 'zod'
+import {
+  findStorageClass,
+  storageClassOf,
+  allowedZonesOf,
+  isClass,
+} from '../../cluster/kube/storage-class.ts'
+import { ZONE_LABEL } from '../../cluster/kube/volume-affinity.ts'
+import type { ManifestObject } from '../../cluster/manifests/manifest-object.ts'
+import { isPodSpec, mapObjects } from '../../cluster/manifests/transform/map-objects.ts'
+import { isKubernetesOwn } from '../../cluster/manifests/without-nulls.ts'
+import { withOperatorsWork } from '../recognition/operators-work.ts'
+
+/** The equal pods of one workload. */
+export interface WantedPods {
+  /** `StatefulSet ring` */
+  readonly owner: string
+  readonly count: number
+  /** The zones that the classes of its claims allow are part of its node affinity. */
+  readonly pod: V1Pod & { readonly spec: V1PodSpec }
+}
+
+const WORKLOADS = new Set([
+  'StatefulSet',
+  'Deployment',
+  'ReplicaSet',
+  'ReplicationController',
+  'Job',
+])
+
+const strings = z.record(z.string(), z.coerce.string())
+const claimSchema = z.object({
+  metadata: z.object({ annotations: strings.optional() }).default({}),
+  spec: z.object({ storageClassName: z.string().optional() }).default({}),
+})
+const templateSchema = z.object({
+  metadata: z.object({ labels: strings.default({}) }).prefault({}),
+  spec: z.custom<V1PodSpec>((value) => value instanceof Object && isPodSpec(value)),
+})
+const workloadSchema = z.object({
+  replicas: z.int().default(1),
+  template: templateSchema,
+  volumeClaimTemplates: z.array(claimSchema).default([]),
+})
+
+/** The pods that these objects need nodes for. A DaemonSet takes the nodes that there are. */
+export function wantedPods(objects: readonly ManifestObject[]): WantedPods[] {
+  const all = withOperatorsWork(objects).map(({ object }) => object)
+  const classes = all.filter(isClass)
+  return all.flatMap((object) => {
+    const owner = `${object.kind} ${object.metadata.name}`
+    const written: unknown = Reflect.get(object, 'spec')
+    if (!isKubernetesOwn(object.apiVersion)) return guessPods(owner, written)
+    const isPod = object.kind === 'Pod'
+    const { data } = workloadSchema.safeParse(isPod ? { template: object } : written)
+    if (!data || data.replicas < 1 || !(isPod || WORKLOADS.has(object.kind ?? ''))) return []
+    const { metadata, spec } = data.template
+    const mounted = new Set(spec.volumes?.map((one) => one.persistentVolumeClaim?.claimName))
+    const claims = all
+      .filter((one) => one.kind === 'PersistentVolumeClaim' && mounted.has(one.metadata.name))
+      .flatMap((one) => claimSchema.safeParse(one).data ?? [])
+    const used = [...data.volumeClaimTemplates, ...claims].flatMap(
+      (claim) => findStorageClass(storageClassOf(claim), classes) ?? [],
+    )
+    return {
+      owner,
+      count: data.replicas,
+      pod: { metadata, spec: inZonesOf(used, inOneNamespace(spec)) },
+    }
+  })
+}
+
+/** A run puts all objects into one namespace. */
+function inOneNamespace(spec: V1PodSpec): V1PodSpec {
+  return mapObjects(spec, (item) =>
+    'topologyKey' in item ? { ...item, namespaces: [], namespaceSelector: undefined } : item,
+  )
+}
+
+function inZonesOf(classes: readonly V1StorageClass[], spec: V1PodSpec): V1PodSpec {
+  const limits = classes
+    .map((one) => ({ key: ZONE_LABEL, operator: 'In', values: allowedZonesOf(one) }))
+    .filter(({ values }) => values.length > 0)
+  if (limits.length === 0) return spec
+  const nodeSelectorTerms = termsOf(spec).map((term) => ({
+    ...term,
+    matchExpressions: [...(term.matchExpressions ?? []), ...limits],
+  }))
+  const nodeAffinity = { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } }
+  return { ...spec, affinity: { ...spec.affinity, nodeAffinity } }
+}
+
+function termsOf({ affinity }: V1PodSpec): V1NodeSelectorTerm[] {
+  return (
+    affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms ?? [
+      {},
+    ]
+  )
+}
+
+/** What the pods demand of a node's labels. The node must meet one of these lists. */
+export function demandsOf({ pod: { spec } }: WantedPods): V1NodeSelectorRequirement[][] {
+  const selected = Object.entries(strings.catch({}).parse(spec.nodeSelector)).map(
+    ([key, value]) => ({
+      key,
+      operator: 'In',
+      values: [value],
+    }),
+  )
+  return termsOf(spec).map(({ matchExpressions = [] }) => [...selected, ...matchExpressions])
+}
+
+export const requirementSchema = z.object({
+  key: z.string(),
+  operator: z.string(),
+  values: z.array(z.coerce.string()).default([]),
+})
+const quantities = z
+  .record(z.string(), z.coerce.string().regex(/^[\d.]+([mkMGT]|[KMGT]i)?$/))
+  .default({})
+const hintsSchema = z.object({
+  nodeSelector: strings.optional().catch(undefined),
+  nodeSelectorTerms: z
+    .array(z.object({ matchExpressions: z.array(requirementSchema) }))
+    .optional()
+    .catch(undefined),
+  resources: z.object({ requests: quantities, limits: quantities }).optional().catch(undefined),
+})
+
+/** The size that is assumed for a database whose operator zonefall can't foresee. */
+const USUAL_SERVERS = 3
+
+/** Operators have their own fields, but nearly all keep Kubernetes' names for these three. */
+function guessPods(owner: string, written: unknown): WantedPods[] {
+  const found: z.infer<typeof hintsSchema>[] = []
+  mapObjects(written, (item) => {
+    found.push(hintsSchema.parse(item))
+    return item
+  })
+  return found.flatMap(({ nodeSelector = {}, nodeSelectorTerms, resources }) => {
+    const { cpu = '0', memory = '0' } = { ...resources?.limits, ...resources?.requests }
+    const hasRequests = cpu !== '0' || memory !== '0'
+    if (!hasRequests && !nodeSelectorTerms && Object.keys(nodeSelector).length === 0) return []
+    const nodeAffinity = nodeSelectorTerms
+      ? { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } }
+      : {}
+    const containers = [{ name: 'server', resources: { requests: { cpu, memory } } }]
+    return {
+      owner,
+      count: USUAL_SERVERS,
+      pod: { spec: { containers, nodeSelector, affinity: { nodeAffinity } } },
+    }
+  })
+}

@@ -1,0 +1,49 @@
+import { PreflightError } from '../../../base/model/errors.ts'
+import { Cluster } from '../../../cluster/kube/client/cluster.ts'
+import { withLabClass } from '../../../cluster/manifests/transform/lab-class.ts'
+import { findRunningLab } from '../../../cluster/targets/running-lab.ts'
+import { unplacedOn } from '../../../discovery/lab-shape/schedule.ts'
+import { wantedPods } from '../../../discovery/lab-shape/wanted-pods.ts'
+import { labFor } from '../../project/lab-for.ts'
+import { setupInventory, setupsOf } from '../../project/setup-manifests.ts'
+import type { Chosen } from './manifests.ts'
+
+const CHANGE =
+  'Change that for the test, with an overlay or a values file, or run it on a cluster with --target eks.'
+const BOOT_AGAIN =
+  'The lab that is up keeps its shape. After `npx zonefall lab down`, a run boots one that fits the manifests.'
+
+/**
+ * Judges the user's pods against the lab that is up, or else against the one that a run would boot.
+ *
+ * @throws PreflightError with all that can never start there
+ */
+export async function refuseUnfitLab({ scenarios, manifests }: Chosen): Promise<void> {
+  const setups = setupsOf(scenarios).filter((setup) => setup in manifests)
+  if (setups.length === 0) return
+  const { obstacles } = await labFor(setups, manifests)
+  const running = await findRunningLab()
+  const found = running
+    ? await obstaclesOn(await Cluster.connect(running), setups, manifests)
+    : obstacles
+  if (found.length === 0) return
+  throw new PreflightError(found.join(' '), { hint: obstacles.length > 0 ? CHANGE : BOOT_AGAIN })
+}
+
+async function obstaclesOn(
+  cluster: Cluster,
+  setups: readonly string[],
+  manifests: Chosen['manifests'],
+): Promise<string[]> {
+  // Taints and cordons may go away.
+  const nodes = (await cluster.core.listNode()).items.map((node) =>
+    Object.assign(node, { spec: {} }),
+  )
+  const found = new Set<string>()
+  for (const setup of setups) {
+    const written = await setupInventory(setup, manifests)
+    const { objects } = await withLabClass(written.objects, { kind: 'lab' }, cluster)
+    for (const { text } of unplacedOn(nodes, wantedPods(objects))) found.add(text)
+  }
+  return [...found]
+}
