@@ -4,6 +4,9 @@ apiVersion: storage.k8s.io/v1
 kind: StorageClass
 metadata:
   name: migrated
+  annotations:
+    # Without this, the lab would take it for a class of local disks.
+    zonefall.io/local-disks: 'false'
 provisioner: kubernetes.io/no-provisioner
 volumeBindingMode: WaitForFirstConsumer
 reclaimPolicy: Retain

@@ -115,7 +115,7 @@ test.for([
   expect(changes.join(' ')).toMatch(told)
 })
 
-test('another cloud’s class gets the lab’s driver, with its binding mode and as few zones', async () => {
+test('another cloud’s class gets the lab’s driver, with its binding mode and its zones', async () => {
   const given = object(
     'storage.k8s.io/v1',
     'StorageClass',
@@ -130,7 +130,7 @@ allowedTopologies: [{ matchLabelExpressions: [{ key: topology.gke.io/zone, value
     provisioner: 'ebs.csi.aws.com',
     parameters: { type: 'gp3' },
     volumeBindingMode: 'Immediate',
-    allowedTopologies: [{ matchLabelExpressions: [{ values: ['us-east-1a'] }] }],
+    allowedTopologies: [{ matchLabelExpressions: [{ values: ['europe-west1-b'] }] }],
   })
   expect(changes).toEqual([expect.stringContaining('in place of pd.csi.storage.gke.io')])
   expect(await withLabClass(given, { kind: 'eks' }, undefined)).toEqual({

@@ -26,8 +26,8 @@ export interface NodeSize {
 
 /** The classes of volumes that are tied to their node. An instance that stops loses its store. */
 export const LOCAL_DISKS = {
-  instanceStore: { name: 'instance-store', provisioner: 'zonefall.dev/instance-store' },
-  nodeDisk: { name: 'node-disk', provisioner: 'zonefall.dev/node-disk' },
+  instanceStore: { name: 'instance-store', provisioner: 'zonefall.io/instance-store' },
+  nodeDisk: { name: 'node-disk', provisioner: 'zonefall.io/node-disk' },
 } as const
 
 export const LAB_REGION = 'us-east-1'

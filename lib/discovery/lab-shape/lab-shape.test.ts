@@ -1,8 +1,8 @@
-import { readdirSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
 import { nodeCountOf, plainShape } from '../../base/model/lab-shape.ts'
 import { loadManifests } from '../../cluster/manifests/manifests.ts'
 import { withLabClass } from '../../cluster/manifests/transform/lab-class.ts'
+import { shippedSetups } from '../recognition/known-databases.ts'
 import { shapeStandIns } from './describe.ts'
 import { labShapeOf } from './lab-shape.ts'
 
@@ -58,8 +58,7 @@ function shapeOf(...objects: ReturnType<typeof object>[]) {
 const zonesOf = (...objects: ReturnType<typeof object>[]) =>
   shapeOf(...objects).zones.map(({ name }) => name)
 
-const shipped = readdirSync('manifests', { withFileTypes: true }).filter((one) => one.isDirectory())
-test.each(shipped.map(({ name }) => name))('the sample %s keeps the plain lab', async (name) => {
+test.each(shippedSetups())('the sample %s keeps the plain lab', async (name) => {
   expect(labShapeOf([await loadManifests(`manifests/${name}`)])).toEqual(PLAIN)
 })
 

@@ -5,6 +5,8 @@ import { ZONE_LABEL, zonesOfVolume } from '../../kube/volume-affinity.ts'
 import type { Adapted } from '../adapt/for-test.ts'
 import type { ManifestObject } from '../manifest-object.ts'
 
+const IS_LOCAL = 'zonefall.io/local-disks'
+
 type Disks = (typeof LOCAL_DISKS)[keyof typeof LOCAL_DISKS]
 
 export function isLocalOnLab({ provisioner }: V1StorageClass): boolean {
@@ -34,7 +36,8 @@ export function withLocalClasses(given: readonly ManifestObject[]): Adapted {
   const replaced = new Set<object>()
   const changes: string[] = []
   const objects = given.map(({ object, origin }) => {
-    if (!isClass(object)) return { object, origin }
+    if (!isClass(object) || object.metadata.annotations?.[IS_LOCAL] === 'false')
+      return { object, origin }
     const disks = localDisksNamed(object.provisioner)
     const own = volumes.filter((one) => storageClassOf(one) === object.metadata.name)
     if (!disks || own.some(({ spec }) => !spec?.local)) return { object, origin }

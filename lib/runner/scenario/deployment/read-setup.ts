@@ -1,7 +1,9 @@
 import { existsSync } from 'node:fs'
+import { shapeStandIns } from '../../../discovery/lab-shape/describe.ts'
 import { fileStem } from '../../project/collect.ts'
 import { withLabClass } from '../../../cluster/manifests/transform/lab-class.ts'
 import { placeManifests } from '../../../cluster/manifests/transform/place-manifests.ts'
+import { labFor } from '../../project/lab-for.ts'
 import type { Run } from '../../run/run.ts'
 import type { ManifestObject } from '../../../cluster/manifests/manifest-object.ts'
 import type { ExistingDatabase } from '../../../base/model/existing-database.ts'
@@ -35,6 +37,8 @@ export async function readSetup(
   const access = run.options.access?.[setupOf(file)]
   const secrets = withTestSecrets(read, run.target, { runId: run.id, access })
   const { objects, changes } = await withLabClass(secrets.objects, run.target, run.cluster)
-  for (const change of [...secrets.changes, ...changes]) onNote?.(change)
+  const lab = run.target.kind === 'lab' && (await labFor([setupOf(file)], run.options.manifests))
+  const nodes = lab ? shapeStandIns(lab.shape) : []
+  for (const change of [...secrets.changes, ...changes, ...nodes]) onNote?.(change)
   return placeManifests(objects, run.target, run.id)
 }
