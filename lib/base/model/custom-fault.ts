@@ -60,6 +60,27 @@ const objectChangeSchema = z.discriminatedUnion('kind', [
 ])
 export type ObjectChange = z.infer<typeof objectChangeSchema>
 
+/** A strategic merge patch of a workload that the run has deployed. It may have any field of `spec`. */
+export const rolloutSchema = z.strictObject({
+  kind: patchedKindSchema.exclude(['Service']),
+  name: objectName,
+  patch: z.strictObject({ spec: z.record(z.string(), z.unknown()) }),
+})
+export type Rollout = z.infer<typeof rolloutSchema>
+
+/** An object that exists in the run's namespace for as long as the fault lasts. */
+const createdSchema = z.looseObject({
+  apiVersion: matching(`(?:${OBJECT_NAME}/)?[a-z0-9]+`, 'must be VERSION or GROUP/VERSION'),
+  kind: matching('[A-Z][A-Za-z0-9]*', 'must be a kind in Kubernetes'),
+  metadata: z.looseObject({
+    name: objectName,
+    namespace: z
+      .never({ error: "must be absent, because the object goes into the run's namespace" })
+      .exactOptional(),
+  }),
+})
+export type CreatedObject = z.infer<typeof createdSchema>
+
 /** A fault that a user defines. It is plain data, so that plans and runs' folders can hold it. */
 export const customFaultSchema = z.strictObject({
   /** The consent names it: `no-dns`. */
@@ -68,11 +89,13 @@ export const customFaultSchema = z.strictObject({
   does: z.string().trim().min(1),
   changes: z
     .array(objectChangeSchema)
-    .min(1)
     .refine((all) => new Set(all.map((one) => pathOf(one))).size === all.length, {
       error: 'must name each object only once',
     })
     .readonly(),
+  /** Those of the definition's `changes` that do more than take pods away. */
+  rollouts: z.array(rolloutSchema).readonly().exactOptional(),
+  creates: z.array(createdSchema).readonly().exactOptional(),
 })
 export type CustomFault = z.infer<typeof customFaultSchema>
 
@@ -84,6 +107,35 @@ export function pathOf(object: {
 }): string {
   const { kind, namespace, name } = object
   return [...(namespace === undefined ? [] : [namespace]), kind.toLowerCase(), name].join('/')
+}
+
+/** Whether a change only takes pods or endpoints away. */
+export function isObjectChange(given: unknown): boolean {
+  return objectChangeSchema.safeParse(given).success
+}
+
+/** The group of an object's API; empty for the core group. */
+export function groupOf({ apiVersion }: CreatedObject): string {
+  return apiVersion.includes('/') ? (apiVersion.split('/')[0] ?? '') : ''
+}
+
+/** `networkchaos.chaos-mesh.org/slow`. Two groups may have the same kind. */
+export function createdPathOf(object: CreatedObject): string {
+  const kind = [object.kind.toLowerCase(), groupOf(object)].filter(Boolean).join('.')
+  return `${kind}/${object.metadata.name}`
+}
+
+/** What a consent must list under "customFaults". */
+export function consentEntriesOf({
+  name,
+  changes,
+  rollouts = [],
+  creates = [],
+}: CustomFault): string[] {
+  return [
+    ...[...changes, ...rollouts].map((one) => `${name}:${pathOf(one)}`),
+    ...creates.map((one) => `${name}:create:${createdPathOf(one)}`),
+  ]
 }
 
 /** The custom faults of these scenarios, each once. */

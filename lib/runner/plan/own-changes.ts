@@ -1,0 +1,52 @@
+import type { CustomFault } from '../../base/model/custom-fault.ts'
+import type { ChangingCall } from '../../base/model/database-facts.ts'
+import { resourceOf } from '../../cluster/kube/resource-of.ts'
+import { isRecord } from '../../cluster/manifests/without-nulls.ts'
+
+/** A custom fault's rollouts and new objects, as `zonefall plan` lists them. */
+export function ownHits({
+  rollouts = [],
+  creates = [],
+}: CustomFault): { kind: string; name: string; note: string }[] {
+  return [
+    ...rollouts.map(({ kind, name, patch }) => {
+      // The values may be passwords.
+      const fields = pathsIn(patch.spec, 'spec')
+      return {
+        kind,
+        name,
+        note: `sets ${fields.join(', ')}; proof: its rollout ends; undo: rolls it back`,
+      }
+    }),
+    ...creates.map(({ kind, metadata: { name } }) => ({
+      kind,
+      name,
+      note: "creates it; proof: the scenario's own; undo: deletes it",
+    })),
+  ]
+}
+
+/** The calls for a custom fault's rollouts and new objects. */
+export function ownCalls(
+  { rollouts = [], creates = [] }: CustomFault,
+  namespace: string,
+): ChangingCall[] {
+  const call = (verb: string, kind: string, name: string): ChangingCall => [
+    'kubernetes',
+    `${verb} ${resourceOf(kind)}`,
+    [`${namespace}/${name}`],
+  ]
+  return [
+    ...rollouts.map(({ kind, name }) => call('patch', kind, name)),
+    ...creates.flatMap(({ kind, metadata: { name } }) => [
+      call('create', kind, name),
+      call('delete', kind, name),
+      ...(kind === 'NetworkPolicy' ? [call('patch', kind, 'zonefall-*isolation')] : []),
+    ]),
+  ]
+}
+
+function pathsIn(value: unknown, path: string): string[] {
+  if (!isRecord(value)) return [path]
+  return Object.entries(value).flatMap(([key, inner]) => pathsIn(inner, `${path}.${key}`))
+}
