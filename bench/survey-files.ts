@@ -19,7 +19,7 @@ const lib = (path: string): string =>
 const SURVEY = `
   import { BUILT_IN_DATABASES } from ${lib('databases/built-in.ts')}
   import { setBuiltInDatabases } from ${lib('discovery/recognition/known-databases.ts')}
-  import { surveyCommand } from ${lib('cli/survey/survey.ts')}
+  import { surveyCommand } from ${lib('cli/commands/survey.ts')}
   setBuiltInDatabases(BUILT_IN_DATABASES)
   const start = performance.now()
   await surveyCommand().parseAsync(['-f', '.'], { from: 'user' })

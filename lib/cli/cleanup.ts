@@ -1,5 +1,5 @@
 import { resolve } from 'node:path'
-import { Command, Option } from 'commander'
+import type { Command } from 'commander'
 import { Interrupts } from '../runner/supervisor/interrupts.ts'
 import { findRunsOn } from '../runner/supervisor/restore-runs.ts'
 import { RunLease } from '../runner/run/run-lease.ts'
@@ -15,8 +15,6 @@ import { CleanupError, PreflightError } from '../base/model/errors.ts'
 import { printAudit } from './audit.ts'
 import { chooseTarget, type TargetOptions } from '../runner/project/choose-target.ts'
 import { cleanUpMigration } from './cleanup-migration.ts'
-import { DEFAULT_OUT, namespaceName } from './options.ts'
-import { targetOptions } from './run.ts'
 
 interface CleanupFlags extends TargetOptions {
   readonly run?: string
@@ -29,108 +27,67 @@ interface CleanupFlags extends TargetOptions {
   readonly json?: boolean
 }
 
-/** `zonefall cleanup`. */
-export function cleanupCommand(): Command {
-  return targetOptions(new Command('cleanup'))
-    .description('undo what interrupted runs and runs with --keep left behind')
-    .option('--run <id>', 'only this run; the beginning of its id is enough')
-    .option('--out <folder>', "folder with the runs' folders", DEFAULT_OUT)
-    .option(
-      '--audit',
-      'undo nothing, and list everything on the target that runs have left: objects, volumes, ' +
-        'snapshots, network interfaces and ACLs, instances; exit code 4 if there is any',
-      false,
-    )
-    .option(
-      '--region <region>',
-      'audit only the account, if the cluster no longer exists; needs --target eks',
-    )
-    .addOption(
-      new Option(
-        '--migration <id>',
-        'undo what `migrate run` created under this id, finished or not; the source stays as it is',
-      )
-        .argParser(namespaceName)
-        .conflicts(['run', 'audit']),
-    )
-    .option('--only-snapshots', 'with --migration: delete only the snapshots', false)
-    .option(
-      '--discard-writes',
-      'with --migration: undo it even if pods may have written to the copies, or the source is gone',
-      false,
-    )
-    .option('--json', 'print JSON')
-    .addHelpText(
-      'after',
-      `
-Examples:
-  npx zonefall cleanup --run 20261121-063012-k3f9
-  npx zonefall cleanup --target eks --context staging    also undo runs from other machines
-  npx zonefall cleanup --audit --target kubeconfig --context staging
-  npx zonefall cleanup --migration migration-0a1b2c3d4e --target eks --context staging`,
-    )
-    .action(async (flags: CleanupFlags, command: Command) => {
-      if (flags.audit) return printAudit(flags)
-      const { migration } = flags
-      if (migration !== undefined) return cleanUpMigration({ ...flags, migration })
-      refuseLonely(flags)
-      const out = resolve(flags.out)
-      const interrupts = new Interrupts()
-      interrupts.listen((reason, isSecond) =>
-        console.error(
-          isSecond
-            ? `${reason} again: stopping at once.`
-            : `${reason}: ending after this run, whose undo goes on.`,
-        ),
-      )
-      const isBare = command.getOptionValueSource('target') !== 'cli' && flags.context === undefined
-      const { all, lease } = await findRuns({ ...flags, isBare }, out, interrupts.first)
-      const chosen = all.filter(({ file }) => file.runId.startsWith(flags.run ?? ''))
-      const unread = (await findUnreadableRuns(out)).filter(({ run }) =>
-        run.startsWith(flags.run ?? ''),
-      )
-      if (flags.run !== undefined && chosen.length + unread.length === 0) {
-        throw new PreflightError(`No run ${flags.run} in ${out} has anything to undo.`, {
-          hint: `Runs that have: ${all.map(({ file }) => file.runId).join(', ') || 'none'}.`,
-        })
-      }
-      const recoveries: Recovery[] = []
-      for (const run of chosen) {
-        interrupts.first.throwIfAborted()
-        const recovery = await recoverRun(run, {
-          signal: interrupts.second,
-          tell: (text) => console.error(text),
-          ...(lease ? { lease } : {}),
-        })
-        recoveries.push(recovery)
-        if (!flags.json) console.log(recovery.text)
-      }
-      if (flags.json) {
-        const answers = recoveries.map(({ run, outcome, text }) => ({
-          run: run.file.runId,
-          outcome,
-          text,
-        }))
-        const failed = unread.map((run) => ({ ...run, outcome: 'failed' }))
-        console.log(JSON.stringify([...answers, ...failed], null, 2))
-      } else if (recoveries.length + unread.length === 0) {
-        console.log('There is nothing to undo.')
-      }
-      if (unread.length > 0) {
-        throw new CleanupError(unread.map(({ text }) => text).join(' '), {
-          hint: 'Run cleanup with that version. Its changes are in its journal.ndjson.',
-        })
-      }
-      const left = recoveries.filter(({ outcome }) => !['undone', 'gone'].includes(outcome))
-      if (left.length === 0) return
-      const text = `${left.length} of ${recoveries.length} runs could not be undone: ${left.map(({ run }) => run.file.runId).join(', ')}.`
-      const [{ hint = '' } = {}] = left
-      if (left.every(({ outcome }) => outcome === 'refused'))
-        throw new PreflightError(text, { hint })
-      throw new CleanupError(text, {
-        hint: 'What each still has to undo is in its journal.ndjson.',
-      })
+/** Carries out `zonefall cleanup`. */
+export async function cleanUp(flags: CleanupFlags, command: Command): Promise<void> {
+  if (flags.audit) return printAudit(flags)
+  const { migration } = flags
+  if (migration !== undefined) return cleanUpMigration({ ...flags, migration })
+  refuseLonely(flags)
+  const out = resolve(flags.out)
+  const interrupts = new Interrupts()
+  interrupts.listen((reason, isSecond) =>
+    console.error(
+      isSecond
+        ? `${reason} again: stopping at once.`
+        : `${reason}: ending after this run, whose undo goes on.`,
+    ),
+  )
+  const isBare = command.getOptionValueSource('target') !== 'cli' && flags.context === undefined
+  const { all, lease } = await findRuns({ ...flags, isBare }, out, interrupts.first)
+  const chosen = all.filter(({ file }) => file.runId.startsWith(flags.run ?? ''))
+  const unread = (await findUnreadableRuns(out)).filter(({ run }) =>
+    run.startsWith(flags.run ?? ''),
+  )
+  if (flags.run !== undefined && chosen.length + unread.length === 0) {
+    throw new PreflightError(`No run ${flags.run} in ${out} has anything to undo.`, {
+      hint: `Runs that have: ${all.map(({ file }) => file.runId).join(', ') || 'none'}.`,
     })
+  }
+  const recoveries: Recovery[] = []
+  for (const run of chosen) {
+    interrupts.first.throwIfAborted()
+    const recovery = await recoverRun(run, {
+      signal: interrupts.second,
+      tell: (text) => console.error(text),
+      ...(lease ? { lease } : {}),
+    })
+    recoveries.push(recovery)
+    if (!flags.json) console.log(recovery.text)
+  }
+  if (flags.json) {
+    const answers = recoveries.map(({ run, outcome, text }) => ({
+      run: run.file.runId,
+      outcome,
+      text,
+    }))
+    const failed = unread.map((run) => ({ ...run, outcome: 'failed' }))
+    console.log(JSON.stringify([...answers, ...failed], null, 2))
+  } else if (recoveries.length + unread.length === 0) {
+    console.log('There is nothing to undo.')
+  }
+  if (unread.length > 0) {
+    throw new CleanupError(unread.map(({ text }) => text).join(' '), {
+      hint: 'Run cleanup with that version. Its changes are in its journal.ndjson.',
+    })
+  }
+  const left = recoveries.filter(({ outcome }) => !['undone', 'gone'].includes(outcome))
+  if (left.length === 0) return
+  const text = `${left.length} of ${recoveries.length} runs could not be undone: ${left.map(({ run }) => run.file.runId).join(', ')}.`
+  const [{ hint = '' } = {}] = left
+  if (left.every(({ outcome }) => outcome === 'refused')) throw new PreflightError(text, { hint })
+  throw new CleanupError(text, {
+    hint: 'What each still has to undo is in its journal.ndjson.',
+  })
 }
 
 /**

@@ -1,9 +1,8 @@
 import { type Command, Option } from 'commander'
-import { list } from './options.ts'
 
-const SHORT: Readonly<Record<string, string>> = { '--namespace': '-n', '--manifests': '-f' }
+const SHORT: Readonly<Record<string, string>> = { '--namespace': '-n' }
 
-/** Adds the flags of kubectl and helm wherever they apply: `-n`, `-A`, `-f`, `-o json`, `--values`. */
+/** Adds the flags of kubectl wherever they apply: `-n`, `-A`, `-o json`. */
 export function addKubectlFlags(command: Command): void {
   for (const option of command.options) {
     const short = SHORT[option.long ?? '']
@@ -12,7 +11,6 @@ export function addKubectlFlags(command: Command): void {
     option.flags = `${short}, ${option.flags}`
   }
   const has = (flag: string): boolean => command.options.some(({ long }) => long === flag)
-  if (has('--manifests')) command.option('--values <file>', 'values for a Helm chart in -f', list)
   if (has('--json') && !has('--output')) {
     const output = new Option('-o, --output <format>', 'the same as --json')
     command.addOption(output.choices(['json']).implies({ json: true }))

@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { constants } from 'node:os'
 import { Command } from 'commander'
-import { LAB_COMMAND } from '../cluster/targets/lab.ts'
+import { ownModule } from '../base/std/installation.ts'
 
 /** `zonefall lab`: passes everything on to the lab's own command line. */
 export function labCommand(): Command {
@@ -15,11 +15,11 @@ export function labCommand(): Command {
     .allowUnknownOption()
     .passThroughOptions()
     .action(async (args: string[]) => {
-      const [program, ...prefix] = LAB_COMMAND
+      const main = ownModule('lab/cli/main.ts')
       // The terminal also sends its signals to the lab's command line, which decides.
       const keep = (): void => undefined
       process.on('SIGINT', keep)
-      const child = spawn(program, [...prefix, ...args], { stdio: 'inherit' })
+      const child = spawn(process.execPath, [main, ...args], { stdio: 'inherit' })
       const terminate = (): boolean => child.kill('SIGTERM')
       process.on('SIGTERM', terminate)
       const [code, signal]: [number | null, NodeJS.Signals | null] = await awaitExit(child)

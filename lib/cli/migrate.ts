@@ -1,5 +1,4 @@
 import { createHash } from 'node:crypto'
-import { Command, Option } from 'commander'
 import { stringify } from 'yaml'
 import { GIVEN_TAG, listCopies, SOURCE_TAG } from '../cluster/aws/copies.ts'
 import { tagOf } from '../cluster/aws/tags.ts'
@@ -15,12 +14,7 @@ import { type InstanceShell, shellOf } from '../migrate/instance-shell.ts'
 import { type DrainFacts, judgeDrain } from '../migrate/judge-drain.ts'
 import { judgeKeys } from '../migrate/judge-keys.ts'
 import { type Finding, judgeMigration } from '../migrate/judge.ts'
-import {
-  type MigrationPlan,
-  planMigration,
-  VOLUME_FORMS,
-  type VolumeForm,
-} from '../migrate/plan.ts'
+import { type MigrationPlan, planMigration, type VolumeForm } from '../migrate/plan.ts'
 import { readFacts } from '../migrate/read-facts.ts'
 import { readSource } from '../migrate/read-source.ts'
 import { PreflightError } from '../base/model/errors.ts'
@@ -31,8 +25,6 @@ import type { TargetOptions } from '../runner/project/choose-target.ts'
 import { type MigrationTarget, whileLocked, withMigrationTarget } from './migration-target.ts'
 import { markGiven } from './mark-given.ts'
 import { tellOnce } from '../runner/project/notices.ts'
-import { list, namespaceName, oneOf } from './options.ts'
-import { targetOptions } from './run.ts'
 import { imageWarnings } from '../discovery/recognition/image-warnings.ts'
 
 /** The longest migration. If the credentials expired earlier, the database would stay drained. */
@@ -62,75 +54,11 @@ interface Bench extends MigrationTarget {
   readonly token: string
 }
 
-/** `zonefall migrate`. */
-export function migrateCommand(): Command {
-  const migrate = new Command('migrate').description(
-    'move a Cassandra from EC2 instances into a StatefulSet, through copies of its volumes',
-  )
-  const example = (name: string): string =>
-    `\nExample:\n  npx zonefall migrate ${name} --target eks --context staging --namespace db \\\n` +
-    `    --from i-0a…,i-0b…,i-0c… --into ./cassandra --on-instance 'ssh ec2-user@{address}'`
-  const one = (name: string, text: string, act: (bench: Bench) => Promise<void>): Command =>
-    migrationOptions(targetOptions(new Command(name)))
-      .description(text)
-      .addHelpText('after', example(name))
-      .exitOverride()
-      .action((flags: MigrateFlags) => withBench(flags, name === 'run', act))
-  migrate.addCommand(one('plan', 'show what would be created; changes nothing', printPlan))
-  migrate.addCommand(
-    one(
-      'check',
-      'list what prevents the migration, or print its manifests; changes nothing',
-      printCheck,
-    ),
-  )
-  migrate.addCommand(
-    one(
-      'run',
-      'drain the instances, copy their volumes, and start the StatefulSet on the copies',
-      runMigration,
-    ),
-  )
-  return migrate
-}
+const ACTIONS = { plan: printPlan, check: printCheck, run: runMigration } as const
 
-function migrationOptions(command: Command): Command {
-  return command
-    .option(
-      '--namespace <name>',
-      'namespace of the StatefulSet; required unless the target is the lab',
-      namespaceName,
-    )
-    .requiredOption(
-      '--from <ids>',
-      'legacy instances, or the volumes with their data, in the order of the pods',
-      list,
-    )
-    .requiredOption('--into <path>', 'manifests of the StatefulSet, a file or a folder')
-    .option('--template <name>', "the StatefulSet's claim template for the data", 'cassandra-data')
-    .option('--zones <names>', "zone of each pod's copy (default: the zone of its instance)", list)
-    .option(
-      '--on-instance <command>',
-      'command that runs another one on an instance; {id} and {address} are filled in',
-    )
-    .option('--snapshots <ids>', 'use these snapshots instead of new ones', list)
-    .addOption(
-      new Option('--form <form>', 'form of the persistent volumes: csi, in-tree')
-        .argParser(oneOf(VOLUME_FORMS))
-        .default('csi'),
-    )
-    .option('--fs-type <type>', 'file system on the volumes', 'ext4')
-    .option(
-      '--undrained',
-      'continue although databases may still serve; pods that can reach them would take their place',
-      false,
-    )
-    .option(
-      '--id <name>',
-      'id of the migration; use the same id again to continue an earlier attempt',
-      namespaceName,
-    )
-    .option('--json', 'print JSON')
+/** The action of a subcommand of `zonefall migrate`. */
+export function migrateAction(name: keyof typeof ACTIONS): (flags: MigrateFlags) => Promise<void> {
+  return (flags) => withBench(flags, name === 'run', ACTIONS[name])
 }
 
 async function withBench(

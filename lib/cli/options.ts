@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import type { Shard } from '../runner/project/shard.ts'
 import { projectRoot } from '../runner/project/root.ts'
 import { nearest } from '../base/std/nearest.ts'
-import { UNNAMED } from '../runner/project/manifests.ts'
+import { UNNAMED } from '../base/model/choices.ts'
 import { LONGEST_HOLD_MS } from '../base/model/zone-trial.ts'
 import { durationMs } from '../base/std/duration.ts'
 
@@ -46,7 +46,6 @@ export function duration(value: string): number {
   throw new InvalidArgumentError('It must be a time like 90s, 20m or 2h.')
 }
 
-/** Frozen nodes come back by themselves after 20 minutes, and the checks need some of them. */
 /** Parses `--hold` into milliseconds. */
 export function holdTime(value: string): number {
   const ms = duration(value)

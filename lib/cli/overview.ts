@@ -18,7 +18,7 @@ const SUMMARIES: Readonly<Record<string, string>> = {
 
 /**
  * The top of the command line. Without `commands` it is good only for `--help` and `--version`,
- * which then don't have to load the clients of Kubernetes and AWS.
+ * which then don't have to load the commands' options.
  */
 export function overview(
   commands: readonly Command[] = Object.keys(SUMMARIES).map((name) => new Command(name)),
@@ -35,7 +35,11 @@ export function overview(
     })
     .addHelpText(
       'after',
-      '\nExample:\n  npx zonefall run cassandra/cordon    one file of scenarios, on the lab',
+      `
+Examples:
+  npx zonefall run -f ./my-db          does my database survive the loss of a zone?
+  npx zonefall survey -f ./my-db       its risks, without a cluster
+  npx zonefall run cassandra/cordon    one file of scenarios, on the lab`,
     )
   for (const command of commands) program.addCommand(command)
   return program

@@ -1,4 +1,3 @@
-import { Command } from 'commander'
 import { shapeText } from '../discovery/lab-shape/describe.ts'
 import { refuseAboveBudget, usd } from '../runner/plan/cost/budget.ts'
 import type { CostItem } from '../runner/plan/cost/estimate.ts'
@@ -7,21 +6,19 @@ import { collectScenarios } from '../runner/project/collect.ts'
 import type { Shard } from '../runner/project/shard.ts'
 import { FUTURE_RUN_ID, type PlannedCall } from '../runner/plan/planned-calls.ts'
 import { withClaim } from '../base/model/aliases.ts'
-import { type Tier, isSickZoneTrial } from '../base/model/scenario.ts'
+import { type Tier, isSecondFailureTrial, isSickZoneTrial } from '../base/model/scenario.ts'
 import { evidentAnswers, printAnswers } from './answer-at-once.ts'
 import { chartAdvice, type ChartFlags } from './chart-advice.ts'
 import type { ZoneTestFlags } from '../runner/plan/choose-scenarios.ts'
 import type { TargetOptions } from '../runner/project/choose-target.ts'
 import { checkManifests, nameManifests } from '../runner/plan/check-options.ts'
 import type { ExistingFlags } from '../runner/plan/discover.ts'
-import { duration, existingOption, list, namedPath, namespaceName, shard } from './options.ts'
 import { needsInWords } from './list.ts'
 import { makePlan, type Plan } from '../runner/plan/make-plan.ts'
 import { existingText } from '../runner/plan/existing.ts'
 import type { PlannedObject } from '../runner/plan/objects.ts'
 import { cleanLine } from '../base/std/text.ts'
 import { riskText } from './risk-text.ts'
-import { costOptions, targetOptions, tierOption, zoneTestOptions } from './run.ts'
 
 interface PlanFlags extends TargetOptions, ZoneTestFlags, ExistingFlags, ChartFlags {
   readonly tier?: Tier
@@ -34,45 +31,24 @@ interface PlanFlags extends TargetOptions, ZoneTestFlags, ExistingFlags, ChartFl
   readonly json?: boolean
 }
 
-/** `zonefall plan`. */
-export function planCommand(): Command {
-  return zoneTestOptions(costOptions(targetOptions(new Command('plan'))))
-    .description(
-      'show what a run would touch, which calls it would make, how long it would take and what it ' +
-        'would cost, or why it would be refused; changes nothing',
-    )
-    .argument('[filter...]', 'scenarios or files: the beginning or any part of an id')
-    .addOption(tierOption())
-    .option('--tags <tags>', 'only scenarios with one of these tags: a,b', list)
-    .option('--shard <index/count>', 'plan one part, as run does: 1/3', shard)
-    .option('--namespace <name>', 'namespace to deploy into', namespaceName)
-    .option(
-      '--manifests <path>',
-      'manifests of your own database; NAME=PATH uses them instead of manifests/NAME',
-      namedPath,
-    )
-    .addOption(existingOption())
-    .option('--time-limit <time>', 'the time limit of the run: 90s, 20m, 2h', duration)
-    .option('--json', 'print JSON')
-    .addHelpText('after', '\nExample:\n  npx zonefall plan --target kubeconfig --context staging')
-    .action(async (filters: string[], flags: PlanFlags) => {
-      const prices = await loadPrices(flags.prices)
-      // At once, because it takes seconds to collect the scenarios.
-      const manifests = await nameManifests(flags.manifests ?? {}, filters, flags.settings)
-      const evident = await evidentAnswers(manifests, filters, flags)
-      if (evident.length > 0) return printAnswers(evident, flags)
-      await checkManifests(manifests)
-      const plan = await makePlan(await collectScenarios(), {
-        filters,
-        ...flags,
-        manifests,
-        prices,
-      })
-      const json = { version: 1, ...plan, scenarios: plan.scenarios.map(withClaim) }
-      console.log(flags.json ? JSON.stringify(json, null, 2) : planText(plan, flags))
-      if (plan.refusals.length > 0) process.exitCode = 3
-      if (flags.budgetUsd !== undefined) refuseAboveBudget(plan, flags.budgetUsd)
-    })
+/** Carries out `zonefall plan`. */
+export async function showPlan(filters: string[], flags: PlanFlags): Promise<void> {
+  const prices = await loadPrices(flags.prices)
+  // At once, because it takes seconds to collect the scenarios.
+  const manifests = await nameManifests(flags.manifests ?? {}, filters, flags.settings)
+  const evident = await evidentAnswers(manifests, filters, flags)
+  if (evident.length > 0) return printAnswers(evident, flags)
+  await checkManifests(manifests)
+  const plan = await makePlan(await collectScenarios(), {
+    filters,
+    ...flags,
+    manifests,
+    prices,
+  })
+  const json = { version: 1, ...plan, scenarios: plan.scenarios.map(withClaim) }
+  console.log(flags.json ? JSON.stringify(json, null, 2) : planText(plan, flags))
+  if (plan.refusals.length > 0) process.exitCode = 3
+  if (flags.budgetUsd !== undefined) refuseAboveBudget(plan, flags.budgetUsd)
 }
 
 interface QuickFlag {
@@ -147,6 +123,11 @@ function zoneTestText(
       : []),
     ...(trials.some((info) => isSickZoneTrial(info))
       ? ['  It also makes a zone sick for 90 s at a time: packet loss, a link cut, hung volumes.']
+      : []),
+    ...(trials.some((info) => isSecondFailureTrial(info))
+      ? [
+          '  In two more outages, it restarts a surviving server and a proxy, and deletes the volumes of the lost zone.',
+        ]
       : []),
     '  It makes a server of each zone the primary before it takes that zone, if it can.',
     quick

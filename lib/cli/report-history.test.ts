@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { nightRun, trialResult } from '../report/testing/nights.ts'
 import { writeReports } from '../report/write.ts'
-import { reportCommand } from './report.ts'
+import { reportCommand } from './commands/report.ts'
 
 let out = ''
 let file = ''

@@ -1,5 +1,4 @@
 import { join, resolve } from 'node:path'
-import { Command, Option } from 'commander'
 import { mergeRuns } from '../runner/results/parts/merge.ts'
 import { runFolders } from '../runner/results/parts/read-parts.ts'
 import { compareRuns, comparisonLines } from '../report/compare.ts'
@@ -15,7 +14,6 @@ import type { TerminalStream } from '../report/terminal-live.ts'
 import { cleanLine } from '../base/std/text.ts'
 import { writeReports } from '../report/write.ts'
 import { redactData } from '../base/std/redact.ts'
-import { DEFAULT_OUT } from './options.ts'
 
 interface ReportFlags {
   readonly out: string
@@ -27,71 +25,40 @@ interface ReportFlags {
   readonly merge?: readonly string[] | true
 }
 
-/** `zonefall report`. */
-export function reportCommand(): Command {
-  return new Command('report')
-    .description('print the result of a past run; the newest by default')
-    .argument('[run]', "a run's id, or the beginning of it")
-    .option('--out <folder>', "folder with the runs' folders", DEFAULT_OUT)
-    .option('--against <run>', 'print only what got worse since that run')
-    .addOption(
-      new Option(
-        '--history <file>',
-        'add the run to this file, and show its trend here and in its reports',
-      ).conflicts('against'),
-    )
-    .option('--fail-if-worse', 'with --history or --against: exit with 1 if something got worse')
-    .addOption(
-      new Option(
-        '--merge [runs...]',
-        'write one report of several runs, such as shards, and exit with its code (default: all runs in --out)',
-      ).conflicts('against'),
-    )
-    .option('--verbose', 'also print the fixes of lesser risks')
-    .option('--json', 'print JSON')
-    .addHelpText(
-      'after',
-      `
-Examples:
-  npx zonefall report 20261121-063012
-  npx zonefall report --against 20261121-063012      what got worse since then?
-  npx zonefall report --history nights.ndjson --fail-if-worse
-  npx zonefall report --merge --out shards           one report of all runs in shards/`,
-    )
-    .action(async (named: string | undefined, flags: ReportFlags) => {
-      if (flags.failIfWorse && (flags.history ?? flags.against) === undefined) {
-        throw new PreflightError('--fail-if-worse needs --history or --against.')
-      }
-      const reportsDir = resolve(flags.out)
-      const run = flags.merge
-        ? await merge(
-            reportsDir,
-            [named, flags.merge].flat().filter((name) => typeof name === 'string'),
-          )
-        : named
-      if (flags.against !== undefined) {
-        return showComparison(
-          await findRun(reportsDir, flags.against),
-          await findRun(reportsDir, run),
-          flags,
-        )
-      }
-      if (flags.history !== undefined) {
-        return showTrend(await findRun(reportsDir, run), resolve(flags.history), flags)
-      }
-      if (flags.json) {
-        const { summary } = await readRun(await findRun(reportsDir, run))
-        process.stdout.write(toReportJson(redactData(summary)))
-        return
-      }
-      const chosen = run === undefined ? {} : { run }
-      await showRun({
+/** Carries out `zonefall report`. */
+export async function report(named: string | undefined, flags: ReportFlags): Promise<void> {
+  if (flags.failIfWorse && (flags.history ?? flags.against) === undefined) {
+    throw new PreflightError('--fail-if-worse needs --history or --against.')
+  }
+  const reportsDir = resolve(flags.out)
+  const run = flags.merge
+    ? await merge(
         reportsDir,
-        stream: process.stdout,
-        verbose: flags.verbose === true,
-        ...chosen,
-      })
-    })
+        [named, flags.merge].flat().filter((name) => typeof name === 'string'),
+      )
+    : named
+  if (flags.against !== undefined) {
+    return showComparison(
+      await findRun(reportsDir, flags.against),
+      await findRun(reportsDir, run),
+      flags,
+    )
+  }
+  if (flags.history !== undefined) {
+    return showTrend(await findRun(reportsDir, run), resolve(flags.history), flags)
+  }
+  if (flags.json) {
+    const { summary } = await readRun(await findRun(reportsDir, run))
+    process.stdout.write(toReportJson(redactData(summary)))
+    return
+  }
+  const chosen = run === undefined ? {} : { run }
+  await showRun({
+    reportsDir,
+    stream: process.stdout,
+    verbose: flags.verbose === true,
+    ...chosen,
+  })
 }
 
 async function showComparison(

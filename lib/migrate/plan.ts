@@ -1,9 +1,9 @@
 import { claimNameOf, podNameOf, type SetNames } from '../cluster/manifests/workload/workload.ts'
 import { PreflightError } from '../base/model/errors.ts'
 import type { MigrationFacts, SnapshotFacts, SourceVolume } from './facts.ts'
+import type { VOLUME_FORMS } from '../base/model/choices.ts'
 
 /** The ways to describe an EBS volume to Kubernetes: the CSI driver's, or the older in-tree one. */
-export const VOLUME_FORMS = ['csi', 'in-tree'] as const
 export type VolumeForm = (typeof VOLUME_FORMS)[number]
 
 /** One legacy node and the pod that will replace it. */

@@ -1,9 +1,7 @@
 import { statSync } from 'node:fs'
-import { Command, Option } from 'commander'
 import { Cluster } from '../../cluster/kube/client/cluster.ts'
 import { contextsHint } from '../../cluster/kube/client/kubeconfig.ts'
 import { PreflightError } from '../../base/model/errors.ts'
-import { SEVERITIES } from '../../base/model/risk.ts'
 import { discover } from '../../discovery/topology/discover.ts'
 import { assessSubjects } from '../../discovery/survey/assess.ts'
 import { type ClusterView, readCluster } from '../../discovery/topology/read-cluster.ts'
@@ -12,7 +10,6 @@ import { cleanLine } from '../../base/std/text.ts'
 import { reachCluster, zonesOf } from '../../cluster/targets/describe.ts'
 import { defaultKubeconfig, needContext } from '../../cluster/targets/kubeconfig.ts'
 import { tellOnce } from '../../runner/project/notices.ts'
-import { namespaceName } from '../options.ts'
 import { type FileFlags, namedAndInvalid, readFiles } from './files.ts'
 import { checkGate, type GateFlags, refusalOf } from './gate.ts'
 import { proofsOf, withDriver } from './proofs.ts'
@@ -43,80 +40,20 @@ const ROLE =
   'kubectl create clusterrole zonefall-survey --verb=list ' +
   '--resource=nodes,persistentvolumes,pods,statefulsets.apps,poddisruptionbudgets.policy'
 
-/** `zonefall survey`. */
-export function surveyCommand(): Command {
-  return new Command('survey')
-    .description(
-      'tell which databases of a cluster or of manifests are at risk when a zone is lost; only reads, ' +
-        'so it needs no consent and works on production, too',
-    )
-    .addOption(
-      new Option(
-        '-f, --file <path...>',
-        'judge manifests without a cluster: files, folders with their subfolders, charts, or - for stdin',
-      ).conflicts(['context', 'kubeconfig']),
-    )
-    .addOption(
-      new Option('--values <file...>', 'values for the chart that --file names').conflicts(
-        'context',
-      ),
-    )
-    .addOption(
-      new Option('--exclude <pattern...>', 'files and folders that are not read').conflicts(
-        'context',
-      ),
-    )
-    .option('--context <name>', 'context in the kubeconfig')
-    .option('--kubeconfig <path>', 'default: KUBECONFIG, then ~/.kube/config')
-    .option(
-      '--namespace <name>',
-      'look only at this one; the pods of others then count for nothing on the nodes',
-      namespaceName,
-    )
-    .addOption(
-      new Option(
-        '--fail-on <severity>',
-        'exit with 1 for a risk of this severity or a higher one, and with 3 for an unread database',
-      ).choices(SEVERITIES),
-    )
-    .option(
-      '--fail-on-unread',
-      'also exit with 3 for a template, a remote part or an encrypted file',
-    )
-    .option('--junit <path>', 'write JUnit XML')
-    .option('--sarif <path>', 'write SARIF; with --file, it names file and line')
-    .option(
-      '--sarif-location <path>',
-      'the file that SARIF names for risks of a cluster or of stdin',
-    )
-    .option('--verbose', 'print every database, note and fix')
-    .option('--json', 'print JSON')
-    .addHelpText(
-      'after',
-      `
-It lists nodes, pods, StatefulSets, PersistentVolumes and PodDisruptionBudgets. If it may, it also reads
-Services, and the databases' ConfigMaps, Deployments and CloudNativePG Clusters. It reads no Secret.
-To accept a risk, annotate the database: zonefall.io/accept-RULE: your reason
-
-Examples:
-  npx zonefall survey -f . --fail-on high
-  npx zonefall survey -f ./chart --values production.yaml
-  npx zonefall survey --context production`,
-    )
-    .action(async (flags: SurveyFlags) => {
-      const { failOn, junit, sarif, sarifLocation: location } = flags
-      if (location !== undefined) checkSarifLocation(location, sarif)
-      const survey = await makeSurvey(flags)
-      console.log(flags.json ? JSON.stringify(survey, null, 2) : surveyText(survey, flags))
-      if (junit !== undefined) await writeReport(junit, surveyJunit(survey, failOn))
-      if (sarif !== undefined)
-        await writeReport(sarif, surveySarif(survey, { location, warn: tellOnce }))
-      const { notListed, context } = survey
-      if (notListed.length > 0) throw missingRight(context ?? '', notListed)
-      const { exitCode, lines } = checkGate(survey, flags)
-      for (const line of lines) console.error(cleanLine(line))
-      if (exitCode !== 0) process.exitCode = exitCode
-    })
+/** Carries out `zonefall survey`. */
+export async function showSurvey(flags: SurveyFlags): Promise<void> {
+  const { failOn, junit, sarif, sarifLocation: location } = flags
+  if (location !== undefined) checkSarifLocation(location, sarif)
+  const survey = await makeSurvey(flags)
+  console.log(flags.json ? JSON.stringify(survey, null, 2) : surveyText(survey, flags))
+  if (junit !== undefined) await writeReport(junit, surveyJunit(survey, failOn))
+  if (sarif !== undefined)
+    await writeReport(sarif, surveySarif(survey, { location, warn: tellOnce }))
+  const { notListed, context } = survey
+  if (notListed.length > 0) throw missingRight(context ?? '', notListed)
+  const { exitCode, lines } = checkGate(survey, flags)
+  for (const line of lines) console.error(cleanLine(line))
+  if (exitCode !== 0) process.exitCode = exitCode
 }
 
 /**

@@ -78,5 +78,4 @@ async function load(path: string): Promise<Loaded> {
   }
 }
 
-/** The key of manifests that were given without a name; see `nameManifests`. */
-export const UNNAMED = ''
+export { UNNAMED } from '../../base/model/choices.ts'

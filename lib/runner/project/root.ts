@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs'
 import { join, sep } from 'node:path'
-import { CONFIG_FILE } from '../config/load-settings.ts'
+import { CONFIG_FILE } from '../../base/model/choices.ts'
 import { INSTALL_ROOT } from '../../base/std/installation.ts'
 
 /**
