@@ -1,4 +1,3 @@
-import { Command, Option } from 'commander'
 import { collectScenarios } from '../runner/project/collect.ts'
 import { selectScenarios } from '../runner/project/select.ts'
 import { firstTurns, turnOf } from '../runner/project/zone-turns.ts'
@@ -10,9 +9,7 @@ import {
   isSecondFailureTrial,
   isSickZoneTrial,
 } from '../base/model/scenario.ts'
-import { TARGETS, type TargetOptions } from '../runner/project/choose-target.ts'
-import { list, oneOf } from './options.ts'
-import { tierOption } from './run.ts'
+import type { TargetOptions } from '../runner/project/choose-target.ts'
 import { type Judged, judgeScenarios } from '../runner/plan/runs-where.ts'
 import { suitesOf } from '../runner/plan/suites.ts'
 import { PreflightError } from '../base/model/errors.ts'
@@ -28,66 +25,28 @@ interface ListFlags extends Partial<TargetOptions> {
   readonly suites?: boolean
 }
 
-/** `zonefall list`. */
-export function listCommand(): Command {
-  return new Command('list')
-    .description('list scenarios with their tier, tags and what they need')
-    .argument('[filter...]', 'scenarios or files: the beginning or any part of an id')
-    .addOption(tierOption('full'))
-    .option('--tags <tags>', 'only scenarios with one of these tags: a,b', list)
-    .addOption(
-      new Option(
-        '--target <target>',
-        'show which scenarios run on this target, and what the others lack: lab, kubeconfig, eks',
-      ).argParser(oneOf(TARGETS)),
-    )
-    .option('--context <name>', 'check against this cluster, including its zones')
-    .option('--kubeconfig <path>', 'default: KUBECONFIG, then ~/.kube/config')
-    .option(
-      '--node-groups <names>',
-      'use only these node groups, out of those that the consent names',
-      list,
-    )
-    .option('--config <file>', 'default: ZONEFALL_CONFIG, then zonefall.config.ts')
-    .addOption(
-      new Option(
-        '--suites',
-        "print the runs that test this project's own databases and nightly scenarios",
-      ).conflicts(['tier', 'tags', 'target', 'markdown']),
-    )
-    .option('--json', 'print JSON')
-    .addOption(
-      new Option('--markdown', 'print the page docs/scenarios.md').conflicts(['json', 'target']),
-    )
-    .addHelpText(
-      'after',
-      `
-Examples:
-  npx zonefall list cassandra --tier smoke
-  npx zonefall list --target kubeconfig --context staging   what runs on that cluster`,
-    )
-    .action(async (filters: string[], flags: ListFlags) => {
-      if (flags.suites) return listSuites(filters, flags)
-      const selected = selectScenarios(await collectScenarios(), {
-        filters,
-        tier: flags.tier ?? 'full',
-        tags: flags.tags ?? [],
-      })
-      if (flags.markdown) {
-        process.stdout.write(scenarioPage(selected))
-        return
-      }
-      const judged = await judgeScenarios(selected, flags)
-      console.log(
-        flags.json
-          ? JSON.stringify(judged.map(withClaim), null, 2)
-          : table(
-              firstTurns(judged, 1).filter(
-                (info) => !isSickZoneTrial(info) && !isSecondFailureTrial(info),
-              ),
-            ),
-      )
-    })
+/** Carries out `zonefall list`. */
+export async function listScenarios(filters: string[], flags: ListFlags): Promise<void> {
+  if (flags.suites) return listSuites(filters, flags)
+  const selected = selectScenarios(await collectScenarios(), {
+    filters,
+    tier: flags.tier ?? 'full',
+    tags: flags.tags ?? [],
+  })
+  if (flags.markdown) {
+    process.stdout.write(scenarioPage(selected))
+    return
+  }
+  const judged = await judgeScenarios(selected, flags)
+  console.log(
+    flags.json
+      ? JSON.stringify(judged.map(withClaim), null, 2)
+      : table(
+          firstTurns(judged, 1).filter(
+            (info) => !isSickZoneTrial(info) && !isSecondFailureTrial(info),
+          ),
+        ),
+  )
 }
 
 async function listSuites(filters: readonly string[], flags: ListFlags): Promise<void> {

@@ -13,8 +13,6 @@ import type { RunRequest } from '../runner/plan/choose-run.ts'
 import { type CostLimit, planRun } from '../runner/plan/plan-run.ts'
 import type { SuperviseOptions } from '../runner/supervisor/supervise-options.ts'
 
-export { tierOption } from './commands/shared-options.ts'
-
 interface RunFlags extends Omit<RunRequest, 'filters'>, CostLimit, ChartFlags {
   readonly verbose?: boolean
   readonly json?: boolean
