@@ -55,6 +55,8 @@ export const undoSchema = z.discriminatedUnion('kind', [
     selector: z.string(),
     /** The beginning of the claims' names, before `-<ordinal>`: `data-cassandra`. */
     prefixes: strings.exactOptional(),
+    /** On the lab: what an operator has left in the namespace goes too, except the objects with these uids. */
+    spared: strings.exactOptional(),
   }),
   z.object({
     kind: z.literal('set-unschedulable'),

@@ -33,6 +33,8 @@ export const riskSchema = causeSchema.extend({
     .object({
       /** The zone must be this one, and have the primary. */
       primaryIn: z.string().exactOptional(),
+      /** The workload of `pods`, as `Deployment/shop/operator`. It may be lost in any zone that it moves to. */
+      workload: z.string().exactOptional(),
       /** These pods must go down with the zone. */
       pods: z
         .array(z.object({ name: z.string(), node: z.string() }))

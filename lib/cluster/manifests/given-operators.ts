@@ -1,9 +1,12 @@
+import type { V1Deployment } from '@kubernetes/client-node'
 import type { ManifestObject } from './manifest-object.ts'
 
 /** What `--operator` installs on the lab before the database. */
 export interface GivenOperators {
   /** Where the database goes. */
   readonly namespace: string
+  /** The objects from which they make the databases. */
+  readonly databases: readonly ManifestObject[]
   /** In the order of their installation. */
   readonly installations: readonly Installation[]
 }
@@ -45,4 +48,15 @@ export function notesOnOperators(operators: GivenOperators | undefined): string[
     const among = workloads.length > 0 ? `, with ${workloads.join(', ')}` : ''
     return `The run installs ${path} on the lab${among}.`
   })
+}
+
+/** What decides the answer, so that a resumed run can compare it. Charts make new certificates each time. */
+export function workloadsOfOperators(operators: GivenOperators): string[] {
+  return objectsOfOperators(operators)
+    .filter(isWorkload)
+    .map(({ object }) => {
+      const { kind, metadata, spec }: V1Deployment = object
+      const images = spec?.template?.spec?.containers?.map(({ image }) => image) ?? []
+      return `${kind} ${metadata?.name}: ${spec?.replicas ?? 1} of ${images.join(', ')}`
+    })
 }

@@ -1,6 +1,7 @@
 import type { ForeignOperator } from './operators.ts'
 import { isolationPolicy } from '../../cluster/manifests/isolation-policy.ts'
 import type { ManifestObject } from '../../cluster/manifests/manifest-object.ts'
+import { OPERATOR_LABEL } from '../../base/model/operator-label.ts'
 import { DATABASE_ROLE, ROLE_LABEL, RUN_LABEL } from '../../base/model/run-label.ts'
 
 /**
@@ -19,7 +20,9 @@ export function withOperatorsIsolation(
   metadata.labels = { ...metadata.labels, [ROLE_LABEL]: DATABASE_ROLE }
   const labels = { [RUN_LABEL]: runId }
   const policy = isolationPolicy('zonefall-operator-isolation', { namespace, labels, pods: {} })
-  const podSelector = { matchExpressions: [{ key: RUN_LABEL, operator: 'DoesNotExist' }] }
+  const podSelector = {
+    matchExpressions: [RUN_LABEL, OPERATOR_LABEL].map((key) => ({ key, operator: 'DoesNotExist' })),
+  }
   policy.spec = Object.assign({}, policy.spec, { podSelector })
   return [
     { object: policy, origin: 'zonefall' },

@@ -66,11 +66,16 @@ export function missingOperator(
   where: 'lab' | 'cluster',
 ): PreflightError {
   const { name, namespace = 'NAMESPACE' } = object.metadata
-  const first = where === 'lab' ? 'Start the lab with npx zonefall lab up, install' : 'Install'
+  const source = install === undefined ? '' : ` (${install})`
+  const onLab = 'npx zonefall run -f PATH --operator ./operator-chart'
+  const first =
+    where === 'lab'
+      ? `Give the operator's chart or manifests${source}: ${onLab}`
+      : `Install the operator for all namespaces${source}, or let a run install it on the lab: ${onLab}`
   return new PreflightError(
     `${origin}: ${object.kind} ${name} needs ${title}, which the ${where} doesn't have.`,
     {
-      hint: `${first} the operator for all namespaces${install === undefined ? '' : ` (${install})`}, and repeat this command. Or test the database where it runs: npx zonefall run --existing ${namespace}/${name} --target kubeconfig --context NAME`,
+      hint: `${first}\n  Or test the database where it runs: npx zonefall run --existing ${namespace}/${name} --target kubeconfig --context NAME`,
     },
   )
 }

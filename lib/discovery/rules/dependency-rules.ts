@@ -37,6 +37,14 @@ export const OPERATOR_IN_ONE_ZONE: TopologyRule = {
   },
 }
 
+export const OPERATOR_NOT_SEEN: Rule = {
+  id: 'operator-not-seen',
+  severity: 'medium',
+  isRunOnly: true,
+  summary:
+    'An operator runs the database, and the run found no ready pod of it. So no trial is known to have lost it.',
+}
+
 export const PROXY_IN_ONE_ZONE: TopologyRule = {
   id: 'proxy-in-one-zone',
   severity: 'high',
@@ -94,6 +102,7 @@ export const READS_IN_ONE_ZONE: TopologyRule = {
 
 export const DEPENDENCY_RULES: readonly Rule[] = [
   OPERATOR_IN_ONE_ZONE,
+  OPERATOR_NOT_SEEN,
   PROXY_IN_ONE_ZONE,
   SERVICE_TO_ONE_POD,
   READS_IN_ONE_ZONE,

@@ -2,6 +2,7 @@ import { ZONE_LABEL, zoneOfNode } from '../../cluster/kube/volume-affinity.ts'
 import { zonesOf } from '../../base/model/topology.ts'
 import { sharedLabels } from '../topology/fixes.ts'
 import { findNode } from '../topology/other-node.ts'
+import { managementOf } from '../topology/management.ts'
 import type { Member } from '../topology/parts.ts'
 import type { Finding, Rule, Subject } from '../topology/rule.ts'
 import { spreadObstacle } from '../topology/spread.ts'
@@ -137,7 +138,8 @@ export const RECOVERY_RULES: readonly Rule[] = [
     severity: 'low',
     isSurveyOnly: true,
     summary: 'A PodDisruptionBudget lets no pod go, or a pod has two budgets.',
-    find({ name, reading, outlook }) {
+    find(database) {
+      const { name, reading, outlook, around } = database
       const budgets = outlook.drainBlockedBy.filter(
         (budget) => !reading.operatorBudgets?.includes(budget),
       )
@@ -145,7 +147,9 @@ export const RECOVERY_RULES: readonly Rule[] = [
       return [
         {
           reason: `A drain waits, because PodDisruptionBudget ${budgets.join(' and ')} lets no pod of ${name} go.`,
-          fix: 'Get all pods ready first. Then keep one budget for them, with this in place of minAvailable:\nmaxUnavailable: 1',
+          fix: managementOf(database, around)
+            ? "Get all pods ready first. If the operator made that budget, change it only through the operator's object or settings, because the operator restores it."
+            : 'Get all pods ready first. Then keep one budget for them, with this in place of minAvailable:\nmaxUnavailable: 1',
         },
       ]
     },

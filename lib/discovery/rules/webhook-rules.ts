@@ -15,8 +15,8 @@ export const WEBHOOK_IN_ONE_ZONE: Rule = {
     'An admission webhook must approve the changes of a failover, and runs in one zone. Medium while the primary is in another, and low if its pods or its reach are unknown.',
   find(subject) {
     const { webhooks = [] } = subject.around.view
-    const changed = webhooks.length > 0 ? changedByFailover(subject) : []
-    if (changed.length === 0 || subject.servers.length < 2) return []
+    const changed = webhooks.length > 0 && changedByFailover(subject, subject.around)
+    if (!changed || subject.servers.length < 2) return []
     const gates = gatesOf(subject, changed, webhooks).toSorted(
       (a, b) => Number(a.isCertain) - Number(b.isCertain),
     )
@@ -41,6 +41,14 @@ function findingsOf(
   const zones = zonesOf(parts.flatMap(({ members }) => members).filter(isReady))
   if (zones.length > 1) return []
   const [part] = parts
+  // An operator that serves its own webhook has the risk `operator-in-one-zone` already.
+  if (
+    part &&
+    topology.dependencies?.some(
+      ({ role, object }) => role === 'promoter' && object === objectOf(part),
+    )
+  )
+    return []
   const exempt = `exempt the database's namespace in ${owner}`
   const gate = `A failover of ${topology.name} ${isCertain ? 'needs' : 'may need'} the approval of the webhook ${name}`
   if (!part || zones.length === 0) {

@@ -1,11 +1,10 @@
 import { driverOfVolume } from '../../cluster/kube/volume-source.ts'
 import { PROXY_IMAGE } from '../../cluster/manifests/workload/database-sets.ts'
 import type { Dependency } from '../../base/model/topology.ts'
-import { allOperators } from './catalog.ts'
 import type { Database } from './databases.ts'
 import { presentOf, replicasFix, sharedLabels } from './fixes.ts'
 import { objectOf, type Part } from './parts.ts'
-import { pinningOf } from './pinned-service.ts'
+import { managementOf, partsOfOperator } from './management.ts'
 import { placedPod } from './quorum.ts'
 import type { Subject } from './rule.ts'
 import { serviceMoversOf } from './service-movers.ts'
@@ -33,17 +32,22 @@ export function dependenciesOf(database: Found): Dependency[] {
   ]
 }
 
-function operatorsOf({ config, around, servers }: Found): Dependency[] {
-  // Whoever elects the primary, clients then reach it only after the operator has acted.
-  const repoints = servers.some(
-    ({ pod }) => pod && around.servicesOf(pod).some((one) => pinningOf(one) === 'repointed'),
+const ONLY_ONE_POD =
+  'Keep its one pod, because it elects no leader. Check that Kubernetes can start that pod in another zone.'
+
+function operatorsOf(database: Found): Dependency[] {
+  const { namespace, around } = database
+  const management = managementOf(database, around)
+  if (management?.promotes === undefined) return []
+  const role = management.promotes ? 'promoter' : 'operator'
+  const parts = partsOfOperator(management, namespace, around).filter(
+    ({ name }) => !/-(webhook|cert-controller)$/.test(name),
   )
-  const operator = allOperators().find(({ workload }) => workload?.manages(config))?.workload
-  if (!operator && !repoints) return []
-  const role = repoints || operator?.promotes ? 'promoter' : 'operator'
-  const found = operator
-    ? dependencyOn(role, around.workloadsOf(operator.name, operator.manages))
-    : []
+  const advice = management.operator?.workload?.runsAlone ? { fix: ONLY_ONE_POD } : {}
+  // Copies in different namespaces watch different databases, so none stands in for another.
+  const found = [...Map.groupBy(parts, ({ shared }) => shared.namespace).values()].flatMap((copy) =>
+    dependencyOn(role, copy, advice),
+  )
   // In a cluster it must run somewhere, although it was not seen.
   return found.length > 0 || around.view.isPlanned ? found : [{ role, name: '', pods: [], fix: '' }]
 }

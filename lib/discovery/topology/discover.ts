@@ -3,6 +3,7 @@ import { type Database, databasesOf } from './databases.ts'
 import { dependenciesOf } from './dependencies.ts'
 import { endpointsOf } from './endpoints.ts'
 import { threeZonesFix } from './fixes.ts'
+import { repointedServer } from './management.ts'
 import { outlookOf } from './outlook.ts'
 import { pinnedRoutesOf } from './pinned-routes.ts'
 import { proxiesOf } from './proxies.ts'
@@ -41,7 +42,7 @@ export function discover(
         isRedeployed: isRedeployed ?? around.view.isPlanned ?? false,
       }
       const topology: Topology = {
-        ...topologyOf(database, found.reading),
+        ...topologyOf(database, found.reading, around),
         isPlanned: around.view.isPlanned ?? false,
         endpoints: [...endpointsOf(database, around), ...pinnedRoutesOf(found)],
         dependencies: dependenciesOf(found),
@@ -50,10 +51,10 @@ export function discover(
     })
 }
 
-function topologyOf(database: Database, reading: Reading): Topology {
+function topologyOf(database: Database, reading: Reading, around: Surroundings): Topology {
   const { name, mode, modeSource, members, voters, servers, electable, guessedVotes } = database
   const { commits, writeQuorum, sharding } = reading
-  const primary = primaryMember(database)
+  const primary = primaryMember(database) ?? repointedServer(database, around)
   const [voting, serving, leading] = [new Set(voters), new Set(servers), new Set(electable)]
   return {
     name,

@@ -6,6 +6,8 @@ import { allPages, type ClusterView, unlessForbidden } from './read-cluster.ts'
 import { configMapsOf } from './settings.ts'
 import { Surroundings } from './surroundings.ts'
 import type { Mode } from './system.ts'
+import { OPERATOR_LABEL } from '../../base/model/operator-label.ts'
+import { readOperatorPods } from './read-operators.ts'
 import { readWebhooks } from './read-webhooks.ts'
 
 const CALLS_AT_ONCE = 8
@@ -19,7 +21,7 @@ const ADD_ONS = ['k8s-app=kube-dns', 'app=ebs-csi-controller']
  * Adds what takes more than the five rights of `readCluster`. A missing right is noted in `unread`.
  *
  * @param namespace that of the view; undefined: all
- * @param withWebhooks false in a run, whose role has no right to list them
+ * @param withWebhooks false in a run, which reads them only for an operator's database
  */
 export async function readDetails(
   cluster: Cluster,
@@ -88,17 +90,29 @@ export async function readDetails(
   const outside: V1Pod[] = []
   const selectors = [
     ...ADD_ONS,
+    `${OPERATOR_LABEL}=${namespace}`,
     ...allOperators().flatMap(({ workload }) => workload?.selector ?? []),
   ]
   for (const labelSelector of namespace === undefined ? [] : selectors) {
     const pods = await optional('pods of other namespaces', () =>
       allPages((page) => core.listPodForAllNamespaces({ labelSelector, ...page })),
     )
-    outside.push(...pods.filter(({ metadata }) => metadata?.namespace !== namespace))
+    outside.push(...pods)
   }
+  if (namespace !== undefined)
+    outside.push(
+      ...(await optional('pods of other namespaces', () =>
+        readOperatorPods(cluster, databases, view),
+      )),
+    )
+  const others = new Map(
+    outside
+      .filter(({ metadata }) => metadata?.namespace !== namespace)
+      .map((pod) => [`${pod.metadata?.namespace}/${pod.metadata?.name}`, pod]),
+  )
   const detailed = {
     ...view,
-    pods: [...view.pods, ...outside],
+    pods: [...view.pods, ...others.values()],
     services,
     details,
     unread: [...unread].toSorted(),

@@ -16,9 +16,11 @@ export async function readWebhooks(
   view: ClusterView,
   namespace?: string,
 ): Promise<ClusterView> {
-  const databases = databasesOf(new Surroundings(view)).filter(
-    (database) => database.servers.length > 1 && changedByFailover(database).length > 0,
-  )
+  const around = new Surroundings(view)
+  const databases = databasesOf(around).flatMap((database) => {
+    const changed = database.servers.length > 1 && changedByFailover(database, around)
+    return changed ? [{ database, changed }] : []
+  })
   if (databases.length === 0) return view
   const unread = new Set(view.unread)
   const webhooks: KubernetesObject[] = []
@@ -28,7 +30,7 @@ export async function readWebhooks(
     webhooks.push(...(list?.items ?? []).map((item) => ({ ...item, kind })))
   }
   const outside = databases
-    .flatMap((database) => gatesOf(database, changedByFailover(database), webhooks))
+    .flatMap(({ database, changed }) => gatesOf(database, changed, webhooks))
     .map(({ service }) => service)
     .filter((service) => namespace !== undefined && service.namespace !== namespace)
   const services: V1Service[] = []

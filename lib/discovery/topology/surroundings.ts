@@ -64,13 +64,6 @@ export class Surroundings {
     )
   }
 
-  /** The workloads of an operator. The pods that it manages may have its image or name, too. */
-  workloadsOf(name: RegExp, manages: (workload: Configuration) => boolean): Part[] {
-    return this.named(name).filter(
-      (part) => !manages(this.configOf(part)) && !/-(webhook|cert-controller)$/.test(part.name),
-    )
-  }
-
   workloadsIn(namespace: string): readonly Part[] {
     this.#inNamespace ??= Map.groupBy(this.workloads, ({ shared }) => shared.namespace)
     return this.#inNamespace.get(namespace) ?? []

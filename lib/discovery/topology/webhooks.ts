@@ -1,7 +1,8 @@
 import type { KubernetesObject, V1LabelSelector } from '@kubernetes/client-node'
 import { z } from 'zod'
 import { selects } from '../../cluster/scheduling/pod-neighbours.ts'
-import { allOperators } from './catalog.ts'
+import { managementOf, type Owner, repointedServer } from './management.ts'
+import type { Surroundings } from './surroundings.ts'
 import { labelsOf } from './settings.ts'
 import type { Layout } from './layout.ts'
 
@@ -54,10 +55,19 @@ export interface Gate {
   readonly isCertain: boolean
 }
 
-/** @param changed the resources of the core API that a failover updates */
+/** What a failover updates. */
+export interface Changed {
+  /** Resources of the core API. */
+  readonly core: readonly string[]
+  /** The operator's object, in which it may record the new primary. */
+  readonly owner?: Owner | undefined
+  /** Set if nothing shows that the operator takes part in a failover. */
+  readonly mayNotChangeOwner?: true
+}
+
 export function gatesOf(
   { namespace, servers }: Layout,
-  changed: readonly string[],
+  { core, owner, mayNotChangeOwner }: Changed,
   configurations: readonly KubernetesObject[],
 ): Gate[] {
   const has = (list: readonly string[], ...wanted: readonly string[]): boolean =>
@@ -72,18 +82,23 @@ export function gatesOf(
         namespaceSelector,
         objectSelector,
       } = webhook
-      const applies =
+      const checks = (group: string, resources: readonly string[]): boolean =>
+        resources.length > 0 &&
         rules.some(
           (rule) =>
-            has(rule.apiGroups, '') &&
+            has(rule.apiGroups, group) &&
             has(rule.operations, 'UPDATE') &&
-            has(rule.resources, ...changed),
-        ) &&
-        servers.some((member) => selects(objectSelector, labelsOf(member))) &&
+            has(rule.resources, ...resources),
+        )
+      const checksCore =
+        checks('', core) && servers.some((member) => selects(objectSelector, labelsOf(member)))
+      const applies =
+        (checksCore || (owner && checks(owner.group, resourcesOf(owner)))) &&
         selects(aboutName(namespaceSelector), { [NAME_LABEL]: namespace })
       if (failurePolicy !== 'Fail' || !service || !applies) return []
       const isCertain =
         webhook.matchConditions.length === 0 &&
+        (checksCore || (!mayNotChangeOwner && selects(objectSelector, {}))) &&
         selects(namespaceSelector, { [NAME_LABEL]: namespace })
       return [
         {
@@ -97,16 +112,24 @@ export function gatesOf(
   )
 }
 
-/** What a failover of this database updates. An operator that promotes a server labels its pod. */
-export function changedByFailover({ mode, config }: Layout): readonly string[] {
-  const isPromoted = allOperators().some(
-    ({ workload }) => workload?.promotes && workload.manages(config),
-  )
-  return isPromoted
-    ? ['pods']
-    : mode.decides === 'kubernetes'
-      ? ['pods', 'endpoints', 'configmaps']
-      : []
+/** Undefined if a failover needs no API server. An operator that promotes a server labels its pod, or changes a Service. */
+export function changedByFailover(database: Layout, around: Surroundings): Changed | undefined {
+  const { promotes, owner } = managementOf(database, around) ?? {}
+  if (promotes)
+    return { core: repointedServer(database, around) ? ['pods', 'services'] : ['pods'], owner }
+  const core = database.mode.decides === 'kubernetes' ? ['pods', 'endpoints', 'configmaps'] : []
+  if (owner && promotes === undefined) return { core, owner, mayNotChangeOwner: true }
+  return core.length > 0 ? { core } : undefined
+}
+
+/** Only its definition has the plural of a kind, so these are all the usual ones. */
+function resourcesOf({ kind }: Owner): string[] {
+  const name = kind.toLowerCase()
+  return [name, `${name}s`, `${name}es`, name.replace(/y$/, 'ies'), '*'].flatMap((plural) => [
+    plural,
+    `${plural}/status`,
+    `${plural}/*`,
+  ])
 }
 
 function aboutName({ matchLabels, matchExpressions }: z.infer<typeof selector>): V1LabelSelector {

@@ -10,6 +10,7 @@ import { findResumable } from '../results/parts/resume.ts'
 import { selectShard, type Shard } from '../project/shard.ts'
 import type { RunOptions } from '../run/records.ts'
 import { givenImages } from '../project/substituted-images.ts'
+import { setupsOf } from '../project/setup-manifests.ts'
 import { fitToZones } from '../project/zone-turns.ts'
 import { PreflightError } from '../../base/model/errors.ts'
 import type { ScenarioInfo } from '../../base/model/scenario.ts'
@@ -19,6 +20,8 @@ import { randomLetters } from '../../base/std/ids.ts'
 import { checkManifests, checkRequired } from './check-options.ts'
 import { chooseScenarios, type Params, withHold } from './choose-scenarios.ts'
 import type { TargetOptions } from '../project/choose-target.ts'
+import { chooseOperators, type OperatorFlags } from '../project/choose-operators.ts'
+import { workloadsOfOperators } from '../../cluster/manifests/given-operators.ts'
 import { discoverFor, foundIn, withoutExisting } from './discover.ts'
 import { durationMs } from '../../base/std/duration.ts'
 import type { PlannedRun } from './planned-run.ts'
@@ -27,7 +30,7 @@ import { notesOnLeftOutDatabases } from './suites.ts'
 import { notesOnUnusedSettings } from './unused-settings.ts'
 
 /** What the command line and the settings ask of a run. */
-export interface RunRequest extends TargetOptions, Params {
+export interface RunRequest extends TargetOptions, Params, OperatorFlags {
   readonly out: string
   readonly require?: string[]
   readonly seed?: string
@@ -40,7 +43,7 @@ export interface RunRequest extends TargetOptions, Params {
   readonly resume?: string | true
 }
 
-type ChosenRun = Pick<PlannedRun, 'selected' | 'options' | 'seed'> & {
+type ChosenRun = Pick<PlannedRun, 'selected' | 'options' | 'seed' | 'operators'> & {
   /** The limits of the resumed run's faults. */
   readonly reach?: Pick<TargetOptions, 'nodeGroups' | 'maxBlastRadius'>
 }
@@ -50,8 +53,25 @@ type ChosenRun = Pick<PlannedRun, 'selected' | 'options' | 'seed'> & {
  *
  * @throws PreflightError for options that can't be used, or that contradict the resumed run
  */
-export function chooseRun(known: readonly ScenarioInfo[], request: RunRequest): Promise<ChosenRun> {
-  return request.resume === undefined ? newRun(known, request) : resumedRun(known, request)
+export async function chooseRun(
+  known: readonly ScenarioInfo[],
+  request: RunRequest,
+): Promise<ChosenRun> {
+  const chosen = await (request.resume === undefined ? newRun : resumedRun)(known, request)
+  const { manifests, resumes, operators: earlier } = chosen.options
+  const deployed = Object.entries(manifests).filter(([setup]) =>
+    setupsOf(chosen.selected).includes(setup),
+  )
+  const operators = await chooseOperators(request, Object.fromEntries(deployed))
+  const workloads = operators && workloadsOfOperators(operators)
+  if (resumes !== undefined && !isDeepStrictEqual(earlier, workloads)) {
+    throw new PreflightError(`Run ${resumes} can't be resumed like this: it had other operators.`, {
+      hint: 'Give the same --operator as then, or start a new run.',
+    })
+  }
+  return workloads
+    ? { ...chosen, operators, options: { ...chosen.options, operators: workloads } }
+    : chosen
 }
 
 async function newRun(known: readonly ScenarioInfo[], request: RunRequest): Promise<ChosenRun> {

@@ -1,4 +1,6 @@
 import type { ScenarioInfo } from '../../base/model/scenario.ts'
+import { objectsOfOperators } from '../../cluster/manifests/given-operators.ts'
+import { imagesIn } from '../../cluster/manifests/transform/pulls.ts'
 import { chooseTarget } from '../project/choose-target.ts'
 import { labFor } from '../project/lab-for.ts'
 import { setupManifests, setupsOf } from '../project/setup-manifests.ts'
@@ -27,19 +29,25 @@ export async function planRun(
   request: RunRequest & CostLimit,
 ): Promise<PlannedRun> {
   const { reach, ...chosen } = await chooseRun(known, request)
-  const { selected } = chosen
+  const { selected, operators } = chosen
   const { manifests, timers, unkind, quick, holdMs: hold, existingAsked: existing } = chosen.options
   const deployed = await Promise.all(
     setupsOf(selected).map((setup) => setupManifests(setup, manifests)),
   )
+  const objects = [...deployed.flat(), ...objectsOfOperators(operators)]
   const target = await chooseTarget({
     ...request,
     ...reach,
-    ...(await operatorsNamespace(selected, manifests, request.namespace)),
-    ...(request.target === 'lab' && { shape: (await labFor(setupsOf(selected), manifests)).shape }),
+    ...(request.target === 'lab' && {
+      shape: (await labFor(setupsOf(selected), manifests, objectsOfOperators(operators))).shape,
+    }),
+    ...(operators
+      ? { namespace: operators.namespace }
+      : await operatorsNamespace(selected, manifests, request.namespace)),
     ...(timers && { timers }),
     ...(unkind && { unkind }),
-    images: neededOnLab(deployed.flat()),
+    // The lab's own operator must not run beside the user's.
+    images: operators ? imagesIn(objects) : neededOnLab(objects),
   })
   if (request.budgetUsd !== undefined) {
     const plan = await makePlan(known, {
@@ -50,6 +58,7 @@ export async function planRun(
       ...(quick && { quick }),
       filters: selected.map(({ id }) => id),
       manifests,
+      operators,
       prices: await loadPrices(request.prices),
     })
     refuseAboveBudget(plan, request.budgetUsd)

@@ -1,3 +1,4 @@
+import type { GivenOperators } from '../../cluster/manifests/given-operators.ts'
 import type { ScenarioInfo } from '../../base/model/scenario.ts'
 import type { RunOptions } from '../run/records.ts'
 import type { Target } from '../../cluster/targets/target.ts'
@@ -9,4 +10,5 @@ export interface PlannedRun {
   readonly selected: readonly ScenarioInfo[]
   readonly options: RunOptions
   readonly seed: string
+  readonly operators?: GivenOperators | undefined
 }

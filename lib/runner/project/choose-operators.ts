@@ -55,7 +55,11 @@ export async function chooseOperators(
   const last = installations.findLast(({ objects }) => objects.some(isWorkload))
   const beside = last?.objects.find(isWorkload)?.object.metadata.namespace ?? last?.namespace
   const mayShare = databases.length > 0 && beside !== 'kube-system'
-  return { namespace: home ?? (mayShare ? beside : undefined) ?? 'default', installations }
+  return {
+    namespace: home ?? (mayShare ? beside : undefined) ?? 'default',
+    databases,
+    installations,
+  }
 }
 
 function refuseMisplacedFlag(target: string, hasManifests: boolean): void {

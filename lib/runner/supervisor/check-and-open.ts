@@ -19,6 +19,7 @@ import { checkBeforeStart } from '../preflight/before-start.ts'
 import { clearForRun } from '../preflight/for-run.ts'
 import { refuseUnfit } from '../preflight/judges/manifests.ts'
 import { checkOwnApplications, checkRunningApplications } from './check-applications.ts'
+import { installOperators } from './install-operators.ts'
 import { recoverOthers, recoverRecorded } from './recover-others.ts'
 import { createRun, type Run } from '../run/run.ts'
 import { planStages } from '../run/stages.ts'
@@ -46,10 +47,10 @@ export async function checkAndOpen(
   options: SuperviseOptions,
   held: AsyncDisposableStack,
 ): Promise<OpenedRun> {
-  const { target, interrupts, reporter } = options
+  const { target, interrupts, reporter, operators } = options
   const startedAtEpochMs = performance.timeOrigin + performance.now()
   const runId = newRunId(new Date(startedAtEpochMs))
-  const chosen = { scenarios: options.selected, manifests: options.options.manifests }
+  const chosen = { scenarios: options.selected, manifests: options.options.manifests, operators }
   const lock = target.kind === 'lab' ? await lockLab(target, runId) : undefined
   held.defer(() => lock?.release())
   // Keeps events from before the run has a folder, and writes them as soon as it has one.
@@ -80,6 +81,12 @@ export async function checkAndOpen(
     onStep,
     note: (text) => void early.push({ atMs: nowMs(), kind: 'preflight.note', text }),
   })
+  if (operators) {
+    const cluster = await Cluster.connect(started.description)
+    await installOperators(cluster, operators, { onStep, signal: interrupts.first })
+    if (!started.owned)
+      reporter.message('The operator stays on this lab until npx zonefall lab down.')
+  }
   await checkRunningApplications(started.description, options.options)
   const fitted = fitToTarget(options, started)
   await lease?.take(`run ${runId}`, (error) => interrupts.stopAtOnce(error), interrupts.first)
@@ -148,7 +155,7 @@ async function openNewRun(
   const parallel = await howManyAtOnce(cluster, options.selected, {
     run: options.options,
     zones: target.zones,
-    mayMakeNamespaces: target.kind === 'lab' || !existing,
+    mayMakeNamespaces: !options.operators && (target.kind === 'lab' || !existing),
     isLab: target.kind === 'lab',
   })
   const dir = join(options.out, runId)

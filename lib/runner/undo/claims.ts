@@ -3,6 +3,8 @@ import { isClaimNameOf } from '../../cluster/manifests/workload/claim-selector.t
 import { orAbsent, type Cluster } from '../../cluster/kube/client/cluster.ts'
 import { volumeIdOf } from '../../cluster/kube/volume-source.ts'
 import type { UndoOf } from '../../base/model/journal.ts'
+import { isOperatorPod } from '../../base/model/operator-label.ts'
+import { deleteLeftovers } from './leftovers.ts'
 import { describeRemains, isOurs, unlessReplaced, untilGone, type UndoTools } from './tools.ts'
 
 /**
@@ -18,9 +20,10 @@ const PROVISIONED_BY = 'pv.kubernetes.io/provisioned-by'
  * that a person chose by hand belongs to that person.
  */
 export async function deleteClaims(undo: UndoOf<'delete-claims'>, tools: UndoTools): Promise<void> {
-  const { namespace, selector, prefixes } = undo
+  const { namespace, selector, prefixes, spared } = undo
   // An operator that is down, or sets no owners, leaves its pods behind, and they hold the claims.
-  if (selector === '' && namespace.includes(tools.runId)) {
+  if (spared) await deleteLeftovers(tools.cluster, namespace, spared)
+  else if (selector === '' && namespace.includes(tools.runId)) {
     await deleteAllStatefulSets(tools.cluster, namespace)
   }
   const isOfSet = (name = ''): boolean => prefixes === undefined || isClaimNameOf(prefixes, name)
@@ -28,14 +31,19 @@ export async function deleteClaims(undo: UndoOf<'delete-claims'>, tools: UndoToo
     namespace,
     labelSelector: selector,
   })
-  const claims = items.filter(({ metadata }) => isOfSet(metadata?.name))
+  const claims = items.filter(
+    ({ metadata }) => isOfSet(metadata?.name) && !spared?.includes(metadata?.uid ?? ''),
+  )
   const volumes = await volumesOf(namespace, claims, isOfSet, tools)
   await deleteThese(namespace, claims, volumes, tools)
+  // Servers that keep their state in Kubernetes write it again while they stop.
+  if (spared) await deleteLeftovers(tools.cluster, namespace, spared)
 }
 
-/** Only for a namespace that the run has made. */
+/** Only for a namespace that the run has to itself. An operator in it stays. */
 export async function deleteAllStatefulSets({ apps }: Cluster, namespace: string): Promise<void> {
-  for (const { metadata } of (await apps.listNamespacedStatefulSet({ namespace })).items) {
+  for (const { metadata, spec } of (await apps.listNamespacedStatefulSet({ namespace })).items) {
+    if (isOperatorPod(spec?.template ?? {})) continue
     await orAbsent(apps.deleteNamespacedStatefulSet({ namespace, name: metadata?.name ?? '' }))
   }
 }

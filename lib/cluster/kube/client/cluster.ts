@@ -146,6 +146,18 @@ class ObjectApi extends KubernetesObjectApi {
     return this.requestPromise(request)
   }
 
+  /** Does what `kubectl apply --server-side --force-conflicts` does. @throws ApiError */
+  async apply(object: KubernetesObject): Promise<KubernetesObject> {
+    const path = await this.specUriPath(object, 'patch')
+    const request = this.configuration.baseServer.makeRequestContext(path, HttpMethod.PATCH)
+    request.setQueryParam('fieldManager', 'zonefall')
+    request.setQueryParam('force', 'true')
+    request.setHeaderParam('Accept', 'application/json')
+    request.setHeaderParam('Content-Type', PatchStrategy.ServerSideApply)
+    request.setBody(JSON.stringify(object))
+    return this.requestPromise(request)
+  }
+
   /** Changes fields of an object's status, as operators and their tools do. @throws ApiError */
   async changeStatus(
     header: KubernetesObject,

@@ -28,6 +28,8 @@ export async function addLabStandby(context: ScenarioContext): Promise<string[]>
   const deployment = await context.deployment()
   const { owned } = deployment
   if (target.kind !== 'lab' || !owned || !clusterOf(await deployment.pods())) return []
+  // With --operator it is the user's.
+  if (context.run.options.operators) return []
   if (await isSpread()) return [LAB_OPERATOR]
   const scenario = fileStem(owned.madeBy)
   await timeline.span('step', { text: "run the lab's operator in two zones" }, async () => {

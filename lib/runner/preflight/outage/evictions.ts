@@ -2,6 +2,7 @@ import type { V1Pod } from '@kubernetes/client-node'
 import { isEvictable } from '../../../faults/drain-zone.ts'
 import type { AnyFault } from '../../../faults/fault.ts'
 import type { ExistingDatabase } from '../../../base/model/existing-database.ts'
+import { isOperatorPod } from '../../../base/model/operator-label.ts'
 import { RUN_LABEL } from '../../../base/model/run-label.ts'
 import { CONSENT, EDIT_CONSENT } from '../../../base/model/safety-rules.ts'
 import type { TargetDescription } from '../../../base/model/target.ts'
@@ -44,7 +45,7 @@ function needsConsent(pod: V1Pod, facts: EvictionFacts): boolean {
   // A database that an earlier run has kept still has that run's label.
   if (isBesideExisting(pod, facts)) return !(isLabelled && isNew)
   if (isLabelled || namespace === 'kube-system') return false
-  if (target.kind === 'lab' && namespace === LAB_NAMESPACE) return false
+  if (target.kind === 'lab' && (namespace === LAB_NAMESPACE || isOperatorPod(pod))) return false
   // An operator may not pass the run's label on to its pods.
   return !(namespace === target.namespace && isNew)
 }

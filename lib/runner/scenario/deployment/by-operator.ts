@@ -23,6 +23,8 @@ import { setupOf } from './read-setup.ts'
 import { StartPlacement } from './start-placement.ts'
 import { StartProblem } from './start-problem.ts'
 import { progressTeller } from './tell-progress.ts'
+import { presentUids } from '../../undo/leftovers.ts'
+import { giveClaimsClasses } from './operator-claims.ts'
 import { OperatorPods } from './operator-pods.ts'
 import { StrangerWatch } from './stranger-watch.ts'
 
@@ -31,7 +33,7 @@ const QUIET_MS = 15_000
 
 /**
  * Applies manifests whose pods an operator makes, and waits until it is done. What it makes is
- * deleted with the run's namespace.
+ * deleted with the run's namespace, or with the claims if the run has installed the operator.
  *
  * @throws InconclusiveError if it makes no pods, they don't get ready, or they lead to live data
  */
@@ -43,10 +45,12 @@ export async function applyForOperator(
 ): Promise<void> {
   const { cluster, journal, id: runId } = run
   const { namespace } = run.target
-  if (!namespace.includes(runId)) throw needsOwnNamespace(operator)
+  const isInstalled = run.options.operators !== undefined && run.target.kind === 'lab'
+  if (!isInstalled && !namespace.includes(runId)) throw needsOwnNamespace(operator)
   const about = { scope: 'file', scenario: fileStem(file) } as const
+  const before = isInstalled && { spared: await presentUids(cluster, namespace) }
   // The deletion of the namespace would leave volumes of a class that retains them.
-  const undo = { kind: 'delete-claims', namespace, selector: '' } as const
+  const undo = { kind: 'delete-claims', namespace, selector: '', ...before } as const
   await journal.change({ ...about, action: `let ${operator.title} make claims`, undo }, () =>
     Promise.resolve(),
   )
@@ -54,7 +58,7 @@ export async function applyForOperator(
   await applyObjects(cluster, journal, isolated, { namespace, ...about })
   try {
     const made = new OperatorPods(run, operator, database)
-    await new StrangerWatch(run, made).during(() => awaitOperator(run, operator, made))
+    await new StrangerWatch(run, made).during(() => awaitOperator(run, file, operator, made))
   } catch (error) {
     if (!(error instanceof WaitTimeoutError)) throw error
     const { kind, metadata } = operator.one.object
@@ -75,6 +79,7 @@ export async function applyForOperator(
 
 async function awaitOperator(
   run: Run,
+  file: string,
   { one, title }: ForeignOperator,
   made: OperatorPods,
 ): Promise<void> {
@@ -98,14 +103,15 @@ async function awaitOperator(
         metadata: { name, namespace },
       })
       const around = await readNamespace(run.cluster, namespace)
-      const pods = around.view.pods.filter(({ metadata }) => metadata?.namespace === namespace)
+      const pods = await made.pods()
       await made.refuseArchives(pods)
+      await giveClaimsClasses(run, file)
       const hopeless = [...(await placement.find(pods)), ...problem.hopeless(pods)]
       if (hopeless.length > 0) throw new InconclusiveError(hopeless.join(' '))
       if (pods.length === 0 && performance.now() - beganMs > budgetMs('containerStarts')) {
         const why = unreadyStatus(Reflect.get(object, 'status'))
         throw new InconclusiveError(`${kind} ${name} has got no pod${why ? `; ${why}` : ''}.`, {
-          hint: `Check that ${title} runs and watches all namespaces, and read its log. Or apply the manifests yourself, and use --existing.`,
+          hint: `Check that ${title} runs and watches ${run.options.operators ? `the namespace ${namespace}` : 'all namespaces'}, and read its log. Or apply the manifests yourself, and use --existing.`,
         })
       }
       const work = unfinishedWork(object, around, namespace)

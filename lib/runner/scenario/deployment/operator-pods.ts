@@ -4,6 +4,7 @@ import { orAbsent } from '../../../cluster/kube/client/cluster.ts'
 import { archiveVariableIn } from '../../../cluster/manifests/adapt/live-data.ts'
 import { InconclusiveError } from '../../../base/model/errors.ts'
 import type { ForeignOperator } from '../../../discovery/recognition/operators.ts'
+import { isOperatorPod } from '../../../base/model/operator-label.ts'
 import { stopRun } from '../../run/run-stop.ts'
 import type { Run } from '../../run/run.ts'
 import { deleteAllStatefulSets } from '../../undo/claims.ts'
@@ -25,7 +26,11 @@ export class OperatorPods implements StartingPods {
   }
 
   async pods(): Promise<readonly V1Pod[]> {
-    return (await this.#run.cluster.core.listNamespacedPod({ namespace: this.namespace })).items
+    const { items } = await this.#run.cluster.core.listNamespacedPod({ namespace: this.namespace })
+    const before = this.#run.before['Pod'] ?? {}
+    return items.filter(
+      (pod) => !isOperatorPod(pod) && !(`${this.namespace}/${pod.metadata?.name}` in before),
+    )
   }
 
   containersOf({ spec }: V1Pod): readonly string[] {

@@ -75,7 +75,15 @@ export function nextOutage(
   const wantsFailover = !canSwitchOver || earlier.every(({ hadPrimary }) => !hadPrimary)
   const rank = (zone: string): number =>
     zone === primaryZone && (needsPrimary(zone) || wantsFailover) ? 2 : Number(needsPrimary(zone))
-  const [zone, ...later] = sortZones(left, outlook, rank)
+  // A zone has only one outage, so an operator's zone waits for a failover to bring the primary there.
+  const waits = (zone: string): number =>
+    Number(
+      !canSwitchOver &&
+        zone !== primaryZone &&
+        needsPrimary(zone) &&
+        outlook.risks.some(({ needs }) => needs?.workload && needs.primaryIn === zone),
+    )
+  const [zone, ...later] = sortZones(left, outlook, rank).toSorted((a, b) => waits(a) - waits(b))
   if (zone === undefined) return undefined
   const wanted = primaryZones.filter((other) => (other === zone) === needsPrimary(zone))
   const stays = !canSwitchOver || wanted.some((other) => other === primaryZone)

@@ -5,6 +5,7 @@ import { zoneOfNode } from '../../../cluster/kube/volume-affinity.ts'
 import type { ExistingBySetup } from '../../../base/model/existing-database.ts'
 import type { TargetDescription } from '../../../base/model/target.ts'
 import { capacityControl } from '../../../cluster/targets/lab-capacity.ts'
+import { isOperatorPod } from '../../../base/model/operator-label.ts'
 import { RUN_LABEL } from '../../../base/model/run-label.ts'
 import { pollOrLast } from '../../../base/std/poll.ts'
 import { awsSnapshot, LEAVING } from './leaks-aws.ts'
@@ -210,10 +211,11 @@ async function volumeAttachments(
   )
 }
 
-/** Objects that Kubernetes itself puts into namespaces. */
+/** Objects that Kubernetes itself puts into namespaces, and an operator's pods, which it replaces. */
 function isAutomatic(kind: string, item: KubernetesObject): boolean {
   const { name, namespace } = item.metadata ?? {}
   return (
+    (kind === 'Pod' && isOperatorPod(item)) ||
     (kind === 'ConfigMap' && name === 'kube-root-ca.crt') ||
     (kind === 'Service' && name === 'kubernetes' && namespace === 'default')
   )

@@ -1,0 +1,66 @@
+import { PatchStrategy, setHeaderOptions, type V1StorageClass } from '@kubernetes/client-node'
+import { RUN_LABEL } from '../../../base/model/run-label.ts'
+import { NOTICE } from '../../../base/model/timeline.ts'
+import { CLASS_ANNOTATION, defaultClassOf } from '../../../cluster/kube/storage-class.ts'
+import { applyObjects } from '../../../cluster/manifests/apply.ts'
+import { fileStem } from '../../project/collect.ts'
+import { readManifests } from '../../project/manifests.ts'
+import type { Run } from '../../run/run.ts'
+import { setupPath } from './read-setup.ts'
+
+const LAB_CLASS = 'gp3'
+
+/**
+ * Does for an operator's claims what `withLabClass` does for those of manifests. A class that the
+ * manifests bring comes first, because it may tie the volumes to fewer zones.
+ */
+export async function giveClaimsClasses(run: Run, file: string): Promise<void> {
+  const { cluster, journal, timeline } = run
+  const { kind, namespace } = run.target
+  if (kind !== 'lab') return
+  const { items: claims } = await cluster.core.listNamespacedPersistentVolumeClaim({ namespace })
+  for (const { metadata: { name = '', annotations } = {}, spec, status } of claims) {
+    const wanted = annotations?.[CLASS_ANNOTATION] ?? spec?.storageClassName
+    if (status?.phase !== 'Pending' || wanted === '' || spec?.volumeName) continue
+    const { items: classes } = await cluster.storage.listStorageClass()
+    const named = (one: string | undefined): V1StorageClass | undefined =>
+      classes.find(({ metadata }) => metadata?.name === one)
+    if (named(wanted)) continue
+    const { items: volumes } = await cluster.core.listPersistentVolume()
+    if (volumes.some((one) => one.spec?.storageClassName === wanted)) continue
+    const brought = wanted ?? (await defaultClassIn(setupPath(run, file)))
+    const model = named(`${brought}-${run.id.slice(-4)}`) ?? named(brought) ?? named(LAB_CLASS)
+    const storageClassName = model?.metadata?.name
+    if (!model) continue
+    if (wanted === undefined) {
+      await cluster.core.patchNamespacedPersistentVolumeClaim(
+        { namespace, name, body: { spec: { storageClassName } } },
+        setHeaderOptions('Content-Type', PatchStrategy.MergePatch),
+      )
+    } else {
+      const metadata = { name: wanted, labels: { [RUN_LABEL]: run.id } }
+      const object = Object.assign({}, model, {
+        apiVersion: 'storage.k8s.io/v1',
+        kind: 'StorageClass',
+        metadata,
+      })
+      await applyObjects(cluster, journal, [{ object, origin: 'the lab' }], {
+        namespace,
+        scope: 'file',
+        scenario: fileStem(file),
+      })
+    }
+    const text =
+      wanted === undefined
+        ? `The operator's claim ${name} names no StorageClass, so on the lab it gets ${storageClassName}.`
+        : `The lab has no StorageClass ${wanted}, so the operator's claims get a copy of ${storageClassName}. If yours differs, add it to the manifests.`
+    timeline.emit({ kind: NOTICE, text })
+  }
+}
+
+async function defaultClassIn(path: string): Promise<string | undefined> {
+  const classes = (await readManifests(path)).flatMap(({ object }) =>
+    object.kind === 'StorageClass' ? [object] : [],
+  )
+  return defaultClassOf(classes)?.metadata.name
+}

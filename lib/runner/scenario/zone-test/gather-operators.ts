@@ -1,0 +1,77 @@
+import { PatchStrategy, setHeaderOptions } from '@kubernetes/client-node'
+import { OPERATOR_LABEL } from '../../../base/model/operator-label.ts'
+import type { Risk } from '../../../base/model/risk.ts'
+import { STORY } from '../../../base/model/timeline.ts'
+import { listOf } from '../../../base/std/list-of.ts'
+import { inTime, until } from '../../../base/std/poll.ts'
+import { isRolledOut } from '../../../cluster/kube/rollout.ts'
+import type { ScenarioContext } from '../context.ts'
+import type { Deployment } from '../deployment/deployment.ts'
+
+const gathered = new WeakSet<Deployment>()
+
+/**
+ * Brings the single pods of `--operator` into the primary's zone, once for each deployment. Chance
+ * could put them there too: they get only a preference, so their own required rules still hold.
+ *
+ * @returns whether pods were replaced
+ */
+export async function gatherOperators(
+  context: ScenarioContext,
+  zone: string,
+  risks: readonly Risk[],
+): Promise<boolean> {
+  const {
+    cluster: { apps, core },
+    options,
+    target,
+    timeline,
+  } = context.run
+  if (!options.operators || target.kind !== 'lab') return false
+  const deployment = await context.deployment()
+  if (!deployment.owned || gathered.has(deployment)) return false
+  gathered.add(deployment)
+  const elsewhere = new Set(
+    risks.flatMap(({ needs }) => (needs?.primaryIn === zone ? [] : (needs?.workload ?? []))),
+  )
+  const toMove = (await apps.listDeploymentForAllNamespaces()).items
+    .filter(
+      ({ spec }) =>
+        spec?.replicas === 1 &&
+        spec.template.metadata?.labels?.[OPERATOR_LABEL] === target.namespace,
+    )
+    .map(({ metadata: { namespace = '', name = '' } = {} }) => ({ namespace, name }))
+    .filter(({ namespace, name }) => elsewhere.has(`Deployment/${namespace}/${name}`))
+  if (toMove.length === 0) return false
+  const names = listOf(toMove.map(({ name }) => name))
+  timeline.emit({
+    kind: STORY,
+    text: `Restarting ${names} with a preference for ${zone}, which has the primary.`,
+  })
+  for (const id of toMove) {
+    await apps.patchNamespacedDeployment(
+      { ...id, body: preferring(zone) },
+      setHeaderOptions('Content-Type', PatchStrategy.MergePatch),
+    )
+  }
+  // The verdict reads where the pods are, so a move that fails clears no risk.
+  await inTime(
+    until({ what: `the new pods of ${names}`, budget: 'podReady', intervalMs: 1000 }, async () => {
+      const workloads = await Promise.all(toMove.map((id) => apps.readNamespacedDeployment(id)))
+      if (!workloads.every(isRolledOut)) return 'not ready'
+      const { items } = await core.listPodForAllNamespaces({ labelSelector: OPERATOR_LABEL })
+      return items.every(({ metadata }) => !metadata?.deletionTimestamp) || 'an old pod still runs'
+    }),
+  )
+  return true
+}
+
+function preferring(zone: string): object {
+  const preference = {
+    matchExpressions: [{ key: 'topology.kubernetes.io/zone', operator: 'In', values: [zone] }],
+  }
+  const nodeAffinity = {
+    preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 100, preference }],
+  }
+  return { spec: { template: { spec: { affinity: { nodeAffinity } } } } }
+}
