@@ -73,6 +73,7 @@ export function risksRaisedBy({ trial, newRisks = [] }: ZoneTest): Risk[] {
 /** A lesser risk counts too if a failover or another placement would make it a high one. */
 function mustBeTried(risk: Risk, { primaryZones }: ZoneTest): boolean {
   if (risk.severity === 'high' || risk.needsLuck === true) return true
+  if (risk.needs?.workload !== undefined && risk.needs.primaryIn === undefined) return true
   // The runs of the releases name neither the zones that can have the primary nor what a risk needs.
   if (!primaryZones) return risk.id === 'operator-in-one-zone' && risk.severity === 'medium'
   return primaryZones.some((zone) => zone === risk.needs?.primaryIn)
@@ -85,6 +86,16 @@ function zonesOf({ zones, needs }: Risk): readonly string[] | undefined {
 function clears({ trial, risks }: ZoneTest, risk: Risk): boolean {
   const { id, effect, needs: { primaryIn, darkMs = 0 } = {} } = risk
   if (trial.survived !== true || risk.needsLuck === true) return false
+  const workload = risk.needs?.workload
+  if (workload !== undefined) {
+    // Its pods may have moved, so only their place in this trial counts.
+    return risks.some(
+      (own) =>
+        own.needs?.workload === workload &&
+        sparedPods(own, trial).length === 0 &&
+        (primaryIn === undefined || trial.primary !== undefined),
+    )
+  }
   if (trial.darkMs < darkMs || sparedPods(risk, trial).length > 0) return false
   if (primaryIn !== undefined) return trial.zone === primaryIn && trial.primary !== undefined
   // A risk can move with the primary or with a new deployment, so the trial must have had it too.
@@ -106,6 +117,8 @@ function whyNot(risk: Risk, tests: readonly ZoneTest[]): string {
   const trials = tests.map(({ trial }) => trial).filter(({ zone }) => zonesOf(risk)?.includes(zone))
   const spared = trials[0] ? sparedPods(risk, trials[0]) : []
   if (spared.length > 0) return ` The faults spared ${listOf(spared)}, on nodes out of scope.`
-  const { darkMs = 0 } = risk.needs ?? {}
+  const { darkMs = 0, workload, primaryIn } = risk.needs ?? {}
+  if (workload !== undefined && primaryIn !== undefined)
+    return ' It was never lost together with the primary.'
   return darkMs > 0 ? ` It takes an outage of ${formatDuration(darkMs)} to try that.` : ''
 }

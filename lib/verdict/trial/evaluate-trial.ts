@@ -75,8 +75,11 @@ export function newRisksIn(now: readonly Risk[], before: readonly Risk[]): Risk[
       risks.filter(({ severity, needsLuck }) => severity === 'high' || needsLuck === true),
       ({ id }) => id,
     )
-  const known = seriousById(before)
-  return [...seriousById(now)].flatMap(([id, risks]) => {
+  // An operator in one zone is the same risk wherever the primary goes, and must be tried anyway.
+  const workloads = new Set<unknown>(before.flatMap(({ needs }) => needs?.workload ?? []))
+  const isOther = ({ needs }: Risk): boolean => !workloads.has(needs?.workload)
+  const known = seriousById(before.filter(isOther))
+  return [...seriousById(now.filter(isOther))].flatMap(([id, risks]) => {
     const earlier = known.get(id) ?? []
     // A risk of lost writes is about the settings, however the primaries are divided among the zones.
     const isKnown = risks.length <= earlier.length || earlier[0]?.effect === 'data-loss'

@@ -2,6 +2,7 @@ import { evaluateTrial } from '../../../verdict/trial/evaluate-trial.ts'
 import { concludeAll } from '../checks.ts'
 import type { ScenarioContext } from '../context.ts'
 import { byDanger, type ZoneOutlook, zoneToPartition } from './choose-zone.ts'
+import { gatherOperators } from './gather-operators.ts'
 import { longOutageMs } from './long-outage.ts'
 import { candidatesOf, lookAt, type Outlook } from './outlook.ts'
 import { planAllowedTrial, type SurviveOptions } from './plan-trial.ts'
@@ -79,6 +80,9 @@ export class ZoneTestFixture {
   async survive(zone: string, options: SurviveOptions = {}): Promise<void> {
     const { context } = this
     const { run, control } = context
+    const now = await this.outlook()
+    if (zone === now.primaryZone && (await gatherOperators(context, zone, now.risks)))
+      this.#outlook = undefined
     const review = await this.#look()
     const { members, risks, conditions } = review
     const { plan, longMs, ...allowed } = await planAllowedTrial(context, zone, options, {
