@@ -37,7 +37,8 @@ export async function requestSwitchover(
 ): Promise<void> {
   const status = {
     targetPrimary: pod,
-    targetPrimaryTimestamp: new Date().toISOString(),
+    // The operator parses exactly six decimals.
+    targetPrimaryTimestamp: new Date().toISOString().replace('Z', '000Z'),
     phase: 'Switchover in progress',
     phaseReason: `Switching over to ${pod}`,
   }

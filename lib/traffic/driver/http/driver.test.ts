@@ -153,3 +153,21 @@ test.for([
 
   expect([(await client.run(READ)).outcome, seen.requests.length]).toEqual([outcome, requests])
 })
+
+test.for([
+  ['https://shop.web:8443', 'shop.web'],
+  ['https://127.0.0.1', false],
+] as const)('for %s, the handshake names the server %s', async ([url, name]) => {
+  const { shop } = await testCertificates(['shop'])
+  const server = createSecureServer({ cert: shop['tls.crt'], key: shop['tls.key'] })
+  const names: unknown[] = []
+  server.on('secureConnection', ({ servername }) => names.push(servername))
+  const login = { tls: { ca: shop['ca.crt'] } }
+  const { client } = await call({ ...ONLY_READS, url }, (_, response) => response.end(), {
+    server,
+    login,
+  })
+
+  await client.run(READ)
+  expect(new Set(names)).toEqual(new Set([name]))
+})

@@ -1,6 +1,6 @@
 import { once } from 'node:events'
 import { Agent, type IncomingMessage, request } from 'node:http'
-import { connect, type Socket } from 'node:net'
+import { connect, isIP, type Socket } from 'node:net'
 import { connect as connectTls } from 'node:tls'
 import { z } from 'zod'
 import {
@@ -20,7 +20,7 @@ const driver: Driver = {
     const { host, port, lookup, signal, login } = to
     const address = { host, port, lookup, signal }
     const socket = login.tls
-      ? connectTls({ ...address, ...tlsOptions(login.tls) })
+      ? connectTls({ ...address, ...serverNameOf(to), ...tlsOptions(login.tls) })
       : connect(address)
     // An error between two requests only closes the connection.
     socket.setNoDelay().on('error', () => undefined)
@@ -29,6 +29,14 @@ const driver: Driver = {
   },
 }
 export default driver
+
+/** Servers may choose their certificate by this name. TLS allows no address in its place. */
+function serverNameOf({ options }: ConnectOptions): { servername?: string } {
+  const { hostname } = new URL(applicationRequestsSchema.parse(options).url)
+  return isIP(hostname) || hostname.startsWith('[')
+    ? {}
+    : { servername: hostname.replace(/\.$/, '') }
+}
 
 /**
  * One socket, so that zonefall decides when to connect again. It follows no redirect. Its errors
