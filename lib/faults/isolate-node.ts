@@ -4,7 +4,8 @@
  * iptables, which fits the node's kernel.
  *
  * With `LOSS_PERCENT` it drops only that share of the packets to some other nodes and their pods,
- * and the node stays Ready. `lossy-links.ts` starts it that way.
+ * and the node stays Ready. At 100 % it drops the packets from them instead. `lossy-links.ts`
+ * starts it that way.
  */
 import { spawnSync } from 'node:child_process'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
@@ -74,10 +75,15 @@ function apply({ tool }: Family, lines: readonly string[]): string | undefined {
 
 const CHAINS = ['FROM', 'TO', 'IN', 'OUT'].map((name) => `${CHAIN}-${name}`)
 const [FROM, TO, IN, OUT] = CHAINS
+/**
+ * Linux remembers a connection's pod behind a Service only once its first packet has left the node.
+ * If the sender dropped it, each retry would pick again, until it finds a pod that isn't cut off.
+ */
+const DROPS_ARRIVALS = LOSS_PERCENT === '100'
 /** A loss has one hook, because a packet that passed two would have two chances to be dropped. */
 const HOOKS = [
   ...(LOSS_PERCENT ? [] : [`INPUT -j ${IN}`, `FORWARD -j ${FROM}`, `FORWARD -j ${TO}`]),
-  `POSTROUTING -j ${OUT}`,
+  DROPS_ARRIVALS ? `PREROUTING -j ${IN}` : `POSTROUTING -j ${OUT}`,
 ]
 const HOOKING = HOOKS.map((hook) => `-I ${hook}`)
 const REMOVAL = [
@@ -109,7 +115,7 @@ function partitionRules(
 /**
  * The traffic between nodes that a loss leaves alone. The TCP ports are those of BGP, the API
  * server, the control plane's etcd and the kubelet. The rest are tunnels (VXLAN, Geneve, WireGuard,
- * IP in IP, IPsec), whose packets have passed the rules before they were wrapped.
+ * IP in IP, IPsec), whose packets also pass the rules unwrapped.
  */
 const BETWEEN_NODES = [
   ...[179, 443, '2379:2380', 6443, 10_250].flatMap((port) => [
@@ -122,8 +128,8 @@ const BETWEEN_NODES = [
 ]
 
 /**
- * Rules that apply `action` to a share of the packets for the listed nodes and pods. Nodes count,
- * because pods may use their network, or be masqueraded by them.
+ * Rules that apply `action` to a share of the packets to or from the listed nodes and pods. Nodes
+ * count, because pods may use their network, or be masqueraded by them.
  */
 function lossRules({ version }: Family, input: string, action: string): string[] {
   const [nodes = [], pods = []] = input
@@ -131,11 +137,12 @@ function lossRules({ version }: Family, input: string, action: string): string[]
     .map((line) => line.split(' ').filter((one) => isIP(one) === version))
   const share = Number(LOSS_PERCENT) / 100
   const chance = share < 1 ? `-m statistic --mode random --probability ${share} ` : ''
+  const [list, side] = DROPS_ARRIVALS ? [IN, '-s'] : [OUT, '-d']
   // After -g, a packet that survives doesn't come back for the rest of the list.
   return [
-    ...pods.map((one) => `-A ${OUT} -d ${one} -g ${TO}`),
-    ...BETWEEN_NODES.map((match) => `-A ${OUT} ${match} -j RETURN`),
-    ...nodes.map((one) => `-A ${OUT} -d ${one} -g ${TO}`),
+    ...pods.map((one) => `-A ${list} ${side} ${one} -g ${TO}`),
+    ...BETWEEN_NODES.map((match) => `-A ${list} ${match} -j RETURN`),
+    ...nodes.map((one) => `-A ${list} ${side} ${one} -g ${TO}`),
     `-A ${TO} ${chance}${action}`,
   ]
 }

@@ -14,7 +14,7 @@ import {
   type ProgramPod,
   runOnNodes,
 } from './node-programs.ts'
-import { placeWitnesses, reachedWitnesses, type Witnesses } from './witnesses.ts'
+import { placeWitnesses, reachedWitnesses, WITNESS_PORT, type Witnesses } from './witnesses.ts'
 
 export const FIREWALL_PROGRAM = join(
   import.meta.dirname,
@@ -64,7 +64,7 @@ export const isolatedZone: Fault<Zone, CutOffPlan, Witnesses> = {
     )
     if (reached.length < nodes.length) {
       throw new UnmetNeedError(
-        `A partition of zone ${zone} could not be proven: zonefall's pods there can't be reached even before it. Does a NetworkPolicy block them?`,
+        `A partition of zone ${zone} could not be proven: zonefall's pods there can't be reached even before it. Does a NetworkPolicy or a security group block TCP port ${WITNESS_PORT}?`,
         { kind: 'ineffective-fault' },
       )
     }

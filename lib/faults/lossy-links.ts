@@ -14,7 +14,7 @@ import {
   percentLost,
 } from './measure-loss.ts'
 import { type Droppers, dropPackets, type Link } from './packet-dropper.ts'
-import { startWitnesses } from './witnesses.ts'
+import { startWitnesses, WITNESS_PORT } from './witnesses.ts'
 
 const PODS = ['zonefall-drop-*', 'zonefall-witness-*'] as const
 
@@ -24,6 +24,12 @@ export interface LinksPlan extends FaultPlan {
   readonly links: readonly Link[]
   /** A witness runs on each node that drops packets, and on one node of each other zone. */
   readonly witnessed: readonly { readonly node: string; readonly zone: string }[]
+}
+
+/** Paths with their protocol, and what they lose without a fault. */
+interface Baseline {
+  readonly paths: readonly Path[]
+  readonly before: Measurement
 }
 
 interface LinksEffect extends Droppers {
@@ -49,12 +55,12 @@ export const LINK_FAULT = {
   closesNodesBy: 'nothing',
   hint: 'Do the kubelets reach the API server through another zone, on an unusual port?',
   inject: async (context, plan) => {
-    const { changes, paths } = await placePaths(context, plan)
-    const before = await measureUntilRight(context, withoutLoss(paths))
+    const { changes, paths: placed } = await placePaths(context, plan)
+    const { paths, before } = await findProtocol(context, placed)
     const wrong = deviationsOf(before.paths)
     if (wrong.length > 0) {
       throw new UnmetNeedError(
-        `A loss of packets could not be proven: even before the fault, ${firstFew(wrong, 2)}. Does a NetworkPolicy or a security group block UDP between zonefall's pods?`,
+        `A loss of packets could not be proven: even before the fault, ${firstFew(wrong, 2)}. Does a NetworkPolicy or a security group block port ${WITNESS_PORT}, for both UDP and TCP, between zonefall's pods?`,
         { kind: 'ineffective-fault' },
       )
     }
@@ -69,7 +75,7 @@ export const LINK_FAULT = {
   // The heal has deleted the first witnesses.
   recovered: async (context, plan) => {
     const { changes, paths } = await placePaths(context, plan)
-    const wrong = deviationsOf((await measureUntilRight(context, withoutLoss(paths))).paths)
+    const wrong = deviationsOf((await findProtocol(context, paths)).before.paths)
     await context.takeBack(changes)
     if (wrong.length > 0) throw new InconclusiveError(`After the heal, ${firstFew(wrong, 2)}.`)
   },
@@ -130,26 +136,47 @@ async function placePaths(
   return { changes, paths }
 }
 
-function withoutLoss(paths: readonly Path[]): Path[] {
-  return paths.map(({ from, to }) => ({ from, to, wantedPercent: 0 }))
+/**
+ * Waits until the paths lose nothing. UDP is cheaper to measure, but the security group of
+ * Terraform's EKS module lets only TCP and DNS pass between nodes.
+ */
+function findProtocol(context: FaultContext, placed: readonly Path[]): Promise<Baseline> {
+  const measure = async (overTcp: boolean): Promise<Baseline> => {
+    const paths = placed.map((path) => ({ ...path, overTcp }))
+    const lossless = placed.map((path) => ({ ...path, overTcp, wantedPercent: 0 }))
+    return { paths, before: await measureLoss(context, lossless) }
+  }
+  return pollOrLast(
+    { what: 'the witnesses to reach each other', budget: 'stateVisible' },
+    async () => {
+      // TCP comes first, so that a witness that is just starting doesn't rule UDP out.
+      const [tcp, udp] = [await measure(true), await measure(false)]
+      return isLossless(udp) ? udp : tcp
+    },
+    isLossless,
+  )
+}
+
+function isLossless({ before }: Baseline): boolean {
+  return deviationsOf(before.paths).length === 0
 }
 
 /**
  * Measures again while the result is off, because rules and new pods take a moment to work.
  *
- * @param withoutApi if given, only the witnesses on these nodes may fail to reach the API server
+ * @param withoutApi only the witnesses on these nodes may fail to reach the API server
  */
 function measureUntilRight(
   context: FaultContext,
   paths: readonly Path[],
-  withoutApi?: readonly string[],
+  withoutApi: readonly string[],
 ): Promise<Measurement> {
   return pollOrLast(
     { what: 'the witnesses to measure the expected loss', budget: 'stateVisible' },
     () => measureLoss(context, paths),
     (found) =>
       deviationsOf(found.paths).length === 0 &&
-      found.withoutApi.every((node) => withoutApi?.includes(node) ?? true),
+      found.withoutApi.every((node) => withoutApi.includes(node)),
   )
 }
 

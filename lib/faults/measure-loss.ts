@@ -7,6 +7,9 @@ import { WITNESS_PORT } from './witnesses.ts'
 /**
  * Sends UDP packets to other witnesses, 400 a second to each, and counts those that come back. It
  * waits for late ones, because a busy node loses none. It also connects to the API server.
+ *
+ * Over TCP it counts handshakes, half as fast. Linux repeats a lost packet after a second, so a
+ * handshake must end sooner. `setImmediate` lets a busy process see those that did.
  */
 const PROBE = `const paths = JSON.parse(process.argv[1])
 const sleep = (ms) => new Promise((done) => setTimeout(done, ms))
@@ -15,7 +18,18 @@ const api = new Promise((done) => {
   net.connect({ host, port, timeout: 3000 }, () => done(true))
     .on('error', () => done(false)).on('timeout', () => done(false))
 })
-const count = async ({ address, packets }) => {
+const shakeHands = (host) => new Promise((done) => {
+  const end = (isLost) => { socket.destroy(); done(isLost) }
+  const socket = net.connect({ host, port: ${WITNESS_PORT} }, () => end(false)).on('error', () => end(true))
+  setTimeout(() => setImmediate(end, true), 600)
+})
+const countHandshakes = async (address, packets) => {
+  const tries = []
+  while (tries.push(shakeHands(address)) < packets) if (tries.length % 5 === 0) await sleep(25)
+  return (await Promise.all(tries)).filter(Boolean).length
+}
+const count = async ({ address, packets, overTcp }) => {
+  if (overTcp) return countHandshakes(address, packets)
   const socket = new dgram.Socket({ type: 'udp' + net.isIP(address), recvBufferSize: 1 << 22 })
   const back = new Set()
   socket.on('message', (data) => back.add(String(data))).on('error', () => {})
@@ -44,6 +58,8 @@ export interface Path {
   readonly to: PlacedWitness
   /** The share of round trips that should fail. */
   readonly wantedPercent: number
+  /** Set where UDP doesn't pass. */
+  readonly overTcp?: boolean
 }
 
 export interface MeasuredPath {
@@ -72,7 +88,11 @@ export async function measureLoss(
 ): Promise<Measurement> {
   const answers = await Promise.all(
     [...Map.groupBy(paths, ({ from }) => from)].map(async ([{ name: pod, node }, own]) => {
-      const asked = own.map((path) => ({ address: path.to.address, packets: packetsFor(path) }))
+      const asked = own.map((path) => ({
+        address: path.to.address,
+        packets: packetsFor(path),
+        overTcp: path.overTcp,
+      }))
       const command = ['node', '--eval', PROBE, JSON.stringify(asked)]
       const said = await execInPod(cluster, { namespace, pod, container: 'witness', command })
       if (said.exitCode !== 0) {

@@ -31,7 +31,8 @@ interface DroppedLink extends Link {
 
 /**
  * Drops a share of the packets on each link, by a privileged pod on each node that sends them. The
- * pods learn the address of each new pod for as long as they run.
+ * pods learn the address of each new pod for as long as they run. At 100 %, they drop the packets
+ * of the opposite direction, so a cut needs both links.
  *
  * @param action for the journal
  */

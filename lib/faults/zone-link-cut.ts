@@ -11,8 +11,9 @@ export interface LinkCutParams {
 /**
  * Drops all packets between two zones. Both still reach every other zone and the API server.
  *
- * The nodes of both zones drop what they send. With rules on one side only, open connections would
- * still deliver data the other way, and a new pod would get through until its address is known.
+ * The nodes of both zones drop what they get from the other. With rules on one side only, open
+ * connections would still deliver data the other way, and a new pod would get through until its
+ * address is known.
  */
 export const zoneLinkCut: LinkFault<LinkCutParams> = {
   ...LINK_FAULT,
