@@ -5,10 +5,10 @@ import { ROLE_LABEL } from '../base/model/run-label.ts'
 import { explainApiError, orAbsent } from '../cluster/kube/client/cluster.ts'
 import { countReasons, parseSchedulerMessage } from '../cluster/scheduling/scheduler-explanation.ts'
 import { inScope, withoutScaleUp } from '../cluster/manifests/transform/in-scope.ts'
-import { withPulls } from '../cluster/manifests/transform/pulls.ts'
 import { randomLetters } from '../base/std/ids.ts'
 import { until, WaitTimeoutError } from '../base/std/poll.ts'
 import type { FaultContext } from './fault.ts'
+import { ownPod, type PodRules, RESTRICTED } from '../cluster/manifests/own-pod.ts'
 
 /** On many clusters the kubelet has it already. It is pulled only if a cordon has no effect. */
 const CANARY_IMAGE = 'registry.k8s.io/pause:3.10'
@@ -95,37 +95,27 @@ function judgeCanary(
   return closed >= nodes.length ? true : explanation.message
 }
 
-function canaryPod(
+export function canaryPod(
   name: string,
   zone: string,
-  { labels, pulls = {}, scope }: Pick<FaultContext, 'labels' | 'pulls' | 'scope'>,
+  { labels, scope, ...rules }: PodRules & Pick<FaultContext, 'labels' | 'scope'>,
 ): V1Pod {
-  return {
-    apiVersion: 'v1',
-    kind: 'Pod',
-    metadata: withoutScaleUp({ name, labels: { ...labels, [ROLE_LABEL]: 'canary' } }, scope),
-    spec: withPulls(
-      {
-        ...inScope({}, scope),
-        nodeSelector: { 'topology.kubernetes.io/zone': zone },
-        terminationGracePeriodSeconds: 0,
-        automountServiceAccountToken: false,
-        restartPolicy: 'Never',
-        containers: [
-          {
-            name: 'pause',
-            image: CANARY_IMAGE,
-            securityContext: {
-              allowPrivilegeEscalation: false,
-              capabilities: { drop: ['ALL'] },
-              runAsNonRoot: true,
-              runAsUser: 65_535,
-              seccompProfile: { type: 'RuntimeDefault' },
-            },
-          },
-        ],
-      },
-      pulls,
-    ),
-  }
+  return ownPod(
+    withoutScaleUp({ name, labels: { ...labels, [ROLE_LABEL]: 'canary' } }, scope),
+    {
+      ...inScope({}, scope),
+      nodeSelector: { 'topology.kubernetes.io/zone': zone },
+      terminationGracePeriodSeconds: 0,
+      automountServiceAccountToken: false,
+      restartPolicy: 'Never',
+      containers: [
+        {
+          name: 'pause',
+          image: CANARY_IMAGE,
+          securityContext: RESTRICTED,
+        },
+      ],
+    },
+    rules,
+  )
 }

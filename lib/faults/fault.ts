@@ -5,11 +5,12 @@ import type { ChangingCall } from '../base/model/database-facts.ts'
 import type { PodSet } from '../base/model/pod-set.ts'
 import { RUN_LABEL } from '../base/model/run-label.ts'
 import type { FaultName } from '../base/model/scenario.ts'
-import type { Capability, PullRules, Scope, Zone } from '../base/model/target.ts'
+import type { Capability, Scope, Zone } from '../base/model/target.ts'
 import { randomLetters } from '../base/std/ids.ts'
+import type { PodRules } from '../cluster/manifests/own-pod.ts'
 
 /** The tools and objects that a fault works with. */
-export interface FaultContext {
+export interface FaultContext extends PodRules {
   readonly cluster: Cluster
   readonly log: ChangeLog
   readonly events: EventSink
@@ -17,8 +18,6 @@ export interface FaultContext {
   readonly namespace: string
   /** Labels for all objects that the fault makes, and tags for those on AWS. */
   readonly labels: Readonly<Record<string, string>>
-  /** How to pull images on this target. If absent, by their own names. */
-  readonly pulls?: PullRules
   /** The nodes for the fault's own pods. If absent, all. */
   readonly scope?: Scope
   /** The only pods that a fault may pick. If absent, all of the namespace. */

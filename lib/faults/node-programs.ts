@@ -4,16 +4,13 @@ import { explainApiError } from '../cluster/kube/client/cluster.ts'
 import { execInPod } from '../cluster/kube/streams/exec.ts'
 import { isNodeReady, readNodes } from '../cluster/kube/node-state.ts'
 import { isPodReady } from '../cluster/kube/pod-state.ts'
-import { rootPod } from '../cluster/manifests/root-pod.ts'
+import { programPod, WAITS } from '../cluster/manifests/root-pod.ts'
 import { InconclusiveError, UnmetNeedError } from '../base/model/errors.ts'
-import { FREEZE_ROLE, ROLE_LABEL } from '../base/model/run-label.ts'
 import { until } from '../base/std/poll.ts'
 import type { FaultContext } from './fault.ts'
 
 const CREDENTIALS = '/var/run/secrets/kubernetes.io/serviceaccount'
 const CONTROL_PLANE = 'node-role.kubernetes.io/control-plane'
-/** The programs take their nodes down when this file is removed. */
-const WAITS = '/tmp/waits'
 const INPUT = '/tmp/input'
 /** A program's exit code if its node lacks something. */
 const IMPOSSIBLE = 3
@@ -83,22 +80,13 @@ export async function runOnNodes(
   const { cluster, namespace } = context
   const source = readFileSync(program.file, 'utf8')
   for (const { pod, node, kubeletPort } of pods) {
-    const body = rootPod(
-      { name: pod, labels: { ...context.labels, [ROLE_LABEL]: FREEZE_ROLE } },
-      {
-        command: ['node', '--input-type=module-typescript', '--eval', source],
-        env: [
-          ...(kubeletPort === undefined
-            ? []
-            : [{ name: 'KUBELET_PORT', value: String(kubeletPort) }]),
-          ...(program.env ?? []),
-          { name: 'MAX_SECONDS', value: String(program.maxSeconds) },
-          { name: 'NODE_EXTRA_CA_CERTS', value: `${CREDENTIALS}/ca.crt` },
-        ],
-        readinessProbe: { exec: { command: ['test', '-e', WAITS] }, periodSeconds: 1 },
-      },
-      { nodeName: node, ...(context.pulls === undefined ? {} : { pulls: context.pulls }) },
-    )
+    const env = [
+      ...(kubeletPort === undefined ? [] : [{ name: 'KUBELET_PORT', value: String(kubeletPort) }]),
+      ...(program.env ?? []),
+      { name: 'MAX_SECONDS', value: String(program.maxSeconds) },
+      { name: 'NODE_EXTRA_CA_CERTS', value: `${CREDENTIALS}/ca.crt` },
+    ]
+    const body = programPod({ pod, node }, { source, env }, context)
     try {
       await cluster.core.createNamespacedPod({ namespace, body })
     } catch (error) {

@@ -2,7 +2,6 @@ import type { V1Pod } from '@kubernetes/client-node'
 import { deletionOf } from '../cluster/kube/changes.ts'
 import { type Cluster, explainApiError, orAbsent } from '../cluster/kube/client/cluster.ts'
 import { execInPod } from '../cluster/kube/streams/exec.ts'
-import { withPulls } from '../cluster/manifests/transform/pulls.ts'
 import { InconclusiveError } from '../base/model/errors.ts'
 import type { ContainerProcess } from '../base/model/journal.ts'
 import { ROLE_LABEL } from '../base/model/run-label.ts'
@@ -15,6 +14,7 @@ import {
   sameContainer,
 } from './container-process.ts'
 import type { Fault, FaultContext } from './fault.ts'
+import { ownPod } from '../cluster/manifests/own-pod.ts'
 
 /** The common part of all faults that signal a pod's process. */
 export const SIGNALLED = {
@@ -147,35 +147,31 @@ function signalPod(
   name: string,
   plan: ProcessPlan,
   signal: string,
-  { labels, pulls = {} }: Pick<FaultContext, 'labels' | 'pulls'>,
+  { labels, ...rules }: FaultContext,
 ): V1Pod {
-  return {
-    apiVersion: 'v1',
-    kind: 'Pod',
-    metadata: { name, labels: { ...labels, [ROLE_LABEL]: 'signal' } },
-    spec: withPulls(
-      {
-        nodeName: plan.node,
-        hostPID: true,
-        terminationGracePeriodSeconds: 0,
-        automountServiceAccountToken: false,
-        restartPolicy: 'Never',
-        tolerations: [{ operator: 'Exists' }],
-        containers: [
-          {
-            name: 'signal',
-            image: plan.image,
-            imagePullPolicy: 'IfNotPresent',
-            command: ['sh', '-c', SIGNAL_PID_1],
-            env: [
-              { name: 'CONTAINER', value: plan.containerId.replace(/^.*:\/\//, '') },
-              { name: 'SIGNAL', value: signal },
-            ],
-            securityContext: { runAsUser: 0 },
-          },
-        ],
-      },
-      pulls,
-    ),
-  }
+  return ownPod(
+    { name, labels: { ...labels, [ROLE_LABEL]: 'signal' } },
+    {
+      nodeName: plan.node,
+      hostPID: true,
+      terminationGracePeriodSeconds: 0,
+      automountServiceAccountToken: false,
+      restartPolicy: 'Never',
+      tolerations: [{ operator: 'Exists' }],
+      containers: [
+        {
+          name: 'signal',
+          image: plan.image,
+          imagePullPolicy: 'IfNotPresent',
+          command: ['sh', '-c', SIGNAL_PID_1],
+          env: [
+            { name: 'CONTAINER', value: plan.containerId.replace(/^.*:\/\//, '') },
+            { name: 'SIGNAL', value: signal },
+          ],
+          securityContext: { runAsUser: 0 },
+        },
+      ],
+    },
+    rules,
+  )
 }

@@ -3,17 +3,17 @@ import { deletionOf } from '../cluster/kube/changes.ts'
 import { execInPod } from '../cluster/kube/streams/exec.ts'
 import { inScope, withoutScaleUp } from '../cluster/manifests/transform/in-scope.ts'
 import { isPodReady } from '../cluster/kube/pod-state.ts'
-import { withPulls } from '../cluster/manifests/transform/pulls.ts'
 import { NODE_IMAGE } from '../cluster/manifests/root-pod.ts'
 import { InconclusiveError } from '../base/model/errors.ts'
 import { FREEZE_ROLE, ROLE_LABEL } from '../base/model/run-label.ts'
 import { randomLetters } from '../base/std/ids.ts'
 import { poll } from '../base/std/poll.ts'
 import type { FaultContext, FaultEffect } from './fault.ts'
+import { ownPod, type PodRules, RESTRICTED } from '../cluster/manifests/own-pod.ts'
 
 export const WITNESS_PORT = 8099
 /** Accepts connections, and sends each UDP packet back. */
-const LISTEN = `new net.Server((socket) => socket.destroy()).listen(${WITNESS_PORT})
+const LISTEN = `new net.Server((socket) => socket.destroy()).listen({ port: ${WITNESS_PORT}, backlog: 4096 })
 for (const type of ['udp4', 'udp6']) {
   const echo = new dgram.Socket({ type, ipv6Only: type === 'udp6', recvBufferSize: 1 << 22 })
   echo.on('message', (data, from) => echo.send(data, from.port, from.address, () => {}))
@@ -108,32 +108,28 @@ function addressOf({ cluster, namespace }: FaultContext, name: string): Promise<
   })
 }
 
-function witnessPod(
+export function witnessPod(
   name: string,
   place: Partial<V1PodSpec>,
-  { labels, pulls = {}, scope }: FaultContext,
+  { labels, scope, ...rules }: PodRules & Pick<FaultContext, 'labels' | 'scope'>,
 ): V1Pod {
-  return {
-    apiVersion: 'v1',
-    kind: 'Pod',
-    metadata: withoutScaleUp({ name, labels: { ...labels, [ROLE_LABEL]: FREEZE_ROLE } }, scope),
-    spec: withPulls(
-      {
-        ...place,
-        tolerations: [{ operator: 'Exists' }],
-        terminationGracePeriodSeconds: 0,
-        automountServiceAccountToken: false,
-        containers: [
-          {
-            name: 'witness',
-            image: NODE_IMAGE,
-            imagePullPolicy: 'IfNotPresent',
-            command: ['node', '--eval', LISTEN],
-            securityContext: { runAsUser: 1000, allowPrivilegeEscalation: false },
-          },
-        ],
-      },
-      pulls,
-    ),
-  }
+  return ownPod(
+    withoutScaleUp({ name, labels: { ...labels, [ROLE_LABEL]: FREEZE_ROLE } }, scope),
+    {
+      ...place,
+      tolerations: [{ operator: 'Exists' }],
+      terminationGracePeriodSeconds: 0,
+      automountServiceAccountToken: false,
+      containers: [
+        {
+          name: 'witness',
+          image: NODE_IMAGE,
+          imagePullPolicy: 'IfNotPresent',
+          command: ['node', '--eval', LISTEN],
+          securityContext: RESTRICTED,
+        },
+      ],
+    },
+    rules,
+  )
 }

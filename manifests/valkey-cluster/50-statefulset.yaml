@@ -4,6 +4,8 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: valkey-cluster
+  annotations:
+    zonefall.io/needs-kubernetes: '1.35'
 spec:
   serviceName: valkey-cluster
   replicas: 9

@@ -38,11 +38,11 @@ export async function kubeconfigTarget(options: KubeconfigTargetOptions): Promis
     kind: 'kubeconfig',
     rules: options.rules ?? DEFAULT_RULES,
     lockKey: `cluster ${cluster.kubeconfig.getCurrentCluster()?.server ?? kubeconfig}`,
-    start: ({ onStep }) =>
+    start: ({ onStep, podRules }) =>
       reachTarget(context, onStep, async () => {
         const found = await describeCluster(kubeconfig, context)
         const { zones, kubernetesVersion, clusterUid, operators } = found
-        const outage = await whyNoRootPods(cluster, options.namespace)
+        const outage = await whyNoRootPods(cluster, options.namespace, { ...podRules, zones })
         return {
           clusterUid,
           owned: false,

@@ -6,7 +6,7 @@ import { instanceIdOf } from '../kube/node-state.ts'
 import type { TargetDescription, Zone } from '../../base/model/target.ts'
 import { zonesOf } from './describe.ts'
 import { readInstances } from './read-instances.ts'
-import { groupsOf, scopedZones } from './scope.ts'
+import { isInAnyGroup, scopedZones } from './scope.ts'
 
 /**
  * The zones, each with the nodes that a run may touch now. That includes nodes that joined a group
@@ -32,10 +32,11 @@ export async function zonesInScope(
   const zones = zonesOf(nodes)
   if (kind === 'lab') return zones
   const groups = scope?.nodeGroups ?? []
-  const isNamed = (names: readonly string[]) => names.some((name) => groups.includes(name))
   const unnamed = groups.includes('*')
     ? []
-    : nodes.filter((node) => !isNamed(groupsOf(node))).flatMap((node) => instanceIdOf(node) ?? [])
+    : nodes
+        .filter((node) => !isInAnyGroup(node, groups))
+        .flatMap((node) => instanceIdOf(node) ?? [])
   const instances = aws && unnamed.length > 0 ? await readInstances(aws, unnamed) : []
   // Nodes that Karpenter adds during a run are for the pods of others.
   const usable = scope?.autoscalers ? nodes.filter((node) => takesRunPods(node, scope)) : nodes

@@ -5,8 +5,13 @@ import { instanceIdOf } from '../kube/node-state.ts'
 import type { Scope, TargetDescription, Zone } from '../../base/model/target.ts'
 import type { InstanceFact } from './read-instances.ts'
 
-/** Labels that name a node's group, set by managed node groups and by eksctl. */
-const GROUP_LABELS = ['eks.amazonaws.com/nodegroup', 'alpha.eksctl.io/nodegroup-name'] as const
+/** Labels that name a node's group, set by EKS, eksctl, GKE and AKS. */
+const GROUP_LABELS = [
+  'eks.amazonaws.com/nodegroup',
+  'alpha.eksctl.io/nodegroup-name',
+  'cloud.google.com/gke-nodepool',
+  'kubernetes.azure.com/agentpool',
+] as const
 const COMPUTE_TYPE = 'eks.amazonaws.com/compute-type'
 
 /**
@@ -20,6 +25,24 @@ export function groupsOf(node: V1Node, instances: readonly InstanceFact[] = []):
   const pool = isEksOwned(node) ? undefined : nodePoolOf(node)
   if (pool !== undefined) labels.unshift(`karpenter/${pool}`)
   return [...new Set([...labels, ...(behind === undefined ? [] : [behind])])]
+}
+
+/** Whether a node is in one of the groups. `KEY=VALUE` is the group of all nodes with that label. */
+export function isInAnyGroup(
+  node: V1Node,
+  groups: readonly string[],
+  instances: readonly InstanceFact[] = [],
+): boolean {
+  const labels = Object.entries(node.metadata?.labels ?? {}).map((label) => label.join('='))
+  return [...groupsOf(node, instances), ...labels].some((group) => groups.includes(group))
+}
+
+/** The labels of those groups that are written as `KEY=VALUE`. */
+export function labelsAmong(groups: readonly string[]): { key: string; value: string }[] {
+  return groups.flatMap((group) => {
+    const [key, value] = group.split('=')
+    return key && value !== undefined ? { key, value } : []
+  })
 }
 
 /** Whether EKS itself runs the node. Users can't stop its instance. */
@@ -41,10 +64,7 @@ export function scopedZones(
     nodes
       .filter((node) => !isEksOwned(node))
       .filter((node) => kind !== 'eks' || instanceIdOf(node) !== undefined)
-      .filter(
-        (node) =>
-          groups.includes('*') || groupsOf(node, instances).some((group) => groups.includes(group)),
-      )
+      .filter((node) => groups.includes('*') || isInAnyGroup(node, groups, instances))
       .flatMap(({ metadata }) => metadata?.name ?? []),
   )
   return zones
@@ -66,7 +86,12 @@ export function scopeOf(
   const others = openOutsiders(nodes, zones)
   const isWhole = nodeGroups.includes('*') && others.length === 0
   const isPinned = autoscalers.length > 0 && ours.some((node) => nodePoolOf(node) !== undefined)
-  const keys = isPinned ? [HOSTNAME_LABEL] : isWhole ? [] : [...GROUP_LABELS, NODE_POOL_LABEL]
+  const named = labelsAmong(nodeGroups).map(({ key }) => key)
+  const keys = isPinned
+    ? [HOSTNAME_LABEL]
+    : isWhole
+      ? []
+      : [...named, ...GROUP_LABELS, NODE_POOL_LABEL]
   const [label] = keys.flatMap((key) => {
     const valueOf = ({ metadata }: V1Node) => metadata?.labels?.[key]
     const values = new Set(ours.map(valueOf))

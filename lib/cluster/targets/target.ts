@@ -1,5 +1,6 @@
 import type { SafetyRules } from '../../base/model/safety-rules.ts'
 import type { TargetDescription } from '../../base/model/target.ts'
+import type { PodRules } from '../manifests/own-pod.ts'
 
 /** One step of bringing a target up or down, as the screen shows it. */
 export interface StepEvent {
@@ -15,6 +16,8 @@ export interface StartOptions {
   readonly onProgress?: (event: Pick<StepEvent, 'id' | 'text'>) => void
   /** Aborted when the run is interrupted: the start then ends soon, and leaves nothing behind. */
   readonly signal: AbortSignal
+  /** For the dry runs by which a target finds out what it can do. */
+  readonly podRules?: PodRules
 }
 
 /** A place for a run, and the way to reach it. */

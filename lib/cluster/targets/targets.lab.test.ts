@@ -109,7 +109,7 @@ test.for([
     const { description } = await target.start(start)
     expect(description.capabilities).toEqual(['exec'])
     expect(description.missing?.outage).toMatch(
-      `namespace ${asked} takes no privileged pods: violates PodSecurity "baseline:latest": host`,
+      `namespace ${asked} refuses zonefall's privileged pods: violates PodSecurity "baseline:latest": host`,
     )
   },
 )

@@ -12,6 +12,7 @@ import { budgetMs } from '../../base/std/budgets.ts'
 import { until, WaitTimeoutError } from '../../base/std/poll.ts'
 import type { ScenarioContext } from '../../runner/scenario/context.ts'
 import type { Deployment } from '../../runner/scenario/deployment/deployment.ts'
+import { ownPod } from '../../cluster/manifests/own-pod.ts'
 
 /** The tutorial's name for the client's pod. */
 const NAME = 'mysql-client'
@@ -47,18 +48,15 @@ export class MySqlClient {
     const { namespace } = deployment.workload
     const image = await deployment.image()
     const login = mysqlClientLogin(deployment.access, await deployment.login())
-    const pod = {
-      apiVersion: 'v1',
-      kind: 'Pod',
-      metadata: { name: NAME, namespace, labels: context.faultContext.labels },
-      spec: {
-        restartPolicy: 'Never',
-        terminationGracePeriodSeconds: 0,
-        ...(outOf === undefined ? {} : { affinity: affinityOutOf(outOf) }),
-        containers: [{ name: NAME, image, args: ['sleep', 'infinity'], ...login.container }],
-        volumes: login.volumes,
-      },
+    const metadata = { name: NAME, namespace, labels: context.faultContext.labels }
+    const spec = {
+      restartPolicy: 'Never',
+      terminationGracePeriodSeconds: 0,
+      ...(outOf === undefined ? {} : { affinity: affinityOutOf(outOf) }),
+      containers: [{ name: NAME, image, args: ['sleep', 'infinity'], ...login.container }],
+      volumes: login.volumes,
     }
+    const pod = ownPod(metadata, spec, target)
     return timeline.span('step', { subject: `pod/${NAME}`, text: 'start a client' }, async () => {
       const objects = manifestsInScope([{ object: pod, origin: 'the scenario' }], target.scope)
       await applyObjects(cluster, journal, objects, { namespace, scope: 'scenario' })

@@ -1,7 +1,7 @@
 import { hitsOthers } from '../preflight/judges/neighbours.ts'
 import { nodesToCordon } from '../../faults/cordon-zone.ts'
 import type { AnyFault } from '../../faults/fault.ts'
-import { faultNamed } from '../../faults/index.ts'
+import { type FaultMethods, faultOn } from '../../faults/index.ts'
 import type { Cluster } from '../../cluster/kube/client/cluster.ts'
 import {
   countedIn,
@@ -38,14 +38,12 @@ export interface PlannedHit {
   readonly note?: string
 }
 
-interface Scope {
+interface Scope extends FaultMethods {
   /** Undefined when there is none yet; then there are no zones either. */
   readonly cluster: Cluster | undefined
   readonly zones: readonly Zone[]
   /** Pods of the database, which doesn't exist yet. */
   readonly pods: readonly string[]
-  readonly hasEc2: boolean
-  readonly freezes?: boolean
 }
 
 /**
@@ -54,7 +52,7 @@ interface Scope {
  */
 export async function planFaults(
   faults: readonly FaultName[],
-  { cluster, zones, pods, hasEc2, freezes }: Scope,
+  { cluster, zones, pods, ...methods }: Scope,
 ): Promise<PlannedFault[]> {
   const hits: Readonly<Record<AnyFault['hits'], readonly PlannedHit[]>> = {
     nodes: cluster ? await nodesOf(cluster, zones) : [],
@@ -64,7 +62,7 @@ export async function planFaults(
   const namespaces = cluster ? await namespacesOn(cluster, zones) : []
   const builtIn = faults.filter((name) => name !== CUSTOM_FAULT)
   return [...new Set(builtIn)].map((name) => {
-    const fault = faultNamed(name, hasEc2, freezes)
+    const fault = faultOn(name, methods)
     return {
       fault: name,
       text: fault.does,

@@ -1,5 +1,5 @@
 import type { CallTarget } from '../../faults/fault.ts'
-import { faultNamed } from '../../faults/index.ts'
+import { faultOn } from '../../faults/index.ts'
 import type { CustomFault } from '../../base/model/custom-fault.ts'
 import { type ChangingCall, madeAndDeleted } from '../../base/model/database-facts.ts'
 import type { ExistingDatabase } from '../../base/model/existing-database.ts'
@@ -67,6 +67,7 @@ export interface CallScope {
   readonly hasEc2: boolean
   /** Whether a zone outage is a freeze, although there is EC2. */
   readonly freezes?: boolean
+  readonly isolates?: boolean
   /** Whether the run keeps autoscalers away from the nodes. */
   readonly holdsNodes?: boolean
   /** Whether the run may remove the taints that evict the pods of a lost node. */
@@ -257,7 +258,7 @@ function clientCalls({ namespace }: Pick<CallScope, 'namespace'>): ChangingCall[
 export const MADE_BY_THE_RUN = 'what the run made'
 
 function faultCalls(fault: FaultName, scope: CallScope): ChangingCall[] {
-  const { namespace, pods, nodes, groups, subnets, vpcs, acls, zones, hasCapacity, hasEc2 } = scope
+  const { namespace, pods, nodes, groups, subnets, vpcs, acls, zones, hasCapacity } = scope
   const targets: Readonly<Record<string, readonly string[]>> = {
     instances: nodes.map(({ instanceId }) => instanceId ?? ANY_INSTANCE),
     nodes: nodes.map(({ name }) => name),
@@ -270,7 +271,7 @@ function faultCalls(fault: FaultName, scope: CallScope): ChangingCall[] {
     capacity: hasCapacity ? zones : [],
     made: [MADE_BY_THE_RUN],
   } satisfies Record<CallTarget, readonly string[]>
-  return faultNamed(fault, hasEc2, scope.freezes).calls.map(([api, call, ...on]) => [
+  return faultOn(fault, scope).calls.map(([api, call, ...on]) => [
     api,
     call,
     on.flatMap((target) => targets[target] ?? [`${namespace}/${target}`]),

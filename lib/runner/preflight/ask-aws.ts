@@ -89,7 +89,7 @@ export async function readLimits(
   return faultLimits(request.faults, {
     ...facts,
     sharedSubnet: shared,
-    whyNoRootPods: () => whyNoRootPods(cluster, target.namespace),
+    whyNoRootPods: () => whyNoRootPods(cluster, target.namespace, target),
   })
 }
 

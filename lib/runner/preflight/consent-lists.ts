@@ -35,7 +35,7 @@ const GROUPS: ListRule = {
   // Punctuation may be meant as a comment, as in `// gpu` or `db# not gpu`.
   isValid: ({ text, name, isAlone }) =>
     GROUP_NAME.test(name) &&
-    (text !== name || /^\w[-\w./]*$/.test(name) || (isAlone && /^\w/.test(name))),
+    (text !== name || /^\w[-\w./]*(=[-\w.]+)?$/.test(name) || (isAlone && /^\w/.test(name))),
   hasWildcard: true,
   advice: 'If a name has unusual characters, put it in double quotes.',
 }

@@ -12,7 +12,7 @@ import { ownFile } from '../../base/std/installation.ts'
 import { autoscalerNotes, autoscalersOf, repairedGroupsOf } from './judges/autoscalers.ts'
 import { initCommand, isRefusal, readConsent } from './consent.ts'
 import type { Request } from './facts.ts'
-import { limitsInWords } from './judges/fault-limits.ts'
+import { limitsInWords, withLimits } from './judges/fault-limits.ts'
 import { forbiddenFaults } from './judges/forbidden-faults.ts'
 import { architectureNotes, judgeArchitecture } from './judges/architecture.ts'
 import {
@@ -51,6 +51,8 @@ import {
   readLimits,
   readSubnets,
 } from './ask-aws.ts'
+import { judgeOwnPods } from './judges/own-pods.ts'
+import { judgeVersion } from './judges/version.ts'
 
 export interface PreflightOptions extends OutageOptions {
   readonly rules?: SafetyRules
@@ -148,8 +150,12 @@ export async function inspectTarget(
     const forbidden = await forbiddenFaults(wanted, options, async (one) => {
       const unallowed = isRefusal(consent) ? [] : judgeConsented(one, consent)
       if (unallowed.length > 0 || !aws || !known || owned.length > 0) return unallowed
-      const { refusals = [] } = await readSubnets(aws, cluster, one, { ...description, zones })
-      if (refusals.length > 0) return refusals
+      const { refusals = [], shared } = await readSubnets(aws, cluster, one, {
+        ...description,
+        zones,
+      })
+      // A partition of a shared subnet's nodes makes no call to AWS.
+      if (refusals.length > 0 || shared !== undefined) return refusals
       return askAws(aws, one, description, zones, known, options, () => undefined)
     })
     const { refusals: unread = [], ...limits } =
@@ -180,8 +186,7 @@ export async function inspectTarget(
       ...forbidden,
     }
     const limited: TargetDescription = {
-      ...description,
-      ...limits,
+      ...withLimits(description, limits),
       ...(repairedGroups.length > 0 && { repairedGroups }),
       ...(Object.keys(impossible).length === 0 ? {} : { impossible }),
     }
@@ -203,7 +208,12 @@ export async function inspectTarget(
     // If this answer is wrong, the later ones mean nothing.
     const isStrangeScope = allowed.some(({ check }) => check === 'node groups')
     const unchecked: string[] = []
-    const production = judgeProduction(named, facts, zones, known)
+    const production = judgeProduction(
+      { ...named, rules: { ...rules, nodeGroups: groups } },
+      facts,
+      zones,
+      known,
+    )
     // Nothing logs in to a database that may not be tested.
     const mayLogIn = allowed.length + owned.length + production.length === 0
     const losses = await judgeLosses(cluster, mayLogIn ? existing : [], faults)
@@ -213,6 +223,7 @@ export async function inspectTarget(
       existing,
     })
     const outages = judgeOutages(outageFacts, faults, options)
+    const versions = judgeVersion(manifests, description.kubernetesVersion)
     const refusals = [
       ...allowed,
       ...customRights,
@@ -233,6 +244,14 @@ export async function inspectTarget(
       ...judgeFargate(facts, known),
       ...judgeNamespace(facts),
       ...judgePulls(facts),
+      ...(isRefusal(consent)
+        ? []
+        : await judgeOwnPods(
+            cluster,
+            { ...limited, zones, scope },
+            { faults, existing, manifests },
+          )),
+      ...versions.refusals,
       ...(await judgeClients(cluster, description, existing)),
       ...(aws && known && owned.length + unread.length === 0
         ? await askAws(aws, named, limited, zones, known, options, (text) => unchecked.push(text))
@@ -258,10 +277,11 @@ export async function inspectTarget(
         ...notesOf(isRefusal(consent) ? undefined : groups, zones, known),
         ...(isRefusal(consent) ? [] : idleLossNotes(facts.consent?.data ?? {})),
         ...(isRefusal(consent) ? [] : switchoverNotes(facts.consent?.data ?? {}, existing)),
-        ...limitsInWords(limited),
+        ...limitsInWords({ ...limits, impossible }),
         ...outages.notes,
         ...autoscalerNotes(scope, nodes, known),
         ...architectureNotes(nodes),
+        ...versions.notes,
         ...unchecked,
         ...losses.notes,
         ...others.notes,

@@ -1,8 +1,7 @@
-import type { V1Pod } from '@kubernetes/client-node'
 import { applyObjects } from '../../cluster/manifests/apply.ts'
 import { isolationPolicy } from '../../cluster/manifests/isolation-policy.ts'
-import { withPulls } from '../../cluster/manifests/transform/pulls.ts'
-import { NODE_IMAGE } from '../../cluster/manifests/root-pod.ts'
+import { diallerSpec } from '../../cluster/manifests/isolation-probe.ts'
+import { ownPod } from '../../cluster/manifests/own-pod.ts'
 import { ISOLATION_PROBE, ROLE_LABEL, RUN_LABEL } from '../../base/model/run-label.ts'
 import { poll } from '../../base/std/poll.ts'
 import type { Run } from '../run/run.ts'
@@ -16,33 +15,6 @@ export const PROBE_PODS = {
   free: `${ISOLATION_PROBE}-free-0`,
   held: `${ISOLATION_PROBE}-held-0`,
 } as const
-
-/** The port of every node's kubelet. The policy doesn't allow it. */
-const KUBELET_PORT = 10_250
-
-/**
- * Connects to the address in its first argument until the result matches its second argument,
- * `open` or `closed`. It tries for ten seconds, because some network plug-ins restrict a new pod
- * only after a moment.
- */
-const DIAL = `
-const [host, wanted] = process.argv.slice(1)
-const dial = () => new Promise((resolve) => {
-  const socket = require('net').connect({ host, port: ${KUBELET_PORT} })
-  const end = (state) => { socket.destroy(); resolve(state) }
-  socket.setTimeout(1000, () => end('closed'))
-  socket.on('connect', () => end('open')).on('error', () => end('closed'))
-})
-const pause = () => new Promise((resolve) => setTimeout(resolve, 250))
-const main = async () => {
-  const until = Date.now() + 10_000
-  while (Date.now() < until) {
-    if ((await dial()) === wanted) process.exit(0)
-    await pause()
-  }
-  process.exit(1)
-}
-main()`
 
 /** A `Run` has all of these fields. */
 type Isolated = UndoContext & Pick<Run, 'target'>
@@ -67,12 +39,8 @@ export async function proveIsolation(run: Isolated): Promise<boolean | undefined
 
   const labels = { [RUN_LABEL]: id }
   const held = { [ROLE_LABEL]: ISOLATION_PROBE }
-  const dialler = (name: string, wanted: string, more: Readonly<Record<string, string>>) => ({
-    apiVersion: 'v1',
-    kind: 'Pod',
-    metadata: { name, labels: { ...labels, ...more } },
-    spec: withPulls(diallerSpec(second, [address, wanted]), target.pulls ?? {}),
-  })
+  const dialler = (name: string, wanted: string, more: Readonly<Record<string, string>>) =>
+    ownPod({ name, labels: { ...labels, ...more } }, diallerSpec(second, [address, wanted]), target)
   const free = dialler(PROBE_PODS.free, 'open', {})
   const restrained = dialler(PROBE_PODS.held, 'closed', held)
   const policy = isolationPolicy(ISOLATION_PROBE, { namespace, labels, pods: held })
@@ -117,29 +85,4 @@ async function succeeds({ cluster, target }: Isolated, name: string): Promise<bo
       ? { done: true, value: phase === 'Succeeded' }
       : { done: false, seen: phase }
   })
-}
-
-/** It complies with Pod Security's `restricted`. */
-function diallerSpec(node: string, args: readonly string[]): NonNullable<V1Pod['spec']> {
-  return {
-    nodeSelector: { 'kubernetes.io/hostname': node },
-    tolerations: [{ operator: 'Exists' }],
-    restartPolicy: 'Never',
-    terminationGracePeriodSeconds: 0,
-    automountServiceAccountToken: false,
-    securityContext: {
-      runAsNonRoot: true,
-      runAsUser: 1000,
-      seccompProfile: { type: 'RuntimeDefault' },
-    },
-    containers: [
-      {
-        name: 'dial',
-        image: NODE_IMAGE,
-        command: ['node', '-e', DIAL, ...args],
-        resources: { requests: { cpu: '10m', memory: '64Mi' }, limits: { memory: '128Mi' } },
-        securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] } },
-      },
-    ],
-  }
 }

@@ -118,13 +118,19 @@ async function tearDownFrom(
   }
 }
 
-function dropPod(name: string, zone: Zone, undo: TestData, { runId, pulls }: UndoTools): V1Pod {
+function dropPod(
+  name: string,
+  zone: Zone,
+  undo: TestData,
+  { runId, pulls, ownPods }: UndoTools,
+): V1Pod {
   const pod = agentPod({
     name,
     zone,
     configMap: undo.configMap,
     labels: { ...undo.access.clientLabels, [RUN_LABEL]: runId },
-    pulls: pulls ?? {},
+    pulls,
+    ownPods,
     login: loginMount(undo.access).sources,
     args: ['tear-down', dataNameOf(runId), undo.connect],
   })

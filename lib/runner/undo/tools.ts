@@ -7,6 +7,7 @@ import type { PullRules, Scope } from '../../base/model/target.ts'
 import type { BudgetName } from '../../base/std/budgets.ts'
 import { until } from '../../base/std/poll.ts'
 import type { CapacityControl } from '../../cluster/targets/lab-capacity.ts'
+import type { PodSettings } from '../../base/model/pod-settings.ts'
 
 /** The tools and facts for one undo. */
 export interface UndoTools {
@@ -23,6 +24,7 @@ export interface UndoTools {
   readonly runId: string
   /** For pods that an undo starts. */
   readonly pulls?: PullRules | undefined
+  readonly ownPods?: PodSettings | undefined
   readonly scope?: Scope | undefined
   /** UID of the object that the change created; undefined if the answer was lost. */
   readonly uid: string | undefined

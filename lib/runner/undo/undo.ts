@@ -19,7 +19,10 @@ export interface UndoContext {
   readonly cluster: Cluster
   /** The run's id. */
   readonly id: string
-  readonly target: Pick<TargetDescription, 'kind' | 'aws' | 'context' | 'pulls' | 'scope'>
+  readonly target: Pick<
+    TargetDescription,
+    'kind' | 'aws' | 'context' | 'pulls' | 'ownPods' | 'scope'
+  >
   readonly journal: Journal
   readonly timeline: Timeline
   readonly startedAtEpochMs: number
@@ -112,6 +115,7 @@ export async function undoAll(
                 isLab: run.target.kind === 'lab',
                 runId: run.id,
                 pulls: run.target.pulls,
+                ownPods: run.target.ownPods,
                 scope: run.target.scope,
                 uid: change.uid,
                 signal,

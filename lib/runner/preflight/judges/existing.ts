@@ -65,13 +65,12 @@ export async function judgeClients(
     const pullSecret = await readPullSecret(cluster, target, namespace)
     refusals.push(...judgePulls({ target, pullSecret }))
     const { items } = await cluster.core.listNamespacedService({ namespace })
-    const service = items.find(
-      ({ spec }) => spec?.selector && isSubset(spec.selector, access.clientLabels ?? {}),
-    )
+    const labels = { ...target.ownPods?.labels, ...access.clientLabels }
+    const service = items.find(({ spec }) => spec?.selector && isSubset(spec.selector, labels))
     if (!service) continue
     refusals.push({
       check: 'clients',
-      text: `The Service ${namespace}/${service.metadata?.name} would send its traffic to zonefall's clients, because it selects their clientLabels.`,
+      text: `The Service ${namespace}/${service.metadata?.name} would send its traffic to zonefall's clients, because it selects their clientLabels${target.ownPods?.labels ? ' and pods.labels' : ''}.`,
       todo: 'Give the clients a label of their own, and allow it in your NetworkPolicy.',
     })
   }

@@ -4,7 +4,7 @@ import { FAULT_NAMES } from '../../../base/model/scenario.ts'
 import type { Capability } from '../../../base/model/target.ts'
 import { firstSentence } from '../../../base/std/text.ts'
 import { unmetNeeds } from '../../project/unmet-needs.ts'
-import { type FaultLimits, faultLimits, type LimitFacts } from './fault-limits.ts'
+import { type FaultLimits, faultLimits, type LimitFacts, withLimits } from './fault-limits.ts'
 import { targetLike } from '../testing/target-like.ts'
 
 const nodeOf = (id: string, labels: Record<string, string>): V1Node => ({
@@ -43,7 +43,12 @@ test.for<[string, Partial<LimitFacts>, string[]]>([
   ['local disks', disks, [...STOPS, 'terminate-instance']],
   ['local disks that may be erased', { ...disks, consent: { eraseDisksOf: ['db'] } }, []],
   ['Karpenter', { nodes: [managed, pooled] }, [...STOPS, 'terminate-instance', 'reboot-instance']],
-  ['a shared subnet', { sharedSubnet: 'it is shared' }, ['zone-partition']],
+  ['a shared subnet', { sharedSubnet: 'it is shared' }, []],
+  [
+    'a shared subnet without privileged pods',
+    { sharedSubnet: 'it is shared', whyNoRootPods: async () => 'no root' },
+    ['zone-partition', 'zone-packet-loss', 'zone-link-cut'],
+  ],
   [
     'a ban on privileged pods',
     { whyNoRootPods: async () => 'no root' },
@@ -56,6 +61,16 @@ test.for<[string, Partial<LimitFacts>, string[]]>([
   const { impossible = {}, freezesBecause } = await limits(facts)
   expect(Object.keys(impossible).toSorted()).toEqual(faults.toSorted())
   expect(freezesBecause).toBeUndefined()
+})
+
+test('only in a shared subnet, a partition does without the network ACL', async () => {
+  const target = targetLike({ capabilities: ['outage', 'nacl'] })
+  expect(withLimits(target, await limits({}))).toEqual(target)
+  expect(withLimits(target, await limits({ sharedSubnet: 'it is shared' }))).toEqual({
+    ...target,
+    capabilities: ['outage'],
+    missing: { nacl: 'it is shared' },
+  })
 })
 
 const consent = { freezeNodesOf: ['db'] }

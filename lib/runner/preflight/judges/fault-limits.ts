@@ -9,10 +9,13 @@ import type { TargetDescription } from '../../../base/model/target.ts'
 import { ownFile } from '../../../base/std/installation.ts'
 import type { Consent } from '../consent.ts'
 import type { InstanceFact } from '../../../cluster/targets/read-instances.ts'
-import { groupsOf } from '../../../cluster/targets/scope.ts'
+import { groupsOf, isInAnyGroup } from '../../../cluster/targets/scope.ts'
 
-/** The faults that the nodes in scope rule out, and whether a freeze replaces the power cut. */
-export type FaultLimits = Pick<TargetDescription, 'impossible' | 'freezesBecause'>
+/** The faults that the nodes in scope rule out, and those that use privileged pods in place of EC2. */
+export interface FaultLimits extends Pick<TargetDescription, 'impossible' | 'freezesBecause'> {
+  /** Why a partition uses firewall rules on the nodes, and no network ACL. */
+  readonly isolatesBecause?: string
+}
 
 /** Facts about the nodes in scope of an EKS cluster. */
 export interface LimitFacts {
@@ -35,38 +38,76 @@ interface Obstacle {
 /** The default wait of node auto-repair for a node that is not Ready. A freeze ends before it. */
 export const REPAIR_MINUTES = 30
 
+interface Fallback {
+  readonly what: string
+  readonly field: 'freezesBecause' | 'isolatesBecause'
+  readonly whyNot: (facts: LimitFacts) => Promise<string | undefined>
+}
+
+const FALLBACKS: Partial<Record<FaultName, Fallback>> = {
+  'zone-outage': { what: 'a freeze', field: 'freezesBecause', whyNot: whyNoFreeze },
+  // The consent to a partition covers this method: it hits the same nodes, and restarts nothing.
+  'zone-partition': {
+    what: 'a partition by iptables',
+    field: 'isolatesBecause',
+    whyNot: async (facts) =>
+      whyNot(faultNamed('zone-partition', false), facts) ?? facts.whyNoRootPods(),
+  },
+}
+
 /** Finds the faults that would not work on these nodes, or could not be undone. */
 export async function faultLimits(
   faults: readonly FaultName[],
   facts: LimitFacts,
 ): Promise<FaultLimits> {
   const impossible: Record<string, string> = {}
-  let freezesBecause: string | undefined
+  const fallbacks: { freezesBecause?: string; isolatesBecause?: string } = {}
   for (const name of faults) {
     const fault = faultNamed(name)
     const why =
       whyNot(fault, facts) ?? (fault.needsRootPods ? await facts.whyNoRootPods() : undefined)
     if (why === undefined) continue
-    const noFreeze = name === 'zone-outage' ? await whyNoFreeze(facts) : why
-    if (noFreeze === undefined) freezesBecause = why
-    else
-      impossible[name] =
-        noFreeze === why ? why : `${why}, and a freeze is ruled out because ${noFreeze}`
+    const fallback = FALLBACKS[name]
+    const obstacle = fallback ? await fallback.whyNot(facts) : why
+    if (!fallback || obstacle === why) impossible[name] = why
+    else if (obstacle === undefined) fallbacks[fallback.field] = why
+    else impossible[name] = `${why}, and ${fallback.what} is ruled out because ${obstacle}`
   }
   return {
     ...(Object.keys(impossible).length === 0 ? {} : { impossible }),
-    ...(freezesBecause === undefined ? {} : { freezesBecause }),
+    ...fallbacks,
+  }
+}
+
+/** Scenarios that need a network ACL are skipped where a partition can't use one. */
+export function withLimits(
+  target: TargetDescription,
+  { isolatesBecause, ...limits }: FaultLimits,
+): TargetDescription {
+  if (isolatesBecause === undefined) return { ...target, ...limits }
+  return {
+    ...target,
+    ...limits,
+    capabilities: target.capabilities.filter((one) => one !== 'nacl'),
+    missing: { ...target.missing, nacl: isolatesBecause },
   }
 }
 
 /** The limits for people; one sentence for each reason. */
-export function limitsInWords({ impossible = {}, freezesBecause }: FaultLimits): string[] {
+export function limitsInWords({
+  impossible = {},
+  freezesBecause,
+  isolatesBecause,
+}: FaultLimits): string[] {
   const byReason = Map.groupBy(Object.keys(impossible), (fault) => impossible[fault])
   return [
     ...[...byReason].map(([why, all]) => `Scenarios with ${all.join(', ')} are skipped: ${why}.`),
     ...(freezesBecause === undefined
       ? []
       : [`A zone outage is a freeze, not a power cut: ${freezesBecause}.`]),
+    ...(isolatesBecause === undefined
+      ? []
+      : [`A partition uses iptables on the nodes, not a network ACL: ${isolatesBecause}.`]),
   ]
 }
 
@@ -152,7 +193,7 @@ function repairsEarly({ nodeRepairConfig }: Nodegroup): boolean {
 }
 
 function isInGroups(node: V1Node, groups: readonly string[], { instances }: LimitFacts): boolean {
-  return groupsOf(node, instances).some((group) => groups.includes(group))
+  return isInAnyGroup(node, groups, instances)
 }
 
 function groupNames(nodes: readonly V1Node[], { instances }: LimitFacts): string {

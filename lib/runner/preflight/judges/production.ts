@@ -2,7 +2,7 @@ import { pathOf } from '../../../base/model/custom-fault.ts'
 import type { Zone } from '../../../base/model/target.ts'
 import type { AccountFacts, ClusterFacts, Request } from '../facts.ts'
 import type { Refusal } from '../../../base/model/refusal.ts'
-import { groupsOf } from '../../../cluster/targets/scope.ts'
+import { groupsOf, labelsAmong } from '../../../cluster/targets/scope.ts'
 
 type Tags = Readonly<Record<string, string | undefined>>
 
@@ -22,7 +22,7 @@ type MarkedFacts = Pick<
 
 /** Refuses if an object that would be touched is marked as production. */
 export function judgeProduction(
-  { rules: { production }, eksName }: Request,
+  { rules: { production, nodeGroups = [] }, eksName }: Request,
   facts: MarkedFacts,
   zones: readonly Zone[],
   account: AccountFacts | undefined,
@@ -30,7 +30,12 @@ export function judgeProduction(
   const keys = production.keys.map((key) => key.toLowerCase())
   const values = new RegExp(production.values, 'i')
   const names = new RegExp(production.names, 'i')
-  return marked(facts, zones, account, eksName).flatMap(
+  const labelled = labelsAmong(nodeGroups).map(({ key, value }): Marked => ({
+    what: `The node group ${key}=${value}`,
+    name: value,
+    unmark: String,
+  }))
+  return [...marked(facts, zones, account, eksName), ...labelled].flatMap(
     ({ what, name, tags = {}, unmark }): Refusal[] => {
       if (name !== undefined && names.test(name)) {
         return [

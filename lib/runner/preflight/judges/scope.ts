@@ -82,7 +82,7 @@ export function judgeConsented({ rules, faults }: Request, consent: Consent): Re
 /** Whether there are nodes left to break, and whether something would replace them. */
 export function judgeScope(
   { rules, faults }: Request,
-  { nodes, target: { context } }: Pick<ClusterFacts, 'nodes' | 'target'>,
+  { nodes, target: { context, kind } }: Pick<ClusterFacts, 'nodes' | 'target'>,
   zones: readonly Zone[],
   scope: Scope,
   instances: readonly InstanceFact[] = [],
@@ -101,7 +101,9 @@ export function judgeScope(
         todo:
           there.length > 0 && owned.length !== nodes.length
             ? `Node groups in the cluster: ${there.join(', ')}; ${EDIT_CONSENT}`
-            : 'eksctl create nodegroup --cluster NAME --managed creates nodes that faults can stop.',
+            : kind === 'eks' || owned.length > 0
+              ? 'eksctl create nodegroup --cluster NAME --managed creates nodes that faults can stop.'
+              : `Any label of the nodes can be a group, as KEY=VALUE: ${EDIT_CONSENT}`,
       },
     ]
   }
@@ -119,7 +121,7 @@ export function judgeScope(
           {
             check: 'node groups',
             text: `Nodes that are not in scope would take the pods of a lost zone, because no label of a node group tells them apart: ${outsiders.map((node) => `${node.metadata?.name} (${groupsOf(node, instances).join(', ') || 'in no group'})`).join(', ')}.`,
-            todo: 'Use a cluster whose nodes are all in scope. If these nodes are yours alone, a NoSchedule taint keeps the pods off them.',
+            todo: 'Use a cluster whose nodes are all in scope, or give the nodes in scope a label and name it as their group: KEY=VALUE. If these nodes are yours alone, a NoSchedule taint keeps the pods off them.',
           },
         ]),
     ...(hit <= rules.maxBlastRadius

@@ -321,7 +321,7 @@ export const TOLERATED: Readonly<Record<string, Pick<Condition, 'arrange' | 'say
         },
       },
     }),
-    says: /with zone-partition are skipped: subnet .* eni-[0-9a-f]+ \(i-0123456789abcdef0\)/,
+    says: /uses iptables on the nodes, not a network ACL: subnet .* eni-[0-9a-f]+ \(i-0123456789abcdef0\)/,
   },
   'Cluster Autoscaler': {
     arrange: deployment(

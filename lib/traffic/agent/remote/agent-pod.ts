@@ -1,10 +1,10 @@
 import type { V1ConfigMap, V1Pod } from '@kubernetes/client-node'
 import { AGENT_ROLE, ROLE_LABEL } from '../../../base/model/run-label.ts'
 import { LOGIN_FOLDER, type SecretProjection } from '../../driver/login/login-files.ts'
-import { withPulls } from '../../../cluster/manifests/transform/pulls.ts'
 import { NODE_IMAGE } from '../../../cluster/manifests/root-pod.ts'
-import type { PullRules, Zone } from '../../../base/model/target.ts'
+import type { Zone } from '../../../base/model/target.ts'
 import { AGENT_PORT } from '../protocol.ts'
+import { ownPod, type PodRules } from '../../../cluster/manifests/own-pod.ts'
 
 export const AGENT_CONTAINER = 'agent'
 
@@ -18,12 +18,11 @@ const UNPACK =
   `require('zlib').gunzipSync(require('fs').readFileSync('/bundle/${BUNDLE}')))`
 
 /** Where the agent runs and what its objects are called. */
-export interface AgentPlace {
+export interface AgentPlace extends PodRules {
   readonly name: string
   readonly configMap: string
   readonly zone: Zone
   readonly labels: Readonly<Record<string, string>>
-  readonly pulls: PullRules
   /** The Secrets with the client's login; empty if it needs none. */
   readonly login: readonly SecretProjection[]
   /** The arguments of the agent's program; default: it serves. */
@@ -50,79 +49,75 @@ export function agentConfigMap(
  * container, but not the pod.
  */
 export function agentPod(place: AgentPlace): V1Pod {
-  const { name, configMap, zone, labels, pulls, login, args = ['serve', '/agent/state'] } = place
+  const { name, configMap, zone, labels, login, args = ['serve', '/agent/state'] } = place
   const hasLogin = login.length > 0
-  return {
-    apiVersion: 'v1',
-    kind: 'Pod',
-    metadata: { name, labels: { ...labels, ...AGENT_LABELS } },
-    spec: withPulls(
-      {
-        affinity: {
-          nodeAffinity: {
-            requiredDuringSchedulingIgnoredDuringExecution: {
-              nodeSelectorTerms: zone.nodes.map((node) => ({
-                matchExpressions: [
-                  { key: 'topology.kubernetes.io/zone', operator: 'In', values: [zone.name] },
-                ],
-                matchFields: [{ key: 'metadata.name', operator: 'In', values: [node.name] }],
-              })),
-            },
+  return ownPod(
+    { name, labels: { ...labels, ...AGENT_LABELS } },
+    {
+      affinity: {
+        nodeAffinity: {
+          requiredDuringSchedulingIgnoredDuringExecution: {
+            nodeSelectorTerms: zone.nodes.map((node) => ({
+              matchExpressions: [
+                { key: 'topology.kubernetes.io/zone', operator: 'In', values: [zone.name] },
+              ],
+              matchFields: [{ key: 'metadata.name', operator: 'In', values: [node.name] }],
+            })),
           },
         },
-        tolerations: [{ operator: 'Exists' }],
-        restartPolicy: 'Always',
-        terminationGracePeriodSeconds: 5,
-        automountServiceAccountToken: false,
-        enableServiceLinks: false,
-        securityContext: {
-          runAsNonRoot: true,
-          runAsUser: 1000,
-          runAsGroup: 1000,
-          fsGroup: 1000,
-          seccompProfile: { type: 'RuntimeDefault' },
-        },
-        containers: [
-          {
-            name: AGENT_CONTAINER,
-            image: NODE_IMAGE,
-            imagePullPolicy: 'IfNotPresent',
-            command: [
-              'sh',
-              '-c',
-              // containerd doesn't sync an image that it has unpacked. A power cut soon after the
-              // pull would damage it for good (containerd#5854). Volumes are not synced by this.
-              'sync -f / && node -e "$0" && exec node /agent/agent.mjs "$@"',
-              UNPACK,
-              ...args,
-            ],
-            ports: [{ name: 'control', containerPort: AGENT_PORT }],
-            resources: {
-              requests: { cpu: '20m', memory: '64Mi' },
-              limits: { memory: '256Mi' },
-            },
-            securityContext: {
-              allowPrivilegeEscalation: false,
-              readOnlyRootFilesystem: true,
-              capabilities: { drop: ['ALL'] },
-            },
-            volumeMounts: [
-              { name: 'bundle', mountPath: '/bundle', readOnly: true },
-              { name: 'agent', mountPath: '/agent' },
-              ...(hasLogin ? [{ name: 'login', mountPath: LOGIN_FOLDER, readOnly: true }] : []),
-            ],
-          },
-        ],
-        volumes: [
-          { name: 'bundle', configMap: { name: configMap } },
-          { name: 'agent', emptyDir: { sizeLimit: '512Mi' } },
-          // Readable for the agent's group and nobody else.
-          ...(hasLogin
-            ? [{ name: 'login', projected: { defaultMode: 0o440, sources: [...login] } }]
-            : []),
-        ],
       },
-      pulls,
-    ),
-  }
+      tolerations: [{ operator: 'Exists' }],
+      restartPolicy: 'Always',
+      terminationGracePeriodSeconds: 5,
+      automountServiceAccountToken: false,
+      enableServiceLinks: false,
+      securityContext: {
+        runAsNonRoot: true,
+        runAsUser: 1000,
+        runAsGroup: 1000,
+        fsGroup: 1000,
+        seccompProfile: { type: 'RuntimeDefault' },
+      },
+      containers: [
+        {
+          name: AGENT_CONTAINER,
+          image: NODE_IMAGE,
+          imagePullPolicy: 'IfNotPresent',
+          command: [
+            'sh',
+            '-c',
+            // containerd doesn't sync an image that it has unpacked. A power cut soon after the
+            // pull would damage it for good (containerd#5854). Volumes are not synced by this.
+            'sync -f / && node -e "$0" && exec node /agent/agent.mjs "$@"',
+            UNPACK,
+            ...args,
+          ],
+          ports: [{ name: 'control', containerPort: AGENT_PORT }],
+          resources: {
+            requests: { cpu: '20m', memory: '64Mi' },
+            limits: { memory: '256Mi' },
+          },
+          securityContext: {
+            allowPrivilegeEscalation: false,
+            readOnlyRootFilesystem: true,
+            capabilities: { drop: ['ALL'] },
+          },
+          volumeMounts: [
+            { name: 'bundle', mountPath: '/bundle', readOnly: true },
+            { name: 'agent', mountPath: '/agent' },
+            ...(hasLogin ? [{ name: 'login', mountPath: LOGIN_FOLDER, readOnly: true }] : []),
+          ],
+        },
+      ],
+      volumes: [
+        { name: 'bundle', configMap: { name: configMap } },
+        { name: 'agent', emptyDir: { sizeLimit: '512Mi' } },
+        // Readable for the agent's group and nobody else.
+        ...(hasLogin
+          ? [{ name: 'login', projected: { defaultMode: 0o440, sources: [...login] } }]
+          : []),
+      ],
+    },
+    place,
+  )
 }

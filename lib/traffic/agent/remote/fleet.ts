@@ -3,7 +3,7 @@ import { type Cluster, explainApiError, orAbsent } from '../../../cluster/kube/c
 import { InconclusiveError } from '../../../base/model/errors.ts'
 import type { DatabaseAccess } from '../../../base/model/database-access.ts'
 import type { OperationRecord, Schedule } from '../../../base/model/operation.ts'
-import type { PullRules, Zone } from '../../../base/model/target.ts'
+import type { Zone } from '../../../base/model/target.ts'
 import { randomLetters } from '../../../base/std/ids.ts'
 import { inTime, poll } from '../../../base/std/poll.ts'
 import { accessInZone, type OperationAccess } from '../../driver/client/access.ts'
@@ -14,16 +14,16 @@ import { agentConfigMap, agentPod } from './agent-pod.ts'
 import { AgentFollower } from './follow-agent.ts'
 import { RemoteAgent } from './remote-agent.ts'
 import { AgentUnreachable, reachAgent } from './transport.ts'
+import type { PodRules } from '../../../cluster/manifests/own-pod.ts'
 
 /** The cluster, the zones and the tools that agents are installed with. */
-export interface FleetOptions {
+export interface FleetOptions extends PodRules {
   readonly cluster: Cluster
   readonly database: BundledDatabase
   readonly log: ChangeLog
   readonly events: EventSink
   readonly namespace: string
   readonly labels: Readonly<Record<string, string>>
-  readonly pulls?: PullRules
   /** The database's credentials and TLS settings; their Secrets are mounted. */
   readonly access?: DatabaseAccess
   /** One agent for each zone; zones without a node are left out. */
@@ -275,7 +275,7 @@ async function bringUp(
   options: FleetOptions,
   place: { readonly name: string; readonly configMap: string; readonly zone: Zone },
 ): Promise<RemoteAgent> {
-  const { cluster, namespace, labels, pulls, access, events, runNowNs } = options
+  const { cluster, namespace, labels, pulls, ownPods, access, events, runNowNs } = options
   const { name: pod, zone } = place
   await create(options, 'Pod', pod, () =>
     cluster.core.createNamespacedPod({
@@ -283,7 +283,8 @@ async function bringUp(
       body: agentPod({
         ...place,
         labels: { ...access?.clientLabels, ...labels },
-        pulls: pulls ?? {},
+        pulls,
+        ownPods,
         login: loginMount(access ?? {}).sources,
       }),
     }),
