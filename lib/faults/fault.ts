@@ -168,6 +168,8 @@ export interface Fault<Params, Plan extends FaultPlan, Effect extends FaultEffec
    * @returns how it ended
    */
   endedEarly?(context: FaultContext, plan: Plan, effect: Effect): Promise<string | undefined>
+  /** Heals changes to the run's own deployment, which need no undo because it is deleted anyway. */
+  revert?(): Promise<void>
   /** Waits for everything that the fault took away, except what its undos have waited for. */
   recovered(context: FaultContext, plan: Plan, effect: Effect): Promise<void>
 }

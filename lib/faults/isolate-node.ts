@@ -5,16 +5,18 @@
  *
  * With `LOSS_PERCENT` it drops only that share of the packets to some other nodes and their pods,
  * and the node stays Ready. At 100 % it drops the packets from them instead. `lossy-links.ts`
- * starts it that way.
+ * starts it that way. With `DELAY_MS` too, it hands them to the program in `HOLDER` instead.
  */
-import { spawnSync } from 'node:child_process'
+import { spawn, spawnSync } from 'node:child_process'
+import { once } from 'node:events'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { get } from 'node:https'
 import { isIP } from 'node:net'
 import { networkInterfaces } from 'node:os'
 import { setTimeout as sleep } from 'node:timers/promises'
 
-const { MAX_SECONDS = '0', KUBERNETES_PORT = '', LOSS_PERCENT } = process.env
+const { MAX_SECONDS = '0', KUBERNETES_PORT = '', LOSS_PERCENT, DELAY_MS, HOLDER = '' } = process.env
+const PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin'
 const TOKEN = '/var/run/secrets/kubernetes.io/serviceaccount/token'
 /** The node is cut off when somebody removes this file. */
 const WAITS = '/tmp/waits'
@@ -25,6 +27,9 @@ const WAITS = '/tmp/waits'
 const INPUT = '/tmp/input'
 /** The exit code for a node on which the fault is impossible. */
 const IMPOSSIBLE = 3
+const QUEUE = String(process.pid % 65_536)
+/** If the holder dies, packets pass at once. */
+const TARGET = DELAY_MS ? `NFQUEUE --queue-num ${QUEUE} --queue-bypass` : 'DROP'
 const CHAIN = `ZONEFALL-${process.pid}`
 /**
  * This program still reaches the API server, from these ports. They are above the ports that Linux
@@ -67,7 +72,7 @@ function apply({ tool }: Family, lines: readonly string[]): string | undefined {
     {
       input: ['*mangle', ...lines, 'COMMIT', ''].join('\n'),
       encoding: 'utf8',
-      env: { PATH: '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin' },
+      env: { PATH },
     },
   )
   return status === 0 ? undefined : stderr || String(error)
@@ -79,7 +84,7 @@ const [FROM, TO, IN, OUT] = CHAINS
  * Linux remembers a connection's pod behind a Service only once its first packet has left the node.
  * If the sender dropped it, each retry would pick again, until it finds a pod that isn't cut off.
  */
-const DROPS_ARRIVALS = LOSS_PERCENT === '100'
+const DROPS_ARRIVALS = LOSS_PERCENT === '100' && !DELAY_MS
 /** A loss has one hook, because a packet that passed two would have two chances to be dropped. */
 const HOOKS = [
   ...(LOSS_PERCENT ? [] : [`INPUT -j ${IN}`, `FORWARD -j ${FROM}`, `FORWARD -j ${TO}`]),
@@ -185,6 +190,19 @@ function isDeleted(): Promise<boolean> {
   })
 }
 
+/** This program ends with the holder, so that nobody takes the fault for active. */
+async function startHolder(delayMs: string): Promise<void> {
+  const holder = spawn('chroot', ['/proc/1/root', 'perl', '-e', HOLDER, QUEUE, delayMs], {
+    stdio: ['pipe', 'pipe', 'inherit'],
+    env: { PATH },
+  })
+  holder.on('exit', () => {
+    console.error('a delay needs Perl, and a kernel with nfnetlink_queue')
+    process.exit(IMPOSSIBLE)
+  })
+  await once(holder.stdout, 'data')
+}
+
 // The kubelet may kill the container two seconds after SIGTERM, so the rules go at once.
 process.on('exit', () => {
   for (const family of families) apply(family, REMOVAL)
@@ -204,6 +222,7 @@ for (const family of families) {
   console.error(`it needs ${family.tool} with the ${matches}: ${error}`)
   process.exit(IMPOSSIBLE)
 }
+if (DELAY_MS) await startHolder(DELAY_MS)
 // If the API server doesn't answer, the program fails here, because nobody could end the fault.
 if (await isDeleted().catch(isDeleted)) process.exit()
 writeFileSync(WAITS, '')
@@ -212,7 +231,7 @@ while (existsSync(WAITS)) await sleep(50)
 if (!LOSS_PERCENT) await sleep(2000)
 
 const endMs = performance.now() + Number(MAX_SECONDS) * 1000
-const dropping = `${forSeconds(Number(MAX_SECONDS))} -j DROP`
+const dropping = `${forSeconds(Number(MAX_SECONDS))} -j ${TARGET}`
 let applied: string | undefined
 
 /** Makes the rules fit the input. */
@@ -231,3 +250,4 @@ followInput()
 setInterval(followInput, 100).unref()
 do await sleep(1000)
 while (performance.now() < endMs && !(await isDeleted().catch(() => false)))
+process.exit()

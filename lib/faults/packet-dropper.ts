@@ -17,6 +17,13 @@ export interface Link {
   readonly to: readonly string[]
 }
 
+interface Drops {
+  readonly links: readonly Link[]
+  readonly lossPercent: number
+  /** More settings for the nodes' program, such as a delay in place of the loss. */
+  readonly variables?: Readonly<Record<string, string>>
+}
+
 /** The privileged pods that drop packets. */
 export interface Droppers extends FaultEffect {
   /** Ends the updates of their lists of addresses, and says why the fault had a gap, if it had. */
@@ -38,7 +45,7 @@ interface DroppedLink extends Link {
  */
 export async function dropPackets(
   context: FaultContext,
-  { links, lossPercent }: { readonly links: readonly Link[]; readonly lossPercent: number },
+  { links, lossPercent, variables }: Drops,
   action: string,
 ): Promise<Droppers> {
   const { cluster, namespace, log } = context
@@ -52,7 +59,9 @@ export async function dropPackets(
     return (node) => asInput(dropped.find(({ from }) => from.includes(node))?.addresses)
   }
   const maxSeconds = maxSecondsOf(context)
-  const env = [{ name: 'LOSS_PERCENT', value: String(lossPercent) }]
+  const env = Object.entries({ ...variables, LOSS_PERCENT: String(lossPercent) }).map(
+    ([name, value]) => ({ name, value }),
+  )
   const program = { file: FIREWALL_PROGRAM, done: 'made to drop packets', maxSeconds, env, input }
   const { id } = await log.change(
     { action, undo: { kind: 'thaw-nodes', namespace, pods, nodesStayReady: true } },
@@ -90,7 +99,7 @@ async function keepUpdated(
     try {
       const ended = await firstEnded(context, pods)
       if (ended) {
-        return `Pod ${ended.pod} stopped dropping packets on ${ended.node} before the fault was healed. It does so by itself after ${maxSecondsOf(context) / 60} minutes.`
+        return `Pod ${ended.pod} ended on ${ended.node} before the fault was healed. It does so by itself after ${maxSecondsOf(context) / 60} minutes.`
       }
       for (const link of links) await update(context, link)
       if (performance.now() - updatedMs <= STALE_MS) updatedMs = performance.now()

@@ -4,16 +4,16 @@ import type { AnyFault } from '../../faults/fault.ts'
 import { type FaultMethods, faultOn } from '../../faults/index.ts'
 import type { Cluster } from '../../cluster/kube/client/cluster.ts'
 import {
+  consentEntriesOf,
   countedIn,
   CUSTOM_FAULT,
   type CustomFault,
-  type PatchedKind,
   patchInWords,
-  pathOf,
   readyAtMostOf,
 } from '../../base/model/custom-fault.ts'
 import type { FaultName } from '../../base/model/scenario.ts'
 import type { Zone } from '../../base/model/target.ts'
+import { ownHits } from './own-changes.ts'
 
 /** A fault with the names of everything that it may hit. */
 export interface PlannedFault {
@@ -29,7 +29,8 @@ export interface PlannedFault {
 }
 
 export interface PlannedHit {
-  readonly kind: 'Node' | 'Pod' | 'Zone' | PatchedKind
+  /** `Zone`, or a kind of Kubernetes. */
+  readonly kind: string
   readonly name: string
   readonly zone?: string
   /** EC2's id of a node. */
@@ -72,7 +73,8 @@ export async function planFaults(
   })
 }
 
-export function planCustomFault({ name, does, changes }: CustomFault): PlannedFault {
+export function planCustomFault(fault: CustomFault): PlannedFault {
+  const { name, does, changes } = fault
   const hits = changes.map((change): PlannedHit => {
     const { kind, namespace } = change
     return {
@@ -85,8 +87,8 @@ export function planCustomFault({ name, does, changes }: CustomFault): PlannedFa
       ].join('; '),
     }
   })
-  const consent = changes.map((change) => `${name}:${pathOf(change)}`)
-  return { fault: name, text: does, hits, namespaces: [], consent }
+  const consent = consentEntriesOf(fault)
+  return { fault: name, text: does, hits: [...hits, ...ownHits(fault)], namespaces: [], consent }
 }
 
 async function namespacesOn(cluster: Cluster, zones: readonly Zone[]): Promise<string[]> {

@@ -1,5 +1,6 @@
 import type { CallTarget } from '../../faults/fault.ts'
 import { faultOn } from '../../faults/index.ts'
+import { ownCalls } from './own-changes.ts'
 import type { CustomFault } from '../../base/model/custom-fault.ts'
 import { type ChangingCall, madeAndDeleted } from '../../base/model/database-facts.ts'
 import type { ExistingDatabase } from '../../base/model/existing-database.ts'
@@ -128,9 +129,12 @@ function draftsOf(scope: CallScope): [because: string, drafts: readonly Changing
     ]),
     ...(scope.customFaults ?? []).map((fault): [string, readonly ChangingCall[]] => [
       fault.name,
-      fault.changes.map(({ kind, namespace = scope.namespace, name }) =>
-        kube(`patch ${resourceOf(kind)}`, `${namespace}/${name}`),
-      ),
+      [
+        ...ownCalls(fault, scope.namespace),
+        ...fault.changes.map(({ kind, namespace = scope.namespace, name }) =>
+          kube(`patch ${resourceOf(kind)}`, `${namespace}/${name}`),
+        ),
+      ],
     ]),
   ]
 }
