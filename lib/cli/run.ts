@@ -65,5 +65,3 @@ function openTerminal(
   )
   return { reporter, interrupts, [Symbol.dispose]: stopListening }
 }
-
-export { targetOptions } from './commands/shared-options.ts'

@@ -1,6 +1,5 @@
 import { execFile } from 'node:child_process'
 import { promisify } from 'node:util'
-import { Command } from 'commander'
 import { z } from 'zod'
 import { PreflightError } from '../../base/model/errors.ts'
 import { budgetMs } from '../../base/std/budgets.ts'
@@ -12,43 +11,28 @@ import { checkExisting } from './existing.ts'
 import { checkSafety } from './safety.ts'
 import { checkSecrets } from './secrets.ts'
 import type { ExistingFlags } from '../../runner/plan/discover.ts'
-import { existingOption, namespaceName } from '../options.ts'
-import { targetOptions } from '../run.ts'
 import { type Finding, findingSchema } from './finding.ts'
 
-/** `zonefall doctor`. */
-export function doctorCommand(): Command {
-  return targetOptions(new Command('doctor'))
-    .description('check this machine or a cluster, and say how to fix each problem')
-    .option('--namespace <name>', 'existing namespace that a run would use', namespaceName)
-    .addOption(existingOption())
-    .option('--json', 'print JSON')
-    .addHelpText(
-      'after',
-      `
-Examples:
-  npx zonefall doctor                                        this machine, for the lab
-  npx zonefall doctor --target eks --context staging         that cluster, and AWS behind it
-  npx zonefall doctor --target kubeconfig --context staging  that cluster, without EC2`,
+/** Carries out `zonefall doctor`. */
+export async function doctor(
+  flags: TargetOptions & ExistingFlags & { readonly json?: boolean },
+): Promise<void> {
+  const findings = await examine(flags)
+  if (flags.json) {
+    console.log(JSON.stringify(findings, null, 2))
+  } else {
+    for (const { check, state, text, todo } of findings) {
+      console.log(`${state.padEnd(8)} ${check}: ${text}`)
+      if (todo !== undefined) console.log(`${' '.repeat(9)}→ ${todo}`)
+    }
+  }
+  const problems = findings.filter(({ state }) => state === 'problem')
+  if (problems.length > 0) {
+    const about = [...new Set(problems.map(({ check }) => check))].join(', ')
+    throw new PreflightError(
+      `${problems.length} of ${findings.length} checks found a problem: ${about}.`,
     )
-    .action(async (flags: TargetOptions & ExistingFlags & { readonly json?: boolean }) => {
-      const findings = await examine(flags)
-      if (flags.json) {
-        console.log(JSON.stringify(findings, null, 2))
-      } else {
-        for (const { check, state, text, todo } of findings) {
-          console.log(`${state.padEnd(8)} ${check}: ${text}`)
-          if (todo !== undefined) console.log(`${' '.repeat(9)}→ ${todo}`)
-        }
-      }
-      const problems = findings.filter(({ state }) => state === 'problem')
-      if (problems.length > 0) {
-        const about = [...new Set(problems.map(({ check }) => check))].join(', ')
-        throw new PreflightError(
-          `${problems.length} of ${findings.length} checks found a problem: ${about}.`,
-        )
-      }
-    })
+  }
 }
 
 async function examine(flags: TargetOptions & ExistingFlags): Promise<Finding[]> {

@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process'
 import { expect, test } from 'vitest'
-import { initCommand } from './init.ts'
+import { initCommand } from '../commands/init.ts'
 import { nextSteps, type StepFacts } from './steps.ts'
 import { commandsIn, commandsOfPage } from '../../../test/benches/eks-page.ts'
 

@@ -1,8 +1,6 @@
 import { mkdir, writeFile } from 'node:fs/promises'
 import { dirname, resolve } from 'node:path'
-import { Command, InvalidArgumentError, Option } from 'commander'
 import { fitsIntoRole, rolesTemplate } from '../../cluster/aws/roles-template.ts'
-import { FIS_ROLE, HEAL_ROLE } from '../../cluster/aws/service-role.ts'
 import { CONFIG_FILE } from '../../runner/config/load-settings.ts'
 import { configTemplate } from '../../runner/config/template.ts'
 import { existingManifest } from '../../runner/preflight/rights/access-manifest.ts'
@@ -15,15 +13,13 @@ import { faultNamed } from '../../faults/index.ts'
 import { FAULT_NAMES } from '../../base/model/scenario.ts'
 import { isErrno } from '../../base/std/errno.ts'
 import { ownFile } from '../../base/std/installation.ts'
-import { existingOption, list, namespaceName, oneOf } from '../options.ts'
 import { askCluster, type ClusterChoice, type FoundCluster } from './cluster.ts'
 import { findForInit } from './existing.ts'
 import { type AccountSetup, policyFor } from './policy.ts'
-import { EXAMPLE_FILE, exampleFiles, WORKFLOW_FILE, workflowFiles } from './project.ts'
+import { EXAMPLE_FILE, exampleFiles, workflowFiles } from './project.ts'
 import { rbacFor } from './rbac.ts'
 import { INIT_FILES, nextSteps } from './steps.ts'
-
-const RUNS_NAMESPACE = 'zonefall-runs'
+import { RUNS_NAMESPACE } from '../../base/model/choices.ts'
 
 interface InitFlags extends ClusterChoice {
   readonly context?: string
@@ -34,58 +30,6 @@ interface InitFlags extends ClusterChoice {
   readonly workflow: boolean
   readonly print: boolean
   readonly force: boolean
-}
-
-/** `zonefall init`. */
-export function initCommand(): Command {
-  return new Command('init')
-    .description(
-      `write ${CONFIG_FILE}, and an example if there is no scenario yet; with --context, a cluster's consent and the roles for runs, and say who must apply them`,
-    )
-    .addOption(
-      new Option('--target <target>', 'eks, or kubeconfig (any cluster, without EC2)')
-        .argParser(oneOf(['eks', 'kubeconfig'] as const))
-        .default('eks'),
-    )
-    .option('--context <name>', 'context that runs use; init changes nothing in the cluster')
-    .option(
-      '--admin-context <name>',
-      "an administrator's context; --context is then a new one, with only the rights of a run",
-    )
-    .option(
-      '--namespace <name>',
-      `namespace of all runs (default with --admin-context: ${RUNS_NAMESPACE})`,
-      namespaceName,
-    )
-    .option('--node-groups <names>', 'node groups that runs may break: a,b (default: all)', list)
-    .addOption(existingOption())
-    .option('--role <name>', 'IAM role that runs act as', roleName, 'zonefall')
-    .option('--kubeconfig <path>', 'default: KUBECONFIG, then ~/.kube/config')
-    .option(
-      '--workflow',
-      `also write ${WORKFLOW_FILE}, which tests your databases and scenarios on EKS every night`,
-      false,
-    )
-    .option('--print', 'print a config file with every setting, and write nothing', false)
-    .option('--force', 'overwrite existing files', false)
-    .addHelpText(
-      'after',
-      `
-Examples:
-  npx zonefall init                                               start a project
-  npx zonefall init --context zonefall --admin-context staging    runs get a role of their own
-  npx zonefall init --target kubeconfig --context staging         runs act as you
-  npx zonefall init --context staging --existing shop/orders      runs test only this database`,
-    )
-    .action(init)
-}
-
-function roleName(value: string): string {
-  if (/^\w[\w-]{0,63}$/.test(value) && ![HEAL_ROLE.name, FIS_ROLE.name].includes(value))
-    return value
-  throw new InvalidArgumentError(
-    `It must be at most 64 letters, digits and dashes, and neither ${HEAL_ROLE.name} nor ${FIS_ROLE.name}.`,
-  )
 }
 
 function checkFlags({ context, adminContext, namespace, nodeGroups, existing }: InitFlags): void {
@@ -107,7 +51,7 @@ function checkFlags({ context, adminContext, namespace, nodeGroups, existing }: 
   }
 }
 
-async function init(flags: InitFlags): Promise<void> {
+export async function init(flags: InitFlags): Promise<void> {
   checkFlags(flags)
   const { context, adminContext, force, print } = flags
   const workflow = flags.workflow ? workflowFiles() : {}

@@ -1,0 +1,57 @@
+import { Command, InvalidArgumentError, Option } from 'commander'
+import { CONFIG_FILE, RUNS_NAMESPACE } from '../../base/model/choices.ts'
+import { existingOption, list, namespaceName, oneOf } from '../options.ts'
+import { lazily } from './lazily.ts'
+import { FIS_ROLE, HEAL_ROLE } from '../../cluster/aws/service-role.ts'
+
+function roleName(value: string): string {
+  if (/^\w[\w-]{0,63}$/.test(value) && ![HEAL_ROLE.name, FIS_ROLE.name].includes(value))
+    return value
+  throw new InvalidArgumentError(
+    `It must be at most 64 letters, digits and dashes, and neither ${HEAL_ROLE.name} nor ${FIS_ROLE.name}.`,
+  )
+}
+
+/** `zonefall init`. */
+export function initCommand(): Command {
+  return new Command('init')
+    .description(
+      `write ${CONFIG_FILE}, and an example if there is no scenario yet; with --context, a cluster's consent and the roles for runs, and say who must apply them`,
+    )
+    .addOption(
+      new Option('--target <target>', 'eks, or kubeconfig (any cluster, without EC2)')
+        .argParser(oneOf(['eks', 'kubeconfig'] as const))
+        .default('eks'),
+    )
+    .option('--context <name>', 'context that runs use; init changes nothing in the cluster')
+    .option(
+      '--admin-context <name>',
+      "an administrator's context; --context is then a new one, with only the rights of a run",
+    )
+    .option(
+      '--namespace <name>',
+      `namespace of all runs (default with --admin-context: ${RUNS_NAMESPACE})`,
+      namespaceName,
+    )
+    .option('--node-groups <names>', 'node groups that runs may break: a,b (default: all)', list)
+    .addOption(existingOption())
+    .option('--role <name>', 'IAM role that runs act as', roleName, 'zonefall')
+    .option('--kubeconfig <path>', 'default: KUBECONFIG, then ~/.kube/config')
+    .option(
+      '--workflow',
+      `also write a GitHub workflow, which tests your databases and scenarios on EKS every night`,
+      false,
+    )
+    .option('--print', 'print a config file with every setting, and write nothing', false)
+    .option('--force', 'overwrite existing files', false)
+    .addHelpText(
+      'after',
+      `
+Examples:
+  npx zonefall init                                               start a project
+  npx zonefall init --context zonefall --admin-context staging    runs get a role of their own
+  npx zonefall init --target kubeconfig --context staging         runs act as you
+  npx zonefall init --context staging --existing shop/orders      runs test only this database`,
+    )
+    .action(lazily(async () => (await import('../init/init.ts')).init))
+}
