@@ -85,6 +85,7 @@ const operationSchema = z.object({
   key: z.string().exactOptional(),
   latest: z.literal(true).exactOptional(),
   pinned: z.literal(true).exactOptional(),
+  stale: z.literal(true).exactOptional(),
   dueNs: z.number(),
   doneNs: z.number(),
   outcome: z.enum(['ok', 'fail', 'info']),

@@ -4,7 +4,7 @@ import type { OperationOutcome, OperationRecord } from '../base/model/operation.
 
 /** An operation of a client; times are milliseconds of the run's clock. */
 export interface ServedOperation extends Partial<
-  Pick<OperationRecord, 'kind' | 'key' | 'latest' | 'pinned'>
+  Pick<OperationRecord, 'kind' | 'key' | 'latest' | 'pinned' | 'stale'>
 > {
   readonly dueMs: number
   /** When its outcome was known. */

@@ -109,6 +109,8 @@ export const operationRecordSchema = plannedOperationSchema.extend({
    * for the data like any other, but says nothing about the service.
    */
   pinned: z.literal(true).exactOptional(),
+  /** For a read whose answer was too old to count as service. It is set when the clients stop. */
+  stale: z.literal(true).exactOptional(),
 })
 export type OperationRecord = z.infer<typeof operationRecordSchema>
 

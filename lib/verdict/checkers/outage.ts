@@ -14,7 +14,8 @@ export interface Attempt {
 }
 
 /** The part of a history's line that says how well a client was served. */
-type ServedRecord = Omit<Attempt, 'hasFailed'> & Pick<OperationRecord, 'kind' | 'latest' | 'pinned'>
+type ServedRecord = Omit<Attempt, 'hasFailed'> &
+  Pick<OperationRecord, 'kind' | 'latest' | 'pinned' | 'stale'>
 
 /**
  * The one input of `measureOutage`, for trials and goals. A pinned write says nothing about the
@@ -23,7 +24,7 @@ type ServedRecord = Omit<Attempt, 'hasFailed'> & Pick<OperationRecord, 'kind' | 
 export function attemptsOf<One extends ServedRecord>(
   history: readonly One[],
   hasFailed: (operation: One) => boolean,
-  isStale: (read: One) => boolean = () => false,
+  isStale: (read: One) => boolean = ({ stale }) => stale === true,
 ): Record<'writes' | 'reads', Attempt[]> {
   const attempts: Record<'writes' | 'reads', Attempt[]> = { writes: [], reads: [] }
   for (const operation of history) {

@@ -32,10 +32,7 @@ export function untriedRisks(all: readonly ZoneTest[], onlyZone?: string): Untri
         (risk) =>
           !tests.some((other) => all.indexOf(other) > all.indexOf(test) && clears(other, risk)),
       )
-      .map(({ id, reason }) => ({
-        id,
-        text: `${trialName(test.trial)}: The trial raised the risk ${id}. ${reason}`,
-      })),
+      .map((risk) => ({ id: risk.id, text: `${trialName(test.trial)}: ${raisedText(risk)}` })),
   )
   const known = tests
     .flatMap((test) => test.risks.filter((risk) => mustBeTried(risk, test)))
@@ -68,6 +65,20 @@ export function risksRaisedBy({ trial, newRisks = [] }: ZoneTest): Risk[] {
     )
   }
   return [...seen.map((cause) => riskOf({ id: cause.id, severity: 'high' }, cause)), ...newRisks]
+}
+
+/** Why a trial that stands alone is unknown; undefined if it raised only risks that are accepted. */
+export function doubtsRaisedBy(
+  test: ZoneTest,
+  accept: readonly string[],
+): { unknown: string[]; hint: string } | undefined {
+  const raised = risksRaisedBy(test).filter(({ id }) => !accept.includes(id))
+  if (raised.length === 0) return undefined
+  return { unknown: raised.map(raisedText), hint: raised.map(({ fix }) => fix).join('\n') }
+}
+
+function raisedText({ id, reason }: Risk): string {
+  return `The trial raised the risk ${id}. ${reason}`
 }
 
 /** A lesser risk counts too if a failover or another placement would make it a high one. */

@@ -185,3 +185,35 @@ test('one key without service is the same outage for a goal as for a trial', () 
     ),
   ).toMatchObject({ verdict: 'false', measures: [{ value: '74 s' }] })
 })
+
+test('stale reads are the same outage for a goal as for a trial', () => {
+  const at = (second: number) => ({
+    key: 'set',
+    dueNs: second * 1e9,
+    sentNs: second * 1e9,
+    doneNs: second * 1e9 + 1e6,
+  })
+  const reads = Array.from({ length: 100 }, (_, second) =>
+    record({
+      ...at(second),
+      kind: 'read-set',
+      zone: 'a',
+      found: second < 40 ? [] : [{ value: '1' }],
+    }),
+  )
+  const history = new TrialHistory(
+    [record({ ...at(0), kind: 'insert', zone: 'b', value: '1' }), ...reads],
+    false,
+    false,
+  )
+  const operations = history
+    .marked(reads)
+    .map((one) => Object.assign({ dueMs: one.dueNs / 1e6, doneMs: one.doneNs / 1e6 }, one))
+  const zone = zoneService(
+    { zone: 'a', operations, clockUncertaintyMs: 0 },
+    { fromMs: 0, steadyMs: 95_000, untilMs: 100_000 },
+  )
+
+  const ofTrial = history.service(['a', 'b'], { fromNs: 0, untilNs: 100e9, steadyNs: 20e9 })
+  expect([ofTrial.reads.outage.badMs, zone.outages?.reads.badMs]).toEqual([34_000, 34_000])
+})

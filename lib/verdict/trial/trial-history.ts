@@ -98,6 +98,13 @@ export class TrialHistory {
     return measureOutage(attempts, window).badMs
   }
 
+  /** Marks the stale reads among some of the records, for the checks and goals that see only those. */
+  marked(records: readonly OperationRecord[]): OperationRecord[] {
+    const zones = [...new Set(this.records.map(({ zone }) => zone))]
+    const { isStale } = this.#staleness(zones, { untilNs: Infinity })
+    return records.map((record) => (isStale(record) ? { ...record, stale: true } : record))
+  }
+
   /** The servers that acknowledged the writes of these zones in this time, as the driver names them. */
   writers(zones: readonly string[], fromNs: number, untilNs: number): string[] {
     const writes = this.acknowledged.filter(
@@ -139,7 +146,7 @@ export class TrialHistory {
    */
   #staleness(
     zones: readonly string[],
-    { untilNs }: ServiceWindow,
+    { untilNs }: Pick<ServiceWindow, 'untilNs'>,
   ): Record<'isBehind' | 'isStale', (read: OperationRecord) => boolean> {
     const graceNs = this.#hasOneWriter ? PRIMARY_SHOWS_WITHIN_NS : SHOWS_WITHIN_NS
     const lost = new Set(this.missing(zones, { fromNs: 0, untilNs }, graceNs).missing)

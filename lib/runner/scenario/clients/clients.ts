@@ -4,6 +4,7 @@ import { AgentFleet, type ZoneHistory } from '../../../traffic/agent/remote/flee
 import type { RemoteAgent } from '../../../traffic/agent/remote/remote-agent.ts'
 import type { Phase } from '../../../verdict/checkers/phases.ts'
 import { checkStaleness, stalenessMeasures } from '../../../verdict/checkers/staleness.ts'
+import { TrialHistory } from '../../../verdict/trial/trial-history.ts'
 import { RUN_FILES } from '../../run/run.ts'
 import { loginMount } from '../../../traffic/driver/login/login-files.ts'
 import type { OperationAccess } from '../../../traffic/driver/client/access.ts'
@@ -267,7 +268,16 @@ export class Clients {
   async #readEverything(): Promise<void> {
     const last = this.context.seams.lastReads(this.#load.lastReads(this.nowNs() / 1e6))
     if (last.length > 0) await this.#send(last)
-    this.#histories = this.#fleet.histories()
+    const histories = this.#fleet.histories()
+    // Any database may take as long to show a write as one with several writers.
+    const all = new TrialHistory(
+      histories.flatMap(({ records }) => records),
+      this.readsMayLag,
+      false,
+    )
+    this.#histories = histories.map((one) =>
+      Object.assign({}, one, { records: all.marked(one.records) }),
+    )
     await this.#write(this.#histories)
   }
 

@@ -1,6 +1,6 @@
 import { AvailabilityError, DataLossError, CheckFailedError } from '../../../base/model/errors.ts'
 import type { ZoneTest } from '../../../base/model/zone-trial.ts'
-import { risksRaisedBy } from '../../../verdict/run/untried-risks.ts'
+import { doubtsRaisedBy } from '../../../verdict/run/untried-risks.ts'
 import type { TrialVerdict } from '../../../verdict/trial/evaluate-trial.ts'
 import type { TrialFindings } from '../../../verdict/trial/findings.ts'
 import type { RunOptions } from '../../run/records.ts'
@@ -32,9 +32,6 @@ export function raisedRiskChecks(
   test: ZoneTest,
   { asksZoneLoss, existing, accept = [] }: Pick<RunOptions, 'asksZoneLoss' | 'existing' | 'accept'>,
 ): Check[] {
-  const raised = risksRaisedBy(test).filter(({ id }) => !accept.includes(id))
-  if (asksZoneLoss || !existing || raised.length === 0) return []
-  const unknown = raised.map(({ id, reason }) => `The trial raised the risk ${id}. ${reason}`)
-  const hint = raised.map(({ fix }) => fix).join('\n')
-  return [['no new risk', CheckFailedError, { wrong: [], unknown, summary: '', hint }]]
+  const doubts = !asksZoneLoss && existing && doubtsRaisedBy(test, accept)
+  return doubts ? [['no new risk', CheckFailedError, { wrong: [], summary: '', ...doubts }]] : []
 }
