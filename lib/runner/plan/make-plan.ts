@@ -187,7 +187,7 @@ async function planOn(
   await checkBeforeStart(target, chosen, access)
   const unjudged =
     found && cluster ? await judgeManifests(cluster, { ...found, namespace }, chosen) : []
-  const withoutNode = cluster ? await judgeRoom(cluster, chosen, found?.scope) : []
+  const withoutNode = cluster ? await judgeRoom(cluster, chosen, found) : []
   const places = await placesOf(selected, running, { namespace, found, cluster, manifests })
   const planned = await Promise.all(
     places.map(async (place) => ({

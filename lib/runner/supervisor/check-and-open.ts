@@ -144,7 +144,7 @@ async function openNewRun(
     target,
     runId,
   })
-  const notices = await judgeRoom(cluster, chosen, target.scope)
+  const notices = await judgeRoom(cluster, chosen, target)
   const before = await takeResourceSnapshot({
     cluster,
     target,

@@ -83,7 +83,7 @@ test('only nodes in scope have room, also for the pods of an operator', async ()
   const scope = { nodeGroups: ['chaos'], maxBlastRadius: 10, label }
   for (const manifests of [await ring('3Gi'), { demo: operated }]) {
     expect(await judgeRoom(api.cluster, { scenarios, manifests })).toEqual([])
-    expect(await judgeRoom(api.cluster, { scenarios, manifests }, scope)).toEqual([
+    expect(await judgeRoom(api.cluster, { scenarios, manifests }, { scope })).toEqual([
       expect.stringMatching(/^demo: ring-\d asks for 3 GiB of memory, .* has 1 GiB free\.$/),
     ])
   }

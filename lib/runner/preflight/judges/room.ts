@@ -3,11 +3,12 @@ import { z } from 'zod'
 import { type Cluster, orAbsent, statusOf } from '../../../cluster/kube/client/cluster.ts'
 import { manifestsInScope } from '../../../cluster/manifests/transform/in-scope.ts'
 import type { ManifestObject } from '../../../cluster/manifests/manifest-object.ts'
+import { withLabArchitecture } from '../../../cluster/manifests/transform/lab-architecture.ts'
 import { whyNoRoom } from '../../../cluster/scheduling/why-no-room.ts'
 import { PreflightError } from '../../../base/model/errors.ts'
 import { withOperatorsWork } from '../../../discovery/recognition/operators-work.ts'
 import type { ScenarioInfo } from '../../../base/model/scenario.ts'
-import type { Scope } from '../../../base/model/target.ts'
+import type { TargetDescription } from '../../../base/model/target.ts'
 import { autoscalersOf } from './autoscalers.ts'
 import { setupManifests, setupsOf } from '../../project/setup-manifests.ts'
 
@@ -31,7 +32,7 @@ export async function judgeRoom(
     readonly scenarios: readonly Pick<ScenarioInfo, 'id'>[]
     readonly manifests: Readonly<Record<string, string>>
   },
-  scope?: Scope,
+  { kind, scope }: Partial<Pick<TargetDescription, 'kind' | 'scope'>> = {},
 ): Promise<string[]> {
   const [{ items: nodes }, { items: pods }] = await Promise.all([
     cluster.core.listNode(),
@@ -39,7 +40,11 @@ export async function judgeRoom(
   ])
   const notices: string[] = []
   for (const setup of setupsOf(scenarios)) {
-    const placed = manifestsInScope(await setupManifests(setup, manifests), scope)
+    const read = await setupManifests(setup, manifests)
+    const placed = manifestsInScope(
+      kind === 'lab' ? withLabArchitecture(read).objects : read,
+      scope,
+    )
     const missing = setsOf(placed).flatMap((set) => whyNoRoom(set, nodes, pods))
     const [worst] = missing.toSorted((a, b) => Number(b.isForGood) - Number(a.isForGood))
     if (!worst) continue
