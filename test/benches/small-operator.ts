@@ -1,3 +1,5 @@
+import { readFile } from 'node:fs/promises'
+import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { KubernetesObject, V1PodSpec, V1StatefulSet } from '@kubernetes/client-node'
 import type { Cluster } from '../../lib/cluster/kube/client/cluster.ts'
@@ -16,7 +18,14 @@ const DEFINITION = {
     scope: 'Namespaced',
     names: { kind: SMALL_POSTGRES.kind, plural: 'smallpostgreses' },
     versions: [
-      { name: 'v1', served: true, storage: true, schema: { openAPIV3Schema: { type: 'object' } } },
+      {
+        name: 'v1',
+        served: true,
+        storage: true,
+        schema: {
+          openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true },
+        },
+      },
     ],
   },
 }
@@ -88,4 +97,75 @@ export async function startSmallOperator(
       await running
     },
   }
+}
+
+/**
+ * Installs small-operator-pod.ts, beginning with its definition. Its servers have no owner, their
+ * claims name no class, and its own Service is the only way to the primary.
+ */
+export async function smallOperatorManifests(replicas: number): Promise<object[]> {
+  const made = (await readManifests(shippedManifests('patroni-sync')))
+    .map(({ object }) => object)
+    .filter(
+      ({ kind, metadata }) =>
+        !/^StorageClass|pgbouncer|^Service patroni$/.test(`${kind} ${metadata.name}`),
+    )
+  const data = {
+    'main.mts': await readFile(join(import.meta.dirname, 'small-operator-pod.ts'), 'utf8'),
+    'objects.json': JSON.stringify(made, (key, value: unknown) =>
+      key === 'storageClassName' ? undefined : value,
+    ),
+  }
+  const name = 'small-operator'
+  const metadata = { name }
+  const selector = { matchLabels: { app: name } }
+  const spec: V1PodSpec = {
+    serviceAccountName: name,
+    terminationGracePeriodSeconds: 1,
+    topologySpreadConstraints: [
+      {
+        maxSkew: 1,
+        topologyKey: 'topology.kubernetes.io/zone',
+        whenUnsatisfiable: 'DoNotSchedule',
+        labelSelector: selector,
+      },
+    ],
+    containers: [
+      {
+        name,
+        image: 'node:24-bookworm-slim',
+        command: ['node', '/program/main.mts'],
+        env: [
+          {
+            name: 'NODE_EXTRA_CA_CERTS',
+            value: '/var/run/secrets/kubernetes.io/serviceaccount/ca.crt',
+          },
+        ],
+        volumeMounts: [{ name, mountPath: '/program' }],
+      },
+    ],
+    volumes: [{ name, configMap: { name } }],
+  }
+  return [
+    DEFINITION,
+    { apiVersion: 'v1', kind: 'ServiceAccount', metadata },
+    { apiVersion: 'v1', kind: 'ConfigMap', metadata, data },
+    {
+      apiVersion: 'rbac.authorization.k8s.io/v1',
+      kind: 'RoleBinding',
+      metadata,
+      roleRef: {
+        apiGroup: 'rbac.authorization.k8s.io',
+        kind: 'ClusterRole',
+        name: 'cluster-admin',
+      },
+      subjects: [{ kind: 'ServiceAccount', name, namespace: 'placeholder' }],
+    },
+    {
+      apiVersion: 'apps/v1',
+      kind: 'Deployment',
+      metadata,
+      spec: { replicas, selector, template: { metadata: { labels: selector.matchLabels }, spec } },
+    },
+  ]
 }

@@ -46,6 +46,8 @@ beforeAll(async () => {
     join(cwd, 'db.json'),
     JSON.stringify({ ...SMALL_POSTGRES, metadata: { name: 'orders' } }),
   )
+  // The operator runs in this process, so no run can find its pods.
+  writeFileSync(join(cwd, 'zonefall.config.ts'), "export default { accept: ['operator-not-seen'] }")
   const images = neededOnLab(await readManifests(shippedManifests('patroni-sync')))
   const target = labTarget({
     name,
@@ -113,7 +115,12 @@ test("a run stops if the operator's pods look for a foreign server", { timeout }
 test("an operator's database is tested, and leaves nothing behind", { timeout }, async () => {
   const run = await zonefall(`run -f db.json --quick --zone ${zone}`)
 
-  expect(run).toEqual(ended(0, /Deployment patroni-pgbouncer.*Your PostgreSQL survive/s))
+  expect(run).toEqual(
+    ended(
+      0,
+      /Deployment patroni-pgbouncer.*Your PostgreSQL survive.*accepted risk operator-not-seen/s,
+    ),
+  )
   expect((await cluster.core.listPersistentVolume()).items).toEqual([])
   expect(
     (await cluster.core.listSecretForAllNamespaces({ fieldSelector: 'metadata.name=patroni' }))

@@ -94,7 +94,7 @@ export function partsOfOperator(
   const all = around
     .named(nameOfOperator(operator))
     .filter((part) => !operator.workload?.manages(around.configOf(part)))
-    .filter((part) => part.kind === 'Deployment' || !ownerOf(part, around))
+    .filter((part) => !part.isStateful || !ownerOf(part, around))
   return [...prefer(all, ({ shared }) => shared.namespace === namespace)]
 }
 

@@ -191,3 +191,15 @@ test('an expression that selects the namespace by its name follows the objects',
   const moved = retarget(parseManifests(text, 'policy.yaml'), OPTIONS)
   expect(JSON.stringify(moved)).toContain('"values":["zonefall-x","a"]')
 })
+
+test('adds nothing to the templates of an unknown kind', () => {
+  const spec = { template: { pod: {} }, jobTemplate: {}, volumeClaimTemplates: [{ name: 'data' }] }
+  const object = {
+    apiVersion: 'kafka.strimzi.io/v1',
+    kind: 'KafkaNodePool',
+    metadata: { name: 'both' },
+    spec,
+  }
+  const [pool] = retarget([{ object: structuredClone(object), origin: 'test' }], OPTIONS)
+  expect(pool?.object).toHaveProperty('spec', spec)
+})

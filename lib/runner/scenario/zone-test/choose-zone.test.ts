@@ -34,3 +34,14 @@ test.each<[Partial<ZoneOutlook>, string | undefined]>([
 ])('with %j, the partition goes to %s', (more, zone) => {
   expect(zoneToPartition({ ...outlook, ...more })).toBe(zone)
 })
+
+test("without a switchover, the operator's zone waits for the primary", () => {
+  const zones = ['a', 'b', 'c']
+  const needs = { workload: 'Deployment/ops/operator', primaryIn: 'a' }
+  const risks = [{ id: 'r', severity: 'medium', reason: '', fix: '', needs }] as const
+  const next = (primaryZone: string, canSwitchOver: boolean): string | undefined =>
+    nextOutage({ zones, podZones: zones, primaryZones: zones, primaryZone, risks }, [], {
+      canSwitchOver,
+    })?.zone
+  expect([next('b', false), next('a', false), next('b', true)]).toEqual(['b', 'a', 'a'])
+})

@@ -1,0 +1,50 @@
+import { expect, test } from 'vitest'
+import { tried } from '../../../test/benches/zone-trials.ts'
+import type { Risk } from '../../base/model/risk.ts'
+import type { ZoneTest } from '../../base/model/zone-trial.ts'
+import { newRisksIn } from '../trial/evaluate-trial.ts'
+import { untriedRisks } from './untried-risks.ts'
+
+function inZone(zone: string, workload = 'operator'): Risk {
+  const needs = { workload, primaryIn: zone, pods: [{ name: workload, node: zone }] }
+  return { id: 'r', severity: 'low', reason: '', fix: '', needs }
+}
+
+function withoutPrimary(zone: string): Risk {
+  const { primaryIn: _primaryIn, ...needs } = inZone(zone).needs!
+  return { ...inZone(zone), needs }
+}
+
+function lost(zone: string, role: 'primary' | 'replica', ...risks: Risk[]): ZoneTest {
+  const whole = tried('outage-1', zone, {}, risks).zoneTest!
+  const { primary: _primary, ...rest } = whole.trial
+  const trial = { ...rest, nodes: [zone], ...(role === 'primary' && { primary: 'db-0' }) }
+  return { ...whole, trial, primaryZones: ['a', 'b'] }
+}
+
+test.for<[string, ZoneTest[], number]>([
+  ['lost with the primary', [lost('a', 'primary', inZone('a'))], 0],
+  ['lost with a replica', [lost('a', 'replica', inZone('a'))], 1],
+  [
+    'always in the other zone',
+    [lost('a', 'primary', inZone('b')), lost('b', 'primary', inZone('a'))],
+    1,
+  ],
+  [
+    'lost after it has moved',
+    [lost('a', 'replica', inZone('a')), lost('b', 'primary', inZone('b'))],
+    0,
+  ],
+  ['lost without its webhook', [lost('a', 'primary', inZone('a'), inZone('b', 'webhook'))], 1],
+  ['where no primary can be', [lost('a', 'primary', inZone('c'))], 0],
+  ['lost, and there is no primary', [lost('a', 'replica', withoutPrimary('a'))], 0],
+  ['spared, and there is no primary', [lost('a', 'replica', withoutPrimary('b'))], 1],
+])('an operator that is %s', ([, tests, open]) => {
+  expect(untriedRisks(tests)).toHaveLength(open)
+})
+
+test("a failover into the operator's zone raises no new risk", () => {
+  const high: Risk = { ...inZone('a'), severity: 'high' }
+  expect(newRisksIn([high], [inZone('a')])).toEqual([])
+  expect(newRisksIn([high], [{ ...inZone('a', 'webhook'), severity: 'high' }])).toEqual([high])
+})
