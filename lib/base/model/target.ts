@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { podSettingsSchema } from './pod-settings.ts'
 
 /**
  * The abilities of a target. `exec`: commands in pods. `outage`: all nodes of a zone can be taken
@@ -148,6 +149,8 @@ export const targetSchema = z.object({
   onlyDnsZone: z.string().exactOptional(),
   /** How to pull images. If absent, by their own names. */
   pulls: pullRulesSchema.exactOptional(),
+  /** The setting `pods`. */
+  ownPods: podSettingsSchema.exactOptional(),
   /**
    * The part of a shared cluster that a run may touch; absent on the lab, which belongs to the run.
    */

@@ -71,7 +71,7 @@ export async function chooseTarget(options: TargetOptions): Promise<Target> {
           ...(legacy === undefined ? {} : { legacy }),
         })
       : await kubeconfigTarget(shared)
-  return settings.images === undefined ? chosen : pullingFrom(chosen, settings.images)
+  return pullingFrom(chosen, settings.images, settings.pods)
 }
 
 /** The rules for a shared target: from the flags, otherwise from the settings. */
