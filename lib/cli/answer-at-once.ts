@@ -18,6 +18,8 @@ import { cleanText } from '../base/std/text.ts'
 import { writeReports } from '../report/write.ts'
 import { newRunId } from '../base/std/ids.ts'
 import type { RunRequest } from '../runner/plan/choose-run.ts'
+import { copyIn } from '../cluster/manifests/copy-record.ts'
+import { answerAboutCopy, nameOfCopy } from '../verdict/run/copy-answer.ts'
 
 type Flags = Pick<RunRequest, 'target' | 'context' | 'tier' | 'tags' | 'resume'> & {
   readonly json?: boolean
@@ -54,9 +56,10 @@ export async function evidentAnswers(
     const { survives, cause } = failure
     const made = inventory.servers.find(({ part, one }) => part.kind !== one.object.kind)
     const fix = made?.memberOf?.reading.fixes?.replicate ?? cause.fix
-    const title = productTitle(facts, imagesIn(objects))
+    const copy = copyIn(objects)
+    const title = nameOfCopy(productTitle(facts, imagesIn(objects)), copy)
     const answer = answerWithoutFault(title, { survives, cause: { ...cause, fix } })
-    answers.push({ ...answer, setup, conditions: [NOT_DEPLOYED] })
+    answers.push(answerAboutCopy({ ...answer, setup, conditions: [NOT_DEPLOYED] }, title, copy))
   }
   const notTried = asked
     .filter(([setup]) => !answers.some((answer) => answer.setup === setup))

@@ -88,9 +88,15 @@ function isStream(path: string): boolean {
   return existsSync(path) && statSync(path).isFIFO()
 }
 
-async function copyAll(paths: readonly string[], helm: HelmOptions): Promise<string> {
+/** A private folder, which is deleted when this process ends. */
+export async function temporaryFolder(): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), 'zonefall-manifests-'))
   process.once('exit', () => rmSync(folder, { recursive: true, force: true }))
+  return folder
+}
+
+async function copyAll(paths: readonly string[], helm: HelmOptions): Promise<string> {
+  const folder = await temporaryFolder()
   for (const [index, path] of paths.entries()) {
     const name = path === STDIN ? 'stdin' : basename(path).replace(/\.ya?ml$/, '')
     const number = String(index + 1).padStart(String(paths.length).length, '0')

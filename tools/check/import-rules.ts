@@ -26,7 +26,7 @@ export const LAYERS: readonly (readonly string[])[] = [
   ['runner/preflight', 'runner/results'],
   ['runner/undo'],
   ['runner/run'],
-  ['runner/project'],
+  ['runner/project', 'discovery/copy'],
   ['discovery/existing', 'discovery/lab-shape', 'traffic/driver-test'],
   [
     'runner/config',

@@ -28,6 +28,7 @@ export const SUITES: Readonly<Record<string, readonly string[]>> = {
   'lib/databases/': [TRIAL, SABOTAGE, SURVEY, 'lib/discovery/existing/', 'test/slow-replica/'],
   'lib/traffic/driver-test/': ['lib/databases/', PACKAGE],
   'lib/traffic/driver/': [TRIAL, PACKAGE, 'test/runs/agents', 'lib/databases/'],
+  'lib/discovery/copy/': [],
   'lib/discovery/existing/': [EXISTING, 'test/commands/existing'],
   'lib/faults/': [CRASH, TRIAL, 'lib/runner/scenario/faults/', RUNS, EKS],
   'lib/cluster/kube/': EVERYTHING,

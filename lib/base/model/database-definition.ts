@@ -102,6 +102,8 @@ export interface Review {
   readonly answered?: readonly string[]
   /** What a "survives" depends on, as sentences. */
   readonly conditions?: readonly string[]
+  /** What stood in for keyspaces or topics that the servers don't have. Each follows "assumes that". */
+  readonly assumes?: readonly string[]
   /** Why a trial that goes well still proves nothing. The answer is then never "survives". */
   readonly doubts?: readonly string[]
 }

@@ -41,6 +41,23 @@ export function proofsOf(
   )
 }
 
+/** The command that tests a copy of a running database on the lab. */
+export function copyCommand(
+  database: Pick<Candidate, 'namespace' | 'name'>,
+  { context = 'NAME', kubeconfig }: Place,
+): string {
+  const words = [
+    '--copy-of',
+    fullName(database),
+    '--context',
+    context,
+    ...(kubeconfig === undefined ? [] : ['--kubeconfig', kubeconfig]),
+  ]
+  // A copy can't run on its original's lab.
+  const isOwnLab = context === `zonefall-lab-${process.env['ZONEFALL_LAB'] ?? 'default'}`
+  return `${isOwnLab ? 'ZONEFALL_LAB=copy ' : ''}npx zonefall run ${words.map(shellWord).join(' ')}`
+}
+
 /** The full names of the databases that zonefall has a driver for. */
 export function withDriver(subjects: readonly DiscoveredDatabase[]): Set<string> {
   return new Set(testable(subjects).map(fullName))

@@ -29,9 +29,11 @@ export interface Survey {
   readonly variables: readonly UnsetVariable[]
 }
 
-/** Only a survey of files has the fields after the first. */
+/** Only a survey of files has the fields after the second. */
 export interface SurveyedDatabase extends Assessment {
   readonly hasDriver?: boolean
+  /** In a cluster: the command that tests a copy of it on the lab. */
+  readonly copy?: string
   /** The file, folder, overlay or chart that deploys it. */
   readonly source?: string
   /** `db.yaml:12` */

@@ -328,6 +328,9 @@ function proofText(
   )
   const driver = `A run of ${[...lacking].join(' or ')} needs a driver of your own: ${ownFile('docs/add-a-database.md')}`
   const needs = lacking.size > 0 ? [driver] : []
+  const copy = databases.findLast((one) => one.copy)?.copy
+  if (copy !== undefined)
+    needs.unshift(`A copy on the lab is safe for production: ${cleanLine(copy)}`)
   if (commands.length === 0) return ['Only a run proves that a database survives.', ...needs]
   const shown = most.names - needs.length
   return [

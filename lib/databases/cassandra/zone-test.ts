@@ -29,9 +29,9 @@ export const cassandraZoneTest: TestedDatabase = {
 
   async review(context) {
     beforeFault.delete(context)
-    const { ring, groups, conditions, doubts } = await keyspacesOf(context)
+    const { ring, groups, conditions, assumes, doubts } = await keyspacesOf(context)
     const risks = groups.flatMap((group) => keyspaceRisks(ring, group))
-    return { risks, conditions: [...conditions, RESOLVED_ONCE], doubts }
+    return { risks, conditions: [...conditions, RESOLVED_ONCE], assumes, doubts }
   },
 
   async prepareClients(context) {

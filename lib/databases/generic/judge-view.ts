@@ -14,6 +14,7 @@ const reviewSchema = z.object({
   risks: z.array(riskSchema).default([]),
   answered: z.array(z.string()).default([]),
   conditions: sentences,
+  assumes: z.array(z.string()).exactOptional(),
   doubts: sentences,
 })
 

@@ -58,7 +58,7 @@ export function review(view: View): Review {
       ...(voters ? [MAJORITY_IN_ONE_ZONE] : []),
       ...(doubts.length === 0 ? ofTopics : []),
     ].map(({ id }) => id),
-    conditions: conditionsOf(view),
+    ...conditionsOf(view),
     doubts,
   }
 }
@@ -120,7 +120,7 @@ function doubtsAbout(view: View): string[] {
   ]
 }
 
-function conditionsOf(view: View): string[] {
+function conditionsOf(view: View): Pick<Review, 'conditions' | 'assumes'> {
   const { topics, defaults } = clusterOf(view)
   const { options } = view
   const { copies = defaults?.topics.copies, minInSync = defaults?.topics.minInSync } =
@@ -132,7 +132,7 @@ function conditionsOf(view: View): string[] {
   const like = isChosen
     ? ''
     : `, as ${weakest ? `your topic ${weakest.name} has` : 'the brokers give a new topic'}`
-  return [
+  const conditions = [
     ...(copies === undefined || minInSync === undefined
       ? []
       : [
@@ -143,4 +143,6 @@ function conditionsOf(view: View): string[] {
       : `The replicas of ${namesOf(judged)} were checked against each zone.`,
     'Clients joined no consumer group, and used no transactions.',
   ]
+  const assumed = `the original's topics have replication factor ${copies ?? '?'} and min.insync.replicas=${minInSync ?? '?'}, over the same zones as a new topic`
+  return { conditions, ...(!weakest && { assumes: [assumed] }) }
 }

@@ -62,6 +62,10 @@ export const mongodbSystem: System = {
     {
       decides: 'majority',
       assumes: 'a replica set in which each member has one vote',
+      inCopy: () => ({
+        assumes:
+          "nobody has changed the replica set's members, votes or default write concern by hand",
+      }),
       joinedBy: (config) =>
         bestSource(
           setNamesOf(config),

@@ -41,7 +41,15 @@ export const valkeyClusterSystem: System = {
   rules: [PRIMARIES_IN_ONE_ZONE, SHARD_IN_ONE_ZONE, NO_FAILBACK],
   ports: [6379],
   proxy: /twemproxy|predixy/,
-  modes: [{ decides: 'unknown', read }],
+  modes: [
+    {
+      decides: 'unknown',
+      read,
+      inCopy: () => ({
+        assumes: "the original's shards have their primaries and replicas on the same pods",
+      }),
+    },
+  ],
 }
 
 function read(database: Layout, around: Surroundings): Reading {

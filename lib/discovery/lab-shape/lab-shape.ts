@@ -16,6 +16,8 @@ import { knownPools, nodesIn } from './pools.ts'
 import { spreadKeysOf, type Unplaced, unplacedOn } from './schedule.ts'
 import { demandsOf, requirementSchema, wantedPods } from './wanted-pods.ts'
 import { followsZone, OTHER_EKS_ZONE_LABELS, type ShapedZone, zonesFor } from './zones.ts'
+import { copyIn } from '../../cluster/manifests/copy-record.ts'
+import { fitsCopy, nodesOfCopy } from './of-copy.ts'
 
 export interface ShapedLab {
   readonly shape: LabShape
@@ -40,25 +42,37 @@ export function labShapeOf(
   const objects = deployments.flat()
   const counted = deployments.map((one) => wantedPods(withLabArchitecture(one).objects))
   const wanted = counted.filter((one) => sumOf(one) <= MAX_PODS)
-  const zones = zonesOf(objects)
+  const copies = deployments.flatMap((one) => copyIn(one) ?? [])
+  const original = copies[0] && nodesOfCopy(copies[0])
+  const zones = original?.zones ?? zonesOf(objects)
   const known = knownPools(objects)
   const kinds = zones.slice(0, MAX_LAB_ZONES).flatMap((zone) => nodesIn(zone, wanted.flat(), known))
   const room = roomFor(wanted.flat())
   const unplaced = (nodes: readonly ShapedNode[], size: NodeSize): Unplaced[] =>
     wanted.flatMap((one) => unplacedOn(asNodes(nodes, size), one))
   const limit = Math.min(mostNodes, MAX_NODES)
-  const nodes = grow(kinds, limit + 1, (tried) => sumOf(unplaced(tried, room)))
+  const nodes = original?.nodes ?? grow(kinds, limit + 1, (tried) => sumOf(unplaced(tried, room)))
   const left = unplaced(nodes, room)
-  const mostZones = Math.max(3, ...deployments.map((one) => zonesOf(one).length))
+  const ownZones = deployments.map((one) => (copyIn(one)?.zones ?? zonesOf(one)).length)
+  const mostZones = Math.max(3, ...ownZones)
+  const misfits = ownZones.some((count) => count !== zones.length)
+    ? copies
+    : copies.filter((copy) => !fitsCopy(asNodes(nodes, room), copy))
+  // The pods of a copy can't avoid a full node.
+  const needsRoom = original !== undefined || sumOf(unplaced(nodes, PLAIN_ROOM)) > sumOf(left)
   const names = zones.map(({ name }) => name).join(', ')
   return {
     shape: {
       zones,
       pools: poolsOf(nodes),
-      ...(sumOf(unplaced(nodes, PLAIN_ROOM)) > sumOf(left) && { nodeSize: room }),
+      ...(needsRoom && { nodeSize: room }),
       hasLocalDisks: deployments.some((one) => needsLocalDisks(one)),
     },
     obstacles: [
+      ...misfits.map(
+        ({ database }) =>
+          `The copy of ${database} needs other nodes than the other databases, and so a run of its own.`,
+      ),
       ...(wanted.length < counted.length
         ? [`The manifests have more than ${MAX_PODS} pods, which is too many for a lab.`]
         : []),

@@ -9,6 +9,8 @@ import type { Member } from './parts.ts'
 import type { ClusterView } from './read-cluster.ts'
 import { labelsOf } from './settings.ts'
 import { Surroundings } from './surroundings.ts'
+import type { PlacedWorkload } from '../../base/model/copy.ts'
+import { isKubernetesOwn } from '../../cluster/manifests/without-nulls.ts'
 
 /** Labels of nodes whose value names one node, or one zone by another name. */
 const ONE_PLACE = /^kubernetes\.io\/hostname$|(^|\/)(zone-id|az|availability-zone)$/
@@ -30,6 +32,23 @@ export function placePods(
   for (const database of databases) place(database.members, rolesOf(database), sharing, zones)
   for (const part of around.workloads)
     if (!taken.has(part)) place(part.members, [part.members], sharing, zones)
+}
+
+/** Moves the planned pods of a copy into the zones of their originals. */
+export function placeAsOriginal({ pods }: ClusterView, workloads: readonly PlacedWorkload[]): void {
+  for (const { kind, name, pods: originals } of workloads) {
+    // An operator's object stands for the Deployment that it makes.
+    const own = pods.filter(({ metadata }) =>
+      metadata?.ownerReferences?.some(
+        (owner) =>
+          owner.name === name && (owner.kind === kind || !isKubernetesOwn(owner.apiVersion)),
+      ),
+    )
+    for (const [index, { zone }] of originals.entries()) {
+      const labels = own[index]?.metadata?.labels
+      if (labels) labels[ZONE_LABEL] = zone
+    }
+  }
 }
 
 /** The voters, the servers, and each workload that has neither. */

@@ -1,3 +1,4 @@
+import type { V1Pod } from '@kubernetes/client-node'
 import type { z } from 'zod'
 import type { ManifestObject } from '../../cluster/manifests/manifest-object.ts'
 import type { DatabaseFacts } from '../../base/model/database-facts.ts'
@@ -191,6 +192,17 @@ export interface Mode {
   }
   /** What objects don't show, and "no risk found" takes for granted. */
   readonly assumes?: string
+  /** For settings that decide a failover, and that running servers keep outside their manifests. */
+  readonly inCopy?: (original: {
+    readonly pods: readonly V1Pod[]
+    /** The Endpoints and ConfigMaps of their namespace; none if an operator makes the database. */
+    readonly objects: readonly ManifestObject['object'][]
+  }) => {
+    /** They give a copy those settings. */
+    readonly objects?: readonly ManifestObject['object'][]
+    /** What the answer takes for granted instead. It follows "assumes that". */
+    readonly assumes?: string
+  }
   /** Fills in the facts, and words the fixes. */
   readonly read?: (database: Layout, around: Surroundings) => Reading
 }

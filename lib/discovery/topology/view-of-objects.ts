@@ -6,11 +6,12 @@ import { PreflightError } from '../../base/model/errors.ts'
 import { objectOf } from './parts.ts'
 import { isDatabaseKind, resourceOf } from './catalog.ts'
 import { BINDING_SCHEMA, OBJECT_SCHEMAS, ROLE_SCHEMA } from './object-schemas.ts'
-import { placePods } from './place-pods.ts'
+import { placeAsOriginal, placePods } from './place-pods.ts'
 import { type Kinds, plannedPods } from './planned-pods.ts'
 import type { ClusterView } from './read-cluster.ts'
 import { Surroundings } from './surroundings.ts'
 import { WEBHOOK_KINDS, webhooksSchema } from './webhooks.ts'
+import { copyIn } from '../../cluster/manifests/copy-record.ts'
 
 interface Assumptions {
   /** Of objects without one. Default: the only one that the others name, or else `default`. */
@@ -105,6 +106,8 @@ export function viewOfObjects(
     )
     .map(copyOf)
   const view = { ...given, ...plannedPods(all, custom), opaque, isPlanned: true }
-  placePods(view, all('PersistentVolumeClaim'), assumptions.zones)
+  const copy = copyIn(objects)
+  placePods(view, all('PersistentVolumeClaim'), copy?.zones ?? assumptions.zones)
+  if (copy) placeAsOriginal(view, copy.workloads)
   return { view, origins }
 }

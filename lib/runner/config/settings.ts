@@ -90,6 +90,8 @@ const database = z.strictObject({
   values: z.array(z.string().min(1)).exactOptional(),
   /** A database that already runs: `NAMESPACE/NAME` or `NAMESPACE/SELECTOR`. */
   existing: z.string().min(1).exactOptional(),
+  /** A running database, named like `existing`, whose copy the lab tests. `manifests` then adds objects. */
+  copyOf: z.string().min(1).exactOptional(),
   /** For the database's driver, such as the write concern. */
   options: z.record(z.string(), z.json()).exactOptional(),
   /** More labels for the clients' pods, so that NetworkPolicies let them in. */
@@ -176,6 +178,10 @@ export const settingsSchema = z.strictObject({
           'can have manifests or existing, but not both',
         )
         .refine(
+          ({ copyOf, existing }) => copyOf === undefined || existing === undefined,
+          'can have copyOf or existing, but not both',
+        )
+        .refine(
           ({ manifests, values }) => manifests !== undefined || values === undefined,
           'can have values only beside manifests',
         ),
@@ -254,6 +260,7 @@ export function accessOf({ databases = {} }: Settings): AccessBySystem {
           manifests: _manifests,
           values: _values,
           existing: _existing,
+          copyOf: _copyOf,
           ...access
         },
       ]) => (Object.keys(access).length === 0 ? [] : [[name, access] as const]),

@@ -95,6 +95,8 @@ export default defineConfig({
     // mongodb: { options: { w: 'majority' } },
     // A database that already runs, and the labels by which its NetworkPolicy lets clients in.
     // carts: { existing: 'shop/carts', clientLabels: { 'carts-client': 'true' } },
+    // A copy of a database that runs in the cluster of --context, on the lab. Manifests add objects to it.
+    // ledger: { copyOf: 'shop/ledger', manifests: './ledger-schema.yaml' },
     // The service that uses a database. Clients call it too, and it must survive as well.
     // shop: { manifests: './deploy', application: { url: 'http://shop:8080', read: 'GET /items' } },
   },

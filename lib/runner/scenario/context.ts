@@ -23,6 +23,7 @@ import { takeLeftDeployment } from './deployment/left-deployment.ts'
 import { awaitImagesOnDisk } from './deployment/fresh-images.ts'
 import { findProblems, proveSteadyState } from './deployment/steady-state.ts'
 import type { DatabaseContext } from './database-context.ts'
+import { startAsOriginal } from './copy/start-as-original.ts'
 
 /**
  * The seams of a scenario. Without an id: the seams of the deployment that a file's scenarios
@@ -223,12 +224,14 @@ export class ScenarioContext implements DatabaseContext, AsyncDisposable {
     state.deployment ??= await this.#goOnWithLeft(database)
     if (!state.deployment) {
       try {
-        state.deployment = await deploy(state.run, state.file, {
-          database,
-          seams: state.seams(),
-          env: state.env,
-          adoption: state.adoption,
-        })
+        state.deployment = await startAsOriginal(state.run, state.file, () =>
+          deploy(state.run, state.file, {
+            database,
+            seams: state.seams(),
+            env: state.env,
+            adoption: state.adoption,
+          }),
+        )
       } catch (error) {
         state.failure = error
         throw error

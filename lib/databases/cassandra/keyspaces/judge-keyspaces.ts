@@ -49,6 +49,7 @@ export interface JudgedKeyspaces {
   /** The user's data that suffers most from the loss of a zone. The clients' keyspace is like it. */
   readonly weakest: KeyspaceGroup
   readonly conditions: readonly string[]
+  readonly assumes: readonly string[]
   readonly doubts: readonly string[]
 }
 
@@ -104,7 +105,17 @@ export function judgeKeyspaces(facts: KeyspaceFacts): JudgedKeyspaces {
       'Each client used the datacenter in its own zone, if that has copies. Your applications must too.',
     )
   }
-  return { ring, groups, weakest, conditions, doubts: [...own.doubts, ...(auth?.doubts ?? [])] }
+  // Without a Job, system_auth has its default replication too, which the original's rarely has.
+  const assumes =
+    own.groups.length === 0 ? [`the original has ${listOf(groups.map(describeGroup))}`] : []
+  return {
+    ring,
+    groups,
+    weakest,
+    conditions,
+    assumes,
+    doubts: [...own.doubts, ...(auth?.doubts ?? [])],
+  }
 }
 
 /** `the keyspace shop with 1 copy by SimpleStrategy` */

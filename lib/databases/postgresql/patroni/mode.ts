@@ -11,6 +11,7 @@ import { exemptionsIn, exemptRole } from '../commit-statements.ts'
 import { askCommits, commitsFix, stopsWaiting, waitsForStandbys } from '../commits.ts'
 import { missingSettings } from './missing-settings.ts'
 import { type TaggedServer, TAGS, tagsOf } from './tags.ts'
+import { patroniInCopy } from './in-copy.ts'
 
 export const PATRONI: Dialect = {
   files: /\.(ya?ml|json)(\.(tm?pl|template))?$|^patroni\.conf$|^(PATRONI|SPILO)_CONFIGURATION$/,
@@ -41,6 +42,7 @@ export const STORE_VARIABLE =
 
 export const PATRONI_WITH_STORE: Mode = {
   title: 'Patroni with a store of its own',
+  inCopy: patroniInCopy,
   decides: 'unknown',
   shownBy: (config) =>
     bestSource(
@@ -53,6 +55,7 @@ export const PATRONI_WITH_STORE: Mode = {
 export const PATRONI_ON_KUBERNETES: Mode = {
   title: 'Patroni',
   decides: 'kubernetes',
+  inCopy: patroniInCopy,
   shownBy: (config) =>
     bestSource(
       config.hasImage(/patroni|spilo/) ||

@@ -1,5 +1,5 @@
 import type { V1Pod } from '@kubernetes/client-node'
-import { isNodeReady } from '../../../cluster/kube/node-state.ts'
+import { hasTaint, isNodeReady } from '../../../cluster/kube/node-state.ts'
 import { mayGetNodes } from '../../preflight/judges/room.ts'
 import type { Cluster } from '../../../cluster/kube/client/cluster.ts'
 import {
@@ -8,6 +8,7 @@ import {
   type Reason,
 } from '../../../cluster/scheduling/scheduler-explanation.ts'
 import { whyNever } from '../../../cluster/scheduling/why-no-room.ts'
+import { START_OF_COPY_TAINT } from '../../../base/model/copy.ts'
 
 /** A provisioner, or the pod that another one must be near, gets this long to appear. */
 const PATIENCE_MS = 40_000
@@ -54,11 +55,13 @@ export class StartPlacement {
       return why === undefined ? [] : [{ pod, why }]
     })
     if (waiting.length === 0) return []
+    const { items: nodes } = await this.#cluster.core.listNode()
+    const isHeldBack = nodes.some((node) => hasTaint(node, START_OF_COPY_TAINT))
     for (const { pod, why } of waiting) {
+      if (isHeldBack && !overdue.includes(pod)) continue
       const text = `${pod.metadata?.name ?? ''} has no node yet: ${why}`
       this.#tell(text)
     }
-    const { items: nodes } = await this.#cluster.core.listNode()
     const isSettled =
       nodes.every((node) => isNodeReady(node)) &&
       pods.every(({ metadata }) => metadata?.deletionTimestamp === undefined)

@@ -17,6 +17,8 @@ export interface DatabaseReview {
   /** The ids of the rules that the servers have settled, so that the objects' risks no longer count. */
   readonly answered?: readonly string[]
   readonly conditions: ZoneTest['conditions']
+  /** What stood in for keyspaces or topics that the servers don't have. Each follows "assumes that". */
+  readonly assumes?: readonly string[]
   /** Why a trial that goes well still doesn't prove that the user's data survives. */
   readonly doubts?: readonly string[]
 }
