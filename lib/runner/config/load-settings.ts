@@ -6,9 +6,9 @@ import { PreflightError } from '../../base/model/errors.ts'
 import { importUserFile } from '../../base/std/import-user-file.ts'
 import { VARIABLES, withEnvironment } from './environment.ts'
 import { type Settings, settingsSchema } from './settings.ts'
+import { CONFIG_FILE } from '../../base/model/choices.ts'
 
-/** The file's name in the folder where zonefall is called. */
-export const CONFIG_FILE = 'zonefall.config.ts'
+export { CONFIG_FILE }
 
 export interface LoadOptions {
   /** The file that `--config` names; default: ZONEFALL_CONFIG, then zonefall.config.ts in `cwd`. */

@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { ownPodsSetting } from './own-pods.ts'
 import type { AccessBySystem } from '../../base/model/database-access.ts'
 import { FAULT_NAMES } from '../../base/model/scenario.ts'
 import { consistencySchema, replicationSchema } from '../../base/model/cassandra-settings.ts'
@@ -167,6 +168,8 @@ export const settingsSchema = z.strictObject({
       }),
     )
     .exactOptional(),
+  /** Labels, annotations and resources for zonefall's own pods on a cluster. */
+  pods: ownPodsSetting.exactOptional(),
   /** Databases that zonefall doesn't know by itself: docs/add-a-database.md. */
   definitions: definitionsSchema.exactOptional(),
   databases: z

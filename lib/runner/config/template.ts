@@ -63,6 +63,13 @@ export default defineConfig({
   // The operators that a run installs on the lab, in this order: manifests or Helm charts.
   // operators: [{ path: './operator-chart', values: ['./operator.yaml'], namespace: 'operators', name: 'operator' }],
 
+  // What the cluster's admission rules demand of zonefall's own pods.
+  // pods: {
+  //   labels: { team: 'storage' },
+  //   annotations: { owner: 'storage@example.com' },
+  //   resources: { requests: { cpu: '50m' }, limits: { cpu: '1', memory: '512Mi' } },
+  // },
+
   // Databases that zonefall doesn't know by itself, each made with defineDatabase().
   // definitions: [],
 

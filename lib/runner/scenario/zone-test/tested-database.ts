@@ -41,12 +41,16 @@ export interface TestedDatabase {
    * @throws InconclusiveError if the switchover failed
    */
   promote?(context: ScenarioContext, pod: string): Promise<void>
+  /** The pods that answer as the primary now. Where several may, only one of them. */
+  leaders?(context: ScenarioContext): Promise<readonly string[]>
   /** Chooses the addresses that an application would use. */
   prepareClients(context: ScenarioContext): Promise<ClientsDatabase & Pick<ZoneTest, 'addresses'>>
   /** While the zone is dark: the user's own data that can't be served until the zone is back. */
   unavailableData?(context: ScenarioContext, zone: string): Promise<readonly Cause[]>
   /** While the zone is dark and clients are not served: what the other servers give as the cause. */
   diagnose?(context: ScenarioContext, zone: string): Promise<readonly Diagnosis[]>
+  /** While the zone is dark: the pods in the other zones whose servers answer. */
+  answeringServers?(context: ScenarioContext, zone: string): Promise<readonly string[]>
   /** Before the last reads: waits until no more writes can be rolled back. Returns doubts about that. */
   settle?(context: ScenarioContext, state: EndState): Promise<readonly string[]>
   /** @deprecated Report them in `review`, which also runs after each trial. These risks join that review. */
