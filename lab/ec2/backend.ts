@@ -22,7 +22,10 @@ export interface Machines {
   /** Creates the machine's disks and network and powers it on; resolves when its init runs. */
   launch(spec: MachineSpec): Promise<void>
   /** Powers a stopped machine on again, on its old root disk. Volumes are plugged in before. */
-  powerOn(instanceId: string, network: { readonly hasInternet: boolean }): Promise<void>
+  powerOn(
+    instanceId: string,
+    boot: { readonly hasInternet: boolean; readonly isReboot: boolean },
+  ): Promise<void>
   /** Shuts down the OS: services get SIGTERM. Resolves when the machine is off. */
   shutDown(instanceId: string): Promise<void>
   /**

@@ -95,9 +95,12 @@ export class LabMachines implements Machines {
     await machine.powerOn(setup, this.#devices(spec.instanceId))
   }
 
-  async powerOn(instanceId: string, { hasInternet }: { hasInternet: boolean }): Promise<void> {
+  async powerOn(
+    instanceId: string,
+    { hasInternet, isReboot }: { hasInternet: boolean; isReboot: boolean },
+  ): Promise<void> {
     const { machine, site, setup } = this.#resident(instanceId)
-    await this.#options.beforeRestart(instanceId)
+    if (!isReboot) await this.#options.beforeRestart(instanceId)
     const marker = join(site.rootDisk, NO_INTERNET_FILE)
     await (hasInternet ? rm(marker, { force: true }) : writeFile(marker, ''))
     await this.#options.vpc.setLink(machine.spec.privateIp, 'up')

@@ -154,7 +154,10 @@ function queue(
 async function powerOn(context: Ec2Context, instance: Instance): Promise<void> {
   instance.wentOff = false
   try {
-    await context.machines.powerOn(instance.id, { hasInternet: reachesInternet(instance) })
+    await context.machines.powerOn(instance.id, {
+      hasInternet: reachesInternet(instance),
+      isReboot: instance.state.name === 'running',
+    })
     instance.machine = 'on'
   } catch (error) {
     const { name } = instance.state
