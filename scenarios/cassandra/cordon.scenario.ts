@@ -10,7 +10,7 @@ scenario(
     faults: ['cordon-zone', 'delete-pod'],
     typicalSeconds: 210,
   },
-  async ({ cassandra, faults, expect }) => {
+  async ({ zones, cassandra, faults, expect }) => {
     const regions = await cassandra.writeAwsRegions({ consistency: 'QUORUM' })
     const victim = await cassandra.pod(0)
     const outage = await faults.cordonZone(victim.zone)
@@ -19,6 +19,6 @@ scenario(
     await expect(regions).toReadBack({ consistency: 'QUORUM' })
     await outage.heal()
     await expect(victim).toReturn({ sameVolume: true, sameName: true })
-    await expect(regions).toBeOnEveryReplica()
+    await expect(regions).toHaveAReplicaInEachOf(zones)
   },
 )

@@ -43,7 +43,7 @@ for (const { name, force, how } of [
       await clients.stop()
       await expect(clients).toHaveLostNothing()
       await expect(clients).toHaveBeenAvailableIn(others, { phase: 'during' })
-      await expect(regions).toBeOnEveryReplica()
+      await expect(regions).toHaveAReplicaInEachOf(zones)
     },
   )
 }

@@ -88,7 +88,7 @@ scenario(
     await expect(clients).toHaveLostNothing()
     const others = zones.filter(({ name }) => name !== victim.zone)
     await expect(clients).toHaveBeenAvailableIn(others, { phase: 'during' })
-    await expect(regions).toBeOnEveryReplica()
+    await expect(regions).toHaveAReplicaInEachOf(zones)
   },
 )
 
