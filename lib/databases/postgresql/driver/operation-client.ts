@@ -94,6 +94,7 @@ class PostgresqlOperationConnection implements OperationConnection {
     this.#socket = socket
     this.server = server
     // A commit whose wait for a standby was cancelled succeeds, with a warning: SQLSTATE class 01.
+    // Neither statement_timeout nor transaction_timeout ends that wait.
     client.on('notice', ({ severity, code, message }) => {
       if (severity === 'WARNING' || code?.startsWith('01')) this.warning = message
     })
