@@ -73,7 +73,7 @@ function parse(): Flags {
     throw new InvalidArgumentError('It must be a whole number from 0.')
   }
   return new Command('npm run release-check --')
-    .description('Checks a commit for a release in at most four hours. It skips what has passed.')
+    .description('Checks a commit for a release in at most six hours. It skips what has passed.')
     .option('--plan', 'print the parts that are due and the sample, and run nothing')
     .option(
       '--seed <number>',

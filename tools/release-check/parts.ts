@@ -1,4 +1,4 @@
-import { estimateRunTime } from '../../lib/base/model/run-time.ts'
+import { estimateRunTime, setupOfId } from '../../lib/base/model/run-time.ts'
 import type { ScenarioInfo } from '../../lib/base/model/scenario.ts'
 import { fileStem } from '../../lib/runner/project/collect.ts'
 import { selectScenarios } from '../../lib/runner/project/select.ts'
@@ -21,6 +21,8 @@ export interface Parts {
   readonly pools: readonly Pool<Part>[]
 }
 
+/** Every release check runs all their scenarios. */
+const CORE_SETUPS = new Set(['cassandra', 'cassandra-migrated', 'mysql'])
 const NIGHT_SHARDS = 3
 /** In one piece it took 97. The scenarios' own times come from a busy machine, and only divide this. */
 const NIGHT_MINUTES = 102
@@ -30,7 +32,10 @@ const ONLY_ON_THE_LAB: readonly string[] = ['capacity', 'legacy', 'launch-legacy
 /** Everything that a release check can run. */
 export function allParts(tests: readonly LabTest[], scenarios: readonly ScenarioInfo[]): Parts {
   const notInCi = tests.filter(({ tier }) => tier === 'release')
-  const long = [...longTests(tests), ...plantedDefects(scenarios), ...otherScenarios(scenarios)]
+  const { core = [], rest = [] } = Object.groupBy(scenarios, ({ id }) =>
+    CORE_SETUPS.has(setupOfId(id)) ? 'core' : 'rest',
+  )
+  const long = [...longTests(tests), ...plantedDefects(scenarios), ...otherScenarios(rest)]
   return {
     always: [
       { name: 'smoke', minutes: 7, command: ['npm', 'test'], counts: 'step' },
@@ -43,6 +48,7 @@ export function allParts(tests: readonly LabTest[], scenarios: readonly Scenario
         counts: 'vitest',
       },
       ...nightShards(scenarios),
+      ...otherScenarios(core),
     ],
     pools: [
       { name: 'known verdicts', shareMinutes: 30, cases: verdicts() },

@@ -15,7 +15,7 @@ const parts = allParts(tests, scenarios)
 const everything = [...parts.always, ...parts.pools.flatMap(({ cases }) => cases)]
 const names = (some: readonly { name: string }[]) => some.map(({ name }) => name).toSorted()
 
-test('the estimates of any seed leave a quarter of an hour of the four', () => {
+test('the estimates of any seed leave a quarter of an hour of the six', () => {
   const shares = parts.pools.reduce((sum, { shareMinutes }) => sum + shareMinutes, 0)
   expect(totalMinutes(parts.always) + shares).toBeLessThanOrEqual(LIMIT_MINUTES - 15)
   for (const pool of parts.pools) {

@@ -3,7 +3,7 @@ import type { Part, Parts } from './parts.ts'
 import { roundsOf, totalMinutes } from './rotation.ts'
 
 /** One call ends after this time, whatever is left to do. */
-export const LIMIT_MINUTES = 240
+export const LIMIT_MINUTES = 360
 
 export interface Sample {
   readonly pool: string
