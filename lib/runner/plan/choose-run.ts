@@ -28,6 +28,7 @@ import type { PlannedRun } from './planned-run.ts'
 import { tellOnce } from '../project/notices.ts'
 import { notesOnLeftOutDatabases } from './suites.ts'
 import { notesOnUnusedSettings } from './unused-settings.ts'
+import { copyOptions } from '../project/copies.ts'
 
 /** What the command line and the settings ask of a run. */
 export interface RunRequest extends TargetOptions, Params, OperatorFlags {
@@ -231,6 +232,7 @@ async function optionsOf(
     ...(sabotage === undefined ? {} : { sabotage }),
     ...(timeLimit === undefined ? {} : { timeLimitMs: timeLimit }),
     ...(parallel === undefined ? {} : { parallel }),
+    ...(await copyOptions(manifests, request.target)),
   }
 }
 
