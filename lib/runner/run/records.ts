@@ -109,5 +109,7 @@ export const runFileSchema = pastRunSchema.extend({
   /** The resource that two runs must not share: see `Target.lockKey`. */
   lockKey: z.string(),
   before: resourceSnapshotSchema,
+  /** Set if the run took over a kept deployment: the run's id in the labels of its objects. */
+  deploymentId: z.string().exactOptional(),
 })
 export type RunFile = z.infer<typeof runFileSchema>

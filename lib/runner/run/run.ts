@@ -25,12 +25,15 @@ export const RUN_FILES = {
   results: 'results.ndjson',
   report: 'report.json',
   deployment: 'deployment.json',
+  fingerprint: 'deployment.fingerprint',
   logs: 'logs',
 } as const
 
 /** The data of a run that all its processes share. */
 export interface Run {
   readonly id: string
+  /** Replaces `id` in the deployment's labels and names, if an earlier run has kept it. */
+  readonly deploymentId?: string | undefined
   readonly dir: string
   readonly seed: string
   /**
@@ -133,6 +136,7 @@ export async function openRunAs(
   const journal = new Journal(join(dir, RUN_FILES.journal), record)
   return {
     id: file.runId,
+    deploymentId: file.deploymentId,
     dir,
     seed: file.seed,
     startedAtEpochMs: file.startedAtEpochMs,

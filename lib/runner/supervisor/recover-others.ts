@@ -23,7 +23,7 @@ export async function recoverOthers(options: Options): Promise<void> {
   for (const { text } of await findUnreadableRuns(out)) options.reporter.message(text)
   const found = await findInterruptedRuns(out)
   const own = found.filter(({ file }) => !file.isRecorded && file.lockKey === target.lockKey)
-  await recoverAll(own, options)
+  await undoRuns(own.filter(isDead), options)
 }
 
 /**
@@ -45,16 +45,20 @@ export async function recoverRecorded(
     if (statusOf(error) === 403) return
     throw error
   }
-  await recoverAll(found, options, lease)
+  await undoRuns(found.filter(isDead), options, lease)
 }
 
-async function recoverAll(
+function isDead({ state }: InterruptedRun): boolean {
+  return state !== 'kept'
+}
+
+/** @throws PreflightError if one of the runs can't be undone */
+export async function undoRuns(
   runs: readonly InterruptedRun[],
   { reporter, target, interrupts }: Options,
   lease?: RunLease,
 ): Promise<void> {
   for (const run of runs) {
-    if (run.state === 'kept') continue
     const { text, outcome, hint } = await recoverRun(run, {
       holdsLockOf: target.lockKey,
       ...(lease ? { lease } : {}),

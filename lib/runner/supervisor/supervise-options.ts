@@ -7,6 +7,8 @@ export interface SuperviseOptions extends PlannedRun {
   readonly out: string
   readonly reporter: Reporter
   readonly interrupts: Interrupts
+  /** Each worker waits for a debugger on this port. */
+  readonly inspectPort?: number | undefined
   /** Folder that holds `scenarios/`; for tests. */
   readonly root?: string
 }

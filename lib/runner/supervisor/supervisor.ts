@@ -5,6 +5,7 @@ import { HarnessErrors } from './harness-errors.ts'
 import { runScenarios } from './run-scenarios.ts'
 import type { SuperviseOptions } from './supervise-options.ts'
 import { undoRun } from './undo-run.ts'
+import { recordKept } from './kept-deployment.ts'
 
 export interface SuperviseResult {
   readonly dir: string
@@ -24,6 +25,8 @@ export async function superviseRun(options: SuperviseOptions): Promise<Supervise
     const opened = await checkAndOpen(options, held)
     const ran = await runScenarios(opened, options, errors)
     const undone = await undoRun(opened, ran, options, errors)
+    // Without this record, the next run only deploys again.
+    await recordKept(opened.run).catch(() => undefined)
     const summary = await reportRun(opened.run, opened.earlier, {
       ...undone,
       whyMissing: ran.whyMissing,

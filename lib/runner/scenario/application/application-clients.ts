@@ -42,7 +42,7 @@ export async function prepareApplicationClients(
   const found = await findApplication(run.cluster, application, {
     namespace,
     isLab: run.target.kind === 'lab',
-    ...(deployment.owned && { runId: run.id }),
+    ...(deployment.owned && { runId: run.deploymentId ?? run.id }),
   })
   const { headers, tls, ...requests } = application
   const { clientLabels } = deployment.access

@@ -113,7 +113,10 @@ export class Deployment<Database extends DatabaseTraits = DatabaseTraits> {
   get podSet(): PodSet {
     if (this.found) return this.found.pods
     const { namespace, selector } = this.workload
-    const deployed = { [RUN_LABEL]: this.#run.id, [ROLE_LABEL]: DATABASE_ROLE }
+    const deployed = {
+      [RUN_LABEL]: this.#run.deploymentId ?? this.#run.id,
+      [ROLE_LABEL]: DATABASE_ROLE,
+    }
     return { namespace, selector: selectorText(this.owned ? deployed : selector) }
   }
 

@@ -33,6 +33,12 @@ export function isSharedWithNext(
   return next !== undefined && setupOf(next.file) === setupOf(file)
 }
 
+/** The files that run after this one. */
+export function filesAfter({ stages }: Pick<Run, 'stages'>, file: string): string[] {
+  const all = stages.flatMap(({ files }) => files.map((placed) => placed.file))
+  return all.slice(all.indexOf(file) + 1)
+}
+
 export async function leaveDeployment(run: Pick<Run, 'dir'>, left: LeftDeployment): Promise<void> {
   await writeFileAtomic(pathIn(run), JSON.stringify(left))
 }

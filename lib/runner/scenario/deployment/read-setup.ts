@@ -29,16 +29,17 @@ export function setupPath(run: Pick<Run, 'options'>, file: string): string {
 
 /** The manifests of a file's scenarios, in the form in which they are applied. */
 export async function readSetup(
-  run: Pick<Run, 'options' | 'target' | 'id' | 'cluster'>,
+  run: Pick<Run, 'options' | 'target' | 'id' | 'deploymentId' | 'cluster'>,
   file: string,
   onNote?: (text: string) => void,
 ): Promise<readonly ManifestObject[]> {
+  const runId = run.deploymentId ?? run.id
   const read = await readManifests(setupPath(run, file))
   const access = run.options.access?.[setupOf(file)]
-  const secrets = withTestSecrets(read, run.target, { runId: run.id, access })
+  const secrets = withTestSecrets(read, run.target, { runId, access })
   const { objects, changes } = await withLabClass(secrets.objects, run.target, run.cluster)
   const lab = run.target.kind === 'lab' && (await labFor([setupOf(file)], run.options.manifests))
   const nodes = lab ? shapeStandIns(lab.shape) : []
   for (const change of [...secrets.changes, ...changes, ...nodes]) onNote?.(change)
-  return placeManifests(objects, run.target, run.id)
+  return placeManifests(objects, run.target, runId)
 }
