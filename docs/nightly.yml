@@ -72,7 +72,6 @@ jobs:
           aws-region: ${{ env.AWS_REGION }}
           role-duration-seconds: ${{ env.SESSION_SECONDS }}
       - run: aws eks update-kubeconfig --name "$CLUSTER" --alias zonefall
-      - run: npx zonefall doctor --target eks --context zonefall
       - run: >-
           npx zonefall plan --target eks --context zonefall
           ${{ matrix.suite.args }} --time-limit 3h

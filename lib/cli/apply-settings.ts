@@ -10,6 +10,7 @@ import { gatherManifests, refusePathFilters } from './gather-manifests.ts'
 import { duration } from './options.ts'
 import { UNNAMED } from '../runner/project/manifests.ts'
 import { databaseOf } from '../discovery/recognition/known-databases.ts'
+import { applyCopies } from './copy-of.ts'
 
 /** Options of a command line that the settings can replace. */
 const FROM_SETTINGS: Readonly<Record<string, (settings: Settings) => unknown>> = {
@@ -45,7 +46,10 @@ export async function applySettings(command: Command): Promise<void> {
   const options = command.options.map((option) => option.attributeName())
   const given = (name: string): boolean => command.getOptionValueSource(name) === 'cli'
   const path: unknown = command.getOptionValue('config')
-  const settings = await loadSettings(typeof path === 'string' ? { path } : {})
+  const settings = await applyCopies(
+    command,
+    await loadSettings(typeof path === 'string' ? { path } : {}),
+  )
   for (const [name, pick] of Object.entries(FROM_SETTINGS)) {
     if (!options.includes(name) || given(name)) continue
     if (OF_A_CLUSTER.includes(name) && !isFor(settings, command.getOptionValue('target'))) continue

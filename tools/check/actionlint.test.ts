@@ -57,6 +57,7 @@ test(
     }
     const text = await readFile(WORKFLOW, 'utf8')
     expect(lint(program, text)).toEqual([])
+    expect(lint(program, await readFile(join(WORKFLOW, '../nightly-lab.yml'), 'utf8'))).toEqual([])
     expect(lint(program, text.replace('id-token: write', 'id-tokens: write'))).toEqual([
       expect.stringContaining('id-tokens'),
     ])

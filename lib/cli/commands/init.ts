@@ -33,14 +33,24 @@ export function initCommand(): Command {
       `namespace of all runs (default with --admin-context: ${RUNS_NAMESPACE})`,
       namespaceName,
     )
-    .option('--node-groups <names>', 'node groups that runs may break: a,b (default: all)', list)
+    .option(
+      '--node-groups <names>',
+      'groups or labels of the nodes that runs may break: a,b or KEY=VALUE (default: all)',
+      list,
+    )
+    .option(
+      '--neighbours <namespaces>',
+      'namespaces whose pods may go down with these nodes: a,b (default: none)',
+      (value) => list(value).map((name) => namespaceName(name)),
+    )
     .addOption(existingOption())
     .option('--role <name>', 'IAM role that runs act as', roleName, 'zonefall')
     .option('--kubeconfig <path>', 'default: KUBECONFIG, then ~/.kube/config')
-    .option(
-      '--workflow',
-      `also write a GitHub workflow, which tests your databases and scenarios on EKS every night`,
-      false,
+    .addOption(
+      new Option(
+        '--workflow [where]',
+        'also write a GitHub workflow that tests your databases and scenarios every night: on eks (the default), or on the lab',
+      ).choices(['eks', 'lab']),
     )
     .option('--print', 'print a config file with every setting, and write nothing', false)
     .option('--force', 'overwrite existing files', false)

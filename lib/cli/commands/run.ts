@@ -53,6 +53,7 @@ export function runCommand(): Command {
       `
 Examples:
   npx zonefall run -f ./my-db                       does my database survive the loss of a zone?
+  npx zonefall run --copy-of shop/orders --context prod
   npx zonefall run --existing shop/orders --target eks --context staging
   npx zonefall run                                  the smoke tier on the lab
   npx zonefall run cassandra/cordon                 the scenarios of one file
@@ -100,6 +101,8 @@ function databaseOptions(command: Command): Command {
       (path: string, earlier: string[] = []) => [...earlier, path],
     )
     .addOption(existingOption())
+    .addOption(copyOption())
+    .option('--save <folder>', 'write the copy of --copy-of there, as plain manifests')
     .optionsGroup(GROUPS.trials)
     .option('--zone <name>', 'take away only this zone, not each in turn')
     .option('--keep-going', 'try the other zones after one has failed')
@@ -158,4 +161,11 @@ function limitOptions(command: Command): Command {
       amount,
     )
     .option('--prices <file>', "JSON file with prices, instead of the project's own list")
+}
+
+function copyOption(): Option {
+  return new Option(
+    '--copy-of <database>',
+    'test an empty copy of a database that runs in the cluster of --context, on the lab; only reads there; -f adds objects',
+  ).conflicts('existing')
 }

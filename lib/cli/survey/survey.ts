@@ -12,7 +12,7 @@ import { defaultKubeconfig, needContext } from '../../cluster/targets/kubeconfig
 import { tellOnce } from '../../runner/project/notices.ts'
 import { type FileFlags, namedAndInvalid, readFiles } from './files.ts'
 import { checkGate, type GateFlags, refusalOf } from './gate.ts'
-import { proofsOf, withDriver } from './proofs.ts'
+import { copyCommand, proofsOf, withDriver } from './proofs.ts'
 import { surveyJunit, writeReport } from './reports.ts'
 import { surveySarif } from './sarif.ts'
 import { type SurveyParts, surveyContents } from './survey-files.ts'
@@ -106,7 +106,12 @@ async function surveyCluster(flags: SurveyFlags): Promise<SurveyParts> {
     .filter(({ namespace }) => namespace === (flags.namespace ?? namespace))
     .map((one) =>
       one.replicas > 0
-        ? Object.assign(one, { hasDriver: testable.has(`${one.namespace}/${one.name}`) })
+        ? Object.assign(
+            one,
+            testable.has(`${one.namespace}/${one.name}`)
+              ? { hasDriver: true, copy: copyCommand(one, flags) }
+              : { hasDriver: false },
+          )
         : one,
     )
   const proofs = proofsOf(subjects, view, flags)
