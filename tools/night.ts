@@ -10,6 +10,7 @@ import {
   type NewEksCluster,
   startNewEksCluster,
 } from '../test/benches/new-eks-cluster.ts'
+import '../test/setup.ts'
 
 const MAIN = join(import.meta.dirname, '../lib/cli/main.ts')
 const IMAGES = ['mysql', 'postgresql', 'cassandra-5.0']

@@ -8,11 +8,14 @@ import type { ZoneLossAnswer } from '../../base/model/summary.ts'
 import { substitutesFor } from '../project/substituted-images.ts'
 import { evaluateRun } from '../../verdict/run/evaluate-run.ts'
 import type { AnswerOptions } from '../../verdict/run/zone-coverage.ts'
+import type { CopyFacts } from '../../base/model/copy.ts'
+import { answerAboutCopy, nameOfCopy } from '../../verdict/run/copy-answer.ts'
 
 interface AskedRun {
   readonly target: { readonly images: LabImages; readonly onlyDnsZone?: string }
   readonly options: AnswerOptions & {
     readonly asksZoneLoss?: true
+    readonly copies?: Readonly<Record<string, CopyFacts>>
     readonly existing?: ExistingBySetup
     readonly manifestChanges?: Readonly<Record<string, readonly string[]>>
     readonly givenImages?: Readonly<Record<string, readonly string[]>>
@@ -42,8 +45,9 @@ export function answersOf(
     const isAmbiguous = setups.some(
       ([other]) => other !== setup && titleOf(other) === titleOf(setup),
     )
-    const name = isAmbiguous ? `${title} (${setup})` : title
-    return evaluateRun({
+    const copy = options.copies?.[setup]
+    const name = nameOfCopy(isAmbiguous ? `${title} (${setup})` : title, copy)
+    const answer = evaluateRun({
       setup,
       name,
       asked,
@@ -53,6 +57,8 @@ export function answersOf(
       substitutes: substitutesIn(asked),
       manifestChanges: options.manifestChanges?.[setup] ?? [],
     })
+    const own = results.filter(({ id }) => setupOfId(id) === setup)
+    return answerAboutCopy(answer, name, copy, own)
   })
   return { zoneLoss, ...images }
 }
