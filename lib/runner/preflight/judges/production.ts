@@ -3,6 +3,7 @@ import type { Zone } from '../../../base/model/target.ts'
 import type { AccountFacts, ClusterFacts, Request } from '../facts.ts'
 import type { Refusal } from '../../../base/model/refusal.ts'
 import { groupsOf, labelsAmong } from '../../../cluster/targets/scope.ts'
+import { shellWord } from '../../../base/std/shell-word.ts'
 
 type Tags = Readonly<Record<string, string | undefined>>
 
@@ -35,6 +36,9 @@ export function judgeProduction(
     name: value,
     unmark: String,
   }))
+  const [running] = facts.existing ?? []
+  const database = running ? shellWord(running.database.name) : 'NAMESPACE/NAME'
+  const copy = `\`npx zonefall run --copy-of ${database} --context ${shellWord(facts.target.context)}\` only reads, and tests a copy on the lab.`
   return [...marked(facts, zones, account, eksName), ...labelled].flatMap(
     ({ what, name, tags = {}, unmark }): Refusal[] => {
       if (name !== undefined && names.test(name)) {
@@ -42,7 +46,7 @@ export function judgeProduction(
           {
             check: 'production',
             text: `${what} looks like production by its name.`,
-            todo: 'If it is not production, set production.names in zonefall.config.ts to a pattern that fits your names.',
+            todo: `${copy} If it is not production, set production.names in zonefall.config.ts to a pattern that fits your names.`,
           },
         ]
       }
@@ -55,7 +59,7 @@ export function judgeProduction(
         {
           check: 'production',
           text: `${what} is production: ${key}=${value}.`,
-          todo: `If it is not production: ${unmark(key)}`,
+          todo: `${copy} If it is not production: ${unmark(key)}`,
         },
       ]
     },
