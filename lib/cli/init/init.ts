@@ -16,7 +16,7 @@ import { ownFile } from '../../base/std/installation.ts'
 import { askCluster, type ClusterChoice, type FoundCluster } from './cluster.ts'
 import { findForInit } from './existing.ts'
 import { type AccountSetup, policyFor } from './policy.ts'
-import { EXAMPLE_FILE, exampleFiles, workflowFiles } from './project.ts'
+import { EXAMPLE_FILE, exampleFiles, hasDatabase, WORKFLOW_FILE, workflowFiles } from './project.ts'
 import { rbacFor } from './rbac.ts'
 import { INIT_FILES, nextSteps } from './steps.ts'
 import { RUNS_NAMESPACE } from '../../base/model/choices.ts'
@@ -27,7 +27,7 @@ interface InitFlags extends ClusterChoice {
   readonly namespace?: string
   readonly existing?: string
   readonly role: string
-  readonly workflow: boolean
+  readonly workflow?: true | 'eks' | 'lab'
   readonly print: boolean
   readonly force: boolean
 }
@@ -54,7 +54,7 @@ function checkFlags({ context, adminContext, namespace, nodeGroups, existing }: 
 export async function init(flags: InitFlags): Promise<void> {
   checkFlags(flags)
   const { context, adminContext, force, print } = flags
-  const workflow = flags.workflow ? workflowFiles() : {}
+  const workflow = flags.workflow ? workflowFiles(flags.workflow) : {}
   if (context === undefined) {
     if (print) console.log(configTemplate())
     else await initProject(workflow, force)
@@ -87,7 +87,7 @@ export async function init(flags: InitFlags): Promise<void> {
     force,
   )
   if (database) console.log(`The consent names ${database.name}. ${POWER_CUT_WARNING}`)
-  if (database && flags.workflow) {
+  if (database && WORKFLOW_FILE in workflow) {
     console.log(
       `The workflow tests the databases of ${CONFIG_FILE}. Add this one: databases: { main: { existing: ${JSON.stringify(flags.existing)} } }`,
     )
@@ -112,13 +112,13 @@ async function initProject(
   workflow: Readonly<Record<string, string>>,
   force: boolean,
 ): Promise<void> {
-  const example = exampleFiles()
+  const example = !force && (await hasDatabase()) ? {} : exampleFiles()
   await writeFiles({}, { [CONFIG_FILE]: configTemplate(), ...example, ...workflow }, force)
   if (EXAMPLE_FILE in example) {
     console.log('Runs write to reports/. Add it to your .gitignore.')
     console.log('To run the example on the lab: npx zonefall run cassandra/example')
   }
-  if (Object.keys(workflow).length > 0) {
+  if (WORKFLOW_FILE in workflow) {
     console.log(`The workflow needs an EKS cluster and a role. See ${ownFile('docs/eks.md')}`)
   }
   console.log("For a cluster's consent: npx zonefall init --context NAME")
