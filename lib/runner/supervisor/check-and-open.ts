@@ -28,6 +28,7 @@ import type { NewTimelineEvent } from '../run/timeline.ts'
 import { fitToZones } from '../project/zone-turns.ts'
 import { AUTO_NAMESPACE } from '../../base/model/target.ts'
 import type { SuperviseOptions } from './supervise-options.ts'
+import { inheritedFrom, reuseOrUndoKept, takeOver } from './kept-deployment.ts'
 
 /** A run that may begin. It has its folder, and its target to itself. */
 export interface OpenedRun {
@@ -137,6 +138,7 @@ async function openNewRun(
   const running = options.selected.filter((info) => unmetNeeds(info, target).length === 0)
   const { manifests } = options.options
   const chosen = { scenarios: running, manifests }
+  const kept = await reuseOrUndoKept(options, started)
   await refuseUnfit(cluster, target, chosen)
   await refuseMissingSecrets(cluster, namespace, {
     ...options.options,
@@ -144,7 +146,7 @@ async function openNewRun(
     target,
     runId,
   })
-  const notices = await judgeRoom(cluster, chosen, target)
+  const notices = kept ? [] : await judgeRoom(cluster, chosen, target)
   const before = await takeResourceSnapshot({
     cluster,
     target,
@@ -153,7 +155,7 @@ async function openNewRun(
     existing: options.options.existing,
   })
   const parallel = await howManyAtOnce(cluster, options.selected, {
-    run: options.options,
+    run: kept ? { ...options.options, parallel: 1 } : options.options,
     zones: target.zones,
     mayMakeNamespaces: !options.operators && (target.kind === 'lab' || !existing),
     isLab: target.kind === 'lab',
@@ -174,7 +176,9 @@ async function openNewRun(
     lockKey: options.target.lockKey,
     ...(target.kind === 'lab' ? {} : { isRecorded: true }),
     before,
+    ...(kept && inheritedFrom(kept, before)),
   })
+  if (kept) await takeOver(run, kept)
   for (const text of notices) {
     options.reporter.message(text)
     run.timeline.emit({ kind: NOTICE, text })
