@@ -1,4 +1,9 @@
-import type { LabPool, LabShape, NodeLabels } from '../../lib/base/model/lab-shape.ts'
+import {
+  type LabPool,
+  type LabShape,
+  type NodeLabels,
+  STAND_IN_LABEL,
+} from '../../lib/base/model/lab-shape.ts'
 import type { GroupOptions } from '../auto-scaling/create-group.ts'
 import type { GroupStatus } from '../auto-scaling/status.ts'
 import { NODE_IMAGE } from '../cluster/node-image.ts'
@@ -18,10 +23,12 @@ export function labelsOfNode(
   const found = groups.findIndex(({ members }) =>
     members.some((one) => one.instanceId === instanceId),
   )
+  const ofPool = pools[found]?.labels ?? {}
   return {
     'eks.amazonaws.com/nodegroup': nameOf(Math.max(0, found)),
     ...zones.find(({ name }) => name === zone)?.labels,
-    ...pools[found]?.labels,
+    ...ofPool,
+    ...(Object.keys(ofPool).length > 0 && { [STAND_IN_LABEL]: 'true' }),
   }
 }
 

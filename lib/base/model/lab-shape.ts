@@ -30,6 +30,9 @@ export const LOCAL_DISKS = {
   nodeDisk: { name: 'node-disk', provisioner: 'zonefall.io/node-disk' },
 } as const
 
+/** Marks a node whose labels only imitate a pool, so that nobody takes it for one of Karpenter. */
+export const STAND_IN_LABEL = 'zonefall.io/stand-in'
+
 export const LAB_REGION = 'us-east-1'
 export const MAX_LAB_ZONES = 6
 

@@ -1,4 +1,5 @@
 import type { V1Node } from '@kubernetes/client-node'
+import { STAND_IN_LABEL } from '../../base/model/lab-shape.ts'
 
 /** The label of the nodes that Karpenter makes, also as a part of EKS Auto Mode. */
 export const NODE_POOL_LABEL = 'karpenter.sh/nodepool'
@@ -11,5 +12,6 @@ export const NO_SCALE_UP = { 'cluster-autoscaler.kubernetes.io/pod-scale-up-dela
 
 /** The NodePool of a node that Karpenter made. Before version 0.32 that was a Provisioner. */
 export function nodePoolOf({ metadata }: V1Node): string | undefined {
+  if (metadata?.labels?.[STAND_IN_LABEL] !== undefined) return undefined
   return metadata?.labels?.[NODE_POOL_LABEL] ?? metadata?.labels?.['karpenter.sh/provisioner-name']
 }
