@@ -98,7 +98,7 @@ function crashes(): Part[] {
   })
   return SINGLE_FAULTS.flatMap((fault) => {
     const only = ['--fault', fault]
-    if (fault === 'zone-packet-loss' || fault === 'zone-link-cut') {
+    if (fault === 'zone-packet-loss' || fault === 'zone-link-cut' || fault === 'zone-delay') {
       // Their witnesses give them about 35 steps.
       return [
         crash(`${fault}:1`, 12, ...only, '--to-step', '20'),

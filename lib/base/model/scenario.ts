@@ -31,6 +31,7 @@ export const FAULT_NAMES = [
   'zone-packet-loss',
   'zone-link-cut',
   'zone-volume-stall',
+  'zone-delay',
   'patch-object',
 ] as const
 export type FaultName = (typeof FAULT_NAMES)[number]
@@ -40,6 +41,7 @@ export const SICK_ZONE_FAULTS: readonly FaultName[] = [
   'zone-packet-loss',
   'zone-link-cut',
   'zone-volume-stall',
+  'zone-delay',
 ]
 
 export const scenarioNeedsSchema = z.object({

@@ -46,7 +46,9 @@ export function unmetNeeds(
   }
   const { faults = [] } = info.options
   const impossible = faults.find((fault) => target.impossible?.[fault] !== undefined)
-  if (impossible !== undefined) {
+  if (faults.includes('zone-delay') && target.kind !== 'lab') {
+    unmet.push('the fault zone-delay (only the lab can delay packets)')
+  } else if (impossible !== undefined) {
     unmet.push(`the fault ${impossible} (${target.impossible?.[impossible]})`)
   } else if (
     target.freezesBecause &&
