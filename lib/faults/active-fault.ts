@@ -90,6 +90,7 @@ export async function cause<Params, Plan extends FaultPlan, Effect extends Fault
   const heal: ActiveFault['heal'] = async ({ waits = true } = {}) => {
     const ended = await fault.endedEarly?.(context, plan, effect)
     await context.takeBack(effect.changes)
+    await fault.revert?.()
     tell('healed', `What ${fault.name} changed is taken back.`)
     refuseEndedByAws(effect.changes)
     if (ended !== undefined) throw new InconclusiveError(ended)

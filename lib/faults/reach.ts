@@ -40,8 +40,15 @@ export function radiusOf(
   const patchesShared = scenarios
     .flatMap(({ customFaults = [] }) => customFaults.flatMap(({ changes }) => changes))
     .some(({ namespace }) => namespace !== undefined)
+  // The controller of a new object may act anywhere.
+  const createsObjects = scenarios.some(({ customFaults }) =>
+    customFaults?.some(({ creates }) => creates?.length),
+  )
   const isWide =
-    sharesRing || patchesShared || reachesNodes(scenarios.flatMap(({ faults = [] }) => faults))
+    sharesRing ||
+    createsObjects ||
+    patchesShared ||
+    reachesNodes(scenarios.flatMap(({ faults = [] }) => faults))
   return isWide ? 'zones' : 'deployment'
 }
 

@@ -12,7 +12,14 @@ import { resourceOf } from '../../../cluster/kube/resource-of.ts'
 import type { ManifestObject } from '../../../cluster/manifests/manifest-object.ts'
 import { isBuiltIn } from '../../../cluster/manifests/read/known-fields.ts'
 import { isRecord } from '../../../cluster/manifests/without-nulls.ts'
-import { type CustomFault, type ObjectChange, pathOf } from '../../../base/model/custom-fault.ts'
+import {
+  consentEntriesOf,
+  type CreatedObject,
+  type CustomFault,
+  groupOf,
+  type ObjectChange,
+  pathOf,
+} from '../../../base/model/custom-fault.ts'
 import { PreflightError } from '../../../base/model/errors.ts'
 import type { Refusal } from '../../../base/model/refusal.ts'
 import { EDIT_CONSENT } from '../../../base/model/safety-rules.ts'
@@ -29,10 +36,9 @@ export function judgeCustomConsent(
   faults: readonly CustomFault[],
   { customFaults: allowed = [] }: Pick<Consent, 'customFaults'>,
 ): Refusal[] {
-  return faults.flatMap(({ name, does, changes }): Refusal[] => {
-    const missing = changes
-      .map((change) => `${name}:${pathOf(change)}`)
-      .filter((entry) => !allowed.includes(entry))
+  return faults.flatMap((fault): Refusal[] => {
+    const { name, does } = fault
+    const missing = consentEntriesOf(fault).filter((entry) => !allowed.includes(entry))
     if (missing.length === 0) return []
     return [
       {
@@ -52,8 +58,11 @@ export function refuseUnknownTargets(
 ): void {
   // An operator makes workloads and Services that the manifests don't show.
   if (faults.length === 0 || !objects.every(({ object }) => isBuiltIn(object))) return
-  for (const { name: fault, changes } of faults) {
-    for (const change of changes.filter(({ namespace }) => namespace === undefined)) {
+  for (const { name: fault, changes, rollouts = [] } of faults) {
+    for (const change of [
+      ...rollouts,
+      ...changes.filter(({ namespace }) => namespace === undefined),
+    ]) {
       const names = objects
         .filter(({ object }) => object.kind === change.kind)
         .map(({ object }) => object.metadata.name)
@@ -83,10 +92,15 @@ export async function judgeCustomRights(
   namespace: string | undefined,
 ): Promise<Refusal[]> {
   const refusals: Refusal[] = []
-  for (const { name, changes } of faults) {
-    for (const change of changes) {
-      const place = change.namespace ?? namespace
-      for (const right of rightsFor(change, `cause the fault ${name}`)) {
+  for (const { name, changes, rollouts = [], creates = [] } of faults) {
+    const purpose = `cause the fault ${name}`
+    const needed = [
+      ...changes.map((one) => [one.namespace ?? namespace, rightsFor(one, purpose)] as const),
+      ...rollouts.map((one) => [namespace, rightsFor(one, purpose)] as const),
+      ...creates.map((one) => [namespace, [rightToCreate(one, purpose)]] as const),
+    ]
+    for (const [place, rights] of needed) {
+      for (const right of rights) {
         const verbs = await missingVerbs(cluster, right, place)
         if (verbs.length === 0) continue
         const { text, todo } = explainMissing({ ...right, verbs, namespace: place })
@@ -98,7 +112,17 @@ export async function judgeCustomRights(
   return refusals
 }
 
-function rightsFor({ kind, name }: ObjectChange, purpose: string): NeededRight[] {
+function rightToCreate(object: CreatedObject, purpose: string): NeededRight {
+  const { kind } = object
+  // The run's own policy must stop allowing all ingress.
+  const verbs = ['get', 'create', 'delete', ...(kind === 'NetworkPolicy' ? ['patch'] : [])]
+  return { scope: 'namespace', purpose, group: groupOf(object), resource: resourceOf(kind), verbs }
+}
+
+function rightsFor(
+  { kind, name }: Pick<ObjectChange, 'kind' | 'name'>,
+  purpose: string,
+): NeededRight[] {
   const common = { scope: 'namespace', purpose } as const
   const object = { ...common, resource: resourceOf(kind), name, verbs: ['get', 'patch'] }
   return kind === 'Service'

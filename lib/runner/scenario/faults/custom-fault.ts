@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { ActiveFault } from '../../../faults/active-fault.ts'
-import { type PatchPlan, patchObject, whyEnded } from '../../../faults/patch-object.ts'
+import type { PatchPlan } from '../../../faults/patch-object.ts'
 import { orAbsent } from '../../../cluster/kube/client/cluster.ts'
 import { type CustomFault, customFaultSchema, pathOf } from '../../../base/model/custom-fault.ts'
 import { PreflightError } from '../../../base/model/errors.ts'
@@ -17,31 +17,57 @@ import type { Run } from '../../run/run.ts'
 import { isOurs } from '../../undo/tools.ts'
 import type { ScenarioContext } from '../context.ts'
 import { causeFault } from './cause-fault.ts'
+import { planObject } from './create-object.ts'
+import type { OwnChange } from './own-change.ts'
+import { planRollout } from './roll-out.ts'
+import { type InjectOptions, withOwnChanges } from './with-own-changes.ts'
 
 /** Causes a custom fault that the scenario has declared. */
 export async function causeCustomFault(
   context: ScenarioContext,
   given: CustomFault,
+  options: InjectOptions = {},
 ): Promise<ActiveFault<PatchPlan>> {
   const { run, control } = context
   const fault = declaredFault(control.info.options.customFaults ?? [], given)
-  if (fault.changes.some(({ namespace }) => namespace === undefined)) context.refuseExisting()
-  const subject = fault.changes.map(({ kind, name }) => pathOf({ kind, name })).join(', ')
-  const active = await causeFault(context, patchObject, subject, async () => {
-    await clearCustomFault(run, fault)
-    return fault
+  const { name, changes, rollouts = [], creates = [] } = fault
+  if (creates.length > 0 && !options.proof) {
+    throw new PreflightError(
+      `The fault ${name} creates an object, so faults.inject() needs a proof that it acts.`,
+      {
+        hint: 'Pass { proof }, a function that returns true only while the fault has its effect.',
+      },
+    )
+  }
+  if (changes.some(({ namespace }) => namespace === undefined)) context.refuseExisting()
+  await context.ready()
+  await clearCustomFault(run, fault)
+  const own: OwnChange[] = []
+  for (const object of creates) own.push(await planObject(context, object))
+  for (const rollout of rollouts) own.push(await planRollout(context, rollout))
+  const subject = [
+    ...changes.map((one) => pathOf({ kind: one.kind, name: one.name })),
+    ...own.map((one) => one.subject),
+  ].join(', ')
+  const whole = withOwnChanges(fault, own, options)
+  let [isHealed, isBack] = [false, own.length === 0]
+  // Only a complete heal leaves the deployment fit for the next scenario.
+  context.atEnd(async () => {
+    context.state.isStale ||= !isBack
   })
-  let isHealed = false
+  const active = await causeFault(context, whole, subject, () => Promise.resolve(fault))
   // Controllers often revert patches. Without a heal, nothing else would notice that.
   context.atEnd(async () => {
-    const summary = isHealed ? undefined : await whyEnded(run.cluster, active.plan)
-    if (summary) control.evidence({ check: `${fault.name} lasted`, verdict: 'unknown', summary })
+    if (isHealed) return
+    const summary = await whole.endedEarly?.(context.faultContext, active.plan, active.effect)
+    if (summary) control.evidence({ check: `${name} lasted`, verdict: 'unknown', summary })
   })
   return {
     ...active,
-    heal: (options) => {
+    heal: async (how) => {
       isHealed = true
-      return active.heal(options)
+      await active.heal(how)
+      isBack ||= how?.waits !== false
     },
   }
 }

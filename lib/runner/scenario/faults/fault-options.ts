@@ -10,5 +10,7 @@ export const FAULT_OPTIONS = {
   stallVolume: [1, { claim }],
   slowVolume: [1, { latencyMs: z.number().positive().optional(), claim }],
   degradeZone: [1, { lossPercent: z.number().optional(), towards: z.string().optional() }],
+  delayZone: [1, { latencyMs: z.int().min(10).max(2000).optional() }],
+  inject: [1, { proof: z.function().optional() }],
   drainZone: [1, { giveUpMs: amountSchema.optional() }],
 } satisfies Partial<Record<keyof FaultsFixture, CallOptions>>

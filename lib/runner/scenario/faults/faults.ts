@@ -9,6 +9,7 @@ import { isolatedZone } from '../../../faults/isolated-nodes.ts'
 import type { LinksPlan } from '../../../faults/lossy-links.ts'
 import type { CutOffPlan } from '../../../faults/lost-zone.ts'
 import type { PatchPlan } from '../../../faults/patch-object.ts'
+import type { DelayPlan } from '../../../faults/zone-delay.ts'
 import type { PartitionPlan } from '../../../faults/zone-partition.ts'
 import type { ZoneVolumesPlan } from '../../../faults/zone-volume-stall.ts'
 import type { CustomFault } from '../../../base/model/custom-fault.ts'
@@ -22,6 +23,7 @@ import { causeFault } from './cause-fault.ts'
 import { causeCustomFault } from './custom-fault.ts'
 import { instancesOf, liveZone, zonesInScope, zoneToHit, subjectOf } from './fault-zones.ts'
 import { refuseUnable } from './refuse-unable.ts'
+import type { InjectOptions } from './with-own-changes.ts'
 import type { PodHandle } from '../pods/pod-handle.ts'
 
 /**
@@ -146,6 +148,23 @@ export class FaultsFixture {
   }
 
   /**
+   * Adds 200 ms, or `latencyMs`, to each round trip between a zone's pods and those of the other zones.
+   * This is the fault `zone-delay`. Only the lab has it.
+   */
+  delayZone(
+    zone: string,
+    options: { readonly latencyMs?: number } = {},
+  ): Promise<ActiveFault<DelayPlan>> {
+    const context = this.#context
+    const fault = FAULTS['zone-delay']
+    return causeFault(context, fault, subjectOf(zone), async () => ({
+      ...options,
+      zone: await zoneToHit(context, fault.name, zone),
+      zones: await zonesInScope(context),
+    }))
+  }
+
+  /**
    * Drops all packets between the pods of two zones. Both still reach the other zones and the API
    * server. This is the fault `zone-link-cut`.
    */
@@ -207,8 +226,8 @@ export class FaultsFixture {
   }
 
   /** Causes a fault of your own, which `defineFault()` has returned. */
-  inject(fault: CustomFault): Promise<ActiveFault<PatchPlan>> {
-    return causeCustomFault(this.#context, fault)
+  inject(fault: CustomFault, options: InjectOptions = {}): Promise<ActiveFault<PatchPlan>> {
+    return causeCustomFault(this.#context, fault, options)
   }
 
   #onInstances<Plan extends FaultPlan>(
