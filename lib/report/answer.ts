@@ -1,7 +1,13 @@
 import type { Cause, Risk } from '../base/model/risk.ts'
 import type { ScenarioOutcome, ScenarioResult } from '../base/model/scenario.ts'
 import type { RunSummary, ZoneLossAnswer } from '../base/model/summary.ts'
-import { TRIAL_FAULTS, type ZoneTrial, lostFirst, trialName } from '../base/model/zone-trial.ts'
+import {
+  TRIAL_FAULTS,
+  type ZoneTrial,
+  lostFirst,
+  secondFailureText,
+  trialName,
+} from '../base/model/zone-trial.ts'
 import { openResults } from './explain.ts'
 import {
   cellSeconds as seconds,
@@ -69,7 +75,10 @@ export function unexplainedResults({ results, zoneLoss }: RunSummary): ScenarioR
 function rowsOf(trial: ZoneTrial, isNamed: boolean): AnswerView['rows'] {
   const { zone, fault, darkMs, application } = trial
   const towards = trial.towards === undefined ? '' : ` to ${trial.towards}`
-  const first = [zone, `${TRIAL_FAULTS[fault]}${towards}, ${seconds(darkMs)}`]
+  const first = [
+    zone,
+    `${TRIAL_FAULTS[fault]}${towards}${secondFailureText(trial)}, ${seconds(darkMs)}`,
+  ]
   if (!application) return [rowOf(isNamed ? [...first, 'database'] : first, trial)]
   return [
     rowOf([...first, 'database'], { ...trial, survived: application.databaseSurvived }),

@@ -91,6 +91,21 @@ export function isSickZone({ fault }: Pick<ZoneTrial, 'fault'>): boolean {
   return fault !== 'zone-outage' && fault !== 'zone-partition'
 }
 
+/** What else goes wrong during an outage. */
+export const secondFailureSchema = z.enum(['restart', 'empty-disks'])
+
+const SECOND_FAILURES = { restart: 'a restart', 'empty-disks': 'empty disks' } as const
+
+/** ` with a restart`, or nothing for a trial with one fault. */
+export function secondFailureText({ secondFailure }: Pick<ZoneTrial, 'secondFailure'>): string {
+  return secondFailure ? ` with ${SECOND_FAILURES[secondFailure]}` : ''
+}
+
+/** Whether the zone was lost, and nothing else happened. Only such trials count for a "survives". */
+export function isPlainLoss(trial: Pick<ZoneTrial, 'fault' | 'secondFailure'>): boolean {
+  return !isSickZone(trial) && trial.secondFailure === undefined
+}
+
 /** `lostMs` is the time from the oldest lost write to the fault, or to the last lost write. */
 const lossSchema = z.object({ acknowledged: z.int(), lost: z.int(), lostMs: z.number() })
 
@@ -118,6 +133,9 @@ export const zoneTrialSchema = z.object({
   ]),
   /** The zone at the other end of a link cut. */
   towards: z.string().exactOptional(),
+  secondFailure: secondFailureSchema.exactOptional(),
+  /** The pods that the second failure restarted, or whose disks it emptied. */
+  secondPods: z.array(z.string()).readonly().exactOptional(),
   /** The database's pods in the zone, and the primary if it was one of them. */
   pods: z.array(z.string()).readonly(),
   primary: z.string().exactOptional(),
@@ -183,9 +201,11 @@ export function lostFirst(rows: readonly ZoneTrial[]): ZoneTrial[] {
 }
 
 /** `Outage of us-east-1a` */
-export function trialName(trial: Pick<ZoneTrial, 'fault' | 'zone' | 'towards'>): string {
+export function trialName(
+  trial: Pick<ZoneTrial, 'fault' | 'zone' | 'towards' | 'secondFailure'>,
+): string {
   const { fault, zone, towards } = trial
   const name = TRIAL_FAULTS[fault].replace(/^./, (letter) => letter.toUpperCase())
   if (towards !== undefined) return `${name} between ${zone} and ${towards}`
-  return `${name} ${isSickZone(trial) ? 'in' : 'of'} ${zone}`
+  return `${name} ${isSickZone(trial) ? 'in' : 'of'} ${zone}${secondFailureText(trial)}`
 }

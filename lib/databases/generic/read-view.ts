@@ -31,12 +31,14 @@ export interface LiveView extends DatabaseView {
  * Asks every server and helper for its status, through the API server.
  *
  * @param darkZone its members are not asked
+ * @param absentPods nor are these
  * @throws InconclusiveError if the driver can't test this server
  */
 export async function readView(
   context: DatabaseContext,
   deployment: Deployment,
   darkZone?: string,
+  absentPods: readonly string[] = [],
 ): Promise<LiveView> {
   const { facts } = deployment.database
   const setup = setupOf(context.state.file)
@@ -56,7 +58,7 @@ export async function readView(
   let refusal: LoginRefusedError | undefined
   const ask = async (found: V1Pod, port: number, helper?: string): Promise<Member[]> => {
     const [pod, zone] = [nameOf(found), layout.zoneOf(found)]
-    if (zone === darkZone) return []
+    if (zone === darkZone || absentPods.includes(pod)) return []
     const target = { namespace: layout.namespace, pod, port }
     await using tunnel = await PodPortForward.open(context.run.cluster, target)
     const to = {

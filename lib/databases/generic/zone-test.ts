@@ -38,6 +38,21 @@ export function genericZoneTest(facts: DatabaseFacts): TestedDatabase {
       await promoteByDriver(context, view, { to, writesTo: route.addresses.writes })
     },
 
+    async leaders(context) {
+      const deployment = await context.deployment()
+      const away = (await deployment.placements()).filter(({ ready }) => !ready)
+      const view = await readView(
+        context,
+        deployment,
+        undefined,
+        away.map(({ pod }) => pod),
+      )
+      const primaries = primariesOf(view)
+      if (facts.singleWriter) return primaries
+      const hasRoles = view.servers.some(({ isPrimary }) => isPrimary !== undefined)
+      return (hasRoles ? primaries : view.servers.map(({ pod }) => pod)).slice(0, 1)
+    },
+
     async prepareClients(context) {
       const { view, route } = await (inspection ??= inspect(context, facts))
       return {
@@ -51,6 +66,11 @@ export function genericZoneTest(facts: DatabaseFacts): TestedDatabase {
       if (!facts.diagnose) return []
       const view = await readView(context, await context.deployment(), zone)
       return causeSchema.array().parse(facts.diagnose(view, zone))
+    },
+
+    async answeringServers(context, zone) {
+      const { servers } = await readView(context, await context.deployment(), zone)
+      return servers.map(({ pod }) => pod)
     },
 
     // An old primary drops its own writes only when it steps down.

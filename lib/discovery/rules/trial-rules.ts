@@ -16,6 +16,13 @@ export const DISPLACED_WITHOUT_ZONE: Rule = {
     'While a zone was dark, a pod of the database in another zone was preempted, evicted, or deleted and not replaced.',
 }
 
+export const NO_RESTART_WITHOUT_ZONE: Rule = {
+  id: 'no-restart-without-zone',
+  severity: 'high',
+  isRunOnly: true,
+  summary: 'A server or proxy that was restarted while another zone was dark did not serve again.',
+}
+
 export const VOLUME_FILLS_UP: Rule = {
   id: 'volume-fills-up',
   severity: 'high',
@@ -26,5 +33,6 @@ export const VOLUME_FILLS_UP: Rule = {
 export const TRIAL_RULES: readonly Rule[] = [
   DOES_NOT_REJOIN,
   DISPLACED_WITHOUT_ZONE,
+  NO_RESTART_WITHOUT_ZONE,
   VOLUME_FILLS_UP,
 ]

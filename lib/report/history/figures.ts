@@ -124,7 +124,10 @@ function time(id: string, what: string, ms: number, hasEnded = true): Figure {
 
 function trialFigures(trial: ZoneTrial, byStops: boolean): Figure[] {
   const place = trial.primary === undefined ? 'a zone' : "the primary's zone"
-  const [fault, isLong] = [trial.fault.replace('zone-', ''), 'isLong' in trial]
+  const [fault, isLong] = [
+    trial.secondFailure ?? trial.fault.replace('zone-', ''),
+    'isLong' in trial,
+  ]
   const kind = `${isLong ? 'long ' : ''}${fault} of ${place}`
   const scope = `${fault}${isLong ? '/long' : ''}${trial.primary === undefined ? '' : '/primary'}`
   const ofApplication = trial.application ? clientFigures(trial.application, byStops) : []

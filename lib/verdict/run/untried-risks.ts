@@ -2,6 +2,7 @@ import { mayApplyTo, type Risk } from '../../base/model/risk.ts'
 import {
   type ZoneTest,
   type ZoneTrial,
+  isPlainLoss,
   isSickZone,
   trialName,
 } from '../../base/model/zone-trial.ts'
@@ -24,8 +25,8 @@ export interface UntriedRisk {
  * @param onlyZone leaves out the risks that are not about this zone, unless the run has caused them
  */
 export function untriedRisks(all: readonly ZoneTest[], onlyZone?: string): UntriedRisk[] {
-  // A sick zone clears no risk.
-  const tests = all.filter(({ trial }) => !isSickZone(trial))
+  // The optional trials clear no risk.
+  const tests = all.filter(({ trial }) => isPlainLoss(trial))
   const raised = all.flatMap((test) =>
     risksRaisedBy(test)
       .filter(

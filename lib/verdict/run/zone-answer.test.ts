@@ -25,6 +25,7 @@ const lossy = tried('partition', 'a', {
   lostServices: ['pooler'],
 })
 const NO_SICK_ZONE = expect.stringContaining('--sick-zone adds them')
+const NO_SECOND = expect.stringContaining('--second-failure adds them')
 const NEEDS_A = { ...ASYNC, effect: 'outage', zones: ['a'] } as const
 const unfinished = (name: string): ScenarioResult => missingResult(turn(name), [], 'interrupted.')
 
@@ -98,7 +99,10 @@ test('a skipped partition is excused only by an unmet need, or if there is no pr
     return { ...result, zoneTest: { ...result.zoneTest!, trial } }
   })
   expect(summaryOf([...equals, skipped]).zoneLoss).toMatchObject([
-    { survives: true, notTried: [expect.stringContaining('It was not possible.'), NO_SICK_ZONE] },
+    {
+      survives: true,
+      notTried: [expect.stringContaining('It was not possible.'), NO_SICK_ZONE, NO_SECOND],
+    },
   ])
   const lesser = tried('outage-2', 'b', {}, [{ ...ASYNC, severity: 'medium' }])
   expect(summaryOf([a, lesser, impossible]).zoneLoss).toMatchObject([
@@ -110,10 +114,10 @@ test('only the partition of the zone test counts as a partition that was not tri
   const own: ScenarioInfo = { ...turn('own'), options: { tags: [], faults: ['zone-partition'] } }
   const results = [a, b, cut, ended('own', 'pass'), ended('outage-3', 'skipped')]
   expect(summaryOf(results, {}, [...TURNS, own, turn('outage-3')]).zoneLoss).toMatchObject([
-    { survives: true, notTried: [NO_SICK_ZONE] },
+    { survives: true, notTried: [NO_SICK_ZONE, NO_SECOND] },
   ])
   expect(summaryOf([a, cut]).zoneLoss).toMatchObject([
-    { notTried: ['b had no outage.', NO_SICK_ZONE] },
+    { notTried: ['b had no outage.', NO_SICK_ZONE, NO_SECOND] },
   ])
 })
 
@@ -220,8 +224,9 @@ describe('the trials of a sick zone', () => {
   test('are named if they did not run', () => {
     expect(answer(a, b, cut, ended('link-cut', 'skipped', 'needs root pods')).notTried).toEqual([
       'postgresql/each-zone/link-cut did not run: it needs root pods.',
+      NO_SECOND,
     ])
-    expect(summaryOf([a, b, cut]).zoneLoss?.[0]?.notTried).toEqual([NO_SICK_ZONE])
+    expect(summaryOf([a, b, cut]).zoneLoss?.[0]?.notTried).toEqual([NO_SICK_ZONE, NO_SECOND])
     expect(answer(a, ended('outage-2', 'skipped'), cut, sick).notTried).toEqual([
       'b had no outage.',
     ])

@@ -7,7 +7,13 @@ import {
 import { bySeverity, type Risk } from '../../base/model/risk.ts'
 import type { ScenarioInfo, ScenarioResult } from '../../base/model/scenario.ts'
 import type { ZoneLossAnswer } from '../../base/model/summary.ts'
-import { isSickZone, type ZoneTrial, lostFirst, trialName } from '../../base/model/zone-trial.ts'
+import {
+  isPlainLoss,
+  isSickZone,
+  type ZoneTrial,
+  lostFirst,
+  trialName,
+} from '../../base/model/zone-trial.ts'
 import { longestOutagesText } from '../../base/wording/outage-text.ts'
 import { listOf } from '../../base/std/list-of.ts'
 import { applicationDoubts, applicationFailure, applicationText } from './application-answer.ts'
@@ -107,6 +113,10 @@ function verdictOf(database: string, findings: Findings, onlyZone?: string): Ver
     if (ofApplication) return ofApplication
     const verdict = notSurvived(database, false, failure)
     const failed = rows.filter(({ survived }) => survived === false)
+    // A loss of writes may be the outage's own doing, so it keeps the plain headline.
+    if (failed.length > 0 && failed.every(({ secondPods, loss }) => secondPods && !loss?.lost)) {
+      return { ...verdict, headline: `Your ${database} does not survive a second failure.` }
+    }
     const isOnlySick = failed.length > 0 && failed.every((row) => isSickZone(row))
     return isOnlySick
       ? { ...verdict, headline: `Your ${database} does not survive a sick zone.` }
@@ -153,12 +163,14 @@ function measuredText(rows: readonly ZoneTrial[]): string {
   const sum = (of: 'lost' | 'acknowledged'): string =>
     rows.reduce((total, { loss }) => total + (loss?.[of] ?? 0), 0).toLocaleString('en-US')
   const sick = rows.filter((row) => isSickZone(row))
+  const second = rows.filter(({ secondFailure }) => secondFailure)
   const writes = `of ${sum('acknowledged')} acknowledged writes`
   return [
     sum('lost') === '0'
       ? `None ${writes} was lost.`
       : `It lost ${sum('lost')} ${writes}, which your goal allows.`,
-    longestOutagesText(rows.filter((row) => !isSickZone(row))),
+    longestOutagesText(rows.filter((row) => isPlainLoss(row))),
+    ...(second.length === 0 ? [] : [`With a second failure: ${longestOutagesText(second)}`]),
     ...(sick.length === 0 ? [] : [`In a sick zone: ${longestOutagesText(sick)}`]),
     ...(sick.some(({ hasNoLimit }) => hasNoLimit) ? ['Only the goal rto limits that.'] : []),
   ].join(' ')

@@ -2,9 +2,10 @@ import { fillingVolumes } from '../../base/wording/outage-text.ts'
 import {
   type ScenarioInfo,
   type ScenarioResult,
+  isSecondFailureTrial,
   isSickZoneTrial,
 } from '../../base/model/scenario.ts'
-import { isSickZone, type ZoneTest, type ZoneTrial } from '../../base/model/zone-trial.ts'
+import { isPlainLoss, type ZoneTest, type ZoneTrial } from '../../base/model/zone-trial.ts'
 import { firstSentence, formatDuration } from '../../base/std/text.ts'
 import { listOf } from '../../base/std/list-of.ts'
 import type { Goals } from '../scenario/goals.ts'
@@ -53,7 +54,7 @@ export function coverageOf(
     ? partitions.map(() => `The test for lost writes did not run. ${untested.reason}`)
     : []
   return {
-    notTried: [...noOutage, ...noPartition, ...sickZonesNotTried(asked, results)],
+    notTried: [...noOutage, ...noPartition, ...optionalNotTried(asked, results)],
     gaps: [...noOutage, ...noLossTest, ...(isExcused ? [] : noPartition)],
     limits: [
       ...shortOutages(rows),
@@ -66,12 +67,14 @@ export function coverageOf(
 
 /** Only these show what the loss of a zone does. */
 function testsOfLostZones(results: readonly ScenarioResult[]): ZoneTest[] {
-  return results.flatMap(({ zoneTest }) => zoneTest ?? []).filter(({ trial }) => !isSickZone(trial))
+  return results.flatMap(({ zoneTest }) => zoneTest ?? []).filter(({ trial }) => isPlainLoss(trial))
 }
 
 /** @param zone undefined for any zone */
 export function hadOutage(rows: readonly ZoneTrial[], zone?: string): boolean {
-  return rows.some((row) => row.fault === 'zone-outage' && row.zone === (zone ?? row.zone))
+  return rows.some(
+    (row) => row.fault === 'zone-outage' && isPlainLoss(row) && row.zone === (zone ?? row.zone),
+  )
 }
 
 export function reasonOf(result: ScenarioResult | undefined): string {
@@ -79,17 +82,28 @@ export function reasonOf(result: ScenarioResult | undefined): string {
   return result?.skip?.kind === 'unmet-need' ? `it ${reason}.` : firstSentence(reason)
 }
 
-function sickZonesNotTried(
+const OPTIONAL_TRIALS = [
+  [
+    isSickZoneTrial,
+    'Packet loss, a cut between two zones, and hung volumes. --sick-zone adds them.',
+  ],
+  [
+    isSecondFailureTrial,
+    'A restart during the outage, and a return with empty disks. --second-failure adds them, if the run deploys the database.',
+  ],
+] as const
+
+function optionalNotTried(
   asked: readonly ScenarioInfo[],
   results: readonly ScenarioResult[],
 ): string[] {
-  const sick = asked.filter((info) => isSickZoneTrial(info))
-  if (sick.length === 0) {
-    return ['Packet loss, a cut between two zones, and hung volumes. --sick-zone adds them.']
-  }
-  return results
-    .filter(({ id, zoneTest }) => !zoneTest && sick.some((info) => info.id === id))
-    .map((result) => `${result.id} did not run: ${reasonOf(result)}`)
+  return OPTIONAL_TRIALS.flatMap(([isOfGroup, text]) => {
+    const group = asked.filter((info) => isOfGroup(info))
+    if (group.length === 0) return text
+    return results
+      .filter(({ id, zoneTest }) => !zoneTest && group.some((info) => info.id === id))
+      .map((result) => `${result.id} did not run: ${reasonOf(result)}`)
+  })
 }
 
 function shortOutages(rows: readonly ZoneTrial[]): string[] {

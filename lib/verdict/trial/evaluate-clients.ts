@@ -4,13 +4,7 @@ import type { Interruption, Outage, ZoneTrial } from '../../base/model/zone-tria
 import { outageText, SERVICE_KINDS } from '../../base/wording/outage-text.ts'
 import { formatDuration } from '../../base/std/text.ts'
 import { evaluateData } from './evaluate-data.ts'
-import {
-  type Conclusion,
-  conclusionOf,
-  type Doubt,
-  type Problem,
-  type TrialFindings,
-} from './findings.ts'
+import { type Conclusion, conclusionOf, type Doubt, type TrialFindings } from './findings.ts'
 import type { ClientsFacts } from './record.ts'
 import type { ReturnedZone, Service } from './trial-history.ts'
 
@@ -91,7 +85,7 @@ function evaluateService(
   const { zone, limitMs, hasNoLimit } = plan
   const limit = formatDuration(limitMs)
   const isFinal = course.diagnoses.some((cause) => cause.isFinal)
-  const wrong: Problem[] = []
+  const wrong = [...(facts.problems ?? [])]
   // The client of a zone that is cut off must go on too, because it gets the writes that are at risk.
   const cutOff = plan.fault === 'zone-partition' ? history.service([zone], course.dark) : undefined
   const unrecorded = [dark, after, cutOff].flatMap((service) => service?.unrecorded ?? [])

@@ -7,6 +7,7 @@ import { findCauses } from './find-causes.ts'
 import { type Checks, conclusionOf, type Doubt } from './findings.ts'
 import { pinnedWriterDoubts } from './pinned-writer.ts'
 import type { TrialRecord } from './record.ts'
+import { evaluateSecondFailure } from './second-failure.ts'
 import { TrialHistory } from './trial-history.ts'
 
 /** What a trial adds to the answer, and the checks behind that. */
@@ -19,20 +20,23 @@ export interface TrialVerdict {
 /** The one meaning of "survived", for all databases: docs/verdict.md. */
 export function evaluateTrial(record: TrialRecord): TrialVerdict {
   const { plan, hit, before, course, clients, volumes, after } = record
-  const { zone, fault, towards, limitMs, hasNoLimit } = plan
+  const { zone, fault, towards, limitMs, hasNoLimit, secondFailure } = plan
   const { lostServices, notRejoined, harm, restarts = [], displaced = [] } = course
+  const second = evaluateSecondFailure(record)
   const database = evaluateClients({
     plan,
     course,
     history: new TrialHistory(clients.operations, clients.readsMayLag, plan.hasOneWriter),
     earlierWrites: record.earlierWrites,
     clockUncertaintyNs: clients.end?.clockUncertaintyNs ?? Infinity,
-    doubts: doubtsAbout(record),
+    problems: second.wrong,
+    doubts: [...doubtsAbout(record), ...second.unknown],
   })
   const application =
     record.application && evaluateApplication(record.application, record, database)
   const causes: Cause[] = [
     ...(harm ? harmCauses(harm, before.risks) : []),
+    ...second.causes,
     ...(database.service.wrong.length > 0 ? record.gathered : []),
     ...findCauses(plan, database, course, before.risks),
     ...(application?.causes ?? []),
@@ -46,6 +50,8 @@ export function evaluateTrial(record: TrialRecord): TrialVerdict {
     fault,
     ...(towards !== undefined && { towards }),
     ...(hasNoLimit && { hasNoLimit }),
+    ...(secondFailure && { secondFailure }),
+    ...(course.second && { secondPods: course.second.pods }),
     ...hit,
     ...(restarts.length > 0 && { restarts }),
     ...(displaced.length > 0 && { displaced }),

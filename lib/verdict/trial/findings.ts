@@ -9,6 +9,8 @@ export interface Problem {
     | 'data-unavailable'
     | 'over-limit'
     | 'cannot-resume'
+    | 'not-restarted'
+    | 'not-rejoined'
   readonly text: string
 }
 
@@ -32,6 +34,7 @@ export interface Doubt {
     | 'unread-writes'
     | 'loss-unbounded'
     | 'pods-spared'
+    | 'no-second-failure'
   readonly text: string
 }
 

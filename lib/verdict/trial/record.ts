@@ -4,7 +4,7 @@ import type { OperationRecord } from '../../base/model/operation.ts'
 import type { Cause, Risk } from '../../base/model/risk.ts'
 import type { Displacement, Restart, ZoneTest, ZoneTrial } from '../../base/model/zone-trial.ts'
 import type { VolumeSeries } from '../harm.ts'
-import type { Doubt } from './findings.ts'
+import type { Doubt, Problem } from './findings.ts'
 import type { ReturnedZone, TrialHistory } from './trial-history.ts'
 
 /** All that a trial has seen, as plain data. `evaluateTrial` needs nothing else. */
@@ -66,7 +66,7 @@ export interface PinnedWriter {
 /** One fault in one zone, and what the database may do about it. */
 export interface TrialPlan extends Pick<
   ZoneTrial,
-  'zone' | 'fault' | 'towards' | 'limitMs' | 'hasNoLimit'
+  'zone' | 'fault' | 'towards' | 'limitMs' | 'hasNoLimit' | 'secondFailure'
 > {
   /** The zones whose clients must be served. */
   readonly others: readonly string[]
@@ -89,6 +89,8 @@ export interface TrialCourse {
   readonly lostServices: readonly string[]
   readonly restarts?: readonly Restart[]
   readonly displaced?: readonly Displacement[]
+  /** Set once the second failure has hit these pods. */
+  readonly second?: { readonly pods: readonly string[]; readonly stuck: readonly StuckPod[] }
   /** Set if the fault was ended to keep it from damaging a running database. */
   readonly harm?: Cause
   /** Set if the plan's deadline ended the fault: the reason for that deadline. */
@@ -101,6 +103,15 @@ export interface TrialCourse {
   readonly notRejoined?: string
   /** What ended the trial during or after the heal. A failure before it still counts. */
   readonly error?: string
+}
+
+/** A restarted pod that doesn't serve. */
+export interface StuckPod {
+  readonly pod: string
+  /** A sentence without its full stop. */
+  readonly state: string
+  /** Set if its StatefulSet has made no new pod. */
+  readonly isUncreated?: true
 }
 
 /** A cause that the servers give while a zone is dark. */
@@ -128,6 +139,8 @@ export interface ClientsFacts {
   readonly clockUncertaintyNs: number
   /** Absent if no earlier trial left writes in this deployment, or if this one broke off. */
   readonly earlierWrites?: EarlierWrites | undefined
+  /** Failures of the service that the history doesn't show. */
+  readonly problems?: readonly Problem[]
   /** Other reasons why the trial can't prove survival. */
   readonly doubts: readonly Doubt[]
 }

@@ -28,6 +28,8 @@ export interface SurviveOptions {
   readonly fault?: ZoneTrial['fault']
   /** With `zone-link-cut`: the other zone. Default: the next zone with a pod of the database. */
   readonly towards?: string
+  /** What else goes wrong during the fault. The scenario must declare `delete-pod` too. */
+  readonly secondFailure?: NonNullable<ZoneTrial['secondFailure']>
   /** How long reads or writes may stop; default 150 s. The goal `rto` replaces it. */
   readonly limitMs?: number
   /** Keeps the zone dark past Kubernetes' evictions and the liveness probes, unless the run has `--quick`. */
@@ -69,6 +71,7 @@ export function planTrial(
     ...(isSick &&
       goals?.rtoMs === undefined &&
       options.limitMs === undefined && { hasNoLimit: true }),
+    ...(options.secondFailure && { secondFailure: options.secondFailure }),
     limitMs: goals?.rtoMs ?? options.limitMs ?? DEFAULT_RTO_MS,
     rpoMs: goals?.rpoMs ?? 0,
     holdMs: Math.max(holdMs, longMs, isSick ? SICK_MS : 0),

@@ -15,6 +15,7 @@ import { movedPodCauses, withMovedPods } from './moved-pods.ts'
 import { lookAt, type Outlook } from './outlook.ts'
 import { relatedPods } from './related-pods.ts'
 import { runTrial, type TrialWorld } from './run-trial.ts'
+import { prepareSecondFailure } from './second-failure.ts'
 import { watchSurvivors } from './survivors.ts'
 import type { TestedDatabase } from './tested-database.ts'
 import { liveSite, type TrialSite } from './trial-site.ts'
@@ -40,7 +41,7 @@ export async function recordTrial(
   beforeHeal: (record: TrialRecord) => void,
 ): Promise<{ readonly record: TrialRecord; readonly thrown: unknown }> {
   const { context, database, plan, review } = trial
-  const { cluster, timeline } = context.run
+  const { timeline } = context.run
   const { site, known } = await openSite(trial)
   const doubts = [...(review.doubts ?? [])]
   const recordOf = (course: TrialCourse): TrialRecord => {
@@ -56,12 +57,7 @@ export async function recordTrial(
   const world: TrialWorld = {
     ...site,
     ...questionsInDark(trial),
-    survivors: await watchSurvivors(cluster, {
-      namespace: context.databaseNamespace,
-      database: await relatedPods(context),
-      application: site.application?.pods.map(({ pod }) => pod) ?? [],
-      lostNodes: site.nodes,
-    }),
+    ...(await otherZones(trial, site)),
     harm: () => harmWatchOf(context)?.harm,
     healing: (course) => beforeHeal(recordOf(course)),
     settle: async (state) => void doubts.push(...((await database.settle?.(context, state)) ?? [])),
@@ -116,6 +112,39 @@ async function openSite({ context, database, plan, isLong, review, before }: Tri
     ...(pinnedPod !== undefined && { pinnedWriter: { pod: pinnedPod, isProxied } }),
   }
   return { site, known }
+}
+
+/** Watches the surviving pods. Those that the trial's own second failure deletes are not displaced. */
+async function otherZones(
+  trial: Trial,
+  site: TrialSite,
+): Promise<Pick<TrialWorld, 'survivors' | 'failAgain'>> {
+  const { context, plan } = trial
+  const lostNodes = site.nodes
+  const survivors = await watchSurvivors(context.run.cluster, {
+    namespace: context.databaseNamespace,
+    database: await relatedPods(context),
+    application: site.application?.pods.map(({ pod }) => pod) ?? [],
+    lostNodes,
+  })
+  if (!plan.secondFailure) return { survivors }
+  const cause = await prepareSecondFailure({
+    ...trial,
+    lostNodes,
+    story: (text) => site.story(text),
+  })
+  let deleted: readonly string[] = []
+  return {
+    failAgain: async () => {
+      const failure = await cause()
+      deleted = failure.pods
+      return failure
+    },
+    survivors: async () => {
+      const { restarts, displaced } = await survivors()
+      return { restarts, displaced: displaced.filter(({ pod }) => !deleted.includes(pod)) }
+    },
+  }
 }
 
 function clientsOf(

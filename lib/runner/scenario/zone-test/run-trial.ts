@@ -6,7 +6,7 @@ import { isSickZone, type Displacement } from '../../../base/model/zone-trial.ts
 import { formatDuration } from '../../../base/std/text.ts'
 import { listOf } from '../../../base/std/list-of.ts'
 import { messageOf } from '../../../base/std/message-of.ts'
-import type { Diagnosis, TrialCourse, TrialPlan } from '../../../verdict/trial/record.ts'
+import type { Diagnosis, StuckPod, TrialCourse, TrialPlan } from '../../../verdict/trial/record.ts'
 import {
   type ApplicationLook,
   isSteady,
@@ -30,6 +30,8 @@ export interface TrialWorld {
     /** Brings the zone back. Returns why the database isn't whole again, if it waited in vain. */
     heal(hasFailed: boolean): Promise<string | undefined>
   }>
+  /** Causes the plan's second failure, while the zone is dark. */
+  failAgain?(): Promise<SecondFailure>
   unavailableData(): Promise<readonly Cause[]>
   diagnose(): Promise<readonly Diagnosis[]>
   lostServices(): Promise<readonly string[]>
@@ -45,6 +47,13 @@ export interface TrialWorld {
   stop(): Promise<void>
   /** Reads every set again, after `stop`. */
   readAgain(): Promise<void>
+}
+
+export interface SecondFailure {
+  /** The pods that it has deleted. */
+  readonly pods: readonly string[]
+  /** Those that must serve again before the zone returns, and don't. */
+  stuck(): Promise<readonly StuckPod[]>
 }
 
 /** Longer than the clients need to read every set once. */
@@ -80,7 +89,11 @@ export async function runTrial(
   await warmUp(world, plan)
   const fromNs = world.nowNs()
   const fault = await world.inject()
-  const { hasFailed, isApplicationDown, ...seen } = await watchDarkZone(world, plan, fromNs)
+  const first = await watchDarkZone(world, plan, fromNs)
+  const second = first.hasFailed ? undefined : await world.failAgain?.()
+  const { hasFailed, isApplicationDown, ...seen } = second
+    ? await watchSecondFailure(world, plan, fromNs, second)
+    : first
   const course = {
     ...seen,
     ...(await world.survivors?.()),
@@ -180,14 +193,42 @@ async function untilCalm(
   }
 }
 
+type DarkCourse = Pick<TrialCourse, 'dark' | 'unavailable' | 'diagnoses' | 'cutShort' | 'second'> &
+  Pick<Since, 'isApplicationDown'> & { hasFailed: boolean }
+
+/** Waits for the restarted pods, and then until the clients are served steadily again. */
+async function watchSecondFailure(
+  world: TrialWorld,
+  plan: TrialPlan,
+  fromNs: number,
+  failure: SecondFailure,
+): Promise<DarkCourse> {
+  const beganNs = world.nowNs()
+  const deadlineNs = fromNs + Math.min(MAX_DARK_NS, (plan.deadline?.ms ?? Infinity) * 1e6)
+  let isOverdue = false
+  while (!isOverdue && world.nowNs() < deadlineNs && (await failure.stuck()).length > 0) {
+    const { service } = await look(world, plan.others, { fromNs, steadyNs: STEADY_NS })
+    isOverdue =
+      Math.max(service.writes.outage.badMs, service.reads.outage.badMs) > plan.limitMs ||
+      world.nowNs() > beganNs + DISPLACED_WITHIN_NS
+  }
+  const isCutShort = !isOverdue && world.nowNs() >= deadlineNs
+  const seen = await watchDarkZone(world, plan, fromNs)
+  const { pods } = failure
+  if (isCutShort) {
+    const cutShort = plan.deadline?.reason ?? 'The fault had to end before the restart was over.'
+    return { ...seen, cutShort, hasFailed: true, second: { pods, stuck: [] } }
+  }
+  // A pod without a readiness probe may have been Ready only between two crashes.
+  const stuck = await failure.stuck()
+  return { ...seen, hasFailed: seen.hasFailed || stuck.length > 0, second: { pods, stuck } }
+}
+
 async function watchDarkZone(
   world: TrialWorld,
   plan: TrialPlan,
   fromNs: number,
-): Promise<
-  Pick<TrialCourse, 'dark' | 'unavailable' | 'diagnoses' | 'cutShort'> &
-    Pick<Since, 'isApplicationDown'> & { hasFailed: boolean }
-> {
+): Promise<DarkCourse> {
   const { zone, others, limitMs, holdMs, hasNoLimit, deadline } = plan
   // Answers from before the fault was seen to act prove nothing.
   const seenNs = world.nowNs()

@@ -6,6 +6,7 @@ import type {
   EarlierWrites,
   ClientsAtEnd,
 } from '../../../verdict/trial/record.ts'
+import { awaitNodesUsable } from '../../../cluster/kube/node-state.ts'
 import { Clients, type ClientsDatabase } from '../clients/clients.ts'
 import type { ScenarioContext } from '../context.ts'
 import type { Deployment } from '../deployment/deployment.ts'
@@ -44,6 +45,11 @@ export interface SiteOptions {
 /** One client reads this many sets in 15 s. If replicas may lag, it reads each set twice. */
 const SETS = { sharded: 96, whole: 48 } as const
 
+/** How many sets the clients fill at once. */
+export function setCount(isSharded: boolean, { latestShare }: ClientsDatabase): number {
+  return isSharded && latestShare === 0 ? SETS.sharded : SETS.whole
+}
+
 const keptWrites = new WeakMap<Deployment, KeptWrites>()
 
 export const liveSite = {
@@ -52,7 +58,7 @@ export const liveSite = {
   /** Starts clients in every zone of the scenario's cluster. */
   async open(context: ScenarioContext, options: SiteOptions): Promise<TrialSite> {
     const { plan, database, isSharded, pinnedPod, story } = options
-    const sets = isSharded && database.latestShare === 0 ? SETS.sharded : SETS.whole
+    const sets = setCount(isSharded, database)
     const { cluster } = context.run
     const deployment = await context.deployment()
     const access = { ...database.access, ...(await cutOffAccess(deployment, plan, pinnedPod)) }
@@ -119,9 +125,12 @@ async function takeZoneAway(
       const deployment = await context.deployment()
       if (hasFailed && !options.keepGoing && deployment.owned) return undefined
       const text = 'wait until the database is whole again'
-      return timeline.span('step', { text }, () =>
-        awaitRecovery(context, deployment, () => active.recovered()),
-      )
+      // An operator may give a server with a new disk a new name.
+      const back = (): Promise<unknown> =>
+        plan.secondFailure === 'empty-disks'
+          ? awaitNodesUsable(context.run.cluster, nodes)
+          : active.recovered()
+      return timeline.span('step', { text }, () => awaitRecovery(context, deployment, back))
     },
   }
 }

@@ -81,6 +81,16 @@ export class Turns {
     await database.survive(asked ?? zone, { fault })
   }
 
+  /** Takes the zone of the first pod away. That pod is often the seed or the founder of the others. */
+  async secondFailure(
+    database: TurnDatabase,
+    secondFailure: NonNullable<ZoneTrial['secondFailure']>,
+  ): Promise<void> {
+    const { zone = (await database.outlook()).podZones[0] } = database.context.run.options
+    if (zone === undefined) throw new UnmetNeedError('needs a zone with a pod of the database')
+    await database.survive(zone, { secondFailure })
+  }
+
   async #try(database: TurnDatabase, zone: string, options: SurviveOptions): Promise<void> {
     const hadPrimary = zone === (await database.outlook()).primaryZone
     this.#earlier.push({ zone, hadPrimary, isOutage: options.fault === undefined })

@@ -80,6 +80,7 @@ export class ZoneTestFixture {
   async survive(zone: string, options: SurviveOptions = {}): Promise<void> {
     const { context } = this
     const { run, control } = context
+    if (options.secondFailure) context.refuseExisting()
     const now = await this.outlook()
     if (zone === now.primaryZone && (await gatherOperators(context, zone, now.risks)))
       this.#outlook = undefined
