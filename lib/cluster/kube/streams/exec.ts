@@ -9,6 +9,7 @@ export interface ExecRequest {
   readonly pod: string
   readonly container: string
   readonly command: readonly string[]
+  readonly input?: Iterable<Uint8Array> | AsyncIterable<Uint8Array> | undefined
   /** Milliseconds; default: the budget `exec`. */
   readonly timeoutMs?: number
 }
@@ -20,9 +21,13 @@ export interface ExecResult {
 }
 
 /** Channels of the API server's remote command protocol, `v4.channel.k8s.io` and later. */
+const STDIN = 0
 const STDOUT = 1
 const STDERR = 2
 const STATUS = 3
+/** Closes another channel. Only version 5 of the protocol has it. */
+const CLOSE = 255
+const FRAME_BYTES = 64 * 1024
 
 /** The limit for a command's output. Our own commands never print more. The rest is dropped. */
 export const MAX_OUTPUT_BYTES = 4 * 1024 * 1024
@@ -41,7 +46,7 @@ const statusSchema = z.object({
 })
 
 /**
- * Runs a command in a container and waits for its end, without a shell, a terminal or input.
+ * Runs a command in a container and waits for its end, without a shell or a terminal.
  * client-node's own `exec` is not used. It resolves when the connection is open, and it reports
  * success when the connection is lost before the status arrives.
  *
@@ -50,8 +55,9 @@ const statusSchema = z.object({
  * @throws WaitTimeoutError when it doesn't end in time; it may still run in the pod
  */
 export async function execInPod(cluster: Cluster, request: ExecRequest): Promise<ExecResult> {
-  const { namespace, pod, container, command, timeoutMs } = request
+  const { namespace, pod, container, command, timeoutMs, input } = request
   const query = new URLSearchParams({ stdout: 'true', stderr: 'true', container })
+  if (input) query.set('stdin', 'true')
   for (const word of command) query.append('command', word)
   const path = `/api/v1/namespaces/${namespace}/pods/${pod}/exec?${query.toString()}`
   const said = `"${command.join(' ')}" in pod ${pod}`
@@ -82,6 +88,7 @@ export async function execInPod(cluster: Cluster, request: ExecRequest): Promise
         socket.on('error', () => ended.resolve())
         // The status may have arrived before the listener was there.
         if (socket.readyState > 1) ended.resolve()
+        if (input) sendInput(socket, input).catch(ended.reject)
         await ended.promise
       },
       () => textOf(output[STDERR]).slice(-300) || 'no output on stderr',
@@ -97,6 +104,28 @@ export async function execInPod(cluster: Cluster, request: ExecRequest): Promise
     stderr: textOf(output[STDERR]),
     exitCode: exitCodeOf(status, said),
   }
+}
+
+async function sendInput(
+  socket: PodSocket,
+  input: NonNullable<ExecRequest['input']>,
+): Promise<void> {
+  if (socket.protocol !== 'v5.channel.k8s.io') {
+    throw new InconclusiveError(
+      "The cluster can't end a command's input. That needs Kubernetes 1.30.",
+    )
+  }
+  // A command may end before it has read everything. Its status then decides.
+  const isSent = (channel: number, data: Uint8Array): Promise<boolean> =>
+    new Promise((resolve) => {
+      socket.send(Buffer.concat([Buffer.of(channel), data]), (error) => resolve(!error))
+    })
+  for await (const chunk of input) {
+    for (let at = 0; at < chunk.length; at += FRAME_BYTES) {
+      if (!(await isSent(STDIN, chunk.subarray(at, at + FRAME_BYTES)))) return
+    }
+  }
+  await isSent(CLOSE, Buffer.of(STDIN))
 }
 
 /**

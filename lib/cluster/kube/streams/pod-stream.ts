@@ -9,6 +9,7 @@ import { ApiError } from '../client/transient.ts'
 /** The part of a WebSocket that streams to pods use. client-node's WebSocket has no types. */
 export interface PodSocket {
   readonly readyState: number
+  readonly protocol?: string
   /** Bytes that were sent but have not reached the network. */
   readonly bufferedAmount: number
   send(data: Uint8Array, callback?: (error?: Error) => void): void

@@ -41,7 +41,7 @@ type Zones = readonly (string | { readonly name: string })[]
  */
 type Operations = 'writes' | 'reads'
 
-/** Checks of `clientsInEveryZone()` of `cassandra`, `mysql` and `postgresql`. */
+/** Checks of `clientsInEveryZone()`. */
 export class ClientsExpectations extends Expectations {
   readonly #clients: CheckedClients
   readonly #control: Pick<ScenarioControl, 'evidence'>

@@ -1,5 +1,11 @@
+import { createReadStream, statSync } from 'node:fs'
 import { z } from 'zod'
-import { type ExecResult, execInPod, MAX_OUTPUT_BYTES } from '../../../cluster/kube/streams/exec.ts'
+import {
+  type ExecRequest,
+  type ExecResult,
+  execInPod,
+  MAX_OUTPUT_BYTES,
+} from '../../../cluster/kube/streams/exec.ts'
 import { selectorText } from '../../../cluster/manifests/workload/workload.ts'
 import { InconclusiveError, PreflightError, ZonefallError } from '../../../base/model/errors.ts'
 import { type Placement, readPlacement } from '../../../cluster/probes/placement.ts'
@@ -11,6 +17,8 @@ import { parseOptions } from '../../worker/parse-options.ts'
 export interface ExecOptions {
   /** Default: the database's container, or the first one of another pod. */
   readonly container?: string | undefined
+  /** The command's standard input: a text, bytes, or the file at a URL. */
+  readonly stdin?: string | Uint8Array | URL | undefined
   /** Returns the result also if the exit code is not 0. */
   readonly mayFail?: boolean | undefined
   /** Default: 60 s. */
@@ -29,6 +37,11 @@ export interface LogOptions {
 const containerSchema = z.string().min(1).optional()
 const execSchema = z.strictObject({
   container: containerSchema,
+  stdin: z
+    .union([z.string(), z.instanceof(Uint8Array), z.instanceof(URL)], {
+      error: 'expected a string, bytes or the URL of a file',
+    })
+    .optional(),
   mayFail: z.boolean().optional(),
   timeoutSeconds: z.number().optional(),
 })
@@ -79,9 +92,10 @@ export class PodAccess {
     const given = parseOptions('exec()', execSchema, options)
     const { container = this.#container, mayFail = false } = given
     const timeoutMs = timeLimitMs('timeoutSeconds', given.timeoutSeconds, 'exec')
+    const input = inputOf(given.stdin)
     const { namespace } = (await context.deploymentToAlter()).workload
     const what = `${command[0]} in pod ${pod}`
-    const request = { namespace, pod, container, command, timeoutMs }
+    const request = { namespace, pod, container, command, timeoutMs, input }
     const result = await execInPod(context.run.cluster, request).catch(noResult(what))
     const { stdout, stderr, exitCode } = result
     // A check that something is absent would hold for the part that was dropped.
@@ -139,6 +153,15 @@ export async function otherPods(
   if (found.length > 0) return found
   const text = selectorText(wanted)
   throw new InconclusiveError(`The manifests have no other pod${text && ` with ${text}`}.`)
+}
+
+function inputOf(stdin: ExecOptions['stdin']): ExecRequest['input'] {
+  if (stdin === undefined) return undefined
+  if (!(stdin instanceof URL)) return [typeof stdin === 'string' ? Buffer.from(stdin) : stdin]
+  if (stdin.protocol !== 'file:' || !statSync(stdin, { throwIfNoEntry: false })?.isFile()) {
+    throw new PreflightError(`The option stdin of exec() names no file: ${stdin.href}`)
+  }
+  return { [Symbol.asyncIterator]: () => createReadStream(stdin)[Symbol.asyncIterator]() }
 }
 
 /** An error of the API server is no defect of the harness, and no answer for `rejects`. */

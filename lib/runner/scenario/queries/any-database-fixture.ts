@@ -1,31 +1,124 @@
+import { z } from 'zod'
+import { amountSchema, withOptions } from '../../../base/model/call-options.ts'
+import { secondFailureSchema, zoneTrialSchema } from '../../../base/model/zone-trial.ts'
 import type { DatabaseCommand } from '../../../base/model/driver.ts'
 import { InconclusiveError } from '../../../base/model/errors.ts'
+import { pollOrLast } from '../../../base/std/poll.ts'
+import { timeLimitMs } from '../../worker/assertions/time-limit.ts'
+import { loadDriver } from '../../../traffic/driver/load-driver.ts'
+import { Clients } from '../clients/clients.ts'
+import type { LoadParams } from '../clients/clients-load.ts'
+import { RATE_OPTIONS } from '../clients/clients-options.ts'
+import type { ScenarioContext } from '../context.ts'
+import type { Deployment } from '../deployment/deployment.ts'
+import { proveSteadyState } from '../deployment/steady-state.ts'
 import { otherPods, type PodAccess } from '../pods/pod-access.ts'
 import { type PodHandle, podHandles } from '../pods/pod-handle.ts'
+import type { TestedDatabase } from '../zone-test/tested-database.ts'
+import { setCount } from '../zone-test/trial-site.ts'
 import { ZoneTestFixture } from '../zone-test/zone-test-fixture.ts'
 import type { QueryOptions } from './choose-server.ts'
 import { connect, inSession } from './connect.ts'
+import { DatabaseExpectations } from './database-expectations.ts'
 import type { Row, Session } from './session.ts'
+
+export type ClientsOptions = Pick<LoadParams, 'ratePerSecond' | 'atMostMs' | 'zones'>
+
+const { readShare: _fixed, ...CLIENTS_OPTIONS } = RATE_OPTIONS
+const SURVIVE_OPTIONS = {
+  fault: zoneTrialSchema.shape.fault.optional(),
+  towards: z.string().optional(),
+  secondFailure: secondFailureSchema.optional(),
+  limitMs: amountSchema.optional(),
+  long: z.boolean().optional(),
+}
+
+/** The deployments that `setUp` has filled. */
+const filled = new WeakSet<Deployment>()
 
 /**
  * The fixture `database`: the test of a zone's loss, and a scenario's own requests to any database.
- * If the run has not deployed the database, the methods here skip the scenario.
+ * If the run has not deployed the database, requests and pods skip the scenario.
  */
 export class AnyDatabaseFixture extends ZoneTestFixture {
+  readonly #tested: TestedDatabase
+
+  constructor(context: ScenarioContext, tested: TestedDatabase) {
+    super(context, tested)
+    this.#tested = tested
+    withOptions(this, {
+      clientsInEveryZone: [0, CLIENTS_OPTIONS],
+      survive: [1, SURVIVE_OPTIONS],
+      primary: [0, { timeoutSeconds: z.number().optional() }],
+      pods: [0, {}],
+      setUp: [1, {}],
+    })
+  }
+
+  /** The checks that `expect()` offers. */
+  get checks(): DatabaseExpectations {
+    return new DatabaseExpectations(this.context)
+  }
+
+  /** The clients of a trial, one in each zone. They send nothing until `start()`. */
+  async clientsInEveryZone(options: ClientsOptions = {}): Promise<Clients> {
+    // The clients' addresses and settings follow from the review.
+    await this.#tested.review(this.context)
+    const prepared = await this.#tested.prepareClients(this.context)
+    const sets = setCount(this.#tested.isSharded, prepared)
+    return Clients.prepare(this.context, { ...options, sets }, () => Promise.resolve(prepared))
+  }
+
+  /**
+   * Runs `load`, and waits until the database is healthy. It does nothing if this deployment was set up
+   * before, or if the database already runs.
+   *
+   * @internal for the option `setUp` of `eachZone()`
+   */
+  async setUp(load: () => Promise<unknown>): Promise<void> {
+    const { context } = this
+    const deployment = await context.deployment()
+    if (!deployment.owned || filled.has(deployment)) return
+    // No trial may use a deployment that has only a part of the data.
+    context.state.isStale = true
+    await context.run.timeline.span('step', { text: 'load your data' }, load)
+    await proveSteadyState(context, deployment)
+    context.state.isStale = false
+    filled.add(deployment)
+  }
+
   /** The database's pods as they are now. */
   async pods(): Promise<PodHandle[]> {
     const deployment = await this.context.ownDeployment()
     return podHandles(this.context, deployment, await deployment.members())
   }
 
-  /** The pod that takes writes; where all do, any of them. It waits like a query. */
+  /** The pod that takes writes; where all do, their leader or any of them. It waits for a failover. */
   async primary(options: Pick<QueryOptions, 'timeoutSeconds'> = {}): Promise<PodHandle> {
-    const name = await inSession(this.context, options, ({ pod }) => pod)
     const deployment = await this.context.ownDeployment()
+    const driver = await loadDriver(deployment.database.facts)
+    const name = driver.openSession
+      ? await inSession(this.context, options, ({ pod }) => pod)
+      : await this.#leader(timeLimitMs('timeoutSeconds', options.timeoutSeconds, 'sqlQuery'))
     const found = (await deployment.placements()).filter(({ pod }) => pod === name)
     const [handle] = await podHandles(this.context, deployment, found)
     if (!handle) throw new InconclusiveError(`The primary ${name} is gone.`)
     return handle
+  }
+
+  async #leader(budgetMs: number): Promise<string> {
+    const [leader, ...others] = await pollOrLast(
+      { what: 'the servers to name one primary', budget: 'sqlQuery', budgetMs, intervalMs: 1000 },
+      async () => (await this.#tested.leaders?.(this.context)) ?? [],
+      ({ length }) => length === 1,
+    )
+    if (leader !== undefined && others.length === 0) return leader
+    throw new InconclusiveError(
+      `The servers named no single primary within ${budgetMs / 1000} s.`,
+      {
+        hint: 'To wait longer, as for a failover, set timeoutSeconds.',
+      },
+    )
   }
 
   /** The other pods of the manifests that have these labels, such as an application's. */

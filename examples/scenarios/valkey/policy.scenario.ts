@@ -1,0 +1,43 @@
+import { defineFault, scenario } from 'zonefall'
+
+const denyIngress = defineFault({
+  name: 'deny-ingress',
+  does: 'lets nobody open a connection to the last server',
+  creates: [
+    {
+      apiVersion: 'networking.k8s.io/v1',
+      kind: 'NetworkPolicy',
+      metadata: { name: 'deny' },
+      spec: {
+        podSelector: { matchLabels: { 'statefulset.kubernetes.io/pod-name': 'valkey-2' } },
+        policyTypes: ['Ingress'],
+      },
+    },
+  ],
+})
+
+/** The lab enforces policies after `npx zonefall lab up --network-policy`. */
+scenario(
+  'replica',
+  {
+    title: 'writes go on while a policy closes a replica',
+    faults: [denyIngress],
+    typicalSeconds: 60,
+  },
+  async ({ database, zones, faults, expect }) => {
+    const primary = await database.primary()
+    const ping = ['timeout', '3', 'valkey-cli', '-h', 'valkey-2.valkey', 'PING']
+    const clients = await database.clientsInEveryZone()
+    await clients.start()
+    await clients.untilServed({ operations: 50 })
+    const policy = await faults.inject(denyIngress, {
+      proof: async () => (await primary.exec(ping, { mayFail: true })).exitCode !== 0,
+    })
+    await expect(clients).toGoOnIn(zones, { operations: 200 })
+    await policy.heal()
+    await expect(database).toBeHealthy()
+    await clients.stop()
+    await expect(clients).toHaveLostNothing()
+    await expect(clients).toHaveBeenAvailableIn(zones, { phase: 'during', of: 'writes' })
+  },
+)
