@@ -4,6 +4,7 @@ import { faultNumbersSchema } from './fault-numbers.ts'
 import { skipSchema, withSkipKind } from './skip.ts'
 import { capabilitiesSchema } from './target.ts'
 import { zoneTestSchema } from './zone-trial.ts'
+import { scenarioDetailsSchema } from './scenario-details.ts'
 
 /** How much a run includes. Each tier includes the ones before it. */
 export const TIERS = ['smoke', 'nightly', 'full'] as const
@@ -193,6 +194,9 @@ export const scenarioResultSchema = withTitle(
        * 5.
        */
       foreign: z.literal(true).exactOptional(),
+      /** Set for an unknown verdict if a guard had stopped the run. */
+      isStopped: z.literal(true).exactOptional(),
+      details: scenarioDetailsSchema.exactOptional(),
       evidence: z.array(evidenceSchema).readonly(),
       /** The effects of its faults, one entry for each fault. Absent if it injected none. */
       numbers: z.array(faultNumbersSchema).readonly().exactOptional(),

@@ -4,6 +4,7 @@ import { existingDatabaseSchema } from '../../base/model/existing-database.ts'
 import { scenarioInfoSchema, TIERS } from '../../base/model/scenario.ts'
 import { targetSchema } from '../../base/model/target.ts'
 import { pastRunSchema } from '../../report/records.ts'
+import { copyFactsSchema } from '../../base/model/copy.ts'
 
 /**
  * Schemas for the files with which the processes of a run exchange data. The files are external
@@ -36,6 +37,8 @@ export const runOptionsSchema = z.object({
   givenImages: z.record(z.string(), z.array(z.string())).exactOptional(),
   /** What was changed in them for the test, by setup. */
   manifestChanges: z.record(z.string(), z.array(z.string()).readonly()).exactOptional(),
+  /** The setups whose manifests are copies of running databases. */
+  copies: z.record(z.string(), copyFactsSchema).exactOptional(),
   /** How to connect to databases, by the name of the setup that their manifests replace. */
   access: z.record(z.string(), databaseAccessSchema).exactOptional(),
   /** Limits for every fault; see `Goals`. */

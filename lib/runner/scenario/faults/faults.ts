@@ -119,11 +119,12 @@ export class FaultsFixture {
     return this.#onInstances(FAULTS['two-zone-outage'], ...zones)
   }
 
-  /** Cuts a zone off the network: by the ACL of its subnets, or without EC2 from inside its nodes. */
+  /** Cuts a zone off the network: by the ACL of its subnets, or else from inside its nodes. */
   partitionZone(zone: string) {
-    const fault: Fault<Zone, CutOffPlan & Partial<PartitionPlan>> = this.#context.run.target.aws
-      ? FAULTS['zone-partition']
-      : isolatedZone
+    const fault: Fault<Zone, CutOffPlan & Partial<PartitionPlan>> =
+      this.#context.run.target.capabilities.includes('nacl')
+        ? FAULTS['zone-partition']
+        : isolatedZone
     return this.#onZone(fault, zone)
   }
 

@@ -12,6 +12,6 @@ export async function refuseUnable(
   const options = { tags: [], faults: [name], needs: { capabilities: needs } }
   const unmet = unmetNeeds({ ...info, options }, target)
   if (unmet.length > 0) throw new UnmetNeedError(`needs ${unmet.join(', and ')}`)
-  const why = needsRootPods && (await whyNoRootPods(cluster, target.namespace))
+  const why = needsRootPods && (await whyNoRootPods(cluster, target.namespace, target))
   if (why) throw new UnmetNeedError(`needs the fault ${name} (${why})`)
 }

@@ -95,6 +95,7 @@ export class ZoneTestFixture {
     const before = {
       zones: [...new Set([...this.#zones, ...members.flatMap((member) => member.zone ?? [])])],
       primaryZones: (await this.outlook()).primaryZones,
+      ...(run.options.copies && review.assumes && { assumes: review.assumes }),
       conditions: [
         ...conditions,
         ...allowed.conditions,
