@@ -1,6 +1,6 @@
 import { type CopyFacts, NOT_JOINED } from '../../base/model/copy.ts'
 import { NO_REPLICATION } from '../../base/model/no-replication.ts'
-import type { ScenarioResult } from '../../base/model/scenario.ts'
+import type { ZoneTest } from '../../base/model/zone-trial.ts'
 import type { ZoneLossAnswer } from '../../base/model/summary.ts'
 
 /** What an answer calls a database. It follows "your". */
@@ -17,7 +17,7 @@ export function answerAboutCopy(
   answer: ZoneLossAnswer,
   name: string,
   copy: CopyFacts | undefined,
-  results: readonly Pick<ScenarioResult, 'zoneTest'>[] = [],
+  results: readonly { readonly zoneTest?: Pick<ZoneTest, 'assumes'> }[] = [],
 ): ZoneLossAnswer {
   if (!copy) return answer
   const { onlyZone, ...rest } = answer

@@ -1,0 +1,42 @@
+import { mkdtempDisposable } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { $ } from 'zx'
+import type { RunSummary } from '../../lib/base/model/summary.ts'
+import { INSTALL_ROOT } from '../../lib/base/std/installation.ts'
+import { recordedObjects, serveObjects } from '../../lib/discovery/copy/testing/recorded-cluster.ts'
+
+test.for([
+  { name: 'etcd', more: [], answer: { survives: false, rows: [{ zone: 'us-east-1b' }] } },
+  {
+    name: 'patroni',
+    more: ['-f', join(INSTALL_ROOT, 'manifests/patroni-sync/20-access.yaml')],
+    answer: { survives: true },
+  },
+])(
+  'the copy of a recorded $name gets its answer',
+  { timeout: 25 * 60_000 },
+  async ({ name, more, answer }) => {
+    await using source = await serveObjects(recordedObjects())
+    await using project = await mkdtempDisposable(join(tmpdir(), 'zonefall-copy-'))
+    const args = [
+      '--copy-of',
+      `shop/${name}`,
+      '--context',
+      'prod',
+      '--kubeconfig',
+      source.kubeconfig,
+      ...more,
+    ]
+    const { stdout } = await $({
+      cwd: project.path,
+      env: { ZONEFALL_LAB: 'copy-test', ...process.env, ZONEFALL_LAB_IMAGES: 'own' },
+      nothrow: true,
+    })`${process.execPath} ${join(INSTALL_ROOT, 'lib/cli/main.ts')} run ${args} --quick --timers short --json --out ${join(INSTALL_ROOT, 'reports/copy')}`
+    const summary: RunSummary = JSON.parse(stdout)
+    expect(summary).toMatchObject({ zoneLoss: [answer], leaks: [], undoErrors: [] })
+    expect(summary.verdictText).toMatch(new RegExp(`^Your copy of the \\w+ shop/${name} `))
+    expect(source.requests.filter((one) => !one.startsWith('GET '))).toEqual([])
+  },
+)
