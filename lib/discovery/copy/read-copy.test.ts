@@ -103,6 +103,14 @@ test("of an operator's database it takes only what the operator doesn't make", a
   ])
 })
 
+test("an operator in one zone is a doubt, because the lab's may have more", async () => {
+  expect((await copyOf('pg')).record).toMatchObject({ doubts: [], assumes: [] })
+  const together = edited([/Pod.cnpg/, 'spec', { nodeName: 'ip-10-0-1-10.ec2.internal' }])
+  expect((await copyOf('pg', together)).record.doubts).toHaveLength(1)
+  const unseen = together.filter(({ metadata }) => !metadata.name.startsWith('cnpg'))
+  expect((await copyOf('pg', unseen)).record.assumes).toHaveLength(1)
+})
+
 test('it finds an operator that sets no owner references', async () => {
   const labels = { application: 'spilo', 'cluster-name': 'patroni' }
   const live = edited(

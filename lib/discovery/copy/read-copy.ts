@@ -16,6 +16,7 @@ import { isCustom, ownersOf } from './owners.ts'
 import { dnsZonesOf, doubtsAbout, lackingContainers, placementOf } from './placement.ts'
 import { readSource, selectedPods } from './read-source.ts'
 import { setupJobsOf, workloadsOf } from './workloads.ts'
+import { limitsOfOperator } from './operator.ts'
 
 /** The manifests of an empty database like a running one, without its Secrets. */
 export interface Copy {
@@ -51,12 +52,12 @@ export async function readCopy(client: ListingClient, text: string): Promise<Cop
   const accessories = accessoriesOf(roots, parts, source).filter((one) => !owners.isMade(one))
   const { objects, differences } = asNewObjects([...accessories, ...roots])
   const tainted = imitateTaints(parts, objects, nodes)
-  const state = databases
-    .find((one) => one.parts.includes(candidate.servers[0]))
-    ?.mode.inCopy?.({
-      pods: podsIn(candidate.servers),
-      objects: roots.some(isCustom) ? [] : [...source.all('Endpoints'), ...source.all('ConfigMap')],
-    })
+  const database = databases.find((one) => one.parts.includes(candidate.servers[0]))
+  const operator = database ? await limitsOfOperator(client, database) : {}
+  const state = database?.mode.inCopy?.({
+    pods: podsIn(candidate.servers),
+    objects: roots.some(isCustom) ? [] : [...source.all('Endpoints'), ...source.all('ConfigMap')],
+  })
   const dns = dnsZonesOf(source)
   const record: CopyRecord = {
     database: fullName(candidate),
@@ -65,8 +66,12 @@ export async function readCopy(client: ListingClient, text: string): Promise<Cop
     pools: poolsOf(modelNodes(parts, nodes), parts),
     workloads: parts.map((part) => placementOf(part, nodes.zones)),
     dns,
-    assumes: state?.assumes === undefined ? [] : [state.assumes],
-    doubts: [...parts.flatMap((part) => doubtsAbout(part, source)), ...tainted.doubts],
+    assumes: [state?.assumes ?? [], operator.assumes ?? []].flat(),
+    doubts: [
+      ...parts.flatMap((part) => doubtsAbout(part, source)),
+      ...tainted.doubts,
+      ...(operator.doubts ?? []),
+    ],
     differences: [
       ...differences,
       ...tainted.differences,

@@ -112,7 +112,7 @@ export async function readSource(client: ListingClient, namespace: string): Prom
 
 export async function selectedPods(
   client: ListingClient,
-  namespace: string,
+  namespace: string | undefined,
   selector: string,
 ): Promise<V1Pod[]> {
   try {

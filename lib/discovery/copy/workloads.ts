@@ -8,6 +8,7 @@ import type { DiscoveredDatabase } from '../topology/discover.ts'
 import { objectOf, type Part } from '../topology/parts.ts'
 import { configMapsOf } from '../topology/settings.ts'
 import type { Source } from './read-source.ts'
+import { managementOf, partsOfOperator } from '../topology/management.ts'
 
 /** The servers and proxies of a database, and what they need in their namespace to fail over. */
 export function workloadsOf(
@@ -29,9 +30,9 @@ export function workloadsOf(
     .flatMap(({ topology }) => topology.dependencies ?? [])
     .filter(({ role }) => role === 'promoter')
   // The lab gets an operator from its own manifests.
-  const operators = (candidate.system?.operators ?? []).flatMap(({ workload }) =>
-    workload ? source.around.workloadsOf(workload.name, workload.manages) : [],
-  )
+  const operators = own
+    .flatMap((one) => managementOf(one, source.around) ?? [])
+    .flatMap((management) => partsOfOperator(management, candidate.namespace, source.around))
   const taken = new Set([
     ...operators,
     ...databases.flatMap(({ parts, proxies }) => [...parts, ...proxies]),

@@ -54,13 +54,18 @@ export class ListingClient {
     this.#kubeconfig = kubeconfig
   }
 
+  /** @param namespace undefined: all */
   async list<T extends KubernetesObject>(
     { apiVersion, kind, plural, isNamespaced }: ResourceType,
-    namespace: string,
+    namespace: string | undefined,
     labelSelector = '',
   ): Promise<Listed<T>[]> {
     if (plural === 'secrets') throw new Error('This client reads no Secret.')
-    const path = [...pathOf(apiVersion), ...(isNamespaced ? ['namespaces', namespace] : []), plural]
+    const path = [
+      ...pathOf(apiVersion),
+      ...(isNamespaced && namespace !== undefined ? ['namespaces', namespace] : []),
+      plural,
+    ]
     const pageSchema = z.object({
       items: z.array(z.custom<Listed<T>>()),
       metadata: z.object({ continue: z.string().default('') }),

@@ -79,7 +79,9 @@ function answer({ pathname, searchParams }: URL, objects: readonly Listed[]): ob
     }
   const [key, value] = searchParams.get('labelSelector')?.split('=') ?? []
   const all = own
-    .filter((one) => pluralOf(one) === plural && one.metadata.namespace === namespace)
+    .filter(
+      (one) => pluralOf(one) === plural && [undefined, one.metadata.namespace].includes(namespace),
+    )
     .filter(({ metadata }) => key === undefined || metadata.labels?.[key] === value)
   const end = Number(searchParams.get('continue')) + PAGE_SIZE
   return {

@@ -1,0 +1,41 @@
+import type { CopyFacts } from '../../base/model/copy.ts'
+import { zonesOf } from '../../base/model/topology.ts'
+import type { ListingClient } from '../../cluster/kube/client/listing-client.ts'
+import { isPodReady } from '../../cluster/kube/pod-state.ts'
+import type { DiscoveredDatabase } from '../topology/discover.ts'
+import { managementOf, partsOfOperator } from '../topology/management.ts'
+import { unlessForbidden } from '../topology/read-cluster.ts'
+import { Surroundings } from '../topology/surroundings.ts'
+import { selectedPods } from './read-source.ts'
+
+/** The operator is not copied, so the lab's may outlive a zone that the original's would not. */
+export async function limitsOfOperator(
+  client: ListingClient,
+  database: DiscoveredDatabase,
+): Promise<Partial<Pick<CopyFacts, 'assumes' | 'doubts'>>> {
+  const { around, namespace } = database
+  const management = managementOf(database, around)
+  const { operator, owner, promotes } = management ?? {}
+  if (!management || promotes === false || !(operator ?? owner)) return {}
+  const pods =
+    operator &&
+    (await unlessForbidden(selectedPods(client, undefined, operator.workload?.selector ?? '')))
+  const everywhere = new Surroundings({
+    ...around.view,
+    sets: [],
+    pods: pods?.filter(isPodReady) ?? [],
+  })
+  const parts = partsOfOperator(management, namespace, everywhere).filter(
+    ({ name }) => !/-(webhook|cert-controller)$/.test(name),
+  )
+  if (parts.length === 0)
+    return { assumes: ["the original's operator has pods in as many zones as the lab's"] }
+  return {
+    doubts: parts
+      .filter(({ members }) => zonesOf(members).length < 2)
+      .map(
+        ({ name }) =>
+          `The original's operator ${name} runs in only one zone, and a failover may need it. Give it a pod in a second zone.`,
+      ),
+  }
+}
