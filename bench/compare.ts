@@ -93,7 +93,7 @@ async function measure(name: string, older: string, pairs: number): Promise<void
 /** Boots a lab and takes it down. That builds all that it needs. */
 async function bootOnce(cwd: string, more: NodeJS.ProcessEnv = {}): Promise<void> {
   const lab = ['lab/cli/main.ts', '--name', 'bench-first']
-  const run = host({ cwd, env: { ...process.env, ...more } })
+  const run = host({ cwd, env: { ...process.env, ZONEFALL_LAB_IMAGES: 'own', ...more } })
   try {
     await run`node ${lab} up`
   } finally {

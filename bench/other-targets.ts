@@ -21,7 +21,7 @@ import { findRunningLab } from '../lib/cluster/targets/running-lab.ts'
 const LAB = 'other-targets'
 const SCENARIO = 'cassandra/failover/placement'
 const host = $({
-  env: { ...process.env, ZONEFALL_LAB: LAB },
+  env: { ...process.env, ZONEFALL_LAB: LAB, ZONEFALL_LAB_IMAGES: 'own' },
   cwd: join(import.meta.dirname, '..'),
   quiet: true,
   timeout: 900_000,

@@ -3,3 +3,6 @@ import { BUILT_IN_DATABASES } from '../lib/databases/built-in.ts'
 import { setBuiltInDatabases } from '../lib/discovery/recognition/known-databases.ts'
 
 setBuiltInDatabases(BUILT_IN_DATABASES)
+
+// No test asks a public registry, and none depends on what a tag means today.
+process.env['ZONEFALL_LAB_IMAGES'] = 'own'

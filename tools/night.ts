@@ -25,7 +25,12 @@ function zonefall(
 ): number {
   console.log(`\n$ zonefall ${args.join(' ')}`)
   const limit = { timeout: LIMIT_MS, killSignal: 'SIGKILL' } as const
-  const options = { cwd, env: { ...process.env, ...env }, stdio: 'inherit', ...limit } as const
+  const options = {
+    cwd,
+    env: { ZONEFALL_LAB_IMAGES: 'own', ...process.env, ...env },
+    stdio: 'inherit',
+    ...limit,
+  } as const
   const { status, error } = spawnSync(process.execPath, [MAIN, ...args], options)
   if (error) console.error(`zonefall ${args[0]} did not come to its end: ${error.message}`)
   return status ?? 1

@@ -51,6 +51,7 @@ function run(...command: readonly string[]): ProcessPromise {
     ...process.env,
     NODE_COMPILE_CACHE: undefined,
     ZONEFALL_LAB: 'package-test',
+    ZONEFALL_LAB_IMAGES: 'own',
     SUDO_UID: String(NOBODY),
   }
   return $({ cwd: project, env, quiet: true, preferLocal: [project, INSTALL_ROOT] })`${command}`

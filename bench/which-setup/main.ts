@@ -54,7 +54,7 @@ async function measure(setup: Setup): Promise<void> {
     '--timers=eks',
     `--out=${out}`,
   ]
-  const env = { ...process.env, ZONEFALL_LAB: 'which-setup' }
+  const env = { ...process.env, ZONEFALL_LAB: 'which-setup', ZONEFALL_LAB_IMAGES: 'own' }
   const options = { cwd: INSTALL_ROOT, env, stdio: 'inherit' } as const
   spawnSync(process.execPath, ['lib/cli/main.ts', 'run', ...args], options)
   const { summary } = await readRun(join(out, 'latest'))

@@ -3,14 +3,17 @@ import { freemem, totalmem } from 'node:os'
 import { dirname } from 'node:path'
 import { Cache } from '../artifacts/cache.ts'
 import { areBuilt, missingRecipes } from '../artifacts/ensure-artifacts.ts'
+import { BOOT_PACKAGES, missingPackages } from '../artifacts/host-packages.ts'
 import { cgroups, unified } from '../machine/cgroups.ts'
 import { whyUnusable } from '../machine/unified-hierarchy.ts'
+import { confinesMysqld, UNCONFINE } from '../registry/confined-images.ts'
 import { messageOf } from '../std/error-facts.ts'
 import { LabRefusal } from '../std/lab-error.ts'
 import type { LabPaths } from '../std/paths.ts'
 import { checkInotify } from './inotify.ts'
 import { checkModules, unloadedModules } from './kernel-modules.ts'
 import { plannedChanges, releaseToTake } from './prepare-host.ts'
+import { tryNamespaces, tryNetwork, tryOverlay } from './try-kernel.ts'
 
 export const DEFAULT_ZONES = 3
 const GIB = 2 ** 30
@@ -25,11 +28,8 @@ const BUILD_DISK_GIB = 9 + LAB_DISK_GIB
 const IMPORT_DISK_GIB = 5 + LAB_DISK_GIB
 /** Enough for a database of three nodes. */
 const MEMORY_GIB = 4
-/**
- * The oldest kernel with the features that the lab uses: overlayfs over bind mounts, nftables and
- * loop autoclear.
- */
-const OLDEST_KERNEL = [5, 10] as const
+/** kube-proxy's nftables mode refuses older kernels. */
+const OLDEST_KERNEL = [5, 13] as const
 const WITHOUT_LAB =
   'Here you can test a real cluster, with `--target eks` or `--target kubeconfig`. For the lab, use Debian or Ubuntu on x86-64.'
 
@@ -57,6 +57,9 @@ const NEEDED: Readonly<Record<string, Check>> = {
   'loop devices': checkLoopDevices,
   disk: checkDisk,
   inotify: ({ zones }) => checkInotify(zones),
+  namespaces: tried(tryNamespaces),
+  overlays: tried(checkOverlays),
+  network: tried(() => tryNetwork(), BOOT_PACKAGES),
 }
 
 /** A lab boots with little memory, too. */
@@ -177,13 +180,28 @@ function checkMemory(): string {
   throw new LabRefusal(`${text}; a lab with a database of three nodes needs ${MEMORY_GIB} GiB`)
 }
 
-/** AppArmor goes by a program's path, also in the lab's containers. The lab's own MySQL has another. */
 async function checkAppArmor(): Promise<string | Note> {
-  const profiles = await readFile('/sys/kernel/security/apparmor/profiles', 'utf8').catch(() => '')
-  if (!profiles.includes('/usr/sbin/mysqld (enforce)')) return 'no profile for mysqld found'
-  return {
-    note: 'confines mysqld in pulled images; `apparmor_parser -R /etc/apparmor.d/usr.sbin.mysqld` ends that until the next boot',
+  if (!(await confinesMysqld())) return 'no profile for mysqld found'
+  return { note: `confines mysqld in pulled images; ${UNCONFINE}` }
+}
+
+/** A check that tries something, for which it needs root and these packages. */
+function tried(
+  check: Check,
+  packages: Readonly<Record<string, string>> = { 'util-linux': 'unshare', mount: 'mount' },
+): Check {
+  return async (wanted) => {
+    const lacking = process.getuid?.() === 0 ? missingPackages(packages) : ['root']
+    return lacking.length === 0
+      ? check(wanted)
+      : { note: `not tried without ${lacking.join(', ')}` }
   }
+}
+
+async function checkOverlays({ paths }: Wanted): Promise<string> {
+  await tryOverlay(dirname(dirname(paths.root)), 'XDG_STATE_HOME')
+  if (!willImport() && !(await areBuilt())) await tryOverlay(new Cache().root, 'XDG_CACHE_HOME')
+  return 'can be mounted'
 }
 
 async function checkPrograms(): Promise<string | Note> {

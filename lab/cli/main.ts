@@ -1,6 +1,5 @@
 import { spawnSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
-import { readFile } from 'node:fs/promises'
 import { Argument, Command, CommanderError, Option } from 'commander'
 import type { LabShape } from '../../lib/base/model/lab-shape.ts'
 import { ON_DEMAND } from '../artifacts/image-names.ts'
@@ -14,6 +13,7 @@ import { type LabPaths, labPaths } from '../std/paths.ts'
 import { useRootDefaults } from '../std/root-defaults.ts'
 import { addCacheCommands } from './cache-commands.ts'
 import { readStatus, setCapacity } from './control.ts'
+import { enterMachine } from './enter-machine.ts'
 import { ec2Traits, images, readPolicy, rolePolicy, wholeNumber, shape } from './parse-options.ts'
 import { createProgress } from './progress.ts'
 
@@ -105,6 +105,11 @@ program
     images,
   )
   .option(
+    '--pull <names>',
+    'full names of images to pull even if the lab has its own build of them',
+    images,
+  )
+  .option(
     '--network-policy',
     'enforce NetworkPolicies, as EKS does if its VPC CNI is set to (default: they have no effect)',
   )
@@ -130,6 +135,7 @@ program
         tied: flags.tied ?? false,
         seed: flags.seed,
         images: flags.images ?? [],
+        pull: flags.pull ?? [],
         networkPolicy: flags.networkPolicy,
       },
       progress,
@@ -177,6 +183,8 @@ Examples:
         : `There is no such file, so it was taken for the name of an image.\n  ${loginHint(image)}`
       throw new LabRefusal(`the lab can't load ${image}: ${messageOf(cause)}`, { hint, cause })
     })
+    const { refreshImages } = await import('./refresh-images.ts')
+    await refreshImages(paths())
     console.log(`The lab has ${names.join(', ')}.`)
   })
 
@@ -188,7 +196,9 @@ program
   .action(async (flags: { json?: true }) => {
     const { ownImages } = await import('../registry/registry.ts')
     const { loadedNames } = await import('../registry/loaded-images.ts')
-    const [own, loaded] = [ownImages(), loadedNames()]
+    const { realImages } = paths()
+    const own = ownImages(realImages)
+    const loaded = [...new Set([...loadedNames(), ...loadedNames(realImages)])]
     const lines = [
       ...own.map(({ name, standsBehind }) => `${name}  ${standsBehind}`),
       ...loaded.map((name) => `${name}  pulled or loaded`),
@@ -272,17 +282,14 @@ program
       const offered = machines.map((m) => m.node).join(', ')
       throw new LabRefusal(`there is no machine ${node} in the lab; there are ${offered}`)
     }
-    if (!machine.on) throw new LabError(`${machine.node} is off`)
+    if (!machine.on || machine.initPid === undefined) throw new LabError(`${machine.node} is off`)
     // As in `kubectl exec`, a -- can stand before the command.
     const [first, ...rest] = command
     const given = first === '--' ? rest : command
     const inside = given.length === 0 ? ['/bin/bash', '-l'] : given
-    // The first nsenter enters the lab. Only there is the process id for the second one valid.
-    const enterLab = ['--target', String(await childPid(daemon.pid)), '--mount', '--pid', '--net']
-    const enterMachine = ['-t', String(machine.initPid), '-m', '-u', '-i', '-n', '-p', '-C']
     const { status } = spawnSync(
       'nsenter',
-      [...enterLab, 'nsenter', ...enterMachine, '--', ...inside],
+      [...(await enterMachine(daemon.pid, machine.initPid)), ...inside],
       {
         stdio: 'inherit',
         // As with ssh, the command gets none of the caller's environment, except for the terminal.
@@ -325,6 +332,7 @@ interface UpFlags {
   rolePolicy?: Record<string, string>
   seed?: string
   images?: string[]
+  pull?: string[]
   networkPolicy?: true
 }
 
@@ -346,11 +354,6 @@ async function requireUp(): Promise<{ pid: number }> {
     throw new LabRefusal('the lab is down', { hint: 'Boot it with `npx zonefall lab up`.' })
   }
   return daemon
-}
-
-/** The process id on the host of the lab's PID 1, which is the only child of `unshare --fork`. */
-async function childPid(pid: number): Promise<number> {
-  return Number((await readFile(`/proc/${pid}/task/${pid}/children`, 'utf8')).trim().split(' ')[0])
 }
 
 function printError(error: unknown): void {

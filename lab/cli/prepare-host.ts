@@ -9,6 +9,7 @@ import {
   missingRecipes,
 } from '../artifacts/ensure-artifacts.ts'
 import {
+  BOOT_PACKAGES,
   ensureHostPackages,
   type HostPackagesProgress,
   missingPackages,
@@ -20,10 +21,12 @@ import { readReleaseArchive, type ReleaseArchive } from '../artifacts/release-ar
 import type { BootEvent } from '../daemon/config.ts'
 import { importOwnArchive, tryReleaseArchive } from './import-step.ts'
 import { longStep } from './progress.ts'
+import { tryNetwork } from './try-kernel.ts'
 
 interface Wanted extends Pick<EnsureOptions, 'only' | 'onDemand'> {
   /** Whether to build even if the release has an archive. */
   readonly skipRelease?: boolean
+  readonly willBoot?: boolean
 }
 
 /** Imports or builds the artifacts, and installs packages. It first says what it will install. */
@@ -48,10 +51,13 @@ export async function prepareHost(
     else if (state === 'failed') onEvent({ step, state: 'fail', text, elapsedMs })
     else if (state !== 'present') onEvent({ step, state: 'begin', text })
   }
+  const hadTools = missingPackages(BOOT_PACKAGES).length === 0
   await ensureHostPackages({
     packages: packagesFor(recipes),
     onProgress: (progress) => report('host-packages', progress),
   })
+  // The check of the machine could not try it without them.
+  if (!hadTools && wanted.willBoot) tryNetwork()
   if (recipes.length === 0) return ensureArtifacts(wanted)
   const build = new BuildProgress(recipes)
   const onProgress = (progress: ArtifactProgress): void => {

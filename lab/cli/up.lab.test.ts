@@ -26,7 +26,7 @@ async function failingUp(
   options: readonly string[] = [],
 ): Promise<{ code: number | null; stderr: string }> {
   const { exitCode, stderr } = await $({
-    env: { PATH: process.env['PATH'], HOME: folder, ...env },
+    env: { PATH: process.env['PATH'], HOME: folder, ZONEFALL_LAB_IMAGES: 'own', ...env },
     timeout: '60s',
     quiet: true,
     nothrow: true,

@@ -5,7 +5,7 @@ import { type LabShape, nodeCountOf, plainShape } from '../../lib/base/model/lab
 import { pulledImageName } from '../../lib/base/std/image-name.ts'
 import { LOCK_TIMEOUT_MS } from '../artifacts/cache.ts'
 import { pruneArtifacts } from '../artifacts/ensure-artifacts.ts'
-import { demandFor } from '../artifacts/image-names.ts'
+import { ALL_IMAGES, demandFor } from '../artifacts/image-names.ts'
 import type { RecipeName } from '../artifacts/recipe.ts'
 import { IMAGES_ON_DEMAND } from '../artifacts/recipe-names.ts'
 import { GO_MODULES } from '../artifacts/versions.ts'
@@ -17,8 +17,10 @@ import { DEFAULT_INSTANCE_TYPE } from '../ec2/instances/instance-types.ts'
 import type { VpcCniMode } from '../ec2/network-interfaces/vpc-cni.ts'
 import type { Timers } from '../cluster/timers.ts'
 import { REGION } from '../network/vpc.ts'
-import { loadedImages } from '../registry/loaded-images.ts'
+import { type OwnBuild, ownBuilds, writeDigests } from '../registry/image-digests.ts'
+import { isLoaded, loadedImages } from '../registry/loaded-images.ts'
 import { preparePulls, pullMissing } from '../registry/pull-missing.ts'
+import { linkRealImages, pullRealImages } from '../registry/real-images.ts'
 import { ownImages } from '../registry/registry.ts'
 import { lock } from '../std/lock.ts'
 import type { LabPaths } from '../std/paths.ts'
@@ -29,6 +31,7 @@ import { readStatus } from './control.ts'
 import { differencesOf } from './differences.ts'
 import { refuseTooManyNodes } from './node-count.ts'
 import { prepareHost } from './prepare-host.ts'
+import { refreshImages } from './refresh-images.ts'
 import { refuseOtherLab } from './refuse-other-lab.ts'
 
 const DAY_MS = 24 * 60 * 60_000
@@ -61,6 +64,8 @@ export interface UpOptions {
   readonly seed: string | undefined
   /** Images to build, or to pull from their registry if the lab doesn't have them. */
   readonly images: readonly string[]
+  /** A user's images. The lab's own builds of them are only a fallback. */
+  readonly pull: readonly string[]
   /** Whether NetworkPolicies are enforced. Default: as in the lab that is up already, or not. */
   readonly networkPolicy: boolean | undefined
 }
@@ -76,8 +81,13 @@ export const labAccess = z.object({
   logs: z.string(),
   kubernetesVersion: z.string(),
   images: z.array(z.object({ name: z.string(), standsBehind: z.string() })),
+  builds: z.array(
+    z.object({ name: z.string(), standsBehind: z.string(), digests: z.array(z.string()) }),
+  ),
   differences: z.array(z.string()),
   hasShortTimers: z.boolean(),
+  /** Only the lab's own builds of Cassandra read CASSANDRA_COMMITLOG_SYNC. */
+  setsCommitLogSync: z.boolean(),
   reused: z.boolean(),
 })
 
@@ -106,31 +116,43 @@ export async function up(
       onEvent({ step: 'lab.turn', state: 'begin', text })
     },
   })
-  const demands = options.images.flatMap(
-    (name) => demandFor(name) ?? demandFor(pulledImageName(name)) ?? [],
+  const real = await pullRealImages(options.pull, onEvent)
+  const images = [
+    ...new Set([...options.images, ...options.pull.filter((name) => !name.endsWith(':*'))]),
+  ]
+  // A user's manifests may come with an operator of their own.
+  const hasOperator = options.images.some(
+    (name) =>
+      !options.pull.includes(name) &&
+      (demandFor(name) ?? demandFor(pulledImageName(name))) === 'postgresql',
   )
+  const demands = [...demandsOf(images, real), ...(hasOperator ? ['postgresql'] : [])]
   const wanted: RecipeName[] = demands.flatMap((name) => IMAGES_ON_DEMAND[name] ?? [])
-  if (demands.includes('postgresql')) wanted.push('kubectl')
+  if (hasOperator) wanted.push('kubectl')
   const running = await liveDaemon(paths)
   if (running !== undefined) {
     const status = await readStatus(paths)
     refuseOtherLab(paths.name, options, status)
-    await pullMissing(options.images, onEvent)
+    await pullMissing(images, onEvent)
+    await linkRealImages(real, paths.realImages)
+    await refreshImages(paths)
     // The lab's registry offers the images as soon as they are built.
     const artifacts = await prepareHost({ only: [], onDemand: wanted }, onEvent)
-    if (demands.includes('postgresql')) await installOperator(paths, artifacts, onEvent)
+    if (hasOperator) await installOperator(paths, artifacts, onEvent)
     const { timers = 'eks', unkind = false, iamPolicy, networkPolicy } = status
     const lab = { timers, unkind, iamPolicy, networkPolicy, reused: true }
-    return accessTo(paths, running.ports.ec2, lab)
+    return accessTo(paths, running.ports.ec2, await ownBuilds(artifacts.imageLayouts), lab)
   }
-  await pullMissing(options.images, onEvent)
+  await pullMissing(images, onEvent)
   await removeLab(paths)
+  await linkRealImages(real, paths.realImages)
+  await writeDigests(paths.realImages)
   await rm(`${paths.logs}.previous`, { recursive: true, force: true })
   await rename(paths.logs, `${paths.logs}.previous`).catch(() => undefined)
   const { timers = 'eks', unkind = false, networkPolicy } = options
   const onDemand = networkPolicy ? [...wanted, 'network-policy' as const] : wanted
   if (unkind) onDemand.push('logind')
-  const artifacts = await prepareHost({ onDemand }, onEvent)
+  const artifacts = await prepareHost({ onDemand, willBoot: true }, onEvent)
   if (!options.tied) await preparePulls(onEvent)
   await pruneCache(onEvent)
   try {
@@ -161,8 +183,8 @@ export async function up(
         },
       },
     })
-    if (demands.includes('postgresql')) await installOperator(paths, artifacts, onEvent)
-    return accessTo(paths, record.ports.ec2, {
+    if (hasOperator) await installOperator(paths, artifacts, onEvent)
+    return accessTo(paths, record.ports.ec2, await ownBuilds(artifacts.imageLayouts), {
       timers,
       unkind,
       iamPolicy: options.iamPolicy,
@@ -173,6 +195,16 @@ export async function up(
     await removeLab(paths)
     throw error
   }
+}
+
+/** What must be built for these images. A pulled or loaded image needs no build. */
+function demandsOf(images: readonly string[], real: readonly string[]): string[] {
+  return images.flatMap((name) => {
+    const full = pulledImageName(name)
+    const demand = demandFor(name) ?? demandFor(full)
+    const isReplaced = demand !== name && (real.includes(full) || isLoaded(full))
+    return demand === undefined || isReplaced ? [] : demand
+  })
 }
 
 /**
@@ -190,6 +222,7 @@ async function pruneCache(onEvent: (event: BootEvent) => void): Promise<void> {
 function accessTo(
   paths: LabPaths,
   ec2Port: number,
+  builds: OwnBuild[],
   lab: {
     readonly timers: Timers
     readonly unkind: boolean
@@ -207,9 +240,13 @@ function accessTo(
     ...(lab.iamPolicy === undefined ? LAB_CREDENTIALS : RESTRICTED_CREDENTIALS),
     logs: paths.logs,
     kubernetesVersion: GO_MODULES['k8s.io/kubernetes'].version,
-    images: ownImages(),
+    images: ownImages(paths.realImages),
+    builds,
     differences: differencesOf(lab),
     hasShortTimers: lab.timers === 'short',
+    setsCommitLogSync: ALL_IMAGES.filter(({ recipe }) => recipe.startsWith('cassandra'))
+      .flatMap(({ names }) => names)
+      .every((name) => !isLoaded(name) && !isLoaded(name, paths.realImages)),
     reused: lab.reused,
   }
 }

@@ -46,6 +46,8 @@ export interface NodeImageOptions {
   readonly labelsOf: (spec: MachineSpec) => NodeLabels
   readonly ec2Endpoint: string
   readonly timers: Timers
+  /** The folder with the list that forget-images.sh reads. */
+  readonly realImages: string
   /** Port of the image registry on the control plane's address. */
   readonly registryPort: number
   readonly controlPlane: () => ControlPlane
@@ -75,6 +77,7 @@ export function nodeImage(options: NodeImageOptions): MachineImage {
         rootfs: options.rootfs,
         binds: [
           { source: options.bin, target: '/opt/zonefall/bin' },
+          { source: options.realImages, target: '/opt/zonefall/images' },
           ...(options.networkPolicy === undefined
             ? []
             : [{ source: options.networkPolicy, target: '/opt/zonefall/network-policy' }]),
@@ -128,6 +131,7 @@ async function nodeFiles(
     // Without this, the journal and the inode tables of a large volume would fill the host's disk.
     'etc/mke2fs.conf': mke2fs.replace('ext4 = {', '$&\n\t\toptions = assume_storage_prezeroed=1'),
     'opt/zonefall/services.sh': services,
+    'opt/zonefall/forget-images.sh': await script('../registry/forget-images.sh'),
     'opt/zonefall/image.sh': NEEDS_INTERNET + unkind + large + imageScript(options, spec),
     [`usr/lib/cni/${IPAM_PLUGIN}`]: await script('../network/reuse-address.sh'),
     'etc/machine-id': `${spec.instanceId.slice(2).padStart(32, '0')}\n`,
@@ -178,6 +182,7 @@ ln -sfn /usr/lib/cni /opt/cni/bin
 rm -f ${DRIVER_SOCKET} ${REGISTRATION_DIR}/*.sock
 service containerd containerd
 until [ -S /run/containerd/containerd.sock ]; do sleep 0.02; done
+until /opt/zonefall/forget-images.sh; do sleep 1; done
 service kubelet kubelet --config=/etc/kubernetes/kubelet.yaml --kubeconfig=/etc/kubernetes/kubelet.kubeconfig --hostname-override=${spec.privateDnsName} --node-ip=${spec.privateIp} --node-labels=${labels}
 ${firewall}service ebs-csi-node aws-ebs-csi-driver node --endpoint=unix:${DRIVER_SOCKET} --metadata-sources=kubernetes --kubeconfig=/etc/kubernetes/kubelet.kubeconfig --logging-format=text
 service ebs-csi-registrar csi-registrar ${DRIVER_SOCKET} ${REGISTRATION_DIR}

@@ -37,6 +37,7 @@ import {
   VPC_ID,
 } from '../network/vpc.ts'
 import { policiesEnforced } from '../network/policies-enforced.ts'
+import { imageChoice } from '../registry/image-choice.ts'
 import { pullOnDemand } from '../registry/pull-on-demand.ts'
 import { createRegistry } from '../registry/registry.ts'
 import { createKms } from '../kms/kms-service.ts'
@@ -110,6 +111,7 @@ export class Lab {
           labelsOf,
           ec2Endpoint,
           timers: config.timers,
+          realImages: paths.realImages,
           registryPort: REGISTRY_PORT,
           controlPlane: () => this.#controlPlane(),
           seedContainerd: async (target) =>
@@ -163,13 +165,16 @@ export class Lab {
     })
     this.#ec2 = ec2
     await this.#serve(ec2.listener, EC2_PORT, DESCRIPTORS.ec2)
+    const folders = { loaded: config.artifacts.loadedImages, real: paths.realImages }
     const hostNetwork = `/proc/${process.pid}/fd/${DESCRIPTORS.hostNetwork}`
     await this.#serve(
       createRegistry({
         images: config.artifacts.imageLayouts,
-        loaded: config.artifacts.loadedImages,
-        // A run that boots a lab for itself has pulled its images before.
-        ...(config.tied ? {} : { pull: pullOnDemand(config.artifacts.loadedImages, hostNetwork) }),
+        ...folders,
+        // A run has pulled the images of its manifests, but an operator may choose others.
+        ...(config.tied && imageChoice() === 'own'
+          ? {}
+          : { pull: pullOnDemand(folders, hostNetwork) }),
       }).listener,
       REGISTRY_PORT,
     )

@@ -1,5 +1,5 @@
 import { open, readdir, readFile, type FileHandle } from 'node:fs/promises'
-import { constants } from 'node:fs'
+import { constants, existsSync } from 'node:fs'
 import { codeOf } from '../std/error-facts.ts'
 import { run } from '../std/run.ts'
 
@@ -21,7 +21,7 @@ export class LoopDevice {
   }
 
   static async attach(file: string): Promise<LoopDevice> {
-    const path = await run`losetup --find --show ${file}`
+    const path = await setUpLoop(file)
     const handle = await open(path, 'r')
     // The device may still have the read-only flag that its last user set.
     await run`blockdev --setrw ${path}`
@@ -69,6 +69,30 @@ export class LoopDevice {
   /** Closes the descriptor. The device disappears as soon as it is mounted nowhere. */
   async release(): Promise<void> {
     await this.#handle.close()
+  }
+}
+
+/** Others can take the free device between two commands. */
+const ATTEMPTS = 10
+
+async function setUpLoop(file: string): Promise<string> {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return await run`losetup --find --show ${file}`
+    } catch (error) {
+      if (attempt === ATTEMPTS) throw error
+      await addLoopFiles()
+    }
+  }
+}
+
+/** A container's /dev lacks the devices that the kernel has made since the container started. */
+async function addLoopFiles(): Promise<void> {
+  for (const name of await readdir('/sys/block')) {
+    const path = `/dev/${name}`
+    if (!name.startsWith('loop') || existsSync(path)) continue
+    const numbers = (await readFile(`/sys/block/${name}/dev`, 'utf8')).trim().split(':')
+    await run`mknod -m 660 ${path} b ${numbers} || test -b ${path}`
   }
 }
 

@@ -77,7 +77,13 @@ for folder in var/lib/containerd var/lib/kubelet; do
 done
 # On a disk of its own, the image store loses in a power cut what was not synced.
 if [ -f "$MACHINE/containerd.img" ]; then
-  mount -o loop,noinit_itable "$MACHINE/containerd.img" "$ROOT/var/lib/containerd"
+  attempts=10
+  until mount -o loop,noinit_itable "$MACHINE/containerd.img" "$ROOT/var/lib/containerd"; do
+    ((--attempts)) || exit 1
+    # A container's /dev lacks the loop devices that the kernel has made since it started.
+    read -r free _ < <(losetup --find)
+    [ -b "$free" ] || mknod -m 660 "$free" b 7 "${free#/dev/loop}" || true
+  done
 fi
 for bind in $BINDS; do
   IFS=: read -r source target mode <<< "$bind"

@@ -158,7 +158,7 @@ it('keeps the digest of an image for several platforms', async () => {
 /** A registry that pulls on demand. Returns how containerd asks it for an image. */
 async function pulling(name: string): Promise<(host: string, path: string) => Promise<Response>> {
   const loaded = join(folder, name)
-  const pull = pullOnDemand(loaded, `/proc/${process.pid}/ns/net`)
+  const pull = pullOnDemand({ loaded, real: join(folder, 'real') }, `/proc/${process.pid}/ns/net`)
   const address = await serve(createRegistry({ images: [], loaded, pull }).listener)
   return (host, path) => fetch(`http://${address}/v2/${path}?ns=${host}`, { method: 'HEAD' })
 }

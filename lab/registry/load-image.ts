@@ -5,7 +5,9 @@ import { join } from 'node:path'
 import { z } from 'zod'
 import { parseImage, pulledImageName } from '../../lib/base/std/image-name.ts'
 import { sha256 } from '../artifacts/seal.ts'
+import { messageOf } from '../std/error-facts.ts'
 import { runWithin } from '../std/run.ts'
+import { isOnLoopback } from './image-choice.ts'
 import { layoutFor, loadedLayouts } from './loaded-images.ts'
 import { loginVariables } from './registry-login.ts'
 
@@ -19,6 +21,7 @@ const MANIFEST = 'application/vnd.oci.image.manifest.v1+json'
 const INDEX = 'application/vnd.oci.image.index.v1+json'
 /** Without `mediaType`, it is one of OCI. Only an index has `manifests`. */
 const manifestShape = z.looseObject({
+  schemaVersion: z.number().optional(),
   mediaType: z.string().optional(),
   manifests: z.unknown().optional(),
 })
@@ -56,13 +59,21 @@ export async function loadImage(source: string, folder: string, as?: string): Pr
  * Like `loadImage`, but never takes the name for that of a file.
  *
  * @param wrapper a command that runs skopeo
+ * @param answerSeconds how long the registry may take to send the manifest
  */
 export function copyFromRegistry(
   name: string,
   folder: string,
   wrapper: readonly string[],
+  answerSeconds?: number,
 ): Promise<void> {
-  return copyImage(`docker://${name}`, name, folder, wrapper)
+  return copyImage(`docker://${name}`, name, folder, wrapper, answerSeconds)
+}
+
+/** Shortens an error to skopeo's own message, which names the image and the cause. */
+function withoutCommand(cause: unknown): never {
+  const said = /level=fatal msg="(.*)"/.exec(messageOf(cause))?.[1]
+  throw said === undefined ? cause : new Error(said.replaceAll('\\"', '"'), { cause })
 }
 
 interface Found {
@@ -102,18 +113,26 @@ async function copyImage(
   name: string,
   folder: string,
   wrapper: readonly string[] = [],
+  answerSeconds: number = 600,
 ): Promise<void> {
   const beside = join(folder, `.${randomBytes(4).toString('hex')}`)
   const blobs = join(beside, 'blobs/sha256')
-  // Like Docker, use HTTP for a registry on this machine.
-  const plain = /^docker:\/\/(localhost|127\.\d+\.\d+\.\d+)[:/]/.test(from)
   const source = from.startsWith('docker://') ? from.slice('docker://'.length) : undefined
+  // Like Docker, use HTTP for a registry on this machine.
+  const plain = source !== undefined && isOnLoopback(source)
   const login = source === undefined ? [] : await loginVariables(source)
   const skopeo = [...wrapper, 'env', ...login, 'skopeo']
   try {
     await mkdir(blobs, { recursive: true })
     const top = join(beside, 'top.json')
-    await run`${skopeo} inspect --raw ${plain ? ['--tls-verify=false'] : []} ${from} > ${top}`
+    await run`${skopeo} --command-timeout ${answerSeconds}s inspect --raw ${plain ? ['--tls-verify=false'] : []} ${from} > ${top}`.catch(
+      withoutCommand,
+    )
+    const { schemaVersion, mediaType, manifests } = manifestShape.parse(
+      JSON.parse(await readFile(top, 'utf8')),
+    )
+    if (schemaVersion === 1)
+      throw new Error(`${name} has Docker's old schema 1 format, which containerd 2 can't pull.`)
     const digest = `sha256:${await sha256(top)}`
     if ((parseImage(name).digest ?? digest) !== digest) {
       throw new Error(`The image has the digest ${digest}, so its name can't be ${name}.`)
@@ -126,7 +145,6 @@ async function copyImage(
     // For an image of several platforms, `top` is the index, and this is the manifest of one of them.
     const manifest = join(blobs, 'manifest.json')
     await rename(manifest, join(blobs, await sha256(manifest)))
-    const { mediaType, manifests } = manifestShape.parse(JSON.parse(await readFile(top, 'utf8')))
     const descriptor = {
       mediaType: mediaType ?? (manifests ? INDEX : MANIFEST),
       digest,

@@ -27,8 +27,8 @@ export function loadedLayouts(folder: string, image?: string): string[] {
 }
 
 /** The names by which nodes pull the loaded images. */
-export const loadedNames = (): string[] =>
-  loadedLayouts(loadedImages()).map((path) => pulledImageName(unescape(basename(path))))
+export const loadedNames = (folder: string = loadedImages()): string[] =>
+  loadedLayouts(folder).map((path) => pulledImageName(unescape(basename(path))))
 
 export const isLoaded = (image: string, folder: string = loadedImages()): boolean =>
   loadedLayouts(folder, image).length > 0

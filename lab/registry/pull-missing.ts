@@ -3,8 +3,10 @@ import { ensureHostPackages, missingPackages } from '../artifacts/host-packages.
 import type { BootEvent } from '../daemon/config.ts'
 import { messageOf } from '../std/error-facts.ts'
 import { LabRefusal } from '../std/lab-error.ts'
+import { refuseConfined } from './confined-images.ts'
+import { checkMayPull } from './image-choice.ts'
 import { loadImage, LOADING_PACKAGES } from './load-image.ts'
-import { isLoaded, loadedImages } from './loaded-images.ts'
+import { isLoaded, loadedImages, loadedLayouts } from './loaded-images.ts'
 import { loginHint } from './registry-login.ts'
 import { imageTable } from './registry.ts'
 
@@ -12,7 +14,7 @@ import { imageTable } from './registry.ts'
  * Pulls the images that the lab doesn't have. The names of images that it builds on demand have no
  * `/`.
  *
- * @throws LabRefusal for one that can't be pulled, because no pod could start with it
+ * @throws LabRefusal for one that can't be pulled or that AppArmor confines, because no pod could start with it
  */
 export async function pullMissing(
   names: readonly string[],
@@ -28,6 +30,7 @@ export async function pullMissing(
     const elapsed = () => ({ elapsedMs: Math.round(performance.now() - begin) })
     onEvent({ step, state: 'begin', text: `pulling ${name}` })
     try {
+      checkMayPull(name)
       await installPuller(onEvent)
       await loadImage(name, loadedImages())
       onEvent({ step, state: 'end', text: `pulled ${name}`, ...elapsed() })
@@ -39,6 +42,9 @@ export async function pullMissing(
         cause: error,
       })
     }
+  }
+  for (const name of names.filter((one) => one.includes('/'))) {
+    for (const layout of loadedLayouts(loadedImages(), name)) await refuseConfined(name, layout)
   }
 }
 
@@ -52,7 +58,7 @@ export async function preparePulls(onEvent: (event: BootEvent) => void): Promise
   }
 }
 
-async function installPuller(onEvent: (event: BootEvent) => void): Promise<void> {
+export async function installPuller(onEvent: (event: BootEvent) => void): Promise<void> {
   for (const missing of missingPackages(LOADING_PACKAGES)) {
     const text = `The lab will install with apt-get: ${missing}.`
     onEvent({ step: 'notice', state: 'end', text, elapsedMs: 0 })

@@ -36,9 +36,12 @@ afterAll(async () => {
   await rm(folder, { recursive: true })
 })
 
-it('pulls no image that the lab builds itself, and nothing that is not the name of an image', async () => {
+it('offers its own build if a pull fails, and pulls nothing that is not the name of an image', async () => {
   const asked: string[] = []
-  const pull = (name: string): Promise<void> => Promise.resolve(void asked.push(name))
+  const pull = (name: string): Promise<void> => {
+    asked.push(name)
+    return Promise.reject(new Error('no route'))
+  }
   const own = createServer(createRegistry({ images: [], pull }).listener).listen(0, '127.0.0.1')
   onTestFinished(() => void own.close())
   await new Promise((resolve) => own.once('listening', resolve))
@@ -49,7 +52,7 @@ it('pulls no image that the lab builds itself, and nothing that is not the name 
   expect(built.statusText).toContain('lab up --images mongodb builds it')
   expect((await ask('db/manifests/1?ns=--help')).status).toBe(404)
   await ask('library/mongo/manifests/7.0?ns=docker.io')
-  expect(asked).toEqual(['docker.io/library/mongo:7.0'])
+  expect(asked).toEqual(['docker.io/library/mongo:8.0', 'docker.io/library/mongo:7.0'])
 })
 
 describe('manifests', () => {

@@ -26,9 +26,9 @@ export function imageTable(): ImageTableRow[] {
   )
 }
 
-/** The lab's own images that nodes get. An image that the user has loaded replaces one of them. */
-export function ownImages(): ImageTableRow[] {
-  return imageTable().filter(({ name }) => !isLoaded(name))
+/** The lab's own images that nodes get. Loaded images replace them, and those in `real`. */
+export function ownImages(real: string): ImageTableRow[] {
+  return imageTable().filter(({ name }) => !isLoaded(name) && !isLoaded(name, real))
 }
 
 const IMAGE_NAME = /^[a-z\d][\w.:-]*(?:\/\w[\w.-]*)+(?::\w[\w.-]*|@sha256:[\da-f]{64})$/i
@@ -74,14 +74,19 @@ export function createRegistry(options: {
   readonly images: readonly string[]
   /** Folder with the layouts of images that users have loaded. */
   readonly loaded?: string
-  /** Gets an image into `loaded` when a node asks for one that the lab doesn't have. */
+  /** Folder with the real images that this lab serves in place of its own builds. */
+  readonly real?: string
+  /** Gets an image into one of them when a node asks for one that the lab doesn't have. */
   readonly pull?: Pull
 }): { listener: RequestListener } {
   let offer: Promise<Offer> | undefined
   const upToDate = async (): Promise<Offer> => {
-    const { loaded } = options
+    const { real, loaded } = options
     // The user's images come last, so that they replace those of the lab.
-    const layouts = [...options.images, ...(loaded ? loadedLayouts(loaded) : [])]
+    const layouts = [
+      ...options.images,
+      ...[real, loaded].flatMap((one) => (one ? loadedLayouts(one) : [])),
+    ]
     const version = await versionOf(layouts)
     if ((await offer)?.version !== version) offer = readOffer(layouts, version)
     return offer ?? readOffer(layouts, version)
@@ -165,12 +170,11 @@ async function answer(
   let manifest = findManifest(offer, host, repository, reference)
   if (manifest === undefined && host !== undefined && pull && IMAGE_NAME.test(name)) {
     try {
-      // A pulled image would replace the lab's own, also in later labs.
-      const advice = howToHave(name)
-      if (advice !== undefined) throw new Error(`The lab has its own build of it: ${advice}.`)
       await pull(name)
     } catch (error) {
-      failPull(response, `The lab has not pulled ${name}. ${messageOf(error)}`)
+      const advice = howToHave(name)
+      const build = advice === undefined ? '' : `It has its own build: ${advice}. `
+      failPull(response, `The lab has not pulled ${name}. ${build}${messageOf(error)}`)
       return
     }
     manifest = findManifest(await offered(), host, repository, reference)

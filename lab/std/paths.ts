@@ -15,6 +15,8 @@ export interface LabPaths {
   readonly logs: string
   readonly machines: string
   readonly volumes: string
+  /** Links to the pulled images that replace the lab's own builds. */
+  readonly realImages: string
   readonly pki: string
   readonly etcd: string
   /**
@@ -39,6 +41,7 @@ export function labPaths(name: string, env: NodeJS.ProcessEnv = process.env): La
     logs: join(root, 'logs'),
     machines: join(root, 'machines'),
     volumes: join(root, 'volumes'),
+    realImages: join(root, 'real-images'),
     pki: join(root, 'pki'),
     etcd: join(root, 'etcd'),
     cgroupPrefix: `zonefall-${name}-${createHash('sha256').update(root).digest('hex').slice(0, 8)}-`,

@@ -43,6 +43,7 @@ await import(${JSON.stringify(join(INSTALL_ROOT, file))})\n`,
   if (!needsEksTimers) args.push('--timers', 'short')
   if (program.opts<{ quick?: true }>().quick) args.push('--quick')
   if (existsSync(config)) args.push('--config', config)
-  const run = $({ cwd: project.path, stdio: 'inherit', nothrow: true, timeout: '40m' })
+  const env = { ...process.env, ZONEFALL_LAB_IMAGES: 'own' }
+  const run = $({ cwd: project.path, env, stdio: 'inherit', nothrow: true, timeout: '40m' })
   await run`${process.execPath} ${join(INSTALL_ROOT, 'lib/cli/main.ts')} ${args}`
 }

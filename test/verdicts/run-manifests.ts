@@ -8,7 +8,7 @@ import { INSTALL_ROOT } from '../../lib/base/std/installation.ts'
 
 const reportSchema = summarySchema.pick({ zoneLoss: true, results: true, leaks: true })
 
-export const LAB_ENV = { ZONEFALL_LAB: 'verdicts', ...process.env }
+export const LAB_ENV = { ZONEFALL_LAB: 'verdicts', ZONEFALL_LAB_IMAGES: 'own', ...process.env }
 
 /**
  * Runs `zonefall run --manifests` as a user would. The report stays in `reports/verdicts/`.

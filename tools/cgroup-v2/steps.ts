@@ -98,7 +98,12 @@ export async function tryDatabase(): Seen {
   const cwd = await mkdtemp(join(tmpdir(), 'project-'))
   const manifests = `--manifests=etcd=${join(PACKAGE_ROOT, 'manifests/etcd')}`
   const args = ['run', 'etcd/each-zone/outage-1', manifests, '--quick', '--timers=short']
-  spawnSync(process.execPath, [ownModule('lib/cli/main.ts'), ...args], { cwd, stdio: 'inherit' })
+  const env = { ...process.env, ZONEFALL_LAB_IMAGES: 'own' }
+  spawnSync(process.execPath, [ownModule('lib/cli/main.ts'), ...args], {
+    cwd,
+    env,
+    stdio: 'inherit',
+  })
   const { summary } = await readRun(join(cwd, 'reports/latest'))
   return { results: summary.results }
 }

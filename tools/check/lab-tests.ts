@@ -16,12 +16,14 @@ const USUAL_SECONDS = { ci: 15, long: 600 }
 
 /** A `*.lab.test.ts` runs in CI, unless it is named here. These boot a lab, compile Go or build an image. */
 export const NOT_IN_CI: Readonly<Record<string, number>> = {
+  'lab/cli/try-kernel.lab.test.ts': 15,
   'lab/cli/up.lab.test.ts': 45,
   'lab/cluster/ebs-driver.lab.test.ts': 50,
   'lab/daemon/lab.lab.test.ts': 150,
   'lab/machine/held-disks.alone.lab.test.ts': 30,
   'lab/machine/unified-machine.lab.test.ts': 20,
   'lab/network/network-acl.lab.test.ts': 90,
+  'lab/registry/real-images.lab.test.ts': 25,
   'lab/network/network-policy.lab.test.ts': 90,
   'lab/registry/load-image.lab.test.ts': 20,
   'lib/cluster/kube/watch/hub.lab.test.ts': 40,

@@ -106,6 +106,7 @@ async function runCommand(
       ...process.env,
       ...step.env,
       [mark]: '1',
+      ZONEFALL_LAB_IMAGES: 'own',
       NO_COLOR: '1',
       PATH: `${bin}${delimiter}${process.env['PATH'] ?? ''}`,
     },

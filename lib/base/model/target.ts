@@ -138,6 +138,11 @@ export const targetSchema = z.object({
   aws: awsAccessSchema.exactOptional(),
   /** The images that really run under these names on this target; empty except on the lab. */
   images: z.array(z.object({ name: z.string(), standsBehind: z.string() })).readonly(),
+  /** The lab's own builds, also replaced ones. A pod with one has one of its digests in `imageID`. */
+  builds: z
+    .array(z.object({ name: z.string(), standsBehind: z.string(), digests: strings }))
+    .readonly()
+    .exactOptional(),
   /** Differences between this target and EKS, one sentence each; empty except on the lab. */
   differences: strings,
   /** Whether Kubernetes notices a lost node sooner than on EKS; absent except on the lab. */

@@ -6,7 +6,7 @@ import type { LabShape } from '../../base/model/lab-shape.ts'
 import { ownModule } from '../../base/std/installation.ts'
 import { within } from '../../base/std/poll.ts'
 import { describeEks } from './eks.ts'
-import { CAPABILITIES } from '../../base/model/target.ts'
+import { CAPABILITIES, targetSchema } from '../../base/model/target.ts'
 import type { StartedTarget, StartOptions, StepEvent, Target } from './target.ts'
 import { makeLifeline, type Lifeline } from './lifeline.ts'
 
@@ -31,6 +31,10 @@ export interface LabTargetOptions {
   readonly ec2?: readonly ('throttled' | 'eventual')[]
   /** Images that the run needs and that the lab builds only on request. */
   readonly images?: readonly string[]
+  /** The images of the user's manifests, which the lab pulls even if it can build them. */
+  readonly givenImages?: readonly string[]
+  /** The value of ZONEFALL_LAB_IMAGES for the lab. */
+  readonly imageChoice?: string
   /** Whether NetworkPolicies are enforced; by default they have no effect. */
   readonly networkPolicy?: boolean
   /** The lab's name, if several run side by side; default: ZONEFALL_LAB, then `default`. */
@@ -59,8 +63,10 @@ const labUpSchema = z.object({
   secretAccessKey: z.string(),
   logs: z.string(),
   images: z.array(z.object({ name: z.string(), standsBehind: z.string() })),
+  builds: targetSchema.shape.builds.unwrap(),
   differences: z.array(z.string()),
   hasShortTimers: z.boolean().default(false),
+  setsCommitLogSync: z.boolean(),
   reused: z.boolean(),
 })
 type LabUp = z.infer<typeof labUpSchema>
@@ -113,10 +119,19 @@ async function startLab(
     ...(options.ec2 === undefined ? [] : ['--ec2', options.ec2.join(',')]),
     ...(options.networkPolicy ? ['--network-policy'] : []),
     ...(options.images?.length ? ['--images', options.images.join(',')] : []),
+    ...(options.givenImages?.length ? ['--pull', options.givenImages.join(',')] : []),
   ]
   // Its own process group, because only the supervisor must react to Ctrl-C on the terminal.
   const lifeline = makeLifeline()
-  const child = spawn(program, args, { stdio: [lifeline.readEnd, 'pipe', 'pipe'], detached: true })
+  const env = {
+    ...process.env,
+    ...(options.imageChoice && { ZONEFALL_LAB_IMAGES: options.imageChoice }),
+  }
+  const child = spawn(program, args, {
+    env,
+    stdio: [lifeline.readEnd, 'pipe', 'pipe'],
+    detached: true,
+  })
   lifeline.handedOver()
   const stop = stopper(child, lifeline, command)
   const builds = new Set<string>()
@@ -146,8 +161,11 @@ async function startLab(
       description: {
         ...description,
         kind: 'lab',
-        capabilities: CAPABILITIES,
+        capabilities: CAPABILITIES.filter(
+          (one) => one !== 'commit-log-sync' || up.setsCommitLogSync,
+        ),
         images,
+        builds: up.builds,
         differences,
         hasShortTimers: up.hasShortTimers,
         networkPolicies: options.networkPolicy === true,

@@ -1,26 +1,43 @@
 import { givenImages, substitutesFor } from '../project/substituted-images.ts'
+import type { Settings } from '../config/settings.ts'
+import { imageChoice } from '../project/image-choice.ts'
 import { pulledImageName } from '../../base/std/image-name.ts'
 import { readLabImages } from '../../cluster/targets/lab-images.ts'
 
 /** An image of the user's manifests, and where the lab gets it. */
 export type PlannedImage =
   | { readonly name: string; readonly source: 'replaced'; readonly standsBehind: string }
-  | { readonly name: string; readonly source: 'loaded' | 'pulled' }
+  | {
+      readonly name: string
+      readonly source: 'loaded' | 'pulled'
+      /** The lab's own build, which it takes if the pull fails. */
+      readonly fallback?: string
+    }
 
 /** @param manifests the path for each setup */
 export async function planImages(
   manifests: Readonly<Record<string, string>>,
+  settings?: Settings,
 ): Promise<PlannedImage[]> {
   const given = Object.values(await givenImages(manifests)).flat()
   if (given.length === 0) return []
   const { own, loaded } = await readLabImages()
+  const choice = imageChoice(settings)
   const replaced = substitutesFor(given, own)
   // An operator chooses the tag `*`, so nothing can be pulled for it beforehand.
   const others = given.filter(
     (name) => !name.endsWith(':*') && substitutesFor([name], own).length === 0,
   )
   return [
-    ...replaced.map((image): PlannedImage => ({ ...image, source: 'replaced' })),
+    ...replaced.map((image): PlannedImage =>
+      choice === 'own'
+        ? { ...image, source: 'replaced' }
+        : {
+            name: image.name,
+            source: 'pulled',
+            ...(choice === 'auto' && { fallback: image.standsBehind }),
+          },
+    ),
     ...Array.from(new Set(others), (name): PlannedImage => ({
       name,
       source: loaded.includes(pulledImageName(name)) ? 'loaded' : 'pulled',

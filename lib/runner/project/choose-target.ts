@@ -1,6 +1,7 @@
 import type { LabShape } from '../../base/model/lab-shape.ts'
 import { loadSettings } from '../config/load-settings.ts'
 import { rulesOf, type Settings } from '../config/settings.ts'
+import type { TARGETS, TIMERS } from '../../base/model/choices.ts'
 import { AUTO_NAMESPACE } from '../../base/model/target.ts'
 import { PreflightError } from '../../base/model/errors.ts'
 import type { SafetyRules } from '../../base/model/safety-rules.ts'
@@ -9,9 +10,7 @@ import { kubeconfigTarget } from '../../cluster/targets/kubeconfig.ts'
 import { labTarget } from '../../cluster/targets/lab.ts'
 import { pullingFrom } from '../../cluster/targets/pulling-from.ts'
 import type { Target } from '../../cluster/targets/target.ts'
-
-export const TARGETS = ['lab', 'kubeconfig', 'eks'] as const
-export const TIMERS = ['eks', 'short'] as const
+import { imageChoice } from './image-choice.ts'
 
 /** The options by which a person names a target. */
 export interface TargetOptions {
@@ -25,6 +24,8 @@ export interface TargetOptions {
   readonly shape?: LabShape
   /** All images that will be deployed, because the lab builds or pulls some only on request. */
   readonly images?: readonly string[]
+  /** Those of the user's own manifests. */
+  readonly givenImages?: readonly string[]
   /** Narrow what the consent allows. */
   readonly nodeGroups?: readonly string[]
   readonly maxBlastRadius?: number
@@ -48,6 +49,8 @@ export async function chooseTarget(options: TargetOptions): Promise<Target> {
       ...(timers === undefined ? {} : { timers }),
       ...(options.unkind ? { unkind: true } : {}),
       ...(options.images ? { images: options.images } : {}),
+      givenImages: options.givenImages ?? [],
+      imageChoice: imageChoice(options.settings),
     })
   }
   const settings = options.settings ?? (await loadSettings())

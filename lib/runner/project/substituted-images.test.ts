@@ -5,7 +5,7 @@ import { expect, test } from 'vitest'
 import type { LabImages } from '../../base/wording/lab-images.ts'
 import type { ScenarioResult } from '../../base/model/scenario.ts'
 import { INSTALL_ROOT } from '../../base/std/installation.ts'
-import { givenImages, substitutesFor } from './substituted-images.ts'
+import { givenImages, type StartedImage, substitutesFor } from './substituted-images.ts'
 import { answersOf } from '../results/answers.ts'
 
 const TUTORIAL: string = join(INSTALL_ROOT, 'lib/databases/mysql/testing/tutorial.yaml')
@@ -21,6 +21,7 @@ async function answers(
   setup: string,
   manifests: Record<string, string>,
   images: LabImages,
+  started: readonly StartedImage[] = [],
 ): Promise<ReturnType<typeof answersOf>> {
   const named = { id: `${setup}/zone-outage/writes`, file: 'f', title: 't' }
   const result: ScenarioResult = {
@@ -32,7 +33,13 @@ async function answers(
     durationMs: 1,
   }
   const options = { asksZoneLoss: true, givenImages: await givenImages(manifests) } as const
-  return answersOf({ target: { images }, options }, [{ ...named, options: { tags: [] } }], [result])
+  const builds = OWN.map((one) => ({ ...one, digests: ['sha256:manifest', 'sha256:config'] }))
+  return answersOf(
+    { target: { images, builds }, options },
+    [{ ...named, options: { tags: [] } }],
+    [result],
+    started,
+  )
 }
 
 test("the answer names the user's images that the lab replaced", async () => {
@@ -41,6 +48,15 @@ test("the answer names the user's images that the lab replaced", async () => {
   expect(zoneLoss?.[0]?.text).toContain(
     'a partition. The lab used its own images in place of mysql:5.7 and gcr.io/google-samples/xtrabackup:1.0.',
   )
+})
+
+test.for<[string, LabImages, StartedImage, number[]]>([
+  ['a baked build that should be replaced', [], { name: 'mysql:5.7', id: 'sha256:config' }, [0]],
+  ['the real image', OWN, { name: 'mysql:5.7', id: 'mysql@sha256:real' }, [1]],
+  ['a build that no manifest names', [], { name: 'mysql:8.4', id: 'mysql@sha256:manifest' }, [2]],
+])('it goes by the pod that got %s', async ([, listed, started, expected]) => {
+  const { substitutedImages } = await answers('mysql', { mysql: TUTORIAL }, listed, [started])
+  expect(substitutedImages).toEqual(expected.map((index) => OWN[index]))
 })
 
 test('it knows them by each spelling of their names', () => {

@@ -1,3 +1,4 @@
+import type { TargetDescription } from '../../base/model/target.ts'
 import type { LabImages } from '../../base/wording/lab-images.ts'
 import { withOperatorsWork } from '../../discovery/recognition/operators-work.ts'
 import { poolerImages } from '../../discovery/recognition/recognize.ts'
@@ -29,4 +30,26 @@ export function substitutesFor(given: readonly string[], own: LabImages): LabIma
   // Older run folders have names such as `docker.io/mongo:8.0`.
   const names = new Set(given.map(fullImageName))
   return own.filter(({ name }) => names.has(name) || names.has(`${parseImage(name).repository}:*`))
+}
+
+/** An image's name in a pod's spec, and the `imageID` that its container got. */
+export interface StartedImage {
+  readonly name: string
+  readonly id: string
+}
+
+/** The lab's builds that pods really got. For a name that no pod had, the lab's list decides. */
+export function buildsInUse(
+  { images, builds }: Pick<TargetDescription, 'images' | 'builds'>,
+  started: readonly StartedImage[],
+): LabImages {
+  if (builds === undefined) return images
+  const byName = Map.groupBy(started, ({ name }) => fullImageName(name))
+  const seen = builds.filter(({ name, digests }) =>
+    byName.get(name)?.some(({ id }) => digests.some((digest) => id.endsWith(digest))),
+  )
+  return [
+    ...seen.map(({ name, standsBehind }) => ({ name, standsBehind })),
+    ...images.filter(({ name }) => !byName.has(name)),
+  ]
 }

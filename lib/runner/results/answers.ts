@@ -5,14 +5,16 @@ import type { ExistingBySetup } from '../../base/model/existing-database.ts'
 import { setupOfId } from '../../base/model/run-time.ts'
 import type { ScenarioInfo, ScenarioResult } from '../../base/model/scenario.ts'
 import type { ZoneLossAnswer } from '../../base/model/summary.ts'
-import { substitutesFor } from '../project/substituted-images.ts'
+import type { TargetDescription } from '../../base/model/target.ts'
+import { NODE_IMAGE } from '../../cluster/manifests/root-pod.ts'
+import { buildsInUse, type StartedImage, substitutesFor } from '../project/substituted-images.ts'
 import { evaluateRun } from '../../verdict/run/evaluate-run.ts'
 import type { AnswerOptions } from '../../verdict/run/zone-coverage.ts'
 import type { CopyFacts } from '../../base/model/copy.ts'
 import { answerAboutCopy, nameOfCopy } from '../../verdict/run/copy-answer.ts'
 
 interface AskedRun {
-  readonly target: { readonly images: LabImages; readonly onlyDnsZone?: string }
+  readonly target: Pick<TargetDescription, 'images' | 'builds' | 'onlyDnsZone'>
   readonly options: AnswerOptions & {
     readonly asksZoneLoss?: true
     readonly copies?: Readonly<Record<string, CopyFacts>>
@@ -27,11 +29,18 @@ export function answersOf(
   { target, options }: AskedRun,
   selected: readonly ScenarioInfo[],
   results: readonly ScenarioResult[],
+  started: readonly StartedImage[] = [],
 ): { zoneLoss?: ZoneLossAnswer[]; substitutedImages?: LabImages } {
+  const builds = buildsInUse(target, started)
+  // An operator may choose images that no manifest names. With one setup, they are that setup's.
+  const isAlone = new Set(selected.map(({ id }) => setupOfId(id))).size === 1
+  const chosen = isAlone
+    ? started.map(({ name }) => name).filter((name) => name !== NODE_IMAGE)
+    : []
   const substitutesIn = (scenarios: readonly ScenarioInfo[]): LabImages =>
     substitutesFor(
-      scenarios.flatMap(({ id }) => options.givenImages?.[setupOfId(id)] ?? []),
-      target.images,
+      scenarios.flatMap(({ id }) => options.givenImages?.[setupOfId(id)]?.concat(chosen) ?? []),
+      builds,
     )
   const substitutedImages = substitutesIn(selected)
   const images = substitutedImages.length === 0 ? {} : { substitutedImages }

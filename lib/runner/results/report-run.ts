@@ -10,6 +10,7 @@ import type { Part } from './parts/read-parts.ts'
 import { assembleResults } from './results.ts'
 import { type Ending, type RunFacts, summarize } from './summarize.ts'
 import { answersOf } from './answers.ts'
+import { startedImages } from './started-images.ts'
 
 /** What only the supervisor knows about the end of a run. The rest is in the run's folder. */
 export interface RunEnd extends CleanUpResult {
@@ -60,7 +61,7 @@ function answersOrError(
   harnessErrors: readonly string[],
 ): Pick<Ending, 'zoneLoss' | 'harnessErrors'> {
   try {
-    return { ...answersOf(run, run.selected, results), harnessErrors }
+    return { ...answersOf(run, run.selected, results, startedImages(run.dir)), harnessErrors }
   } catch (error) {
     const text = `The answer could not be worked out: ${explainApiError(error)}`
     return { harnessErrors: [...harnessErrors, text] }

@@ -23,6 +23,7 @@ import { readForUndo } from '../run/unreadable-runs.ts'
 import { killProcessesOfRun } from './scenario-worker.ts'
 import { summarize } from '../results/summarize.ts'
 import { answersOf } from '../results/answers.ts'
+import { startedImages } from '../results/started-images.ts'
 
 /** A run that ended without undoing everything. */
 export interface InterruptedRun {
@@ -210,7 +211,7 @@ async function report({ dir, file }: InterruptedRun, cleaned: CleanUpResult): Pr
   )
   const ending = {
     results,
-    ...answersOf(file, file.selected, results),
+    ...answersOf(file, file.selected, results, startedImages(dir)),
     ...cleaned,
     harnessErrors: ['The supervisor was killed.'],
   }

@@ -135,11 +135,22 @@ function containerEntries(pod: WatchedObjects['pod'], before?: WatchedObjects['p
         kind: 'container.started',
         subject,
         text: `${name}'s ${status.name} started`,
-        data: about,
+        data: { ...about, images: imagesOf(pod) },
       })
     }
     return entries
   })
+}
+
+/** Each image by its name in the spec, because a status may have any name of the same image. */
+function imagesOf({ spec, status }: WatchedObjects['pod']): { name: string; id: string }[] {
+  const statuses = [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])]
+  return [...(spec?.initContainers ?? []), ...(spec?.containers ?? [])].flatMap(
+    ({ name, image }) => {
+      const id = statuses.find((one) => one.name === name)?.imageID
+      return image && id ? [{ name: image, id }] : []
+    },
+  )
 }
 
 function nodeEntries({ type, object, before }: Transition<'node'>): Entry[] {

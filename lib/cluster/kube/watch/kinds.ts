@@ -28,19 +28,29 @@ const terminated = z.looseObject({
   finishedAt: z.string().nullish(),
 })
 
+const containers = z
+  .array(z.looseObject({ name: z.string(), image: z.string().optional() }))
+  .nullish()
+
 const podSchema = z.looseObject({
   metadata,
-  spec: z.looseObject({ nodeName: z.string().optional() }).optional(),
+  spec: z
+    .looseObject({ nodeName: z.string().optional(), containers, initContainers: containers })
+    .optional(),
   status: z
     .looseObject({
       phase: z.string().optional(),
       podIP: z.string().nullish(),
       conditions,
+      initContainerStatuses: z
+        .array(z.looseObject({ name: z.string(), imageID: z.string().nullish() }))
+        .nullish(),
       containerStatuses: z
         .array(
           z.looseObject({
             name: z.string(),
             containerID: z.string().nullish(),
+            imageID: z.string().nullish(),
             ready: z.boolean(),
             restartCount: z.number(),
             state: z

@@ -67,6 +67,14 @@ export function combine(
   const givenImages = Object.fromEntries(
     parts.flatMap(({ options }) => Object.entries(options.givenImages ?? {})),
   )
+  // Each part has seen which builds its pods got, unless an older version has run it.
+  const seen = summaries.flatMap((one) => one.substitutedImages ?? [])
+  const listed = summaries.flatMap((one) => (one.target.builds ? [] : one.target.images))
+  const { builds: _builds, ...used } = {
+    ...target,
+    images: uniqueBy([...listed, ...seen], ({ name }) => name),
+  }
+  const started = seen.map(({ name }) => ({ name, id: '' }))
   // A run that resumes another begins by proving the database healthy.
   const notSeenHealthy = [
     ...new Set(summaries.flatMap((one) => (isResumed(one) ? [] : (one.notSeenHealthy ?? [])))),
@@ -74,7 +82,12 @@ export function combine(
   const ending = {
     results,
     ...(notSeenHealthy.length > 0 && { notSeenHealthy }),
-    ...answersOf({ target, options: { ...asked?.options, givenImages } }, expected, results),
+    ...answersOf(
+      { target: used, options: { ...asked?.options, givenImages } },
+      expected,
+      results,
+      started,
+    ),
     leaks: all(({ leaks }) => leaks),
     undoErrors: all(({ undoErrors }) => undoErrors),
     harnessErrors: all((one) =>
