@@ -27,6 +27,8 @@ const zoneLossAnswerSchema = z.object({
   /** The risks that no trial cleared, and that the setting `accept` names. */
   accepted: z.array(z.string()).readonly().exactOptional(),
   conditions: sentences.exactOptional(),
+  /** What the lab had in place of the real things, and what the answer therefore doesn't prove. */
+  standIns: sentences.exactOptional(),
   notTried: sentences.exactOptional(),
 })
 export type ZoneLossAnswer = z.infer<typeof zoneLossAnswerSchema>

@@ -6,6 +6,8 @@ import { type Cluster, explainApiError, orAbsent } from '../kube/client/cluster.
 import type { ManifestObject } from './manifest-object.ts'
 import { isClusterScoped } from './transform/transforms.ts'
 import { findClaimsOfSet, isClaimNameOf } from './workload/claim-selector.ts'
+import { until } from '../../base/std/poll.ts'
+import { isDefinedIn } from './defined-kinds.ts'
 
 export interface ApplyOptions {
   /** The namespace for objects that name none. */
@@ -25,7 +27,16 @@ export interface ApplyOptions {
  * The order of creation. All other kinds come between these and the workloads, in the manifests'
  * order.
  */
-const ORDER = ['Namespace', 'StorageClass', 'ServiceAccount', 'Secret', 'ConfigMap', 'Service']
+const ORDER = [
+  'CustomResourceDefinition',
+  'Namespace',
+  'PriorityClass',
+  'StorageClass',
+  'ServiceAccount',
+  'Secret',
+  'ConfigMap',
+  'Service',
+]
 const WORKLOADS = [
   'Deployment',
   'StatefulSet',
@@ -52,7 +63,12 @@ export async function applyObjects(
   options: ApplyOptions,
 ): Promise<void> {
   const objects = manifests.map(({ object }) => place(object, options.namespace))
-  if (options.takesOver !== true) await refuseExisting(cluster, objects)
+  const ofNewKinds = new Set(objects.filter((object) => isDefinedIn(object, manifests)))
+  if (options.takesOver !== true)
+    await refuseExisting(
+      cluster,
+      objects.filter((object) => !ofNewKinds.has(object)),
+    )
   const about = {
     scope: options.scope,
     ...(options.scenario === undefined ? {} : { scenario: options.scenario }),
@@ -66,6 +82,7 @@ export async function applyObjects(
     )
   }
   for (const object of objects.toSorted((a, b) => rank(a) - rank(b))) {
+    if (ofNewKinds.has(object)) await awaitKind(cluster, object)
     const claims = findClaimsOfSet(object)
     const namespace = object.metadata?.namespace
     if (claims !== undefined && namespace !== undefined) {
@@ -87,6 +104,16 @@ export async function applyObjects(
     }
     await create(cluster, log, object, about)
   }
+}
+
+function awaitKind(
+  { objects }: Cluster,
+  { apiVersion = '', kind = '' }: KubernetesObject,
+): Promise<void> {
+  return until(
+    { what: `the cluster to serve ${kind}`, budget: 'stateVisible' },
+    async () => (await objects.knows(apiVersion, kind)) || `nothing defines it in ${apiVersion}`,
+  )
 }
 
 async function create(
@@ -202,5 +229,7 @@ async function missingNamespaces(
 function rank({ kind = '' }: KubernetesObject): number {
   const index = ORDER.indexOf(kind)
   if (index >= 0) return index
+  // These would refuse the objects of the server behind them.
+  if (/WebhookConfiguration$|^APIService$/.test(kind)) return ORDER.length + 2
   return WORKLOADS.includes(kind) ? ORDER.length + 1 : ORDER.length
 }

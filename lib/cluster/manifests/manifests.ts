@@ -6,7 +6,8 @@ import { PreflightError } from '../../base/model/errors.ts'
 import { forNewObjects } from './read/exported.ts'
 import { RENDERED } from './repository/source.ts'
 import { isGitCrypt } from './read/encrypted.ts'
-import { findKustomization, renderKustomization } from './read/kustomize.ts'
+import { findKustomization } from './read/kustomize.ts'
+import { markIncomplete, renderWithoutSecretFiles } from './read/missing-secret-files.ts'
 import { decode, readYaml, refuseLarge } from '../kube/yaml/read-yaml.ts'
 import { addShare, newReadingBudget, type ReadingBudget } from '../kube/yaml/reading-budget.ts'
 import { addPasswordsIn, addSecretsOf } from './read/secret-values.ts'
@@ -86,8 +87,8 @@ export async function readObjects(
       )
     }
   } else {
-    const text = await renderKustomization(kustomization)
-    objects.push(...parseManifests(text, RENDERED + kustomization, tell))
+    const text = await renderWithoutSecretFiles(kustomization)
+    objects.push(...parseManifests(text, RENDERED + kustomization, tell).map(markIncomplete))
   }
   if (objects.length === 0) throw noObjectIn(nameOf(path))
   return objects

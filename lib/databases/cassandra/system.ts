@@ -15,6 +15,7 @@ import { turnedOn } from '../../discovery/server-config/turned-on.ts'
 import { SCHEMA_1 } from '../../cluster/manifests/read/image-problems.ts'
 import { ownFile } from '../../base/std/installation.ts'
 import { CASSANDRA_STORAGE } from './storage.ts'
+import { CASSANDRA_ON_LAB } from './on-lab.ts'
 
 const RACKS_FIX = `Make each node's zone its rack. A node with data can't change its rack: add a new datacenter with these variables, and rebuild into it. Pods have this label from Kubernetes 1.35 on.
 - name: CASSANDRA_ENDPOINT_SNITCH
@@ -49,6 +50,7 @@ export const cassandraSystem: System = {
     ],
   ],
   storage: CASSANDRA_STORAGE,
+  onLab: CASSANDRA_ON_LAB,
   products: [
     {
       title: 'Cassandra',

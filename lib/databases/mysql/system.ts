@@ -12,6 +12,7 @@ import { turnedOn } from '../../discovery/server-config/turned-on.ts'
 import { SCHEMA_1 } from '../../cluster/manifests/read/image-problems.ts'
 import { ownFile } from '../../base/std/installation.ts'
 import { MYSQL_STORAGE } from './storage.ts'
+import { MYSQL_ON_LAB } from './on-lab.ts'
 
 const ARBITRATOR = /^garbd?$/
 const ORACLE_LABEL = /^mysql\.oracle\.com\/cluster$/
@@ -126,6 +127,7 @@ export const mysqlSystem: System = {
     ],
   ],
   storage: MYSQL_STORAGE,
+  onLab: MYSQL_ON_LAB,
   products: [
     { title: 'MySQL', image: /^(mysql|percona)(-server)?$|^community-server$/, word: 'mysql' },
     { title: 'MariaDB', image: /^mariadb(-galera)?$/, word: 'mariadb' },

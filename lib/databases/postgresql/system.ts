@@ -52,6 +52,7 @@ export const postgresqlSystem: System = {
       ? 'postgres'
       : undefined,
   storage: POSTGRESQL_STORAGE,
+  onLab: { sizes: [{ name: /shared[_-]buffers/, unitBytes: 8192 }] },
   products: [
     {
       title: 'PostgreSQL',

@@ -10,6 +10,7 @@ export const zookeeperSystem: System = {
   title: 'ZooKeeper',
   pitfalls: ZOOKEEPER_PITFALLS,
   storage: ZOOKEEPER_STORAGE,
+  onLab: { sizes: [{ name: /Z(?:OO|K)_HEAP_SIZE|ZK_SERVER_HEAP/, unitBytes: 2 ** 20 }] },
   products: [{ title: 'ZooKeeper', image: /^(cp-)?zookeeper$/, isAuxiliary: true }],
   witnessImage: /^clickhouse-keeper$/,
   isMarked: (workload) => workload.hasContainer(/^zookeeper$/),

@@ -20,6 +20,7 @@ import type { Inventory, Server } from './inventory.ts'
 import { systemOf } from './known-databases.ts'
 import { manifestText } from './manifest-text.ts'
 import { serversOf } from './servers.ts'
+import { holdersOf, settingsText } from '../../cluster/manifests/stand-ins/workloads.ts'
 
 /** Images with only a shell and its tools. */
 const TOOLS = /^library\/(busybox|alpine)$/
@@ -53,7 +54,13 @@ export function evidentFailure(
   if (count < 2) return undefined
   const text = manifestText(objects)
   const stock = systemOf(facts)?.stockImage
-  if (!stock || mayReplicate(objects, text, servers, stock)) return undefined
+  if (!stock) return undefined
+  if (mayReplicate(objects, text, servers, stock)) {
+    if (!areStrangers(objects, text, servers, stock)) return undefined
+    const reason = `${names} are separate databases with one server each. Nobody can read or write while its zone is away.`
+    const fix = systemOf(facts)?.replicationFix ?? REPLICATION_FIX
+    return { survives: false, cause: causeOf(SINGLE_POD, { reason, fix }) }
+  }
   if (isPrepared(text, servers, stock)) {
     const reason = `The ${count} servers of ${names} are prepared to replicate, but nothing in the manifests starts it.`
     return { survives: null, cause: causeOf(REPLICATION_NOT_STARTED, { reason, fix: BY_HAND_FIX }) }
@@ -102,6 +109,34 @@ function mayReplicate(
   )
 }
 
+/** Whether these are single servers that only an application could join, which names just one of them. */
+function areStrangers(
+  objects: readonly ManifestObject[],
+  text: string,
+  servers: readonly Server[],
+  stock: StockImage,
+): boolean {
+  const isApplication = (one: ManifestObject): boolean =>
+    one.object.kind === 'Deployment' && !servers.some((server) => server.one === one)
+  const applications = objects.filter(isApplication)
+  const words = settingsText([...applications, ...holdersOf(applications, objects)]).split(
+    /[^\w-]+/,
+  )
+  const named = servers.filter(({ one }) => words.includes(one.object.metadata.name))
+  return (
+    servers.every(({ replicas }) => replicas === 1) &&
+    named.length === 1 &&
+    !objects.some(({ object }) => object.kind?.endsWith('RoleBinding')) &&
+    !mayReplicate(
+      objects.filter((one) => !isApplication(one)),
+      text,
+      servers,
+      stock,
+    ) &&
+    !isPrepared(text, servers, stock)
+  )
+}
+
 function isPrepared(text: string, servers: readonly Server[], { prepares }: StockImage): boolean {
   return (
     servers.some(({ one }) => FOLLOWER.test(one.object.metadata.name)) ||
@@ -110,7 +145,7 @@ function isPrepared(text: string, servers: readonly Server[], { prepares }: Stoc
 }
 
 function isStock(image: string): boolean {
-  const [, repository = ''] = /^docker\.io\/([^:@]+)/.exec(image) ?? []
+  const [, repository = ''] = /^(?:docker\.io|public\.ecr\.aws\/docker)\/([^:@]+)/.exec(image) ?? []
   return TOOLS.test(repository) || allSystems().some((one) => one.stockImage?.name.test(repository))
 }
 

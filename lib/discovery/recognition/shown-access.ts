@@ -1,3 +1,5 @@
+import { isDeepStrictEqual } from 'node:util'
+import { valueAt } from '../../cluster/manifests/repository/fields.ts'
 import type { ManifestObject } from '../../cluster/manifests/manifest-object.ts'
 import { variablesOf } from '../../cluster/manifests/workload/variables.ts'
 import { textsIn } from '../../cluster/manifests/without-nulls.ts'
@@ -8,6 +10,8 @@ import type { DatabaseFacts } from '../../base/model/database-facts.ts'
 import type { ShownLogin } from '../../base/model/variables.ts'
 import { PreflightError } from '../../base/model/errors.ts'
 import { withOperatorsWork } from './operators-work.ts'
+
+const podSchema = statefulSetSchema.shape.spec.shape.template.shape.spec
 
 /** The Secret that a run makes for a password that stands in the manifests themselves. */
 const OWN_SECRET = { name: 'zonefall-login', key: 'password' }
@@ -98,11 +102,16 @@ function shownLogin(
   ]
   // A Job's flags are not the servers' settings, so they are kept apart.
   const jobs = objects.filter(({ object: { kind } }) => kind === 'Job')
-  return login(
-    variables,
-    configuration,
-    jobs.map((job) => textOfJob(job, settings)),
-  )
+  const scripts = jobs.map((job) => textOfJob(job, settings))
+  const own = login(variables, configuration, scripts)
+  if (own?.password !== 'unknown') return own
+  // A Job may set the password that the servers ask for.
+  const [first, ...others] = jobs
+    .flatMap(({ object }) => podSchema.safeParse(valueAt(object, 'spec.template.spec')).data ?? [])
+    .flatMap((pod) => pod.containers.map((one) => variablesOf(one, pod.volumes, objects)))
+    .flatMap((ofJob) => login(ofJob, configuration, scripts) ?? [])
+    .filter(({ password }) => password !== 'unknown')
+  return first && others.every((other) => isDeepStrictEqual(other, first)) ? first : own
 }
 
 function textOfJob({ object }: ManifestObject, configMaps: readonly ManifestObject[]): string {

@@ -6,7 +6,6 @@ import { type Cost, estimateCost } from './cost/estimate.ts'
 import type { Prices } from './cost/prices.ts'
 import { bootedLab, unmetNeeds } from '../project/unmet-needs.ts'
 import { ALLOW_POLICY } from '../../base/model/run-label.ts'
-import { howManyAtOnce } from './how-many-at-once.ts'
 import { RunLease } from '../run/run-lease.ts'
 import { judgeRoom } from '../preflight/judges/room.ts'
 import { FUTURE_RUN_ID, type PlannedCall, plannedCalls } from './planned-calls.ts'
@@ -15,7 +14,6 @@ import { judgeManifests, judgeUncreatable } from '../preflight/judges/manifests.
 import type { Inspection } from '../preflight/preflight.ts'
 import { asError } from '../preflight/refusal.ts'
 import type { Refusal } from '../../base/model/refusal.ts'
-import { namespacesOf, placeOfFile, planStages } from '../run/stages.ts'
 import {
   AUTO_NAMESPACE,
   CAPABILITIES,
@@ -24,16 +22,19 @@ import {
   type Zone,
 } from '../../base/model/target.ts'
 import { fitToZones } from '../project/zone-turns.ts'
-import { Cluster, orAbsent } from '../../cluster/kube/client/cluster.ts'
+import { Cluster } from '../../cluster/kube/client/cluster.ts'
 import { customFaultsOf } from '../../base/model/custom-fault.ts'
 import { PreflightError } from '../../base/model/errors.ts'
 import { estimateRunTime } from '../../base/model/run-time.ts'
-import type { AccessBySystem } from '../../base/model/database-access.ts'
-import type { FaultName, ScenarioInfo, Tier } from '../../base/model/scenario.ts'
-import { shippedSetups } from '../../discovery/recognition/known-databases.ts'
+import type { ScenarioInfo, Tier } from '../../base/model/scenario.ts'
 import { selectShard, type Shard } from '../project/shard.ts'
 import type { Target } from '../../cluster/targets/target.ts'
-import { checkManifests, notesOnMissingDatabases, operatorsNamespace } from './check-options.ts'
+import {
+  checkManifests,
+  checkRequired,
+  notesOnMissingDatabases,
+  operatorsNamespace,
+} from './check-options.ts'
 import { chooseScenarios, type ZoneTestFlags } from './choose-scenarios.ts'
 import { chooseTarget, type TargetOptions } from '../project/choose-target.ts'
 import {
@@ -49,18 +50,23 @@ import { experimentMinutesOf, launchesOf } from './charges.ts'
 import { existingRisks, type PlannedExisting, planExisting } from './existing.ts'
 import { planCustomFault, type PlannedFault, planFaults } from './faults.ts'
 import { planImages, type PlannedImage } from './images.ts'
-import { planSystem, type PlannedObject, type PlannedSystem } from './objects.ts'
+import type { PlannedObject } from './objects.ts'
 import { type PlannedRisk, planRisks } from './risks.ts'
 import { notesOnLeftOutDatabases } from './suites.ts'
 import { notesOnUnusedSettings } from './unused-settings.ts'
+import { chooseOperators, type OperatorFlags } from '../project/choose-operators.ts'
+import { notesOnOperators, objectsOfOperators } from '../../cluster/manifests/given-operators.ts'
+import { isThere, placesOf, planSystems } from './places.ts'
 
-export interface PlanOptions extends TargetOptions, ZoneTestFlags, ExistingFlags {
+export interface PlanOptions extends TargetOptions, ZoneTestFlags, ExistingFlags, OperatorFlags {
   readonly filters: readonly string[]
   readonly tier?: Tier
   readonly tags?: readonly string[]
   readonly manifests?: Readonly<Record<string, string>>
   readonly hasManifestsFlag?: boolean
   readonly shard?: Shard
+  readonly parallel?: number
+  readonly require?: readonly string[]
   readonly prices: Prices
   /** In milliseconds. */
   readonly timeLimit?: number
@@ -87,6 +93,8 @@ export interface Plan {
   readonly existing: readonly PlannedExisting[]
   /** Objects that are made for a file of scenarios, and deleted at its end. */
   readonly creates: readonly PlannedObject[]
+  /** What the lab has in place of the real things, and what an answer therefore won't prove. */
+  readonly standIns?: readonly string[]
   /** Objects that the API server could not be asked about, because the user may not create them. */
   readonly unjudged: readonly string[]
   /** Reasons why some of its pods would now have to wait for a node; one sentence each. */
@@ -124,13 +132,17 @@ export async function makePlan(
 ): Promise<Plan> {
   const { selected: all, tier } = chooseScenarios(known, options)
   const selected = options.shard ? selectShard(all, options.shard) : all
+  checkRequired(options.require ?? [], known)
   const discoveries = await discoverFor(selected, options)
   const existing = foundIn(discoveries)
   const manifests = await checkManifests(
     options.manifests ?? {},
     withoutExisting(selected, existing),
   )
-  const place = await operatorsNamespace(selected, manifests, options.namespace)
+  const operators = await chooseOperators(options, manifests)
+  const place = operators
+    ? { namespace: operators.namespace }
+    : await operatorsNamespace(selected, manifests, options.namespace)
   const target = await chooseTarget({ ...options, ...place })
   const preview = await previewRun(target, selected, {
     manifests,
@@ -140,7 +152,9 @@ export async function makePlan(
     ...(options.timeLimit === undefined ? {} : { timeLimitMs: options.timeLimit }),
   })
   try {
-    const lab = preview ? undefined : (await labFor(setupsOf(selected), manifests)).shape
+    const lab = preview
+      ? undefined
+      : (await labFor(setupsOf(selected), manifests, objectsOfOperators(operators))).shape
     const fitting = fitToZones(
       selected,
       (preview?.description ?? bootedLab(lab)).zones,
@@ -148,6 +162,8 @@ export async function makePlan(
     )
     return await planOn(target, preview, fitting, {
       ...options,
+      ...place,
+      operators,
       tier,
       manifests,
       discoveries,
@@ -168,7 +184,7 @@ async function planOn(
     Required<Pick<PlanOptions, 'tier' | 'manifests'>> & { readonly discoveries: Discoveries },
 ): Promise<Plan> {
   const { kind } = target
-  const { tier, manifests, discoveries } = options
+  const { tier, manifests, discoveries, operators, parallel } = options
   const existing = planExisting(discoveries)
   const { description: found, refusals = [], notes = [] } = preview ?? {}
   const freezes = found?.freezesBecause !== undefined
@@ -182,13 +198,19 @@ async function planOn(
     return { ...info, skippedBecause: unmet.length > 0 ? `needs ${unmet.join(' and ')}` : null }
   })
   const running = scenarios.filter(({ skippedBecause }) => skippedBecause === null)
-  const chosen = { scenarios: running, manifests }
+  const chosen = { scenarios: running, manifests, operators }
   const access = accessOf(options.settings ?? {})
   await checkBeforeStart(target, chosen, access)
   const unjudged =
     found && cluster ? await judgeManifests(cluster, { ...found, namespace }, chosen) : []
   const withoutNode = cluster ? await judgeRoom(cluster, chosen, found) : []
-  const places = await placesOf(selected, running, { namespace, found, cluster, manifests })
+  const places = await placesOf(selected, running, {
+    namespace,
+    found,
+    cluster,
+    manifests,
+    parallel,
+  })
   const planned = await Promise.all(
     places.map(async (place) => ({
       ...place,
@@ -197,11 +219,13 @@ async function planOn(
         access,
         cluster,
         home: namespace,
+        operators,
       }),
       makesNamespace: !(await isThere(place.namespace, kind, cluster)),
     })),
   )
   const systems = planned.flatMap((place) => place.systems)
+  const standIns = [...new Set(systems.flatMap((system) => system.standIns))]
   const faults = [...new Set(planned.flatMap((place) => place.faults))]
   const behind: NodesBehind =
     found && cluster ? await nodesBehind(cluster, found) : UNKNOWN_LAB_ACCOUNT
@@ -232,6 +256,7 @@ async function planOn(
     ],
     notes: [
       ...notes,
+      ...notesOnOperators(operators),
       ...notesOnMissingDatabases(withoutExisting(running, foundIn(discoveries))),
       ...notesOnLeftOutDatabases(selected, options),
       ...notesOnUnusedSettings(Object.keys({ ...manifests, ...discoveries }), options.settings),
@@ -248,6 +273,7 @@ async function planOn(
         : []),
       ...place.systems.flatMap(({ objects }) => objects),
     ]),
+    ...(standIns.length > 0 && { standIns }),
     unjudged,
     withoutNode,
     risks: [...(await planRisks(manifests, found?.zones)), ...existingRisks(discoveries)],
@@ -321,94 +347,4 @@ function namespaceOf(
   const namespace =
     found?.namespace ?? options.namespace ?? (kind === 'lab' ? 'default' : AUTO_NAMESPACE)
   return namespace === AUTO_NAMESPACE ? `zonefall-${FUTURE_RUN_ID}` : namespace
-}
-
-/** A namespace of the run, and the work of the scenario files in it. */
-interface Place {
-  readonly namespace: string
-  readonly running: readonly ScenarioInfo[]
-  readonly faults: readonly FaultName[]
-}
-
-/** The run's namespace first; files that run side by side have one each. */
-async function placesOf(
-  selected: readonly ScenarioInfo[],
-  running: readonly ScenarioInfo[],
-  about: {
-    readonly namespace: string
-    readonly found: TargetDescription | undefined
-    readonly cluster: Cluster | undefined
-    readonly manifests: Readonly<Record<string, string>>
-  },
-): Promise<Place[]> {
-  const { namespace, found, cluster, manifests } = about
-  const run = { tier: 'full', keep: false, manifests, require: [] } as const
-  const isLab = found === undefined || found.kind === 'lab'
-  const parallel =
-    found && cluster
-      ? await howManyAtOnce(cluster, selected, {
-          run: { ...run, manifests: { ...manifests }, require: [] },
-          zones: found.zones,
-          isLab,
-          mayMakeNamespaces: isLab || !(await isThere(namespace, found.kind, cluster)),
-        })
-      : 1
-  const stages = planStages(selected, { parallel, namespace, runId: FUTURE_RUN_ID })
-  const namespaces = new Set([namespace, ...namespacesOf(stages)])
-  const places = [...namespaces].map((name): Place => {
-    const inIt = running.filter(
-      ({ file }) => (placeOfFile(stages, file)?.namespace ?? namespace) === name,
-    )
-    return {
-      namespace: name,
-      running: inIt,
-      faults: [...new Set(inIt.flatMap((info) => info.options.faults ?? []))],
-    }
-  })
-  return places.filter((place) => place.running.length > 0 || place.namespace === namespace)
-}
-
-async function planSystems(
-  { running, namespace }: Place,
-  kind: TargetDescription['kind'],
-  {
-    manifests,
-    access,
-    cluster,
-    home,
-  }: {
-    readonly manifests: Readonly<Record<string, string>>
-    readonly access: AccessBySystem
-    readonly cluster: Cluster | undefined
-    readonly home: string
-  },
-): Promise<PlannedSystem[]> {
-  const systems = [...new Set([...shippedSetups(), ...Object.keys(manifests)])].filter((system) =>
-    running.some(({ id }) => id.startsWith(`${system}/`)),
-  )
-  return Promise.all(
-    systems.map((system) =>
-      planSystem(
-        system,
-        { kind, namespace },
-        {
-          home,
-          ...(manifests[system] === undefined ? {} : { path: manifests[system] }),
-          ...(access[system] === undefined ? {} : { access: access[system] }),
-          ...(cluster === undefined ? {} : { cluster }),
-        },
-      ),
-    ),
-  )
-}
-
-/** Whether the namespace exists already: then a run uses it, and doesn't delete it. */
-async function isThere(
-  name: string,
-  kind: Plan['target'],
-  cluster: Cluster | undefined,
-): Promise<boolean> {
-  if (kind === 'lab' && name === 'default') return true
-  if (!cluster || name.includes(FUTURE_RUN_ID.slice(-5))) return false
-  return (await orAbsent(cluster.core.readNamespace({ name }))) !== undefined
 }

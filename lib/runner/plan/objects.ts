@@ -1,8 +1,9 @@
 import { readManifests, shippedManifests } from '../project/manifests.ts'
 import { findNeeded } from '../preflight/secrets/find-secrets.ts'
 import { neededObjects } from '../preflight/secrets/needed-secrets.ts'
-import { withTestSecrets } from '../preflight/secrets/test-secrets.ts'
-import { withLabClass } from '../../cluster/manifests/transform/lab-class.ts'
+import { Obstacles } from '../preflight/obstacles.ts'
+import { standInsOfNodes, withStandIns } from '../preflight/stand-ins.ts'
+import type { GivenOperators } from '../../cluster/manifests/given-operators.ts'
 import { withOperatorsIsolation } from '../../discovery/recognition/isolate.ts'
 import { placeManifests } from '../../cluster/manifests/transform/place-manifests.ts'
 import { FUTURE_RUN_ID } from './planned-calls.ts'
@@ -11,7 +12,6 @@ import type { ManifestObject } from '../../cluster/manifests/manifest-object.ts'
 import { isClusterScoped } from '../../cluster/manifests/transform/transforms.ts'
 import { podsOf } from '../../cluster/manifests/workload/workload.ts'
 import type { DatabaseAccess } from '../../base/model/database-access.ts'
-import { PreflightError } from '../../base/model/errors.ts'
 import type { TargetDescription } from '../../base/model/target.ts'
 import { predictVolumes } from '../../cluster/probes/predict-volumes.ts'
 import { IN_ORDER } from '../../discovery/topology/outlook.ts'
@@ -39,6 +39,7 @@ export interface PlannedObject {
 
 export interface PlannedSystem {
   readonly system: string
+  readonly standIns: readonly string[]
   readonly objects: readonly PlannedObject[]
   /** Names of the database's pods, in the order in which they start. */
   readonly pods: readonly string[]
@@ -62,12 +63,15 @@ export async function planSystem(
     readonly access?: DatabaseAccess
     /** The run's home namespace, if it is another one. */
     readonly home?: string
+    readonly operators?: GivenOperators | undefined
   },
 ): Promise<PlannedSystem> {
   const { path = shippedManifests(system), cluster } = options
-  const tested = withTestSecrets(await readManifests(path), target, { access: options.access })
-  const adapted = await withLabClass(tested.objects, target, cluster)
-  for (const change of [...tested.changes, ...adapted.changes]) tellOnce(change)
+  const elsewhere = [options.home ?? target.namespace]
+  const adapted = await withStandIns(await readManifests(path), target, { ...options, elsewhere })
+  const own = options.path === undefined ? {} : { [system]: path }
+  const standIns = [...(await standInsOfNodes(system, own, target)), ...adapted.changes]
+  for (const standIn of standIns) tellOnce(standIn)
   const objects = placeManifests(adapted.objects, target, FUTURE_RUN_ID)
   const inventory = inventoryOf(objects)
   const { operator } = inventory
@@ -77,7 +81,7 @@ export async function planSystem(
     const note = `Pods and claims come from ${operator.title}, so their number and cost are unknown.`
     const all = [
       ...(await copiesOf(inventory, namespace, options)),
-      ...plannedObjects(isolated, namespace, tested.made),
+      ...plannedObjects(isolated, namespace, adapted.testSecrets),
       {
         kind: 'Secret',
         name: 'zonefall-login-*',
@@ -86,7 +90,7 @@ export async function planSystem(
       },
       { kind: 'PersistentVolumeClaim', name: '*', namespace, note },
     ]
-    return { system, objects: all, pods: ['*'], volumes: [] }
+    return { system, standIns, objects: all, pods: ['*'], volumes: [] }
   }
   const database = databaseOf(system) ?? { port: 0, title: system }
   const workload = workloadOf(inventory, database, target.namespace)
@@ -110,12 +114,13 @@ export async function planSystem(
   )
   return {
     system,
+    standIns,
     objects: [
       ...secrets.map(({ kind, metadata: { name } }) => {
         return { kind, name, namespace: target.namespace }
       }),
       ...(await copiesOf(inventory, target.namespace, options)),
-      ...plannedObjects(objects, target.namespace, tested.made),
+      ...plannedObjects(objects, target.namespace, adapted.testSecrets),
       ...claims,
     ],
     pods: pods.map(({ name }) => name),
@@ -138,8 +143,9 @@ async function copiesOf(
     return copied.map(({ kind, name }) => ({ kind, name, namespace }))
   }
   const { toCopy, problems } = await findNeeded(cluster, namespace, needed, home)
-  const [problem] = problems
-  if (problem) throw new PreflightError(problem.text, { hint: problem.todo })
+  const obstacles = new Obstacles()
+  obstacles.add(problems)
+  obstacles.refuse()
   return toCopy.map(({ kind, metadata }) => ({ kind, name: metadata?.name ?? '', namespace }))
 }
 

@@ -2,22 +2,27 @@ import { accessTo } from '../../discovery/recognition/shown-access.ts'
 import { databaseOf } from '../../discovery/recognition/known-databases.ts'
 import { missingOperator } from '../../discovery/recognition/operators.ts'
 import { workloadOf } from '../../discovery/recognition/recognize.ts'
-import type { AccessBySystem } from '../../base/model/database-access.ts'
-import { PreflightError } from '../../base/model/errors.ts'
+import type { AccessBySystem, DatabaseAccess } from '../../base/model/database-access.ts'
+import { Cluster } from '../../cluster/kube/client/cluster.ts'
+import { textAt } from '../../cluster/manifests/repository/fields.ts'
+import { titleOf } from '../../cluster/manifests/stand-ins/workloads.ts'
+import { placeManifests } from '../../cluster/manifests/transform/place-manifests.ts'
 import { findRunningLab } from '../../cluster/targets/running-lab.ts'
 import type { Target } from '../../cluster/targets/target.ts'
 import { refuseUnfitLab } from './judges/lab-shape.ts'
-import { type NeededObject, neededObjects } from './secrets/needed-secrets.ts'
-import { withTestSecrets } from './secrets/test-secrets.ts'
+import { neededObjects } from './secrets/needed-secrets.ts'
+import { missingObject, notIn } from './secrets/absent-objects.ts'
+import { Obstacles } from './obstacles.ts'
+import { withStandIns } from './stand-ins.ts'
 import { chosenOperator } from '../project/chosen-operators.ts'
 import { setupInventory, setupsOf } from '../project/setup-manifests.ts'
 import { tellOnce } from '../project/notices.ts'
 import type { ManifestObject } from '../../cluster/manifests/manifest-object.ts'
 import { type CustomFault, customFaultsOf } from '../../base/model/custom-fault.ts'
 import { setupOfId } from '../../base/model/run-time.ts'
-import { nearest } from '../../base/std/nearest.ts'
+import { newRunId } from '../../base/std/ids.ts'
 import { refuseUnknownTargets } from './judges/custom-faults.ts'
-import { refuseLackingKeys } from './secrets/lacking-keys.ts'
+import { lackingKeys } from './secrets/lacking-keys.ts'
 import { noteOnMissingTls } from './secrets/missing-tls.ts'
 import { type Chosen, refuseUnknownFields } from './judges/manifests.ts'
 
@@ -31,68 +36,97 @@ interface ChosenWithFaults extends Chosen {
 /**
  * Checks all that is known of manifests without a cluster, because a lab takes a while to boot.
  *
- * @throws PreflightError for unknown fields and kinds, for objects that a new lab can't have, for
- *   missing keys, for a custom fault without its object, and for a database whose login is unknown
+ * @throws PreflightError with all obstacles: unknown fields and kinds, what the lab can't have or hold,
+ *   missing keys, a custom fault without its object, and a login that is unknown
  */
 export async function checkBeforeStart(
   { kind }: Pick<Target, 'kind'>,
   chosen: ChosenWithFaults,
   access: AccessBySystem = {},
 ): Promise<void> {
+  const obstacles = new Obstacles()
+  const running = kind === 'lab' ? await findRunningLab() : undefined
   if (kind === 'lab') {
     const operator = await chosenOperator(chosen.scenarios, chosen.manifests)
-    // A lab that is up may have the operator. Its API server then checks the manifests.
-    if (!operator) await refuseUnknownFields(chosen)
-    else if (!(await findRunningLab())) throw missingOperator(operator, 'lab')
-    await refuseUnfitLab(chosen)
+    await obstacles.check(async () => {
+      // A lab that is up may have the operator. Its API server then checks the manifests.
+      if (!operator || chosen.operators) await refuseUnknownFields(chosen)
+      else if (!running) throw missingOperator(operator, 'lab')
+    })
+    await obstacles.check(() => refuseUnfitLab(chosen))
   }
+  const cluster = running && (await Cluster.connect(running))
   for (const setup of setupsOf(chosen.scenarios)) {
-    const given = access[setup]
-    const written = await setupInventory(setup, chosen.manifests)
-    // Its operator may make any object or key.
-    if (written.operator) continue
-    const { objects, problems } = withTestSecrets(written.objects, { kind }, { access: given })
-    if (problems[0] !== undefined) {
-      throw new PreflightError(problems[0], {
-        hint: 'Put a plain Secret of that name, with values for the test, in its place.',
-      })
-    }
-    const missing = neededObjects(objects, given).filter(({ isOptional }) => !isOptional)
-    // Somebody may have put them into a lab that is up.
-    if (kind === 'lab' && missing.length > 0 && !(await findRunningLab()))
-      refuseMissing(missing, objects)
-    refuseLackingKeys(objects, given)
-    if (setup in chosen.manifests) {
-      const own = chosen.scenarios.filter(({ id }) => setupOfId(id) === setup)
-      const faults = customFaultsOf(own.map(({ options = {} }) => ({ options })))
-      refuseUnknownTargets(faults, objects, setup)
-    }
-    const database = databaseOf(setup)
-    if (!database || objects.length === 0) continue
-    accessTo(objects, workloadOf(written, database), database, { setup, given })
-    const note = noteOnMissingTls({ ...written, objects }, database, { setup, given })
-    if (note !== undefined) tellOnce(note)
+    const about = { kind, chosen, cluster, given: access[setup] }
+    await obstacles.check(() => checkSetup(setup, about, obstacles))
   }
+  obstacles.refuse()
 }
 
-function refuseMissing(
-  missing: readonly NeededObject[],
-  objects: readonly ManifestObject[],
-): never {
-  const names = missing.map(({ kind, name, keys }) => {
-    return `the ${kind} ${name}${keys.length === 0 ? '' : ` (keys: ${keys.join(', ')})`}`
-  })
-  const [guess] = missing.flatMap(({ kind, name }) => {
-    const there = objects.flatMap(({ object }) =>
-      object.kind === kind ? object.metadata.name : [],
-    )
-    return nearest(name, there) ?? []
-  })
-  const add = guess === undefined ? 'Add' : `Did you mean ${guess}? Otherwise, add`
-  throw new PreflightError(
-    `The database needs ${names.join(', ')}, which a new lab doesn't have.`,
-    {
-      hint: `${add} ${missing.length === 1 ? 'it' : 'them'} to the manifests.`,
-    },
+interface About {
+  readonly kind: Target['kind']
+  readonly chosen: ChosenWithFaults
+  /** The lab, if it is up. */
+  readonly cluster: Cluster | undefined
+  readonly given: DatabaseAccess | undefined
+}
+
+async function checkSetup(
+  setup: string,
+  { kind, chosen, cluster, given }: About,
+  obstacles: Obstacles,
+): Promise<void> {
+  const { operators } = chosen
+  const target = { kind, namespace: operators?.namespace ?? 'default' }
+  const written = await setupInventory(setup, chosen.manifests)
+  // Only later checks know the run's namespace, so here an object may be in any.
+  const elsewhere = ((await cluster?.core.listNamespace())?.items ?? []).flatMap(
+    ({ metadata }) => metadata?.name ?? [],
   )
+  const onLab = await withStandIns(written.objects, target, {
+    access: given,
+    cluster,
+    operators,
+    elsewhere,
+  })
+  const { objects } = onLab
+  obstacles.add(onLab.obstacles)
+  if (kind === 'lab') await obstacles.check(() => placeManifests(objects, target, newRunId()))
+  // Its operator may make any object or key.
+  if (written.operator) return
+  if (kind === 'lab') {
+    const needed = neededObjects(objects, given).filter(({ isOptional }) => !isOptional)
+    const missing = await notIn(cluster, elsewhere, needed)
+    obstacles.add(missing.map((one) => missingObject(one, objects)))
+  }
+  const isMadeUp = ({ object }: ManifestObject): boolean =>
+    object.kind === 'Secret' && onLab.testSecrets.includes(object.metadata.name)
+  obstacles.add(
+    lackingKeys(
+      objects.filter((one) => !isMadeUp(one)),
+      given,
+    ),
+  )
+  if (setup in chosen.manifests) {
+    const own = chosen.scenarios.filter(({ id }) => setupOfId(id) === setup)
+    const faults = customFaultsOf(own.map(({ options = {} }) => ({ options })))
+    await obstacles.check(() => refuseUnknownTargets(faults, objects, setup))
+  }
+  const database = databaseOf(setup)
+  if (!database || objects.length === 0) return
+  for (const note of notesOnNamelessPods(objects)) tellOnce(note)
+  accessTo(objects, workloadOf(written, database), database, { setup, given })
+  const note = noteOnMissingTls({ ...written, objects }, database, { setup, given })
+  if (note !== undefined) tellOnce(note)
+}
+
+function notesOnNamelessPods(objects: readonly ManifestObject[]): string[] {
+  const titles = new Set(objects.map(titleOf))
+  return objects
+    .filter(({ object }) => object.kind === 'StatefulSet')
+    .filter(({ object }) => !titles.has(`Service ${textAt(object, 'spec.serviceName')}`))
+    .map(
+      (one) =>
+        `${one.origin}: no Service matches the serviceName of ${titleOf(one)}, so its pods get no DNS names from it.`,
+    )
 }

@@ -18,10 +18,15 @@ export interface DatabaseRun {
   readonly onlyDnsZone: string | undefined
   readonly substitutes: LabImages
   readonly manifestChanges: readonly string[]
+  readonly standIns?: readonly string[] | undefined
 }
 
 /** Whether the database survives the loss of a zone. */
-export function evaluateRun(run: DatabaseRun): ZoneLossAnswer {
+export function evaluateRun({ standIns, ...run }: DatabaseRun): ZoneLossAnswer {
+  return { ...answerOf(run), ...(standIns && { standIns }) }
+}
+
+function answerOf(run: DatabaseRun): ZoneLossAnswer {
   const { setup, name, asked, options } = run
   const results = run.results.filter(({ id }) => asked.some((info) => info.id === id))
   const noted = (text: string): string =>

@@ -23,7 +23,8 @@ const ARCHIVE_VARIABLE =
  */
 export function refuseArchives(objects: readonly ManifestObject[]): void {
   for (const { object, origin } of objects) {
-    if (operatorKindOf(object).withoutLiveData) continue
+    if (operatorKindOf(object).withoutLiveData || object.kind === 'CustomResourceDefinition')
+      continue
     const found = findArchive(object, [], !isKubernetesOwn(object.apiVersion))
     if (found === undefined) continue
     throw new PreflightError(

@@ -47,6 +47,7 @@ export function refuseOutsideReferences(
 ): void {
   const found = objects.flatMap(({ object, origin }) => {
     const { kind = '', apiVersion: _apiVersion, metadata, ...rest } = object
+    if (kind === 'CustomResourceDefinition') return []
     const isSafe = FETCHES_SECRET.test(kind) || operatorKindOf(object).withoutLiveData
     if (isSafe || (isBuiltIn(object) && isKubernetesOwn(object.apiVersion))) return []
     return fieldsOf(rest, [], '').flatMap((field) => {

@@ -20,6 +20,8 @@ export interface Retargeting {
   readonly labels: Readonly<Record<string, string>>
   /** Additional labels for pods only. */
   readonly podLabels?: Readonly<Record<string, string>>
+  /** Nobody else uses a lab, so objects may change all of it. */
+  readonly isLab?: boolean
 }
 
 /** Kinds without a namespace that workloads may need. */
@@ -85,7 +87,7 @@ function withoutPublicNames(fields: object): object {
 
 /** Whether objects of a kind have no namespace. */
 export function isClusterScoped(kind: string): boolean {
-  return CLUSTER_SCOPED.has(kind)
+  return CLUSTER_SCOPED.has(kind) || FOR_EVERYBODY.has(kind)
 }
 
 /**
@@ -102,7 +104,7 @@ export function retarget(
   options: Retargeting,
 ): ManifestObject[] {
   for (const { object, origin } of manifests) {
-    if (!FOR_EVERYBODY.has(object.kind ?? '')) continue
+    if (options.isLab || !FOR_EVERYBODY.has(object.kind ?? '')) continue
     throw new PreflightError(
       `${origin}: ${object.kind} ${object.metadata.name} changes the cluster for everybody, so a run doesn't make it.`,
       { hint: 'Take it out of the manifests. If the database needs it, apply it beforehand.' },
@@ -111,7 +113,7 @@ export function retarget(
   const objects = withNamedClasses(manifests)
   const renamed = new Set(
     objects.flatMap(({ object: { kind = '', metadata } }) =>
-      isClusterScoped(kind) ? [`${kind}/${metadata.name}`] : [],
+      CLUSTER_SCOPED.has(kind) ? [`${kind}/${metadata.name}`] : [],
     ),
   )
   const nameOf = (kind: string, name: string): string =>

@@ -5,11 +5,13 @@ import { storageClassOf } from '../../kube/storage-class.ts'
 import {
   type FoundService,
   type FoundSet,
+  isSubset,
   maySelect,
   parse,
   serviceSchema,
   statefulSetSchema,
 } from './workload-schema.ts'
+import { prefer } from '../../../base/std/prefer.ts'
 
 /** The parts from which a StatefulSet makes the names of its pods and claims. */
 export interface SetNames {
@@ -22,7 +24,7 @@ export interface SetNames {
 export interface WorkloadSet extends SetNames {
   readonly replicas: number
   readonly claims: readonly { readonly template: string; readonly storageClass?: string }[]
-  /** The headless Service that gives its pods their names. */
+  /** The headless Service that gives its pods their names. Without one, another Service to them. */
   readonly governingService: string
 }
 
@@ -108,10 +110,11 @@ export function findWorkload(
   })
   for (const set of found) {
     refuseUnreachable(set, services, databasePort)
-    refuseNameless(set, services)
     if (!mayLackVolumes) refuseVolumeless(set)
   }
-  const sets = [setOf(first), ...others.map((set) => setOf(set))] as const
+  const describe = (set: FoundSet): WorkloadSet =>
+    setOf(set, serviceOf(set, services, databasePort))
+  const sets = [describe(first), ...others.map(describe)] as const
   const { image } = containerFor(first, databasePort)
   return {
     namespace,
@@ -149,21 +152,20 @@ function sameInAll(
   )
 }
 
-/** @throws PreflightError for a StatefulSet without its headless Service */
-function refuseNameless(
-  { metadata, spec: { serviceName = '' }, origin }: FoundSet,
-  services: readonly FoundService[],
-): void {
-  if (serviceName === '') {
-    throw new PreflightError(`${origin}: StatefulSet ${metadata.name} has no serviceName.`, {
-      hint: 'Name its headless Service there: without one the pods have no DNS names of their own.',
-    })
-  }
-  if (services.some((service) => service.metadata.name === serviceName)) return
-  throw new PreflightError(
-    `${origin}: the Service "${serviceName}" that spec.serviceName names is missing.`,
-    { hint: 'Without it the pods have no DNS names of their own.' },
+/** Kubernetes accepts a `serviceName` without a Service. Clients then need another one to the pods. */
+function serviceOf(set: FoundSet, services: readonly FoundService[], databasePort: number): string {
+  const { serviceName = '', template } = set.spec
+  if (services.some(({ metadata }) => metadata.name === serviceName)) return serviceName
+  const leading = services.filter(({ spec }) => leadsTo(spec, set, databasePort))
+  const labels = template.metadata?.labels ?? {}
+  const [best] = prefer(
+    prefer(
+      leading.filter(({ spec }) => spec.selector && maySelect(spec.selector, labels)),
+      ({ spec }) => isSubset(spec.selector ?? {}, labels),
+    ),
+    ({ spec }) => spec.clusterIP === 'None',
   )
+  return best?.metadata.name ?? serviceName
 }
 
 /** @throws PreflightError for a StatefulSet that clients can't reach by any Service */
@@ -210,13 +212,13 @@ function refuseVolumeless({ metadata, spec, origin }: FoundSet): void {
   )
 }
 
-function setOf({ metadata, spec }: FoundSet): WorkloadSet {
+function setOf({ metadata, spec }: FoundSet, governingService: string): WorkloadSet {
   const templates = spec.volumeClaimTemplates ?? []
   return {
     statefulSet: metadata.name,
     firstOrdinal: spec.ordinals?.start ?? 0,
     replicas: spec.replicas ?? 1,
-    governingService: spec.serviceName ?? '',
+    governingService,
     claims: templates.map((template) => {
       const storageClass = storageClassOf(template)
       return {

@@ -23,7 +23,10 @@ import { placeManifests } from '../../../cluster/manifests/transform/place-manif
 import { setupManifests, setupsOf } from '../../project/setup-manifests.ts'
 import { CONSENT } from '../../../base/model/safety-rules.ts'
 import { podOf } from '../pod-of.ts'
-import { withTestSecrets } from '../secrets/test-secrets.ts'
+import { withStandIns } from '../stand-ins.ts'
+import { isDefinedIn } from '../../../cluster/manifests/defined-kinds.ts'
+import type { GivenOperators } from '../../../cluster/manifests/given-operators.ts'
+import { INCOMPLETE_SECRET } from '../../../cluster/manifests/read/missing-secret-files.ts'
 import type { Refusal } from '../../../base/model/refusal.ts'
 
 /** A problem with one object. */
@@ -38,6 +41,8 @@ interface Objection {
 export interface Chosen {
   readonly scenarios: readonly Pick<ScenarioInfo, 'id'>[]
   readonly manifests: Readonly<Record<string, string>>
+  /** Those that are still to be installed. They may bring any kind. */
+  readonly operators?: GivenOperators | undefined
 }
 
 /**
@@ -52,7 +57,7 @@ export async function refuseUnknownFields(chosen: Chosen): Promise<void> {
     objects.map((one) => {
       const fields = unknownFields(one.object)
       if (fields.length > 0) return [one, ofFields(one, fields)]
-      return [one, isKnownOnLab(one, objects) ? undefined : ofKind(one)]
+      return [one, chosen.operators || isKnownOnLab(one, objects) ? undefined : ofKind(one)]
     }),
   )
 }
@@ -114,16 +119,16 @@ export async function judgeManifests(
   const finding = chosenOperator(chosen.scenarios, chosen.manifests)
   // That search stops at the first invalid field. The cluster names all of them, so it speaks first.
   const operator = await finding.catch(() => undefined)
-  if (operator && !(await isKnown(cluster, operator.one)))
+  if (operator && !chosen.operators && !(await isKnown(cluster, operator.one)))
     throw missingOperator(operator, 'cluster')
   const asked = await namespaceToAsk(cluster, target.namespace)
   const placed = { ...target, namespace: asked }
-  const objects = placeManifests(await read(chosen, target), placed, newRunId(new Date()))
+  const objects = placeManifests(await read(chosen, target, cluster), placed, newRunId(new Date()))
   // A lab that is up gets an operator only when a run needs it.
   const isToCome = async (one: ManifestObject): Promise<boolean> =>
     target.kind === 'lab' &&
     !isBuiltIn(one.object) &&
-    isKnownOnLab(one, objects) &&
+    (chosen.operators !== undefined || isKnownOnLab(one, objects)) &&
     !(await isKnown(cluster, one))
   const toCome = await Promise.all(objects.map(isToCome))
   const present = objects.filter((_, index) => !toCome[index])
@@ -154,7 +159,7 @@ async function judgeIn(
   const unjudged: string[] = []
   const judge = async (one: ManifestObject): Promise<Judged> => {
     const { kind = '', metadata } = one.object
-    if (isDefined(one, objects)) return [one, undefined]
+    if (isDefinedIn(one.object, objects)) return [one, undefined]
     if (!(await isKnown(cluster, one))) return [one, ofKind(one)]
     try {
       const object = structuredClone(one.object)
@@ -189,11 +194,14 @@ function unchecked(error: unknown): PreflightError {
 type Judged = readonly [ManifestObject, Objection | undefined]
 
 async function read(
-  { scenarios, manifests }: Chosen,
+  { scenarios, manifests, operators }: Chosen,
   target: Pick<TargetDescription, 'kind'>,
+  cluster?: Cluster,
 ): Promise<ManifestObject[]> {
-  const setups = setupsOf(scenarios).map((setup) => setupManifests(setup, manifests))
-  return (await Promise.all(setups)).flatMap((objects) => withTestSecrets(objects, target).objects)
+  const setups = setupsOf(scenarios).map(async (setup) =>
+    withStandIns(await setupManifests(setup, manifests), target, { cluster, operators }),
+  )
+  return (await Promise.all(setups)).flatMap(({ objects }) => objects)
 }
 
 /** Throws one error for all objects, with a sentence for each. */
@@ -230,22 +238,16 @@ function isKnownOnLab(one: ManifestObject, all: readonly ManifestObject[]): bool
   const isBeside =
     /^(Pooler|Database|Publication|(Cluster)?ImageCatalog)$/.test(kind ?? '') &&
     all.some((other) => isForOperator(other) && other.object.apiVersion === apiVersion)
-  return isBuiltIn(one.object) || isForOperator(one) || isBeside || isDefined(one, all)
-}
-
-/**
- * Whether a CustomResourceDefinition among the manifests defines the kind. It isn't in the cluster
- * yet.
- */
-function isDefined({ object }: ManifestObject, all: readonly ManifestObject[]): boolean {
-  const group = object.apiVersion?.split('/')[0]
-  return all.some(
-    ({ object: { kind, metadata } }) =>
-      kind === 'CustomResourceDefinition' && metadata.name.endsWith(`.${group}`),
-  )
+  return isBuiltIn(one.object) || isForOperator(one) || isBeside || isDefinedIn(one.object, all)
 }
 
 function ofKind({ object: { apiVersion, kind } }: ManifestObject): Objection {
+  if (kind === INCOMPLETE_SECRET.kind) {
+    return {
+      text: 'lacks files that its secretGenerator names',
+      todo: 'Add them. Only a run on the lab makes up passwords.',
+    }
+  }
   return {
     text: `is of a kind that the cluster doesn't have: ${apiVersion} ${kind}`,
     todo: `Omit the ${kind} if the database runs without it, or install its CustomResourceDefinition first.`,

@@ -3,12 +3,17 @@ import { type Cluster, orAbsent, statusOf } from '../../../cluster/kube/client/c
 import type { ManifestObject } from '../../../cluster/manifests/manifest-object.ts'
 import { addSecretsOf } from '../../../cluster/manifests/read/secret-values.ts'
 import type { AccessBySystem } from '../../../base/model/database-access.ts'
-import { PreflightError } from '../../../base/model/errors.ts'
 import { RUN_LABEL } from '../../../base/model/run-label.ts'
 import type { ScenarioInfo } from '../../../base/model/scenario.ts'
 import type { TargetDescription } from '../../../base/model/target.ts'
-import { withTestSecrets } from './test-secrets.ts'
-import { type NeededObject, neededObjects } from './needed-secrets.ts'
+import { Obstacles } from '../obstacles.ts'
+import { withStandIns } from '../stand-ins.ts'
+import {
+  API_VERSIONS,
+  type NeededKind,
+  type NeededObject,
+  neededObjects,
+} from './needed-secrets.ts'
 import { CONSENT } from '../../../base/model/safety-rules.ts'
 import { setupInventory, setupsOf } from '../../project/setup-manifests.ts'
 
@@ -86,17 +91,11 @@ export async function findNeeded(
   return { toCopy, problems }
 }
 
-const API_VERSIONS = {
-  ServiceAccount: 'v1',
-  PriorityClass: 'scheduling.k8s.io/v1',
-  RuntimeClass: 'node.k8s.io/v1',
-} as const
-
 /** The problem with an object that runs don't copy, if it is certainly missing. */
 async function missing(
   cluster: Cluster,
   namespace: string,
-  kind: keyof typeof API_VERSIONS,
+  kind: NeededKind,
   name: string,
 ): Promise<Problem | undefined> {
   const isThere = async (where?: string): Promise<boolean | undefined> => {
@@ -158,7 +157,7 @@ export function copiesOf(found: readonly Holder[], runId: string): ManifestObjec
 /**
  * Checks that all objects that the scenarios' databases need exist, before anything is changed.
  *
- * @throws PreflightError with the first object that is missing or lacks a key
+ * @throws PreflightError with each object that is missing or lacks a key
  */
 export async function refuseMissingSecrets(
   cluster: Cluster,
@@ -177,13 +176,19 @@ export async function refuseMissingSecrets(
     readonly runId: string
   },
 ): Promise<void> {
+  const obstacles = new Obstacles()
   for (const setup of setupsOf(selected)) {
     const written = await setupInventory(setup, manifests)
-    const { objects } = withTestSecrets(written.objects, target, { runId, access: access[setup] })
-    const needed = neededObjects(objects, access[setup], written.operator)
-    const [problem] = (await findNeeded(cluster, namespace, needed)).problems
-    if (problem) throw new PreflightError(problem.text, { hint: problem.todo })
+    const onLab = await withStandIns(
+      written.objects,
+      { ...target, namespace },
+      { runId, cluster, access: access[setup] },
+    )
+    obstacles.add(onLab.obstacles)
+    const needed = neededObjects(onLab.objects, access[setup], written.operator)
+    obstacles.add((await findNeeded(cluster, namespace, needed)).problems)
   }
+  obstacles.refuse()
 }
 
 async function readHolder(

@@ -4,8 +4,10 @@ import {
   listAt,
   recordAt,
   textAt,
+  textsAt,
 } from '../../../cluster/manifests/repository/fields.ts'
 import { isSops } from '../../../cluster/manifests/read/encrypted.ts'
+import { INCOMPLETE_SECRET } from '../../../cluster/manifests/read/missing-secret-files.ts'
 
 /** A Secret whose values are not in the manifests, or are encrypted there. */
 export interface HiddenSecret {
@@ -29,19 +31,27 @@ export function hiddenSecretOf({ object }: ManifestObject): HiddenSecret | undef
       key,
       isEncrypted(value) ? undefined : String(value),
     ])
+  const decoded = (): (readonly [string, string | undefined])[] =>
+    texts('data').map(([key, value]) => [key, value && Buffer.from(value, 'base64').toString()])
   switch (groupKindOf(object)) {
     case 'Secret.': {
       if (!isSops(object)) return undefined
       const type = textAt(object, 'type')
-      const decoded = texts('data').map(
-        ([key, value]) => [key, value && Buffer.from(value, 'base64').toString()] as const,
-      )
-      const keys = new Map([...decoded, ...texts('stringData')])
+      const keys = new Map([...decoded(), ...texts('stringData')])
       return {
         title: `the SOPS Secret ${name}`,
         name,
         type: isEncrypted(type) ? undefined : type,
         keys,
+      }
+    }
+    case groupKindOf(INCOMPLETE_SECRET): {
+      const gaps = textsAt(object, 'missingKeys').map((key) => [key, undefined] as const)
+      return {
+        title: `the files of the generated Secret ${name}`,
+        name,
+        type: textAt(object, 'type'),
+        keys: new Map([...decoded(), ...gaps]),
       }
     }
     case 'SealedSecret.bitnami.com': {

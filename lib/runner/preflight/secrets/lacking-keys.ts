@@ -1,9 +1,9 @@
-import { resourceOf } from '../../../cluster/kube/resource-of.ts'
 import type { ManifestObject } from '../../../cluster/manifests/manifest-object.ts'
-import { listAt, recordAt, textsAt } from '../../../cluster/manifests/repository/fields.ts'
+import { recordAt } from '../../../cluster/manifests/repository/fields.ts'
 import type { DatabaseAccess } from '../../../base/model/database-access.ts'
-import { PreflightError } from '../../../base/model/errors.ts'
+import type { Obstacle } from '../../../cluster/manifests/stand-ins/stand-in.ts'
 import { type NeededObject, neededObjects } from './needed-secrets.ts'
+import { mayBeWritten } from './written-objects.ts'
 
 /** The kinds whose pods a run waits for. */
 const AWAITED = /^(StatefulSet|Deployment|Job|Pod)$/
@@ -14,25 +14,30 @@ const SETTINGS_HINT =
 /**
  * Checks the Secrets and ConfigMaps that the manifests contain. `findNeeded` checks all others.
  *
- * @throws PreflightError for the first one that lacks a key that the settings or a pod ask for
+ * @returns those that lack a key that the settings or a pod ask for
  */
-export function refuseLackingKeys(
+export function lackingKeys(
   objects: readonly ManifestObject[],
   access: DatabaseAccess | undefined,
-): void {
-  for (const needed of neededObjects([], access)) refuseLacking(objects, needed, SETTINGS_HINT)
-  for (const user of objects.filter(({ object }) => AWAITED.test(object.kind ?? ''))) {
-    const { kind, metadata } = user.object
-    const hint = `Add the key, or correct its name in the ${kind} ${metadata.name}.`
-    for (const needed of neededObjects([user])) refuseLacking(objects, needed, hint)
-  }
+): Obstacle[] {
+  const ofPods = objects
+    .filter(({ object }) => AWAITED.test(object.kind ?? ''))
+    .flatMap((user) => {
+      const { kind, metadata } = user.object
+      const todo = `Add the key, or correct its name in the ${kind} ${metadata.name}.`
+      return neededObjects([user]).flatMap((needed) => lackingIn(objects, needed, todo))
+    })
+  return [
+    ...neededObjects([], access).flatMap((needed) => lackingIn(objects, needed, SETTINGS_HINT)),
+    ...ofPods,
+  ]
 }
 
-function refuseLacking(
+function lackingIn(
   objects: readonly ManifestObject[],
   { kind, name, keys }: NeededObject,
-  hint: string,
-): void {
+  todo: string,
+): Obstacle[] {
   const holders = objects.filter(
     ({ object }) => object.kind === kind && object.metadata.name === name,
   )
@@ -42,22 +47,7 @@ function refuseLacking(
   const lacking = keys.filter((key) => !held.includes(key))
   const [holder] = holders
   // An empty one is there for a controller to fill.
-  if (!holder || held.length === 0 || lacking.length === 0 || mayBeWritten(objects, kind)) return
-  throw new PreflightError(
-    `${holder.origin}: ${kind} ${name} has no key ${lacking.join(' and no key ')}, only ${held.join(', ')}.`,
-    { hint },
-  )
-}
-
-/** Whether a role of the manifests lets a pod add keys to objects of this kind. */
-function mayBeWritten(objects: readonly ManifestObject[], kind: string): boolean {
-  const resources = new Set(['*', resourceOf(kind)])
-  return objects
-    .filter(({ object }) => /^(Cluster)?Role$/.test(object.kind ?? ''))
-    .flatMap(({ object }) => listAt(object, 'rules'))
-    .some(
-      (rule) =>
-        textsAt(rule, 'resources').some((resource) => resources.has(resource)) &&
-        textsAt(rule, 'verbs').some((verb) => /^(\*|create|patch|update)$/.test(verb)),
-    )
+  if (!holder || held.length === 0 || lacking.length === 0 || mayBeWritten(objects, kind)) return []
+  const text = `${holder.origin}: ${kind} ${name} has no key ${lacking.join(' and no key ')}, only ${held.join(', ')}.`
+  return [{ text, todo }]
 }

@@ -3,6 +3,7 @@ import type { ManifestObject } from '../../../cluster/manifests/manifest-object.
 import { operatorKindOf, operatorOfGroup } from '../../../cluster/manifests/operator-objects.ts'
 import { isRecord } from '../../../cluster/manifests/without-nulls.ts'
 import type { DatabaseAccess } from '../../../base/model/database-access.ts'
+import { isMadeByJob } from './written-objects.ts'
 
 /** An object that must exist before a database is deployed. */
 export interface NeededObject {
@@ -14,12 +15,15 @@ export interface NeededObject {
   readonly isOptional?: true
 }
 
-export type NeededKind =
-  | 'Secret'
-  | 'ConfigMap'
-  | 'ServiceAccount'
-  | 'PriorityClass'
-  | 'RuntimeClass'
+export const API_VERSIONS = {
+  Secret: 'v1',
+  ConfigMap: 'v1',
+  ServiceAccount: 'v1',
+  PriorityClass: 'scheduling.k8s.io/v1',
+  RuntimeClass: 'node.k8s.io/v1',
+} as const
+
+export type NeededKind = keyof typeof API_VERSIONS
 
 /** Fields that contain a reference with a name, and the kind that each refers to. */
 const REFERENCES: Readonly<Record<string, NeededKind>> = {
@@ -36,7 +40,6 @@ const NAMES: Readonly<Record<string, NeededKind>> = {
   serviceAccountName: 'ServiceAccount',
   // The older name of `serviceAccountName`. The API server fills in the other one.
   serviceAccount: 'ServiceAccount',
-  priorityClassName: 'PriorityClass',
   runtimeClassName: 'RuntimeClass',
 }
 
@@ -95,7 +98,7 @@ export function neededObjects(
     ...objects.map(({ object }) => `${object.kind}/${object.metadata.name}`),
   ])
   return [...found]
-    .filter(([id]) => !brought.has(id))
+    .filter(([id, needed]) => !brought.has(id) && !isMadeByJob(needed, objects))
     .map(([, { kind, name, keys, isOptional }]) => ({
       kind,
       name,
@@ -120,6 +123,9 @@ function collectReferences(value: unknown, need: Need): void {
   }
   if (!isRecord(value)) return
   if (Array.isArray(value['containers'])) collectNames(value, need)
+  // Operators' objects have this field too.
+  const { priorityClassName: priority } = value
+  if (typeof priority === 'string' && priority !== '') need('PriorityClass', priority, [])
   for (const [field, inner] of Object.entries(value)) {
     const kind = REFERENCES[field]
     if (!isRecord(inner) || kind === undefined) continue

@@ -2,13 +2,13 @@ import { hash } from 'node:crypto'
 import type { Adapted } from '../../../cluster/manifests/adapt/for-test.ts'
 import type { ManifestObject } from '../../../cluster/manifests/manifest-object.ts'
 import { addSecretsOf } from '../../../cluster/manifests/read/secret-values.ts'
-import { listAt, textAt } from '../../../cluster/manifests/repository/fields.ts'
 import { operatorKindOf } from '../../../cluster/manifests/operator-objects.ts'
 import type { DatabaseAccess } from '../../../base/model/database-access.ts'
 import type { TargetDescription } from '../../../base/model/target.ts'
 import { listOf } from '../../../base/std/list-of.ts'
 import { type HiddenSecret, hiddenSecretOf, isSecretStore } from './hidden-secrets.ts'
-import { neededObjects } from './needed-secrets.ts'
+import { type NeededObject, neededObjects } from './needed-secrets.ts'
+import { useOfSecret } from './secret-use.ts'
 
 export interface WithTestSecrets extends Adapted {
   /** The names of the Secrets that were made. */
@@ -17,9 +17,15 @@ export interface WithTestSecrets extends Adapted {
   readonly problems: readonly string[]
 }
 
+interface Hidden {
+  readonly one: ManifestObject
+  readonly secret: HiddenSecret
+  readonly hasUnknownKeys?: boolean
+}
+
 /**
  * The lab can neither decrypt a Secret nor reach a store. So there, a Secret with a test password
- * stands in for each SOPS Secret, SealedSecret and ExternalSecret. A run has one password, because
+ * stands in for each hidden Secret, and for each that is `absent`. A run has one password, because
  * two Secrets may have to agree.
  */
 export function withTestSecrets(
@@ -28,16 +34,22 @@ export function withTestSecrets(
   {
     runId = '',
     access,
-  }: { readonly runId?: string; readonly access?: DatabaseAccess | undefined } = {},
+    absent = [],
+  }: {
+    readonly runId?: string
+    readonly access?: DatabaseAccess | undefined
+    readonly absent?: readonly NeededObject[]
+  } = {},
 ): WithTestSecrets {
-  const hidden =
-    kind === 'lab'
-      ? given.flatMap((one) => {
-          const secret = hiddenSecretOf(one)
-          return secret ? { one, secret } : []
-        })
-      : []
-  if (hidden.length === 0) return { objects: given, changes: [], made: [], problems: [] }
+  const hidden: Hidden[] = [
+    ...given.flatMap((one) => {
+      const secret = hiddenSecretOf(one)
+      return secret ? { one, secret } : []
+    }),
+    ...absent.flatMap((need) => (need.kind === 'Secret' ? fromElsewhere(need.name, given) : [])),
+  ]
+  if (kind !== 'lab' || hidden.length === 0)
+    return { objects: given, changes: [], made: [], problems: [] }
   const stores = given.filter(isSecretStore)
   const others = given.filter((one) => !isSecretStore(one) && !hiddenSecretOf(one))
   const needs = neededObjects(others, access).filter((one) => one.kind === 'Secret')
@@ -50,11 +62,12 @@ export function withTestSecrets(
           ({ object }) => object.kind === 'Secret' && object.metadata.name === secret.name,
         ),
     )
-    .map(({ one, secret }) => {
+    .map(({ one, secret, hasUnknownKeys }) => {
       const need = needs.find(({ name }) => name === secret.name)
       return {
         one,
         secret,
+        hasUnknownKeys,
         ...fill(secret, need?.keys ?? [], others, password),
         isNeeded: need !== undefined && !need.isOptional,
       }
@@ -84,22 +97,25 @@ export function withTestSecrets(
       keys.length > 0
         ? `a Secret with a test password (keys: ${keys.join(', ')})`
         : 'an empty Secret'
-    return `The lab can't read ${secret.title}, so the run makes ${what}.${lacks}`
+    return `The lab can't read ${secret.title}, so the run makes ${what}.${lacks} The answer doesn't cover the source of the real one.`
   })
   if (stores.length > 0)
     changes.push(
       `Left out, because the lab reaches no store of secrets: ${stores.map(({ object }) => `${object.kind} ${object.metadata.name}`).join(', ')}.`,
     )
-  const problems = all.flatMap(({ one, secret, values, missing, asked, isNeeded }) => {
-    const lacking =
-      Object.keys(values).length === 0 ? missing : missing.filter((key) => asked.includes(key))
-    if (!isNeeded || (lacking.length === 0 && Object.keys(values).length > 0)) return []
-    const why =
-      lacking.length > 0
-        ? `A test password can't stand in for ${listOf(lacking)}.`
-        : "The manifests don't show its keys."
-    return `${one.origin}: the database needs ${secret.title}, which the lab can't read. ${why}`
-  })
+  const problems = all.flatMap(
+    ({ one, secret, values, missing, asked, isNeeded, hasUnknownKeys }) => {
+      const lacking =
+        Object.keys(values).length === 0 ? missing : missing.filter((key) => asked.includes(key))
+      if (!isNeeded || (lacking.length === 0 && Object.keys(values).length > 0 && !hasUnknownKeys))
+        return []
+      const why =
+        lacking.length > 0
+          ? `A test password can't stand in for ${listOf(lacking)}.`
+          : "The manifests don't show its keys."
+      return `${one.origin}: the database needs ${secret.title}, which the lab can't read. ${why}`
+    },
+  )
   return {
     objects: [...secrets, ...others],
     changes,
@@ -118,8 +134,8 @@ function fill(
   const [role] = objects.flatMap(
     ({ object }) => operatorKindOf(object).accountIn?.(object, secret.name) ?? [],
   )
-  const asked = role === undefined ? wanted : [...wanted, 'username', 'password']
-  const variables = variablesFrom(secret.name, objects)
+  const { variables, files } = useOfSecret(secret.name, objects)
+  const asked = [...wanted, ...files, ...(role === undefined ? [] : ['username', 'password'])]
   const madeUp = (key: string): string | undefined =>
     key === 'username' && role !== undefined
       ? role
@@ -158,13 +174,12 @@ function valueFor(key: string, password: string): string | undefined {
   return /(^|[_-])(db|database)([_-]?name)?$/.test(name) ? 'app' : undefined
 }
 
-/** The variable that each key of a Secret becomes. Its name may show what the key's name doesn't. */
-function variablesFrom(secret: string, objects: readonly ManifestObject[]): Map<string, string> {
-  const all = objects
-    .flatMap(({ object }) => listAt(object, 'spec.template.spec.containers'))
-    .flatMap((container) => listAt(container, 'env'))
-    .filter((variable) => textAt(variable, 'valueFrom.secretKeyRef.name') === secret)
-  return new Map(
-    all.map((one) => [textAt(one, 'valueFrom.secretKeyRef.key') ?? '', textAt(one, 'name') ?? '']),
-  )
+/** A Secret that the manifests only name. */
+function fromElsewhere(name: string, objects: readonly ManifestObject[]): Hidden {
+  const user = objects.find((one) => neededObjects([one]).some((need) => need.name === name))
+  return {
+    one: { object: { metadata: { name } }, origin: user?.origin ?? 'zonefall' },
+    secret: { title: `the Secret ${name} from elsewhere`, name, type: undefined, keys: new Map() },
+    hasUnknownKeys: useOfSecret(name, objects).hasUnknownKeys,
+  }
 }

@@ -1,13 +1,10 @@
 import { existsSync } from 'node:fs'
-import { shapeStandIns } from '../../../discovery/lab-shape/describe.ts'
 import { fileStem } from '../../project/collect.ts'
-import { withLabClass } from '../../../cluster/manifests/transform/lab-class.ts'
 import { placeManifests } from '../../../cluster/manifests/transform/place-manifests.ts'
-import { labFor } from '../../project/lab-for.ts'
 import type { Run } from '../../run/run.ts'
 import type { ManifestObject } from '../../../cluster/manifests/manifest-object.ts'
 import type { ExistingDatabase } from '../../../base/model/existing-database.ts'
-import { withTestSecrets } from '../../preflight/secrets/test-secrets.ts'
+import { standInsOfNodes, withStandIns } from '../../preflight/stand-ins.ts'
 import { readManifests, shippedManifests } from '../../project/manifests.ts'
 import { noManifests } from '../../project/project.ts'
 
@@ -29,17 +26,16 @@ export function setupPath(run: Pick<Run, 'options'>, file: string): string {
 
 /** The manifests of a file's scenarios, in the form in which they are applied. */
 export async function readSetup(
-  run: Pick<Run, 'options' | 'target' | 'id' | 'deploymentId' | 'cluster'>,
+  run: Pick<Run, 'options' | 'target' | 'id' | 'deploymentId' | 'cluster' | 'namespace'>,
   file: string,
   onNote?: (text: string) => void,
 ): Promise<readonly ManifestObject[]> {
   const runId = run.deploymentId ?? run.id
   const read = await readManifests(setupPath(run, file))
   const access = run.options.access?.[setupOf(file)]
-  const secrets = withTestSecrets(read, run.target, { runId, access })
-  const { objects, changes } = await withLabClass(secrets.objects, run.target, run.cluster)
-  const lab = run.target.kind === 'lab' && (await labFor([setupOf(file)], run.options.manifests))
-  const nodes = lab ? shapeStandIns(lab.shape) : []
-  for (const change of [...secrets.changes, ...changes, ...nodes]) onNote?.(change)
+  const about = { runId, access, cluster: run.cluster, elsewhere: [run.namespace] }
+  const { objects, changes } = await withStandIns(read, run.target, about)
+  const nodes = await standInsOfNodes(setupOf(file), run.options.manifests, run.target)
+  for (const change of [...changes, ...nodes]) onNote?.(change)
   return placeManifests(objects, run.target, runId)
 }

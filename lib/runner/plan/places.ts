@@ -1,0 +1,105 @@
+import { howManyAtOnce } from './how-many-at-once.ts'
+import { namespacesOf, placeOfFile, planStages } from '../run/stages.ts'
+import type { AccessBySystem } from '../../base/model/database-access.ts'
+import { shippedSetups } from '../../discovery/recognition/known-databases.ts'
+import type { FaultName, ScenarioInfo } from '../../base/model/scenario.ts'
+import type { TargetDescription } from '../../base/model/target.ts'
+import { type Cluster, orAbsent } from '../../cluster/kube/client/cluster.ts'
+import type { GivenOperators } from '../../cluster/manifests/given-operators.ts'
+import { type PlannedSystem, planSystem } from './objects.ts'
+import { FUTURE_RUN_ID } from './planned-calls.ts'
+
+/** A namespace of the run, and the work of the scenario files in it. */
+interface Place {
+  readonly namespace: string
+  readonly running: readonly ScenarioInfo[]
+  readonly faults: readonly FaultName[]
+}
+
+/** The run's namespace first; files that run side by side have one each. */
+export async function placesOf(
+  selected: readonly ScenarioInfo[],
+  running: readonly ScenarioInfo[],
+  about: {
+    readonly namespace: string
+    readonly parallel: number | undefined
+    readonly found: TargetDescription | undefined
+    readonly cluster: Cluster | undefined
+    readonly manifests: Readonly<Record<string, string>>
+  },
+): Promise<Place[]> {
+  const { namespace, found, cluster, manifests } = about
+  const run = { tier: 'full', keep: false, manifests, require: [] } as const
+  const isLab = found === undefined || found.kind === 'lab'
+  const parallel =
+    about.parallel ??
+    (found && cluster
+      ? await howManyAtOnce(cluster, selected, {
+          run: { ...run, manifests: { ...manifests }, require: [] },
+          zones: found.zones,
+          isLab,
+          mayMakeNamespaces: isLab || !(await isThere(namespace, found.kind, cluster)),
+        })
+      : 1)
+  const stages = planStages(selected, { parallel, namespace, runId: FUTURE_RUN_ID })
+  const namespaces = new Set([namespace, ...namespacesOf(stages)])
+  const places = [...namespaces].map((name): Place => {
+    const inIt = running.filter(
+      ({ file }) => (placeOfFile(stages, file)?.namespace ?? namespace) === name,
+    )
+    return {
+      namespace: name,
+      running: inIt,
+      faults: [...new Set(inIt.flatMap((info) => info.options.faults ?? []))],
+    }
+  })
+  return places.filter((place) => place.running.length > 0 || place.namespace === namespace)
+}
+
+export async function planSystems(
+  { running, namespace }: Place,
+  kind: TargetDescription['kind'],
+  {
+    manifests,
+    access,
+    cluster,
+    home,
+    operators,
+  }: {
+    readonly manifests: Readonly<Record<string, string>>
+    readonly access: AccessBySystem
+    readonly cluster: Cluster | undefined
+    readonly home: string
+    readonly operators: GivenOperators | undefined
+  },
+): Promise<PlannedSystem[]> {
+  const systems = [...new Set([...shippedSetups(), ...Object.keys(manifests)])].filter((system) =>
+    running.some(({ id }) => id.startsWith(`${system}/`)),
+  )
+  return Promise.all(
+    systems.map((system) =>
+      planSystem(
+        system,
+        { kind, namespace },
+        {
+          home,
+          operators,
+          ...(manifests[system] === undefined ? {} : { path: manifests[system] }),
+          ...(access[system] === undefined ? {} : { access: access[system] }),
+          ...(cluster === undefined ? {} : { cluster }),
+        },
+      ),
+    ),
+  )
+}
+
+/** Whether the namespace exists already: then a run uses it, and doesn't delete it. */
+export async function isThere(
+  name: string,
+  kind: TargetDescription['kind'],
+  cluster: Cluster | undefined,
+): Promise<boolean> {
+  if (kind === 'lab' && name === 'default') return true
+  if (!cluster || name.includes(FUTURE_RUN_ID.slice(-5))) return false
+  return (await orAbsent(cluster.core.readNamespace({ name }))) !== undefined
+}

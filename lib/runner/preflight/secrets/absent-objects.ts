@@ -1,0 +1,107 @@
+import { RUN_LABEL } from '../../../base/model/run-label.ts'
+import { CONSENT } from '../../../base/model/safety-rules.ts'
+import { nearest } from '../../../base/std/nearest.ts'
+import { type Cluster, orAbsent } from '../../../cluster/kube/client/cluster.ts'
+import type { ManifestObject } from '../../../cluster/manifests/manifest-object.ts'
+import { filesWithObject } from '../../../cluster/manifests/repository/find-object.ts'
+import type { Obstacle, WithStandIns } from '../../../cluster/manifests/stand-ins/stand-in.ts'
+import { inventoryOf } from '../../../discovery/recognition/inventory.ts'
+import { operatorAmong } from '../../../discovery/recognition/operators.ts'
+import { hiddenSecretOf, isSecretStore } from './hidden-secrets.ts'
+import { API_VERSIONS, type NeededObject, neededObjects } from './needed-secrets.ts'
+
+/** What the pods need from elsewhere, and the lab doesn't have. A misspelt name doesn't count. */
+export async function absentOnLab(
+  all: readonly ManifestObject[],
+  cluster: Cluster | undefined,
+  namespaces: readonly string[],
+): Promise<NeededObject[]> {
+  const hidden = all.flatMap((one) => hiddenSecretOf(one)?.name ?? [])
+  const objects = all.filter((one) => !isSecretStore(one) && !hiddenSecretOf(one))
+  const hasOperator = operatorAmong(objects, []) && inventoryOf(objects).operator
+  const needed = neededObjects(objects)
+    .filter(
+      ({ kind, name, isOptional }) => !isOptional && !(kind === 'Secret' && hidden.includes(name)),
+    )
+    // An operator may make all other kinds.
+    .filter(({ kind }) => !hasOperator || kind === 'PriorityClass')
+    .filter((one) => !isMisspelt(one, objects))
+  return notIn(cluster, namespaces, needed)
+}
+
+/** What a run has made doesn't count, so the result stays the same after a deployment. */
+export async function notIn(
+  cluster: Cluster | undefined,
+  namespaces: readonly string[],
+  needed: readonly NeededObject[],
+): Promise<NeededObject[]> {
+  if (!cluster) return [...needed]
+  const absent: NeededObject[] = []
+  for (const one of needed) {
+    const { kind, name } = one
+    const found = await Promise.all(
+      [...new Set([...namespaces, CONSENT.namespace])].map((namespace) =>
+        orAbsent(
+          cluster.objects.read({
+            apiVersion: API_VERSIONS[kind],
+            kind,
+            metadata: { name, namespace },
+          }),
+        ),
+      ),
+    )
+    if (found.every((there) => !there || there.metadata?.labels?.[RUN_LABEL])) absent.push(one)
+  }
+  return absent
+}
+
+/** Adds the absent objects that hold no configuration. They grant nothing. */
+export function withPlainObjects(
+  given: readonly ManifestObject[],
+  absent: readonly NeededObject[],
+): WithStandIns {
+  const made = absent.flatMap(({ kind, name }) => {
+    const object = { apiVersion: API_VERSIONS[kind], kind, metadata: { name } }
+    if (kind === 'PriorityClass') {
+      const change = `A class with the default priority stands in for the PriorityClass ${name}. The answer doesn't prove which pods preempt which.`
+      return [{ object: { ...object, value: 0 }, change }]
+    }
+    const change = `An account with only the rights that the manifests grant stands in for the ServiceAccount ${name}. The answer doesn't cover what needs its other rights or its AWS role.`
+    return kind === 'ServiceAccount' ? [{ object, change }] : []
+  })
+  return {
+    objects: [...made.map(({ object }) => ({ object, origin: 'zonefall' })), ...given],
+    changes: made.map(({ change }) => change),
+  }
+}
+
+/** For an object that nothing can stand in for. */
+export function missingObject(needed: NeededObject, objects: readonly ManifestObject[]): Obstacle {
+  const { kind, name, keys } = needed
+  const text = `The database needs the ${kind} ${name}${keys.length === 0 ? '' : ` (keys: ${keys.join(', ')})`}, which a new lab doesn't have.`
+  const files = filesWithObject(needed, objects).slice(0, 5)
+  if (files.length > 0)
+    return {
+      text,
+      todo: `The repository has it. Add ${files.map((file) => `-f ${file}`).join(' or ')}`,
+    }
+  const guess = similarName(needed, objects)
+  const add = guess === undefined ? 'Add' : `Did you mean ${guess}? Otherwise, add`
+  return { text, todo: `${add} it to the manifests.` }
+}
+
+function similarName(
+  { kind, name }: NeededObject,
+  objects: readonly ManifestObject[],
+): string | undefined {
+  const there = objects.flatMap(({ object }) => (object.kind === kind ? object.metadata.name : []))
+  return nearest(name, there)
+}
+
+/** Whether the manifests have an object of nearly that name, which nothing uses. */
+function isMisspelt(needed: NeededObject, objects: readonly ManifestObject[]): boolean {
+  const similar = similarName(needed, objects)
+  if (similar === undefined) return false
+  const used = neededObjects(objects.filter(({ object }) => object.kind !== needed.kind))
+  return !used.some(({ kind, name }) => kind === needed.kind && name === similar)
+}

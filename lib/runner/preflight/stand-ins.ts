@@ -1,0 +1,133 @@
+import { totalmem } from 'node:os'
+import type { DatabaseAccess } from '../../base/model/database-access.ts'
+import type { TargetDescription } from '../../base/model/target.ts'
+import type { Cluster } from '../../cluster/kube/client/cluster.ts'
+import { isDefinedIn } from '../../cluster/manifests/defined-kinds.ts'
+import type { GivenOperators } from '../../cluster/manifests/given-operators.ts'
+import type { ManifestObject } from '../../cluster/manifests/manifest-object.ts'
+import { groupKindOf } from '../../cluster/manifests/repository/fields.ts'
+import {
+  isForCertManager,
+  withTestCertificates,
+} from '../../cluster/manifests/stand-ins/certificates.ts'
+import { withoutKernelTuning } from '../../cluster/manifests/stand-ins/kernel.ts'
+import { shareMiBOf, withSmallerSizes } from '../../cluster/manifests/stand-ins/memory.ts'
+import type { WithStandIns } from '../../cluster/manifests/stand-ins/stand-in.ts'
+import { titleOf } from '../../cluster/manifests/stand-ins/workloads.ts'
+import { withLabClass } from '../../cluster/manifests/transform/lab-class.ts'
+import { ownNames } from '../../cluster/manifests/transform/own-names.ts'
+import { shapeStandIns } from '../../discovery/lab-shape/describe.ts'
+import { allSystems } from '../../discovery/topology/catalog.ts'
+import { labFor } from '../project/lab-for.ts'
+import { setupManifests } from '../project/setup-manifests.ts'
+import type { RunOptions } from '../run/records.ts'
+import { absentOnLab, withPlainObjects } from './secrets/absent-objects.ts'
+import { withTestSecrets } from './secrets/test-secrets.ts'
+
+/** They serve a cluster's edge or its administrators, and no path between a client and a server. */
+const ADD_ON =
+  /^(VerticalPodAutoscaler|VolumeSnapshotClass|SecurityGroupPolicy|DNSEndpoint)\.|\.(gateway\.networking\.k8s\.io|elbv2\.k8s\.aws|traefik\.(io|containo\.us)|(route|security)\.openshift\.io|metallb\.io)$/
+
+type Where = Pick<TargetDescription, 'kind'> & { readonly namespace?: string }
+
+export interface StandInOptions {
+  readonly runId?: string
+  readonly access?: DatabaseAccess | undefined
+  /** The lab, if it is up. What somebody has put there needs no stand-in. */
+  readonly cluster?: Cluster | undefined
+  /** Other namespaces from which a run copies. */
+  readonly elsewhere?: readonly string[]
+  /** Those that are still to be installed. */
+  readonly operators?: GivenOperators | undefined
+}
+
+/** Manifests as the lab can run them. Other targets get them unchanged. */
+export async function withStandIns(
+  given: readonly ManifestObject[],
+  { kind, namespace = 'default' }: Where,
+  options: StandInOptions = {},
+): Promise<Required<WithStandIns> & { readonly testSecrets: readonly string[] }> {
+  let now: Required<WithStandIns> = { objects: given, changes: [], obstacles: [] }
+  if (kind !== 'lab') return { ...now, testSecrets: [] }
+  const take = ({ objects, changes, obstacles = [] }: WithStandIns): void => {
+    now = {
+      objects,
+      changes: [...now.changes, ...changes],
+      obstacles: [...now.obstacles, ...obstacles],
+    }
+  }
+  const { cluster, elsewhere = [] } = options
+  const unserved = await withoutController(given, options)
+  take(withoutAddOns(given, unserved))
+  if (unserved.some(isForCertManager))
+    take(await withTestCertificates(now.objects, ownNames(given, namespace).rewrite))
+
+  const absent = await absentOnLab(now.objects, cluster, [namespace, ...elsewhere])
+  take(withPlainObjects(now.objects, absent))
+  const secrets = withTestSecrets(now.objects, { kind }, { ...options, absent })
+  const todo = 'Put a plain Secret of that name, with values for the test, in its place.'
+  take({ ...secrets, obstacles: secrets.problems.map((text) => ({ text, todo })) })
+
+  const databases = allSystems().flatMap(({ onLab }) => onLab ?? [])
+  const sizes = databases.flatMap((one) => one.sizes ?? [])
+  take(withSmallerSizes(now.objects, sizes, totalmem()))
+  take(withoutKernelTuning(now.objects))
+  for (const standIn of databases.flatMap((one) => one.standIns ?? []))
+    take(standIn(now.objects, shareMiBOf(now.objects, totalmem())))
+  take(await withLabClass(now.objects, { kind }, cluster))
+  return { ...now, testSecrets: secrets.made }
+}
+
+/** What the lab's nodes stand in for. */
+export async function standInsOfNodes(
+  setup: string,
+  manifests: Readonly<Record<string, string>>,
+  { kind }: Where,
+): Promise<readonly string[]> {
+  return kind === 'lab' ? shapeStandIns((await labFor([setup], manifests)).shape) : []
+}
+
+/** Adds the stand-ins of each of the user's setups to a run's options, for its answer. */
+export async function withStandInsListed(
+  options: RunOptions,
+  target: Where,
+  lab: Pick<StandInOptions, 'cluster' | 'operators'>,
+): Promise<RunOptions> {
+  const { manifests, access } = options
+  const standIns: Record<string, readonly string[]> = {}
+  for (const setup of Object.keys(manifests)) {
+    const given = await setupManifests(setup, manifests)
+    const { changes } = await withStandIns(given, target, { ...lab, access: access?.[setup] })
+    const all = [...(await standInsOfNodes(setup, manifests, target)), ...changes]
+    if (all.length > 0) standIns[setup] = all
+  }
+  return { ...options, ...(Object.keys(standIns).length > 0 && { standIns }) }
+}
+
+/** The objects of add-ons whose kind the lab neither has nor gets. */
+async function withoutController(
+  objects: readonly ManifestObject[],
+  { cluster, operators }: StandInOptions,
+): Promise<ManifestObject[]> {
+  const all = [...objects, ...(operators?.installations ?? []).flatMap((one) => one.objects)]
+  const found: ManifestObject[] = []
+  for (const one of objects) {
+    const { apiVersion = '', kind = '' } = one.object
+    const name = groupKindOf(one.object)
+    if (!(ADD_ON.test(name) || isForCertManager(one)) || isDefinedIn(one.object, all)) continue
+    if (!(await cluster?.objects.knows(apiVersion, kind))) found.push(one)
+  }
+  return found
+}
+
+function withoutAddOns(
+  objects: readonly ManifestObject[],
+  unserved: readonly ManifestObject[],
+): WithStandIns {
+  const out = unserved.filter((one) => !isForCertManager(one))
+  const change = `Left out, because the lab has no controller for them: ${out.map(titleOf).join(', ')}. The answer doesn't cover what they do.`
+  return {
+    objects: objects.filter((one) => !out.includes(one)),
+    changes: out.length > 0 ? [change] : [],
+  }
+}
