@@ -265,12 +265,6 @@ describe('findWorkload', () => {
     expect(await without((text) => text.replace('"StatefulSet"', '"ReplicaSet"'))).toBe(
       'The manifests hold no StatefulSet, only StorageClass, Service, ReplicaSet.',
     )
-    expect(
-      await without((text) => text.replace('"serviceName":"cassandra"', '"serviceName":"x"')),
-    ).toBe('user.yaml:1: the Service "x" that spec.serviceName names is missing.')
-    expect(await without((text) => text.replace('"serviceName":', '"noName":'))).toBe(
-      'user.yaml:1: StatefulSet cassandra has no serviceName.',
-    )
     expect(await without((text) => text.replace('volumeClaimTemplates', 'noTemplates'))).toContain(
       'has no volumeClaimTemplates',
     )

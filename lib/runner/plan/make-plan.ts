@@ -188,6 +188,7 @@ async function planOn(
   const existing = planExisting(discoveries)
   const { description: found, refusals = [], notes = [] } = preview ?? {}
   const freezes = found?.freezesBecause !== undefined
+  const isolates = found?.missing?.nacl !== undefined
   const cluster = found && (await Cluster.connect(found))
   const namespace = namespaceOf(found, options, kind)
   // The lab has all capabilities.
@@ -285,6 +286,7 @@ async function planOn(
         pods: [...new Set(systems.flatMap((system) => system.pods))],
         hasEc2,
         freezes,
+        isolates,
       })),
       ...customFaultsOf(running).map((fault) => planCustomFault(fault)),
     ],
@@ -309,6 +311,7 @@ async function planOn(
         ...behind,
         hasEc2,
         freezes,
+        isolates,
         holdsNodes: found?.scope?.autoscalers !== undefined,
         postponesEvictions: preview?.outageLimit !== undefined,
         hasCapacity: capabilities.includes('capacity'),

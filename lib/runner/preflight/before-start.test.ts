@@ -24,18 +24,20 @@ spec:
       env: [{ name: A, valueFrom: { secretKeyRef: { name: login, key: password } } }]
 `
 
-test('a new lab has no Secret but those of the manifests', async () => {
+test('a new lab has no ConfigMap but those of the manifests', async () => {
   const check = async (kind: 'lab' | 'kubeconfig', text: string): Promise<void> => {
     await writeFile(join(dir, 'db.yaml'), text)
     await checkBeforeStart({ kind }, { scenarios: [{ id: 'mine/x/y' }], manifests: { mine: dir } })
   }
-  await expect(check('lab', POD)).rejects.toMatchObject({
-    message: "The database needs the Secret login (keys: password), which a new lab doesn't have.",
+  const pod = POD.replace('secretKeyRef', 'configMapKeyRef')
+  await expect(check('lab', pod)).rejects.toMatchObject({
+    message:
+      "The database needs the ConfigMap login (keys: password), which a new lab doesn't have.",
     hint: 'Add it to the manifests.',
   })
   // Another cluster may have it.
-  await check('kubeconfig', POD)
-  await check('lab', `${POD}---\napiVersion: v1\nkind: Secret\nmetadata: { name: login }\n`)
+  await check('kubeconfig', pod)
+  await check('lab', `${pod}---\napiVersion: v1\nkind: ConfigMap\nmetadata: { name: login }\n`)
 })
 
 const secret = (content: string): string =>

@@ -56,7 +56,7 @@ function filesNamed(
 ): (readonly [key: string, variable: string])[] {
   const subPath = textAt(mount, 'subPath')
   if (subPath !== undefined) return [[subPath, '']]
-  const folder = posix.join(textAt(mount, 'mountPath') ?? '', '.')
+  const folder = posix.resolve('/', textAt(mount, 'mountPath') ?? '')
   return listAt(container, 'env').flatMap((variable) => {
     const { dir, base } = posix.parse(textAt(variable, 'value') ?? '')
     return dir === folder
