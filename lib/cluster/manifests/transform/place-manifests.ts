@@ -22,7 +22,13 @@ const ISOLATION_POLICY = 'zonefall-isolation'
  */
 export function placeManifests(
   objects: readonly ManifestObject[],
-  { namespace, pulls, scope }: Pick<TargetDescription, 'namespace' | 'pulls' | 'scope'>,
+  {
+    kind,
+    namespace,
+    pulls,
+    scope,
+  }: Partial<Pick<TargetDescription, 'kind'>> &
+    Pick<TargetDescription, 'namespace' | 'pulls' | 'scope'>,
   runId: string,
 ): readonly ManifestObject[] {
   refuseArchives(objects)
@@ -34,6 +40,7 @@ export function placeManifests(
     suffix: suffixOf(namespace, runId),
     labels,
     podLabels,
+    isLab: kind === 'lab',
   })
   refuseOutsideReferences(placed, namespace)
   const pods = { ...labels, ...podLabels }

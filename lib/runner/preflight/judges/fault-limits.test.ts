@@ -47,12 +47,12 @@ test.for<[string, Partial<LimitFacts>, string[]]>([
   [
     'a shared subnet without privileged pods',
     { sharedSubnet: 'it is shared', whyNoRootPods: async () => 'no root' },
-    ['zone-partition', 'zone-packet-loss', 'zone-link-cut'],
+    ['zone-partition', 'zone-packet-loss', 'zone-link-cut', 'zone-delay'],
   ],
   [
     'a ban on privileged pods',
     { whyNoRootPods: async () => 'no root' },
-    ['zone-packet-loss', 'zone-link-cut'],
+    ['zone-packet-loss', 'zone-link-cut', 'zone-delay'],
   ],
   ['late repair', repair('db', 30), []],
   ['early repair out of scope', repair('web', 10), []],
