@@ -51,5 +51,5 @@ test(
 test('with the operator in each zone, the database survives', { timeout }, async () => {
   const [answer] = (await runWith(3, 0, '--zone', 'us-east-1b')).zoneLoss ?? []
   expect(answer?.onlyZone).toBe('us-east-1b')
-  expect(answer?.rows[0]).toMatchObject({ survived: true, primary: expect.any(String) })
+  expect(answer?.rows?.[0]).toMatchObject({ survived: true, primary: expect.any(String) })
 })

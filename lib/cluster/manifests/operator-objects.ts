@@ -2,12 +2,24 @@ import type { ManifestObject } from './manifest-object.ts'
 
 /** How a test deploys the objects of one operator. The folder of its database fills this in. */
 export interface OperatorObjects {
+  readonly title: string
   readonly group: string
   /** Other API groups, of its plugins for backups. A test leaves out their objects. */
   readonly backupGroups?: readonly string[]
   /** The Secrets and ConfigMaps that one of its objects names in fields of its own. */
   readonly references?: (object: object) => readonly Reference[]
   readonly kinds: Readonly<Record<string, OperatorKind>>
+  /** The resources of its group that a run's role must allow. */
+  readonly rights?: {
+    /** A run creates them from manifests. */
+    readonly deployed: readonly string[]
+    /** They have the settings of a running database. */
+    readonly read: readonly string[]
+    /** A switchover patches them. */
+    readonly switched: readonly string[]
+  }
+  /** Where the lab installs its own copy of the operator. */
+  readonly labNamespace?: string
 }
 
 export interface OperatorKind {

@@ -83,7 +83,9 @@ const definitionSchema = z.object({
 })
 
 const texts = z.array(z.string()).default([])
-const roleSchema = z.object({ rules: z.array(z.object({ resources: texts, verbs: texts })) })
+const roleSchema = z.object({
+  rules: z.array(z.object({ apiGroups: texts, resources: texts, verbs: texts })),
+})
 
 function refuseIncomplete(
   installations: readonly Installation[],
@@ -127,7 +129,10 @@ function mayDefineKinds({ object }: ManifestObject): boolean {
   return (
     object.kind === 'ClusterRole' &&
     (roleSchema.safeParse(object).data?.rules ?? []).some(
-      ({ resources, verbs }) => has(resources, 'customresourcedefinitions') && has(verbs, 'create'),
+      ({ apiGroups, resources, verbs }) =>
+        has(apiGroups, 'apiextensions.k8s.io') &&
+        has(resources, 'customresourcedefinitions') &&
+        has(verbs, 'create'),
     )
   )
 }

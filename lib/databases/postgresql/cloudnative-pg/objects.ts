@@ -8,7 +8,14 @@ import { accountIn, makes, references } from './secrets.ts'
 
 /** How a test deploys the objects of CloudNativePG. */
 export const CLOUDNATIVE_PG_OBJECTS: OperatorObjects = {
+  title: 'CloudNativePG',
   group: 'postgresql.cnpg.io',
+  rights: {
+    deployed: ['clusters', 'poolers', 'databases'],
+    read: ['clusters', 'poolers'],
+    switched: ['clusters/status'],
+  },
+  labNamespace: 'cnpg-system',
   backupGroups: ['barmancloud.cnpg.io'],
   references,
   kinds: {

@@ -6,11 +6,9 @@ import { isOperatorPod } from '../../../base/model/operator-label.ts'
 import { RUN_LABEL } from '../../../base/model/run-label.ts'
 import { CONSENT, EDIT_CONSENT } from '../../../base/model/safety-rules.ts'
 import type { TargetDescription } from '../../../base/model/target.ts'
+import { allOperatorObjects } from '../../../cluster/manifests/operator-objects.ts'
 import { firstFew } from '../../../base/std/list-of.ts'
 import { type ConsentData, judgeLists, namesIn } from '../consent-lists.ts'
-
-/** The lab installs an operator there. */
-const LAB_NAMESPACE = 'cnpg-system'
 
 export interface EvictionFacts {
   readonly target: Pick<TargetDescription, 'kind' | 'namespace'>
@@ -45,7 +43,8 @@ function needsConsent(pod: V1Pod, facts: EvictionFacts): boolean {
   // A database that an earlier run has kept still has that run's label.
   if (isBesideExisting(pod, facts)) return !(isLabelled && isNew)
   if (isLabelled || namespace === 'kube-system') return false
-  if (target.kind === 'lab' && (namespace === LAB_NAMESPACE || isOperatorPod(pod))) return false
+  const isOfLab = allOperatorObjects().some(({ labNamespace = '' }) => labNamespace === namespace)
+  if (target.kind === 'lab' && (isOfLab || isOperatorPod(pod))) return false
   // An operator may not pass the run's label on to its pods.
   return !(namespace === target.namespace && isNew)
 }

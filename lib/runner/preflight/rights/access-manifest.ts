@@ -1,9 +1,14 @@
 import { stringify } from 'yaml'
 import type { ExistingDatabase } from '../../../base/model/existing-database.ts'
 import { RUN_LABEL } from '../../../base/model/run-label.ts'
-import { databaseRights, rightsWithoutDeploying, SWITCHOVER_RIGHTS } from './existing-rights.ts'
+import { databaseRights, rightsWithoutDeploying } from './existing-rights.ts'
 import { CONSENT } from '../../../base/model/safety-rules.ts'
-import { MIGRATION_RIGHTS, neededRights, type NeededRight } from './needed-rights.ts'
+import {
+  MIGRATION_RIGHTS,
+  neededRights,
+  type NeededRight,
+  switchoverRights,
+} from './needed-rights.ts'
 
 const NAME = 'zonefall'
 const apiVersion = 'rbac.authorization.k8s.io/v1'
@@ -59,7 +64,7 @@ export function existingManifest(
       grant(
         'Role',
         { name, namespace: theirs },
-        [...there.flatMap(databaseRights), ...SWITCHOVER_RIGHTS],
+        [...there.flatMap(databaseRights), ...switchoverRights()],
         NAME,
       ).concat(keepObjects(theirs)),
     ),

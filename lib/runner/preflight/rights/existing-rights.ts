@@ -1,4 +1,5 @@
 import type { ExistingDatabase } from '../../../base/model/existing-database.ts'
+import { allOperatorObjects } from '../../../cluster/manifests/operator-objects.ts'
 import { type NeededRight, neededRights } from './needed-rights.ts'
 
 const READING = new Set(['get', 'list', 'watch'])
@@ -37,22 +38,11 @@ export function databaseRights({
     ...allow('list', 'discovery.k8s.io', ['endpointslices'], 'find the way to the database'),
     ...allow('list', 'apps', ['statefulsets'], 'find the database'),
     ...allow('list', 'policy', ['poddisruptionbudgets'], 'name the risks of the database'),
-    ...allow(
-      'get',
-      'postgresql.cnpg.io',
-      ['clusters', 'poolers'],
-      'read the settings of CloudNativePG',
+    ...allOperatorObjects().flatMap(({ group, title, rights }) =>
+      allow('get', group, rights?.read ?? [], `read the settings of ${title}`),
     ),
   ]
 }
-
-/** Roles that lack this still work: the run then leaves CloudNativePG's primary where it is. */
-export const SWITCHOVER_RIGHTS: readonly NeededRight[] = allow(
-  'patch',
-  'postgresql.cnpg.io',
-  ['clusters/status'],
-  'move the primary of CloudNativePG',
-)
 
 function allow(
   verbs: string,

@@ -1,3 +1,5 @@
+import { allOperatorObjects } from '../../../cluster/manifests/operator-objects.ts'
+
 /** A right that a run needs for one kind of object. */
 export interface NeededRight {
   /** API group; empty for the core API. */
@@ -14,6 +16,8 @@ export interface NeededRight {
   readonly scope: 'cluster' | 'namespace' | 'records'
   /** Whether only some manifests need it. It is checked if they have an object of this kind. */
   readonly isOptional?: true
+  /** `cleanup --audit` must list each kind that a run may create. A run works without that. */
+  readonly isForAudit?: true
   /** The action that is impossible without it; completes "so a run can't …". */
   readonly purpose: string
 }
@@ -31,7 +35,6 @@ const OPTIONAL_KINDS = {
   apps: ['deployments'],
   batch: ['jobs'],
   'rbac.authorization.k8s.io': ['roles', 'rolebindings'],
-  'postgresql.cnpg.io': ['clusters', 'poolers', 'databases'],
 }
 
 /**
@@ -48,17 +51,38 @@ export const PASSED_ON: readonly NeededRight[] = ['endpoints', 'configmaps', 'po
   }),
 )
 
-/** `cleanup --audit` must list each kind that a run may create. A run works without these. */
-export const FOR_AUDIT: readonly NeededRight[] = Object.entries(OPTIONAL_KINDS).flatMap(
-  ([group, resources]) =>
-    resources.map((resource) => ({
+function rightsForKinds(group: string, resources: readonly string[]): NeededRight[] {
+  return resources.flatMap((resource): NeededRight[] => [
+    {
+      ...optional,
+      group,
+      resource,
+      verbs: ['get', 'create', 'delete'],
+      purpose: 'create what the manifests hold',
+    },
+    {
       ...optional,
       group,
       resource,
       verbs: ['list'],
       purpose: 'see that none is left',
+      isForAudit: true,
+    },
+  ])
+}
+
+/** With `--existing`, a role that lacks these still works: the run then leaves the primary where it is. */
+export function switchoverRights(): NeededRight[] {
+  return allOperatorObjects().flatMap(({ group, title, rights }) =>
+    (rights?.switched ?? []).map((resource) => ({
+      ...optional,
+      group,
+      resource,
+      verbs: ['patch'],
+      purpose: `move the primary of ${title}`,
     })),
-)
+  )
+}
 
 /** The rights that every run needs. */
 const ALWAYS: readonly NeededRight[] = [
@@ -98,15 +122,8 @@ const ALWAYS: readonly NeededRight[] = [
     purpose: 'be the only run on the cluster',
   },
   ...Object.entries(OPTIONAL_KINDS).flatMap(([group, resources]) =>
-    resources.map((resource) => ({
-      ...optional,
-      group,
-      resource,
-      verbs: ['get', 'create', 'delete'],
-      purpose: 'create what the manifests hold',
-    })),
+    rightsForKinds(group, resources),
   ),
-  ...FOR_AUDIT,
   ...PASSED_ON,
   {
     ...optional,
@@ -114,14 +131,6 @@ const ALWAYS: readonly NeededRight[] = [
     resource: 'endpointslices',
     verbs: ['list'],
     purpose: 'see where a Service without a selector leads',
-  },
-  {
-    group: 'postgresql.cnpg.io',
-    resource: 'clusters/status',
-    verbs: ['patch'],
-    scope: 'namespace',
-    isOptional: true,
-    purpose: "choose the zone of PostgreSQL's primary",
   },
   {
     group: 'apps',
@@ -257,7 +266,14 @@ const ALWAYS: readonly NeededRight[] = [
  * @param makesNamespace whether it creates its own namespace
  */
 export function neededRights(makesNamespace: boolean): readonly NeededRight[] {
-  if (!makesNamespace) return ALWAYS
+  const always = [
+    ...ALWAYS,
+    ...allOperatorObjects().flatMap(({ group, rights }) =>
+      rightsForKinds(group, rights?.deployed ?? []),
+    ),
+    ...switchoverRights(),
+  ]
+  if (!makesNamespace) return always
   return [
     {
       ...core,
@@ -273,7 +289,7 @@ export function neededRights(makesNamespace: boolean): readonly NeededRight[] {
       scope: 'cluster',
       purpose: 'let its pods talk in its own namespace, whatever policy is put into new ones',
     },
-    ...ALWAYS,
+    ...always,
   ]
 }
 

@@ -2,7 +2,7 @@ import type { Run } from '../../run/run.ts'
 import type { Cluster } from '../../../cluster/kube/client/cluster.ts'
 
 type Api = 'core' | 'apps' | 'storage' | 'policy' | 'networking' | 'discovery' | 'objects'
-type Change = `${'delete' | 'patch' | 'replace' | 'change'}${string}`
+type Change = `${'delete' | 'patch' | 'replace' | 'change' | 'apply'}${string}`
 
 /**
  * A run on whose cluster no call compiles that changes or deletes an object. `context.change()`

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { byDanger, type ZoneOutlook, zoneToPartition } from './choose-zone.ts'
+import { byDanger, nextOutage, type ZoneOutlook, zoneToPartition } from './choose-zone.ts'
 
 const risk = { id: 'r', reason: '', fix: '', severity: 'high', zones: ['a'] } as const
 const outlook: ZoneOutlook = {

@@ -49,9 +49,14 @@ export async function gatherOperators(
     text: `Restarting ${names} with a preference for ${zone}, which has the primary.`,
   })
   for (const id of toMove) {
-    await apps.patchNamespacedDeployment(
-      { ...id, body: preferring(zone) },
-      setHeaderOptions('Content-Type', PatchStrategy.MergePatch),
+    await context.change(
+      await context.ownDeployment(),
+      `let Deployment ${id.name} prefer ${zone}`,
+      (cluster) =>
+        cluster.apps.patchNamespacedDeployment(
+          { ...id, body: preferring(zone) },
+          setHeaderOptions('Content-Type', PatchStrategy.MergePatch),
+        ),
     )
   }
   // The verdict reads where the pods are, so a move that fails clears no risk.
