@@ -29,6 +29,7 @@ import { fitToZones } from '../project/zone-turns.ts'
 import { AUTO_NAMESPACE } from '../../base/model/target.ts'
 import type { SuperviseOptions } from './supervise-options.ts'
 import { inheritedFrom, reuseOrUndoKept, takeOver } from './kept-deployment.ts'
+import { withStandInsListed } from '../preflight/stand-ins.ts'
 
 /** A run that may begin. It has its folder, and its target to itself. */
 export interface OpenedRun {
@@ -168,7 +169,7 @@ async function openNewRun(
     startedAtEpochMs,
     seed: options.seed,
     target,
-    options: options.options,
+    options: await withStandInsListed(options.options, target, { cluster }),
     selected: [...options.selected],
     stages: planStages(options.selected, { parallel, namespace, runId }),
     supervisor,
