@@ -17,6 +17,8 @@ export interface Installation {
   /** For the objects that name none. */
   readonly namespace: string
   readonly objects: readonly ManifestObject[]
+  /** A sentence for each stand-in among them. */
+  readonly standIns?: readonly string[]
 }
 
 export function isDefinition({ object }: ManifestObject): boolean {
@@ -36,9 +38,9 @@ export function objectsOfOperators(operators: GivenOperators | undefined): Manif
     .filter((one) => !isDefinition(one))
 }
 
-/** One sentence for each path, for `plan`. */
+/** For `plan`. */
 export function notesOnOperators(operators: GivenOperators | undefined): string[] {
-  return (operators?.installations ?? []).map(({ path, namespace, objects }) => {
+  return (operators?.installations ?? []).flatMap(({ path, namespace, objects, standIns = [] }) => {
     const workloads = objects
       .filter(isWorkload)
       .map(
@@ -46,7 +48,7 @@ export function notesOnOperators(operators: GivenOperators | undefined): string[
           `${kind} ${metadata.namespace ?? namespace}/${metadata.name}`,
       )
     const among = workloads.length > 0 ? `, with ${workloads.join(', ')}` : ''
-    return `The run installs ${path} on the lab${among}.`
+    return [`The run installs ${path} on the lab${among}.`, ...standIns]
   })
 }
 

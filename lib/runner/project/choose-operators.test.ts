@@ -51,6 +51,12 @@ test("the setting applies only to an operator's database on the lab", async () =
   ).toBeUndefined()
 })
 
+const editor = {
+  apiVersion: 'rbac.authorization.k8s.io/v1',
+  kind: 'ClusterRole',
+  metadata: { name: 'editor' },
+  rules: [{ apiGroups: ['example.com'], resources: ['*'], verbs: ['create'] }],
+}
 const bucket = {
   apiVersion: 'v1',
   kind: 'ConfigMap',
@@ -62,7 +68,11 @@ test.for<[string, Partial<Parameters<typeof chooseOperators>[0]>, Record<string,
   ['only on the lab', { target: 'eks' }, inShop],
   ['needs the manifests', {}, {}],
   ['no Deployment', { operator: [definitions] }, inShop],
-  ['needs a CustomResourceDefinition of example.com', { operator: [bare] }, inShop],
+  [
+    'needs a CustomResourceDefinition of example.com',
+    { operator: [bare, file('editor.json', editor)] },
+    inShop,
+  ],
   [
     'serves only v1',
     {},

@@ -10,6 +10,11 @@ import {
 import type { ManifestObject } from '../../cluster/manifests/manifest-object.ts'
 import { isBuiltIn } from '../../cluster/manifests/read/known-fields.ts'
 import { type OperatorSource, readOperator } from '../../cluster/manifests/read-operator.ts'
+import { isDefinedIn } from '../../cluster/manifests/defined-kinds.ts'
+import {
+  isForCertManager,
+  withTestCertificates,
+} from '../../cluster/manifests/stand-ins/certificates.ts'
 import { isForOperator } from '../../discovery/recognition/recognize.ts'
 import type { TargetOptions } from './choose-target.ts'
 import { readInventory } from './manifests.ts'
@@ -49,7 +54,12 @@ export async function chooseOperators(
   const home = request.namespace ?? databases[0]?.object.metadata.namespace
   const installations: Installation[] = []
   for (const source of paths.length > 0 ? flagged : configured)
-    installations.push(await readOperator(source, home ?? 'default', tellOnce))
+    installations.push(
+      await withCertificates(
+        await readOperator(source, home ?? 'default', tellOnce),
+        installations,
+      ),
+    )
   refuseIncomplete(installations, databases)
   // Many operators watch only their own namespace.
   const last = installations.findLast(({ objects }) => objects.some(isWorkload))
@@ -60,6 +70,19 @@ export async function chooseOperators(
     databases,
     installations,
   }
+}
+
+/** A webhook gets a test certificate, unless cert-manager is installed before it. */
+async function withCertificates(
+  own: Installation,
+  earlier: readonly Installation[],
+): Promise<Installation> {
+  const all = [...earlier, own].flatMap(({ objects }) => objects)
+  if (own.objects.filter(isForCertManager).every(({ object }) => isDefinedIn(object, all)))
+    return own
+  const { objects, changes, obstacles: [obstacle] = [] } = await withTestCertificates(own.objects)
+  if (obstacle) throw new PreflightError(obstacle.text, { hint: obstacle.todo })
+  return { ...own, objects, standIns: changes }
 }
 
 function refuseMisplacedFlag(target: string, hasManifests: boolean): void {
@@ -118,7 +141,7 @@ function refuseIncomplete(
   )
   if (problems.length === 0) return
   throw new PreflightError(problems.join('\n'), {
-    hint: 'Repeat --operator for each part, in the order of installation: cert-manager, the definitions, the operator.',
+    hint: 'Repeat --operator for each part, in the order of installation. Many operators have their definitions in a chart of their own.',
   })
 }
 

@@ -83,12 +83,7 @@ export async function checkAndOpen(
     onStep,
     note: (text) => void early.push({ atMs: nowMs(), kind: 'preflight.note', text }),
   })
-  if (operators) {
-    const cluster = await Cluster.connect(started.description)
-    await installOperators(cluster, operators, { onStep, signal: interrupts.first })
-    if (!started.owned)
-      reporter.message('The operator stays on this lab until npx zonefall lab down.')
-  }
+  const standIns = await prepareOperators(options, started, onStep)
   await checkRunningApplications(started.description, options.options)
   const fitted = fitToTarget(options, started)
   await lease?.take(`run ${runId}`, (error) => interrupts.stopAtOnce(error), interrupts.first)
@@ -96,10 +91,37 @@ export async function checkAndOpen(
   // Only now, because the clean-up above writes the report of a run that was killed.
   const { resumes } = options.options
   const earlier = resumes === undefined ? [] : await readParts(join(options.out, resumes))
-  const run = await openNewRun(fitted, started, runId, startedAtEpochMs)
+  const run = await openNewRun(fitted, started, { runId, startedAtEpochMs, standIns })
   held.defer(() => run.close())
   for (const event of early) run.timeline.emit(event)
   return { run, started, earlier }
+}
+
+/** Installs the operators, if the run has any, and returns their stand-ins. */
+async function prepareOperators(
+  run: SuperviseOptions,
+  started: StartedTarget,
+  onStep: (event: StepEvent) => void,
+): Promise<string[]> {
+  if (!run.operators) return []
+  // A kept database would be in the way. A run with operators never reuses one.
+  await reuseOrUndoKept(run, started)
+  const cluster = await Cluster.connect(started.description)
+  const standIns = await installOperators(cluster, run.operators, {
+    onStep,
+    signal: run.interrupts.first,
+  })
+  if (!started.owned)
+    run.reporter.message('The operator stays on this lab until npx zonefall lab down.')
+  return standIns
+}
+
+function withMoreStandIns(options: Run['options'], more: readonly string[]): Run['options'] {
+  if (more.length === 0) return options
+  const bySetup = Object.keys(options.manifests).map(
+    (setup) => [setup, [...(options.standIns?.[setup] ?? []), ...more]] as const,
+  )
+  return { ...options, standIns: Object.fromEntries(bySetup) }
 }
 
 function fitToTarget(run: SuperviseOptions, { description }: StartedTarget): SuperviseOptions {
@@ -123,8 +145,15 @@ async function lockLab(target: Target, runId: string): Promise<LockFile> {
 async function openNewRun(
   options: SuperviseOptions,
   started: StartedTarget,
-  runId: string,
-  startedAtEpochMs: number,
+  {
+    runId,
+    startedAtEpochMs,
+    standIns,
+  }: {
+    readonly runId: string
+    readonly startedAtEpochMs: number
+    readonly standIns: readonly string[]
+  },
 ): Promise<Run> {
   const { description } = started
   const target =
@@ -169,7 +198,10 @@ async function openNewRun(
     startedAtEpochMs,
     seed: options.seed,
     target,
-    options: await withStandInsListed(options.options, target, { cluster }),
+    options: withMoreStandIns(
+      await withStandInsListed(options.options, target, { cluster }),
+      standIns,
+    ),
     selected: [...options.selected],
     stages: planStages(options.selected, { parallel, namespace, runId }),
     supervisor,

@@ -7,11 +7,14 @@ import { isRolledOut } from '../../cluster/kube/rollout.ts'
 import {
   type GivenOperators,
   type Installation,
+  isDefinition,
   isWorkload,
 } from '../../cluster/manifests/given-operators.ts'
 import type { ManifestObject } from '../../cluster/manifests/manifest-object.ts'
 import { isBuiltIn } from '../../cluster/manifests/read/known-fields.ts'
 import type { StartOptions } from '../../cluster/targets/target.ts'
+import { notIn, withPlainObjects } from '../preflight/secrets/absent-objects.ts'
+import { neededObjects } from '../preflight/secrets/needed-secrets.ts'
 import { StartPlacement } from '../scenario/deployment/start-placement.ts'
 import { StartProblem } from '../scenario/deployment/start-problem.ts'
 
@@ -19,14 +22,16 @@ import { StartProblem } from '../scenario/deployment/start-problem.ts'
  * Installs operators on the lab, and waits until they answer. They become a part of the lab, so no
  * journal lists them, and they go when the lab does.
  *
+ * @returns a sentence for each stand-in
  * @throws PreflightError for a namespace with another database, an invalid object, and pods that don't start
  */
 export async function installOperators(
   cluster: Cluster,
   { namespace, databases, installations }: GivenOperators,
   { onStep, signal }: StartOptions,
-): Promise<void> {
+): Promise<string[]> {
   await refuseUsedNamespace(cluster, namespace)
+  const standIns: string[] = []
   for (const [index, installation] of installations.entries()) {
     const step = { id: `operator.${index}`, text: `Install ${installation.path}` }
     const beganMs = performance.now()
@@ -34,7 +39,15 @@ export async function installOperators(
       onStep({ ...step, state, elapsedMs: Math.round(performance.now() - beganMs) })
     onStep({ ...step, state: 'begin' })
     try {
-      await install(cluster, installation, namespace, signal)
+      const needed = neededObjects(installation.objects.filter((one) => !isDefinition(one))).filter(
+        ({ kind }) => kind === 'PriorityClass',
+      )
+      const { objects, changes } = withPlainObjects(
+        installation.objects,
+        await notIn(cluster, [], needed),
+      )
+      standIns.push(...(installation.standIns ?? []), ...changes)
+      await install(cluster, { ...installation, objects }, namespace, signal)
       if (installation === installations.at(-1))
         await awaitWebhooks(cluster, databases, namespace, signal)
       end('end')
@@ -45,6 +58,7 @@ export async function installOperators(
         : error
     }
   }
+  return standIns
 }
 
 /** The run can't tell the claims that an operator makes from others, and deletes them all. */
