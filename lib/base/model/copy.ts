@@ -13,6 +13,8 @@ export const copyFactsSchema = z.object({
   assumes: texts,
   /** Why the original may fail although the copy survives. */
   doubts: texts,
+  /** Set if a failover may need the original's operator, and that runs in only one zone. */
+  hasLoneOperator: z.literal(true).exactOptional(),
 })
 export type CopyFacts = z.infer<typeof copyFactsSchema>
 

@@ -8,11 +8,14 @@ import { unlessForbidden } from '../topology/read-cluster.ts'
 import { Surroundings } from '../topology/surroundings.ts'
 import { selectedPods } from './read-source.ts'
 
-/** The operator is not copied, so the lab's may outlive a zone that the original's would not. */
+/** The workloads that come with an operator, and make no failover. */
+export const BESIDE_OPERATOR = /-(webhook|cert-controller)$/
+
+/** The operator is not copied, but the lab's must not outlive a zone that the original's would not. */
 export async function limitsOfOperator(
   client: ListingClient,
   database: DiscoveredDatabase,
-): Promise<Partial<Pick<CopyFacts, 'assumes' | 'doubts'>>> {
+): Promise<Partial<Pick<CopyFacts, 'assumes' | 'hasLoneOperator'>>> {
   const { around, namespace } = database
   const management = managementOf(database, around)
   const { operator, owner, promotes } = management ?? {}
@@ -26,16 +29,9 @@ export async function limitsOfOperator(
     pods: pods?.filter(isPodReady) ?? [],
   })
   const parts = partsOfOperator(management, namespace, everywhere).filter(
-    ({ name }) => !/-(webhook|cert-controller)$/.test(name),
+    ({ name }) => !BESIDE_OPERATOR.test(name),
   )
   if (parts.length === 0)
     return { assumes: ["the original's operator has pods in as many zones as the lab's"] }
-  return {
-    doubts: parts
-      .filter(({ members }) => zonesOf(members).length < 2)
-      .map(
-        ({ name }) =>
-          `The original's operator ${name} runs in only one zone, and a failover may need it. Give it a pod in a second zone.`,
-      ),
-  }
+  return parts.some(({ members }) => zonesOf(members).length < 2) ? { hasLoneOperator: true } : {}
 }

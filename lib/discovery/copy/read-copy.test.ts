@@ -103,11 +103,16 @@ test("of an operator's database it takes only what the operator doesn't make", a
   ])
 })
 
-test("an operator in one zone is a doubt, because the lab's may have more", async () => {
-  expect((await copyOf('pg')).record).toMatchObject({ doubts: [], assumes: [] })
-  const together = edited([/Pod.cnpg/, 'spec', { nodeName: 'ip-10-0-1-10.ec2.internal' }])
-  expect((await copyOf('pg', together)).record.doubts).toHaveLength(1)
-  const unseen = together.filter(({ metadata }) => !metadata.name.startsWith('cnpg'))
+test("it notes whether the original's operator outlives a zone", async () => {
+  expect((await copyOf('pg')).record).toMatchObject({ hasLoneOperator: true, assumes: [] })
+  const isOperator = ({ metadata }: Listed) => metadata.namespace === 'cnpg-system'
+  const standby = edited([/Pod/, 'spec', { nodeName: 'ip-10-0-2-10.ec2.internal' }]).filter(
+    isOperator,
+  )
+  expect((await copyOf('pg', [...recordedObjects(), ...standby])).record).not.toHaveProperty(
+    'hasLoneOperator',
+  )
+  const unseen = recordedObjects().filter((one) => !isOperator(one))
   expect((await copyOf('pg', unseen)).record.assumes).toHaveLength(1)
 })
 

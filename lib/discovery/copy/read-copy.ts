@@ -66,15 +66,15 @@ export async function readCopy(client: ListingClient, text: string): Promise<Cop
     pools: poolsOf(modelNodes(parts, nodes), parts),
     workloads: parts.map((part) => placementOf(part, nodes.zones)),
     dns,
+    ...operator,
     assumes: [state?.assumes ?? [], operator.assumes ?? []].flat(),
-    doubts: [
-      ...parts.flatMap((part) => doubtsAbout(part, source)),
-      ...tainted.doubts,
-      ...(operator.doubts ?? []),
-    ],
+    doubts: [...parts.flatMap((part) => doubtsAbout(part, source)), ...tainted.doubts],
     differences: [
       ...differences,
       ...tainted.differences,
+      ...(operator.hasLoneOperator
+        ? ["The original's operator runs in only one zone, so the lab's does too."]
+        : []),
       ...parts.flatMap((part) => lackingContainers(part, source)),
       ...(dns.length > 0
         ? []

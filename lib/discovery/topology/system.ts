@@ -12,6 +12,7 @@ import type { Rule } from './rule.ts'
 import type { Surroundings } from './surroundings.ts'
 import type { OperatorObjects } from '../../cluster/manifests/operator-objects.ts'
 import type { Storage } from './storage.ts'
+import type { OnLab } from '../../cluster/manifests/stand-ins/stand-in.ts'
 
 /** All that zonefall knows about one kind of database. Its folder in `lib/databases/` fills it in. */
 export interface System {
@@ -27,6 +28,7 @@ export interface System {
   /** The rules that make sense for no other system. */
   readonly rules?: readonly Rule[]
   readonly pitfalls?: Pitfalls
+  readonly onLab?: OnLab
   /** Without it, any persistent volume of a server counts as the one with its data. */
   readonly storage?: Storage
   /** The name of its image, for a chart whose own name doesn't show it. */

@@ -17,6 +17,8 @@ import { placeWaitingPods } from './place-pods.ts'
 import { Seats } from './seats.ts'
 import { NOT_JOINED, START_OF_COPY_TAINT } from '../../../base/model/copy.ts'
 import { NotReplicatedError } from '../../../base/model/no-replication.ts'
+import { OPERATOR_LABEL } from '../../../base/model/operator-label.ts'
+import { BESIDE_OPERATOR } from '../../../discovery/copy/operator.ts'
 
 const INTERVAL_MS = 500
 
@@ -45,6 +47,7 @@ export async function startAsOriginal<T>(
       },
     )
   }
+  if (copy.hasLoneOperator) await refuseStandbys(run)
   const dns = await wantedDns(run, copy.dns, nodes)
   const seats = new Map([
     [DNS_NAMESPACE, new Seats(dns ? [dns] : [], nodes)],
@@ -67,6 +70,23 @@ export async function startAsOriginal<T>(
     if (!(error instanceof NotReplicatedError)) throw error
     throw new InconclusiveError(NOT_JOINED, { cause: error })
   })
+}
+
+async function refuseStandbys({ cluster, target }: Run): Promise<void> {
+  const { items } = await cluster.apps.listDeploymentForAllNamespaces()
+  const spread = items
+    .filter(({ spec }) => spec?.template.metadata?.labels?.[OPERATOR_LABEL] === target.namespace)
+    .find(
+      ({ metadata, spec }) =>
+        (spec?.replicas ?? 1) > 1 && !BESIDE_OPERATOR.test(metadata?.name ?? ''),
+    )
+  if (!spread) return
+  throw new InconclusiveError(
+    `The original's operator runs in only one zone, but ${spread.metadata?.name} has several pods on the lab.`,
+    {
+      hint: 'Give --operator manifests or values with one replica.',
+    },
+  )
 }
 
 async function taintAll(
