@@ -116,6 +116,7 @@ function sectionsOf(answer: ZoneLossAnswer): AnswerView['sections'] {
     { title: 'Cause', items: [...causes.values()].map((cause) => withFix(cause.reason, cause)) },
     { title: 'Also seen', items: plain(seen.filter((text) => !answer.text.includes(text))) },
     { title: 'How it was tested', items: plain([...testedText(answer), ...conditions]) },
+    { title: 'Stand-ins', items: plain(answer.standIns ?? []) },
     { title: 'Not tried', items: plain(notTried) },
     {
       title: 'Risks',

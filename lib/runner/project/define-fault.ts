@@ -63,7 +63,8 @@ export function readCustomFault(definition: unknown, where: string): CustomFault
     ...(data.creates ?? []).flatMap((object) => whyNotCreated(object) ?? []),
   ]
   if (problem !== undefined) throw new DeclarationError(`${fault}, ${problem}.`)
-  return data
+  // A run's folder holds it as JSON, which has no undefined fields.
+  return customFaultSchema.parse(JSON.parse(JSON.stringify(data)))
 }
 
 /** Moves the rollouts out of `changes`. */

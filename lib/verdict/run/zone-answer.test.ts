@@ -205,7 +205,7 @@ describe('the trials of a sick zone', () => {
       text: expect.stringMatching(
         /up to 85 s\..* In a sick zone: Writes stopped for up to 91 s.*goal rto/,
       ),
-      notTried: [],
+      notTried: [NO_SECOND],
     })
     expect(answer(a, b, cut, tried('link-cut', 'a')).text).not.toContain('goal rto')
     expect(summaryOf([a, b, cut]).zoneLoss?.[0]?.text).not.toContain('sick zone')
@@ -229,6 +229,7 @@ describe('the trials of a sick zone', () => {
     expect(summaryOf([a, b, cut]).zoneLoss?.[0]?.notTried).toEqual([NO_SICK_ZONE, NO_SECOND])
     expect(answer(a, ended('outage-2', 'skipped'), cut, sick).notTried).toEqual([
       'b had no outage.',
+      NO_SECOND,
     ])
   })
 

@@ -7,7 +7,7 @@ import { planCustomFault } from '../../plan/faults.ts'
 import { judgeLists } from '../../preflight/consent-lists.ts'
 import { judgeCustomConsent } from '../../preflight/judges/custom-faults.ts'
 import { defineFault, readCustomFault } from '../../project/define-fault.ts'
-import { BOOTED_LAB, unmetNeeds } from '../../project/unmet-needs.ts'
+import { unmetNeeds } from '../../project/unmet-needs.ts'
 import { declaredFault } from './custom-fault.ts'
 import { whyRefused } from './roll-out.ts'
 
@@ -93,8 +93,9 @@ test('only the lab runs a scenario with a delay', () => {
     title: 'c',
     options: { tags: [], faults: ['zone-delay'] },
   } as const
-  expect(unmetNeeds(info, BOOTED_LAB)).toEqual([])
-  expect(unmetNeeds(info, { ...BOOTED_LAB, kind: 'eks' })).toEqual([
+  const lab = { kind: 'lab', capabilities: [], zones: [] } as const
+  expect(unmetNeeds(info, lab)).toEqual([])
+  expect(unmetNeeds(info, { ...lab, kind: 'eks' })).toEqual([
     expect.stringContaining('only the lab'),
   ])
 })
