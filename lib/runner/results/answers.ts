@@ -19,6 +19,7 @@ interface AskedRun {
     readonly asksZoneLoss?: true
     readonly copies?: Readonly<Record<string, CopyFacts>>
     readonly existing?: ExistingBySetup
+    readonly standIns?: Readonly<Record<string, readonly string[]>>
     readonly manifestChanges?: Readonly<Record<string, readonly string[]>>
     readonly givenImages?: Readonly<Record<string, readonly string[]>>
   }
@@ -64,6 +65,7 @@ export function answersOf(
       options,
       onlyDnsZone: target.onlyDnsZone,
       substitutes: substitutesIn(asked),
+      standIns: options.standIns?.[setup],
       manifestChanges: options.manifestChanges?.[setup] ?? [],
     })
     const own = results.filter(({ id }) => setupOfId(id) === setup)
