@@ -37,6 +37,8 @@ export const runOptionsSchema = z.object({
   givenImages: z.record(z.string(), z.array(z.string())).exactOptional(),
   /** What was changed in them for the test, by setup. */
   manifestChanges: z.record(z.string(), z.array(z.string()).readonly()).exactOptional(),
+  /** What the lab has in place of the real things, by setup. */
+  standIns: z.record(z.string(), z.array(z.string()).readonly()).exactOptional(),
   /** The setups whose manifests are copies of running databases. */
   copies: z.record(z.string(), copyFactsSchema).exactOptional(),
   /** How to connect to databases, by the name of the setup that their manifests replace. */
