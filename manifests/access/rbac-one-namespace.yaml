@@ -210,33 +210,6 @@ rules:
       - delete
       - list
   - apiGroups:
-      - postgresql.cnpg.io
-    resources:
-      - clusters
-    verbs:
-      - get
-      - create
-      - delete
-      - list
-  - apiGroups:
-      - postgresql.cnpg.io
-    resources:
-      - poolers
-    verbs:
-      - get
-      - create
-      - delete
-      - list
-  - apiGroups:
-      - postgresql.cnpg.io
-    resources:
-      - databases
-    verbs:
-      - get
-      - create
-      - delete
-      - list
-  - apiGroups:
       - ""
     resources:
       - configmaps
@@ -266,12 +239,6 @@ rules:
       - endpointslices
     verbs:
       - list
-  - apiGroups:
-      - postgresql.cnpg.io
-    resources:
-      - clusters/status
-    verbs:
-      - patch
   - apiGroups:
       - ""
     resources:
@@ -372,6 +339,39 @@ rules:
       - list
       - create
       - delete
+  - apiGroups:
+      - postgresql.cnpg.io
+    resources:
+      - clusters
+    verbs:
+      - get
+      - create
+      - delete
+      - list
+  - apiGroups:
+      - postgresql.cnpg.io
+    resources:
+      - poolers
+    verbs:
+      - get
+      - create
+      - delete
+      - list
+  - apiGroups:
+      - postgresql.cnpg.io
+    resources:
+      - databases
+    verbs:
+      - get
+      - create
+      - delete
+      - list
+  - apiGroups:
+      - postgresql.cnpg.io
+    resources:
+      - clusters/status
+    verbs:
+      - patch
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

@@ -139,33 +139,6 @@ rules:
       - delete
       - list
   - apiGroups:
-      - postgresql.cnpg.io
-    resources:
-      - clusters
-    verbs:
-      - get
-      - create
-      - delete
-      - list
-  - apiGroups:
-      - postgresql.cnpg.io
-    resources:
-      - poolers
-    verbs:
-      - get
-      - create
-      - delete
-      - list
-  - apiGroups:
-      - postgresql.cnpg.io
-    resources:
-      - databases
-    verbs:
-      - get
-      - create
-      - delete
-      - list
-  - apiGroups:
       - ""
     resources:
       - configmaps
@@ -195,12 +168,6 @@ rules:
       - endpointslices
     verbs:
       - list
-  - apiGroups:
-      - postgresql.cnpg.io
-    resources:
-      - clusters/status
-    verbs:
-      - patch
   - apiGroups:
       - ""
     resources:
@@ -337,6 +304,39 @@ rules:
       - list
       - create
       - delete
+  - apiGroups:
+      - postgresql.cnpg.io
+    resources:
+      - clusters
+    verbs:
+      - get
+      - create
+      - delete
+      - list
+  - apiGroups:
+      - postgresql.cnpg.io
+    resources:
+      - poolers
+    verbs:
+      - get
+      - create
+      - delete
+      - list
+  - apiGroups:
+      - postgresql.cnpg.io
+    resources:
+      - databases
+    verbs:
+      - get
+      - create
+      - delete
+      - list
+  - apiGroups:
+      - postgresql.cnpg.io
+    resources:
+      - clusters/status
+    verbs:
+      - patch
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
