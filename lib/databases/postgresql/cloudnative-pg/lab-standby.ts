@@ -8,6 +8,7 @@ import { until } from '../../../base/std/poll.ts'
 import { LAB_STANDBY } from '../facts.ts'
 import { clusterOf } from './cluster.ts'
 import { OPERATOR_LABELS, operatorZones } from './operator.ts'
+import { setupOf } from '../../../runner/scenario/deployment/read-setup.ts'
 
 const ON_LAB = { ...LAB_STANDBY, name: 'cnpg-controller-manager' }
 
@@ -23,6 +24,7 @@ const LAB_OPERATOR =
  */
 export async function addLabStandby(context: ScenarioContext): Promise<string[]> {
   const { cluster, journal, target, timeline } = context.run
+  if (context.run.options.copies?.[setupOf(context.state.file)]?.hasLoneOperator) return []
   const isSpread = async (): Promise<boolean> =>
     (await operatorZones(cluster, isPodReady)).length > 1
   const deployment = await context.deployment()
