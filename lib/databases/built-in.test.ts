@@ -379,7 +379,7 @@ test.for<Case>([
     [
       cassandra,
       job(
-        "ALTER KEYSPACE system_auth WITH replication = {'class': 'NetworkTopologyStrategy', 'dc1': 3}",
+        `cqlsh -e "ALTER KEYSPACE system_auth WITH replication = {'class': 'NetworkTopologyStrategy', 'dc1': 3}"`,
       ),
     ],
     UNKNOWN,

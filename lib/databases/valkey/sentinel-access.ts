@@ -1,11 +1,13 @@
 /** Settings that protect the servers, and so lock Sentinel or the replicas out. */
-import { derived, type Fact, guessed } from '../../base/model/fact.ts'
+import { derived, type Fact, guessed, isCertain } from '../../base/model/fact.ts'
 import type { Advice } from '../../base/model/topology.ts'
 import type { Configuration } from '../../discovery/server-config/configuration.ts'
+import { writtenBy } from '../../discovery/server-config/in-text.ts'
+import type { ShellCommand } from '../../discovery/server-config/shell/script.ts'
 import type { Layout } from '../../discovery/topology/layout.ts'
 import type { Surroundings } from '../../discovery/topology/surroundings.ts'
 import { missingForSentinel, NEEDED, rulesOfUser } from './acl.ts'
-import { VALKEY } from './settings.ts'
+import { parseValkeyConf, VALKEY } from './settings.ts'
 
 /** Says so if the servers lack a command that Sentinel sends. */
 export function missingCommand({ name, config }: Layout): Fact<Advice> | undefined {
@@ -50,11 +52,46 @@ export function doubtAboutPasswords(
   const withData = parts.filter(({ members }) => members.some((one) => servers.includes(one)))
   if (!withData.some((part) => asksForPassword(around.configOf(part)))) return undefined
   if (config.variables(/^(REDIS|VALKEY)_(MASTER|PRIMARY)_PASSWORD/).length > 0) return undefined
-  if (!config.mentions(/(master|primary)auth/i))
+  if (!isGiven(config, 'masterauth') && !isGiven(config, 'primaryauth'))
     return 'Its servers ask for a password, but no "masterauth" was seen. Without it, the replicas copy nothing.'
-  return config.mentions(/\bsentinel monitor\b/i) && !config.mentions(/\bauth-pass\b/i)
+  return config.mentions(/\bsentinel monitor\b/i) && !isGiven(config, 'sentinel auth-pass')
     ? 'Its servers ask for a password, but no "sentinel auth-pass" was seen. Without it, Sentinel promotes no replica.'
     : undefined
+}
+
+/** Whether a parsed file or flag has this directive, or a command of a start script writes or sends it. */
+function isGiven(config: Configuration, directive: string): boolean {
+  const isSet = config
+    .settings(VALKEY)
+    .values(directive)
+    .some((one) => isCertain(one) && one.value !== '')
+  return (
+    isSet ||
+    config.pods
+      .flatMap(({ shellScripts }) => shellScripts)
+      .filter(({ role }) => role === 'start' || role === 'postStart')
+      // A script's text leaves out its messages.
+      .flatMap(({ commands, text }) =>
+        commands.filter((one) => one.isReached && text.includes(one.text)),
+      )
+      .flatMap((command) => parseValkeyConf(directivesOf(command)) ?? [])
+      .some(([name, value]) => name.toLowerCase() === directive && value !== '')
+  )
+}
+
+/** What a command writes or sends, as the lines of a valkey.conf. */
+function directivesOf({ program, args, documents, variables, text }: ShellCommand): string {
+  const line = args.join(' ')
+  if (program === 'sed') return writtenBy(text)
+  if (program === 'cat' || program === 'tee') return documents.join('\n')
+  if (program === 'echo') return writtenBy(line.replace(/^-\w+ /, ''))
+  if (program === 'printf') return writtenBy(args.join('\n'))
+  if (/^(redis|valkey)-cli$/.test(program))
+    return line.replace(/\bconfig set /i, '\n').replace(/\bsentinel set \S+/i, '\nsentinel')
+  if (!VALKEY.programs?.test(program)) return ''
+  return [line, ...variables.map(({ value }) => value)]
+    .join(' ')
+    .replaceAll(/["']?--([\w-]+)["']?/g, '\n$1')
 }
 
 function asksForPassword(config: Configuration): boolean {

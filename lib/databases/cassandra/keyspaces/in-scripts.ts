@@ -1,4 +1,6 @@
 import type { Configuration } from '../../../discovery/server-config/configuration.ts'
+import { withoutComments } from '../../../discovery/server-config/in-text.ts'
+import { SETUP_ROLES } from '../../../discovery/server-config/pod-config.ts'
 import { expanded, nameIn, numbersIn } from '../../../discovery/server-config/variables.ts'
 
 /** A keyspace as a script leaves it. */
@@ -36,7 +38,44 @@ export function keyspacesIn(_all: string, workloads: readonly Configuration[]): 
     .map(({ name, copies, isSimple }) => ({ name, copies, isSimple }))
 }
 
-function statementsIn({ text, scriptVariables: variables }: Configuration): Statement[] {
+/** Like `keyspacesIn`, but with each statement, and only from the CQL that a command gives to cqlsh. */
+export function sentKeyspaces(_all: string, workloads: readonly Configuration[]): Keyspace[] {
+  return workloads.flatMap((one) =>
+    statementsIn({ text: sentCql(one), scriptVariables: one.scriptVariables }),
+  )
+}
+
+function sentCql(config: Configuration): string {
+  const direct = config.pods
+    .flatMap(({ commands }) => commands)
+    .filter(({ program }) => program === 'cqlsh')
+  const inScripts = config
+    .shellCommands(...SETUP_ROLES)
+    .filter(({ program, isReached }) => isReached && program === 'cqlsh')
+    .flatMap((one) => [one, ...one.inputs, ...(one.call ? [one.call] : [])])
+  const words = [
+    ...direct.flatMap(({ value }) => value),
+    ...inScripts.flatMap(({ args, documents, redirects, variables }) => [
+      ...args,
+      ...documents,
+      ...redirects,
+      ...variables.map(({ value }) => value),
+    ]),
+  ]
+  // A script may write or copy the file first. Bitnami's entry point sends the files of that folder.
+  const sendsFile =
+    words.some((word) => /^(-f$|--file\b)|\.cql$/.test(word)) ||
+    config.pods.some(
+      ({ isBitnami, mountPaths }) =>
+        isBitnami && mountPaths.includes('/docker-entrypoint-initdb.d'),
+    )
+  return sendsFile ? config.text : withoutComments(words.join('\n'))
+}
+
+function statementsIn({
+  text,
+  scriptVariables: variables,
+}: Pick<Configuration, 'text' | 'scriptVariables'>): Statement[] {
   const matches = text
     .replaceAll('\\', '')
     .replaceAll(WHOLE_MAP, (reference) => expanded(reference, variables))

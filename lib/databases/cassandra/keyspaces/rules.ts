@@ -1,8 +1,9 @@
 import { bestSource, isCertain } from '../../../base/model/fact.ts'
 import { zonesOf } from '../../../base/model/topology.ts'
+import { withoutComments } from '../../../discovery/server-config/in-text.ts'
 import type { Rule } from '../../../discovery/topology/rule.ts'
 import { CASSANDRA } from '../settings.ts'
-import { keyspacesIn } from './in-scripts.ts'
+import { keyspacesIn, sentKeyspaces } from './in-scripts.ts'
 import { UNNEEDED_KEYSPACES } from './system-keyspaces.ts'
 
 /** CQL ignores the case of a name, unless it is in quotes. */
@@ -36,6 +37,8 @@ export const KEYSPACE_REPLICATION: Rule = {
   },
 }
 
+const COPIES_OPTION = /-D[\w.]*(default_(keyspace_)?rf=[3-9]|system_distributed_replication)/
+
 /** Cassandra keeps its roles in a keyspace with one copy, unless it is told otherwise. */
 export const LOGIN_COPIES: Rule = {
   id: 'login-copies',
@@ -50,15 +53,24 @@ export const LOGIN_COPIES: Rule = {
     const isOpen = authenticators.some((one) => isCertain(one) && one.value.includes('AllowAll'))
     const hasLogin = config.mentions(/PasswordAuthenticator|^CASSANDRA_PASSWORD(_FILE)?=./m)
     if (zonesOf(servers).length < 2 || !hasLogin || isOpen) return []
+    const hasOption =
+      config.runs(/^(cassandra|java)$/, COPIES_OPTION) !== undefined ||
+      config.scriptVariables.some(
+        (one) => /^(JVM|JAVA)_\w*OPT/.test(one.name) && COPIES_OPTION.test(one.value),
+      ) ||
+      config.pods.some(({ files }) =>
+        files.some(
+          (one) => one.name.endsWith('.options') && COPIES_OPTION.test(withoutComments(one.text)),
+        ),
+      )
+    const isAltered = around
+      .fromScripts(namespace, sentKeyspaces)
+      .some((one) => storedName(one.name) === 'system_auth' && one.copies > 1)
     const hasCopies = bestSource(
       settings.matching(/default\.(keyspace\.)?rf$/).filter(({ value }) => Number(value) >= 3),
       // cass-operator alters the system keyspaces by this option.
       config.variables(/^CONFIG_FILE_DATA$/, /system_distributed_replication/),
-      config.mentions(
-        /(default_rf|default_keyspace_rf)[=:]\s*[3-9]|system_distributed_replication/,
-      ),
-      around.fromScripts(namespace, keyspacesIn).some((one) => one.name.includes('system_auth')) &&
-        'guess',
+      (hasOption || isAltered) && 'guess',
     )
     if (hasCopies === 'field') return []
     const result = "Without the zone of that copy, clients can't log in."

@@ -55,6 +55,21 @@ test.for<[string, Server, string]>([
   ],
   ['cassandra:5.0', { claim: RING, file: `data_file_directories: [${RING}/a, /b]` }, 'no-volume'],
   ['cassandra:5.0', { claim: '/d', script: `ln -s /d ${RING}; cassandra -f` }, 'unknown-directory'],
+  [
+    'cassandra:5.0',
+    { claim: '/d', emptyDir: RING, script: 'ln -s /d/log /var/log/db; cassandra' },
+    'no-volume',
+  ],
+  [
+    'cassandra:5.0',
+    { claim: '/d', emptyDir: RING, script: `HELP='ln -s /d ${RING}'; cassandra` },
+    'no-volume',
+  ],
+  [
+    'cassandra:5.0',
+    { claim: '/d', emptyDir: RING, script: `ln -f -s /d/data ${RING}/; cassandra` },
+    'unknown-directory',
+  ],
   ['gcr.io/google-samples/cassandra:v13', { claim: '/cassandra_data' }, ''],
   ['example.com/cassandra', { claim: '/d' }, 'unknown-directory'],
   ['mariadb:11.8', { claim: '/bitnami/mariadb' }, 'no-volume'],

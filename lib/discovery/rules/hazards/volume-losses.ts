@@ -103,11 +103,42 @@ function mayHideSetting(
 
 function offVolume(server: StoringServer, path: string, mounts: readonly Mount[]): ShownLoss {
   const lasting = mounts.filter(isLasting)
-  const mayBeLinked = lasting.length > 0 && server.config.mentions(/\bln +-\S*s/)
-  if (mayBeLinked || lasting.some((one) => isInside(one.path, path)))
+  if (mayBeLinked(server, path, lasting) || lasting.some((one) => isInside(one.path, path)))
     return unknownDirectory(server)
   const mount = mountAt(mounts, path)
   return noVolume(server, `keeps data in ${path}, which is on ${mount.passing}`, path, mount)
+}
+
+/** Whether a command of the pod's start may make a symbolic link from this directory to a volume. */
+function mayBeLinked(
+  { config, part }: StoringServer,
+  directory: string,
+  lasting: readonly Mount[],
+): boolean {
+  // A relative path, or one with a variable, may be anywhere.
+  const mayOverlap = (word: string, path: string): boolean =>
+    !/^\/[^$`*]*$/.test(word) || isInside(word, path) || isInside(path, word)
+  // An init container may have the directory's volume under another path.
+  const ofInit = (part.template.spec?.initContainers ?? []).flatMap((one) =>
+    mountsOf(one).map(({ path }) => path),
+  )
+  return config.pods
+    .flatMap(({ commands }) => commands)
+    .filter(
+      ({ program, value }) =>
+        program === 'ln' && value.some((word) => /^-\w*s|^--symbolic$/.test(word)),
+    )
+    .some(({ value, isInit }) => {
+      const paths = value.filter((word) => !word.startsWith('-'))
+      // With one path, the link is made in the working directory.
+      const links = paths.length === 1 ? ['.'] : paths
+      return (
+        lasting.some(({ path }) => paths.some((word) => mayOverlap(word, path))) &&
+        [directory, ...(isInit ? ofInit : [])].some((path) =>
+          links.some((word) => mayOverlap(word, path)),
+        )
+      )
+    })
 }
 
 function isLasting({ passing }: Mount): boolean {
