@@ -39,6 +39,8 @@ export type Application = z.infer<typeof application>
 export const databaseAccessSchema = z.object({
   credentials: credentials.exactOptional(),
   tls: tls.exactOptional(),
+  /** The servers' port for clients; absent: the run finds it. */
+  port: z.int().exactOptional(),
   /** The Services that applications use, as `NAME` or `NAME:PORT`; absent: the run finds one for both. */
   writesTo: z.string().exactOptional(),
   readsFrom: z.string().exactOptional(),

@@ -127,6 +127,9 @@ export async function examine(
   if (podsIn(servers).some((pod) => claimsOf(pod).length === 0)) {
     notes.push('Some of its pods have no volume. In an outage they lose their copy of all data.')
   }
+  const helpers = protocol.listeners.flatMap(({ helper, port }) =>
+    helper ? [[helper, port] as const] : [],
+  )
   const found: ExistingDatabase = {
     name: fullName(candidate),
     database: protocol.facts.name,
@@ -154,6 +157,7 @@ export async function examine(
       selector: labels,
     },
     access: { ...given, ...(credentials && { credentials }), ...(tls && { tls }) },
+    ...(helpers.length > 0 && { helperPorts: Object.fromEntries(helpers) }),
     ...(plain && { makesSecret: true }),
   }
   return { ...located, found, notes, ...(plain && { plain }) }
@@ -167,7 +171,7 @@ export async function startSearch(
 ): Promise<Search> {
   const { candidate, around } = located
   const { setup, database, given = {} } = hints
-  const protocol = findProtocol(candidate, setup, database)
+  const protocol = findProtocol(candidate, setup, database, given.port)
   const holders = new Holders(cluster, candidate.namespace)
   // Operators put the names of hosts into Secrets, too.
   for (const { metadata } of around.view.services ?? []) addPublicName(metadata?.name ?? '')

@@ -20,26 +20,31 @@ const BETWEEN_SERVERS = /peer|internode|replication|backup|backrest/
  * @throws PreflightError if several CAs fit, or if clients need a certificate
  */
 export async function findTls(search: Search, isProxied: boolean): Promise<DatabaseAccess['tls']> {
-  const { candidate, holders, given, setup } = search
+  const { candidate, holders, given, setup, protocol } = search
   if (given.tls) {
     const { secret, caKey, certKey, keyKey } = given.tls
     await requireKeys(search, secret, [caKey, certKey, keyKey])
     return given.tls
   }
+  const listener = protocol.listeners.find(({ port }) => port === protocol.port)
+  if (listener?.hasTls === false) return undefined
   const { template } = candidate.servers[0]
   const configuration = await holders.configurationOf(template)
   // An image of the user's own shows no system, so the settings of all count.
   const shows = (kind: keyof TlsSettings): boolean =>
     allSystems().some(({ tls }) => hasSetting(configuration, tls?.[kind]))
   if (
+    !listener?.hasTls &&
     !shows('required') &&
     (isProxied || !(hasSetting(configuration, OFFERED) || shows('offered')))
   )
     return undefined
-  const all = (await holders.usedBy(template)).flatMap(({ kind, metadata, data }) =>
-    Object.entries(data)
-      .filter(([key]) => kind === 'Secret' && CA_KEY.test(key))
-      .map(([caKey, text]) => [text, { secret: metadata.name, caKey }] as const),
+  const ofOperator = listener?.caSecret && (await holders.get('Secret', listener.caSecret))
+  const all = (ofOperator ? [ofOperator] : await holders.usedBy(template)).flatMap(
+    ({ kind, metadata, data }) =>
+      Object.entries(data)
+        .filter(([key]) => kind === 'Secret' && CA_KEY.test(key))
+        .map(([caKey, text]) => [text, { secret: metadata.name, caKey }] as const),
   )
   const forClients = all.filter(([, { secret }]) => !BETWEEN_SERVERS.test(secret))
   const found = [...new Map(forClients.length > 0 ? forClients : all).values()]
@@ -50,7 +55,7 @@ export async function findTls(search: Search, isProxied: boolean): Promise<Datab
     return undefined
   }
   // The key in the pods' Secret is the server's, so only the user may give it to clients.
-  const needsCertificate = shows('needsCertificate')
+  const needsCertificate = listener?.needsCertificate === true || shows('needsCertificate')
   if (found.length === 1 && !needsCertificate) return found[0]
   const own = needsCertificate ? { certKey: 'tls.crt', keyKey: 'tls.key' } : {}
   throw needsSetting(

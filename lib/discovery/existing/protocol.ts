@@ -6,6 +6,7 @@ import { PreflightError } from '../../base/model/errors.ts'
 import { ownFile } from '../../base/std/installation.ts'
 import { prefer } from '../../base/std/prefer.ts'
 import { allSystems } from '../topology/catalog.ts'
+import type { Listener } from '../topology/listener.ts'
 import type { Candidate } from './candidate.ts'
 import { needsSetting } from './choices.ts'
 
@@ -14,6 +15,8 @@ export interface Protocol {
   readonly facts: DatabaseFacts
   readonly container: V1Container
   readonly port: number
+  /** Empty unless its settings describe each port. */
+  readonly listeners: readonly Listener[]
 }
 
 function isClientPort(name: string): boolean {
@@ -35,16 +38,22 @@ export function protocolsOf(candidate: Candidate): DatabaseFacts[] {
 
 /**
  * @param named the setting `database`
+ * @param port the setting `port`
  * @throws PreflightError if no driver fits, or several
  */
-export function findProtocol(candidate: Candidate, setup: string, named?: string): Protocol {
+export function findProtocol(
+  candidate: Candidate,
+  setup: string,
+  named?: string,
+  port?: number,
+): Protocol {
   const fitting = allDatabases().filter(({ name }) => name === named)
   const found = named === undefined ? protocolsOf(candidate) : fitting
   const [facts, ...others] = found
   const shown = containersOf(candidate.servers[0], candidate.config)
   const { containers = [] } = candidate.servers[0].template.spec ?? {}
   const wishes: readonly ((container: V1Container) => boolean)[] = [
-    ({ ports = [] }) => ports.some(({ containerPort }) => containerPort === facts?.port),
+    ({ ports = [] }) => ports.some(({ containerPort }) => containerPort === (port ?? facts?.port)),
     ({ name }) => shown.some((one) => one.container.name === name && one.database === facts),
     ({ name }) => shown.some((one) => one.container.name === name && !one.isWitness),
     ({ ports = [] }) => ports.some(({ name = '' }) => isClientPort(name)),
@@ -54,7 +63,9 @@ export function findProtocol(candidate: Candidate, setup: string, named?: string
     containers,
   )
   if (facts && container && others.length === 0) {
-    return { facts, container, port: portOf(container, facts) }
+    const system = allSystems().find(({ name }) => name === facts.name)
+    const listeners = system?.listeners?.(candidate.config) ?? []
+    return { facts, container, listeners, port: port ?? portOf(container, facts, listeners) }
   }
   const name = `${candidate.namespace}/${candidate.name}`
   const product = shown.find((one) => one.product)?.product?.title ?? candidate.system?.title
@@ -70,7 +81,16 @@ export function findProtocol(candidate: Candidate, setup: string, named?: string
   )
 }
 
-function portOf({ ports = [] }: V1Container, { port }: DatabaseFacts): number {
+function portOf(
+  { ports = [] }: V1Container,
+  { port }: DatabaseFacts,
+  listeners: readonly Listener[],
+): number {
   if (ports.some(({ containerPort }) => containerPort === port)) return port
-  return ports.find(({ name = '' }) => isClientPort(name))?.containerPort ?? port
+  const named = ports.find(({ name = '' }) => isClientPort(name))?.containerPort
+  const [listener] = prefer(
+    listeners.filter(({ helper }) => helper === undefined),
+    (one) => one.port === port,
+  )
+  return named ?? listener?.port ?? port
 }
