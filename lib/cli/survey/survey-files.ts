@@ -119,7 +119,7 @@ function surveySource(source: Source, namespace: string | undefined): Partial<Su
             origins.has(object) ? [[object, origins.get(object) ?? '']] : [],
           ),
         ),
-        ...(assessed.replicas > 0 && { hasDriver }),
+        ...(subject?.members[0] && { hasDriver }),
         ...(run !== undefined && { run }),
         ...(isInChart && { recheck: surveyCommandWith(args) }),
       }

@@ -6,6 +6,8 @@ import type { Layout } from '../../discovery/topology/layout.ts'
 import type { Reading } from '../../discovery/topology/reading.ts'
 import type { Role, System } from '../../discovery/topology/system.ts'
 import { kafkaFacts } from './facts.ts'
+import { listenersIn } from './listeners.ts'
+import { strimziOutlines } from './outlines.ts'
 import {
   COPIES,
   IN_SYNC,
@@ -37,6 +39,7 @@ export const kafkaSystem: System = {
   pitfalls: KAFKA_PITFALLS,
   serverProgram: /\bkafka-server-start\b|\/etc\/kafka\/docker\/run\b/,
   portNames: ['kafka', 'broker'],
+  listeners: listenersIn,
   tls: {
     required: /SSL:\/\/[^,\s]*:9092\b|\bCLIENT:(SASL_)?SSL\b/,
     needsCertificate: NEEDS_CERTIFICATE,
@@ -46,6 +49,7 @@ export const kafkaSystem: System = {
   operators: [
     {
       repository: 'strimzi/strimzi-kafka-operator',
+      outlines: strimziOutlines,
       kinds: { 'Kafka.kafka.strimzi.io': 'kafka' },
       workload: {
         name: /^strimzi-cluster-operator$/,

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util'
 import type {
   V1NodeSelectorRequirement,
   V1NodeSelectorTerm,
@@ -17,6 +18,7 @@ import type { ManifestObject } from '../../cluster/manifests/manifest-object.ts'
 import { isPodSpec, mapObjects } from '../../cluster/manifests/transform/map-objects.ts'
 import { isKubernetesOwn } from '../../cluster/manifests/without-nulls.ts'
 import { withOperatorsWork } from '../recognition/operators-work.ts'
+import { asStatefulSet, foreseenPods } from '../topology/foreseen-pods.ts'
 
 /** The equal pods of one workload. */
 export interface WantedPods {
@@ -54,10 +56,18 @@ const workloadSchema = z.object({
 export function wantedPods(objects: readonly ManifestObject[]): WantedPods[] {
   const all = withOperatorsWork(objects).map(({ object }) => object)
   const classes = all.filter(isClass)
-  return all.flatMap((object) => {
-    const owner = `${object.kind} ${object.metadata.name}`
+  const makers = new Map(
+    all.flatMap((object) =>
+      (foreseenPods(object, all)?.outlines ?? []).flatMap(({ groups }) =>
+        groups.map((group) => [asStatefulSet(group, object.metadata), object] as const),
+      ),
+    ),
+  )
+  const foreseen = hintsIn([...makers.keys()])
+  return [...makers.keys(), ...all].flatMap((object) => {
+    const owner = `${(makers.get(object) ?? object).kind} ${object.metadata.name}`
     const written: unknown = Reflect.get(object, 'spec')
-    if (!isKubernetesOwn(object.apiVersion)) return guessPods(owner, written)
+    if (!isKubernetesOwn(object.apiVersion)) return guessPods(owner, written, foreseen)
     const isPod = object.kind === 'Pod'
     const { data } = workloadSchema.safeParse(isPod ? { template: object } : written)
     if (!data || data.replicas < 1 || !(isPod || WORKLOADS.has(object.kind ?? ''))) return []
@@ -137,25 +147,40 @@ const hintsSchema = z.object({
 /** The size that is assumed for a database whose operator zonefall can't foresee. */
 const USUAL_SERVERS = 3
 
+type Hints = z.infer<typeof hintsSchema>
+
 /** Operators have their own fields, but nearly all keep Kubernetes' names for these three. */
-function guessPods(owner: string, written: unknown): WantedPods[] {
-  const found: z.infer<typeof hintsSchema>[] = []
+function hintsIn(written: unknown): Hints[] {
+  const found: Hints[] = []
   mapObjects(written, (item) => {
     found.push(hintsSchema.parse(item))
     return item
   })
-  return found.flatMap(({ nodeSelector = {}, nodeSelectorTerms, resources }) => {
-    const { cpu = '0', memory = '0' } = { ...resources?.limits, ...resources?.requests }
-    const hasRequests = cpu !== '0' || memory !== '0'
-    if (!hasRequests && !nodeSelectorTerms && Object.keys(nodeSelector).length === 0) return []
-    const nodeAffinity = nodeSelectorTerms
-      ? { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } }
-      : {}
-    const containers = [{ name: 'server', resources: { requests: { cpu, memory } } }]
-    return {
-      owner,
-      count: USUAL_SERVERS,
-      pod: { spec: { containers, nodeSelector, affinity: { nodeAffinity } } },
-    }
-  })
+  return found
+}
+
+/** @param foreseen those of servers that are counted already. An object may also describe proxies */
+function guessPods(owner: string, written: unknown, foreseen: readonly Hints[]): WantedPods[] {
+  const isNew = (hints: Hints): boolean =>
+    hintsSchema
+      .keyof()
+      .options.some(
+        (key) => hints[key] && !foreseen.some((one) => isDeepStrictEqual(one[key], hints[key])),
+      )
+  return hintsIn(written)
+    .filter(isNew)
+    .flatMap(({ nodeSelector = {}, nodeSelectorTerms, resources }) => {
+      const { cpu = '0', memory = '0' } = { ...resources?.limits, ...resources?.requests }
+      const hasRequests = cpu !== '0' || memory !== '0'
+      if (!hasRequests && !nodeSelectorTerms && Object.keys(nodeSelector).length === 0) return []
+      const nodeAffinity = nodeSelectorTerms
+        ? { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } }
+        : {}
+      const containers = [{ name: 'server', resources: { requests: { cpu, memory } } }]
+      return {
+        owner,
+        count: USUAL_SERVERS,
+        pod: { spec: { containers, nodeSelector, affinity: { nodeAffinity } } },
+      }
+    })
 }

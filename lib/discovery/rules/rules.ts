@@ -13,6 +13,7 @@ import { DEPENDENCY_RULES } from './dependency-rules.ts'
 import { FAILOVER_RULES, MAJORITY_IN_ONE_ZONE } from './failover-rules.ts'
 import { riskOf } from './findings.ts'
 import { allHazards, shownLosses } from './hazards/shown-losses.ts'
+import { ON_LOCAL_DISKS } from './local-disk-rules.ts'
 import { PLACEMENT_RULES } from './placement-rules.ts'
 import { PROBE_NEEDS_OTHERS, RESTARTS_WITHOUT_ZONE } from './probe-rules.ts'
 import { RECOVERY_RULES } from './recovery-rules.ts'
@@ -40,6 +41,7 @@ function rulesWith(own: readonly Rule[]): Rule[] {
     ...TRIAL_RULES,
     ...MEMBER_RULES,
     ...RECOVERY_RULES,
+    ON_LOCAL_DISKS,
     ...DEPENDENCY_RULES,
     WEBHOOK_IN_ONE_ZONE,
     PROXY_KEEPS_CONNECTIONS,

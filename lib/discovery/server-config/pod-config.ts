@@ -40,6 +40,8 @@ export interface PodConfig {
   readonly workload: string
   readonly labels: Readonly<Record<string, string>>
   readonly containers: readonly string[]
+  /** The ports that its containers declare. */
+  readonly ports: readonly number[]
   /** Those of init containers too; see `imageOf`. */
   readonly images: readonly string[]
   /** Whether an image, a path or a variable is in the style of Bitnami's images. */
@@ -108,6 +110,7 @@ export function podConfigOf(
     workload,
     labels: metadata?.labels ?? {},
     containers: containers.map(({ name }) => name),
+    ports: containers.flatMap(({ ports = [] }) => ports.map(({ containerPort }) => containerPort)),
     images: all.map(imageOf),
     isBitnami:
       paths.some((path) => /(^|\/)bitnami\w*\//.test(path)) ||

@@ -1,10 +1,12 @@
-import type { Risk } from '../../base/model/risk.ts'
+import { bySeverity, type Risk } from '../../base/model/risk.ts'
 import { allRules, risksOf } from '../rules/rules.ts'
 import { discover, type DiscoveredDatabase } from '../topology/discover.ts'
 import type { Outlook } from '../topology/outlook.ts'
+import { objectOf } from '../topology/parts.ts'
 import type { ClusterView } from '../topology/read-cluster.ts'
 import type { Rule } from '../topology/rule.ts'
 import { doubtOf } from './doubts.ts'
+import { outlinedOf } from './outlined.ts'
 
 /** The worst comes first. None of them is "survives": only a run shows that. */
 export const RESULTS = ['at-risk', 'cant-tell', 'no-risk-found'] as const
@@ -45,22 +47,39 @@ export function assessSubjects(
 ): Assessment[] {
   const rules = allRules()
   return subjects.map((subject) => {
-    const accepted = acceptedRisks(subject, rules, warn)
-    const risks = risksOf(subject).map(
-      ({ risk: { needs: _needs, ...risk }, object }): SurveyedRisk => {
-        const reason = accepted.get(risk.id)
-        return { ...risk, object, ...(reason === undefined ? {} : { accepted: reason }) }
-      },
-    )
+    const outlined = subject.members.length === 0 ? outlinedOf(subject) : undefined
+    const shown = outlined?.parts[0]?.subject ?? subject
+    const accepted = acceptedRisks(shown, rules, warn)
+    const found =
+      outlined?.parts
+        .flatMap((part) => risksOf(part.subject, part.applies))
+        .map(({ risk }) => ({ risk, object: objectOf(subject.parts[0]) }))
+        .toSorted((a, b) => bySeverity(a.risk, b.risk)) ?? risksOf(subject)
+    const risks = found.map(({ risk: { needs: _needs, ...risk }, object }): SurveyedRisk => {
+      const reason = accepted.get(risk.id)
+      return { ...risk, object, ...(reason === undefined ? {} : { accepted: reason }) }
+    })
     const doubt =
+      outlined?.doubt ??
       doubtOf(subject) ??
       risks.find(
         ({ id, severity }) =>
           severity === 'low' && rules.some((rule) => rule.id === id && rule.isDoubt),
       )?.reason ??
       null
-    const system = subject.mode.title ?? subject.system?.title ?? null
-    return { ...subject.outlook, system, ...resultOf(subject, risks, doubt), doubt, risks }
+    const system = subject.mode.title ?? subject.system?.title ?? outlined?.title ?? null
+    const replicas = (outlined?.parts ?? []).reduce(
+      (sum, part) => sum + part.subject.outlook.replicas,
+      subject.outlook.replicas,
+    )
+    return {
+      ...subject.outlook,
+      replicas,
+      system,
+      ...resultOf(subject, risks, doubt),
+      doubt,
+      risks,
+    }
   })
 }
 

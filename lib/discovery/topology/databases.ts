@@ -43,6 +43,12 @@ export function databasesOf(around: Surroundings): Database[] {
   const workloads = around.workloads.toSorted(
     (a, b) => Number(a.name > b.name) - Number(a.name < b.name),
   )
+  const [first, ...others] = workloads
+  if (around.view.database && first) {
+    const { name, mode } = around.view.database
+    const system = { name, title: name, products: [], modes: [mode] }
+    return [databaseOf({ system, name, isWitness: false, parts: [first, ...others] }, around)]
+  }
   const singles = workloads.flatMap((part): Group[] => {
     const system = systemOf(part, around)
     const isWitness = isWitnessOf(system, part, around)

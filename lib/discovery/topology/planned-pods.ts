@@ -19,6 +19,8 @@ import type {
 import { ZONE_LABEL } from '../../cluster/kube/volume-affinity.ts'
 import { claimsOf } from '../../cluster/kube/pod-state.ts'
 import type { ManifestObject } from '../../cluster/manifests/manifest-object.ts'
+import { findStorageClass, storageClassOf } from '../../cluster/kube/storage-class.ts'
+import { localDisksNamed } from '../../cluster/manifests/transform/local-classes.ts'
 import { claimNameOf } from '../../cluster/manifests/workload/workload.ts'
 import { resourceOf, systemOfImage } from './catalog.ts'
 import type { ClusterView } from './read-cluster.ts'
@@ -52,7 +54,7 @@ const NETWORK_STORAGE = /\b(efs|nfs|smb|fsx|file|azurefile|filestore|rwx|longhor
 export function plannedPods(
   all: All,
   custom: readonly ManifestObject[],
-): Pick<ClusterView, 'pods' | 'volumes'> {
+): Pick<ClusterView, 'pods' | 'volumes' | 'localClaims'> {
   const claims: V1PersistentVolumeClaim[] = []
   const podsOf = (
     owner: KubernetesObject,
@@ -74,7 +76,7 @@ export function plannedPods(
           metadata?.name ?? '',
           index,
         )
-        claims.push({ metadata: { namespace, name: claimName }, spec })
+        claims.push({ metadata: { ...metadata, namespace, name: claimName }, spec })
         return { name: claimName, persistentVolumeClaim: { claimName } }
       })
       const identity = identityOf(owner, name, first + index)
@@ -112,7 +114,27 @@ export function plannedPods(
       podsOfSet(one.object, resourceOf(one.object)?.expand(one)[0]?.object ?? {}),
     ),
   ]
-  return { pods, volumes: volumesOf([...claims, ...all('PersistentVolumeClaim')], all) }
+  claims.push(...all('PersistentVolumeClaim'))
+  const volumes = volumesOf(claims, all)
+  return { pods, volumes, localClaims: localAmong(claims, volumes, all('StorageClass')) }
+}
+
+/** A written volume shows what it is. For a class that the manifests lack, only its name does. */
+function localAmong(
+  claims: readonly V1PersistentVolumeClaim[],
+  volumes: readonly V1PersistentVolume[],
+  classes: readonly V1StorageClass[],
+): Set<string> {
+  const keyOf = (one?: { namespace?: string; name?: string }): string =>
+    `${one?.namespace}/${one?.name}`
+  const written = new Set(
+    volumes.filter(({ spec }) => spec?.capacity).map(({ spec }) => keyOf(spec?.claimRef)),
+  )
+  const local = claims.filter((claim) => {
+    const name = storageClassOf(claim)
+    return localDisksNamed(findStorageClass(name, classes)?.provisioner ?? name ?? '')
+  })
+  return new Set(local.map(({ metadata }) => keyOf(metadata)).filter((key) => !written.has(key)))
 }
 
 /** The labels that name one pod; undefined if its owner gives it no stable name. */

@@ -9,6 +9,8 @@ import type {
   V1StatefulSet,
 } from '@kubernetes/client-node'
 import { type Cluster, statusOf } from '../../cluster/kube/client/cluster.ts'
+import type { ManifestObject } from '../../cluster/manifests/manifest-object.ts'
+import type { Mode } from './system.ts'
 
 /** The objects of a cluster that decide how well its databases survive the loss of a zone. */
 export interface ClusterView {
@@ -33,6 +35,15 @@ export interface ClusterView {
   readonly withCaches?: true
   /** Operators' objects in manifests whose pods zonefall can't foresee. */
   readonly opaque?: readonly KubernetesObject[]
+  /** What it takes to outline those: the custom objects, the StorageClasses, and the target's zones. */
+  readonly written?: {
+    readonly objects: readonly ManifestObject[]
+    readonly zones: readonly string[] | undefined
+  }
+  /** Set in the view of an outline, whose workloads are all one database. */
+  readonly database?: { readonly name: string; readonly mode: Mode } | undefined
+  /** The claims of manifests whose class stands for local disks, as `namespace/name`. */
+  readonly localClaims?: ReadonlySet<string>
 }
 
 /**

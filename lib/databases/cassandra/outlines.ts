@@ -1,0 +1,162 @@
+/** The objects of cass-operator (pkg/reconciliation), and of K8ssandra, which makes those. */
+import type { V1Affinity } from '@kubernetes/client-node'
+import { z } from 'zod'
+import { ZONE_LABEL } from '../../cluster/kube/volume-affinity.ts'
+import {
+  FIELDS,
+  type Outline,
+  placingSchema,
+  type PodGroup,
+  type ReadOutlines,
+  specOf,
+  templateSchema,
+} from '../../discovery/topology/outline.ts'
+
+const PREFIX = 'cassandra.datastax.com'
+const SEVERAL = 'It has several datacenters, so its keyspaces and clients decide.'
+
+const rackSchema = placingSchema.pick({ affinity: true }).extend({
+  name: z.string(),
+  zone: z.string().optional(),
+  nodeAffinityLabels: FIELDS.labels,
+})
+type Rack = z.infer<typeof rackSchema>
+
+const sharedSchema = placingSchema.pick({ resources: true }).extend({
+  racks: z.array(rackSchema).default([]),
+  storageConfig: z.object({ cassandraDataVolumeClaimSpec: FIELDS.claim }).optional(),
+})
+const clusterName = z.string().default('')
+const datacenterSchema = sharedSchema.extend({
+  clusterName,
+  size: FIELDS.count,
+  nodeSelector: FIELDS.labels,
+  nodeAffinityLabels: FIELDS.labels,
+  additionalLabels: FIELDS.labels,
+  allowMultipleNodesPerWorker: z.boolean().default(false),
+  podTemplateSpec: templateSchema,
+})
+type Datacenter = z.infer<typeof datacenterSchema>
+
+export const cassOperatorOutlines: ReadOutlines = (object, beside) => {
+  const datacenter = specOf(object, datacenterSchema)
+  const hasOthers = beside.some(
+    (one) =>
+      one.kind === object.kind &&
+      specOf(one, z.object({ clusterName })).clusterName === datacenter.clusterName,
+  )
+  return [
+    {
+      ...outlineOf(object.metadata.name, datacenter, 'spec'),
+      doubt: hasOthers ? SEVERAL : undefined,
+    },
+  ]
+}
+
+const optionsSchema = sharedSchema.extend({ softPodAntiAffinity: z.boolean().optional() })
+const k8ssandraSchema = z.object({
+  externalDatacenters: z.array(z.string()).default([]),
+  cassandra: optionsSchema.extend({
+    clusterName,
+    datacenters: z.array(
+      optionsSchema.extend({ metadata: z.object({ name: z.string() }), size: FIELDS.count }),
+    ),
+  }),
+})
+
+export const k8ssandraOutlines: ReadOutlines = (object) => {
+  const { cassandra, externalDatacenters } = specOf(object, k8ssandraSchema)
+  const doubt = cassandra.datacenters.length + externalDatacenters.length > 1 ? SEVERAL : undefined
+  return cassandra.datacenters.map((own) => {
+    // It merges the racks of both levels by their names.
+    const racks = Array.from(
+      Map.groupBy([...cassandra.racks, ...own.racks], ({ name }) => name).values(),
+      ([first, second]) => ({
+        ...first,
+        ...second,
+        nodeAffinityLabels: { ...first?.nodeAffinityLabels, ...second?.nodeAffinityLabels },
+      }),
+    )
+    const datacenter = datacenterSchema.parse({
+      ...cassandra,
+      ...own,
+      racks,
+      clusterName: cassandra.clusterName || object.metadata.name,
+      allowMultipleNodesPerWorker: own.softPodAntiAffinity ?? cassandra.softPodAntiAffinity,
+    })
+    return { ...outlineOf(own.metadata.name, datacenter, 'spec.cassandra.datacenters[]'), doubt }
+  })
+}
+
+function outlineOf(name: string, datacenter: Datacenter, field: string): Outline {
+  const {
+    size,
+    nodeSelector,
+    podTemplateSpec: { metadata, spec },
+  } = datacenter
+  const racks =
+    datacenter.racks.length > 0 ? datacenter.racks : [rackSchema.parse({ name: 'default' })]
+  const cluster = datacenter.clusterName.replaceAll(' ', '')
+  const groups = racks.map((rack, index): PodGroup => ({
+    rack: rack.name,
+    // The first racks get the remainder.
+    count: Math.max(0, Math.ceil((size - index) / racks.length)),
+    labels: {
+      ...metadata.labels,
+      ...datacenter.additionalLabels,
+      'app.kubernetes.io/name': 'cassandra',
+      'app.kubernetes.io/instance': `cassandra-${cluster}`,
+      'app.kubernetes.io/managed-by': 'cass-operator',
+      [`${PREFIX}/cluster`]: cluster,
+      [`${PREFIX}/datacenter`]: name,
+      [`${PREFIX}/rack`]: rack.name,
+    },
+    nodeSelector: Object.keys(nodeSelector).length > 0 ? nodeSelector : spec.nodeSelector,
+    affinity: affinityOf(rack, datacenter),
+    topologySpreadConstraints: spec.topologySpreadConstraints,
+    resources:
+      spec.containers.find((one) => one.name === 'cassandra')?.resources ?? datacenter.resources,
+    storageClass: datacenter.storageConfig?.cassandraDataVolumeClaimSpec.storageClassName,
+  }))
+  return {
+    groups,
+    isSharded: true,
+    sizeField: `${field}.size`,
+    spreadFix: `List 3 racks in ${field}.racks, and tie each to its own zone. Any other required node affinity undoes that tie, so use a node selector for pools. A node with data can't change its rack: add a new datacenter, and rebuild into it.\n- name: a\n  nodeAffinityLabels: { ${ZONE_LABEL}: ZONE }`,
+  }
+}
+
+function affinityOf(rack: Rack, datacenter: Datacenter): V1Affinity {
+  const given = [datacenter.podTemplateSpec.spec.affinity, rack.affinity]
+  const matchExpressions = Object.entries({
+    ...datacenter.nodeAffinityLabels,
+    ...rack.nodeAffinityLabels,
+    ...(rack.zone && { 'failure-domain.beta.kubernetes.io/zone': rack.zone }),
+  }).map(([key, value]) => ({ key, operator: 'In', values: [value] }))
+  // The operator puts them into one list, so a node needs to meet only one of them.
+  const nodeSelectorTerms = [
+    ...(matchExpressions.length > 0 ? [{ matchExpressions }] : []),
+    ...given.flatMap(
+      (one) =>
+        one?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms ?? [],
+    ),
+  ]
+  const ownHost = {
+    topologyKey: 'kubernetes.io/hostname',
+    labelSelector: { matchExpressions: [{ key: `${PREFIX}/rack`, operator: 'Exists' }] },
+  }
+  const apart = [
+    ...(datacenter.allowMultipleNodesPerWorker ? [] : [ownHost]),
+    ...given.flatMap(
+      (one) => one?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [],
+    ),
+  ]
+  return {
+    ...given[0],
+    nodeAffinity:
+      nodeSelectorTerms.length > 0
+        ? { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } }
+        : {},
+    podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: apart },
+  }
+}

@@ -1,0 +1,129 @@
+/** Turns the outlines of an operator's object into databases that the rules about places can judge. */
+import { parsed } from '../../base/model/fact.ts'
+import { isZoneKey } from '../../cluster/kube/volume-affinity.ts'
+import type { ManifestObject } from '../../cluster/manifests/manifest-object.ts'
+import { ACCEPT_SINGLE_POD } from '../rules/recovery-rules.ts'
+import { isPinned } from '../topology/allowed-zones.ts'
+import { identify } from '../topology/catalog.ts'
+import { discover, type DiscoveredDatabase } from '../topology/discover.ts'
+import { asStatefulSet, foreseenPods } from '../topology/foreseen-pods.ts'
+import type { Outline, PodGroup } from '../topology/outline.ts'
+import type { Rule } from '../topology/rule.ts'
+import type { Mode } from '../topology/system.ts'
+import { viewOfObjects } from '../topology/view-of-objects.ts'
+
+/** All other rules need settings, probes or Services, which only the operator knows. */
+const RULES = new Set([
+  'single-pod',
+  'data-in-one-zone',
+  'majority-in-one-zone',
+  'copies-in-one-zone',
+  'no-zone-spread',
+  'local-disks',
+])
+
+const ONLY_PLACES =
+  'Its object shows only the number and the places of its pods. Survey the cluster where it runs, or test it with run --operator.'
+
+export interface Outlined {
+  readonly title: string | undefined
+  /** An outline never gives "no risk found". Undefined if nothing was read. */
+  readonly doubt: string | undefined
+  readonly parts: readonly {
+    readonly subject: DiscoveredDatabase
+    readonly applies: (rule: Rule) => boolean
+  }[]
+}
+
+/** Undefined unless the database is the object of a known operator in manifests. */
+export function outlinedOf({
+  kind,
+  name,
+  namespace,
+  around,
+}: DiscoveredDatabase): Outlined | undefined {
+  const { objects = [], zones } = around.view.written ?? {}
+  const all = objects.map((one) => one.object)
+  const object = all.find(
+    (one) =>
+      one.kind === kind && one.metadata.name === name && one.metadata.namespace === namespace,
+  )
+  const foreseen = object && foreseenPods(object, all)
+  if (!foreseen) return undefined
+  const { product, outlines, problem } = foreseen
+  const storage = objects.filter((one) => one.object.kind === 'StorageClass')
+  const annotations = Object.fromEntries(
+    Object.entries(object.metadata.annotations ?? {}).filter(
+      ([, text]) => typeof text === 'string',
+    ),
+  )
+  const parts = outlines.flatMap((outline) => {
+    const groups = new Map(
+      outline.groups.filter(({ count }) => count > 0).map((group, at) => [`${name}-${at}`, group]),
+    )
+    const sets = Array.from(groups, ([set, group]): ManifestObject => ({
+      object: asStatefulSet(group, { name: set, namespace, annotations }),
+      origin: `${kind} ${name}`,
+    }))
+    const database = {
+      name: outline.part ? `${name}-${outline.part}` : name,
+      mode: modeOf(outline, groups),
+    }
+    const applies = ({ id }: Rule): boolean =>
+      RULES.has(id) &&
+      doubtAbout(outline) === undefined &&
+      !(outline.mayBeSpread && id === 'no-zone-spread')
+    const { view } = viewOfObjects([...sets, ...storage], { namespace, zones, database })
+    return discover(view).map((subject) => ({ subject, applies }))
+  })
+  const doubt = problem
+    ? `The size and the places of its pods can't be read. ${problem}.`
+    : (outlines.map(doubtAbout).find(Boolean) ?? (parts.length > 0 ? ONLY_PLACES : undefined))
+  return { title: identify(product)?.product?.title, doubt, parts }
+}
+
+function modeOf(outline: Outline, groups: ReadonlyMap<string, PodGroup>): Mode {
+  const { needsMajority, isSharded, sizeField, spreadFix } = outline
+  const sizeOf = (key: 'votes' | 'hasData'): number =>
+    outline.groups.reduce((sum, { count, role }) => sum + (role?.[key] === false ? 0 : count), 0)
+  const hasBadSize =
+    sizeOf('hasData') < (isSharded ? 3 : 2) ||
+    (needsMajority && [1, 2, 4].includes(sizeOf('votes')))
+  return {
+    decides: needsMajority ? 'majority' : 'unknown',
+    roleOf: ({ pods }) => parsed(groups.get(pods[0]?.workload ?? '')?.role ?? {}),
+    read: () => ({
+      ...(isSharded && { sharding: { racksFix: spreadFix } }),
+      rackOf: ({ owner }) => groups.get(owner.name)?.rack,
+      fixes: {
+        threeZones: `${hasBadSize ? `Ask for 3 or 5 pods in ${sizeField}. ` : ''}${spreadFix}`,
+        spread: spreadFix,
+        replicate: `Ask for 3 pods in ${sizeField}, and spread them over the zones. ${ACCEPT_SINGLE_POD}`,
+      },
+    }),
+  }
+}
+
+/** Pods of one role on different pools of nodes may be in a zone each, or all in one. */
+function doubtAbout({ doubt, groups }: Outline): string | undefined {
+  const loose = groups.filter(
+    ({ count, nodeSelector = {}, affinity = {} }) =>
+      count > 0 && !isPinned({ spec: { containers: [], nodeSelector, affinity } }),
+  )
+  const poolOf = ({ nodeSelector = {}, affinity }: PodGroup): string => {
+    const terms =
+      affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms ??
+      []
+    const demands = terms.flatMap(({ matchExpressions = [] }) => matchExpressions)
+    return JSON.stringify([nodeSelector, demands.filter(({ key }) => !isZoneKey(key))])
+  }
+  const hasPools = Map.groupBy(loose, ({ role }) => JSON.stringify(role))
+    .values()
+    .some((same) => new Set(same.map(poolOf)).size > 1)
+  return (
+    doubt ??
+    (hasPools
+      ? "Its pods ask for different nodes, and the manifests don't show the zones of those nodes."
+      : undefined)
+  )
+}
