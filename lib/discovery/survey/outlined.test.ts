@@ -144,7 +144,7 @@ test('the lab gives nine servers a host each, in the zones of their racks', () =
     nodeSelector: { pool: 'ring' },
     resources: { requests: { cpu: 2, memory: '8Gi' } },
   })
-  const { shape, obstacles } = labShapeOf(objects.map((one) => ({ object: one, origin: '' })))
+  const { shape, obstacles } = labShapeOf([objects.map((one) => ({ object: one, origin: '' }))])
   expect([nodeCountOf(shape), obstacles]).toEqual([9, []])
   expect(shape.zones).toEqual(['zone-a', 'zone-b', 'zone-c'])
 })
