@@ -48,6 +48,10 @@ export async function planRun(
     ...(unkind && { unkind }),
     // The lab's own operator must not run beside the user's.
     images: operators ? imagesIn(objects) : neededOnLab(objects),
+    givenImages: [
+      ...Object.values(chosen.options.givenImages ?? {}).flat(),
+      ...imagesIn(objectsOfOperators(operators)),
+    ],
   })
   if (request.budgetUsd !== undefined) {
     const plan = await makePlan(known, {
