@@ -10,6 +10,7 @@ import type { System } from '../../discovery/topology/system.ts'
 import { defaultsToW1 } from './arbiter.ts'
 import { delayedAdvice } from './delayed.ts'
 import { mongodbFacts } from './facts.ts'
+import { communityOutlines, perconaOutlines } from './outlines.ts'
 import { isLimited } from './members-in-scripts.ts'
 import { type MongoScripts, mongoScriptsIn } from './scripts.ts'
 import { MONGOD } from './settings.ts'
@@ -36,10 +37,12 @@ export const mongodbSystem: System = {
   operators: [
     {
       repository: 'mongodb/mongodb-kubernetes',
+      outlines: communityOutlines,
       kinds: { 'MongoDBCommunity.mongodbcommunity.mongodb.com': 'mongo' },
     },
     {
       repository: 'percona/percona-server-mongodb-operator',
+      outlines: perconaOutlines,
       kinds: { 'PerconaServerMongoDB.psmdb.percona.com': 'mongo' },
     },
   ],

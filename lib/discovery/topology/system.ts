@@ -6,6 +6,8 @@ import type { Fact, Source } from '../../base/model/fact.ts'
 import type { Decider } from '../../base/model/topology.ts'
 import type { Configuration } from '../server-config/configuration.ts'
 import type { Layout } from './layout.ts'
+import type { Listener } from './listener.ts'
+import type { ReadOutlines } from './outline.ts'
 import type { Pitfalls } from './pitfalls.ts'
 import type { Reading } from './reading.ts'
 import type { Rule } from './rule.ts'
@@ -38,6 +40,8 @@ export interface System {
   /** The usual names of its clients' port in a container. */
   readonly portNames?: readonly string[]
   readonly tls?: TlsSettings
+  /** For a server whose ports have their own settings. Those that suit a client best come first. */
+  readonly listeners?: (config: Configuration) => Listener[]
   /** Matches more images of it, which keep no data of clients. */
   readonly witnessImage?: RegExp
   /** Recognizes a workload under any image. */
@@ -127,6 +131,8 @@ export interface Operator {
   readonly kinds?: Readonly<Record<string, string>>
   /** The kinds of its objects whose pods zonefall can foresee. */
   readonly resources?: readonly CustomResource[]
+  /** Reads the number and the places of the servers from an object of its `kinds`. */
+  readonly outlines?: ReadOutlines
   /** How a test deploys its objects. */
   readonly objects?: OperatorObjects
   /** How to find it in a cluster. Default: a run looks for the name of its repository. */

@@ -13,7 +13,7 @@ import { Surroundings } from './surroundings.ts'
 import { WEBHOOK_KINDS, webhooksSchema } from './webhooks.ts'
 import { copyIn } from '../../cluster/manifests/copy-record.ts'
 
-interface Assumptions {
+interface Assumptions extends Pick<ClusterView, 'database'> {
   /** Of objects without one. Default: the only one that the others name, or else `default`. */
   readonly namespace?: string | undefined
   /** Default: three. */
@@ -105,7 +105,13 @@ export function viewOfObjects(
         !resourceOf(object) && (isDatabaseKind(kind) || kind === 'StatefulSet'),
     )
     .map(copyOf)
-  const view = { ...given, ...plannedPods(all, custom), opaque, isPlanned: true }
+  const { zones, database } = assumptions
+  const beside = opaque.length === 0 ? [] : [...others, ...(byKind.get('StorageClass') ?? [])]
+  const written = {
+    zones,
+    objects: beside.map((one) => ({ ...one, object: copyOf<ManifestObject['object']>(one) })),
+  }
+  const view = { ...given, ...plannedPods(all, custom), opaque, written, database, isPlanned: true }
   const copy = copyIn(objects)
   placePods(view, all('PersistentVolumeClaim'), copy?.zones ?? assumptions.zones)
   if (copy) placeAsOriginal(view, copy.workloads)

@@ -99,6 +99,8 @@ const database = z.strictObject({
   clientLabels: labels.exactOptional(),
   credentials: credentials.exactOptional(),
   tls: tls.exactOptional(),
+  /** The servers' port for clients, if the database runs already or an operator makes it. */
+  port: z.int().min(1).max(65_535).exactOptional(),
   /** The Services that applications use. Default: the run finds one for writes, and reads there. */
   writesTo: service.exactOptional(),
   readsFrom: service.exactOptional(),
