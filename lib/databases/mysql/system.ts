@@ -1,6 +1,7 @@
 import { bestSource, derived, isCertain } from '../../base/model/fact.ts'
 import type { Mode, System } from '../../discovery/topology/system.ts'
 import { mysqlFacts } from './facts.ts'
+import { mariadbOutlines, xtradbOutlines } from './outlines.ts'
 import { FIXES } from './fixes.ts'
 import { EQUAL_WEIGHTS, galeraWeights } from './galera-weights.ts'
 import { providerOption } from './provider-options.ts'
@@ -36,6 +37,8 @@ const GROUP: Mode = {
   read: ({ config }) => ({ failover: { delay: groupDelay(config.settings(MYSQLD)) } }),
 }
 
+const GALERA_PORT = 4567
+
 const GALERA: Mode = {
   title: 'Galera',
   decides: 'majority',
@@ -47,6 +50,9 @@ const GALERA: Mode = {
         .values('wsrep_cluster_address')
         .filter(({ value }) => /^gcomm:\/\/[\w$<{%]/.test(value)),
       config.variables(/GALERA_CLUSTER/),
+      // mariadb-operator writes the settings at run time, and declares the port only for Galera.
+      config.pods.some(({ ports }) => ports.includes(GALERA_PORT)) &&
+        (config.hasImage(/^mariadb-operator$/) || 'guess'),
       config.mentions(/gcomm:\/\/["']?[\w$<{%]|GALERA_CLUSTER/),
     ),
   runsAlone(config) {
@@ -145,6 +151,7 @@ export const mysqlSystem: System = {
     },
     {
       repository: 'mariadb-operator/mariadb-operator',
+      outlines: mariadbOutlines,
       kinds: { 'MariaDB.k8s.mariadb.com': 'mariadb' },
       workload: {
         name: /^mariadb-operator$/,
@@ -164,6 +171,7 @@ export const mysqlSystem: System = {
     },
     {
       repository: 'percona/percona-xtradb-cluster-operator',
+      outlines: xtradbOutlines,
       kinds: { 'PerconaXtraDBCluster.pxc.percona.com': 'percona-xtradb-cluster' },
     },
     {

@@ -4,6 +4,7 @@ import type { Mode, System } from '../../discovery/topology/system.ts'
 import { CLOUDNATIVE_PG, CLUSTER_LABEL } from './cloudnative-pg/mode.ts'
 import { CLUSTER, POOLER } from './cloudnative-pg/resources.ts'
 import { postgresqlFacts } from './facts.ts'
+import { crunchyOutlines, zalandoOutlines } from './outlines.ts'
 import { PATRONI_ON_KUBERNETES, PATRONI_WITH_STORE } from './patroni/mode.ts'
 import { STORE_IN_ONE_ZONE, STORE_NOT_FOUND } from './patroni/store-rules.ts'
 import { POSTGRES } from './settings.ts'
@@ -75,6 +76,7 @@ export const postgresqlSystem: System = {
     },
     {
       repository: 'zalando/postgres-operator',
+      outlines: zalandoOutlines,
       kinds: { 'postgresql.acid.zalan.do': 'postgres' },
       workload: {
         name: /^postgres-operator$/,
@@ -84,6 +86,7 @@ export const postgresqlSystem: System = {
     },
     {
       repository: 'CrunchyData/postgres-operator',
+      outlines: crunchyOutlines,
       kinds: { 'PostgresCluster.postgres-operator.crunchydata.com': 'postgres' },
       workload: {
         name: /^postgres-operator$/,

@@ -37,10 +37,15 @@ interface MadeSecret {
  */
 export function accessTo(
   objects: readonly ManifestObject[],
-  workload: Pick<Workload, 'sets' | 'container'>,
+  workload: Pick<Workload, 'sets' | 'container'> & { readonly port?: number },
   facts: Pick<DatabaseFacts, 'title' | 'login'>,
   { setup, given = {} }: { readonly setup: string; readonly given?: DatabaseAccess | undefined },
 ): ShownAccess {
+  if (given.port !== undefined && given.port !== workload.port) {
+    throw new PreflightError(
+      `databases.${setup}.port works only with --existing, and for the object of an operator.`,
+    )
+  }
   const login = shownLogin(objects, workload, facts)
   if (!login) return { access: given, secrets: [] }
   const database = login.database === undefined ? {} : { database: login.database }

@@ -278,7 +278,7 @@ async function planOn(
     unjudged,
     withoutNode,
     risks: [...(await planRisks(manifests, found?.zones)), ...existingRisks(discoveries)],
-    images: kind === 'lab' ? await planImages(manifests) : [],
+    images: kind === 'lab' ? await planImages(manifests, options.settings) : [],
     faults: [
       ...(await planFaults(faults, {
         cluster,
