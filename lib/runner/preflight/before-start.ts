@@ -45,20 +45,22 @@ export async function checkBeforeStart(
   access: AccessBySystem = {},
 ): Promise<void> {
   const obstacles = new Obstacles()
-  const running = kind === 'lab' ? await findRunningLab() : undefined
   if (kind === 'lab') {
     const operator = await chosenOperator(chosen.scenarios, chosen.manifests)
     await obstacles.check(async () => {
       // A lab that is up may have the operator. Its API server then checks the manifests.
       if (!operator || chosen.operators) await refuseUnknownFields(chosen)
-      else if (!running) throw missingOperator(operator, 'lab')
+      else if (!(await findRunningLab())) throw missingOperator(operator, 'lab')
     })
     await obstacles.check(() => refuseUnfitLab(chosen))
   }
-  const cluster = running && (await Cluster.connect(running))
   for (const setup of setupsOf(chosen.scenarios)) {
-    const about = { kind, chosen, cluster, given: access[setup] }
-    await obstacles.check(() => checkSetup(setup, about, obstacles))
+    const about = { kind, chosen, given: access[setup] }
+    const found = await obstaclesOf(setup, about)
+    // A lab that is up may have what is missing. It takes a moment to find one.
+    const running = kind === 'lab' && !found.isEmpty && (await findRunningLab())
+    const cluster = running && (await Cluster.connect(running))
+    obstacles.include(cluster ? await obstaclesOf(setup, { ...about, cluster }) : found)
   }
   obstacles.refuse()
 }
@@ -67,8 +69,14 @@ interface About {
   readonly kind: Target['kind']
   readonly chosen: ChosenWithFaults
   /** The lab, if it is up. */
-  readonly cluster: Cluster | undefined
+  readonly cluster?: Cluster
   readonly given: DatabaseAccess | undefined
+}
+
+async function obstaclesOf(setup: string, about: About): Promise<Obstacles> {
+  const obstacles = new Obstacles()
+  await obstacles.check(() => checkSetup(setup, about, obstacles))
+  return obstacles
 }
 
 async function checkSetup(

@@ -5,6 +5,14 @@ import type { Obstacle } from '../../cluster/manifests/stand-ins/stand-in.ts'
 export class Obstacles {
   readonly #errors = new Map<string, PreflightError>()
 
+  get isEmpty(): boolean {
+    return this.#errors.size === 0
+  }
+
+  include(other: Obstacles): void {
+    for (const [text, error] of other.#errors) this.#errors.set(text, error)
+  }
+
   add(obstacles: readonly Obstacle[]): void {
     for (const { text, todo } of obstacles)
       this.#errors.set(text, new PreflightError(text, { hint: todo }))
