@@ -54,7 +54,7 @@ export class MySqlClient {
       terminationGracePeriodSeconds: 0,
       ...(outOf === undefined ? {} : { affinity: affinityOutOf(outOf) }),
       containers: [{ name: NAME, image, args: ['sleep', 'infinity'], ...login.container }],
-      volumes: login.volumes,
+      volumes: [...login.volumes],
     }
     const pod = ownPod(metadata, spec, target)
     return timeline.span('step', { subject: `pod/${NAME}`, text: 'start a client' }, async () => {
