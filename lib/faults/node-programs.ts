@@ -22,6 +22,8 @@ export interface NodeProgram {
   /** Completes "the node can't be …". */
   readonly done: string
   readonly maxSeconds: number
+  /** Its request of CPU, if it must react in time on a busy node. */
+  readonly cpu?: string | undefined
   readonly env?: readonly { readonly name: string; readonly value: string }[]
   /** Reads, at the last moment, the text for the program on each node. */
   readonly input?: () => Promise<(node: string) => string>
@@ -86,7 +88,7 @@ export async function runOnNodes(
       { name: 'MAX_SECONDS', value: String(program.maxSeconds) },
       { name: 'NODE_EXTRA_CA_CERTS', value: `${CREDENTIALS}/ca.crt` },
     ]
-    const body = programPod({ pod, node }, { source, env }, context)
+    const body = programPod({ pod, node }, { source, env, cpu: program.cpu }, context)
     try {
       await cluster.core.createNamespacedPod({ namespace, body })
     } catch (error) {

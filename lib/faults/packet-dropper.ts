@@ -22,6 +22,7 @@ interface Drops {
   readonly lossPercent: number
   /** More settings for the nodes' program, such as a delay in place of the loss. */
   readonly variables?: Readonly<Record<string, string>>
+  readonly cpu?: string
 }
 
 /** The privileged pods that drop packets. */
@@ -45,7 +46,7 @@ interface DroppedLink extends Link {
  */
 export async function dropPackets(
   context: FaultContext,
-  { links, lossPercent, variables }: Drops,
+  { links, lossPercent, variables, cpu }: Drops,
   action: string,
 ): Promise<Droppers> {
   const { cluster, namespace, log } = context
@@ -62,7 +63,14 @@ export async function dropPackets(
   const env = Object.entries({ ...variables, LOSS_PERCENT: String(lossPercent) }).map(
     ([name, value]) => ({ name, value }),
   )
-  const program = { file: FIREWALL_PROGRAM, done: 'made to drop packets', maxSeconds, env, input }
+  const program = {
+    file: FIREWALL_PROGRAM,
+    done: 'made to drop packets',
+    maxSeconds,
+    env,
+    input,
+    cpu,
+  }
   const { id } = await log.change(
     { action, undo: { kind: 'thaw-nodes', namespace, pods, nodesStayReady: true } },
     () => runOnNodes(context, program, pods),

@@ -78,7 +78,11 @@ export const zoneDelay: Fault<DelayParams, DelayPlan, Witnesses & Droppers> = {
     await requireTrips(context, witnesses, 'Before the delay', undelayed(plan))
     const variables = { DELAY_MS: String(latencyMs), HOLDER: PACKET_HOLDER }
     const action = `delay the packets from ${zone} by ${latencyMs} ms`
-    const rules = await dropPackets(context, { links, lossPercent: 100, variables }, action)
+    const rules = await dropPackets(
+      context,
+      { links, lossPercent: 100, variables, cpu: '200m' },
+      action,
+    )
     return { ...witnesses, ...rules, changes: [...witnesses.changes, ...rules.changes] }
   },
   observe: async (context, plan, effect) => {

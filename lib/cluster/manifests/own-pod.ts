@@ -56,13 +56,13 @@ export function withMetadata<Metadata extends V1ObjectMeta>(
 }
 
 function withResources(container: V1Container, { resources: given }: PodSettings): V1Container {
-  const { requests, limits } = container.resources ?? RESOURCES
+  const { requests, limits = RESOURCES.limits } = container.resources ?? {}
   const memory = given?.requests?.['memory'] ?? '0'
-  const isAboveLimit = quantityOf(memory) > quantityOf(limits?.['memory'] ?? memory)
+  const isAboveLimit = quantityOf(memory) > quantityOf(limits['memory'] ?? memory)
   return {
     ...container,
     resources: {
-      requests: { ...requests, ...given?.requests },
+      requests: { ...RESOURCES.requests, ...requests, ...given?.requests },
       limits: { ...limits, ...(isAboveLimit && { memory }), ...given?.limits },
     },
   }

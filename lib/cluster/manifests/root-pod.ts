@@ -44,7 +44,11 @@ export function rootPod(
 /** The pod of a program that breaks its node. */
 export function programPod(
   { pod, node }: { readonly pod: string; readonly node: string | undefined },
-  { source, env }: { readonly source: string; readonly env: V1EnvVar[] },
+  {
+    source,
+    env,
+    cpu,
+  }: { readonly source: string; readonly env: V1EnvVar[]; readonly cpu?: string | undefined },
   { labels, pulls, ownPods }: PodRules & { readonly labels: Readonly<Record<string, string>> },
 ): V1Pod {
   return rootPod(
@@ -52,6 +56,7 @@ export function programPod(
     {
       command: ['node', '--input-type=module-typescript', '--eval', source],
       env,
+      ...(cpu && { resources: { requests: { cpu } } }),
       readinessProbe: { exec: { command: ['test', '-e', WAITS] }, periodSeconds: 1 },
     },
     { nodeName: node, pulls, ownPods },
