@@ -157,7 +157,7 @@ function imagesText({ images }: Plan): string[] {
   const lines = images.map((image) =>
     image.source === 'replaced'
       ? `  ${image.name} is replaced by the lab's own: ${image.standsBehind}`
-      : `  ${cleanLine(image.name)} ${IMAGE_SOURCES[image.source]}`,
+      : `  ${cleanLine(image.name)} ${IMAGE_SOURCES[image.source]}${image.fallback ? `. If that fails, the lab uses its own: ${image.fallback}` : ''}`,
   )
   return lines.length === 0 ? [] : ['Images:', ...lines, '']
 }

@@ -98,7 +98,7 @@ function databaseOptions(command: Command): Command {
     .option(
       '--operator <path>',
       'install this operator on the lab first: a file, folder or Helm chart; may be repeated',
-      (path: string, earlier: string[] = []) => [...earlier, path],
+      (path: string, earlier: string[] | undefined) => [...(earlier ?? []), path],
     )
     .addOption(existingOption())
     .addOption(copyOption())

@@ -47,7 +47,7 @@ type DeploymentParts<Database extends DatabaseTraits> = Pick<
   Deployment<Database>,
   'database' | 'workload' | 'access' | 'owned' | 'found'
 >
-type DeploymentRun = Pick<Run, 'id' | 'cluster' | 'timeline'>
+type DeploymentRun = Pick<Run, 'id' | 'deploymentId' | 'cluster' | 'timeline'>
 
 /** A database in the cluster. Its pods are listed there, and never computed from manifests. */
 export class Deployment<Database extends DatabaseTraits = DatabaseTraits> {
