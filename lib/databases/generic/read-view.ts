@@ -89,7 +89,7 @@ export async function readView(
     (await Promise.all(pods.map((pod) => ask(pod, port, helper)))).flat()
   const [servers, ...helpers] = await Promise.all([
     askAll(layout.servers, layout.port),
-    ...Object.entries(facts.helpers ?? {}).map(
+    ...Object.entries({ ...facts.helpers, ...deployment.found?.helperPorts }).map(
       async ([name, port]) => [name, await askAll(helperPods(layout, port), port, name)] as const,
     ),
   ])
