@@ -71,6 +71,24 @@ test('--save replaces only an earlier copy, and a damaged one is refused', async
   await expect(copyOptions({ etcd: file }, 'lab')).rejects.toThrow('original.zones')
 })
 
+test('the answer names an optional Secret that the copy lacks', async () => {
+  await using folder = await mkdtempDisposable(join(tmpdir(), 'zonefall-copy-'))
+  await plan(`${ETCD} --save ${folder.path}`)
+  const envFrom = ['given', 'absent'].map((name) => ({ secretRef: { name, optional: true } }))
+  const items = [
+    { apiVersion: 'v1', kind: 'Secret', metadata: { name: 'given' } },
+    {
+      apiVersion: 'v1',
+      kind: 'Pod',
+      metadata: { name: 'tool' },
+      spec: { containers: [{ name: 'tool', image: 'tool', envFrom }] },
+    },
+  ]
+  await writeFile(join(folder.path, 'more.json'), JSON.stringify({ kind: 'List', items }))
+  const { copies } = await copyOptions({ etcd: folder.path }, 'lab')
+  expect(copies?.['etcd']?.assumes).toEqual([expect.stringContaining('Secret absent')])
+})
+
 test('the config file names a copy, which only commands that mean it read', async () => {
   const given = { databases: { etcd: { copyOf: 'shop/etcd', writesTo: 'etcd' } } }
   for (const line of ['--context prod', '--copy-of etcd --context prod', ETCD]) {

@@ -54,7 +54,7 @@ function rightsOf(
       ({ kind, name, namespace = binding.metadata.namespace }) =>
         kind === 'ServiceAccount' && namespace === home && accounts.includes(name),
     )
-    return subjects.length === 0 ? [] : [{ ...binding, subjects }]
+    return subjects.length === 0 ? [] : [Object.assign({}, binding, { subjects })]
   })
   const roles = [...all('Role'), ...all('ClusterRole')]
     .filter(({ kind, metadata }) =>

@@ -87,9 +87,7 @@ export async function readSource(client: ListingClient, namespace: string): Prom
   const forbidden = SOURCE_TYPES.filter(({ kind }) => !lists.get(kind)).map(({ plural }) => plural)
   if (!dns || forbidden.length > 0)
     throw mayNotList(client, [...forbidden, ...(dns ? [] : ['the pods of kube-system'])])
-  const all = <Kind extends string>(kind: Kind): Listed<Kinds[Kind]>[] =>
-    // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the API server has checked them
-    (lists.get(kind) ?? []) as Listed<Kinds[Kind]>[]
+  const all = <Kind extends string>(kind: Kind): Listed<Kinds[Kind]>[] => lists.get(kind) ?? []
   const around = new Surroundings({
     sets: all('StatefulSet'),
     pods: all('Pod'),

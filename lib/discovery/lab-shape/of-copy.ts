@@ -19,7 +19,8 @@ export function nodesOfCopy({ zones: names, pools }: Nodes): {
   const nodes = pools.flatMap(({ labels, nodesPerZone: length, ...pool }) =>
     zones
       .filter(({ name }) => pool.zones.includes(name))
-      .flatMap((zone) => Array.from<ShapedNode>({ length }).fill({ zone, labels })),
+      .map((zone) => ({ zone, labels }))
+      .flatMap((node) => Array.from({ length }, () => node)),
   )
   return { zones, nodes }
 }

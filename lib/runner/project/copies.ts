@@ -2,6 +2,8 @@ import { type CopyFacts, copyFactsSchema, type CopyRecord } from '../../base/mod
 import { PreflightError } from '../../base/model/errors.ts'
 import { COPY_CONFIG_MAP, copyIn } from '../../cluster/manifests/copy-record.ts'
 import { readManifests } from './manifests.ts'
+import type { ManifestObject } from '../../cluster/manifests/manifest-object.ts'
+import { textAt, valueAt } from '../../cluster/manifests/repository/fields.ts'
 
 /**
  * The options of a run whose manifests are copies of running databases. Its files run one after
@@ -15,7 +17,8 @@ export async function copyOptions(
 ): Promise<{ copies?: Record<string, CopyFacts>; parallel?: 1 }> {
   const copies: Record<string, CopyFacts> = {}
   for (const [setup, path] of Object.entries(manifests)) {
-    const copy = copyIn(await readManifests(path))
+    const objects = await readManifests(path)
+    const copy = copyIn(objects)
     if (!copy) continue
     if (target !== 'lab') {
       throw new PreflightError(
@@ -27,10 +30,28 @@ export async function copyOptions(
     }
     copies[setup] = {
       ...copyFactsSchema.parse(copy),
+      assumes: [
+        ...copy.assumes,
+        ...absentOptionalSecrets(objects).map(
+          (name) => `the optional Secret ${name} changes no setting`,
+        ),
+      ],
       differences: [placementText(copy), ...copy.differences],
     }
   }
   return Object.keys(copies).length === 0 ? {} : { copies, parallel: 1 }
+}
+
+/** Pods start without them, so they get no stand-in. The original may have them. */
+function absentOptionalSecrets(objects: readonly ManifestObject[]): string[] {
+  const names = new Set<string>()
+  JSON.stringify(objects, (field, value: unknown) => {
+    if (/^secret(Ref|KeyRef)?$/.test(field) && valueAt(value, 'optional') === true)
+      names.add(textAt(value, 'secretName') ?? textAt(value, 'name') ?? '')
+    return value
+  })
+  for (const { object } of objects) if (object.kind === 'Secret') names.delete(object.metadata.name)
+  return [...names]
 }
 
 export function placementText({ workloads, dns }: CopyRecord): string {

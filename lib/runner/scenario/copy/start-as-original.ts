@@ -57,7 +57,13 @@ export async function startAsOriginal<T>(
   const taints = await taintAll(run, nodes, taint, scenario)
   const done = new AbortController()
   // After an error, the scheduler takes over, so that `deploy` doesn't wait in vain.
-  const placing = keepPlacing(run, seats, taint, done.signal).finally(() => takeBack(run, taints))
+  const placing = (async () => {
+    try {
+      await keepPlacing(run, seats, taint, done.signal)
+    } finally {
+      await takeBack(run, taints)
+    }
+  })()
   const deploying = (async () => {
     if (dns) await replaceDns(run, dns, scenario)
     const deployed = await deploy()
@@ -92,7 +98,7 @@ async function refuseStandbys({ cluster, target }: Run): Promise<void> {
 async function taintAll(
   { cluster, journal }: Run,
   nodes: readonly V1Node[],
-  taint: V1Taint,
+  taint: Pick<V1Taint, 'key' | 'value' | 'effect'>,
   scenario: string,
 ): Promise<string[]> {
   const changes: string[] = []
