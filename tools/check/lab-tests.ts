@@ -82,6 +82,7 @@ export const SECONDS: Readonly<Record<string, number>> = {
   'test/commands/existing-unharmed.long.lab.test.ts': 1800,
   'test/commands/migrate-killed.long.lab.test.ts': 900,
   'test/commands/install-operator.long.lab.test.ts': 600,
+  'test/runs/copy.long.lab.test.ts': 900,
   'test/commands/operator.long.lab.test.ts': 900,
   'test/commands/resume.long.lab.test.ts': 180,
   'test/runs/fault-timer.long.lab.test.ts': 1200,

@@ -146,7 +146,7 @@ test('the lab gives nine servers a host each, in the zones of their racks', () =
   })
   const { shape, obstacles } = labShapeOf([objects.map((one) => ({ object: one, origin: '' }))])
   expect([nodeCountOf(shape), obstacles]).toEqual([9, []])
-  expect(shape.zones).toEqual(['zone-a', 'zone-b', 'zone-c'])
+  expect(shape.zones.map(({ name }) => name)).toEqual(['zone-a', 'zone-b', 'zone-c'])
 })
 
 test("Galera's port shows the mode of an operator's pods", () => {
