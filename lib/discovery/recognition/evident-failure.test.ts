@@ -135,3 +135,14 @@ test('zonefall’s own StatefulSets get a run', async () => {
     expect([path, causeOf(await loadManifests(path))]).toEqual([path, undefined])
   }
 })
+
+test.for([
+  ['one:3306', 'single-pod'],
+  ['one,two', undefined],
+])('two single servers, beside an application that names %s', ([hosts, cause]) => {
+  const objects = [
+    ...['one', 'two'].flatMap((name) => mysql({ name, replicas: 1 })),
+    ...servers('shop', 80, { name: 'shop', kind: 'Deployment', container: `args: ['${hosts}']` }),
+  ]
+  expect(causeOf(objects)).toBe(cause)
+})

@@ -28,3 +28,8 @@ test('only the failure of its own scenario counts for a database', () => {
     evaluateRun({ ...RUN, asked, results: [ended(failed, 'fail')] }).survives
   expect(['own', 'other'].map(survives)).toEqual([false, null])
 })
+
+test('the answer lists the stand-ins, even if no trial has run', () => {
+  const standIns = ['A test certificate.']
+  expect(evaluateRun({ ...RUN, results: [], standIns }).standIns).toEqual(standIns)
+})
