@@ -26,7 +26,7 @@ export function unplacedOn(nodes: readonly V1Node[], wanted: readonly WantedPods
       .toSorted((a, b) => crowd(a) - crowd(b))
     if (!node) return false
     taken.push(node)
-    pods.push({ ...pod, status: { nominatedNodeName: node.metadata?.name ?? '' } })
+    pods.push(Object.assign({ status: { nominatedNodeName: node.metadata?.name ?? '' } }, pod))
     return true
   }
   const choices = ({ pod }: WantedPods): number =>
@@ -46,7 +46,10 @@ export function unplacedOn(nodes: readonly V1Node[], wanted: readonly WantedPods
 
 function causeOf(wanted: WantedPods, nodes: readonly V1Node[], pods: readonly V1Pod[]): string {
   const name = `A pod of ${wanted.owner}`
-  const pod = { ...wanted.pod, metadata: { ...wanted.pod.metadata, name } }
+  const pod = {
+    spec: wanted.pod.spec,
+    metadata: { name, labels: wanted.pod.metadata?.labels ?? {} },
+  }
   const isMet = (one: V1NodeSelectorRequirement): boolean =>
     nodes.some(({ metadata }) => meets(metadata?.labels ?? {}, one))
   const [demands = []] = demandsOf(wanted)

@@ -99,12 +99,12 @@ function inZonesOf(classes: readonly V1StorageClass[], spec: V1PodSpec): V1PodSp
     .map((one) => ({ key: ZONE_LABEL, operator: 'In', values: allowedZonesOf(one) }))
     .filter(({ values }) => values.length > 0)
   if (limits.length === 0) return spec
-  const nodeSelectorTerms = termsOf(spec).map((term) => ({
-    ...term,
-    matchExpressions: [...(term.matchExpressions ?? []), ...limits],
+  const nodeSelectorTerms = termsOf(spec).map(({ matchFields = [], matchExpressions = [] }) => ({
+    matchFields,
+    matchExpressions: [...matchExpressions, ...limits],
   }))
   const nodeAffinity = { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } }
-  return { ...spec, affinity: { ...spec.affinity, nodeAffinity } }
+  return Object.assign({}, spec, { affinity: Object.assign({}, spec.affinity, { nodeAffinity }) })
 }
 
 function termsOf({ affinity }: V1PodSpec): V1NodeSelectorTerm[] {

@@ -54,7 +54,7 @@ export function withLocalClasses(given: readonly ManifestObject[]): Adapted {
       allowedTopologies:
         values.length > 0 ? [{ matchLabelExpressions: [{ key: ZONE_LABEL, values }] }] : [],
     }
-    return { object: { ...object, ...onLab }, origin }
+    return { object: Object.assign({}, object, onLab), origin }
   })
   return { objects: objects.filter(({ object }) => !replaced.has(object)), changes }
 }
