@@ -7,6 +7,7 @@ import {
   settingsText,
   titleOf,
 } from '../../cluster/manifests/stand-ins/workloads.ts'
+import { withoutOutsideSeeds } from './outside-seeds.ts'
 import { serverIn, withStandInSnitch } from './stand-in-snitch.ts'
 
 export const CASSANDRA_ON_LAB: OnLab = {
@@ -15,7 +16,7 @@ export const CASSANDRA_ON_LAB: OnLab = {
     { name: /HEAP_NEWSIZE|heap_size_young_generation|heapNewGenSize/, part: 1 / 2 },
     { name: /memtable_(?:off)?heap_space(?:_in_mb)?/, part: 1 / 2, unitBytes: MIB },
   ],
-  standIns: [withFixedHeap, withStandInSnitch],
+  standIns: [withFixedHeap, withStandInSnitch, withoutOutsideSeeds],
 }
 
 /** Cassandra's own script assigns MAX_HEAP_SIZE too, but never a number. */

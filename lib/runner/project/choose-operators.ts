@@ -141,7 +141,7 @@ function refuseIncomplete(
   )
   if (problems.length === 0) return
   throw new PreflightError(problems.join('\n'), {
-    hint: 'Repeat --operator for each part, in the order of installation. Many operators have their definitions in a chart of their own.',
+    hint: 'Use the release of the operator that runs in production. Repeat --operator for each part, in the order of installation. Many operators have their definitions in a chart of their own.',
   })
 }
 
