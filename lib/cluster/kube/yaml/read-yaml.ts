@@ -1,11 +1,13 @@
 import {
   type Alias,
+  CST,
   type Document,
   isAlias,
   isCollection,
   isMap,
   isScalar,
   isSeq,
+  Lexer,
   LineCounter,
   type Node,
   parseAllDocuments,
@@ -84,6 +86,7 @@ export function readYaml(
   }
   return splitDocuments(text.replaceAll(/\r\n?/g, '\n'), file)
     .map((part) => {
+      refuseManyValues(part, file)
       try {
         return new Reader(part, file, tell, budget).read()
       } catch (error) {
@@ -93,6 +96,33 @@ export function readYaml(
       }
     })
     .filter(({ value }) => value !== null)
+}
+
+const MAX_VALUES = 500_000
+/** The tokens that begin a key, a value, or an entry that may be empty. */
+const VALUE_TOKENS: ReadonlySet<string | null> = new Set([
+  'scalar',
+  'single-quoted-scalar',
+  'double-quoted-scalar',
+  'alias',
+  'explicit-key-ind',
+  'seq-item-ind',
+  'flow-seq-start',
+  'flow-map-start',
+])
+
+/** The parser needs about a kilobyte for each value, so they are counted first. */
+function refuseManyValues({ text, above }: Part, file: string): void {
+  if (text.length < MAX_VALUES) return
+  let values = 0
+  for (const token of new Lexer().lex(text)) {
+    if (VALUE_TOKENS.has(CST.tokenType(token))) values += 1
+    if (values <= MAX_VALUES) continue
+    throw new PreflightError(
+      `${file}:${above + 1}: the document has more than ${MAX_VALUES.toLocaleString('en-US')} values, which is the most that zonefall reads.`,
+      { hint: "Split it, or leave out what the database doesn't need." },
+    )
+  }
 }
 
 /** Characters that YAML 1.1 calls not printable. */
