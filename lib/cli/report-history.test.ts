@@ -77,3 +77,38 @@ test('a file that is no history is not touched', async () => {
   await expect(report()).rejects.toThrow('is not a history')
   expect(await readFile(file, 'utf8')).toBe('my notes\n')
 })
+
+test('a night without a new run is not green', async () => {
+  const runId = await night(0, 10)
+  await report()
+  expect(await report()).toEqual({
+    code: 2,
+    text: expect.stringContaining(`had run ${runId} of 2026-11-01 02:00 UTC already`),
+  })
+})
+
+test('a history with only damaged lines is not green', async () => {
+  await night(0, 10)
+  await writeFile(file, '{"history":1,"runId":"to\n')
+  expect(await report()).toMatchObject({ code: 2 })
+})
+
+test('a new database that fails is worse', async () => {
+  const first = await night(0, 10)
+  await report()
+  const summary = nightRun(1, [{ ...trialResult('new/each-zone/outage-1', 1), outcome: 'fail' }])
+  await writeReports(join(out, summary.runId), summary)
+  const worse = { code: 1, text: expect.stringContaining('new/each-zone: fail, in its first run') }
+  expect([await report(), await report('--against', first)]).toEqual([worse, worse])
+})
+
+test("the lab's own short timers count like the option", async () => {
+  await night(0, 10, { timers: 'short' })
+  await report()
+  const summary = nightRun(1, [trialResult('db/each-zone/outage-1', 90)])
+  await writeReports(join(out, summary.runId), {
+    ...summary,
+    target: { ...summary.target, hasShortTimers: true },
+  })
+  expect(await report()).toEqual({ code: 1, text: expect.stringContaining('usually 10 s') })
+})

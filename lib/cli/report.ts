@@ -78,11 +78,16 @@ async function showComparison(
 }
 
 async function showTrend(dir: string, file: string, flags: ReportFlags): Promise<void> {
-  const { trend, isWorse } = await recordRun(dir, file)
-  const lines = trendLines(trend).map((line) => cleanLine(line))
-  console.log(flags.json ? JSON.stringify({ isWorse, ...trend }, null, 2) : lines.join('\n'))
+  const { trend, ...recorded } = await recordRun(dir, file)
+  const { runId, startedAt, isWorse, isAdded, isUnreadable } = recorded
+  const run = `run ${runId} of ${startedAt.slice(0, 16).replace('T', ' ')} UTC`
+  const added = isAdded ? `Added ${run}.` : `Nothing was added: the history had ${run} already.`
+  const lines = [added, ...trendLines(trend)].map((line) => cleanLine(line))
+  console.log(flags.json ? JSON.stringify({ ...recorded, ...trend }, null, 2) : lines.join('\n'))
+  if (!flags.failIfWorse) return
   // The code of a merged run stays if it says more.
-  if (flags.failIfWorse && isWorse) process.exitCode ||= 1
+  if (isWorse) process.exitCode ||= 1
+  else if (!isAdded || isUnreadable) process.exitCode ||= 2
 }
 
 /** Writes one report of these runs, or of all, into a new folder beside them. Returns its id. */

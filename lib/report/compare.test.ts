@@ -33,12 +33,12 @@ const before = { ...runWith(faultWith(10_000, 60_000)), runId: 'older' }
 
 test.for<[string, FaultNumbers, string[]]>([
   ['the same', faultWith(10_000, 60_000), []],
-  ['a little slower, as runs are', faultWith(12_900, 74_000), []],
+  ['a little slower, as runs are', faultWith(14_900, 89_000), []],
   ['faster', faultWith(1_000, 6_000), []],
   [
     'slower',
-    faultWith(14_000, 97_000),
-    ['clients not served 14 s, was 10 s', 'steady state after 97 s, was 60 s'],
+    faultWith(16_000, 97_000),
+    ['clients not served 16 s, was 10 s', 'steady state after 97 s, was 60 s'],
   ],
   ['gone', faultWith(undefined, 60_000), ['clients not served until the end, was 10 s']],
   ['lossy', faultWith(10_000, 60_000, 3), ['writes lost 3, was 0']],
@@ -67,7 +67,7 @@ test('a worse verdict is listed with its reason, a better one is not', () => {
   const results = [{ ...passed, outcome: 'fail' as const, reason: 'It broke.' }]
   const now = { ...sampleSummary, runId: 'now', results }
   expect(compareRuns(sampleSummary, now).worse).toEqual([`${passed.id}: fail, was pass: It broke.`])
-  expect(compareRuns(now, sampleSummary).worse).toEqual([])
+  expect(compareRuns(now, { ...sampleSummary, results: [passed] }).worse).toEqual([])
 })
 
 test('another machine or target is listed, because it may be the reason', () => {
@@ -105,7 +105,9 @@ test('a run that broke got worse, and a comparison with it says so', () => {
   ])
   expect(compareRuns(broken, sampleSummary)).toMatchObject({
     compared: 0,
-    worse: [],
+    worse: sampleSummary.results
+      .filter(({ outcome }) => outcome === 'fail' || outcome === 'unknown')
+      .map(({ id, outcome }) => `${id}: ${outcome}, in its first run`),
     notes: [
       'In broken, the harness broke: vitest did not start.',
       expect.stringMatching(/^Only in /),

@@ -8,14 +8,11 @@ import {
   type Figure,
   figureText,
   lacksBadSeconds,
-  type Noise,
   type Observation,
   observe,
   worseVerdict,
 } from './history/figures.ts'
-
-/** Times, in ms, vary from run to run. A difference counts only if it exceeds both limits. */
-const NOISE: Noise = { amount: 3000, share: 0.25 }
+import { NOISE } from './history/trend.ts'
 
 /** What two runs say about each other. */
 export interface Comparison {
@@ -108,7 +105,7 @@ function differentMachine(before: RunSummary, now: RunSummary): string[] {
   return notes
 }
 
-/** What got worse in each scenario that both runs have. */
+/** What got worse in each scenario. */
 function worseResults(before: RunSummary, now: RunSummary, isAlike: boolean): string[] {
   const byStops = lacksBadSeconds([...before.results, ...now.results])
   const subjectsOf = ({ results }: RunSummary): Map<string, Observation> =>
@@ -117,7 +114,13 @@ function worseResults(before: RunSummary, now: RunSummary, isAlike: boolean): st
   return [...subjectsOf(now)].flatMap(([subject, seen]) => {
     // A test of each zone that never came to a fault has no subject but its scenarios' ids.
     const other = earlier.get(subject) ?? earlier.get(subject.slice(0, subject.lastIndexOf('/')))
-    if (!other) return []
+    if (!other) {
+      const isBad = seen.outcome === 'fail' || seen.outcome === 'unknown'
+      const isNew = ![...earlier.keys()].some((id) => id.startsWith(`${subject}/`))
+      return isBad
+        ? [`${subject}: ${seen.outcome}, ${isNew ? 'in its first run' : 'had no trial before'}`]
+        : []
+    }
     const figures = seen.figures
       .filter(({ unit }) => isAlike || unit === 'writes')
       .flatMap((figure) =>

@@ -15,7 +15,10 @@ export function reportCommand(): Command {
         'add the run to this file, and show its trend here and in its reports',
       ).conflicts('against'),
     )
-    .option('--fail-if-worse', 'with --history or --against: exit with 1 if something got worse')
+    .option(
+      '--fail-if-worse',
+      'with --history or --against: exit with 1 if something got worse, and with 2 if that is unknown',
+    )
     .addOption(
       new Option(
         '--merge [runs...]',

@@ -11,9 +11,12 @@ const optionsSchema = z.object({ options: z.record(z.string(), z.unknown()) })
 /** What two runs must share, or their figures mean different things: `lab, timers short`. */
 export function basisOf(
   { target, sabotage }: RunSummary,
-  options: Readonly<Record<string, unknown>> = {},
+  asked: Readonly<Record<string, unknown>> = {},
 ): string {
-  const given = OPTIONS.filter((name) => options[name] !== undefined && options[name] !== 'eks')
+  // A run takes the timers of a lab that is up already.
+  const { hasShortTimers = asked['timers'] === 'short' } = target
+  const options: typeof asked = { ...asked, timers: hasShortTimers ? 'short' : undefined }
+  const given = OPTIONS.filter((name) => options[name] !== undefined)
   const word = (name: string, value: unknown): string =>
     value === true ? name : `${name} ${typeof value === 'string' ? value : JSON.stringify(value)}`
   return [

@@ -7,16 +7,24 @@ import { readBasis } from './basis.ts'
 import { addToHistory, entriesOf } from './history-file.ts'
 import { type Trend, trendOf } from './trend.ts'
 
+export interface RecordedRun {
+  readonly runId: string
+  readonly startedAt: string
+  readonly trend: Trend
+  /** Also true for a run that broke or was interrupted. */
+  readonly isWorse: boolean
+  /** False if the history had the run already. A refused run has no folder, so the newest may be old. */
+  readonly isAdded: boolean
+  /** The history has lines, but none about another run can be read. */
+  readonly isUnreadable: boolean
+}
+
 /**
  * Adds the run in a folder to a history file, and writes its reports again with the trend.
  *
- * @returns the trend, and whether anything got worse. A run that broke or was interrupted did.
  * @throws PreflightError if the run has not ended, or the file can't be used
  */
-export async function recordRun(
-  dir: string,
-  file: string,
-): Promise<{ readonly trend: Trend; readonly isWorse: boolean }> {
+export async function recordRun(dir: string, file: string): Promise<RecordedRun> {
   const { summary, state } = await readRun(dir)
   if (state === 'running') throw new PreflightError(`Run ${summary.runId} is still going on.`)
   const tonight = entriesOf(redactData(summary), await readBasis(dir, summary))
@@ -36,5 +44,15 @@ export async function recordRun(
   const trend = { ...found, notes }
   if (state === 'killed') await writeReports(dir, summary, { latest: false })
   await writeReports(dir, summary, { latest: false, trend })
-  return { trend, isWorse: isBroken || trend.subjects.some(({ worse }) => worse.length > 0) }
+  const known = entries.filter((entry) =>
+    tonight.some(({ runId, id }) => runId === entry.runId && id === entry.id),
+  )
+  return {
+    runId: summary.runId,
+    startedAt: summary.startedAt,
+    trend,
+    isWorse: isBroken || trend.subjects.some(({ worse }) => worse.length > 0),
+    isAdded: known.length < tonight.length,
+    isUnreadable: damaged.length > 0 && entries.length === known.length,
+  }
 }

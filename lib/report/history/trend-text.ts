@@ -13,8 +13,12 @@ export interface TrendSection {
 }
 
 export function trendHeading({ nights, subjects }: Trend): string {
-  if (nights === 0) return 'The history has no earlier run to compare with'
-  const what = subjects.some(({ worse }) => worse.length > 0) ? 'Worse' : 'No worse'
+  const isWorse = subjects.some(({ worse }) => worse.length > 0)
+  if (nights === 0)
+    return isWorse
+      ? "A new scenario doesn't pass"
+      : 'The history has no earlier run to compare with'
+  const what = isWorse ? 'Worse' : 'No worse'
   return `${what} than ${nights === 1 ? 'the earlier run' : `the ${nights} earlier runs`}`
 }
 

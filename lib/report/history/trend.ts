@@ -12,8 +12,8 @@ import type { HistoryEntry } from './history-file.ts'
 
 /** How many earlier nights tell what is usual, are drawn, and are searched for slow growth. */
 const NIGHTS = { usual: 14, shown: 30, growth: 60 } as const
-/** Of times, in ms. */
-const NOISE: Noise = { amount: 5000, share: 0.5 }
+/** Times, in ms, vary from run to run. A difference counts only if it exceeds both limits. */
+export const NOISE: Noise = { amount: 5000, share: 0.5 }
 
 /** One figure over the nights. */
 export interface Series {
@@ -98,7 +98,7 @@ function subjectTrend(
   })
   const verdict = last ? worseVerdict(last, now) : []
   const isBad = now.outcome === 'fail' || now.outcome === 'unknown'
-  const first = !last && hasPast ? [`${now.outcome}, in its first run`] : []
+  const first = !last && (hasPast || isBad) ? [`${now.outcome}, in its first run`] : []
   const better = last && last.outcome !== now.outcome && verdict.length === 0
   return {
     subject: now.subject,
