@@ -41,6 +41,7 @@ export function makeProgram(): Command {
 async function prepare(command: Command): Promise<void> {
   for (const notice of ignoredVariables(process.env)) tellOnce(notice)
   if (['completion', 'lab'].includes(command.name())) return
+  await import('../cluster/kube/client/preload.ts')
   const { BUILT_IN_DATABASES } = await import('../databases/built-in.ts')
   const { setBuiltInDatabases } = await import('../discovery/recognition/known-databases.ts')
   setBuiltInDatabases(BUILT_IN_DATABASES)
