@@ -1,3 +1,4 @@
+import type { Command } from 'commander'
 import { collectScenarios } from '../runner/project/collect.ts'
 import { selectScenarios } from '../runner/project/select.ts'
 import { firstTurns, turnOf } from '../runner/project/zone-turns.ts'
@@ -11,7 +12,7 @@ import {
 } from '../base/model/scenario.ts'
 import type { TargetOptions } from '../runner/project/choose-target.ts'
 import { type Judged, judgeScenarios } from '../runner/plan/runs-where.ts'
-import { suitesOf } from '../runner/plan/suites.ts'
+import { labSuitesOf, suitesOf } from '../runner/plan/suites.ts'
 import { PreflightError } from '../base/model/errors.ts'
 import { projectRoot } from '../runner/project/root.ts'
 import { scenarioFiles } from '../runner/project/scenario-files.ts'
@@ -26,8 +27,13 @@ interface ListFlags extends Partial<TargetOptions> {
 }
 
 /** Carries out `zonefall list`. */
-export async function listScenarios(filters: string[], flags: ListFlags): Promise<void> {
-  if (flags.suites) return listSuites(filters, flags)
+export async function listScenarios(
+  filters: string[],
+  flags: ListFlags,
+  command: Command,
+): Promise<void> {
+  const isForLab = flags.target === 'lab' && command.getOptionValueSource('target') === 'cli'
+  if (flags.suites) return listSuites(filters, flags, isForLab)
   const selected = selectScenarios(await collectScenarios(), {
     filters,
     tier: flags.tier ?? 'full',
@@ -49,10 +55,18 @@ export async function listScenarios(filters: string[], flags: ListFlags): Promis
   )
 }
 
-async function listSuites(filters: readonly string[], flags: ListFlags): Promise<void> {
+async function listSuites(
+  filters: readonly string[],
+  flags: ListFlags,
+  isForLab: boolean,
+): Promise<void> {
   if (filters.length > 0) throw new PreflightError('--suites takes no filter.')
   const ownFiles = scenarioFiles([projectRoot()])
-  const suites = suitesOf(await collectScenarios(), ownFiles, flags.settings ?? {})
+  const suites = (isForLab ? labSuitesOf : suitesOf)(
+    await collectScenarios(),
+    ownFiles,
+    flags.settings ?? {},
+  )
   const commands = suites.map(({ name, args }) => `# ${name}\nnpx zonefall run ${args}`)
   // One line, because a workflow passes it on as a job's output.
   console.log(flags.json ? JSON.stringify(suites) : commands.join('\n'))

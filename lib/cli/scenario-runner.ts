@@ -7,7 +7,7 @@ import { afterAll, test, TestRunner } from 'vitest'
 import { addSetups, setBuiltInDatabases } from '../discovery/recognition/known-databases.ts'
 import { cacheManifests } from '../runner/project/manifests.ts'
 import { loadDefinitions } from '../runner/project/project.ts'
-import { scenarioPath } from '../runner/project/scenario-files.ts'
+import { pathForVitest } from '../runner/project/scenario-files.ts'
 import { INSTALL_ROOT, ownModule } from '../base/std/installation.ts'
 import { type DeclaredScenario, importScenarios } from '../runner/project/collect.ts'
 import { readRunFile } from '../runner/run/run.ts'
@@ -31,7 +31,7 @@ export default class ScenarioRunner extends TestRunner {
 async function importChosen(path: string, dir: string): Promise<void> {
   const { selected, options } = await readRunFile(dir)
   const root = process.cwd()
-  const chosen = selected.find(({ file }) => scenarioPath(root, file) === path)
+  const chosen = selected.find(({ file }) => pathForVitest(root, file, dir) === path)
   if (!chosen) throw new Error(`${path} has no scenario of this run.`)
   await loadDefinitions(options.definitionsFile)
   addSetups(options.databases)

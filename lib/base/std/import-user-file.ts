@@ -19,8 +19,11 @@ const ASSERT_MODULES: ReadonlyMap<string, string> = new Map([
 /**
  * Imports a config or scenario file. In it, `zonefall` is the installation that is running, even a
  * global one. It may use `import` in a CommonJS project, which is what `npm init` makes.
+ *
+ * @param version Node runs a file only once for each version. It also applies to the user's files that it imports.
  */
-export async function importUserFile(path: string): Promise<unknown> {
+export async function importUserFile(path: string, version?: string): Promise<unknown> {
+  const query = version === undefined ? '' : `?version=${encodeURIComponent(version)}`
   const hooks = registerHooks({
     resolve: (specifier, context, next) => {
       const entry = ENTRIES.get(specifier)
@@ -32,11 +35,14 @@ export async function importUserFile(path: string): Promise<unknown> {
       if (counted !== undefined && isImportByUser(context)) {
         return { url: pathToFileURL(ownModule(counted)).href, shortCircuit: true }
       }
-      return isUserModule(found.url) ? { ...found, format: 'module-typescript' } : found
+      const isVersioned = query !== '' && isUserFile(found.url) && !found.url.includes('?')
+      const url =
+        isVersioned && context.conditions.includes('import') ? found.url + query : found.url
+      return { ...found, url, ...(isUserModule(found.url) && { format: 'module-typescript' }) }
     },
   })
   try {
-    return await import(pathToFileURL(path).href)
+    return await import(pathToFileURL(path).href + query)
   } finally {
     hooks.deregister()
   }
@@ -44,13 +50,18 @@ export async function importUserFile(path: string): Promise<unknown> {
 
 /** The assertions of a library are about its own state, so they are no checks of a scenario. */
 function isImportByUser({ parentURL = '', conditions }: ResolveHookContext): boolean {
-  if (!parentURL.startsWith('file:') || !conditions.includes('import')) return false
-  const path = fileURLToPath(parentURL)
-  return !path.startsWith(`${INSTALL_ROOT}/lib/`) && !path.split(sep).includes('node_modules')
+  return conditions.includes('import') && isUserFile(parentURL)
+}
+
+function isUserFile(url: string): boolean {
+  if (!url.startsWith('file:')) return false
+  const path = fileURLToPath(url)
+  const isOwn = ['lib', 'fixtures'].some((folder) => path.startsWith(`${INSTALL_ROOT}/${folder}/`))
+  return !isOwn && !path.split(sep).includes('node_modules')
 }
 
 function isUserModule(url: string): boolean {
-  if (!url.startsWith('file:') || !url.endsWith('.ts')) return false
+  if (!url.startsWith('file:') || !new URL(url).pathname.endsWith('.ts')) return false
   const path = fileURLToPath(url)
   if (path.startsWith(`${INSTALL_ROOT}/lib/`)) return false
   return /^\s*(import|export)\s/m.test(readFileSync(path, 'utf8'))

@@ -29,7 +29,7 @@ export function listCommand(): Command {
       new Option(
         '--suites',
         "print the runs that test this project's own databases and nightly scenarios",
-      ).conflicts(['tier', 'tags', 'target', 'markdown']),
+      ).conflicts(['tier', 'tags', 'markdown']),
     )
     .option('--json', 'print JSON')
     .addOption(

@@ -8,6 +8,7 @@ import type { ScenarioInfo } from '../../base/model/scenario.ts'
 import { shellWord } from '../../base/std/shell-word.ts'
 import { chooseScenarios, type Params } from './choose-scenarios.ts'
 import { existingSetups, resolveExisting } from './discover.ts'
+import { tellOnce } from '../project/notices.ts'
 
 /** One of the runs that together test a project. */
 export interface Suite {
@@ -62,6 +63,22 @@ export function suitesOf(
   throw new PreflightError('This project has no database and no nightly scenario to test.', {
     hint: `Set databases.NAME.manifests or databases.NAME.existing in ${CONFIG_FILE}, or write a scenario in scenarios/.`,
   })
+}
+
+/** The suites that need only the lab. A note names each database that is left out. */
+export function labSuitesOf(
+  known: readonly ScenarioInfo[],
+  ownFiles: readonly string[],
+  settings: Settings,
+): Suite[] {
+  const all = Object.entries(settings.databases ?? {})
+  const running = all.flatMap(([name, { existing }]) => (existing === undefined ? [] : name))
+  for (const name of running) tellOnce(`The lab leaves out ${name}, which runs in a cluster.`)
+  return suitesOf(
+    known.filter(({ id }) => !running.includes(setupOfId(id))),
+    ownFiles,
+    { ...settings, databases: Object.fromEntries(all.filter(([name]) => !running.includes(name))) },
+  )
 }
 
 function inShards(

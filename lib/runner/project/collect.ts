@@ -4,11 +4,12 @@ import type { DeclaredOptions, ScenarioInfo } from '../../base/model/scenario.ts
 import { DeclarationError, PreflightError } from '../../base/model/errors.ts'
 import { readDeclaration } from './declaration.ts'
 import { projectRoot } from './root.ts'
-import { scenarioFiles, scenarioPath } from './scenario-files.ts'
+import { impliedFile, isImplied, scenarioFiles, scenarioPath } from './scenario-files.ts'
 import { slug } from '../../base/std/ids.ts'
 import { importUserFile } from '../../base/std/import-user-file.ts'
 import { INSTALL_ROOT } from '../../base/std/installation.ts'
 import { HOW_TO_RUN } from '../../base/model/how-to-run.ts'
+import { currentProject } from './project.ts'
 
 const SUFFIX = '.scenario.ts'
 
@@ -38,6 +39,14 @@ export interface DeclaredScenario {
 let importing:
   | { readonly file: string; readonly declared: (scenario: DeclaredScenario) => void }
   | undefined
+
+let reloads = 0
+
+/** Collects the scenarios again, from the files as they are now. */
+export function reloadScenarios(): Promise<ScenarioInfo[]> {
+  reloads += 1
+  return collectScenarios()
+}
 
 /**
  * Gives a scenario to the code that imports its file.
@@ -80,7 +89,8 @@ export async function importScenarios(
 ): Promise<void> {
   importing = { file, declared }
   try {
-    await importUserFile(scenarioPath(root, file))
+    const version = [reloads || [], isImplied(root, file) ? file : []].flat().join('-')
+    await importUserFile(scenarioPath(root, file), version || undefined)
   } catch (error) {
     if (error instanceof DeclarationError) throw error
     throw new PreflightError(`The scenario file ${file} can't be imported.`, { cause: error })
@@ -91,7 +101,8 @@ export async function importScenarios(
 
 /**
  * Finds zonefall's scenarios and the project's by importing their files, which runs nothing. They
- * are in the order of the files, and within a file in its own order.
+ * are in the order of the files, and within a file in its own order. A database of the project
+ * that declares no test of each zone gets one.
  *
  * @param only a folder whose `scenarios/` is searched instead
  * @throws PreflightError if a file can't be imported, or if a declaration is invalid
@@ -101,6 +112,14 @@ export async function collectScenarios(only?: string): Promise<ScenarioInfo[]> {
   const declared: DeclaredScenario[] = []
   for (const file of scenarioFiles(only === undefined ? [INSTALL_ROOT, root] : [only])) {
     await importScenarios(root, file, (scenario) => declared.push(scenario))
+  }
+  for (const setup of only === undefined ? currentProject().tested : []) {
+    const hasTrials = declared.some(
+      ({ info: { id, options } }) =>
+        id.startsWith(`${setup}/`) && (options.eachZone ?? options.zoneLoss),
+    )
+    const file = hasTrials ? undefined : impliedFile(root, setup)
+    if (file !== undefined) await importScenarios(root, file, (scenario) => declared.push(scenario))
   }
   checkNames(declared)
   const outdated = declared.filter(({ isUnnamed }) => isUnnamed).map(({ info }) => info.file)

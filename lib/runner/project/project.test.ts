@@ -42,6 +42,26 @@ test('a setup of any name is planned in a CommonJS project', async () => {
   })
 })
 
+test('a configured database gets its trials, with other scenarios or with none', async () => {
+  const databases = {
+    orders: { manifests: './db' },
+    payments: { manifests: './db' },
+    live: { existing: 'shop/live' },
+  }
+  await writeFile(join(root, 'three.config.ts'), `export default ${JSON.stringify({ databases })}`)
+  const zonefall = [process.execPath, ownModule('lib/cli/main.ts')]
+  const listed = await $({
+    cwd: root,
+    quiet: true,
+  })`${zonefall} list --suites --target lab --config three.config.ts --json`
+  expect(listed.stderr).toContain('leaves out live')
+  expect(JSON.parse(listed.stdout)).toEqual([
+    { name: 'orders, each zone', args: '--manifests orders=db' },
+    { name: 'payments, each zone', args: '--manifests payments=db' },
+    { name: 'orders, scenarios', args: '--tier nightly orders/pods/ready' },
+  ])
+})
+
 test("a setup's database is recognized, unless the settings name it", async () => {
   await open({ orders: { manifests: './db' } })
   expect(databaseOf('orders')?.name).toBe('mysql')
@@ -51,7 +71,7 @@ test("a setup's database is recognized, unless the settings name it", async () =
 
 test.for([
   [{ casandra: { manifests: './db' } }, 'unknown name casandra'],
-  [{ payments: { manifests: './db' } }, 'payments has no scenario file'],
+  [{ payments: {} }, 'payments has no scenario file'],
   [{ orders: { manifests: './gone' } }, 'The manifests of orders: there is no file'],
   [{ mysql: { database: 'cassandra' } }, "databases.mysql.database doesn't apply"],
   [{ cassandra: { writesTo: 'router' } }, "databases.cassandra.writesTo doesn't apply"],

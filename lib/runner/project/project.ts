@@ -31,6 +31,8 @@ export interface Setup {
 export interface Project {
   readonly root: string
   readonly setups: ReadonlyMap<string, Setup>
+  /** The names that need a test of each zone in their own folder of scenarios. */
+  readonly tested: readonly string[]
 }
 
 type SetupSettings = NonNullable<Settings['databases']>[string]
@@ -39,14 +41,14 @@ let opened: Project | undefined
 
 /** The project of this process. It has no setups until `openProject` was called. */
 export function currentProject(): Project {
-  return opened ?? { root: projectRoot(), setups: new Map() }
+  return opened ?? { root: projectRoot(), setups: new Map(), tested: [] }
 }
 
 /**
  * Loads the project, once for a command. Afterwards `databaseOf` knows its setups.
  *
  * @param given the paths of `--manifests NAME=PATH`, by name
- * @throws PreflightError for a setup without scenarios or usable manifests, and for a setting that
+ * @throws PreflightError for a misspelled setup, one without usable manifests, and for a setting that
  *   its database doesn't have
  */
 export async function openProject(
@@ -64,8 +66,10 @@ export async function openProject(
     let database = shippedDatabase(name)
     if (!database) {
       const source = name in databases ? 'The setting databases' : '--manifests'
-      if (!folders.includes(name)) throw unknownSetup(source, name, folders)
       const path = given[name] ?? settings.manifests
+      const isNew =
+        name in databases && path !== undefined && !isMisspelled(name, folders, databases)
+      if (!folders.includes(name) && !isNew) throw unknownSetup(source, name, folders)
       database = databaseNamed(name) ?? databaseNamed(settings.database)
       if (path !== undefined) {
         const setup = await loadSetup(name, path, database)
@@ -75,7 +79,10 @@ export async function openProject(
     }
     if (database) refuseForeignSettings(name, settings, database)
   }
-  opened = { root, setups }
+  const configured = Object.entries(databases).flatMap(([name, { manifests, existing }]) =>
+    manifests !== undefined || (existing !== undefined && folders.includes(name)) ? name : [],
+  )
+  opened = { root, setups, tested: [...new Set([...setups.keys(), ...configured])] }
   addSetups(databaseNames(opened))
   return opened
 }
@@ -113,6 +120,12 @@ async function loadSetup(name: string, path: string, named?: DatabaseFacts): Pro
   return { name, manifests, database: named ?? recognize(await readInventory(manifests), name) }
 }
 
+/** Whether a name is close to that of scenarios which would then run without these manifests. */
+function isMisspelled(name: string, folders: readonly string[], databases: object): boolean {
+  const unset = [...shippedSetups(), ...folders].filter((other) => !(other in databases))
+  return productOf(name) === undefined && nearest(name, unset) !== undefined
+}
+
 /** A misspelled name must not leave the run with zonefall's own manifests. */
 function unknownSetup(source: string, name: string, folders: readonly string[]): PreflightError {
   const message = `${source}: unknown name ${name}.`
@@ -133,7 +146,7 @@ function unknownSetup(source: string, name: string, folders: readonly string[]):
     })
   }
   return new PreflightError(`${source}: ${name} has no scenario file.`, {
-    hint: `Write ${file}\n  Or use one of these names: ${known.join(', ')}.`,
+    hint: `Set databases.${name}.manifests in ${CONFIG_FILE}, or write ${file}\n  Or use one of these names: ${known.join(', ')}.`,
   })
 }
 

@@ -1,5 +1,5 @@
-import { existsSync, globSync } from 'node:fs'
-import { join } from 'node:path'
+import { existsSync, globSync, realpathSync } from 'node:fs'
+import { basename, join } from 'node:path'
 import { INSTALL_ROOT, ownModule } from '../../base/std/installation.ts'
 
 /**
@@ -13,7 +13,34 @@ export function scenarioFiles(roots: readonly string[]): string[] {
   return [...new Set(files.map((file) => file.replace(/\.js$/, '.ts')))].toSorted()
 }
 
+/** Declares the test of each zone, and nothing else. */
+const ONLY_TRIALS = 'scenarios/existing/each-zone.scenario.ts'
+/** The second is for a folder that uses the first name for other scenarios. */
+const TRIAL_FILES = ['each-zone.scenario.ts', 'each-zone-trials.scenario.ts']
+
 /** The full path of a scenario file. The project's file replaces zonefall's of the same name. */
 export function scenarioPath(root: string, file: string): string {
-  return existsSync(join(root, file)) ? join(root, file) : ownModule(file)
+  if (existsSync(join(root, file))) return join(root, file)
+  return ownModule(isImplied(root, file) ? ONLY_TRIALS : file)
+}
+
+/** The file that stands for the trials of a setup that declares none. It doesn't exist. */
+export function impliedFile(root: string, setup: string): string | undefined {
+  return TRIAL_FILES.map((name) => `scenarios/${setup}/${name}`).find((file) =>
+    isImplied(root, file),
+  )
+}
+
+export function isImplied(root: string, file: string): boolean {
+  return (
+    TRIAL_FILES.includes(basename(file)) &&
+    ![join(root, file), ownModule(file)].some((path) => existsSync(path))
+  )
+}
+
+/** vitest needs a real file of its own for each scenario file. An implied one gets it in the run's folder. */
+export function pathForVitest(root: string, file: string, runDir: string): string {
+  return isImplied(root, file)
+    ? join(realpathSync(runDir), `${file}.mjs`)
+    : scenarioPath(root, file)
 }

@@ -1,8 +1,9 @@
-import { readFileSync } from 'node:fs'
-import { join, relative } from 'node:path'
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { dirname, join, relative } from 'node:path'
+import { pathToFileURL } from 'node:url'
 import { defineConfig, type ViteUserConfig } from 'vitest/config'
 import { BaseSequencer, type TestSpecification } from 'vitest/node'
-import { scenarioPath } from '../project/scenario-files.ts'
+import { isImplied, pathForVitest } from '../project/scenario-files.ts'
 import { INSTALL_ROOT, ownModule } from '../../base/std/installation.ts'
 import { runFileSchema } from '../run/records.ts'
 
@@ -19,7 +20,7 @@ const common: Options = {
   runner: ownModule('lib/cli/scenario-runner.ts'),
   // Node imports the files, as it does for `zonefall list`. So a file that can be listed can run.
   experimental: { viteModuleRunner: false, nodeLoader: false },
-  // A report has only the message of a false assertion, and no diff.
+  // The message of a false assertion must say enough without its diff.
   chaiConfig: { truncateThreshold: 300 },
   pool: 'forks',
   isolate: true,
@@ -51,8 +52,12 @@ function inRun(dir: string): Options {
     .pick({ stages: true })
     .required()
     .parse(JSON.parse(readFileSync(join(dir, 'run.json'), 'utf8')))
-  const pathOf = (file: string): string => scenarioPath(process.cwd(), file)
+  const pathOf = (file: string): string => pathForVitest(process.cwd(), file, dir)
   const planned = stages.flatMap(({ files }) => files)
+  for (const { file } of planned.filter((one) => isImplied(process.cwd(), one.file))) {
+    mkdirSync(dirname(pathOf(file)), { recursive: true })
+    writeFileSync(pathOf(file), '// Stands for the test of each zone.\n')
+  }
   class PlannedOrder extends BaseSequencer {
     override sort(files: TestSpecification[]): Promise<TestSpecification[]> {
       const rank = (spec: TestSpecification): number =>
@@ -62,6 +67,7 @@ function inRun(dir: string): Options {
   }
   return {
     ...common,
+    execArgv: ['--import', pathToFileURL(ownModule('lib/cluster/kube/client/preload.ts')).href],
     globalSetup: [ownModule('lib/runner/worker/vitest.scenarios.global-setup.ts')],
     setupFiles: [ownModule('lib/runner/worker/vitest.scenarios.setup.ts')],
     sequence: { sequencer: PlannedOrder, concurrent: false, shuffle: false },
