@@ -85,6 +85,9 @@ test('an overloaded machine explains an unknown verdict, but only on the lab', (
   expect(adviceFor({ outcome: 'fail', hint }, { machine, target })).toEqual([hint])
   const refused = { ...unknown, errorClass: 'PreflightError' }
   expect(adviceFor(refused, { machine, target })).toEqual([hint])
+  for (const own of [{ isStopped: true }, { errorClass: 'ScenarioError' }] as const) {
+    expect(adviceFor({ ...unknown, ...own }, { machine, target })).toEqual([hint])
+  }
   const login = { ...unknown, errorClass: 'LoginRefusedError' }
   expect(adviceFor(login, { machine, target })).toEqual([hint])
   expect(adviceFor(unknown, { machine: { ...machine, load: 3.9 }, target })).toEqual([hint])

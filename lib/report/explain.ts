@@ -67,7 +67,7 @@ export function measuresOf({
 
 /** Advice about a result: the hint of its error, then whether the machine was overloaded. */
 export function adviceFor(
-  result: Pick<ScenarioResult, 'outcome' | 'errorClass' | 'hint'>,
+  result: Pick<ScenarioResult, 'outcome' | 'errorClass' | 'hint' | 'isStopped'>,
   summary: Pick<RunSummary, 'machine' | 'target'>,
 ): string[] {
   return [result.hint, likelyCause(result, summary)].filter((line) => line !== undefined)
@@ -77,14 +77,23 @@ export function adviceFor(
 const OVERLOAD = 2
 
 /** Errors that a less busy machine would have too. */
-const NOT_OF_LOAD = ['SkippedButRequired', 'NoResult', 'LoginRefusedError', PreflightError.name]
+const NOT_OF_LOAD = [
+  'SkippedButRequired',
+  'NoResult',
+  'LoginRefusedError',
+  'ScenarioError',
+  'QueryError',
+  PreflightError.name,
+]
 
 /** The likely cause of an unknown verdict, if the load of the machine explains it. */
 function likelyCause(
-  { outcome, errorClass }: Pick<ScenarioResult, 'outcome' | 'errorClass'>,
+  { outcome, errorClass, isStopped }: Pick<ScenarioResult, 'outcome' | 'errorClass' | 'isStopped'>,
   { machine, target }: Pick<RunSummary, 'machine' | 'target'>,
 ): string | undefined {
   if (outcome !== 'unknown' || NOT_OF_LOAD.includes(errorClass ?? '')) return undefined
+  // Trying again would only repeat what the guard has prevented.
+  if (isStopped) return undefined
   // On other targets, the database doesn't run on this machine.
   if (machine === undefined || target.kind !== 'lab') return undefined
   if (machine.load <= machine.cores * OVERLOAD) return undefined

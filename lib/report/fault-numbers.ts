@@ -167,13 +167,22 @@ const MILESTONES: readonly FaultPhaseName[] = [
   'pod-ready',
 ]
 
-/** A fault in one line; see `numbersSentences`. */
-export function numbersLine(numbers: FaultNumbers): string {
-  return numbersSentences(numbers).join(' ')
+/** A fault in one line: what it lost, how the clients were served, and what happened when. */
+export function numbersLine({ phases, zones, application = [], rpo }: FaultNumbers): string {
+  return [
+    ...lossSentences(rpo),
+    ...zonesSentences('Clients', zones),
+    ...zonesSentences("The application's clients", application),
+    courseText(phases),
+  ].join(' ')
 }
 
-/** What a fault lost, how the clients were served, and what happened when. */
-export function numbersSentences({ phases, zones, application = [], rpo }: FaultNumbers): string[] {
+export function lossSentences(rpo: RecoveryPoint | undefined): string[] {
+  return rpo ? [`Acknowledged writes: ${lossText(rpo)}.`] : []
+}
+
+/** The milestones of a fault, as a sentence. */
+export function courseText(phases: readonly FaultPhase[]): string {
   const end = phases.find(({ phase }) => phase === 'steady-state')
   const course = phases
     .filter((row) => row === end || MILESTONES.includes(row.phase))
@@ -183,12 +192,7 @@ export function numbersSentences({ phases, zones, application = [], rpo }: Fault
       const ms = phase === 'pod-ready' ? lastMs : atMs
       return `${PHASE_WORDS[phase]} after ${formatDuration(Math.max(0, ms))}`
     })
-  return [
-    ...(rpo ? [`Acknowledged writes: ${lossText(rpo)}.`] : []),
-    ...zonesSentences('Clients', zones),
-    ...zonesSentences("The application's clients", application),
-    `${['Fault injected', ...course].join(', ')}.`,
-  ]
+  return `${['Fault injected', ...course].join(', ')}.`
 }
 
 /** `lost 0 of 4,812`, or the number of lost writes and the time that they cover. */

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { faultNumbers, numbersLine } from './fault-numbers.ts'
+import { faultNumbers } from './fault-numbers.ts'
 import { cluster, OUTAGE, STORY } from './testing/fault-story-sample.ts'
 import { numbersMarkup } from './html-numbers.ts'
 import { toHtml } from './html.ts'
@@ -32,7 +32,11 @@ test('a card has a row for each phase', () => {
   const rows = rowsOf(page)
   expect(rows).toContain('51 s + 36 s NotReady node/ip-10-0-1-10 node.not-ready')
   expect(rows).toContain('5 min 11 s + 1.0 s replacement Pending &lt;b&gt;0/3&lt;/b&gt;')
-  expect(rows).toHaveLength(1 + 19)
+  expect(rows.slice(0, 2)).toEqual([
+    'clients in requests served failing',
+    'us-east-1a 90 94 % 5.0 s',
+  ])
+  expect(rows).toHaveLength(2 + 1 + 19)
 })
 
 test('the page and the screen tell them with the scenario, and nothing of one without', () => {
@@ -42,14 +46,16 @@ test('the page and the screen tell them with the scenario, and nothing of one wi
   const page = toHtml({ ...sampleSummary, results }, [])
   const cards = page.split('class="entry ').filter((card) => card.includes('What the fault did'))
   expect(cards).toEqual([expect.stringContaining(first.title)])
-  const [line = ''] = numbers.map(numbersLine)
-  const lines = resultLines({ ...first, numbers }, { color: false, columns: undefined })
-  expect(
-    lines
-      .slice(1)
-      .map((text) => text.trim())
-      .join(' '),
-  ).toBe(line)
+  const lines = resultLines(
+    { ...first, numbers: [...numbers, ...numbers] },
+    { color: false, columns: undefined },
+  )
+  expect(lines.slice(5)).toEqual([
+    expect.stringMatching(/^ {4}Fault 2 of 2: /),
+    '      clients in  requests  served  failing',
+    '      us-east-1a  90        94 %    5.0 s',
+    expect.stringContaining('NotReady after 51 s'),
+  ])
   expect(resultLines(first, { color: false, columns: undefined })).toHaveLength(1)
 })
 

@@ -49,6 +49,7 @@ pre { margin: .5rem 0 0; padding: .6rem; overflow-x: auto; white-space: pre-wrap
 .answer { margin-bottom: 1.5rem; }
 .answer ul { margin: 0; padding-left: 1.2rem; } .answer li { margin-bottom: .35rem; }
 .trials { margin: .75rem 0; overflow-x: auto; } .trials td { white-space: nowrap; }
+pre .red { color: var(--fail); } pre .green { color: var(--pass); }
 .reason { font-weight: 600; white-space: pre-wrap; margin-top: .5rem; }
 .hint::before { content: "→ "; }
 ul.evidence { list-style: none; margin: 0; padding: 0; }

@@ -1,7 +1,7 @@
 import type { Evidence, Measure, ScenarioOutcome, ScenarioResult } from '../base/model/scenario.ts'
 import { countOutcomes, type RunSummary } from '../base/model/summary.ts'
 import { concerns, PROGRESS, type TimelineEvent } from '../base/model/timeline.ts'
-import { answerViews, headingOf } from './answer.ts'
+import { answerViews } from './answer.ts'
 import { measuresOf, outcomeOfRun, whenOf, worstFirst } from './explain.ts'
 import { answerMarkup } from './html-answer.ts'
 import { barChart } from './html-bars.ts'
@@ -17,6 +17,8 @@ import { html, Markup } from './markup.ts'
 import { otherRunOf, triesText } from './parts.ts'
 import { pairSpans, type Span } from './spans.ts'
 import { boundText, formatDuration } from '../base/std/text.ts'
+import { headingAndNotes } from './heading.ts'
+import { detailsMarkup } from './html-details.ts'
 
 const OUTCOMES: readonly ScenarioOutcome[] = ['pass', 'fail', 'unknown', 'skipped']
 const MARKS = { true: '✔', false: '✘', unknown: '?' } as const
@@ -89,9 +91,10 @@ function overall(summary: RunSummary): string {
 function header(summary: RunSummary): Markup {
   const counts = countOutcomes(summary.results)
   const { target } = summary
+  const { heading, notes } = headingAndNotes(summary)
   return html`<header>
-    <h1>${headingOf(summary)}</h1>
-    ${answerViews(summary).map(answerMarkup)}
+    <h1>${heading}</h1>
+    ${notes.map((note) => html`<p>${note}</p>`)} ${answerViews(summary).map(answerMarkup)}
     <p class="soft">
       <span class="word ${outcomeOfRun(summary)}">${overall(summary)}</span> ·
       ${summary.startedAt.replace('T', ' ').replace(/\.\d+Z$/, ' UTC')} ·
@@ -177,8 +180,8 @@ function scenarioCard(
       ${facts}${from && html` · timeline in ${linkToRun(from.runId, anchorOf(result))}`}
     </p>
     ${tries(summary, result.id)} ${why === undefined ? undefined : reason(result.errorClass, why)}
-    ${whatToDo(result, summary)} ${seriesTable(trend)} ${numbersMarkup(result.numbers ?? [])}
-    ${measured(measuresOf(result))}
+    ${whatToDo(result, summary)} ${detailsMarkup(result)} ${seriesTable(trend)}
+    ${numbersMarkup(result.numbers ?? [])} ${measured(measuresOf(result))}
     ${result.evidence.length === 0 ? undefined : evidenceLists(result)}
     ${
       chart === undefined

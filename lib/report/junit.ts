@@ -3,6 +3,7 @@ import type { RunSummary } from '../base/model/summary.ts'
 import { numbersLine } from './fault-numbers.ts'
 import { otherRunOf, triesText } from './parts.ts'
 import { boundText, cleanLine, cleanText, formatValue } from '../base/std/text.ts'
+import { detailSections } from './details.ts'
 
 /** The most UTF-16 units in one text of the file; long logs are in files beside it. */
 const TEXT_LIMIT = 64 * 1024
@@ -72,6 +73,7 @@ function scenarioCase(result: ScenarioResult, summary: RunSummary): Case {
       ...triesText(summary, result.id),
       ...(result.numbers ?? []).map(numbersLine),
       ...evidenceLines(result),
+      ...(result.details?.output === undefined ? [] : ['console:', result.details.output]),
     ].join('\n'),
   }
 }
@@ -79,7 +81,12 @@ function scenarioCase(result: ScenarioResult, summary: RunSummary): Case {
 // oxlint-disable-next-line typescript/consistent-return -- `undefined` is one of the answers
 function scenarioProblem(result: ScenarioResult): Case['problem'] {
   const reason = result.reason ?? 'no reason was given'
-  const text = [reason, result.hint, result.stack].filter((part) => part !== undefined).join('\n\n')
+  const details = detailSections(result)
+    .filter(({ part }) => part !== 'output')
+    .map(({ title, text }) => `${title}:\n${text}`)
+  const text = [reason, result.hint, ...details, result.stack]
+    .filter((part) => part !== undefined)
+    .join('\n\n')
   switch (result.outcome) {
     case 'fail':
       return {

@@ -1,12 +1,6 @@
 import { type ScenarioResult, brokenLimits, whatText } from '../base/model/scenario.ts'
 import { countOutcomes, type RunSummary } from '../base/model/summary.ts'
-import {
-  type AnswerItem,
-  type AnswerView,
-  answerViews,
-  headingOf,
-  unexplainedResults,
-} from './answer.ts'
+import { type AnswerItem, type AnswerView, answerViews, unexplainedResults } from './answer.ts'
 import { adviceFor, outcomeOfRun, worstFirst } from './explain.ts'
 import { numbersLine } from './fault-numbers.ts'
 import { figureText } from './history/figures.ts'
@@ -20,6 +14,7 @@ import {
 import type { Trend } from './history/trend.ts'
 import { triesText } from './parts.ts'
 import { cleanText, cutLine } from '../base/std/text.ts'
+import { headingAndNotes } from './heading.ts'
 
 const REASON_LIMIT = 400
 const ANSWER_LIMIT = 2_000
@@ -41,8 +36,10 @@ export function toMarkdown(summary: RunSummary): string {
   const numbers = worstFirst(withoutRow).flatMap(({ id, numbers: faults = [] }) =>
     faults.map((fault) => `| ${plain(id)} | ${plain(numbersLine(fault))} |`),
   )
+  const { heading, notes } = headingAndNotes(summary)
   return `${[
-    `## ${MARKS[outcomeOfRun(summary)]} ${plain(headingOf(summary))}`,
+    `## ${MARKS[outcomeOfRun(summary)]} ${plain(heading)}`,
+    ...notes.map((note) => plain(note)),
     ...answerViews(summary).flatMap(answerBlocks),
     `${pass} passed, ${fail} failed, ${unknown} unknown, ${skipped} skipped · run ${plain(summary.runId)}`,
     ...problems.map((problem) => `- ${plain(problem)}`),

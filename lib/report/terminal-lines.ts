@@ -7,9 +7,9 @@ import {
   whatText,
 } from '../base/model/scenario.ts'
 import { countOutcomes, type OutcomeCounts, type RunSummary } from '../base/model/summary.ts'
-import { type AnswerView, answerViews, headingOf, unexplainedResults } from './answer.ts'
+import { type AnswerView, answerViews, unexplainedResults } from './answer.ts'
 import { adviceFor, measuresOf, outcomeOfRun, whenOf } from './explain.ts'
-import { numbersSentences, outageText } from './fault-numbers.ts'
+import { outageText } from './fault-numbers.ts'
 import { isUnfinished } from './missing-result.ts'
 import { triesText } from './parts.ts'
 import {
@@ -20,6 +20,9 @@ import {
   formatValue,
   wrapText,
 } from '../base/std/text.ts'
+import { headingAndNotes } from './heading.ts'
+import { FAULT_COLUMNS, type FaultTable, faultTable } from './fault-table.ts'
+import { colourOf, detailSections } from './details.ts'
 
 /** How lines are made: with which colours, and how wide. */
 export interface LineStyle {
@@ -86,11 +89,11 @@ export function resultLines(result: ScenarioResult, style: LineStyle): string[] 
   }
   const title = `${cutLine(result.title, MAX_TEXT)} (${formatDuration(result.durationMs)})`
   const lines = markedLines(mark, title, style, { mark: colour })
-  if (result.zoneTest && !style.verbose) return lines
+  if (result.zoneTest && !style.verbose) return [...lines, ...detailLines(result, style)]
   if (result.outcome !== 'pass') lines.push(...problemLines(result, style))
-  for (const sentence of (result.numbers ?? []).flatMap(numbersSentences)) {
-    lines.push(...markedLines('', sentence, style, { indent: 4, text: 'dim' }))
-  }
+  lines.push(...detailLines(result, style))
+  for (const table of (result.numbers ?? []).map(faultTable))
+    lines.push(...faultLines(table, style))
   const limits = limitsLine(result)
   if (limits !== undefined) {
     lines.push(...markedLines('', limits, style, { indent: 4, text: 'dim' }))
@@ -101,6 +104,44 @@ export function resultLines(result: ScenarioResult, style: LineStyle): string[] 
     }
   }
   return lines
+}
+
+/** They are not wrapped, because code and diffs must keep their lines. */
+function detailLines(result: ScenarioResult, style: LineStyle): string[] {
+  return detailSections(result).flatMap(({ part, title, text }) => {
+    const lines = cleanText(text)
+      .split('\n')
+      .map((line) => {
+        const colour = colourOf(part, line)
+        return `      ${colour ? paint(line, colour, style) : line}`
+      })
+    return [`    ${paint(`${title}:`, 'bold', style)}`].concat(lines)
+  })
+}
+
+function faultLines({ title, rows, notes }: FaultTable, style: LineStyle): string[] {
+  const aligned = aligner(FAULT_COLUMNS, rows)
+  return [
+    ...markedLines('', title, style, { indent: 4 }),
+    ...(rows.length === 0 ? [] : [`      ${paint(aligned(FAULT_COLUMNS), 'dim', style)}`]),
+    ...rows.map((cells) => `      ${aligned(cells)}`),
+    ...notes.flatMap((note) => markedLines('', note, style, { indent: 6, text: 'dim' })),
+  ]
+}
+
+/** Returns a function that pads a row's cells to the widths of the table's columns. */
+function aligner(
+  columns: readonly string[],
+  rows: readonly (readonly string[])[],
+): (cells: readonly string[]) => string {
+  const widths = columns.map((name, at) =>
+    Math.max(name.length, ...rows.map((cells) => cleanLine(cells[at] ?? '').length)),
+  )
+  return (cells) =>
+    cells
+      .map((cell, at) => cleanLine(cell).padEnd(widths[at] ?? 0))
+      .join('  ')
+      .trimEnd()
 }
 
 /** The limits during the fault, for a scenario that passed although clients had an outage. */
@@ -127,6 +168,7 @@ function problemLines(result: ScenarioResult, style: LineStyle): string[] {
   )
   if (hint !== undefined) lines.push(...markedLines('→', hint, style, { indent: 4, mark: 'cyan' }))
   for (const one of evidence.slice(0, MAX_EVIDENCE)) {
+    if (result.details && one.summary === reason && !one.data && !one.measures) continue
     const isRepeated = evidence.filter(({ check }) => check === one.check).length > 1
     lines.push(...evidenceLines(one, isRepeated ? whenOf(result, one) : undefined, style))
   }
@@ -209,8 +251,10 @@ export function summaryLines(summary: RunSummary, reportDir: string, style: Line
   if (lines.length > 0) lines.push('')
   const [mark, colour] = MARKS[outcomeOfRun(summary)]
   const how = summary.interruptedBy === undefined ? '' : ` (${summary.interruptedBy})`
-  const verdict = `${headingOf(summary)}${how} (${formatDuration(summary.durationMs)})`
+  const { heading, notes } = headingAndNotes(summary)
+  const verdict = `${heading}${how} (${formatDuration(summary.durationMs)})`
   lines.push(...markedLines(mark, verdict, style, { mark: colour, text: 'bold' }))
+  for (const note of notes) lines.push(...markedLines('', note, style, { indent: 2 }))
   for (const view of answerViews(summary)) lines.push(...answerLines(view, style), '')
   // Not wrapped: a path that is broken can't be opened.
   lines.push(`  report: ${cleanLine(join(reportDir, 'report.html'))}`)
@@ -220,14 +264,10 @@ export function summaryLines(summary: RunSummary, reportDir: string, style: Line
 
 function answerLines({ text, columns, rows, sections }: AnswerView, style: LineStyle): string[] {
   const lines = markedLines('', text, style, { indent: 2 })
-  const widths = columns.map((name, at) =>
-    Math.max(name.length, ...rows.map(({ cells }) => cleanLine(cells[at] ?? '').length)),
+  const aligned = aligner(
+    columns,
+    rows.map(({ cells }) => cells),
   )
-  const aligned = (cells: readonly string[]): string =>
-    cells
-      .map((cell, at) => cleanLine(cell).padEnd(widths[at] ?? 0))
-      .join('  ')
-      .trimEnd()
   if (rows.length > 0) lines.push('', `    ${paint(aligned(columns), 'dim', style)}`)
   for (const { outcome, cells } of rows) {
     lines.push(`  ${paint(...MARKS[outcome], style)} ${aligned(cells)}`)

@@ -22,8 +22,9 @@ test("the tutorial's MySQL passes with a warning, and every report names the lab
     ),
   )
   for (const text of [stdout, ...reports]) {
+    expect(text).toContain('1 scenario passed')
     expect(text.replaceAll(/\s+/g, ' ')).toContain(
-      '1 scenario passed. The lab used its own images in place of mysql:5.7 and gcr.io/google-samples/xtrabackup:1.0',
+      'The lab used its own images in place of mysql:5.7 and gcr.io/google-samples/xtrabackup:1.0',
     )
   }
 })

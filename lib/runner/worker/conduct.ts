@@ -23,6 +23,7 @@ import { whyStopped } from '../run/run-stop.ts'
 import { inScenario } from '../run/timeline.ts'
 import { undoAll } from '../undo/undo.ts'
 import { unmetNeeds } from '../project/unmet-needs.ts'
+import { ScenarioTrace } from './details/trace.ts'
 
 /** The engine's objects and functions for a scenario's body. */
 export interface ScenarioControl {
@@ -62,10 +63,14 @@ export async function conductScenario(
   const startedAtMs = run.timeline.nowMs()
   const evidence: Evidence[] = []
   let zoneTest: ZoneTest | undefined
+  let thrown: { readonly error: unknown } | undefined
+  const trace = new ScenarioTrace()
   const finish = (
     verdict: VerdictFields,
     numbers: readonly FaultNumbers[] = [],
   ): ScenarioResult => {
+    const details = trace.details(thrown)
+    const isStopped = verdict.outcome === 'unknown' && whyStopped(run) !== undefined
     const result = redactData<ScenarioResult>(
       {
         id: info.id,
@@ -73,6 +78,8 @@ export async function conductScenario(
         title: info.title,
         tags: info.options.tags,
         ...verdict,
+        ...(isStopped && { isStopped }),
+        ...(details && { details }),
         evidence,
         ...(numbers.length === 0 ? {} : { numbers }),
         ...(zoneTest === undefined ? {} : { zoneTest }),
@@ -117,7 +124,6 @@ export async function conductScenario(
         ]),
       })
     let verdict: VerdictFields
-    let thrown: { readonly error: unknown } | undefined
     let held: readonly string[] = []
     let afterResult: (() => void) | undefined
     let spoiled: InconclusiveError | undefined
@@ -139,7 +145,7 @@ export async function conductScenario(
     }
     try {
       held = await holdNodes(run)
-      await body(control)
+      await trace.run(() => body(control))
       await noteGrowth(held)
       verdict = outcomeOfEvidence(evidence)
       if (verdict.outcome !== 'pass') thrown = { error: new Error(verdict.reason) }

@@ -16,6 +16,8 @@ import {
   interceptCalls,
   withCallbacks,
 } from './intercept-calls.ts'
+import { blameScenario } from './details/scenario-error.ts'
+import { traceCall, withOrigin } from './details/trace.ts'
 
 /** Enough for a chain or a callback to reach its check. An endless loop stops here. */
 const MAX_CALLS_AFTER_RETURN = 25
@@ -58,7 +60,10 @@ const intercept: Interceptor = (name) => {
   const calls = current.getStore()
   if (!calls) return undefined
   const place = placeOfCaller(2)
-  return (call, args) => calls.make(`${name}()${place}`, call, args)
+  return (call, args) => {
+    traceCall(name, args, place)
+    return calls.make(`${name}()${place}`, call, args)
+  }
 }
 
 /**
@@ -126,7 +131,8 @@ class BodyCalls implements RunningBody {
     if (this.#stray === undefined) return
     const message = `An await is missing: ${this.#stray}.`
     this.#tell(message)
-    throwAll([...errors, new InconclusiveError(message)])
+    const blamed = errors.map((error) => blameScenario(error, this.#callOfError.has(error)))
+    throwAll([...blamed, new InconclusiveError(message)])
   }
 
   note(name: string): void {
@@ -153,9 +159,11 @@ class BodyCalls implements RunningBody {
       isRunning = false
       return result
     }
+    // The stack of an error that comes later doesn't reach back to the scenario.
+    const site = new Error(name)
     const ended = result
       .catch((error: unknown) => {
-        this.#callOfError.set(error, name)
+        this.#callOfError.set(withOrigin(error, site), name)
         if (this.#phase !== 'body' && this.#counts(error)) this.#lateErrors.push(error)
       })
       .finally(() => {
@@ -200,7 +208,8 @@ class BodyCalls implements RunningBody {
   /** An assertion of any library refutes the scenario, unless it was made within a fixture. */
   #classified(error: unknown): unknown {
     const isAssertion = error instanceof Error && error.name === 'AssertionError'
-    if (!isAssertion || this.#callOfError.has(error)) return error
+    const isFromFixture = this.#callOfError.has(error)
+    if (!isAssertion || isFromFixture) return blameScenario(error, isFromFixture)
     return new AssertionFailedError(error.message, { cause: error })
   }
 

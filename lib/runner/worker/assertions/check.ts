@@ -14,6 +14,7 @@ import { collectAssertions, record } from './record.ts'
 import { showValues } from './show-value.ts'
 import { timeLimitMs } from './time-limit.ts'
 import { parseOptions } from '../parse-options.ts'
+import { withOrigin } from '../details/trace.ts'
 
 export interface CheckOptions {
   /** The time in which a try must succeed; default 30 s. */
@@ -23,9 +24,13 @@ export interface CheckOptions {
 /** What the tries of a function have shown. */
 type TriesResult = Pick<Evidence, 'verdict' | 'summary'> & {
   readonly data: { readonly tries: number; readonly waitedMs: number }
+  readonly error: unknown
 }
 
-type TryResult = Pick<Evidence, 'verdict' | 'summary'> & { readonly isFinal?: true }
+type TryResult = Pick<Evidence, 'verdict' | 'summary'> & {
+  readonly isFinal?: true
+  readonly error?: unknown
+}
 
 /** More assertions of one try would make its summary unreadable. */
 const MAX_SHOWN = 3
@@ -53,14 +58,14 @@ export function check(
   parseOptions('check()', z.strictObject({ withinSeconds: z.unknown().optional() }), options)
   const limitMs = timeLimitMs('withinSeconds', options.withinSeconds, 'stateVisible')
   return body.follow(`check()${placeOfCaller()}`, async () => {
-    const { verdict, summary: seen, data } = await tryUntilTrue(name, look, limitMs)
+    const { verdict, summary: seen, data, error } = await tryUntilTrue(name, look, limitMs)
     const summary =
       verdict === 'true'
         ? `"${name}" held after ${(data.waitedMs / 1000).toFixed(1)} s: ${seen}`
         : `"${name}" ${verdict === 'false' ? 'did not hold' : 'could not be checked'} within ${limitMs / 1000} s: ${seen}`
     record(body, { check: name, verdict, summary, data })
-    if (verdict === 'false') throw new AssertionFailedError(summary)
-    if (verdict === 'unknown') throw new InconclusiveError(summary)
+    if (verdict === 'false') throw withOrigin(new AssertionFailedError(summary), error)
+    if (verdict === 'unknown') throw withOrigin(new InconclusiveError(summary), error)
   })
 }
 
@@ -94,6 +99,7 @@ async function tryUntilTrue(
     verdict: last?.verdict ?? 'unknown',
     summary: last?.summary ?? 'The first try did not end.',
     data,
+    error: last?.error,
   }
 }
 
@@ -107,7 +113,7 @@ async function tryOnce(look: () => unknown): Promise<TryResult> {
     const isFalse =
       error instanceof CheckFailedError ||
       (error instanceof Error && error.name === 'AssertionError')
-    return { verdict: isFalse ? 'false' : 'unknown', summary: messageOf(error) }
+    return { verdict: isFalse ? 'false' : 'unknown', summary: messageOf(error), error }
   }
   const caught = found.find(({ verdict }) => verdict !== 'true')
   if (caught) return caught

@@ -10,6 +10,7 @@ import type { Evidence } from '../../../base/model/scenario.ts'
 import { messageOf } from '../../../base/std/message-of.ts'
 import { WaitTimeoutError } from '../../../base/std/poll.ts'
 import { type RunningBody, runningBody } from '../stray-calls.ts'
+import { withOrigin } from '../details/trace.ts'
 
 /** One call of a matcher of `expect`, or of a function of `node:assert`. */
 export interface OwnAssertion {
@@ -106,5 +107,5 @@ function recordHeld(body: RunningBody, { name, describe }: OwnAssertion): void {
 function refuted(body: RunningBody, { name }: OwnAssertion, cause: unknown): AssertionFailedError {
   const summary = `${name} failed: ${messageOf(cause).trim().replaceAll(/\s+/g, ' ')}`
   record(body, { check: name, verdict: 'false', summary })
-  return new AssertionFailedError(summary)
+  return withOrigin(new AssertionFailedError(summary), cause)
 }

@@ -1,0 +1,32 @@
+import { expect, test } from 'vitest'
+import { withSubstitutes } from '../base/wording/lab-images.ts'
+import { toHtml } from './html.ts'
+import { toJunitXml } from './junit.ts'
+import { resultLines } from './terminal-lines.ts'
+import { sampleSummary } from './testing/sample.ts'
+
+test("the terminal, the page and JUnit show a failure's details as text", () => {
+  const details = {
+    diff: '- <diff>',
+    source: '> 3 | <source>',
+    requests: '<requests>',
+    output: '<output>',
+  }
+  const failed = sampleSummary.results.find(({ outcome }) => outcome === 'fail')
+  if (!failed) throw new Error('the sample has no failure')
+  const result = { ...failed, details }
+  const summary = { ...sampleSummary, results: [result] }
+  for (const [part, text] of Object.entries(details)) {
+    expect(resultLines(result, { color: false, columns: 80 })).toContain(`      ${text}`)
+    expect(toHtml(summary, [])).toContain(`&lt;${part}&gt;`)
+    expect(toJunitXml(summary)).toContain(`&lt;${part}&gt;`)
+  }
+})
+
+test("the note about the lab's images stands below the heading", () => {
+  const substitutedImages = [{ name: 'mysql:8.4', standsBehind: 'a build' }]
+  const verdictText = withSubstitutes('1 scenario failed', substitutedImages)
+  expect(toHtml({ ...sampleSummary, verdictText, substitutedImages }, [])).toMatch(
+    /<h1>1 scenario failed<\/h1>\s*<p>The lab used its own image in place of mysql:8\.4\.<\/p>/,
+  )
+})

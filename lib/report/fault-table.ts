@@ -1,0 +1,45 @@
+import type { FaultNumbers, ZoneService } from '../base/model/fault-numbers.ts'
+import { cutLine, formatDuration } from '../base/std/text.ts'
+import { courseText, lossSentences, shareText } from './fault-numbers.ts'
+
+export const FAULT_COLUMNS = ['clients in', 'requests', 'served', 'failing'] as const
+
+/** The figures of one fault. */
+export interface FaultTable {
+  readonly title: string
+  /** One for the clients of each zone. */
+  readonly rows: readonly (readonly string[])[]
+  readonly notes: readonly string[]
+}
+
+/** @param at the fault's place among all of its scenario */
+export function faultTable(
+  { phases, zones, application = [], rpo }: FaultNumbers,
+  at: number,
+  all: readonly FaultNumbers[],
+): FaultTable {
+  const name = all.length > 1 ? `Fault ${at + 1} of ${all.length}` : 'Fault'
+  const what = phases
+    .filter(({ phase }) => phase === 'fault-injected')
+    .map(({ evidence }) => evidence)
+  return {
+    title: cutLine(what.length === 0 ? name : `${name}: ${what.join('; ')}`, 200),
+    rows: [
+      ...zones.map((zone) => row(zone.zone, zone)),
+      ...application.map((zone) => row(`${zone.zone}, application`, zone)),
+    ],
+    notes: [...lossSentences(rpo), courseText(phases)],
+  }
+}
+
+function row(name: string, zone: ZoneService): string[] {
+  const { due, firstFailureMs, rtoMs } = zone
+  if (due === 0) return [name, '0', '-', '-']
+  const failing = rtoMs === undefined ? 'until the end' : formatDuration(rtoMs)
+  return [
+    name,
+    due.toLocaleString('en-US'),
+    shareText(zone),
+    firstFailureMs === undefined ? 'never' : failing,
+  ]
+}
