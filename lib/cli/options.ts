@@ -68,6 +68,11 @@ export function count(value: string): number {
   return Number(value)
 }
 
+export function port(value: string): number {
+  if (count(value) > 65_535) throw new InvalidArgumentError('It must be at most 65535.')
+  return Number(value)
+}
+
 /** Parses `1/3`. */
 export function shard(value: string): Shard {
   const [, index, of] = /^([1-9]\d*)\/([1-9]\d*)$/.exec(value) ?? []

@@ -12,14 +12,22 @@ import { checkManifests, checkSabotage, nameManifests } from '../runner/plan/che
 import type { RunRequest } from '../runner/plan/choose-run.ts'
 import { type CostLimit, planRun } from '../runner/plan/plan-run.ts'
 import type { SuperviseOptions } from '../runner/supervisor/supervise-options.ts'
+import { PreflightError } from '../base/model/errors.ts'
+import type { PlannedRun } from '../runner/plan/planned-run.ts'
 
 interface RunFlags extends Omit<RunRequest, 'filters'>, CostLimit, ChartFlags {
   readonly verbose?: boolean
   readonly json?: boolean
+  readonly watch?: true
+  readonly inspect?: true
+  readonly inspectPort?: number
 }
+
+const INSPECT_PORT = 9229
 
 /** A run from top to bottom. `applySettings` has loaded the project's settings and setups. */
 export async function run(filters: readonly string[], flags: RunFlags): Promise<void> {
+  checkDebugging(filters, flags)
   const sabotage = checkSabotage(flags.target)
   // The manifests come first, because it takes seconds to collect the scenarios.
   const manifests = await nameManifests(flags.manifests ?? {}, filters, flags.settings)
@@ -29,12 +37,38 @@ export async function run(filters: readonly string[], flags: RunFlags): Promise<
   await checkManifests(manifests)
   const known = await collectScenarios()
 
-  const planned = await planRun(known, { ...flags, filters, manifests, sabotage })
+  const request = { ...flags, filters, manifests, sabotage, ...(flags.inspect && { parallel: 1 }) }
+  if (flags.watch) {
+    const { watchScenarios } = await import('./watch/watch.ts')
+    return watchScenarios(known, request, (planned) => conduct(planned, flags))
+  }
+  await conduct(await planRun(known, request), flags)
+}
 
+function checkDebugging(filters: readonly string[], { watch, inspect, target }: RunFlags): void {
+  // A saved file must not break a shared cluster, and a paused worker can't end a harmful fault.
+  if ((watch ?? inspect) && target !== 'lab') {
+    throw new PreflightError(`${watch ? '--watch' : '--inspect'} works only with --target lab.`)
+  }
+  if (watch && filters.length === 0) {
+    throw new PreflightError('--watch needs a filter that names the scenarios.', {
+      hint: 'For example: npx zonefall run --watch orders/stock',
+    })
+  }
+}
+
+async function conduct(planned: PlannedRun, flags: RunFlags): Promise<void> {
   using terminal = openTerminal(flags)
   const { reporter, interrupts } = terminal
   const out = resolve(flags.out)
-  const { dir, summary } = await superviseRun({ ...planned, reporter, interrupts, out })
+  const inspectPort = flags.inspect && (flags.inspectPort ?? INSPECT_PORT)
+  const { dir, summary } = await superviseRun({
+    ...planned,
+    reporter,
+    interrupts,
+    out,
+    inspectPort,
+  })
 
   reporter.finish(summary, dir)
   const hasFix = summary.zoneLoss?.some(

@@ -48,9 +48,12 @@ export function estimateRunTime(
 }
 
 /** The seconds of each scenario on the lab if they run in this order, by id. */
-export function estimateEach(scenarios: readonly Scenario[]): Map<string, number> {
+export function estimateEach(
+  scenarios: readonly Scenario[],
+  unknownSeconds: number = UNKNOWN_SECONDS,
+): Map<string, number> {
   const known = knownSeconds(scenarios, MEASURED)
-  return new Map(scenarios.map(({ id }, index) => [id, known[index] ?? UNKNOWN_SECONDS]))
+  return new Map(scenarios.map(({ id }, index) => [id, known[index] ?? unknownSeconds]))
 }
 
 /** Whether a scenario can use the deployment of another. */

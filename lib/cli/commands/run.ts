@@ -11,6 +11,7 @@ import {
   namedPath,
   namespaceName,
   oneOf,
+  port,
   shard,
 } from '../options.ts'
 import { lazily } from './lazily.ts'
@@ -37,9 +38,26 @@ export function runCommand(): Command {
       "run the scenarios that an interrupted run didn't finish, and report both (default: the newest run)",
     )
     .optionsGroup(GROUPS.debugging)
+    .addOption(
+      new Option(
+        '--watch',
+        'keep the lab and the database, and run scenarios again when their file is saved',
+      ).conflicts(['resume', 'shard', 'existing', 'json']),
+    )
+    .addOption(
+      new Option('--inspect', 'wait for a debugger before each scenario file').conflicts([
+        'parallel',
+        'existing',
+      ]),
+    )
+    .addOption(
+      new Option('--inspect-port <port>', 'the same, on another port than 9229')
+        .argParser(port)
+        .implies({ inspect: true }),
+    )
     .option(
       '--keep',
-      'keep the lab and what was deployed, so that you can look at it; faults are healed',
+      'keep the lab and what was deployed, for you to look at and for the next run; faults are healed',
       false,
     )
     .option('--seed <seed>', 'repeat the random choices of another run')

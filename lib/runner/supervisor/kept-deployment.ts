@@ -51,14 +51,17 @@ export async function reuseOrUndoKept(
   const why = onLab.some(({ file }) => file.startedAt > kept.file.startedAt)
     ? 'a later run has kept something too'
     : (whyNeedsNew(run) ?? whyNeedsNew(kept.file) ?? (await whyChanged(run, kept)))
-  if (why === undefined) return kept
+  if (why === undefined) {
+    run.reporter.message(reuseText(kept))
+    return kept
+  }
   run.reporter.message(`Replacing what run ${kept.file.runId} has kept, because ${why}.`)
   await undoRuns(inTheWay.toReversed(), run)
   return undefined
 }
 
 /** Why a run shares no deployment with another run; undefined if it may. */
-export function whyNeedsNew({ selected, options }: Choice): string | undefined {
+function whyNeedsNew({ selected, options }: Choice): string | undefined {
   if (options.fresh) return 'of --fresh'
   // A query may have changed a setting of the servers, and no object would show that.
   if (selected.some(({ options: own }) => own.eachZone ?? own.zoneLoss)) {
@@ -140,6 +143,10 @@ export async function takeOver(
   }
   run.timeline.emit({
     kind: NOTICE,
-    text: `Run ${kept.file.runId} has kept the database, with its data. --fresh deploys a new one.`,
+    text: reuseText(kept),
   })
+}
+
+function reuseText({ file }: InterruptedRun): string {
+  return `Run ${file.runId} has kept the database, with its data. --fresh deploys a new one.`
 }

@@ -99,6 +99,7 @@ async function runVitest(
       : setTimeout(() => interrupts.interrupt('time-limit'), timeLimitMs)
   const worker = new ScenarioWorker({
     dir: run.dir,
+    inspectPort: options.inspectPort,
     ...(root === undefined ? {} : { root }),
   })
   const { promise: interrupted, resolve } = Promise.withResolvers<undefined>()

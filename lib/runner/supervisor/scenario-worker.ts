@@ -9,6 +9,7 @@ import { hideSecrets } from '../../base/std/known-secrets.ts'
 import { until } from '../../base/std/poll.ts'
 import { processesWithEnv } from '../../base/std/process-identity.ts'
 import { RUN_FILES } from '../run/run.ts'
+import { INSPECT_VARIABLE } from '../worker/inspect.ts'
 
 /** How vitest ended. */
 export interface WorkerEnd {
@@ -21,6 +22,7 @@ export interface WorkerOptions {
   readonly dir: string
   /** Folder that holds `scenarios/`. */
   readonly root?: string
+  readonly inspectPort?: number | undefined
 }
 
 /** Environment variable that identifies the processes of a run. */
@@ -50,6 +52,7 @@ export class ScenarioWorker {
           NODE_COMPILE_CACHE: compileCacheFolder(),
           ...cleanEnvironment(),
           [RUN_DIR_VARIABLE]: options.dir,
+          [INSPECT_VARIABLE]: options.inspectPort?.toString(),
           NO_COLOR: '1',
         },
         stdio: ['ignore', log, log],

@@ -25,3 +25,9 @@ test("only a time limit below the target's estimate gets a warning", () => {
   expect(left.warning(15 * MINUTE)).toContain('these scenarios take about 20 min')
   expect([left.warning(20 * MINUTE), left.warning()]).toEqual([undefined, undefined])
 })
+
+test('scenarios without a typical time give no estimate and no warning', () => {
+  const untimed = [{ id: 'a', file: 'a', title: 'a', options: { tags: [] } }]
+  const left = new TimeLeft({ running: untimed, target: 'lab', total: 1, ended: 0 })
+  expect([left.text(0), left.warning(MINUTE)]).toEqual(['0 of 1', undefined])
+})

@@ -1,4 +1,4 @@
-import { estimateEach, TIMES_AS_LONG_ON_AWS } from '../../base/model/run-time.ts'
+import { estimateEach, estimateRunTime, TIMES_AS_LONG_ON_AWS } from '../../base/model/run-time.ts'
 import type { ScenarioInfo } from '../../base/model/scenario.ts'
 import type { TargetDescription } from '../../base/model/target.ts'
 import { formatDuration } from '../../base/std/text.ts'
@@ -18,13 +18,20 @@ export interface TimeLeftOptions {
 /** Counts the scenarios that have ended, and corrects the estimate by the pace of this run. */
 export class TimeLeft {
   readonly #left: Map<string, number>
+  /** The scenarios without a typical time. */
+  readonly #unknown: ReadonlySet<string>
   readonly #total: number
   readonly #expectedPace: number
   #ended: number
   #estimatedSoFar = 0
 
   constructor({ running, target, total, ended }: TimeLeftOptions) {
-    this.#left = estimateEach(running)
+    this.#left = estimateEach(running, 0)
+    this.#unknown = new Set(
+      running
+        .filter((info) => estimateRunTime([info]).withoutTypicalSeconds > 0)
+        .map(({ id }) => id),
+    )
     this.#total = total
     this.#ended = ended
     this.#expectedPace = target === 'lab' ? 1 : TIMES_AS_LONG_ON_AWS
@@ -39,7 +46,10 @@ export class TimeLeft {
   /** `12 of 62, about 70 min left` */
   text(elapsedMs: number): string {
     const count = `${this.#ended} of ${this.#total}`
-    return this.#left.size === 0 ? count : `${count}, ${about(this.#seconds(elapsedMs))} left`
+    const isUnknown = [...this.#left.keys()].some((id) => this.#unknown.has(id))
+    return this.#left.size === 0 || isUnknown
+      ? count
+      : `${count}, ${about(this.#seconds(elapsedMs))} left`
   }
 
   /** The warning for a time limit below the estimate; ask before the first scenario. */
