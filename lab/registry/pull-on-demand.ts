@@ -7,9 +7,7 @@ import { copyFromRegistry, LOADING_PACKAGES } from './load-image.ts'
 import { isLoaded, layoutFor } from './loaded-images.ts'
 import { linkRealImages, pulledImages } from './real-images.ts'
 import { loginHint } from './registry-login.ts'
-
-/** Gets an image into the registry's folder, or throws an error that says why it can't. */
-export type Pull = (name: string) => Promise<void>
+import type { Pull } from './registry.ts'
 
 /**
  * Pulls the images that nodes ask for. The nodes of three zones ask at the same time, and ask again

@@ -7,11 +7,13 @@ import { pipeline } from 'node:stream/promises'
 import { z } from 'zod'
 
 import { isLoaded, loadedLayouts } from './loaded-images.ts'
-import type { Pull } from './pull-on-demand.ts'
 import { parseImage } from '../../lib/base/std/image-name.ts'
 import { ALL_IMAGES, demandFor } from '../artifacts/image-names.ts'
 import { blobPath, readLayout } from '../artifacts/oci-layout.ts'
 import { messageOf } from '../std/error-facts.ts'
+
+/** Gets an image into the registry's folder, or throws an error that says why it can't. */
+export type Pull = (name: string) => Promise<void>
 
 /** One name of an image and the real software behind it, for reports. */
 export interface ImageTableRow {

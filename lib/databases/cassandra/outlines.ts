@@ -152,7 +152,7 @@ function affinityOf(rack: Rack, datacenter: Datacenter): V1Affinity {
     ),
   ]
   return {
-    ...given[0],
+    podAffinity: given[0]?.podAffinity ?? {},
     nodeAffinity:
       nodeSelectorTerms.length > 0
         ? { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } }

@@ -1,6 +1,6 @@
 import { z } from 'zod'
+import { constraintFix } from '../../discovery/topology/fixes.ts'
 import {
-  constraintFix,
   FIELDS,
   placingSchema,
   type PodGroup,

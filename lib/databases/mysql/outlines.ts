@@ -1,6 +1,6 @@
 import { z } from 'zod'
+import { constraintFix } from '../../discovery/topology/fixes.ts'
 import {
-  constraintFix,
   FIELDS,
   keptApart,
   placingSchema,
@@ -26,10 +26,10 @@ export const mariadbOutlines: ReadOutlines = (object) => {
     ...spec,
     count: spec.replicas,
     labels: { ...spec.inheritMetadata.labels, ...spec.podMetadata.labels, ...own },
-    affinity: {
-      ...(Reflect.get(affinity, 'antiAffinityEnabled') === true && keptApart(instance)),
-      ...affinity,
-    },
+    affinity: Object.assign(
+      Reflect.get(affinity, 'antiAffinityEnabled') === true ? keptApart(instance) : {},
+      affinity,
+    ),
     storageClass: storage.storageClassName ?? storage.volumeClaimTemplate.storageClassName,
   }
   return [

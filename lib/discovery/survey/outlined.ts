@@ -1,15 +1,12 @@
 /** Turns the outlines of an operator's object into databases that the rules about places can judge. */
-import { parsed } from '../../base/model/fact.ts'
 import { isZoneKey } from '../../cluster/kube/volume-affinity.ts'
 import type { ManifestObject } from '../../cluster/manifests/manifest-object.ts'
-import { ACCEPT_SINGLE_POD } from '../rules/recovery-rules.ts'
 import { isPinned } from '../topology/allowed-zones.ts'
 import { identify } from '../topology/catalog.ts'
 import { discover, type DiscoveredDatabase } from '../topology/discover.ts'
 import { asStatefulSet, foreseenPods } from '../topology/foreseen-pods.ts'
 import type { Outline, PodGroup } from '../topology/outline.ts'
 import type { Rule } from '../topology/rule.ts'
-import type { Mode } from '../topology/system.ts'
 import { viewOfObjects } from '../topology/view-of-objects.ts'
 
 /** All other rules need settings, probes or Services, which only the operator knows. */
@@ -67,7 +64,8 @@ export function outlinedOf({
     }))
     const database = {
       name: outline.part ? `${name}-${outline.part}` : name,
-      mode: modeOf(outline, groups),
+      outline,
+      groups,
     }
     const applies = ({ id }: Rule): boolean =>
       RULES.has(id) &&
@@ -80,28 +78,6 @@ export function outlinedOf({
     ? `The size and the places of its pods can't be read. ${problem}.`
     : (outlines.map(doubtAbout).find(Boolean) ?? (parts.length > 0 ? ONLY_PLACES : undefined))
   return { title: identify(product)?.product?.title, doubt, parts }
-}
-
-function modeOf(outline: Outline, groups: ReadonlyMap<string, PodGroup>): Mode {
-  const { needsMajority, isSharded, sizeField, spreadFix } = outline
-  const sizeOf = (key: 'votes' | 'hasData'): number =>
-    outline.groups.reduce((sum, { count, role }) => sum + (role?.[key] === false ? 0 : count), 0)
-  const hasBadSize =
-    sizeOf('hasData') < (isSharded ? 3 : 2) ||
-    (needsMajority && [1, 2, 4].includes(sizeOf('votes')))
-  return {
-    decides: needsMajority ? 'majority' : 'unknown',
-    roleOf: ({ pods }) => parsed(groups.get(pods[0]?.workload ?? '')?.role ?? {}),
-    read: () => ({
-      ...(isSharded && { sharding: { racksFix: spreadFix } }),
-      rackOf: ({ owner }) => groups.get(owner.name)?.rack,
-      fixes: {
-        threeZones: `${hasBadSize ? `Ask for 3 or 5 pods in ${sizeField}. ` : ''}${spreadFix}`,
-        spread: spreadFix,
-        replicate: `Ask for 3 pods in ${sizeField}, and spread them over the zones. ${ACCEPT_SINGLE_POD}`,
-      },
-    }),
-  }
 }
 
 /** Pods of one role on different pools of nodes may be in a zone each, or all in one. */

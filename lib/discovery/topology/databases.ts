@@ -4,6 +4,7 @@ import { Configuration } from '../server-config/configuration.ts'
 import { imageOf } from '../server-config/pod-config.ts'
 import { allSystems, identify, systemOfImage } from './catalog.ts'
 import type { Layout } from './layout.ts'
+import { outlineMode } from './outline-mode.ts'
 import type { Member, Part } from './parts.ts'
 import { configMapsOf, labelsOf } from './settings.ts'
 import type { Surroundings } from './surroundings.ts'
@@ -45,8 +46,8 @@ export function databasesOf(around: Surroundings): Database[] {
   )
   const [first, ...others] = workloads
   if (around.view.database && first) {
-    const { name, mode } = around.view.database
-    const system = { name, title: name, products: [], modes: [mode] }
+    const { name } = around.view.database
+    const system = { name, title: name, products: [], modes: [outlineMode(around.view.database)] }
     return [databaseOf({ system, name, isWitness: false, parts: [first, ...others] }, around)]
   }
   const singles = workloads.flatMap((part): Group[] => {

@@ -41,6 +41,11 @@ export function spreadYaml(labels: Labels, { hasConstraint, hasZonalVolumes }: P
     labelSelector: { matchLabels: ${JSON.stringify(labels)} }`
 }
 
+/** The fix for an operator that passes `topologySpreadConstraints` on to its pods. */
+export function constraintFix(field: string, labels: Labels): string {
+  return `Remove any affinity or node selector that keeps the servers out of a zone, and have this in ${field}:\n${spreadYaml(labels, { hasZonalVolumes: true })}`
+}
+
 /** @param owner such as `StatefulSet orders` */
 export function majorityFix(owner: string, labels: Labels, present: Present = {}): string {
   const count =

@@ -7,7 +7,6 @@ import type {
 } from '@kubernetes/client-node'
 import { z } from 'zod'
 import type { ManifestObject } from '../../cluster/manifests/manifest-object.ts'
-import { spreadYaml } from './fixes.ts'
 import { POD_FIELDS } from './object-schemas.ts'
 
 type CustomObject = ManifestObject['object']
@@ -36,6 +35,13 @@ export interface Outline {
   readonly mayBeSpread?: true
   /** Why these pods are not the whole database. No rule judges them then. */
   readonly doubt?: string | undefined
+}
+
+/** An outline whose groups have become workloads with these names. */
+export interface OutlinedDatabase {
+  readonly name: string
+  readonly outline: Outline
+  readonly groups: ReadonlyMap<string, PodGroup>
 }
 
 /** Equal pods: a rack, a pool, or all servers. */
@@ -101,9 +107,4 @@ export function keptApart(
 ): V1Affinity {
   const terms = [{ topologyKey, labelSelector: { matchLabels } }]
   return { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: terms } }
-}
-
-/** The fix for an operator that passes `topologySpreadConstraints` on to its pods. */
-export function constraintFix(field: string, labels: Labels): string {
-  return `Remove any affinity or node selector that keeps the servers out of a zone, and have this in ${field}:\n${spreadYaml(labels, { hasZonalVolumes: true })}`
 }

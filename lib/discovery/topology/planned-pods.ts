@@ -76,7 +76,10 @@ export function plannedPods(
           metadata?.name ?? '',
           index,
         )
-        claims.push({ metadata: { ...metadata, namespace, name: claimName }, spec })
+        claims.push({
+          metadata: { namespace, name: claimName, annotations: metadata?.annotations ?? {} },
+          spec,
+        })
         return { name: claimName, persistentVolumeClaim: { claimName } }
       })
       const identity = identityOf(owner, name, first + index)

@@ -10,7 +10,7 @@ import type {
 } from '@kubernetes/client-node'
 import { type Cluster, statusOf } from '../../cluster/kube/client/cluster.ts'
 import type { ManifestObject } from '../../cluster/manifests/manifest-object.ts'
-import type { Mode } from './system.ts'
+import type { OutlinedDatabase } from './outline.ts'
 
 /** The objects of a cluster that decide how well its databases survive the loss of a zone. */
 export interface ClusterView {
@@ -41,7 +41,7 @@ export interface ClusterView {
     readonly zones: readonly string[] | undefined
   }
   /** Set in the view of an outline, whose workloads are all one database. */
-  readonly database?: { readonly name: string; readonly mode: Mode } | undefined
+  readonly database?: OutlinedDatabase | undefined
   /** The claims of manifests whose class stands for local disks, as `namespace/name`. */
   readonly localClaims?: ReadonlySet<string>
 }

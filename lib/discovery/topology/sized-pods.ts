@@ -26,7 +26,7 @@ export function sizedPods(
     labels: { ...pods.labels, ...own },
     affinity: advanced ?? (key === 'none' ? {} : keptApart(own, key)),
     topologySpreadConstraints: pods.topologySpreadConstraints?.map((one) =>
-      one.matchLabelKeys ? one : { labelSelector: { matchLabels: own }, ...one },
+      one.matchLabelKeys ? one : Object.assign({ labelSelector: { matchLabels: own } }, one),
     ),
     storageClass: pods.volumeSpec.persistentVolumeClaim.storageClassName,
   }
