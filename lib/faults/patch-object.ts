@@ -198,10 +198,7 @@ async function whyReverted(cluster: Cluster, object: PlannedChange): Promise<str
 }
 
 /** Why the fault doesn't act anymore, if it doesn't. */
-export async function whyEnded(
-  cluster: Cluster,
-  { objects }: PatchPlan,
-): Promise<string | undefined> {
+async function whyEnded(cluster: Cluster, { objects }: PatchPlan): Promise<string | undefined> {
   try {
     for (const object of objects) {
       const reverted = await whyReverted(cluster, object)

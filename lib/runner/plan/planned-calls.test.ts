@@ -24,6 +24,9 @@ const EVERYTHING: CallScope = {
     {
       name: 'mine',
       does: 'patches an object of each kind',
+      creates: [
+        { apiVersion: 'networking.k8s.io/v1', kind: 'NetworkPolicy', metadata: { name: 'a' } },
+      ],
       changes: [
         { kind: 'Deployment', name: 'a', patch: { spec: { replicas: 0 } } },
         { kind: 'StatefulSet', name: 'a', patch: { spec: { replicas: 0 } } },
