@@ -378,9 +378,16 @@ test.for<Case>([
     'Cassandra with three by a script',
     [
       cassandra,
-      job(
-        `cqlsh -e "ALTER KEYSPACE system_auth WITH replication = {'class': 'NetworkTopologyStrategy', 'dc1': 3}"`,
-      ),
+      manifest('init', 'tools', 1, {
+        kind: 'Job',
+        container: {
+          command: [
+            'sh',
+            '-c',
+            `cqlsh -e "ALTER KEYSPACE system_auth WITH replication = {'class': 'NetworkTopologyStrategy', 'dc1': 3}"`,
+          ],
+        },
+      }),
     ],
     UNKNOWN,
   ],

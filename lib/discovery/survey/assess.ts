@@ -6,7 +6,7 @@ import { objectOf } from '../topology/parts.ts'
 import type { ClusterView } from '../topology/read-cluster.ts'
 import type { Rule } from '../topology/rule.ts'
 import { doubtOf } from './doubts.ts'
-import { outlinedOf } from './outlined.ts'
+import { outlinedOf, podCounts } from './outlined.ts'
 
 /** The worst comes first. None of them is "survives": only a run shows that. */
 export const RESULTS = ['at-risk', 'cant-tell', 'no-risk-found'] as const
@@ -68,13 +68,9 @@ export function assessSubjects(
       )?.reason ??
       null
     const system = subject.mode.title ?? subject.system?.title ?? outlined?.title ?? null
-    const replicas = (outlined?.parts ?? []).reduce(
-      (sum, part) => sum + part.subject.outlook.replicas,
-      subject.outlook.replicas,
-    )
     return {
       ...subject.outlook,
-      replicas,
+      ...(outlined && podCounts(outlined)),
       system,
       ...resultOf(subject, risks, doubt),
       doubt,

@@ -121,6 +121,7 @@ test('the risk names the object, whose annotation can accept it', () => {
     {
       system: 'Cassandra',
       replicas: 1,
+      podsByZone: { 'zone-1': 1 },
       risks: [{ object: 'CassandraDatacenter/shop/db', accepted: 'a test' }],
     },
   ])

@@ -6,6 +6,7 @@ import { identify } from '../topology/catalog.ts'
 import { discover, type DiscoveredDatabase } from '../topology/discover.ts'
 import { asStatefulSet, foreseenPods } from '../topology/foreseen-pods.ts'
 import type { Outline, PodGroup } from '../topology/outline.ts'
+import type { Outlook } from '../topology/outlook.ts'
 import type { Rule } from '../topology/rule.ts'
 import { viewOfObjects } from '../topology/view-of-objects.ts'
 
@@ -23,6 +24,8 @@ const ONLY_PLACES =
   'Its object shows only the number and the places of its pods. Survey the cluster where it runs, or test it with run --operator.'
 
 export interface Outlined {
+  /** Whether the zones of all its pods can be foreseen. */
+  readonly isPlaced: boolean
   readonly title: string | undefined
   /** An outline never gives "no risk found". Undefined if nothing was read. */
   readonly doubt: string | undefined
@@ -77,7 +80,24 @@ export function outlinedOf({
   const doubt = problem
     ? `The size and the places of its pods can't be read. ${problem}.`
     : (outlines.map(doubtAbout).find(Boolean) ?? (parts.length > 0 ? ONLY_PLACES : undefined))
-  return { title: identify(product)?.product?.title, doubt, parts }
+  return {
+    title: identify(product)?.product?.title,
+    doubt,
+    parts,
+    isPlaced: !outlines.some(doubtAbout),
+  }
+}
+
+export function podCounts({ parts, isPlaced }: Outlined): Pick<Outlook, 'replicas' | 'podsByZone'> {
+  const members = parts.flatMap(({ subject }) => subject.members)
+  const byZone = Map.groupBy(
+    isPlaced ? members.flatMap(({ zone }) => zone ?? []) : [],
+    (zone) => zone,
+  )
+  return {
+    replicas: members.length,
+    podsByZone: Object.fromEntries(Array.from(byZone, ([zone, pods]) => [zone, pods.length])),
+  }
 }
 
 /** Pods of one role on different pools of nodes may be in a zone each, or all in one. */
