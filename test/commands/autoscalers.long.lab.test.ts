@@ -50,6 +50,10 @@ test('plan shows what a run would refuse', async () => {
 test('without consent to a freeze, outages are skipped, and the run is not green', async () => {
   await bench.zonefall('init', '--context', bench.context)
   await bench.apply('zonefall-consent.yaml')
+  const body = await bench.owner.core.readNamespacedConfigMap(CONSENT)
+  expect(body.data?.['freezeNodesOf']).toBe('karpenter/db\nzonefall\n')
+  delete body.data?.['freezeNodesOf']
+  await bench.owner.core.replaceNamespacedConfigMap({ ...CONSENT, body })
   const why = /needs the fault zone-outage \(Karpenter .* does not name zonefall, karpenter\/db\)/
   expect((await bench.zonefall('list', ...on())).stdout).toMatch(why)
   const mine = join(import.meta.dirname, '../../manifests/cassandra')

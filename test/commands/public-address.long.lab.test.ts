@@ -36,7 +36,11 @@ const on = (): string[] => [
   bench.context,
 ]
 
-test('a run skips its outages, changes no instance, and is not green', async () => {
+test('without the consent to a freeze, a run skips its outages, changes no instance, and is not green', async () => {
+  const body = await bench.owner.core.readNamespacedConfigMap(CONSENT)
+  expect(body.data?.['freezeNodesOf']).toBe('zonefall\n')
+  delete body.data?.['freezeNodesOf']
+  await bench.owner.core.replaceNamespacedConfigMap({ ...CONSENT, body })
   const { code, stdout } = await bench.zonefall('run', ...on())
   expect(stdout).toMatch(/a stopped node of zonefall\s+would\s+lose\s+its\s+public\s+address/)
   expect(code).toBe(2)

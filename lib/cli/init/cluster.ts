@@ -1,6 +1,7 @@
+import type { V1Node } from '@kubernetes/client-node'
 import type { TemplateFacts } from '../../runner/config/template.ts'
 import { CONSENT } from '../../base/model/safety-rules.ts'
-import { groupsOf } from '../../cluster/targets/scope.ts'
+import { groupsOf, isInAnyGroup, nodesIn, scopedZones } from '../../cluster/targets/scope.ts'
 import { AUTO_NAMESPACE, type TargetDescription } from '../../base/model/target.ts'
 import { Cluster } from '../../cluster/kube/client/cluster.ts'
 import { PreflightError } from '../../base/model/errors.ts'
@@ -9,6 +10,9 @@ import { kubeconfigTarget } from '../../cluster/targets/kubeconfig.ts'
 
 /** What `init` reads from a cluster. */
 export interface FoundCluster {
+  readonly cluster: Cluster
+  /** The nodes that the consent will cover. */
+  readonly nodes: readonly V1Node[]
   readonly clusterUid: string
   readonly description: TargetDescription
   readonly facts: TemplateFacts & { readonly nodeGroups: readonly string[] }
@@ -45,15 +49,18 @@ export async function askCluster(
   const cluster = await Cluster.connect(description)
   const { items: nodes } = await cluster.core.listNode()
   const groups = [...new Set(nodes.flatMap((node) => groupsOf(node)))].toSorted()
-  const unknown = chosen?.length === 0 ? '' : chosen?.find((group) => !groups.includes(group))
+  const unknown =
+    chosen?.length === 0
+      ? ''
+      : chosen?.find((group) => !nodes.some((node) => isInAnyGroup(node, [group])))
   if (unknown !== undefined) {
     throw new PreflightError(`The cluster has no node in a group "${unknown}".`, {
-      hint: `Its node groups: ${groups.join(', ') || 'none'}.`,
+      hint: `Its node groups: ${groups.join(', ') || 'none'}. Any label of the nodes can be a group too, as KEY=VALUE.`,
     })
   }
   const names = new Set(
     nodes
-      .filter((node) => chosen?.some((group) => groupsOf(node).includes(group)) ?? true)
+      .filter((node) => chosen === undefined || isInAnyGroup(node, chosen))
       .map(({ metadata }) => metadata?.name),
   )
   const resourceAttributes = {
@@ -64,8 +71,11 @@ export async function askCluster(
   const review = await cluster.auth.createSelfSubjectAccessReview({
     body: { spec: { resourceAttributes } },
   })
+  const covered = chosen ?? (groups.length > 0 ? groups : ['*'])
   return {
     clusterUid,
+    cluster,
+    nodes: nodesIn(nodes, scopedZones(description, nodes, covered)),
     description,
     facts: {
       target: kind,

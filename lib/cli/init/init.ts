@@ -4,7 +4,7 @@ import { fitsIntoRole, rolesTemplate } from '../../cluster/aws/roles-template.ts
 import { CONFIG_FILE } from '../../runner/config/load-settings.ts'
 import { configTemplate } from '../../runner/config/template.ts'
 import { existingManifest } from '../../runner/preflight/rights/access-manifest.ts'
-import { consentManifest } from '../../runner/preflight/consent.ts'
+import { type ConsentAdvice, consentManifest } from '../../runner/preflight/consent.ts'
 import { CONSENT } from '../../base/model/safety-rules.ts'
 import { explainApiError } from '../../cluster/kube/client/cluster.ts'
 import { PreflightError } from '../../base/model/errors.ts'
@@ -17,22 +17,34 @@ import { askCluster, type ClusterChoice, type FoundCluster } from './cluster.ts'
 import { findForInit } from './existing.ts'
 import { type AccountSetup, policyFor } from './policy.ts'
 import { EXAMPLE_FILE, exampleFiles, hasDatabase, WORKFLOW_FILE, workflowFiles } from './project.ts'
-import { rbacFor } from './rbac.ts'
+import { rbacFor, withExemption } from './rbac.ts'
 import { INIT_FILES, nextSteps } from './steps.ts'
 import { RUNS_NAMESPACE } from '../../base/model/choices.ts'
+import { explainNeeds, findExemption, findNeighbours, whyFreeze } from './needs.ts'
 
 interface InitFlags extends ClusterChoice {
   readonly context?: string
   readonly adminContext?: string
   readonly namespace?: string
   readonly existing?: string
+  readonly neighbours?: readonly string[]
   readonly role: string
   readonly workflow?: true | 'eks' | 'lab'
   readonly print: boolean
   readonly force: boolean
 }
 
-function checkFlags({ context, adminContext, namespace, nodeGroups, existing }: InitFlags): void {
+function checkFlags({
+  context,
+  adminContext,
+  namespace,
+  nodeGroups,
+  existing,
+  neighbours,
+}: InitFlags): void {
+  if (context === undefined && neighbours !== undefined) {
+    throw new PreflightError('--neighbours needs --context.')
+  }
   if (context === undefined && existing !== undefined) {
     throw new PreflightError('--existing needs --context.')
   }
@@ -62,7 +74,10 @@ export async function init(flags: InitFlags): Promise<void> {
   }
   const found = await askCluster(adminContext ?? context, flags)
   const createsContext = adminContext !== undefined
-  const fixed = flags.namespace ?? (createsContext ? RUNS_NAMESPACE : undefined)
+  const namespace = flags.namespace ?? RUNS_NAMESPACE
+  const exemption = await findExemption(found.cluster, namespace)
+  const fixed =
+    flags.namespace ?? (createsContext || exemption === 'written' ? RUNS_NAMESPACE : undefined)
   const config = configTemplate({
     ...found.facts,
     context,
@@ -73,19 +88,28 @@ export async function init(flags: InitFlags): Promise<void> {
     return
   }
   const account = await tryAccount(found, flags.namespace)
-  const namespace = fixed ?? RUNS_NAMESPACE
   const database =
     flags.existing === undefined
       ? undefined
       : await findForInit(flags.existing, found.description, namespace)
+  const { neighbours: allowed = [] } = flags
+  const advice = {
+    neighbours: await findNeighbours(found, { namespace, allowed }, database),
+    freezesBecause: await whyFreeze(found, account !== undefined),
+  }
+  const rbac = database
+    ? existingManifest(namespace, [database])
+    : rbacFor(namespace, found.description.kubernetesVersion)
   await writeFiles(
     {
-      ...clusterFiles(found, namespace, database),
+      [INIT_FILES.consent]: consentFor(found, { ...advice, namespaces: allowed }, database),
+      [INIT_FILES.rbac]: exemption === 'written' ? withExemption(rbac, namespace) : rbac,
       ...(account && accountFiles(account, flags.role)),
     },
     { [CONFIG_FILE]: config, ...workflow },
     force,
   )
+  for (const line of explainNeeds(advice, exemption, namespace)) console.log(line)
   if (database) console.log(`The consent names ${database.name}. ${POWER_CUT_WARNING}`)
   if (database && WORKFLOW_FILE in workflow) {
     console.log(
@@ -124,27 +148,17 @@ async function initProject(
   console.log("For a cluster's consent: npx zonefall init --context NAME")
 }
 
-function clusterFiles(
-  { clusterUid, facts, description }: FoundCluster,
-  namespace: string,
+function consentFor(
+  { clusterUid, facts }: FoundCluster,
+  entries: ConsentAdvice & { readonly namespaces: readonly string[] },
   database: ExistingDatabase | undefined,
-): Record<string, string> {
+): string {
   const faults = database
     ? (['zone-outage', 'zone-partition'] as const)
     : FAULT_NAMES.filter((fault) => !faultNamed(fault).needs.includes('capacity'))
   const nodeGroups = facts.nodeGroups.length > 0 ? facts.nodeGroups : ['*']
-  return {
-    [INIT_FILES.consent]: consentManifest({
-      clusterUid,
-      nodeGroups,
-      faults,
-      namespaces: [],
-      databases: database ? [database.name] : [],
-    }),
-    [INIT_FILES.rbac]: database
-      ? existingManifest(namespace, [database])
-      : rbacFor(namespace, description.kubernetesVersion),
-  }
+  const databases = database ? [database.name] : []
+  return consentManifest({ ...entries, clusterUid, nodeGroups, faults, databases })
 }
 
 function accountFiles(account: AccountSetup, role: string): Record<string, string> {

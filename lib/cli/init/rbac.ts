@@ -1,4 +1,4 @@
-import { stringify } from 'yaml'
+import { parseAllDocuments, stringify } from 'yaml'
 import { accessManifest } from '../../runner/preflight/rights/access-manifest.ts'
 import { lacksPodZoneLabels } from '../../base/model/kubernetes-version.ts'
 
@@ -24,4 +24,20 @@ export function rbacFor(namespace: string, kubernetesVersion: string): string {
   const why =
     '# Before Kubernetes 1.35, the pods of cassandra-zone-aware read their zone from their node.\n'
   return [roles, why + role, binding].join('---\n')
+}
+
+export const ENFORCE_LABEL = 'pod-security.kubernetes.io/enforce'
+
+/** The same YAML, in which this namespace takes privileged pods. */
+export function withExemption(yaml: string, namespace: string): string {
+  const documents = parseAllDocuments(yaml)
+  for (const document of documents) {
+    if (document.get('kind') !== 'Namespace') continue
+    if (document.getIn(['metadata', 'name']) !== namespace) continue
+    const labels = document.createNode({ [ENFORCE_LABEL]: 'privileged' })
+    labels.commentBefore = ` Freezes and faults by iptables need privileged pods, which are root on their nodes.
+ Without this label, runs skip those faults.`
+    document.setIn(['metadata', 'labels'], labels)
+  }
+  return documents.map((document) => document.toString({ lineWidth: 100 })).join('')
 }

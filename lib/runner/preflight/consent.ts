@@ -30,6 +30,14 @@ export interface Consent {
   readonly customFaults?: readonly string[]
 }
 
+/** What the owner of a cluster must know before they apply its consent. */
+export interface ConsentAdvice {
+  /** Namespaces with pods on the nodes, which the consent doesn't allow. */
+  readonly neighbours?: readonly string[]
+  /** Why the instances must not be stopped. The consent then allows a freeze. */
+  readonly freezesBecause?: string | undefined
+}
+
 /** The ConfigMap that allows runs on a cluster, as YAML to apply. */
 export function consentManifest({
   clusterUid,
@@ -37,7 +45,9 @@ export function consentManifest({
   faults,
   namespaces,
   databases = [],
-}: Omit<Consent, 'eraseDisksOf'>): string {
+  neighbours = [],
+  freezesBecause,
+}: Omit<Consent, 'eraseDisksOf' | 'freezeNodesOf'> & ConsentAdvice): string {
   return `apiVersion: v1
 kind: Namespace
 metadata:
@@ -52,21 +62,34 @@ metadata:
 data:
   # kubectl get namespace kube-system -o jsonpath='{.metadata.uid}'
   clusterUid: ${JSON.stringify(clusterUid)}
-  # One a line: names of EKS node groups, or of Auto Scaling groups; * means every node.
+  # One a line: node groups, Auto Scaling groups, or labels of nodes as KEY=VALUE; * means every node.
   nodeGroups: |
 ${nodeGroups.map((group) => `    ${group}`).join('\n')}
   # One a line; * means every fault except ${SICK_ZONE_FAULTS.join(', ')}.
   faults: |
 ${faults.flatMap((fault) => (fault === CUSTOM_FAULT ? [] : `    ${fault}`)).join('\n')}
   # One a line: namespaces whose pods may go down with these nodes; * means all. kube-system always may.
-  namespaces: |
-${namespaces.map((name) => `    ${name}`).join('\n')}
+${neighbours.length === 0 ? '' : NEIGHBOURS_ADVICE}  namespaces: |
+${[...namespaces, ...neighbours.map((name) => `# ${name}`)].map((line) => `    ${line}`).join('\n')}
   # One a line: namespaces whose pods may also be evicted; * means all. kube-system always may.
   # That can't be undone: a pod loses its emptyDir, and its replacement may stay in another zone.
   # Nodes with pods of other namespaces are away for at most 4 minutes, so they get no long outage.
   evictions: |
 ${databases.map((name) => `    # ${name.split('/')[0]}`).join('\n')}
-${databases.length === 0 ? '' : databasesEntry(databases)}`
+${freezesBecause === undefined ? '' : freezeEntry(nodeGroups, freezesBecause)}${databases.length === 0 ? '' : databasesEntry(databases)}`
+}
+
+const NEIGHBOURS_ADVICE = `  # Those after a # have pods there now, so outages and partitions are refused. If their owners
+  # agree, remove the #.
+`
+
+function freezeEntry(nodeGroups: readonly string[], why: string): string {
+  return `  # zonefall must not stop these instances: ${why}.
+  # One a line: groups whose nodes a zone outage may freeze instead. A privileged pod then stops the
+  # kubelet and all containers, and afterwards they all restart. Without this, outages are skipped.
+  freezeNodesOf: |
+${nodeGroups.map((group) => `    ${group}`).join('\n')}
+`
 }
 
 function databasesEntry(databases: readonly string[]): string {

@@ -24,25 +24,13 @@ export const hitsOthers = ({ reach, sparesOthers }: AnyFault): boolean =>
  */
 export function judgeNeighbours(
   { faults }: Pick<Request, 'faults'>,
-  { pods, target, existing = [] }: Pick<ClusterFacts, 'pods' | 'target' | 'existing'>,
+  facts: Pick<ClusterFacts, 'pods' | 'target' | 'existing'>,
   zones: readonly Zone[],
   { namespaces: allowed }: Pick<Consent, 'namespaces'>,
 ): Refusal[] {
   const harmful = faults.map((name) => faultNamed(name)).filter((fault) => hitsOthers(fault))
   if (harmful.length === 0 || allowed.includes('*')) return []
-  const nodes = new Set(zones.flatMap((zone) => zone.nodes.map(({ name }) => name)))
-  // A consent to a database doesn't cover the applications beside it.
-  const isShared = existing.some(({ database }) => database.pods.namespace === target.namespace)
-  const known = new Set(['kube-system', ...(isShared ? [] : [target.namespace]), ...allowed])
-  const tested = new Set(existing.flatMap((one) => one.pods.map(({ metadata }) => metadata?.uid)))
-  const hit = pods.filter(
-    (pod) =>
-      isEvictable(pod) &&
-      !tested.has(pod.metadata?.uid) &&
-      nodes.has(pod.spec?.nodeName ?? '') &&
-      !known.has(pod.metadata?.namespace ?? '') &&
-      pod.metadata?.labels?.[RUN_LABEL] === undefined,
-  )
+  const hit = neighboursOf(facts, zones, allowed)
   if (hit.length === 0) return []
   const byNamespace = [...Map.groupBy(hit, ({ metadata }) => metadata?.namespace ?? '?')]
   const names = byNamespace.map(([namespace]) => namespace)
@@ -53,6 +41,27 @@ export function judgeNeighbours(
       todo: `Use nodes of your own. Or, if their owners agree, add ${names.join(', ')} to "namespaces": ${EDIT_CONSENT}`,
     },
   ]
+}
+
+/** Other people's pods on these nodes, except those of the allowed namespaces. */
+export function neighboursOf(
+  { pods, target, existing = [] }: Pick<ClusterFacts, 'pods' | 'target' | 'existing'>,
+  zones: readonly Zone[],
+  allowed: readonly string[],
+): V1Pod[] {
+  const nodes = new Set(zones.flatMap((zone) => zone.nodes.map(({ name }) => name)))
+  // A consent to a database doesn't cover the applications beside it.
+  const isShared = existing.some(({ database }) => database.pods.namespace === target.namespace)
+  const known = new Set(['kube-system', ...(isShared ? [] : [target.namespace]), ...allowed])
+  const tested = new Set(existing.flatMap((one) => one.pods.map(({ metadata }) => metadata?.uid)))
+  return pods.filter(
+    (pod) =>
+      isEvictable(pod) &&
+      !tested.has(pod.metadata?.uid) &&
+      nodes.has(pod.spec?.nodeName ?? '') &&
+      !known.has(pod.metadata?.namespace ?? '') &&
+      pod.metadata?.labels?.[RUN_LABEL] === undefined,
+  )
 }
 
 function told(pods: readonly V1Pod[]): string {
