@@ -25,6 +25,7 @@ export async function checkCluster(
   context: string | undefined,
   namespace?: string,
   deploys = true,
+  needsEbs = true,
 ): Promise<ClusterFindings> {
   if (context === undefined) {
     const todo = `--context is required unless the target is the lab. ${await contextsHint(kubeconfig)}`
@@ -45,7 +46,7 @@ export async function checkCluster(
   const findings = [
     ...zones.findings,
     ...(deploys ? await checkRights(cluster, namespace) : []),
-    await checkDriver(cluster),
+    ...(needsEbs ? [await checkDriver(cluster)] : []),
     ...(await checkDns(cluster)),
   ]
   return { ...zones, findings }

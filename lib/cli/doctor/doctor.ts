@@ -46,6 +46,7 @@ async function examine(flags: TargetOptions & ExistingFlags): Promise<Finding[]>
     context,
     namespace,
     flags.existing === undefined,
+    flags.target === 'eks',
   )
   if (!hasZones || context === undefined) return findings
   const { existing, findings: ofExisting } = await checkExisting(flags)

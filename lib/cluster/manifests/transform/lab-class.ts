@@ -16,6 +16,7 @@ import {
 } from '../../kube/storage-class.ts'
 import { zoneOfNode } from '../../kube/volume-affinity.ts'
 import type { TargetDescription } from '../../../base/model/target.ts'
+import { withDefaultClass } from './default-class.ts'
 
 const LAB_CLASS = 'gp3'
 const LAB_DRIVER = 'ebs.csi.aws.com'
@@ -49,6 +50,7 @@ export async function withLabClass(
   { kind }: Pick<TargetDescription, 'kind'>,
   cluster: Cluster | undefined,
 ): Promise<Adapted> {
+  if (kind === 'kubeconfig' && cluster) return withDefaultClass(given, cluster)
   if (kind !== 'lab') return { objects: given, changes: [] }
   const lab = cluster ? await storageOf(cluster) : NEW_LAB
   const handMade = (await cluster?.core.listPersistentVolume())?.items ?? []

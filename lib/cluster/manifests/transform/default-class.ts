@@ -1,0 +1,72 @@
+import type { V1StorageClass } from '@kubernetes/client-node'
+import { PreflightError } from '../../../base/model/errors.ts'
+import type { Cluster } from '../../kube/client/cluster.ts'
+import { defaultClassOf } from '../../kube/storage-class.ts'
+import type { Adapted } from '../adapt/for-test.ts'
+import type { ManifestObject } from '../manifest-object.ts'
+
+const EBS_DRIVER = 'ebs.csi.aws.com'
+const EBS_PROVISIONERS: ReadonlySet<unknown> = new Set([EBS_DRIVER, 'kubernetes.io/aws-ebs'])
+const WAITS = 'WaitForFirstConsumer'
+
+type ClassObject = ManifestObject['object'] & V1StorageClass
+
+export interface ClusterStorage {
+  readonly classes: readonly V1StorageClass[]
+  /** Whether the nodes are known to run elsewhere, so that EBS can never work. */
+  readonly isOutsideAws: boolean
+}
+
+/** On a cluster without EBS, the manifests' classes for EBS become copies of its default class. */
+export async function withDefaultClass(
+  objects: readonly ManifestObject[],
+  { storage, core }: Cluster,
+): Promise<Adapted> {
+  const unchanged = { objects, changes: [] }
+  if (!objects.some(({ object }) => isEbsClass(object))) return unchanged
+  const { items: drivers } = await storage.listCSIDriver()
+  if (drivers.some(({ metadata }) => metadata?.name === EBS_DRIVER)) return unchanged
+  const [classes, nodes] = await Promise.all([storage.listStorageClass(), core.listNode()])
+  const isOutsideAws = nodes.items.some(
+    ({ spec }) => spec?.providerID?.startsWith('aws:') === false,
+  )
+  return replaceEbs(objects, { classes: classes.items, isOutsideAws })
+}
+
+/** @throws PreflightError for a class whose claims can never bind */
+export function replaceEbs(
+  given: readonly ManifestObject[],
+  { classes, isOutsideAws }: ClusterStorage,
+): Adapted {
+  const model = defaultClassOf(classes.filter((one) => !EBS_PROVISIONERS.has(one.provisioner)))
+  const objects = structuredClone(given)
+  const changes = objects.flatMap(({ object }) => {
+    if (!isEbsClass(object)) return []
+    const lack = `StorageClass ${object.metadata.name} needs the EBS CSI driver, which the cluster lacks.`
+    // Without its limit to some zones, the class could spread data that it really keeps together.
+    const { allowedTopologies, parameters } = object
+    const namesZones = allowedTopologies?.length || parameters?.['zone'] || parameters?.['zones']
+    if (model && !namesZones) return `${lack} ${imitate(object, model)}`
+    const hint = namesZones
+      ? 'It names zones, so zonefall does not replace it. Give the manifests a class for this cluster.'
+      : 'Give the cluster a default StorageClass, and zonefall uses that instead.'
+    if (isOutsideAws) throw new PreflightError(lack, { hint })
+    return `${lack} ${hint}`
+  })
+  return { objects, changes }
+}
+
+/** @returns the change in words */
+function imitate(one: ClassObject, model: V1StorageClass): string {
+  const { provisioner, parameters = {}, mountOptions = [], allowedTopologies = [] } = model
+  Object.assign(one, { provisioner, parameters, mountOptions, allowedTopologies })
+  const text = `It gets the provisioner and settings of the default class ${model.metadata?.name}`
+  if (model.volumeBindingMode !== WAITS || one.volumeBindingMode === WAITS) return `${text}.`
+  // Provisioners of local volumes must know the pod's node.
+  one.volumeBindingMode = WAITS
+  return `${text}, so the scheduler now chooses each volume's zone.`
+}
+
+function isEbsClass(object: ManifestObject['object']): object is ClassObject {
+  return object.kind === 'StorageClass' && EBS_PROVISIONERS.has(Reflect.get(object, 'provisioner'))
+}
