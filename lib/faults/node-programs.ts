@@ -2,12 +2,13 @@ import { readFileSync } from 'node:fs'
 import type { V1Node } from '@kubernetes/client-node'
 import { explainApiError } from '../cluster/kube/client/cluster.ts'
 import { execInPod } from '../cluster/kube/streams/exec.ts'
-import { isNodeReady, readNodes } from '../cluster/kube/node-state.ts'
+import { isNodeReady } from '../cluster/kube/node-state.ts'
 import { isPodReady } from '../cluster/kube/pod-state.ts'
 import { programPod, WAITS } from '../cluster/manifests/root-pod.ts'
 import { InconclusiveError, UnmetNeedError } from '../base/model/errors.ts'
 import { until } from '../base/std/poll.ts'
 import type { FaultContext } from './fault.ts'
+import { whyRefilled } from './refilled-zone.ts'
 
 const CREDENTIALS = '/var/run/secrets/kubernetes.io/serviceaccount'
 const CONTROL_PLANE = 'node-role.kubernetes.io/control-plane'
@@ -145,12 +146,13 @@ export async function cameBackEarly(
   context: FaultContext,
   names: readonly string[],
 ): Promise<string | undefined> {
-  const nodes = await readNodes(context.cluster, names)
+  const { items } = await context.cluster.core.listNode()
+  const nodes = items.filter(({ metadata }) => names.includes(metadata?.name ?? ''))
   const gone = names.filter((name) => !nodes.some(({ metadata }) => metadata?.name === name))
   if (gone.length > 0)
     return `${gone.join(', ')} left the cluster during the fault. A replacement may have brought the zone back.`
   const back = nodes.filter((node) => isNodeReady(node))
   return back.length === 0
-    ? undefined
+    ? whyRefilled(items, nodes)
     : `${back.map(({ metadata }) => metadata?.name).join(', ')} came back before the fault was healed. That happens after ${maxSecondsOf(context) / 60} minutes.`
 }
