@@ -31,7 +31,7 @@ const RESOURCES = { requests: { cpu: '1m', memory: '16Mi' }, limits: { memory: '
 /** One of zonefall's own pods, with the user's settings. */
 export function ownPod<Metadata extends V1ObjectMeta>(
   metadata: Metadata,
-  spec: V1PodSpec,
+  spec: Readonly<V1PodSpec>,
   { pulls = {}, ownPods = {} }: PodRules,
 ): V1Pod & { metadata: Metadata } {
   const containers = spec.containers.map((one) => withResources(one, ownPods))
@@ -44,7 +44,7 @@ export function ownPod<Metadata extends V1ObjectMeta>(
 }
 
 /** Adds the labels and annotations of the settings. They replace none that the pod has. */
-export function withMetadata<Metadata extends V1ObjectMeta>(
+export function withMetadata<Metadata extends Readonly<V1ObjectMeta>>(
   metadata: Metadata,
   { labels, annotations }: PodSettings,
 ): Metadata {
@@ -55,7 +55,10 @@ export function withMetadata<Metadata extends V1ObjectMeta>(
   }
 }
 
-function withResources(container: V1Container, { resources: given }: PodSettings): V1Container {
+function withResources(
+  container: Readonly<V1Container>,
+  { resources: given }: PodSettings,
+): V1Container {
   const { requests, limits = RESOURCES.limits } = container.resources ?? {}
   const memory = given?.requests?.['memory'] ?? '0'
   const isAboveLimit = quantityOf(memory) > quantityOf(limits['memory'] ?? memory)

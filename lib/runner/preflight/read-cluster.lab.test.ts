@@ -75,9 +75,10 @@ describe('Pod Security that holds for the whole cluster', () => {
   test('is not asked of a namespace that has a word of its own', async () => {
     const open = { name: 'open', labels: { [LABEL]: 'privileged' } }
     await api.cluster.core.createNamespace({ body: { metadata: open } })
-    expect(await refusals('open', 'manifests/cassandra')).toEqual([])
+    expect(await refusals('open', 'manifests/galera')).toEqual([])
     await api.cluster.core.createNamespace({ body: { metadata: { name: 'plain' } } })
-    expect(await refusals('plain', 'manifests/cassandra')).toEqual([
+    expect(await refusals('plain', 'manifests/cassandra')).toEqual([])
+    expect(await refusals('plain', 'manifests/galera')).toEqual([
       expect.stringMatching(/^The namespace plain would refuse the pods: violates PodSecurity/),
     ])
   })

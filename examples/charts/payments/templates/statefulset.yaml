@@ -32,9 +32,16 @@ spec:
         fsGroup: 103
         # PostgreSQL refuses a data folder that its group may write to.
         fsGroupChangePolicy: OnRootMismatch
+        runAsNonRoot: true
+        seccompProfile:
+          type: RuntimeDefault
       containers:
         - name: postgres
           image: {{ .Values.image }}
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop: [ALL]
           # Patroni alone, without the scripts of the image.
           command: [dumb-init, --single-child, patroni, /config/patroni.yaml]
           env:

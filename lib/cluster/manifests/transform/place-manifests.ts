@@ -12,6 +12,7 @@ import {
   RUN_LABEL,
 } from '../../../base/model/run-label.ts'
 import type { TargetDescription } from '../../../base/model/target.ts'
+import { labelSamples } from './label-samples.ts'
 
 /** Name of the policy that separates the manifests' pods from all other pods. */
 const ISOLATION_POLICY = 'zonefall-isolation'
@@ -26,9 +27,10 @@ export function placeManifests(
     kind,
     namespace,
     pulls,
+    ownPods,
     scope,
   }: Partial<Pick<TargetDescription, 'kind'>> &
-    Pick<TargetDescription, 'namespace' | 'pulls' | 'scope'>,
+    Pick<TargetDescription, 'namespace' | 'pulls' | 'ownPods' | 'scope'>,
   runId: string,
 ): readonly ManifestObject[] {
   refuseArchives(objects)
@@ -45,7 +47,10 @@ export function placeManifests(
   refuseOutsideReferences(placed, namespace)
   const pods = { ...labels, ...podLabels }
   const policy = isolationPolicy(ISOLATION_POLICY, { namespace, labels, pods })
-  return [{ object: policy, origin: 'zonefall' }, ...manifestsInScope(placed, scope)]
+  return [
+    { object: policy, origin: 'zonefall' },
+    ...manifestsInScope(labelSamples(placed, ownPods), scope),
+  ]
 }
 
 /**

@@ -16,6 +16,7 @@ import {
   tag,
 } from './arrangements.ts'
 import { ACCOUNT, cluster, consent, instanceId, node, type RunLike } from './preflight-bench.ts'
+import { INSTALL_ROOT } from '../../../base/std/installation.ts'
 
 /** An obstacle for a run, and the expected message. */
 export interface Condition {
@@ -289,7 +290,10 @@ export const CONDITIONS: Readonly<Record<string, Condition>> = {
         return found ? { done: true, value: true } : { done: false, seen: 'none' }
       }),
     ),
-    run: { namespace: 'ours' },
+    run: {
+      namespace: 'ours',
+      manifests: { cassandra: `${INSTALL_ROOT}/lib/databases/cassandra/testing/tutorial` },
+    },
     says: /namespace ours would refuse the pods: violates PodSecurity "restricted/,
     todo: /Omit --namespace/,
   },

@@ -172,6 +172,7 @@ export interface RunLike {
   readonly rules?: Partial<SafetyRules>
   readonly timeLimitMs?: number
   readonly pulls?: PullRules
+  readonly manifests?: Readonly<Record<string, string>>
 }
 
 export async function kubeconfigFor({ context = CONTEXT, clusterName = 'staging', user }: RunLike) {
@@ -222,7 +223,7 @@ export async function attempt(run: RunLike): Promise<unknown> {
     options: {
       tier: 'full',
       keep: false,
-      manifests: {},
+      manifests: run.manifests ?? {},
       require: [],
       ...(run.timeLimitMs === undefined ? {} : { timeLimitMs: run.timeLimitMs }),
     },
