@@ -34,7 +34,7 @@ const POLICIES = ['run', 'heal', 'fis'] as const
 
 /** Boots such a lab with short timers. It ends with this process at the latest. */
 export async function startNewEksCluster(
-  options: Pick<LabTargetOptions, 'name' | 'images' | 'unkind'>,
+  options: Pick<LabTargetOptions, 'name' | 'images' | 'unkind' | 'shape'>,
   onStep: StartOptions['onStep'] = () => undefined,
 ): Promise<NewEksCluster> {
   await using stack = new AsyncDisposableStack()

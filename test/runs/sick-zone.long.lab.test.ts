@@ -154,6 +154,48 @@ describe('a fault acts and heals', () => {
     expect(await run.replayTwice()).toEqual([])
   })
 
+  test('a connection through a Service stays with its pod behind the cut', async () => {
+    const run = await newRun()
+    const [inA, inB, inC] = await Promise.all([
+      witnessIn(run, a),
+      witnessIn(run, b),
+      witnessIn(run, c),
+    ])
+    const { core } = bench.cluster
+    const metadata = { namespace: NAMESPACE, name: 'both' }
+    const ports = [{ port: WITNESS_PORT }]
+    const { spec } = await core.createNamespacedService({
+      ...metadata,
+      body: { metadata, spec: { ports } },
+    })
+    const subsets = [{ addresses: [{ ip: inB.address }, { ip: inC.address }], ports }]
+    await core.createNamespacedEndpoints({ ...metadata, body: { metadata, subsets } })
+    onTestFinished(async () => void (await core.deleteNamespacedService(metadata)))
+    await cause(FAULTS['zone-link-cut'], run.context, { between: [a, b], zones })
+    const dial = `let waiting = 300
+      for (let n = 0; n < 300; n++) net.connect(${WITNESS_PORT}, '${spec?.clusterIP}', () => waiting--).on('error', () => {})
+      setTimeout(() => { console.log(String(waiting)); process.exit() }, 5000)`
+    const where = { namespace: run.context.namespace, pod: inA.name, container: 'witness' }
+    const { stdout } = await execInPod(bench.cluster, { ...where, command: ['node', '-e', dial] })
+    console.log(`${stdout.trim()} of 300 connections hang`)
+    // From 100 to 200. If each retry picked again, fewer than 40 would be left.
+    expect(Number(stdout)).toBeCloseTo(150, -2)
+  })
+
+  test('where UDP is closed, handshakes prove a loss and a cut', async () => {
+    const rule = `PREROUTING -t mangle -p udp --dport ${WITNESS_PORT} -j DROP`
+    await onNode(`iptables -I ${rule}`)
+    onTestFinished(async () => void (await onNode(`iptables -D ${rule}`)))
+    const { context } = await newRun()
+    const loss = await cause(FAULTS['zone-packet-loss'], context, { zone: a, zones })
+    console.log(loss.observation.text)
+    expect(loss.observation.data).toMatchObject({ measuredPercent: ABOUT_15 })
+    await loss.heal()
+    const cut = await cause(FAULTS['zone-link-cut'], context, { between: [a, b], zones })
+    expect(cut.observation.data).toMatchObject({ measuredPercent: 100 })
+    await cut.heal()
+  })
+
   test('a loss towards one zone spares the other, and the heal notices rules that were removed', async () => {
     const run = await newRun()
     const params = { zone: a, zones, towards: c.name, lossPercent: 40 }
