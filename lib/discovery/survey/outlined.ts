@@ -113,9 +113,9 @@ function doubtAbout({ doubt, groups }: Outline): string | undefined {
     const demands = terms.flatMap(({ matchExpressions = [] }) => matchExpressions)
     return JSON.stringify([nodeSelector, demands.filter(({ key }) => !isZoneKey(key))])
   }
-  const hasPools = Map.groupBy(loose, ({ role }) => JSON.stringify(role))
-    .values()
-    .some((same) => new Set(same.map(poolOf)).size > 1)
+  const hasPools = [...Map.groupBy(loose, ({ role }) => JSON.stringify(role)).values()].some(
+    (same) => new Set(same.map(poolOf)).size > 1,
+  )
   return (
     doubt ??
     (hasPools

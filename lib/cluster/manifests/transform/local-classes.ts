@@ -5,7 +5,7 @@ import { ZONE_LABEL, zonesOfVolume } from '../../kube/volume-affinity.ts'
 import type { Adapted } from '../adapt/for-test.ts'
 import type { ManifestObject } from '../manifest-object.ts'
 
-const IS_LOCAL = 'zonefall.io/local-disks'
+export const IS_LOCAL = 'zonefall.io/local-disks'
 
 type Disks = (typeof LOCAL_DISKS)[keyof typeof LOCAL_DISKS]
 
