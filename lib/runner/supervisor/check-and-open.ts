@@ -169,7 +169,7 @@ async function openNewRun(
   const { manifests } = options.options
   const chosen = { scenarios: running, manifests }
   const kept = await reuseOrUndoKept(options, started)
-  await refuseUnfit(cluster, target, chosen)
+  if (!kept) await refuseUnfit(cluster, target, chosen)
   await refuseMissingSecrets(cluster, namespace, {
     ...options.options,
     selected: running,

@@ -14,6 +14,7 @@ import { applyObjects } from '../../../cluster/manifests/apply.ts'
 import type { ManifestObject } from '../../../cluster/manifests/manifest-object.ts'
 import { InconclusiveError } from '../../../base/model/errors.ts'
 import { NOTICE } from '../../../base/model/timeline.ts'
+import { addPublicName } from '../../../base/std/known-secrets.ts'
 import { budgetMs } from '../../../base/std/budgets.ts'
 import { until, WaitTimeoutError } from '../../../base/std/poll.ts'
 import type { Database } from '../database.ts'
@@ -47,6 +48,8 @@ export async function applyForOperator(
   const { namespace } = run.target
   const isInstalled = run.options.operators !== undefined && run.target.kind === 'lab'
   if (!isInstalled && !namespace.includes(runId)) throw needsOwnNamespace(operator)
+  // A Secret may have the user name `postgres`, which must not garble the kind `postgresql`.
+  addPublicName(operator.one.object.kind ?? '')
   const about = { scope: 'file', scenario: fileStem(file) } as const
   const before = isInstalled && { spared: await presentUids(cluster, namespace) }
   // The deletion of the namespace would leave volumes of a class that retains them.

@@ -1,4 +1,5 @@
 import { PatchStrategy, setHeaderOptions } from '@kubernetes/client-node'
+import { InconclusiveError } from '../../../base/model/errors.ts'
 import { OPERATOR_LABEL } from '../../../base/model/operator-label.ts'
 import type { Risk } from '../../../base/model/risk.ts'
 import { STORY } from '../../../base/model/timeline.ts'
@@ -59,16 +60,19 @@ export async function gatherOperators(
         ),
     )
   }
-  // The verdict reads where the pods are, so a move that fails clears no risk.
-  await inTime(
+  const isDone = await inTime(
     until({ what: `the new pods of ${names}`, budget: 'podReady', intervalMs: 1000 }, async () => {
       const workloads = await Promise.all(toMove.map((id) => apps.readNamespacedDeployment(id)))
       if (!workloads.every(isRolledOut)) return 'not ready'
       const { items } = await core.listPodForAllNamespaces({ labelSelector: OPERATOR_LABEL })
       return items.every(({ metadata }) => !metadata?.deletionTimestamp) || 'an old pod still runs'
-    }),
+    }).then(() => true),
   )
-  return true
+  if (isDone) return true
+  // An old pod and a new one would look like an operator in two zones.
+  throw new InconclusiveError(`${names} did not get ready after a restart.`, {
+    hint: "Repeat the run with --keep, and read the operator's log.",
+  })
 }
 
 function preferring(zone: string): object {
