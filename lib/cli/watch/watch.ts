@@ -56,7 +56,9 @@ export async function watchScenarios(
       }
     }
     const { reason = 'SIGINT' } = interrupts
-    if (reason !== 'time-limit') process.exitCode = INTERRUPT_CODES[reason]
+    // As in any run, something that could not be undone counts for more.
+    if (reason !== 'time-limit' && process.exitCode !== 4)
+      process.exitCode = INTERRUPT_CODES[reason]
   } finally {
     await lab.release()
     if (!request.keep) await undoKept(resolve(request.out), interrupts.second)
