@@ -98,12 +98,14 @@ export function neededObjects(
     ...objects.map(({ object }) => `${object.kind}/${object.metadata.name}`),
   ])
   return [...found]
-    .filter(([id, needed]) => !brought.has(id) && !isMadeByJob(needed, objects))
+    .filter(([id]) => !brought.has(id))
     .map(([, { kind, name, keys, isOptional }]) => ({
       kind,
       name,
       keys: [...keys],
-      ...(isOptional || operator ? { isOptional: true } : {}),
+      ...(isOptional || operator || isMadeByJob({ kind, name }, objects)
+        ? { isOptional: true }
+        : {}),
     }))
 }
 
