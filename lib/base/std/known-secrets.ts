@@ -10,7 +10,8 @@ export const REDACTED = '[redacted]'
 export const MIN_SECRET_LENGTH = 6
 
 const secrets = new Set<string>()
-const publicNames = new Set(['zonefall'])
+/** `standby` is a word of many messages, and a usual name of the replication's user. */
+const publicNames = new Set(['zonefall', 'standby'])
 let pattern: RegExp | undefined
 
 /** From now on, hides a value: plain, line by line, and as base64, JSON and URLs spell it. */

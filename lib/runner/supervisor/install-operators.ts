@@ -1,4 +1,4 @@
-import type { KubernetesObject, V1Deployment } from '@kubernetes/client-node'
+import type { KubernetesObject, V1Deployment, V1Toleration } from '@kubernetes/client-node'
 import { PreflightError } from '../../base/model/errors.ts'
 import { isOperatorPod, OPERATOR_LABEL } from '../../base/model/operator-label.ts'
 import { poll, until, WaitTimeoutError } from '../../base/std/poll.ts'
@@ -114,7 +114,20 @@ function placed(one: ManifestObject, namespace: string, home: string): ManifestO
   object.metadata.namespace ??= namespace
   const labels = isWorkload(one) ? object.spec?.template?.metadata?.labels : undefined
   if (labels) labels[OPERATOR_LABEL] = home
+  const pod = labels && object.spec?.template.spec
+  if (pod) pod.tolerations = withUsualEviction(pod.tolerations ?? [])
   return { ...one, object }
+}
+
+/** Adds what EKS would add. A lab with short timers would otherwise replace a lost operator within a trial. */
+function withUsualEviction(own: readonly V1Toleration[]): V1Toleration[] {
+  const effect = 'NoExecute'
+  const usual = ['node.kubernetes.io/not-ready', 'node.kubernetes.io/unreachable']
+    .filter(
+      (key) => !own.some((one) => (one.key || key) === key && (one.effect || effect) === effect),
+    )
+    .map((key) => ({ key, operator: 'Exists', effect, tolerationSeconds: 300 }))
+  return [...own, ...usual]
 }
 
 /** Repeats a call until the object's kind is served and its webhooks answer. Returns the refusal, if any. */
