@@ -11,12 +11,11 @@ import {
   isSickZoneTrial,
 } from '../base/model/scenario.ts'
 import type { TargetOptions } from '../runner/project/choose-target.ts'
-import { type Judged, judgeScenarios } from '../runner/plan/runs-where.ts'
+import type { Judged } from '../runner/plan/runs-where.ts'
 import { labSuitesOf, suitesOf } from '../runner/plan/suites.ts'
 import { PreflightError } from '../base/model/errors.ts'
 import { projectRoot } from '../runner/project/root.ts'
 import { scenarioFiles } from '../runner/project/scenario-files.ts'
-import { scenarioPage } from './scenario-page.ts'
 
 interface ListFlags extends Partial<TargetOptions> {
   readonly tier?: Tier
@@ -40,10 +39,15 @@ export async function listScenarios(
     tags: flags.tags ?? [],
   })
   if (flags.markdown) {
+    const { scenarioPage } = await import('./scenario-page.ts')
     process.stdout.write(scenarioPage(selected))
     return
   }
-  const judged = await judgeScenarios(selected, flags)
+  // The preflight checks are slow to load.
+  const judged =
+    (flags.target ?? flags.context) === undefined
+      ? selected
+      : await (await import('../runner/plan/runs-where.ts')).judgeScenarios(selected, flags)
   console.log(
     flags.json
       ? JSON.stringify(judged.map(withClaim), null, 2)

@@ -19,6 +19,7 @@ import { existingText } from '../runner/plan/existing.ts'
 import type { PlannedObject } from '../runner/plan/objects.ts'
 import { cleanLine } from '../base/std/text.ts'
 import { riskText } from './risk-text.ts'
+import { cacheRunningLab } from '../cluster/targets/running-lab.ts'
 
 interface PlanFlags extends TargetOptions, ZoneTestFlags, ExistingFlags, ChartFlags {
   readonly tier?: Tier
@@ -33,6 +34,7 @@ interface PlanFlags extends TargetOptions, ZoneTestFlags, ExistingFlags, ChartFl
 
 /** Carries out `zonefall plan`. */
 export async function showPlan(filters: string[], flags: PlanFlags): Promise<void> {
+  cacheRunningLab()
   const prices = await loadPrices(flags.prices)
   // At once, because it takes seconds to collect the scenarios.
   const manifests = await nameManifests(flags.manifests ?? {}, filters, flags.settings)

@@ -3,10 +3,25 @@ import { promisify } from 'node:util'
 import { KubeConfig } from '@kubernetes/client-node'
 import { LAB_COMMAND } from './lab.ts'
 
+type RunningLab = Readonly<Record<'kubeconfig' | 'context', string>>
+
+let answers: Map<string, Promise<RunningLab | undefined>> | undefined
+
+/** From now on this process asks each lab once. It is for a command that starts and stops no lab. */
+export function cacheRunningLab(): void {
+  answers ??= new Map()
+}
+
 /** The way to reach the lab if one is up; undefined when none is. Starts nothing. */
-export async function findRunningLab(
+export function findRunningLab(
   name: string = process.env['ZONEFALL_LAB'] ?? 'default',
-): Promise<{ readonly kubeconfig: string; readonly context: string } | undefined> {
+): Promise<RunningLab | undefined> {
+  const answer = answers?.get(name) ?? askLab(name)
+  answers?.set(name, answer)
+  return answer
+}
+
+async function askLab(name: string): Promise<RunningLab | undefined> {
   const [program, ...prefix] = LAB_COMMAND
   const asked = promisify(execFile)(program, [...prefix, '--name', name, 'kubeconfig'])
   // Without a lab, the command exits with an error, which means that there is none.
