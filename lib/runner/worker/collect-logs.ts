@@ -3,6 +3,7 @@ import { mkdir, open, readdir, writeFile } from 'node:fs/promises'
 import { join, relative } from 'node:path'
 import type { KubernetesObject } from '@kubernetes/client-node'
 import { explainApiError } from '../../cluster/kube/client/cluster.ts'
+import { OPERATOR_LABEL } from '../../base/model/operator-label.ts'
 import { RUN_LABEL } from '../../base/model/run-label.ts'
 import type { TargetDescription } from '../../base/model/target.ts'
 import { hideSecrets, REDACTED } from '../../base/std/known-secrets.ts'
@@ -42,12 +43,25 @@ export async function collectCluster(
       ...(await collect(run, pods.namespace, label, join(dir, setup, 'clients'))),
     )
   }
+  for (const other of await operatorNamespaces(run)) {
+    if (other !== namespace)
+      missing.push(...(await collect(run, other, OPERATOR_LABEL, join(dir, 'operators', other))))
+  }
   return missing
+}
+
+async function operatorNamespaces({ cluster, options }: CollectedRun): Promise<Set<string>> {
+  if (!options?.operators) return new Set()
+  // `collect` has reported a cluster that doesn't answer.
+  const pods = await cluster.core
+    .listPodForAllNamespaces({ labelSelector: OPERATOR_LABEL })
+    .catch(() => undefined)
+  return new Set(pods?.items.flatMap(({ metadata }) => metadata?.namespace ?? []))
 }
 
 interface CollectedRun extends Pick<Run, 'cluster' | 'id'> {
   readonly target: Pick<TargetDescription, 'kind'>
-  readonly options?: Pick<Run['options'], 'existing'>
+  readonly options?: Pick<Run['options'], 'existing' | 'operators'>
 }
 
 async function collect(
