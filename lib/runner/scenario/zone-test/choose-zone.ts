@@ -66,8 +66,13 @@ export function nextOutage(
   const trialsOf = (zone: string): EarlierTrial[] => earlier.filter((one) => one.zone === zone)
   const needsPrimary = (zone: string): boolean =>
     primaryZones.includes(zone) && !trialsOf(zone).some(({ hadPrimary }) => hadPrimary)
+  // An operator that the failover doesn't need is no reason to lose its zone a second time.
+  const serious = {
+    ...outlook,
+    risks: outlook.risks.filter(({ severity, needs }) => severity !== 'low' || !needs?.workload),
+  }
   const isLeftOut = (zone: string): boolean =>
-    quick && asked === undefined && trialsOf(zone).length > 0 && outageRisks(zone, outlook) === 0
+    quick && asked === undefined && trialsOf(zone).length > 0 && outageRisks(zone, serious) === 0
   const left = zones
     .filter((zone) => zone === (asked ?? zone) && !isLeftOut(zone))
     .filter((zone) => !trialsOf(zone).some(({ isOutage }) => isOutage))
