@@ -12,5 +12,7 @@ async function hangsAtFirst(control: ScenarioControl, verdict: 'true' | 'false')
   await setTimeout(3_600_000)
 }
 
-demo('refuted', { tags: ['resumed'] }, (control) => hangsAtFirst(control, 'false'))
-demo('slow', { tags: ['resumed'] }, (control) => hangsAtFirst(control, 'true'))
+demo('refuted', { tags: ['resumed'], typicalSeconds: 600 }, (control) =>
+  hangsAtFirst(control, 'false'),
+)
+demo('slow', { tags: ['resumed'], typicalSeconds: 600 }, (control) => hangsAtFirst(control, 'true'))
