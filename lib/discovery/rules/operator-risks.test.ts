@@ -127,3 +127,16 @@ test('an operator without an election gets no second pod', () => {
     },
   ])
 })
+
+test("an operator's labels alone don't show that there is one", () => {
+  const template = {
+    metadata: { labels: { application: 'spilo' } },
+    spec: { containers: [{ name: 'main', image: 'spilo-17' }] },
+  }
+  const sets = [
+    { metadata: { namespace: 'shop', name: 'db' }, spec: { replicas: 3, selector: {}, template } },
+  ]
+  const plain = { apiVersion: 'apps/v1', kind: 'StatefulSet' }
+  expect(risksWith([], plain, { sets })).toBeUndefined()
+  expect(risksWith(deployment('postgres-operator', ['a']), plain, { sets })).toHaveLength(1)
+})

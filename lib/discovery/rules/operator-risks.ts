@@ -43,6 +43,9 @@ export function operatorRisks(database: DiscoveredDatabase, primary?: string): R
       ...markedFor(namespace, around),
     ]),
   ]
+  // Charts without an operator use its labels too, such as Spilo's.
+  const isOnlyLabelled = !management.owner && management.promotes === false
+  if (isOnlyLabelled && parts.length === 0) return undefined
   const known = (subject.topology.dependencies ?? []).filter(
     ({ role }) => role === 'promoter' || role === 'operator',
   )
@@ -69,7 +72,8 @@ export function operatorRisks(database: DiscoveredDatabase, primary?: string): R
   })
   const isUp = (part: Part): boolean => part.members.some(isReady)
   const isSeen =
-    parts.some(isUp) &&
+    parts.length > 0 &&
+    parts.every(isUp) &&
     known.every(({ pods }) =>
       pods.length === 0 ? markedFor(namespace, around).some(isUp) : pods.some((pod) => pod.isReady),
     )
