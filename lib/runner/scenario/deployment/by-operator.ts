@@ -95,8 +95,8 @@ async function awaitOperator(
   const tell = progressTeller(run)
   const problem = new StartProblem()
   const placement = new StartPlacement(run.cluster, (text) => tell(text))
-  const beganMs = performance.now()
-  let busyAtMs = beganMs
+  let busyAtMs = performance.now()
+  let hadPodAtMs = busyAtMs
   await until(
     { what: `${kind} ${name} to be ready`, budget: 'statefulSetReady', intervalMs: 2000 },
     async () => {
@@ -111,7 +111,9 @@ async function awaitOperator(
       await giveClaimsClasses(run, file)
       const hopeless = [...(await placement.find(pods)), ...problem.hopeless(pods)]
       if (hopeless.length > 0) throw new InconclusiveError(hopeless.join(' '))
-      if (pods.length === 0 && performance.now() - beganMs > budgetMs('containerStarts')) {
+      // There may be no pod for a moment, between a Job that prepares the data and the servers.
+      if (pods.length > 0) hadPodAtMs = performance.now()
+      else if (performance.now() - hadPodAtMs > budgetMs('containerStarts')) {
         const why = unreadyStatus(Reflect.get(object, 'status'))
         throw new InconclusiveError(`${kind} ${name} has got no pod${why ? `; ${why}` : ''}.`, {
           hint: `Check that ${title} runs and watches ${run.options.operators ? `the namespace ${namespace}` : 'all namespaces'}, and read its log. Or apply the manifests yourself, and use --existing.`,
