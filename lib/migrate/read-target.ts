@@ -70,7 +70,7 @@ export async function readTarget(
   manifests: readonly ManifestObject[],
   where: { readonly namespace: string; readonly token: string },
 ): Promise<TargetFacts> {
-  const workload = findWorkload(manifests, CQL_PORT, where.namespace)
+  const workload = findWorkload(manifests, CQL_PORT, where.namespace, { mayLackNames: false })
   const {
     statefulSet,
     firstOrdinal,

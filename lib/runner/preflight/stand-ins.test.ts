@@ -222,6 +222,9 @@ test('the login may be in a Job, unless Jobs disagree', () => {
 test('clients use another Service if serviceName names none', () => {
   const { sets } = findWorkload(read(SERVICE + set('')), 9042, 'default', { mayLackVolumes: true })
   expect(sets[0].governingService).toBe('db')
+  expect(() =>
+    findWorkload(read(SERVICE + set('')), 9042, 'default', { mayLackNames: false }),
+  ).toThrow('serviceName')
 })
 
 test.runIf(needsTool('kubectl'))(

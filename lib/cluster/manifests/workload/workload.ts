@@ -67,6 +67,8 @@ export interface WorkloadPod {
 
 interface Allowances {
   readonly mayLackVolumes?: boolean
+  /** Whether `serviceName` may name no Service. Default: true. */
+  readonly mayLackNames?: boolean
   /** Set if the StatefulSets are known to be one database, so that their `serviceName` may differ. */
   readonly mayHaveOwnServices?: boolean
 }
@@ -81,7 +83,7 @@ export function findWorkload(
   objects: readonly ManifestObject[],
   databasePort: number,
   defaultNamespace = 'default',
-  { mayLackVolumes = false, mayHaveOwnServices = false }: Allowances = {},
+  { mayLackVolumes = false, mayLackNames = true, mayHaveOwnServices = false }: Allowances = {},
 ): Workload {
   const services = objects
     .filter(({ object }) => object.kind === 'Service')
@@ -110,6 +112,7 @@ export function findWorkload(
   })
   for (const set of found) {
     refuseUnreachable(set, services, databasePort)
+    if (!mayLackNames) refuseNameless(set, services)
     if (!mayLackVolumes) refuseVolumeless(set)
   }
   const describe = (set: FoundSet): WorkloadSet =>
@@ -149,6 +152,23 @@ function sameInAll(
     {
       hint: 'Name the files of one database alone. If one of them has the replicas of the other, name the Service of the primary in its container: env: [{ name: PRIMARY_HOST, value: SERVICE }].',
     },
+  )
+}
+
+/** @throws PreflightError for a StatefulSet without its headless Service */
+function refuseNameless(
+  { metadata, spec: { serviceName = '' }, origin }: FoundSet,
+  services: readonly FoundService[],
+): void {
+  if (serviceName === '') {
+    throw new PreflightError(`${origin}: StatefulSet ${metadata.name} has no serviceName.`, {
+      hint: 'Name its headless Service there: without one the pods have no DNS names of their own.',
+    })
+  }
+  if (services.some((service) => service.metadata.name === serviceName)) return
+  throw new PreflightError(
+    `${origin}: the Service "${serviceName}" that spec.serviceName names is missing.`,
+    { hint: 'Without it the pods have no DNS names of their own.' },
   )
 }
 

@@ -15,18 +15,18 @@ const refused = async (text: string) => {
   return error instanceof Error ? error.message.replaceAll(dir, '') : error
 }
 const SERVICE = 'apiVersion: v1\nkind: Service\nmetadata: {name: db}\nspec: {clusterIP: None}\n'
-const CERTIFICATE = 'apiVersion: cert-manager.io/v1\nkind: Certificate\nmetadata: {name: db}\n'
+const WIDGET = 'apiVersion: example.com/v1\nkind: Widget\nmetadata: {name: db}\n'
 const DEFINITION = `apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
-metadata: {name: certificates.cert-manager.io}
+metadata: {name: widgets.example.com}
 `
 
 test('a lab that is not up refuses unknown fields and kinds, all at once', async () => {
   expect(await refused(SERVICE)).toBe(undefined)
-  expect(await refused(`${SERVICE.replace('IP', 'Ip')}---\n${CERTIFICATE}`)).toMatch(
-    /^The cluster would refuse 2 objects:\n {2}\/db.yaml:1: Service db has an unknown field: spec.clusterIp. Did you mean clusterIP\?\n {2}\/db.yaml:6: Certificate db is of a kind/,
+  expect(await refused(`${SERVICE.replace('IP', 'Ip')}---\n${WIDGET}`)).toMatch(
+    /^The cluster would refuse 2 objects:\n {2}\/db.yaml:1: Service db has an unknown field: spec.clusterIp. Did you mean clusterIP\?\n {2}\/db.yaml:6: Widget db is of a kind/,
   )
-  expect(await refused(`${DEFINITION}---\n${CERTIFICATE}`)).toBe(undefined)
+  expect(await refused(`${DEFINITION}---\n${WIDGET}`)).toBe(undefined)
 })
 
 test.for(['Pooler', 'Database', 'ImageCatalog'])(
