@@ -36,7 +36,6 @@ ${missing.length === 0 ? '' : `\nNot measured: ${missing.map(({ name }) => `\`${
   The **heal** brings the zone back. After the heal, the client in that zone counts too.
 - **Writes lost** counts acknowledged writes, of all that were acknowledged in the trial.
 - **Result** judges these trials by [the usual rules](verdict.md), and names the cause of a failure. "Survives" needs a run that tries every zone.
-- Where every server takes writes, no zone is cut off.
 
 Each figure is one trial, with 20 operations a second from each zone and little data. Times can differ widely between trials, because the setup's timers and those of Kubernetes add up.
 The second fault may also follow a failover by seconds.
