@@ -50,6 +50,10 @@ export function rolloutProblem(workload: KubernetesObject): string | undefined {
   return available < wanted ? `${available} of ${wanted} pods are available` : undefined
 }
 
+export function isRolledOut(workload: KubernetesObject): boolean {
+  return rolloutProblem(workload) === undefined
+}
+
 /** Why a new template would reach no pod, if it wouldn't. */
 export function whyNoRollout(workload: KubernetesObject): string | undefined {
   const { replicas = 1, paused, updateStrategy } = workloadSchema.parse(workload).spec

@@ -3,7 +3,7 @@ import { PreflightError } from '../../base/model/errors.ts'
 import { isOperatorPod, OPERATOR_LABEL } from '../../base/model/operator-label.ts'
 import { poll, until, WaitTimeoutError } from '../../base/std/poll.ts'
 import { type Cluster, explainApiError, refusalOf } from '../../cluster/kube/client/cluster.ts'
-import { isRolledOut } from '../../cluster/kube/rollout.ts'
+import { isRolledOut } from '../../cluster/kube/rollout-status.ts'
 import {
   type GivenOperators,
   type Installation,

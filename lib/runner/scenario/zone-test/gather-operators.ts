@@ -5,7 +5,7 @@ import type { Risk } from '../../../base/model/risk.ts'
 import { STORY } from '../../../base/model/timeline.ts'
 import { listOf } from '../../../base/std/list-of.ts'
 import { inTime, until } from '../../../base/std/poll.ts'
-import { isRolledOut } from '../../../cluster/kube/rollout.ts'
+import { isRolledOut } from '../../../cluster/kube/rollout-status.ts'
 import type { ScenarioContext } from '../context.ts'
 import type { Deployment } from '../deployment/deployment.ts'
 
