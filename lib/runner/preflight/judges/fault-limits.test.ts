@@ -42,6 +42,7 @@ test.for<[string, Partial<LimitFacts>, string[]]>([
   ['a public address that a stop takes away', unaddressed, STOPS],
   ['local disks', disks, [...STOPS, 'terminate-instance']],
   ['local disks that may be erased', { ...disks, consent: { eraseDisksOf: ['db'] } }, []],
+  ['local disks, if all may be erased', { ...disks, consent: { eraseDisksOf: ['*'] } }, []],
   ['Karpenter', { nodes: [managed, pooled] }, [...STOPS, 'terminate-instance', 'reboot-instance']],
   ['a shared subnet', { sharedSubnet: 'it is shared' }, []],
   [

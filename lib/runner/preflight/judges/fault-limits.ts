@@ -124,7 +124,7 @@ async function whyNoFreeze(facts: LimitFacts): Promise<string | undefined> {
   if (unsafe !== undefined) return unsafe
   const { freezeNodesOf: allowed = [] } = facts.consent
   const others = facts.nodes.filter((node) => !isInGroups(node, allowed, facts))
-  return others.length === 0 || allowed.includes('*')
+  return others.length === 0
     ? facts.whyNoRootPods()
     : `"freezeNodesOf" in the consent does not name ${groupNames(others, facts)}`
 }
@@ -193,7 +193,7 @@ function repairsEarly({ nodeRepairConfig }: Nodegroup): boolean {
 }
 
 function isInGroups(node: V1Node, groups: readonly string[], { instances }: LimitFacts): boolean {
-  return isInAnyGroup(node, groups, instances)
+  return groups.includes('*') || isInAnyGroup(node, groups, instances)
 }
 
 function groupNames(nodes: readonly V1Node[], { instances }: LimitFacts): string {
