@@ -269,3 +269,15 @@ test('removing evidence never turns unknown into a pass', async () => {
     examples: [[{ record: 1, zones: ['b'], part: 3, lacks: 'operations' }]],
   })
 })
+
+test('a restarted pod that stays away fails a trial whose clients were served', () => {
+  const second = { pods: ['db-1'], stuck: [{ pod: 'db-1', state: 'It is Pending' }] }
+  expect(
+    rowOf({ ...withCourse({ second }), plan: { ...PLAN, secondFailure: 'restart' } }),
+  ).toMatchObject({
+    survived: false,
+    secondFailure: 'restart',
+    secondPods: ['db-1'],
+  })
+  expect(rowOf(GOOD)).not.toHaveProperty('secondFailure')
+})

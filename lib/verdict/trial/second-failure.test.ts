@@ -47,3 +47,19 @@ test("it replaces no zone's outage, and clears no risk", () => {
   ]
   expect(summaryOf(results, {}, asked).exitCode).toBe(2)
 })
+
+test('a pod that was never made again gets another fix than one that does not start', () => {
+  const stuck = [
+    { pod: 'db-1', state: '', isUncreated: true },
+    { pod: 'db-2', state: '' },
+  ] as const
+  const { causes } = evaluateSecondFailure({
+    plan: { zone: 'a', secondFailure: 'restart' },
+    course: { second: { ...second, stuck } },
+  })
+  expect(causes.map(({ fix }) => fix.includes('Parallel'))).toEqual([true, false])
+})
+
+test('an answer without a second failure has no figures of one', () => {
+  expect(summaryOf([a, b, cut]).zoneLoss?.[0]?.text).not.toContain('With a second failure')
+})

@@ -115,3 +115,8 @@ test('a sick zone evicts nothing, so it has no deadline', () => {
   const plan = planTrial('a', { fault: 'zone-link-cut' }, setting)
   expect(limitTrial(plan, 0, movable, ['a1'])).toEqual({ plan, longMs: 0, conditions: [] })
 })
+
+test('a plan has a second failure only if the scenario asks for one', () => {
+  expect(planTrial('a', { secondFailure: 'restart' }, setting).secondFailure).toBe('restart')
+  expect(planTrial('a', {}, setting)).not.toHaveProperty('secondFailure')
+})
