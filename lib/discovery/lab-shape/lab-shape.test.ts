@@ -181,6 +181,17 @@ test("more hosts than the machine's memory holds are refused", () => {
 
 test.each([
   [[set(), disks('kubernetes.io/no-provisioner')], 'an outage empties'],
+  [[set(), disks('localdisk.csi.acstor.io')], 'an outage empties'],
+  [
+    [
+      set(),
+      object('storage.k8s.io/v1', 'StorageClass', 'disks', {
+        metadata: { name: 'disks', annotations: { 'zonefall.io/local-disks': 'true' } },
+        provisioner: 'example.com',
+      }),
+    ],
+    'an outage empties',
+  ],
   [[set(), disks('topolvm.io')], 'an outage empties'],
   [[set({}, 3, 'db', 'local-nvme')], 'an outage empties'],
   [[set(), disks('rancher.io/local-path')], 'keep their data'],

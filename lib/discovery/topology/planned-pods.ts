@@ -20,7 +20,7 @@ import { ZONE_LABEL } from '../../cluster/kube/volume-affinity.ts'
 import { claimsOf } from '../../cluster/kube/pod-state.ts'
 import type { ManifestObject } from '../../cluster/manifests/manifest-object.ts'
 import { findStorageClass, storageClassOf } from '../../cluster/kube/storage-class.ts'
-import { IS_LOCAL, localDisksNamed } from '../../cluster/manifests/transform/local-classes.ts'
+import { localDisksNamed, localDisksOf } from '../../cluster/manifests/transform/local-classes.ts'
 import { claimNameOf } from '../../cluster/manifests/workload/workload.ts'
 import { resourceOf, systemOfImage } from './catalog.ts'
 import type { ClusterView } from './read-cluster.ts'
@@ -136,10 +136,7 @@ function localAmong(
   const local = claims.filter((claim) => {
     const name = storageClassOf(claim)
     const own = findStorageClass(name, classes)
-    return (
-      own?.metadata?.annotations?.[IS_LOCAL] !== 'false' &&
-      localDisksNamed(own?.provisioner ?? name ?? '')
-    )
+    return own ? localDisksOf(own) : localDisksNamed(name ?? '')
   })
   return new Set(local.map(({ metadata }) => keyOf(metadata)).filter((key) => !written.has(key)))
 }

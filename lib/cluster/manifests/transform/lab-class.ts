@@ -147,6 +147,6 @@ function useLabDriver(one: V1StorageClass, { classes, zones }: LabStorage): stri
   delete one.mountOptions
   const where = values === allowed ? '' : ` Its allowed zones become ${values.join(', ')}.`
   return [
-    `On the lab, StorageClass ${metadata?.name} gets the driver ${LAB_DRIVER} in place of ${provisioner}, so each volume is in one zone.${where}`,
+    `On the lab, StorageClass ${metadata?.name} gets the driver ${LAB_DRIVER} in place of ${provisioner}, so each volume is in one zone, and keeps its data in an outage.${where}`,
   ]
 }

@@ -5,7 +5,7 @@ import { ZONE_LABEL, zonesOfVolume } from '../../kube/volume-affinity.ts'
 import type { Adapted } from '../adapt/for-test.ts'
 import type { ManifestObject } from '../manifest-object.ts'
 
-export const IS_LOCAL = 'zonefall.io/local-disks'
+const IS_LOCAL = 'zonefall.io/local-disks'
 
 type Disks = (typeof LOCAL_DISKS)[keyof typeof LOCAL_DISKS]
 
@@ -16,10 +16,18 @@ export function isLocalOnLab({ provisioner }: V1StorageClass): boolean {
 /** The disks that the name of a class or provisioner stands for. On EKS, whole disks are instance stores. */
 export function localDisksNamed(name: string): Disks | undefined {
   if (/local-path|hostpath/.test(name)) return LOCAL_DISKS.nodeDisk
-  const isLocal = /(?<!cluster\.)\blocal(pv|ssd)?\b|nvme|instance-?store|lvm|no-provisioner/.test(
-    name,
-  )
+  const isLocal =
+    /(?<!cluster\.)\blocal(pv|ssd|disk|storage|volume)?s?\b|nvme|ephemeral|instance-?stor|lvm|directpv|zfs\.csi\.openebs|no-provisioner/.test(
+      name,
+    )
   return isLocal ? LOCAL_DISKS.instanceStore : undefined
+}
+
+/** The disks of a class, by its annotation or else by its provisioner. */
+export function localDisksOf({ metadata, provisioner }: V1StorageClass): Disks | undefined {
+  const declared = metadata?.annotations?.[IS_LOCAL]
+  if (declared === 'false') return undefined
+  return declared === 'true' ? LOCAL_DISKS.instanceStore : localDisksNamed(provisioner)
 }
 
 export function disksInWords(disks: Disks): string {
@@ -36,9 +44,8 @@ export function withLocalClasses(given: readonly ManifestObject[]): Adapted {
   const replaced = new Set<object>()
   const changes: string[] = []
   const objects = given.map(({ object, origin }) => {
-    if (!isClass(object) || object.metadata.annotations?.[IS_LOCAL] === 'false')
-      return { object, origin }
-    const disks = localDisksNamed(object.provisioner)
+    if (!isClass(object)) return { object, origin }
+    const disks = localDisksOf(object)
     const own = volumes.filter((one) => storageClassOf(one) === object.metadata.name)
     if (!disks || own.some(({ spec }) => !spec?.local)) return { object, origin }
     for (const one of own) replaced.add(one)
