@@ -15,6 +15,7 @@ const LONG_DELAY_SECONDS = 120
 
 export const MAJORITY_IN_ONE_ZONE: TopologyRule = {
   id: 'majority-in-one-zone',
+  needsOnlyPlaces: true,
   severity: 'high',
   summary: 'One zone has half of the votes or more. Arbiters, sentinels and controllers count.',
   isAnswered: ({ failover }) =>

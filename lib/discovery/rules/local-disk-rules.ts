@@ -6,6 +6,7 @@ import type { Rule } from '../topology/rule.ts'
 
 export const ON_LOCAL_DISKS: Rule = {
   id: 'local-disks',
+  needsOnlyPlaces: true,
   severity: 'low',
   isSurveyOnly: true,
   summary:

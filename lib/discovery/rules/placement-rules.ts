@@ -22,6 +22,7 @@ const MOST_NAMES = 3
 export const PLACEMENT_RULES: readonly Rule[] = [
   {
     id: 'data-in-one-zone',
+    needsOnlyPlaces: true,
     severity: 'high',
     summary: 'All pods with data are in one zone.',
     find(subject) {
@@ -47,6 +48,7 @@ export const PLACEMENT_RULES: readonly Rule[] = [
   },
   {
     id: 'copies-in-one-zone',
+    needsOnlyPlaces: true,
     severity: 'high',
     summary:
       'Some keys have two of their three copies in one zone: the racks are not the zones, or there are only two zones.',
@@ -54,6 +56,7 @@ export const PLACEMENT_RULES: readonly Rule[] = [
   },
   {
     id: 'no-zone-spread',
+    needsOnlyPlaces: true,
     severity: 'medium',
     summary:
       'No required rule keeps the pods in different zones. Low in the survey of a cluster, where they are placed already.',

@@ -13,6 +13,7 @@ export const ACCEPT_SINGLE_POD =
 
 export const SINGLE_POD: Rule = {
   id: 'single-pod',
+  needsOnlyPlaces: true,
   severity: 'high',
   summary: 'It has one pod. Medium if that pod can start in another zone.',
   find(subject) {

@@ -204,6 +204,14 @@ test.for<[string, TestObject[][], ...string[]]>([
     'no-failover b',
   ],
   [
+    'Redis whose workloads have plural names',
+    [
+      workload('db-masters', 'redis', 'b1', { env: { REDIS_REPLICATION_MODE: 'master' } }),
+      workload('db-replicas', 'redis', THREE),
+    ],
+    'no-failover b',
+  ],
+  [
     "Elasticsearch's masters in two zones",
     [
       workload('db-master', 'elasticsearch', 'a1 a2 b1', { env: { 'node.roles': 'master' } }),

@@ -10,16 +10,6 @@ import type { Outlook } from '../topology/outlook.ts'
 import type { Rule } from '../topology/rule.ts'
 import { viewOfObjects } from '../topology/view-of-objects.ts'
 
-/** All other rules need settings, probes or Services, which only the operator knows. */
-const RULES = new Set([
-  'single-pod',
-  'data-in-one-zone',
-  'majority-in-one-zone',
-  'copies-in-one-zone',
-  'no-zone-spread',
-  'local-disks',
-])
-
 const ONLY_PLACES =
   'Its object shows only the number and the places of its pods. Survey the cluster where it runs, or test it with run --operator.'
 
@@ -70,8 +60,8 @@ export function outlinedOf({
       outline,
       groups,
     }
-    const applies = ({ id }: Rule): boolean =>
-      RULES.has(id) &&
+    const applies = ({ id, needsOnlyPlaces }: Rule): boolean =>
+      needsOnlyPlaces === true &&
       doubtAbout(outline) === undefined &&
       !(outline.mayBeSpread && id === 'no-zone-spread')
     const { view } = viewOfObjects([...sets, ...storage], { namespace, zones, database })

@@ -29,7 +29,7 @@ export const INSTANCE_LABEL = 'app.kubernetes.io/instance'
 
 /** What charts add to the names of the workloads of one database. */
 const ROLE =
-  /^rf[rs]-|-(arb(iter)?|garbd?|hidden|nv|sentinel|master|primary|leader|source|replicas?|secondary|slaves?|standby|followers?|read|controllers?|brokers?|data|ingest|coordinating)$/
+  /^rf[rs]-|-(arb(iter)?|garbd?|hidden|nv|sentinel|masters?|primary|primaries|leaders?|source|replicas?|secondary|slaves?|standby|followers?|read|controllers?|brokers?|data|ingest|coordinating)$/
 /** `-1` or `-a`: the end of the name of a workload that is one member. */
 const NUMBER = /-?\d+$|-[a-f]$/
 /** The same for a shard, or the end of a zone's name: `-1a`. */

@@ -37,6 +37,8 @@ export interface Rule<Input = Subject> {
   readonly isDoubt?: true
   /** A run leaves it out: it asks the servers instead, or the rule is about the cluster's state. */
   readonly isSurveyOnly?: true
+  /** It needs only the number and the places of the pods, which an operator's object shows too. */
+  readonly needsOnlyPlaces?: true
   /** Only `plan` or a run raises it. */
   readonly isRunOnly?: true
   /** A pure function. Without one, only what a run sees raises the rule; see `causeOf`. */
