@@ -48,3 +48,13 @@ test("a failover into the operator's zone raises no new risk", () => {
   expect(newRisksIn([high], [inZone('a')])).toEqual([])
   expect(newRisksIn([high], [{ ...inZone('a', 'webhook'), severity: 'high' }])).toEqual([high])
 })
+
+test('only an operator of a primary is said to have been lost without it', () => {
+  const risks = [inZone('b'), withoutPrimary('b'), { ...inZone('b'), needs: { primaryIn: 'b' } }]
+  const texts = risks.map((risk) => untriedRisks([lost('a', 'replica', risk)])[0]?.text)
+  expect(texts.map((text) => text?.includes('together with the primary'))).toEqual([
+    true,
+    false,
+    false,
+  ])
+})

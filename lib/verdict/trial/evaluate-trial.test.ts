@@ -278,6 +278,8 @@ test('a restarted pod that stays away fails a trial whose clients were served', 
     survived: false,
     secondFailure: 'restart',
     secondPods: ['db-1'],
+    causes: expect.arrayContaining([expect.objectContaining({ id: 'no-restart-without-zone' })]),
   })
+  expect(rowOf({ ...GOOD, plan: { ...PLAN, secondFailure: 'restart' } }).survived).toBeNull()
   expect(rowOf(GOOD)).not.toHaveProperty('secondFailure')
 })

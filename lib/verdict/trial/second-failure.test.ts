@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import { ASYNC, summaryOf, tried, turn, TURNS } from '../../../test/benches/zone-trials.ts'
 import type { ZoneTrial } from '../../base/model/zone-trial.ts'
+import { hadOutage } from '../run/zone-coverage.ts'
 import { evaluateSecondFailure } from './second-failure.ts'
 
 const second = { pods: ['db-0'], stuck: [] }
@@ -38,6 +39,7 @@ test.for<[Partial<ZoneTrial>, string]>([
 
 test("it replaces no zone's outage, and clears no risk", () => {
   expect(summaryOf([a, tried('outage-2', 'b', restart), cut]).exitCode).toBe(2)
+  expect(hadOutage([tried('outage-2', 'b', restart).zoneTest!.trial])).toBe(false)
   const risks = [{ ...ASYNC, effect: 'outage', zones: ['a'] }] as const
   const results = [
     a,
