@@ -131,7 +131,7 @@ function zoneTestText(
           '  In two more outages, it restarts a surviving server and a proxy, and deletes the volumes of the lost zone.',
         ]
       : []),
-    '  It makes a server of each zone the primary before it takes that zone, if it can.',
+    '  If the database has a primary, it tries to move that into each zone before it takes the zone.',
     quick
       ? '  With --quick, no outage is long. A zone that was cut off gets no outage, unless a risk calls for one.'
       : outageLimitMs < LONG_OUTAGE_MS

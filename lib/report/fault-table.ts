@@ -21,7 +21,7 @@ export function faultTable(
   const name = all.length > 1 ? `Fault ${at + 1} of ${all.length}` : 'Fault'
   const what = phases
     .filter(({ phase }) => phase === 'fault-injected')
-    .map(({ evidence }) => evidence)
+    .map(({ evidence }) => evidence.replace(/\.?$/, ''))
   return {
     title: cutLine(what.length === 0 ? name : `${name}: ${what.join('; ')}`, 200),
     rows: [

@@ -27,6 +27,8 @@ function answer({ pathname, searchParams }: URL, { objects, answers }: Moment): 
   }
   const { apiVersion, namespace, plural, name } = API_PATH.exec(pathname)?.groups ?? {}
   const kinds = KINDS.filter(([version]) => version === apiVersion)
+  // Every cluster has this API, so it can't be absent as an operator's can.
+  if (apiVersion === 'admissionregistration.k8s.io/v1') return [403]
   if (plural === undefined) {
     const resources = kinds.flatMap(([, kind, named]) => {
       const one = objects.find((object) => object.kind === kind)

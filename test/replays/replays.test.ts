@@ -151,7 +151,8 @@ test('a heal that breaks makes a good trial unknown, and does not hide a failure
     survives: null,
     text: expect.stringContaining('no further call of stop'),
   })
-  expect(good.first).toMatchObject({ outcome: 'unknown', errorClass: 'Error' })
+  // The replay throws from outside of lib/, as a user's callback would.
+  expect(good.first).toMatchObject({ outcome: 'unknown', errorClass: 'ScenarioError' })
   expect(bad).toMatchObject({
     survives: false,
     exitCode: 1,

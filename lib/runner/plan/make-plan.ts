@@ -314,6 +314,7 @@ async function planOn(
         isolates,
         holdsNodes: found?.scope?.autoscalers !== undefined,
         postponesEvictions: preview?.outageLimit !== undefined,
+        hasLabOperator: operators !== undefined,
         hasCapacity: capabilities.includes('capacity'),
       })),
     ),

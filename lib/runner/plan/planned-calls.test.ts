@@ -73,7 +73,10 @@ test('every action of AWS that the sources can ask for and that changes somethin
 })
 
 test('every call of the Kubernetes client in the sources that changes something is planned', () => {
-  const objects = [{ kind: 'Cluster', name: 'db' }]
+  const objects = [
+    { kind: 'Cluster', name: 'db' },
+    { kind: 'ConfigMap', name: 'zonefall-copy' },
+  ]
   const onLab = { ...EVERYTHING, isShared: false, systems: ['postgresql'], objects }
   const known = [...plannedCalls(EVERYTHING), ...plannedCalls(onLab)].map(({ call }) => call)
   const used = sources().flatMap(([file, text]) =>
@@ -82,8 +85,11 @@ test('every call of the Kubernetes client in the sources that changes something 
         /(?<!ec2|super)\.(create|delete|patch|replace)(?:Namespaced|Collection)*([A-Z]\w+)\(/g,
       ),
     ]
-      // These are methods of strings and of JavaScript's objects.
-      .filter(([, verb = '', kind = '']) => !/^(replaceAll|deleteProperty)/.test(`${verb}${kind}`))
+      // These are methods of strings, of JavaScript's objects and of certificates.
+      .filter(
+        ([, verb = '', kind = '']) =>
+          !/^(replaceAll|deleteProperty|createSelfSigned)/.test(`${verb}${kind}`),
+      )
       .map(([, verb = '', kind = '']) => ({ file, call: `${verb} ${resource(kind)}` })),
   )
   expect(used.length).toBeGreaterThan(10)
@@ -93,7 +99,7 @@ test('every call of the Kubernetes client in the sources that changes something 
 })
 
 function resource(kind: string): string {
-  const [, owner, part] = /^(\w+?)(Eviction|Scale|Exec|Portforward|Proxy)$/.exec(kind) ?? []
+  const [, owner, part] = /^(\w+?)(Binding|Eviction|Scale|Exec|Portforward|Proxy)$/.exec(kind) ?? []
   if (owner === undefined || part === undefined) return resourceOf(kind)
   return `${resourceOf(owner)}/${part.toLowerCase()}`
 }

@@ -1,3 +1,4 @@
+import { COPY_CONFIG_MAP } from '../../cluster/manifests/copy-record.ts'
 import type { CallTarget } from '../../faults/fault.ts'
 import { faultOn } from '../../faults/index.ts'
 import { ownCalls } from './own-changes.ts'
@@ -73,6 +74,8 @@ export interface CallScope {
   readonly holdsNodes?: boolean
   /** Whether the run may remove the taints that evict the pods of a lost node. */
   readonly postponesEvictions?: boolean
+  /** Whether the run installs an operator on the lab. */
+  readonly hasLabOperator?: boolean
   /** Whether launches can be made to fail. */
   readonly hasCapacity: boolean
 }
@@ -106,7 +109,7 @@ export function plannedCalls(...scopes: readonly CallScope[]): PlannedCall[] {
 
 function draftsOf(scope: CallScope): [because: string, drafts: readonly ChangingCall[]][] {
   return [
-    ['deployment', deploymentCalls(scope)],
+    ['deployment', [...deploymentCalls(scope), ...placingCalls(scope)]],
     [
       'autoscalers',
       scope.holdsNodes ? [kube('patch nodes', ...scope.nodes.map(({ name }) => name))] : [],
@@ -136,6 +139,23 @@ function draftsOf(scope: CallScope): [because: string, drafts: readonly Changing
         ),
       ],
     ]),
+  ]
+}
+
+/** How a run on the lab places the pods of a copy, and those of an operator. */
+function placingCalls({ namespace, objects, nodes, hasLabOperator }: CallScope): ChangingCall[] {
+  const claims = kube('patch persistentvolumeclaims', `${namespace}/*`)
+  const isCopy = objects.some(({ kind, name }) => kind === 'ConfigMap' && name === COPY_CONFIG_MAP)
+  const pods = [`${namespace}/*`, 'kube-system/coredns-*']
+  const ofCopy = [
+    claims,
+    kube('patch nodes', ...nodes.map(({ name }) => name)),
+    kube('create pods/binding', ...pods),
+    kube('patch pods', ...pods),
+  ]
+  return [
+    ...(isCopy ? ofCopy : []),
+    ...(hasLabOperator ? [claims, kube('patch deployments', '*')] : []),
   ]
 }
 

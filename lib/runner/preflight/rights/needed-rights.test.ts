@@ -20,14 +20,20 @@ const read = (pattern: string, exclude: readonly string[] = []): string[] =>
 const MIGRATION = ['lib/migrate/**/*.ts', 'lib/databases/cassandra/migration/**/*.ts'] as const
 
 describe('the rights in the roles', () => {
-  // Planted defects and the operator's standby work only on the lab.
+  // Planted defects, copies and the installed operators work only on the lab.
   const sources = read('{lib,fixtures}/**/*.ts', [
     '**/testing/**',
     '**/*.test.ts',
     '**/defects/**',
     '**/lab-standby.ts',
+    '**/{gather-operators,operator-claims}.ts',
+    'lib/runner/scenario/copy/**',
     // The owner grants the rights of a custom fault for each of its objects.
     'lib/cluster/kube/patched-object.ts',
+    'lib/runner/scenario/faults/create-object.ts',
+    // These only write YAML, and mark a Secret whose files are missing.
+    'lib/cli/init/rbac.ts',
+    'lib/cluster/manifests/read/missing-secret-files.ts',
     // It reaches no cluster. Its one object stands in for a database that was not read.
     'lib/cli/survey/survey-files.ts',
     ...MIGRATION,

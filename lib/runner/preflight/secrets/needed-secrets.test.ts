@@ -47,8 +47,8 @@ data: { secret: a }
 test('whatever pods refer to, by variables and volumes, and must be there', () => {
   expect(neededObjects(parseManifests(SET, 'set.yaml'))).toEqual([
     { kind: 'ServiceAccount', name: 'backups', keys: [] },
-    { kind: 'PriorityClass', name: 'urgent', keys: [] },
     { kind: 'Secret', name: 'pull', keys: [], isOptional: true },
+    { kind: 'PriorityClass', name: 'urgent', keys: [] },
     { kind: 'Secret', name: 'root', keys: ['password'] },
     { kind: 'ConfigMap', name: 'settings', keys: ['a'] },
     { kind: 'Secret', name: 'variables', keys: [] },
