@@ -6,7 +6,7 @@ import { execSync } from 'node:child_process'
 import { labZones, Vpc } from ${JSON.stringify(import.meta.resolve('./vpc.ts'))}
 
 const sh = (command) => execSync(command, { encoding: 'utf8' })
-const router = () => JSON.parse(sh('ip -json link show zone-a'))[0].address
+const router = () => JSON.parse(sh('ip -json link show zone-1'))[0].address
 sh('mount -t tmpfs tmpfs /run')
 const [zone] = labZones([{ name: 'us-east-1a' }])
 const vpc = new Vpc([zone])
