@@ -1,4 +1,5 @@
 import { PreflightError } from '../../base/model/errors.ts'
+import { plainShape } from '../../base/model/lab-shape.ts'
 import type { ScenarioInfo } from '../../base/model/scenario.ts'
 
 export interface CountedZone {
@@ -7,7 +8,7 @@ export interface CountedZone {
 }
 
 /** The zones of the plain lab. */
-export const LAB_ZONES = ['us-east-1a', 'us-east-1b', 'us-east-1c']
+export const LAB_ZONES = plainShape().zones.map(({ name }) => name)
 
 /** 2 for `outage-2` of `eachZone()`; 0 for every scenario that is not one of these outages. */
 export function turnOf({ id, options }: Pick<ScenarioInfo, 'id' | 'options'>): number {

@@ -18,7 +18,7 @@ import { zoneOfNode } from '../../kube/volume-affinity.ts'
 import type { TargetDescription } from '../../../base/model/target.ts'
 import { withDefaultClass } from './default-class.ts'
 
-const LAB_CLASS = 'gp3'
+export const LAB_CLASS = 'gp3'
 const LAB_DRIVER = 'ebs.csi.aws.com'
 const CLASS_FIELDS = new Set(['storageClassName', 'storageClass', CLASS_ANNOTATION])
 

@@ -1,14 +1,13 @@
 import { PatchStrategy, setHeaderOptions, type V1StorageClass } from '@kubernetes/client-node'
 import { RUN_LABEL } from '../../../base/model/run-label.ts'
 import { NOTICE } from '../../../base/model/timeline.ts'
-import { CLASS_ANNOTATION, defaultClassOf } from '../../../cluster/kube/storage-class.ts'
+import { defaultClassOf, storageClassOf } from '../../../cluster/kube/storage-class.ts'
 import { applyObjects } from '../../../cluster/manifests/apply.ts'
+import { LAB_CLASS } from '../../../cluster/manifests/transform/lab-class.ts'
 import { fileStem } from '../../project/collect.ts'
 import { readManifests } from '../../project/manifests.ts'
 import type { Run } from '../../run/run.ts'
 import { setupPath } from './read-setup.ts'
-
-const LAB_CLASS = 'gp3'
 
 /**
  * Does for an operator's claims what `withLabClass` does for those of manifests. A class that the
@@ -19,8 +18,9 @@ export async function giveClaimsClasses(run: Run, file: string): Promise<void> {
   const { kind, namespace } = run.target
   if (kind !== 'lab') return
   const { items: claims } = await cluster.core.listNamespacedPersistentVolumeClaim({ namespace })
-  for (const { metadata: { name = '', annotations } = {}, spec, status } of claims) {
-    const wanted = annotations?.[CLASS_ANNOTATION] ?? spec?.storageClassName
+  for (const claim of claims) {
+    const { metadata: { name = '' } = {}, spec, status } = claim
+    const wanted = storageClassOf(claim)
     if (status?.phase !== 'Pending' || wanted === '' || spec?.volumeName) continue
     const { items: classes } = await cluster.storage.listStorageClass()
     const named = (one: string | undefined): V1StorageClass | undefined =>
