@@ -1,4 +1,3 @@
-import type { V1Container } from '@kubernetes/client-node'
 import { until } from '../../lib/base/std/poll.ts'
 import type { Cluster } from '../../lib/cluster/kube/client/cluster.ts'
 import { NODE_IMAGE, rootPod } from '../../lib/cluster/manifests/root-pod.ts'
@@ -28,9 +27,11 @@ export async function prepareNode({ core }: Cluster, nodeName: string): Promise<
   const script = [
     'grep eth0: /proc/net/dev',
     ...SECURITY_GROUP.map((rule) => `iptables --wait -t mangle ${rule}`),
-    ...[NODE_IMAGE, SPILO, 'docker.io/library/cassandra:5.0'].map(
-      (image) => `ctr --namespace k8s.io images tag ${image} ${MIRROR}/${image}`,
-    ),
+    // The kubelet would ask the registry again for an image that it has pulled under another name.
+    ...[NODE_IMAGE, SPILO, 'docker.io/library/cassandra:5.0'].flatMap((image) => [
+      `ctr --namespace k8s.io images pull --local --hosts-dir /etc/containerd/certs.d ${image} >/dev/null`,
+      `ctr --namespace k8s.io images tag ${image} ${MIRROR}/${image}`,
+    ]),
   ].join('\n')
   const named = { namespace: 'kube-system', name: `prepare-${nodeName}` }
   const body = rootPod(
@@ -38,12 +39,6 @@ export async function prepareNode({ core }: Cluster, nodeName: string): Promise<
     { command: ['chroot', '/proc/1/root', 'sh', '-ec', script] },
     { nodeName },
   )
-  const initContainers: V1Container[] = [SPILO, 'cassandra:5.0'].map((image, index) => ({
-    name: `pull-${index}`,
-    image,
-    command: ['true'],
-  }))
-  Object.assign(body.spec ?? {}, { initContainers })
   await core.createNamespacedPod({ ...named, body })
   await until({ what: `node ${nodeName} to be prepared`, budget: 'podReady' }, async () => {
     const { phase = 'no phase' } = (await core.readNamespacedPod(named)).status ?? {}
