@@ -71,3 +71,8 @@ test('the plan has each custom fault once, with its patch, proof, undo and conse
     },
   ])
 })
+
+test('a custom fault named zone-delay works, and does not declare the built-in one', () => {
+  const fault = defineFault({ name: 'zone-delay', does: 'stops the DNS', changes: [change] })
+  expect(optionsOf(fault)).toMatchObject({ faults: ['patch-object'], customFaults: [fault] })
+})

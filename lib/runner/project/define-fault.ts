@@ -53,7 +53,8 @@ export function readCustomFault(definition: unknown, where: string): CustomFault
         : {}
     throw new DeclarationError(`${fault}, ${path} ${issue?.message}.`, options)
   }
-  if (FAULT_NAMES.some((builtIn) => builtIn === data.name)) {
+  // Users could choose the name `zone-delay` before the built-in fault existed.
+  if (data.name !== 'zone-delay' && FAULT_NAMES.some((builtIn) => builtIn === data.name)) {
     throw new DeclarationError(`${fault}, name must not be that of a built-in fault.`)
   }
   const entries = consentEntriesOf(data)
