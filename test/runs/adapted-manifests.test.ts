@@ -24,6 +24,12 @@ test('monitoring and backups are left out, and each is named', () => {
   })
 })
 
+test('a CronJob that only its command shows to be a backup is left out', () => {
+  const pod = '{ containers: [{ name: a, args: ["http://pg:8081/backups/"] }] }'
+  const spec = `spec: { jobTemplate: { spec: { template: { spec: ${pod} } } } }`
+  expect(adaptForTest(object('batch/v1', 'CronJob', 'full-weekly', spec)).objects).toEqual([])
+})
+
 test.for([
   ['backup: { barmanObjectStore: { destinationPath: "s3://a" } }', '', 'no archive'],
   [

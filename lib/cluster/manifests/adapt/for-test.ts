@@ -1,5 +1,6 @@
 import type { ManifestObject } from '../manifest-object.ts'
 import { allOperatorObjects, operatorKindOf } from '../operator-objects.ts'
+import { groupKindOf, listAt, textAt, textsAt } from '../repository/fields.ts'
 import { narrowEgress } from './narrow-egress.ts'
 
 /** Manifests, and a sentence for each change that was made to them. */
@@ -17,10 +18,7 @@ const LEFT_OUT: readonly (readonly [why: string, RegExp])[] = [
     'a test needs no monitoring',
     /^\w+\.((az)?monitoring\.coreos\.com|monitoring\.googleapis\.com|operator\.victoriametrics\.com|grafana\.integreatly\.org) /,
   ],
-  [
-    BACKUPS,
-    /^\w*(Backup|Restore)\w*\.|^\w+\.(velero\.io|k8up\.io|volsync\.backube) |^CronJob\.batch .*(backup|dump|snapshot)/,
-  ],
+  [BACKUPS, /^\w*(Backup|Restore)\w*\.|^\w+\.(velero\.io|k8up\.io|volsync\.backube) /],
   [
     'it could lift the isolation of the test',
     /^\w*NetworkPolicy\.(cilium\.io|(crd\.)?projectcalico\.org) /,
@@ -51,7 +49,18 @@ function whyLeftOut({ object }: ManifestObject): string | undefined {
   const isOfBackups = allOperatorObjects().some(({ backupGroups }) => backupGroups?.includes(group))
   return (
     LEFT_OUT.find(([, pattern]) => pattern.test(name))?.[0] ??
-    (isOfBackups ? BACKUPS : operatorKindOf(object).leftOutBecause)
+    (isOfBackups || isBackupSchedule(object) ? BACKUPS : operatorKindOf(object).leftOutBecause)
+  )
+}
+
+/** A chart may name such a CronJob after its schedule alone, so its images and commands count too. */
+function isBackupSchedule(object: ManifestObject['object']): boolean {
+  if (groupKindOf(object) !== 'CronJob.batch') return false
+  const words = ['initContainers', 'containers']
+    .flatMap((key) => listAt(object, `spec.jobTemplate.spec.template.spec.${key}`))
+    .flatMap((one) => [textAt(one, 'image'), ...textsAt(one, 'command'), ...textsAt(one, 'args')])
+  return /backup|dump|snapshot|backrest|wal-g|barman|restic/i.test(
+    [object.metadata.name, ...words].join(' '),
   )
 }
 
