@@ -1,4 +1,6 @@
+import type { V1Node } from '@kubernetes/client-node'
 import { type LabShape, nodeCountOf, type NodeLabels } from '../../base/model/lab-shape.ts'
+import { zonesOf } from '../topology/node-index.ts'
 
 /** The lines with which `plan` shows the lab. */
 export function shapeText({ pools, nodeSize, hasLocalDisks }: LabShape): string[] {
@@ -17,18 +19,9 @@ export function shapeText({ pools, nodeSize, hasLocalDisks }: LabShape): string[
 
 /** What the lab's nodes stand in for, and what an answer therefore doesn't prove. */
 export function shapeStandIns(shape: LabShape): string[] {
-  const labels = new Set(shape.pools.flatMap((pool) => pairsOf(pool.labels)))
-  const zonesWith = (label: string): string =>
-    [
-      ...new Set(
-        shape.pools.flatMap((pool) => (pairsOf(pool.labels).includes(label) ? pool.zones : [])),
-      ),
-    ]
-      .toSorted()
-      .join(', ')
   const nodes = nodeCountOf(shape)
   return [
-    ...[...Map.groupBy(labels, zonesWith)].map(
+    ...[...Map.groupBy(poolLabels(shape), (label) => zonesWith(label, shape).join(', '))].map(
       ([zones, pairs]) =>
         `The lab's nodes in ${zones} stand in for those with ${pairs.join(', ')}. The answer doesn't prove in which zones your pool has nodes.`,
     ),
@@ -43,6 +36,28 @@ export function shapeStandIns(shape: LabShape): string[] {
         ]
       : []),
   ]
+}
+
+/** A sentence for each pool that these nodes have in a zone where the shape has none of it. */
+export function widerPools(nodes: readonly V1Node[], shape: LabShape): string[] {
+  return poolLabels(shape).flatMap((label) => {
+    const wanted = zonesWith(label, shape)
+    const there = zonesOf(
+      nodes.filter((one) => pairsOf(one.metadata?.labels ?? {}).includes(label)),
+    )
+    if (wanted.length === shape.zones.length || there.every((zone) => wanted.includes(zone)))
+      return []
+    return `The manifests keep ${label} in ${wanted.join(', ')}, but the lab has it in ${there.join(', ')}.`
+  })
+}
+
+function poolLabels({ pools }: LabShape): string[] {
+  return [...new Set(pools.flatMap((pool) => pairsOf(pool.labels)))]
+}
+
+function zonesWith(label: string, { pools }: LabShape): string[] {
+  const having = pools.filter((pool) => pairsOf(pool.labels).includes(label))
+  return [...new Set(having.flatMap((pool) => pool.zones))].toSorted()
 }
 
 function pairsOf(labels: NodeLabels): string[] {

@@ -44,3 +44,11 @@ export async function planImages(
     })),
   ]
 }
+
+export function notesOnPulls(images: readonly PlannedImage[], settings?: Settings): string[] {
+  const lacking = images.flatMap(({ name, source }) => (source === 'pulled' ? name : []))
+  if (lacking.length === 0 || imageChoice(settings) !== 'own') return []
+  return [
+    `The lab lacks ${lacking.join(', ')}. With labImages set to own, it pulls only from a registry on this machine. Add other images with \`npx zonefall lab load\`.`,
+  ]
+}

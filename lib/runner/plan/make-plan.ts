@@ -49,13 +49,13 @@ import { type NodesBehind, nodesBehind } from './account.ts'
 import { experimentMinutesOf, launchesOf } from './charges.ts'
 import { existingRisks, type PlannedExisting, planExisting } from './existing.ts'
 import { planCustomFault, type PlannedFault, planFaults } from './faults.ts'
-import { planImages, type PlannedImage } from './images.ts'
+import { planImages, type PlannedImage, notesOnPulls } from './images.ts'
 import type { PlannedObject } from './objects.ts'
 import { type PlannedRisk, planRisks } from './risks.ts'
 import { notesOnLeftOutDatabases } from './suites.ts'
 import { notesOnUnusedSettings } from './unused-settings.ts'
 import { chooseOperators, type OperatorFlags } from '../project/choose-operators.ts'
-import { notesOnOperators, objectsOfOperators } from '../../cluster/manifests/given-operators.ts'
+import { notesOnOperators } from '../../cluster/manifests/given-operators.ts'
 import { isThere, placesOf, planSystems } from './places.ts'
 
 export interface PlanOptions extends TargetOptions, ZoneTestFlags, ExistingFlags, OperatorFlags {
@@ -152,9 +152,7 @@ export async function makePlan(
     ...(options.timeLimit === undefined ? {} : { timeLimitMs: options.timeLimit }),
   })
   try {
-    const lab = preview
-      ? undefined
-      : (await labFor(setupsOf(selected), manifests, objectsOfOperators(operators))).shape
+    const lab = preview ? undefined : (await labFor(setupsOf(selected), manifests, operators)).shape
     const fitting = fitToZones(
       selected,
       (preview?.description ?? bootedLab(lab)).zones,
@@ -230,6 +228,7 @@ async function planOn(
   const faults = [...new Set(planned.flatMap((place) => place.faults))]
   const behind: NodesBehind =
     found && cluster ? await nodesBehind(cluster, found) : UNKNOWN_LAB_ACCOUNT
+  const images = kind === 'lab' ? await planImages(manifests, options.settings) : []
   const { onAwsSeconds, ...time } = estimateRunTime(running)
   const cost =
     kind === 'lab' || behind.types === undefined
@@ -258,6 +257,7 @@ async function planOn(
     notes: [
       ...notes,
       ...notesOnOperators(operators),
+      ...notesOnPulls(images, options.settings),
       ...notesOnMissingDatabases(withoutExisting(running, foundIn(discoveries))),
       ...notesOnLeftOutDatabases(selected, options),
       ...notesOnUnusedSettings(Object.keys({ ...manifests, ...discoveries }), options.settings),
@@ -278,7 +278,7 @@ async function planOn(
     unjudged,
     withoutNode,
     risks: [...(await planRisks(manifests, found?.zones)), ...existingRisks(discoveries)],
-    images: kind === 'lab' ? await planImages(manifests, options.settings) : [],
+    images,
     faults: [
       ...(await planFaults(faults, {
         cluster,

@@ -70,7 +70,10 @@ export async function planSystem(
   const elsewhere = [options.home ?? target.namespace]
   const adapted = await withStandIns(await readManifests(path), target, { ...options, elsewhere })
   const own = options.path === undefined ? {} : { [system]: path }
-  const standIns = [...(await standInsOfNodes(system, own, target)), ...adapted.changes]
+  const standIns = [
+    ...(await standInsOfNodes(system, own, target, options.operators)),
+    ...adapted.changes,
+  ]
   for (const standIn of standIns) tellOnce(standIn)
   const objects = placeManifests(adapted.objects, target, FUTURE_RUN_ID)
   const inventory = inventoryOf(objects)

@@ -39,7 +39,7 @@ export async function planRun(
     ...request,
     ...reach,
     ...(request.target === 'lab' && {
-      shape: (await labFor(setupsOf(selected), manifests, objectsOfOperators(operators))).shape,
+      shape: (await labFor(setupsOf(selected), manifests, operators)).shape,
     }),
     ...(operators
       ? { namespace: operators.namespace }

@@ -275,3 +275,43 @@ test('all obstacles come at once, with the file that has a missing ConfigMap', a
     checkBeforeStart(LAB, { scenarios: [{ id: 'mine/x/y' }], manifests: { mine } }),
   ).rejects.toThrow(new RegExp(`3 obstacles:.*imag.*Secret login.*ConfigMap conf.*-f ${file}`, 's'))
 })
+
+const fromStore = (objects: string, synced = '', container = '') =>
+  set(
+    `volumeMounts: [{ name: s, mountPath: /s }], ${container}`,
+    'volumes: [{ name: s, csi: { driver: secrets-store.csi.k8s.io, volumeAttributes: { secretProviderClass: login } } }]',
+  ) +
+  object(
+    'secrets-store.csi.x-k8s.io/v1',
+    'SecretProviderClass',
+    'login',
+    `spec: { parameters: { objects: '${objects}' }, secretObjects: [${synced}] }`,
+  )
+
+test('a SecretProviderClass gives its files and its synced Secret the same test password', async () => {
+  const lab = await onLab(
+    fromStore(
+      '[{ objectName: prod/orders, jmesPath: [{ path: p, objectAlias: password }] }]',
+      '{ secretName: synced, data: [{ objectName: password, key: DB_PASSWORD }] }',
+      'envFrom: [{ secretRef: { name: synced } }]',
+    ),
+  )
+  expect(lab.obstacles).toEqual([])
+  expect(lab.objects.map(titleOf)).toEqual([
+    'Secret login-files',
+    'Secret synced',
+    'StatefulSet db',
+  ])
+  expect(secretIn(lab)).toEqual({ password: expect.stringMatching(/^Zf/) })
+  expect(recordAt(lab.objects[1], 'object.stringData')).toEqual({
+    DB_PASSWORD: secretIn(lab)['password'],
+  })
+  expect(lab.objects.flatMap(podSpecsIn)[0]?.volumes).toEqual([
+    { name: 's', secret: { secretName: 'login-files', optional: true } },
+  ])
+})
+
+test('a SecretProviderClass that holds configuration is refused', async () => {
+  const { obstacles } = await onLab(fromStore('[{ objectName: prod/my.cnf }]'))
+  expect(obstacles[0]?.text).toMatch(/SecretProviderClass login.*can't stand in for prod_my.cnf/)
+})

@@ -2,6 +2,7 @@ import { totalmem } from 'node:os'
 import type { DatabaseAccess } from '../../base/model/database-access.ts'
 import type { TargetDescription } from '../../base/model/target.ts'
 import type { Cluster } from '../../cluster/kube/client/cluster.ts'
+import { copyIn } from '../../cluster/manifests/copy-record.ts'
 import { isDefinedIn } from '../../cluster/manifests/defined-kinds.ts'
 import type { GivenOperators } from '../../cluster/manifests/given-operators.ts'
 import type { ManifestObject } from '../../cluster/manifests/manifest-object.ts'
@@ -22,6 +23,7 @@ import { labFor } from '../project/lab-for.ts'
 import { setupManifests } from '../project/setup-manifests.ts'
 import type { RunOptions } from '../run/records.ts'
 import { absentOnLab, withPlainObjects } from './secrets/absent-objects.ts'
+import { withoutSecretsDriver } from './secrets/secrets-driver.ts'
 import { withTestSecrets } from './secrets/test-secrets.ts'
 
 /** They serve a cluster's edge or its administrators, and no path between a client and a server. */
@@ -62,6 +64,7 @@ export async function withStandIns(
   if (unserved.some(isForCertManager))
     take(await withTestCertificates(now.objects, ownNames(given, namespace).rewrite))
 
+  take({ objects: withoutSecretsDriver(now.objects), changes: [] })
   const absent = await absentOnLab(now.objects, cluster, [namespace, ...elsewhere])
   take(withPlainObjects(now.objects, absent))
   const secrets = withTestSecrets(now.objects, { kind }, { ...options, absent })
@@ -83,8 +86,14 @@ export async function standInsOfNodes(
   setup: string,
   manifests: Readonly<Record<string, string>>,
   { kind }: Where,
+  operators?: GivenOperators,
 ): Promise<readonly string[]> {
-  return kind === 'lab' ? shapeStandIns((await labFor([setup], manifests)).shape) : []
+  if (kind !== 'lab' || !(setup in manifests)) return []
+  const { shape } = await labFor([setup], manifests, operators)
+  // The pools of a copy are those of its original.
+  return shapeStandIns(
+    copyIn(await setupManifests(setup, manifests)) ? { ...shape, pools: [] } : shape,
+  )
 }
 
 /** Adds the stand-ins of each of the user's setups to a run's options, for its answer. */
@@ -98,7 +107,7 @@ export async function withStandInsListed(
   for (const setup of Object.keys(manifests)) {
     const given = await setupManifests(setup, manifests)
     const { changes } = await withStandIns(given, target, { ...lab, access: access?.[setup] })
-    const all = [...(await standInsOfNodes(setup, manifests, target)), ...changes]
+    const all = [...(await standInsOfNodes(setup, manifests, target, lab.operators)), ...changes]
     if (all.length > 0) standIns[setup] = all
   }
   return { ...options, ...(Object.keys(standIns).length > 0 && { standIns }) }

@@ -61,10 +61,35 @@ export async function withLabClass(
 
 /** Whether a claim of these manifests gets a local disk on a lab that has them. */
 export function needsLocalDisks(given: readonly ManifestObject[]): boolean {
-  const { objects } = withClassesOf(NEW_LAB, given, [])
-  const classes = [...objects.map(({ object }) => object).filter(isClass), ...NEW_LAB.classes]
+  return usedClasses(NEW_LAB, given, []).some(isLocalOnLab)
+}
+
+/** Whether this lab would give EBS volumes in place of disks that an outage must empty. */
+export async function lacksInstanceStores(
+  given: readonly ManifestObject[],
+  cluster: Cluster,
+): Promise<boolean> {
+  const { classes } = await storageOf(cluster)
+  if (classes.some(isLocalOnLab)) return false
+  const { items: handMade } = await cluster.core.listPersistentVolume()
+  const unchanged = usedClasses({ classes }, given, handMade)
+    .filter(({ provisioner }) => provisioner !== LAB_DRIVER)
+    .map(({ metadata }) => metadata?.name)
+  return usedClasses({ classes: [...classes, ...NEW_LAB.classes] }, given, handMade).some(
+    ({ provisioner, metadata }) =>
+      provisioner === LOCAL_DISKS.instanceStore.provisioner && !unchanged.includes(metadata?.name),
+  )
+}
+
+function usedClasses(
+  lab: LabStorage,
+  given: readonly ManifestObject[],
+  handMade: readonly V1PersistentVolume[],
+): V1StorageClass[] {
+  const { objects } = withClassesOf(lab, given, handMade)
+  const classes = [...objects.map(({ object }) => object).filter(isClass), ...lab.classes]
   const used = new Set([defaultClassOf(classes)?.metadata?.name, ...classesIn(objects)])
-  return classes.some((one) => used.has(one.metadata?.name) && isLocalOnLab(one))
+  return classes.filter((one) => used.has(one.metadata?.name))
 }
 
 function classesIn(value: unknown): string[] {

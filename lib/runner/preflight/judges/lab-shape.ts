@@ -1,7 +1,12 @@
 import { PreflightError } from '../../../base/model/errors.ts'
 import { Cluster } from '../../../cluster/kube/client/cluster.ts'
-import { withLabClass } from '../../../cluster/manifests/transform/lab-class.ts'
+import { objectsOfOperators } from '../../../cluster/manifests/given-operators.ts'
+import {
+  withLabClass,
+  lacksInstanceStores,
+} from '../../../cluster/manifests/transform/lab-class.ts'
 import { findRunningLab } from '../../../cluster/targets/running-lab.ts'
+import { widerPools } from '../../../discovery/lab-shape/describe.ts'
 import { unplacedOn } from '../../../discovery/lab-shape/schedule.ts'
 import { wantedPods } from '../../../discovery/lab-shape/wanted-pods.ts'
 import { labFor } from '../../project/lab-for.ts'
@@ -18,32 +23,39 @@ const BOOT_AGAIN =
  *
  * @throws PreflightError with all that can never start there
  */
-export async function refuseUnfitLab({ scenarios, manifests }: Chosen): Promise<void> {
+export async function refuseUnfitLab(chosen: Chosen): Promise<void> {
+  const { scenarios, manifests, operators } = chosen
   const setups = setupsOf(scenarios).filter((setup) => setup in manifests)
   if (setups.length === 0) return
-  const { obstacles } = await labFor(setups, manifests)
+  const { obstacles } = await labFor(setups, manifests, operators)
   const running = await findRunningLab()
   const found = running
-    ? await obstaclesOn(await Cluster.connect(running), setups, manifests)
+    ? await obstaclesOn(await Cluster.connect(running), setups, chosen)
     : obstacles
   if (found.length === 0) return
   throw new PreflightError(found.join(' '), { hint: obstacles.length > 0 ? CHANGE : BOOT_AGAIN })
 }
 
-async function obstaclesOn(
+/** Why the pods can't start on this lab, or would have an easier time than their manifests allow. */
+export async function obstaclesOn(
   cluster: Cluster,
   setups: readonly string[],
-  manifests: Chosen['manifests'],
+  { manifests, operators }: Pick<Chosen, 'manifests' | 'operators'>,
 ): Promise<string[]> {
   // Taints and cordons may go away.
   const nodes = (await cluster.core.listNode()).items.map((node) =>
     Object.assign(node, { spec: {} }),
   )
-  const found = new Set<string>()
+  const found = new Set(widerPools(nodes, (await labFor(setups, manifests, operators)).shape))
   for (const setup of setups) {
-    const written = await setupInventory(setup, manifests)
-    const { objects } = await withLabClass(written.objects, { kind: 'lab' }, cluster)
+    const given = [
+      ...(await setupInventory(setup, manifests)).objects,
+      ...objectsOfOperators(operators),
+    ]
+    const { objects } = await withLabClass(given, { kind: 'lab' }, cluster)
     for (const { text } of unplacedOn(nodes, wantedPods(objects))) found.add(text)
+    if (await lacksInstanceStores(given, cluster))
+      found.add('The claims need local disks that an outage empties, and the lab has only EBS.')
   }
   return [...found]
 }

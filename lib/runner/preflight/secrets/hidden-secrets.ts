@@ -8,6 +8,7 @@ import {
 } from '../../../cluster/manifests/repository/fields.ts'
 import { isSops } from '../../../cluster/manifests/read/encrypted.ts'
 import { INCOMPLETE_SECRET } from '../../../cluster/manifests/read/missing-secret-files.ts'
+import { PROVIDER_CLASS } from './secrets-driver.ts'
 
 /** A Secret whose values are not in the manifests, or are encrypted there. */
 export interface HiddenSecret {
@@ -75,6 +76,16 @@ export function hiddenSecretOf({ object }: ManifestObject): HiddenSecret | undef
         name: textAt(object, 'spec.target.name') ?? name,
         type: textAt(object, 'spec.target.template.type'),
         keys: new Map([...(isMerged ? fetched : []), ...made]),
+      }
+    }
+    case PROVIDER_CLASS: {
+      // `withoutSecretsDriver` has left one Secret in each.
+      const [secret] = listAt(object, 'spec.secretObjects')
+      return {
+        title: `the SecretProviderClass ${name}`,
+        name: textAt(secret, 'secretName') ?? name,
+        type: textAt(secret, 'type'),
+        keys: new Map(listAt(secret, 'data').map((one) => [textAt(one, 'key') ?? '', undefined])),
       }
     }
     default:
