@@ -62,6 +62,7 @@ export async function placeWitnesses(
 export async function startWitnesses(
   context: FaultContext,
   places: readonly Partial<V1PodSpec>[],
+  cpu?: string,
 ): Promise<FaultEffect & { readonly pods: readonly { name: string; address: string }[] }> {
   const { cluster, namespace, log } = context
   const changes: string[] = []
@@ -70,7 +71,11 @@ export async function startWitnesses(
     const name = `zonefall-witness-${randomLetters(6)}`
     const { id } = await log.change(
       { action: `create witness pod ${name}`, undo: deletionOf('Pod', namespace, name) },
-      () => cluster.core.createNamespacedPod({ namespace, body: witnessPod(name, place, context) }),
+      () =>
+        cluster.core.createNamespacedPod({
+          namespace,
+          body: witnessPod(name, place, context, cpu),
+        }),
     )
     changes.push(id)
     names.push(name)
@@ -112,6 +117,7 @@ export function witnessPod(
   name: string,
   place: Partial<V1PodSpec>,
   { labels, scope, ...rules }: PodRules & Pick<FaultContext, 'labels' | 'scope'>,
+  cpu?: string,
 ): V1Pod {
   return ownPod(
     withoutScaleUp({ name, labels: { ...labels, [ROLE_LABEL]: FREEZE_ROLE } }, scope),
@@ -127,6 +133,7 @@ export function witnessPod(
           imagePullPolicy: 'IfNotPresent',
           command: ['node', '--eval', LISTEN],
           securityContext: RESTRICTED,
+          ...(cpu && { resources: { requests: { cpu } } }),
         },
       ],
     },

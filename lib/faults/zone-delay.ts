@@ -122,7 +122,8 @@ async function placeWitnesses(
   { witnessed, zone }: DelayPlan,
 ): Promise<Witnesses> {
   const places = witnessed.map(({ node }) => ({ nodeName: node }))
-  const { changes, pods } = await startWitnesses(context, places)
+  // With the usual tiny request, a busy node leaves them too little CPU time to measure.
+  const { changes, pods } = await startWitnesses(context, places, '100m')
   return {
     changes,
     inside: pods.filter((_, at) => witnessed[at]?.zone === zone).map(({ name }) => name),
