@@ -1,12 +1,13 @@
 import { mkdtempDisposable, readFile, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { copyIn } from '../cluster/manifests/copy-record.ts'
 import { loadManifests } from '../cluster/manifests/manifests.ts'
 import { recordedObjects, serveObjects } from '../discovery/copy/testing/recorded-cluster.ts'
 import type { Settings } from '../runner/config/settings.ts'
 import { copyOptions } from '../runner/project/copies.ts'
+import { listCommand } from './commands/list.ts'
 import { planCommand } from './commands/run.ts'
 import { applyCopies } from './copy-of.ts'
 
@@ -111,4 +112,11 @@ test.for([
   [`${ETCD} --manifests a=x --manifests b=y`, 'tests one database'],
 ] as const)('%s is refused', async ([line, text]) => {
   await expect(plan(line)).rejects.toThrow(text)
+})
+
+test('list --suites names the copy that it leaves out', async () => {
+  using printed = vi.spyOn(console, 'error').mockImplementation(() => undefined)
+  const command = listCommand().setOptionValue('suites', true)
+  await applyCopies(command, { databases: { etcd: { copyOf: 'shop/etcd' }, mysql: {} } })
+  expect(printed.mock.calls).toEqual([[expect.stringContaining('run --copy-of etcd --context')]])
 })

@@ -50,6 +50,12 @@ export async function applyCopies(command: Command, settings: Settings): Promise
   const databases = Object.fromEntries(
     Object.entries(settings.databases ?? {}).filter(([, { copyOf }]) => copyOf === undefined),
   )
+  if (command.getOptionValue('suites')) {
+    for (const setup of Object.keys(settings.databases ?? {}).filter((one) => !(one in databases)))
+      tellOnce(
+        `The suites leave out the copy ${setup}. Give it a job with the lab and access to its cluster: npx zonefall run --copy-of ${setup} --context NAME`,
+      )
+  }
   if (wanted.length === 0) return settings.databases ? { ...settings, databases } : settings
   const client = await connect(flags, settings)
   if (command.name() === 'run') await refuseOwnLab(client)
