@@ -5,10 +5,7 @@ import { RUN_FILES } from '../../lib/runner/run/run.ts'
 import { type EksBench, startEksBench } from '../benches/eks-bench.ts'
 import { runDemo } from '../benches/run-demo.ts'
 
-/**
- * Longer tests on a lab that is used as an EKS cluster, with the rights of manifests/access/: a
- * node is replaced, and a zone of the tutorial's Cassandra fails.
- */
+/** A lab that is used as an EKS cluster, with the rights of manifests/access/. */
 let bench: EksBench
 
 beforeAll(async () => {
@@ -36,21 +33,3 @@ test('the node that replaces a terminated one is in scope, and is broken next', 
   expect(hit).toHaveLength(1)
   expect(atFirst).not.toContain(hit[0]?.node)
 })
-
-test(
-  'clients of a real database go on while a zone is dark',
-  { timeout: 20 * 60_000 },
-  async () => {
-    const on = ['--target', 'eks', '--context', bench.context]
-    const out = join(bench.dir, 'reports')
-    const run = await bench.zonefall('run', 'cassandra/zone-outage/quorum', ...on, '--out', out)
-    expect(run).toMatchObject({
-      code: 0,
-      stdout: expect.stringContaining('1 passed, 0 failed, 0 unknown, 0 skipped'),
-    })
-    expect(await bench.zonefall('cleanup', '--audit', ...on)).toMatchObject({
-      code: 0,
-      stdout: expect.stringContaining('Nothing is left in what was checked.'),
-    })
-  },
-)

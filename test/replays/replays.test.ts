@@ -16,6 +16,11 @@ const recorded = readdirSync(join(import.meta.dirname, 'recordings')).map((file)
 const answers: typeof ANSWERS = { ...ANSWERS, 'patroni-unpinned': { survives: null } }
 const cases = Object.entries(answers).filter(([folder]) => recorded.includes(basename(folder)))
 
+test('each case that `npm run verdicts` leaves to a replay has a recording', () => {
+  const left = Object.keys(ANSWERS).filter((folder) => ANSWERS[folder]?.isReplayed)
+  expect(cases.map(([folder]) => folder)).toEqual(expect.arrayContaining(left))
+})
+
 /** What must not depend on the share of the history that a recording has. */
 function gist({ exitCode, zoneLoss = [] }: Recording['answered']) {
   return zoneLoss.map(({ survives, headline, rows = [], addresses }) => ({

@@ -11,6 +11,8 @@ const answerSchema = z.strictObject({
   manifests: z.string().optional(),
   /** Another case has the same files, so this one needs no run. */
   sameAs: z.string().optional(),
+  /** A replay covers it, and another case runs the same database, so this one needs no run. */
+  isReplayed: z.boolean().optional(),
   /** No survey of its files can see the reason, such as a goal, or clients that ask for less than the default. */
   needsRun: z.boolean().optional(),
   /** With short timers, Kubernetes would move a pod within the limit. */
@@ -25,4 +27,6 @@ export const ANSWERS: Readonly<Record<string, z.infer<typeof answerSchema>>> = z
   .parse(JSON.parse(readFileSync(join(INSTALL_ROOT, 'manifests/verdicts/answers.json'), 'utf8')))
 
 /** The cases that `npm run verdicts` runs. */
-export const VERDICT_CASES = Object.entries(ANSWERS).filter(([, { sameAs }]) => !sameAs)
+export const VERDICT_CASES = Object.entries(ANSWERS).filter(
+  ([, { sameAs, isReplayed }]) => !sameAs && !isReplayed,
+)
