@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto'
 import { homedir } from 'node:os'
-import { join } from 'node:path'
+import { join, normalize } from 'node:path'
+import { labFolder } from '../../lib/base/model/lab-folder.ts'
 
 /** Paths of one lab's files. The folder is removed when the lab goes down. */
 export interface LabPaths {
@@ -30,12 +31,11 @@ export interface LabPaths {
  * Paths of the lab called `name`, below `$XDG_STATE_HOME/zonefall/labs` (default ~/.local/state).
  */
 export function labPaths(name: string, env: NodeJS.ProcessEnv = process.env): LabPaths {
-  const state = env['XDG_STATE_HOME'] || join(homedir(), '.local', 'state')
-  const root = join(state, 'zonefall', 'labs', name)
+  const root = normalize(labFolder(name, env, homedir()))
   return {
     name,
     root,
-    lock: join(state, 'zonefall', 'locks', name),
+    lock: join(root, '../../locks', name),
     control: join(root, 'control.sock'),
     kubeconfig: join(root, 'kubeconfig'),
     logs: join(root, 'logs'),

@@ -1,6 +1,10 @@
 import { execFile } from 'node:child_process'
+import { existsSync } from 'node:fs'
+import { homedir } from 'node:os'
+import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { KubeConfig } from '@kubernetes/client-node'
+import { labFolder } from '../../base/model/lab-folder.ts'
 import { LAB_COMMAND } from './lab.ts'
 
 type RunningLab = Readonly<Record<'kubeconfig' | 'context', string>>
@@ -22,6 +26,8 @@ export function findRunningLab(
 }
 
 async function askLab(name: string): Promise<RunningLab | undefined> {
+  // This saves the start of a process. The file alone proves nothing, because a killed lab leaves it.
+  if (!existsSync(join(labFolder(name, process.env, homedir()), 'kubeconfig'))) return undefined
   const [program, ...prefix] = LAB_COMMAND
   const asked = promisify(execFile)(program, [...prefix, '--name', name, 'kubeconfig'])
   // Without a lab, the command exits with an error, which means that there is none.
