@@ -152,9 +152,12 @@ function limitsLine(result: ScenarioResult): string | undefined {
   const limited = measuresOf(result).filter(({ phase }) => phase === 'during')
   if (result.outcome !== 'pass' || !wasOut || limited.length === 0) return undefined
   const groups = Map.groupBy(limited, ({ what, limit = 'no limit' }) => `${what} ${limit}`)
-  const told = [...groups].map(
-    ([what, group]) => `${what} (${group.map(({ of, value }) => `${value} in ${of}`).join(', ')})`,
-  )
+  const told = [...groups].map(([what, group]) => {
+    const zones = [...Map.groupBy(group, ({ of }) => of)].map(
+      ([of, each]) => `${each.map(({ value }) => value).join(' / ')} in ${of}`,
+    )
+    return `${what} (${zones.join(', ')})`
+  })
   return `limits during the fault: ${told.join('; ')}`
 }
 
