@@ -66,11 +66,12 @@ test('a passed scenario with an outage shows its limits', () => {
   const measures = [
     { ...gap, of: 'us-east-1b', value: '1.6 s', phase: 'during' },
     { ...gap, of: 'us-east-1c', value: '0.2 s', phase: 'during' },
+    { ...gap, of: 'us-east-1b', value: '0.9 s', phase: 'during' },
     { ...gap, of: 'us-east-1c', value: '0.1 s', phase: 'after' },
   ]
   const evidence = [{ check: 'served', verdict: 'true' as const, summary: '', measures }]
   const lines = resultLines({ ...first, numbers, evidence }, { color: false, columns: undefined })
   expect(lines.at(-1)).toBe(
-    '    limits during the fault: longest time without an answer at most 5.0 s (1.6 s in us-east-1b, 0.2 s in us-east-1c)',
+    '    limits during the fault: longest time without an answer at most 5.0 s (1.6 s / 0.9 s in us-east-1b, 0.2 s in us-east-1c)',
   )
 })
