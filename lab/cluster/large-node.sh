@@ -10,11 +10,12 @@ mount --bind /run/cpu $cpus
 [ ! -d /sys/devices/system/node ] || mount -t tmpfs node /sys/devices/system/node
 
 # A pod that asks for 48 processors would starve the kubelet and the clients of the few real ones.
-# So no cgroup weighs more than two processors do.
+# So all pods together weigh at most as much as two processors, and each as much as half of one.
 limit_weights() {
-  local top=/sys/fs/cgroup/cpu/$CGROUP name=cpu.shares most=2048 file weight
-  [ "$CGROUP_VERSION" = 1 ] || top=/sys/fs/cgroup name=cpu.weight most=79
+  local top=/sys/fs/cgroup/cpu/$CGROUP name=cpu.shares all=2048 most file weight
+  [ "$CGROUP_VERSION" = 1 ] || top=/sys/fs/cgroup name=cpu.weight all=79
   for file in "$top"/kubepods{,/*,/*/*}/$name; do
+    [ "$file" = "$top/kubepods/$name" ] && most=$all || most=$((all / 4))
     [ -e "$file" ] && read -r weight < "$file" && ((weight > most)) && echo $most > "$file"
   done
 }
