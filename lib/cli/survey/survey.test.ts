@@ -150,7 +150,7 @@ test('a gate counts its severity and the higher ones, and plan has the same risk
     (severity) => databases.flatMap((one) => failingRisks(one, severity)).length,
   )
   expect(counts).toEqual([0, 1, 2])
-  expect(await planRisks({ mysql: file }, undefined)).toMatchObject(
+  expect((await planRisks({ mysql: file }, undefined)).risks).toMatchObject(
     databases.flatMap(({ risks }) => risks),
   )
 })

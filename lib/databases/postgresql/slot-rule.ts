@@ -30,7 +30,7 @@ export const SLOT_FILLS_DISK: Rule = {
     return [
       {
         reason: `${subject.name} keeps all WAL for the slot of a lost standby. A long outage can fill the primary's volume.`,
-        fix: `Choose a limit that fits the volume. A standby that falls further behind must be cloned again. ${change}`,
+        fix: `Choose a limit that fits the volume: 10GB suits one of 50 GiB. A standby that falls further behind must be cloned again. ${change}`,
         fillsVolumes: true,
       },
     ]

@@ -11,7 +11,7 @@ import { labelsOf } from '../topology/settings.ts'
 import { countedWith, hasZonalVolume, isKeptApart, settlesForFewer } from '../topology/spread.ts'
 import { zonesThatBreakQuorum } from './failover-rules.ts'
 import { zonesText } from './findings.ts'
-import { keepsMajority, spreadsEachShard } from './spread-of-parts.ts'
+import { keepsMajority, hidesVoters, spreadsEachPart } from './spread-of-parts.ts'
 
 /** Azure's fault domains, OpenStack's default, and AWS's Local Zones and Wavelength Zones. */
 const NO_AVAILABILITY_ZONE = /^(\d*|nova|default|[a-z]{2}-[a-z]+-\d-(wl\d-.*|[a-z]{3}-\d[a-z]))$/
@@ -72,14 +72,18 @@ export const PLACEMENT_RULES: readonly Rule[] = [
           zonesOf(group).length > 1 &&
           !isKeptApart(group, 1, near) &&
           !keepsMajority(subject, group, near) &&
-          !spreadsEachShard(subject, near),
+          !spreadsEachPart(subject, near),
       )
       if (loose === undefined || zonesThatBreakQuorum(subject.topology).length > 0) return []
       const severity = isRedeployed ? 'medium' : 'low'
       if (strangers.length > 0 && isKeptApart(loose, 1, members)) {
         return [{ severity, ...tooWide(subject, loose, strangers) }]
       }
-      const fix = subject.reading.fixes?.spread ?? spreadFix(subject, loose)
+      // One constraint for all workloads would let the voters among them share a zone.
+      const isEachAlone = hidesVoters(subject) && parts.every((part) => part.members.length > 1)
+      const groups = isEachAlone ? parts.map((part) => part.members) : [loose]
+      const fix =
+        subject.reading.fixes?.spread ?? groups.map((group) => spreadFix(subject, group)).join('\n')
       const reason = `Nothing keeps the pods of ${name} in different zones. Where a zone has several nodes, they are spread only by luck.`
       return [{ severity, reason, fix }]
     },

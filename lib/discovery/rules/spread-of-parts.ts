@@ -21,11 +21,16 @@ export function keepsMajority(
   return voters.length > 0 && most.reduce((sum, count) => sum + count, 0) * 2 < group.length
 }
 
-/** Whether each workload may be a shard, and a rule keeps its own pods in different zones. */
-export function spreadsEachShard({ mode, parts }: Subject, near: readonly Member[]): boolean {
+/** Whether the members vote, but nothing shows which of the workloads has the voters. */
+export function hidesVoters({ mode, voters }: Subject): boolean {
+  return mode.decides === 'majority' && voters.length === 0
+}
+
+/** Whether each workload may be a shard or have all voters, and a rule keeps its own pods in different zones. */
+export function spreadsEachPart(subject: Subject, near: readonly Member[]): boolean {
   return (
-    mode.decides === 'unknown' &&
-    parts.every(
+    (subject.mode.decides === 'unknown' || hidesVoters(subject)) &&
+    subject.parts.every(
       ({ members }) => members.length > 1 && hasZoneRule(members) && isKeptApart(members, 1, near),
     )
   )

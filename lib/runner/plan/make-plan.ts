@@ -228,6 +228,7 @@ async function planOn(
   const faults = [...new Set(planned.flatMap((place) => place.faults))]
   const behind: NodesBehind =
     found && cluster ? await nodesBehind(cluster, found) : UNKNOWN_LAB_ACCOUNT
+  const { risks, doubts } = await planRisks(manifests, found?.zones)
   const images = kind === 'lab' ? await planImages(manifests, options.settings) : []
   const { onAwsSeconds, ...time } = estimateRunTime(running)
   const cost =
@@ -257,6 +258,7 @@ async function planOn(
     notes: [
       ...notes,
       ...notesOnOperators(operators),
+      ...doubts,
       ...notesOnPulls(images, options.settings),
       ...notesOnMissingDatabases(withoutExisting(running, foundIn(discoveries))),
       ...notesOnLeftOutDatabases(selected, options),
@@ -277,7 +279,7 @@ async function planOn(
     ...(standIns.length > 0 && { standIns }),
     unjudged,
     withoutNode,
-    risks: [...(await planRisks(manifests, found?.zones)), ...existingRisks(discoveries)],
+    risks: [...risks, ...existingRisks(discoveries)],
     images,
     faults: [
       ...(await planFaults(faults, {

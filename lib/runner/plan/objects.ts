@@ -22,7 +22,7 @@ import { type Inventory, inventoryOf } from '../../discovery/recognition/invento
 import { withOperatorsWork } from '../../discovery/recognition/operators-work.ts'
 import { workloadOf } from '../../discovery/recognition/recognize.ts'
 import { tellOnce } from '../project/notices.ts'
-import { volumesOf } from './volumes.ts'
+import { volumesOf, claimsOfSets } from './volumes.ts'
 
 /** An object that a run would make, and delete at its end. */
 export interface PlannedObject {
@@ -103,18 +103,16 @@ export async function planSystem(
   const predictions = cluster
     ? await predictVolumes(cluster, objects, workload, workload.replicas)
     : []
-  const claims = pods.flatMap((pod) =>
-    pod.claims.map(({ name }): PlannedObject => {
-      const prediction = predictions.find(({ claim }) => claim === name)
-      return {
-        kind: 'PersistentVolumeClaim',
-        name,
-        namespace: workload.namespace,
-        ...(prediction?.zone === undefined ? {} : { zone: prediction.zone }),
-        ...(prediction === undefined ? {} : { why: prediction.why }),
-      }
-    }),
-  )
+  const claims = claimsOfSets(objects, workload).map(({ name }): PlannedObject => {
+    const prediction = predictions.find(({ claim }) => claim === name)
+    return {
+      kind: 'PersistentVolumeClaim',
+      name,
+      namespace: workload.namespace,
+      ...(prediction?.zone === undefined ? {} : { zone: prediction.zone }),
+      ...(prediction === undefined ? {} : { why: prediction.why }),
+    }
+  })
   return {
     system,
     standIns,

@@ -8,7 +8,7 @@ export interface PlannedRisk extends SurveyedRisk {
 }
 
 /**
- * The risks of the user's manifests.
+ * The risks of the user's manifests, and a sentence for each database that they leave in doubt.
  *
  * @param manifests the path for each setup
  * @param zones of the target; undefined for a lab that is not up
@@ -16,15 +16,17 @@ export interface PlannedRisk extends SurveyedRisk {
 export async function planRisks(
   manifests: Readonly<Record<string, string>>,
   zones: readonly Zone[] | undefined,
-): Promise<PlannedRisk[]> {
-  const found: PlannedRisk[] = []
+): Promise<{ risks: PlannedRisk[]; doubts: string[] }> {
+  const risks: PlannedRisk[] = []
+  const doubts: string[] = []
   for (const setup of Object.keys(manifests)) {
     const { view } = viewOfObjects(await setupManifests(setup, manifests), {
       zones: zones?.map(({ name }) => name),
     })
-    found.push(
-      ...assessCluster(view).flatMap(({ risks }) => risks.map((risk) => ({ setup, ...risk }))),
-    )
+    for (const { name, doubt, risks: own } of assessCluster(view)) {
+      risks.push(...own.map((risk) => ({ setup, ...risk })))
+      if (doubt !== null) doubts.push(`The manifests may not show all risks of ${name}. ${doubt}`)
+    }
   }
-  return found
+  return { risks, doubts }
 }

@@ -8,6 +8,7 @@ import { podsOf, type Workload } from '../../cluster/manifests/workload/workload
 
 const claimsSchema = z.object({
   spec: z.object({
+    replicas: z.int().min(0).max(1000).catch(1),
     volumeClaimTemplates: z.array(
       z.object({
         metadata: z.object({
@@ -38,7 +39,7 @@ export async function volumesOf(
   cluster: Cluster | undefined,
 ): Promise<{ type: string; gib: number }[]> {
   const { namespace } = workload
-  const pods = podsOf(workload, workload.replicas)
+  const all = claimsOfSets(objects, workload)
   const there = cluster && (await cluster.core.listPersistentVolume())
   const known = [...volumesAmong(objects), ...(there?.items ?? [])]
   const classes = cluster && (await cluster.storage.listStorageClass())
@@ -59,14 +60,34 @@ export async function volumesOf(
       typeOf(findStorageClass(storageClassOf(template), storageClasses)) ??
       TYPE_BY_DEFAULT
     const gib = gibOf(spec.resources.requests.storage)
-    const claims = pods
-      .filter((pod) => pod.set.statefulSet === set)
-      .flatMap((pod) => pod.claims.filter((claim) => claim.template === metadata.name))
+    const claims = all.filter((claim) => claim.set === set && claim.template === metadata.name)
     for (const { name } of claims) {
       if (!reservedVolume({ namespace, name }, known, objects)) volumes.push({ type, gib })
     }
   }
   return volumes
+}
+
+/** The claims of the servers, and of the other StatefulSets, such as one of controllers. */
+export function claimsOfSets(
+  objects: readonly ManifestObject[],
+  workload: Workload,
+): { name: string; set: string; template: string | undefined }[] {
+  const ofServers = podsOf(workload, workload.replicas).flatMap(({ set, claims }) =>
+    claims.map(({ name, template }) => ({ name, set: set.statefulSet, template })),
+  )
+  const others = broughtOf('StatefulSet', objects).flatMap((object) => {
+    const [set, spec] = [object.metadata.name, claimsSchema.safeParse(object).data?.spec]
+    if (!spec || workload.sets.some(({ statefulSet }) => statefulSet === set)) return []
+    return spec.volumeClaimTemplates.flatMap(({ metadata: { name: template } }) =>
+      Array.from({ length: spec.replicas }, (_, at) => ({
+        name: `${template}-${set}-${at}`,
+        set,
+        template,
+      })),
+    )
+  })
+  return [...ofServers, ...others]
 }
 
 function broughtOf(kind: string, objects: readonly ManifestObject[]): ManifestObject['object'][] {
