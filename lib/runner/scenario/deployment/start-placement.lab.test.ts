@@ -19,7 +19,9 @@ beforeAll(async () => {
   const has = { cpu: '2', memory: '4Gi', pods: '17' }
   for (const name of ['node-a', 'node-b', 'node-c']) {
     await api.cluster.core.patchNode({ name, body: { spec: { taints: null } } }, MERGE_PATCH)
-    const body = { status: { capacity: has, allocatable: has } }
+    const body = {
+      status: { capacity: has, allocatable: has, conditions: [{ type: 'Ready', status: 'True' }] },
+    }
     await api.cluster.core.patchNodeStatus({ name, body }, MERGE_PATCH)
   }
   scheduler = await startScheduler(api.kubeconfig)
