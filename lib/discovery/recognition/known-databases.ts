@@ -1,5 +1,6 @@
 import type { DatabaseDefinition } from '../../base/model/database-definition.ts'
 import type { DatabaseFacts } from '../../base/model/database-facts.ts'
+import { addPublicName } from '../../base/std/known-secrets.ts'
 import { allSystems, setSystems } from '../topology/catalog.ts'
 import type { System } from '../topology/system.ts'
 
@@ -10,6 +11,8 @@ const addedSetups = new Map<string, string>()
 /** Makes zonefall's own databases known in this process. The core imports none of them. */
 export function setBuiltInDatabases(systems: readonly System[]): void {
   setSystems(systems)
+  // A Secret often has a user that is named after its database, and fixes have that name too.
+  for (const { name } of systems) addPublicName(name)
 }
 
 /** Makes the databases of a config file known in this process. */

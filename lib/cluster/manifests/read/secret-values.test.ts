@@ -61,3 +61,8 @@ test.each(['83920174', '*83920175', '|x83920176'])(
     expect(printed).not.toContain('839201')
   },
 )
+
+test('a user that is named after its database leaves a printed fix readable', () => {
+  read('Secret', 'stringData: {username: mongodb, password: mongodb-4711}')
+  expect(hideSecrets('mongodb: mongodb-4711')).toBe('mongodb: [redacted]')
+})
