@@ -12,6 +12,7 @@ export default {
     'lib/runner/worker/vitest.scenarios.*.ts!',
     'lib/runner/worker/assertions/node-assert{,-strict}.ts!',
     'lab/{cli,daemon,artifacts}/main.ts!',
+    'lab/cli/print-images.ts!',
     'fixtures/index.ts!',
     'scenarios/**/*.scenario.ts!',
     '**/*.test.ts',

@@ -1,10 +1,10 @@
 import { existsSync } from 'node:fs'
 import { mkdir, mkdtemp, readdir, rename, rm, stat, utimes, writeFile } from 'node:fs/promises'
-import { homedir } from 'node:os'
 import { join, relative, sep } from 'node:path'
 
 import { LabError, LabRefusal } from '../std/lab-error.ts'
 import { lock } from '../std/lock.ts'
+import { cacheFolder } from '../std/paths.ts'
 import { ArtifactError } from './artifact-error.ts'
 import type { BuildContext, PackageCount, Recipe, RecipeName } from './recipe.ts'
 import { runCommand } from './run-command.ts'
@@ -35,7 +35,7 @@ export class Cache {
   readonly root: string
 
   /** @param root Default `$XDG_CACHE_HOME/zonefall`, or `~/.cache/zonefall`. */
-  constructor(root = join(process.env['XDG_CACHE_HOME'] || join(homedir(), '.cache'), 'zonefall')) {
+  constructor(root = cacheFolder()) {
     this.root = root
   }
 

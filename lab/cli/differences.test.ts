@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { imageTable } from '../registry/registry.ts'
+import { imageTable } from '../registry/image-table.ts'
 import { DIFFERENCES } from './differences.ts'
 
 const page = await readFile(join(import.meta.dirname, '../../docs/fidelity.md'), 'utf8')

@@ -194,11 +194,8 @@ program
   .option('--json', 'as JSON')
   .addHelpText('after', '\nExample:\n  npx zonefall lab images')
   .action(async (flags: { json?: true }) => {
-    const { ownImages } = await import('../registry/registry.ts')
-    const { loadedNames } = await import('../registry/loaded-images.ts')
-    const { realImages } = paths()
-    const own = ownImages(realImages)
-    const loaded = [...new Set([...loadedNames(), ...loadedNames(realImages)])]
+    const { listImages } = await import('../registry/image-table.ts')
+    const { own, loaded } = listImages(paths().realImages)
     const lines = [
       ...own.map(({ name, standsBehind }) => `${name}  ${standsBehind}`),
       ...loaded.map((name) => `${name}  pulled or loaded`),

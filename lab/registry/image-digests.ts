@@ -4,8 +4,8 @@ import { join } from 'node:path'
 import { z } from 'zod'
 import { pulledImageName } from '../../lib/base/std/image-name.ts'
 import { blobPath, type LayoutImage, readLayout } from '../artifacts/oci-layout.ts'
+import { imageTable, type ImageTableRow } from './image-table.ts'
 import { loadedImages, loadedLayouts } from './loaded-images.ts'
-import { imageTable, type ImageTableRow } from './registry.ts'
 
 export interface OwnBuild extends ImageTableRow {
   /** A pod's `imageID` ends with that of the manifest, or of the configuration for a baked image. */

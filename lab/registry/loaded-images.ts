@@ -2,10 +2,10 @@ import { existsSync, readdirSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { unescape } from 'node:querystring'
 import { pulledImageName } from '../../lib/base/std/image-name.ts'
-import { Cache } from '../artifacts/cache.ts'
+import { cacheFolder } from '../std/paths.ts'
 
 /** The folder with the images that this user has loaded. Each has an OCI layout there. */
-export const loadedImages = (): string => join(new Cache().root, 'loaded')
+export const loadedImages = (): string => join(cacheFolder(), 'loaded')
 
 /** The place for the layout of an image. */
 export const layoutFor = (image: string, folder: string): string =>

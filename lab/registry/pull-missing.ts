@@ -5,10 +5,10 @@ import { messageOf } from '../std/error-facts.ts'
 import { LabRefusal } from '../std/lab-error.ts'
 import { refuseConfined } from './confined-images.ts'
 import { checkMayPull } from './image-choice.ts'
+import { imageTable } from './image-table.ts'
 import { loadImage, LOADING_PACKAGES } from './load-image.ts'
 import { isLoaded, loadedImages, loadedLayouts } from './loaded-images.ts'
 import { loginHint } from './registry-login.ts'
-import { imageTable } from './registry.ts'
 
 /**
  * Pulls the images that the lab doesn't have. The names of images that it builds on demand have no

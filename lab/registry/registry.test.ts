@@ -7,7 +7,8 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 
 import { readLayout } from '../artifacts/oci-layout.ts'
-import { createRegistry, imageTable } from './registry.ts'
+import { imageTable } from './image-table.ts'
+import { createRegistry } from './registry.ts'
 import { makeImage } from './testing/make-image.ts'
 
 let folder: string

@@ -6,32 +6,14 @@ import { pipeline } from 'node:stream/promises'
 
 import { z } from 'zod'
 
-import { isLoaded, loadedLayouts } from './loaded-images.ts'
+import { loadedLayouts } from './loaded-images.ts'
 import { parseImage } from '../../lib/base/std/image-name.ts'
-import { ALL_IMAGES, demandFor } from '../artifacts/image-names.ts'
+import { demandFor } from '../artifacts/image-names.ts'
 import { blobPath, readLayout } from '../artifacts/oci-layout.ts'
 import { messageOf } from '../std/error-facts.ts'
 
 /** Gets an image into the registry's folder, or throws an error that says why it can't. */
 export type Pull = (name: string) => Promise<void>
-
-/** One name of an image and the real software behind it, for reports. */
-export interface ImageTableRow {
-  readonly name: string
-  readonly standsBehind: string
-}
-
-/** Every image name that the lab offers, with the real software behind it. */
-export function imageTable(): ImageTableRow[] {
-  return ALL_IMAGES.flatMap(({ names, standsBehind }) =>
-    names.map((name) => ({ name, standsBehind })),
-  )
-}
-
-/** The lab's own images that nodes get. Loaded images replace them, and those in `real`. */
-export function ownImages(real: string): ImageTableRow[] {
-  return imageTable().filter(({ name }) => !isLoaded(name) && !isLoaded(name, real))
-}
 
 const IMAGE_NAME = /^[a-z\d][\w.:-]*(?:\/\w[\w.-]*)+(?::\w[\w.-]*|@sha256:[\da-f]{64})$/i
 

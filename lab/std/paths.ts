@@ -47,3 +47,8 @@ export function labPaths(name: string, env: NodeJS.ProcessEnv = process.env): La
     cgroupPrefix: `zonefall-${name}-${createHash('sha256').update(root).digest('hex').slice(0, 8)}-`,
   }
 }
+
+/** The folder with all that this user's labs have built, pulled or loaded. */
+export function cacheFolder(): string {
+  return join(process.env['XDG_CACHE_HOME'] || join(homedir(), '.cache'), 'zonefall')
+}

@@ -1,6 +1,5 @@
 import { Argument, Command } from 'commander'
-import { TIERS } from '../base/model/scenario.ts'
-import { TARGETS, TIMERS } from '../base/model/choices.ts'
+import { TARGETS, TIMERS, TIERS } from '../base/model/choices.ts'
 
 /** The values of options, as words of the shell. Other options complete to paths. */
 const VALUES: Readonly<Record<string, string>> = {

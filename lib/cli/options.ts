@@ -3,8 +3,7 @@ import { join } from 'node:path'
 import type { Shard } from '../runner/project/shard.ts'
 import { projectRoot } from '../runner/project/root.ts'
 import { nearest } from '../base/std/nearest.ts'
-import { UNNAMED } from '../base/model/choices.ts'
-import { LONGEST_HOLD_MS } from '../base/model/zone-trial.ts'
+import { UNNAMED, LONGEST_HOLD_MS } from '../base/model/choices.ts'
 import { durationMs } from '../base/std/duration.ts'
 
 /** The default folder for runs' folders. */

@@ -14,5 +14,5 @@ test.for(['run --help', 'completion bash'])('%s loads no large package', (args) 
     ...args.split(' '),
   ])
   const packages = new Set(String(printed).match(/(?<=node_modules\/)[^/]+/g))
-  expect([...packages].toSorted()).toEqual(['commander', 'fastest-levenshtein', 'zod'])
+  expect([...packages].toSorted()).toEqual(['commander', 'fastest-levenshtein'])
 })

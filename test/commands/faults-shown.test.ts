@@ -1,10 +1,11 @@
 import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
 import { expect, test, vi } from 'vitest'
+import { TIERS } from '../../lib/base/model/choices.ts'
 import { loadPrices } from '../../lib/runner/plan/cost/prices.ts'
 import { collectScenarios } from '../../lib/runner/project/collect.ts'
 import { consentManifest, readConsent } from '../../lib/runner/preflight/consent.ts'
-import { FAULT_NAMES, TIERS } from '../../lib/base/model/scenario.ts'
+import { FAULT_NAMES } from '../../lib/base/model/scenario.ts'
 import { makePlan } from '../../lib/runner/plan/make-plan.ts'
 
 /**

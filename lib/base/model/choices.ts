@@ -12,3 +12,16 @@ export const UNNAMED = ''
 
 /** The namespace that `init` proposes for all runs. */
 export const RUNS_NAMESPACE = 'zonefall-runs'
+
+/** Faults end by themselves after 20 minutes, and a trial needs some of that time for itself. */
+export const LONGEST_HOLD_MS = 15 * 60_000
+
+/** How much a run includes. Each tier includes the ones before it. */
+export const TIERS = ['smoke', 'nightly', 'full'] as const
+
+/** The worst comes first. */
+export const SEVERITIES = ['high', 'medium', 'low'] as const
+
+/** The IAM roles with which AWS ends faults, and breaks volumes. */
+export const HEAL_ROLE_NAME = 'zonefall-heal'
+export const FIS_ROLE_NAME = 'zonefall-fis'

@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { SEVERITIES } from './choices.ts'
 
 /** Why a database fails without a zone, in the user's terms. */
 export const causeSchema = z.object({
@@ -11,8 +12,6 @@ export const causeSchema = z.object({
 })
 export type Cause = z.infer<typeof causeSchema>
 
-/** The worst comes first. */
-export const SEVERITIES = ['high', 'medium', 'low'] as const
 export type Severity = (typeof SEVERITIES)[number]
 
 /** What can make a database fail without a zone, whether or not a run has seen it. */

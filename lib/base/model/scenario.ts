@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { TIERS } from './choices.ts'
 import { type CustomFault, customFaultSchema } from './custom-fault.ts'
 import { faultNumbersSchema } from './fault-numbers.ts'
 import { skipSchema, withSkipKind } from './skip.ts'
@@ -6,8 +7,6 @@ import { capabilitiesSchema } from './target.ts'
 import { zoneTestSchema } from './zone-trial.ts'
 import { scenarioDetailsSchema } from './scenario-details.ts'
 
-/** How much a run includes. Each tier includes the ones before it. */
-export const TIERS = ['smoke', 'nightly', 'full'] as const
 export type Tier = (typeof TIERS)[number]
 
 /** All faults; each has a file in `lib/faults/`. */

@@ -1,6 +1,7 @@
 import { z } from 'zod'
+import { TIERS } from './choices.ts'
 import { causeSchema, riskSchema } from './risk.ts'
-import { type ScenarioResult, scenarioResultSchema, TIERS } from './scenario.ts'
+import { type ScenarioResult, scenarioResultSchema } from './scenario.ts'
 import { targetSchema } from './target.ts'
 import { zoneTestSchema, zoneTrialSchema } from './zone-trial.ts'
 

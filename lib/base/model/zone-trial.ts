@@ -10,9 +10,6 @@ export const DEFAULT_RTO_MS = 150_000
 /** Kubernetes takes a node as lost after this time without a word from it. */
 export const NOTICED_AFTER_SECONDS = 50
 
-/** Faults end by themselves after 20 minutes, and a trial needs some of that time for itself. */
-export const LONGEST_HOLD_MS = 15 * 60_000
-
 /** A container outside the dark zone that restarted during a trial. */
 const restartSchema = z.object({
   pod: z.string(),

@@ -1,14 +1,18 @@
 import { Command, InvalidArgumentError, Option } from 'commander'
-import { CONFIG_FILE, RUNS_NAMESPACE } from '../../base/model/choices.ts'
+import {
+  CONFIG_FILE,
+  RUNS_NAMESPACE,
+  FIS_ROLE_NAME,
+  HEAL_ROLE_NAME,
+} from '../../base/model/choices.ts'
 import { existingOption, list, namespaceName, oneOf } from '../options.ts'
 import { lazily } from './lazily.ts'
-import { FIS_ROLE, HEAL_ROLE } from '../../cluster/aws/service-role.ts'
 
 function roleName(value: string): string {
-  if (/^\w[\w-]{0,63}$/.test(value) && ![HEAL_ROLE.name, FIS_ROLE.name].includes(value))
+  if (/^\w[\w-]{0,63}$/.test(value) && ![HEAL_ROLE_NAME, FIS_ROLE_NAME].includes(value))
     return value
   throw new InvalidArgumentError(
-    `It must be at most 64 letters, digits and dashes, and neither ${HEAL_ROLE.name} nor ${FIS_ROLE.name}.`,
+    `It must be at most 64 letters, digits and dashes, and neither ${HEAL_ROLE_NAME} nor ${FIS_ROLE_NAME}.`,
   )
 }
 

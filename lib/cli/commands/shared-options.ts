@@ -1,6 +1,5 @@
 import { type Command, Option } from 'commander'
-import { TARGETS } from '../../base/model/choices.ts'
-import { TIERS } from '../../base/model/scenario.ts'
+import { TARGETS, TIERS } from '../../base/model/choices.ts'
 import { count, list, oneOf } from '../options.ts'
 
 export function tierOption(

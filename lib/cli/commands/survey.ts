@@ -1,5 +1,5 @@
 import { Command, Option } from 'commander'
-import { SEVERITIES } from '../../base/model/risk.ts'
+import { SEVERITIES } from '../../base/model/choices.ts'
 import { namespaceName } from '../options.ts'
 import { lazily } from './lazily.ts'
 

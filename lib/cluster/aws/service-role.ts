@@ -1,5 +1,6 @@
 import type { EvaluationResult, SimulatePrincipalPolicyRequest } from '@aws-sdk/client-iam'
 import { z } from 'zod'
+import { FIS_ROLE_NAME, HEAL_ROLE_NAME } from '../../base/model/choices.ts'
 import type { AwsAccess } from '../../base/model/target.ts'
 import { isMomentary } from '../../base/std/poll.ts'
 import { clientOptions } from './client-options.ts'
@@ -23,12 +24,12 @@ export interface RoleCall {
 
 /** The role that AWS uses to end a fault. */
 export const HEAL_ROLE: ServiceRole = {
-  name: 'zonefall-heal',
+  name: HEAL_ROLE_NAME,
   principal: 'scheduler.amazonaws.com',
 }
 
 /** The role that AWS FIS uses to break volumes. */
-export const FIS_ROLE: ServiceRole = { name: 'zonefall-fis', principal: 'fis.amazonaws.com' }
+export const FIS_ROLE: ServiceRole = { name: FIS_ROLE_NAME, principal: 'fis.amazonaws.com' }
 
 /** In IAM policies, a list with one item can be written as the item alone. */
 const listOf = <T extends z.ZodType>(item: T) =>

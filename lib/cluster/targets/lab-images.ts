@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process'
 import { promisify } from 'node:util'
 import { z } from 'zod'
 import { budgetMs } from '../../base/std/budgets.ts'
-import { LAB_COMMAND } from './lab.ts'
+import { ownModule } from '../../base/std/installation.ts'
 
 const imagesSchema = z.object({
   own: z.array(z.object({ name: z.string(), standsBehind: z.string() })),
@@ -11,8 +11,8 @@ const imagesSchema = z.object({
 
 /** The images that the lab builds itself, and those that it has pulled or loaded. Starts no lab. */
 export async function readLabImages(): Promise<z.infer<typeof imagesSchema>> {
-  const [program, ...prefix] = LAB_COMMAND
-  const { stdout } = await promisify(execFile)(program, [...prefix, 'images', '--json'], {
+  const program = ownModule('lab/cli/print-images.ts')
+  const { stdout } = await promisify(execFile)(process.execPath, [program], {
     timeout: budgetMs('labCommand'),
   })
   return imagesSchema.parse(JSON.parse(stdout))

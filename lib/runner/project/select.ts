@@ -1,7 +1,8 @@
 import { idsFormerlyWith } from '../../base/model/aliases.ts'
+import { TIERS } from '../../base/model/choices.ts'
 import { PreflightError } from '../../base/model/errors.ts'
 import { EXISTING_SETUP } from '../../base/model/existing-database.ts'
-import { TIERS, type ScenarioInfo, type Tier } from '../../base/model/scenario.ts'
+import type { ScenarioInfo, Tier } from '../../base/model/scenario.ts'
 import { guessFilter } from './guess-filter.ts'
 import { setupOfId } from '../../base/model/run-time.ts'
 

@@ -1,18 +1,22 @@
 import { hash } from 'node:crypto'
 import { access, constants, mkdir, readFile } from 'node:fs/promises'
-import { registerHooks } from 'node:module'
-import { dirname, join } from 'node:path'
+import { findPackageJSON, registerHooks } from 'node:module'
+import { basename, dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { writeFileAtomic } from '../../../base/std/atomic-file.ts'
 import { compileCacheFolder } from '../../../base/std/installation.ts'
 
-// Importing this file loads client-node from a cached bundle, because Node is slow to find and link
-// its 870 modules. It must come before any other import of client-node.
+// Importing this file loads client-node and zod from cached bundles, because Node is slow to find and
+// link their 870 and 95 modules. It must come before any other import of them.
 
-const entry = import.meta.resolve('@kubernetes/client-node')
-// Without a cache that can be written, the package loads as usual.
-const source = await cachedBundle().catch(() => undefined)
-if (source !== undefined) {
+await preload('@kubernetes/client-node')
+await preload('zod')
+
+async function preload(name: string): Promise<void> {
+  const entry = import.meta.resolve(name)
+  // Without a cache that can be written, the package loads as usual.
+  const source = await cachedBundle(name, entry).catch(() => undefined)
+  if (source === undefined) return
   const hooks = registerHooks({
     load: (url, context, next) => {
       if (url !== entry) return next(url, context)
@@ -20,13 +24,16 @@ if (source !== undefined) {
       return { format: 'module', source, shortCircuit: true }
     },
   })
-  await import('@kubernetes/client-node')
+  await import(entry)
   hooks.deregister()
 }
 
-async function cachedBundle(): Promise<string> {
-  const version = hash('sha256', await readFile(new URL('../package.json', entry))).slice(0, 16)
-  const path = join(compileCacheFolder(), `client-node-${version}.js`)
+async function cachedBundle(name: string, entry: string): Promise<string> {
+  const version = hash(
+    'sha256',
+    await readFile(findPackageJSON(name, import.meta.url) ?? ''),
+  ).slice(0, 16)
+  const path = join(compileCacheFolder(), `${basename(name)}-${version}.js`)
   const cached = await readFile(path, 'utf8').catch(() => undefined)
   if (cached !== undefined) return cached
   await mkdir(dirname(path), { recursive: true })
@@ -38,6 +45,7 @@ async function cachedBundle(): Promise<string> {
     platform: 'node',
     logLevel: 'silent',
     write: false,
+    treeshake: false,
     output: { codeSplitting: false, comments: false, keepNames: true },
   })
   await writeFileAtomic(path, output[0].code)

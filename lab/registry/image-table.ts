@@ -1,0 +1,25 @@
+import { ALL_IMAGES } from '../artifacts/image-names.ts'
+import { isLoaded, loadedNames } from './loaded-images.ts'
+
+/** One name of an image and the real software behind it, for reports. */
+export interface ImageTableRow {
+  readonly name: string
+  readonly standsBehind: string
+}
+
+/** Every image name that the lab offers, with the real software behind it. */
+export function imageTable(): ImageTableRow[] {
+  return ALL_IMAGES.flatMap(({ names, standsBehind }) =>
+    names.map((name) => ({ name, standsBehind })),
+  )
+}
+
+/** The lab's own images that nodes get. Loaded images replace them, and those in `real`. */
+export function ownImages(real: string): ImageTableRow[] {
+  return imageTable().filter(({ name }) => !isLoaded(name) && !isLoaded(name, real))
+}
+
+/** What `lab images` lists. */
+export function listImages(real: string): { own: ImageTableRow[]; loaded: string[] } {
+  return { own: ownImages(real), loaded: [...new Set([...loadedNames(), ...loadedNames(real)])] }
+}
