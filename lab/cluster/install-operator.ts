@@ -1,5 +1,6 @@
-import { writeFile } from 'node:fs/promises'
+import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { parseDocument } from 'yaml'
 import type { Artifacts } from '../artifacts/ensure-artifacts.ts'
 import { IMAGES } from '../artifacts/image-names.ts'
 import { runCommand } from '../artifacts/run-command.ts'
@@ -56,10 +57,33 @@ export async function installOperator(
   if (!isThere) {
     const settings = join(paths.root, 'operator-settings.json')
     await writeFile(settings, JSON.stringify(SETTINGS))
-    const files = [settings, artifacts.postgresqlOperator]
+    const operator = join(paths.root, 'operator.yaml')
+    await writeFile(
+      operator,
+      withUsualEviction(await readFile(artifacts.postgresqlOperator, 'utf8')),
+    )
+    const files = [settings, operator]
     // Its largest objects don't fit into the annotation of a client-side apply.
     await kubectl('apply', '--server-side', ...files.map((file) => `--filename=${file}`))
   }
   await kubectl('rollout', 'status', '--timeout=180s', ...DEPLOYMENT)
   onEvent({ ...about, state: 'end', elapsedMs: Math.round(performance.now() - begin) })
+}
+
+/** Adds what EKS would add. A lab with short timers would otherwise replace a lost operator within a trial. */
+function withUsualEviction(manifest: string): string {
+  const tolerations = ['not-ready', 'unreachable'].map((taint) => ({
+    key: `node.kubernetes.io/${taint}`,
+    operator: 'Exists',
+    effect: 'NoExecute',
+    tolerationSeconds: 300,
+  }))
+  // The other documents are large, so only the Deployment is parsed.
+  const documents = manifest.split(/^---\n/m).map((text) => {
+    if (!/^kind: Deployment$/m.test(text)) return text
+    const deployment = parseDocument(text)
+    deployment.setIn(['spec', 'template', 'spec', 'tolerations'], tolerations)
+    return deployment.toString()
+  })
+  return documents.join('---\n')
 }

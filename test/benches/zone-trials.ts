@@ -97,7 +97,11 @@ export function summaryOf(
   options: AnswerOptions = {},
   asked: readonly ScenarioInfo[] = TURNS,
 ): RunSummary {
-  const run = { target: { images: [] }, options: { asksZoneLoss: true, ...options } } as const
+  const { hasShortTimers = false, ...given } = options
+  const run = {
+    target: { images: [], hasShortTimers },
+    options: { asksZoneLoss: true, ...given },
+  } as const
   const ending = { ...samplePassed, results, ...answersOf(run, asked, results) }
   return { ...ending, ...decideExit(ending) }
 }

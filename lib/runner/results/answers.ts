@@ -14,7 +14,7 @@ import type { CopyFacts } from '../../base/model/copy.ts'
 import { answerAboutCopy, nameOfCopy } from '../../verdict/run/copy-answer.ts'
 
 interface AskedRun {
-  readonly target: Pick<TargetDescription, 'images' | 'builds' | 'onlyDnsZone'>
+  readonly target: Pick<TargetDescription, 'images' | 'builds' | 'onlyDnsZone' | 'hasShortTimers'>
   readonly options: AnswerOptions & {
     readonly asksZoneLoss?: true
     readonly copies?: Readonly<Record<string, CopyFacts>>
@@ -62,7 +62,7 @@ export function answersOf(
       name,
       asked,
       results,
-      options,
+      options: { ...options, hasShortTimers: target.hasShortTimers },
       onlyDnsZone: target.onlyDnsZone,
       substitutes: substitutesIn(asked),
       standIns: options.standIns?.[setup],

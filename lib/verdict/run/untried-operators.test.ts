@@ -58,3 +58,26 @@ test('only an operator of a primary is said to have been lost without it', () =>
     false,
   ])
 })
+
+test.for([
+  ['high', 'writes', 94_000, true, 1],
+  ['medium', 'reads', 94_000, true, 1],
+  ['high', 'writes', 94_000, false, 0],
+  ['high', 'writes', 35_000, true, 0],
+  ['low', 'writes', 94_000, true, 0],
+] as const)(
+  'a %s risk, after %s stopped for %i ms; short timers: %s',
+  ([severity, kind, stoppedMs, isShort, open]) => {
+    const one = lost('a', 'primary', { ...inZone('a'), severity })
+    const served = { stoppedMs: 0, resumed: true, answered: 1 }
+    const trial = { ...one.trial, writes: served, [kind]: { ...served, stoppedMs } }
+    expect(untriedRisks([{ ...one, trial }], undefined, isShort).map(({ text }) => text)).toEqual(
+      Array.from({ length: open }, () => expect.stringContaining('Run without --timers short')),
+    )
+  },
+)
+
+test('short timers leave a measured loss of writes as it is', () => {
+  const risk: Risk = { ...inZone('a'), severity: 'high', effect: 'data-loss' }
+  expect(untriedRisks([lost('a', 'primary', risk)], undefined, true)).toEqual([])
+})

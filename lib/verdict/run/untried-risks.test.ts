@@ -254,3 +254,7 @@ test('a sick zone does not count as a lost one, even with --quick', () => {
     { survives: null, text: expect.stringContaining('b had no outage') },
   ])
 })
+
+test("the answer knows the lab's short timers", () => {
+  expect(answer([inB], [inB], { hasShortTimers: true }).survives).toBeNull()
+})

@@ -24,21 +24,29 @@ export interface UntriedRisk {
  *
  * @param onlyZone leaves out the risks that are not about this zone, unless the run has caused them
  */
-export function untriedRisks(all: readonly ZoneTest[], onlyZone?: string): UntriedRisk[] {
+export function untriedRisks(
+  all: readonly ZoneTest[],
+  onlyZone?: string,
+  hasShortTimers = false,
+): UntriedRisk[] {
+  const isClearedBy = (test: ZoneTest, risk: Risk): boolean =>
+    clears(test, risk) && !(hasShortTimers && mayOweToEviction(test.trial, risk))
   // The optional trials clear no risk.
   const tests = all.filter(({ trial }) => isPlainLoss(trial))
   const raised = all.flatMap((test) =>
     risksRaisedBy(test)
       .filter(
         (risk) =>
-          !tests.some((other) => all.indexOf(other) > all.indexOf(test) && clears(other, risk)),
+          !tests.some(
+            (other) => all.indexOf(other) > all.indexOf(test) && isClearedBy(other, risk),
+          ),
       )
       .map((risk) => ({ id: risk.id, text: `${trialName(test.trial)}: ${raisedText(risk)}` })),
   )
   const known = tests
     .flatMap((test) => test.risks.filter((risk) => mustBeTried(risk, test)))
     .filter((risk) => onlyZone === undefined || zonesOf(risk)?.includes(onlyZone) !== false)
-    .filter((risk) => !tests.some((test) => clears(test, risk)))
+    .filter((risk) => !tests.some((test) => isClearedBy(test, risk)))
     .map((risk) => ({
       id: risk.id,
       text: `No trial cleared the risk ${risk.id}. ${risk.reason}${whyNot(risk, tests)}`,
@@ -121,11 +129,22 @@ function clears({ trial, risks }: ZoneTest, risk: Risk): boolean {
   return hadIt && mayApplyTo(risk, trial.zone)
 }
 
+/** With short timers, Kubernetes replaces a lost pod after about 45 s. EKS needs six minutes. */
+const BEFORE_SHORT_EVICTION_MS = 40_000
+
+/** Whether the service may have come back only because a pod that it needs was replaced early. */
+function mayOweToEviction({ writes, reads }: ZoneTrial, { severity, effect }: Risk): boolean {
+  const stoppedMs = Math.max(writes?.stoppedMs ?? 0, reads?.stoppedMs ?? 0)
+  return severity !== 'low' && effect !== 'data-loss' && stoppedMs > BEFORE_SHORT_EVICTION_MS
+}
+
 function sparedPods({ needs }: Risk, { nodes = [] }: ZoneTrial): string[] {
   return (needs?.pods ?? []).filter(({ node }) => !nodes.includes(node)).map(({ name }) => name)
 }
 
 function whyNot(risk: Risk, tests: readonly ZoneTest[]): string {
+  if (tests.some((test) => clears(test, risk)))
+    return ' Short timers may have replaced a lost pod minutes sooner than EKS would. Run without --timers short.'
   const trials = tests.map(({ trial }) => trial).filter(({ zone }) => zonesOf(risk)?.includes(zone))
   const spared = trials[0] ? sparedPods(risk, trials[0]) : []
   if (spared.length > 0) return ` The faults spared ${listOf(spared)}, on nodes out of scope.`

@@ -60,7 +60,7 @@ export function answerOfTrials(
   }
   const risks = mergeRisks([...tests.map(risksRaisedBy), ...tests.map((test) => test.risks)])
   const { notTried, gaps, limits } = coverageOf(asked, results, options)
-  const untried = untriedRisks(tests, onlyZone)
+  const untried = untriedRisks(tests, onlyZone, options.hasShortTimers)
   const bySettings = untried.filter(({ id }) => accept.includes(id))
   const byConsent = risks.filter(({ isAccepted }) => isAccepted)
   const ids = [...new Set([...bySettings, ...byConsent].map(({ id }) => id))]

@@ -12,6 +12,7 @@ import type { Goals } from '../scenario/goals.ts'
 
 /** The options of a run that change its answer. */
 export interface AnswerOptions {
+  readonly hasShortTimers?: boolean | undefined
   readonly goals?: Goals
   readonly zone?: string
   readonly quick?: true
