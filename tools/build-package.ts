@@ -30,8 +30,9 @@ async function build(): Promise<void> {
   writeFileSync(join(DIST, 'package.json'), JSON.stringify({ type, version, labArchive }))
 }
 
-// For an install from git, npm runs only `prepare`. It also runs it after `npm ci` in a checkout,
-// which needs no build.
+// For an install from git, npm runs only `prepare`. It also runs it after `npm ci` and before the
+// first `npx zonefall` in a checkout, which needs no build.
 const { npm_command: command = '', INIT_CWD: calledIn = '' } = process.env
-const isCheckout = ['ci', 'install'].includes(command) && (calledIn + sep).startsWith(ROOT + sep)
+const isCheckout =
+  ['ci', 'install', 'exec'].includes(command) && (calledIn + sep).startsWith(ROOT + sep)
 if (!isCheckout) await build()
