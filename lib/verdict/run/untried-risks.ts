@@ -10,6 +10,7 @@ import { formatDuration } from '../../base/std/text.ts'
 import { causeOf, riskOf } from '../../discovery/rules/findings.ts'
 import { DOES_NOT_REJOIN } from '../../discovery/rules/trial-rules.ts'
 import { listOf } from '../../base/std/list-of.ts'
+import { outlastsShortEviction } from '../trial/early-eviction.ts'
 import { displacementCauses, restartCauses } from '../trial/survivors.ts'
 
 /** A risk that stands between the trials and "survives". */
@@ -129,13 +130,9 @@ function clears({ trial, risks }: ZoneTest, risk: Risk): boolean {
   return hadIt && mayApplyTo(risk, trial.zone)
 }
 
-/** With short timers, Kubernetes replaces a lost pod after about 45 s. EKS needs six minutes. */
-const BEFORE_SHORT_EVICTION_MS = 40_000
-
 /** Whether the service may have come back only because a pod that it needs was replaced early. */
-function mayOweToEviction({ writes, reads }: ZoneTrial, { severity, effect }: Risk): boolean {
-  const stoppedMs = Math.max(writes?.stoppedMs ?? 0, reads?.stoppedMs ?? 0)
-  return severity !== 'low' && effect !== 'data-loss' && stoppedMs > BEFORE_SHORT_EVICTION_MS
+function mayOweToEviction(trial: ZoneTrial, { severity, effect }: Risk): boolean {
+  return severity !== 'low' && effect !== 'data-loss' && outlastsShortEviction(trial)
 }
 
 function sparedPods({ needs }: Risk, { nodes = [] }: ZoneTrial): string[] {

@@ -3,6 +3,7 @@ import { breaksLimit } from '../checkers/outage.ts'
 import type { Interruption, Outage, ZoneTrial } from '../../base/model/zone-trial.ts'
 import { outageText, SERVICE_KINDS } from '../../base/wording/outage-text.ts'
 import { formatDuration } from '../../base/std/text.ts'
+import { earlyEvictionDoubts } from './early-eviction.ts'
 import { evaluateData } from './evaluate-data.ts'
 import { type Conclusion, conclusionOf, type Doubt, type TrialFindings } from './findings.ts'
 import type { ClientsFacts } from './record.ts'
@@ -134,7 +135,7 @@ function evaluateService(
   }
   return {
     wrong,
-    unknown: [...doubts, ...unknown, ...failoverDoubts(facts)],
+    unknown: [...doubts, ...unknown, ...failoverDoubts(facts), ...earlyEvictionDoubts(plan, dark)],
     summary: `${onlyReads ? 'Reads' : `Writes ${outageText(dark.writes.outage)}, and reads`} ${outageText(dark.reads.outage)} (${hasNoLimit ? 'no limit without the goal rto' : `limit: ${limit}`}).`,
   }
 }

@@ -34,6 +34,7 @@ export interface Doubt {
     | 'unread-writes'
     | 'loss-unbounded'
     | 'pods-spared'
+    | 'early-eviction'
     | 'no-second-failure'
   readonly text: string
 }

@@ -79,6 +79,8 @@ export interface TrialPlan extends Pick<
   readonly holdMs: number
   /** The zone must be back this long after the injection. A trial that has not decided by then is unknown. */
   readonly deadline?: { readonly ms: number; readonly reason: string }
+  /** The pods that short timers replace early, where the fault takes most pods of a Deployment. */
+  readonly movedEarly?: readonly string[]
 }
 
 /** What a trial saw besides the history. */

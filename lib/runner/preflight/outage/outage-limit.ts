@@ -7,7 +7,7 @@ import { repairOf } from './node-repair.ts'
 import type { OutageFacts } from './outage-facts.ts'
 
 /** Kubernetes' default. A run postpones earlier evictions, or else no failover would have its time. */
-const USUAL_TOLERANCE_MS = 300_000
+export const USUAL_TOLERANCE_MS = 300_000
 /** An eviction that comes sooner can't be postponed reliably. */
 const LEAST_TOLERANCE_MS = 15_000
 /** The time for a node to return. It also has the time that Kubernetes took to notice its loss. */

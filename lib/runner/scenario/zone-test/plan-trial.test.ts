@@ -1,6 +1,7 @@
+import type { V1Pod } from '@kubernetes/client-node'
 import { expect, test } from 'vitest'
 import { node, outageFacts, pod } from '../../preflight/testing/outage-facts.ts'
-import { limitTrial, planTrial } from './plan-trial.ts'
+import { limitTrial, planTrial, podsMovedEarly } from './plan-trial.ts'
 
 const members = [
   { pod: 'db-0', zone: 'a' },
@@ -119,4 +120,35 @@ test('a sick zone evicts nothing, so it has no deadline', () => {
 test('a plan has a second failure only if the scenario asks for one', () => {
   expect(planTrial('a', { secondFailure: 'restart' }, setting).secondFailure).toBe('restart')
   expect(planTrial('a', {}, setting)).not.toHaveProperty('secondFailure')
+})
+
+const replica = (nodeName: string, { seconds = 30, uid = 'u', status = 'True' } = {}) => {
+  const owners = ownerReferences.map((owner) => ({ ...owner, uid }))
+  const { metadata, spec } = pod('shop', seconds, { ownerReferences: owners })
+  return {
+    metadata: { ...metadata },
+    spec: { containers: [], ...spec, nodeName },
+    status: { conditions: [{ type: 'Ready', status }] },
+  }
+}
+const short = { ...movable.target, hasShortTimers: true }
+
+test.for<[string, V1Pod[], number]>([
+  ['the only pod', [replica('a1')], 1],
+  ['two of three', [replica('a1'), replica('a1'), replica('b1')], 2],
+  ['the only Ready pod', [replica('a1'), replica('b1', { status: 'False' })], 1],
+  ['a pod beside another Deployment', [replica('a1'), replica('b1', { uid: 'other' })], 1],
+  ['one of two', [replica('a1'), replica('b1')], 0],
+  ['a pod that waits as on EKS', [replica('a1', { seconds: 300 })], 0],
+  ['a pod without a Deployment', [{ ...replica('a1'), metadata: { name: 'db-0' } }], 0],
+])('the pods that short timers move early: %s', ([, pods, count]) => {
+  const facts = outageFacts({ target: short, pods })
+  expect(podsMovedEarly(planTrial('a', {}, setting), facts, ['a1'])).toHaveLength(count)
+})
+
+test('no pod moves early with the timers of EKS, or out of a sick zone', () => {
+  const pods = [replica('a1')]
+  const sick = planTrial('a', { fault: 'zone-link-cut' }, setting)
+  expect(podsMovedEarly(planTrial('a', {}, setting), outageFacts({ pods }), ['a1'])).toEqual([])
+  expect(podsMovedEarly(sick, outageFacts({ target: short, pods }), ['a1'])).toEqual([])
 })

@@ -1,3 +1,4 @@
+import type { V1Pod } from '@kubernetes/client-node'
 import { UnmetNeedError } from '../../../base/model/errors.ts'
 import {
   DEFAULT_RTO_MS,
@@ -13,7 +14,9 @@ import {
   outageLimit,
   postponedInWords,
   postponedPods,
+  USUAL_TOLERANCE_MS,
 } from '../../preflight/outage/outage-limit.ts'
+import { isPodReady } from '../../../cluster/kube/pod-state.ts'
 import type { Placement } from '../../../cluster/probes/placement.ts'
 import type { RunOptions } from '../../run/records.ts'
 import type { TrialPlan } from '../../../verdict/trial/record.ts'
@@ -98,7 +101,30 @@ export async function planAllowedTrial(
 ): Promise<AllowedTrial> {
   const nodes = (await liveZone(context, zone)).nodes.map(({ name }) => name)
   const plan = planTrial(zone, options, { ...setting, longMs: 0 })
-  return limitTrial(plan, setting.longMs ?? 0, await outageFactsOf(context.run), nodes)
+  const facts = await outageFactsOf(context.run)
+  const movedEarly = podsMovedEarly(plan, facts, nodes)
+  return limitTrial({ ...plan, movedEarly }, setting.longMs ?? 0, facts, nodes)
+}
+
+/** A Deployment that keeps at least half of its pods is taken to work without the others. */
+export function podsMovedEarly(
+  plan: TrialPlan,
+  { target, pods }: OutageFacts,
+  nodes: readonly string[],
+): string[] {
+  if (!target.hasShortTimers || isSickZone(plan)) return []
+  const replaceable = pods.filter((pod) => replicaSetOf(pod) !== undefined && isPodReady(pod))
+  return [...Map.groupBy(replaceable, replicaSetOf).values()]
+    .flatMap((all) => {
+      const lost = all.filter(({ spec }) => nodes.includes(spec?.nodeName ?? ''))
+      return 2 * lost.length > all.length ? lost : []
+    })
+    .filter((pod) => lostNodeToleranceMs(pod) < USUAL_TOLERANCE_MS)
+    .flatMap(({ metadata }) => metadata?.name ?? [])
+}
+
+function replicaSetOf({ metadata }: V1Pod): string | undefined {
+  return metadata?.ownerReferences?.find(({ kind }) => kind === 'ReplicaSet')?.uid
 }
 
 /** @param wantedMs the length of the long outage; 0 for a short trial */
@@ -138,7 +164,7 @@ function beforeFalseFailure(
   if (facts.target.hasShortTimers) return undefined
   const movable = postponedPods(facts, nodes).filter(
     (pod) =>
-      pod.metadata?.ownerReferences?.some(({ kind }) => kind === 'ReplicaSet') &&
+      replicaSetOf(pod) !== undefined &&
       NOTICED_AFTER_SECONDS * 1000 + lostNodeToleranceMs(pod) < limitMs,
   )
   if (movable.length === 0) return undefined
