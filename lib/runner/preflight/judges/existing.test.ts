@@ -74,3 +74,14 @@ test.for([
   const facts = { target: targetLike({}), nodes: [], pods: [], volumes: [], namespaces, existing }
   expect(judgeProduction(request, facts, zones, undefined)).toHaveLength(count)
 })
+
+test.for([
+  ['node-a', { env: 'prod' }, 1],
+  ['node-a', { env: 'staging' }, 0],
+  ['out-of-scope', { env: 'prod' }, 0],
+  ['node-a', { env: 'prod', 'zonefall.io/run': 'kept' }, 0],
+] as const)('production: another pod on %s with %j', ([node, labels, count]) => {
+  const pods = [podOf('web', node, labels)]
+  const facts = { target: targetLike({}), nodes: [], pods, volumes: [], namespaces: [] }
+  expect(judgeProduction(request, facts, zones, undefined)).toHaveLength(count)
+})

@@ -334,7 +334,7 @@ describe('other people’s pods on the nodes in scope', () => {
   const harmless = [
     podOf('kube-system', 'coredns'),
     podOf('logs', 'collector', { ownerReferences }),
-    podOf('x', 'the-run’s-own-namespace'),
+    podOf('x', 'of-a-run', { labels: { 'zonefall.io/run': 'r' } }),
   ]
   const zones: Zone[] = [{ name: 'us-east-1a', nodes: [{ name: 'a' }] }]
   const judge = (namespaces: string[], faults = {}) =>
@@ -350,4 +350,17 @@ describe('other people’s pods on the nodes in scope', () => {
     expect(judge(['*'])).toEqual([])
     expect(judge([], { faults: ['delete-pod', 'cordon-zone'] })).toEqual([])
   })
+
+  test.for([
+    [undefined, 1],
+    [6000, 1],
+    [4000, 0],
+  ] as const)(
+    'one of second 5 in the namespace of a run that began at %s ms: %i refusals',
+    ([startedAtEpochMs, count]) => {
+      const pods = [podOf(target.namespace, 'web', { creationTimestamp: new Date(5000) })]
+      const facts = { pods, target, startedAtEpochMs }
+      expect(judgeNeighbours(request, facts, zones, { namespaces: [] })).toHaveLength(count)
+    },
+  )
 })

@@ -11,6 +11,11 @@ import { EDIT_CONSENT } from '../../../base/model/safety-rules.ts'
 import { plural } from './scope.ts'
 import type { Refusal } from '../../../base/model/refusal.ts'
 
+interface NeighbourFacts extends Pick<ClusterFacts, 'pods' | 'target' | 'existing'> {
+  /** Absent before the run has begun. */
+  readonly startedAtEpochMs?: number | undefined
+}
+
 /** Number of pods that are named for each namespace. */
 const NAMED = 3
 
@@ -24,7 +29,7 @@ export const hitsOthers = ({ reach, sparesOthers }: AnyFault): boolean =>
  */
 export function judgeNeighbours(
   { faults }: Pick<Request, 'faults'>,
-  facts: Pick<ClusterFacts, 'pods' | 'target' | 'existing'>,
+  facts: NeighbourFacts,
   zones: readonly Zone[],
   { namespaces: allowed }: Pick<Consent, 'namespaces'>,
 ): Refusal[] {
@@ -45,14 +50,20 @@ export function judgeNeighbours(
 
 /** Other people's pods on these nodes, except those of the allowed namespaces. */
 export function neighboursOf(
-  { pods, target, existing = [] }: Pick<ClusterFacts, 'pods' | 'target' | 'existing'>,
+  { pods, target, existing = [], startedAtEpochMs = Infinity }: NeighbourFacts,
   zones: readonly Zone[],
   allowed: readonly string[],
 ): V1Pod[] {
   const nodes = new Set(zones.flatMap((zone) => zone.nodes.map(({ name }) => name)))
   // A consent to a database doesn't cover the applications beside it.
   const isShared = existing.some(({ database }) => database.pods.namespace === target.namespace)
-  const known = new Set(['kube-system', ...(isShared ? [] : [target.namespace]), ...allowed])
+  const known = new Set(['kube-system', ...allowed])
+  // An operator may not pass the run's label on to its pods.
+  const isOfRun = ({ metadata }: V1Pod): boolean =>
+    metadata?.labels?.[RUN_LABEL] !== undefined ||
+    (!isShared &&
+      metadata?.namespace === target.namespace &&
+      (metadata.creationTimestamp?.getTime() ?? 0) >= startedAtEpochMs)
   const tested = new Set(existing.flatMap((one) => one.pods.map(({ metadata }) => metadata?.uid)))
   return pods.filter(
     (pod) =>
@@ -60,7 +71,7 @@ export function neighboursOf(
       !tested.has(pod.metadata?.uid) &&
       nodes.has(pod.spec?.nodeName ?? '') &&
       !known.has(pod.metadata?.namespace ?? '') &&
-      pod.metadata?.labels?.[RUN_LABEL] === undefined,
+      !isOfRun(pod),
   )
 }
 

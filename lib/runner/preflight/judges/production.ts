@@ -4,6 +4,7 @@ import type { AccountFacts, ClusterFacts, Request } from '../facts.ts'
 import type { Refusal } from '../../../base/model/refusal.ts'
 import { groupsOf, labelsAmong } from '../../../cluster/targets/scope.ts'
 import { shellWord } from '../../../base/std/shell-word.ts'
+import { neighboursOf } from './neighbours.ts'
 
 type Tags = Readonly<Record<string, string | undefined>>
 
@@ -97,6 +98,7 @@ function marked(
   )
   const untag = (id: string) => (key: string) =>
     `aws ec2 delete-tags --region ${account?.region} --resources ${id} --tags Key=${key}`
+  const inManifests = (key: string): string => `remove the label ${key} from its manifests.`
   const { cluster: eks } = account?.eks ?? {}
   return [
     { what: `The context ${context}`, name: context, unmark: String },
@@ -127,6 +129,11 @@ function marked(
         tags: labels,
         unmark: (key: string) => `${kubectl} label namespace ${name} ${key}-`,
       })),
+    ...neighboursOf(facts, zones, []).map(({ metadata }) => ({
+      what: `The pod ${metadata?.namespace}/${metadata?.name}, which is on a node in scope,`,
+      tags: metadata?.labels,
+      unmark: inManifests,
+    })),
     ...patchedMarks(facts, kubectl),
     ...existing.flatMap(({ database, pods: members }): Marked[] => [
       {
@@ -137,7 +144,7 @@ function marked(
       ...members.map(({ metadata }) => ({
         what: `The pod ${metadata?.name} of ${database.name}`,
         tags: metadata?.labels,
-        unmark: (key: string) => `remove the label ${key} from its manifests.`,
+        unmark: inManifests,
       })),
     ]),
     ...ours.flatMap((node): Marked[] => {

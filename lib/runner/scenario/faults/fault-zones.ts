@@ -11,7 +11,7 @@ import type { PodHandle } from '../pods/pod-handle.ts'
 
 /** The part of a scenario's context that knows the nodes. */
 interface NodesContext {
-  readonly run: Pick<Run, 'cluster' | 'target'> & Partial<Pick<Run, 'options'>>
+  readonly run: Pick<Run, 'cluster' | 'target'> & Partial<Pick<Run, 'options' | 'startedAtEpochMs'>>
   readonly faultContext: Pick<FaultContext, 'aws'>
 }
 
@@ -82,7 +82,7 @@ async function refuseChanged({ run }: NodesContext, fault: FaultName, zone: Zone
   if (namespaces === undefined) return
   const { items: pods } = await run.cluster.core.listPodForAllNamespaces()
   const existing = await readExisting(run.cluster, Object.values(run.options?.existing ?? {}))
-  const facts = { pods, target: run.target, existing }
+  const facts = { pods, target: run.target, existing, startedAtEpochMs: run.startedAtEpochMs }
   const [refusal] = judgeNeighbours({ faults: [fault] }, facts, [zone], { namespaces })
   if (refusal) throw new PreflightError(refusal.text, { hint: refusal.todo })
 }
