@@ -19,7 +19,7 @@ import type { TargetDescription } from '../../../base/model/target.ts'
 import { withDefaultClass } from './default-class.ts'
 
 export const LAB_CLASS = 'gp3'
-const LAB_DRIVER = 'ebs.csi.aws.com'
+export const LAB_DRIVER = 'ebs.csi.aws.com'
 const CLASS_FIELDS = new Set(['storageClassName', 'storageClass', CLASS_ANNOTATION])
 
 interface LabStorage {

@@ -1,9 +1,16 @@
 import { PatchStrategy, setHeaderOptions, type V1StorageClass } from '@kubernetes/client-node'
+import { InconclusiveError } from '../../../base/model/errors.ts'
+import { LOCAL_DISKS } from '../../../base/model/lab-shape.ts'
 import { RUN_LABEL } from '../../../base/model/run-label.ts'
 import { NOTICE } from '../../../base/model/timeline.ts'
-import { defaultClassOf, storageClassOf } from '../../../cluster/kube/storage-class.ts'
+import { defaultClassOf, isClass, storageClassOf } from '../../../cluster/kube/storage-class.ts'
 import { applyObjects } from '../../../cluster/manifests/apply.ts'
-import { LAB_CLASS } from '../../../cluster/manifests/transform/lab-class.ts'
+import { LAB_CLASS, LAB_DRIVER } from '../../../cluster/manifests/transform/lab-class.ts'
+import {
+  disksInWords,
+  localDisksNamed,
+  localDisksOf,
+} from '../../../cluster/manifests/transform/local-classes.ts'
 import { fileStem } from '../../project/collect.ts'
 import { readManifests } from '../../project/manifests.ts'
 import type { Run } from '../../run/run.ts'
@@ -28,8 +35,7 @@ export async function giveClaimsClasses(run: Run, file: string): Promise<void> {
     if (named(wanted)) continue
     const { items: volumes } = await cluster.core.listPersistentVolume()
     if (volumes.some((one) => one.spec?.storageClassName === wanted)) continue
-    const brought = wanted ?? (await defaultClassIn(setupPath(run, file)))
-    const model = named(`${brought}-${run.id.slice(-4)}`) ?? named(brought) ?? named(LAB_CLASS)
+    const model = modelFor(wanted, await classesIn(setupPath(run, file)), named, run.id)
     const storageClassName = model?.metadata?.name
     if (!model) continue
     if (wanted === undefined) {
@@ -58,9 +64,33 @@ export async function giveClaimsClasses(run: Run, file: string): Promise<void> {
   }
 }
 
-async function defaultClassIn(path: string): Promise<string | undefined> {
-  const classes = (await readManifests(path)).flatMap(({ object }) =>
-    object.kind === 'StorageClass' ? [object] : [],
-  )
-  return defaultClassOf(classes)?.metadata.name
+/**
+ * The class on the lab that stands for the one that a claim wants.
+ *
+ * @throws InconclusiveError if EBS would stand in for disks that an outage empties
+ */
+export function modelFor(
+  wanted: string | undefined,
+  brought: readonly V1StorageClass[],
+  onLab: (name: string | undefined) => V1StorageClass | undefined,
+  runId: string,
+): V1StorageClass | undefined {
+  const name = wanted ?? defaultClassOf(brought)?.metadata?.name ?? ''
+  const own = brought.find(({ metadata }) => metadata?.name === name)
+  const disks = own ? localDisksOf(own) : localDisksNamed(name)
+  const model =
+    onLab(`${name}-${runId.slice(-4)}`) ?? onLab(name) ?? onLab(disks?.name) ?? onLab(LAB_CLASS)
+  if (disks === LOCAL_DISKS.instanceStore && model?.provisioner === LAB_DRIVER) {
+    throw new InconclusiveError(
+      `The operator's claims have the StorageClass ${name}, which seems to give ${disksInWords(disks)}. This lab has only EBS.`,
+      {
+        hint: "Name the class in the database's object, so that the lab boots with such disks. If it gives other volumes, add it to the manifests.",
+      },
+    )
+  }
+  return model
+}
+
+async function classesIn(path: string): Promise<V1StorageClass[]> {
+  return (await readManifests(path)).map(({ object }) => object).filter(isClass)
 }
