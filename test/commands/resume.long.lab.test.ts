@@ -78,6 +78,7 @@ test('a killed run is undone and goes on, even in several steps, and names the s
     [{ shard: { index: 1, count: 2 } }, 'another --shard'],
     [{ manifests: { mysql: join(INSTALL_ROOT, 'manifests/mysql') } }, 'other manifests'],
     [{ settings: { goals: { rpo: '1h' } } }, 'other goals'],
+    [{ settings: { databases: { resumed: { writesTo: 'other' } } } }, 'settings for its clients'],
   ] as const) {
     await expect(choose({ ...request, resume: true })).rejects.toThrow(refusal)
   }

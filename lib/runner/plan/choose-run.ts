@@ -123,13 +123,16 @@ async function resumedRun(known: readonly ScenarioInfo[], request: RunRequest): 
   const running = (one: RunOptions): unknown =>
     one.existing ? Object.values(one.existing).map((found) => found.name) : one.existingAsked
   const clients = (one: RunOptions): unknown =>
-    Object.values(one.existing ?? {}).map(({ access }) => [
-      access.options,
-      access.consistency,
-      access.writesTo,
-      access.readsFrom,
-      access.application,
-    ])
+    setupsOf(unfinished).map((setup) => {
+      const access = one.existing?.[setup]?.access ?? one.access?.[setup] ?? {}
+      return [
+        access.options,
+        access.consistency,
+        access.writesTo,
+        access.readsFrom,
+        access.application,
+      ]
+    })
   const ids = (scenarios: readonly { readonly id: string }[]): string[] =>
     scenarios.map(({ id }) => id).toSorted()
   const all = kept.shard?.all ?? summary.results
