@@ -18,7 +18,9 @@ export function exampleFiles(): Record<string, string> {
 /** Whether the config file names a database to test. An example would then only add a nightly suite. */
 export async function hasDatabase(): Promise<boolean> {
   const { databases = {} } = await loadSettings()
-  return Object.values(databases).some(({ manifests, existing }) => manifests ?? existing)
+  return Object.values(databases).some(
+    ({ manifests, existing, copyOf }) => manifests ?? existing ?? copyOf,
+  )
 }
 
 /** @param where true stands for EKS */
