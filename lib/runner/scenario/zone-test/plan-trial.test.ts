@@ -124,12 +124,9 @@ test('a plan has a second failure only if the scenario asks for one', () => {
 
 const replica = (nodeName: string, { seconds = 30, uid = 'u', status = 'True' } = {}) => {
   const owners = ownerReferences.map((owner) => ({ ...owner, uid }))
-  const { metadata, spec } = pod('shop', seconds, { ownerReferences: owners })
-  return {
-    metadata: { ...metadata },
-    spec: { containers: [], ...spec, nodeName },
-    status: { conditions: [{ type: 'Ready', status }] },
-  }
+  const one = pod('shop', seconds, { ownerReferences: owners })
+  Object.assign(one.spec ?? {}, { nodeName })
+  return Object.assign(one, { status: { conditions: [{ type: 'Ready', status }] } })
 }
 const short = { ...movable.target, hasShortTimers: true }
 
@@ -140,7 +137,7 @@ test.for<[string, V1Pod[], number]>([
   ['a pod beside another Deployment', [replica('a1'), replica('b1', { uid: 'other' })], 1],
   ['one of two', [replica('a1'), replica('b1')], 0],
   ['a pod that waits as on EKS', [replica('a1', { seconds: 300 })], 0],
-  ['a pod without a Deployment', [{ ...replica('a1'), metadata: { name: 'db-0' } }], 0],
+  ['a pod without a Deployment', [Object.assign(replica('a1'), { metadata: { name: 'db-0' } })], 0],
 ])('the pods that short timers move early: %s', ([, pods, count]) => {
   const facts = outageFacts({ target: short, pods })
   expect(podsMovedEarly(planTrial('a', {}, setting), facts, ['a1'])).toHaveLength(count)
