@@ -14,10 +14,14 @@ afterAll(() => api[Symbol.asyncDispose]())
 
 test('a fault is refused if others have put pods on its nodes since the run began', async () => {
   const { cluster } = api
-  const hit = (fault: 'power-cut' | 'cordon-zone', namespaces: readonly string[] = []) => {
+  const hit = (
+    fault: 'power-cut' | 'cordon-zone',
+    namespaces: readonly string[] = [],
+    startedAtEpochMs = 0,
+  ) => {
     const scope = { nodeGroups: ['*'], maxBlastRadius: 1, namespaces }
     const target = targetLike({ kind: 'kubeconfig', namespace: 'ours', scope })
-    const context = { run: { cluster, target }, faultContext: { aws: undefined } }
+    const context = { run: { cluster, target, startedAtEpochMs }, faultContext: { aws: undefined } }
     return zoneToHit(context, fault, 'a')
   }
   const zone = { name: 'a', nodes: [{ name: 'node-a' }] }
@@ -35,4 +39,8 @@ test('a fault is refused if others have put pods on its nodes since the run bega
   })
   expect(await hit('power-cut', ['payments'])).toEqual(zone)
   expect(await hit('cordon-zone')).toEqual(zone)
+  // A pod that is older than the run is somebody else's, in the run's namespace too.
+  await expect(hit('power-cut', ['payments'], Date.now() + 1000)).rejects.toThrow(
+    'pods of the namespace ours (kafka-0)',
+  )
 })

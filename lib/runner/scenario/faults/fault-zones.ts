@@ -11,7 +11,7 @@ import type { PodHandle } from '../pods/pod-handle.ts'
 
 /** The part of a scenario's context that knows the nodes. */
 interface NodesContext {
-  readonly run: Pick<Run, 'cluster' | 'target'> & Partial<Pick<Run, 'options' | 'startedAtEpochMs'>>
+  readonly run: Pick<Run, 'cluster' | 'target' | 'startedAtEpochMs'> & Partial<Pick<Run, 'options'>>
   readonly faultContext: Pick<FaultContext, 'aws'>
 }
 
