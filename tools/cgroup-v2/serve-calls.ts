@@ -1,6 +1,7 @@
 /** Runs in the guest. It reads the names of steps from the host, and answers each with JSON. */
 import { open } from 'node:fs/promises'
 import { inspect } from 'node:util'
+import '../../test/setup.ts'
 import * as steps from './steps.ts'
 
 const byName = new Map<string, () => Promise<unknown>>(Object.entries(steps))
