@@ -2,6 +2,8 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { INSTALL_ROOT } from '../../lib/base/std/installation.ts'
+import { loadManifests } from '../../lib/cluster/manifests/manifests.ts'
+import { labShapeOf } from '../../lib/discovery/lab-shape/lab-shape.ts'
 import { ANSWERS, VERDICT_CASES } from './answers.ts'
 
 function filesOf(folder: string): string {
@@ -22,4 +24,9 @@ test('a case that does not run has the files and the answer of one that does', (
     expect(filesOf(folder)).toBe(filesOf(sameAs))
     expect(VERDICT_CASES).toContainEqual([sameAs, answer])
   }
+})
+
+test.for(Object.entries(ANSWERS))('%s fits on a lab', async ([folder, { manifests = folder }]) => {
+  const objects = await loadManifests(join(INSTALL_ROOT, manifests))
+  expect(labShapeOf([objects]).obstacles).toEqual([])
 })

@@ -72,6 +72,41 @@ test.each([4, 6, 9])('%i servers get a host each', (count) => {
   expect(nodeCountOf(shapeOf(set(apart(HOST), count)))).toBe(count)
 })
 
+describe('a pod that must be near another', () => {
+  const near = (matchLabels: object, more = {}) => ({
+    affinity: {
+      podAffinity: {
+        requiredDuringSchedulingIgnoredDuringExecution: [
+          { topologyKey: ZONE, labelSelector: { matchLabels } },
+        ],
+      },
+    },
+    ...more,
+  })
+  const helper = (spec: object) =>
+    object('apps/v1', 'Deployment', 'helper', {
+      spec: { template: { spec: { containers: [{ name: 'helper' }], ...spec } } },
+    })
+
+  test.each([
+    { 'statefulset.kubernetes.io/pod-name': 'db-2' },
+    { app: 'db', role: 'primary' },
+    { 'cnpg.io/cluster': 'orders' },
+  ])('is not refused for labels that only running pods have: %j', (labels) => {
+    expect(labShapeOf([[set(), helper(near(labels))]])).toEqual(PLAIN)
+  })
+
+  test("is refused if it can't be in that pod's zone", () => {
+    const { obstacles } = labShapeOf([
+      [
+        set(on(ZONE, 'In', 'eu-west-1a')),
+        helper(near({ app: 'db' }, { nodeSelector: { [ZONE]: 'eu-west-1b' } })),
+      ],
+    ])
+    expect(obstacles).toEqual([expect.stringContaining('Deployment helper')])
+  })
+})
+
 test('pools share their nodes unless their labels contradict each other', () => {
   const { pools } = shapeOf(
     set({ nodeSelector: { pool: 'db' } }),

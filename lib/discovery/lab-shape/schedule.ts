@@ -2,6 +2,7 @@ import type { V1Node, V1NodeSelectorRequirement, V1Pod } from '@kubernetes/clien
 import { HOSTNAME_LABEL } from '../../cluster/kube/autoscalers.ts'
 import { isSelected, meets, zoneOfNode } from '../../cluster/kube/volume-affinity.ts'
 import { expectedReasons } from '../../cluster/scheduling/expected-reasons.ts'
+import { selects } from '../../cluster/scheduling/pod-neighbours.ts'
 import { whyNever, whyNotNow } from '../../cluster/scheduling/why-no-room.ts'
 import { demandsOf, type WantedPods } from './wanted-pods.ts'
 
@@ -32,6 +33,7 @@ export function unplacedOn(nodes: readonly V1Node[], wanted: readonly WantedPods
   const choices = ({ pod }: WantedPods): number =>
     nodes.filter((node) => isSelected(node, pod)).length
   const waiting = wanted
+    .map((one) => nearKnownPods(one, wanted))
     .toSorted((a, b) => choices(a) - choices(b))
     .map((one) => ({ one, left: one.count }))
   // In rounds, because a pod may need a later workload's pod beside it.
@@ -42,6 +44,21 @@ export function unplacedOn(nodes: readonly V1Node[], wanted: readonly WantedPods
   return waiting.flatMap(({ one, left }) =>
     left === 0 ? [] : { count: left, text: causeOf(one, nodes, pods) },
   )
+}
+
+/**
+ * Controllers, operators and databases add labels to running pods, such as a pod's name or role.
+ * So only a run can decide an affinity that matches no template, and it doesn't count here.
+ */
+function nearKnownPods(one: WantedPods, all: readonly WantedPods[]): WantedPods {
+  const pod = structuredClone(one.pod)
+  const podAffinity = pod.spec.affinity?.podAffinity
+  const terms = podAffinity?.requiredDuringSchedulingIgnoredDuringExecution
+  if (!podAffinity || !terms) return one
+  podAffinity.requiredDuringSchedulingIgnoredDuringExecution = terms.filter(({ labelSelector }) =>
+    all.some((other) => selects(labelSelector, other.pod.metadata?.labels ?? {})),
+  )
+  return { ...one, pod }
 }
 
 function causeOf(wanted: WantedPods, nodes: readonly V1Node[], pods: readonly V1Pod[]): string {
