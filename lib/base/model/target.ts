@@ -168,5 +168,16 @@ export const targetSchema = z.object({
 })
 export type TargetDescription = z.infer<typeof targetSchema>
 
+/**
+ * Whether a run had short timers. It takes those of a lab that is already up, so its option
+ * counts only in older run folders, whose target doesn't say.
+ */
+export function hadShortTimers(
+  target: Pick<TargetDescription, 'hasShortTimers'>,
+  options: { readonly timers?: unknown },
+): boolean {
+  return target.hasShortTimers ?? options.timers === 'short'
+}
+
 /** Stands for the name of a run's own namespace, because that name needs the run's id. */
 export const AUTO_NAMESPACE = '<run>'

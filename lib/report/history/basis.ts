@@ -2,6 +2,7 @@ import { readFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { z } from 'zod'
 import type { RunSummary } from '../../base/model/summary.ts'
+import { hadShortTimers } from '../../base/model/target.ts'
 
 /** The options in `run.json` that change a run's figures or verdicts. */
 const OPTIONS = ['quick', 'timers', 'unkind', 'holdMs', 'zone', 'goals', 'existingAsked'] as const
@@ -13,9 +14,8 @@ export function basisOf(
   { target, sabotage }: RunSummary,
   asked: Readonly<Record<string, unknown>> = {},
 ): string {
-  // A run takes the timers of a lab that is up already.
-  const { hasShortTimers = asked['timers'] === 'short' } = target
-  const options: typeof asked = { ...asked, timers: hasShortTimers ? 'short' : undefined }
+  const timers = hadShortTimers(target, asked) ? 'short' : undefined
+  const options: typeof asked = { ...asked, timers }
   const given = OPTIONS.filter((name) => options[name] !== undefined)
   const word = (name: string, value: unknown): string =>
     value === true ? name : `${name} ${typeof value === 'string' ? value : JSON.stringify(value)}`

@@ -5,7 +5,7 @@ import type { ExistingBySetup } from '../../base/model/existing-database.ts'
 import { setupOfId } from '../../base/model/run-time.ts'
 import type { ScenarioInfo, ScenarioResult } from '../../base/model/scenario.ts'
 import type { ZoneLossAnswer } from '../../base/model/summary.ts'
-import type { TargetDescription } from '../../base/model/target.ts'
+import { hadShortTimers, type TargetDescription } from '../../base/model/target.ts'
 import { NODE_IMAGE } from '../../cluster/manifests/root-pod.ts'
 import { buildsInUse, type StartedImage, substitutesFor } from '../project/substituted-images.ts'
 import { evaluateRun } from '../../verdict/run/evaluate-run.ts'
@@ -17,6 +17,7 @@ interface AskedRun {
   readonly target: Pick<TargetDescription, 'images' | 'builds' | 'onlyDnsZone' | 'hasShortTimers'>
   readonly options: AnswerOptions & {
     readonly asksZoneLoss?: true
+    readonly timers?: string
     readonly copies?: Readonly<Record<string, CopyFacts>>
     readonly existing?: ExistingBySetup
     readonly standIns?: Readonly<Record<string, readonly string[]>>
@@ -62,7 +63,7 @@ export function answersOf(
       name,
       asked,
       results,
-      options: { ...options, hasShortTimers: target.hasShortTimers },
+      options: { ...options, hasShortTimers: hadShortTimers(target, options) },
       onlyDnsZone: target.onlyDnsZone,
       substitutes: substitutesIn(asked),
       standIns: options.standIns?.[setup],

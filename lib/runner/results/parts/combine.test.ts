@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { tried, TURNS } from '../../../../test/benches/zone-trials.ts'
 import type { RunSummary } from '../../../base/model/summary.ts'
 import { FAILED } from '../../../base/model/timeline.ts'
 import { toHtml } from '../../../report/html.ts'
@@ -84,4 +85,25 @@ test('every report names a second try', () => {
   for (const text of [screen, toJunitXml(whole), toMarkdown(whole), toHtml(whole, [])]) {
     expect(text).toContain('db/f/a was also tried in run one: unknown. It did not end: stopped')
   }
+})
+
+test.for([
+  ['no run has short timers', {}, {}, true],
+  ['only the later run has short timers', { hasShortTimers: true }, {}, null],
+  ['an older run has them only in its options', {}, { timers: 'short' }, null],
+] as const)('a slow recovery clears a risk, or not, if %s', ([, target, options, survives]) => {
+  const risks = [{ id: 'r', severity: 'high', effect: 'outage', reason: 'Bad.', fix: '', zones: ['b'] }] as const
+  const results = [
+    tried('outage-1', 'a', {}, risks),
+    tried('outage-2', 'b', {}, risks),
+    tried('partition', 'a', {}, risks),
+  ]
+  const run = (runId: string, more: Partial<RunSummary>, given = {}): Part => ({
+    ...part(runId, 'pass', more, { asksZoneLoss: true, ...given }),
+    selected: [...TURNS],
+  })
+  const first = run('one', { results: [] })
+  const second = run('two', { results, target: { ...samplePassed.target, ...target } }, options)
+  expect(combine([first, second], first.summary).zoneLoss).toMatchObject([{ survives }])
+  expect(combine([second], second.summary).zoneLoss).toMatchObject([{ survives }])
 })

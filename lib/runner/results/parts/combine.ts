@@ -1,5 +1,6 @@
 import type { ScenarioInfo, ScenarioResult } from '../../../base/model/scenario.ts'
 import type { RunSummary } from '../../../base/model/summary.ts'
+import { hadShortTimers } from '../../../base/model/target.ts'
 import { isUnfinished, missingResult } from '../../../report/missing-result.ts'
 import { decideExit } from '../../../verdict/run/exit-code.ts'
 import { withRequired } from '../results.ts'
@@ -56,6 +57,10 @@ export function combine(
   const interruptedBy = summaries.find((one) => one.interruptedBy && !isResumed(one))?.interruptedBy
   const target = {
     ...own.target,
+    // The trials that decide may come from any part.
+    ...(parts.some(({ summary, options }) => hadShortTimers(summary.target, options)) && {
+      hasShortTimers: true,
+    }),
     differences: all((one) => one.target.differences),
     images: uniqueBy(
       summaries.flatMap((one) => one.target.images),

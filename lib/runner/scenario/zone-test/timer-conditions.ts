@@ -1,11 +1,9 @@
+import { hadShortTimers } from '../../../base/model/target.ts'
 import type { Run } from '../../run/run.ts'
 
-/**
- * What the answer must say about Kubernetes' timers. A run takes those of a lab that is already up,
- * so its options alone can't tell.
- */
+/** What the answer must say about Kubernetes' timers. */
 export function timerConditions({ target, options }: Pick<Run, 'target' | 'options'>): string[] {
-  return (target.hasShortTimers ?? options.timers === 'short')
+  return hadShortTimers(target, options)
     ? [
         'With --timers short, Kubernetes noticed the loss and moved pods sooner than it does on EKS.',
       ]
