@@ -20,6 +20,11 @@ const KEY = '0123456789abcdef'
 const OTHER_KEY = 'fedcba9876543210'
 /** A number that only this run uses, to tell its processes from those of other runs. */
 const NAP_SECONDS = String(10_000_000 + process.pid)
+/**
+ * A build that hangs. With root, which the lab's builds have, the processes that it started must
+ * end with it. Without root there is no PID namespace, and only the command itself must end.
+ */
+const NAP = process.getuid?.() === 0 ? `sleep ${NAP_SECONDS} & wait` : `exec sleep ${NAP_SECONDS}`
 let root: string
 let cache: Cache
 const children: ChildProcess[] = []
@@ -236,9 +241,7 @@ describe('the lock', () => {
 
   it('stops a build when another has failed', async () => {
     const failure = new AbortController()
-    const slow = recipe((context) =>
-      context.run(['sh', '-c', `touch ${root}/running; sleep ${NAP_SECONDS}`]),
-    )
+    const slow = recipe((context) => context.run(['sh', '-c', NAP]))
     const building = cache.ensure(
       slow,
       KEY,
@@ -246,7 +249,7 @@ describe('the lock', () => {
       () => undefined,
       failure.signal,
     )
-    await expect.poll(() => existsSync(join(root, 'running')), { timeout: 25_000 }).toBe(true)
+    await expect.poll(() => processesWith(NAP_SECONDS), { timeout: 25_000 }).not.toEqual([])
     failure.abort(new Error('no compiler'))
     await expect(building).rejects.toThrow('no compiler')
     await expect.poll(() => processesWith(NAP_SECONDS), { timeout: 25_000 }).toEqual([])
@@ -267,14 +270,11 @@ describe('the lock', () => {
 
   it('takes a build along when its process is killed', async () => {
     const program = `import { runCommand } from ${JSON.stringify(join(import.meta.dirname, 'run-command.ts'))}
-      await runCommand(['sh', '-c', 'echo running; sleep ${NAP_SECONDS} & wait'], ${JSON.stringify(join(root, 'log'))})`
+      await runCommand(['sh', '-c', '${NAP}'], ${JSON.stringify(join(root, 'log'))})`
     const options = ['--input-type=module-typescript', '--eval', program]
     const builder = spawn(process.execPath, options, { stdio: 'inherit' })
     children.push(builder)
-    await expect
-      .poll(() => readFile(join(root, 'log'), 'utf8').catch(() => ''), { timeout: 10_000 })
-      .toMatch(/^running/m)
-    expect(await processesWith(NAP_SECONDS)).not.toEqual([])
+    await expect.poll(() => processesWith(NAP_SECONDS), { timeout: 25_000 }).not.toEqual([])
     builder.kill('SIGKILL')
     await expect.poll(() => processesWith(NAP_SECONDS), { timeout: 25_000 }).toEqual([])
   })
