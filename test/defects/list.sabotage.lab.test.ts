@@ -13,12 +13,13 @@ import { DEFECT_RUNS, DEFECTS } from './list.ts'
  * one lab. Each must turn red the scenario that the table names, for the reason that the table
  * names, and no other scenario. The reports stay in `reports/sabotage/`.
  */
-const LAB = 'self-proof'
 const RUN_LIMIT_MS = 30 * 60_000
 /**
  * All defects together take more than an hour. The table says which of them are quick.
  */
 const SUITE = process.env['ZONEFALL_LONG'] === undefined ? 'check' : 'long'
+/** Each suite has a lab of its own, because it takes that lab down. */
+const LAB = `self-proof-${SUITE}`
 /** Some of the long runs wait until Kubernetes reacts to lost nodes. */
 const TIMERS = SUITE === 'long' ? ['--timers', 'short'] : []
 const RUNS = DEFECT_RUNS.filter(({ suite }) => suite === SUITE).map(
