@@ -66,6 +66,13 @@ describe('once its owner has applied what init wrote', () => {
       expect.stringMatching(/^Wrote zonefall-consent\.yaml, .*zonefall\.config\.ts\.$/m),
     ])
     await bench.apply('zonefall-consent.yaml')
+    const { data } = await bench.owner.core.readNamespacedConfigMap({
+      namespace: 'zonefall',
+      name: 'consent',
+    })
+    expect(data?.['faults']).toContain('zone-link-cut')
+    // Only the lab has these faults.
+    expect(data?.['faults']).not.toMatch(/zone-delay|capacity-outage/)
   })
 
   test('the doctor has nothing against it', async () => {

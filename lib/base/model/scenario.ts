@@ -44,6 +44,9 @@ export const SICK_ZONE_FAULTS: readonly FaultName[] = [
   'zone-delay',
 ]
 
+/** No cluster but the lab has these faults. */
+export const LAB_FAULTS: readonly FaultName[] = ['capacity-outage', 'zone-delay']
+
 export const scenarioNeedsSchema = z.object({
   /** At least this many zones with a usable node. */
   zones: z.int().exactOptional(),

@@ -9,8 +9,7 @@ import { CONSENT } from '../../base/model/safety-rules.ts'
 import { explainApiError } from '../../cluster/kube/client/cluster.ts'
 import { PreflightError } from '../../base/model/errors.ts'
 import { type ExistingDatabase, POWER_CUT_WARNING } from '../../base/model/existing-database.ts'
-import { faultNamed } from '../../faults/index.ts'
-import { FAULT_NAMES } from '../../base/model/scenario.ts'
+import { FAULT_NAMES, LAB_FAULTS } from '../../base/model/scenario.ts'
 import { isErrno } from '../../base/std/errno.ts'
 import { ownFile } from '../../base/std/installation.ts'
 import { askCluster, type ClusterChoice, type FoundCluster } from './cluster.ts'
@@ -155,7 +154,7 @@ function consentFor(
 ): string {
   const faults = database
     ? (['zone-outage', 'zone-partition'] as const)
-    : FAULT_NAMES.filter((fault) => !faultNamed(fault).needs.includes('capacity'))
+    : FAULT_NAMES.filter((fault) => !LAB_FAULTS.includes(fault))
   const nodeGroups = facts.nodeGroups.length > 0 ? facts.nodeGroups : ['*']
   const databases = database ? [database.name] : []
   return consentManifest({ ...entries, clusterUid, nodeGroups, faults, databases })

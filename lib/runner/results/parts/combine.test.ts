@@ -92,7 +92,9 @@ test.for([
   ['only the later run has short timers', { hasShortTimers: true }, {}, null],
   ['an older run has them only in its options', {}, { timers: 'short' }, null],
 ] as const)('a slow recovery clears a risk, or not, if %s', ([, target, options, survives]) => {
-  const risks = [{ id: 'r', severity: 'high', effect: 'outage', reason: 'Bad.', fix: '', zones: ['b'] }] as const
+  const risks = [
+    { id: 'r', severity: 'high', effect: 'outage', reason: 'Bad.', fix: '', zones: ['b'] },
+  ] as const
   const results = [
     tried('outage-1', 'a', {}, risks),
     tried('outage-2', 'b', {}, risks),
