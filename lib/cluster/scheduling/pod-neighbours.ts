@@ -100,9 +100,14 @@ export function breaksPodAffinity(node: V1Node, { pod, nodes, pods }: Neighbourh
 
 /** Whether a term of one pod applies to another pod. */
 function isMeant(other: V1Pod, owner: V1Pod, term: V1PodAffinityTerm): boolean {
+  const { labelSelector, matchLabelKeys = [], mismatchLabelKeys = [] } = term
+  const own = owner.metadata?.labels ?? {}
+  const labels = other.metadata?.labels ?? {}
   return (
     isInItsNamespaces(other, owner, term) &&
-    selects(term.labelSelector, other.metadata?.labels ?? {})
+    selects(labelSelector, labels) &&
+    matchLabelKeys.every((key) => own[key] === undefined || own[key] === labels[key]) &&
+    mismatchLabelKeys.every((key) => own[key] === undefined || own[key] !== labels[key])
   )
 }
 

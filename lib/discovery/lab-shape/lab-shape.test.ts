@@ -72,6 +72,30 @@ test.each([4, 6, 9])('%i servers get a host each', (count) => {
   expect(nodeCountOf(shapeOf(set(apart(HOST), count)))).toBe(count)
 })
 
+test.each([
+  [{ matchLabelKeys: ['shard'] }, [3, 3], true],
+  [{ matchLabelKeys: ['controller-revision-hash'] }, [3, 3], true],
+  [{ matchLabelKeys: ['shard'] }, [4], false],
+  [{ matchLabelKeys: ['absent'] }, [3, 3], false],
+  [{ mismatchLabelKeys: ['shard'] }, [4], true],
+  [{ mismatchLabelKeys: ['shard'] }, [1, 1, 1, 1], false],
+])('shards that avoid a zone by %j, with %j pods, fit: %s', (keys, sizes, fits) => {
+  const terms = [{ topologyKey: ZONE, labelSelector, ...keys }]
+  const affinity = { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: terms } }
+  const shards = sizes.map((replicas, index) =>
+    object('apps/v1', 'StatefulSet', `db-${index}`, {
+      spec: {
+        replicas,
+        template: {
+          metadata: { labels: { app: 'db', shard: `s${index}` } },
+          spec: { containers: [{ name: 'db' }], affinity },
+        },
+      },
+    }),
+  )
+  expect(labShapeOf([shards]).obstacles.length === 0).toBe(fits)
+})
+
 describe('a pod that must be near another', () => {
   const near = (matchLabels: object, more = {}) => ({
     affinity: {

@@ -19,6 +19,7 @@ import { isPodSpec, mapObjects } from '../../cluster/manifests/transform/map-obj
 import { isKubernetesOwn } from '../../cluster/manifests/without-nulls.ts'
 import { withOperatorsWork } from '../recognition/operators-work.ts'
 import { asStatefulSet, foreseenPods } from '../topology/foreseen-pods.ts'
+import { HASH_LABELS } from '../topology/rule-scope.ts'
 
 /** The equal pods of one workload. */
 export interface WantedPods {
@@ -72,6 +73,8 @@ export function wantedPods(objects: readonly ManifestObject[]): WantedPods[] {
     const { data } = workloadSchema.safeParse(isPod ? { template: object } : written)
     if (!data || data.replicas < 1 || !(isPod || WORKLOADS.has(object.kind ?? ''))) return []
     const { metadata, spec } = data.template
+    const hash = HASH_LABELS[object.kind ?? '']
+    const labels = { ...metadata.labels, ...(hash && { [hash]: object.metadata.name }) }
     const mounted = new Set(spec.volumes?.map((one) => one.persistentVolumeClaim?.claimName))
     const claims = all
       .filter((one) => one.kind === 'PersistentVolumeClaim' && mounted.has(one.metadata.name))
@@ -82,7 +85,7 @@ export function wantedPods(objects: readonly ManifestObject[]): WantedPods[] {
     return {
       owner,
       count: data.replicas,
-      pod: { metadata, spec: inZonesOf(used, inOneNamespace(spec)) },
+      pod: { metadata: { labels }, spec: inZonesOf(used, inOneNamespace(spec)) },
     }
   })
 }

@@ -18,7 +18,7 @@ export interface Scope {
 }
 
 /** The label that a controller gives its pods. Each workload has its own value, but planned pods don't show it. */
-const HASH_LABELS: Readonly<Record<string, string>> = {
+export const HASH_LABELS: Readonly<Record<string, string>> = {
   Deployment: 'pod-template-hash',
   StatefulSet: 'controller-revision-hash',
 }
