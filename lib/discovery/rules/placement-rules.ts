@@ -61,11 +61,9 @@ export const PLACEMENT_RULES: readonly Rule[] = [
     summary:
       'No required rule keeps the pods in different zones. Low in the survey of a cluster, where they are placed already.',
     find(subject) {
-      const { name, namespace, parts, voters, servers, members, around, isRedeployed } = subject
-      const counted = new Set(
-        parts.flatMap((part) => countedWith(part, around.workloadsIn(namespace))),
-      )
-      const strangers = [...counted].filter((part) => !parts.includes(part))
+      const { name, parts, voters, servers, members, isRedeployed } = subject
+      const neighbours = neighboursOf(subject)
+      const strangers = [...new Set(parts.flatMap((part) => countedWith(part, neighbours)))]
       const near = [...members, ...strangers.flatMap((part) => part.members)]
       const loose = [voters, servers].find(
         (group) =>
@@ -81,7 +79,7 @@ export const PLACEMENT_RULES: readonly Rule[] = [
       }
       // One constraint for all workloads would let the voters among them share a zone.
       const isEachAlone = hidesVoters(subject) && parts.every((part) => part.members.length > 1)
-      const groups = isEachAlone ? parts.map((part) => part.members) : [loose]
+      const groups = isEachAlone ? parts : [{ name, members: loose }]
       const fix =
         subject.reading.fixes?.spread ?? groups.map((group) => spreadFix(subject, group)).join('\n')
       const reason = `Nothing keeps the pods of ${name} in different zones. Where a zone has several nodes, they are spread only by luck.`
@@ -172,30 +170,47 @@ export const PLACEMENT_RULES: readonly Rule[] = [
   },
 ]
 
-function spreadFix(subject: Subject, members: readonly Member[]): string {
-  const labels = sharedLabels(members)
+/** All others in the namespace whose pods a spread constraint can count. */
+function neighboursOf({ namespace, parts, around }: Subject): Part[] {
+  return [...around.workloadsIn(namespace), ...around.jobsIn(namespace)].filter(
+    (part) => !parts.includes(part),
+  )
+}
+
+/** The labels that select these members and no neighbour; undefined if they need a new label. */
+function ownLabels(
+  subject: Subject,
+  members: readonly Member[],
+): Record<string, string> | undefined {
+  const matchLabels = sharedLabels(members)
+  // An empty selector would count all pods of the namespace.
+  const isShared =
+    Object.keys(matchLabels).length === 0 ||
+    neighboursOf(subject).some(
+      ({ members: [one] }) => one && selects({ matchLabels }, labelsOf(one)),
+    )
+  return isShared ? undefined : matchLabels
+}
+
+function spreadFix(subject: Subject, { name, members }: Pick<Part, 'name' | 'members'>): string {
+  const labels = ownLabels(subject, members)
   const where = `the pod template of ${ownersOf(subject, members)}`
   const present = presentOf(members)
-  // An empty selector would count all pods of the namespace.
-  return Object.keys(labels).length > 0
+  return labels
     ? `Add to ${where}:\n${spreadYaml(labels, present)}`
-    : `Give ${where} the label database: ${subject.name}, and add:\n${spreadYaml({ database: subject.name }, present)}`
+    : `Give ${where} the label database: ${name}, and add:\n${spreadYaml({ database: name }, present)}`
 }
 
 /** A spread constraint that counts the pods of other workloads. */
 function tooWide(subject: Subject, members: readonly Member[], others: readonly Part[]): Advice {
   const { name } = subject
-  const shared = sharedLabels(members)
-  const isShared = others.some(
-    ({ members: [one] }) => one && selects({ matchLabels: shared }, labelsOf(one)),
-  )
-  const labels = isShared ? { database: name } : shared
+  const labels = ownLabels(subject, members)
   return {
     reason: `The spread constraint of ${name} also counts the pods of ${firstFew(
       others.map((part) => part.name),
       MOST_NAMES,
     )}. It keeps only the sum even, so the pods of ${name} can share a zone.`,
-    fix: `In the pod template of ${ownersOf(subject, members)}, ${isShared ? `add the label database: ${name}, and ` : ''}give that constraint this selector:\nlabelSelector:\n  matchLabels: ${JSON.stringify(labels)}`,
+    fix: `In the pod template of ${ownersOf(subject, members)}, ${labels ? '' : `add the label database: ${name}, and `}give that constraint this selector:\nlabelSelector:\n  matchLabels: ${JSON.stringify(labels ?? { database: name })}`,
   }
 }
 

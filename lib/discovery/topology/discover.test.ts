@@ -232,6 +232,8 @@ test('the fix for pods without a common label does not select the whole namespac
 const ofShop = { labels: { part: 'shop' }, spread: { part: 'shop' } }
 const web = (labels: Record<string, string>): TestObject[] =>
   manifest('web', 'nginx', 6, { kind: 'Deployment', labels })
+const setUp = (labels: Record<string, string>): TestObject[] =>
+  manifest('set-up', 'tools', 1, { kind: 'Job', labels })
 const byKeys = (...matchLabelKeys: string[]): TestObject[] => {
   const constraint = { maxSkew: 1, topologyKey: ZONE_LABEL, whenUnsatisfiable: 'DoNotSchedule' }
   const labelSelector = { matchLabels: ofShop.spread }
@@ -244,6 +246,8 @@ const byKeys = (...matchLabelKeys: string[]): TestObject[] => {
 test.for<Case>([
   ['counts the pods of the application', [etcd(ofShop), web(ofShop.labels)], 'no-zone-spread'],
   ['leaves those pods out', [etcd(ofShop), web({})], CLEAR],
+  ['counts the pod of a Job', [etcd(ofShop), setUp(ofShop.labels)], 'no-zone-spread'],
+  ['leaves that pod out', [etcd(ofShop), setUp({})], CLEAR],
   ['leaves them out by a key', [byKeys('app'), web(ofShop.labels)], CLEAR],
   ['leaves them out by a hash', [byKeys('controller-revision-hash'), web(ofShop.labels)], CLEAR],
   ['has a key that they share', [byKeys('part'), web(ofShop.labels)], 'no-zone-spread'],
@@ -319,6 +323,16 @@ test.for([
     })
   },
 )
+
+test.for([
+  ['a Job', setUp({ app: 'db' }), '{"database":"db"}'],
+  ['a Deployment', web({ app: 'db' }), '{"database":"db"}'],
+  ['nothing', web({}), '{"app":"db"}'],
+] as const)('a new constraint counts only the servers if %s has their labels', (given) => {
+  const [, other, selector] = given
+  const [database] = assess(etcd({ spec: { topologySpreadConstraints: [] } }), other)
+  expect(database?.risks[0]?.fix).toContain(`matchLabels: ${selector}`)
+})
 
 test.for<[object, string]>([
   [{ namespaces: ['staging'] }, 'no-zone-spread'],

@@ -69,7 +69,21 @@ export function isOrdered({ spec }: V1StatefulSet): boolean {
 
 /** All workloads of a view. */
 export function partsOf(view: ClusterView, index: NodeIndex): Part[] {
-  const lookup: Lookup = {
+  const lookup = lookupOf(view, index)
+  return [
+    ...(view.opaque ?? []).map(partOfOpaque),
+    ...view.sets.map((set) => partOfSet(set, lookup)),
+    ...partsBy(ownerOf, lookup),
+  ]
+}
+
+/** The Jobs with pods that have not ended. They are no workloads, but the scheduler counts them. */
+export function jobsOf(view: ClusterView, index: NodeIndex): Part[] {
+  return partsBy(jobOf, lookupOf(view, index))
+}
+
+function lookupOf(view: ClusterView, index: NodeIndex): Lookup {
+  return {
     ...view,
     podOf: new Map(view.pods.map((pod) => [keyOf(pod.metadata), pod])),
     volumeOf: new Map(
@@ -79,20 +93,18 @@ export function partsOf(view: ClusterView, index: NodeIndex): Part[] {
     ),
     index,
   }
+}
+
+function partsBy(findOwner: (pod: V1Pod) => Owner | undefined, view: Lookup): Part[] {
   const made = view.pods.flatMap((pod) => {
-    const owner = ownerOf(pod)
+    const owner = findOwner(pod)
     return owner ? [{ pod, owner }] : []
   })
-  return [
-    ...(view.opaque ?? []).map(partOfOpaque),
-    ...view.sets.map((set) => partOfSet(set, lookup)),
-    ...[
-      ...Map.groupBy(
-        made,
-        ({ pod, owner }) => `${pod.metadata?.namespace}/${owner.kind}/${owner.name}`,
-      ).values(),
-    ].map((those) => partOfPods(those, lookup)),
-  ]
+  const byOwner = Map.groupBy(
+    made,
+    ({ pod, owner }) => `${pod.metadata?.namespace}/${owner.kind}/${owner.name}`,
+  )
+  return [...byOwner.values()].map((those) => partOfPods(those, view))
 }
 
 interface Lookup extends ClusterView {
@@ -152,6 +164,11 @@ function ownerOf({ metadata = {}, spec, status }: V1Pod): Owner | undefined {
   return owner.name.endsWith(suffix)
     ? { kind: 'Deployment', name: owner.name.slice(0, -suffix.length) }
     : owner
+}
+
+function jobOf({ metadata, status }: V1Pod): Owner | undefined {
+  if (status?.phase === 'Failed' || status?.phase === 'Succeeded') return undefined
+  return metadata?.ownerReferences?.find(({ kind }) => kind === 'Job')
 }
 
 /** Its pods are those that exist, because only the owner knows how many there should be. */

@@ -10,7 +10,7 @@ import { selects } from '../../cluster/scheduling/pod-neighbours.ts'
 import { Configuration } from '../server-config/configuration.ts'
 import { type ConfigMaps, dataOf, imageOf, podConfigOf } from '../server-config/pod-config.ts'
 import { cached, NodeIndex } from './node-index.ts'
-import { type Part, partsOf } from './parts.ts'
+import { jobsOf, type Part, partsOf } from './parts.ts'
 import type { ClusterView } from './read-cluster.ts'
 import { labelsOf } from './settings.ts'
 
@@ -27,6 +27,7 @@ export class Surroundings {
   readonly #scripts = new Map<string, readonly Configuration[]>()
   readonly #read = new Map<unknown, Map<string, unknown>>()
   #inNamespace: ReadonlyMap<string, Part[]> | undefined
+  #jobs: ReadonlyMap<string, Part[]> | undefined
   #aliases: ReadonlyMap<string | undefined, V1Service[]> | undefined
   #pods: ReadonlyMap<string | undefined, V1Pod[]> | undefined
 
@@ -67,6 +68,11 @@ export class Surroundings {
   workloadsIn(namespace: string): readonly Part[] {
     this.#inNamespace ??= Map.groupBy(this.workloads, ({ shared }) => shared.namespace)
     return this.#inNamespace.get(namespace) ?? []
+  }
+
+  jobsIn(namespace: string): readonly Part[] {
+    this.#jobs ??= Map.groupBy(jobsOf(this.view, this.nodes), ({ shared }) => shared.namespace)
+    return this.#jobs.get(namespace) ?? []
   }
 
   /** The Services of the type ExternalName. */
