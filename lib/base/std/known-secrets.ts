@@ -9,6 +9,9 @@ export const REDACTED = '[redacted]'
 /** A shorter secret is part of ordinary words. */
 export const MIN_SECRET_LENGTH = 6
 
+/** The value of a switch such as `USE_PASSWORD`. Hiding it would garble counts and sentences. */
+const SWITCH = /^\s*(?:[01]|yes|no|true|false|on|off)\s*$/i
+
 const secrets = new Set<string>()
 /** `standby` is a word of many messages, and a usual name of the replication's user. */
 const publicNames = new Set(['zonefall', 'standby'])
@@ -16,6 +19,7 @@ let pattern: RegExp | undefined
 
 /** From now on, hides a value: plain, line by line, and as base64, JSON and URLs spell it. */
 export function addSecret(value: string): void {
+  if (SWITCH.test(value)) return
   const lines = value.split('\n').filter((line) => line.trim().length >= MIN_SECRET_LENGTH)
   for (const text of [value, ...lines]) if (text.trim() !== '') secrets.add(text)
   pattern = undefined

@@ -34,6 +34,15 @@ test('so are a password in a Secret’s file, in a variable and in a ConfigMap',
   )
 })
 
+test.for([
+  ['MARIADB_ALLOW_EMPTY_ROOT_PASSWORD', '1'],
+  ['PGPOOL_ENABLE_POOL_PASSWD', 'no'],
+  ['USE_PASSWORD', 'True'],
+])('the switch %s=%s is no password', ([name, value]) => {
+  read('Pod', `spec: {containers: [{env: [{name: ${name}, value: "${value}"}]}]}`)
+  expect(hideSecrets(`db.yaml:${value}`)).toBe(`db.yaml:${value}`)
+})
+
 test('a short password is hidden as a word, and other short values are not', () => {
   read('Secret', 'stringData: {password: ring, port: "5432"}')
   expect(hideSecrets('mysql -pring, during 5432, =ring')).toBe(
