@@ -36,7 +36,7 @@ ${rules.join('\n')}
 
 ## Systems
 
-zonefall recognizes a system by its image, labels and settings. Any other system, or any other kind of replication, is "can't tell", unless
+A survey recognizes a system by its image's name, or by an operator's labels. The settings show its kind of replication. Any other system, or any other kind of replication, is "can't tell", unless
 a rule that holds for all finds a risk. A match in a script is only a guess: it can raise a risk, but never gives "no risk found".
 
 | system | needs for writes | "no risk found" assumes |
