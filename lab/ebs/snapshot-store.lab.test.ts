@@ -1,13 +1,20 @@
 import { mkdtemp, open, readFile, rm, stat, truncate, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { expect, it, onTestFinished } from 'vitest'
+import { beforeAll, expect, it, onTestFinished } from 'vitest'
+import { BOOT_PACKAGES, ensureHostPackages } from '../artifacts/host-packages.ts'
+import { useRootDefaults } from '../std/root-defaults.ts'
 import { run } from '../std/run.ts'
 import { SnapshotStore } from './snapshot-store.ts'
 
 const MIB = 2 ** 20
 const BLOCK = MIB / 2
 const SIZE = 64 * MIB
+
+beforeAll(async () => {
+  useRootDefaults()
+  await ensureHostPackages({ packages: BOOT_PACKAGES })
+})
 
 async function bench() {
   const folder = await mkdtemp(join(tmpdir(), 'snapshots-'))
