@@ -39,7 +39,7 @@ export function allParts(tests: readonly LabTest[], scenarios: readonly Scenario
   return {
     always: [
       { name: 'smoke', minutes: 7, command: ['npm', 'test'], counts: 'step' },
-      { name: 'check', minutes: 17, command: script('check'), counts: 'step' },
+      { name: 'check', minutes: 19, command: script('check'), counts: 'step' },
       { name: 'mutants', minutes: 5, command: script('mutants'), counts: 'step' },
       {
         name: 'lab',
@@ -134,7 +134,7 @@ function plantedDefects(scenarios: readonly ScenarioInfo[]): Part[] {
     name: `sabotage:${defects[0]}`,
     // That one waits in vain for a pod whose volume is in another zone.
     minutes: defects.includes('replaced-in-another-zone')
-      ? 27
+      ? 24
       : minutesOf(scenarios.filter(({ id }) => run.includes(id))),
     command: vitestOnLab('sabotage', '-t', titled(defects.join('+'))),
     env: { ZONEFALL_LONG: 'yes' },
