@@ -2,6 +2,7 @@ import { resolve } from 'node:path'
 import { collectScenarios } from '../runner/project/collect.ts'
 import { Interrupts } from '../runner/supervisor/interrupts.ts'
 import { superviseRun } from '../runner/supervisor/supervisor.ts'
+import { asksForFix } from '../report/answer.ts'
 import { createReporter } from '../report/terminal.ts'
 import { toReportJson } from '../report/json.ts'
 import { redactData } from '../base/std/redact.ts'
@@ -71,11 +72,8 @@ async function conduct(planned: PlannedRun, flags: RunFlags): Promise<void> {
   })
 
   reporter.finish(summary, dir)
-  const hasFix = summary.zoneLoss?.some(
-    ({ causes = [], risks = [] }) => causes.length + risks.length > 0,
-  )
   // Scripts read the counts in the last line of stdout.
-  if (hasFix) for (const line of chartAdvice(flags.surveyCommands)) console.error(line)
+  if (asksForFix(summary)) for (const line of chartAdvice(flags.surveyCommands)) console.error(line)
   if (flags.json) process.stdout.write(toReportJson(redactData(summary)))
   process.exitCode = summary.exitCode
 }

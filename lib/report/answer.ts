@@ -46,6 +46,13 @@ export function headingOf({ verdictText, zoneLoss = [] }: RunSummary): string {
   )
 }
 
+/** Whether an answer has the fix for a cause or for a high risk. */
+export function asksForFix(summary: RunSummary): boolean {
+  return answerViews(summary)
+    .flatMap(({ sections }) => sections)
+    .some(({ items }) => items.some(({ fix, isLesser }) => fix && !isLesser))
+}
+
 /** Empty for a run without the zone test. */
 export function answerViews({ zoneLoss = [] }: RunSummary): AnswerView[] {
   return zoneLoss.flatMap((answer) => {
