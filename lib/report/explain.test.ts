@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { tried } from '../../test/benches/zone-trials.ts'
 import type { FaultNumbers, ZoneService } from '../base/model/fault-numbers.ts'
 import type { Measure } from '../base/model/scenario.ts'
 import { adviceFor, measuresOf, whenOf, worstFirst } from './explain.ts'
@@ -92,4 +93,13 @@ test('an overloaded machine explains an unknown verdict, but only on the lab', (
   expect(adviceFor(login, { machine, target })).toEqual([hint])
   expect(adviceFor(unknown, { machine: { ...machine, load: 3.9 }, target })).toEqual([hint])
   expect(adviceFor(unknown, { machine, target: { ...target, kind: 'eks' } })).toEqual([hint])
+})
+
+test.for([
+  ['early-eviction', 0],
+  ['not-steady', 1],
+] as const)('a busy machine gives a trial with the doubt %s %i hints', ([kind, count]) => {
+  const machine = { cores: 2, memoryGib: 8, system: 'Linux 6', load: 5 }
+  const result = tried('partition', 'a', { survived: null, problemKinds: [kind] })
+  expect(adviceFor(result, { machine, target: sampleSummary.target })).toHaveLength(count)
 })

@@ -67,7 +67,7 @@ export function measuresOf({
 
 /** Advice about a result: the hint of its error, then whether the machine was overloaded. */
 export function adviceFor(
-  result: Pick<ScenarioResult, 'outcome' | 'errorClass' | 'hint' | 'isStopped'>,
+  result: Pick<ScenarioResult, 'outcome' | 'errorClass' | 'hint' | 'isStopped' | 'zoneTest'>,
   summary: Pick<RunSummary, 'machine' | 'target'>,
 ): string[] {
   return [result.hint, likelyCause(result, summary)].filter((line) => line !== undefined)
@@ -88,12 +88,14 @@ const NOT_OF_LOAD = [
 
 /** The likely cause of an unknown verdict, if the load of the machine explains it. */
 function likelyCause(
-  { outcome, errorClass, isStopped }: Pick<ScenarioResult, 'outcome' | 'errorClass' | 'isStopped'>,
+  { outcome, errorClass, isStopped, zoneTest }: Parameters<typeof adviceFor>[0],
   { machine, target }: Pick<RunSummary, 'machine' | 'target'>,
 ): string | undefined {
   if (outcome !== 'unknown' || NOT_OF_LOAD.includes(errorClass ?? '')) return undefined
   // Trying again would only repeat what the guard has prevented.
   if (isStopped) return undefined
+  // The timers cause this doubt, on an idle machine too.
+  if (zoneTest?.trial?.problemKinds?.includes('early-eviction')) return undefined
   // On other targets, the database doesn't run on this machine.
   if (machine === undefined || target.kind !== 'lab') return undefined
   if (machine.load <= machine.cores * OVERLOAD) return undefined
