@@ -56,17 +56,25 @@ function isCounted(
   )
 }
 
-function isSpreadWith(
+function isSpreadWith(other: V1Pod, pod: V1Pod, constraint: V1TopologySpreadConstraint): boolean {
+  return (
+    other.metadata?.namespace === pod.metadata?.namespace && hasLabelsOf(other, pod, constraint)
+  )
+}
+
+/** Whether a pod has the labels that a rule of another pod asks for. A key that the owner lacks is ignored. */
+function hasLabelsOf(
   other: V1Pod,
-  pod: V1Pod,
-  { labelSelector, matchLabelKeys = [] }: V1TopologySpreadConstraint,
+  owner: V1Pod,
+  rule: Pick<V1PodAffinityTerm, 'labelSelector' | 'matchLabelKeys' | 'mismatchLabelKeys'>,
 ): boolean {
-  const own = pod.metadata?.labels ?? {}
+  const { labelSelector, matchLabelKeys = [], mismatchLabelKeys = [] } = rule
+  const own = owner.metadata?.labels ?? {}
   const labels = other.metadata?.labels ?? {}
   return (
-    other.metadata?.namespace === pod.metadata?.namespace &&
     selects(labelSelector, labels) &&
-    matchLabelKeys.every((key) => own[key] === undefined || own[key] === labels[key])
+    matchLabelKeys.every((key) => own[key] === undefined || own[key] === labels[key]) &&
+    mismatchLabelKeys.every((key) => own[key] === undefined || own[key] !== labels[key])
   )
 }
 
@@ -100,15 +108,7 @@ export function breaksPodAffinity(node: V1Node, { pod, nodes, pods }: Neighbourh
 
 /** Whether a term of one pod applies to another pod. */
 function isMeant(other: V1Pod, owner: V1Pod, term: V1PodAffinityTerm): boolean {
-  const { labelSelector, matchLabelKeys = [], mismatchLabelKeys = [] } = term
-  const own = owner.metadata?.labels ?? {}
-  const labels = other.metadata?.labels ?? {}
-  return (
-    isInItsNamespaces(other, owner, term) &&
-    selects(labelSelector, labels) &&
-    matchLabelKeys.every((key) => own[key] === undefined || own[key] === labels[key]) &&
-    mismatchLabelKeys.every((key) => own[key] === undefined || own[key] !== labels[key])
-  )
+  return isInItsNamespaces(other, owner, term) && hasLabelsOf(other, owner, term)
 }
 
 /** The only known label of a namespace is its name. */

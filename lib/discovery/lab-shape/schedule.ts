@@ -51,13 +51,14 @@ export function unplacedOn(nodes: readonly V1Node[], wanted: readonly WantedPods
  * So only a run can decide an affinity that matches no template, and it doesn't count here.
  */
 function nearKnownPods(one: WantedPods, all: readonly WantedPods[]): WantedPods {
-  const pod = structuredClone(one.pod)
-  const podAffinity = pod.spec.affinity?.podAffinity
-  const terms = podAffinity?.requiredDuringSchedulingIgnoredDuringExecution
-  if (!podAffinity || !terms) return one
+  const podAffinity = Object.assign({}, one.pod.spec.affinity?.podAffinity)
+  const terms = podAffinity.requiredDuringSchedulingIgnoredDuringExecution
+  if (!terms) return one
   podAffinity.requiredDuringSchedulingIgnoredDuringExecution = terms.filter(({ labelSelector }) =>
     all.some((other) => selects(labelSelector, other.pod.metadata?.labels ?? {})),
   )
+  const pod = structuredClone(one.pod)
+  pod.spec.affinity = Object.assign({}, pod.spec.affinity, { podAffinity })
   return { ...one, pod }
 }
 
