@@ -16,6 +16,8 @@ export default defineConfig({
     include: ['{lib,lab,fixtures,bench,test,tools}/**/*.test.ts'],
     setupFiles: ['test/fresh-file.ts', 'test/child-limits.ts', 'test/setup.ts', 'test/no-aws.ts'],
     exclude: ['**/node_modules/**', '**/*.lab.test.ts'],
+    // `cleanup` would undo what the developer has kept on the usual lab.
+    env: { ZONEFALL_LAB: 'never-up' },
     pool: 'forks',
     // Loading the packages anew took longer than most files' tests. See `test/fresh-file.ts`.
     isolate: false,

@@ -4,7 +4,8 @@ import { readRunFile, RUN_FILES } from '../lib/runner/run/run.ts'
 import before from '../lib/base/model/measured-times.json' with { type: 'json' }
 import { estimateRunTime } from '../lib/base/model/run-time.ts'
 import { scenarioResultSchema } from '../lib/base/model/scenario.ts'
-import { readLines, readTimeline } from '../lib/report/records.ts'
+import { readTimeline } from '../lib/report/records.ts'
+import { readStoredLines } from '../lib/report/stored-data.ts'
 import { pairSpans } from '../lib/report/spans.ts'
 import { writeFileAtomic } from '../lib/base/std/atomic-file.ts'
 import { measureTimes, type TimedRun } from './run-times.ts'
@@ -41,7 +42,7 @@ async function readTimedRun(dir: string): Promise<TimedRun | string> {
   ) {
     return 'it ran with --fresh, --manifests or a planted defect'
   }
-  const results = readLines(join(dir, RUN_FILES.results), scenarioResultSchema)
+  const results = [...readStoredLines(join(dir, RUN_FILES.results), scenarioResultSchema)]
   return { selected, results, spans: pairSpans(readTimeline(join(dir, RUN_FILES.timeline))) }
 }
 

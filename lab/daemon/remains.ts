@@ -3,6 +3,8 @@ import { join } from 'node:path'
 import { loopsOf } from '../ebs/loop-device.ts'
 import { NOTHING_HELD } from '../ec2/backend.ts'
 import { cgroups, cgroupsNamed, removeCgroup } from '../machine/cgroups.ts'
+import { codeOf } from '../std/error-facts.ts'
+import { LabError } from '../std/lab-error.ts'
 import type { LabPaths } from '../std/paths.ts'
 import { until } from '../std/until.ts'
 import { type DaemonRecord, daemonRecord } from './config.ts'
@@ -10,11 +12,22 @@ import { recordPath, startTimeOf } from './launch.ts'
 
 /** The record of a lab's daemon; undefined if this process is no longer alive. */
 export async function liveDaemon(paths: LabPaths): Promise<DaemonRecord | undefined> {
-  const text = await readFile(recordPath(paths), 'utf8').catch(() => undefined)
-  if (text === undefined) return undefined
-  const record = daemonRecord.parse(JSON.parse(text))
+  const record = await readRecord(recordPath(paths))
+  if (record === undefined) return undefined
   const isAlive = record.startTime !== '' && (await startTimeOf(record.pid)) === record.startTime
   return isAlive ? record : undefined
+}
+
+async function readRecord(path: string): Promise<DaemonRecord | undefined> {
+  try {
+    return daemonRecord.parse(JSON.parse((await readFile(path, 'utf8')).trim()))
+  } catch (cause) {
+    if (codeOf(cause) === 'ENOENT') return undefined
+    throw new LabError(`${path} names the lab's process, but can't be read`, {
+      cause,
+      hint: 'If no lab runs, delete that file.',
+    })
+  }
 }
 
 /**

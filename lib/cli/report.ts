@@ -126,7 +126,7 @@ export async function showRun(
 ): Promise<{ readonly summary: RunSummary; readonly dir: string }> {
   const dir = await findRun(options.reportsDir, options.run)
   const { summary, state } = await readRun(dir)
-  if (state === 'killed') await writeReports(dir, summary, { latest: false })
+  if (state === 'killed') await writeReports(dir, summary, { latest: false, onlyMissing: true })
   const { stream } = options
   const isTTY = options.isTTY ?? ('isTTY' in stream && stream.isTTY === true)
   const style: LineStyle = {

@@ -6,7 +6,7 @@ import { safeJson } from '../base/std/text.ts'
  * Version of `report.json`. It rises when a field is removed or gets another meaning; new fields
  * don't change it. Readers refuse a version that they don't know.
  */
-const REPORT_VERSION = 2
+export const REPORT_VERSION = 2
 
 /** The content of `report.json`. */
 export interface ReportJson extends RunSummary {

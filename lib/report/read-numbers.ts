@@ -1,5 +1,5 @@
 import { createReadStream, existsSync } from 'node:fs'
-import { readdir, readFile } from 'node:fs/promises'
+import { readdir } from 'node:fs/promises'
 import { basename, join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { z } from 'zod'
@@ -9,10 +9,12 @@ import { operationRecordSchema } from '../base/model/operation.ts'
 import type { Evidence } from '../base/model/scenario.ts'
 import type { TimelineEvent } from '../base/model/timeline.ts'
 import { slug } from '../base/std/ids.ts'
+import { parseLine } from '../base/std/ndjson.ts'
 import { type ClientsHistory, faultNumbers } from './fault-numbers.ts'
 import type { StoryOf } from './fault-story.ts'
 import { readTimeline } from './records.ts'
 import type { ServedOperation, ZoneOperations } from './zone-service.ts'
+import { readStoredJson, UnreadableError } from './stored-data.ts'
 
 /**
  * The numbers of a scenario's faults, from the files of its run: the timeline, and the histories of
@@ -57,12 +59,12 @@ const clientsSchema = z.object({
 })
 
 async function readZones(folder: string, startsAtMs: number): Promise<ZoneOperations[]> {
-  const clients = clientsSchema.safeParse(await readJson(join(folder, 'clients.json')))
+  const clients = await readStoredJson(join(folder, 'clients.json'), clientsSchema)
   const files = (await readdir(folder)).filter((name) => name.endsWith('.ndjson')).toSorted()
   return Promise.all(
     files.map(async (file): Promise<ZoneOperations> => {
       const zone = basename(file, '.ndjson')
-      const known = clients.data?.zones.find((one) => one.zone === zone)
+      const known = clients?.zones.find((one) => one.zone === zone)
       return {
         zone,
         operations: await readOperations(join(folder, file), startsAtMs),
@@ -70,14 +72,6 @@ async function readZones(folder: string, startsAtMs: number): Promise<ZoneOperat
       }
     }),
   )
-}
-
-async function readJson(path: string): Promise<unknown> {
-  try {
-    return JSON.parse(await readFile(path, 'utf8'))
-  } catch {
-    return undefined
-  }
 }
 
 const operationSchema = z.object({
@@ -95,8 +89,10 @@ const operationSchema = z.object({
 async function readOperations(path: string, startsAtMs: number): Promise<ServedOperation[]> {
   const operations: ServedOperation[] = []
   for await (const line of createInterface({ input: createReadStream(path) })) {
-    const { data } = operationSchema.safeParse(parse(line))
-    if (!data) continue
+    const parsed = parseLine(line)
+    if (parsed === 'empty' || parsed === 'torn') continue
+    const data = parsed === 'damaged' ? undefined : operationSchema.safeParse(parsed.value).data
+    if (!data) throw new UnreadableError(path, `record ${operations.length + 1} is no operation`)
     operations.push({
       ...data,
       dueMs: startsAtMs + data.dueNs / 1e6,
@@ -104,15 +100,6 @@ async function readOperations(path: string, startsAtMs: number): Promise<ServedO
     })
   }
   return operations
-}
-
-/** A torn line is no operation. */
-function parse(line: string): unknown {
-  try {
-    return JSON.parse(line)
-  } catch {
-    return undefined
-  }
 }
 
 const durabilitySchema = z.object({

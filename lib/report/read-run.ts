@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs'
-import { readdir, readFile } from 'node:fs/promises'
+import { readdir } from 'node:fs/promises'
 import { basename, dirname, join, resolve } from 'node:path'
-import type { z } from 'zod'
+import { z } from 'zod'
 import { PreflightError } from '../base/model/errors.ts'
 import { dueChanges, notSeenHealthyIn } from '../base/model/journal.ts'
 import { type ScenarioResult, scenarioResultSchema } from '../base/model/scenario.ts'
@@ -10,9 +10,25 @@ import { type RunSummary, summarySchema, withHealthWarning } from '../base/model
 import { isAlive } from '../base/std/process-identity.ts'
 import { missingResult } from './missing-result.ts'
 import { readNumbers } from './read-numbers.ts'
-import { journalSchema, pastRunSchema, readLines, readTimeline } from './records.ts'
+import { REPORT_VERSION } from './json.ts'
+import {
+  checkTimeline,
+  journalSchema,
+  pastRunSchema,
+  readJournalAs,
+  readTimeline,
+} from './records.ts'
+import { listStored, readStoredJson, readStoredLines } from './stored-data.ts'
 
 type RunFile = z.infer<typeof pastRunSchema>
+
+/** In a later version, a field may mean something else. */
+const reportSchema = z
+  .looseObject({
+    version: z.int().max(REPORT_VERSION, 'a later version of zonefall wrote it').optional(),
+  })
+  .transform((report): unknown => report)
+  .pipe(summarySchema)
 
 /** A past run, or one that still continues. */
 export interface PastRun {
@@ -25,17 +41,16 @@ export interface PastRun {
  * Reads a run from its folder: from `report.json` or, when that is missing, from the files that the
  * run's processes left.
  *
- * @throws PreflightError when the folder holds neither.
+ * @throws PreflightError when the folder holds neither, or has a file that can't be read.
  */
 export async function readRun(dir: string): Promise<PastRun> {
-  const summary = await readJson(join(dir, 'report.json'), summarySchema)
+  const summary = await readStoredJson(join(dir, 'report.json'), reportSchema)
   if (summary !== undefined) return { summary, state: 'finished' }
-  const run = await readJson(join(dir, 'run.json'), pastRunSchema)
+  const run = await readStoredJson(join(dir, 'run.json'), pastRunSchema)
   if (run === undefined) {
-    throw new PreflightError(
-      `${dir} holds no run: neither its report.json nor its run.json can be read.`,
-      { hint: 'List the runs with: ls reports/' },
-    )
+    throw new PreflightError(`${dir} holds no run: it has neither a report.json nor a run.json.`, {
+      hint: 'List the runs with: ls reports/',
+    })
   }
   const state = isAlive(run.supervisor) ? 'running' : 'killed'
   return { summary: await rebuild(dir, run, state), state }
@@ -51,7 +66,7 @@ export async function findRun(reportsDir: string, given?: string): Promise<strin
   const isPath = given !== undefined && dirname(resolve(given)) === resolve(reportsDir)
   const name = isPath ? basename(given) : given
   if (name !== undefined && existsSync(join(reportsDir, name))) return join(reportsDir, name)
-  const entries = await readdir(reportsDir, { withFileTypes: true }).catch(() => [])
+  const entries = await listStored(reportsDir)
   const all = entries
     .filter((entry) => entry.isDirectory())
     .map((entry) => entry.name)
@@ -76,9 +91,10 @@ async function rebuild(
   run: RunFile,
   state: 'running' | 'killed',
 ): Promise<RunSummary> {
+  checkTimeline(join(dir, 'timeline.ndjson'))
   const events = readTimeline(join(dir, 'timeline.ndjson'))
   const written = new Map(
-    readLines(join(dir, 'results.ndjson'), scenarioResultSchema).map((result) => [
+    readStoredLines(join(dir, 'results.ndjson'), scenarioResultSchema).map((result) => [
       result.id,
       result,
     ]),
@@ -141,15 +157,7 @@ async function cutShort(
 
 /** Changes that were made, or perhaps made, and not undone; youngest first. */
 function dueIntents(journal: string): z.infer<typeof journalSchema>[] {
-  const entries = readLines(journal, journalSchema)
+  const entries = readJournalAs(journal, journalSchema)
   const intents = entries.filter(({ step }) => step === 'intent')
   return dueChanges(entries).flatMap((due) => intents.filter(({ id }) => id === due))
-}
-
-async function readJson<T>(path: string, schema: z.ZodType<T>): Promise<T | undefined> {
-  try {
-    return schema.parse(JSON.parse(await readFile(path, 'utf8')))
-  } catch {
-    return undefined
-  }
 }

@@ -6,6 +6,7 @@ import { awsAccessSchema, targetSchema } from '../base/model/target.ts'
 import { type TimelineEvent, timelineEventSchema } from '../base/model/timeline.ts'
 import { readNdjson } from '../base/std/ndjson.ts'
 import { processIdentitySchema } from '../base/std/process-identity.ts'
+import { readStoredLines, UnreadableError } from './stored-data.ts'
 
 /**
  * The fields of `run.json` that a report needs. Another version may have written the file, so the
@@ -55,12 +56,32 @@ export const journalSchema = z.object({
  * events.
  */
 export function readTimeline(path: string): TimelineEvent[] {
-  return readLines(path, timelineEventSchema)
+  return readNdjson(path, (line) => timelineEventSchema.safeParse(line).data).records.flatMap(
+    (event) => event ?? [],
+  )
 }
 
-/** The lines of a file that match a schema; a report can't use the others. */
-export function readLines<T>(path: string, schema: z.ZodType<T>): T[] {
-  return readNdjson(path, (line) => schema.safeParse(line)).records.flatMap((line) =>
-    line.success ? [line.data] : [],
-  )
+/**
+ * The entries of a journal. A torn line is ignored: its write never returned, so no change followed.
+ *
+ * @throws UnreadableError for any other line that can't be read, and if a change lacks its intent
+ */
+export function readJournalAs<T extends { readonly step: string; readonly id: string }>(
+  path: string,
+  schema: z.ZodType<T>,
+): readonly T[] {
+  const entries = readStoredLines(path, schema)
+  const intended = new Set(entries.filter(({ step }) => step === 'intent').map(({ id }) => id))
+  const lone = entries.find(({ step, id }) => step === 'changed' && !intended.has(id))
+  if (lone) throw new UnreadableError(path, `the line with the undo of change ${lone.id} is lost`)
+  return entries
+}
+
+/**
+ * Checks a past run's timeline before a report is made from it.
+ *
+ * @throws UnreadableError
+ */
+export function checkTimeline(path: string): void {
+  readStoredLines(path, z.unknown())
 }

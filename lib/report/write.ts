@@ -1,4 +1,5 @@
 import { randomBytes } from 'node:crypto'
+import { existsSync, lstatSync } from 'node:fs'
 import { appendFile, mkdir, rename, rm, symlink } from 'node:fs/promises'
 import { basename, dirname, join, resolve } from 'node:path'
 import type { RunSummary } from '../base/model/summary.ts'
@@ -32,6 +33,8 @@ export async function writeReports(
     readonly secrets?: readonly string[]
     /** Default true; false for a run that is not the newest. */
     readonly latest?: boolean
+    /** For a past run: the reports that it has stay as they are. */
+    readonly onlyMissing?: true
     /** Adds the trend to the reports for people, and leaves the others as they are. */
     readonly trend?: Trend
   } = {},
@@ -40,6 +43,7 @@ export async function writeReports(
   const safe = redactData(withoutKeys(summary), secrets)
   const errors: Error[] = []
   const attempt = async (name: string, work: () => Promise<void>): Promise<void> => {
+    if (options.onlyMissing && existsSync(resolve(dir, name))) return
     try {
       await work()
     } catch (error) {
@@ -75,6 +79,9 @@ export async function writeReports(
 /** Makes `latest` beside a run's folder point to it; the link is never missing in between. */
 export async function pointLatestAt(dir: string): Promise<void> {
   const parent = dirname(dir)
+  if (lstatSync(join(parent, 'latest'), { throwIfNoEntry: false })?.isSymbolicLink() === false) {
+    throw new Error('it exists, and is no link')
+  }
   const beside = join(parent, `.latest.${randomBytes(4).toString('hex')}.tmp`)
   try {
     await symlink(basename(dir), beside)

@@ -17,7 +17,7 @@ afterEach(() => rmSync(dir, { recursive: true }))
 const asIs = (value: unknown): unknown => value
 
 test('what was appended is read back in order; an absent file holds nothing', () => {
-  expect(readNdjson(path, asIs)).toEqual({ records: [], torn: 0 })
+  expect(readNdjson(path, asIs)).toEqual({ records: [], torn: 0, damaged: [] })
   const file = new NdjsonAppender(path)
   file.append({ n: 1, text: 'zwölf\nlines' }, { durable: true })
   file.append({ n: 2 }, { durable: false })
@@ -27,15 +27,34 @@ test('what was appended is read back in order; an absent file holds nothing', ()
 
 test('a torn last line is dropped and counted', () => {
   writeFileSync(path, '{"n":1}\n{"n":2')
-  expect(readNdjson(path, asIs)).toEqual({ records: [{ n: 1 }], torn: 1 })
+  expect(readNdjson(path, asIs)).toEqual({ records: [{ n: 1 }], torn: 1, damaged: [] })
 })
 
 test('appending after a torn line loses only the torn one', () => {
-  writeFileSync(path, '{"n":1}\n{"n":2')
   const file = new NdjsonAppender(path)
+  file.append({ n: 1 }, { durable: false })
+  appendFileSync(path, '{"n":2')
   file.append({ n: 3 }, { durable: true })
   file.close()
-  expect(readNdjson(path, asIs)).toEqual({ records: [{ n: 1 }, { n: 3 }], torn: 1 })
+  expect(readNdjson(path, asIs)).toEqual({ records: [{ n: 1 }, { n: 3 }], torn: 1, damaged: [] })
+})
+
+test('a BOM and CRLF lose no record', () => {
+  writeFileSync(path, '\uFEFF{"n":1}\r\n{"n":2}\r\n')
+  expect(readNdjson(path, asIs)).toEqual({ records: [{ n: 1 }, { n: 2 }], torn: 0, damaged: [] })
+})
+
+test('each beginning of a record is torn, also if another process has appended to it', () => {
+  const line = JSON.stringify({ a: { b: [1, { c: 'x"}\\' }] }, d: '}{' })
+  const beginnings = Array.from({ length: line.length - 1 }, (_, at) => line.slice(0, at + 1))
+  const lines = [...beginnings, ...beginnings.map((one) => `${one}{"n":"1"}`), '\0\0\0']
+  writeFileSync(path, lines.join('\n'))
+  expect(readNdjson(path, asIs)).toEqual({ records: [], torn: lines.length, damaged: [] })
+})
+
+test.for(['<<<<<<< HEAD', '{"n":1,}', '"n":1}', '{"n":1}{"n":2}'])('%s is damage', (line) => {
+  writeFileSync(path, `{"n":0}\n${line}\n`)
+  expect(readNdjson(path, asIs)).toEqual({ records: [{ n: 0 }], torn: 0, damaged: [2] })
 })
 
 test('a record that the check refuses is an error, not a loss', () => {

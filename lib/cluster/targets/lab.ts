@@ -51,7 +51,7 @@ export const LAB_COMMAND = [process.execPath, ownModule('lab/cli/main.ts')] as c
 const LAB_BEHIND_MS = 3_000
 
 /** The exit code with which the lab's command line reports that it has started nothing. */
-const REFUSED_EXIT = 3
+export const REFUSED_EXIT = 3
 
 /** What a run needs of the answer of `lab up --json` (lab/cli/up.ts). */
 const labUpSchema = z.object({

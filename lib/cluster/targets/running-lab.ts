@@ -1,11 +1,12 @@
-import { execFile } from 'node:child_process'
+import { execFile, type ExecFileException } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { KubeConfig } from '@kubernetes/client-node'
+import { PreflightError } from '../../base/model/errors.ts'
 import { labFolder } from '../../base/model/lab-folder.ts'
-import { LAB_COMMAND } from './lab.ts'
+import { LAB_COMMAND, REFUSED_EXIT } from './lab.ts'
 
 type RunningLab = Readonly<Record<'kubeconfig' | 'context', string>>
 
@@ -30,10 +31,14 @@ async function askLab(name: string): Promise<RunningLab | undefined> {
   if (!existsSync(join(labFolder(name, process.env, homedir()), 'kubeconfig'))) return undefined
   const [program, ...prefix] = LAB_COMMAND
   const asked = promisify(execFile)(program, [...prefix, '--name', name, 'kubeconfig'])
-  // Without a lab, the command exits with an error, which means that there is none.
   const kubeconfig = await asked.then(
     ({ stdout }) => stdout.trim(),
-    () => undefined,
+    (error: ExecFileException) => {
+      // The command refuses if there is no lab. Any other failure doesn't show that.
+      if (error.code === REFUSED_EXIT) return undefined
+      const said = error.stderr?.trim() || error.message
+      throw new PreflightError(`It is unknown whether the lab is up: ${said}`)
+    },
   )
   if (kubeconfig === undefined) return undefined
   const file = new KubeConfig()

@@ -1,8 +1,8 @@
-import { readFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { z } from 'zod'
 import type { RunSummary } from '../../base/model/summary.ts'
 import { hadShortTimers } from '../../base/model/target.ts'
+import { readStoredJson } from '../stored-data.ts'
 
 /** The options in `run.json` that change a run's figures or verdicts. */
 const OPTIONS = ['quick', 'timers', 'unkind', 'holdMs', 'zone', 'goals', 'existingAsked'] as const
@@ -30,12 +30,9 @@ export function basisOf(
 export async function readBasis(dir: string, summary: RunSummary): Promise<string> {
   const parts = (summary.parts ?? []).map(({ runId }) => join(dirname(dir), runId))
   for (const folder of [dir, ...parts]) {
-    try {
-      const text = await readFile(join(folder, 'run.json'), 'utf8')
-      return basisOf(summary, optionsSchema.parse(JSON.parse(text)).options)
-    } catch {
-      // A merged report has no such file, and neither has an answer that needed no run.
-    }
+    // A merged report has no such file, and neither has an answer that needed no run.
+    const run = await readStoredJson(join(folder, 'run.json'), optionsSchema)
+    if (run) return basisOf(summary, run.options)
   }
   return basisOf(summary)
 }

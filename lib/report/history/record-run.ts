@@ -1,7 +1,9 @@
+import { join } from 'node:path'
 import { PreflightError } from '../../base/model/errors.ts'
 import { firstFew } from '../../base/std/list-of.ts'
 import { redactData } from '../../base/std/redact.ts'
 import { readRun } from '../read-run.ts'
+import { checkTimeline } from '../records.ts'
 import { writeReports } from '../write.ts'
 import { readBasis } from './basis.ts'
 import { addToHistory, entriesOf } from './history-file.ts'
@@ -27,6 +29,7 @@ export interface RecordedRun {
 export async function recordRun(dir: string, file: string): Promise<RecordedRun> {
   const { summary, state } = await readRun(dir)
   if (state === 'running') throw new PreflightError(`Run ${summary.runId} is still going on.`)
+  checkTimeline(join(dir, summary.timelineFile))
   const tonight = entriesOf(redactData(summary), await readBasis(dir, summary))
   const { entries, damaged } = await addToHistory(file, tonight)
   const found = trendOf(tonight, entries)
@@ -42,7 +45,7 @@ export async function recordRun(dir: string, file: string): Promise<RecordedRun>
       : []),
   ]
   const trend = { ...found, notes }
-  if (state === 'killed') await writeReports(dir, summary, { latest: false })
+  if (state === 'killed') await writeReports(dir, summary, { latest: false, onlyMissing: true })
   await writeReports(dir, summary, { latest: false, trend })
   const known = entries.filter((entry) =>
     tonight.some(({ runId, id }) => runId === entry.runId && id === entry.id),

@@ -129,7 +129,7 @@ test('a call is covered by its api, its words and all of its targets', () => {
   expect(unplannedCalls(planned, strange)).toEqual(strange)
 })
 
-test('without EC2, faults and a database there is nothing but the namespace', () => {
+test('without EC2, faults and a database there is nothing but the namespace and the record', () => {
   const nothing = {
     ...EVERYTHING,
     isShared: false,
@@ -142,6 +142,9 @@ test('without EC2, faults and a database there is nothing but the namespace', ()
   expect(plannedCalls(nothing).map(({ call }) => call)).toEqual([
     'create namespaces',
     'delete namespaces',
+    'create secrets',
+    'delete secrets',
+    'patch secrets',
   ])
 })
 

@@ -12,6 +12,7 @@ import { resourceOf } from '../../cluster/kube/resource-of.ts'
 import { isClusterScoped } from '../../cluster/manifests/transform/transforms.ts'
 import { ALLOW_POLICY, ISOLATION_PROBE } from '../../base/model/run-label.ts'
 import { CONSENT } from '../../base/model/safety-rules.ts'
+import { namespaceOfRecords } from '../run/run-record.ts'
 
 /** A call that changes something, and its targets. */
 export interface PlannedCall {
@@ -118,7 +119,7 @@ function draftsOf(scope: CallScope): [because: string, drafts: readonly Changing
       'postponed evictions',
       scope.postponesEvictions ? [kube('patch nodes', ...scope.nodes.map(({ name }) => name))] : [],
     ],
-    ...(scope.isShared ? [['recovery', RECORD_CALLS] as [string, readonly ChangingCall[]]] : []),
+    ['recovery', recordCalls(scope)],
     ...(scope.pods.length > 0
       ? ([
           ['scenarios', scenarioCalls(scope)],
@@ -194,12 +195,15 @@ const ec2 = (call: string, ...targets: readonly string[]): ChangingCall => ['ec2
  * The calls for the run's Lease and record. They let another machine undo the run, and keep other
  * runs away.
  */
-const RECORD_CALLS: readonly ChangingCall[] = [
-  ...madeAndDeleted('leases', `${CONSENT.namespace}/run`),
-  kube('replace leases', `${CONSENT.namespace}/run`),
-  ...madeAndDeleted('secrets', `${CONSENT.namespace}/run-${FUTURE_RUN_ID}`),
-  kube('patch secrets', `${CONSENT.namespace}/run-${FUTURE_RUN_ID}`),
-]
+function recordCalls({ isShared }: { readonly isShared: boolean }): ChangingCall[] {
+  const lease = `${CONSENT.namespace}/run`
+  const record = `${namespaceOfRecords(isShared ? 'kubeconfig' : 'lab')}/run-${FUTURE_RUN_ID}`
+  return [
+    ...(isShared ? [...madeAndDeleted('leases', lease), kube('replace leases', lease)] : []),
+    ...madeAndDeleted('secrets', record),
+    kube('patch secrets', record),
+  ]
+}
 
 function deploymentCalls(scope: CallScope): ChangingCall[] {
   const { namespace, objects, makesNamespace, isShared, pullSecret, hasEc2 } = scope

@@ -31,13 +31,17 @@ export function assembleResults(
   required: readonly string[],
   whyMissing: string,
 ): ScenarioResult[] {
-  const written = readResults(dir)
+  const { written, damaged } = readResults(dir)
+  const why =
+    damaged.length === 0
+      ? whyMissing
+      : `line ${damaged[0]} of ${RUN_FILES.results} can't be read, and may be its result`
   const events = readTimeline(join(dir, RUN_FILES.timeline))
   return selected.map((info) => {
     const line = written.get(info.id)
     if (line?.success) return withRequired(line.data, required)
     const beside = scenariosBeside(stages, selected, info.file)
-    if (!line) return missingResult(info, events, whyMissing, beside)
+    if (!line) return missingResult(info, events, why, beside)
     const missing = missingResult(info, events, 'its result is invalid.', beside)
     const problems = line.error.issues.map(
       ({ path, message }) => `${z.core.toDotPath(path)}: ${message}`,
@@ -63,7 +67,7 @@ export function withRequired(result: ScenarioResult, required: readonly string[]
 
 /** Ids of the scenarios that have no result yet. */
 export function withoutResult(dir: string, selected: readonly ScenarioInfo[]): string[] {
-  const written = readResults(dir)
+  const { written } = readResults(dir)
   return selected.map(({ id }) => id).filter((id) => !written.has(id))
 }
 
@@ -73,12 +77,16 @@ const namedLine = z.object({ id: z.string() })
  * The last line of each scenario, valid or not. An invalid line must not throw, because the undo and
  * the reports are still to come.
  */
-function readResults(dir: string): Map<string | undefined, z.ZodSafeParseResult<ScenarioResult>> {
-  const { records } = readNdjson(join(dir, RUN_FILES.results), (line) => line)
-  return new Map(
+function readResults(dir: string): {
+  readonly written: Map<string | undefined, z.ZodSafeParseResult<ScenarioResult>>
+  readonly damaged: readonly number[]
+} {
+  const { records, damaged } = readNdjson(join(dir, RUN_FILES.results), (line) => line)
+  const written = new Map(
     records.map((line) => [
       namedLine.safeParse(line).data?.id,
       scenarioResultSchema.safeParse(line),
     ]),
   )
+  return { written, damaged }
 }

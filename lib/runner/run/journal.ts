@@ -9,11 +9,12 @@ import {
 } from '../../base/model/journal.ts'
 import { refusalOf } from '../../cluster/kube/client/cluster.ts'
 import { randomLetters } from '../../base/std/ids.ts'
-import { NdjsonAppender, readNdjson } from '../../base/std/ndjson.ts'
+import { NdjsonAppender } from '../../base/std/ndjson.ts'
 import { journalEntrySchema } from '../../base/model/journal.ts'
 import type { RunRecord } from './run-record.ts'
 import { scenarioOfContext } from './timeline.ts'
 import { messageOf } from '../../base/std/message-of.ts'
+import { readJournalAs } from '../../report/records.ts'
 
 export interface Change {
   /**
@@ -46,8 +47,8 @@ const MADE_BY_AWS: ReadonlySet<Undo['kind']> = new Set(['delete-schedule', 'stop
 
 /**
  * Writes `journal.ndjson`: the intent before the change, and the outcome after it. Each entry is
- * fsynced before anything else happens. Several processes of a run append to one journal. On a
- * shared cluster, the run's record in the cluster also gets each intent before the change.
+ * fsynced before anything else happens. Several processes of a run append to one journal. The
+ * run's record in the cluster also gets each intent before the change.
  */
 export class Journal {
   readonly path: string
@@ -139,6 +140,13 @@ export class Journal {
     }
   }
 
+  /** Takes over changes of another run, also into this run's record in the cluster. */
+  async adopt(entries: readonly JournalEntry[]): Promise<void> {
+    this.add(entries)
+    const byId = [...Map.groupBy(entries, ({ id }) => id)]
+    await Promise.all(byId.flatMap(([id, own]) => this.#record?.write(id, own) ?? []))
+  }
+
   /** All changes that still have to be undone, youngest first. Undo them in this order. */
   pending(): PendingUndo[] {
     return pendingOf(readJournal(this.path))
@@ -189,12 +197,9 @@ function uidOf(value: unknown): string | undefined {
   return createdObject.safeParse(value).data?.metadata.uid
 }
 
-/**
- * All entries of a journal. A torn line is ignored: its write never returned, so no change
- * followed.
- */
+/** All entries of a journal. See `readJournalAs`. */
 export function readJournal(path: string): readonly JournalEntry[] {
-  return readNdjson(path, (value) => journalEntrySchema.parse(value)).records
+  return readJournalAs(path, journalEntrySchema)
 }
 
 /** The changes of a journal that still have to be undone, youngest first. */

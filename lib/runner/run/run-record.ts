@@ -9,12 +9,21 @@ import { BUDGETS } from '../../base/std/budgets.ts'
 import { isMomentary } from '../../base/std/poll.ts'
 import { CONSENT } from '../../base/model/safety-rules.ts'
 import { type RunFile, runFileSchema } from './records.ts'
+import { messageOf } from '../../base/std/message-of.ts'
+import { UnreadableError } from '../../report/stored-data.ts'
 
-const { namespace } = CONSENT
 /** The type of all these Secrets. Others in the namespace hold passwords. */
 const TYPE = 'zonefall.io/run'
 const KEPT_LABEL = 'zonefall.io/kept'
 const RUN_KEY = 'run.json.gz'
+
+/** What says where a run's record is. */
+type Owner = Pick<RunFile, 'runId'> & { readonly target: Pick<RunFile['target'], 'kind'> }
+
+/** On the lab, it is one that always exists, because the lab needs no consent and no namespace for it. */
+export function namespaceOfRecords(kind: Owner['target']['kind']): string {
+  return kind === 'lab' ? 'kube-system' : CONSENT.namespace
+}
 
 /** A cluster's data about a run. */
 export interface RecordedRun {
@@ -25,50 +34,78 @@ export interface RecordedRun {
   readonly isKept: boolean
 }
 
+/** A run that may have changes to undo, but whose folder or record can't be read. */
+export interface UnreadableRun {
+  readonly run: string
+  readonly text: string
+}
+
+interface Records {
+  readonly records: readonly RecordedRun[]
+  readonly unreadable: readonly UnreadableRun[]
+}
+
 /**
  * A Secret in the cluster with `run.json` and the journal entries of all changes that are not
- * undone. With it, any machine can undo the run.
+ * undone. With it, the run can be undone from any folder of any machine.
  */
 export class RunRecord {
   readonly #cluster: Cluster
-  readonly #name: string
+  readonly #place: Place
   /** Entries to write, by the id of their change. Undefined deletes them. */
   readonly #waiting = new Map<string, readonly JournalEntry[] | undefined>()
   #writing: Promise<void> = Promise.resolve()
 
-  constructor(cluster: Cluster, runId: string) {
+  constructor(cluster: Cluster, owner: Owner) {
     this.#cluster = cluster
-    this.#name = nameOf(runId)
+    this.#place = placeOf(owner)
   }
 
   /** Creates the record. Call it before the first change. */
   static async create(cluster: Cluster, file: RunFile): Promise<void> {
-    const { runId } = file
+    const { name, namespace } = placeOf(file)
     await cluster.core.createNamespacedSecret({
       namespace,
       body: {
-        metadata: { name: nameOf(runId), labels: { [RUN_LABEL]: runId } },
+        metadata: { name, labels: { [RUN_LABEL]: file.runId } },
         type: TYPE,
         data: { [RUN_KEY]: gzipSync(JSON.stringify(file)).toString('base64') },
       },
     })
   }
 
-  /** The records of all runs in the cluster. */
-  static async list({ core }: Cluster): Promise<RecordedRun[]> {
-    const { items } = await core.listNamespacedSecret({ namespace, fieldSelector: `type=${TYPE}` })
-    return items.map((item) => readRecord(item))
+  /** The records of all runs on a target. A lab may also have served as a shared cluster. */
+  static async list({ core }: Cluster, kind: Owner['target']['kind']): Promise<Records> {
+    const [records, unreadable]: [RecordedRun[], UnreadableRun[]] = [[], []]
+    for (const namespace of new Set([CONSENT.namespace, namespaceOfRecords(kind)])) {
+      const query = { namespace, fieldSelector: `type=${TYPE}` }
+      for (const secret of (await core.listNamespacedSecret(query)).items) {
+        try {
+          records.push(readRecord(secret))
+        } catch (error) {
+          unreadable.push({
+            run: secret.metadata?.labels?.[RUN_LABEL] ?? '',
+            text: messageOf(error),
+          })
+        }
+      }
+    }
+    return { records, unreadable }
   }
 
-  /** The record of a run; undefined if there is none. */
-  static async read({ core }: Cluster, runId: string): Promise<RecordedRun | undefined> {
-    const found = await orAbsent(core.readNamespacedSecret({ name: nameOf(runId), namespace }))
+  /**
+   * The record of a run; undefined if there is none.
+   *
+   * @throws UnreadableError
+   */
+  static async read({ core }: Cluster, owner: Owner): Promise<RecordedRun | undefined> {
+    const found = await orAbsent(core.readNamespacedSecret(placeOf(owner)))
     return found && readRecord(found)
   }
 
-  /** UID of the namespace that has the records and the Lease; undefined if it doesn't exist. */
-  static async home({ core }: Cluster): Promise<string | undefined> {
-    return (await orAbsent(core.readNamespace({ name: namespace })))?.metadata?.uid
+  /** UID of the namespace that has a run's record; undefined if it doesn't exist. */
+  static async home({ core }: Cluster, owner: Owner): Promise<string | undefined> {
+    return (await orAbsent(core.readNamespace({ name: placeOf(owner).namespace })))?.metadata?.uid
   }
 
   /**
@@ -86,7 +123,7 @@ export class RunRecord {
   /** Deletes the record, after everything is undone. */
   async delete(): Promise<void> {
     await this.#writing.catch(() => undefined)
-    await orAbsent(this.#cluster.core.deleteNamespacedSecret({ name: this.#name, namespace }))
+    await orAbsent(this.#cluster.core.deleteNamespacedSecret(this.#place))
   }
 
   /** Marks the run as kept, so that the next run doesn't undo it. */
@@ -122,8 +159,7 @@ export class RunRecord {
   async #patch(body: object): Promise<void> {
     const options = setHeaderOptions('Content-Type', PatchStrategy.MergePatch)
     await pRetry(
-      () =>
-        this.#cluster.core.patchNamespacedSecret({ name: this.#name, namespace, body }, options),
+      () => this.#cluster.core.patchNamespacedSecret({ ...this.#place, body }, options),
       {
         retries: Infinity,
         maxTimeout: 5000,
@@ -134,19 +170,27 @@ export class RunRecord {
   }
 }
 
-function nameOf(runId: string): string {
-  return `run-${runId}`
+type Place = Readonly<Record<'name' | 'namespace', string>>
+
+function placeOf({ runId, target }: Owner): Place {
+  return { name: `run-${runId}`, namespace: namespaceOfRecords(target.kind) }
 }
 
 function readRecord({ metadata, data = {} }: V1Secret): RecordedRun {
   const { [RUN_KEY]: file = '', ...changes } = data
   const decode = (text: string): Buffer => Buffer.from(text, 'base64')
-  const journal = Object.values(changes)
-    .map((entries) => journalEntrySchema.array().parse(JSON.parse(decode(entries).toString())))
-    .toSorted(([a], [b]) => (a?.at ?? '').localeCompare(b?.at ?? ''))
-  return {
-    file: runFileSchema.parse(JSON.parse(gunzipSync(decode(file)).toString())),
-    journal: journal.flat(),
-    isKept: metadata?.labels?.[KEPT_LABEL] !== undefined,
+  const parse = (json: Buffer): unknown => JSON.parse(json.toString().trim())
+  try {
+    const journal = Object.values(changes)
+      .map((entries) => journalEntrySchema.array().parse(parse(decode(entries))))
+      .toSorted(([a], [b]) => (a?.at ?? '').localeCompare(b?.at ?? ''))
+    return {
+      file: runFileSchema.parse(parse(gunzipSync(decode(file)))),
+      journal: journal.flat(),
+      isKept: metadata?.labels?.[KEPT_LABEL] !== undefined,
+    }
+  } catch (error) {
+    const secret = `${metadata?.namespace}/${metadata?.name}`
+    throw new UnreadableError(`The record of a run's changes in the Secret ${secret}`, error)
   }
 }

@@ -1,6 +1,8 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Run } from './run.ts'
+import { isErrno } from '../../base/std/errno.ts'
+import { messageOf } from '../../base/std/message-of.ts'
 
 const FILE = 'stopped.txt'
 
@@ -17,7 +19,7 @@ export function stopRun({ dir }: Pick<Run, 'dir'>, why: string): void {
 export function whyStopped({ dir }: Pick<Run, 'dir'>): string | undefined {
   try {
     return readFileSync(join(dir, FILE), 'utf8')
-  } catch {
-    return undefined
+  } catch (error) {
+    return isErrno(error, 'ENOENT') ? undefined : `${FILE} can't be read: ${messageOf(error)}`
   }
 }

@@ -1,4 +1,4 @@
-import { mkdir, readFile } from 'node:fs/promises'
+import { mkdir } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
 import { addSetups } from '../../discovery/recognition/known-databases.ts'
 import { Cluster } from '../../cluster/kube/client/cluster.ts'
@@ -16,6 +16,7 @@ import { Journal } from './journal.ts'
 import { type ResourceSnapshot, type RunFile, runFileSchema, type RunOptions } from './records.ts'
 import { placeOfFile } from './stages.ts'
 import { Timeline } from './timeline.ts'
+import { readStoredJson } from '../../report/stored-data.ts'
 
 /** Names of the files in a run's folder. docs/architecture.md says which process writes each. */
 export const RUN_FILES = {
@@ -87,7 +88,7 @@ export function runOfFile(run: Run, file: string): Run {
  * the cluster can't be written
  */
 export async function createRun(dir: string, chosen: RunFile): Promise<Run> {
-  const recordedIn = chosen.isRecorded && (await RunRecord.home(await connect(chosen)))
+  const recordedIn = chosen.isRecorded && (await RunRecord.home(await connect(chosen), chosen))
   const file = recordedIn === undefined ? chosen : { ...chosen, recordedIn }
   await mkdir(join(dir, RUN_FILES.logs), { recursive: true })
   // The file contains the lab's own keys.
@@ -105,14 +106,11 @@ export async function createRun(dir: string, chosen: RunFile): Promise<Run> {
  * @throws PreflightError if it is absent or doesn't match this version's schema
  */
 export async function readRunFile(dir: string): Promise<RunFile> {
-  try {
-    return runFileSchema.parse(JSON.parse(await readFile(join(dir, RUN_FILES.run), 'utf8')))
-  } catch (error) {
-    throw new PreflightError(`${dir} is not the folder of a run: its run.json can't be read.`, {
-      cause: error,
-      hint: HOW_TO_RUN,
-    })
-  }
+  const file = await readStoredJson(join(dir, RUN_FILES.run), runFileSchema)
+  if (file) return file
+  throw new PreflightError(`${dir} is not the folder of a run: it has no run.json.`, {
+    hint: HOW_TO_RUN,
+  })
 }
 
 /**
@@ -132,7 +130,7 @@ export async function openRunAs(
   const timeline = new Timeline(join(dir, RUN_FILES.timeline), file.startedAtEpochMs, source)
   observeWaits(timeline)
   const cluster = await connect(file)
-  const record = file.isRecorded ? new RunRecord(cluster, file.runId) : undefined
+  const record = file.isRecorded ? new RunRecord(cluster, file) : undefined
   const journal = new Journal(join(dir, RUN_FILES.journal), record)
   return {
     id: file.runId,

@@ -4,10 +4,9 @@ import { PreflightError } from '../../base/model/errors.ts'
 import type { ScenarioInfo } from '../../base/model/scenario.ts'
 import { NOTICE } from '../../base/model/timeline.ts'
 import { newRunId } from '../../base/std/ids.ts'
-import { isLocked, type LockFile, tryLock } from '../../base/std/lock-file.ts'
 import { observeWaits } from '../../base/std/poll.ts'
 import { identify } from '../../base/std/process-identity.ts'
-import type { StartedTarget, StepEvent, Target } from '../../cluster/targets/target.ts'
+import type { StartedTarget, StepEvent } from '../../cluster/targets/target.ts'
 import { unmetNeeds } from '../project/unmet-needs.ts'
 import { refuseMissingSecrets } from '../preflight/secrets/find-secrets.ts'
 import { howManyAtOnce } from '../plan/how-many-at-once.ts'
@@ -30,6 +29,7 @@ import { AUTO_NAMESPACE } from '../../base/model/target.ts'
 import type { SuperviseOptions } from './supervise-options.ts'
 import { inheritedFrom, reuseOrUndoKept, takeOver } from './kept-deployment.ts'
 import { withStandInsListed } from '../preflight/stand-ins.ts'
+import { lockLab } from './lock-lab.ts'
 
 /** A run that may begin. It has its folder, and its target to itself. */
 export interface OpenedRun {
@@ -53,7 +53,7 @@ export async function checkAndOpen(
   const startedAtEpochMs = performance.timeOrigin + performance.now()
   const runId = newRunId(new Date(startedAtEpochMs))
   const chosen = { scenarios: options.selected, manifests: options.options.manifests, operators }
-  const lock = target.kind === 'lab' ? await lockLab(target, runId) : undefined
+  const lock = target.kind === 'lab' ? await lockLab(target, `run ${runId}`) : undefined
   held.defer(() => lock?.release())
   // Keeps events from before the run has a folder, and writes them as soon as it has one.
   const early: NewTimelineEvent[] = []
@@ -76,9 +76,9 @@ export async function checkAndOpen(
     signal: interrupts.first,
   })
   held.defer(() => booted.stop())
-  const lease = lock ? undefined : new RunLease(await Cluster.connect(booted.description))
-  held.defer(() => lease?.release())
-  if (lease) await recoverRecorded(booted, lease, options)
+  const lease = new RunLease(await Cluster.connect(booted.description))
+  held.defer(() => lease.release())
+  await recoverRecorded(booted, lease, options)
   const started = await clearForRun(target, booted, options, {
     onStep,
     note: (text) => void early.push({ atMs: nowMs(), kind: 'preflight.note', text }),
@@ -86,7 +86,8 @@ export async function checkAndOpen(
   const standIns = await prepareOperators(options, started, onStep)
   await checkRunningApplications(started.description, options.options)
   const fitted = fitToTarget(options, started)
-  await lease?.take(`run ${runId}`, (error) => interrupts.stopAtOnce(error), interrupts.first)
+  if (!lock)
+    await lease.take(`run ${runId}`, (error) => interrupts.stopAtOnce(error), interrupts.first)
 
   // Only now, because the clean-up above writes the report of a run that was killed.
   const { resumes } = options.options
@@ -130,16 +131,6 @@ function fitToTarget(run: SuperviseOptions, { description }: StartedTarget): Sup
     fitToZones(all, description.zones, zone)
   const options = shard ? { ...run.options, shard: { ...shard, all: fit(shard.all) } } : run.options
   return { ...run, options, selected: fit(run.selected) }
-}
-
-/** A lab needs a lock on this machine, because it can't have a Lease while it boots. */
-async function lockLab(target: Target, runId: string): Promise<LockFile> {
-  const lock = await tryLock(target.lockKey, `run ${runId}`)
-  if (isLocked(lock)) return lock
-  throw new PreflightError(
-    `Another run is using this lab: ${lock.what}, process ${lock.holder.pid}, since ${lock.since}.`,
-    { hint: `Wait for it, or stop it with: kill -INT ${lock.holder.pid}` },
-  )
 }
 
 async function openNewRun(
@@ -207,7 +198,7 @@ async function openNewRun(
     supervisor,
     clusterUid: started.clusterUid,
     lockKey: options.target.lockKey,
-    ...(target.kind === 'lab' ? {} : { isRecorded: true }),
+    isRecorded: true,
     before,
     ...(kept && inheritedFrom(kept, before)),
   })

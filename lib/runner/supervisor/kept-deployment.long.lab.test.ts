@@ -15,6 +15,8 @@ import { takeResourceSnapshot } from '../undo/leaks/leaks.ts'
 import { Interrupts } from './interrupts.ts'
 import { findKeptRuns, recordKept, reuseOrUndoKept, takeOver } from './kept-deployment.ts'
 import type { SuperviseOptions } from './supervise-options.ts'
+import { pendingOf } from '../run/journal.ts'
+import { RunRecord } from '../run/run-record.ts'
 
 const SCENARIO = {
   id: 'shop/a/b',
@@ -75,6 +77,7 @@ async function keep() {
       selected: [SCENARIO],
       supervisor: { pid: 1, startTicks: '0', bootId: 'of another boot' },
       clusterUid,
+      isRecorded: true,
       lockKey: out,
       before,
     })
@@ -103,6 +106,10 @@ test('an unchanged deployment moves into the journal of the next run', async () 
   const second = await open('second')
   await takeOver(second, kept)
   expect(second.journal.pending()).toEqual(due)
+  const { records } = await RunRecord.list(api.cluster, 'lab')
+  expect(records.map(({ file, journal }) => [file.runId, pendingOf(journal)])).toEqual([
+    ['second', due],
+  ])
   expect([await findKeptRuns(next.out), await isThere()]).toEqual([[], true])
 })
 

@@ -1,6 +1,6 @@
 import { scryptSync } from 'node:crypto'
 import { existsSync } from 'node:fs'
-import { readdir, readFile, rename } from 'node:fs/promises'
+import { readFile, rename } from 'node:fs/promises'
 import { join } from 'node:path'
 import { NOTICE } from '../../base/model/timeline.ts'
 import { writeFileAtomic } from '../../base/std/atomic-file.ts'
@@ -10,7 +10,8 @@ import { setupManifests, setupsOf } from '../project/setup-manifests.ts'
 import { Journal, pendingOf, type PendingUndo, readJournal } from '../run/journal.ts'
 import type { ResourceSnapshot, RunFile } from '../run/records.ts'
 import { type Run, RUN_FILES } from '../run/run.ts'
-import { readForUndo } from '../run/unreadable-runs.ts'
+import { readRunFolders } from '../run/run-folders.ts'
+import { RunRecord } from '../run/run-record.ts'
 import { undoRuns } from './recover-others.ts'
 import type { InterruptedRun } from './recover.ts'
 import type { SuperviseOptions } from './supervise-options.ts'
@@ -19,12 +20,11 @@ type Choice = Pick<Run, 'selected' | 'options'>
 
 /** The finished runs with `--keep` whose changes are still there. */
 export async function findKeptRuns(out: string): Promise<InterruptedRun[]> {
-  const entries = await readdir(out, { withFileTypes: true }).catch(() => [])
-  return entries.flatMap((entry): InterruptedRun[] => {
-    const dir = join(out, entry.name)
-    const read = entry.isDirectory() && existsSync(join(dir, RUN_FILES.report)) && readForUndo(dir)
-    return read && read.file.options.keep && read.due > 0 ? [{ ...read, dir, state: 'kept' }] : []
-  })
+  return (await readRunFolders(out)).runs.flatMap((run): InterruptedRun[] =>
+    run.file.options.keep && run.due > 0 && existsSync(join(run.dir, RUN_FILES.report))
+      ? [{ ...run, state: 'kept' }]
+      : [],
+  )
 }
 
 /**
@@ -79,7 +79,9 @@ async function whyChanged(run: Choice, { dir, file }: InterruptedRun): Promise<s
   }
   const pending = pendingOf(readJournal(join(dir, RUN_FILES.journal)))
   const now = await fingerprint(run, await Cluster.connect(file.target), pending)
-  return now === stored ? undefined : 'the manifests, the settings or the deployed objects differ'
+  return now === stored.trim()
+    ? undefined
+    : 'the manifests, the settings or the deployed objects differ'
 }
 
 /** Lets the next run find out whether this run's deployment is unchanged. */
@@ -129,14 +131,15 @@ export function inheritedFrom(
 
 /** Moves a kept run's changes into this run's journal. After a crash, at least one journal has each. */
 export async function takeOver(
-  run: Pick<Run, 'dir' | 'journal' | 'timeline'>,
+  run: Pick<Run, 'dir' | 'journal' | 'timeline' | 'cluster'>,
   kept: InterruptedRun,
 ): Promise<void> {
   const journal = new Journal(join(kept.dir, RUN_FILES.journal))
   try {
     const due = new Set(journal.pending().map(({ id }) => id))
-    run.journal.add(readJournal(journal.path).filter(({ id }) => due.has(id)))
+    await run.journal.adopt(readJournal(journal.path).filter(({ id }) => due.has(id)))
     await rename(join(kept.dir, RUN_FILES.deployment), join(run.dir, RUN_FILES.deployment))
+    await new RunRecord(run.cluster, kept.file).delete()
     for (const id of due) journal.undone(id)
   } finally {
     journal.close()

@@ -2,32 +2,32 @@ import { statusOf } from '../../cluster/kube/client/cluster.ts'
 import { PreflightError } from '../../base/model/errors.ts'
 import type { Reporter } from '../../report/reporter.ts'
 import type { StartedTarget } from '../../cluster/targets/target.ts'
-import { findRunsOn } from './restore-runs.ts'
+import { findRunsOn, type FoundRuns } from './restore-runs.ts'
 import type { RunLease } from '../run/run-lease.ts'
-import { findInterruptedRuns, type InterruptedRun, recoverRun } from './recover.ts'
+import { findInterruptedRuns, hasLease, type InterruptedRun, recoverRun } from './recover.ts'
 import type { SuperviseOptions } from './supervise-options.ts'
-import { findUnreadableRuns } from '../run/unreadable-runs.ts'
+import { readRunFolders } from '../run/run-folders.ts'
 
 type Options = Pick<SuperviseOptions, 'out' | 'target' | 'interrupts'> & {
   readonly reporter: Pick<Reporter, 'message'>
 }
 
 /**
- * Undoes the dead runs of this machine on a target, except those with `--keep` and those that a
- * shared cluster has recorded: see `recoverRecorded`.
+ * Undoes the dead runs in the folder on a target, except those with `--keep` and those that need
+ * a cluster's Lease: see `recoverRecorded`.
  *
  * @throws PreflightError if something can't be undone
  */
 export async function recoverOthers(options: Options): Promise<void> {
   const { out, target } = options
-  for (const { text } of await findUnreadableRuns(out)) options.reporter.message(text)
+  for (const { text } of (await readRunFolders(out)).unreadable) options.reporter.message(text)
   const found = await findInterruptedRuns(out)
-  const own = found.filter(({ file }) => !file.isRecorded && file.lockKey === target.lockKey)
+  const own = found.filter(({ file }) => !hasLease(file) && file.lockKey === target.lockKey)
   await undoRuns(own.filter(isDead), options)
 }
 
 /**
- * Undoes the dead runs of all machines on a shared cluster, except those with `--keep`.
+ * Undoes the dead runs that a target has records of, except those with `--keep`.
  *
  * @throws PreflightError if another run uses the cluster, or something can't be undone
  */
@@ -36,7 +36,7 @@ export async function recoverRecorded(
   lease: RunLease,
   options: Options,
 ): Promise<void> {
-  let found: readonly InterruptedRun[]
+  let found: FoundRuns
   try {
     await lease.check(options.interrupts.first)
     found = await findRunsOn(started, options.out)
@@ -45,8 +45,16 @@ export async function recoverRecorded(
     if (statusOf(error) === 403) return
     throw error
   }
-  await undoRuns(found.filter(isDead), options, lease)
+  await undoRuns(found.runs.filter(isDead), options, lease)
+  if (found.unreadable.length === 0) return
+  throw new PreflightError(found.unreadable.map(({ text }) => text).join(' '), {
+    hint: UNREADABLE_HINT,
+  })
 }
+
+/** What to do about a run that can't be read. */
+export const UNREADABLE_HINT =
+  "Run cleanup with the version of zonefall that wrote it. If only the run's folder is damaged, move it away: cleanup then uses the cluster's record."
 
 function isDead({ state }: InterruptedRun): boolean {
   return state !== 'kept'

@@ -1,4 +1,3 @@
-import { readdir } from 'node:fs/promises'
 import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { Cluster, explainApiError } from '../../cluster/kube/client/cluster.ts'
@@ -19,7 +18,7 @@ import type { RunFile } from '../run/records.ts'
 import { assembleResults } from '../results/results.ts'
 import { openRunAs, RUN_FILES } from '../run/run.ts'
 import type { UndoOptions } from '../undo/undo.ts'
-import { readForUndo } from '../run/unreadable-runs.ts'
+import { readRunFolders } from '../run/run-folders.ts'
 import { killProcessesOfRun } from './scenario-worker.ts'
 import { summarize } from '../results/summarize.ts'
 import { answersOf } from '../results/answers.ts'
@@ -48,18 +47,19 @@ export interface Recovery {
 /** Runs below a folder whose supervisor has ended and whose changes are not all undone. */
 export async function findInterruptedRuns(out: string): Promise<InterruptedRun[]> {
   const found: InterruptedRun[] = []
-  for (const entry of await readdir(out, { withFileTypes: true }).catch(() => [])) {
-    if (!entry.isDirectory()) continue
-    const dir = join(out, entry.name)
-    const read = readForUndo(dir)
-    if (!read || isAlive(read.file.supervisor)) continue
-    const { file, due } = read
+  for (const { dir, file, due } of (await readRunFolders(out)).runs) {
+    if (isAlive(file.supervisor)) continue
     const hasReport = existsSync(join(dir, RUN_FILES.report))
     if (hasReport && due === 0) continue
     const state = hasReport ? (file.options.keep ? 'kept' : 'left') : 'died'
     found.push({ dir, file, state, due })
   }
   return found.toSorted((a, b) => b.file.runId.localeCompare(a.file.runId))
+}
+
+/** Whether a Lease keeps other runs away from this run's target. Otherwise a lock on this machine does. */
+export function hasLease({ isRecorded, target }: RunFile): boolean {
+  return isRecorded === true && target.kind !== 'lab'
 }
 
 interface RecoverOptions extends UndoOptions {
@@ -76,10 +76,9 @@ export async function recoverRun(
   run: InterruptedRun,
   options: RecoverOptions = {},
 ): Promise<Recovery> {
-  const { lockKey, runId, isRecorded } = run.file
-  // A shared cluster has a Lease instead of a lock.
+  const { lockKey, runId } = run.file
   const lock =
-    isRecorded || options.holdsLockOf === lockKey
+    hasLease(run.file) || options.holdsLockOf === lockKey
       ? undefined
       : await tryLock(lockKey, `clean-up of ${runId}`)
   if (lock && !isLocked(lock)) {
@@ -101,8 +100,8 @@ export async function recoverRun(
 async function recoverLocked(run: InterruptedRun, options: RecoverOptions): Promise<Recovery> {
   const { dir, file } = run
   const { runId, target } = file
-  // For a recorded run, the Lease has to show first whether it is alive.
-  if (!file.isRecorded) await killProcessesOfRun(dir)
+  // If there is a Lease, it has to show first whether the run is alive.
+  if (!hasLease(file)) await killProcessesOfRun(dir)
   const presence = await lookFor(file)
   if (presence.state === 'unreachable') {
     return {
@@ -119,7 +118,7 @@ async function recoverLocked(run: InterruptedRun, options: RecoverOptions): Prom
   return file.isRecorded ? recoverRecordedRun(run, options) : undoRun(run, options)
 }
 
-/** Undoes a run of a shared cluster. Nobody else can use the cluster meanwhile. */
+/** Undoes a run that its cluster has a record of. Nobody else can use the cluster meanwhile. */
 async function recoverRecordedRun(run: InterruptedRun, options: RecoverOptions): Promise<Recovery> {
   const { dir, file } = run
   const { runId, target, recordedIn } = file
@@ -128,16 +127,17 @@ async function recoverRecordedRun(run: InterruptedRun, options: RecoverOptions):
   const lost = new AbortController()
   const signal = AbortSignal.any([lost.signal, ...(options.signal ? [options.signal] : [])])
   try {
-    const home = await RunRecord.home(cluster)
+    const home = await RunRecord.home(cluster, file)
     // Without the namespace there can be no Lease, and no run can make changes.
-    if (home !== undefined) {
+    if (home !== undefined && hasLease(file)) {
       await lease.take(`the clean-up of run ${runId}`, (error) => lost.abort(error), signal)
     }
     await killProcessesOfRun(dir)
-    const record = await RunRecord.read(cluster, runId)
+    const record = await RunRecord.read(cluster, file)
     if (!record && home !== undefined && home === (recordedIn ?? home)) {
       await strikeOff(run)
-      return { run, outcome: 'undone', text: `Run ${runId} was undone from another machine.` }
+      const place = target.kind === 'lab' ? 'folder' : 'machine'
+      return { run, outcome: 'undone', text: `Run ${runId} was undone from another ${place}.` }
     }
     return await undoRun(run, { ...options, signal }, record?.journal)
   } finally {
@@ -218,5 +218,5 @@ async function report({ dir, file }: InterruptedRun, cleaned: CleanUpResult): Pr
   const durationMs = Math.max(0, ...results.map((one) => one.startedAtMs + one.durationMs))
   const { runId, startedAt, target, seed, options } = file
   const facts = { runId, startedAt, durationMs, target, seed, options }
-  await writeReports(dir, await summarize(dir, facts, ending), { latest: false })
+  await writeReports(dir, await summarize(dir, facts, ending), { latest: false, onlyMissing: true })
 }

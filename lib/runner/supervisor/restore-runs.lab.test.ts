@@ -1,5 +1,5 @@
 import { execFile, spawn } from 'node:child_process'
-import { cp, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises'
+import { cp, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
@@ -37,13 +37,14 @@ beforeAll(async () => {
 })
 afterAll(() => rm(out, { recursive: true }))
 
+type Kind = 'kubeconfig' | 'lab'
 const RUN_ID = '20260101-000000-dead'
 
-async function startRun(folder: string, keep = false): Promise<Run> {
+async function startRun(folder: string, keep = false, kind: Kind = 'kubeconfig'): Promise<Run> {
   const { kubeconfig, context } = api
   const { clusterUid, zones, kubernetesVersion } = await describeCluster(kubeconfig, context)
   const target = {
-    kind: 'kubeconfig',
+    kind,
     kubeconfig,
     context,
     namespace: 'default',
@@ -96,7 +97,7 @@ async function recover(folder: string): Promise<Recovery> {
 }
 
 /** Does what a new run does before its preflight checks. */
-async function recoverForNextRun(folder: string): Promise<string[]> {
+async function recoverForNextRun(folder: string, kind: Kind = 'kubeconfig'): Promise<string[]> {
   const { kubeconfig, context, cluster } = api
   const target = await kubeconfigTarget({ kubeconfig, context, namespace: 'default' })
   const interrupts = new Interrupts()
@@ -105,14 +106,15 @@ async function recoverForNextRun(folder: string): Promise<string[]> {
   const told: string[] = []
   const reporter = { message: (text: string): void => void told.push(text) }
   const options = { out: join(out, folder), reporter, target, interrupts }
-  await recoverRecorded(started, new RunLease(cluster), options)
+  const description = { ...started.description, kind }
+  await recoverRecorded({ ...started, description }, new RunLease(cluster), options)
   return told
 }
 
 test('a change is in the cluster before it is made, and is undone from there', async () => {
   const run = await startRun('lost')
   const recorded = async (): Promise<unknown> =>
-    (await RunRecord.list(api.cluster)).flatMap(({ journal }) =>
+    (await RunRecord.list(api.cluster, 'kubeconfig')).records.flatMap(({ journal }) =>
       journal.map((entry) => ('action' in entry ? entry.action : entry.step)),
     )
   for (const node of ['node-a', 'node-b']) {
@@ -159,7 +161,7 @@ describe('a folder that was copied during the run', () => {
     })
     expect(await isCordoned('node-b')).toBe(false)
     expect(await isCordoned('node-c')).toBe(false)
-    expect(await RunRecord.list(api.cluster)).toEqual([])
+    expect(await RunRecord.list(api.cluster, 'kubeconfig')).toEqual({ records: [], unreadable: [] })
   })
 
   test('leaves what the run kept', async () => {
@@ -192,6 +194,46 @@ test.for([
     expect(await isCordoned('node-b')).toBe(false)
   },
 )
+
+test('on the lab, the next run undoes a dead one from another folder', async () => {
+  await cordonIn(await startRun('lab, first', false, 'lab'), 'node-b', 'lab')
+  expect(await recoverForNextRun('lab, second', 'lab')).toEqual([
+    `Run ${RUN_ID}: 1 changes were undone.`,
+  ])
+  expect(await isCordoned('node-b')).toBe(false)
+  expect(await RunRecord.list(api.cluster, 'lab')).toEqual({ records: [], unreadable: [] })
+  expect(await recover('lab, first')).toMatchObject({
+    text: `Run ${RUN_ID} was undone from another folder.`,
+  })
+})
+
+test.for(['run.json', 'journal.ndjson'])(
+  'a damaged %s stops the next run and stays, and the record still undoes the run',
+  async (name) => {
+    const folder = `damaged ${name}`
+    const run = await startRun(folder)
+    await cordonIn(run, 'node-b', name)
+    await writeFile(join(run.dir, name), 'damage')
+    await expect(recoverForNextRun(folder)).rejects.toThrow(`${name} can't be read`)
+    await expect(cleanUp(folder)).rejects.toMatchObject({ code: 4 })
+    expect(await readFile(join(run.dir, name), 'utf8')).toBe('damage')
+    expect(await cleanUp(`beside ${name}`)).toBe(`Run ${RUN_ID}: 1 changes were undone.`)
+  },
+)
+
+test("a record that can't be read is named and stays, and the others are undone", async () => {
+  const place = { namespace: 'zonefall', name: 'run-later' }
+  const body = { metadata: place, type: 'zonefall.io/run', stringData: { 'run.json.gz': '?' } }
+  await api.cluster.core.createNamespacedSecret({ ...place, body })
+  await cordonIn(await startRun('readable'), 'node-b', 'readable')
+  await expect(cleanUp('readable')).rejects.toMatchObject({
+    code: 4,
+    stderr: expect.stringContaining("the Secret zonefall/run-later can't be read"),
+  })
+  expect(await isCordoned('node-b')).toBe(false)
+  await expect(recoverForNextRun('readable')).rejects.toThrow('zonefall/run-later')
+  await api.cluster.core.deleteNamespacedSecret(place)
+})
 
 test('the processes of a run are killed only when its Lease shows that it is dead', async () => {
   const run = await startRun('mounted')

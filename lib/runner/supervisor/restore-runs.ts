@@ -1,58 +1,88 @@
-import { existsSync } from 'node:fs'
 import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { Cluster } from '../../cluster/kube/client/cluster.ts'
 import type { TargetDescription } from '../../base/model/target.ts'
 import { writeFileAtomic } from '../../base/std/atomic-file.ts'
-import type { StartedTarget } from '../../cluster/targets/target.ts'
-import type { RunFile } from '../run/records.ts'
+import { isAlive } from '../../base/std/process-identity.ts'
+import { readStoredJson, UnreadableError } from '../../report/stored-data.ts'
+import { Journal } from '../run/journal.ts'
+import { type RunFile, runFileSchema } from '../run/records.ts'
+import { unreadableRun } from '../run/run-folders.ts'
 import { findInterruptedRuns, type InterruptedRun } from './recover.ts'
 import { RUN_FILES } from '../run/run.ts'
-import { type RecordedRun, RunRecord } from '../run/run-record.ts'
+import { type RecordedRun, RunRecord, type UnreadableRun } from '../run/run-record.ts'
+
+/** This machine's way to a cluster. */
+type Way = Pick<TargetDescription, 'kind' | 'kubeconfig' | 'context' | 'aws'>
+
+export interface FoundRuns {
+  /** Youngest first. */
+  readonly runs: readonly InterruptedRun[]
+  readonly unreadable: readonly UnreadableRun[]
+}
 
 /**
- * The dead runs of all machines on a shared cluster. Creates the folders of those from other
- * machines, so that this machine can undo them. The cluster has the records of active runs too, so
- * call this only if no run uses the cluster.
+ * The dead runs on a target, from whichever folder or machine they were started. Creates the folders
+ * that are missing here, so that the runs can be undone. The cluster has the records of active runs
+ * too, so call this only if no run of another machine uses the cluster.
  *
  * @param out folder for runs' folders
  * @param withKept whether to create folders for runs with `--keep`
- * @returns youngest first; with this machine's present way to the cluster, which may have changed
- * since the run
+ * @returns the runs with this machine's present way to the cluster, which may have changed since
  */
 export async function findRunsOn(
-  { description, clusterUid }: Pick<StartedTarget, 'description' | 'clusterUid'>,
+  { description, clusterUid }: { readonly description: Way; readonly clusterUid: string },
   out: string,
   withKept = false,
-): Promise<InterruptedRun[]> {
-  const records = await RunRecord.list(await Cluster.connect(description))
-  for (const record of records) {
-    const dir = join(out, record.file.runId)
-    if (existsSync(join(dir, RUN_FILES.run)) || (record.isKept && !withKept)) continue
-    await restore(dir, record, description)
-  }
-  const kept = new Set(records.flatMap(({ file, isKept }) => (isKept ? file.runId : [])))
-  const found = await findInterruptedRuns(out)
-  return found
-    .filter(({ file }) => file.clusterUid === clusterUid && file.target.kind !== 'lab')
+): Promise<FoundRuns> {
+  const { kept, unreadable } = await restoreRuns(description, out, withKept)
+  const runs = (await findInterruptedRuns(out))
+    .filter(({ file }) => file.clusterUid === clusterUid)
+    .filter(({ file }) => file.target.kind !== 'lab' || description.kind === 'lab')
     .map((run) => ({
       ...run,
       file: reachedBy(description, run.file),
       // A folder that was copied during the run doesn't show that the run ended well.
       state: kept.has(run.file.runId) ? 'kept' : run.state,
     }))
+  return { runs, unreadable }
 }
 
-async function restore(
-  dir: string,
-  { file, journal }: RecordedRun,
-  description: TargetDescription,
-): Promise<void> {
+/** Brings the records of a target's dead runs into `out`. Returns the ids of the kept runs too. */
+export async function restoreRuns(
+  way: Way,
+  out: string,
+  withKept: boolean,
+): Promise<Pick<FoundRuns, 'unreadable'> & { readonly kept: ReadonlySet<string> }> {
+  const listed = await RunRecord.list(await Cluster.connect(way), way.kind)
+  const unreadable = [...listed.unreadable]
+  for (const record of listed.records) {
+    const { runId, supervisor } = record.file
+    if (isAlive(supervisor) || (record.isKept && !withKept)) continue
+    try {
+      await restore(join(out, runId), record, way)
+    } catch (error) {
+      if (!(error instanceof UnreadableError)) throw error
+      unreadable.push(unreadableRun(runId, error))
+    }
+  }
+  const kept = new Set(listed.records.flatMap(({ file, isKept }) => (isKept ? file.runId : [])))
+  return { kept, unreadable }
+}
+
+/** Adds what the folder lacks, and replaces nothing. */
+async function restore(dir: string, { file, journal }: RecordedRun, way: Way): Promise<void> {
+  const hasFile = (await readStoredJson(join(dir, RUN_FILES.run), runFileSchema)) !== undefined
   await mkdir(dir, { recursive: true })
-  const lines = journal.map((entry) => `${JSON.stringify(entry)}\n`)
-  await writeFileAtomic(join(dir, RUN_FILES.journal), lines.join(''))
+  const own = new Journal(join(dir, RUN_FILES.journal))
+  try {
+    own.add(journal)
+  } finally {
+    own.close()
+  }
+  if (hasFile) return
   // This file comes last, because it makes the folder a run's.
-  const text = `${JSON.stringify(reachedBy(description, withoutProfile(file)), null, 2)}\n`
+  const text = `${JSON.stringify(reachedBy(way, withoutProfile(file)), null, 2)}\n`
   await writeFileAtomic(join(dir, RUN_FILES.run), text, { mode: 0o600 })
 }
 
@@ -63,7 +93,7 @@ function withoutProfile(file: RunFile): RunFile {
   return { ...file, target: { ...file.target, aws } }
 }
 
-function reachedBy({ kubeconfig, context, aws: own }: TargetDescription, file: RunFile): RunFile {
+function reachedBy({ kubeconfig, context, aws: own }: Way, file: RunFile): RunFile {
   const { aws } = file.target
   const profile = own?.profile === undefined ? {} : { profile: own.profile }
   return {

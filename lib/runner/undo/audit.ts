@@ -63,11 +63,11 @@ export const AUDITED_KINDS: readonly (readonly [apiVersion: string, ...kinds: st
  */
 export async function auditTarget(
   cluster: Cluster,
-  { aws: access }: Pick<TargetDescription, 'aws'>,
+  { kind, aws: access }: Pick<TargetDescription, 'kind' | 'aws'>,
   runId = '',
 ): Promise<Audit> {
   const [changes, objects, volumes, account] = await Promise.all([
-    auditRecords(cluster),
+    auditRecords(cluster, kind),
     auditObjects(cluster),
     auditVolumes(cluster),
     access === undefined
@@ -99,9 +99,10 @@ function ofRun({ left, ...rest }: Audit, runId: string): Audit {
  * Changes that leave no mark on the object: stopped instances, suspended groups, cut-off subnets,
  * cordons.
  */
-function auditRecords(cluster: Cluster): Promise<Audit> {
-  return look('changes that are not undone', async () =>
-    (await RunRecord.list(cluster)).flatMap(({ file, journal }) =>
+async function auditRecords(cluster: Cluster, kind: TargetDescription['kind']): Promise<Audit> {
+  try {
+    const { records, unreadable } = await RunRecord.list(cluster, kind)
+    const left = records.flatMap(({ file, journal }) =>
       pendingOf(journal).map(({ action }): LeftOver => ({
         where: 'Kubernetes',
         kind: 'change',
@@ -109,8 +110,11 @@ function auditRecords(cluster: Cluster): Promise<Audit> {
         run: file.runId,
         state: 'not undone',
       })),
-    ),
-  )
+    )
+    return { ...NOTHING, left, unseen: unreadable.map(({ text }) => text) }
+  } catch (error) {
+    return failed('changes that are not undone', error)
+  }
 }
 
 /** A kind of object, in one namespace or in the whole cluster. */

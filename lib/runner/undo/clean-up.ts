@@ -4,7 +4,7 @@ import { withHealthWarning } from '../../base/model/summary.ts'
 import { within } from '../../base/std/poll.ts'
 import { leakScope } from './leaks/leak-scope.ts'
 import { compareResourceSnapshots, settledLeaks } from './leaks/leaks.ts'
-import { CONSENT } from '../../base/model/safety-rules.ts'
+import { namespaceOfRecords } from '../run/run-record.ts'
 import type { Run } from '../run/run.ts'
 import { undoToTheEnd, type UndoOptions } from './undo.ts'
 
@@ -85,7 +85,7 @@ async function leaksOf(
 ): Promise<string[]> {
   const scope = leakScope(run)
   // It is deleted after this. The list has it if the run uses the namespace of the records.
-  const record = `Secret ${CONSENT.namespace}/run-${run.id}`
+  const record = `Secret ${namespaceOfRecords(run.target.kind)}/run-${run.id}`
   const isOurs = (kind: string, name: string): boolean =>
     scope.isOurs(kind, name) && (kind === 'Node' || !keep) && `${kind} ${name}` !== record
   if (!isHopeless) return settledLeaks(run.before, { ...scope, isOurs }, signal)

@@ -1,5 +1,4 @@
 import { existsSync } from 'node:fs'
-import { readdir } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { PreflightError } from '../../../base/model/errors.ts'
 import type { RunSummary } from '../../../base/model/summary.ts'
@@ -7,6 +6,7 @@ import { readRun } from '../../../report/read-run.ts'
 import { pendingOf, readJournal } from '../../run/journal.ts'
 import type { RunFile } from '../../run/records.ts'
 import { readRunFile, RUN_FILES } from '../../run/run.ts'
+import { listStored } from '../../../report/stored-data.ts'
 
 /** A run whose results go into one report with those of others: a shard, or a run that is resumed. */
 export interface Part extends Pick<RunFile, 'selected' | 'options'> {
@@ -44,10 +44,13 @@ export async function readParts(dir: string): Promise<Part[]> {
 
 /** The folders of all runs below a folder, the oldest first. Merged reports are no runs. */
 export async function runFolders(out: string): Promise<string[]> {
-  const entries = await readdir(out, { withFileTypes: true }).catch(() => [])
+  const entries = await listStored(out)
   // `latest` is a copy of a run where a CI system has followed the link.
+  // A folder with results counts even if it has lost its run.json, so that no merge leaves it out.
+  const isRun = (name: string): boolean =>
+    [RUN_FILES.run, RUN_FILES.results].some((file) => existsSync(join(out, name, file)))
   return entries
-    .filter(({ name }) => name !== 'latest' && existsSync(join(out, name, RUN_FILES.run)))
+    .filter(({ name }) => name !== 'latest' && isRun(name))
     .map(({ name }) => join(out, name))
     .toSorted()
 }

@@ -1,3 +1,4 @@
+import { basename } from 'node:path'
 import { currentId } from '../../../base/model/aliases.ts'
 import { PreflightError } from '../../../base/model/errors.ts'
 import type { ScenarioInfo, ScenarioResult } from '../../../base/model/scenario.ts'
@@ -37,7 +38,10 @@ export async function findResumable(
   const summary = combine(parts, last.summary)
   const { runId } = summary
   for (const other of dirs) {
-    const later = await readRunFile(other).catch(() => undefined)
+    const later = await readRunFile(other).catch((error: unknown) => {
+      // Ids begin with the time, and only a later run can have resumed this one.
+      if (basename(other) > runId) throw error
+    })
     // A second branch would lack the failures of the first.
     if (later?.options.resumes === runId) {
       throw new PreflightError(`Run ${runId} was resumed already.`, {

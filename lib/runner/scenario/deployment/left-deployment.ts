@@ -1,9 +1,10 @@
-import { readFile, rm } from 'node:fs/promises'
+import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { z } from 'zod'
 import { RUN_FILES, type Run } from '../../run/run.ts'
 import { writeFileAtomic } from '../../../base/std/atomic-file.ts'
 import { setupOf } from './read-setup.ts'
+import { readStoredJson } from '../../../report/stored-data.ts'
 
 const leftSchema = z.object({
   /** The file that deployed it. The journal has the changes under this name. */
@@ -51,10 +52,9 @@ export async function takeLeftDeployment(
   run: Pick<Run, 'dir'>,
 ): Promise<LeftDeployment | undefined> {
   const path = pathIn(run)
-  const text = await readFile(path, 'utf8').catch(() => undefined)
-  if (text === undefined) return undefined
-  await rm(path)
-  return leftSchema.parse(JSON.parse(text))
+  const left = await readStoredJson(path, leftSchema)
+  if (left) await rm(path)
+  return left
 }
 
 const pathIn = ({ dir }: Pick<Run, 'dir'>): string => join(dir, RUN_FILES.deployment)
