@@ -71,11 +71,36 @@ export async function writeRecording(name: string, recording: Recording): Promis
   )
 }
 
+/** These runs failed in a short trial, where the long outage would come first. Only `--quick` takes their course. */
+const LIKE_QUICK = ['mysql', 'valkey-lone-labeler']
+
 export async function readRecording(name: string): Promise<Recording> {
   const [table = '', rest = ''] = String(gunzipSync(await readFile(pathOf(name)))).split('\n')
   const objects: readonly unknown[] = JSON.parse(table)
   const recording: Recording = JSON.parse(rest, (key, value: unknown) =>
     key === 'objects' && Array.isArray(value) ? value.map((at: number) => objects[at]) : value,
   )
-  return recording
+  if (LIKE_QUICK.includes(name)) recording.runFile.options.quick = true
+  return withLongOutageEarlier(recording)
+}
+
+/**
+ * In older recordings, the long outage is the last one of a zone with pods. It trades places with the
+ * trial before it, as it does in a run.
+ */
+function withLongOutageEarlier(recording: Recording): Recording {
+  const { runFile, trials, answered } = recording
+  const [answer] = answered.zoneLoss ?? []
+  const rows = answer?.rows ?? []
+  const at = rows.findLastIndex(({ pods }) => pods.length > 0)
+  if (!answer?.survives || !rows[at]?.isLong) return recording
+  const traded = <T>(list: readonly T[]): T[] =>
+    list.toSpliced(at - 1, 2, ...list.slice(at - 1, at + 1).toReversed())
+  const ids = traded(runFile.selected.map(({ id }) => id))
+  const moved = runFile.selected.flatMap(({ id }, turn) => {
+    const trial = trials[ids[turn] ?? '']
+    return trial ? [[id, trial] as const] : []
+  })
+  const zoneLoss = [{ ...answer, rows: traded(rows) }]
+  return { runFile, trials: Object.fromEntries(moved), answered: { ...answered, zoneLoss } }
 }

@@ -211,6 +211,7 @@ describe('every zone must have had an outage', () => {
       )
       Object.assign(runFile.target, { zones })
       Object.assign(runFile, { selected: runFile.selected.slice(0, 2) })
+      runFile.options.quick = true
     })
 
     expect(answer).toMatchObject({

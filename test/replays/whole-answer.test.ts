@@ -77,7 +77,7 @@ test('only the long outage says beforehand how long it lasts', async () => {
     return { ...site, inject }
   })
 
-  expect(announced).toEqual([false, false, false, true])
+  expect(announced).toEqual([false, false, true, false])
 })
 
 test('pods that have gathered in a zone are the cause only if its trial fails', async () => {

@@ -55,6 +55,11 @@ export function mayApplyTo({ zones }: Risk, zone: string): boolean {
   return zones?.includes(zone) ?? true
 }
 
+/** The zones that a trial must take away to try a risk; undefined if it isn't about certain zones. */
+export function zonesOfRisk({ zones, needs }: Risk): readonly string[] | undefined {
+  return needs?.primaryIn === undefined ? zones : [needs.primaryIn]
+}
+
 export function bySeverity(a: Pick<Risk, 'severity'>, b: Pick<Risk, 'severity'>): number {
   return SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity)
 }

@@ -1,4 +1,4 @@
-import type { Cause, Risk } from '../../base/model/risk.ts'
+import { bySeverity, type Cause, type Risk } from '../../base/model/risk.ts'
 import type { Advice, Topology } from '../../base/model/topology.ts'
 import type { Finding, Rule, TopologyRule } from '../topology/rule.ts'
 
@@ -21,13 +21,18 @@ export function answeredIn(topology: Topology, rules: readonly TopologyRule[]): 
   return rules.filter(({ isAnswered }) => isAnswered?.(topology)).map(({ id }) => id)
 }
 
-/** The servers' risks, and those of the objects about which the servers have said nothing. */
+/**
+ * The servers' risks, and those of the objects that the servers have neither settled nor reported as
+ * at least as severe.
+ */
 export function joinRisks(
   { risks, answered = [] }: Pick<Answers, 'risks'> & Partial<Answers>,
   ofObjects: readonly Risk[],
 ): Risk[] {
-  const settled = new Set([...answered, ...risks.map(({ id }) => id)])
-  return [...risks, ...ofObjects.filter(({ id }) => !settled.has(id))]
+  const isCovered = (risk: Risk): boolean =>
+    answered.includes(risk.id) ||
+    risks.some((own) => own.id === risk.id && bySeverity(own, risk) <= 0)
+  return [...risks, ...ofObjects.filter((risk) => !isCovered(risk))]
 }
 
 export function riskOf(

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { tried } from '../../../test/benches/zone-trials.ts'
 import type { Risk } from '../../base/model/risk.ts'
 import type { ZoneTest } from '../../base/model/zone-trial.ts'
-import { newRisksIn } from '../trial/evaluate-trial.ts'
+import { newRisksIn } from '../trial/serious-risks.ts'
 import { untriedRisks } from './untried-risks.ts'
 
 function inZone(zone: string, workload = 'operator'): Risk {
@@ -45,8 +45,8 @@ test.for<[string, ZoneTest[], number]>([
 
 test("a failover into the operator's zone raises no new risk", () => {
   const high: Risk = { ...inZone('a'), severity: 'high' }
-  expect(newRisksIn([high], [inZone('a')])).toEqual([])
-  expect(newRisksIn([high], [{ ...inZone('a', 'webhook'), severity: 'high' }])).toEqual([high])
+  expect(newRisksIn([high], lost('a', 'replica', inZone('a')))).toEqual([])
+  expect(newRisksIn([high], lost('a', 'replica', inZone('a', 'webhook')))).toEqual([high])
 })
 
 test('only an operator of a primary is said to have been lost without it', () => {

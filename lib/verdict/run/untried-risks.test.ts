@@ -258,3 +258,12 @@ test('a sick zone does not count as a lost one, even with --quick', () => {
 test("the answer knows the lab's short timers", () => {
   expect(answer([inB], [inB], { hasShortTimers: true }).survives).toBeNull()
 })
+
+test('a trial with the primary clears only a risk that its own review had', () => {
+  const apart: Risk = { ...NO_EFFECT, severity: 'medium', needs: { primaryIn: 'b' } }
+  const later = testOf('outage-2', 'a', {}, [apart])
+  const open = (...risks: Risk[]) => untriedRisks([testOf('outage-1', 'b', {}, risks), later])
+
+  expect([open(), open({ ...HIGH, zones: ['a'] })].map(({ length }) => length)).toEqual([1, 1])
+  expect([open(apart), open(inB)]).toEqual([[], []])
+})

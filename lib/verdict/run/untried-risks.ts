@@ -1,4 +1,4 @@
-import { mayApplyTo, type Risk } from '../../base/model/risk.ts'
+import { mayApplyTo, type Risk, zonesOfRisk } from '../../base/model/risk.ts'
 import {
   type ZoneTest,
   type ZoneTrial,
@@ -11,6 +11,7 @@ import { causeOf, riskOf } from '../../discovery/rules/findings.ts'
 import { DOES_NOT_REJOIN } from '../../discovery/rules/trial-rules.ts'
 import { listOf } from '../../base/std/list-of.ts'
 import { outlastsShortEviction } from '../trial/early-eviction.ts'
+import { isSerious } from '../trial/serious-risks.ts'
 import { displacementCauses, restartCauses } from '../trial/survivors.ts'
 
 /** A risk that stands between the trials and "survives". */
@@ -21,7 +22,7 @@ export interface UntriedRisk {
 }
 
 /**
- * The one rule about luck: a high risk that no trial has cleared makes the answer unknown.
+ * The one rule about luck: a serious risk that no trial has cleared makes the answer unknown.
  *
  * @param onlyZone leaves out the risks that are not about this zone, unless the run has caused them
  */
@@ -45,8 +46,8 @@ export function untriedRisks(
       .map((risk) => ({ id: risk.id, text: `${trialName(test.trial)}: ${raisedText(risk)}` })),
   )
   const known = tests
-    .flatMap((test) => test.risks.filter((risk) => mustBeTried(risk, test)))
-    .filter((risk) => onlyZone === undefined || zonesOf(risk)?.includes(onlyZone) !== false)
+    .flatMap((test) => test.risks.filter((risk) => isSerious(risk, test)))
+    .filter((risk) => onlyZone === undefined || zonesOfRisk(risk)?.includes(onlyZone) !== false)
     .filter((risk) => !tests.some((test) => isClearedBy(test, risk)))
     .map((risk) => ({
       id: risk.id,
@@ -91,19 +92,6 @@ function raisedText({ id, reason }: Risk): string {
   return `The trial raised the risk ${id}. ${reason}`
 }
 
-/** A lesser risk counts too if a failover or another placement would make it a high one. */
-function mustBeTried(risk: Risk, { primaryZones }: ZoneTest): boolean {
-  if (risk.severity === 'high' || risk.needsLuck === true) return true
-  if (risk.needs?.workload !== undefined && risk.needs.primaryIn === undefined) return true
-  // The runs of the releases name neither the zones that can have the primary nor what a risk needs.
-  if (!primaryZones) return risk.id === 'operator-in-one-zone' && risk.severity === 'medium'
-  return primaryZones.some((zone) => zone === risk.needs?.primaryIn)
-}
-
-function zonesOf({ zones, needs }: Risk): readonly string[] | undefined {
-  return needs?.primaryIn === undefined ? zones : [needs.primaryIn]
-}
-
 function clears({ trial, risks }: ZoneTest, risk: Risk): boolean {
   const { id, effect, needs: { primaryIn, darkMs = 0 } = {} } = risk
   if (trial.survived !== true || risk.needsLuck === true) return false
@@ -118,11 +106,11 @@ function clears({ trial, risks }: ZoneTest, risk: Risk): boolean {
     )
   }
   if (trial.darkMs < darkMs || sparedPods(risk, trial).length > 0) return false
-  if (primaryIn !== undefined) return trial.zone === primaryIn && trial.primary !== undefined
-  // A risk can move with the primary or with a new deployment, so the trial must have had it too.
-  const hadIt = risks.some(
-    (own) => own.id === id && own.severity === 'high' && own.zones?.includes(trial.zone),
-  )
+  // A risk can move, come with an earlier trial or go with a new deployment, so the trial must have had it too.
+  const had = risks.filter((own) => own.id === id && zonesOfRisk(own)?.includes(trial.zone))
+  if (primaryIn !== undefined)
+    return had.length > 0 && trial.zone === primaryIn && trial.primary !== undefined
+  const hadIt = had.some(({ severity }) => severity === 'high')
   // Lost writes pass only within the goal rpo. A trial that lost none has measured nothing.
   if (effect === 'data-loss') {
     return hadIt && trial.fault === 'zone-partition' && Boolean(trial.loss?.lost)
@@ -142,7 +130,9 @@ function sparedPods({ needs }: Risk, { nodes = [] }: ZoneTrial): string[] {
 function whyNot(risk: Risk, tests: readonly ZoneTest[]): string {
   if (tests.some((test) => clears(test, risk)))
     return ' Short timers may have replaced a lost pod minutes sooner than EKS would. Run without --timers short.'
-  const trials = tests.map(({ trial }) => trial).filter(({ zone }) => zonesOf(risk)?.includes(zone))
+  const trials = tests
+    .map(({ trial }) => trial)
+    .filter(({ zone }) => zonesOfRisk(risk)?.includes(zone))
   const spared = trials[0] ? sparedPods(risk, trials[0]) : []
   if (spared.length > 0) return ` The faults spared ${listOf(spared)}, on nodes out of scope.`
   const { darkMs = 0, workload, primaryIn } = risk.needs ?? {}

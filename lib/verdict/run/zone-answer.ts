@@ -17,7 +17,7 @@ import {
 import { longestOutagesText } from '../../base/wording/outage-text.ts'
 import { listOf } from '../../base/std/list-of.ts'
 import { applicationDoubts, applicationFailure, applicationText } from './application-answer.ts'
-import { untriedRisks, risksRaisedBy } from './untried-risks.ts'
+import { type UntriedRisk, untriedRisks, risksRaisedBy } from './untried-risks.ts'
 import { type AnswerOptions, coverageOf, hadOutage, reasonOf } from './zone-coverage.ts'
 
 type Verdict = Pick<ZoneLossAnswer, 'survives' | 'onlyZone'> & {
@@ -64,14 +64,16 @@ export function answerOfTrials(
   const bySettings = untried.filter(({ id }) => accept.includes(id))
   const byConsent = risks.filter(({ isAccepted }) => isAccepted)
   const ids = [...new Set([...bySettings, ...byConsent].map(({ id }) => id))]
+  const open = untried.filter(({ id }) => !ids.includes(id))
+  // What the last review saw is the reason why a running database got no further trial.
+  const leftBehind = open.filter(({ id }) => tests.at(-1)?.newRisks?.some((risk) => risk.id === id))
   const doubts = [
+    ...(rows.every(({ survived }) => survived) ? leftBehind.map(riskDoubt) : []),
     ...asked.flatMap((info) => doubtAbout(info, resultOf(info)) ?? []),
     ...(hadOutage(rows, onlyZone) ? [] : [`No zone was taken away: ${reasonOf(results[0])}`]),
     ...(onlyZone === undefined ? gaps : []),
     ...applicationDoubts(rows),
-    ...untried
-      .filter(({ id }) => !ids.includes(id))
-      .map(({ id, text }) => `${text} To accept this risk, set accept: ['${id}'].`),
+    ...open.map(riskDoubt),
   ]
   const findings = { results, rows, doubts, limits, accepted: ids }
   const { why, ...verdict } = verdictOf(database, findings, onlyZone)
@@ -142,9 +144,25 @@ function verdictOf(database: string, findings: Findings, onlyZone?: string): Ver
 
 function failureOf({ results, rows }: Findings): string | undefined {
   const row = lostFirst(rows).find(({ survived }) => survived === false)
-  if (row) return `${trialName(row)}: ${row.problems[0] ?? 'It failed.'}`
+  if (row)
+    return `${trialName(row)}: ${row.problems[0] ?? 'It failed.'}${afterLongOutage(row, rows)}`
   const failed = results.find(({ outcome, zoneTest }) => outcome === 'fail' && !zoneTest)
   return failed && `${failed.id}: ${reasonOf(failed)}`
+}
+
+/** The database may fail only in the state in which the long outage left it. */
+function afterLongOutage(failed: ZoneTrial, rows: readonly ZoneTrial[]): string {
+  const earlier = rows.slice(0, rows.indexOf(failed))
+  // After a trial that did not end well, the next one gets a new deployment.
+  const isUnbroken = earlier.every(({ survived, notRejoined }) => survived && !notRejoined)
+  const long = earlier.findLast(({ isLong }) => isLong)
+  return long && isUnbroken && isPlainLoss(failed)
+    ? ` The database passed every trial up to the long outage of ${long.zone}, so the evictions of that outage may have weakened it. A run with --quick shows whether it fails without them.`
+    : ''
+}
+
+function riskDoubt({ id, text }: UntriedRisk): string {
+  return `${text} To accept this risk, set accept: ['${id}'].`
 }
 
 function doubtAbout({ id, options }: ScenarioInfo, result?: ScenarioResult): string | undefined {

@@ -55,7 +55,12 @@ export function coverageOf(
     ? partitions.map(() => `The test for lost writes did not run. ${untested.reason}`)
     : []
   return {
-    notTried: [...noOutage, ...noPartition, ...optionalNotTried(asked, results)],
+    notTried: [
+      ...noOutage,
+      ...noPartition,
+      ...noOutageAfterLong(rows),
+      ...optionalNotTried(asked, results),
+    ],
     gaps: [...noOutage, ...noLossTest, ...(isExcused ? [] : noPartition)],
     limits: [
       ...shortOutages(rows),
@@ -105,6 +110,13 @@ function optionalNotTried(
       .filter(({ id, zoneTest }) => !zoneTest && group.some((info) => info.id === id))
       .map((result) => `${result.id} did not run: ${reasonOf(result)}`)
   })
+}
+
+function noOutageAfterLong(rows: readonly ZoneTrial[]): string[] {
+  const last = rows.findLast(({ fault }) => fault === 'zone-outage')
+  return last?.isLong
+    ? [`An outage of another zone after the evictions of the long outage of ${last.zone}.`]
+    : []
 }
 
 function shortOutages(rows: readonly ZoneTrial[]): string[] {

@@ -1,4 +1,4 @@
-import type { Cause, Risk } from '../../base/model/risk.ts'
+import type { Cause } from '../../base/model/risk.ts'
 import type { ZoneTest } from '../../base/model/zone-trial.ts'
 import { fillingVolume, harmCauses, healedEarlyText, unwatchedVolumes } from '../harm.ts'
 import { evaluateApplication } from './evaluate-application.ts'
@@ -8,6 +8,7 @@ import { type Checks, conclusionOf, type Doubt } from './findings.ts'
 import { pinnedWriterDoubts } from './pinned-writer.ts'
 import type { TrialRecord } from './record.ts'
 import { evaluateSecondFailure } from './second-failure.ts'
+import { newRisksIn } from './serious-risks.ts'
 import { TrialHistory } from './trial-history.ts'
 
 /** What a trial adds to the answer, and the checks behind that. */
@@ -69,28 +70,9 @@ export function evaluateTrial(record: TrialRecord): TrialVerdict {
     ...before.conditions,
     ...unwatchedVolumes(volumes),
   ]
-  const newRisks = newRisksIn(after?.risks ?? [], before.risks)
+  const newRisks = newRisksIn(after?.risks ?? [], before)
   const risks = [...before.risks, ...(after?.leftBehind ?? [])]
   return { test: { ...before, trial, conditions, risks, newRisks }, database: checks, application }
-}
-
-/** The serious risks that the database did not have before. One that has only changed its zone is not new. */
-export function newRisksIn(now: readonly Risk[], before: readonly Risk[]): Risk[] {
-  const seriousById = (risks: readonly Risk[]): Map<string, Risk[]> =>
-    Map.groupBy(
-      risks.filter(({ severity, needsLuck }) => severity === 'high' || needsLuck === true),
-      ({ id }) => id,
-    )
-  // An operator in one zone is the same risk wherever the primary goes, and must be tried anyway.
-  const workloads = new Set<unknown>(before.flatMap(({ needs }) => needs?.workload ?? []))
-  const isOther = ({ needs }: Risk): boolean => !workloads.has(needs?.workload)
-  const known = seriousById(before.filter(isOther))
-  return [...seriousById(now.filter(isOther))].flatMap(([id, risks]) => {
-    const earlier = known.get(id) ?? []
-    // A risk of lost writes is about the settings, however the primaries are divided among the zones.
-    const isKnown = risks.length <= earlier.length || earlier[0]?.effect === 'data-loss'
-    return isKnown ? [] : risks
-  })
 }
 
 function doubtsAbout({ course, clients, doubts, pinnedWriter }: TrialRecord): Doubt[] {

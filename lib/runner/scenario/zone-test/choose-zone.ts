@@ -17,6 +17,7 @@ export interface EarlierTrial {
   readonly zone: string
   readonly isOutage: boolean
   readonly hadPrimary: boolean
+  readonly isLong: boolean
 }
 
 /** The next outage. */
@@ -24,8 +25,8 @@ export interface Turn {
   readonly zone: string
   /** The primary must first move into one of these zones. Empty: it stays. */
   readonly primaryTo: readonly string[]
-  /** Whether this is the last outage of a zone with pods, and so the long one. */
-  readonly isLast: boolean
+  /** Whether it lasts past the evictions, unless the run has `--quick`. */
+  readonly isLong: boolean
 }
 
 export interface TurnOptions {
@@ -56,6 +57,9 @@ export function zoneToPartition({ primaryZone, risks }: ZoneOutlook): string | u
 /**
  * Each zone that can have the primary is lost with the primary in it. The zone whose partition has
  * done that already is lost with a replica, so that this case is tried too. `--quick` leaves it out.
+ *
+ * An outage is long if its zone has a risk that shows late. Without such a zone, the last but one outage
+ * of a zone with pods is long, so that the last one tries what the evictions have left behind.
  */
 export function nextOutage(
   outlook: ZoneOutlook,
@@ -88,14 +92,32 @@ export function nextOutage(
         needsPrimary(zone) &&
         outlook.risks.some(({ needs }) => needs?.workload && needs.primaryIn === zone),
     )
-  const [zone, ...later] = sortZones(left, outlook, rank).toSorted((a, b) => waits(a) - waits(b))
-  if (zone === undefined) return undefined
+  const order = sortZones(left, outlook, rank).toSorted((a, b) => waits(a) - waits(b))
+  const [first] = order
+  if (first === undefined) return undefined
+  const withPods = order.filter((other) => podZones.includes(other))
+  const isLongDue =
+    !quick &&
+    !earlier.some(({ isLong }) => isLong) &&
+    withPods.length <= 2 &&
+    (withPods[0] ?? first) === first
+  // A failover meets more of that damage, so the more dangerous zone follows if nothing is lost by its wait.
+  const [, second] = withPods
+  const canWait =
+    second !== undefined &&
+    earlier.length > 0 &&
+    !needsPrimary(second) &&
+    outageRisks(first, outlook) === outageRisks(second, outlook)
+  const zone = isLongDue && canWait ? second : first
+  const isLate = outlook.risks.some((risk) => risk.needs?.darkMs && risk.zones?.includes(zone))
   const wanted = primaryZones.filter((other) => (other === zone) === needsPrimary(zone))
   const stays = !canSwitchOver || wanted.some((other) => other === primaryZone)
+  // One switchover can serve this outage and the next.
+  const soon = wanted.filter((other) => needsPrimary(other))
   return {
     zone,
-    primaryTo: stays ? [] : wanted,
-    isLast: !later.some((other) => podZones.includes(other)),
+    primaryTo: stays ? [] : soon.length > 0 ? soon : wanted,
+    isLong: isLate || isLongDue,
   }
 }
 

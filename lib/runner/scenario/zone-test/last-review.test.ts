@@ -25,7 +25,7 @@ test.for<[string, Risk[], (second: number) => Risk[], object, number]>([
     sleep: async (ms: number) => void (now += ms / 1000),
     story: () => undefined,
   }
-  expect([await lastReview(world, before, async () => risksAt(now)), now]).toEqual([
+  expect([await lastReview(world, { risks: before }, async () => risksAt(now)), now]).toEqual([
     result,
     seconds,
   ])

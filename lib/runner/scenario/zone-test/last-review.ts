@@ -1,7 +1,7 @@
 import type { Risk } from '../../../base/model/risk.ts'
 import { messageOf } from '../../../base/std/message-of.ts'
-import { newRisksIn } from '../../../verdict/trial/evaluate-trial.ts'
 import type { LastReview } from '../../../verdict/trial/record.ts'
+import { type FirstReview, newRisksIn } from '../../../verdict/trial/serious-risks.ts'
 import type { TrialWorld } from './run-trial.ts'
 
 /** The time in which an operator or a script may undo what a failover has left behind. */
@@ -14,7 +14,7 @@ const PAUSE_MS = 5000
  */
 export async function lastReview(
   world: Pick<TrialWorld, 'nowNs' | 'sleep' | 'story'>,
-  before: readonly Risk[],
+  before: FirstReview,
   review: () => Promise<readonly Risk[]>,
 ): Promise<LastReview> {
   const untilNs = world.nowNs() + REPAIR_NS

@@ -1,5 +1,5 @@
 import type { V1Pod } from '@kubernetes/client-node'
-import type { Cause, Risk } from '../../../base/model/risk.ts'
+import { type Cause, type Risk, zonesOfRisk } from '../../../base/model/risk.ts'
 import type { Zone } from '../../../base/model/target.ts'
 import { listOf } from '../../../base/std/list-of.ts'
 
@@ -35,7 +35,7 @@ export function withMovedPods(
   now: Layout,
 ): Risk {
   const moved = zones
-    .filter(({ name }) => risk.zones?.includes(name))
+    .filter(({ name }) => zonesOfRisk(risk)?.includes(name))
     .flatMap(({ nodes }) =>
       gatheredOn(
         nodes.map(({ name }) => name),

@@ -1,5 +1,5 @@
 import { AvailabilityError, DataLossError, CheckFailedError } from '../../../base/model/errors.ts'
-import type { ZoneTest } from '../../../base/model/zone-trial.ts'
+import { trialName, type ZoneTest } from '../../../base/model/zone-trial.ts'
 import { doubtsRaisedBy } from '../../../verdict/run/untried-risks.ts'
 import type { TrialVerdict } from '../../../verdict/trial/evaluate-trial.ts'
 import type { TrialFindings } from '../../../verdict/trial/findings.ts'
@@ -34,4 +34,15 @@ export function raisedRiskChecks(
 ): Check[] {
   const doubts = !asksZoneLoss && existing && doubtsRaisedBy(test, accept)
   return doubts ? [['no new risk', CheckFailedError, { wrong: [], summary: '', ...doubts }]] : []
+}
+
+/** Why a running database must get no further fault after this trial; undefined if it may. */
+export function reasonToStop(
+  { trial, newRisks = [] }: ZoneTest,
+  database: string,
+  accept: readonly string[] = [],
+): string | undefined {
+  const risk = newRisks.find(({ id, isAccepted }) => !isAccepted && !accept.includes(id))
+  const name = trialName(trial).replace(/^./, (letter) => letter.toLowerCase())
+  return risk && `The run stops, because the ${name} left ${database} with the risk ${risk.id}.`
 }

@@ -71,10 +71,28 @@ describe.for([0, 1])('with the partition at turn %i, whoever wins the elections'
       Array.from({ length: 16 }, (_, elections) => trialsOf({ ...model, partitionAt, elections })),
     )
 
-  test('each zone is lost with the primary, one also with a replica, and the last outage is long', async () => {
+  test('each zone is lost with the primary, one also with a replica, and one with the primary follows the long outage', async () => {
     for (const trials of await runs({})) {
       expect(zonesIn(trials).join('')).toMatch(/^ABC[abc]$/)
-      expect(trials.findIndex((one) => one.startsWith('long'))).toBe(3)
+      expect(trials.findIndex((one) => one.startsWith('long'))).toBe(2)
+      expect(trials.slice(2).join()).toMatch(/^long [abc],[ABC]$/)
+    }
+  })
+
+  test.for<Model>([
+    { canSwitchOver: false },
+    { canPartition: false },
+    { pods: 'ab' },
+    { pods: 'ac', canSwitchOver: false },
+    { pods: 'bc', primaries: '' },
+    { primaries: 'ab' },
+    { risks: [{ id: 'r', severity: 'high', reason: '', fix: '', effect: 'outage', zones: ['c'] }] },
+  ])('with %j, another zone with pods is lost after the one long outage', async (model) => {
+    for (const trials of await runs(model)) {
+      const outages = trials.filter((one) => !one.startsWith('cut')).join()
+      expect(outages.match(/long/g)).toHaveLength(1)
+      const pods = `[${model.pods ?? 'abc'}]`
+      expect(outages).toMatch(new RegExp(`long (${pods}).*,(?!\\1)${pods}`, 'i'))
     }
   })
 
@@ -94,15 +112,15 @@ describe.for([0, 1])('with the partition at turn %i, whoever wins the elections'
 
 test("without a switchover, the run keeps taking the primary's zone", async () => {
   const trials = await trialsOf({ canSwitchOver: false, elections: 0b100 })
-  expect(trials).toEqual(['cut A', 'B', 'A', 'long C'])
+  expect(trials).toEqual(['cut A', 'B', 'long A', 'C'])
 })
 
 test('the long outage takes a zone with pods', async () => {
-  expect(await trialsOf({ pods: 'ab' })).toEqual(['cut A', 'B', 'long a', 'c'])
+  expect(await trialsOf({ pods: 'ab' })).toEqual(['cut A', 'long a', 'B', 'c'])
 })
 
 test('a database without a primary has three outages', async () => {
-  expect(await trialsOf({ primaries: '' })).toEqual(['a', 'b', 'long c'])
+  expect(await trialsOf({ primaries: '' })).toEqual(['a', 'long c', 'b'])
 })
 
 test('--zone moves the primary into that zone', async () => {

@@ -14,7 +14,6 @@ export type TurnDatabase = Pick<ZoneTestFixture, 'outlook' | 'movePrimaryTo'> & 
 export class Turns {
   readonly #earlier: EarlierTrial[] = []
   #hasFailed = false
-  #hasHeld = false
 
   /** Runs a trial, unless an earlier one did not pass. */
   async take<T extends TurnDatabase>(
@@ -51,7 +50,7 @@ export class Turns {
     await this.#try(database, zone, { fault: 'zone-partition' })
   }
 
-  /** Cuts the power of the next zone. The outage is long if the zone has a late risk, or else the last one is. */
+  /** Cuts the power of the next zone. */
   async outage(database: TurnDatabase): Promise<void> {
     const { options } = database.context.run
     const choose = async (canSwitchOver: boolean): Promise<ReturnType<typeof nextOutage>> =>
@@ -63,11 +62,7 @@ export class Turns {
       const why = options.quick ? '--quick leaves it out' : 'no zone is left to try'
       throw new UnmetNeedError(why, { kind: 'no-turn-left' })
     }
-    const { risks } = await database.outlook()
-    const isLate = risks.some(({ needs, zones }) => needs?.darkMs && zones?.includes(turn.zone))
-    const long = isLate || (turn.isLast && !this.#hasHeld)
-    this.#hasHeld ||= long
-    await this.#try(database, turn.zone, { long })
+    await this.#try(database, turn.zone, { long: turn.isLong })
   }
 
   /** Makes the primary's zone sick, or the zone with the most pods. Its nodes stay Ready. */
@@ -93,7 +88,8 @@ export class Turns {
 
   async #try(database: TurnDatabase, zone: string, options: SurviveOptions): Promise<void> {
     const hadPrimary = zone === (await database.outlook()).primaryZone
-    this.#earlier.push({ zone, hadPrimary, isOutage: options.fault === undefined })
+    const isOutage = options.fault === undefined
+    this.#earlier.push({ zone, hadPrimary, isOutage, isLong: options.long === true })
     try {
       await database.survive(zone, options)
     } catch (error) {

@@ -1,6 +1,10 @@
+import { STORY } from '../../../base/model/timeline.ts'
+import type { ZoneTest } from '../../../base/model/zone-trial.ts'
 import { evaluateTrial } from '../../../verdict/trial/evaluate-trial.ts'
+import { stopRun } from '../../run/run-stop.ts'
 import { concludeAll } from '../checks.ts'
 import type { ScenarioContext } from '../context.ts'
+import { existingOf } from '../deployment/read-setup.ts'
 import { byDanger, type ZoneOutlook, zoneToPartition } from './choose-zone.ts'
 import { gatherOperators } from './gather-operators.ts'
 import { longOutageMs } from './long-outage.ts'
@@ -11,7 +15,7 @@ import { relatedPods } from './related-pods.ts'
 import type { Switchover } from './switch-over.ts'
 import type { TestedDatabase } from './tested-database.ts'
 import { timerConditions } from './timer-conditions.ts'
-import { checksOf, raisedRiskChecks } from './trial-checks.ts'
+import { checksOf, raisedRiskChecks, reasonToStop } from './trial-checks.ts'
 import { liveSite } from './trial-site.ts'
 
 /** The fixture `database`: the same test of a zone's loss for every database. */
@@ -111,8 +115,19 @@ export class ZoneTestFixture {
     })
     const verdict = evaluateTrial(record)
     control.zoneTest(verdict.test)
+    this.#stopIfWeakened(verdict.test)
     if (thrown !== undefined && verdict.test.trial.survived !== false) throw thrown
     concludeAll(control, [...checksOf(verdict), ...raisedRiskChecks(verdict.test, run.options)])
+  }
+
+  /** The next trial would try the new risk, and could take a running database down. */
+  #stopIfWeakened(test: ZoneTest): void {
+    const { run, state } = this.context
+    const existing = existingOf(run, state.file)
+    const text = existing && reasonToStop(test, existing.name, run.options.accept)
+    if (text === undefined) return
+    stopRun(run, text)
+    run.timeline.emit({ kind: STORY, text })
   }
 
   /** 0 for a short trial. */
