@@ -23,8 +23,8 @@ jobs:
     outputs:
       all: ${{ steps.list.outputs.all }}
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with:
           node-version: 24
           cache: npm
@@ -46,18 +46,21 @@ jobs:
       max-parallel: 1
       fail-fast: false
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with:
           node-version: 24
           cache: npm
       - run: npm ci
-      - name: Make room for the lab
+      - name: Prepare GitHub's runner for the lab
         if: runner.environment == 'github-hosted'
-        run: sudo rm -rf /usr/local/lib/android /usr/share/dotnet
+        run: |
+          sudo rm -rf /usr/local/lib/android /usr/share/dotnet
+          # This profile of the runner's own MySQL would break mysqld in containers. It may not be loaded.
+          sudo apparmor_parser -R /etc/apparmor.d/usr.sbin.mysqld || true
       - id: lab
         run: echo "key=$(npx zonefall lab cache key)" >> "$GITHUB_OUTPUT"
-      - uses: actions/cache/restore@v4
+      - uses: actions/cache/restore@v6
         id: archive
         with:
           path: zonefall-lab.tar.zst
@@ -74,13 +77,13 @@ jobs:
         run: |
           sudo env "PATH=$PATH" npx zonefall lab cache export zonefall-lab.tar.zst
           sudo chown "$USER" zonefall-lab.tar.zst
-      - uses: actions/cache/save@v4
+      - uses: actions/cache/save@v6
         if: always() && steps.export.outcome == 'success'
         with:
           path: zonefall-lab.tar.zst
           key: ${{ steps.lab.outputs.key }}
       # A cache can't be changed, so each job restores the newest history and saves a new one.
-      - uses: actions/cache/restore@v4
+      - uses: actions/cache/restore@v6
         id: history
         if: always()
         with:
@@ -90,12 +93,12 @@ jobs:
       - name: Nothing got worse
         if: always()
         run: npx zonefall report --history reports/history.ndjson --fail-if-worse
-      - uses: actions/cache/save@v4
+      - uses: actions/cache/save@v6
         if: always() && hashFiles('reports/history.ndjson') != ''
         with:
           path: reports/history.ndjson
           key: ${{ steps.history.outputs.cache-primary-key }}
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: always()
         with:
           name: zonefall-${{ strategy.job-index }}

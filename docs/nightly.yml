@@ -19,10 +19,13 @@ concurrency:
 env:
   AWS_REGION: us-east-1
   CLUSTER: zonefall
+  ROLE: arn:aws:iam::${{ vars.AWS_ACCOUNT_ID }}:role/zonefall
   # The only namespace in which the role may create objects.
   ZONEFALL_NAMESPACE: zonefall-runs
   # At most the role's MaxSessionDuration. The template allows it; IAM's default is 3600.
   SESSION_SECONDS: 14400
+  # Tags of scenarios that must run, such as postgresql,ec2. A night that skips one is red.
+  REQUIRE: ''
   CI: 'true'
 
 jobs:
@@ -30,20 +33,24 @@ jobs:
   suites:
     runs-on: ubuntu-latest
     timeout-minutes: 20
-    permissions:
-      contents: read
     outputs:
       all: ${{ steps.list.outputs.all }}
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with:
           node-version: 24
           cache: npm
       - run: npm ci
+      - uses: aws-actions/configure-aws-credentials@v6
+        with:
+          role-to-assume: ${{ env.ROLE }}
+          aws-region: ${{ env.AWS_REGION }}
+      - run: aws eks update-kubeconfig --name "$CLUSTER" --alias zonefall
+      # A suite of which nothing can run on the cluster gets a line on the night's page, and no job.
       - id: list
         run: |
-          npx zonefall list --suites --json > suites.json
+          npx zonefall list --suites --target eks --context zonefall ${REQUIRE:+--require "$REQUIRE"} --json > suites.json
           echo "all=$(tail -n 1 suites.json)" >> "$GITHUB_OUTPUT"
 
   nightly:
@@ -58,17 +65,17 @@ jobs:
       max-parallel: 1
       fail-fast: false
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with:
           node-version: 24
           cache: npm
       - run: npm ci
       # A run that would outlive its credentials is refused. The next step doesn't export their expiry.
       - run: echo "AWS_CREDENTIAL_EXPIRATION=$(date -u -d "+$SESSION_SECONDS seconds" +%FT%TZ)" >> "$GITHUB_ENV"
-      - uses: aws-actions/configure-aws-credentials@v4
+      - uses: aws-actions/configure-aws-credentials@v6
         with:
-          role-to-assume: arn:aws:iam::${{ vars.AWS_ACCOUNT_ID }}:role/zonefall
+          role-to-assume: ${{ env.ROLE }}
           aws-region: ${{ env.AWS_REGION }}
           role-duration-seconds: ${{ env.SESSION_SECONDS }}
       - run: aws eks update-kubeconfig --name "$CLUSTER" --alias zonefall
@@ -86,7 +93,7 @@ jobs:
         if: always()
         run: npx zonefall cleanup --audit --target eks --context zonefall
       # A cache can't be changed, so each job restores the newest history and saves a new one.
-      - uses: actions/cache/restore@v4
+      - uses: actions/cache/restore@v6
         id: history
         if: always()
         with:
@@ -96,12 +103,12 @@ jobs:
       - name: Nothing got worse
         if: always()
         run: npx zonefall report --history reports/history.ndjson --fail-if-worse
-      - uses: actions/cache/save@v4
+      - uses: actions/cache/save@v6
         if: always() && hashFiles('reports/history.ndjson') != ''
         with:
           path: reports/history.ndjson
           key: ${{ steps.history.outputs.cache-primary-key }}
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: always()
         with:
           name: zonefall-${{ strategy.job-index }}

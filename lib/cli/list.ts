@@ -23,6 +23,7 @@ interface ListFlags extends Partial<TargetOptions> {
   readonly json?: boolean
   readonly markdown?: boolean
   readonly suites?: boolean
+  readonly require?: string[]
 }
 
 /** Carries out `zonefall list`. */
@@ -33,6 +34,7 @@ export async function listScenarios(
 ): Promise<void> {
   const isForLab = flags.target === 'lab' && command.getOptionValueSource('target') === 'cli'
   if (flags.suites) return listSuites(filters, flags, isForLab)
+  if (flags.require) throw new PreflightError('list takes --require only with --suites.')
   const selected = selectScenarios(await collectScenarios(), {
     filters,
     tier: flags.tier ?? 'full',
@@ -66,14 +68,10 @@ async function listSuites(
 ): Promise<void> {
   if (filters.length > 0) throw new PreflightError('--suites takes no filter.')
   const ownFiles = scenarioFiles([projectRoot()])
-  const suites = (isForLab ? labSuitesOf : suitesOf)(
-    await collectScenarios(),
-    ownFiles,
-    flags.settings ?? {},
-  )
-  const commands = suites.map(({ name, args }) => `# ${name}\nnpx zonefall run ${args}`)
-  // One line, because a workflow passes it on as a job's output.
-  console.log(flags.json ? JSON.stringify(suites) : commands.join('\n'))
+  const known = await collectScenarios()
+  const suites = (isForLab ? labSuitesOf : suitesOf)(known, ownFiles, flags.settings ?? {})
+  // The preflight checks are slow to load.
+  await (await import('./print-suites.ts')).printSuites(known, suites, flags)
 }
 
 /** The needs of a scenario, in words. */

@@ -112,7 +112,7 @@ function openItem(result: ScenarioResult, summary: RunSummary): string {
 }
 
 /** Escapes a text, so that Markdown and HTML show it as it is. */
-function plain(text: string, limit = REASON_LIMIT): string {
+export function plain(text: string, limit = REASON_LIMIT): string {
   return cutLine(text, limit)
     .replaceAll(/[\\`*_{}[\]<>|#&~]/g, String.raw`\$&`)
     .replace(/^[-+=]|(?<=^\d+)[.)](?= |$)/, String.raw`\$&`)

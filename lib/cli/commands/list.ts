@@ -28,8 +28,13 @@ export function listCommand(): Command {
     .addOption(
       new Option(
         '--suites',
-        "print the runs that test this project's own databases and nightly scenarios",
+        "print the runs that test this project's own databases and nightly scenarios; with --context, only those that can run there",
       ).conflicts(['tier', 'tags', 'markdown']),
+    )
+    .option(
+      '--require <tags>',
+      'with --suites: demand the scenarios with one of these tags: a,b',
+      list,
     )
     .option('--json', 'print JSON')
     .addOption(

@@ -39,7 +39,7 @@ test("the suites have the project's databases and nightly scenarios, and no samp
     own('orders/slow', { tier: 'full' }),
     own('cassandra/a'),
   ]
-  expect(suitesWith(mine, settings)).toEqual([
+  expect(suitesWith(mine, settings)).toMatchObject([
     { name: 'orders, each zone', args: "--manifests 'orders=my db.yaml'" },
     { name: 'users, each zone', args: '--existing users' },
     { name: 'orders, scenarios', args: '--tier nightly orders/sql/it' },
@@ -47,11 +47,19 @@ test("the suites have the project's databases and nightly scenarios, and no samp
   ])
 })
 
+test('the suite of a database has only the trials that its run takes', () => {
+  const ids = suitesWith(trials, settings)[0]?.scenarios.map(({ id }) => id)
+  expect(ids).toContain('orders/each-zone/partition')
+  expect(trials.map(({ id }) => id)).toContain('orders/each-zone/packet-loss')
+  expect(ids).not.toContain('orders/each-zone/packet-loss')
+})
+
 test('long scenarios are split into shards', () => {
   const mine = ['a/one', 'a/two'].map((stem) => own(stem, { typicalSeconds: 7000 }))
   expect(suitesWith(mine).map(({ args }) => args)).toEqual(
     ['1/2', '2/2'].map((shard) => `--shard ${shard} --tier nightly a/one/it a/two/it`),
   )
+  expect(suitesWith(mine).map(({ scenarios }) => scenarios)).toEqual(mine.map((one) => [one]))
 })
 
 test('a project without anything to test is refused', () => {

@@ -4,17 +4,23 @@ import type { Settings } from '../config/settings.ts'
 import { PreflightError } from '../../base/model/errors.ts'
 import { EXISTING_SETUP } from '../../base/model/existing-database.ts'
 import { estimateRunTime, setupOfId } from '../../base/model/run-time.ts'
-import type { ScenarioInfo } from '../../base/model/scenario.ts'
+import {
+  isSecondFailureTrial,
+  isSickZoneTrial,
+  type ScenarioInfo,
+} from '../../base/model/scenario.ts'
 import { shellWord } from '../../base/std/shell-word.ts'
 import { chooseScenarios, type Params } from './choose-scenarios.ts'
 import { existingSetups, resolveExisting } from './discover.ts'
 import { tellOnce } from '../project/notices.ts'
+import { selectShard } from '../project/shard.ts'
 
 /** One of the runs that together test a project. */
 export interface Suite {
   readonly name: string
   /** The arguments of `run` and `plan`, quoted for a shell. */
   readonly args: string
+  readonly scenarios: readonly ScenarioInfo[]
 }
 
 /** Scenarios that would take longer on AWS are split into shards. The workflow allows three hours. */
@@ -50,7 +56,11 @@ export function suitesOf(
       !zoneTests.some(({ trials }) => trials.includes(info)),
   )
   const suites = [
-    ...zoneTests.map(({ name, args }) => ({ name: `${name}, each zone`, args })),
+    ...zoneTests.map(({ name, args, trials }) => ({
+      name: `${name}, each zone`,
+      args,
+      scenarios: trials.filter((info) => !isSickZoneTrial(info) && !isSecondFailureTrial(info)),
+    })),
     ...[...Map.groupBy(others, ({ id }) => setupOfId(id))].flatMap(([folder, scenarios]) => {
       const attached = zoneTests.filter(
         (test) => test.folder === folder && running.includes(test.name),
@@ -93,11 +103,12 @@ function inShards(
   )
   // `--shard` doesn't split the scenarios that an answer depends on.
   if (count <= 1 || scenarios.every(({ options }) => options.zoneLoss)) {
-    return [{ name: `${name}, scenarios`, args }]
+    return [{ name: `${name}, scenarios`, args, scenarios }]
   }
-  return Array.from({ length: count }, (_, at) => `${at + 1}/${count}`).map((shard) => ({
-    name: `${name}, scenarios ${shard}`,
-    args: `--shard ${shard} ${args}`,
+  return Array.from({ length: count }, (_, at) => at + 1).map((index) => ({
+    name: `${name}, scenarios ${index}/${count}`,
+    args: `--shard ${index}/${count} ${args}`,
+    scenarios: selectShard(scenarios, { index, count }),
   }))
 }
 
@@ -129,7 +140,7 @@ export function notesOnLeftOutDatabases(
 }
 
 /** The databases with manifests or a running server, each with the arguments that test its zones. */
-function configuredDatabases({ databases = {} }: Settings): Suite[] {
+function configuredDatabases({ databases = {} }: Settings): Omit<Suite, 'scenarios'>[] {
   return Object.entries(databases).flatMap(([name, { manifests, existing }]) => {
     if (existing !== undefined) return [{ name, args: `--existing ${name}` }]
     if (manifests === undefined) return []
