@@ -89,9 +89,7 @@ export async function cause<Params, Plan extends FaultPlan, Effect extends Fault
   }
   const heal: ActiveFault['heal'] = async ({ waits = true } = {}) => {
     const ended = await fault.endedEarly?.(context, plan, effect)
-    await context.takeBack(effect.changes)
-    await fault.revert?.()
-    tell('healed', `What ${fault.name} changed is taken back.`)
+    await undoFault(fault, context, plan, effect)
     refuseEndedByAws(effect.changes)
     if (ended !== undefined) throw new InconclusiveError(ended)
     if (waits) await recovered()
@@ -100,6 +98,23 @@ export async function cause<Params, Plan extends FaultPlan, Effect extends Fault
     { plan, effect, observation, expectedReasons: reasonsFor(fault, plan), heal, recovered },
     { heal: [0, { waits: z.boolean().optional() }], recovered: [0, {}] },
   )
+}
+
+/** Takes back what a fault has changed. It checks nothing, and doesn't wait for what the fault took away. */
+export async function undoFault(
+  fault: Pick<AnyFault, 'name' | 'revert'>,
+  context: FaultContext,
+  { subject }: FaultPlan,
+  { changes }: FaultEffect,
+): Promise<void> {
+  await context.takeBack(changes)
+  await fault.revert?.()
+  context.events.emit({
+    kind: 'fault.healed',
+    subject,
+    text: `What ${fault.name} changed is taken back.`,
+    data: { fault: fault.name },
+  })
 }
 
 function reasonsFor(

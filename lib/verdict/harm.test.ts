@@ -1,5 +1,12 @@
 import { expect, test } from 'vitest'
-import { crashHarm, fillingVolume, harmCauses, unwatchedVolumes, volumeHarm } from './harm.ts'
+import {
+  crashHarm,
+  fillingVolume,
+  harmCauses,
+  returnHarm,
+  unwatchedVolumes,
+  volumeHarm,
+} from './harm.ts'
 
 const MIB = 2 ** 20
 
@@ -22,7 +29,19 @@ test.for<[string, ReturnType<typeof volume>, string | undefined]>([
   ['has too little room from the start', volume(0, () => 175), 'reserve of 250 MiB'],
   ['is small, and nearly empty', volume(10, () => 90, 100), undefined],
   ['is large, and has 2 % left', volume(10, () => 20_000, 1e6), undefined],
-  ['gets 3 MiB of log a second', volume(24, inFiles(600, 3)), 'full within'],
+  ['gets 3 MiB of log a second', volume(66, inFiles(600, 3)), 'full within'],
+  ['gets 22 s of a compaction', volume(22, (second) => 15_360 - second * 64, 30_720), undefined],
+  [
+    'gets a minute of a compaction',
+    volume(60, (second) => 15_360 - second * 64, 30_720),
+    undefined,
+  ],
+  ['gets a rewrite of 600 MiB', volume(6, (second) => 6144 - second * 100, 8192), undefined],
+  [
+    'loses a third of its room in 20 s',
+    volume(20, (second) => 6000 - second * 100, 8192),
+    'full within',
+  ],
   ['gets as much, but has room for an hour', volume(120, inFiles(12_000, 3), 20_000), undefined],
   ['gets a large file every 30 s', volume(118, inFiles(7000, 33.4, 1000), 20_000), 'full within'],
   ['gets one large file', volume(20, (second) => (second < 10 ? 900 : 400)), undefined],
@@ -33,9 +52,31 @@ test.for<[string, ReturnType<typeof volume>, string | undefined]>([
   expect(volumeHarm(series)?.reason ?? '').toMatch(reason ?? /^$/)
 })
 
+test.for<[string, number, number, string | undefined]>([
+  ['has as much room as the others', 1800, 120, undefined],
+  ['has less room, while little was kept for it', 500, 20, undefined],
+  [
+    'has less room, and would soon be full',
+    500,
+    60,
+    'of lost would have had only 324 MiB free. It',
+  ],
+  ['has hardly more than the reserve', 270, 10, 'only 254 MiB free. A fault needs a reserve'],
+  ['has less room than was kept for it', 300, 120, 'only 0 MiB free'],
+])('a lost server that %s', ([, free, seconds, reason]) => {
+  const [lost, survivor] = [
+    volume(0, () => free, 2000, 'lost'),
+    volume(seconds, inFiles(1800, 3), 2000),
+  ]
+  expect(volumeHarm(survivor)).toBeUndefined()
+  expect(returnHarm(lost, survivor)?.reason ?? '').toMatch(reason ?? /^$/)
+})
+
 test('a volume that cannot be read ends no fault, and the answer says so', () => {
   const unread = { pod: 'db-1', claim: 'data', samples: [] }
   expect([volumeHarm(unread), fillingVolume([unread])]).toEqual([undefined, undefined])
+  const full = volume(2, () => 1)
+  expect([returnHarm(unread, full), returnHarm(full, unread)]).toEqual([undefined, undefined])
   expect(unwatchedVolumes([volume(2, () => 900), unread])).toHaveLength(1)
   expect(unwatchedVolumes([volume(2, () => 900)])).toEqual([])
 })

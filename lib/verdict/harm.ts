@@ -24,8 +24,8 @@ const MIB = 2 ** 20
 const RESERVE = { bytes: 256 * MIB, shareOfSmallVolume: 0.25 } as const
 /** A volume goes on growing after the heal, until the lost server has started and caught up. */
 const RECOVERY_MS = 5 * 60_000
-/** The short one notices a fast growth early, and the long one sees large files that come seldom. */
-const WINDOWS_MS = [20_000, 120_000] as const
+/** A burst, such as a compaction, counts as if it were spread over this time. */
+const WINDOW_MS = 120_000
 /** One restart can be a server's way to take a new role. */
 const CRASH_LOOP = 2
 /** The test's own writes fill any volume in the end. */
@@ -33,21 +33,55 @@ const WORTH_TELLING_MS = 7 * 24 * 3_600_000
 
 /** Says so if the volume is nearly full, or would be full before a healed zone is back. */
 export function volumeHarm({ pod, claim, samples }: VolumeSeries): Cause | undefined {
+  const danger = dangerOf(samples)
+  return (
+    danger &&
+    volumeCause(`The volume ${claim} of ${pod} had only ${danger.free} free. ${danger.why}.`)
+  )
+}
+
+/**
+ * Says so if a server that a fault has hit could not take what another one has kept for it.
+ *
+ * @param hit only its sample from before the fault counts
+ */
+export function returnHarm(hit: VolumeSeries, survivor: VolumeSeries): Cause | undefined {
+  const [before, first] = [hit.samples[0], survivor.samples[0]]
+  if (!before || !first) return undefined
+  const danger = dangerOf(
+    survivor.samples.map(({ atMs, freeBytes }) => ({
+      atMs,
+      freeBytes: Math.max(0, before.freeBytes - (first.freeBytes - freeBytes)),
+      sizeBytes: before.sizeBytes,
+    })),
+  )
+  return (
+    danger &&
+    volumeCause(
+      `After catching up with ${survivor.pod}, the volume ${hit.claim} of ${hit.pod} would have had only ${danger.free} free. ${danger.why}.`,
+    )
+  )
+}
+
+function dangerOf(
+  samples: readonly VolumeSample[],
+): { readonly free: string; readonly why: string } | undefined {
   const last = samples.at(-1)
   if (!last) return undefined
   const { atMs, freeBytes, sizeBytes } = last
-  const rates = WINDOWS_MS.map(
-    (windowMs) => repeatedGrowth(samples.filter((one) => one.atMs >= atMs - windowMs)) / windowMs,
-  )
-  const fullInMs = freeBytes / Math.max(...rates)
+  const free = mebibytes(freeBytes)
   const reserve = Math.min(RESERVE.bytes, sizeBytes * RESERVE.shareOfSmallVolume)
-  if (freeBytes >= reserve && fullInMs >= RECOVERY_MS) return undefined
-  const danger =
-    freeBytes < reserve
-      ? `A fault needs a reserve of ${mebibytes(reserve)}`
-      : `It would have been full within ${formatDuration(fullInMs)}`
+  if (freeBytes < reserve) return { free, why: `A fault needs a reserve of ${mebibytes(reserve)}` }
+  const growth = repeatedGrowth(samples.filter((one) => one.atMs >= atMs - WINDOW_MS))
+  const fullInMs = (freeBytes / growth) * WINDOW_MS
+  return fullInMs < RECOVERY_MS
+    ? { free, why: `It would have been full within ${formatDuration(fullInMs)}` }
+    : undefined
+}
+
+function volumeCause(reason: string): Cause {
   return causeOf(VOLUME_FILLS_UP, {
-    reason: `The volume ${claim} of ${pod} had only ${mebibytes(freeBytes)} free. ${danger}.`,
+    reason,
     fix: 'Enlarge the volumes, or limit what the servers keep for a lost one.',
   })
 }
@@ -72,7 +106,7 @@ export function crashHarm(restarts: readonly Restart[]): Cause | undefined {
 }
 
 export function healedEarlyText({ reason }: Cause): string {
-  return `The run ended the fault early, to protect your database. ${reason}`
+  return `The run ended the fault early, to protect a running database. ${reason}`
 }
 
 /** The harm, and the known risks that explain it. */

@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { listOf } from '../std/list-of.ts'
 import { TIERS } from './choices.ts'
 import { causeSchema, riskSchema } from './risk.ts'
 import { type ScenarioResult, scenarioResultSchema } from './scenario.ts'
@@ -100,7 +101,7 @@ export const summarySchema = z.object({
   zoneLoss: z.array(zoneLossAnswerSchema).readonly().exactOptional(),
   /** Images of the given manifests that the lab replaced with its own. */
   substitutedImages: targetSchema.shape.images.exactOptional(),
-  /** The running databases that were not seen healthy after the run's last fault, as `NAMESPACE/NAME`. */
+  /** The running databases and other workloads that were not seen healthy after the run's last fault, as `NAMESPACE/NAME`. */
   notSeenHealthy: z.array(z.string()).readonly().exactOptional(),
   /** Leftovers of the run, and objects that are missing after it; one sentence each. */
   leaks: sentences,
@@ -119,12 +120,11 @@ export const summarySchema = z.object({
 })
 export type RunSummary = z.infer<typeof summarySchema>
 
-/** Puts the warning about these databases before anything else that the end of a run has to say. */
+/** Puts the warning about these workloads before anything else that the end of a run has to say. */
 export function withHealthWarning(notSeenHealthy: readonly string[], text: string): string {
-  const warnings = notSeenHealthy.map(
-    (name) => `Your database ${name} was not seen healthy again. Look after it now.`,
-  )
-  return [...warnings, text].join(' ')
+  if (notSeenHealthy.length === 0) return text
+  const [verb, object] = notSeenHealthy.length === 1 ? ['was', 'it'] : ['were', 'them']
+  return `${listOf(notSeenHealthy)} ${verb} not seen healthy again. Look after ${object} now. ${text}`
 }
 
 /** Counts of all four outcomes. The last line of a run always shows them, so skips can't hide. */

@@ -34,6 +34,8 @@ export const BUDGETS = {
   pendingHolds: 60_000,
   /** All replicas of a StatefulSet ready, one after the other, images pulled. */
   statefulSetReady: 900_000,
+  /** Other people's workloads as Ready as before a fault. A database may first have to recover from its log. */
+  neighboursBack: 600_000,
   /** Jobs complete and routers ready, once the database is. A Job retries after up to 6 minutes. */
   companionsReady: 480_000,
   /** A container starts, although its image can't be pulled or its Secret is missing at first. */

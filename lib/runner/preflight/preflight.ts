@@ -34,6 +34,7 @@ import { judgeConsented, judgeExpected, judgeScope } from './judges/scope.ts'
 import { switchoverNotes } from './judges/switchover.ts'
 import { judgeStorage } from './judges/storage.ts'
 import { explainMissing, missingRights } from './rights/missing-rights.ts'
+import { judgeMembers } from './neighbours/judge-members.ts'
 import { idleLossNotes, notesOf, pluginNotes } from './notes.ts'
 import { evictingFaults, judgeOutages, type OutageOptions } from './outage/judge-outages.ts'
 import { readOutageFacts } from './outage/outage-facts.ts'
@@ -223,6 +224,7 @@ export async function inspectTarget(
       existing,
     })
     const outages = judgeOutages(outageFacts, faults, options)
+    const members = await judgeMembers(cluster, outageFacts, faults, { ...options, existing })
     const versions = judgeVersion(manifests, description.kubernetesVersion)
     const refusals = [
       ...allowed,
@@ -239,6 +241,7 @@ export async function inspectTarget(
       ...(isRefusal(consent) ? [] : judgeNeighbours(named, facts, zones, consent)),
       ...others.refusals,
       ...outages.refusals,
+      ...members.refusals,
       ...judgeArchitecture(manifests, nodes),
       ...(existing.length > 0 && manifests.length === 0 ? [] : judgeStorage(named, facts)),
       ...judgeFargate(facts, known),
@@ -279,6 +282,7 @@ export async function inspectTarget(
         ...(isRefusal(consent) ? [] : switchoverNotes(facts.consent?.data ?? {}, existing)),
         ...limitsInWords({ ...limits, impossible }),
         ...outages.notes,
+        ...members.notes,
         ...autoscalerNotes(scope, nodes, known),
         ...architectureNotes(nodes),
         ...versions.notes,
@@ -313,16 +317,26 @@ export async function inspectLab(
   const others = await judgeOtherDatabases(cluster, { faults, zones: description.zones, existing })
   const facts = await readOutageFacts(cluster, { target: description, existing })
   const impossible = { ...description.impossible, ...evictingFaults(facts, faults) }
-  const outages = judgeOutages(
-    facts,
-    faults.filter((fault) => !impossible[fault]),
-    options,
-  )
+  const possible = faults.filter((fault) => !impossible[fault])
+  const outages = judgeOutages(facts, possible, options)
+  const members = await judgeMembers(cluster, facts, possible, { ...options, existing })
   return {
     description:
       Object.keys(impossible).length === 0 ? description : { ...description, impossible },
-    refusals: [...unpatchable, ...refusals, ...others.refusals, ...outages.refusals],
-    notes: [...notes, ...others.notes, ...limitsInWords({ impossible }), ...outages.notes],
+    refusals: [
+      ...unpatchable,
+      ...refusals,
+      ...others.refusals,
+      ...outages.refusals,
+      ...members.refusals,
+    ],
+    notes: [
+      ...notes,
+      ...others.notes,
+      ...limitsInWords({ impossible }),
+      ...outages.notes,
+      ...members.notes,
+    ],
     outageLimit: outages.limit,
   }
 }

@@ -17,6 +17,7 @@ import type { Deployment } from './deployment/deployment.ts'
 import { guarded, type GuardedRun } from './deployment/guarded-run.ts'
 import { isOwn, notOwnError, type OwnDeployment } from './deployment/ownership.ts'
 import { existingOf } from './deployment/read-setup.ts'
+import type { FaultState } from './faults/fault-state.ts'
 import type { WatchedPod } from './pods/watched-pod.ts'
 import type { Seams } from './seams.ts'
 import { takeLeftDeployment } from './deployment/left-deployment.ts'
@@ -73,6 +74,12 @@ export class ScenarioContext implements DatabaseContext, AsyncDisposable {
   /** When the last fault was healed, by `performance.now()`; undefined while one is in effect. */
   healedAtMs: number | undefined
   hasCausedFault = false
+  readonly faultState: FaultState = {
+    harmWatch: undefined,
+    takenZones: [],
+    sharedChanges: [],
+    waitedMs: 0,
+  }
   /** Timestamp of the last acknowledged write of each row, microseconds since 1970. */
   readonly lastWrites = new Map<string, number>()
   /** Pods that are expected to wait for their zone. */

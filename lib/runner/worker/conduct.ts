@@ -35,7 +35,7 @@ export interface ScenarioControl {
   zoneTest(test: ZoneTest): void
   /**
    * Makes the scenario unknown, because its fault has ended behind its back. An earlier failure
-   * still counts, and so does lost data.
+   * still counts, and so do lost data and a failed trial.
    */
   spoil?(error: InconclusiveError): void
 }
@@ -140,7 +140,7 @@ export async function conductScenario(
         if (test.trial.survived === false) failed(test.trial.problems[0], test)
       },
       spoil: (error) => {
-        if (!evidence.some((item) => item.verdict === 'false')) spoiled ??= error
+        if (!evidence.some((item) => item.verdict === 'false')) spoiled = error
       },
     }
     try {
@@ -155,7 +155,8 @@ export async function conductScenario(
       await noteGrowth(held).catch(() => undefined)
       if (verdict.outcome !== 'skipped') thrown = { error }
     }
-    if (spoiled && verdict.errorClass !== DataLossError.name) {
+    const isProven = verdict.errorClass === DataLossError.name || zoneTest?.trial.survived === false
+    if (spoiled && !isProven) {
       verdict = outcomeOfError(spoiled)
       thrown = { error: spoiled }
     }

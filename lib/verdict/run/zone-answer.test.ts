@@ -255,9 +255,7 @@ test('a run that ends during the recovery has the failed trial, and first warns 
     decideExit({ ...summary, undoErrors: ['Test data is left.'], notSeenHealthy: ['shop/db'] }),
   ).toEqual({
     exitCode: 4,
-    verdictText: expect.stringMatching(
-      /^Your database shop\/db was not seen healthy again.*does not survive/,
-    ),
+    verdictText: expect.stringMatching(/^shop\/db was not seen healthy again.*does not survive/),
   })
   expect(decideExit({ ...summaryOf([a, b, cut]), notSeenHealthy: ['shop/db'] }).exitCode).toBe(2)
 })

@@ -77,32 +77,39 @@ export function judgeAccepted(
   const invalid = consent && judgeLists(consent)
   if (invalid) return { refusals: [invalid], notes: [] }
   const entryOf = ({ id }: FoundLoss): string => `${database}:${id}`
-  const accepted = acceptedIn(consent ?? {}, database)
+  const accepted = acceptedLossesIn(consent, database)
   const open = losses.filter(({ id }) => !accepted.includes(id))
   const notes = sentences(losses.filter((loss) => !open.includes(loss))).map(
     (text) => `The consent accepts this loss in ${database}. ${text}`,
   )
   if (open.length === 0) return { refusals: [], notes }
-  const entries = [...new Set(open.map(entryOf))].join(',')
   const fixes = [...new Set(open.map(({ fix }) => fix))].join(' ')
-  const how = consent
-    ? EDIT_CONSENT
-    : `kubectl create namespace ${CONSENT.namespace}; kubectl -n ${CONSENT.namespace} create configmap ${CONSENT.name} --from-literal=acceptedLosses=${entries}`
   const refusal = {
     check: 'data loss',
     text: `A fault could destroy more than recent writes in ${database}. ${sentences(open).join(' ')}`,
-    todo: `${shown(fixes)} Or, if its owner accepts the loss, add ${entries} to "acceptedLosses" in the consent: ${how}`,
+    todo: `${shown(fixes)} ${howToAccept(open.map(entryOf), consent)}`,
   }
   return { refusals: [refusal], notes }
+}
+
+/** Follows the advice on how to prevent these losses. */
+export function howToAccept(losses: readonly string[], consent: ConsentData | undefined): string {
+  const entries = [...new Set(losses)].join(',')
+  const how = consent
+    ? EDIT_CONSENT
+    : `kubectl create namespace ${CONSENT.namespace}; kubectl -n ${CONSENT.namespace} create configmap ${CONSENT.name} --from-literal=acceptedLosses=${entries}`
+  return `Or, if its owner accepts the loss, add ${entries} to "acceptedLosses" in the consent: ${how}`
 }
 
 /** The ids of the losses that the consent accepts for a database. */
 export async function readAcceptedLosses(cluster: Cluster, database: string): Promise<string[]> {
   const { data = {} } = (await orAbsent(cluster.core.readNamespacedConfigMap(CONSENT))) ?? {}
-  return judgeLists(data) ? [] : acceptedIn(data, database)
+  return acceptedLossesIn(data, database)
 }
 
-function acceptedIn(consent: ConsentData, database: string): string[] {
+/** Does the same for a consent that was read. An invalid one accepts nothing. */
+export function acceptedLossesIn(consent: ConsentData | undefined, database: string): string[] {
+  if (!consent || judgeLists(consent)) return []
   const prefix = `${database}:`
   const named = namesIn(consent, 'acceptedLosses').flatMap((entry) =>
     entry.startsWith(prefix) ? entry.slice(prefix.length) : [],

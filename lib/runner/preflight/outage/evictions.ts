@@ -36,17 +36,23 @@ export function protectedPods(facts: EvictionFacts, nodes: readonly string[]): V
 }
 
 function needsConsent(pod: V1Pod, facts: EvictionFacts): boolean {
+  if (isOfRun(pod, facts)) return false
+  if (isBesideExisting(pod, facts)) return true
+  const { namespace } = pod.metadata ?? {}
+  const isOfLab = allOperatorObjects().some(({ labNamespace = '' }) => labNamespace === namespace)
+  if (facts.target.kind === 'lab' && (isOfLab || isOperatorPod(pod))) return false
+  return namespace !== 'kube-system'
+}
+
+export function isOfRun(pod: V1Pod, facts: EvictionFacts): boolean {
   const { target, startedAtEpochMs = Infinity } = facts
   const { namespace, labels, creationTimestamp } = pod.metadata ?? {}
   const isNew = (creationTimestamp?.getTime() ?? 0) >= startedAtEpochMs
   const isLabelled = labels?.[RUN_LABEL] !== undefined
   // A database that an earlier run has kept still has that run's label.
-  if (isBesideExisting(pod, facts)) return !(isLabelled && isNew)
-  if (isLabelled || namespace === 'kube-system') return false
-  const isOfLab = allOperatorObjects().some(({ labNamespace = '' }) => labNamespace === namespace)
-  if (target.kind === 'lab' && (isOfLab || isOperatorPod(pod))) return false
+  if (isBesideExisting(pod, facts)) return isLabelled && isNew
   // An operator may not pass the run's label on to its pods.
-  return !(namespace === target.namespace && isNew)
+  return isLabelled || (namespace === target.namespace && isNew)
 }
 
 function isBesideExisting({ metadata }: V1Pod, { existing }: EvictionFacts): boolean {

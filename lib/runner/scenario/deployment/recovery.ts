@@ -1,4 +1,4 @@
-import type { PendingUndo } from '../../run/journal.ts'
+import { clearMarks, markAtRisk, marksOf } from '../../run/health-marks.ts'
 import { stopRun, whyStopped } from '../../run/run-stop.ts'
 import { InconclusiveError, UnmetNeedError } from '../../../base/model/errors.ts'
 import { STORY } from '../../../base/model/timeline.ts'
@@ -14,30 +14,17 @@ import type { Database } from '../database.ts'
 const givenUp = new WeakSet<Deployment>()
 
 /** Call it before anything that can make a running database unhealthy. However the run ends, it then says so. */
-export async function markUnproven({ run, state }: ScenarioContext): Promise<void> {
-  const database = existingOf(run, state.file)?.name
-  if (database === undefined || unprovenMarks({ run, state }).length > 0) return
-  // It belongs to no scenario, so only `markHealthy` and the run's clean-up take it back.
-  await run.journal.change(
-    {
-      scenario: '',
-      action: `put the health of ${database} at risk`,
-      undo: { kind: 'report-health', database },
-    },
-    () => Promise.resolve(),
-  )
+export function markUnproven(context: ScenarioContext): Promise<void> {
+  return markAtRisk(context.run, testedNames(context))
 }
 
 export function markHealthy(context: ScenarioContext): void {
-  for (const { id } of unprovenMarks(context)) context.run.journal.undone(id)
+  clearMarks(context.run, testedNames(context))
 }
 
-function unprovenMarks({ run, state }: Pick<ScenarioContext, 'run' | 'state'>): PendingUndo[] {
+function testedNames({ run, state }: ScenarioContext): string[] {
   const name = existingOf(run, state.file)?.name
-  if (name === undefined) return []
-  return run.journal
-    .pending()
-    .filter(({ undo }) => undo.kind === 'report-health' && undo.database === name)
+  return name === undefined ? [] : [name]
 }
 
 /**
@@ -86,7 +73,7 @@ export async function awaitRecovery(
 export async function requireRecovered(context: ScenarioContext): Promise<void> {
   const { deployment, isStale } = context.state
   if (!deployment || deployment.owned) return
-  const isUnproven = unprovenMarks(context).length > 0
+  const isUnproven = marksOf(context.run, testedNames(context)).length > 0
   if (!isStale && !isUnproven) return
   const isWorthWaiting = isUnproven
     ? !givenUp.has(deployment)

@@ -2,11 +2,12 @@ import { type ActiveFault, cause } from '../../../faults/active-fault.ts'
 import type { Fault, FaultEffect, FaultPlan } from '../../../faults/fault.ts'
 import { orAbsent } from '../../../cluster/kube/client/cluster.ts'
 import { InconclusiveError } from '../../../base/model/errors.ts'
-import { healedEarlyText } from '../../../verdict/harm.ts'
 import type { ScenarioContext } from '../context.ts'
 import { markUnproven } from '../deployment/recovery.ts'
 import { clearExisting } from './clear-existing.ts'
 import { refuseUndeclared } from './declared-faults.ts'
+import { EarlyEnd } from './early-end.ts'
+import { NeighbourGate } from './neighbour-gate.ts'
 import { OutageGuard } from './outage-guard.ts'
 import { refuseBound } from '../pods/pod-pending.ts'
 import { HarmWatch } from './harm-watch.ts'
@@ -27,56 +28,48 @@ export async function causeFault<Params, Plan extends FaultPlan, Effect extends 
   const { run, seams } = context
   const guard = new OutageGuard(context)
   const faultContext = seams.faultContext({ ...context.faultContext, timerMs: () => guard.timerMs })
+  const gate = new NeighbourGate(context, fault)
+  // The clients count the span as a part of the fault, so the wait comes before it.
+  await gate.wait(async () => fault.plan(faultContext, await params()))
   return run.timeline.span('fault', { subject, text: fault.name }, async () => {
-    const watch = new HarmWatch(context)
-    const injected = Promise.withResolvers<FaultEffect>()
+    const early = new EarlyEnd(context, fault, faultContext)
+    const watch = new HarmWatch(context, early)
     const observed = cause(fault, faultContext, await params(), async (plan, inject) => {
       await clearExisting(context)
       await guard.clear(fault, plan)
-      await watch.start(fault, plan)
+      const neighbours = await gate.clear(plan)
+      await watch.start(fault, plan, neighbours)
       await markUnproven(context)
+      await gate.pass()
       context.hasCausedFault = true
       await closeSessions(context, plan)
       const effect = await seams.fault(context, plan, inject)
-      guard.watch(effect, faultContext)
+      early.injected(plan, effect)
+      guard.watch(effect, early)
+      gate.injected(effect)
       // A deletion is over once it has happened. Nothing stays closed because of it.
       if (effect.changes.length > 0) context.healedAtMs = undefined
-      injected.resolve(effect)
       return effect
     })
     // Kubernetes needs a minute to notice a lost node, and a volume may not have that long.
-    const active = await Promise.race([observed, Promise.all([watch.found, injected.promise])])
-    if (Array.isArray(active)) {
-      const [harm, { changes }] = active
-      await guard.release()
-      await faultContext.takeBack(changes)
-      throw await watch.errorOf(harm, healedEarlyText(harm))
+    const active = await Promise.race([observed, early.ended])
+    if (!('heal' in active)) {
+      const error = await watch.errorOf(active)
+      // This one also names the risks behind the harm.
+      context.control.spoil?.(error)
+      throw error
     }
     return {
       ...active,
-      heal: healOnHarm(watch, active, async (options) => {
-        await guard.release()
-        await heal(context, fault.name, active, options)
-      }),
+      heal: async (options) => {
+        const ended = await early.release()
+        if (!ended) return heal(context, fault.name, active, options)
+        // A trial goes on after harm, to count what was lost until then.
+        if (!ended.harm) throw await watch.errorOf(ended)
+        if (options?.waits !== false) await active.recovered()
+      },
     }
   })
-}
-
-/** Heals as soon as the watch finds harm, whatever the scenario is doing. Its own heal then only waits. */
-function healOnHarm(
-  watch: HarmWatch,
-  active: ActiveFault,
-  healNow: ActiveFault['heal'],
-): ActiveFault['heal'] {
-  const early = watch.found.then(() => healNow({ waits: false }))
-  // The scenario's heal gets the error. Without one, the changes stay due in the journal.
-  early.catch(() => undefined)
-  return async (options) => {
-    watch.stop()
-    if (!watch.harm) return healNow(options)
-    await early
-    if (options?.waits !== false) await active.recovered()
-  }
 }
 
 async function heal(

@@ -2,94 +2,58 @@ import { setTimeout as delay } from 'node:timers/promises'
 import type { AnyFault, FaultPlan } from '../../../faults/fault.ts'
 import { InconclusiveError } from '../../../base/model/errors.ts'
 import type { Cause } from '../../../base/model/risk.ts'
-import { STORY } from '../../../base/model/timeline.ts'
-import { type MountedClaim, mountedClaims, readSpace } from '../../../cluster/probes/free-space.ts'
+import { NOTICE } from '../../../base/model/timeline.ts'
+import { listOf } from '../../../base/std/list-of.ts'
 import { readRisks } from '../../../discovery/rules/read-risks.ts'
 import { stopRun } from '../../run/run-stop.ts'
-import {
-  crashHarm,
-  harmCauses,
-  healedEarlyText,
-  volumeHarm,
-  type VolumeSample,
-} from '../../../verdict/harm.ts'
+import { crashHarm, harmCauses, healedEarlyText } from '../../../verdict/harm.ts'
 import type { ScenarioContext } from '../context.ts'
 import { restartsBetween } from '../zone-test/restarts.ts'
-
-type WatchedVolume = MountedClaim & { readonly samples: VolumeSample[] }
+import type { EarlyEnd, Ending } from './early-end.ts'
+import { refuseFault, type StatefulNeighbour } from './neighbour-gate.ts'
+import { measure, volumesOf, type WatchedVolume } from './watched-volumes.ts'
 
 const PAUSE_MS = 2000
+/** There may be many of them. */
+const NEIGHBOUR_PAUSE_MS = 5000
 
-const latest = new WeakMap<ScenarioContext, HarmWatch>()
-
-/** The watch of a scenario's latest fault; undefined unless it tests a running database. */
-export function harmWatchOf(context: ScenarioContext): HarmWatch | undefined {
-  return latest.get(context)
-}
-
-/** Watches the servers of a running database for as long as one fault lasts. */
+/** Watches the servers that the run has not deployed, for as long as one fault lasts. */
 export class HarmWatch {
+  /** Those of the tested database. */
   volumes: readonly WatchedVolume[] = []
   harm: Cause | undefined
   readonly #context: ScenarioContext
-  readonly #found = Promise.withResolvers<Cause>()
-  #isOver = false
+  readonly #early: EarlyEnd
 
-  constructor(context: ScenarioContext) {
+  constructor(context: ScenarioContext, early: EarlyEnd) {
     this.#context = context
-  }
-
-  /** Resolves when the fault must end, and otherwise never. */
-  get found(): Promise<Cause> {
-    return this.#found.promise
+    this.#early = early
   }
 
   /**
-   * Call it right before the injection. It does nothing for a database that the run has deployed.
+   * Call it right before the injection.
    *
    * @throws InconclusiveError if a volume is too full for a fault, or if the last fault had to be ended
    */
   async start(
-    { closesNodesBy }: Pick<AnyFault, 'closesNodesBy'>,
-    { touches }: FaultPlan,
+    fault: AnyFault,
+    plan: FaultPlan,
+    neighbours: readonly StatefulNeighbour[],
   ): Promise<void> {
-    const context = this.#context
-    const { deployment } = context.state
-    if (!deployment || deployment.owned) return
-    const earlier = latest.get(context)?.harm
-    if (earlier) throw await this.errorOf(earlier, healedEarlyText(earlier))
-    latest.set(context, this)
-    const servers = await deployment.pods()
-    // A server on a node that is only cordoned or slow still writes, and can still be asked.
-    const reachable = servers.filter(
-      ({ spec }) => closesNodesBy !== 'taint' || !touches.includes(`node/${spec?.nodeName}`),
-    )
-    this.volumes = reachable
-      .flatMap(mountedClaims)
-      .map((claim) => Object.assign(claim, { samples: [] }))
-    const full = (await Promise.all(this.volumes.map((one) => this.#measure(one)))).find(Boolean)
-    if (full)
-      throw await this.errorOf(
-        full,
-        `The run did not begin the fault, because a volume could fill up. ${full.reason}`,
-      )
-    context.atEnd(async () => this.stop())
-    for (const volume of this.volumes) void this.#repeat(() => this.#measure(volume))
-    const spared = reachable.filter(({ metadata }) => !touches.includes(`pod/${metadata?.name}`))
-    void this.#repeat(async () => {
-      const restarts = restartsBetween(spared, await deployment.pods(), [])
-      return crashHarm(
-        restarts.filter(({ container }) => container === deployment.workload.container),
-      )
-    })
+    const { faultState } = this.#context
+    const harm = faultState.harmWatch?.harm
+    if (harm) throw await this.errorOf({ text: healedEarlyText(harm), harm })
+    const questions = [
+      ...(await this.#askTested(fault, plan)),
+      ...(await this.#askNeighbours(fault, plan, neighbours)),
+    ]
+    if (questions.length > 0 || this.volumes.length > 0) faultState.harmWatch = this
+    for (const question of questions) void this.#repeat(question)
   }
 
-  stop(): void {
-    this.#isOver = true
-  }
-
-  /** The error that ends a scenario for this harm, with the risks that explain it. */
-  async errorOf(harm: Cause, text: string): Promise<InconclusiveError> {
+  /** The error that ends a scenario after an early heal, with the risks that explain its harm. */
+  async errorOf({ text, harm }: Ending): Promise<InconclusiveError> {
+    if (!harm) return new InconclusiveError(text)
     const { run, databaseNamespace: namespace } = this.#context
     const risks = await readRisks(
       run.cluster,
@@ -102,31 +66,116 @@ export class HarmWatch {
     return new InconclusiveError(text, { hint: [harm.fix, ...known].join('\n') })
   }
 
-  async #measure(volume: WatchedVolume): Promise<Cause | undefined> {
-    const space = await readSpace(this.#context.run.cluster, volume)
-    if (space) volume.samples.push({ atMs: performance.now(), ...space })
-    return volumeHarm(volume)
+  async #askTested(fault: AnyFault, plan: FaultPlan): Promise<Question[]> {
+    const { deployment } = this.#context.state
+    if (!deployment || deployment.owned) return []
+    const servers = await deployment.pods()
+    this.volumes = volumesOf(servers, fault, plan)
+    const harm = await this.#findFull(this.volumes)
+    if (harm) throw await this.errorOf({ text: notBegunText(harm), harm })
+    const spared = servers.filter(
+      ({ metadata, spec }) =>
+        !plan.touches.includes(`pod/${metadata?.name}`) &&
+        !(fault.closesNodesBy === 'taint' && plan.touches.includes(`node/${spec?.nodeName}`)),
+    )
+    const askRestarts = async (): Promise<Cause | undefined> => {
+      const restarts = restartsBetween(spared, await deployment.pods(), [])
+      return crashHarm(
+        restarts.filter(({ container }) => container === deployment.workload.container),
+      )
+    }
+    return [...this.#askVolumes(this.volumes, PAUSE_MS), { ask: askRestarts, pauseMs: PAUSE_MS }]
+  }
+
+  async #askNeighbours(
+    fault: AnyFault,
+    plan: FaultPlan,
+    neighbours: readonly StatefulNeighbour[],
+  ): Promise<Question[]> {
+    const context = this.#context
+    const measured = await Promise.all(
+      neighbours.map(async (neighbour) => {
+        const volumes = volumesOf(neighbour.pods, fault, plan)
+        return { neighbour, volumes, harm: await this.#findFull(volumes) }
+      }),
+    )
+    for (const { neighbour, harm } of measured) {
+      if (!harm) continue
+      const text = notBegunText(ofNeighbour(neighbour, harm))
+      throw refuseFault(context, { text, todo: `${harm.fix} ${neighbour.howToAccept}` })
+    }
+    const unmeasured = measured
+      .filter(({ volumes }) => volumes.some(({ samples }) => samples.length === 0))
+      .map(({ neighbour }) => neighbour.name)
+    if (unmeasured.length > 0) {
+      context.run.timeline.emit({
+        kind: NOTICE,
+        text: `The run can't watch the free space of ${listOf(unmeasured)}. It may not run commands in those pods, or they have no df.`,
+      })
+    }
+    return measured
+      .filter(({ neighbour }) => neighbour.isReplicated)
+      .flatMap(({ neighbour, volumes }) =>
+        this.#askVolumes(
+          volumes.filter(({ samples }) => samples.length > 0),
+          NEIGHBOUR_PAUSE_MS,
+          (harm) => ofNeighbour(neighbour, harm),
+        ),
+      )
+  }
+
+  async #findFull(volumes: readonly WatchedVolume[]): Promise<Cause | undefined> {
+    const { cluster } = this.#context.run
+    return (await Promise.all(volumes.map((volume) => measure(cluster, volume)))).find(Boolean)
+  }
+
+  #askVolumes(
+    volumes: readonly WatchedVolume[],
+    pauseMs: number,
+    word: (harm: Cause) => Cause = (harm) => harm,
+  ): Question[] {
+    const { cluster } = this.#context.run
+    return volumes
+      .filter(({ isLost }) => !isLost)
+      .map((volume) => ({
+        pauseMs,
+        ask: async () => {
+          const harm = await measure(cluster, volume, volumes)
+          return harm && word(harm)
+        },
+      }))
   }
 
   /** Each question has its own loop, so that a server that hangs doesn't hide another's harm. */
-  async #repeat(ask: () => Promise<Cause | undefined>): Promise<void> {
-    while (!this.#isOver) {
+  async #repeat({ ask, pauseMs }: Question): Promise<void> {
+    const { signal } = this.#early
+    while (!signal.aborted) {
       // The next round asks again.
       const harm = await ask().catch(() => undefined)
-      if (harm) this.#report(harm)
-      await delay(PAUSE_MS, undefined, { ref: false })
+      if (harm && !signal.aborted) this.#report(harm)
+      await delay(pauseMs, undefined, { ref: false })
     }
   }
 
   #report(harm: Cause): void {
-    if (this.#isOver) return
-    this.stop()
     this.harm = harm
-    this.#found.resolve(harm)
     const { run, control } = this.#context
     const text = healedEarlyText(harm)
-    run.timeline.emit({ kind: STORY, text })
     control.evidence({ check: 'the database is not harmed', verdict: 'unknown', summary: text })
-    stopRun(run, 'The run stops, because a fault was about to damage your database.')
+    stopRun(run, 'The run stops, because a fault was about to damage a running database.')
+    this.#early.end({ text, harm })
   }
+}
+
+interface Question {
+  readonly ask: () => Promise<Cause | undefined>
+  readonly pauseMs: number
+}
+
+function notBegunText({ reason }: Cause): string {
+  return `The run did not begin the fault, because a volume could fill up. ${reason}`
+}
+
+function ofNeighbour({ name }: StatefulNeighbour, harm: Cause): Cause {
+  return { ...harm, reason: `${name} runs on the same nodes. ${harm.reason}` }
 }

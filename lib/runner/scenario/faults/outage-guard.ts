@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import type { V1Pod } from '@kubernetes/client-node'
-import type { AnyFault, FaultContext, FaultEffect, FaultPlan } from '../../../faults/fault.ts'
+import type { AnyFault, FaultEffect, FaultPlan } from '../../../faults/fault.ts'
 import { zoneOfNode } from '../../../cluster/kube/volume-affinity.ts'
 import { InconclusiveError, UnmetNeedError } from '../../../base/model/errors.ts'
 import { NOTICE } from '../../../base/model/timeline.ts'
@@ -16,14 +16,12 @@ import {
 import type { Run } from '../../run/run.ts'
 import { messageOf } from '../../../base/std/message-of.ts'
 import type { ScenarioContext } from '../context.ts'
+import type { EarlyEnd } from './early-end.ts'
 import { EvictionPostponer } from './postpone-evictions.ts'
 
 /** A trial heals at the limit. The guard does so this much later, and then the nodes' own timer. */
 const GRACE_MS = 15_000
 const POSTPONE_EVERY_MS = 2000
-
-/** The zones that each scenario has hit. Their state is the run's own doing. */
-const takenZones = new WeakMap<ScenarioContext, readonly string[]>()
 
 export function outageFactsOf({
   cluster,
@@ -40,8 +38,6 @@ export class OutageGuard {
   readonly #context: ScenarioContext
   #limit: OutageLimit | undefined
   #pods: readonly V1Pod[] = []
-  #timer: NodeJS.Timeout | undefined
-  #healing: Promise<InconclusiveError> | undefined
 
   constructor(context: ScenarioContext) {
     this.#context = context
@@ -67,49 +63,28 @@ export class OutageGuard {
     const why = whyEvicts(fault, facts, nodes)
     if (why !== undefined) throw new UnmetNeedError(`needs the fault ${fault.name} (${why})`)
     const taken = [
-      ...(takenZones.get(context) ?? []),
+      ...context.faultState.takenZones,
       ...hit.flatMap((node) => zoneOfNode(node) ?? []),
     ]
     const lost = fault.closesNodesBy === 'taint' ? nodes : []
     const [refusal] = [...judgeOtherZones(facts, taken), ...judgeTolerations(facts, lost)]
     if (refusal) throw new InconclusiveError(refusal.text, { hint: refusal.todo })
-    takenZones.set(context, taken)
+    context.faultState.takenZones = taken
     this.#limit = outageLimit(facts, lost)
     this.#pods = protectedPods(facts, lost)
   }
 
-  /** Watches the injected fault, and heals it at its limit if the scenario has not. */
-  watch({ changes }: FaultEffect, faultContext: Pick<FaultContext, 'takeBack'>): void {
+  /** Watches the injected fault, and ends it at its limit if the scenario has not. */
+  watch({ changes }: FaultEffect, early: EarlyEnd): void {
     const limit = this.#limit
     if (!limit) return
-    const heal = async (): Promise<InconclusiveError> => {
-      const error = new InconclusiveError(
-        limitInWords('zonefall ended the fault. It may last only', limit),
-      )
-      this.#context.control.spoil?.(error)
-      this.#tell(error.message)
-      // What fails here stays in the journal, and the scenario's end tries again.
-      await faultContext
-        .takeBack(changes)
-        .catch((failure: unknown) => this.#tell(messageOf(failure)))
-      return error
-    }
+    const text = limitInWords('zonefall ended the fault. It may last only', limit)
     // Node.js fires a longer timer at once.
     const afterMs = Math.min(limit.ms + GRACE_MS, 2 ** 31 - 1)
-    this.#timer = setTimeout(() => void (this.#healing = heal()), afterMs).unref()
-    this.#context.atEnd(() => this.release())
+    const timer = setTimeout(() => early.end({ text }), afterMs).unref()
+    early.signal.addEventListener('abort', () => clearTimeout(timer), { once: true })
     // It fails only if the run's files are closed.
     if (this.#pods.length > 0) this.#postponeEvictions(changes).catch(() => undefined)
-  }
-
-  /**
-   * Leaves the heal to the caller.
-   *
-   * @throws InconclusiveError if the guard has healed the fault already
-   */
-  async release(): Promise<void> {
-    clearTimeout(this.#timer)
-    if (this.#healing) throw await this.#healing
   }
 
   /** Goes on until the undo has seen the nodes again, which may be after the scenario's end. */

@@ -8,7 +8,6 @@ import type {
   LastReview,
 } from '../../../verdict/trial/record.ts'
 import type { ScenarioContext } from '../context.ts'
-import { harmWatchOf } from '../faults/harm-watch.ts'
 import { podToPin } from './cut-off-client.ts'
 import { lastReview } from './last-review.ts'
 import { movedPodCauses, withMovedPods } from './moved-pods.ts'
@@ -45,7 +44,7 @@ export async function recordTrial(
   const { site, known } = await openSite(trial)
   const doubts = [...(review.doubts ?? [])]
   const recordOf = (course: TrialCourse): TrialRecord => {
-    const { harm, volumes = [] } = harmWatchOf(context) ?? {}
+    const { harm, volumes = [] } = context.faultState.harmWatch ?? {}
     return {
       ...known,
       ...clientsOf(site, course),
@@ -58,7 +57,7 @@ export async function recordTrial(
     ...site,
     ...questionsInDark(trial),
     ...(await otherZones(trial, site)),
-    harm: () => harmWatchOf(context)?.harm,
+    harm: () => context.faultState.harmWatch?.harm,
     healing: (course) => beforeHeal(recordOf(course)),
     settle: async (state) => void doubts.push(...((await database.settle?.(context, state)) ?? [])),
   }

@@ -27,6 +27,8 @@ export interface TrialWorld {
   story(text: string): void
   /** Returns when the fault was seen to act. */
   inject(): Promise<{
+    /** For how long the fault had to wait for other workloads, before it began. */
+    readonly waitedMs?: number
     /** Brings the zone back. Returns why the database isn't whole again, if it waited in vain. */
     heal(hasFailed: boolean): Promise<string | undefined>
   }>
@@ -87,8 +89,9 @@ export async function runTrial(
   plan: TrialPlan,
 ): Promise<TrialCourse & { readonly thrown?: unknown }> {
   await warmUp(world, plan)
-  const fromNs = world.nowNs()
+  const askedNs = world.nowNs()
   const fault = await world.inject()
+  const fromNs = askedNs + Math.floor(fault.waitedMs ?? 0) * 1e6
   const first = await watchDarkZone(world, plan, fromNs)
   const second = first.hasFailed ? undefined : await world.failAgain?.()
   const { hasFailed, isApplicationDown, ...seen } = second

@@ -114,6 +114,7 @@ async function takeZoneAway(
   // Unless the database is seen whole again, the next scenario needs another deployment.
   context.state.isStale = true
   return {
+    waitedMs: context.faultState.waitedMs,
     heal: async (hasFailed) => {
       story(
         `${hasFailed || plan.hasNoLimit ? '' : `${subject} served steadily. `}Restoring ${what}.`,

@@ -1,0 +1,13 @@
+import type { HarmWatch } from './harm-watch.ts'
+
+/** What the guards remember of a scenario's earlier faults. */
+export interface FaultState {
+  /** The watch of the latest fault that could harm a running database. */
+  harmWatch: HarmWatch | undefined
+  /** The zones that the scenario has hit. Their state is the run's own doing. */
+  takenZones: readonly string[]
+  /** Journal ids of the faults that can hit other people's pods. */
+  readonly sharedChanges: string[]
+  /** For how long the latest fault waited for other people's workloads. */
+  waitedMs: number
+}

@@ -1,0 +1,56 @@
+import type { V1Pod } from '@kubernetes/client-node'
+import type { Cause } from '../../../base/model/risk.ts'
+import type { Cluster } from '../../../cluster/kube/client/cluster.ts'
+import { type MountedClaim, mountedClaims, readSpace } from '../../../cluster/probes/free-space.ts'
+import type { AnyFault, FaultPlan } from '../../../faults/fault.ts'
+import { returnHarm, volumeHarm, type VolumeSample } from '../../../verdict/harm.ts'
+
+export interface WatchedVolume extends MountedClaim {
+  readonly samples: VolumeSample[]
+  /** Whether the fault hits its server, which must then catch up with the others. */
+  readonly isHit: boolean
+  /** Whether it can be measured only before the fault. */
+  readonly isLost: boolean
+}
+
+/** The volumes of these servers, none of them measured yet. */
+export function volumesOf(
+  servers: readonly V1Pod[],
+  { closesNodesBy }: Pick<AnyFault, 'closesNodesBy'>,
+  { touches }: FaultPlan,
+): WatchedVolume[] {
+  return servers.flatMap((pod) => {
+    const isOnNode = touches.includes(`node/${pod.spec?.nodeName}`)
+    const isHit = isOnNode || touches.includes(`pod/${pod.metadata?.name}`)
+    // A server on a node that is only cordoned or slow still writes, and can still be asked.
+    const isLost = isOnNode && closesNodesBy === 'taint'
+    return mountedClaims(pod).map((claim) => Object.assign(claim, { samples: [], isHit, isLost }))
+  })
+}
+
+/**
+ * Measures a volume once more, and says whether it or one that must catch up with it is in danger.
+ *
+ * @param all the volumes of its database
+ */
+export async function measure(
+  cluster: Cluster,
+  volume: WatchedVolume,
+  all: readonly WatchedVolume[] = [],
+): Promise<Cause | undefined> {
+  const space = await readSpace(cluster, volume)
+  if (space) volume.samples.push({ atMs: performance.now(), ...space })
+  const followers = volume.isHit ? [] : all.filter((one) => one.isHit && follows(one, volume, all))
+  return volumeHarm(volume) ?? followers.map((one) => returnHarm(one, volume)).find(Boolean)
+}
+
+/** A server with several volumes keeps the same things under the same paths as the others do. */
+function follows(
+  hit: WatchedVolume,
+  survivor: WatchedVolume,
+  all: readonly WatchedVolume[],
+): boolean {
+  const pathOf = ({ mounts }: WatchedVolume): string | undefined => mounts[0]?.path
+  const twin = all.find((one) => one.pod === hit.pod && pathOf(one) === pathOf(survivor))
+  return twin === undefined || twin === hit
+}
