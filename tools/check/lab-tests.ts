@@ -81,6 +81,7 @@ export const SECONDS: Readonly<Record<string, number>> = {
   'test/commands/existing-unharmed.long.lab.test.ts': 1800,
   'test/commands/migrate-killed.long.lab.test.ts': 900,
   'test/commands/install-operator.long.lab.test.ts': 600,
+  'test/neighbours/observer.long.lab.test.ts': 720,
   'test/runs/copy.long.lab.test.ts': 900,
   'test/commands/ordinary-cluster.long.lab.test.ts': 1200,
   'test/commands/operator.long.lab.test.ts': 900,

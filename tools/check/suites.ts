@@ -74,6 +74,7 @@ export const SUITES: Readonly<Record<string, readonly string[]>> = {
   'test/crash/': [],
   'test/defects/': [],
   'test/mutants/': [],
+  'test/neighbours/': [],
   'test/releases/': [],
   'test/replays/': [],
   'test/runs/': [],

@@ -1,19 +1,11 @@
-import { mkdtemp } from 'node:fs/promises'
 import { afterAll, afterEach, beforeAll, expect, onTestFinished, test, vi } from 'vitest'
-import { cordonNodes } from '../../../faults/cordon-zone.ts'
-import type { Fault, FaultPlan } from '../../../faults/fault.ts'
-import { maxSecondsOf } from '../../../faults/node-programs.ts'
 import { changeNode, changeTaints, UNREACHABLE_TAINT } from '../../../cluster/kube/node-state.ts'
 import { startTestApiServer, type TestApiServer } from '../../../cluster/kube/testing/api-server.ts'
 import { AvailabilityError } from '../../../base/model/errors.ts'
 import { pod } from '../../preflight/testing/outage-facts.ts'
-import { targetLike } from '../../preflight/testing/target-like.ts'
-import { createRun } from '../../run/run.ts'
-import { conductScenario } from '../../worker/conduct.ts'
-import { ScenarioContext } from '../context.ts'
-import { NO_SABOTAGE } from '../seams.ts'
-import { causeFault } from './cause-fault.ts'
+import type { ScenarioContext } from '../context.ts'
 import { EvictionPostponer } from './postpone-evictions.ts'
+import { conduct, OUTAGE, startRun, take } from './testing/cordon-as-outage.ts'
 
 let api: TestApiServer
 
@@ -25,68 +17,12 @@ beforeAll(async () => {
 afterEach(() => void vi.useRealTimers())
 afterAll(() => api[Symbol.asyncDispose]())
 
-/** These nodes have no machines, so a cordon stands in for their loss. */
-const OUTAGE: Fault<string, FaultPlan> = {
-  name: 'zone-outage',
-  does: 'takes a node away',
-  hits: 'nodes',
-  reach: 'zone',
-  needs: [],
-  calls: [],
-  closesNodesBy: 'taint',
-  trial: () => 'a1',
-  plan: async (_view, node) => ({ subject: node, text: node, touches: [`node/${node}`] }),
-  inject: async (context, { subject: name }) => ({
-    changes: await cordonNodes(context, [{ name, wasUnschedulable: false }]),
-  }),
-  observe: async (context) => ({ text: '', data: { timerSeconds: maxSecondsOf(context) } }),
-  recovered: async () => undefined,
-}
-
-const take = (context: ScenarioContext, node: string, fault = OUTAGE) =>
-  causeFault(context, fault, node, async () => node)
 const specOf = async (name: string) => (await api.cluster.core.readNode({ name })).spec
 const setCordon = (name: string, unschedulable: boolean): Promise<void> =>
   changeNode(api.cluster, name, () => ({ spec: { unschedulable } }))
 
-async function outcomeOf(body: (context: ScenarioContext) => Promise<unknown>): Promise<string> {
-  const { kubeconfig, cluster } = api
-  const run = await createRun(await mkdtemp(kubeconfig), {
-    format: 2,
-    runId: '20260101-000000-k3f9',
-    startedAt: '2026-01-01T00:00:00.000Z',
-    startedAtEpochMs: Date.now(),
-    seed: 's',
-    target: targetLike({
-      kind: 'kubeconfig',
-      kubeconfig,
-      context: cluster.context,
-      namespace: 'runs',
-      zones: [],
-    }),
-    options: { tier: 'full', keep: false, manifests: {}, require: [] },
-    selected: [],
-    supervisor: { pid: 1, startTicks: '0', bootId: '' },
-    clusterUid: '',
-    lockKey: '',
-    before: {},
-  })
-  onTestFinished(() => run.close())
-  const file = 'scenarios/own/own.scenario.ts'
-  const options = { tags: [], tier: 'full', faults: ['zone-outage'] } as const
-  const state = { run, file, seams: () => NO_SABOTAGE, env: {}, isStale: false }
-  const unset = { deployment: undefined, adoption: undefined, failure: undefined, hub: undefined }
-  const { outcome } = await conductScenario(
-    run,
-    { id: 'own/own/one', file, title: '', options },
-    async (control) => {
-      await using context = new ScenarioContext(control, { ...state, ...unset })
-      await body(context)
-      control.evidence({ check: 'ended', verdict: 'true', summary: '' })
-    },
-  )
-  return outcome
-}
+const outcomeOf = async (body: (context: ScenarioContext) => Promise<unknown>) =>
+  conduct(await startRun(api), body)
 
 test('a fault that outlasts its limit is healed, and later checks of its scenario do not count', async () => {
   const seen: unknown[] = []
