@@ -1,4 +1,4 @@
-import { mkdtempDisposable, readFile, writeFile } from 'node:fs/promises'
+import { mkdtempDisposable, readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, test, vi } from 'vitest'
@@ -70,6 +70,26 @@ test('--save replaces only an earlier copy, and a damaged one is refused', async
   )
   await expect(save()).rejects.toThrow("can't be written")
   await expect(copyOptions({ etcd: file }, 'lab')).rejects.toThrow('original.zones')
+})
+
+test('--save keeps what a person may have edited', async () => {
+  await using folder = await mkdtempDisposable(join(tmpdir(), 'zonefall-copy-'))
+  const file = join(folder.path, 'copy.yaml')
+  const save = () => plan(`${ETCD} --save ${folder.path}`)
+  await save()
+  const saved = await readFile(file, 'utf8')
+  await writeFile(file, `\uFEFF${saved.replaceAll('\n', '\r\n')}`)
+  await save()
+  const edited = saved.replace('zone: us-east-1b', 'zone: us-east-1a')
+  await writeFile(file, edited)
+  await expect(save()).rejects.toThrow("can't be written")
+  expect(await readFile(file, 'utf8')).toBe(edited)
+
+  await rm(join(folder.path, '.zonefall-checksums'))
+  await save()
+  const [aside = ''] = (await readdir(folder.path)).filter((name) => name.endsWith('.bak'))
+  expect(await readFile(join(folder.path, aside), 'utf8')).toBe(edited)
+  expect(await readFile(file, 'utf8')).toBe(saved)
 })
 
 test('the answer names an optional Secret that the copy lacks', async () => {

@@ -1,14 +1,16 @@
-import { existsSync } from 'node:fs'
-import { mkdir, readFile, writeFile } from 'node:fs/promises'
+import { mkdir, readFile, rename, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { stringify } from 'yaml'
 import { PreflightError } from '../base/model/errors.ts'
+import { writeFileAtomic } from '../base/std/atomic-file.ts'
+import { randomLetters } from '../base/std/ids.ts'
 import { shellWord } from '../base/std/shell-word.ts'
 import { configMapOfCopy, isCopyRecord } from '../cluster/manifests/copy-record.ts'
 import { nameCopy } from '../cluster/manifests/manifests.ts'
 import type { Copy } from '../discovery/copy/read-copy.ts'
 import { tellOnce } from '../runner/project/notices.ts'
 import { temporaryFolder } from './gather-manifests.ts'
+import { recordWritten, stateOf } from './generated-files.ts'
 
 const FILE = 'copy.yaml'
 const HEADING =
@@ -23,25 +25,41 @@ export async function temporaryCopy(copy: Copy): Promise<string> {
 }
 
 /**
- * Writes a copy into a folder, and returns the file's path. It replaces only an earlier copy.
+ * Writes a copy into a folder, and returns the file's path. It replaces only an earlier copy that
+ * nobody has edited.
  *
  * @throws PreflightError if the file can't be written
  */
 export async function saveCopy(copy: Copy, folder: string): Promise<string> {
   const path = join(folder, FILE)
+  const text = textOf(copy)
   try {
-    if (existsSync(path) && !(await readFile(path, 'utf8')).startsWith(HEADING))
-      throw new Error('it exists, and is no saved copy')
+    const state = await stateOf(path, [text])
+    if (state === 'edited') throw new Error('it was edited after it was saved')
+    if (state === 'unknown') await setAside(path)
     await mkdir(folder, { recursive: true })
     // Variables and ConfigMaps may hold passwords.
-    await writeFile(path, textOf(copy), { mode: 0o600 })
+    await writeFileAtomic(path, text, { mode: 0o600 })
+    await recordWritten(path, text)
   } catch (cause) {
-    throw new PreflightError(`--save: ${path} can't be written.`, { cause })
+    throw new PreflightError(`--save: ${path} can't be written.`, {
+      cause,
+      hint: 'Name another folder, or move that file away.',
+    })
   }
   tellOnce(
     `Saved ${path}. Check it for passwords before you share it. To test it: npx zonefall run -f ${shellWord(folder)}`,
   )
   return path
+}
+
+/** Keeps a copy that has no checksum, such as that of an earlier version, under another name. */
+async function setAside(path: string): Promise<void> {
+  if (!(await readFile(path, 'utf8')).trimStart().startsWith(HEADING.trimEnd()))
+    throw new Error('it exists, and is no saved copy')
+  const aside = `${path}.${randomLetters(4)}.bak`
+  await rename(path, aside)
+  tellOnce(`The earlier copy may have your edits, so it was kept as ${aside}.`)
 }
 
 function textOf({ namespace, objects, record }: Copy): string {

@@ -57,7 +57,7 @@ export function initCommand(): Command {
       ).choices(['eks', 'lab']),
     )
     .option('--print', 'print a config file with every setting, and write nothing', false)
-    .option('--force', 'overwrite existing files', false)
+    .option('--force [files...]', 'replace the files that nobody has edited, and also these', false)
     .addHelpText(
       'after',
       `

@@ -1,5 +1,4 @@
-import { mkdir, writeFile } from 'node:fs/promises'
-import { dirname, resolve } from 'node:path'
+import { existsSync } from 'node:fs'
 import { fitsIntoRole, rolesTemplate } from '../../cluster/aws/roles-template.ts'
 import { CONFIG_FILE } from '../../runner/config/load-settings.ts'
 import { configTemplate } from '../../runner/config/template.ts'
@@ -10,7 +9,6 @@ import { explainApiError } from '../../cluster/kube/client/cluster.ts'
 import { PreflightError } from '../../base/model/errors.ts'
 import { type ExistingDatabase, POWER_CUT_WARNING } from '../../base/model/existing-database.ts'
 import { FAULT_NAMES, LAB_FAULTS } from '../../base/model/scenario.ts'
-import { isErrno } from '../../base/std/errno.ts'
 import { ownFile } from '../../base/std/installation.ts'
 import { askCluster, type ClusterChoice, type FoundCluster } from './cluster.ts'
 import { findForInit } from './existing.ts'
@@ -20,6 +18,7 @@ import { rbacFor, withExemption } from './rbac.ts'
 import { INIT_FILES, nextSteps } from './steps.ts'
 import { RUNS_NAMESPACE } from '../../base/model/choices.ts'
 import { explainNeeds, findExemption, findNeighbours, whyFreeze } from './needs.ts'
+import { type Files, type Force, isNamedBy, writeFiles } from './write-files.ts'
 
 interface InitFlags extends ClusterChoice {
   readonly context?: string
@@ -30,7 +29,7 @@ interface InitFlags extends ClusterChoice {
   readonly role: string
   readonly workflow?: true | 'eks' | 'lab'
   readonly print: boolean
-  readonly force: boolean
+  readonly force: Force
 }
 
 function checkFlags({
@@ -131,12 +130,15 @@ export async function init(flags: InitFlags): Promise<void> {
   )
 }
 
-async function initProject(
-  workflow: Readonly<Record<string, string>>,
-  force: boolean,
-): Promise<void> {
-  const example = !force && (await hasDatabase()) ? {} : exampleFiles()
-  await writeFiles({}, { [CONFIG_FILE]: configTemplate(), ...example, ...workflow }, force)
+async function initProject(workflow: Files, force: Force): Promise<void> {
+  // `--workflow --force` asks for that very file, and for no other.
+  const isForWorkflow = force === true && Object.keys(workflow).length > 0
+  const hasProject = isForWorkflow && existsSync(CONFIG_FILE)
+  const needsNoExample = hasProject || (!isNamedBy(force, CONFIG_FILE) && (await hasDatabase()))
+  const example = needsNoExample ? {} : exampleFiles()
+  const config = hasProject ? {} : { [CONFIG_FILE]: configTemplate() }
+  const files = { ...config, ...example, ...workflow }
+  await writeFiles({}, files, isForWorkflow ? Object.keys(workflow) : force)
   if (EXAMPLE_FILE in example) {
     console.log('Runs write to reports/. Add it to your .gitignore.')
     console.log('To run the example on the lab: npx zonefall run cassandra/example')
@@ -181,38 +183,5 @@ async function tryAccount(
       `${INIT_FILES.roles} and the policies were not written, because AWS could not be asked: ${explainApiError(error)}. Fix that, and call init again with --force.`,
     )
     return undefined
-  }
-}
-
-/** People edit the consent and the files in `edited`, so only `force` replaces these. */
-async function writeFiles(
-  files: Readonly<Record<string, string>>,
-  edited: Readonly<Record<string, string>>,
-  force: boolean,
-): Promise<void> {
-  for (const [name, text] of Object.entries(files)) {
-    if (await writeNew(name, text, force || name !== INIT_FILES.consent)) continue
-    throw new PreflightError(`There is a ${resolve(name)} already.`, {
-      hint: 'npx zonefall init --force overwrites it and the config file.',
-    })
-  }
-  const written = Object.keys(files)
-  for (const [name, text] of Object.entries(edited)) {
-    const hint = name === CONFIG_FILE ? '--print shows a new one' : '--force replaces it'
-    if (await writeNew(name, text, force)) written.push(name)
-    else console.log(`${name} exists already and was not changed; ${hint}.`)
-  }
-  if (written.length > 0) console.log(`Wrote ${written.join(', ')}.`)
-}
-
-/** @returns false if the file exists already; it is then not changed */
-async function writeNew(name: string, text: string, force: boolean): Promise<boolean> {
-  await mkdir(dirname(resolve(name)), { recursive: true })
-  try {
-    await writeFile(resolve(name), text, { flag: force ? 'w' : 'wx' })
-    return true
-  } catch (error) {
-    if (isErrno(error, 'EEXIST')) return false
-    throw error
   }
 }

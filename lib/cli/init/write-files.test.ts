@@ -1,0 +1,87 @@
+import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterEach, beforeEach, expect, test, vi } from 'vitest'
+import { configTemplate } from '../../runner/config/template.ts'
+import { initCommand } from '../commands/init.ts'
+import { INIT_FILES } from './steps.ts'
+import { type Force, writeFiles } from './write-files.ts'
+
+const CONFIG = 'zonefall.config.ts'
+const WORKFLOW = '.github/workflows/zonefall-lab.yml'
+const OWN_CONFIG = "export default { budgets: { usd: 2 }, nodeGroups: ['chaos'] }\n"
+
+beforeEach(() => {
+  const [before, dir] = [process.cwd(), mkdtempSync(join(tmpdir(), 'zonefall-init-'))]
+  process.chdir(dir)
+  vi.spyOn(console, 'log').mockImplementation(() => undefined)
+  return () => {
+    process.chdir(before)
+    rmSync(dir, { recursive: true })
+  }
+})
+afterEach(() => vi.restoreAllMocks())
+
+const read = (name: string) => readFileSync(name, 'utf8')
+const init = (args: string) => initCommand().parseAsync(args.split(' '), { from: 'user' })
+
+const ALL = [...Object.values(INIT_FILES), CONFIG]
+const forCluster = (text: string, force: Force = false) =>
+  writeFiles(
+    Object.fromEntries(Object.values(INIT_FILES).map((name) => [name, text])),
+    { [CONFIG]: text },
+    force,
+  )
+
+test.for(['--force', '--workflow lab --force', `--workflow lab --force ${WORKFLOW}`])(
+  'init %s keeps an edited config file',
+  async (args) => {
+    writeFileSync(CONFIG, OWN_CONFIG)
+    await init(args)
+    expect(read(CONFIG)).toBe(OWN_CONFIG)
+  },
+)
+
+test('an edited file is replaced if it is asked for', async () => {
+  await init('--workflow lab')
+  const workflow = read(WORKFLOW)
+  appendFileSync(WORKFLOW, '# mine')
+  writeFileSync(CONFIG, OWN_CONFIG)
+  await init('--workflow lab')
+  expect(read(WORKFLOW)).not.toBe(workflow)
+  await init('--workflow lab --force')
+  expect([read(WORKFLOW), read(CONFIG)]).toEqual([workflow, OWN_CONFIG])
+  await init(`--force ./${CONFIG}`)
+  expect(read(CONFIG)).toBe(configTemplate())
+  await expect(init(`--force ${CONFIG} package.json`)).rejects.toThrow('writes no package.json')
+})
+
+test('--force replaces what nobody has edited, also after a checkout with CRLF', async () => {
+  writeFileSync(CONFIG, configTemplate())
+  await forCluster('first\n', true)
+  for (const name of [...ALL, '.zonefall-checksums'])
+    writeFileSync(name, `\uFEFF${read(name).replaceAll('\n', '\r\n')}`)
+  await expect(forCluster('second\n')).rejects.toThrow('zonefall-consent.yaml already')
+  await forCluster('second\n', true)
+  expect(ALL.map(read)).toEqual(ALL.map(() => 'second\n'))
+})
+
+test.for(Object.values(INIT_FILES))('an edited %s stops init until it is named', async (name) => {
+  await forCluster('first')
+  for (const edited of [name, CONFIG]) appendFileSync(edited, ' and mine')
+  const before = ALL.map(read)
+  for (const force of [false, true]) {
+    await expect(forCluster('second', force)).rejects.toMatchObject({
+      hint: `To lose them, add: --force ${name}`,
+    })
+  }
+  expect(ALL.map(read)).toEqual(before)
+  await forCluster('second', [name])
+  expect([read(name), read(CONFIG)]).toEqual(['second', 'first and mine'])
+})
+
+test('a file that init has not written counts as edited', async () => {
+  writeFileSync(INIT_FILES.rbac, 'mine')
+  await expect(forCluster('first', true)).rejects.toThrow('may have your edits')
+  expect(read(INIT_FILES.rbac)).toBe('mine')
+})

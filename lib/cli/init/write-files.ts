@@ -1,0 +1,83 @@
+import { mkdir, writeFile } from 'node:fs/promises'
+import { dirname, resolve } from 'node:path'
+import { CONFIG_FILE } from '../../base/model/choices.ts'
+import { PreflightError } from '../../base/model/errors.ts'
+import { configTemplate } from '../../runner/config/template.ts'
+import { type FileState, recordWritten, stateOf } from '../generated-files.ts'
+import { INIT_FILES } from './steps.ts'
+
+/** Texts by the names of their files. */
+export type Files = Readonly<Record<string, string>>
+
+/** `--force`. Alone, it replaces only what nobody has edited. With names, it also replaces these files. */
+export type Force = boolean | readonly string[]
+
+/** Whether `--force` names this very file. */
+export function isNamedBy(force: Force, name: string): boolean {
+  return typeof force !== 'boolean' && force.some((given) => resolve(given) === resolve(name))
+}
+
+/**
+ * Writes the files of `init`, and says which it has written and which it has left.
+ *
+ * @param ofCluster the consent and the roles. They must fit each other, so all or none are written
+ * @param ofProject files that are left as they are if they are in the way
+ * @throws PreflightError before it has written anything, if a file of `ofCluster` is in the way
+ */
+export async function writeFiles(ofCluster: Files, ofProject: Files, force: Force): Promise<void> {
+  const all = { ...ofCluster, ...ofProject }
+  refuseOtherNames(force, Object.keys(all))
+  const staying = new Map<string, FileState>()
+  for (const [name, text] of Object.entries(all)) {
+    if (isNamedBy(force, name)) continue
+    const state = await stateOf(name, name === CONFIG_FILE ? [text, configTemplate()] : [text])
+    // The roles only follow from the flags, so they need no --force.
+    const mayReplace = force !== false || (name in ofCluster && name !== INIT_FILES.consent)
+    if (state !== 'absent' && !(state === 'unedited' && mayReplace)) staying.set(name, state)
+  }
+  refuseInTheWay([...staying].filter(([name]) => name in ofCluster))
+
+  const written = Object.entries(all).filter(([name]) => !staying.has(name))
+  for (const [name, text] of written) {
+    try {
+      await mkdir(dirname(name), { recursive: true })
+      await writeFile(name, text)
+      // All other texts are the same each time.
+      if (name in ofCluster || (name === CONFIG_FILE && text !== configTemplate())) {
+        await recordWritten(name, text)
+      }
+    } catch (cause) {
+      throw new PreflightError(`${resolve(name)} can't be written.`, { cause })
+    }
+  }
+  for (const name of staying.keys()) {
+    const hint = name === CONFIG_FILE ? '--print shows a new one' : `--force ${name} replaces it`
+    console.log(`${name} exists already and was not changed; ${hint}.`)
+  }
+  if (written.length > 0) console.log(`Wrote ${written.map(([name]) => name).join(', ')}.`)
+}
+
+function refuseOtherNames(force: Force, names: readonly string[]): void {
+  if (typeof force === 'boolean') return
+  const other = force.find((given) => !names.some((name) => isNamedBy([given], name)))
+  if (other === undefined) return
+  throw new PreflightError(`--force: with these options, init writes no ${other}.`, {
+    hint: `It writes ${names.join(', ')}.`,
+  })
+}
+
+function refuseInTheWay(files: readonly (readonly [string, FileState])[]): void {
+  const edited = files.filter(([, state]) => state !== 'unedited').map(([name]) => name)
+  if (edited.length > 0) {
+    throw new PreflightError(
+      `Nothing was written, because ${edited.join(', ')} may have your edits.`,
+      {
+        hint: `To lose them, add: --force ${edited.join(' ')}`,
+      },
+    )
+  }
+  if (files.length === 0) return
+  throw new PreflightError(`There is a ${resolve(INIT_FILES.consent)} already.`, {
+    hint: 'Add --force. It replaces only the files that nobody has edited.',
+  })
+}
