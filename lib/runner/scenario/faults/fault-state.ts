@@ -1,9 +1,12 @@
-import type { HarmWatch } from './harm-watch.ts'
+import type { Cause } from '../../../base/model/risk.ts'
+import type { VolumeSeries } from '../../../verdict/harm.ts'
 
 /** What the guards remember of a scenario's earlier faults. */
 export interface FaultState {
   /** The watch of the latest fault that could harm a running database. */
-  harmWatch: HarmWatch | undefined
+  harmWatch:
+    | { readonly harm: Cause | undefined; readonly volumes: readonly VolumeSeries[] }
+    | undefined
   /** The zones that the scenario has hit. Their state is the run's own doing. */
   takenZones: readonly string[]
   /** Journal ids of the faults that can hit other people's pods. */
