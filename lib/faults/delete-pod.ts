@@ -38,7 +38,7 @@ export const deletePod: Fault<DeletionWish, DeletionPlan> = {
     }
     return {
       subject: `pod/${name}`,
-      text: `Delete pod ${name} (${uid}).`,
+      text: `Delete pod ${name}.`,
       touches: [`pod/${name}`],
       namespace,
       name,

@@ -75,7 +75,7 @@ export const drainZone: Fault<DrainWish, DrainPlan, Drained> = {
     }
     return {
       subject: `zone/${zone.name}`,
-      text: `Drain zone ${zone.name} of ${pods.map(({ name }) => name).join(', ')}.`,
+      text: `Drain zone ${zone.name}, which has ${pods.map(({ name }) => name).join(', ')}.`,
       touches: [
         `zone/${zone.name}`,
         ...nodes.map(({ name }) => `node/${name}`),

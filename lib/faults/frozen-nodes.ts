@@ -49,7 +49,7 @@ export const frozenZone: Fault<InstanceParams, FrozenPlan> = {
     const pods = keptPods(await podsOn(view, instances))
     return {
       subject,
-      text: `Freeze ${names.join(', ')} from inside.`,
+      text: `Freeze every node of ${subject.replaceAll('/', ' ')}: ${names.join(', ')}.`,
       touches: [
         subject,
         ...names.map((name) => `node/${name}`),

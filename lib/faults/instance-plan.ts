@@ -9,6 +9,7 @@ import { InconclusiveError } from '../base/model/errors.ts'
 import type { NodeInstance } from '../base/model/journal.ts'
 import { FREEZE_ROLE, ROLE_LABEL } from '../base/model/run-label.ts'
 import type { Zone } from '../base/model/target.ts'
+import { listOf } from '../base/std/list-of.ts'
 import type { FaultContext, FaultPlan, FaultView } from './fault.ts'
 import { type KeptPod, keptPods } from './kept-pods.ts'
 
@@ -76,10 +77,13 @@ export async function planInstances(
     }
   })
   const pods = keptPods(await podsOn(view, instances))
+  const byZone = [...Map.groupBy(instances, ({ zone }) => zone)].map(
+    ([zone, inZone]) => `${inZone.map(({ id, node }) => `${node} (${id})`).join(', ')} in ${zone}`,
+  )
   const groups = new Set(instances.flatMap(({ group }) => group ?? []))
   return {
     subject,
-    text: `${verb} ${instances.map(({ id, node }) => `${node} (${id})`).join(', ')}.`,
+    text: `${verb} ${listOf(byZone)}.`,
     touches: [
       ...instances.flatMap(({ id, node }) => [`node/${node}`, `instance/${id}`]),
       ...[...groups].map((group) => `group/${group}`),

@@ -16,7 +16,7 @@ export const twoZoneOutage: Fault<InstanceParams, ZoneOutagePlan> = {
   trial: ({ zones: [one, two], nodesOf }) => nodesOf(one, two),
   plan: async (view, params) => {
     const plan = planZones(
-      await planInstances(view, 'two-zone-outage', 'Cut the power, at once, of all of', params),
+      await planInstances(view, 'two-zone-outage', 'Cut the power of every node at once:', params),
     )
     if (plan.zones.length < 2) {
       throw new InconclusiveError(`Two zones or more are to fail, but ${params.subject} is one.`)

@@ -30,7 +30,7 @@ export const zoneOutage: Fault<InstanceParams, ZoneOutagePlan> = {
   inject: injectOutage,
 }
 
-const VERB = 'Cut the power of all of'
+const VERB = 'Cut the power of every node:'
 
 /** Adds the zones that the plan's instances are in. */
 export function planZones(plan: InstancePlan): ZoneOutagePlan {

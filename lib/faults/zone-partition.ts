@@ -125,7 +125,7 @@ async function planPartition(view: FaultView, zone: Zone): Promise<PartitionPlan
   const { items } = await view.cluster.core.listNode()
   return {
     subject: `zone/${zone.name}`,
-    text: `Cut the subnets ${subnetIds.join(', ')} of zone ${zone.name} off from all others.`,
+    text: `Cut zone ${zone.name} off from all others (${subnetIds.join(', ')}).`,
     touches: [
       `zone/${zone.name}`,
       ...subnetIds.map((id) => `subnet/${id}`),

@@ -8,7 +8,7 @@ import { agree, digits, record, Tally } from './testing/records.ts'
 const SECOND = 1e9
 const PHASES = [
   { name: 'before', fromNs: 0, untilNs: 10 * SECOND },
-  { name: 'during', fromNs: 10 * SECOND, untilNs: 20 * SECOND },
+  { name: 'during', fromNs: 10 * SECOND, untilNs: 20 * SECOND, faults: [1] },
   { name: 'after', fromNs: 20 * SECOND, untilNs: 30 * SECOND },
 ]
 
@@ -40,8 +40,8 @@ test('a zone that goes on is told with its figures', () => {
   ])
   expect(verdict).toBe('true')
   expect(summary).toBe(
-    'Zone b before: 20 of 20 acknowledged, longest gap 0.100 s. ' +
-      'Zone b during: 20 of 20 acknowledged, longest gap 0.100 s.',
+    'In b before the fault, 20 of 20 were acknowledged, and the longest gap was 0.100 s. ' +
+      'In b during the fault, 20 of 20 were acknowledged, and the longest gap was 0.100 s.',
   )
   expect(evidence.zones[1]).toEqual({
     zone: 'b',
@@ -88,25 +88,40 @@ describe('an expectation that is not met is told exactly', () => {
     [
       'too few acknowledged',
       { minRatio: 0.99 },
-      '12 of 20 operations that were due in zone b during (10.000 s to 20.000 s) were acknowledged ' +
-        '(60.00 %), not at least 99.00 %; the others: 8 × OperationTimedOut.',
+      '12 of 20 operations in b during the fault were acknowledged (60.00 %), not at least 99.00 %.',
     ],
     [
       'a gap',
       { maxGapMs: 4050 },
-      'Nothing was acknowledged in zone b from 12.000 s for 4.100 s, longer than 4.050 s; the ' +
-        'others: 8 × OperationTimedOut.',
+      'Operations stopped for 4.1 s in b (limit: 4.0 s). That began 2.000 s after the fault.',
     ],
     [
       'too many acknowledged, where the zone should be cut off',
       { maxRatio: 0 },
-      '12 of 20 operations that were due in zone b during (10.000 s to 20.000 s) were acknowledged ' +
-        '(60.00 %), not at most 0.00 %.',
+      '12 of 20 operations in b during the fault were acknowledged (60.00 %), not at most 0.00 %.',
     ],
   ])('%s', ([, expected, said]) => {
     const { verdict, summary } = check(outage, [{ zone: 'b', phase: 'during', ...expected }])
     expect(verdict).toBe('false')
-    expect(summary).toBe(`Zone b, during: ${said}`)
+    expect(summary).toBe(`${said} The clients' most common errors: 8 × OperationTimedOut.`)
+  })
+
+  test('zones that broke the same limit share a sentence', () => {
+    const longer = load('c', (at) => (at >= 11 && at < 17 ? timedOut : undefined))
+    const { summary } = checkAvailability([...outage, ...longer, ...load('d')], {
+      clockUncertaintyNs: 0,
+      phases: PHASES,
+      expectations: ['b', 'c', 'd'].map((zone) => ({
+        zone,
+        phase: 'during',
+        maxGapMs: 2000,
+        minRatio: 0.5,
+      })),
+      of: 'writes',
+    })
+    expect(summary).toMatch(
+      /^Writes stopped for up to 6.1 s in b and c \(limit: 2.0 s\). That began 1.000 s after the fault. 8 of 20 writes in c .* 20 × OperationTimedOut.$/,
+    )
   })
 
   test('a recovery that comes too late, or never', () => {
@@ -114,16 +129,17 @@ describe('an expectation that is not met is told exactly', () => {
     const expected = { zone: 'b', phase: 'after', maxFirstSuccessMs: 3000 }
     expect(check(late, [expected])).toMatchObject({
       verdict: 'false',
-      summary:
-        'Zone b, after: The first success in zone b came 3.100 s into the phase after; it was due within 3.000 s.',
+      summary: expect.stringMatching(
+        /^The first answer in b after the fault came after 3.1 s \(limit: at most 3.0 s\)/,
+      ),
     })
     expect(check(late, [{ ...expected, maxFirstSuccessMs: 3100 }]).verdict).toBe('true')
     const never = load('b', (at) => (at >= 10 ? timedOut : undefined))
     expect(check(never, [expected])).toMatchObject({
       verdict: 'false',
-      summary:
-        'Zone b, after: Nothing that was sent in zone b after (20.000 s to 30.000 s) was ' +
-        'acknowledged in it; it was due within 3.000 s.',
+      summary: expect.stringMatching(
+        /^None of the operations in b after the fault was acknowledged/,
+      ),
     })
     // The phase was too short to say so.
     expect(check(never, [{ ...expected, maxFirstSuccessMs: 20_000 }]).verdict).toBe('unknown')
@@ -159,19 +175,19 @@ describe('what proves nothing is unknown', () => {
       'no operation',
       [],
       [{ zone: 'b', phase: 'during', maxRatio: 0 }],
-      'No operation of zone b was due during (10.000 s to 20.000 s).',
+      'The clients in b sent no operations during the fault.',
     ],
     [
       'none in the phase',
       load('b').slice(0, 20),
       [{ zone: 'b', phase: 'during', maxGapMs: 600 }],
-      'No operation of zone b was due during (10.000 s to 20.000 s).',
+      'The clients in b sent no operations during the fault.',
     ],
     [
       'too few',
       load('b'),
       [{ zone: 'b', phase: 'during', minAcknowledged: 21 }],
-      '20 of 20 operations of zone b were acknowledged during (10.000 s to 20.000 s); 21 are needed to say anything.',
+      'Only 20 of 20 operations in b were acknowledged during the fault, and the check needs 21.',
     ],
   ])('%s', ([, history, expectations, said]) => {
     expect(check(history, expectations)).toMatchObject({ verdict: 'unknown', summary: said })
@@ -293,10 +309,10 @@ describe('of several faults', () => {
   test('a failure names its own', () => {
     const phases = [PHASES[0]!, during(10, 20, { faults: [1] }), during(20, 30, { faults: [2] })]
     const headline = (some: Phase[], phase: string) =>
-      checkIn(some, failing(0, 15), { phase, minRatio: 1 }).summary.split(':')[0]
-    expect(headline(phases, 'during')).toBe('Zone b, during (fault 1)')
-    expect(headline(phases, 'before')).toBe('Zone b, before')
-    expect(headline(phases.slice(0, 2), 'during')).toBe('Zone b, during')
+      checkIn(some, failing(0, 15), { phase, minRatio: 1 }).summary
+    expect(headline(phases, 'during')).toContain('in b during fault 1 were')
+    expect(headline(phases, 'before')).toContain('in b before the fault were')
+    expect(headline(phases.slice(0, 2), 'during')).toContain('in b during the fault were')
   })
 })
 

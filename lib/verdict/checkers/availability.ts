@@ -1,14 +1,8 @@
 import type { OperationOutcome, OperationRecord } from '../../base/model/operation.ts'
 import type { Measure } from '../../base/model/scenario.ts'
 import type { Judgement } from '../../base/model/verdict.ts'
-import {
-  type Finding,
-  firstAbove,
-  judge,
-  type Quantiles,
-  quantilesMs,
-  seconds,
-} from './findings.ts'
+import { brokenLimitsText, type CheckedLimit, phaseText } from './availability-text.ts'
+import { firstAbove, judge, type Quantiles, quantilesMs, seconds } from './findings.ts'
 import { needsProof, type Phase } from './phases.ts'
 
 /** What the measures of outages are called. Some say in brackets for which operations. */
@@ -39,6 +33,8 @@ export interface AvailabilityOptions {
   readonly clockUncertaintyNs: number
   readonly phases: readonly Phase[]
   readonly expectations: readonly AvailabilityExpectation[]
+  /** What the sentences call the history's operations, if they are of one kind. */
+  readonly of?: 'writes' | 'reads' | undefined
 }
 
 /** The observed availability for one zone in one phase. */
@@ -98,13 +94,14 @@ interface ZoneHistory {
  */
 export function checkAvailability(
   history: Iterable<OperationRecord>,
-  { clockUncertaintyNs, phases, expectations }: AvailabilityOptions,
+  { clockUncertaintyNs, phases, expectations, of }: AvailabilityOptions,
 ): Judgement<AvailabilityEvidence> {
   const zones = zonesOf(history)
   const seen = [...zones].flatMap(([zone, ofZone]) =>
     phases.map((phase) => countedFor({ zone }, ofZone, phase, clockUncertaintyNs).all.row),
   )
-  const wrong: Finding[] = []
+  const what = of ?? 'operations'
+  const broken: CheckedLimit[] = []
   const measures: Measure[] = []
   const summaries: string[] = []
   const unknown: string[] = expectations.length === 0 ? ['Nothing is expected of any zone.'] : []
@@ -115,30 +112,29 @@ export function checkAvailability(
     const counted = ofZone && countedFor(expected, ofZone, phase, clockUncertaintyNs)
     if (counted === undefined || counted.all.row.due === 0) {
       if (!mustProve) continue
-      unknown.push(
-        `No operation of zone ${expected.zone} was due ${within(counted?.all.phase ?? phase)}.`,
-      )
+      unknown.push(`The clients in ${expected.zone} sent no ${what} ${phaseText(phase, phases)}.`)
       continue
     }
-    summaries.push(told(counted, phase))
+    summaries.push(told(counted, phase, phaseText(phase, phases)))
     const limits = limitsOf(expected, counted, (2 * clockUncertaintyNs) / 1e6)
-    measures.push(...limits.map(({ sentence: _sentence, ...measure }) => measure))
-    const details = limits.filter(({ holds }) => !holds).map(({ sentence }) => sentence)
-    if (details.length > 0) {
-      const isOfSeveral = phase.faults && phases.some(({ faults }) => faults?.includes(2))
-      const which = isOfSeveral ? ` (fault ${phase.faults.join(', ')})` : ''
-      wrong.push({ headline: `Zone ${expected.zone}, ${phase.name}${which}`, details })
-    }
+    measures.push(...limits.map(({ measure }) => measure))
+    broken.push(...limits.filter(({ measure }) => !measure.holds))
     const needed = expected.minAcknowledged ?? (expected.maxRatio === undefined ? 1 : 0)
-    const { row, phase: proven } = counted.proven
+    const { row } = counted.proven
     if (mustProve && (row.ok < needed || row.due === 0)) {
       unknown.push(
-        `${row.ok} of ${row.due} operations of zone ${expected.zone} were acknowledged ` +
-          `${within(proven)}; ${needed || 'some'} are needed to say anything.`,
+        `Only ${row.ok} of ${row.due} ${what} in ${expected.zone} were acknowledged ` +
+          `${phaseText(phase, phases)}, and the check needs ${needed || 'some'}.`,
       )
     }
   }
-  return judge(wrong, unknown, summaries.join(' '), { zones: seen, measures })
+  if (broken.length === 0) return judge([], unknown, summaries.join(' '), { zones: seen, measures })
+  const details = brokenLimitsText(broken, phases, what)
+  return {
+    verdict: 'false',
+    summary: details.join(' '),
+    evidence: { zones: seen, measures, details },
+  }
 }
 
 function casesOf(
@@ -273,93 +269,61 @@ function rising(numbers: readonly number[]): number[] {
   return numbers.toSorted((a, b) => a - b)
 }
 
-/** A measured value with its limit, and the sentence for a broken limit. */
-interface Limited extends Measure {
-  readonly holds: boolean
-  readonly sentence: string
-}
-
 /** Compares a zone with each limit of an expectation. */
 function limitsOf(
   expected: AvailabilityExpectation,
   { all, proven }: Counted,
   toleranceMs: number,
-): Limited[] {
+): CheckedLimit[] {
   const { zone, minRatio, maxRatio, maxGapMs, maxFirstSuccessMs } = expected
   const { row, phase } = all
   const { longestGap: gap, firstSuccessMs } = row
-  const about = { of: zone, phase: phase.name }
-  const limits: Limited[] = []
+  const limits: CheckedLimit[] = []
+  const add = (
+    kind: CheckedLimit['kind'],
+    part: Part,
+    measure: Required<Omit<Measure, 'of' | 'phase'>>,
+  ): void =>
+    void limits.push({ kind, ...part, measure: { of: zone, phase: phase.name, ...measure } })
+  const shareOf = (part: Part): Pick<Measure, 'what' | 'value'> => ({
+    what: 'share of operations answered',
+    value: percent(part.row.ratio ?? 0),
+  })
   if (minRatio !== undefined) {
     const worse = (proven.row.ratio ?? 1) < (row.ratio ?? 0) ? proven : all
-    const share = shareOf(worse, `at least ${percent(minRatio)}`, `; ${causes(worse.row)}`)
-    limits.push({ ...about, ...share, holds: (worse.row.ratio ?? 0) >= minRatio })
+    const holds = (worse.row.ratio ?? 0) >= minRatio
+    add('share', worse, { ...shareOf(worse), limit: `at least ${percent(minRatio)}`, holds })
   }
   if (maxRatio !== undefined) {
-    const share = shareOf(proven, `at most ${percent(maxRatio)}`)
-    limits.push({ ...about, ...share, holds: (proven.row.ratio ?? 0) <= maxRatio })
+    const holds = (proven.row.ratio ?? 0) <= maxRatio
+    add('share', proven, { ...shareOf(proven), limit: `at most ${percent(maxRatio)}`, holds })
   }
   if (maxGapMs !== undefined) {
-    const [length, longest] = [seconds(gap.lengthMs * 1e6), seconds(maxGapMs * 1e6)]
-    limits.push({
-      ...about,
+    add('gap', all, {
       what: LONGEST_OUTAGE,
       value: tenths(gap.lengthMs),
       limit: `at most ${tenths(maxGapMs)}`,
       holds: gap.lengthMs <= maxGapMs + toleranceMs,
-      sentence:
-        `Nothing was acknowledged in zone ${zone} from ${seconds(gap.fromMs * 1e6)} for ` +
-        `${length}, longer than ${longest}; ${causes(row)}.`,
     })
   }
   if (maxFirstSuccessMs !== undefined) {
     const observedMs = (phase.untilNs - phase.fromNs) / 1e6
-    const first =
-      firstSuccessMs === undefined
-        ? `Nothing that was sent in zone ${zone} ${within(phase)} was acknowledged in it`
-        : `The first success in zone ${zone} came ${seconds(firstSuccessMs * 1e6)} into the phase ${phase.name}`
-    const latest = seconds(maxFirstSuccessMs * 1e6)
-    limits.push({
-      ...about,
+    add('first-success', all, {
       what: 'time to the first answer',
       value: firstSuccessMs === undefined ? 'none came' : tenths(firstSuccessMs),
       limit: `at most ${tenths(maxFirstSuccessMs)}`,
       holds: (firstSuccessMs ?? observedMs) <= maxFirstSuccessMs + toleranceMs,
-      sentence: `${first}; it was due within ${latest}.`,
     })
   }
   return limits
 }
 
-function shareOf(
-  { row, phase }: Part,
-  limit: string,
-  why = '',
-): Omit<Limited, 'holds' | 'of' | 'phase'> {
-  const value = percent(row.ratio ?? 0)
-  const sentence =
-    `${row.ok} of ${row.due} operations that were due in zone ${row.zone} ${within(phase)} were ` +
-    `acknowledged (${value}), not ${limit}${why}.`
-  return { what: 'share of operations answered', value, limit, sentence }
-}
-
-function told({ all: { row }, proven }: Counted, { fromNs, seenNs }: Phase): string {
+function told({ all: { row }, proven }: Counted, { fromNs, seenNs }: Phase, when: string): string {
   const gap = seconds(row.longestGap.lengthMs * 1e6)
   const delay = seenNs
     ? `; the fault was seen to act after ${seconds(proven.phase.fromNs - fromNs)}`
     : ''
-  return `Zone ${row.zone} ${row.phase}: ${row.ok} of ${row.due} acknowledged, longest gap ${gap}${delay}.`
-}
-
-function causes({ errors }: ZoneAvailability): string {
-  const counted = Object.entries(errors).slice(0, 3)
-  return counted.length === 0
-    ? 'no operation was refused'
-    : `the others: ${counted.map(([error, count]) => `${count} × ${error}`).join(', ')}`
-}
-
-function within({ name, fromNs, untilNs }: Phase): string {
-  return `${name} (${seconds(fromNs)} to ${seconds(untilNs)})`
+  return `In ${row.zone} ${when}, ${row.ok} of ${row.due} were acknowledged, and the longest gap was ${gap}${delay}.`
 }
 
 /** For a table: `61.2 s`. */

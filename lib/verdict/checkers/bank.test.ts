@@ -84,7 +84,7 @@ describe('each anomaly is told exactly', () => {
     const { verdict, summary, evidence } = checkBank(history, options)
     expect(verdict).toBe('false')
     expect(summary).toContain(
-      'The read of k by client-a in us-east-1a from 0.000 s to 0.000 s, served by server 101, ',
+      "The read of k that client-a in us-east-1a sent 0.000 s after the clients' start, served by server 101, ",
     )
     expect(evidence.details.join(' ')).toContain(said)
     const seen = (['partial', 'total', 'negative', 'unbooked'] as const).filter(
@@ -94,11 +94,15 @@ describe('each anomaly is told exactly', () => {
   })
 
   test.for<[string, OperationRecord[], string]>([
-    ['an acknowledged transfer that is not booked', [ledger()], '1 id lost of 1 acknowledged'],
+    [
+      'an acknowledged transfer that is not booked',
+      [ledger()],
+      '1 of 1 acknowledged writes was lost',
+    ],
     [
       'a refused transfer that is booked',
       [transfer('t2', 1, { outcome: 'fail', error: 'ER_LOCK_DEADLOCK' }), ledger('t1', 't2')],
-      'was refused to client-a at 0.000 s: ER_LOCK_DEADLOCK.',
+      "was refused to client-a 0.000 s after the clients' start: ER_LOCK_DEADLOCK.",
     ],
   ])('%s', ([, more, said]) => {
     const { verdict, summary } = checkBank([transfer('t1', 1), snapshot(GOOD), ...more], options)

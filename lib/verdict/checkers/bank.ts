@@ -1,7 +1,7 @@
 import type { OperationRecord } from '../../base/model/operation.ts'
 import type { Judgement } from '../../base/model/verdict.ts'
 import { checkDurability, type DurabilityEvidence } from './durability.ts'
-import { findingsOf, judge, seconds } from './findings.ts'
+import { findingsOf, judge, momentText } from './findings.ts'
 
 export interface BankOptions {
   /** The largest difference between any client's clock and the common one. */
@@ -14,6 +14,8 @@ export interface BankOptions {
   readonly minAcknowledged?: number
   /** See `DurabilityOptions.readsMayLag`. */
   readonly readsMayLag?: boolean
+  /** See `DurabilityOptions.faultNs`. */
+  readonly faultNs?: number | undefined
 }
 
 /** The kinds of errors in a snapshot of a bank. */
@@ -47,7 +49,7 @@ export function checkBank(
   history: Iterable<OperationRecord>,
   options: BankOptions,
 ): Judgement<BankEvidence> {
-  const { clockUncertaintyNs, minAcknowledged = 1, readsMayLag = false } = options
+  const { clockUncertaintyNs, minAcknowledged = 1, readsMayLag = false, faultNs } = options
   const records = [...history]
   const snapshots = records.filter(({ kind, outcome }) => kind === 'read-bank' && outcome === 'ok')
   const anomalies: Record<BankAnomaly, string[]> = {
@@ -58,23 +60,24 @@ export function checkBank(
   }
   for (const snapshot of snapshots) {
     for (const [kind, what] of anomaliesOf(snapshot, options)) {
-      anomalies[kind].push(`${told(snapshot)} ${what}`)
+      anomalies[kind].push(`${told(snapshot, faultNs)} ${what}`)
     }
   }
   const ledger = checkDurability(records.flatMap(asInsertOrRead), {
     clockUncertaintyNs,
     minAcknowledged,
     readsMayLag,
+    faultNs,
   })
   const { partial, total, negative, unbooked } = anomalies
   const many = (list: readonly string[], what: string): string =>
     `${list.length} of ${snapshots.length} snapshots ${what}`
   const { attempted, acknowledged } = ledger.evidence.counts
   const wrong = [
-    ...findingsOf(partial, many(partial, 'without exactly the accounts'), String),
-    ...findingsOf(total, many(total, 'with another total'), String),
-    ...findingsOf(negative, many(negative, 'with an overdrawn account'), String),
-    ...findingsOf(unbooked, many(unbooked, 'that are not what was booked'), String),
+    ...findingsOf(partial, many(partial, 'lacked an account or had an extra one'), String),
+    ...findingsOf(total, many(total, 'had a wrong total'), String),
+    ...findingsOf(negative, many(negative, 'had an overdrawn account'), String),
+    ...findingsOf(unbooked, many(unbooked, 'had a balance that differs from its ledger'), String),
     ...(ledger.verdict === 'false'
       ? [{ headline: 'Transfers', details: [ledger.summary, ...ledger.evidence.details] }]
       : []),
@@ -133,7 +136,10 @@ function asInsertOrRead(record: OperationRecord): OperationRecord[] {
   return record.kind === 'read-ledger' ? [{ ...record, kind: 'read-set' }] : []
 }
 
-function told({ key, process, zone, sentNs, doneNs, coordinator }: OperationRecord): string {
+function told(
+  { key, process, zone, sentNs, coordinator }: OperationRecord,
+  faultNs: number | undefined,
+): string {
   const by = coordinator === undefined ? '' : `, served by ${coordinator},`
-  return `The read of ${key} by ${process} in ${zone} from ${seconds(sentNs)} to ${seconds(doneNs)}${by}`
+  return `The read of ${key} that ${process} in ${zone} sent ${momentText(sentNs, faultNs)}${by}`
 }

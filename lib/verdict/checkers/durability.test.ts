@@ -59,17 +59,20 @@ test('a lost write names the warning that came with its acknowledgement', () => 
   expect(checkDurability(history, exact).summary).toContain('with the warning "not replicated"')
 })
 
+const at = (second: number) => `${second}.000 s after the clients' start`
+const readAt = (second: number) => `the read that client-b in us-east-1b sent ${at(second)}`
+
 describe('each anomaly is told exactly', () => {
   test('an acknowledged id that no read finds is lost', () => {
     const { verdict, summary, evidence } = checkDurability(
       [insert('a-1', 1, 1.5), insert('a-2', 2, 2.5), read(3, 4, ['a-2'])],
-      exact,
+      { ...exact, faultNs: 2e9 },
     )
     expect(verdict).toBe('false')
     expect(summary).toBe(
-      '1 id lost of 2 acknowledged: Id a-1 of k, inserted by client-a in us-east-1a and ' +
-        'acknowledged at 1.500 s, is missing from the read by client-b in us-east-1b from 3.000 s ' +
-        'to 4.000 s; no read ever found it.',
+      '1 of 2 acknowledged writes was lost: Id a-1 of k, inserted by client-a in us-east-1a and ' +
+        'acknowledged 0.500 s before the fault, is missing from the read that client-b in us-east-1b sent ' +
+        '1.000 s after the fault; no read ever found it.',
     )
     expect(evidence).toMatchObject({
       counts: { attempted: 2, acknowledged: 2, lost: 1, stable: 1, stale: 0, reads: 1 },
@@ -85,8 +88,7 @@ describe('each anomaly is told exactly', () => {
       exact,
     )
     expect(summary).toContain(
-      'is missing from the read by client-b in us-east-1b from 7.000 s to 8.000 s; the last that ' +
-        'found it was the read by client-b in us-east-1b from 5.000 s to 6.000 s.',
+      `is missing from ${readAt(7)}; the last that ` + `found it was ${readAt(5)}.`,
     )
     expect(evidence.lostLatencyMs).toMatchObject({ p50: 3000, max: 3000 })
   })
@@ -96,7 +98,9 @@ describe('each anomaly is told exactly', () => {
       [insert('a-1', 1, 2, { outcome: 'info' }), read(3, 4, ['a-1']), read(5, 6, [])],
       exact,
     )
-    expect(summary).toContain('at 1.000 s, not acknowledged but found at 4.000 s, is missing from')
+    expect(summary).toMatch(
+      /^1 id that reads had found disappeared: .* 1.000 s .*, not acknowledged but found 4.000 s /,
+    )
     expect(evidence.counts).toMatchObject({ recovered: 1, lost: 1 })
     expect(evidence.lostAcknowledged).toBeUndefined()
   })
@@ -106,9 +110,8 @@ describe('each anomaly is told exactly', () => {
     const { verdict, summary, evidence } = checkDurability(history, exact)
     expect(verdict).toBe('false')
     expect(summary).toBe(
-      '1 id stale: Id a-1 of k, inserted by client-a in us-east-1a and acknowledged at 2.000 s, is ' +
-        'missing from the read by client-b in us-east-1b from 3.000 s to 4.000 s, and there again ' +
-        'in the read by client-b in us-east-1b from 5.000 s to 6.000 s.',
+      'Stale reads missed 1 id: Id a-1 of k, inserted by client-a in us-east-1a and acknowledged ' +
+        `${at(2)}, is missing from ${readAt(3)}, and there again in ${readAt(5)}.`,
     )
     expect(evidence).toMatchObject({
       counts: { stale: 1, stable: 1, lost: 0 },
@@ -126,10 +129,7 @@ describe('each anomaly is told exactly', () => {
       exact,
     )
     expect(verdict).toBe('false')
-    expect(summary).toBe(
-      '1 id duplicated: Id a-1 of k is 3 times in the read by client-b in us-east-1b from 3.000 s ' +
-        'to 4.000 s.',
-    )
+    expect(summary).toBe(`Reads found 1 id more than once: Id a-1 of k is 3 times in ${readAt(3)}.`)
   })
 
   test.for<[string, OperationRecord[], string]>([
@@ -137,9 +137,9 @@ describe('each anomaly is told exactly', () => {
     [
       'was refused',
       [insert('x', 1, 2, { outcome: 'fail', error: 'Unavailable' })],
-      'was refused to client-a at 2.000 s: Unavailable.',
+      `was refused to client-a ${at(2)}: Unavailable.`,
     ],
-    ['is of the future', [insert('x', 9, 10)], 'was inserted by client-a only at 9.000 s.'],
+    ['is of the future', [insert('x', 9, 10)], `was inserted by client-a only ${at(9)}.`],
   ])('an id that %s is unexpected', ([, inserts, end]) => {
     const { verdict, summary, evidence } = checkDurability(
       [insert('a-1', 1, 2), ...inserts, read(3, 4, ['a-1', 'x'])],
@@ -147,7 +147,7 @@ describe('each anomaly is told exactly', () => {
     )
     expect(verdict).toBe('false')
     expect(summary).toBe(
-      `1 id unexpected: Id x of k, found by the read by client-b in us-east-1b from 3.000 s to 4.000 s, ${end}`,
+      `Reads found 1 id that should not exist: Id x of k, found by ${readAt(3)}, ${end}`,
     )
     expect(evidence.ids).toEqual({ unexpected: ['x'] })
     expect(evidence.counts.attempted).toBe(1 + inserts.length)
@@ -190,13 +190,13 @@ describe('what proves nothing is unknown', () => {
       'an id that no read looked for',
       [insert('a-1', 1, 2), insert('a-2', 3, 6), read(5, 7, ['a-1'])],
       '1 acknowledged id was never looked for: Id a-2 of k, inserted by client-a in us-east-1a and ' +
-        'acknowledged at 6.000 s, and no read of its set that was answered began after that.',
+        `acknowledged ${at(6)}, and no read of its set that was answered began after that.`,
     ],
     [
       'a read of another set',
       [insert('a-1', 1, 2), insert('a-2', 1, 2, { key: 'l' }), read(5, 7, ['a-1'])],
       '1 acknowledged id was never looked for: Id a-2 of l, inserted by client-a in us-east-1a and ' +
-        'acknowledged at 2.000 s, and no read of its set that was answered began after that.',
+        `acknowledged ${at(2)}, and no read of its set that was answered began after that.`,
     ],
     [
       'an id that was inserted twice',

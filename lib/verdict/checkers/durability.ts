@@ -1,6 +1,13 @@
 import type { OperationRecord } from '../../base/model/operation.ts'
 import type { Judgement } from '../../base/model/verdict.ts'
-import { findingsOf, judge, MAX_NAMED, type Quantiles, quantilesMs, seconds } from './findings.ts'
+import {
+  findingsOf,
+  judge,
+  MAX_NAMED,
+  momentText,
+  type Quantiles,
+  quantilesMs,
+} from './findings.ts'
 import { collectSets, type Fate, fateOf } from './set-elements.ts'
 
 export interface DurabilityOptions {
@@ -16,6 +23,8 @@ export interface DurabilityOptions {
   readonly readsMayLag?: boolean
   /** With fewer acknowledged inserts the verdict is unknown; default 1. */
   readonly minAcknowledged?: number
+  /** When the fault began. The times in sentences count from then. */
+  readonly faultNs?: number | undefined
 }
 
 /** The fate of the ids. A type and not an interface, so that it is plain data for a report. */
@@ -115,13 +124,29 @@ export function checkDurability(
   }
   const { lost, unexpected, duplicated, neverRead, ambiguous } = fates
   const { acknowledged, attempted, reads } = counts
+  const lostAcknowledged = lost.filter(({ element }) => element.insert?.outcome === 'ok')
+  const vanished = lost.filter(({ element }) => element.insert?.outcome !== 'ok')
+  const tell = sentences(options.faultNs)
   const wrong = [
-    ...findingsOf(lost, `${ids(lost.length)} lost of ${acknowledged} acknowledged`, tell.lost),
-    ...findingsOf(unexpected, `${ids(unexpected.length)} unexpected`, tell.unexpected),
-    ...findingsOf(duplicated, `${ids(duplicated.length)} duplicated`, tell.duplicated),
+    ...findingsOf(
+      lostAcknowledged,
+      `${lostAcknowledged.length} of ${acknowledged} acknowledged writes ${lostAcknowledged.length === 1 ? 'was' : 'were'} lost`,
+      tell.lost,
+    ),
+    ...findingsOf(vanished, `${ids(vanished.length)} that reads had found disappeared`, tell.lost),
+    ...findingsOf(
+      unexpected,
+      `Reads found ${ids(unexpected.length)} that should not exist`,
+      tell.unexpected,
+    ),
+    ...findingsOf(
+      duplicated,
+      `Reads found ${ids(duplicated.length)} more than once`,
+      tell.duplicated,
+    ),
     ...(stale === 'tolerated'
       ? []
-      : findingsOf(fates.stale, `${ids(fates.stale.length)} stale`, tell.stale)),
+      : findingsOf(fates.stale, `Stale reads missed ${ids(fates.stale.length)}`, tell.stale)),
   ]
   const unknown = [
     ...(acknowledged < minAcknowledged
@@ -221,56 +246,58 @@ function ids(count: number): string {
 }
 
 /** The sentences about an id, one for each kind of anomaly. */
-const tell = {
+const sentences = (faultNs: number | undefined) => ({
   lost: (fate: Fate): string => {
     const { element, missedBy } = fate
     const last = element.lastFoundBy
     const seen =
-      last === undefined ? 'no read ever found it' : `the last that found it was ${readBy(last)}`
-    return `${subject(fate)}, is missing from ${readBy(missedBy)}; ${seen}.`
+      last === undefined
+        ? 'no read ever found it'
+        : `the last that found it was ${readBy(last, faultNs)}`
+    return `${subject(fate, faultNs)}, is missing from ${readBy(missedBy, faultNs)}; ${seen}.`
   },
   stale: (fate: Fate): string => {
     const { element, missedBy } = fate
-    const last = readBy(element.lastFoundBy)
-    return `${subject(fate)}, is missing from ${readBy(missedBy)}, and there again in ${last}.`
+    const last = readBy(element.lastFoundBy, faultNs)
+    return `${subject(fate, faultNs)}, is missing from ${readBy(missedBy, faultNs)}, and there again in ${last}.`
   },
   unexpected: ({ element, reads }: Fate): string => {
     const { insert } = element
-    const read = readBy(element.firstFoundBy)
+    const read = readBy(element.firstFoundBy, faultNs)
     const what = `Id ${element.value} of ${reads.key}, found by ${read}, `
     if (insert === undefined) return `${what}was inserted by nobody.`
     if (insert.outcome === 'fail') {
-      return `${what}was refused to ${insert.process} at ${seconds(insert.doneNs)}: ${insert.error ?? 'without a reason'}.`
+      return `${what}was refused to ${insert.process} ${momentText(insert.doneNs, faultNs)}: ${insert.error ?? 'without a reason'}.`
     }
-    return `${what}was inserted by ${insert.process} only at ${seconds(insert.sentNs)}.`
+    return `${what}was inserted by ${insert.process} only ${momentText(insert.sentNs, faultNs)}.`
   },
   duplicated: ({ element, reads }: Fate): string => {
     const { read, times } = element.repeatedIn ?? {}
-    return `Id ${element.value} of ${reads.key} is ${times ?? 0} times in ${readBy(read)}.`
+    return `Id ${element.value} of ${reads.key} is ${times ?? 0} times in ${readBy(read, faultNs)}.`
   },
   neverRead:
     (count: number) =>
     (fate: Fate): string =>
       `${count} acknowledged ${count === 1 ? 'id was' : 'ids were'} never looked for: ` +
-      `${subject(fate)}, and no read of its set that was answered began after that.`,
+      `${subject(fate, faultNs)}, and no read of its set that was answered began after that.`,
   unread: ([first, ...others]: readonly string[]): string =>
     `No last read of set ${first}${others.length === 0 ? '' : ` and ${others.length} more`} was answered, so ids may be gone that were found earlier.`,
   ambiguous: ({ element, reads }: Fate): string =>
     `Id ${element.value} of ${reads.key} was inserted by ${element.inserts} operations; ` +
     'the checker needs unique ids.',
-}
+})
 
 /** Only an id that somebody inserted can be lost, stale or never read. */
-function subject({ element, reads, knownNs }: Fate): string {
+function subject({ element, reads, knownNs }: Fate, faultNs: number | undefined): string {
   const { insert, value } = element
   const by = `Id ${value} of ${reads.key}, inserted by ${insert?.process} in ${insert?.zone}`
   const warned = insert?.warning === undefined ? '' : ` with the warning "${insert.warning}"`
   return insert?.outcome === 'ok'
-    ? `${by} and acknowledged at ${seconds(insert.doneNs)}${warned}`
-    : `${by} at ${seconds(insert?.sentNs ?? 0)}, not acknowledged but found at ${seconds(knownNs)}`
+    ? `${by} and acknowledged ${momentText(insert.doneNs, faultNs)}${warned}`
+    : `${by} ${momentText(insert?.sentNs ?? 0, faultNs)}, not acknowledged but found ${momentText(knownNs, faultNs)}`
 }
 
-function readBy(read: OperationRecord | undefined): string {
-  const { process, zone, sentNs = 0, doneNs = 0 } = read ?? {}
-  return `the read by ${process} in ${zone} from ${seconds(sentNs)} to ${seconds(doneNs)}`
+function readBy(read: OperationRecord | undefined, faultNs: number | undefined): string {
+  const { process, zone, sentNs = 0 } = read ?? {}
+  return `the read that ${process} in ${zone} sent ${momentText(sentNs, faultNs)}`
 }

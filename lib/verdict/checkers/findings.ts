@@ -62,9 +62,19 @@ export function quantilesMs(lengthsNs: readonly number[]): Quantiles {
   return { p50: at(0.5), p95: at(0.95), p99: at(0.99), max: at(1) }
 }
 
-/** A time since the workload's start, for a sentence: `12.345 s`. */
+/** A length of time, for a sentence: `12.345 s`. */
 export function seconds(ns: number): string {
   return `${(ns / 1e9).toFixed(3)} s`
+}
+
+/**
+ * A moment of the clients' clock, for a sentence: `3.917 s after the fault`.
+ *
+ * @param faultNs when the fault began, if there was one
+ */
+export function momentText(ns: number, faultNs: number | undefined): string {
+  if (faultNs === undefined) return `${seconds(ns)} after the clients' start`
+  return `${seconds(Math.abs(ns - faultNs))} ${ns < faultNs ? 'before' : 'after'} the fault`
 }
 
 /** The index of the first number above a limit in rising ones; their count if there is none. */

@@ -46,8 +46,8 @@ export function withOutages(
 ): Judgement<AvailabilityEvidence> {
   const over = outages.filter(({ badMs }) => badMs > limitMs)
   const told = (over.length > 0 ? over : outages).map(
-    ({ of, fromNs, untilNs, badMs }) =>
-      `From ${seconds(fromNs)} to ${seconds(untilNs)}, ${of} had an outage of ${seconds(badMs * 1e6)}; the limit is ${seconds(limitMs * 1e6)}.`,
+    ({ of, badMs }) =>
+      `The ${of} had an outage of ${seconds(badMs * 1e6)} (limit: ${seconds(limitMs * 1e6)}).`,
   )
   return over.length > 0
     ? { ...judgement, verdict: 'false', summary: [...told, judgement.summary].join(' ') }

@@ -105,3 +105,8 @@ export function phasesToCheck(all: readonly Phase[], name: PhaseName, fault?: nu
 export function needsProof(phase: Phase, named: readonly Phase[]): boolean {
   return named.some(({ seenNs }) => seenNs) ? phase.seenNs !== undefined : phase === named.at(-1)
 }
+
+/** When a fault began; undefined if the clients saw none. The first fault is 1. */
+export function faultBeginNs(phases: readonly Phase[], fault = 1): number | undefined {
+  return phases.find(({ faults }) => faults?.includes(fault))?.fromNs
+}

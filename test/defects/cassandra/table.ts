@@ -99,7 +99,11 @@ export const CASSANDRA_DEFECTS: readonly Defect[] = [
     name: 'acknowledged-id-dropped',
     defect: 'A write that was acknowledged to a client is gone.',
     seams: { beforeLastReads: dropAcknowledgedId },
-    red: { id: 'cassandra/process/killed', errorClass: 'DataLossError', reason: /1 id lost of/ },
+    red: {
+      id: 'cassandra/process/killed',
+      errorClass: 'DataLossError',
+      reason: /1 of \d+ acknowledged writes was lost/,
+    },
   },
   {
     name: 'fault-not-injected',
@@ -200,7 +204,7 @@ export const CASSANDRA_DEFECTS: readonly Defect[] = [
     red: {
       id: 'cassandra/clients/pod-deleted',
       errorClass: 'AvailabilityError',
-      reason: /Nothing was acknowledged in zone .* for [\d.]+ s, longer than/,
+      reason: /^\w+ stopped for (up to )?[\d.]+ s in .*\(limit: /,
     },
   },
   {

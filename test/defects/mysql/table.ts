@@ -85,7 +85,7 @@ export const MYSQL_DEFECTS: readonly Defect[] = [
     red: {
       id: 'mysql/clients/replica-deleted',
       errorClass: 'AvailabilityError',
-      reason: /Nothing was acknowledged in zone .* for [\d.]+ s, longer than/,
+      reason: /^\w+ stopped for (up to )?[\d.]+ s in .*\(limit: /,
     },
   },
   {
@@ -95,7 +95,7 @@ export const MYSQL_DEFECTS: readonly Defect[] = [
     red: {
       id: 'mysql/clients/primary-killed',
       errorClass: 'DataLossError',
-      reason: /^\d+ of \d+ snapshots that are not what was booked: /,
+      reason: /^\d+ of \d+ snapshots had a balance that differs from its ledger: /,
     },
   },
   {
@@ -105,7 +105,7 @@ export const MYSQL_DEFECTS: readonly Defect[] = [
     red: {
       id: 'mysql/zone-outage/primary',
       errorClass: 'DataLossError',
-      reason: /1 id lost of/,
+      reason: /1 of \d+ acknowledged writes was lost/,
     },
   },
   {
@@ -115,7 +115,7 @@ export const MYSQL_DEFECTS: readonly Defect[] = [
     red: {
       id: 'mysql/zone-outage/replica',
       errorClass: 'AvailabilityError',
-      reason: /Nothing was acknowledged in zone .* for [\d.]+ s, longer than/,
+      reason: /^\w+ stopped for (up to )?[\d.]+ s in .*\(limit: /,
     },
   },
   {
@@ -193,7 +193,7 @@ export const MYSQL_DEFECTS: readonly Defect[] = [
     red: {
       id: 'mysql-group/two-zones/primary-left',
       errorClass: 'DataLossError',
-      reason: /1 id lost of/,
+      reason: /1 of \d+ acknowledged writes was lost/,
     },
   },
 ]

@@ -14,7 +14,7 @@ const rowDropped = (name: string, id: string): Defect => ({
   name,
   defect: 'A row that was acknowledged to a client is gone.',
   seams: { beforeLastReads: dropAcknowledgedRow },
-  red: { id, errorClass: 'DataLossError', reason: /1 id lost of/ },
+  red: { id, errorClass: 'DataLossError', reason: /1 of \d+ acknowledged writes was lost/ },
 })
 
 /** The clients of a trial write to a schema with the run's name. */
@@ -51,7 +51,7 @@ export const POSTGRESQL_DEFECTS: readonly Defect[] = [
     red: {
       id: 'postgresql-sync/partition/primary',
       errorClass: 'DataLossError',
-      reason: /\d+ ids? lost of/,
+      reason: /\d+ of \d+ acknowledged writes (was|were) lost/,
     },
   },
   {

@@ -51,7 +51,7 @@ const manifests = { postgresql: '/my-db' }
 
 test('a goal replaces the limit of the loss for your own manifests', async () => {
   expect(await check({ goals: { rpoMs: 10_000 }, manifests })).toMatchObject([
-    { verdict: 'true', summary: expect.stringMatching(/^1 of 30 acknowledged inserts are lost/) },
+    { verdict: 'true', summary: expect.stringMatching(/^1 of 30 acknowledged writes was lost/) },
   ])
 })
 

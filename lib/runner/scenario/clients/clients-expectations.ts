@@ -19,6 +19,7 @@ import { type ReplicasOptions, toBeOnEveryReplica } from './clients-replicas.ts'
 import { REFUSED_MAX_RATIO, servedLimits } from './clients-limits.ts'
 import { measuredLoss } from './measured-loss.ts'
 import {
+  faultBeginNs,
   needsProof,
   type Phase,
   type PhaseName,
@@ -30,7 +31,8 @@ import { outagesIn, withOutages } from '../../../verdict/checkers/phase-outages.
 
 /** With fewer acknowledged operations the verdict is unknown, because the load was not there. */
 const MIN_ACKNOWLEDGED = 20
-const HISTORIES = 'The histories are in the run’s history folder.'
+const HISTORIES =
+  "report.html draws the clients' requests beside the nodes and pods, and links each zone's operations."
 
 type Zones = readonly (string | { readonly name: string })[]
 
@@ -109,6 +111,7 @@ export class ClientsExpectations extends Expectations {
         clockUncertaintyNs,
         readsMayLag,
         minAcknowledged,
+        faultNs: faultBeginNs(this.#clients.phases()),
         accounts: BANK_ACCOUNTS,
         opening: OPENING_BALANCE,
       })
@@ -210,7 +213,8 @@ export class ClientsExpectations extends Expectations {
 
   #durability(enough: { readonly minAcknowledged: number }): Judgement<DurabilityEvidence> {
     const { records, clockUncertaintyNs, readsMayLag } = this.#clients
-    return checkDurability(records, { clockUncertaintyNs, readsMayLag, ...enough })
+    const faultNs = faultBeginNs(this.#clients.phases())
+    return checkDurability(records, { clockUncertaintyNs, readsMayLag, faultNs, ...enough })
   }
 
   /**
@@ -301,7 +305,7 @@ export class ClientsExpectations extends Expectations {
       )
       const phases = phasesToCheck(this.#clients.phases(), options.phase, fault)
       const expectations = names.map((zone) => ({ zone, ...options }))
-      const judgement = checkAvailability(records, { clockUncertaintyNs, phases, expectations })
+      const judgement = checkAvailability(records, { clockUncertaintyNs, phases, expectations, of })
       if (maxOutageMs === undefined)
         return { ...availabilityFindings(judgement, options.phase, of), hint }
       const outages = outagesIn(

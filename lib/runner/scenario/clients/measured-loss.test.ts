@@ -18,13 +18,15 @@ test('a loss of which all is known is a number', () => {
   expect(measure([insert('1'), insert('2'), read(3, '1')])).toMatchObject({
     before: 'false',
     verdict: 'true',
-    summary: expect.stringMatching(/^1 of 2 acknowledged inserts are lost: /),
+    summary: expect.stringMatching(/^1 of 2 acknowledged writes was lost: /),
   })
   // Lost by some replicas: a read finds it only sometimes.
   expect(measure([insert('1'), read(3), read(4, '1')])).toMatchObject({
     before: 'false',
     verdict: 'true',
-    summary: expect.stringMatching(/^0 of 1 acknowledged inserts are lost: 1 id stale/),
+    summary: expect.stringMatching(
+      /^None of 1 acknowledged writes was lost\. Stale reads missed 1 id/,
+    ),
   })
 })
 

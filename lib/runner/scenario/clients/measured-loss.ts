@@ -26,6 +26,9 @@ export function measuredLoss(
   ]
   if (unknown.length > 0) return { ...judgement, verdict: 'unknown', summary: unknown.join(' ') }
   const lost = lostAcknowledged?.count ?? 0
-  const summary = `${lost} of ${acknowledged} acknowledged inserts are lost: ${judgement.summary}`
+  const summary =
+    lost > 0
+      ? judgement.summary
+      : `None of ${acknowledged} acknowledged writes was lost. ${judgement.summary}`
   return { ...judgement, verdict: 'true', summary }
 }

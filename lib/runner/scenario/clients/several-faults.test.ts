@@ -94,7 +94,7 @@ test('a check covers all faults, unless it names one', async () => {
   await checks.toHaveBeenRefusedIn(['a'], { phase, fault: 1 })
   await checks.toHaveStalledIn(['a'], { ...stall, fault: 1 })
   await checks.toHaveBeenAvailableIn(['a'], { phase, fault: 2 })
-  await expect(checks.toHaveBeenRefusedIn(['a'], { phase })).rejects.toThrow('during (fault 2)')
+  await expect(checks.toHaveBeenRefusedIn(['a'], { phase })).rejects.toThrow('during fault 2')
   await expect(checks.toHaveStalledIn(['a'], stall)).rejects.toThrow(AvailabilityError)
   await expect(checks.toHaveBeenAvailableIn(['a'], { phase, fault: 3 })).rejects.toThrow(
     InconclusiveError,
