@@ -1,4 +1,5 @@
 import { resolve } from 'node:path'
+import type { Command } from 'commander'
 import { collectScenarios } from '../runner/project/collect.ts'
 import { Interrupts } from '../runner/supervisor/interrupts.ts'
 import { superviseRun } from '../runner/supervisor/supervisor.ts'
@@ -8,6 +9,7 @@ import { toReportJson } from '../report/json.ts'
 import { redactData } from '../base/std/redact.ts'
 import { refuseUnfitHost } from '../cluster/targets/lab-host.ts'
 import { chartAdvice, type ChartFlags } from './chart-advice.ts'
+import { commandLineOf } from './command-line.ts'
 import { evidentAnswers, reportAnswers } from './answer-at-once.ts'
 import { checkManifests, checkSabotage, nameManifests } from '../runner/plan/check-options.ts'
 import type { RunRequest } from '../runner/plan/choose-run.ts'
@@ -27,7 +29,11 @@ interface RunFlags extends Omit<RunRequest, 'filters'>, CostLimit, ChartFlags {
 const INSPECT_PORT = 9229
 
 /** A run from top to bottom. `applySettings` has loaded the project's settings and setups. */
-export async function run(filters: readonly string[], flags: RunFlags): Promise<void> {
+export async function run(
+  filters: readonly string[],
+  flags: RunFlags,
+  command: Command,
+): Promise<void> {
   checkDebugging(filters, flags)
   const sabotage = checkSabotage(flags.target)
   // The manifests come first, because it takes seconds to collect the scenarios.
@@ -41,9 +47,9 @@ export async function run(filters: readonly string[], flags: RunFlags): Promise<
   const request = { ...flags, filters, manifests, sabotage, ...(flags.inspect && { parallel: 1 }) }
   if (flags.watch) {
     const { watchScenarios } = await import('./watch/watch.ts')
-    return watchScenarios(known, request, (planned) => conduct(planned, flags))
+    return watchScenarios(known, request, (planned) => conduct(planned, flags, command))
   }
-  await conduct(await planRun(known, request), flags)
+  await conduct(await planRun(known, request), flags, command)
 }
 
 function checkDebugging(filters: readonly string[], { watch, inspect, target }: RunFlags): void {
@@ -58,13 +64,15 @@ function checkDebugging(filters: readonly string[], { watch, inspect, target }: 
   }
 }
 
-async function conduct(planned: PlannedRun, flags: RunFlags): Promise<void> {
+async function conduct(planned: PlannedRun, flags: RunFlags, command: Command): Promise<void> {
   using terminal = openTerminal(flags)
   const { reporter, interrupts } = terminal
   const out = resolve(flags.out)
   const inspectPort = flags.inspect && (flags.inspectPort ?? INSPECT_PORT)
   const { dir, summary } = await superviseRun({
     ...planned,
+    // A resumed run has the command line of the first.
+    options: { ...(!flags.resume && { commandLine: commandLineOf(command) }), ...planned.options },
     reporter,
     interrupts,
     out,

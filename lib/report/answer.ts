@@ -8,7 +8,12 @@ import {
   secondFailureText,
   trialName,
 } from '../base/model/zone-trial.ts'
-import { openResults } from './explain.ts'
+import type { FaultNumbers } from '../base/model/fault-numbers.ts'
+import { setupOfId } from '../base/model/run-time.ts'
+import { listOf } from '../base/std/list-of.ts'
+import { adviceFor, openResults } from './explain.ts'
+import { isUnfinished } from './missing-result.ts'
+import { worstFault } from './opening.ts'
 import {
   cellSeconds as seconds,
   inApplication,
@@ -23,7 +28,21 @@ export interface AnswerView {
   readonly columns: readonly string[]
   /** A trial with an application has two rows. */
   readonly rows: readonly { readonly outcome: ScenarioOutcome; readonly cells: readonly string[] }[]
-  readonly sections: readonly { readonly title: string; readonly items: readonly AnswerItem[] }[]
+  readonly causes: readonly AnswerItem[]
+  /** What to do about the results that have no cause. */
+  readonly advice: readonly string[]
+  readonly repeat: string | undefined
+  /** The fault that failed, or else the worst one. */
+  readonly fault: FaultNumbers | undefined
+  /** What else was found. */
+  readonly findings: readonly AnswerSection[]
+  /** What the answer assumes and leaves out. Pages fold it. */
+  readonly background: readonly AnswerSection[]
+}
+
+export interface AnswerSection {
+  readonly title: string
+  readonly items: readonly AnswerItem[]
 }
 
 export interface AnswerItem {
@@ -49,33 +68,72 @@ export function headingOf({ verdictText, zoneLoss = [] }: RunSummary): string {
 /** Whether an answer has the fix for a cause or for a high risk. */
 export function asksForFix(summary: RunSummary): boolean {
   return answerViews(summary)
-    .flatMap(({ sections }) => sections)
-    .some(({ items }) => items.some(({ fix, isLesser }) => fix && !isLesser))
+    .flatMap(({ causes, findings }) => [...causes, ...findings.flatMap(({ items }) => items)])
+    .some(({ fix, isLesser }) => fix && !isLesser)
 }
 
 /** Empty for a run without the zone test. */
-export function answerViews({ zoneLoss = [] }: RunSummary): AnswerView[] {
+export function answerViews(summary: RunSummary): AnswerView[] {
+  const { zoneLoss = [] } = summary
   return zoneLoss.flatMap((answer) => {
     const { text, headline, rows = [] } = answer
     if (headline === undefined) return []
     const hasApplication = rows.some(({ application }) => application)
+    const results = summary.results.filter(
+      ({ id }) => setupOfId(id) === (answer.setup ?? setupOfId(id)),
+    )
+    const explained = openResults(results).filter((result) => isExplained(result, answer))
+    // A trial's hint repeats its causes.
+    const advice = explained
+      .filter(({ zoneTest }) => !answer.causes && !zoneTest?.trial.causes.length)
+      .flatMap((result) => adviceFor(result, summary))
+    const failed = results.filter(({ outcome }) => outcome === 'fail')
+    const drawn = [failed, explained].find((some) => some.length > 0) ?? results
     return {
       text: zoneLoss.length > 1 ? text : text.slice(headline.length).trim(),
       columns: ['zone', 'fault', ...(hasApplication ? ['clients of'] : []), ...MEASURES],
       rows: lostFirst(rows).flatMap((trial) => rowsOf(trial, hasApplication)),
-      sections: sectionsOf(answer),
+      advice: [...new Set(advice)],
+      repeat: explained.find(({ repeat }) => repeat)?.repeat,
+      fault: worstFault(drawn.flatMap(({ numbers = [] }) => numbers)),
+      ...sectionsOf(answer),
     }
   })
 }
 
-/** The failed and unknown results, except the failures that an answer explains. */
-export function unexplainedResults({ results, zoneLoss }: RunSummary): ScenarioResult[] {
-  const causes = zoneLoss?.flatMap((answer) => answer.causes ?? [])
+/** The failed and unknown results, except those that an answer explains. */
+export function unexplainedResults({ results, zoneLoss = [] }: RunSummary): ScenarioResult[] {
   return openResults(results).filter(
-    ({ zoneTest, reason }) =>
-      causes === undefined ||
-      (zoneTest?.trial.survived !== false && !causes.some((cause) => cause.reason === reason)),
+    (result) => !zoneLoss.some((answer) => isExplained(result, answer)),
   )
+}
+
+/** Whether an answer shows all that a result's reason says. */
+function isExplained(
+  result: ScenarioResult,
+  { setup, headline, text, causes = [] }: ZoneLossAnswer,
+): boolean {
+  const { id, reason = '', zoneTest, isStopped, details, outcome } = result
+  if (causes.some((cause) => cause.reason === reason)) return true
+  if (headline === undefined || setupOfId(id) !== (setup ?? setupOfId(id)) || isStopped)
+    return false
+  if (!zoneTest)
+    return (
+      outcome === 'unknown' &&
+      !details &&
+      reason !== '' &&
+      text.includes(reason) &&
+      !isUnfinished(result)
+    )
+  const { survived, problems } = zoneTest.trial
+  return survived === false || problems.some((problem) => reason.startsWith(problem))
+}
+
+/** The line under which pages fold the background: `How it was tested (4) and not tried (2)`. */
+export function backgroundText({ background }: AnswerView): string {
+  return listOf(
+    background.map(({ title, items }) => `${title.toLowerCase()} (${items.length})`),
+  ).replace(/^./, (letter) => letter.toUpperCase())
 }
 
 /** @param isNamed whether the table says whose clients a row is about */
@@ -110,7 +168,9 @@ function rowOf(
   }
 }
 
-function sectionsOf(answer: ZoneLossAnswer): AnswerView['sections'] {
+function sectionsOf(
+  answer: ZoneLossAnswer,
+): Pick<AnswerView, 'causes' | 'findings' | 'background'> {
   const { risks = [], conditions = [], notTried = [] } = answer
   const rows = lostFirst(answer.rows ?? [])
   const causes = new Map(
@@ -119,17 +179,20 @@ function sectionsOf(answer: ZoneLossAnswer): AnswerView['sections'] {
   const seen = rows.flatMap((row) => seenIn(row).map((text) => `${trialName(row)}: ${text}`))
   seen.push(...fillingVolumes(rows))
   const plain = (texts: readonly string[]): AnswerItem[] => texts.map((text) => ({ text }))
-  return [
-    { title: 'Cause', items: [...causes.values()].map((cause) => withFix(cause.reason, cause)) },
-    { title: 'Also seen', items: plain(seen.filter((text) => !answer.text.includes(text))) },
-    { title: 'How it was tested', items: plain([...testedText(answer), ...conditions]) },
-    { title: 'Stand-ins', items: plain(answer.standIns ?? []) },
-    { title: 'Not tried', items: plain(notTried) },
-    {
-      title: 'Risks',
-      items: risks.map((risk) => riskItem(risk)),
-    },
-  ].filter(({ items }) => items.length > 0)
+  const filled = (sections: readonly AnswerSection[]): AnswerSection[] =>
+    sections.filter(({ items }) => items.length > 0)
+  return {
+    causes: [...causes.values()].map((cause) => withFix(cause.reason, cause)),
+    findings: filled([
+      { title: 'Also seen', items: plain(seen.filter((text) => !answer.text.includes(text))) },
+      { title: 'Risks', items: risks.map((risk) => riskItem(risk)) },
+    ]),
+    background: filled([
+      { title: 'How it was tested', items: plain([...testedText(answer), ...conditions]) },
+      { title: 'Stand-ins', items: plain(answer.standIns ?? []) },
+      { title: 'Not tried', items: plain(notTried) },
+    ]),
+  }
 }
 
 function seenIn(trial: ZoneTrial): string[] {

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { withSubstitutes } from '../base/wording/lab-images.ts'
 import { toHtml } from './html.ts'
 import { toJunitXml } from './junit.ts'
-import { resultLines } from './terminal-lines.ts'
+import { summaryLines } from './terminal-lines.ts'
 import { sampleSummary } from './testing/sample.ts'
 
 test("the terminal, the page and JUnit show a failure's details as text", () => {
@@ -17,7 +17,7 @@ test("the terminal, the page and JUnit show a failure's details as text", () => 
   const result = { ...failed, details }
   const summary = { ...sampleSummary, results: [result] }
   for (const [part, text] of Object.entries(details)) {
-    expect(resultLines(result, { color: false, columns: 80 })).toContain(`      ${text}`)
+    expect(summaryLines(summary, '.', { color: false, columns: 80 })).toContain(`      ${text}`)
     expect(toHtml(summary, [])).toContain(`&lt;${part}&gt;`)
     expect(toJunitXml(summary)).toContain(`&lt;${part}&gt;`)
   }

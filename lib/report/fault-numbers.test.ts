@@ -99,7 +99,13 @@ describe('the numbers of a fault', () => {
 
   it('without clients say nothing of service or loss', () => {
     const [bare] = faultNumbers(OUTAGE, STORY)
-    expect(Object.keys(bare ?? {})).toEqual(['startedAtMs', 'phases', 'zones', 'picture'])
+    expect(Object.keys(bare ?? {})).toEqual([
+      'startedAtMs',
+      'phases',
+      'zones',
+      'picture',
+      'injected',
+    ])
     expect(bare?.phases.map(({ phase }) => phase)).not.toContain('first-failure')
     expect(bare?.zones).toEqual([])
   })

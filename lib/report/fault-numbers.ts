@@ -7,8 +7,10 @@ import {
   type ZoneService,
 } from '../base/model/fault-numbers.ts'
 import type { TimelineEvent } from '../base/model/timeline.ts'
-import { faultPicture } from './fault-picture.ts'
+import { faultPicture, zoneOf } from './fault-picture.ts'
 import { faultStories, type Moment, type StoryOf } from './fault-story.ts'
+import { injectedFaults } from './injected-faults.ts'
+import { zoneMap } from './zone-map.ts'
 import { formatDuration } from '../base/std/text.ts'
 import { type ZoneOperations, zoneService } from './zone-service.ts'
 
@@ -49,11 +51,18 @@ export function faultNumbers(
     const rtoMs = Math.max(...rtos)
     // A checker judges a whole history, so its result belongs to the last fault.
     const rpo = index === stories.length - 1 ? recoveryPoint(clients, fromMs) : undefined
-    const lostZones = lostZonesIn(
-      events.filter(
-        ({ scenario, atMs }) => scenario === of.scenario && atMs >= fromMs && atMs <= untilMs,
-      ),
+    const told = events.filter(
+      ({ scenario, atMs }) => scenario === of.scenario && atMs >= fromMs && atMs <= untilMs,
     )
+    const lostZones = lostZonesIn(told)
+    const picture = faultPicture(events, of, story, clients.zones, clients.application)
+    const injected = injectedFaults(
+      told.filter(({ atMs }) => atMs < (stories[index + 1]?.startedAtMs ?? Infinity)),
+      (subject) =>
+        zoneOf(subject, of).zone ??
+        picture.lanes.find((lane) => lane.subject === subject && lane.zone)?.zone,
+    )
+    const map = zoneMap(events, of, story)
     return {
       startedAtMs,
       ...(lostZones.length > 0 && { lostZones }),
@@ -64,7 +73,9 @@ export function faultNumbers(
       }),
       ...(Number.isFinite(rtoMs) ? { rtoMs } : {}),
       ...(rpo === undefined ? {} : { rpo }),
-      picture: faultPicture(events, of, story, clients.zones, clients.application),
+      picture,
+      injected,
+      ...(map && { map }),
     }
   })
 }

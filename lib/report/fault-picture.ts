@@ -140,7 +140,7 @@ function faultLanes(
   return [...lanes, ...whole.map(({ name }) => ({ subject: `zone/${name}`, zone: name, states }))]
 }
 
-function zoneOf(subject: string, { zones = [] }: StoryOf): { readonly zone?: string } {
+export function zoneOf(subject: string, { zones = [] }: StoryOf): { readonly zone?: string } {
   const zone = zones.find(
     ({ name, nodes }) =>
       subject === `zone/${name}` ||

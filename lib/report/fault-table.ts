@@ -1,4 +1,5 @@
 import type { FaultNumbers, ZoneService } from '../base/model/fault-numbers.ts'
+import { listOf } from '../base/std/list-of.ts'
 import { cutLine, formatDuration } from '../base/std/text.ts'
 import { courseText, lossSentences, shareText } from './fault-numbers.ts'
 
@@ -14,7 +15,7 @@ export interface FaultTable {
 
 /** @param at the fault's place among all of its scenario */
 export function faultTable(
-  { phases, zones, application = [], rpo }: FaultNumbers,
+  { phases, zones, application = [], rpo, injected = [] }: FaultNumbers,
   at: number,
   all: readonly FaultNumbers[],
 ): FaultTable {
@@ -22,8 +23,10 @@ export function faultTable(
   const what = phases
     .filter(({ phase }) => phase === 'fault-injected')
     .map(({ evidence }) => evidence.replace(/\.?$/, ''))
+  const hit = [...new Set(injected.flatMap((fault) => fault.zones))]
+  const where = hit.every((zone) => what.join().includes(zone)) ? '' : ` in ${listOf(hit)}`
   return {
-    title: cutLine(what.length === 0 ? name : `${name}: ${what.join('; ')}`, 200),
+    title: cutLine(what.length === 0 ? name : `${name}${where}: ${what.join('; ')}`, 200),
     rows: [
       ...zones.map((zone) => row(zone.zone, zone)),
       ...application.map((zone) => row(`${zone.zone}, application`, zone)),

@@ -1,21 +1,33 @@
-import { type AnswerItem, type AnswerView } from './answer.ts'
+import { type AnswerItem, type AnswerSection, type AnswerView, backgroundText } from './answer.ts'
+import { nextSteps } from './html-open.ts'
 import { html, type Markup } from './markup.ts'
 
 const WORDS = { pass: 'survived', fail: 'failed', unknown: 'unknown', skipped: 'skipped' } as const
 
 /** The answer for one database. */
-export function answerMarkup({ text, columns, rows, sections }: AnswerView): Markup {
+export function answerMarkup(view: AnswerView): Markup {
+  const { text, columns, rows, causes, findings, background } = view
   return html`<section class="answer">
-    <p>${text}</p>
+    <p class="headline">${text}</p>
     ${rows.length === 0 ? undefined : table(columns, rows)}
-    ${sections.map(
-      ({ title, items }) =>
-        html`<h4>${title}</h4>
-          <ul>
-            ${items.map(itemMarkup)}
-          </ul>`,
-    )}
+    ${nextSteps(view, causes.length === 0 ? undefined : sectionMarkup({ title: 'Cause', items: causes }))}
+    ${findings.map(sectionMarkup)}
+    ${
+      background.length === 0
+        ? undefined
+        : html`<details>
+            <summary>${backgroundText(view)}</summary>
+            ${background.map(sectionMarkup)}
+          </details>`
+    }
   </section>`
+}
+
+function sectionMarkup({ title, items }: AnswerSection): Markup {
+  return html`<h4>${title}</h4>
+    <ul>
+      ${items.map(itemMarkup)}
+    </ul>`
 }
 
 function table(columns: AnswerView['columns'], rows: AnswerView['rows']): Markup {
@@ -28,7 +40,7 @@ function table(columns: AnswerView['columns'], rows: AnswerView['rows']): Markup
         ({ outcome, cells }) =>
           html`<tr>
             <td><span class="word ${outcome}">${WORDS[outcome]}</span></td>
-            ${cells.map((cell) => html`<td>${cell}</td>`)}
+            ${cells.map((cell, at) => html`<td data-name="${columns[at]}">${cell}</td>`)}
           </tr>`,
       )}
     </table>

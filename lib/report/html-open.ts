@@ -1,48 +1,97 @@
-import {
-  type ScenarioResult,
-  type Measure,
-  brokenLimits,
-  whatText,
-} from '../base/model/scenario.ts'
+import { type ScenarioResult, type Measure, whatText } from '../base/model/scenario.ts'
 import type { RunSummary } from '../base/model/summary.ts'
 import { slug } from '../base/std/ids.ts'
-import { unexplainedResults } from './answer.ts'
-import { adviceFor } from './explain.ts'
+import { type AnswerView, answerViews, unexplainedResults } from './answer.ts'
+import { mapMarkup } from './html-map.ts'
+import { pictureMarkup } from './html-picture.ts'
+import { faultsText } from './injected-faults.ts'
 import { html, type Markup } from './markup.ts'
+import { openingOf, type Table, worstFault } from './opening.ts'
 import { cutLine } from '../base/std/text.ts'
 
 const REASON_LIMIT = 400
+/** The pictures of further failures are only in their cards. */
+const MOST_PICTURES = 3
 
 /** The id of a scenario's card on the page. */
 export function anchorOf({ id }: Pick<ScenarioResult, 'id'>): string {
   return slug(id)
 }
 
-/** The failed and unknown scenarios, each with its reason and with advice. */
+/** The failed and unknown scenarios. If there are none and no answer, the picture of the worst fault. */
 export function openScenarios(summary: RunSummary): Markup | undefined {
   const open = unexplainedResults(summary)
-  if (open.length === 0) return undefined
+  if (open.length === 0) return answerViews(summary).length === 0 ? worstOfRun(summary) : undefined
   return html`<section>
-    ${open.map(
-      (result) =>
-        html`<div class="card ${result.outcome}">
-          <div class="head">
-            <h3><a href="#${anchorOf(result)}">${result.id}</a></h3>
-            <span class="word ${result.outcome}"
-              >${result.outcome === 'fail' ? 'failed' : 'unknown'}</span
-            >
-          </div>
-          <p class="soft">${result.title}</p>
-          <p>${cutLine(result.reason ?? 'No reason was given.', REASON_LIMIT)}</p>
-          ${measuresTable(brokenLimits(result))} ${whatToDo(result, summary)}
-        </div>`,
-    )}
+    ${open.map((result, at) => {
+      const { headline, more, figures, fault, ...next } = openingOf(result, summary)
+      return html`<div class="card ${result.outcome}">
+        <p class="soft">
+          <span class="word ${result.outcome}"
+            >${result.outcome === 'fail' ? 'failed' : 'unknown'}</span
+          >
+          <a href="#${anchorOf(result)}">${result.id}</a> · ${cutLine(result.title, REASON_LIMIT)}
+        </p>
+        <p>
+          <b class="headline">${cutLine(headline, REASON_LIMIT)}</b> ${cutLine(more, REASON_LIMIT)}
+        </p>
+        ${figuresMarkup(figures)}
+        ${nextSteps({ ...next, fault: at < MOST_PICTURES ? fault : undefined })}
+      </div>`
+    })}
   </section>`
 }
 
-/** Each piece of advice as a paragraph. */
-export function whatToDo(result: ScenarioResult, summary: RunSummary): Markup {
-  return html`${adviceFor(result, summary).map((line) => html`<p class="hint">${line}</p>`)}`
+function worstOfRun({ results }: RunSummary): Markup | undefined {
+  const fault = worstFault(results.flatMap(({ numbers = [] }) => numbers))
+  const result = results.find(({ numbers = [] }) => fault && numbers.includes(fault))
+  if (!fault || !result) return undefined
+  const what = faultsText(fault)
+  return html`<section class="card">
+    <p>
+      The worst fault was in
+      <a href="#${anchorOf(result)}">${result.id}</a>${what && `, with ${what}`}.
+    </p>
+    ${nextSteps({ advice: [], repeat: undefined, fault })}
+  </section>`
+}
+
+/** What to do and the map of the zones, beside the picture of the fault. */
+export function nextSteps(
+  { advice, repeat, fault }: Pick<AnswerView, 'advice' | 'repeat' | 'fault'>,
+  causes?: Markup,
+): Markup {
+  const picture = fault && pictureMarkup(fault, { isBrief: true })
+  const map = mapMarkup(fault?.map)
+  const hasRoom = causes === undefined
+  return html`<div class="${picture && 'beside'}">
+    <div>
+      ${causes} ${advice.map((line) => html`<p class="hint">${line}</p>`)}
+      ${
+        repeat === undefined
+          ? undefined
+          : html`<h4>To repeat it</h4>
+              <pre class="repeat">${repeat}</pre>`
+      }
+      ${hasRoom ? map : undefined}
+    </div>
+    <div>${picture} ${hasRoom ? undefined : map}</div>
+  </div>`
+}
+
+function figuresMarkup({ columns, rows }: Table): Markup | undefined {
+  if (rows.length === 0) return undefined
+  return html`<table class="numbers whole-words">
+    <tr>
+      ${columns.map((name) => html`<th>${name}</th>`)}
+    </tr>
+    ${rows.map(
+      (cells) =>
+        html`<tr class="false">
+          ${cells.map((cell, at) => html`<td class="${columns[at] === 'measured' ? 'mark' : ''}">${cell}</td>`)}
+        </tr>`,
+    )}
+  </table>`
 }
 
 /** A table of measured values with their limits. */

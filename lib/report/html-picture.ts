@@ -1,12 +1,14 @@
 import type {
   FaultNumbers,
   FaultPicture,
+  InjectedFault,
   Lane,
   LaneState,
   ZoneService,
 } from '../base/model/fault-numbers.ts'
 import { outageText, shareText } from './fault-numbers.ts'
 import { isWhole } from './fault-picture.ts'
+import { stateText } from './injected-faults.ts'
 import { html, type Markup } from './markup.ts'
 import { formatDuration } from '../base/std/text.ts'
 
@@ -57,12 +59,13 @@ type Bar = readonly [number, number]
  * A fault on one time axis: how well each zone's clients were served, and when zones, nodes, pods
  * and volumes were away. A thin line means that all is well. A block means a problem, and has a
  * word for it. Rows with more details unfold, also by keyboard.
+ *
+ * @param isBrief leaves out the latency, so that the picture fits on the page's first screen
  */
-export function pictureMarkup({
-  picture,
-  zones,
-  application = [],
-}: FaultNumbers): Markup | undefined {
+export function pictureMarkup(
+  { picture, zones, application = [], injected = [] }: FaultNumbers,
+  { isBrief = false } = {},
+): Markup | undefined {
   if (picture === undefined) return undefined
   const { steadyMs, untilMs, lanes, omitted } = picture
   const at = scaleOf(picture)
@@ -71,7 +74,9 @@ export function pictureMarkup({
   // If there is no such time, its line is drawn outside of the picture.
   const wellAt = steadyMs === undefined ? -100 : at(steadyMs)
   const well =
-    steadyMs === undefined ? 'not seen well again' : `all well after ${formatDuration(steadyMs)} ▼`
+    steadyMs === undefined
+      ? endText([...zones, ...application])
+      : `all well after ${formatDuration(steadyMs)} ▼`
   const style = `--broken:${at(0)}%;--healed:${at(healedMs)}%;--well:${wellAt}%`
   return html`<figure class="picture" style="${style}">
     ${row({
@@ -80,9 +85,9 @@ export function pictureMarkup({
         <b style="right:${steadyMs === undefined ? 0 : 100 - wellAt}%">${well}</b>`,
       className: 'axis',
     })}
-    ${clientRows(picture, zones, picture.application ? 'database' : 'requests')}
-    ${clientRows({ ...picture, clients: picture.application ?? [] }, application, 'application')}
-    ${[...Map.groupBy(lanes, ({ zone }) => zone).values()].map((group) => zoneRows(group, picture))}
+    ${clientRows(picture, zones, picture.application ? 'database' : 'requests', isBrief)}
+    ${clientRows({ ...picture, clients: picture.application ?? [] }, application, 'application', isBrief)}
+    ${[...Map.groupBy(lanes, ({ zone }) => zone).values()].map((group) => zoneRows(group, picture, injected))}
     ${row({
       name: html`<small>since the fault began</small>`,
       track: html`${ticksOf(untilMs).map(([ms, text]) => html`<i style="left:${at(ms)}%">${text}</i>`)}`,
@@ -90,6 +95,13 @@ export function pictureMarkup({
     })}
     ${omitted === 0 ? undefined : html`<p class="soft">${omitted} more are not shown.</p>`}
   </figure>`
+}
+
+/** How a fault ended that nobody saw the whole recovery from. A failed scenario doesn't wait for that. */
+function endText(zones: readonly ZoneService[]): string {
+  if (zones.length === 0) return 'ended before all was back'
+  if (zones.some(({ rtoMs }) => rtoMs === undefined)) return 'not all served at the end'
+  return 'all served at the end'
 }
 
 interface Row {
@@ -135,6 +147,7 @@ function clientRows(
   { clients, bucketMs }: FaultPicture,
   zones: readonly ZoneService[],
   what: string,
+  isBrief: boolean,
 ): Markup[] {
   const due = clients.flatMap(({ served, unserved }) =>
     served.map((ok, i) => ok + (unserved[i] ?? 0)),
@@ -164,12 +177,16 @@ function clientRows(
         more: html`<p>${countsText(numbers)}</p>`,
       }),
     })}
-    ${row({
-      name: html`<small>latency, 1 ms to ${formatDuration(10 ** decades)}</small>`,
-      track: chart(served.length, { slow: bars(slow) }),
-      className: 'latency',
-      ...(numbers && { note: latencyText(numbers) }),
-    })}`
+    ${
+      isBrief
+        ? undefined
+        : row({
+            name: html`<small>latency, 1 ms to ${formatDuration(10 ** decades)}</small>`,
+            track: chart(served.length, { slow: bars(slow) }),
+            className: 'latency',
+            ...(numbers && { note: latencyText(numbers) }),
+          })
+    }`
   })
 }
 
@@ -203,21 +220,33 @@ function latencyText({ p99Ms, p99BeforeMs }: ZoneService): string {
 }
 
 /** The lanes of a zone; folded away if nothing happened to any. */
-function zoneRows(lanes: readonly Lane[], picture: FaultPicture): Markup {
+function zoneRows(
+  lanes: readonly Lane[],
+  picture: FaultPicture,
+  injected: readonly InjectedFault[],
+): Markup {
   const [first, ...others] = lanes
   if (!first || others.length === 0 || !lanes.every(isWhole)) {
-    return html`${lanes.map((lane) => row(laneRow(lane, picture)))}`
+    return html`${lanes.map((lane) => row(laneRow(lane, picture, injected)))}`
   }
   return row({
-    ...laneRow(first, picture),
+    ...laneRow(first, picture, injected),
     note: `and ${others.length} more: well`,
-    more: html`${others.map((lane) => row(laneRow(lane, picture)))}`,
+    more: html`${others.map((lane) => row(laneRow(lane, picture, injected)))}`,
   })
 }
 
-function laneRow({ subject, fault, states }: Lane, picture: FaultPicture): Row {
+function laneRow(
+  { subject, fault, states }: Lane,
+  picture: FaultPicture,
+  injected: readonly InjectedFault[],
+): Row {
   const at = scaleOf(picture)
-  const [kind = '', name = ''] = subject.split('/')
+  const [kind = ''] = subject.split('/')
+  const name = subject.replaceAll(`${kind}/`, '')
+  const own = injected.find(({ subjects }) => subjects.join(', ') === subject)
+  const label = (state: LaneState): string =>
+    state === 'broken' && own ? stateText(own) : wordOf(state)
   const wordOf = (state: LaneState): string =>
     (state === 'broken' ? fault : kind === 'volume' ? VOLUME_WORDS[state] : undefined) ??
     WORDS[state]
@@ -236,12 +265,12 @@ function laneRow({ subject, fault, states }: Lane, picture: FaultPicture): Row {
     track: html`${spans.map(
       ({ state, left, width }) =>
         html`<i class="${state}" style="left:${left}%;width:${width}%"
-          >${LINES.includes(state) || width < ROOMY ? '' : wordOf(state)}</i
+          >${LINES.includes(state) || width < ROOMY ? '' : label(state)}</i
         >`,
     )}`,
     className: kind,
     ...(away.length > 0 && {
-      note: away.at(-1) === spans.at(-1) ? 'not back' : `${verb} ${formatDuration(awayMs)}`,
+      note: away.at(-1) === spans.at(-1) ? 'away at the end' : `${verb} ${formatDuration(awayMs)}`,
       more: html`<ul>
         ${states
           .slice(1)

@@ -15,7 +15,7 @@ export const STYLE = `
 }
 * { box-sizing: border-box; }
 body {
-  margin: 0 auto; padding: 1rem; max-width: 62rem; background: var(--ground); color: var(--ink);
+  margin: 0 auto; padding: 1rem; max-width: 78rem; background: var(--ground); color: var(--ink);
   font: 16px/1.5 system-ui, -apple-system, "Segoe UI", Roboto, "DejaVu Sans", sans-serif;
   overflow-wrap: anywhere;
 }
@@ -39,8 +39,23 @@ pre { margin: .5rem 0 0; padding: .6rem; overflow-x: auto; white-space: pre-wrap
   white-space: nowrap; }
 .word.pass, .true .mark { color: var(--pass); } .word.fail, .false .mark { color: var(--fail); }
 .word.unknown, .unknown .mark { color: var(--unknown); } .word.skipped { color: var(--skipped); }
-.head { display: flex; gap: .75rem; align-items: baseline; }
-.head h3 { flex: 1; }
+.headline { font-weight: 600; }
+.beside { display: grid; grid-template-columns: minmax(0, 2fr) minmax(0, 3fr); gap: 0 1.5rem; align-items: start; }
+.beside li, .beside .hint { font-size: .9rem; line-height: 1.4; } .beside h4 { margin-top: .5rem; }
+.beside pre { margin: .2rem 0; padding: .35rem .6rem; } .repeat { user-select: all; }
+.map { margin: .5rem 0; max-width: 40rem; font-size: .75rem; line-height: 1.3; }
+.map small { font-size: inherit; } .map > small { display: flex; justify-content: space-between; gap: 1rem; color: var(--soft); }
+.map .zones { display: grid; grid-template-columns: repeat(auto-fit, minmax(6.5rem, 1fr)); gap: .3rem; margin: .1rem 0 .4rem; }
+.map .zones > div { padding: .2rem .3rem; border: 1px solid var(--line); border-radius: .4rem; background: var(--card); }
+.map .node { display: flex; flex-wrap: wrap; gap: .15rem; margin-top: .1rem; padding: .15rem; border-radius: .3rem;
+  border: 1px solid var(--line); }
+.map .node small { flex: 1 0 100%; opacity: .75; }
+.map .pod { padding: 0 .3rem; border: 1px solid var(--wait); border-radius: .5rem; }
+.map .voter { background: var(--wait); color: #fff; } .map .primary { font-weight: 700; border-color: currentColor; }
+.map .proxy, .map .operator { border-color: var(--step); }
+.map .zones > .lost, .map .node.down { background: #050607; color: #e4e8ea; border-color: var(--fail); }
+.map .lost .node { border-color: #555; }
+.map .pod.down, .map .lost .pod { background: none; color: inherit; border: 1px dashed var(--fail); }
 .counts { display: grid; grid-template-columns: repeat(4, 1fr); gap: .5rem; margin: 1rem 0; }
 .counts div { background: var(--card); border: 1px solid var(--line); border-radius: .5rem;
   padding: .5rem; text-align: center; }
@@ -77,11 +92,13 @@ table.data { width: auto; margin: .1rem 0 .3rem; }
 .key .wait { background: var(--wait); } .key .step { background: var(--step); }
 .key .stripes { background: repeating-linear-gradient(to right, var(--fail) 0 2px, transparent 2px 4px); }
 .key .instant { background: var(--instant); } .key .late { background: var(--fail); }
+.hurt { fill: var(--fail); opacity: .25; }
 .scenario { fill: var(--soft); } .late { fill: var(--fail); }
 .picture { margin: .5rem 0; font-size: .85rem; line-height: 1.3; }
 .picture small { color: var(--soft); font-size: .75rem; }
 .picture .lane { display: grid; grid-template-columns: 15.5rem 1fr 10.5rem; gap: 0 .6rem;
   align-items: center; margin: 0; color: inherit; font-size: inherit; }
+.beside .picture .lane { grid-template-columns: 13.3rem 1fr 10.8rem; }
 .picture .lane .track { position: relative; align-self: stretch; height: auto; min-height: 1.4rem;
   border-radius: 0; background: linear-gradient(to right, transparent var(--broken),
     var(--hurt) var(--broken) var(--healed), transparent var(--healed)); }
@@ -122,10 +139,15 @@ details summary { cursor: pointer; color: var(--soft); font-size: .9rem; margin-
 .nights .pass { height: 45%; background: var(--pass); } .nights .skipped { height: 15%; background: var(--skipped); }
 .spark.worse i:last-child { background: var(--fail); }
 ${['pass', 'fail', 'unknown', 'skipped', 'worse', 'flaky'].map((kind) => `main:has(#only-${kind}:checked) .entry:not(.${kind})`).join(',\n')} { display: none; }
+@media (max-width: 60rem) { .beside { display: block; } }
 @media (max-width: 40rem) {
+  body { padding: .6rem; font-size: 15px; line-height: 1.4; } h1 { font-size: 1.15rem; } .card { padding: .5rem .6rem; }
+  .trials tr { display: flex; flex-wrap: wrap; gap: 0 .75rem; padding: .2rem 0; border-top: 1px solid var(--line); }
+  .trials tr:first-child { display: none; } .trials td { padding: 0; border: 0; white-space: normal; }
+  .trials td[data-name]::before { content: attr(data-name) ": "; color: var(--soft); }
   .controls { position: static; } .nights i, .spark i { width: 2px; }
   .entry > summary { grid-template-columns: 1fr auto; } .entry > summary .name { grid-area: 2 / 1 / 3 / 3; }
-  .picture .lane { grid-template-columns: 1fr auto; padding-top: .2rem; }
+  .picture .lane, .beside .picture .lane { grid-template-columns: 1fr auto; padding-top: .2rem; }
   .picture .track { grid-area: 2 / 1 / 3 / 3; }
   th { white-space: normal; }
   .counts { grid-template-columns: repeat(2, 1fr); }

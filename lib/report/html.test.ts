@@ -64,13 +64,13 @@ describe('toHtml', () => {
       .replaceAll(/\s+/g, ' ')
       .trim()
     expect(words).toMatch(
-      /^cassandra\/cordon\/pending failed a deleted pod stays .* 1 of 23 acknowledged rows is missing: .* where what measured limit us-east-1b longest gap 61\.2 s at most 5\.0 s Look at commitlog_sync/,
+      /^failed cassandra\/cordon\/pending · a deleted pod stays .* 1 of 23 acknowledged rows is missing: .* where what measured limit us-east-1b longest gap 61\.2 s at most 5\.0 s Look at commitlog_sync/,
     )
     // Values within their limit are only in the card, below the broken ones.
     expect(words).not.toContain('1.6 s')
     expect(cardOf(text[1] ?? '', id)).toMatch(/61\.2 s[^]*1\.6 s/)
     expect(words).toMatch(
-      /cassandra\/cordon\/identity unknown .* This machine was probably overloaded: its load was 38 on 2 cores\./,
+      /unknown cassandra\/cordon\/identity .* This machine was probably overloaded: its load was 38 on 2 cores\./,
     )
     expect(toHtml(samplePassed, [])).not.toContain('class="card fail"')
   })

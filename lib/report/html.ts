@@ -1,6 +1,7 @@
 import type { Evidence, Measure, ScenarioOutcome, ScenarioResult } from '../base/model/scenario.ts'
 import { countOutcomes, type RunSummary } from '../base/model/summary.ts'
 import { concerns, PROGRESS, type TimelineEvent } from '../base/model/timeline.ts'
+import { ROLES } from '../base/model/zone-map.ts'
 import { answerViews } from './answer.ts'
 import { measuresOf, outcomeOfRun, whenOf, worstFirst } from './explain.ts'
 import { answerMarkup } from './html-answer.ts'
@@ -10,18 +11,18 @@ import { indexControls, indexRow, SCRIPT, SCRIPT_HASH, WORDS } from './html-inde
 import { seriesTable, trendMarkup } from './html-trend.ts'
 import { dataTables } from './html-data.ts'
 import { numbersMarkup } from './html-numbers.ts'
-import { anchorOf, measuresTable, openScenarios, whatToDo } from './html-open.ts'
+import { anchorOf, measuresTable, openScenarios } from './html-open.ts'
 import { STYLE } from './html-style.ts'
-import { timelineChart } from './html-timeline.ts'
+import { MARKS, timelineChart } from './html-timeline.ts'
 import { html, Markup } from './markup.ts'
 import { otherRunOf, triesText } from './parts.ts'
 import { pairSpans, type Span } from './spans.ts'
+import { slug } from '../base/std/ids.ts'
 import { boundText, formatDuration } from '../base/std/text.ts'
 import { headingAndNotes } from './heading.ts'
 import { detailsMarkup } from './html-details.ts'
 
 const OUTCOMES: readonly ScenarioOutcome[] = ['pass', 'fail', 'unknown', 'skipped']
-const MARKS = { true: '✔', false: '✘', unknown: '?' } as const
 const TEXT_LIMIT = 16 * 1024
 const MAX_INSTANTS_OF_RUN = 200
 
@@ -35,7 +36,9 @@ export function toHtml(
   trend?: Trend,
 ): string {
   const spans = pairSpans(events)
-  const instants = events.filter(({ kind }) => !/\.(begin|end)$/.test(kind) && kind !== PROGRESS)
+  const instants = events.filter(
+    ({ kind }) => !/\.(begin|end)$/.test(kind) && kind !== PROGRESS && kind !== ROLES,
+  )
   return html`<!doctype html>
     <html lang="en">
       <head>
@@ -51,7 +54,8 @@ export function toHtml(
         </style>
       </head>
       <body>
-        ${header(summary)} ${problems(summary)} ${trendMarkup(trend)} ${openScenarios(summary)}
+        ${header(summary)} ${problems(summary)} ${answerViews(summary).map(answerMarkup)}
+        ${openScenarios(summary)} ${runFacts(summary)} ${trendMarkup(trend)}
         <main>
           <h2>Scenarios</h2>
           ${indexControls(summary.results, trend)}
@@ -89,19 +93,25 @@ function overall(summary: RunSummary): string {
 }
 
 function header(summary: RunSummary): Markup {
-  const counts = countOutcomes(summary.results)
-  const { target } = summary
   const { heading, notes } = headingAndNotes(summary)
   return html`<header>
     <h1>${heading}</h1>
-    ${notes.map((note) => html`<p>${note}</p>`)} ${answerViews(summary).map(answerMarkup)}
+    ${notes.map((note) => html`<p>${note}</p>`)}
+    ${summary.sabotage === undefined ? undefined : html`<p>It ran with the planted defect ${summary.sabotage}.</p>`}
+  </header>`
+}
+
+/** The facts of the run, and the numbers of its results. */
+function runFacts(summary: RunSummary): Markup {
+  const counts = countOutcomes(summary.results)
+  const { target } = summary
+  return html`<section class="facts">
     <p class="soft">
       <span class="word ${outcomeOfRun(summary)}">${overall(summary)}</span> ·
       ${summary.startedAt.replace('T', ' ').replace(/\.\d+Z$/, ' UTC')} ·
       ${formatDuration(summary.durationMs)} · target ${target.kind} (${target.context}) · Kubernetes
-      ${target.kubernetesVersion} · tier ${summary.tier} · seed
-      ${summary.seed}${summary.sabotage === undefined ? '' : ` · with the planted defect ${summary.sabotage}`}
-      · run ${summary.runId}
+      ${target.kubernetesVersion} · tier ${summary.tier} · seed ${summary.seed} · run
+      ${summary.runId}
     </p>
     <div class="counts">
       ${OUTCOMES.map(
@@ -111,7 +121,7 @@ function header(summary: RunSummary): Markup {
           </div>`,
       )}
     </div>
-  </header>`
+  </section>`
 }
 
 function problems(summary: RunSummary): Markup | undefined {
@@ -171,8 +181,11 @@ function scenarioCard(
         spans.filter((span) => span.scenario === result.id && span.kind !== 'scenario'),
         instants.filter((event) => event.scenario === result.id || isDuring(event, result)),
         [result.startedAtMs, result.startedAtMs + result.durationMs],
+        result,
       )
-  const why = result.outcome === 'pass' ? undefined : result.reason
+  const isTold =
+    result.outcome === 'pass' || result.evidence.some((one) => one.summary === result.reason)
+  const why = isTold ? undefined : result.reason
   const took = result.outcome === 'skipped' ? [] : [formatDuration(result.durationMs)]
   const facts = [result.id, ...took, result.tags.join(', ')].join(' · ')
   return html`<article id="${anchorOf(result)}">
@@ -180,8 +193,8 @@ function scenarioCard(
       ${facts}${from && html` · timeline in ${linkToRun(from.runId, anchorOf(result))}`}
     </p>
     ${tries(summary, result.id)} ${why === undefined ? undefined : reason(result.errorClass, why)}
-    ${whatToDo(result, summary)} ${detailsMarkup(result)} ${seriesTable(trend)}
-    ${numbersMarkup(result.numbers ?? [])} ${measured(measuresOf(result))}
+    ${detailsMarkup(result)} ${seriesTable(trend)} ${numbersMarkup(result.numbers ?? [])}
+    ${historyLinks(result, summary)} ${measured(measuresOf(result))}
     ${result.evidence.length === 0 ? undefined : evidenceLists(result)}
     ${
       chart === undefined
@@ -200,6 +213,23 @@ function scenarioCard(
           </details>`
     }
   </article>`
+}
+
+/** Links to the operations of each zone's clients. */
+function historyLinks(
+  { id }: ScenarioResult,
+  { historyFiles = [] }: RunSummary,
+): Markup | undefined {
+  const folder = `history/${slug(id)}/`
+  const links = historyFiles
+    .filter((file) => file.startsWith(folder) && file.endsWith('.ndjson'))
+    .map(
+      (file) =>
+        html` <a href="${encodeURI(`./${file}`)}"
+          >${file.slice(folder.length, -'.ndjson'.length)}</a
+        >`,
+    )
+  return links.length === 0 ? undefined : html`<p class="soft">The clients' operations:${links}</p>`
 }
 
 function reason(errorClass: string | undefined, text: string): Markup {
@@ -297,7 +327,7 @@ function runTimeline(
       </section>`
 }
 
-function targetFacts({ target }: RunSummary): Markup {
+function targetFacts({ target, usedImages = target.images }: RunSummary): Markup {
   return html`<section>
     <h2>Where it ran</h2>
     <table class="stack">
@@ -323,11 +353,11 @@ function targetFacts({ target }: RunSummary): Markup {
       </tr>
     </table>
     ${
-      target.images.length === 0
+      usedImages.length === 0
         ? undefined
         : html`<h2>What stands behind each image name</h2>
             <table class="stack">
-              ${target.images.map(
+              ${usedImages.map(
                 (image) =>
                   html`<tr>
                     <th><code>${image.name}</code></th>

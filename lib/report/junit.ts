@@ -1,6 +1,7 @@
 import type { Evidence, ScenarioResult } from '../base/model/scenario.ts'
 import type { RunSummary } from '../base/model/summary.ts'
 import { numbersLine } from './fault-numbers.ts'
+import { openingOf } from './opening.ts'
 import { otherRunOf, triesText } from './parts.ts'
 import { boundText, cleanLine, cleanText, formatValue } from '../base/std/text.ts'
 import { detailSections } from './details.ts'
@@ -60,7 +61,7 @@ interface Case {
 }
 
 function scenarioCase(result: ScenarioResult, summary: RunSummary): Case {
-  const problem = scenarioProblem(result)
+  const problem = scenarioProblem(result, summary)
   return {
     name: result.title,
     // Dots make packages in Jenkins: cassandra.cordon
@@ -79,13 +80,24 @@ function scenarioCase(result: ScenarioResult, summary: RunSummary): Case {
 }
 
 // oxlint-disable-next-line typescript/consistent-return -- `undefined` is one of the answers
-function scenarioProblem(result: ScenarioResult): Case['problem'] {
-  const reason = result.reason ?? 'no reason was given'
+function scenarioProblem(result: ScenarioResult, summary: RunSummary): Case['problem'] {
+  const { headline, more, figures, advice, repeat } = openingOf(result, summary)
+  const reason = `${headline} ${more}`.trim()
+  const limits = figures.rows.map(
+    ([of, what, value, limit]) => `${of}: ${what}: ${value} (limit: ${limit})`,
+  )
   const details = detailSections(result)
     .filter(({ part }) => part !== 'output')
     .map(({ title, text }) => `${title}:\n${text}`)
-  const text = [reason, result.hint, ...details, result.stack]
-    .filter((part) => part !== undefined)
+  const text = [
+    reason,
+    limits.join('\n'),
+    ...advice,
+    repeat && `To repeat it: ${repeat}`,
+    ...details,
+    result.stack,
+  ]
+    .filter(Boolean)
     .join('\n\n')
   switch (result.outcome) {
     case 'fail':
@@ -98,7 +110,7 @@ function scenarioProblem(result: ScenarioResult): Case['problem'] {
     case 'unknown':
       return { tag: 'error', type: result.errorClass ?? 'InconclusiveError', message: reason, text }
     case 'skipped':
-      return { tag: 'skipped', message: reason, text: '' }
+      return { tag: 'skipped', message: result.reason ?? reason, text: '' }
     case 'pass':
       return undefined
   }
@@ -155,7 +167,10 @@ function suiteXml(summary: RunSummary, name: string, cases: readonly Case[], sta
     'target.kubernetes': target.kubernetesVersion,
     'target.zones': target.zones.map((zone) => zone.name).join(', '),
     ...Object.fromEntries(
-      target.images.map((image) => [`image ${image.name}`, image.standsBehind]),
+      (summary.usedImages ?? summary.substitutedImages ?? []).map((image) => [
+        `image ${image.name}`,
+        image.standsBehind,
+      ]),
     ),
     ...Object.fromEntries(target.differences.map((text, i) => [`difference ${i + 1}`, text])),
   }

@@ -4,7 +4,9 @@ import { samplePassed, sampleSummary } from './testing/sample.ts'
 
 test('begins with the verdict, then names what did not pass, why, and what to do', () => {
   const text = toMarkdown(sampleSummary)
-  expect(text).toMatch(/^## ❌ 1 scenario failed\n\n1 passed, 1 failed, 1 unknown, 1 skipped/)
+  expect(text).toMatch(
+    /^## ❌ 1 scenario failed\n\n### [^]*\n1 passed, 1 failed, 1 unknown, 1 skipped/,
+  )
   expect(text.match(/^### .*$/gm)).toEqual([
     '### ❌ cassandra/cordon/pending',
     '### ❓ cassandra/cordon/identity',

@@ -1,7 +1,14 @@
-import { type ScenarioResult, brokenLimits, whatText } from '../base/model/scenario.ts'
+import type { ScenarioResult } from '../base/model/scenario.ts'
 import { countOutcomes, type RunSummary } from '../base/model/summary.ts'
-import { type AnswerItem, type AnswerView, answerViews, unexplainedResults } from './answer.ts'
-import { adviceFor, outcomeOfRun, worstFirst } from './explain.ts'
+import {
+  type AnswerItem,
+  type AnswerSection,
+  type AnswerView,
+  answerViews,
+  backgroundText,
+  unexplainedResults,
+} from './answer.ts'
+import { outcomeOfRun, worstFirst } from './explain.ts'
 import { numbersLine } from './fault-numbers.ts'
 import { figureText } from './history/figures.ts'
 import {
@@ -12,6 +19,8 @@ import {
   usualText,
 } from './history/trend-text.ts'
 import type { Trend } from './history/trend.ts'
+import { mapTable } from './map-table.ts'
+import { openingOf, type Table } from './opening.ts'
 import { triesText } from './parts.ts'
 import { cleanText, cutLine } from '../base/std/text.ts'
 import { headingAndNotes } from './heading.ts'
@@ -41,9 +50,9 @@ export function toMarkdown(summary: RunSummary): string {
     `## ${MARKS[outcomeOfRun(summary)]} ${plain(heading)}`,
     ...notes.map((note) => plain(note)),
     ...answerViews(summary).flatMap(answerBlocks),
-    `${pass} passed, ${fail} failed, ${unknown} unknown, ${skipped} skipped · run ${plain(summary.runId)}`,
     ...problems.map((problem) => `- ${plain(problem)}`),
-    ...unexplainedResults(summary).map((result) => openItem(result, summary)),
+    ...unexplainedResults(summary).flatMap((result) => openingBlocks(result, summary)),
+    `${pass} passed, ${fail} failed, ${unknown} unknown, ${skipped} skipped · run ${plain(summary.runId)}`,
     ...(numbers.length === 0
       ? []
       : [['| scenario | what its fault did |', '|---|---|', ...numbers].join('\n')]),
@@ -75,40 +84,76 @@ export function trendMarkdown(trend: Trend | undefined): string {
   ].join('\n\n')}\n`
 }
 
-function answerBlocks({ text, columns, rows, sections }: AnswerView): string[] {
-  const table = [
-    ['', ...columns],
-    ['---', ...columns.map(() => '---')],
-    ...rows.map(({ outcome, cells }) => [MARKS[outcome], ...cells.map((cell) => plain(cell))]),
-  ].map((cells) => `| ${cells.join(' | ')} |`)
+function answerBlocks(view: AnswerView): string[] {
+  const { text, columns, rows, causes, findings, background } = view
   return [
     plain(text, ANSWER_LIMIT),
-    ...(rows.length === 0 ? [] : [table.join('\n')]),
-    ...sections.flatMap(({ title, items }) => [`### ${title}`, ...items.flatMap(answerItem)]),
+    ...tableBlocks({
+      columns: ['', ...columns],
+      rows: rows.map(({ outcome, cells }) => [MARKS[outcome], ...cells]),
+    }),
+    ...(causes.length === 0 ? [] : sectionBlocks({ title: 'Cause', items: causes })),
+    ...nextSteps(view),
+    ...findings.flatMap(sectionBlocks),
+    ...(background.length === 0
+      ? []
+      : [
+          `<details><summary>${backgroundText(view)}</summary>`,
+          ...background.flatMap(sectionBlocks),
+          '</details>',
+        ]),
   ]
+}
+
+function sectionBlocks({ title, items }: AnswerSection): string[] {
+  return [`### ${title}`, ...items.flatMap(answerItem)]
 }
 
 function answerItem({ text, fix, code }: AnswerItem): string[] {
   return [
     `- ${plain(text, ANSWER_LIMIT)}`,
     ...(fix === undefined ? [] : [`  **Fix:** ${plain(fix, ANSWER_LIMIT)}`]),
-    // Indented, because a text could close a fence.
-    ...(code === undefined ? [] : [cleanText(code).replaceAll(/^/gm, ' '.repeat(6))]),
+    ...(code === undefined ? [] : [codeBlock(code, 6)]),
   ]
 }
 
-function openItem(result: ScenarioResult, summary: RunSummary): string {
-  const { outcome, id, title, reason = 'No reason was given.' } = result
+function openingBlocks(result: ScenarioResult, summary: RunSummary): string[] {
+  const { outcome, id, title } = result
+  const { headline, more, figures, ...next } = openingOf(result, summary)
   return [
     `### ${MARKS[outcome]} ${plain(id)}`,
     plain(title),
-    `**${plain(reason)}**`,
-    ...brokenLimits(result).map(
-      (measure) =>
-        `- ${plain(measure.of)}: ${plain(whatText(measure))} **${plain(measure.value)}** (limit: ${plain(measure.limit ?? 'none')})`,
-    ),
-    ...adviceFor(result, summary).map((line) => `→ ${plain(line)}`),
-  ].join('\n\n')
+    `**${plain(headline, ANSWER_LIMIT)}**${more && ` ${plain(more)}`}`,
+    ...tableBlocks(figures),
+    ...nextSteps(next),
+  ]
+}
+
+/** The advice, the command to paste, and the map of the zones. */
+function nextSteps({
+  advice,
+  repeat,
+  fault,
+}: Pick<AnswerView, 'advice' | 'repeat' | 'fault'>): string[] {
+  return [
+    ...advice.map((line) => `→ ${plain(line)}`),
+    ...(repeat === undefined ? [] : ['To repeat it:', codeBlock(repeat, 4)]),
+    ...(fault?.map ? tableBlocks(mapTable(fault.map)) : []),
+  ]
+}
+
+function tableBlocks({ columns, rows }: Table): string[] {
+  const lines = [
+    columns,
+    columns.map(() => '---'),
+    ...rows.map((cells) => cells.map((cell) => plain(cell))),
+  ]
+  return rows.length === 0 ? [] : [lines.map((cells) => `| ${cells.join(' | ')} |`).join('\n')]
+}
+
+/** Indented, because a text could close a fence. */
+function codeBlock(code: string, indent: number): string {
+  return cleanText(code).replaceAll(/^/gm, ' '.repeat(indent))
 }
 
 /** Escapes a text, so that Markdown and HTML show it as it is. */

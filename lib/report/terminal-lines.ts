@@ -1,16 +1,13 @@
 import { join } from 'node:path'
 import { styleText } from 'node:util'
-import {
-  type Evidence,
-  type ScenarioOutcome,
-  type ScenarioResult,
-  whatText,
-} from '../base/model/scenario.ts'
+import type { Evidence, ScenarioOutcome, ScenarioResult } from '../base/model/scenario.ts'
 import { countOutcomes, type OutcomeCounts, type RunSummary } from '../base/model/summary.ts'
-import { type AnswerView, answerViews, unexplainedResults } from './answer.ts'
-import { adviceFor, measuresOf, outcomeOfRun, whenOf } from './explain.ts'
+import { type AnswerSection, type AnswerView, answerViews, unexplainedResults } from './answer.ts'
+import { measuresOf, openResults, outcomeOfRun, whenOf } from './explain.ts'
 import { outageText } from './fault-numbers.ts'
 import { isUnfinished } from './missing-result.ts'
+import { mapTable } from './map-table.ts'
+import { openingOf, type Table } from './opening.ts'
 import { triesText } from './parts.ts'
 import {
   cleanLine,
@@ -78,8 +75,8 @@ export function markedLines(
 }
 
 /**
- * The lines of a finished scenario: its title and time, the reason if it is not green, the effects
- * of its faults, and the numbers of its charts.
+ * The lines of a finished scenario: its title and time, and its figures if it passed. The end of the
+ * run explains the others.
  */
 export function resultLines(result: ScenarioResult, style: LineStyle): string[] {
   const [mark, colour] = MARKS[result.outcome]
@@ -89,9 +86,14 @@ export function resultLines(result: ScenarioResult, style: LineStyle): string[] 
   }
   const title = `${cutLine(result.title, MAX_TEXT)} (${formatDuration(result.durationMs)})`
   const lines = markedLines(mark, title, style, { mark: colour })
-  if (result.zoneTest && !style.verbose) return [...lines, ...detailLines(result, style)]
-  if (result.outcome !== 'pass') lines.push(...problemLines(result, style))
-  lines.push(...detailLines(result, style))
+  if (result.outcome !== 'pass') return lines
+  return [...lines, ...figureLines(result, style)]
+}
+
+/** A scenario's details, the effects of its faults, and the numbers of its charts. */
+function figureLines(result: ScenarioResult, style: LineStyle): string[] {
+  const lines = detailLines(result, style)
+  if (result.zoneTest && !style.verbose) return lines
   for (const table of (result.numbers ?? []).map(faultTable))
     lines.push(...faultLines(table, style))
   const limits = limitsLine(result)
@@ -120,13 +122,28 @@ function detailLines(result: ScenarioResult, style: LineStyle): string[] {
 }
 
 function faultLines({ title, rows, notes }: FaultTable, style: LineStyle): string[] {
-  const aligned = aligner(FAULT_COLUMNS, rows)
   return [
     ...markedLines('', title, style, { indent: 4 }),
-    ...(rows.length === 0 ? [] : [`      ${paint(aligned(FAULT_COLUMNS), 'dim', style)}`]),
-    ...rows.map((cells) => `      ${aligned(cells)}`),
+    ...tableLines({ columns: FAULT_COLUMNS, rows }, 6, style),
     ...notes.flatMap((note) => markedLines('', note, style, { indent: 6, text: 'dim' })),
   ]
+}
+
+/** A table that is too wide for the terminal becomes a list. */
+function tableLines({ columns, rows }: Table, indent: number, style: LineStyle): string[] {
+  if (rows.length === 0) return []
+  const aligned = aligner(columns, rows)
+  const [head = '', ...body] = [columns, ...rows].map(
+    (cells) => ' '.repeat(indent) + aligned(cells),
+  )
+  if ([head, ...body].every(({ length }) => length <= (style.columns ?? Infinity)))
+    return [paint(head, 'dim', style), ...body]
+  return rows.flatMap(([name = '', ...cells]) => [
+    ...markedLines('', name, style, { indent }),
+    ...cells.flatMap((cell, at) =>
+      markedLines('', `${columns[at + 1]}: ${cell}`, style, { indent: indent + 2 }),
+    ),
+  ])
 }
 
 /** Returns a function that pads a row's cells to the widths of the table's columns. */
@@ -161,19 +178,58 @@ function limitsLine(result: ScenarioResult): string | undefined {
   return `limits during the fault: ${told.join('; ')}`
 }
 
-function problemLines(result: ScenarioResult, style: LineStyle): string[] {
-  const { reason = 'no reason was given', errorClass, hint, evidence, stack } = result
-  const lines = markedLines(
-    '',
-    `${errorClass === undefined ? '' : `${errorClass}: `}${reason.slice(0, MAX_TEXT)}`,
-    style,
-    { indent: 4, text: result.outcome === 'fail' ? 'red' : 'yellow' },
-  )
-  if (hint !== undefined) lines.push(...markedLines('→', hint, style, { indent: 4, mark: 'cyan' }))
+/** All about a failed or unknown scenario, in the order of every report. */
+function openingLines(result: ScenarioResult, summary: RunSummary, style: LineStyle): string[] {
+  const { headline, more, figures, ...next } = openingOf(result, summary)
+  const [mark, colour] = MARKS[result.outcome]
+  const text = `${result.id}: ${headline.slice(0, MAX_TEXT)}`
+  return [
+    ...markedLines(mark, text, style, { indent: 2, mark: colour, text: colour }),
+    ...(more === '' ? [] : markedLines('', more.slice(0, MAX_TEXT), style, { indent: 4 })),
+    ...apart(tableLines(figures, 4, style)),
+    ...nextSteps(next, 4, style),
+    ...apart([...checkLines(result, style), ...figureLines(result, style)]),
+  ]
+}
+
+/** The advice, the command to paste, and the map of the zones. */
+function nextSteps(
+  { advice, repeat, fault }: Pick<AnswerView, 'advice' | 'repeat' | 'fault'>,
+  indent: number,
+  style: LineStyle,
+): string[] {
+  return [
+    ...apart([
+      ...advice.flatMap((line) => markedLines('→', line, style, { indent, mark: 'cyan' })),
+      // Not wrapped: a command that is broken can't be pasted.
+      ...(repeat === undefined
+        ? []
+        : [`${' '.repeat(indent)}${paint('To repeat it:', 'bold', style)} ${cleanLine(repeat)}`]),
+    ]),
+    ...apart(fault?.map ? tableLines(mapTable(fault.map), 4, style) : []),
+  ]
+}
+
+/** Puts an empty line before these lines, if there are any. */
+function apart(lines: readonly string[]): string[] {
+  return lines.length === 0 ? [] : ['', ...lines]
+}
+
+/** A scenario's checks, without the sentence that is its reason. */
+function checkLines(result: ScenarioResult, style: LineStyle): string[] {
+  const { reason, evidence, stack } = result
+  const lines: string[] = []
   for (const one of evidence.slice(0, MAX_EVIDENCE)) {
-    if (result.details && one.summary === reason && !one.data && !one.measures) continue
+    const isReason = one.summary === reason
+    if (isReason && (!one.data || one.measures)) continue
     const isRepeated = evidence.filter(({ check }) => check === one.check).length > 1
-    lines.push(...evidenceLines(one, isRepeated ? whenOf(result, one) : undefined, style))
+    lines.push(
+      ...evidenceLines(
+        isReason ? { ...one, summary: '' } : one,
+        isRepeated ? whenOf(result, one) : undefined,
+        style,
+      ),
+    )
   }
   const left = evidence.length - MAX_EVIDENCE
   if (left > 0) lines.push(`    … ${left} more in the report`)
@@ -196,14 +252,8 @@ function evidenceLines(evidence: Evidence, when: string | undefined, style: Line
     : { indent: 4, mark: colour }
   const lines = markedLines(mark, text, style, look)
   if (good) return lines
-  const broken = (evidence.measures ?? []).filter(({ holds }) => holds === false)
-  for (const measure of broken) {
-    const { of, value, limit = 'none' } = measure
-    const text = `${of}: ${whatText(measure)} ${value} (limit: ${limit})`
-    lines.push(...markedLines('✘', text, style, { indent: 8, mark: 'red' }))
-  }
   // The report has the data behind the measures, which is long.
-  const data = broken.length > 0 ? {} : (evidence.data ?? {})
+  const data = evidence.measures?.some(({ holds }) => holds === false) ? {} : (evidence.data ?? {})
   for (const [name, value] of Object.entries(data).slice(0, MAX_FIELDS)) {
     const field = `${name}: ${formatValue(value, 300)}`
     lines.push(...markedLines('', field, style, { indent: 8, text: 'dim' }))
@@ -234,13 +284,15 @@ export function summaryLines(summary: RunSummary, reportDir: string, style: Line
   const open = unexplainedResults(summary)
   if (open.length > 0) lines.push(paint('Failed or unknown:', 'bold', style))
   for (const result of open) {
-    const { outcome, id, reason } = result
-    const [mark, colour] = MARKS[outcome]
-    const text = cutLine(`${id}: ${reason ?? 'no reason was given'}`, 300)
-    lines.push(...markedLines(mark, text, style, { indent: 2, mark: colour }))
-    for (const todo of adviceFor(result, summary)) {
-      lines.push(...markedLines('→', todo, style, { indent: 4, mark: 'cyan' }))
-    }
+    const told = openingLines(result, summary, style)
+    lines.push(...told, ...(told.includes('') && result !== open.at(-1) ? [''] : []))
+  }
+  for (const result of openResults(summary.results).filter((one) => !open.includes(one))) {
+    const told = [
+      ...(style.verbose ? checkLines(result, style) : []),
+      ...figureLines(result, style),
+    ]
+    if (told.length > 0) lines.push(paint(`${cleanLine(result.id)}:`, 'bold', style), ...told)
   }
   const isOwn = (id: string): boolean =>
     summary.parts?.some((part) => part.runId === summary.runId && part.scenarios.includes(id)) ??
@@ -265,7 +317,8 @@ export function summaryLines(summary: RunSummary, reportDir: string, style: Line
   return lines
 }
 
-function answerLines({ text, columns, rows, sections }: AnswerView, style: LineStyle): string[] {
+function answerLines(view: AnswerView, style: LineStyle): string[] {
+  const { text, columns, rows, causes, findings, background } = view
   const lines = markedLines('', text, style, { indent: 2 })
   const aligned = aligner(
     columns,
@@ -275,6 +328,16 @@ function answerLines({ text, columns, rows, sections }: AnswerView, style: LineS
   for (const { outcome, cells } of rows) {
     lines.push(`  ${paint(...MARKS[outcome], style)} ${aligned(cells)}`)
   }
+  return [
+    ...lines,
+    ...sectionLines(causes.length === 0 ? [] : [{ title: 'Cause', items: causes }], style),
+    ...nextSteps(view, 2, style),
+    ...sectionLines([...findings, ...background], style),
+  ]
+}
+
+function sectionLines(sections: readonly AnswerSection[], style: LineStyle): string[] {
+  const lines: string[] = []
   for (const { title, items } of sections) {
     lines.push('', `  ${paint(`${title}:`, 'bold', style)}`)
     for (const { text: item, fix, code, isLesser } of items) {

@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { zoneMapSchema } from './zone-map.ts'
 import { outageSchema } from './zone-trial.ts'
 
 /** The events that may happen between a fault and steady state, mostly in this order. */
@@ -158,6 +159,19 @@ const faultPictureSchema = z.object({
 })
 export type FaultPicture = z.infer<typeof faultPictureSchema>
 
+/** One injection. */
+const injectedFaultSchema = z.object({
+  /** `zone-outage` */
+  name: z.string(),
+  /** What it was aimed at: `zone/us-east-1a`, `pod/db-0`. */
+  subjects: z.array(z.string()).readonly(),
+  /** The zones of its subjects. */
+  zones: z.array(z.string()).readonly(),
+  /** Set if a zone's outage froze its nodes, and did not cut their power. */
+  isFreeze: z.literal(true).exactOptional(),
+})
+export type InjectedFault = z.infer<typeof injectedFaultSchema>
+
 /**
  * The effects of one fault. All times are of the run's clock. Events that did not happen, and
  * values that were not measured, are absent.
@@ -180,6 +194,10 @@ export const faultNumbersSchema = z.object({
   rpo: recoveryPointSchema.exactOptional(),
   /** Absent in reports of earlier versions. */
   picture: faultPictureSchema.exactOptional(),
+  /** Absent before 0.4.0. */
+  injected: z.array(injectedFaultSchema).readonly().exactOptional(),
+  /** Absent before 0.4.0, and if no pod's place is known. */
+  map: zoneMapSchema.exactOptional(),
 })
 export type FaultNumbers = z.infer<typeof faultNumbersSchema>
 

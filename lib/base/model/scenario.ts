@@ -198,6 +198,8 @@ export const scenarioResultSchema = withTitle(
       foreign: z.literal(true).exactOptional(),
       /** Set for an unknown verdict if a guard had stopped the run. */
       isStopped: z.literal(true).exactOptional(),
+      /** The shell command that repeats a failed or unknown scenario. Only the reports have it. */
+      repeat: z.string().exactOptional(),
       details: scenarioDetailsSchema.exactOptional(),
       evidence: z.array(evidenceSchema).readonly(),
       /** The effects of its faults, one entry for each fault. Absent if it injected none. */

@@ -101,6 +101,8 @@ export const summarySchema = z.object({
   zoneLoss: z.array(zoneLossAnswerSchema).readonly().exactOptional(),
   /** Images of the given manifests that the lab replaced with its own. */
   substitutedImages: targetSchema.shape.images.exactOptional(),
+  /** Those of the target's `images` that the run's pods had. Absent before 0.4.0. */
+  usedImages: targetSchema.shape.images.exactOptional(),
   /** The running databases and other workloads that were not seen healthy after the run's last fault, as `NAMESPACE/NAME`. */
   notSeenHealthy: z.array(z.string()).readonly().exactOptional(),
   /** Leftovers of the run, and objects that are missing after it; one sentence each. */
@@ -117,6 +119,8 @@ export const summarySchema = z.object({
   timelineFile: z.string(),
   journalFile: z.string(),
   logFiles: z.array(z.string()).readonly(),
+  /** The clients' operations. Absent before 0.4.0. */
+  historyFiles: z.array(z.string()).readonly().exactOptional(),
 })
 export type RunSummary = z.infer<typeof summarySchema>
 

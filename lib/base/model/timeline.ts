@@ -29,6 +29,9 @@ export const NOTICE = 'notice'
 /** Kind of an event with a sentence of the zone test's story. It is always printed. */
 export const STORY = 'story'
 
+/** Kind of an event with a line that a scenario has written to the console. */
+export const CONSOLE = 'console'
+
 /** The kind of an event with the progress of the current step. */
 export const PROGRESS = 'progress'
 

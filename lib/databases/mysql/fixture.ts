@@ -25,6 +25,7 @@ import { MessagesExpectations } from './messages-expectations.ts'
 import type { ScenarioContext } from '../../runner/scenario/context.ts'
 import { withOptions } from '../../base/model/call-options.ts'
 import { LOAD_OPTIONS } from '../../runner/scenario/clients/clients-options.ts'
+import { notePrimary } from '../../runner/scenario/note-roles.ts'
 
 /** A wait that is longer than any fault takes to hit a waiting commit. */
 const WAITS_FOR_MS = 3_600_000
@@ -90,7 +91,7 @@ export class MySqlFixture extends DatabaseFixture {
   async primary(): Promise<PodHandle> {
     const { pod } = await findPrimary(this.context, await this.context.deployment())
     const found = (await this.pods()).find(({ name }) => name === pod)
-    if (found) return found
+    if (found) return notePrimary(this.context, found)
     throw new InconclusiveError(`There is no pod ${pod}.`)
   }
 

@@ -17,6 +17,7 @@ import { switchOver } from './cloudnative-pg/switch-over.ts'
 import type { ScenarioContext } from '../../runner/scenario/context.ts'
 import { withOptions } from '../../base/model/call-options.ts'
 import { LOAD_OPTIONS } from '../../runner/scenario/clients/clients-options.ts'
+import { notePrimary } from '../../runner/scenario/note-roles.ts'
 
 /** The PostgreSQL of the manifests, for use in scenarios. It is deployed when first asked for. */
 export class PostgresqlFixture extends DatabaseFixture {
@@ -35,7 +36,7 @@ export class PostgresqlFixture extends DatabaseFixture {
   async primary(): Promise<PodHandle> {
     const { primary } = await readRoles(this.context, await this.context.deployment())
     const found = (await this.pods()).find(({ name }) => name === primary)
-    if (found) return found
+    if (found) return notePrimary(this.context, found)
     throw new InconclusiveError('There is not exactly one primary.')
   }
 

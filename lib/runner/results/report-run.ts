@@ -7,6 +7,7 @@ import { decideExit } from '../../verdict/run/exit-code.ts'
 import { machineFacts } from './machine-facts.ts'
 import { withOtherParts } from './parts/combine.ts'
 import type { Part } from './parts/read-parts.ts'
+import { withRepeat } from './repeat-command.ts'
 import { assembleResults } from './results.ts'
 import { type Ending, type RunFacts, summarize } from './summarize.ts'
 import { answersOf } from './answers.ts'
@@ -30,7 +31,9 @@ export async function reportRun(
   earlier: readonly Part[],
   { whyMissing, interruptedBy, ...end }: RunEnd,
 ): Promise<RunSummary> {
-  const results = assembleResults(run.dir, run, run.options.require, whyMissing)
+  const results = assembleResults(run.dir, run, run.options.require, whyMissing).map((result) =>
+    withRepeat(result, run),
+  )
   const ending = {
     results,
     ...end,

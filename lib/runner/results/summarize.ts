@@ -2,7 +2,9 @@ import { join } from 'node:path'
 import type { RunSummary } from '../../base/model/summary.ts'
 import { RUN_FILES } from '../run/run.ts'
 import { decideExit } from '../../verdict/run/exit-code.ts'
+import { buildsInUse, substitutesFor } from '../project/substituted-images.ts'
 import { filesBelow } from './files-below.ts'
+import { startedImages } from './started-images.ts'
 
 /** What a summary says about the run itself. */
 export type RunFacts = Pick<
@@ -27,6 +29,7 @@ export async function summarize(
   { options: { sabotage, tier }, ...facts }: RunFacts,
   ending: Ending,
 ): Promise<RunSummary> {
+  const started = startedImages(dir)
   return {
     ...facts,
     ...(sabotage === undefined ? {} : { sabotage }),
@@ -36,5 +39,10 @@ export async function summarize(
     timelineFile: RUN_FILES.timeline,
     journalFile: RUN_FILES.journal,
     logFiles: await filesBelow(join(dir, RUN_FILES.logs), dir),
+    historyFiles: await filesBelow(join(dir, 'history'), dir),
+    usedImages: substitutesFor(
+      started.map(({ name }) => name),
+      buildsInUse(facts.target, started),
+    ),
   }
 }

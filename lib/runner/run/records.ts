@@ -12,6 +12,14 @@ import { copyFactsSchema } from '../../base/model/copy.ts'
  * input: another version, or an editor, may have written them.
  */
 
+/** The arguments of `run`, for the command that repeats a failure. */
+const commandLineSchema = z.object({
+  /** The filters and flags that choose scenarios and trials. */
+  choice: z.array(z.string()).readonly(),
+  options: z.array(z.string()).readonly(),
+})
+export type CommandLine = z.infer<typeof commandLineSchema>
+
 /** The user's choices for a run. Zonefall finds out the rest of `run.json`. */
 export const runOptionsSchema = z.object({
   tier: z.enum(TIERS),
@@ -83,6 +91,7 @@ export const runOptionsSchema = z.object({
   shard: z
     .object({ index: z.int(), count: z.int(), all: z.array(scenarioInfoSchema) })
     .exactOptional(),
+  commandLine: commandLineSchema.exactOptional(),
   /** Id of the run whose unfinished scenarios this one runs. */
   resumes: z.string().exactOptional(),
 })

@@ -4,7 +4,7 @@ import { CleanupError, DataLossError, InconclusiveError } from '../../base/model
 import type { FaultNumbers } from '../../base/model/fault-numbers.ts'
 import { FREEZE_EVIDENCE } from '../../base/model/freeze.ts'
 import type { Evidence, ScenarioInfo, ScenarioResult } from '../../base/model/scenario.ts'
-import { FAILED } from '../../base/model/timeline.ts'
+import { CONSOLE, FAILED } from '../../base/model/timeline.ts'
 import type { ZoneTest } from '../../base/model/zone-trial.ts'
 import { readNumbers } from '../../report/read-numbers.ts'
 import { slug } from '../../base/std/ids.ts'
@@ -64,7 +64,9 @@ export async function conductScenario(
   const evidence: Evidence[] = []
   let zoneTest: ZoneTest | undefined
   let thrown: { readonly error: unknown } | undefined
-  const trace = new ScenarioTrace()
+  const trace = new ScenarioTrace((text) =>
+    run.timeline.emit({ kind: CONSOLE, scenario: info.id, text }),
+  )
   const finish = (
     verdict: VerdictFields,
     numbers: readonly FaultNumbers[] = [],

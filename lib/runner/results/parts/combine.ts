@@ -113,6 +113,10 @@ export function combine(
     ...ending,
     ...decideExit(ending),
     target,
+    usedImages: uniqueBy(
+      summaries.flatMap((one) => one.usedImages ?? []),
+      ({ name }) => name,
+    ),
     durationMs: runs.reduce((sum, { durationMs }) => sum + durationMs, 0),
     parts: runs,
     otherTries: [...tries.values()]

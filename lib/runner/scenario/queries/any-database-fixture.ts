@@ -21,6 +21,7 @@ import type { QueryOptions } from './choose-server.ts'
 import { connect, inSession } from './connect.ts'
 import { DatabaseExpectations } from './database-expectations.ts'
 import type { Row, Session } from './session.ts'
+import { notePrimary } from '../note-roles.ts'
 
 export type ClientsOptions = Pick<LoadParams, 'ratePerSecond' | 'atMostMs' | 'zones'>
 
@@ -103,7 +104,7 @@ export class AnyDatabaseFixture extends ZoneTestFixture {
     const found = (await deployment.placements()).filter(({ pod }) => pod === name)
     const [handle] = await podHandles(this.context, deployment, found)
     if (!handle) throw new InconclusiveError(`The primary ${name} is gone.`)
-    return handle
+    return notePrimary(this.context, handle)
   }
 
   async #leader(budgetMs: number): Promise<string> {

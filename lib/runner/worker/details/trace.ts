@@ -4,7 +4,7 @@ import { Writable } from 'node:stream'
 import { inspect } from 'node:util'
 import type { ScenarioDetails } from '../../../base/model/scenario-details.ts'
 import { hideSecrets } from '../../../base/std/known-secrets.ts'
-import { boundText } from '../../../base/std/text.ts'
+import { boundText, cutLine } from '../../../base/std/text.ts'
 import { diffOf } from './diff.ts'
 import { framesOf, sourceAt } from './source.ts'
 import { withoutSecrets } from './without-secrets.ts'
@@ -12,6 +12,7 @@ import { withoutSecrets } from './without-secrets.ts'
 const REQUEST_METHODS: ReadonlySet<string> = new Set(['query', 'command', 'exec'])
 const CONSOLE_METHODS = ['log', 'info', 'warn', 'error', 'debug', 'dir', 'table'] as const
 const MAX_PART = 16_000
+const MAX_TIMED_OUTPUT = 30
 
 const current = new AsyncLocalStorage<ScenarioTrace>()
 /** Errors that say more about an error. As its `cause`, they would become part of the reason. */
@@ -49,6 +50,20 @@ class Tail {
 export class ScenarioTrace {
   readonly requests = new Tail({ entries: 20, length: 600 })
   readonly output = new Tail({ entries: 200, length: 4000 })
+
+  readonly #onOutput: (text: string) => void
+  #printed = 0
+
+  /** @param onOutput gets the first texts that the scenario prints, when it prints them */
+  constructor(onOutput: (text: string) => void = () => {}) {
+    this.#onOutput = onOutput
+  }
+
+  print(text: string): void {
+    this.output.add(text)
+    this.#printed += 1
+    if (this.#printed <= MAX_TIMED_OUTPUT) this.#onOutput(cutLine(hideSecrets(text), 160))
+  }
 
   run<Result>(body: () => Result): Result {
     return current.run(this, body)
@@ -104,7 +119,7 @@ export function captureConsole(): void {
   isConsoleCaptured = true
   const stdout = new Writable({
     write(chunk: Buffer, _encoding, done) {
-      current.getStore()?.output.add(String(chunk).trimEnd())
+      current.getStore()?.print(String(chunk).trimEnd())
       done()
     },
   })

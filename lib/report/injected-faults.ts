@@ -1,0 +1,90 @@
+import type { FaultNumbers, InjectedFault, Lane } from '../base/model/fault-numbers.ts'
+import type { FaultName } from '../base/model/scenario.ts'
+import type { TimelineEvent } from '../base/model/timeline.ts'
+import { listOf } from '../base/std/list-of.ts'
+
+/** What each fault leaves its subjects like. It completes "with … " and "after … was …". */
+const STATES: Readonly<Record<FaultName, string>> = {
+  'cordon-zone': 'cordoned',
+  'drain-zone': 'drained',
+  'delete-pod': 'deleted',
+  'kill-process': 'killed',
+  'pause-process': 'paused',
+  'stop-instance': 'stopped',
+  'power-cut': 'without power',
+  'out-of-service': 'out of service',
+  'terminate-instance': 'terminated',
+  'reboot-instance': 'rebooted',
+  'detach-volume': 'detached',
+  'stall-volume': 'stalled',
+  'slow-volume': 'slowed down',
+  'zone-outage': 'without power',
+  'two-zone-outage': 'without power',
+  'zone-partition': 'cut off',
+  'capacity-outage': 'out of capacity',
+  'zone-packet-loss': 'losing packets',
+  'zone-link-cut': 'cut off from each other',
+  'zone-volume-stall': 'without working volumes',
+  'zone-delay': 'slowed down',
+  'patch-object': 'changed by a custom fault',
+}
+
+/** These faults hit the whole of their zones, or else the one node that their pod is on. */
+const OF_A_NODE: ReadonlySet<string> = new Set<FaultName>([
+  'stop-instance',
+  'power-cut',
+  'terminate-instance',
+  'reboot-instance',
+])
+
+/**
+ * The injections of one story, each with its zones.
+ *
+ * @param told the scenario's events from the story's start to its end
+ */
+export function injectedFaults(
+  told: readonly TimelineEvent[],
+  zoneOf: (subject: string) => Lane['zone'],
+): InjectedFault[] {
+  return told.flatMap(({ kind, subject = '', data }, index) => {
+    const name = data?.['fault']
+    if (kind !== 'fault.injected' || typeof name !== 'string') return []
+    const plan = told
+      .slice(0, index)
+      .findLast((event) => event.kind === 'fault.planned' && event.subject === subject)
+    const subjects = subject.split(', ')
+    const touched = [...subjects, ...[plan?.data?.['touches'] ?? []].flat().map(String)]
+    // A power cut stops instances, and a freeze doesn't.
+    const isFreeze =
+      name === 'zone-outage' && plan && !touched.some((one) => one.startsWith('instance/'))
+    const zones = [...new Set(touched.flatMap((one) => zoneOf(one) ?? []))]
+    return { name, subjects, zones, ...(isFreeze && { isFreeze }) }
+  })
+}
+
+/** `without power` */
+export function stateText({ name, isFreeze }: InjectedFault): string {
+  if (isFreeze) return 'frozen'
+  return Object.entries(STATES).find(([known]) => known === name)?.[1] ?? 'broken'
+}
+
+/** `us-east-1a without power and pod db-1 in us-east-1b deleted`, or with `was` in the past. */
+export function faultsText(
+  { injected = [] }: Pick<FaultNumbers, 'injected'>,
+  { isPast = false } = {},
+): string {
+  const clauses = injected.map((fault) => {
+    const verb = fault.subjects.length > 1 ? 'were ' : 'was '
+    return `${subjectsText(fault)} ${isPast ? verb : ''}${stateText(fault)}`
+  })
+  return listOf([...new Set(clauses)])
+}
+
+function subjectsText({ name, subjects, zones }: InjectedFault): string {
+  if (subjects.every((subject) => subject.startsWith('zone/')))
+    return listOf(subjects.map((subject) => subject.slice('zone/'.length)))
+  const named = listOf(subjects.map((subject) => subject.replace('/', ' ')))
+  const isOfPod = subjects.every((subject) => subject.startsWith('pod/'))
+  const part = isOfPod && OF_A_NODE.has(name) ? 'the node of ' : ''
+  return `${part}${named}${zones.length === 0 ? '' : ` in ${listOf(zones)}`}`
+}

@@ -1,0 +1,145 @@
+import type { Zone } from '../base/model/target.ts'
+import { concerns, type TimelineEvent } from '../base/model/timeline.ts'
+import {
+  type MappedZone,
+  type PodRole,
+  ROLES,
+  rolesSchema,
+  type ZoneMap,
+} from '../base/model/zone-map.ts'
+import type { FaultStory, StoryOf } from './fault-story.ts'
+
+interface SeenPod {
+  readonly name: string
+  node?: string | undefined
+  isDown?: boolean
+  roles: readonly PodRole[]
+}
+
+/** The state of the cluster at one moment, as far as the timeline tells it. */
+interface Seen {
+  readonly pods: ReadonlyMap<string, SeenPod>
+  readonly zones: readonly Zone[]
+  readonly downNodes: ReadonlySet<string>
+}
+
+const TAKE_A_ZONE: ReadonlySet<unknown> = new Set([
+  'zone-outage',
+  'two-zone-outage',
+  'zone-partition',
+])
+
+/**
+ * The places of the nodes and pods before a fault, and just before its heal.
+ *
+ * @param events the whole run's
+ */
+export function zoneMap(
+  events: readonly TimelineEvent[],
+  of: StoryOf,
+  { startedAtMs, moments }: FaultStory,
+): ZoneMap | undefined {
+  const ordered = events
+    .filter(
+      (event) => concerns(event, of.scenario) && (event.scenario ?? of.scenario) === of.scenario,
+    )
+    .toSorted((a, b) => a.atMs - b.atMs)
+  const beforeFault = zonesOf(
+    seenIn(
+      ordered.filter(({ atMs }) => atMs < startedAtMs),
+      of,
+    ),
+    [],
+  )
+  if (!beforeFault.some(({ nodes }) => nodes.some(({ pods }) => pods.length > 0))) return undefined
+  const healMs = moments.find(({ phase }) => phase === 'heal-begun')?.atMs
+  if (healMs === undefined) return { beforeFault, pending: [] }
+  const untilHeal = ordered.filter(({ atMs }) => atMs < healMs)
+  const lost = untilHeal
+    .filter(
+      ({ kind, atMs, data }) =>
+        kind === 'fault.observed' && atMs >= startedAtMs && TAKE_A_ZONE.has(data?.['fault']),
+    )
+    .flatMap(({ subject = '' }) => subject.split(', '))
+  const seen = seenIn(untilHeal, of)
+  const pending = [...seen.pods.values()].flatMap(({ name, node }) =>
+    node === undefined ? name : [],
+  )
+  return { beforeFault, beforeHeal: zonesOf(seen, lost), pending }
+}
+
+function seenIn(events: readonly TimelineEvent[], { zones = [] }: StoryOf): Seen {
+  const pods = new Map<string, SeenPod>()
+  const downNodes = new Set<string>()
+  const zoneOfNode = new Map(
+    zones.flatMap(({ name, nodes }) => nodes.map((node) => [node.name, name])),
+  )
+  for (const event of events) {
+    const { kind, subject = '', data = {} } = event
+    const name = subject.slice(subject.indexOf('/') + 1)
+    if (kind === ROLES) addRoles(pods, data)
+    // A fault may move the primary, so only somebody who asks again can know it.
+    else if (kind === 'fault.injected') forgetPrimary(pods)
+    // zonefall's own pods are its clients and the tools of its faults.
+    else if (kind.startsWith('pod.') && !name.startsWith('zonefall-')) changePod(pods, name, event)
+    else if (kind === 'node.not-ready') downNodes.add(name)
+    else if (kind === 'node.deleted') zoneOfNode.delete(name)
+    else if (kind === 'node.ready') {
+      downNodes.delete(name)
+      if (typeof data['zone'] === 'string') zoneOfNode.set(name, data['zone'])
+    }
+  }
+  const nodesIn = (zone: string): Zone['nodes'] =>
+    [...zoneOfNode].flatMap(([name, own]) => (own === zone ? { name } : []))
+  return { pods, downNodes, zones: zones.map(({ name }) => ({ name, nodes: nodesIn(name) })) }
+}
+
+function changePod(
+  pods: Map<string, SeenPod>,
+  name: string,
+  { kind, data = {} }: TimelineEvent,
+): void {
+  if (kind === 'pod.deleted' || data['phase'] === 'Succeeded' || data['phase'] === 'Failed') {
+    pods.delete(name)
+    return
+  }
+  const pod = pods.get(name) ?? { name, roles: [] }
+  if (kind === 'pod.created' || kind === 'pod.ready') pods.set(name, pod)
+  if (typeof data['node'] === 'string' && data['node'] !== '') pod.node = data['node']
+  if (kind !== 'pod.phase') pod.isDown = kind !== 'pod.ready'
+}
+
+function addRoles(pods: Map<string, SeenPod>, data: unknown): void {
+  const told = rolesSchema.safeParse(data).data?.pods ?? []
+  if (told.some(({ roles }) => roles.includes('primary'))) forgetPrimary(pods)
+  for (const { name, roles, node } of told) {
+    const known = pods.get(name)
+    if (known) known.roles = [...new Set([...roles, ...known.roles])]
+    else if (node !== undefined) pods.set(name, { name, roles, node })
+  }
+}
+
+function forgetPrimary(pods: ReadonlyMap<string, SeenPod>): void {
+  for (const pod of pods.values()) pod.roles = pod.roles.filter((role) => role !== 'primary')
+}
+
+/** @param lost as subjects: `zone/us-east-1a` */
+function zonesOf({ pods, zones, downNodes }: Seen, lost: readonly string[]): MappedZone[] {
+  const sorted = [...pods.values()].toSorted((a, b) =>
+    a.name.localeCompare(b.name, 'en', { numeric: true }),
+  )
+  const onNode = Map.groupBy(sorted, ({ node }) => node)
+  return zones.map(({ name: zone, nodes }) => ({
+    zone,
+    ...(lost.includes(`zone/${zone}`) && { isLost: true }),
+    nodes: nodes.map(({ name: node }) => ({
+      name: node,
+      ...(downNodes.has(node) && { isDown: true }),
+      pods: (onNode.get(node) ?? []).map(({ name, roles, isDown }) => ({
+        name,
+        roles,
+        ...(isDown && { isDown }),
+      })),
+    })),
+  }))
+}
