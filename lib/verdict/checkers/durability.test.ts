@@ -88,7 +88,7 @@ describe('each anomaly is told exactly', () => {
       exact,
     )
     expect(summary).toContain(
-      `is missing from ${readAt(7)}; the last that ` + `found it was ${readAt(5)}.`,
+      `is missing from ${readAt(7)}; the last that found it was ${readAt(5)}.`,
     )
     expect(evidence.lostLatencyMs).toMatchObject({ p50: 3000, max: 3000 })
   })

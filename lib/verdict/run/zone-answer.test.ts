@@ -174,7 +174,7 @@ test('the hint after an interruption says that finished trials are run again', (
   expect(screen(unfinished('outage-1'))).toMatch(/→ To run the rest.*--resume/)
 })
 
-test('all reports have the verdict, lost data, cause, fix, address and risks, in this order', () => {
+test('all reports have the verdict, lost data, cause, fix, risks and address, in this order', () => {
   const risk = { id: 'no-zone-spread', severity: 'low', reason: 'As deployed.', fix: 'x' } as const
   const results = [
     tried('outage-1', 'a', {}, [ASYNC, risk]),
@@ -187,7 +187,7 @@ test('all reports have the verdict, lost data, cause, fix, address and risks, in
   const pages = [toMarkdown(summary), toHtml(summary, [])]
   for (const text of [screen, ...pages]) {
     expect(text).toMatch(
-      /does not survive the loss of a zone[^.].*651 of 10,410.* ?0 of 1,000.*no standby.*\n +synchronous: \{.*Service pooler.*pg-rw.*two pods.*As deployed/s,
+      /does not survive the loss of a zone[^.].*651 of 10,410.* ?0 of 1,000.*no standby.*\n +synchronous: \{.*Service pooler.*As deployed.*pg-rw.*two pods/s,
     )
   }
   expect(pages.join('')).not.toContain('<pg>')
