@@ -7,18 +7,47 @@ import type { RunSummary } from '../../lib/base/model/summary.ts'
 import { INSTALL_ROOT } from '../../lib/base/std/installation.ts'
 import { recordedObjects, serveObjects } from '../../lib/discovery/copy/testing/recorded-cluster.ts'
 
+/** Somebody once ran this on the original. It fails on a copy, which lacks the table. */
+const OLD_JOB = {
+  apiVersion: 'batch/v1',
+  kind: 'Job',
+  metadata: { name: 'add-index', namespace: 'shop' },
+  spec: {
+    backoffLimit: 1,
+    template: {
+      spec: {
+        restartPolicy: 'Never',
+        containers: [
+          {
+            name: 'psql',
+            image: 'ghcr.io/zalando/spilo-17:4.0-p2',
+            command: [
+              '/usr/lib/postgresql/17/bin/psql',
+              '-h',
+              'patroni',
+              '-c',
+              'CREATE INDEX ON orders (id)',
+            ],
+          },
+        ],
+      },
+    },
+  },
+  status: { succeeded: 1 },
+}
+
 test.for([
   { name: 'etcd', more: [], answer: { survives: false, rows: [{ zone: 'us-east-1b' }] } },
   {
     name: 'patroni',
     more: ['-f', join(INSTALL_ROOT, 'manifests/patroni-sync/20-access.yaml')],
-    answer: { survives: true },
+    answer: { survives: true, headline: expect.stringContaining('Job add-index') },
   },
 ])(
   'the copy of a recorded $name gets its answer',
   { timeout: 25 * 60_000 },
   async ({ name, more, answer }) => {
-    await using source = await serveObjects(recordedObjects())
+    await using source = await serveObjects([...recordedObjects(), OLD_JOB])
     await using project = await mkdtempDisposable(join(tmpdir(), 'zonefall-copy-'))
     const args = [
       '--copy-of',
@@ -37,6 +66,7 @@ test.for([
     const summary: RunSummary = JSON.parse(stdout)
     expect(summary).toMatchObject({ zoneLoss: [answer], leaks: [], undoErrors: [] })
     expect(summary.verdictText).toMatch(new RegExp(`^Your copy of the \\w+ shop/${name} `))
+    expect(summary.verdictText).toContain('newly started')
     expect(source.requests.filter((one) => !one.startsWith('GET '))).toEqual([])
   },
 )

@@ -67,6 +67,9 @@ export type CopyRecord = z.infer<typeof copyRecordSchema>
 /** Holds the scheduler back while a run puts the pods of a copy into their zones. */
 export const START_OF_COPY_TAINT = 'zonefall.io/start-of-copy'
 
+/** Marks the Jobs that a copy has taken from its original. Unlike the user's own, they may fail. */
+export const OLD_JOB_LABEL = 'zonefall.io/old-job'
+
 /** Servers that don't replicate in a copy prove nothing about the original. */
 export const NOT_JOINED =
   "Nothing in the copied objects joins the servers, but somebody may have joined the original's by hand. Add a Job that does it, with -f."

@@ -183,7 +183,7 @@ export const zoneTestSchema = z.object({
   addresses: z.object({ writes: z.string(), reads: z.string() }),
   /** What the answer assumes, a sentence each: `Clients read and wrote at QUORUM.` */
   conditions: z.array(z.string()).readonly(),
-  /** In a copy: what stood in for the original's keyspaces or topics. */
+  /** In a copy: what it took for granted of the original, such as its keyspaces or topics. */
   assumes: z.array(z.string()).readonly().exactOptional(),
   /** As they were before this fault. */
   risks: z.array(riskSchema).readonly(),

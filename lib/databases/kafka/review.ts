@@ -143,6 +143,7 @@ function conditionsOf(view: View): Pick<Review, 'conditions' | 'assumes'> {
       : `The replicas of ${namesOf(judged)} were checked against each zone.`,
     'Clients joined no consumer group, and used no transactions.',
   ]
-  const assumed = `the original's topics have replication factor ${copies ?? '?'} and min.insync.replicas=${minInSync ?? '?'}, over the same zones as a new topic`
-  return { conditions, ...(!weakest && { assumes: [assumed] }) }
+  // Applications create topics too, so those of a Job settle nothing.
+  const assumed = `the original's topics have at least replication factor ${copies ?? '?'} and min.insync.replicas=${minInSync ?? '?'}, over the same zones as a new topic`
+  return { conditions, assumes: [assumed] }
 }

@@ -151,6 +151,8 @@ test('it takes the store that the servers name, and the Jobs that set them up', 
     'StatefulSet/etcd',
     'Job/schema',
   ])
+  const labelled = objects.filter(({ metadata }) => metadata.labels?.['zonefall.io/old-job'])
+  expect(labelled.map(idOf)).toEqual(['Job/schema'])
 })
 
 test('its volumes start empty, and follow their pods', async () => {

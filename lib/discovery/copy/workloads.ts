@@ -1,4 +1,5 @@
 import type { V1PodTemplateSpec } from '@kubernetes/client-node'
+import { OLD_JOB_LABEL } from '../../base/model/copy.ts'
 import type { Listed } from '../../cluster/kube/client/listing-client.ts'
 import { textsIn } from '../../cluster/manifests/without-nulls.ts'
 import type { Candidate } from '../existing/candidate.ts'
@@ -54,6 +55,12 @@ export function setupJobsOf({ servers }: Candidate, source: Source): Listed[] {
     .filter(({ metadata, status }) => !metadata.ownerReferences?.length && status?.succeeded)
     .filter(({ metadata }) => !/backup|dump|snapshot|restore/.test(metadata.name))
     .filter(({ spec }) => isToolOf(spec?.template ?? {}, servers, source))
+    .map((job) => asOldJob(job))
+}
+
+function asOldJob({ metadata, ...job }: Listed): Listed {
+  const labels = { ...metadata.labels, [OLD_JOB_LABEL]: 'true' }
+  return { ...job, metadata: { ...metadata, labels } }
 }
 
 /** An application names the database too, but has an image of its own. */

@@ -16,6 +16,8 @@ const PASSED: ZoneLossAnswer = {
   text: 'Head. Why.',
   conditions: ['Own.'],
 }
+const ASSUMES =
+  "This assumes that the original's servers are in the same state as newly started ones"
 const answer = (
   given: Partial<ZoneLossAnswer>,
   copy: Partial<CopyFacts> = {},
@@ -32,7 +34,9 @@ test('the answer says that it is about a copy, and what that lacks', () => {
     'etcd',
   ])
   expect(answer({})).toEqual({
-    ...PASSED,
+    survives: true,
+    headline: `Head. ${ASSUMES}.`,
+    text: `Head. ${ASSUMES}. Why.`,
     conditions: [expect.stringContaining('schema'), 'Differs.', 'Own.'],
   })
   expect(answerAboutCopy(PASSED, 'etcd', undefined)).toBe(PASSED)
@@ -55,15 +59,20 @@ test('servers that nothing joins prove nothing about the original', () => {
 })
 
 test('the headline of a result names each assumption once', () => {
-  const headline = 'Head. This assumes that x, and that y.'
-  for (const result of [{}, { survives: false }, { survives: null, onlyZone: 'a' }]) {
+  const headline = `Head. ${ASSUMES}, and that x, and that y.`
+  for (const result of [
+    {},
+    { survives: false },
+    { survives: null, onlyZone: 'a' },
+    { survives: null },
+  ]) {
     expect(answer(result, { assumes: ['x'] }, ['y'])).toMatchObject({
       headline,
       text: `${headline} Why.`,
     })
   }
-  expect(answer({ survives: null }, { assumes: ['x'] }).headline).toBe('Head.')
+  expect(answer({}, { doubts: ['Doubt.'] }).headline).toContain(ASSUMES)
   expect(
     answerAboutCopy({ survives: true, text: 'Why.' }, 'copy', { ...COPY, assumes: ['x'] }).text,
-  ).toBe('Why. This assumes that x.')
+  ).toBe(`Why. ${ASSUMES}, and that x.`)
 })

@@ -3,6 +3,9 @@ import { NO_REPLICATION } from '../../base/model/no-replication.ts'
 import type { ZoneTest } from '../../base/model/zone-trial.ts'
 import type { ZoneLossAnswer } from '../../base/model/summary.ts'
 
+/** No object shows what the servers have learned since their start, whatever the database is. */
+const NEWLY_STARTED = "the original's servers are in the same state as newly started ones"
+
 /** What an answer calls a database. It follows "your". */
 export function nameOfCopy(title: string, copy: CopyFacts | undefined): string {
   return copy ? `copy of the ${title} ${copy.database}` : title
@@ -26,17 +29,16 @@ export function answerAboutCopy(
   const hasPassed = answer.survives === true || onlyZone !== undefined
   const isUnjoined = answer.causes?.some(({ id }) => id === NO_REPLICATION.id)
   const doubts = isUnjoined ? [NOT_JOINED] : hasPassed ? copy.doubts : []
-  if (doubts.length > 0) {
-    const headline = `Your ${name} can't show whether the original survives the loss of a zone.`
-    return { ...rest, survives: null, headline, text: [headline, ...doubts].join(' '), conditions }
-  }
   const assumed = new Set([
+    NEWLY_STARTED,
     ...copy.assumes,
     ...results.flatMap(({ zoneTest }) => zoneTest?.assumes ?? []),
   ])
-  const isOpen = answer.survives === null && !hasPassed
-  if (assumed.size === 0 || isOpen) return { ...answer, conditions }
   const limit = `This assumes that ${[...assumed].join(', and that ')}.`
+  if (doubts.length > 0) {
+    const headline = `Your ${name} can't show whether the original survives the loss of a zone. ${limit}`
+    return { ...rest, survives: null, headline, text: [headline, ...doubts].join(' '), conditions }
+  }
   if (answer.headline === undefined)
     return { ...answer, text: `${answer.text} ${limit}`, conditions }
   const headline = `${answer.headline} ${limit}`

@@ -105,9 +105,8 @@ export function judgeKeyspaces(facts: KeyspaceFacts): JudgedKeyspaces {
       'Each client used the datacenter in its own zone, if that has copies. Your applications must too.',
     )
   }
-  // Without a Job, system_auth has its default replication too, which the original's rarely has.
-  const assumes =
-    own.groups.length === 0 ? [`the original has ${listOf(groups.map(describeGroup))}`] : []
+  // Applications create keyspaces too, and anybody may have altered those of a Job.
+  const assumes = [`the original has only ${listOf(groups.map(describeGroup))}`]
   return {
     ring,
     groups,

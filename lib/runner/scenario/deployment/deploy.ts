@@ -27,6 +27,7 @@ import type { Seams } from '../seams.ts'
 import { scaleTo, sizesOf } from './scale.ts'
 import { progressTeller } from './tell-progress.ts'
 import { startingPodsOf, StrangerWatch } from './stranger-watch.ts'
+import { awaitOldJobs, isOldJob } from '../copy/old-jobs.ts'
 import { awaitCompanions } from './await-companions.ts'
 import { type Companion, companionsOf } from './companions.ts'
 import { Deployment, type OwnedDeployment } from './deployment.ts'
@@ -78,6 +79,7 @@ export async function deploy(
     await step(`wait for ${operator.title}`, () =>
       applyForOperator(run, file, [...copied, ...read], { operator, database }),
     )
+    await awaitOldJobs(run)
     return attachToOperators(run, database, ownership(run, { madeBy: file, predictions: [] }, []))
   }
   const workload = workloadOf(inventory, database.facts, run.target.namespace)
@@ -87,7 +89,10 @@ export async function deploy(
     predictVolumes(run.cluster, objects, workload, workload.replicas + SPARE_ORDINALS),
   )
   const { access, secrets } = accessTo(objects, workload, database.facts, givenAccess(run, file))
-  const companions = companionsOf(objects, workload)
+  const companions = companionsOf(
+    objects.filter(({ object }) => !isOldJob(object)),
+    workload,
+  )
   const owned = ownership(run, { madeBy: file, predictions }, companions)
   // An operator makes the Secret with its own access itself.
   const copies = [
@@ -116,6 +121,7 @@ export async function deploy(
       awaitCompanions(run.cluster, companions, progressTeller(run)),
     )
   }
+  await awaitOldJobs(run)
   return deployment
 }
 

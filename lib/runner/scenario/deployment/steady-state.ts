@@ -7,6 +7,7 @@ import { isPodReady } from '../../../cluster/kube/pod-state.ts'
 import { isSelected } from '../../../cluster/kube/volume-affinity.ts'
 import { until, WaitTimeoutError } from '../../../base/std/poll.ts'
 import { formatDuration } from '../../../base/std/text.ts'
+import { incompleteOldJobs } from '../copy/old-jobs.ts'
 import type { DatabaseContext } from '../database-context.ts'
 import { findUnready, isLasting } from './companions.ts'
 import type { Deployment } from './deployment.ts'
@@ -35,8 +36,11 @@ export async function proveSteadyState(
   } catch (error) {
     if (!(error instanceof WaitTimeoutError)) throw error
     const waited = formatDuration(error.waitedMs)
+    const jobs = (await incompleteOldJobs(context.run)).map(
+      (job) => ` It may need Job ${job}, which did not complete on the copy.`,
+    )
     throw new InconclusiveError(
-      `The scenario could not begin, because the database was not healthy after ${waited}: ${String(error.lastSeen)}`,
+      `The scenario could not begin, because the database was not healthy after ${waited}: ${String(error.lastSeen)}${jobs.join('')}`,
     )
   }
 }

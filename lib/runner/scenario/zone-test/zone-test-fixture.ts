@@ -4,6 +4,7 @@ import { evaluateTrial } from '../../../verdict/trial/evaluate-trial.ts'
 import { stopRun } from '../../run/run-stop.ts'
 import { concludeAll } from '../checks.ts'
 import type { ScenarioContext } from '../context.ts'
+import { incompleteOldJobs } from '../copy/old-jobs.ts'
 import { existingOf } from '../deployment/read-setup.ts'
 import { byDanger, type ZoneOutlook, zoneToPartition } from './choose-zone.ts'
 import { gatherOperators } from './gather-operators.ts'
@@ -99,7 +100,7 @@ export class ZoneTestFixture {
     const before = {
       zones: [...new Set([...this.#zones, ...members.flatMap((member) => member.zone ?? [])])],
       primaryZones: (await this.outlook()).primaryZones,
-      ...(run.options.copies && review.assumes && { assumes: review.assumes }),
+      ...(run.options.copies && { assumes: await this.#assumptionsOfCopy() }),
       conditions: [
         ...conditions,
         ...allowed.conditions,
@@ -118,6 +119,15 @@ export class ZoneTestFixture {
     this.#stopIfWeakened(verdict.test)
     if (thrown !== undefined && verdict.test.trial.survived !== false) throw thrown
     concludeAll(control, [...checksOf(verdict), ...raisedRiskChecks(verdict.test, run.options)])
+  }
+
+  async #assumptionsOfCopy(): Promise<string[]> {
+    const { assumes = [] } = await this.#look()
+    const jobs = await incompleteOldJobs(this.context.run)
+    const ofJobs = jobs.map(
+      (job) => `Job ${job}, which did not complete on the copy, doesn't matter`,
+    )
+    return [...assumes, ...ofJobs]
   }
 
   /** The next trial would try the new risk, and could take a running database down. */
