@@ -6,12 +6,14 @@ import { CassandraFixture } from './cassandra/fixture.ts'
 import { MigrationFixture } from './cassandra/migration/migration.ts'
 import { applyHooks, type DatabaseHooks } from './hooks.ts'
 import { MySqlFixture } from './mysql/fixture.ts'
+import { refuseOtherFixture } from './own-fixture.ts'
 import { PostgresqlFixture } from './postgresql/fixture.ts'
 import { databaseOf } from '../discovery/recognition/known-databases.ts'
 
 /**
  * The databases that a scenario's body can ask for, by destructuring. The request deploys the
- * database for the file, and makes every scenario begin in steady state. A file uses one database.
+ * database for the file, and makes every scenario begin in steady state. A file can ask only for
+ * the database of its setup.
  */
 export class DatabaseFixtures {
   readonly #context: ScenarioContext
@@ -47,19 +49,27 @@ export class DatabaseFixtures {
 
   /** Moves a Cassandra from EC2 machines into Kubernetes. Ask for it before `cassandra`. */
   get migration(): MigrationFixture {
+    this.#refuseOther('migration')
     this.#context.refuseExisting()
     return this.#migration
   }
 
   get cassandra(): CassandraFixture {
+    this.#refuseOther('cassandra')
     return this.#cassandra.deployed()
   }
 
   get mysql(): MySqlFixture {
+    this.#refuseOther('mysql')
     return this.#mysql.deployed()
   }
 
   get postgresql(): PostgresqlFixture {
+    this.#refuseOther('postgresql')
     return this.#postgresql.deployed()
+  }
+
+  #refuseOther(fixture: string): void {
+    refuseOtherFixture(fixture, setupOf(this.#context.state.file), 'The scenario')
   }
 }

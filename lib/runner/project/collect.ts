@@ -67,6 +67,11 @@ export function declareScenario(
   declared({ info: { id, file, title, options }, isUnnamed, notes, ...code })
 }
 
+/** The scenario file that is being imported, if one is. */
+export function importedFile(): string | undefined {
+  return importing?.file
+}
+
 /** @throws DeclarationError if a scenario's body is not a function */
 export function requireBody(name: string, body: unknown): void {
   if (!importing || typeof body === 'function') return
