@@ -9,6 +9,7 @@ export const KINDS: readonly (readonly [apiVersion: string, kind: string, plural
   ['v1', 'PersistentVolumeClaim', 'persistentvolumeclaims'],
   ['apps/v1', 'StatefulSet', 'statefulsets'],
   ['apps/v1', 'Deployment', 'deployments'],
+  ['batch/v1', 'Job', 'jobs'],
   ['policy/v1', 'PodDisruptionBudget', 'poddisruptionbudgets'],
   ['discovery.k8s.io/v1', 'EndpointSlice', 'endpointslices'],
   ['storage.k8s.io/v1', 'StorageClass', 'storageclasses'],

@@ -1,5 +1,6 @@
 import type { V1Pod } from '@kubernetes/client-node'
 import { expect, test, vi } from 'vitest'
+import { OLD_JOB_LABEL } from '../../lib/base/model/copy.ts'
 import type { OperationRecord } from '../../lib/base/model/operation.ts'
 import { TrialHistory } from '../../lib/verdict/trial/trial-history.ts'
 import { readRecording } from './recording.ts'
@@ -144,4 +145,43 @@ test.for<[string, boolean | null]>([
   ]
 
   expect((await replay(recording)).zoneLoss).toMatchObject([{ survives }])
+})
+
+test('the answer reports the writes that a cut-off client read and that vanished', async () => {
+  const { zoneLoss, exitCode } = await replay(await readRecording('valkey-wait'))
+
+  expect([exitCode, zoneLoss?.[0]?.rows?.map(({ vanishedWrites }) => vanishedWrites)]).toEqual([
+    0,
+    [21, undefined, undefined, undefined],
+  ])
+  expect(zoneLoss?.[0]?.text).toContain('Clients read 21 unacknowledged writes that later vanished')
+})
+
+test("a copy's headline names the old Job that failed, and no other", async () => {
+  const recording = await readRecording('valkey-wait')
+  const { options, target } = recording.runFile
+  const facts = {
+    database: 'shop/valkey',
+    context: 'prod',
+    differences: [],
+    assumes: [],
+    doubts: [],
+  }
+  options.copies = { valkey: facts }
+  const job = (name: string, type: string, label = OLD_JOB_LABEL) => ({
+    apiVersion: 'batch/v1',
+    kind: 'Job',
+    metadata: { name, namespace: target.namespace, labels: { [label]: 'true' } },
+    spec: {},
+    status: { conditions: [{ type, status: 'True' }] },
+  })
+  const jobs = [job('add-index', 'Failed'), job('join', 'Complete'), job('other', 'Failed', 'app')]
+  for (const { moments } of Object.values(recording.trials)) moments.before.objects.push(...jobs)
+
+  const [answer] = (await replay(recording)).zoneLoss ?? []
+
+  expect([answer?.survives, answer?.headline?.match(/Job \S+/g)]).toEqual([
+    true,
+    ['Job add-index,'],
+  ])
 })

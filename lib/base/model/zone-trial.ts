@@ -165,6 +165,8 @@ export const zoneTrialSchema = z.object({
   staleReads: z.int().exactOptional(),
   /** For how long the client in the cut-off zone got stale answers to its reads. */
   cutOffStaleMs: z.number().exactOptional(),
+  /** How many writes were never acknowledged, showed in a read, and were gone at the end. They fail no trial. */
+  vanishedWrites: z.int().exactOptional(),
   /** Services that had endpoints before the fault, and none at its end. */
   lostServices: z.array(z.string()).readonly(),
   /** Why the database wasn't whole again after the heal, although it served its clients. */

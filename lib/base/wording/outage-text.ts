@@ -61,18 +61,27 @@ export function longestOutagesText(
     .join(' ')
 }
 
-/** What a trial's row in the table leaves out: errors between the outages, and stale reads. */
+/** What a trial's row in the table leaves out: errors between the outages, stale reads and vanished writes. */
 export function serviceNotes(
-  trial: Measured & Pick<ZoneTrial, 'zone' | 'cutOffStaleMs'>,
+  trial: Measured & Pick<ZoneTrial, 'zone' | 'cutOffStaleMs' | 'vanishedWrites'>,
 ): string[] {
   const { zone, cutOffStaleMs } = trial
   const rates = SERVICE_KINDS.flatMap(([, kind]) => {
     const rate = trial[kind] ? errorRateOf(trial[kind]) : 0
     return rate < ERROR_RATE.noted ? [] : [errorRateText(percent(rate), kind)]
   })
-  if (cutOffStaleMs === undefined) return rates
+  const notes = [...rates, ...vanishedText([trial])]
+  if (cutOffStaleMs === undefined) return notes
   const time = formatDuration(cutOffStaleMs)
-  return [...rates, `The client in ${zone} read stale data for ${time} while it was cut off.`]
+  return [...notes, `The client in ${zone} read stale data for ${time} while it was cut off.`]
+}
+
+/** A sentence about the writes that clients read and that later vanished, if these trials had any. */
+export function vanishedText(trials: readonly Pick<ZoneTrial, 'vanishedWrites'>[]): string[] {
+  const count = trials.reduce((sum, { vanishedWrites = 0 }) => sum + vanishedWrites, 0)
+  if (count === 0) return []
+  const writes = `${count.toLocaleString('en-US')} unacknowledged ${count === 1 ? 'write' : 'writes'}`
+  return [`Clients read ${writes} that later vanished.`]
 }
 
 /** Makes a sentence about clients one about those of the application. */

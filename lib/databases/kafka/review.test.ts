@@ -178,3 +178,8 @@ test("finds the login in JAAS settings, and in the variables of Bitnami's image"
     loginOf({ KAFKA_CLIENT_USERS: { text: 'app,b' }, KAFKA_CLIENT_PASSWORDS: key })?.password,
   ).toBe('unknown')
 })
+
+test("a copy's answer assumes the replication of topics, even if a Job has created one", () => {
+  const { assumes } = review(viewOf({ topics: [topic([0, 1, 2])] }))
+  expect(assumes).toEqual([expect.stringContaining('at least replication factor 3')])
+})

@@ -68,7 +68,7 @@ export function lacks(
   return inserts.filter(({ doneNs, value = '' }) => doneNs + graceNs < sentNs && !shown.has(value))
 }
 
-function lastOfEachZone(inOrder: readonly OperationRecord[]): OperationRecord[] {
+export function lastOfEachZone(inOrder: readonly OperationRecord[]): OperationRecord[] {
   return [...new Map(inOrder.map((read) => [read.zone, read])).values()]
 }
 

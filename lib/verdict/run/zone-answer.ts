@@ -14,7 +14,7 @@ import {
   lostFirst,
   trialName,
 } from '../../base/model/zone-trial.ts'
-import { longestOutagesText } from '../../base/wording/outage-text.ts'
+import { longestOutagesText, vanishedText } from '../../base/wording/outage-text.ts'
 import { listOf } from '../../base/std/list-of.ts'
 import { applicationDoubts, applicationFailure, applicationText } from './application-answer.ts'
 import { type UntriedRisk, untriedRisks, risksRaisedBy } from './untried-risks.ts'
@@ -187,6 +187,7 @@ function measuredText(rows: readonly ZoneTrial[]): string {
     sum('lost') === '0'
       ? `None ${writes} was lost.`
       : `It lost ${sum('lost')} ${writes}, which your goal allows.`,
+    ...vanishedText(rows),
     longestOutagesText(rows.filter((row) => isPlainLoss(row))),
     ...(second.length === 0 ? [] : [`With a second failure: ${longestOutagesText(second)}`]),
     ...(sick.length === 0 ? [] : [`In a sick zone: ${longestOutagesText(sick)}`]),

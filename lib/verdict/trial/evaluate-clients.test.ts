@@ -158,6 +158,28 @@ describe('survives', () => {
     expect(judge({ shows })).toMatchObject({ survived: true, cutOffStaleMs: 48_000 })
   })
 
+  const unsure = during('write', 20, 24, { outcome: 'info' }, 'a')
+  const read =
+    (what: What, from: number, until: number, zones: string) => (one: Operation, ids: string[]) =>
+      during(what, from, until, { found: found(...ids) }, zones)(one)
+
+  test.for<[string, ReturnType<typeof read>[], number | undefined]>([
+    ['the cut-off primary showed them', [read('latest', 30, 32, 'a')], 2],
+    ['only a replica showed them', [read('replica', 30, 32, 'a')], 2],
+    ['no read showed them', [], undefined],
+    ['a last read shows them', [read('latest', 202, 203, 'b')], undefined],
+  ])('whether unacknowledged writes have vanished if %s', ([, reads, vanishedWrites]) => {
+    const all = Array.from({ length: 100 }, (_, at) =>
+      ['a', 'b', 'c'].map((zone) => `${zone}${2 * at}`),
+    )
+    const change: Given['change'] = (one) => {
+      const ids = all.slice(0, Math.ceil(one.at / 2)).flat()
+      return unsure(one) || (reads[0]?.(one, ids) ?? false)
+    }
+    const row = judge({ change })
+    expect([row.survived, row.vanishedWrites]).toEqual([true, vanishedWrites])
+  })
+
   test('the zone that came back counts from its first answer, and not while our client is down', () => {
     const afterHeal = (change: NonNullable<Given['change']>) => judge({ change }).writes?.afterHeal
     const down = during('write', 130, 140, SILENT, 'a')

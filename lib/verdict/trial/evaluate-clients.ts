@@ -12,7 +12,10 @@ import type { ReturnedZone, Service } from './trial-history.ts'
 /** The verdict on one set of clients, with its two checks. */
 export interface ClientsVerdict {
   readonly row: Conclusion &
-    Pick<ZoneTrial, 'darkMs' | 'writes' | 'reads' | 'loss' | 'staleReads' | 'cutOffStaleMs'>
+    Pick<
+      ZoneTrial,
+      'darkMs' | 'writes' | 'reads' | 'loss' | 'staleReads' | 'cutOffStaleMs' | 'vanishedWrites'
+    >
   readonly data: TrialFindings
   readonly service: TrialFindings
   /** Whether the service was back within the limit while the zone was dark. */
@@ -34,7 +37,7 @@ export function evaluateClients(facts: ClientsFacts): ClientsVerdict {
   const { plan, course, history } = facts
   const dark = periodOf(facts, course.dark)
   const after = course.after && periodOf(facts, course.after, course.returned)
-  const { loss, staleReads, ...data } = evaluateData(facts)
+  const { loss, staleReads, vanishedWrites, ...data } = evaluateData(facts)
   const service = evaluateService(facts, dark, after)
   const darkMs = Math.round((course.dark.untilNs - course.dark.fromNs) / 1e6)
   const cutOffStaleMs = history.staleMs(plan.zone, plan.others, course.dark)
@@ -57,6 +60,7 @@ export function evaluateClients(facts: ClientsFacts): ClientsVerdict {
         : { writes: measured('writes'), reads: measured('reads') }),
       ...(loss ? { loss } : {}),
       ...(staleReads > 0 ? { staleReads } : {}),
+      ...(vanishedWrites > 0 ? { vanishedWrites } : {}),
       ...(cutOffStaleMs > 0 ? { cutOffStaleMs } : {}),
     },
   }

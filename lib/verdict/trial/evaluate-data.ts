@@ -10,6 +10,7 @@ import type { ClientsFacts, EarlierWrites } from './record.ts'
 /** What a trial did to the data. */
 interface DataFindings extends TrialFindings, Pick<ZoneTrial, 'loss'> {
   readonly staleReads: number
+  readonly vanishedWrites: number
 }
 
 interface LossFindings extends Pick<ZoneTrial, 'loss'> {
@@ -82,6 +83,7 @@ export function evaluateData(facts: ClientsFacts): DataFindings {
     unknown,
     summary,
     staleReads: stale.size,
+    vanishedWrites: history.vanished(stoppedNs, stale).length,
     ...(loss ? { loss, data: { counts, lostAcknowledged } } : {}),
   }
 }

@@ -3,6 +3,7 @@ import {
   findMissingWrites,
   isUpToDate,
   lacks,
+  lastOfEachZone,
   type MissingWrites,
 } from '../checkers/missing-writes.ts'
 import { measureOutage, attemptsOf } from '../checkers/outage.ts'
@@ -140,6 +141,31 @@ export class TrialHistory {
   }
 
   /**
+   * The unacknowledged inserts that some read has shown, and that no zone's last read of their set shows.
+   *
+   * @param stale last reads that say nothing about the end
+   */
+  vanished(stoppedNs: number, stale: ReadonlySet<OperationRecord>): OperationRecord[] {
+    const readsBySet = Map.groupBy(this.records.filter(isAnsweredRead), ({ key }) => key)
+    const unsure = this.records.filter(
+      ({ kind, outcome }) => kind === 'insert' && outcome === 'info',
+    )
+    return [...Map.groupBy(unsure, ({ key }) => key)].flatMap(([key, inserts]) => {
+      const reads = readsBySet.get(key) ?? []
+      const atEnd = lastOfEachZone(
+        reads
+          .filter(
+            (read) => read.dueNs >= stoppedNs && this.#asksForLatest(read) && !stale.has(read),
+          )
+          .toSorted((a, b) => a.sentNs - b.sentNs),
+      )
+      if (atEnd.length === 0) return []
+      const [shown, kept] = [idsIn(reads), idsIn(atEnd)]
+      return inserts.filter(({ value = '' }) => shown.has(value) && !kept.has(value))
+    })
+  }
+
+  /**
    * Tests whether a read is over 30 s behind the writes of these zones, and whether it is staler than
    * its kind may be. Lost writes are counted as such, and don't make an answer stale as well. Nor do
    * writes that only a primary in a cut-off zone may have.
@@ -200,4 +226,10 @@ function isRecorded({ error }: OperationRecord): boolean {
 
 function isAnsweredRead({ kind, outcome }: OperationRecord): boolean {
   return kind === 'read-set' && outcome === 'ok'
+}
+
+function idsIn(reads: readonly OperationRecord[]): Set<string> {
+  const ids = new Set<string>()
+  for (const { found = [] } of reads) for (const { value } of found) ids.add(value)
+  return ids
 }

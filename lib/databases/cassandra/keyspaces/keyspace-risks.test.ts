@@ -137,3 +137,9 @@ test.each([{ class: 'EverywhereStrategy' }, simple('3/1'), simple(7), topology({
     expect(judge(ringOf('abc'), { shop }).doubts).toEqual([expect.stringContaining('shop')])
   },
 )
+
+test("a copy's answer assumes the keyspaces, even if a Job has created one", () => {
+  expect(judge(ringOf('abc'), { shop: simple(3) }).assumes).toEqual([
+    'the original has only the keyspace shop with 3 copies by SimpleStrategy',
+  ])
+})
