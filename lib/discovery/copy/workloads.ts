@@ -58,9 +58,10 @@ export function setupJobsOf({ servers }: Candidate, source: Source): Listed[] {
     .map((job) => asOldJob(job))
 }
 
-function asOldJob({ metadata, ...job }: Listed): Listed {
-  const labels = { ...metadata.labels, [OLD_JOB_LABEL]: 'true' }
-  return { ...job, metadata: { ...metadata, labels } }
+function asOldJob(job: Listed): Listed {
+  const marked = structuredClone(job)
+  marked.metadata.labels = { ...job.metadata.labels, [OLD_JOB_LABEL]: 'true' }
+  return marked
 }
 
 /** An application names the database too, but has an image of its own. */
