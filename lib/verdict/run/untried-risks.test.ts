@@ -3,7 +3,7 @@ import { ASYNC, ended, summaryOf, tried, turn } from '../../../test/benches/zone
 import type { Risk } from '../../base/model/risk.ts'
 import type { ScenarioResult } from '../../base/model/scenario.ts'
 import type { ZoneTest } from '../../base/model/zone-trial.ts'
-import { untriedRisks } from './untried-risks.ts'
+import { leavesRaisedRisk, untriedRisks } from './untried-risks.ts'
 
 const LOSS = { loss: { acknowledged: 1000, lost: 7, lostMs: 900 } }
 const HIGH: Risk = { id: 'r', severity: 'high', effect: 'outage', reason: 'It is bad.', fix: '' }
@@ -266,4 +266,11 @@ test('a trial with the primary clears only a risk that its own review had', () =
 
   expect([open(), open({ ...HIGH, zones: ['a'] })].map(({ length }) => length)).toEqual([1, 1])
   expect([open(apart), open(inB)]).toEqual([[], []])
+})
+
+test('a run leaves a raised risk only if it is neither cleared nor accepted', () => {
+  const byConsent = { ...raises, newRisks: [{ ...inB, isAccepted: true }] }
+  const runs = [[raises], [raises, tries], [knows], [byConsent]]
+  expect(runs.map((tests) => leavesRaisedRisk(tests))).toEqual([true, false, false, false])
+  expect(leavesRaisedRisk([raises], ['r'])).toBe(false)
 })

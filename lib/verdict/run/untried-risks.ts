@@ -78,6 +78,17 @@ export function risksRaisedBy({ trial, newRisks = [] }: ZoneTest): Risk[] {
   return [...seen.map((cause) => riskOf({ id: cause.id, severity: 'high' }, cause)), ...newRisks]
 }
 
+/** Whether a trial has raised a risk that is neither cleared nor accepted. */
+export function leavesRaisedRisk(
+  tests: readonly ZoneTest[],
+  accept: readonly string[] = [],
+): boolean {
+  const open = untriedRisks(tests).map(({ id }) => id)
+  return tests
+    .flatMap((test) => risksRaisedBy(test))
+    .some(({ id, isAccepted }) => open.includes(id) && !isAccepted && !accept.includes(id))
+}
+
 /** Why a trial that stands alone is unknown; undefined if it raised only risks that are accepted. */
 export function doubtsRaisedBy(
   test: ZoneTest,

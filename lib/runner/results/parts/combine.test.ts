@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { tried, TURNS } from '../../../../test/benches/zone-trials.ts'
+import { ASYNC, tried, TURNS } from '../../../../test/benches/zone-trials.ts'
 import type { RunSummary } from '../../../base/model/summary.ts'
 import { FAILED } from '../../../base/model/timeline.ts'
 import { toHtml } from '../../../report/html.ts'
@@ -108,4 +108,18 @@ test.for([
   const second = run('two', { results, target: { ...samplePassed.target, ...target } }, options)
   expect(combine([first, second], first.summary).zoneLoss).toMatchObject([{ survives }])
   expect(combine([second], second.summary).zoneLoss).toMatchObject([{ survives }])
+})
+
+test('a later run does not hide the damage that a trial of an earlier one has left', () => {
+  const results = [tried('outage-1', 'a'), tried('outage-2', 'b'), tried('partition', 'a')]
+  const [first, long] = results
+  const raising = { ...long!, zoneTest: { ...long!.zoneTest!, newRisks: [ASYNC] } }
+  const survives = (given: Partial<RunOptions>) => {
+    const parts = [[first!, raising], results].map((own, at) => ({
+      ...part(`run-${at}`, 'pass', { results: own }, { asksZoneLoss: true, ...given }),
+      selected: [...TURNS],
+    }))
+    return combine(parts, parts[1]!.summary).zoneLoss?.[0]?.survives
+  }
+  expect([survives({}), survives({ accept: [ASYNC.id] })]).toEqual([null, true])
 })

@@ -3,6 +3,7 @@ import type { RunSummary } from '../../../base/model/summary.ts'
 import { hadShortTimers } from '../../../base/model/target.ts'
 import { isUnfinished, missingResult } from '../../../report/missing-result.ts'
 import { decideExit } from '../../../verdict/run/exit-code.ts'
+import { leavesRaisedRisk } from '../../../verdict/run/untried-risks.ts'
 import { withRequired } from '../results.ts'
 import type { Run } from '../../run/run.ts'
 import { answersOf } from '../answers.ts'
@@ -11,6 +12,8 @@ import type { Part } from './read-parts.ts'
 /** The error in the report of a run whose supervisor was killed. Resuming the run makes up for it. */
 const KILLED =
   /^(The supervisor was killed|the run was killed before it could write its reports)\.$/
+
+const WEIGHTS = { skipped: 1, pass: 3, unknown: 4, fail: 5 } as const
 
 interface Try {
   readonly runId: string
@@ -151,7 +154,7 @@ function triesOf({ summary: { runId, results, parts }, options }: Part): Try[] {
 /**
  * The run that counts for each trial of a zone test, by the trial's id. Another run has another
  * deployment, with other zones that matter, so all trials of a file come from one run: the one with
- * the worst verdict, or else the last that finished them.
+ * the worst verdict, or else the last that finished them. A risk that a trial has raised counts as unknown.
  */
 function decisiveRuns(
   expected: readonly ScenarioInfo[],
@@ -161,15 +164,22 @@ function decisiveRuns(
   return new Map(
     trials.flatMap(({ id, file }) => {
       const ids = trials.filter((trial) => trial.file === file).map((trial) => trial.id)
-      const runs = parts
-        .map((part) => triesOf(part).filter(({ result }) => ids.includes(result.id)))
-        .filter((run) => run.length > 0)
-      const weightOf = (run: readonly Try[]): number => {
+      const weightOf = (run: readonly Try[], accept?: readonly string[]): number => {
         const finished = run.map(({ result }) => result).filter((result) => !isUnfinished(result))
         const bad = finished.filter(({ outcome }) => outcome === 'fail' || outcome === 'unknown')
-        return Math.max(Number(finished.length === ids.length), ...bad.map(weight))
+        const tests = finished.flatMap(({ zoneTest }) => zoneTest ?? [])
+        return Math.max(
+          leavesRaisedRisk(tests, accept)
+            ? WEIGHTS.unknown
+            : Number(finished.length === ids.length),
+          ...bad.map(weight),
+        )
       }
-      const [heaviest] = runs.toSorted((a, b) => weightOf(a) - weightOf(b)).at(-1) ?? []
+      const runs = parts.flatMap((part) => {
+        const run = triesOf(part).filter(({ result }) => ids.includes(result.id))
+        return run[0] ? [{ runId: run[0].runId, weight: weightOf(run, part.options.accept) }] : []
+      })
+      const heaviest = runs.toSorted((a, b) => a.weight - b.weight).at(-1)
       return heaviest ? [[id, heaviest.runId] as const] : []
     }),
   )
@@ -178,7 +188,7 @@ function decisiveRuns(
 /** The heaviest try decides. Only a verdict replaces a try that was cut short; a skip doesn't. */
 function weight(result: ScenarioResult): number {
   if (isUnfinished(result)) return hasBegun(result) ? 2 : 0
-  return { skipped: 1, pass: 3, unknown: 4, fail: 5 }[result.outcome]
+  return WEIGHTS[result.outcome]
 }
 
 function hasBegun(result: ScenarioResult): boolean {
