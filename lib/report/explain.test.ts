@@ -78,25 +78,20 @@ test('an overloaded machine explains an unknown verdict, but only on the lab', (
   const { target } = sampleSummary
   const machine = { cores: 2, memoryGib: 8, system: 'Linux 6', load: 38.2 }
   const hint = 'Look at the histories.'
-  const unknown = { outcome: 'unknown', hint } as const
+  const unknown = { outcome: 'unknown', hint, mayBeLoad: true } as const
   expect(adviceFor(unknown, { machine, target })).toEqual([
     hint,
     expect.stringContaining('its load was 38 on 2 cores'),
   ])
-  expect(adviceFor({ outcome: 'fail', hint }, { machine, target })).toEqual([hint])
-  const refused = { ...unknown, errorClass: 'PreflightError' }
-  expect(adviceFor(refused, { machine, target })).toEqual([hint])
-  for (const own of [{ isStopped: true }, { errorClass: 'ScenarioError' }] as const) {
-    expect(adviceFor({ ...unknown, ...own }, { machine, target })).toEqual([hint])
-  }
-  const login = { ...unknown, errorClass: 'LoginRefusedError' }
-  expect(adviceFor(login, { machine, target })).toEqual([hint])
+  expect(adviceFor({ ...unknown, outcome: 'fail' }, { machine, target })).toEqual([hint])
+  expect(adviceFor({ ...unknown, isStopped: true }, { machine, target })).toEqual([hint])
   expect(adviceFor(unknown, { machine: { ...machine, load: 3.9 }, target })).toEqual([hint])
   expect(adviceFor(unknown, { machine, target: { ...target, kind: 'eks' } })).toEqual([hint])
 })
 
 test.for([
   ['early-eviction', 0],
+  ['no-failover-seen', 0],
   ['not-steady', 1],
 ] as const)('a busy machine gives a trial with the doubt %s %i hints', ([kind, count]) => {
   const machine = { cores: 2, memoryGib: 8, system: 'Linux 6', load: 5 }

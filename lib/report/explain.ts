@@ -1,4 +1,3 @@
-import { PreflightError } from '../base/model/errors.ts'
 import type { FaultPhaseName } from '../base/model/fault-numbers.ts'
 import {
   type Evidence,
@@ -8,6 +7,7 @@ import {
   zonesWithLimits,
 } from '../base/model/scenario.ts'
 import type { RunSummary } from '../base/model/summary.ts'
+import { canLoadCause } from '../verdict/trial/load-doubts.ts'
 import { outageText, shareText } from './fault-numbers.ts'
 
 /** The outcome whose colour and mark the whole run gets. */
@@ -67,7 +67,7 @@ export function measuresOf({
 
 /** Advice about a result: the hint of its error, then whether the machine was overloaded. */
 export function adviceFor(
-  result: Pick<ScenarioResult, 'outcome' | 'errorClass' | 'hint' | 'isStopped' | 'zoneTest'>,
+  result: Pick<ScenarioResult, 'outcome' | 'mayBeLoad' | 'hint' | 'isStopped' | 'zoneTest'>,
   summary: Pick<RunSummary, 'machine' | 'target'>,
 ): string[] {
   return [result.hint, likelyCause(result, summary)].filter((line) => line !== undefined)
@@ -76,26 +76,15 @@ export function adviceFor(
 /** With a higher load per core, the times that a run measures are unreliable. */
 const OVERLOAD = 2
 
-/** Errors that a less busy machine would have too. */
-const NOT_OF_LOAD = [
-  'SkippedButRequired',
-  'NoResult',
-  'LoginRefusedError',
-  'ScenarioError',
-  'QueryError',
-  PreflightError.name,
-]
-
 /** The likely cause of an unknown verdict, if the load of the machine explains it. */
 function likelyCause(
-  { outcome, errorClass, isStopped, zoneTest }: Parameters<typeof adviceFor>[0],
+  { outcome, mayBeLoad, isStopped, zoneTest }: Parameters<typeof adviceFor>[0],
   { machine, target }: Pick<RunSummary, 'machine' | 'target'>,
 ): string | undefined {
-  if (outcome !== 'unknown' || NOT_OF_LOAD.includes(errorClass ?? '')) return undefined
+  const [doubt] = zoneTest?.trial.problemKinds ?? []
+  if (outcome !== 'unknown' || !(mayBeLoad ?? canLoadCause(doubt))) return undefined
   // Trying again would only repeat what the guard has prevented.
   if (isStopped) return undefined
-  // The timers cause this doubt, on an idle machine too.
-  if (zoneTest?.trial?.problemKinds?.includes('early-eviction')) return undefined
   // On other targets, the database doesn't run on this machine.
   if (machine === undefined || target.kind !== 'lab') return undefined
   if (machine.load <= machine.cores * OVERLOAD) return undefined

@@ -15,4 +15,5 @@ export const KINDS: readonly (readonly [apiVersion: string, kind: string, plural
   ['storage.k8s.io/v1', 'StorageClass', 'storageclasses'],
   ['postgresql.cnpg.io/v1', 'Cluster', 'clusters'],
   ['postgresql.cnpg.io/v1', 'Pooler', 'poolers'],
+  ['k8s.mariadb.com/v1alpha1', 'MariaDB', 'mariadbs'],
 ]

@@ -48,7 +48,18 @@ export class MissedGoalError extends CheckFailedError {}
 /**
  * No verdict is possible: steady state not reached, a fault not observed, an answer not understood.
  */
-export class InconclusiveError extends ZonefallError {}
+export class InconclusiveError extends ZonefallError {
+  /** Whether a busy machine can be the cause. That of a wait which timed out always can. */
+  readonly mayBeLoad: boolean
+
+  constructor(
+    message: string,
+    options: ConstructorParameters<typeof ZonefallError>[1] & { mayBeLoad?: boolean } = {},
+  ) {
+    super(message, options)
+    this.mayBeLoad = options.mayBeLoad ?? false
+  }
+}
 /** A server answered a scenario's own statement or command with an error. */
 export class QueryError extends InconclusiveError {
   /** The server's code: `23505`, `ER_DUP_ENTRY`, `READONLY`. */

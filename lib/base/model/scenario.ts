@@ -2,6 +2,7 @@ import { z } from 'zod'
 import { TIERS } from './choices.ts'
 import { type CustomFault, customFaultSchema } from './custom-fault.ts'
 import { faultNumbersSchema } from './fault-numbers.ts'
+import { riskSchema } from './risk.ts'
 import { skipSchema, withSkipKind } from './skip.ts'
 import { capabilitiesSchema } from './target.ts'
 import { zoneTestSchema } from './zone-trial.ts'
@@ -198,6 +199,10 @@ export const scenarioResultSchema = withTitle(
       foreign: z.literal(true).exactOptional(),
       /** Set for an unknown verdict if a guard had stopped the run. */
       isStopped: z.literal(true).exactOptional(),
+      /** Set for an unknown verdict that a busy machine can cause. */
+      mayBeLoad: z.literal(true).exactOptional(),
+      /** What was known before the fault, if a trial ended without its `zoneTest`. */
+      risks: z.array(riskSchema).readonly().exactOptional(),
       /** The shell command that repeats a failed or unknown scenario. Only the reports have it. */
       repeat: z.string().exactOptional(),
       details: scenarioDetailsSchema.exactOptional(),

@@ -29,8 +29,16 @@ export const FIXES = {
 } as const
 export type Product = keyof typeof FIXES
 
+/** How to get a failover. `owner` names the operator's object, if the database has one. */
+export function failoverFix(product: Product, owner?: string): string {
+  const { failover, group } = FIXES[product]
+  return owner === undefined
+    ? failover
+    : `Check that automatic failover is on in the ${owner}. The operator's log says what a failover waits for. Or use ${group}, which needs no operator to fail over.`
+}
+
 /** How to let each commit reach another zone. `wait` is undefined if commits wait for nobody. */
-export function commitsFix(product: Product, wait: CommitWait | undefined): string {
+export function commitsFix(product: Product, wait: CommitWait | undefined, owner?: string): string {
   const { group, semisync, keepWaiting, timeout } = FIXES[product]
   const lines = [
     ...(wait ? [] : semisync),
@@ -38,8 +46,10 @@ export function commitsFix(product: Product, wait: CommitWait | undefined): stri
     ...((wait?.timeoutMs ?? 0) < ENDLESS_MS ? [timeout] : []),
   ]
   const plugins = product === 'MySQL' && !wait ? ' the semisync plugins and' : ''
-  const settings = lines.length === 0 ? '.' : `, with${plugins}:\n${lines.join('\n')}`
-  return `Use ${group}. Or run one server in each of 3 zones${settings}`
+  const fix = `Use ${group}. Or run one server in each of 3 zones`
+  if (lines.length === 0) return `${fix}.`
+  if (owner === undefined) return `${fix}, with${plugins}:\n${lines.join('\n')}`
+  return `${fix}, and give the ${owner} these settings. Add them only once it runs, because its first start may wait for a replica for ever:\n${lines.join('\n')}`
 }
 
 /** How to keep enough replicas without any one zone. */

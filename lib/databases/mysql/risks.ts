@@ -13,8 +13,16 @@ import { majorityFix } from '../../discovery/topology/fixes.ts'
 import type { Placed } from '../../base/model/database-definition.ts'
 import { namesOf } from '../sql-zones/placed.ts'
 import type { CommitWait } from './driver/semisync.ts'
-import { commitsFix, ENDLESS_MS, FIXES, type Product, replicaCountFix } from './fixes.ts'
+import {
+  commitsFix,
+  ENDLESS_MS,
+  failoverFix,
+  FIXES,
+  type Product,
+  replicaCountFix,
+} from './fixes.ts'
 import { WRITABLE_REPLICA } from './rules.ts'
+import type { OperatorObject } from '../../runner/scenario/deployment/operator-object.ts'
 
 export type { Product }
 
@@ -45,8 +53,9 @@ export function replicaRisks(
   replicas: readonly Placed[],
   wait: CommitWait | undefined,
   product: Product,
+  owner?: string,
 ): Answers {
-  const { failover: fix } = FIXES[product]
+  const fix = failoverFix(product, owner)
   const reason = `Only ${primary.pod} takes writes. The servers are no group, so another tool must promote a replica and lead the clients to it.`
   const waitsFor = wait !== undefined && wait.timeoutMs >= ENDLESS_MS ? wait.replicas : 0
   const topology: Topology = {
@@ -60,7 +69,7 @@ export function replicaRisks(
       confirmations: waitsFor,
       replica: 'replica',
       givesUp: givesUp(wait),
-      fix: commitsFix(product, wait),
+      fix: commitsFix(product, wait, owner),
     }),
     writeQuorum: answered({
       servers: waitsFor + 1,
@@ -88,11 +97,15 @@ export function writableRisks(replicas: readonly Pick<Placed, 'pod'>[], product:
   ]
 }
 
-export function nobodyPromoted(left: readonly Placed[], product: Product): Cause {
-  return causeOf(NO_FAILOVER, {
-    reason: `Nobody promoted a replica: ${namesOf(left)} still followed the lost primary. ${product}'s replicas never take over by themselves.`,
-    fix: FIXES[product].failover,
-  })
+export async function nobodyPromoted(
+  left: readonly Placed[],
+  product: Product,
+  owner: OperatorObject | undefined,
+): Promise<Cause> {
+  const reason = owner
+    ? `The operator promoted no replica in time: none of ${namesOf(left)} took writes. It runs the ${owner.name}, and ${await owner.status()}.`
+    : `Nobody promoted a replica: ${namesOf(left)} still followed the lost primary. ${product}'s replicas never take over by themselves.`
+  return causeOf(NO_FAILOVER, { reason, fix: failoverFix(product, owner?.name) })
 }
 
 export function commitsWait(pod: string, product: Product): Cause {

@@ -32,6 +32,7 @@ import {
   writableReplicas,
   writersOf,
 } from './topology.ts'
+import { operatorObjectOf } from '../../runner/scenario/deployment/operator-object.ts'
 
 /** MySQL and MariaDB in the test of each zone. */
 export const mysqlZoneTest: TestedDatabase = {
@@ -103,7 +104,9 @@ export const mysqlZoneTest: TestedDatabase = {
     const product = productOf(views)
     const [writer] = writersOf(views)
     if (writer) return (writer.semisync?.waiting ?? 0) > 0 ? [commitsWait(writer.pod, product)] : []
-    return left.length > 0 && views.length === left.length ? [nobodyPromoted(left, product)] : []
+    if (left.length === 0 || views.length < left.length) return []
+    const owner = await operatorObjectOf(context.run.cluster, deployment.workload)
+    return [await nobodyPromoted(left, product, owner)]
   },
 }
 
@@ -156,7 +159,8 @@ async function risksOf(
   const product = productOf(views)
   const replicas = servers.filter((server) => server !== primary)
   const wait = await commitWait(await connectionWith(context, deployment, primary.pod))
-  const { risks, answered } = replicaRisks(primary, replicas, wait, product)
+  const owner = await operatorObjectOf(context.run.cluster, deployment.workload)
+  const { risks, answered } = replicaRisks(primary, replicas, wait, product, owner?.name)
   return { risks: [...risks, ...writableRisks(writableReplicas(views), product)], answered }
 }
 

@@ -1,4 +1,4 @@
-import type { V1Pod } from '@kubernetes/client-node'
+import type { V1ObjectMeta, V1OwnerReference, V1Pod } from '@kubernetes/client-node'
 import { OPERATOR_LABEL } from '../../base/model/operator-label.ts'
 import { prefer } from '../../base/std/prefer.ts'
 import { isKubernetesOwn } from '../../cluster/manifests/without-nulls.ts'
@@ -55,10 +55,17 @@ export function managementOf(
 
 function ownerOf({ kind, name, shared, members }: Part, around: Surroundings): Owner | undefined {
   const objects = [around.object(kind, shared.namespace, name), members[0]?.pod]
-  const found = objects
+  const found = operatorsOwner(objects)
+  return found && { kind: found.kind, group: found.apiVersion.split('/')[0] ?? '' }
+}
+
+/** The first owner of these objects that is an operator's object. */
+export function operatorsOwner(
+  objects: readonly ({ readonly metadata?: V1ObjectMeta } | undefined)[],
+): V1OwnerReference | undefined {
+  return objects
     .flatMap((object) => object?.metadata?.ownerReferences ?? [])
     .find((one) => !isKubernetesOwn(one.apiVersion) && !GENERAL_KIND.test(one.kind))
-  return found && { kind: found.kind, group: found.apiVersion.split('/')[0] ?? '' }
 }
 
 const marked = new WeakMap<Surroundings, Map<string | undefined, Part[]>>()

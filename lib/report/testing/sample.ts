@@ -106,6 +106,7 @@ export const sampleResults: readonly ScenarioResult[] = [
     startedAtMs: 177_100,
     durationMs: 30_400,
     errorClass: 'InconclusiveError',
+    mayBeLoad: true,
     reason: 'the steady state was not reached: two of three pods were ready after 30 s',
     hint: 'Run `zonefall report` and look at the pods’ logs.',
   }),

@@ -10,6 +10,8 @@ export interface Findings {
   readonly wrong: readonly string[]
   /** The things that could not be found out, as sentences. */
   readonly unknown?: readonly string[]
+  /** Whether a busy machine can be the reason for them. */
+  readonly mayBeLoad?: boolean
   /** One sentence about what was seen, for a check that passes. */
   readonly summary: string
   /** Advice for a check that fails. */
@@ -35,7 +37,7 @@ export function conclude(
   control: Pick<ScenarioControl, 'evidence'>,
   check: string,
   failure: CheckFailedClass,
-  { wrong, unknown = [], summary, hint, data, measures = [], chart }: Findings,
+  { wrong, unknown = [], mayBeLoad = false, summary, hint, data, measures = [], chart }: Findings,
 ): void {
   const verdict = wrong.length > 0 ? 'false' : unknown.length > 0 ? 'unknown' : 'true'
   const said = { true: [summary], false: wrong, unknown }[verdict].join(' ')
@@ -53,7 +55,7 @@ export function conclude(
     ...(data === undefined ? {} : { evidence: data }),
   }
   if (verdict === 'false') throw new failure(said, options)
-  throw new InconclusiveError(said, options)
+  throw new InconclusiveError(said, { ...options, mayBeLoad })
 }
 
 /** Keeps the findings of all these checks. Then the first failure ends the scenario, or else a doubt. */

@@ -11,7 +11,7 @@ import { WaitTimeoutError } from '../../base/std/poll.ts'
 /** The fields of a scenario's result that come from its error. */
 export type VerdictFields = Pick<
   ScenarioResult,
-  'outcome' | 'errorClass' | 'reason' | 'skip' | 'hint' | 'stack' | 'foreign'
+  'outcome' | 'errorClass' | 'reason' | 'skip' | 'hint' | 'stack' | 'foreign' | 'mayBeLoad'
 >
 
 /**
@@ -37,7 +37,18 @@ export function outcomeOfError(error: unknown): VerdictFields {
     ...(error instanceof ZonefallError && error.hint !== undefined ? { hint: error.hint } : {}),
     ...(error.stack === undefined ? {} : { stack: error.stack }),
     ...(foreign ? { foreign: true } : {}),
+    ...(outcome === 'unknown' && mayBeLoad(error) && { mayBeLoad: true }),
   }
+}
+
+function mayBeLoad(error: Error): boolean {
+  return [error, ...causesOf(error)].some(
+    (one) => one instanceof WaitTimeoutError || (one instanceof InconclusiveError && one.mayBeLoad),
+  )
+}
+
+function causesOf({ cause }: Error, depth = 5): Error[] {
+  return depth > 0 && cause instanceof Error ? [cause, ...causesOf(cause, depth - 1)] : []
 }
 
 /**
@@ -76,11 +87,8 @@ function ofSeveral(error: AggregateError): VerdictFields {
 
 function withCauses(error: Error): string {
   const parts = [error.message]
-  let cause = error.cause
-  for (let depth = 0; depth < 5 && cause instanceof Error; depth += 1) {
-    const { message } = cause
+  for (const { message } of causesOf(error)) {
     if (!parts.some((part) => part.includes(message))) parts.push(message)
-    cause = cause.cause
   }
   // A cause continues the sentence.
   return parts

@@ -364,6 +364,7 @@ export function availabilityFindings(
         : verdict === 'false' && isSteadyState
           ? [`No steady state before the fault. ${summary}`]
           : [],
+    mayBeLoad: true,
     summary,
     data,
     measures:

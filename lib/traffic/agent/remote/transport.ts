@@ -21,7 +21,9 @@ export interface Transport {
 }
 
 /** Nobody answered for the agent; it continues its work without the harness. */
-export class AgentUnreachable extends InconclusiveError {}
+export class AgentUnreachable extends InconclusiveError {
+  override readonly mayBeLoad = true
+}
 
 export interface AgentAddress {
   readonly namespace: string

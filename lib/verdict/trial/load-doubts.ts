@@ -1,0 +1,30 @@
+import type { Doubt } from './findings.ts'
+
+/** Whether a busy machine can cause each kind of doubt. */
+const OF_LOAD: Readonly<Record<Doubt['kind'], boolean>> = {
+  harm: false,
+  'cut-short': false,
+  // The error says that itself.
+  'broke-off': false,
+  review: false,
+  'no-last-review': true,
+  'client-lost': true,
+  'client-starved': true,
+  unrecorded: true,
+  'clock-unknown': true,
+  'no-pinned-writer': false,
+  'not-steady': true,
+  'no-failover-seen': false,
+  'writer-unknown': false,
+  'stale-reads': false,
+  'unread-writes': true,
+  'loss-unbounded': false,
+  'pods-spared': false,
+  'early-eviction': false,
+  'no-second-failure': false,
+}
+
+/** @param kind as a run's folder has it, which may be of another version */
+export function canLoadCause(kind: string | undefined): boolean {
+  return Object.entries(OF_LOAD).some(([known, isOfLoad]) => known === kind && isOfLoad)
+}
