@@ -1,6 +1,8 @@
 import type { V1Pod } from '@kubernetes/client-node'
 import { expect, test, vi } from 'vitest'
 import { OLD_JOB_LABEL } from '../../lib/base/model/copy.ts'
+import { InconclusiveError } from '../../lib/base/model/errors.ts'
+import { ROLES, rolesSchema } from '../../lib/base/model/zone-map.ts'
 import type { OperationRecord } from '../../lib/base/model/operation.ts'
 import { TrialHistory } from '../../lib/verdict/trial/trial-history.ts'
 import { readRecording } from './recording.ts'
@@ -183,5 +185,39 @@ test("a copy's headline names the old Job that failed, and no other", async () =
   expect([answer?.survives, answer?.headline?.match(/Job \S+/g)]).toEqual([
     true,
     ['Job add-index,'],
+  ])
+})
+
+test('a run whose clients are not served before the fault still has the risks that need no fault', async () => {
+  const { zoneLoss } = await replay(await readRecording('valkey'), (site) => ({
+    ...site,
+    sleep: () => Promise.reject(new InconclusiveError('The clients are too slow.')),
+  }))
+
+  expect(zoneLoss?.[0]).toMatchObject({ survives: null, rows: [] })
+  expect(zoneLoss?.[0]?.risks?.map(({ id }) => id)).toContain('async-commits')
+})
+
+test('a trial tells the map of the zones which pods vote, and which is the primary', async () => {
+  const told: unknown[] = []
+  await replay(await readRecording('mongodb-w1'), (site, _, { timeline }) => {
+    vi.spyOn(timeline, 'emit').mockImplementation(
+      ({ kind, data }) =>
+        void (
+          kind === ROLES &&
+          told.push(
+            rolesSchema
+              .parse(data)
+              .pods.flatMap(({ name, roles }) => roles.map((role) => `${name} ${role}`)),
+          )
+        ),
+    )
+    return site
+  })
+
+  expect(told).toEqual([
+    ['mongodb-0 voter', 'mongodb-1 voter', 'mongodb-2 voter'],
+    ['mongodb-0 primary'],
+    ['mongodb-1 primary'],
   ])
 })

@@ -3,6 +3,7 @@ import { reachesNodes } from '../../faults/reach.ts'
 import { CleanupError, DataLossError, InconclusiveError } from '../../base/model/errors.ts'
 import type { FaultNumbers } from '../../base/model/fault-numbers.ts'
 import { FREEZE_EVIDENCE } from '../../base/model/freeze.ts'
+import type { Risk } from '../../base/model/risk.ts'
 import type { Evidence, ScenarioInfo, ScenarioResult } from '../../base/model/scenario.ts'
 import { CONSOLE, FAILED } from '../../base/model/timeline.ts'
 import type { ZoneTest } from '../../base/model/zone-trial.ts'
@@ -33,6 +34,8 @@ export interface ScenarioControl {
   evidence(item: Evidence): void
   /** Adds a trial of a zone to the result. The trial has judged the goals already. A failed one counts at once. */
   zoneTest(test: ZoneTest): void
+  /** Keeps what is known before a trial's fault, in case the trial gives no `zoneTest`. */
+  risks?(found: readonly Risk[]): void
   /**
    * Makes the scenario unknown, because its fault has ended behind its back. An earlier failure
    * still counts, and so do lost data and a failed trial.
@@ -63,6 +66,7 @@ export async function conductScenario(
   const startedAtMs = run.timeline.nowMs()
   const evidence: Evidence[] = []
   let zoneTest: ZoneTest | undefined
+  let risks: readonly Risk[] | undefined
   let thrown: { readonly error: unknown } | undefined
   const trace = new ScenarioTrace((text) =>
     run.timeline.emit({ kind: CONSOLE, scenario: info.id, text }),
@@ -84,7 +88,7 @@ export async function conductScenario(
         ...(details && { details }),
         evidence,
         ...(numbers.length === 0 ? {} : { numbers }),
-        ...(zoneTest === undefined ? {} : { zoneTest }),
+        ...(zoneTest ? { zoneTest } : risks && { risks }),
         startedAtMs,
         durationMs: Math.round(run.timeline.nowMs() - startedAtMs),
       },
@@ -141,6 +145,7 @@ export async function conductScenario(
         zoneTest = test
         if (test.trial.survived === false) failed(test.trial.problems[0], test)
       },
+      risks: (found) => void (risks = found),
       spoil: (error) => {
         if (!evidence.some((item) => item.verdict === 'false')) spoiled = error
       },

@@ -44,7 +44,7 @@ export function attemptsOf<One extends ServedRecord>(
 
 const SECOND_NS = 1e9
 /** An answer that takes longer is as bad as none. */
-const SLOW_NS = 1e9
+export const SLOW_NS = 1e9
 const BAD_SHARE = 0.1
 /** A client sends only a few reads a second, so this many errors in one may be chance. */
 const BY_CHANCE = { errors: 2, aroundNs: 5e9 } as const

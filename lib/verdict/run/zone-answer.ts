@@ -58,7 +58,10 @@ export function answerOfTrials(
     const cause = { id: NO_REPLICATION.id, reason, fix: NO_REPLICATION_FIX }
     return answerWithoutFault(database, { survives: false, cause })
   }
-  const risks = mergeRisks([...tests.map(risksRaisedBy), ...tests.map((test) => test.risks)])
+  const risks = mergeRisks([
+    ...tests.map(risksRaisedBy),
+    ...results.map((result) => result.zoneTest?.risks ?? result.risks ?? []),
+  ])
   const { notTried, gaps, limits } = coverageOf(asked, results, options)
   const untried = untriedRisks(tests, onlyZone, options.hasShortTimers)
   const bySettings = untried.filter(({ id }) => accept.includes(id))

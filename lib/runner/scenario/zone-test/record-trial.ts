@@ -8,11 +8,13 @@ import type {
   LastReview,
 } from '../../../verdict/trial/record.ts'
 import type { ScenarioContext } from '../context.ts'
+import { notePrimary, noteRoles } from '../note-roles.ts'
 import { podToPin } from './cut-off-client.ts'
 import { lastReview } from './last-review.ts'
 import { movedPodCauses, withMovedPods } from './moved-pods.ts'
 import { lookAt, type Outlook } from './outlook.ts'
-import { relatedPods } from './related-pods.ts'
+import { primaryInDark } from './primary-in-dark.ts'
+import { relatedRoles } from './related-pods.ts'
 import { runTrial, type TrialWorld } from './run-trial.ts'
 import { prepareSecondFailure } from './second-failure.ts'
 import { watchSurvivors } from './survivors.ts'
@@ -58,7 +60,14 @@ export async function recordTrial(
     ...questionsInDark(trial),
     ...(await otherZones(trial, site)),
     harm: () => context.faultState.harmWatch?.harm,
-    healing: (course) => beforeHeal(recordOf(course)),
+    healing: (course) => {
+      const { primary, layouts } = review
+      const name =
+        primary &&
+        primaryInDark(site.history(), plan.others, course.dark, { primary, pods: layouts.now.pods })
+      if (name && plan.hasOneWriter) notePrimary(context, { name })
+      beforeHeal(recordOf(course))
+    },
     settle: async (state) => void doubts.push(...((await database.settle?.(context, state)) ?? [])),
   }
   const { thrown, ...course } = await timeline.span('step', { text: 'watch the clients' }, () =>
@@ -120,9 +129,12 @@ async function otherZones(
 ): Promise<Pick<TrialWorld, 'survivors' | 'failAgain'>> {
   const { context, plan } = trial
   const lostNodes = site.nodes
+  const related = await relatedRoles(context)
+  noteRoles(context, related)
+  if (trial.review.primary !== undefined) notePrimary(context, { name: trial.review.primary })
   const survivors = await watchSurvivors(context.run.cluster, {
     namespace: context.databaseNamespace,
-    database: await relatedPods(context),
+    database: related.map(({ name }) => name),
     application: site.application?.pods.map(({ pod }) => pod) ?? [],
     lostNodes,
   })

@@ -1,6 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { ServiceWindow } from '../../../verdict/checkers/interruption.ts'
-import { InconclusiveError } from '../../../base/model/errors.ts'
 import type { Cause } from '../../../base/model/risk.ts'
 import { isSickZone, type Displacement } from '../../../base/model/zone-trial.ts'
 import { formatDuration } from '../../../base/std/text.ts'
@@ -14,6 +13,7 @@ import {
   type WatchedClients,
 } from './steady-service.ts'
 import type { Survivors } from './survivors.ts'
+import { unsteadyBeforeFault } from './unsteady-before-fault.ts'
 import type { EndState } from './tested-database.ts'
 import type { ReturnedZone, Service, TrialHistory } from '../../../verdict/trial/trial-history.ts'
 
@@ -147,23 +147,9 @@ async function warmUp(world: TrialWorld, { zone, others, rpoMs }: TrialPlan): Pr
     fromNs: Math.max(0, world.nowNs()),
   })
   if (isCalm) return world.sleep(Math.min(rpoMs, MAX_WARM_UP_MS))
-  const isOfApplication = application?.isSteady === false
-  const failures = (isOfApplication ? application.history : world.history()).records.filter(
-    ({ outcome }) => outcome !== 'ok',
-  )
-  const [commonest] = [...Map.groupBy(failures, ({ error }) => error)].toSorted(
-    ([, a], [, b]) => b.length - a.length,
-  )
-  if (isOfApplication) {
-    throw new InconclusiveError(
-      `The application did not answer steadily even before the fault. Its clients' most common error was ${commonest?.[0] ?? 'a slow or stale answer'}.`,
-      { hint: 'Check the setting application in zonefall.config.ts.' },
-    )
-  }
-  throw new InconclusiveError(
-    `The clients were not served steadily even before the fault. Their most common error was ${commonest?.[0] ?? 'a stale read'}.`,
-    { hint: 'If they use the wrong address, set writesTo and readsFrom in zonefall.config.ts.' },
-  )
+  throw application?.isSteady === false
+    ? unsteadyBeforeFault(application.history, 'application')
+    : unsteadyBeforeFault(world.history(), 'database')
 }
 
 /** Where the watched time begins, and the zone that counts too once it is back. */

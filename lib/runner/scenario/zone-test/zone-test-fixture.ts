@@ -109,6 +109,7 @@ export class ZoneTestFixture {
       ],
       risks: [...risks, ...this.#ofSwitchover.risks],
     }
+    control.risks?.(before.risks)
     const trial = { context, database: this.#database, plan, isLong: longMs > 0, review, before }
     const { record, thrown } = await recordTrial(trial, (soFar) => {
       const { test } = evaluateTrial(soFar)
