@@ -91,7 +91,7 @@ const TROUBLES: Record<string, Trouble> = {
   sound: { traits: () => ({}), faults: 2, passes: true },
   full: { traits: ([lost]) => ({ freeMib: { [lost!]: 150 } }), faults: 0 },
   filling: {
-    traits: ([lost]) => ({ freeMib: { [lost!]: 500 }, mibPerS: 6 }),
+    traits: ([lost]) => ({ freeMib: { [lost!]: 500 }, mibPerS: 10 }),
     holdS: 80,
     faults: 1,
   },
@@ -119,7 +119,7 @@ test.for(mixes)(
     onTestFinished(async () => {
       await core.deleteNamespace({ name: namespace })
       await expect
-        .poll(async () => (await core.listNamespacedPod({ namespace })).items, {
+        .poll(async () => (await core.listPersistentVolume()).items, {
           timeout: 120_000,
           interval: 1000,
         })
