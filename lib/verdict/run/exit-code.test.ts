@@ -18,6 +18,11 @@ test.for<[number, RegExp, Partial<Ending>]>([
   [1, /^1 scenario failed$/, { results: [passed, unknown, failed] }],
   [1, /^1 scenario failed$/, { results: [failed], interruptedBy: 'time-limit' }],
   [2, /^1 verdict is unknown$/, { results: [passed, unknown] }],
+  [
+    2,
+    /^2 verdicts are unknown. db is short$/,
+    { results: [unknown, { ...unknown, isStopped: true, reason: 'db is short.' }] },
+  ],
   [2, /^Nothing was proven/, { results: [skipped] }],
   [5, /broke: No logs$/, { results: [failed], harnessErrors: ['No logs.'] }],
   [5, /^The harness itself broke/, { results: [{ ...failed, foreign: true }] }],

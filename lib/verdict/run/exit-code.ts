@@ -75,7 +75,13 @@ function decide(ending: Ending): Decision {
       verdictText: `The harness itself broke: ${clause(what)}${andMore(harnessErrors.length + foreign.length)}`,
     }
   }
-  return ofScenarios(countOutcomes(results))
+  const { exitCode, verdictText } = ofScenarios(countOutcomes(results))
+  // The first such scenario met the danger. The others did not begin.
+  const stop = results.find(({ isStopped }) => isStopped)?.reason
+  return {
+    exitCode,
+    verdictText: stop === undefined ? verdictText : `${verdictText}. ${clause(stop)}`,
+  }
 }
 
 function ofScenarios(counts: OutcomeCounts): Decision {
