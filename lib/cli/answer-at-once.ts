@@ -18,10 +18,13 @@ import { cleanText } from '../base/std/text.ts'
 import { writeReports } from '../report/write.ts'
 import { newRunId } from '../base/std/ids.ts'
 import type { RunRequest } from '../runner/plan/choose-run.ts'
+import { isNameOf } from '../runner/plan/read-filters.ts'
+import { asPath } from '../runner/project/filters.ts'
+import { currentProject } from '../runner/project/project.ts'
 import { copyIn } from '../cluster/manifests/copy-record.ts'
 import { answerAboutCopy, nameOfCopy } from '../verdict/run/copy-answer.ts'
 
-type Flags = Pick<RunRequest, 'target' | 'context' | 'tier' | 'tags' | 'resume'> & {
+type Flags = Pick<RunRequest, 'target' | 'context' | 'tier' | 'tags' | 'samples' | 'resume'> & {
   readonly json?: boolean
 }
 
@@ -35,13 +38,15 @@ const NOT_DEPLOYED = 'The manifests show this, so nothing was deployed.'
 export async function evidentAnswers(
   manifests: Readonly<Record<string, string>>,
   filters: readonly string[],
-  { tier, tags, resume }: Pick<Flags, 'tier' | 'tags' | 'resume'>,
+  { tier, tags, samples, resume }: Pick<Flags, 'tier' | 'tags' | 'samples' | 'resume'>,
 ): Promise<ZoneLossAnswer[]> {
-  if ((tier ?? tags ?? resume) !== undefined) return []
-  const isNamed = (setup: string): boolean =>
-    filters.some((filter) => filter === 'each-zone' || `/${filter}`.includes(`/${setup}/each-zone`))
+  if ((tier ?? tags ?? samples ?? resume) !== undefined) return []
+  const namesTrials = (filter: string, setup: string): boolean =>
+    filter === 'each-zone' ||
+    `/${asPath(filter)?.path ?? filter}`.includes(`/${setup}/each-zone`) ||
+    (isNameOf(setup, filter) && currentProject().tested.includes(setup))
   const asked = Object.entries(manifests).filter(
-    ([setup]) => filters.length === 0 || isNamed(setup),
+    ([setup]) => filters.length === 0 || filters.some((filter) => namesTrials(filter, setup)),
   )
   const answers: ZoneLossAnswer[] = []
   for (const [setup, path] of asked) {
@@ -64,7 +69,10 @@ export async function evidentAnswers(
   const notTried = asked
     .filter(([setup]) => !answers.some((answer) => answer.setup === setup))
     .map(([setup]) => `${setup} was not tested. Give only its manifests to test it.`)
-  return answers.map((answer) => ({ ...answer, notTried }))
+  const notRun = filters
+    .filter((filter) => !asked.some(([setup]) => namesTrials(filter, setup)))
+    .map((filter) => `The scenarios of ${filter} were not run. Give only this filter to run them.`)
+  return answers.map((answer) => ({ ...answer, notTried: [...notTried, ...notRun] }))
 }
 
 /** Ends `plan` with these answers. */

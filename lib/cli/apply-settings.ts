@@ -3,7 +3,7 @@ import { loadSettings } from '../runner/config/load-settings.ts'
 import type { Settings } from '../runner/config/settings.ts'
 import type { HelmOptions } from '../cluster/manifests/read/helm.ts'
 import { openProject } from '../runner/project/project.ts'
-import { defaultExisting } from '../runner/plan/discover.ts'
+import { tellOnce } from '../runner/project/notices.ts'
 import { surveyCommandsFor } from './chart-advice.ts'
 import { tellOfSharedValues, withUnnamedChart, withValues } from './chart-values.ts'
 import { gatherManifests, refusePathFilters } from './gather-manifests.ts'
@@ -48,7 +48,7 @@ export async function applySettings(command: Command): Promise<void> {
   const path: unknown = command.getOptionValue('config')
   const settings = await applyCopies(
     command,
-    await loadSettings(typeof path === 'string' ? { path } : {}),
+    await loadSettings({ ...(typeof path === 'string' && { path }), tell: tellOnce }),
   )
   for (const [name, pick] of Object.entries(FROM_SETTINGS)) {
     if (!options.includes(name) || given(name)) continue
@@ -81,13 +81,6 @@ export async function applySettings(command: Command): Promise<void> {
     databases,
   )
   await openProject(settings, { ...others, ...named })
-  const hasChosen =
-    ['existing', 'tier', 'tags', 'resume'].some(given) ||
-    command.args.length + Object.keys(manifests).length > 0
-  const isMeant = [undefined, command.getOptionValue('target')].includes(settings.target)
-  if (options.includes('existing') && isMeant && !hasChosen) {
-    command.setOptionValue('existing', defaultExisting(settings))
-  }
   if (options.includes('manifests')) refusePathFilters(command.args, hasManifestsFlag)
 }
 

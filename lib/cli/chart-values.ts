@@ -3,7 +3,7 @@ import { resolve } from 'node:path'
 import type { Settings } from '../runner/config/settings.ts'
 import { type HelmOptions, isChart } from '../cluster/manifests/read/helm.ts'
 import { PreflightError } from '../base/model/errors.ts'
-import { namesSetup } from '../runner/plan/check-options.ts'
+import { namesSetup } from '../runner/project/filters.ts'
 import { UNNAMED } from '../runner/project/manifests.ts'
 import { tellOnce } from '../runner/project/notices.ts'
 

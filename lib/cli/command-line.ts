@@ -19,6 +19,7 @@ const NOT_REPEATED = new Set([
 const OF_THE_CHOICE = new Set([
   '--tier',
   '--tags',
+  '--samples',
   '--shard',
   '--zone',
   '--keep-going',

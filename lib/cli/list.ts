@@ -1,25 +1,24 @@
 import type { Command } from 'commander'
-import { collectScenarios } from '../runner/project/collect.ts'
-import { selectScenarios } from '../runner/project/select.ts'
+import { collectScenarios, fileStem } from '../runner/project/collect.ts'
+import { chooseAsked } from '../runner/plan/choose-scenarios.ts'
+import type { FilterFlags } from '../runner/plan/read-filters.ts'
+import { matchesOf } from '../runner/project/filters.ts'
+import { tellOnce } from '../runner/project/notices.ts'
 import { firstTurns, turnOf } from '../runner/project/zone-turns.ts'
 import { withClaim } from '../base/model/aliases.ts'
 import {
   type ScenarioInfo,
   type ScenarioNeeds,
-  type Tier,
   isSecondFailureTrial,
   isSickZoneTrial,
 } from '../base/model/scenario.ts'
 import type { TargetOptions } from '../runner/project/choose-target.ts'
 import type { Judged } from '../runner/plan/runs-where.ts'
-import { labSuitesOf, suitesOf } from '../runner/plan/suites.ts'
+import { suitesOf } from '../runner/plan/suites.ts'
+import { prefer } from '../base/std/prefer.ts'
 import { PreflightError } from '../base/model/errors.ts'
-import { projectRoot } from '../runner/project/root.ts'
-import { scenarioFiles } from '../runner/project/scenario-files.ts'
 
-interface ListFlags extends Partial<TargetOptions> {
-  readonly tier?: Tier
-  readonly tags?: string[]
+interface ListFlags extends Partial<TargetOptions>, Pick<FilterFlags, 'tier' | 'tags' | 'samples'> {
   readonly json?: boolean
   readonly markdown?: boolean
   readonly suites?: boolean
@@ -35,11 +34,7 @@ export async function listScenarios(
   const isForLab = flags.target === 'lab' && command.getOptionValueSource('target') === 'cli'
   if (flags.suites) return listSuites(filters, flags, isForLab)
   if (flags.require) throw new PreflightError('list takes --require only with --suites.')
-  const selected = selectScenarios(await collectScenarios(), {
-    filters,
-    tier: flags.tier ?? 'full',
-    tags: flags.tags ?? [],
-  })
+  const selected = listed(await collectScenarios(), filters, flags)
   if (flags.markdown) {
     const { scenarioPage } = await import('./scenario-page.ts')
     process.stdout.write(scenarioPage(selected))
@@ -61,15 +56,43 @@ export async function listScenarios(
   )
 }
 
+/** What a run would choose with these filters, tier and tags, or else everything. The samples come last. */
+function listed(
+  all: readonly ScenarioInfo[],
+  filters: readonly string[],
+  flags: ListFlags,
+): readonly ScenarioInfo[] {
+  const ownFirst = (scenarios: readonly ScenarioInfo[]): ScenarioInfo[] =>
+    scenarios.toSorted((a, b) => Number(a.isSample ?? false) - Number(b.isSample ?? false))
+  if (filters.length === 0 && (flags.tier ?? flags.tags) === undefined) {
+    return flags.samples ? prefer(all, ({ isSample }) => isSample === true) : ownFirst(all)
+  }
+  const everyTrial = { sickZone: true, secondFailure: true } as const
+  const { selected, notes, existing } = chooseAsked(all, {
+    tier: 'full',
+    ...flags,
+    ...everyTrial,
+    filters,
+  })
+  const others = (existing === undefined ? filters : [])
+    .flatMap((filter) => matchesOf(all, filter))
+    .filter((info) => info.options.onlyAsked && !selected.includes(info))
+    .filter((info) => selected.some(({ isSample }) => isSample === info.isSample))
+    .map(({ id, file, options }) => (options.eachZone ? fileStem(file) : id))
+  for (const note of notes) tellOnce(note)
+  if (others.length > 0)
+    tellOnce(`These match too, but run only by these names: ${[...new Set(others)].join(', ')}.`)
+  return ownFirst(selected)
+}
+
 async function listSuites(
   filters: readonly string[],
   flags: ListFlags,
   isForLab: boolean,
 ): Promise<void> {
   if (filters.length > 0) throw new PreflightError('--suites takes no filter.')
-  const ownFiles = scenarioFiles([projectRoot()])
   const known = await collectScenarios()
-  const suites = (isForLab ? labSuitesOf : suitesOf)(known, ownFiles, flags.settings ?? {})
+  const suites = suitesOf(known, flags.settings ?? {}, { isForLab })
   // The preflight checks are slow to load.
   await (await import('./print-suites.ts')).printSuites(known, suites, flags)
 }
@@ -85,10 +108,11 @@ export function needsInWords({ zones, nodesPerZone, capabilities = [] }: Scenari
 
 function table(scenarios: readonly (ScenarioInfo & Partial<Judged>)[]): string {
   const lines: string[] = []
-  let file = ''
+  let last = ''
   for (const info of scenarios) {
-    if (info.file !== file) lines.push(`${lines.length > 0 ? '\n' : ''}${info.file}`)
-    file = info.file
+    const heading = info.isSample ? `${info.file} (a sample of zonefall)` : info.file
+    if (heading !== last) lines.push(`${lines.length > 0 ? '\n' : ''}${heading}`)
+    last = heading
     const { tier = 'nightly', tags, needs = {}, typicalSeconds } = info.options
     const needed = needsInWords(needs)
     const facts = [

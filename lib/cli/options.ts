@@ -1,7 +1,7 @@
 import { InvalidArgumentError, Option } from 'commander'
 import { join } from 'node:path'
 import type { Shard } from '../runner/project/shard.ts'
-import { projectRoot } from '../runner/project/root.ts'
+import { projectRoot } from '../runner/config/root.ts'
 import { nearest } from '../base/std/nearest.ts'
 import { UNNAMED, LONGEST_HOLD_MS } from '../base/model/choices.ts'
 import { durationMs } from '../base/std/duration.ts'
@@ -93,5 +93,5 @@ export function existingOption(): Option {
   return new Option(
     '--existing <database>',
     'a database that already runs: NAMESPACE/NAME as survey prints it, NAMESPACE/SELECTOR, or a setup of the config file',
-  ).conflicts(['manifests', 'tier', 'tags', 'fresh'])
+  ).conflicts(['manifests', 'tier', 'tags', 'samples', 'fresh'])
 }

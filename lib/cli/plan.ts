@@ -2,51 +2,29 @@ import { shapeText } from '../discovery/lab-shape/describe.ts'
 import { refuseAboveBudget, usd } from '../runner/plan/cost/budget.ts'
 import type { CostItem } from '../runner/plan/cost/estimate.ts'
 import { loadPrices } from '../runner/plan/cost/prices.ts'
-import { collectScenarios } from '../runner/project/collect.ts'
-import type { Shard } from '../runner/project/shard.ts'
 import { FUTURE_RUN_ID, type PlannedCall } from '../runner/plan/planned-calls.ts'
 import { withClaim } from '../base/model/aliases.ts'
-import { type Tier, isSecondFailureTrial, isSickZoneTrial } from '../base/model/scenario.ts'
-import { evidentAnswers, printAnswers } from './answer-at-once.ts'
+import { isSecondFailureTrial, isSickZoneTrial } from '../base/model/scenario.ts'
+import { printAnswers } from './answer-at-once.ts'
 import { chartAdvice, type ChartFlags } from './chart-advice.ts'
-import type { ZoneTestFlags } from '../runner/plan/choose-scenarios.ts'
-import type { TargetOptions } from '../runner/project/choose-target.ts'
-import { checkManifests, nameManifests } from '../runner/plan/check-options.ts'
-import type { ExistingFlags } from '../runner/plan/discover.ts'
 import { needsInWords } from './list.ts'
-import { makePlan, type Plan } from '../runner/plan/make-plan.ts'
+import { DEFAULT_OUT } from './options.ts'
+import { type PlanFlags, readRequest } from './read-request.ts'
+import { describePlan, type Plan } from '../runner/plan/describe-plan.ts'
+import { planRun } from '../runner/plan/plan-run.ts'
 import { existingText } from '../runner/plan/existing.ts'
 import type { PlannedObject } from '../runner/plan/objects.ts'
 import { cleanLine } from '../base/std/text.ts'
 import { riskText } from './risk-text.ts'
 import { cacheRunningLab } from '../cluster/targets/running-lab.ts'
 
-interface PlanFlags extends TargetOptions, ZoneTestFlags, ExistingFlags, ChartFlags {
-  readonly tier?: Tier
-  readonly tags?: string[]
-  readonly manifests?: Record<string, string>
-  readonly shard?: Shard
-  readonly prices?: string
-  readonly budgetUsd?: number
-  readonly timeLimit?: number
-  readonly json?: boolean
-}
-
 /** Carries out `zonefall plan`. */
-export async function showPlan(filters: string[], flags: PlanFlags): Promise<void> {
+export async function showPlan(filters: string[], flags: Omit<PlanFlags, 'out'>): Promise<void> {
   cacheRunningLab()
   const prices = await loadPrices(flags.prices)
-  // At once, because it takes seconds to collect the scenarios.
-  const manifests = await nameManifests(flags.manifests ?? {}, filters, flags.settings)
-  const evident = await evidentAnswers(manifests, filters, flags)
-  if (evident.length > 0) return printAnswers(evident, flags)
-  await checkManifests(manifests)
-  const plan = await makePlan(await collectScenarios(), {
-    filters,
-    ...flags,
-    manifests,
-    prices,
-  })
+  const asked = await readRequest(filters, { ...flags, out: DEFAULT_OUT })
+  if ('evident' in asked) return printAnswers(asked.evident, flags)
+  const plan = await describePlan(await planRun(asked.known, asked.request), prices)
   const json = { version: 1, ...plan, scenarios: plan.scenarios.map(withClaim) }
   console.log(flags.json ? JSON.stringify(json, null, 2) : planText(plan, flags))
   if (plan.refusals.length > 0) process.exitCode = 3

@@ -1,6 +1,5 @@
 import { resolve } from 'node:path'
 import type { Command } from 'commander'
-import { collectScenarios } from '../runner/project/collect.ts'
 import { Interrupts } from '../runner/supervisor/interrupts.ts'
 import { superviseRun } from '../runner/supervisor/supervisor.ts'
 import { asksForFix } from '../report/answer.ts'
@@ -8,20 +7,21 @@ import { createReporter } from '../report/terminal.ts'
 import { toReportJson } from '../report/json.ts'
 import { redactData } from '../base/std/redact.ts'
 import { refuseUnfitHost } from '../cluster/targets/lab-host.ts'
-import { chartAdvice, type ChartFlags } from './chart-advice.ts'
 import { commandLineOf } from './command-line.ts'
-import { evidentAnswers, reportAnswers } from './answer-at-once.ts'
-import { checkManifests, checkSabotage, nameManifests } from '../runner/plan/check-options.ts'
-import type { RunRequest } from '../runner/plan/choose-run.ts'
-import { type CostLimit, planRun } from '../runner/plan/plan-run.ts'
+import { chartAdvice } from './chart-advice.ts'
+import { reportAnswers } from './answer-at-once.ts'
+import { type PlanFlags, readRequest } from './read-request.ts'
+import { discoveryText } from '../discovery/existing/describe.ts'
+import { refuseAboveBudget } from '../runner/plan/cost/budget.ts'
+import { loadPrices } from '../runner/plan/cost/prices.ts'
+import { describePlan } from '../runner/plan/describe-plan.ts'
+import { planRun, type RunPlan } from '../runner/plan/plan-run.ts'
+import { tellOnce } from '../runner/project/notices.ts'
 import type { SuperviseOptions } from '../runner/supervisor/supervise-options.ts'
 import { PreflightError } from '../base/model/errors.ts'
-import type { PlannedRun } from '../runner/plan/planned-run.ts'
 
-interface RunFlags extends Omit<RunRequest, 'filters'>, CostLimit, ChartFlags {
+interface RunFlags extends PlanFlags {
   readonly verbose?: boolean
-  readonly json?: boolean
-  readonly watch?: true
   readonly inspect?: true
   readonly inspectPort?: number
 }
@@ -35,16 +35,10 @@ export async function run(
   command: Command,
 ): Promise<void> {
   checkDebugging(filters, flags)
-  const sabotage = checkSabotage(flags.target)
-  // The manifests come first, because it takes seconds to collect the scenarios.
-  const manifests = await nameManifests(flags.manifests ?? {}, filters, flags.settings)
-  const evident = await evidentAnswers(manifests, filters, flags)
-  if (evident.length > 0) return reportAnswers(evident, flags)
+  const asked = await readRequest(filters, { ...flags, ...(flags.inspect && { parallel: 1 }) })
+  if ('evident' in asked) return reportAnswers(asked.evident, flags)
   if (flags.target === 'lab') await refuseUnfitHost()
-  await checkManifests(manifests)
-  const known = await collectScenarios()
-
-  const request = { ...flags, filters, manifests, sabotage, ...(flags.inspect && { parallel: 1 }) }
+  const { known, request } = asked
   if (flags.watch) {
     const { watchScenarios } = await import('./watch/watch.ts')
     return watchScenarios(known, request, (planned) => conduct(planned, flags, command))
@@ -64,7 +58,12 @@ function checkDebugging(filters: readonly string[], { watch, inspect, target }: 
   }
 }
 
-async function conduct(planned: PlannedRun, flags: RunFlags, command: Command): Promise<void> {
+async function conduct(planned: RunPlan, flags: RunFlags, command: Command): Promise<void> {
+  for (const line of Object.values(planned.discoveries).flatMap(discoveryText)) console.error(line)
+  for (const note of planned.notes) tellOnce(note)
+  if (flags.budgetUsd !== undefined) {
+    refuseAboveBudget(await describePlan(planned, await loadPrices(flags.prices)), flags.budgetUsd)
+  }
   using terminal = openTerminal(flags)
   const { reporter, interrupts } = terminal
   const out = resolve(flags.out)

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { TIERS } from '../base/model/choices.ts'
 import { fileStem } from '../runner/project/collect.ts'
-import { projectRoot } from '../runner/project/root.ts'
+import { projectRoot } from '../runner/config/root.ts'
 import { scenarioPath } from '../runner/project/scenario-files.ts'
 import type { ScenarioInfo } from '../base/model/scenario.ts'
 import { CAPABILITIES, type Capability } from '../base/model/target.ts'

@@ -3,7 +3,6 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { PatchStrategy, setHeaderOptions } from '@kubernetes/client-node'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { loadPrices, type Prices } from '../../lib/runner/plan/cost/prices.ts'
 import { collectScenarios } from '../../lib/runner/project/collect.ts'
 import { INSTALL_ROOT } from '../../lib/base/std/installation.ts'
 import { FUTURE_RUN_ID } from '../../lib/runner/plan/planned-calls.ts'
@@ -13,7 +12,7 @@ import {
   type TestApiServer,
 } from '../../lib/cluster/kube/testing/api-server.ts'
 import { until } from '../../lib/base/std/poll.ts'
-import { makePlan } from '../../lib/runner/plan/make-plan.ts'
+import { planOf } from '../benches/plan-of.ts'
 import { planFaults } from '../../lib/runner/plan/faults.ts'
 import { planText } from '../../lib/cli/plan.ts'
 import { checkCluster } from '../../lib/cli/doctor/cluster.ts'
@@ -165,10 +164,9 @@ describe('Secrets of a database', () => {
     })
   const planned = async (namespace?: string) => {
     const { kubeconfig, context } = api
-    const plan = await makePlan(known, {
+    const plan = await planOf(known, {
       filters: ['mysql/tutorial'],
       target: 'kubeconfig',
-      prices: await loadPrices(),
       kubeconfig,
       context,
       settings,
@@ -246,19 +244,16 @@ describe('list', () => {
 
 describe('plan', () => {
   const driver = 'ebs.csi.aws.com'
-  let prices: Prices
   const zoneKey = 'topology.ebs.csi.aws.com/zone'
   const options = (namespace?: string) => ({
     filters: ['cassandra/failover'],
     target: 'kubeconfig' as const,
-    prices,
     kubeconfig: api.kubeconfig,
     context: api.context,
     ...(namespace === undefined ? {} : { namespace }),
   })
 
   beforeAll(async () => {
-    prices = await loadPrices()
     const merge = setHeaderOptions('Content-Type', PatchStrategy.MergePatch)
     for (const zone of ['a', 'b', 'c']) {
       const name = `node-${zone}`
@@ -280,12 +275,12 @@ describe('plan', () => {
     await cp(join(INSTALL_ROOT, 'manifests/cassandra'), manifests, { recursive: true })
     await rm(join(manifests, '10-storageclass.yaml'))
     await expect(
-      makePlan(known, { ...options(), manifests: { cassandra: manifests } }),
+      planOf(known, { ...options(), manifests: { cassandra: manifests } }),
     ).rejects.toThrow('StorageClass mysql-gp2 of the claims cassandra-data-cassandra-… is neither')
   })
 
   test('names what is made, with the zones of claims, and what each fault hits', async () => {
-    const plan = await makePlan(known, options())
+    const plan = await planOf(known, options())
     const namespace = `zonefall-${FUTURE_RUN_ID}`
     const claim = (ordinal: number, zone: string) =>
       expect.objectContaining({ name: `cassandra-data-cassandra-${ordinal}`, namespace, zone })
@@ -346,7 +341,7 @@ describe('plan', () => {
     expect([cut, partition, cordon]).toMatchObject([{ namespaces }, { namespaces }, {}])
     expect(cordon?.namespaces).toEqual([])
     expect((await planned('c')).flatMap((fault) => fault.namespaces)).toEqual([])
-    const plan = await makePlan(known, options())
+    const plan = await planOf(known, options())
     expect(planText({ ...plan, faults: cut ? [cut] : [] })).toContain(
       '  Namespaces with pods on these nodes: default, kube-system',
     )
@@ -359,16 +354,16 @@ describe('plan', () => {
       return [...items, ...namespaces.items].map(({ metadata }) => metadata?.resourceVersion)
     }
     const before = await versions()
-    const { creates } = await makePlan(known, options('default'))
+    const { creates } = await planOf(known, options('default'))
     expect(creates.map(({ kind }) => kind)).not.toContain('Namespace')
     expect(await versions()).toEqual(before)
   })
 
   test('what can’t run is not counted, and what it alone would make is not named', async () => {
-    const plan = await makePlan(known, { ...options(), filters: ['cassandra/cordon'] })
+    const plan = await planOf(known, { ...options(), filters: ['cassandra/cordon'] })
     expect(plan.typicalSeconds).toBeGreaterThan(0)
     await api.cluster.core.deleteNode({ name: 'node-c' })
-    const without = await makePlan(known, { ...options(), filters: ['cassandra/cordon'] })
+    const without = await planOf(known, { ...options(), filters: ['cassandra/cordon'] })
     expect(without).toMatchObject({ typicalSeconds: 0, faults: [], scenarios: [{}] })
     expect(without.creates.map(({ kind }) => kind)).toEqual(['Namespace', 'NetworkPolicy'])
     expect(planText(without)).toContain('would be skipped: needs 3 zones with a usable node')

@@ -2,11 +2,10 @@ import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
 import { expect, test, vi } from 'vitest'
 import { TIERS } from '../../lib/base/model/choices.ts'
-import { loadPrices } from '../../lib/runner/plan/cost/prices.ts'
 import { collectScenarios } from '../../lib/runner/project/collect.ts'
 import { consentManifest, readConsent } from '../../lib/runner/preflight/consent.ts'
 import { FAULT_NAMES } from '../../lib/base/model/scenario.ts'
-import { makePlan } from '../../lib/runner/plan/make-plan.ts'
+import { planOf } from '../benches/plan-of.ts'
 
 /**
  * The texts and data about faults that people and programs read. `npx vitest run
@@ -21,15 +20,14 @@ test('zonefall list --json says which faults a scenario injects', () => {
     '--json',
   ]
   const { stdout } = spawnSync(process.execPath, args, { encoding: 'utf8' })
-  expect(stdout).toMatchSnapshot()
+  expect(stdout.replaceAll(/^ *"line": .*\n/gm, '')).toMatchSnapshot()
 })
 
 test('zonefall plan --json of each tier names faults and their calls without a cluster', async () => {
   vi.stubEnv('ZONEFALL_LAB', 'never-up')
   const known = await collectScenarios()
-  const prices = await loadPrices()
   for (const tier of TIERS) {
-    const plan = await makePlan(known, { target: 'lab', filters: [], tier, prices })
+    const plan = await planOf(known, { target: 'lab', filters: [], tier })
     const faults = plan.faults.map(({ fault, text, hits }) => {
       const kinds = new Set(hits.map(({ kind }) => kind))
       return `${fault} ${text} (${[...kinds].join() || 'no names yet'})`

@@ -1,8 +1,7 @@
 import { beforeEach, expect, test, vi } from 'vitest'
 import { planText } from '../../lib/cli/plan.ts'
 import { scenarioOptionsSchema } from '../../lib/base/model/scenario.ts'
-import { loadPrices } from '../../lib/runner/plan/cost/prices.ts'
-import { makePlan } from '../../lib/runner/plan/make-plan.ts'
+import { planOf } from '../benches/plan-of.ts'
 import { judgeScenarios } from '../../lib/runner/plan/runs-where.ts'
 
 beforeEach(() => {
@@ -17,9 +16,7 @@ const own = (name: string, options: object) => ({
 })
 
 const textOf = async (...known: ReturnType<typeof own>[]) =>
-  planText(
-    await makePlan(known, { target: 'lab', filters: ['orders'], prices: await loadPrices() }),
-  )
+  planText(await planOf(known, { target: 'lab', filters: ['orders'] }))
 
 test.for([
   [{ zones: 4 }, '4 zones with a usable node (the target has 3)'],

@@ -11,7 +11,6 @@ import {
   type RecordingAwsProxy,
   startRecordingAwsProxy,
 } from '../../lib/cluster/aws/testing/recording-proxy.ts'
-import { loadPrices } from '../../lib/runner/plan/cost/prices.ts'
 import { collectScenarios } from '../../lib/runner/project/collect.ts'
 import { Interrupts } from '../../lib/runner/supervisor/interrupts.ts'
 import { MADE_BY_THE_RUN } from '../../lib/runner/plan/planned-calls.ts'
@@ -23,7 +22,7 @@ import { RUN_LABEL } from '../../lib/base/model/run-label.ts'
 import { createReporter } from '../../lib/report/terminal.ts'
 import { labTarget } from '../../lib/cluster/targets/lab.ts'
 import type { StartedTarget, Target } from '../../lib/cluster/targets/target.ts'
-import { makePlan } from '../../lib/runner/plan/make-plan.ts'
+import { planOf } from '../benches/plan-of.ts'
 
 /**
  * A run of nearly every fault, with the calls that it made as both APIs saw them: the API server by
@@ -146,14 +145,13 @@ test('a run makes no call that its plan does not name', async () => {
   const known = await collectScenarios(ROOT)
   const tags = ['calls']
   const selected = selectScenarios(known, { filters: [], tier: 'full', tags })
-  const plan = await makePlan(known, {
+  const plan = await planOf(known, {
     target: 'lab',
     namespace: NAMESPACE,
     filters: [],
     tier: 'full',
     tags,
     manifests: MANIFESTS,
-    prices: await loadPrices(),
   })
   const before = (await auditLog()).length
   const { summary } = await superviseRun({

@@ -72,13 +72,13 @@ test('a killed run is undone and goes on, even in several steps, and names the s
   const filters = ['demo/good', 'resumed/tries/slow']
   const first = await interrupt(filters, 'SIGKILL')
   for (const [request, refusal] of [
-    [{ filters: ['demo/good'] }, 'other scenarios'],
+    [{ filters: ['demo/good'] }, 'differ in the scenarios'],
     [{ context: 'other' }, 'another target'],
-    [{ nodeGroups: ['other'] }, 'other --node-groups'],
-    [{ shard: { index: 1, count: 2 } }, 'another --shard'],
-    [{ manifests: { mysql: join(INSTALL_ROOT, 'manifests/mysql') } }, 'other manifests'],
-    [{ settings: { goals: { rpo: '1h' } } }, 'other goals'],
-    [{ settings: { databases: { resumed: { writesTo: 'other' } } } }, 'settings for its clients'],
+    [{ nodeGroups: ['other'] }, 'differ in --node-groups'],
+    [{ shard: { index: 1, count: 2 } }, 'differ in --shard'],
+    [{ manifests: { mysql: join(INSTALL_ROOT, 'manifests/mysql') } }, 'differ in the manifests'],
+    [{ settings: { goals: { rpo: '1h' } } }, 'differ in the goals'],
+    [{ settings: { databases: { resumed: { writesTo: 'other' } } } }, 'settings for the clients'],
   ] as const) {
     await expect(choose({ ...request, resume: true })).rejects.toThrow(refusal)
   }

@@ -4,8 +4,12 @@ export const TARGETS = ['lab', 'kubeconfig', 'eks'] as const
 export const TIMERS = ['eks', 'short'] as const
 export const VOLUME_FORMS = ['csi', 'in-tree'] as const
 
-/** The file's name in the folder where zonefall is called. */
+/** The endings of config and scenario files. If a name exists with several, the first one counts. */
+export const SCRIPT_ENDINGS: readonly string[] = ['ts', 'mts', 'js', 'mjs']
+
+/** The usual name of a project's config file. */
 export const CONFIG_FILE = 'zonefall.config.ts'
+export const CONFIG_FILES = SCRIPT_ENDINGS.map((ending) => `zonefall.config.${ending}`)
 
 /** The key of manifests that were given without a name; see `nameManifests`. */
 export const UNNAMED = ''

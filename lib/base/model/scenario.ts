@@ -119,11 +119,20 @@ export const scenarioInfoSchema = withTitle(
     /** `<setup>/<file>/<name>`: `cassandra/failover/cordon`. */
     id: z.string(),
     file: z.string(),
+    /** Where a file of the project declares it. */
+    line: z.int().exactOptional(),
     title: z.string(),
     options: scenarioOptionsSchema,
+    /** It came with zonefall, and is not the project's own. In zonefall's checkout, none has this. */
+    isSample: z.literal(true).exactOptional(),
   }),
 )
 export type ScenarioInfo = z.infer<typeof scenarioInfoSchema>
+
+/** Whether it counts in the answer if its database survives the loss of a zone. */
+export function asksAboutZoneLoss({ options }: Pick<ScenarioInfo, 'options'>): boolean {
+  return (options.eachZone ?? options.zoneLoss) === true
+}
 
 /** Horizontal bars below one another. The longest value fills the width. */
 const barChartSchema = z.object({

@@ -38,7 +38,8 @@ export async function importUserFile(path: string, version?: string): Promise<un
       const isVersioned = query !== '' && isUserFile(found.url) && !found.url.includes('?')
       const url =
         isVersioned && context.conditions.includes('import') ? found.url + query : found.url
-      return { ...found, url, ...(isUserModule(found.url) && { format: 'module-typescript' }) }
+      const format = formatOfUserModule(found.url)
+      return { ...found, url, ...(format && { format }) }
     },
   })
   try {
@@ -60,9 +61,12 @@ function isUserFile(url: string): boolean {
   return !isOwn && !path.split(sep).includes('node_modules')
 }
 
-function isUserModule(url: string): boolean {
-  if (!url.startsWith('file:') || !new URL(url).pathname.endsWith('.ts')) return false
+/** Undefined unless the file has imports or exports, and its ending leaves the format open. */
+function formatOfUserModule(url: string): string | undefined {
+  if (!url.startsWith('file:')) return undefined
   const path = fileURLToPath(url)
-  if (path.startsWith(`${INSTALL_ROOT}/lib/`)) return false
-  return /^\s*(import|export)\s/m.test(readFileSync(path, 'utf8'))
+  const isTypeScript = path.endsWith('.ts') && !path.startsWith(`${INSTALL_ROOT}/lib/`)
+  if (!isTypeScript && !(path.endsWith('.js') && isUserFile(url))) return undefined
+  if (!/^\s*(import|export)\s/m.test(readFileSync(path, 'utf8'))) return undefined
+  return isTypeScript ? 'module-typescript' : 'module'
 }

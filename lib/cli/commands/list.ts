@@ -2,15 +2,12 @@ import { Command, Option } from 'commander'
 import { TARGETS } from '../../base/model/choices.ts'
 import { list, oneOf } from '../options.ts'
 import { lazily } from './lazily.ts'
-import { tierOption } from './shared-options.ts'
+import { filterOptions } from './shared-options.ts'
 
 /** `zonefall list`. */
 export function listCommand(): Command {
-  return new Command('list')
+  return filterOptions(new Command('list'), 'all scenarios; with a filter or tags: full')
     .description('list scenarios with their tier, tags and what they need')
-    .argument('[filter...]', 'scenarios or files: the beginning or any part of an id')
-    .addOption(tierOption('full'))
-    .option('--tags <tags>', 'only scenarios with one of these tags: a,b', list)
     .addOption(
       new Option(
         '--target <target>',
@@ -29,7 +26,7 @@ export function listCommand(): Command {
       new Option(
         '--suites',
         "print the runs that test this project's own databases and nightly scenarios; with --context, only those that can run there",
-      ).conflicts(['tier', 'tags', 'markdown']),
+      ).conflicts(['tier', 'tags', 'samples', 'markdown']),
     )
     .option(
       '--require <tags>',

@@ -15,7 +15,7 @@ import {
   shard,
 } from '../options.ts'
 import { lazily } from './lazily.ts'
-import { targetOptions, tierOption } from './shared-options.ts'
+import { filterOptions, targetOptions } from './shared-options.ts'
 
 const GROUPS = {
   database: 'Your database:',
@@ -73,7 +73,7 @@ Examples:
   npx zonefall run -f ./my-db                       does my database survive the loss of a zone?
   npx zonefall run --copy-of shop/orders --context prod
   npx zonefall run --existing shop/orders --target eks --context staging
-  npx zonefall run                                  the smoke tier on the lab
+  npx zonefall run                                  your project's suites, or else the smoke tier
   npx zonefall run cassandra/cordon                 the scenarios of one file
   npx zonefall run --tier nightly --time-limit 1h
   npx zonefall run --resume                         the rest of it
@@ -134,11 +134,7 @@ function databaseOptions(command: Command): Command {
 }
 
 function scenarioOptions(command: Command): Command {
-  return command
-    .argument('[filter...]', 'scenarios or files: the beginning or any part of an id')
-    .optionsGroup(GROUPS.scenarios)
-    .addOption(tierOption())
-    .option('--tags <tags>', 'only scenarios with one of these tags: a,b', list)
+  return filterOptions(command.optionsGroup(GROUPS.scenarios))
     .option(
       '--require <tags>',
       'count skipped scenarios with one of these tags as unknown: a,b',

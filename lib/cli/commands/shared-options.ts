@@ -2,13 +2,25 @@ import { type Command, Option } from 'commander'
 import { TARGETS, TIERS } from '../../base/model/choices.ts'
 import { count, list, oneOf } from '../options.ts'
 
-export function tierOption(
-  byDefault = 'smoke; with a filter: full; with only --manifests: the loss of a zone',
+function tierOption(
+  byDefault = "your project's suites, or else smoke; with a filter: full; with only --manifests: the loss of a zone",
 ): Option {
   return new Option(
     '--tier <tier>',
     `how much to run: smoke, nightly (all but those that wait for long timers), full (default: ${byDefault})`,
   ).argParser(oneOf(TIERS))
+}
+
+/** Adds the filters and options by which `run`, `plan` and `list` choose scenarios. */
+export function filterOptions(command: Command, defaultTier?: string): Command {
+  return command
+    .argument(
+      '[filter...]',
+      "any part of an id, a database's name, the path of a file or folder, or FILE:LINE",
+    )
+    .addOption(tierOption(defaultTier))
+    .option('--tags <tags>', 'only scenarios with one of these tags: a,b', list)
+    .option('--samples', "choose zonefall's samples, although the project has scenarios of its own")
 }
 
 export function targetOptions(command: Command): Command {

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { projectRoot } from '../../runner/project/root.ts'
+import { projectRoot } from '../../runner/config/root.ts'
 import { scenarioFiles } from '../../runner/project/scenario-files.ts'
 import { PACKAGE_ROOT } from '../../base/std/installation.ts'
 import { loadSettings } from '../../runner/config/load-settings.ts'

@@ -1,7 +1,8 @@
 import { globSync, statSync } from 'node:fs'
-import { join } from 'node:path'
+import { join, matchesGlob } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { ScenarioInfo } from '../../base/model/scenario.ts'
+import { SCENARIO_FILES } from '../../runner/config/root.ts'
 
 const POLL_MS = 200
 
@@ -46,7 +47,7 @@ export function affectedBy<Scenario extends Pick<ScenarioInfo, 'file'>>(
   saved: readonly string[],
   chosen: readonly Scenario[],
 ): readonly Scenario[] {
-  return saved.every((file) => file.endsWith('.scenario.ts'))
+  return saved.every((file) => matchesGlob(file, SCENARIO_FILES))
     ? chosen.filter(({ file }) => saved.includes(file))
     : chosen
 }

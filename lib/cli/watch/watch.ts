@@ -3,10 +3,9 @@ import { CleanupError } from '../../base/model/errors.ts'
 import type { ScenarioInfo } from '../../base/model/scenario.ts'
 import { INTERRUPT_CODES } from '../../base/model/summary.ts'
 import type { RunRequest } from '../../runner/plan/choose-run.ts'
-import { planRun } from '../../runner/plan/plan-run.ts'
-import type { PlannedRun } from '../../runner/plan/planned-run.ts'
+import { planRun, type RunPlan } from '../../runner/plan/plan-run.ts'
 import { reloadScenarios } from '../../runner/project/collect.ts'
-import { projectRoot } from '../../runner/project/root.ts'
+import { projectRoot } from '../../runner/config/root.ts'
 import { Interrupts } from '../../runner/supervisor/interrupts.ts'
 import { findKeptRuns } from '../../runner/supervisor/kept-deployment.ts'
 import { recoverRun } from '../../runner/supervisor/recover.ts'
@@ -22,12 +21,12 @@ import { affectedBy, SavedFiles } from './saved-files.ts'
 export async function watchScenarios(
   known: readonly ScenarioInfo[],
   request: RunRequest,
-  conduct: (planned: PlannedRun) => Promise<void>,
+  conduct: (planned: RunPlan) => Promise<void>,
 ): Promise<void> {
   const files = new SavedFiles(projectRoot())
   const first = await planRun(known, request)
   const lab = new HeldLab()
-  const runKept = async (planned: PlannedRun): Promise<void> => {
+  const runKept = async (planned: RunPlan): Promise<void> => {
     await conduct({
       ...planned,
       target: lab.hold(planned.target),

@@ -1,11 +1,9 @@
 import { dirname, join } from 'node:path'
 import { z } from 'zod'
+import { comparedIn } from '../../base/model/run-options.ts'
 import type { RunSummary } from '../../base/model/summary.ts'
 import { hadShortTimers } from '../../base/model/target.ts'
 import { readStoredJson } from '../stored-data.ts'
-
-/** The options in `run.json` that change a run's figures or verdicts. */
-const OPTIONS = ['quick', 'timers', 'unkind', 'holdMs', 'zone', 'goals', 'existingAsked'] as const
 
 const optionsSchema = z.object({ options: z.record(z.string(), z.unknown()) })
 
@@ -16,7 +14,7 @@ export function basisOf(
 ): string {
   const timers = hadShortTimers(target, asked) ? 'short' : undefined
   const options: typeof asked = { ...asked, timers }
-  const given = OPTIONS.filter((name) => options[name] !== undefined)
+  const given = comparedIn('history').filter((name) => options[name] !== undefined)
   const word = (name: string, value: unknown): string =>
     value === true ? name : `${name} ${typeof value === 'string' ? value : JSON.stringify(value)}`
   return [

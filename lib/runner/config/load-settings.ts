@@ -1,20 +1,24 @@
 import { stat } from 'node:fs/promises'
-import { join, resolve } from 'node:path'
+import { delimiter, dirname, extname, isAbsolute, join, relative, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { allDatabases, setDefinitions } from '../../discovery/recognition/known-databases.ts'
 import { PreflightError } from '../../base/model/errors.ts'
 import { importUserFile } from '../../base/std/import-user-file.ts'
 import { VARIABLES, withEnvironment } from './environment.ts'
+import { findConfig } from './find-config.ts'
+import { foldersUpFrom, projectRoot } from './root.ts'
 import { type Settings, settingsSchema } from './settings.ts'
 import { CONFIG_FILE } from '../../base/model/choices.ts'
 
 export { CONFIG_FILE }
 
 export interface LoadOptions {
-  /** The file that `--config` names; default: ZONEFALL_CONFIG, then zonefall.config.ts in `cwd`. */
+  /** The file that `--config` names; default: ZONEFALL_CONFIG, then that of the project of `cwd`. */
   readonly path?: string
   readonly cwd?: string
   readonly env?: NodeJS.ProcessEnv
+  /** Gets a sentence for each config file that is not read. */
+  readonly tell?: (note: string) => void
 }
 
 /**
@@ -26,23 +30,56 @@ export interface LoadOptions {
 export async function loadSettings(options: LoadOptions = {}): Promise<Settings> {
   const { cwd = process.cwd(), env = process.env } = options
   const named = options.path ?? (env['ZONEFALL_CONFIG'] || undefined)
-  const path = named === undefined ? join(cwd, CONFIG_FILE) : resolve(cwd, named)
-  const isThere = await stat(path).then(
-    (found) => found.isFile(),
-    () => false,
+  const found = named === undefined ? findConfig(foldersUpFrom(projectRoot(cwd))) : undefined
+  for (const note of found?.notes ?? []) options.tell?.(note)
+  const file = named === undefined ? found?.path : await requireFile(resolve(cwd, named))
+  const path = file ?? join(cwd, CONFIG_FILE)
+  const written: Settings = file === undefined ? {} : check(await importDefault(file), file, {})
+  const { definitions = [], ...fromFile } = withPathsFrom(
+    found ? relative(cwd, dirname(path)) : '',
+    written,
   )
-  if (!isThere && named !== undefined) {
-    throw new PreflightError(`There is no config file ${path}.`, {
-      hint: 'npx zonefall init writes one.',
-    })
-  }
-  const { definitions = [], ...fromFile }: Settings = isThere
-    ? check(await importDefault(path), path, {})
-    : {}
   setDefinitions(definitions, path)
   refuseUnknownDatabases(fromFile, path)
   const settings = check(withEnvironment(fromFile, env), path, env)
   return definitions.length === 0 ? settings : { ...settings, definitions }
+}
+
+async function requireFile(path: string): Promise<string> {
+  const found = await stat(path).catch(() => undefined)
+  if (!found?.isFile()) {
+    throw new PreflightError(`There is no config file ${path}.`, {
+      hint: 'npx zonefall init writes one.',
+    })
+  }
+  if (!['.json', '.yaml', '.yml', '.toml'].includes(extname(path))) return path
+  throw new PreflightError(`The config file ${path} must be TypeScript or JavaScript.`, {
+    hint: 'npx zonefall init --print shows a whole config file.',
+  })
+}
+
+/** Makes the paths of a config file work from a subfolder, from which `folder` leads to the file. */
+function withPathsFrom(folder: string, settings: Settings): Settings {
+  if (folder === '') return settings
+  const moved = (path: string): string =>
+    path === '-' || isAbsolute(path) ? path : join(folder, path)
+  const { kubeconfig, operators, databases } = structuredClone({ ...settings, definitions: [] })
+  for (const database of Object.values(databases ?? {})) {
+    if (database.manifests !== undefined) database.manifests = moved(database.manifests)
+    if (database.values) database.values = database.values.map(moved)
+  }
+  for (const operator of operators ?? []) {
+    operator.path = moved(operator.path)
+    if (operator.values) operator.values = operator.values.map(moved)
+  }
+  return {
+    ...settings,
+    ...(kubeconfig !== undefined && {
+      kubeconfig: kubeconfig.split(delimiter).map(moved).join(delimiter),
+    }),
+    ...(operators && { operators }),
+    ...(databases && { databases }),
+  }
 }
 
 function refuseUnknownDatabases({ databases = {} }: Settings, path: string): void {

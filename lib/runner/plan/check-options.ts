@@ -21,6 +21,7 @@ import { refuseMisspelt } from '../preflight/judges/manifests.ts'
 import { PreflightError } from '../../base/model/errors.ts'
 import type { ScenarioInfo } from '../../base/model/scenario.ts'
 import { readInventory, readManifests, shippedManifests, UNNAMED } from '../project/manifests.ts'
+import { asPath, namesSetup } from '../project/filters.ts'
 import { currentProject, noManifests } from '../project/project.ts'
 import { nearest } from '../../base/std/nearest.ts'
 import { tellOnce } from '../project/notices.ts'
@@ -45,7 +46,7 @@ export async function nameManifests(
   const own = [...currentProject().setups.keys()]
   const name =
     own.find((setup) => namesSetup(filters, setup)) ??
-    facts.setups.find((setup) => filters.some((filter) => filter.startsWith(`${setup}/`))) ??
+    facts.setups.find((setup) => filters.some((filter) => beginsWith(filter, setup))) ??
     setupFor(objects, facts)
   const access = accessOf(settings)
   if (name === setupFor(objects, facts) && facts.name in access && !(name in access)) {
@@ -66,9 +67,9 @@ export async function nameManifests(
   throw new PreflightError(`--manifests: ${full} and ${named[name]} are both for ${name}.`)
 }
 
-/** Whether a filter names one of the user's own setups. */
-export function namesSetup(filters: readonly string[], setup: string): boolean {
-  return filters.some((filter) => filter.split('/').includes(setup))
+function beginsWith(filter: string, setup: string): boolean {
+  const path = asPath(filter)?.path
+  return path === undefined ? filter.startsWith(`${setup}/`) : path.split('/')[1] === setup
 }
 
 /** @throws PreflightError for a path that doesn't exist */

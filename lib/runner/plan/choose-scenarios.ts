@@ -1,74 +1,69 @@
-import { basename } from 'node:path'
-import { shippedSetups } from '../../discovery/recognition/known-databases.ts'
-import { fileStem } from '../project/collect.ts'
-import { selectScenarios, selectZoneLoss } from '../project/select.ts'
-import { firstTurns, LAB_ZONES, turnOf } from '../project/zone-turns.ts'
 import { PreflightError } from '../../base/model/errors.ts'
 import { EXISTING_SETUP } from '../../base/model/existing-database.ts'
 import { setupOfId } from '../../base/model/run-time.ts'
+import { asksAboutZoneLoss, type ScenarioInfo } from '../../base/model/scenario.ts'
+import type { TargetOptions } from '../project/choose-target.ts'
+import { fileStem } from '../project/collect.ts'
+import { matchesOf } from '../project/filters.ts'
+import { selectZoneLoss } from '../project/select.ts'
+import { setupsOf } from '../project/setup-manifests.ts'
+import { firstTurns, LAB_ZONES, turnOf } from '../project/zone-turns.ts'
+import { defaultExisting, existingSetups, folderOfExisting, resolveExisting } from './discover.ts'
 import {
-  type ScenarioInfo,
-  type Tier,
-  isSecondFailureTrial,
-  isSickZoneTrial,
-} from '../../base/model/scenario.ts'
-import { prefer } from '../../base/std/prefer.ts'
-import { type ExistingFlags, resolveExisting } from './discover.ts'
+  type Filtered,
+  type FilterFlags,
+  hasOwnScenarios,
+  isNameOf,
+  lacksFlag,
+  readFilters,
+} from './read-filters.ts'
+import { wholeSuitesOf } from './suites.ts'
 
-/** The options of the zone test. */
-export interface ZoneTestFlags {
+/** The options that choose scenarios. */
+export interface Params extends FilterFlags, Partial<Pick<TargetOptions, 'target'>> {
   readonly keepGoing?: true
   readonly quick?: true
-  readonly sickZone?: true
-  readonly secondFailure?: true
   readonly zone?: string
   /** In milliseconds. */
   readonly hold?: number
 }
 
-/** The options that choose scenarios. */
-export interface Params extends ZoneTestFlags, ExistingFlags {
-  readonly filters: readonly string[]
-  readonly tier?: Tier
-  readonly tags?: readonly string[]
-  /** The user's manifests, by the name of the setup that they replace. */
-  readonly manifests?: Readonly<Record<string, string>>
-  /** Set if the command line names the manifests. Those of the config file narrow no filter. */
-  readonly hasManifestsFlag?: boolean
-  /** What `-f` gave without a name. For a chart, `manifests` has only a rendered copy. */
-  readonly unnamedPaths?: readonly string[]
+export interface Choice extends Filtered {
+  /** Whether the run answers if databases survive the loss of a zone. */
+  readonly asksZoneLoss?: true
+  /** The setups about which it answers, if it also has scenarios that count in no answer. */
+  readonly answersFor?: readonly string[]
+  /** The running database that it tests, as `--existing` would name it. */
+  readonly existing?: string
 }
 
-export interface Choice {
-  readonly selected: readonly ScenarioInfo[]
-  readonly tier: Tier
-  /** Whether the run answers if these databases survive the loss of a zone. */
-  readonly asksZoneLoss?: true
+/** Whether the command line leaves the choice to the project. */
+export function isBare(params: Params): boolean {
+  const { filters, tier, tags = [], samples, existing, hasManifestsFlag } = params
+  return (
+    filters.length + tags.length === 0 &&
+    (tier ?? samples ?? existing) === undefined &&
+    !hasManifestsFlag
+  )
 }
 
 /**
- * Chooses scenarios. A filter chooses from all tiers. Manifests without a filter, tier or tags choose
- * the test whether this database survives the loss of a zone. The default is the smoke tier.
+ * Chooses the scenarios of a run. Without any choice, these are the project's suites, or the smoke
+ * tier if it has nothing of its own. Manifests alone choose the test whether their database survives
+ * the loss of a zone.
  *
  * @throws PreflightError if no scenario is left, and for options of the zone test without this test
  */
 export function chooseScenarios(all: readonly ScenarioInfo[], params: Params): Choice {
   const { keepGoing, zone, hold, quick, sickZone, secondFailure } = params
-  if (secondFailure && params.existing !== undefined) {
+  const choice =
+    isBare(params) && hasOwnScenarios(all) ? chooseSuites(all, params) : chooseAsked(all, params)
+  if (secondFailure && choice.existing !== undefined) {
     throw new PreflightError(
       '--second-failure deletes pods and volumes, so it is not for --existing.',
-      {
-        hint: 'Let the run deploy the database, with -f PATH.',
-      },
+      { hint: 'Let the run deploy the database, with -f PATH.' },
     )
   }
-  const isLeftOut = (info: ScenarioInfo): boolean =>
-    (isSickZoneTrial(info) && !sickZone) || (isSecondFailureTrial(info) && !secondFailure)
-  const known = all.filter((info) => !isLeftOut(info) || params.filters.includes(info.id))
-  const choice =
-    params.existing === undefined
-      ? choose(known, params)
-      : chooseFor(params.existing, known, params)
   const flags = Object.entries({
     '--keep-going': keepGoing,
     '--zone': zone,
@@ -84,7 +79,26 @@ export function chooseScenarios(all: readonly ScenarioInfo[], params: Params): C
     })
   }
   const selected = zone === undefined ? choice.selected : firstTurns(choice.selected, 1)
-  return { ...choice, selected: withHold(selected, { holdMs: hold, quick }) }
+  const lost = choice.selected.find(
+    (info) => params.filters.includes(info.id) && !selected.includes(info),
+  )
+  if (lost)
+    throw new PreflightError(`With --zone there is only one outage, so ${lost.id} can't run.`)
+  const ordered = answersFirst(selected, choice.answersFor)
+  return { ...choice, selected: withHold(ordered, { holdMs: hold, quick }) }
+}
+
+/** The trials must get a fresh deployment, not one that another scenario has changed. */
+export function answersFirst(
+  selected: readonly ScenarioInfo[],
+  answersFor: readonly string[] = [],
+): ScenarioInfo[] {
+  const answering = new Set(
+    selected
+      .filter((info) => answersFor.includes(setupOfId(info.id)) && asksAboutZoneLoss(info))
+      .map(({ file }) => file),
+  )
+  return selected.toSorted((a, b) => Number(answering.has(b.file)) - Number(answering.has(a.file)))
 }
 
 /** What the long outage adds to a trial, with Kubernetes' usual timers. */
@@ -120,75 +134,130 @@ export function withHold(
   })
 }
 
-/** A running database gets the scenarios of its setup's folder, or else the test of each zone. */
-function chooseFor(existing: string, known: readonly ScenarioInfo[], params: Params): Choice {
-  const { setup } = resolveExisting(existing, params.settings)
-  const inFolder = (name: string): ScenarioInfo[] =>
-    known.filter(({ id }) => setupOfId(id) === name)
-  const hasOwn = inFolder(setup).length > 0 && shippedSetups().every((shipped) => shipped !== setup)
-  const folder = hasOwn ? setup : EXISTING_SETUP
-  const other = params.filters.find(
-    (filter) => !inFolder(folder).some(({ id, file }) => `${id} ./${file}`.includes(filter)),
+/**
+ * The suites of a project, in one run. A running database shares no run with another database,
+ * because only as a neighbour is it protected from the other's faults.
+ */
+function chooseSuites(all: readonly ScenarioInfo[], params: Params): Choice {
+  const { settings = {}, target } = params
+  const suites = wholeSuitesOf(all, settings)
+  const isLabBusy = target === 'lab' && suites.some((suite) => suite.existing === undefined)
+  const existing = isLabBusy ? undefined : onlyRunningDatabase(params)
+  const chosen = suites.filter((suite) => suite.existing === existing)
+  const inSuites = new Set(suites.flatMap(({ scenarios }) => scenarios))
+  const unlisted = all.filter((info) => !info.isSample && !inSuites.has(info))
+  const files = [...new Set(unlisted.map(({ file }) => fileStem(file)))].join(', ')
+  const notes = [
+    // `notesOnLeftOutDatabases` names the tests of each zone.
+    ...suites
+      .filter((suite) => !chosen.includes(suite) && suite.answersFor === undefined)
+      .map(
+        ({ name, args }) =>
+          `This run leaves out the suite "${name}", because a running database needs a run of its own: npx zonefall run ${args}`,
+      ),
+    ...(unlisted.length === 0
+      ? []
+      : [`Some scenarios of ${files} are in no suite, so only a filter chooses them.`]),
+  ]
+  if (chosen.length === 0) {
+    throw new PreflightError('This project has no database and no nightly scenario to test here.', {
+      hint: [...notes, "To run zonefall's samples, add --samples."].join('\n  '),
+    })
+  }
+  const selected = all.filter(
+    (info) => !lacksFlag(info, params) && chosen.some(({ scenarios }) => scenarios.includes(info)),
   )
+  const answered = chosen.flatMap(({ answersFor }) => answersFor ?? [])
+  return {
+    selected,
+    tier: answered.length > 0 ? 'full' : 'nightly',
+    notes,
+    ...answering(selected, answered),
+    ...(existing !== undefined && { existing }),
+  }
+}
+
+/** The running database of a config file that has no manifests, and is meant for this target. */
+function onlyRunningDatabase({
+  settings = {},
+  manifests = {},
+  target,
+}: Params): string | undefined {
+  const isMeant = [undefined, target].includes(settings.target)
+  return isMeant && Object.keys(manifests).length === 0 ? defaultExisting(settings) : undefined
+}
+
+/** What the filters, tier, tags, manifests or running database of a command choose. */
+export function chooseAsked(all: readonly ScenarioInfo[], params: Params): Choice {
+  const { filters, tier, tags = [], samples, manifests = {} } = params
+  const existing = isBare(params) ? onlyRunningDatabase(params) : namedRunningDatabase(all, params)
+  if (existing !== undefined) return { ...chooseFor(existing, all, params), existing }
+  const given = Object.keys(manifests)
+  if (given.length > 0 && filters.length + tags.length === 0 && (tier ?? samples) === undefined) {
+    return chooseZoneLoss(all, given, params)
+  }
+  return withAnswers(all, readFilters(all, params), params)
+}
+
+/** A running database without a folder of scenarios is in no id, but its name is a filter too. */
+function namedRunningDatabase(all: readonly ScenarioInfo[], params: Params): string | undefined {
+  const { existing, filters, settings, hasManifestsFlag } = params
+  if (existing !== undefined || hasManifestsFlag) return existing
+  return existingSetups(settings).find(
+    (setup) =>
+      filters.some((filter) => isNameOf(setup, filter)) &&
+      folderOfExisting(all, setup) === EXISTING_SETUP,
+  )
+}
+
+function chooseFor(existing: string, all: readonly ScenarioInfo[], params: Params): Choice {
+  const { setup } = resolveExisting(existing, params.settings)
+  const folder = folderOfExisting(all, setup)
+  const isInFolder = ({ id }: ScenarioInfo): boolean => setupOfId(id) === folder
+  const filters = params.filters.map((filter) => (isNameOf(setup, filter) ? folder : filter))
+  const other = filters.find((filter) => !matchesOf(all, filter).some(isInFolder))
   if (other !== undefined) {
     throw new PreflightError(
       `--existing runs only scenarios of ${folder}/, and none matches ${other}.`,
-      {
-        hint: 'Omit the filter. The other scenarios deploy their own database.',
-      },
+      { hint: 'Omit the filter. The other scenarios deploy their own database.' },
     )
   }
-  if (params.filters.length > 0) return choose(inFolder(folder), params)
-  return { selected: selectZoneLoss(known, [folder]), tier: 'full', asksZoneLoss: true }
+  if (filters.length === 0) return chooseZoneLoss(all, [folder], params)
+  // The trials are the user's, even if they are in zonefall's folder.
+  const own = all.filter(isInFolder).map(({ isSample: _isSample, ...info }) => info)
+  return withAnswers(own, readFilters(own, { ...params, filters, existing }), params)
 }
 
-function choose(
-  known: readonly ScenarioInfo[],
-  { filters, tier, tags = [], manifests = {}, hasManifestsFlag, existing }: Params,
-): Choice {
-  const own = Object.keys(manifests)
-  if (own.length > 0 && filters.length === 0 && tier === undefined && tags.length === 0) {
-    return { selected: selectZoneLoss(known, own), tier: 'full', asksZoneLoss: true }
-  }
-  const effective = tier ?? (filters.length > 0 ? 'full' : 'smoke')
-  const isAsked = ({ id, file, options }: ScenarioInfo, filter: string): boolean =>
-    filter === id ||
-    (options.eachZone === true &&
-      (setupOfId(id) !== EXISTING_SETUP ||
-        existing !== undefined ||
-        filter.includes(EXISTING_SETUP)) &&
-      filter.includes(basename(fileStem(file))) &&
-      [id, `./${file}`].some((name) => name.includes(filter)))
-  const usual = known.filter(
-    (info) => !info.options.onlyAsked || filters.some((filter) => isAsked(info, filter)),
-  )
-  const matching = selectScenarios(usual, { filters, tier: effective, tags })
-  const selected =
-    hasManifestsFlag && filters.length > 0 ? preferSetups(own, matching, usual, filters) : matching
-  // Some of the trials give no answer, and neither does a run with other scenarios.
-  const files = new Set(selected.map(({ file }) => file))
-  const isZoneTest =
-    selected.every(({ options }) => options.eachZone) &&
-    known.every(
-      (info) => !info.options.eachZone || !files.has(info.file) || selected.includes(info),
-    )
-  return { selected, tier: effective, ...(isZoneTest && { asksZoneLoss: true }) }
-}
-
-/** A filter that matches scenarios of these setups chooses no others. */
-function preferSetups(
-  setups: readonly string[],
-  selected: readonly ScenarioInfo[],
+function chooseZoneLoss(
   all: readonly ScenarioInfo[],
-  filters: readonly string[],
-): ScenarioInfo[] {
-  const meant = filters.flatMap((filter) =>
-    prefer(
-      selectScenarios(all, { filters: [filter], tier: 'full', tags: [] }).filter((info) =>
-        selected.includes(info),
-      ),
-      ({ id }) => setups.includes(setupOfId(id)),
-    ),
+  setups: readonly string[],
+  params: Params,
+): Choice {
+  const selected = selectZoneLoss(all, setups).filter((info) => !lacksFlag(info, params))
+  return { selected, tier: 'full', notes: [], asksZoneLoss: true }
+}
+
+/** A run answers about the databases whose trials it has, unless it has only some trials of one. */
+function withAnswers(all: readonly ScenarioInfo[], filtered: Filtered, params: Params): Choice {
+  const trials = filtered.selected.filter(({ options }) => options.eachZone)
+  const files = new Set(trials.map(({ file }) => file))
+  const isWhole = all.every(
+    (info) =>
+      !info.options.eachZone ||
+      !files.has(info.file) ||
+      lacksFlag(info, params) ||
+      trials.includes(info),
   )
-  return selected.filter((info) => meant.includes(info))
+  return { ...filtered, ...answering(filtered.selected, isWhole ? setupsOf(trials) : []) }
+}
+
+function answering(
+  selected: readonly ScenarioInfo[],
+  setups: readonly string[],
+): Pick<Choice, 'asksZoneLoss' | 'answersFor'> {
+  if (setups.length === 0) return {}
+  const hasOthers = selected.some(
+    (info) => !asksAboutZoneLoss(info) || !setups.includes(setupOfId(info.id)),
+  )
+  return { asksZoneLoss: true, ...(hasOthers && { answersFor: setups }) }
 }

@@ -60,6 +60,17 @@ export function resolveExisting(
   return { setup: setup ?? EXISTING_SETUP, text }
 }
 
+/** A running database gets the scenarios of its setup's folder, or else those for any such database. */
+export function folderOfExisting(
+  known: readonly Pick<ScenarioInfo, 'id'>[],
+  setup: string,
+): string {
+  const hasOwn =
+    known.some(({ id }) => setupOfId(id) === setup) &&
+    shippedSetups().every((shipped) => shipped !== setup)
+  return hasOwn ? setup : EXISTING_SETUP
+}
+
 /**
  * Finds the running databases that these scenarios test.
  *

@@ -8,6 +8,7 @@ import { type Cluster, orAbsent } from '../../cluster/kube/client/cluster.ts'
 import type { GivenOperators } from '../../cluster/manifests/given-operators.ts'
 import { type PlannedSystem, planSystem } from './objects.ts'
 import { FUTURE_RUN_ID } from './planned-calls.ts'
+import type { PlannedRun } from './planned-run.ts'
 
 /** A namespace of the run, and the work of the scenario files in it. */
 interface Place {
@@ -18,27 +19,25 @@ interface Place {
 
 /** The run's namespace first; files that run side by side have one each. */
 export async function placesOf(
-  selected: readonly ScenarioInfo[],
+  { selected, options, operators }: PlannedRun,
   running: readonly ScenarioInfo[],
   about: {
     readonly namespace: string
-    readonly parallel: number | undefined
     readonly found: TargetDescription | undefined
     readonly cluster: Cluster | undefined
-    readonly manifests: Readonly<Record<string, string>>
   },
 ): Promise<Place[]> {
-  const { namespace, found, cluster, manifests } = about
-  const run = { tier: 'full', keep: false, manifests, require: [] } as const
+  const { namespace, found, cluster } = about
   const isLab = found === undefined || found.kind === 'lab'
   const parallel =
-    about.parallel ??
+    options.parallel ??
     (found && cluster
       ? await howManyAtOnce(cluster, selected, {
-          run: { ...run, manifests: { ...manifests }, require: [] },
+          run: options,
           zones: found.zones,
           isLab,
-          mayMakeNamespaces: isLab || !(await isThere(namespace, found.kind, cluster)),
+          mayMakeNamespaces:
+            !operators && (isLab || !(await isThere(namespace, found.kind, cluster))),
         })
       : 1)
   const stages = planStages(selected, { parallel, namespace, runId: FUTURE_RUN_ID })

@@ -26,11 +26,7 @@ const settings = {
   },
 }
 const suitesWith = (mine: readonly ScenarioInfo[], given = {}) =>
-  suitesOf(
-    [...shipped, ...mine],
-    mine.map(({ file }) => file),
-    given,
-  )
+  suitesOf([...shipped.map((info) => ({ ...info, isSample: true as const })), ...mine], given)
 
 test("the suites have the project's databases and nightly scenarios, and no sample", () => {
   const mine = [

@@ -4,14 +4,10 @@ import type { Settings } from '../config/settings.ts'
 import { PreflightError } from '../../base/model/errors.ts'
 import { EXISTING_SETUP } from '../../base/model/existing-database.ts'
 import { estimateRunTime, setupOfId } from '../../base/model/run-time.ts'
-import {
-  isSecondFailureTrial,
-  isSickZoneTrial,
-  type ScenarioInfo,
-} from '../../base/model/scenario.ts'
+import { asksAboutZoneLoss, type ScenarioInfo } from '../../base/model/scenario.ts'
 import { shellWord } from '../../base/std/shell-word.ts'
-import { chooseScenarios, type Params } from './choose-scenarios.ts'
-import { existingSetups, resolveExisting } from './discover.ts'
+import { existingSetups, folderOfExisting, resolveExisting } from './discover.ts'
+import { type FilterFlags, lacksFlag } from './read-filters.ts'
 import { tellOnce } from '../project/notices.ts'
 import { selectShard } from '../project/shard.ts'
 
@@ -23,90 +19,87 @@ export interface Suite {
   readonly scenarios: readonly ScenarioInfo[]
 }
 
+/** A suite before it is split into shards. It also has the trials that need a flag. */
+export interface WholeSuite extends Suite {
+  /** Set for a test of each zone: the setup about which it answers. */
+  readonly answersFor?: string
+  /** The name of the running database that it tests. */
+  readonly existing?: string
+}
+
 /** Scenarios that would take longer on AWS are split into shards. The workflow allows three hours. */
 const LONGEST_SUITE_SECONDS = 2 * 3600
 
 /**
- * The runs that test a project: the test of each zone for each configured database, and the other
- * nightly scenarios of each folder. They are separate runs, because a run with other scenarios gives
- * no answer.
+ * What tests a project: the test of each zone for each configured database, and then the project's
+ * other nightly scenarios, by folder.
+ */
+export function wholeSuitesOf(known: readonly ScenarioInfo[], settings: Settings): WholeSuite[] {
+  const running = existingSetups(settings)
+  const zoneTests = configuredDatabases(settings).flatMap(({ name, args }) => {
+    const existing = running.includes(name) ? name : undefined
+    const folder = existing === undefined ? name : folderOfExisting(known, name)
+    const scenarios = known.filter(
+      (info) => setupOfId(info.id) === folder && asksAboutZoneLoss(info),
+    )
+    const suite = { name: `${name}, each zone`, args, scenarios, answersFor: folder }
+    return scenarios.length === 0 ? [] : [{ ...suite, ...(existing && { existing }) }]
+  })
+  const others = known.filter(
+    (info) =>
+      !info.isSample &&
+      info.options.tier !== 'full' &&
+      !info.options.onlyAsked &&
+      !zoneTests.some(({ scenarios }) => scenarios.includes(info)),
+  )
+  const byFolder = [...Map.groupBy(others, ({ id }) => setupOfId(id))]
+  return [
+    ...zoneTests,
+    ...byFolder.flatMap(([folder, scenarios]): WholeSuite[] => {
+      const ids = scenarios.map(({ id }) => shellWord(id)).join(' ')
+      const attached = zoneTests.flatMap(({ answersFor, existing, args }) =>
+        answersFor === folder && existing !== undefined
+          ? [{ name: `${existing}, scenarios`, args: `${args} ${ids}`, scenarios, existing }]
+          : [],
+      )
+      if (attached.length > 0 || folder === EXISTING_SETUP) return attached
+      return [{ name: `${folder}, scenarios`, args: `--tier nightly ${ids}`, scenarios }]
+    }),
+  ]
+}
+
+/**
+ * The runs that test a project, for a job each.
  *
- * @param ownFiles the project's scenario files
+ * @param options.isForLab leaves out the running databases, and names each in a note
  * @throws PreflightError if there is nothing to test
  */
 export function suitesOf(
   known: readonly ScenarioInfo[],
-  ownFiles: readonly string[],
   settings: Settings,
+  { isForLab = false } = {},
 ): Suite[] {
-  const running = existingSetups(settings)
-  const zoneTests = configuredDatabases(settings).flatMap(({ name, args }) => {
-    const trials = running.includes(name)
-      ? chooseScenarios(known, { filters: [], existing: name, settings }).selected
-      : known.filter(
-          ({ id, options }) => setupOfId(id) === name && (options.eachZone ?? options.zoneLoss),
-        )
-    return trials[0] ? [{ name, args, trials, folder: setupOfId(trials[0].id) }] : []
-  })
-  const others = known.filter(
-    (info) =>
-      ownFiles.includes(info.file) &&
-      info.options.tier !== 'full' &&
-      !info.options.onlyAsked &&
-      !zoneTests.some(({ trials }) => trials.includes(info)),
-  )
-  const suites = [
-    ...zoneTests.map(({ name, args, trials }) => ({
-      name: `${name}, each zone`,
-      args,
-      scenarios: trials.filter((info) => !isSickZoneTrial(info) && !isSecondFailureTrial(info)),
-    })),
-    ...[...Map.groupBy(others, ({ id }) => setupOfId(id))].flatMap(([folder, scenarios]) => {
-      const attached = zoneTests.filter(
-        (test) => test.folder === folder && running.includes(test.name),
-      )
-      if (attached.length === 0 && folder !== EXISTING_SETUP) return inShards(folder, scenarios)
-      return attached.flatMap(({ name, args }) => inShards(name, scenarios, [args]))
-    }),
-  ]
+  for (const name of isForLab ? existingSetups(settings) : [])
+    tellOnce(`The lab leaves out ${name}, which runs in a cluster.`)
+  const suites = wholeSuitesOf(known, settings)
+    .filter(({ existing }) => !isForLab || existing === undefined)
+    .flatMap(inShards)
   if (suites.length > 0) return suites
   throw new PreflightError('This project has no database and no nightly scenario to test.', {
     hint: `Set databases.NAME.manifests or databases.NAME.existing in ${CONFIG_FILE}, or write a scenario in scenarios/.`,
   })
 }
 
-/** The suites that need only the lab. A note names each database that is left out. */
-export function labSuitesOf(
-  known: readonly ScenarioInfo[],
-  ownFiles: readonly string[],
-  settings: Settings,
-): Suite[] {
-  const all = Object.entries(settings.databases ?? {})
-  const running = all.flatMap(([name, { existing }]) => (existing === undefined ? [] : name))
-  for (const name of running) tellOnce(`The lab leaves out ${name}, which runs in a cluster.`)
-  return suitesOf(
-    known.filter(({ id }) => !running.includes(setupOfId(id))),
-    ownFiles,
-    { ...settings, databases: Object.fromEntries(all.filter(([name]) => !running.includes(name))) },
-  )
-}
-
-function inShards(
-  name: string,
-  scenarios: readonly ScenarioInfo[],
-  flags: readonly string[] = [],
-): Suite[] {
-  const args = [...flags, '--tier nightly', ...scenarios.map(({ id }) => shellWord(id))].join(' ')
+function inShards({ name, args, scenarios: all }: WholeSuite): Suite[] {
+  const scenarios = all.filter((info) => !lacksFlag(info, {}))
   const count = Math.min(
     Math.ceil(estimateRunTime(scenarios).onAwsSeconds / LONGEST_SUITE_SECONDS),
     new Set(scenarios.map(({ file }) => file)).size,
   )
   // `--shard` doesn't split the scenarios that an answer depends on.
-  if (count <= 1 || scenarios.every(({ options }) => options.zoneLoss)) {
-    return [{ name: `${name}, scenarios`, args, scenarios }]
-  }
+  if (count <= 1 || scenarios.every(asksAboutZoneLoss)) return [{ name, args, scenarios }]
   return Array.from({ length: count }, (_, at) => at + 1).map((index) => ({
-    name: `${name}, scenarios ${index}/${count}`,
+    name: `${name} ${index}/${count}`,
     args: `--shard ${index}/${count} ${args}`,
     scenarios: selectShard(scenarios, { index, count }),
   }))
@@ -120,7 +113,10 @@ export function notesOnLeftOutDatabases(
     existing,
     manifests = {},
     unnamedPaths = [],
-  }: Pick<Params, 'settings' | 'existing' | 'manifests' | 'unnamedPaths'>,
+  }: Pick<FilterFlags, 'settings' | 'existing' | 'manifests'> & {
+    /** What `-f` gave without a name. For a chart, `manifests` has only a rendered copy. */
+    readonly unnamedPaths?: readonly string[]
+  },
 ): string[] {
   const tested =
     existing === undefined

@@ -23,8 +23,6 @@ import { tellOnce } from './notices.ts'
 export interface OperatorFlags {
   /** The paths of `--operator`. */
   readonly operator?: readonly string[]
-  /** Set if they have been read already, because a pipe can be read only once. */
-  readonly operators?: GivenOperators | undefined
 }
 
 /**
@@ -38,7 +36,6 @@ export async function chooseOperators(
   request: OperatorFlags & Pick<TargetOptions, 'target' | 'namespace' | 'settings'>,
   manifests: Readonly<Record<string, string>>,
 ): Promise<GivenOperators | undefined> {
-  if (request.operators) return request.operators
   const { operator: paths = [], target, settings } = request
   const configured: readonly OperatorSource[] = settings?.operators ?? []
   if (paths.length > 0) refuseMisplacedFlag(target, Object.keys(manifests).length > 0)

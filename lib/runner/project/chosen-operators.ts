@@ -36,7 +36,7 @@ export function refuseOtherScenarios(
   if (!other) return
   throw new PreflightError(
     `${other.id} can't run on ${object.kind} ${object.metadata.name}: an operator makes its pods.`,
-    { hint: 'Omit the filter, tier and tags. The run then tests each zone.' },
+    { hint: `It can run only the test of each zone: npx zonefall run ${setup}/each-zone` },
   )
 }
 

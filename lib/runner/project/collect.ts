@@ -1,17 +1,25 @@
-import { sep } from 'node:path'
+import { existsSync, realpathSync } from 'node:fs'
+import { join, sep } from 'node:path'
+import { pathToFileURL } from 'node:url'
+import { getCallSites } from 'node:util'
 import { formerScenarioNote } from '../../base/model/aliases.ts'
-import type { DeclaredOptions, ScenarioInfo } from '../../base/model/scenario.ts'
+import { setupOfId } from '../../base/model/run-time.ts'
+import {
+  asksAboutZoneLoss,
+  type DeclaredOptions,
+  type ScenarioInfo,
+} from '../../base/model/scenario.ts'
 import { DeclarationError, PreflightError } from '../../base/model/errors.ts'
 import { readDeclaration } from './declaration.ts'
-import { projectRoot } from './root.ts'
+import { projectRoot } from '../config/root.ts'
 import { impliedFile, isImplied, scenarioFiles, scenarioPath } from './scenario-files.ts'
 import { slug } from '../../base/std/ids.ts'
 import { importUserFile } from '../../base/std/import-user-file.ts'
 import { INSTALL_ROOT } from '../../base/std/installation.ts'
 import { HOW_TO_RUN } from '../../base/model/how-to-run.ts'
 import { currentProject } from './project.ts'
-
-const SUFFIX = '.scenario.ts'
+import { tellOnce } from './notices.ts'
+import { unreadFiles } from './unread-files.ts'
 
 /**
  * A file's part of its scenarios' ids: `cassandra/failover` of
@@ -20,7 +28,7 @@ const SUFFIX = '.scenario.ts'
 export function fileStem(file: string): string {
   const path = file.split(sep).join('/')
   const below = path.slice(path.lastIndexOf('scenarios/') + 'scenarios/'.length)
-  return below.endsWith(SUFFIX) ? below.slice(0, -SUFFIX.length) : below
+  return below.replace(/\.scenario\.\w+$/, '')
 }
 
 /** A scenario that a file declares, with the code that runs it. */
@@ -37,10 +45,18 @@ export interface DeclaredScenario {
 
 /** The file that is being imported, and what gets its scenarios. */
 let importing:
-  | { readonly file: string; readonly declared: (scenario: DeclaredScenario) => void }
+  | {
+      readonly file: string
+      /** Set for a file of the project. */
+      readonly url: string | undefined
+      readonly declared: (scenario: DeclaredScenario) => void
+    }
   | undefined
 
 let reloads = 0
+
+/** Enough to get from a declaration through the user's helpers to the scenario file. */
+const STACK_DEPTH = 30
 
 /** Collects the scenarios again, from the files as they are now. */
 export function reloadScenarios(): Promise<ScenarioInfo[]> {
@@ -59,12 +75,15 @@ export function declareScenario(
   code: Pick<DeclaredScenario, 'run' | 'endFile'>,
 ): void {
   if (!importing) throw new Error(HOW_TO_RUN)
-  const { file, declared } = importing
+  const { file, url, declared } = importing
   const { title: given, options, notes } = readDeclaration(file, name, declaration)
   const title = given ?? name
   const isUnnamed = given === undefined
   const id = `${fileStem(file)}/${isUnnamed ? slug(title) : name}`
-  declared({ info: { id, file, title, options }, isUnnamed, notes, ...code })
+  const line = getCallSites(STACK_DEPTH).find(
+    ({ scriptName }) => scriptName.split('?')[0] === url,
+  )?.lineNumber
+  declared({ info: { id, file, ...(line && { line }), title, options }, isUnnamed, notes, ...code })
 }
 
 /** The scenario file that is being imported, if one is. */
@@ -92,7 +111,9 @@ export async function importScenarios(
   file: string,
   declared: (scenario: DeclaredScenario) => void,
 ): Promise<void> {
-  importing = { file, declared }
+  const own = join(root, file)
+  const url = existsSync(own) ? pathToFileURL(realpathSync(own)).href : undefined
+  importing = { file, url, declared }
   try {
     const version = [reloads || [], isImplied(root, file) ? file : []].flat().join('-')
     await importUserFile(scenarioPath(root, file), version || undefined)
@@ -107,7 +128,7 @@ export async function importScenarios(
 /**
  * Finds zonefall's scenarios and the project's by importing their files, which runs nothing. They
  * are in the order of the files, and within a file in its own order. A database of the project
- * that declares no test of each zone gets one.
+ * that declares no test of each zone gets one, which counts as the project's own.
  *
  * @param only a folder whose `scenarios/` is searched instead
  * @throws PreflightError if a file can't be imported, or if a declaration is invalid
@@ -118,10 +139,10 @@ export async function collectScenarios(only?: string): Promise<ScenarioInfo[]> {
   for (const file of scenarioFiles(only === undefined ? [INSTALL_ROOT, root] : [only])) {
     await importScenarios(root, file, (scenario) => declared.push(scenario))
   }
-  for (const setup of only === undefined ? currentProject().tested : []) {
+  const { tested } = currentProject()
+  for (const setup of only === undefined ? tested : []) {
     const hasTrials = declared.some(
-      ({ info: { id, options } }) =>
-        id.startsWith(`${setup}/`) && (options.eachZone ?? options.zoneLoss),
+      ({ info }) => setupOfId(info.id) === setup && asksAboutZoneLoss(info),
     )
     const file = hasTrials ? undefined : impliedFile(root, setup)
     if (file !== undefined) await importScenarios(root, file, (scenario) => declared.push(scenario))
@@ -130,7 +151,12 @@ export async function collectScenarios(only?: string): Promise<ScenarioInfo[]> {
   const outdated = declared.filter(({ isUnnamed }) => isUnnamed).map(({ info }) => info.file)
   for (const file of new Set(outdated)) console.error(`note: ${formerScenarioNote(file)}`)
   for (const note of new Set(declared.flatMap(({ notes }) => notes))) console.error(`note: ${note}`)
-  return declared.map(({ info }) => info)
+  for (const note of unreadFiles(root)) tellOnce(note)
+  const isOwn = (info: ScenarioInfo): boolean =>
+    root === INSTALL_ROOT ||
+    existsSync(join(root, info.file)) ||
+    (tested.includes(setupOfId(info.id)) && asksAboutZoneLoss(info))
+  return declared.map(({ info }) => (isOwn(info) ? info : { ...info, isSample: true }))
 }
 
 /** A scenario's name within its file. It is short and simple because people type it. */

@@ -8,7 +8,7 @@ import { databaseOf } from '../../discovery/recognition/known-databases.ts'
 import { INSTALL_ROOT, ownModule } from '../../base/std/installation.ts'
 import { readManifests, shippedManifests } from './manifests.ts'
 import { openProject, type Project } from './project.ts'
-import { projectRoot } from './root.ts'
+import { projectRoot } from '../config/root.ts'
 
 let root = ''
 
@@ -36,7 +36,7 @@ function open(databases: object): Promise<Project> {
 test('a setup of any name is planned in a CommonJS project', async () => {
   const zonefall = [process.execPath, ownModule('lib/cli/main.ts')]
   const env = { ...process.env, ZONEFALL_LAB: 'never-up' }
-  expect(await $({ cwd: root, env })`${zonefall} plan orders --json`.json()).toMatchObject({
+  expect(await $({ cwd: root, env })`${zonefall} plan orders/pods --json`.json()).toMatchObject({
     scenarios: [{ id: 'orders/pods/ready' }],
     creates: expect.arrayContaining([expect.objectContaining({ kind: 'StatefulSet' })]),
   })

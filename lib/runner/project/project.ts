@@ -15,7 +15,7 @@ import { CLIENT_SETTINGS, type DatabaseFacts } from '../../base/model/database-f
 import { PreflightError } from '../../base/model/errors.ts'
 import { nearest } from '../../base/std/nearest.ts'
 import { cacheManifests, readInventory } from './manifests.ts'
-import { projectRoot } from './root.ts'
+import { projectRoot } from '../config/root.ts'
 import { scenarioFiles } from './scenario-files.ts'
 
 /** A deployment of a database under a name that the user chose. */

@@ -1,16 +1,24 @@
 import { existsSync, globSync, realpathSync } from 'node:fs'
-import { basename, join } from 'node:path'
+import { basename, extname, join } from 'node:path'
+import { SCRIPT_ENDINGS } from '../../base/model/choices.ts'
 import { INSTALL_ROOT, ownModule } from '../../base/std/installation.ts'
+import { SCENARIO_FILES } from '../config/root.ts'
+
+const withoutEnding = (file: string): string => file.slice(0, -extname(file).length)
+const rankOf = (file: string): number => SCRIPT_ENDINGS.indexOf(extname(file).slice(1))
 
 /**
  * The scenario files of these folders, sorted: `scenarios/mysql/clients.scenario.ts`. They have the
- * names of their sources in a package too.
+ * names of their sources in a package too. Of files that differ only in their endings, a later
+ * folder's replaces an earlier one's, and a source replaces what was compiled from it.
  */
 export function scenarioFiles(roots: readonly string[]): string[] {
   const files = roots.flatMap((root) =>
-    globSync(`scenarios/**/*.scenario.${root === INSTALL_ROOT ? '{ts,js}' : 'ts'}`, { cwd: root }),
+    globSync(SCENARIO_FILES, { cwd: root })
+      .map((file) => (root === INSTALL_ROOT ? file.replace(/\.js$/, '.ts') : file))
+      .toSorted((a, b) => rankOf(b) - rankOf(a)),
   )
-  return [...new Set(files.map((file) => file.replace(/\.js$/, '.ts')))].toSorted()
+  return [...new Map(files.map((file) => [withoutEnding(file), file])).values()].toSorted()
 }
 
 /** Declares the test of each zone, and nothing else. */
@@ -32,9 +40,10 @@ export function impliedFile(root: string, setup: string): string | undefined {
 }
 
 export function isImplied(root: string, file: string): boolean {
+  const own = SCRIPT_ENDINGS.map((ending) => join(root, `${withoutEnding(file)}.${ending}`))
   return (
     TRIAL_FILES.includes(basename(file)) &&
-    ![join(root, file), ownModule(file)].some((path) => existsSync(path))
+    ![...own, ownModule(file)].some((path) => existsSync(path))
   )
 }
 

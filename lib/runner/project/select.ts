@@ -1,45 +1,33 @@
-import { idsFormerlyWith } from '../../base/model/aliases.ts'
 import { TIERS } from '../../base/model/choices.ts'
 import { PreflightError } from '../../base/model/errors.ts'
 import { EXISTING_SETUP } from '../../base/model/existing-database.ts'
-import type { ScenarioInfo, Tier } from '../../base/model/scenario.ts'
-import { guessFilter } from './guess-filter.ts'
+import { asksAboutZoneLoss, type ScenarioInfo, type Tier } from '../../base/model/scenario.ts'
+import { matchesOf } from './filters.ts'
 import { setupOfId } from '../../base/model/run-time.ts'
 
 export interface Selection {
-  /** Each is an id, or a part of ids or of files' paths; none: everything. */
+  /** See `matchesOf`; none: everything. */
   readonly filters: readonly string[]
   readonly tier: Tier
   /** A scenario needs at least one of these; none: any. */
   readonly tags: readonly string[]
 }
 
+export function isInTier({ options }: ScenarioInfo, tier: Tier): boolean {
+  return TIERS.indexOf(options.tier ?? 'nightly') <= TIERS.indexOf(tier)
+}
+
 /**
  * Chooses scenarios, in their own order.
  *
- * @throws PreflightError if a filter or tag matches nothing, or if nothing is left
+ * @param meantBy the scenarios of one filter, or of the empty one if there are no filters
+ * @throws PreflightError if a tag matches nothing, or if nothing is left of a filter
  */
 export function selectScenarios(
   all: readonly ScenarioInfo[],
   { filters, tier, tags }: Selection,
+  meantBy = (filter: string): ScenarioInfo[] => matchesOf(all, filter),
 ): ScenarioInfo[] {
-  const known = all.map(({ id }) => id)
-  const matchesToday = ({ id, file }: ScenarioInfo, filter: string): boolean => {
-    // A complete id selects only that scenario. Otherwise `failover/cordon` would also select
-    // `failover/cordon-1`.
-    if (known.includes(filter)) return id === filter
-    // `./db` is a path, and must not match `standbys`.
-    const text = filter.replace(/^\.\//, '/')
-    return `/${id}`.includes(text) || `/${file}`.includes(text)
-  }
-  const former = filters.filter((filter) => !all.some((info) => matchesToday(info, filter)))
-  const matches = (info: ScenarioInfo, filter: string): boolean =>
-    former.includes(filter) ? idsFormerlyWith(filter).includes(info.id) : matchesToday(info, filter)
-  for (const filter of filters) {
-    if (!all.some((info) => matches(info, filter))) {
-      throw new PreflightError(`No scenario matches ${filter}.`, { hint: guessFilter(filter, all) })
-    }
-  }
   const knownTags = [...new Set(all.flatMap(({ options }) => options.tags))].toSorted()
   for (const tag of tags) {
     if (!knownTags.includes(tag)) {
@@ -48,21 +36,27 @@ export function selectScenarios(
       })
     }
   }
-  const selected = all
-    .filter((info) => filters.length === 0 || filters.some((filter) => matches(info, filter)))
-    .filter(({ options }) => TIERS.indexOf(options.tier ?? 'nightly') <= TIERS.indexOf(tier))
-    .filter(({ options }) => tags.length === 0 || tags.some((tag) => options.tags.includes(tag)))
-  if (selected.length === 0) {
+  const chosen = (filters.length > 0 ? filters : ['']).flatMap((filter) => {
+    const meant = meantBy(filter)
+    const tagged = meant.filter(
+      ({ options }) => tags.length === 0 || tags.some((tag) => options.tags.includes(tag)),
+    )
+    const left = tagged.filter((info) => isInTier(info, tier))
+    if (left.length > 0) return left
     const what = [
-      ...(filters.length > 0 ? [`filter ${filters.join(' ')}`] : []),
+      ...(filter === '' ? [] : [`filter ${filter}`]),
       `tier ${tier}`,
       ...(tags.length > 0 ? [`tags ${tags.join(', ')}`] : []),
     ]
+    const lowest = TIERS.find((one) => tagged.some((info) => isInTier(info, one)))
     throw new PreflightError(`No scenario is left for ${what.join(', ')}.`, {
-      hint: 'npx zonefall list shows each with its tier and tags.',
+      hint:
+        lowest === undefined
+          ? 'npx zonefall list shows each with its tier and tags.'
+          : `Its scenarios begin with the tier ${lowest}. Use --tier ${lowest}.`,
     })
-  }
-  return selected
+  })
+  return all.filter((info) => chosen.includes(info))
 }
 
 /**
@@ -75,7 +69,7 @@ export function selectZoneLoss(
   all: readonly ScenarioInfo[],
   setups: readonly string[],
 ): ScenarioInfo[] {
-  const telling = all.filter(({ options }) => options.eachZone ?? options.zoneLoss)
+  const telling = all.filter(asksAboutZoneLoss)
   return setups.flatMap((setup) => {
     const found = telling.filter(({ id }) => id.startsWith(`${setup}/`))
     if (found.length > 0) return found

@@ -3,7 +3,11 @@ import { productTitle } from '../../discovery/recognition/products.ts'
 import { databaseOf } from '../../discovery/recognition/known-databases.ts'
 import type { ExistingBySetup } from '../../base/model/existing-database.ts'
 import { setupOfId } from '../../base/model/run-time.ts'
-import type { ScenarioInfo, ScenarioResult } from '../../base/model/scenario.ts'
+import {
+  asksAboutZoneLoss,
+  type ScenarioInfo,
+  type ScenarioResult,
+} from '../../base/model/scenario.ts'
 import type { ZoneLossAnswer } from '../../base/model/summary.ts'
 import { hadShortTimers, type TargetDescription } from '../../base/model/target.ts'
 import { NODE_IMAGE } from '../../cluster/manifests/root-pod.ts'
@@ -17,6 +21,7 @@ interface AskedRun {
   readonly target: Pick<TargetDescription, 'images' | 'builds' | 'onlyDnsZone' | 'hasShortTimers'>
   readonly options: AnswerOptions & {
     readonly asksZoneLoss?: true
+    readonly answersFor?: readonly string[]
     readonly timers?: string
     readonly copies?: Readonly<Record<string, CopyFacts>>
     readonly existing?: ExistingBySetup
@@ -46,8 +51,12 @@ export function answersOf(
     )
   const substitutedImages = substitutesIn(selected)
   const images = substitutedImages.length === 0 ? {} : { substitutedImages }
-  if (!options.asksZoneLoss) return images
-  const setups = [...Map.groupBy(selected, ({ id }) => setupOfId(id))]
+  const { asksZoneLoss, answersFor } = options
+  const counting = selected.filter(
+    (info) => !answersFor || (answersFor.includes(setupOfId(info.id)) && asksAboutZoneLoss(info)),
+  )
+  if (!asksZoneLoss || counting.length === 0) return images
+  const setups = [...Map.groupBy(counting, ({ id }) => setupOfId(id))]
   const zoneLoss = setups.map(([setup, asked]) => {
     const found = options.existing?.[setup]
     const title = found
@@ -69,7 +78,7 @@ export function answersOf(
       standIns: options.standIns?.[setup],
       manifestChanges: options.manifestChanges?.[setup] ?? [],
     })
-    const own = results.filter(({ id }) => setupOfId(id) === setup)
+    const own = results.filter(({ id }) => asked.some((info) => info.id === id))
     return answerAboutCopy(answer, name, copy, own)
   })
   return { zoneLoss, ...images }

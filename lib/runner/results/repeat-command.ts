@@ -11,12 +11,12 @@ export function withRepeat(
   result: ScenarioResult,
   { options, seed, selected }: Pick<Run, 'options' | 'seed' | 'selected'>,
 ): ScenarioResult {
-  const { commandLine, asksZoneLoss, sabotage } = options
+  const { commandLine, asksZoneLoss, answersFor, sabotage } = options
   const isOpen = result.outcome === 'fail' || result.outcome === 'unknown'
   // It makes no sense to repeat what a guard has stopped, and --resume runs what is unfinished.
   if (!commandLine || !isOpen || result.isStopped || isUnfinished(result)) return result
   const isTrial = selected.some((info) => info.id === result.id && info.options.eachZone)
-  const choice = isTrial || asksZoneLoss ? commandLine.choice : [result.id]
+  const choice = isTrial || (asksZoneLoss && !answersFor) ? commandLine.choice : [result.id]
   const words = [...choice, ...commandLine.options, '--seed', seed].map(shellWord)
   const defect = sabotage === undefined ? '' : `ZONEFALL_SABOTAGE=${shellWord(sabotage)} `
   return { ...result, repeat: `${defect}npx zonefall run ${words.join(' ')}` }

@@ -7,17 +7,13 @@ import { newRunId } from '../../base/std/ids.ts'
 import { observeWaits } from '../../base/std/poll.ts'
 import { identify } from '../../base/std/process-identity.ts'
 import type { StartedTarget, StepEvent } from '../../cluster/targets/target.ts'
-import { unmetNeeds } from '../project/unmet-needs.ts'
-import { refuseMissingSecrets } from '../preflight/secrets/find-secrets.ts'
+import { checkBeforeTarget, checkOnCluster } from '../plan/checks.ts'
 import { howManyAtOnce } from '../plan/how-many-at-once.ts'
 import { RunLease } from '../run/run-lease.ts'
 import { takeResourceSnapshot } from '../undo/leaks/leaks.ts'
-import { judgeRoom } from '../preflight/judges/room.ts'
 import { type Part, readParts } from '../results/parts/read-parts.ts'
-import { checkBeforeStart } from '../preflight/before-start.ts'
 import { clearForRun } from '../preflight/for-run.ts'
-import { refuseUnfit } from '../preflight/judges/manifests.ts'
-import { checkOwnApplications, checkRunningApplications } from './check-applications.ts'
+import { asError } from '../preflight/refusal.ts'
 import { installOperators } from './install-operators.ts'
 import { recoverOthers, recoverRecorded } from './recover-others.ts'
 import { createRun, type Run } from '../run/run.ts'
@@ -49,10 +45,9 @@ export async function checkAndOpen(
   options: SuperviseOptions,
   held: AsyncDisposableStack,
 ): Promise<OpenedRun> {
-  const { target, interrupts, reporter, operators } = options
+  const { target, interrupts, reporter } = options
   const startedAtEpochMs = performance.timeOrigin + performance.now()
   const runId = newRunId(new Date(startedAtEpochMs))
-  const chosen = { scenarios: options.selected, manifests: options.options.manifests, operators }
   const lock = target.kind === 'lab' ? await lockLab(target, `run ${runId}`) : undefined
   held.defer(() => lock?.release())
   // Keeps events from before the run has a folder, and writes them as soon as it has one.
@@ -68,8 +63,7 @@ export async function checkAndOpen(
 
   await recoverOthers(options)
   interrupts.first.throwIfAborted()
-  await checkBeforeStart(target, chosen, options.options.access)
-  await checkOwnApplications(options.selected, options.options)
+  await checkBeforeTarget(options)
   const booted = await target.start({
     onStep,
     onProgress: (event) => reporter.progress(event),
@@ -84,7 +78,6 @@ export async function checkAndOpen(
     note: (text) => void early.push({ atMs: nowMs(), kind: 'preflight.note', text }),
   })
   const standIns = await prepareOperators(options, started, onStep)
-  await checkRunningApplications(started.description, options.options)
   const fitted = fitToTarget(options, started)
   if (!lock)
     await lease.take(`run ${runId}`, (error) => interrupts.stopAtOnce(error), interrupts.first)
@@ -156,18 +149,13 @@ async function openNewRun(
   if (!supervisor) throw new PreflightError('zonefall needs /proc, which only Linux has.')
   const cluster = await Cluster.connect({ kubeconfig, context })
   const existing = await orAbsent(cluster.core.readNamespace({ name: namespace }))
-  const running = options.selected.filter((info) => unmetNeeds(info, target).length === 0)
-  const { manifests } = options.options
-  const chosen = { scenarios: running, manifests }
   const kept = await reuseOrUndoKept(options, started)
-  if (!kept) await refuseUnfit(cluster, target, chosen)
-  await refuseMissingSecrets(cluster, namespace, {
-    ...options.options,
-    selected: running,
-    target,
-    runId,
-  })
-  const notices = kept ? [] : await judgeRoom(cluster, chosen, target)
+  const { refusals, withoutNode } = await checkOnCluster(
+    // The operators are installed by now.
+    { ...options, operators: undefined },
+    { cluster, target, runId, isDeployed: kept !== undefined },
+  )
+  if (refusals.length > 0) throw asError(refusals, target)
   const before = await takeResourceSnapshot({
     cluster,
     target,
@@ -203,7 +191,7 @@ async function openNewRun(
     ...(kept && inheritedFrom(kept, before)),
   })
   if (kept) await takeOver(run, kept)
-  for (const text of notices) {
+  for (const text of withoutNode) {
     options.reporter.message(text)
     run.timeline.emit({ kind: NOTICE, text })
   }

@@ -35,6 +35,7 @@ test.for<[number, RegExp, Partial<Ending>]>([
   [2, /^It survives. Nobody knows$/, { zoneLoss: [SURVIVES, OPEN] }],
   [0, /^Nobody knows$/, { zoneLoss: [{ ...OPEN, onlyZone: 'a' }] }],
   [1, /^Nobody knows$/, { zoneLoss: [OPEN], results: [failed] }],
+  [1, /^It survives. 1 scenario failed$/, { zoneLoss: [SURVIVES], results: [passed, failed] }],
   [4, /^It survives. Not everything/, { zoneLoss: [SURVIVES], leaks: ['A pod is left.'] }],
 ])('exit code %i: %s', ([exitCode, text, ending]) => {
   expect(exitOf(ending)).toEqual({ exitCode, verdictText: expect.stringMatching(text) })

@@ -45,7 +45,9 @@ function withAnswer(ending: Ending): Decision {
   const answer = (ending.zoneLoss ?? []).map(({ text }) => text).join(' ')
   if (answer === '')
     return { exitCode, verdictText: withSubstitutes(verdictText, ending.substitutedImages) }
-  if (exitCode > 2) return { exitCode, verdictText: `${answer} ${verdictText}` }
+  // Then a scenario that counts in no answer has failed, or is unknown.
+  const isUnexplained = exitCode > 0 && ending.zoneLoss?.every(({ survives }) => survives)
+  if (exitCode > 2 || isUnexplained) return { exitCode, verdictText: `${answer} ${verdictText}` }
   // All trials that ran may have passed, and still be too few for an answer.
   const isOpen = ending.zoneLoss?.some(({ survives, onlyZone }) => !survives && !onlyZone)
   return { exitCode: exitCode === 0 && isOpen ? 2 : exitCode, verdictText: clause(answer) }

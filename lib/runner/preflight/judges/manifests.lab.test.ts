@@ -8,7 +8,7 @@ import { startTestApiServer, type TestApiServer } from '../../../cluster/kube/te
 import { PreflightError } from '../../../base/model/errors.ts'
 import { INSTALL_ROOT } from '../../../base/std/installation.ts'
 import { restrictedKubeconfig } from '../../../../test/benches/restricted-access.ts'
-import { type Chosen, judgeManifests, refuseUnfit } from './manifests.ts'
+import { type Chosen, judgeManifests, judgeUncreatable } from './manifests.ts'
 
 /** A real API server, and one of its users with the rights of manifests/access/rbac.yaml. */
 let api: TestApiServer
@@ -43,8 +43,13 @@ async function given(changes: Readonly<Record<string, string>>, more = ''): Prom
 
 /** The message for the user, without the folder of the manifests. */
 async function refusal(chosen: Chosen, target: { kind: 'kubeconfig'; namespace: string } = NEW) {
-  const error: unknown = await refuseUnfit(user, target, chosen).catch((reason: unknown) => reason)
-  if (error === undefined) return 'none'
+  const error: unknown = await judgeManifests(user, target, chosen).catch(
+    (reason: unknown) => reason,
+  )
+  if (Array.isArray(error)) {
+    const [first] = judgeUncreatable(user.context, error)
+    return first ? `${first.text} → ${first.todo}` : 'none'
+  }
   if (!(error instanceof PreflightError)) throw error
   const { message, hint } = error
   return [message.replaceAll(/\/\S*\/db.yaml/g, 'db.yaml'), hint].filter(Boolean).join(' → ')

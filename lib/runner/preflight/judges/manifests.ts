@@ -76,21 +76,6 @@ export function refuseMisspelt(objects: readonly ManifestObject[]): void {
   )
 }
 
-/**
- * Refuses manifests that a run could not deploy: `judgeManifests` for a user who may create them.
- *
- * @throws PreflightError that names every such object, and why
- */
-export async function refuseUnfit(
-  cluster: Cluster,
-  target: Pick<TargetDescription, 'kind' | 'namespace' | 'pulls' | 'scope'>,
-  chosen: Chosen,
-): Promise<void> {
-  const unjudged = await judgeManifests(cluster, target, chosen)
-  const [refusal] = judgeUncreatable(cluster.context, unjudged)
-  if (refusal) throw new PreflightError(refusal.text, { hint: refusal.todo })
-}
-
 /** @param unjudged the result of `judgeManifests` */
 export function judgeUncreatable(context: string, unjudged: readonly string[]): Refusal[] {
   if (unjudged.length === 0) return []

@@ -4,6 +4,7 @@ import { hadShortTimers } from '../../../base/model/target.ts'
 import { isUnfinished, missingResult } from '../../../report/missing-result.ts'
 import { decideExit } from '../../../verdict/run/exit-code.ts'
 import { leavesRaisedRisk } from '../../../verdict/run/untried-risks.ts'
+import { setupsOf } from '../../project/setup-manifests.ts'
 import { withRequired } from '../results.ts'
 import type { Run } from '../../run/run.ts'
 import { answersOf } from '../answers.ts'
@@ -72,6 +73,9 @@ export function combine(
   }
   // Only runs that all asked about the loss of a zone give an answer together.
   const asked = parts.find(({ options }) => !options.asksZoneLoss) ?? parts[0]
+  const answersFor = parts.some(({ options }) => options.answersFor)
+    ? parts.flatMap(({ options, selected }) => options.answersFor ?? setupsOf(selected))
+    : undefined
   const givenImages = Object.fromEntries(
     parts.flatMap(({ options }) => Object.entries(options.givenImages ?? {})),
   )
@@ -91,7 +95,10 @@ export function combine(
     results,
     ...(notSeenHealthy.length > 0 && { notSeenHealthy }),
     ...answersOf(
-      { target: used, options: { ...asked?.options, givenImages } },
+      {
+        target: used,
+        options: { ...asked?.options, givenImages, ...(answersFor && { answersFor }) },
+      },
       expected,
       results,
       started,

@@ -1,22 +1,17 @@
 import { isDeepStrictEqual } from 'node:util'
 import { PreflightError } from '../../../base/model/errors.ts'
+import { firstDifference } from '../../../base/model/run-options.ts'
 import type { RunSummary } from '../../../base/model/summary.ts'
 import { newRunId } from '../../../base/std/ids.ts'
+import { setupsOf } from '../../project/setup-manifests.ts'
 import { combine } from './combine.ts'
 import { type Part, readParts } from './read-parts.ts'
 
-/** What runs must have in common, or their verdicts are about different things. */
+/** What runs must have in common besides their options, or their verdicts are about different things. */
 const COMMON: Readonly<Record<string, (part: Part) => unknown>> = {
   '--target': ({ summary }) => summary.target.kind,
   '--context': ({ summary: { target } }) => target.kind !== 'lab' && target.context,
   '--node-groups': ({ summary }) => summary.target.scope?.nodeGroups.toSorted(),
-  '--manifests': ({ options }) => options.manifestsDigest ?? options.manifests,
-  '--zone': ({ options }) => options.zone,
-  '--hold': ({ options }) => options.holdMs,
-  '--quick': ({ options }) => options.quick,
-  'the accepted risks': ({ options }) => options.accept,
-  goals: ({ options }) => options.goals,
-  'the planted defect': ({ options }) => options.sabotage,
   'the number of shards': ({ options }) => options.shard?.count,
 }
 
@@ -37,9 +32,11 @@ export async function mergeRuns(dirs: readonly string[]): Promise<RunSummary> {
       hint: "Name the folder with the runs' folders: --out FOLDER",
     })
   }
-  for (const [what, pick] of Object.entries(COMMON)) {
-    const other = parts.find((part) => !isDeepStrictEqual(pick(part), pick(first)))
-    if (other) throw unrelated(first, other, `differ in ${what}`)
+  for (const [at, one] of parts.entries()) {
+    for (const other of parts.slice(at + 1)) {
+      const what = differenceOf(one, other)
+      if (what !== undefined) throw unrelated(one, other, `differ in ${what}`)
+    }
   }
   const absent = missingShards(parts, first.options.shard?.count ?? 0)
   const { machine: _machine, ...facts } = first.summary
@@ -55,6 +52,13 @@ export async function mergeRuns(dirs: readonly string[]): Promise<RunSummary> {
           : `there is no run of shard ${absent.join(' or ')}.`,
     },
   )
+}
+
+function differenceOf(one: Part, other: Part): string | undefined {
+  const [what] =
+    Object.entries(COMMON).find(([, pick]) => !isDeepStrictEqual(pick(one), pick(other))) ?? []
+  const shared = setupsOf(one.selected).filter((setup) => setupsOf(other.selected).includes(setup))
+  return what ?? firstDifference('merge', [one.options, other.options], shared)
 }
 
 /** @throws PreflightError for two runs of one shard: another night's runs could fill a gap */

@@ -16,7 +16,7 @@ import { trySetUp } from '../clients/set-up-data.ts'
 import type { ScenarioContext } from '../context.ts'
 import { setupOf } from '../deployment/read-setup.ts'
 import { recordTestData } from '../test-data/record.ts'
-import { findApplication, type FoundApplication } from './find-application.ts'
+import { findApplication, type FoundApplication } from '../../preflight/find-application.ts'
 
 export const HTTP_DRIVER: BundledDatabase = {
   title: 'the application',

@@ -4,7 +4,7 @@ import { startTestApiServer, type TestApiServer } from '../../../cluster/kube/te
 import type { ApplicationRequests } from '../../../base/model/application.ts'
 import { RUN_LABEL } from '../../../base/model/run-label.ts'
 import { CONSENT } from '../../../base/model/safety-rules.ts'
-import { type ApplicationPlace, findApplication } from './find-application.ts'
+import { type ApplicationPlace, findApplication } from '../../preflight/find-application.ts'
 
 const SHOP = { selector: { app: 'shop' }, ports: [{ port: 80 }] }
 const OWN = { namespace: 'shared', runId: 'k3f9', isLab: false }

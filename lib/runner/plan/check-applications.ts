@@ -9,7 +9,7 @@ import {
   notInManifests,
   ownUrlOf,
   selectorOf,
-} from '../scenario/application/find-application.ts'
+} from '../preflight/find-application.ts'
 
 /**
  * Checks that the manifests have the Service of each application, before a target starts.

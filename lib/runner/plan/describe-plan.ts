@@ -1,19 +1,10 @@
+import { customFaultsOf } from '../../base/model/custom-fault.ts'
+import { PreflightError } from '../../base/model/errors.ts'
 import type { LabShape } from '../../base/model/lab-shape.ts'
-import { accessOf } from '../config/settings.ts'
-import { labFor } from '../project/lab-for.ts'
-import { setupsOf } from '../project/setup-manifests.ts'
-import { type Cost, estimateCost } from './cost/estimate.ts'
-import type { Prices } from './cost/prices.ts'
-import { bootedLab, unmetNeeds } from '../project/unmet-needs.ts'
-import { ALLOW_POLICY } from '../../base/model/run-label.ts'
-import { RunLease } from '../run/run-lease.ts'
-import { judgeRoom } from '../preflight/judges/room.ts'
-import { FUTURE_RUN_ID, type PlannedCall, plannedCalls } from './planned-calls.ts'
-import { checkBeforeStart } from '../preflight/before-start.ts'
-import { judgeManifests, judgeUncreatable } from '../preflight/judges/manifests.ts'
-import type { Inspection } from '../preflight/preflight.ts'
-import { asError } from '../preflight/refusal.ts'
 import type { Refusal } from '../../base/model/refusal.ts'
+import { ALLOW_POLICY } from '../../base/model/run-label.ts'
+import { estimateRunTime } from '../../base/model/run-time.ts'
+import type { ScenarioInfo, Tier } from '../../base/model/scenario.ts'
 import {
   AUTO_NAMESPACE,
   CAPABILITIES,
@@ -21,56 +12,30 @@ import {
   type TargetDescription,
   type Zone,
 } from '../../base/model/target.ts'
-import { fitToZones } from '../project/zone-turns.ts'
 import { Cluster } from '../../cluster/kube/client/cluster.ts'
-import { customFaultsOf } from '../../base/model/custom-fault.ts'
-import { PreflightError } from '../../base/model/errors.ts'
-import { estimateRunTime } from '../../base/model/run-time.ts'
-import type { ScenarioInfo, Tier } from '../../base/model/scenario.ts'
-import { selectShard, type Shard } from '../project/shard.ts'
-import type { Target } from '../../cluster/targets/target.ts'
-import {
-  checkManifests,
-  checkRequired,
-  notesOnMissingDatabases,
-  operatorsNamespace,
-} from './check-options.ts'
-import { chooseScenarios, type ZoneTestFlags } from './choose-scenarios.ts'
-import { chooseTarget, type TargetOptions } from '../project/choose-target.ts'
-import {
-  type Discoveries,
-  discoverFor,
-  type ExistingFlags,
-  foundIn,
-  withoutExisting,
-} from './discover.ts'
+import { notesOnOperators } from '../../cluster/manifests/given-operators.ts'
 import { previewRun } from '../preflight/look-at-target.ts'
+import type { Inspection } from '../preflight/preflight.ts'
+import { asError } from '../preflight/refusal.ts'
+import { chooseTarget, type TargetOptions } from '../project/choose-target.ts'
+import { bootedLab, unmetNeeds } from '../project/unmet-needs.ts'
+import { fitToZones } from '../project/zone-turns.ts'
+import { RunLease } from '../run/run-lease.ts'
 import { type NodesBehind, nodesBehind } from './account.ts'
 import { experimentMinutesOf, launchesOf } from './charges.ts'
+import { notesOnMissingDatabases } from './check-options.ts'
+import { checkBeforeTarget, checkOnCluster, NO_FINDINGS } from './checks.ts'
+import { type Cost, estimateCost } from './cost/estimate.ts'
+import type { Prices } from './cost/prices.ts'
+import { foundIn, withoutExisting } from './discover.ts'
 import { existingRisks, type PlannedExisting, planExisting } from './existing.ts'
 import { planCustomFault, type PlannedFault, planFaults } from './faults.ts'
 import { planImages, type PlannedImage, notesOnPulls } from './images.ts'
 import type { PlannedObject } from './objects.ts'
-import { type PlannedRisk, planRisks } from './risks.ts'
-import { notesOnLeftOutDatabases } from './suites.ts'
-import { notesOnUnusedSettings } from './unused-settings.ts'
-import { chooseOperators, type OperatorFlags } from '../project/choose-operators.ts'
-import { notesOnOperators } from '../../cluster/manifests/given-operators.ts'
 import { isThere, placesOf, planSystems } from './places.ts'
-
-export interface PlanOptions extends TargetOptions, ZoneTestFlags, ExistingFlags, OperatorFlags {
-  readonly filters: readonly string[]
-  readonly tier?: Tier
-  readonly tags?: readonly string[]
-  readonly manifests?: Readonly<Record<string, string>>
-  readonly hasManifestsFlag?: boolean
-  readonly shard?: Shard
-  readonly parallel?: number
-  readonly require?: readonly string[]
-  readonly prices: Prices
-  /** In milliseconds. */
-  readonly timeLimit?: number
-}
+import type { RunPlan } from './plan-run.ts'
+import { FUTURE_RUN_ID, type PlannedCall, plannedCalls } from './planned-calls.ts'
+import { type PlannedRisk, planRisks } from './risks.ts'
 
 /** The plan of a run: its objects, faults, calls and cost. */
 export interface Plan {
@@ -121,52 +86,20 @@ export interface Plan {
 }
 
 /**
- * Finds out what a run with these options would touch, without touching it.
+ * Makes the checks of a planned run, and finds out what it would touch, without touching it.
  *
- * @param known all scenarios that exist
- * @throws PreflightError for a refusal that leaves nothing to plan; the plan has the others
+ * @throws PreflightError for a refusal that leaves nothing to describe; the plan has the others
  */
-export async function makePlan(
-  known: readonly ScenarioInfo[],
-  options: PlanOptions,
-): Promise<Plan> {
-  const { selected: all, tier } = chooseScenarios(known, options)
-  const selected = options.shard ? selectShard(all, options.shard) : all
-  checkRequired(options.require ?? [], known)
-  const discoveries = await discoverFor(selected, options)
-  const existing = foundIn(discoveries)
-  const manifests = await checkManifests(
-    options.manifests ?? {},
-    withoutExisting(selected, existing),
-  )
-  const operators = await chooseOperators(options, manifests)
-  const place = operators
-    ? { namespace: operators.namespace }
-    : await operatorsNamespace(selected, manifests, options.namespace)
-  const target = await chooseTarget({ ...options, ...place })
-  const preview = await previewRun(target, selected, {
-    manifests,
-    existing,
-    holdMs: options.hold,
-    zone: options.zone,
-    ...(options.timeLimit === undefined ? {} : { timeLimitMs: options.timeLimit }),
-  })
+export async function describePlan(planned: RunPlan, prices: Prices): Promise<Plan> {
+  const { selected, options, place } = planned
+  await checkBeforeTarget(planned)
+  // With the run's own target, a lab that is up would build and pull the run's images.
+  const target = place.target === 'lab' ? await chooseTarget(place) : planned.target
+  const preview = await previewRun(target, selected, options)
   try {
-    const lab = preview ? undefined : (await labFor(setupsOf(selected), manifests, operators)).shape
-    const fitting = fitToZones(
-      selected,
-      (preview?.description ?? bootedLab(lab)).zones,
-      options.zone,
-    )
-    return await planOn(target, preview, fitting, {
-      ...options,
-      ...place,
-      operators,
-      tier,
-      manifests,
-      discoveries,
-      ...(lab && { shape: lab }),
-    })
+    const { zones } = preview?.description ?? bootedLab(place.shape)
+    const fitting = fitToZones(selected, zones, options.zone)
+    return await describeOn(preview, { ...planned, selected: fitting }, prices)
   } catch (error) {
     if (error instanceof PreflightError || !preview?.refusals.length) throw error
     // Missing rights or credentials break the plan too, and the refusal says how to get them.
@@ -174,42 +107,37 @@ export async function makePlan(
   }
 }
 
-async function planOn(
-  target: Target,
+async function describeOn(
   preview: Inspection | undefined,
-  selected: readonly ScenarioInfo[],
-  options: PlanOptions &
-    Required<Pick<PlanOptions, 'tier' | 'manifests'>> & { readonly discoveries: Discoveries },
+  run: RunPlan,
+  prices: Prices,
 ): Promise<Plan> {
-  const { kind } = target
-  const { tier, manifests, discoveries, operators, parallel } = options
+  const { selected, options, discoveries, operators } = run
+  const { target: kind, settings, shape } = run.place
+  const { tier, manifests, access = {} } = options
   const existing = planExisting(discoveries)
   const { description: found, refusals = [], notes = [] } = preview ?? {}
   const freezes = found?.freezesBecause !== undefined
   const isolates = found?.missing?.nacl !== undefined
   const cluster = found && (await Cluster.connect(found))
-  const namespace = namespaceOf(found, options, kind)
+  const namespace = namespaceOf(found, run.place)
   // The lab has all capabilities.
   const capabilities = found?.capabilities ?? CAPABILITIES
   const hasEc2 = capabilities.includes('ec2')
   const scenarios = selected.map((info) => {
-    const unmet = unmetNeeds(info, found ?? bootedLab(options.shape))
+    const unmet = unmetNeeds(info, found ?? bootedLab(shape))
     return { ...info, skippedBecause: unmet.length > 0 ? `needs ${unmet.join(' and ')}` : null }
   })
   const running = scenarios.filter(({ skippedBecause }) => skippedBecause === null)
-  const chosen = { scenarios: running, manifests, operators }
-  const access = accessOf(options.settings ?? {})
-  await checkBeforeStart(target, chosen, access)
-  const unjudged =
-    found && cluster ? await judgeManifests(cluster, { ...found, namespace }, chosen) : []
-  const withoutNode = cluster ? await judgeRoom(cluster, chosen, found) : []
-  const places = await placesOf(selected, running, {
-    namespace,
-    found,
-    cluster,
-    manifests,
-    parallel,
-  })
+  const { unjudged, withoutNode, ...onCluster } =
+    found && cluster
+      ? await checkOnCluster(run, {
+          cluster,
+          target: { ...found, namespace },
+          runId: FUTURE_RUN_ID,
+        })
+      : NO_FINDINGS
+  const places = await placesOf(run, running, { namespace, found, cluster })
   const planned = await Promise.all(
     places.map(async (place) => ({
       ...place,
@@ -229,7 +157,7 @@ async function planOn(
   const behind: NodesBehind =
     found && cluster ? await nodesBehind(cluster, found) : UNKNOWN_LAB_ACCOUNT
   const { risks, doubts } = await planRisks(manifests, found?.zones)
-  const images = kind === 'lab' ? await planImages(manifests, options.settings) : []
+  const images = kind === 'lab' ? await planImages(manifests, settings) : []
   const { onAwsSeconds, ...time } = estimateRunTime(running)
   const cost =
     kind === 'lab' || behind.types === undefined
@@ -243,7 +171,7 @@ async function planOn(
             launches: launchesOf(running, found?.zones ?? [], freezes),
             experimentMinutes: experimentMinutesOf(running),
           },
-          options.prices,
+          prices,
         )
   return {
     target: kind,
@@ -253,20 +181,19 @@ async function planOn(
     refusals: [
       ...refusals,
       ...(cluster && kind !== 'lab' && refusals.length === 0 ? await judgeLease(cluster) : []),
-      ...judgeUncreatable(found?.context ?? '', unjudged),
+      ...onCluster.refusals,
     ],
     notes: [
       ...notes,
       ...notesOnOperators(operators),
       ...doubts,
-      ...notesOnPulls(images, options.settings),
+      ...notesOnPulls(images, settings),
       ...notesOnMissingDatabases(withoutExisting(running, foundIn(discoveries))),
-      ...notesOnLeftOutDatabases(selected, options),
-      ...notesOnUnusedSettings(Object.keys({ ...manifests, ...discoveries }), options.settings),
+      ...run.notes,
     ],
     ...(preview?.outageLimit && { outageLimitMs: preview.outageLimit.ms }),
     zones: found?.zones ?? null,
-    ...(options.shape && { lab: options.shape }),
+    ...(shape && !preview && { lab: shape }),
     scenarios,
     existing,
     creates: planned.flatMap((place) => [
@@ -345,12 +272,8 @@ const UNKNOWN_LAB_ACCOUNT: NodesBehind = {
   types: undefined,
 }
 
-function namespaceOf(
-  found: TargetDescription | undefined,
-  options: PlanOptions,
-  kind: TargetDescription['kind'],
-): string {
+function namespaceOf(found: TargetDescription | undefined, place: TargetOptions): string {
   const namespace =
-    found?.namespace ?? options.namespace ?? (kind === 'lab' ? 'default' : AUTO_NAMESPACE)
+    found?.namespace ?? place.namespace ?? (place.target === 'lab' ? 'default' : AUTO_NAMESPACE)
   return namespace === AUTO_NAMESPACE ? `zonefall-${FUTURE_RUN_ID}` : namespace
 }

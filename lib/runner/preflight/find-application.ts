@@ -1,15 +1,15 @@
 import type { V1Pod, V1Service } from '@kubernetes/client-node'
-import { type Cluster, explainApiError, orAbsent } from '../../../cluster/kube/client/cluster.ts'
-import { selectorText } from '../../../cluster/manifests/workload/workload.ts'
+import { type Cluster, explainApiError, orAbsent } from '../../cluster/kube/client/cluster.ts'
+import { selectorText } from '../../cluster/manifests/workload/workload.ts'
 import {
   type ApplicationRequests,
   type ApplicationUrl,
   parseApplicationUrl,
-} from '../../../base/model/application.ts'
-import { PreflightError } from '../../../base/model/errors.ts'
-import { RUN_LABEL } from '../../../base/model/run-label.ts'
-import { CONSENT, EDIT_CONSENT } from '../../../base/model/safety-rules.ts'
-import { judgeLists, namesIn } from '../../preflight/consent-lists.ts'
+} from '../../base/model/application.ts'
+import { PreflightError } from '../../base/model/errors.ts'
+import { RUN_LABEL } from '../../base/model/run-label.ts'
+import { CONSENT, EDIT_CONSENT } from '../../base/model/safety-rules.ts'
+import { judgeLists, namesIn } from './consent-lists.ts'
 
 /** The database that an application belongs to. */
 export interface ApplicationPlace {

@@ -1,0 +1,104 @@
+import { hash } from 'node:crypto'
+import { optionsOfFlags, type RunOptions } from '../../base/model/run-options.ts'
+import type { ScenarioInfo } from '../../base/model/scenario.ts'
+import { durationMs } from '../../base/std/duration.ts'
+import {
+  type GivenOperators,
+  workloadsOfOperators,
+} from '../../cluster/manifests/given-operators.ts'
+import { definitionsOption } from '../../discovery/recognition/known-databases.ts'
+import type { Goals } from '../../verdict/scenario/goals.ts'
+import { accessOf, type Settings } from '../config/settings.ts'
+import { chooseOperators, type OperatorFlags } from '../project/choose-operators.ts'
+import type { TargetOptions } from '../project/choose-target.ts'
+import { copyOptions } from '../project/copies.ts'
+import { manifestChanges, readManifests } from '../project/manifests.ts'
+import { currentProject, databaseNames } from '../project/project.ts'
+import { setupsOf } from '../project/setup-manifests.ts'
+import { givenImages } from '../project/substituted-images.ts'
+import { checkManifests } from './check-options.ts'
+import type { Params } from './choose-scenarios.ts'
+import { type Discoveries, discoverFor, foundIn, withoutExisting } from './discover.ts'
+import { notesOnUnusedSettings } from './unused-settings.ts'
+
+/** The flags and settings from which a run's options are made. */
+export interface OptionFlags extends TargetOptions, Omit<Params, 'target'>, OperatorFlags {
+  readonly require?: string[]
+  readonly timeLimit?: number
+  readonly parallel?: number
+  readonly sabotage?: string | undefined
+}
+
+export interface FoundOptions {
+  readonly options: Omit<RunOptions, 'tier'>
+  readonly operators: GivenOperators | undefined
+  /** The databases that already run. */
+  readonly discoveries: Discoveries
+  /** Sentences about what the run leaves out. */
+  readonly notes: readonly string[]
+}
+
+/**
+ * Finds the databases, manifests and operators of these scenarios, and makes a run's options.
+ *
+ * @throws PreflightError if one of them can't be used
+ */
+export async function findOptions(
+  request: OptionFlags,
+  selected: readonly ScenarioInfo[],
+): Promise<FoundOptions> {
+  const { settings = {}, sabotage } = request
+  const discoveries = await discoverFor(selected, request)
+  const existing = foundIn(discoveries)
+  const running = Object.entries(existing)
+  const manifests = await checkManifests(
+    request.manifests ?? {},
+    withoutExisting(selected, existing),
+  )
+  const deployed = Object.entries(manifests).filter(([setup]) => setupsOf(selected).includes(setup))
+  const operators = await chooseOperators(request, Object.fromEntries(deployed))
+  const options: FoundOptions['options'] = {
+    keep: false,
+    require: [],
+    ...optionsOfFlags(request),
+    manifests,
+    ...definitionsOption(),
+    databases: {
+      ...databaseNames(currentProject()),
+      ...Object.fromEntries(running.map(([setup, { database }]) => [setup, database])),
+    },
+    ...(running.length > 0 && { existing }),
+    givenImages: await givenImages(manifests),
+    manifestChanges: await manifestChanges(manifests),
+    // The Secrets of a running database are beside it, so nothing must look for them elsewhere.
+    access: Object.fromEntries(
+      Object.entries(accessOf(settings)).filter(([setup]) => !(setup in existing)),
+    ),
+    ...(Object.keys(manifests).length > 0 && { manifestsDigest: await digestOf(manifests) }),
+    ...(operators && { operators: workloadsOfOperators(operators) }),
+    ...(settings.goals && { goals: goalsOf(settings.goals) }),
+    ...(settings.accept?.length ? { accept: settings.accept } : {}),
+    ...(sabotage !== undefined && { sabotage }),
+    ...(await copyOptions(manifests, request.target)),
+  }
+  const notes = notesOnUnusedSettings(Object.keys({ ...manifests, ...existing }), settings)
+  return { options, operators, discoveries, notes }
+}
+
+/** Leaves out Secrets: charts make new passwords each time, and a digest could give one away. */
+async function digestOf(manifests: Readonly<Record<string, string>>): Promise<string> {
+  const texts = await Promise.all(
+    Object.entries(manifests).map(async ([setup, path]) => {
+      const objects = (await readManifests(path)).map(({ object }) => object)
+      return JSON.stringify([setup, objects.filter(({ kind }) => kind !== 'Secret')])
+    }),
+  )
+  return hash('sha256', texts.toSorted().join('\n'))
+}
+
+function goalsOf({ rto, rpo }: NonNullable<Settings['goals']>): Goals {
+  return {
+    ...(rto === undefined ? {} : { rtoMs: durationMs(rto) }),
+    ...(rpo === undefined ? {} : { rpoMs: rpo === 0 ? 0 : durationMs(rpo) }),
+  }
+}
