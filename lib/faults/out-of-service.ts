@@ -6,7 +6,7 @@ import { changeTaints, hasTaint, instanceIdOf, isNodeReady } from '../cluster/ku
 import { orAbsent } from '../cluster/kube/client/cluster.ts'
 import { InconclusiveError, PreflightError } from '../base/model/errors.ts'
 import { poll } from '../base/std/poll.ts'
-import { type Fault, type FaultPlan, newMark } from './fault.ts'
+import { type Fault, type FaultContext, type FaultPlan, newMark } from './fault.ts'
 import { powerCut } from './power-cut.ts'
 
 /** Kubernetes ignores the taint's value, so it serves as a mark. */
@@ -57,17 +57,7 @@ export const outOfService: Fault<{ readonly node: string }, OutOfServicePlan> = 
       node,
     }
   },
-  inject: async (context, { node }) => {
-    const taint = { ...OUT_OF_SERVICE_TAINT, value: newMark(context) }
-    const { id } = await context.log.change(
-      { action: `taint node ${node} ${taint.key}`, undo: { kind: 'remove-taint', node, ...taint } },
-      () =>
-        changeTaints(context.cluster, node, (taints) =>
-          taints.some(({ key }) => key === taint.key) ? taints : [...taints, taint],
-        ),
-    )
-    return { changes: [id] }
-  },
+  inject: async (context, { node }) => ({ changes: [await taintOutOfService(context, node)] }),
   observe: async ({ cluster }, { node }) => {
     const attachmentsOf = async () =>
       (await cluster.storage.listVolumeAttachment()).items.filter(
@@ -90,6 +80,19 @@ export const outOfService: Fault<{ readonly node: string }, OutOfServicePlan> = 
     }
   },
   recovered: () => Promise.resolve(),
+}
+
+/** @returns the change's id in the journal */
+export async function taintOutOfService(context: FaultContext, node: string): Promise<string> {
+  const taint = { ...OUT_OF_SERVICE_TAINT, value: newMark(context) }
+  const { id } = await context.log.change(
+    { action: `taint node ${node} ${taint.key}`, undo: { kind: 'remove-taint', node, ...taint } },
+    () =>
+      changeTaints(context.cluster, node, (taints) =>
+        taints.some(({ key }) => key === taint.key) ? taints : [...taints, taint],
+      ),
+  )
+  return id
 }
 
 /**

@@ -1,11 +1,7 @@
 import { needAws } from '../cluster/aws/aws.ts'
-import {
-  inServiceIn,
-  REPLACING_PROCESSES,
-  suspendedProcesses,
-} from '../cluster/aws/auto-scaling.ts'
+import { inServiceIn } from '../cluster/aws/auto-scaling.ts'
 import { awaitStates, readStates } from '../cluster/aws/instances.ts'
-import { PreflightError } from '../base/model/errors.ts'
+import { UnmetNeedError } from '../base/model/errors.ts'
 import { until } from '../base/std/poll.ts'
 import type { Fault, FaultView } from './fault.ts'
 import {
@@ -16,6 +12,13 @@ import {
 } from './instance-plan.ts'
 import { keptPodsBack } from './kept-pods.ts'
 import { readNodes } from '../cluster/kube/node-state.ts'
+import { releaseTerminatedNode } from './release-terminated-node.ts'
+import { whyNotReplaced } from './why-not-replaced.ts'
+
+export interface TerminationParams extends InstanceParams {
+  /** Whether to follow the runbook for a dead node, so that its volumes are detached at once. */
+  readonly outOfService?: boolean
+}
 
 export interface TerminationPlan extends InstancePlan {
   /** The number of members that each instance's group had in its zone before. */
@@ -24,30 +27,35 @@ export interface TerminationPlan extends InstancePlan {
     readonly group: string
     readonly count: number
   }[]
+  readonly outOfService: boolean
 }
 
 /**
  * Terminates an instance. That can't be undone, so it is allowed only if the instance's group will
  * replace it. The heal waits for the replacement.
  */
-export const terminateInstance: Fault<InstanceParams, TerminationPlan> = {
+export const terminateInstance: Fault<TerminationParams, TerminationPlan> = {
   name: 'terminate-instance',
   does: 'terminates an instance, which its group replaces',
   hits: 'nodes',
   evicts: 'all',
   reach: 'node',
   needs: ['ec2'],
-  calls: [['ec2', 'TerminateInstances', 'instances']],
+  calls: [
+    ['ec2', 'TerminateInstances', 'instances'],
+    ['kubernetes', 'patch nodes', 'nodes'],
+    ['kubernetes', 'delete pods', 'pods'],
+  ],
   closesNodesBy: 'taint',
-  trial: ({ zones: [zone], nodesOf }) => nodesOf(zone),
+  trial: ({ zones: [zone], nodesOf }) => ({ ...nodesOf(zone), outOfService: true }),
   plan: async (view, params) => {
     const plan = await planInstances(view, 'terminate-instance', 'Terminate', params)
     const groups = await Promise.all(
       plan.instances.map((instance) => groupThatReplaces(view, instance)),
     )
-    return { ...plan, groups }
+    return { ...plan, groups, outOfService: params.outOfService ?? false }
   },
-  inject: async (context, { groups }) => {
+  inject: async (context, { groups, outOfService }) => {
     const { client, sdk } = await needAws(context, 'terminate-instance').ec2()
     const changes: string[] = []
     for (const { instance, group, count } of groups) {
@@ -60,6 +68,9 @@ export const terminateInstance: Fault<InstanceParams, TerminationPlan> = {
         () => client.send(new sdk.TerminateInstancesCommand({ InstanceIds: [id] })),
       )
       changes.push(made.id)
+    }
+    for (const { instance } of outOfService ? groups : []) {
+      changes.push(...(await releaseTerminatedNode(context, instance)))
     }
     return { changes }
   },
@@ -83,23 +94,16 @@ export const terminateInstance: Fault<InstanceParams, TerminationPlan> = {
   recovered: (context, { pods }) => keptPodsBack(context, pods, 'podMoved'),
 }
 
+/** @throws UnmetNeedError unless a group would launch a replacement in the instance's zone */
 async function groupThatReplaces(view: FaultView, instance: TargetInstance) {
   const { id, group, zone } = instance
-  if (group === undefined) {
-    throw new PreflightError(
-      `Instance ${id} is in no Auto Scaling group: nothing would replace it.`,
-    )
+  const autoScaling = await needAws(view, 'terminate-instance').autoScaling()
+  const found = group === undefined ? undefined : await autoScaling.findGroup(group)
+  const need = `needs a node that would be replaced in its zone`
+  if (group === undefined || !found) {
+    throw new UnmetNeedError(`${need} (instance ${id} is in no Auto Scaling group)`)
   }
-  const found = await (await needAws(view, 'terminate-instance').autoScaling()).findGroup(group)
-  if (!found) throw new PreflightError(`The group ${group} of instance ${id} is not to be found.`)
-  const suspended = suspendedProcesses(found).filter((name) =>
-    REPLACING_PROCESSES.some((known) => known === name && name !== 'AZRebalance'),
-  )
-  if (suspended.length > 0) {
-    throw new PreflightError(
-      `The group ${group} would not replace instance ${id}: ${suspended.join(', ')} is suspended.`,
-      { hint: `aws autoscaling resume-processes --auto-scaling-group-name ${group}` },
-    )
-  }
+  const why = whyNotReplaced(found, zone)
+  if (why !== undefined) throw new UnmetNeedError(`${need} (${why})`)
   return { instance, group, count: inServiceIn(found, zone).length }
 }

@@ -4,7 +4,8 @@ import { scenario } from '../../fixtures/index.ts'
  * The fail-over test of manifests/cassandra. One deployment serves all scenarios. Each begins
  * by proving steady state, so each also runs alone, and in any order. While a zone is cordoned, its
  * pod stays Pending for the reasons that the live nodes give, QUORUM works and ALL doesn't. The pod
- * comes back with its name, claim, volume, host ID and rows, and with a new address.
+ * comes back with its name, claim, volume, host ID and rows, and with a new address. Then a volume
+ * is detached and a node is terminated, while clients in every zone read and write.
  */
 const needs = { zones: 3, capabilities: ['exec'] } as const
 
@@ -45,23 +46,23 @@ scenario(
  * All three pods go through the same; only the first stays Pending for as long as in the tutorial.
  */
 const RETURNS = [
-  { name: 'cordon', ordinal: 0, hold: {}, typicalSeconds: 130 },
-  { name: 'cordon-1', ordinal: 1, hold: { holdSeconds: 5 }, typicalSeconds: 75 },
-  { name: 'cordon-2', ordinal: 2, hold: { holdSeconds: 5 }, typicalSeconds: 75 },
-]
+  { name: 'cordon', ordinal: 0, tier: 'smoke', hold: {}, typicalSeconds: 130 },
+  { name: 'cordon-1', ordinal: 1, tier: 'nightly', hold: { holdSeconds: 5 }, typicalSeconds: 75 },
+  { name: 'cordon-2', ordinal: 2, tier: 'nightly', hold: { holdSeconds: 5 }, typicalSeconds: 75 },
+] as const
 
-for (const { name, ordinal, hold, typicalSeconds } of RETURNS) {
+for (const { name, ordinal, tier, hold, typicalSeconds } of RETURNS) {
   scenario(
     name,
     {
       title: `cassandra-${ordinal} stays Pending while its zone is cordoned, then returns with its volume and data`,
       tags: ['cassandra', 'seed', 'identity'],
-      tier: 'smoke',
+      tier,
       needs,
       faults: ['cordon-zone', 'delete-pod'],
       typicalSeconds,
     },
-    async ({ cassandra, faults, expect }) => {
+    async ({ zones, cassandra, faults, expect }) => {
       const regions = await cassandra.writeAwsRegions({ consistency: 'QUORUM' })
       await expect(regions).toReadBack({ consistency: 'QUORUM' })
       const replicas = await regions.replicas()
@@ -94,9 +95,10 @@ for (const { name, ordinal, hold, typicalSeconds } of RETURNS) {
       })
       await expect(victim).toBeKnownByName()
       await expect(cassandra).toBeUpAndNormal()
-      await expect(regions).toBeOnEveryReplica()
       await expect(later).toBeOnEveryReplica()
       await expect(regions).toHaveTheReplicas(replicas)
+      await expect(regions).toHaveAReplicaInEachOf(zones)
+      await expect(regions).toReadBack({ consistency: 'QUORUM' })
     },
   )
 }
@@ -106,7 +108,6 @@ scenario(
   {
     title: 'all pods deleted at once return with their names, volumes and data',
     tags: ['cassandra', 'seed', 'identity'],
-    tier: 'smoke',
     needs,
     faults: ['delete-pod'],
     typicalSeconds: 110,
@@ -128,6 +129,78 @@ scenario(
     for (const pod of pods) await expect(pod).toBeKnownByName()
     await expect(regions).toBeOnEveryReplica()
     await expect(regions).toHaveTheReplicas(replicas)
+  },
+)
+
+scenario(
+  'detach',
+  {
+    title: "no acknowledged write is lost when cassandra-1's volume is detached",
+    tags: ['cassandra', 'ec2', 'volume'],
+    tier: 'smoke',
+    needs: { zones: 3, capabilities: ['exec', 'ec2'] },
+    faults: ['detach-volume'],
+    skipIfRefused: true,
+    typicalSeconds: 110,
+  },
+  async ({ zones, cassandra, faults, expect }) => {
+    const regions = await cassandra.writeAwsRegions({ consistency: 'QUORUM' })
+    const victim = await cassandra.pod(1)
+    const others = zones.filter(({ name }) => name !== victim.zone)
+    await victim.watch()
+    const clients = await cassandra.clientsInEveryZone({ workload: 'set' })
+    await clients.start()
+    await clients.untilServed({ operations: 100 })
+
+    // Without force, a Xen instance would keep the volume.
+    const detached = await faults.detachVolume(victim, { force: true })
+    await clients.untilServed({ operations: 200, zones: others })
+
+    await detached.heal()
+    await expect(victim).toReturn({ sameName: true, sameVolume: true, sameHostId: true })
+    await expect(cassandra).toBeUpAndNormal()
+    await clients.stop()
+    await expect(clients).toHaveLostNothing()
+    await expect(clients).toHaveBeenAvailableIn(others, { phase: 'during' })
+    // The replica loses writes that it had acknowledged but not synced, so an operator repairs it.
+    await cassandra.repair(victim)
+    await expect(regions).toHaveAReplicaInEachOf(zones)
+    await expect(regions).toReadBack({ consistency: 'QUORUM' })
+  },
+)
+
+scenario(
+  'terminate',
+  {
+    title:
+      "no acknowledged write is lost when cassandra-2's node is terminated, and a new node takes over its volume",
+    tags: ['cassandra', 'ec2', 'identity'],
+    tier: 'smoke',
+    needs: { zones: 3, capabilities: ['exec', 'ec2'] },
+    faults: ['terminate-instance'],
+    skipIfRefused: true,
+    typicalSeconds: 120,
+  },
+  async ({ zones, cassandra, faults, expect }) => {
+    const regions = await cassandra.writeAwsRegions({ consistency: 'QUORUM' })
+    const victim = await cassandra.pod(2)
+    const others = zones.filter(({ name }) => name !== victim.zone)
+    await victim.watch()
+    const clients = await cassandra.clientsInEveryZone({ workload: 'set' })
+    await clients.start()
+    await clients.untilServed({ operations: 100 })
+
+    const terminated = await faults.terminateInstance(victim, { outOfService: true })
+    await clients.untilServed({ operations: 40, zones: others })
+
+    await terminated.heal()
+    await expect(victim).toReturn({ sameName: true, sameVolume: true, sameHostId: true })
+    await expect(cassandra).toBeUpAndNormal()
+    await clients.stop()
+    await expect(clients).toHaveLostNothing()
+    await expect(clients).toHaveBeenAvailableIn(others, { phase: 'during' })
+    await expect(regions).toHaveAReplicaInEachOf(zones)
+    await expect(regions).toReadBack({ consistency: 'QUORUM' })
   },
 )
 

@@ -65,9 +65,9 @@ scenario(
   {
     title: 'the replacement of a terminated instance takes over its volume with all rows',
     tags: ['cassandra', 'ec2', 'identity'],
-    tier: 'full',
     needs,
     faults: ['terminate-instance'],
+    skipIfRefused: true,
     typicalSeconds: 600,
   },
   async ({ zones, cassandra, faults, expect }) => {

@@ -65,6 +65,11 @@ export const scenarioOptionsSchema = z.object({
   needs: scenarioNeedsSchema.exactOptional(),
   /** The faults that its body injects; `zonefall plan` lists the objects that each would hit. */
   faults: z.array(z.enum(FAULT_NAMES)).readonly().exactOptional(),
+  /**
+   * If the cluster refuses its faults, the scenario is skipped and the others run. Without this, the
+   * whole run is refused.
+   */
+  skipIfRefused: z.literal(true).exactOptional(),
   /** The definitions of its custom faults. With them, `faults` has `patch-object`. */
   customFaults: z.array(customFaultSchema).readonly().exactOptional(),
   /**

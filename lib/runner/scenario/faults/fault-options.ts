@@ -6,6 +6,7 @@ const claim = z.string().min(1).optional()
 
 /** The options of the fixture `faults`. Its other methods have none. */
 export const FAULT_OPTIONS = {
+  terminateInstance: [1, { outOfService: z.boolean().optional() }],
   detachVolume: [1, { force: z.boolean().optional(), claim }],
   stallVolume: [1, { claim }],
   slowVolume: [1, { latencyMs: z.number().positive().optional(), claim }],

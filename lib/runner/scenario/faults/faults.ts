@@ -62,9 +62,16 @@ export class FaultsFixture {
 
   /**
    * Terminates the instance of a pod. `heal()` waits for the replacement that its group launches.
+   * Kubernetes waits six minutes before it detaches the volume. `outOfService` prevents that as a
+   * runbook does: it taints the dead node, and deletes its pods by force.
    */
-  terminateInstance(pod: PodHandle) {
-    return this.#onInstances(FAULTS['terminate-instance'], pod)
+  terminateInstance(pod: PodHandle, options: { readonly outOfService?: boolean } = {}) {
+    const context = this.#context
+    const fault = FAULTS['terminate-instance']
+    return causeFault(context, fault, subjectOf(pod), async () => ({
+      ...(await instancesOf(context, fault.name, pod)),
+      ...options,
+    }))
   }
 
   /**

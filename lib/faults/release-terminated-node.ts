@@ -1,0 +1,59 @@
+import { needAws } from '../cluster/aws/aws.ts'
+import { awaitStates } from '../cluster/aws/instances.ts'
+import { orAbsent, statusOf } from '../cluster/kube/client/cluster.ts'
+import { instanceIdOf } from '../cluster/kube/node-state.ts'
+import { NOTICE } from '../base/model/timeline.ts'
+import type { FaultContext } from './fault.ts'
+import { podsOn, type TargetInstance } from './instance-plan.ts'
+import { taintOutOfService } from './out-of-service.ts'
+
+/**
+ * Follows the runbook for a dead node, so that Kubernetes doesn't wait six minutes before it
+ * detaches the node's volumes. It waits until the instance is terminated and can't write any more.
+ * Then it sets the taint `out-of-service`, and deletes the pods of the run's namespace by force.
+ *
+ * The taint alone would not do. Kubernetes deletes such a node's pods only once it is NotReady.
+ * Seconds later, the cloud controller removes the Node, and the taint with it.
+ *
+ * @returns journal ids of the changes to undo
+ */
+export async function releaseTerminatedNode(
+  context: FaultContext,
+  { id, node }: TargetInstance,
+): Promise<string[]> {
+  const { cluster, namespace, events } = context
+  const ec2 = await needAws(context, 'terminate-instance').ec2()
+  await awaitStates(ec2, [id], ['terminated'])
+  const pods = await podsOn({ cluster, namespace }, [{ node }])
+  // A replacement that gets the same address has the same name.
+  const found = await orAbsent(cluster.core.readNode({ name: node }))
+  if (!found || instanceIdOf(found) !== id) {
+    events.emit({
+      kind: NOTICE,
+      text: `Node ${node} was removed before it could be marked out of service. Kubernetes may wait 6 minutes before it detaches its volumes.`,
+    })
+    return []
+  }
+  const change = await taintOutOfService(context, node)
+  for (const { metadata: { name = '', uid = '' } = {} } of pods) {
+    await context.log.change(
+      { action: `delete pod ${name} (${uid}) by force`, undo: { kind: 'none' } },
+      () => deleteByForce(context, name, uid),
+    )
+  }
+  return [change]
+}
+
+async function deleteByForce(
+  { cluster, namespace }: FaultContext,
+  name: string,
+  uid: string,
+): Promise<void> {
+  try {
+    const body = { preconditions: { uid }, gracePeriodSeconds: 0 }
+    await orAbsent(cluster.core.deleteNamespacedPod({ namespace, name, body }))
+  } catch (error) {
+    // Its successor already has the name.
+    if (statusOf(error) !== 409) throw error
+  }
+}
