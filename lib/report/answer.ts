@@ -25,6 +25,8 @@ import {
 /** The answer for a database, as the terminal, Markdown and HTML all show it below the heading. */
 export interface AnswerView {
   readonly text: string
+  /** The word for a row that passed; default `survived`. */
+  readonly passWord?: string
   readonly columns: readonly string[]
   /** A trial with an application has two rows. */
   readonly rows: readonly { readonly outcome: ScenarioOutcome; readonly cells: readonly string[] }[]

@@ -1,6 +1,7 @@
 import { withClaim } from '../base/model/aliases.ts'
 import { countOutcomes, type OutcomeCounts, type RunSummary } from '../base/model/summary.ts'
 import { safeJson } from '../base/std/text.ts'
+import { faultSummary, type FaultSummaryRow } from './fault-summary.ts'
 
 /**
  * Version of `report.json`. It rises when a field is removed or gets another meaning; new fields
@@ -13,6 +14,7 @@ export interface ReportJson extends RunSummary {
   readonly schema: 'zonefall-report'
   readonly version: typeof REPORT_VERSION
   readonly counts: OutcomeCounts
+  readonly faultSummary: readonly FaultSummaryRow[]
 }
 
 /** The run as data for other programs; the fields are those of `RunSummary` (lib/base/model/summary.ts). */
@@ -22,6 +24,7 @@ export function toReportJson(summary: RunSummary): string {
     version: REPORT_VERSION,
     counts: countOutcomes(summary.results),
     ...summary,
+    faultSummary: faultSummary(summary.results),
     results: summary.results.map(withClaim),
   }
   return `${safeJson(report, 2)}\n`

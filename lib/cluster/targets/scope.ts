@@ -27,6 +27,11 @@ export function groupsOf(node: V1Node, instances: readonly InstanceFact[] = []):
   return [...new Set([...labels, ...(behind === undefined ? [] : [behind])])]
 }
 
+/** Whether a group itself gives this label to each of its nodes. */
+export function isGroupLabel(key: string): boolean {
+  return GROUP_LABELS.some((label) => label === key)
+}
+
 /** Whether a node is in one of the groups. `KEY=VALUE` is the group of all nodes with that label. */
 export function isInAnyGroup(
   node: V1Node,

@@ -8,8 +8,9 @@ import { unmetNeeds } from '../project/unmet-needs.ts'
 import type { RunOptions } from '../run/records.ts'
 import { setupManifests, setupsOf } from '../project/setup-manifests.ts'
 import type { OutageOptions } from './outage/judge-outages.ts'
-import { clearTarget, inspectLab, type PreflightOptions } from './preflight.ts'
+import { type Inspection, inspectLab, inspectTarget, type PreflightOptions } from './preflight.ts'
 import { asError } from './refusal.ts'
+import { inspectAndSkip } from './skip-refused.ts'
 
 type Chosen = Pick<RunOptions, 'manifests' | 'timeLimitMs' | 'existing'> & OutageOptions
 
@@ -20,23 +21,17 @@ const ENDING_MS = 15 * 60_000
 const OPTIONAL_TRIALS: readonly FaultName[] = ['zone-partition', ...SICK_ZONE_FAULTS]
 
 /** The scenarios that can run on a target. */
-export function runningOn(
-  selected: readonly ScenarioInfo[],
-  target: TargetDescription,
-): ScenarioInfo[] {
+function runningOn(selected: readonly ScenarioInfo[], target: TargetDescription): ScenarioInfo[] {
   return selected.filter((info) => unmetNeeds(info, target).length === 0)
 }
 
 /** The faults of those scenarios that can run on a target. */
-export function faultsOf(
-  selected: readonly ScenarioInfo[],
-  target: TargetDescription,
-): FaultName[] {
+function faultsOf(selected: readonly ScenarioInfo[], target: TargetDescription): FaultName[] {
   return [...new Set(runningOn(selected, target).flatMap(({ options }) => options.faults ?? []))]
 }
 
 /** The preflight's facts about a run: its faults, how long it may take, and its deployments. */
-export function preflightOptions(
+function preflightOptions(
   selected: readonly ScenarioInfo[],
   { description }: Pick<StartedTarget, 'description'>,
   { manifests, timeLimitMs, existing = {}, holdMs, zone }: Chosen,
@@ -69,8 +64,33 @@ export function preflightOptions(
 }
 
 /**
- * Checks that a run may use a target, and reports this as a step. If the run owns the target, only
- * the databases that already run on it are checked.
+ * Makes the checks of a run of these scenarios. Without rules, the run owns the target, and only the
+ * databases that already run on it are checked.
+ */
+export function inspectRun(
+  started: StartedTarget,
+  rules: SafetyRules | undefined,
+  selected: readonly ScenarioInfo[],
+  options: Chosen,
+): Promise<Inspection> {
+  return inspectAndSkip(runningOn(selected, started.description), (skipped) => {
+    const impossible = { ...started.description.impossible, ...skipped }
+    const description = {
+      ...started.description,
+      ...(Object.keys(impossible).length > 0 && { impossible }),
+    }
+    if (rules) {
+      const narrowed = { ...started, description }
+      return inspectTarget(narrowed, preflightOptions(selected, narrowed, options, rules))
+    }
+    const existing = Object.values(options.existing ?? {})
+    const custom = customFaultsOf(runningOn(selected, description))
+    return inspectLab(description, existing, faultsOf(selected, description), custom, options)
+  })
+}
+
+/**
+ * Checks that a run may use a target. On a shared one, it reports this as a step.
  *
  * @param note called with each sentence that should be recorded
  * @returns the target, reduced to the zones and nodes that the run may touch
@@ -82,29 +102,19 @@ export async function clearForRun(
   chosen: { readonly selected: readonly ScenarioInfo[]; readonly options: Chosen },
   tell: { readonly onStep: (event: StepEvent) => void; readonly note: (text: string) => void },
 ): Promise<StartedTarget> {
-  if (rules === undefined) {
-    const { description } = started
-    const existing = Object.values(chosen.options.existing ?? {})
-    const faults = faultsOf(chosen.selected, description)
-    const custom = customFaultsOf(runningOn(chosen.selected, description))
-    const found = await inspectLab(description, existing, faults, custom, chosen.options)
-    const { refusals, notes } = found
-    if (refusals.length > 0) throw asError(refusals, description)
-    for (const text of notes) tell.note(text)
-    return { ...started, description: found.description }
-  }
   const beganMs = performance.now()
   const step = { id: 'preflight', text: 'Check whether the cluster may be touched' }
   const elapsed = () => ({ elapsedMs: Math.round(performance.now() - beganMs) })
-  tell.onStep({ ...step, state: 'begin' })
+  const onStep = rules ? tell.onStep : undefined
+  onStep?.({ ...step, state: 'begin' })
   try {
-    const options = preflightOptions(chosen.selected, started, chosen.options, rules)
-    const { description, notes } = await clearTarget(started, options)
-    tell.onStep({ ...step, state: 'end', ...elapsed() })
-    for (const text of notes) tell.note(text)
-    return { ...started, description }
+    const found = await inspectRun(started, rules, chosen.selected, chosen.options)
+    if (found.refusals.length > 0) throw asError(found.refusals, started.description)
+    onStep?.({ ...step, state: 'end', ...elapsed() })
+    for (const text of found.notes) tell.note(text)
+    return { ...started, description: found.description }
   } catch (error) {
-    tell.onStep({ ...step, state: 'fail', ...elapsed() })
+    onStep?.({ ...step, state: 'fail', ...elapsed() })
     throw error
   }
 }

@@ -1,9 +1,8 @@
-import { faultsOf, preflightOptions, runningOn } from './for-run.ts'
+import { inspectRun } from './for-run.ts'
 import { narrowToScope } from './narrow-to-scope.ts'
 import type { OutageOptions } from './outage/judge-outages.ts'
-import { type Inspection, inspectLab, inspectTarget } from './preflight.ts'
+import type { Inspection } from './preflight.ts'
 import type { RunOptions } from '../run/records.ts'
-import { customFaultsOf } from '../../base/model/custom-fault.ts'
 import type { ScenarioInfo } from '../../base/model/scenario.ts'
 import type { TargetDescription } from '../../base/model/target.ts'
 import { findRunningLab } from '../../cluster/targets/running-lab.ts'
@@ -30,15 +29,9 @@ export async function previewRun(
   const started = await reach(target)
   const { rules } = target
   if (!started) return undefined
-  if (!rules) {
-    const existing = Object.values(options.existing ?? {})
-    const { description } = started
-    const custom = customFaultsOf(runningOn(selected, description))
-    return inspectLab(description, existing, faultsOf(selected, description), custom, options)
-  }
-  const found = await inspectTarget(started, preflightOptions(selected, started, options, rules))
+  const found = await inspectRun(started, rules, selected, options)
   const { description } = found
-  if (description.scope) return found
+  if (!rules || description.scope) return found
   return { ...found, description: await narrowToScope({ ...started, description }, rules) }
 }
 

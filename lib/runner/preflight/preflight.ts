@@ -171,6 +171,7 @@ export async function inspectTarget(
               instances: known.instances,
               nodeGroups: known.eks?.nodeGroups ?? [],
               consent: isRefusal(consent) ? {} : consent,
+              groups,
             },
           )
         : {}
@@ -182,6 +183,7 @@ export async function inspectTarget(
       consent: facts.consent?.data,
     }
     const impossible = {
+      ...description.impossible,
       ...evictingFaults(outageFacts, wanted.faults),
       ...limits.impossible,
       ...forbidden,

@@ -18,3 +18,10 @@ export function asError(
     evidence: { refusals },
   })
 }
+
+/** A refusal as the reason for a skip, which is part of a longer sentence. */
+export function asReason({ text }: Refusal): string {
+  return text
+    .replace(/^(The|An?|Another|No|Even) /, (word) => word.toLowerCase())
+    .replace(/\.$/, '')
+}

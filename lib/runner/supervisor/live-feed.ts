@@ -17,6 +17,7 @@ import type { Reporter } from '../../report/reporter.ts'
 import { fileStem } from '../project/collect.ts'
 import { isErrno } from '../../base/std/errno.ts'
 import { RUN_FILES } from '../run/run.ts'
+import { LongWaits } from './long-waits.ts'
 import type { TimeLeft } from './time-left.ts'
 
 /** The workers' spans that are shown on the screen. */
@@ -35,6 +36,7 @@ export class LiveFeed {
   #found: { readonly atMs: number; readonly tell: () => void }[] = []
   /** Files whose zone test has had a trial that did not pass, and whether its end was printed. */
   readonly #stopped = new Map<string, boolean>()
+  readonly #waits = new LongWaits()
   #timer: NodeJS.Timeout | undefined
 
   constructor(
@@ -78,6 +80,7 @@ export class LiveFeed {
     const found = this.#found.toSorted((a, b) => a.atMs - b.atMs)
     this.#found = []
     for (const { tell } of found) tell()
+    for (const wait of this.#waits.news(performance.now())) this.#reporter.progress(wait)
   }
 
   #onResult(result: ScenarioResult): void {
@@ -108,6 +111,7 @@ export class LiveFeed {
     // in this file.
     const of = scenario?.id ?? this.#running.get(event.scenario ?? '')
     const whose = of === undefined ? {} : { scenario: of }
+    if (of !== undefined) this.#waits.see(event, of, performance.now())
     if (event.kind === PROGRESS && event.text !== undefined) {
       this.#reporter.progress({ text: event.text, ...whose })
     }

@@ -1,4 +1,5 @@
 import type { RunSummary } from '../../base/model/summary.ts'
+import { terminationNotice } from '../preflight/termination-notice.ts'
 import { reportRun } from '../results/report-run.ts'
 import { checkAndOpen } from './check-and-open.ts'
 import { HarnessErrors } from './harness-errors.ts'
@@ -21,6 +22,8 @@ export interface SuperviseResult {
 export async function superviseRun(options: SuperviseOptions): Promise<SuperviseResult> {
   const held = new AsyncDisposableStack()
   const errors = new HarnessErrors()
+  const notice = terminationNotice(options.selected, options.target)
+  if (notice !== undefined) options.reporter.message(notice)
   try {
     const opened = await checkAndOpen(options, held)
     const ran = await runScenarios(opened, options, errors)

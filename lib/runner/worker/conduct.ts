@@ -83,6 +83,7 @@ export async function conductScenario(
         file: info.file,
         title: info.title,
         tags: info.options.tags,
+        ...(info.options.faults && !info.options.eachZone && { faults: info.options.faults }),
         ...verdict,
         ...(isStopped && { isStopped }),
         ...(details && { details }),

@@ -13,6 +13,7 @@ const nodeOf = (id: string, labels: Record<string, string>): V1Node => ({
 })
 const managed = nodeOf('i-1', { 'eks.amazonaws.com/nodegroup': 'db' })
 const pooled = nodeOf('i-2', { 'karpenter.sh/nodepool': 'db' })
+const labelled = nodeOf('i-1', { ...managed.metadata?.labels, team: 'db' })
 const instance = { id: 'i-1', ownerId: '1', tags: {} }
 const spot = { instances: [{ ...instance, isSpot: true }] }
 const unaddressed = { instances: [{ ...instance, losesAddressAtStop: true }] }
@@ -28,6 +29,7 @@ const limits = (facts: Partial<LimitFacts>): Promise<FaultLimits> =>
     instances: [instance],
     nodeGroups: [],
     consent: {},
+    groups: ['db'],
     sharedSubnet: undefined,
     whyNoRootPods: () => Promise.resolve(undefined),
     ...facts,
@@ -44,6 +46,17 @@ test.for<[string, Partial<LimitFacts>, string[]]>([
   ['local disks that may be erased', { ...disks, consent: { eraseDisksOf: ['db'] } }, []],
   ['local disks, if all may be erased', { ...disks, consent: { eraseDisksOf: ['*'] } }, []],
   ['Karpenter', { nodes: [managed, pooled] }, [...STOPS, 'terminate-instance', 'reboot-instance']],
+  ['a label set by hand', { nodes: [labelled], groups: ['team=db'] }, ['terminate-instance']],
+  [
+    'a label that the node group sets',
+    {
+      nodes: [labelled],
+      groups: ['team=db'],
+      nodeGroups: [{ nodegroupName: 'db', labels: { team: 'db' } }],
+    },
+    [],
+  ],
+  ["the label with a group's name", { groups: ['eks.amazonaws.com/nodegroup=db'] }, []],
   ['a shared subnet', { sharedSubnet: 'it is shared' }, []],
   [
     'a shared subnet without privileged pods',

@@ -9,7 +9,12 @@ import type { TargetDescription } from '../../../base/model/target.ts'
 import { ownFile } from '../../../base/std/installation.ts'
 import type { Consent } from '../consent.ts'
 import type { InstanceFact } from '../../../cluster/targets/read-instances.ts'
-import { groupsOf, isInAnyGroup } from '../../../cluster/targets/scope.ts'
+import {
+  groupsOf,
+  isGroupLabel,
+  isInAnyGroup,
+  labelsAmong,
+} from '../../../cluster/targets/scope.ts'
 
 /** The faults that the nodes in scope rule out, and those that use privileged pods in place of EC2. */
 export interface FaultLimits extends Pick<TargetDescription, 'impossible' | 'freezesBecause'> {
@@ -23,6 +28,8 @@ export interface LimitFacts {
   readonly instances: readonly InstanceFact[]
   readonly nodeGroups: readonly Nodegroup[]
   readonly consent: Partial<Pick<Consent, 'eraseDisksOf' | 'freezeNodesOf'>>
+  /** The names and labels that put the nodes in scope. */
+  readonly groups: readonly string[]
   /** Why their subnets must not be cut off. */
   readonly sharedSubnet: string | undefined
   /** Asks why the run can't have privileged pods. */
@@ -161,12 +168,28 @@ function obstaclesOf(facts: LimitFacts): Obstacle[] {
         `EC2 would erase the local disks of ${groups}, which "eraseDisksOf" in the consent does not name`,
     },
     {
+      rulesOut: (fault) => calls(fault, 'TerminateInstances'),
+      isOn: (node) => mayBeLabelledByHand(node, facts),
+      why: (groups) =>
+        `a new node of ${groups} may lack the label that puts it in scope, because its node group doesn't set it`,
+    },
+    {
       rulesOut: (fault) => fault.closesNodesBy === 'taint' && !calls(fault, 'TerminateInstances'),
       isOn: (node) => isInGroups(node, early, facts),
       why: (groups) =>
         `node auto-repair replaces a lost node of ${groups} in less than ${REPAIR_MINUTES} minutes`,
     },
   ]
+}
+
+/** The run's pods need the label of the scope, so they could not move to a replacement without it. */
+function mayBeLabelledByHand(node: V1Node, { groups, nodeGroups }: LimitFacts): boolean {
+  const own = groupsOf(node)
+  const { labels = {} } = nodeGroups.find((one) => own.includes(one.nodegroupName ?? '')) ?? {}
+  return labelsAmong(groups).some(
+    ({ key, value }) =>
+      node.metadata?.labels?.[key] === value && labels[key] !== value && !isGroupLabel(key),
+  )
 }
 
 function calls(fault: AnyFault, ...names: readonly string[]): boolean {

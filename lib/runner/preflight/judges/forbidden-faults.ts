@@ -1,5 +1,6 @@
 import type { FaultName } from '../../../base/model/scenario.ts'
 import type { Request } from '../facts.ts'
+import { asReason } from '../refusal.ts'
 import type { Refusal } from '../../../base/model/refusal.ts'
 
 /** The checks that ask for a permission. Any other refusal still stops the run. */
@@ -19,7 +20,7 @@ export async function forbiddenFaults(
   for (const fault of request.faults.filter((one) => optional.includes(one))) {
     const refusals = await judge({ ...request, faults: [fault] })
     const refusal = refusals.find(({ check }) => PERMISSIONS.has(check))
-    if (refusal) forbidden[fault] = refusal.text.replace(/^The /, 'the ').replace(/\.$/, '')
+    if (refusal) forbidden[fault] = asReason(refusal)
   }
   return forbidden
 }

@@ -11,7 +11,7 @@ import type { OperationAccess } from '../../../traffic/driver/client/access.ts'
 import { APPLICATION } from '../../../base/model/application.ts'
 import { dataNameOf } from '../../../base/model/data-name.ts'
 import type { DatabaseAccess } from '../../../base/model/database-access.ts'
-import { InconclusiveError } from '../../../base/model/errors.ts'
+import { InconclusiveError, UnmetNeedError } from '../../../base/model/errors.ts'
 import type { OperationRecord, Schedule } from '../../../base/model/operation.ts'
 import type { TimelineEvent } from '../../../base/model/timeline.ts'
 import { readNdjson } from '../../../base/std/ndjson.ts'
@@ -94,6 +94,8 @@ export class Clients {
             (params.zones ?? run.target.zones).map(({ name }) => liveZone(context, name)),
           ),
           runNowNs: () => runNowNs(context),
+        }).catch((error: unknown) => {
+          throw asSkip(context, error) ?? error
         })
         const zones = fleet.agents.map(({ zone }) => zone)
         const load = loadOf(context, params, {
@@ -367,6 +369,13 @@ export class Clients {
   get checks(): ClientsExpectations {
     return new ClientsExpectations(this)
   }
+}
+
+/** A cluster also refuses a scenario if it lacks the image for its clients, or the room. */
+function asSkip({ control, run }: ScenarioContext, cause: unknown): UnmetNeedError | undefined {
+  const maySkip = control.info.options.skipIfRefused && run.target.kind !== 'lab'
+  if (!maySkip || !(cause instanceof InconclusiveError)) return undefined
+  return new UnmetNeedError(`needs a client pod in every zone. ${cause.message}`, { cause })
 }
 
 /** The run's clock to the nanosecond; the timeline rounds it. */

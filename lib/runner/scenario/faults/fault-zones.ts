@@ -4,15 +4,18 @@ import { liveZones } from '../../../cluster/targets/live-zones.ts'
 import type { Run } from '../../run/run.ts'
 import type { FaultContext } from '../../../faults/fault.ts'
 import type { InstanceParams } from '../../../faults/instance-plan.ts'
-import { PreflightError } from '../../../base/model/errors.ts'
+import { PreflightError, UnmetNeedError } from '../../../base/model/errors.ts'
 import type { FaultName } from '../../../base/model/scenario.ts'
 import type { Zone } from '../../../base/model/target.ts'
+import { asReason } from '../../preflight/refusal.ts'
+import type { ScenarioControl } from '../../worker/conduct.ts'
 import type { PodHandle } from '../pods/pod-handle.ts'
 
 /** The part of a scenario's context that knows the nodes. */
 interface NodesContext {
   readonly run: Pick<Run, 'cluster' | 'target' | 'startedAtEpochMs'> & Partial<Pick<Run, 'options'>>
   readonly faultContext: Pick<FaultContext, 'aws'>
+  readonly control?: Pick<ScenarioControl, 'info'>
 }
 
 /** All zones, each with the nodes that the run may touch now. */
@@ -76,7 +79,11 @@ export async function instancesOf(
 }
 
 /** Checks the nodes again: since preflight, groups may have grown, and others may have deployed. */
-async function refuseChanged({ run }: NodesContext, fault: FaultName, zone: Zone): Promise<void> {
+async function refuseChanged(
+  { run, control }: NodesContext,
+  fault: FaultName,
+  zone: Zone,
+): Promise<void> {
   refuseTooMany(run.target, zone.nodes)
   const { namespaces } = run.target.scope ?? {}
   if (namespaces === undefined) return
@@ -84,7 +91,11 @@ async function refuseChanged({ run }: NodesContext, fault: FaultName, zone: Zone
   const existing = await readExisting(run.cluster, Object.values(run.options?.existing ?? {}))
   const facts = { pods, target: run.target, existing, startedAtEpochMs: run.startedAtEpochMs }
   const [refusal] = judgeNeighbours({ faults: [fault] }, facts, [zone], { namespaces })
-  if (refusal) throw new PreflightError(refusal.text, { hint: refusal.todo })
+  if (!refusal) return
+  if (control?.info.options.skipIfRefused) {
+    throw new UnmetNeedError(`needs the fault ${fault} (${asReason(refusal)})`)
+  }
+  throw new PreflightError(refusal.text, { hint: refusal.todo })
 }
 
 function refuseTooMany({ scope }: Run['target'], nodes: Zone['nodes']): void {

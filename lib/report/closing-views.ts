@@ -1,0 +1,69 @@
+import type { RunSummary } from '../base/model/summary.ts'
+import { formatDuration } from '../base/std/text.ts'
+import { cellSeconds } from '../base/wording/outage-text.ts'
+import { type AnswerView, answerViews } from './answer.ts'
+import { faultSummary, type FaultSummaryRow } from './fault-summary.ts'
+
+/** A longer table would push the failures off the screen. `report.json` has all rows. */
+const MOST_ROWS = 12
+
+/** The tables with which a run ends: the answers of the zone test, and the other faults. */
+export function closingViews(summary: RunSummary): AnswerView[] {
+  const rows = faultSummary(summary.results)
+  const isShown = rows.length > 0 && rows.length <= MOST_ROWS
+  return [...answerViews(summary), ...(isShown ? [faultsView(rows)] : [])]
+}
+
+function faultsView(rows: readonly FaultSummaryRow[]): AnswerView {
+  const isAmbiguous = new Set(rows.map((row) => nameOf(row))).size < rows.length
+  const skipped = rows.flatMap((row) =>
+    row.skippedBecause === undefined ? [] : { text: `${row.scenario} ${row.skippedBecause}` },
+  )
+  return {
+    text: countText(rows),
+    passWord: 'passed',
+    columns: [
+      ...(isAmbiguous ? ['scenario'] : []),
+      'fault',
+      'zone',
+      'writes lost',
+      'longest stop',
+      'time until whole',
+    ],
+    rows: rows.map((row) => ({
+      outcome: row.outcome,
+      cells: [...(isAmbiguous ? [row.scenario] : []), nameOf(row), ...figuresOf(row)],
+    })),
+    sections: skipped.length === 0 ? [] : [{ title: 'Skipped', items: skipped }],
+  }
+}
+
+function nameOf({ faults }: FaultSummaryRow): string {
+  return faults.join(', ')
+}
+
+function countText(rows: readonly FaultSummaryRow[]): string {
+  const { length } = rows.filter(({ isInjected }) => isInjected)
+  const faults = `${rows.length} ${rows.length === 1 ? 'fault' : 'faults'}`
+  return `The run injected ${length === rows.length ? faults : `${length} of ${faults}`}.`
+}
+
+function figuresOf(row: FaultSummaryRow): string[] {
+  const { zones, writes, longestStop, wholeAfterMs } = row
+  if (!row.isInjected)
+    return [row.outcome === 'skipped' ? 'skipped' : 'not injected', '-', '-', '-']
+  const missing = row.hadClients ? 'not measured' : 'no clients'
+  return [
+    zones.join(', ') || '-',
+    writes
+      ? `${writes.lost.toLocaleString('en-US')} of ${writes.acknowledged.toLocaleString('en-US')}`
+      : missing,
+    longestStop ? stopText(longestStop) : missing,
+    wholeAfterMs === undefined ? 'not seen' : formatDuration(wholeAfterMs),
+  ]
+}
+
+function stopText({ badMs, recovered }: NonNullable<FaultSummaryRow['longestStop']>): string {
+  if (recovered) return badMs === 0 ? 'none' : cellSeconds(badMs)
+  return `at least ${cellSeconds(badMs)}`
+}

@@ -1,0 +1,61 @@
+import type { FaultNumbers } from '../base/model/fault-numbers.ts'
+import type { ScenarioOutcome, ScenarioResult } from '../base/model/scenario.ts'
+import type { Outage } from '../base/model/zone-trial.ts'
+
+/** One fault of a run, as `faultSummary` in `report.json` has it. What was not measured is absent. */
+export interface FaultSummaryRow {
+  readonly scenario: string
+  /** The scenario's outcome. */
+  readonly outcome: ScenarioOutcome
+  /** Several, if they overlapped. */
+  readonly faults: readonly string[]
+  /** False if the scenario was skipped, or ended before its fault. */
+  readonly isInjected: boolean
+  /** Why the scenario was skipped. */
+  readonly skippedBecause?: string
+  readonly zones: readonly string[]
+  readonly hadClients: boolean
+  readonly writes?: { readonly lost: number; readonly acknowledged: number }
+  /** The longest outage of reads or of writes, among the clients in the other zones. */
+  readonly longestStop?: Pick<Outage, 'badMs' | 'recovered'>
+  /** From the injection until all nodes and pods were seen to be back. */
+  readonly wholeAfterMs?: number
+}
+
+/** The faults of a run in their order. The trials of the zone test have a table of their own. */
+export function faultSummary(results: readonly ScenarioResult[]): FaultSummaryRow[] {
+  return results.flatMap(({ id: scenario, outcome, reason, faults = [], numbers = [] }) => {
+    if (faults.length === 0) return []
+    const about = {
+      scenario,
+      outcome,
+      ...(outcome === 'skipped' && reason !== undefined && { skippedBecause: reason }),
+    }
+    return numbers.length === 0
+      ? { ...about, faults, isInjected: false, zones: [], hadClients: false }
+      : numbers.map((one) => ({ ...about, ...measured(one) }))
+  })
+}
+
+function measured(numbers: FaultNumbers): Omit<FaultSummaryRow, 'scenario' | 'outcome'> {
+  const { faults = [], picture, rpo, phases } = numbers
+  const hit = picture?.lanes.flatMap(({ fault, zone }) => (fault && zone) || []) ?? []
+  const stops = numbers.zones
+    .filter(({ zone }) => !hit.includes(zone))
+    .flatMap(({ outages }) => (outages ? [outages.writes, outages.reads] : []))
+  const whole = phases.find(({ phase }) => phase === 'steady-state')
+  return {
+    faults,
+    isInjected: true,
+    zones: [...new Set(hit)],
+    hadClients: numbers.zones.length > 0,
+    ...(rpo && { writes: { lost: rpo.lost, acknowledged: rpo.acknowledged } }),
+    ...(stops.length > 0 && {
+      longestStop: {
+        badMs: Math.max(...stops.map(({ badMs }) => badMs)),
+        recovered: stops.every(({ recovered }) => recovered),
+      },
+    }),
+    ...(whole && { wholeAfterMs: whole.atMs }),
+  }
+}
