@@ -25,23 +25,23 @@ export async function releaseTerminatedNode(
   const ec2 = await needAws(context, 'terminate-instance').ec2()
   await awaitStates(ec2, [id], ['terminated'])
   const pods = await podsOn({ cluster, namespace }, [{ node }])
-  // A replacement that gets the same address has the same name.
   const found = await orAbsent(cluster.core.readNode({ name: node }))
-  if (!found || instanceIdOf(found) !== id) {
+  // A replacement that gets the same address has the same name.
+  if (found && instanceIdOf(found) !== id) return []
+  const changes = found ? [await taintOutOfService(context, node)] : []
+  if (!found) {
     events.emit({
       kind: NOTICE,
       text: `Node ${node} was removed before it could be marked out of service. Kubernetes may wait 6 minutes before it detaches its volumes.`,
     })
-    return []
   }
-  const change = await taintOutOfService(context, node)
   for (const { metadata: { name = '', uid = '' } = {} } of pods) {
     await context.log.change(
       { action: `delete pod ${name} (${uid}) by force`, undo: { kind: 'none' } },
       () => deleteByForce(context, name, uid),
     )
   }
-  return [change]
+  return changes
 }
 
 async function deleteByForce(

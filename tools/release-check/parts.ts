@@ -24,8 +24,8 @@ export interface Parts {
 /** Every release check runs all their scenarios. */
 const CORE_SETUPS = new Set(['cassandra', 'cassandra-migrated', 'mysql'])
 const NIGHT_SHARDS = 3
-/** In one piece it took 97. The scenarios' own times come from a busy machine, and only divide this. */
-const NIGHT_MINUTES = 102
+/** The scenarios' own times come from a busy machine, and only divide this. */
+const NIGHT_MINUTES = 116
 /** Only the plain lab has these, so `npm run night` skips the scenarios that need them. */
 const ONLY_ON_THE_LAB: readonly string[] = ['capacity', 'legacy', 'launch-legacy']
 
@@ -38,7 +38,7 @@ export function allParts(tests: readonly LabTest[], scenarios: readonly Scenario
   const long = [...longTests(tests), ...plantedDefects(scenarios), ...otherScenarios(rest)]
   return {
     always: [
-      { name: 'smoke', minutes: 7, command: ['npm', 'test'], counts: 'step' },
+      { name: 'smoke', minutes: 8, command: ['npm', 'test'], counts: 'step' },
       { name: 'check', minutes: 19, command: script('check'), counts: 'step' },
       { name: 'mutants', minutes: 5, command: script('mutants'), counts: 'step' },
       {

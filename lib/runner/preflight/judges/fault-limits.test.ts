@@ -29,7 +29,6 @@ const limits = (facts: Partial<LimitFacts>): Promise<FaultLimits> =>
     instances: [instance],
     nodeGroups: [],
     consent: {},
-    groups: ['db'],
     sharedSubnet: undefined,
     whyNoRootPods: () => Promise.resolve(undefined),
     ...facts,

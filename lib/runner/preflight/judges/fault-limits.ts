@@ -29,7 +29,7 @@ export interface LimitFacts {
   readonly nodeGroups: readonly Nodegroup[]
   readonly consent: Partial<Pick<Consent, 'eraseDisksOf' | 'freezeNodesOf'>>
   /** The names and labels that put the nodes in scope. */
-  readonly groups: readonly string[]
+  readonly groups?: readonly string[]
   /** Why their subnets must not be cut off. */
   readonly sharedSubnet: string | undefined
   /** Asks why the run can't have privileged pods. */
@@ -183,7 +183,7 @@ function obstaclesOf(facts: LimitFacts): Obstacle[] {
 }
 
 /** The run's pods need the label of the scope, so they could not move to a replacement without it. */
-function mayBeLabelledByHand(node: V1Node, { groups, nodeGroups }: LimitFacts): boolean {
+function mayBeLabelledByHand(node: V1Node, { groups = [], nodeGroups }: LimitFacts): boolean {
   const own = groupsOf(node)
   const { labels = {} } = nodeGroups.find((one) => own.includes(one.nodegroupName ?? '')) ?? {}
   return labelsAmong(groups).some(

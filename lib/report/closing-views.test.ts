@@ -1,0 +1,84 @@
+import { expect, test } from 'vitest'
+import type { ScenarioResult } from '../base/model/scenario.ts'
+import { closingViews } from './closing-views.ts'
+import { faultNumbers } from './fault-numbers.ts'
+import { toHtml } from './html.ts'
+import { toReportJson } from './json.ts'
+import { toMarkdown } from './markdown.ts'
+import { summaryLines } from './terminal-lines.ts'
+import { OUTAGE, STORY } from './testing/fault-story-sample.ts'
+import { samplePassed } from './testing/sample.ts'
+import type { ZoneOperations } from './zone-service.ts'
+
+/** Five writes each second; none is answered from `fromS` to before `toS`. */
+function clientsOf(zone: string, fromS: number, toS: number): ZoneOperations {
+  const operations = Array.from({ length: 2000 }, (_, at) => {
+    const dueMs = 96_000 + at * 200
+    const outcome = dueMs >= fromS * 1000 && dueMs < toS * 1000 ? 'fail' : 'ok'
+    return { dueMs, doneMs: dueMs + 10, outcome } as const
+  })
+  return { zone, operations, clockUncertaintyMs: 1 }
+}
+
+const numbers = faultNumbers(
+  OUTAGE.map((event) => ({ ...event, data: { ...event.data, fault: 'zone-outage' } })),
+  { ...STORY, zones: [{ name: 'us-east-1a', nodes: [] }] },
+  {
+    zones: [clientsOf('us-east-1a', 103, 465), clientsOf('us-east-1b', 103, 110)],
+    durability: { acknowledged: 4812, lost: 3 },
+  },
+)
+
+const result = (id: string, rest: Partial<ScenarioResult>): ScenarioResult => ({
+  id,
+  file: 'db.scenario.ts',
+  title: id,
+  tags: [],
+  outcome: 'pass',
+  evidence: [],
+  startedAtMs: 0,
+  durationMs: 1,
+  ...rest,
+})
+const outage = result('db/outage', { faults: ['zone-outage'], numbers })
+const summary = {
+  ...samplePassed,
+  results: [
+    result('db/placement', {}),
+    outage,
+    result('db/detach', { faults: ['detach-volume'], outcome: 'unknown' }),
+    result('db/end', { faults: ['terminate-instance'], outcome: 'skipped', reason: 'needs <it>' }),
+  ],
+}
+
+test('each declared fault has a row, and only the other zones count for its stop', () => {
+  expect(closingViews(summary)).toMatchObject([
+    {
+      text: 'The run injected 1 of 3 faults.',
+      rows: [
+        { cells: ['zone-outage', 'us-east-1a', '3 of 4,812', '7 s', '6 min 11 s'] },
+        { cells: ['detach-volume', 'not injected', '-', '-', '-'] },
+        { cells: ['terminate-instance', 'skipped', '-', '-', '-'] },
+      ],
+      sections: [{ title: 'Skipped', items: [{ text: 'db/end needs <it>' }] }],
+    },
+  ])
+})
+
+test('all reports have the table, and none says "survived"', () => {
+  const terminal = summaryLines(summary, '', { color: false, columns: undefined }).join('\n')
+  for (const text of [terminal, toMarkdown(summary), toHtml(summary, [])]) {
+    expect(text).toMatch(/time until whole[^]*3 of 4,812[^]*db\/end needs/)
+    expect(text).not.toContain('survived')
+  }
+  expect(JSON.parse(toReportJson(summary)).faultSummary[0]).toMatchObject({
+    writes: { lost: 3, acknowledged: 4812 },
+    longestStop: { badMs: 7000, recovered: true },
+    wholeAfterMs: 371_000,
+  })
+})
+
+test('rows with the same fault name their scenarios', () => {
+  const [view] = closingViews({ ...summary, results: [outage, { ...outage, id: 'db/again' }] })
+  expect(view?.rows.map(({ cells: [first] }) => first)).toEqual(['db/outage', 'db/again'])
+})
