@@ -80,7 +80,7 @@ export const terminateInstance: Fault<TerminationParams, TerminationPlan> = {
     const names = instances.map(({ node }) => node)
     await awaitStates(ec2, ids, ['terminated', 'absent'])
     await until(
-      { what: `nodes ${names.join(', ')} to be removed`, budget: 'nodeGone' },
+      { what: `Kubernetes to remove the Node ${names.join(', ')}`, budget: 'nodeGone' },
       async () => {
         const left = await readNodes(context.cluster, names)
         return left.length === 0 || left.map(({ metadata }) => metadata?.name)
@@ -99,7 +99,7 @@ async function groupThatReplaces(view: FaultView, instance: TargetInstance) {
   const { id, group, zone } = instance
   const autoScaling = await needAws(view, 'terminate-instance').autoScaling()
   const found = group === undefined ? undefined : await autoScaling.findGroup(group)
-  const need = `needs a node that would be replaced in its zone`
+  const need = 'needs a node that would be replaced in its zone'
   if (group === undefined || !found) {
     throw new UnmetNeedError(`${need} (instance ${id} is in no Auto Scaling group)`)
   }

@@ -15,13 +15,15 @@ export function briefly(log: Reporter): Reporter {
   const ongoing = new Map<string, StepEvent & { progress?: string }>()
   let silence: NodeJS.Timeout | undefined
   let isZoneTest = false
+  /** The progress of a scenario between its steps. */
+  let betweenSteps: string | undefined
   const printed = (silenceMs = SILENCE_MS): void => {
     clearTimeout(silence)
     silence = setTimeout(printCurrent, silenceMs).unref()
   }
   const printCurrent = (): void => {
     const step = ongoing.get(LAB_BUILD) ?? [...ongoing.values()].at(-1)
-    const text = step && isBoot(step) ? 'start the lab' : step?.text
+    const text = step && isBoot(step) ? 'start the lab' : (step?.text ?? betweenSteps)
     const progress = step?.progress === undefined ? '' : ` (${step.progress})`
     log.message(text === undefined ? 'Still running.' : `In progress: ${text}${progress}`)
     printed(silence === undefined ? SILENCE_MS : 2 * SILENCE_MS)
@@ -29,6 +31,7 @@ export function briefly(log: Reporter): Reporter {
   return {
     step(event) {
       if (event.id === 'lab.notice') return log.message(event.text)
+      betweenSteps = undefined
       if (event.state === 'begin') ongoing.set(event.id, event)
       else ongoing.delete(event.id)
       if (event.state === 'fail' && event.scenario === undefined) log.step(event)
@@ -38,6 +41,7 @@ export function briefly(log: Reporter): Reporter {
       const step = [...ongoing.values()].findLast((one) =>
         id === undefined ? one.scenario === scenario : one.id === id,
       )
+      if (step === undefined && scenario !== undefined) betweenSteps = text
       if (step === undefined) return
       ongoing.set(step.id, { ...step, progress: text })
       // The reader learns at once how long the build will take.
@@ -51,6 +55,7 @@ export function briefly(log: Reporter): Reporter {
       printed()
     },
     scenarioFinished(result, isQuiet) {
+      betweenSteps = undefined
       log.scenarioFinished(result, isQuiet)
       printed()
     },

@@ -10,12 +10,12 @@ import { OUTAGE, STORY } from './testing/fault-story-sample.ts'
 import { samplePassed } from './testing/sample.ts'
 import type { ZoneOperations } from './zone-service.ts'
 
-/** Five writes each second; none is answered from `fromS` to before `toS`. */
+/** Five operations each second; none is answered from `fromS` to before `toS`. */
 function clientsOf(zone: string, fromS: number, toS: number): ZoneOperations {
   const operations = Array.from({ length: 2000 }, (_, at) => {
     const dueMs = 96_000 + at * 200
     const outcome = dueMs >= fromS * 1000 && dueMs < toS * 1000 ? 'fail' : 'ok'
-    return { dueMs, doneMs: dueMs + 10, outcome } as const
+    return { kind: at % 2 ? 'read' : 'write', dueMs, doneMs: dueMs + 10, outcome } as const
   })
   return { zone, operations, clockUncertaintyMs: 1 }
 }
@@ -56,11 +56,11 @@ test('each declared fault has a row, and only the other zones count for its stop
     {
       text: 'The run injected 1 of 3 faults.',
       rows: [
-        { cells: ['zone-outage', 'us-east-1a', '3 of 4,812', '7 s', '6 min 11 s'] },
+        { cells: ['zone-outage', 'us-east-1a', '3 of 4,812', '7.0 s', '6 min 11 s'] },
         { cells: ['detach-volume', 'not injected', '-', '-', '-'] },
         { cells: ['terminate-instance', 'skipped', '-', '-', '-'] },
       ],
-      sections: [{ title: 'Skipped', items: [{ text: 'db/end needs <it>' }] }],
+      findings: [{ title: 'Skipped', items: [{ text: 'db/end needs <it>' }] }],
     },
   ])
 })

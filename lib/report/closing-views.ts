@@ -34,7 +34,12 @@ function faultsView(rows: readonly FaultSummaryRow[]): AnswerView {
       outcome: row.outcome,
       cells: [...(isAmbiguous ? [row.scenario] : []), nameOf(row), ...figuresOf(row)],
     })),
-    sections: skipped.length === 0 ? [] : [{ title: 'Skipped', items: skipped }],
+    findings: skipped.length === 0 ? [] : [{ title: 'Skipped', items: skipped }],
+    causes: [],
+    advice: [],
+    repeat: undefined,
+    fault: undefined,
+    background: [],
   }
 }
 

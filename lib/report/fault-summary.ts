@@ -38,14 +38,14 @@ export function faultSummary(results: readonly ScenarioResult[]): FaultSummaryRo
 }
 
 function measured(numbers: FaultNumbers): Omit<FaultSummaryRow, 'scenario' | 'outcome'> {
-  const { faults = [], picture, rpo, phases } = numbers
-  const hit = picture?.lanes.flatMap(({ fault, zone }) => (fault && zone) || []) ?? []
+  const { injected = [], rpo, phases } = numbers
+  const hit = injected.flatMap(({ zones }) => zones)
   const stops = numbers.zones
     .filter(({ zone }) => !hit.includes(zone))
     .flatMap(({ outages }) => (outages ? [outages.writes, outages.reads] : []))
   const whole = phases.find(({ phase }) => phase === 'steady-state')
   return {
-    faults,
+    faults: [...new Set(injected.map(({ name }) => name))],
     isInjected: true,
     zones: [...new Set(hit)],
     hadClients: numbers.zones.length > 0,

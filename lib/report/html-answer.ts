@@ -6,10 +6,10 @@ const WORDS = { pass: 'survived', fail: 'failed', unknown: 'unknown', skipped: '
 
 /** The answer for one database. */
 export function answerMarkup(view: AnswerView): Markup {
-  const { text, columns, rows, causes, findings, background } = view
+  const { text, rows, causes, findings, background } = view
   return html`<section class="answer">
     <p class="headline">${text}</p>
-    ${rows.length === 0 ? undefined : table(columns, rows)}
+    ${rows.length === 0 ? undefined : table(view)}
     ${nextSteps(view, causes.length === 0 ? undefined : sectionMarkup({ title: 'Cause', items: causes }))}
     ${findings.map(sectionMarkup)}
     ${
@@ -30,7 +30,8 @@ function sectionMarkup({ title, items }: AnswerSection): Markup {
     </ul>`
 }
 
-function table(columns: AnswerView['columns'], rows: AnswerView['rows']): Markup {
+function table({ columns, rows, passWord = WORDS.pass }: AnswerView): Markup {
+  const words = { ...WORDS, pass: passWord }
   return html`<div class="trials">
     <table class="whole-words">
       <tr>
@@ -39,7 +40,7 @@ function table(columns: AnswerView['columns'], rows: AnswerView['rows']): Markup
       ${rows.map(
         ({ outcome, cells }) =>
           html`<tr>
-            <td><span class="word ${outcome}">${WORDS[outcome]}</span></td>
+            <td><span class="word ${outcome}">${words[outcome]}</span></td>
             ${cells.map((cell, at) => html`<td data-name="${columns[at]}">${cell}</td>`)}
           </tr>`,
       )}

@@ -4,10 +4,10 @@ import {
   type AnswerItem,
   type AnswerSection,
   type AnswerView,
-  answerViews,
   backgroundText,
   unexplainedResults,
 } from './answer.ts'
+import { closingViews } from './closing-views.ts'
 import { outcomeOfRun, worstFirst } from './explain.ts'
 import { numbersLine } from './fault-numbers.ts'
 import { figureText } from './history/figures.ts'
@@ -49,7 +49,7 @@ export function toMarkdown(summary: RunSummary): string {
   return `${[
     `## ${MARKS[outcomeOfRun(summary)]} ${plain(heading)}`,
     ...notes.map((note) => plain(note)),
-    ...answerViews(summary).flatMap(answerBlocks),
+    ...closingViews(summary).flatMap(answerBlocks),
     ...problems.map((problem) => `- ${plain(problem)}`),
     ...unexplainedResults(summary).flatMap((result) => openingBlocks(result, summary)),
     `${pass} passed, ${fail} failed, ${unknown} unknown, ${skipped} skipped · run ${plain(summary.runId)}`,

@@ -2,7 +2,8 @@ import { join } from 'node:path'
 import { styleText } from 'node:util'
 import type { Evidence, ScenarioOutcome, ScenarioResult } from '../base/model/scenario.ts'
 import { countOutcomes, type OutcomeCounts, type RunSummary } from '../base/model/summary.ts'
-import { type AnswerSection, type AnswerView, answerViews, unexplainedResults } from './answer.ts'
+import { type AnswerSection, type AnswerView, unexplainedResults } from './answer.ts'
+import { closingViews } from './closing-views.ts'
 import { measuresOf, openResults, outcomeOfRun, whenOf } from './explain.ts'
 import { outageText } from './fault-numbers.ts'
 import { isUnfinished } from './missing-result.ts'
@@ -310,7 +311,7 @@ export function summaryLines(summary: RunSummary, reportDir: string, style: Line
   const verdict = `${heading}${how} (${formatDuration(summary.durationMs)})`
   lines.push(...markedLines(mark, verdict, style, { mark: colour, text: 'bold' }))
   for (const note of notes) lines.push(...markedLines('', note, style, { indent: 2 }))
-  for (const view of answerViews(summary)) lines.push(...answerLines(view, style), '')
+  for (const view of closingViews(summary)) lines.push(...answerLines(view, style), '')
   // Not wrapped: a path that is broken can't be opened.
   lines.push(`  report: ${cleanLine(join(reportDir, 'report.html'))}`)
   lines.push(countsLine(countOutcomes(summary.results)))

@@ -84,6 +84,7 @@ export const SECONDS: Readonly<Record<string, number>> = {
   'test/neighbours/observer.long.lab.test.ts': 720,
   'test/runs/copy.long.lab.test.ts': 900,
   'test/commands/ordinary-cluster.long.lab.test.ts': 1200,
+  'test/commands/smoke-tier-skips.long.lab.test.ts': 660,
   'test/commands/operator.long.lab.test.ts': 900,
   'test/commands/resume.long.lab.test.ts': 180,
   'test/runs/fault-timer.long.lab.test.ts': 1200,

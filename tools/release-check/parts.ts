@@ -25,7 +25,7 @@ export interface Parts {
 const CORE_SETUPS = new Set(['cassandra', 'cassandra-migrated', 'mysql'])
 const NIGHT_SHARDS = 3
 /** The scenarios' own times come from a busy machine, and only divide this. */
-const NIGHT_MINUTES = 116
+const NIGHT_MINUTES = 112
 /** Only the plain lab has these, so `npm run night` skips the scenarios that need them. */
 const ONLY_ON_THE_LAB: readonly string[] = ['capacity', 'legacy', 'launch-legacy']
 

@@ -179,8 +179,6 @@ export type InjectedFault = z.infer<typeof injectedFaultSchema>
 export const faultNumbersSchema = z.object({
   /** When the injection of the first fault began, since the start of the run. */
   startedAtMs: z.number(),
-  /** The names of the faults that overlapped. Absent in reports of earlier versions. */
-  faults: z.array(z.string()).readonly().exactOptional(),
   phases: z.array(faultPhaseSchema).readonly(),
   /** The zones that an outage or a partition was seen to take away; absent if there are none. */
   lostZones: z.array(z.string()).readonly().exactOptional(),
