@@ -1,17 +1,29 @@
-import type { AutoScalingGroup } from '@aws-sdk/client-auto-scaling'
+import type { AutoScalingGroup, Instance } from '@aws-sdk/client-auto-scaling'
 import { expect, test } from 'vitest'
 import { whyNotReplaced } from './why-not-replaced.ts'
+
+const memberIn = (zone: string): Instance => ({
+  InstanceId: 'i-1',
+  AvailabilityZone: zone,
+  LifecycleState: 'InService',
+  HealthStatus: 'Healthy',
+  ProtectedFromScaleIn: false,
+})
 
 /** Each letter is a zone. */
 function group(zones: string, members: string, ...suspended: string[]): AutoScalingGroup {
   return {
     AutoScalingGroupName: 'db',
     AvailabilityZones: zones.split(''),
-    Instances: members
-      .split('')
-      .map((zone) => ({ InstanceId: 'i-1', AvailabilityZone: zone, LifecycleState: 'InService' })),
+    MinSize: 0,
+    MaxSize: 9,
+    DesiredCapacity: members.length,
+    DefaultCooldown: 300,
+    HealthCheckType: 'EC2',
+    CreatedTime: new Date(0),
+    Instances: members.split('').map((zone) => memberIn(zone)),
     SuspendedProcesses: suspended.map((ProcessName) => ({ ProcessName })),
-  } as AutoScalingGroup
+  }
 }
 
 test.for([group('a', 'aa'), group('abc', 'abc', 'AZRebalance'), group('abc', 'abbc')])(

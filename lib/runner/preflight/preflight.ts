@@ -8,7 +8,6 @@ import { CONSENT, DEFAULT_RULES, type SafetyRules } from '../../base/model/safet
 import { FAULT_NAMES, type FaultName } from '../../base/model/scenario.ts'
 import type { TargetDescription } from '../../base/model/target.ts'
 import type { StartedTarget } from '../../cluster/targets/target.ts'
-import { ownFile } from '../../base/std/installation.ts'
 import { autoscalerNotes, autoscalersOf, repairedGroupsOf } from './judges/autoscalers.ts'
 import { initCommand, isRefusal, readConsent } from './consent.ts'
 import type { Request } from './facts.ts'
@@ -33,7 +32,7 @@ import { judgePulls } from './judges/pulls.ts'
 import { judgeConsented, judgeExpected, judgeScope } from './judges/scope.ts'
 import { switchoverNotes } from './judges/switchover.ts'
 import { judgeStorage } from './judges/storage.ts'
-import { explainMissing, missingRights } from './rights/missing-rights.ts'
+import { judgeRights } from './rights/judge-rights.ts'
 import { judgeMembers } from './neighbours/judge-members.ts'
 import { idleLossNotes, notesOf, pluginNotes } from './notes.ts'
 import { evictingFaults, judgeOutages, type OutageOptions } from './outage/judge-outages.ts'
@@ -357,31 +356,6 @@ export async function clearTarget(
   const { refusals } = inspection
   if (refusals.length > 0) throw asError(refusals, started.description)
   return inspection
-}
-
-async function judgeRights(
-  cluster: Cluster,
-  namespace: string | undefined,
-  manifests: readonly ManifestObject[],
-  existing: readonly ExistingDatabase[],
-  init: string,
-): Promise<Refusal[]> {
-  const { missing } = await missingRights(cluster, namespace, manifests, existing)
-  const [first, ...others] = missing
-  if (!first) return []
-  const { context } = cluster
-  const { text } = explainMissing(first)
-  const count = missing.reduce((sum, { verbs }) => sum + verbs.length, 0)
-  const all = others.length === 0 ? '' : `, and lacks ${count} rights in total that a run uses`
-  return [
-    {
-      check: 'rights',
-      text: `The user of context ${context} ${text}${all}.`,
-      todo: existing[0]
-        ? `${init} writes the rights, for an administrator to apply.`
-        : `kubectl --context ADMIN_CONTEXT apply -f ${ownFile('manifests/access/rbac-one-namespace.yaml')}, run by an administrator, grants them in one namespace. Then add --namespace zonefall-runs; npx zonefall doctor names every rule.`,
-    },
-  ]
 }
 
 /** Checks only the consent, for a cluster where the user may read nothing else. */

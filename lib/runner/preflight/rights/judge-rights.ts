@@ -1,0 +1,32 @@
+import type { Cluster } from '../../../cluster/kube/client/cluster.ts'
+import type { ManifestObject } from '../../../cluster/manifests/manifest-object.ts'
+import type { ExistingDatabase } from '../../../base/model/existing-database.ts'
+import type { Refusal } from '../../../base/model/refusal.ts'
+import { ownFile } from '../../../base/std/installation.ts'
+import { explainMissing, missingRights } from './missing-rights.ts'
+
+/** Refuses a user who lacks rights in Kubernetes that a run needs. */
+export async function judgeRights(
+  cluster: Cluster,
+  namespace: string | undefined,
+  manifests: readonly ManifestObject[],
+  existing: readonly ExistingDatabase[],
+  init: string,
+): Promise<Refusal[]> {
+  const { missing } = await missingRights(cluster, namespace, manifests, existing)
+  const [first, ...others] = missing
+  if (!first) return []
+  const { context } = cluster
+  const { text } = explainMissing(first)
+  const count = missing.reduce((sum, { verbs }) => sum + verbs.length, 0)
+  const all = others.length === 0 ? '' : `, and lacks ${count} rights in total that a run uses`
+  return [
+    {
+      check: 'rights',
+      text: `The user of context ${context} ${text}${all}.`,
+      todo: existing[0]
+        ? `${init} writes the rights, for an administrator to apply.`
+        : `kubectl --context ADMIN_CONTEXT apply -f ${ownFile('manifests/access/rbac-one-namespace.yaml')}, run by an administrator, grants them in one namespace. Then add --namespace zonefall-runs; npx zonefall doctor names every rule.`,
+    },
+  ]
+}
