@@ -21,7 +21,7 @@ const ENDING_MS = 15 * 60_000
 const OPTIONAL_TRIALS: readonly FaultName[] = ['zone-partition', ...SICK_ZONE_FAULTS]
 
 /** The scenarios that can run on a target. */
-function runningOn(selected: readonly ScenarioInfo[], target: TargetDescription): ScenarioInfo[] {
+export function runningOn(selected: readonly ScenarioInfo[], target: TargetDescription): ScenarioInfo[] {
   return selected.filter((info) => unmetNeeds(info, target).length === 0)
 }
 
