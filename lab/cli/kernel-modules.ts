@@ -1,10 +1,18 @@
 import { spawnSync } from 'node:child_process'
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import type { BootEvent } from '../daemon/config.ts'
 import { LabRefusal } from '../std/lab-error.ts'
 
 const hasFileSystem = (name: string): boolean =>
   readFileSync('/proc/filesystems', 'utf8').split(/\s+/).includes(name)
+
+/**
+ * br_netfilter turns these on in every network namespace. On the host, they send the traffic of its
+ * bridges through its firewall, which then may cut off its virtual machines.
+ */
+const BRIDGE_SWITCHES = ['iptables', 'ip6tables', 'arptables'].map(
+  (firewall) => `net/bridge/bridge-nf-call-${firewall}`,
+)
 
 /** What a lab needs of the kernel, and how to tell that it is loaded or built in. */
 const MODULES: Readonly<Record<string, () => boolean>> = {
@@ -33,12 +41,20 @@ export function loadModules(onEvent: (event: BootEvent) => void): void {
   if (unloaded.length === 0) return
   const text = `The lab will load kernel modules: ${unloaded.join(', ')}.`
   onEvent({ step: 'notice', state: 'end', text, elapsedMs: 0 })
-  for (const name of unloaded) modprobe(name)
+  for (const name of unloaded) {
+    modprobe(name)
+    // The lab's namespaces are made later, and start with the switches on.
+    if (name === 'br_netfilter') {
+      for (const path of BRIDGE_SWITCHES) writeFileSync(`/proc/sys/${path}`, '0')
+    }
+  }
 }
 
 function modprobe(name: string, ...options: string[]): void {
   if (spawnSync('modprobe', [...options, name]).status === 0) return
+  const settings = BRIDGE_SWITCHES.map((path) => `${path.replaceAll('/', '.')}=0`)
+  const andThen = name === 'br_netfilter' ? ` && sysctl -w ${settings.join(' ')}` : ''
   throw new LabRefusal(`the kernel has no ${name}`, {
-    hint: `Try \`modprobe ${name}\`. For a lab in a container, do that on the host.`,
+    hint: `Try \`modprobe ${name}${andThen}\`. For a lab in a container, do that on the host.`,
   })
 }

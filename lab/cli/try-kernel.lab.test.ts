@@ -30,6 +30,22 @@ it('refuses a root that may make no namespaces', async () => {
   expect(stdout).toContain('"check":"namespaces","state":"problem"')
 })
 
+it.for([
+  ['off if the lab loads br_netfilter', 'mount -t tmpfs none /proc/sys/net/bridge;', '0'],
+  ['on if the host has loaded it', '', '1'],
+])("leaves the firewall for the host's bridges %s", async ([, hide, value]) => {
+  // A network namespace stands for the host. In it, modprobe uncovers the module's real switches.
+  const script = `printf '#!/bin/sh\\numount /proc/sys/net/bridge' > modprobe; chmod +x modprobe
+    PATH=$PWD:$PATH unshare --net sh -ec '${hide} "$@"
+      cat /proc/sys/net/bridge/bridge-nf-call-*
+      unshare --net cat /proc/sys/net/bridge/bridge-nf-call-iptables' sh`
+  const program = '(await import(process.argv[1])).loadModules(() => {})'
+  const module = join(import.meta.dirname, 'kernel-modules.ts')
+  const { stdall } = await nodeAfter(script, '-e', program, module)
+  // The last one is that of a new namespace, such as a node's.
+  expect(stdall.trim().split('\n')).toEqual([value, value, value, '1'])
+})
+
 it('names a rule that the kernel refuses', () => {
   expect(tryNetwork()).toContain('work')
   const rules = 'table ip t { chain c { type filter hook input priority 0; masquerade; }; }'
