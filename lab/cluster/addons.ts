@@ -5,7 +5,7 @@ import { z } from 'zod'
 import { REGION } from '../network/vpc.ts'
 import { until } from '../std/until.ts'
 import type { ApiClient, KubeObject } from './api-client.ts'
-import { LAB_CREDENTIALS } from './control-plane.ts'
+import { EBS_DRIVER_CREDENTIALS } from './ebs-driver-rights.ts'
 
 const FOLDER = join(import.meta.dirname, 'addons')
 const FILES = ['coredns.yaml', 'ebs-csi.yaml', 'storage-classes.yaml']
@@ -31,8 +31,8 @@ export async function applyAddons(
     kind: 'Secret',
     metadata: inKubeSystem('aws-secret'),
     stringData: {
-      key_id: LAB_CREDENTIALS.accessKeyId,
-      access_key: LAB_CREDENTIALS.secretAccessKey,
+      key_id: EBS_DRIVER_CREDENTIALS.accessKeyId,
+      access_key: EBS_DRIVER_CREDENTIALS.secretAccessKey,
     },
   })
   const files = options.networkPolicy ? [...FILES, 'network-policy.yaml'] : FILES

@@ -1,11 +1,21 @@
-import { DescribeVolumesCommand, type EC2Client } from '@aws-sdk/client-ec2'
+import { existsSync, readFileSync } from 'node:fs'
+import {
+  CreateTagsCommand,
+  CreateVolumeCommand,
+  DescribeVolumesCommand,
+  type EC2Client,
+} from '@aws-sdk/client-ec2'
 import { CoreV1Api, StorageV1Api, type V1PersistentVolumeClaim } from '@kubernetes/client-node'
 import { afterAll, beforeAll, expect, it } from 'vitest'
+import { Cache } from '../artifacts/cache.ts'
 import { ensureArtifacts } from '../artifacts/ensure-artifacts.ts'
+import { GO_MODULES } from '../artifacts/versions.ts'
 import type { LabAccess } from '../cli/up.ts'
+import { parsePolicy, type Policy } from '../iam/policy.ts'
 import { run } from '../std/run.ts'
 import { until } from '../std/until.ts'
 import { ec2Client, kubeClient, labCommand, labUp } from '../testing/lab-under-test.ts'
+import { EBS_DRIVER_POLICY } from './ebs-driver-rights.ts'
 
 const NAME = 'test-driver'
 const BUDGET = { timeoutMs: 120_000, intervalMs: 250 }
@@ -133,4 +143,51 @@ it('deletes the volume of a claim that is deleted', async () => {
     return true
   })
   expect(await volumeOf('second')).toMatchObject({ State: 'in-use' })
+})
+
+it('may attach a volume that somebody else made only once it has the tag of the driver', async () => {
+  const name = 'made-by-hand'
+  const { VolumeId: volumeHandle = '' } = await ec2.send(
+    new CreateVolumeCommand({ AvailabilityZone: 'us-east-1a', Size: 1 }),
+  )
+  const driver = 'ebs.csi.aws.com'
+  await core.createPersistentVolume({
+    body: {
+      metadata: { name },
+      spec: {
+        accessModes: ['ReadWriteOnce'],
+        capacity: { storage: '1Gi' },
+        csi: { driver, volumeHandle },
+      },
+    },
+  })
+  const nodeName = (await core.listNode()).items[0]?.metadata?.name ?? ''
+  const spec = { attacher: driver, nodeName, source: { persistentVolumeName: name } }
+  await storage.createVolumeAttachment({ body: { metadata: { name }, spec } })
+  const status = async () => (await storage.readVolumeAttachment({ name })).status
+  const refusal = await until('the answer of the driver', BUDGET, async () => {
+    const { attached = false, attachError } = (await status()) ?? {}
+    return attached ? 'attached' : attachError?.message
+  })
+  expect(refusal).toMatch(/UnauthorizedOperation.*ec2:AttachVolume/)
+
+  const Tags = [{ Key: 'ebs.csi.aws.com/cluster', Value: 'true' }]
+  await ec2.send(new CreateTagsCommand({ Resources: [volumeHandle], Tags }))
+  await until('the attachment', BUDGET, async () => (await status())?.attached || undefined)
+})
+
+it('has the rights in EC2 that its source asks for, and no others', ({ skip }) => {
+  const module = 'github.com/kubernetes-sigs/aws-ebs-csi-driver'
+  const folder = `${new Cache().root}/gopath/pkg/mod/${module}@${GO_MODULES[module].version}`
+  if (!existsSync(folder)) skip('An imported lab has no sources.')
+  const rightsIn = ({ Statement }: Policy) =>
+    new Set(
+      Statement.flatMap(({ Effect, Action = [], Resource = [], Condition }) =>
+        Action.filter((action) => /^ec2:(?!LockSnapshot|EnableFastSnapshot)/.test(action)).flatMap(
+          (action) => Resource.map((resource) => ({ Effect, action, resource, Condition })),
+        ),
+      ),
+    )
+  const source = readFileSync(`${folder}/docs/AmazonEBSCSIDriverPolicyV2.json`, 'utf8')
+  expect(rightsIn(EBS_DRIVER_POLICY)).toEqual(rightsIn(parsePolicy(source)))
 })

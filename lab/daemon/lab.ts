@@ -9,6 +9,7 @@ import { seedContainerdRoot } from '../artifacts/seed-containerd.ts'
 import { GO_MODULES } from '../artifacts/versions.ts'
 import { applyAddons, addonsReady } from '../cluster/addons.ts'
 import { ControlPlane, LAB_CREDENTIALS, RESTRICTED_CREDENTIALS } from '../cluster/control-plane.ts'
+import { EBS_DRIVER_CREDENTIALS, EBS_DRIVER_POLICY } from '../cluster/ebs-driver-rights.ts'
 import { LocalDisks } from '../cluster/local-disks.ts'
 import { nodeImage, NODE_IMAGE } from '../cluster/node-image.ts'
 import { addReservedLabels, isKubeletLabel } from '../cluster/node-labels.ts'
@@ -152,9 +153,10 @@ export class Lab {
       ...(config.unkind ? { latencyMs: LATE_FAULTS_MS } : {}),
       ...(config.ec2.includes('throttled') ? { requestLimit: REQUEST_LIMIT } : {}),
       ...(config.ec2.includes('eventual') ? { eventual: { maxLagMs: EC2_LAG_MS } } : {}),
-      credentials: [LAB_CREDENTIALS, RESTRICTED_CREDENTIALS],
+      credentials: [LAB_CREDENTIALS, RESTRICTED_CREDENTIALS, EBS_DRIVER_CREDENTIALS],
       authorize: createAuthorize(
         new Map([
+          [EBS_DRIVER_CREDENTIALS.accessKeyId, [EBS_DRIVER_POLICY]],
           [
             RESTRICTED_CREDENTIALS.accessKeyId,
             config.iamPolicy === undefined ? [] : [parsePolicy(config.iamPolicy)],

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { stringify } from 'yaml'
 import { GIVEN_TAG, listCopies, SOURCE_TAG } from '../cluster/aws/copies.ts'
-import { tagOf } from '../cluster/aws/tags.ts'
+import { tagOf, tagsOf } from '../cluster/aws/tags.ts'
 import { judgeObjects } from '../runner/preflight/judges/manifests.ts'
 import { loadManifests } from '../cluster/manifests/manifests.ts'
 import type { ManifestObject } from '../cluster/manifests/manifest-object.ts'
@@ -13,7 +13,7 @@ import { markOf } from '../migrate/given-mark.ts'
 import { type InstanceShell, shellOf } from '../migrate/instance-shell.ts'
 import { type DrainFacts, judgeDrain } from '../migrate/judge-drain.ts'
 import { judgeKeys } from '../migrate/judge-keys.ts'
-import { type Finding, judgeMigration } from '../migrate/judge.ts'
+import { type Finding, judgeMigration, judgeTags } from '../migrate/judge.ts'
 import { type MigrationPlan, planMigration, type VolumeForm } from '../migrate/plan.ts'
 import { readFacts } from '../migrate/read-facts.ts'
 import { readSource } from '../migrate/read-source.ts'
@@ -108,9 +108,12 @@ async function judge(
 ): Promise<Finding[]> {
   const drain = await drainFacts(bench, facts)
   const { aws } = bench.description
+  // An earlier version may have made these copies, and the next try takes them as they are.
+  const { volumes } = await listCopies(bench.ec2, bench.token)
   return [
     ...judgeMigration(facts),
     ...judgeDrain(facts.source, drain),
+    ...volumes.flatMap((one) => judgeTags(one.VolumeId ?? '', tagsOf(one), facts.target)),
     ...(aws === undefined ? [] : await judgeKeys(aws, facts.source)),
   ]
 }

@@ -73,6 +73,7 @@ export async function copyNodes(
               ? {}
               : { throughputMiBps: source.throughputMiBps }),
             tags: { Name: claim, 'zonefall.io/copied-from': instanceId },
+            eksCluster: plan.eksCluster,
           }),
         ),
       )

@@ -58,6 +58,8 @@ export interface TargetFacts extends SetNames {
   /** Zones with a node that takes pods. */
   readonly zones: readonly string[]
   readonly hasCsiDriver: boolean
+  /** Name of the EKS cluster, if its instances show one. */
+  readonly eksCluster?: string | undefined
   /** PersistentVolumes and their claims that the manifests already contain. */
   readonly volumes: readonly HandMadeVolume[]
 }
@@ -84,6 +86,7 @@ export interface HandMadeVolume {
     readonly attachedTo?: string
     /** The volume that it was copied from, according to its snapshot. */
     readonly copyOf?: string
+    readonly tags: Readonly<Record<string, string>>
   }
 }
 

@@ -28,13 +28,15 @@ const node = (n: number): SourceNode => ({
   identity,
 })
 
+const tags = { 'ebs.csi.aws.com/cluster': 'true' }
+
 const made = (n: number): HandMadeVolume => ({
   name: `pv-${n}`,
   claim: `data-cassandra-${n}`,
   volumeId: `vol-copy-${n}`,
   zones: [`us-east-1${'abc'[n]}`],
   reclaimPolicy: 'Retain',
-  volume: { zone: `us-east-1${'abc'[n]}`, copyOf: `vol-${n}` },
+  volume: { zone: `us-east-1${'abc'[n]}`, copyOf: `vol-${n}`, tags },
 })
 
 const facts: MigrationFacts = {
@@ -190,12 +192,12 @@ describe('what speaks against a migration has a message of its own', () => {
     ],
     [
       'volume-attached',
-      volume(0, { volume: { zone: 'us-east-1a', attachedTo: 'i-9', copyOf: 'vol-0' } }),
+      volume(0, { volume: { zone: 'us-east-1a', attachedTo: 'i-9', copyOf: 'vol-0', tags } }),
       'Volume vol-copy-0 of PersistentVolume pv-0 is attached to i-9',
     ],
     [
       'volume-of-source',
-      volume(0, { volumeId: 'vol-0', volume: { zone: 'us-east-1a', attachedTo: 'i-0' } }),
+      volume(0, { volumeId: 'vol-0', volume: { zone: 'us-east-1a', attachedTo: 'i-0', tags: {} } }),
       'names vol-0, the original volume of i-0, instead of a copy',
     ],
     ['volumes-swapped', swapped(), 'data-cassandra-1 leads to a copy of vol-0'],
@@ -242,6 +244,23 @@ describe('what speaks against a migration has a message of its own', () => {
     const texts = all.map(([, changed]) => judgeMigration(changed)[0]?.text)
     expect(new Set(texts).size).toBe(all.length)
   })
+})
+
+test.for([
+  [{}, true],
+  [{ 'ebs.csi.aws.com/cluster': 'staging' }, true],
+  [{ 'kubernetes.io/cluster/staging': 'owned' }, true],
+  [{ 'kubernetes.io/created-for/pvc/name': 'data-0' }, false],
+] as const)('a volume with the tags %j gets a warning: %s', ([own, isWarned]) => {
+  const changed = volume(0, { volume: { zone: 'us-east-1a', tags: own } })
+  const warning = {
+    id: 'volume-untagged',
+    severity: 'warn',
+    todo: 'Tag it: aws ec2 create-tags --resources vol-copy-0 --tags Key=ebs.csi.aws.com/cluster,Value=true Key=ebs.csi.aws.com/cluster-name,Value=staging',
+  }
+  expect(
+    judgeMigration({ ...changed, target: { ...changed.target, eksCluster: 'staging' } }),
+  ).toMatchObject(isWarned ? [warning] : [])
 })
 
 function withCandidates(changed: MigrationFacts): MigrationFacts {

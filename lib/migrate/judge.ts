@@ -1,5 +1,7 @@
+import { shellWord } from '../base/std/shell-word.ts'
+import { driverTags, mayDriverAttach } from '../cluster/aws/driver-tags.ts'
 import { claimNameOf, podNameOf, type SetNames } from '../cluster/manifests/workload/workload.ts'
-import type { HandMadeVolume, MigrationFacts, SourceNode } from './facts.ts'
+import type { HandMadeVolume, MigrationFacts, TargetFacts } from './facts.ts'
 import { latestSnapshot } from './plan.ts'
 
 /** A reason against a migration. Each kind has its own id, which tests and people use. */
@@ -36,6 +38,7 @@ export type FindingId =
   | 'volume-wrong-zone'
   | 'volume-deleted-with-claim'
   | 'volume-attached'
+  | 'volume-untagged'
   | 'volume-of-source'
   | 'volumes-swapped'
   | 'volume-of-other-template'
@@ -47,6 +50,7 @@ export type FindingId =
   | 'unasked'
   | 'given-before'
   | 'kms-key'
+  | 'driver-kms-key'
 
 /** Snapshots of nodes that take writes count as simultaneous if they begin within this time. */
 export const SNAPSHOTS_APART_MS = 5_000
@@ -305,7 +309,7 @@ function judgeVolume(one: HandMadeVolume, facts: MigrationFacts): Finding[] {
       ),
     )
   }
-  findings.push(...judgeOrigin(one, volume, source))
+  findings.push(...judgeOrigin(one, volume, facts))
   const index = claim === undefined ? undefined : indexOf(claim, template, target)
   if (claim !== undefined && index === undefined) {
     findings.push(
@@ -336,8 +340,8 @@ function judgeVolume(one: HandMadeVolume, facts: MigrationFacts): Finding[] {
 
 function judgeOrigin(
   { name, volumeId }: HandMadeVolume,
-  { attachedTo }: NonNullable<HandMadeVolume['volume']>,
-  source: readonly SourceNode[],
+  { attachedTo, tags }: NonNullable<HandMadeVolume['volume']>,
+  { source, target }: MigrationFacts,
 ): Finding[] {
   const owner = source.find((node) => node.volume?.id === volumeId)
   if (owner !== undefined) {
@@ -349,13 +353,36 @@ function judgeOrigin(
       ),
     ]
   }
-  if (attachedTo === undefined) return []
+  if (attachedTo === undefined) return judgeTags(volumeId, tags, target)
   return [
     refuse(
       'volume-attached',
       `Volume ${volumeId} of PersistentVolume ${name} is attached to ${attachedTo}, so no node can attach it.`,
       'Name a volume that is not attached.',
     ),
+  ]
+}
+
+/**
+ * Finds a volume that the EBS driver may not attach under its usual policy. This is only a warning,
+ * because zonefall can't read the driver's policy, and the older one allows any volume.
+ */
+export function judgeTags(
+  volumeId: string,
+  tags: Readonly<Record<string, string>>,
+  { eksCluster }: Pick<TargetFacts, 'eksCluster'>,
+): Finding[] {
+  if (mayDriverAttach(tags)) return []
+  const wanted = Object.entries(driverTags(eksCluster)).map(([key, value]) =>
+    shellWord(`Key=${key},Value=${value}`),
+  )
+  return [
+    {
+      id: 'volume-untagged',
+      text: `Volume ${volumeId} lacks the EBS driver's tag. With the policy AmazonEBSCSIDriverPolicyV2, the driver can't attach it, and its pod never starts.`,
+      todo: `Tag it: aws ec2 create-tags --resources ${volumeId} --tags ${wanted.join(' ')}`,
+      severity: 'warn',
+    },
   ]
 }
 

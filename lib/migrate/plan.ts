@@ -29,6 +29,8 @@ export interface MigrationPlan extends SetNames {
    * Tag of everything that is made in AWS; a second call with the same token makes nothing again.
    */
   readonly token: string
+  /** Name of the EKS cluster, if its instances show one. */
+  readonly eksCluster?: string | undefined
   readonly namespace: string
   readonly template: string
   readonly storageClass: string
@@ -53,6 +55,7 @@ export function planMigration(
   if (template === undefined) throw new PreflightError(`There is no claim template ${name}.`)
   return {
     ...choice,
+    eksCluster: target.eksCluster,
     namespace: target.namespace,
     statefulSet: target.statefulSet,
     firstOrdinal: target.firstOrdinal,

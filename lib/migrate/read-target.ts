@@ -2,11 +2,12 @@ import type { Snapshot, Volume } from '@aws-sdk/client-ec2'
 import type { V1Node } from '@kubernetes/client-node'
 import { z } from 'zod'
 import { SOURCE_TAG } from '../cluster/aws/copies.ts'
+import { readEksClusterName } from '../cluster/aws/driver-tags.ts'
 import type { Ec2 } from '../cluster/aws/ec2.ts'
-import { tagOf } from '../cluster/aws/tags.ts'
+import { tagOf, tagsOf } from '../cluster/aws/tags.ts'
 import { type Cluster, orAbsent } from '../cluster/kube/client/cluster.ts'
 import type { ManifestObject } from '../cluster/manifests/manifest-object.ts'
-import { isNodeReady } from '../cluster/kube/node-state.ts'
+import { instanceIdOf, isNodeReady } from '../cluster/kube/node-state.ts'
 import { quantityOf } from '../cluster/kube/quantity.ts'
 import { zoneOfNode, zonesOfVolume } from '../cluster/kube/volume-affinity.ts'
 import { findWorkload, onlySet, type WorkloadSet } from '../cluster/manifests/workload/workload.ts'
@@ -116,6 +117,10 @@ export async function readTarget(
       .map(({ metadata }) => metadata?.name ?? ''),
     zones: [...new Set(nodes.items.filter(takesPods).flatMap((node) => zoneOfNode(node) ?? []))],
     hasCsiDriver: driver !== undefined,
+    eksCluster: await readEksClusterName(
+      ec2,
+      nodes.items.map((node) => ({ instanceId: instanceIdOf(node) })),
+    ),
     volumes,
   }
 }
@@ -176,6 +181,7 @@ function describeVolume(
     snapshots.find(({ SnapshotId }) => SnapshotId === volume.SnapshotId)?.VolumeId
   return {
     zone: volume.AvailabilityZone ?? '',
+    tags: tagsOf(volume),
     ...(attachedTo === undefined ? {} : { attachedTo }),
     ...(copyOf === undefined ? {} : { copyOf }),
   }

@@ -9,6 +9,7 @@ import {
   type RecordingAwsProxy,
   startRecordingAwsProxy,
 } from '../../lib/cluster/aws/testing/recording-proxy.ts'
+import { tagsOf } from '../../lib/cluster/aws/tags.ts'
 import { Cluster } from '../../lib/cluster/kube/client/cluster.ts'
 import { execInPod } from '../../lib/cluster/kube/streams/exec.ts'
 import { parseManifests } from '../../lib/cluster/manifests/manifests.ts'
@@ -132,6 +133,14 @@ test('pods take over what was on the machines, in other zones, by copies alone, 
   }
   const volumes = await cluster.core.listPersistentVolume()
   expect(volumes.items).toHaveLength(plan.nodes.length)
+
+  // The lab's driver demands the first tag. A policy for one cluster demands the second.
+  expect((await ec2.listVolumes(volumeIds)).map(tagsOf)).toMatchObject(
+    volumeIds.map(() => ({
+      'ebs.csi.aws.com/cluster': 'true',
+      'ebs.csi.aws.com/cluster-name': 'zonefall-lab',
+    })),
+  )
 
   expect(await copy()).toEqual(volumeIds)
   told.length = 0

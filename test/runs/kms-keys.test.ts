@@ -78,7 +78,9 @@ test('a migration is refused before it drains anything, if it may not use the ke
     await using account = await startSimulatedAccount(false, denied)
     return await judgeCopies(account.access, source)
   }
-  expect(await findings([])).toEqual([])
+  expect(await findings([])).toMatchObject([
+    { id: 'driver-kms-key', severity: 'warn', text: expect.stringContaining(KEY) },
+  ])
   expect(await findings(['kms:*'])).toMatchObject([
     { id: 'kms-key', severity: 'refuse', text: expect.stringContaining(KEY) },
   ])

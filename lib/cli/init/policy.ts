@@ -2,8 +2,7 @@ import { accessPolicies, partitionOf, type Policies } from '../../cluster/aws/ac
 import { Aws } from '../../cluster/aws/aws.ts'
 import { whoAmI } from '../../cluster/aws/identity.ts'
 import { subnetsOf } from '../../cluster/aws/instances.ts'
-import { tagOf, tagsOf } from '../../cluster/aws/tags.ts'
-import { clusterNameIn } from '../../runner/preflight/read-account.ts'
+import { clusterNameIn, tagOf, tagsOf } from '../../cluster/aws/tags.ts'
 import { PreflightError } from '../../base/model/errors.ts'
 import type { AwsAccess } from '../../base/model/target.ts'
 

@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto'
 import type { CreateVolumeCommandInput, Snapshot, Volume } from '@aws-sdk/client-ec2'
 import { PreflightError } from '../../base/model/errors.ts'
 import { poll, until } from '../../base/std/poll.ts'
+import { driverTags } from './driver-tags.ts'
 import { type Ec2, isAwsError } from './ec2.ts'
 import { untilSettled } from './settled.ts'
 import { awsTags, tagOf, TOKEN_TAG } from './tags.ts'
@@ -90,6 +91,8 @@ export interface CopyShape {
   readonly iops?: number
   readonly throughputMiBps?: number
   readonly tags: Readonly<Record<string, string>>
+  /** Name of the EKS cluster whose EBS driver will attach the copy. */
+  readonly eksCluster?: string | undefined
 }
 
 /**
@@ -125,7 +128,7 @@ export async function volumeFrom(
   shape: CopyShape,
 ): Promise<string> {
   const { client, sdk } = ec2
-  const { zone, type, iops, throughputMiBps, tags } = shape
+  const { zone, type, iops, throughputMiBps, tags, eksCluster } = shape
   const request: CreateVolumeCommandInput = {
     AvailabilityZone: zone,
     SnapshotId,
@@ -136,7 +139,12 @@ export async function volumeFrom(
     TagSpecifications: [
       {
         ResourceType: 'volume',
-        Tags: awsTags({ ...tags, [TOKEN_TAG]: token, [SOURCE_TAG]: source }),
+        Tags: awsTags({
+          ...tags,
+          ...driverTags(eksCluster),
+          [TOKEN_TAG]: token,
+          [SOURCE_TAG]: source,
+        }),
       },
     ],
   }

@@ -24,7 +24,17 @@ export async function refusedKeys(
   access: AwsAccess,
   keys: readonly string[],
 ): Promise<RefusedKey[]> {
-  if (keys.length === 0) return []
+  return (await tryKeys(access, keys)).refused
+}
+
+/** The same, and also the customer-managed keys that EC2 may use. */
+export async function tryKeys(
+  access: AwsAccess,
+  keys: readonly string[],
+): Promise<{ readonly refused: RefusedKey[]; readonly allowed: string[] }> {
+  const refused: RefusedKey[] = []
+  const allowed: string[] = []
+  if (keys.length === 0) return { refused, allowed }
   const [sdk, { markMomentary }, { arn }] = await Promise.all([
     import('@aws-sdk/client-kms'),
     import('./momentary.ts'),
@@ -32,7 +42,6 @@ export async function refusedKeys(
   ])
   const client = new sdk.KMSClient(clientOptions(access))
   markMomentary(client)
-  const refused: RefusedKey[] = []
   try {
     for (const KeyId of new Set(keys)) {
       try {
@@ -41,12 +50,15 @@ export async function refusedKeys(
         const grant = { GranteePrincipal: arn, Operations: ['DescribeKey' as const] }
         await client.send(new sdk.CreateGrantCommand({ KeyId, ...grant, DryRun: true }))
       } catch (error) {
-        if (isAwsError(error, 'DryRunOperationException')) continue
+        if (isAwsError(error, 'DryRunOperationException')) {
+          allowed.push(KeyId)
+          continue
+        }
         if (!(error instanceof sdk.KMSServiceException) || isMomentary(error)) throw error
         refused.push({ key: KeyId, why: error.message.replace(/\.$/, '') || error.name })
       }
     }
-    return refused
+    return { refused, allowed }
   } finally {
     client.destroy()
   }

@@ -26,3 +26,16 @@ export function tagsOf({ Tags = [] }: Tagged): Readonly<Record<string, string>> 
 export function awsTags(tags: Readonly<Record<string, string>>): Tag[] {
   return Object.entries(tags).map(([Key, Value]) => ({ Key, Value }))
 }
+
+/** Reads the cluster's name from the tags of its instances. */
+export function clusterNameIn(
+  instances: readonly { readonly tags: Readonly<Record<string, string>> }[],
+): string | undefined {
+  for (const { tags } of instances) {
+    const named = tags['aws:eks:cluster-name'] ?? tags['eks:cluster-name']
+    const owned = Object.keys(tags).find((key) => key.startsWith('kubernetes.io/cluster/'))
+    const name = named ?? owned?.slice('kubernetes.io/cluster/'.length)
+    if (name !== undefined) return name
+  }
+  return undefined
+}

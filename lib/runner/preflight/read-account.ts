@@ -5,7 +5,7 @@ import { describeEksCluster } from '../../cluster/aws/eks-cluster.ts'
 import { whoAmI } from '../../cluster/aws/identity.ts'
 import { refusedKeys } from '../../cluster/aws/keys.ts'
 import { FIS_ROLE, HEAL_ROLE, type RoleCall, roleFault } from '../../cluster/aws/service-role.ts'
-import { tagsOf } from '../../cluster/aws/tags.ts'
+import { clusterNameIn, tagsOf } from '../../cluster/aws/tags.ts'
 import { TRIED_ACTIONS, tryCall } from '../../cluster/aws/try-actions.ts'
 import type { FaultView } from '../../faults/fault.ts'
 import { faultNamed } from '../../faults/index.ts'
@@ -18,26 +18,9 @@ import type { FaultName } from '../../base/model/scenario.ts'
 import { RUN_LABEL } from '../../base/model/run-label.ts'
 import type { AwsAccess, TargetDescription, Zone } from '../../base/model/target.ts'
 import type { AccountFacts } from './facts.ts'
-import {
-  type InstanceFact,
-  readInstances,
-  withInstanceStores,
-} from '../../cluster/targets/read-instances.ts'
+import { readInstances, withInstanceStores } from '../../cluster/targets/read-instances.ts'
 import { ATTACH_POLICY } from '../../cluster/aws/judge-error.ts'
 import type { Refusal } from '../../base/model/refusal.ts'
-
-/** Reads the cluster's name from the tags of its instances. */
-export function clusterNameIn(
-  instances: readonly Pick<InstanceFact, 'tags'>[],
-): string | undefined {
-  for (const { tags } of instances) {
-    const named = tags['aws:eks:cluster-name'] ?? tags['eks:cluster-name']
-    const owned = Object.keys(tags).find((key) => key.startsWith('kubernetes.io/cluster/'))
-    const name = named ?? owned?.slice('kubernetes.io/cluster/'.length)
-    if (name !== undefined) return name
-  }
-  return undefined
-}
 
 /**
  * Reads AWS's facts about the nodes' instances and the cluster.

@@ -140,7 +140,12 @@ async function copyOnceMore(ec2: Ec2, copies: Copies): Promise<Copies> {
   const [node] = plan.nodes
   const [copy] = await ec2.listVolumes([first])
   if (!node || !copy?.SnapshotId) throw new InconclusiveError('There is no copy to make again.')
-  const what = { zone: node.zone, snapshotId: copy.SnapshotId, token: plan.token }
+  const what = {
+    zone: node.zone,
+    snapshotId: copy.SnapshotId,
+    token: plan.token,
+    eksCluster: plan.eksCluster,
+  }
   return { ...copies, volumeIds: [await makeVolume(ec2, what), ...others] }
 }
 

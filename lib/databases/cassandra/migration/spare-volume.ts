@@ -1,6 +1,7 @@
 import { until } from '../../../base/std/poll.ts'
 import { attachmentState, detachVolume } from '../../../cluster/aws/attachments.ts'
 import { awaitVolume } from '../../../cluster/aws/copies.ts'
+import { driverTags } from '../../../cluster/aws/driver-tags.ts'
 import type { Ec2 } from '../../../cluster/aws/ec2.ts'
 import { awsTags, TOKEN_TAG } from '../../../cluster/aws/tags.ts'
 
@@ -10,10 +11,11 @@ import { awsTags, TOKEN_TAG } from '../../../cluster/aws/tags.ts'
  */
 export async function makeVolume(
   ec2: Ec2,
-  what: { readonly zone: string; readonly token: string } & (
-    | { readonly sizeGiB: number }
-    | { readonly snapshotId: string }
-  ),
+  what: {
+    readonly zone: string
+    readonly token: string
+    readonly eksCluster: string | undefined
+  } & ({ readonly sizeGiB: number } | { readonly snapshotId: string }),
 ): Promise<string> {
   const { client, sdk } = ec2
   const { VolumeId: id = '' } = await client.send(
@@ -23,7 +25,14 @@ export async function makeVolume(
       VolumeType: 'gp3',
       ClientToken: `${what.token}-spare`,
       TagSpecifications: [
-        { ResourceType: 'volume', Tags: awsTags({ [TOKEN_TAG]: what.token, Name: what.token }) },
+        {
+          ResourceType: 'volume',
+          Tags: awsTags({
+            ...driverTags(what.eksCluster),
+            [TOKEN_TAG]: what.token,
+            Name: what.token,
+          }),
+        },
       ],
     }),
   )

@@ -1,5 +1,6 @@
 import type { V1Pod } from '@kubernetes/client-node'
 import { awaitSnapshot, beginSnapshot, volumeFrom } from '../../../cluster/aws/copies.ts'
+import { readEksClusterName } from '../../../cluster/aws/driver-tags.ts'
 import type { Ec2 } from '../../../cluster/aws/ec2.ts'
 import { makeTables } from '../driver/make-tables.ts'
 import { runOn } from '../../../migrate/instance-shell.ts'
@@ -148,7 +149,8 @@ export class Transfers {
     },
     volume: async (keyspace, _nodes, beside) => {
       const { zone, instanceId } = this.#machine
-      const what = { zone, sizeGiB: SPARE_GIB, token: this.#token }
+      const eksCluster = await this.#eksCluster()
+      const what = { zone, sizeGiB: SPARE_GIB, token: this.#token, eksCluster }
       const [volumeId, makeMs] = await this.#change('make an empty volume', () =>
         makeVolume(this.#ec2, what),
       )
@@ -169,10 +171,11 @@ export class Transfers {
     snapshot: async (keyspace, _nodes, beside) => {
       const { zone, instanceId } = this.#machine
       const source = await this.#dataVolume()
+      const eksCluster = await this.#eksCluster()
       const [volumeId, copyMs] = await this.#change(`copy ${source}`, async () => {
         await beginSnapshot(this.#ec2, { instanceId, volumeId: source }, this.#token)
         const snapshot = await awaitSnapshot(this.#ec2, source, this.#token)
-        const shape = { zone, type: 'gp3', tags: { Name: this.#token } }
+        const shape = { zone, type: 'gp3', tags: { Name: this.#token }, eksCluster }
         return volumeFrom(this.#ec2, snapshot, this.#token, shape)
       })
       const [volume] = await this.#ec2.listVolumes([volumeId])
@@ -206,6 +209,13 @@ export class Transfers {
       const undo = { kind: 'delete-copies', token: this.#token } as const
       return (await this.context.run.journal.change({ action, scope: 'file', undo }, work)).value
     })
+  }
+
+  #eksCluster(): Promise<string | undefined> {
+    return readEksClusterName(
+      this.#ec2,
+      this.context.run.target.zones.flatMap(({ nodes }) => nodes),
+    )
   }
 
   async #dataVolume(): Promise<string> {

@@ -1,6 +1,7 @@
 import type { Snapshot } from '@aws-sdk/client-ec2'
 import { needAws } from '../../../cluster/aws/aws.ts'
 import { awaitSnapshot, beginSnapshot, volumeFrom } from '../../../cluster/aws/copies.ts'
+import { readEksClusterName } from '../../../cluster/aws/driver-tags.ts'
 import { fileStem } from '../../project/collect.ts'
 import { applyObjects } from '../../../cluster/manifests/apply.ts'
 import { InconclusiveError } from '../../../base/model/errors.ts'
@@ -52,7 +53,7 @@ export async function backUp(pod: PodHandle): Promise<Backup> {
  */
 export async function restoreVolume(pod: PodHandle, backup: Backup, zone: string): Promise<void> {
   const { context, deployment } = pod
-  const { cluster, journal } = context.run
+  const { cluster, journal, target } = context.run
   const { namespace } = deployment.workload
   const { claim } = onlyVolume(pod)
   const { token, snapshot } = backup
@@ -66,6 +67,10 @@ export async function restoreVolume(pod: PodHandle, backup: Backup, zone: string
     zone,
     type: 'gp3',
     tags: { Name: claim },
+    eksCluster: await readEksClusterName(
+      ec2,
+      target.zones.flatMap(({ nodes }) => nodes),
+    ),
   })
   const sizeGiB = snapshot.VolumeSize ?? 1
   const objects = adoptionObjects(
