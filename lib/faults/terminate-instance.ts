@@ -47,7 +47,7 @@ export const terminateInstance: Fault<TerminationParams, TerminationPlan> = {
     ['kubernetes', 'delete pods', 'pods'],
   ],
   closesNodesBy: 'taint',
-  trial: ({ zones: [zone], nodesOf }) => ({ ...nodesOf(zone), outOfService: true }),
+  trial: ({ zones: [zone], nodesOf }) => nodesOf(zone),
   plan: async (view, params) => {
     const plan = await planInstances(view, 'terminate-instance', 'Terminate', params)
     const groups = await Promise.all(

@@ -36,6 +36,17 @@ test('a log leaves out short steps unless asked, and is never silent for long', 
   expect(logOf('steps')).toContain('begin   apply')
 })
 
+test('a log names a wait between two steps', () => {
+  vi.useFakeTimers()
+  onTestFinished(() => void vi.useRealTimers())
+  const stream = new PassThrough()
+  const reporter = createReporter({ stream, isTTY: false, detail: 'story' })
+  reporter.message('a is back.')
+  reporter.progress({ text: 'waiting for the neighbours', scenario: 'db/outage/a' })
+  vi.advanceTimersByTime(30_000)
+  expect(String(stream.read())).toContain('In progress: waiting for the neighbours')
+})
+
 test("a log says how far the lab's build is, whichever of its parts began last", () => {
   vi.useFakeTimers()
   onTestFinished(() => void vi.useRealTimers())
