@@ -321,7 +321,9 @@ describe('plan', () => {
       'PersistentVolumeClaim cassandra-data-cassandra-0, its volume in us-east-1b',
     )
     expect(text).toContain(`Node node-b (zone us-east-1b; ${note})`)
-    expect(text).toMatch(/7 scenarios; about \d+ min on the lab\.\nCost: 3 volumes/)
+    expect(text).toMatch(
+      /9 scenarios, 2 of them skipped; about \d+ min on the lab\.\nCost: 3 volumes/,
+    )
   })
 
   test('names all namespaces with pods on the nodes that a fault takes', async () => {
