@@ -6,6 +6,7 @@ import { PreflightError } from '../base/model/errors.ts'
 import { namesSetup } from '../runner/project/filters.ts'
 import { UNNAMED } from '../runner/project/manifests.ts'
 import { tellOnce } from '../runner/project/notices.ts'
+import { shellWord } from '../base/std/shell-word.ts'
 
 export type Databases = NonNullable<Settings['databases']>
 export type ManifestPaths = Readonly<Record<string, string | readonly string[]>>
@@ -41,7 +42,7 @@ export function withUnnamedChart(
     throw new PreflightError(
       `${charts[0]} fits several databases with different values: ${names}.`,
       {
-        hint: `Name one of them: --manifests ${name}=${charts[0]}`,
+        hint: `Name one of them: --manifests ${shellWord(`${name}=${charts[0]}`)}`,
       },
     )
   }

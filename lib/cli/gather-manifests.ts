@@ -9,6 +9,7 @@ import { loadManifests, nameCopy } from '../cluster/manifests/manifests.ts'
 import { PreflightError } from '../base/model/errors.ts'
 import { tellOnce } from '../runner/project/notices.ts'
 import { type Databases, type ManifestPaths, withValues } from './chart-values.ts'
+import { shellWord } from '../base/std/shell-word.ts'
 
 const STDIN = '-'
 /** A pipe may never end. The reader of manifests has its own, lower limit. */
@@ -65,10 +66,11 @@ export function refusePathFilters(filters: readonly string[], hasManifests: bool
       throw new PreflightError(`${path} is a path to manifests, not a filter of scenarios.`, {
         hint: hasManifests
           ? 'Put -f before each file, or name their folder.'
-          : `Did you mean --manifests ${path}?`,
+          : `Did you mean --manifests ${shellWord(path)}?`,
       })
     }
-    if (!hasManifests) tellOnce(`${path} is a filter. To test the folder: --manifests ./${path}`)
+    if (!hasManifests)
+      tellOnce(`${path} is a filter. To test the folder: --manifests ${shellWord(`./${path}`)}`)
   }
 }
 

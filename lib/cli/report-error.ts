@@ -1,7 +1,6 @@
 import { InterruptedError } from '../runner/supervisor/interrupts.ts'
 import { CleanupError, PreflightError, ZonefallError } from '../base/model/errors.ts'
 import { type ExitCode, INTERRUPT_CODES } from '../base/model/summary.ts'
-import { hideSecrets } from '../base/std/known-secrets.ts'
 
 /** The exit code of a command that ended with an error. */
 function exitCodeOf(error: unknown): ExitCode {
@@ -15,7 +14,7 @@ function exitCodeOf(error: unknown): ExitCode {
 
 /** Prints the error and its remedy on stderr, and returns the exit code. */
 export function reportError(error: unknown): ExitCode {
-  console.error(hideSecrets(describeError(error)))
+  console.error(describeError(error))
   return exitCodeOf(error)
 }
 

@@ -13,7 +13,6 @@ import { type LineStyle, resultLines, summaryLines } from '../report/terminal-li
 import type { TerminalStream } from '../report/terminal-live.ts'
 import { cleanLine } from '../base/std/text.ts'
 import { writeReports } from '../report/write.ts'
-import { redactData } from '../base/std/redact.ts'
 
 interface ReportFlags {
   readonly out: string
@@ -49,7 +48,7 @@ export async function report(named: string | undefined, flags: ReportFlags): Pro
   }
   if (flags.json) {
     const { summary } = await readRun(await findRun(reportsDir, run))
-    process.stdout.write(toReportJson(redactData(summary)))
+    process.stdout.write(toReportJson(summary))
     return
   }
   const chosen = run === undefined ? {} : { run }

@@ -5,7 +5,6 @@ import { superviseRun } from '../runner/supervisor/supervisor.ts'
 import { asksForFix } from '../report/answer.ts'
 import { createReporter } from '../report/terminal.ts'
 import { toReportJson } from '../report/json.ts'
-import { redactData } from '../base/std/redact.ts'
 import { refuseUnfitHost } from '../cluster/targets/lab-host.ts'
 import { commandLineOf } from './command-line.ts'
 import { chartAdvice } from './chart-advice.ts'
@@ -81,7 +80,7 @@ async function conduct(planned: RunPlan, flags: RunFlags, command: Command): Pro
   reporter.finish(summary, dir)
   // Scripts read the counts in the last line of stdout.
   if (asksForFix(summary)) for (const line of chartAdvice(flags.surveyCommands)) console.error(line)
-  if (flags.json) process.stdout.write(toReportJson(redactData(summary)))
+  if (flags.json) process.stdout.write(toReportJson(summary))
   process.exitCode = summary.exitCode
 }
 

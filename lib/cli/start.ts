@@ -1,6 +1,8 @@
 import { resolve } from 'node:path'
 import { type Command, CommanderError } from 'commander'
+import { addPublicName } from '../base/std/known-secrets.ts'
 import { messageOf } from '../base/std/message-of.ts'
+import { redactTerminal } from '../base/std/redact.ts'
 import { giveToSudoUser } from './give-to-sudo-user.ts'
 import { readHabits } from './habits.ts'
 import { makeProgram } from './program.ts'
@@ -9,6 +11,9 @@ import { makeProgram } from './program.ts'
 export async function start(): Promise<void> {
   // If the terminal or a reader is gone, the process must still undo its changes.
   for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined)
+  // The hints repeat these words.
+  for (const word of process.argv.slice(2)) addPublicName(word)
+  redactTerminal()
   try {
     const program = makeProgram().hook('preAction', (_program, command) => giveReports(command))
     await program.parseAsync(readHabits(program, process.argv.slice(2)), { from: 'user' })

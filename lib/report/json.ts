@@ -1,5 +1,6 @@
 import { withClaim } from '../base/model/aliases.ts'
 import { countOutcomes, type OutcomeCounts, type RunSummary } from '../base/model/summary.ts'
+import { redactData } from '../base/std/redact.ts'
 import { safeJson } from '../base/std/text.ts'
 import { faultSummary, type FaultSummaryRow } from './fault-summary.ts'
 
@@ -27,5 +28,5 @@ export function toReportJson(summary: RunSummary): string {
     faultSummary: faultSummary(summary.results),
     results: summary.results.map(withClaim),
   }
-  return `${safeJson(report, 2)}\n`
+  return `${safeJson(redactData(report), 2)}\n`
 }

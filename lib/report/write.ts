@@ -4,7 +4,7 @@ import { appendFile, mkdir, rename, rm, symlink } from 'node:fs/promises'
 import { basename, dirname, join, resolve } from 'node:path'
 import type { RunSummary } from '../base/model/summary.ts'
 import { syncDirectory, writeFileAtomic } from '../base/std/atomic-file.ts'
-import { redactData } from '../base/std/redact.ts'
+import { redactData, secretsOfEnvironment } from '../base/std/redact.ts'
 import { toHtml } from './html.ts'
 import { toReportJson } from './json.ts'
 import { toJunitXml } from './junit.ts'
@@ -39,7 +39,7 @@ export async function writeReports(
     readonly trend?: Trend
   } = {},
 ): Promise<void> {
-  const secrets = [...secretsOf(summary, process.env), ...(options.secrets ?? [])]
+  const secrets = [...secretsOf(summary), ...(options.secrets ?? [])]
   const safe = redactData(withoutKeys(summary), secrets)
   const errors: Error[] = []
   const attempt = async (name: string, work: () => Promise<void>): Promise<void> => {
@@ -101,13 +101,7 @@ function withoutKeys(summary: RunSummary): RunSummary {
   return { ...summary, target: { ...target, aws: access } }
 }
 
-const SECRET_VARIABLE = /(SECRET|PASSWORD|PASSWD|TOKEN|ACCESS_KEY|API_?KEY|CREDENTIALS?)(_|$)/i
-
 /** Values that must not appear anywhere in a report. */
-function secretsOf(summary: RunSummary, environment: NodeJS.ProcessEnv): string[] {
-  const { aws } = summary.target
-  const variables = Object.entries(environment)
-    .filter(([name]) => SECRET_VARIABLE.test(name))
-    .map(([, value]) => value ?? '')
-  return [aws?.accessKeyId ?? '', aws?.secretAccessKey ?? '', ...variables]
+function secretsOf({ target: { aws } }: RunSummary): string[] {
+  return [aws?.accessKeyId ?? '', aws?.secretAccessKey ?? '', ...secretsOfEnvironment()]
 }

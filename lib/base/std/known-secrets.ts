@@ -1,6 +1,6 @@
 /*
- * The secrets that this process has read. Code that reads a secret adds it here, and code that
- * writes or prints text from a cluster hides them all.
+ * The secrets that this process has read. Code that reads a secret adds it here. The terminal and
+ * the reports hide them all: see `redact.ts`.
  */
 
 /** The text that replaces a secret. */
@@ -12,9 +12,23 @@ export const MIN_SECRET_LENGTH = 6
 /** The value of a switch such as `USE_PASSWORD`. Hiding it would garble counts and sentences. */
 const SWITCH = /^\s*(?:[01]|yes|no|true|false|on|off)\s*$/i
 
+/** The password of a URL, unless it is a variable. */
+const URL_PASSWORD = /(?<=:\/\/[^\s/:@]{0,200}:)(?![$<{])[^\s/]+(?=@(?!sha256:))/g
+
+/** Names of variables and keys that hold a password, unlike `MYSQL_ALLOW_EMPTY_PASSWORD`. */
+const PASSWORD_NAME =
+  /(?<!(empty|random_root|onetime)_)(password|passwd|passphrase|pwd|(\b|_)pass|(api|auth|access)_?token|(api|secret|access)_?key|client_?secret)$/i
+
+/** `password = value` in a file of settings. YAML takes a first `*`, `|` or `>` for syntax. */
+const PASSWORD_SETTING = /password["']?[ \t]*[=:][ \t]*["'*|>]?([^\s"']{3,})/gi
+
 const secrets = new Set<string>()
-/** `standby` is a word of many messages, and a usual name of the replication's user. */
-const publicNames = new Set(['zonefall', 'standby'])
+const publicNames = new Set([
+  // A word of many messages, and a usual name of the replication's user.
+  'standby',
+  // The commands that zonefall prints must still work.
+  'npx zonefall run survey --manifests --values --namespace --version helm template kubectl',
+])
 let pattern: RegExp | undefined
 
 /** From now on, hides a value: plain, line by line, and as base64, JSON and URLs spell it. */
@@ -25,34 +39,71 @@ export function addSecret(value: string): void {
   pattern = undefined
 }
 
+/** Whether the name of a variable or a key says that its value is a password. */
+export function isPasswordName(name: string): boolean {
+  return PASSWORD_NAME.test(name)
+}
+
+/** From now on, hides the passwords in the text of a file. */
+export function addPasswordsIn(text: string): void {
+  for (const [, password = ''] of text.matchAll(PASSWORD_SETTING)) addSecret(password)
+}
+
+/**
+ * The same for YAML that can't be parsed, because the parser's message may quote it. A password
+ * without quotes is the usual cause of an alias without an anchor, or of a strange block.
+ */
+export function addPasswordsInBrokenYaml(text: string): void {
+  addPasswordsIn(text)
+  const anchors = new Set(text.match(/(?<=&)[^\s,[\]{}]+/g))
+  for (const [value] of text.matchAll(/(?<=[:-][ \t]{1,40}[*|>!])\S{3,}/g)) {
+    // A parser ends the name of an alias at one of these places.
+    const names = [value, value.split(/[,[\]{}]/)[0] ?? '', value.split(/[^\w-]/)[0] ?? '']
+    if (names.some((name) => anchors.has(name))) continue
+    for (const name of names) if (name.length >= 3) addSecret(name)
+  }
+}
+
+/** The same for an error of helm or kustomize. They quote an alias without an anchor, and a generator's literals. */
+export function addPasswordsInMessage(message: string): void {
+  addPasswordsIn(message)
+  for (const [quoted] of message.matchAll(
+    /(?<=unknown anchor ')[^']+|(?<=literal sources \[).*(?=\]:)|(?<=invalid literal source ).*(?=, expected)/g,
+  )) {
+    addSecret(quoted)
+  }
+}
+
 /**
  * Never hides this name or a part of it. If the password of the pod `cassandra-0` is `cassandra`,
  * then `[redacted]-0` would only give it away.
  */
 export function addPublicName(name: string): void {
+  if (!publicNames.has(name)) pattern = undefined
   publicNames.add(name)
-  pattern = undefined
 }
 
-/** A text without the known secrets. */
+/** A text without the known secrets, and without passwords in URLs. */
 export function hideSecrets(text: string): string {
   pattern ??= secretsPattern()
-  return text.replace(pattern, REDACTED)
+  return text.replace(pattern, REDACTED).replace(URL_PASSWORD, REDACTED)
 }
 
 function secretsPattern(): RegExp {
-  const forms = [...secrets]
-    .filter((secret) => ![...publicNames].some((name) => name.includes(secret.trim())))
-    .flatMap(spellings)
+  const names = [...publicNames].join('\0')
+  const forms = [...secrets].filter((secret) => !names.includes(secret.trim())).flatMap(spellings)
   // The longest comes first, because one secret may begin with another.
   const choices = [...new Set([REDACTED, ...forms])]
     .toSorted((a, b) => b.length - a.length)
-    .map((form) =>
-      form.length >= MIN_SECRET_LENGTH
-        ? RegExp.escape(form)
-        : `(?<=^|\\W|\\s-p)${RegExp.escape(form)}(?!\\w)`,
-    )
+    .map((form) => patternOf(form))
   return new RegExp(choices.join('|'), 'g')
+}
+
+function patternOf(form: string): string {
+  const escaped = RegExp.escape(form)
+  if (form.length < MIN_SECRET_LENGTH) return `(?<=^|\\W|\\s-p)${escaped}(?!\\w)`
+  // A Secret's `require` is no part of `requiredDuringScheduling`.
+  return /^[a-z]+$/.test(form) ? `${escaped}(?![A-Za-z])` : escaped
 }
 
 function spellings(secret: string): string[] {

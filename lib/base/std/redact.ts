@@ -1,4 +1,5 @@
-import { hideSecrets, MIN_SECRET_LENGTH, REDACTED } from './known-secrets.ts'
+import { addSecret, hideSecrets, MIN_SECRET_LENGTH, REDACTED } from './known-secrets.ts'
+import { safeJson } from './text.ts'
 
 /**
  * Names of fields whose values are secrets. `token` alone is not among them: Cassandra's tokens
@@ -11,7 +12,7 @@ const SECRET_FIELD =
  * Fields that quote others even if they have only one word. Any other single word is an id, a name
  * or a state. Programs read those, so they stay, even if a password is `unknown`.
  */
-const QUOTING_FIELD = /^(text|message|error|summary|detail|line|seen)$/
+const QUOTING_FIELD = /^(text|message|error|summary|detail|line|seen|assumed)$/
 
 /** A copy of plain data with the values of secret fields hidden, and known secrets in any text. */
 export function redactData<T>(data: T, secrets: readonly string[] = []): T {
@@ -30,6 +31,49 @@ export function redactText(text: string, secrets: readonly string[]): string {
     .reduce((result, secret) => result.replaceAll(secret, REDACTED), text)
 }
 
+const SECRET_VARIABLE = /(SECRET|PASSWORD|PASSWD|TOKEN|ACCESS_KEY|API_?KEY|CREDENTIALS?)(_|$)/i
+
+/** The values of this process's variables whose names say that they are secret. */
+export function secretsOfEnvironment(): string[] {
+  return Object.entries(process.env)
+    .filter(([name]) => SECRET_VARIABLE.test(name) && !name.endsWith('_FILE'))
+    .map(([, value = '']) => value)
+    .filter((value) => value.length >= MIN_SECRET_LENGTH)
+}
+
+/** From now on, all that this process prints is redacted, so that no command has to remember it. */
+export function redactTerminal(): void {
+  for (const secret of secretsOfEnvironment()) addSecret(secret)
+  for (const stream of [process.stdout, process.stderr]) {
+    const write = stream.write.bind(stream)
+    stream.write = (chunk: unknown, ...rest: unknown[]): boolean => {
+      const safe = typeof chunk === 'string' ? redactOutput(chunk) : chunk
+      return Reflect.apply(write, stream, [safe, ...rest]) === true
+    }
+  }
+}
+
+/** A text without the known secrets. JSON stays valid, and keeps its numbers, ids and states. */
+export function redactOutput(text: string): string {
+  if (!/^[[{]/.test(text)) return hideSecrets(text)
+  let isChanged = false
+  try {
+    const data: unknown = JSON.parse(text, (field, value: unknown) => {
+      const safe = typeof value === 'string' ? hideInField(field, value) : value
+      isChanged ||= safe !== value
+      return safe
+    })
+    return isChanged ? `${safeJson(data, 2)}\n` : text
+  } catch {
+    return hideSecrets(text)
+  }
+}
+
+function hideInField(field: string, value: string): string {
+  const mayQuote = field !== 'title' && (/[^\w./-]/.test(value) || QUOTING_FIELD.test(field))
+  return mayQuote ? hideSecrets(value) : value
+}
+
 function redactValue(
   value: unknown,
   field: string | undefined,
@@ -37,9 +81,7 @@ function redactValue(
 ): unknown {
   if (typeof value === 'string') {
     if (SECRET_FIELD.test(field ?? '')) return REDACTED
-    const mayQuote =
-      field !== 'title' && (/[^\w./-]/.test(value) || QUOTING_FIELD.test(field ?? ''))
-    return redactText(mayQuote ? hideSecrets(value) : value, secrets)
+    return redactText(hideInField(field ?? '', value), secrets)
   }
   if (Array.isArray(value)) return value.map((item) => redactValue(item, field, secrets))
   if (value !== null && typeof value === 'object' && !(value instanceof Date)) {

@@ -1,5 +1,6 @@
 import { stripVTControlCharacters } from 'node:util'
 import stringWidth from 'fast-string-width'
+import { hideSecrets } from './known-secrets.ts'
 
 /**
  * Texts in reports come from pods, nodes and drivers. They may hold colours, control characters,
@@ -57,7 +58,8 @@ export function firstSentence(text: string): string {
 /** Lines of at most `columns` columns, broken between words; a longer word is broken inside. */
 export function wrapText(text: string, columns: number): string[] {
   const width = Math.max(1, columns)
-  return cleanText(text)
+  // A secret that is broken across lines can't be found later.
+  return cleanText(hideSecrets(text))
     .split('\n')
     .flatMap((paragraph) => wrapParagraph(paragraph.trimEnd(), width))
 }

@@ -1,3 +1,4 @@
+import { shellWord } from '../../base/std/shell-word.ts'
 import { partitionOf } from '../../cluster/aws/access-policy.ts'
 import type { AccountSetup } from './policy.ts'
 
@@ -108,8 +109,5 @@ function option(name: string, value: string | undefined): string {
 
 /** A command line in which each value is one word of a POSIX shell. */
 function sh(parts: TemplateStringsArray, ...values: readonly string[]): string {
-  const words = values.map((value) =>
-    /^[\w@+=:,./-]+$/.test(value) ? value : `'${value.replaceAll("'", String.raw`'\''`)}'`,
-  )
-  return String.raw(parts, ...words)
+  return String.raw(parts, ...values.map(shellWord))
 }

@@ -31,7 +31,12 @@ export function runCommand(
   const file = fileOf(origin)
   const own = file === name || origin.startsWith(RENDERED) ? file : dirname(file)
   const needed = args ? [args] : neededPaths(paths, database, all).map((path) => path.args)
-  const flags = (needed.length > 0 ? needed : [[own]]).flatMap((some) => ['--manifests', ...some])
+  const flags = (needed.length > 0 ? needed : [[own]]).flatMap(([path = '', ...more]) => [
+    '--manifests',
+    // Otherwise a path such as `env=prod` would be read as NAME=PATH.
+    /^[^/]*=/.test(path) ? `./${path}` : path,
+    ...more,
+  ])
   return `npx zonefall run ${flags.map(shellWord).join(' ')}`
 }
 

@@ -6,6 +6,7 @@ import { discover } from '../../discovery/topology/discover.ts'
 import { assessSubjects } from '../../discovery/survey/assess.ts'
 import { type ClusterView, readCluster } from '../../discovery/topology/read-cluster.ts'
 import { readDetails } from '../../discovery/topology/read-details.ts'
+import { redactData } from '../../base/std/redact.ts'
 import { cleanLine } from '../../base/std/text.ts'
 import { reachCluster, zonesOf } from '../../cluster/targets/describe.ts'
 import { defaultKubeconfig, needContext } from '../../cluster/targets/kubeconfig.ts'
@@ -57,7 +58,7 @@ export async function showSurvey(flags: SurveyFlags): Promise<void> {
 }
 
 /**
- * Surveys a cluster or files.
+ * Surveys a cluster or files. The result has no secrets, so no report that is made from it has any.
  *
  * @throws PreflightError if no file could be read, and for a cluster that can't be reached, or whose
  *   StatefulSets or pods may not be listed
@@ -68,7 +69,7 @@ export async function makeSurvey(flags: SurveyFlags): Promise<Survey> {
     files.length > 0 ? await surveyFiles(flags) : await surveyCluster(flags)
   if (flags.failOn && namespace !== undefined && databases.length === 0)
     refuseEmpty(views, namespace)
-  return {
+  return redactData({
     version: 2,
     context,
     files,
@@ -86,7 +87,7 @@ export async function makeSurvey(flags: SurveyFlags): Promise<Survey> {
     ),
     leftOut,
     variables,
-  }
+  })
 }
 
 async function surveyFiles(flags: SurveyFlags): Promise<SurveyParts> {

@@ -1,6 +1,7 @@
 import type { Refusal } from '../../base/model/refusal.ts'
 import { ownFile } from '../../base/std/installation.ts'
 import { isCredentialsError } from './credentials-error.ts'
+import { shellWord } from '../../base/std/shell-word.ts'
 
 /** Gives the credentials' role the rights that a run needs. */
 export const ATTACH_POLICY = `An administrator of the account deploys zonefall-roles.yaml, which npx zonefall init writes. For a role of your own, see ${ownFile('manifests/access/README.md')}.`
@@ -22,7 +23,7 @@ const UNKNOWN = [
 export function judgeAwsError(error: unknown, profile: string | undefined): Refusal | undefined {
   if (!(error instanceof Error)) return undefined
   const { name, message } = error
-  const of = profile === undefined ? '' : ` --profile ${profile}`
+  const of = profile === undefined ? '' : ` --profile ${shellWord(profile)}`
   const said = message.split('\n')[0] ?? name
   if (EXPIRED.test(name) || (isCredentialsError(error) && EXPIRED.test(message))) {
     return {

@@ -10,9 +10,11 @@ import { findKustomization } from './read/kustomize.ts'
 import { markIncomplete, renderWithoutSecretFiles } from './read/missing-secret-files.ts'
 import { decode, readYaml, refuseLarge } from '../kube/yaml/read-yaml.ts'
 import { addShare, newReadingBudget, type ReadingBudget } from '../kube/yaml/reading-budget.ts'
-import { addPasswordsIn, addSecretsOf } from './read/secret-values.ts'
+import { addSecretsOf } from './read/secret-values.ts'
 import { isKubernetesOwn, isRecord, TEXTS, withoutNulls } from './without-nulls.ts'
 import type { ManifestObject } from './manifest-object.ts'
+import { addPublicName } from '../../base/std/known-secrets.ts'
+import { shellWord } from '../../base/std/shell-word.ts'
 
 const objectSchema = z.looseObject({
   apiVersion: z.string().min(1),
@@ -132,13 +134,12 @@ export function parseManifests(
   { select = (document) => [document], budget = newReadingBudget() }: ParseOptions = {},
 ): ManifestObject[] {
   addShare(budget, text.length)
+  addPublicName(file)
   try {
     return readYaml(text, file, tell, budget).flatMap(({ value, lineOf }) =>
       select(value).flatMap((one) => objectsOf(one, (part) => `${file}:${lineOf(part)}`)),
     )
   } catch (error) {
-    // The message may quote the text.
-    addPasswordsIn(text)
     if (!(error instanceof PreflightError) || error.hint !== undefined) throw error
     const hint = HINTS.find(([form]) => form.test(text))?.[1]
     throw hint === undefined ? error : new PreflightError(error.message, { hint })
@@ -224,7 +225,7 @@ async function manifestFiles(path: string): Promise<string[]> {
   const entries = await readdir(path, { withFileTypes: true }).catch(refuseUnreadable(path))
   if (entries.some(({ name }) => name === 'Chart.yaml')) {
     throw new PreflightError(`${path} is a Helm chart, which has to be rendered first.`, {
-      hint: `helm template NAME ${path} > rendered.yaml`,
+      hint: `helm template NAME ${shellWord(path)} > rendered.yaml`,
     })
   }
   const names = entries.filter((entry) => !entry.isDirectory() && isManifest(entry.name))

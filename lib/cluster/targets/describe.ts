@@ -5,6 +5,7 @@ import { instanceIdOf } from '../kube/node-state.ts'
 import { PreflightError } from '../../base/model/errors.ts'
 import type { Capability, Zone } from '../../base/model/target.ts'
 import { BUDGETS } from '../../base/std/budgets.ts'
+import { shellWord } from '../../base/std/shell-word.ts'
 
 const ZONE_LABEL = 'topology.kubernetes.io/zone'
 
@@ -52,7 +53,7 @@ export async function describeCluster(kubeconfig: string, context: string): Prom
     throw new PreflightError(
       `No node of context ${context} has the label ${ZONE_LABEL}, so it has no zones to lose.`,
       {
-        hint: `kubectl --context ${context} label node NODE ${ZONE_LABEL}=ZONE names the zone of each node.`,
+        hint: `kubectl --context ${shellWord(context)} label node NODE ${ZONE_LABEL}=ZONE names the zone of each node.`,
         evidence: { nodes: nodes.map((node) => node.metadata?.name) },
       },
     )
@@ -107,13 +108,16 @@ export async function reachCluster<T>(
         `The cluster of context ${context} refuses these credentials: ${explainApiError(error)}.`,
         {
           cause: error,
-          hint: `kubectl --context ${context} auth whoami shows who they are; zonefall needs to list nodes and namespaces.`,
+          hint: `kubectl --context ${shellWord(context)} auth whoami shows who they are; zonefall needs to list nodes and namespaces.`,
         },
       )
     }
     throw new PreflightError(
       `The API server ${server} of context ${context} can't be reached: ${explainApiError(error)}.`,
-      { cause: error, hint: `kubectl --context ${context} get nodes should work first.` },
+      {
+        cause: error,
+        hint: `kubectl --context ${shellWord(context)} get nodes should work first.`,
+      },
     )
   }
 }

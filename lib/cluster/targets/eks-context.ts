@@ -1,5 +1,6 @@
 import type { KubeConfig, V1Node } from '@kubernetes/client-node'
 import { PreflightError } from '../../base/model/errors.ts'
+import { shellWord } from '../../base/std/shell-word.ts'
 
 /** Facts about an EKS cluster, from its context and its nodes. */
 export interface EksContext {
@@ -40,7 +41,9 @@ export function readEksContext(kubeconfig: KubeConfig, nodes: readonly V1Node[])
   if (ofNodes.length > 1) {
     throw new PreflightError(
       `The nodes of context ${context} are in several regions: ${ofNodes.join(', ')}.`,
-      { hint: `kubectl --context ${context} get nodes -L topology.kubernetes.io/region` },
+      {
+        hint: `kubectl --context ${shellWord(context)} get nodes -L topology.kubernetes.io/region`,
+      },
     )
   }
   const region = ofNodes[0] ?? sources.flatMap(([, said]) => said.region ?? [])[0]

@@ -8,6 +8,7 @@ import { DEFAULT_RULES, type SafetyRules } from '../../base/model/safety-rules.t
 import type { Capability } from '../../base/model/target.ts'
 import { describeCluster } from './describe.ts'
 import { reachTarget, type Target } from './target.ts'
+import { shellWord } from '../../base/std/shell-word.ts'
 
 /** The capabilities of any cluster. */
 export const KUBECONFIG_CAPABILITIES: readonly Capability[] = ['exec', 'outage']
@@ -79,7 +80,7 @@ export function needContext(options: ContextOptions): {
   if (context !== undefined && context !== '') {
     return { kubeconfig: absoluteKubeconfig(kubeconfig ?? defaultKubeconfig()), context }
   }
-  const named = kubeconfig === undefined ? '' : ` --kubeconfig ${kubeconfig}`
+  const named = kubeconfig === undefined ? '' : ` --kubeconfig ${shellWord(kubeconfig)}`
   throw new PreflightError('--context is required unless the target is the lab.', {
     hint: `kubectl${named} config get-contexts lists what there is.`,
   })

@@ -17,6 +17,7 @@ import { answersFirst, chooseScenarios, isBare, withHold } from './choose-scenar
 import { type FoundOptions, findOptions, type OptionFlags } from './find-options.ts'
 import type { PlannedRun } from './planned-run.ts'
 import { notesOnLeftOutDatabases } from './suites.ts'
+import { shellWord } from '../../base/std/shell-word.ts'
 
 /** What the command line and the settings ask of a run. */
 export interface RunRequest extends OptionFlags {
@@ -84,7 +85,7 @@ async function resumedRun(known: readonly ScenarioInfo[], request: RunRequest): 
   const { kind, context, scope } = summary.target
   if (request.target !== kind || (kind !== 'lab' && request.context !== context)) {
     throw new PreflightError(`Run ${summary.runId} had another target.`, {
-      hint: `Resume it with --target ${kind}${kind === 'lab' ? '' : ` --context ${context}`}.`,
+      hint: `Resume it with --target ${kind}${kind === 'lab' ? '' : ` --context ${shellWord(context)}`}.`,
     })
   }
   const same = { ...(existingAsked !== undefined && { existing: existingAsked }), ...request }

@@ -6,6 +6,7 @@ import { EKS_CAPABILITIES } from '../../cluster/targets/eks.ts'
 import { KUBECONFIG_CAPABILITIES } from '../../cluster/targets/kubeconfig.ts'
 import { chooseTarget, type TargetOptions } from '../project/choose-target.ts'
 import { lookAtTarget, previewRun } from '../preflight/look-at-target.ts'
+import { shellWord } from '../../base/std/shell-word.ts'
 
 /** The reasons why a scenario can't run on a target. */
 export interface Judged {
@@ -37,7 +38,7 @@ export async function judgeScenarios(
   if (kind === undefined) {
     if (context === undefined) return scenarios
     throw new PreflightError('--context needs --target, which says what kind of cluster it is.', {
-      hint: `Add --target kubeconfig: npx zonefall list --target kubeconfig --context ${context}`,
+      hint: `Add --target kubeconfig: npx zonefall list --target kubeconfig --context ${shellWord(context)}`,
     })
   }
   const looked = kind === 'lab' || context !== undefined

@@ -130,7 +130,7 @@ export function readConsent(
   found: V1ConfigMap | undefined,
   clusterUid: string,
   context: string,
-  init = `npx zonefall init --context ${context}`,
+  init = `npx zonefall init --context ${shellWord(context)}`,
 ): Consent | Refusal {
   const apply = `${init} writes the consent. An administrator applies it: kubectl --context ADMIN_CONTEXT apply -f zonefall-consent.yaml`
   const refuse = (text: string): Refusal => ({ check: 'consent', text, todo: apply })

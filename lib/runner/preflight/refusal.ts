@@ -1,6 +1,7 @@
 import { PreflightError } from '../../base/model/errors.ts'
 import type { TargetDescription } from '../../base/model/target.ts'
 import type { Refusal } from '../../base/model/refusal.ts'
+import { shellWord } from '../../base/std/shell-word.ts'
 
 /** Combines the refusals in the one error that ends a run. */
 export function asError(
@@ -12,7 +13,7 @@ export function asError(
   const rest =
     others.length === 0
       ? ''
-      : `\n  ${others.length} more to fix (${more}): npx zonefall doctor --target ${kind} --context ${context}`
+      : `\n  ${others.length} more to fix (${more}): npx zonefall doctor --target ${kind} --context ${shellWord(context)}`
   return new PreflightError(first?.text ?? 'The run is refused.', {
     hint: `${first?.todo ?? ''}${rest}`,
     evidence: { refusals },

@@ -11,6 +11,7 @@ import { labTarget } from '../../cluster/targets/lab.ts'
 import { pullingFrom } from '../../cluster/targets/pulling-from.ts'
 import type { Target } from '../../cluster/targets/target.ts'
 import { imageChoice } from './image-choice.ts'
+import { shellWord } from '../../base/std/shell-word.ts'
 
 /** The options by which a person names a target. */
 export interface TargetOptions {
@@ -56,7 +57,7 @@ export async function chooseTarget(options: TargetOptions): Promise<Target> {
   const settings = options.settings ?? (await loadSettings())
   if (context === undefined && settings.context !== undefined) {
     throw new PreflightError('--context is required unless the target is the lab.', {
-      hint: `The settings are for --context ${settings.context}.`,
+      hint: `The settings are for --context ${shellWord(settings.context)}.`,
     })
   }
   const { profile, legacy } = settings

@@ -8,6 +8,7 @@ import { copiesOf } from '../preflight/secrets/find-secrets.ts'
 import { chosenOperator } from '../project/chosen-operators.ts'
 import { CONSENT } from '../../base/model/safety-rules.ts'
 import type { Run } from '../run/run.ts'
+import { shellWord } from '../../base/std/shell-word.ts'
 
 /**
  * Adds two objects to a new namespace of a run on a shared cluster. The first is a NetworkPolicy
@@ -80,7 +81,7 @@ async function pullSecretFor({ cluster, id }: Run, name: string): Promise<Manife
   throw new PreflightError(
     `The Secret ${name} for pulling images is not in namespace ${namespace}, from which a run copies it.`,
     {
-      hint: `kubectl --context ${cluster.context} -n ${namespace} create secret docker-registry ${name} --docker-server=… --docker-username=… --docker-password=…`,
+      hint: `kubectl --context ${shellWord(cluster.context)} -n ${namespace} create secret docker-registry ${name} --docker-server=… --docker-username=… --docker-password=…`,
     },
   )
 }

@@ -18,6 +18,7 @@ import { hideSecrets } from '../../base/std/known-secrets.ts'
 import { pollOrLast } from '../../base/std/poll.ts'
 import { type UndoTools, untilGone } from './tools.ts'
 import { existingPods } from '../../discovery/existing/existing-pods.ts'
+import { shellWord } from '../../base/std/shell-word.ts'
 
 type TestData = UndoOf<'drop-test-data'>
 
@@ -44,7 +45,7 @@ export async function dropTestData(undo: TestData, tools: UndoTools): Promise<vo
   const problem = (await hasServers(undo, tools)) ? await tryZones(undo, tools) : 'it has no pod.'
   if (problem === undefined) return
   throw new CleanupError(
-    `${data} is still in ${database}: ${hideSecrets(problem)} If you remove it yourself, or the database is gone, tell zonefall: kubectl --context ${context} -n ${namespace} delete configmap ${name}`,
+    `${data} is still in ${database}: ${hideSecrets(problem)} If you remove it yourself, or the database is gone, tell zonefall: kubectl --context ${shellWord(context)} -n ${namespace} delete configmap ${name}`,
   )
 }
 

@@ -6,6 +6,7 @@ import { z } from 'zod'
 import { PreflightError } from '../../../base/model/errors.ts'
 import { isErrno } from '../../../base/std/errno.ts'
 import { decode, readYaml } from '../yaml/read-yaml.ts'
+import { shellWord } from '../../../base/std/shell-word.ts'
 
 const text = z.string().nullish()
 const flag = z.boolean().nullish()
@@ -122,7 +123,7 @@ export async function readContext(kubeconfig: string, context: string): Promise<
   if (cluster === undefined || user === undefined) {
     throw new PreflightError(
       `The context ${context} wants the ${missing}, which isn't in the kubeconfig ${kubeconfig}.`,
-      { hint: `kubectl --context ${context} get nodes should work first.` },
+      { hint: `kubectl --context ${shellWord(context)} get nodes should work first.` },
     )
   }
   if (!cluster.server || !URL.canParse(cluster.server)) {

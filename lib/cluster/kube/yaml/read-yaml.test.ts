@@ -29,7 +29,7 @@ test('what can’t be read is named by its line, and so is what is probably not 
   const [, second] = readYaml(text, 'a.yaml', (notice) => notices.push(notice))
   expect(second?.lineOf(second.value)).toBe(4)
   expect(notices).toEqual([
-    'a.yaml:6: 12345678901234567890 has too many digits, and becomes 12345678901234567000.',
+    'a.yaml:6: a number has too many digits, and is rounded. Put it in quotes.',
     'a.yaml:7: the key "d" is there twice. The last one counts, as for kubectl.',
   ])
   expect(() => readYaml('a: 1\n---\n\nb: *x\n', 'a.yaml')).toThrow(

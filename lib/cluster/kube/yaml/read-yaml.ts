@@ -24,6 +24,7 @@ import {
 } from './reading-budget.ts'
 import { type Part, splitDocuments } from './split-documents.ts'
 import { keyText, resolveScalar, ScalarError } from './yaml-scalar.ts'
+import { addPasswordsInBrokenYaml } from '../../../base/std/known-secrets.ts'
 
 /** A value of a file, and the lines of the maps in it. */
 export interface YamlValue {
@@ -90,6 +91,7 @@ export function readYaml(
       try {
         return new Reader(part, file, tell, budget).read()
       } catch (error) {
+        addPasswordsInBrokenYaml(part.text)
         // The parser is recursive, and has no limit of its own.
         if (!(error instanceof RangeError)) throw error
         throw new PreflightError(`${file}:${part.above + 1}: ${TOO_DEEP}.`)
@@ -282,7 +284,7 @@ class Reader {
     try {
       const value = resolveScalar(text, tag)
       if (typeof value === 'number' && /^\d{16,}$/.test(text) && BigInt(value) !== BigInt(text)) {
-        this.#notice(node, `${text} has too many digits, and becomes ${value}`)
+        this.#notice(node, 'a number has too many digits, and is rounded. Put it in quotes')
       }
       if (typeof value !== 'number' || Number.isFinite(value)) return value
     } catch (error) {

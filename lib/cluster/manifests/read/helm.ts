@@ -5,6 +5,8 @@ import { promisify } from 'node:util'
 import { PreflightError } from '../../../base/model/errors.ts'
 import { isErrno } from '../../../base/std/errno.ts'
 import { slug } from '../../../base/std/ids.ts'
+import { addPasswordsInMessage } from '../../../base/std/known-secrets.ts'
+import { shellWord } from '../../../base/std/shell-word.ts'
 
 export interface HelmOptions {
   /** Files; a later one overrides an earlier one. */
@@ -12,8 +14,8 @@ export interface HelmOptions {
   readonly namespace?: string
   /** Of the release. Default: that of the chart's folder. */
   readonly name?: string
-  /** `NAME=VALUE`; these override the files. */
-  readonly set?: readonly string[]
+  /** Such as `--set=NAME=VALUE`; these override the files. */
+  readonly parameters?: readonly string[]
   /** Adds the chart's folder `crds`, as `helm install` does. */
   readonly withDefinitions?: true
 }
@@ -31,7 +33,7 @@ export function isChart(path: string): boolean {
  */
 export async function renderChart(
   folder: string,
-  { values = [], namespace = 'default', name, set = [], withDefinitions }: HelmOptions,
+  { values = [], namespace = 'default', name, parameters = [], withDefinitions }: HelmOptions,
 ): Promise<string> {
   const chart = resolve(folder)
   const files = values.map((file) => `--values=${resolve(file)}`)
@@ -42,7 +44,7 @@ export async function renderChart(
     `--namespace=${namespace}`,
     ...files,
     ...(withDefinitions ? ['--include-crds'] : []),
-    ...set.map((one) => `--set=${one}`),
+    ...parameters,
   ]
   try {
     return (await promisify(execFile)('helm', args, { timeout: LIMIT_MS, maxBuffer: 2 ** 28 }))
@@ -50,10 +52,11 @@ export async function renderChart(
   } catch (error) {
     if (isErrno(error, 'ENOENT')) {
       throw new PreflightError(`${folder} is a Helm chart, and there is no helm on the PATH.`, {
-        hint: `Install helm, or render it elsewhere: helm template NAME ${folder} > rendered.yaml`,
+        hint: `Install helm, or render it elsewhere: helm template NAME ${shellWord(folder)} > rendered.yaml`,
       })
     }
     const { stderr, killed } = Object.assign({ stderr: '', killed: false }, error)
+    addPasswordsInMessage(stderr)
     const why = killed ? `it took more than ${LIMIT_MS / 60_000} minutes.` : stderr.trim()
     throw new PreflightError(`helm can't render ${folder}: ${why || String(error)}`)
   }

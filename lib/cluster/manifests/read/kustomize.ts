@@ -3,6 +3,8 @@ import { stat } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import { promisify } from 'node:util'
 import { PreflightError } from '../../../base/model/errors.ts'
+import { addPasswordsInMessage } from '../../../base/std/known-secrets.ts'
+import { shellWord } from '../../../base/std/shell-word.ts'
 
 export const KUSTOMIZATION_FILES = ['kustomization.yaml', 'kustomization.yml', 'Kustomization']
 
@@ -32,7 +34,7 @@ export async function findKustomization(path: string): Promise<string | undefine
  * @throws PreflightError with the command's message, or when neither is installed
  */
 export async function renderKustomization(folder: string, name = folder): Promise<string> {
-  const hint = `kubectl kustomize ${name} > rendered.yaml`
+  const hint = `kubectl kustomize ${shellWord(name)} > rendered.yaml`
   for (const [command, verb] of COMMANDS) {
     try {
       const options = { timeout: LIMIT_MS, maxBuffer: 2 ** 28 }
@@ -40,11 +42,12 @@ export async function renderKustomization(folder: string, name = folder): Promis
     } catch (error) {
       if (isMissing(error)) continue
       const reason = reasonOf(error)
+      addPasswordsInMessage(reason)
       const flag = reason.includes('is not in or below')
         ? '--load-restrictor LoadRestrictionsNone '
         : ''
       throw new PreflightError(`${command} can't render ${name}: ${reason}`, {
-        hint: `kubectl kustomize ${flag}${name} > rendered.yaml`,
+        hint: `kubectl kustomize ${flag}${shellWord(name)} > rendered.yaml`,
       })
     }
   }

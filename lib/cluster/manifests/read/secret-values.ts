@@ -1,11 +1,11 @@
-import { addPublicName, addSecret, MIN_SECRET_LENGTH } from '../../../base/std/known-secrets.ts'
+import {
+  addPasswordsIn,
+  addPublicName,
+  addSecret,
+  isPasswordName,
+  MIN_SECRET_LENGTH,
+} from '../../../base/std/known-secrets.ts'
 import { isRecord } from '../without-nulls.ts'
-
-/** Names of variables and keys that hold a password, unlike `MYSQL_ALLOW_EMPTY_PASSWORD`. */
-const PASSWORD = /(?<!(empty|random_root|onetime)_)(password|passwd|passphrase|(\b|_)(pass|pwd))$/i
-
-/** `password = value` in a file of settings. YAML takes a first `*`, `|` or `>` for syntax. */
-const PASSWORD_SETTING = /password["']?[ \t]*[=:][ \t]*["'*|>]?([^\s"']{3,})/gi
 
 /**
  * Makes this process hide the secrets in an object: the values of a Secret, and passwords in
@@ -14,10 +14,12 @@ const PASSWORD_SETTING = /password["']?[ \t]*[=:][ \t]*["'*|>]?([^\s"']{3,})/gi
 export function addSecretsOf(object: unknown): void {
   if (!isRecord(object)) return
   const { kind, metadata, data, stringData } = object
+  for (const [key, value] of texts(metadata)) {
+    if (key === 'namespace' || (key === 'name' && kind !== 'Secret')) addPublicName(value)
+  }
   if (kind !== 'Secret') {
-    if (isRecord(metadata) && typeof metadata['name'] === 'string') addPublicName(metadata['name'])
     for (const [key, value] of [...texts(data), ...variables(object)]) {
-      if (PASSWORD.test(key)) addSecret(value)
+      if (isPasswordName(key)) addSecret(value)
     }
     return
   }
@@ -26,14 +28,9 @@ export function addSecretsOf(object: unknown): void {
     Buffer.from(value, 'base64').toString(),
   ])
   for (const [key, value] of [...decoded, ...texts(stringData)]) {
-    if (value.trim().length >= MIN_SECRET_LENGTH || PASSWORD.test(key)) addSecret(value)
+    if (value.trim().length >= MIN_SECRET_LENGTH || isPasswordName(key)) addSecret(value)
     addPasswordsIn(value)
   }
-}
-
-/** Makes this process hide the passwords in the text of a file. */
-export function addPasswordsIn(text: string): void {
-  for (const [, password = ''] of text.matchAll(PASSWORD_SETTING)) addSecret(password)
 }
 
 type Entry = readonly [key: string, value: string]

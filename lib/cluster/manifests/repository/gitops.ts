@@ -3,6 +3,7 @@ import { shellWord } from '../../../base/std/shell-word.ts'
 import type { ManifestObject } from '../manifest-object.ts'
 import { isRecord } from '../without-nulls.ts'
 import { groupKindOf, listAt, recordAt, textAt, textsAt, valueAt } from './fields.ts'
+import type { Parameter } from './parameters.ts'
 import { fileOf } from './source.ts'
 
 /** What an object of Flux, Argo CD or k3s installs: a folder of a git repository, or a chart. */
@@ -36,8 +37,7 @@ interface HelmValues {
   readonly field: string
   /** From the chart's folder. A path that begins with `/` counts from the repository's root. */
   readonly files: readonly string[]
-  /** `NAME=VALUE` */
-  readonly set: readonly string[]
+  readonly set: readonly Parameter[]
   /** Values that only the cluster has, such as `Secret db-values`. */
   readonly elsewhere: readonly string[]
 }
@@ -125,7 +125,12 @@ function ofK3sChart(by: ManifestObject): Install {
       inline: spec[field],
       field: `.spec.${field}`,
       files: [],
-      set: Object.entries(recordAt(spec, 'set')).map(([key, value]) => `${key}=${String(value)}`),
+      set: Object.entries(recordAt(spec, 'set')).map(([name, value]) => ({
+        name,
+        value: String(value),
+        isString: typeof value === 'string' && !/^(true|false|null)$/i.test(value),
+        field: `.spec.set[${JSON.stringify(name)}]`,
+      })),
       elsewhere: listAt(spec, 'valuesSecrets').map((one) => `Secret ${textAt(one, 'name')}`),
     },
   }
@@ -143,6 +148,10 @@ function ofApplication(by: ManifestObject, application: unknown, prefix: string)
     const replicas = listAt(source, 'kustomize.replicas').map((one) => {
       return { name: textAt(one, 'name'), count: Number(textAt(one, 'count')) }
     })
+    const helmField = `${prefix}.spec.${several.length > 0 ? `sources[${index}]` : 'source'}.helm`
+    // An ApplicationSet has placeholders where this source has its generator's values.
+    const template = prefix === '' ? application : valueAt(by.object, prefix.slice(1))
+    const written = listAt(template, 'spec.sources')[index] ?? valueAt(template, 'spec.source')
     return {
       by,
       name:
@@ -157,11 +166,18 @@ function ofApplication(by: ManifestObject, application: unknown, prefix: string)
       isRecursive: valueAt(source, 'directory.recurse') === true,
       helm: {
         inline: valueAt(source, `helm.${key}`),
-        field: `${prefix}.spec.${several.length > 0 ? `sources[${index}]` : 'source'}.helm.${key}`,
+        field: `${helmField}.${key}`,
         files: textsAt(source, 'helm.valueFiles').map((file) => file.replace(/^\$[\w-]+\//, '/')),
-        set: listAt(source, 'helm.parameters').map(
-          (one) => `${textAt(one, 'name')}=${textAt(one, 'value') ?? ''}`,
-        ),
+        set: listAt(source, 'helm.parameters').map((one, at) => {
+          const value = valueAt(one, 'value')
+          const isWritten = value === valueAt(listAt(written, 'helm.parameters')[at], 'value')
+          return {
+            name: textAt(one, 'name') ?? '',
+            value: typeof value === 'boolean' ? String(value) : (textAt(one, 'value') ?? ''),
+            isString: valueAt(one, 'forceString') === true,
+            ...(isWritten && { field: `${helmField}.parameters[${at}].value` }),
+          }
+        }),
         elsewhere: [],
       },
     }

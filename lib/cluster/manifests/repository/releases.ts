@@ -1,12 +1,14 @@
 import { readFileSync, statSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { parseAllDocuments } from 'yaml'
+import { addPublicName } from '../../../base/std/known-secrets.ts'
 import { shellWord } from '../../../base/std/shell-word.ts'
 import type { ManifestObject } from '../manifest-object.ts'
 import { isRecord } from '../without-nulls.ts'
 import { listAt, recordAt, textAt } from './fields.ts'
 import type { Install } from './gitops.ts'
 import type { Kustomization } from './kustomization.ts'
+import { printedParameter } from './parameters.ts'
 import { isReadable } from './repository.ts'
 import { fileOf, type Source, withoutLogin } from './source.ts'
 
@@ -76,28 +78,31 @@ export function releaseOf(
   const { kind = '', metadata } = by.object
   const { inline, field = '', files = [], set = [], elsewhere = [] } = helm ?? {}
   const isChart =
-    path === undefined || kind === 'HelmRelease' || inline !== undefined || files.length > 0
+    path === undefined ||
+    kind === 'HelmRelease' ||
+    inline !== undefined ||
+    files.length + set.length > 0
   const words = [
     name,
     ...(path === undefined ? chartWords(chart, url, version) : [join('checkout', path)]),
     ...(namespace === undefined ? [] : ['--namespace', namespace]),
     ...files.flatMap((file) => (file.startsWith('/') ? ['--values', join(root, file)] : [])),
     ...(inline === undefined ? [] : ['--values', '-']),
-    // The command is printed, and it renders the same objects with any password.
-    ...set.flatMap((one) => [
-      '--set',
-      one.replace(/^([^=]*(pass|secret|token|key)[^=]*)=.*/is, '$1=x'),
-    ]),
   ]
-  const query = shellWord(
-    `select(.kind == "${kind}" and .metadata.name == ${JSON.stringify(metadata.name)}) | ${field}`,
-  )
-  const values =
-    source.command === undefined
-      ? `yq ${query} ${shellWord(fileOf(by.origin))}`
-      : `${source.command} | yq ${query}`
+  // Argo CD keeps the URL of a repository in a Secret, but the command needs it.
+  for (const word of [url, ...words]) addPublicName(word)
+  const read = (wanted: string, flags = ''): string => {
+    const query = `select(.kind == "${kind}" and .metadata.name == ${JSON.stringify(metadata.name)}) | ${wanted}`
+    return source.command === undefined
+      ? `yq ${flags}${shellWord(query)} ${shellWord(fileOf(by.origin))}`
+      : `${source.command} | yq ${flags}${shellWord(query)}`
+  }
+  const helmArguments = [
+    ...words.map(shellWord),
+    ...set.map((one) => printedParameter(one, set, (wanted) => read(wanted, '-r '))),
+  ]
   const render = isChart
-    ? `${inline === undefined ? '' : `${values} | `}helm template ${words.map(shellWord).join(' ')}`
+    ? `${inline === undefined ? '' : `${read(field)} | `}helm template ${helmArguments.join(' ')}`
     : `kubectl kustomize ${shellWord(join('checkout', path))}`
   const shown = chart ?? (url === 'URL' ? sourceRef?.name : url) ?? name
   return {

@@ -6,6 +6,7 @@ import { shellWord } from '../../../base/std/shell-word.ts'
 import { noObjectIn, parseManifests } from '../manifests.ts'
 import { type HelmOptions, renderChart } from '../read/helm.ts'
 import type { Install } from './gitops.ts'
+import { helmWords } from './parameters.ts'
 import { isLibraryChart, type Release, releasesOfChart } from './releases.ts'
 import { realPath, type Repository } from './repository.ts'
 import type { Scratch } from './scratch.ts'
@@ -85,7 +86,7 @@ export async function readInstalledChart(
   const options = {
     name: slug(name, 53),
     values,
-    set,
+    parameters: set.map((one) => helmWords(one).join('=')),
     ...(namespace !== undefined && { namespace }),
   }
   const { source, releases } = await readChart(repository, folder, options)

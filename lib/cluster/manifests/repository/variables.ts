@@ -1,5 +1,7 @@
+import { addSecret, isPasswordName } from '../../../base/std/known-secrets.ts'
 import { resolveScalar } from '../../kube/yaml/yaml-scalar.ts'
 import type { ManifestObject } from '../manifest-object.ts'
+import { addSecretsOf } from '../read/secret-values.ts'
 import { isRecord, TEXTS } from '../without-nulls.ts'
 import type { SourceObject, Variable } from './source.ts'
 
@@ -33,6 +35,7 @@ export function substitute(
       const value = values?.get(name)
       if (value !== undefined && (value !== '' || fallback === undefined)) return value
       const assumed = fallback === undefined ? null : expand(fallback, field)
+      if (assumed !== null && isPasswordName(name)) addSecret(assumed)
       variables.push({ name, assumed, field })
       return assumed ?? whole
     })
@@ -55,6 +58,7 @@ export function substitute(
   // Names stay texts, and no field is removed.
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion
   const object = visit(one.object, []) as ManifestObject['object']
+  addSecretsOf(object)
   return { object, origin: one.origin, variables }
 }
 

@@ -11,6 +11,7 @@ import type { Risk } from '../../../base/model/risk.ts'
 import { allHazards } from '../../../discovery/rules/hazards/shown-losses.ts'
 import { hideSecrets } from '../../../base/std/known-secrets.ts'
 import { type ConsentData, judgeLists, namesIn } from '../consent-lists.ts'
+import { shellWord } from '../../../base/std/shell-word.ts'
 
 /** The time in which a healthy server must say how it keeps its data. */
 export const INSPECTION_MS = 30_000
@@ -97,7 +98,7 @@ export function howToAccept(losses: readonly string[], consent: ConsentData | un
   const entries = [...new Set(losses)].join(',')
   const how = consent
     ? EDIT_CONSENT
-    : `kubectl create namespace ${CONSENT.namespace}; kubectl -n ${CONSENT.namespace} create configmap ${CONSENT.name} --from-literal=acceptedLosses=${entries}`
+    : `kubectl create namespace ${CONSENT.namespace}; kubectl -n ${CONSENT.namespace} create configmap ${CONSENT.name} --from-literal=acceptedLosses=${shellWord(entries)}`
   return `Or, if its owner accepts the loss, add ${entries} to "acceptedLosses" in the consent: ${how}`
 }
 

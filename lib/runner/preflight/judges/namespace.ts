@@ -1,6 +1,7 @@
 import type { V1LabelSelector, V1NetworkPolicy, V1NetworkPolicyPeer } from '@kubernetes/client-node'
 import type { ClusterFacts } from '../facts.ts'
 import type { Refusal } from '../../../base/model/refusal.ts'
+import { shellWord } from '../../../base/std/shell-word.ts'
 
 type Direction = 'Ingress' | 'Egress'
 
@@ -19,7 +20,7 @@ export function judgeNamespace({
       {
         check: 'NetworkPolicy',
         text: `The NetworkPolicy ${denying} allows no ${direction === 'Ingress' ? 'connection from' : 'connection to'} other pods of namespace ${namespace}${direction === 'Egress' ? ' and DNS' : ''}.`,
-        todo: `Omit --namespace, and the run makes its own; or allow it: kubectl --context ${context} -n ${namespace} edit networkpolicy ${denying}`,
+        todo: `Omit --namespace, and the run makes its own; or allow it: kubectl --context ${shellWord(context)} -n ${namespace} edit networkpolicy ${denying}`,
       },
     ]
   })
@@ -30,13 +31,13 @@ export function judgeNamespace({
         return {
           check: 'Pod Security',
           text: `The namespace ${namespace} would refuse the pods: ${text}.`,
-          todo: `Omit --namespace, and the run makes its own; or: kubectl --context ${context} label namespace ${namespace} --overwrite ${label}`,
+          todo: `Omit --namespace, and the run makes its own; or: kubectl --context ${shellWord(context)} label namespace ${namespace} --overwrite ${label}`,
         }
       }
       return {
         check: 'Pod Security',
         text: `The cluster would refuse the pods in a new namespace, as in ${podsAskedIn}: ${text}.`,
-        todo: `Change the pods in --manifests so that they comply; or make a namespace that takes them: kubectl --context ${context} create namespace NAME && kubectl --context ${context} label namespace NAME ${label}, and run with --namespace NAME.`,
+        todo: `Change the pods in --manifests so that they comply; or make a namespace that takes them: kubectl --context ${shellWord(context)} create namespace NAME && kubectl --context ${shellWord(context)} label namespace NAME ${label}, and run with --namespace NAME.`,
       }
     }),
     ...policies,

@@ -80,7 +80,7 @@ function marked(
 ): Marked[] {
   const { target, nodes, namespaces, pods, volumes, existing = [] } = facts
   const { context } = target
-  const kubectl = `kubectl --context ${context}`
+  const kubectl = `kubectl --context ${shellWord(context)}`
   const inScope = new Set(zones.flatMap((zone) => zone.nodes.map(({ name }) => name)))
   const ours = nodes.filter(({ metadata }) => inScope.has(metadata?.name ?? ''))
   const hitPods = pods.filter(({ spec }) => inScope.has(spec?.nodeName ?? ''))
@@ -97,7 +97,7 @@ function marked(
     ),
   )
   const untag = (id: string) => (key: string) =>
-    `aws ec2 delete-tags --region ${account?.region} --resources ${id} --tags Key=${key}`
+    `aws ec2 delete-tags --region ${account?.region} --resources ${id} --tags ${shellWord(`Key=${key}`)}`
   const inManifests = (key: string): string => `remove the label ${key} from its manifests.`
   const { cluster: eks } = account?.eks ?? {}
   return [
@@ -110,7 +110,7 @@ function marked(
             name: eksName,
             tags: eks?.tags,
             unmark: (key: string) =>
-              `aws eks untag-resource --resource-arn ${eks?.arn ?? 'ARN'} --tag-keys ${key}`,
+              `aws eks untag-resource --resource-arn ${eks?.arn ?? 'ARN'} --tag-keys ${shellWord(key)}`,
           },
         ]),
     ...namespaces

@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import type { ClusterFacts } from '../facts.ts'
 import type { Refusal } from '../../../base/model/refusal.ts'
+import { shellWord } from '../../../base/std/shell-word.ts'
 
 const TYPE = 'kubernetes.io/dockerconfigjson'
 const KEY = '.dockerconfigjson'
@@ -15,7 +16,7 @@ export function judgePulls({
   if (pullSecret === undefined) return []
   const { name, namespace, secret } = pullSecret
   const { mirror } = target.pulls ?? {}
-  const kubectl = `kubectl --context ${target.context} -n ${namespace}`
+  const kubectl = `kubectl --context ${shellWord(target.context)} -n ${namespace}`
   const create = `${kubectl} create secret docker-registry ${name} --docker-server=${mirror === undefined ? 'HOST' : hostOf(mirror)} --docker-username=USER --docker-password=PASSWORD`
   const refuse = (text: string): Refusal[] => [
     {

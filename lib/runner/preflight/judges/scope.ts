@@ -8,6 +8,7 @@ import type { ClusterFacts, Request } from '../facts.ts'
 import type { InstanceFact } from '../../../cluster/targets/read-instances.ts'
 import type { Refusal } from '../../../base/model/refusal.ts'
 import { groupsOf, isEksOwned, openOutsiders } from '../../../cluster/targets/scope.ts'
+import { shellWord } from '../../../base/std/shell-word.ts'
 
 /** Whether the target is the one that the settings name. */
 export function judgeExpected(
@@ -30,7 +31,7 @@ export function judgeExpected(
         text: `${what} is ${is}, but the settings are for ${wanted}.`,
         todo:
           word === 'context'
-            ? `Name --context ${wanted}, or another file: --config FILE.`
+            ? `Name --context ${shellWord(wanted)}, or another file: --config FILE.`
             : `kubectl config get-contexts shows which context is which cluster; or name other settings with --config FILE.`,
       },
     ]
@@ -55,7 +56,7 @@ export function judgeConsented({ rules, faults }: Request, consent: Consent): Re
           {
             check: 'node groups',
             text: `The consent does not name the node ${plural('group', strangers)} ${strangers.join(', ')}; it names ${allowed.join(', ')}.`,
-            todo: `${EDIT_CONSENT} adds what its owner allows; --node-groups ${allowed.join(',')} leaves the rest alone.`,
+            todo: `${EDIT_CONSENT} adds what its owner allows; --node-groups ${shellWord(allowed.join(','))} leaves the rest alone.`,
           },
         ]),
     ...(unallowed.length === 0

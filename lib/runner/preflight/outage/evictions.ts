@@ -9,6 +9,7 @@ import type { TargetDescription } from '../../../base/model/target.ts'
 import { allOperatorObjects } from '../../../cluster/manifests/operator-objects.ts'
 import { firstFew } from '../../../base/std/list-of.ts'
 import { type ConsentData, judgeLists, namesIn } from '../consent-lists.ts'
+import { shellWord } from '../../../base/std/shell-word.ts'
 
 export interface EvictionFacts {
   readonly target: Pick<TargetDescription, 'kind' | 'namespace'>
@@ -76,7 +77,7 @@ export function howToAllow(pods: readonly V1Pod[], consent: ConsentData | undefi
   const entries = namespacesOf(pods).join(',')
   const command = consent
     ? EDIT_CONSENT
-    : `kubectl create namespace ${CONSENT.namespace}; kubectl -n ${CONSENT.namespace} create configmap ${CONSENT.name} --from-literal=evictions=${entries}`
+    : `kubectl create namespace ${CONSENT.namespace}; kubectl -n ${CONSENT.namespace} create configmap ${CONSENT.name} --from-literal=evictions=${shellWord(entries)}`
   return `Evictions can't be undone. To allow them, add ${entries} to "evictions" in the consent: ${command}`
 }
 

@@ -4,6 +4,7 @@ import type { ExistingDatabase } from '../../../base/model/existing-database.ts'
 import type { Refusal } from '../../../base/model/refusal.ts'
 import { ownFile } from '../../../base/std/installation.ts'
 import { explainMissing, missingRights } from './missing-rights.ts'
+import { shellWord } from '../../../base/std/shell-word.ts'
 
 /** Refuses a user who lacks rights in Kubernetes that a run needs. */
 export async function judgeRights(
@@ -26,7 +27,7 @@ export async function judgeRights(
       text: `The user of context ${context} ${text}${all}.`,
       todo: existing[0]
         ? `${init} writes the rights, for an administrator to apply.`
-        : `kubectl --context ADMIN_CONTEXT apply -f ${ownFile('manifests/access/rbac-one-namespace.yaml')}, run by an administrator, grants them in one namespace. Then add --namespace zonefall-runs; npx zonefall doctor names every rule.`,
+        : `kubectl --context ADMIN_CONTEXT apply -f ${shellWord(ownFile('manifests/access/rbac-one-namespace.yaml'))}, run by an administrator, grants them in one namespace. Then add --namespace zonefall-runs; npx zonefall doctor names every rule.`,
     },
   ]
 }

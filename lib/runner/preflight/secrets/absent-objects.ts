@@ -9,6 +9,7 @@ import { inventoryOf } from '../../../discovery/recognition/inventory.ts'
 import { operatorAmong } from '../../../discovery/recognition/operators.ts'
 import { hiddenSecretOf, isSecretStore } from './hidden-secrets.ts'
 import { API_VERSIONS, type NeededObject, neededObjects } from './needed-secrets.ts'
+import { shellWord } from '../../../base/std/shell-word.ts'
 
 /** What the pods need from elsewhere, and the lab doesn't have. A misspelt name doesn't count. */
 export async function absentOnLab(
@@ -83,7 +84,7 @@ export function missingObject(needed: NeededObject, objects: readonly ManifestOb
   if (files.length > 0)
     return {
       text,
-      todo: `The repository has it. Add ${files.map((file) => `-f ${file}`).join(' or ')}`,
+      todo: `The repository has it. Add ${files.map((file) => `-f ${shellWord(file)}`).join(' or ')}`,
     }
   const guess = similarName(needed, objects)
   const add = guess === undefined ? 'Add' : `Did you mean ${guess}? Otherwise, add`

@@ -16,6 +16,7 @@ import {
 } from './needed-secrets.ts'
 import { CONSENT } from '../../../base/model/safety-rules.ts'
 import { setupInventory, setupsOf } from '../../project/setup-manifests.ts'
+import { shellWord } from '../../../base/std/shell-word.ts'
 
 /** Results of the search for the objects that a database needs. */
 export interface FoundObjects {
@@ -71,7 +72,7 @@ export async function findNeeded(
       (await readHolder(cluster, kind, name, CONSENT.namespace))
     if (!found) {
       if (isOptional) continue
-      const kubectl = `kubectl --context ${cluster.context} -n ${CONSENT.namespace}`
+      const kubectl = `kubectl --context ${shellWord(cluster.context)} -n ${CONSENT.namespace}`
       const create = kind === 'Secret' ? 'create secret generic' : 'create configmap'
       problems.push({
         text: `The ${kind} ${name} that the database needs is neither in its manifests nor in namespace ${CONSENT.namespace}, from which a run copies it.`,
