@@ -16,7 +16,7 @@ import { type AccountSetup, policyFor } from './policy.ts'
 import { EXAMPLE_FILE, exampleFiles, hasDatabase, WORKFLOW_FILE, workflowFiles } from './project.ts'
 import { rbacFor, withExemption } from './rbac.ts'
 import { INIT_FILES, nextSteps } from './steps.ts'
-import { RUNS_NAMESPACE } from '../../base/model/choices.ts'
+import { CONFIG_FILES, RUNS_NAMESPACE } from '../../base/model/choices.ts'
 import { explainNeeds, findExemption, findNeighbours, whyFreeze } from './needs.ts'
 import { type Files, type Force, isNamedBy, writeFiles } from './write-files.ts'
 
@@ -133,7 +133,7 @@ export async function init(flags: InitFlags): Promise<void> {
 async function initProject(workflow: Files, force: Force): Promise<void> {
   // `--workflow --force` asks for that very file, and for no other.
   const isForWorkflow = force === true && Object.keys(workflow).length > 0
-  const hasProject = isForWorkflow && existsSync(CONFIG_FILE)
+  const hasProject = isForWorkflow && CONFIG_FILES.some((name) => existsSync(name))
   const needsNoExample = hasProject || (!isNamedBy(force, CONFIG_FILE) && (await hasDatabase()))
   const example = needsNoExample ? {} : exampleFiles()
   const config = hasProject ? {} : { [CONFIG_FILE]: configTemplate() }

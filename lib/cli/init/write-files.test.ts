@@ -1,4 +1,11 @@
-import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import {
+  appendFileSync,
+  existsSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
@@ -41,6 +48,13 @@ test.for(['--force', '--workflow lab --force', `--workflow lab --force ${WORKFLO
     expect(read(CONFIG)).toBe(OWN_CONFIG)
   },
 )
+
+test('a config file in JavaScript is not hidden by a new one', async () => {
+  writeFileSync('zonefall.config.mjs', OWN_CONFIG)
+  await init('--force')
+  await forCluster('first', true)
+  expect(existsSync(CONFIG)).toBe(false)
+})
 
 test('an edited file is replaced if it is asked for', async () => {
   await init('--workflow lab')

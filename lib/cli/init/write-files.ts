@@ -1,6 +1,7 @@
+import { existsSync } from 'node:fs'
 import { mkdir, writeFile } from 'node:fs/promises'
 import { dirname, resolve } from 'node:path'
-import { CONFIG_FILE } from '../../base/model/choices.ts'
+import { CONFIG_FILE, CONFIG_FILES } from '../../base/model/choices.ts'
 import { PreflightError } from '../../base/model/errors.ts'
 import { configTemplate } from '../../runner/config/template.ts'
 import { type FileState, recordWritten, stateOf } from '../generated-files.ts'
@@ -30,7 +31,7 @@ export async function writeFiles(ofCluster: Files, ofProject: Files, force: Forc
   const staying = new Map<string, FileState>()
   for (const [name, text] of Object.entries(all)) {
     if (isNamedBy(force, name)) continue
-    const state = await stateOf(name, name === CONFIG_FILE ? [text, configTemplate()] : [text])
+    const state = name === CONFIG_FILE ? await stateOfConfig(text) : await stateOf(name, [text])
     // The roles only follow from the flags, so they need no --force.
     const mayReplace = force !== false || (name in ofCluster && name !== INIT_FILES.consent)
     if (state !== 'absent' && !(state === 'unedited' && mayReplace)) staying.set(name, state)
@@ -51,10 +52,23 @@ export async function writeFiles(ofCluster: Files, ofProject: Files, force: Forc
     }
   }
   for (const name of staying.keys()) {
-    const hint = name === CONFIG_FILE ? '--print shows a new one' : `--force ${name} replaces it`
-    console.log(`${name} exists already and was not changed; ${hint}.`)
+    console.log(
+      name === CONFIG_FILE
+        ? `${configInUse()} exists already and was not changed; --print shows a new one.`
+        : `${name} exists already and was not changed; --force ${name} replaces it.`,
+    )
   }
   if (written.length > 0) console.log(`Wrote ${written.map(([name]) => name).join(', ')}.`)
+}
+
+function configInUse(): string {
+  return CONFIG_FILES.find((name) => existsSync(name)) ?? CONFIG_FILE
+}
+
+/** A config file in JavaScript counts too, because the new one would be read in its place. */
+function stateOfConfig(text: string): Promise<FileState> {
+  const name = configInUse()
+  return stateOf(name, name === CONFIG_FILE ? [text, configTemplate()] : [])
 }
 
 function refuseOtherNames(force: Force, names: readonly string[]): void {
