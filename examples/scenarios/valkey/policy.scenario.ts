@@ -16,11 +16,12 @@ const denyIngress = defineFault({
   ],
 })
 
-/** The lab enforces policies after `npx zonefall lab up --network-policy`. */
+/** The lab enforces policies only after `npx zonefall lab up --network-policy`, so this is in no suite. */
 scenario(
   'replica',
   {
     title: 'writes go on while a policy closes a replica',
+    tier: 'full',
     faults: [denyIngress],
     typicalSeconds: 60,
   },

@@ -99,3 +99,9 @@ test('a file that init has not written counts as edited', async () => {
   await expect(forCluster('first', true)).rejects.toThrow('may have your edits')
   expect(read(INIT_FILES.rbac)).toBe('mine')
 })
+
+test('no new config file takes the place of one in JavaScript', async () => {
+  writeFileSync('zonefall.config.mjs', OWN_CONFIG)
+  await forCluster('new', true)
+  expect([existsSync(CONFIG), read(INIT_FILES.consent)]).toEqual([false, 'new'])
+})

@@ -27,6 +27,13 @@ export function isNamedBy(force: Force, name: string): boolean {
  */
 export async function writeFiles(ofCluster: Files, ofProject: Files, force: Force): Promise<void> {
   const all = { ...ofCluster, ...ofProject }
+  // A new zonefall.config.ts would be read in its place, and switch its limits off.
+  const [config] = CONFIG_FILES.filter((name) => existsSync(name))
+  if (CONFIG_FILE in all && config !== undefined && config !== CONFIG_FILE) {
+    console.log(`${config} exists already and was not changed; --print shows a new one.`)
+    const { [CONFIG_FILE]: _config, ...others } = ofProject
+    return writeFiles(ofCluster, others, force)
+  }
   refuseOtherNames(force, Object.keys(all))
   const staying = new Map<string, FileState>()
   for (const [name, text] of Object.entries(all)) {

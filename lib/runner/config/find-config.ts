@@ -3,8 +3,11 @@ import { join } from 'node:path'
 import { CONFIG_FILE, CONFIG_FILES } from '../../base/model/choices.ts'
 import { PreflightError } from '../../base/model/errors.ts'
 
-/** Such as `zonefall.config.yaml`, `zonefall.conf.ts` and `.zonefallrc`. */
-const NEAR_MISS = /^\.?zonefall[._-]?(config|conf|cfg|rc)(\.([cm]?[jt]sx?|json[c5]?|ya?ml|toml))?$/i
+/** Such as `zonefall.config.yaml`, `zonefall.conf.ts`, `zonefall-config.ts` and `.zonefallrc`. */
+const NEAR_MISSES = [
+  /^\.?zonefall[._-]?(config|conf|cfg|rc)\.[cm]?[jt]sx?$/i,
+  /^\.?zonefall(\.config|\.conf|rc)(\.(json[c5]?|ya?ml|toml))?$/i,
+]
 
 export interface FoundConfig {
   readonly path?: string
@@ -26,7 +29,9 @@ export function findConfig([root = '.', ...above]: readonly string[]): FoundConf
   const [similar] = [root, ...above].flatMap((folder) =>
     configsIn(folder).length > 0
       ? []
-      : namesIn(folder).flatMap((name) => (NEAR_MISS.test(name) ? join(folder, name) : [])),
+      : namesIn(folder)
+          .filter((name) => NEAR_MISSES.some((pattern) => pattern.test(name)))
+          .map((name) => join(folder, name)),
   )
   if (similar !== undefined) {
     throw new PreflightError(`${similar} is not a config file that zonefall reads.`, {

@@ -123,3 +123,19 @@ test('a later run does not hide the damage that a trial of an earlier one has le
   }
   expect([survives({}), survives({ accept: [ASYNC.id] })]).toEqual([null, true])
 })
+
+test('another scenario of the same database counts in the exit code, but not in the answer', () => {
+  const results = [tried('outage-1', 'a'), tried('outage-2', 'b'), tried('partition', 'a')]
+  const [setup = ''] = TURNS[0]!.id.split('/')
+  const options = { asksZoneLoss: true, answersFor: [setup] } as const
+  const trials = { ...part('one', 'pass', { results }, options), selected: [...TURNS] }
+  const others = [`${setup}/f/a`, info.id].map((id) => ({ ...info, id }))
+  const failed = others.map(({ id }) => ({ ...RESULTS.fail, id }))
+  const rest = { ...part('two', 'fail', { results: failed }, options), selected: others }
+  expect(combine([rest, trials], rest.summary)).toMatchObject({
+    exitCode: 1,
+    verdictText: expect.stringMatching(/survives.*2 scenarios failed$/),
+    zoneLoss: [{ setup, survives: true }],
+  })
+  expect(combine([rest], rest.summary).zoneLoss).toBeUndefined()
+})
