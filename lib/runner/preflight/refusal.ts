@@ -21,7 +21,7 @@ export function asError(
 }
 
 /** A refusal as the reason for a skip, which is part of a longer sentence. */
-export function asReason({ text }: Refusal): string {
+export function asReason({ text }: Pick<Refusal, 'text'>): string {
   return text
     .replace(/^(The|An?|Another|No|Even) /, (word) => word.toLowerCase())
     .replace(/\.$/, '')

@@ -4,12 +4,12 @@ import { liveZones } from '../../../cluster/targets/live-zones.ts'
 import type { Run } from '../../run/run.ts'
 import type { FaultContext } from '../../../faults/fault.ts'
 import type { InstanceParams } from '../../../faults/instance-plan.ts'
-import { PreflightError, UnmetNeedError } from '../../../base/model/errors.ts'
+import { PreflightError } from '../../../base/model/errors.ts'
 import type { FaultName } from '../../../base/model/scenario.ts'
 import type { Zone } from '../../../base/model/target.ts'
-import { asReason } from '../../preflight/refusal.ts'
 import type { ScenarioControl } from '../../worker/conduct.ts'
 import type { PodHandle } from '../pods/pod-handle.ts'
+import { skipIfRefused } from './skip-if-refused.ts'
 
 /** The part of a scenario's context that knows the nodes. */
 interface NodesContext {
@@ -92,9 +92,7 @@ async function refuseChanged(
   const facts = { pods, target: run.target, existing, startedAtEpochMs: run.startedAtEpochMs }
   const [refusal] = judgeNeighbours({ faults: [fault] }, facts, [zone], { namespaces })
   if (!refusal) return
-  if (control?.info.options.skipIfRefused) {
-    throw new UnmetNeedError(`needs the fault ${fault} (${asReason(refusal)})`)
-  }
+  skipIfRefused(control, fault, refusal)
   throw new PreflightError(refusal.text, { hint: refusal.todo })
 }
 

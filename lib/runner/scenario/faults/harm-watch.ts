@@ -102,7 +102,7 @@ export class HarmWatch {
     for (const { neighbour, harm } of measured) {
       if (!harm) continue
       const text = notBegunText(ofNeighbour(neighbour, harm))
-      throw refuseFault(context, { text, todo: `${harm.fix} ${neighbour.howToAccept}` })
+      refuseFault(context, fault, { text, todo: `${harm.fix} ${neighbour.howToAccept}` })
     }
     const unmeasured = measured
       .filter(({ volumes }) => volumes.some(({ samples }) => samples.length === 0))

@@ -119,6 +119,8 @@ test('only the zone of a missing member is taken, unless the consent names the n
     conduct(await startRun(runner), (context) => take(context, node))
   await expect(taking('a1')).rejects.toThrow('db-1 in b is not Ready')
   expect(await taking('b1')).toBe('pass')
+  const optional = await conduct(run, (context) => take(context, 'a1'), { skipIfRefused: true })
+  expect([optional, whyStopped(run)]).toEqual(['skipped', undefined])
   const body = { metadata: { name: 'consent' }, data: { acceptedLosses: 'shop/db:second-member' } }
   await api.cluster.core.createNamespacedConfigMap({ namespace: 'zonefall', body })
   expect(await taking('a1')).toBe('pass')

@@ -28,6 +28,7 @@ import {
   lookAround,
   rememberReadiness,
 } from './await-neighbours.ts'
+import { skipIfRefused } from './skip-if-refused.ts'
 
 /** Somebody else's servers with volumes, of which a fault hits at least one. */
 export interface StatefulNeighbour {
@@ -87,7 +88,7 @@ export class NeighbourGate {
     const look = await lookAround(this.#context)
     const hit = hitOf(look, plan)
     const [missing] = missingIn(look, hit)
-    if (missing) throw refuseFault(this.#context, missing)
+    if (missing) refuseFault(this.#context, this.#fault, missing)
     this.#cleared = { look, hit }
     return statefulNeighbours(look, hit)
   }
@@ -120,13 +121,15 @@ export class NeighbourGate {
   }
 }
 
-/** Stops the run, and returns the error that ends the scenario. */
+/** Ends the scenario and stops the run, unless the scenario asks to be skipped. */
 export function refuseFault(
-  { run }: ScenarioContext,
-  { text, todo }: Pick<Refusal, 'text' | 'todo'>,
-): Error {
-  stopRun(run, `The run stops, because a fault could harm another workload. ${text}`)
-  return new InconclusiveError(text, { hint: todo })
+  { run, control }: ScenarioContext,
+  { name }: AnyFault,
+  refusal: Pick<Refusal, 'text' | 'todo'>,
+): never {
+  skipIfRefused(control, name, refusal)
+  stopRun(run, `The run stops, because a fault could harm another workload. ${refusal.text}`)
+  throw new InconclusiveError(refusal.text, { hint: refusal.todo })
 }
 
 function missingIn({ neighbours, facts }: Look, hit: Hit): MissingMember[] {

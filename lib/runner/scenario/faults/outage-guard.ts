@@ -18,6 +18,7 @@ import { messageOf } from '../../../base/std/message-of.ts'
 import type { ScenarioContext } from '../context.ts'
 import type { EarlyEnd } from './early-end.ts'
 import { EvictionPostponer } from './postpone-evictions.ts'
+import { skipIfRefused } from './skip-if-refused.ts'
 
 /** A trial heals at the limit. The guard does so this much later, and then the nodes' own timer. */
 const GRACE_MS = 15_000
@@ -68,7 +69,10 @@ export class OutageGuard {
     ]
     const lost = fault.closesNodesBy === 'taint' ? nodes : []
     const [refusal] = [...judgeOtherZones(facts, taken), ...judgeTolerations(facts, lost)]
-    if (refusal) throw new InconclusiveError(refusal.text, { hint: refusal.todo })
+    if (refusal) {
+      skipIfRefused(context.control, fault.name, refusal)
+      throw new InconclusiveError(refusal.text, { hint: refusal.todo })
+    }
     context.faultState.takenZones = taken
     this.#limit = outageLimit(facts, lost)
     this.#pods = protectedPods(facts, lost)
