@@ -71,7 +71,7 @@ test('what a picture shows can be read as well', () => {
     'latency, 1 ms to 100 ms p99 80 ms, before –',
     'zone us-east-1a Cut the &lt;power&gt;. lasted 100 s > ' +
       'after 0 ms: Cut the &lt;power&gt;. after 100 s: well',
-    'volume data-db-0 detached away at the end > after 60 s: detached',
+    'volume data-db-0 detached detached at the end > after 60 s: detached',
     'zone us-east-1b and 1 more: well >',
     'pod db-1',
     'since the fault began 0 1 min 2 min',

@@ -265,12 +265,16 @@ function laneRow(
     track: html`${spans.map(
       ({ state, left, width }) =>
         html`<i class="${state}" style="left:${left}%;width:${width}%"
-          >${LINES.includes(state) || width < ROOMY ? '' : label(state)}</i
+          >${LINES.includes(state) || width < ROOMY ? '' : html`<span>${label(state)}</span>`}</i
         >`,
     )}`,
     className: kind,
     ...(away.length > 0 && {
-      note: away.at(-1) === spans.at(-1) ? 'away at the end' : `${verb} ${formatDuration(awayMs)}`,
+      note: awayText(
+        spans.map(({ state }) => state),
+        `${verb} ${formatDuration(awayMs)}`,
+        wordOf,
+      ),
       more: html`<ul>
         ${states
           .slice(1)
@@ -278,4 +282,16 @@ function laneRow(
       </ul>`,
     }),
   }
+}
+
+/** The note of a lane: its state at the end, that it is new, or else for how long it was away. */
+function awayText(
+  states: readonly LaneState[],
+  length: string,
+  wordOf: (state: LaneState) => string,
+): string {
+  const last = states.at(-1) ?? 'ready'
+  if (last === 'broken') return 'lasted to the end'
+  if (!LINES.includes(last)) return `${wordOf(last)} at the end`
+  return states[0] === 'absent' ? 'new' : length
 }

@@ -110,9 +110,12 @@ table.data { width: auto; margin: .1rem 0 .3rem; }
 .picture .requests .track { min-height: 2.6rem; } .picture .latency .track { min-height: 1.6rem; }
 .picture svg { position: absolute; width: 100%; height: 100%; }
 .picture i, .picture .track b { position: absolute; top: .15rem; bottom: .15rem; overflow: hidden;
-  font-style: normal; font-size: .75rem; white-space: nowrap; text-overflow: ellipsis; }
+  font-style: normal; font-size: .75rem; white-space: nowrap; }
 .picture i[style*="width"] { min-width: 3px; text-indent: .25rem; border-radius: .15rem; background: var(--fail);
   color: var(--card); }
+/* A word that doesn't fit into its block drops to a hidden second line, so that none is cut. */
+.picture i[style*="width"] { white-space: normal; } .picture i span { display: inline-block; white-space: nowrap; text-indent: 0; }
+.picture i[style*="width"]::before { content: ""; display: inline-block; height: 100%; vertical-align: top; }
 .picture i.ready { background: linear-gradient(var(--pass), var(--pass)) center / 100% 2px no-repeat; }
 .picture i.absent { background: none; }
 .picture i.pending, .picture i.starting { background: var(--card); color: inherit;

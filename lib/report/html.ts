@@ -384,12 +384,23 @@ function files(summary: RunSummary): Markup {
     'summary.md',
     'report.json',
     ...(isMerged ? [] : [summary.timelineFile, summary.journalFile]),
-    ...summary.logFiles,
   ]
   return html`<section>
     <h2>Files of the run</h2>
-    <ul>
-      ${names.map((name) => html`<li><a href="${encodeURI(`./${name}`)}">${name}</a></li>`)}
-    </ul>
+    ${linkList(names)}
+    ${
+      summary.logFiles.length === 0
+        ? undefined
+        : html`<details>
+            <summary>Logs (${summary.logFiles.length})</summary>
+            ${linkList(summary.logFiles)}
+          </details>`
+    }
   </section>`
+}
+
+function linkList(names: readonly string[]): Markup {
+  return html`<ul>
+    ${names.map((name) => html`<li><a href="${encodeURI(`./${name}`)}">${name}</a></li>`)}
+  </ul>`
 }

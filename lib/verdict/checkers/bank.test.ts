@@ -112,13 +112,17 @@ describe('each anomaly is told exactly', () => {
 })
 
 test.for<[string, OperationRecord[], string]>([
-  ['no snapshot', [transfer('t1', 1), ledger('t1')], 'No bank was read.'],
+  ['no snapshot', [transfer('t1', 1), ledger('t1')], 'No read of the accounts was answered.'],
   [
     'no answered snapshot',
     [transfer('t1', 1), { ...snapshot([]), outcome: 'fail' }, ledger('t1')],
-    'No bank was read.',
+    'No read of the accounts was answered.',
   ],
-  ['no ledger', [transfer('t1', 1), snapshot(GOOD)], 'Transfers: No set was read.'],
+  [
+    'no ledger',
+    [transfer('t1', 1), snapshot(GOOD)],
+    'Transfers: No read of the written ids was answered, so a loss would not show.',
+  ],
   [
     'no transfer',
     [snapshot(ACCOUNTS.map((name) => [name, OPENING, 0])), ledger()],

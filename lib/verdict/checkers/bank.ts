@@ -83,7 +83,7 @@ export function checkBank(
       : []),
   ]
   const unknown = [
-    ...(snapshots.length === 0 ? ['No bank was read.'] : []),
+    ...(snapshots.length === 0 ? ['No read of the accounts was answered.'] : []),
     ...(ledger.verdict === 'unknown' ? [`Transfers: ${ledger.summary}`] : []),
   ]
   const summary =

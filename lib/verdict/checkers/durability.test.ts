@@ -174,12 +174,20 @@ test('where replicas may lag, only a read of the latest can miss an id', () => {
 
 describe('what proves nothing is unknown', () => {
   test.for<[string, OperationRecord[], string]>([
-    ['nothing', [], '0 of 0 inserts were acknowledged; 1 are needed. No set was read.'],
-    ['no read', [insert('a-1', 1, 2)], 'No set was read.'],
+    [
+      'nothing',
+      [],
+      '0 of 0 inserts were acknowledged; 1 are needed. No read of the written ids was answered, so a loss would not show.',
+    ],
+    [
+      'no read',
+      [insert('a-1', 1, 2)],
+      'No read of the written ids was answered, so a loss would not show.',
+    ],
     [
       'a read that was not answered',
       [insert('a-1', 1, 2), read(3, 4, [], { outcome: 'info' })],
-      'No set was read.',
+      'No read of the written ids was answered, so a loss would not show.',
     ],
     [
       'nothing acknowledged',

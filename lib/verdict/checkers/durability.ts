@@ -154,7 +154,7 @@ export function checkDurability(
           `${acknowledged} of ${attempted} inserts were acknowledged; ${minAcknowledged} are needed.`,
         ]
       : []),
-    ...(reads === 0 ? ['No set was read.'] : []),
+    ...(reads === 0 ? ['No read of the written ids was answered, so a loss would not show.'] : []),
     ...(reads === 0 ? [] : neverRead.slice(0, 1).map(tell.neverRead(neverRead.length))),
     ...(neverRead.length > 0 || unread.size === 0 ? [] : [tell.unread([...unread])]),
     ...ambiguous.slice(0, 1).map(tell.ambiguous),

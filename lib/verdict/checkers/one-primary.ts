@@ -54,7 +54,8 @@ export function checkOnePrimary(
       `${term.server} acknowledged ${count} writes that were sent after ${next.server} had taken over, ` +
       `the last one ${seconds(lastNs - next.firstDoneNs)} later.`,
   )
-  const unknown = terms.length < 2 ? ['Nobody took over, so nothing can be said.'] : []
+  const unknown =
+    terms.length < 2 ? ['No other server took over the writes, so no failover was tested.'] : []
   const order = terms.map(({ server, writes: ofServer }) => `${server} (${ofServer.length} writes)`)
   return judge(wrong, unknown, `One after another, writes were taken by ${order.join(', ')}.`, {
     terms: terms.map(({ server, writes: ofServer, firstDoneNs }) => ({

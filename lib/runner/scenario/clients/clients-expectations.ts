@@ -259,7 +259,10 @@ export class ClientsExpectations extends Expectations {
             ({ zone, ms }) =>
               `The longest time without an acknowledgement in zone ${zone} was ${ms} ms, not ${minMs} to ${maxMs}.`,
           ),
-        unknown: rows.length >= Math.max(1, needed) ? [] : ['Not every zone had clients then.'],
+        unknown:
+          rows.length >= Math.max(1, needed)
+            ? []
+            : ['The clients of some of these zones sent nothing in this phase.'],
         summary: `The longest time without an acknowledgement, by zone: ${told}.`,
         data: { gaps, zones: rows },
         hint: HISTORIES,

@@ -60,15 +60,18 @@ export async function toBeOnEveryReplica(
       ...(last.missing.length === 0 ? [] : [describeMissing(last.missing)]),
       ...measures
         .filter(({ holds }) => !holds)
-        .map(({ value, limit }) => `The rows lacked copies for ${value}; allowed is ${limit}.`),
+        .map(
+          ({ value, limit }) =>
+            `Some rows were missing on a replica for ${value} (limit: ${limit}).`,
+        ),
     ],
     unknown: [
       ...last.unproven,
       ...(count < minAcknowledged
-        ? [`Only ${count} of ${minAcknowledged} inserts were acknowledged.`]
+        ? [`Only ${count} writes were acknowledged, and the check needs ${minAcknowledged}.`]
         : []),
       ...(needsRepair && !repaired
-        ? ['No id was missing before the repair, so it is not shown what one does.']
+        ? ['No write was missing on a replica before the repair, so the repair was not tested.']
         : []),
     ],
     summary: `Each of ${last.pods.join(', ')} has all ${count} acknowledged ids, ${how}.`,
@@ -138,7 +141,7 @@ async function compare(
   const { reader, copies = placements.length } = deployment.database.replicas
   if (placements.length !== copies) {
     throw new InconclusiveError(
-      `${placements.length} pods keep ${copies} copies: which keep a set is not known.`,
+      `${placements.length} pods keep only ${copies} copies of each row, so the check can't tell which pods must have it.`,
     )
   }
   const missing: { pod: string; id: string }[] = []

@@ -185,7 +185,7 @@ export class Clients {
         })
       } catch (error) {
         if (!(error instanceof WaitTimeoutError)) throw error
-        throw new InconclusiveError('The clients are not served, so nothing can be said of them.', {
+        throw new InconclusiveError('The clients got too few answers in time.', {
           cause: error,
         })
       }

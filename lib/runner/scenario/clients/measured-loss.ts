@@ -21,7 +21,9 @@ export function measuredLoss(
     ...(neverRead > 0
       ? [`${neverRead} acknowledged ${neverRead === 1 ? 'id was' : 'ids were'} never looked for.`]
       : []),
-    ...(judgement.evidence.unreadSets ? ['Not every set was read at the end.'] : []),
+    ...(judgement.evidence.unreadSets
+      ? ['Some of the last reads got no answer, so more writes may be lost.']
+      : []),
     ...(ambiguous > 0 ? [`${ambiguous} ids were inserted more than once.`] : []),
   ]
   if (unknown.length > 0) return { ...judgement, verdict: 'unknown', summary: unknown.join(' ') }
