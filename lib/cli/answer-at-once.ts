@@ -21,10 +21,12 @@ import type { RunRequest } from '../runner/plan/choose-run.ts'
 import { isNameOf } from '../runner/plan/read-filters.ts'
 import { asPath } from '../runner/project/filters.ts'
 import { currentProject } from '../runner/project/project.ts'
+import { scenarioFiles } from '../runner/project/scenario-files.ts'
 import { copyIn } from '../cluster/manifests/copy-record.ts'
 import { answerAboutCopy, nameOfCopy } from '../verdict/run/copy-answer.ts'
 
-type Flags = Pick<RunRequest, 'target' | 'context' | 'tier' | 'tags' | 'samples' | 'resume'> & {
+type Choosing = Pick<RunRequest, 'tier' | 'tags' | 'samples' | 'resume' | 'hasManifestsFlag'>
+type Flags = Pick<RunRequest, 'target' | 'context'> & {
   readonly json?: boolean
 }
 
@@ -38,13 +40,14 @@ const NOT_DEPLOYED = 'The manifests show this, so nothing was deployed.'
 export async function evidentAnswers(
   manifests: Readonly<Record<string, string>>,
   filters: readonly string[],
-  { tier, tags, samples, resume }: Pick<Flags, 'tier' | 'tags' | 'samples' | 'resume'>,
+  { tier, tags, samples, resume, hasManifestsFlag }: Choosing,
 ): Promise<ZoneLossAnswer[]> {
   if ((tier ?? tags ?? samples ?? resume) !== undefined) return []
+  const { root, tested } = currentProject()
   const namesTrials = (filter: string, setup: string): boolean =>
     filter === 'each-zone' ||
     `/${asPath(filter)?.path ?? filter}`.includes(`/${setup}/each-zone`) ||
-    (isNameOf(setup, filter) && currentProject().tested.includes(setup))
+    (isNameOf(setup, filter) && tested.includes(setup))
   const asked = Object.entries(manifests).filter(
     ([setup]) => filters.length === 0 || filters.some((filter) => namesTrials(filter, setup)),
   )
@@ -72,6 +75,8 @@ export async function evidentAnswers(
   const notRun = filters
     .filter((filter) => !asked.some(([setup]) => namesTrials(filter, setup)))
     .map((filter) => `The scenarios of ${filter} were not run. Give only this filter to run them.`)
+  if (filters.length === 0 && !hasManifestsFlag && scenarioFiles([root]).length > 0)
+    notRun.push('No scenario of the project was run. Give a filter to run some.')
   return answers.map((answer) => ({ ...answer, notTried: [...notTried, ...notRun] }))
 }
 

@@ -10,7 +10,7 @@ import {
 } from '../../base/model/scenario.ts'
 import { prefer } from '../../base/std/prefer.ts'
 import { fileStem } from '../project/collect.ts'
-import { asPath, matchesOf } from '../project/filters.ts'
+import { asPath, findMatches, matchesOf } from '../project/filters.ts'
 import { isInTier, selectScenarios } from '../project/select.ts'
 import type { ExistingFlags } from './discover.ts'
 
@@ -122,13 +122,14 @@ function preferredMatches(
   filter: string,
   flags: FilterFlags,
 ): readonly ScenarioInfo[] {
-  const matching = matchesOf(all, filter)
-  const possible = matching.filter((info) => mayChoose(info, filter, flags))
+  const choosable = all.filter((info) => mayChoose(info, filter, flags))
+  const possible = findMatches(choosable, filter)
   if (possible.length === 0) {
+    const [first] = matchesOf(all, filter)
     throw new PreflightError(
       `${filter} matches only scenarios that a part of an id doesn't choose.`,
       {
-        hint: `Give the whole id, such as ${matching[0]?.id}.`,
+        hint: `Give the whole id, such as ${first?.id}.`,
       },
     )
   }

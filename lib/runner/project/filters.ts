@@ -41,13 +41,17 @@ export function namesSetup(filters: readonly string[], setup: string): boolean {
 /**
  * The scenarios that a filter matches: those in the files under a path, the one at `FILE:LINE`, the
  * one with this id, or those with this text in their id or their file's name.
- *
- * @throws PreflightError if there are none
  */
-export function matchesOf(all: readonly ScenarioInfo[], filter: string): ScenarioInfo[] {
+export function findMatches(all: readonly ScenarioInfo[], filter: string): ScenarioInfo[] {
   const path = asPath(filter)
-  const found = path ? atPath(all, path) : withText(all, filter)
+  return path ? atPath(all, path) : withText(all, filter)
+}
+
+/** @throws PreflightError if `findMatches` finds none */
+export function matchesOf(all: readonly ScenarioInfo[], filter: string): ScenarioInfo[] {
+  const found = findMatches(all, filter)
   if (found.length > 0) return found
+  const path = asPath(filter)
   throw new PreflightError(`No scenario matches ${filter}.`, {
     hint: path ? hintForPath(path) : guessFilter(filter, all),
   })
