@@ -18,7 +18,7 @@ export interface FaultSummaryRow {
   readonly writes?: { readonly lost: number; readonly acknowledged: number }
   /** The longest outage of reads or of writes, among the clients in the other zones. */
   readonly longestStop?: Pick<Outage, 'badMs' | 'recovered'>
-  /** From the injection until all nodes and pods were seen to be back. */
+  /** From the injection until the nodes and the database's pods were seen to be back. */
   readonly wholeAfterMs?: number
 }
 
