@@ -25,6 +25,7 @@ import { awaitImagesOnDisk } from './deployment/fresh-images.ts'
 import { findProblems, proveSteadyState } from './deployment/steady-state.ts'
 import type { DatabaseContext } from './database-context.ts'
 import { startAsOriginal } from './copy/start-as-original.ts'
+import { markAsContext } from '../worker/details/printed-form.ts'
 
 /**
  * The seams of a scenario. Without an id: the seams of the deployment that a file's scenarios
@@ -93,6 +94,7 @@ export class ScenarioContext implements DatabaseContext, AsyncDisposable {
   constructor(control: ScenarioControl, state: FileState) {
     this.control = control
     this.state = state
+    markAsContext(this)
   }
 
   get run(): GuardedRun {

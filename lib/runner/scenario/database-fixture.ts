@@ -17,6 +17,8 @@ import { readVolumeSet, type VolumeSet } from './volumes/volume-set.ts'
 import { VolumesExpectations } from './volumes/volumes-expectations.ts'
 import { type Checked, withChecks } from './checks.ts'
 import { withOptions } from '../../base/model/call-options.ts'
+import { printAs } from '../worker/details/printed-form.ts'
+import { setupOf } from './deployment/read-setup.ts'
 
 /**
  * The actions that scenarios have for every database: on its pods, its volumes and its StatefulSet.
@@ -27,6 +29,7 @@ export abstract class DatabaseFixture {
 
   constructor(context: ScenarioContext) {
     this.context = context
+    printAs(this, 'Database', () => ({ setup: setupOf(context.state.file) }))
     withOptions(this, {
       deleteAtOnce: [1, {}],
       limitDisruption: [0, { minAvailable: z.int().nonnegative() }],

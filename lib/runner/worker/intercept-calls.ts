@@ -1,6 +1,7 @@
 import { types } from 'node:util'
 import { type CallOptions, optionsOf, withOptions } from '../../base/model/call-options.ts'
 import { parseArguments } from './parse-options.ts'
+import { hideInternals } from './details/printed-form.ts'
 
 /** Makes a call with these arguments, and returns its result. */
 export type Call = (args: readonly unknown[]) => unknown
@@ -59,6 +60,7 @@ export function instrument(value: unknown, interceptor: Interceptor): unknown {
   if (value instanceof Promise) return value.then((given) => instrument(given, interceptor))
   if (!isOwnObject(value) || visited.has(value)) return value
   visited.add(value)
+  hideInternals(value)
   wrapMethods(value, interceptor)
   const isData = Array.isArray(value) || isPlain(value)
   // Descriptors avoid getters, which may have effects.

@@ -27,6 +27,7 @@ import { writeHistories } from './write-histories.ts'
 import { ClientsExpectations } from './clients-expectations.ts'
 import { withOptions } from '../../../base/model/call-options.ts'
 import { UNTIL_SERVED } from './clients-options.ts'
+import { printAs } from '../../worker/details/printed-form.ts'
 
 /** A database that is ready for clients. */
 export interface ClientsDatabase {
@@ -125,6 +126,10 @@ export class Clients {
     this.#load = load
     this.#database = database
     withOptions(this, { untilServed: UNTIL_SERVED, start: [0, {}], stop: [0, {}] })
+    printAs(this, 'Clients', () => ({
+      zones: fleet.agents.map(({ zone }) => zone),
+      isStopped: this.#stoppedAtMs !== undefined,
+    }))
   }
 
   /** Starts all clients at the same moment. They go on until `stop()`, whatever happens. */

@@ -11,6 +11,7 @@ import { NeighbourGate } from './neighbour-gate.ts'
 import { OutageGuard } from './outage-guard.ts'
 import { refuseBound } from '../pods/pod-pending.ts'
 import { HarmWatch } from './harm-watch.ts'
+import { printAs } from '../../worker/details/printed-form.ts'
 
 /**
  * Causes a fault for a scenario, which must have declared it, and checks that it took effect.
@@ -59,7 +60,7 @@ export async function causeFault<Params, Plan extends FaultPlan, Effect extends 
       context.control.spoil?.(error)
       throw error
     }
-    return {
+    return printedAsFault(fault.name, {
       ...active,
       heal: async (options) => {
         const ended = await early.release()
@@ -68,8 +69,17 @@ export async function causeFault<Params, Plan extends FaultPlan, Effect extends 
         if (!ended.harm) throw await watch.errorOf(ended)
         if (options?.waits !== false) await active.recovered()
       },
-    }
+    })
   })
+}
+
+/** Makes a fault print as its name and what it did, without its plan. */
+export function printedAsFault<Plan extends FaultPlan, Effect extends FaultEffect>(
+  name: string,
+  active: ActiveFault<Plan, Effect>,
+): ActiveFault<Plan, Effect> {
+  const { subject, text } = active.plan
+  return printAs(active, 'Fault', () => ({ name, subject, text }))
 }
 
 async function heal(

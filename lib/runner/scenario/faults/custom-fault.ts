@@ -16,7 +16,7 @@ import { readExisting } from '../../preflight/judges/existing.ts'
 import type { Run } from '../../run/run.ts'
 import { isOurs } from '../../undo/tools.ts'
 import type { ScenarioContext } from '../context.ts'
-import { causeFault } from './cause-fault.ts'
+import { causeFault, printedAsFault } from './cause-fault.ts'
 import { planObject } from './create-object.ts'
 import type { OwnChange } from './own-change.ts'
 import { planRollout } from './roll-out.ts'
@@ -62,14 +62,14 @@ export async function causeCustomFault(
     const summary = await whole.endedEarly?.(context.faultContext, active.plan, active.effect)
     if (summary) control.evidence({ check: `${name} lasted`, verdict: 'unknown', summary })
   })
-  return {
+  return printedAsFault(name, {
     ...active,
     heal: async (how) => {
       isHealed = true
       await active.heal(how)
       isBack ||= how?.waits !== false
     },
-  }
+  })
 }
 
 /**

@@ -13,6 +13,7 @@ import { messageOf } from '../../../base/std/message-of.ts'
 import { timeLimitMs } from '../../worker/assertions/time-limit.ts'
 import type { ScenarioContext } from '../context.ts'
 import { parseOptions } from '../../worker/parse-options.ts'
+import { printAs } from '../../worker/details/printed-form.ts'
 
 export interface ExecOptions {
   /** Default: the database's container, or the first one of another pod. */
@@ -64,10 +65,19 @@ export class PodAccess {
     this.context = context
     this.placement = placement
     this.#container = container
+    const { pod: name, zone, node, uid } = placement
+    printAs(this, 'Pod', () => ({ name, zone, node, uid }))
   }
 
   get name(): string {
     return this.placement.pod
+  }
+
+  /** The node that the pod runs on. */
+  get node(): string {
+    const { node } = this.placement
+    if (node === undefined) throw new InconclusiveError(`Pod ${this.name} is on no node.`)
+    return node
   }
 
   /** Zone that the pod runs in. */

@@ -15,7 +15,7 @@ export class PodHandle extends PodAccess {
   readonly deployment: OwnDeployment
   readonly identity: Identity
   /** The record of all events of pods with this name since the deletion. */
-  private recorder: PodRecorder | undefined
+  #recorder: PodRecorder | undefined
   /**
    * Set once the pod is expected to wait for its zone. It may then not come back before the heal.
    */
@@ -36,8 +36,8 @@ export class PodHandle extends PodAccess {
   /** Starts to record the events of pods with this name. `delete()` does so by itself. */
   async watch(): Promise<PodRecorder> {
     await this.context.ready()
-    this.recorder ??= await this.context.record(this.name)
-    return this.recorder
+    this.#recorder ??= await this.context.record(this.name)
+    return this.#recorder
   }
 
   /**
@@ -45,13 +45,13 @@ export class PodHandle extends PodAccess {
    * called.
    */
   deletion(): { readonly recorder: PodRecorder; readonly oldUid: string } {
-    if (!this.recorder) {
+    if (!this.#recorder) {
       throw new InconclusiveError(
         `Pod ${this.name} was not deleted, so there is nothing to see of what comes after it.`,
         { hint: 'Call delete() on it first, or watch() before the fault that ends it.' },
       )
     }
-    return { recorder: this.recorder, oldUid: this.placement.uid }
+    return { recorder: this.#recorder, oldUid: this.placement.uid }
   }
 
   /** Deletes exactly this pod and waits until it is gone. The events after it are recorded. */

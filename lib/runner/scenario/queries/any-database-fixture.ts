@@ -22,6 +22,8 @@ import { connect, inSession } from './connect.ts'
 import { DatabaseExpectations } from './database-expectations.ts'
 import type { Row, Session } from './session.ts'
 import { notePrimary } from '../note-roles.ts'
+import { printAs } from '../../worker/details/printed-form.ts'
+import { setupOf } from '../deployment/read-setup.ts'
 
 export type ClientsOptions = Pick<LoadParams, 'ratePerSecond' | 'atMostMs' | 'zones'>
 
@@ -47,6 +49,7 @@ export class AnyDatabaseFixture extends ZoneTestFixture {
   constructor(context: ScenarioContext, tested: TestedDatabase) {
     super(context, tested)
     this.#tested = tested
+    printAs(this, 'Database', () => ({ setup: setupOf(context.state.file) }))
     withOptions(this, {
       clientsInEveryZone: [0, CLIENTS_OPTIONS],
       survive: [1, SURVIVE_OPTIONS],

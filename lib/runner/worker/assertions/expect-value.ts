@@ -3,6 +3,7 @@ import { InconclusiveError } from '../../../base/model/errors.ts'
 import { placeOfCaller } from '../stray-calls.ts'
 import { assertLater, assertNow } from './record.ts'
 import { showValues } from './show-value.ts'
+import { hasPrintedForm } from '../details/printed-form.ts'
 
 type Snapshot = `${string}Snapshot`
 type MatcherName = Exclude<Extract<keyof Assertion, `to${Capitalize<string>}`>, 'to' | Snapshot>
@@ -44,7 +45,8 @@ export function valueChecks(actual: unknown, message?: string, path: string[] = 
       const evaluate = (value: unknown): unknown => {
         const owner = path.reduce<object>(
           (chain, name) => Reflect.get(chain, name),
-          expect(value, message),
+          // A matcher's own message cuts a pod off before its name.
+          expect(value, message ?? (hasPrintedForm(value) ? showValues(value) : undefined)),
         )
         return Reflect.apply(Reflect.get(owner, key), owner, args)
       }
