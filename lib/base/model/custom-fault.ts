@@ -69,7 +69,7 @@ export const rolloutSchema = z.strictObject({
 export type Rollout = z.infer<typeof rolloutSchema>
 
 /** An object that exists in the run's namespace for as long as the fault lasts. */
-const createdSchema = z.looseObject({
+export const createdSchema = z.looseObject({
   apiVersion: matching(`(?:${OBJECT_NAME}/)?[a-z0-9]+`, 'must be VERSION or GROUP/VERSION'),
   kind: matching('[A-Z][A-Za-z0-9]*', 'must be a kind in Kubernetes'),
   metadata: z.looseObject({

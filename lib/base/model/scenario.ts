@@ -7,6 +7,7 @@ import { skipSchema, withSkipKind } from './skip.ts'
 import { capabilitiesSchema } from './target.ts'
 import { zoneTestSchema } from './zone-trial.ts'
 import { scenarioDetailsSchema } from './scenario-details.ts'
+import { scenarioJobSchema } from './job.ts'
 
 export type Tier = (typeof TIERS)[number]
 
@@ -72,6 +73,8 @@ export const scenarioOptionsSchema = z.object({
   skipIfRefused: z.literal(true).exactOptional(),
   /** The definitions of its custom faults. With them, `faults` has `patch-object`. */
   customFaults: z.array(customFaultSchema).readonly().exactOptional(),
+  /** The Jobs that its body may run, from `defineJob()`. `zonefall plan` lists them. */
+  jobs: z.array(scenarioJobSchema).readonly().exactOptional(),
   /**
    * Variables of the database's container, in place of the manifests' own. All scenarios of a file
    * share one deployment, so they must all have the same variables.

@@ -1,10 +1,6 @@
 import type { KubernetesObject } from '@kubernetes/client-node'
 import { PreflightError } from '../../base/model/errors.ts'
-import type {
-  Listed,
-  ListingClient,
-  ResourceType,
-} from '../../cluster/kube/client/listing-client.ts'
+import type { Listed, ListingClient } from '../../cluster/kube/client/listing-client.ts'
 import { groupKindOf, valueAt } from '../../cluster/manifests/repository/fields.ts'
 import { isKubernetesOwn, textsIn } from '../../cluster/manifests/without-nulls.ts'
 import type { Candidate } from '../existing/candidate.ts'
@@ -13,6 +9,7 @@ import { cached } from '../topology/node-index.ts'
 import type { Part } from '../topology/parts.ts'
 import { unlessForbidden } from '../topology/read-cluster.ts'
 import { mayNotList, type Source } from './read-source.ts'
+import type { ResourceType } from '../../cluster/kube/client/cluster.ts'
 
 /** The objects from which a database's workloads come. */
 export interface Owners {

@@ -14,13 +14,10 @@ import type {
 import { PreflightError } from '../../base/model/errors.ts'
 import { ownFile } from '../../base/std/installation.ts'
 import { explainApiError, statusOf } from '../../cluster/kube/client/cluster.ts'
-import type {
-  Listed,
-  ListingClient,
-  ResourceType,
-} from '../../cluster/kube/client/listing-client.ts'
+import type { Listed, ListingClient } from '../../cluster/kube/client/listing-client.ts'
 import { unlessForbidden } from '../topology/read-cluster.ts'
 import { Surroundings } from '../topology/surroundings.ts'
+import type { ResourceType } from '../../cluster/kube/client/cluster.ts'
 
 const RBAC = 'rbac.authorization.k8s.io/v1'
 

@@ -36,6 +36,7 @@ import { isThere, placesOf, planSystems } from './places.ts'
 import type { RunPlan } from './plan-run.ts'
 import { FUTURE_RUN_ID, type PlannedCall, plannedCalls } from './planned-calls.ts'
 import { type PlannedRisk, planRisks } from './risks.ts'
+import { plannedJobs } from './own-changes.ts'
 
 /** The plan of a run: its objects, faults, calls and cost. */
 export interface Plan {
@@ -202,6 +203,7 @@ async function describeOn(
         ? [{ kind: 'NetworkPolicy', name: ALLOW_POLICY, namespace: place.namespace }]
         : []),
       ...place.systems.flatMap(({ objects }) => objects),
+      ...plannedJobs(place),
     ]),
     ...(standIns.length > 0 && { standIns }),
     unjudged,
@@ -228,7 +230,7 @@ async function describeOn(
         makesNamespace: place.makesNamespace,
         isShared: kind !== 'lab',
         ...(found?.pulls?.pullSecret === undefined ? {} : { pullSecret: found.pulls.pullSecret }),
-        objects: place.systems.flatMap(({ objects }) => objects),
+        objects: [...place.systems.flatMap(({ objects }) => objects), ...plannedJobs(place)],
         faults: place.faults,
         customFaults: customFaultsOf(place.running),
         systems: place.systems.map(({ system }) => system),

@@ -2,6 +2,9 @@ import type { CustomFault } from '../../base/model/custom-fault.ts'
 import type { ChangingCall } from '../../base/model/database-facts.ts'
 import { resourceOf } from '../../cluster/kube/resource-of.ts'
 import { isRecord } from '../../cluster/manifests/without-nulls.ts'
+import { jobsOf } from '../../base/model/job.ts'
+import type { ScenarioInfo } from '../../base/model/scenario.ts'
+import type { PlannedObject } from './objects.ts'
 
 /** A custom fault's rollouts and new objects, as `zonefall plan` lists them. */
 export function ownHits({
@@ -44,6 +47,18 @@ export function ownCalls(
       ...(kind === 'NetworkPolicy' ? [call('patch', kind, 'zonefall-*isolation')] : []),
     ]),
   ]
+}
+
+/** The Jobs that the scenarios of a namespace may run. */
+export function plannedJobs(place: {
+  readonly namespace: string
+  readonly running: readonly ScenarioInfo[]
+}): PlannedObject[] {
+  return jobsOf(place.running).map(({ kind, metadata: { name }, spec }) => {
+    const images = spec.template.spec.containers.map(({ image }) => image).join(', ')
+    const note = `It exists only while a scenario runs it, with ${images}.`
+    return { kind, name, namespace: place.namespace, note }
+  })
 }
 
 function pathsIn(value: unknown, path: string): string[] {

@@ -11,6 +11,8 @@ import type { OutageOptions } from './outage/judge-outages.ts'
 import { type Inspection, inspectLab, inspectTarget, type PreflightOptions } from './preflight.ts'
 import { asError } from './refusal.ts'
 import { inspectAndSkip } from './skip-refused.ts'
+import { jobsOf } from '../../base/model/job.ts'
+import { setupOfId } from '../../base/model/run-time.ts'
 
 type Chosen = Pick<RunOptions, 'manifests' | 'timeLimitMs' | 'existing'> & OutageOptions
 
@@ -21,7 +23,10 @@ const ENDING_MS = 15 * 60_000
 const OPTIONAL_TRIALS: readonly FaultName[] = ['zone-partition', ...SICK_ZONE_FAULTS]
 
 /** The scenarios that can run on a target. */
-export function runningOn(selected: readonly ScenarioInfo[], target: TargetDescription): ScenarioInfo[] {
+export function runningOn(
+  selected: readonly ScenarioInfo[],
+  target: TargetDescription,
+): ScenarioInfo[] {
   return selected.filter((info) => unmetNeeds(info, target).length === 0)
 }
 
@@ -52,14 +57,12 @@ function preflightOptions(
         !running.some(({ options }) => !options.eachZone && options.faults?.includes(fault)),
     ),
     plannedMs: (timeLimitMs ?? estimateRunTime(running).onAwsSeconds * 1000) + ENDING_MS,
-    manifests: async () =>
-      (
-        await Promise.all(
-          setupsOf(running)
-            .filter((setup) => !existing[setup])
-            .map((setup) => setupManifests(setup, manifests)),
-        )
-      ).flat(),
+    manifests: async () => {
+      const deployed = running.filter(({ id }) => !existing[setupOfId(id)])
+      const setups = setupsOf(deployed).map((setup) => setupManifests(setup, manifests))
+      const jobs = jobsOf(deployed).map((object) => ({ object, origin: 'defineJob()' }))
+      return [...(await Promise.all(setups)).flat(), ...jobs]
+    },
   }
 }
 

@@ -11,7 +11,7 @@ import type { QueryOptions } from './queries/choose-server.ts'
 import { connect, inSession } from './queries/connect.ts'
 import type { Row, Session } from './queries/session.ts'
 import { makePodsInParallel, remake } from './deployment/remake.ts'
-import { scaleDeployment } from './deployment/scale.ts'
+import { scaleDeployment, type ScaleOptions } from './deployment/scale.ts'
 import { type Backup, backUp, restoreVolume } from './volumes/backup.ts'
 import { readVolumeSet, type VolumeSet } from './volumes/volume-set.ts'
 import { VolumesExpectations } from './volumes/volumes-expectations.ts'
@@ -32,6 +32,7 @@ export abstract class DatabaseFixture {
     printAs(this, 'Database', () => ({ setup: setupOf(context.state.file) }))
     withOptions(this, {
       deleteAtOnce: [1, {}],
+      scaleTo: [1, { wait: z.boolean().optional() }],
       limitDisruption: [0, { minAvailable: z.int().nonnegative() }],
     })
   }
@@ -147,8 +148,8 @@ export abstract class DatabaseFixture {
   }
 
   /** Changes the number of replicas and waits until they are ready; undone with the scenario. */
-  async scaleTo(replicas: number): Promise<void> {
-    await scaleDeployment(this.context, await this.context.ownDeployment(), replicas)
+  async scaleTo(replicas: number, options: ScaleOptions = {}): Promise<void> {
+    await scaleDeployment(this.context, await this.context.ownDeployment(), replicas, options)
   }
 
   /** Puts a PodDisruptionBudget on the database's pods; it goes with the scenario. */

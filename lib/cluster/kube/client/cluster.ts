@@ -31,6 +31,14 @@ export interface ClusterOptions {
   readonly callTimeoutMs?: number
 }
 
+export interface ResourceType {
+  readonly apiVersion: string
+  readonly kind: string
+  /** As RBAC names it: `statefulsets`. */
+  readonly plural: string
+  readonly isNamespaced: boolean
+}
+
 /** A cluster's API as one user sees it, with typed clients. Every call has a time limit. */
 export class Cluster {
   readonly context: string
@@ -173,11 +181,12 @@ class ObjectApi extends KubernetesObjectApi {
 
   /** Whether the API server has a kind. */
   async knows(apiVersion: string, kind: string): Promise<boolean> {
-    try {
-      return (await this.resource(apiVersion, kind)) !== undefined
-    } catch (error) {
-      if (error instanceof ApiError && error.status === 404) return false
-      throw error
-    }
+    return (await this.typeOf(apiVersion, kind)) !== undefined
+  }
+
+  /** Undefined if the API server lacks the kind. */
+  async typeOf(apiVersion: string, kind: string): Promise<ResourceType | undefined> {
+    const found = await orAbsent(this.resource(apiVersion, kind))
+    return found && { apiVersion, kind, plural: found.name, isNamespaced: found.namespaced }
   }
 }

@@ -2,17 +2,9 @@ import { HttpMethod, type KubernetesObject, RequestContext } from '@kubernetes/c
 import pRetry from 'p-retry'
 import { z } from 'zod'
 import { BUDGETS } from '../../../base/std/budgets.ts'
-import { type ClusterOptions, orAbsent } from './cluster.ts'
+import { type ClusterOptions, orAbsent, type ResourceType } from './cluster.ts'
 import { LiveKubeConfig } from './live-kubeconfig.ts'
 import { TransientApiError, transientAware } from './transient.ts'
-
-export interface ResourceType {
-  readonly apiVersion: string
-  readonly kind: string
-  /** As RBAC names it: `statefulsets`. */
-  readonly plural: string
-  readonly isNamespaced: boolean
-}
 
 export type Listed<T = KubernetesObject> = T & { readonly metadata: { readonly name: string } }
 

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { INSTALL_ROOT } from '../../../base/std/installation.ts'
 import { loadManifests } from '../../../cluster/manifests/manifests.ts'
 import { findWorkload } from '../../../cluster/manifests/workload/workload.ts'
-import { sizesOf, stepsTo } from './scale.ts'
+import { scaleTo, sizesOf, stepsTo } from './scale.ts'
 
 const workloadIn = async (path: string) =>
   findWorkload(await loadManifests(join(INSTALL_ROOT, path)), 9042)
@@ -27,4 +27,15 @@ test('each StatefulSet gets its share', () => {
     [2, 2, 2],
   ])
   expect(sizesOf(one, 4)).toMatchObject([{ replicas: 4 }])
+})
+
+test.for([
+  [{}, ['resize', 'wait', 'resize', 'wait']],
+  [{ wait: false }, ['resize', 'resize']],
+] as const)('scaling with %j', async ([options, expected]) => {
+  const steps: string[] = []
+  const awaitReady = () => steps.push('wait')
+  const deployment = { workload: racks, expected: 3, requireOwned: () => {}, awaitReady }
+  await scaleTo(Object(deployment), 5, async () => steps.push('resize'), options)
+  expect([steps, deployment.expected]).toEqual([expected, 5])
 })

@@ -9,6 +9,11 @@ import type { DatabaseContext } from '../database-context.ts'
 import type { Deployment } from './deployment.ts'
 import type { OwnDeployment } from './ownership.ts'
 
+export interface ScaleOptions {
+  /** With `false`, all StatefulSets get their size at once, and nothing waits for their pods. */
+  readonly wait?: boolean
+}
+
 /** A number of replicas for one StatefulSet of a database. */
 export interface SetSize {
   readonly set: WorkloadSet
@@ -43,17 +48,18 @@ export async function scaleTo(
   deployment: Deployment,
   count: number,
   resize: (size: SetSize) => Promise<unknown>,
+  { wait = true }: ScaleOptions = {},
 ): Promise<void> {
   deployment.requireOwned()
   const { workload } = deployment
-  for (const step of stepsTo(workload, deployment.expected, count)) {
+  for (const step of wait ? stepsTo(workload, deployment.expected, count) : [count]) {
     const now = sizesOf(workload, deployment.expected)
     const next = sizesOf(workload, step)
     for (const size of next.filter(({ replicas }, at) => replicas !== now[at]?.replicas)) {
       await resize(size)
     }
     deployment.expected = step
-    await deployment.awaitReady(step)
+    if (wait) await deployment.awaitReady(step)
   }
 }
 
@@ -65,20 +71,26 @@ export async function scaleDeployment(
   context: DatabaseContext,
   deployment: OwnDeployment,
   count: number,
+  options: ScaleOptions = {},
 ): Promise<void> {
   const { workload } = deployment
   const { namespace } = workload
   const { cluster, journal, timeline } = context.run
   await timeline.span('step', { text: `scale ${setNames(workload)} to ${count}` }, () =>
-    scaleTo(deployment, count, ({ set, replicas }) => {
-      const { statefulSet: name, replicas: before } = set
-      return journal.change(
-        {
-          action: `scale StatefulSet ${name} to ${replicas}`,
-          undo: { kind: 'scale-statefulset', namespace, name, replicas: before },
-        },
-        () => setReplicas(cluster, { namespace, name, replicas }),
-      )
-    }),
+    scaleTo(
+      deployment,
+      count,
+      ({ set, replicas }) => {
+        const { statefulSet: name, replicas: before } = set
+        return journal.change(
+          {
+            action: `scale StatefulSet ${name} to ${replicas}`,
+            undo: { kind: 'scale-statefulset', namespace, name, replicas: before },
+          },
+          () => setReplicas(cluster, { namespace, name, replicas }),
+        )
+      },
+      options,
+    ),
   )
 }

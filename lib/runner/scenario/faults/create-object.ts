@@ -1,15 +1,12 @@
 import { PatchStrategy, setHeaderOptions, type V1NetworkPolicy } from '@kubernetes/client-node'
 import { type CreatedObject, createdPathOf } from '../../../base/model/custom-fault.ts'
-import { PreflightError, UnmetNeedError } from '../../../base/model/errors.ts'
+import { UnmetNeedError } from '../../../base/model/errors.ts'
 import { RUN_LABEL } from '../../../base/model/run-label.ts'
-import type { ChangeLog } from '../../../cluster/kube/changes.ts'
-import { explainApiError, orAbsent } from '../../../cluster/kube/client/cluster.ts'
-import { adaptForTest } from '../../../cluster/manifests/adapt/for-test.ts'
-import { applyObjects } from '../../../cluster/manifests/apply.ts'
-import { placeManifests } from '../../../cluster/manifests/transform/place-manifests.ts'
+import { orAbsent } from '../../../cluster/kube/client/cluster.ts'
 import type { Run } from '../../run/run.ts'
 import type { ScenarioContext } from '../context.ts'
 import type { OwnChange } from './own-change.ts'
+import { createForScenario, placeObject } from '../own-object.ts'
 
 /** These policies let everybody reach the database's pods. */
 const ISOLATION = new Set(['zonefall-isolation', 'zonefall-operator-isolation'])
@@ -26,41 +23,19 @@ export async function planObject(
 ): Promise<OwnChange> {
   await context.deploymentToAlter()
   const { run } = context.state
-  const { cluster, journal, target } = run
+  const { cluster, target } = run
   const { namespace } = target
   const { apiVersion, kind, metadata } = given
   const subject = createdPathOf(given)
-  const refuse = (why: string): never => {
-    throw new PreflightError(`A fault can't create ${subject}. ${why}`)
-  }
   await requireOwnNamespace(run)
-  if (!(await cluster.objects.knows(apiVersion, kind))) {
-    throw new UnmetNeedError(`needs the kind ${kind} of ${apiVersion}`)
-  }
-  const { objects, changes } = adaptForTest([{ object: given, origin: subject }])
-  const placed = placeManifests(objects, target, run.id).find(({ origin }) => origin === subject)
-  if (!placed || changes.length > 0) return refuse(changes.join(' '))
-  const tried = await cluster.objects
-    .create(structuredClone(placed.object), undefined, 'All')
-    .catch((error: unknown) => refuse(explainApiError(error)))
-  if (tried.metadata.namespace !== namespace) refuse('Its kind applies to the whole cluster.')
+  const placed = await placeObject(run, given, 'A fault')
   const header = { apiVersion, kind, metadata: { namespace, name: metadata.name } }
   const opening = kind === 'NetworkPolicy' ? await openingPolicies(run) : []
   return {
     subject,
     action: `create ${subject}`,
     make: async () => {
-      const ids: string[] = []
-      const log: ChangeLog = {
-        change: async (what, work) => {
-          const made = await journal.change(what, work)
-          ids.push(made.id)
-          return made
-        },
-        undone: (id) => journal.undone(id),
-        pending: () => journal.pending(),
-      }
-      await applyObjects(cluster, log, [placed], { namespace, scope: 'scenario' })
+      const ids = await createForScenario(run, placed)
       await setIngress(run, opening, { policyTypes: ['Egress'], ingress: null })
       return ids
     },

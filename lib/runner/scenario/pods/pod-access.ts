@@ -46,12 +46,12 @@ const execSchema = z.strictObject({
   mayFail: z.boolean().optional(),
   timeoutSeconds: z.number().optional(),
 })
-const logSchema = z.strictObject({
+export const LOG_OPTIONS = {
   container: containerSchema,
   previous: z.boolean().optional(),
   sinceSeconds: z.int().positive().optional(),
   tailLines: z.int().positive().optional(),
-})
+}
 const commandSchema = z.array(z.string()).min(1)
 const labelsSchema = z.record(z.string(), z.string())
 
@@ -122,7 +122,7 @@ export class PodAccess {
   /** The log of a container, as far as the kubelet has not rotated it. */
   async logs(options: LogOptions = {}): Promise<string> {
     const { context, name } = this
-    const given = parseOptions('logs()', logSchema, options)
+    const given = parseOptions('logs()', z.strictObject(LOG_OPTIONS), options)
     const { container = this.#container, previous = false, sinceSeconds, tailLines } = given
     const { namespace } = (await context.ownDeployment()).workload
     return context.run.cluster.core
