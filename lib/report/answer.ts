@@ -13,7 +13,7 @@ import { setupOfId } from '../base/model/run-time.ts'
 import { listOf } from '../base/std/list-of.ts'
 import { adviceFor, openResults } from './explain.ts'
 import { isUnfinished } from './missing-result.ts'
-import { worstFault } from './opening.ts'
+import { type Opening, openingsOf, worstFault } from './opening.ts'
 import {
   cellSeconds as seconds,
   inApplication,
@@ -101,6 +101,14 @@ export function answerViews(summary: RunSummary): AnswerView[] {
       ...sectionsOf(answer),
     }
   })
+}
+
+/** The openings of the results that no answer explains. A fault that an answer draws isn't drawn again. */
+export function openingViews(summary: RunSummary): Opening[] {
+  const drawn = new Set(answerViews(summary).map(({ fault }) => fault))
+  return openingsOf(unexplainedResults(summary), summary).map((opening) =>
+    drawn.has(opening.fault) ? { ...opening, fault: undefined } : opening,
+  )
 }
 
 /** The failed and unknown results, except those that an answer explains. */

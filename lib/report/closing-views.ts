@@ -1,17 +1,17 @@
 import type { RunSummary } from '../base/model/summary.ts'
 import { formatDuration } from '../base/std/text.ts'
 import { cellSeconds } from '../base/wording/outage-text.ts'
-import { type AnswerView, answerViews } from './answer.ts'
+import type { AnswerView } from './answer.ts'
 import { faultSummary, type FaultSummaryRow } from './fault-summary.ts'
 
-/** A longer table would push the failures off the screen. `report.json` has all rows. */
+/** A longer table would push the failures out of the terminal. `report.json` has all rows. */
 const MOST_ROWS = 12
 
-/** The tables with which a run ends: the answers of the zone test, and the other faults. */
+/** The table of the faults that are in no answer; none if it would be empty or too long. */
 export function closingViews(summary: RunSummary): AnswerView[] {
   const rows = faultSummary(summary.results)
   const isShown = rows.length > 0 && rows.length <= MOST_ROWS
-  return [...answerViews(summary), ...(isShown ? [faultsView(rows)] : [])]
+  return isShown ? [faultsView(rows)] : []
 }
 
 function faultsView(rows: readonly FaultSummaryRow[]): AnswerView {

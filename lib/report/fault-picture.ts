@@ -114,7 +114,7 @@ function servedOver(
  * unless the scenario ended before all was well. Its effects are in the lanes of nodes and pods.
  */
 function faultLanes(
-  { moments, steadyAtMs }: FaultStory,
+  { moments, steadyAtMs, cleanUp }: FaultStory,
   fromMs: number,
   of: StoryOf,
   things: readonly Lane[],
@@ -129,7 +129,8 @@ function faultLanes(
       { atMs: fromMs, state: 'ready' },
       { atMs, state: 'broken' },
     ]
-    if (healed) states.push({ atMs: healed.atMs, state: 'ready' })
+    const healedMs = healed?.atMs ?? cleanUp?.untilMs
+    if (healedMs !== undefined) states.push({ atMs: healedMs, state: 'ready' })
     const { zone } = things.find((thing) => thing.subject === subject) ?? zoneOf(subject, of)
     return [{ subject, ...(zone !== undefined && { zone }), fault: evidence, states }]
   })

@@ -32,6 +32,8 @@ export interface FaultStory {
    * looked.
    */
   readonly steadyAtMs?: number
+  /** The scenario's own clean-up, which heals what a failed scenario has left broken. */
+  readonly cleanUp?: { readonly fromMs: number; readonly untilMs: number }
   /** By their time. */
   readonly moments: readonly Moment[]
 }
@@ -75,10 +77,15 @@ export function faultStories(events: readonly TimelineEvent[], of: StoryOf): Fau
     const recovered = told.findLast(({ kind }) => /^(fault|clients)\.recovered$/.test(kind))
     const steady = steadyState(moments, recovered)
     if (steady) moments.push(steady)
+    const [begin, end] = told.filter(
+      ({ kind, subject }) => /^heal\.(begin|end)$/.test(kind) && subject === undefined,
+    )
+    const cleanUp = begin && end?.data?.['ok'] === true && { fromMs: begin.atMs, untilMs: end.atMs }
     return {
       startedAtMs,
       untilMs,
       ...(steady === undefined ? {} : { steadyAtMs: steady.atMs }),
+      ...(cleanUp && { cleanUp }),
       moments: moments.toSorted((a, b) => a.atMs - b.atMs),
     }
   })

@@ -1,12 +1,12 @@
 import { type ScenarioResult, type Measure, whatText } from '../base/model/scenario.ts'
 import type { RunSummary } from '../base/model/summary.ts'
 import { slug } from '../base/std/ids.ts'
-import { type AnswerView, answerViews, unexplainedResults } from './answer.ts'
+import { type AnswerView, answerViews, openingViews } from './answer.ts'
 import { mapMarkup } from './html-map.ts'
 import { pictureMarkup } from './html-picture.ts'
 import { faultsText } from './injected-faults.ts'
 import { html, type Markup } from './markup.ts'
-import { openingOf, type Table, worstFault } from './opening.ts'
+import { type Table, worstFault } from './opening.ts'
 import { cutLine } from '../base/std/text.ts'
 
 const REASON_LIMIT = 400
@@ -20,11 +20,10 @@ export function anchorOf({ id }: Pick<ScenarioResult, 'id'>): string {
 
 /** The failed and unknown scenarios. If there are none and no answer, the picture of the worst fault. */
 export function openScenarios(summary: RunSummary): Markup | undefined {
-  const open = unexplainedResults(summary)
+  const open = openingViews(summary)
   if (open.length === 0) return answerViews(summary).length === 0 ? worstOfRun(summary) : undefined
   return html`<section>
-    ${open.map((result, at) => {
-      const { headline, more, figures, fault, ...next } = openingOf(result, summary)
+    ${open.map(({ result, headline, more, figures, fault, ...next }, at) => {
       return html`<div class="card ${result.outcome}">
         <p class="soft">
           <span class="word ${result.outcome}"
@@ -71,7 +70,8 @@ export function nextSteps(
         repeat === undefined
           ? undefined
           : html`<h4>To repeat it</h4>
-              <pre class="repeat">${repeat}</pre>`
+              <pre class="repeat">
+${repeat.split(/(?<= )/).map((word) => html`<span>${word}</span>`)}</pre>`
       }
       ${hasRoom ? map : undefined}
     </div>

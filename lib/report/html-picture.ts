@@ -292,6 +292,6 @@ function awayText(
 ): string {
   const last = states.at(-1) ?? 'ready'
   if (last === 'broken') return 'lasted to the end'
-  if (!LINES.includes(last)) return `${wordOf(last)} at the end`
+  if (!LINES.includes(last)) return `${last === 'gone' ? wordOf(last) : 'not back'} at the end`
   return states[0] === 'absent' ? 'new' : length
 }

@@ -43,6 +43,7 @@ pre { margin: .5rem 0 0; padding: .6rem; overflow-x: auto; white-space: pre-wrap
 .beside { display: grid; grid-template-columns: minmax(0, 2fr) minmax(0, 3fr); gap: 0 1.5rem; align-items: start; }
 .beside li, .beside .hint { font-size: .9rem; line-height: 1.4; } .beside h4 { margin-top: .5rem; }
 .beside pre { margin: .2rem 0; padding: .35rem .6rem; } .repeat { user-select: all; }
+.repeat span { display: inline-block; }
 .map { margin: .5rem 0; max-width: 40rem; font-size: .75rem; line-height: 1.3; }
 .map small { font-size: inherit; } .map > small { display: flex; justify-content: space-between; gap: 1rem; color: var(--soft); }
 .map .zones { display: grid; grid-template-columns: repeat(auto-fit, minmax(6.5rem, 1fr)); gap: .3rem; margin: .1rem 0 .4rem; }

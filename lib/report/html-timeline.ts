@@ -49,7 +49,10 @@ export function timelineChart(
   })
   const rows = [
     ...spans.map(spanRow),
-    ...instants.map((event) => instantRow(event, when)),
+    // The deployment's many events would crowd out those of the fault.
+    ...instants
+      .filter(({ source, atMs }) => source !== 'kubernetes' || atMs >= (faultMs ?? 0))
+      .map((event) => instantRow(event, when)),
     ...evidence.flatMap(({ check, verdict, atMs }): Row[] =>
       atMs === undefined
         ? []

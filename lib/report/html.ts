@@ -2,6 +2,7 @@ import type { Evidence, Measure, ScenarioOutcome, ScenarioResult } from '../base
 import { countOutcomes, type RunSummary } from '../base/model/summary.ts'
 import { concerns, PROGRESS, type TimelineEvent } from '../base/model/timeline.ts'
 import { ROLES } from '../base/model/zone-map.ts'
+import { answerViews } from './answer.ts'
 import { closingViews } from './closing-views.ts'
 import { measuresOf, outcomeOfRun, whenOf, worstFirst } from './explain.ts'
 import { answerMarkup } from './html-answer.ts'
@@ -54,8 +55,9 @@ export function toHtml(
         </style>
       </head>
       <body>
-        ${header(summary)} ${problems(summary)} ${closingViews(summary).map(answerMarkup)}
-        ${openScenarios(summary)} ${runFacts(summary)} ${trendMarkup(trend)}
+        ${header(summary)} ${problems(summary)} ${answerViews(summary).map(answerMarkup)}
+        ${openScenarios(summary)} ${closingViews(summary).map(answerMarkup)} ${runFacts(summary)}
+        ${trendMarkup(trend)}
         <main>
           <h2>Scenarios</h2>
           ${indexControls(summary.results, trend)}

@@ -1,11 +1,11 @@
-import type { ScenarioResult } from '../base/model/scenario.ts'
 import { countOutcomes, type RunSummary } from '../base/model/summary.ts'
 import {
   type AnswerItem,
   type AnswerSection,
   type AnswerView,
+  answerViews,
   backgroundText,
-  unexplainedResults,
+  openingViews,
 } from './answer.ts'
 import { closingViews } from './closing-views.ts'
 import { outcomeOfRun, worstFirst } from './explain.ts'
@@ -20,7 +20,7 @@ import {
 } from './history/trend-text.ts'
 import type { Trend } from './history/trend.ts'
 import { mapTable } from './map-table.ts'
-import { openingOf, type Table } from './opening.ts'
+import type { Opening, Table } from './opening.ts'
 import { triesText } from './parts.ts'
 import { cleanText, cutLine } from '../base/std/text.ts'
 import { headingAndNotes } from './heading.ts'
@@ -49,9 +49,10 @@ export function toMarkdown(summary: RunSummary): string {
   return `${[
     `## ${MARKS[outcomeOfRun(summary)]} ${plain(heading)}`,
     ...notes.map((note) => plain(note)),
-    ...closingViews(summary).flatMap(answerBlocks),
+    ...answerViews(summary).flatMap(answerBlocks),
     ...problems.map((problem) => `- ${plain(problem)}`),
-    ...unexplainedResults(summary).flatMap((result) => openingBlocks(result, summary)),
+    ...openingViews(summary).flatMap(openingBlocks),
+    ...closingViews(summary).flatMap(answerBlocks),
     `${pass} passed, ${fail} failed, ${unknown} unknown, ${skipped} skipped · run ${plain(summary.runId)}`,
     ...(numbers.length === 0
       ? []
@@ -117,9 +118,8 @@ function answerItem({ text, fix, code }: AnswerItem): string[] {
   ]
 }
 
-function openingBlocks(result: ScenarioResult, summary: RunSummary): string[] {
+function openingBlocks({ result, headline, more, figures, ...next }: Opening): string[] {
   const { outcome, id, title } = result
-  const { headline, more, figures, ...next } = openingOf(result, summary)
   return [
     `### ${MARKS[outcome]} ${plain(id)}`,
     plain(title),

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { summaryOf, tried } from '../../test/benches/zone-trials.ts'
+import { ended, summaryOf, tried } from '../../test/benches/zone-trials.ts'
 import type { ScenarioResult } from '../base/model/scenario.ts'
 import { faultNumbers } from './fault-numbers.ts'
 import { toHtml } from './html.ts'
@@ -23,7 +23,7 @@ test.for([
 ] as const)(
   '%s has the fault and its effect, the figures, the advice and the command, in this order',
   ([, text]) => {
-    const places = [HEADLINE, 'at most 10.0 s', 'Add a failover', '--seed 4242'].map((part) =>
+    const places = [HEADLINE, 'at most 10.0 s', 'Add a failover', '--seed'].map((part) =>
       text.indexOf(part),
     )
     expect(places).not.toContain(-1)
@@ -113,4 +113,34 @@ test('JUnit lists only the images that the run used', () => {
   expect(toJunitXml({ ...redSummary, usedImages }).match(/"image [^"]*/g)).toEqual([
     `"image ${usedImages[0]?.name}`,
   ])
+})
+
+test('scenarios that never began are told once', () => {
+  const results = ['a', 'b', 'c', 'd', 'e'].map((name) =>
+    ended(name, 'unknown', 'It never began: SIGINT.'),
+  )
+  const summary = { ...redSummary, results: [redResult, ...results] }
+  for (const text of [screenOf(summary), toMarkdown(summary)])
+    expect(
+      text.match(/never began.*\s*The same holds for \S+b, \S+c, \S+d and 1 more|never began/g),
+    ).toEqual([expect.stringContaining('1 more')])
+})
+
+test('a fault that only the clean-up heals has its lost zone in the map, and its end in the picture', () => {
+  const events = redTimeline
+    .filter(({ kind }) => kind !== 'fault.healed')
+    .map(({ subject, ...event }) =>
+      event.kind.startsWith('heal.')
+        ? { ...event, data: { ok: true } }
+        : { ...event, subject: subject! },
+    )
+  const { zones } = redSummary.target
+  const [fault] = faultNumbers(events, {
+    scenario: redResult.id,
+    startedAtMs: 0,
+    endedAtMs: 60_000,
+    zones,
+  })
+  expect(fault?.map).toEqual(redResult.numbers?.[0]?.map)
+  expect(fault?.picture?.lanes[0]?.states.at(-1)).toEqual({ atMs: 31_000, state: 'ready' })
 })

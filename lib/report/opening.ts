@@ -7,8 +7,11 @@ import {
 } from '../base/model/scenario.ts'
 import type { RunSummary } from '../base/model/summary.ts'
 import { trialName } from '../base/model/zone-trial.ts'
+import { firstFew } from '../base/std/list-of.ts'
 import { adviceFor, whenOf } from './explain.ts'
 import { faultsText } from './injected-faults.ts'
+
+const MOST_NAMED = 3
 
 export interface Table {
   readonly columns: readonly string[]
@@ -17,6 +20,7 @@ export interface Table {
 
 /** What every report says first about a failed or unknown scenario, in this order. */
 export interface Opening {
+  readonly result: ScenarioResult
   /** What was broken, where, and what happened. */
   readonly headline: string
   /** The rest of the reason; may be empty. */
@@ -27,6 +31,29 @@ export interface Opening {
   readonly repeat: string | undefined
   /** The fault to draw. */
   readonly fault: FaultNumbers | undefined
+}
+
+/** Scenarios that have nothing but the same reason share an opening, such as those that never began. */
+export function openingsOf(results: readonly ScenarioResult[], summary: RunSummary): Opening[] {
+  const groups = Map.groupBy(results, (result) =>
+    result.outcome === 'unknown' &&
+    result.evidence.length === 0 &&
+    !result.numbers?.length &&
+    !result.details &&
+    !result.repeat
+      ? result.reason
+      : result,
+  )
+  return [...groups.values()].flatMap(([first, ...others]) => {
+    if (!first) return []
+    const opening = openingOf(first, summary)
+    if (others.length === 0) return opening
+    const same = `The same holds for ${firstFew(
+      others.map(({ id }) => id),
+      MOST_NAMED,
+    )}.`
+    return { ...opening, more: `${opening.more} ${same}`.trim() }
+  })
 }
 
 export function openingOf(result: ScenarioResult, summary: RunSummary): Opening {
@@ -44,6 +71,7 @@ export function openingOf(result: ScenarioResult, summary: RunSummary): Opening 
     ? `${trialName(zoneTest.trial)}: ${first}`
     : underFaults(first, { ...result, numbers: faults }, check)
   return {
+    result,
     headline: isPlain ? `${result.foreign ? `${result.errorClass}: ` : ''}${first}` : headline,
     more: [more, ...note].join(' ').trim(),
     figures: {

@@ -6,7 +6,8 @@ import { z } from 'zod'
 import { APPLICATION } from '../base/model/application.ts'
 import type { FaultNumbers } from '../base/model/fault-numbers.ts'
 import { operationRecordSchema } from '../base/model/operation.ts'
-import type { Evidence } from '../base/model/scenario.ts'
+import type { Evidence, ScenarioResult } from '../base/model/scenario.ts'
+import type { TargetDescription } from '../base/model/target.ts'
 import type { TimelineEvent } from '../base/model/timeline.ts'
 import { slug } from '../base/std/ids.ts'
 import { parseLine } from '../base/std/ndjson.ts'
@@ -42,6 +43,18 @@ export async function readNumbers(
       existsSync(below) && { application: await readZones(below, applicationMs) }),
     ...(durability === undefined ? {} : { durability }),
   })
+}
+
+/** A scenario that did not end, with the effects of its faults until then. */
+export async function withNumbersSoFar(
+  dir: string,
+  { zones }: Pick<TargetDescription, 'zones'>,
+  result: ScenarioResult,
+): Promise<ScenarioResult> {
+  const { id: scenario, startedAtMs, durationMs } = result
+  const of = { scenario, startedAtMs, endedAtMs: startedAtMs + durationMs, zones }
+  const numbers = await readNumbers(dir, of, [])
+  return numbers.length === 0 ? result : { ...result, numbers }
 }
 
 /** The time on the run's clock at which the clients' times are 0. */

@@ -4,12 +4,12 @@ import { basename, dirname, join, resolve } from 'node:path'
 import { z } from 'zod'
 import { PreflightError } from '../base/model/errors.ts'
 import { dueChanges, notSeenHealthyIn } from '../base/model/journal.ts'
-import { type ScenarioResult, scenarioResultSchema } from '../base/model/scenario.ts'
+import { scenarioResultSchema } from '../base/model/scenario.ts'
 import { scenariosBeside } from '../base/model/stage.ts'
 import { type RunSummary, summarySchema, withHealthWarning } from '../base/model/summary.ts'
 import { isAlive } from '../base/std/process-identity.ts'
 import { missingResult } from './missing-result.ts'
-import { readNumbers } from './read-numbers.ts'
+import { withNumbersSoFar } from './read-numbers.ts'
 import { REPORT_VERSION } from './json.ts'
 import {
   checkTimeline,
@@ -121,7 +121,7 @@ async function rebuild(
       ...(await Promise.all(
         missing.map((info) => {
           const beside = scenariosBeside(run.stages ?? [], run.selected, info.file)
-          return cutShort(dir, run, missingResult(info, events, why, beside))
+          return withNumbersSoFar(dir, run.target, missingResult(info, events, why, beside))
         }),
       )),
     ],
@@ -141,18 +141,6 @@ async function rebuild(
       .map((entry) => join(entry.parentPath, entry.name).slice(dir.length + 1))
       .toSorted(),
   }
-}
-
-/** A scenario that did not end, with the effects of its faults until then. */
-async function cutShort(
-  dir: string,
-  { target: { zones } }: RunFile,
-  result: ScenarioResult,
-): Promise<ScenarioResult> {
-  const { id: scenario, startedAtMs, durationMs } = result
-  const of = { scenario, startedAtMs, endedAtMs: startedAtMs + durationMs, zones }
-  const numbers = await readNumbers(dir, of, [])
-  return numbers.length === 0 ? result : { ...result, numbers }
 }
 
 /** Changes that were made, or perhaps made, and not undone; youngest first. */

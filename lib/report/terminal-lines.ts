@@ -2,13 +2,19 @@ import { join } from 'node:path'
 import { styleText } from 'node:util'
 import type { Evidence, ScenarioOutcome, ScenarioResult } from '../base/model/scenario.ts'
 import { countOutcomes, type OutcomeCounts, type RunSummary } from '../base/model/summary.ts'
-import { type AnswerSection, type AnswerView, unexplainedResults } from './answer.ts'
+import {
+  type AnswerSection,
+  type AnswerView,
+  answerViews,
+  openingViews,
+  unexplainedResults,
+} from './answer.ts'
 import { closingViews } from './closing-views.ts'
 import { measuresOf, openResults, outcomeOfRun, whenOf } from './explain.ts'
 import { outageText } from './fault-numbers.ts'
 import { isUnfinished } from './missing-result.ts'
 import { mapTable } from './map-table.ts'
-import { openingOf, type Table } from './opening.ts'
+import type { Opening, Table } from './opening.ts'
 import { triesText } from './parts.ts'
 import {
   cleanLine,
@@ -180,8 +186,10 @@ function limitsLine(result: ScenarioResult): string | undefined {
 }
 
 /** All about a failed or unknown scenario, in the order of every report. */
-function openingLines(result: ScenarioResult, summary: RunSummary, style: LineStyle): string[] {
-  const { headline, more, figures, ...next } = openingOf(result, summary)
+function openingLines(
+  { result, headline, more, figures, ...next }: Opening,
+  style: LineStyle,
+): string[] {
   const [mark, colour] = MARKS[result.outcome]
   const text = `${result.id}: ${headline.slice(0, MAX_TEXT)}`
   return [
@@ -284,10 +292,8 @@ export function summaryLines(summary: RunSummary, reportDir: string, style: Line
     lines.push(...markedLines('!', text, style, { indent: 2, mark: 'yellow' }))
   const open = unexplainedResults(summary)
   if (open.length > 0) lines.push(paint('Failed or unknown:', 'bold', style))
-  for (const result of open) {
-    const told = openingLines(result, summary, style)
-    lines.push(...told, ...(told.includes('') && result !== open.at(-1) ? [''] : []))
-  }
+  const blocks = openingViews(summary).map((opening) => openingLines(opening, style))
+  lines.push(...blocks.flatMap((block, at) => (at === 0 ? block : apart(block))))
   for (const result of openResults(summary.results).filter((one) => !open.includes(one))) {
     const told = [
       ...(style.verbose ? checkLines(result, style) : []),
@@ -311,7 +317,8 @@ export function summaryLines(summary: RunSummary, reportDir: string, style: Line
   const verdict = `${heading}${how} (${formatDuration(summary.durationMs)})`
   lines.push(...markedLines(mark, verdict, style, { mark: colour, text: 'bold' }))
   for (const note of notes) lines.push(...markedLines('', note, style, { indent: 2 }))
-  for (const view of closingViews(summary)) lines.push(...answerLines(view, style), '')
+  for (const view of [...answerViews(summary), ...closingViews(summary)])
+    lines.push(...answerLines(view, style), '')
   // Not wrapped: a path that is broken can't be opened.
   lines.push(`  report: ${cleanLine(join(reportDir, 'report.html'))}`)
   lines.push(countsLine(countOutcomes(summary.results)))

@@ -37,7 +37,7 @@ const TAKE_A_ZONE: ReadonlySet<unknown> = new Set([
 export function zoneMap(
   events: readonly TimelineEvent[],
   of: StoryOf,
-  { startedAtMs, moments }: FaultStory,
+  { startedAtMs, moments, steadyAtMs, cleanUp, untilMs }: FaultStory,
 ): ZoneMap | undefined {
   const ordered = events
     .filter(
@@ -52,7 +52,9 @@ export function zoneMap(
     [],
   )
   if (!beforeFault.some(({ nodes }) => nodes.some(({ pods }) => pods.length > 0))) return undefined
-  const healMs = moments.find(({ phase }) => phase === 'heal-begun')?.atMs
+  // If a scenario ends during its fault, a clean-up heals it.
+  const endMs = steadyAtMs === undefined ? (cleanUp?.fromMs ?? untilMs) : undefined
+  const healMs = moments.find(({ phase }) => phase === 'heal-begun')?.atMs ?? endMs
   if (healMs === undefined) return { beforeFault, pending: [] }
   const untilHeal = ordered.filter(({ atMs }) => atMs < healMs)
   const lost = untilHeal

@@ -1,5 +1,7 @@
 import { explainApiError } from '../../cluster/kube/client/cluster.ts'
 import type { RunSummary } from '../../base/model/summary.ts'
+import { isUnfinished } from '../../report/missing-result.ts'
+import { withNumbersSoFar } from '../../report/read-numbers.ts'
 import { writeReports } from '../../report/write.ts'
 import type { Run } from '../run/run.ts'
 import type { CleanUpResult } from '../undo/clean-up.ts'
@@ -31,8 +33,13 @@ export async function reportRun(
   earlier: readonly Part[],
   { whyMissing, interruptedBy, ...end }: RunEnd,
 ): Promise<RunSummary> {
-  const results = assembleResults(run.dir, run, run.options.require, whyMissing).map((result) =>
-    withRepeat(result, run),
+  const results = await Promise.all(
+    assembleResults(run.dir, run, run.options.require, whyMissing).map(async (result) =>
+      // The picture of an interrupted fault must not keep the reports from being written.
+      isUnfinished(result) && result.durationMs > 0
+        ? withNumbersSoFar(run.dir, run.target, result).catch(() => result)
+        : withRepeat(result, run),
+    ),
   )
   const ending = {
     results,

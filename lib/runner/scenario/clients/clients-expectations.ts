@@ -32,7 +32,7 @@ import { outagesIn, withOutages } from '../../../verdict/checkers/phase-outages.
 /** With fewer acknowledged operations the verdict is unknown, because the load was not there. */
 const MIN_ACKNOWLEDGED = 20
 const HISTORIES =
-  "report.html draws the clients' requests beside the nodes and pods, and links each zone's operations."
+  "Look at what was away at that time, in the picture of report.html. The page also links each zone's operations."
 
 type Zones = readonly (string | { readonly name: string })[]
 
@@ -180,7 +180,7 @@ export class ClientsExpectations extends Expectations {
       readonly minAcknowledged?: number
       /** Only the `writes` or the `reads`; default: all. */
       readonly of?: Operations
-      /** Advice for a failed check; default: where the histories are. */
+      /** Advice for a failed check; default: where to look. */
       readonly hint?: string
     },
   ): Promise<void> {
