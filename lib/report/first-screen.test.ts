@@ -65,7 +65,10 @@ const LOOK = `(() => {
     range.selectNode(walker.currentNode)
     if (walker.currentNode.parentElement.checkVisibility() && isSeen(range.getBoundingClientRect())) texts.push(walker.currentNode.data)
   }
+  const repeat = document.querySelector('.repeat')
+  if (repeat) getSelection().selectAllChildren(repeat)
   return {
+    copied: String(getSelection()),
     text: texts.join(''),
     figures: ['.picture', '.map'].filter((name) => isSeen(document.querySelector(name)?.getBoundingClientRect())),
     scrollsSideways: document.documentElement.scrollWidth > innerWidth,
@@ -101,6 +104,7 @@ test.runIf(needsTool('chromium'))(
           missing: [],
           scrollsSideways: false,
           markup: 0,
+          copied: parts.some((part) => part === REPEAT) ? redResult.repeat : '',
           ...(width === 1280 && { figures: ['.picture', '.map'] }),
         })
       }

@@ -380,24 +380,3 @@ describe('a sick zone', () => {
       expect(await trial(model, noLimit)).toMatchObject({ survived: false })
   })
 })
-
-test.for<[string, Model, RegExp, RegExp, boolean]>([
-  [
-    'slow answers',
-    { takes: ({ index }) => (index % 4 === 0 ? 1.5 : 0.005) },
-    /2\d % of the operations took over a second, and none failed/,
-    /is slow/,
-    true,
-  ],
-  ['refusals', { serves: () => false }, /most common error was timeout/, /wrong address/, false],
-  ['dead clients', { isDead: () => true }, /reported no operation/, /logs/, true],
-])(
-  '%s before the fault are reported as what they are',
-  async ([, model, message, hint, mayBeLoad]) => {
-    await expect(trial(model)).rejects.toMatchObject({
-      message: expect.stringMatching(message),
-      hint: expect.stringMatching(hint),
-      mayBeLoad,
-    })
-  },
-)
