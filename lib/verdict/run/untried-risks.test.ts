@@ -268,6 +268,19 @@ test('a trial with the primary clears only a risk that its own review had', () =
   expect([open(apart), open(inB)]).toEqual([[], []])
 })
 
+test('such a risk needs the primary in its own zone', () => {
+  const withPrimaryIn = (primaryIn: string): Risk => ({
+    ...NO_EFFECT,
+    severity: 'medium',
+    needs: { primaryIn },
+  })
+  const risks = [withPrimaryIn('a'), withPrimaryIn('b')]
+  const inA = testOf('outage-1', 'a', {}, risks)
+  const second = tried('outage-2', 'b', {}, risks)
+  const runs = [[inA], [inA, asReplica(second).zoneTest!], [inA, second.zoneTest!]]
+  expect(runs.map((tests) => untriedRisks(tests).length)).toEqual([1, 1, 0])
+})
+
 test('a run leaves a raised risk only if it is neither cleared nor accepted', () => {
   const byConsent = { ...raises, newRisks: [{ ...inB, isAccepted: true }] }
   const runs = [[raises], [raises, tries], [knows], [byConsent]]

@@ -280,3 +280,17 @@ test('"survives" says when the first volume would be full', () => {
     summaryOf([tried('outage-1', 'a', late), tried('outage-2', 'b', early), cut]).verdictText,
   ).toContain('full after about 1 h 00 min')
 })
+
+test('a "survives" counts the writes that clients read and that vanished', () => {
+  const results = [
+    tried('outage-1', 'a', { vanishedWrites: 1 }),
+    b,
+    tried('partition', 'a', { vanishedWrites: 20 }),
+  ]
+  expect(summaryOf(results).zoneLoss).toMatchObject([
+    {
+      survives: true,
+      text: expect.stringContaining('read 21 unacknowledged writes that later vanished'),
+    },
+  ])
+})

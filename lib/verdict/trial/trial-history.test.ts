@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import { found, record } from '../checkers/testing/records.ts'
 import { NO_RECORD } from '../../traffic/workloads/complete-history.ts'
+import type { OperationRecord } from '../../base/model/operation.ts'
 import { TrialHistory } from './trial-history.ts'
 
 const read = (dueNs: number, rest = {}) =>
@@ -58,4 +59,24 @@ test('the writers of some zones leave out the server that a cut-off zone writes 
   ]
 
   expect(new TrialHistory(writes, false, true).writers(['b'], 0, 1e9)).toEqual(['new'])
+})
+
+test('only a last read of the latest state shows that an unacknowledged write has vanished', () => {
+  const insert = (value: string, outcome: 'ok' | 'info') =>
+    record({ kind: 'insert', value, outcome })
+  const latest = { latest: true, found: [] }
+  const vanished = (last: OperationRecord, stale: OperationRecord[] = []) => {
+    const shown = read(1, { found: found('acknowledged', 'unsure', '') })
+    const failed = read(2, { outcome: 'info' })
+    const records = [insert('acknowledged', 'ok'), insert('unsure', 'info'), shown, failed, last]
+    return new TrialHistory(records, true, true)
+      .vanished(10, new Set(stale))
+      .map(({ value }) => value)
+  }
+  const last = read(10, latest)
+
+  expect(vanished(last)).toEqual(['unsure'])
+  expect(vanished(last, [last])).toEqual([])
+  expect(vanished(read(9, latest))).toEqual([])
+  expect(vanished(read(10, { found: [] }))).toEqual([])
 })
