@@ -63,7 +63,7 @@ test('the writers of some zones leave out the server that a cut-off zone writes 
 
 test('only a last read of the latest state shows that an unacknowledged write has vanished', () => {
   const insert = (value: string, outcome: 'ok' | 'info') =>
-    record({ kind: 'insert', value, outcome })
+    record({ kind: 'insert', value, outcome, sentNs: 0, doneNs: 0 })
   const latest = { latest: true, found: [] }
   const vanished = (last: OperationRecord, stale: OperationRecord[] = []) => {
     const shown = read(1, { found: found('acknowledged', 'unsure', '') })
