@@ -140,6 +140,8 @@ test.concurrent('the project gets the command and the workflow, and keeps its ow
 })
 
 test.concurrent('the config and the scenarios have types', async () => {
+  // With the tsconfig.json that init has written.
+  expect(await run('tsc').nothrow().text()).toBe('')
   const compilerOptions = { module: 'nodenext', strict: true, noEmit: true, skipLibCheck: true }
   // The driver in etcd/ needs the types of Node, which this project lacks.
   const tsconfig = JSON.stringify({ compilerOptions, exclude: ['etcd', 'node_modules'] })

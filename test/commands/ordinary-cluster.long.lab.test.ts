@@ -89,8 +89,8 @@ test('with the neighbour and the settings, the plan has both fallbacks', async (
   await zonefall(`${INIT} --force --neighbours shop`)
   await kubectl('apply -f zonefall-consent.yaml')
   const config = join(lab.dir, 'zonefall.config.ts')
-  const settings = `pods: { labels: { app: 'zonefall' } }, images: { mirror: '${MIRROR}',`
-  await writeFile(config, (await readFile(config, 'utf8')).replace('images: {', settings))
+  const settings = `pods: { labels: { app: 'zonefall' } }, images: { mirror: '${MIRROR}' }, databases: {`
+  await writeFile(config, (await readFile(config, 'utf8')).replace('databases: {', settings))
   const plan = await zonefall(`plan ${ON} -f`, 0, join(INSTALL_ROOT, 'manifests/etcd'))
   expect(plan).toContain('Fault zone-outage: freezes')
   expect(plan).toContain('Fault zone-partition: cuts all nodes')

@@ -13,7 +13,16 @@ import { ownFile } from '../../base/std/installation.ts'
 import { askCluster, type ClusterChoice, type FoundCluster } from './cluster.ts'
 import { findForInit } from './existing.ts'
 import { type AccountSetup, policyFor } from './policy.ts'
-import { EXAMPLE_FILE, exampleFiles, hasDatabase, WORKFLOW_FILE, workflowFiles } from './project.ts'
+import {
+  compilerFiles,
+  EXAMPLE_FILE,
+  exampleFiles,
+  hasDatabase,
+  shortConfig,
+  TSCONFIG_FILE,
+  WORKFLOW_FILE,
+  workflowFiles,
+} from './project.ts'
 import { rbacFor, withExemption } from './rbac.ts'
 import { INIT_FILES, nextSteps } from './steps.ts'
 import { CONFIG_FILES, RUNS_NAMESPACE } from '../../base/model/choices.ts'
@@ -76,13 +85,13 @@ export async function init(flags: InitFlags): Promise<void> {
   const exemption = await findExemption(found.cluster, namespace)
   const fixed =
     flags.namespace ?? (createsContext || exemption === 'written' ? RUNS_NAMESPACE : undefined)
-  const config = configTemplate({
+  const facts = {
     ...found.facts,
     context,
     ...(fixed === undefined ? {} : { namespace: fixed }),
-  })
+  }
   if (print) {
-    console.log(config)
+    console.log(configTemplate(facts))
     return
   }
   const account = await tryAccount(found, flags.namespace)
@@ -104,7 +113,7 @@ export async function init(flags: InitFlags): Promise<void> {
       [INIT_FILES.rbac]: exemption === 'written' ? withExemption(rbac, namespace) : rbac,
       ...(account && accountFiles(account, flags.role)),
     },
-    { [CONFIG_FILE]: config, ...workflow },
+    { [CONFIG_FILE]: shortConfig(facts), ...workflow },
     force,
   )
   for (const line of explainNeeds(advice, exemption, namespace)) console.log(line)
@@ -136,9 +145,12 @@ async function initProject(workflow: Files, force: Force): Promise<void> {
   const hasProject = isForWorkflow && CONFIG_FILES.some((name) => existsSync(name))
   const needsNoExample = hasProject || (!isNamedBy(force, CONFIG_FILE) && (await hasDatabase()))
   const example = needsNoExample ? {} : exampleFiles()
-  const config = hasProject ? {} : { [CONFIG_FILE]: configTemplate() }
+  const config = hasProject ? {} : { [CONFIG_FILE]: shortConfig(), ...compilerFiles() }
   const files = { ...config, ...example, ...workflow }
   await writeFiles({}, files, isForWorkflow ? Object.keys(workflow) : force)
+  if (TSCONFIG_FILE in files) {
+    console.log('To check the types: npm install --save-dev typescript @types/node && npx tsc')
+  }
   if (EXAMPLE_FILE in example) {
     console.log('Runs write to reports/. Add it to your .gitignore.')
     console.log('To run the example on the lab: npx zonefall run cassandra/example')

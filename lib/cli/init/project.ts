@@ -1,13 +1,67 @@
-import { readFileSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { projectRoot } from '../../runner/config/root.ts'
 import { scenarioFiles } from '../../runner/project/scenario-files.ts'
 import { PACKAGE_ROOT } from '../../base/std/installation.ts'
 import { loadSettings } from '../../runner/config/load-settings.ts'
+import { quote, type TemplateFacts } from '../../runner/config/template.ts'
 
 export const EXAMPLE_FILE = 'scenarios/cassandra/example.scenario.ts'
 export const WORKFLOW_FILE = '.github/workflows/zonefall.yml'
 const LAB_WORKFLOW_FILE = '.github/workflows/zonefall-lab.yml'
+
+export const TSCONFIG_FILE = 'tsconfig.json'
+
+/** With `"module": "preserve"`, the project's package.json needs no `"type": "module"`. */
+const TSCONFIG = `{
+  "compilerOptions": {
+    "target": "esnext",
+    "module": "preserve",
+    "types": ["node"],
+    "strict": true,
+    "noEmit": true,
+    "allowImportingTsExtensions": true,
+    "erasableSyntaxOnly": true,
+    "verbatimModuleSyntax": true,
+    "skipLibCheck": true
+  },
+  "include": ["zonefall.config.*", "scenarios"]
+}
+`
+
+/** The compiler's settings by their path, for a project that has none. */
+export function compilerFiles(): Record<string, string> {
+  return existsSync(TSCONFIG_FILE) ? {} : { [TSCONFIG_FILE]: TSCONFIG }
+}
+
+/** A config file with only what is known, and the two settings that most projects need first. */
+export function shortConfig(facts: TemplateFacts = {}): string {
+  const { target, context, namespace, clusterName: name, region, account, nodeGroups = [] } = facts
+  const cluster = settingsOf({ name, region, account })
+  const known = [
+    ...settingsOf({ target, context, namespace }),
+    ...(cluster.length > 0 ? [`cluster: { ${cluster.join(', ')} }`] : []),
+    ...(nodeGroups.length > 0 ? [`nodeGroups: [${nodeGroups.map(quote).join(', ')}]`] : []),
+  ]
+  return `import { defineConfig } from 'zonefall/config'
+
+// All settings are optional. This command explains each: npx zonefall init --print
+export default defineConfig({
+${known.map((line) => `  ${line},\n`).join('')}  databases: {
+    // The manifests or the Helm chart of your database. Its scenarios go into scenarios/orders/.
+    // orders: { manifests: './deploy/orders' },
+  },
+  // For how long requests may fail, and which acknowledged writes may be lost.
+  // goals: { rto: '60s', rpo: 0 },
+})
+`
+}
+
+function settingsOf(values: Readonly<Record<string, string | undefined>>): string[] {
+  return Object.entries(values).flatMap(([name, value]) =>
+    value === undefined ? [] : `${name}: ${quote(value)}`,
+  )
+}
 
 /** The example scenario by its path, for a project that has no scenario yet. */
 export function exampleFiles(): Record<string, string> {

@@ -13,6 +13,7 @@ import { configTemplate } from '../../runner/config/template.ts'
 import { initCommand } from '../commands/init.ts'
 import { INIT_FILES } from './steps.ts'
 import { type Force, writeFiles } from './write-files.ts'
+import { shortConfig } from './project.ts'
 
 const CONFIG = 'zonefall.config.ts'
 const WORKFLOW = '.github/workflows/zonefall-lab.yml'
@@ -66,7 +67,7 @@ test('an edited file is replaced if it is asked for', async () => {
   await init('--workflow lab --force')
   expect([read(WORKFLOW), read(CONFIG)]).toEqual([workflow, OWN_CONFIG])
   await init(`--force ./${CONFIG}`)
-  expect(read(CONFIG)).toBe(configTemplate())
+  expect(read(CONFIG)).toBe(shortConfig())
   await expect(init(`--force ${CONFIG} package.json`)).rejects.toThrow('writes no package.json')
 })
 
@@ -104,4 +105,12 @@ test('no new config file takes the place of one in JavaScript', async () => {
   writeFileSync('zonefall.config.mjs', OWN_CONFIG)
   await forCluster('new', true)
   expect([existsSync(CONFIG), read(INIT_FILES.consent)]).toEqual([false, 'new'])
+})
+
+test("a project's own tsconfig.json stays", async () => {
+  await init('--force')
+  expect(JSON.parse(read('tsconfig.json')).compilerOptions.noEmit).toBe(true)
+  writeFileSync('tsconfig.json', '{}')
+  await init(`--force ${CONFIG}`)
+  expect(read('tsconfig.json')).toBe('{}')
 })

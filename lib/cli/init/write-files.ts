@@ -6,6 +6,7 @@ import { PreflightError } from '../../base/model/errors.ts'
 import { configTemplate } from '../../runner/config/template.ts'
 import { type FileState, recordWritten, stateOf } from '../generated-files.ts'
 import { INIT_FILES } from './steps.ts'
+import { shortConfig } from './project.ts'
 
 /** Texts by the names of their files. */
 export type Files = Readonly<Record<string, string>>
@@ -51,7 +52,7 @@ export async function writeFiles(ofCluster: Files, ofProject: Files, force: Forc
       await mkdir(dirname(name), { recursive: true })
       await writeFile(name, text)
       // All other texts are the same each time.
-      if (name in ofCluster || (name === CONFIG_FILE && text !== configTemplate())) {
+      if (name in ofCluster || (name === CONFIG_FILE && text !== shortConfig())) {
         await recordWritten(name, text)
       }
     } catch (cause) {
@@ -75,7 +76,7 @@ function configInUse(): string {
 /** A config file in JavaScript counts too, because the new one would be read in its place. */
 function stateOfConfig(text: string): Promise<FileState> {
   const name = configInUse()
-  return stateOf(name, name === CONFIG_FILE ? [text, configTemplate()] : [])
+  return stateOf(name, name === CONFIG_FILE ? [text, shortConfig(), configTemplate()] : [])
 }
 
 function refuseOtherNames(force: Force, names: readonly string[]): void {

@@ -7,6 +7,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest'
 import { loadSettings } from './load-settings.ts'
 import { accessOf, rulesOf } from './settings.ts'
 import { configTemplate } from './template.ts'
+import { shortConfig } from '../../cli/init/project.ts'
 
 let dir = ''
 beforeAll(async () => {
@@ -104,6 +105,17 @@ test('the file that init writes, wherever it lies, says just what is known', asy
     databases: { cassandra: {} },
     budgets: {},
     production: {},
+  })
+})
+
+test('the short file says just what is known, too', async () => {
+  const facts = { target: 'eks', context: 'a', namespace: 'n', nodeGroups: ["b's"] } as const
+  const text = shortConfig({ ...facts, clusterName: 'c', region: 'us-east-1' })
+  const path = await configOf(text.replace(/^import .*/, 'const defineConfig = Object'))
+  expect(await loadSettings({ path, env: {} })).toEqual({
+    ...facts,
+    cluster: { name: 'c', region: 'us-east-1' },
+    databases: {},
   })
 })
 

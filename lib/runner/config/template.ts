@@ -149,6 +149,6 @@ export default defineConfig({
 `
 }
 
-function quote(text: string): string {
+export function quote(text: string): string {
   return `'${text.replaceAll(/['\\]/g, String.raw`\$&`)}'`
 }
