@@ -147,7 +147,7 @@ export abstract class DatabaseFixture {
     return withChecks(volumes, VolumesExpectations)
   }
 
-  /** Changes the number of replicas and waits until they are ready; undone with the scenario. */
+  /** Changes the number of replicas until the scenario ends. It waits until they are Ready, unless `wait` is false. */
   async scaleTo(replicas: number, options: ScaleOptions = {}): Promise<void> {
     await scaleDeployment(this.context, await this.context.ownDeployment(), replicas, options)
   }
