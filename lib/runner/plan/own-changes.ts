@@ -4,7 +4,6 @@ import { resourceOf } from '../../cluster/kube/resource-of.ts'
 import { isRecord } from '../../cluster/manifests/without-nulls.ts'
 import { jobsOf } from '../../base/model/job.ts'
 import type { ScenarioInfo } from '../../base/model/scenario.ts'
-import type { PlannedObject } from './objects.ts'
 
 /** A custom fault's rollouts and new objects, as `zonefall plan` lists them. */
 export function ownHits({
@@ -53,7 +52,7 @@ export function ownCalls(
 export function plannedJobs(place: {
   readonly namespace: string
   readonly running: readonly ScenarioInfo[]
-}): PlannedObject[] {
+}): { kind: string; name: string; namespace: string; note: string }[] {
   return jobsOf(place.running).map(({ kind, metadata: { name }, spec }) => {
     const images = spec.template.spec.containers.map(({ image }) => image).join(', ')
     const note = `It exists only while a scenario runs it, with ${images}.`
