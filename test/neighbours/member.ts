@@ -2,8 +2,7 @@
  * A member of a toy database, which runs in a pod. Like a real one, it keeps a log for a lost peer,
  * and must fetch that log when it returns. It never recovers from a full volume.
  */
-import { spawnSync } from 'node:child_process'
-import { existsSync, statfsSync, writeFileSync } from 'node:fs'
+import { appendFileSync, existsSync, statfsSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { hostname } from 'node:os'
 import { setTimeout as delay } from 'node:timers/promises'
@@ -31,9 +30,11 @@ function freeMib(): number {
   return Math.floor((bavail * bsize) / 2 ** 20)
 }
 
-function allocate(file: string, mib: number): void {
-  if (mib > freeMib()) writeFileSync('/data/ruined', '')
-  else if (mib > 0) spawnSync('fallocate', ['-l', `${mib}M`, `/data/${file}`])
+function grow(file: string, mib: number): void {
+  if (mib > freeMib()) return writeFileSync('/data/ruined', '')
+  const block = Buffer.alloc(2 ** 20)
+  for (let left = mib; left > 0; left -= 1)
+    appendFileSync(`/data/${file}`, block, { flush: left === 1 })
 }
 
 /** The log that a peer has kept for this member; undefined if it doesn't answer. */
@@ -50,7 +51,7 @@ async function keepLogFor(peer: string): Promise<void> {
     // A single lost answer is no outage.
     if (answer !== undefined || (await ask(peer)) !== undefined) continue
     keptMib.set(peer, (keptMib.get(peer) ?? 0) + (traits.mibPerS ?? 0))
-    allocate(`log-${peer}`, keptMib.get(peer) ?? 0)
+    grow('log', traits.mibPerS ?? 0)
   }
 }
 
@@ -62,11 +63,10 @@ createServer(({ url = '' }, response) => {
 if (existsSync('/data/started')) {
   await delay((traits.restartS ?? 0) * 1000)
   const logs = await Promise.all(peers.map((peer) => ask(peer)))
-  allocate('fetched', Math.max(...logs.map((mib) => mib ?? 0)))
+  grow('fetched', Math.max(...logs.map((mib) => mib ?? 0)))
 } else {
-  allocate('other-files', freeMib() - (traits.freeMib?.[own] ?? Infinity))
+  grow('other-files', freeMib() - (traits.freeMib?.[own] ?? Infinity))
   writeFileSync('/data/started', '', { flush: true })
-  spawnSync('sync', ['-f', '/data'])
 }
 isReady = own !== traits.broken
 if (traits.mibPerS) await Promise.all(peers.map((peer) => keepLogFor(peer)))

@@ -152,10 +152,8 @@ test.for(mixes)(
       await delay(500)
     }
     const after = await unready(namespace)
-    const { stdout, stderr, exitCode } = await running
-    console.log(stderr)
+    const { stdout, exitCode } = await running
     const { verdictText, notSeenHealthy = [] } = JSON.parse(stdout)
-    console.log(verdictText)
 
     expect([...withoutMajority]).toEqual([])
     const worse = Object.keys(after).filter(

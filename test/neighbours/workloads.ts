@@ -56,7 +56,7 @@ export function database(namespace: string, name: string, traits: Traits): Manif
   const claim = {
     accessModes: ['ReadWriteOnce'],
     storageClassName: 'gp3',
-    resources: { requests: { storage: '4Gi' } },
+    resources: { requests: { storage: '1Gi' } },
   }
   return [
     { apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { 'member.mts': program } },
