@@ -343,4 +343,8 @@ test('of a namespace that others use only the run’s own is collected, and no v
   const own = await collect('lab')
   expect(own).toContain('billing-0.c.log')
   expect(own).not.toContain('the-password')
+  await api.addNode('lost')
+  const binding = { metadata: { name: 'db-0' }, target: { name: 'lost' } }
+  await core.createNamespacedPodBinding({ namespace, name: 'db-0', body: binding })
+  expect(await collect('lab')).toContain('db-0 could not be collected: its node is not Ready')
 })

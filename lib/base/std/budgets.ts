@@ -127,6 +127,8 @@ export const BUDGETS = {
   undoReplacement: 1_200_000,
   /** State and logs collected before anything is cleaned. */
   collect: 60_000,
+  /** The same after an interrupt, while nothing guards a fault any more. */
+  collectBeforeUndo: 15_000,
   /** The lab up, its artifacts built on a fresh machine. */
   labUp: 3_600_000,
   labDown: 120_000,

@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import { pointLatestAt } from '../../report/write.ts'
-import { within } from '../../base/std/poll.ts'
+import { inTime, within } from '../../base/std/poll.ts'
 import { ensureNamespace } from './prepare-namespace.ts'
 import { unmetNeeds } from '../project/unmet-needs.ts'
 import { collectCluster } from '../worker/collect-logs.ts'
@@ -64,15 +64,19 @@ export async function runScenarios(
   return { whyMissing, recording }
 }
 
+/** A fault may still be in effect, and its undo matters more than the last logs. */
 async function collectNamespaces(run: Run, signal: AbortSignal): Promise<void> {
-  await within({ what: 'logs and state of the cluster', budget: 'collect', signal }, () =>
-    Promise.all(
-      namespacesOf(run.stages).map((namespace) => {
-        const folder = namespace === run.target.namespace ? 'cluster' : namespace
-        return collectCluster(run, namespace, join(run.dir, RUN_FILES.logs, folder))
-      }),
-    ),
+  const collecting = within(
+    { what: 'logs and state of the cluster', budget: 'collectBeforeUndo', signal },
+    () =>
+      Promise.all(
+        namespacesOf(run.stages).map((namespace) => {
+          const folder = namespace === run.target.namespace ? 'cluster' : namespace
+          return collectCluster(run, namespace, join(run.dir, RUN_FILES.logs, folder))
+        }),
+      ),
   )
+  await inTime(collecting)
 }
 
 async function runVitest(

@@ -3,6 +3,7 @@ import { mkdir, open, readdir, writeFile } from 'node:fs/promises'
 import { join, relative } from 'node:path'
 import type { KubernetesObject } from '@kubernetes/client-node'
 import { explainApiError } from '../../cluster/kube/client/cluster.ts'
+import { isNodeReady } from '../../cluster/kube/node-state.ts'
 import { OPERATOR_LABEL } from '../../base/model/operator-label.ts'
 import { RUN_LABEL } from '../../base/model/run-label.ts'
 import type { TargetDescription } from '../../base/model/target.ts'
@@ -96,7 +97,7 @@ async function collect(
     })
     return items
   }
-  const [pods] = await Promise.all([
+  const [pods, nodes] = await Promise.all([
     list('pods', 'Pod', core.listNamespacedPod(ours)),
     list('nodes', 'Node', core.listNode()),
     list('persistent-volumes', 'PersistentVolume', core.listPersistentVolume()),
@@ -113,8 +114,16 @@ async function collect(
       ),
     )
   })
+  const lost = new Set(
+    nodes.filter((node) => !isNodeReady(node)).map((node) => node.metadata?.name),
+  )
   for (const pod of pods) {
     const name = pod.metadata?.name ?? ''
+    // Its kubelet would not answer, and a fault lasts until the logs are collected.
+    if (lost.has(pod.spec?.nodeName)) {
+      missing.push(`The logs of ${name} could not be collected: its node is not Ready.`)
+      continue
+    }
     const statuses = pod.status?.containerStatuses ?? []
     for (const container of pod.spec?.containers ?? []) {
       const query = { name, namespace, container: container.name, tailLines: TAIL_LINES }
