@@ -6,6 +6,7 @@ import { setupOf } from '../deployment/read-setup.ts'
 import { prepareApplicationClients } from './application-clients.ts'
 import { withOptions } from '../../../base/model/call-options.ts'
 import { RATE_OPTIONS } from '../clients/clients-options.ts'
+import { printAs } from '../../worker/details/printed-form.ts'
 
 /** The fixture `application`: the service that the setting of this name describes. */
 export class ApplicationFixture {
@@ -16,6 +17,7 @@ export class ApplicationFixture {
   constructor(context: ScenarioContext, askForDatabase: () => unknown) {
     this.#context = context
     this.#askForDatabase = askForDatabase
+    printAs(this, 'Application', () => ({ setup: setupOf(context.state.file) }))
     withOptions(this, { clientsInEveryZone: [0, RATE_OPTIONS] })
   }
 
