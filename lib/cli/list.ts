@@ -123,7 +123,8 @@ function table(scenarios: readonly (ScenarioInfo & Partial<Judged>)[]): string {
     ]
     const more = turnOf(info) === 1 ? ', and one more for each further zone' : ''
     lines.push(`  ${info.id}${more}`, `    ${info.title}`, `    ${facts.join(' · ')}`)
-    if (info.lacks !== undefined) {
+    if (info.options.skip !== undefined) lines.push(`    skipped: ${info.options.skip}`)
+    else if (info.lacks !== undefined) {
       lines.push(
         info.lacks.length === 0 ? '    runs' : `    skipped: needs ${info.lacks.join(' and ')}`,
       )
@@ -131,7 +132,9 @@ function table(scenarios: readonly (ScenarioInfo & Partial<Judged>)[]): string {
   }
   const judged = scenarios.filter(({ lacks }) => lacks !== undefined)
   if (judged.length > 0) {
-    const run = judged.filter(({ lacks = [] }) => lacks.length === 0).length
+    const run = judged.filter(
+      ({ lacks = [], options }) => lacks.length === 0 && !options.skip,
+    ).length
     lines.push('', `${run} of ${judged.length} run there.`)
   }
   return lines.join('\n')

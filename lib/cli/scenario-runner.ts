@@ -38,8 +38,12 @@ async function importChosen(path: string, dir: string): Promise<void> {
   cacheManifests()
   let last: DeclaredScenario | undefined
   await importScenarios(root, chosen.file, (scenario) => {
-    const { info, run } = scenario
-    if (!selected.some(({ id }) => id === info.id)) return
+    const planned = selected.find(({ id }) => id === scenario.info.id)
+    if (!planned) return
+    // The run was checked without the faults of a scenario that its plan skips.
+    const { skip: why } = planned.options
+    const { run, info: own } = scenario
+    const info = why === undefined ? own : { ...own, options: { ...own.options, skip: why } }
     test(info.id, ({ skip }) => run(info, (reason) => skip(reason)))
     last = scenario
   })

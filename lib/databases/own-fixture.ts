@@ -26,12 +26,3 @@ export function refuseOtherFixture(fixture: string, setup: string, who: string):
     },
   )
 }
-
-/**
- * The fixtures that a body names in its parameter. With a comment, a default or a nested pattern in it,
- * the result is empty, and only the body's run shows what it asks for.
- */
-export function fixturesNamedBy(body: (fixtures: never) => unknown): string[] {
-  const [, names] = /^[\w\s]*\(\s*\{([\w\s,:]*)\}/.exec(String(body)) ?? []
-  return names?.split(',').map((name) => name.replace(/:.*/s, '').trim()) ?? []
-}

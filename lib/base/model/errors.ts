@@ -60,6 +60,8 @@ export class InconclusiveError extends ZonefallError {
     this.mayBeLoad = options.mayBeLoad ?? false
   }
 }
+/** A scenario has reached its time limit. */
+export class ScenarioTimeoutError extends InconclusiveError {}
 /** A server answered a scenario's own statement or command with an error. */
 export class QueryError extends InconclusiveError {
   /** The server's code: `23505`, `ER_DUP_ENTRY`, `READONLY`. */

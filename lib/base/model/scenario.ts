@@ -82,6 +82,15 @@ export const scenarioOptionsSchema = z.object({
   env: z.record(z.string(), z.string()).readonly().exactOptional(),
   /** Typical duration on the lab, in whole seconds; `zonefall plan` adds them up. */
   typicalSeconds: z.number().exactOptional(),
+  /**
+   * The time limit in milliseconds, without the time for the deployment; 0 means none. At the limit,
+   * the faults are healed and the verdict is unknown. Default: an hour.
+   */
+  timeout: z.number().nonnegative().exactOptional(),
+  /** Why its file skips it. */
+  skip: z.string().exactOptional(),
+  /** The file's scenarios without this are skipped. */
+  only: z.literal(true).exactOptional(),
   /** For scenarios that test whether a user's database survives the loss of a zone. */
   zoneLoss: z.literal(true).exactOptional(),
   /** Set by `eachZone()`. Together, these scenarios of a setup give its answer. */
@@ -94,7 +103,16 @@ export const scenarioOptionsSchema = z.object({
 export type ScenarioOptions = z.infer<typeof scenarioOptionsSchema>
 
 /** The options as a scenario's author writes them. */
-export interface DeclaredOptions extends Omit<ScenarioOptions, 'tags' | 'faults' | 'customFaults'> {
+export interface DeclaredOptions extends Omit<
+  ScenarioOptions,
+  'tags' | 'faults' | 'customFaults' | 'skip' | 'only'
+> {
+  /** Skips the scenario. A text is the reason for the report. */
+  readonly skip?: boolean | string | undefined
+  /** Skips the other scenarios of the file. CI refuses it. */
+  readonly only?: boolean
+  /** Skips the scenario, because it is still to be written. */
+  readonly todo?: boolean
   /** Words by which `--tags` and `--require` choose the scenario. Default: none. */
   readonly tags?: readonly string[]
   /** All faults that the body may inject: built-in ones by name, and those of `defineFault()`. */

@@ -7,9 +7,17 @@ export const skipSchema = z.object({
    * - `ineffective-fault`: the fault was tried, and this cluster doesn't let it work.
    * - `earlier-failure`: an earlier trial did not pass.
    * - `no-turn-left`: each zone has had its trial.
+   * - `declared`: its file says so, with `skip`, `todo` or another scenario's `only`.
    * - `other`: an earlier version wrote the result, and its reason fits no other kind.
    */
-  kind: z.enum(['unmet-need', 'ineffective-fault', 'earlier-failure', 'no-turn-left', 'other']),
+  kind: z.enum([
+    'unmet-need',
+    'ineffective-fault',
+    'earlier-failure',
+    'no-turn-left',
+    'declared',
+    'other',
+  ]),
 })
 export type SkipKind = z.infer<typeof skipSchema>['kind']
 

@@ -1,5 +1,8 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { type BudgetName, budgetMs } from './budgets.ts'
+import { deadlineSignal } from './deadline.ts'
+
+const ABANDONED_DELAY_MS = 200
 
 /** Records waits; the engine's timeline is one. */
 export interface WaitSink {
@@ -175,7 +178,7 @@ export async function inTime<T>(waiting: Promise<T>): Promise<T | undefined> {
 /**
  * Gives `work` one budget and writes the wait to the timeline. Use it to wait for an event (a
  * watch, a child's end) without polling. `work` should obey the signal, but the wait ends on time
- * even if it doesn't.
+ * even if it doesn't. It also ends at the `Deadline` under which it runs.
  *
  * @throws WaitTimeoutError when the budget is spent; the signal's reason when aborted.
  */
@@ -199,8 +202,12 @@ export async function within<T>(
       },
     })
   options.signal?.throwIfAborted()
+  const deadline = deadlineSignal()
+  // A loop that catches each error must leave time for the clean-up.
+  if (deadline?.aborted) await delay(ABANDONED_DELAY_MS).then(() => deadline.throwIfAborted())
   const expired = new AbortController()
-  const signal = options.signal ? AbortSignal.any([options.signal, expired.signal]) : expired.signal
+  const outer = deadline ? AbortSignal.any([deadline, options.signal ?? []].flat()) : options.signal
+  const signal = outer ? AbortSignal.any([outer, expired.signal]) : expired.signal
   note('wait.begin', {})
   let outcome = 'done'
   let timer: NodeJS.Timeout | undefined
@@ -217,8 +224,8 @@ export async function within<T>(
         reject(timeout)
         expired.abort(timeout)
       }, limitMs)
-      onAbort = () => reject(asError(options.signal?.reason))
-      options.signal?.addEventListener('abort', onAbort, { once: true })
+      onAbort = () => reject(asError(outer?.reason))
+      outer?.addEventListener('abort', onAbort, { once: true })
     })
     return await Promise.race([work(signal), stopped])
   } catch (error) {
@@ -227,7 +234,7 @@ export async function within<T>(
     throw error
   } finally {
     clearTimeout(timer)
-    if (onAbort) options.signal?.removeEventListener('abort', onAbort)
+    if (onAbort) outer?.removeEventListener('abort', onAbort)
     note('wait.end', { outcome, waitedMs: Math.round(performance.now() - startedMs) })
   }
 }

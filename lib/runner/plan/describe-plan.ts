@@ -18,7 +18,7 @@ import { previewRun } from '../preflight/look-at-target.ts'
 import type { Inspection } from '../preflight/preflight.ts'
 import { asError } from '../preflight/refusal.ts'
 import { chooseTarget, type TargetOptions } from '../project/choose-target.ts'
-import { bootedLab, unmetNeeds } from '../project/unmet-needs.ts'
+import { bootedLab, whySkipped } from '../project/unmet-needs.ts'
 import { fitToZones } from '../project/zone-turns.ts'
 import { RunLease } from '../run/run-lease.ts'
 import { type NodesBehind, nodesBehind } from './account.ts'
@@ -126,8 +126,7 @@ async function describeOn(
   const capabilities = found?.capabilities ?? CAPABILITIES
   const hasEc2 = capabilities.includes('ec2')
   const scenarios = selected.map((info) => {
-    const unmet = unmetNeeds(info, found ?? bootedLab(shape))
-    return { ...info, skippedBecause: unmet.length > 0 ? `needs ${unmet.join(' and ')}` : null }
+    return { ...info, skippedBecause: whySkipped(info, found ?? bootedLab(shape)) ?? null }
   })
   const running = scenarios.filter(({ skippedBecause }) => skippedBecause === null)
   const { unjudged, withoutNode, ...onCluster } =

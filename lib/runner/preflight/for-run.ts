@@ -4,7 +4,7 @@ import type { SafetyRules } from '../../base/model/safety-rules.ts'
 import { type FaultName, type ScenarioInfo, SICK_ZONE_FAULTS } from '../../base/model/scenario.ts'
 import type { TargetDescription } from '../../base/model/target.ts'
 import type { StartedTarget, StepEvent, Target } from '../../cluster/targets/target.ts'
-import { unmetNeeds } from '../project/unmet-needs.ts'
+import { whySkipped } from '../project/unmet-needs.ts'
 import type { RunOptions } from '../run/records.ts'
 import { setupManifests, setupsOf } from '../project/setup-manifests.ts'
 import type { OutageOptions } from './outage/judge-outages.ts'
@@ -27,7 +27,7 @@ export function runningOn(
   selected: readonly ScenarioInfo[],
   target: TargetDescription,
 ): ScenarioInfo[] {
-  return selected.filter((info) => unmetNeeds(info, target).length === 0)
+  return selected.filter((info) => whySkipped(info, target) === undefined)
 }
 
 /** The faults of those scenarios that can run on a target. */

@@ -156,7 +156,18 @@ export async function collectScenarios(only?: string): Promise<ScenarioInfo[]> {
     root === INSTALL_ROOT ||
     existsSync(join(root, info.file)) ||
     (tested.includes(setupOfId(info.id)) && asksAboutZoneLoss(info))
-  return declared.map(({ info }) => (isOwn(info) ? info : { ...info, isSample: true }))
+  return withOnly(declared.map(({ info }) => (isOwn(info) ? info : { ...info, isSample: true })))
+}
+
+/** As in vitest, `only` skips the other scenarios of its own file. */
+function withOnly(all: readonly ScenarioInfo[]): ScenarioInfo[] {
+  const files = new Set(all.filter(({ options }) => options.only).map(({ file }) => file))
+  const skip = 'another scenario of its file is marked with only'
+  return all.map((info) =>
+    files.has(info.file) && !info.options.only
+      ? { ...info, options: { skip, ...info.options } }
+      : info,
+  )
 }
 
 /** A scenario's name within its file. It is short and simple because people type it. */

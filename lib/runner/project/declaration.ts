@@ -10,10 +10,17 @@ import {
   scenarioOptionsSchema,
 } from '../../base/model/scenario.ts'
 import { CAPABILITIES } from '../../base/model/target.ts'
+import { habitError } from '../../base/model/vitest-habits.ts'
 import { readCustomFault } from './define-fault.ts'
 
 const declarationSchema = scenarioOptionsSchema.omit({ customFaults: true }).extend({
   title: z.string().exactOptional(),
+  skip: z.union([z.boolean(), z.string()]).exactOptional(),
+  only: z.boolean().exactOptional(),
+  todo: z.boolean().exactOptional(),
+  timeout: z
+    .union([z.number().nonnegative(), z.literal(Infinity).transform(() => 0)])
+    .exactOptional(),
   // The schema of stored runs drops the capabilities that it doesn't know.
   needs: scenarioNeedsSchema
     .extend({ capabilities: z.array(z.enum(CAPABILITIES)).exactOptional() })
@@ -34,6 +41,15 @@ const EXPECTED: Readonly<Record<string, string>> = {
   record: 'an object',
 }
 
+/** The fields that take values of several types. */
+const UNIONS: Readonly<Record<string, string>> = {
+  skip: 'true, false or a reason',
+  timeout: 'a number of milliseconds',
+}
+
+/** vitest's options that would change what a verdict means. */
+const REFUSED_FIELDS = ['retry', 'repeats', 'concurrent', 'fails'] as const
+
 export interface Declaration {
   readonly title: string | undefined
   readonly options: ScenarioOptions
@@ -53,6 +69,8 @@ export function readDeclaration(file: string, name: unknown, declared: unknown):
   }
   const { given, customFaults } = splitFaults(file, withoutUndefined(declared))
   const where = `${file}: in the scenario ${name},`
+  const refused = REFUSED_FIELDS.find((field) => isRecord(given) && Boolean(given[field]))
+  if (refused) throw habitError(refused, `${where} the field ${refused}`)
   const parsed = declarationSchema.safeParse(given, { reportInput: true })
   if (!parsed.success) throw refusalOf(file, where, parsed.error.issues[0])
   const needs = isRecord(given) ? given['needs'] : undefined
@@ -60,7 +78,17 @@ export function readDeclaration(file: string, name: unknown, declared: unknown):
     ...unknownFields(where, given, declarationSchema.keyof().options, ''),
     ...unknownFields(where, needs, scenarioNeedsSchema.keyof().options, 'needs.'),
   ]
-  const { title, ...options } = parsed.data
+  const { title, skip, only, todo, ...others } = parsed.data
+  if (only && !['', 'false'].includes(process.env['CI'] ?? '')) {
+    throw new DeclarationError(
+      `${file}: the scenario ${name} is marked with only, which CI refuses.`,
+      {
+        hint: 'Remove it. To run one scenario, give its id as a filter.',
+      },
+    )
+  }
+  const reason = todo ? 'it is still to be written' : skip === true ? 'its file skips it' : skip
+  const options = { ...others, ...(reason && { skip: reason }), ...(only && { only }) }
   return {
     title,
     options: customFaults.length === 0 ? options : { ...options, customFaults },
@@ -94,6 +122,9 @@ function refusalOf(file: string, where: string, issue?: z.core.$ZodIssue): Decla
       : new DeclarationError(`${file}: there is no ${word} ${String(issue.input)}.`, {
           hint: `Choose from: ${issue.values.filter((one) => one !== CUSTOM_FAULT).join(', ')}.${word === 'fault' ? ' For a fault of your own, list what defineFault() returns.' : ''}`,
         })
+  }
+  if (Object.hasOwn(UNIONS, path)) {
+    return new DeclarationError(`${where} ${path} must be ${UNIONS[path]}, but is ${value}.`)
   }
   const expected = issue?.code === 'invalid_type' ? issue.expected : 'int'
   return new DeclarationError(

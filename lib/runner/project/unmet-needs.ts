@@ -18,6 +18,15 @@ export function bootedLab(
   }
 }
 
+/** Why a run on this target skips the scenario; undefined if it doesn't. */
+export function whySkipped(
+  info: ScenarioInfo,
+  target: Parameters<typeof unmetNeeds>[1],
+): string | undefined {
+  const unmet = unmetNeeds(info, target)
+  return info.options.skip ?? (unmet.length > 0 ? `needs ${unmet.join(' and ')}` : undefined)
+}
+
 /** The scenario's needs that the target doesn't meet, each as the end of "needs …". */
 export function unmetNeeds(
   info: ScenarioInfo,

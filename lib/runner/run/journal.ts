@@ -8,6 +8,7 @@ import {
   type UndoScope,
 } from '../../base/model/journal.ts'
 import { refusalOf } from '../../cluster/kube/client/cluster.ts'
+import { uninterrupted } from '../../base/std/deadline.ts'
 import { randomLetters } from '../../base/std/ids.ts'
 import { NdjsonAppender } from '../../base/std/ndjson.ts'
 import { journalEntrySchema } from '../../base/model/journal.ts'
@@ -70,7 +71,15 @@ export class Journal {
    * @throws the error of `change`; before the change, the error if the cluster's record can't be
    * written
    */
-  async change<T>(
+  change<T>(
+    what: Change,
+    change: () => Promise<T>,
+  ): Promise<{ readonly id: string; readonly value: T }> {
+    // A scenario that has reached its time limit changes nothing more.
+    return uninterrupted(() => this.#change(what, change))
+  }
+
+  async #change<T>(
     what: Change,
     change: () => Promise<T>,
   ): Promise<{ readonly id: string; readonly value: T }> {

@@ -9,6 +9,7 @@ import type { FaultContext } from '../../faults/fault.ts'
 import type { Cluster } from '../../cluster/kube/client/cluster.ts'
 import { WatchHub } from '../../cluster/kube/watch/hub.ts'
 import { InconclusiveError } from '../../base/model/errors.ts'
+import { deadlineSignal, offTheClock, uninterrupted } from '../../base/std/deadline.ts'
 import { PodRecorder } from '../../cluster/probes/scheduling.ts'
 import type { Adoption } from './deployment/adoption.ts'
 import type { Database } from './database.ts'
@@ -124,7 +125,7 @@ export class ScenarioContext implements DatabaseContext, AsyncDisposable {
    * @throws InconclusiveError when it can't be reached
    */
   ready(): Promise<void> {
-    this.#ready ??= this.#prepare()
+    this.#ready ??= offTheClock(() => this.#prepare())
     return this.#ready
   }
 
@@ -175,9 +176,13 @@ export class ScenarioContext implements DatabaseContext, AsyncDisposable {
   /**
    * The hub that watches the pods, nodes, volumes and other objects of the run; shared by the file.
    */
-  hub(): Promise<WatchHub> {
+  async hub(): Promise<WatchHub> {
     const { run } = this
-    this.state.hub ??= WatchHub.start(run.cluster, { namespace: this.databaseNamespace })
+    deadlineSignal()?.throwIfAborted()
+    // The hub outlives the scenario, so its waits must not end at the scenario's time limit.
+    this.state.hub ??= uninterrupted(() =>
+      WatchHub.start(run.cluster, { namespace: this.databaseNamespace }),
+    )
     return this.state.hub
   }
 

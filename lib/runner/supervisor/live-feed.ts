@@ -87,7 +87,9 @@ export class LiveFeed {
     this.#running.delete(fileStem(result.file))
     const { id, file, outcome, reason = '' } = result
     const isLeftOut =
-      outcome === 'skipped' && this.#stopped.has(file) && result.skip?.kind !== 'unmet-need'
+      outcome === 'skipped' &&
+      this.#stopped.has(file) &&
+      !['unmet-need', 'declared'].includes(result.skip?.kind ?? '')
     this.#reporter.scenarioFinished(result, isLeftOut)
     if (isLeftOut) {
       if (!this.#stopped.get(file)) this.#reporter.message(`Skipping the other trials: ${reason}.`)

@@ -2,7 +2,7 @@ import { join } from 'node:path'
 import { pointLatestAt } from '../../report/write.ts'
 import { inTime, within } from '../../base/std/poll.ts'
 import { ensureNamespace } from './prepare-namespace.ts'
-import { unmetNeeds } from '../project/unmet-needs.ts'
+import { whySkipped } from '../project/unmet-needs.ts'
 import { collectCluster } from '../worker/collect-logs.ts'
 import { InterruptedError, type Interrupts } from './interrupts.ts'
 import { LiveFeed } from './live-feed.ts'
@@ -89,7 +89,7 @@ async function runVitest(
   const { timeLimitMs } = run.options
   const total = (earlier[0] ?? run).selected.length
   const timeLeft = new TimeLeft({
-    running: selected.filter((info) => unmetNeeds(info, run.target).length === 0),
+    running: selected.filter((info) => whySkipped(info, run.target) === undefined),
     target: run.target.kind,
     total,
     ended: total - selected.length,

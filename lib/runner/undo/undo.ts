@@ -4,6 +4,7 @@ import { CleanupError } from '../../base/model/errors.ts'
 import type { TargetDescription } from '../../base/model/target.ts'
 import { NOTICE } from '../../base/model/timeline.ts'
 import { BUDGETS } from '../../base/std/budgets.ts'
+import { uninterrupted } from '../../base/std/deadline.ts'
 import { within } from '../../base/std/poll.ts'
 import { capacityControl } from '../../cluster/targets/lab-capacity.ts'
 import { isNeededToDrop } from './drop-test-data.ts'
@@ -77,11 +78,20 @@ export async function undoToTheEnd(
  * @param untilMs on the clock of `performance.now()`: after that, each is tried once
  * @returns the failures; empty if everything is undone
  */
-export async function undoAll(
+export function undoAll(
   run: UndoContext,
   changes: readonly PendingUndo[],
   options: UndoOptions = {},
   untilMs = performance.now() + BUDGETS.healScenario,
+): Promise<UndoFailure[]> {
+  return uninterrupted(() => undoEach(run, changes, options, untilMs))
+}
+
+async function undoEach(
+  run: UndoContext,
+  changes: readonly PendingUndo[],
+  options: UndoOptions,
+  untilMs: number,
 ): Promise<UndoFailure[]> {
   const failures: UndoFailure[] = []
   let isProven = false

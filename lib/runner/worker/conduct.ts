@@ -1,6 +1,11 @@
 import { join } from 'node:path'
 import { reachesNodes } from '../../faults/reach.ts'
-import { CleanupError, DataLossError, InconclusiveError } from '../../base/model/errors.ts'
+import {
+  CleanupError,
+  DataLossError,
+  InconclusiveError,
+  ScenarioTimeoutError,
+} from '../../base/model/errors.ts'
 import type { FaultNumbers } from '../../base/model/fault-numbers.ts'
 import { FREEZE_EVIDENCE } from '../../base/model/freeze.ts'
 import type { Risk } from '../../base/model/risk.ts'
@@ -8,6 +13,7 @@ import type { Evidence, ScenarioInfo, ScenarioResult } from '../../base/model/sc
 import { CONSOLE, FAILED } from '../../base/model/timeline.ts'
 import type { ZoneTest } from '../../base/model/zone-trial.ts'
 import { readNumbers } from '../../report/read-numbers.ts'
+import { isAbandoned } from '../../base/std/deadline.ts'
 import { slug } from '../../base/std/ids.ts'
 import { NdjsonAppender } from '../../base/std/ndjson.ts'
 import { redactData } from '../../base/std/redact.ts'
@@ -23,7 +29,7 @@ import { RUN_FILES, type Run } from '../run/run.ts'
 import { whyStopped } from '../run/run-stop.ts'
 import { inScenario } from '../run/timeline.ts'
 import { undoAll } from '../undo/undo.ts'
-import { unmetNeeds } from '../project/unmet-needs.ts'
+import { whySkipped } from '../project/unmet-needs.ts'
 import { ScenarioTrace } from './details/trace.ts'
 
 /** The engine's objects and functions for a scenario's body. */
@@ -105,10 +111,10 @@ export async function conductScenario(
     throw new InconclusiveError(stopped)
   }
 
-  const unmet = unmetNeeds(info, run.target)
-  if (unmet.length > 0) {
-    const reason = `needs ${unmet.join(' and ')}`
-    const result = finish({ outcome: 'skipped', reason, skip: { kind: 'unmet-need' } })
+  const reason = whySkipped(info, run.target)
+  if (reason !== undefined) {
+    const kind = info.options.skip === undefined ? 'unmet-need' : 'declared'
+    const result = finish({ outcome: 'skipped', reason, skip: { kind } })
     hooks.skip?.(reason)
     return result
   }
@@ -134,21 +140,24 @@ export async function conductScenario(
     let held: readonly string[] = []
     let afterResult: (() => void) | undefined
     let spoiled: InconclusiveError | undefined
+    // What a body sees after its time limit may be the heal, or the next scenario.
     const control: ScenarioControl = {
       run,
       info,
       evidence: (item) => {
+        if (isAbandoned()) return
         evidence.push({ atMs: run.timeline.nowMs(), ...item })
         if (item.verdict === 'false' && !spoiled) failed(item.summary)
         afterResult?.()
       },
       zoneTest: (test) => {
+        if (isAbandoned()) return
         zoneTest = test
         if (test.trial.survived === false) failed(test.trial.problems[0], test)
       },
       risks: (found) => void (risks = found),
       spoil: (error) => {
-        if (!evidence.some((item) => item.verdict === 'false')) spoiled = error
+        if (!isAbandoned() && !evidence.some((item) => item.verdict === 'false')) spoiled = error
       },
     }
     try {
@@ -158,7 +167,9 @@ export async function conductScenario(
       verdict = outcomeOfEvidence(evidence)
       if (verdict.outcome !== 'pass') thrown = { error: new Error(verdict.reason) }
     } catch (error) {
-      verdict = outcomeOfError(error)
+      const isRefuted =
+        error instanceof ScenarioTimeoutError && evidence.some((item) => item.verdict === 'false')
+      verdict = isRefuted ? outcomeOfEvidence(evidence) : outcomeOfError(error)
       // It may explain the error, but must not replace it.
       await noteGrowth(held).catch(() => undefined)
       if (verdict.outcome !== 'skipped') thrown = { error }

@@ -6,9 +6,12 @@ import {
   AssertionFailedError,
   CheckFailedError,
   InconclusiveError,
+  ScenarioTimeoutError,
 } from '../../base/model/errors.ts'
 import type { Evidence } from '../../base/model/scenario.ts'
+import { Deadline, unlessAborted } from '../../base/std/deadline.ts'
 import { messageOf } from '../../base/std/message-of.ts'
+import { formatDuration } from '../../base/std/text.ts'
 import {
   type Call,
   type Interceptor,
@@ -23,6 +26,11 @@ import { traceCall, withOrigin } from './details/trace.ts'
 const MAX_CALLS_AFTER_RETURN = 25
 /** A loop that catches each refusal must leave time for the clean-up. */
 const REFUSAL_DELAY_MS = 200
+/** After the time limit, the heal waits this long for each clean-up, and for the calls to end. */
+const GRACE_MS = 5000
+
+/** Registers code of the scenario that runs after its body, however that ends. The last runs first. */
+export type AtEnd = (cleanUp: () => unknown) => void
 
 /** Set in a scenario's own code, and unset within the fixtures, which await their work themselves. */
 const current = new AsyncLocalStorage<BodyCalls | undefined>()
@@ -34,18 +42,22 @@ const owners = new WeakMap<Promise<unknown>, BodyCalls>()
  * are refused, so that they can't disturb the clean-up or the next scenario.
  *
  * @param evidence gets an unknown verdict if an `await` is missing, even after this has returned
- * @throws the errors of the body and of its stray calls, or InconclusiveError for a missing `await`
+ * @throws the errors of the body and of its stray calls, InconclusiveError for a missing `await`, or
+ *   ScenarioTimeoutError after `limitMs`
  */
 export async function runToEnd<Fixtures extends object>(
-  body: (fixtures: Fixtures) => Promise<void>,
+  body: (fixtures: Fixtures, atEnd: AtEnd) => Promise<void>,
   fixtures: Fixtures,
   evidence: (item: Evidence) => void,
+  limitMs = Infinity,
 ): Promise<void> {
   if (!process.listeners('unhandledRejection').includes(onUnhandled)) {
     process.on('unhandledRejection', onUnhandled)
     process.on('rejectionHandled', (promise) => owners.get(promise)?.unhandled.delete(promise))
   }
-  await new BodyCalls(evidence).run(() => body(interceptCalls(fixtures, intercept)))
+  await new BodyCalls(evidence, limitMs).run((atEnd) =>
+    body(interceptCalls(fixtures, intercept), atEnd),
+  )
 }
 
 /** Node calls this in the asynchronous context of the rejection. */
@@ -110,18 +122,40 @@ class BodyCalls implements RunningBody {
   #callsLeft = Infinity
   #hasRefused = false
 
-  constructor(evidence: (item: Evidence) => void) {
+  readonly #deadline: Deadline
+  /** The last call that had to be awaited. Its message is the call's name. */
+  #lastSite: Error | undefined
+
+  constructor(evidence: (item: Evidence) => void, limitMs: number) {
     this.evidence = evidence
+    this.#deadline = new Deadline(limitMs, () => this.#abandon(limitMs))
   }
 
-  async run(body: () => Promise<void>): Promise<void> {
+  async run(body: (atEnd: AtEnd) => Promise<void>): Promise<void> {
+    using deadline = this.#deadline
+    const { signal } = deadline
     const thrown: unknown[] = []
-    try {
-      await current.run(this, body)
-    } catch (error) {
-      thrown.push(this.#classified(error))
+    const cleanUps: (() => unknown)[] = []
+    const attempt = async (work: () => unknown, graceMs: number): Promise<void> => {
+      try {
+        await unlessAborted(
+          deadline.run(() => current.run(this, work)),
+          signal,
+          graceMs,
+        )
+      } catch (error) {
+        if (!signal.aborted) thrown.push(this.#classified(error))
+      }
     }
-    const errors = await this.#waitForStrays(thrown.length === 0 ? MAX_CALLS_AFTER_RETURN : 0)
+    await attempt(() => body((cleanUp) => void cleanUps.push(cleanUp)), 0)
+    for (let next = cleanUps.pop(); next; next = cleanUps.pop()) await attempt(next, GRACE_MS)
+    const strays = this.#waitForStrays(thrown.length === 0 ? MAX_CALLS_AFTER_RETURN : 0)
+    const errors = await unlessAborted(strays, signal, GRACE_MS).catch(() => [])
+    if (signal.aborted) {
+      // The heal must know of every change, and must come after it.
+      await deadline.settled()
+      throwAll([...thrown, signal.reason])
+    }
     if (thrown.length > 0) {
       // A failed `Promise.all` leaves calls running too, so the `await` may be there.
       if (this.#stray !== undefined) this.#tell(`${this.#stray}. Is an await missing?`)
@@ -146,13 +180,13 @@ class BodyCalls implements RunningBody {
 
   make(name: string, call: Call, args: readonly unknown[]): unknown {
     this.note(name)
-    if (this.#callsLeft === 0) return this.#refuse(name)
+    if (this.#callsLeft === 0 || this.#deadline.signal.aborted) return this.#refuse(name)
     this.#callsLeft -= 1
     let isRunning = true
     // A callback such as `meanwhile` is the scenario's code again. One that outlives the call belongs
     // to the fixture.
     const given = withCallbacks(args, (callback) =>
-      isRunning ? current.run(this, callback) : callback(),
+      isRunning ? this.#callBack(callback) : callback(),
     )
     const result = current.run(undefined, call, given)
     if (!(result instanceof Promise)) {
@@ -161,6 +195,7 @@ class BodyCalls implements RunningBody {
     }
     // The stack of an error that comes later doesn't reach back to the scenario.
     const site = new Error(name)
+    this.#lastSite = site
     const ended = result
       .catch((error: unknown) => {
         this.#callOfError.set(withOrigin(error, site), name)
@@ -199,6 +234,24 @@ class BodyCalls implements RunningBody {
     return [...new Set([...this.unhandled.values(), ...this.#lateErrors])]
   }
 
+  /** A callback that hangs must not keep its fixture from ending at the time limit. */
+  #callBack(callback: () => unknown): unknown {
+    const result = current.run(this, callback)
+    return result instanceof Promise ? unlessAborted(result, this.#deadline.signal) : result
+  }
+
+  /** The error for the time limit. It says where the scenario is now. */
+  #abandon(limitMs: number): ScenarioTimeoutError {
+    const calls = [...new Set(this.#running.values())].join(' and ')
+    const last = this.#lastSite ? `after ${this.#lastSite.message}` : 'before any call of a fixture'
+    const where = calls === '' ? `in its own code, ${last}` : `for ${calls}`
+    const error = new ScenarioTimeoutError(
+      `The scenario reached its time limit of ${formatDuration(limitMs)} while it waited ${where}.`,
+      { hint: 'If it needs longer, set timeout in its declaration, in milliseconds.' },
+    )
+    return withOrigin(error, this.#lastSite)
+  }
+
   async #refuse(name: string): Promise<never> {
     this.#hasRefused = true
     await setTimeout(REFUSAL_DELAY_MS)
@@ -226,7 +279,7 @@ class BodyCalls implements RunningBody {
   }
 
   #noteStray(clause: string): void {
-    if (this.#stray !== undefined) return
+    if (this.#stray !== undefined || this.#deadline.signal.aborted) return
     this.#stray = clause
     if (this.#phase === 'over') this.#tell(`An await is missing: ${clause}.`)
   }
