@@ -10,6 +10,7 @@ export default {
     'lib/traffic/driver/http/driver.ts!',
     'lib/faults/{freeze,isolate}-node.ts!',
     'lib/runner/worker/vitest.scenarios.*.ts!',
+    'lib/runner/worker/vitest-for-scenarios.ts!',
     'lib/runner/worker/assertions/node-assert{,-strict}.ts!',
     'lab/{cli,daemon,artifacts}/main.ts!',
     'lab/cli/print-images.ts!',

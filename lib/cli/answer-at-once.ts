@@ -25,7 +25,10 @@ import { scenarioFiles } from '../runner/project/scenario-files.ts'
 import { copyIn } from '../cluster/manifests/copy-record.ts'
 import { answerAboutCopy, nameOfCopy } from '../verdict/run/copy-answer.ts'
 
-type Choosing = Pick<RunRequest, 'tier' | 'tags' | 'samples' | 'resume' | 'hasManifestsFlag'>
+type Choosing = Pick<
+  RunRequest,
+  'tier' | 'tags' | 'samples' | 'title' | 'resume' | 'hasManifestsFlag'
+>
 type Flags = Pick<RunRequest, 'target' | 'context'> & {
   readonly json?: boolean
 }
@@ -40,9 +43,9 @@ const NOT_DEPLOYED = 'The manifests show this, so nothing was deployed.'
 export async function evidentAnswers(
   manifests: Readonly<Record<string, string>>,
   filters: readonly string[],
-  { tier, tags, samples, resume, hasManifestsFlag }: Choosing,
+  { tier, tags, samples, title, resume, hasManifestsFlag }: Choosing,
 ): Promise<ZoneLossAnswer[]> {
-  if ((tier ?? tags ?? samples ?? resume) !== undefined) return []
+  if ((tier ?? tags ?? samples ?? title ?? resume) !== undefined) return []
   const { root, tested } = currentProject()
   const namesTrials = (filter: string, setup: string): boolean =>
     filter === 'each-zone' ||

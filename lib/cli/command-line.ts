@@ -20,6 +20,7 @@ const OF_THE_CHOICE = new Set([
   '--tier',
   '--tags',
   '--samples',
+  '--title',
   '--shard',
   '--zone',
   '--keep-going',

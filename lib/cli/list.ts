@@ -18,7 +18,8 @@ import { suitesOf } from '../runner/plan/suites.ts'
 import { prefer } from '../base/std/prefer.ts'
 import { PreflightError } from '../base/model/errors.ts'
 
-interface ListFlags extends Partial<TargetOptions>, Pick<FilterFlags, 'tier' | 'tags' | 'samples'> {
+interface ListFlags
+  extends Partial<TargetOptions>, Pick<FilterFlags, 'tier' | 'tags' | 'samples' | 'title'> {
   readonly json?: boolean
   readonly markdown?: boolean
   readonly suites?: boolean
@@ -34,7 +35,7 @@ export async function listScenarios(
   const isForLab = flags.target === 'lab' && command.getOptionValueSource('target') === 'cli'
   if (flags.suites) return listSuites(filters, flags, isForLab)
   if (flags.require) throw new PreflightError('list takes --require only with --suites.')
-  const selected = listed(await collectScenarios(), filters, flags)
+  const selected = listed(await collectScenarios(undefined, filters), filters, flags)
   if (flags.markdown) {
     const { scenarioPage } = await import('./scenario-page.ts')
     process.stdout.write(scenarioPage(selected))
@@ -64,7 +65,7 @@ function listed(
 ): readonly ScenarioInfo[] {
   const ownFirst = (scenarios: readonly ScenarioInfo[]): ScenarioInfo[] =>
     scenarios.toSorted((a, b) => Number(a.isSample ?? false) - Number(b.isSample ?? false))
-  if (filters.length === 0 && (flags.tier ?? flags.tags) === undefined) {
+  if (filters.length === 0 && (flags.tier ?? flags.tags ?? flags.title) === undefined) {
     return flags.samples ? prefer(all, ({ isSample }) => isSample === true) : ownFirst(all)
   }
   const everyTrial = { sickZone: true, secondFailure: true } as const

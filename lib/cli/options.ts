@@ -38,6 +38,15 @@ export function namedPath(
   return { ...before, [name]: [...(Object.hasOwn(before, name) ? (before[name] ?? []) : []), path] }
 }
 
+/** Parses a regular expression. */
+export function pattern(value: string): RegExp {
+  try {
+    return new RegExp(value)
+  } catch {
+    throw new InvalidArgumentError('It must be a regular expression. Put \\ before a bracket.')
+  }
+}
+
 /** Parses `90s`, `20m`, `2h` into milliseconds. */
 export function duration(value: string): number {
   const ms = durationMs(value)

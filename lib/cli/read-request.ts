@@ -30,5 +30,8 @@ export async function readRequest(filters: readonly string[], flags: PlanFlags):
   const evident = await evidentAnswers(manifests, filters, flags)
   if (evident.length > 0) return { evident }
   await checkManifests(manifests)
-  return { known: await collectScenarios(), request: { ...flags, filters, manifests, sabotage } }
+  return {
+    known: await collectScenarios(undefined, filters),
+    request: { ...flags, filters, manifests, sabotage },
+  }
 }

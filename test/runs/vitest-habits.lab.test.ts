@@ -12,8 +12,7 @@ test('a skip injects nothing, a hang is healed at its limit, and hooks run aroun
   expect({ code: await run.ended, output: run.output() }).toMatchObject({ code: 2 })
   const dir = join(supervision.out, 'latest')
   const { results } = (await readRun(dir)).summary
-  const hung =
-    /time limit of 8.0 s while it waited in its own code, after cordonZone\(\) \(vitest.scenario.ts:\d+\)/
+  const hung = /time limit of 500 ms while it waited for cordonZone\(\) \(vitest.scenario.ts:\d+\)/
   expect(results).toMatchObject([
     { outcome: 'skipped', reason: 'its file skips it', skip: { kind: 'declared' } },
     { id: 'habits/vitest/still-to-write', outcome: 'skipped' },
@@ -21,7 +20,7 @@ test('a skip injects nothing, a hang is healed at its limit, and hooks run aroun
       outcome: 'unknown',
       reason: expect.stringMatching(hung),
       evidence: [{ verdict: 'true' }],
-      details: { source: expect.stringMatching(/> \d+ \| +await cause.cordonZone/) },
+      details: { source: expect.stringMatching(/> \d+ \| +const cordoning = cause.cordonZone/) },
     },
     { id: 'habits/vitest/next', outcome: 'pass' },
     { id: 'habits/vitest/level-one', outcome: 'skipped', reason: 'one is not enough' },
@@ -41,6 +40,8 @@ test('a skip injects nothing, a hang is healed at its limit, and hooks run aroun
     ].join(', '),
   )
   const journal = await readFile(join(dir, 'journal.ndjson'), 'utf8')
-  expect(journal.match(/habits\/vitest\/[\w-]+/g)).toEqual(['habits/vitest/hangs'])
+  expect(new Set(journal.match(/habits\/vitest\/[\w-]+/g))).toEqual(
+    new Set(['habits/vitest/hangs']),
+  )
   expect(await supervision.cordoned()).toEqual([])
 })

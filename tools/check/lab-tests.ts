@@ -58,6 +58,7 @@ export const SECONDS: Readonly<Record<string, number>> = {
   'test/runs/own-assertions.lab.test.ts': 20,
   'test/runs/secrets.lab.test.ts': 40,
   'test/runs/supervisor.lab.test.ts': 175,
+  'test/runs/vitest-habits.lab.test.ts': 20,
   'test/verdicts/lost-writes.lab.test.ts': 180,
 
   'lab/artifacts/cassandra-5.long.lab.test.ts': 180,

@@ -16,19 +16,30 @@ const ASSERT_MODULES: ReadonlyMap<string, string> = new Map([
   ['node:assert/strict', 'lib/runner/worker/assertions/node-assert-strict.ts'],
 ])
 
+const VITEST = 'lib/runner/worker/vitest-for-scenarios.ts'
+
 /**
  * Imports a config or scenario file. In it, `zonefall` is the installation that is running, even a
  * global one. It may use `import` in a CommonJS project, which is what `npm init` makes.
  *
  * @param version Node runs a file only once for each version. It also applies to the user's files that it imports.
+ * @param onVitest is called if one of the user's files imports vitest
  */
-export async function importUserFile(path: string, version?: string): Promise<unknown> {
+export async function importUserFile(
+  path: string,
+  version?: string,
+  onVitest?: () => void,
+): Promise<unknown> {
   const query = version === undefined ? '' : `?version=${encodeURIComponent(version)}`
   const hooks = registerHooks({
     resolve: (specifier, context, next) => {
       const entry = ENTRIES.get(specifier)
       if (entry !== undefined) {
         return { url: pathToFileURL(ownModule(entry)).href, shortCircuit: true }
+      }
+      if (specifier === 'vitest' && isImportByUser(context)) {
+        onVitest?.()
+        return { url: pathToFileURL(ownModule(VITEST)).href, shortCircuit: true }
       }
       const found = next(specifier, context)
       const counted = ASSERT_MODULES.get(found.url)

@@ -26,7 +26,7 @@ export function listCommand(): Command {
       new Option(
         '--suites',
         "print the runs that test this project's own databases and nightly scenarios; with --context, only those that can run there",
-      ).conflicts(['tier', 'tags', 'samples', 'markdown']),
+      ).conflicts(['tier', 'tags', 'samples', 'title', 'markdown']),
     )
     .option(
       '--require <tags>',

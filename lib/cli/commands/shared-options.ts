@@ -1,6 +1,6 @@
 import { type Command, Option } from 'commander'
 import { TARGETS, TIERS } from '../../base/model/choices.ts'
-import { count, list, oneOf } from '../options.ts'
+import { count, list, oneOf, pattern } from '../options.ts'
 
 function tierOption(
   byDefault = "your project's suites, or else smoke; with a filter: full; with only --manifests: the loss of a zone",
@@ -20,6 +20,11 @@ export function filterOptions(command: Command, defaultTier?: string): Command {
     )
     .addOption(tierOption(defaultTier))
     .option('--tags <tags>', 'only scenarios with one of these tags: a,b', list)
+    .option(
+      '-t, --title <pattern>',
+      'only scenarios whose title or id matches this regular expression',
+      pattern,
+    )
     .option('--samples', "choose zonefall's samples, although the project has scenarios of its own")
 }
 

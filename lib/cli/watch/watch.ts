@@ -45,7 +45,7 @@ export async function watchScenarios(
       if (saved.length === 0) break
       console.log(`Saved: ${saved.join(', ')}`)
       try {
-        const planned = await planRun(await reloadScenarios(), request)
+        const planned = await planRun(await reloadScenarios(request.filters), request)
         const selected = affectedBy(saved, planned.selected)
         if (selected.length > 0 && !interrupts.first.aborted)
           await runKept({ ...planned, selected })

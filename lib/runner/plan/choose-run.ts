@@ -125,14 +125,14 @@ function otherChoice(
   const ids = (scenarios: readonly { readonly id: string }[]): string[] =>
     scenarios.map(({ id }) => id).toSorted()
   const all = shard?.all ?? summary.results
-  const { filters, tier, tags, samples } = request
+  const { filters, tier, tags, samples, title } = request
   const again = {
     ...request,
     ...(sickZone && { sickZone }),
     ...(secondFailure && { secondFailure }),
     ...(zone !== undefined && { zone }),
   }
-  const chooses = filters.length > 0 || (tier ?? tags ?? samples) !== undefined
+  const chooses = filters.length > 0 || (tier ?? tags ?? samples ?? title) !== undefined
   const repeated = chooses ? fitToZones(chooseScenarios(known, again).selected, zones) : all
   const stillAllowed = scope?.nodeGroups.filter(
     (group) => request.settings?.nodeGroups?.includes(group) ?? true,

@@ -39,10 +39,10 @@ export interface Choice extends Filtered {
 
 /** Whether the command line leaves the choice to the project. */
 export function isBare(params: Params): boolean {
-  const { filters, tier, tags = [], samples, existing, hasManifestsFlag } = params
+  const { filters, tier, tags = [], samples, title, existing, hasManifestsFlag } = params
   return (
     filters.length + tags.length === 0 &&
-    (tier ?? samples ?? existing) === undefined &&
+    (tier ?? samples ?? title ?? existing) === undefined &&
     !hasManifestsFlag
   )
 }
@@ -187,8 +187,26 @@ function onlyRunningDatabase({
   return isMeant && Object.keys(manifests).length === 0 ? defaultExisting(settings) : undefined
 }
 
-/** What the filters, tier, tags, manifests or running database of a command choose. */
-export function chooseAsked(all: readonly ScenarioInfo[], params: Params): Choice {
+/** What the filters, tier, tags, title, manifests or running database of a command choose. */
+export function chooseAsked(all: readonly ScenarioInfo[], { title, ...params }: Params): Choice {
+  if (title === undefined) return chooseWithoutTitle(all, params)
+  // Like a filter, a title looks in every tier.
+  const isOwnChoice = params.existing !== undefined || params.hasManifestsFlag
+  const wide = chooseWithoutTitle(all, isOwnChoice ? params : { tier: 'full', ...params })
+  const selected = wide.selected.filter((info) => title.test(info.title) || title.test(info.id))
+  if (selected.length === 0) {
+    throw new PreflightError(`No chosen scenario has a title or an id that matches ${title}.`, {
+      hint: 'npx zonefall list shows the titles.',
+    })
+  }
+  const { tier, notes, existing } = wide
+  // A part of the scenarios gives no answer about the loss of a zone.
+  return selected.length === wide.selected.length
+    ? wide
+    : { selected, tier, notes, ...(existing !== undefined && { existing }) }
+}
+
+function chooseWithoutTitle(all: readonly ScenarioInfo[], params: Params): Choice {
   const { filters, tier, tags = [], samples, manifests = {} } = params
   const existing = isBare(params) ? onlyRunningDatabase(params) : namedRunningDatabase(all, params)
   if (existing !== undefined) return { ...chooseFor(existing, all, params), existing }

@@ -19,6 +19,8 @@ export interface FilterFlags extends ExistingFlags {
   readonly filters: readonly string[]
   readonly tier?: Tier
   readonly tags?: readonly string[]
+  /** Of the scenarios that the others choose, only those whose title or id matches. */
+  readonly title?: RegExp
   /** Choose zonefall's samples, although the project has scenarios of its own. */
   readonly samples?: true
   /** The user's manifests, by the name of the setup that they replace. */

@@ -10,6 +10,8 @@ import {
   type ScenarioInfo,
 } from '../../base/model/scenario.ts'
 import { DeclarationError, PreflightError } from '../../base/model/errors.ts'
+import { importError } from './broken-file.ts'
+import { namesOtherFiles } from './filters.ts'
 import { readDeclaration } from './declaration.ts'
 import { projectRoot } from '../config/root.ts'
 import { impliedFile, isImplied, scenarioFiles, scenarioPath } from './scenario-files.ts'
@@ -59,9 +61,9 @@ let reloads = 0
 const STACK_DEPTH = 30
 
 /** Collects the scenarios again, from the files as they are now. */
-export function reloadScenarios(): Promise<ScenarioInfo[]> {
+export function reloadScenarios(filters?: readonly string[]): Promise<ScenarioInfo[]> {
   reloads += 1
-  return collectScenarios()
+  return collectScenarios(undefined, filters)
 }
 
 /**
@@ -116,10 +118,13 @@ export async function importScenarios(
   importing = { file, url, declared }
   try {
     const version = [reloads || [], isImplied(root, file) ? file : []].flat().join('-')
-    await importUserFile(scenarioPath(root, file), version || undefined)
+    await importUserFile(scenarioPath(root, file), version || undefined, () =>
+      tellOnce(
+        `${file} imports vitest, whose true assertions count as no check. Import expect from 'zonefall'.`,
+      ),
+    )
   } catch (error) {
-    if (error instanceof DeclarationError) throw error
-    throw new PreflightError(`The scenario file ${file} can't be imported.`, { cause: error })
+    throw importError(file, scenarioPath(root, file), error)
   } finally {
     importing = undefined
   }
@@ -131,20 +136,37 @@ export async function importScenarios(
  * that declares no test of each zone gets one, which counts as the project's own.
  *
  * @param only a folder whose `scenarios/` is searched instead
+ * @param filters if they all name other files, a broken file is only noted
  * @throws PreflightError if a file can't be imported, or if a declaration is invalid
  */
-export async function collectScenarios(only?: string): Promise<ScenarioInfo[]> {
+export async function collectScenarios(
+  only?: string,
+  filters: readonly string[] = [],
+): Promise<ScenarioInfo[]> {
   const root = only ?? projectRoot()
   const declared: DeclaredScenario[] = []
-  for (const file of scenarioFiles(only === undefined ? [INSTALL_ROOT, root] : [only])) {
-    await importScenarios(root, file, (scenario) => declared.push(scenario))
+  const broken: string[] = []
+  const files = scenarioFiles(only === undefined ? [INSTALL_ROOT, root] : [only])
+  for (const file of files) {
+    const own: DeclaredScenario[] = []
+    try {
+      await importScenarios(root, file, (scenario) => own.push(scenario))
+      checkNames(own)
+      declared.push(...own)
+    } catch (error) {
+      if (!namesOtherFiles(filters, file, files)) throw error
+      broken.push(file)
+      tellOnce(`${file} is broken, and is left out. npx zonefall list ${file} shows why.`)
+    }
   }
   const { tested } = currentProject()
   for (const setup of only === undefined ? tested : []) {
     const hasTrials = declared.some(
       ({ info }) => setupOfId(info.id) === setup && asksAboutZoneLoss(info),
     )
-    const file = hasTrials ? undefined : impliedFile(root, setup)
+    // The broken file may be the one that declares the trials, with options of its own.
+    const isBroken = broken.some((file) => setupOfId(fileStem(file)) === setup)
+    const file = hasTrials || isBroken ? undefined : impliedFile(root, setup)
     if (file !== undefined) await importScenarios(root, file, (scenario) => declared.push(scenario))
   }
   checkNames(declared)

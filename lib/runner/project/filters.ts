@@ -39,6 +39,30 @@ export function namesSetup(filters: readonly string[], setup: string): boolean {
 }
 
 /**
+ * Whether there are filters, and each names some of these files, but not this one. A filter that is
+ * only a part of a scenario's name could mean any file.
+ */
+export function namesOtherFiles(
+  filters: readonly string[],
+  file: string,
+  files: readonly string[],
+): boolean {
+  const names = (filter: string, one: string): boolean => {
+    const path = asPath(filter)?.path
+    if (path !== undefined) return `${one}/`.startsWith(`${path}/`)
+    const stem = one.replace(/^scenarios|\.scenario\.\w+$/g, '')
+    const text = filter.replace(/^\.\//, '/')
+    // `/mysql/clients` is named by `clients`, and by `clients/cordon` too.
+    const folder = text.slice(0, text.lastIndexOf('/') + 1)
+    return `/${one}`.includes(text) || (folder.length > 1 && `${stem}/`.endsWith(folder))
+  }
+  return (
+    filters.length > 0 &&
+    filters.every((filter) => !names(filter, file) && files.some((one) => names(filter, one)))
+  )
+}
+
+/**
  * The scenarios that a filter matches: those in the files under a path, the one at `FILE:LINE`, the
  * one with this id, or those with this text in their id or their file's name.
  */

@@ -7,6 +7,7 @@ import { INSTALL_ROOT } from '../../../base/std/installation.ts'
 export interface Frame {
   readonly path: string
   readonly line: number
+  readonly column?: number
   readonly owner: 'user' | 'zonefall' | 'library'
 }
 
@@ -29,7 +30,7 @@ function ownerOf(path: string): Frame['owner'] {
 }
 
 /** The place and the lines around it; undefined if the file is gone. */
-export function sourceAt({ path, line }: Frame): string | undefined {
+export function sourceAt({ path, line, column }: Frame): string | undefined {
   let all: string[]
   try {
     all = readFileSync(path, 'utf8').trimEnd().split(/\r?\n/)
@@ -41,5 +42,5 @@ export function sourceAt({ path, line }: Frame): string | undefined {
     const number = String(first + at).padStart(String(last).length)
     return `${first + at === line ? '>' : ' '} ${number} | ${text}`
   })
-  return [`${relative('', path)}:${line}`, ...lines].join('\n')
+  return [`${relative('', path)}:${[line, column ?? []].flat().join(':')}`, ...lines].join('\n')
 }

@@ -6,6 +6,7 @@ import {
   beforeEach,
   scenario as plain,
 } from '../../../../fixtures/index.ts'
+import { offTheClock } from '../../../../lib/base/std/deadline.ts'
 
 /** Scenarios with vitest's habits. The last one looks at what the others did. None has tags. */
 
@@ -44,10 +45,13 @@ const wakes = Promise.withResolvers<void>()
 
 scenario(
   'hangs',
-  { title: 'it hangs during a fault', faults, timeout: 8000 },
-  async ({ faults: cause, zone, cordoned, expect }) => {
-    await cause.cordonZone(zone)
-    expect(await cordoned()).toBe(1)
+  { title: 'it hangs during a fault', faults, timeout: 500 },
+  async ({ faults: cause, zone, cordoned, check, expect }) => {
+    // The tests' cluster has no scheduler, so this waits in vain for the cordon's effect.
+    const cordoning = cause.cordonZone(zone)
+    // On a busy machine, the limit would otherwise come before the cordon.
+    await offTheClock(() => check('it is cordoned', async () => (await cordoned()) === 1))
+    await cordoning.catch(() => undefined)
     await wakes.promise
     await cause.cordonZone(zone).catch(() => steps.push('refused'))
     expect('too late').toBe('false')
