@@ -2,7 +2,7 @@ import { spawnSync, type SpawnSyncReturns } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { DeclarationError, PreflightError } from '../../base/model/errors.ts'
-import { type Frame, framesOf, sourceAt } from '../worker/details/source.ts'
+import { type Frame, framesOf, sourceAt } from '../../base/std/source.ts'
 
 /** Node begins the stack of a syntax error with its file and line, the source, and a mark below it. */
 const SYNTAX_PLACE = /^(file:\/\/.*|\[stdin\]):(\d+)\n(?:(?:.*\n)*?( *)\^+\n)?/

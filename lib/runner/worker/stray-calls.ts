@@ -110,8 +110,8 @@ export function runningBody(): RunningBody | undefined {
 /** The fixture calls of one scenario's body. */
 class BodyCalls implements RunningBody {
   readonly unhandled = new Map<Promise<unknown>, unknown>()
-  /** Each call's name, by a promise that is fulfilled when the call has ended in any way. */
-  readonly #running = new Map<Promise<unknown>, string>()
+  /** Each call's site, with its name as the message, by a promise that is fulfilled when the call has ended in any way. */
+  readonly #running = new Map<Promise<unknown>, Error>()
   readonly #callOfError = new Map<unknown, string>()
   /** The errors of the calls that ended after the body. */
   readonly #lateErrors: unknown[] = []
@@ -123,7 +123,7 @@ class BodyCalls implements RunningBody {
   #hasRefused = false
 
   readonly #deadline: Deadline
-  /** The last call that had to be awaited. Its message is the call's name. */
+  /** The last call that had to be awaited. */
   #lastSite: Error | undefined
 
   constructor(evidence: (item: Evidence) => void, limitMs: number) {
@@ -205,7 +205,7 @@ class BodyCalls implements RunningBody {
         isRunning = false
         this.#running.delete(ended)
       })
-    this.#running.set(ended, name)
+    this.#running.set(ended, site)
     // The scenario gets a promise of its own, so that Node sees whether the scenario handles it.
     return result.then((value: unknown) => value)
   }
@@ -221,8 +221,8 @@ class BodyCalls implements RunningBody {
   async #waitForStrays(callsLeft: number): Promise<unknown[]> {
     this.#phase = 'waiting'
     this.#callsLeft = callsLeft
-    const [name] = this.#running.values()
-    if (name !== undefined) this.#noteStray(`${name} was still running at the scenario's end`)
+    const [site] = this.#running.values()
+    if (site) this.#noteStray(`${site.message} was still running at the scenario's end`)
     do {
       await Promise.all(this.#running.keys())
       // Chains go on, and Node reports rejections, before the event loop's next turn.
@@ -242,14 +242,15 @@ class BodyCalls implements RunningBody {
 
   /** The error for the time limit. It says where the scenario is now. */
   #abandon(limitMs: number): ScenarioTimeoutError {
-    const calls = [...new Set(this.#running.values())].join(' and ')
+    const sites = [...this.#running.values()]
+    const calls = [...new Set(sites.map(({ message }) => message))].join(' and ')
     const last = this.#lastSite ? `after ${this.#lastSite.message}` : 'before any call of a fixture'
     const where = calls === '' ? `in its own code, ${last}` : `for ${calls}`
     const error = new ScenarioTimeoutError(
       `The scenario reached its time limit of ${formatDuration(limitMs)} while it waited ${where}.`,
       { hint: 'If it needs longer, set timeout in its declaration, in milliseconds.' },
     )
-    return withOrigin(error, this.#lastSite)
+    return withOrigin(error, sites.at(-1) ?? this.#lastSite)
   }
 
   async #refuse(name: string): Promise<never> {

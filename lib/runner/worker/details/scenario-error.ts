@@ -1,7 +1,7 @@
 import { ZonefallError } from '../../../base/model/errors.ts'
 import { WaitTimeoutError } from '../../../base/std/poll.ts'
 import { showValues } from '../assertions/show-value.ts'
-import { framesOf } from './source.ts'
+import { framesOf } from '../../../base/std/source.ts'
 
 /** A scenario's own code threw. That proves nothing about the database, and is no defect of zonefall. */
 export class ScenarioError extends ZonefallError {}

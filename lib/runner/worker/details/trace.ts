@@ -6,7 +6,7 @@ import type { ScenarioDetails } from '../../../base/model/scenario-details.ts'
 import { hideSecrets } from '../../../base/std/known-secrets.ts'
 import { boundText, cutLine } from '../../../base/std/text.ts'
 import { diffOf } from './diff.ts'
-import { framesOf, sourceAt } from './source.ts'
+import { framesOf, sourceAt } from '../../../base/std/source.ts'
 import { withoutSecrets } from './without-secrets.ts'
 
 const REQUEST_METHODS: ReadonlySet<string> = new Set(['query', 'command', 'exec'])

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { join, relative, sep } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { INSTALL_ROOT } from '../../../base/std/installation.ts'
+import { INSTALL_ROOT } from './installation.ts'
 
 /** A line of a file in an error's stack. */
 export interface Frame {
