@@ -200,7 +200,7 @@ test("a Secret's ordinary words spoil no command and no fix", () => {
 test('no hint has a context, a profile or a kubeconfig without quotes', () => {
   const bare = String.raw`(?<!sh\x60.{0,200})--(context|kubeconfig|profile) \$\{(?!shellWord|\[)`
   const root = join(import.meta.dirname, '../..')
-  const found = globSync('lib/**/*.ts', {
+  const found = globSync('{lib,fixtures}/**/*.ts', {
     cwd: root,
     exclude: ['**/*.test.ts', '**/testing/**'],
   }).filter((file) => new RegExp(bare).test(readFileSync(join(root, file), 'utf8')))

@@ -1,5 +1,5 @@
 import type { Seams } from '../../lib/runner/scenario/seams.ts'
-import type { DatabaseSeams } from '../../lib/databases/seams.ts'
+import type { DatabaseSeams } from '../../fixtures/seams.ts'
 import type { ScenarioContext } from '../../lib/runner/scenario/context.ts'
 
 /** The failure that a planted defect must cause in its scenario. */

@@ -5,7 +5,7 @@ import { INSTALL_ROOT } from '../../lib/base/std/installation.ts'
 import { DEFECT_RUNS, DEFECTS, sabotageSeams } from './list.ts'
 import { loadSeams } from '../../fixtures/load-seams.ts'
 import { NO_SABOTAGE } from '../../lib/runner/scenario/seams.ts'
-import { databaseSeams } from '../../lib/databases/seams.ts'
+import { databaseSeams } from '../../fixtures/seams.ts'
 
 /** Collected once, because a file that was already imported declares nothing any more. */
 const scenarios = collectScenarios()

@@ -35,7 +35,9 @@ interface Subject {
  * @param root of the project
  */
 export function checksPage(root: string): string {
-  const files = globSync('lib/{runner/scenario,databases}/**/*.ts', { cwd: root }).toSorted()
+  const files = globSync('{fixtures,lib/runner/scenario,lib/databases}/**/*.ts', {
+    cwd: root,
+  }).toSorted()
   const subjects = files.flatMap((file) => subjectIn(join(root, file)) ?? [])
   return [
     '# Checks',

@@ -34,7 +34,7 @@ const ALLOWED = [
   ['lib/verdict/run/a.ts', '../../discovery/rules/trial-rules.ts'],
   ['lab/registry/a.ts', '../../lib/base/std/image-name.ts'],
   ['scenarios/mysql/a.scenario.ts', '../../fixtures/b.ts'],
-  ['fixtures/c.ts', '../lib/databases/fixtures.ts'],
+  ['fixtures/c.ts', '../lib/databases/hooks.ts'],
   ['lib/cli/a.ts', '../databases/built-in.ts'],
   ['lib/faults/c.ts', '../cluster/aws/b.ts'],
   ['lib/databases/cassandra/a.ts', 'cassandra-driver'],

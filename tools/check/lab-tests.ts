@@ -63,8 +63,8 @@ export const SECONDS: Readonly<Record<string, number>> = {
 
   'lab/artifacts/cassandra-5.long.lab.test.ts': 180,
   'lab/artifacts/seed-containerd.long.lab.test.ts': 120,
-  'lib/databases/cassandra/migration/legacy-ring.long.lab.test.ts': 900,
-  'lib/databases/cassandra/migration/migrate-page.long.lab.test.ts': 900,
+  'fixtures/cassandra/migration/legacy-ring.long.lab.test.ts': 900,
+  'fixtures/cassandra/migration/migrate-page.long.lab.test.ts': 900,
   'lib/databases/etcd/driver/driver.long.lab.test.ts': 60,
   'lib/databases/kafka/driver/driver.long.lab.test.ts': 240,
   'lib/databases/mongodb/driver/driver.long.lab.test.ts': 240,

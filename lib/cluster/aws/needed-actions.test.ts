@@ -117,7 +117,7 @@ test('a call that is refused for the tags in it is told from one that is refused
 describe('the calls in the sources', () => {
   // Planted defects work on the lab only, and scenarios launch legacy machines only there.
   const exclude = ['**/testing/**', '**/*.test.ts', '**/defects/**', '**/cassandra/migration/**']
-  const sources = globSync('lib/**/*.ts', { cwd: ROOT, exclude })
+  const sources = globSync('{lib,fixtures}/**/*.ts', { cwd: ROOT, exclude })
     // This file only tries calls, so a run doesn't need them.
     .filter((file) => file !== 'lib/cluster/aws/try-actions.ts')
     .map((file) => readFileSync(join(ROOT, file), 'utf8'))

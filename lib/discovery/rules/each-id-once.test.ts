@@ -5,7 +5,7 @@ import { INSTALL_ROOT } from '../../base/std/installation.ts'
 import { allRules } from './rules.ts'
 
 // Commands only read ids, and a driver has its own for what a fault would destroy.
-const sources = globSync('lib/**/*.ts', { cwd: INSTALL_ROOT })
+const sources = globSync('{lib,fixtures}/**/*.ts', { cwd: INSTALL_ROOT })
   .filter((file) => !/\.test\.ts$|\/(testing|cli|driver)\//.test(file))
   .map((file) => ({ file, text: readFileSync(join(INSTALL_ROOT, file), 'utf8') }))
 const ids = allRules().map(({ id }) => id)

@@ -1,4 +1,4 @@
-import { writeRegions } from '../../../lib/databases/cassandra/driver/aws-regions.ts'
+import { writeRegions } from '../../../fixtures/cassandra/driver/aws-regions.ts'
 import { LOAD_KEYSPACE } from '../../../lib/databases/cassandra/driver/load-schema.ts'
 import { nodetool, readRing } from '../../../lib/databases/cassandra/driver/nodetool.ts'
 import type { PodSession } from '../../../lib/databases/cassandra/driver/pod-session.ts'

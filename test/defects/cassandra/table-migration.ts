@@ -1,20 +1,20 @@
-import { withSwappedCopies } from '../../../lib/databases/cassandra/migration/migration-mistakes.ts'
-import { ARRIVALS } from '../../../lib/databases/cassandra/migration/legacy-clients.ts'
-import { LEGACY_TABLE } from '../../../lib/databases/cassandra/migration/legacy-cluster.ts'
-import { LEGACY_DATA } from '../../../lib/databases/cassandra/migration/legacy-user-data.ts'
+import { withSwappedCopies } from '../../../fixtures/cassandra/migration/migration-mistakes.ts'
+import { ARRIVALS } from '../../../fixtures/cassandra/migration/legacy-clients.ts'
+import { LEGACY_TABLE } from '../../../fixtures/cassandra/migration/legacy-cluster.ts'
+import { LEGACY_DATA } from '../../../fixtures/cassandra/migration/legacy-user-data.ts'
 import {
   keyspaceOf,
   LOADING_WAYS,
   type LoadingWay,
-} from '../../../lib/databases/cassandra/migration/loading-ways.ts'
-import { makeVolume } from '../../../lib/databases/cassandra/migration/spare-volume.ts'
+} from '../../../fixtures/cassandra/migration/loading-ways.ts'
+import { makeVolume } from '../../../fixtures/cassandra/migration/spare-volume.ts'
 import type { Defect, DefectRun } from '../defect.ts'
 import type { Ec2 } from '../../../lib/cluster/aws/ec2.ts'
 import type { Copies } from '../../../lib/migrate/copies.ts'
 import { runOn } from '../../../lib/migrate/instance-shell.ts'
 import { InconclusiveError } from '../../../lib/base/model/errors.ts'
 import type { ScenarioContext } from '../../../lib/runner/scenario/context.ts'
-import type { LegacySource } from '../../../lib/databases/seams.ts'
+import type { LegacySource } from '../../../fixtures/seams.ts'
 import type { Deployment } from '../../../lib/runner/scenario/deployment/deployment.ts'
 import { onOneReplicaAlone } from './row.ts'
 import { anySession, openSession } from '../../../lib/databases/cassandra/sessions.ts'

@@ -18,7 +18,7 @@ export function risksOf(root: string): string[] {
 
 /** Every word that could be such an id, however the source is arranged. A lost id is not among them. */
 export function possibleRisksOf(root: string): string[] {
-  return sourcesOf(root, 'lib/**/*.ts').flatMap((text) =>
+  return sourcesOf(root, '{lib,fixtures}/**/*.ts').flatMap((text) =>
     [...text.matchAll(/'([a-z]+(?:-[a-z\d]+)+)'/g)].map(([, id]) => `risk ${id}`),
   )
 }

@@ -17,7 +17,10 @@ const read = (pattern: string, exclude: readonly string[] = []): string[] =>
   )
 
 /** Code that only migrations use. They have an additional role. */
-const MIGRATION = ['lib/migrate/**/*.ts', 'lib/databases/cassandra/migration/**/*.ts'] as const
+const MIGRATION = [
+  'lib/migrate/**/*.ts',
+  '{fixtures,lib/databases}/cassandra/migration/**/*.ts',
+] as const
 
 describe('the rights in the roles', () => {
   // Planted defects, copies and the installed operators work only on the lab.

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { scenario } from '../../../../fixtures/index.ts'
-import { readRegionOnReplica } from '../../../../lib/databases/cassandra/driver/aws-regions.ts'
+import { readRegionOnReplica } from '../../../../fixtures/cassandra/driver/aws-regions.ts'
 import type { PodSession } from '../../../../lib/databases/cassandra/driver/pod-session.ts'
 import { sessionWith } from '../../../../lib/databases/cassandra/sessions.ts'
 
