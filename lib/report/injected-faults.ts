@@ -3,8 +3,8 @@ import type { FaultName } from '../base/model/scenario.ts'
 import type { TimelineEvent } from '../base/model/timeline.ts'
 import { listOf } from '../base/std/list-of.ts'
 
-/** What each fault leaves its subjects like. It completes "with … " and "after … was …". */
-const STATES: Readonly<Record<FaultName, string>> = {
+/** What each fault leaves its subjects like. It completes "with … " and "after … was …". Default: broken. */
+const STATES: Readonly<Partial<Record<FaultName, string>>> = {
   'cordon-zone': 'cordoned',
   'drain-zone': 'drained',
   'delete-pod': 'deleted',

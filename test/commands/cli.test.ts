@@ -180,5 +180,5 @@ test('vitest alone runs no scenario, and says how to run one', () => {
 test('an editor finds the scenarios of a file', () => {
   const config = ['--config', 'lib/runner/worker/vitest.scenarios.config.ts']
   const { text } = vitest(...config, 'scenarios/cassandra/failover', '-t', 'no such scenario')
-  expect(stripVTControlCharacters(text)).toMatch(/failover\.scenario\.ts \(7 tests \| 7 skipped\)/)
+  expect(stripVTControlCharacters(text)).toMatch(/failover\.scenario\.ts \(9 tests \| 9 skipped\)/)
 })

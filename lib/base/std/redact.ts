@@ -1,5 +1,4 @@
 import { addSecret, hideSecrets, MIN_SECRET_LENGTH, REDACTED } from './known-secrets.ts'
-import { safeJson } from './text.ts'
 
 /**
  * Names of fields whose values are secrets. `token` alone is not among them: Cassandra's tokens
@@ -63,7 +62,7 @@ export function redactOutput(text: string): string {
       isChanged ||= safe !== value
       return safe
     })
-    return isChanged ? `${safeJson(data, 2)}\n` : text
+    return isChanged ? `${JSON.stringify(data, null, 2)}\n` : text
   } catch {
     return hideSecrets(text)
   }
