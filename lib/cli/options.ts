@@ -39,9 +39,10 @@ export function namedPath(
 }
 
 /** Parses a regular expression. */
-export function pattern(value: string): RegExp {
+export function pattern(value: string, before?: RegExp): RegExp {
   try {
-    return new RegExp(value)
+    const given = new RegExp(value)
+    return before ? new RegExp(`${before.source}|${given.source}`) : given
   } catch {
     throw new InvalidArgumentError('It must be a regular expression. Put \\ before a bracket.')
   }

@@ -1,4 +1,4 @@
-import type { Dirent } from 'node:fs'
+import { type Dirent, lstatSync } from 'node:fs'
 import { readdir, readFile } from 'node:fs/promises'
 import { z } from 'zod'
 import { PreflightError } from '../base/model/errors.ts'
@@ -41,7 +41,8 @@ export async function readStoredJson<T>(
   try {
     return schema.parse(JSON.parse((await readFile(path, 'utf8')).trim()))
   } catch (error) {
-    if (isErrno(error, 'ENOENT')) return undefined
+    // A link whose target is missing is no missing file.
+    if (isErrno(error, 'ENOENT') && !lstatSync(path, { throwIfNoEntry: false })) return undefined
     throw new UnreadableError(path, error)
   }
 }

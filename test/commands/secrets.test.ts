@@ -9,6 +9,7 @@ import { renderKustomization } from '../../lib/cluster/manifests/read/kustomize.
 import { makeSurvey } from '../../lib/cli/survey/survey.ts'
 import { postgres } from '../../lib/cli/survey/testing/results.ts'
 import { repositoryOf } from '../../lib/cluster/manifests/testing/repository.ts'
+import { withoutLogin } from '../../lib/cluster/manifests/repository/source.ts'
 
 const MAIN = join(import.meta.dirname, '../../lib/cli/main.ts')
 
@@ -205,4 +206,19 @@ test('no hint has a context, a profile or a kubeconfig without quotes', () => {
     exclude: ['**/*.test.ts', '**/testing/**'],
   }).filter((file) => new RegExp(bare).test(readFileSync(join(root, file), 'utf8')))
   expect(found).toEqual([])
+})
+
+test.for([
+  ['https://bot:Qq/q7Hunter@charts.example/y', 'https://charts.example/y'],
+  [
+    'https://charts.example/y?token=Rrr8Hunter&a=b',
+    'https://charts.example/y?token=[redacted]&a=b',
+  ],
+  [
+    'https://charts.example/y?private_token=$TOKEN',
+    'https://charts.example/y?private_token=$TOKEN',
+  ],
+  ['oci://charts.example:5000/y@sha256:00', 'oci://charts.example:5000/y@sha256:00'],
+])('the repository %s is printed as %s', ([url, printed]) => {
+  expect(hideSecrets(withoutLogin(url!))).toBe(printed)
 })

@@ -1,5 +1,4 @@
 import { z } from 'zod'
-import { listOf } from '../std/list-of.ts'
 import { TIERS } from './choices.ts'
 import { causeSchema, riskSchema } from './risk.ts'
 import { type ScenarioResult, scenarioResultSchema } from './scenario.ts'
@@ -128,7 +127,7 @@ export type RunSummary = z.infer<typeof summarySchema>
 export function withHealthWarning(notSeenHealthy: readonly string[], text: string): string {
   if (notSeenHealthy.length === 0) return text
   const [verb, object] = notSeenHealthy.length === 1 ? ['was', 'it'] : ['were', 'them']
-  return `${listOf(notSeenHealthy)} ${verb} not seen healthy again. Look after ${object} now. ${text}`
+  return `${notSeenHealthy.join(' and ')} ${verb} not seen healthy again. Look after ${object} now. ${text}`
 }
 
 /** Counts of all four outcomes. The last line of a run always shows them, so skips can't hide. */

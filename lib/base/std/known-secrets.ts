@@ -15,6 +15,10 @@ const SWITCH = /^\s*(?:[01]|yes|no|true|false|on|off)\s*$/i
 /** The password of a URL, unless it is a variable. */
 const URL_PASSWORD = /(?<=:\/\/[^\s/:@]{0,200}:)(?![$<{])[^\s/]+(?=@(?!sha256:))/g
 
+/** A token or a password in the query of a URL, unless it is a variable. */
+const URL_TOKEN =
+  /(?<=[?&](?:\w{0,20}[_-])?(?:token|password|sig|signature)=)(?![$<{[])[^\s&#'"]+/gi
+
 /** Names of variables and keys that hold a password, unlike `MYSQL_ALLOW_EMPTY_PASSWORD`. */
 const PASSWORD_NAME =
   /(?<!(empty|random_root|onetime)_)(password|passwd|passphrase|pwd|(\b|_)pass|(api|auth|access)_?token|(api|secret|access)_?key|client_?secret)$/i
@@ -86,7 +90,10 @@ export function addPublicName(name: string): void {
 /** A text without the known secrets, and without passwords in URLs. */
 export function hideSecrets(text: string): string {
   pattern ??= secretsPattern()
-  return text.replace(pattern, REDACTED).replace(URL_PASSWORD, REDACTED)
+  return text
+    .replace(pattern, REDACTED)
+    .replace(URL_PASSWORD, REDACTED)
+    .replace(URL_TOKEN, REDACTED)
 }
 
 function secretsPattern(): RegExp {

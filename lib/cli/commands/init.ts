@@ -57,7 +57,11 @@ export function initCommand(): Command {
       ).choices(['eks', 'lab']),
     )
     .option('--print', 'print a config file with every setting, and write nothing', false)
-    .option('--force [files...]', 'replace the files that nobody has edited, and also these', false)
+    .option(
+      '--force [files...]',
+      'replace the files that nobody has edited, and also these; with --workflow, the workflow',
+      false,
+    )
     .addHelpText(
       'after',
       `

@@ -9,7 +9,7 @@ import type { Settings } from '../config/settings.ts'
 import { collectScenarios } from '../project/collect.ts'
 import { openProject } from '../project/project.ts'
 import { selectShard } from '../project/shard.ts'
-import { unreadFiles } from '../project/unread-files.ts'
+import { projectsBelow, unreadFiles } from '../project/unread-files.ts'
 import { chooseScenarios, type Params } from './choose-scenarios.ts'
 import { suitesOf } from './suites.ts'
 
@@ -31,6 +31,9 @@ const FILES = {
   'scenarios/orders/c.scenario.mjs': "import { shared } from './shared.mjs'\nshared()",
   'scenarios/orders/shared.mjs': file(`export function shared() {\n  ${declare('shared')}}`),
   'scenarios/orders/forgotten.test.ts': file(declare('forgotten')),
+  'packages/db/zonefall.config.ts': '',
+  'e2e/scenarios/kv/deep.scenario.ts': '',
+  'node_modules/other/scenarios/kv/deep.scenario.ts': '',
   'tests/lost.scenario.ts': file(declare('lost')),
 }
 
@@ -172,6 +175,16 @@ test('each file that is not read is named, but no helper', () => {
     'scenarios/orders/forgotten.test.ts',
     'tests/lost.scenario.ts',
   ])
+})
+
+test('the projects of a monorepo are found from its top', () => {
+  expect(projectsBelow(root)).toEqual(['e2e', 'packages/db'])
+})
+
+test('a title drops no filter in silence', () => {
+  const filters = ['stock', 'price']
+  expect(() => choose({ filters, title: /stock/ })).toThrow('the filter price')
+  expect(choose({ filters, title: /stock|price/ }).selected).toHaveLength(2)
 })
 
 test("the samples don't run in place of files that are not read", async () => {

@@ -5,11 +5,12 @@ import { PreflightError } from '../../base/model/errors.ts'
 import { firstDifference, type RunOptions } from '../../base/model/run-options.ts'
 import type { ScenarioInfo } from '../../base/model/scenario.ts'
 import { randomLetters } from '../../base/std/ids.ts'
+import { firstFew } from '../../base/std/list-of.ts'
 import type { TargetOptions } from '../project/choose-target.ts'
 import { currentProject } from '../project/project.ts'
 import { setupsOf } from '../project/setup-manifests.ts'
 import { selectShard, type Shard } from '../project/shard.ts'
-import { unreadFiles } from '../project/unread-files.ts'
+import { projectsBelow, unreadFiles } from '../project/unread-files.ts'
 import { fitToZones } from '../project/zone-turns.ts'
 import { findResumable, type Resumable } from '../results/parts/resume.ts'
 import { checkRequired } from './check-options.ts'
@@ -60,12 +61,23 @@ async function newRun(known: readonly ScenarioInfo[], asked: RunRequest): Promis
   }
 }
 
-/** The samples must not pass in place of scenarios that only have a wrong name. */
+/** The samples must not pass in place of scenarios that only have a wrong name or place. */
 function refuseUnreadFiles(): void {
-  if (unreadFiles(currentProject().root).length === 0) return
-  throw new PreflightError('This project has scenario files, but none that zonefall reads.', {
-    hint: "Rename or move them, as the notes say. To run zonefall's samples, add --samples.",
-  })
+  const { root } = currentProject()
+  if (unreadFiles(root).length > 0) {
+    throw new PreflightError('This project has scenario files, but none that zonefall reads.', {
+      hint: "Rename or move them, as the notes say. To run zonefall's samples, add --samples.",
+    })
+  }
+  const below = projectsBelow(root)
+  if (below.length > 0) {
+    throw new PreflightError(
+      `Your scenarios or settings are not here, but in ${firstFew(below, 3)}.`,
+      {
+        hint: "Call zonefall from there. To run zonefall's samples, add --samples.",
+      },
+    )
+  }
 }
 
 /** Options that decide verdicts come from the resumed run. They may be repeated, but not changed. */

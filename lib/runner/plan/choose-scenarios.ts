@@ -4,7 +4,7 @@ import { setupOfId } from '../../base/model/run-time.ts'
 import { asksAboutZoneLoss, type ScenarioInfo } from '../../base/model/scenario.ts'
 import type { TargetOptions } from '../project/choose-target.ts'
 import { fileStem } from '../project/collect.ts'
-import { matchesOf } from '../project/filters.ts'
+import { findMatches, matchesOf } from '../project/filters.ts'
 import { selectZoneLoss } from '../project/select.ts'
 import { setupsOf } from '../project/setup-manifests.ts'
 import { firstTurns, LAB_ZONES, turnOf } from '../project/zone-turns.ts'
@@ -197,6 +197,14 @@ export function chooseAsked(all: readonly ScenarioInfo[], { title, ...params }: 
   if (selected.length === 0) {
     throw new PreflightError(`No chosen scenario has a title or an id that matches ${title}.`, {
       hint: 'npx zonefall list shows the titles.',
+    })
+  }
+  const dropped = params.filters.find(
+    (filter) => findMatches(wide.selected, filter)[0] && !findMatches(selected, filter)[0],
+  )
+  if (dropped !== undefined) {
+    throw new PreflightError(`No scenario of the filter ${dropped} matches ${title}.`, {
+      hint: 'Omit that filter, or add another -t for it.',
     })
   }
   const { tier, notes, existing } = wide

@@ -1,6 +1,6 @@
 import { globSync, readFileSync, statSync } from 'node:fs'
-import { basename, join } from 'node:path'
-import { SCRIPT_ENDINGS } from '../../base/model/choices.ts'
+import { basename, dirname, join } from 'node:path'
+import { CONFIG_FILES, SCRIPT_ENDINGS } from '../../base/model/choices.ts'
 import { INSTALL_ROOT } from '../../base/std/installation.ts'
 import { SCENARIO_FILES } from '../config/root.ts'
 import { scenarioFiles } from './scenario-files.ts'
@@ -40,4 +40,16 @@ export function unreadFiles(root: string): string[] {
     ...misnamed.map(({ file }) => `${file} is not read. Its name must end in ${ENDINGS}.`),
     ...misplaced.map((file) => `${file} is not read. It must be in a folder of scenarios/.`),
   ]
+}
+
+/** The folders one or two levels down that have a config file or scenarios, as in a monorepo. */
+export function projectsBelow(root: string): string[] {
+  if (root === INSTALL_ROOT) return []
+  const marks = [...CONFIG_FILES, SCENARIO_FILES].map((mark) => `{*,*/*}/${mark}`)
+  const folders = globSync(marks, { cwd: root, exclude: ['**/node_modules'] }).map((file) =>
+    CONFIG_FILES.some((name) => name === basename(file))
+      ? dirname(file)
+      : file.replace(/\/scenarios\/.*/, ''),
+  )
+  return [...new Set(folders)].toSorted()
 }

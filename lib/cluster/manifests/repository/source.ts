@@ -83,4 +83,5 @@ export function fileOf(origin: string): string {
   return origin.slice(origin.startsWith(RENDERED) ? RENDERED.length : 0).replace(/:\d+$/, '')
 }
 
-export const withoutLogin = (url: string): string => url.replace(/\/\/[^/@]*@/, '//')
+export const withoutLogin = (url: string): string =>
+  url.replace(/\/\/(?:[^/:@]*:(?!\d+\/)[^@]*|[^/@]*)@/, '//')
