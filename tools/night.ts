@@ -2,8 +2,6 @@ import { spawnSync } from 'node:child_process'
 import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { CONFIG_FILE } from '../lib/runner/config/load-settings.ts'
-import { orAbsent } from '../lib/cluster/kube/client/cluster.ts'
-import { loadManifests } from '../lib/cluster/manifests/manifests.ts'
 import { INIT_FILES } from '../lib/cli/init/steps.ts'
 import {
   CONTEXTS,
@@ -37,7 +35,7 @@ function zonefall(
 }
 
 async function setUp(lab: NewEksCluster): Promise<number> {
-  const { dir, admin } = lab
+  const { dir } = lab
   const code = zonefall(
     lab,
     ['init', '--context', CONTEXTS.run, '--admin-context', CONTEXTS.admin],
@@ -51,13 +49,7 @@ async function setUp(lab: NewEksCluster): Promise<number> {
     consent,
     text.replaceAll(/(?:namespaces|evictions): \|\n/g, '$&    cnpg-system\n'),
   )
-  for (const file of [INIT_FILES.rbac, INIT_FILES.consent]) {
-    for (const { object } of await loadManifests(join(dir, file))) {
-      // Both files have the namespace zonefall.
-      if (!(await orAbsent(admin.objects.read(object)))) await admin.objects.create(object)
-    }
-  }
-  await lab.grantAccess()
+  await lab.applyInitFiles()
   return 0
 }
 

@@ -6,7 +6,8 @@ import { accessPolicies, type Policies } from '../../lib/cluster/aws/access-poli
 import { FIS_ROLE, HEAL_ROLE } from '../../lib/cluster/aws/service-role.ts'
 import { endpointVariables } from '../../lib/cluster/aws/testing/endpoint-variables.ts'
 import { LAB, USER } from './restricted-access.ts'
-import { Cluster } from '../../lib/cluster/kube/client/cluster.ts'
+import { Cluster, orAbsent } from '../../lib/cluster/kube/client/cluster.ts'
+import { loadManifests } from '../../lib/cluster/manifests/manifests.ts'
 import { labTarget, type LabTargetOptions } from '../../lib/cluster/targets/lab.ts'
 import type { StartOptions } from '../../lib/cluster/targets/target.ts'
 import { INIT_FILES } from '../../lib/cli/init/steps.ts'
@@ -28,25 +29,35 @@ export interface NewEksCluster extends AsyncDisposable {
    * @throws if `init` has written other policies than those that the lab enforces
    */
   grantAccess(): Promise<void>
+  /** Applies the roles and the consent in `dir` as the administrator, and grants access. */
+  applyInitFiles(): Promise<void>
 }
 
 const POLICIES = ['run', 'heal', 'fis'] as const
 
 /** Boots such a lab with short timers. It ends with this process at the latest. */
 export async function startNewEksCluster(
-  options: Pick<LabTargetOptions, 'name' | 'images' | 'unkind' | 'shape'>,
+  {
+    policies: given,
+    ...options
+  }: Pick<LabTargetOptions, 'name' | 'images' | 'unkind' | 'shape'> & {
+    /** Default: those that `init` writes. */
+    readonly policies?: Policies
+  },
   onStep: StartOptions['onStep'] = () => undefined,
 ): Promise<NewEksCluster> {
   await using stack = new AsyncDisposableStack()
   const dir = await mkdtemp(join(tmpdir(), 'zonefall-eks-'))
   stack.defer(() => rm(dir, { recursive: true }))
   // The lab takes its policies at boot, before init can write them.
-  const policies = await accessPolicies({
-    ...LAB,
-    namespace: 'zonefall-*',
-    nodeGroups: ['zonefall'],
-    subnetIds: [1, 2, 3].map((zone) => `subnet-0000000000000000${zone}`),
-  })
+  const policies =
+    given ??
+    (await accessPolicies({
+      ...LAB,
+      namespace: 'zonefall-*',
+      nodeGroups: ['zonefall'],
+      subnetIds: [1, 2, 3].map((zone) => `subnet-0000000000000000${zone}`),
+    }))
   const fileOf = (policy: keyof Policies): string => join(dir, `lab-${policy}.json`)
   for (const policy of POLICIES) await writeFile(fileOf(policy), policies[policy])
   const lab = await labTarget({
@@ -63,6 +74,13 @@ export async function startNewEksCluster(
   const admin = await Cluster.connect(lab.description)
   const kubeconfig = join(dir, 'kubeconfig')
   await writeFile(kubeconfig, withBothContexts(lab.description.kubeconfig), { mode: 0o600 })
+  const grantAccess = async (): Promise<void> => {
+    for (const policy of POLICIES) {
+      if ((await readFile(join(dir, INIT_FILES[policy]), 'utf8')) === policies[policy]) continue
+      throw new Error(`${INIT_FILES[policy]} is not the policy that the lab enforces.`)
+    }
+    await joinGroup(admin)
+  }
   const owned = stack.move()
   return {
     dir,
@@ -73,12 +91,15 @@ export async function startNewEksCluster(
       AWS_SECRET_ACCESS_KEY: secretAccessKey,
       KUBECONFIG: kubeconfig,
     },
-    async grantAccess() {
-      for (const policy of POLICIES) {
-        if ((await readFile(join(dir, INIT_FILES[policy]), 'utf8')) === policies[policy]) continue
-        throw new Error(`${INIT_FILES[policy]} is not the policy that the lab enforces.`)
+    grantAccess,
+    async applyInitFiles() {
+      for (const file of [INIT_FILES.rbac, INIT_FILES.consent]) {
+        for (const { object } of await loadManifests(join(dir, file))) {
+          // Both files have the namespace zonefall.
+          if (!(await orAbsent(admin.objects.read(object)))) await admin.objects.create(object)
+        }
       }
-      await joinGroup(admin)
+      await grantAccess()
     },
     [Symbol.asyncDispose]: () => owned.disposeAsync(),
   }
