@@ -90,6 +90,7 @@ export const SUITES: Readonly<Record<string, readonly string[]>> = {
   'tools/': [PACKAGE],
   'tools/cgroup-v2/': [],
   'tools/check/': [],
+  'tools/old-kubernetes/': [],
   'tools/release-check/': [],
 
   '.ci/': [],
