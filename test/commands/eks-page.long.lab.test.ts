@@ -13,7 +13,7 @@ let lab: NewEksCluster
 const ADMIN = 'kubectl --context zonefall-admin'
 
 beforeAll(async () => {
-  lab = await startNewEksCluster({ name: 'eks-page', images: ['mysql'] })
+  lab = await startNewEksCluster({ name: 'eks-page', images: ['mysql', 'cassandra-5.0'] })
 })
 afterAll(() => lab[Symbol.asyncDispose]())
 
