@@ -81,7 +81,7 @@ jobs:
       - run: aws eks update-kubeconfig --name "$CLUSTER" --alias zonefall
       - run: >-
           npx zonefall plan --target eks --context zonefall
-          ${{ matrix.suite.args }} --time-limit 3h
+          ${{ matrix.suite.args }} --budget-usd 2 --time-limit 3h
       # Its verdict, and why, is on the job's page.
       - run: >-
           npx zonefall run --target eks --context zonefall

@@ -53,7 +53,7 @@ const carryOut = (job: string, options: Omit<JobOptions, 'cluster'>): Promise<Jo
 
 function expectGreen({ failures, log }: JobResult): void {
   if (failures.length > 0) console.error(log)
-  expect(failures).toEqual([])
+  expect.soft(failures).toEqual([])
 }
 
 async function listSuites(cwd: string, env: Readonly<Record<string, string>> = {}) {
