@@ -81,7 +81,7 @@ export const SECONDS: Readonly<Record<string, number>> = {
   'test/commands/existing-losses.long.lab.test.ts': 240,
   'test/commands/existing-unharmed.long.lab.test.ts': 1800,
   'test/commands/migrate-killed.long.lab.test.ts': 900,
-  'test/commands/nightly-workflow.long.lab.test.ts': 300,
+  'test/commands/nightly-workflow.long.lab.test.ts': 210,
   'test/commands/install-operator.long.lab.test.ts': 600,
   'test/neighbours/observer.long.lab.test.ts': 720,
   'test/runs/copy.long.lab.test.ts': 900,
