@@ -46,12 +46,13 @@ export function volumeHarm({ pod, claim, samples }: VolumeSeries): Cause | undef
  * @param hit only its sample from before the fault counts
  */
 export function returnHarm(hit: VolumeSeries, survivor: VolumeSeries): Cause | undefined {
-  const [before, first] = [hit.samples[0], survivor.samples[0]]
-  if (!before || !first) return undefined
+  const [before] = hit.samples
+  if (!before) return undefined
+  const firstBytes = survivor.samples[0]?.freeBytes ?? 0
   const danger = dangerOf(
     survivor.samples.map(({ atMs, freeBytes }) => ({
       atMs,
-      freeBytes: Math.max(0, before.freeBytes - (first.freeBytes - freeBytes)),
+      freeBytes: Math.max(0, before.freeBytes - (firstBytes - freeBytes)),
       sizeBytes: before.sizeBytes,
     })),
   )

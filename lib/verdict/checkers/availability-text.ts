@@ -49,9 +49,9 @@ export function brokenLimitsText(
 
 /** @param gaps of several zones, in one phase and with one limit */
 function gapText(gaps: readonly CheckedLimit[], phases: readonly Phase[], what: string): string[] {
-  const [longest] = gaps.toSorted((a, b) => b.row.longestGap.lengthMs - a.row.longestGap.lengthMs)
-  if (!longest) return []
-  const { measure, phase, row } = longest
+  const { measure, phase, row } = gaps.reduce((longest, one) =>
+    one.row.longestGap.lengthMs > longest.row.longestGap.lengthMs ? one : longest,
+  )
   const upTo = gaps.every((one) => one.measure.value === measure.value) ? '' : 'up to '
   const zones = listOf([...new Set(gaps.map((one) => one.measure.of))])
   const when = phaseText(phase, phases)

@@ -124,6 +124,18 @@ describe('an expectation that is not met is told exactly', () => {
     )
   })
 
+  test('that sentence has the longest stop, wherever it was', () => {
+    const shorter = load('c', (at) => (at >= 11 && at < 14 ? timedOut : undefined))
+    const longer = load('b', (at) => (at >= 11 && at < 17 ? timedOut : undefined))
+    const limits = ['b', 'c'].map((zone) => ({ zone, phase: 'during', maxGapMs: 2000 }))
+    expect(check([...longer, ...shorter], limits).summary).toContain('up to 6.1 s in b and c')
+  })
+
+  test('a limit that was broken without an error names none', () => {
+    const { verdict, summary } = check(load('b'), [{ zone: 'b', phase: 'during', maxGapMs: 1 }])
+    expect([verdict, summary.includes('errors')]).toEqual(['false', false])
+  })
+
   test('a recovery that comes too late, or never', () => {
     const late = load('b', (at) => (at >= 10 && at < 23 ? timedOut : undefined))
     const expected = { zone: 'b', phase: 'after', maxFirstSuccessMs: 3000 }
