@@ -309,7 +309,9 @@ describe('behind a proxy that is the only way out', () => {
     }
     const direct = await bench.zonefall('doctor', ...on)
     const { code, stdout, stderr } = await bench.zonefallWith(behind, 'doctor', ...on)
-    expect({ code, stdout, stderr }).toEqual({ code: 0, stdout: direct.stdout, stderr: '' })
+    // The lab names a user after the access key, which is hidden only if a variable has it.
+    const named = direct.stdout.replace('user/[redacted]', `user/${bench.env['AWS_ACCESS_KEY_ID']}`)
+    expect({ code, stdout, stderr }).toEqual({ code: 0, stdout: named, stderr: '' })
     expect(new Set(proxy.hosts)).toEqual(new Set([API_SERVER, ...AWS]))
     // The first of these calls fetch the credentials.
     expect(proxy.hosts.filter((host) => host.startsWith('sts')).length).toBeGreaterThan(1)
