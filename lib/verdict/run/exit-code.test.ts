@@ -34,6 +34,7 @@ test.for<[number, RegExp, Partial<Ending>]>([
   [0, /^It survives$/, { zoneLoss: [SURVIVES] }],
   [2, /^It survives. Nobody knows$/, { zoneLoss: [SURVIVES, OPEN] }],
   [0, /^Nobody knows$/, { zoneLoss: [{ ...OPEN, onlyZone: 'a' }] }],
+  [1, /1 scenario failed$/, { zoneLoss: [{ ...OPEN, onlyZone: 'a' }], results: [failed] }],
   [1, /^Nobody knows$/, { zoneLoss: [OPEN], results: [failed] }],
   [1, /^It survives. 1 scenario failed$/, { zoneLoss: [SURVIVES], results: [passed, failed] }],
   [4, /^It survives. Not everything/, { zoneLoss: [SURVIVES], leaks: ['A pod is left.'] }],

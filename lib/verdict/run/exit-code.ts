@@ -45,11 +45,11 @@ function withAnswer(ending: Ending): Decision {
   const answer = (ending.zoneLoss ?? []).map(({ text }) => text).join(' ')
   if (answer === '')
     return { exitCode, verdictText: withSubstitutes(verdictText, ending.substitutedImages) }
-  // Then a scenario that counts in no answer has failed, or is unknown.
-  const isUnexplained = exitCode > 0 && ending.zoneLoss?.every(({ survives }) => survives)
-  if (exitCode > 2 || isUnexplained) return { exitCode, verdictText: `${answer} ${verdictText}` }
   // All trials that ran may have passed, and still be too few for an answer.
   const isOpen = ending.zoneLoss?.some(({ survives, onlyZone }) => !survives && !onlyZone)
+  // Then a scenario that counts in no answer has failed, or is unknown.
+  const isUnexplained = exitCode > 0 && !isOpen
+  if (exitCode > 2 || isUnexplained) return { exitCode, verdictText: `${answer} ${verdictText}` }
   return { exitCode: exitCode === 0 && isOpen ? 2 : exitCode, verdictText: clause(answer) }
 }
 
