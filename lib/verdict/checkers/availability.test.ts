@@ -4,34 +4,7 @@ import type { OperationRecord } from '../../base/model/operation.ts'
 import { type AvailabilityExpectation, checkAvailability } from './availability.ts'
 import type { Phase } from './phases.ts'
 import { agree, digits, record, Tally } from './testing/records.ts'
-
-const SECOND = 1e9
-const PHASES = [
-  { name: 'before', fromNs: 0, untilNs: 10 * SECOND },
-  { name: 'during', fromNs: 10 * SECOND, untilNs: 20 * SECOND, faults: [1] },
-  { name: 'after', fromNs: 20 * SECOND, untilNs: 30 * SECOND },
-]
-
-/**
- * Two operations per second from 0 to 30 s. Some of them fail or get no answer; answers take
- * 0.1 s.
- */
-function load(
-  zone: string,
-  problemd: (atSeconds: number) => Partial<OperationRecord> | undefined = () => undefined,
-): OperationRecord[] {
-  return Array.from({ length: 61 }, (_, index) => {
-    const sentNs = (index / 2) * SECOND
-    const timing = { sentNs, doneNs: sentNs + SECOND / 10 }
-    return record({ kind: 'write', index, zone, ...timing, ...problemd(index / 2) })
-  })
-}
-const check = (
-  history: OperationRecord[],
-  expectations: AvailabilityExpectation[],
-  clockUncertaintyNs = 0,
-) => checkAvailability(history, { clockUncertaintyNs, phases: PHASES, expectations })
-const timedOut = { outcome: 'info', error: 'OperationTimedOut' } as const
+import { check, load, PHASES, SECOND, timedOut } from './testing/steady-load.ts'
 
 test('a zone that goes on is told with its figures', () => {
   const { verdict, summary, evidence } = check(load('b'), [
