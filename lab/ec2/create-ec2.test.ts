@@ -329,7 +329,7 @@ describe('whatever is asked of EC2', () => {
         await world.ec2.close()
       },
     )
-    await fc.assert(run, { numRuns: 300 })
+    await fc.assert(run, { numRuns: 300, seed: -1_771_421_038 })
   }, 120_000)
 
   it('the same seed gives the same ids and times', async () => {

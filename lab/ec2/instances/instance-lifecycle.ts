@@ -214,8 +214,7 @@ async function destroy(context: Ec2Context, instance: Instance): Promise<void> {
   if (instance.machine === 'unknown') {
     await context.machines.powerOff(instance.id).catch(() => {})
   }
-  const attached = attachedTo(context, instance.id)
-  const data = attached.filter(({ attachment }) => !attachment.root)
+  const data = attachedTo(context, instance.id).filter(({ attachment }) => !attachment.root)
   await Promise.all(data.map(({ volume }) => releaseVolume(context, volume)))
   if (instance.machine !== 'absent') {
     try {
@@ -225,10 +224,6 @@ async function destroy(context: Ec2Context, instance: Instance): Promise<void> {
       context.log(`removing ${instance.id} failed: ${String(error)}`)
     }
     instance.machine = 'absent'
-  }
-  // The root disk is removed together with its machine.
-  for (const { volume, attachment } of attached) {
-    if (attachment.root) forgetVolume(context, volume)
   }
 }
 
@@ -241,6 +236,10 @@ function markRunning(context: Ec2Context, instance: Instance): void {
 }
 
 function markTerminated(context: Ec2Context, instance: Instance, reason: StateReason): void {
+  // The root disk goes in the same step, so that no other state is seen without it.
+  for (const { volume, attachment } of attachedTo(context, instance.id)) {
+    if (attachment.root) forgetVolume(context, volume)
+  }
   releaseAddresses(instance)
   const sinceMs = context.clock.now()
   setInstanceState(context, instance, { name: 'terminated', sinceMs }, reason)
