@@ -109,3 +109,26 @@ test('while the primary is away, the directory is asked once a second', async ()
   }
   expect(locate).toHaveBeenCalledTimes(3)
 })
+
+test.each([
+  { shared: false, isBack: true, outcome: 'ok', afterMs: 110 },
+  { shared: true, isBack: true, outcome: 'ok', afterMs: 110 },
+  { shared: false, isBack: false, outcome: 'fail', afterMs: 5000 },
+  { shared: true, isBack: false, outcome: 'fail', afterMs: 5000 },
+])(
+  "an operation doesn't end with an earlier one's attempt to connect: %j",
+  async ({ shared, isBack, ...expected }) => {
+    let isUp = false
+    const open = (): Promise<Connection> => (isUp ? after(10, memoryConnection()) : hang())
+    const client = new OperationClient({ open, shared }, { ...ACCESS, servers: [at(1)] })
+    for (let count = 0; count < 12; count += 1) void client.run(INSERT)
+    await vi.advanceTimersByTimeAsync(4900)
+    isUp = isBack
+    const startMs = performance.now()
+    const ended = client
+      .run(INSERT)
+      .then(({ outcome }) => ({ outcome, afterMs: performance.now() - startMs }))
+    await vi.advanceTimersByTimeAsync(20_000)
+    expect(await ended).toEqual(expected)
+  },
+)

@@ -2,7 +2,7 @@ import type { Connection } from '../../../base/model/driver.ts'
 import type { OperationAnswer } from '../../../base/model/operation.ts'
 import { CONNECTION_LIFETIME_MS } from './access.ts'
 import { before, closeQuietly } from './connecting.ts'
-import { codeOf } from './operation-outcome.ts'
+import { codeOf, NoAnswerInTime } from './operation-outcome.ts'
 
 /**
  * The number of workers that take turns. With several, operations spread over the servers behind a
@@ -113,11 +113,14 @@ export class OperationWorkers implements Pool {
   }
 
   /** Does one operation and returns its outcome; never rejects. */
-  async run(work: Work): Promise<OperationAnswer> {
-    const endsAtMs = performance.now() + this.#deadlineMs
+  async run(
+    work: Work,
+    endsAtMs: number = performance.now() + this.#deadlineMs,
+  ): Promise<OperationAnswer> {
     const leftMs = (): number => Math.max(0, endsAtMs - performance.now())
-    const worker = await this.#take()
+    const worker = await this.#take(leftMs())
     if (!worker) return { outcome: 'fail', error: 'no free connection in time' }
+    const isJoining = worker.opening !== undefined
     try {
       const connection = await this.#connected(worker, leftMs())
       const answer = await work(connection.link, leftMs())
@@ -126,11 +129,14 @@ export class OperationWorkers implements Pool {
       if (answer.outcome !== 'ok') connection.destroy()
       return answer
     } catch (error) {
+      const hasTimeLeft = isJoining && error instanceof NoAnswerInTime && leftMs() > 0
       // Without a connection nothing was sent, whatever the reason was.
-      return { outcome: 'fail', error: codeOf(error) }
+      if (!hasTimeLeft) return { outcome: 'fail', error: codeOf(error) }
     } finally {
       this.#release(worker)
     }
+    // An earlier operation's attempt to connect has run out of time, but this operation has not.
+    return this.run(work, endsAtMs)
   }
 
   close(): void {
@@ -194,7 +200,7 @@ export class OperationWorkers implements Pool {
   }
 
   /** @returns a worker; undefined when none became free in time */
-  async #take(): Promise<Worker | undefined> {
+  async #take(limitMs: number): Promise<Worker | undefined> {
     const known = this.#freeNow()
     if (known) return known
     return new Promise((resolve) => {
@@ -205,7 +211,7 @@ export class OperationWorkers implements Pool {
       const timer = setTimeout(() => {
         this.#waiting.splice(this.#waiting.indexOf(turn), 1)
         resolve(undefined)
-      }, this.#deadlineMs)
+      }, limitMs)
       this.#waiting.push(turn)
     })
   }

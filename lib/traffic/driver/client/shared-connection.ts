@@ -1,7 +1,7 @@
 import type { Connection } from '../../../base/model/driver.ts'
 import type { OperationAnswer } from '../../../base/model/operation.ts'
-import { closeQuietly } from './connecting.ts'
-import { codeOf } from './operation-outcome.ts'
+import { before, closeQuietly } from './connecting.ts'
+import { codeOf, NoAnswerInTime } from './operation-outcome.ts'
 import type { OperationServer, Pool, Work } from './operation-workers.ts'
 
 /** The one connection of a driver whose library has a pool of its own. */
@@ -34,8 +34,19 @@ export class SharedConnection implements Pool {
 
   async run(work: Work): Promise<OperationAnswer> {
     const endsAtMs = performance.now() + this.#deadlineMs
+    const leftMs = (): number => Math.max(0, endsAtMs - performance.now())
+    const isJoining = this.#opening !== undefined
     try {
-      return await work(await this.connect(), Math.max(0, endsAtMs - performance.now()))
+      const connection = await this.connect().catch((error: unknown) => {
+        if (!isJoining || !(error instanceof NoAnswerInTime) || leftMs() === 0) throw error
+        // An earlier operation's attempt to connect has run out of time, but this operation has not.
+        return before(
+          leftMs(),
+          () => undefined,
+          () => this.connect(),
+        )
+      })
+      return await work(connection, leftMs())
     } catch (error) {
       // Without a connection nothing was sent, whatever the reason was.
       return { outcome: 'fail', error: codeOf(error) }
