@@ -1,5 +1,5 @@
-import type { V1ContainerStatus } from '@kubernetes/client-node'
 import type { Cluster } from '../kube/client/cluster.ts'
+import { lastEndOf } from '../kube/container-events.ts'
 import { hideSecrets } from '../../base/std/known-secrets.ts'
 
 /** The reason why a container doesn't stay up, as far as it is known. */
@@ -40,7 +40,7 @@ export async function lastWords(
       })
       .catch(() => '')
   const line = lineOfProblem(await log(false)) ?? lineOfProblem(await log(true))
-  return { restarts: worst.restartCount, exitCode: exitCodeOf(worst), line }
+  return { restarts: worst.restartCount, exitCode: lastEndOf(worst)?.exitCode, line }
 }
 
 /** The last line of a log that mentions an error, cut to a readable length. */
@@ -53,8 +53,4 @@ export function lineOfProblem(log: string): string | undefined {
   return line === undefined || line.length <= MAX_LINE_CHARS
     ? line
     : `${line.slice(0, MAX_LINE_CHARS)}…`
-}
-
-function exitCodeOf({ state, lastState }: V1ContainerStatus): number | undefined {
-  return (state?.terminated ?? lastState?.terminated)?.exitCode
 }

@@ -1,5 +1,6 @@
 import type { CoreV1Event, V1ContainerStatus, V1Pod } from '@kubernetes/client-node'
 import type { Cluster } from '../../../cluster/kube/client/cluster.ts'
+import { eventsDuring, lastEndOf } from '../../../cluster/kube/container-events.ts'
 
 /** A container that has run for this long without getting ready is worth a look. */
 const PATIENCE_MS = 120_000
@@ -41,7 +42,7 @@ export class SlowStart {
   async #explain({ metadata }: V1Pod, status: V1ContainerStatus): Promise<string> {
     const { name = '', namespace = '', uid = '' } = metadata ?? {}
     const { name: container, restartCount, state } = status
-    const fieldSelector = `reason=Unhealthy,involvedObject.uid=${uid}`
+    const fieldSelector = `involvedObject.uid=${uid}`
     const previous = restartCount > 0 && !state?.terminated
     const [events, log] = await Promise.all([
       this.#core.listNamespacedEvent({ namespace, fieldSelector }).catch(() => undefined),
@@ -49,21 +50,26 @@ export class SlowStart {
         .readNamespacedPodLog({ namespace, name, container, tailLines: 1, previous })
         .catch(() => ''),
     ])
-    const probe = lastFailure(events?.items ?? [], container)
     const times = restartCount === 1 ? 'once' : `${restartCount} times`
     return [
       `Container ${container} of pod ${name} ${restartCount > 0 ? `has restarted ${times}` : 'runs, but is not ready'}.`,
-      ...(probe === undefined ? [] : [`The kubelet says: ${quote(probe)}.`]),
+      ...causeOf(status, events?.items ?? []),
       ...(log.trim() === '' ? [] : [`The last line in its log: ${quote(log)}.`]),
     ].join(' ')
   }
 }
 
-function lastFailure(events: readonly CoreV1Event[], container: string): string | undefined {
-  return events
-    .filter(({ involvedObject }) => involvedObject.fieldPath === `spec.containers{${container}}`)
-    .toSorted((a, b) => Number(a.lastTimestamp ?? 0) - Number(b.lastTimestamp ?? 0))
-    .at(-1)?.message
+/** A probe also fails for a container that has ended, so it explains only an end by the kubelet. */
+function causeOf(status: V1ContainerStatus, events: readonly CoreV1Event[]): string[] {
+  const end = lastEndOf(status)
+  const ofRun = eventsDuring(events, status.name, end ?? {})
+  const [kill, failure] = ['Killing', 'Unhealthy'].map(
+    (wanted) => ofRun.findLast(({ reason }) => reason === wanted)?.message,
+  )
+  const probe = failure === undefined ? [] : [`The last failed probe: ${quote(failure)}.`]
+  if (!end) return status.restartCount === 0 ? probe : []
+  if (kill !== undefined) return [`The kubelet killed it: ${quote(kill)}.`, ...probe]
+  return [`It ended with exit code ${end.exitCode}${end.reason ? ` (${end.reason})` : ''}.`]
 }
 
 function quote(text: string): string {

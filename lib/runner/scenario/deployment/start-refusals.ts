@@ -1,5 +1,6 @@
 import type { V1Pod } from '@kubernetes/client-node'
 import type { Cluster } from '../../../cluster/kube/client/cluster.ts'
+import { lastEndOf } from '../../../cluster/kube/container-events.ts'
 import type { Workload } from '../../../cluster/manifests/workload/workload.ts'
 import type { DatabaseTraits } from './database-traits.ts'
 
@@ -29,7 +30,7 @@ export class StartRefusals {
     for (const { metadata, status } of pods) {
       const name = metadata?.name ?? ''
       const own = status?.containerStatuses?.find((one) => one.name === container)
-      const ended = own?.state?.terminated ?? own?.lastState?.terminated
+      const ended = own && lastEndOf(own)
       const id = ended?.containerID
       if (id === undefined || this.#read.has(id)) continue
       const isPrevious = own?.state?.terminated === undefined

@@ -13,6 +13,8 @@ const pod = (name: string, restartCount: number, uid = name): V1Pod => ({
 const killing = (uid: string, container = 'db') => ({
   metadata: {},
   involvedObject: { uid, fieldPath: `spec.containers{${container}}` },
+  reason: 'Killing',
+  lastTimestamp: new Date(1000),
 })
 
 test('only restarts since the fault count, and only in the same pod', () => {
@@ -45,8 +47,46 @@ test('a sidecar among the init containers counts too', () => {
       status: { initContainerStatuses: status!.containerStatuses! },
     }
   }
-  const kill = { metadata: {}, involvedObject: { uid: 'a', fieldPath: 'spec.initContainers{db}' } }
+  const kill = {
+    ...killing('a'),
+    involvedObject: { uid: 'a', fieldPath: 'spec.initContainers{db}' },
+  }
   expect(restartsBetween([withSidecar(0)], [withSidecar(1)], [kill])).toEqual([
     { pod: 'a', container: 'db', count: 1, byProbe: true },
   ])
 })
+
+const at = (seconds: number, changes = {}) => ({
+  ...killing('a'),
+  lastTimestamp: new Date(seconds * 1000),
+  ...changes,
+})
+
+test.for([
+  ['a kill before the end', [at(19)], 1, {}, true],
+  ['only a failed probe', [at(19, { reason: 'Unhealthy' })], 1, {}, false],
+  ['a kill of an earlier run', [at(10)], 1, {}, false],
+  ['a kill of the next run', [at(21)], 1, {}, false],
+  ['kills of both runs', [at(21, { firstTimestamp: new Date(20_000), count: 2 })], 1, {}, true],
+  [
+    'a new sandbox',
+    [at(19), at(19, { reason: 'SandboxChanged', involvedObject: { uid: 'a' } })],
+    1,
+    {},
+    false,
+  ],
+  ['a failed hook', [at(19), at(19, { reason: 'FailedPostStartHook' })], 2, {}, false],
+  ['a kill that may be by the startup probe', [at(19)], 2, { startupProbe: {} }, false],
+  ['a kill for each restart', [at(15), at(19)], 2, { startupProbe: {} }, true],
+] as const)(
+  'whether the liveness probe is the cause after %s',
+  ([, events, count, probes, byProbe]) => {
+    const [before, now] = [pod('a', 1), pod('a', 1 + count)]
+    before.status!.containerStatuses![0]!.state = { running: { startedAt: new Date(10_000) } }
+    now.status!.containerStatuses![0]!.lastState = {
+      terminated: { exitCode: 1, finishedAt: new Date(20_000) },
+    }
+    Object.assign(now.spec!.containers[0]!, probes)
+    expect(restartsBetween([before], [now], events)).toMatchObject([{ count, byProbe }])
+  },
+)

@@ -1,25 +1,51 @@
-import type { CoreV1Event, V1ContainerStatus, V1Pod, V1PodStatus } from '@kubernetes/client-node'
+import type {
+  CoreV1Event,
+  V1Container,
+  V1ContainerStatus,
+  V1Pod,
+  V1PodStatus,
+} from '@kubernetes/client-node'
 import type { Restart } from '../../../base/model/zone-trial.ts'
+import { eventsDuring, lastEndOf } from '../../../cluster/kube/container-events.ts'
 
-/** @param kills the kubelets' events `Killing`. A pod that stays gets one only if a probe has failed. */
+/** With these events, the kubelet kills a container of a pod that stays, although no probe has failed. */
+const OTHER_KILLS = new Set<string | undefined>(['SandboxChanged', 'FailedPostStartHook'])
+
 export function restartsBetween(
   before: readonly V1Pod[],
   now: readonly V1Pod[],
-  kills: readonly CoreV1Event[],
+  events: readonly CoreV1Event[],
 ): Restart[] {
   return now.flatMap(({ metadata: { name: pod = '', uid } = {}, spec, status }) => {
     const earlier = statusesOf(before.find(({ metadata }) => metadata?.uid === uid)?.status)
     const containers = [...(spec?.containers ?? []), ...(spec?.initContainers ?? [])]
-    return statusesOf(status).flatMap(({ name: container, restartCount }) => {
+    const ofPod = events.filter(({ involvedObject }) => involvedObject.uid === uid)
+    return statusesOf(status).flatMap((current) => {
+      const { name: container, restartCount } = current
       const known = earlier.find(({ name }) => name === container)
-      const count = restartCount - (known?.restartCount ?? restartCount)
-      const isKilled = kills.some(
-        ({ involvedObject: of }) => of.uid === uid && of.fieldPath?.endsWith(`{${container}}`),
-      )
-      const hasProbe = containers.some((one) => one.name === container && one.livenessProbe)
-      return count > 0 ? [{ pod, container, count, byProbe: isKilled && hasProbe }] : []
+      if (!known || restartCount <= known.restartCount) return []
+      const count = restartCount - known.restartCount
+      const since = eventsDuring(ofPod, container, {
+        startedAt: known.state?.running?.startedAt ?? lastEndOf(known)?.finishedAt,
+        finishedAt: lastEndOf(current)?.finishedAt,
+      })
+      const probes = containers.find(({ name }) => name === container)
+      return [{ pod, container, count, byProbe: isByLivenessProbe(since, count, probes) }]
     })
   })
+}
+
+function isByLivenessProbe(
+  events: readonly CoreV1Event[],
+  restarts: number,
+  { livenessProbe, startupProbe }: Partial<V1Container> = {},
+): boolean {
+  if (!livenessProbe || events.some(({ reason }) => OTHER_KILLS.has(reason))) return false
+  const kills = events
+    .filter(({ reason }) => reason === 'Killing')
+    .reduce((sum, { count = 1 }) => sum + count, 0)
+  // After a restart, a startup probe may kill too. So the first restart must have been a kill.
+  return kills >= (startupProbe ? restarts : 1)
 }
 
 /** With those of the sidecars, which Kubernetes counts among the init containers. */

@@ -48,11 +48,7 @@ export async function watchSurvivors(
   return async () => {
     const now = await list()
     const seenWith = (events: readonly CoreV1Event[]): Survivors => ({
-      restarts: restartsBetween(
-        named([...database, ...application]),
-        now,
-        events.filter(({ reason }) => reason === 'Killing'),
-      ),
+      restarts: restartsBetween(named([...database, ...application]), now, events),
       displaced: displacedBetween(named(database), now, events),
     })
     const seen = seenWith([])
