@@ -68,7 +68,7 @@ test('each declared fault has a row, and only the other zones count for its stop
 test('all reports have the table, and none says "survived"', () => {
   const terminal = summaryLines(summary, '', { color: false, columns: undefined }).join('\n')
   for (const text of [terminal, toMarkdown(summary), toHtml(summary, [])]) {
-    expect(text).toMatch(/time until whole[^]*3 of 4,812[^]*db\/end needs/)
+    expect(text).toMatch(/pods back after[^]*3 of 4,812[^]*db\/end needs/)
     expect(text).not.toContain('survived')
   }
   expect(JSON.parse(toReportJson(summary)).faultSummary[0]).toMatchObject({

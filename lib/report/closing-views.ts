@@ -28,7 +28,7 @@ function faultsView(rows: readonly FaultSummaryRow[]): AnswerView {
       'zone',
       'writes lost',
       'longest stop',
-      'time until whole',
+      'pods back after',
     ],
     rows: rows.map((row) => ({
       outcome: row.outcome,

@@ -38,7 +38,7 @@ test.for<[string, FaultNumbers, string[]]>([
   [
     'slower',
     faultWith(16_000, 97_000),
-    ['clients not served 16 s, was 10 s', 'steady state after 97 s, was 60 s'],
+    ['clients not served 16 s, was 10 s', 'pods and nodes back after 97 s, was 60 s'],
   ],
   ['gone', faultWith(undefined, 60_000), ['clients not served until the end, was 10 s']],
   ['lossy', faultWith(10_000, 60_000, 3), ['writes lost 3, was 0']],

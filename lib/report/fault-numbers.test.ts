@@ -128,7 +128,7 @@ describe('the numbers of a fault', () => {
     ])
     expect(rows?.find(({ phase }) => phase === 'pod-ready')?.lastMs).toBe(368_000)
     expect(rows && numbersLine({ startedAtMs: 0, phases: rows, zones: [] })).toMatch(
-      /pod Ready after 6 min 08 s, steady state after 6 min 11 s\.$/,
+      /pod Ready after 6 min 08 s, pods and nodes back after 6 min 11 s\.$/,
     )
   })
 })
@@ -140,7 +140,7 @@ describe('a fault in a line', () => {
         'Clients in us-east-1a had 2 % of their requests served, with failures for 6 min 02 s. ' +
         'Clients in us-east-1b had 100 % of their requests served. ' +
         'Fault injected, NotReady after 51 s, node removed after 5 min 01 s, pod deleted after 5 min 10 s, ' +
-        'replacement Pending after 5 min 11 s, healing after 5 min 20 s, pod Ready after 6 min 02 s, steady state after 6 min 11 s.',
+        'replacement Pending after 5 min 11 s, healing after 5 min 20 s, pod Ready after 6 min 02 s, pods and nodes back after 6 min 11 s.',
     )
   })
 
@@ -148,7 +148,7 @@ describe('a fault in a line', () => {
     const row = (phase: FaultPhaseName, atMs: number) => ({ phase, atMs, deltaMs: 0, evidence: '' })
     const phases = [row('steady-state', 9000), row('pod-ready', 12_000)]
     expect(numbersLine({ startedAtMs: 0, phases, zones: [] })).toBe(
-      'Fault injected, steady state after 9.0 s.',
+      'Fault injected, pods and nodes back after 9.0 s.',
     )
   })
 

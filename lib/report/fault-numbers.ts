@@ -165,7 +165,7 @@ export const PHASE_WORDS: Readonly<Record<FaultPhaseName, string>> = {
   'pod-ready': 'pod Ready',
   'database-rejoined': 'database rejoined',
   'first-success': 'served again',
-  'steady-state': 'steady state',
+  'steady-state': 'pods and nodes back',
 }
 
 /** The phases that summarize a fault in one line. */

@@ -76,7 +76,7 @@ export function pictureMarkup(
   const well =
     steadyMs === undefined
       ? endText([...zones, ...application])
-      : `all well after ${formatDuration(steadyMs)} ▼`
+      : `pods back after ${formatDuration(steadyMs)} ▼`
   const style = `--broken:${at(0)}%;--healed:${at(healedMs)}%;--well:${wellAt}%`
   return html`<figure class="picture" style="${style}">
     ${row({

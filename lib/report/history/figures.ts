@@ -180,7 +180,7 @@ function faultFigures({ zones, phases, rpo, picture }: FaultNumbers, byStops: bo
   const steady = phases.find(({ phase }) => phase === 'steady-state')
   return [
     ...worstOfEach(outages),
-    ...(steady ? [time('steady-state', 'steady state after', steady.atMs)] : []),
+    ...(steady ? [time('steady-state', 'pods and nodes back after', steady.atMs)] : []),
     ...lostWrites(rpo),
   ]
 }
