@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process'
-import { existsSync, readFileSync, rmSync } from 'node:fs'
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join, matchesGlob } from 'node:path'
 import { PassThrough } from 'node:stream'
 import { expect, onTestFinished, test, vi } from 'vitest'
@@ -10,6 +10,7 @@ import {
   openEditor,
   pressRun,
 } from '../../../test/benches/vitest-project.ts'
+import { ownModule } from '../../base/std/installation.ts'
 import { namedPatterns } from './named-files.ts'
 
 const A = 'scenarios/etcd/a.scenario.ts'
@@ -18,7 +19,7 @@ const OTHER = 'scenarios/etcd-big/a.scenario.ts'
 const SLOW = { timeout: 180_000 }
 
 /** Its config file notes each run, and refuses it before it needs a lab. It is meant for a cluster. */
-function project() {
+function project(databases = {}) {
   const scenarios = `import { scenario } from 'zonefall'
     scenario('one', { title: 'it says "yes"' }, async () => {})
     scenario.each(['x', 'y'])('row-%s', { title: 'row %s holds' }, async () => {})
@@ -34,7 +35,7 @@ function project() {
         appendFileSync('runs', 'ends\\n')
         throw new Error('no lab today')
       }
-      export default { target: 'kubeconfig', context: 'production' }`,
+      export default { target: 'kubeconfig', context: 'production', databases: ${JSON.stringify(databases)} }`,
   })
   const log = join(root, 'runs')
   const takeRuns = () => {
@@ -103,6 +104,25 @@ test('named files run on the lab, once and one after the other', SLOW, async () 
   expect(text).toContain('5 failed | 3 skipped')
   expect(text).toMatch(/zonefall ended with 3.*\n.*no lab today/)
   expect(code).toBe(1)
+})
+
+test('what is named but left out gets a note with the command that runs it', SLOW, async () => {
+  const own = { manifests: ownModule('manifests/valkey') }
+  const { root, takeRuns } = project({ orders: own, valkey: own, other: own })
+  mkdirSync(join(root, 'scenarios/orders'))
+  writeFileSync(
+    join(root, 'scenarios/orders/a.scenario.ts'),
+    `import { scenario } from 'zonefall'
+    scenario('one', { title: 'it runs' }, async () => {})
+    scenario('rare', { title: 'it waits', onlyAsked: true }, async () => {})`,
+  )
+  const { text } = await callVitest(root, ['run', 'scenarios/orders', 'scenarios/valkey']).ended
+  expect(takeRuns()).toEqual(runOf('scenarios/orders/a.scenario.ts'))
+  expect(text.match(/(?<=^note: vitest leaves out .*npx zonefall run ).*/gm)?.toSorted()).toEqual([
+    '--target lab orders/a/rare',
+    '--target lab orders/each-zone',
+    '--target lab valkey/each-zone',
+  ])
 })
 
 test('in watch mode, only the first run starts a scenario', SLOW, async () => {

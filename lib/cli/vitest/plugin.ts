@@ -3,15 +3,12 @@ import type { Plugin } from 'vitest/config'
 import type { TestProject, Vitest, VitestPluginContext } from 'vitest/node'
 import { SCENARIO_FILES } from '../../base/model/choices.ts'
 import { ownModule } from '../../base/std/installation.ts'
+import { leftOutNotes, ONLY_FILES } from './left-out.ts'
 import { HOW_TO_NAME, isFirstTime, namedPatterns, trackNamedFiles } from './named-files.ts'
 import { awaitRunsAtExit } from './processes.ts'
 import type * as TestFile from './test-file.ts'
 
 const LAST_GROUP = 1000
-
-const ONLY_FILES =
-  "note: vitest finds only your project's scenario files. For a sample, or for the test of each " +
-  'zone without a file, use npx zonefall run FILTER.'
 
 /**
  * A plugin for your vitest config. With it, `npx vitest run scenarios/…` and an editor's run button
@@ -32,10 +29,10 @@ async function configureVitest(context: VitestPluginContext): Promise<void> {
   const isEditor = filters.length === 0 && vitest.config.watch && vitest.config.includeTaskLocation
   const include = isEditor ? [SCENARIO_FILES] : namedPatterns(root, filters)
   if (include.length === 0 || vitest.config.changed || vitest.config.related) {
-    noteIfNothingRuns(vitest, HOW_TO_NAME)
+    noteAtEnd(vitest, [], HOW_TO_NAME)
     return
   }
-  if (!isEditor) noteIfNothingRuns(vitest, ONLY_FILES)
+  if (!isEditor) noteAtEnd(vitest, await leftOutNotes(root, include), ONLY_FILES)
   // An import would make vitest bundle it with the config, also for each run of unit tests.
   const { testFileFor } = await vitest.import<typeof TestFile>(
     ownModule('lib/cli/vitest/test-file.ts'),
@@ -52,10 +49,11 @@ async function configureVitest(context: VitestPluginContext): Promise<void> {
   }
 }
 
-function noteIfNothingRuns(vitest: Vitest, note: string): void {
+function noteAtEnd(vitest: Vitest, notes: readonly string[], ifNothingRuns: string): void {
   vitest.config.reporters.push({
     onTestRunEnd: (files) => {
-      if (files.length === 0) vitest.logger.error(note)
+      for (const note of notes) vitest.logger.error(note)
+      if (notes.length + files.length === 0) vitest.logger.error(ifNothingRuns)
     },
   })
 }
