@@ -32,6 +32,7 @@ export async function judgeOtherDatabases(
   if (!takesNodesDown(faults)) return { refusals: [], notes: [] }
   const testedPods = (await readExisting(cluster, existing)).flatMap(({ pods }) => pods)
   const tested = new Set(testedPods.map(keyOf))
+  // A pod's age doesn't count here, because a new pod in a shared namespace may hold others' data.
   const isOwn = (pod: V1Pod): boolean =>
     tested.has(keyOf(pod)) ||
     pod.metadata?.labels?.[RUN_LABEL] !== undefined ||

@@ -45,6 +45,10 @@ function needsConsent(pod: V1Pod, facts: EvictionFacts): boolean {
   return namespace !== 'kube-system'
 }
 
+/**
+ * Whether the pod is the run's to evict. An eviction can't be undone, so beside a running database
+ * this is stricter than `neighboursOf`, which takes the label of any run as enough for downtime.
+ */
 export function isOfRun(pod: V1Pod, facts: EvictionFacts): boolean {
   const { target, startedAtEpochMs = Infinity } = facts
   const { namespace, labels, creationTimestamp } = pod.metadata ?? {}
