@@ -17,11 +17,16 @@ async function primariesIn(name: string): Promise<string[]> {
   }
   await replay(await readRecording(name), (site) => ({
     ...site,
-    inject: async () => {
+    inject: async (...args) => {
       await ask()
-      const fault = await site.inject()
+      const fault = await site.inject(...args)
       await ask()
-      return { heal: () => fault.heal().finally(ask) }
+      const heal: typeof fault.heal = async (...how) => {
+        const problem = await fault.heal(...how)
+        await ask()
+        return problem
+      }
+      return { ...fault, heal }
     },
   }))
   return seen.slice(0, 3)

@@ -120,7 +120,10 @@ test.each([
   async ({ shared, isBack, ...expected }) => {
     let isUp = false
     const open = (): Promise<Connection> => (isUp ? after(10, memoryConnection()) : hang())
-    const client = new OperationClient({ open, shared }, { ...ACCESS, servers: [at(1)] })
+    const client = new OperationClient(
+      { open, ...(shared && { shared }) },
+      { ...ACCESS, servers: [at(1)] },
+    )
     for (let count = 0; count < 12; count += 1) void client.run(INSERT)
     await vi.advanceTimersByTimeAsync(4900)
     isUp = isBack
