@@ -1,28 +1,10 @@
 import { isCertain } from '../../base/model/fact.ts'
-import { type Hazard, NO_CRASH_SAFETY } from '../../base/model/hazards.ts'
+import { NO_CRASH_SAFETY } from '../../base/model/hazards.ts'
 import { byPublisher, type Storage } from '../../discovery/topology/storage.ts'
+import { FRAGILE_ENGINES } from './fragile-engines.ts'
 import { MYSQLD } from './settings.ts'
 
 type Losses = NonNullable<Storage['losses']>
-
-const IN_A_SURVEY = 'Medium in a survey, which sees only the default engine.'
-
-const MEMORY_TABLES: Hazard = {
-  id: 'memory-tables',
-  severity: 'high',
-  summary: `A table has the engine MEMORY, so a restart empties it. ${IN_A_SURVEY}`,
-}
-
-const MYISAM_TABLES: Hazard = {
-  id: 'myisam-tables',
-  severity: 'high',
-  summary: `A table has the engine MyISAM, so a power cut can corrupt it. ${IN_A_SURVEY}`,
-}
-
-const FRAGILE_ENGINES = [
-  { id: MYISAM_TABLES.id, name: /^myisam$/i, harm: 'a power cut can corrupt' },
-  { id: MEMORY_TABLES.id, name: /^(memory|heap)$/i, harm: 'a restart empties' },
-] as const
 
 const tornPages: Losses = ({ part, config }) => {
   const settings = config.settings(MYSQLD)
@@ -43,8 +25,8 @@ const tornPages: Losses = ({ part, config }) => {
 
 const fragileDefaultEngine: Losses = ({ part, config }) => {
   const engines = config.settings(MYSQLD).resolved('default_storage_engine')
-  return FRAGILE_ENGINES.flatMap(({ id, name, harm }) => {
-    const named = engines.filter(({ value }) => name.test(value))
+  return FRAGILE_ENGINES.flatMap(({ id, names, harm }) => {
+    const named = engines.filter(({ value }) => names.test(value))
     if (!named[0]) return []
     return {
       id,
@@ -75,5 +57,9 @@ export const MYSQL_STORAGE: Storage = {
     ]
   },
   losses: (...given) => [...tornPages(...given), ...fragileDefaultEngine(...given)],
-  hazards: [MEMORY_TABLES, MYISAM_TABLES],
+  hazards: FRAGILE_ENGINES.map(({ id, engine, harm }) => ({
+    id,
+    severity: 'high',
+    summary: `A table has the engine ${engine}, so ${harm} it. Medium in a survey, which sees only the default engine.`,
+  })),
 }

@@ -1,13 +1,9 @@
 import { expect, test } from 'vitest'
 import { parse } from 'yaml'
 import { ZONE_LABEL } from '../../cluster/kube/volume-affinity.ts'
-import { answersFor, object } from './testing/manifests.ts'
+import { answersFor, maker, object } from './testing/manifests.ts'
 import { assess, type TestObject } from './testing/objects.ts'
 
-const maker =
-  (kind: string, group: string, name = 'db') =>
-  (spec: object): TestObject[] =>
-    object(kind, name, { apiVersion: `${group}/v1`, spec })
 const innodb = maker('InnoDBCluster', 'mysql.oracle.com')
 const xtradb = maker('PerconaXtraDBCluster', 'pxc.percona.com')
 const percona = maker('PerconaServerMySQL', 'ps.percona.com')

@@ -2,13 +2,9 @@ import { expect, test } from 'vitest'
 import { nodeCountOf } from '../../base/model/lab-shape.ts'
 import { ZONE_LABEL } from '../../cluster/kube/volume-affinity.ts'
 import { labShapeOf } from '../lab-shape/lab-shape.ts'
-import { answersFor, manifest, object } from './testing/manifests.ts'
+import { answersFor, maker, manifest, object } from './testing/manifests.ts'
 import { assess, type TestObject } from './testing/objects.ts'
 
-const maker =
-  (kind: string, group: string) =>
-  (spec: object, metadata: object = {}): TestObject[] =>
-    object(kind, 'db', { apiVersion: `${group}/v1`, spec, metadata: { name: 'db', ...metadata } })
 const ring = maker('CassandraDatacenter', 'cassandra.datastax.com')
 const k8ssandra = maker('K8ssandraCluster', 'k8ssandra.io')
 const kafka = maker('Kafka', 'kafka.strimzi.io')

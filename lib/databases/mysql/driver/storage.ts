@@ -1,6 +1,7 @@
 import { firstFew } from '../../../base/std/list-of.ts'
 import type { Loss, StorageReport } from '../../../base/model/driver.ts'
 import type { OperationConnection } from '../../sql/sql-operations.ts'
+import { FRAGILE_ENGINES } from '../fragile-engines.ts'
 
 type Connection = Pick<OperationConnection, 'query'>
 
@@ -9,12 +10,6 @@ const VARIABLES = `SHOW GLOBAL VARIABLES WHERE Variable_name IN ('${[...DIRECTOR
 const TABLES = `SELECT CONCAT(table_schema, '.', table_name) AS name FROM information_schema.tables
   WHERE engine = ? AND table_schema NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema')
   ORDER BY 1`
-
-/** The engines whose tables don't outlive a crash. */
-const ENGINES = [
-  { engine: 'MEMORY', id: 'memory-tables', harm: 'A restart empties' },
-  { engine: 'MyISAM', id: 'myisam-tables', harm: 'A power cut can corrupt' },
-] as const
 
 /** With one of these rights on `*.*`, information_schema lists all tables. */
 const SHOWS_ALL_TABLES =
@@ -40,10 +35,10 @@ export async function readStorage(connection: Connection): Promise<StorageReport
 
 async function tableLosses(connection: Connection): Promise<Loss[]> {
   const losses: Loss[] = []
-  for (const { engine, id, harm } of ENGINES) {
+  for (const { engine, id, harm } of FRAGILE_ENGINES) {
     const names = (await connection.query(TABLES, [engine])).map((row) => String(row['name']))
     if (names.length === 0) continue
-    const text = `${harm} these ${engine} tables: ${firstFew(names, 5)}.`
+    const text = `These tables have the engine ${engine}, so ${harm} them: ${firstFew(names, 5)}.`
     losses.push({ id, text, fix: 'Run ALTER TABLE … ENGINE=InnoDB on each.' })
   }
   if (await seesAllTables(connection)) return losses

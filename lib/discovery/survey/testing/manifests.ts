@@ -28,6 +28,12 @@ export function object(kind: string, name: string, fields: object): TestObject[]
   return [{ apiVersion: 'v1', kind, metadata: { name }, ...fields }]
 }
 
+/** Makes an operator's objects of one kind. */
+export function maker(kind: string, group: string, name = 'db') {
+  return (spec: object, metadata: object = {}): TestObject[] =>
+    object(kind, name, { apiVersion: `${group}/v1`, spec, metadata: { name, ...metadata } })
+}
+
 /** A workload whose pods are spread over the zones. */
 export function manifest(
   name: string,
