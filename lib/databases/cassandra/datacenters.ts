@@ -26,6 +26,18 @@ export function datacenterSizes({
   return sizes
 }
 
+/** The snitches of AWS and Google name a datacenter after its region. */
+const REGION = /^[a-z-]+-(north|south|east|west|central)/
+
+/** False if the objects show that no node is in a datacenter of this name. */
+export function mayHaveDatacenter(name: string, subject: Subject): boolean {
+  if (name.includes('$')) return true
+  const sizes = datacenterSizes(subject)
+  if (sizes) return sizes.has(name)
+  const snitch = agreed(subject.config.settings(CASSANDRA).resolved('endpoint_snitch'), undefined)
+  return !/(Ec2(MultiRegion)?|GoogleCloud)Snitch$/.test(snitch ?? '') || REGION.test(name)
+}
+
 function datacenterOf({ template }: Part, config: Configuration): string | undefined {
   const [image] = (template.spec?.containers ?? []).flatMap((one) => {
     const match = KNOWN_IMAGE.exec(one.image ?? '')

@@ -1,4 +1,5 @@
 import type { Pitfalls } from '../../discovery/topology/pitfalls.ts'
+import { seedLists } from './settings.ts'
 
 export const CASSANDRA_PITFALLS: Pitfalls = {
   probes: {
@@ -17,4 +18,5 @@ export const CASSANDRA_PITFALLS: Pitfalls = {
     },
     instead: "exec: { command: [sh, -c, 'nodetool statusbinary | grep -qx running'] }",
   },
+  seedLists,
 }

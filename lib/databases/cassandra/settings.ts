@@ -1,3 +1,5 @@
+import type { Fact } from '../../base/model/fact.ts'
+import type { Configuration } from '../../discovery/server-config/configuration.ts'
 import { parseProperties, parseYaml } from '../../discovery/server-config/formats.ts'
 import {
   mountsFile,
@@ -19,6 +21,10 @@ export const RACKDC: Dialect = {
   files: /^cassandra-rackdc\.properties$/,
   parse: parseProperties,
   ignoresVariables: (pod) => keepsFile(pod, 'cassandra-rackdc.properties'),
+}
+
+export function seedLists(config: Configuration): Fact<string>[] {
+  return config.settings(CASSANDRA).matching(/(^|\.)seeds$/)
 }
 
 /** Only the entry point writes the variables into a file. Bitnami's leaves a mounted file alone. */

@@ -9,7 +9,7 @@ import type { System } from '../../discovery/topology/system.ts'
 import { cassandraFacts } from './facts.ts'
 import { casskopOutlines, cassOperatorOutlines, k8ssandraOutlines } from './outlines.ts'
 import { KEYSPACE_REPLICATION, LOGIN_COPIES } from './keyspaces/rules.ts'
-import { CASSANDRA, RACKDC } from './settings.ts'
+import { CASSANDRA, RACKDC, seedLists } from './settings.ts'
 import { CASSANDRA_PITFALLS } from './pitfalls.ts'
 import type { Surroundings } from '../../discovery/topology/surroundings.ts'
 import { turnedOn } from '../../discovery/server-config/turned-on.ts'
@@ -98,10 +98,7 @@ export const cassandraSystem: System = {
       mayBeJoinedByHand: true,
       joinedBy: (config) =>
         bestSource(
-          config
-            .settings(CASSANDRA)
-            .matching(/(^|\.)seeds$/)
-            .filter(({ value }) => !ITSELF.test(value)),
+          seedLists(config).filter(({ value }) => !ITSELF.test(value)),
           config.hasLabel(/^cassandra\.datastax\.com\/seed-node$/),
           config.mentions(/seed/i),
         ),
@@ -142,8 +139,26 @@ function read({ config, parts }: Layout, around: Surroundings): Reading {
       new Set(datacenters.map(({ value }) => value)).size > 1 ||
       datacenters.some(({ value }) => OF_EACH_POD.test(value))
         ? 'It has several datacenters, so its keyspaces and clients decide.'
-        : undefined,
+        : doubtAboutRing(config),
   }
+}
+
+/** With these values, a node owns no data until somebody runs `nodetool join`. */
+const STAYS_OUTSIDE = { join_ring: false, write_survey: true }
+
+function doubtAboutRing(config: Configuration): string | undefined {
+  const settings = config.settings(CASSANDRA)
+  const [name] =
+    Object.entries(STAYS_OUTSIDE).find(([option, outside]) =>
+      [option, `cassandra.${option}`].some(
+        (one) =>
+          settings.booleans(one).some(({ value }) => value === outside) ||
+          settings.doubtAbout(one) !== undefined,
+      ),
+    ) ?? []
+  return (
+    name && `The option ${name} may keep its nodes out of the ring, so that they serve no data.`
+  )
 }
 
 function hasSnitch(config: Configuration, name: RegExp): Fact<true> | undefined {

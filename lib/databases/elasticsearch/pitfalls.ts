@@ -12,6 +12,7 @@ export const ELASTICSEARCH_PITFALLS: Pitfalls = {
     workload
       .settings(ELASTICSEARCH)
       .matching(/^cluster\.initial\.(master|cluster\.manager)\.nodes$/),
+  seedLists: (workload) => workload.settings(ELASTICSEARCH).matching(/^discovery\.seed\.hosts$/),
   zoneName: {
     setting: 'awareness attribute',
     valuesOf(workload) {

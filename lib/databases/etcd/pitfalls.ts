@@ -12,7 +12,7 @@ export const ETCD_PITFALLS: Pitfalls = {
     instead: 'httpGet: { path: /health?serializable=true, port: 2379 }',
   },
   memberLists: (workload) => workload.settings(ETCD).matching(/^initial\.cluster$/),
-  listsAllVoters: true,
+  listsAllVoters: () => true,
   proxyRoutes: (proxy) => {
     const settings = proxy.settings(ETCD)
     if (settings.matching(/^(endpoints\.auto\.sync\.interval|discovery\.srv)$/).length > 0)

@@ -83,6 +83,7 @@ describe('proxies', () => {
         etcd(3, THREE, { labels: { release: 'x' } }),
         front('patroni', 1, { labels: { release: 'x' } }),
         service({ release: 'x' }),
+        object('Service', 'db', { spec: { selector: { app: 'db' }, clusterIP: 'None' } }),
       ],
       CLEAR,
     ],
@@ -108,7 +109,7 @@ describe('a learner', () => {
     const list = listOf(...['db-0', 'db-1', 'db-2'].slice(0, count))
     const together = { labels: { ring: 'x' }, spread: { ring: 'x' } }
     const env = {
-      ETCD_INITIAL_CLUSTER: `${list},${listOf('extra-0')}`,
+      ETCD_INITIAL_CLUSTER: `${list},extra-0=http://extra-0.extra:2380`,
       ETCD_INITIAL_CLUSTER_STATE: 'existing',
     }
     return [

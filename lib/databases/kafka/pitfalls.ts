@@ -13,6 +13,8 @@ export const KAFKA_PITFALLS: Pitfalls = {
   },
   memberLists: (workload) =>
     workload.settings(KAFKA).matching(/^controller\.quorum\.(voters|bootstrap\.servers)$/),
+  listsAllVoters: (config) =>
+    config.settings(KAFKA).matching(/^controller\.quorum\.voters$/).length > 0,
   zoneName: {
     setting: 'broker.rack',
     valuesOf: (workload) => workload.settings(KAFKA).values('broker.rack'),

@@ -1,11 +1,11 @@
-import { bestSource, derived, isCertain } from '../../base/model/fact.ts'
+import { bestSource, derived, isCertain, parsed } from '../../base/model/fact.ts'
 import type { Mode, System } from '../../discovery/topology/system.ts'
 import { mysqlFacts } from './facts.ts'
 import { bitpokeOutlines, innodbOutlines, mocoOutlines } from './outlines/pod-templates.ts'
 import { mariadbOutlines } from './outlines/mariadb.ts'
 import { perconaServerOutlines, xtradbOutlines } from './outlines/percona.ts'
 import { failoverFix } from './fixes.ts'
-import { EQUAL_WEIGHTS, galeraWeights } from './galera-weights.ts'
+import { EQUAL_WEIGHTS, galeraWeights, NO_WEIGHT } from './galera-weights.ts'
 import { providerOption } from './provider-options.ts'
 import { doubtAboutGaleraDelay, galeraDelay, groupDelay } from './read-timers.ts'
 import { SPLIT_BRAIN, WRITABLE_REPLICA } from './rules.ts'
@@ -80,7 +80,8 @@ const GALERA: Mode = {
       .find(({ value }) => /^(true|yes|on|1)$/i.test(value))
     const names = servers.map(({ name }) => name)
     const weights = galeraWeights(database, around)
-    const isUnequal = new Set(voters.map((one) => weights?.get(one)?.value ?? 1)).size > 1
+    const votes = voters.map((one) => weights?.get(one) ?? parsed(1))
+    const isUnequal = new Set(votes.map(({ value }) => value)).size > 1
     const aboutWeights = weights
       ? undefined
       : "The objects don't show the pc.weight of each member."
@@ -88,6 +89,7 @@ const GALERA: Mode = {
       weights,
       failover: {
         ...(isUnequal && { fix: `${EQUAL_WEIGHTS} Keep fewer than half of them in each zone.` }),
+        obstacle: votes[0]?.value === 0 && !isUnequal ? derived(NO_WEIGHT, ...votes) : undefined,
         delay: galeraDelay(settings),
         writersWithoutMajority: careless && derived(names, careless),
       },

@@ -7,5 +7,5 @@ export const ZOOKEEPER_PITFALLS: Pitfalls = {
     instead: "exec: { command: [sh, -c, 'echo ruok | nc 127.0.0.1 2181 | grep imok'] }",
   },
   memberLists: serverLists,
-  listsAllVoters: true,
+  listsAllVoters: () => true,
 }

@@ -14,6 +14,7 @@ import {
 } from '../../base/model/no-replication.ts'
 import { REPLICATION_NOT_STARTED } from '../rules/failover-rules.ts'
 import { causeOf } from '../rules/findings.ts'
+import { autoscalerOf } from '../topology/autoscalers.ts'
 import { SINGLE_POD } from '../rules/recovery-rules.ts'
 import { allSystems } from '../topology/catalog.ts'
 import type { StockImage } from '../topology/system.ts'
@@ -76,9 +77,7 @@ function mayHaveMore(
   objects: readonly ManifestObject[],
 ): boolean {
   const isScaled = objects.some(
-    ({ object }) =>
-      /^(HorizontalPodAutoscaler|ScaledObject)$/.test(object.kind ?? '') &&
-      textsIn(Reflect.get(object, 'spec')).includes(only?.one.object.metadata.name ?? ''),
+    ({ object }) => autoscalerOf(object)?.target.name === (only?.one.object.metadata.name ?? ''),
   )
   // Replicas may listen on another port.
   const isPeer = ({ one, database, isWitness, replicas }: Server): boolean =>

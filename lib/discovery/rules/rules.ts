@@ -8,6 +8,7 @@ import {
   APPLICATION_IN_ONE_ZONE,
   APPLICATION_LOSES_WRITES,
 } from './application-rules.ts'
+import { AUTOSCALED } from './autoscaler-rules.ts'
 import { COMMIT_RULES } from './commit-rules.ts'
 import { DEPENDENCY_RULES } from './dependency-rules.ts'
 import { FAILOVER_RULES, MAJORITY_IN_ONE_ZONE } from './failover-rules.ts'
@@ -42,6 +43,7 @@ function rulesWith(own: readonly Rule[]): Rule[] {
     ...TRIAL_RULES,
     ...MEMBER_RULES,
     ...RECOVERY_RULES,
+    AUTOSCALED,
     ON_LOCAL_DISKS,
     ...DEPENDENCY_RULES,
     SERVICE_KEEPS_LOST_PODS,

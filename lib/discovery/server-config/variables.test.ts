@@ -12,7 +12,7 @@ const found = (id: string, ...objects: TestObject[][]) =>
 
 const seeds = { CASSANDRA_SEEDS: 'db-0.db' }
 const cql = (name: string, copies: string, verb = 'CREATE KEYSPACE IF NOT EXISTS') =>
-  `cqlsh -e "${verb} ${name} WITH replication = {'class': 'NetworkTopologyStrategy', 'dc1': ${copies}};"\n`
+  `cqlsh -e "${verb} ${name} WITH replication = {'class': 'NetworkTopologyStrategy', 'datacenter1': ${copies}};"\n`
 
 test.for<[string, TestObject[][], string[]]>([
   ['a known name', [job(cql('${KS}_log', '1'), { KS: 'shop' })], ['shop_log 1']],

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { parse } from 'yaml'
 import { ZONE_LABEL } from '../../cluster/kube/volume-affinity.ts'
-import { answersFor, maker, object } from './testing/manifests.ts'
+import { answersFor, maker } from './testing/manifests.ts'
 import { assess, type TestObject } from './testing/objects.ts'
 
 const innodb = maker('InnoDBCluster', 'mysql.oracle.com')

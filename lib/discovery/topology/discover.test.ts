@@ -354,6 +354,7 @@ test.for<[object, string]>([
 test.for<[string[], string]>([
   [['2', '1', '1'], 'majority-in-one-zone'],
   [['1', '1', '0'], 'majority-in-one-zone'],
+  [['0', '0', '0'], 'no-failover'],
   [['3', '2', '2'], CLEAR],
   [['$WEIGHT', '1', '1'], 'cant-tell'],
 ])('Galera with the weights %j: %s', ([weights, expected]) => {
@@ -365,4 +366,10 @@ test.for<[string[], string]>([
     }),
   )
   expect(answersFor(sets)).toEqual([expected])
+})
+
+test.for([0, 3])('a weight of %i that a script may give to only one pod is unknown', (weight) => {
+  const script = `[ "$HOSTNAME" = db-0 ] && echo 'wsrep_provider_options="pc.weight=${weight}"' >> /etc/my.cnf; exec mariadbd`
+  const set = manifest('db', 'mariadb-galera', 3, { container: { command: ['sh', '-c', script] } })
+  expect(answersFor([set])).toEqual(['cant-tell'])
 })

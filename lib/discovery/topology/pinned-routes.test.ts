@@ -4,6 +4,8 @@ import { assess, type TestObject } from '../survey/testing/objects.ts'
 
 const [CLEAR, PINNED] = ['no-risk-found', 'service-to-one-pod']
 const file = '[galera]\nwsrep_on=ON\nwsrep_cluster_address=gcomm://db'
+const peers = (selector: object) =>
+  object('Service', 'db', { spec: { selector, clusterIP: 'None' } })
 const galera = manifest('db', 'mariadb', 3, { file })
 
 const proxy = (image: string, text: string, ports: object[] = [], name = 'front') => [
@@ -94,7 +96,7 @@ test.for([
     }),
   )
   const front = proxy('haproxy', listen(3306, `server s ${host}:3306 check`))
-  expect(answersFor([galera, services, front])).toEqual([expected])
+  expect(answersFor([galera, peers({ app: 'db' }), services, front])).toEqual([expected])
 })
 
 test('the proxies behind one Service may each lead to another server', () => {
@@ -187,5 +189,5 @@ test.for<[string, TestObject[], string]>([
   ['a Service for each, and one more', [...forEach, ...toFirst], PINNED],
   ['a headless Service for one', service('seed', { app: 'db-a' }, { clusterIP: 'None' }), CLEAR],
 ])('StatefulSets of one pod, and %s', ([, objects, expected]) => {
-  expect(answersFor([sets, objects])).toEqual([expected])
+  expect(answersFor([sets, peers(ofDb.labels), objects])).toEqual([expected])
 })

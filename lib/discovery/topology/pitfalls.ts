@@ -8,9 +8,11 @@ export interface Pitfalls {
   readonly probes?: ProbeSigns
   /** The settings by which a workload names the other members of its cluster. */
   readonly memberLists?: (workload: Configuration) => Fact<string>[]
-  /** Set if these lists are no seeds: a server that they lack doesn't join by itself. */
-  readonly listsAllVoters?: true
-  /** Reads such lists from the scripts of a namespace, if no setting has it. */
+  /** Whether these lists are no seeds: a server that they lack doesn't join by itself. */
+  readonly listsAllVoters?: (config: Configuration) => boolean
+  /** The settings by which a server finds the others, if they don't show who the members are. */
+  readonly seedLists?: (workload: Configuration) => Fact<string>[]
+  /** Reads lists of members from the scripts of a namespace, if no setting has it. */
   readonly listsInScripts?: (scripts: string) => readonly string[]
   readonly zoneName?: ZoneName
   /** The setting with which a server founds a cluster each time it starts. */

@@ -10,6 +10,7 @@ import type {
 } from '@kubernetes/client-node'
 import { type Cluster, statusOf } from '../../cluster/kube/client/cluster.ts'
 import type { ManifestObject } from '../../cluster/manifests/manifest-object.ts'
+import type { Autoscaler } from './autoscalers.ts'
 import type { OutlinedDatabase } from './outline.ts'
 
 /** The objects of a cluster that decide how well its databases survive the loss of a zone. */
@@ -27,6 +28,8 @@ export interface ClusterView {
   readonly details?: readonly KubernetesObject[]
   /** The configurations of admission webhooks. */
   readonly webhooks?: readonly KubernetesObject[]
+  /** Only those of files. */
+  readonly autoscalers?: readonly Autoscaler[]
   /** Optional kinds that the user may not read. */
   readonly unread?: readonly string[]
   /** The pods don't exist: they are those of manifests, spread as well as their rules allow. */

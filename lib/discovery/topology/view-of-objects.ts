@@ -3,6 +3,7 @@ import { z } from 'zod'
 import type { ManifestObject } from '../../cluster/manifests/manifest-object.ts'
 import { isKubernetesOwn } from '../../cluster/manifests/without-nulls.ts'
 import { PreflightError } from '../../base/model/errors.ts'
+import { autoscalerOf } from './autoscalers.ts'
 import { objectOf } from './parts.ts'
 import { isDatabaseKind, resourceOf } from './catalog.ts'
 import { BINDING_SCHEMA, OBJECT_SCHEMAS, ROLE_SCHEMA } from './object-schemas.ts'
@@ -86,6 +87,10 @@ export function viewOfObjects(
     webhooks: WEBHOOK_KINDS.flatMap((kind) => byKind.get(kind) ?? []).map((one) =>
       checked(one, webhooksSchema),
     ),
+    autoscalers: objects.flatMap(({ object }) => {
+      const found = autoscalerOf(object)
+      return found ? { ...found, namespace: found.namespace || home } : []
+    }),
     forbidden: [],
   }
   if (given.nodes.length > 0) {

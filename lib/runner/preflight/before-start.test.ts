@@ -106,3 +106,28 @@ test('a custom fault must name an object of the manifests', async () => {
   await checkText(service, { changes: [{ kind: 'Service', name: 'pooler', patch }] })
   await checkText(service, { changes: [{ kind: 'Service', namespace: 'a', name: 'b', patch }] })
 })
+
+test('a mount without a volume is named beside the other obstacles', async () => {
+  const set = (mounts: string, replicas = 1): string => `
+apiVersion: apps/v1
+kind: StatefulSet
+metadata: { name: db }
+spec:
+  replicas: ${replicas}
+  volumeClaimTemplates: [{ metadata: { name: data } }]
+  template:
+    spec:
+      volumes: [{ name: tmp, emptyDir: {} }]
+      initContainers: [{ name: init, ${mounts} }]
+      containers: [{ name: db, volumeMounts: [{ name: data, mountPath: /d }, { name: tmp, mountPath: /t }] }]
+`
+  const mount = 'volumeMounts: [{ name: nope, mountPath: /x }]'
+  await expect(checkText(set(`${mount}, imag: a`))).rejects.toThrow(
+    /2 obstacles:[^]*unknown field[^]*db\.yaml:2: StatefulSet db mounts the volume nope, but has none/,
+  )
+  await expect(checkText(set('volumeDevices: [{ name: raw, devicePath: /x }]'))).rejects.toThrow(
+    'volume raw',
+  )
+  await checkText(set(mount.replace('nope', 'data')))
+  await checkText(set(mount, 0))
+})

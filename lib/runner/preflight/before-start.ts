@@ -19,6 +19,7 @@ import { setupOfId } from '../../base/model/run-time.ts'
 import { newRunId } from '../../base/std/ids.ts'
 import { refuseUnknownTargets } from './judges/custom-faults.ts'
 import { lackingKeys } from './secrets/lacking-keys.ts'
+import { lackingVolumes } from './secrets/unused-parts.ts'
 import { noteOnMissingTls } from './secrets/missing-tls.ts'
 import { type Chosen, refuseUnknownFields } from './judges/manifests.ts'
 import { Obstacles } from '../../cluster/manifests/obstacles.ts'
@@ -36,7 +37,7 @@ interface ChosenWithFaults extends Chosen {
  * Checks all that is known of manifests without a cluster, because a lab takes a while to boot.
  *
  * @throws PreflightError with all obstacles: unknown fields and kinds, what the lab can't have or hold,
- *   missing keys, a custom fault without its object, and a login that is unknown
+ *   missing keys and volumes, a custom fault without its object, and a login that is unknown
  */
 export async function checkBeforeStart(
   { kind }: Pick<Target, 'kind'>,
@@ -112,6 +113,8 @@ async function checkSetup(
     const needed = neededObjects(objects, given).filter(({ isOptional }) => !isOptional)
     const missing = await notIn(cluster, elsewhere, needed)
     obstacles.add(missing.map((one) => missingObject(one, objects)))
+    // On other targets a webhook may add the volume, so the API server decides there.
+    obstacles.add(written.objects.flatMap(lackingVolumes))
   }
   const isMadeUp = ({ object }: ManifestObject): boolean =>
     object.kind === 'Secret' && prepared.testSecrets.includes(object.metadata.name)

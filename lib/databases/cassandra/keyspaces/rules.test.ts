@@ -43,3 +43,22 @@ test.for([
     expect(answer?.includes('keyspace-replication')).toBe(isRisk)
   },
 )
+
+test.for([
+  ['SimpleSnitch', "'datacenter1': 3", 'no-risk-found'],
+  ['SimpleSnitch', "'east': 3", 'cant-tell'],
+  ['GossipingPropertyFileSnitch', "'east': 3", 'no-risk-found'],
+  ['GossipingPropertyFileSnitch', "'East': 3", 'cant-tell'],
+  ['GossipingPropertyFileSnitch', "'east': 1, 'west': 2", 'cant-tell'],
+  ['GossipingPropertyFileSnitch', "'replication_factor': 3", 'no-risk-found'],
+  ['GossipingPropertyFileSnitch', "'$DC': 3", 'no-risk-found'],
+  ['Ec2Snitch', "'us-east': 3", 'no-risk-found'],
+  ['Ec2Snitch', "'ap-southeast-2': 3", 'no-risk-found'],
+  ['Ec2Snitch', "'east': 3", 'cant-tell'],
+  ['GoogleCloudSnitch', "'europe-west1': 3", 'no-risk-found'],
+] as const)('with %s and CASSANDRA_DC=east, the copies %s give %s', ([snitch, copies, answer]) => {
+  const env = { CASSANDRA_SEEDS: 'db', CASSANDRA_ENDPOINT_SNITCH: snitch, CASSANDRA_DC: 'east' }
+  const cql = `CREATE KEYSPACE shop WITH replication = {'class': 'NetworkTopologyStrategy', ${copies}};`
+  const objects = [manifest('db', 'cassandra', 3, { env }), job(`cqlsh -e "${cql}"`)]
+  expect(answersFor(objects)).toEqual([answer])
+})

@@ -3,7 +3,7 @@ import { zonesOf } from '../../../base/model/topology.ts'
 import { withoutComments } from '../../../discovery/server-config/in-text.ts'
 import type { Dialect } from '../../../discovery/server-config/settings.ts'
 import type { Finding, Rule, Subject } from '../../../discovery/topology/rule.ts'
-import { datacenterSizes } from '../datacenters.ts'
+import { datacenterSizes, mayHaveDatacenter } from '../datacenters.ts'
 import { REPLICATION_FACTOR } from '../facts.ts'
 import { CASSANDRA } from '../settings.ts'
 import { type Keyspace, keyspacesIn, sentKeyspaces, type Statement } from './in-scripts.ts'
@@ -16,9 +16,10 @@ const storedName = (name: string): string => /^"(.*)"$/.exec(name)?.[1] ?? name.
 export const KEYSPACE_REPLICATION: Rule = {
   id: 'keyspace-replication',
   severity: 'high',
+  isDoubt: true,
   isSurveyOnly: true,
   summary:
-    'A keyspace has fewer than three copies, has a number whose QUORUM needs every zone, or ignores racks. A survey sees only the CQL of Jobs and pods; a run asks Cassandra.',
+    'A keyspace has fewer than three copies, has a number whose QUORUM needs every zone, or ignores racks. Low if it names a datacenter in which no node was seen. A survey sees only the CQL of Jobs and pods; a run asks Cassandra.',
   find(subject) {
     const { namespace, servers, around } = subject
     const zones = zonesOf(servers)
@@ -28,7 +29,7 @@ export const KEYSPACE_REPLICATION: Rule = {
       .filter(({ name }) => !UNNEEDED_KEYSPACES.has(storedName(name)))
       .flatMap((keyspace): Finding[] => {
         const weakness = weaknessOf(keyspace, subject)
-        if (weakness === undefined) return []
+        if (weakness === undefined) return findUnknownDatacenter(keyspace, subject)
         return [
           {
             reason: `A script gives keyspace ${keyspace.name} ${weakness}. Without a zone, some of its rows have no QUORUM.`,
@@ -39,6 +40,21 @@ export const KEYSPACE_REPLICATION: Rule = {
         ]
       })
   },
+}
+
+/** Cassandra refuses such a keyspace, or puts no copies there. But the datacenter may run elsewhere. */
+function findUnknownDatacenter({ name, isSimple, keys }: Keyspace, subject: Subject): Finding[] {
+  const unknown = keys.find(
+    (key) => key !== 'replication_factor' && !mayHaveDatacenter(key, subject),
+  )
+  if (isSimple || unknown === undefined) return []
+  return [
+    {
+      severity: 'low',
+      reason: `A script gives keyspace ${name} copies in datacenter ${unknown}, but no node of ${subject.name} is in it.`,
+      fix: `Unless that datacenter runs elsewhere, change the script. ${alterFix(name, subject)}`,
+    },
+  ]
 }
 
 /** The copies of a keyspace in words, if the loss of a zone leaves too few of them. */
@@ -139,11 +155,11 @@ function alterFix(keyspace: string, subject: Subject): string {
 
 /** Whether the servers may take a statement, and put copies where it asks for them. */
 function fits({ isSimple, keys }: Statement, subject: Subject): boolean {
-  const sizes = datacenterSizes(subject)
   const isVersion3 = subject.servers.some(({ template }) =>
     template.spec?.containers.some(({ image = '' }) => /cassandra:[23]\b/.test(image)),
   )
-  const isKnown = (key: string): boolean => !sizes || sizes.has(key) || key.includes('$')
   if (isSimple) return true
-  return keys.includes('replication_factor') ? !isVersion3 : keys.some(isKnown)
+  return keys.includes('replication_factor')
+    ? !isVersion3
+    : keys.some((key) => mayHaveDatacenter(key, subject))
 }

@@ -148,3 +148,12 @@ test('data beside its volume is at risk, and an unknown place is no all-clear', 
   expect(survey('cassandra', server).result).toBe('at-risk')
   expect(survey('example.com/cassandra', server).result).toBe('cant-tell')
 })
+
+test.for<[string, Server, string]>([
+  ['cassandra', { claim: '/d' }, `${RING}/data and ${RING}/commitlog`],
+  ['cassandra', { claim: `${RING}/data` }, `${RING}/commitlog`],
+  ['apache/kafka', { claim: '/d', env: { KAFKA_LOG_DIRS: '/a,/d/b,/c' } }, '/a and /c'],
+])('the fix for %s with %j names all that is on no volume: %s', ([image, server, paths]) => {
+  const risk = survey(image, server).risks.find(({ id }) => id === 'no-volume')
+  expect(risk?.fix).toContain(`that holds ${paths}.`)
+})

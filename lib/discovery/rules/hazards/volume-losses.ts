@@ -2,7 +2,11 @@ import type { V1Volume } from '@kubernetes/client-node'
 import { isInside, type Mount, mountAt, mountsOf } from '../../../cluster/kube/mounts.ts'
 import { type Fact, isCertain } from '../../../base/model/fact.ts'
 import { NO_VOLUME, UNKNOWN_DIRECTORY } from '../../../base/model/hazards.ts'
+import { listOf } from '../../../base/std/list-of.ts'
 import type { DataDirectory, ShownLoss, Storage, StoringServer } from '../../topology/storage.ts'
+
+/** A directory that is on no persistent volume, or `unknown` if the objects don't show where one is. */
+type Exposed = { readonly path: string; readonly mount: Mount } | 'unknown'
 
 /** Compares the directories that the objects show with the mounts of a server. Returns the worst loss. */
 export function volumeLoss(
@@ -11,14 +15,20 @@ export function volumeLoss(
   storage: Storage | undefined,
 ): ShownLoss | undefined {
   const all = mountsOf(server.container, volumes)
-  const losses = (storage?.directories(server) ?? []).flatMap((directory) => {
+  const exposed = (storage?.directories(server) ?? []).flatMap((directory) => {
     const { imageVolume } = directory
     const mounts = imageVolume ? mountsOf(server.container, volumes, [imageVolume]) : all
     const named = directory.named.filter((fact) => !isOfInitContainer(fact, server, all))
-    return judgeDirectory(server, { ...directory, named }, mounts, storage) ?? []
+    return judgeDirectory(server, { ...directory, named }, mounts, storage)
   })
-  const certain = losses.find(({ id }) => id === NO_VOLUME.id)
-  if (certain || all.some(isLasting)) return certain ?? losses[0]
+  const certain = exposed.filter((one) => one !== 'unknown')
+  const worst = certain.find(({ mount }) => !mount.volume?.hostPath) ?? certain[0]
+  if (worst) {
+    const problem = `keeps data in ${worst.path}, which is on ${worst.mount.passing}`
+    const paths = new Set(certain.map(({ path }) => path))
+    return noVolume(server, problem, listOf([...paths]), worst.mount)
+  }
+  if (all.some(isLasting)) return exposed.length > 0 ? unknownDirectory(server) : undefined
   const onNode = all.find(({ volume }) => volume?.hostPath)
   return noVolume(server, 'has no persistent volume', 'its data directory', onNode)
 }
@@ -28,33 +38,32 @@ function judgeDirectory(
   { named, byDefault, usual = [] }: DataDirectory,
   mounts: readonly Mount[],
   storage: Storage | undefined,
-): ShownLoss | undefined {
+): Exposed[] {
   const isOff = (path: string): boolean => !isLasting(mountAt(mounts, path))
   const absolute = named.filter((fact) => pathsIn(fact).length > 0)
   const certain = absolute.filter((fact) => isCertain(fact) || isInEachStart(fact, server, storage))
-  const off = (certain.length > 0 ? certain : absolute).map((fact) => pathsIn(fact).find(isOff))
-  const path = off.find((one) => one !== undefined)
-  if (path !== undefined) {
-    const isAgreed = certain.length > 0 && !off.includes(undefined)
-    return isAgreed ? offVolume(server, path, mounts) : unknownDirectory(server)
+  const off = (certain.length > 0 ? certain : absolute).map((fact) => pathsIn(fact).filter(isOff))
+  if (off.flat().length > 0) {
+    const isAgreed = certain.length > 0 && off.every((paths) => paths.length > 0)
+    return isAgreed ? off.flat().map((path) => offVolume(server, path, mounts)) : ['unknown']
   }
   // An `emptyDir` inside the directory may hide the very folder that has the data.
-  const coverLoss = (paths: readonly string[]): ShownLoss | undefined =>
+  const coverLoss = (paths: readonly string[]): Exposed[] =>
     mounts.some((one) => one.volume?.emptyDir && paths.some((own) => isInside(one.path, own)))
-      ? unknownDirectory(server)
-      : undefined
+      ? ['unknown']
+      : []
   if (certain.length > 0) return coverLoss(certain.flatMap(pathsIn))
   // Such a value comes from a Secret, or is relative to a folder that the objects don't show.
-  if (named.some((fact) => isCertain(fact) && fact.value !== '')) return unknownDirectory(server)
+  if (named.some((fact) => isCertain(fact) && fact.value !== '')) return ['unknown']
   if (byDefault === undefined) {
     const isPlausible = absolute.length > 0 || usual.length === 0 || !usual.every(isOff)
-    return isPlausible ? undefined : unknownDirectory(server)
+    return isPlausible ? [] : ['unknown']
   }
   if (!isOff(byDefault)) return coverLoss([byDefault])
   const isMeant = mountAt(mounts, byDefault).volume !== undefined
   const mayBeMoved =
     named.some(({ value }) => value !== '') || (!isMeant && mayHideSetting(server, mounts))
-  return mayBeMoved ? unknownDirectory(server) : offVolume(server, byDefault, mounts)
+  return [mayBeMoved ? 'unknown' : offVolume(server, byDefault, mounts)]
 }
 
 /** An init container may prepare the data under a path that the server doesn't have. */
@@ -101,12 +110,11 @@ function mayHideSetting(
   )
 }
 
-function offVolume(server: StoringServer, path: string, mounts: readonly Mount[]): ShownLoss {
+function offVolume(server: StoringServer, path: string, mounts: readonly Mount[]): Exposed {
   const lasting = mounts.filter(isLasting)
   if (mayBeLinked(server, path, lasting) || lasting.some((one) => isInside(one.path, path)))
-    return unknownDirectory(server)
-  const mount = mountAt(mounts, path)
-  return noVolume(server, `keeps data in ${path}, which is on ${mount.passing}`, path, mount)
+    return 'unknown'
+  return { path, mount: mountAt(mounts, path) }
 }
 
 /** Whether a command of the pod's start may make a symbolic link from this directory to a volume. */

@@ -1,7 +1,8 @@
 import type { KubernetesObject } from '@kubernetes/client-node'
 import type { ManifestObject } from '../../../cluster/manifests/manifest-object.ts'
 import { listAt, textAt, valueAt } from '../../../base/std/fields.ts'
-import { podSpecsIn } from '../../../cluster/manifests/stand-ins/workloads.ts'
+import type { Obstacle } from '../../../cluster/manifests/stand-ins/stand-in.ts'
+import { podSpecsIn, titleOf } from '../../../cluster/manifests/stand-ins/workloads.ts'
 import { isKubernetesOwn } from '../../../cluster/manifests/without-nulls.ts'
 
 /** Whether a workload makes no pod until somebody changes it. */
@@ -19,19 +20,47 @@ export function isIdle(object: KubernetesObject): boolean {
  * takes their place. An operator's object has none, because the operator adds mounts of its own.
  */
 export function unusedVolumes(one: ManifestObject): unknown[] {
+  return volumeUses(one).flatMap(({ volumes, claims, mounted }) =>
+    volumes.filter((volume) => {
+      const name = textAt(volume, 'name')
+      return !mounted.includes(name) || claims.includes(name)
+    }),
+  )
+}
+
+/** The API server refuses a pod that mounts a volume which it doesn't have. */
+export function lackingVolumes(one: ManifestObject): Obstacle[] {
+  if (isIdle(one.object)) return []
+  return volumeUses(one).flatMap(({ volumes, claims, mounted }) => {
+    const known = new Set([...claims, ...volumes.map((volume) => textAt(volume, 'name'))])
+    return mounted
+      .filter((name) => name !== undefined && !known.has(name))
+      .map((name) => ({
+        text: `${one.origin}: ${titleOf(one)} mounts the volume ${name}, but has none of that name.`,
+        todo: 'Add the volume, or correct the name in the mount.',
+      }))
+  })
+}
+
+interface VolumeUse {
+  readonly volumes: readonly unknown[]
+  /** The names of the claim templates. */
+  readonly claims: readonly (string | undefined)[]
+  readonly mounted: readonly (string | undefined)[]
+}
+
+function volumeUses(one: ManifestObject): VolumeUse[] {
   if (!isKubernetesOwn(one.object.apiVersion)) return []
   const claims = listAt(one.object, 'spec.volumeClaimTemplates').map((claim) =>
     textAt(claim, 'metadata.name'),
   )
-  return podSpecsIn(one).flatMap((spec) => {
-    const mounted = [...listAt(spec, 'initContainers'), ...spec.containers]
+  return podSpecsIn(one).map((spec) => ({
+    volumes: listAt(spec, 'volumes'),
+    claims,
+    mounted: [...listAt(spec, 'initContainers'), ...spec.containers]
       .flatMap((container) =>
         [listAt(container, 'volumeMounts'), listAt(container, 'volumeDevices')].flat(),
       )
-      .map((mount) => textAt(mount, 'name'))
-    return listAt(spec, 'volumes').filter((volume) => {
-      const name = textAt(volume, 'name')
-      return !mounted.includes(name) || claims.includes(name)
-    })
-  })
+      .map((mount) => textAt(mount, 'name')),
+  }))
 }

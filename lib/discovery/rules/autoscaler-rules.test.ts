@@ -1,0 +1,78 @@
+import { expect, test } from 'vitest'
+import { answersFor, maker, manifest, object } from '../survey/testing/manifests.ts'
+import { assess, type TestObject } from '../survey/testing/objects.ts'
+
+const [CLEAR, UNKNOWN, RISK] = ['no-risk-found', 'cant-tell', 'autoscaled']
+const scaleTargetRef = { kind: 'StatefulSet', name: 'db' }
+const hpa = (spec: object, metadata?: object) =>
+  maker('HorizontalPodAutoscaler', 'autoscaling')(
+    { scaleTargetRef, maxReplicas: 3, ...spec },
+    metadata,
+  )
+const keda = (spec: object) =>
+  maker('ScaledObject', 'keda.sh')({ scaleTargetRef, maxReplicaCount: 3, ...spec })
+const galera = manifest('db', 'mariadb-galera', 3)
+const ring = (count: number, snitch: string) =>
+  manifest('db', 'cassandra', count, {
+    env: { CASSANDRA_SEEDS: 'db-0.db', CASSANDRA_ENDPOINT_SNITCH: snitch },
+  })
+const behavior = { scaleDown: { selectPolicy: 'Disabled' } }
+
+test.for<[string, TestObject[], string]>([
+  ['one pod', hpa({ minReplicas: 1 }), RISK],
+  ['two pods', hpa({ minReplicas: 2 }), RISK],
+  ['its default', hpa({}), RISK],
+  ['a fixed number', hpa({ minReplicas: 3 }), CLEAR],
+  ['up to four voters', hpa({ minReplicas: 3, maxReplicas: 4 }), UNKNOWN],
+  ['a variable', hpa({ minReplicas: '${MIN}' }), UNKNOWN],
+  ['no way down', hpa({ behavior }), CLEAR],
+  ['no way down but to its maximum', hpa({ behavior, maxReplicas: 2 }), RISK],
+  ['another name', hpa({ scaleTargetRef: { ...scaleTargetRef, name: 'web' } }), CLEAR],
+  ['another kind', hpa({ scaleTargetRef: { ...scaleTargetRef, kind: 'Deployment' } }), CLEAR],
+  [
+    'another namespace',
+    [...hpa({}, { namespace: 'web' }), ...hpa({ minReplicas: 3 }, { namespace: 'default' })],
+    CLEAR,
+  ],
+  ["KEDA's default", keda({}), RISK],
+  ["KEDA's fixed number", keda({ minReplicaCount: 3 }), CLEAR],
+  ["KEDA's idle number", keda({ minReplicaCount: 3, idleReplicaCount: 0 }), RISK],
+  ["KEDA's default kind", keda({ scaleTargetRef: { name: 'db' } }), CLEAR],
+])('three voters under an autoscaler with %s', ([, autoscaler, answer]) => {
+  expect(answersFor([galera, autoscaler])).toEqual([answer])
+})
+
+test.for([
+  [6, 'Ec2Snitch', 3, CLEAR],
+  [6, 'Ec2Snitch', 2, RISK],
+  [3, 'SimpleSnitch', 3, UNKNOWN],
+] as const)(
+  '%i nodes with %s, and %i to 9 by an autoscaler: %s',
+  ([count, snitch, minReplicas, answer]) => {
+    expect(answersFor([ring(count, snitch), hpa({ minReplicas, maxReplicas: 9 })])).toEqual([
+      answer,
+    ])
+  },
+)
+
+test.for([
+  [1, RISK],
+  [2, CLEAR],
+] as const)('a proxy with at least %i pods: %s', ([minReplicas, answer]) => {
+  const proxy = [
+    ...manifest('front', 'proxysql', 3, { kind: 'Deployment', container: { volumeMounts: [] } }),
+    ...object('Service', 'front', {
+      spec: { selector: { app: 'front' }, ports: [{ port: 6033 }] },
+    }),
+  ]
+  const target = { kind: 'Deployment', name: 'front' }
+  const autoscaler = hpa({ scaleTargetRef: target, minReplicas, maxReplicas: 9 })
+  expect(answersFor([galera, proxy, autoscaler])).toEqual([answer])
+})
+
+test('the fix names the field that decides', () => {
+  const fixOf = (autoscaler: TestObject[]) => assess(galera, autoscaler)[0]?.risks[0]?.fix
+  expect(fixOf(hpa({}))).toContain('minReplicas to at least 3')
+  expect(fixOf(keda({}))).toContain('minReplicaCount to at least 3')
+  expect(fixOf(keda({ minReplicaCount: 3, idleReplicaCount: 0 }))).toContain('no idleReplicaCount')
+})
