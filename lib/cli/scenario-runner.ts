@@ -1,5 +1,6 @@
 // The tests here are scenarios, which have ids as titles and check by other means.
 /* oxlint-disable vitest/valid-title, vitest/expect-expect, import/no-default-export -- vitest wants one */
+import { flushCompileCache } from 'node:module'
 import { afterAll, test, TestRunner } from 'vitest'
 import { addSetups, setBuiltInDatabases } from '../discovery/recognition/known-databases.ts'
 import { cacheManifests } from '../runner/project/manifests.ts'
@@ -37,5 +38,9 @@ async function importChosen(path: string, dir: string): Promise<void> {
     test(info.id, ({ skip }) => run(info, (reason) => skip(reason)))
     last = scenario
   })
-  afterAll(() => last?.endFile(last.info.file))
+  afterAll(async () => {
+    await last?.endFile(last.info.file)
+    // vitest ends its workers by a signal, and then Node saves nothing of what it has compiled.
+    flushCompileCache()
+  })
 }

@@ -1,10 +1,9 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { closeSync, openSync } from 'node:fs'
 import { readFile, writeFile } from 'node:fs/promises'
-import { createRequire } from 'node:module'
 import { join } from 'node:path'
 import { projectRoot } from '../config/root.ts'
-import { compileCacheFolder, INSTALL_ROOT, ownModule } from '../../base/std/installation.ts'
+import { compileCacheFolder, ownModule } from '../../base/std/installation.ts'
 import { hideSecrets } from '../../base/std/known-secrets.ts'
 import { until } from '../../base/std/poll.ts'
 import { processesWithEnv } from '../../base/std/process-identity.ts'
@@ -28,6 +27,9 @@ export interface WorkerOptions {
 /** Environment variable that identifies the processes of a run. */
 export const RUN_DIR_VARIABLE = 'ZONEFALL_RUN_DIR'
 
+/** It reads from the run's folder which scenarios to run. The project is its working directory. */
+const VITEST_MAIN = ownModule('lib/runner/worker/vitest.scenarios.main.ts')
+
 /**
  * vitest as the supervisor's child. It has its own process group, so that Ctrl-C in the terminal
  * reaches only the supervisor. Its output goes to a file, so that no pipe fills up.
@@ -45,7 +47,7 @@ export class ScenarioWorker {
     const root = options.root ?? projectRoot()
     const log = openSync(this.logFile, 'a')
     try {
-      this.#child = spawn(process.execPath, vitestArguments(), {
+      this.#child = spawn(process.execPath, [VITEST_MAIN], {
         cwd: root,
         env: {
           // With this cache, vitest and the clients are compiled once, not in every run.
@@ -105,24 +107,6 @@ export async function killProcessesOfRun(dir: string): Promise<void> {
       return left.length === 0 || left
     },
   )
-}
-
-/**
- * The configuration reads from the run's folder which scenarios to run. The project is the
- * working directory.
- */
-function vitestArguments(): string[] {
-  return [
-    join(createRequire(import.meta.url).resolve('vitest/package.json'), '../vitest.mjs'),
-    'run',
-    '--config',
-    ownModule('lib/runner/worker/vitest.scenarios.options.ts'),
-    // The default loader writes into the installation, which may be read-only.
-    '--configLoader',
-    'native',
-    '--root',
-    INSTALL_ROOT,
-  ]
 }
 
 /** The environment without the variables that an outer vitest or Node sets for its own children. */

@@ -4,7 +4,6 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { gzip } from 'node:zlib'
-import { rolldown } from 'rolldown'
 import { driverPath } from '../driver/load-driver.ts'
 import type { DatabaseDefinition } from '../../base/model/database-definition.ts'
 import { PreflightError } from '../../base/model/errors.ts'
@@ -67,6 +66,7 @@ async function link({ driver, external = [], alias }: BundledDatabase): Promise<
     `import { main } from ${JSON.stringify(ownModule('lib/traffic/agent/main.ts'))}`,
     'await main(driver, process.argv.slice(2))',
   ].join('\n')
+  const { rolldown } = await import('rolldown')
   await using bundle = await rolldown({
     input: ENTRY,
     platform: 'node',

@@ -1,26 +1,26 @@
-// This file has no "config" in its name, because editors would offer to run it.
+// vitest's main process. It is no configuration file, because vitest imports those under a new name
+// each time. Node would compile them again in every run, and add them to its cache again.
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { defineConfig, type ViteUserConfig } from 'vitest/config'
-import { BaseSequencer, type TestSpecification } from 'vitest/node'
+import {
+  BaseSequencer,
+  startVitest,
+  type TestSpecification,
+  type TestUserConfig,
+} from 'vitest/node'
 import { isImplied, pathForVitest } from '../project/scenario-files.ts'
 import { INSTALL_ROOT, ownModule } from '../../base/std/installation.ts'
 import { asPattern } from '../../base/std/glob-pattern.ts'
-import { HOW_TO_RUN } from '../../base/model/how-to-run.ts'
 import { runFileSchema } from '../run/records.ts'
-
-type Options = NonNullable<ViteUserConfig['test']>
-
-const runDir = process.env['ZONEFALL_RUN_DIR']
-if (runDir === undefined) throw new Error(HOW_TO_RUN)
+import { dieWithSupervisor } from './die-with-supervisor.ts'
 
 /**
  * Configuration for scenarios. They have no retries, because a check that fails once has failed. They
  * have no time-outs, because vitest would abandon a scenario without healing. Budgets and the
  * supervisor's `--time-limit` limit everything instead.
  */
-const common: Options = {
+const common: TestUserConfig = {
   runner: ownModule('lib/cli/scenario-runner.ts'),
   // Node imports the files, as it does for `zonefall list`. So a file that can be listed can run.
   experimental: { viteModuleRunner: false, nodeLoader: false },
@@ -32,17 +32,22 @@ const common: Options = {
   retry: 0,
   testTimeout: 0,
   hookTimeout: 0,
-  watch: false,
+  execArgv: ['--import', pathToFileURL(ownModule('lib/cluster/kube/client/preload.ts')).href],
+  setupFiles: [ownModule('lib/runner/worker/vitest.scenarios.setup.ts')],
+  // By default vitest skips node_modules, where a package has its scenarios.
+  exclude: [],
 }
 
-// oxlint-disable-next-line import/no-default-export -- vitest wants one.
-export default defineConfig({ test: inRun(runDir) })
+await dieWithSupervisor()
+const test = inRun(process.env['ZONEFALL_RUN_DIR'] ?? '')
+const vitest = await startVitest([], { config: false, root: INSTALL_ROOT, run: true }, { test })
+await vitest.exit()
 
 /**
  * The supervisor's vitest runs one stage at a time, with as many files in parallel as the stage
  * allows, because scenarios whose blast radii overlap must not run together.
  */
-function inRun(dir: string): Options {
+function inRun(dir: string): TestUserConfig {
   const { stages } = runFileSchema
     .pick({ stages: true })
     .required()
@@ -61,18 +66,12 @@ function inRun(dir: string): Options {
     }
   }
   return {
-    ...common,
-    execArgv: ['--import', pathToFileURL(ownModule('lib/cluster/kube/client/preload.ts')).href],
-    globalSetup: [ownModule('lib/runner/worker/vitest.scenarios.global-setup.ts')],
-    setupFiles: [ownModule('lib/runner/worker/vitest.scenarios.setup.ts')],
     sequence: { sequencer: PlannedOrder, concurrent: false, shuffle: false },
-    // By default vitest skips node_modules, where a package has its scenarios.
-    exclude: [],
     cache: false,
     reporters: ['verbose'],
     projects: stages.map(({ atOnce, files }, index) => ({
-      extends: true,
       test: {
+        ...common,
         name: `stage ${index + 1}`,
         include: files.map(({ file }) => asPattern(relative(INSTALL_ROOT, pathOf(file)))),
         maxWorkers: atOnce,
