@@ -42,6 +42,13 @@ test.for([
   expect(await read(stored(state, name, asOnWindows))).toEqual(await read(stored(state)))
 })
 
+test.for([
+  ['finished', 0],
+  ['killed', 1],
+] as const)('a %s run is listed only if something is left to do', async ([state, count]) => {
+  expect((await readRunFolders(stored(state).out)).runs).toHaveLength(count)
+})
+
 const DAMAGE = {
   'is cut off': (text: string) => text.slice(0, 100),
   'is empty': () => '',

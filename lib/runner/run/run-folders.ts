@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { dueChanges } from '../../base/model/journal.ts'
 import { messageOf } from '../../base/std/message-of.ts'
@@ -15,8 +16,8 @@ interface RunFolders {
 }
 
 /**
- * The runs below a folder. One that can't be read is left out only if its journal shows that
- * nothing is due.
+ * The runs below a folder that have no report, or have changes to undo. One that can't be read is
+ * left out only if its journal shows that nothing is due.
  *
  * @throws UnreadableError if the folder can't be listed
  */
@@ -28,7 +29,9 @@ export async function readRunFolders(out: string): Promise<RunFolders> {
     const dir = join(out, entry.name)
     const journal = join(dir, RUN_FILES.journal)
     try {
-      runs.push({ dir, file: await readRunFile(dir), due: pendingOf(readJournal(journal)).length })
+      const due = pendingOf(readJournal(journal)).length
+      if (due === 0 && existsSync(join(dir, RUN_FILES.report))) continue
+      runs.push({ dir, file: await readRunFile(dir), due })
     } catch (error) {
       if (mayHaveChanges(journal)) unreadable.push(unreadableRun(entry.name, error))
     }

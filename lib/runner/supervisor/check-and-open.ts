@@ -10,7 +10,7 @@ import type { StartedTarget, StepEvent } from '../../cluster/targets/target.ts'
 import { checkBeforeTarget, checkOnCluster } from '../plan/checks.ts'
 import { howManyAtOnce } from '../plan/how-many-at-once.ts'
 import { RunLease } from '../run/run-lease.ts'
-import { takeResourceSnapshot } from '../undo/leaks/leaks.ts'
+import { machineSnapshot, takeResourceSnapshot } from '../undo/leaks/leaks.ts'
 import { type Part, readParts } from '../results/parts/read-parts.ts'
 import { clearForRun } from '../preflight/for-run.ts'
 import { asError } from '../preflight/refusal.ts'
@@ -168,7 +168,8 @@ async function openNewRun(
     { cluster, target, setups, isDeployed: kept !== undefined },
   )
   if (refusals.length > 0) throw asError(refusals, target)
-  const before = await takeResourceSnapshot({
+  // The rest of the list comes from the kept run.
+  const before = await (kept ? machineSnapshot : takeResourceSnapshot)({
     cluster,
     target,
     runId,

@@ -21,7 +21,7 @@ type Choice = Pick<Run, 'selected' | 'options'>
 /** The finished runs with `--keep` whose changes are still there. */
 export async function findKeptRuns(out: string): Promise<InterruptedRun[]> {
   return (await readRunFolders(out)).runs.flatMap((run): InterruptedRun[] =>
-    run.file.options.keep && run.due > 0 && existsSync(join(run.dir, RUN_FILES.report))
+    run.file.options.keep && existsSync(join(run.dir, RUN_FILES.report))
       ? [{ ...run, state: 'kept' }]
       : [],
   )

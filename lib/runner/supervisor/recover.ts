@@ -50,7 +50,6 @@ export async function findInterruptedRuns(out: string): Promise<InterruptedRun[]
   for (const { dir, file, due } of (await readRunFolders(out)).runs) {
     if (isAlive(file.supervisor)) continue
     const hasReport = existsSync(join(dir, RUN_FILES.report))
-    if (hasReport && due === 0) continue
     const state = hasReport ? (file.options.keep ? 'kept' : 'left') : 'died'
     found.push({ dir, file, state, due })
   }

@@ -40,19 +40,45 @@ interface Listing {
  * On the lab everything counts. Elsewhere others' changes don't: see `ownsNamespace`.
  */
 export async function takeResourceSnapshot(scope: SnapshotScope): Promise<ResourceSnapshot> {
+  const [machines, objects, withoutCapacity = []] = await Promise.all([
+    machineSnapshot(scope),
+    objectSnapshot(scope),
+    capacityControl(scope.target)?.without(),
+  ])
+  const capacity = Object.fromEntries(withoutCapacity.map((zone) => [zone, 'none']))
+  return { ...machines, ...objects, Capacity: capacity }
+}
+
+/** A lab with somebody's database isn't the run's alone: their pods and volumes may move. */
+function isOwnLab({ target, existing = {} }: SnapshotScope): boolean {
+  return target.kind === 'lab' && Object.keys(existing).length === 0
+}
+
+/** The part of the list with the nodes, and with what AWS has. */
+export async function machineSnapshot(scope: SnapshotScope): Promise<ResourceSnapshot> {
+  const { cluster, target, runId } = scope
+  const { items: nodes } = await cluster.core.listNode()
+  const ofNodes = { Node: Object.fromEntries(nodes.map((node) => [nameOf(node), nodeState(node)])) }
+  if (!target.aws) return ofNodes
+  const aws = new Aws(target.aws)
+  try {
+    const zones = await zonesInScope(nodes, target, aws)
+    const instanceIds = zones.flatMap((zone) => zone.nodes.flatMap((node) => node.instanceId ?? []))
+    return {
+      ...ofNodes,
+      ...(await awsSnapshot(aws, { isLab: isOwnLab(scope), runId, instanceIds })),
+    }
+  } finally {
+    await aws.close()
+  }
+}
+
+async function objectSnapshot(scope: SnapshotScope): Promise<ResourceSnapshot> {
   const { cluster, target } = scope
   const existing = Object.values(scope.existing ?? {})
-  // A lab with somebody's database isn't the run's alone: their pods and volumes may move.
-  const isLab = target.kind === 'lab' && existing.length === 0
+  const isLab = isOwnLab(scope)
   const label = { labelSelector: `${RUN_LABEL}=${scope.runId}` }
   const projection: ResourceSnapshot = {}
-
-  // The lab's answer takes a process of its own, so the lists don't wait for it.
-  const capacity = capacityControl(target)?.without()
-  // Its error is thrown where it is awaited.
-  capacity?.catch(() => undefined)
-  const { items: nodes } = await cluster.core.listNode()
-  projection['Node'] = Object.fromEntries(nodes.map((node) => [nameOf(node), nodeState(node)]))
 
   for (const { kind, list } of namespacedKinds(cluster, target.namespace)) {
     const { items } = await list(isLab || scope.ownsNamespace ? {} : label)
@@ -77,21 +103,6 @@ export async function takeResourceSnapshot(scope: SnapshotScope): Promise<Resour
   if (!isLab) {
     const own = await orAbsent(cluster.core.readNamespace({ name: target.namespace }))
     projection['Namespace'] = { ...projection['Namespace'], ...names(own ? [own] : []) }
-  }
-  const withoutCapacity = (await capacity) ?? []
-  projection['Capacity'] = Object.fromEntries(withoutCapacity.map((zone) => [zone, 'none']))
-  if (target.aws) {
-    const aws = new Aws(target.aws)
-    try {
-      const { runId } = scope
-      const zones = await zonesInScope(nodes, target, aws)
-      const instanceIds = zones.flatMap((zone) =>
-        zone.nodes.flatMap((node) => node.instanceId ?? []),
-      )
-      Object.assign(projection, await awsSnapshot(aws, { isLab, runId, instanceIds }))
-    } finally {
-      await aws.close()
-    }
   }
   return projection
 }
