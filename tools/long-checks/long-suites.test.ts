@@ -67,6 +67,17 @@ test('some case names each long test, each fault and each scenario outside the t
   expect(wanted.filter((word) => !words.has(word))).toEqual([])
 })
 
+test('a case is red if one of its scenarios is skipped', () => {
+  const undemanded = everything.flatMap(({ command }) => {
+    const required = command[command.indexOf('--require') + 1]?.split(',')
+    return scenarios
+      .filter(({ id }) => command.includes(id))
+      .filter(({ options }) => !options.tags.some((tag) => required?.includes(tag)))
+      .map(({ id }) => id)
+  })
+  expect(undemanded).toEqual([])
+})
+
 test.for([
   ['verdict:', VERDICT_CASES.map(([folder]) => folder)],
   [

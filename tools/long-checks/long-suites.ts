@@ -34,9 +34,15 @@ function nightlyTier(scenarios: readonly ScenarioInfo[]): Part[] {
   return [...Map.groupBy(nightly, ({ id }) => setupOfId(id))].map(([setup, ofSetup]) => ({
     name: `night:${setup}`,
     minutes: minutesOf(ofSetup) + NIGHT_SETUP_MINUTES,
-    command: npmScript('night', ...ofSetup.map(({ id }) => id)),
+    command: npmScript('night', ...demanding(ofSetup)),
     counts: 'step',
   }))
+}
+
+/** The arguments of a run of these scenarios in which none may be skipped. */
+function demanding(scenarios: readonly ScenarioInfo[]): string[] {
+  const tags = new Set(scenarios.flatMap(({ options }) => options.tags.slice(0, 1)))
+  return ['--require', [...tags].join(','), ...scenarios.map(({ id }) => id)]
 }
 
 function needsPlainLab({ options }: ScenarioInfo): boolean {
@@ -115,7 +121,7 @@ function otherScenarios(scenarios: readonly ScenarioInfo[]): Part[] {
   return [...Map.groupBy(others, ({ file }) => fileStem(file))].map(([stem, ofFile]) => ({
     name: `scenarios:${stem}`,
     minutes: minutesOf(ofFile),
-    command: npmScript('zonefall', 'run', '--timers', 'short', ...ofFile.map(({ id }) => id)),
+    command: npmScript('zonefall', 'run', '--timers', 'short', ...demanding(ofFile)),
     counts: 'step',
   }))
 }

@@ -88,6 +88,7 @@ export async function runCheck(
 
 function partNamed(name: string, { parts, known = parts }: LongCheck): Part {
   const part = known.find((one) => one.name === name)
-  if (part === undefined) throw new UsageError(`There is no part ${name}. --plan names them.`)
-  return part
+  if (part !== undefined) return part
+  const names = known.map((one) => one.name).toSorted()
+  throw new UsageError(`There is no part ${name}. These are all parts:\n${names.join('\n')}`)
 }
