@@ -30,8 +30,7 @@ export const FAULT_PHASES = [
   'database-rejoined',
   /** The first acknowledgement after the last failure of a zone's longest outage. */
   'first-success',
-  /** Everything that the fault took away was seen to be back. */
-  // What the fault took away is back, and the pods are Ready. Replication may still be broken.
+  /** What the fault took away is back, and the pods are Ready. Replication may still be broken. */
   'steady-state',
 ] as const
 export type FaultPhaseName = (typeof FAULT_PHASES)[number]
