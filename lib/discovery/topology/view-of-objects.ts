@@ -3,7 +3,7 @@ import { z } from 'zod'
 import type { ManifestObject } from '../../cluster/manifests/manifest-object.ts'
 import { isKubernetesOwn } from '../../cluster/manifests/without-nulls.ts'
 import { PreflightError } from '../../base/model/errors.ts'
-import { autoscalerOf } from './autoscalers.ts'
+import { autoscalerOf, withAutoscaledReplicas } from './autoscalers.ts'
 import { objectOf } from './parts.ts'
 import { isDatabaseKind, resourceOf } from './catalog.ts'
 import { BINDING_SCHEMA, OBJECT_SCHEMAS, ROLE_SCHEMA } from './object-schemas.ts'
@@ -58,8 +58,14 @@ export function viewOfObjects(
   const own = objects.filter(({ object }) => isKubernetesOwn(object.apiVersion))
   const others = objects.filter(({ object }) => !isKubernetesOwn(object.apiVersion))
   const byKind = Map.groupBy(own, ({ object }) => object.kind)
+  const autoscalers = objects.flatMap(({ object }) => {
+    const found = autoscalerOf(object)
+    return found ? { ...found, namespace: found.namespace || home } : []
+  })
   const all = <K extends keyof Kinds>(kind: K): Kinds[K][] =>
-    (byKind.get(kind) ?? []).map((one) => checked<Kinds[K]>(one, OBJECT_SCHEMAS[kind]))
+    (byKind.get(kind) ?? []).map((one) =>
+      withAutoscaledReplicas(checked<Kinds[K]>(one, OBJECT_SCHEMAS[kind]), autoscalers),
+    )
   const custom = others.flatMap((one) => {
     const schema = resourceOf(one.object)?.schema
     return schema
@@ -87,10 +93,7 @@ export function viewOfObjects(
     webhooks: WEBHOOK_KINDS.flatMap((kind) => byKind.get(kind) ?? []).map((one) =>
       checked(one, webhooksSchema),
     ),
-    autoscalers: objects.flatMap(({ object }) => {
-      const found = autoscalerOf(object)
-      return found ? { ...found, namespace: found.namespace || home } : []
-    }),
+    autoscalers,
     forbidden: [],
   }
   if (given.nodes.length > 0) {
