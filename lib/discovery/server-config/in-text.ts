@@ -15,13 +15,17 @@ export function writtenBy(script: string): string {
     .replaceAll(/\\{1,4}n/g, '\n')
 }
 
-/** Matches a setting. Its group is the value, which ends at a quote, a flag or the next statement. */
-export function settingInText(name: string): RegExp {
+/** The values of a setting. Each ends at a quote, a flag or the next statement. */
+export function valuesInText(name: string, text: string): string[] {
+  // The pattern is slow to compile, and most texts don't mention the setting.
+  const lower = text.toLowerCase()
+  if (name.split(/[^a-z\d]/i).some((word) => !lower.includes(word.toLowerCase()))) return []
   const words = name.replaceAll(/[^a-z\d]/gi, '[-_. ]')
   const separator = String.raw`\\?["']?(?: TO(?= ))?[ \t]*[=: \t][ \t]*(?:\\?["']){0,2}`
   const piece = String.raw`\$\{[^}\n]{0,200}\}|\[[^\]\n]{0,200}\]|[^"'\\;}\n]`
   const end = String.raw`,? -[-a-z]|, | [>|&]|[ \t]*(?:["'\\;}]|$)`
-  return new RegExp(String.raw`(?<![a-z\d])${words}${separator}((?:${piece})*?)(?=${end})`, 'gim')
+  const setting = String.raw`(?<![a-z\d])${words}${separator}((?:${piece})*?)(?=${end})`
+  return Array.from(text.matchAll(new RegExp(setting, 'gim')), ([, value = '']) => value)
 }
 
 export const COMMENT = /(?<!\S)(?:#|\/\/ ).*$|(?<=^[ \t]{0,80}|; )-- .*$/gm

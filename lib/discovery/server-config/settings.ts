@@ -1,6 +1,6 @@
 import { type Fact, guessed, isCertain } from '../../base/model/fact.ts'
 import { type Entry, parseFlags, type Parser } from './formats.ts'
-import { settingInText, withoutComments, writtenBy } from './in-text.ts'
+import { valuesInText, withoutComments, writtenBy } from './in-text.ts'
 import { assignedIn, type PodConfig, type Variable } from './pod-config.ts'
 import { wordsIn } from './shell/words.ts'
 import { resolved } from './variables.ts'
@@ -119,13 +119,10 @@ export class Settings {
       return this.#dialect.isNested && `.${one.name}`.endsWith(ending) ? [asGuess(one)] : []
     })
     const hasField = this.#settings.some((one) => one.name.endsWith(ending) && isCertain(one))
-    const inText = settingInText(last)
     const guesses = this.#unparsed
       .filter(({ isBase }) => !isBase || !hasField)
       .flatMap(({ text, variables }) =>
-        Array.from(text.matchAll(inText), ([, value = '']) =>
-          settingOf(wanted, guessed(value), variables),
-        ),
+        valuesInText(last, text).map((value) => settingOf(wanted, guessed(value), variables)),
       )
     // A single word, such as `pause`, ends too many names.
     const named = /[-_. ]/.test(last)
