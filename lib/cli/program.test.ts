@@ -23,15 +23,16 @@ test.for(['run --help', 'completion bash'])('%s loads no large package', (args) 
 })
 
 test('a survey of files loads no client', { timeout: 60_000 }, () => {
-  // These two come from cached bundles, which rolldown makes at the first start.
+  // These three come from cached bundles, which rolldown makes at the first start.
   expect(
-    packagesOf('survey -f manifests/galera').filter((name) => !/^(yaml|zod)$|rolldown/.test(name)),
+    packagesOf('survey -f manifests/galera').filter(
+      (name) => !/^(unbash|yaml|zod)$|rolldown/.test(name),
+    ),
   ).toEqual([
     'commander',
     'fast-string-truncated-width',
     'fast-string-width',
     'fastest-levenshtein',
-    'unbash',
   ])
 })
 

@@ -58,4 +58,6 @@ async function preloadForFiles(): Promise<void> {
   const { config } = await import('zod')
   config({ jitless: true })
   await preloadPackage('yaml', '../browser/index.js')
+  await preloadPackage('unbash')
+  await preloadPackage('unbash/printer')
 }
