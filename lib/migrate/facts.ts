@@ -1,4 +1,4 @@
-import type { SetNames } from '../cluster/manifests/workload/workload.ts'
+import type { SetNames } from '../cluster/manifests/workload/set-names.ts'
 
 /** A legacy machine with the volume of its database, according to AWS and the machine. */
 export interface SourceNode {

@@ -1,6 +1,6 @@
 import { shellWord } from '../base/std/shell-word.ts'
 import { driverTags, mayDriverAttach } from '../cluster/aws/driver-tags.ts'
-import { claimNameOf, podNameOf, type SetNames } from '../cluster/manifests/workload/workload.ts'
+import { claimNameOf, podNameOf, type SetNames } from '../cluster/manifests/workload/set-names.ts'
 import type { HandMadeVolume, MigrationFacts, TargetFacts } from './facts.ts'
 import { latestSnapshot } from './plan.ts'
 

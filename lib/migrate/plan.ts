@@ -1,4 +1,4 @@
-import { claimNameOf, podNameOf, type SetNames } from '../cluster/manifests/workload/workload.ts'
+import { claimNameOf, podNameOf, type SetNames } from '../cluster/manifests/workload/set-names.ts'
 import { PreflightError } from '../base/model/errors.ts'
 import type { MigrationFacts, SnapshotFacts, SourceVolume } from './facts.ts'
 import type { VOLUME_FORMS } from '../base/model/choices.ts'

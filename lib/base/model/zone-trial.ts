@@ -7,9 +7,6 @@ import { causeSchema, riskSchema } from './risk.ts'
  */
 export const DEFAULT_RTO_MS = 150_000
 
-/** Kubernetes takes a node as lost after this time without a word from it. */
-export const NOTICED_AFTER_SECONDS = 50
-
 /** A container outside the dark zone that restarted during a trial. */
 const restartSchema = z.object({
   pod: z.string(),

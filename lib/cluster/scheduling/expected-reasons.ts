@@ -232,3 +232,13 @@ export function judgeExplanation(
   }
   return { verdict: problems.length === 0 ? 'true' : 'false', problems }
 }
+
+/** The reasons that keep a pod off a node, as parts of a sentence. */
+export const IN_WORDS: Partial<Record<Reason, string>> = {
+  unschedulable: 'a cordon',
+  'untolerated-taint': 'a taint',
+  'node-affinity': 'its node selector or affinity',
+  'host-ports': 'a port of the node that is taken',
+  'pod-topology-spread': 'how its pods are to be spread',
+  'pod-affinity': 'rules on which pods may be near each other',
+}

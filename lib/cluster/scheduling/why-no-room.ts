@@ -1,10 +1,10 @@
 import type { V1Node, V1Pod, V1StatefulSet } from '@kubernetes/client-node'
-import { expectedReasons, type NodeReasons } from './expected-reasons.ts'
+import { expectedReasons, IN_WORDS, type NodeReasons } from './expected-reasons.ts'
 import { requestsOf } from './pod-requests.ts'
 import { roomOn, shortagesOf } from './room.ts'
 import type { Reason } from './scheduler-explanation.ts'
 import { isSelected } from '../kube/volume-affinity.ts'
-import { podNameOf } from '../manifests/workload/workload.ts'
+import { podNameOf } from '../manifests/workload/set-names.ts'
 
 /** A pod that no node can take. */
 export interface NoRoom {
@@ -87,16 +87,6 @@ export function whyNotNow(
   }
   const why = [...counts].map(([reason, count]) => `${IN_WORDS[reason] ?? reason} (${count})`)
   return `${pod.metadata?.name ?? ''} has no node. What keeps it off them: ${why.join(', ')}.`
-}
-
-/** The reasons that keep a pod off a node, as parts of a sentence. */
-export const IN_WORDS: Partial<Record<Reason, string>> = {
-  unschedulable: 'a cordon',
-  'untolerated-taint': 'a taint',
-  'node-affinity': 'its node selector or affinity',
-  'host-ports': 'a port of the node that is taken',
-  'pod-topology-spread': 'how its pods are to be spread',
-  'pod-affinity': 'rules on which pods may be near each other',
 }
 
 /**

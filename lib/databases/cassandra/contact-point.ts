@@ -1,5 +1,5 @@
 import type { V1Pod, V1Service } from '@kubernetes/client-node'
-import { isSubset } from '../../cluster/manifests/workload/workload-schema.ts'
+import { isSubset } from '../../cluster/manifests/workload/selectors.ts'
 import type { Workload } from '../../cluster/manifests/workload/workload.ts'
 import { PreflightError } from '../../base/model/errors.ts'
 import type { ScenarioContext } from '../../runner/scenario/context.ts'

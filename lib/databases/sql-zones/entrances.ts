@@ -1,6 +1,6 @@
 import type { V1EndpointSlice, V1Pod, V1Service, V1ServicePort } from '@kubernetes/client-node'
 import { PROXY_IMAGE } from '../../cluster/manifests/workload/database-sets.ts'
-import { isSubset } from '../../cluster/manifests/workload/workload-schema.ts'
+import { isSubset } from '../../cluster/manifests/workload/selectors.ts'
 import { FOR_WRITES, pinningOf } from '../../discovery/topology/pinned-service.ts'
 
 /** A port of a Service, and what is behind it. */

@@ -1,7 +1,7 @@
 import type { V1EndpointSlice, V1Service } from '@kubernetes/client-node'
 import { prefer } from '../../base/std/prefer.ts'
 import { PROXY_IMAGE } from '../../cluster/manifests/workload/database-sets.ts'
-import { isSubset } from '../../cluster/manifests/workload/workload-schema.ts'
+import { isSubset } from '../../cluster/manifests/workload/selectors.ts'
 import type { Part } from '../topology/parts.ts'
 import { ROLE_VALUE } from '../topology/settings.ts'
 import { fullName, podsIn } from './candidates.ts'

@@ -1,5 +1,5 @@
 import type { V1Pod, V1Service } from '@kubernetes/client-node'
-import { isSubset } from '../../cluster/manifests/workload/workload-schema.ts'
+import { isSubset } from '../../cluster/manifests/workload/selectors.ts'
 
 export interface PodsAndServices {
   readonly port: number

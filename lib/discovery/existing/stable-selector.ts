@@ -1,5 +1,5 @@
 import type { V1Pod } from '@kubernetes/client-node'
-import { selectorText } from '../../cluster/manifests/workload/workload.ts'
+import { selectorText } from '../../cluster/manifests/workload/selectors.ts'
 import { PreflightError } from '../../base/model/errors.ts'
 import type { Part } from '../topology/parts.ts'
 import type { ClusterView } from '../topology/read-cluster.ts'

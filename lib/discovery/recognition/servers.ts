@@ -1,7 +1,7 @@
 import type { V1Container, V1Service } from '@kubernetes/client-node'
 import { PROXY_IMAGE } from '../../cluster/manifests/workload/database-sets.ts'
 import { textsIn } from '../../cluster/manifests/without-nulls.ts'
-import { maySelect } from '../../cluster/manifests/workload/workload-schema.ts'
+import { maySelect } from '../../cluster/manifests/workload/selectors.ts'
 import type { DatabaseFacts } from '../../base/model/database-facts.ts'
 import type { Configuration } from '../server-config/configuration.ts'
 import { imageOf } from '../server-config/pod-config.ts'

@@ -1,6 +1,6 @@
 /** A probe that asks about other members lets one lost zone take the pods of all zones. */
 import { zonesOf } from '../../base/model/topology.ts'
-import { NOTICED_AFTER_SECONDS } from '../../base/model/zone-trial.ts'
+import { NOTICED_AFTER_SECONDS } from '../../cluster/kube/node-taints.ts'
 import { dataOf } from '../server-config/pod-config.ts'
 import { type Probe, probesOf } from '../server-config/probes.ts'
 import { objectOf, type Part } from '../topology/parts.ts'

@@ -6,7 +6,7 @@
 import type { V1Service, V1ServicePort } from '@kubernetes/client-node'
 import { zonesOf } from '../../base/model/topology.ts'
 import { isKubernetesOwn } from '../../cluster/manifests/without-nulls.ts'
-import { isSubset } from '../../cluster/manifests/workload/workload-schema.ts'
+import { isSubset } from '../../cluster/manifests/workload/selectors.ts'
 import type { Member, Part } from '../topology/parts.ts'
 import type { Finding, Rule, Subject } from '../topology/rule.ts'
 import { labelsOf, ROLE_VALUE } from '../topology/settings.ts'

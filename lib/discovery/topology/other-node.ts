@@ -1,8 +1,7 @@
 import type { V1Node, V1PersistentVolume, V1Pod } from '@kubernetes/client-node'
-import { expectedReasons } from '../../cluster/scheduling/expected-reasons.ts'
+import { expectedReasons, IN_WORDS } from '../../cluster/scheduling/expected-reasons.ts'
 import { roomBeside } from '../../cluster/scheduling/room.ts'
 import { isSelected, zoneOfNode } from '../../cluster/kube/volume-affinity.ts'
-import { IN_WORDS } from '../../cluster/scheduling/why-no-room.ts'
 import type { NodeIndex } from './node-index.ts'
 
 /**

@@ -6,7 +6,7 @@ import type {
   V1StatefulSet,
 } from '@kubernetes/client-node'
 import { zoneOfNode, zonesOfVolume } from '../../cluster/kube/volume-affinity.ts'
-import { claimNameOf, podNameOf } from '../../cluster/manifests/workload/workload.ts'
+import { claimNameOf, podNameOf } from '../../cluster/manifests/workload/set-names.ts'
 import { claimsOf } from '../../cluster/kube/pod-state.ts'
 import { type NodeIndex, zonesOf } from './node-index.ts'
 import type { ClusterView } from './read-cluster.ts'

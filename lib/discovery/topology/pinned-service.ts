@@ -1,6 +1,6 @@
 import type { V1Service } from '@kubernetes/client-node'
 import { isKubernetesOwn } from '../../cluster/manifests/without-nulls.ts'
-import { isSubset } from '../../cluster/manifests/workload/workload-schema.ts'
+import { isSubset } from '../../cluster/manifests/workload/selectors.ts'
 import type { Layout } from './layout.ts'
 import { labelsOf } from './settings.ts'
 

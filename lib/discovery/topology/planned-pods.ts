@@ -22,7 +22,7 @@ import { claimsOf } from '../../cluster/kube/pod-state.ts'
 import type { ManifestObject } from '../../cluster/manifests/manifest-object.ts'
 import { findStorageClass, storageClassOf } from '../../cluster/kube/storage-class.ts'
 import { localDisksNamed, localDisksOf } from '../../cluster/manifests/transform/local-classes.ts'
-import { claimNameOf } from '../../cluster/manifests/workload/workload.ts'
+import { claimNameOf } from '../../cluster/manifests/workload/set-names.ts'
 import { resourceOf, systemOfImage } from './catalog.ts'
 import type { ClusterView } from './read-cluster.ts'
 

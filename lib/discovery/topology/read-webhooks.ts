@@ -1,6 +1,6 @@
 import type { KubernetesObject, V1Pod, V1Service } from '@kubernetes/client-node'
 import { type Cluster, orAbsent } from '../../cluster/kube/client/cluster.ts'
-import { selectorText } from '../../cluster/manifests/workload/workload.ts'
+import { selectorText } from '../../cluster/manifests/workload/selectors.ts'
 import { databasesOf } from './databases.ts'
 import { allPages, type ClusterView, unlessForbidden } from './read-cluster.ts'
 import { Surroundings } from './surroundings.ts'

@@ -1,5 +1,5 @@
 import type { KubernetesObject, V1PolicyRule, V1Role, V1RoleBinding } from '@kubernetes/client-node'
-import { maySelect } from '../../cluster/manifests/workload/workload-schema.ts'
+import { maySelect } from '../../cluster/manifests/workload/selectors.ts'
 import { systemOfImage } from './catalog.ts'
 import type { Part } from './parts.ts'
 import type { Subject } from './rule.ts'

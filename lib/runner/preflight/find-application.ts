@@ -1,6 +1,6 @@
 import type { V1Pod, V1Service } from '@kubernetes/client-node'
 import { type Cluster, explainApiError, orAbsent } from '../../cluster/kube/client/cluster.ts'
-import { selectorText } from '../../cluster/manifests/workload/workload.ts'
+import { selectorText } from '../../cluster/manifests/workload/selectors.ts'
 import {
   type ApplicationRequests,
   type ApplicationUrl,

@@ -1,7 +1,7 @@
 import type { KubernetesObject } from '@kubernetes/client-node'
 import { z } from 'zod'
 import { RUN_LABEL } from '../../../base/model/run-label.ts'
-import { selectorText } from './workload.ts'
+import { selectorText } from './selectors.ts'
 import { operatorKindOf } from '../operator-objects.ts'
 
 const labels = z.record(z.string(), z.string())

@@ -1,7 +1,8 @@
 import { PreflightError } from '../../../base/model/errors.ts'
 import type { ManifestObject } from '../manifest-object.ts'
 import { textsIn } from '../without-nulls.ts'
-import { type Container, type FoundService, type FoundSet, isSubset } from './workload-schema.ts'
+import type { Container, FoundService, FoundSet } from './workload-schema.ts'
+import { isSubset } from './selectors.ts'
 
 /** Images that pass a database's protocol on. The name of the registry doesn't count. */
 export const PROXY_IMAGE =

@@ -1,6 +1,4 @@
 import { z } from 'zod'
-import { PreflightError } from '../../../base/model/errors.ts'
-import type { ManifestObject } from '../manifest-object.ts'
 
 /** The parts of manifests from which a database's workload is known. */
 
@@ -98,33 +96,3 @@ export type FoundService = z.infer<typeof serviceSchema>
 export type Container = z.infer<
   typeof statefulSetSchema
 >['spec']['template']['spec']['containers'][number]
-
-/** @throws PreflightError for an object that is not understood */
-export function parse<T>(schema: z.ZodType<T>, { object, origin }: ManifestObject): T {
-  const result = schema.safeParse(object)
-  if (result.success) return result.data
-  const [issue] = result.error.issues
-  throw new PreflightError(
-    `${origin}: ${object.kind} ${object.metadata.name}: ${issue?.path.join('.') ?? ''} ${issue?.message ?? 'is not understood'}.`,
-  )
-}
-
-/** Whether a selector finds pods of a template, now or once a tool has labelled their roles. */
-export function maySelect(
-  selector: Readonly<Record<string, string>>,
-  labels: Readonly<Record<string, string>>,
-): boolean {
-  const fixed = Object.entries(selector).filter(
-    ([key]) => key in labels || !/role|master|primary|leader/i.test(key),
-  )
-  return isSubset(Object.fromEntries(fixed), labels)
-}
-
-/** Whether an object with all these labels has those of a selector that is not empty. */
-export function isSubset(
-  part: Readonly<Record<string, string>>,
-  whole: Readonly<Record<string, string>>,
-): boolean {
-  const pairs = Object.entries(part)
-  return pairs.length > 0 && pairs.every(([key, value]) => whole[key] === value)
-}

@@ -5,20 +5,13 @@ import { storageClassOf } from '../../kube/storage-class.ts'
 import {
   type FoundService,
   type FoundSet,
-  isSubset,
-  maySelect,
-  parse,
   serviceSchema,
   statefulSetSchema,
 } from './workload-schema.ts'
+import { parse } from '../parse-object.ts'
+import { isSubset, maySelect } from './selectors.ts'
+import { claimNameOf, podNameOf, type SetNames } from './set-names.ts'
 import { prefer } from '../../../base/std/prefer.ts'
-
-/** The parts from which a StatefulSet makes the names of its pods and claims. */
-export interface SetNames {
-  readonly statefulSet: string
-  /** Ordinal of its first pod: 0 unless `spec.ordinals.start` says otherwise. */
-  readonly firstOrdinal: number
-}
 
 /** One StatefulSet of a database. */
 export interface WorkloadSet extends SetNames {
@@ -317,27 +310,6 @@ export function onlySet(workload: Pick<Workload, 'sets'>, who: string): Workload
 export function hostOf({ sets }: Pick<Workload, 'sets'>, pod: string): string {
   const set = sets.find(({ statefulSet }) => statefulSet === pod.replace(/-\d+$/, '')) ?? sets[0]
   return `${pod}.${set.governingService}`
-}
-
-/** Name of a StatefulSet's pod. The first pod has index 0. */
-export function podNameOf({ statefulSet, firstOrdinal }: SetNames, index: number): string {
-  return `${statefulSet}-${firstOrdinal + index}`
-}
-
-/**
- * Name of the claim that this pod gets from a claim template. An operator may have another rule: its
- * templates have a `*` in place of the pod's name, which no template of a StatefulSet can have.
- */
-export function claimNameOf(set: SetNames, template: string, index: number): string {
-  const pod = podNameOf(set, index)
-  return template.includes('*') ? template.replace('*', pod) : `${template}-${pod}`
-}
-
-/** A label selector in the text form that list requests of the API take. */
-export function selectorText(labels: Readonly<Record<string, string>>): string {
-  return Object.entries(labels)
-    .map(([key, value]) => `${key}=${value}`)
-    .join(',')
 }
 
 function kindsOf(objects: readonly ManifestObject[]): string {

@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import type { ManifestObject } from '../../../cluster/manifests/manifest-object.ts'
-import { parse } from '../../../cluster/manifests/workload/workload-schema.ts'
+import { parse } from '../../../cluster/manifests/parse-object.ts'
 import { POD_FIELDS } from '../../../discovery/topology/object-schemas.ts'
 import type { CustomResource } from '../../../discovery/topology/system.ts'
 import { clusterSpecSchema, CNPG_API } from './cluster-spec.ts'

@@ -1,5 +1,5 @@
 import type { Cluster } from '../../../cluster/kube/client/cluster.ts'
-import { isSubset } from '../../../cluster/manifests/workload/workload-schema.ts'
+import { isSubset } from '../../../cluster/manifests/workload/selectors.ts'
 import { type ExistingDatabase, POWER_CUT_WARNING } from '../../../base/model/existing-database.ts'
 import type { TargetDescription, Zone } from '../../../base/model/target.ts'
 import { existingPods } from '../../../discovery/existing/existing-pods.ts'

@@ -1,6 +1,7 @@
 import { literal } from '../../../discovery/existing/choices.ts'
 import { variablesOf } from '../../../cluster/manifests/workload/variables.ts'
-import { parse, statefulSetSchema } from '../../../cluster/manifests/workload/workload-schema.ts'
+import { statefulSetSchema } from '../../../cluster/manifests/workload/workload-schema.ts'
+import { parse } from '../../../cluster/manifests/parse-object.ts'
 import type { DatabaseAccess } from '../../../base/model/database-access.ts'
 import type { DatabaseFacts } from '../../../base/model/database-facts.ts'
 import type { Inventory } from '../../../discovery/recognition/inventory.ts'

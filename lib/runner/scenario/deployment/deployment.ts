@@ -3,11 +3,8 @@ import { readLogin } from '../../../traffic/driver/login/read-login.ts'
 import type { DatabaseLogin } from '../../../traffic/driver/login/login.ts'
 import { NOTICE } from '../../../base/model/timeline.ts'
 import type { Run } from '../../run/run.ts'
-import {
-  selectorText,
-  setNames,
-  type Workload,
-} from '../../../cluster/manifests/workload/workload.ts'
+import { setNames, type Workload } from '../../../cluster/manifests/workload/workload.ts'
+import { selectorText } from '../../../cluster/manifests/workload/selectors.ts'
 import type { DatabaseAccess } from '../../../base/model/database-access.ts'
 import { InconclusiveError, UnmetNeedError } from '../../../base/model/errors.ts'
 import type { ExistingDatabase } from '../../../base/model/existing-database.ts'

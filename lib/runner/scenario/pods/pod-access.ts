@@ -6,7 +6,7 @@ import {
   execInPod,
   MAX_OUTPUT_BYTES,
 } from '../../../cluster/kube/streams/exec.ts'
-import { selectorText } from '../../../cluster/manifests/workload/workload.ts'
+import { selectorText } from '../../../cluster/manifests/workload/selectors.ts'
 import { InconclusiveError, PreflightError, ZonefallError } from '../../../base/model/errors.ts'
 import { type Placement, readPlacement } from '../../../cluster/probes/placement.ts'
 import { messageOf } from '../../../base/std/message-of.ts'

@@ -1,6 +1,6 @@
 import type { V1Pod } from '@kubernetes/client-node'
 import { LONGEST_HOLD_MS } from '../../../base/model/choices.ts'
-import { NOTICED_AFTER_SECONDS } from '../../../base/model/zone-trial.ts'
+import { NOTICED_AFTER_SECONDS } from '../../../cluster/kube/node-taints.ts'
 import { failingSeconds } from '../../../discovery/server-config/probes.ts'
 
 const UNREACHABLE = 'node.kubernetes.io/unreachable'

@@ -1,11 +1,7 @@
 import type { V1Pod } from '@kubernetes/client-node'
 import { UnmetNeedError } from '../../../base/model/errors.ts'
-import {
-  DEFAULT_RTO_MS,
-  isSickZone,
-  NOTICED_AFTER_SECONDS,
-  type ZoneTrial,
-} from '../../../base/model/zone-trial.ts'
+import { DEFAULT_RTO_MS, isSickZone, type ZoneTrial } from '../../../base/model/zone-trial.ts'
+import { NOTICED_AFTER_SECONDS } from '../../../cluster/kube/node-taints.ts'
 import { howToAllow, podNames, protectedPods } from '../../preflight/outage/evictions.ts'
 import type { OutageFacts } from '../../preflight/outage/outage-facts.ts'
 import {

@@ -1,6 +1,6 @@
 import type { Cluster } from '../../../cluster/kube/client/cluster.ts'
 import { isPodReady } from '../../../cluster/kube/pod-state.ts'
-import { isSubset } from '../../../cluster/manifests/workload/workload-schema.ts'
+import { isSubset } from '../../../cluster/manifests/workload/selectors.ts'
 
 /**
  * The names of the Services that lead to a Ready pod.
