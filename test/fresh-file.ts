@@ -1,6 +1,7 @@
 /**
  * The files of unit tests share a worker, so that it loads each package once. Each file still gets
- * new instances of our own modules, and leaves the environment and the timers as it found them.
+ * new instances of our own modules, and leaves the environment, the timers and the exit code as it
+ * found them.
  */
 import { afterAll, vi } from 'vitest'
 
@@ -17,4 +18,5 @@ afterAll(() => {
   for (const name of Object.keys(process.env)) if (!(name in env)) delete process.env[name]
   Object.assign(process.env, env)
   process.chdir(cwd)
+  process.exitCode = undefined
 })
