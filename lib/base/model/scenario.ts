@@ -203,6 +203,14 @@ const evidenceSchema = z.object({
   data: z.record(z.string(), z.unknown()).exactOptional(),
   /** The time of the check, since the start of the run; absent in reports of earlier versions. */
   atMs: z.number().exactOptional(),
+  /** How many things a check looked at. Evidence without it is a measurement, and proves nothing. */
+  examined: z.number().exactOptional(),
+  /** When the newest facts that it judged were read, if that was before `atMs`. */
+  lookedAtMs: z.number().exactOptional(),
+  /** Set if it claims something only of the time until `lookedAtMs`, which later faults can't change. */
+  isAboutThePast: z.literal(true).exactOptional(),
+  /** The line of the scenario that made the check: `orders.scenario.ts:12`. */
+  place: z.string().exactOptional(),
   measures: z.array(measureSchema).readonly().exactOptional(),
   /** Numbers of this check to compare with one another; reports draw them. */
   chart: barChartSchema.exactOptional(),

@@ -1,11 +1,13 @@
 import type { ScenarioControl } from '../worker/conduct.ts'
 import type { Run } from '../run/run.ts'
 import { type CheckFailedError, InconclusiveError } from '../../base/model/errors.ts'
-import type { BarChart, Measure } from '../../base/model/scenario.ts'
+import type { BarChart, Evidence, Measure } from '../../base/model/scenario.ts'
 import { withoutOtherOptions } from '../worker/intercept-calls.ts'
 
 /** The result of a check. It passed if nothing is wrong and nothing is unknown. */
-export interface Findings {
+export interface Findings extends Pick<Evidence, 'lookedAtMs' | 'isAboutThePast'> {
+  /** How many things it looked at, such as rows or pods. With none, it proves nothing. */
+  readonly examined?: number
   /** The reasons why the check fails, as sentences. */
   readonly wrong: readonly string[]
   /** The things that could not be found out, as sentences. */
@@ -37,14 +39,19 @@ export function conclude(
   control: Pick<ScenarioControl, 'evidence'>,
   check: string,
   failure: CheckFailedClass,
-  { wrong, unknown = [], mayBeLoad = false, summary, hint, data, measures = [], chart }: Findings,
+  findings: Findings,
 ): void {
+  const { wrong, unknown = [], mayBeLoad = false, summary, hint, data, measures = [] } = findings
+  const { chart, examined, lookedAtMs, isAboutThePast } = findings
   const verdict = wrong.length > 0 ? 'false' : unknown.length > 0 ? 'unknown' : 'true'
   const said = { true: [summary], false: wrong, unknown }[verdict].join(' ')
   control.evidence({
     check,
     verdict,
     summary: said,
+    ...(examined === undefined ? {} : { examined }),
+    ...(lookedAtMs === undefined ? {} : { lookedAtMs }),
+    ...(isAboutThePast && { isAboutThePast }),
     ...(data === undefined ? {} : { data }),
     ...(measures.length === 0 ? {} : { measures }),
     ...(chart === undefined ? {} : { chart }),
