@@ -1,3 +1,4 @@
+import { longestGap } from '../verdict/checkers/longest-gap.ts'
 import { measureOutage, attemptsOf } from '../verdict/checkers/outage.ts'
 import type { ZoneService } from '../base/model/fault-numbers.ts'
 import type { OperationOutcome, OperationRecord } from '../base/model/operation.ts'
@@ -160,21 +161,15 @@ function longestGapMs(
   fromMs: number,
   untilMs: number,
 ): number {
-  const acks = waiting
+  const toNs = (ms: number): number => Math.round(ms * 1e6)
+  const okNs = waiting
     .filter(({ outcome, doneMs }) => outcome === 'ok' && doneMs <= untilMs)
-    .map(({ doneMs }) => doneMs)
+    .map(({ doneMs }) => toNs(doneMs))
     .toSorted((a, b) => a - b)
-  // The load ends with its last operation: nothing waits after it.
-  const endMs = Math.min(untilMs, waiting.at(-1)?.dueMs ?? fromMs)
-  let longestMs = 0
-  let lastMs = fromMs
-  let next = 0
-  for (const ackMs of [...acks, endMs]) {
-    while ((waiting[next]?.dueMs ?? Number.POSITIVE_INFINITY) < lastMs) next += 1
-    longestMs = Math.max(longestMs, ackMs - (waiting[next]?.dueMs ?? ackMs))
-    lastMs = Math.max(lastMs, ackMs)
-  }
-  return longestMs
+  const dueNs = waiting.map(({ dueMs }) => toNs(dueMs))
+  const window = { fromNs: toNs(fromMs), untilNs: toNs(untilMs) }
+  const loadEndNs = Math.max(dueNs.at(-1) ?? window.fromNs, okNs.at(-1) ?? window.fromNs)
+  return longestGap({ okNs, dueNs, loadEndNs }, window).lengthMs
 }
 
 /** By nearest rank. */

@@ -2,7 +2,8 @@ import type { OperationOutcome, OperationRecord } from '../../base/model/operati
 import type { Measure } from '../../base/model/scenario.ts'
 import type { Judgement } from '../../base/model/verdict.ts'
 import { brokenLimitsText, type CheckedLimit, phaseText } from './availability-text.ts'
-import { firstAbove, judge, type Quantiles, quantilesMs, seconds } from './findings.ts'
+import { judge, type Quantiles, quantilesMs, seconds } from './findings.ts'
+import { longestGap, type OperationTimes } from './longest-gap.ts'
 import { needsProof, type Phase } from './phases.ts'
 
 /** What the measures of outages are called. Some say in brackets for which operations. */
@@ -66,12 +67,8 @@ export type AvailabilityEvidence = {
   readonly details: readonly string[]
 }
 
-interface ZoneHistory {
+interface ZoneHistory extends OperationTimes {
   readonly records: readonly OperationRecord[]
-  /** When each acknowledgement came, rising. */
-  readonly okNs: readonly number[]
-  /** When each operation was due, rising. */
-  readonly dueNs: readonly number[]
 }
 
 /**
@@ -244,25 +241,6 @@ function measure(
     ...(counts.ok === 0 ? {} : { latencyMs }),
     errors: Object.fromEntries([...errors].toSorted(([, a], [, b]) => b - a)),
   }
-}
-
-function longestGap(
-  { okNs, dueNs }: ZoneHistory,
-  phase: Omit<Phase, 'name'>,
-): ZoneAvailability['longestGap'] {
-  const nextOkNs = okNs[firstAbove(okNs, phase.untilNs - 1)] ?? Infinity
-  const endNs = Math.min(phase.gapsGoOn ? nextOkNs : phase.untilNs, dueNs.at(-1) ?? phase.fromNs)
-  const inside = okNs.slice(firstAbove(okNs, phase.fromNs), firstAbove(okNs, endNs - 1))
-  let longest = { fromMs: phase.fromNs / 1e6, lengthMs: 0 }
-  let lastNs = phase.fromNs
-  for (const okOrEndNs of [...inside, endNs]) {
-    const waitingFromNs = dueNs[firstAbove(dueNs, lastNs - 1)] ?? okOrEndNs
-    if (waitingFromNs >= phase.untilNs) break
-    const lengthMs = (okOrEndNs - waitingFromNs) / 1e6
-    if (lengthMs > longest.lengthMs) longest = { fromMs: waitingFromNs / 1e6, lengthMs }
-    lastNs = okOrEndNs
-  }
-  return longest
 }
 
 function rising(numbers: readonly number[]): number[] {
