@@ -24,6 +24,7 @@ export default {
     'examples/shop/{build,hanging,mended}.ts',
     'fixtures/testing/released.ts',
     'tools/bench/**/*.ts',
+    'test/matchers/*.cases.ts',
     'test/{crash/crash-preload,releases/record-release}.ts',
     'test/{replays/record,replays/recorder,mutants/try-mutants}.ts',
     'test/benches/{supervise,demo-process,hold-lease,kill-preload,switch-around,small-operator-pod}.ts',

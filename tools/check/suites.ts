@@ -82,6 +82,7 @@ export const SUITES: Readonly<Record<string, readonly string[]>> = {
   'test/commands/': [],
   'test/crash/': [],
   'test/defects/': [],
+  'test/matchers/': [],
   'test/mutants/': [],
   'test/neighbours/': [],
   'test/placement/': [],
