@@ -1,6 +1,5 @@
 import type { ActiveFault } from '../../../faults/active-fault.ts'
 import type { ProcessParams } from '../../../faults/container-process.ts'
-import type { Drained, DrainPlan } from '../../../faults/drain-zone.ts'
 import type { Fault, FaultPlan } from '../../../faults/fault.ts'
 import { frozenZone } from '../../../faults/frozen-nodes.ts'
 import { FAULTS } from '../../../faults/index.ts'
@@ -13,14 +12,12 @@ import type { DelayPlan } from '../../../faults/zone-delay.ts'
 import type { PartitionPlan } from '../../../faults/zone-partition.ts'
 import type { ZoneVolumesPlan } from '../../../faults/zone-volume-stall.ts'
 import type { CustomFault } from '../../../base/model/custom-fault.ts'
-import { AvailabilityError } from '../../../base/model/errors.ts'
 import { freezesNodes } from '../../../base/model/freeze.ts'
 import type { Zone } from '../../../base/model/target.ts'
-import { withoutOtherOptions } from '../../worker/intercept-calls.ts'
 import type { ScenarioContext } from '../context.ts'
-import { conclude } from '../checks.ts'
 import { causeFault } from './cause-fault.ts'
 import { causeCustomFault } from './custom-fault.ts'
+import { DrainExpectations } from './drain-expectations.ts'
 import { instancesOf, liveZone, zonesInScope, zoneToHit, subjectOf } from './fault-zones.ts'
 import { refuseUnable } from './refuse-unable.ts'
 import type { InjectOptions } from './with-own-changes.ts'
@@ -212,7 +209,7 @@ export class FaultsFixture {
       ...(await zoneToHit(context, 'drain-zone', zone)),
       ...options,
     }))
-    return Object.assign(drain, { checks: withoutOtherOptions(new DrainExpectations(drain)) })
+    return Object.assign(drain, { checks: new DrainExpectations(context, drain) })
   }
 
   /**
@@ -264,44 +261,5 @@ export class FaultsFixture {
     return causeFault(this.#context, fault, subjectOf(pod), () =>
       Promise.resolve({ pod: pod.name, container }),
     )
-  }
-}
-
-/** Checks of `faults.drainZone(zone)`. */
-class DrainExpectations {
-  readonly #drain: ActiveFault<DrainPlan, Drained>
-
-  constructor(drain: ActiveFault<DrainPlan, Drained>) {
-    this.#drain = drain
-  }
-
-  /** The pod's eviction was granted, at once or after some refusals. */
-  toHaveEvicted(pod: PodHandle): void {
-    const { evicted, refused } = this.#drain.effect
-    const refusal = refused.find((item) => item.pod === pod.name)
-    conclude(pod.context.control, 'is evicted', AvailabilityError, {
-      wrong: evicted.some(({ uid }) => uid === pod.placement.uid)
-        ? []
-        : [
-            `Pod ${pod.name} was not evicted from zone ${this.#drain.plan.zone}: ${refusal?.said ?? 'nobody asked'}`,
-          ],
-      summary: `Pod ${pod.name} was evicted from zone ${this.#drain.plan.zone}.`,
-      data: { evicted, refused },
-      hint: 'Which PodDisruptionBudget covers it?',
-    })
-  }
-
-  /** A disruption budget refused the pod's eviction for as long as the drain asked for it. */
-  toHaveBeenRefusedFor(pod: PodHandle): void {
-    const { evicted, refused } = this.#drain.effect
-    const refusal = refused.find((item) => item.pod === pod.name)
-    conclude(pod.context.control, 'is not evicted', AvailabilityError, {
-      wrong: evicted.some(({ uid }) => uid === pod.placement.uid)
-        ? [`Pod ${pod.name} was evicted while others were away: its disruption budget allows it.`]
-        : [],
-      unknown: refusal === undefined ? [`Nobody asked to evict pod ${pod.name}.`] : [],
-      summary: `Eviction of pod ${pod.name} was refused ${refusal?.times ?? 0} times: ${refusal?.said ?? ''}`,
-      data: { evicted, refused },
-    })
   }
 }

@@ -49,6 +49,7 @@ export abstract class PlacementExpectations extends Expectations {
       }
       return {
         wrong,
+        examined: placements.flatMap(({ volumes }) => volumes).length,
         summary: placements.map(({ pod, zone }) => `${pod} in ${zone ?? '?'}`).join(', '),
         data: { placements },
       }
@@ -68,6 +69,7 @@ export abstract class PlacementExpectations extends Expectations {
           used.size >= zones
             ? []
             : [`The pods are in ${used.size === 1 ? 'one zone' : `${used.size} zones`}: ${where}.`],
+        examined: placements.length,
         summary: where,
         data: { placements },
         hint: 'Without a topologySpreadConstraint the scheduler only prefers to spread them.',
@@ -99,7 +101,8 @@ export abstract class PlacementExpectations extends Expectations {
         (found) => found.length === 0,
       )
       const text = summary(deployment)
-      conclude(context.control, check, AvailabilityError, { wrong, summary: text })
+      const { length: examined } = await deployment.pods()
+      conclude(context.control, check, AvailabilityError, { wrong, examined, summary: text })
       context.run.timeline.emit({
         kind: DATABASE_UP,
         subject: deployment.database.facts.name,

@@ -115,6 +115,7 @@ export class PodExpectations extends Expectations {
     if (pod) wrong.push(`Pod ${name} is still there.`)
     conclude(context.control, 'leaves its claim behind', LeftoverError, {
       wrong,
+      examined: now.length,
       unknown: now.length === 0 ? [`Pod ${name} had no claim.`] : [],
       summary: `Pod ${name} is gone, ${now.map(({ claim }) => claim).join(', ')} is still Bound to its volume.`,
       data: { volumes: now },

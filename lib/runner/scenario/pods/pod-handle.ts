@@ -52,8 +52,8 @@ export class PodHandle extends PodAccess {
   deletion(): { readonly recorder: PodRecorder; readonly oldUid: string } {
     if (!this.#recorder) {
       throw new InconclusiveError(
-        `Pod ${this.name} was not deleted, so there is nothing to see of what comes after it.`,
-        { hint: 'Call delete() on it first, or watch() before the fault that ends it.' },
+        `Pod ${this.name} was not watched, so nothing is known of what happened to it.`,
+        { hint: 'Call its watch() before the fault. Its delete() starts the watch too.' },
       )
     }
     return { recorder: this.#recorder, oldUid: this.placement.uid }

@@ -39,6 +39,7 @@ export async function toBeHeld(pod: ScenarioPod, options: HeldOptions): Promise<
   )
   conclude(context.control, CHECK, SchedulingError, {
     ...watched,
+    examined: 1,
     summary: `Pod ${name} was Terminating for ${(heldMs / 1000).toFixed(1)} s, neither gone nor replaced.`,
     data: { heldMs, uid: oldUid },
     hint: 'Did somebody delete it by force, or its Node object?',
@@ -52,15 +53,18 @@ export async function toBeHeld(pod: ScenarioPod, options: HeldOptions): Promise<
  */
 export async function toStayMissing(pod: ScenarioPod, options: HeldOptions): Promise<void> {
   const { context, name } = pod
-  const { oldUid } = pod.deletion()
+  const { recorder, oldUid } = pod.deletion()
   const { heldMs, ...watched } = await watchFor(
     pod,
     options,
     ({ uid }) => uid !== oldUid && 'was replaced',
     'while another one was not Ready',
   )
+  const isThere = recorder.latest?.gone === false
   conclude(context.control, 'stays missing', SchedulingError, {
     ...watched,
+    ...(isThere && { unknown: [`Pod ${name} is still there, so nothing could replace it.`] }),
+    examined: 1,
     summary: `Nothing replaced pod ${name} for ${(heldMs / 1000).toFixed(1)} s.`,
     data: { heldMs, uid: oldUid },
     hint: 'This is good for your database: with podManagementPolicy Parallel, a lost pod is always replaced at once.',
@@ -73,14 +77,17 @@ export async function toStayMissing(pod: ScenarioPod, options: HeldOptions): Pro
  */
 export async function toStayReady(pod: ScenarioPod, options: HeldOptions): Promise<void> {
   const { context, name } = pod
+  const isSeen = pod.deletion().recorder.latest !== undefined
   const { heldMs, ...watched } = await watchFor(
     pod,
     options,
-    ({ ready }) => !ready && 'was not Ready',
+    ({ ready, gone }) => (gone || !ready) && 'was not Ready',
     'during the fault',
   )
   conclude(context.control, 'stays ready', AvailabilityError, {
     ...watched,
+    ...(!isSeen && { unknown: [`There was no pod ${name} to watch.`] }),
+    examined: isSeen ? 1 : 0,
     summary: `Pod ${name} was Ready for ${(heldMs / 1000).toFixed(1)} s, so Services went on sending clients to it.`,
     data: { heldMs },
     hint: 'This is good for your clients: the readiness probe notices the fault, and Services stop sending clients to this pod.',
@@ -107,11 +114,12 @@ async function watchFor(
     if (held.aborted) return find()
     throw error
   })
-  const gaps = recorder.gaps.filter(({ atMs }) => atMs >= fromMs)
+  const gaps = recorder.gaps.filter(({ atMs }) => atMs >= fromMs).map(({ why }) => why)
+  if (recorder.problem !== undefined) gaps.push(recorder.problem)
   const where = refuted?.node === undefined ? '' : ` on ${refuted.node}`
   return {
     wrong: refuted ? [`Pod ${name} ${refutes(refuted) || ''}${where} ${during}.`] : [],
-    unknown: gaps.map(({ why }) => `Pod ${name} was not watched throughout: ${why}.`),
+    unknown: gaps.map((why) => `Pod ${name} was not watched throughout: ${why}.`),
     heldMs: Math.round(performance.now() - fromMs),
   }
 }

@@ -58,6 +58,7 @@ export async function toBeKnownByName(pod: ScenarioPod): Promise<void> {
   conclude(context.control, CHECK, IdentityError, {
     wrong,
     unknown,
+    examined: given.length,
     summary: `${dnsName} leads to ${address}, asked ${whereAsked(asked, notAskedOn)}.`,
     data: { answers: given, notAskedOn },
     hint: 'CoreDNS keeps answers for up to 30 s; is it running?',

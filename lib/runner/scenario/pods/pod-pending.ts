@@ -62,6 +62,7 @@ export async function toStayPending(pod: ScenarioPod, options: PendingOptions): 
       ...still,
       ...[...gaps, ...problem].map((why) => `Pod ${name} was not watched throughout: ${why}.`),
     ],
+    examined: 1,
     summary: `Pod ${name} stayed Pending for ${(heldMs / 1000).toFixed(1)} s: ${last.message}`,
     data: { heldMs, first: first.message, last: last.message, nodes: last.expected },
   })

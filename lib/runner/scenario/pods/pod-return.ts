@@ -46,6 +46,7 @@ export async function toReturn(pod: ScenarioPod, options: ReturnOptions): Promis
   conclude(context.control, CHECK, IdentityError, {
     wrong: differences,
     unknown,
+    examined: 1,
     summary:
       `Pod ${name} came back in zone ${placement.zone ?? '?'} on volume ` +
       `${after.volumeIds.join(', ')}${after.hostId === undefined ? '' : `, host id ${after.hostId}`}, ` +

@@ -27,6 +27,7 @@ export function concludePrediction(
   conclude(control, 'volumes are where predicted', PlacementError, {
     wrong,
     unknown,
+    examined: compared.length,
     summary: predictions.map(({ claim, zone }) => `${claim} → ${zone ?? '?'}`).join(', '),
     data: { volumes: compared },
     hint: 'Did the zones that have nodes change meanwhile?',

@@ -39,7 +39,8 @@ export class DatabaseExpectations extends Expectations {
         ({ length }) => length === 0,
       )
       const lead = `The database was not healthy within ${formatDuration(budgetMs)}.`
-      return { wrong: problems.length === 0 ? [] : [lead, ...problems], summary }
+      const { length: examined } = await deployment.pods()
+      return { wrong: problems.length === 0 ? [] : [lead, ...problems], examined, summary }
     })
     context.run.timeline.emit({ kind: DATABASE_UP, subject: database.facts.name, text: summary })
   }

@@ -36,6 +36,7 @@ export class VolumesExpectations extends Expectations {
       const { claims, persistentVolumes, volumeIds } = this.#volumes
       return {
         wrong,
+        examined: persistentVolumes.length,
         unknown: persistentVolumes.length === 0 ? ['There were no volumes to begin with.'] : [],
         summary:
           `${claims.length} claims are still Bound, their ${persistentVolumes.length} persistent ` +
@@ -64,6 +65,7 @@ export class VolumesExpectations extends Expectations {
       const { volumeIds, persistentVolumes } = this.#volumes
       return {
         wrong,
+        examined: persistentVolumes.length,
         unknown: persistentVolumes.length === 0 ? ['There were no volumes to begin with.'] : [],
         summary: asked
           ? `EC2 lists none of ${volumeIds.join(', ')}.`
@@ -83,13 +85,19 @@ export class VolumesExpectations extends Expectations {
       const { run } = this.#volumes.context
       const others = namespacesOf(run.stages).filter((name) => name !== run.target.namespace)
       const scope = leakScope(run, others)
+      let examined = 0
       const leaks = await settledLeaks(run.before, {
         ...scope,
-        look: async () => withVanished(run.before, await scope.look()),
+        look: async () => {
+          const now = await scope.look()
+          examined = Object.values(now).flatMap((objects) => Object.keys(objects)).length
+          return withVanished(run.before, now)
+        },
         isOurs: (kind, name) => kind !== 'Namespace' && scope.isOurs(kind, name),
       })
       return {
         wrong: leaks,
+        examined,
         summary: 'The leak list is empty: nothing is there that was not there before.',
       }
     })
