@@ -23,11 +23,19 @@ export function demo(
     { title, ...options },
     {
       run: async (info, skip) => {
-        await conductScenario(await runOf(info.file), info, body, { skip })
+        await conductScenario(await runOf(info.file), info, (control) => body(forDemo(control)), {
+          skip,
+        })
       },
       endFile: async (file) => tearDownFile(await runOf(file), file),
     },
   )
+}
+
+/** A demo causes its faults without the fixtures, and all its evidence stands for checks. */
+function forDemo(control: ScenarioControl): ScenarioControl {
+  for (const name of control.info.options.faults ?? []) control.fault?.(name)()
+  return { ...control, evidence: (item) => control.evidence({ examined: 1, ...item }) }
 }
 
 /** Cordons a node, with its undo in the journal. */

@@ -79,7 +79,7 @@ describe('what an error makes of a scenario', () => {
 
   test('without an error the evidence decides, and none proves nothing', () => {
     const item = (verdict: 'true' | 'false' | 'unknown') =>
-      ({ check: 'c', verdict, summary: `saw ${verdict}` }) as const
+      ({ check: 'c', verdict, summary: `saw ${verdict}`, examined: 1 }) as const
     expect(outcomeOfEvidence([]).outcome).toBe('unknown')
     expect(outcomeOfEvidence([item('true')])).toEqual({ outcome: 'pass' })
     expect(outcomeOfEvidence([item('true'), item('unknown')]).outcome).toBe('unknown')

@@ -18,7 +18,7 @@ const scenarioNamed = (name: string) => ({
   options: { tags: [] },
 })
 const [one, two] = [scenarioNamed('one'), scenarioNamed('two')]
-const seen = { check: 'seen', verdict: 'true', summary: 'It was seen.' } as const
+const seen = { check: 'seen', verdict: 'true', summary: 'It was seen.', examined: 1 } as const
 const doubt = { check: 'awaited', verdict: 'unknown', summary: 'An await is missing.' } as const
 
 /** A run of two scenarios that change nothing, so its cluster needs no objects. */

@@ -1,4 +1,4 @@
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
 import { reachesNodes } from '../../faults/reach.ts'
 import {
   CleanupError,
@@ -23,6 +23,8 @@ import { fileStem } from '../project/collect.ts'
 import { collectCluster } from './collect-logs.ts'
 import { dueWithFile, type Kept } from './due-with-file.ts'
 import { judgeGoals, missedGoal, unmeasuredGoals } from '../../verdict/scenario/goals.ts'
+import type { CausedFault } from '../../verdict/scenario/proof.ts'
+import { placeOfCall } from './check-calls.ts'
 import { holdNodes, whyGrown } from '../undo/hold-nodes.ts'
 import { readJournal } from '../run/journal.ts'
 import { outcomeOfError, outcomeOfEvidence, type VerdictFields } from './outcome.ts'
@@ -37,8 +39,12 @@ import { ScenarioTrace } from './details/trace.ts'
 export interface ScenarioControl {
   readonly run: Run
   readonly info: ScenarioInfo
-  /** Adds the facts behind an assertion to the report. A scenario without any is `unknown`. */
+  /** Adds the facts behind an assertion to the report. `judgeProof` says what a pass needs. */
   evidence(item: Evidence): void
+  /** Notes that a fault begins. @returns the function to call when it is seen to take effect */
+  fault?(name: string): () => void
+  /** When the latest fault was seen to take effect; 0 without one. */
+  lastFaultMs?(): number
   /** Adds a trial of a zone to the result. The trial has judged the goals already. A failed one counts at once. */
   zoneTest(test: ZoneTest): void
   /** Keeps what is known before a trial's fault, in case the trial gives no `zoneTest`. */
@@ -72,6 +78,13 @@ export async function conductScenario(
 ): Promise<ScenarioResult> {
   const startedAtMs = run.timeline.nowMs()
   const evidence: Evidence[] = []
+  const faults: CausedFault[] = []
+  const judge = (): VerdictFields =>
+    outcomeOfEvidence(evidence, {
+      place: info.line === undefined ? undefined : `${basename(info.file)}:${info.line}`,
+      declaredFaults: info.options.faults ?? [],
+      faults,
+    })
   let zoneTest: ZoneTest | undefined
   let risks: readonly Risk[] | undefined
   let thrown: { readonly error: unknown } | undefined
@@ -147,10 +160,17 @@ export async function conductScenario(
       info,
       evidence: (item) => {
         if (isAbandoned()) return
-        evidence.push({ atMs: run.timeline.nowMs(), ...item })
+        const place = item.examined === undefined ? undefined : placeOfCall()
+        evidence.push({ atMs: run.timeline.nowMs(), ...(place && { place }), ...item })
         if (item.verdict === 'false' && !spoiled) failed(item.summary)
         afterResult?.()
       },
+      fault: (name) => {
+        const fault = { name, place: placeOfCall(), beganAtMs: run.timeline.nowMs() }
+        faults.push(fault)
+        return () => void Object.assign(fault, { seenAtMs: run.timeline.nowMs() })
+      },
+      lastFaultMs: () => Math.max(0, ...faults.map(({ seenAtMs = 0 }) => seenAtMs)),
       zoneTest: (test) => {
         if (isAbandoned()) return
         zoneTest = test
@@ -165,13 +185,13 @@ export async function conductScenario(
       held = await holdNodes(run)
       await trace.run(() => body(control))
       await noteGrowth(held)
-      verdict = outcomeOfEvidence(evidence)
+      verdict = judge()
       if (verdict.outcome !== 'pass') thrown = { error: new Error(verdict.reason) }
     } catch (error) {
       // Neither of these takes back a false check whose error the body has caught.
       const isCutShort = error instanceof ScenarioTimeoutError || error instanceof UnmetNeedError
       const isRefuted = isCutShort && evidence.some((item) => item.verdict === 'false')
-      verdict = isRefuted ? outcomeOfEvidence(evidence) : outcomeOfError(error)
+      verdict = isRefuted ? judge() : outcomeOfError(error)
       // It may explain the error, but must not replace it.
       await noteGrowth(held).catch(() => undefined)
       if (verdict.outcome !== 'skipped') thrown = { error }
@@ -195,7 +215,7 @@ export async function conductScenario(
     const numbers = await measureFaults(run, info, startedAtMs, evidence)
     if (verdict.outcome === 'pass') {
       // A callback that the body did not await may have added evidence during the clean-up.
-      verdict = outcomeOfEvidence(evidence)
+      verdict = judge()
       if (verdict.outcome !== 'pass') thrown = { error: new Error(verdict.reason) }
     }
     const wanted = zoneTest ? {} : (run.options.goals ?? {})
@@ -210,7 +230,7 @@ export async function conductScenario(
     const result = finish(verdict, numbers)
     // Even later evidence takes a pass back, because the last line of a scenario counts.
     afterResult = () => {
-      const revised = outcomeOfEvidence(evidence)
+      const revised = judge()
       if (verdict.outcome !== 'pass' || revised.outcome === 'pass') return
       verdict = revised
       finish(revised, numbers)

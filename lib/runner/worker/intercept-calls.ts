@@ -12,6 +12,7 @@ export type Call = (args: readonly unknown[]) => unknown
  */
 export type Interceptor = (
   name: string,
+  owner: object,
 ) => ((call: Call, args: readonly unknown[]) => unknown) | undefined
 
 type Callable = (...args: unknown[]) => unknown
@@ -87,7 +88,7 @@ function wrapMethods(object: object, interceptor: Interceptor): void {
   wrapped.add(object)
   for (const [name, method] of methodsOf(object)) {
     const apply = (target: Callable, self: unknown, args: unknown[]): unknown => {
-      const make = interceptor(name)
+      const make = interceptor(name, object)
       if (!make) return Reflect.apply(target, self, args)
       const options = new Map(Object.entries(optionsOf(object))).get(name)
       const parsed = options ? parseArguments(`${name}()`, options, args) : args

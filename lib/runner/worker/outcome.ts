@@ -5,8 +5,8 @@ import {
   ZonefallError,
 } from '../../base/model/errors.ts'
 import type { Evidence, ScenarioResult } from '../../base/model/scenario.ts'
-import { worst } from '../../base/model/verdict.ts'
 import { WaitTimeoutError } from '../../base/std/poll.ts'
+import { judgeProof, type ScenarioFacts } from '../../verdict/scenario/proof.ts'
 
 /** The fields of a scenario's result that come from its error. */
 export type VerdictFields = Pick<
@@ -51,24 +51,17 @@ function causesOf({ cause }: Error, depth = 5): Error[] {
   return depth > 0 && cause instanceof Error ? [cause, ...causesOf(cause, depth - 1)] : []
 }
 
-/**
- * The outcome for a scenario that ended without an error. If it has no evidence, it has checked
- * nothing and proven nothing.
- */
-export function outcomeOfEvidence(evidence: readonly Evidence[]): VerdictFields {
-  if (evidence.length === 0) {
-    return {
-      outcome: 'unknown',
-      errorClass: InconclusiveError.name,
-      reason: 'The scenario ended without a single check.',
-    }
-  }
-  const verdict = worst(evidence.map((item) => item.verdict))
+/** The outcome for a scenario that ended without an error; see `judgeProof`. */
+export function outcomeOfEvidence(
+  evidence: readonly Evidence[],
+  facts: Omit<ScenarioFacts, 'evidence'> = { declaredFaults: [], faults: [] },
+): VerdictFields {
+  const { verdict, ...why } = judgeProof({ ...facts, evidence })
   if (verdict === 'true') return { outcome: 'pass' }
   return {
     outcome: verdict === 'false' ? 'fail' : 'unknown',
     errorClass: verdict === 'false' ? CheckFailedError.name : InconclusiveError.name,
-    reason: evidence.find((item) => item.verdict === verdict)?.summary ?? verdict,
+    ...why,
   }
 }
 

@@ -19,6 +19,8 @@ import {
   interceptCalls,
   withCallbacks,
 } from './intercept-calls.ts'
+import { asCall, CheckCalls, isMatcherName } from './check-calls.ts'
+import { ReadData } from './read-data.ts'
 import { blameScenario } from './details/scenario-error.ts'
 import { traceCall, withOrigin } from './details/trace.ts'
 
@@ -31,6 +33,13 @@ const GRACE_MS = 5000
 
 /** Registers code of the scenario that runs after its body, however that ends. The last runs first. */
 export type AtEnd = (cleanUp: () => unknown) => void
+
+/** Tells the time on the run's clock. */
+export interface ScenarioClock {
+  nowMs(): number
+  /** When the scenario's latest fault was seen to take effect; 0 without one. */
+  lastFaultMs(): number
+}
 
 /** Set in a scenario's own code, and unset within the fixtures, which await their work themselves. */
 const current = new AsyncLocalStorage<BodyCalls | undefined>()
@@ -50,12 +59,13 @@ export async function runToEnd<Fixtures extends object>(
   fixtures: Fixtures,
   evidence: (item: Evidence) => void,
   limitMs = Infinity,
+  clock: ScenarioClock = { nowMs: () => performance.now(), lastFaultMs: () => 0 },
 ): Promise<void> {
   if (!process.listeners('unhandledRejection').includes(onUnhandled)) {
     process.on('unhandledRejection', onUnhandled)
     process.on('rejectionHandled', (promise) => owners.get(promise)?.unhandled.delete(promise))
   }
-  await new BodyCalls(evidence, limitMs).run((atEnd) =>
+  await new BodyCalls(evidence, limitMs, clock).run((atEnd) =>
     body(interceptCalls(fixtures, intercept), atEnd),
   )
 }
@@ -68,13 +78,14 @@ function onUnhandled(error: unknown, promise: Promise<unknown>): void {
   else console.error('Unhandled rejection:', error)
 }
 
-const intercept: Interceptor = (name) => {
+const intercept: Interceptor = (name, owner) => {
   const calls = current.getStore()
   if (!calls) return undefined
   const place = placeOfCaller(2)
+  calls.checks.use(owner)
   return (call, args) => {
     traceCall(name, args, place)
-    return calls.make(`${name}()${place}`, call, args)
+    return calls.make(`${name}()${place}`, call, args, isMatcherName(name))
   }
 }
 
@@ -96,9 +107,12 @@ export function watchCalls(value: object): void {
 /** The scenario whose own code is running. */
 export interface RunningBody {
   readonly evidence: (item: Evidence) => void
+  readonly checks: Pick<CheckCalls, 'begin' | 'use'>
+  readonly data: Pick<ReadData, 'lookedAtMs'>
+  readonly clock: ScenarioClock
   /** Notes a call that has no effects and ends at once. It is stray if the body has returned. */
   note(name: string): void
-  /** Runs work that the scenario must await. It counts as the scenario's own code. */
+  /** Runs a check that the scenario must await. It counts as the scenario's own code. */
   follow<Result>(name: string, work: () => Promise<Result>): Promise<Result>
 }
 
@@ -110,6 +124,9 @@ export function runningBody(): RunningBody | undefined {
 /** The fixture calls of one scenario's body. */
 class BodyCalls implements RunningBody {
   readonly unhandled = new Map<Promise<unknown>, unknown>()
+  readonly checks = new CheckCalls()
+  readonly data = new ReadData()
+  readonly clock: ScenarioClock
   /** Each call's site, with its name as the message, by a promise that is fulfilled when the call has ended in any way. */
   readonly #running = new Map<Promise<unknown>, Error>()
   readonly #callOfError = new Map<unknown, string>()
@@ -126,8 +143,9 @@ class BodyCalls implements RunningBody {
   /** The last call that had to be awaited. */
   #lastSite: Error | undefined
 
-  constructor(evidence: (item: Evidence) => void, limitMs: number) {
+  constructor(evidence: (item: Evidence) => void, limitMs: number, clock: ScenarioClock) {
     this.evidence = evidence
+    this.clock = clock
     this.#deadline = new Deadline(limitMs, () => this.#abandon(limitMs))
   }
 
@@ -162,7 +180,12 @@ class BodyCalls implements RunningBody {
       const failures = errors.filter((error) => error instanceof CheckFailedError)
       throwAll([...new Set([...thrown, ...failures])])
     }
-    if (this.#stray === undefined) return
+    const { unawaited, withoutResult } = this.checks
+    if (unawaited !== undefined) this.#stray ??= `nobody awaited ${unawaited}`
+    if (this.#stray === undefined) {
+      if (withoutResult !== undefined) this.#tell(withoutResult, 'completed')
+      return
+    }
     const message = `An await is missing: ${this.#stray}.`
     this.#tell(message)
     const blamed = errors.map((error) => blameScenario(error, this.#callOfError.has(error)))
@@ -175,10 +198,10 @@ class BodyCalls implements RunningBody {
 
   follow<Result>(name: string, work: () => Promise<Result>): Promise<Result> {
     // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- `make` passes the result on.
-    return this.make(name, () => current.run(this, work), []) as Promise<Result>
+    return this.make(name, () => current.run(this, work), [], true) as Promise<Result>
   }
 
-  make(name: string, call: Call, args: readonly unknown[]): unknown {
+  make(name: string, call: Call, args: readonly unknown[], isCheck: boolean): unknown {
     this.note(name)
     if (this.#callsLeft === 0 || this.#deadline.signal.aborted) return this.#refuse(name)
     this.#callsLeft -= 1
@@ -188,7 +211,7 @@ class BodyCalls implements RunningBody {
     const given = withCallbacks(args, (callback) =>
       isRunning ? this.#callBack(callback) : callback(),
     )
-    const result = current.run(undefined, call, given)
+    const result = asCall(name, () => current.run(undefined, call, given))
     if (!(result instanceof Promise)) {
       isRunning = false
       return result
@@ -207,7 +230,11 @@ class BodyCalls implements RunningBody {
       })
     this.#running.set(ended, site)
     // The scenario gets a promise of its own, so that Node sees whether the scenario handles it.
-    return result.then((value: unknown) => value)
+    if (isCheck) return this.checks.follow(name, result)
+    return result.then((value: unknown) => {
+      this.data.add(value, this.clock.nowMs())
+      return value
+    })
   }
 
   addUnhandled(promise: Promise<unknown>, error: unknown): void {
@@ -237,7 +264,11 @@ class BodyCalls implements RunningBody {
   /** A callback that hangs must not keep its fixture from ending at the time limit. */
   #callBack(callback: () => unknown): unknown {
     const result = current.run(this, callback)
-    return result instanceof Promise ? unlessAborted(result, this.#deadline.signal) : result
+    if (!(result instanceof Promise)) return result
+    return unlessAborted(result, this.#deadline.signal).catch((error: unknown) => {
+      this.checks.handOver(error)
+      throw error
+    })
   }
 
   /** The error for the time limit. It says where the scenario is now. */
@@ -285,8 +316,8 @@ class BodyCalls implements RunningBody {
     if (this.#phase === 'over') this.#tell(`An await is missing: ${clause}.`)
   }
 
-  #tell(summary: string): void {
-    current.run(undefined, this.evidence, { check: 'awaited', verdict: 'unknown', summary })
+  #tell(summary: string, check = 'awaited'): void {
+    current.run(undefined, this.evidence, { check, verdict: 'unknown', summary })
   }
 }
 

@@ -35,6 +35,7 @@ export async function causeFault<Params, Plan extends FaultPlan, Effect extends 
   return run.timeline.span('fault', { subject, text: fault.name }, async () => {
     const early = new EarlyEnd(context, fault, faultContext)
     const watch = new HarmWatch(context, early)
+    let noteSeen: (() => void) | undefined
     const observed = cause(fault, faultContext, await params(), async (plan, inject) => {
       await clearExisting(context)
       await guard.clear(fault, plan)
@@ -44,6 +45,7 @@ export async function causeFault<Params, Plan extends FaultPlan, Effect extends 
       await gate.pass()
       context.hasCausedFault = true
       await closeSessions(context, plan)
+      noteSeen = context.control.fault?.(fault.name)
       const effect = await seams.fault(context, plan, inject)
       early.injected(plan, effect)
       guard.watch(effect, early)
@@ -60,6 +62,7 @@ export async function causeFault<Params, Plan extends FaultPlan, Effect extends 
       context.control.spoil?.(error)
       throw error
     }
+    noteSeen?.()
     return printedAsFault(fault.name, {
       ...active,
       heal: async (options) => {

@@ -13,6 +13,8 @@ export function checksOf({ test: { trial }, database, application }: TrialVerdic
   const hint = trial.causes.map(({ reason, fix }) => `${reason} ${fix}`).join('\n')
   const worded = (findings: TrialFindings): Findings => ({
     ...findings,
+    // One trial. `evaluateTrial` has its own rules for what is enough.
+    examined: 1,
     wrong: findings.wrong.map(({ text }) => text),
     unknown: findings.unknown.map(({ text }) => text),
     ...(hint !== '' && { hint }),

@@ -107,7 +107,7 @@ test.for<[string, RegExp, Body]>([
 })
 
 test.for<[string, RegExp, Body]>([
-  ['expect without a matcher', /without a single check/, () => that(1)],
+  ['expect without a matcher', /no matcher was called/, () => that(1)],
   ['an assertion within a fixture', /without a single check/, (shop) => shop.asserts(true)],
   ['a false one within a fixture', /not truthy/, (shop) => shop.asserts(false)],
   ['a promise as the value', /got a promise/, (shop) => that(shop.stock()).toBeDefined()],

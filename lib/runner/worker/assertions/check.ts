@@ -25,11 +25,14 @@ export interface CheckOptions {
 type TriesResult = Pick<Evidence, 'verdict' | 'summary'> & {
   readonly data: { readonly tries: number; readonly waitedMs: number }
   readonly error: unknown
+  readonly looked: TryResult['looked']
 }
 
 type TryResult = Pick<Evidence, 'verdict' | 'summary'> & {
   readonly isFinal?: true
   readonly error?: unknown
+  /** Set if all its assertions were about data that had been read earlier. */
+  readonly looked?: Pick<Evidence, 'lookedAtMs' | 'isAboutThePast'> | undefined
 }
 
 /** More assertions of one try would make its summary unreadable. */
@@ -58,12 +61,12 @@ export function check(
   parseOptions('check()', z.strictObject({ withinSeconds: z.unknown().optional() }), options)
   const limitMs = timeLimitMs('withinSeconds', options.withinSeconds, 'stateVisible')
   return body.follow(`check()${placeOfCaller()}`, async () => {
-    const { verdict, summary: seen, data, error } = await tryUntilTrue(name, look, limitMs)
+    const { verdict, summary: seen, data, error, looked } = await tryUntilTrue(name, look, limitMs)
     const summary =
       verdict === 'true'
         ? `"${name}" held after ${(data.waitedMs / 1000).toFixed(1)} s: ${seen}`
         : `"${name}" ${verdict === 'false' ? 'did not hold' : 'could not be checked'} within ${limitMs / 1000} s: ${seen}`
-    record(body, { check: name, verdict, summary, data })
+    record(body, { check: name, verdict, summary, data, examined: 1, ...looked })
     if (verdict === 'false') throw withOrigin(new AssertionFailedError(summary), error)
     if (verdict === 'unknown') throw withOrigin(new InconclusiveError(summary), error)
   })
@@ -100,6 +103,7 @@ async function tryUntilTrue(
     summary: last?.summary ?? 'The first try did not end.',
     data,
     error: last?.error,
+    looked: last?.looked,
   }
 }
 
@@ -121,7 +125,9 @@ async function tryOnce(look: () => unknown): Promise<TryResult> {
   if (found.length > 0) {
     const shown = found.slice(0, MAX_SHOWN).map(({ summary }) => summary)
     const more = found.length > MAX_SHOWN ? [`In all, ${found.length} assertions hold.`] : []
-    return { verdict: 'true', summary: [...shown, ...more].join(' ') }
+    const lookedAtMs = found.reduce((ms, one) => Math.max(ms, one.lookedAtMs ?? Infinity), 0)
+    const looked = lookedAtMs < Infinity ? { lookedAtMs, isAboutThePast: true as const } : undefined
+    return { verdict: 'true', summary: [...shown, ...more].join(' '), looked }
   }
   if (returned === true) return { verdict: 'true', summary: 'The function returned true.' }
   return {

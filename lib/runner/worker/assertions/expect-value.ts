@@ -1,6 +1,6 @@
 import { type Assertion, expect } from 'vitest'
 import { InconclusiveError } from '../../../base/model/errors.ts'
-import { placeOfCaller } from '../stray-calls.ts'
+import { placeOfCaller, runningBody } from '../stray-calls.ts'
 import { assertLater, assertNow } from './record.ts'
 import { refuse } from './refuse-habit.ts'
 import { showValues } from './show-value.ts'
@@ -23,12 +23,22 @@ export type ValueChecks<Value> = Negatable<Matchers<void, Value>> & {
 const MODIFIERS: ReadonlySet<string> = new Set(['not', 'resolves', 'rejects'])
 
 /** vitest's matchers for a value. Each call is a check of the running scenario. */
-export function valueChecks(actual: unknown, message?: string, path: string[] = []): object {
+export function valueChecks(actual: unknown, message?: string): object {
+  const checks = matchersOf(actual, message, [], () => runningBody()?.checks.use(checks))
+  return checks
+}
+
+function matchersOf(
+  actual: unknown,
+  message: string | undefined,
+  path: readonly string[],
+  onCall: () => void,
+): object {
   const get = (_target: object, key: string | symbol): unknown => {
     // `await` and `inspect` ask for such members.
     if (typeof key !== 'string' || key === 'then') return undefined
     const names = [...path, key]
-    if (MODIFIERS.has(key)) return valueChecks(actual, message, names)
+    if (MODIFIERS.has(key)) return matchersOf(actual, message, names, onCall)
     if (!isMatcher(key)) {
       refuse(
         new InconclusiveError(`expect(${showValues(actual)}) has no check ${key}.`, {
@@ -40,6 +50,7 @@ export function valueChecks(actual: unknown, message?: string, path: string[] = 
       )
     }
     return (...args: unknown[]): unknown => {
+      onCall()
       const assertion = {
         name: `${names.join('.')}()${placeOfCaller()}`,
         actual,

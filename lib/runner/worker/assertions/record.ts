@@ -24,8 +24,11 @@ export interface OwnAssertion {
 
 /** The assertions of one try of `check()`. They are no evidence, because another try may follow. */
 const tries = new AsyncLocalStorage<Evidence[]>()
-/** The lines of each scenario that have held. A loop would otherwise flood the report. */
-const held = new WeakMap<RunningBody, Set<string>>()
+/**
+ * When each line of a scenario has held. A line is recorded once, and again after each fault, because
+ * a loop would otherwise flood the report.
+ */
+const held = new WeakMap<RunningBody, Map<string, number>>()
 
 /** Runs `work`, and puts its assertions into `found` instead of the scenario's evidence. */
 export function collectAssertions<Result>(found: Evidence[], work: () => Result): Result {
@@ -95,13 +98,23 @@ function isNoAnswer(error: unknown): boolean {
   return error instanceof ZonefallError || error instanceof WaitTimeoutError
 }
 
-function recordHeld(body: RunningBody, { name, describe }: OwnAssertion): void {
+function recordHeld(body: RunningBody, { name, actual, describe }: OwnAssertion): void {
+  const lookedAtMs = body.data.lookedAtMs(actual)
   if (!tries.getStore()) {
-    const names = held.get(body) ?? new Set()
-    if (names.has(name)) return
-    held.set(body, names.add(name))
+    const lines = held.get(body) ?? new Map<string, number>()
+    const lastMs = lines.get(name)
+    const nowMs = lookedAtMs ?? body.clock.nowMs()
+    const faultMs = body.clock.lastFaultMs()
+    if (lastMs !== undefined && !(lastMs < faultMs && faultMs <= nowMs)) return
+    held.set(body, lines.set(name, nowMs))
   }
-  record(body, { check: name, verdict: 'true', summary: `${describe()} holds.` })
+  record(body, {
+    check: name,
+    verdict: 'true',
+    summary: `${describe()} holds.`,
+    examined: 1,
+    ...(lookedAtMs !== undefined && { lookedAtMs, isAboutThePast: true }),
+  })
 }
 
 /** Records a false assertion, and returns the error for it. */

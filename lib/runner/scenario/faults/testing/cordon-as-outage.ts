@@ -84,7 +84,7 @@ export async function conduct(
     async (control) => {
       await using context = new ScenarioContext(control, { ...state, ...unset })
       await body(context)
-      control.evidence({ check: 'ended', verdict: 'true', summary: '' })
+      control.evidence({ check: 'ended', verdict: 'true', summary: '', examined: 1 })
     },
     {
       afterHeal: (control) =>
