@@ -9,8 +9,7 @@ export interface Mount {
 }
 
 /** The kinds of volumes that outlive a pod and its node. */
-const LASTING = [
-  'persistentVolumeClaim',
+export const NETWORK_SOURCES = [
   'awsElasticBlockStore',
   'gcePersistentDisk',
   'azureDisk',
@@ -59,7 +58,7 @@ export function isInside(path: string, folder: string): boolean {
 }
 
 function passingVolume(volume: V1Volume): string | undefined {
-  if (LASTING.some((kind) => volume[kind])) return undefined
+  if (volume.persistentVolumeClaim || NETWORK_SOURCES.some((kind) => volume[kind])) return undefined
   // Kubernetes makes an emptyDir of a volume without a source.
   const [kind = 'emptyDir'] =
     Object.entries(volume).find(([key, value]) => key !== 'name' && value) ?? []

@@ -25,6 +25,6 @@ export const ON_LOCAL_DISKS: Rule = {
   },
 }
 
-function isLocal({ spec }: V1PersistentVolume): boolean {
+export function isLocal({ spec }: V1PersistentVolume): boolean {
   return (spec?.local ?? spec?.hostPath ?? localDisksNamed(spec?.csi?.driver ?? '')) !== undefined
 }

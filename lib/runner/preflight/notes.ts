@@ -1,6 +1,7 @@
 import type { Zone } from '../../base/model/target.ts'
 import { type ConsentData, namesIn } from './consent-lists.ts'
 import type { AccountFacts, PluginPolicies } from './facts.ts'
+import { LOCAL_VOLUME } from './outage/local-volumes.ts'
 
 /**
  * Notes on the nodes in scope, and on the credentials that act on them.
@@ -33,6 +34,7 @@ export function idleLossNotes(consent: ConsentData): string[] {
   const databases = namesIn(consent, 'databases')
   const namespaces = ['kube-system', ...namesIn(consent, 'namespaces')]
   return namesIn(consent, 'acceptedLosses')
+    .filter((entry) => !entry.endsWith(`:${LOCAL_VOLUME}`))
     .filter((entry) => !databases.some((name) => entry.startsWith(`${name}:`)))
     .filter((entry) => !namespaces.some((name) => name === '*' || entry.startsWith(`${name}/`)))
     .map(

@@ -21,7 +21,8 @@ import { judgeLosses } from './judges/losses.ts'
 import { judgeOtherDatabases } from './judges/other-databases.ts'
 import { judgeExpected } from './judges/scope.ts'
 import { judgeMembers } from './neighbours/judge-members.ts'
-import { evictingFaults, judgeOutages, type OutageOptions } from './outage/judge-outages.ts'
+import { harmfulFaults, judgeOutages, type OutageOptions } from './outage/judge-outages.ts'
+import { readVolumes } from './outage/local-volumes.ts'
 import { readOutageFacts } from './outage/outage-facts.ts'
 import { asError } from './refusal.ts'
 
@@ -81,7 +82,8 @@ export async function inspectLab(
   const { refusals, notes } = await judgeLosses(cluster, existing, faults)
   const others = await judgeOtherDatabases(cluster, { faults, zones: description.zones, existing })
   const facts = await readOutageFacts(cluster, { target: description, existing })
-  const impossible = { ...description.impossible, ...evictingFaults(facts, faults) }
+  const harmful = harmfulFaults({ ...facts, volumes: await readVolumes(cluster) }, faults)
+  const impossible = { ...description.impossible, ...harmful }
   const possible = faults.filter((fault) => !impossible[fault])
   const outages = judgeOutages(facts, possible, options)
   const members = await judgeMembers(cluster, facts, possible, { ...options, existing })

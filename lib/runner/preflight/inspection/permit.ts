@@ -10,7 +10,7 @@ import { judgeDatabases } from '../judges/existing.ts'
 import { type FaultLimits, withLimits } from '../judges/fault-limits.ts'
 import { judgeProduction } from '../judges/production.ts'
 import { judgeConsented } from '../judges/scope.ts'
-import { evictingFaults } from '../outage/judge-outages.ts'
+import { harmfulFaults } from '../outage/judge-outages.ts'
 import type { OutageFacts } from '../outage/outage-facts.ts'
 import type { PreflightOptions } from './options.ts'
 import type { SiteLimits } from './read-fault-limits.ts'
@@ -45,7 +45,7 @@ export function permit(
   }
   const impossible = {
     ...description.impossible,
-    ...evictingFaults(outageFacts, wanted.faults),
+    ...harmfulFaults({ ...outageFacts, instances: account?.instances }, wanted.faults),
     ...ofNodes.impossible,
     ...forbidden,
   }

@@ -5,7 +5,7 @@ import { RUN_LABEL } from '../../../base/model/run-label.ts'
 import { FAULT_NAMES } from '../../../base/model/scenario.ts'
 import { consentManifest } from '../consent.ts'
 import { node, outageFacts, pod } from '../testing/outage-facts.ts'
-import { evictingFaults, judgeOutages, type OutageOptions } from './judge-outages.ts'
+import { harmfulFaults, judgeOutages, type OutageOptions } from './judge-outages.ts'
 import type { OutageFacts } from './outage-facts.ts'
 
 type Given = Partial<OutageFacts>
@@ -86,7 +86,7 @@ test('what must end in an eviction or a repair is refused', () => {
 
 test('faults that evict at once are ruled out, and a drain only for a running database', () => {
   const ruledOut = (given: Given): string[] =>
-    Object.keys(evictingFaults(outageFacts(given), FAULT_NAMES)).toSorted()
+    Object.keys(harmfulFaults({ ...outageFacts(given), volumes: [] }, FAULT_NAMES)).toSorted()
   const always = ['out-of-service', 'reboot-instance', 'stop-instance', 'terminate-instance']
   expect(ruledOut({ pods })).toEqual(always)
   expect(ruledOut({ pods, existing })).toEqual(['drain-zone', ...always])

@@ -4,6 +4,7 @@ import type { FaultName } from '../../../base/model/scenario.ts'
 import { formatDuration } from '../../../base/std/text.ts'
 import { judgeLists } from '../consent-lists.ts'
 import { whyEvicts } from './evictions.ts'
+import { type VolumeFacts, whyLosesVolumes } from './local-volumes.ts'
 import { judgeOtherZones, takesZone } from './other-zones.ts'
 import type { OutageFacts } from './outage-facts.ts'
 import {
@@ -28,14 +29,16 @@ interface OutageJudgement {
   readonly limit?: OutageLimit
 }
 
-/** The faults that would evict protected pods at once, each with the reason. */
-export function evictingFaults(
-  facts: OutageFacts,
+/** The faults that would destroy others' volumes or evict protected pods at once, each with the reason. */
+export function harmfulFaults(
+  facts: VolumeFacts,
   faults: readonly FaultName[],
 ): Record<string, string> {
+  const nodes = nodesInScope(facts)
   return Object.fromEntries(
     faults.flatMap((name) => {
-      const why = whyEvicts(faultNamed(name), facts, nodesInScope(facts))
+      const fault = faultNamed(name)
+      const why = whyLosesVolumes(fault, facts, nodes) ?? whyEvicts(fault, facts, nodes)
       return why === undefined ? [] : [[name, why]]
     }),
   )

@@ -1,10 +1,17 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import type { V1Pod } from '@kubernetes/client-node'
+import type { V1Node, V1Pod } from '@kubernetes/client-node'
 import type { AnyFault, FaultEffect, FaultPlan } from '../../../faults/fault.ts'
+import { instanceIdOf } from '../../../cluster/kube/node-state.ts'
+import { readInstances } from '../../../cluster/targets/read-instances.ts'
 import { zoneOfNode } from '../../../cluster/kube/volume-affinity.ts'
 import { InconclusiveError, UnmetNeedError } from '../../../base/model/errors.ts'
 import { NOTICE } from '../../../base/model/timeline.ts'
 import { protectedPods, whyEvicts } from '../../preflight/outage/evictions.ts'
+import {
+  destroysNodes,
+  readVolumes,
+  whyLosesVolumes,
+} from '../../preflight/outage/local-volumes.ts'
 import { judgeOtherZones, takesZone } from '../../preflight/outage/other-zones.ts'
 import { type OutageFacts, readOutageFacts } from '../../preflight/outage/outage-facts.ts'
 import {
@@ -34,7 +41,7 @@ export function outageFactsOf({
   return readOutageFacts(cluster, { target, existing, startedAtEpochMs })
 }
 
-/** Keeps one fault from evicting protected pods, and from lasting until a cloud repairs its nodes. */
+/** Keeps one fault from evicting protected pods, destroying volumes, or lasting until a cloud repairs its nodes. */
 export class OutageGuard {
   readonly #context: ScenarioContext
   #limit: OutageLimit | undefined
@@ -52,7 +59,7 @@ export class OutageGuard {
   /**
    * Repeats the preflight's checks for the nodes of this plan.
    *
-   * @throws UnmetNeedError if the fault itself is an eviction that the consent doesn't allow
+   * @throws UnmetNeedError if the fault itself is an eviction or a loss of volumes that the consent doesn't allow
    * @throws InconclusiveError if the nodes must not be taken now
    */
   async clear(fault: AnyFault, { touches }: FaultPlan): Promise<void> {
@@ -61,7 +68,7 @@ export class OutageGuard {
     const facts = await outageFactsOf(context.run)
     const hit = facts.nodes.filter(({ metadata }) => touches.includes(`node/${metadata?.name}`))
     const nodes = hit.flatMap(({ metadata }) => metadata?.name ?? [])
-    const why = whyEvicts(fault, facts, nodes)
+    const why = (await this.#whyLosesVolumes(fault, facts, hit)) ?? whyEvicts(fault, facts, nodes)
     if (why !== undefined) throw new UnmetNeedError(`needs the fault ${fault.name} (${why})`)
     const taken = [
       ...context.faultState.takenZones,
@@ -76,6 +83,20 @@ export class OutageGuard {
     context.faultState.takenZones = taken
     this.#limit = outageLimit(facts, lost)
     this.#pods = protectedPods(facts, lost)
+  }
+
+  async #whyLosesVolumes(
+    fault: AnyFault,
+    facts: OutageFacts,
+    hit: readonly V1Node[],
+  ): Promise<string | undefined> {
+    if (!destroysNodes(fault)) return undefined
+    const { run, faultContext } = this.#context
+    const ids = hit.flatMap((node) => instanceIdOf(node) ?? [])
+    const instances = faultContext.aws && (await readInstances(faultContext.aws, ids))
+    const volumes = await readVolumes(run.cluster)
+    const nodes = hit.flatMap(({ metadata }) => metadata?.name ?? [])
+    return whyLosesVolumes(fault, { ...facts, volumes, instances, runId: run.id }, nodes)
   }
 
   /** Watches the injected fault, and ends it at its limit if the scenario has not. */
