@@ -87,6 +87,8 @@ export abstract class PlacementExpectations extends Expectations {
     options: {
       readonly problems: Database['problems']
       readonly budget: BudgetName
+      /** Set if the claim is about the servers beside the primary, so that one server proves nothing. */
+      readonly isOfReplicas?: true
       /** The sentence for the report if there are no problems. */
       readonly summary: (deployment: Deployment) => string
     },
@@ -101,7 +103,8 @@ export abstract class PlacementExpectations extends Expectations {
         (found) => found.length === 0,
       )
       const text = summary(deployment)
-      const { length: examined } = await deployment.pods()
+      const { length: pods } = await deployment.pods()
+      const examined = options.isOfReplicas ? Math.max(pods - 1, 0) : pods
       conclude(context.control, check, AvailabilityError, { wrong, examined, summary: text })
       context.run.timeline.emit({
         kind: DATABASE_UP,
