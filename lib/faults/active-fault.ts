@@ -3,6 +3,7 @@ import type { Reason } from '../cluster/scheduling/scheduler-explanation.ts'
 import { InconclusiveError } from '../base/model/errors.ts'
 import { WaitTimeoutError } from '../base/std/poll.ts'
 import { refuseEndedByAws } from './timer.ts'
+import { withListener } from './first-change.ts'
 import type { AnyFault, Fault, FaultContext, FaultEffect, FaultPlan, Observation } from './fault.ts'
 import { withOptions } from '../base/model/call-options.ts'
 
@@ -49,8 +50,10 @@ export type Inject = <Effect extends FaultEffect>(
 ) => Promise<Effect>
 
 /**
- * Plans a fault, injects it, and checks that it took effect. Reports each step.
+ * Plans a fault, injects it, and checks that it took effect. Reports each step. The fault begins
+ * with the first change that the database can feel, and is injected once that change is accepted.
  *
+ * @param begin called when the fault begins
  * @throws InconclusiveError if it can't be injected or isn't seen; its changes stay due in the
  * journal
  */
@@ -59,6 +62,7 @@ export async function cause<Params, Plan extends FaultPlan, Effect extends Fault
   context: FaultContext,
   params: Params,
   through: Inject = (_plan, inject) => inject(),
+  begin?: () => void,
 ): Promise<ActiveFault<Plan, Effect>> {
   const plan = await fault.plan(context, params)
   const { subject, text, touches } = plan
@@ -69,9 +73,24 @@ export async function cause<Params, Plan extends FaultPlan, Effect extends Fault
       text: said,
       data: { fault: fault.name, ...data },
     })
-  tell('planned', text, { touches })
-  const effect = await through(plan, () => fault.inject(context, plan))
-  tell('injected', text, { changes: effect.changes.length })
+  let [hasBegun, isInjected] = [false, false]
+  const sending = (): void => {
+    if (hasBegun) return
+    hasBegun = true
+    begin?.()
+    // Reports count from this event.
+    tell('planned', text, { touches })
+  }
+  const accepted = (leavesUndo: boolean): void => {
+    if (isInjected) return
+    isInjected = true
+    tell('injected', text, { changes: leavesUndo ? 1 : 0 })
+  }
+  const injecting = withListener(context, { sending, accepted })
+  const effect = await through(plan, () => fault.inject(injecting, plan))
+  // There may have been nothing to change, as in a zone that somebody has cordoned.
+  sending()
+  accepted(effect.changes.length > 0)
   let observation: Observation
   try {
     observation = await fault.observe(context, plan, effect)

@@ -32,6 +32,8 @@ export interface FaultContext extends PodRules {
   readonly aws: Aws | undefined
   /** Absent if launches can't be made to fail. */
   readonly capacity: { set(zone: string, has: boolean): Promise<void> } | undefined
+  /** Set during an injection. Use it through `strike` in first-change.ts. */
+  readonly strike?: <T>(call: () => Promise<T>) => Promise<T>
   /**
    * Replays the undos of these changes from the journal, and waits until they are done. Healing a
    * fault and cleaning up after a crash use the same code.

@@ -8,6 +8,7 @@ import { programPod, WAITS } from '../cluster/manifests/root-pod.ts'
 import { InconclusiveError, UnmetNeedError } from '../base/model/errors.ts'
 import { until } from '../base/std/poll.ts'
 import type { FaultContext } from './fault.ts'
+import { strike } from './first-change.ts'
 import { whyRefilled } from './refilled-zone.ts'
 
 const CREDENTIALS = '/var/run/secrets/kubernetes.io/serviceaccount'
@@ -101,7 +102,11 @@ export async function runOnNodes(
   }
   for (const one of pods) await awaitReady(context, program, one)
   const inputOf = await program.input?.()
-  await Promise.all(pods.map(({ pod, node }) => sendInput(context, pod, inputOf?.(node) ?? '')))
+  await Promise.all(
+    pods.map(({ pod, node }) =>
+      strike(context, () => sendInput(context, pod, inputOf?.(node) ?? '')),
+    ),
+  )
 }
 
 /**

@@ -3,15 +3,18 @@ import { inServiceIn } from '../cluster/aws/auto-scaling.ts'
 import { awaitStates, readStates } from '../cluster/aws/instances.ts'
 import { UnmetNeedError } from '../base/model/errors.ts'
 import { until } from '../base/std/poll.ts'
-import type { Fault, FaultView } from './fault.ts'
+import type { Fault, FaultContext, FaultView } from './fault.ts'
 import {
   type InstancePlan,
   type InstanceParams,
   planInstances,
+  podsOn,
   type TargetInstance,
 } from './instance-plan.ts'
 import { keptPodsBack } from './kept-pods.ts'
-import { readNodes } from '../cluster/kube/node-state.ts'
+import { orAbsent } from '../cluster/kube/client/cluster.ts'
+import { instanceIdOf } from '../cluster/kube/node-state.ts'
+import { isPodReady } from '../cluster/kube/pod-state.ts'
 import { releaseTerminatedNode } from './release-terminated-node.ts'
 import { whyNotReplaced } from './why-not-replaced.ts'
 
@@ -32,7 +35,7 @@ export interface TerminationPlan extends InstancePlan {
 
 /**
  * Terminates an instance. That can't be undone, so it is allowed only if the instance's group will
- * replace it. The heal waits for the replacement.
+ * replace it. The heal waits for the replacement, and for the removal of the old Node.
  */
 export const terminateInstance: Fault<TerminationParams, TerminationPlan> = {
   name: 'terminate-instance',
@@ -79,19 +82,30 @@ export const terminateInstance: Fault<TerminationParams, TerminationPlan> = {
     const ids = instances.map(({ id }) => id)
     const names = instances.map(({ node }) => node)
     await awaitStates(ec2, ids, ['terminated', 'absent'])
-    await until(
-      { what: `Kubernetes to remove the Node ${names.join(', ')}`, budget: 'nodeGone' },
-      async () => {
-        const left = await readNodes(context.cluster, names)
-        return left.length === 0 || left.map(({ metadata }) => metadata?.name)
-      },
-    )
+    for (const instance of instances) await awaitPodsAway(context, instance)
     return {
-      text: `${ids.join(', ')} terminated, and the cluster's nodes of them are gone.`,
+      text: `${ids.join(', ')} terminated, and no pod of the database is Ready there.`,
       data: { instances: await readStates(ec2, ids), nodes: names },
     }
   },
   recovered: (context, { pods }) => keptPodsBack(context, pods, 'podMoved'),
+}
+
+/**
+ * Waits until no check can choose a dead pod because it still looks Ready. It doesn't wait for the
+ * removal of the Node: a pod that was deleted by force may be back on another node before that.
+ */
+async function awaitPodsAway(context: FaultContext, { id, node }: TargetInstance): Promise<void> {
+  await until(
+    { what: `Kubernetes to notice the loss of the pods on ${node}`, budget: 'nodeLost' },
+    async () => {
+      const found = await orAbsent(context.cluster.core.readNode({ name: node }))
+      // A replacement that gets the same address has the same name.
+      if (!found || instanceIdOf(found) !== id) return true
+      const ready = (await podsOn(context, [{ node }])).filter((pod) => isPodReady(pod))
+      return ready.length === 0 || ready.map(({ metadata }) => metadata?.name)
+    },
+  )
 }
 
 /** @throws UnmetNeedError unless a group would launch a replacement in the instance's zone */

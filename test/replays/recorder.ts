@@ -105,7 +105,9 @@ async function recordingSite(context: ScenarioContext, site: TrialSite): Promise
     inject: async () => {
       const fault = await timed('inject', () => site.inject())
       phase = 'dark'
+      trial.beganNs = fault.beganNs
       return {
+        ...fault,
         heal: (hasFailed) =>
           timed('heal', async () => {
             moments.dark.objects = await listObjects(context.run.cluster)

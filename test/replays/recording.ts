@@ -35,6 +35,8 @@ export interface RecordedTrial {
   readonly switchover?: (Switchover & { readonly pod: string }) | undefined
   /** When each call of the site began and returned. */
   readonly calls: Record<'inject' | 'heal' | 'stop' | 'readAgain', [number, number][]>
+  /** When the fault made its first change. Older recordings count from the call of `inject`. */
+  beganNs?: number
   records: OperationRecord[]
   readsMayLag: boolean
   lostServices: readonly string[]

@@ -44,9 +44,11 @@ export function replaySite(
     },
     story,
     inject: async () => {
+      const { beganNs = nowNs } = trial
       await play('inject')
       enter('dark')
       return {
+        beganNs,
         heal: async () => {
           enter('after')
           await play('heal')

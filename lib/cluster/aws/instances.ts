@@ -39,6 +39,9 @@ export async function stopInstances(
   await client.send(new sdk.StopInstancesCommand({ InstanceIds: [...ids], ...cut }))
 }
 
+/** EC2 may show `shutting-down` for long after the OS has ended. */
+const TERMINATED_WITHIN_MS = 900_000
+
 /**
  * Looks each second until every instance is in one of the states; SDK waiters begin at 15 s.
  *
@@ -54,6 +57,7 @@ export async function awaitStates(
     {
       what: `instances ${ids.join(', ')} to be ${wanted.join(' or ')}`,
       budget: 'instanceState',
+      ...(wanted.includes('terminated') && { budgetMs: TERMINATED_WITHIN_MS }),
       intervalMs: 1000,
       signal,
     },

@@ -82,7 +82,7 @@ export class ScenarioContext implements DatabaseContext, AsyncDisposable {
     harmWatch: undefined,
     takenZones: [],
     sharedChanges: [],
-    waitedMs: 0,
+    beganAtMs: 0,
   }
   /** Timestamp of the last acknowledged write of each row, microseconds since 1970. */
   readonly lastWrites = new Map<string, number>()

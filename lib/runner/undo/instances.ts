@@ -125,7 +125,7 @@ export async function resumeProcesses(
 /**
  * Waits until a group has as many members in the zone as before, each with a Ready node. Also waits
  * until the volumes of the terminated instance are released, because until then their pods can't
- * start.
+ * start, and until its Node is gone.
  */
 export async function awaitReplacement(
   undo: UndoOf<'await-replacement'>,
@@ -133,7 +133,17 @@ export async function awaitReplacement(
 ): Promise<void> {
   const isKept = await isNotTerminated(undo, tools)
   await awaitMembers(undo, isKept ? 1 : 0, tools)
-  if (!isKept) await awaitVolumesReleased(undo, tools)
+  if (isKept) return
+  const { id, node } = undo.instance
+  const { cluster, signal } = tools
+  // After an interrupt, the instance may still be shutting down.
+  const ec2 = await needAws(tools, 'await-replacement').ec2()
+  await awaitStates(ec2, [id], ['terminated', 'absent'], signal)
+  await untilGone(`the Node ${node}`, 'nodeGone', signal, async () => {
+    const found = await orAbsent(cluster.core.readNode({ name: node }))
+    return found && isNodeOf(found, id) ? node : undefined
+  })
+  await awaitVolumesReleased(undo, tools)
 }
 
 /** Whether the instance was never terminated, so that there is nothing to replace. */

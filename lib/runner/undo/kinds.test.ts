@@ -58,6 +58,25 @@ test('each undo comes after what it needs; else youngest first', () => {
   )
 })
 
+test.each([
+  ['dead', ['await-replacement', 'remove-taint']],
+  ['other', ['remove-taint', 'await-replacement']],
+])('only the taint of a terminated node stays until its replacement: %s', (node, order) => {
+  const youngestFirst: Undo[] = [
+    { kind: 'remove-taint', node, key: 'k', effect: 'NoExecute' },
+    {
+      kind: 'await-replacement',
+      group: 'g',
+      zone: 'z',
+      count: 1,
+      instance: { id: 'i', node: 'dead' },
+    },
+  ]
+  expect(inUndoOrder(youngestFirst.map((undo) => ({ undo }))).map(({ undo }) => undo.kind)).toEqual(
+    order,
+  )
+})
+
 test('legacy databases that did not restart are counted, and the hint has the command', async () => {
   const hosts = ['i-1', 'i-2', 'i-3'].map((instanceId) => ({ instanceId, address: instanceId }))
   vi.mocked(restartDatabase).mockRejectedValueOnce(new Error('no route'))

@@ -254,9 +254,19 @@ export function kindOf({ kind }: Undo): UndoKind<Undo> {
 /**
  * Sorts changes into the order in which to undo them: by rank. Of one rank the youngest change
  * comes first, as in the input.
+ *
+ * The taint of a terminated node stays until the node is replaced. If it went earlier, Kubernetes
+ * would keep the node's volumes for six minutes, and could place pods on the dead node.
  */
 export function inUndoOrder<T extends { readonly undo: Undo }>(youngestFirst: readonly T[]): T[] {
-  return youngestFirst.toSorted((a, b) => kindOf(a.undo).rank - kindOf(b.undo).rank)
+  const terminated = youngestFirst.flatMap(({ undo }) =>
+    undo.kind === 'await-replacement' ? undo.instance.node : [],
+  )
+  const rankOf = ({ undo }: T): number =>
+    undo.kind === 'remove-taint' && terminated.includes(undo.node)
+      ? UNDO_KINDS['await-replacement'].rank + 0.5
+      : kindOf(undo).rank
+  return youngestFirst.toSorted((a, b) => rankOf(a) - rankOf(b))
 }
 
 /**

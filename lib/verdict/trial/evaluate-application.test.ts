@@ -58,7 +58,10 @@ async function trial(model: Model, { database: ofDatabase = {}, plan: own, ...gi
     stop: async () => void (await Promise.all([database.stop(), shop.stop()])),
     inject: async () => {
       const [first, second] = await Promise.all([database.inject(), shop.inject()])
-      return { heal: async (is) => (await Promise.all([first.heal(is), second.heal(is)]))[0] }
+      return {
+        ...first,
+        heal: async (is) => (await Promise.all([first.heal(is), second.heal(is)]))[0],
+      }
     },
   }
   const course = await runTrial(world, plan)

@@ -30,30 +30,37 @@ export async function causeFault<Params, Plan extends FaultPlan, Effect extends 
   const guard = new OutageGuard(context)
   const faultContext = seams.faultContext({ ...context.faultContext, timerMs: () => guard.timerMs })
   const gate = new NeighbourGate(context, fault)
-  // The clients count the span as a part of the fault, so the wait comes before it.
   await gate.wait(async () => fault.plan(faultContext, await params()))
-  return run.timeline.span('fault', { subject, text: fault.name }, async () => {
-    const early = new EarlyEnd(context, fault, faultContext)
-    const watch = new HarmWatch(context, early)
-    let noteSeen: (() => void) | undefined
-    const observed = cause(fault, faultContext, await params(), async (plan, inject) => {
+  const early = new EarlyEnd(context, fault, faultContext)
+  const watch = new HarmWatch(context, early)
+  let noteSeen: (() => void) | undefined
+  const guarded = async <Made extends FaultEffect>(
+    plan: FaultPlan,
+    inject: () => Promise<Made>,
+  ): Promise<Made> => {
+    const text = `check that ${fault.name} is safe for ${subject.replaceAll('/', ' ')}`
+    await run.timeline.span('step', { text }, async () => {
       await clearExisting(context)
       await guard.clear(fault, plan)
       const neighbours = await gate.clear(plan)
       await watch.start(fault, plan, neighbours)
       await markUnproven(context)
       await gate.pass()
-      context.hasCausedFault = true
-      await closeSessions(context, plan)
-      noteSeen = context.control.fault?.(fault.name)
-      const effect = await seams.fault(context, plan, inject)
-      early.injected(plan, effect)
-      guard.watch(effect, early)
-      gate.injected(effect)
-      // A deletion is over once it has happened. Nothing stays closed because of it.
-      if (effect.changes.length > 0) context.healedAtMs = undefined
-      return effect
     })
+    context.hasCausedFault = true
+    await closeSessions(context, plan)
+    noteSeen = context.control.fault?.(fault.name)
+    const effect = await seams.fault(context, plan, inject)
+    early.injected(plan, effect)
+    guard.watch(effect, early)
+    gate.injected(effect)
+    // A deletion is over once it has happened. Nothing stays closed because of it.
+    if (effect.changes.length > 0) context.healedAtMs = undefined
+    return effect
+  }
+  const given = await params()
+  return spanFromBegin(context, { subject, text: fault.name }, async (begin) => {
+    const observed = cause(fault, faultContext, given, guarded, begin)
     // Kubernetes needs a minute to notice a lost node, and a volume may not have that long.
     const active = await Promise.race([observed, early.ended])
     if (!('heal' in active)) {
@@ -74,6 +81,25 @@ export async function causeFault<Params, Plan extends FaultPlan, Effect extends 
       },
     })
   })
+}
+
+/**
+ * Runs `work`, and writes the span `fault` from its call of `begin` to its end. The clients' phases
+ * and a trial count from there, so safety checks and preparations are no part of a fault.
+ */
+function spanFromBegin<T>(
+  { run: { timeline }, faultState }: ScenarioContext,
+  about: { readonly subject: string; readonly text: string },
+  work: (begin: () => void) => Promise<T>,
+): Promise<T> {
+  const { promise, resolve } = Promise.withResolvers<T>()
+  const begin = (): void => {
+    faultState.beganAtMs = timeline.nowMs()
+    // The caller gets the error.
+    timeline.span('fault', about, () => promise).catch(() => undefined)
+  }
+  resolve(work(begin))
+  return promise
 }
 
 /** Makes a fault print as its name and what it did, without its plan. */

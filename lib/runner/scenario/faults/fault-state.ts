@@ -11,6 +11,6 @@ export interface FaultState {
   takenZones: readonly string[]
   /** Journal ids of the faults that can hit other people's pods. */
   readonly sharedChanges: string[]
-  /** For how long the latest fault waited for other people's workloads. */
-  waitedMs: number
+  /** When the latest fault made its first change, on the run's clock. */
+  beganAtMs: number
 }

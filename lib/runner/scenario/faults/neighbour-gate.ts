@@ -59,11 +59,9 @@ export class NeighbourGate {
   async wait(plan: () => Promise<FaultPlan>): Promise<void> {
     const context = this.#context
     const { faultState, run } = context
-    faultState.waitedMs = 0
     if (!this.#hitsOthers) return
     // They can't recover while an earlier fault lasts.
     if (run.journal.pending().some(({ id }) => faultState.sharedChanges.includes(id))) return
-    const beganMs = performance.now()
     const look = await awaitReadiness(context)
     const everywhere = { zones: [], nodes: look.facts.nodes.map((node) => nameOf(node)) }
     if (takesZone(this.#fault) && missingIn(look, everywhere).length > 0) {
@@ -74,7 +72,6 @@ export class NeighbourGate {
         return missing.some(({ isLasting }) => isLasting) ? [] : missing
       })
     }
-    faultState.waitedMs = performance.now() - beganMs
   }
 
   /**

@@ -3,6 +3,7 @@ import { InconclusiveError, PreflightError } from '../../../base/model/errors.ts
 import { messageOf } from '../../../base/std/message-of.ts'
 import { pollOrLast } from '../../../base/std/poll.ts'
 import type { Fault } from '../../../faults/fault.ts'
+import { strike } from '../../../faults/first-change.ts'
 import { type PatchPlan, patchObject } from '../../../faults/patch-object.ts'
 import type { OwnChange } from './own-change.ts'
 
@@ -61,7 +62,7 @@ export function withOwnChanges(
     },
     inject: async (context, plan) => {
       const changes: string[] = []
-      for (const change of own) changes.push(...(await change.make()))
+      for (const change of own) changes.push(...(await strike(context, () => change.make())))
       return { changes: [...changes, ...(await patchObject.inject(context, plan)).changes] }
     },
     observe: async (context, plan, effect) => {

@@ -40,6 +40,13 @@ const manyWriters = { fault: 'zone-partition', hasOneWriter: false, rpoMs: 100_0
 const quick = { limitMs: 60_000 }
 const cause = { id: 'majority-in-one-zone', reason: 'No majority.', fix: 'Spread the pods.' }
 
+test('safety checks before the fault neither shorten the hold nor count as time of the fault', async () => {
+  const plain = await trial({ failover: 10 }, { holdMs: 120_000 })
+  const { course, darkMs } = await trial({ failover: 10, prepares: 80 }, { holdMs: 120_000 })
+  expect(course.dark.fromNs - plain.course.dark.fromNs).toBe(80e9)
+  expect(darkMs).toBeGreaterThanOrEqual(120_000)
+})
+
 describe('survives', () => {
   test.each([
     [85, {}],

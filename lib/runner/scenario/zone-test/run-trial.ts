@@ -27,8 +27,8 @@ export interface TrialWorld {
   story(text: string): void
   /** Returns when the fault was seen to act. */
   inject(): Promise<{
-    /** For how long the fault had to wait for other workloads, before it began. */
-    readonly waitedMs?: number
+    /** When it made the first change that the database can feel. */
+    readonly beganNs: number
     /** Brings the zone back. Returns why the database isn't whole again, if it waited in vain. */
     heal(hasFailed: boolean): Promise<string | undefined>
   }>
@@ -89,9 +89,8 @@ export async function runTrial(
   plan: TrialPlan,
 ): Promise<TrialCourse & { readonly thrown?: unknown }> {
   await warmUp(world, plan)
-  const askedNs = world.nowNs()
   const fault = await world.inject()
-  const fromNs = askedNs + Math.floor(fault.waitedMs ?? 0) * 1e6
+  const fromNs = fault.beganNs
   const first = await watchDarkZone(world, plan, fromNs)
   const second = first.hasFailed ? undefined : await world.failAgain?.()
   const { hasFailed, isApplicationDown, ...seen } = second

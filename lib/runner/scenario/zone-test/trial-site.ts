@@ -79,7 +79,7 @@ export const liveSite = {
       sleep: (ms) => delay(ms),
       history,
       story,
-      inject: () => takeZoneAway(context, options, nodes),
+      inject: () => takeZoneAway(context, options, nodes, clients),
       lostServices: async () => {
         const left = await servedServices(cluster, context.databaseNamespace, nodes)
         return services.filter((name) => !left.includes(name))
@@ -100,6 +100,7 @@ async function takeZoneAway(
   context: ScenarioContext,
   { plan, story }: SiteOptions,
   nodes: readonly string[],
+  clients: Pick<Clients, 'nowNs'>,
 ): ReturnType<TrialWorld['inject']> {
   const { timeline, options } = context.run
   const { verb, what, cause } = trialFault(context, plan)
@@ -110,7 +111,7 @@ async function takeZoneAway(
   // Unless the database is seen whole again, the next scenario needs another deployment.
   context.state.isStale = true
   return {
-    waitedMs: context.faultState.waitedMs,
+    beganNs: Math.round(clients.nowNs() - (timeline.nowMs() - context.faultState.beganAtMs) * 1e6),
     heal: async (hasFailed) => {
       story(
         `${hasFailed || plan.hasNoLimit ? '' : `${subject} served steadily. `}Restoring ${what}.`,

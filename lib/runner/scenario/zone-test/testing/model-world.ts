@@ -26,6 +26,8 @@ interface Moment {
 
 /** A made-up database with its primary in zone a. Times are seconds. */
 export interface Model {
+  /** The safety checks and preparations before the fault's first change. */
+  readonly prepares?: number
   /** From the injection until the zone is dark. */
   readonly lands?: number
   readonly failover?: number
@@ -111,9 +113,11 @@ export function modelWorld(model: Model, hasOneWriter: boolean): TrialWorld {
     history: () => new TrialHistory(records, true, hasOneWriter),
     story: () => undefined,
     inject: async () => {
+      if (model.prepares) await pass(model.prepares)
+      const beganNs = now * 1e9
       cut = now + lands
       await pass(lands + 52)
-      return { heal }
+      return { beganNs, heal }
     },
     unavailableData: () => Promise.resolve(model.unavailable ?? []),
     diagnose: () => Promise.resolve(model.diagnoses ?? []),
