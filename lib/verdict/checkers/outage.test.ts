@@ -174,3 +174,73 @@ test('turning a served operation into a failure never shortens an outage', () =>
   )
   fc.assert(property, { seed: 64, numRuns: 150 })
 })
+
+describe('a client with few operations', () => {
+  const slow = (at: number, seconds: number): Partial<Attempt> => ({ doneNs: (at + seconds) * S })
+  /** Up to 3 s lie between two operations, and all have one key, as the reads of a set do. */
+  const sparse = fc
+    .array(fc.integer({ min: 100, max: 3000 }), { minLength: 12, maxLength: 90 })
+    .map((pausesMs): Attempt[] => {
+      let dueNs = 0
+      return pausesMs.map((ms) => {
+        dueNs += ms * 1e6
+        return { zone: 'a', key: 'k', dueNs, doneNs: dueNs + 1e6, hasFailed: false }
+      })
+    })
+  const whole = (attempts: readonly Attempt[]) =>
+    measure(attempts, attempts.at(-1)!.dueNs / S + 1, 1)
+
+  test('has no outage for two slow answers just before the end', () => {
+    const fate: Fate = (at) => ({ key: 'k', ...(at >= 76 && at < 78 && slow(at, 2.5)) })
+    const attempts = load(1, 78, fate)
+    expect(measure(attempts, 80.7, 5)).toMatchObject({ badMs: 0, recovered: true })
+  })
+
+  test('has no outage for any two slow answers', () => {
+    const late = fc.tuple(fc.nat(), fc.double({ min: 1.1, max: 4.9, noNaN: true }))
+    const property = fc.property(sparse, late, late, (attempts, ...both) => {
+      const changed = [...attempts]
+      for (const [pick, seconds] of both) {
+        const one = attempts[pick % attempts.length]!
+        changed[pick % attempts.length] = { ...one, ...slow(one.dueNs / S, seconds) }
+      }
+      expect(whole(changed)).toMatchObject({ badMs: 0, recovered: true })
+    })
+    fc.assert(property, { seed: 85, numRuns: 300 })
+  })
+
+  test('has an outage for two failures or three slow answers in a row, until the next answer', () => {
+    const length = fc.integer({ min: 2, max: 9 })
+    const property = fc.property(sparse, fc.nat(), length, fc.boolean(), (all, pick, n, fails) => {
+      const count = fails ? n : n + 1
+      const from = pick % (all.length - count)
+      const changed = all.map((one, at) =>
+        at < from || at >= from + count
+          ? one
+          : { ...one, ...(fails ? { hasFailed: true } : slow(one.dueNs / S, 1.5)) },
+      )
+      const [second, next] = [all[from + 1]!, all[from + count]!]
+      const seconds = Math.floor(next.dueNs / S) - Math.floor(second.dueNs / S)
+      expect(whole(changed).badMs).toBeGreaterThanOrEqual(Math.max(1, seconds) * 1000)
+    })
+    fc.assert(property, { seed: 85, numRuns: 300 })
+  })
+
+  test.for<[string, number, number, Fate]>([
+    ['one of its answers takes 20 s', 20, 0.05, (at) => at === 40 && slow(at, 20)],
+    ['one of its operations fails', 20, 0.05, (at) => at === 40],
+    ['all its answers are slow', 100, 0.1, (at) => slow(at, 2)],
+    ['it has only two answers, and both are slow', 100, 0.02, (at) => slow(at, 2)],
+    ['a slow answer follows a failure', 2, 1, (at) => at === 40 || (at === 41 && slow(at, 2))],
+    ['one read of a hundred fails just before the end', 0, 1, (at) => at === 97],
+    ['its last read fails', 1, 1, (at) => at === 99],
+    [
+      'one key of 50 is always slow',
+      19,
+      10,
+      (at, index) => ({ key: `${index % 50}`, ...(index % 50 === 0 && slow(at, 2)) }),
+    ],
+  ])('if %s: %i bad seconds', ([, seconds, perSecond, fate]) => {
+    expect(measure(load(perSecond, 100, fate)).badMs).toBe(seconds * 1000)
+  })
+})

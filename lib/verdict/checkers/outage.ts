@@ -48,13 +48,16 @@ export const SLOW_NS = 1e9
 const BAD_SHARE = 0.1
 /** A client sends only a few reads a second, so this many errors in one may be chance. */
 const BY_CHANCE = { errors: 2, aroundNs: 5e9 } as const
+/** So many slow answers among their neighbours on both sides are chance, at any rate of operations. */
+const STRAY = { answers: 2, neighbours: 10, withinNs: 5e9 } as const
 /** A service that keeps failing now and then can get through a few seconds by luck. */
 const FLAPPING = { withinNs: 60e9, share: 0.03, times: 2, endsAfterNs: 20e9 } as const
 
 /**
- * The one measure of an outage, for trials and goals: the sum of its bad seconds. A second is bad if
- * over 10 % of a zone's operations that were due in it failed or took over a second.
- * - One or two such operations count only if the share is as high in the 5 s before and after.
+ * The one measure of downtime, for trials, matchers, goals and reports: the sum of the bad seconds. A
+ * second is bad if over 10 % of a zone's operations that were due in it failed or took over a second.
+ * - One or two such operations count only if the share is as high in the 11 s around them.
+ * - One or two slow answers among prompt ones never count: `strayAnswers`.
  * - A second is also bad if a key fails twice in a row, however small its share is.
  * - A second in which nothing was due is like the one before.
  *
@@ -95,18 +98,21 @@ export function breaksLimit({ badMs, recovered, unsteadyMs }: Outage, limitMs: n
 }
 
 /** @param attempts of one zone, in order */
-function badSeconds(attempts: readonly Attempt[], window: ServiceWindow): number[] {
+function badSeconds(all: readonly Attempt[], window: ServiceWindow): number[] {
+  const strays = strayAnswers(all)
+  const attempts = all.map((one) => (strays.has(one) ? { ...one, doneNs: one.dueNs } : one))
   const dueNs = attempts.map((attempt) => attempt.dueNs)
   const repeated = repeatedFailures(attempts)
   const isBadSecond = (second: number, own: readonly Attempt[]): boolean => {
     if (own.some((attempt) => repeated.has(attempt))) return true
     if (shareOf(own, isBad) <= BAD_SHARE) return false
     if (own.filter(isBad).length > BY_CHANCE.errors) return true
-    const startNs = window.fromNs + second * SECOND_NS
-    const around = attempts.slice(
-      firstAbove(dueNs, startNs - BY_CHANCE.aroundNs),
-      firstAbove(dueNs, startNs + SECOND_NS + BY_CHANCE.aroundNs),
-    )
+    const aroundNs = SECOND_NS + 2 * BY_CHANCE.aroundNs
+    const centredNs = window.fromNs + second * SECOND_NS - BY_CHANCE.aroundNs
+    // The window's end must not cut the surroundings, unless an outage may be beginning there.
+    const latestNs = own.at(-1) === attempts.at(-1) ? Infinity : window.untilNs - aroundNs - 1
+    const fromNs = Math.min(centredNs, latestNs)
+    const around = attempts.slice(firstAbove(dueNs, fromNs), firstAbove(dueNs, fromNs + aroundNs))
     return shareOf(around, isBad) > BAD_SHARE
   }
   const seconds = [...Map.groupBy(attempts, (attempt) => secondOf(attempt, window))]
@@ -115,6 +121,28 @@ function badSeconds(attempts: readonly Attempt[], window: ServiceWindow): number
     const length = (seconds[at + 1]?.[0] ?? end) - second
     return isBadSecond(second, own) ? Array.from({ length }, (_, later) => second + later) : []
   })
+}
+
+/**
+ * The slow answers that say nothing about the service. Each came within 5 s. Most operations around
+ * it were prompt, none failed, and at most one other was slow, also among those of its key.
+ *
+ * @param attempts of one zone, in order
+ */
+function strayAnswers(attempts: readonly Attempt[]): Set<Attempt> {
+  const loneIn = (some: readonly Attempt[]): Attempt[] =>
+    some.filter((one, at) => {
+      if (!isBad(one) || one.hasFailed) return false
+      const near = some.slice(Math.max(0, at - STRAY.neighbours), at + STRAY.neighbours + 1)
+      const bad = near.filter(isBad)
+      return (
+        bad.length <= STRAY.answers &&
+        bad.every(({ hasFailed, dueNs, doneNs }) => !hasFailed && doneNs - dueNs <= STRAY.withinNs)
+      )
+    })
+  if (attempts.length <= 2 * STRAY.answers) return new Set()
+  const loneInKey = new Set([...Map.groupBy(attempts, ({ key }) => key).values()].flatMap(loneIn))
+  return new Set(loneIn(attempts).filter((one) => loneInKey.has(one)))
 }
 
 function repeatedFailures(attempts: readonly Attempt[]): Set<Attempt> {
