@@ -57,7 +57,7 @@ const FLAPPING = { withinNs: 60e9, share: 0.03, times: 2, endsAfterNs: 20e9 } as
  * The one measure of downtime, for trials, matchers, goals and reports: the sum of the bad seconds. A
  * second is bad if over 10 % of a zone's operations that were due in it failed or took over a second.
  * - One or two such operations count only if the share is as high in the 11 s around them.
- * - One or two slow answers among prompt ones never count: `strayAnswers`.
+ * - One or two slow answers among prompt ones count only if all zones had to wait then.
  * - A second is also bad if a key fails twice in a row, however small its share is.
  * - A second in which nothing was due is like the one before.
  *
@@ -69,7 +69,7 @@ export function measureOutage(attempts: readonly Attempt[], window: ServiceWindo
     .filter(({ dueNs }) => dueNs >= fromNs && dueNs < untilNs)
     .toSorted((a, b) => a.dueNs - b.dueNs)
   const zones = [...Map.groupBy(due, ({ zone }) => zone).values()]
-  const bad = new Set(zones.flatMap((ofZone) => badSeconds(ofZone, window)))
+  const bad = new Set(withoutStrays(zones).flatMap((ofZone) => badSeconds(ofZone, window)))
   const endOf = (startNs: number): number => Math.min(startNs + SECOND_NS, untilNs)
   const starts = [...bad].toSorted((a, b) => a - b).map((second) => fromNs + second * SECOND_NS)
   const lastNs = endOf(starts.at(-1) ?? fromNs - SECOND_NS)
@@ -98,9 +98,7 @@ export function breaksLimit({ badMs, recovered, unsteadyMs }: Outage, limitMs: n
 }
 
 /** @param attempts of one zone, in order */
-function badSeconds(all: readonly Attempt[], window: ServiceWindow): number[] {
-  const strays = strayAnswers(all)
-  const attempts = all.map((one) => (strays.has(one) ? { ...one, doneNs: one.dueNs } : one))
+function badSeconds(attempts: readonly Attempt[], window: ServiceWindow): number[] {
   const dueNs = attempts.map((attempt) => attempt.dueNs)
   const repeated = repeatedFailures(attempts)
   const isBadSecond = (second: number, own: readonly Attempt[]): boolean => {
@@ -120,6 +118,20 @@ function badSeconds(all: readonly Attempt[], window: ServiceWindow): number[] {
   return seconds.flatMap(([second, own], at) => {
     const length = (seconds[at + 1]?.[0] ?? end) - second
     return isBadSecond(second, own) ? Array.from({ length }, (_, later) => second + later) : []
+  })
+}
+
+/** Takes each zone's stray answers for prompt ones, unless all other zones waited at the same time. */
+function withoutStrays(zones: readonly (readonly Attempt[])[]): Attempt[][] {
+  const bad = zones.map((ofZone) => ofZone.filter(isBad))
+  const isShared = ({ dueNs, doneNs }: Attempt): boolean =>
+    zones.length > 1 &&
+    bad.every((ofZone) => ofZone.some((other) => other.dueNs <= doneNs && other.doneNs >= dueNs))
+  return zones.map((ofZone) => {
+    const strays = strayAnswers(ofZone)
+    return ofZone.map((one) =>
+      strays.has(one) && !isShared(one) ? { ...one, doneNs: one.dueNs } : one,
+    )
   })
 }
 

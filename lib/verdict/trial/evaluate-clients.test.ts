@@ -139,8 +139,8 @@ describe('survives', () => {
   })
 
   test('a slow answer is not called a stop', () => {
-    const { verdict } = judge({ change: during('write', 20, 23, { doneNs: 23 * S }) })
-    expect(verdict.service.summary).toMatch(/^Writes took over a second each for 3/)
+    const { verdict } = judge({ change: during('write', 20, 22, { doneNs: 23 * S }) })
+    expect(verdict.service.summary).toMatch(/^Writes took over a second each for 2/)
   })
 
   test('a replica is not behind by writes that are lost, or that only a cut-off zone has', () => {
