@@ -137,6 +137,8 @@ export interface Fault<Params, Plan extends FaultPlan, Effect extends FaultEffec
    * its node shuts down in an orderly way.
    */
   readonly evicts?: 'all' | 'database'
+  /** Set if nothing can take it back. It then acts until its heal has seen everything return. */
+  readonly endsByItself?: true
   /** Set if it needs privileged pods also on a target with EC2. */
   readonly needsRootPods?: true
   /** The same fault for a target without EC2, if that needs another method. */

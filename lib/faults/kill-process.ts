@@ -19,6 +19,7 @@ import { sendSignal, SIGNALLED } from './process-signal.ts'
 export const killProcess: Fault<ProcessParams, ProcessPlan> = {
   ...SIGNALLED,
   name: 'kill-process',
+  endsByItself: true,
   does: 'kills the database in a pod that the run made',
   plan: (view, params) => planProcess(view, 'Kill', params),
   inject: async (context, plan) => {

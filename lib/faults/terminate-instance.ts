@@ -43,6 +43,7 @@ export const terminateInstance: Fault<TerminationParams, TerminationPlan> = {
   hits: 'nodes',
   evicts: 'all',
   reach: 'node',
+  endsByItself: true,
   needs: ['ec2'],
   calls: [
     ['ec2', 'TerminateInstances', 'instances'],

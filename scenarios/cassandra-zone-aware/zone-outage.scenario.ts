@@ -48,15 +48,17 @@ scenario(
     await expect(cassandra).toSeeDown(...victims)
     await expect(keys).toAllBeServedWithout(zone)
     await clients.untilServed({ operations: 200, zones: others })
+    await clients.untilSteady({ zones: others })
 
     await outage.heal()
     await expect(cassandra).toBeUpAndNormal()
     await expect(keys).toReadBack()
     await clients.untilServed({ operations: 100 })
+    await clients.untilSteady({ zones: others })
     await clients.stop()
     await expect(clients).toHaveLostNothing()
     await expect(clients).toHaveBeenAvailableIn(others, { phase: 'before' })
-    await expect(clients).toHaveBeenAvailableIn(others, { phase: 'during' })
+    await expect(clients).toHaveBeenAvailableIn(others)
     await expect(clients).toHaveBeenAvailableIn(others, { phase: 'after' })
   },
 )

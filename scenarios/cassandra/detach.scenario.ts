@@ -33,16 +33,17 @@ for (const { name, force, how } of [
       const torn = isBusy ? await faults.detachVolume(victim, { force: true }) : detached
       await expect(regions).toReadBack({ consistency: 'QUORUM' })
       await clients.untilServed({ operations: 200, zones: others })
+      await clients.untilSteady({ zones: others })
 
       await torn.heal()
       if (isBusy) await detached.heal()
       await expect(victim).toReturn({ sameName: true, sameVolume: true, sameHostId: true })
       await expect(cassandra).toBeUpAndNormal()
       await cassandra.repair(victim)
-      await clients.untilServed({ operations: 100 })
+      await clients.untilSteady({ zones: others })
       await clients.stop()
       await expect(clients).toHaveLostNothing()
-      await expect(clients).toHaveBeenAvailableIn(others, { phase: 'during' })
+      await expect(clients).toHaveBeenAvailableIn(others)
       await expect(regions).toHaveAReplicaInEachOf(zones)
     },
   )

@@ -5,7 +5,7 @@ import { scenario } from '../../fixtures/index.ts'
  * by proving steady state, so each also runs alone, and in any order. While a zone is cordoned, its
  * pod stays Pending for the reasons that the live nodes give, QUORUM works and ALL doesn't. The pod
  * comes back with its name, claim, volume, host ID and rows, and with a new address. Then a volume
- * is detached and a node is terminated, while clients in every zone read and write.
+ * is detached and a node is terminated. Clients in every zone read and write during all three faults.
  */
 const needs = { zones: 3, capabilities: ['exec'] } as const
 
@@ -67,6 +67,9 @@ for (const { name, ordinal, tier, hold, typicalSeconds } of RETURNS) {
       await expect(regions).toReadBack({ consistency: 'QUORUM' })
       const replicas = await regions.replicas()
       const victim = await cassandra.pod(ordinal)
+      const clients = await cassandra.clientsInEveryZone({ workload: 'set' })
+      await clients.start()
+      await clients.untilServed({ operations: 100 })
 
       const outage = await faults.cordonZone(victim.zone)
       await victim.delete()
@@ -85,6 +88,7 @@ for (const { name, ordinal, tier, hold, typicalSeconds } of RETURNS) {
           await expect(regions).toBeRefusedAt('ALL')
         },
       })
+      await clients.untilSteady()
 
       await outage.heal()
       await expect(victim).toReturn({
@@ -99,6 +103,10 @@ for (const { name, ordinal, tier, hold, typicalSeconds } of RETURNS) {
       await expect(regions).toHaveTheReplicas(replicas)
       await expect(regions).toHaveAReplicaInEachOf(zones)
       await expect(regions).toReadBack({ consistency: 'QUORUM' })
+      await clients.untilSteady()
+      await clients.stop()
+      await expect(clients).toHaveLostNothing()
+      await expect(clients).toHaveBeenAvailableIn(zones)
     },
   )
 }
@@ -154,14 +162,16 @@ scenario(
 
     // Without force, a Xen instance would keep the volume.
     const detached = await faults.detachVolume(victim, { force: true })
-    await clients.untilServed({ operations: 200, zones: others })
+    await expect(regions).toReadBack({ consistency: 'QUORUM' })
+    await clients.untilSteady({ zones: others })
 
     await detached.heal()
     await expect(victim).toReturn({ sameName: true, sameVolume: true, sameHostId: true })
     await expect(cassandra).toBeUpAndNormal()
+    await clients.untilSteady({ zones: others })
     await clients.stop()
     await expect(clients).toHaveLostNothing()
-    await expect(clients).toHaveBeenAvailableIn(others, { phase: 'during' })
+    await expect(clients).toHaveBeenAvailableIn(others)
     // The replica loses writes that it had acknowledged but not synced, so an operator repairs it.
     await cassandra.repair(victim)
     await expect(regions).toHaveAReplicaInEachOf(zones)
@@ -191,16 +201,19 @@ scenario(
     await clients.untilServed({ operations: 100 })
 
     const terminated = await faults.terminateInstance(victim, { outOfService: true })
-    await clients.untilServed({ operations: 40, zones: others })
+    await expect(cassandra).toSeeDown(victim)
+    await expect(regions).toReadBack({ consistency: 'QUORUM' })
+    await clients.untilSteady({ zones: others })
 
     await terminated.heal()
     await expect(victim).toReturn({ sameName: true, sameVolume: true, sameHostId: true })
     await expect(cassandra).toBeUpAndNormal()
-    await clients.stop()
-    await expect(clients).toHaveLostNothing()
-    await expect(clients).toHaveBeenAvailableIn(others, { phase: 'during' })
     await expect(regions).toHaveAReplicaInEachOf(zones)
     await expect(regions).toReadBack({ consistency: 'QUORUM' })
+    await clients.untilSteady({ zones: others })
+    await clients.stop()
+    await expect(clients).toHaveLostNothing()
+    await expect(clients).toHaveBeenAvailableIn(others)
   },
 )
 

@@ -27,15 +27,15 @@ scenario(
     const stop = await faults.stopInstance(victim)
     await expect(cassandra).toSeeDown(victim)
     await expect(regions).toReadBack({ consistency: 'QUORUM' })
-    await clients.untilServed({ operations: 40, zones: others })
+    await clients.untilSteady({ zones: others })
 
     await stop.heal()
     await expect(cassandra).toBeUpAndNormal()
     // A graceful node shutdown has ended the client on that instance for good.
-    await clients.untilServed({ operations: 100, zones: others })
+    await clients.untilSteady({ zones: others })
     await clients.stop()
     await expect(clients).toHaveLostNothing()
-    await expect(clients).toHaveBeenAvailableIn(others, { phase: 'during' })
+    await expect(clients).toHaveBeenAvailableIn(others)
     await expect(regions).toBeOnEveryReplica()
   },
 )
@@ -73,6 +73,7 @@ scenario(
   async ({ zones, cassandra, faults, expect }) => {
     const regions = await cassandra.writeAwsRegions({ consistency: 'QUORUM' })
     const victim = await cassandra.pod(1)
+    const others = zones.filter(({ name }) => name !== victim.zone)
     await victim.watch()
     const clients = await cassandra.clientsInEveryZone({ workload: 'set' })
     await clients.start()
@@ -81,13 +82,14 @@ scenario(
     const end = await faults.terminateInstance(victim)
     await expect(cassandra).toSeeDown(victim)
     await expect(regions).toReadBack({ consistency: 'QUORUM' })
+    await clients.untilSteady({ zones: others })
     await end.heal()
     await expect(victim).toReturn({ sameName: true, sameVolume: true, sameHostId: true })
     await expect(cassandra).toBeUpAndNormal()
+    await clients.untilSteady({ zones: others })
     await clients.stop()
     await expect(clients).toHaveLostNothing()
-    const others = zones.filter(({ name }) => name !== victim.zone)
-    await expect(clients).toHaveBeenAvailableIn(others, { phase: 'during' })
+    await expect(clients).toHaveBeenAvailableIn(others)
     await expect(regions).toHaveAReplicaInEachOf(zones)
   },
 )

@@ -32,14 +32,16 @@ scenario(
       { consistency: 'QUORUM' },
     )
     await clients.untilServed({ operations: 200, zones: others })
+    await clients.untilSteady({ zones: others })
 
     await partition.heal()
     await expect(cassandra).toBeUpAndNormal()
     await clients.untilServed({ operations: 100 })
+    await clients.untilSteady({ zones: others })
     await expect(clients).toBeOnEveryReplica({ repairFrom: victim })
     await clients.stop()
     await expect(clients).toHaveLostNothing()
-    await expect(clients).toHaveBeenAvailableIn(others, { phase: 'during' })
+    await expect(clients).toHaveBeenAvailableIn(others)
     await expect(clients).toHaveBeenRefusedIn([victim.zone], { phase: 'during' })
     await expect(clients).toHaveBeenAvailableIn(zones, { phase: 'after' })
     await expect(regions).toBeOnEveryReplica()

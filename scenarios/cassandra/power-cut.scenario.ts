@@ -20,6 +20,7 @@ scenario(
   async ({ zones, cassandra, faults, expect }) => {
     const regions = await cassandra.writeAwsRegions({ consistency: 'QUORUM' })
     const victim = await cassandra.pod(1)
+    const others = zones.filter(({ name }) => name !== victim.zone)
     await victim.watch()
     const clients = await cassandra.clientsInEveryZone({ workload: 'set' })
     await clients.start()
@@ -30,15 +31,16 @@ scenario(
     await expect(victim).toBeHeld()
     await expect(regions).toReadBack({ consistency: 'QUORUM' })
     await expect(regions).toBeRefusedAt('ALL')
+    await clients.untilSteady({ zones: others })
 
     await cut.heal()
     await expect(victim).toReturn({ sameName: true, sameVolume: true, sameHostId: true })
     await expect(cassandra).toBeUpAndNormal()
     await clients.untilServed({ operations: 100 })
+    await clients.untilSteady({ zones: others })
     await clients.stop()
     await expect(clients).toHaveLostNothing()
-    const others = zones.filter(({ name }) => name !== victim.zone)
-    await expect(clients).toHaveBeenAvailableIn(others, { phase: 'during' })
+    await expect(clients).toHaveBeenAvailableIn(others)
     await expect(clients).toHaveBeenAvailableIn(others, { phase: 'after' })
     // The replica loses writes that it had acknowledged but not synced, so an operator repairs it.
     await cassandra.repair(victim)

@@ -34,14 +34,16 @@ async function survive(
     { consistency: 'QUORUM' },
   )
   await expect(clients).toGoOnIn(others, { operations: 200 })
+  await clients.untilSteady({ zones: others })
 
   await outage.heal()
   await expect(cassandra).toBeUpAndNormal()
   await clients.untilServed({ operations: 100 })
+  await clients.untilSteady({ zones: others })
   await clients.stop()
   await expect(clients).toHaveLostNoMoreThanAllowed()
   await expect(clients).toHaveBeenAvailableIn(others, { phase: 'before' })
-  await expect(clients).toHaveBeenAvailableIn(others, { phase: 'during' })
+  await expect(clients).toHaveBeenAvailableIn(others)
   await expect(clients).toHaveBeenAvailableIn(others, { phase: 'after' })
   await expect(keys).toReadBack()
   // A power cut loses writes that a replica had acknowledged but not synced. A repair brings them back.

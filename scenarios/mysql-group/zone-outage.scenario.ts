@@ -36,12 +36,12 @@ scenario(
     await outage.heal()
     await expect(mysql).toReplicate()
     await clients.untilServed({ operations: 100 })
+    await clients.untilSteady({ zones: others })
     await clients.stop()
     await expect(clients).toHaveLostNothing()
     await expect(clients).toHaveHadOnePrimary()
     await expect(clients).toHaveBeenAvailableIn(others, { phase: 'before' })
     await expect(clients).toHaveBeenAvailableIn(others, {
-      phase: 'during',
       of: 'writes',
       maxGapMs: TAKES_OVER_MS,
     })

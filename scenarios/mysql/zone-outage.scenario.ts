@@ -44,16 +44,18 @@ scenario(
     await expect(mysql).toBeReadFrom([1])
     await expect(hello).toReadBack()
     await clients.untilServed({ operations: 40, zones: others })
+    await clients.untilSteady({ zones: others, of: 'reads' })
 
     await outage.heal()
     await expect(mysql).toReplicate()
     // A fifth of these are reads that any server may answer, and their check needs 20.
     await clients.untilServed({ operations: 300 })
+    await clients.untilSteady({ zones: others, of: 'reads' })
     await clients.stop()
     await expect(clients).toHaveLostNothing()
     await expect(clients).toHaveBeenAvailableIn(others, { phase: 'before' })
     await expect(clients).toHaveBeenRefusedIn(others, { phase: 'during', of: 'writes' })
-    await expect(clients).toHaveBeenAvailableIn(others, { phase: 'during', of: 'reads' })
+    await expect(clients).toHaveBeenAvailableIn(others, { of: 'reads' })
     await expect(clients).toHaveBeenAvailableIn(others, { phase: 'after', of: 'reads' })
     await expect(clients).toHaveBeenAvailableIn(others, {
       phase: 'after',
@@ -89,6 +91,7 @@ scenario(
     await expect(mysql).toBeReadFrom([0])
     await expect(hello).toReadBack()
     await clients.untilServed({ operations: 100, zones: others })
+    await clients.untilSteady({ zones: others, of: 'writes' })
 
     await outage.heal()
     // The part of the relay log that the replica had in memory may be lost: then an operator clones
@@ -96,10 +99,11 @@ scenario(
     await mysql.mendReplica(replica)
     await expect(mysql).toReplicate()
     await clients.untilServed({ operations: 100 })
+    await clients.untilSteady({ zones: others, of: 'writes' })
     await clients.stop()
     await expect(clients).toHaveLostNothing()
     await expect(clients).toHaveBeenAvailableIn(others, { phase: 'before' })
-    await expect(clients).toHaveBeenAvailableIn(others, { phase: 'during', of: 'writes' })
+    await expect(clients).toHaveBeenAvailableIn(others, { of: 'writes' })
     await expect(clients).toHaveBeenAvailableIn(others, { phase: 'after' })
     await expect(hello).toBeOnEveryServer()
     await expect(meanwhile).toBeOnEveryServer()
@@ -122,15 +126,16 @@ async function goOnWriting(
   const outage = await take(primary)
   await mysql.untilFailedOver(primary)
   await expect(clients).toGoOnIn(others, { operations: 300 })
+  await clients.untilSteady({ zones: others, of: 'reads' })
 
   await outage.heal()
   await clients.untilServed({ operations: 100 })
+  await clients.untilSteady({ zones: others })
   await clients.stop()
   await expect(clients).toHaveLostNoMoreThanAllowed()
   await expect(clients).toHaveBeenAvailableIn(others, { phase: 'before' })
-  await expect(clients).toHaveBeenAvailableIn(others, { phase: 'during', of: 'reads' })
+  await expect(clients).toHaveBeenAvailableIn(others, { of: 'reads' })
   await expect(clients).toHaveBeenAvailableIn(others, {
-    phase: 'during',
     of: 'writes',
     maxGapMs: FAILS_OVER_MS,
     hint:

@@ -28,11 +28,11 @@ scenario(
     await outage.heal()
     await expect(postgresql).toReplicate()
     await clients.untilServed({ operations: 100 })
+    await clients.untilSteady({ zones: others, of: 'writes' })
     await clients.stop()
     await expect(clients).toHaveLostNothing()
     await expect(clients).toHaveHadOnePrimary()
     await expect(clients).toHaveBeenAvailableIn(others, {
-      phase: 'during',
       of: 'writes',
       maxGapMs: 150_000,
     })

@@ -29,11 +29,11 @@ scenario(
     await drained.heal()
     await expect(postgresql).toReplicate()
     await clients.untilServed({ operations: 100 })
+    await clients.untilSteady({ of: 'writes' })
     await clients.stop()
     await expect(clients).toHaveLostNothing()
     await expect(clients).toHaveHadOnePrimary()
     await expect(clients).toHaveBeenAvailableIn(zones, {
-      phase: 'during',
       of: 'writes',
       maxGapMs: 45_000,
     })

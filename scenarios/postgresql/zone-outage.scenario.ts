@@ -38,15 +38,17 @@ async function loseThePrimary(
   const outage = await faults.zoneOutage(primary.zone)
   await postgresql.untilFailedOver(primary)
   await clients.untilServed({ operations: 100, zones: others })
+  await clients.untilSteady({ zones: others, of: 'reads' })
 
   await outage.heal()
   await expect(postgresql).toReplicate()
   await clients.untilServed({ operations: 100 })
+  await clients.untilSteady({ zones: others })
   await clients.stop()
   await expect(clients).toHaveHadOnePrimary()
   await expect(clients).toHaveBeenAvailableIn(others, { phase: 'before' })
-  await expect(clients).toHaveBeenAvailableIn(others, { phase: 'during', of: 'reads' })
-  await expect(clients).toHaveBeenAvailableIn(others, { phase: 'during', of: 'writes', maxGapMs })
+  await expect(clients).toHaveBeenAvailableIn(others, { of: 'reads' })
+  await expect(clients).toHaveBeenAvailableIn(others, { of: 'writes', maxGapMs })
   await expect(clients).toHaveBeenAvailableIn(others, { phase: 'after' })
   return clients
 }

@@ -17,8 +17,9 @@ scenario(
     await expect(clients).toGoOnIn(zones, { operations: 200 })
     await delay.heal()
     await expect(database).toBeHealthy()
+    await clients.untilSteady()
     await clients.stop()
     await expect(clients).toHaveLostNothing()
-    await expect(clients).toHaveBeenAvailableIn(zones, { phase: 'during', maxGapMs: 5000 })
+    await expect(clients).toHaveBeenAvailableIn(zones, { maxGapMs: 5000 })
   },
 )

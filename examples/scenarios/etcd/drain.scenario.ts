@@ -18,10 +18,10 @@ scenario(
       await drain.heal()
       await expect(database).toBeHealthy()
     }
+    await clients.untilSteady()
     await clients.stop()
     await expect(clients).toHaveLostNothing()
     await expect(clients).toHaveBeenAvailableIn(zones, {
-      phase: 'during',
       of: 'writes',
       maxGapMs: 10_000,
     })

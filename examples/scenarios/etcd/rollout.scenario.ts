@@ -26,10 +26,9 @@ scenario(
     await expect(clients).toGoOnIn(zones, { operations: 100 })
     await rollout.heal()
     await expect(database).toBeHealthy()
+    await clients.untilSteady()
     await clients.stop()
     await expect(clients).toHaveLostNothing()
-    for (const phase of ['during', 'recovering'] as const) {
-      await expect(clients).toHaveBeenAvailableIn(zones, { phase, of: 'writes', maxGapMs: 10_000 })
-    }
+    await expect(clients).toHaveBeenAvailableIn(zones, { of: 'writes', maxGapMs: 10_000 })
   },
 )

@@ -35,10 +35,12 @@ scenario(
       proof: async () => (await primary.exec(ping, { mayFail: true })).exitCode !== 0,
     })
     await expect(clients).toGoOnIn(zones, { operations: 200 })
+    await clients.untilSteady({ of: 'writes' })
     await policy.heal()
     await expect(database).toBeHealthy()
+    await clients.untilSteady({ of: 'writes' })
     await clients.stop()
     await expect(clients).toHaveLostNothing()
-    await expect(clients).toHaveBeenAvailableIn(zones, { phase: 'during', of: 'writes' })
+    await expect(clients).toHaveBeenAvailableIn(zones, { of: 'writes' })
   },
 )

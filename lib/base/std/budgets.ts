@@ -136,6 +136,8 @@ export const BUDGETS = {
   workerStops: 10_000,
   /** Clients in the zones to have some operations acknowledged, a few seconds' worth. */
   clientsServed: 60_000,
+  /** Clients to be served steadily again. It is longer than the default limit on downtime. */
+  clientsSteady: 160_000,
   /** Clients in the zones have ended their running operations, and their histories are read. */
   clientsStop: 60_000,
   /** The time to write a change to the run's record in the cluster, before the change is made. */

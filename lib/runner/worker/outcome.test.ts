@@ -16,7 +16,7 @@ test.for([
   ],
   ['a missing await', outcomeOfError(new InconclusiveError('An await is missing.')), 0],
   ['a refusal', outcomeOfError(new PreflightError('No consent.')), 0],
-  ['a scenario without a check', { ...outcomeOfEvidence([]), hint: undefined }, 0],
+  ['a doubt', outcomeOfEvidence([{ check: 'c', verdict: 'unknown', summary: 'Unclear.' }]), 0],
 ] as const)('a busy machine and %s', ([, result, count]) => {
   const machine = { cores: 2, memoryGib: 8, system: 'Linux 6', load: 5 }
   expect(adviceFor(result, { machine, target: sampleSummary.target })).toHaveLength(count)

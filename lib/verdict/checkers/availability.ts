@@ -4,6 +4,7 @@ import type { Judgement } from '../../base/model/verdict.ts'
 import { brokenLimitsText, type CheckedLimit, phaseText } from './availability-text.ts'
 import { judge, type Quantiles, quantilesMs, seconds } from './findings.ts'
 import { longestGap, type OperationTimes } from './longest-gap.ts'
+import { SLOW_NS } from './outage.ts'
 import { needsProof, type Phase } from './phases.ts'
 
 /** What the measures of outages are called. Some say in brackets for which operations. */
@@ -27,6 +28,8 @@ export interface AvailabilityExpectation {
   readonly maxGapMs?: number
   /** Until the first success of an operation that was sent in the phase. */
   readonly maxFirstSuccessMs?: number
+  /** Further phases in which the limits hold, however few operations they have. */
+  readonly alsoIn?: readonly Phase[]
 }
 
 export interface AvailabilityOptions {
@@ -82,6 +85,7 @@ interface ZoneHistory extends OperationTimes {
  *   load.
  * - The first success is the first acknowledgement of an operation that was sent in the phase.
  * - Until a fault was seen to act, failures and gaps count, but answers prove nothing: `countedFor`.
+ *   Nor do those that came after the heal.
  *
  * The verdict is false when an expectation is not met. It is unknown when too few operations were
  * acknowledged, or none was due. Operations without a record count as `info`: see
@@ -117,12 +121,16 @@ export function checkAvailability(
     measures.push(...limits.map(({ measure }) => measure))
     broken.push(...limits.filter(({ measure }) => !measure.holds))
     const needed = expected.minAcknowledged ?? (expected.maxRatio === undefined ? 1 : 0)
-    const { row } = counted.proven
-    if (mustProve && (row.ok < needed || row.due === 0)) {
+    const { row, late } = counted.proven
+    const isHealed = phase.name === 'during' && phase !== phases.at(-1)
+    const [okCount, heldCount] = isHealed ? [row.ok - late.count, late.slow] : [row.ok, 0]
+    const where = `${what} in ${expected.zone} were acknowledged`
+    if (mustProve && (okCount < needed || row.due === 0)) {
       unknown.push(
-        `Only ${row.ok} of ${row.due} ${what} in ${expected.zone} were acknowledged ` +
-          `${phaseText(phase, phases)}, and the check needs ${needed || 'some'}.`,
+        `Only ${okCount} of ${row.due} ${where} ${phaseText(phase, phases)}, and the check needs ${needed || 'some'}.`,
       )
+    } else if (heldCount > 0 && (row.ok - heldCount) / row.due < (expected.minRatio ?? 0)) {
+      unknown.push(`${heldCount} of ${row.due} ${where} only after the heal, which proves nothing.`)
     }
   }
   if (broken.length === 0) return judge([], unknown, summaries.join(' '), { zones: seen, measures })
@@ -144,7 +152,10 @@ function casesOf(
       `There is no phase ${expected.phase}; there are ${phases.map(({ name }) => name).join(', ')}.`,
     )
   }
-  return named.map((phase) => ({ expected, phase, mustProve: needsProof(phase, named) }))
+  return [
+    ...named.map((phase) => ({ expected, phase, mustProve: needsProof(phase, named) })),
+    ...(expected.alsoIn ?? []).map((phase) => ({ expected, phase, mustProve: false })),
+  ]
 }
 
 function zonesOf(history: Iterable<OperationRecord>): Map<string, ZoneHistory> {
@@ -167,6 +178,8 @@ function zonesOf(history: Iterable<OperationRecord>): Map<string, ZoneHistory> {
 interface Part {
   readonly phase: Phase
   readonly row: ZoneAvailability
+  /** The acknowledgements that came after its end, and those of them that were already slow by then. */
+  readonly late: { readonly count: number; readonly slow: number }
 }
 
 interface Counted {
@@ -185,7 +198,7 @@ function countedFor(
 ): Counted {
   const from = (fromNs: number): Part => {
     const phase = { ...whole, fromNs: Math.max(whole.fromNs, fromNs) }
-    return { phase, row: measure(zone, ofZone, phase, uncertaintyNs) }
+    return { phase, ...measure(zone, ofZone, phase, uncertaintyNs) }
   }
   const { seenNs = [] } = whole
   const proven = from(
@@ -194,7 +207,7 @@ function countedFor(
   if (seenNs.length === 0) return { all: proven, proven }
   const failed = ofZone.records.filter((one) => one.outcome !== 'ok' && one.dueNs >= whole.fromNs)
   const [failedNs = Infinity] = rising(failed.map(({ dueNs }) => dueNs - Math.ceil(uncertaintyNs)))
-  const { phase, row } = from(Math.min(failedNs, ...seenNs))
+  const { phase, row, late } = from(Math.min(failedNs, ...seenNs))
   const { firstSuccessMs: _unproven, ...counts } = row
   const { firstSuccessMs } = proven.row
   // The wait for the first answer may have begun, and even ended, before the fault was seen.
@@ -203,7 +216,7 @@ function countedFor(
   const first =
     firstSuccessMs === undefined ? {} : { firstSuccessMs: Math.max(firstSuccessMs, waitedMs) }
   return {
-    all: { phase, row: { ...counts, ...first, longestGap: longestGap(ofZone, whole) } },
+    all: { phase, late, row: { ...counts, ...first, longestGap: longestGap(ofZone, whole) } },
     proven,
   }
 }
@@ -213,7 +226,8 @@ function measure(
   ofZone: ZoneHistory,
   phase: Phase,
   uncertaintyNs: number,
-): ZoneAvailability {
+): Omit<Part, 'phase'> {
+  const late = { count: 0, slow: 0 }
   const counts: Record<OperationOutcome, number> = { ok: 0, fail: 0, info: 0 }
   const errors = new Map<string, number>()
   const latenciesNs: number[] = []
@@ -223,12 +237,16 @@ function measure(
     if (outcome === 'ok' && inPhase) firstOkNs = Math.min(firstOkNs, doneNs)
     if (dueNs - uncertaintyNs < phase.fromNs || dueNs + uncertaintyNs >= phase.untilNs) continue
     counts[outcome] += 1
+    if (outcome === 'ok' && doneNs >= phase.untilNs) {
+      late.count += 1
+      if (phase.untilNs - dueNs > SLOW_NS) late.slow += 1
+    }
     if (outcome === 'ok') latenciesNs.push(doneNs - dueNs)
     else errors.set(error, (errors.get(error) ?? 0) + 1)
   }
   const due = counts.ok + counts.fail + counts.info
   const latencyMs = quantilesMs(latenciesNs)
-  return {
+  const row = {
     zone,
     phase: phase.name,
     due,
@@ -241,6 +259,7 @@ function measure(
     ...(counts.ok === 0 ? {} : { latencyMs }),
     errors: Object.fromEntries([...errors].toSorted(([, a], [, b]) => b - a)),
   }
+  return { row, late }
 }
 
 function rising(numbers: readonly number[]): number[] {

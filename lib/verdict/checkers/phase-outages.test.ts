@@ -1,35 +1,38 @@
 import { expect, test } from 'vitest'
-import { outagesIn, withOutages } from './phase-outages.ts'
+import { judgeDowntime } from './phase-outages.ts'
 import { record } from './testing/records.ts'
 
-const during = (from: number, until: number) => ({
-  name: 'during',
+const phase = (name: string, from: number, until: number) => ({
+  name,
   fromNs: from * 1e9,
   untilNs: until * 1e9,
 })
-
-test('phases that touch have one outage, and a load without reads has none of reads', () => {
-  const refused = Array.from({ length: 20 }, (_, second) =>
-    record({ kind: 'insert', sentNs: second * 1e9, doneNs: second * 1e9, outcome: 'fail' }),
-  )
-  expect(outagesIn(refused, [during(0, 4), during(4, 8), during(10, 13)])).toMatchObject([
-    { of: 'writes', badMs: 8000 },
-    { of: 'writes', badMs: 3000 },
-  ])
-})
+const refused = Array.from({ length: 20 }, (_, second) =>
+  record({ kind: 'insert', sentNs: second * 1e9, doneNs: second * 1e9, outcome: 'fail' }),
+)
 
 test.for([
-  [8000, 'true', ['writes', 'reads']],
-  [7999, 'false', ['writes']],
-] as const)(
-  'with a limit of %i ms, the verdict is %s, and names %j',
-  ([limitMs, verdict, named]) => {
-    const evidence = { zones: [], measures: [], details: [] }
-    const outages = [
-      { ...during(0, 10), of: 'writes', badMs: 8000 },
-      { ...during(0, 10), of: 'reads', badMs: 1000 },
-    ]
-    const judgement = withOutages({ verdict: 'true', summary: '', evidence }, outages, limitMs)
-    expect([judgement.verdict, judgement.summary.match(/writes|reads/g)]).toEqual([verdict, named])
-  },
-)
+  ['phases that touch add up', [phase('during', 0, 4), phase('during', 4, 8)]],
+  ['the recovery adds to its fault', [phase('during', 0, 4), phase('recovering', 4, 8)]],
+  ['the longer of two counts', [phase('during', 0, 8), phase('during', 10, 13)]],
+  [
+    'a new fault begins anew',
+    [phase('during', 0, 4), phase('after', 4, 8), phase('during', 8, 13)],
+  ],
+] as const)('%s, and a load without reads has no downtime of reads', ([, phases]) => {
+  expect(judgeDowntime(refused, phases, 8000)).toMatchObject({
+    verdict: 'true',
+    summary: 'The writes had a downtime of 8.0 s (limit: 8.0 s).',
+  })
+  expect(judgeDowntime(refused, phases, 7999).verdict).toBe('false')
+})
+
+test('a broken limit names only the operations that broke it', () => {
+  const reads = refused.map((one) => record({ ...one, kind: 'read', outcome: 'ok' }))
+  const { summary, evidence } = judgeDowntime([...refused, ...reads], [phase('during', 0, 8)], 5000)
+  expect(summary).toBe('The writes had a downtime of 8.0 s (limit: 5.0 s).')
+  expect(evidence.measures).toMatchObject([
+    { what: 'downtime of writes', value: '8.0 s', holds: false },
+    { what: 'downtime of reads', holds: true },
+  ])
+})

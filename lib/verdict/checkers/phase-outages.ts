@@ -1,55 +1,76 @@
 import type { OperationRecord } from '../../base/model/operation.ts'
+import type { Measure } from '../../base/model/scenario.ts'
 import type { Judgement } from '../../base/model/verdict.ts'
+import { formatDuration } from '../../base/std/text.ts'
 import type { AvailabilityEvidence } from './availability.ts'
-import { seconds } from './findings.ts'
 import { attemptsOf, measureOutage } from './outage.ts'
-import type { Phase } from './phases.ts'
+import type { Phase, PhaseName } from './phases.ts'
 
-export interface PhaseOutage {
-  readonly of: string
-  readonly fromNs: number
-  readonly untilNs: number
-  readonly badMs: number
+type Window = { fromNs: number; untilNs: number }
+
+/**
+ * Compares the downtime of writes and of reads with a limit, for each fault. A second counts if it is
+ * bad in any of the history's zones.
+ *
+ * @param name of all the phases, if they have one
+ */
+export function judgeDowntime(
+  history: readonly OperationRecord[],
+  phases: readonly Phase[],
+  limitMs: number,
+  name?: PhaseName,
+): Judgement<AvailabilityEvidence> {
+  const windows = windowsOf(phases)
+  const limit = formatDuration(limitMs)
+  const whole = downtimes(history, windows)
+  const over = whole.filter(({ ms }) => ms > limitMs)
+  const measures = [...Map.groupBy(history, ({ zone }) => zone)].flatMap(([zone, ofZone]) =>
+    downtimes(ofZone, windows).map(({ group, ms }): Measure => ({
+      of: zone,
+      what: `downtime of ${group}`,
+      ...(name && { phase: name }),
+      value: formatDuration(ms),
+      limit: `at most ${limit}`,
+      holds: ms <= limitMs,
+    })),
+  )
+  const told = (over.length > 0 ? over : whole).map(
+    ({ group, ms }) => `The ${group} had a downtime of ${formatDuration(ms)} (limit: ${limit}).`,
+  )
+  return {
+    verdict: over.length > 0 ? 'false' : 'true',
+    summary: told.join(' '),
+    evidence: { zones: [], measures, details: over.length > 0 ? told : [] },
+  }
 }
 
 /**
- * The outages of writes and of reads in these phases, as trials and goals measure them. Phases that
- * touch count as one, so that the heal of one of two faults doesn't halve an outage.
+ * Phases that touch count as one, so that the heal of one of two faults doesn't halve a downtime. A
+ * fault that comes after a heal begins anew.
  */
-export function outagesIn(
-  history: readonly OperationRecord[],
-  phases: readonly Phase[],
-): PhaseOutage[] {
-  const windows: { fromNs: number; untilNs: number }[] = []
-  for (const { fromNs, untilNs } of phases) {
+function windowsOf(phases: readonly Phase[]): Window[] {
+  const windows: Window[] = []
+  for (const [at, { name, fromNs, untilNs }] of phases.entries()) {
     const last = windows.at(-1)
-    if (last?.untilNs === fromNs) last.untilNs = untilNs
+    const isNewFault = name === 'during' && phases[at - 1]?.name !== 'during'
+    if (last?.untilNs === fromNs && !isNewFault) last.untilNs = untilNs
     else windows.push({ fromNs, untilNs })
   }
-  const attempts = Object.entries(attemptsOf(history, ({ outcome }) => outcome !== 'ok'))
-  return windows.flatMap((window) =>
-    attempts
-      .filter(([, all]) => all.length > 0)
-      .map(([of, all]) => ({
-        of,
-        ...window,
-        badMs: measureOutage(all, { ...window, steadyNs: 0 }).badMs,
-      })),
-  )
+  return windows
 }
 
-/** Adds the outages to a judgement, which becomes false if one of them is over the limit. */
-export function withOutages(
-  judgement: Judgement<AvailabilityEvidence>,
-  outages: readonly PhaseOutage[],
-  limitMs: number,
-): Judgement<AvailabilityEvidence> {
-  const over = outages.filter(({ badMs }) => badMs > limitMs)
-  const told = (over.length > 0 ? over : outages).map(
-    ({ of, badMs }) =>
-      `The ${of} had an outage of ${seconds(badMs * 1e6)} (limit: ${seconds(limitMs * 1e6)}).`,
+/** Of several windows, the longest downtime counts. */
+function downtimes(
+  history: readonly OperationRecord[],
+  windows: readonly Window[],
+): { readonly group: string; readonly ms: number }[] {
+  const due = history.filter(({ dueNs }) =>
+    windows.some(({ fromNs, untilNs }) => dueNs >= fromNs && dueNs < untilNs),
   )
-  return over.length > 0
-    ? { ...judgement, verdict: 'false', summary: [...told, judgement.summary].join(' ') }
-    : { ...judgement, summary: [judgement.summary, ...told].join(' ') }
+  return Object.entries(attemptsOf(due, ({ outcome }) => outcome !== 'ok'))
+    .filter(([, attempts]) => attempts.length > 0)
+    .map(([group, attempts]) => ({
+      group,
+      ms: Math.max(...windows.map((one) => measureOutage(attempts, { ...one, steadyNs: 0 }).badMs)),
+    }))
 }

@@ -12,6 +12,8 @@ export interface Phase {
   readonly faults?: readonly number[]
   /** Set if a gap that begins in it counts in full, so that an early heal can't hide an outage. */
   readonly gapsGoOn?: true
+  /** Set for a recovery in which a fault still acts, because its heal only waits. */
+  readonly isStillActive?: true
 }
 
 /** The life of one fault, from the clients' start. What never happened has the time Infinity. */
@@ -22,6 +24,8 @@ export interface FaultTimes {
   readonly endNs: number
   /** When everything that it took away was back. */
   readonly backNs: number
+  /** Set if its heal takes nothing back, and only waits. */
+  readonly endsByItself?: true | undefined
 }
 
 /**
@@ -73,7 +77,12 @@ export function divideIntoPhases(
     const healed = faults.filter(({ endNs }) => endNs <= startNs)
     const backNs = Math.max(startNs, ...healed.map((fault) => fault.backNs))
     const steadyNs = wholeNs.find((atNs) => atNs >= backNs && atNs <= nextNs) ?? backNs
-    add('recovering', Math.min(nextNs, steadyNs), { faults: [...unrecovered], gapsGoOn: true })
+    const isStillActive = healed.some((one) => one.endsByItself && unrecovered.has(one.number))
+    add('recovering', Math.min(nextNs, steadyNs), {
+      faults: [...unrecovered],
+      gapsGoOn: true,
+      ...(isStillActive && { isStillActive }),
+    })
     add('after', nextNs, { faults: [...unrecovered] })
     unrecovered.clear()
   }

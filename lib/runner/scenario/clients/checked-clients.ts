@@ -10,10 +10,12 @@ export interface CheckedClients {
   readonly records: readonly OperationRecord[]
   readonly readsMayLag: boolean
   readonly clockUncertaintyNs: number
-  untilServed(options: {
-    readonly operations: number
-    readonly zones: readonly { readonly name: string }[]
-  }): Promise<void>
+  /** On the run's clock. */
+  readonly startedAtMs: number
+  /** When everything was last read, on the run's clock. */
+  readonly lastReadsAtMs: number
+  nowNs(): number
+  recordsSoFar(): readonly OperationRecord[]
   endLoad(): Promise<readonly OperationRecord[]>
   sinceFaultMs(): number
   phases(): Phase[]

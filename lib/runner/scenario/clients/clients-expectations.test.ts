@@ -19,6 +19,7 @@ function checksOf(
     },
     run: {
       options,
+      target: { zones: [{ name: 'us-east-1a' }] },
       timeline: { span: (_kind: string, _of: object, work: () => unknown) => work() },
     },
   }
@@ -29,7 +30,10 @@ function checksOf(
     clockUncertaintyNs: 0,
     readsMayLag: false,
     phases: () => [{ name: 'during', fromNs: 0, untilNs: 3e9 }],
-    untilServed: () => Promise.resolve(),
+    startedAtMs: 0,
+    lastReadsAtMs: 0,
+    nowNs: () => 0,
+    recordsSoFar: () => records,
     endLoad: () => Promise.resolve(records),
     sinceFaultMs: () => 0,
   })
@@ -61,6 +65,7 @@ test('transfers count as writes, so served reads do not hide refused transfers',
     record({ kind: 'read-bank', ...at(i) }),
     record({ kind: 'transfer', value: `t${i}`, outcome: 'fail', ...at(i) }),
   ]).flat()
+  records.push(record({ kind: 'transfer', value: 'later', ...at(40) }))
   const checks = checksOf(records)
   const zones = [records[0]?.zone ?? '']
 

@@ -5,18 +5,27 @@ import {
 } from '../../../verdict/checkers/availability.ts'
 import { checkBank } from '../../../verdict/checkers/bank.ts'
 import { checkDurability, type DurabilityEvidence } from '../../../verdict/checkers/durability.ts'
+import { checkGoingOn } from '../../../verdict/checkers/going-on.ts'
 import { checkOnePrimary } from '../../../verdict/checkers/one-primary.ts'
+import { isOf, type OperationGroup } from '../../../verdict/checkers/operation-groups.ts'
+import {
+  checkService,
+  phasesOfClaim,
+  type ServiceClaim,
+} from '../../../verdict/checkers/service.ts'
+import { badBeforeFault } from '../../../verdict/checkers/steady-service.ts'
 import { AvailabilityError, DataLossError, InconclusiveError } from '../../../base/model/errors.ts'
-import type { OperationRecord } from '../../../base/model/operation.ts'
 import type { Judgement } from '../../../base/model/verdict.ts'
-import { WaitTimeoutError } from '../../../base/std/poll.ts'
+import { pollOrLast } from '../../../base/std/poll.ts'
 import type { ScenarioControl } from '../../worker/conduct.ts'
+import { NO_RECORD } from '../../../traffic/workloads/complete-history.ts'
 import { BANK_ACCOUNTS, OPENING_BALANCE } from '../../../traffic/workloads/bank.ts'
-import { conclude, Expectations, type Findings } from '../checks.ts'
+import { Expectations, type Findings } from '../checks.ts'
 import { setupOf } from '../deployment/read-setup.ts'
+import { resolveZones, type ZoneLike } from '../zones.ts'
 import type { CheckedClients } from './checked-clients.ts'
 import { type ReplicasOptions, toBeOnEveryReplica } from './clients-replicas.ts'
-import { REFUSED_MAX_RATIO, servedLimits } from './clients-limits.ts'
+import { defaultLimits, REFUSED_MAX_RATIO } from './clients-limits.ts'
 import { measuredLoss } from './measured-loss.ts'
 import {
   faultBeginNs,
@@ -27,56 +36,46 @@ import {
 } from '../../../verdict/checkers/phases.ts'
 import { withOptions } from '../../../base/model/call-options.ts'
 import { CLIENTS_CHECKS } from './clients-options.ts'
-import { outagesIn, withOutages } from '../../../verdict/checkers/phase-outages.ts'
 
 /** With fewer acknowledged operations the verdict is unknown, because the load was not there. */
 const MIN_ACKNOWLEDGED = 20
 const HISTORIES =
   "Look at what was away at that time, in the picture of report.html. The page also links each zone's operations."
 
-type Zones = readonly (string | { readonly name: string })[]
-
-/**
- * The operations that a check is about; default: all. They differ where one server takes all
- * writes: `reads` are then those that any server may serve. Reads of the latest value go to the
- * first server. They belong to neither group.
- */
-type Operations = 'writes' | 'reads'
+type Zones = readonly ZoneLike[]
 
 /** Checks of `clientsInEveryZone()`. */
 export class ClientsExpectations extends Expectations {
   readonly #clients: CheckedClients
-  readonly #control: Pick<ScenarioControl, 'evidence'>
 
   constructor(clients: CheckedClients) {
-    const control = controlOf(clients)
-    super({ control, run: clients.context.run }, 'clients')
-    this.#control = control
+    super({ control: controlOf(clients), run: clients.context.run }, 'clients')
     this.#clients = clients
     withOptions(this, CLIENTS_CHECKS)
   }
 
-  /** During a fault, the clients of each of these zones get at least this many more answers. */
-  async toGoOnIn(zones: Zones, options: { readonly operations: number }): Promise<void> {
-    const named = zones.map((zone) => (typeof zone === 'string' ? { name: zone } : zone))
-    const names = named.map(({ name }) => name).join(', ')
-    let wrong: string[] = []
-    try {
-      await this.#clients.untilServed({ ...options, zones: named })
-    } catch (error) {
-      if (!(error instanceof InconclusiveError && error.cause instanceof WaitTimeoutError)) {
-        throw error
-      }
-      const { lastSeen, waitedMs } = error.cause
-      wrong = [
-        `In ${Math.round(waitedMs / 1000)} s, the clients got too few answers (${[lastSeen].flat().join(', ')}). ` +
-          `Each zone should get ${options.operations}.`,
-      ]
-    }
-    conclude(this.#control, 'clients go on', AvailabilityError, {
-      wrong,
-      summary: `The clients in ${names} got ${options.operations} or more answers each.`,
-      hint: HISTORIES,
+  /**
+   * During a fault, the clients of each of these zones get at least this many more answers within a
+   * minute. Writes and reads each need their share of them. Answers after the heal don't count.
+   */
+  async toGoOnIn(
+    zones: Zones,
+    options: {
+      readonly operations: number
+      /** Only the `writes` or the `reads`. */
+      readonly of?: OperationGroup
+    },
+  ): Promise<void> {
+    const clients = this.#clients
+    const claim = { ...options, zones: this.#names(zones), fromNs: clients.nowNs() }
+    const step = `go on in ${claim.zones.join(', ')}`
+    await this.check(['clients go on', step], AvailabilityError, async () => {
+      const { answers, ...result } = await pollOrLast(
+        { what: `${options.operations} answers in each zone`, budget: 'clientsServed' },
+        () => checkGoingOn(clients.recordsSoFar(), clients.phases(), claim),
+        ({ isFinal }) => isFinal,
+      )
+      return { ...findingsOf(result), examined: answers, mayBeLoad: true }
     })
   }
 
@@ -84,7 +83,7 @@ export class ClientsExpectations extends Expectations {
   async toHaveLostNothing(options: { readonly minAcknowledged?: number } = {}): Promise<void> {
     const { minAcknowledged = MIN_ACKNOWLEDGED } = options
     await this.check(['clients lose nothing', 'lose nothing'], DataLossError, () =>
-      findingsOf(this.#durability({ minAcknowledged })),
+      this.#ofLastReads(this.#durability({ minAcknowledged })),
     )
   }
 
@@ -115,7 +114,7 @@ export class ClientsExpectations extends Expectations {
         accounts: BANK_ACCOUNTS,
         opening: OPENING_BALANCE,
       })
-      return findingsOf(judgement)
+      return this.#ofLastReads(judgement)
     })
   }
 
@@ -126,9 +125,11 @@ export class ClientsExpectations extends Expectations {
   async toHaveHadOnePrimary(): Promise<void> {
     const { records, clockUncertaintyNs } = this.#clients
     const step = 'have one primary at a time'
-    await this.check(['clients have one primary', step], DataLossError, () =>
-      findingsOf(checkOnePrimary(records, { clockUncertaintyNs })),
-    )
+    await this.check(['clients have one primary', step], DataLossError, () => ({
+      ...findingsOf(checkOnePrimary(records, { clockUncertaintyNs })),
+      examined: this.#acknowledgedWrites(),
+      ...this.#lookedAt({}),
+    }))
   }
 
   /**
@@ -151,61 +152,66 @@ export class ClientsExpectations extends Expectations {
   async toHaveTheirLossMeasured(): Promise<void> {
     const enough = { minAcknowledged: MIN_ACKNOWLEDGED }
     await this.check(['clients’ loss is measured', 'measure what was lost'], DataLossError, () =>
-      findingsOf(measuredLoss(this.#durability(enough), enough)),
+      this.#ofLastReads(measuredLoss(this.#durability(enough), enough)),
     )
   }
 
   /**
-   * The clients of these zones were served in this phase of every fault. `servedLimits` has the
-   * default limits. The verdict is unknown if they weren't served before the fault. During a fault,
-   * failures and gaps count from its injection, but answers prove service only from when it was seen
-   * to act.
+   * The clients of these zones were served, from the injection of each fault until everything was
+   * back and service was steady. Writes and reads must each meet the limits. Without a limit of your
+   * own, the downtime may be 150 s, and a time without any answer as long as one operation's timeout.
+   * Await `clients.untilSteady()` before the heal and before `clients.stop()`. Failures count from the
+   * injection, but answers prove service only between the fault's effect and its heal. The verdict is
+   * unknown if service was bad before the fault.
    */
   async toHaveBeenAvailableIn(
     zones: Zones,
     options: {
-      /** `before`, `during` or `after` the fault, or `recovering` from it. */
-      readonly phase: PhaseName
+      /**
+       * Judges only this phase. By default, 99 % must succeed `before` and `after` the fault. `during`
+       * it and while `recovering`, the only default limit is that on the time without an answer.
+       */
+      readonly phase?: PhaseName
       /** Only the phases of this fault, where the first is 1; default: those of all faults. */
       readonly fault?: number
       /** The share of the due operations that must be acknowledged, 0 to 1. */
       readonly minRatio?: number
       /** The longest time without an acknowledged operation. */
       readonly maxGapMs?: number
-      /** The longest outage in bad seconds, as trials measure it. It also sees a partial outage. */
+      /** The longest downtime, as trials and reports measure it. It also sees a partial outage. */
       readonly maxOutageMs?: number
       /** The longest time until the first success of an operation that was sent in the phase. */
       readonly maxFirstSuccessMs?: number
       /** With fewer acknowledged operations the verdict is unknown; default 20. */
       readonly minAcknowledged?: number
-      /** Only the `writes` or the `reads`; default: all. */
-      readonly of?: Operations
+      /** Only the `writes` or the `reads`. */
+      readonly of?: OperationGroup
       /** Advice for a failed check; default: where to look. */
       readonly hint?: string
-    },
+    } = {},
   ): Promise<void> {
     const { database } = await this.#clients.context.deployment()
-    await this.#available(`are served ${options.phase}`, zones, {
+    await this.#served(`are served ${options.phase ?? 'throughout'}`, zones, {
       minAcknowledged: MIN_ACKNOWLEDGED,
-      ...servedLimits(database)[options.phase],
+      ...defaultLimits(database, options),
       ...options,
     })
   }
 
   /**
-   * The clients of these zones were refused in this phase, except for at most this share. A fault
-   * counts from when it was seen to act.
+   * The clients of these zones were refused in this phase, except for at most this share of the
+   * writes, and of the reads. A fault counts from when it was seen to act.
    */
   async toHaveBeenRefusedIn(
     zones: Zones,
     options: {
       readonly phase: PhaseName
       readonly maxRatio?: number
-      readonly of?: Operations
+      readonly of?: OperationGroup
       readonly fault?: number
     },
   ): Promise<void> {
-    await this.#available(`are refused ${options.phase}`, zones, {
+    await this.#served(`are refused ${options.phase}`, zones, {
       maxRatio: REFUSED_MAX_RATIO,
       ...options,
     })
@@ -227,17 +233,20 @@ export class ClientsExpectations extends Expectations {
       readonly phase: PhaseName
       readonly minMs: number
       readonly maxMs: number
-      readonly of?: Operations
+      readonly of?: OperationGroup
       readonly fault?: number
     },
   ): Promise<void> {
     const { phase, minMs, maxMs, of, fault } = options
-    const names = zones.map((zone) => (typeof zone === 'string' ? zone : zone.name))
+    const names = this.#names(zones)
     const step = `stall in ${names.join(', ')}`
     await this.check([`clients stall ${phase}`, step], AvailabilityError, () => {
       const phases = phasesToCheck(this.#clients.phases(), phase, fault).filter(
         ({ name }) => name === phase,
       )
+      const own = this.#clients.records.filter((one) => names.includes(one.zone) && isOf(one, of))
+      const badBefore = badBeforeFault(own, this.#clients.phases(), of)
+      if (badBefore.length > 0) return { wrong: [], unknown: badBefore, summary: '' }
       const seen = phases.flatMap((one) =>
         this.#seen(one, of)
           .filter(({ zone, due }) => names.includes(zone) && due > 0)
@@ -265,61 +274,65 @@ export class ClientsExpectations extends Expectations {
             : ['The clients of some of these zones sent nothing in this phase.'],
         summary: `The longest time without an acknowledgement, by zone: ${told}.`,
         data: { gaps, zones: rows },
+        examined: rows.reduce((sum, { due }) => sum + due, 0),
+        ...this.#lookedAt(options),
         hint: HISTORIES,
       }
     })
   }
 
-  #seen(phase: Phase, of: Operations | undefined): readonly ZoneAvailability[] {
+  #seen(phase: Phase, of: OperationGroup | undefined): readonly ZoneAvailability[] {
     const { clockUncertaintyNs, records } = this.#clients
     const phases = [phase]
-    const only = records.filter((record) => isOf(record, of))
+    const only = records.filter((record) => isOf(record, of) && record.error !== NO_RECORD)
     return checkAvailability(only, { clockUncertaintyNs, phases, expectations: [] }).evidence.zones
   }
 
-  async #available(
+  async #served(
     verb: string,
     zones: Zones,
-    {
-      of,
-      fault,
-      maxOutageMs,
-      hint = HISTORIES,
-      ...options
-    }: {
-      readonly maxOutageMs?: number
-      readonly maxRatio?: number
-
-      readonly phase: PhaseName
-      readonly fault?: number
-      readonly of?: Operations
-      readonly hint?: string
-    },
+    { hint = HISTORIES, ...options }: Omit<ServiceClaim, 'zones'> & { readonly hint?: string },
   ): Promise<void> {
-    const names = zones.map((zone) => (typeof zone === 'string' ? zone : zone.name))
-    const only = [of, fault && `fault ${fault}`].filter(Boolean).join(', ')
+    const claim = { ...options, zones: this.#names(zones) }
+    const only = [claim.of, claim.fault && `fault ${claim.fault}`].filter(Boolean).join(', ')
     const what = only === '' ? verb : `${verb} (${only})`
-    const step = `${what} in ${names.join(', ')}`
+    const step = `${what} in ${claim.zones.join(', ')}`
     await this.check([`clients ${what}`, step], AvailabilityError, () => {
-      const { clockUncertaintyNs } = this.#clients
-      // As in a trial, a pinned write is no service. But it does refute that all were refused.
-      const records = this.#clients.records.filter(
-        (record) => isOf(record, of) && (!record.pinned || options.maxRatio !== undefined),
-      )
-      const phases = phasesToCheck(this.#clients.phases(), options.phase, fault)
-      const expectations = names.map((zone) => ({ zone, ...options }))
-      const judgement = checkAvailability(records, { clockUncertaintyNs, phases, expectations, of })
-      if (maxOutageMs === undefined)
-        return { ...availabilityFindings(judgement, options.phase, of), hint }
-      const outages = outagesIn(
-        records.filter(({ zone }) => names.includes(zone)),
-        phases.filter(({ name }) => name === options.phase),
-      )
-      return {
-        ...availabilityFindings(withOutages(judgement, outages, maxOutageMs), options.phase, of),
-        hint,
-      }
+      const { records, clockUncertaintyNs } = this.#clients
+      const phases = this.#clients.phases()
+      const judgement = checkService(records, claim, { clockUncertaintyNs, phases })
+      const examined = judgement.evidence.zones
+        .filter((row) => claim.zones.includes(row.zone) && row.phase === (claim.phase ?? 'during'))
+        .reduce((sum, { ok, due }) => sum + (claim.maxRatio === undefined ? ok : due), 0)
+      const findings = availabilityFindings(judgement, claim.phase)
+      return { ...findings, examined, ...this.#lookedAt(claim), hint }
     })
+  }
+
+  #names(zones: Zones): string[] {
+    return resolveZones(zones, this.#clients.context.run.target)
+  }
+
+  /** A claim about one fault, or about the time before all, says nothing of later faults. */
+  #lookedAt(
+    claim: Pick<ServiceClaim, 'phase' | 'fault'>,
+  ): Pick<Findings, 'lookedAtMs' | 'isAboutThePast'> {
+    const all = this.#clients.phases()
+    const isPast = claim.phase === 'before' || claim.fault !== undefined
+    const { untilNs = 0 } = (isPast ? phasesOfClaim(all, claim) : all).at(-1) ?? {}
+    return {
+      lookedAtMs: this.#clients.startedAtMs + untilNs / 1e6,
+      ...(isPast && { isAboutThePast: true }),
+    }
+  }
+
+  #ofLastReads(judgement: Judgement): Findings {
+    const { lastReadsAtMs: lookedAtMs } = this.#clients
+    return { ...findingsOf(judgement), examined: this.#acknowledgedWrites(), lookedAtMs }
+  }
+
+  #acknowledgedWrites(): number {
+    return this.#clients.records.filter((one) => one.outcome === 'ok' && isOf(one, 'writes')).length
   }
 }
 
@@ -332,47 +345,31 @@ function controlOf({ context, subject }: CheckedClients): Pick<ScenarioControl, 
   }
 }
 
-function findingsOf({ verdict, summary, evidence }: Judgement): Findings {
+function findingsOf({
+  verdict,
+  summary,
+  evidence,
+}: Pick<Judgement, 'verdict' | 'summary'> & Partial<Judgement>): Findings {
   return {
     wrong: verdict === 'false' ? [summary] : [],
     unknown: verdict === 'unknown' ? [summary] : [],
     summary,
-    data: evidence,
+    ...(evidence && { data: evidence }),
     hint: HISTORIES,
   }
-}
-
-function isOf({ kind, latest }: OperationRecord, of: Operations | undefined): boolean {
-  const isWrite = kind === 'insert' || kind === 'write' || kind === 'transfer'
-  return of === undefined || (of === 'writes' ? isWrite : !isWrite && latest !== true)
 }
 
 /**
  * Turns a judgement on clients into findings. Clients that were served badly before a fault make
  * the check unknown, not wrong, because there was no steady state.
- *
- * @param of the operations that were judged: `reads` or `writes`; default all
  */
 export function availabilityFindings(
   { verdict, summary, evidence: { measures, ...data } }: Judgement<AvailabilityEvidence>,
-  phase: PhaseName,
-  of?: string,
+  phase: PhaseName | undefined,
 ): Findings {
-  const isSteadyState = phase === 'before'
-  return {
-    wrong: verdict === 'false' && !isSteadyState ? [summary] : [],
-    unknown:
-      verdict === 'unknown'
-        ? [summary]
-        : verdict === 'false' && isSteadyState
-          ? [`No steady state before the fault. ${summary}`]
-          : [],
-    mayBeLoad: true,
-    summary,
-    data,
-    measures:
-      of === undefined
-        ? measures
-        : measures.map((measure) => ({ ...measure, what: `${measure.what} (${of})` })),
-  }
+  const isUnsteady = verdict === 'false' && phase === 'before'
+  const judgement = isUnsteady
+    ? { verdict: 'unknown' as const, summary: `No steady state before the fault. ${summary}` }
+    : { verdict, summary }
+  return { ...findingsOf(judgement), mayBeLoad: true, data, measures }
 }

@@ -1,8 +1,23 @@
-import type { AvailabilityExpectation } from '../../../verdict/checkers/availability.ts'
 import type { PhaseName } from '../../../verdict/checkers/phases.ts'
+import type { ServiceClaim } from '../../../verdict/checkers/service.ts'
+import { DEFAULT_RTO_MS } from '../../../base/model/zone-trial.ts'
 import type { Database } from '../database.ts'
 
-type Limits = Pick<AvailabilityExpectation, 'minRatio' | 'maxGapMs'>
+type Limits = Pick<ServiceClaim, 'minRatio' | 'maxGapMs' | 'maxOutageMs' | 'maxFirstSuccessMs'>
+
+/** The limits that a check of availability gets, where it doesn't set them itself. */
+export function defaultLimits(
+  database: Database,
+  { phase, ...given }: Limits & Pick<ServiceClaim, 'phase'>,
+): Limits {
+  const byPhase = servedLimits(database)
+  if (phase !== undefined && phase !== 'recovering') return byPhase[phase]
+  const { minRatio, maxGapMs, maxOutageMs, maxFirstSuccessMs } = given
+  // Infinity only lifts its own limit.
+  const limits = [minRatio, maxGapMs, maxOutageMs, maxFirstSuccessMs]
+  if (limits.some((limit) => Number.isFinite(limit))) return {}
+  return phase ? byPhase.during : { ...byPhase.during, maxOutageMs: DEFAULT_RTO_MS }
+}
 
 /**
  * The limits for clients in each phase while a quorum is up. A scenario can expect something else.
@@ -10,7 +25,9 @@ type Limits = Pick<AvailabilityExpectation, 'minRatio' | 'maxGapMs'>
  * before and after the fault. During the fault, 82 to 100 % were acknowledged, and the longest gap
  * was 1.6 s.
  */
-export const servedLimits = (database: Database): Readonly<Record<PhaseName, Limits>> => ({
+export const servedLimits = (
+  database: Database,
+): Readonly<Record<Exclude<PhaseName, 'recovering'>, Limits>> => ({
   /**
    * Nothing is broken. One operation in a hundred may fail, because garbage collectors share the
    * cores.
@@ -23,7 +40,6 @@ export const servedLimits = (database: Database): Readonly<Record<PhaseName, Lim
    * operation, which includes connecting.
    */
   during: { maxGapMs: database.operationTimeoutMs },
-  recovering: {},
   /**
    * The same as before the fault. The time in which a node is back but doesn't yet know the others
    * belongs to `recovering`.

@@ -7,6 +7,7 @@ import { type LastReadOptions, readsOfSets } from '../../../traffic/workloads/se
 import { finalSetReads, type SetOptions, setSchedules } from '../../../traffic/workloads/set.ts'
 import { finalSweepReads, sweepSchedules } from '../../../traffic/workloads/sweep.ts'
 import type { ScenarioContext } from '../context.ts'
+import type { ZoneLike } from '../zones.ts'
 
 /** The load that a scenario asks for. */
 export interface LoadParams {
@@ -31,7 +32,7 @@ export interface LoadParams {
   /** The clients end by themselves after this time; milliseconds, default 30 minutes. */
   readonly atMostMs?: number
   /** The zones of the clients; default: every zone. */
-  readonly zones?: readonly { readonly name: string }[]
+  readonly zones?: readonly ZoneLike[]
 }
 
 /** The schedules of a load, and of the last reads after it was stopped. */

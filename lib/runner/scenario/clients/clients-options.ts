@@ -6,14 +6,17 @@ import {
   namedSchema,
   shareSchema,
 } from '../../../base/model/call-options.ts'
+import { isZoneLike } from '../zones.ts'
 
 const amount = amountSchema.optional()
 const share = shareSchema.optional()
-const zones = z.array(namedSchema).optional()
+const zonesSchema = z.array(z.custom(isZoneLike, 'expected a zone or its name'))
+const zones = zonesSchema.optional()
+const of = z.enum(['writes', 'reads']).optional()
 const inPhase = {
   phase: z.enum(PHASE_NAMES),
   fault: z.int().positive().optional(),
-  of: z.enum(['writes', 'reads']).optional(),
+  of,
 }
 
 /** The options of every `clientsInEveryZone()`. */
@@ -32,9 +35,10 @@ export const LOAD_OPTIONS = {
 }
 
 export const UNTIL_SERVED: CallOptions = [0, { operations: amountSchema, zones }]
+export const UNTIL_STEADY: CallOptions = [0, { zones, of, timeoutSeconds: z.unknown().optional() }]
 
 export const CLIENTS_CHECKS: Readonly<Record<string, CallOptions>> = {
-  toGoOnIn: [1, { operations: amountSchema }],
+  toGoOnIn: [1, { operations: amountSchema, of }],
   toHaveLostNothing: [0, { minAcknowledged: amount }],
   toHaveKeptTheirMoney: [0, { minAcknowledged: amount }],
   toBeOnEveryReplica: [
@@ -50,6 +54,7 @@ export const CLIENTS_CHECKS: Readonly<Record<string, CallOptions>> = {
     1,
     {
       ...inPhase,
+      phase: inPhase.phase.optional(),
       minRatio: share,
       maxGapMs: amount,
       maxOutageMs: amount,

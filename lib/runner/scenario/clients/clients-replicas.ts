@@ -74,6 +74,7 @@ export async function toBeOnEveryReplica(
         ? ['No write was missing on a replica before the repair, so the repair was not tested.']
         : []),
     ],
+    examined: count * last.pods.length,
     summary: `Each of ${last.pods.join(', ')} has all ${count} acknowledged ids, ${how}.`,
     data: {
       acknowledged: count,

@@ -15,7 +15,6 @@ import { InconclusiveError, UnmetNeedError } from '../../../base/model/errors.ts
 import type { OperationRecord, Schedule } from '../../../base/model/operation.ts'
 import type { TimelineEvent } from '../../../base/model/timeline.ts'
 import { readNdjson } from '../../../base/std/ndjson.ts'
-import { until, WaitTimeoutError } from '../../../base/std/poll.ts'
 import { banksOf, type ClientsLoad, loadOf, type LoadParams } from './clients-load.ts'
 import { clockUncertaintyNs } from './clock-uncertainty.ts'
 import type { ScenarioContext } from '../context.ts'
@@ -26,7 +25,11 @@ import { setUpData } from './set-up-data.ts'
 import { writeHistories } from './write-histories.ts'
 import { ClientsExpectations } from './clients-expectations.ts'
 import { withOptions } from '../../../base/model/call-options.ts'
-import { UNTIL_SERVED } from './clients-options.ts'
+import { UNTIL_SERVED, UNTIL_STEADY } from './clients-options.ts'
+import { untilServed, untilSteady } from './clients-waits.ts'
+import type { OperationGroup } from '../../../verdict/checkers/operation-groups.ts'
+import { timeLimitMs } from '../../worker/assertions/time-limit.ts'
+import { resolveZones, type ZoneLike } from '../zones.ts'
 import { printAs } from '../../worker/details/printed-form.ts'
 
 /** A database that is ready for clients. */
@@ -59,6 +62,7 @@ export class Clients {
   readonly #database: LoadedDatabase
   #histories: readonly ZoneHistory[] | undefined
   #stoppedAtMs: number | undefined
+  #lastReadsAtMs = 0
 
   /**
    * Starts agents in every zone and gives them their schedules. No operation is sent yet.
@@ -92,7 +96,9 @@ export class Clients {
           access,
           // The zones' present nodes, because a terminated machine may have been replaced.
           zones: await Promise.all(
-            (params.zones ?? run.target.zones).map(({ name }) => liveZone(context, name)),
+            resolveZones(params.zones ?? run.target.zones, run.target).map((name) =>
+              liveZone(context, name),
+            ),
           ),
           runNowNs: () => runNowNs(context),
         }).catch((error: unknown) => {
@@ -125,7 +131,12 @@ export class Clients {
     this.#fleet = fleet
     this.#load = load
     this.#database = database
-    withOptions(this, { untilServed: UNTIL_SERVED, start: [0, {}], stop: [0, {}] })
+    withOptions(this, {
+      untilServed: UNTIL_SERVED,
+      untilSteady: UNTIL_STEADY,
+      start: [0, {}],
+      stop: [0, {}],
+    })
     printAs(this, 'Clients', () => ({
       zones: fleet.agents.map(({ zone }) => zone),
       isStopped: this.#stoppedAtMs !== undefined,
@@ -166,35 +177,43 @@ export class Clients {
   async untilServed(options: {
     readonly operations: number
     /** Default: all. */
-    readonly zones?: readonly { readonly name: string }[]
+    readonly zones?: readonly ZoneLike[]
   }): Promise<void> {
-    const { operations, zones } = options
-    const wanted = this.#fleet.agents.filter(
-      ({ zone }) => zones?.some(({ name }) => name === zone) ?? true,
-    )
-    const known = this.context.run.target.zones.map(({ name }) => name)
-    const stray = zones?.find(({ name }) => !known.includes(name))
-    if (stray || wanted.length === 0) {
-      throw new InconclusiveError(`There are no clients in ${stray?.name ?? 'the given zones'}.`)
-    }
-    const before = new Map(wanted.map((agent) => [agent, acknowledgedBy(agent)]))
+    const { operations } = options
+    const agents = this.#agentsIn(options.zones)
+    const { schedules } = this.#load
     const what = `${operations} operations to be acknowledged in each zone`
-    await this.#step(`wait for ${what}`, async () => {
-      try {
-        await until({ what, budget: 'clientsServed' }, () => {
-          const counts = wanted.map((agent) => acknowledgedBy(agent) - (before.get(agent) ?? 0))
-          return (
-            counts.every((count) => count >= operations) ||
-            wanted.map(({ zone }, i) => `${zone}: ${counts[i]}`)
-          )
-        })
-      } catch (error) {
-        if (!(error instanceof WaitTimeoutError)) throw error
-        throw new InconclusiveError('The clients got too few answers in time.', {
-          cause: error,
-        })
-      }
-    })
+    await this.#step(`wait for ${what}`, () =>
+      untilServed(this, { what, agents, schedules, operations }),
+    )
+  }
+
+  /**
+   * Waits until writes and reads have had no downtime for 5 s since the latest fault or recovery. If
+   * that doesn't happen in time, the scenario goes on, and `toHaveBeenAvailableIn` judges the downtime.
+   */
+  async untilSteady(
+    options: {
+      /** Default: all. */
+      readonly zones?: readonly ZoneLike[]
+      /** Only the `writes` or the `reads`. */
+      readonly of?: OperationGroup
+      /** Default 160. It should be longer than the downtime that you allow. */
+      readonly timeoutSeconds?: number
+    } = {},
+  ): Promise<void> {
+    const zones = this.#agentsIn(options.zones).map(({ zone }) => zone)
+    const limitMs = timeLimitMs('timeoutSeconds', options.timeoutSeconds, 'clientsSteady')
+    await this.#step(`wait for steady service in ${zones.join(', ')}`, () =>
+      untilSteady(this, { zones, of: options.of, limitMs }),
+    )
+  }
+
+  #agentsIn(zones: readonly ZoneLike[] | undefined): readonly RemoteAgent[] {
+    const names = zones && resolveZones(zones, this.context.run.target)
+    const agents = this.#fleet.agents.filter(({ zone }) => names?.includes(zone) ?? true)
+    if (agents.length > 0) return agents
+    throw new InconclusiveError(`There are no clients in ${names?.join(', ')}.`)
   }
 
   /**
@@ -273,6 +292,7 @@ export class Clients {
   }
 
   async #readEverything(): Promise<void> {
+    this.#lastReadsAtMs = runNowNs(this.context) / 1e6
     const last = this.context.seams.lastReads(this.#load.lastReads(this.nowNs() / 1e6))
     if (last.length > 0) await this.#send(last)
     const histories = this.#fleet.histories()
@@ -320,6 +340,16 @@ export class Clients {
 
   get records(): readonly OperationRecord[] {
     return this.histories.flatMap(({ records }) => records)
+  }
+
+  /** @internal */
+  get startedAtMs(): number {
+    return this.#fleet.startRunNs / 1e6
+  }
+
+  /** @internal */
+  get lastReadsAtMs(): number {
+    return this.#lastReadsAtMs
   }
 
   /** Whether replicas that may lag serve the reads that don't ask for the latest value. */
@@ -386,11 +416,6 @@ function asSkip({ control, run }: ScenarioContext, cause: unknown): UnmetNeedErr
 /** The run's clock to the nanosecond; the timeline rounds it. */
 function runNowNs({ run }: ScenarioContext): number {
   return Math.round((performance.timeOrigin - run.startedAtEpochMs + performance.now()) * 1e6)
-}
-
-/** The number of acknowledged operations in the agent's last report. */
-function acknowledgedBy({ status }: RemoteAgent): number {
-  return (status?.clients ?? []).reduce((sum, { counts }) => sum + counts.ok, 0)
 }
 
 /** The file is our own, so its content has our own types. */

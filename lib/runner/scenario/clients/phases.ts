@@ -1,3 +1,4 @@
+import { FAULTS } from '../../../faults/index.ts'
 import { divideIntoPhases, type Phase } from '../../../verdict/checkers/phases.ts'
 import { type PhaseEvent, seenToActMs } from './seen-to-act.ts'
 
@@ -40,6 +41,8 @@ export function phasesOf(
       seenNs: toNs(seenToActMs(events, fault.injected)),
       endNs: toNs(endMs),
       backNs: toNs(backMs),
+      endsByItself: Object.values(FAULTS).find(({ name }) => name === nameOf(fault.injected))
+        ?.endsByItself,
     }
   })
   return divideIntoPhases(times, timesOf(events, [DATABASE_UP]).map(toNs), toNs(untilMs))

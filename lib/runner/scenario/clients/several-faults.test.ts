@@ -11,7 +11,10 @@ type Seconds = readonly [from: number, until: number]
 
 const context = {
   control: { evidence: () => undefined },
-  run: { timeline: { span: (_kind: string, _of: object, work: () => unknown) => work() } },
+  run: {
+    target: { zones: [{ name: 'a' }] },
+    timeline: { span: (_kind: string, _of: object, work: () => unknown) => work() },
+  },
   deployment: () => Promise.resolve({ database: { operationTimeoutMs: 5000 } }),
 }
 
@@ -50,7 +53,10 @@ function checksOf(faults: readonly Seconds[], records: OperationRecord[]): Clien
     clockUncertaintyNs: 0,
     readsMayLag: false,
     phases: () => phasesOf(events, { fromMs: 0, untilMs: 100_000 }),
-    untilServed: () => Promise.resolve(),
+    startedAtMs: 0,
+    lastReadsAtMs: 0,
+    nowNs: () => 0,
+    recordsSoFar: () => records,
     endLoad: () => Promise.resolve(records),
     sinceFaultMs: () => 0,
   })
@@ -110,7 +116,7 @@ test('one key without service leaves no gap, but is an outage as in a trial', as
   const window = { fromNs: 10e9, untilNs: 80e9, steadyNs: 0 }
   const { badMs } = new TrialHistory(records, false, true).service(['a'], window).writes.outage
   await expect(check(badMs)).resolves.toBeUndefined()
-  await expect(check(badMs - 1)).rejects.toThrow('outage of 19')
+  await expect(check(badMs - 1)).rejects.toThrow('downtime of 19')
 })
 
 test('writes that are pinned to one server hide no gap', async () => {

@@ -1,0 +1,105 @@
+import { InconclusiveError } from '../../../base/model/errors.ts'
+import type { Schedule } from '../../../base/model/operation.ts'
+import { NOTICE } from '../../../base/model/timeline.ts'
+import { pollOrLast, until, WaitTimeoutError } from '../../../base/std/poll.ts'
+import { formatDuration } from '../../../base/std/text.ts'
+import type { RemoteAgent } from '../../../traffic/agent/remote/remote-agent.ts'
+import { NO_RECORD } from '../../../traffic/workloads/complete-history.ts'
+import { groupsIn, isOf, type OperationGroup } from '../../../verdict/checkers/operation-groups.ts'
+import { BY_CHANCE, isSteadyAt } from '../../../verdict/checkers/steady-service.ts'
+import type { CheckedClients } from './checked-clients.ts'
+
+type RunningClients = Pick<CheckedClients, 'context' | 'nowNs' | 'recordsSoFar' | 'phases'>
+
+/** `untilServed` waits no longer than this for the next reads to be due. */
+const NEXT_DUE_WITHIN_NS = 15e9
+/** The time for an operation that is due to be answered. */
+const ANSWER_NS = 0.25e9
+/** An agent reports every second. Older records say nothing about the present. */
+const REPORTED_WITHIN_NS = 3e9
+
+/** See `Clients.untilServed`. */
+export async function untilServed(
+  clients: RunningClients,
+  wait: {
+    readonly what: string
+    readonly agents: readonly RemoteAgent[]
+    readonly schedules: readonly Schedule[]
+    readonly operations: number
+  },
+): Promise<void> {
+  const { what, agents, operations } = wait
+  const before = agents.map((agent) => acknowledgedBy(agent))
+  const schedules = wait.schedules.filter(({ zone }) => agents.some((one) => one.zone === zone))
+  const earliestNs = whenAllGroupsWereDue(schedules, clients.nowNs())
+  try {
+    await until({ what, budget: 'clientsServed' }, () => {
+      const counts = agents.map((agent, at) => acknowledgedBy(agent) - (before[at] ?? 0))
+      const isDone = counts.every((count) => count >= operations) && clients.nowNs() >= earliestNs
+      return isDone || agents.map(({ zone }, at) => `${zone}: ${counts[at]}`)
+    })
+  } catch (error) {
+    if (!(error instanceof WaitTimeoutError)) throw error
+    throw new InconclusiveError('The clients got too few answers in time.', { cause: error })
+  }
+}
+
+/**
+ * A check needs answers to writes and to reads, and reads are rare and come at random. So a wait
+ * lasts until each zone has sent more of both than may fail by chance.
+ */
+function whenAllGroupsWereDue(schedules: readonly Schedule[], nowNs: number): number {
+  const timesNs = schedules.flatMap(({ operations }) => {
+    const next = operations.filter(
+      ({ dueNs }) => dueNs > nowNs && dueNs < nowNs + NEXT_DUE_WITHIN_NS,
+    )
+    return groupsIn(next).flatMap((group) =>
+      next
+        .filter((one) => isOf(one, group))
+        .slice(0, BY_CHANCE + 1)
+        .map(({ dueNs }) => dueNs + ANSWER_NS),
+    )
+  })
+  return Math.max(nowNs, ...timesNs)
+}
+
+/** See `Clients.untilSteady`. */
+export async function untilSteady(
+  clients: RunningClients,
+  wait: {
+    readonly zones: readonly string[]
+    readonly of: OperationGroup | undefined
+    readonly limitMs: number
+  },
+): Promise<void> {
+  const { zones, of, limitMs } = wait
+  const { fromNs: changedNs = 0, seenNs = [] } = clients.phases().at(-1) ?? {}
+  const fromNs = Math.max(changedNs, ...seenNs)
+  const look = (): boolean => {
+    const nowNs = clients.nowNs()
+    const records = clients
+      .recordsSoFar()
+      .filter((one) => zones.includes(one.zone) && isOf(one, of))
+    // An operation without a record may still fail, so the time ends before the first recent one.
+    const open = records.filter(
+      ({ dueNs, error }) => error === NO_RECORD && dueNs > nowNs - REPORTED_WITHIN_NS,
+    )
+    const untilNs = Math.min(nowNs, ...open.map(({ dueNs }) => dueNs))
+    return isSteadyAt(records, { fromNs, untilNs })
+  }
+  const isSteady = await pollOrLast(
+    { what: 'steady service', budget: 'clientsSteady', budgetMs: limitMs },
+    look,
+    (answer) => answer,
+  )
+  if (isSteady) return
+  clients.context.run.timeline.emit({
+    kind: NOTICE,
+    text: `Service in ${zones.join(', ')} did not become steady within ${formatDuration(limitMs)}.`,
+  })
+}
+
+/** The number of acknowledged operations in the agent's last report. */
+function acknowledgedBy({ status }: RemoteAgent): number {
+  return (status?.clients ?? []).reduce((sum, { counts }) => sum + counts.ok, 0)
+}

@@ -1,0 +1,61 @@
+import type { OperationRecord } from '../../base/model/operation.ts'
+import { NO_RECORD } from '../../traffic/workloads/complete-history.ts'
+import { groupsIn, isOf, type OperationGroup } from './operation-groups.ts'
+import { attemptsOf, measureOutage, SLOW_NS } from './outage.ts'
+import { faultBeginNs, type Phase } from './phases.ts'
+
+/** Service is steady after this long without downtime. */
+export const STEADY_NS = 5e9
+/** A client sends only a few reads a second, so this many bad ones may be chance. */
+export const BY_CHANCE = 2
+/** The time before a fault that is judged, and the shares that make its service bad. */
+const BEFORE = { lengthNs: 10e9, failed: 0.1, failedOrSlow: 0.5 } as const
+
+/** Whether writes and reads were both steady at the end of this time. */
+export function isSteadyAt(
+  history: readonly OperationRecord[],
+  { fromNs, untilNs }: Pick<Phase, 'fromNs' | 'untilNs'>,
+): boolean {
+  const due = history.filter(({ dueNs }) => dueNs >= fromNs && dueNs < untilNs)
+  const groups = Object.values(attemptsOf(due, ({ outcome }) => outcome !== 'ok'))
+  const present = groups.filter((attempts) => attempts.length > 0)
+  const window = { fromNs, untilNs, steadyNs: STEADY_NS }
+  return present.length > 0 && present.every((one) => measureOutage(one, window).recovered)
+}
+
+/**
+ * Says how service was bad even before the first fault. Nothing that follows can then be put down to
+ * the fault. An operation that the fault has hit counts only if it was slow before.
+ *
+ * @param history of the zones and the operations that a check is about
+ * @returns sentences; none if service was good
+ */
+export function badBeforeFault(
+  history: readonly OperationRecord[],
+  phases: readonly Phase[],
+  of?: OperationGroup,
+): string[] {
+  const faultNs = faultBeginNs(phases)
+  if (faultNs === undefined) return []
+  const due = history.filter(
+    ({ dueNs, error }) =>
+      dueNs >= faultNs - BEFORE.lengthNs && dueNs < faultNs && error !== NO_RECORD,
+  )
+  return [...Map.groupBy(due, ({ zone }) => zone)].flatMap(([zone, ofZone]) =>
+    groupsIn(ofZone, of).flatMap((group) => {
+      const all = ofZone.filter((one) => isOf(one, group))
+      const failed = all.filter(({ outcome, doneNs }) => outcome !== 'ok' && doneNs < faultNs)
+      const slow = all.filter(
+        (one) => !failed.includes(one) && Math.min(one.doneNs, faultNs) - one.dueNs > SLOW_NS,
+      )
+      const isOver = (count: number, share: number): boolean =>
+        count > Math.max(BY_CHANCE, all.length * share)
+      const isBad =
+        isOver(failed.length, BEFORE.failed) ||
+        isOver(failed.length + slow.length, BEFORE.failedOrSlow)
+      return isBad
+        ? `Service was bad even before the fault: of the last ${all.length} ${group} in ${zone}, ${failed.length} failed and ${slow.length} took over a second.`
+        : []
+    }),
+  )
+}
