@@ -3,6 +3,7 @@ import type { Defect, DefectRun } from './defect.ts'
 import type { SeamsOf } from '../../lib/runner/scenario/context.ts'
 import { NO_SABOTAGE } from '../../lib/runner/scenario/seams.ts'
 import { LOST_ZONE_DEFECTS, LOST_ZONE_RUNS } from './cassandra/table-lost-zone.ts'
+import { DEFAULT_RUN_DEFECTS, DEFAULT_RUN_RUNS } from './cassandra/table-default-run.ts'
 import { RACK_DEFECTS, RACK_RUNS } from './cassandra/table-racks.ts'
 import { CASSANDRA_DEFECTS, CASSANDRA_RUNS } from './cassandra/table.ts'
 import { MIGRATION_DEFECTS, MIGRATION_RUNS } from './cassandra/table-migration.ts'
@@ -12,6 +13,7 @@ import { POSTGRESQL_DEFECTS, POSTGRESQL_RUNS } from './postgresql/table.ts'
 /** Every planted defect. Only the proof that the checks can fail loads this. */
 export const DEFECTS: readonly Defect[] = [
   ...CASSANDRA_DEFECTS,
+  ...DEFAULT_RUN_DEFECTS,
   ...LOST_ZONE_DEFECTS,
   ...RACK_DEFECTS,
   ...MIGRATION_DEFECTS,
@@ -24,6 +26,7 @@ export const DEFECTS: readonly Defect[] = [
  */
 export const DEFECT_RUNS: readonly DefectRun[] = [
   ...CASSANDRA_RUNS,
+  ...DEFAULT_RUN_RUNS,
   ...MYSQL_RUNS,
   ...POSTGRESQL_RUNS,
   ...LOST_ZONE_RUNS,

@@ -22,6 +22,14 @@ export async function deleteByForce({
   )
 }
 
+/** Deletes the pod of a server that the fault has spared, and doesn't wait for it. */
+export async function loseAnother(context: ScenarioContext, name: string): Promise<void> {
+  const deployment = await context.ownDeployment()
+  await context.change(deployment, `delete pod ${name}`, ({ core }) =>
+    core.deleteNamespacedPod({ namespace: deployment.workload.namespace, name }),
+  )
+}
+
 /** Pauses the database in the pod that the fault is meant for, and then injects the fault. */
 export async function hangToo<Effect extends FaultEffect>(
   context: ScenarioContext,

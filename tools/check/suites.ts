@@ -31,6 +31,7 @@ export const SUITES: Readonly<Record<string, readonly string[]>> = {
     SABOTAGE,
     SURVEY,
     'lib/discovery/existing/',
+    'test/proof/',
     'test/slow-replica/',
     'fixtures/',
   ],
