@@ -2,6 +2,7 @@ import { expect, test } from 'vitest'
 import { DataLossError } from '../../lib/base/model/errors.ts'
 import { pollOrLast } from '../../lib/base/std/poll.ts'
 import { conclude, type Findings } from '../../lib/runner/scenario/checks.ts'
+import { withoutOtherOptions } from '../../lib/runner/worker/intercept-calls.ts'
 import { type Bench, type Kind, problemsOf } from './frame.ts'
 import { matchersIn } from './public-matchers.ts'
 
@@ -38,6 +39,16 @@ test('a defect, other words or another matcher spoil a case', async () => {
   ])
   expect(await problemsOf('Sample.toHold', ['empty', /./, () => undefined])).toEqual([
     "It doesn't call Sample.toHold through bench.expect.",
+  ])
+})
+
+test('a parameter without a schema spoils a case', async () => {
+  const run = (bench: Bench): Promise<void> =>
+    bench
+      .expect({ checks: withoutOtherOptions(new Sample()) })
+      .toHold(bench, () => ({ examined: 1 }))
+  expect(await problemsOf('Sample.toHold', ['true', /./, run])).toEqual([
+    expect.stringMatching(/has a parameter without a schema/),
   ])
 })
 

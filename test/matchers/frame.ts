@@ -19,6 +19,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import timers from 'node:timers/promises'
 import { vi } from 'vitest'
+import { optionsOf } from '../../lib/base/model/call-options.ts'
 import type { Evidence } from '../../lib/base/model/scenario.ts'
 import { Timeline } from '../../lib/runner/run/timeline.ts'
 import type { ScenarioControl } from '../../lib/runner/worker/conduct.ts'
@@ -47,6 +48,8 @@ export type Case = readonly [kind: Kind, says: RegExp, run: (bench: Bench) => un
 /** The cases by `Class.toMatcher`, with the class that declares the matcher. */
 export type Cases = Readonly<Record<string, readonly Case[]>>
 
+type Calls = Map<string, { readonly isUnchecked: boolean }>
+
 const OUTCOMES: Readonly<Record<Kind, readonly string[]>> = {
   true: ['pass'],
   false: ['fail'],
@@ -60,7 +63,7 @@ const LONGEST_CASE_MS = 3_600_000
 /** Runs a case of a matcher, and returns what is wrong with its result. */
 export async function problemsOf(matcher: string, [kind, says, run]: Case): Promise<string[]> {
   const evidence: Evidence[] = []
-  const called: string[] = []
+  const called: Calls = new Map()
   using folder = mkdtempDisposableSync(join(tmpdir(), 'zonefall-matcher-'))
   const { outcome, reason, foreign, stack } = await onVirtualClock(async () => {
     const timeline = new Timeline(join(folder.path, 'timeline.ndjson'), Date.now(), 'scenario')
@@ -80,7 +83,11 @@ export async function problemsOf(matcher: string, [kind, says, run]: Case): Prom
   if (foreign) return [`It ends with a defect of the harness: ${stack ?? reason}`]
   const said = [...evidence.map(({ summary }) => summary), reason ?? ''].join('\n').trim()
   const problems: string[] = []
-  if (!called.includes(matcher)) problems.push(`It doesn't call ${matcher} through bench.expect.`)
+  if (!called.has(matcher)) problems.push(`It doesn't call ${matcher} through bench.expect.`)
+  // The clients' matchers pass their only such parameter to `resolveZones`.
+  if (called.get(matcher)?.isUnchecked && !matcher.startsWith('ClientsExpectations.')) {
+    problems.push(`${matcher} has a parameter without a schema. Declare it by withOptions.`)
+  }
   if (!OUTCOMES[kind].includes(outcome)) problems.push(`Its outcome is ${outcome}: ${said}`)
   if (kind === 'true' && !evidence.some(({ examined = 0 }) => examined > 0)) {
     problems.push("Its evidence doesn't say that it examined anything.")
@@ -89,9 +96,13 @@ export async function problemsOf(matcher: string, [kind, says, run]: Case): Prom
   return problems
 }
 
-function watched<Checks extends object>(checks: Checks, called: string[]): Checks {
+function watched<Checks extends object>(checks: Checks, called: Calls): Checks {
   instrument(checks, (name) => {
-    called.push(`${declaringClass(Reflect.getPrototypeOf(checks), name)}.${name}`)
+    const matcher = `${declaringClass(Reflect.getPrototypeOf(checks), name)}.${name}`
+    const declared = optionsOf(checks)[name]
+    // `Expectations` declares only the number of a method's parameters.
+    const [before]: unknown[] = Array.isArray(declared) ? declared : []
+    called.set(matcher, { isUnchecked: typeof before === 'number' && before > 0 })
     return (call, args) => call(args)
   })
   return checks

@@ -1,10 +1,13 @@
 import { z } from 'zod'
 
 /**
- * The position of the options among a method's arguments, and the schema of each option. A method
- * with any number of arguments has the schema of their list.
+ * The schema of each argument that comes before a method's options, and the schema of each option. A
+ * method that checks those arguments itself gives only their number. A method with any number of
+ * arguments has the schema of their list.
  */
-export type CallOptions = readonly [position: number, shape: z.ZodRawShape] | z.ZodArray
+export type CallOptions =
+  | readonly [before: readonly z.ZodType[] | number, shape: z.ZodRawShape]
+  | z.ZodArray
 
 /** A property, so that a copy of the object keeps it. */
 const OPTIONS = Symbol('options')
@@ -14,7 +17,7 @@ interface WithOptions {
 }
 
 /**
- * Declares the options of a fixture's methods. A scenario's calls are then parsed before they are
+ * Declares the arguments of a fixture's methods. A scenario's calls are then parsed before they are
  * made, because nothing checks the types of a scenario before it runs.
  */
 export function withOptions<Fixture extends object>(
@@ -36,3 +39,18 @@ export const amountSchema = z.custom<number>(
 export const shareSchema = z.number().min(0).max(1)
 /** A pod or a zone, as a fixture gives it. */
 export const namedSchema = z.object({ name: z.string() })
+
+/** An object from a fixture, which is known by this member. */
+export function objectWith(member: string, expected: string): z.ZodType {
+  return z.custom(
+    (value) => typeof value === 'object' && value !== null && member in value,
+    `expected ${expected}`,
+  )
+}
+
+export const podSchema = objectWith('placement', 'a pod, such as await cassandra.pod(0)')
+/** Not one of `otherPods()`. */
+export const serverSchema = objectWith(
+  'deployment',
+  'a pod of the database, such as await cassandra.pod(0)',
+)

@@ -1,7 +1,12 @@
 import type { ScenarioControl } from '../worker/conduct.ts'
 import type { Run } from '../run/run.ts'
-import { type CheckFailedError, InconclusiveError } from '../../base/model/errors.ts'
+import {
+  type CheckFailedError,
+  InconclusiveError,
+  PreflightError,
+} from '../../base/model/errors.ts'
 import type { BarChart, Evidence, Measure } from '../../base/model/scenario.ts'
+import { refuse } from '../worker/assertions/refuse-habit.ts'
 import { withoutOtherOptions } from '../worker/intercept-calls.ts'
 
 /** The result of a check. It passed if nothing is wrong and nothing is unknown. */
@@ -93,7 +98,7 @@ export function withChecks<Subject extends object, Checks>(
   return Object.assign(subject, { checks: new Checks(subject) })
 }
 
-/** The base of all classes of checks. A check that has options declares them by `withOptions`. */
+/** The base of all classes of checks. A check declares its arguments by `withOptions`. */
 export abstract class Expectations {
   readonly #control: Pick<ScenarioControl, 'evidence'>
   readonly #run: Run
@@ -108,6 +113,15 @@ export abstract class Expectations {
     this.#run = run
     this.#subject = subject === undefined ? {} : { subject }
     withoutOtherOptions(this)
+  }
+
+  /** A check can fail for many reasons, so its failure would prove nothing. */
+  protected get not(): never {
+    return refuse(
+      new PreflightError("The checks of a fixture have no opposite, so .not doesn't work.", {
+        hint: 'Use a check that states what does happen, or assert on a value, such as the rows of query().',
+      }),
+    )
   }
 
   /**

@@ -17,9 +17,10 @@ import { type Backup, backUp, restoreVolume } from './volumes/backup.ts'
 import { readVolumeSet, type VolumeSet } from './volumes/volume-set.ts'
 import { VolumesExpectations } from './volumes/volumes-expectations.ts'
 import { type Checked, withChecks } from './checks.ts'
-import { withOptions } from '../../base/model/call-options.ts'
+import { objectWith, serverSchema, withOptions } from '../../base/model/call-options.ts'
 import { printAs } from '../worker/details/printed-form.ts'
 import { setupOf } from './deployment/read-setup.ts'
+import { resolveZone, type ZoneLike, zoneLikeSchema } from './zones.ts'
 
 /**
  * The actions that scenarios have for every database: on its pods, its volumes and its StatefulSet.
@@ -31,8 +32,16 @@ export abstract class DatabaseFixture {
   constructor(context: ScenarioContext) {
     this.context = context
     printAs(this, 'Database', () => ({ setup: setupOf(context.state.file) }))
+    const volumes = objectWith('claims', 'the result of volumes()')
     withOptions(this, {
-      deleteAtOnce: [1, {}],
+      deleteAtOnce: [[z.array(serverSchema)], {}],
+      backUp: [[serverSchema], {}],
+      restore: [
+        [serverSchema, objectWith('snapshot', 'the result of backUp()'), zoneLikeSchema],
+        {},
+      ],
+      deletePersistentVolumes: [[volumes], {}],
+      deleteClaims: [[volumes], {}],
       pod: [1, {}],
       pods: [0, {}],
       scaleTo: [1, { wait: z.boolean().optional() }],
@@ -131,10 +140,11 @@ export abstract class DatabaseFixture {
    * Gives up a lost pod's volume. The pod then starts in another zone, on a volume made from the
    * backup.
    */
-  async restore(pod: PodHandle, backup: Backup, zone: { readonly name: string }): Promise<void> {
+  async restore(pod: PodHandle, backup: Backup, zone: ZoneLike): Promise<void> {
     const { context, deployment } = pod
+    const name = resolveZone(zone, context.run.target)
     const asBefore: Adoption['change'] = (objects) => objects
-    await remake(context, deployment, asBefore, () => restoreVolume(pod, backup, zone.name))
+    await remake(context, deployment, asBefore, () => restoreVolume(pod, backup, name))
   }
 
   /** Deletes pods all at once and waits until each is gone. */

@@ -1,8 +1,18 @@
+import { z } from 'zod'
 import { PreflightError } from '../../base/model/errors.ts'
 import type { TargetDescription, Zone } from '../../base/model/target.ts'
 
 /** A zone as a scenario gives it: its name, or an item of the fixture `zones`. */
 export type ZoneLike = string | Pick<Zone, 'name'>
+
+/** These check only the form. `resolveZone` knows which zones there are. */
+export const zoneLikeSchema = z.custom<ZoneLike>(
+  isZoneLike,
+  'expected a zone, such as pod.zone or an item of the fixture zones',
+)
+export const zoneListSchema = z
+  .array(zoneLikeSchema, 'expected a list of zones')
+  .min(1, 'expected one or more zones')
 
 type ZonesOfRun = Pick<TargetDescription, 'zones' | 'scope'>
 

@@ -2,6 +2,7 @@ import { z } from 'zod'
 import type { CallOptions } from '../../base/model/call-options.ts'
 import { PreflightError } from '../../base/model/errors.ts'
 import { nearest } from '../../base/std/nearest.ts'
+import { showValues } from './assertions/show-value.ts'
 
 /**
  * Checks the options of a fixture's call, because nothing checks the types of a scenario before it
@@ -31,7 +32,7 @@ export function parseOptions<Options>(
 /**
  * Checks the arguments of a call. It drops options that are undefined, which would replace a default.
  *
- * @throws PreflightError that names the option
+ * @throws PreflightError that names the argument or the option
  */
 export function parseArguments(
   call: string,
@@ -39,12 +40,17 @@ export function parseArguments(
   args: readonly unknown[],
 ): readonly unknown[] {
   if (options instanceof z.ZodArray) {
-    parseOptions(call, options, args)
-    return args
+    for (const [at, arg] of args.entries()) checkArgument(call, at, options.element, arg)
+    if (options.safeParse(args).success) return args
+    throw new PreflightError(`${call} needs more arguments.`)
   }
-  const [position, shape] = options
+  const [before, shape] = options
+  const position = typeof before === 'number' ? before : before.length
+  if (typeof before !== 'number') {
+    for (const [at, schema] of before.entries()) checkArgument(call, at, schema, args[at])
+  }
   const given = args[position] ?? {}
-  const isObject = typeof given === 'object'
+  const isObject = typeof given === 'object' && !(given instanceof Promise)
   if (isObject) parseOptions(call, z.strictObject(shape), given)
   if (!isObject || args.slice(position + 1).some((arg) => arg !== undefined)) {
     throw new PreflightError(
@@ -53,6 +59,15 @@ export function parseArguments(
   }
   const defined = Object.entries(given).filter(([, value]) => value !== undefined)
   return position < args.length ? args.with(position, Object.fromEntries(defined)) : args
+}
+
+function checkArgument(call: string, at: number, schema: z.core.$ZodType, given: unknown): void {
+  const [issue] = z.safeParse(schema, given).error?.issues ?? []
+  if (!issue) return
+  const problem = [...issue.path, issue.message].join(': ')
+  const isPromised = [given].flat().some((item) => item instanceof Promise)
+  const got = isPromised ? 'a promise. Is an await missing?' : `${showValues(given)}.`
+  throw new PreflightError(`Argument ${at + 1} of ${call} is wrong: ${problem}. It got ${got}`)
 }
 
 function adviceOn(typed: string, names: readonly string[]): string {

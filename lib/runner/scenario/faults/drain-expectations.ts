@@ -1,3 +1,4 @@
+import { podSchema, withOptions } from '../../../base/model/call-options.ts'
 import { AvailabilityError } from '../../../base/model/errors.ts'
 import type { ActiveFault } from '../../../faults/active-fault.ts'
 import type { Drained, DrainPlan } from '../../../faults/drain-zone.ts'
@@ -14,6 +15,7 @@ export class DrainExpectations extends Expectations {
   constructor(context: ScenarioContext, drain: ActiveFault<DrainPlan, Drained>) {
     super(context)
     this.#drain = drain
+    withOptions(this, { toHaveEvicted: [[podSchema], {}], toHaveBeenRefusedFor: [[podSchema], {}] })
     const { evicted, refused } = drain.effect
     this.#seen = {
       examined: new Set([...evicted.map(({ name }) => name), ...refused.map(({ pod }) => pod)])

@@ -9,6 +9,7 @@ import type { FaultName } from '../../../base/model/scenario.ts'
 import type { Zone } from '../../../base/model/target.ts'
 import type { ScenarioControl } from '../../worker/conduct.ts'
 import type { PodHandle } from '../pods/pod-handle.ts'
+import { isZoneLike, resolveZone, type ZoneLike, zoneNameOf } from '../zones.ts'
 import { skipIfRefused } from './skip-if-refused.ts'
 
 /** The part of a scenario's context that knows the nodes. */
@@ -29,14 +30,10 @@ export function zonesInScope({ run, faultContext }: NodesContext): Promise<reado
  *
  * @throws PreflightError when the target has no such zone
  */
-export async function liveZone(context: NodesContext, name: string): Promise<Zone> {
+export async function liveZone(context: NodesContext, given: ZoneLike): Promise<Zone> {
   const zones = await zonesInScope(context)
-  const live = zones.find((zone) => zone.name === name)
-  if (!live) {
-    const names = zones.map((zone) => zone.name).join(', ')
-    throw new PreflightError(`There is no zone ${name}; the target has ${names}.`)
-  }
-  return live
+  const name = resolveZone(given, { ...context.run.target, zones })
+  return { name, nodes: zones.flatMap((zone) => (zone.name === name ? zone.nodes : [])) }
 }
 
 /**
@@ -47,9 +44,9 @@ export async function liveZone(context: NodesContext, name: string): Promise<Zon
 export async function zoneToHit(
   context: NodesContext,
   fault: FaultName,
-  name: string,
+  given: ZoneLike,
 ): Promise<Zone> {
-  const zone = await liveZone(context, name)
+  const zone = await liveZone(context, given)
   await refuseChanged(context, fault, zone)
   return zone
 }
@@ -62,16 +59,12 @@ export async function zoneToHit(
 export async function instancesOf(
   context: NodesContext,
   fault: FaultName,
-  ...places: readonly (string | PodHandle)[]
+  ...places: readonly (ZoneLike | PodHandle)[]
 ): Promise<InstanceParams> {
   const nodes: Zone['nodes'][number][] = []
   for (const place of places) {
-    const zone = await liveZone(context, typeof place === 'string' ? place : place.zone)
-    nodes.push(
-      ...zone.nodes.filter(
-        ({ name }) => typeof place === 'string' || name === place.placement.node,
-      ),
-    )
+    const zone = await liveZone(context, isPod(place) ? place.zone : place)
+    nodes.push(...zone.nodes.filter(({ name }) => !isPod(place) || name === place.placement.node))
   }
   const subject = subjectOf(...places)
   await refuseChanged(context, fault, { name: subject, nodes })
@@ -106,8 +99,12 @@ function refuseTooMany({ scope }: Run['target'], nodes: Zone['nodes']): void {
 }
 
 /** The name under which the timeline files a fault: `zone/us-east-1a`, `pod/cassandra-0`. */
-export function subjectOf(...places: readonly (string | PodHandle)[]): string {
+export function subjectOf(...places: readonly (ZoneLike | PodHandle)[]): string {
   return places
-    .map((place) => (typeof place === 'string' ? `zone/${place}` : `pod/${place.name}`))
+    .map((place) => (isPod(place) ? `pod/${place.name}` : `zone/${zoneNameOf(place)}`))
     .join(', ')
+}
+
+function isPod(place: ZoneLike | PodHandle): place is PodHandle {
+  return !isZoneLike(place)
 }

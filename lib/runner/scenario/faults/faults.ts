@@ -22,6 +22,7 @@ import { instancesOf, liveZone, zonesInScope, zoneToHit, subjectOf } from './fau
 import { refuseUnable } from './refuse-unable.ts'
 import type { InjectOptions } from './with-own-changes.ts'
 import type { PodHandle } from '../pods/pod-handle.ts'
+import { type ZoneLike, zoneNameOf } from '../zones.ts'
 
 /**
  * The faults that a scenario can ask for. Each method returns once the fault was seen to take
@@ -35,17 +36,17 @@ export class FaultsFixture {
   }
 
   /** Cordons every node of a zone. */
-  cordonZone(zone: string) {
+  cordonZone(zone: ZoneLike) {
     return this.#onZone(FAULTS['cordon-zone'], zone)
   }
 
   /** Stops the instances of a zone, or the instance of a pod, in an orderly way. */
-  stopInstance(place: string | PodHandle) {
+  stopInstance(place: ZoneLike | PodHandle) {
     return this.#onInstances(FAULTS['stop-instance'], place)
   }
 
   /** Cuts the power of the instances of a zone, or of a pod's instance. */
-  powerCut(place: string | PodHandle) {
+  powerCut(place: ZoneLike | PodHandle) {
     return this.#onInstances(FAULTS['power-cut'], place)
   }
 
@@ -74,7 +75,7 @@ export class FaultsFixture {
   /**
    * Reboots the instances of a zone, or the instance of a pod. `heal()` waits until all is back.
    */
-  rebootInstance(place: string | PodHandle) {
+  rebootInstance(place: ZoneLike | PodHandle) {
     return this.#onInstances(FAULTS['reboot-instance'], place)
   }
 
@@ -111,7 +112,7 @@ export class FaultsFixture {
    * EC2, or if the instances must not be stopped, it freezes the nodes from inside. A scenario that
    * needs the capability `ec2` never gets a freeze.
    */
-  zoneOutage(zone: string) {
+  zoneOutage(zone: ZoneLike) {
     const fault: Fault<InstanceParams, FaultPlan> = freezesNodes(this.#context.run.target)
       ? frozenZone
       : FAULTS['zone-outage']
@@ -119,12 +120,12 @@ export class FaultsFixture {
   }
 
   /** Does the same to two or more zones, up to all, in one call: the fault `two-zone-outage`. */
-  multiZoneOutage(zones: readonly string[]) {
-    return this.#onInstances(FAULTS['two-zone-outage'], ...zones)
+  multiZoneOutage(zones: readonly ZoneLike[]) {
+    return this.#onInstances(FAULTS['two-zone-outage'], ...new Set(zones.map(zoneNameOf)))
   }
 
   /** Cuts a zone off the network: by the ACL of its subnets, or else from inside its nodes. */
-  partitionZone(zone: string) {
+  partitionZone(zone: ZoneLike) {
     const fault: Fault<Zone, CutOffPlan & Partial<PartitionPlan>> =
       this.#context.run.target.capabilities.includes('nacl')
         ? FAULTS['zone-partition']
@@ -137,15 +138,17 @@ export class FaultsFixture {
    * those of `towards`. The nodes stay Ready. This is the fault `zone-packet-loss`.
    */
   degradeZone(
-    zone: string,
-    options: { readonly lossPercent?: number; readonly towards?: string } = {},
+    zone: ZoneLike,
+    options: { readonly lossPercent?: number; readonly towards?: ZoneLike } = {},
   ): Promise<ActiveFault<LinksPlan>> {
     const context = this.#context
     const fault = FAULTS['zone-packet-loss']
     return causeFault(context, fault, subjectOf(zone), async () => {
       await refuseUnable(context, fault)
+      const { towards, ...loss } = options
       return {
-        ...options,
+        ...loss,
+        ...(towards !== undefined && { towards: zoneNameOf(towards) }),
         zone: await zoneToHit(context, fault.name, zone),
         zones: await zonesInScope(context),
       }
@@ -157,7 +160,7 @@ export class FaultsFixture {
    * This is the fault `zone-delay`. Only the lab has it.
    */
   delayZone(
-    zone: string,
+    zone: ZoneLike,
     options: { readonly latencyMs?: number } = {},
   ): Promise<ActiveFault<DelayPlan>> {
     const context = this.#context
@@ -173,12 +176,12 @@ export class FaultsFixture {
    * Drops all packets between the pods of two zones. Both still reach the other zones and the API
    * server. This is the fault `zone-link-cut`.
    */
-  cutBetween(one: string, other: string): Promise<ActiveFault<LinksPlan>> {
+  cutBetween(one: ZoneLike, other: ZoneLike): Promise<ActiveFault<LinksPlan>> {
     const context = this.#context
     const fault = FAULTS['zone-link-cut']
     return causeFault(context, fault, subjectOf(one, other), async () => {
       await refuseUnable(context, fault)
-      await instancesOf(context, fault.name, ...new Set([one, other]))
+      await instancesOf(context, fault.name, ...new Set([one, other].map(zoneNameOf)))
       return {
         between: [await liveZone(context, one), await liveZone(context, other)] as const,
         zones: await zonesInScope(context),
@@ -190,7 +193,7 @@ export class FaultsFixture {
    * Stops the reads and writes of all of the deployment's volumes in a zone, until `heal()`. This is
    * the fault `zone-volume-stall`.
    */
-  stallZoneVolumes(zone: string): Promise<ActiveFault<ZoneVolumesPlan>> {
+  stallZoneVolumes(zone: ZoneLike): Promise<ActiveFault<ZoneVolumesPlan>> {
     const context = this.#context
     const fault = FAULTS['zone-volume-stall']
     return causeFault(context, fault, subjectOf(zone), async () => {
@@ -203,7 +206,7 @@ export class FaultsFixture {
    * Cordons a zone and evicts its pods. `effect.refused` has the evictions that disruption budgets
    * refused.
    */
-  async drainZone(zone: string, options: { readonly giveUpMs?: number } = {}) {
+  async drainZone(zone: ZoneLike, options: { readonly giveUpMs?: number } = {}) {
     const context = this.#context
     const drain = await causeFault(context, FAULTS['drain-zone'], subjectOf(zone), async () => ({
       ...(await zoneToHit(context, 'drain-zone', zone)),
@@ -226,7 +229,7 @@ export class FaultsFixture {
   }
 
   /** Makes launches in a zone fail because of missing capacity. */
-  withoutCapacity(zone: string) {
+  withoutCapacity(zone: ZoneLike) {
     return this.#onZone(FAULTS['capacity-outage'], zone)
   }
 
@@ -237,7 +240,7 @@ export class FaultsFixture {
 
   #onInstances<Plan extends FaultPlan>(
     fault: Fault<InstanceParams, Plan>,
-    ...places: readonly (string | PodHandle)[]
+    ...places: readonly (ZoneLike | PodHandle)[]
   ): Promise<ActiveFault<Plan>> {
     const context = this.#context
     return causeFault(context, fault, subjectOf(...places), () =>
@@ -247,7 +250,7 @@ export class FaultsFixture {
 
   #onZone<Plan extends FaultPlan>(
     fault: Fault<Zone, Plan>,
-    zone: string,
+    zone: ZoneLike,
   ): Promise<ActiveFault<Plan>> {
     const context = this.#context
     return causeFault(context, fault, subjectOf(zone), () => zoneToHit(context, fault.name, zone))

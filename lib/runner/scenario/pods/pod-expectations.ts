@@ -5,6 +5,7 @@ import {
   readVolume,
   type VolumePlacement,
 } from '../../../cluster/probes/placement.ts'
+import { MAX_SECONDS } from '../../worker/assertions/time-limit.ts'
 import { conclude, Expectations } from '../checks.ts'
 import { concludePrediction, settlePredictions } from './prediction.ts'
 import type { ScenarioPod } from '../context.ts'
@@ -12,7 +13,7 @@ import { type HeldOptions, toBeHeld, toStayMissing, toStayReady } from './pod-he
 import { toBeKnownByName } from './pod-name.ts'
 import { type PendingOptions, toStayPending } from './pod-pending.ts'
 import { type ReturnOptions, toReturn } from './pod-return.ts'
-import { amountSchema, withOptions } from '../../../base/model/call-options.ts'
+import { withOptions } from '../../../base/model/call-options.ts'
 
 /** Checks of a pod: `cassandra.pod(0)`, `mysql.pod(0)`. */
 export class PodExpectations extends Expectations {
@@ -21,11 +22,14 @@ export class PodExpectations extends Expectations {
   constructor(pod: ScenarioPod) {
     super(pod.context, `pod/${pod.name}`)
     this.#pod = pod
-    const held = { holdSeconds: amountSchema.optional() }
+    const seconds = z.number().max(MAX_SECONDS)
+    const held = { holdSeconds: seconds.positive().optional() }
+    // Without any hold, the scheduler's reasons are still checked.
+    const pending = { holdSeconds: seconds.nonnegative().optional() }
     const flag = z.boolean().optional()
     const reasons = z.object({ closedNodes: z.array(z.string()), because: z.string() })
     withOptions(this, {
-      toStayPending: [0, { ...held, reasons, meanwhile: z.function().optional() }],
+      toStayPending: [0, { ...pending, reasons, meanwhile: z.function().optional() }],
       toBeHeld: [0, held],
       toStayMissing: [0, held],
       toStayReady: [0, held],

@@ -109,7 +109,7 @@ async function watchFor(
   const { recorder } = pod.deletion()
   const fromMs = performance.now()
   const find = (): PodSighting | undefined => recorder.sightings.find((one) => refutes(one))
-  const held = AbortSignal.timeout(holdSeconds * 1000)
+  const held = AbortSignal.timeout(Math.ceil(holdSeconds * 1000))
   const refuted = await recorder.until(find, held).catch((error: unknown) => {
     if (held.aborted) return find()
     throw error

@@ -180,7 +180,7 @@ async function holdWith(
   const stop = new AbortController()
   const work = (async () => meanwhile?.())()
   work.catch((error: unknown) => stop.abort(error))
-  const held = AbortSignal.timeout(holdMs)
+  const held = AbortSignal.timeout(Math.ceil(holdMs))
   const binding = await within(
     {
       what: `${(holdMs / 1000).toFixed(0)} s without a binding of ${recorder.name}`,

@@ -23,13 +23,14 @@ import type { Row, Session } from './session.ts'
 import { notePrimary } from '../note-roles.ts'
 import { printAs } from '../../worker/details/printed-form.ts'
 import { setupOf } from '../deployment/read-setup.ts'
+import { zoneLikeSchema, zoneListSchema } from '../zones.ts'
 
 export type ClientsOptions = Pick<LoadParams, 'ratePerSecond' | 'atMostMs' | 'zones'>
 
 const { readShare: _fixed, ...CLIENTS_OPTIONS } = RATE_OPTIONS
 const SURVIVE_OPTIONS = {
   fault: zoneTrialSchema.shape.fault.optional(),
-  towards: z.string().optional(),
+  towards: zoneLikeSchema.optional(),
   secondFailure: secondFailureSchema.optional(),
   limitMs: amountSchema.optional(),
   long: z.boolean().optional(),
@@ -48,7 +49,8 @@ export class AnyDatabaseFixture extends ZoneTestFixture {
     printAs(this, 'Database', () => ({ setup: setupOf(context.state.file) }))
     withOptions(this, {
       clientsInEveryZone: [0, CLIENTS_OPTIONS],
-      survive: [1, SURVIVE_OPTIONS],
+      survive: [[zoneLikeSchema], SURVIVE_OPTIONS],
+      movePrimaryTo: [[zoneListSchema], {}],
       primary: [0, { timeoutSeconds: z.number().optional() }],
       pods: [0, {}],
       setUp: [1, {}],

@@ -19,6 +19,7 @@ import type { TrialPlan } from '../../../verdict/trial/record.ts'
 import { lostNodeToleranceMs } from '../../../cluster/scheduling/taints.ts'
 import type { ScenarioContext } from '../context.ts'
 import { liveZone } from '../faults/fault-zones.ts'
+import { type ZoneLike, zoneNameOf } from '../zones.ts'
 import { outageFactsOf } from '../faults/outage-guard.ts'
 import type { DatabaseReview } from './tested-database.ts'
 
@@ -26,7 +27,7 @@ export interface SurviveOptions {
   /** Default: `zone-outage`. The scenario must declare it. */
   readonly fault?: ZoneTrial['fault']
   /** With `zone-link-cut`: the other zone. Default: the next zone with a pod of the database. */
-  readonly towards?: string
+  readonly towards?: ZoneLike
   /** What else goes wrong during the fault. The scenario must declare `delete-pod` too. */
   readonly secondFailure?: NonNullable<ZoneTrial['secondFailure']>
   /** How long reads or writes may stop; default 150 s. The goal `rto` replaces it. */
@@ -66,7 +67,7 @@ export function planTrial(
     zone,
     others,
     fault,
-    ...(fault === 'zone-link-cut' && { towards }),
+    ...(fault === 'zone-link-cut' && { towards: zoneNameOf(towards) }),
     ...(isSick &&
       goals?.rtoMs === undefined &&
       options.limitMs === undefined && { hasNoLimit: true }),

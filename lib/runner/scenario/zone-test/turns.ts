@@ -5,7 +5,8 @@ import type { SurviveOptions } from './plan-trial.ts'
 import type { ZoneTestFixture } from './zone-test-fixture.ts'
 
 /** What the turns need of the fixture `database`. */
-export type TurnDatabase = Pick<ZoneTestFixture, 'outlook' | 'movePrimaryTo'> & {
+export type TurnDatabase = Pick<ZoneTestFixture, 'outlook'> & {
+  movePrimaryTo(zones: readonly string[]): Promise<boolean>
   survive(zone: string, options: SurviveOptions): Promise<void>
   readonly context: { readonly run: Pick<ZoneTestFixture['context']['run'], 'options'> }
 }

@@ -6,6 +6,7 @@ import { concludeAll } from '../checks.ts'
 import type { ScenarioContext } from '../context.ts'
 import { incompleteOldJobs } from '../copy/old-jobs.ts'
 import { existingOf } from '../deployment/read-setup.ts'
+import { resolveZones, type ZoneLike, zoneNameOf } from '../zones.ts'
 import { byDanger, type ZoneOutlook, zoneToPartition } from './choose-zone.ts'
 import { gatherOperators } from './gather-operators.ts'
 import { longOutageMs } from './long-outage.ts'
@@ -65,8 +66,15 @@ export class ZoneTestFixture {
    *
    * @returns false if the database has no way to do that, or may not, or has failed to
    */
-  async movePrimaryTo(zones: readonly string[]): Promise<boolean> {
-    const target = candidatesOf(await this.#look()).find(({ zone = '' }) => zones.includes(zone))
+  async movePrimaryTo(zones: readonly ZoneLike[]): Promise<boolean> {
+    const candidates = candidatesOf(await this.#look())
+    // A running database may have servers outside the run's scope.
+    const known = new Set([...this.#zones, ...candidates.flatMap(({ zone }) => zone ?? [])])
+    const names = resolveZones(zones, {
+      ...this.context.run.target,
+      zones: [...known].map((name) => ({ name, nodes: [] })),
+    })
+    const target = candidates.find(({ zone = '' }) => names.includes(zone))
     if (!target) return false
     const { isMade, conditions, risks } = await liveSite.switchOver(
       this.context,
@@ -82,17 +90,18 @@ export class ZoneTestFixture {
    * Takes a zone away while clients read and write, and checks that the database survives
    * (docs/verdict.md). A scenario can do this once.
    */
-  async survive(zone: string, options: SurviveOptions = {}): Promise<void> {
+  async survive(zone: ZoneLike, options: SurviveOptions = {}): Promise<void> {
+    const name = zoneNameOf(zone)
     const { context } = this
     const { run, control } = context
     if (options.secondFailure) context.refuseExisting()
     const now = await this.outlook()
     control.risks?.(now.risks)
-    if (zone === now.primaryZone && (await gatherOperators(context, zone, now.risks)))
+    if (name === now.primaryZone && (await gatherOperators(context, name, now.risks)))
       this.#outlook = undefined
     const review = await this.#look()
     const { members, risks, conditions } = review
-    const { plan, longMs, ...allowed } = await planAllowedTrial(context, zone, options, {
+    const { plan, longMs, ...allowed } = await planAllowedTrial(context, name, options, {
       zones: this.#zones,
       review,
       runOptions: run.options,

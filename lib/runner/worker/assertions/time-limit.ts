@@ -3,7 +3,7 @@ import { type BudgetName, budgetMs } from '../../../base/std/budgets.ts'
 import { showValues } from './show-value.ts'
 
 /** Longer than any fault should last, and within the range of Node's timers. */
-const MAX_SECONDS = 86_400
+export const MAX_SECONDS = 86_400
 
 /**
  * The time limit that a scenario gives in an option, or else the budget.
