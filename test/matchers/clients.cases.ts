@@ -105,7 +105,8 @@ const hangs = (from: number, until: number) =>
 const twoReads = between(
   50,
   51,
-  (_second, { kind, dueNs }) => kind !== 'insert' && { doneNs: dueNs + 2.5 * S },
+  (_second, { zone, kind, dueNs }) =>
+    zone === 'a' && kind !== 'insert' && { doneNs: dueNs + 2.5 * S },
 )
 
 const IDS = Array.from({ length: 30 }, (_, id) => String(id))

@@ -127,6 +127,8 @@ test.for<[string, Body]>([
 test.for<[string, (rows: { id: number }[]) => unknown]>([
   ['the rows', (rows) => that(rows).toHaveLength(1)],
   ['one row', (rows) => that(rows[0]).toEqual({ id: 1 })],
+  ['a field', (rows) => that(rows[0]?.id).toBe(1)],
+  ['the number of rows', (rows) => that(rows.length).toBe(1)],
   ['the rows, in check()', (rows) => check('it holds', () => that(rows).toHaveLength(1))],
 ])('an assertion about %s from before the fault has not looked after it', async ([, assert]) => {
   const result = await conduct(async (db) => {
@@ -142,6 +144,20 @@ test('old rows may be compared with new ones', async () => {
     const before = await db.query()
     await db.kill()
     that(before).toHaveLength((await db.query()).length)
+  })
+  expect(result).toEqual({ outcome: 'pass' })
+})
+
+const ownRead = async () => that(await sleep(5, 1)).toBe(1)
+
+test.for([
+  ['in the body', ownRead],
+  ['in check()', () => check('it holds', ownRead)],
+] as const)("an equal value from the scenario's own client is new %s", async ([, read]) => {
+  const result = await conduct(async (db) => {
+    await db.query()
+    await db.kill()
+    await read()
   })
   expect(result).toEqual({ outcome: 'pass' })
 })

@@ -197,6 +197,7 @@ class BodyCalls implements RunningBody {
   }
 
   follow<Result>(name: string, work: () => Promise<Result>): Promise<Result> {
+    this.data.addOwnWait(this.clock.nowMs())
     // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- `make` passes the result on.
     return this.make(name, () => current.run(this, work), [], true) as Promise<Result>
   }
@@ -227,6 +228,7 @@ class BodyCalls implements RunningBody {
       .finally(() => {
         isRunning = false
         this.#running.delete(ended)
+        void this.#noteOwnWait()
       })
     this.#running.set(ended, site)
     // The scenario gets a promise of its own, so that Node sees whether the scenario handles it.
@@ -259,6 +261,12 @@ class BodyCalls implements RunningBody {
     this.#phase = 'over'
     this.#callsLeft = 0
     return [...new Set([...this.unhandled.values(), ...this.#lateErrors])]
+  }
+
+  /** If the event loop turns while no call is running, the scenario waits for something of its own. */
+  async #noteOwnWait(): Promise<void> {
+    await setImmediate()
+    if (this.#running.size === 0) this.data.addOwnWait(this.clock.nowMs())
   }
 
   /** A callback that hangs must not keep its fixture from ending at the time limit. */
