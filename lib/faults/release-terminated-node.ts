@@ -1,5 +1,3 @@
-import { needAws } from '../cluster/aws/aws.ts'
-import { awaitStates } from '../cluster/aws/instances.ts'
 import { orAbsent, statusOf } from '../cluster/kube/client/cluster.ts'
 import { instanceIdOf } from '../cluster/kube/node-state.ts'
 import { NOTICE } from '../base/model/timeline.ts'
@@ -9,8 +7,8 @@ import { taintOutOfService } from './out-of-service.ts'
 
 /**
  * Follows the runbook for a dead node, so that Kubernetes doesn't wait six minutes before it
- * detaches the node's volumes. It waits until the instance is terminated and can't write any more.
- * Then it sets the taint `out-of-service`, and deletes the pods of the run's namespace by force.
+ * detaches the node's volumes. Call it only once the instance is terminated and can't write any more.
+ * It sets the taint `out-of-service`, and deletes the pods of the run's namespace by force.
  *
  * The taint alone would not do. Kubernetes deletes such a node's pods only once it is NotReady.
  * Seconds later, the cloud controller removes the Node, and the taint with it.
@@ -22,8 +20,6 @@ export async function releaseTerminatedNode(
   { id, node }: TargetInstance,
 ): Promise<string[]> {
   const { cluster, namespace, events } = context
-  const ec2 = await needAws(context, 'terminate-instance').ec2()
-  await awaitStates(ec2, [id], ['terminated'])
   const pods = await podsOn({ cluster, namespace }, [{ node }])
   const found = await orAbsent(cluster.core.readNode({ name: node }))
   // A replacement that gets the same address has the same name.

@@ -1,9 +1,9 @@
 import { needAws } from '../cluster/aws/aws.ts'
 import { inServiceIn } from '../cluster/aws/auto-scaling.ts'
-import { awaitStates, readStates } from '../cluster/aws/instances.ts'
 import { UnmetNeedError } from '../base/model/errors.ts'
+import type { Shutdown } from '../base/model/fault-numbers.ts'
 import { until } from '../base/std/poll.ts'
-import type { Fault, FaultContext, FaultView } from './fault.ts'
+import type { Fault, FaultContext, FaultEffect, FaultView } from './fault.ts'
 import {
   type InstancePlan,
   type InstanceParams,
@@ -15,12 +15,15 @@ import { keptPodsBack } from './kept-pods.ts'
 import { orAbsent } from '../cluster/kube/client/cluster.ts'
 import { instanceIdOf } from '../cluster/kube/node-state.ts'
 import { isPodReady } from '../cluster/kube/pod-state.ts'
+import { watchShutdown } from './node-shutdown.ts'
 import { releaseTerminatedNode } from './release-terminated-node.ts'
 import { whyNotReplaced } from './why-not-replaced.ts'
 
 export interface TerminationParams extends InstanceParams {
   /** Whether to follow the runbook for a dead node, so that its volumes are detached at once. */
   readonly outOfService?: boolean
+  /** Whether the instance loses its power at once, without a shutdown of its OS. */
+  readonly abrupt?: boolean
 }
 
 export interface TerminationPlan extends InstancePlan {
@@ -31,13 +34,19 @@ export interface TerminationPlan extends InstancePlan {
     readonly count: number
   }[]
   readonly outOfService: boolean
+  readonly abrupt: boolean
+}
+
+interface TerminationEffect extends FaultEffect {
+  /** By instance id, if the injection has waited for the end. */
+  readonly shutdowns?: Readonly<Record<string, Shutdown>>
 }
 
 /**
  * Terminates an instance. That can't be undone, so it is allowed only if the instance's group will
  * replace it. The heal waits for the replacement, and for the removal of the old Node.
  */
-export const terminateInstance: Fault<TerminationParams, TerminationPlan> = {
+export const terminateInstance: Fault<TerminationParams, TerminationPlan, TerminationEffect> = {
   name: 'terminate-instance',
   does: 'terminates an instance, which its group replaces',
   hits: 'nodes',
@@ -53,13 +62,16 @@ export const terminateInstance: Fault<TerminationParams, TerminationPlan> = {
   closesNodesBy: 'taint',
   trial: ({ zones: [zone], nodesOf }) => nodesOf(zone),
   plan: async (view, params) => {
-    const plan = await planInstances(view, 'terminate-instance', 'Terminate', params)
+    const { outOfService = false, abrupt = false } = params
+    const verb = abrupt ? 'Abruptly terminate' : 'Terminate'
+    const plan = await planInstances(view, 'terminate-instance', verb, params)
     const groups = await Promise.all(
       plan.instances.map((instance) => groupThatReplaces(view, instance)),
     )
-    return { ...plan, groups, outOfService: params.outOfService ?? false }
+    return { ...plan, groups, outOfService, abrupt }
   },
-  inject: async (context, { groups, outOfService }) => {
+  inject: async (context, plan) => {
+    const { groups, outOfService, abrupt } = plan
     const { client, sdk } = await needAws(context, 'terminate-instance').ec2()
     const changes: string[] = []
     for (const { instance, group, count } of groups) {
@@ -69,24 +81,37 @@ export const terminateInstance: Fault<TerminationParams, TerminationPlan> = {
           action: `terminate ${id} (${node}) of group ${group}`,
           undo: { kind: 'await-replacement', group, zone, count, instance: { id, node } },
         },
-        () => client.send(new sdk.TerminateInstancesCommand({ InstanceIds: [id] })),
+        () =>
+          client.send(
+            new sdk.TerminateInstancesCommand({
+              InstanceIds: [id],
+              ...(abrupt && { SkipOsShutdown: true }),
+            }),
+          ),
       )
       changes.push(made.id)
     }
+    const shutdowns: Record<string, Shutdown> = {}
     for (const { instance } of outOfService ? groups : []) {
+      shutdowns[instance.id] = await watchShutdown(context, instance, plan)
       changes.push(...(await releaseTerminatedNode(context, instance)))
     }
-    return { changes }
+    return { changes, shutdowns }
   },
-  observe: async (context, { instances }) => {
-    const ec2 = await needAws(context, 'terminate-instance').ec2()
+  observe: async (context, plan, { shutdowns = {} }) => {
+    const { instances } = plan
     const ids = instances.map(({ id }) => id)
-    const names = instances.map(({ node }) => node)
-    await awaitStates(ec2, ids, ['terminated', 'absent'])
+    const seen = await Promise.all(
+      instances.map(async (one) => shutdowns[one.id] ?? watchShutdown(context, one, plan)),
+    )
     for (const instance of instances) await awaitPodsAway(context, instance)
     return {
       text: `${ids.join(', ')} terminated, and no pod of the database is Ready there.`,
-      data: { instances: await readStates(ec2, ids), nodes: names },
+      data: {
+        instances: Object.fromEntries(ids.map((id) => [id, 'terminated'])),
+        nodes: instances.map(({ node }) => node),
+        shutdown: new Set(seen).size === 1 ? seen[0] : 'unknown',
+      },
     }
   },
   recovered: (context, { pods }) => keptPodsBack(context, pods, 'podMoved'),

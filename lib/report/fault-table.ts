@@ -2,6 +2,7 @@ import type { FaultNumbers, ZoneService } from '../base/model/fault-numbers.ts'
 import { listOf } from '../base/std/list-of.ts'
 import { cutLine, formatDuration } from '../base/std/text.ts'
 import { courseText, lossSentences, shareText } from './fault-numbers.ts'
+import { shutdownSentences } from './injected-faults.ts'
 
 export const FAULT_COLUMNS = ['clients in', 'requests', 'served', 'failing'] as const
 
@@ -31,7 +32,7 @@ export function faultTable(
       ...zones.map((zone) => row(zone.zone, zone)),
       ...application.map((zone) => row(`${zone.zone}, application`, zone)),
     ],
-    notes: [...lossSentences(rpo), courseText(phases)],
+    notes: [...lossSentences(rpo), ...shutdownSentences(injected), courseText(phases)],
   }
 }
 

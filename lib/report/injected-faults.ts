@@ -1,4 +1,10 @@
-import type { FaultNumbers, InjectedFault, Lane } from '../base/model/fault-numbers.ts'
+import {
+  type FaultNumbers,
+  type InjectedFault,
+  type Lane,
+  type Shutdown,
+  shutdownSchema,
+} from '../base/model/fault-numbers.ts'
 import type { FaultName } from '../base/model/scenario.ts'
 import type { TimelineEvent } from '../base/model/timeline.ts'
 import { listOf } from '../base/std/list-of.ts'
@@ -58,8 +64,27 @@ export function injectedFaults(
     const isFreeze =
       name === 'zone-outage' && plan && !touched.some((one) => one.startsWith('instance/'))
     const zones = [...new Set(touched.flatMap((one) => zoneOf(one) ?? []))]
-    return { name, subjects, zones, ...(isFreeze && { isFreeze }) }
+    const observed = told
+      .slice(index)
+      .find((event) => event.kind === 'fault.observed' && event.subject === subject)
+    const shutdown =
+      name === 'terminate-instance' &&
+      shutdownSchema.catch('unknown').parse(observed?.data?.['shutdown'])
+    return { name, subjects, zones, ...(isFreeze && { isFreeze }), ...(shutdown && { shutdown }) }
   })
+}
+
+const SHUTDOWNS: Readonly<Record<Shutdown, string>> = {
+  orderly: 'The node shut down in order: its kubelet ended the pods first.',
+  unannounced:
+    'The node did not shut down in order: its kubelet did not end the pods. Its OS may still have stopped their processes and synced the disks.',
+  abrupt: 'The node did not shut down in order: it lost its power while the pods were running.',
+  unknown: 'Whether the node shut down in order is not known.',
+}
+
+/** How each terminated node went down. */
+export function shutdownSentences(injected: readonly InjectedFault[]): string[] {
+  return injected.flatMap(({ shutdown }) => (shutdown ? SHUTDOWNS[shutdown] : []))
 }
 
 /** `without power` */

@@ -95,6 +95,43 @@ scenario(
 )
 
 scenario(
+  'terminate-abruptly',
+  {
+    title: 'no acknowledged write is lost when an instance is terminated without a shutdown',
+    tags: ['cassandra', 'ec2', 'identity'],
+    needs,
+    faults: ['terminate-instance', 'power-cut'],
+    skipIfRefused: true,
+    typicalSeconds: 640,
+  },
+  async ({ zones, cassandra, faults, expect }) => {
+    const regions = await cassandra.writeAwsRegions({ consistency: 'QUORUM' })
+    const victim = await cassandra.pod(2)
+    const others = zones.filter(({ name }) => name !== victim.zone)
+    await victim.watch()
+    const clients = await cassandra.clientsInEveryZone({ workload: 'set' })
+    await clients.start()
+    await clients.untilServed({ operations: 100 })
+
+    // With `outOfService`, the pod could be back before its peers have noticed that it fell silent.
+    const end = await faults.terminateInstance(victim, { abrupt: true })
+    await expect(cassandra).toSeeDown(victim)
+    await expect(regions).toReadBack({ consistency: 'QUORUM' })
+    await clients.untilServed({ operations: 40, zones: others })
+
+    await end.heal()
+    await expect(victim).toReturn({ sameName: true, sameVolume: true, sameHostId: true })
+    await expect(cassandra).toBeUpAndNormal()
+    await clients.stop()
+    // The replica loses writes that it had acknowledged but not synced, so an operator repairs it.
+    await cassandra.repair(victim)
+    await expect(regions).toBeOnEveryReplica()
+    await expect(clients).toHaveLostNothing()
+    await expect(clients).toHaveBeenAvailableIn(others, { phase: 'during' })
+  },
+)
+
+scenario(
   'no-capacity',
   {
     title:

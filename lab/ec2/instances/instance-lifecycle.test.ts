@@ -133,6 +133,15 @@ describe('an instance', () => {
     },
   )
 
+  it('loses its power by a termination with SkipOsShutdown', async () => {
+    await using test = await startEc2()
+    const id = await launched(test)
+    await terminate(test, id, { SkipOsShutdown: true })
+    await test.clock.advance(0)
+    expect(test.backend.calls.at(-1)).toBe(`powerOff ${id}`)
+    expect(test.backend.calls).not.toContain(`shutDown ${id}`)
+  })
+
   it('is asked to shut down first by Force alone, and has minutes for it', async () => {
     await using test = await startEc2()
     const [stopped, terminated] = [await launched(test), await launched(test)]

@@ -159,6 +159,13 @@ const faultPictureSchema = z.object({
 })
 export type FaultPicture = z.infer<typeof faultPictureSchema>
 
+/**
+ * How a terminated node went down. `orderly`: its kubelet ended the pods first. `unannounced`: the
+ * kubelet did not, but the OS was asked to shut down. `abrupt`: neither happened.
+ */
+export const shutdownSchema = z.enum(['orderly', 'unannounced', 'abrupt', 'unknown'])
+export type Shutdown = z.infer<typeof shutdownSchema>
+
 /** One injection. */
 const injectedFaultSchema = z.object({
   /** `zone-outage` */
@@ -169,6 +176,8 @@ const injectedFaultSchema = z.object({
   zones: z.array(z.string()).readonly(),
   /** Set if a zone's outage froze its nodes, and did not cut their power. */
   isFreeze: z.literal(true).exactOptional(),
+  /** Set for a termination. */
+  shutdown: shutdownSchema.exactOptional(),
 })
 export type InjectedFault = z.infer<typeof injectedFaultSchema>
 

@@ -40,7 +40,7 @@ export async function stopInstances(
 }
 
 /** EC2 may show `shutting-down` for long after the OS has ended. */
-const TERMINATED_WITHIN_MS = 900_000
+export const TERMINATED_WITHIN_MS = 900_000
 
 /**
  * Looks each second until every instance is in one of the states; SDK waiters begin at 15 s.

@@ -36,7 +36,10 @@ export const FAULT_OPTIONS = {
   outOfService: [[podSchema], {}],
   killProcess: [[serverSchema], {}],
   pauseProcess: [[serverSchema], {}],
-  terminateInstance: [[podSchema], { outOfService: z.boolean().optional() }],
+  terminateInstance: [
+    [podSchema],
+    { outOfService: z.boolean().optional(), abrupt: z.boolean().optional() },
+  ],
   detachVolume: [[podSchema], { force: z.boolean().optional(), claim }],
   stallVolume: [[podSchema], { claim }],
   slowVolume: [[podSchema], { latencyMs: z.number().positive().optional(), claim }],

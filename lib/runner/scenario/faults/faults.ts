@@ -18,6 +18,7 @@ import type { ScenarioContext } from '../context.ts'
 import { causeFault } from './cause-fault.ts'
 import { causeCustomFault } from './custom-fault.ts'
 import { DrainExpectations } from './drain-expectations.ts'
+import { refuseUndeclared } from './declared-faults.ts'
 import { instancesOf, liveZone, zonesInScope, zoneToHit, subjectOf } from './fault-zones.ts'
 import { refuseUnable } from './refuse-unable.ts'
 import type { InjectOptions } from './with-own-changes.ts'
@@ -61,10 +62,16 @@ export class FaultsFixture {
   /**
    * Terminates the instance of a pod. `heal()` waits for the replacement that its group launches.
    * Kubernetes waits six minutes before it detaches the volume. `outOfService` prevents that as a
-   * runbook does: it taints the dead node, and deletes its pods by force.
+   * runbook does: it taints the dead node, and deletes its pods by force. With `abrupt`, the
+   * instance loses its power without a shutdown, and the scenario must also declare `power-cut`.
    */
-  terminateInstance(pod: PodHandle, options: { readonly outOfService?: boolean } = {}) {
+  terminateInstance(
+    pod: PodHandle,
+    options: { readonly outOfService?: boolean; readonly abrupt?: boolean } = {},
+  ) {
     const context = this.#context
+    if (options.abrupt)
+      refuseUndeclared(context, 'power-cut', 'An abrupt termination cuts the power. ')
     const fault = FAULTS['terminate-instance']
     return causeFault(context, fault, subjectOf(pod), async () => ({
       ...(await instancesOf(context, fault.name, pod)),
