@@ -84,8 +84,7 @@ export async function problemsOf(matcher: string, [kind, says, run]: Case): Prom
   const said = [...evidence.map(({ summary }) => summary), reason ?? ''].join('\n').trim()
   const problems: string[] = []
   if (!called.has(matcher)) problems.push(`It doesn't call ${matcher} through bench.expect.`)
-  // The clients' matchers pass their only such parameter to `resolveZones`.
-  if (called.get(matcher)?.isUnchecked && !matcher.startsWith('ClientsExpectations.')) {
+  if (called.get(matcher)?.isUnchecked) {
     problems.push(`${matcher} has a parameter without a schema. Declare it by withOptions.`)
   }
   if (!OUTCOMES[kind].includes(outcome)) problems.push(`Its outcome is ${outcome}: ${said}`)

@@ -6,12 +6,11 @@ import {
   namedSchema,
   shareSchema,
 } from '../../../base/model/call-options.ts'
-import { isZoneLike } from '../zones.ts'
+import { zoneListSchema } from '../zones.ts'
 
 const amount = amountSchema.optional()
 const share = shareSchema.optional()
-const zonesSchema = z.array(z.custom(isZoneLike, 'expected a zone or its name'))
-const zones = zonesSchema.optional()
+const zones = zoneListSchema.optional()
 const of = z.enum(['writes', 'reads']).optional()
 const inPhase = {
   phase: z.enum(PHASE_NAMES),
@@ -38,7 +37,7 @@ export const UNTIL_SERVED: CallOptions = [0, { operations: amountSchema, zones }
 export const UNTIL_STEADY: CallOptions = [0, { zones, of, timeoutSeconds: z.unknown().optional() }]
 
 export const CLIENTS_CHECKS: Readonly<Record<string, CallOptions>> = {
-  toGoOnIn: [1, { operations: amountSchema, of }],
+  toGoOnIn: [[zoneListSchema], { operations: amountSchema, of }],
   toHaveLostNothing: [0, { minAcknowledged: amount }],
   toHaveKeptTheirMoney: [0, { minAcknowledged: amount }],
   toBeOnEveryReplica: [
@@ -51,7 +50,7 @@ export const CLIENTS_CHECKS: Readonly<Record<string, CallOptions>> = {
     },
   ],
   toHaveBeenAvailableIn: [
-    1,
+    [zoneListSchema],
     {
       ...inPhase,
       phase: inPhase.phase.optional(),
@@ -63,6 +62,6 @@ export const CLIENTS_CHECKS: Readonly<Record<string, CallOptions>> = {
       hint: z.string().optional(),
     },
   ],
-  toHaveBeenRefusedIn: [1, { ...inPhase, maxRatio: share }],
-  toHaveStalledIn: [1, { ...inPhase, minMs: amountSchema, maxMs: amountSchema }],
+  toHaveBeenRefusedIn: [[zoneListSchema], { ...inPhase, maxRatio: share }],
+  toHaveStalledIn: [[zoneListSchema], { ...inPhase, minMs: amountSchema, maxMs: amountSchema }],
 }
