@@ -117,17 +117,18 @@ scenario(
     const end = await faults.terminateInstance(victim, { abrupt: true })
     await expect(cassandra).toSeeDown(victim)
     await expect(regions).toReadBack({ consistency: 'QUORUM' })
-    await clients.untilServed({ operations: 40, zones: others })
+    await clients.untilSteady({ zones: others })
 
     await end.heal()
     await expect(victim).toReturn({ sameName: true, sameVolume: true, sameHostId: true })
     await expect(cassandra).toBeUpAndNormal()
+    await clients.untilSteady({ zones: others })
     await clients.stop()
     // The replica loses writes that it had acknowledged but not synced, so an operator repairs it.
     await cassandra.repair(victim)
     await expect(regions).toBeOnEveryReplica()
     await expect(clients).toHaveLostNothing()
-    await expect(clients).toHaveBeenAvailableIn(others, { phase: 'during' })
+    await expect(clients).toHaveBeenAvailableIn(others)
   },
 )
 
