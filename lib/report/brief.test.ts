@@ -30,7 +30,7 @@ function logOf(detail: 'story' | 'steps'): string[] {
 test('a log leaves out short steps unless asked, and is never silent for long', () => {
   expect(logOf('story')).toEqual([
     'In progress: boot',
-    'In progress: heal zone a (zone-outage) (2 of 3 Ready)',
+    'In progress: undo zone-outage (zone a) (2 of 3 Ready)',
     'a is back.',
   ])
   expect(logOf('steps')).toContain('begin   apply')
@@ -45,6 +45,16 @@ test('a log names a wait between two steps', () => {
   reporter.progress({ text: 'waiting for the neighbours', scenario: 'db/outage/a' })
   vi.advanceTimersByTime(30_000)
   expect(String(stream.read())).toContain('In progress: waiting for the neighbours')
+})
+
+test('a log names the last step if nothing else says what goes on', () => {
+  vi.useFakeTimers()
+  onTestFinished(() => void vi.useRealTimers())
+  const stream = new PassThrough()
+  const reporter = createReporter({ stream, isTTY: false, detail: 'story' })
+  for (const state of ['begin', 'end'] as const) reporter.step({ id: 'a', text: 'apply', state })
+  vi.advanceTimersByTime(30_000)
+  expect(String(stream.read())).toContain('In progress, after the step: apply')
 })
 
 test("a log says how far the lab's build is, whichever of its parts began last", () => {

@@ -17,6 +17,7 @@ export function briefly(log: Reporter): Reporter {
   let isZoneTest = false
   /** The progress of a scenario between its steps. */
   let betweenSteps: string | undefined
+  let lastStep = 'start the run'
   const printed = (silenceMs = SILENCE_MS): void => {
     clearTimeout(silence)
     silence = setTimeout(printCurrent, silenceMs).unref()
@@ -25,7 +26,11 @@ export function briefly(log: Reporter): Reporter {
     const step = ongoing.get(LAB_BUILD) ?? [...ongoing.values()].at(-1)
     const text = step && isBoot(step) ? 'start the lab' : (step?.text ?? betweenSteps)
     const progress = step?.progress === undefined ? '' : ` (${step.progress})`
-    log.message(text === undefined ? 'Still running.' : `In progress: ${text}${progress}`)
+    log.message(
+      text === undefined
+        ? `In progress, after the step: ${lastStep}`
+        : `In progress: ${text}${progress}`,
+    )
     printed(silence === undefined ? SILENCE_MS : 2 * SILENCE_MS)
   }
   return {
@@ -34,6 +39,7 @@ export function briefly(log: Reporter): Reporter {
       betweenSteps = undefined
       if (event.state === 'begin') ongoing.set(event.id, event)
       else ongoing.delete(event.id)
+      lastStep = isBoot(event) ? 'start the lab' : event.text
       if (event.state === 'fail' && event.scenario === undefined) log.step(event)
       if (silence === undefined && event.id !== LAB_BUILD) printCurrent()
     },

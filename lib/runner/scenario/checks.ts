@@ -98,6 +98,9 @@ export function withChecks<Subject extends object, Checks>(
   return Object.assign(subject, { checks: new Checks(subject) })
 }
 
+/** A step's text that says something about the subject of the checks, without naming it. */
+const PREDICATE = /^(is|are|be|have|keep|lose|stall|stays|read back) /
+
 /** The base of all classes of checks. A check declares its arguments by `withOptions`. */
 export abstract class Expectations {
   readonly #control: Pick<ScenarioControl, 'evidence'>
@@ -136,15 +139,19 @@ export abstract class Expectations {
   ): Promise<void> {
     const [check, step] = typeof name === 'string' ? [name, name] : name
     const { subject = '' } = this.#subject
-    const isPredicate = check.startsWith(`${subject} `) && !step.includes(subject)
-    const text = isPredicate
-      ? `check that ${subject} ${step}`
-      : `${`check ${subject}`.trim()}: ${step}`
+    const text = PREDICATE.test(step)
+      ? step
+      : `check${subject.includes('/') ? ` ${subject.replace('/', ' ')}` : ''}: ${step}`
     await this.step(text, async () => conclude(this.#control, check, failure, await find()))
   }
 
   /** Shows some work on the timeline. */
-  protected async step(text: string, work: () => void | Promise<void>): Promise<void> {
+  protected async step(given: string, work: () => void | Promise<void>): Promise<void> {
+    const { subject = 'cluster' } = this.#subject
+    const who = subject.includes('/') ? subject.replace('/', ' ') : `the ${subject}`
+    const text = PREDICATE.test(given)
+      ? `check that ${who} ${given.replace(/^be /, 'are ')}`
+      : given
     await this.#run.timeline.span('step', { ...this.#subject, text }, async () => work())
   }
 }

@@ -138,7 +138,7 @@ function sentenceOf(event: TimelineEvent, scenario?: ScenarioInfo): string | und
   if (kind === NOTICE || kind === STORY) return text
   if (scenario?.options.eachZone) return undefined
   if (kind === 'fault.injected') return `Fault: ${text}`
-  return kind === 'heal.begin' && subject ? `Healing ${subject.replaceAll('/', ' ')}.` : undefined
+  return kind === 'heal.begin' && subject ? `Heal: ${spanText('heal', event)}.` : undefined
 }
 
 /**
