@@ -38,7 +38,7 @@ test('a worse night exits with 1, counts once, and is in the reports', async () 
   const first = await night(0, 10)
   expect(await report()).toMatchObject({ code: 0 })
   const second = await night(1, 90)
-  const worse = { code: 1, text: expect.stringContaining('writes stopped 90 s') }
+  const worse = { code: 1, text: expect.stringContaining('downtime of writes 90 s') }
   expect([await report(), await report(), await report('--against', first)]).toEqual([
     worse,
     worse,

@@ -16,6 +16,7 @@ import { isUnfinished } from './missing-result.ts'
 import { type Opening, openingsOf, worstFault } from './opening.ts'
 import {
   cellSeconds as seconds,
+  DOWNTIME_COLUMNS,
   inApplication,
   outageCell,
   serviceNotes,
@@ -56,7 +57,7 @@ export interface AnswerItem {
   readonly isLesser?: true
 }
 
-const MEASURES = ['writes lost', 'writes stopped', 'reads stopped'] as const
+const MEASURES = ['writes lost', ...DOWNTIME_COLUMNS] as const
 
 /** The run's verdict, with each answer cut to its headline. `answerViews` has the rest. */
 export function headingOf({ verdictText, zoneLoss = [] }: RunSummary): string {

@@ -54,11 +54,11 @@ const summary = {
 test('each declared fault has a row, and only the other zones count for its stop', () => {
   expect(closingViews(summary)).toMatchObject([
     {
-      text: 'The run injected 1 of 3 faults.',
+      text: 'The run injected 1 of 3 faults. Downtime is that of the clients in the other zones.',
       rows: [
-        { cells: ['zone-outage', 'us-east-1a', '3 of 4,812', '7.0 s', '6 min 11 s'] },
-        { cells: ['detach-volume', 'not injected', '-', '-', '-'] },
-        { cells: ['terminate-instance', 'skipped', '-', '-', '-'] },
+        { cells: ['zone-outage', 'us-east-1a', '3 of 4,812', '7.0 s', '7.0 s', '6 min 11 s'] },
+        { cells: ['detach-volume', 'not injected', '-', '-', '-', '-'] },
+        { cells: ['terminate-instance', 'skipped', '-', '-', '-', '-'] },
       ],
       findings: [{ title: 'Skipped', items: [{ text: 'db/end needs <it>' }] }],
     },
@@ -73,6 +73,7 @@ test('all reports have the table, and none says "survived"', () => {
   }
   expect(JSON.parse(toReportJson(summary)).faultSummary[0]).toMatchObject({
     writes: { lost: 3, acknowledged: 4812 },
+    writeDowntime: { badMs: 7000, recovered: true },
     longestStop: { badMs: 7000, recovered: true },
     wholeAfterMs: 371_000,
   })

@@ -1,6 +1,6 @@
 import type { RunSummary } from '../base/model/summary.ts'
 import { formatDuration } from '../base/std/text.ts'
-import { cellSeconds } from '../base/wording/outage-text.ts'
+import { DOWNTIME_COLUMNS, downtimeText } from '../base/wording/outage-text.ts'
 import type { AnswerView } from './answer.ts'
 import { faultSummary, type FaultSummaryRow } from './fault-summary.ts'
 
@@ -27,7 +27,7 @@ function faultsView(rows: readonly FaultSummaryRow[]): AnswerView {
       'fault',
       'zone',
       'writes lost',
-      'longest stop',
+      ...DOWNTIME_COLUMNS,
       'pods back after',
     ],
     rows: rows.map((row) => ({
@@ -50,25 +50,23 @@ function nameOf({ faults }: FaultSummaryRow): string {
 function countText(rows: readonly FaultSummaryRow[]): string {
   const { length } = rows.filter(({ isInjected }) => isInjected)
   const faults = `${rows.length} ${rows.length === 1 ? 'fault' : 'faults'}`
-  return `The run injected ${length === rows.length ? faults : `${length} of ${faults}`}.`
+  const whose = rows.some(({ hadClients }) => hadClients)
+    ? ' Downtime is that of the clients in the other zones.'
+    : ''
+  return `The run injected ${length === rows.length ? faults : `${length} of ${faults}`}.${whose}`
 }
 
 function figuresOf(row: FaultSummaryRow): string[] {
-  const { zones, writes, longestStop, wholeAfterMs } = row
+  const { zones, writes, writeDowntime, readDowntime, wholeAfterMs } = row
   if (!row.isInjected)
-    return [row.outcome === 'skipped' ? 'skipped' : 'not injected', '-', '-', '-']
+    return [row.outcome === 'skipped' ? 'skipped' : 'not injected', '-', '-', '-', '-']
   const missing = row.hadClients ? 'not measured' : 'no clients'
   return [
     zones.join(', ') || '-',
     writes
       ? `${writes.lost.toLocaleString('en-US')} of ${writes.acknowledged.toLocaleString('en-US')}`
       : missing,
-    longestStop ? stopText(longestStop) : missing,
+    ...[writeDowntime, readDowntime].map((one) => (one ? downtimeText(one) : missing)),
     wholeAfterMs === undefined ? 'not seen' : formatDuration(wholeAfterMs),
   ]
-}
-
-function stopText({ badMs, recovered }: NonNullable<FaultSummaryRow['longestStop']>): string {
-  if (recovered) return badMs === 0 ? 'none' : cellSeconds(badMs)
-  return `at least ${cellSeconds(badMs)}`
 }

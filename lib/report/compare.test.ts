@@ -38,9 +38,9 @@ test.for<[string, FaultNumbers, string[]]>([
   [
     'slower',
     faultWith(16_000, 97_000),
-    ['clients not served 16 s, was 10 s', 'pods and nodes back after 97 s, was 60 s'],
+    ['downtime 16 s, was 10 s', 'pods and nodes back after 97 s, was 60 s'],
   ],
-  ['gone', faultWith(undefined, 60_000), ['clients not served until the end, was 10 s']],
+  ['gone', faultWith(undefined, 60_000), ['downtime until the end, was 10 s']],
   ['lossy', faultWith(10_000, 60_000, 3), ['writes lost 3, was 0']],
 ])('%s', ([, fault, told]) => {
   const comparison = compareRuns(before, runWith(fault))
@@ -58,7 +58,7 @@ test('bad seconds are compared only if both runs have them', () => {
     return runWith({ ...fault, zones: fault.zones.map((zone) => ({ ...zone, outages })) })
   }
   expect(compareRuns({ ...measured(20_000), runId: 'older' }, measured(90_000)).worse).toEqual([
-    `${passed.id}: clients not served 90 s, was 20 s`,
+    `${passed.id}: downtime of reads 90 s, was 20 s`,
   ])
   expect(compareRuns(before, measured(90_000)).worse).toEqual([])
 })

@@ -68,7 +68,7 @@ test('broken limits come first, and a zone with an outage but no limit comes las
     {
       of: 'a',
       what: 'served',
-      value: '94 %, failing 97 s',
+      value: '94 %, downtime: writes 97 s, reads 97 s',
       limit: 'none',
     },
   ])

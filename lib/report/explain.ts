@@ -8,7 +8,7 @@ import {
 } from '../base/model/scenario.ts'
 import type { RunSummary } from '../base/model/summary.ts'
 import { canLoadCause } from '../verdict/trial/load-doubts.ts'
-import { outageText, shareText } from './fault-numbers.ts'
+import { downtimeNote, hadDowntime, shareText } from './fault-numbers.ts'
 
 /** The outcome whose colour and mark the whole run gets. */
 export function outcomeOfRun({ exitCode }: Pick<RunSummary, 'exitCode'>): ScenarioOutcome {
@@ -56,9 +56,9 @@ export function measuresOf({
   const held = zonesWithLimits(evidence)
   const free = numbers
     .flatMap(({ zones }) => zones)
-    .filter((zone) => !held.has(zone.zone) && outageText(zone) !== undefined)
+    .filter((zone) => !held.has(zone.zone) && hadDowntime(zone))
     .map((zone): Measure => {
-      const value = `${shareText(zone)}, ${outageText(zone)}`
+      const value = `${shareText(zone)}, ${downtimeNote(zone)}`
       return { of: zone.zone, what: 'served', value, limit: 'none' }
     })
   const all = held.size === 0 ? measures : [...measures, ...free]

@@ -137,8 +137,8 @@ describe('a fault in a line', () => {
   it('tells what happened when, what was lost and who was out', () => {
     expect(numbers && numbersLine(numbers)).toBe(
       'Acknowledged writes: lost 3 of 4,812 (1.5 s). ' +
-        'Clients in us-east-1a had 2 % of their requests served, with failures for 6 min 02 s. ' +
-        'Clients in us-east-1b had 100 % of their requests served. ' +
+        'Clients in us-east-1a had 2 % of their requests served (downtime: writes 362 s, reads not measured). ' +
+        'Clients in us-east-1b had 100 % of their requests served (downtime: writes none, reads not measured). ' +
         'Fault injected, NotReady after 51 s, node removed after 5 min 01 s, pod deleted after 5 min 10 s, ' +
         'replacement Pending after 5 min 11 s, healing after 5 min 20 s, pod Ready after 6 min 02 s, pods and nodes back after 6 min 11 s.',
     )
@@ -167,15 +167,16 @@ describe('a fault in a line', () => {
     }
     const rpo = { acknowledged: 1000, lost: 0, lostMs: 0 }
     expect(numbersLine({ ...bare, zones: [zone], rpo })).toBe(
-      'Acknowledged writes: lost 0 of 1,000. Clients in us-east-1a had 0 % of their requests served, with failures until the end. Fault injected.',
+      'Acknowledged writes: lost 0 of 1,000. Clients in us-east-1a had 0 % of their requests served (downtime: writes at least 1.0 s, reads at least 1.0 s). Fault injected.',
     )
   })
 
   it('never says 100 % of less', () => {
+    const zone = { zone: 'a', fail: 0, info: 0, longestGapMs: 0, clockUncertaintyMs: 0 }
     const shares = [100_000, 99_999, 99_000, 61_900, 900, 0].map((ok) =>
-      shareText({ ok, due: 100_000 }),
+      shareText({ ...zone, ok, due: 100_000 }),
     )
     expect(shares).toEqual(['100 %', '99.9 %', '99 %', '61 %', '0.9 %', '0 %'])
-    expect(shareText({ ok: 0, due: 0 })).toBe('nothing due')
+    expect(shareText({ ...zone, ok: 0, due: 0 })).toBe('nothing due')
   })
 })

@@ -1,4 +1,5 @@
 import {
+  downtimeOf,
   FAULT_PHASES,
   type FaultNumbers,
   type FaultPhase,
@@ -12,6 +13,7 @@ import { faultStories, type Moment, type StoryOf } from './fault-story.ts'
 import { injectedFaults } from './injected-faults.ts'
 import { zoneMap } from './zone-map.ts'
 import { formatDuration } from '../base/std/text.ts'
+import { downtimeText } from '../base/wording/outage-text.ts'
 import { type ZoneOperations, zoneService } from './zone-service.ts'
 
 /** The operations of a scenario's clients, and the fate of their writes. */
@@ -99,8 +101,11 @@ function recoveryPoint(
 }
 
 function serviceMoments(zones: readonly ZoneService[], fromMs: number): Moment[] {
-  return zones.flatMap(({ zone, firstFailureMs, servedAgainMs, fail, info }): Moment[] => {
-    if (firstFailureMs === undefined) return []
+  return zones.flatMap((service): Moment[] => {
+    const { zone, firstFailureMs, servedAgainMs, fail, unrecorded = 0 } = service
+    const info = service.info - unrecorded
+    // That our own client died is no failure of the database.
+    if (firstFailureMs === undefined || (unrecorded > 0 && fail + info === 0)) return []
     const failure: Moment = {
       phase: 'first-failure',
       atMs: fromMs + firstFailureMs,
@@ -184,6 +189,7 @@ export function numbersLine({ phases, zones, application = [], rpo }: FaultNumbe
     ...lossSentences(rpo),
     ...zonesSentences('Clients', zones),
     ...zonesSentences("The application's clients", application),
+    ...unmeasuredSentences({ zones, application }),
     courseText(phases),
   ].join(' ')
 }
@@ -212,30 +218,59 @@ export function lossText({ lost, acknowledged, lostMs }: RecoveryPoint): string 
   return lost === 0 ? count : `${count} (${formatDuration(lostMs)})`
 }
 
-/** The share of acknowledged operations: never 100 % unless all were acknowledged. */
-export function shareText({ ok, due }: Pick<ZoneService, 'ok' | 'due'>): string {
+/**
+ * The share of acknowledged operations: never 100 % unless all were acknowledged. A client that was
+ * not measured has one only if its records prove some downtime.
+ */
+export function shareText(zone: ZoneService): string {
+  const { ok, due, proven, unrecorded = 0 } = zone
   if (due === 0) return 'nothing due'
-  const percent = Math.floor((ok / due) * 1000) / 10
-  return `${percent >= 99 || percent < 1 ? percent : Math.floor(percent)} %`
+  if (proven && !hadDowntime(zone)) return 'not measured'
+  const percent = Math.floor(((proven ? ok + unrecorded : ok) / due) * 1000) / 10
+  return `${proven ? 'at most ' : ''}${percent >= 99 || percent < 1 ? percent : Math.floor(percent)} %`
 }
 
-/**
- * The time for which operations failed in a zone, or that they still failed at the end; undefined
- * if none failed.
- */
-export function outageText(zone: ZoneService): string | undefined {
-  if (zone.firstFailureMs === undefined) return undefined
-  return zone.rtoMs === undefined ? 'not served again' : `failing ${formatDuration(zone.rtoMs)}`
+/** The downtime of these zones' writes, and that of their reads. */
+export function downtimeCells(zones: readonly ZoneService[]): [string, string] {
+  return [downtimeText(downtimeOf(zones, 'writes')), downtimeText(downtimeOf(zones, 'reads'))]
+}
+
+/** The longer of the two downtimes, as far as it is known. */
+export function longerDowntimeMs(zones: readonly ZoneService[]): number {
+  return Math.max(downtimeOf(zones, 'writes')?.badMs ?? 0, downtimeOf(zones, 'reads')?.badMs ?? 0)
+}
+
+export function hadDowntime(zone: ZoneService): boolean {
+  return longerDowntimeMs([zone]) > 0
+}
+
+/** `no downtime`, `not measured`, or `downtime: writes 12 s, reads none`. */
+export function downtimeNote(zone: ZoneService): string {
+  const [writes, reads] = downtimeCells([zone])
+  if (writes === reads && !hadDowntime(zone)) return writes === 'none' ? 'no downtime' : writes
+  return `downtime: writes ${writes}, reads ${reads}`
+}
+
+/** Says why clients were not measured; empty if all were. */
+export function unmeasuredSentences({
+  zones,
+  application = [],
+}: Pick<FaultNumbers, 'zones' | 'application'>): string[] {
+  return [...zones, ...application]
+    .filter(({ proven }) => proven)
+    .map((service) => {
+      const { zone, unrecorded } = service
+      const who = zones.includes(service) ? 'Our client' : 'Our client of the application'
+      const requests = unrecorded === undefined ? 'its last' : grouped(unrecorded)
+      return `${who} in ${zone} left no record of ${requests} requests: it died, or could not be asked.`
+    })
 }
 
 function zonesSentences(who: string, zones: readonly ZoneService[]): string[] {
   const groups = Map.groupBy(zones, (zone) => {
     if (zone.due === 0) return 'sent no request'
-    const share = `had ${shareText(zone)} of their requests served`
-    if (zone.firstFailureMs === undefined) return share
-    return zone.rtoMs === undefined
-      ? `${share}, with failures until the end`
-      : `${share}, with failures for ${formatDuration(zone.rtoMs)}`
+    if (zone.proven && !hadDowntime(zone)) return 'were not measured'
+    return `had ${shareText(zone)} of their requests served (${downtimeNote(zone)})`
   })
   return [...groups].map(
     ([text, group]) => `${who} in ${group.map(({ zone }) => zone).join(', ')} ${text}.`,

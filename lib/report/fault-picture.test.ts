@@ -1,7 +1,10 @@
 import { describe, expect, it } from 'vitest'
 import type { FaultPicture } from '../base/model/fault-numbers.ts'
 import type { TimelineEvent } from '../base/model/timeline.ts'
-import { faultNumbers } from './fault-numbers.ts'
+import { NO_RECORD } from '../traffic/workloads/complete-history.ts'
+import { faultNumbers, numbersLine } from './fault-numbers.ts'
+import { pictureMarkup } from './html-picture.ts'
+import { mapTable } from './map-table.ts'
 import { cluster, harness, OUTAGE, STORY, ZONE_NODE } from './testing/fault-story-sample.ts'
 import type { ServedOperation, ZoneOperations } from './zone-service.ts'
 
@@ -91,6 +94,19 @@ describe('the lanes of a picture', () => {
     expect(pictureOf(unhealed)).not.toHaveProperty('steadyMs')
   })
 
+  it("end a failed scenario's fault with its undo, and not with the whole clean-up", () => {
+    const { subject: _none, ...cleanUp } = harness(187, 'heal.begin')
+    const events = [
+      { ...harness(100, 'fault.planned'), data: { touches: ['subnet/s-1'] } },
+      harness(100, 'fault.injected'),
+      cleanUp,
+      harness(188, 'undo.end', 'subnet/s-1'),
+      harness(222, 'undo.end', 'pod/agent-a'),
+      { ...cleanUp, kind: 'heal.end', atMs: 223_000, data: { ok: true } },
+    ]
+    expect(lanesOf(events)[0]).toBe('zone/us-east-1a in us-east-1a: ready, broken 0, ready 88')
+  })
+
   it('are bounded, and first leave out what nothing happened to', () => {
     const many = Array.from({ length: 100 }, (_, i) => [
       cluster(30, 'pod.created', `pod/many-${i}`),
@@ -129,4 +145,46 @@ it('counts what clients were served in at most 100 buckets, by when it was due',
   expect(one?.unserved.slice(0, 5)).toEqual([0, 0, 10, 50, 50])
   expect(one?.p99Ms.slice(0, 5)).toEqual([10, 10, 10, null, null])
   expect(one?.served).toHaveLength((untilMs - fromMs) / bucketMs)
+})
+
+it.for(['mysql-client', 'zonefall-canary-abc'])('the pod %s is no part of the story', (name) => {
+  const own = [
+    cluster(30, 'pod.created', `pod/${name}`),
+    cluster(31, 'pod.ready', `pod/${name}`, { node: ZONE_NODE }),
+    cluster(117, 'pod.deleted', `pod/${name}`),
+  ]
+  const of = { ...STORY, zones }
+  expect(faultNumbers([...OUTAGE, ...own], of)).toEqual(faultNumbers(OUTAGE, of))
+})
+
+it('a client that died is not measured, and has no red bar', () => {
+  const operations = Array.from({ length: 4000 }, (_, i): ServedOperation => {
+    const dueMs = 92_000 + i * 100
+    const fate = dueMs < 104_000 ? {} : ({ outcome: 'info', error: NO_RECORD } as const)
+    return { dueMs, doneMs: dueMs, outcome: 'ok', ...fate }
+  })
+  const client = { zone: 'us-east-1a', operations, clockUncertaintyMs: 0 }
+  const [numbers] = faultNumbers(OUTAGE, { ...STORY, zones }, { zones: [client] })
+  const page = pictureMarkup(numbers!)?.text
+  expect(page).toContain('<path class="unserved" d="" />')
+  expect(page).toMatch(/<path class="unrecorded" d="M[^]*<small>not measured</)
+  expect(numbersLine(numbers!)).toMatch(/^Clients in us-east-1a were not measured. Our client in/)
+  expect(numbers?.phases.map(({ phase }) => phase)).not.toContain('first-failure')
+})
+
+it('the map shows when a pod was away, if it was back before the heal', () => {
+  const events = [
+    cluster(20, 'pod.ready', 'pod/db-0', { node: ZONE_NODE }),
+    harness(100, 'fault.injected', 'pod/db-0'),
+    cluster(110, 'pod.not-ready', 'pod/db-0'),
+    cluster(130, 'pod.ready', 'pod/db-0'),
+    ...['heal.begin', 'fault.healed', 'fault.recovered'].map((kind) =>
+      harness(164, kind, 'pod/db-0'),
+    ),
+  ]
+  const { columns, rows } = mapTable(faultNumbers(events, { ...STORY, zones })[0]!.map!)
+  expect([columns, rows[0]]).toEqual([
+    ['zone', 'before the fault', '10 s into the fault'],
+    ['us-east-1a', 'db-0', 'db-0 (not Ready)'],
+  ])
 })

@@ -1,7 +1,7 @@
 import type { FaultPicture, Lane, LaneState, Served } from '../base/model/fault-numbers.ts'
 import { concerns, type TimelineEvent } from '../base/model/timeline.ts'
-import { agentsOf, type FaultStory, type StoryOf } from './fault-story.ts'
-import { p99, type ZoneOperations } from './zone-service.ts'
+import { ownPodsIn, type FaultStory, type StoryOf } from './fault-story.ts'
+import { isUnrecorded, p99, type ZoneOperations } from './zone-service.ts'
 
 /** With this many buckets, a report stays small, and a bar visible on a phone. */
 const MAX_BUCKETS = 100
@@ -98,13 +98,16 @@ function servedOver(
     return {
       served: served.length,
       unserved: operationsThen.length - served.length,
+      unrecorded: operationsThen.filter(isUnrecorded).length,
       p99Ms: slowest === undefined ? null : Math.round(slowest),
     }
   })
+  const unrecorded = each.map((bucket) => bucket.unrecorded)
   return {
     zone,
     served: each.map(({ served }) => served),
     unserved: each.map(({ unserved }) => unserved),
+    ...(unrecorded.some((count) => count > 0) && { unrecorded }),
     p99Ms: each.map(({ p99Ms }) => p99Ms),
   }
 }
@@ -129,7 +132,7 @@ function faultLanes(
       { atMs: fromMs, state: 'ready' },
       { atMs, state: 'broken' },
     ]
-    const healedMs = healed?.atMs ?? cleanUp?.untilMs
+    const healedMs = healed?.atMs ?? cleanUp?.undoneAtMs.get(subject) ?? cleanUp?.untilMs
     if (healedMs !== undefined) states.push({ atMs: healedMs, state: 'ready' })
     const { zone } = things.find((thing) => thing.subject === subject) ?? zoneOf(subject, of)
     return [{ subject, ...(zone !== undefined && { zone }), fault: evidence, states }]
@@ -156,9 +159,9 @@ function thingLanes(
   { startedAtMs, fromMs }: Readonly<Record<'startedAtMs' | 'fromMs', number>>,
 ): Lane[] {
   const ordered = events.toSorted((a, b) => a.atMs - b.atMs)
-  const agents = agentsOf(ordered.filter(({ scenario }) => scenario === of.scenario))
+  const isOwnPod = ownPodsIn(ordered.filter(({ scenario }) => scenario === of.scenario))
   const told = Map.groupBy(
-    ordered.filter(({ kind, subject = '' }) => kind in STATES && !agents.has(subject)),
+    ordered.filter(({ kind, subject = '' }) => kind in STATES && !isOwnPod(subject)),
     ({ subject = '' }) => subject,
   )
   const quiet = (of.zones ?? []).flatMap(({ nodes }) => nodes.map(({ name }) => `node/${name}`))

@@ -33,7 +33,12 @@ export interface FaultStory {
    */
   readonly steadyAtMs?: number
   /** The scenario's own clean-up, which heals what a failed scenario has left broken. */
-  readonly cleanUp?: { readonly fromMs: number; readonly untilMs: number }
+  readonly cleanUp?: {
+    readonly fromMs: number
+    readonly untilMs: number
+    /** When it had undone each fault, by the fault's subject. It goes on to remove the clients. */
+    readonly undoneAtMs: ReadonlyMap<string, number>
+  }
   /** By their time. */
   readonly moments: readonly Moment[]
 }
@@ -46,8 +51,7 @@ const MENDED = ['fault.healed', 'fault.recovered', 'clients.recovered']
  *
  * An event of the cluster belongs to the scenario that ran at that time, unless the event names
  * another file, which ran beside it. Only nodes, pods and volumes that existed before the fault
- * count, and nodes that replaced removed ones. A fault's canaries and the scenario's own agents
- * don't count.
+ * count, and nodes that replaced removed ones. zonefall's own pods don't count.
  *
  * @param events the whole run's, in any order: objects may be older than the scenario
  */
@@ -66,7 +70,7 @@ export function faultStories(events: readonly TimelineEvent[], of: StoryOf): Fau
       (event) => event.source === 'kubernetes' && event.scenario === undefined && inTime(event),
     )
     const before = ordered.filter(({ atMs }) => atMs < startedAtMs)
-    const pods = podMoments(cluster, before, agentsOf(own))
+    const pods = podMoments(cluster, before, ownPodsIn(own))
     const moments = [
       ...harnessMoments(told, startedAtMs),
       ...nodeMoments(cluster, before),
@@ -80,7 +84,12 @@ export function faultStories(events: readonly TimelineEvent[], of: StoryOf): Fau
     const [begin, end] = told.filter(
       ({ kind, subject }) => /^heal\.(begin|end)$/.test(kind) && subject === undefined,
     )
-    const cleanUp = begin && end?.data?.['ok'] === true && { fromMs: begin.atMs, untilMs: end.atMs }
+    const cleanUp = begin &&
+      end?.data?.['ok'] === true && {
+        fromMs: begin.atMs,
+        untilMs: end.atMs,
+        undoneAtMs: undoneBy(begin, told),
+      }
     return {
       startedAtMs,
       untilMs,
@@ -89,6 +98,19 @@ export function faultStories(events: readonly TimelineEvent[], of: StoryOf): Fau
       moments: moments.toSorted((a, b) => a.atMs - b.atMs),
     }
   })
+}
+
+/** For each fault, the end of the clean-up's last undo of something that the fault has touched. */
+function undoneBy(cleanUp: TimelineEvent, told: readonly TimelineEvent[]): Map<string, number> {
+  const undos = told.filter(({ kind, atMs }) => kind === 'undo.end' && atMs >= cleanUp.atMs)
+  const faults = told.filter(({ kind }) => kind === 'fault.planned')
+  return new Map(
+    faults.flatMap(({ subject = '', data }): [string, number][] => {
+      const touched: unknown[] = [subject, data?.['touches']].flat()
+      const last = undos.findLast((undo) => undo.subject && touched.includes(undo.subject))
+      return last ? [[subject, last.atMs]] : []
+    }),
+  )
 }
 
 /** The moment when a check saw that everything is back, or a later return. */
@@ -206,14 +228,13 @@ function nodeMoments(
 function podMoments(
   cluster: readonly TimelineEvent[],
   before: readonly TimelineEvent[],
-  agents: ReadonlySet<string>,
+  isOwnPod: (subject: string) => boolean,
 ): Moment[] {
   return bySubject(cluster, 'pod/').flatMap((events) => {
-    const isAgent = agents.has(events[0]?.subject ?? '')
     const lost = events.find(({ kind }) =>
       /^(pod\.(not-ready|terminating|deleted)|container\.ended)$/.test(kind),
     )
-    if (isAgent || isMadeLater(events, before) || !lost) return []
+    if (isOwnPod(events[0]?.subject ?? '') || isMadeLater(events, before) || !lost) return []
     const after = events.filter(({ atMs }) => atMs >= lost.atMs)
     const gone = after.find(({ kind }) => kind === 'pod.deleted')
     // The scheduler's first explanation is often not its last: it may not have looked at a claim
@@ -259,13 +280,19 @@ function volumeMoments(
   })
 }
 
-/** The pods of the scenario's own clients, which start and end with it. */
-export function agentsOf(own: readonly TimelineEvent[]): Set<string> {
-  return new Set(
+/**
+ * Returns a test for zonefall's own pods: its clients, the tutorial's client of MySQL, and the
+ * canaries and tools of its faults.
+ *
+ * @param own the scenario's events
+ */
+export function ownPodsIn(own: readonly TimelineEvent[]): (subject: string) => boolean {
+  const agents = new Set(
     own
       .filter(({ kind }) => kind === 'agent.ready')
       .flatMap(({ data }) => (typeof data?.['pod'] === 'string' ? [`pod/${data['pod']}`] : [])),
   )
+  return (subject) => agents.has(subject) || /^pod\/(zonefall-|mysql-client$)/.test(subject)
 }
 
 /** Whether the subject of these events did not exist before. */

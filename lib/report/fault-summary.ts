@@ -1,6 +1,5 @@
-import type { FaultNumbers } from '../base/model/fault-numbers.ts'
+import { type Downtime, downtimeOf, type FaultNumbers } from '../base/model/fault-numbers.ts'
 import type { ScenarioOutcome, ScenarioResult } from '../base/model/scenario.ts'
-import type { Outage } from '../base/model/zone-trial.ts'
 
 /** One fault of a run, as `faultSummary` in `report.json` has it. What was not measured is absent. */
 export interface FaultSummaryRow {
@@ -16,8 +15,11 @@ export interface FaultSummaryRow {
   readonly zones: readonly string[]
   readonly hadClients: boolean
   readonly writes?: { readonly lost: number; readonly acknowledged: number }
-  /** The longest outage of reads or of writes, among the clients in the other zones. */
-  readonly longestStop?: Pick<Outage, 'badMs' | 'recovered'>
+  /** The longest downtime of writes, and that of reads, among the clients in the other zones. */
+  readonly writeDowntime?: Downtime
+  readonly readDowntime?: Downtime
+  /** The longer of the two, if operations without a record count as failed. */
+  readonly longestStop?: Downtime
   /** From the injection until the nodes and the database's pods were seen to be back. */
   readonly wholeAfterMs?: number
 }
@@ -40,9 +42,9 @@ export function faultSummary(results: readonly ScenarioResult[]): FaultSummaryRo
 function measured(numbers: FaultNumbers): Omit<FaultSummaryRow, 'scenario' | 'outcome'> {
   const { injected = [], rpo, phases } = numbers
   const hit = injected.flatMap(({ zones }) => zones)
-  const stops = numbers.zones
-    .filter(({ zone }) => !hit.includes(zone))
-    .flatMap(({ outages }) => (outages ? [outages.writes, outages.reads] : []))
+  const others = numbers.zones.filter(({ zone }) => !hit.includes(zone))
+  const [writeDowntime, readDowntime] = [downtimeOf(others, 'writes'), downtimeOf(others, 'reads')]
+  const stops = others.flatMap(({ outages }) => (outages ? [outages.writes, outages.reads] : []))
   const whole = phases.find(({ phase }) => phase === 'steady-state')
   return {
     faults: [...new Set(injected.map(({ name }) => name))],
@@ -50,6 +52,8 @@ function measured(numbers: FaultNumbers): Omit<FaultSummaryRow, 'scenario' | 'ou
     zones: [...new Set(hit)],
     hadClients: numbers.zones.length > 0,
     ...(rpo && { writes: { lost: rpo.lost, acknowledged: rpo.acknowledged } }),
+    ...(writeDowntime && { writeDowntime }),
+    ...(readDowntime && { readDowntime }),
     ...(stops.length > 0 && {
       longestStop: {
         badMs: Math.max(...stops.map(({ badMs }) => badMs)),

@@ -1,10 +1,17 @@
 import type { FaultNumbers, ZoneService } from '../base/model/fault-numbers.ts'
 import { listOf } from '../base/std/list-of.ts'
-import { cutLine, formatDuration } from '../base/std/text.ts'
-import { courseText, lossSentences, shareText } from './fault-numbers.ts'
+import { cutLine } from '../base/std/text.ts'
+import { DOWNTIME_COLUMNS } from '../base/wording/outage-text.ts'
+import {
+  courseText,
+  downtimeCells,
+  lossSentences,
+  shareText,
+  unmeasuredSentences,
+} from './fault-numbers.ts'
 import { shutdownSentences } from './injected-faults.ts'
 
-export const FAULT_COLUMNS = ['clients in', 'requests', 'served', 'failing'] as const
+export const FAULT_COLUMNS = ['clients in', 'requests', 'served', ...DOWNTIME_COLUMNS] as const
 
 /** The figures of one fault. */
 export interface FaultTable {
@@ -32,18 +39,16 @@ export function faultTable(
       ...zones.map((zone) => row(zone.zone, zone)),
       ...application.map((zone) => row(`${zone.zone}, application`, zone)),
     ],
-    notes: [...lossSentences(rpo), ...shutdownSentences(injected), courseText(phases)],
+    notes: [
+      ...unmeasuredSentences({ zones, application }),
+      ...lossSentences(rpo),
+      ...shutdownSentences(injected),
+      courseText(phases),
+    ],
   }
 }
 
 function row(name: string, zone: ZoneService): string[] {
-  const { due, firstFailureMs, rtoMs } = zone
-  if (due === 0) return [name, '0', '-', '-']
-  const failing = rtoMs === undefined ? 'until the end' : formatDuration(rtoMs)
-  return [
-    name,
-    due.toLocaleString('en-US'),
-    shareText(zone),
-    firstFailureMs === undefined ? 'never' : failing,
-  ]
+  if (zone.due === 0) return [name, '0', '-', '-', '-']
+  return [name, zone.due.toLocaleString('en-US'), shareText(zone), ...downtimeCells([zone])]
 }

@@ -9,7 +9,7 @@ const MOST_PODS = 8
 
 const SIGNS = { primary: '★', voter: '●', proxy: '⇄', operator: '⚙' } as const
 
-/** The zones side by side, with their nodes and pods: a row before the fault, and one before the heal. */
+/** The zones side by side, with their nodes and pods: a row before the fault, and one during it. */
 export function mapMarkup(map: ZoneMap | undefined): Markup | undefined {
   if (!map) return undefined
   const moments = momentsOf(map)
@@ -24,13 +24,17 @@ export function mapMarkup(map: ZoneMap | undefined): Markup | undefined {
   return html`<figure class="map">
     ${moments.map(
       ([name, zones], at) =>
-        html`<small>${name}<span>${at === 0 ? key.join(' · ') : pendingText(map)}</span></small>
+        html`<small
+            >${name}<span
+              >${at === 0 ? key.join(' · ') : pendingText(map.atWorst ?? map)}</span
+            ></small
+          >
           <div class="zones">${zones.map(zoneMarkup)}</div>`,
     )}
   </figure>`
 }
 
-function pendingText({ pending }: ZoneMap): string {
+function pendingText({ pending }: Pick<ZoneMap, 'pending'>): string {
   return pending.length === 0 ? '' : `waiting for a node: ${firstFew(pending, MOST_PODS)}`
 }
 

@@ -33,8 +33,8 @@ test('a card has a row for each phase', () => {
   expect(rows).toContain('51 s + 36 s NotReady node/ip-10-0-1-10 node.not-ready')
   expect(rows).toContain('5 min 11 s + 1.0 s replacement Pending &lt;b&gt;0/3&lt;/b&gt;')
   expect(rows.slice(0, 2)).toEqual([
-    'clients in requests served failing',
-    'us-east-1a 90 94 % 5.0 s',
+    'clients in requests served write downtime read downtime',
+    'us-east-1a 90 94 % 5.0 s not measured',
   ])
   expect(rows).toHaveLength(2 + 1 + 19)
 })
@@ -52,8 +52,8 @@ test('the page and the screen tell them with the scenario, and nothing of one wi
   )
   expect(lines.slice(5)).toEqual([
     expect.stringMatching(/^ {4}Fault 2 of 2: /),
-    '      clients in  requests  served  failing',
-    '      us-east-1a  90        94 %    5.0 s',
+    '      clients in  requests  served  write downtime  read downtime',
+    '      us-east-1a  90        94 %    5.0 s           not measured',
     expect.stringContaining('NotReady after 51 s'),
   ])
   expect(resultLines(first, { color: false, columns: undefined })).toHaveLength(1)
@@ -72,6 +72,6 @@ test('a passed scenario with an outage shows its limits', () => {
   const evidence = [{ check: 'served', verdict: 'true' as const, summary: '', measures }]
   const lines = resultLines({ ...first, numbers, evidence }, { color: false, columns: undefined })
   expect(lines.at(-1)).toBe(
-    '    limits during the fault: longest time without an answer at most 5.0 s (1.6 s / 0.9 s in us-east-1b, 0.2 s in us-east-1c)',
+    '    limits during the fault: longest time without an answer at most 5.0 s in us-east-1b, us-east-1c',
   )
 })

@@ -4,9 +4,10 @@ import type {
   InjectedFault,
   Lane,
   LaneState,
+  Served,
   ZoneService,
 } from '../base/model/fault-numbers.ts'
-import { outageText, shareText } from './fault-numbers.ts'
+import { downtimeNote, hadDowntime, shareText } from './fault-numbers.ts'
 import { isWhole } from './fault-picture.ts'
 import { stateText } from './injected-faults.ts'
 import { html, type Markup } from './markup.ts'
@@ -48,10 +49,6 @@ const ROOMY = 14
  */
 const STRIPE = 0.6
 
-const KEY = html`<small class="key"
-  ><b class="wait"></b> served <b class="stripes"></b> not served</small
->`
-
 /** The bar's start above the ground, and its height. */
 type Bar = readonly [number, number]
 
@@ -80,7 +77,7 @@ export function pictureMarkup(
   const style = `--broken:${at(0)}%;--healed:${at(healedMs)}%;--well:${wellAt}%`
   return html`<figure class="picture" style="${style}">
     ${row({
-      name: picture.clients.length + application.length === 0 ? '' : KEY,
+      name: keyOf([...picture.clients, ...(picture.application ?? [])]),
       track: html`<b style="left:${at(0)}%">▼ broken</b>
         <b style="right:${steadyMs === undefined ? 0 : 100 - wellAt}%">${well}</b>`,
       className: 'axis',
@@ -97,10 +94,20 @@ export function pictureMarkup(
   </figure>`
 }
 
+function keyOf(clients: readonly Served[]): Markup | string {
+  if (clients.length === 0) return ''
+  const hasUnrecorded = clients.some(({ unrecorded }) => unrecorded)
+  return html`<small class="key"
+    ><b class="wait"></b> served <b class="stripes"></b> not served
+    ${hasUnrecorded ? html`<span><b class="unrecorded"></b> not measured</span>` : undefined}</small
+  >`
+}
+
 /** How a fault ended that nobody saw the whole recovery from. A failed scenario doesn't wait for that. */
 function endText(zones: readonly ZoneService[]): string {
-  if (zones.length === 0) return 'ended before all was back'
-  if (zones.some(({ rtoMs }) => rtoMs === undefined)) return 'not all served at the end'
+  const unserved = zones.filter(({ rtoMs }) => rtoMs === undefined)
+  if (unserved.some(({ proven }) => !proven)) return 'not all served at the end'
+  if (zones.length === 0 || unserved.length > 0) return 'ended before all was back'
   return 'all served at the end'
 }
 
@@ -157,10 +164,15 @@ function clientRows(
     Math.log10(Math.max(10, ...clients.flatMap(({ p99Ms }) => p99Ms.map((ms) => ms ?? 0)))),
   )
   const perSecond = Math.round((most / bucketMs) * 10_000) / 10
-  return clients.map(({ zone, served, unserved, p99Ms }) => {
+  return clients.map(({ zone, served, unserved, unrecorded = [], p99Ms }) => {
     const height = (count = 0): number => (count / most) * FULL
     const numbers = zones.find((one) => one.zone === zone)
-    const failed = unserved.map((count, i): Bar => [height(served[i]), height(count)])
+    const failures = unserved.map((count, i) => count - (unrecorded[i] ?? 0))
+    const failed = failures.map((count, i): Bar => [height(served[i]), height(count)])
+    const unknown = unrecorded.map((count, i): Bar => [
+      height(served[i]) + height(failures[i]),
+      height(count),
+    ])
     const slow = p99Ms.map((ms): Bar => [
       0,
       ms === null ? 0 : LEAST + (Math.log10(Math.max(1, ms)) / decades) * (FULL - LEAST),
@@ -170,10 +182,11 @@ function clientRows(
       track: chart(served.length, {
         served: bars(served.map((count) => [0, height(count)])),
         unserved: bars(failed, STRIPE),
+        ...(unknown.length > 0 && { unrecorded: bars(unknown) }),
       }),
       className: 'requests',
       ...(numbers && {
-        note: [`${shareText(numbers)} served`, outageText(numbers) ?? []].flat().join(', '),
+        note: serviceNote(numbers),
         more: html`<p>${countsText(numbers)}</p>`,
       }),
     })}
@@ -205,12 +218,17 @@ function bars(all: readonly Bar[], width = 1): string {
     .join('')
 }
 
-function countsText({ ok, due, fail, info, longestGapMs }: ZoneService): string {
+function serviceNote(zone: ZoneService): string {
+  if (hadDowntime(zone) || zone.proven) return downtimeNote(zone)
+  return zone.due === 0 ? 'no requests' : `${shareText(zone)} served, ${downtimeNote(zone)}`
+}
+
+function countsText({ ok, due, fail, info, unrecorded = 0 }: ZoneService): string {
   return [
     `${ok} of ${due} requests were served`,
     ...(fail === 0 ? [] : [`${fail} failed`]),
-    ...(info === 0 ? [] : [`${info} got no answer`]),
-    `the longest gap was ${formatDuration(longestGapMs)}`,
+    ...(info === unrecorded ? [] : [`${info - unrecorded} got no answer`]),
+    ...(unrecorded === 0 ? [] : [`our client left no record of ${unrecorded}`]),
   ].join(', ')
 }
 

@@ -80,7 +80,7 @@ table.data { width: auto; margin: .1rem 0 .3rem; }
 .data td, .data th { font-size: .8rem; font-weight: 400; padding: 0 1rem 0 0; border: 0; }
 .numbers { margin-bottom: .5rem; }
 .numbers td, .numbers th { font-size: .85rem; padding: .2rem .75rem .2rem 0; }
-.whole-words { overflow-wrap: normal; }
+.whole-words { overflow-wrap: normal; } .numbers.whole-words th { white-space: normal; }
 .numbers .at { text-align: right; white-space: nowrap; font-variant-numeric: tabular-nums; }
 .timeline { font-size: .85rem; }
 .row { margin: .3rem 0; }
@@ -125,6 +125,7 @@ table.data { width: auto; margin: .1rem 0 .3rem; }
 .picture [open] > summary > small::after { content: " ▾"; }
 .picture ul, .picture p { margin: .2rem 0 .4rem; }
 .served { fill: var(--wait); } .unserved { fill: var(--fail); } .slow { fill: var(--step); }
+.unrecorded { fill: var(--line); } .key .unrecorded { background: var(--line); } .key span { white-space: nowrap; }
 details summary { cursor: pointer; color: var(--soft); font-size: .9rem; margin-top: .5rem; }
 .trend ul { margin: 0; padding-left: 1.2rem; }
 .controls { position: sticky; top: 0; z-index: 1; display: flex; flex-wrap: wrap; gap: .3rem .9rem;
@@ -149,6 +150,7 @@ ${['pass', 'fail', 'unknown', 'skipped', 'worse', 'flaky'].map((kind) => `main:h
   .trials tr { display: flex; flex-wrap: wrap; gap: 0 .75rem; padding: .2rem 0; border-top: 1px solid var(--line); }
   .trials tr:first-child { display: none; } .trials td { padding: 0; border: 0; white-space: normal; }
   .trials td[data-name]::before { content: attr(data-name) ": "; color: var(--soft); }
+  .numbers td, .numbers th { padding-right: .35rem; font-size: .8rem; }
   .controls { position: static; } .nights i, .spark i { width: 2px; }
   .entry > summary { grid-template-columns: 1fr auto; } .entry > summary .name { grid-area: 2 / 1 / 3 / 3; }
   .picture .lane, .beside .picture .lane { grid-template-columns: 1fr auto; padding-top: .2rem; }

@@ -1,5 +1,6 @@
 import type { MappedPod, MappedZone, ZoneMap } from '../base/model/zone-map.ts'
 import { firstFew } from '../base/std/list-of.ts'
+import { formatDuration } from '../base/std/text.ts'
 import type { Table } from './opening.ts'
 
 const MOST_PODS = 8
@@ -8,7 +9,14 @@ const MOST_PODS = 8
 export function momentsOf({
   beforeFault,
   beforeHeal,
+  atWorst,
 }: ZoneMap): (readonly [string, readonly MappedZone[]])[] {
+  if (atWorst) {
+    return [
+      ['before the fault', beforeFault],
+      [`${formatDuration(atWorst.atMs)} into the fault`, atWorst.zones],
+    ]
+  }
   return [
     ['before the fault', beforeFault],
     ...(beforeHeal ? [['before the heal', beforeHeal] as const] : []),
@@ -18,16 +26,14 @@ export function momentsOf({
 /** The map of the zones as text: a row for each zone, and a column for each moment. */
 export function mapTable(map: ZoneMap): Table {
   const moments = momentsOf(map)
+  const { pending } = map.atWorst ?? map
   const rows = map.beforeFault.map(({ zone }, at) => [
     zone,
     ...moments.map(([, zones]) => cellOf(zones[at])),
   ])
   return {
     columns: ['zone', ...moments.map(([name]) => name)],
-    rows:
-      map.pending.length === 0
-        ? rows
-        : [...rows, ['no node', '-', firstFew(map.pending, MOST_PODS)]],
+    rows: pending.length === 0 ? rows : [...rows, ['no node', '-', firstFew(pending, MOST_PODS)]],
   }
 }
 

@@ -9,6 +9,7 @@ import type { RunSummary } from '../base/model/summary.ts'
 import { trialName } from '../base/model/zone-trial.ts'
 import { firstFew } from '../base/std/list-of.ts'
 import { adviceFor, whenOf } from './explain.ts'
+import { longerDowntimeMs } from './fault-numbers.ts'
 import { faultsText } from './injected-faults.ts'
 
 const MOST_NAMED = 3
@@ -111,15 +112,10 @@ function underFaults(
     : `${condition}: ${sentence}`
 }
 
-/** The fault that lost the most writes, or else that kept clients of the other zones waiting longest. */
+/** The fault that lost the most writes, or else that gave the other zones the longest downtime. */
 export function worstFault(faults: readonly FaultNumbers[]): FaultNumbers | undefined {
   const stopMs = ({ zones, lostZones = [] }: FaultNumbers): number =>
-    Math.max(
-      0,
-      ...zones
-        .filter(({ zone }) => !lostZones.includes(zone))
-        .map(({ longestGapMs }) => longestGapMs),
-    )
+    longerDowntimeMs(zones.filter(({ zone }) => !lostZones.includes(zone)))
   return faults
     .toSorted(
       (a, b) =>

@@ -96,6 +96,7 @@ const operationSchema = z.object({
   dueNs: z.number(),
   doneNs: z.number(),
   outcome: z.enum(['ok', 'fail', 'info']),
+  error: z.string().exactOptional(),
 })
 
 /** Reads line by line, because a history holds every value that each read of a set found. */

@@ -11,7 +11,7 @@ import {
 } from './answer.ts'
 import { closingViews } from './closing-views.ts'
 import { measuresOf, openResults, outcomeOfRun, whenOf } from './explain.ts'
-import { outageText } from './fault-numbers.ts'
+import { hadDowntime } from './fault-numbers.ts'
 import { isUnfinished } from './missing-result.ts'
 import { mapTable } from './map-table.ts'
 import type { Opening, Table } from './opening.ts'
@@ -168,20 +168,15 @@ function aligner(
       .trimEnd()
 }
 
-/** The limits during the fault, for a scenario that passed although clients had an outage. */
+/** The limits during the fault, for a scenario that passed although clients had downtime. */
 function limitsLine(result: ScenarioResult): string | undefined {
-  const wasOut = (result.numbers ?? []).some(({ zones }) =>
-    zones.some((zone) => outageText(zone) !== undefined),
-  )
+  const wasDown = (result.numbers ?? []).some(({ zones }) => zones.some(hadDowntime))
   const limited = measuresOf(result).filter(({ phase }) => phase === 'during')
-  if (result.outcome !== 'pass' || !wasOut || limited.length === 0) return undefined
+  if (result.outcome !== 'pass' || !wasDown || limited.length === 0) return undefined
   const groups = Map.groupBy(limited, ({ what, limit = 'no limit' }) => `${what} ${limit}`)
-  const told = [...groups].map(([what, group]) => {
-    const zones = [...Map.groupBy(group, ({ of }) => of)].map(
-      ([of, each]) => `${each.map(({ value }) => value).join(' / ')} in ${of}`,
-    )
-    return `${what} (${zones.join(', ')})`
-  })
+  const told = [...groups].map(
+    ([what, group]) => `${what} in ${[...new Set(group.map(({ of }) => of))].join(', ')}`,
+  )
   return `limits during the fault: ${told.join('; ')}`
 }
 

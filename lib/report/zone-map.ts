@@ -7,7 +7,7 @@ import {
   rolesSchema,
   type ZoneMap,
 } from '../base/model/zone-map.ts'
-import type { FaultStory, StoryOf } from './fault-story.ts'
+import { type FaultStory, ownPodsIn, type StoryOf } from './fault-story.ts'
 
 interface SeenPod {
   readonly name: string
@@ -30,7 +30,8 @@ const TAKE_A_ZONE: ReadonlySet<unknown> = new Set([
 ])
 
 /**
- * The places of the nodes and pods before a fault, and just before its heal.
+ * The places of the nodes and pods before a fault, and just before its heal. If every pod was Ready
+ * then, also at the moment when most was away.
  *
  * @param events the whole run's
  */
@@ -39,11 +40,13 @@ export function zoneMap(
   of: StoryOf,
   { startedAtMs, moments, steadyAtMs, cleanUp, untilMs }: FaultStory,
 ): ZoneMap | undefined {
-  const ordered = events
+  const all = events
     .filter(
       (event) => concerns(event, of.scenario) && (event.scenario ?? of.scenario) === of.scenario,
     )
     .toSorted((a, b) => a.atMs - b.atMs)
+  const isOwnPod = ownPodsIn(all)
+  const ordered = all.filter(({ subject = '' }) => !isOwnPod(subject))
   const beforeFault = zonesOf(
     seenIn(
       ordered.filter(({ atMs }) => atMs < startedAtMs),
@@ -55,7 +58,9 @@ export function zoneMap(
   // If a scenario ends during its fault, a clean-up heals it.
   const endMs = steadyAtMs === undefined ? (cleanUp?.fromMs ?? untilMs) : undefined
   const healMs = moments.find(({ phase }) => phase === 'heal-begun')?.atMs ?? endMs
-  if (healMs === undefined) return { beforeFault, pending: [] }
+  const worst = (): Pick<ZoneMap, 'atWorst'> =>
+    worstMoment(ordered, of, beforeFault, [startedAtMs, endMs ?? steadyAtMs ?? untilMs])
+  if (healMs === undefined) return { beforeFault, pending: [], ...worst() }
   const untilHeal = ordered.filter(({ atMs }) => atMs < healMs)
   const lost = untilHeal
     .filter(
@@ -64,10 +69,48 @@ export function zoneMap(
     )
     .flatMap(({ subject = '' }) => subject.split(', '))
   const seen = seenIn(untilHeal, of)
-  const pending = [...seen.pods.values()].flatMap(({ name, node }) =>
-    node === undefined ? name : [],
-  )
-  return { beforeFault, beforeHeal: zonesOf(seen, lost), pending }
+  const beforeHeal = zonesOf(seen, lost)
+  const isTelling = lost.length > 0 || podsAway(beforeFault, seen) > 0
+  return { beforeFault, beforeHeal, pending: pendingIn(seen), ...(isTelling ? {} : worst()) }
+}
+
+/** The last of the moments with the most pods away and, among those, the most nodes down. */
+function worstMoment(
+  ordered: readonly TimelineEvent[],
+  of: StoryOf,
+  beforeFault: readonly MappedZone[],
+  [fromMs, untilMs]: readonly [number, number],
+): Pick<ZoneMap, 'atWorst'> {
+  const changes = ordered.filter(({ kind }) => /^(pod|node|fault)\./.test(kind) || kind === ROLES)
+  const moments = changes.flatMap(({ atMs }, at) => {
+    if (atMs < fromMs || atMs >= untilMs) return []
+    const seen = seenIn(changes.slice(0, at + 1), of)
+    const nodes = seen.zones.flatMap((zone) => zone.nodes)
+    const down = nodes.filter(({ name }) => seen.downNodes.has(name)).length
+    return { atMs, seen, pods: podsAway(beforeFault, seen), down }
+  })
+  const worst = moments.toSorted((a, b) => a.pods - b.pods || a.down - b.down).at(-1)
+  if (!worst || worst.pods + worst.down === 0) return {}
+  const { atMs, seen } = worst
+  return {
+    atWorst: {
+      atMs: Math.round(atMs - fromMs),
+      zones: zonesOf(seen, []),
+      pending: pendingIn(seen),
+    },
+  }
+}
+
+/** How many fewer pods are Ready than before the fault. A replacement may have another name. */
+function podsAway(beforeFault: readonly MappedZone[], { pods }: Seen): number {
+  const before = beforeFault.flatMap(({ nodes }) => nodes.flatMap((node) => node.pods))
+  const ready = (some: readonly Pick<SeenPod, 'isDown'>[]): number =>
+    some.filter(({ isDown }) => !isDown).length
+  return Math.max(0, ready(before) - ready([...pods.values()]))
+}
+
+function pendingIn({ pods }: Seen): string[] {
+  return [...pods.values()].flatMap(({ name, node }) => (node === undefined ? name : []))
 }
 
 function seenIn(events: readonly TimelineEvent[], { zones = [] }: StoryOf): Seen {
@@ -82,8 +125,7 @@ function seenIn(events: readonly TimelineEvent[], { zones = [] }: StoryOf): Seen
     if (kind === ROLES) addRoles(pods, data)
     // A fault may move the primary, so only somebody who asks again can know it.
     else if (kind === 'fault.injected') forgetPrimary(pods)
-    // zonefall's own pods are its clients and the tools of its faults.
-    else if (kind.startsWith('pod.') && !name.startsWith('zonefall-')) changePod(pods, name, event)
+    else if (kind.startsWith('pod.')) changePod(pods, name, event)
     else if (kind === 'node.not-ready') downNodes.add(name)
     else if (kind === 'node.deleted') zoneOfNode.delete(name)
     else if (kind === 'node.ready') {

@@ -1,4 +1,7 @@
 import { describe, expect, it } from 'vitest'
+import { downtimeOf } from '../base/model/fault-numbers.ts'
+import { NO_RECORD } from '../traffic/workloads/complete-history.ts'
+import { faultTable } from './fault-table.ts'
 import { type ServedOperation, zoneService } from './zone-service.ts'
 
 const WINDOW = { fromMs: 10_000, steadyMs: 40_000, untilMs: 60_000 }
@@ -139,5 +142,46 @@ describe('the service of a zone', () => {
       longestGapMs: 0,
       clockUncertaintyMs: 2,
     })
+  })
+})
+
+describe('a client that left no record', () => {
+  const dead = (fromS: number, toS: number): ServedOperation[] =>
+    load(fromS, toS, 'info', 0).map((one) => ({ ...one, error: NO_RECORD }))
+  const row = (operations: readonly ServedOperation[]) =>
+    faultTable({ startedAtMs: 0, phases: [], zones: [serve(operations)] }, 0, []).rows[0]?.slice(
+      2,
+      4,
+    )
+
+  it.for<[string, string[], ServedOperation[]]>([
+    ['dies with its node', ['not measured', 'not measured'], [...load(0, 12), ...dead(12, 60)]],
+    [
+      'is away for a while',
+      ['not measured', 'not measured'],
+      [...load(0, 12), ...dead(12, 30), ...load(30, 60)],
+    ],
+    [
+      'is refused, and then dies',
+      ['at most 73 %', 'at least 8.0 s'],
+      [...load(0, 12), ...load(12, 20, 'fail'), ...dead(20, 60)],
+    ],
+    ['lives, but is cut off', ['6 %', 'at least 33 s'], [...load(0, 12), ...load(12, 60, 'info')]],
+    ['dies after all is back', ['100 %', 'none'], [...load(0, 50), ...dead(50, 60)]],
+  ])('%s: %j', ([, cells, operations]) => {
+    expect(row(operations)).toEqual(cells)
+  })
+
+  it('keeps the released figures, which count its operations as unanswered', () => {
+    const seen = serve([...load(0, 12), ...dead(12, 30), ...load(30, 60)])
+    expect(seen).toMatchObject({ info: 18, rtoMs: 18_020, outages: { writes: { badMs: 18_000 } } })
+    expect(seen).toMatchObject({ unrecorded: 18, proven: { outages: { writes: { badMs: 0 } } } })
+  })
+
+  it("hides no other client's downtime, and is not taken for a served one", () => {
+    const gone = serve([...load(0, 12), ...dead(12, 60)])
+    const down = serve([...load(0, 12), ...load(12, 20, 'fail'), ...load(20, 60)])
+    expect(downtimeOf([gone, down], 'writes')).toEqual({ badMs: 8000, recovered: false })
+    expect(downtimeOf([gone, serve(load(0, 60))], 'writes')).toBeUndefined()
   })
 })

@@ -1,16 +1,22 @@
 import { longestGap } from '../verdict/checkers/longest-gap.ts'
 import { measureOutage, attemptsOf } from '../verdict/checkers/outage.ts'
+import { NO_RECORD } from '../traffic/workloads/complete-history.ts'
 import type { ZoneService } from '../base/model/fault-numbers.ts'
 import type { OperationOutcome, OperationRecord } from '../base/model/operation.ts'
 
 /** An operation of a client; times are milliseconds of the run's clock. */
 export interface ServedOperation extends Partial<
-  Pick<OperationRecord, 'kind' | 'key' | 'latest' | 'pinned' | 'stale'>
+  Pick<OperationRecord, 'kind' | 'key' | 'error' | 'latest' | 'pinned' | 'stale'>
 > {
   readonly dueMs: number
   /** When its outcome was known. */
   readonly doneMs: number
   readonly outcome: OperationOutcome
+}
+
+/** Whether nobody knows what became of it. A client that was refused or cut off has a record. */
+export function isUnrecorded({ error }: ServedOperation): boolean {
+  return error === NO_RECORD
 }
 
 /** The operations of one zone's clients. */
@@ -62,9 +68,9 @@ export function zoneService(
   { fromMs, healMs, steadyMs, untilMs }: ServiceWindow,
 ): ZoneService {
   const counts: Record<OperationOutcome, number> = { ok: 0, fail: 0, info: 0 }
-  for (const { dueMs, outcome } of operations) {
-    if (dueMs >= fromMs && dueMs < steadyMs) counts[outcome] += 1
-  }
+  const due = operations.filter(({ dueMs }) => dueMs >= fromMs && dueMs < steadyMs)
+  for (const { outcome } of due) counts[outcome] += 1
+  const unrecorded = due.filter(isUnrecorded).length
   const waiting = operations
     .filter(({ doneMs }) => doneMs >= fromMs)
     .map((operation) => ({ ...operation, dueMs: Math.max(operation.dueMs, fromMs) }))
@@ -79,25 +85,56 @@ export function zoneService(
   const p99Ms = latencies((dueMs) => dueMs >= fromMs && dueMs < steadyMs)
   const p99BeforeMs = latencies((dueMs) => dueMs < fromMs)
   const endMs = Math.min(untilMs, steadyMs + SETTLED_MS, waiting.at(-1)?.dueMs ?? fromMs)
+  const downtimeIf = (hasFailed: (operation: ServedOperation) => boolean): BadSeconds => ({
+    outages: badSecondsOf(waiting, hasFailed, fromMs, endMs),
+    ...(healMs !== undefined && {
+      outagesAfterHeal: badSecondsOf(waiting, hasFailed, healMs, endMs),
+    }),
+  })
+  const atMost = downtimeIf(({ outcome }) => outcome !== 'ok')
+  const proven = waiting.some(isUnrecorded)
+    ? downtimeIf((operation) => operation.outcome !== 'ok' && !isUnrecorded(operation))
+    : atMost
+  const stillDown = (['writes', 'reads'] as const).filter((kind) => {
+    const { badMs, recovered } = atMost.outages[kind]
+    const own = waiting.filter((one) => !one.pinned && isRead(one) === (kind === 'reads'))
+    const last = outagesOf(own, { fromMs, steadyMs, untilMs }).at(-1)
+    return badMs > 0 && !recovered && last !== undefined && last.servedMs === undefined
+  })
   return {
     zone,
-    due: counts.ok + counts.fail + counts.info,
+    due: due.length,
     ...counts,
     longestGapMs: round(longestGapMs(waiting, fromMs, untilMs)),
     // A zone without any requests had no outage, but it was not served either.
     ...(waiting.length === 0
       ? {}
       : recovery(outages, fromMs, Math.min(untilMs, waiting.at(-1)?.dueMs ?? fromMs))),
-    ...(waiting.length === 0 ? {} : { outages: badSecondsOf(waiting, fromMs, endMs) }),
-    ...(healMs === undefined ? {} : { outagesAfterHeal: badSecondsOf(waiting, healMs, endMs) }),
+    ...(waiting.length === 0 ? {} : atMost),
+    ...(stillDown.length > 0 && { stillDown }),
+    ...(unrecorded > 0 && { unrecorded }),
+    ...(totalMs(proven) < totalMs(atMost) && { proven }),
     ...(p99Ms === undefined ? {} : { p99Ms: round(p99Ms) }),
     ...(p99BeforeMs === undefined ? {} : { p99BeforeMs: round(p99BeforeMs) }),
     clockUncertaintyMs: round(clockUncertaintyMs),
   }
 }
 
+function isRead({ kind }: ServedOperation): boolean {
+  return kind?.startsWith('read') === true
+}
+
+type BadSeconds = NonNullable<ZoneService['proven']>
+
+function totalMs({ outages, outagesAfterHeal }: BadSeconds): number {
+  return [outages, outagesAfterHeal ?? outages]
+    .flatMap(({ writes, reads }) => [writes, reads])
+    .reduce((sum, { badMs }) => sum + badMs, 0)
+}
+
 function badSecondsOf(
   operations: readonly ServedOperation[],
+  hasFailed: (operation: ServedOperation) => boolean,
   fromMs: number,
   untilMs: number,
 ): NonNullable<ZoneService['outages']> {
@@ -109,7 +146,7 @@ function badSecondsOf(
     dueNs: operation.dueMs * 1e6,
     doneNs: operation.doneMs * 1e6,
   }))
-  const { writes, reads } = attemptsOf(history, ({ outcome }) => outcome !== 'ok')
+  const { writes, reads } = attemptsOf(history, hasFailed)
   return { writes: measureOutage(writes, window), reads: measureOutage(reads, window) }
 }
 

@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { zoneMapSchema } from './zone-map.ts'
-import { outageSchema } from './zone-trial.ts'
+import { type Outage, outageSchema } from './zone-trial.ts'
 
 /** The events that may happen between a fault and steady state, mostly in this order. */
 export const FAULT_PHASES = [
@@ -76,8 +76,25 @@ const zoneServiceSchema = z.object({
   servedAgainMs: z.number().exactOptional(),
   /** The bad seconds, to which the goal `rto` applies. Absent in reports of earlier versions. */
   outages: outagesSchema.exactOptional(),
-  /** The same from the beginning of the heal; absent if there was none. */
+  /** The kinds that had downtime, and no answer after their last failure; absent if there are none. */
+  stillDown: z
+    .array(z.enum(['writes', 'reads']))
+    .readonly()
+    .exactOptional(),
+  /** The same as `outages` from the beginning of the heal; absent if there was none. */
   outagesAfterHeal: outagesSchema.exactOptional(),
+  /**
+   * How many of the due operations left no record, because the client died or could not be asked.
+   * All other fields count them as unanswered. Absent if there are none, and before 0.5.0.
+   */
+  unrecorded: z.number().exactOptional(),
+  /**
+   * The bad seconds that the recorded operations prove. Set only if the missing records make a
+   * difference: the true downtime then lies between these and `outages`, and was not measured.
+   */
+  proven: z
+    .object({ outages: outagesSchema, outagesAfterHeal: outagesSchema.exactOptional() })
+    .exactOptional(),
   /** Latency of acknowledged operations, from the moment when they were due. */
   p99Ms: z.number().exactOptional(),
   p99BeforeMs: z.number().exactOptional(),
@@ -85,6 +102,34 @@ const zoneServiceSchema = z.object({
   clockUncertaintyMs: z.number(),
 })
 export type ZoneService = z.infer<typeof zoneServiceSchema>
+
+/** The figure that people see. It is a lower bound unless the service was seen to recover. */
+export type Downtime = Pick<Outage, 'badMs' | 'recovered'>
+
+/**
+ * The longest downtime among the clients of these zones; undefined if it was not measured. A client
+ * that was not measured hides no downtime that its records or the other clients prove.
+ */
+export function downtimeOf(
+  zones: readonly ZoneService[],
+  kind: 'writes' | 'reads',
+): Downtime | undefined {
+  const each = zones.map((zone) => zoneDowntime(zone, kind))
+  const badMs = Math.max(0, ...each.map((one) => one?.badMs ?? 0))
+  if (badMs === 0 && (each.length === 0 || each.includes(undefined))) return undefined
+  return { badMs, recovered: each.every((one) => one?.recovered) }
+}
+
+function zoneDowntime(zone: ZoneService, kind: 'writes' | 'reads'): Downtime | undefined {
+  const { due, outages, proven, rtoMs, longestGapMs } = zone
+  if (due === 0) return undefined
+  // Earlier releases have no bad seconds, so their own measure stands in.
+  if (!outages) return { badMs: rtoMs ?? longestGapMs, recovered: rtoMs !== undefined }
+  const { badMs, recovered, errorRate } = (proven?.outages ?? outages)[kind]
+  if (proven) return badMs === 0 ? undefined : { badMs, recovered: false }
+  // Without any error, a service is steady unless it was hardly asked.
+  return badMs === 0 && errorRate === 0 && !recovered ? undefined : { badMs, recovered }
+}
 
 /** Acknowledged operations that were lost, counted over all clients of the scenario. */
 const recoveryPointSchema = z.object({
@@ -135,6 +180,8 @@ const servedSchema = z.object({
   zone: z.string(),
   served: z.array(z.number()).readonly(),
   unserved: z.array(z.number()).readonly(),
+  /** Those of the unserved operations that left no record; absent if there are none. */
+  unrecorded: z.array(z.number()).readonly().exactOptional(),
   /** Latency of served operations; null if none was served. */
   p99Ms: z.array(z.number().nullable()).readonly(),
 })

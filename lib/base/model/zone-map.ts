@@ -46,5 +46,14 @@ export const zoneMapSchema = z.object({
   beforeHeal: z.array(mappedZoneSchema).readonly().exactOptional(),
   /** The pods that waited for a node then. */
   pending: z.array(z.string()).readonly(),
+  /** The moment when most was away. Set only if no pod was away and no zone lost before the heal. */
+  atWorst: z
+    .object({
+      /** Since the injection. */
+      atMs: z.number(),
+      zones: z.array(mappedZoneSchema).readonly(),
+      pending: z.array(z.string()).readonly(),
+    })
+    .exactOptional(),
 })
 export type ZoneMap = z.infer<typeof zoneMapSchema>

@@ -14,7 +14,7 @@ const of = (dark: Partial<Outage>, after: Partial<Outage> = {}): Interruption =>
 const row = (fields: Partial<ZoneTrial>) => tried('outage-1', 'a', fields).zoneTest!.trial
 
 test.for<[string, Interruption | undefined]>([
-  ['no', of({})],
+  ['none', of({})],
   ['85 s', of(stop(85))],
   ['142 s after the heal', of({}, stop(142))],
   ['85 s, 12 s after the heal', of(stop(85), stop(12))],

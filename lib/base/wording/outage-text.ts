@@ -1,3 +1,4 @@
+import type { Downtime } from '../model/fault-numbers.ts'
 import type { Interruption, Outage, ZoneTrial, FillingVolume } from '../model/zone-trial.ts'
 import { formatDuration } from '../std/text.ts'
 
@@ -7,6 +8,16 @@ export const SERVICE_KINDS = [
   ['Writes', 'writes'],
   ['Reads', 'reads'],
 ] as const
+
+export const DOWNTIME_COLUMNS = ['write downtime', 'read downtime'] as const
+
+/** How every report writes a downtime: `none`, `36 s`, `at least 4.0 s` or `not measured`. */
+export function downtimeText(downtime: Downtime | undefined): string {
+  if (!downtime) return 'not measured'
+  const { badMs, recovered } = downtime
+  if (badMs === 0) return recovered ? 'none' : 'not steady'
+  return `${recovered ? '' : 'at least '}${cellSeconds(badMs)}`
+}
 
 /** If a larger share of the operations failed or was slow, the service has stopped. */
 const NEARLY_ALL = 0.9
@@ -35,7 +46,7 @@ export function outageCell(interruption: Interruption | undefined): string {
       ? [`${cellPart(afterHeal, `at least ${cellSeconds(afterHeal.badMs)}`)} after the heal`]
       : []),
   ]
-  return parts.join(', ') || 'no'
+  return parts.join(', ') || 'none'
 }
 
 /** The longest stops of all trials, and a high error rate, as sentences. */

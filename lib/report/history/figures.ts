@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { currentId } from '../../base/model/aliases.ts'
-import type { FaultNumbers, ZoneService } from '../../base/model/fault-numbers.ts'
+import { downtimeOf, type FaultNumbers, type ZoneService } from '../../base/model/fault-numbers.ts'
 import type { ScenarioOutcome, ScenarioResult } from '../../base/model/scenario.ts'
 import type { ZoneTrial } from '../../base/model/zone-trial.ts'
 import { outageOf } from '../../base/wording/outage-text.ts'
@@ -146,7 +146,7 @@ function clientFigures(
   const stops = (['writes', 'reads'] as const).flatMap((service) => {
     const measured = trial[service]
     if (!measured) return []
-    const what = `${service} stopped`
+    const what = `downtime of ${service}`
     if (byStops) return [time(service, what, measured.stoppedMs, measured.resumed)]
     const { badMs, recovered } = outageOf(measured)
     const { afterHeal } = measured
@@ -169,14 +169,7 @@ function clientFigures(
 
 function faultFigures({ zones, phases, rpo, picture }: FaultNumbers, byStops: boolean): Figure[] {
   const hit = new Set(picture?.lanes.filter(({ fault }) => fault).map(({ zone }) => zone))
-  const outages = zones.map((zone) =>
-    zoneOutage(
-      hit.has(zone.zone) ? 'outage-in-zone' : 'outage',
-      `clients ${hit.has(zone.zone) ? 'in the zone of the fault ' : ''}not served`,
-      zone,
-      byStops,
-    ),
-  )
+  const outages = zones.flatMap((zone) => zoneFigures(zone, hit.has(zone.zone), byStops))
   const steady = phases.find(({ phase }) => phase === 'steady-state')
   return [
     ...worstOfEach(outages),
@@ -185,10 +178,35 @@ function faultFigures({ zones, phases, rpo, picture }: FaultNumbers, byStops: bo
   ]
 }
 
-function zoneOutage(id: string, what: string, zone: ZoneService, byStops: boolean): Figure {
-  const { rtoMs, firstFailureMs, outages } = zone
-  const ms = outages && !byStops ? Math.max(outages.writes.badMs, outages.reads.badMs) : rtoMs
-  return time(id, what, ms ?? 0, rtoMs !== undefined || firstFailureMs === undefined)
+/** A client that was not measured has no figure, unless its records prove some downtime. */
+function zoneFigures(zone: ZoneService, isHit: boolean, byStops: boolean): Figure[] {
+  const { rtoMs, firstFailureMs, outages, proven, stillDown } = zone
+  const [suffix, where] = isHit ? ['-in-zone', ' in the zone of the fault'] : ['', '']
+  const hasEnded = rtoMs !== undefined || firstFailureMs === undefined
+  if (byStops || !outages)
+    return proven ? [] : [time(`outage${suffix}`, `downtime${where}`, rtoMs ?? 0, hasEnded)]
+  return (['writes', 'reads'] as const).flatMap((kind) => {
+    const downtime = downtimeOf([zone], kind)
+    if (!downtime) return []
+    const what = `downtime of ${kind}${where}`
+    const isDown = stillDown?.includes(kind) ?? !hasEnded
+    return time(kind + suffix, what, downtime.badMs, proven !== undefined || !isDown)
+  })
+}
+
+/**
+ * The ids under which a history has this figure. Before 0.5.0, a scenario's fault had one figure
+ * for the longer of its two downtimes, so the longer one continues that.
+ *
+ * @param all the figures of its run
+ */
+export function idsOf(figure: Figure, all: readonly Figure[]): string[] {
+  const olderId = ({ id }: Figure): string =>
+    id.replace(/^(fault-\d+)\/(?:writes|reads)(-in-zone)?$/, '$1/outage$2')
+  const [longer] = worstOfEach(all.map((one) => ({ ...one, id: olderId(one) }))).filter(
+    ({ id }) => id === olderId(figure),
+  )
+  return longer?.what === figure.what ? [figure.id, olderId(figure)] : [figure.id]
 }
 
 function lostWrites(loss: { readonly lost: number } | undefined): Figure[] {

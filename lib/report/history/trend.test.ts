@@ -6,6 +6,7 @@ import type { ScenarioResult } from '../../base/model/scenario.ts'
 import { seededRandom } from '../../base/std/random.ts'
 import { compareRuns } from '../compare.ts'
 import { nightRun, trialResult } from '../testing/nights.ts'
+import { redResult } from '../testing/red-night.ts'
 import { samplePassed } from '../testing/sample.ts'
 import { addToHistory, entriesOf } from './history-file.ts'
 import { type SubjectTrend, trendOf } from './trend.ts'
@@ -21,7 +22,7 @@ const worseIn = (seconds: readonly number[]): string[] =>
   eachNight(seconds.map((one) => [trialResult(ID, one)])).map(({ worse }) => worse.join())
 
 test('an outage that grows from 10 s to 90 s is worse', () => {
-  expect(worseIn([10, 90])).toEqual(['', 'outage of a zone: writes stopped 90 s, usually 10 s'])
+  expect(worseIn([10, 90])).toEqual(['', 'outage of a zone: downtime of writes 90 s, usually 10 s'])
 })
 
 test('growth of 20 % a night is found within a week, and from then on', () => {
@@ -82,12 +83,34 @@ test.for([
   )
 })
 
+const asIn030 = (figures: string): string =>
+  figures.replaceAll(/downtime of (writes|reads)/g, '$1 stopped')
+
+test("the longer downtime of a scenario's fault continues the one figure of 0.4.0", () => {
+  const [tonight] = entriesOf(nightRun(1, [redResult]), 'lab')
+  const figure = {
+    id: 'fault-1/outage',
+    what: 'clients not served',
+    unit: 'ms',
+    value: 3000,
+  } as const
+  const [earlier] = entriesOf(nightRun(0, [redResult]), 'lab')
+  const reads = { ...figure, id: 'fault-1/reads', what: 'downtime of reads', value: 20_000 }
+  const { subjects } = trendOf(
+    [{ ...tonight!, figures: [reads, ...tonight!.figures] }],
+    [{ ...earlier!, figures: [figure] }],
+  )
+  expect(subjects[0]?.worse).toEqual(['downtime of writes 36 s, usually 3.0 s'])
+})
+
 test.for([
   ['another label', (key: string, value: unknown) => (key === 'what' ? 'reworded' : value)],
   [
     'no id',
     (key: string, value: unknown) =>
-      key === 'figures' ? JSON.parse(JSON.stringify(value, ['what', 'unit', 'value'])) : value,
+      key === 'figures'
+        ? JSON.parse(asIn030(JSON.stringify(value, ['what', 'unit', 'value'])))
+        : value,
   ],
 ] as const)('stored figures with %s are still compared', async ([, rewrite]) => {
   const folder = await mkdtemp(join(tmpdir(), 'zonefall-history-'))

@@ -4,6 +4,7 @@ import {
   exceeds,
   type Figure,
   figureText,
+  idsOf,
   type Noise,
   type Observation,
   worseVerdict,
@@ -93,7 +94,8 @@ function subjectTrend(
   const last = earlier.at(-1)
   const all = [...earlier, now]
   const figures = now.figures.map((figure) => {
-    const before = earlier.flatMap((night) => night.figures.filter(({ id }) => id === figure.id))
+    const ids = idsOf(figure, now.figures)
+    const before = earlier.flatMap((night) => night.figures.filter(({ id }) => ids.includes(id)))
     return { figure, before, worse: worseFigure(figure, before) }
   })
   const verdict = last ? worseVerdict(last, now) : []

@@ -118,9 +118,12 @@ test('the table has a row for the database and one for the application', () => {
 
   expect(answerViews(summary)).toMatchObject([
     {
-      columns: ['zone', 'fault', 'clients of', 'writes lost', 'writes stopped', 'reads stopped'],
+      columns: ['zone', 'fault', 'clients of', 'writes lost', 'write downtime', 'read downtime'],
       rows: [
-        { outcome: 'pass', cells: ['a', 'outage, 110 s', 'database', '0 of 1,000', '85 s', 'no'] },
+        {
+          outcome: 'pass',
+          cells: ['a', 'outage, 110 s', 'database', '0 of 1,000', '85 s', 'none'],
+        },
         {
           outcome: 'fail',
           cells: [

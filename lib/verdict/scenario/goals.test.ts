@@ -4,8 +4,9 @@ import { InconclusiveError, MissedGoalError } from '../../base/model/errors.ts'
 import type { FaultNumbers, ZoneService } from '../../base/model/fault-numbers.ts'
 import type { Evidence } from '../../base/model/scenario.ts'
 import { type ServedOperation, zoneService } from '../../report/zone-service.ts'
+import { NO_RECORD } from '../../traffic/workloads/complete-history.ts'
 import { TrialHistory } from '../trial/trial-history.ts'
-import { judgeGoals, meetsRpo, missedGoal, unmeasuredGoals } from './goals.ts'
+import { judgeGoals, meetsRpo, missedGoal, recovery, unmeasuredGoals } from './goals.ts'
 
 /** 20 operations a second, of which every fourth is a read. The heal begins at second 60. */
 function service(
@@ -50,8 +51,9 @@ const evidence: readonly Evidence[] = [
 ]
 const judge = (goals: Parameters<typeof judgeGoals>[0], numbers = [fault]) =>
   judgeGoals(goals, { evidence, numbers })
-const missed = (goals: Parameters<typeof judgeGoals>[0], numbers = [fault]) =>
-  judge(goals, numbers)?.measures?.flatMap(({ of, holds }) => (holds ? [] : of))
+const missed = (goals: Parameters<typeof judgeGoals>[0], numbers = [fault]) => [
+  ...new Set(judge(goals, numbers)?.measures?.flatMap(({ of, holds }) => (holds ? [] : of))),
+]
 
 test.for([
   [41_000, []],
@@ -75,19 +77,22 @@ test('a zone that never gets answers again misses every goal', () => {
   const seen = judge({ rtoMs: 3_600_000 }, [{ ...fault, zones: [gone] }])
   expect(seen).toMatchObject({
     verdict: 'false',
-    summary: 'c: total outage: until the end (goal: at most 1 h 00 min).',
+    summary: expect.stringContaining('c: downtime of writes: until the end (goal: at most 1 h'),
   })
 })
 
-test.for<[string, boolean, Parameters<typeof service>[1]]>([
-  ['2 min 05 s', false, (at, index) => index % 4 > 0 && { doneMs: at * 1000 + 4500 }],
-  ['12 s', false, (at) => at < 6 || (at >= 50 && at < 56)],
-  ['30 s', false, (at, index) => at < 30 && index % 4 === 0],
-  ['until the end', false, (at) => at >= 100 && at % 4 < 1],
-  ['0 ms, and 1.7 % of errors outside of it', true, (_, index) => index % 80 === 41],
-])('a goal of 10 s counts bad seconds: %s', ([value, holds, fate]) => {
+test.for<[string, string, boolean, Parameters<typeof service>[1]]>([
+  ['at least 125 s', 'none', false, (at, index) => index % 4 > 0 && { doneMs: at * 1000 + 4500 }],
+  ['12 s', '12 s', false, (at) => at < 6 || (at >= 50 && at < 56)],
+  ['none', '30 s', false, (at, index) => at < 30 && index % 4 === 0],
+  ['until the end', 'until the end', false, (at) => at >= 100 && at % 4 < 1],
+  ['none, and 1.7 % of errors outside of it', 'none', true, (_, index) => index % 80 === 41],
+])('a goal of 10 s counts bad seconds: %s, and %s', ([writes, reads, holds, fate]) => {
   const numbers = [{ ...fault, zones: [service('b', fate)] }]
-  expect(judge({ rtoMs: 10_000 }, numbers)?.measures).toMatchObject([{ value, holds }])
+  expect(judge({ rtoMs: 10_000 }, numbers)).toMatchObject({
+    verdict: String(holds),
+    measures: [{ value: writes }, { value: reads }],
+  })
 })
 
 test('the goal for lost writes is none, or only those from a time before the fault', () => {
@@ -127,6 +132,45 @@ test('a zone whose operations were not measured misses the goal, unless none was
   expect(missed({ rtoMs: 1000, rpoMs: 0 }, numbers)).toEqual(['c'])
 })
 
+const DEAD = { outcome: 'info', error: NO_RECORD } as const
+const dies = (at: number) => at >= 5 && DEAD
+
+test.for<[string, string, string, string, Parameters<typeof service>[1]]>([
+  ['dies with the node of the fault', 'true', 'a', 'terminate-instance', dies],
+  ['dies although the fault spares its node', 'unknown', 'a', 'detach-volume', dies],
+  ['does not return with its zone', 'unknown', 'a', 'zone-outage', dies],
+  ['dies in a zone with a limit', 'unknown', 'b', 'terminate-instance', dies],
+  ['is away for less than the goal', 'true', 'b', 'detach-volume', (at) => at < 8 && DEAD],
+  ['is away for longer', 'unknown', 'b', 'detach-volume', (at) => at < 20 && DEAD],
+  [
+    'is refused for too long, and dies',
+    'false',
+    'a',
+    'terminate-instance',
+    (at) => at < 90 || DEAD,
+  ],
+  ['lives, and is never served again', 'false', 'a', 'terminate-instance', (at) => at >= 5],
+])('a client that %s makes the goal %s', ([, verdict, zone, name, fate]) => {
+  const zones = [service(zone, fate), service('c', () => false)]
+  const injected = [{ name, subjects: [], zones: [zone] }]
+  expect(judge({ rtoMs: 10_000 }, [{ ...fault, zones, injected }])?.verdict).toBe(verdict)
+})
+
+test('a dead client alone proves no goal, and no recovery', () => {
+  const dead = service('a', dies)
+  const injected = [{ name: 'terminate-instance', subjects: [], zones: ['a'] }]
+  expect(judge({ rtoMs: 10_000 }, [{ ...fault, zones: [dead], injected }])?.verdict).toBe('unknown')
+  expect(recovery(dead, true, 3_600_000).holds).toBe(false)
+})
+
+test('writes that never return miss the goal, and reads are not blamed for it', () => {
+  const zones = [service('b', (at, index) => at >= 110 && index % 4 > 0)]
+  expect(judge({ rtoMs: 60_000 }, [{ ...fault, zones }])?.measures).toMatchObject([
+    { value: 'until the end', holds: false },
+    { value: 'none', holds: true },
+  ])
+})
+
 test('a goal that could not be checked is unknown, and only a missed one fails', () => {
   const verdicts = [{}, { rtoMs: 1 }, { rpoMs: 0 }].map((goals) => unmeasuredGoals(goals)?.verdict)
   expect(verdicts).toEqual([undefined, 'unknown', 'unknown'])
@@ -144,7 +188,7 @@ test("the goal rto also limits the outage of an application's clients", () => {
 
   expect(judgeGoals({ rtoMs: 45_000 }, { evidence, numbers })).toMatchObject({
     verdict: 'false',
-    summary: 'b: total outage of the application: 50 s (goal: at most 45 s).',
+    summary: expect.stringContaining("b: downtime of the application's writes: 50 s (goal: at"),
   })
 })
 

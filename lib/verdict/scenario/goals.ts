@@ -1,14 +1,32 @@
 import { breaksLimit } from '../checkers/outage.ts'
 import { InconclusiveError, MissedGoalError } from '../../base/model/errors.ts'
-import type { FaultNumbers, ZoneService, RecoveryPoint } from '../../base/model/fault-numbers.ts'
+import {
+  downtimeOf,
+  type FaultNumbers,
+  type RecoveryPoint,
+  type ZoneService,
+} from '../../base/model/fault-numbers.ts'
 import {
   type Evidence,
+  type FaultName,
   type Measure,
   type ScenarioResult,
   zonesWithLimits,
 } from '../../base/model/scenario.ts'
-import { ERROR_RATE, percent } from '../../base/wording/outage-text.ts'
+import type { Outage } from '../../base/model/zone-trial.ts'
+import { downtimeText, ERROR_RATE, percent } from '../../base/wording/outage-text.ts'
 import { formatDuration } from '../../base/std/text.ts'
+
+const KINDS = ['writes', 'reads'] as const
+
+/** These faults may end the client on their node for good. */
+const END_A_CLIENT: ReadonlySet<string> = new Set<FaultName>([
+  'drain-zone',
+  'power-cut',
+  'reboot-instance',
+  'stop-instance',
+  'terminate-instance',
+])
 
 /** Limits that a user sets for every fault, in addition to the checks of the scenarios. */
 export interface Goals {
@@ -24,6 +42,9 @@ export interface Goals {
  * If no check sets a limit for a zone, the fault itself took the zone away. Then the time starts
  * when the zone is back, because nobody could serve it before.
  *
+ * The goal is unknown if it depends on operations that left no record. Only a client that the fault
+ * has ended with its node, and for which no check sets a limit, need not be measured.
+ *
  * @returns each measured value with its goal; undefined if there is no goal or no measured value
  */
 export function judgeGoals(
@@ -36,13 +57,15 @@ export function judgeGoals(
     ...(rpoMs === undefined ? [] : losses(fault, rpoMs)),
   ])
   if (measures.length === 0) return undefined
-  const missed = measures.filter(({ holds }) => !holds)
-  const told = (missed.length > 0 ? missed : measures).map(
-    ({ of, what, value, limit }) => `${of}: ${what}: ${value} (goal: ${limit}).`,
+  const missed = measures.filter(({ holds }) => holds === false)
+  const open = measures.filter(({ holds, limit }) => holds === undefined && limit !== undefined)
+  const told = ([missed, open].find((some) => some.length > 0) ?? measures).map(
+    ({ of, what, value, limit }) =>
+      `${of}: ${what}: ${value}${limit === undefined ? '' : ` (goal: ${limit})`}.`,
   )
   return {
     check: 'goals',
-    verdict: missed.length > 0 ? 'false' : 'true',
+    verdict: missed.length > 0 ? 'false' : open.length > 0 ? 'unknown' : 'true',
     summary: told.join(' '),
     measures,
   }
@@ -62,37 +85,72 @@ export function missedGoal({ summary, verdict }: Evidence): MissedGoalError | In
 }
 
 function recoveries(
-  { zones, application = [] }: FaultNumbers,
+  { zones, application = [], injected = [] }: FaultNumbers,
   held: ReadonlySet<string>,
   rtoMs: number,
 ): Measure[] {
-  return [...zones, ...application]
-    .filter(({ due }) => due > 0)
-    .map((zone) => ({
-      of: zone.zone,
-      what: application.includes(zone) ? 'total outage of the application' : 'total outage',
-      ...recovery(zone, held.has(zone.zone), rtoMs),
-      limit: `at most ${formatDuration(rtoMs)}`,
-    }))
+  const ended = injected.filter(({ name }) => END_A_CLIENT.has(name)).flatMap((one) => one.zones)
+  const asked = [...zones, ...application].filter(({ due }) => due > 0)
+  const isExcused = ({ zone }: ZoneService): boolean =>
+    ended.includes(zone) && !held.has(zone) && asked.some((other) => !ended.includes(other.zone))
+  return asked.flatMap((zone) =>
+    KINDS.flatMap((kind): Measure[] => {
+      const found = recoveryOf(kind, zone, held.has(zone.zone), rtoMs)
+      // The client sent no operations of this kind.
+      if (found.holds && !zone.proven && !downtimeOf([zone], kind)) return []
+      const hasLimit = found.holds !== undefined || !isExcused(zone)
+      return [
+        {
+          of: zone.zone,
+          what: `downtime of ${application.includes(zone) ? "the application's " : ''}${kind}`,
+          ...found,
+          ...(hasLimit && { limit: `at most ${formatDuration(rtoMs)}` }),
+        },
+      ]
+    }),
+  )
 }
 
-/** @param isHeld the zone had to be served during the fault too */
-export function recovery(
-  { outages, outagesAfterHeal = outages, firstFailureMs, servedAgainMs }: ZoneService,
+/**
+ * Whether a zone's writes and reads are known to have met the goal.
+ *
+ * @param isHeld the zone had to be served during the fault too
+ */
+export function recovery(zone: ZoneService, isHeld: boolean, rtoMs: number): { holds: boolean } {
+  return { holds: KINDS.every((kind) => recoveryOf(kind, zone, isHeld, rtoMs).holds === true) }
+}
+
+/** @returns no `holds` if that depends on operations that left no record */
+function recoveryOf(
+  kind: (typeof KINDS)[number],
+  zone: ZoneService,
   isHeld: boolean,
   rtoMs: number,
 ): Pick<Measure, 'value' | 'holds'> {
-  const kinds = Object.values((isHeld ? outages : outagesAfterHeal) ?? {})
-  if (kinds.length === 0) return { value: 'not measured', holds: false }
-  const broken = kinds.filter((outage) => breaksLimit(outage, rtoMs))
-  const isNeverServed = firstFailureMs !== undefined && servedAgainMs === undefined
-  if (isNeverServed || broken.some(({ badMs }) => badMs <= rtoMs)) {
-    return { value: 'until the end', holds: false }
+  const counted = ({
+    outages,
+    outagesAfterHeal = outages,
+  }: Partial<ZoneService>): Outage | undefined => (isHeld ? outages : outagesAfterHeal)?.[kind]
+  const atMost = counted(zone)
+  if (!atMost) return { value: 'not measured', holds: false }
+  const isNeverServed =
+    zone.stillDown?.includes(kind) ??
+    (zone.firstFailureMs !== undefined && zone.servedAgainMs === undefined)
+  const holds = !isNeverServed && !breaksLimit(atMost, rtoMs)
+  const proven = zone.proven && counted(zone.proven)
+  if (proven && (!holds || proven.badMs < atMost.badMs)) {
+    if (holds) return { value: `at most ${downtimeText({ ...atMost, recovered: true })}`, holds }
+    if (!breaksLimit(proven, rtoMs)) return { value: 'not measured' }
+    return { value: downtimeText({ ...proven, recovered: false }), holds }
   }
-  const time = formatDuration(Math.max(...kinds.map(({ badMs }) => badMs)))
-  const rate = Math.max(...kinds.map(({ errorRate }) => errorRate))
-  const errors = rate < ERROR_RATE.high ? '' : `, and ${percent(rate)} of errors outside of it`
-  return { value: `${time}${errors}`, holds: broken.length === 0 }
+  if (isNeverServed || (!holds && atMost.badMs <= rtoMs)) return { value: 'until the end', holds }
+  const { badMs, errorRate } = atMost
+  const errors =
+    errorRate < ERROR_RATE.high ? '' : `, and ${percent(errorRate)} of errors outside of it`
+  return {
+    value: downtimeText({ badMs, recovered: badMs === 0 || atMost.recovered }) + errors,
+    holds,
+  }
 }
 
 function losses({ rpo }: FaultNumbers, rpoMs: number): Measure[] {
