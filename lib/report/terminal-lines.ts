@@ -171,7 +171,9 @@ function aligner(
 /** The limits during the fault, for a scenario that passed although clients had downtime. */
 function limitsLine(result: ScenarioResult): string | undefined {
   const wasDown = (result.numbers ?? []).some(({ zones }) => zones.some(hadDowntime))
-  const limited = measuresOf(result).filter(({ phase }) => phase === 'during')
+  const limited = measuresOf(result).filter(
+    ({ phase, what }) => phase === 'during' || (!phase && what.startsWith('downtime')),
+  )
   if (result.outcome !== 'pass' || !wasDown || limited.length === 0) return undefined
   const groups = Map.groupBy(limited, ({ what, limit = 'no limit' }) => `${what} ${limit}`)
   const told = [...groups].map(

@@ -99,7 +99,7 @@ export function withChecks<Subject extends object, Checks>(
 }
 
 /** A step's text that says something about the subject of the checks, without naming it. */
-const PREDICATE = /^(is|are|be|have|keep|lose|stall|stays|read back) /
+const PREDICATE = /^(is|are|be|have|go on|keep|lose|stall|stays|read back) /
 
 /** The base of all classes of checks. A check declares its arguments by `withOptions`. */
 export abstract class Expectations {
