@@ -156,7 +156,7 @@ export const PHASE_WORDS: Readonly<Record<FaultPhaseName, string>> = {
   'first-failure': 'first failed operation',
   'container-ended': 'container ended',
   'pod-not-ready': 'pod no longer Ready',
-  'node-not-ready': 'NotReady',
+  'node-not-ready': 'node NotReady',
   'node-removed': 'node removed',
   'pod-terminating': 'pod told to end',
   'pod-deleted': 'pod deleted',
@@ -189,7 +189,6 @@ export function numbersLine({ phases, zones, application = [], rpo }: FaultNumbe
     ...lossSentences(rpo),
     ...zonesSentences('Clients', zones),
     ...zonesSentences("The application's clients", application),
-    ...unmeasuredSentences({ zones, application }),
     courseText(phases),
   ].join(' ')
 }
@@ -262,14 +261,15 @@ export function unmeasuredSentences({
       const { zone, unrecorded } = service
       const who = zones.includes(service) ? 'Our client' : 'Our client of the application'
       const requests = unrecorded === undefined ? 'its last' : grouped(unrecorded)
-      return `${who} in ${zone} left no record of ${requests} requests: it died, or could not be asked.`
+      return `${who} in ${zone} left no record of ${requests} requests: it died or went silent.`
     })
 }
 
 function zonesSentences(who: string, zones: readonly ZoneService[]): string[] {
   const groups = Map.groupBy(zones, (zone) => {
     if (zone.due === 0) return 'sent no request'
-    if (zone.proven && !hadDowntime(zone)) return 'were not measured'
+    if (zone.proven && !hadDowntime(zone))
+      return 'were not measured, because they died or went silent'
     return `had ${shareText(zone)} of their requests served (${downtimeNote(zone)})`
   })
   return [...groups].map(

@@ -168,7 +168,7 @@ it('a client that died is not measured, and has no red bar', () => {
   const page = pictureMarkup(numbers!)?.text
   expect(page).toContain('<path class="unserved" d="" />')
   expect(page).toMatch(/<path class="unrecorded" d="M[^]*<small>not measured</)
-  expect(numbersLine(numbers!)).toMatch(/^Clients in us-east-1a were not measured. Our client in/)
+  expect(numbersLine(numbers!)).toMatch(/^Clients in us-east-1a were not measured, because/)
   expect(numbers?.phases.map(({ phase }) => phase)).not.toContain('first-failure')
 })
 

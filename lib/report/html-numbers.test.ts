@@ -30,7 +30,7 @@ function rowsOf(page: string): string[] {
 test('a card has a row for each phase', () => {
   const page = numbersMarkup(numbers)?.text ?? ''
   const rows = rowsOf(page)
-  expect(rows).toContain('51 s + 36 s NotReady node/ip-10-0-1-10 node.not-ready')
+  expect(rows).toContain('51 s + 36 s node NotReady node/ip-10-0-1-10 node.not-ready')
   expect(rows).toContain('5 min 11 s + 1.0 s replacement Pending &lt;b&gt;0/3&lt;/b&gt;')
   expect(rows.slice(0, 2)).toEqual([
     'clients in requests served write downtime read downtime',

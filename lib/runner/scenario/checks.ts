@@ -151,7 +151,7 @@ export abstract class Expectations {
     const who = subject.includes('/') ? subject.replace('/', ' ') : `the ${subject}`
     const text = PREDICATE.test(given)
       ? `check that ${who} ${given.replace(/^be /, 'are ')}`
-      : given
+      : given.replace(/^(?=(all )?\w+ are )/, 'check that ')
     await this.#run.timeline.span('step', { ...this.#subject, text }, async () => work())
   }
 }
