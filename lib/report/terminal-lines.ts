@@ -176,8 +176,11 @@ function limitsLine(result: ScenarioResult): string | undefined {
   )
   if (result.outcome !== 'pass' || !wasDown || limited.length === 0) return undefined
   const groups = Map.groupBy(limited, ({ what, limit = 'no limit' }) => `${what} ${limit}`)
-  const told = [...groups].map(
-    ([what, group]) => `${what} in ${[...new Set(group.map(({ of }) => of))].join(', ')}`,
+  const byZones = Map.groupBy(groups, ([, group]) =>
+    [...new Set(group.map(({ of }) => of))].join(', '),
+  )
+  const told = [...byZones].map(
+    ([zones, limits]) => `${limits.map(([what]) => what).join(' and ')} in ${zones}`,
   )
   return `limits during the fault: ${told.join('; ')}`
 }

@@ -23,6 +23,17 @@ const serve = (operations: readonly ServedOperation[], window = WINDOW) =>
   zoneService({ zone: 'a', operations, clockUncertaintyMs: 2 }, window)
 
 describe('the service of a zone', () => {
+  it('has the downtime that comes after the pods are back, until the load ends', () => {
+    const lastReads = load(56, 59, 'fail').map((one) => ({ ...one, kind: 'read-set' as const }))
+    const { outages } = serve([
+      ...load(0, 42),
+      ...load(42, 48, 'fail'),
+      ...load(48, 55),
+      ...lastReads,
+    ])
+    expect(outages).toMatchObject({ writes: { badMs: 6000, recovered: true }, reads: { badMs: 0 } })
+  })
+
   it('was never out where nothing failed, however long something took', () => {
     expect(serve([...load(0, 20), ...load(20, 21, 'ok', 7000), ...load(27, 60)])).toEqual({
       zone: 'a',
@@ -166,7 +177,7 @@ describe('a client that left no record', () => {
       ['at most 73 %', 'at least 8.0 s'],
       [...load(0, 12), ...load(12, 20, 'fail'), ...dead(20, 60)],
     ],
-    ['lives, but is cut off', ['6 %', 'at least 33 s'], [...load(0, 12), ...load(12, 60, 'info')]],
+    ['lives, but is cut off', ['6 %', 'at least 47 s'], [...load(0, 12), ...load(12, 60, 'info')]],
     ['dies after all is back', ['100 %', 'none'], [...load(0, 50), ...dead(50, 60)]],
   ])('%s: %j', ([, cells, operations]) => {
     expect(row(operations)).toEqual(cells)

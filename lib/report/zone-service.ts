@@ -84,7 +84,12 @@ export function zoneService(
     )
   const p99Ms = latencies((dueMs) => dueMs >= fromMs && dueMs < steadyMs)
   const p99BeforeMs = latencies((dueMs) => dueMs < fromMs)
-  const endMs = Math.min(untilMs, steadyMs + SETTLED_MS, waiting.at(-1)?.dueMs ?? fromMs)
+  // Downtime counts for as long as the checks count it. The last reads come after the load.
+  const lastOfLoad = waiting.findLast((operation) => !isRead(operation)) ?? waiting.at(-1)
+  const lastRecordMs = waiting.findLast((operation) => !isUnrecorded(operation))?.dueMs ?? 0
+  // A client that dies once all is back has still measured the fault.
+  const knownMs = Math.max(steadyMs + SETTLED_MS, lastRecordMs)
+  const endMs = Math.min(untilMs, knownMs, lastOfLoad?.dueMs ?? fromMs)
   const downtimeIf = (hasFailed: (operation: ServedOperation) => boolean): BadSeconds => ({
     outages: badSecondsOf(waiting, hasFailed, fromMs, endMs),
     ...(healMs !== undefined && {

@@ -184,8 +184,8 @@ export const cases: Cases = {
   ],
   'ClientsExpectations.toHaveBeenAvailableIn': [
     throughout('true', /writes had a downtime of 20 s/, { trouble: between(20, 40, aThird) }),
-    noDowntime('true', /reads had a downtime of 0/, { trouble: twoReads }),
-    readsServed('true', /reads had a downtime of 0/, { trouble: between(20, 90, writes) }),
+    noDowntime('true', /reads had no downtime/, { trouble: twoReads }),
+    readsServed('true', /reads had no downtime/, { trouble: between(20, 90, writes) }),
     allServed('true', /were acknowledged/, { trouble: between(50, 51, reads) }),
     during('false', /Writes stopped for 61/, { trouble: between(20, 81, writes) }),
     during('false', /Reads stopped for 61/, { trouble: between(20, 81, reads) }),

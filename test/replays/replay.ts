@@ -184,10 +184,11 @@ liveSite.switchOver = async (_context, _database, { pod }) => {
   return switchover
 }
 
-liveSite.open = async ({ run }, options) => {
+liveSite.open = async ({ run, control }, options) => {
   if (playing?.isSkipped) throw new Error('The recorded run skipped this trial.')
   Object.assign(options.plan, { limitMs: options.plan.limitMs - SAMPLING_ERROR_MS })
   const { nodes = [] } = run.target.zones.find(({ name }) => name === options.plan.zone) ?? {}
+  control.fault?.(options.plan.fault)()
   const site = replaySite(
     trialNow(),
     options,

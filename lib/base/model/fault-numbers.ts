@@ -53,7 +53,7 @@ const outagesSchema = z.object({ writes: outageSchema, reads: outageSchema })
 
 /**
  * The service that the clients of one zone got, from the injection until steady state or until the
- * load ended. An operation counts at the time when it was due.
+ * load ended. Downtime counts until the load ended or the next fault began. An operation counts at the time when it was due.
  */
 const zoneServiceSchema = z.object({
   zone: z.string(),

@@ -24,18 +24,27 @@ export function judgeDowntime(
   const limit = formatDuration(limitMs)
   const whole = downtimes(history, windows)
   const over = whole.filter(({ ms }) => ms > limitMs)
-  const measures = [...Map.groupBy(history, ({ zone }) => zone)].flatMap(([zone, ofZone]) =>
-    downtimes(ofZone, windows).map(({ group, ms }): Measure => ({
+  const byZone = [...Map.groupBy(history, ({ zone }) => zone)].map(
+    ([zone, ofZone]) => [zone, downtimes(ofZone, windows)] as const,
+  )
+  const measures = byZone.flatMap(([zone, ofZone]) =>
+    ofZone.map(({ group, ms }): Measure => ({
       of: zone,
       what: `downtime of ${group}`,
       ...(name && { phase: name }),
-      value: formatDuration(ms),
+      value: ms === 0 ? 'none' : formatDuration(ms),
       limit: `at most ${limit}`,
       holds: ms <= limitMs,
     })),
   )
-  const told = (over.length > 0 ? over : whole).map(
-    ({ group, ms }) => `The ${group} had a downtime of ${formatDuration(ms)} (limit: ${limit}).`,
+  // Within the limit, the figure is that of the worst zone, as in the reports.
+  const worst = whole.map(({ group }) => {
+    const own = byZone.flatMap(([, ofZone]) => ofZone).filter((one) => one.group === group)
+    return { group, ms: Math.max(...own.map(({ ms }) => ms)) }
+  })
+  const told = (over.length > 0 ? over : worst).map(
+    ({ group, ms }) =>
+      `The ${group} had ${ms === 0 ? 'no downtime' : `a downtime of ${formatDuration(ms)}`} (limit: ${limit}).`,
   )
   return {
     verdict: over.length > 0 ? 'false' : 'true',

@@ -82,11 +82,11 @@ test('a zone that never gets answers again misses every goal', () => {
 })
 
 test.for<[string, string, boolean, Parameters<typeof service>[1]]>([
-  ['at least 125 s', 'none', false, (at, index) => index % 4 > 0 && { doneMs: at * 1000 + 4500 }],
+  ['at least 130 s', 'none', false, (at, index) => index % 4 > 0 && { doneMs: at * 1000 + 4500 }],
   ['12 s', '12 s', false, (at) => at < 6 || (at >= 50 && at < 56)],
   ['none', '30 s', false, (at, index) => at < 30 && index % 4 === 0],
   ['until the end', 'until the end', false, (at) => at >= 100 && at % 4 < 1],
-  ['none, and 1.7 % of errors outside of it', 'none', true, (_, index) => index % 80 === 41],
+  ['none, and 1.6 % of errors outside of it', 'none', true, (_, index) => index % 80 === 41],
 ])('a goal of 10 s counts bad seconds: %s, and %s', ([writes, reads, holds, fate]) => {
   const numbers = [{ ...fault, zones: [service('b', fate)] }]
   expect(judge({ rtoMs: 10_000 }, numbers)).toMatchObject({
