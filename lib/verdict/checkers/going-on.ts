@@ -24,6 +24,9 @@ export interface GoingOn {
   readonly answers: number
 }
 
+/** The time in which a client that was cut off reports its earlier answers. */
+const REPORTED_WITHIN_NS = 15e9
+
 /** Whether clients have got enough answers since a check began, and before the fault was healed. */
 export function checkGoingOn(
   history: readonly OperationRecord[],
@@ -72,13 +75,13 @@ export function checkGoingOn(
   if (healNs < Infinity) {
     return unknown(
       `The fault was healed before the clients had enough answers (${counts}). Await the check before the heal.`,
-      false,
+      (phases.at(-1)?.untilNs ?? 0) - healNs > REPORTED_WITHIN_NS,
     )
   }
   const isMeasured = ({ zone }: { readonly zone: string }): boolean => {
     const own = due.filter((one) => one.zone === zone)
     const recorded = own.filter(({ error }) => error !== NO_RECORD)
-    // A client that lost nothing has simply not been asked to send enough.
+    // If none of them failed, the client has simply sent too few.
     return recorded.length > own.length / 2 && recorded.some(({ outcome }) => outcome !== 'ok')
   }
   if (!lacking.some(isMeasured)) {
