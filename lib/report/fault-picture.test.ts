@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import type { FaultPicture } from '../base/model/fault-numbers.ts'
 import type { TimelineEvent } from '../base/model/timeline.ts'
-import { NO_RECORD } from '../traffic/workloads/complete-history.ts'
+import { NO_RECORD } from '../base/model/operation.ts'
 import { faultNumbers, numbersLine } from './fault-numbers.ts'
 import { pictureMarkup } from './html-picture.ts'
 import { mapTable } from './map-table.ts'

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { downtimeOf } from '../base/model/fault-numbers.ts'
-import { NO_RECORD } from '../traffic/workloads/complete-history.ts'
+import { NO_RECORD } from '../base/model/operation.ts'
 import { faultTable } from './fault-table.ts'
 import { type ServedOperation, zoneService } from './zone-service.ts'
 

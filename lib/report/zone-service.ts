@@ -1,8 +1,7 @@
 import { longestGap } from '../verdict/checkers/longest-gap.ts'
 import { measureOutage, attemptsOf } from '../verdict/checkers/outage.ts'
-import { NO_RECORD } from '../traffic/workloads/complete-history.ts'
 import type { ZoneService } from '../base/model/fault-numbers.ts'
-import type { OperationOutcome, OperationRecord } from '../base/model/operation.ts'
+import { NO_RECORD, type OperationOutcome, type OperationRecord } from '../base/model/operation.ts'
 
 /** An operation of a client; times are milliseconds of the run's clock. */
 export interface ServedOperation extends Partial<

@@ -1,7 +1,6 @@
-import type { OperationRecord } from '../../lib/base/model/operation.ts'
+import { NO_RECORD, type OperationRecord } from '../../lib/base/model/operation.ts'
 import { TrialHistory } from '../../lib/verdict/trial/trial-history.ts'
 import type { SiteOptions, TrialSite } from '../../lib/runner/scenario/zone-test/trial-site.ts'
-import { NO_RECORD } from '../../lib/traffic/workloads/complete-history.ts'
 import type { Phase, RecordedTrial } from './recording.ts'
 
 /** A trial may look a few times without progress, as the real one did when its sleep was short. */

@@ -88,6 +88,9 @@ export const foundValueSchema = z.object({
 })
 export type FoundValue = z.infer<typeof foundValueSchema>
 
+/** The error of an operation that has no record of its own. */
+export const NO_RECORD = 'no-record'
+
 /** One line of a history. */
 export const operationRecordSchema = plannedOperationSchema.extend({
   ...clientSchema.shape,

@@ -28,6 +28,7 @@ test.for([
   const texts: string[] = []
   const span = (_kind: string, { text }: { text: string }) => texts.push(text)
   const context = { control: { evidence: () => undefined }, run: { timeline: { span } } }
+  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- A whole one needs a cluster.
   await new Checks(context as never, subject)[method](step)
   expect(texts).toEqual([expected])
 })

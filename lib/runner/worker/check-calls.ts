@@ -108,7 +108,7 @@ class WatchedPromise<Value> extends Promise<Value> {
 
   /** The inherited one would pass such functions too. */
   override finally(onEnd?: (() => void) | null): Promise<Value> {
-    return WatchedPromise.of(super.then().finally(onEnd), this.#onAwait)
+    return WatchedPromise.of(super.then((value) => value).finally(onEnd), this.#onAwait)
   }
 }
 

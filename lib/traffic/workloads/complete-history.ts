@@ -1,7 +1,4 @@
-import type { OperationRecord, Schedule } from '../../base/model/operation.ts'
-
-/** The error of an operation that has no record of its own. */
-export const NO_RECORD = 'no-record'
+import { NO_RECORD, type OperationRecord, type Schedule } from '../../base/model/operation.ts'
 
 /**
  * Completes a client's history, sorted by the index of the schedule. Every operation that was due

@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto'
 import { describe, expect, test } from 'vitest'
-import type { OperationRecord, Schedule } from '../../base/model/operation.ts'
+import { NO_RECORD, type OperationRecord, type Schedule } from '../../base/model/operation.ts'
 import { availabilitySchedules } from './availability.ts'
 import { BANK_ACCOUNTS, bankNames, bankSchedules, finalBankReads } from './bank.ts'
-import { completeHistory, NO_RECORD } from './complete-history.ts'
+import { completeHistory } from './complete-history.ts'
 import { parseSchedule, serialiseSchedule } from './schedule-text.ts'
 import { finalSetReads, setSchedules } from './set.ts'
 

@@ -1,6 +1,5 @@
-import type { OperationRecord } from '../../base/model/operation.ts'
+import { NO_RECORD, type OperationRecord } from '../../base/model/operation.ts'
 import type { Verdict } from '../../base/model/verdict.ts'
-import { NO_RECORD } from '../../traffic/workloads/complete-history.ts'
 import { groupsIn, isOf, type OperationGroup } from './operation-groups.ts'
 import type { Phase } from './phases.ts'
 import { badBeforeFault } from './steady-service.ts'

@@ -1,7 +1,6 @@
-import type { OperationRecord } from '../../base/model/operation.ts'
+import { NO_RECORD, type OperationRecord } from '../../base/model/operation.ts'
 import { type Judgement, worst } from '../../base/model/verdict.ts'
 import { listOf } from '../../base/std/list-of.ts'
-import { NO_RECORD } from '../../traffic/workloads/complete-history.ts'
 import { phaseText } from './availability-text.ts'
 import {
   type AvailabilityEvidence,

@@ -1,5 +1,4 @@
-import type { OperationRecord } from '../../base/model/operation.ts'
-import { NO_RECORD } from '../../traffic/workloads/complete-history.ts'
+import { NO_RECORD, type OperationRecord } from '../../base/model/operation.ts'
 import { groupsIn, isOf, type OperationGroup } from './operation-groups.ts'
 import { attemptsOf, measureOutage, SLOW_NS } from './outage.ts'
 import { faultBeginNs, type Phase } from './phases.ts'

@@ -4,7 +4,7 @@ import { InconclusiveError, MissedGoalError } from '../../base/model/errors.ts'
 import type { FaultNumbers, ZoneService } from '../../base/model/fault-numbers.ts'
 import type { Evidence } from '../../base/model/scenario.ts'
 import { type ServedOperation, zoneService } from '../../report/zone-service.ts'
-import { NO_RECORD } from '../../traffic/workloads/complete-history.ts'
+import { NO_RECORD } from '../../base/model/operation.ts'
 import { TrialHistory } from '../trial/trial-history.ts'
 import { judgeGoals, meetsRpo, missedGoal, recovery, unmeasuredGoals } from './goals.ts'
 

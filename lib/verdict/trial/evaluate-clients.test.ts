@@ -1,7 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { found } from '../checkers/testing/records.ts'
-import type { OperationRecord } from '../../base/model/operation.ts'
-import { NO_RECORD } from '../../traffic/workloads/complete-history.ts'
+import { NO_RECORD, type OperationRecord } from '../../base/model/operation.ts'
 import type { EarlierWrites } from './record.ts'
 import {
   AFTER,

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { record as operation } from '../checkers/testing/records.ts'
-import type { OperationRecord } from '../../base/model/operation.ts'
+import { NO_RECORD, type OperationRecord } from '../../base/model/operation.ts'
 import type { Risk } from '../../base/model/risk.ts'
 import { runTrial, type TrialWorld } from '../../runner/scenario/zone-test/run-trial.ts'
 import {
@@ -9,7 +9,6 @@ import {
   modelWorld,
   recordOf,
 } from '../../runner/scenario/zone-test/testing/model-world.ts'
-import { NO_RECORD } from '../../traffic/workloads/complete-history.ts'
 import { untriedRisks } from '../run/untried-risks.ts'
 import { evaluateTrial } from './evaluate-trial.ts'
 import type { TrialPlan, TrialRecord } from './record.ts'

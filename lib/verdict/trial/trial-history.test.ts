@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest'
 import { found, record } from '../checkers/testing/records.ts'
-import { NO_RECORD } from '../../traffic/workloads/complete-history.ts'
-import type { OperationRecord } from '../../base/model/operation.ts'
+import { NO_RECORD, type OperationRecord } from '../../base/model/operation.ts'
 import { TrialHistory } from './trial-history.ts'
 
 const read = (dueNs: number, rest = {}) =>

@@ -7,9 +7,8 @@ import {
   type MissingWrites,
 } from '../checkers/missing-writes.ts'
 import { measureOutage, attemptsOf } from '../checkers/outage.ts'
-import type { OperationRecord } from '../../base/model/operation.ts'
+import { NO_RECORD, type OperationRecord } from '../../base/model/operation.ts'
 import type { Interruption, Outage } from '../../base/model/zone-trial.ts'
-import { NO_RECORD } from '../../traffic/workloads/complete-history.ts'
 
 /** A server that is further behind doesn't serve the application any more. */
 const MAX_LAG_NS = 30e9

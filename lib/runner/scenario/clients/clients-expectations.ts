@@ -18,7 +18,7 @@ import { AvailabilityError, DataLossError, InconclusiveError } from '../../../ba
 import type { Judgement } from '../../../base/model/verdict.ts'
 import { pollOrLast } from '../../../base/std/poll.ts'
 import type { ScenarioControl } from '../../worker/conduct.ts'
-import { NO_RECORD } from '../../../traffic/workloads/complete-history.ts'
+import { NO_RECORD } from '../../../base/model/operation.ts'
 import { BANK_ACCOUNTS, OPENING_BALANCE } from '../../../traffic/workloads/bank.ts'
 import { Expectations, type Findings } from '../checks.ts'
 import { setupOf } from '../deployment/read-setup.ts'

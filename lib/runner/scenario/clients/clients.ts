@@ -1,11 +1,8 @@
-import { join } from 'node:path'
 import type { BundledDatabase } from '../../../traffic/agent/bundle.ts'
 import { AgentFleet, type ZoneHistory } from '../../../traffic/agent/remote/fleet.ts'
 import type { RemoteAgent } from '../../../traffic/agent/remote/remote-agent.ts'
 import type { Phase } from '../../../verdict/checkers/phases.ts'
-import { checkStaleness, stalenessMeasures } from '../../../verdict/checkers/staleness.ts'
 import { TrialHistory } from '../../../verdict/trial/trial-history.ts'
-import { RUN_FILES } from '../../run/run.ts'
 import { loginMount } from '../../../traffic/driver/login/login-files.ts'
 import type { OperationAccess } from '../../../traffic/driver/client/access.ts'
 import { APPLICATION } from '../../../base/model/application.ts'
@@ -13,14 +10,13 @@ import { dataNameOf } from '../../../base/model/data-name.ts'
 import type { DatabaseAccess } from '../../../base/model/database-access.ts'
 import { InconclusiveError, UnmetNeedError } from '../../../base/model/errors.ts'
 import type { OperationRecord, Schedule } from '../../../base/model/operation.ts'
-import type { TimelineEvent } from '../../../base/model/timeline.ts'
-import { readNdjson } from '../../../base/std/ndjson.ts'
 import { banksOf, type ClientsLoad, loadOf, type LoadParams } from './clients-load.ts'
 import { clockUncertaintyNs } from './clock-uncertainty.ts'
 import type { ScenarioContext } from '../context.ts'
 import { liveZone } from '../faults/fault-zones.ts'
 import { phasesOf, RECOVERED } from './phases.ts'
-import { LEASE_LOST } from './seen-to-act.ts'
+import { phaseEvents } from './phase-events.ts'
+import { tellStaleness } from './tell-staleness.ts'
 import { setUpData } from './set-up-data.ts'
 import { writeHistories } from './write-histories.ts'
 import { ClientsExpectations } from './clients-expectations.ts'
@@ -262,7 +258,7 @@ export class Clients {
     await this.#step('read everything for the last time', async () => {
       await this.context.seams.beforeLastReads(this.context, seen)
       await this.#readEverything()
-      if (this.readsMayLag) this.#tellStaleness()
+      if (this.readsMayLag) tellStaleness(this)
     })
   }
 
@@ -306,19 +302,6 @@ export class Clients {
       Object.assign({}, one, { records: all.marked(one.records) }),
     )
     await this.#write(this.#histories)
-  }
-
-  /**
-   * Reports the staleness of reads as a result, not as a check, because no database promises a
-   * limit.
-   */
-  #tellStaleness(): void {
-    const { records, clockUncertaintyNs } = this
-    const { verdict, summary, evidence } = checkStaleness(records, { clockUncertaintyNs })
-    if (verdict !== 'true') return
-    const check = 'how old was what replicas showed'
-    const measures = stalenessMeasures(evidence.servers)
-    this.context.control.evidence({ check, verdict, summary, data: evidence, measures })
   }
 
   /**
@@ -376,14 +359,9 @@ export class Clients {
 
   /** The phases of the scenario's faults, as far as the clients lived through them. */
   phases(): Phase[] {
-    const { run, control } = this.context
-    const { records } = readNdjson(join(run.dir, RUN_FILES.timeline), asEvent)
-    const events = records.filter(
-      ({ scenario, kind }) => scenario === control.info.id || kind === LEASE_LOST,
-    )
     const fromMs = this.#fleet.startRunNs / 1e6
     const untilMs = this.#stoppedAtMs ?? runNowNs(this.context) / 1e6
-    return phasesOf(events, { fromMs, untilMs })
+    return phasesOf(phaseEvents(this.context), { fromMs, untilMs })
   }
 
   async #step(text: string, work: () => Promise<void>): Promise<void> {
@@ -416,10 +394,4 @@ function asSkip({ control, run }: ScenarioContext, cause: unknown): UnmetNeedErr
 /** The run's clock to the nanosecond; the timeline rounds it. */
 function runNowNs({ run }: ScenarioContext): number {
   return Math.round((performance.timeOrigin - run.startedAtEpochMs + performance.now()) * 1e6)
-}
-
-/** The file is our own, so its content has our own types. */
-function asEvent(value: unknown): TimelineEvent {
-  // oxlint-disable-next-line typescript/no-unsafe-type-assertion
-  return value as TimelineEvent
 }

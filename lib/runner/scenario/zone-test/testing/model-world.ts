@@ -1,8 +1,9 @@
-import type {
-  Client,
-  OperationRecord,
-  PlannedOperation,
-  Schedule,
+import {
+  NO_RECORD,
+  type Client,
+  type OperationRecord,
+  type PlannedOperation,
+  type Schedule,
 } from '../../../../base/model/operation.ts'
 import type { Cause } from '../../../../base/model/risk.ts'
 import type {
@@ -11,7 +12,6 @@ import type {
   TrialPlan,
   TrialRecord,
 } from '../../../../verdict/trial/record.ts'
-import { NO_RECORD } from '../../../../traffic/workloads/complete-history.ts'
 import { finalSweepReads, sweepSchedules } from '../../../../traffic/workloads/sweep.ts'
 import type { TrialWorld } from '../run-trial.ts'
 import { TrialHistory } from '../../../../verdict/trial/trial-history.ts'
