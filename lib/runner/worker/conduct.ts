@@ -23,7 +23,7 @@ import { fileStem } from '../project/collect.ts'
 import { collectCluster } from './collect-logs.ts'
 import { dueWithFile, type Kept } from './due-with-file.ts'
 import { judgeGoals, missedGoal, unmeasuredGoals } from '../../verdict/scenario/goals.ts'
-import type { CausedFault } from '../../verdict/scenario/proof.ts'
+import { asJudged, type CausedFault } from '../../verdict/scenario/proof.ts'
 import { placeOfCall } from './check-calls.ts'
 import { holdNodes, whyGrown } from '../undo/hold-nodes.ts'
 import { readJournal } from '../run/journal.ts'
@@ -107,7 +107,7 @@ export async function conductScenario(
         ...verdict,
         ...(isStopped && { isStopped }),
         ...(details && { details }),
-        evidence,
+        evidence: asJudged({ evidence, faults }),
         ...(numbers.length === 0 ? {} : { numbers }),
         ...(zoneTest ? { zoneTest } : risks && { risks }),
         startedAtMs,
@@ -212,7 +212,7 @@ export async function conductScenario(
       if (!thrown) verdict = outcomeOfError(failures)
       thrown ??= { error: failures }
     }
-    const numbers = await measureFaults(run, info, startedAtMs, evidence)
+    const numbers = await measureFaults(run, info, startedAtMs, asJudged({ evidence, faults }))
     if (verdict.outcome === 'pass') {
       // A callback that the body did not await may have added evidence during the clean-up.
       verdict = judge()

@@ -21,6 +21,8 @@ export interface GoingOn {
   readonly isFinal: boolean
   readonly summary: string
   readonly answers: number
+  /** Whether a busy machine can be the reason for an unknown verdict. */
+  readonly mayBeLoad?: boolean
 }
 
 /** The time in which a client that was cut off reports its earlier answers. */
@@ -47,7 +49,7 @@ export function checkGoingOn(
     )
   }
   const badBefore = badBeforeFault(load, phases, of)
-  if (badBefore.length > 0) return unknown(badBefore.join(' '), true)
+  if (badBefore.length > 0) return { ...unknown(badBefore.join(' '), true), mayBeLoad: true }
 
   const healNs = phase?.name === 'during' && phase !== phases.at(-1) ? phase.untilNs : Infinity
   const due = load.filter(({ dueNs }) => dueNs >= fromNs && dueNs < healNs)

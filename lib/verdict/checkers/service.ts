@@ -183,7 +183,8 @@ function unfinished(
   limitsDowntime: boolean,
 ): string[] {
   const last = covered.at(-1)
-  if (!covered.some(({ faults }) => faults)) return ['The clients saw no fault.']
+  if (!covered.some(({ faults }) => faults))
+    return ['The clients saw no fault. Start them before it, and stop them after its heal.']
   if (last?.name !== 'after') {
     return [
       "The clients were stopped before everything was back. Before clients.stop(), await the fault's heal(), or call clients.markRecovered() if it has none.",

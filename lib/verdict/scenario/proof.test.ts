@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import type { Evidence } from '../../base/model/scenario.ts'
-import { judgeProof, type ScenarioFacts } from './proof.ts'
+import { asJudged, judgeProof, type ScenarioFacts } from './proof.ts'
 
 const kill = { name: 'kill-process', place: 'a.ts:7', beganAtMs: 100, seenAtMs: 200 }
 const cordon = { name: 'cordon-zone', place: 'a.ts:11', beganAtMs: 400, seenAtMs: 500 }
@@ -80,4 +80,12 @@ test('false evidence refutes a scenario, whatever else it lacks', () => {
     verdict: 'unknown',
     reason: 'Who knows.',
   })
+})
+
+test('reports show no check as true that proves nothing, and none of its figures', () => {
+  const old = check(300, { lookedAtMs: 50, data: { lost: 0 } })
+  const evidence = [old, check(300, { examined: 0 }), check(300), measurement]
+  const shown = asJudged({ evidence, faults: [kill] })
+  expect(shown.map(({ verdict }) => verdict)).toEqual(['unknown', 'unknown', 'true', 'true'])
+  expect(shown[0]).not.toHaveProperty('data')
 })

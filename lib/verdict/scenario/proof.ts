@@ -49,6 +49,16 @@ export function judgeProof(facts: ScenarioFacts): Proof {
   return gap ? { verdict: 'unknown', ...gap } : { verdict: 'true' }
 }
 
+/** The evidence for the reports. A check that proves nothing is unknown there, and has no figures. */
+export function asJudged(facts: Pick<ScenarioFacts, 'evidence' | 'faults'>): Evidence[] {
+  return facts.evidence.map((item) => {
+    if (item.verdict !== 'true' || item.examined === undefined) return item
+    const gap = emptyCheck([item]) ?? oldReads([item], facts.faults)
+    const { data: _data, measures: _measures, ...rest } = item
+    return gap ? { ...rest, verdict: 'unknown', summary: gap.reason } : item
+  })
+}
+
 function missingFault({ place, declaredFaults, faults }: ScenarioFacts): Gap | undefined {
   const unseen = faults.find(({ seenAtMs }) => seenAtMs === undefined)
   if (unseen) {

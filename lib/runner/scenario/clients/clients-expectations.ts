@@ -70,12 +70,16 @@ export class ClientsExpectations extends Expectations {
     const claim = { ...options, zones: this.#names(zones), fromNs: clients.nowNs() }
     const step = `go on in ${claim.zones.join(', ')}`
     await this.check(['clients go on', step], AvailabilityError, async () => {
-      const { answers, ...result } = await pollOrLast(
+      const {
+        answers,
+        mayBeLoad = false,
+        ...result
+      } = await pollOrLast(
         { what: `${options.operations} answers in each zone`, budget: 'clientsServed' },
         () => checkGoingOn(clients.recordsSoFar(), clients.phases(), claim),
         ({ isFinal }) => isFinal,
       )
-      return { ...findingsOf(result), examined: answers, mayBeLoad: true }
+      return { ...findingsOf(result), examined: answers, mayBeLoad }
     })
   }
 
@@ -305,7 +309,10 @@ export class ClientsExpectations extends Expectations {
         .filter((row) => claim.zones.includes(row.zone) && row.phase === (claim.phase ?? 'during'))
         .reduce((sum, { ok, due }) => sum + (claim.maxRatio === undefined ? ok : due), 0)
       const findings = availabilityFindings(judgement, claim.phase)
-      return { ...findings, examined, ...this.#lookedAt(claim), hint }
+      // No load explains why the clients missed a phase.
+      const { name, fromNs = 0, untilNs = 0 } = phasesOfClaim(phases, claim).at(-1) ?? {}
+      const mayBeLoad = fromNs < untilNs && (claim.phase !== undefined || name === 'after')
+      return { ...findings, mayBeLoad, examined, ...this.#lookedAt(claim), hint }
     })
   }
 
@@ -371,5 +378,5 @@ export function availabilityFindings(
   const judgement = isUnsteady
     ? { verdict: 'unknown' as const, summary: `No steady state before the fault. ${summary}` }
     : { verdict, summary }
-  return { ...findingsOf(judgement), mayBeLoad: true, data, measures }
+  return { ...findingsOf(judgement), data, measures }
 }
