@@ -155,8 +155,7 @@ export class BenchRun {
 
   /** The present differences from before the run. */
   async differences(): Promise<string[]> {
-    const { look, isOurs } = leakScope(this.run)
-    return compareResourceSnapshots(this.run.before, await look(), isOurs)
+    return compareResourceSnapshots(this.run.before, await leakScope(this.run).look())
   }
 
   /** The differences from before the run that remain after some time. */

@@ -65,7 +65,7 @@ export async function uncordon(
 }
 
 /** Whether somebody else set the field, by the API server's own records. */
-function isCordonedByOthers({ metadata }: V1Node): boolean {
+export function isCordonedByOthers({ metadata }: V1Node): boolean {
   return (metadata?.managedFields ?? []).some(
     ({ manager = '', fieldsV1 }) =>
       // The API server joins the oldest entries of a long list under the second name.

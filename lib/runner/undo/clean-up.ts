@@ -40,7 +40,7 @@ async function undoAndCompare(
 ): Promise<CleanUpResult> {
   const { keep, signal } = options
   const due = run.journal.pending().filter(({ scope }) => scope === 'scenario' || !keep)
-  // An autoscaler may remove a node as soon as it is released. That must not count as a leak.
+  // An autoscaler may remove a node as soon as it is released, and with it what the run has left.
   const {
     holds = [],
     warnings = [],
@@ -87,7 +87,7 @@ async function leaksOf(
   // It is deleted after this. The list has it if the run uses the namespace of the records.
   const record = `Secret ${namespaceOfRecords(run.target.kind)}/run-${run.id}`
   const isOurs = (kind: string, name: string): boolean =>
-    scope.isOurs(kind, name) && (kind === 'Node' || !keep) && `${kind} ${name}` !== record
+    (kind === 'Node' || !keep) && `${kind} ${name}` !== record
   if (!isHopeless) return settledLeaks(run.before, { ...scope, isOurs }, signal)
   // Something could not be undone, so waiting for an empty list would only waste time.
   return within({ what: 'the leak list', owner: 'clean-up', budget: 'leaksSettle' }, async () => {

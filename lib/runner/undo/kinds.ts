@@ -36,11 +36,7 @@ export interface UndoKind<One extends Undo> {
   readonly rank: number
   /** If one of these kinds has failed, this undo is refused for that reason. */
   readonly onlyAfter?: { readonly kinds: readonly Undo['kind'][]; readonly why: string }
-  /** The nodes that the change affects. On a shared cluster, the leak list has no others. */
-  nodes(undo: One): readonly string[]
 }
-
-const noNodes = (): readonly string[] => []
 
 export const UNDO_KINDS: { readonly [Kind in Undo['kind']]: UndoKind<UndoOf<Kind>> } = {
   'delete-object': {
@@ -49,7 +45,6 @@ export const UNDO_KINDS: { readonly [Kind in Undo['kind']]: UndoKind<UndoOf<Kind
     subject: ({ objectKind, name }) => `${objectKind.toLowerCase()}/${name}`,
     // Objects may need their node to end.
     rank: 2,
-    nodes: noNodes,
   },
   'delete-claims': {
     execute: deleteClaims,
@@ -57,7 +52,6 @@ export const UNDO_KINDS: { readonly [Kind in Undo['kind']]: UndoKind<UndoOf<Kind
     subject: ({ namespace }) => `claims/${namespace}`,
     // Their pods may need their node to end.
     rank: 2,
-    nodes: noNodes,
   },
   'drop-test-data': {
     execute: dropTestData,
@@ -65,14 +59,12 @@ export const UNDO_KINDS: { readonly [Kind in Undo['kind']]: UndoKind<UndoOf<Kind
     subject: ({ database }) => `database/${database}`,
     // It needs the nodes, and the objects with the driver and the login.
     rank: 1,
-    nodes: noNodes,
   },
   'scale-statefulset': {
     execute: scaleStatefulSet,
     budget: 'statefulSetScaled',
     subject: ({ name }) => `statefulset/${name}`,
     rank: 0,
-    nodes: noNodes,
   },
   'set-unschedulable': {
     // `true` means that the node was cordoned before the run. Then only its owner may open it.
@@ -82,7 +74,6 @@ export const UNDO_KINDS: { readonly [Kind in Undo['kind']]: UndoKind<UndoOf<Kind
     subject: ({ node }) => `node/${node}`,
     // The same as `remount-volume`, which also cordons its node.
     rank: 1,
-    nodes: ({ node }) => [node],
   },
   'remount-volume': {
     execute: (undo, tools) => remountVolume(tools, undo),
@@ -90,14 +81,12 @@ export const UNDO_KINDS: { readonly [Kind in Undo['kind']]: UndoKind<UndoOf<Kind
     subject: ({ volumeId }) => `volume/${volumeId}`,
     // This needs the CSI controller, which may be on a lost node.
     rank: 1,
-    nodes: ({ node }) => [node],
   },
   'continue-process': {
     execute: (undo, { cluster }) => continueProcess(cluster, undo),
     budget: 'undoOne',
     subject: ({ pod }) => `pod/${pod}`,
     rank: 0,
-    nodes: noNodes,
   },
   'restore-capacity': {
     execute: async ({ zone }, { capacity }) => {
@@ -108,7 +97,6 @@ export const UNDO_KINDS: { readonly [Kind in Undo['kind']]: UndoKind<UndoOf<Kind
     subject: ({ zone }) => `zone/${zone}`,
     // Instances need it to start.
     rank: -1,
-    nodes: noNodes,
   },
   'restore-fields': {
     execute: restoreFields,
@@ -116,14 +104,12 @@ export const UNDO_KINDS: { readonly [Kind in Undo['kind']]: UndoKind<UndoOf<Kind
     subject: ({ objectKind, name }) => `${objectKind.toLowerCase()}/${name}`,
     // Nodes, volumes and clients may need the object: DNS, a network plug-in or a CSI driver.
     rank: -1,
-    nodes: noNodes,
   },
   'thaw-nodes': {
     execute: thawNodes,
     budget: 'undoInstances',
     subject: ({ pods }) => pods.map(({ node }) => `node/${node}`).join(', '),
     rank: 0,
-    nodes: ({ pods }) => pods.map(({ node }) => node),
   },
   'restore-acl-association': {
     execute: restoreAssociation,
@@ -131,7 +117,6 @@ export const UNDO_KINDS: { readonly [Kind in Undo['kind']]: UndoKind<UndoOf<Kind
     subject: ({ subnetId }) => `subnet/${subnetId}`,
     // Nodes need it to become Ready.
     rank: -1,
-    nodes: noNodes,
   },
   'delete-acl': {
     execute: async ({ token }, tools) =>
@@ -139,14 +124,12 @@ export const UNDO_KINDS: { readonly [Kind in Undo['kind']]: UndoKind<UndoOf<Kind
     budget: 'undoOne',
     subject: ({ token }) => `token/${token}`,
     rank: 0,
-    nodes: noNodes,
   },
   'await-replacement': {
     execute: awaitReplacement,
     budget: 'undoReplacement',
     subject: ({ instance }) => `instance/${instance.id}`,
     rank: 0,
-    nodes: ({ instance }) => [instance.node],
   },
   'stop-experiment': {
     execute: async ({ token }, tools) =>
@@ -155,21 +138,18 @@ export const UNDO_KINDS: { readonly [Kind in Undo['kind']]: UndoKind<UndoOf<Kind
     subject: ({ token }) => `token/${token}`,
     // A process that waits for a volume can't be killed.
     rank: -1,
-    nodes: noNodes,
   },
   'start-instances': {
     execute: startInstances,
     budget: 'undoInstances',
     subject: ({ instances }) => instances.map(({ id }) => `instance/${id}`).join(', '),
     rank: 0,
-    nodes: ({ instances }) => instances.map(({ node }) => node),
   },
   'resume-processes': {
     execute: resumeProcesses,
     budget: 'undoOne',
     subject: ({ group }) => `group/${group}`,
     rank: 0,
-    nodes: noNodes,
   },
   'delete-schedule': {
     execute: (undo, tools) => deleteSchedule(needAws(tools, 'delete-schedule'), undo.name),
@@ -181,14 +161,12 @@ export const UNDO_KINDS: { readonly [Kind in Undo['kind']]: UndoKind<UndoOf<Kind
       kinds: ['start-instances', 'resume-processes', 'restore-acl-association'],
       why: 'The timer stays, so that AWS can end the fault',
     },
-    nodes: noNodes,
   },
   'remove-taint': {
     execute: removeTaint,
     budget: 'undoOne',
     subject: ({ node }) => `node/${node}`,
     rank: 0,
-    nodes: ({ node }) => [node],
   },
   'release-node': {
     execute: releaseNode,
@@ -196,7 +174,6 @@ export const UNDO_KINDS: { readonly [Kind in Undo['kind']]: UndoKind<UndoOf<Kind
     subject: ({ node }) => `node/${node}`,
     // Last, because an autoscaler may remove the node at once.
     rank: 5,
-    nodes: ({ node }) => [node],
   },
   'terminate-launched': {
     execute: async ({ token }, tools) =>
@@ -205,7 +182,6 @@ export const UNDO_KINDS: { readonly [Kind in Undo['kind']]: UndoKind<UndoOf<Kind
     subject: ({ token }) => `token/${token}`,
     // An instance that should not exist may join the cluster, and it costs money.
     rank: -2,
-    nodes: noNodes,
   },
   'delete-copies': {
     execute: async ({ token }, tools) =>
@@ -214,7 +190,6 @@ export const UNDO_KINDS: { readonly [Kind in Undo['kind']]: UndoKind<UndoOf<Kind
     subject: ({ token }) => `token/${token}`,
     // Pods use these volumes until the pods are deleted.
     rank: 3,
-    nodes: noNodes,
   },
   'restart-databases': {
     execute: restartDatabases,
@@ -227,7 +202,6 @@ export const UNDO_KINDS: { readonly [Kind in Undo['kind']]: UndoKind<UndoOf<Kind
       kinds: ['delete-object', 'delete-claims'],
       why: 'Not restarting the legacy databases, because pods with their names may still exist',
     },
-    nodes: noNodes,
   },
   'report-health': {
     // `cleanUp` reports it.
@@ -235,14 +209,12 @@ export const UNDO_KINDS: { readonly [Kind in Undo['kind']]: UndoKind<UndoOf<Kind
     budget: 'undoOne',
     subject: ({ database }) => `database/${database}`,
     rank: 0,
-    nodes: noNodes,
   },
   none: {
     execute: () => Promise.resolve(),
     budget: 'undoOne',
     subject: () => 'nothing',
     rank: 0,
-    nodes: noNodes,
   },
 }
 

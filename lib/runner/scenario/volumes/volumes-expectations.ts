@@ -93,7 +93,7 @@ export class VolumesExpectations extends Expectations {
           examined = Object.values(now).flatMap((objects) => Object.keys(objects)).length
           return withVanished(run.before, now)
         },
-        isOurs: (kind, name) => kind !== 'Namespace' && scope.isOurs(kind, name),
+        isOurs: (kind) => kind !== 'Namespace',
       })
       return {
         wrong: leaks,

@@ -1,51 +1,99 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { expect, test } from 'vitest'
-import { Cluster } from '../../../cluster/kube/client/cluster.ts'
+import type { V1Node } from '@kubernetes/client-node'
+import { afterEach, expect, test, vi } from 'vitest'
+import type { Undo } from '../../../base/model/journal.ts'
 import { Journal } from '../../run/journal.ts'
+import type { ResourceSnapshot } from '../../run/records.ts'
 import { leakScope, withoutReplacements } from './leak-scope.ts'
+import * as leaks from './leaks.ts'
 import { compareResourceSnapshots } from './leaks.ts'
 
-/** It has an undo of every kind. */
-const RECORDED = join(import.meta.dirname, '../../../base/model/testing/journal.ndjson')
+afterEach(() => void vi.restoreAllMocks())
 
-test('on a shared cluster, the leak list has every node that an undo names', () => {
+/** In the words of all releases. */
+const AT_START: ResourceSnapshot = {
+  Node: { n1: 'schedulable in a', n2: 'schedulable in b' },
+  Instance: { 'i-1': 'running in a', 'i-2': 'running in b' },
+  AutoScalingGroup: { g: 'capacity 2, suspended: nothing' },
+  Subnet: { 's-1': 'under acl-1', 's-2': 'under acl-1' },
+}
+const TAINT = { key: 'node.kubernetes.io/out-of-service', value: 'r', effect: 'NoExecute' }
+const UNDOS: readonly Undo[] = [
+  { kind: 'set-unschedulable', node: 'n1', value: false, mark: 'r' },
+  { kind: 'remove-taint', node: 'n1', ...TAINT },
+  { kind: 'start-instances', instances: [{ id: 'i-1', node: 'n1' }] },
+  { kind: 'resume-processes', group: 'g', processes: ['Launch'], instances: [] },
+  { kind: 'restore-acl-association', subnetId: 's-1', aclId: 'acl-1', token: 't' },
+  { kind: 'release-node', node: 'n2', annotation: 'a', mark: 'r' },
+]
+
+/** The leaks of a run that has made these changes, if these kinds differ from the start. */
+async function leaksWith(
+  now: ResourceSnapshot,
+  { kind = 'eks', cordonedBy = 'zonefall', undos = UNDOS } = {},
+): Promise<string[]> {
   const dir = mkdtempSync(join(tmpdir(), 'zonefall-scope-'))
+  const journal = new Journal(join(dir, 'journal.ndjson'))
   try {
-    const entries = readFileSync(RECORDED, 'utf8').trim().split('\n')
-    const withNodes = entries.filter((entry) => entry.includes('"node":'))
-    expect(withNodes.length).toBeGreaterThan(5)
-    const missed = withNodes.filter((entry, index) => {
-      const path = join(dir, `${index}.ndjson`)
-      writeFileSync(path, `${entry}\n`)
-      const journal = new Journal(path)
-      const { isOurs } = leakScope({
-        id: 'r',
-        // Never called, because nothing is looked at.
-        cluster: Object.create(Cluster.prototype),
-        target: {
-          kind: 'kubeconfig',
-          kubeconfig: '',
-          context: '',
-          namespace: '',
-          zones: [],
-          capabilities: [],
-          images: [],
-          differences: [],
-          kubernetesVersion: '',
-        },
-        before: {},
-        journal,
-      })
-      journal.close()
-      const nodes = [...entry.matchAll(/"node":"([^"]+)"/g)].map(([, name = '']) => name)
-      return !nodes.every((name) => isOurs('Node', name)) || isOurs('Node', 'another')
-    })
-    expect(missed).toEqual([])
+    for (const undo of undos) {
+      await journal.change({ scenario: 's', scope: 'scenario', action: 'a', undo }, async () => {})
+    }
+    vi.spyOn(leaks, 'takeResourceSnapshot').mockResolvedValue({ ...AT_START, ...now })
+    const fieldsV1 = { 'f:spec': { 'f:unschedulable': {} } }
+    const node: V1Node = { metadata: { managedFields: [{ manager: cordonedBy, fieldsV1 }] } }
+    // It reads nothing else of them.
+    const cluster = Object.create({ core: { readNode: async () => node } })
+    const target = Object.create({ kind, namespace: 'db' })
+    const { look, isOurs } = leakScope({ id: 'r', cluster, target, before: AT_START, journal })
+    return compareResourceSnapshots(AT_START, await look(), isOurs)
   } finally {
+    journal.close()
     rmSync(dir, { recursive: true })
   }
+}
+
+const n1 = (state: string): ResourceSnapshot => ({ Node: { ...AT_START['Node'], n1: state } })
+
+test.for<[string, ResourceSnapshot]>([
+  ['a resized group', { AutoScalingGroup: { g: 'capacity 3, suspended: nothing' } }],
+  ['another suspended process', { AutoScalingGroup: { g: 'capacity 2, suspended: AZRebalance' } }],
+  ['a new instance', { Instance: { ...AT_START['Instance'], 'i-3': 'running in b' } }],
+  ['a replaced instance', { Instance: { 'i-1': 'running in a', 'i-3': 'pending in b' } }],
+  ['an instance that others stop', { Instance: { 'i-1': 'running in a', 'i-2': 'stopped in b' } }],
+  ['a touched instance that ends', { Instance: { 'i-1': 'shutting-down in a' } }],
+  [
+    'removed machines, touched or not',
+    { Node: {}, Instance: {}, AutoScalingGroup: {}, Subnet: {} },
+  ],
+  ['a cordon of a node that was only held', { Node: { n2: 'cordoned in b' } }],
+  ['another taint on a touched node', n1('schedulable in a with taints ToBeDeleted=1:NoSchedule')],
+  ["another subnet's new ACL", { Subnet: { 's-1': 'under acl-1', 's-2': 'under acl-2' } }],
+])('%s is a leak only on the run’s own lab', async ([, now]) => {
+  expect(await leaksWith(now)).toEqual([])
+  expect(await leaksWith(now, { kind: 'lab' })).not.toEqual([])
+})
+
+test.for<[string, ResourceSnapshot]>([
+  ['Node n1', n1('cordoned in a')],
+  ['Node n1', n1(`schedulable in a with taints a:NoSchedule, ${TAINT.key}=r:NoExecute`)],
+  ['Node n1', n1('schedulable in a with taints node.kubernetes.io/unreachable:NoExecute')],
+  ['Instance i-1', { Node: {}, Instance: { 'i-1': 'stopped in a' } }],
+  ['Instance i-9', { Instance: { 'i-9': "running in a, with the run's tag" } }],
+  ['AutoScalingGroup g', { AutoScalingGroup: { g: 'capacity 3, suspended: AZRebalance, Launch' } }],
+  ['Subnet s-1', { Subnet: { 's-1': 'under acl-9' } }],
+  ['NetworkAcl acl-9', { NetworkAcl: { 'acl-9': 'present' } }],
+  ['Pod db/a', { Pod: { 'db/a': 'present' } }],
+])('on a shared cluster, what the run left of %s is found (%#)', async ([name, now]) => {
+  expect(await leaksWith(now)).toEqual([expect.stringMatching(`^${name} `)])
+})
+
+test('a touched node that somebody drains is no leak, unless the journal is too old to tell', async () => {
+  const now = n1('cordoned in a')
+  expect(await leaksWith(now, { cordonedBy: 'kubectl' })).toEqual([])
+  const undos: Undo[] = [{ kind: 'set-unschedulable', node: 'n1', value: false }]
+  expect(await leaksWith(now, { cordonedBy: 'undici', undos })).toHaveLength(1)
 })
 
 const before = {

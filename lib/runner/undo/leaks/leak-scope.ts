@@ -5,13 +5,14 @@ import type { Cluster } from '../../../cluster/kube/client/cluster.ts'
 import { NAMESPACE_LABEL } from '../../../base/model/run-label.ts'
 import type { TargetDescription } from '../../../base/model/target.ts'
 import { readJournal } from '../../run/journal.ts'
-import { type LeakScope, lookEveryMs, takeResourceSnapshot } from './leaks.ts'
+import { isOwnLab, type LeakScope, lookEveryMs, takeResourceSnapshot } from './leaks.ts'
 import type { ResourceSnapshot } from '../../run/records.ts'
 import type { Run } from '../../run/run.ts'
-import { kindOf } from '../kinds.ts'
+import { awsNamesIn, withOwnTraces } from './own-traces.ts'
 
 /**
- * The scope of a run's leak list, with the nodes that it has touched until now.
+ * The scope of a run's leak list. On the run's own lab, every difference counts. Elsewhere, only
+ * what the journal until now or the run's tags attribute to the run.
  *
  * @param others namespaces of other files of scenarios, whose objects are left out
  */
@@ -24,22 +25,17 @@ export function leakScope(
   const undos = readJournal(run.journal.path).flatMap((entry) =>
     entry.step === 'intent' ? entry.undo : [],
   )
-  const touched = new Set(undos.flatMap((undo) => kindOf(undo).nodes(undo)))
   const replacements = undos.filter((undo) => undo.kind === 'await-replacement')
   const ownsNamespace = before['Namespace']?.[target.namespace] === undefined
+  const existing = run.options?.existing
+  const scope = { cluster, target, runId, ownsNamespace, existing, changed: awsNamesIn(undos) }
   return {
     look: async () => {
-      const after = await takeResourceSnapshot({
-        cluster,
-        target,
-        runId,
-        ownsNamespace,
-        existing: run.options?.existing,
-      })
-      const own = await withoutOtherFiles(run, after, others)
-      return withoutReplacements(before, own, replacements)
+      const after = await withoutOtherFiles(run, await takeResourceSnapshot(scope), others)
+      return isOwnLab(scope)
+        ? withoutReplacements(before, after, replacements)
+        : withOwnTraces(cluster, before, after, undos)
     },
-    isOurs: (kind, name) => kind !== 'Node' || target.kind === 'lab' || touched.has(name),
     intervalMs: lookEveryMs(target),
   }
 }

@@ -41,7 +41,7 @@ test('of a shared account only the cluster’s nodes and what the run made is as
   const projection = await awsSnapshot(aws, scope)
   await aws.close()
   expect(projection).toEqual({
-    Instance: { 'i-node': 'running in a', 'i-launched': 'running in a' },
+    Instance: { 'i-node': 'running in a', 'i-launched': "running in a, with the run's tag" },
     AutoScalingGroup: { g: 'capacity 1, suspended: nothing' },
     NetworkAcl: { 'acl-made': 'present' },
     Subnet: { 'subnet-1': 'under acl-old' },
@@ -50,6 +50,27 @@ test('of a shared account only the cluster’s nodes and what the run made is as
     (form) => form.get('Filter.1.Value.1') ?? form.get('AutoScalingGroupNames.member.1'),
   )
   expect(asked).toEqual(['i-node', 'r', 'g', 'r', 'subnet-1'])
+})
+
+test('what the run has changed is asked for, even if no Node leads to it any more', async () => {
+  const none = { xml: '<DescribeAutoScalingGroupsResult/>' }
+  await using scripted = await scriptedEc2(
+    {
+      DescribeInstances: [{ xml: '<reservationSet/>' }],
+      DescribeNetworkAcls: [NO_ACLS],
+      DescribeAutoScalingGroups: [none],
+    },
+    0,
+  )
+  const keys = { accessKeyId: 'a', secretAccessKey: 's' }
+  const aws = new Aws({ region: 'us-east-1', endpoint: scripted.url, ...keys })
+  const changed = { instanceIds: ['i-1'], groups: ['g'], subnetIds: ['subnet-1'] }
+  await awsSnapshot(aws, { isLab: false, runId: 'r', instanceIds: [], changed })
+  await aws.close()
+  const asked = scripted.requests.map(
+    (form) => form.get('Filter.1.Value.1') ?? form.get('AutoScalingGroupNames.member.1'),
+  )
+  expect(asked).toEqual(['i-1', 'r', 'g', 'r', 'subnet-1'])
 })
 
 test('a subnet that got the default ACL, because its own was deleted, is listed as changed', async () => {

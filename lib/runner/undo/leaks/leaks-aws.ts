@@ -17,6 +17,14 @@ export interface AwsScope {
   readonly runId: string
   /** The cluster's nodes that are in scope. */
   readonly instanceIds: readonly string[]
+  /** What the run has changed. */
+  readonly changed?: AwsNames | undefined
+}
+
+export interface AwsNames {
+  readonly instanceIds: readonly string[]
+  readonly groups: readonly string[]
+  readonly subnetIds: readonly string[]
 }
 
 /** The filter that finds a run's objects in EC2. */
@@ -24,6 +32,29 @@ const RUN_TAG_FILTER = `tag:${RUN_LABEL}`
 
 /** State of an object that is about to be deleted. If it is gone after the run, that is no leak. */
 export const LEAVING = 'being deleted'
+
+// Run folders and records keep the states as text, so their wording must stay.
+const TAGGED = ", with the run's tag"
+const SUSPENDED = ', suspended: '
+
+/** Whether the state of an instance says that the run has launched it. */
+export function isTagged(state: string): boolean {
+  return state.endsWith(TAGGED)
+}
+
+export function isStopped(state: string): boolean {
+  return /^(stopping|stopped) /.test(state)
+}
+
+/** The suspended processes in the state of a group. */
+export function suspendedIn(state: string): string[] {
+  return state.split(SUSPENDED)[1]?.split(', ') ?? []
+}
+
+/** The network ACL in the state of a subnet. */
+export function aclIn(state: string): string | undefined {
+  return /^under ([^,]+)/.exec(state)?.[1]
+}
 
 /**
  * Lists what faults and deployments may leave in an account: instances, suspended processes,
@@ -37,12 +68,17 @@ export async function awsSnapshot(aws: Aws, scope: AwsScope): Promise<ResourceSn
       instances
         // EC2 lists a terminated instance for another hour.
         .filter((item) => stateOf(item) !== 'terminated')
-        .map((item) => [item.InstanceId ?? '?', `${stateOf(item)} in ${zoneOf(item)}`]),
+        .map((item) => [item.InstanceId ?? '?', instanceState(item, scope)]),
     ),
-    AutoScalingGroup: await groups(aws, instances, scope.isLab),
+    AutoScalingGroup: await groups(aws, instances, scope),
     ...(await networkAcls(ec2, instances, scope)),
     ...(scope.isLab ? await disks(ec2) : {}),
   }
+}
+
+function instanceState(instance: Instance, { isLab, runId }: AwsScope): string {
+  const tag = !isLab && tagOf(instance, RUN_LABEL) === runId ? TAGGED : ''
+  return `${stateOf(instance)} in ${zoneOf(instance)}${tag}`
 }
 
 /**
@@ -51,9 +87,10 @@ export async function awsSnapshot(aws: Aws, scope: AwsScope): Promise<ResourceSn
  */
 async function instancesOf(
   ec2: Ec2,
-  { isLab, runId, instanceIds }: AwsScope,
+  { isLab, runId, instanceIds: ofNodes, changed }: AwsScope,
 ): Promise<readonly Instance[]> {
   if (isLab) return ec2.listInstances()
+  const instanceIds = [...new Set([...ofNodes, ...(changed?.instanceIds ?? [])])]
   const nodes = await ec2.listInstances(instanceIds)
   const launched = await ec2.listInstances([runId], RUN_TAG_FILTER)
   return [...nodes, ...launched.filter(({ InstanceId = '' }) => !instanceIds.includes(InstanceId))]
@@ -62,15 +99,18 @@ async function instancesOf(
 async function groups(
   aws: Aws,
   instances: readonly Instance[],
-  isLab: boolean,
+  { isLab, changed }: AwsScope,
 ): Promise<Record<string, string>> {
-  const names = new Set(instances.flatMap((item) => tagOf(item, GROUP_TAG) ?? []))
+  const names = new Set([
+    ...instances.flatMap((item) => tagOf(item, GROUP_TAG) ?? []),
+    ...(changed?.groups ?? []),
+  ])
   if (names.size === 0 && !isLab) return {}
   const found = await (await aws.autoScaling()).listGroups(isLab ? undefined : [...names])
   return Object.fromEntries(
     found.map((group) => [
       group.AutoScalingGroupName ?? '?',
-      `capacity ${group.DesiredCapacity}, suspended: ${suspendedProcesses(group).join(', ') || 'nothing'}`,
+      `capacity ${group.DesiredCapacity}${SUSPENDED}${suspendedProcesses(group).join(', ') || 'nothing'}`,
     ]),
   )
 }
@@ -78,9 +118,9 @@ async function groups(
 async function networkAcls(
   ec2: Ec2,
   instances: readonly Instance[],
-  { isLab, runId }: AwsScope,
+  { isLab, runId, changed }: AwsScope,
 ): Promise<ResourceSnapshot> {
-  const subnets = new Set(subnetsOf(instances))
+  const subnets = new Set([...subnetsOf(instances), ...(changed?.subnetIds ?? [])])
   const made = await (isLab ? listAcls(ec2) : listAcls(ec2, [runId], RUN_TAG_FILTER))
   const inUse = isLab ? made : await listAcls(ec2, [...subnets], 'association.subnet-id')
   return {

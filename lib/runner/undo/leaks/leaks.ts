@@ -8,7 +8,7 @@ import { capacityControl } from '../../../cluster/targets/lab-capacity.ts'
 import { isOperatorPod } from '../../../base/model/operator-label.ts'
 import { RUN_LABEL } from '../../../base/model/run-label.ts'
 import { pollOrLast } from '../../../base/std/poll.ts'
-import { awsSnapshot, LEAVING } from './leaks-aws.ts'
+import { type AwsNames, awsSnapshot, LEAVING } from './leaks-aws.ts'
 import { zonesInScope } from '../../../cluster/targets/live-zones.ts'
 import type { ResourceSnapshot } from '../../run/records.ts'
 
@@ -23,6 +23,8 @@ export interface SnapshotScope {
   readonly ownsNamespace: boolean
   /** The running databases that the run tests. Its clients are in their namespaces. */
   readonly existing?: ExistingBySetup | undefined
+  /** What the run has changed in the account. It is listed beside what belongs to the nodes. */
+  readonly changed?: AwsNames
 }
 
 interface Listing {
@@ -37,7 +39,8 @@ interface Listing {
  * cluster-scoped objects, zones without capacity if that can be read, and on AWS the list of
  * `awsSnapshot`. The difference between the lists from before and after the run is the leak.
  *
- * On the lab everything counts. Elsewhere others' changes don't: see `ownsNamespace`.
+ * On the lab everything counts. Elsewhere others' changes don't: see `ownsNamespace` and
+ * `withOwnTraces`.
  */
 export async function takeResourceSnapshot(scope: SnapshotScope): Promise<ResourceSnapshot> {
   const [machines, objects, withoutCapacity = []] = await Promise.all([
@@ -50,13 +53,13 @@ export async function takeResourceSnapshot(scope: SnapshotScope): Promise<Resour
 }
 
 /** A lab with somebody's database isn't the run's alone: their pods and volumes may move. */
-function isOwnLab({ target, existing = {} }: SnapshotScope): boolean {
+export function isOwnLab({ target, existing = {} }: SnapshotScope): boolean {
   return target.kind === 'lab' && Object.keys(existing).length === 0
 }
 
 /** The part of the list with the nodes, and with what AWS has. */
 export async function machineSnapshot(scope: SnapshotScope): Promise<ResourceSnapshot> {
-  const { cluster, target, runId } = scope
+  const { cluster, target, runId, changed } = scope
   const { items: nodes } = await cluster.core.listNode()
   const ofNodes = { Node: Object.fromEntries(nodes.map((node) => [nameOf(node), nodeState(node)])) }
   if (!target.aws) return ofNodes
@@ -66,7 +69,7 @@ export async function machineSnapshot(scope: SnapshotScope): Promise<ResourceSna
     const instanceIds = zones.flatMap((zone) => zone.nodes.flatMap((node) => node.instanceId ?? []))
     return {
       ...ofNodes,
-      ...(await awsSnapshot(aws, { isLab: isOwnLab(scope), runId, instanceIds })),
+      ...(await awsSnapshot(aws, { isLab: isOwnLab(scope), runId, instanceIds, changed })),
     }
   } finally {
     await aws.close()
@@ -139,11 +142,8 @@ function isAsBefore(was: string | undefined, is: string | undefined): boolean {
 /** The parts of the target to compare, to find a run's leftovers. */
 export interface LeakScope {
   readonly look: () => Promise<ResourceSnapshot>
-  /**
-   * On the lab all nodes count. Elsewhere only those that the run touched, because others change
-   * nodes too.
-   */
-  readonly isOurs: (kind: string, name: string) => boolean
+  /** The objects to compare; default: all. */
+  readonly isOurs?: (kind: string, name: string) => boolean
   /** Milliseconds from one look to the next; see `lookEveryMs`. */
   readonly intervalMs: number
 }
@@ -279,10 +279,19 @@ function nodeState(node: V1Node): string {
     .filter(({ key }) => key !== 'DeletionCandidateOfClusterAutoscaler')
     .map(({ key, value, effect }) => `${key}${value ? `=${value}` : ''}:${effect}`)
     .toSorted()
-  const isCordoned = node.spec?.unschedulable === true
+  const isClosed = node.spec?.unschedulable === true
   const zone = zoneOfNode(node)
-  const cordon = `${isCordoned ? 'cordoned' : 'schedulable'}${zone === undefined ? '' : ` in ${zone}`}`
+  const cordon = `${isClosed ? 'cordoned' : 'schedulable'}${zone === undefined ? '' : ` in ${zone}`}`
   return withTaints(cordon, taints)
+}
+
+export function isCordoned(state: string): boolean {
+  return state.startsWith('cordoned')
+}
+
+/** The taints in a node's state, each as `key=value:effect` or `key:effect`. */
+export function taintsIn(state: string): string[] {
+  return state.split(WITH_TAINTS)[1]?.split(', ') ?? []
 }
 
 /**
@@ -292,7 +301,7 @@ function nodeState(node: V1Node): string {
 function withoutPassedTaints(was: string | undefined, is: string | undefined): string | undefined {
   if (was === undefined || is === undefined) return was
   const [cordon = '', taints = ''] = was.split(WITH_TAINTS)
-  const now = new Set(is.split(WITH_TAINTS)[1]?.split(', '))
+  const now = new Set(taintsIn(is))
   const kept = taints
     .split(', ')
     .filter((taint) => taint !== '' && (now.has(taint) || !isPassing(taint)))
