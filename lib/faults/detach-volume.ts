@@ -1,7 +1,11 @@
-import { attachmentState, detachVolume as detach } from '../cluster/aws/attachments.ts'
+import {
+  attachmentState,
+  detachVolume as detach,
+  isDetachDenied,
+} from '../cluster/aws/attachments.ts'
 import { needAws } from '../cluster/aws/aws.ts'
 import { orAbsent } from '../cluster/kube/client/cluster.ts'
-import { InconclusiveError } from '../base/model/errors.ts'
+import { InconclusiveError, UnmetNeedError } from '../base/model/errors.ts'
 import { poll } from '../base/std/poll.ts'
 import { statusOfContainer } from './container-process.ts'
 import type { Fault, FaultContext, FaultView } from './fault.ts'
@@ -131,6 +135,11 @@ async function planDetach(view: FaultView, params: DetachParams): Promise<Detach
   const state = await attachmentState(ec2, volumeId, instanceId)
   if (state !== 'attached' && !(state === 'busy' && params.force)) {
     throw new InconclusiveError(`Volume ${volumeId} is ${state}, not attached to ${instanceId}.`)
+  }
+  if (await isDetachDenied(ec2, volumeId, instanceId)) {
+    throw new UnmetNeedError(
+      `needs the permission ec2:DetachVolume (EC2 denies it for ${volumeId} on ${instanceId})`,
+    )
   }
   return {
     ...volume,

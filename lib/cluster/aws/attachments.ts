@@ -1,4 +1,4 @@
-import type { Ec2 } from './ec2.ts'
+import { type Ec2, isAwsError } from './ec2.ts'
 
 /**
  * State of a volume's attachment: `attached`, `busy`, …, or `detached` if there is none. If EC2
@@ -29,4 +29,20 @@ export async function detachVolume(
       ...(options.force ? { Force: true } : {}),
     }),
   )
+}
+
+/** Whether EC2 denies the detachment in a dry run. Any other answer leaves it to the real call. */
+export async function isDetachDenied(
+  { client, sdk }: Ec2,
+  volumeId: string,
+  instanceId: string,
+): Promise<boolean> {
+  try {
+    await client.send(
+      new sdk.DetachVolumeCommand({ VolumeId: volumeId, InstanceId: instanceId, DryRun: true }),
+    )
+    return false
+  } catch (error) {
+    return isAwsError(error, 'UnauthorizedOperation')
+  }
 }

@@ -241,12 +241,13 @@ export class Agent {
     const parts = Array.from({ length: count }, (_, index) => pieces?.get(index))
     const missing = parts.findIndex((part) => part === undefined)
     if (missing !== -1) throw new AgentRefusal(`Piece ${missing} of the schedule is missing.`)
+    // At once, so that a repeated order can't load the schedule a second time meanwhile.
+    this.#pieces.delete(digest)
     const packed = Buffer.from(parts.join(''), 'base64')
     const text = (await promisify(gunzip)(packed)).toString('utf8')
     if (createHash('sha256').update(text).digest('hex') !== digest) {
       throw new AgentRefusal('The schedule is not the one that was announced.')
     }
-    this.#pieces.delete(digest)
     return text
   }
 }

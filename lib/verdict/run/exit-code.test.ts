@@ -14,6 +14,16 @@ const SURVIVES = { survives: true, text: 'It survives.' }
 
 test.for<[number, RegExp, Partial<Ending>]>([
   [0, /^1 scenario passed$/, { results: [passed, skipped] }],
+  [
+    0,
+    /^1 scenario passed; 1 fault was skipped: detach-volume$/,
+    {
+      results: [
+        { ...passed, faults: ['delete-pod'] },
+        { ...skipped, faults: ['detach-volume', 'delete-pod'] },
+      ],
+    },
+  ],
   [0, /^2 scenarios passed$/, { results: [passed, passed] }],
   [1, /^1 scenario failed$/, { results: [passed, unknown, failed] }],
   [1, /^1 scenario failed$/, { results: [failed], interruptedBy: 'time-limit' }],

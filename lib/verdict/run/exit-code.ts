@@ -77,13 +77,27 @@ function decide(ending: Ending): Decision {
       verdictText: `The harness itself broke: ${clause(what)}${andMore(harnessErrors.length + foreign.length)}`,
     }
   }
-  const { exitCode, verdictText } = ofScenarios(countOutcomes(results))
+  const { exitCode, verdictText: counted } = ofScenarios(countOutcomes(results))
+  const skipped = skippedFaults(results)
+  const verdictText =
+    skipped.length === 0
+      ? counted
+      : `${counted}; ${plural(skipped.length, 'fault was', 'faults were')} skipped: ${skipped.join(', ')}`
   // The first such scenario met the danger. The others did not begin.
   const stop = results.find(({ isStopped }) => isStopped)?.reason
   return {
     exitCode,
     verdictText: stop === undefined ? verdictText : `${verdictText}. ${clause(stop)}`,
   }
+}
+
+/** The faults that only skipped scenarios have. */
+function skippedFaults(results: Ending['results']): string[] {
+  const { skipped = [], ran = [] } = Object.groupBy(results, ({ outcome }) =>
+    outcome === 'skipped' ? 'skipped' : 'ran',
+  )
+  const tried = new Set(ran.flatMap(({ faults = [] }) => faults))
+  return [...new Set(skipped.flatMap(({ faults = [] }) => faults))].filter((one) => !tried.has(one))
 }
 
 function ofScenarios(counts: OutcomeCounts): Decision {

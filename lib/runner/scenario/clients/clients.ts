@@ -8,12 +8,13 @@ import type { OperationAccess } from '../../../traffic/driver/client/access.ts'
 import { APPLICATION } from '../../../base/model/application.ts'
 import { dataNameOf } from '../../../base/model/data-name.ts'
 import type { DatabaseAccess } from '../../../base/model/database-access.ts'
-import { InconclusiveError, UnmetNeedError } from '../../../base/model/errors.ts'
+import { InconclusiveError } from '../../../base/model/errors.ts'
 import type { OperationRecord, Schedule } from '../../../base/model/operation.ts'
 import { banksOf, type ClientsLoad, loadOf, type LoadParams } from './clients-load.ts'
 import { clockUncertaintyNs } from './clock-uncertainty.ts'
 import type { ScenarioContext } from '../context.ts'
 import { liveZone } from '../faults/fault-zones.ts'
+import { skipIfForbidden } from '../faults/skip-if-refused.ts'
 import { phasesOf, RECOVERED } from './phases.ts'
 import { phaseEvents } from './phase-events.ts'
 import { tellStaleness } from './tell-staleness.ts'
@@ -98,7 +99,8 @@ export class Clients {
           ),
           runNowNs: () => runNowNs(context),
         }).catch((error: unknown) => {
-          throw asSkip(context, error) ?? error
+          skipIfForbidden(context.control, 'a client pod in every zone', error)
+          throw error
         })
         const zones = fleet.agents.map(({ zone }) => zone)
         const load = loadOf(context, params, {
@@ -382,13 +384,6 @@ export class Clients {
   get checks(): ClientsExpectations {
     return new ClientsExpectations(this)
   }
-}
-
-/** A cluster also refuses a scenario if it lacks the image for its clients, or the room. */
-function asSkip({ control, run }: ScenarioContext, cause: unknown): UnmetNeedError | undefined {
-  const maySkip = control.info.options.skipIfRefused && run.target.kind !== 'lab'
-  if (!maySkip || !(cause instanceof InconclusiveError)) return undefined
-  return new UnmetNeedError(`needs a client pod in every zone. ${cause.message}`, { cause })
 }
 
 /** The run's clock to the nanosecond; the timeline rounds it. */

@@ -102,7 +102,11 @@ export class HarmWatch {
     for (const { neighbour, harm } of measured) {
       if (!harm) continue
       const text = notBegunText(ofNeighbour(neighbour, harm))
-      refuseFault(context, fault, { text, todo: `${harm.fix} ${neighbour.howToAccept}` })
+      refuseFault(context, fault, {
+        text,
+        todo: `${harm.fix} ${neighbour.howToAccept}`,
+        isLasting: true,
+      })
     }
     const unmeasured = measured
       .filter(({ volumes }) => volumes.some(({ samples }) => samples.length === 0))

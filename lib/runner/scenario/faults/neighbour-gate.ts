@@ -118,13 +118,13 @@ export class NeighbourGate {
   }
 }
 
-/** Ends the scenario and stops the run, unless the scenario asks to be skipped. */
+/** Ends the scenario and stops the run, unless the reason lasts and the scenario asks to be skipped. */
 export function refuseFault(
   { run, control }: ScenarioContext,
   { name }: AnyFault,
-  refusal: Pick<Refusal, 'text' | 'todo'>,
+  refusal: Pick<Refusal, 'text' | 'todo'> & Pick<MissingMember, 'isLasting'>,
 ): never {
-  skipIfRefused(control, name, refusal)
+  if (refusal.isLasting) skipIfRefused(control, name, refusal)
   stopRun(run, `The run stops, because a fault could harm another workload. ${refusal.text}`)
   throw new InconclusiveError(refusal.text, { hint: refusal.todo })
 }

@@ -75,11 +75,10 @@ export class OutageGuard {
       ...hit.flatMap((node) => zoneOfNode(node) ?? []),
     ]
     const lost = fault.closesNodesBy === 'taint' ? nodes : []
-    const [refusal] = [...judgeOtherZones(facts, taken), ...judgeTolerations(facts, lost)]
-    if (refusal) {
-      skipIfRefused(context.control, fault.name, refusal)
-      throw new InconclusiveError(refusal.text, { hint: refusal.todo })
-    }
+    const [lasting] = judgeTolerations(facts, lost)
+    if (lasting) skipIfRefused(context.control, fault.name, lasting)
+    const refusal = judgeOtherZones(facts, taken)[0] ?? lasting
+    if (refusal) throw new InconclusiveError(refusal.text, { hint: refusal.todo })
     context.faultState.takenZones = taken
     this.#limit = outageLimit(facts, lost)
     this.#pods = protectedPods(facts, lost)

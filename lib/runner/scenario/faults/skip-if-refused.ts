@@ -1,10 +1,16 @@
 import { UnmetNeedError } from '../../../base/model/errors.ts'
 import type { Refusal } from '../../../base/model/refusal.ts'
 import type { FaultName } from '../../../base/model/scenario.ts'
+import { explainApiError, refusalOf } from '../../../cluster/kube/client/cluster.ts'
 import { asReason } from '../../preflight/refusal.ts'
 import type { ScenarioControl } from '../../worker/conduct.ts'
 
-/** @throws UnmetNeedError if the scenario asks to be skipped when a guard refuses its fault */
+/**
+ * Call it only for a reason that will still hold tomorrow: the consent, a permission, the kind of
+ * nodes. A passing state or an error makes a scenario unknown, because a skip leaves the run green.
+ *
+ * @throws UnmetNeedError if the scenario asks to be skipped when a guard refuses its fault
+ */
 export function skipIfRefused(
   control: Pick<ScenarioControl, 'info'> | undefined,
   fault: FaultName,
@@ -12,4 +18,18 @@ export function skipIfRefused(
 ): void {
   if (control?.info.options.skipIfRefused)
     throw new UnmetNeedError(`needs the fault ${fault} (${asReason(refusal)})`)
+}
+
+/**
+ * Does the same if the API server has forbidden a call. No other error is a reason for a skip.
+ *
+ * @param need completes "needs …"
+ */
+export function skipIfForbidden(
+  control: Pick<ScenarioControl, 'info'>,
+  need: string,
+  cause: unknown,
+): void {
+  if (control.info.options.skipIfRefused && refusalOf(cause) === 403)
+    throw new UnmetNeedError(`needs ${need}. ${explainApiError(cause)}`, { cause })
 }

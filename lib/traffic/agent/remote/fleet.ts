@@ -13,7 +13,7 @@ import { bundleAgent, type BundledDatabase } from '../bundle.ts'
 import { agentConfigMap, agentPod } from './agent-pod.ts'
 import { AgentFollower } from './follow-agent.ts'
 import { RemoteAgent } from './remote-agent.ts'
-import { AgentUnreachable, reachAgent } from './transport.ts'
+import { AgentUnreachable, despiteDrops, reachAgent } from './transport.ts'
 import type { PodRules } from '../../../cluster/manifests/own-pod.ts'
 
 /** The cluster, the zones and the tools that agents are installed with. */
@@ -118,7 +118,7 @@ export class AgentFleet implements Disposable {
     await Promise.all(
       this.#present.map(async ({ agent, loads }) => {
         for (const schedule of schedules.filter(({ zone }) => zone === agent.zone)) {
-          await agent.load(schedule, accessInZone(database, agent.zone))
+          await despiteDrops(() => agent.load(schedule, accessInZone(database, agent.zone)))
           loads.push({ schedule })
         }
       }),
@@ -136,7 +136,8 @@ export class AgentFleet implements Disposable {
     this.#startRunNs = startRunNs
     await Promise.all(
       this.#present.map(async (member) => {
-        await (isFirst ? member.agent.start(startRunNs) : member.agent.goOn())
+        // A late first start would look like slow answers of the database, so it has one try.
+        await (isFirst ? member.agent.start(startRunNs) : despiteDrops(() => member.agent.goOn()))
         member.follower = new AgentFollower(member.agent, this.#options.events)
       }),
     )
@@ -169,8 +170,8 @@ export class AgentFleet implements Disposable {
           )
         })
         if (!stopped) return this.#lose(member)
-        await member.agent.readOn()
-        await member.agent.compareClocks()
+        await despiteDrops(() => member.agent.readOn())
+        await despiteDrops(() => member.agent.compareClocks())
         const { status } = member.agent
         if (status?.problem !== undefined) {
           throw new InconclusiveError(`Agent ${member.agent.pod}: ${status.problem}`)
@@ -291,8 +292,8 @@ async function bringUp(
   )
   const transport = await reachAgent(cluster, { namespace, pod })
   const agent = new RemoteAgent({ zone: zone.name, pod }, transport, runNowNs)
-  await agent.compareClocks()
-  await agent.readOn()
+  await despiteDrops(() => agent.compareClocks())
+  await despiteDrops(() => agent.readOn())
   const [sample] = agent.clocks.samples
   events.emit({
     kind: 'agent.ready',

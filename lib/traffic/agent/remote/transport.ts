@@ -1,8 +1,11 @@
+import pRetry from 'p-retry'
 import type { Cluster } from '../../../cluster/kube/client/cluster.ts'
 import { explainApiError } from '../../../cluster/kube/client/cluster.ts'
 import { ExecSession } from '../../../cluster/kube/streams/exec-session.ts'
 import { requestPod } from '../../../cluster/kube/streams/pod-proxy.ts'
 import { InconclusiveError } from '../../../base/model/errors.ts'
+import { BUDGETS } from '../../../base/std/budgets.ts'
+import { deadlineSignal } from '../../../base/std/deadline.ts'
 import { poll, WaitTimeoutError } from '../../../base/std/poll.ts'
 import { AGENT_HEADER, AGENT_PORT, ctlAnswer } from '../protocol.ts'
 import { AGENT_CONTAINER } from './agent-pod.ts'
@@ -31,6 +34,23 @@ export interface AgentAddress {
 }
 
 const CALL_MS = 5000
+
+/**
+ * Repeats calls to an agent while it can't be reached, for a few seconds. They must be harmless if
+ * the agent gets them twice.
+ *
+ * @throws AgentUnreachable if it stays away
+ */
+export function despiteDrops<T>(calls: () => Promise<T>): Promise<T> {
+  return pRetry(calls, {
+    retries: Infinity,
+    minTimeout: 250,
+    maxTimeout: 2000,
+    maxRetryTime: BUDGETS.apiCall,
+    signal: deadlineSignal(),
+    shouldRetry: ({ error }) => error instanceof AgentUnreachable,
+  })
+}
 
 /**
  * Waits until an agent answers, and finds the way to it: the API server's proxy or, if that can't

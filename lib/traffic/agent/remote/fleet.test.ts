@@ -1,0 +1,44 @@
+import { afterEach, expect, test, vi } from 'vitest'
+import { InconclusiveError } from '../../../base/model/errors.ts'
+import * as bundle from '../bundle.ts'
+import { AgentFleet } from './fleet.ts'
+import * as transport from './transport.ts'
+
+afterEach(() => void vi.restoreAllMocks())
+
+/** Installs one agent, whose calls fail with these errors after its first answer. */
+function install(errors: Error[]): Promise<AgentFleet> {
+  const clock = { incarnation: 1, clockNs: 1 }
+  const status = { ...clock, phase: 'empty', clients: [], lastChunk: 0 }
+  let calls = 0
+  vi.spyOn(bundle, 'bundleAgent').mockResolvedValue(Buffer.alloc(0))
+  vi.spyOn(transport, 'reachAgent').mockResolvedValue({
+    name: 'proxy',
+    close: () => undefined,
+    call: async (_method, path) => {
+      calls += 1
+      const error = calls > 1 ? errors.shift() : undefined
+      if (error) throw error
+      return path === '/clock' ? JSON.stringify(clock) : `${JSON.stringify(status)}\n`
+    },
+  })
+  // The log makes no change, so the cluster is not needed.
+  return AgentFleet.install(
+    Object.create({
+      log: { change: async () => undefined },
+      events: { emit: () => undefined },
+      zones: [{ name: 'a', nodes: [{ name: 'n' }] }],
+      runNowNs: () => 0,
+    }),
+  )
+}
+
+test('an agent comes up although the connection is lost while the clocks are compared', async () => {
+  const lost = new transport.AgentUnreachable('It did not answer.')
+  using fleet = await install([lost, lost])
+  expect(fleet.agents[0]?.clocks.knows(1)).toBe(true)
+})
+
+test('a call that the agent refuses is not repeated', async () => {
+  await expect(install([new InconclusiveError('It refused.')])).rejects.toThrow('It refused.')
+})
