@@ -261,7 +261,7 @@ test('a node is left to whoever has cordoned or opened it, before the run or sin
   const faults = faultContextOf(context, namespace, undefined)
   const setUnschedulable = (value: true | null) =>
     api.cluster.core.patchNode(
-      { name, body: { spec: { unschedulable: value } } },
+      { name, body: { spec: { unschedulable: value } }, fieldManager: 'kubectl' },
       setHeaderOptions('Content-Type', PatchStrategy.MergePatch),
     )
   const removeMark = () =>

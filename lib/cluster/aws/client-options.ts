@@ -2,6 +2,7 @@ import { Agent } from 'node:https'
 import { PreflightError } from '../../base/model/errors.ts'
 import type { AwsAccess } from '../../base/model/target.ts'
 import { BUDGETS } from '../../base/std/budgets.ts'
+import { USER_AGENT } from '../../base/std/user-agent.ts'
 
 /**
  * The options of every client of the SDK: limits for each call, the endpoint, the region and the
@@ -18,6 +19,7 @@ export function clientOptions(access: AwsAccess) {
   return {
     region,
     maxAttempts: 4,
+    customUserAgent: USER_AGENT,
     requestHandler: {
       connectionTimeout: BUDGETS.apiReachable,
       requestTimeout: BUDGETS.apiCall,

@@ -19,7 +19,7 @@ import {
 } from '@kubernetes/client-node'
 import { BUDGETS } from '../../../base/std/budgets.ts'
 import { LiveKubeConfig } from './live-kubeconfig.ts'
-import { ApiError, transientAware } from './transient.ts'
+import { ApiError, retrying } from './transient.ts'
 
 export interface ClusterOptions {
   /** Path of the kubeconfig, or several paths in the form of KUBECONFIG. */
@@ -27,7 +27,7 @@ export interface ClusterOptions {
   readonly context: string
   /** The user to act as, who may have fewer rights than the kubeconfig's user. */
   readonly impersonate?: string
-  /** Time limit of each call, milliseconds; default `apiCall`. */
+  /** Time limit of each call with all its tries, milliseconds; default `apiCall`. */
   readonly callTimeoutMs?: number
 }
 
@@ -72,7 +72,7 @@ export class Cluster {
     const configuration: Configuration = createConfiguration({
       baseServer: new ServerConfiguration(kubeconfig.getCurrentCluster()?.server ?? '', {}),
       authMethods: { default: kubeconfig },
-      httpApi: transientAware(connections, options.callTimeoutMs ?? BUDGETS.apiCall),
+      httpApi: retrying(connections, options.callTimeoutMs ?? BUDGETS.apiCall),
     })
     this.context = options.context
     this.kubeconfig = kubeconfig

@@ -3,6 +3,7 @@ import {
   type RequestContext,
   type ResponseContext,
 } from '@kubernetes/client-node'
+import { USER_AGENT } from '../../../base/std/user-agent.ts'
 import type { Login, LoginSource } from './login.ts'
 
 /**
@@ -35,6 +36,7 @@ export class Connections {
     const login = await this.#kubeconfig.login()
     const config = this.#sharesOne ? login.sharing : login.config
     await config.applySecurityAuthentication(request)
+    request.setHeaderParam('User-Agent', USER_AGENT)
     if (this.#dispatcher === undefined || this.#key !== login.connectionKey) {
       // The old connections end by themselves when nobody uses them any more.
       this.#dispatcher = request.getDispatcher()

@@ -1,10 +1,9 @@
 import { HttpMethod, type KubernetesObject, RequestContext } from '@kubernetes/client-node'
-import pRetry from 'p-retry'
 import { z } from 'zod'
 import { BUDGETS } from '../../../base/std/budgets.ts'
 import { type ClusterOptions, orAbsent, type ResourceType } from './cluster.ts'
 import { LiveKubeConfig } from './live-kubeconfig.ts'
-import { TransientApiError, transientAware } from './transient.ts'
+import { retrying } from './transient.ts'
 
 export type Listed<T = KubernetesObject> = T & { readonly metadata: { readonly name: string } }
 
@@ -100,20 +99,13 @@ export class ListingClient {
     if (!path.every((segment) => SEGMENT.test(segment)))
       throw new Error(`This client only lists objects, so it doesn't read ${path.join('/')}.`)
     const { connections } = this.#kubeconfig
-    const once = async (): Promise<string> => {
-      const request = new RequestContext([this.server, ...path].join('/'), HttpMethod.GET)
-      for (const [key, value] of Object.entries(query))
-        if (value !== '') request.setQueryParam(key, value)
-      request.setHeaderParam('Accept', 'application/json')
-      await connections.prepare(request)
-      const { body } = await transientAware(connections, BUDGETS.apiCall).send(request).toPromise()
-      return body.text()
-    }
-    const text = await pRetry(once, {
-      retries: 3,
-      shouldRetry: ({ error }) => error instanceof TransientApiError && error.status !== undefined,
-    })
-    return JSON.parse(text)
+    const request = new RequestContext([this.server, ...path].join('/'), HttpMethod.GET)
+    for (const [key, value] of Object.entries(query))
+      if (value !== '') request.setQueryParam(key, value)
+    request.setHeaderParam('Accept', 'application/json')
+    await connections.prepare(request)
+    const { body } = await retrying(connections, BUDGETS.apiCall).send(request).toPromise()
+    return JSON.parse(await body.text())
   }
 }
 

@@ -2,22 +2,44 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer, type Server } from 'node:http'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { afterAll, beforeAll, expect, test, vi } from 'vitest'
+import { Deadline } from '../../../base/std/deadline.ts'
 import { poll } from '../../../base/std/poll.ts'
+import { closeServer, listenOnLoopback } from '../../../base/std/testing/listen.ts'
 import { Cluster, explainApiError, refusalOf, statusOf } from './cluster.ts'
 import { kubeconfigFor } from '../testing/api-server.ts'
 import { TransientApiError } from './transient.ts'
 
 /** The server's answers, in this order. The last one is repeated for ever. */
-let answers: (number | 'silence' | 'half, then silence' | 'half, then the end')[] = []
+let answers: (
+  | number
+  | 'reset'
+  | 'wait 1 s'
+  | 'wait a minute'
+  | 'silence'
+  | 'half, then silence'
+  | 'half, then the end'
+)[] = []
+let userAgents: (string | undefined)[] = []
 let dir = ''
 let server: Server
+/** Its time limit leaves no room for a second try. */
 let cluster: Cluster
+let patient: Cluster
 beforeAll(async () => {
   dir = mkdtempSync(join(tmpdir(), 'zonefall-transient-'))
-  server = createServer((_, response) => {
+  server = createServer((request, response) => {
+    userAgents.push(request.headers['user-agent'])
     const status = answers.length > 1 ? answers.shift() : answers[0]
     if (status === 'silence') return
+    if (status === 'reset') {
+      request.socket.resetAndDestroy()
+      return
+    }
+    if (status === 'wait 1 s' || status === 'wait a minute') {
+      response.writeHead(429, { 'Retry-After': status === 'wait 1 s' ? 1 : 60 }).end()
+      return
+    }
     const body = JSON.stringify({ kind: 'Status', message: 'says so' })
     const head = { 'content-type': 'application/json', 'content-length': body.length }
     if (typeof status === 'number') {
@@ -33,6 +55,7 @@ beforeAll(async () => {
   const kubeconfig = join(dir, 'kubeconfig')
   writeFileSync(kubeconfig, kubeconfigFor(`http://127.0.0.1:${port}`, 't'))
   cluster = await Cluster.connect({ kubeconfig, context: 't', callTimeoutMs: 200 })
+  patient = await Cluster.connect({ kubeconfig, context: 't', callTimeoutMs: 25_000 })
 })
 afterAll(() => {
   server.closeAllConnections()
@@ -87,4 +110,60 @@ test('what goes wrong at the API server is one line, without headers', async () 
   await expect(objects.create(pod)).rejects.toThrow(new RegExp(`^Failed to [^\n]*: ${answer}$`))
   answers = ['silence']
   await expect(core.deleteNode({ name: 'a' })).rejects.toThrow(/^the API server did not answer$/)
+})
+
+/** How a call ends if the server gives these answers, and how many of them it takes. */
+async function outcome(
+  script: typeof answers,
+  call: () => Promise<unknown>,
+): Promise<[status: number | undefined, tries: number]> {
+  answers = script
+  userAgents = []
+  const status = await call().then(() => 200, statusOf)
+  return [status, userAgents.length]
+}
+const readNode = (): Promise<unknown> => patient.core.readNode({ name: 'a' })
+const deleteNode = (): Promise<unknown> => patient.core.deleteNode({ name: 'a' })
+
+test('a read is repeated after a 5xx and a connection that breaks, but only a few times', async () => {
+  expect(await outcome([503, 'reset', 'half, then the end', 200], readNode)).toEqual([200, 4])
+  expect(await outcome([503], readNode)).toEqual([503, 5])
+  expect(await outcome([403, 200], readNode)).toEqual([403, 1])
+})
+
+test('Retry-After is obeyed, and one beyond the time limit ends the call', async () => {
+  const startedMs = performance.now()
+  expect(await outcome(['wait 1 s', 200], readNode)).toEqual([200, 2])
+  expect(performance.now() - startedMs).toBeGreaterThan(990)
+  expect(await outcome(['wait a minute', 200], readNode)).toEqual([429, 1])
+})
+
+test('a change is repeated only after a 429, and an eviction never', async () => {
+  expect(await outcome([429, 200], deleteNode)).toEqual([200, 2])
+  expect(await outcome([503, 200], deleteNode)).toEqual([503, 1])
+  expect(await outcome(['reset', 200], deleteNode)).toEqual([undefined, 1])
+  const evict = (): Promise<unknown> =>
+    patient.core.createNamespacedPodEviction({ namespace: 'a', name: 'b', body: {} })
+  expect(await outcome([429, 200], evict)).toEqual([429, 1])
+})
+
+test('no try begins after the deadline', async () => {
+  using deadline = new Deadline(1, () => new Error('Too late.'))
+  expect(await outcome([503, 200], () => deadline.run(readNode))).toEqual([503, 1])
+})
+
+test('a refused connection is not tried again', async () => {
+  const gone = createServer()
+  const kubeconfig = join(dir, 'gone')
+  writeFileSync(kubeconfig, kubeconfigFor(await listenOnLoopback(gone), 't'))
+  await closeServer(gone)
+  const refused = await Cluster.connect({ kubeconfig, context: 't' })
+  const send = vi.spyOn(refused.kubeconfig.connections, 'send')
+  await expect(refused.core.readNode({ name: 'a' })).rejects.toThrow(TransientApiError)
+  expect(send).toHaveBeenCalledOnce()
+})
+
+test('the user agent names zonefall and its version', async () => {
+  await outcome([200], readNode)
+  expect(userAgents).toEqual([expect.stringMatching(/^zonefall\/\d+\.\d+\.\d+/)])
 })

@@ -1,5 +1,14 @@
-import { HttpMethod, ResponseContext, wrapHttpLibrary } from '@kubernetes/client-node'
+import { setTimeout as delay } from 'node:timers/promises'
+import {
+  HttpMethod,
+  type RequestContext,
+  ResponseContext,
+  wrapHttpLibrary,
+} from '@kubernetes/client-node'
+import pRetry from 'p-retry'
 import { InconclusiveError } from '../../../base/model/errors.ts'
+import { deadlineSignal } from '../../../base/std/deadline.ts'
+import { isCausedByErrno } from '../../../base/std/errno.ts'
 import type { Connections } from './connections.ts'
 import { LoginError } from './credential-plugin.ts'
 
@@ -12,12 +21,15 @@ export class ApiError extends InconclusiveError {
   readonly status: number | undefined
   /** The API server's message. */
   readonly said: string
+  /** The pause that the API server asks for; 0 if it names none. */
+  readonly retryAfterMs: number
 
-  constructor(status: number | undefined, said: string, cause?: unknown) {
+  constructor(status: number | undefined, said: string, cause?: unknown, retryAfterMs = 0) {
     const answer = `the API server answered ${status}${said === '' ? '' : `: ${said}`}`
     super(status === undefined ? said : answer, { cause })
     this.status = status
     this.said = said
+    this.retryAfterMs = retryAfterMs
   }
 
   /**
@@ -39,7 +51,7 @@ export class TransientApiError extends ApiError {
  * An HTTP library for client-node's clients that throws an ApiError for each answer that is no
  * success. If a GET fails temporarily (no connection, time-out, 429, 5xx, an incomplete answer), it
  * throws a TransientApiError. Calls that change something never do, because the change may have
- * happened.
+ * happened. Each call has one try.
  *
  * @param timeoutMs time limit of each call; default: the request's own signal
  */
@@ -47,22 +59,102 @@ export function transientAware(
   connections: Connections,
   timeoutMs?: number,
 ): ReturnType<typeof wrapHttpLibrary> {
+  return wrapHttpLibrary({ send: (request) => sendOnce(connections, request, timeoutMs) })
+}
+
+/** The pause after the first try. It doubles, so that five tries bridge 4.5 s. */
+const FIRST_PAUSE_MS = 300
+const RETRIES = 4
+/** The share of a call's time limit in which a try may begin. The rest is left for its answer. */
+const SHARE_FOR_RETRIES = 2 / 3
+
+/**
+ * Like `transientAware`, but it repeats a call a few times if that is safe and may help, and obeys
+ * `Retry-After`. It throws the last try's error. No try begins after the request's signal or the
+ * `Deadline` is aborted. It reads whole answers, so it is not for watches.
+ *
+ * @param timeoutMs time limit of each call with all its tries
+ */
+export function retrying(
+  connections: Connections,
+  timeoutMs: number,
+): ReturnType<typeof wrapHttpLibrary> {
   return wrapHttpLibrary({
-    send: async (request) => {
-      const isRead = request.getHttpMethod() === HttpMethod.GET
-      let response: ResponseContext
-      try {
-        response = await connections.send(request, timeoutMs)
-      } catch (error) {
-        if (error instanceof LoginError) throw error
-        const Failure = isRead ? TransientApiError : ApiError
-        throw new Failure(undefined, 'the API server did not answer', error)
+    send: (request) => {
+      const startedMs = performance.now()
+      const spentMs = (): number => Math.floor(performance.now() - startedMs)
+      const signal = AbortSignal.any([request.getSignal() ?? [], deadlineSignal() ?? []].flat())
+      const once = async (): Promise<ResponseContext> => {
+        const response = await sendOnce(connections, request, Math.max(1, timeoutMs - spentMs()))
+        return isRead(request) ? withWholeBody(response) : response
       }
-      const { httpStatusCode: status } = response
-      if (status >= 200 && status < 300) return isRead ? withBoundBody(response) : response
-      const error = new ApiError(status, messageIn(await response.body.text().catch(() => '')))
-      throw isRead && error.isMomentary ? new TransientApiError(status, error.said) : error
+      return pRetry(once, {
+        retries: RETRIES,
+        // The pause depends on the answer, so `shouldRetry` makes it.
+        minTimeout: 0,
+        shouldRetry: ({ error, attemptNumber }) => {
+          if (!(error instanceof ApiError) || !mayRepeat(request, error)) return false
+          const pauseMs = Math.max(error.retryAfterMs, FIRST_PAUSE_MS * 2 ** (attemptNumber - 1))
+          if (spentMs() + pauseMs > timeoutMs * SHARE_FOR_RETRIES) return false
+          return delay(pauseMs, true, { signal }).catch(() => false)
+        },
+      })
     },
+  })
+}
+
+/**
+ * The codes of a connection that broke, or of a name server that is away. A refused connection or a
+ * bad certificate is not among them: the user must hear of it at once, and a lab doesn't come back.
+ */
+const DROPS = ['ECONNRESET', 'EPIPE', 'UND_ERR_SOCKET', 'EAI_AGAIN']
+
+function mayRepeat(request: RequestContext, error: ApiError): boolean {
+  if (!isRead(request)) {
+    // A throttled change was not made. For an eviction, 429 is the answer of a disruption budget.
+    return error.status === 429 && !new URL(request.getUrl()).pathname.endsWith('/eviction')
+  }
+  if (error.status !== undefined) return error.isMomentary
+  return DROPS.some((code) => isCausedByErrno(error, code))
+}
+
+function isRead(request: RequestContext): boolean {
+  return request.getHttpMethod() === HttpMethod.GET
+}
+
+async function sendOnce(
+  connections: Connections,
+  request: RequestContext,
+  timeoutMs: number | undefined,
+): Promise<ResponseContext> {
+  let response: ResponseContext
+  try {
+    response = await connections.send(request, timeoutMs)
+  } catch (error) {
+    if (error instanceof LoginError) throw error
+    const Failure = isRead(request) ? TransientApiError : ApiError
+    throw new Failure(undefined, 'the API server did not answer', error)
+  }
+  const { httpStatusCode: status, headers } = response
+  if (status >= 200 && status < 300) return isRead(request) ? withBoundBody(response) : response
+  const said = messageIn(await response.body.text().catch(() => ''))
+  const retryAfterMs = (Number(headers['retry-after']) || 0) * 1000
+  const error = new ApiError(status, said, undefined, retryAfterMs)
+  throw isRead(request) && error.isMomentary
+    ? new TransientApiError(status, said, undefined, retryAfterMs)
+    : error
+}
+
+/** The same answer once its body has arrived, so that a body that breaks off fails the try. */
+async function withWholeBody({
+  httpStatusCode,
+  headers,
+  body,
+}: ResponseContext): Promise<ResponseContext> {
+  const text = await body.text()
+  return new ResponseContext(httpStatusCode, headers, {
+    ...body,
+    text: () => Promise.resolve(text),
   })
 }
 
