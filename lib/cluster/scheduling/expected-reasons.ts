@@ -5,8 +5,8 @@ import type {
   V1Pod,
   V1VolumeAttachment,
 } from '@kubernetes/client-node'
-import { breaksPodAffinity, breaksSpread } from './pod-neighbours.ts'
-import { podsOn, shortagesOf } from './room.ts'
+import { type NodeTest, podAffinityTest, spreadTest } from './pod-neighbours.ts'
+import { groupByNode, podsOn, shortagesOf } from './room.ts'
 import { checkSums, type Reason, type SchedulerExplanation } from './scheduler-explanation.ts'
 import { UNSCHEDULABLE_TAINT, untolerated } from './taints.ts'
 import { isSelected, matchesTerms, nodeMatchesVolume } from '../kube/volume-affinity.ts'
@@ -44,11 +44,19 @@ export interface SchedulingView {
  * be newer than the scheduler's message. Therefore each node has a set of reasons.
  */
 export function expectedReasons(view: SchedulingView): NodeReasons[] {
-  return view.nodes.map((node) => reasonsOf(node, view))
+  const ownPods = groupByNode(view.pods, view.pod)
+  const tests = { breaksSpread: spreadTest(view), breaksPodAffinity: podAffinityTest(view) }
+  return view.nodes.map((node) => reasonsOf(node, ownPods(node), view, tests))
 }
 
-function reasonsOf(node: V1Node, view: SchedulingView): NodeReasons {
-  const { pod, pods, volumes } = view
+/** @param pods those on this node */
+function reasonsOf(
+  node: V1Node,
+  pods: readonly V1Pod[],
+  view: SchedulingView,
+  { breaksSpread, breaksPodAffinity }: Record<'breaksSpread' | 'breaksPodAffinity', NodeTest>,
+): NodeReasons {
+  const { pod, volumes } = view
   const name = node.metadata?.name ?? ''
   // If the pod names its nodes, the scheduler doesn't look at the others.
   if (!isNamed(node, pod)) return { node: name, admissible: ['node-affinity'] }
@@ -69,8 +77,8 @@ function reasonsOf(node: V1Node, view: SchedulingView): NodeReasons {
       holds: () => !volumes.every((volume) => nodeMatchesVolume(node, volume)),
       mayPass: false,
     },
-    { reason: 'pod-topology-spread', holds: () => breaksSpread(node, view), mayPass: true },
-    { reason: 'pod-affinity', holds: () => breaksPodAffinity(node, view), mayPass: true },
+    { reason: 'pod-topology-spread', holds: () => breaksSpread(node), mayPass: true },
+    { reason: 'pod-affinity', holds: () => breaksPodAffinity(node), mayPass: true },
   ]
   const admissible: Reason[] = []
   for (const { reason, holds, mayPass } of checks) {

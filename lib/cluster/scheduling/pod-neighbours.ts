@@ -5,7 +5,7 @@ import type {
   V1PodAffinityTerm,
   V1TopologySpreadConstraint,
 } from '@kubernetes/client-node'
-import { podsOn } from './room.ts'
+import { groupByNode } from './room.ts'
 import { toleratesAll } from './taints.ts'
 import { isSelected, meets } from '../kube/volume-affinity.ts'
 
@@ -16,33 +16,40 @@ export interface Neighbourhood {
   readonly pods: readonly V1Pod[]
 }
 
+/** Whether a rule keeps a pod off a node. All that is the same for each node is worked out before. */
+export type NodeTest = (node: V1Node) => boolean
+
 /**
- * Whether a pod on this node would break a constraint on the spread of pods. Rules:
+ * Tells whether a pod on a node would break a constraint on the spread of pods. Rules:
  * kubernetes/pkg/scheduler/framework/plugins/podtopologyspread/filtering.go.
  */
-export function breaksSpread(node: V1Node, { pod, nodes, pods }: Neighbourhood): boolean {
+export function spreadTest({ pod, nodes, pods }: Neighbourhood): NodeTest {
   const constraints = (pod.spec?.topologySpreadConstraints ?? []).filter(
     ({ whenUnsatisfiable }) => whenUnsatisfiable === 'DoNotSchedule',
   )
   const counted = nodes.filter((one) =>
     constraints.every(({ topologyKey }) => has(one, topologyKey)),
   )
-  return constraints.some((constraint) => {
+  const podsOn = groupByNode(pods, pod)
+  const tests = constraints.map((constraint): NodeTest => {
     const { topologyKey, maxSkew, minDomains = 1 } = constraint
-    if (!has(node, topologyKey)) return true
     const matches = (one: V1Pod): boolean => isSpreadWith(one, pod, constraint)
     const counts = new Map<string, number>()
     for (const one of counted.filter((other) => isCounted(other, pod, constraint))) {
       const domain = domainOf(one, topologyKey)
-      const there = podsOn(one, pods, pod).filter(
+      const there = podsOn(one).filter(
         (other) => other.metadata?.deletionTimestamp === undefined && matches(other),
       )
       counts.set(domain, (counts.get(domain) ?? 0) + there.length)
     }
     const fewest = counts.size < minDomains ? 0 : Math.min(...counts.values())
-    const here = counts.get(domainOf(node, topologyKey)) ?? 0
-    return here + (matches(pod) ? 1 : 0) - fewest > maxSkew
+    return (node) => {
+      if (!has(node, topologyKey)) return true
+      const here = counts.get(domainOf(node, topologyKey)) ?? 0
+      return here + (matches(pod) ? 1 : 0) - fewest > maxSkew
+    }
   })
+  return (node) => tests.some((breaks) => breaks(node))
 }
 
 function isCounted(
@@ -99,31 +106,35 @@ function hasLabelsOf(
 }
 
 /**
- * Whether a rule about pods that must or must not be near each other keeps a pod off this node.
+ * Tells whether a rule about pods that must or must not be near each other keeps a pod off a node.
  * Rules: kubernetes/pkg/scheduler/framework/plugins/interpodaffinity/filtering.go.
  */
-export function breaksPodAffinity(node: V1Node, { pod, nodes, pods }: Neighbourhood): boolean {
-  const placed = nodes.flatMap((one) => podsOn(one, pods, pod).map((other) => ({ other, at: one })))
-  const isNear = (at: V1Node, { topologyKey }: V1PodAffinityTerm): boolean =>
-    has(at, topologyKey) && domainOf(at, topologyKey) === domainOf(node, topologyKey)
+export function podAffinityTest({ pod, nodes, pods }: Neighbourhood): NodeTest {
+  const podsOn = groupByNode(pods, pod)
+  const placed = nodes.flatMap((at) => podsOn(at).map((other) => ({ other, at })))
   const { podAffinity, podAntiAffinity } = pod.spec?.affinity ?? {}
   const apart = podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? []
   const together = podAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? []
-  const isKeptOff = placed.some(({ other, at }) => {
+  const conflicts = placed.flatMap(({ other, at }) => {
     const theirs =
       other.spec?.affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? []
-    return (
-      apart.some((term) => isMeant(other, pod, term) && isNear(at, term)) ||
-      theirs.some((term) => isMeant(pod, other, term) && isNear(at, term))
-    )
+    return [
+      ...apart.filter((term) => isMeant(other, pod, term)),
+      ...theirs.filter((term) => isMeant(pod, other, term)),
+    ].map((term) => ({ at, term }))
   })
-  if (isKeptOff || together.length === 0) return isKeptOff
-  if (!together.every(({ topologyKey }) => has(node, topologyKey))) return true
   const isWanted = (one: V1Pod): boolean => together.every((term) => isMeant(one, pod, term))
   const wanted = placed.filter(({ other }) => isWanted(other))
-  // If pods want to be near each other, the first of them may go anywhere.
-  if (wanted.length === 0) return !isWanted(pod)
-  return !together.every((term) => wanted.some(({ at }) => isNear(at, term)))
+  return (node) => {
+    const isNear = (at: V1Node, { topologyKey }: V1PodAffinityTerm): boolean =>
+      has(at, topologyKey) && domainOf(at, topologyKey) === domainOf(node, topologyKey)
+    const isKeptOff = conflicts.some(({ at, term }) => isNear(at, term))
+    if (isKeptOff || together.length === 0) return isKeptOff
+    if (!together.every(({ topologyKey }) => has(node, topologyKey))) return true
+    // If pods want to be near each other, the first of them may go anywhere.
+    if (wanted.length === 0) return !isWanted(pod)
+    return !together.every((term) => wanted.some(({ at }) => isNear(at, term)))
+  }
 }
 
 /** Whether a term of one pod applies to another pod. */

@@ -72,6 +72,19 @@ export function podsOn(node: V1Node, pods: readonly V1Pod[], except?: V1Pod): V1
   })
 }
 
+/**
+ * Groups pods by their nodes, so that a question about each node doesn't search all pods again.
+ *
+ * @returns `podsOn` for these pods
+ */
+export function groupByNode(pods: readonly V1Pod[], except?: V1Pod): (node: V1Node) => V1Pod[] {
+  const groups = Map.groupBy(
+    pods,
+    ({ spec, status }) => spec?.nodeName ?? status?.nominatedNodeName,
+  )
+  return (node) => podsOn(node, groups.get(node.metadata?.name) ?? [], except)
+}
+
 function podsThatFit(node: V1Node, pods: readonly V1Pod[], pod: V1Pod): number {
   if (node.spec?.unschedulable === true) return 0
   const rooms = roomOn(node, pods, pod).map(({ asked, free }) => Math.floor(free / asked))

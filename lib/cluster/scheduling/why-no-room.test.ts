@@ -100,3 +100,31 @@ test('a selector that matches no node is for good, a taint and a cordon are not'
   })
   expect(whyNever({ metadata: {}, spec: { containers: [] } }, [closed])).toBeUndefined()
 })
+
+test('a pod is looked at equally often in a small and in a large cluster', () => {
+  const looks = (count: number): number => {
+    const containers = [{ name: 'c', resources: { requests: { cpu: '100m' } } }]
+    const term = { topologyKey: 'host', labelSelector: { matchLabels: { app: 'db' } } }
+    const spec = {
+      containers,
+      affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term] } },
+      topologySpreadConstraints: [{ ...term, maxSkew: 1, whenUnsatisfiable: 'DoNotSchedule' }],
+    }
+    const template = { metadata: { labels: { app: 'db' } }, spec }
+    const many = Array.from({ length: count }, (_, at) => ({
+      metadata: { name: `n${at}`, labels: { host: `n${at}` } },
+      status: { allocatable: { cpu: '16', pods: '110' } },
+    }))
+    let seen = 0
+    const watched = {
+      get spec() {
+        seen += 1
+        return { nodeName: 'n0', containers }
+      },
+    }
+    const database = { metadata: { name: 'db' }, spec: { replicas: 3, selector: {}, template } }
+    expect(whyNoRoom(database, many, [watched])).toEqual([])
+    return seen
+  }
+  expect(looks(100)).toBe(looks(10))
+})

@@ -1,7 +1,7 @@
 import type { V1Node, V1Pod, V1StatefulSet } from '@kubernetes/client-node'
 import { expectedReasons, IN_WORDS, type NodeReasons } from './expected-reasons.ts'
 import { requestsOf } from './pod-requests.ts'
-import { roomOn, shortagesOf } from './room.ts'
+import { groupByNode, roomOn, shortagesOf } from './room.ts'
 import type { Reason } from './scheduler-explanation.ts'
 import { isSelected } from '../kube/volume-affinity.ts'
 import { podNameOf } from '../manifests/workload/set-names.ts'
@@ -39,8 +39,11 @@ export function whyNoRoom(
     const pod: V1Pod = { metadata, spec }
     const reasons = expectedReasons({ pod, volumes: [], nodes, pods: placed })
     const open = nodes.filter((node) => reasonsOn(reasons, node).length === 0)
-    const [roomiest] = open.toSorted((a, b) => leftOn(b, placed, pod) - leftOn(a, placed, pod))
-    const nodeName = roomiest?.metadata?.name
+    const podsOn = groupByNode(placed, pod)
+    const [roomiest] = open
+      .map((node) => ({ node, left: leftOn(node, podsOn(node), pod) }))
+      .toSorted((a, b) => b.left - a.left)
+    const nodeName = roomiest?.node.metadata?.name
     if (nodeName !== undefined) {
       placed.push({ metadata, spec, status: { nominatedNodeName: nodeName } })
       return []

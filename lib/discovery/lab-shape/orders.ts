@@ -2,11 +2,7 @@
 import type { V1Node, V1Pod } from '@kubernetes/client-node'
 import { type Random, seededRandom } from '../../base/std/random.ts'
 import { expectedReasons } from '../../cluster/scheduling/expected-reasons.ts'
-import {
-  breaksPodAffinity,
-  breaksSpread,
-  selects,
-} from '../../cluster/scheduling/pod-neighbours.ts'
+import { podAffinityTest, spreadTest, selects } from '../../cluster/scheduling/pod-neighbours.ts'
 import { mayShareNode } from '../../cluster/scheduling/share-node.ts'
 import { cached } from '../topology/node-index.ts'
 import { nearKnownPods } from './schedule.ts'
@@ -108,10 +104,11 @@ function start(
   const crowds = new Map<V1Node, number>()
   const place = (pod: V1Pod): boolean => {
     const around = { pod, nodes, pods: placed }
+    const tests = [podAffinityTest(around), spreadTest(around)]
     const node = random
       .shuffle(nodesFor(pod))
       .toSorted((a, b) => evenness * ((crowds.get(a) ?? 0) - (crowds.get(b) ?? 0)))
-      .find((one) => !breaksPodAffinity(one, around) && !breaksSpread(one, around))
+      .find((one) => !tests.some((breaks) => breaks(one)))
     if (!node) return false
     crowds.set(node, (crowds.get(node) ?? 0) + 1)
     placed.push(Object.assign({ status: { nominatedNodeName: node.metadata?.name ?? '' } }, pod))
