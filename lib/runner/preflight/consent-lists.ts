@@ -30,6 +30,14 @@ const DATABASE = String.raw`${NAMESPACE}/\w[-\w.+]*`
 /** The name of an Auto Scaling group may have any visible ASCII character except the colon. */
 const GROUP_NAME = /^[!-9;-~]{1,255}$/
 
+/** These words are valid names, but a person who writes one means to forbid the next name. */
+const EXCLUDING =
+  /^(not|notin|never|but|except(ing)?|exclud(e[sd]?|ing)|excl\.?|without|besides|minus|unless|deny|denied|forbid(den)?)$/i
+
+/** Beside other words, these make a line a sentence. Alone, one may be a name that `init` wrote. */
+const OF_A_SENTENCE =
+  /^(all|any|every|everything|anything|none|nothing|no|nor|only|other|others|than|apart|aside|from|and|or|if|when|until|after|instead|skip|ignore|avoid|dont|off)$/i
+
 const GROUPS: ListRule = {
   what: 'the name of a node group',
   // Punctuation may be meant as a comment, as in `// gpu` or `db# not gpu`.
@@ -134,7 +142,14 @@ function judgeWord(key: string, word: ListedWord, rule: ListRule): Refusal | und
       ? undefined
       : refuse('allows everything, beside other words', 'Remove it, or give it a line of its own.')
   }
-  return rule.isValid(word) ? undefined : refuse(`is not ${rule.what}`, rule.advice)
+  if (!rule.isValid(word)) return refuse(`is not ${rule.what}`, rule.advice)
+  if (EXCLUDING.test(word.text) || (!word.isAlone && OF_A_SENTENCE.test(word.text))) {
+    return refuse(
+      'reads as part of a sentence, but the list allows every name in it',
+      'List only what you allow. If this word is a name, put it in double quotes.',
+    )
+  }
+  return undefined
 }
 
 function matches(pattern: string): ListRule['isValid'] {
