@@ -140,6 +140,8 @@ export const runOptionsSchema = z.object({
 
   // The planning of a run finds the rest.
   tier: z.enum(TIERS),
+  /** How many samples fit the tier and the tags, but gave way to the project's own scenarios. */
+  samplesLeftOut: z.int().exactOptional(),
   /** Whether the run answers if databases survive the loss of a zone. */
   asksZoneLoss: switchOn(),
   /** The setups about which it answers, if it also has scenarios that count in no answer. */

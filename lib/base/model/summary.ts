@@ -76,6 +76,8 @@ export const summarySchema = z.object({
   /** The defect that was planted on purpose (ZONEFALL_SABOTAGE). */
   sabotage: z.string().exactOptional(),
   tier: z.enum(TIERS),
+  /** How many samples fit the tier and the tags, but gave way to the project's own scenarios. */
+  samplesLeftOut: z.int().exactOptional(),
   results: z.array(scenarioResultSchema).readonly(),
   /**
    * The runs of a resumed or merged report, each with the scenarios whose result it gave. The times of

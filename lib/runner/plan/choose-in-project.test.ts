@@ -5,11 +5,16 @@ import { afterAll, expect, test, vi } from 'vitest'
 import { $ } from 'zx'
 import { planOf } from '../../../test/benches/plan-of.ts'
 import { INSTALL_ROOT, ownModule } from '../../base/std/installation.ts'
+import { toReportJson } from '../../report/json.ts'
+import { toMarkdown } from '../../report/markdown.ts'
+import { readRun } from '../../report/read-run.ts'
 import type { Settings } from '../config/settings.ts'
 import { collectScenarios } from '../project/collect.ts'
 import { openProject } from '../project/project.ts'
 import { selectShard } from '../project/shard.ts'
 import { projectsBelow, unreadFiles } from '../project/unread-files.ts'
+import { summarize } from '../results/summarize.ts'
+import { chooseRun } from './choose-run.ts'
 import { chooseScenarios, type Params } from './choose-scenarios.ts'
 import { suitesOf } from './suites.ts'
 
@@ -95,6 +100,39 @@ test.for<[Partial<Params>, string[]]>([
   [{ hasManifestsFlag: true }, ['orders/each-zone']],
 ])('%j chooses %j', ([params, expected]) => {
   expect(chosen(params)).toEqual(expected)
+})
+
+test.for<Partial<Params>>([
+  { tier: 'nightly' },
+  { tier: 'full', title: /it holds|Pending/ },
+  { tier: 'full', filters: ['mysql'] },
+])('%j says how many samples it leaves out', (params) => {
+  const { length } = choose({ ...params, samples: true }).selected
+  expect(choose(params)).toMatchObject({
+    samplesLeftOut: length,
+    notes: expect.arrayContaining([expect.stringMatching(`leaves out ${length} of .*--samples`)]),
+  })
+})
+
+test.for<Partial<Params>>([
+  {},
+  { tags: ['mine'] },
+  { tier: 'nightly', samples: true },
+  { tier: 'nightly', filters: ['mysql/one/hello'] },
+])('%j leaves out no sample', (params) => {
+  expect(choose(params)).not.toHaveProperty('samplesLeftOut')
+})
+
+test('the reports count the samples that are left out', async () => {
+  const request = { filters: [], tier: 'nightly', target: 'lab', settings, manifests } as const
+  const { options } = await chooseRun(known, { ...request, out: root })
+  const { summary: past } = await readRun(
+    join(INSTALL_ROOT, 'test/releases/released/7720c731/finished'),
+  )
+  const summary = await summarize(root, { ...past, options }, past)
+  const { samplesLeftOut } = choose(request)
+  expect(JSON.parse(toReportJson(summary)).samplesLeftOut).toBeGreaterThan(50)
+  expect(toMarkdown(summary)).toContain(`leaves out ${samplesLeftOut} of`)
 })
 
 test('an absolute path means the files under it, and no sample of the same folder', () => {

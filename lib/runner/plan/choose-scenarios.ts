@@ -2,10 +2,11 @@ import { PreflightError } from '../../base/model/errors.ts'
 import { EXISTING_SETUP } from '../../base/model/existing-database.ts'
 import { setupOfId } from '../../base/model/run-time.ts'
 import { asksAboutZoneLoss, type ScenarioInfo } from '../../base/model/scenario.ts'
+import { samplesLeftOutNote } from '../../base/wording/samples.ts'
 import type { TargetOptions } from '../project/choose-target.ts'
 import { fileStem } from '../project/collect.ts'
 import { findMatches, matchesOf } from '../project/filters.ts'
-import { selectZoneLoss } from '../project/select.ts'
+import { isInTier, selectZoneLoss } from '../project/select.ts'
 import { setupsOf } from '../project/setup-manifests.ts'
 import { firstTurns, LAB_ZONES, turnOf } from '../project/zone-turns.ts'
 import { defaultExisting, existingSetups, folderOfExisting, resolveExisting } from './discover.ts'
@@ -35,6 +36,8 @@ export interface Choice extends Filtered {
   readonly answersFor?: readonly string[]
   /** The running database that it tests, as `--existing` would name it. */
   readonly existing?: string
+  /** How many samples fit the tier and the tags, but gave way to the project's own scenarios. */
+  readonly samplesLeftOut?: number
 }
 
 /** Whether the command line leaves the choice to the project. */
@@ -188,7 +191,31 @@ function onlyRunningDatabase({
 }
 
 /** What the filters, tier, tags, title, manifests or running database of a command choose. */
-export function chooseAsked(all: readonly ScenarioInfo[], { title, ...params }: Params): Choice {
+export function chooseAsked(all: readonly ScenarioInfo[], params: Params): Choice {
+  const choice = chooseWithTitle(all, params)
+  const samplesLeftOut = countSamplesLeftOut(all, choice, params)
+  if (samplesLeftOut === 0) return choice
+  return { ...choice, samplesLeftOut, notes: [...choice.notes, samplesLeftOutNote(samplesLeftOut)] }
+}
+
+/** Until 0.4.0, a tier or a tag chose the samples too. Such a command must not shrink in silence. */
+function countSamplesLeftOut(
+  all: readonly ScenarioInfo[],
+  { selected, existing }: Choice,
+  { filters, tier, tags = [], title, samples }: Params,
+): number {
+  if (samples || existing !== undefined || (tier === undefined && tags.length === 0)) return 0
+  if (!hasOwnScenarios(all)) return 0
+  const matching = filters.length === 0 ? all : filters.flatMap((one) => findMatches(all, one))
+  const highest = tier ?? (filters.length > 0 || title ? 'full' : 'smoke')
+  return [...new Set(matching)]
+    .filter((info) => info.isSample && !info.options.onlyAsked && !selected.includes(info))
+    .filter((info) => isInTier(info, highest))
+    .filter(({ options }) => tags.length === 0 || tags.some((tag) => options.tags.includes(tag)))
+    .filter((info) => !title || title.test(info.title) || title.test(info.id)).length
+}
+
+function chooseWithTitle(all: readonly ScenarioInfo[], { title, ...params }: Params): Choice {
   if (title === undefined) return chooseWithoutTitle(all, params)
   // Like a filter, a title looks in every tier.
   const isOwnChoice = params.existing !== undefined || params.hasManifestsFlag

@@ -52,6 +52,8 @@ export interface Plan {
   readonly context: string | null
   readonly namespace: string
   readonly tier: Tier
+  /** How many samples fit the tier and the tags, but gave way to the project's own scenarios. */
+  readonly samplesLeftOut?: number
   /** Why a run would be refused; empty if it would begin. */
   readonly refusals: readonly Refusal[]
   /** Facts about the target that are good to know; one sentence each. */
@@ -193,6 +195,7 @@ async function describeOn(
     context: found?.context ?? null,
     namespace,
     tier,
+    ...(run.options.samplesLeftOut !== undefined && { samplesLeftOut: run.options.samplesLeftOut }),
     refusals: [
       ...refusals,
       ...(cluster && kind !== 'lab' && refusals.length === 0 ? await judgeLease(cluster) : []),

@@ -10,7 +10,11 @@ import { startedImages } from './started-images.ts'
 export type RunFacts = Pick<
   RunSummary,
   'runId' | 'startedAt' | 'durationMs' | 'machine' | 'target' | 'seed'
-> & { readonly options: Pick<RunSummary, 'tier'> & { readonly sabotage?: string | undefined } }
+> & {
+  readonly options: Pick<RunSummary, 'tier' | 'samplesLeftOut'> & {
+    readonly sabotage?: string | undefined
+  }
+}
 
 export type Ending = Pick<
   RunSummary,
@@ -26,7 +30,7 @@ export type Ending = Pick<
 /** Adds the exit code, and the files of the run's folder. */
 export async function summarize(
   dir: string,
-  { options: { sabotage, tier }, ...facts }: RunFacts,
+  { options: { sabotage, tier, samplesLeftOut }, ...facts }: RunFacts,
   ending: Ending,
 ): Promise<RunSummary> {
   const started = startedImages(dir)
@@ -34,6 +38,7 @@ export async function summarize(
     ...facts,
     ...(sabotage === undefined ? {} : { sabotage }),
     tier,
+    ...(samplesLeftOut === undefined ? {} : { samplesLeftOut }),
     ...ending,
     ...decideExit(ending),
     timelineFile: RUN_FILES.timeline,
