@@ -9,6 +9,7 @@ export default defineConfig({
   plugins: [scenarios()],
   test: {
     include: ['{lib,lab,fixtures,test,tools}/**/*.test.ts'],
+    globalSetup: ['test/keep-latest.ts'],
     setupFiles: [
       'test/fresh-file.ts',
       'test/child-limits.ts',

@@ -26,6 +26,7 @@ const ours = '{lib,lab,fixtures,test,tools}/**'
 export default defineConfig({
   test: {
     ...common,
+    globalSetup: ['test/keep-latest.ts'],
     sequence: { sequencer: SlowFirst },
     projects: [
       {

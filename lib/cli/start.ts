@@ -3,6 +3,7 @@ import { type Command, CommanderError } from 'commander'
 import { addPublicName } from '../base/std/known-secrets.ts'
 import { messageOf } from '../base/std/message-of.ts'
 import { redactTerminal } from '../base/std/redact.ts'
+import { forgetLatest } from './forget-latest.ts'
 import { giveToSudoUser } from './give-to-sudo-user.ts'
 import { readHabits } from './habits.ts'
 import { makeProgram } from './program.ts'
@@ -13,6 +14,7 @@ export async function start(): Promise<void> {
   for (const word of process.argv.slice(2)) addPublicName(word)
   redactTerminal()
   try {
+    forgetLatest(process.argv.slice(2))
     const program = makeProgram().hook('preAction', (_program, command) => giveReports(command))
     await program.parseAsync(readHabits(program, process.argv.slice(2)), { from: 'user' })
   } catch (error) {

@@ -31,7 +31,8 @@ export async function findResumable(
   name?: string,
 ): Promise<Resumable> {
   const dirs = await runFolders(out)
-  const dir = name === undefined ? dirs.at(-1) : await findRun(out, name)
+  // The link `latest` is gone once a run has begun.
+  const dir = name === undefined || name === 'latest' ? dirs.at(-1) : await findRun(out, name)
   const parts = dir === undefined ? [] : await readParts(dir)
   const last = parts.at(-1)
   if (!last) throw new PreflightError(`There is no run to resume in ${out}.`)
