@@ -23,6 +23,13 @@ const URL_TOKEN =
 const PASSWORD_NAME =
   /(?<!(empty|random_root|onetime)_)(password|passwd|passphrase|pwd|(\b|_)pass|(api|auth|access)_?token|(api|secret|access)_?key|client_?secret)$/i
 
+/** Other names that hold a secret. */
+const SECRET_NAME = /(secret|password|passwd|token|access_key|api_?key|credentials?)(_\w*)?$/i
+
+/** These say where a secret is, or only sound like one. Cassandra's tokens are evidence. */
+const NO_SECRET_NAME =
+  /^(old)?pwd$|_(file|path|dir|name|encryption)$|(pull|existing)_?secret$|(initial|cluster)_token$/i
+
 /** `password = value` in a file of settings. YAML takes a first `*`, `|` or `>` for syntax. */
 const PASSWORD_SETTING = /password["']?[ \t]*[=:][ \t]*["'*|>]?([^\s"']{3,})/gi
 
@@ -34,18 +41,59 @@ const publicNames = new Set([
   'npx zonefall run survey --manifests --values --namespace --version helm template kubectl',
 ])
 let pattern: RegExp | undefined
+let peers: SecretPeers | undefined
+
+/** A value that a process has learned. */
+export type Learned = readonly [kind: 'secret' | 'public', value: string]
+
+/** The other processes of a run. */
+export interface SecretPeers {
+  tell(learned: Learned): void
+  /** What they have learned since the last call. */
+  news(): Learned[]
+}
+
+/** From now on, this process knows what these peers know, and the other way round. */
+export function setSecretPeers(next: SecretPeers | undefined): void {
+  hearPeers()
+  peers = next
+  for (const value of secrets) peers?.tell(['secret', value])
+  for (const name of publicNames) peers?.tell(['public', name])
+}
+
+function hearPeers(): void {
+  for (const learned of peers?.news() ?? []) remember(learned)
+}
+
+/** Returns whether the value is new. */
+function remember([kind, value]: Learned): boolean {
+  const known = kind === 'secret' ? secrets : publicNames
+  if (known.has(value)) return false
+  known.add(value)
+  pattern = undefined
+  return true
+}
+
+function learn(learned: Learned): void {
+  if (remember(learned)) peers?.tell(learned)
+}
 
 /** From now on, hides a value: plain, line by line, and as base64, JSON and URLs spell it. */
 export function addSecret(value: string): void {
   if (SWITCH.test(value)) return
   const lines = value.split('\n').filter((line) => line.trim().length >= MIN_SECRET_LENGTH)
-  for (const text of [value, ...lines]) if (text.trim() !== '') secrets.add(text)
-  pattern = undefined
+  for (const text of [value, ...lines]) if (text.trim() !== '') learn(['secret', text])
 }
 
 /** Whether the name of a variable or a key says that its value is a password. */
 export function isPasswordName(name: string): boolean {
   return PASSWORD_NAME.test(name)
+}
+
+/** Whether a variable or a key holds a secret. A short value counts only as a password. */
+export function isSecretEntry(name: string, value: string): boolean {
+  if (NO_SECRET_NAME.test(name)) return false
+  return isPasswordName(name) || (SECRET_NAME.test(name) && value.length >= MIN_SECRET_LENGTH)
 }
 
 /** From now on, hides the passwords in the text of a file. */
@@ -83,12 +131,12 @@ export function addPasswordsInMessage(message: string): void {
  * then `[redacted]-0` would only give it away.
  */
 export function addPublicName(name: string): void {
-  if (!publicNames.has(name)) pattern = undefined
-  publicNames.add(name)
+  learn(['public', name])
 }
 
 /** A text without the known secrets, and without passwords in URLs. */
 export function hideSecrets(text: string): string {
+  hearPeers()
   pattern ??= secretsPattern()
   return text
     .replace(pattern, REDACTED)

@@ -1,4 +1,10 @@
-import { addSecret, hideSecrets, MIN_SECRET_LENGTH, REDACTED } from './known-secrets.ts'
+import {
+  addSecret,
+  hideSecrets,
+  isSecretEntry,
+  MIN_SECRET_LENGTH,
+  REDACTED,
+} from './known-secrets.ts'
 
 /**
  * Names of fields whose values are secrets. `token` alone is not among them: Cassandra's tokens
@@ -30,12 +36,10 @@ export function redactText(text: string, secrets: readonly string[]): string {
     .reduce((result, secret) => result.replaceAll(secret, REDACTED), text)
 }
 
-const SECRET_VARIABLE = /(SECRET|PASSWORD|PASSWD|TOKEN|ACCESS_KEY|API_?KEY|CREDENTIALS?)(_|$)/i
-
 /** The values of this process's variables whose names say that they are secret. */
 export function secretsOfEnvironment(): string[] {
   return Object.entries(process.env)
-    .filter(([name]) => SECRET_VARIABLE.test(name) && !name.endsWith('_FILE'))
+    .filter(([name, value = '']) => isSecretEntry(name, value))
     .map(([, value = '']) => value)
     .filter((value) => value.length >= MIN_SECRET_LENGTH)
 }

@@ -8,6 +8,7 @@ import { hideSecrets } from '../../base/std/known-secrets.ts'
 import { until } from '../../base/std/poll.ts'
 import { processesWithEnv } from '../../base/std/process-identity.ts'
 import { RUN_FILES } from '../run/run.ts'
+import { shareSecrets, type Sharing } from '../run/shared-secrets.ts'
 import { INSPECT_VARIABLE } from '../worker/inspect.ts'
 
 /** How vitest ended. */
@@ -40,11 +41,13 @@ export class ScenarioWorker {
   readonly ended: Promise<WorkerEnd>
   readonly #child: ChildProcess
   readonly #dir: string
+  readonly #sharing: Sharing
 
   constructor(options: WorkerOptions) {
     this.#dir = options.dir
     this.logFile = join(options.dir, RUN_FILES.logs, 'vitest.log')
     const root = options.root ?? projectRoot()
+    this.#sharing = shareSecrets()
     const log = openSync(this.logFile, 'a')
     try {
       this.#child = spawn(process.execPath, [VITEST_MAIN], {
@@ -53,6 +56,7 @@ export class ScenarioWorker {
           // With this cache, vitest and the clients are compiled once, not in every run.
           NODE_COMPILE_CACHE: compileCacheFolder(),
           ...cleanEnvironment(),
+          ...this.#sharing.env,
           [RUN_DIR_VARIABLE]: options.dir,
           [INSPECT_VARIABLE]: options.inspectPort?.toString(),
           NO_COLOR: '1',
@@ -83,7 +87,8 @@ export class ScenarioWorker {
   async stop(): Promise<void> {
     killGroup(this.#child.pid)
     await killProcessesOfRun(this.#dir)
-    // vitest prints the errors of scenarios as they are. A full disk must not hold up the undo.
+    this.#sharing.end()
+    // A scenario's child processes write to the log too. A full disk must not hold up the undo.
     await readFile(this.logFile, 'utf8')
       .then((log) => writeFile(this.logFile, hideSecrets(log)))
       .catch(() => undefined)

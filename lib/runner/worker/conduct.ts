@@ -287,7 +287,7 @@ export async function tearDownFile(
 function recordResult(run: Pick<Run, 'dir'>, result: ScenarioResult): void {
   const file = new NdjsonAppender(join(run.dir, RUN_FILES.results))
   try {
-    file.append(result, { durable: true })
+    file.append(redactData(result), { durable: true })
   } finally {
     file.close()
   }

@@ -12,7 +12,9 @@ import {
 import { isImplied, pathForVitest } from '../project/scenario-files.ts'
 import { INSTALL_ROOT, ownModule } from '../../base/std/installation.ts'
 import { asPattern } from '../../base/std/glob-pattern.ts'
+import { redactTerminal } from '../../base/std/redact.ts'
 import { runFileSchema } from '../run/records.ts'
+import { joinSecrets } from '../run/shared-secrets.ts'
 import { dieWithSupervisor } from './die-with-supervisor.ts'
 
 /**
@@ -39,6 +41,8 @@ const common: TestUserConfig = {
 }
 
 await dieWithSupervisor()
+joinSecrets()
+redactTerminal()
 const test = inRun(process.env['ZONEFALL_RUN_DIR'] ?? '')
 const vitest = await startVitest([], { config: false, root: INSTALL_ROOT, run: true }, { test })
 await vitest.exit()

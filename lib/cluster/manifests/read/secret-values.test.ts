@@ -1,7 +1,7 @@
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { hideSecrets } from '../../../base/std/known-secrets.ts'
 import { messageOf } from '../../../base/std/message-of.ts'
-import { redactData } from '../../../base/std/redact.ts'
+import { redactData, secretsOfEnvironment } from '../../../base/std/redact.ts'
 import { parseManifests } from '../manifests.ts'
 
 const base64 = (text: string) => Buffer.from(text).toString('base64')
@@ -32,6 +32,29 @@ test('so are a password in a Secret’s file, in a variable and in a ConfigMap',
   expect(hideSecrets('in-a-file in-a-map in-a-pod ordinary 1')).toBe(
     '[redacted] [redacted] [redacted] ordinary 1',
   )
+})
+
+test("a password in a ConfigMap's file is hidden, but not the variable of a script", () => {
+  read('ConfigMap', 'data: {my.cnf: "[client]\\npassword=in-my-cnf\\n", go: "password=$FROM_ENV"}')
+  expect(hideSecrets('in-my-cnf $FROM_ENV')).toBe('[redacted] $FROM_ENV')
+})
+
+test.for([
+  ['MYSQL_PWD', true],
+  ['JWT_SECRET', true],
+  ['SECRET_KEY_BASE', true],
+  ['DB_PASS', true],
+  ['OLDPWD', false],
+  ['MYSQL_ROOT_PASSWORD_FILE', false],
+  ['ZONEFALL_IMAGE_PULL_SECRET', false],
+  ['CASSANDRA_INITIAL_TOKEN', false],
+] as const)('%s is judged alike in a pod and in the environment', ([name, isSecret]) => {
+  const value = `value-of-${name}`
+  onTestFinished(() => void vi.unstubAllEnvs())
+  vi.stubEnv(name, value)
+  read('Pod', `spec: {containers: [{env: [{name: ${name}, value: ${value}}]}]}`)
+  expect(hideSecrets(value) !== value).toBe(isSecret)
+  expect(secretsOfEnvironment().includes(value)).toBe(isSecret)
 })
 
 test.for([

@@ -3,6 +3,7 @@ import {
   addPublicName,
   addSecret,
   isPasswordName,
+  isSecretEntry,
   MIN_SECRET_LENGTH,
 } from '../../../base/std/known-secrets.ts'
 import { isRecord } from '../../../base/std/fields.ts'
@@ -19,7 +20,10 @@ export function addSecretsOf(object: unknown): void {
   }
   if (kind !== 'Secret') {
     for (const [key, value] of [...texts(data), ...variables(object)]) {
-      if (isPasswordName(key)) addSecret(value)
+      if (isSecretEntry(key, value)) addSecret(value)
+    }
+    for (const [, file] of texts(data)) {
+      for (const password of passwordsOfSettings(file)) addSecret(password)
     }
     return
   }
@@ -34,6 +38,16 @@ export function addSecretsOf(object: unknown): void {
 }
 
 type Entry = readonly [key: string, value: string]
+
+/** A line such as `password = value`. A value that begins like a variable or a template is none. */
+const SETTING = /^[ \t]*([\w.-]+)[ \t]*[=:][ \t]*["']?([^\s"'$`{<%|>][^\s"']{2,})["']?[ \t]*\r?$/gm
+
+/** The passwords in a ConfigMap's file, which may also be a script that only passes one on. */
+function passwordsOfSettings(file: string): string[] {
+  return [...file.matchAll(SETTING)].flatMap(([, key = '', value = '']) =>
+    isPasswordName(key) && isSecretEntry(key, value) ? [value] : [],
+  )
+}
 
 function texts(map: unknown): Entry[] {
   if (!isRecord(map)) return []
