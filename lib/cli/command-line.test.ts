@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process'
 import { Command } from 'commander'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { ended, turn } from '../../test/benches/zone-trials.ts'
 import type { ScenarioResult } from '../base/model/scenario.ts'
 import { withRepeat } from '../runner/results/repeat-command.ts'
@@ -13,6 +13,13 @@ const OWN = { ...TRIAL, id: 'orders/slo/writes' }
 
 /** The arguments that a shell makes of the command that repeats this result. */
 function repeated(result: ScenarioResult, args: readonly string[]): string[] | undefined {
+  const repeat = repeatOf(result, args)
+  if (repeat === undefined) return undefined
+  const script = `npx() { printf '%s\\n' "$@"; }; ${repeat}`
+  return execFileSync('sh', ['-c', script], { encoding: 'utf8' }).trimEnd().split('\n').slice(2)
+}
+
+function repeatOf(result: ScenarioResult, args: readonly string[]): string | undefined {
   const command = runCommand().action(() => undefined)
   const program = new Command().addCommand(command)
   addKubectlFlags(program)
@@ -24,11 +31,19 @@ function repeated(result: ScenarioResult, args: readonly string[]): string[] | u
     require: [],
     commandLine: commandLineOf(command),
   }
-  const { repeat } = withRepeat(result, { options, seed: 'k3f9', selected: [turn('outage-1')] })
-  if (repeat === undefined) return undefined
-  const script = `npx() { printf '%s\\n' "$@"; }; ${repeat}`
-  return execFileSync('sh', ['-c', script], { encoding: 'utf8' }).trimEnd().split('\n').slice(2)
+  return withRepeat(result, { options, seed: 'k3f9', selected: [turn('outage-1')] }).repeat
 }
+
+test('the settings of variables are repeated, but neither the account nor a secret', () => {
+  onTestFinished(() => void vi.unstubAllEnvs())
+  vi.stubEnv('ZONEFALL_NAMESPACE', 'zonefall-runs')
+  vi.stubEnv('ZONEFALL_NODE_GROUPS', 'a b')
+  vi.stubEnv('ZONEFALL_ACCOUNT', '123456789012')
+  vi.stubEnv('ZONEFALL_PASSWORD', 'only-mine')
+  expect(repeatOf(OWN, [])).toBe(
+    `ZONEFALL_NODE_GROUPS='a b' ZONEFALL_NAMESPACE=zonefall-runs npx zonefall run ${OWN.id} --seed k3f9`,
+  )
+})
 
 test('a scenario is repeated alone, on the same target and within the same limits', () => {
   const kept = ['-f', "my $db's chart", '--target', 'eks', '-n', 'shop', '--max-blast-radius', '2']

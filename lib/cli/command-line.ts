@@ -1,4 +1,5 @@
 import { Command, Option } from 'commander'
+import { VARIABLES } from '../runner/config/environment.ts'
 import type { CommandLine } from '../runner/run/records.ts'
 
 /** These flags change no result. The repeat gets its seed from the run. */
@@ -30,6 +31,9 @@ const OF_THE_CHOICE = new Set([
   '--hold',
 ])
 
+/** The target and the context are flags of the repeat. No report names the AWS account. */
+const NOT_REPEATED_VARIABLES = new Set(['ZONEFALL_TARGET', 'ZONEFALL_CONTEXT', 'ZONEFALL_ACCOUNT'])
+
 /**
  * The arguments of `run` as they were typed. The parsed options won't do, because they have a
  * rendered copy in place of a chart.
@@ -49,5 +53,15 @@ export function commandLineOf(command: Command): CommandLine {
   // Whoever pastes the command may lack the variable that chose the target.
   if (command.getOptionValueSource('target') === 'config')
     options.push('--target', String(command.getOptionValue('target')))
-  return { choice: [...operands, ...choice], options }
+  return { choice: [...operands, ...choice], options, variables: settingVariables() }
+}
+
+function settingVariables(): Record<string, string> {
+  const names = ['ZONEFALL_CONFIG', ...Object.keys(VARIABLES)]
+  return Object.fromEntries(
+    names.flatMap((name) => {
+      const value = process.env[name]
+      return value && !NOT_REPEATED_VARIABLES.has(name) ? [[name, value] as const] : []
+    }),
+  )
 }

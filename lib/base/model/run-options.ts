@@ -46,6 +46,8 @@ const commandLineSchema = z.object({
   /** The filters and flags that choose scenarios and trials. */
   choice: z.array(z.string()).readonly(),
   options: z.array(z.string()).readonly(),
+  /** The variables that gave settings. Absent in older files. */
+  variables: z.record(z.string(), z.string()).exactOptional(),
 })
 export type CommandLine = z.infer<typeof commandLineSchema>
 

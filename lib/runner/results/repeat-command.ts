@@ -18,6 +18,9 @@ export function withRepeat(
   const isTrial = selected.some((info) => info.id === result.id && info.options.eachZone)
   const choice = isTrial || (asksZoneLoss && !answersFor) ? commandLine.choice : [result.id]
   const words = [...choice, ...commandLine.options, '--seed', seed].map(shellWord)
-  const defect = sabotage === undefined ? '' : `ZONEFALL_SABOTAGE=${shellWord(sabotage)} `
-  return { ...result, repeat: `${defect}npx zonefall run ${words.join(' ')}` }
+  const variables = Object.entries({ ZONEFALL_SABOTAGE: sabotage, ...commandLine.variables })
+  const settings = variables.flatMap(([name, value]) =>
+    value === undefined ? [] : [`${name}=${shellWord(value)}`],
+  )
+  return { ...result, repeat: [...settings, 'npx zonefall run', ...words].join(' ') }
 }
