@@ -125,6 +125,7 @@ async function findRuns(
   const target = await chooseTarget(flags)
   const started = await target.start({ onStep: () => undefined, signal })
   const lease = new RunLease(await Cluster.connect(started.description))
+  await lease.awaitEnding((text) => console.error(text), signal)
   await lease.check(signal)
   return { ...(await findRunsOn(started, out, true)), lease }
 }

@@ -144,6 +144,8 @@ export const BUDGETS = {
   recordWritten: 60_000,
   /** The time in which a run on another machine must renew its Lease. It does so every ten seconds. */
   leaseRenewed: 30_000,
+  /** A run that was told to stop has undone its changes, and has released its Lease. */
+  runEnds: 20 * 60_000,
   /** The leak list is empty: deleted objects may take a moment to disappear. */
   leaksSettle: 60_000,
 } as const satisfies Record<string, number>

@@ -56,7 +56,7 @@ function isInExec(pid: number): boolean {
 }
 
 /** The fields of /proc/PID/stat from the third on. The name before them may hold anything. */
-function statFields(pid: number): string[] {
+export function statFields(pid: number): string[] {
   const stat = readOrEmpty(`/proc/${pid}/stat`)
   return stat.slice(stat.lastIndexOf(')') + 2).split(' ')
 }
@@ -106,7 +106,7 @@ function ps(...args: readonly string[]): string {
   return stdout
 }
 
-function readOrEmpty(path: string): string {
+export function readOrEmpty(path: string): string {
   try {
     return readFileSync(path, 'utf8')
   } catch {

@@ -61,3 +61,37 @@ test('a run that takes over creates a new Lease, which the old holder can not re
   ])
   await lease.release()
 })
+
+test('a run that is told to stop says so in its Lease at once', async () => {
+  answers = {
+    GET: [404, {}],
+    POST: [201, { metadata }],
+    PUT: [200, { metadata }],
+    DELETE: [200, {}],
+  }
+  const stop = new AbortController()
+  await lease.take('run a', unheard, stop.signal)
+  stop.abort()
+  await expect
+    .poll(() => calls.at(-1), { timeout: 8000 })
+    .toMatch(/^PUT .*"zonefall.io\/ending":"true"/)
+  await lease.release()
+})
+
+test('a clean-up waits for a run that is ending, and for no other', async () => {
+  const { pid, startTicks, bootId } = identify() ?? {}
+  const alive = `${pid} ${startTicks} ${bootId} ${readlinkSync('/proc/self/ns/pid')}`
+  const heldWith = (more: object): typeof answers => ({
+    GET: [200, { metadata: { annotations: { 'zonefall.io/process': alive, ...more } } }],
+  })
+  const told: string[] = []
+  answers = heldWith({})
+  await lease.awaitEnding((text) => told.push(text))
+  await expect(lease.check()).rejects.toThrow('Another run uses the cluster')
+
+  answers = heldWith({ 'zonefall.io/ending': 'true' })
+  const release = setTimeout(() => (answers = { GET: [404, {}] }), 1500)
+  await lease.awaitEnding((text) => told.push(text)).finally(() => clearTimeout(release))
+  await lease.check()
+  expect(told).toEqual([expect.stringContaining('which is ending')])
+})

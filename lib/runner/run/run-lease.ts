@@ -3,7 +3,7 @@ import { type V1Lease, V1MicroTime, type V1Preconditions } from '@kubernetes/cli
 import { type Cluster, orAbsent, statusOf } from '../../cluster/kube/client/cluster.ts'
 import { CleanupError, PreflightError } from '../../base/model/errors.ts'
 import { BUDGETS } from '../../base/std/budgets.ts'
-import { inTime, poll } from '../../base/std/poll.ts'
+import { inTime, poll, until } from '../../base/std/poll.ts'
 import { identify, isAlive } from '../../base/std/process-identity.ts'
 import { processTable } from '../../base/std/process-table.ts'
 import { CONSENT } from '../../base/model/safety-rules.ts'
@@ -13,6 +13,7 @@ const RENEW_EVERY_MS = 10_000
 
 const STARTED_BY = 'zonefall.io/started-by'
 const PROCESS = 'zonefall.io/process'
+const ENDING = 'zonefall.io/ending'
 
 /**
  * The Lease that lets only one run at a time use a cluster, from any machine. The supervisor renews
@@ -38,11 +39,32 @@ export class RunLease implements AsyncDisposable {
     await this.#readDead(signal)
   }
 
+  /** Waits while the Lease belongs to a run that was told to stop, and is undoing its changes. */
+  async awaitEnding(tell: (text: string) => void, signal?: AbortSignal): Promise<void> {
+    const isEnding = (lease: V1Lease): boolean => lease.metadata?.annotations?.[ENDING] === 'true'
+    const first = await this.#read()
+    if (!first || !isEnding(first) || isAliveHere(first) === false) return
+    tell(`Waiting for ${holderOf(first)}, which is ending.`)
+    await inTime(
+      until(
+        { what: `the end of ${holderOf(first)}`, budget: 'runEnds', intervalMs: 1000, signal },
+        async () => {
+          const lease = await this.#read()
+          if (!lease || !isEnding(lease)) return true
+          if (await this.#isAlive(lease, signal)) return 'it is still active'
+          this.#dead.add(lease.metadata?.resourceVersion ?? '')
+          return true
+        },
+      ),
+    )
+  }
+
   /**
    * Takes the Lease and renews it until `release`.
    *
    * @param what the holder: `run 20261121-063012-k3f9`
    * @param onLost called if another run has taken over, because this process didn't renew in time
+   * @param signal once it is aborted, the Lease says that its holder is ending
    * @throws PreflightError that names the other run
    */
   async take(what: string, onLost: (error: Error) => void, signal?: AbortSignal): Promise<void> {
@@ -61,15 +83,17 @@ export class RunLease implements AsyncDisposable {
         if (statusOf(error) !== 409) throw error
       }
     }
-    this.#renewing = setInterval(() => {
-      this.#renew().catch((error: unknown) => {
+    const renew = (): void => {
+      this.#renew(signal?.aborted === true).catch((error: unknown) => {
         // After any other error, the next renewal tries again.
         if (!(error instanceof CleanupError)) return
         clearInterval(this.#renewing)
         this.#held = undefined
         onLost(error)
       })
-    }, RENEW_EVERY_MS)
+    }
+    signal?.addEventListener('abort', renew, { once: true })
+    this.#renewing = setInterval(renew, RENEW_EVERY_MS)
     this.#renewing.unref()
   }
 
@@ -88,15 +112,17 @@ export class RunLease implements AsyncDisposable {
   }
 
   /** @throws CleanupError if another run has taken over */
-  async #renew(): Promise<void> {
+  async #renew(isEnding: boolean): Promise<void> {
     const held = this.#held
     if (!held) return
     let renewed: V1Lease | undefined
     try {
       const spec = Object.assign({}, held.spec, { renewTime: new V1MicroTime() })
+      const annotations = { ...held.metadata?.annotations, ...(isEnding && { [ENDING]: 'true' }) }
+      const metadata = Object.assign({}, held.metadata, { annotations })
       renewed = await this.#cluster.coordination.replaceNamespacedLease({
         ...PLACE,
-        body: Object.assign({}, held, { spec }),
+        body: Object.assign({}, held, { metadata, spec }),
       })
     } catch (error) {
       if (![404, 409].includes(statusOf(error) ?? 0)) throw error
