@@ -2,6 +2,7 @@ import { Cluster, explainApiError, statusOf } from '../../cluster/kube/client/cl
 import { LoginError } from '../../cluster/kube/client/credential-plugin.ts'
 import { contextsHint } from '../../cluster/kube/client/kubeconfig.ts'
 import { explainMissing, missingRights } from '../../runner/preflight/rights/missing-rights.ts'
+import { judgeEbsController } from '../../runner/preflight/judges/storage.ts'
 import { dnsInOneZone } from '../../runner/preflight/judges/where-helpers-run.ts'
 import { lacksPodZoneLabels } from '../../base/model/kubernetes-version.ts'
 import { PreflightError } from '../../base/model/errors.ts'
@@ -129,13 +130,19 @@ async function checkDriver(cluster: Cluster): Promise<Finding> {
   try {
     const { items } = await cluster.storage.listCSIDriver()
     const names = items.map(({ metadata }) => metadata?.name ?? '?')
+    // `checkDns` reports it if these pods can't be listed.
+    const pods = await cluster.core
+      .listNamespacedPod({ namespace: 'kube-system', labelSelector: 'app=ebs-csi-controller' })
+      .catch(() => undefined)
+    const [failing] = judgeEbsController(pods?.items ?? [])
+    if (failing) return { ...failing, state: 'problem' }
     return names.includes('ebs.csi.aws.com')
       ? { check: 'CSI driver', state: 'ok', text: 'ebs.csi.aws.com' }
       : {
           check: 'CSI driver',
           state: 'problem',
           text: `ebs.csi.aws.com is not installed; installed drivers: ${names.join(', ') || 'none'}`,
-          todo: 'Install the EBS CSI driver (on EKS: the add-on aws-ebs-csi-driver).',
+          todo: 'Install the EBS CSI driver (on EKS: the add-on aws-ebs-csi-driver, with its IAM role).',
         }
   } catch (error) {
     return {
