@@ -34,6 +34,7 @@ test("no file in a run's folder has a secret, whichever process has read it", as
   for (const file of await filesBelow(dir, dir)) {
     if ((await read(file)).includes('canary-of')) leaking.push(file)
   }
+  expect(JSON.parse(await read('run.json')).zonefallVersion).toMatch(/^\d+\.\d+\.\d+/)
   expect(leaking).toEqual([])
   expect(run.output()).not.toContain('canary-of')
   expect(await read('logs/vitest.log')).toContain('written [redacted]')

@@ -25,6 +25,8 @@ export const runFileSchema = pastRunSchema.extend({
    * Increases if a field changes its meaning or is removed. All older formats can still be read.
    */
   format: z.literal([1, 2]),
+  /** The version of zonefall that began the run. Absent in older files. */
+  zonefallVersion: z.string().exactOptional(),
   startedAtEpochMs: z.number(),
   /** Contains the keys of the lab's own account, because faults need them. */
   target: targetSchema,

@@ -1,4 +1,5 @@
 import { join } from 'node:path'
+import manifest from '../../../package.json' with { type: 'json' }
 import { Cluster, orAbsent } from '../../cluster/kube/client/cluster.ts'
 import { PreflightError } from '../../base/model/errors.ts'
 import type { ScenarioInfo } from '../../base/model/scenario.ts'
@@ -185,6 +186,7 @@ async function openNewRun(
   const dir = join(options.out, runId)
   const run = await createRun(dir, {
     format: 2,
+    zonefallVersion: manifest.version,
     runId,
     startedAt: new Date(startedAtEpochMs).toISOString(),
     startedAtEpochMs,
