@@ -1,5 +1,7 @@
 import { execFileSync } from 'node:child_process'
+import { once } from 'node:events'
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { delimiter, dirname, join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
@@ -248,6 +250,48 @@ test.for<[string, string | Buffer]>([
   const plain = await readContext(file, 'c')
   writeFileSync(file, content)
   expect(await readContext(file, 'c')).toEqual(plain)
+})
+
+const withUser = (user: string): string => PLAIN.replace('{ token: t }', user)
+const withExec = (fields: string): string =>
+  withUser(
+    `{ exec: { apiVersion: client.authentication.k8s.io/v1beta1, command: absent-plugin, ${fields} } }`,
+  )
+
+test.runIf(needsTool('kubectl')).for<[string, string]>([
+  ['empty impersonation', withUser('{ token: t, as-user-extra: {}, as-groups: [], as-uid: "" }')],
+  ['an empty interactiveMode', withExec('interactiveMode: ""')],
+  ['variables without a value', withExec('env: [{ name: A, value: null }, { name: B }]')],
+  ['an empty argument', withExec('args: [eks, null]')],
+  ['another cluster without content', `${PLAIN}- name: other\n`],
+  ['a cluster without a name', `${PLAIN}- cluster: { server: "https://d" }\n`],
+  ['an empty entry', `${PLAIN}-\n`],
+  ['an extension without content', `${PLAIN}    extensions: [{ name: x }]\n`],
+  ['another context without content', PLAIN.replace('contexts: [', 'contexts: [{ name: o }, ')],
+  [
+    'other users that are incomplete',
+    PLAIN.replace(
+      'users: [',
+      'users: [{ name: o, user: { exec: { interactiveMode: x } } }, { name: p, user: { auth-provider: {} } }, ',
+    ),
+  ],
+])('one with %s: as kubectl reads it', async ([, content]) => {
+  // The kubectl of Google's SDK asks the server for its version, so the address is our own.
+  const server = createServer().listen(0, '127.0.0.1')
+  await once(server, 'listening')
+  const address = server.address()
+  const port = typeof address === 'object' ? address?.port : 0
+  await server[Symbol.asyncDispose]()
+  const file = write('incomplete', content.replace('c:6443', `127.0.0.1:${port}`))
+  expect(await asWeRead(file, 'c')).toEqual(asKubectlReads(file, 'c'))
+})
+
+test.for([
+  [withUser('{ exec: {} }'), 'without a command'],
+  [withExec('interactiveMode: never'), 'unknown interactiveMode'],
+  [withUser('{ as: x, as-user-extra: { a: [b] } }'), 'has as-user-extra'],
+] as const)('the user in use must be complete: %#', async ([content, message]) => {
+  await expect(readContext(write('incomplete', content), 'c')).rejects.toThrow(message)
 })
 
 test('a field of the wrong type is named in the first line of the cause', async () => {

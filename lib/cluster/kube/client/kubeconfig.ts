@@ -10,6 +10,13 @@ import { shellWord } from '../../../base/std/shell-word.ts'
 
 const text = z.string().nullish()
 const flag = z.boolean().nullish()
+/** Go reads a missing text as an empty one. */
+const textOrEmpty = text.transform((value) => value ?? '')
+
+/** kubectl reads a missing part as an empty one, and minds that only in the context that it uses. */
+function orEmpty<Schema extends z.ZodType>(schema: Schema): z.ZodType<z.output<Schema>> {
+  return z.preprocess((value) => value ?? {}, schema)
+}
 
 const clusterSchema = z.looseObject({
   server: text,
@@ -18,17 +25,19 @@ const clusterSchema = z.looseObject({
   'insecure-skip-tls-verify': flag,
   'tls-server-name': text,
   'proxy-url': text,
-  extensions: z.array(z.looseObject({ name: text, extension: z.unknown() })).nullish(),
+  extensions: z
+    .array(orEmpty(z.looseObject({ name: text, extension: z.unknown().optional() })))
+    .nullish(),
 })
 
 const execSchema = z.looseObject({
   apiVersion: text,
-  command: z.string().min(1),
-  args: z.array(z.string()).nullish(),
-  env: z.array(z.looseObject({ name: z.string(), value: z.string() })).nullish(),
+  command: textOrEmpty,
+  args: z.array(textOrEmpty).nullish(),
+  env: z.array(orEmpty(z.looseObject({ name: textOrEmpty, value: textOrEmpty }))).nullish(),
   installHint: text,
   provideClusterInfo: flag,
-  interactiveMode: z.enum(['Never', 'IfAvailable', 'Always']).nullish(),
+  interactiveMode: text,
 })
 
 /** The command that gives a user's credentials. */
@@ -45,15 +54,21 @@ const userSchema = z.looseObject({
   'client-key-data': text,
   as: text,
   exec: execSchema.nullish(),
-  'auth-provider': z.looseObject({ name: z.string() }).nullish(),
+  'auth-provider': z.looseObject({ name: textOrEmpty }).nullish(),
 })
 
 const contextSchema = z.looseObject({ cluster: text, user: text })
 
 const fileSchema = z.looseObject({
-  clusters: z.array(z.looseObject({ name: z.string(), cluster: clusterSchema })).nullish(),
-  users: z.array(z.looseObject({ name: z.string(), user: userSchema.nullish() })).nullish(),
-  contexts: z.array(z.looseObject({ name: z.string(), context: contextSchema })).nullish(),
+  clusters: z
+    .array(orEmpty(z.looseObject({ name: textOrEmpty, cluster: orEmpty(clusterSchema) })))
+    .nullish(),
+  users: z
+    .array(orEmpty(z.looseObject({ name: textOrEmpty, user: userSchema.nullish() })))
+    .nullish(),
+  contexts: z
+    .array(orEmpty(z.looseObject({ name: textOrEmpty, context: orEmpty(contextSchema) })))
+    .nullish(),
 })
 
 /**
@@ -61,6 +76,8 @@ const fileSchema = z.looseObject({
  * differ from kubectl's.
  */
 const NOT_SENT = ['as-uid', 'as-groups', 'as-user-extra'] as const
+
+const INTERACTIVE_MODES = new Set(['', 'Never', 'IfAvailable', 'Always'])
 
 /**
  * The name of the extension in which a cluster has settings for its users' plugins, by the
@@ -131,7 +148,20 @@ export async function readContext(kubeconfig: string, context: string): Promise<
       `The cluster ${found.cluster} of the kubeconfig ${kubeconfig} has no server with an address like https://host:6443.`,
     )
   }
-  const unsent = NOT_SENT.find((key) => user[key] !== undefined && user[key] !== null)
+  if (user.exec?.command === '') {
+    throw new PreflightError(
+      `The user ${found.user} of the kubeconfig ${kubeconfig} has an exec without a command.`,
+    )
+  }
+  if (!INTERACTIVE_MODES.has(user.exec?.interactiveMode ?? '')) {
+    throw new PreflightError(
+      `The user ${found.user} of the kubeconfig ${kubeconfig} has an unknown interactiveMode.`,
+      {
+        hint: 'Choose from: Never, IfAvailable, Always.',
+      },
+    )
+  }
+  const unsent = NOT_SENT.find((key) => Object.keys(user[key] ?? {}).length > 0)
   if (unsent !== undefined) {
     throw new PreflightError(`The user ${found.user} has ${unsent}, which zonefall can't send.`, {
       hint: 'Name a context whose user acts as nobody else, or has `as` alone.',
