@@ -1,7 +1,7 @@
 /** Remembers which plain data fixtures have returned to a scenario, such as the rows of a query. */
 export class ReadData {
   readonly #objects = new WeakSet<object>()
-  /** The numbers and texts in that data, and the lengths of its lists, all as texts. */
+  /** The simple values in that data, and the lengths of its lists, all as texts. */
   readonly #values = new Set<string>()
   #lastReadMs = 0
   #lastOwnWaitMs = 0
@@ -41,9 +41,9 @@ export class ReadData {
 /** A longer text, such as a dump, is not worth its memory. */
 const MAX_LENGTH = 1000
 
-function isValue(value: unknown): value is string | number | bigint {
+function isValue(value: unknown): value is string | number | bigint | boolean {
   if (typeof value === 'string') return value.length <= MAX_LENGTH
-  return typeof value === 'number' || typeof value === 'bigint'
+  return ['number', 'bigint', 'boolean'].includes(typeof value)
 }
 
 function isData(value: unknown): value is object {

@@ -23,7 +23,12 @@ const ONE_REPLICA = FAULTS.map(([name]): Defect => ({
   name: `one-replica-in-${name}`,
   defect: 'The keyspaces keep one copy of each row.',
   seams: { replicationFactor: 1 },
-  red: { id: `cassandra/failover/${name}`, errorClass: 'AvailabilityError', reason: /QUORUM/ },
+  // The ring's random tokens decide which rows the victim has, and so which check fails first.
+  red: {
+    id: `cassandra/failover/${name}`,
+    errorClass: 'CheckFailedError',
+    reason: /QUORUM|at ALL succeeded|were lost|downtime|replicas, not 3/,
+  },
 }))
 
 /** Defects that each fault of `npm test` must notice. */
