@@ -285,7 +285,8 @@ export function zonesWithLimits(evidence: readonly Evidence[]): ReadonlySet<stri
 
 /** `longest time without an answer during the fault` */
 export function whatText({ what, phase }: Measure): string {
-  return phase === undefined ? what : `${what} ${phase} the fault`
+  if (phase === undefined) return what
+  return `${what} ${phase === 'recovering' ? 'while recovering from' : phase} the fault`
 }
 
 /** The measured values that broke their limit. */
