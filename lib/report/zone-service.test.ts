@@ -23,6 +23,15 @@ const serve = (operations: readonly ServedOperation[], window = WINDOW) =>
   zoneService({ zone: 'a', operations, clockUncertaintyMs: 2 }, window)
 
 describe('the service of a zone', () => {
+  it.for([
+    ['ok', true],
+    ['fail', false],
+  ] as const)('ends steadily after some slow answers that were %s: %s', ([outcome, recovered]) => {
+    const slow = [30, 36, 42, 48].flatMap((second) => load(second, second + 1, outcome, 1500))
+    const prompt = load(0, 60).filter((one) => !slow.some(({ dueMs }) => dueMs === one.dueMs))
+    expect(downtimeOf([serve([...prompt, ...slow])], 'writes')).toMatchObject({ recovered })
+  })
+
   it('has the downtime that comes after the pods are back, until the load ends', () => {
     const lastReads = load(56, 59, 'fail').map((one) => ({ ...one, kind: 'read-set' as const }))
     const { outages } = serve([

@@ -95,7 +95,7 @@ export function zoneService(
       outagesAfterHeal: badSecondsOf(waiting, hasFailed, healMs, endMs),
     }),
   })
-  const atMost = downtimeIf(({ outcome }) => outcome !== 'ok')
+  const atMost = downtimeIf(hasFailedAtMost)
   const proven = waiting.some(isUnrecorded)
     ? downtimeIf((operation) => operation.outcome !== 'ok' && !isUnrecorded(operation))
     : atMost
@@ -105,6 +105,19 @@ export function zoneService(
     const last = outagesOf(own, { fromMs, steadyMs, untilMs }).at(-1)
     return badMs > 0 && !recovered && last !== undefined && last.servedMs === undefined
   })
+  // The checks judge steadiness only from when everything is back, and so must the figure beside them.
+  const atEnd = badSecondsOf(
+    waiting,
+    hasFailedAtMost,
+    Math.max(fromMs, Math.floor(endMs) - SETTLED_MS - 1),
+    endMs,
+  )
+  const steadyAtEnd = (['writes', 'reads'] as const).filter(
+    (kind) =>
+      !atMost.outages[kind].recovered &&
+      atEnd[kind].recovered &&
+      !waiting.some((one) => one.dueMs >= steadyMs && one.dueMs < endMs && hasFailedAtMost(one)),
+  )
   return {
     zone,
     due: due.length,
@@ -116,12 +129,18 @@ export function zoneService(
       : recovery(outages, fromMs, Math.min(untilMs, waiting.at(-1)?.dueMs ?? fromMs))),
     ...(waiting.length === 0 ? {} : atMost),
     ...(stillDown.length > 0 && { stillDown }),
+    ...(steadyAtEnd.length > 0 && { steadyAtEnd }),
     ...(unrecorded > 0 && { unrecorded }),
     ...(totalMs(proven) < totalMs(atMost) && { proven }),
     ...(p99Ms === undefined ? {} : { p99Ms: round(p99Ms) }),
     ...(p99BeforeMs === undefined ? {} : { p99BeforeMs: round(p99BeforeMs) }),
     clockUncertaintyMs: round(clockUncertaintyMs),
   }
+}
+
+/** An operation without a record may have failed. */
+function hasFailedAtMost({ outcome }: ServedOperation): boolean {
+  return outcome !== 'ok'
 }
 
 function isRead({ kind }: ServedOperation): boolean {

@@ -69,7 +69,7 @@ for (const { name, ordinal, tier, hold, typicalSeconds } of RETURNS) {
       const victim = await cassandra.pod(ordinal)
       const clients = await cassandra.clientsInEveryZone({ workload: 'set' })
       await clients.start()
-      await clients.untilServed({ operations: 100 })
+      await clients.untilSteady()
 
       const outage = await faults.cordonZone(victim.zone)
       await victim.delete()
@@ -158,7 +158,7 @@ scenario(
     await victim.watch()
     const clients = await cassandra.clientsInEveryZone({ workload: 'set' })
     await clients.start()
-    await clients.untilServed({ operations: 100 })
+    await clients.untilSteady()
 
     // Without force, a Xen instance would keep the volume.
     const detached = await faults.detachVolume(victim, { force: true })
@@ -198,7 +198,7 @@ scenario(
     await victim.watch()
     const clients = await cassandra.clientsInEveryZone({ workload: 'set' })
     await clients.start()
-    await clients.untilServed({ operations: 100 })
+    await clients.untilSteady()
 
     const terminated = await faults.terminateInstance(victim, { outOfService: true })
     // With a spare node and a slow shutdown, the pod may be back already. The clients see all of it.

@@ -76,6 +76,11 @@ const zoneServiceSchema = z.object({
   servedAgainMs: z.number().exactOptional(),
   /** The bad seconds, to which the goal `rto` applies. Absent in reports of earlier versions. */
   outages: outagesSchema.exactOptional(),
+  /** The kinds that were steady at the end, although `outages` doubts that for earlier slow answers. */
+  steadyAtEnd: z
+    .array(z.enum(['writes', 'reads']))
+    .readonly()
+    .exactOptional(),
   /** The kinds that had downtime, and no answer after their last failure; absent if there are none. */
   stillDown: z
     .array(z.enum(['writes', 'reads']))
@@ -127,6 +132,7 @@ function zoneDowntime(zone: ZoneService, kind: 'writes' | 'reads'): Downtime | u
   if (!outages) return { badMs: rtoMs ?? longestGapMs, recovered: rtoMs !== undefined }
   const { badMs, recovered, errorRate } = (proven?.outages ?? outages)[kind]
   if (proven) return badMs === 0 ? undefined : { badMs, recovered: false }
+  if (zone.steadyAtEnd?.includes(kind)) return { badMs, recovered: true }
   // Without any error, a service is steady unless it was hardly asked.
   return badMs === 0 && errorRate === 0 && !recovered ? undefined : { badMs, recovered }
 }

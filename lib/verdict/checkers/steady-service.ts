@@ -7,8 +7,10 @@ import { faultBeginNs, type Phase } from './phases.ts'
 export const STEADY_NS = 5e9
 /** A client sends only a few reads a second, so this many bad ones may be chance. */
 export const BY_CHANCE = 2
+/** With fewer acknowledged operations a verdict is unknown, because the load was not there. */
+export const MIN_ACKNOWLEDGED = 20
 /** The time before a fault that is judged, and the shares that make its service bad. */
-const BEFORE = { lengthNs: 10e9, failed: 0.1, failedOrSlow: 0.5 } as const
+const BEFORE = { lengthNs: STEADY_NS, failed: 0.1, failedOrSlow: 0.5 } as const
 
 /** Whether writes and reads were both steady at the end of this time. */
 export function isSteadyAt(
@@ -20,6 +22,26 @@ export function isSteadyAt(
   const present = groups.filter((attempts) => attempts.length > 0)
   const window = { fromNs, untilNs, steadyNs: STEADY_NS }
   return present.length > 0 && present.every((one) => measureOutage(one, window).recovered)
+}
+
+/**
+ * Whether each zone had so many answers in this time that a check can rest on them. Reads are rare
+ * and come at random, so a steady stretch may have none.
+ */
+export function hasEnoughAnswers(
+  history: readonly OperationRecord[],
+  { fromNs, untilNs }: Pick<Phase, 'fromNs' | 'untilNs'>,
+): boolean {
+  const groups = groupsIn(history)
+  return [...Map.groupBy(history, ({ zone }) => zone).values()].every((ofZone) => {
+    const answered = ofZone.filter(
+      ({ outcome, dueNs }) => outcome === 'ok' && dueNs >= fromNs && dueNs < untilNs,
+    )
+    return (
+      answered.length > MIN_ACKNOWLEDGED &&
+      groups.every((group) => answered.filter((one) => isOf(one, group)).length > BY_CHANCE)
+    )
+  })
 }
 
 /**

@@ -13,7 +13,7 @@ import {
   phasesOfClaim,
   type ServiceClaim,
 } from '../../../verdict/checkers/service.ts'
-import { badBeforeFault } from '../../../verdict/checkers/steady-service.ts'
+import { badBeforeFault, MIN_ACKNOWLEDGED } from '../../../verdict/checkers/steady-service.ts'
 import { AvailabilityError, DataLossError, InconclusiveError } from '../../../base/model/errors.ts'
 import type { Judgement } from '../../../base/model/verdict.ts'
 import { pollOrLast } from '../../../base/std/poll.ts'
@@ -37,8 +37,6 @@ import {
 import { withOptions } from '../../../base/model/call-options.ts'
 import { CLIENTS_CHECKS } from './clients-options.ts'
 
-/** With fewer acknowledged operations the verdict is unknown, because the load was not there. */
-const MIN_ACKNOWLEDGED = 20
 const HISTORIES =
   "Look at what was away at that time, in the picture of report.html. The page also links each zone's operations."
 

@@ -5,7 +5,11 @@ import { pollOrLast, until, WaitTimeoutError } from '../../../base/std/poll.ts'
 import { formatDuration } from '../../../base/std/text.ts'
 import type { RemoteAgent } from '../../../traffic/agent/remote/remote-agent.ts'
 import { groupsIn, isOf, type OperationGroup } from '../../../verdict/checkers/operation-groups.ts'
-import { BY_CHANCE, isSteadyAt } from '../../../verdict/checkers/steady-service.ts'
+import {
+  BY_CHANCE,
+  hasEnoughAnswers,
+  isSteadyAt,
+} from '../../../verdict/checkers/steady-service.ts'
 import type { CheckedClients } from './checked-clients.ts'
 
 type RunningClients = Pick<CheckedClients, 'context' | 'nowNs' | 'recordsSoFar' | 'phases'>
@@ -72,7 +76,7 @@ export async function untilSteady(
   },
 ): Promise<void> {
   const { zones, of, limitMs } = wait
-  const { fromNs: changedNs = 0, seenNs = [] } = clients.phases().at(-1) ?? {}
+  const { name, fromNs: changedNs = 0, seenNs = [] } = clients.phases().at(-1) ?? {}
   const fromNs = Math.max(changedNs, ...seenNs)
   const look = (): boolean => {
     const nowNs = clients.nowNs()
@@ -84,7 +88,8 @@ export async function untilSteady(
       ({ dueNs, error }) => error === NO_RECORD && dueNs > nowNs - REPORTED_WITHIN_NS,
     )
     const untilNs = Math.min(nowNs, ...open.map(({ dueNs }) => dueNs))
-    return isSteadyAt(records, { fromNs, untilNs })
+    const window = { fromNs, untilNs }
+    return isSteadyAt(records, window) && (name !== 'during' || hasEnoughAnswers(records, window))
   }
   const isSteady = await pollOrLast(
     { what: 'steady service', budget: 'clientsSteady', budgetMs: limitMs },
@@ -92,10 +97,10 @@ export async function untilSteady(
     (answer) => answer,
   )
   if (isSteady) return
-  clients.context.run.timeline.emit({
-    kind: NOTICE,
-    text: `Service in ${zones.join(', ')} did not become steady within ${formatDuration(limitMs)}.`,
-  })
+  const text = `Service in ${zones.join(', ')} did not become steady within ${formatDuration(limitMs)}.`
+  if (name === 'before')
+    throw new InconclusiveError(`${text} No fault had begun.`, { mayBeLoad: true })
+  clients.context.run.timeline.emit({ kind: NOTICE, text })
 }
 
 /** The number of acknowledged operations in the agent's last report. */

@@ -188,7 +188,7 @@ export class Clients {
 
   /**
    * Waits until writes and reads have had no downtime for 5 s since the latest fault or recovery. If
-   * that doesn't happen in time, the scenario goes on, and `toHaveBeenAvailableIn` judges the downtime.
+   * that takes too long after a fault, the scenario goes on, and `toHaveBeenAvailableIn` judges the downtime.
    */
   async untilSteady(
     options: {
