@@ -99,6 +99,8 @@ const writes: Trouble = (_second, { kind }) => kind === 'insert' && FAILED
 const reads: Trouble = (_second, { kind }) => kind !== 'insert' && FAILED
 const aThird: Trouble = (_second, { index }) => index % 3 === 0 && FAILED
 const silent: Trouble = (_second, { zone }) => zone === 'a' && { outcome: 'info', error: NO_RECORD }
+const slow: Trouble = (_second, { dueNs }) => ({ doneNs: dueNs + 1.5 * S })
+const slowThenDown = between(10, 90, (second, one) => (second < 20 ? slow(second, one) : FAILED))
 const hangs = (from: number, until: number) =>
   between(from, until, () => ({ doneNs: (until + 0.1) * S }))
 const twoReads = between(
@@ -178,6 +180,8 @@ export const cases: Cases = {
     goOn('unknown', /healed before/, { startAt: 21, healAt: 24, trouble: hangs(20, 24) }),
     goOn('unknown', /was over when the check began/, { startAt: 91 }),
     goOn('unknown', /bad even before the fault/, { startAt: 21, trouble: between(5, 90) }),
+    goOn('true', /25 or more/, { startAt: 21, trouble: between(10, 20, slow) }),
+    goOn('unknown', /took over a second/, { startAt: 21, trouble: slowThenDown }),
     goOn('unknown', /reported too few/, { startAt: 21, trouble: between(20, 90, silent) }),
     goOn('empty', /too few operations/, { startAt: 21, records: [] }),
   ],
@@ -202,6 +206,8 @@ export const cases: Cases = {
     allServed('unknown', /only after the heal/, { healAt: 30, trouble: hangs(26, 30) }),
     during('unknown', /bad even before the fault/, { trouble: between(5, 90) }),
     during('unknown', /bad even before the fault/, { trouble: between(5, 20, writes) }),
+    during('true', /longest gap/, { trouble: between(10, 20, slow) }),
+    during('unknown', /took over a second/, { trouble: slowThenDown }),
     during('unknown', /in a was not measured/, { trouble: between(21, 210, silent) }),
     during('empty', /sent no operations/, { records: [] }),
     throughout('empty', /saw no fault/, { endAt: 15 }),

@@ -48,8 +48,8 @@ export function checkGoingOn(
       true,
     )
   }
-  const badBefore = badBeforeFault(load, phases, of)
-  if (badBefore.length > 0) return { ...unknown(badBefore.join(' '), true), mayBeLoad: true }
+  const failedBefore = badBeforeFault(load, phases, of, false)
+  if (failedBefore.length > 0) return { ...unknown(failedBefore.join(' '), true), mayBeLoad: true }
 
   const healNs = phase?.name === 'during' && phase !== phases.at(-1) ? phase.untilNs : Infinity
   const due = load.filter(({ dueNs }) => dueNs >= fromNs && dueNs < healNs)
@@ -91,6 +91,8 @@ export function checkGoingOn(
       false,
     )
   }
+  const slowBefore = badBeforeFault(load, phases, of)
+  if (slowBefore.length > 0) return { ...unknown(slowBefore.join(' '), false), mayBeLoad: true }
   const summary = `The clients got too few answers (${counts}).`
   return { verdict: 'false', isFinal: false, summary, answers: answered.length }
 }

@@ -48,7 +48,9 @@ export function checkService(
   const records = history.filter((one) => isOf(one, claim.of) && (!one.pinned || isRefusal))
   const own = records.filter(({ zone }) => claim.zones.includes(zone))
   const result = judgeRecords(records, claim, clock)
-  const doubts = claim.phase === 'before' ? [] : badBeforeFault(own, clock.phases, claim.of)
+  const slowIsBad = isRefusal || result.verdict !== 'true'
+  const doubts =
+    claim.phase === 'before' ? [] : badBeforeFault(own, clock.phases, claim.of, slowIsBad)
   const silent = [...new Set(own.filter(isUnrecorded).map(({ zone }) => zone))]
   if (silent.length > 0) {
     const recorded = records.filter((one) => !isUnrecorded(one))

@@ -49,12 +49,14 @@ export function hasEnoughAnswers(
  * the fault. An operation that the fault has hit counts only if it was slow before.
  *
  * @param history of the zones and the operations that a check is about
+ * @param slowIsBad false for a claim of service that has held, because slow answers can't explain that
  * @returns sentences; none if service was good
  */
 export function badBeforeFault(
   history: readonly OperationRecord[],
   phases: readonly Phase[],
-  of?: OperationGroup,
+  of: OperationGroup | undefined,
+  slowIsBad = true,
 ): string[] {
   const faultNs = faultBeginNs(phases)
   if (faultNs === undefined) return []
@@ -73,7 +75,7 @@ export function badBeforeFault(
         count > Math.max(BY_CHANCE, all.length * share)
       const isBad =
         isOver(failed.length, BEFORE.failed) ||
-        isOver(failed.length + slow.length, BEFORE.failedOrSlow)
+        (slowIsBad && isOver(failed.length + slow.length, BEFORE.failedOrSlow))
       return isBad
         ? `Service was bad even before the fault: of the last ${all.length} ${group} in ${zone}, ${failed.length} failed and ${slow.length} took over a second.`
         : []
