@@ -82,6 +82,13 @@ describe('runStep', () => {
     expect(existsSync(join(root, 'alive'))).toBe(false)
   })
 
+  it('lets a step go on while it prints, and stops it once it is silent', async () => {
+    const script = `let n = 0; setInterval(() => n < 40 && console.log(++n), 100)`
+    const result = await runStep(root, step(script, { limitMs: 3000, limitsSilence: true }), never)
+    expect(result.reason).toMatch(/^no output for/)
+    expect(result.tail.at(-1)).toBe('40')
+  })
+
   it('ends a daemon that a step leaves behind in a session of its own', async () => {
     const script = `const daemon = require('child_process').spawn('sleep', ['100'], { detached: true, stdio: 'ignore' })
       daemon.unref(); console.log(daemon.pid)`

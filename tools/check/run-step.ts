@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { closeSync, mkdirSync, openSync, readFileSync, rmSync } from 'node:fs'
+import { closeSync, mkdirSync, openSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { formatDuration } from '../../lib/base/std/text.ts'
@@ -112,7 +112,8 @@ async function runCommand(
     },
   })
   closeSync(output)
-  const limit = AbortSignal.timeout(step.limitMs)
+  using timer = limitOf(step, log)
+  const limit = timer.signal
   try {
     await once(child, 'exit', { signal: AbortSignal.any([signal, limit]) })
     const code = child.exitCode
@@ -120,12 +121,28 @@ async function runCommand(
   } catch (error) {
     if (signal.aborted) return { code: 1, reason: 'interrupted', wasCutOff: true }
     if (limit.aborted) {
-      return { code: 1, reason: `not done after ${formatDuration(step.limitMs)}`, wasCutOff: true }
+      const how = step.limitsSilence ? 'no output for' : 'not done after'
+      return { code: 1, reason: `${how} ${formatDuration(step.limitMs)}`, wasCutOff: true }
     }
     return { code: 1, reason: `${program} could not be started (run npm ci): ${messageOf(error)}` }
   } finally {
     if (child.pid !== undefined) await endProcesses(child.pid, mark)
   }
+}
+
+/** Its signal is aborted when the step's time is over. */
+function limitOf(
+  { limitMs, limitsSilence }: CheckStep,
+  log: string,
+): Disposable & { readonly signal: AbortSignal } {
+  const over = new AbortController()
+  const check = (): void => {
+    const leftMs = limitsSilence ? statSync(log).mtimeMs + limitMs - Date.now() : 0
+    if (leftMs > 0) timer = setTimeout(check, leftMs)
+    else over.abort()
+  }
+  let timer = setTimeout(check, limitMs)
+  return { signal: over.signal, [Symbol.dispose]: () => clearTimeout(timer) }
 }
 
 /** Sends SIGTERM to the group and the marked processes, and after a while SIGKILL. */

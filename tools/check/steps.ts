@@ -13,6 +13,8 @@ export interface CheckStep {
   readonly env?: Readonly<Record<string, string>>
   /** After this time it is stopped and counts as failed. */
   readonly limitMs: number
+  /** Set if the time counts from its last output, so that a slow machine can't break the limit. */
+  readonly limitsSilence?: true
   /** It runs only when `--only` names it. */
   readonly onlyNamed?: true
   /** The reason why it can't run here, if there is one. */
@@ -64,6 +66,7 @@ export function checkSteps(labFiles: readonly string[]): readonly CheckStep[] {
       command: ['vitest', 'run'],
       counts: 'vitest',
       limitMs: 15 * MINUTE_MS,
+      limitsSilence: true,
     },
     {
       name: 'lab',
