@@ -100,8 +100,12 @@ function expectedVerdict(id: string, reds: readonly ExpectedRed[]): SeenVerdict 
   const red = reds.find((one) => one.id === id)
   if (red === undefined) return { id, outcome: 'pass', errorClass: undefined }
   const outcome = UNKNOWN.includes(red.errorClass) ? 'unknown' : 'fail'
-  const isAny = red.errorClass === 'CheckFailedError'
-  return { id, outcome, errorClass: isAny ? expect.any(String) : red.errorClass }
+  const anyClass = expect.any(String)
+  return {
+    id,
+    outcome,
+    errorClass: red.errorClass === 'CheckFailedError' ? anyClass : red.errorClass,
+  }
 }
 
 const byId = (a: SeenVerdict, b: SeenVerdict) => a.id.localeCompare(b.id)
