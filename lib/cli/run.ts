@@ -6,6 +6,7 @@ import { asksForFix } from '../report/answer.ts'
 import { createReporter } from '../report/terminal.ts'
 import { toReportJson } from '../report/json.ts'
 import { refuseUnfitHost } from '../cluster/targets/lab-host.ts'
+import { endWithCancelledStep } from './cancelled-step.ts'
 import { commandLineOf } from './command-line.ts'
 import { chartAdvice } from './chart-advice.ts'
 import { reportAnswers } from './answer-at-once.ts'
@@ -33,6 +34,7 @@ export async function run(
   flags: RunFlags,
   command: Command,
 ): Promise<void> {
+  endWithCancelledStep()
   checkDebugging(filters, flags)
   const asked = await readRequest(filters, { ...flags, ...(flags.inspect && { parallel: 1 }) })
   if ('evident' in asked) return reportAnswers(asked.evident, flags)

@@ -3,7 +3,6 @@ import { type Command, CommanderError } from 'commander'
 import { addPublicName } from '../base/std/known-secrets.ts'
 import { messageOf } from '../base/std/message-of.ts'
 import { redactTerminal } from '../base/std/redact.ts'
-import { endWithCancelledStep } from './cancelled-step.ts'
 import { forgetLatest } from './forget-latest.ts'
 import { giveToSudoUser } from './give-to-sudo-user.ts'
 import { readHabits } from './habits.ts'
@@ -14,7 +13,6 @@ export async function start(): Promise<void> {
   // The hints repeat these words.
   for (const word of process.argv.slice(2)) addPublicName(word)
   redactTerminal()
-  if (process.argv[2] === 'run') endWithCancelledStep()
   try {
     forgetLatest(process.argv.slice(2))
     const program = makeProgram().hook('preAction', (_program, command) => giveReports(command))
