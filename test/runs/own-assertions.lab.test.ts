@@ -18,7 +18,7 @@ test("a scenario's own assertions decide its verdict, and a false one gives exit
     },
     { outcome: 'pass', evidence: [{ check: 'there is a try for each zone', data: { tries: 3 } }] },
     { outcome: 'fail', reason: expect.stringContaining('to deeply equal []') },
-    { outcome: 'unknown', reason: expect.stringContaining('ended without a single check.') },
+    { outcome: 'unknown', reason: expect.stringContaining('no matcher was called') },
   ])
 })
 

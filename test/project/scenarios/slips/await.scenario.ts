@@ -19,7 +19,11 @@ class NodeExpectations extends Expectations {
     return this.check('cordoned nodes', PlacementError, async () => {
       const { items } = await this.#context.run.cluster.core.listNode()
       const summary = `${items.filter(({ spec }) => spec?.unschedulable).length} nodes are cordoned.`
-      return { wrong: summary.startsWith(`${count} `) ? [] : [summary], summary }
+      return {
+        wrong: summary.startsWith(`${count} `) ? [] : [summary],
+        summary,
+        examined: items.length,
+      }
     })
   }
 }
@@ -43,7 +47,7 @@ scenario('fault', { title: 'a zone is cordoned', faults }, async (fixtures) => {
   void fixtures.faults.cordonZone(fixtures.zones[0]?.name ?? '')
 })
 
-scenario('late', { title: 'a zone is cordoned later', faults }, async (fixtures) => {
+scenario('late', { title: 'a zone is cordoned later' }, async (fixtures) => {
   await nodesOf(fixtures).toHaveCordoned(0)
   void setTimeout(500).then(() => fixtures.faults.cordonZone(fixtures.zones[0]?.name ?? ''))
 })
