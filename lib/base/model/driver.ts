@@ -166,6 +166,8 @@ export interface QuerySession {
   command?(command: DatabaseCommand): Promise<unknown>
   /** The server's code for an error that is its answer; undefined for any other error. */
   codeOf(error: unknown): string | undefined
+  /** The code for a request that the server can't parse. */
+  readonly syntaxErrorCode?: string
   /** Ends the connection at once, also in the middle of a request. */
   close(): void | Promise<void>
 }

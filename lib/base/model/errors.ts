@@ -66,10 +66,13 @@ export class ScenarioTimeoutError extends InconclusiveError {}
 export class QueryError extends InconclusiveError {
   /** The server's code: `23505`, `ER_DUP_ENTRY`, `READONLY`. */
   readonly code: string
+  /** Whether the server could not parse the request. */
+  readonly isSyntaxError: boolean
 
-  constructor(message: string, code: string, cause: unknown) {
+  constructor(message: string, code: string, cause: unknown, isSyntaxError = false) {
     super(message, { cause })
     this.code = code
+    this.isSyntaxError = isSyntaxError
   }
 }
 /**

@@ -1,9 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, test } from 'vitest'
 import { expect as that } from '../../../fixtures/expect.ts'
-import { InconclusiveError, PlacementError } from '../../base/model/errors.ts'
+import { InconclusiveError, PlacementError, QueryError } from '../../base/model/errors.ts'
 import type { Evidence } from '../../base/model/scenario.ts'
 import type { CausedFault } from '../../verdict/scenario/proof.ts'
+import { PodAccess } from '../scenario/pods/pod-access.ts'
+import { countedAssert } from './assertions/counted-assert.ts'
 import { check } from './assertions/check.ts'
 import { placeOfCall } from './check-calls.ts'
 import { outcomeOfError, outcomeOfEvidence } from './outcome.ts'
@@ -17,6 +19,11 @@ function newWorld() {
   const record = (item: Evidence) => evidence.push({ atMs: tick(), ...item })
   const db = {
     query: () => sleep(1, [{ id: 1 }]),
+    none: () => sleep(1, []),
+    refuse: (code: string) =>
+      Promise.reject(new QueryError('No.', code, undefined, code === 'SYNTAX')),
+    pod: (pod = 'db-0'): Promise<PodAccess> =>
+      sleep(1, Reflect.construct(PodAccess, [undefined, { pod, zone: 'a', ready: true }, 'db'])),
     kill: async () => {
       await sleep(1)
       faults.push({ name: 'kill', place: placeOfCall(), beganAtMs: tick(), seenAtMs: tick() })
@@ -170,4 +177,94 @@ test('a line that has held before a fault counts again after it', async () => {
     await verify()
   })
   expect(result).toEqual({ outcome: 'pass' })
+})
+
+test.for<[string, (pod: PodAccess) => unknown]>([
+  ['readiness', (pod) => that(pod.placement.ready).toBe(true)],
+  ['zone', (pod) => that(pod.zone).toBe('a')],
+])("a pod's %s is as old as its handle", async ([, assert]) => {
+  const old = await conduct(async (db) => {
+    const pod = await db.pod()
+    await (await db.kill()).heal()
+    assert(pod)
+  })
+  expect(old.reason).toMatch(/^No check looked after the fault kill/)
+  const fresh = await conduct(async (db) => {
+    assert(await db.pod())
+    await (await db.kill()).heal()
+    assert(await db.pod())
+  })
+  expect(fresh).toEqual({ outcome: 'pass' })
+})
+
+test.for<[string, RegExp, Body]>([
+  [
+    'two empty results',
+    /both results are empty/,
+    async (db) => that(await db.none()).toEqual(await db.none()),
+  ],
+  [
+    'the same, with resolves',
+    /both results are empty/,
+    async (db) => {
+      const before = await db.none()
+      await that(db.none()).resolves.toEqual(before)
+    },
+  ],
+  [
+    'a result and itself',
+    /with itself/,
+    async (db) => {
+      const rows = await db.query()
+      countedAssert.deepEqual(rows, rows)
+    },
+  ],
+  [
+    'not.toContain with a row',
+    /by identity/,
+    async (db) => that(await db.query()).not.toContain({ id: 1 }),
+  ],
+  [
+    'not.toBe with the same pod',
+    /by identity/,
+    async (db) => that(await db.pod()).not.toBe(await db.pod()),
+  ],
+  [
+    'notEqual with the same pod',
+    /by identity/,
+    async (db) => countedAssert.notEqual(await db.pod(), await db.pod()),
+  ],
+  [
+    'rejects with a syntax error',
+    /syntax error/,
+    (db) => that(db.refuse('SYNTAX')).rejects.toThrow(),
+  ],
+  ['assert.rejects with one', /syntax error/, (db) => countedAssert.rejects(db.refuse('SYNTAX'))],
+  [
+    'every with an async callback',
+    /every\(\) doesn't await its callback, which calls query\(\) \(check-calls/,
+    (db) =>
+      // oxlint-disable-next-line typescript/no-misused-promises -- That is the mistake.
+      that([1].every(async () => (await db.query()).length === 7)).toBe(true),
+  ],
+])("an assertion that can't fail makes the scenario unknown: %s", async ([, reason, mistake]) => {
+  expect(await conduct(within(mistake))).toMatchObject({
+    outcome: 'unknown',
+    reason: expect.stringMatching(reason),
+  })
+})
+
+test.for<[string, Body]>([
+  ['no rows, as expected', async (db) => that(await db.none()).toEqual([])],
+  ['two results with rows', async (db) => that(await db.query()).toEqual(await db.query())],
+  ['a row that is absent', async (db) => that(await db.query()).not.toContain({ id: 2 })],
+  ['another pod', async (db) => that(await db.pod()).not.toBe(await db.pod('db-1'))],
+  ['any other refusal', (db) => that(db.refuse('READONLY')).rejects.toThrow()],
+  [
+    'a syntax error that is named',
+    (db) => that(db.refuse('SYNTAX')).rejects.toMatchObject({ code: 'SYNTAX' }),
+  ],
+  ['calls in map', (db) => Promise.all([1].filter(Boolean).map(() => db.query()))],
+])('an assertion about %s passes', async ([, body]) => {
+  expect(await conduct(within(body))).toEqual({ outcome: 'pass' })
 })

@@ -1,13 +1,24 @@
+const pods = new WeakSet<object>()
+
+/** Declares an object as a pod that was read just now. Its fields keep the values of that moment. */
+export function markAsPod(pod: object): void {
+  pods.add(pod)
+}
+
 /** Remembers which plain data fixtures have returned to a scenario, such as the rows of a query. */
 export class ReadData {
   readonly #objects = new WeakSet<object>()
   /** The simple values in that data, and the lengths of its lists, all as texts. */
   readonly #values = new Set<string>()
+  /** The simple values that the scenario has taken from pods, as texts. */
+  readonly #valuesOfPods = new Set<string>()
   #lastReadMs = 0
+  #lastPodMs = 0
   #lastOwnWaitMs = 0
 
   /** Notes what a call has returned. Handles, faults and other objects with methods are no data. */
   add(result: unknown, nowMs: number): void {
+    if (typeof result === 'object' && result !== null && pods.has(result)) this.#lastPodMs = nowMs
     if (result === undefined || (typeof result === 'object' && !isData(result))) return
     this.#lastReadMs = nowMs
     const left: unknown[] = [result]
@@ -21,6 +32,18 @@ export class ReadData {
     }
   }
 
+  /** Notes that the scenario has taken a value, or an object with values, from a pod. */
+  addFromPod(taken: unknown): void {
+    for (const part of isData(taken) ? Object.values(taken) : [taken]) {
+      if (isValue(part)) this.#valuesOfPods.add(String(part))
+    }
+  }
+
+  /** Whether a fixture has returned this very list or object. */
+  isRead(value: unknown): boolean {
+    return isData(value) && this.#objects.has(value)
+  }
+
   /** Notes that the scenario waits for something other than a fixture, such as a client of its own. */
   addOwnWait(nowMs: number): void {
     this.#lastOwnWaitMs = nowMs
@@ -32,9 +55,11 @@ export class ReadData {
    */
   lookedAtMs(value: unknown): number | undefined {
     if (isData(value)) return this.#objects.has(value) ? this.#lastReadMs : undefined
+    if (!isValue(value)) return undefined
     // The scenario's own client may have read an equal value.
-    const isKnown = isValue(value) && this.#values.has(String(value))
-    return isKnown ? Math.max(this.#lastReadMs, this.#lastOwnWaitMs) : undefined
+    const lastMs = Math.max(this.#lastReadMs, this.#lastOwnWaitMs)
+    if (this.#valuesOfPods.has(String(value))) return Math.max(lastMs, this.#lastPodMs)
+    return this.#values.has(String(value)) ? lastMs : undefined
   }
 }
 

@@ -20,6 +20,7 @@ import {
   withCallbacks,
 } from './intercept-calls.ts'
 import { asCall, CheckCalls, isMatcherName } from './check-calls.ts'
+import { testingMethodOfCaller } from './array-callbacks.ts'
 import { ReadData } from './read-data.ts'
 import { blameScenario } from './details/scenario-error.ts'
 import { traceCall, withOrigin } from './details/trace.ts'
@@ -108,7 +109,7 @@ export function watchCalls(value: object): void {
 export interface RunningBody {
   readonly evidence: (item: Evidence) => void
   readonly checks: Pick<CheckCalls, 'begin' | 'use'>
-  readonly data: Pick<ReadData, 'lookedAtMs'>
+  readonly data: Pick<ReadData, 'lookedAtMs' | 'isRead' | 'addFromPod'>
   readonly clock: ScenarioClock
   /** Notes a call that has no effects and ends at once. It is stray if the body has returned. */
   note(name: string): void
@@ -216,6 +217,10 @@ class BodyCalls implements RunningBody {
     if (!(result instanceof Promise)) {
       isRunning = false
       return result
+    }
+    const method = testingMethodOfCaller()
+    if (method) {
+      this.#noteStray(`${method}() doesn't await its callback, which calls ${name}. Use for … of`)
     }
     // The stack of an error that comes later doesn't reach back to the scenario.
     const site = new Error(name)

@@ -59,6 +59,7 @@ export async function openSession(to: SessionOptions): Promise<QuerySession> {
       )
       return known?.[0] ?? String(error.code)
     },
+    syntaxErrorCode: 'syntaxError',
     close: () => client.shutdown(),
   }
 }

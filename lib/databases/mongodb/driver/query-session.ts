@@ -23,6 +23,7 @@ export async function openSession(to: SessionOptions<Options>): Promise<QuerySes
     },
     codeOf: (error) =>
       error instanceof MongoServerError ? (error.codeName ?? String(error.code)) : undefined,
+    syntaxErrorCode: 'CommandNotFound',
     close: () => client.close(),
   }
 }

@@ -31,6 +31,7 @@ export async function openSession(to: SessionOptions): Promise<QuerySession> {
     role: () => roleOf(connection),
     query,
     codeOf: (error) => (isAnswer(error) ? codeOf(error) : undefined),
+    syntaxErrorCode: 'ER_PARSE_ERROR',
     close: () => void socket.destroy(),
   }
 }

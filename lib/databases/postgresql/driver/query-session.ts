@@ -31,6 +31,7 @@ export async function openSession(to: SessionOptions): Promise<QuerySession> {
     // After FATAL or PANIC the connection is gone, and the commit may have happened.
     codeOf: (error) =>
       error instanceof DatabaseError && error.severity === 'ERROR' ? error.code : undefined,
+    syntaxErrorCode: '42601',
     close: () => void socket.destroy(),
   }
 }

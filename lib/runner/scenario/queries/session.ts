@@ -91,8 +91,16 @@ export class Session {
     } catch (cause) {
       const said = messageOf(cause)
       if (cause instanceof UnsupportedError) throw new PreflightError(said)
-      const code = this.#link.driver.codeOf(cause)
-      if (code !== undefined) throw new QueryError(`${pod} answered: ${said}`, code, cause)
+      const { driver } = this.#link
+      const code = driver.codeOf(cause)
+      if (code !== undefined) {
+        throw new QueryError(
+          `${pod} answered: ${said}`,
+          code,
+          cause,
+          code === driver.syntaxErrorCode,
+        )
+      }
       await this.close()
       throw new InconclusiveError(
         `A request to ${pod} ended without an answer, so it may or may not have been applied: ${said}`,

@@ -6,6 +6,7 @@ import { showValues } from './show-value.ts'
 type Callable = (...args: unknown[]) => unknown
 
 const ABOUT_PROMISES: ReadonlySet<string> = new Set(['rejects', 'doesNotReject'])
+const DENY_IDENTITY: ReadonlySet<string> = new Set(['notEqual', 'notStrictEqual'])
 
 /** `node:assert/strict`, whose calls are checks of the running scenario. */
 export const countedStrict: typeof assert.strict = counted(assert.strict)
@@ -38,6 +39,8 @@ function makeAssertion(name: string, place: string, evaluate: Callable, args: un
   const assertion = {
     name: `assert.${name}()${place}`,
     actual,
+    expected: others[0],
+    deniesIdentity: DENY_IDENTITY.has(name) ? ('of-value' as const) : undefined,
     describe: () => `assert.${name}(${showValues(...args)})`,
   }
   return ABOUT_PROMISES.has(name)

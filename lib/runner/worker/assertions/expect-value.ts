@@ -1,6 +1,7 @@
 import { type Assertion, expect } from 'vitest'
 import { InconclusiveError } from '../../../base/model/errors.ts'
 import { placeOfCaller, runningBody } from '../stray-calls.ts'
+import type { Comparison } from './cannot-fail.ts'
 import { assertLater, assertNow } from './record.ts'
 import { refuse } from './refuse-habit.ts'
 import { showValues } from './show-value.ts'
@@ -21,6 +22,10 @@ export type ValueChecks<Value> = Negatable<Matchers<void, Value>> & {
 }
 
 const MODIFIERS: ReadonlySet<string> = new Set(['not', 'resolves', 'rejects'])
+const BY_IDENTITY = new Map<string, Comparison['deniesIdentity']>([
+  ['toBe', 'of-value'],
+  ['toContain', 'of-items'],
+])
 
 /** vitest's matchers for a value. Each call is a check of the running scenario. */
 export function valueChecks(actual: unknown, message?: string): object {
@@ -54,6 +59,8 @@ function matchersOf(
       const assertion = {
         name: `${names.join('.')}()${placeOfCaller()}`,
         actual,
+        expected: args[0],
+        deniesIdentity: path.includes('not') ? BY_IDENTITY.get(key) : undefined,
         describe: () => `expect(${showValues(actual)}).${names.join('.')}(${showValues(...args)})`,
       }
       const evaluate = (value: unknown): unknown => {

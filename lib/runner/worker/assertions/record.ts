@@ -10,14 +10,13 @@ import type { Evidence } from '../../../base/model/scenario.ts'
 import { messageOf } from '../../../base/std/message-of.ts'
 import { WaitTimeoutError } from '../../../base/std/poll.ts'
 import { type RunningBody, runningBody } from '../stray-calls.ts'
+import { type Comparison, whyAnyRefusalWouldDo, whyItCannotFail } from './cannot-fail.ts'
 import { withOrigin } from '../details/trace.ts'
 
 /** One call of a matcher of `expect`, or of a function of `node:assert`. */
-export interface OwnAssertion {
+export interface OwnAssertion extends Comparison {
   /** With its file and line: `toBe() (orders.scenario.ts:12)`. */
   readonly name: string
-  /** The value under test. */
-  readonly actual: unknown
   /** The call with its values, which is worded only if it is recorded: `expect(3).toBe(3)`. */
   readonly describe: () => string
 }
@@ -59,7 +58,7 @@ export function assertNow(assertion: OwnAssertion, evaluate: () => unknown): unk
   }
   try {
     const result = evaluate()
-    recordHeld(body, assertion)
+    recordHeld(body, assertion, whyItCannotFail(assertion, body.data))
     return result
   } catch (error) {
     throw refuted(body, assertion, error)
@@ -81,15 +80,20 @@ export function assertLater(
   if (!body) return evaluate(actual)
   return body.follow(name, async () => {
     const promise: unknown = typeof actual === 'function' ? actual() : actual
-    await Promise.resolve(promise).catch((error: unknown) => {
+    let refusal: unknown
+    const value: unknown = await Promise.resolve(promise).catch((error: unknown) => {
       if (isNoAnswer(error)) throw error
+      refusal = error
     })
     try {
       await evaluate(promise)
     } catch (error) {
       throw refuted(body, assertion, error)
     }
-    recordHeld(body, assertion)
+    const why =
+      (await whyAnyRefusalWouldDo(refusal, evaluate)) ??
+      whyItCannotFail({ ...assertion, actual: value }, body.data)
+    recordHeld(body, assertion, why)
   })
 }
 
@@ -98,7 +102,16 @@ function isNoAnswer(error: unknown): boolean {
   return error instanceof ZonefallError || error instanceof WaitTimeoutError
 }
 
-function recordHeld(body: RunningBody, { name, actual, describe }: OwnAssertion): void {
+/** @param whyVoid why it proves nothing, if that is so */
+function recordHeld(
+  body: RunningBody,
+  { name, actual, describe }: OwnAssertion,
+  whyVoid: string | undefined,
+): void {
+  if (whyVoid !== undefined) {
+    record(body, { check: name, verdict: 'unknown', summary: `${name} ${whyVoid}` })
+    return
+  }
   const lookedAtMs = body.data.lookedAtMs(actual)
   if (!tries.getStore()) {
     const lines = held.get(body) ?? new Map<string, number>()

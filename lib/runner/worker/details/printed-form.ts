@@ -2,6 +2,7 @@ import { inspect, type InspectOptions } from 'node:util'
 
 /** The contexts of scenarios. Each leads into the whole state of its run. */
 const contexts = new WeakSet<object>()
+const printedFields = new WeakMap<object, () => object>()
 
 /** Makes `console.log`, diffs and the messages of matchers show only these fields of an object. */
 export function printAs<Value extends object>(
@@ -12,7 +13,14 @@ export function printAs<Value extends object>(
   // chai passes options of its own, and no function that takes them.
   const print = (_depth: unknown, options: InspectOptions, isNode?: unknown): string =>
     `${title} ${inspect(fields(), isNode ? { ...options, depth: 2 } : { breakLength: Infinity })}`
+  printedFields.set(value, fields)
   return Object.defineProperty(value, inspect.custom, { configurable: true, value: print })
+}
+
+/** The fields that `printAs` shows of a value; undefined if it shows none. */
+export function printedFieldsOf(value: unknown): object | undefined {
+  const fields = typeof value === 'object' && value !== null && printedFields.get(value)?.()
+  return fields && Object.keys(fields).length > 0 ? fields : undefined
 }
 
 /** Whether this is an object that `printAs` has changed, or a list that begins with one. */
