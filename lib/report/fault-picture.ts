@@ -1,7 +1,8 @@
 import type { FaultPicture, Lane, LaneState, Served } from '../base/model/fault-numbers.ts'
 import { concerns, type TimelineEvent } from '../base/model/timeline.ts'
 import { ownPodsIn, type FaultStory, type StoryOf } from './fault-story.ts'
-import { isUnrecorded, p99, type ZoneOperations } from './zone-service.ts'
+import { isUnrecorded } from '../base/model/operation.ts'
+import { p99, type ZoneOperations } from './zone-service.ts'
 
 /** With this many buckets, a report stays small, and a bar visible on a phone. */
 const MAX_BUCKETS = 100

@@ -1,7 +1,8 @@
 import { longestGap } from '../verdict/checkers/longest-gap.ts'
 import { measureOutage, attemptsOf } from '../verdict/checkers/outage.ts'
+import { STEADY_NS } from '../verdict/checkers/steady-service.ts'
 import type { ZoneService } from '../base/model/fault-numbers.ts'
-import { NO_RECORD, type OperationOutcome, type OperationRecord } from '../base/model/operation.ts'
+import { isUnrecorded, type OperationOutcome, type OperationRecord } from '../base/model/operation.ts'
 
 /** An operation of a client; times are milliseconds of the run's clock. */
 export interface ServedOperation extends Partial<
@@ -11,11 +12,6 @@ export interface ServedOperation extends Partial<
   /** When its outcome was known. */
   readonly doneMs: number
   readonly outcome: OperationOutcome
-}
-
-/** Whether nobody knows what became of it. A client that was refused or cut off has a record. */
-export function isUnrecorded({ error }: ServedOperation): boolean {
-  return error === NO_RECORD
 }
 
 /** The operations of one zone's clients. */
@@ -40,7 +36,7 @@ export interface ServiceWindow {
 }
 
 /** A zone that is served without a failure for this time has recovered. */
-const SETTLED_MS = 5000
+const SETTLED_MS = STEADY_NS / 1e6
 
 /** A stretch in which operations fail; others may be served meanwhile. */
 interface Outage {

@@ -122,3 +122,8 @@ export type OperationAnswer = Pick<
   OperationRecord,
   'outcome' | 'error' | 'warning' | 'found' | 'coordinator' | 'pinned'
 >
+
+/** Whether nobody knows what became of it. A client that was refused or cut off has a record. */
+export function isUnrecorded({ error }: Partial<Pick<OperationRecord, 'error'>>): boolean {
+  return error === NO_RECORD
+}

@@ -1,4 +1,4 @@
-import { NO_RECORD, type OperationRecord } from '../../base/model/operation.ts'
+import { isUnrecorded, type OperationRecord } from '../../base/model/operation.ts'
 import { type Judgement, worst } from '../../base/model/verdict.ts'
 import { listOf } from '../../base/std/list-of.ts'
 import { phaseText } from './availability-text.ts'
@@ -224,10 +224,6 @@ function neverServed(records: readonly OperationRecord[], { zones, of }: Service
       (zone) =>
         `None of the ${of ?? 'operations'} in ${zone} was ever acknowledged, so the refusals say nothing about the fault. Await clients.untilServed() before it.`,
     )
-}
-
-function isUnrecorded({ error }: OperationRecord): boolean {
-  return error === NO_RECORD
 }
 
 function isNotTrue({ verdict }: Result): boolean {

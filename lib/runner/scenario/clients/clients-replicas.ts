@@ -1,6 +1,7 @@
 import { DataLossError, InconclusiveError } from '../../../base/model/errors.ts'
 import type { OperationRecord } from '../../../base/model/operation.ts'
 import { pollOrLast } from '../../../base/std/poll.ts'
+import { MIN_ACKNOWLEDGED } from '../../../verdict/checkers/steady-service.ts'
 import { conclude } from '../checks.ts'
 import type { CheckedClients } from './checked-clients.ts'
 import type { PodHandle } from '../pods/pod-handle.ts'
@@ -30,7 +31,6 @@ export interface ReplicasOptions {
  * node's return, and then as fast as their throttle allows.
  */
 const HINTS_MS = 60_000
-const MIN_ACKNOWLEDGED = 20
 /** The number of missing ids that the evidence lists, and that a message names for one replica. */
 const NAMED = 5
 const NAMED_PER_REPLICA = 3
