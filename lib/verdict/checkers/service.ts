@@ -8,6 +8,7 @@ import {
   checkAvailability,
   LONGEST_OUTAGE,
 } from './availability.ts'
+import { judgeLatency } from './latency.ts'
 import { groupsIn, isOf, type OperationGroup } from './operation-groups.ts'
 import { SLOW_NS } from './outage.ts'
 import { judgeDowntime } from './phase-outages.ts'
@@ -24,6 +25,7 @@ export interface ServiceClaim extends Omit<AvailabilityExpectation, 'zone' | 'ph
   /** Default: writes and reads must each meet the limits. */
   readonly of?: OperationGroup | undefined
   readonly maxOutageMs?: number
+  readonly maxP99Ms?: number
 }
 
 interface Clock {
@@ -82,7 +84,7 @@ function judgeRecords(
   claim: ServiceClaim,
   clock: Clock,
 ): Result {
-  const { zones, phase, of, maxOutageMs = Infinity } = claim
+  const { zones, phase, of, maxOutageMs = Infinity, maxP99Ms = Infinity } = claim
   const covered = phasesOfClaim(clock.phases, claim)
   const own = records.filter(({ zone }) => zones.includes(zone))
   const together = judgeLimits(records, claim, clock)
@@ -90,9 +92,10 @@ function judgeRecords(
   const groups = of ? [] : groupsIn(own.filter(({ dueNs }) => dueNs < loadEndNs))
   const alone = groups.map((group) => judgeGroup(own, { ...claim, of: group }, clock))
   const downtime = maxOutageMs < Infinity ? [judgeDowntime(own, covered, maxOutageMs, phase)] : []
+  const latency = maxP99Ms < Infinity ? [judgeLatency(own, covered, clock.phases, maxP99Ms)] : []
   // If all operations break a limit, those of one group need not be named again.
   const limits = together.verdict === 'false' ? [together] : [together, ...alone.filter(isNotTrue)]
-  const parts = [...limits, ...downtime]
+  const parts = [...limits, ...downtime, ...latency]
   const doubts =
     phase === undefined ? unfinished(own, covered, clock.phases, downtime.length > 0) : []
   const verdict = worst([
@@ -102,7 +105,7 @@ function judgeRecords(
   const told = parts.filter((one) => one.verdict === verdict)
   const isOneFigure = phase === undefined && downtime.length > 0
   const sentences = {
-    true: (isOneFigure ? downtime : told).map(({ summary }) => summary),
+    true: (isOneFigure ? [...downtime, ...latency] : told).map(({ summary }) => summary),
     false: told.map(({ summary }) => summary),
     unknown: doubts.length > 0 ? doubts : told.slice(0, 1).map(({ summary }) => summary),
   }[verdict]
@@ -122,7 +125,7 @@ function judgeLimits(
   claim: ServiceClaim,
   clock: Clock,
 ): Result {
-  const { zones, phase, fault, of, maxOutageMs: _downtime, ...limits } = claim
+  const { zones, phase, fault, of, maxOutageMs: _downtime, maxP99Ms: _latency, ...limits } = claim
   const phases = phasesToCheck(clock.phases, phase ?? 'during', fault)
   const name = phase ?? 'during'
   const alsoIn = phasesOfClaim(clock.phases, claim).filter((one) => one.name !== name)

@@ -182,6 +182,8 @@ export class ClientsExpectations extends Expectations {
       readonly maxGapMs?: number
       /** The longest downtime, as trials and reports measure it. It also sees a partial outage. */
       readonly maxOutageMs?: number
+      /** The highest 99th percentile of the latency. A failed operation is slower than any limit. */
+      readonly maxP99Ms?: number
       /** The longest time until the first success of an operation that was sent in the phase. */
       readonly maxFirstSuccessMs?: number
       /** With fewer acknowledged operations the verdict is unknown; default 20. */

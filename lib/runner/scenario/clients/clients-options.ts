@@ -57,6 +57,7 @@ export const CLIENTS_CHECKS: Readonly<Record<string, CallOptions>> = {
       minRatio: share,
       maxGapMs: amount,
       maxOutageMs: amount,
+      maxP99Ms: amount,
       maxFirstSuccessMs: amount,
       minAcknowledged: amount,
       hint: z.string().optional(),

@@ -1,0 +1,90 @@
+import type { OperationRecord } from '../../base/model/operation.ts'
+import type { Measure } from '../../base/model/scenario.ts'
+import type { Judgement } from '../../base/model/verdict.ts'
+import { formatDuration } from '../../base/std/text.ts'
+import { phaseText } from './availability-text.ts'
+import type { AvailabilityEvidence } from './availability.ts'
+import { quantilesMs } from './findings.ts'
+import { groupsIn, isOf, type OperationGroup } from './operation-groups.ts'
+import type { Phase } from './phases.ts'
+
+/** The 99th percentile of one zone's writes or reads in one phase. */
+interface Latency {
+  readonly zone: string
+  readonly group: OperationGroup
+  readonly phase: Phase
+  readonly count: number
+  readonly p99Ms: number
+}
+
+/**
+ * Compares the 99th percentile of the latency with a limit, for each zone's writes and reads. Latency
+ * counts from when an operation was due, and one that failed is slower than any limit. Each fault is
+ * judged together with its recovery, so that the quiet time after it can't dilute the figure.
+ *
+ * @param all phases, for the time before the first fault
+ */
+export function judgeLatency(
+  history: readonly OperationRecord[],
+  covered: readonly Phase[],
+  all: readonly Phase[],
+  limitMs: number,
+): Judgement<AvailabilityEvidence> {
+  const limit = formatDuration(limitMs)
+  const isOver = ({ p99Ms }: Latency): boolean => p99Ms > limitMs
+  const text = ({ zone, group, phase, count, p99Ms }: Latency): string =>
+    p99Ms === Infinity
+      ? `Over 1 % of the ${count} ${group} in ${zone} failed ${phaseText(phase, all)} (limit of the p99: ${limit}).`
+      : `The p99 of the ${count} ${group} in ${zone} was ${formatDuration(p99Ms)} ${phaseText(phase, all)} (limit: ${limit}).`
+  const found = withRecoveries(covered)
+    .flatMap((phase) => latenciesIn(history, phase))
+    .toSorted((a, b) => b.p99Ms - a.p99Ms)
+  const measures = found.map((one): Measure => ({
+    of: one.zone,
+    what: `p99 of ${one.group}`,
+    phase: one.phase.name,
+    value: one.p99Ms === Infinity ? 'no answer' : formatDuration(one.p99Ms),
+    limit: `at most ${limit}`,
+    holds: !isOver(one),
+  }))
+  const over = found.filter(isOver)
+  const evidence = { zones: [], measures, details: over.map(text) }
+  const earlier = all
+    .filter((phase) => phase.name === 'before' && !covered.includes(phase))
+    .flatMap((phase) => latenciesIn(history, phase))
+    .filter(isOver)
+  const caused = over.find(({ zone, group }) =>
+    earlier.every((one) => one.zone !== zone || one.group !== group),
+  )
+  if (caused) return { verdict: 'false', summary: text(caused), evidence }
+  const [slow] = over.length > 0 ? earlier : []
+  if (slow) {
+    return { verdict: 'unknown', summary: `The fault is not to blame. ${text(slow)}`, evidence }
+  }
+  const [slowest] = found
+  return slowest
+    ? { verdict: 'true', summary: text(slowest), evidence }
+    : { verdict: 'unknown', summary: 'The clients sent nothing in that time.', evidence }
+}
+
+/** A recovery may be too short for a percentile of its own. */
+function withRecoveries(phases: readonly Phase[]): Phase[] {
+  return phases.flatMap((phase, at) => {
+    if (phase.name === 'recovering' && phases[at - 1]?.name === 'during') return []
+    const next = phases[at + 1]
+    const isFollowed = phase.name === 'during' && next?.name === 'recovering'
+    return isFollowed ? { ...phase, untilNs: next.untilNs } : phase
+  })
+}
+
+function latenciesIn(history: readonly OperationRecord[], phase: Phase): Latency[] {
+  const due = history.filter(({ dueNs }) => dueNs >= phase.fromNs && dueNs < phase.untilNs)
+  return [...Map.groupBy(due, ({ zone }) => zone)].flatMap(([zone, ofZone]) =>
+    groupsIn(ofZone).map((group) => {
+      const lengthsNs = ofZone
+        .filter((one) => isOf(one, group))
+        .map(({ outcome, dueNs, doneNs }) => (outcome === 'ok' ? doneNs - dueNs : Infinity))
+      return { zone, group, phase, count: lengthsNs.length, p99Ms: quantilesMs(lengthsNs).p99 }
+    }),
+  )
+}
