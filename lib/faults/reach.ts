@@ -40,13 +40,13 @@ export function radiusOf(
   const patchesShared = scenarios
     .flatMap(({ customFaults = [] }) => customFaults.flatMap(({ changes }) => changes))
     .some(({ namespace }) => namespace !== undefined)
-  // The controller of a new object may act anywhere.
-  const createsObjects = scenarios.some(({ customFaults }) =>
-    customFaults?.some(({ creates }) => creates?.length),
+  // The controller of a new object may act anywhere, and code may use up a node's processors.
+  const actsAnywhere = scenarios.some(({ customFaults }) =>
+    customFaults?.some(({ creates, isCode }) => isCode ?? creates?.length),
   )
   const isWide =
     sharesRing ||
-    createsObjects ||
+    actsAnywhere ||
     patchesShared ||
     reachesNodes(scenarios.flatMap(({ faults = [] }) => faults))
   return isWide ? 'zones' : 'deployment'

@@ -96,6 +96,8 @@ export const customFaultSchema = z.strictObject({
   /** Those of the definition's `changes` that do more than take pods away. */
   rollouts: z.array(rolloutSchema).readonly().exactOptional(),
   creates: z.array(createdSchema).readonly().exactOptional(),
+  /** Set if it has functions. Only the process that has defined it knows them. */
+  isCode: z.literal(true).exactOptional(),
 })
 export type CustomFault = z.infer<typeof customFaultSchema>
 
@@ -131,10 +133,12 @@ export function consentEntriesOf({
   changes,
   rollouts = [],
   creates = [],
+  isCode,
 }: CustomFault): string[] {
   return [
     ...[...changes, ...rollouts].map((one) => `${name}:${pathOf(one)}`),
     ...creates.map((one) => `${name}:create:${createdPathOf(one)}`),
+    ...(isCode ? [`${name}:code`] : []),
   ]
 }
 

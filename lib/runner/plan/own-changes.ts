@@ -5,10 +5,15 @@ import { isRecord } from '../../base/std/fields.ts'
 import { jobsOf } from '../../base/model/job.ts'
 import type { ScenarioInfo } from '../../base/model/scenario.ts'
 
-/** A custom fault's rollouts and new objects, as `zonefall plan` lists them. */
+const CODE_NOTE =
+  "runs its own functions on the run's deployment; proof: its own; undo: its heal(), or after a crash the deployment's removal"
+
+/** A custom fault's rollouts, new objects and code, as `zonefall plan` lists them. */
 export function ownHits({
+  name: fault,
   rollouts = [],
   creates = [],
+  isCode,
 }: CustomFault): { kind: string; name: string; note: string }[] {
   return [
     ...rollouts.map(({ kind, name, patch }) => {
@@ -25,6 +30,7 @@ export function ownHits({
       name,
       note: "creates it; proof: the scenario's own; undo: deletes it",
     })),
+    ...(isCode ? [{ kind: 'code', name: fault, note: CODE_NOTE }] : []),
   ]
 }
 

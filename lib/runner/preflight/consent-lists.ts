@@ -78,7 +78,7 @@ const LISTS = {
   customFaults: {
     what: 'a custom fault with its object',
     isValid: matches(
-      `${FAULT_NAME}:(?:(?:${NAMESPACE}/)?(?:${PATCHED_KIND})|create:${OBJECT_NAME})/${OBJECT_NAME}`,
+      `${FAULT_NAME}:(?:code|(?:(?:${NAMESPACE}/)?(?:${PATCHED_KIND})|create:${OBJECT_NAME})/${OBJECT_NAME})`,
     ),
     hasWildcard: false,
     advice: 'Write each one as FAULT:NAMESPACE/KIND/NAME, as zonefall plan prints it.',

@@ -20,28 +20,74 @@ const PATCHES =
 const KINDS =
   'If the fault is a new object, such as a NetworkPolicy, put it into the list "creates".'
 
-/** A custom fault as its author writes it. It needs `changes`, `creates` or both. */
+const STEPS = ['inject', 'proof', 'heal'] as const
+
+/** The functions of a fault that is code. Each gets the `target` of `faults.inject()`. */
+export interface FaultCode<Target> {
+  readonly inject: (target: Target) => unknown
+  /** Says whether the fault acts. It must be false before the fault, and again after the heal. */
+  readonly proof: (target: Target) => boolean | Promise<boolean>
+  /** It is also called after a failed check, and after an `inject` that has failed halfway. */
+  readonly heal: (target: Target) => unknown
+}
+
+/** A custom fault with functions. `targetType` exists only for the compiler. */
+export type CodeFault<Target> = CustomFault & { readonly targetType?: Target }
+
+const codes = new WeakMap<CustomFault, FaultCode<unknown>>()
+
+/** A custom fault as its author writes it. It needs `changes`, `creates`, or the functions of `FaultCode`. */
 export interface FaultDefinition extends Pick<CustomFault, 'name' | 'does' | 'creates'> {
   readonly changes?: readonly (ObjectChange | Rollout)[]
 }
 
 /**
- * Defines a fault of your own: patches of named objects, or new objects. A scenario lists it under
+ * Defines a fault of your own: patches of named objects, new objects, or functions. A scenario lists it under
  * `faults`, and causes it with `faults.inject()`. Its plan and its undo follow from the definition.
  *
  * @throws DeclarationError if the definition is invalid
  */
+export function defineFault<Target = undefined>(
+  definition: FaultDefinition & FaultCode<Target>,
+): CodeFault<Target>
+export function defineFault(definition: FaultDefinition): CustomFault
 export function defineFault(definition: FaultDefinition): CustomFault {
-  return readCustomFault(definition, 'In')
+  const fault = readCustomFault(definition, 'In')
+  if (hasCode(definition)) codes.set(fault, definition)
+  return fault
+}
+
+/** The functions of a fault that `defineFault()` has returned, if it has any. */
+export function codeOfFault(fault: CustomFault): FaultCode<unknown> | undefined {
+  return codes.get(fault)
+}
+
+function hasCode(definition: object): definition is FaultCode<unknown> {
+  return STEPS.every((step) => typeof Reflect.get(definition, step) === 'function')
+}
+
+/** Puts `isCode` in place of the functions. */
+function withoutCode(definition: unknown, fault: string): unknown {
+  if (!isRecord(definition)) return definition
+  const { inject, proof, heal, ...data } = definition
+  if ([inject, proof, heal].every((step) => step === undefined)) return data
+  const missing = STEPS.find((step) => typeof definition[step] !== 'function')
+  if (missing === undefined) return { ...data, isCode: true }
+  throw new DeclarationError(`${fault}, ${missing} must be a function.`, {
+    hint: 'A fault that is code needs the three functions inject, proof and heal.',
+  })
 }
 
 /** @param where begins the message of an error */
 export function readCustomFault(definition: unknown, where: string): CustomFault {
   const name = isRecord(definition) ? definition['name'] : undefined
   const fault = `${where} ${typeof name === 'string' ? `the custom fault ${name}` : 'a custom fault'}`
-  const { data, error } = customFaultSchema.safeParse(withRollouts(definition), {
-    error: problemOf,
-  })
+  const { data, error } = customFaultSchema.safeParse(
+    withRollouts(withoutCode(definition, fault)),
+    {
+      error: problemOf,
+    },
+  )
   if (!data) {
     // A misspelt field is also a missing one, and its name says more.
     const issue = error.issues.find(({ code }) => code === 'unrecognized_keys') ?? error.issues[0]
@@ -59,7 +105,9 @@ export function readCustomFault(definition: unknown, where: string): CustomFault
   }
   const entries = consentEntriesOf(data)
   const [problem] = [
-    ...(entries.length === 0 ? ['changes must not be empty, unless it creates an object'] : []),
+    ...(entries.length === 0
+      ? ['changes must not be empty, unless it creates an object or has functions']
+      : []),
     ...(new Set(entries).size < entries.length ? ['each object may be named only once'] : []),
     ...(data.creates ?? []).flatMap((object) => whyNotCreated(object) ?? []),
   ]

@@ -6,6 +6,10 @@ import { type CustomFault, customFaultSchema, pathOf } from '../../../base/model
 import { PreflightError } from '../../../base/model/errors.ts'
 import type { Refusal } from '../../../base/model/refusal.ts'
 import { CONSENT } from '../../../base/model/safety-rules.ts'
+import { NOTICE } from '../../../base/model/timeline.ts'
+import { messageOf } from '../../../base/std/message-of.ts'
+import { within } from '../../../base/std/poll.ts'
+import { codeOfFault } from '../../project/define-fault.ts'
 import { judgeLists, namesIn } from '../../preflight/consent-lists.ts'
 import {
   judgeCustomConsent,
@@ -20,6 +24,7 @@ import { causeFault, printedAsFault } from './cause-fault.ts'
 import { planObject } from './create-object.ts'
 import type { OwnChange } from './own-change.ts'
 import { planRollout } from './roll-out.ts'
+import { planCode } from './run-code.ts'
 import { type InjectOptions, withOwnChanges } from './with-own-changes.ts'
 
 /** Causes a custom fault that the scenario has declared. */
@@ -31,7 +36,18 @@ export async function causeCustomFault(
   const { run, control } = context
   const fault = declaredFault(control.info.options.customFaults ?? [], given)
   const { name, changes, rollouts = [], creates = [] } = fault
-  if (creates.length > 0 && !options.proof) {
+  const functions = codeOfFault(given)
+  if (fault.isCode && !functions) {
+    throw new PreflightError(`faults.inject() got a copy of ${name}, which lacks its functions.`)
+  }
+  if (functions ? options.proof : options.target !== undefined) {
+    throw new PreflightError(
+      functions
+        ? `The fault ${name} has a proof of its own, so faults.inject() takes none.`
+        : `The fault ${name} has no functions, so faults.inject() takes no target.`,
+    )
+  }
+  if (creates.length > 0 && !options.proof && !functions) {
     throw new PreflightError(
       `The fault ${name} creates an object, so faults.inject() needs a proof that it acts.`,
       {
@@ -39,29 +55,35 @@ export async function causeCustomFault(
       },
     )
   }
-  if (changes.some(({ namespace }) => namespace === undefined)) context.refuseExisting()
+  if (functions || changes.some(({ namespace }) => namespace === undefined))
+    context.refuseExisting()
   await context.ready()
   await clearCustomFault(run, fault)
   const own: OwnChange[] = []
   for (const object of creates) own.push(await planObject(context, object))
   for (const rollout of rollouts) own.push(await planRollout(context, rollout))
+  const code = functions && (await planCode(context, name, functions, options.target))
+  if (code) own.push(code)
   const subject = [
     ...changes.map((one) => pathOf({ kind: one.kind, name: one.name })),
     ...own.map((one) => one.subject),
   ].join(', ')
-  const whole = withOwnChanges(fault, own, options)
+  const whole = withOwnChanges(fault, own, code ?? options)
   let [isHealed, isBack] = [false, own.length === 0]
-  // Only a complete heal leaves the deployment fit for the next scenario.
+  let whyEnded: (() => Promise<string | undefined> | undefined) | undefined
   context.atEnd(async () => {
+    // Only a complete heal leaves the deployment fit for the next scenario.
     context.state.isStale ||= !isBack
+    // Controllers often revert patches. Without a heal, nothing else would notice that.
+    const summary = isHealed ? undefined : await whyEnded?.()
+    if (summary) control.evidence({ check: `${name} lasted`, verdict: 'unknown', summary })
+    // The journal's undos can't call a scenario's functions.
+    await within({ what: `heal() of ${name}`, budget: 'exec' }, async () => code?.revert()).catch(
+      (error: unknown) => run.timeline.emit({ kind: NOTICE, text: messageOf(error) }),
+    )
   })
   const active = await causeFault(context, whole, subject, () => Promise.resolve(fault))
-  // Controllers often revert patches. Without a heal, nothing else would notice that.
-  context.atEnd(async () => {
-    if (isHealed) return
-    const summary = await whole.endedEarly?.(context.faultContext, active.plan, active.effect)
-    if (summary) control.evidence({ check: `${name} lasted`, verdict: 'unknown', summary })
-  })
+  whyEnded = () => whole.endedEarly?.(context.faultContext, active.plan, active.effect)
   return printedAsFault(name, {
     ...active,
     heal: async (how) => {

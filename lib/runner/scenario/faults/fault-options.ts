@@ -50,7 +50,7 @@ export const FAULT_OPTIONS = {
   delayZone: [[zoneLikeSchema], { latencyMs: z.int().min(10).max(2000).optional() }],
   inject: [
     [objectWith('name', 'a fault that defineFault() has returned')],
-    { proof: z.function().optional() },
+    { proof: z.function().optional(), target: z.unknown().optional() },
   ],
   drainZone: [[zoneLikeSchema], { giveUpMs: amountSchema.optional() }],
 } satisfies Record<keyof WithFormerFaults<FaultsFixture>, CallOptions>

@@ -11,7 +11,7 @@ import type { PatchPlan } from '../../../faults/patch-object.ts'
 import type { DelayPlan } from '../../../faults/zone-delay.ts'
 import type { PartitionPlan } from '../../../faults/zone-partition.ts'
 import type { ZoneVolumesPlan } from '../../../faults/zone-volume-stall.ts'
-import type { CustomFault } from '../../../base/model/custom-fault.ts'
+import type { CodeFault } from '../../project/define-fault.ts'
 import { freezesNodes } from '../../../base/model/freeze.ts'
 import type { Zone } from '../../../base/model/target.ts'
 import type { ScenarioContext } from '../context.ts'
@@ -241,7 +241,10 @@ export class FaultsFixture {
   }
 
   /** Causes a fault of your own, which `defineFault()` has returned. */
-  inject(fault: CustomFault, options: InjectOptions = {}): Promise<ActiveFault<PatchPlan>> {
+  inject<Target>(
+    fault: CodeFault<Target>,
+    options: InjectOptions<NoInfer<Target>> = {},
+  ): Promise<ActiveFault<PatchPlan>> {
     return causeCustomFault(this.#context, fault, options)
   }
 

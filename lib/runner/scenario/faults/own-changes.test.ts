@@ -27,6 +27,8 @@ test.for<[object, string]>([
   ],
   [{ changes: [restart, { ...restart, kind: 'NetworkPolicy' }] }, 'changes[1].kind must be one of'],
   [{ changes: [restart, restart] }, 'only once'],
+  [{ inject: () => 1, prove: () => true, heal: () => 1 }, 'proof must be a function'],
+  [{ inject: () => 1, proof: () => true, heal: 'rm ballast' }, 'heal must be a function'],
   [
     { creates: [{ ...chaos, metadata: { name: 'x', namespace: 'shop' } }] },
     'namespace must be absent',
@@ -57,6 +59,19 @@ test('the consent must name each rollout, and each new object with its kind and 
 test('a declaration keeps the fault as it is, and its file runs alone', () => {
   expect(declaredFault([readCustomFault(fault, 'In')], fault)).toEqual(fault)
   expect(radiusOf([{ customFaults: [fault] }])).toBe('zones')
+})
+
+const steps = { inject: () => 1, proof: () => true, heal: () => 1 }
+
+test('a fault that is code needs its own consent, is planned, and runs alone', () => {
+  const code = defineFault({ name: 'full-disk', does: 'fills a disk', ...steps })
+  const { consent = [], hits } = planCustomFault(declaredFault([readCustomFault(code, 'In')], code))
+  expect(hits).toMatchObject([{ kind: 'code', name: 'full-disk' }])
+  expect(consent).toEqual(['full-disk:code'])
+  expect(judgeLists({ customFaults: 'full-disk:code' })).toBeUndefined()
+  expect(judgeCustomConsent([code], { customFaults: consent })).toEqual([])
+  expect(judgeCustomConsent([code], { customFaults: ['full-disk:statefulset/db'] })).toHaveLength(1)
+  expect(radiusOf([{ customFaults: [code] }])).toBe('zones')
 })
 
 function workload(spec: object, status: object = {}): KubernetesObject {

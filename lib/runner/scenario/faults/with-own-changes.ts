@@ -7,7 +7,9 @@ import { strike } from '../../../faults/first-change.ts'
 import { type PatchPlan, patchObject } from '../../../faults/patch-object.ts'
 import type { OwnChange } from './own-change.ts'
 
-export interface InjectOptions {
+export interface InjectOptions<Target = unknown> {
+  /** The argument for the functions of a fault that is code, such as a pod. */
+  readonly target?: Target
   /**
    * Says whether the fault acts. It must be false before the fault, become true, and be false again
    * after the heal. A fault that creates objects needs it, because an object may have no effect.

@@ -1,4 +1,4 @@
-import { scenario, type ScenarioFixtures } from '../../../../fixtures/index.ts'
+import { defineFault, scenario, type ScenarioFixtures } from '../../../../fixtures/index.ts'
 
 // Each of these has a mistake that an author could make. `proof.long.lab.test.ts` has their results.
 // Those that end with an error come last, because the next one needs a new deployment.
@@ -109,6 +109,74 @@ scenario('only-the-time-before', CORDON, async (fixtures) => {
   await cordonAndHeal(fixtures)
   await clients.stop()
   await fixtures.expect(clients).toHaveBeenAvailableIn(fixtures.zones, { phase: 'before' })
+})
+
+scenario('old-pod', CORDON, async (fixtures) => {
+  const pod = await fixtures.mysql.pod(0)
+  await cordonAndHeal(fixtures)
+  fixtures.expect(pod.placement.ready).toBe(true)
+})
+
+scenario('two-empty-results', CORDON, async (fixtures) => {
+  const read = () => fixtures.mysql.query('SELECT 1 FROM DUAL WHERE FALSE')
+  const before = await read()
+  await cordonAndHeal(fixtures)
+  fixtures.expect(await read()).toEqual(before)
+})
+
+scenario('same-pod', CORDON, async (fixtures) => {
+  const before = await fixtures.mysql.primary()
+  await cordonAndHeal(fixtures)
+  fixtures.expect(await fixtures.mysql.pods()).not.toContain(before)
+})
+
+scenario('syntax-error', CORDON, async (fixtures) => {
+  await cordonAndHeal(fixtures)
+  await fixtures.expect(fixtures.mysql.query('INSRT INTO t VALUES (1)')).rejects.toThrow()
+})
+
+const onReplica = async (mysql: ScenarioFixtures['mysql'], statement: string) =>
+  mysql.query(statement, [], { pod: await mysql.pod(1) })
+
+const stopReplica = defineFault({
+  name: 'stop-replica',
+  does: 'stops the replication',
+  inject: (mysql: ScenarioFixtures['mysql']) => onReplica(mysql, 'STOP REPLICA'),
+  proof: async (mysql) =>
+    (await onReplica(mysql, 'SHOW REPLICA STATUS'))[0]?.['Replica_IO_Running'] === 'No',
+  heal: (mysql) => onReplica(mysql, 'START REPLICA'),
+})
+const STOP = { title: 'writes go on without replication', faults: [stopReplica] }
+
+scenario('right-code-fault', STOP, async (fixtures) => {
+  const { mysql, zones, faults, expect } = fixtures
+  const clients = await startClients(fixtures)
+  const stopped = await faults.inject(stopReplica, { target: mysql })
+  await clients.untilSteady({ of: 'writes' })
+  await stopped.heal()
+  await clients.untilSteady({ of: 'writes' })
+  await clients.stop()
+  await expect(clients).toHaveBeenAvailableIn(zones, { of: 'writes', maxP99Ms: 3000 })
+})
+
+scenario('only-a-proof', STOP, async ({ mysql, faults }) => {
+  await (await faults.inject(stopReplica, { target: mysql })).heal()
+})
+
+scenario('no-target', STOP, async ({ mysql, faults, expect }) => {
+  await faults.inject(stopReplica)
+  await expect(mysql).toReplicate()
+})
+
+scenario('async-every', CORDON, async (fixtures) => {
+  const { mysql, expect } = fixtures
+  await cordonAndHeal(fixtures)
+  const pods = await mysql.pods()
+  // oxlint-disable-next-line typescript/no-misused-promises -- That is the mistake.
+  expect(pods.every(async (pod) => (await mysql.query('SELECT 1', [], { pod })).length > 1)).toBe(
+    true,
+  )
+  await expect(mysql).toReplicate()
 })
 
 scenario('unawaited-check', PAUSE, async (fixtures) => {

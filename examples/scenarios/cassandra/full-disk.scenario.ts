@@ -1,0 +1,50 @@
+import { defineFault, type Pod, scenario } from 'zonefall'
+
+const DATA = '/var/lib/cassandra'
+
+async function freeBytes(pod: Pod): Promise<number> {
+  const { stdout } = await pod.exec(['df', '--output=avail', '--block-size=1', DATA])
+  return Number(stdout.trim().split('\n').at(-1))
+}
+
+const fullDisk = defineFault({
+  name: 'full-disk',
+  does: "fills a server's data volume",
+  // The file system needs a few blocks for the file itself, so fallocate may end with an error.
+  inject: async (pod: Pod) =>
+    pod.exec(['fallocate', '-l', String(await freeBytes(pod)), `${DATA}/ballast`], {
+      mayFail: true,
+    }),
+  proof: async (pod) => (await freeBytes(pod)) < 2 ** 20,
+  heal: (pod) => pod.exec(['rm', '-f', `${DATA}/ballast`]),
+})
+
+scenario(
+  'quorum',
+  {
+    title: "no acknowledged write is lost, and QUORUM goes on, while one server's disk is full",
+    faults: [fullDisk, 'delete-pod'],
+    needs: { capabilities: ['exec'] },
+    typicalSeconds: 90,
+  },
+  async ({ cassandra, zones, faults, expect }) => {
+    const victim = await cassandra.pod(1)
+    const clients = await cassandra.clientsInEveryZone({ workload: 'set' })
+    await clients.start()
+    await clients.untilSteady()
+
+    const full = await faults.inject(fullDisk, { target: victim })
+    await clients.untilSteady()
+
+    await full.heal()
+    // Cassandra stops serving if it can't write its commit log, and only a restart brings it back.
+    await victim.delete()
+    await expect(victim).toReturn({ sameName: true, sameVolume: true })
+    await expect(cassandra).toBeUpAndNormal()
+    clients.markRecovered()
+    await clients.untilSteady()
+    await clients.stop()
+    await expect(clients).toHaveLostNothing()
+    await expect(clients).toHaveBeenAvailableIn(zones)
+  },
+)
