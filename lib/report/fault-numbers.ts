@@ -261,7 +261,7 @@ export function unmeasuredSentences({
       const { zone, unrecorded } = service
       const who = zones.includes(service) ? 'Our client' : 'Our client of the application'
       const requests = unrecorded === undefined ? 'its last' : grouped(unrecorded)
-      return `${who} in ${zone} left no record of ${requests} requests: it died or went silent.`
+      return `${who} in ${zone} left no record of ${requests} requests: it died or went silent, or the scenario ended first.`
     })
 }
 

@@ -21,6 +21,11 @@ const wiped =
     indexes.map((index) => nodes[index]?.tables.clear())
 const noPods: Change = ({ nodes }) => nodes.splice(0)
 const timingOut = ringWith({ errorCode: 0x1200 })
+/** Requests time out until gossip has marked a dead replica down. */
+const justDied: Change = (ring) => {
+  timingOut(ring)
+  setTimeout(() => [down(1)(ring), ringWith({ errorCode: undefined })(ring)], 20_000)
+}
 
 async function ofRing(bench: Bench, zones: string, change = asItIs, hasLogin = false) {
   const ring = await ringIn(bench, zones, { hasLogin })
@@ -168,6 +173,7 @@ export const cases: Cases = {
   ],
   'RowsExpectations.toReadBack': [
     ['true', /read back at QUORUM as written/, readBack(down(1))],
+    ['true', /read back at QUORUM as written/, readBack(justDied)],
     ['false', /Row eu-south-1 is missing/, readBack(wiped(0, 1, 2))],
     ['false', /Code 4096/, readBack(down(1, 2))],
     ['empty', /nothing to look at/, readBack(asItIs, [])],
