@@ -13,6 +13,7 @@ import { groupsIn, isOf, type OperationGroup } from './operation-groups.ts'
 import { SLOW_NS } from './outage.ts'
 import { judgeDowntime } from './phase-outages.ts'
 import { type Phase, type PhaseName, phasesToCheck } from './phases.ts'
+import { starvedOperations } from './starved.ts'
 import { badBeforeFault, BY_CHANCE, isSteadyAt, STEADY_NS } from './steady-service.ts'
 
 /** What a scenario expects of its clients' service. */
@@ -38,7 +39,7 @@ type Result = Judgement<AvailabilityEvidence>
 
 /**
  * Judges a claim about the service in some zones. The verdict is unknown if service was bad before the
- * fault, or if it depends on operations of which a lost client left no record.
+ * fault, or if it depends on operations of a client that was lost or starved.
  */
 export function checkService(
   history: readonly OperationRecord[],
@@ -59,6 +60,17 @@ export function checkService(
     if (judgeRecords(recorded, claim, clock).verdict !== result.verdict) {
       doubts.push(
         `Service in ${listOf(silent)} was not measured, because the clients there were lost. Name only zones whose clients keep running.`,
+      )
+    }
+  }
+  if (!isRefusal && result.verdict === 'false') {
+    // All operations show when a client stood still, not only those of the claim.
+    const starved = starvedOperations(history.filter(({ zone }) => claim.zones.includes(zone)))
+    const punctual = records.filter((one) => !starved.has(one))
+    if (judgeRecords(punctual, claim, clock).verdict !== 'false') {
+      const zones = listOf([...new Set([...starved].map(({ zone }) => zone))])
+      doubts.push(
+        `Our clients in ${zones} stood still, and the limits were broken only then. The machine was probably short of CPU.`,
       )
     }
   }

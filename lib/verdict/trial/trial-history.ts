@@ -1,4 +1,5 @@
 import { measureInterruption, type ServiceWindow } from '../checkers/interruption.ts'
+import { wasSentLate } from '../checkers/starved.ts'
 import {
   findMissingWrites,
   isUpToDate,
@@ -16,8 +17,8 @@ const MAX_LAG_NS = 30e9
 const SHOWS_WITHIN_NS = 5e9
 /** A single primary shows a write at once. This covers the difference of the clients' clocks. */
 const PRIMARY_SHOWS_WITHIN_NS = 1e9
-/** A client doesn't wait for answers before it sends, so only its own machine can make it late. */
-const STARVED = { lateNs: 5e8, share: 0.1 } as const
+/** A client that sends more than this share of its operations late is starved. */
+const STARVED_SHARE = 0.1
 /**
  * An operation without a record has its planned time. Its record will have the time of the client's
  * clock, which differs by milliseconds. That must not move it into a window that was already judged.
@@ -117,8 +118,7 @@ export class TrialHistory {
   starved(zones: readonly string[], { fromNs, untilNs }: ServiceWindow): string[] {
     return zones.filter((zone) => {
       const due = this.#due([zone], fromNs, untilNs)
-      const late = due.filter(({ dueNs, sentNs }) => sentNs - dueNs > STARVED.lateNs)
-      return late.length > due.length * STARVED.share
+      return due.filter(wasSentLate).length > due.length * STARVED_SHARE
     })
   }
 
