@@ -1,9 +1,13 @@
-import { chmod, mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises'
+import { chmod, mkdir, mkdtemp, readdir, rm, stat, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { $ } from 'zx/core'
+import { labPaths } from '../std/paths.ts'
 import { run } from '../std/run.ts'
+import { until } from '../std/until.ts'
+import { processesMentioning } from '../testing/host-state.ts'
+import { labCommand } from '../testing/lab-under-test.ts'
 import { labAccess } from './up.ts'
 
 const MAIN = join(import.meta.dirname, 'main.ts')
@@ -101,6 +105,25 @@ it('lets the second of two commands use the lab of the first', async () => {
     const down = await lab`${process.execPath} ${MAIN} --name ${name} down`
     expect(down.stderr).toBe('')
   }
+})
+
+it('names a part that dies during the boot, and quotes its log', async () => {
+  const name = 'test-death'
+  const { pki, logs } = labPaths(name)
+  await labCommand(name, 'down')
+  // Without machines, the boot waits for its add-ons until its time is over.
+  const shape = { zones: [{ name: 'us-east-1a', labels: {} }], pools: [], hasLocalDisks: false }
+  const booting = labCommand(name, 'up', '--shape', JSON.stringify(shape))
+  const scheduler = await until('the scheduler', { timeoutMs: 300_000 }, async () => {
+    const [pid] = await processesMentioning(`${pki}/scheduler.kubeconfig`)
+    return pid && (await stat(join(logs, 'kube-scheduler.log'))).size > 0 ? pid : undefined
+  })
+  process.kill(scheduler, 'SIGKILL')
+  const { code, stderr } = await booting
+  expect(stderr).toMatch(
+    /error: kube-scheduler of the lab ended by itself \(SIGKILL\). Its last lines are:\n {4}\S/,
+  )
+  expect(code).toBe(5)
 })
 
 it('refuses an image that no registry has, before it builds or boots anything', async () => {

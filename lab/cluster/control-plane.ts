@@ -114,7 +114,7 @@ export class ControlPlane {
         log: join(this.#options.paths.logs, `${name}.log`),
         command,
         args,
-        ...(env === undefined ? {} : { env: { PATH: process.env['PATH'], ...env } }),
+        env,
         onDeath: this.#options.onDeath,
       }),
     )

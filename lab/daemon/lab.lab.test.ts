@@ -2,7 +2,7 @@ import { once } from 'node:events'
 import { mkdtemp, readFile, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import {
   AttachVolumeCommand,
   CreateVolumeCommand,
@@ -50,7 +50,9 @@ beforeAll(async () => {
   // On a new machine, the first `lab up` installs them, which changes /etc.
   await ensureHostPackages({ packages: LOADING_PACKAGES })
   before = await hostState()
-  access = await labUp(NAME)
+  // A part that used this proxy would never reach the API server.
+  vi.stubEnv('https_proxy', 'http://127.0.0.1:1')
+  access = await labUp(NAME).finally(() => vi.unstubAllEnvs())
   // The tests stop instances and start them again. Auto Scaling must not replace them meanwhile.
   const scaling = autoScalingClient(access)
   const { AutoScalingGroupName } = await nodeGroup(scaling)

@@ -83,7 +83,10 @@ export class Lab {
   }
 
   /** Boots the lab. `onDeath` is called if a part ends by itself, during the boot or later. */
-  async boot(steps: Steps, onDeath: (error: LabError) => void): Promise<void> {
+  async boot(
+    steps: Steps,
+    onDeath: (error: LabError, part: 'machine' | 'control plane') => void,
+  ): Promise<void> {
     const { config, paths } = this
     const { networkPolicy } = config.artifacts
     const { shape } = config
@@ -124,7 +127,10 @@ export class Lab {
         }),
       ],
       beforeRestart: (instanceId) => localDisks.emptyStoreOf(instanceId),
-      onDeath: (instanceId) => this.#ec2?.machineStopped(instanceId),
+      onDeath: (instanceId, error) => {
+        this.#ec2?.machineStopped(instanceId)
+        onDeath(error, 'machine')
+      },
     })
     this.#machines = machines
     const blocks = new FileBlockStore(paths.volumes, (id) => machines.host(id))
@@ -188,7 +194,7 @@ export class Lab {
       clusterName: CLUSTER_NAME,
       ec2Endpoint,
       timers: config.timers,
-      onDeath,
+      onDeath: (error) => onDeath(error, 'control plane'),
     })
     this.#plane = plane
     await this.#forwardApiServer()

@@ -7,6 +7,7 @@ import { extname, join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { Readable } from 'node:stream'
 import { z } from 'zod'
+import { deathOf } from '../std/death.ts'
 import { messageOf } from '../std/error-facts.ts'
 import { LabError } from '../std/lab-error.ts'
 import type { LabPaths } from '../std/paths.ts'
@@ -68,6 +69,7 @@ export async function launchDaemon(options: {
         'pipe',
         hostNetwork,
       ],
+      // The daemon pulls images as the user would. It passes these variables to no part of the lab.
       env: { ...process.env, ZONEFALL_LAB_CONFIG: JSON.stringify({ ...config, ports }) },
     },
   )
@@ -107,9 +109,7 @@ async function booted(
       })
     }
   }
-  throw new LabError("the lab's daemon ended before the lab was up", {
-    log: join(paths.logs, 'daemon.log'),
-  })
+  throw deathOf('the daemon', 'before the lab was up', join(paths.logs, 'daemon.log'))
 }
 
 /**

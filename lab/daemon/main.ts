@@ -16,6 +16,9 @@ const paths = labPaths(config.name)
 const lab = new Lab(config, paths)
 let state: 'booting' | 'up' | 'broken' = 'booting'
 let broken: LabError | undefined
+/** Rejects when a part dies. A step that waits for that part would fail only at its time limit. */
+const death = Promise.withResolvers<never>()
+death.promise.catch(() => undefined)
 
 if (config.tied) {
   process.stdin.on('end', () => exit(0))
@@ -31,10 +34,13 @@ createServer((request, response) => {
 }).listen(paths.control)
 
 try {
-  await lab.boot(step, (error) => {
-    state = 'broken'
-    broken = error
+  await lab.boot(step, (error, part) => {
     console.error(error.message)
+    // Once the lab is up, Auto Scaling replaces a machine.
+    if (part === 'machine' && state === 'up') return
+    state = 'broken'
+    broken ??= error
+    death.reject(error)
   })
   if (broken !== undefined) throw broken
   state = 'up'
@@ -62,7 +68,7 @@ async function step<T>(name: string, text: string, work: () => Promise<T>): Prom
   const elapsedMs = () => Math.round(performance.now() - begin)
   tell({ step: name, state: 'begin', text })
   try {
-    const result = await work()
+    const result = await Promise.race([work(), death.promise])
     tell({ step: name, state: 'end', text, elapsedMs: elapsedMs() })
     return result
   } catch (error) {

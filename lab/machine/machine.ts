@@ -6,7 +6,8 @@ import { join } from 'node:path'
 import type { DeviceHost } from '../ebs/block-store.ts'
 import type { HeldIo, MachineSpec } from '../ec2/backend.ts'
 import { codeOf } from '../std/error-facts.ts'
-import { LabError } from '../std/lab-error.ts'
+import { deathOf } from '../std/death.ts'
+import type { LabError } from '../std/lab-error.ts'
 import { run } from '../std/run.ts'
 import { until } from '../std/until.ts'
 import { cgroups } from './cgroups.ts'
@@ -29,7 +30,7 @@ export interface MachineOptions {
   /** Console and service logs go here. */
   readonly logs: string
   /** Called when the machine goes off by itself. */
-  readonly onDeath: (instanceId: string) => void
+  readonly onDeath: (instanceId: string, error: LabError) => void
 }
 
 const INIT = join(import.meta.dirname, 'init.sh')
@@ -112,12 +113,12 @@ export class Machine implements DeviceHost {
     closeSync(console_)
     this.#unshare = child
     this.#goingDown = false
-    child.once('exit', () => this.#hasEnded())
+    child.once('exit', () => this.#hasEnded(child))
     this.#initPid = await until(
       `starting the init of ${spec.instanceId}`,
       { timeoutMs: 10_000, intervalMs: 10, log: join(logs, 'console.log') },
       () => {
-        if (child.exitCode !== null) throw new Error(`its init ended with ${child.exitCode}`)
+        if (child.exitCode !== null) throw this.#deathOf(child)
         return childOf(child.pid)
       },
     )
@@ -126,9 +127,7 @@ export class Machine implements DeviceHost {
       { timeoutMs: 15_000, intervalMs: 10, log: join(logs, 'console.log') },
       async () => {
         if (!this.isOn) {
-          throw new LabError(`${spec.instanceId} died while it booted`, {
-            log: join(logs, 'console.log'),
-          })
+          throw this.#deathOf(child)
         }
         const command = await readFile(`/proc/${this.#initPid}/cmdline`, 'utf8')
         return command.includes('services.sh') ? true : undefined
@@ -266,11 +265,17 @@ export class Machine implements DeviceHost {
     await once(child, 'exit', { signal: AbortSignal.timeout(timeoutMs) })
   }
 
-  #hasEnded(): void {
+  #deathOf({ exitCode, signalCode }: ChildProcess): LabError {
+    const how = signalCode ?? `exit code ${exitCode}`
+    const log = join(this.#options.logs, 'console.log')
+    return deathOf(`the machine ${this.spec.privateDnsName}`, how, log)
+  }
+
+  #hasEnded(child: ChildProcess): void {
     this.#initPid = undefined
     this.#unshare = undefined
     void this.#heldDisks.release()
-    if (!this.#goingDown) this.#options.onDeath(this.spec.instanceId)
+    if (!this.#goingDown) this.#options.onDeath(this.spec.instanceId, this.#deathOf(child))
   }
 }
 

@@ -11,7 +11,8 @@ import { isOnLoopback } from './image-choice.ts'
 import { layoutFor, loadedLayouts } from './loaded-images.ts'
 import { loginVariables } from './registry-login.ts'
 
-const run = runWithin(30 * 60_000)
+// skopeo needs the user's proxy and logins.
+const run = runWithin(30 * 60_000, process.env)
 
 /** The packages that the host needs to load images: Debian package → command. */
 export const LOADING_PACKAGES = { skopeo: 'skopeo' }

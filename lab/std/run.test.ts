@@ -1,12 +1,19 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { expect, it, vi } from 'vitest'
+import { expect, it, onTestFinished, vi } from 'vitest'
 import { run, runWithin } from './run.ts'
 
 it('passes each value on as one argument, whatever is in it', async () => {
   const values = ['two words', '', "$HOME 'and' `id`", 'line\nline']
   expect(await run`printf ${'<%s>'} ${values} ${7}`).toBe(`<${values.join('><')}><7>`)
+})
+
+it("gives a command none of the user's variables", async () => {
+  vi.stubEnv('https_proxy', 'http://127.0.0.1:1')
+  onTestFinished(() => void vi.unstubAllEnvs())
+  expect(await run`env`).not.toContain('https_proxy')
+  expect(await runWithin(20_000, process.env)`printenv https_proxy`).toBe('http://127.0.0.1:1')
 })
 
 it('says which command failed, and why', async () => {
@@ -28,7 +35,7 @@ it('does not run ~/.bashrc, also when no shell started this process', async () =
   vi.stubEnv('HOME', home)
   vi.stubEnv('SHLVL', undefined)
   try {
-    expect(await run`echo only this`).toBe('only this')
+    expect(await runWithin(20_000, process.env)`echo only this`).toBe('only this')
   } finally {
     vi.unstubAllEnvs()
     await rm(home, { recursive: true })

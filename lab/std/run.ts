@@ -1,3 +1,5 @@
+import { partEnvironment } from './part-environment.ts'
+
 /** Number of lines of a command's output that an error contains. */
 const LAST_LINES = 10
 
@@ -10,13 +12,14 @@ const LAST_LINES = 10
  */
 export const run = runWithin(20_000)
 
-/** Like `run`, with another time limit. */
-export function runWithin(timeoutMs: number) {
+/** Like `run`, with another time limit, and with `env` in place of the lab's environment. */
+export function runWithin(timeoutMs: number, env?: NodeJS.ProcessEnv) {
   return async (pieces: TemplateStringsArray, ...values: readonly unknown[]): Promise<string> => {
     // Import this only now: it loads slowly, and no command runs if the lab is up already.
     const { $ } = await import('zx/core')
     // With a process group of its own, a late command also ends if it is just starting another one.
     const running = $({
+      env: env ?? partEnvironment(),
       quiet: true,
       nothrow: true,
       timeout: timeoutMs,

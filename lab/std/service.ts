@@ -1,7 +1,9 @@
 import { spawn, type ChildProcess } from 'node:child_process'
 import { once } from 'node:events'
 import { closeSync, openSync } from 'node:fs'
-import { LabError } from './lab-error.ts'
+import { deathOf } from './death.ts'
+import type { LabError } from './lab-error.ts'
+import { partEnvironment } from './part-environment.ts'
 
 /** A long-running process of the lab. Its output goes to a file, because a pipe could fill up. */
 export class Service {
@@ -16,37 +18,28 @@ export class Service {
     this.#child = child
   }
 
-  /**
-   * Starts `command`. If it ends without `kill`, `onDeath` is called once, with a sentence that
-   * names the log.
-   */
+  /** Starts `command`. If it ends without `kill`, `onDeath` is called once. */
   static start(options: {
     name: string
     log: string
     command: string
     args: readonly string[]
-    env?: NodeJS.ProcessEnv
+    env?: NodeJS.ProcessEnv | undefined
     onDeath: (error: LabError) => void
   }): Service {
     const output = openSync(options.log, 'a')
     const child = spawn(options.command, options.args, {
       stdio: ['ignore', output, output],
-      env: options.env ?? process.env,
+      env: partEnvironment(options.env),
     })
     closeSync(output)
     const service = new Service(options.name, options.log, child)
-    const died = (how: string, cause?: unknown) => {
+    const died = (how: string) => {
       if (service.#expectedToEnd) return
       service.#expectedToEnd = true
-      options.onDeath(
-        new LabError(`${options.name} of the lab ended by itself (${how})`, {
-          hint: 'Read the log, then `zonefall lab down` and start again.',
-          log: options.log,
-          cause,
-        }),
-      )
+      options.onDeath(deathOf(options.name, how, options.log))
     }
-    child.once('error', (error) => died(error.message, error))
+    child.once('error', (error) => died(error.message))
     child.once('exit', (code, signal) => died(signal ?? `exit code ${code}`))
     return service
   }

@@ -1,0 +1,32 @@
+import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
+import { LabError } from './lab-error.ts'
+
+const LAST_LINES = 5
+const LINE_LENGTH = 400
+/** A log can have hundreds of megabytes. */
+const LAST_BYTES = 16_384
+
+/** The error for a part of the lab that has ended by itself. It quotes the end of the part's log. */
+export function deathOf(part: string, how: string, log: string): LabError {
+  const lines = lastLines(log).map((line) => `\n    ${line.slice(0, LINE_LENGTH)}`)
+  const quote = lines.length === 0 ? '' : `. Its last lines are:${lines.join('')}`
+  return new LabError(`${part} of the lab ended by itself (${how})${quote}`, {
+    hint: 'Read the log, then `zonefall lab down` and start again.',
+    log,
+  })
+}
+
+function lastLines(log: string): string[] {
+  let file: number | undefined
+  try {
+    file = openSync(log, 'r')
+    const end = Buffer.alloc(LAST_BYTES)
+    const length = readSync(file, end, { position: Math.max(0, fstatSync(file).size - LAST_BYTES) })
+    return end.toString('utf8', 0, length).split('\n').filter(Boolean).slice(-LAST_LINES)
+  } catch {
+    // The death is still news without its log.
+    return []
+  } finally {
+    if (file !== undefined) closeSync(file)
+  }
+}
