@@ -1,6 +1,9 @@
 import { join } from 'node:path'
 import { defineConfig } from 'vitest/config'
+import { giveToSudoUserAtExit } from './lib/base/std/give-to-sudo-user.ts'
 import { SlowFirst } from './tools/check/slow-first.ts'
+
+giveToSudoUserAtExit()
 
 /**
  * Tests that need root and a booted lab, two files at a time: most of what they do is wait, and each
@@ -12,7 +15,7 @@ import { SlowFirst } from './tools/check/slow-first.ts'
  * Run one of them with: npx vitest run --config vitest.lab.config.ts --project 'lab*' PATH
  */
 const common = {
-  setupFiles: ['test/child-limits.ts', 'test/setup.ts'] as string[],
+  setupFiles: ['test/child-limits.ts', 'test/setup.ts', 'test/seed.ts'] as string[],
   pool: 'forks',
   fileParallelism: false,
   maxWorkers: 1,

@@ -74,9 +74,7 @@ jobs:
       # A run with a report has built the lab, even if the database failed.
       - id: export
         if: always() && steps.archive.outputs.cache-hit != 'true' && hashFiles('reports/*/results.ndjson') != ''
-        run: |
-          sudo env "PATH=$PATH" npx zonefall lab cache export zonefall-lab.tar.zst
-          sudo chown "$USER" zonefall-lab.tar.zst
+        run: sudo env "PATH=$PATH" npx zonefall lab cache export zonefall-lab.tar.zst
       - uses: actions/cache/save@v6
         if: always() && steps.export.outcome == 'success'
         with:

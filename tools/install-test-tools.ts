@@ -2,6 +2,7 @@ import { copyFile, mkdtempDisposable } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { ensureHostPackages, missingPackages } from '../lab/artifacts/host-packages.ts'
+import { giveToSudoUserAtExit } from '../lib/base/std/give-to-sudo-user.ts'
 import { installFromConda } from './install-from-conda.ts'
 
 /** `npm run test-tools`: installs the programs that tests ask for with `needsTool`, if they are missing. */
@@ -21,6 +22,7 @@ async function installPrograms(): Promise<void> {
   }
 }
 
+giveToSudoUserAtExit()
 const results = await Promise.allSettled([
   installPrograms(),
   ensureHostPackages({ packages: { chromium: 'chromium', skopeo: 'skopeo' } }),

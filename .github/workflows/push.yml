@@ -23,6 +23,6 @@ jobs:
         with:
           persist-credentials: false
       - uses: ./.github/actions/lab
-      - run: .ci/as-root .ci/run
+      - run: .ci/run
       - uses: ./.github/actions/keep-reports
         if: failure()

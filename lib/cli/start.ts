@@ -1,10 +1,9 @@
-import { resolve } from 'node:path'
-import { type Command, CommanderError } from 'commander'
+import { CommanderError } from 'commander'
+import { giveToSudoUserAtExit } from '../base/std/give-to-sudo-user.ts'
 import { addPublicName } from '../base/std/known-secrets.ts'
 import { messageOf } from '../base/std/message-of.ts'
 import { redactTerminal } from '../base/std/redact.ts'
 import { forgetLatest } from './forget-latest.ts'
-import { giveToSudoUser } from './give-to-sudo-user.ts'
 import { readHabits } from './habits.ts'
 import { makeProgram } from './program.ts'
 
@@ -15,24 +14,13 @@ export async function start(): Promise<void> {
   redactTerminal()
   try {
     forgetLatest(process.argv.slice(2))
-    const program = makeProgram().hook('preAction', (_program, command) => giveReports(command))
+    const program = makeProgram().hook('preAction', (_program, command) => {
+ giveToSudoUserAtExit(() => Object.values(command.opts()))
+})
     await program.parseAsync(readHabits(program, process.argv.slice(2)), { from: 'user' })
   } catch (error) {
     // Commander has already printed its message.
     if (error instanceof CommanderError) process.exitCode = error.exitCode === 0 ? 0 : 3
     else process.exitCode = (await import('./report-error.ts')).reportError(error)
   }
-}
-
-function giveReports(command: Command): void {
-  const out: unknown = command.getOptionValue('out')
-  if (typeof out !== 'string') return
-  const give = giveToSudoUser(resolve(out))
-  process.once('exit', () => {
-    try {
-      give()
-    } catch (error) {
-      console.error(`note: The reports still belong to root: ${messageOf(error)}`)
-    }
-  })
 }

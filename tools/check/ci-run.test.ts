@@ -11,16 +11,23 @@ beforeEach(() => {
   root = mkdtempSync(join(tmpdir(), 'zonefall-ci-'))
   mkdirSync(join(root, '.ci'))
   mkdirSync(join(root, 'bin'))
-  copyFileSync(join(import.meta.dirname, '../../.ci/run'), join(root, '.ci/run'))
+  for (const file of ['.ci/run', '.ci/as-root']) {
+    copyFileSync(join(import.meta.dirname, '../..', file), join(root, file))
+  }
+  program('id', 'echo 0')
 })
 afterEach(() => rmSync(root, { recursive: true, force: true }))
+
+function program(name: string, script: string): void {
+  writeFileSync(join(root, 'bin', name), `#!/bin/sh\n${script}`, { mode: 0o755 })
+}
 
 function run(test: string, check: string, install = ''): { code: number | null; lines: string[] } {
   const npm = [
     '#!/usr/bin/env bash',
-    'echo "$* CI=$CI" >> calls',
+    'echo "$SUDO$* CI=$CI" >> calls',
     'if read -r line; then echo "there is input"; fi',
-    `case "$*" in ci) ${install || ':'} ;; test) ${test} ;; "run check") ${check} ;; esac`,
+    `case "$*" in ci) ${install || ':'} ;; test) ${test} ;; "run check"*) ${check} ;; esac`,
   ]
   writeFileSync(join(root, 'bin/npm'), npm.join('\n'))
   chmodSync(join(root, 'bin/npm'), 0o755)
@@ -46,6 +53,19 @@ describe('.ci/run', () => {
     expect(lines).not.toContain('there is input')
     expect(readFileSync(join(root, 'calls'), 'utf8').trim().split('\n')).toEqual(
       ['ci', 'test', 'ci', 'run test-tools', 'run check'].map((call) => `${call} CI=true`),
+    )
+  })
+
+  it.each([
+    ['nothing', '', '85 passed, 0 failed, 5 skipped'],
+    ['a file', './node_modules/.cache', '85 passed, 1 failed, 5 skipped'],
+  ])("takes a user's sudo only for the lab, and finds that root has left %s", (_, left, last) => {
+    program('id', 'echo 1000')
+    program('sudo', 'exec env -i SUDO="sudo " "$@"')
+    program('find', `printf '${left}'`)
+    expect(run(GREEN, CHECKED).lines.at(-1)).toBe(last)
+    expect(readFileSync(join(root, 'calls'), 'utf8').replaceAll(' CI=true\n', ', ')).toBe(
+      'ci, sudo test, ci, sudo run test-tools, run check, sudo run check -- --only lab, ',
     )
   })
 

@@ -1,5 +1,5 @@
 name: Keep the reports
-description: Uploads the folder reports, which root has written.
+description: Uploads the folder reports. If a job was killed, they still belong to root.
 
 inputs:
   name:

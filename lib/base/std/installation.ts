@@ -1,5 +1,6 @@
-import { homedir } from 'node:os'
+import { homedir, userInfo } from 'node:os'
 import { dirname, extname, join, relative } from 'node:path'
+import { sudoUser } from './sudo-user.ts'
 
 /**
  * The folder with zonefall's own `lib`, `lab` and `scenarios`: a checkout, or `dist` in a
@@ -24,8 +25,12 @@ export function ownFile(path: string): string {
   return fromHere.startsWith('..') ? join(PACKAGE_ROOT, path) : fromHere
 }
 
-/** Where Node keeps compiled code. A package may be read-only, so it uses the user's cache. */
+/**
+ * Where Node keeps compiled code. A package may be read-only, so it uses the user's cache. Under
+ * sudo it is root's own, because Node writes it after the last chance to give it to the user.
+ */
 export function compileCacheFolder(): string {
+  if (sudoUser()) return join(userInfo().homedir, '.cache/zonefall-node/compiled')
   return IS_CHECKOUT
     ? join(INSTALL_ROOT, 'node_modules/.cache/node')
     : join(process.env['XDG_CACHE_HOME'] || join(homedir(), '.cache'), 'zonefall-node/compiled')

@@ -2,6 +2,7 @@
 import type { Plugin } from 'vitest/config'
 import type { TestProject, Vitest, VitestPluginContext } from 'vitest/node'
 import { SCENARIO_FILES } from '../../base/model/choices.ts'
+import { giveToSudoUserAtExit } from '../../base/std/give-to-sudo-user.ts'
 import { ownModule } from '../../base/std/installation.ts'
 import { leftOutNotes, ONLY_FILES } from './left-out.ts'
 import { HOW_TO_NAME, isFirstTime, namedPatterns, trackNamedFiles } from './named-files.ts'
@@ -23,6 +24,7 @@ async function configureVitest(context: VitestPluginContext): Promise<void> {
   const { vitest, project, injectTestProjects } = context
   // Projects that extend the root's config have its plugins too.
   if (!isFirstTime(vitest.config)) return
+  giveToSudoUserAtExit()
   const { root } = project.config
   const filters = commandLineFilters(vitest)
   // An editor keeps vitest running, and asks for the line of each test. It gets all files to show.

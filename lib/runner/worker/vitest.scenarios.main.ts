@@ -28,6 +28,8 @@ const common: TestUserConfig = {
   experimental: { viteModuleRunner: false, nodeLoader: false },
   // The message of a false assertion must say enough without its diff.
   chaiConfig: { truncateThreshold: 300 },
+  // This cache would be in node_modules, where root must leave nothing.
+  fsModuleCache: false,
   pool: 'forks',
   isolate: true,
   maxConcurrency: 1,
@@ -72,6 +74,7 @@ function inRun(dir: string): TestUserConfig {
   return {
     sequence: { sequencer: PlannedOrder, concurrent: false, shuffle: false },
     cache: false,
+    fsModuleCache: false,
     reporters: ['verbose'],
     projects: stages.map(({ atOnce, files }, index) => ({
       test: {
