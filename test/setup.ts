@@ -4,5 +4,5 @@ import { setBuiltInDatabases } from '../lib/discovery/recognition/known-database
 
 setBuiltInDatabases(BUILT_IN_DATABASES)
 
-// No test asks a public registry, and none depends on what a tag means today.
-process.env['ZONEFALL_LAB_IMAGES'] = 'own'
+// Only `npm run real-images` asks a public registry. No other test depends on what a tag means today.
+if (process.env['ZONEFALL_LAB_IMAGES'] !== 'real') process.env['ZONEFALL_LAB_IMAGES'] = 'own'

@@ -2,9 +2,11 @@ import { expect, test } from 'vitest'
 import { VERDICT_CASES } from './answers.ts'
 import { labWithOneDnsPod } from './one-dns-pod.ts'
 import { LAB_ENV, runManifests } from './run-manifests.ts'
+import { MAY_BE_BUILT, substitutesAmong } from './substitutes.ts'
 
-/** `npm run real-images` sets it. */
+/** `npm run real-images` sets these. */
 const isQuick = process.env['VERDICTS_QUICK'] !== undefined
+const wantsRealImages = process.env['VERDICTS_REAL_IMAGES'] !== undefined
 
 // These runs have the timers of EKS.
 test.for(VERDICT_CASES)(
@@ -12,7 +14,7 @@ test.for(VERDICT_CASES)(
   { timeout: 40 * 60_000 },
   async ([folder, { survives, cause, manifests, needsRun, hasOneDnsPod }]) => {
     await using _lab = hasOneDnsPod ? await labWithOneDnsPod(LAB_ENV) : undefined
-    const { zoneLoss, trials, exitCode } = await runManifests(
+    const { zoneLoss, trials, exitCode, usedImages } = await runManifests(
       folder,
       manifests,
       ...(isQuick ? ['--quick'] : []),
@@ -22,6 +24,7 @@ test.for(VERDICT_CASES)(
       .filter(({ fault }) => isQuick || fault === 'zone-outage')
       .map(({ zone }) => zone)
 
+    expect(wantsRealImages ? substitutesAmong({ usedImages }, MAY_BE_BUILT) : []).toEqual([])
     expect({ zoneLoss, exitCode }).toMatchObject({
       zoneLoss: [{ survives }],
       exitCode: survives === null ? 2 : Number(!survives),

@@ -6,7 +6,12 @@ import { basename, join } from 'node:path'
 import { summarySchema } from '../../lib/base/model/summary.ts'
 import { INSTALL_ROOT } from '../../lib/base/std/installation.ts'
 
-const reportSchema = summarySchema.pick({ zoneLoss: true, results: true, leaks: true })
+const reportSchema = summarySchema.pick({
+  zoneLoss: true,
+  results: true,
+  leaks: true,
+  usedImages: true,
+})
 
 export const LAB_ENV = { ZONEFALL_LAB: 'verdicts', ZONEFALL_LAB_IMAGES: 'own', ...process.env }
 

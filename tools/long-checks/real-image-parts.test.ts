@@ -1,6 +1,6 @@
 import { once } from 'node:events'
 import { globSync, readFileSync } from 'node:fs'
-import { mkdtempDisposable } from 'node:fs/promises'
+import { mkdtempDisposable, writeFile } from 'node:fs/promises'
 import { createServer } from 'node:http'
 import { tmpdir } from 'node:os'
 import { basename, dirname, join } from 'node:path'
@@ -20,7 +20,7 @@ const named = (kind: string) =>
   parts.flatMap(({ name }) => (name.startsWith(kind) ? name.slice(kind.length) : []))
 
 async function passes(root: string, part: Part): Promise<boolean> {
-  const step = { ...part, about: '', limitMs: 25_000 }
+  const step = { ...part, about: '', limitMs: 250_000 }
   return (await runStep(root, step, new AbortController().signal)).counts.passed === 1
 }
 
@@ -40,16 +40,33 @@ test('each image of the manifests and the examples is looked up', () => {
   expect(named('image:')).toEqual(expect.arrayContaining(images.map(pulledImageName)))
 })
 
-test('only a part that asks for them gets the real images', async () => {
+test('only a part that asks for them gets the real images', { timeout: 600_000 }, async () => {
   await using folder = await mkdtempDisposable(join(tmpdir(), 'zonefall-images-'))
   const gets = (choice: string, env: Part['env'] = {}) => {
-    const command = ['sh', '-c', `test "$ZONEFALL_LAB_IMAGES" = ${choice}`] as const
+    // vitest loads its setup file before the test that starts the run.
+    const script = `await import(${JSON.stringify(join(INSTALL_ROOT, 'test/setup.ts'))})
+      process.exitCode = Number(process.env.ZONEFALL_LAB_IMAGES !== '${choice}')`
+    const command = ['node', '--input-type=module', '--eval', script] as const
     return passes(folder.path, { name: 'a', minutes: 0, counts: 'step', command, env })
   }
   expect(await gets('own')).toBe(true)
   const runs = parts.filter(({ name }) => !name.startsWith('image:'))
   expect(runs.filter(({ env }) => env?.['ZONEFALL_LAB_IMAGES'] !== 'real')).toEqual([])
   expect(await gets('real', runs[0]?.env)).toBe(true)
+})
+
+test.for([
+  [[], true],
+  [['registry.k8s.io/pause:3.10'], true],
+  [['docker.io/library/cassandra:5.0'], false],
+  [['docker.io/library/node:24-bookworm-slim'], false],
+  [undefined, false],
+] as const)('the default run with the builds %j passes: %s', async ([names, isPass]) => {
+  await using folder = await mkdtempDisposable(join(tmpdir(), 'zonefall-images-'))
+  const report = join(folder.path, 'report.json')
+  await writeFile(report, JSON.stringify({ usedImages: names?.map((name) => ({ name })) }))
+  const command = ['node', join(INSTALL_ROOT, 'test/verdicts/substitutes.ts'), report] as const
+  expect(await passes(folder.path, { name: 'a', minutes: 0, counts: 'step', command })).toBe(isPass)
 })
 
 test.runIf(needsTool('skopeo'))('a name passes only while its registry has it', async () => {

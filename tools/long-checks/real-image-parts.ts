@@ -38,10 +38,11 @@ async function imagesOf(pattern: string): Promise<string[]> {
 async function defaultRun(): Promise<Part> {
   const images = [...(await imagesOf('manifests/cassandra/*.yaml')), NODE_IMAGE].join(',')
   const lab = 'node lib/cli/main.ts lab'
+  const run = 'npm test && node test/verdicts/substitutes.ts reports/latest/report.json'
   return {
     name: 'default-run',
     minutes: 12,
-    command: ['sh', '-c', `trap '${lab} down' EXIT; ${lab} up --pull ${images} && npm test`],
+    command: ['sh', '-c', `trap '${lab} down' EXIT; ${lab} up --pull ${images} && ${run}`],
     env: { ...REAL, ZONEFALL_LAB: 'real-images' },
     counts: 'step',
   }
@@ -58,7 +59,7 @@ function samples(): Part[] {
     name: `sample:${manifests.split('/').at(-1)}`,
     minutes: survives ? 12 : 6,
     command: vitestOnLab('verdicts', '-t', titled(folder)),
-    env: { ...REAL, VERDICTS_QUICK: 'yes' },
+    env: { ...REAL, VERDICTS_QUICK: 'yes', VERDICTS_REAL_IMAGES: 'yes' },
     counts: 'vitest-named',
   }))
 }
