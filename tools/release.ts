@@ -4,12 +4,15 @@ import { join, resolve } from 'node:path'
 import { Command, InvalidArgumentError } from 'commander'
 import { z } from 'zod'
 import { $ } from 'zx'
+import { labKeys } from '../lab/artifacts/ensure-artifacts.ts'
 import type { ReleaseArchive } from '../lab/artifacts/release-archive.ts'
 import { sha256 } from '../lab/artifacts/seal.ts'
+import { versionOf } from '../lab/artifacts/share.ts'
 import { INSTALL_ROOT } from '../lib/base/std/installation.ts'
+import { shellWord } from '../lib/base/std/shell-word.ts'
 import manifest from '../package.json' with { type: 'json' }
 import { runTool, UsageError } from './check/run-tool.ts'
-import { whyNoLab } from './check/steps.ts'
+import { whyNoLab } from './check/unfit-host.ts'
 
 interface Flags {
   readonly url?: string
@@ -37,8 +40,10 @@ async function release({ url, tag, out }: Flags, signal: AbortSignal): Promise<n
     if (!ok) return 1
   }
   if (url !== undefined) {
-    await pointToArchive(tarball, { url: `${url}/${file}`, sha256: await sha256(archive) })
-    console.log(`The package expects the archive at ${url}/${file}.`)
+    const pin = { url: `${url}/${file}`, sha256: await sha256(archive), key: versionOf(labKeys()) }
+    await pointToArchive(tarball, pin)
+    console.log(`The package expects the archive at ${pin.url}. To let clones use it, commit this:`)
+    console.log(`  npm pkg set --json ${shellWord(`labArchive=${JSON.stringify(pin)}`)}`)
   }
   console.log(`Wrote ${tarball} and ${archive}.`)
   return 0

@@ -9,6 +9,8 @@ import { REPOSITORY } from './cache-key.ts'
 const releaseArchive = z.object({
   url: z.url({ protocol: /^https?$/ }),
   sha256: z.hash('sha256').toLowerCase(),
+  /** What `lab cache key` printed for its sources. */
+  key: z.string().optional(),
 })
 
 /** The built lab of a release, as `lab cache export` wrote it. */
@@ -24,14 +26,18 @@ const manifest = z.object({
 })
 
 /**
- * The archive that `labArchive` in zonefall's package.json names, if any.
+ * The archive that `labArchive` in zonefall's package.json names, if any. A clone may have changed
+ * a recipe since that release. The archive is then of no use, and not worth its download.
+ * @param key that of the present sources
  * @throws LabRefusal if the field is neither empty nor valid
  */
 export function readReleaseArchive(
+  key: string,
   file: string = join(REPOSITORY, 'package.json'),
 ): ReleaseArchive | undefined {
   const parsed = manifest.safeParse(JSON.parse(readFileSync(file, 'utf8')))
-  if (parsed.success) return parsed.data.labArchive
+  const archive = parsed.data?.labArchive
+  if (parsed.success) return (archive?.key ?? key) === key ? archive : undefined
   throw new LabRefusal(`labArchive in ${file} is not valid`, {
     hint: 'Give it a "url" with http or https and a "sha256" of 64 hex digits, or leave both empty.',
   })

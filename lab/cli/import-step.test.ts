@@ -83,16 +83,18 @@ it('reads the archive from package.json, and refuses half an entry', async () =>
   const file = join(root, 'package.json')
   const read = async (labArchive: unknown): Promise<unknown> => {
     await writeFile(file, JSON.stringify({ name: 'zonefall', labArchive }))
-    return readReleaseArchive(file)
+    return readReleaseArchive(KEY, file)
   }
   const [url, sha256] = [`${address}/archive`, 'a'.repeat(64)]
   expect(await read({ url, sha256: sha256.toUpperCase() })).toEqual({ url, sha256 })
+  expect(await read({ url, sha256, key: KEY })).toEqual({ url, sha256, key: KEY })
+  expect(await read({ url, sha256, key: 'fedcba9876543210' })).toBeUndefined()
   expect(await read({ url: '', sha256: '' })).toBeUndefined()
   expect(await read(undefined)).toBeUndefined()
   for (const wrong of [{ url, sha256: '' }, { url: '', sha256 }, { url: 'lab.tar', sha256 }, url]) {
     await expect(read(wrong)).rejects.toThrow(/^labArchive in .* is not valid/)
   }
-  expect(() => readReleaseArchive()).not.toThrow()
+  expect(() => readReleaseArchive(KEY)).not.toThrow()
 })
 
 it.each([

@@ -13,7 +13,7 @@ import { LabRefusal } from '../std/lab-error.ts'
 import type { LabPaths } from '../std/paths.ts'
 import { checkInotify } from './inotify.ts'
 import { checkModules, unloadedModules } from './kernel-modules.ts'
-import { plannedChanges, releaseToTake } from './prepare-host.ts'
+import { ownArchive, plannedChanges, releaseToTake } from './prepare-host.ts'
 import { tryNamespaces, tryNetwork, tryOverlay } from './try-kernel.ts'
 
 export const DEFAULT_ZONES = 3
@@ -34,7 +34,7 @@ const MEMORY_GIB = 4
 /** kube-proxy's nftables mode refuses older kernels. */
 const OLDEST_KERNEL = [5, 13] as const
 const WITHOUT_LAB =
-  'Here you can test a real cluster, with `--target eks` or `--target kubeconfig`. For the lab, use Debian or Ubuntu on x86-64.'
+  'Here `npx zonefall survey -f FOLDER` finds risks without a cluster. You can test a real cluster with `--target eks`, or one such as kind with `--target kubeconfig` (docs/other-clusters.md in the manual). For the lab, use Debian or Ubuntu on x86-64.'
 
 /** The lab that the machine should run. */
 interface Wanted {
@@ -198,10 +198,11 @@ async function checkFree(folder: string, neededGiB: number, why: string = ''): P
   })
 }
 
-function checkMemory(): string {
+async function checkMemory(): Promise<string | Note> {
   const text = `${(totalmem() / GIB).toFixed(1)} GiB, ${(freemem() / GIB).toFixed(1)} free`
   if (totalmem() >= MEMORY_GIB * GIB) return text
-  throw new LabRefusal(`${text}; a lab with a database of three nodes needs ${MEMORY_GIB} GiB`)
+  // A machine of that size reports a little less.
+  return { note: `${text}; a database of three nodes needs a machine with ${MEMORY_GIB} GiB` }
 }
 
 async function checkAppArmor(): Promise<string | Note> {
@@ -236,5 +237,5 @@ async function checkPrograms(): Promise<string | Note> {
 }
 
 function willImport(): boolean {
-  return Boolean(process.env['ZONEFALL_LAB_CACHE'])
+  return ownArchive() !== undefined
 }

@@ -18,6 +18,7 @@ import {
 } from '../artifacts/host-packages.ts'
 import { FETCHED_TOOLS, type Recipe } from '../artifacts/recipe.ts'
 import { readReleaseArchive, type ReleaseArchive } from '../artifacts/release-archive.ts'
+import { versionOf } from '../artifacts/share.ts'
 import type { BootEvent } from '../daemon/config.ts'
 import { importOwnArchive, tryReleaseArchive } from './import-step.ts'
 import { longStep } from './progress.ts'
@@ -35,7 +36,7 @@ export async function prepareHost(
   onEvent: (event: BootEvent) => void,
 ): Promise<Artifacts> {
   if ((await missingRecipes(wanted)).length > 0) {
-    const own = process.env['ZONEFALL_LAB_CACHE']
+    const own = ownArchive()
     const release = wanted.skipRelease ? undefined : await releaseToTake()
     if (own) await importOwnArchive(new Cache(), labKeys(), own, onEvent)
     else if (release) await tryReleaseArchive(new Cache(), labKeys(), release, onEvent)
@@ -75,7 +76,14 @@ export async function prepareHost(
  * is not worth the download of all.
  */
 export async function releaseToTake(): Promise<ReleaseArchive | undefined> {
-  return process.env['ZONEFALL_LAB_CACHE'] || (await areBuilt()) ? undefined : readReleaseArchive()
+  if (process.env['ZONEFALL_LAB_CACHE'] || (await areBuilt())) return undefined
+  return readReleaseArchive(versionOf(labKeys()))
+}
+
+/** The path or URL of the archive that the user has named. `none` asks for a build. */
+export function ownArchive(): string | undefined {
+  const named = process.env['ZONEFALL_LAB_CACHE']
+  return named && named !== 'none' ? named : undefined
 }
 
 /**

@@ -1,7 +1,7 @@
 import { chmod, mkdir, mkdtemp, readdir, rm, stat, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterEach, beforeEach, expect, it } from 'vitest'
+import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest'
 import { $ } from 'zx/core'
 import { labPaths } from '../std/paths.ts'
 import { run } from '../std/run.ts'
@@ -30,7 +30,13 @@ async function failingUp(
   options: readonly string[] = [],
 ): Promise<{ code: number | null; stderr: string }> {
   const { exitCode, stderr } = await $({
-    env: { PATH: process.env['PATH'], HOME: folder, ZONEFALL_LAB_IMAGES: 'own', ...env },
+    env: {
+      PATH: process.env['PATH'],
+      HOME: folder,
+      ZONEFALL_LAB_IMAGES: 'own',
+      ZONEFALL_LAB_CACHE: 'none',
+      ...env,
+    },
     timeout: '60s',
     quiet: true,
     nothrow: true,
@@ -107,23 +113,28 @@ it('lets the second of two commands use the lab of the first', async () => {
   }
 })
 
-it('names a part that dies during the boot, and quotes its log', async () => {
+it("keeps the user's proxy from the parts, and names one that dies during the boot", async () => {
   const name = 'test-death'
   const { pki, logs } = labPaths(name)
   await labCommand(name, 'down')
   // Without machines, the boot waits for its add-ons until its time is over.
   const shape = { zones: [{ name: 'us-east-1a', labels: {} }], pools: [], hasLocalDisks: false }
+  vi.stubEnv('https_proxy', 'http://127.0.0.1:1')
+  onTestFinished(() => void vi.unstubAllEnvs())
   const booting = labCommand(name, 'up', '--shape', JSON.stringify(shape))
   const scheduler = await until('the scheduler', { timeoutMs: 300_000 }, async () => {
     const [pid] = await processesMentioning(`${pki}/scheduler.kubeconfig`)
     return pid && (await stat(join(logs, 'kube-scheduler.log'))).size > 0 ? pid : undefined
   })
+  const [parts, withProxy] = await Promise.all([pki, 'https_proxy='].map(processesMentioning))
   process.kill(scheduler, 'SIGKILL')
   const { code, stderr } = await booting
   expect(stderr).toMatch(
     /error: kube-scheduler of the lab ended by itself \(SIGKILL\). Its last lines are:\n {4}\S/,
   )
   expect(code).toBe(5)
+  expect(parts).toContain(scheduler)
+  expect(parts?.filter((pid) => withProxy?.includes(pid))).toEqual([])
 })
 
 it('refuses an image that no registry has, before it builds or boots anything', async () => {

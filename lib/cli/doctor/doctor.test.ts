@@ -8,7 +8,7 @@ test('the doctor says what the lab itself finds missing on this machine', async 
   const folder = await mkdtemp(join(tmpdir(), 'zonefall-doctor-'))
   onTestFinished(() => rm(folder, { recursive: true }))
   const { stdout } = await $({
-    env: { PATH: '/nowhere', HOME: folder },
+    env: { PATH: '/nowhere', HOME: folder, ZONEFALL_LAB_CACHE: 'none' },
     quiet: true,
     nothrow: true,
   })`${process.execPath} ${join(import.meta.dirname, '../main.ts')} doctor --json`
