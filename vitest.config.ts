@@ -1,5 +1,6 @@
 import { defineConfig } from 'vitest/config'
 import { scenarios } from './lib/cli/vitest/plugin.ts'
+import { leftOutHere } from './tools/check/unfit-host.ts'
 
 /**
  * What `npx vitest` finds: the unit tests, which stand beside their file. The plugin hands the
@@ -17,9 +18,13 @@ export default defineConfig({
       'test/no-aws.ts',
       'test/seed.ts',
     ],
-    exclude: ['**/node_modules/**', '**/*.lab.test.ts'],
+    exclude: [
+      '**/node_modules/**',
+      '**/*.lab.test.ts',
+      ...leftOutHere().flatMap(({ files }) => files),
+    ],
     // `cleanup` would undo what the developer has kept on the usual lab.
-    env: { ZONEFALL_LAB: 'never-up' },
+    env: { ZONEFALL_LAB: 'never-up', ZONEFALL_LAB_IMAGES: 'own' },
     pool: 'forks',
     // Loading the packages anew took longer than most files' tests. See `test/fresh-file.ts`.
     isolate: false,

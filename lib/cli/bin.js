@@ -14,7 +14,8 @@ const main = existsSync(source) ? source : join(root, 'dist/lib/cli/main.js')
 if (Number(process.versions.node.split('.')[0]) >= 24) {
   // With main.ts in the cache too, Node needn't load its parser for TypeScript at all.
   const { enableCompileCache } = await import('node:module')
-  if (main === source && !process.env.SUDO_UID) enableCompileCache(join(root, 'node_modules/.cache/node'))
+  if (main === source && !process.env.SUDO_UID)
+    enableCompileCache(join(root, 'node_modules/.cache/node'))
   await import(pathToFileURL(main).href)
 } else {
   try {

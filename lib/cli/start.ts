@@ -1,7 +1,6 @@
 import { CommanderError } from 'commander'
 import { giveToSudoUserAtExit } from '../base/std/give-to-sudo-user.ts'
 import { addPublicName } from '../base/std/known-secrets.ts'
-import { messageOf } from '../base/std/message-of.ts'
 import { redactTerminal } from '../base/std/redact.ts'
 import { forgetLatest } from './forget-latest.ts'
 import { readHabits } from './habits.ts'
@@ -15,8 +14,8 @@ export async function start(): Promise<void> {
   try {
     forgetLatest(process.argv.slice(2))
     const program = makeProgram().hook('preAction', (_program, command) => {
- giveToSudoUserAtExit(() => Object.values(command.opts()))
-})
+      giveToSudoUserAtExit(() => Object.values(command.opts()))
+    })
     await program.parseAsync(readHabits(program, process.argv.slice(2)), { from: 'user' })
   } catch (error) {
     // Commander has already printed its message.

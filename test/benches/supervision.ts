@@ -96,7 +96,8 @@ export class Supervision implements AsyncDisposable {
   /** The folder of a run, as soon as a file in it contains a text. */
   runDirWith(file: string, text: string): Promise<string> {
     return poll(
-      { what: `${text} in ${file}`, budget: 'stateVisible', intervalMs: 50 },
+      // On a busy machine, a worker alone takes half a minute to start.
+      { what: `${text} in ${file}`, budget: 'stateVisible', budgetMs: 300_000, intervalMs: 50 },
       async () => {
         const names = await this.runs()
         for (const name of names) {

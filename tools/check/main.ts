@@ -8,7 +8,7 @@ import { runStep } from './run-step.ts'
 import { runTool } from './run-tool.ts'
 import { selectionLines, selectLabTests } from './select.ts'
 import { checkSteps } from './steps.ts'
-import { createView } from './view.ts'
+import { createView, leftOutLines } from './view.ts'
 
 /**
  * `npm run check`: the project's own tests. Its last line is `N passed, N failed, N skipped`, over all
@@ -30,8 +30,10 @@ async function main(interrupted: AbortSignal): Promise<number> {
     ({ name, onlyNamed }) => flags.only?.includes(name) ?? !onlyNamed,
   )
   if (flags.plan) {
-    for (const { name, command, skip } of steps) {
+    for (const step of steps) {
+      const { name, command, skip } = step
       console.log(`${name.padEnd(9)} ${skip?.() ?? command.map(shellWord).join(' ')}`)
+      for (const line of leftOutLines(step)) console.log(line)
     }
     return 0
   }
@@ -40,7 +42,7 @@ async function main(interrupted: AbortSignal): Promise<number> {
   for (const step of steps) {
     if (interrupted.aborted) break
     show.begin(step)
-    const result = await runStep(ROOT, step, interrupted)
+    const result = await runStep(ROOT, step, interrupted, undefined, show.progress)
     show.end(step, result)
     total = addCounts(total, result.counts)
   }

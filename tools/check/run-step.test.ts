@@ -1,11 +1,14 @@
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { spawn } from 'node:child_process'
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
-import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { processTable } from '../../lib/base/std/process-table.ts'
+import * as progress from './progress.ts'
 import { runStep } from './run-step.ts'
 import { type CheckStep, checkSteps } from './steps.ts'
+import { whyNoLab } from './unfit-host.ts'
 
 let root = ''
 beforeEach(() => {
@@ -85,9 +88,34 @@ describe('runStep', () => {
   it('lets a step go on while it prints, and stops it once it is silent', async () => {
     const script = `let n = 0; setInterval(() => n < 40 && console.log(++n), 100)`
     const result = await runStep(root, step(script, { limitMs: 3000, limitsSilence: true }), never)
-    expect(result.reason).toMatch(/^no output for/)
+    expect(result.reason).toMatch(/^no progress for/)
     expect(result.tail.at(-1)).toBe('40')
   })
+
+  it.each([
+    ['a silent tool', 'step', undefined],
+    ['no silent tests', 'vitest', true],
+  ] as const)('lets %s go on while processes compute', async (_, counts, wasCutOff) => {
+    let looks = 0
+    using _times = vi.spyOn(progress, 'processorTimes').mockImplementation(() => `${++looks}`)
+    const silent = step('setTimeout(() => {}, 1500)', { counts, limitMs: 100, limitsSilence: true })
+    expect((await runStep(root, silent, never)).wasCutOff).toBe(wasCutOff)
+  })
+
+  it('shows how far vitest is, and keeps its counts if it is stopped', async () => {
+    const tests = `test('a', () => {}); test('b', () => { throw 1 }); test('c', () => {})
+      test('hangs', () => new Promise(() => {}), 0)`
+    writeFileSync(join(root, 'one.test.js'), tests)
+    const vitest = join(import.meta.dirname, '../../node_modules/vitest/vitest.mjs')
+    const command = [process.execPath, vitest, 'run', '--globals'] as const
+    const stop = new AbortController()
+    const running = step('', { command, counts: 'vitest', limitMs: 120_000 })
+    const { counts } = await runStep(root, running, stop.signal, undefined, (text) => {
+      if (text === '0 of 1 files, 2 tests passed, 1 failed') stop.abort()
+    })
+    expect(stop.signal.aborted).toBe(true)
+    expect(counts).toEqual({ passed: 2, failed: 2, skipped: 0 })
+  }, 150_000)
 
   it('ends a daemon that a step leaves behind in a session of its own', async () => {
     const script = `const daemon = require('child_process').spawn('sleep', ['100'], { detached: true, stdio: 'ignore' })
@@ -113,11 +141,22 @@ describe('runStep', () => {
   })
 })
 
-it('skips the tests on the lab only without root or Linux', () => {
-  const isRoot = process.platform === 'linux' && process.getuid?.() === 0
+it('skips only the tests on the lab, and only on a host that can have none', () => {
   const skipped = checkSteps(['a.lab.test.ts']).filter(({ skip }) => skip?.() !== undefined)
-  expect(skipped.map(({ name }) => name)).toEqual(isRoot ? [] : ['lab', 'sabotage'])
-  for (const { skip } of skipped) expect(skip?.()).toMatch(/^the lab needs (root|Linux)/)
+  expect(skipped.map(({ name }) => name)).toEqual(whyNoLab() ? ['lab', 'sabotage'] : [])
+})
+
+it('stops no step of the check while it makes progress', () => {
+  expect(checkSteps([]).filter(({ limitsSilence }) => !limitsSilence)).toEqual([])
+})
+
+it('sees that a group of processes computes', { timeout: 300_000 }, async () => {
+  const child = spawn('sh', ['-c', 'while :; do :; done'], { detached: true })
+  onTestFinished(() => void child.kill())
+  const times = (): string => progress.processorTimes(child.pid ?? 0)
+  const first = times()
+  await expect.poll(times, { timeout: 290_000, interval: 500 }).not.toBe(first)
+  expect(progress.processorTimes(-1)).toBe('')
 })
 
 it('runs no lab test when none is chosen', () => {

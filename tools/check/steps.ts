@@ -1,3 +1,5 @@
+import { type LeftOut, leftOutHere, whyNoLab } from './unfit-host.ts'
+
 /** One command of `npm run check`, or of a long check. */
 export interface CheckStep {
   readonly name: string
@@ -13,20 +15,27 @@ export interface CheckStep {
   readonly env?: Readonly<Record<string, string>>
   /** After this time it is stopped and counts as failed. */
   readonly limitMs: number
-  /** Set if the time counts from its last output, so that a slow machine can't break the limit. */
+  /**
+   * Set if the time counts from its last progress, so that a slow machine can't break the limit.
+   * Progress is output, or the end of a test. A tool that prints only its result also makes progress
+   * while it computes.
+   */
   readonly limitsSilence?: true
   /** It runs only when `--only` names it. */
   readonly onlyNamed?: true
   /** The reason why it can't run here, if there is one. */
   readonly skip?: () => string | undefined
+  /** Its tests that can't run here. */
+  readonly leftOut?: () => readonly LeftOut[]
 }
 
 export const MINUTE_MS = 60_000
 
 /** All steps, the quick ones first. */
 export function checkSteps(labFiles: readonly string[]): readonly CheckStep[] {
-  const quick = { counts: 'step', limitMs: 5 * MINUTE_MS } as const
-  const lab = { counts: 'vitest', limitMs: 90 * MINUTE_MS } as const
+  const quick = { counts: 'step', limitMs: 5 * MINUTE_MS, limitsSilence: true } as const
+  // The first test may have to build the lab.
+  const lab = { counts: 'vitest', limitMs: 60 * MINUTE_MS, limitsSilence: true } as const
   return [
     {
       name: 'format',
@@ -67,6 +76,7 @@ export function checkSteps(labFiles: readonly string[]): readonly CheckStep[] {
       counts: 'vitest',
       limitMs: 15 * MINUTE_MS,
       limitsSilence: true,
+      leftOut: leftOutHere,
     },
     {
       name: 'lab',
@@ -91,9 +101,4 @@ export function checkSteps(labFiles: readonly string[]): readonly CheckStep[] {
 /** The command for a project of `vitest.lab.config.ts`. */
 export function vitestOnLab(project: string, ...args: readonly string[]): CheckStep['command'] {
   return ['vitest', 'run', '--config', 'vitest.lab.config.ts', '--project', project, ...args]
-}
-
-export function whyNoLab(): string | undefined {
-  if (process.platform !== 'linux') return `the lab needs Linux, and this is ${process.platform}`
-  return process.getuid?.() === 0 ? undefined : 'the lab needs root'
 }

@@ -104,6 +104,7 @@ export const SUITES: Readonly<Record<string, readonly string[]>> = {
   '.github/': [],
   'docs/': [],
   'reports/': [],
+  '.gitattributes': [],
   '.gitignore': [],
   '.oxfmtrc.json': [],
   'knip.config.ts': [],

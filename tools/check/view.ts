@@ -7,10 +7,13 @@ import type { StepResult } from './run-step.ts'
 import type { CheckStep } from './steps.ts'
 
 const MAX_SKIPPED_SHOWN = 20
+/** How often a log gets the progress of a step. */
+const LOGGED_PROGRESS_MS = 60_000
 
 /** Prints one line for each step, and the output of a step only when it is red. */
 export interface View {
   begin(step: CheckStep): void
+  readonly progress: (text: string | undefined) => void
   end(step: CheckStep, result: StepResult): void
   finish(lines: readonly string[]): void
 }
@@ -19,11 +22,13 @@ export function createView(): View {
   const { stdout } = process
   const { isTTY, color } = terminalMode({ stream: stdout })
   const style: LineStyle = { color, columns: undefined }
-  let current: { readonly name: string; readonly beganMs: number } | undefined
+  let current:
+    | { readonly name: string; readonly beganMs: number; text: string; loggedMs: number }
+    | undefined
   const live = new LiveRegion(stdout, () =>
     current === undefined
       ? []
-      : [{ indent: 0, text: current.name, elapsed: passed(performance.now() - current.beganMs) }],
+      : [{ indent: 0, text: current.text, elapsed: passed(performance.now() - current.beganMs) }],
   )
   const print = (lines: readonly string[]): void => {
     if (isTTY) live.print(lines)
@@ -33,8 +38,15 @@ export function createView(): View {
   stdout.on('error', () => {})
   return {
     begin: ({ name }) => {
-      current = { name, beganMs: performance.now() }
+      current = { name, beganMs: performance.now(), text: name, loggedMs: performance.now() }
       print([])
+    },
+    progress: (text) => {
+      if (current === undefined) return
+      current.text = `${current.name} ${text ?? ''}`.trimEnd()
+      if (isTTY || performance.now() - current.loggedMs < LOGGED_PROGRESS_MS) return
+      current.loggedMs = performance.now()
+      print([`… ${current.text} ${passed(current.loggedMs - current.beganMs)}`])
     },
     end: (step, result) => {
       current = undefined
@@ -45,6 +57,14 @@ export function createView(): View {
       if (isTTY) live.stop()
     },
   }
+}
+
+/** Names the tests of a step that can't run on this host. */
+export function leftOutLines(step: CheckStep): string[] {
+  return (step.leftOut?.() ?? []).flatMap(({ files, why }) => [
+    `  - left out, because ${why}:`,
+    ...files.map((file) => `      ${file}`),
+  ])
 }
 
 function passed(ms: number): string {
@@ -66,6 +86,7 @@ function stepLines(step: CheckStep, result: StepResult, style: LineStyle): strin
   }
   const more = skippedTests.length - MAX_SKIPPED_SHOWN
   if (more > 0) lines.push(`  … and ${more} more`)
+  lines.push(...leftOutLines(step))
   if (counts.failed > 0) {
     lines.push(...tail.map((text) => `    ${cleanText(text)}`.trimEnd()))
     lines.push(`  all of it: ${result.log}`)

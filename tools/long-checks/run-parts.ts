@@ -14,7 +14,7 @@ export interface RunParams {
   /** No part runs beyond this time from now. */
   readonly withinMs: number
   readonly signal: AbortSignal
-  readonly show: Pick<View, 'begin' | 'end'>
+  readonly show: Pick<View, 'begin' | 'end'> & Partial<Pick<View, 'progress'>>
 }
 
 /**
@@ -36,7 +36,7 @@ export async function runParts(parts: readonly Part[], params: RunParams): Promi
     // Each attempt has its own folder, so that a repeat keeps the log of a failure.
     const logs = `${folder}/${readAttempts(root, folder).length + 1}`
     show.begin(step)
-    const result = await runStep(root, step, signal, logs)
+    const result = await runStep(root, step, signal, logs, show.progress)
     show.end(step, result)
     difference = differenceFrom(root, commit)
     const { durationMs, reason, skippedTests, log } = result

@@ -41,7 +41,11 @@ export function giveToSudoUserAtExit(settings: () => readonly unknown[] = () => 
  *
  * @returns what went wrong. One such file doesn't keep the others from the user.
  */
-export function giveNewFiles(user: SudoUser, places: readonly string[], sinceMs: number): unknown[] {
+export function giveNewFiles(
+  user: SudoUser,
+  places: readonly string[],
+  sinceMs: number,
+): unknown[] {
   const errors: unknown[] = []
   // Some file systems keep only whole seconds, and some no time of birth.
   const isNew = ({ birthtimeMs, ctimeMs }: Stats): boolean =>

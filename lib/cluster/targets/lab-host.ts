@@ -11,11 +11,11 @@ const findingsSchema = z.array(
 )
 
 /**
- * Refuses a kind of host that can't have a lab, without the seconds that a run takes to reach
+ * Refuses a user or a kind of host that can't have a lab, without the seconds that a run takes to reach
  * `lab up`. The usual host costs no time.
  */
 export async function refuseUnfitHost(): Promise<void> {
-  const isUsual = process.platform === 'linux' && process.arch === 'x64'
+  const isUsual = process.platform === 'linux' && process.arch === 'x64' && process.getuid?.() === 0
   if (isUsual && existsSync('/usr/bin/apt-get')) return
   const [program, ...prefix] = LAB_COMMAND
   const { stdout } = await promisify(execFile)(program, [...prefix, 'check'], {
@@ -23,6 +23,8 @@ export async function refuseUnfitHost(): Promise<void> {
   })
   const problem = findingsSchema
     .parse(JSON.parse(stdout))
-    .find(({ check, state }) => state === 'problem' && ['system', 'programs'].includes(check))
+    .find(
+      ({ check, state }) => state === 'problem' && ['system', 'root', 'programs'].includes(check),
+    )
   if (problem) throw new PreflightError(problem.text, { hint: problem.todo ?? '' })
 }
