@@ -169,8 +169,8 @@ test("cleanup names the runs with changes that it can't read", () => {
   const released = join(import.meta.dirname, '../releases/released/b90ea6f')
   cpSync(released, join(dir, 'runs'), { recursive: true })
   const { status, stdout } = bash(`cp -r runs/killed runs/kind
-    sed -i 's/"format": 2/"format": 99/' runs/{killed,finished}/run.json
-    sed -i 's/"undo":{"kind":"/&new-/' runs/kind/journal.ndjson
+    sed -i.old 's/"format": 2/"format": 99/' runs/{killed,finished}/run.json
+    sed -i.old 's/"undo":{"kind":"/&new-/' runs/kind/journal.ndjson
     zonefall cleanup --out runs --json`)
   expect([status, JSON.parse(stdout)]).toMatchObject([
     4,

@@ -20,7 +20,9 @@ export const MAY_BE_BUILT: readonly string[] = [
  */
 export function substitutesAmong(report: unknown, allowed: readonly string[]): string[] {
   const { usedImages } = reportSchema.parse(report)
-  return usedImages.map(({ name }) => name).filter((name) => !allowed.some((one) => name.startsWith(one)))
+  return usedImages
+    .map(({ name }) => name)
+    .filter((name) => !allowed.some((one) => name.startsWith(one)))
 }
 
 if (import.meta.main) {

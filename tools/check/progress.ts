@@ -27,7 +27,9 @@ export function describeProgress({ files, filesDone, passed, failed }: Progress)
 
 /** The processor times of a group's processes, as a text that changes while they compute. */
 export function processorTimes(group: number): string {
-  const { stdout, error } = spawnSync('ps', ['-A', '-o', 'pgid=', '-o', 'time='], { encoding: 'utf8' })
+  const { stdout, error } = spawnSync('ps', ['-A', '-o', 'pgid=', '-o', 'time='], {
+    encoding: 'utf8',
+  })
   // Without `ps`, only what a step prints counts as progress.
   if (error) return ''
   return stdout
