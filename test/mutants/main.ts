@@ -56,6 +56,7 @@ const ofWholeTrials = tests.filter((test) =>
 const rounds = [
   { scope: 'own', paths: tests.filter((test) => mutants.has(test.replace('.test.ts', '.ts'))) },
   { scope: 'all', paths: tests.filter((test) => !ofWholeTrials.includes(test)) },
+  { scope: 'all', paths: ['lib/runner/scenario/clients/', 'test/matchers/'] },
   { scope: 'all', paths: [...ofWholeTrials, 'test/replays/'] },
 ]
 const all = [...mutants.values()].flat()
