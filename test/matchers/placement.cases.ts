@@ -99,7 +99,7 @@ export const cases: Cases = {
     ['empty', /nothing to look at/, placed(withVolumes, { hasVolumes: false })],
     ['empty', /nothing to look at/, placed(withVolumes, { zones: [] })],
   ],
-  'PlacementExpectations.toBeSpreadOver': [
+  'DatabaseExpectations.toBeSpreadOver': [
     ['true', /db-2 in b/, spread(2, ['a', 'a', 'b'])],
     ['true', /db-2 in c/, spread(ZONES, ['a', 'b', 'c'])],
     ['true', /db-1 in b/, spread(['a', 'b', 'a'], ['a', 'b'])],

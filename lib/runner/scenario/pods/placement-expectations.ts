@@ -1,31 +1,23 @@
-import { z } from 'zod'
-import { withOptions } from '../../../base/model/call-options.ts'
 import { AvailabilityError, PlacementError } from '../../../base/model/errors.ts'
 import { misplacements } from '../../../cluster/probes/placement.ts'
 import type { BudgetName } from '../../../base/std/budgets.ts'
 import { pollOrLast } from '../../../base/std/poll.ts'
-import { conclude, Expectations } from '../checks.ts'
+import { conclude } from '../checks.ts'
 import { DATABASE_UP } from '../clients/phases.ts'
 import type { DatabaseFixture } from '../database-fixture.ts'
 import type { Database } from '../database.ts'
 import type { Deployment } from '../deployment/deployment.ts'
-import { resolveZones, type ZoneLike, zoneListSchema } from '../zones.ts'
+import { DatabaseExpectations } from '../queries/database-expectations.ts'
 import { concludePrediction, settlePredictions } from './prediction.ts'
 
-const spreadSchema = z.custom(
-  (value) => z.union([z.int().positive(), zoneListSchema]).safeParse(value).success,
-  'expected a whole number above 0, or a list of one or more zones',
-)
-
 /** Checks of every database: `cassandra`, `mysql`, `postgresql`. */
-export abstract class PlacementExpectations extends Expectations {
+export abstract class PlacementExpectations extends DatabaseExpectations {
   readonly #database: DatabaseFixture
 
   constructor(database: DatabaseFixture) {
     const { context } = database
     super(context, context.database?.facts.name ?? 'database')
     this.#database = database
-    withOptions(this, { toBeSpreadOver: [[spreadSchema], {}] })
   }
 
   /**
@@ -61,31 +53,6 @@ export abstract class PlacementExpectations extends Expectations {
         examined: placements.flatMap(({ volumes }) => volumes).length,
         summary: placements.map(({ pod, zone }) => `${pod} in ${zone ?? '?'}`).join(', '),
         data: { placements },
-      }
-    })
-  }
-
-  /** Each of these zones has a pod. With a number, the pods are in at least so many zones. */
-  async toBeSpreadOver(zones: number | readonly ZoneLike[]): Promise<void> {
-    const { context } = this.#database
-    const names = typeof zones === 'number' ? [] : resolveZones(zones, context.run.target)
-    const count = typeof zones === 'number' ? zones : names.length
-    const step = `pods are in ${names.join(', ') || `${count} or more zones`}`
-    await this.check(['pods are spread over zones', step], PlacementError, async () => {
-      const placements = await (await context.deployment()).placements()
-      const used = new Set(placements.flatMap(({ zone }) => zone ?? []))
-      const where = placements.map(({ pod, zone }) => `${pod} in ${zone ?? '?'}`).join(', ')
-      const without = names.filter((name) => !used.has(name))
-      const problem =
-        without.length > 0
-          ? `No pod is in ${without.join(', ')}`
-          : `The pods are in ${used.size === 1 ? 'one zone' : `${used.size} zones`}`
-      return {
-        wrong: without.length === 0 && used.size >= count ? [] : [`${problem}: ${where}.`],
-        examined: placements.length,
-        summary: where,
-        data: { placements },
-        hint: 'Without a topologySpreadConstraint the scheduler only prefers to spread them.',
       }
     })
   }

@@ -59,6 +59,8 @@ export class PodExpectations extends Expectations {
   /**
    * The deleted pod isn't created again, because a pod with a lower number isn't Ready. That is
    * how `podManagementPolicy: OrderedReady` works, the default of a StatefulSet.
+   *
+   * @internal
    */
   async toStayMissing(options: HeldOptions = {}): Promise<void> {
     await this.step('stays missing', () => toStayMissing(this.#pod, options))
@@ -82,6 +84,8 @@ export class PodExpectations extends Expectations {
 
   /**
    * The pod's DNS name leads to its present address, on every node that has a pod of the database.
+   *
+   * @internal
    */
   async toBeKnownByName(): Promise<void> {
     await this.step('is known by its name', () => toBeKnownByName(this.#pod))
@@ -90,6 +94,8 @@ export class PodExpectations extends Expectations {
   /**
    * The pod's volume is in the zone that was predicted before anything was applied, or where it waits
    * for its pod, in the zone of the node that the scheduler picked.
+   *
+   * @internal
    */
   async toHaveItsVolumeWherePredicted(): Promise<void> {
     const { context, deployment, name, placement } = this.#pod
@@ -104,7 +110,11 @@ export class PodExpectations extends Expectations {
     concludePrediction(context.control, predictions, now?.volumes ?? [])
   }
 
-  /** The pod is gone for good, and its claim is still Bound to its volume. */
+  /**
+   * The pod is gone for good, and its claim is still Bound to its volume.
+   *
+   * @internal
+   */
   async toHaveLeftItsClaimBehind(): Promise<void> {
     const { context, name, placement, deployment } = this.#pod
     const { namespace } = deployment.workload

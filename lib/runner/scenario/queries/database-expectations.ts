@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { withOptions } from '../../../base/model/call-options.ts'
-import { AvailabilityError } from '../../../base/model/errors.ts'
+import { AvailabilityError, PlacementError } from '../../../base/model/errors.ts'
 import { pollOrLast } from '../../../base/std/poll.ts'
 import { formatDuration } from '../../../base/std/text.ts'
 import { timeLimitMs } from '../../worker/assertions/time-limit.ts'
@@ -8,15 +8,24 @@ import { Expectations } from '../checks.ts'
 import { DATABASE_UP } from '../clients/phases.ts'
 import type { ScenarioContext } from '../context.ts'
 import { readinessProblems } from '../deployment/steady-state.ts'
+import { resolveZones, type ZoneLike, zoneListSchema } from '../zones.ts'
 
-/** Checks of the fixture `database`. */
+const spreadSchema = z.custom(
+  (value) => z.union([z.int().positive(), zoneListSchema]).safeParse(value).success,
+  'expected a whole number above 0, or a list of one or more zones',
+)
+
+/** Checks of every database. */
 export class DatabaseExpectations extends Expectations {
   readonly #context: ScenarioContext
 
-  constructor(context: ScenarioContext) {
-    super(context, 'database')
+  constructor(context: ScenarioContext, subject = 'database') {
+    super(context, subject)
     this.#context = context
-    withOptions(this, { toBeHealthy: [0, { withinSeconds: z.number().optional() }] })
+    withOptions(this, {
+      toBeHealthy: [0, { withinSeconds: z.number().optional() }],
+      toBeSpreadOver: [[spreadSchema], {}],
+    })
   }
 
   /**
@@ -43,5 +52,30 @@ export class DatabaseExpectations extends Expectations {
       return { wrong: problems.length === 0 ? [] : [lead, ...problems], examined, summary }
     })
     context.run.timeline.emit({ kind: DATABASE_UP, subject: database.facts.name, text: summary })
+  }
+
+  /** Each of these zones has a pod. With a number, the pods are in at least so many zones. */
+  async toBeSpreadOver(zones: number | readonly ZoneLike[]): Promise<void> {
+    const context = this.#context
+    const names = typeof zones === 'number' ? [] : resolveZones(zones, context.run.target)
+    const count = typeof zones === 'number' ? zones : names.length
+    const step = `pods are in ${names.join(', ') || `${count} or more zones`}`
+    await this.check(['pods are spread over zones', step], PlacementError, async () => {
+      const placements = await (await context.deployment()).placements()
+      const used = new Set(placements.flatMap(({ zone }) => zone ?? []))
+      const where = placements.map(({ pod, zone }) => `${pod} in ${zone ?? '?'}`).join(', ')
+      const without = names.filter((name) => !used.has(name))
+      const problem =
+        without.length > 0
+          ? `No pod is in ${without.join(', ')}`
+          : `The pods are in ${used.size === 1 ? 'one zone' : `${used.size} zones`}`
+      return {
+        wrong: without.length === 0 && used.size >= count ? [] : [`${problem}: ${where}.`],
+        examined: placements.length,
+        summary: where,
+        data: { placements },
+        hint: 'Without a topologySpreadConstraint the scheduler only prefers to spread them.',
+      }
+    })
   }
 }

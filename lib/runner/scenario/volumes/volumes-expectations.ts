@@ -24,6 +24,8 @@ export class VolumesExpectations extends Expectations {
    * Deleting the persistent volumes deleted nothing: the claims stay Bound, the finalizer
    * `kubernetes.io/pv-protection` keeps the volumes, and EC2 goes on listing (and charging) them.
    * Holds for 10 s.
+   *
+   * @internal
    */
   async toBeLeftBehind(): Promise<void> {
     await this.check('volumes are left behind', LeftoverError, async () => {
@@ -79,6 +81,8 @@ export class VolumesExpectations extends Expectations {
   /**
    * The cluster, and on the lab EC2, has nothing that wasn't there before the run. Namespaces,
    * which are deleted last, and the deployments of other files don't count.
+   *
+   * @internal
    */
   async toBeAllThatWasLeft(): Promise<void> {
     await this.check('nothing else is left', LeftoverError, async () => {

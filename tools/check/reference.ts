@@ -22,8 +22,10 @@ const FIRST = [
   'postgresql',
 ]
 
-/** The content of `docs/fixtures.md`: what the type `ScenarioFixtures` offers, with its comments. */
-export function fixturesPage(root: string): string {
+const GENERATED = '<!-- Generated: npx vitest run tools/check/reference.test.ts -u -->'
+
+/** The contents of `docs/fixtures.md` and `docs/checks.md`: what the type `ScenarioFixtures` offers, with its comments. */
+export function referencePages(root: string): Record<'fixtures' | 'checks', string> {
   const api = new API({ cwd: root })
   try {
     const config = join(root, 'tsconfig.json')
@@ -34,12 +36,22 @@ export function fixturesPage(root: string): string {
     if (!project || !exported) throw new Error('fixtures/index.ts exports no ScenarioFixtures.')
     const { checker } = project
     const fixtures = checker.getDeclaredTypeOfSymbol(checker.getAliasedSymbol(exported))
-    return `${[
-      '# Fixtures',
-      '<!-- Generated: npx vitest run tools/check/fixtures-page.test.ts -u -->',
-      "This page lists what a scenario's body can ask for, and what those calls return. Await every call.\n[Write a scenario](write-a-scenario.md) has examples, and [Checks](checks.md) lists what `expect()` offers for these objects.",
-      ...new Reference(checker).sectionsFrom(fixtures),
-    ].join('\n\n')}\n`
+    const reference = new Reference(checker)
+    return {
+      fixtures: pageOf([
+        '# Fixtures',
+        GENERATED,
+        "This page lists what a scenario's body can ask for, and what those calls return. Await every call.\n[Write a scenario](write-a-scenario.md) has examples, and [Checks](checks.md) lists what `expect()` offers for these objects.",
+        ...reference.sectionsFrom(fixtures),
+      ]),
+      checks: pageOf([
+        '# Checks',
+        GENERATED,
+        'A check, or matcher, is about an object from a fixture, for instance a pod: `await expect(pod).toReturn()`. [Write a scenario](write-a-scenario.md#the-core) shows the common ones. Each heading names one call that returns such an object, or a list of them.',
+        "For any other value, `expect` has vitest's matchers, `node:assert` works, and `check(name, fn)` waits: see [Checks of your own](write-a-scenario.md#checks-of-your-own).",
+        ...reference.checkSections(),
+      ]),
+    }
   } finally {
     api.close()
   }
@@ -50,6 +62,8 @@ class Reference {
   readonly #checker: Checker
   /** The types that get a section, by their names, each with the first way to get such an object. */
   readonly #found = new Map<string, { readonly type: Type; readonly path: string }>()
+  /** The same for the types of checks, each with the way to get their subject. */
+  readonly #subjects = new Map<string, { readonly type: Type; readonly path: string }>()
   /** The members that have been described, each with the path of its section. */
   readonly #described = new Map<string, string>()
 
@@ -63,17 +77,49 @@ class Reference {
     // The map grows meanwhile.
     for (const { type, path } of this.#found.values()) {
       const members = this.#membersOf(type).toSorted((a, b) => (path ? 0 : rank(a) - rank(b)))
-      const byPlace = Map.groupBy(members, (one) => this.#described.get(placeOf(one)))
-      const lines = (byPlace.get(undefined) ?? []).map((one) => this.#lineOf(one, path))
-      const shared = [...byPlace].flatMap(([other, same]) =>
-        other === undefined
-          ? []
-          : `- As for \`${other}\`: ${same.map(({ name }) => `\`${name}\``).join(', ')}.`,
-      )
       const title = path.endsWith(')') ? `The result of \`${path}\`` : `\`${path}\``
-      sections.push(`## ${path ? title : 'The body'}`, [...lines, ...shared].join('\n'))
+      sections.push(`## ${path ? title : 'The body'}`, this.#linesOf(members, path))
     }
     return sections
+  }
+
+  /** The checks of all objects that `sectionsFrom` has found. */
+  checkSections(): string[] {
+    const checker = this.#checker
+    return [...this.#subjects.values()].flatMap(({ type, path }) => {
+      const matchers = this.#membersOf(type).filter(({ name }) => /^to[A-Z]/.test(name))
+      const lines = this.#linesOf(matchers, `expect(${path})`, (matcher) => {
+        const [signature] = this.#signaturesOf(checker.getTypeOfSymbol(matcher))
+        const options = (signature?.getParameters() ?? [])
+          .flatMap((parameter) => this.#optionsOf(parameter))
+          .filter((option) => this.#commentOf(option) !== '')
+        return options.map((option) => `  - \`${fieldOf(option)}\`: ${this.#commentOf(option)}`)
+      })
+      return lines === '' ? [] : [`## \`expect(${path})\``, lines]
+    })
+  }
+
+  /** Describes each member only once, and otherwise names the section that has it. */
+  #linesOf(
+    members: readonly TypeSymbol[],
+    path: string,
+    below: (member: TypeSymbol) => string[] = () => [],
+  ): string {
+    const byPlace = Map.groupBy(members, (one) => this.#described.get(placeOf(one)))
+    const lines = (byPlace.get(undefined) ?? []).flatMap((one) =>
+      [this.#lineOf(one, path)].concat(below(one)),
+    )
+    const shared = [...byPlace].flatMap(([other, same]) =>
+      other === undefined
+        ? []
+        : `- As for \`${other}\`: ${same.map(({ name }) => `\`${name}\``).join(', ')}.`,
+    )
+    return [...lines, ...shared].join('\n')
+  }
+
+  #commentOf(symbol: TypeSymbol): string {
+    const comment = this.#checker.getDocumentationCommentOfSymbol(symbol).replaceAll(/\s+/g, ' ')
+    return comment.trim().replace(/; see `\w+`\.$/, '.')
   }
 
   #lineOf(member: TypeSymbol, owner: string): string {
@@ -87,20 +133,33 @@ class Reference {
     const given = this.#inner(signature ? checker.getReturnTypeOfSignature(signature) : type)
     // The fields of other objects than fixtures are data, or lead into the engine.
     const result = given && (signature || owner === '') ? this.#resultOf(given, path) : ''
-    const comment = checker.getDocumentationCommentOfSymbol(member).replaceAll(/\s+/g, ' ')
-    const text = [comment.trim().replace(/; see `\w+`\.$/, '.'), result].filter(Boolean).join(' ')
+    const text = [this.#commentOf(member), result].filter(Boolean).join(' ')
     return `- \`${call}\`${text && ': '}${text}`
   }
 
   #parameterOf(parameter: TypeSymbol): string {
+    const fields = this.#optionsOf(parameter)
+    if (fields.length > 0) return `{ ${fields.map(fieldOf).join(', ')} }`
+    const isRest = parameter.declarations[0]?.resolve()?.getText().startsWith('...')
+    return `${isRest ? '...' : ''}${parameter.name}`
+  }
+
+  #optionsOf(parameter: TypeSymbol): readonly TypeSymbol[] {
     const type = this.#checker.getTypeOfSymbol(parameter)
     const isOptions = /^(options|limit|params|__\d)$/.test(parameter.name)
-    const fields =
-      isOptions && type ? this.#checker.getPropertiesOfType(this.#inner(type) ?? type) : []
-    return fields.length > 0 ? `{ ${fields.map(fieldOf).join(', ')} }` : parameter.name
+    return isOptions && type ? this.#checker.getPropertiesOfType(this.#inner(type) ?? type) : []
+  }
+
+  #noteChecks(type: Type, path: string): void {
+    const checker = this.#checker
+    const member = checker.getPropertiesOfType(type).find(({ name }) => name === 'checks')
+    const checks = member && checker.getTypeOfSymbol(member)
+    const key = checks && this.#membersOf(checks).map(placeOf).join()
+    if (key && !this.#subjects.has(key)) this.#subjects.set(key, { type: checks, path })
   }
 
   #resultOf(type: Type, path: string): string {
+    this.#noteChecks(type, path)
     const members = this.#membersOf(type)
     if (members.length === 0 || type.isUnionType() || path === 'expect()') return ''
     const hasMethods = members.some(
@@ -138,6 +197,10 @@ class Reference {
       return !/^(private|protected) /.test(declaration.resolve()?.getText() ?? '')
     })
   }
+}
+
+function pageOf(parts: readonly string[]): string {
+  return `${parts.join('\n\n')}\n`
 }
 
 function rank({ name }: TypeSymbol): number {

@@ -1,0 +1,30 @@
+import { globSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { INSTALL_ROOT } from '../../lib/base/std/installation.ts'
+import { referencePages } from './reference.ts'
+
+test('the reference has all that the exported types offer', { timeout: 300_000 }, async () => {
+  const { fixtures, checks } = referencePages(INSTALL_ROOT)
+  expect(fixtures).toContain('- `scaleTo(replicas, { wait? })`: ')
+  expect(fixtures).toContain('- `heal({ waits? })`: ')
+  expect(fixtures).not.toContain('`context`')
+
+  expect(checks).toContain('- `toReadBack({ consistency })`: ')
+  expect(checks).toContain('- `toSeeDown(...pods)`: ')
+  expect(checks).toContain('- `toHaveBeenRefusedIn(zones, { phase, maxRatio?, of?, fault? })`: ')
+  expect(checks).toContain(
+    '  - `holdSeconds?`: The time for which the pod is watched; default 30 s.',
+  )
+  expect(checks).not.toMatch(/\boptions\)`|toFavourAdoption/)
+
+  const used = globSync('examples/scenarios/**/*.ts', { cwd: INSTALL_ROOT }).flatMap((file) => {
+    const source = readFileSync(join(INSTALL_ROOT, file), 'utf8')
+    return [...source.matchAll(/await expect\(\w+\)\.(to[A-Z]\w*)\(/g)].map(([, name]) => name)
+  })
+  expect(used.length).toBeGreaterThan(20)
+  expect(used.filter((name) => !checks.includes(`\`${name}(`))).toEqual([])
+
+  await expect(fixtures).toMatchFileSnapshot(join(INSTALL_ROOT, 'docs/fixtures.md'))
+  await expect(checks).toMatchFileSnapshot(join(INSTALL_ROOT, 'docs/checks.md'))
+})
