@@ -2,7 +2,11 @@ import { longestGap } from '../verdict/checkers/longest-gap.ts'
 import { measureOutage, attemptsOf } from '../verdict/checkers/outage.ts'
 import { STEADY_NS } from '../verdict/checkers/steady-service.ts'
 import type { ZoneService } from '../base/model/fault-numbers.ts'
-import { isUnrecorded, type OperationOutcome, type OperationRecord } from '../base/model/operation.ts'
+import {
+  isUnrecorded,
+  type OperationOutcome,
+  type OperationRecord,
+} from '../base/model/operation.ts'
 
 /** An operation of a client; times are milliseconds of the run's clock. */
 export interface ServedOperation extends Partial<

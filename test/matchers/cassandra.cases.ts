@@ -24,7 +24,7 @@ const timingOut = ringWith({ errorCode: 0x1200 })
 /** Requests time out until gossip has marked a dead replica down. */
 const justDied: Change = (ring) => {
   timingOut(ring)
-  setTimeout(() => [down(1)(ring), ringWith({ errorCode: undefined })(ring)], 20_000)
+  setTimeout(() => [down(1)(ring), delete ring.errorCode], 20_000)
 }
 
 async function ofRing(bench: Bench, zones: string, change = asItIs, hasLogin = false) {

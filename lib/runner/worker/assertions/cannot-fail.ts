@@ -37,17 +37,17 @@ export function whyItCannotFail(
  * at any time, so that counts only if the assertion tells this error from others.
  */
 export async function whyAnyRefusalWouldDo(
-  error: unknown,
+  refusal: unknown,
   evaluate: (settled: Promise<unknown>) => unknown,
 ): Promise<string | undefined> {
-  if (!(error instanceof QueryError) || !error.isSyntaxError) return undefined
+  if (!(refusal instanceof QueryError) || !refusal.isSyntaxError) return undefined
   const other = Promise.reject(new QueryError('The server refused it.', 'REFUSED', undefined))
   try {
     await Promise.all([evaluate(other), other.catch(() => undefined)])
   } catch {
     return undefined
   }
-  return `held only because of a syntax error. Correct the statement. ${error.message}`
+  return `held only because of a syntax error. Correct the statement. ${refusal.message}`
 }
 
 function itemsOf(value: unknown): unknown[] {
