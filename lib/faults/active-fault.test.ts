@@ -61,6 +61,20 @@ test('a program on a node begins when it is told to, and not with its pod', asyn
   expect(notes).toEqual(['guards', 'pod is Ready', ...TOLD, 'freeze', 'fault.observed'])
 })
 
+test.each<[string, (context: FaultContext) => Promise<unknown>]>([
+  ['change', (context) => change(context, 'one', CORDON)],
+  ['program', (context) => strike(context, async () => context.events.emit({ kind: 'struck' }))],
+])('no %s follows the preparations if the guards then refuse the fault', async (_what, first) => {
+  const notes: string[] = []
+  const fault = faultThat(async (context) => {
+    await change(context, 'timer', { kind: 'delete-schedule', name: 'n' })
+    await first(context)
+  })
+  const context = notingContext(notes, { confirm: () => Promise.reject(new Error('unsafe')) })
+  await expect(cause(fault, context, {})).rejects.toThrow('unsafe')
+  expect(notes).toEqual(['timer'])
+})
+
 test('a fault is injected although an error follows its first change', async () => {
   const notes = await notesOf(async (context) => {
     await change(context, 'one', CORDON)

@@ -76,7 +76,10 @@ export async function nodesToCordon(cluster: Cluster, zone: Zone): Promise<NodeT
   if (zone.nodes.length === 0) {
     throw new InconclusiveError(`Zone ${zone.name} has no node to cordon.`)
   }
-  const { items } = await cluster.core.listNode()
+  const items = await readNodes(
+    cluster,
+    zone.nodes.map(({ name }) => name),
+  )
   const byName = new Map(items.map((node) => [node.metadata?.name ?? '', node]))
   return zone.nodes.map(({ name }) => {
     const node = byName.get(name)

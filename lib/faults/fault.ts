@@ -28,6 +28,8 @@ export interface FaultContext extends PodRules {
   readonly limitMinutes?: number | undefined
   /** The latest time at which programs on nodes must end, if the planned nodes set one. */
   readonly timerMs?: () => number | undefined
+  /** Awaited between the preparations and the first change. It throws if the fault isn't safe any more. */
+  readonly confirm?: () => Promise<void>
   /** Absent if the target has no AWS access. */
   readonly aws: Aws | undefined
   /** Absent if launches can't be made to fail. */

@@ -24,6 +24,8 @@ export interface ChangeListener {
 /** The context for an injection. It tells the listener of each change that isn't a preparation. */
 export function withListener(context: FaultContext, listener: ChangeListener): FaultContext {
   const { log } = context
+  let confirmed: Promise<void> | undefined
+  const confirm = (): Promise<void> | undefined => (confirmed ??= context.confirm?.())
   const told = async <T>(call: () => Promise<T>, leavesUndo = true): Promise<T> => {
     listener.sending()
     const value = await call()
@@ -32,11 +34,16 @@ export function withListener(context: FaultContext, listener: ChangeListener): F
   }
   return {
     ...context,
-    strike: told,
+    strike: async (call) => {
+      await confirm()
+      return told(call)
+    },
     log: {
-      change: (what, call) => {
+      change: async (what, call) => {
         const { kind } = what.undo
-        return log.change(what, PREPARATIONS.has(kind) ? call : () => told(call, kind !== 'none'))
+        if (PREPARATIONS.has(kind)) return log.change(what, call)
+        await confirm()
+        return log.change(what, () => told(call, kind !== 'none'))
       },
       undone: (id) => log.undone(id),
       pending: () => log.pending(),

@@ -81,12 +81,14 @@ rules:
       - deployments
     verbs:
       - list
+      - watch
   - apiGroups:
       - ""
     resources:
       - pods
     verbs:
       - list
+      - watch
   - apiGroups:
       - ""
     resources:

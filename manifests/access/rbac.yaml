@@ -111,6 +111,7 @@ rules:
       - create
       - delete
       - list
+      - watch
   - apiGroups:
       - batch
     resources:

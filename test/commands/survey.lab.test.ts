@@ -12,7 +12,6 @@ import {
   type TestApiServer,
 } from '../../lib/cluster/kube/testing/api-server.ts'
 import { readRisks } from '../../lib/discovery/rules/read-risks.ts'
-import { readCluster } from '../../lib/discovery/topology/read-cluster.ts'
 import { until } from '../../lib/base/std/poll.ts'
 
 /** `zonefall survey` against a real API server, as users who may list a few kinds and nothing else. */
@@ -152,13 +151,6 @@ test('has nothing to say to who may not list pods', async () => {
   const { code, stdout, stderr } = await survey('blind')
   expect({ code, stdout }).toEqual({ code: 3, stdout: '' })
   expect(stderr).toContain('The user of context test may not list pods.')
-})
-
-test('reads lists of many pages whole', async () => {
-  const whole = await readCluster(api.cluster)
-  const paged = await readCluster(api.cluster, undefined, 2)
-  expect(paged.pods).toHaveLength(6)
-  expect(paged).toEqual(whole)
 })
 
 test("a run gets its database's risks from what it may read", async () => {

@@ -83,6 +83,7 @@ export class MadeUpCluster {
     this.context = standIn({
       control,
       run,
+      snapshot: () => run.cluster,
       waiting: [],
       seams: { whilePending: async () => undefined, whileHeld: async () => undefined },
       ready: async () => undefined,

@@ -56,6 +56,7 @@ export const SECONDS: Readonly<Record<string, number>> = {
   'test/crash/crash.lab.test.ts': 140,
   'test/placement/placement.lab.test.ts': 40,
   'test/runs/interrupted.lab.test.ts': 60,
+  'test/runs/large-cluster.lab.test.ts': 60,
   'test/runs/missing-await.lab.test.ts': 45,
   'test/runs/own-assertions.lab.test.ts': 35,
   'test/runs/run-folder.lab.test.ts': 15,

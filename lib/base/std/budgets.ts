@@ -18,6 +18,10 @@ export const BUDGETS = {
   nodeDrained: 600_000,
   /** One command of the lab's: a process of its own, which first loads its program. */
   labCommand: 60_000,
+  /** From the guards' look at the cluster to a fault's first change. After that, they look again. */
+  snapshotAge: 20_000,
+  /** A watch to reach the present version. It gets a bookmark every three or four seconds. */
+  watchCatchUp: 8_000,
   /** A passing state to show: an event, a condition, a label. */
   stateVisible: 30_000,
   /** A pod scheduled and Ready again on a volume that may have to be attached first. */

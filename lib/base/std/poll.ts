@@ -28,7 +28,7 @@ export interface WaitOptions {
 
 export interface PollOptions extends WaitOptions {
   /** Pause between two looks; default 500 ms. */
-  readonly intervalMs?: number
+  readonly intervalMs?: number | (() => number)
 }
 
 /**
@@ -115,7 +115,10 @@ export async function poll<T>(
         noteSeen(options.signal, found.done ? undefined : found.seen)
         if (found.done) return found.value
         lastSeen = found.seen
-        await delay(options.intervalMs ?? 500, undefined, { signal })
+        const { intervalMs = 500 } = options
+        await delay(typeof intervalMs === 'number' ? intervalMs : intervalMs(), undefined, {
+          signal,
+        })
       }
     },
     () => lastSeen,

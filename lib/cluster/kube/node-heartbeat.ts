@@ -11,13 +11,19 @@ const LEASES = 'kube-node-lease'
 export type Heartbeats = ReadonlyMap<string, string>
 
 /**
- * Reads the leases of all nodes.
+ * Reads the leases of all nodes, or of one.
  *
  * @returns undefined if the run may not read leases
  */
-export async function readHeartbeats(cluster: Cluster): Promise<Heartbeats | undefined> {
+export async function readHeartbeats(
+  cluster: Cluster,
+  node?: string,
+): Promise<Heartbeats | undefined> {
   try {
-    const { items } = await cluster.coordination.listNamespacedLease({ namespace: LEASES })
+    const { items } = await cluster.coordination.listNamespacedLease({
+      namespace: LEASES,
+      ...(node !== undefined && { fieldSelector: `metadata.name=${node}` }),
+    })
     return new Map(
       // client-node's V1MicroTime is a string, although its type says Date.
       items.map(({ metadata, spec }) => [metadata?.name ?? '', JSON.stringify(spec?.renewTime)]),
@@ -33,7 +39,7 @@ export async function readHeartbeats(cluster: Cluster): Promise<Heartbeats | und
  * in the API server, such as Ready, from this boot and not from the one before.
  *
  * @param before the result of `readHeartbeats`; undefined: waits for nothing
- * @throws WaitTimeoutError that names the silent nodes
+ * @throws WaitTimeoutError that names a silent node
  */
 export async function awaitHeartbeats(
   cluster: Cluster,
@@ -42,12 +48,16 @@ export async function awaitHeartbeats(
   signal?: AbortSignal,
 ): Promise<void> {
   if (!before || nodes.length === 0) return
+  const left = new Set(nodes)
   await until(
     { what: `the kubelets of nodes ${nodes.join(', ')} to report`, budget: 'nodeReady', signal },
     async () => {
-      const now = await readHeartbeats(cluster)
-      const silent = nodes.filter((name) => now?.get(name) === before.get(name))
-      return !now || silent.length === 0 || `silent: ${silent.join(', ')}`
+      for (const name of left) {
+        const now = await readHeartbeats(cluster, name)
+        if (now && now.get(name) === before.get(name)) return `silent: ${name}`
+        left.delete(name)
+      }
+      return true
     },
   )
 }

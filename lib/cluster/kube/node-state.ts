@@ -43,10 +43,25 @@ export function nodeProblems(node: V1Node): string[] {
   ]
 }
 
-/** Finds nodes by name. Names of missing nodes are ignored. */
-export async function readNodes(cluster: Cluster, names: readonly string[]): Promise<V1Node[]> {
-  const { items } = await cluster.core.listNode()
-  return items.filter((node) => names.includes(node.metadata?.name ?? ''))
+/** More names would make the URL too long for a proxy. */
+const NAMES_IN_SELECTOR = 100
+const MAX_LABEL_LENGTH = 63
+
+/** Finds nodes by name, and reads no others if they are few. Names of missing nodes are ignored. */
+export async function readNodes({ core }: Cluster, names: readonly string[]): Promise<V1Node[]> {
+  const isWanted = ({ metadata }: V1Node): boolean => names.includes(metadata?.name ?? '')
+  if (names.length > NAMES_IN_SELECTOR) return (await core.listNode()).items.filter(isWanted)
+  // A field selector takes only one name. On most clusters, this label has the node's name too.
+  const values = names.filter((name) => name.length <= MAX_LABEL_LENGTH)
+  const labelSelector = `kubernetes.io/hostname in (${values.join(',')})`
+  const listed = values.length === 0 ? [] : (await core.listNode({ labelSelector })).items
+  const byName = new Map(listed.map((node) => [node.metadata?.name, node]))
+  const found = await Promise.all(
+    [...new Set(names)]
+      .toSorted()
+      .map(async (name) => byName.get(name) ?? orAbsent(core.readNode({ name }))),
+  )
+  return found.filter((node) => node !== undefined)
 }
 
 /**

@@ -4,7 +4,7 @@ import { addSecretsOf } from '../../cluster/manifests/read/secret-values.ts'
 import { Configuration } from '../server-config/configuration.ts'
 import { podConfigOf } from '../server-config/pod-config.ts'
 import { withoutComments } from '../server-config/in-text.ts'
-import { allPages, unlessForbidden } from '../topology/read-cluster.ts'
+import { unlessForbidden } from '../topology/read-cluster.ts'
 import { configMapsOf } from '../topology/settings.ts'
 
 /** A Secret or a ConfigMap. Never print its data. */
@@ -50,11 +50,9 @@ export class Holders {
   /** The Secrets that pass a test; none without the right to list them. */
   async secretsThat(test: (metadata: V1ObjectMeta) => boolean): Promise<Holder[]> {
     const query = { namespace: this.namespace, fieldSelector: 'type!=helm.sh/release.v1' }
-    const all = await unlessForbidden(
-      allPages((page) => this.#core.listNamespacedSecret({ ...query, ...page })),
-    )
+    const all = await unlessForbidden(this.#core.listNamespacedSecret(query))
     this.wasForbidden ||= all === undefined
-    return (all ?? [])
+    return (all?.items ?? [])
       .filter(({ metadata = {} }) => test(metadata))
       .map((one) => open('Secret', one))
   }

@@ -1,6 +1,5 @@
 import type {
   KubernetesObject,
-  V1ListMeta,
   V1Node,
   V1PersistentVolume,
   V1Pod,
@@ -49,30 +48,6 @@ export interface ClusterView {
   readonly localClaims?: ReadonlySet<string>
 }
 
-/**
- * Objects in one answer, the same as kubectl's. One answer with all pods of a large cluster would
- * take too long.
- */
-const PAGE_SIZE = 500
-
-interface Page<T> {
-  readonly items: readonly T[]
-  readonly metadata?: V1ListMeta
-}
-
-type ReadPage<T> = (page: { limit: number; _continue?: string }) => Promise<Page<T>>
-
-export async function allPages<T>(read: ReadPage<T>, limit = PAGE_SIZE): Promise<T[]> {
-  const found: T[] = []
-  let next: string | undefined
-  do {
-    const page = await read({ limit, ...(next ? { _continue: next } : {}) })
-    found.push(...page.items)
-    next = page.metadata?._continue
-  } while (next)
-  return found
-}
-
 /** The answer to a call; undefined if the user lacks the right. */
 export async function unlessForbidden<T>(call: Promise<T>): Promise<T | undefined> {
   try {
@@ -87,38 +62,39 @@ export async function unlessForbidden<T>(call: Promise<T>): Promise<T | undefine
  * Reads each kind once, and changes nothing.
  *
  * @param namespace undefined: all
- * @param limit the most objects in one answer
  * @throws ApiError when the cluster doesn't answer, or for another reason than a missing right
  */
 export async function readCluster(
   { apps, core, policy }: Cluster,
   namespace?: string,
-  limit = PAGE_SIZE,
 ): Promise<ClusterView> {
   const forbidden: string[] = []
-  const all = async <T>(resource: string, read: ReadPage<T>): Promise<T[]> => {
-    const found = await unlessForbidden(allPages(read, limit))
+  const all = async <T>(resource: string, list: Promise<{ items: T[] }>): Promise<T[]> => {
+    const found = await unlessForbidden(list)
     if (found === undefined) forbidden.push(resource)
-    return found ?? []
+    return found?.items ?? []
   }
   const [sets, pods, budgets, nodes, volumes] = await Promise.all([
-    all('statefulsets', (page) =>
+    all(
+      'statefulsets',
       namespace === undefined
-        ? apps.listStatefulSetForAllNamespaces(page)
-        : apps.listNamespacedStatefulSet({ namespace, ...page }),
+        ? apps.listStatefulSetForAllNamespaces()
+        : apps.listNamespacedStatefulSet({ namespace }),
     ),
-    all('pods', (page) =>
+    all(
+      'pods',
       namespace === undefined
-        ? core.listPodForAllNamespaces(page)
-        : core.listNamespacedPod({ namespace, ...page }),
+        ? core.listPodForAllNamespaces()
+        : core.listNamespacedPod({ namespace }),
     ),
-    all('poddisruptionbudgets', (page) =>
+    all(
+      'poddisruptionbudgets',
       namespace === undefined
-        ? policy.listPodDisruptionBudgetForAllNamespaces(page)
-        : policy.listNamespacedPodDisruptionBudget({ namespace, ...page }),
+        ? policy.listPodDisruptionBudgetForAllNamespaces()
+        : policy.listNamespacedPodDisruptionBudget({ namespace }),
     ),
-    all('nodes', (page) => core.listNode(page)),
-    all('persistentvolumes', (page) => core.listPersistentVolume(page)),
+    all('nodes', core.listNode()),
+    all('persistentvolumes', core.listPersistentVolume()),
   ])
   return { sets, pods, budgets, nodes, volumes, forbidden: forbidden.toSorted() }
 }

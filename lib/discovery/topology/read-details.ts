@@ -2,7 +2,7 @@ import type { KubernetesObject, V1Pod } from '@kubernetes/client-node'
 import { type Cluster, orAbsent } from '../../cluster/kube/client/cluster.ts'
 import { allOperators } from './catalog.ts'
 import { databasesOf } from './databases.ts'
-import { allPages, type ClusterView, unlessForbidden } from './read-cluster.ts'
+import { type ClusterView, unlessForbidden } from './read-cluster.ts'
 import { configMapsOf } from './settings.ts'
 import { Surroundings } from './surroundings.ts'
 import type { Mode } from './system.ts'
@@ -80,24 +80,27 @@ export async function readDetails(
         core.readNamespacedConfigMap({ namespace: shared.namespace, name }),
       )
   }
-  const services = await optional('services', () =>
-    allPages((page) =>
-      namespace === undefined
-        ? core.listServiceForAllNamespaces(page)
-        : core.listNamespacedService({ namespace, ...page }),
-    ),
-  )
+  const services = await optional('services', async () => {
+    const { items } = await (namespace === undefined
+      ? core.listServiceForAllNamespaces()
+      : core.listNamespacedService({ namespace }))
+    return items
+  })
   const outside: V1Pod[] = []
+  // No selector names the namespace, so that a snapshot answers for all of them.
   const selectors = [
     ...ADD_ONS,
-    `${OPERATOR_LABEL}=${namespace}`,
+    OPERATOR_LABEL,
     ...allOperators().flatMap(({ workload }) => workload?.selector ?? []),
   ]
   for (const labelSelector of namespace === undefined ? [] : selectors) {
-    const pods = await optional('pods of other namespaces', () =>
-      allPages((page) => core.listPodForAllNamespaces({ labelSelector, ...page })),
+    const pods = await optional(
+      'pods of other namespaces',
+      async () => (await core.listPodForAllNamespaces({ labelSelector })).items,
     )
-    outside.push(...pods)
+    const isNeeded = ({ metadata }: V1Pod): boolean =>
+      labelSelector !== OPERATOR_LABEL || metadata?.labels?.[OPERATOR_LABEL] === namespace
+    outside.push(...pods.filter(isNeeded))
   }
   if (namespace !== undefined)
     outside.push(

@@ -2,7 +2,7 @@ import type { V1Pod } from '@kubernetes/client-node'
 import type { Cluster } from '../../cluster/kube/client/cluster.ts'
 import type { Database } from './databases.ts'
 import { managementOf, nameOfOperator } from './management.ts'
-import { allPages, type ClusterView } from './read-cluster.ts'
+import type { ClusterView } from './read-cluster.ts'
 import { Surroundings } from './surroundings.ts'
 
 /** The pods of these databases' operators in all namespaces, if no selector has found them. */
@@ -16,7 +16,7 @@ export async function readOperatorPods(
     .flatMap((database) => managementOf(database, around)?.operator ?? [])
     .filter(({ workload }) => workload?.selector === undefined)
   if (wanted.length === 0) return []
-  const pods = await allPages((page) => core.listPodForAllNamespaces(page))
+  const { items: pods } = await core.listPodForAllNamespaces()
   const everywhere = new Surroundings({ ...view, sets: [], pods })
   return [...new Set(wanted)]
     .flatMap((operator) => everywhere.named(nameOfOperator(operator)))

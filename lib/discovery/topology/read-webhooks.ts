@@ -2,7 +2,7 @@ import type { KubernetesObject, V1Pod, V1Service } from '@kubernetes/client-node
 import { type Cluster, orAbsent } from '../../cluster/kube/client/cluster.ts'
 import { selectorText } from '../../cluster/manifests/workload/selectors.ts'
 import { databasesOf } from './databases.ts'
-import { allPages, type ClusterView, unlessForbidden } from './read-cluster.ts'
+import { type ClusterView, unlessForbidden } from './read-cluster.ts'
 import { Surroundings } from './surroundings.ts'
 import { changedByFailover, gatesOf, WEBHOOK_API, WEBHOOK_KINDS } from './webhooks.ts'
 
@@ -39,11 +39,9 @@ export async function readWebhooks(
     const service = await unlessForbidden(orAbsent(core.readNamespacedService(id)))
     if (!service?.spec?.selector) continue
     const labelSelector = selectorText(service.spec.selector)
-    const behind = allPages((page) =>
-      core.listNamespacedPod({ namespace: id.namespace, labelSelector, ...page }),
-    )
+    const behind = core.listNamespacedPod({ namespace: id.namespace, labelSelector })
     services.push(service)
-    pods.push(...((await unlessForbidden(behind)) ?? []))
+    pods.push(...((await unlessForbidden(behind))?.items ?? []))
   }
   const byUid = new Map([...view.pods, ...pods].map((pod) => [pod.metadata?.uid ?? pod, pod]))
   return {

@@ -45,6 +45,8 @@ import { type PlannedRisk, planRisks } from './risks.ts'
 import { plannedJobs } from './own-changes.ts'
 import { type PreparedSetup, prepareSetups } from '../preflight/prepare-setup.ts'
 import { setupsOf } from '../project/setup-manifests.ts'
+import { snapshotOf } from '../../cluster/kube/snapshot.ts'
+import type { Seen } from '../preflight/for-run.ts'
 
 /** The plan of a run: its objects, faults, calls and cost. */
 export interface Plan {
@@ -119,7 +121,7 @@ export async function describePlan(planned: RunPlan, prices: Prices): Promise<Pl
 }
 
 async function describeOn(
-  preview: Inspection | undefined,
+  preview: (Inspection & Seen) | undefined,
   run: RunPlan,
   prices: Prices,
 ): Promise<Plan> {
@@ -130,7 +132,7 @@ async function describeOn(
   const { description: found, refusals = [], notes = [] } = preview ?? {}
   const freezes = found?.freezesBecause !== undefined
   const isolates = found?.missing?.nacl !== undefined
-  const cluster = found && (await Cluster.connect(found))
+  const cluster = found && (preview?.snapshot ?? snapshotOf(await Cluster.connect(found)))
   const namespace = namespaceOf(found, run.place)
   // The lab has all capabilities.
   const capabilities = found?.capabilities ?? CAPABILITIES

@@ -93,10 +93,13 @@ export function planCustomFault(fault: CustomFault): PlannedFault {
 
 async function namespacesOn(cluster: Cluster, zones: readonly Zone[]): Promise<string[]> {
   const nodes = new Set(zones.flatMap((zone) => zone.nodes.map(({ name }) => name)))
-  const { items } = await cluster.core.listPodForAllNamespaces({
-    fieldSelector: 'status.phase!=Succeeded,status.phase!=Failed',
-  })
-  const hit = items.filter(({ spec }) => nodes.has(spec?.nodeName ?? ''))
+  const { items } = await cluster.core.listPodForAllNamespaces()
+  const hit = items.filter(
+    ({ spec, status }) =>
+      nodes.has(spec?.nodeName ?? '') &&
+      status?.phase !== 'Succeeded' &&
+      status?.phase !== 'Failed',
+  )
   return [...new Set(hit.flatMap(({ metadata }) => metadata?.namespace ?? []))].toSorted()
 }
 

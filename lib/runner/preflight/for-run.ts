@@ -14,8 +14,15 @@ import { asError } from './refusal.ts'
 import { inspectAndSkip } from './skip-refused.ts'
 import { jobsOf } from '../../base/model/job.ts'
 import { setupOfId } from '../../base/model/run-time.ts'
+import { Cluster } from '../../cluster/kube/client/cluster.ts'
+import { type ClusterSnapshot, snapshotOf } from '../../cluster/kube/snapshot.ts'
 
 type Chosen = Pick<RunOptions, 'manifests' | 'timeLimitMs' | 'existing'> & OutageOptions
+
+/** What the checks have read of a shared cluster. The rest of a run's planning needs the same lists. */
+export interface Seen {
+  readonly snapshot?: ClusterSnapshot | undefined
+}
 
 /** The longest time for undoing, collecting and reporting. */
 const ENDING_MS = 15 * 60_000
@@ -71,13 +78,14 @@ function preflightOptions(
  * Makes the checks of a run of these scenarios. Without rules, the run owns the target, and only the
  * databases that already run on it are checked.
  */
-export function inspectRun(
+export async function inspectRun(
   started: StartedTarget,
   rules: SafetyRules | undefined,
   selected: readonly ScenarioInfo[],
   options: Chosen,
-): Promise<Inspection> {
-  return inspectAndSkip(runningOn(selected, started.description), (skipped) => {
+): Promise<Inspection & Seen> {
+  const snapshot = rules && snapshotOf(await Cluster.connect(started.description))
+  const found = await inspectAndSkip(runningOn(selected, started.description), (skipped) => {
     const impossible = { ...started.description.impossible, ...skipped }
     const description = {
       ...started.description,
@@ -85,12 +93,13 @@ export function inspectRun(
     }
     if (rules) {
       const narrowed = { ...started, description }
-      return inspectTarget(narrowed, preflightOptions(selected, narrowed, options, rules))
+      return inspectTarget(narrowed, preflightOptions(selected, narrowed, options, rules), snapshot)
     }
     const existing = Object.values(options.existing ?? {})
     const custom = customFaultsOf(runningOn(selected, description))
     return inspectLab(description, existing, faultsOf(selected, description), custom, options)
   })
+  return { ...found, snapshot }
 }
 
 /**
@@ -105,7 +114,7 @@ export async function clearForRun(
   started: StartedTarget,
   chosen: { readonly selected: readonly ScenarioInfo[]; readonly options: Chosen },
   tell: { readonly onStep: (event: StepEvent) => void; readonly note: (text: string) => void },
-): Promise<StartedTarget> {
+): Promise<StartedTarget & Seen> {
   const beganMs = performance.now()
   const step = { id: 'preflight', text: 'Check whether the cluster may be touched' }
   const elapsed = () => ({ elapsedMs: Math.round(performance.now() - beganMs) })
@@ -116,7 +125,7 @@ export async function clearForRun(
     if (found.refusals.length > 0) throw asError(found.refusals, started.description)
     onStep?.({ ...step, state: 'end', ...elapsed() })
     for (const text of found.notes) tell.note(text)
-    return { ...started, description: found.description }
+    return { ...started, description: found.description, snapshot: found.snapshot }
   } catch (error) {
     onStep?.({ ...step, state: 'fail', ...elapsed() })
     throw error

@@ -1,4 +1,4 @@
-import { inspectRun } from './for-run.ts'
+import { inspectRun, type Seen } from './for-run.ts'
 import { narrowToScope } from './narrow-to-scope.ts'
 import type { OutageOptions } from './outage/judge-outages.ts'
 import type { Inspection } from './inspection/options.ts'
@@ -25,7 +25,7 @@ export async function previewRun(
   target: Target,
   selected: readonly ScenarioInfo[],
   options: Pick<RunOptions, 'manifests' | 'timeLimitMs' | 'existing'> & OutageOptions,
-): Promise<Inspection | undefined> {
+): Promise<(Inspection & Seen) | undefined> {
   const started = await reach(target)
   const { rules } = target
   if (!started) return undefined

@@ -25,6 +25,7 @@ import { harmfulFaults, judgeOutages, type OutageOptions } from './outage/judge-
 import { readVolumes } from './outage/local-volumes.ts'
 import { readOutageFacts } from './outage/outage-facts.ts'
 import { asError } from './refusal.ts'
+import { type ClusterSnapshot, snapshotOf } from '../../cluster/kube/snapshot.ts'
 
 /**
  * Checks a shared target before anything is changed. Is it the intended one? Does it consent? Who
@@ -36,11 +37,12 @@ import { asError } from './refusal.ts'
 export async function inspectTarget(
   started: StartedTarget,
   options: PreflightOptions,
+  snapshot?: ClusterSnapshot,
 ): Promise<Inspection> {
   const { description, eks } = started
   const { kubeconfig, context } = description
   const { rules = DEFAULT_RULES, plannedMs } = options
-  const cluster = await Cluster.connect({ kubeconfig, context })
+  const cluster = snapshot ?? snapshotOf(await Cluster.connect({ kubeconfig, context }))
   const faults = options.faults === 'consented' ? (rules.faults ?? FAULT_NAMES) : options.faults
   const request: Request = { rules, faults, plannedMs, eksName: eks?.clusterName }
   const unmeant = judgeExpected(request, {
@@ -75,7 +77,7 @@ export async function inspectLab(
   if (existing.length + customFaults.length === 0 && !reachesNodes(faults)) {
     return { description, refusals: [], notes: [] }
   }
-  const cluster = await Cluster.connect(description)
+  const cluster = snapshotOf(await Cluster.connect(description))
   const patched = await readPatched(cluster, customFaults)
   const unpatchable =
     patched.length === 0 ? [] : judgePatched(patched, await readExisting(cluster, existing))

@@ -27,6 +27,8 @@ import { findProblems, proveSteadyState } from './deployment/steady-state.ts'
 import type { DatabaseContext } from './database-context.ts'
 import { startAsOriginal } from './copy/start-as-original.ts'
 import { markAsContext } from '../worker/details/printed-form.ts'
+import { type ClusterSnapshot, snapshotOf } from '../../cluster/kube/snapshot.ts'
+import { WatchedLists } from '../../cluster/kube/watch/watched-lists.ts'
 
 /**
  * The seams of a scenario. Without an id: the seams of the deployment that a file's scenarios
@@ -62,6 +64,8 @@ export interface FileState {
   failure: unknown
   /** The process's view of the cluster; started when first asked for. */
   hub: Promise<WatchHub> | undefined
+  /** The large lists that its snapshots have read. */
+  lists?: WatchedLists
 }
 
 /**
@@ -186,6 +190,13 @@ export class ScenarioContext implements DatabaseContext, AsyncDisposable {
       WatchHub.start(run.cluster, { namespace: this.databaseNamespace }),
     )
     return this.state.hub
+  }
+
+  /** A new view of the whole cluster. Nothing in it is older than this call. */
+  snapshot(): ClusterSnapshot {
+    const { state } = this
+    state.lists ??= new WatchedLists(state.run.cluster)
+    return snapshotOf(state.run.cluster, state.lists)
   }
 
   /** Starts to record all events of pods with this name, until the scenario's end. */

@@ -13,7 +13,7 @@ import { howManyAtOnce } from '../plan/how-many-at-once.ts'
 import { RunLease } from '../run/run-lease.ts'
 import { machineSnapshot, takeResourceSnapshot } from '../undo/leaks/leaks.ts'
 import { type Part, readParts } from '../results/parts/read-parts.ts'
-import { clearForRun } from '../preflight/for-run.ts'
+import { clearForRun, type Seen } from '../preflight/for-run.ts'
 import { asError } from '../preflight/refusal.ts'
 import { installOperators } from './install-operators.ts'
 import { recoverOthers, recoverRecorded } from './recover-others.ts'
@@ -28,6 +28,7 @@ import { inheritedFrom, reuseOrUndoKept, takeOver } from './kept-deployment.ts'
 import { type PreparedSetup, prepareSetups } from '../preflight/prepare-setup.ts'
 import { setupsOf } from '../project/setup-manifests.ts'
 import { lockLab } from './lock-lab.ts'
+import { snapshotOf } from '../../cluster/kube/snapshot.ts'
 
 /** A run that may begin. It has its folder, and its target to itself. */
 export interface OpenedRun {
@@ -75,7 +76,7 @@ export async function checkAndOpen(
   const lease = new RunLease(await Cluster.connect(booted.description))
   held.defer(() => lease.release())
   await recoverRecorded(booted, lease, options)
-  const started = await clearForRun(target, booted, options, {
+  const { snapshot, ...started } = await clearForRun(target, booted, options, {
     onStep,
     note: (text) => void early.push({ atMs: nowMs(), kind: 'preflight.note', text }),
   })
@@ -87,7 +88,7 @@ export async function checkAndOpen(
   // Only now, because the clean-up above writes the report of a run that was killed.
   const { resumes } = options.options
   const earlier = resumes === undefined ? [] : await readParts(join(options.out, resumes))
-  const run = await openNewRun(fitted, started, { runId, startedAtEpochMs, standIns })
+  const run = await openNewRun(fitted, started, { runId, startedAtEpochMs, standIns, snapshot })
   held.defer(() => run.close())
   for (const event of early) run.timeline.emit(event)
   return { run, started, earlier }
@@ -140,7 +141,8 @@ async function openNewRun(
     runId,
     startedAtEpochMs,
     standIns,
-  }: {
+    snapshot,
+  }: Seen & {
     readonly runId: string
     readonly startedAtEpochMs: number
     readonly standIns: readonly string[]
@@ -158,15 +160,17 @@ async function openNewRun(
   const existing = await orAbsent(cluster.core.readNamespace({ name: namespace }))
   const kept = await reuseOrUndoKept(options, started)
   const { manifests, access } = options.options
+  // Only the lab has changed since the checks, and it has no snapshot from them.
+  const seen = snapshot ?? snapshotOf(cluster)
   // The operators are installed by now.
   const setups = await prepareSetups(
     [...new Set([...setupsOf(options.selected), ...Object.keys(manifests)])],
     { manifests, access },
-    { target, runId, cluster },
+    { target, runId, cluster: seen },
   )
   const { refusals, withoutNode } = await checkOnCluster(
     { ...options, operators: undefined },
-    { cluster, target, setups, isDeployed: kept !== undefined },
+    { cluster: seen, target, setups, isDeployed: kept !== undefined },
   )
   if (refusals.length > 0) throw asError(refusals, target)
   // The rest of the list comes from the kept run.
@@ -177,7 +181,7 @@ async function openNewRun(
     ownsNamespace: !existing,
     existing: options.options.existing,
   })
-  const parallel = await howManyAtOnce(cluster, options.selected, {
+  const parallel = await howManyAtOnce(seen, options.selected, {
     run: kept ? { ...options.options, parallel: 1 } : options.options,
     zones: target.zones,
     mayMakeNamespaces: !options.operators && (target.kind === 'lab' || !existing),

@@ -8,16 +8,19 @@ import {
   createConfiguration,
   DiscoveryV1Api,
   HttpMethod,
+  type KubernetesListObject,
   type KubernetesObject,
   KubernetesObjectApi,
   NetworkingV1Api,
   PatchStrategy,
   PolicyV1Api,
+  ResponseContext,
   ServerConfiguration,
   StorageV1Api,
   VersionApi,
 } from '@kubernetes/client-node'
 import { BUDGETS } from '../../../base/std/budgets.ts'
+import { allPages, type List, PAGE_SIZE, paged } from './lists.ts'
 import { LiveKubeConfig } from './live-kubeconfig.ts'
 import { ApiError, retrying } from './transient.ts'
 
@@ -39,7 +42,10 @@ export interface ResourceType {
   readonly isNamespaced: boolean
 }
 
-/** A cluster's API as one user sees it, with typed clients. Every call has a time limit. */
+/**
+ * A cluster's API as one user sees it, with typed clients. Every request has a time limit, and every
+ * list is read in pages.
+ */
 export class Cluster {
   readonly context: string
   /** The kubeconfig from which client-node makes exec, watches and port forwarding. */
@@ -76,13 +82,13 @@ export class Cluster {
     })
     this.context = options.context
     this.kubeconfig = kubeconfig
-    this.core = new CoreV1Api(configuration)
-    this.apps = new AppsV1Api(configuration)
-    this.storage = new StorageV1Api(configuration)
-    this.policy = new PolicyV1Api(configuration)
-    this.coordination = new CoordinationV1Api(configuration)
-    this.discovery = new DiscoveryV1Api(configuration)
-    this.networking = new NetworkingV1Api(configuration)
+    this.core = paged(new CoreV1Api(configuration))
+    this.apps = paged(new AppsV1Api(configuration))
+    this.storage = paged(new StorageV1Api(configuration))
+    this.policy = paged(new PolicyV1Api(configuration))
+    this.coordination = paged(new CoordinationV1Api(configuration))
+    this.discovery = paged(new DiscoveryV1Api(configuration))
+    this.networking = paged(new NetworkingV1Api(configuration))
     this.auth = new AuthorizationV1Api(configuration)
     this.groups = new ApisApi(configuration)
     this.version = new VersionApi(configuration)
@@ -152,6 +158,46 @@ class ObjectApi extends KubernetesObjectApi {
     request.setHeaderParam('Content-Type', 'application/json')
     request.setBody(JSON.stringify(object))
     return this.requestPromise(request)
+  }
+
+  /** Reads all pages of a list. */
+  override async list<T extends KubernetesObject>(
+    apiVersion: string,
+    kind: string,
+    namespace?: string,
+    _pretty?: string,
+    _exact?: boolean,
+    _export?: boolean,
+    fieldSelector?: string,
+    labelSelector?: string,
+  ): Promise<KubernetesListObject<T>> {
+    const metadata = namespace === undefined ? {} : { namespace }
+    const path = await this.specUriPath({ apiVersion, kind, metadata }, 'list')
+    const { baseServer, authMethods, httpApi } = this.configuration
+    // client-node would drop the link to the next page from the list of a custom kind.
+    const whole = await allPages(async (next): Promise<List> => {
+      const request = baseServer.makeRequestContext(path, HttpMethod.GET)
+      const query = { fieldSelector, labelSelector, limit: String(PAGE_SIZE), continue: next }
+      for (const [key, value] of Object.entries(query)) if (value) request.setQueryParam(key, value)
+      request.setHeaderParam('Accept', 'application/json')
+      await authMethods.default?.applySecurityAuthentication(request)
+      const { body } = await httpApi.send(request).toPromise()
+      return JSON.parse(await body.text())
+    })
+    return this.typed<KubernetesListObject<T> & KubernetesObject>(whole)
+  }
+
+  /** An object from the API server, in the form that the typed clients return: its times are Dates. */
+  typed<T extends KubernetesObject = KubernetesObject>(object: object): Promise<T> {
+    const json = JSON.stringify(object)
+    const body = {
+      text: async () => json,
+      binary: async () => Buffer.from(json),
+      stream: () => null,
+    }
+    return this.processResponse(
+      new ResponseContext(200, { 'content-type': 'application/json' }, body),
+    )
   }
 
   /** Does what `kubectl apply --server-side --force-conflicts` does. @throws ApiError */

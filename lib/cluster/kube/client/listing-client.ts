@@ -2,12 +2,12 @@ import { HttpMethod, type KubernetesObject, RequestContext } from '@kubernetes/c
 import { z } from 'zod'
 import { BUDGETS } from '../../../base/std/budgets.ts'
 import { type ClusterOptions, orAbsent, type ResourceType } from './cluster.ts'
+import { PAGE_SIZE } from './lists.ts'
 import { LiveKubeConfig } from './live-kubeconfig.ts'
 import { retrying } from './transient.ts'
 
 export type Listed<T = KubernetesObject> = T & { readonly metadata: { readonly name: string } }
 
-const PAGE_SIZE = '500'
 const SEGMENT = /^[a-z0-9][-a-z0-9.]*$/
 
 const groupSchema = z.object({
@@ -65,7 +65,7 @@ export class ListingClient {
     let next = ''
     do {
       const page = pageSchema.parse(
-        await this.#get(path, { limit: PAGE_SIZE, labelSelector, continue: next }),
+        await this.#get(path, { limit: String(PAGE_SIZE), labelSelector, continue: next }),
       )
       // The items of Kubernetes' own lists don't name their kind.
       found.push(...page.items.map((item) => Object.assign({ apiVersion, kind }, item)))

@@ -45,6 +45,7 @@ export const RUNNER_TOKEN = 'the-token-of-a-run'
  *
  * @param admission an AdmissionConfiguration for the API server
  * @param clientAuthority path of the CA certificate for the server's clients
+ * @param moreControllers `-NAME` turns one off
  * @throws Error when there are no binaries, or the server doesn't get ready.
  */
 export async function startTestApiServer(
@@ -122,7 +123,7 @@ export async function startTestApiServer(
     })
     start(await findBinary('kube-controller-manager'), [
       `--kubeconfig=${kubeconfig}`,
-      `--controllers=${[CONTROLLERS, ...moreControllers].join(',')}`,
+      `--controllers=${[...moreControllers, CONTROLLERS].join(',')}`,
       '--leader-elect=false',
       `--secure-port=0`,
     ])

@@ -2,6 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { z } from 'zod'
 import { BUDGETS } from '../../../base/std/budgets.ts'
 import { type Cluster, explainApiError, statusOf } from '../client/cluster.ts'
+import { PAGE_SIZE } from '../client/lists.ts'
 import { SilenceAlarm } from './silence.ts'
 import { WatchConnection } from './watch-connection.ts'
 
@@ -44,7 +45,7 @@ export interface WatchOptions<T extends Watchable> {
   /**
    * Called with the reason when the watch stops working, and with undefined when it works again.
    */
-  readonly onProblem: (problem: string | undefined) => void
+  readonly onProblem: (problem: string | undefined, error?: unknown) => void
 }
 
 /**
@@ -59,7 +60,7 @@ const SILENCE_MS = 4500
 const MAX_RETRY_MS = 250
 
 const listSchema = z.looseObject({
-  metadata: z.looseObject({ resourceVersion: z.string() }),
+  metadata: z.looseObject({ resourceVersion: z.string(), continue: z.string().default('') }),
   items: z.array(z.unknown()),
 })
 const lineSchema = z.looseObject({
@@ -108,6 +109,18 @@ export class ObjectWatch<T extends Watchable> implements AsyncDisposable {
     return watch
   }
 
+  /** Reports the changes after a version of the list. `objects` has only those that have changed. */
+  static from<T extends Watchable>(
+    cluster: Cluster,
+    version: string,
+    options: WatchOptions<T>,
+  ): ObjectWatch<T> {
+    const watch = new ObjectWatch(cluster, options)
+    watch.#version = version
+    watch.#running = watch.#follow()
+    return watch
+  }
+
   private constructor(cluster: Cluster, options: WatchOptions<T>) {
     this.#options = options
     this.#connection = new WatchConnection(cluster)
@@ -116,6 +129,11 @@ export class ObjectWatch<T extends Watchable> implements AsyncDisposable {
   /** The last known objects, by name. */
   get objects(): ReadonlyMap<string, T> {
     return this.#objects
+  }
+
+  /** All changes up to this version have been reported. */
+  get version(): string | undefined {
+    return this.#version
   }
 
   /** The reason why the watch doesn't work at the moment; undefined while it works. */
@@ -149,7 +167,7 @@ export class ObjectWatch<T extends Watchable> implements AsyncDisposable {
           this.#tell({ kind: 'gap', atMs: performance.now(), why: 'history was compacted' })
           continue
         }
-        this.#setProblem(explainApiError(error))
+        this.#setProblem(explainApiError(error), error)
         failures = served ? 0 : failures + 1
         await this.#connection.reset()
         // The first retry comes at once, because most connections can be made again.
@@ -162,16 +180,20 @@ export class ObjectWatch<T extends Watchable> implements AsyncDisposable {
   /** Lists the present objects, and remembers the version to continue from. */
   async #list(): Promise<T[]> {
     const { signal } = this.#begin()
-    const limit = AbortSignal.timeout(BUDGETS.apiCall)
-    const response = await this.#connection.get(
-      this.#options.path,
-      {},
-      AbortSignal.any([signal, limit]),
-    )
-    const list = listSchema.parse(JSON.parse(await response.body.text()))
-    const objects = list.items.map((item) => this.#options.parse(item))
-    this.#version = list.metadata.resourceVersion
-    return objects
+    const objects: T[] = []
+    for (let next = ''; ;) {
+      const response = await this.#connection.get(
+        this.#options.path,
+        { limit: String(PAGE_SIZE), ...(next && { continue: next }) },
+        AbortSignal.any([signal, AbortSignal.timeout(BUDGETS.apiCall)]),
+      )
+      const { items, metadata } = listSchema.parse(JSON.parse(await response.body.text()))
+      objects.push(...items.map((item) => this.#options.parse(item)))
+      next = metadata.continue
+      if (next !== '') continue
+      this.#version = metadata.resourceVersion
+      return objects
+    }
   }
 
   /** Runs one watch until the server ends it. */
@@ -244,10 +266,10 @@ export class ObjectWatch<T extends Watchable> implements AsyncDisposable {
     }
   }
 
-  #setProblem(problem: string | undefined): void {
+  #setProblem(problem: string | undefined, error?: unknown): void {
     if (this.#problem === problem) return
     this.#problem = problem
-    if (!this.#stop.signal.aborted) this.#options.onProblem(problem)
+    if (!this.#stop.signal.aborted) this.#options.onProblem(problem, error)
   }
 
   #tell(sighting: Sighting<T>): void {

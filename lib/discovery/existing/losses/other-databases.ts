@@ -7,10 +7,11 @@ import { shownLosses } from '../../rules/hazards/shown-losses.ts'
 import { storingServers } from '../../rules/hazards/storing-servers.ts'
 import { databasesOf } from '../../topology/databases.ts'
 import { discover, type DiscoveredDatabase } from '../../topology/discover.ts'
-import { allPages, type ClusterView, unlessForbidden } from '../../topology/read-cluster.ts'
+import { type ClusterView, unlessForbidden } from '../../topology/read-cluster.ts'
 import { readDetails } from '../../topology/read-details.ts'
 import { Surroundings } from '../../topology/surroundings.ts'
 import { fullName } from '../candidates.ts'
+import { snapshotOf } from '../../../cluster/kube/snapshot.ts'
 
 /** A database that a run doesn't test, but takes down with its nodes. */
 export interface OtherDatabase {
@@ -27,11 +28,13 @@ export interface OtherDatabase {
  * @param isOwn whether the run has made a pod, or tests it
  */
 export async function findOtherDatabases(
-  cluster: Cluster,
+  given: Cluster,
   nodes: readonly string[],
   isOwn: (pod: V1Pod) => boolean,
 ): Promise<OtherDatabase[]> {
-  const all = await allPages((page) => cluster.core.listPodForAllNamespaces(page))
+  // Each namespace needs the same add-ons and operators.
+  const cluster = snapshotOf(given)
+  const { items: all } = await cluster.core.listPodForAllNamespaces()
   const isHit = ({ pod }: { readonly pod: V1Pod | undefined }): boolean =>
     pod !== undefined && nodes.includes(pod.spec?.nodeName ?? '') && isEvictable(pod) && !isOwn(pod)
   const found: OtherDatabase[] = []

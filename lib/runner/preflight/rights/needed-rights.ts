@@ -51,6 +51,19 @@ export const PASSED_ON: readonly NeededRight[] = ['endpoints', 'configmaps', 'po
   }),
 )
 
+/** Without these, a run downloads the lists again for each look. */
+export const WATCHES: readonly NeededRight[] = [
+  { ...core, resource: 'pods' },
+  { group: 'apps', resource: 'deployments' },
+].map(({ group, resource }) => ({
+  group,
+  resource,
+  verbs: ['watch'],
+  scope: 'cluster',
+  isOptional: true,
+  purpose: 'follow the other workloads of a large cluster',
+}))
+
 function rightsForKinds(group: string, resources: readonly string[]): NeededRight[] {
   return resources.flatMap((resource): NeededRight[] => [
     {
@@ -272,6 +285,7 @@ export function neededRights(makesNamespace: boolean): readonly NeededRight[] {
       rightsForKinds(group, rights?.deployed ?? []),
     ),
     ...switchoverRights(),
+    ...WATCHES,
   ]
   if (!makesNamespace) return always
   return [

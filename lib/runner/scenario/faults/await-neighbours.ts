@@ -22,9 +22,10 @@ import { stopRun } from '../../run/run-stop.ts'
 import type { ScenarioContext } from '../context.ts'
 import { existingOf } from '../deployment/read-setup.ts'
 import { outageFactsOf } from './outage-guard.ts'
+import type { ClusterSnapshot } from '../../../cluster/kube/snapshot.ts'
 
-/** Each look lists all pods of the cluster. */
-const LOOK_EVERY_MS = 3000
+/** The pause after a look grows with what the look had to download. */
+const PAUSE = { minMs: 3000, maxMs: 30_000, msPerObject: 6 } as const
 
 /** The files of a run have their own processes, so the run's folder has what the gate remembers. */
 const FILE = 'neighbours.json'
@@ -35,7 +36,10 @@ const memorySchema = z.object({
 })
 type Memory = z.infer<typeof memorySchema>
 
-export type Look = Neighbourhood & { readonly facts: OutageFacts }
+export type Look = Neighbourhood & {
+  readonly facts: OutageFacts
+  readonly snapshot: ClusterSnapshot
+}
 
 /** Call it before a fault. The run then waits until the workloads on these nodes are as Ready again. */
 export async function rememberReadiness(
@@ -108,10 +112,15 @@ export async function awaitNone<Problem extends { readonly name: string }>(
   problemsIn: (look: Look) => readonly Problem[],
 ): Promise<{ readonly look: Look; readonly left: readonly Problem[] }> {
   const told = new Set<string>()
+  let pauseMs = 0
   return pollOrLast(
-    { what: 'the other workloads on the nodes', budget, intervalMs: LOOK_EVERY_MS },
+    { what: 'the other workloads on the nodes', budget, intervalMs: () => pauseMs },
     async () => {
-      const look = await lookAround(context)
+      const look = await lookAround(context, context.snapshot())
+      pauseMs = Math.min(
+        PAUSE.maxMs,
+        Math.max(PAUSE.minMs, look.snapshot.downloaded() * PAUSE.msPerObject),
+      )
       const left = problemsIn(look)
       const untold = left.map(({ name }) => name).filter((name) => !told.has(name))
       for (const name of untold) told.add(name)
@@ -126,10 +135,13 @@ export async function awaitNone<Problem extends { readonly name: string }>(
   )
 }
 
-export async function lookAround({ run, state }: ScenarioContext): Promise<Look> {
-  const facts = await outageFactsOf(run)
+export async function lookAround(
+  { run, state }: ScenarioContext,
+  snapshot: ClusterSnapshot,
+): Promise<Look> {
+  const facts = await outageFactsOf(run, snapshot)
   const tested = existingOf(run, state.file)
-  return { facts, ...(await readNeighbours(run.cluster, facts, tested ? [tested] : [])) }
+  return { facts, snapshot, ...(await readNeighbours(snapshot, facts, tested ? [tested] : [])) }
 }
 
 async function readMemory({ run }: ScenarioContext): Promise<Memory> {

@@ -3,15 +3,13 @@ import type { Fault, FaultEffect, FaultPlan } from '../../../faults/fault.ts'
 import { orAbsent } from '../../../cluster/kube/client/cluster.ts'
 import { InconclusiveError } from '../../../base/model/errors.ts'
 import type { ScenarioContext } from '../context.ts'
-import { markUnproven } from '../deployment/recovery.ts'
-import { clearExisting } from './clear-existing.ts'
 import { refuseUndeclared } from './declared-faults.ts'
 import { EarlyEnd } from './early-end.ts'
-import { NeighbourGate } from './neighbour-gate.ts'
-import { OutageGuard } from './outage-guard.ts'
+import { Guards } from './guards.ts'
 import { refuseBound } from '../pods/pod-pending.ts'
 import { HarmWatch } from './harm-watch.ts'
 import { printAs } from '../../worker/details/printed-form.ts'
+import type { ClusterSnapshot } from '../../../cluster/kube/snapshot.ts'
 
 /**
  * Causes a fault for a scenario, which must have declared it, and checks that it took effect.
@@ -22,15 +20,18 @@ export async function causeFault<Params, Plan extends FaultPlan, Effect extends 
   context: ScenarioContext,
   fault: Fault<Params, Plan, Effect>,
   subject: string,
-  params: () => Promise<Params>,
+  params: (snapshot: ClusterSnapshot) => Promise<Params>,
 ): Promise<ActiveFault<Plan, Effect>> {
   refuseUndeclared(context, fault.name)
   await context.ready()
   const { run, seams } = context
-  const guard = new OutageGuard(context)
-  const faultContext = seams.faultContext({ ...context.faultContext, timerMs: () => guard.timerMs })
-  const gate = new NeighbourGate(context, fault)
-  await gate.wait(async () => fault.plan(faultContext, await params()))
+  const guards = new Guards(context, fault, params)
+  const faultContext = seams.faultContext({
+    ...context.faultContext,
+    timerMs: () => guards.outage.timerMs,
+    confirm: () => guards.confirm(),
+  })
+  const given = await guards.awaitTarget((target) => fault.plan(faultContext, target))
   const early = new EarlyEnd(context, fault, faultContext)
   const watch = new HarmWatch(context, early)
   let noteSeen: (() => void) | undefined
@@ -39,26 +40,18 @@ export async function causeFault<Params, Plan extends FaultPlan, Effect extends 
     inject: () => Promise<Made>,
   ): Promise<Made> => {
     const text = `check that ${fault.name} is safe for ${subject.replaceAll('/', ' ')}`
-    await run.timeline.span('step', { text }, async () => {
-      await clearExisting(context)
-      await guard.clear(fault, plan)
-      const neighbours = await gate.clear(plan)
-      await watch.start(fault, plan, neighbours)
-      await markUnproven(context)
-      await gate.pass()
-    })
+    await run.timeline.span('step', { text }, () => guards.clear(plan, watch))
     context.hasCausedFault = true
     await closeSessions(context, plan)
     noteSeen = context.control.fault?.(fault.name)
     const effect = await seams.fault(context, plan, inject)
     early.injected(plan, effect)
-    guard.watch(effect, early)
-    gate.injected(effect)
+    guards.outage.watch(effect, early)
+    guards.gate.injected(effect)
     // A deletion is over once it has happened. Nothing stays closed because of it.
     if (effect.changes.length > 0) context.healedAtMs = undefined
     return effect
   }
-  const given = await params()
   return spanFromBegin(context, { subject, text: fault.name }, async (begin) => {
     const observed = cause(fault, faultContext, given, guarded, begin)
     // Kubernetes needs a minute to notice a lost node, and a volume may not have that long.

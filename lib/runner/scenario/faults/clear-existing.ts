@@ -10,6 +10,7 @@ import { zoneOfNode } from '../../../cluster/kube/volume-affinity.ts'
 import { InconclusiveError } from '../../../base/model/errors.ts'
 import type { ScenarioContext } from '../context.ts'
 import { readinessProblems } from '../deployment/steady-state.ts'
+import type { Cluster } from '../../../cluster/kube/client/cluster.ts'
 
 /**
  * The last look before a fault at the databases that the run has not deployed. Their owners may have
@@ -18,10 +19,13 @@ import { readinessProblems } from '../deployment/steady-state.ts'
  * @throws InconclusiveError if the fault could destroy what the consent doesn't give up; before a
  *   scenario's first fault, also if a pod isn't Ready or is out of the fault's reach
  */
-export async function clearExisting(context: ScenarioContext): Promise<void> {
+export async function clearExisting(
+  context: ScenarioContext,
+  snapshot: Cluster = context.snapshot(),
+): Promise<void> {
   const { run, state } = context
   const { deployment } = state
-  await refuseLossesOfOthers(context)
+  await refuseLossesOfOthers(context, snapshot)
   if (!deployment?.found) return
   if (!context.hasCausedFault) {
     const problems = await readinessProblems(run, deployment)
@@ -30,21 +34,25 @@ export async function clearExisting(context: ScenarioContext): Promise<void> {
     }
     const [refusal] = judgeReach(
       await readExisting(run.cluster, [deployment.found]),
-      await liveZones(run.cluster, run.target, context.faultContext.aws),
+      await liveZones(snapshot, run.target, context.faultContext.aws),
     )
     if (refusal) throw new InconclusiveError(refusal.text, { hint: refusal.todo })
   }
-  await refuseLosses(context)
+  await refuseLosses(context, snapshot)
   state.isStale ||= !deployment.owned
 }
 
-async function refuseLossesOfOthers(context: ScenarioContext): Promise<void> {
+/** @throws InconclusiveError if the fault could destroy data in a database that the run doesn't test */
+export async function refuseLossesOfOthers(
+  context: ScenarioContext,
+  snapshot: Cluster,
+): Promise<void> {
   const { run, control } = context
   const { faults = [] } = control.info.options
   if (!takesNodesDown(faults)) return
-  const { refusals } = await judgeOtherDatabases(run.cluster, {
+  const { refusals } = await judgeOtherDatabases(snapshot, {
     faults,
-    zones: await liveZones(run.cluster, run.target, context.faultContext.aws),
+    zones: await liveZones(snapshot, run.target, context.faultContext.aws),
     existing: Object.values(run.options.existing ?? {}),
     runId: run.id,
   })
@@ -55,14 +63,17 @@ async function refuseLossesOfOthers(context: ScenarioContext): Promise<void> {
 }
 
 /** @throws InconclusiveError if the tested database already ran, and has a loss that the consent doesn't accept */
-export async function refuseLosses(context: ScenarioContext): Promise<void> {
+export async function refuseLosses(
+  context: ScenarioContext,
+  cluster: Cluster = context.run.cluster,
+): Promise<void> {
   const { run, state, hasCausedFault } = context
   const { deployment } = state
   if (!deployment?.found || deployment.owned) return
   const { found } = deployment
   const { faults = [] } = context.control.info.options
   if (!canDestroy(faults)) return
-  const { losses, silent } = await findLosses(run.cluster, {
+  const { losses, silent } = await findLosses(cluster, {
     found,
     facts: deployment.database.facts,
     login: await deployment.login(),

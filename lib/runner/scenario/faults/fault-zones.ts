@@ -11,12 +11,21 @@ import type { ScenarioControl } from '../../worker/conduct.ts'
 import type { PodHandle } from '../pods/pod-handle.ts'
 import { isZoneLike, resolveZone, type ZoneLike, zoneNameOf } from '../zones.ts'
 import { skipIfRefused } from './skip-if-refused.ts'
+import type { ClusterSnapshot } from '../../../cluster/kube/snapshot.ts'
 
 /** The part of a scenario's context that knows the nodes. */
 interface NodesContext {
   readonly run: Pick<Run, 'cluster' | 'target' | 'startedAtEpochMs'> & Partial<Pick<Run, 'options'>>
   readonly faultContext: Pick<FaultContext, 'aws'>
   readonly control?: Pick<ScenarioControl, 'info'>
+}
+
+/** The same context, in which the functions below read the cluster from a snapshot. */
+export function seenIn(
+  snapshot: ClusterSnapshot,
+  { run, faultContext, control }: Required<NodesContext>,
+): NodesContext {
+  return { run: { ...run, cluster: snapshot }, faultContext, control }
 }
 
 /** All zones, each with the nodes that the run may touch now. */

@@ -19,7 +19,7 @@ import { causeFault } from './cause-fault.ts'
 import { causeCustomFault } from './custom-fault.ts'
 import { DrainExpectations } from './drain-expectations.ts'
 import { refuseUndeclared } from './declared-faults.ts'
-import { instancesOf, liveZone, zonesInScope, zoneToHit, subjectOf } from './fault-zones.ts'
+import { instancesOf, liveZone, seenIn, zonesInScope, zoneToHit, subjectOf } from './fault-zones.ts'
 import { refuseUnable } from './refuse-unable.ts'
 import type { InjectOptions } from './with-own-changes.ts'
 import type { PodHandle } from '../pods/pod-handle.ts'
@@ -73,8 +73,8 @@ export class FaultsFixture {
     if (options.abrupt)
       refuseUndeclared(context, 'power-cut', 'An abrupt termination cuts the power. ')
     const fault = FAULTS['terminate-instance']
-    return causeFault(context, fault, subjectOf(pod), async () => ({
-      ...(await instancesOf(context, fault.name, pod)),
+    return causeFault(context, fault, subjectOf(pod), async (snapshot) => ({
+      ...(await instancesOf(seenIn(snapshot, context), fault.name, pod)),
       ...options,
     }))
   }
@@ -150,14 +150,14 @@ export class FaultsFixture {
   ): Promise<ActiveFault<LinksPlan>> {
     const context = this.#context
     const fault = FAULTS['zone-packet-loss']
-    return causeFault(context, fault, subjectOf(zone), async () => {
+    return causeFault(context, fault, subjectOf(zone), async (snapshot) => {
       await refuseUnable(context, fault)
       const { towards, ...loss } = options
       return {
         ...loss,
         ...(towards !== undefined && { towards: zoneNameOf(towards) }),
-        zone: await zoneToHit(context, fault.name, zone),
-        zones: await zonesInScope(context),
+        zone: await zoneToHit(seenIn(snapshot, context), fault.name, zone),
+        zones: await zonesInScope(seenIn(snapshot, context)),
       }
     })
   }
@@ -172,10 +172,10 @@ export class FaultsFixture {
   ): Promise<ActiveFault<DelayPlan>> {
     const context = this.#context
     const fault = FAULTS['zone-delay']
-    return causeFault(context, fault, subjectOf(zone), async () => ({
+    return causeFault(context, fault, subjectOf(zone), async (snapshot) => ({
       ...options,
-      zone: await zoneToHit(context, fault.name, zone),
-      zones: await zonesInScope(context),
+      zone: await zoneToHit(seenIn(snapshot, context), fault.name, zone),
+      zones: await zonesInScope(seenIn(snapshot, context)),
     }))
   }
 
@@ -186,12 +186,19 @@ export class FaultsFixture {
   cutBetween(one: ZoneLike, other: ZoneLike): Promise<ActiveFault<LinksPlan>> {
     const context = this.#context
     const fault = FAULTS['zone-link-cut']
-    return causeFault(context, fault, subjectOf(one, other), async () => {
+    return causeFault(context, fault, subjectOf(one, other), async (snapshot) => {
       await refuseUnable(context, fault)
-      await instancesOf(context, fault.name, ...new Set([one, other].map(zoneNameOf)))
+      await instancesOf(
+        seenIn(snapshot, context),
+        fault.name,
+        ...new Set([one, other].map(zoneNameOf)),
+      )
       return {
-        between: [await liveZone(context, one), await liveZone(context, other)] as const,
-        zones: await zonesInScope(context),
+        between: [
+          await liveZone(seenIn(snapshot, context), one),
+          await liveZone(seenIn(snapshot, context), other),
+        ] as const,
+        zones: await zonesInScope(seenIn(snapshot, context)),
       }
     })
   }
@@ -203,9 +210,9 @@ export class FaultsFixture {
   stallZoneVolumes(zone: ZoneLike): Promise<ActiveFault<ZoneVolumesPlan>> {
     const context = this.#context
     const fault = FAULTS['zone-volume-stall']
-    return causeFault(context, fault, subjectOf(zone), async () => {
+    return causeFault(context, fault, subjectOf(zone), async (snapshot) => {
       await refuseUnable(context, fault)
-      return liveZone(context, zone)
+      return liveZone(seenIn(snapshot, context), zone)
     })
   }
 
@@ -215,10 +222,15 @@ export class FaultsFixture {
    */
   async drainZone(zone: ZoneLike, options: { readonly giveUpMs?: number } = {}) {
     const context = this.#context
-    const drain = await causeFault(context, FAULTS['drain-zone'], subjectOf(zone), async () => ({
-      ...(await zoneToHit(context, 'drain-zone', zone)),
-      ...options,
-    }))
+    const drain = await causeFault(
+      context,
+      FAULTS['drain-zone'],
+      subjectOf(zone),
+      async (snapshot) => ({
+        ...(await zoneToHit(seenIn(snapshot, context), 'drain-zone', zone)),
+        ...options,
+      }),
+    )
     return Object.assign(drain, { checks: new DrainExpectations(context, drain) })
   }
 
@@ -253,8 +265,8 @@ export class FaultsFixture {
     ...places: readonly (ZoneLike | PodHandle)[]
   ): Promise<ActiveFault<Plan>> {
     const context = this.#context
-    return causeFault(context, fault, subjectOf(...places), () =>
-      instancesOf(context, fault.name, ...places),
+    return causeFault(context, fault, subjectOf(...places), (snapshot) =>
+      instancesOf(seenIn(snapshot, context), fault.name, ...places),
     )
   }
 
@@ -263,7 +275,9 @@ export class FaultsFixture {
     zone: ZoneLike,
   ): Promise<ActiveFault<Plan>> {
     const context = this.#context
-    return causeFault(context, fault, subjectOf(zone), () => zoneToHit(context, fault.name, zone))
+    return causeFault(context, fault, subjectOf(zone), (snapshot) =>
+      zoneToHit(seenIn(snapshot, context), fault.name, zone),
+    )
   }
 
   #onDatabase<Plan extends FaultPlan>(

@@ -11,11 +11,15 @@ import type { ScenarioContext } from '../context.ts'
 import { restartsBetween } from '../zone-test/restarts.ts'
 import type { EarlyEnd, Ending } from './early-end.ts'
 import { refuseFault, type StatefulNeighbour } from './neighbour-gate.ts'
-import { measure, volumesOf, type WatchedVolume } from './watched-volumes.ts'
+import {
+  inTurns,
+  measure,
+  neighbourPauseMs,
+  volumesOf,
+  type WatchedVolume,
+} from './watched-volumes.ts'
 
 const PAUSE_MS = 2000
-/** There may be many of them. */
-const NEIGHBOUR_PAUSE_MS = 5000
 
 /** Watches the servers that the run has not deployed, for as long as one fault lasts. */
 export class HarmWatch {
@@ -24,6 +28,7 @@ export class HarmWatch {
   harm: Cause | undefined
   readonly #context: ScenarioContext
   readonly #early: EarlyEnd
+  readonly #neighboursTurn = inTurns()
 
   constructor(context: ScenarioContext, early: EarlyEnd) {
     this.#context = context
@@ -84,7 +89,11 @@ export class HarmWatch {
         restarts.filter(({ container }) => container === deployment.workload.container),
       )
     }
-    return [...this.#askVolumes(this.volumes, PAUSE_MS), { ask: askRestarts, pauseMs: PAUSE_MS }]
+    const { cluster } = this.#context.run
+    const askVolumes = this.volumes
+      .filter(({ isLost }) => !isLost)
+      .map((volume) => () => measure(cluster, volume, this.volumes))
+    return [...askVolumes, askRestarts].map((ask) => ({ ask, pauseMs: () => PAUSE_MS }))
   }
 
   async #askNeighbours(
@@ -96,7 +105,7 @@ export class HarmWatch {
     const measured = await Promise.all(
       neighbours.map(async (neighbour) => {
         const volumes = volumesOf(neighbour.pods, fault, plan)
-        return { neighbour, volumes, harm: await this.#findFull(volumes) }
+        return { neighbour, volumes, harm: await this.#findFull(volumes, this.#neighboursTurn) }
       }),
     )
     for (const { neighbour, harm } of measured) {
@@ -120,44 +129,49 @@ export class HarmWatch {
     return measured
       .filter(({ neighbour }) => neighbour.isReplicated)
       .flatMap(({ neighbour, volumes }) =>
-        this.#askVolumes(
+        this.#askNeighbour(
+          neighbour,
           volumes.filter(({ samples }) => samples.length > 0),
-          NEIGHBOUR_PAUSE_MS,
-          (harm) => ofNeighbour(neighbour, harm),
         ),
       )
   }
 
-  async #findFull(volumes: readonly WatchedVolume[]): Promise<Cause | undefined> {
+  async #findFull(
+    volumes: readonly WatchedVolume[],
+    turn?: Question['turn'],
+  ): Promise<Cause | undefined> {
     const { cluster } = this.#context.run
-    return (await Promise.all(volumes.map((volume) => measure(cluster, volume)))).find(Boolean)
+    const harms = volumes.map(async (volume) => {
+      await turn?.()
+      return measure(cluster, volume)
+    })
+    return (await Promise.all(harms)).find(Boolean)
   }
 
-  #askVolumes(
-    volumes: readonly WatchedVolume[],
-    pauseMs: number,
-    word: (harm: Cause) => Cause = (harm) => harm,
-  ): Question[] {
+  #askNeighbour(neighbour: StatefulNeighbour, volumes: readonly WatchedVolume[]): Question[] {
     const { cluster } = this.#context.run
     return volumes
       .filter(({ isLost }) => !isLost)
       .map((volume) => ({
-        pauseMs,
+        turn: this.#neighboursTurn,
+        pauseMs: () => neighbourPauseMs(volumes),
         ask: async () => {
           const harm = await measure(cluster, volume, volumes)
-          return harm && word(harm)
+          return harm && ofNeighbour(neighbour, harm)
         },
       }))
   }
 
   /** Each question has its own loop, so that a server that hangs doesn't hide another's harm. */
-  async #repeat({ ask, pauseMs }: Question): Promise<void> {
+  async #repeat({ ask, pauseMs, turn }: Question): Promise<void> {
     const { signal } = this.#early
     while (!signal.aborted) {
+      await turn?.()
+      if (signal.aborted) return
       // The next round asks again.
       const harm = await ask().catch(() => undefined)
       if (harm && !signal.aborted) this.#report(harm)
-      await delay(pauseMs, undefined, { ref: false })
+      await delay(pauseMs(), undefined, { ref: false })
     }
   }
 
@@ -173,7 +187,9 @@ export class HarmWatch {
 
 interface Question {
   readonly ask: () => Promise<Cause | undefined>
-  readonly pauseMs: number
+  readonly pauseMs: () => number
+  /** Resolves when it may be asked. */
+  readonly turn?: () => Promise<void>
 }
 
 function notBegunText({ reason }: Cause): string {

@@ -29,6 +29,7 @@ import {
   rememberReadiness,
 } from './await-neighbours.ts'
 import { skipIfRefused } from './skip-if-refused.ts'
+import type { ClusterSnapshot } from '../../../cluster/kube/snapshot.ts'
 
 /** Somebody else's servers with volumes, of which a fault hits at least one. */
 export interface StatefulNeighbour {
@@ -54,24 +55,31 @@ export class NeighbourGate {
   /**
    * Waits until the neighbours have recovered from earlier faults, and until no member is restarting.
    *
+   * @returns the snapshot that ended the wait; undefined if there was none
    * @throws InconclusiveError if one doesn't recover
    */
-  async wait(plan: () => Promise<FaultPlan>): Promise<void> {
+  async wait(
+    plan: (snapshot: ClusterSnapshot) => Promise<FaultPlan>,
+  ): Promise<ClusterSnapshot | undefined> {
     const context = this.#context
     const { faultState, run } = context
-    if (!this.#hitsOthers) return
+    if (!this.#hitsOthers) return undefined
     // They can't recover while an earlier fault lasts.
-    if (run.journal.pending().some(({ id }) => faultState.sharedChanges.includes(id))) return
+    if (run.journal.pending().some(({ id }) => faultState.sharedChanges.includes(id)))
+      return undefined
     const look = await awaitReadiness(context)
     const everywhere = { zones: [], nodes: look.facts.nodes.map((node) => nameOf(node)) }
-    if (takesZone(this.#fault) && missingIn(look, everywhere).length > 0) {
-      const hit = hitOf(look, await plan())
-      await awaitNone(context, 'podReady', 'all its members', (now) => {
-        const missing = missingIn(now, hit)
-        // `clear` refuses the fault then.
-        return missing.some(({ isLasting }) => isLasting) ? [] : missing
-      })
+    if (!takesZone(this.#fault) || missingIn(look, everywhere).length === 0) return look.snapshot
+    const hit = hitOf(look, await plan(look.snapshot))
+    const restartingIn = (now: Look): MissingMember[] => {
+      const missing = missingIn(now, hit)
+      // `clear` refuses the fault then.
+      return missing.some(({ isLasting }) => isLasting) ? [] : missing
     }
+    if (restartingIn(look).length === 0) return look.snapshot
+    const last = await awaitNone(context, 'podReady', 'all its members', restartingIn)
+    // A wait that ran out has ended in a pause.
+    return last.left.length === 0 ? last.look.snapshot : context.snapshot()
   }
 
   /**
@@ -80,9 +88,9 @@ export class NeighbourGate {
    * @returns the neighbours whose volumes must be measured
    * @throws InconclusiveError if the fault could take a neighbour's majority away
    */
-  async clear(plan: FaultPlan): Promise<StatefulNeighbour[]> {
+  async clear(plan: FaultPlan, snapshot: ClusterSnapshot): Promise<StatefulNeighbour[]> {
     if (!this.#hitsOthers) return []
-    const look = await lookAround(this.#context)
+    const look = await lookAround(this.#context, snapshot)
     const hit = hitOf(look, plan)
     const [missing] = missingIn(look, hit)
     if (missing) refuseFault(this.#context, this.#fault, missing)

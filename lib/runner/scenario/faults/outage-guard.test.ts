@@ -23,11 +23,15 @@ test('a local volume that appears after the preflight skips the termination of i
     faultState: { takenZones: [] },
   } as unknown as ScenarioContext
   const terminate = (node: string): Promise<void> =>
-    new OutageGuard(context).clear(faultNamed('terminate-instance'), {
-      subject: node,
-      text: '',
-      touches: [`node/${node}`],
-    })
+    new OutageGuard(context).clear(
+      faultNamed('terminate-instance'),
+      {
+        subject: node,
+        text: '',
+        touches: [`node/${node}`],
+      },
+      context.run.cluster,
+    )
   await terminate('a1')
 
   const matchFields = [{ key: 'metadata.name', operator: 'In', values: ['a1'] }]

@@ -26,19 +26,18 @@ import type { ScenarioContext } from '../context.ts'
 import type { EarlyEnd } from './early-end.ts'
 import { EvictionPostponer } from './postpone-evictions.ts'
 import { skipIfRefused } from './skip-if-refused.ts'
+import type { Cluster } from '../../../cluster/kube/client/cluster.ts'
 
 /** A trial heals at the limit. The guard does so this much later, and then the nodes' own timer. */
 const GRACE_MS = 15_000
 const POSTPONE_EVERY_MS = 2000
 
-export function outageFactsOf({
-  cluster,
-  target,
-  options,
-  startedAtEpochMs,
-}: Run): Promise<OutageFacts> {
+export function outageFactsOf(
+  { target, options, startedAtEpochMs }: Run,
+  snapshot: Cluster,
+): Promise<OutageFacts> {
   const existing = Object.values(options.existing ?? {})
-  return readOutageFacts(cluster, { target, existing, startedAtEpochMs })
+  return readOutageFacts(snapshot, { target, existing, startedAtEpochMs })
 }
 
 /** Keeps one fault from evicting protected pods, destroying volumes, or lasting until a cloud repairs its nodes. */
@@ -62,13 +61,14 @@ export class OutageGuard {
    * @throws UnmetNeedError if the fault itself is an eviction or a loss of volumes that the consent doesn't allow
    * @throws InconclusiveError if the nodes must not be taken now
    */
-  async clear(fault: AnyFault, { touches }: FaultPlan): Promise<void> {
+  async clear(fault: AnyFault, { touches }: FaultPlan, snapshot: Cluster): Promise<void> {
     if (!takesZone(fault)) return
     const context = this.#context
-    const facts = await outageFactsOf(context.run)
+    const facts = await outageFactsOf(context.run, snapshot)
     const hit = facts.nodes.filter(({ metadata }) => touches.includes(`node/${metadata?.name}`))
     const nodes = hit.flatMap(({ metadata }) => metadata?.name ?? [])
-    const why = (await this.#whyLosesVolumes(fault, facts, hit)) ?? whyEvicts(fault, facts, nodes)
+    const why =
+      (await this.#whyLosesVolumes(fault, facts, hit, snapshot)) ?? whyEvicts(fault, facts, nodes)
     if (why !== undefined) throw new UnmetNeedError(`needs the fault ${fault.name} (${why})`)
     const taken = [
       ...context.faultState.takenZones,
@@ -88,12 +88,13 @@ export class OutageGuard {
     fault: AnyFault,
     facts: OutageFacts,
     hit: readonly V1Node[],
+    snapshot: Cluster,
   ): Promise<string | undefined> {
     if (!destroysNodes(fault)) return undefined
     const { run, faultContext } = this.#context
     const ids = hit.flatMap((node) => instanceIdOf(node) ?? [])
     const instances = faultContext.aws && (await readInstances(faultContext.aws, ids))
-    const volumes = await readVolumes(run.cluster)
+    const volumes = await readVolumes(snapshot)
     const nodes = hit.flatMap(({ metadata }) => metadata?.name ?? [])
     return whyLosesVolumes(fault, { ...facts, volumes, instances, runId: run.id }, nodes)
   }

@@ -1,3 +1,4 @@
+import { setTimeout as delay } from 'node:timers/promises'
 import type { V1Pod } from '@kubernetes/client-node'
 import type { Cause } from '../../../base/model/risk.ts'
 import type { Cluster } from '../../../cluster/kube/client/cluster.ts'
@@ -53,4 +54,32 @@ function follows(
   const pathOf = ({ mounts }: WatchedVolume): string | undefined => mounts[0]?.path
   const twin = all.find((one) => one.pod === hit.pod && pathOf(one) === pathOf(survivor))
   return twin === undefined || twin === hit
+}
+
+const NEIGHBOUR_PAUSE = { minMs: 5000, maxMs: 30_000 } as const
+/** 500 MiB/s, which is four times what a gp3 volume takes by default. */
+const FASTEST_BYTES_PER_MS = (500 * 2 ** 20) / 1000
+/** A fault ends at ten times this loss in the longest pause. */
+const NOTABLE_SHARE = 0.01
+
+/** The pause between two measurements of a neighbour. It is long only if all its volumes have room, and keep it. */
+export function neighbourPauseMs(volumes: readonly Pick<WatchedVolume, 'samples'>[]): number {
+  const pauses = volumes.map(({ samples }) => {
+    const { freeBytes = 0 } = samples.at(-1) ?? {}
+    const lostBytes = (samples[0]?.freeBytes ?? 0) - freeBytes
+    return lostBytes > freeBytes * NOTABLE_SHARE ? 0 : freeBytes / FASTEST_BYTES_PER_MS
+  })
+  return Math.max(NEIGHBOUR_PAUSE.minMs, Math.min(NEIGHBOUR_PAUSE.maxMs, ...pauses))
+}
+
+const TURN_MS = 100
+
+/** Lets ten callers go on each second. It doesn't wait for their calls, so one that hangs holds nobody up. */
+export function inTurns(): () => Promise<void> {
+  let nextAtMs = 0
+  return async () => {
+    const waitMs = Math.max(0, nextAtMs - performance.now())
+    nextAtMs = performance.now() + waitMs + TURN_MS
+    await delay(waitMs)
+  }
 }

@@ -23,7 +23,9 @@ const DEFAULT_HOLD_SECONDS = 30
 export async function toBeHeld(pod: ScenarioPod, options: HeldOptions): Promise<void> {
   const { context, name } = pod
   const { recorder, oldUid } = pod.deletion()
-  const limit = outageLimit(await outageFactsOf(context.run), [pod.placement.node ?? ''])
+  const limit = outageLimit(await outageFactsOf(context.run, context.snapshot()), [
+    pod.placement.node ?? '',
+  ])
   if (limit && limit.ms < BUDGETS.podEvicted) {
     // Nothing has failed, but the deployment is left in the middle of a fault.
     context.state.isStale = true

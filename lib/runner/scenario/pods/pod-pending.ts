@@ -109,7 +109,7 @@ async function explained(
           return { done: false, seen: message ?? 'nothing said yet' }
         }
         const explanation = parseSchedulerMessage(message)
-        const expected = await deriveReasons(context.run.cluster, namespace, name, reasons)
+        const expected = await deriveReasons(context.snapshot(), namespace, name, reasons)
         const judged = explanation
           ? judgeExplanation(explanation, expected)
           : { verdict: 'unknown', problems: ['The message has a form that is not known.'] }

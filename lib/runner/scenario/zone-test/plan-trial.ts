@@ -98,7 +98,7 @@ export async function planAllowedTrial(
 ): Promise<AllowedTrial> {
   const nodes = (await liveZone(context, zone)).nodes.map(({ name }) => name)
   const plan = planTrial(zone, options, { ...setting, longMs: 0 })
-  const facts = await outageFactsOf(context.run)
+  const facts = await outageFactsOf(context.run, context.snapshot())
   const movedEarly = podsMovedEarly(plan, facts, nodes)
   return limitTrial({ ...plan, movedEarly }, setting.longMs ?? 0, facts, nodes)
 }

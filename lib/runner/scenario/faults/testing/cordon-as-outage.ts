@@ -12,6 +12,7 @@ import { ScenarioContext } from '../../context.ts'
 import { NO_SABOTAGE } from '../../seams.ts'
 import { requireNeighboursBack } from '../await-neighbours.ts'
 import { causeFault } from '../cause-fault.ts'
+import { WatchedLists } from '../../../../cluster/kube/watch/watched-lists.ts'
 
 /** The nodes of a bare API server have no machines, so a cordon stands in for their loss. */
 export const OUTAGE: Fault<string, FaultPlan> = {
@@ -76,7 +77,8 @@ export async function conduct(
 ): Promise<string> {
   const file = 'scenarios/own/own.scenario.ts'
   const options = { tags: [], tier: 'full', faults: ['zone-outage'], ...more } as const
-  const state = { run, file, seams: () => NO_SABOTAGE, env: {}, isStale: false }
+  await using lists = new WatchedLists(run.cluster)
+  const state = { run, file, seams: () => NO_SABOTAGE, env: {}, isStale: false, lists }
   const unset = { deployment: undefined, adoption: undefined, failure: undefined, hub: undefined }
   const { outcome } = await conductScenario(
     run,
