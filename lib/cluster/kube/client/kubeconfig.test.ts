@@ -1,15 +1,27 @@
 import { execFileSync } from 'node:child_process'
-import { once } from 'node:events'
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { createServer } from 'node:net'
+import { createServer } from 'node:http'
 import { tmpdir } from 'node:os'
 import { delimiter, dirname, join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
 import { absoluteKubeconfig, readContext } from './kubeconfig.ts'
+import { closeServer, listenOnLoopback } from '../../../base/std/testing/listen.ts'
 import { needsTool } from '../../../base/std/testing/needs-tool.ts'
 
 const dir = mkdtempSync(join(tmpdir(), 'zonefall-kubeconfig-'))
 afterAll(() => rmSync(dir, { recursive: true }))
+
+/** An address on loopback that nobody listens on any more. */
+async function closedAddress(): Promise<string> {
+  const server = createServer()
+  const { host } = new URL(await listenOnLoopback(server))
+  await closeServer(server)
+  return host
+}
+
+// The kubectl of Google's SDK asks the server for its version, even for `config view`.
+const SERVER = `https://${await closedAddress()}`
+const PROXY = await closedAddress()
 
 function write(path: string, content: object | string): string {
   const file = join(dir, path)
@@ -33,10 +45,10 @@ write('b/token', 'token of b\n')
 const A = write('a/config', {
   'current-context': 'files',
   clusters: [
-    { name: 'files', cluster: { server: 'https://a:6443', 'certificate-authority': 'ca.crt' } },
+    { name: 'files', cluster: { server: `${SERVER}/a`, 'certificate-authority': 'ca.crt' } },
     {
       name: 'both',
-      cluster: { server: 'https://a/k8s/clusters/c-1', 'tls-server-name': 'a.test' },
+      cluster: { server: `${SERVER}/k8s/clusters/c-1`, 'tls-server-name': 'a.test' },
     },
   ],
   users: [
@@ -55,9 +67,9 @@ const B = write(
 current-context: both
 clusters:
 - name: both
-  cluster: {server: "https://b:6443", insecure-skip-tls-verify: true, proxy-url: "http://b:3128"}
+  cluster: {server: "${SERVER}/b", insecure-skip-tls-verify: true, proxy-url: "http://${PROXY}"}
 - name: only-b
-  cluster: {server: "https://b:6443", certificate-authority: ca.crt, insecure-skip-tls-verify: false}
+  cluster: {server: "${SERVER}/b", certificate-authority: ca.crt, insecure-skip-tls-verify: false}
 users:
 - name: both
   user: {username: b, password: b}
@@ -148,7 +160,7 @@ test.runIf(needsTool('kubectl')).for([
 
 test('the first file that has an entry wins, and each path counts from its own file', async () => {
   expect(await asWeRead([A, ABSENT, B].join(delimiter), 'both')).toMatchObject({
-    server: 'https://a/k8s/clusters/c-1',
+    server: `${SERVER}/k8s/clusters/c-1`,
     token: 'from a',
   })
   expect(await asWeRead([B, A].join(delimiter), 'both')).toMatchObject({
@@ -166,7 +178,7 @@ test('absolute paths name the same files from everywhere, a colon in a name too'
   )
 })
 
-const cluster = { name: 'c', cluster: { server: 'https://c:6443' } }
+const cluster = { name: 'c', cluster: { server: SERVER } }
 test.for<[string, object | string, string, string]>([
   ['is not a kubeconfig', '{ this is: no: YAML', 'c', 'is not a kubeconfig'],
   [
@@ -205,7 +217,7 @@ test.for<[string, object | string, string, string]>([
       clusters: [
         {
           name: 'c',
-          cluster: { server: 'https://c', 'tls-server-name': 'x', 'proxy-url': 'socks5://d:1' },
+          cluster: { server: SERVER, 'tls-server-name': 'x', 'proxy-url': `socks5://${PROXY}` },
         },
       ],
       users: [{ name: 'c', user: {} }],
@@ -237,7 +249,7 @@ clusters:
 - name: c
   cluster:
     insecure-skip-tls-verify: true
-    server: https://c:6443
+    server: ${SERVER}
 `
 test.for<[string, string | Buffer]>([
   ['UTF-16', Buffer.from(`\u{FEFF}${PLAIN}`, 'utf16le')],
@@ -264,7 +276,7 @@ test.runIf(needsTool('kubectl')).for<[string, string]>([
   ['variables without a value', withExec('env: [{ name: A, value: null }, { name: B }]')],
   ['an empty argument', withExec('args: [eks, null]')],
   ['another cluster without content', `${PLAIN}- name: other\n`],
-  ['a cluster without a name', `${PLAIN}- cluster: { server: "https://d" }\n`],
+  ['a cluster without a name', `${PLAIN}- cluster: { server: "${SERVER}/d" }\n`],
   ['an empty entry', `${PLAIN}-\n`],
   ['an extension without content', `${PLAIN}    extensions: [{ name: x }]\n`],
   ['another context without content', PLAIN.replace('contexts: [', 'contexts: [{ name: o }, ')],
@@ -276,13 +288,7 @@ test.runIf(needsTool('kubectl')).for<[string, string]>([
     ),
   ],
 ])('one with %s: as kubectl reads it', async ([, content]) => {
-  // The kubectl of Google's SDK asks the server for its version, so the address is our own.
-  const server = createServer().listen(0, '127.0.0.1')
-  await once(server, 'listening')
-  const address = server.address()
-  const port = typeof address === 'object' ? address?.port : 0
-  await server[Symbol.asyncDispose]()
-  const file = write('incomplete', content.replace('c:6443', `127.0.0.1:${port}`))
+  const file = write('incomplete', content)
   expect(await asWeRead(file, 'c')).toEqual(asKubectlReads(file, 'c'))
 })
 
