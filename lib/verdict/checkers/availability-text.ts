@@ -1,5 +1,6 @@
 import type { Measure } from '../../base/model/scenario.ts'
 import { listOf } from '../../base/std/list-of.ts'
+import { commonErrorsText } from './common-errors.ts'
 import { momentText } from './findings.ts'
 import { faultBeginNs, type Phase } from './phases.ts'
 
@@ -16,8 +17,6 @@ export interface CheckedLimit {
     readonly errors: Readonly<Record<string, number>>
   }
 }
-
-const MOST_ERRORS = 3
 
 /** `during the fault`, or `during fault 2` in a scenario with several. */
 export function phaseText({ name, faults }: Phase, all: readonly Phase[]): string {
@@ -77,14 +76,9 @@ function zoneText(
 }
 
 function errorsText(broken: readonly CheckedLimit[]): string[] {
-  const counts = new Map<string, number>()
   // A zone may have broken several limits in one phase.
   const rows = new Map(
     broken.map(({ measure, phase, row }) => [`${measure.of} ${phase.untilNs}`, row]),
   )
-  for (const [error, count] of [...rows.values()].flatMap(({ errors }) => Object.entries(errors)))
-    counts.set(error, (counts.get(error) ?? 0) + count)
-  const commonest = [...counts].toSorted(([, a], [, b]) => b - a).slice(0, MOST_ERRORS)
-  const told = commonest.map(([error, count]) => `${count} × ${error}`).join(', ')
-  return told === '' ? [] : [`The clients' most common errors: ${told}.`]
+  return commonErrorsText([...rows.values()].flatMap(({ errors }) => Object.entries(errors)))
 }

@@ -1,5 +1,6 @@
 import { NO_RECORD, type OperationRecord } from '../../base/model/operation.ts'
 import type { Verdict } from '../../base/model/verdict.ts'
+import { commonErrorsIn } from './common-errors.ts'
 import { groupsIn, isOf, type OperationGroup } from './operation-groups.ts'
 import type { Phase } from './phases.ts'
 import { badBeforeFault } from './steady-service.ts'
@@ -93,6 +94,7 @@ export function checkGoingOn(
   }
   const slowBefore = badBeforeFault(load, phases, of)
   if (slowBefore.length > 0) return { ...unknown(slowBefore.join(' '), false), mayBeLoad: true }
-  const summary = `The clients got too few answers (${counts}).`
+  const errors = commonErrorsIn(due.filter((one) => lacking.some(({ zone }) => zone === one.zone)))
+  const summary = [`The clients got too few answers (${counts}).`, ...errors].join(' ')
   return { verdict: 'false', isFinal: false, summary, answers: answered.length }
 }

@@ -1,4 +1,5 @@
 import { NO_RECORD, type OperationRecord } from '../../base/model/operation.ts'
+import { commonErrorsIn } from './common-errors.ts'
 import { groupsIn, isOf, type OperationGroup } from './operation-groups.ts'
 import { attemptsOf, measureOutage, SLOW_NS } from './outage.ts'
 import { faultBeginNs, type Phase } from './phases.ts'
@@ -64,7 +65,7 @@ export function badBeforeFault(
     ({ dueNs, error }) =>
       dueNs >= faultNs - BEFORE.lengthNs && dueNs < faultNs && error !== NO_RECORD,
   )
-  return [...Map.groupBy(due, ({ zone }) => zone)].flatMap(([zone, ofZone]) =>
+  const bad = [...Map.groupBy(due, ({ zone }) => zone)].flatMap(([zone, ofZone]) =>
     groupsIn(ofZone, of).flatMap((group) => {
       const all = ofZone.filter((one) => isOf(one, group))
       const failed = all.filter(({ outcome, doneNs }) => outcome !== 'ok' && doneNs < faultNs)
@@ -81,4 +82,7 @@ export function badBeforeFault(
         : []
     }),
   )
+  return bad.length === 0
+    ? []
+    : [...bad, ...commonErrorsIn(due.filter(({ doneNs }) => doneNs < faultNs))]
 }

@@ -46,10 +46,13 @@ test('no fault follows service that never became steady', async () => {
       // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- Only a notice needs it.
       context: {} as ScenarioContext,
       nowNs: () => 9 * S,
-      recordsSoFar: () => records.map((one) => record({ ...one, outcome: 'fail' })),
+      recordsSoFar: () =>
+        records.map((one) => record({ ...one, outcome: 'fail', error: 'ENOTFOUND' })),
       phases: () => phasesUntil(9 * S),
     },
     { zones: ['a'], of: undefined, limitMs: 10 },
   )
-  await expect(waiting).rejects.toThrow('No fault had begun')
+  await expect(waiting).rejects.toThrow(
+    "No fault had begun. The clients' most common errors: 1200 × ENOTFOUND.",
+  )
 })

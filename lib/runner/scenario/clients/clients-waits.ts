@@ -4,6 +4,7 @@ import { NOTICE } from '../../../base/model/timeline.ts'
 import { pollOrLast, until, WaitTimeoutError } from '../../../base/std/poll.ts'
 import { formatDuration } from '../../../base/std/text.ts'
 import type { RemoteAgent } from '../../../traffic/agent/remote/remote-agent.ts'
+import { commonErrorsIn } from '../../../verdict/checkers/common-errors.ts'
 import { groupsIn, isOf, type OperationGroup } from '../../../verdict/checkers/operation-groups.ts'
 import {
   BY_CHANCE,
@@ -34,7 +35,8 @@ export async function untilServed(
   const { what, agents, operations } = wait
   const before = agents.map((agent) => acknowledgedBy(agent))
   const schedules = wait.schedules.filter(({ zone }) => agents.some((one) => one.zone === zone))
-  const earliestNs = whenAllGroupsWereDue(schedules, clients.nowNs())
+  const fromNs = clients.nowNs()
+  const earliestNs = whenAllGroupsWereDue(schedules, fromNs)
   try {
     await until({ what, budget: 'clientsServed' }, () => {
       const counts = agents.map((agent, at) => acknowledgedBy(agent) - (before[at] ?? 0))
@@ -43,7 +45,9 @@ export async function untilServed(
     })
   } catch (error) {
     if (!(error instanceof WaitTimeoutError)) throw error
-    throw new InconclusiveError('The clients got too few answers in time.', { cause: error })
+    const zones = agents.map(({ zone }) => zone)
+    const text = withErrors('The clients got too few answers in time.', clients, zones, fromNs)
+    throw new InconclusiveError(text, { cause: error })
   }
 }
 
@@ -98,9 +102,26 @@ export async function untilSteady(
   )
   if (isSteady) return
   const text = `Service in ${zones.join(', ')} did not become steady within ${formatDuration(limitMs)}.`
-  if (name === 'before')
-    throw new InconclusiveError(`${text} No fault had begun.`, { mayBeLoad: true })
-  clients.context.run.timeline.emit({ kind: NOTICE, text })
+  if (name === 'before') {
+    const why = withErrors(`${text} No fault had begun.`, clients, zones, fromNs)
+    throw new InconclusiveError(why, { mayBeLoad: true })
+  }
+  clients.context.run.timeline.emit({
+    kind: NOTICE,
+    text: withErrors(text, clients, zones, fromNs),
+  })
+}
+
+function withErrors(
+  text: string,
+  clients: RunningClients,
+  zones: readonly string[],
+  fromNs: number,
+): string {
+  const records = clients
+    .recordsSoFar()
+    .filter(({ zone, dueNs }) => zones.includes(zone) && dueNs >= fromNs)
+  return [text, ...commonErrorsIn(records)].join(' ')
 }
 
 /** The number of acknowledged operations in the agent's last report. */

@@ -3,7 +3,7 @@ import type { QuerySession } from '../../../base/model/driver.ts'
 import { InconclusiveError, PreflightError, UnmetNeedError } from '../../../base/model/errors.ts'
 import { openSession, type QueryOptions, type Servers } from './choose-server.ts'
 
-type Role = Awaited<ReturnType<QuerySession['role']>> | 'dark'
+type Role = Awaited<ReturnType<QuerySession['role']>> | 'dark' | Error
 
 const never = (): Promise<never> => new Promise(() => undefined)
 
@@ -29,6 +29,7 @@ function serversWith(roles: Role[]): Servers & { readonly open: Set<object> } {
       async openSession({ port }) {
         const role = roles[port] ?? 'dark'
         if (role === 'dark') return never()
+        if (role instanceof Error) throw role
         const session: QuerySession = {
           role: async () => role,
           query: never,
@@ -75,6 +76,24 @@ test('a pod that is named is the only one that is asked', async () => {
   await expect(dark).rejects.toThrow(InconclusiveError)
   await expect(dark).rejects.toMatchObject({ hint: expect.stringContaining('dark or cut off') })
 })
+
+test.for<QueryOptions>([{ pod: { name: '0' } }, {}])(
+  "with %j, a server's refusal keeps its code",
+  async (options) => {
+    const cause = Object.assign(new Error('Too many connections'), { code: 'ER_CON_COUNT_ERROR' })
+    const reset = Object.assign(new Error('reset'), { code: 'ECONNRESET', syscall: 'read' })
+    const opening = openSession(serversWith([cause, 'replica', reset]), {
+      ...options,
+      timeoutSeconds: 0.3,
+    })
+    await expect(opening).rejects.toThrow(InconclusiveError)
+    await expect(opening).rejects.toMatchObject({
+      code: 'ER_CON_COUNT_ERROR',
+      cause,
+      hint: expect.not.stringContaining('dark'),
+    })
+  },
+)
 
 test('after a request without an answer, the session is closed', async () => {
   const servers = serversWith(['primary'])

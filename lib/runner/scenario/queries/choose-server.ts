@@ -3,6 +3,7 @@ import { alone, withSignal } from '../../../traffic/driver/client/connecting.ts'
 import type { Address, ConnectOptions, Driver, QuerySession } from '../../../base/model/driver.ts'
 import { InconclusiveError, PreflightError, UnmetNeedError } from '../../../base/model/errors.ts'
 import { budgetMs } from '../../../base/std/budgets.ts'
+import { textAt } from '../../../base/std/fields.ts'
 import { messageOf } from '../../../base/std/message-of.ts'
 import { poll, type ProbeResult, WaitTimeoutError, within } from '../../../base/std/poll.ts'
 import { timeLimitMs } from '../../worker/assertions/time-limit.ts'
@@ -46,7 +47,8 @@ type Open = (pod: string, signal: AbortSignal) => Promise<ServerLink>
  * Connects to the server that the options ask for. It tries again until the time is over, which is
  * safe because nothing of the scenario's has been sent yet.
  *
- * @throws InconclusiveError if that server doesn't answer, or if there is not exactly one primary
+ * @throws InconclusiveError if that server doesn't answer, or if there is not exactly one primary.
+ * If the driver gave a reason, the error has it as `cause`, and its `code`.
  */
 export async function openSession(servers: Servers, given: QueryOptions): Promise<Session> {
   const { title, driver } = servers
@@ -59,10 +61,26 @@ export async function openSession(servers: Servers, given: QueryOptions): Promis
   const openDriver = driver.openSession?.bind(driver)
   if (!openDriver) throw new UnmetNeedError(`needs a driver of ${title} with openSession`)
   requireConsistency(servers, chosen.consistency)
+  // For each pod, the driver's error in its last try that came to an end.
+  const refusals = new Map<string, unknown>()
   const open: Open = (name, signal) =>
-    openLink(servers, name, signal, (to) =>
-      openDriver({ ...servers.access, ...chosen, ...to, ...alone(to), role: 'member', timeoutMs }),
-    )
+    openLink(servers, name, signal, async (to) => {
+      try {
+        const session = await openDriver({
+          ...servers.access,
+          ...chosen,
+          ...to,
+          ...alone(to),
+          role: 'member',
+          timeoutMs,
+        })
+        refusals.delete(name)
+        return session
+      } catch (error) {
+        if (!to.signal.aborted) refusals.set(name, error)
+        throw error
+      }
+    })
   const wanted = pod?.name ?? 'a server that takes writes'
   try {
     const link = await poll(
@@ -74,13 +92,18 @@ export async function openSession(servers: Servers, given: QueryOptions): Promis
   } catch (error) {
     if (!(error instanceof WaitTimeoutError)) throw error
     const seen = messageOf(error.lastSeen)
-    const advice = pod
-      ? "Queries go through the API server, which can't reach a zone that is dark or cut off. To wait longer"
-      : 'To wait longer, as for a failover'
-    throw new InconclusiveError(
+    // The operating system's errors say nothing about the server.
+    const cause = [...refusals.values()].find((one) => textAt(one, 'syscall') === undefined)
+    const code = textAt(cause, 'code')
+    const advice =
+      pod && cause === undefined
+        ? "Queries go through the API server, which can't reach a zone that is dark or cut off. To wait longer"
+        : `To wait longer${pod ? '' : ', as for a failover'}`
+    const failure = new InconclusiveError(
       `There was no connection with ${wanted} within ${timeoutMs / 1000} s. Last seen: ${seen}`,
-      { hint: `Nothing was sent. ${advice}, set timeoutSeconds.` },
+      { hint: `Nothing was sent. ${advice}, set timeoutSeconds.`, cause },
     )
+    throw Object.assign(failure, code === undefined ? {} : { code })
   }
 }
 
