@@ -16,12 +16,12 @@ scenario(
     typicalSeconds: 120,
   },
   async ({ mysql, expect }) => {
-    const writesTo = await mysql.primaryService()
+    await mysql.primaryService()
     const hello = await mysql.sayHello()
     const kept = await mysql.write(Array.from({ length: 20 }, (_, i) => `replicated ${i}`))
     await expect(kept).toBeOnEveryServer()
     const [primary, replica] = [await mysql.pod(0), await mysql.pod(1)]
-    const clients = await mysql.clientsInEveryZone({ workload: 'set', writesTo })
+    const clients = await mysql.clientsInEveryZone({ workload: 'set' })
     await clients.start()
     await clients.untilServed({ operations: 100 })
 
