@@ -15,11 +15,14 @@ import { detailSections } from './details.ts'
  *
  * The whole file is valid for Jenkins' schema (junit-10.xsd), and each suite for Surefire's
  * (surefire-test-report.xsd). It uses only elements and attributes that both allow.
+ *
+ * @param namesFiles adds `file` to each suite, which Surefire's schema forbids. Without it, GitHub's
+ * actions guess the file from `classname`, and annotate another one.
  */
-export function toJunitXml(summary: RunSummary): string {
+export function toJunitXml(summary: RunSummary, { namesFiles = false } = {}): string {
   const toCase = (result: ScenarioResult): Case => scenarioCase(result, summary)
   const suites = [...Map.groupBy(summary.results, (result) => result.file)].map(([file, results]) =>
-    suiteXml(summary, file, results.map(toCase), startOf(summary, results)),
+    suiteXml(summary, file, results.map(toCase), startOf(summary, results), namesFiles),
   )
   const runCases = runProblems(summary)
   if (runCases.length > 0) {
@@ -152,7 +155,13 @@ function runProblems(summary: RunSummary): Case[] {
   return cases
 }
 
-function suiteXml(summary: RunSummary, name: string, cases: readonly Case[], start: Date): string {
+function suiteXml(
+  summary: RunSummary,
+  name: string,
+  cases: readonly Case[],
+  start: Date,
+  isFile = false,
+): string {
   const { target } = summary
   const properties = {
     'run.id': summary.runId,
@@ -175,6 +184,7 @@ function suiteXml(summary: RunSummary, name: string, cases: readonly Case[], sta
     'testsuite',
     {
       name,
+      ...(isFile && { file: name }),
       tests: String(cases.length),
       failures: String(count(cases, 'failure')),
       errors: String(count(cases, 'error')),

@@ -23,6 +23,18 @@ afterEach(async () => {
 const read = (name: string): Promise<string> => readFile(join(dir, name), 'utf8')
 
 describe('writeReports', () => {
+  it("names each suite's file only on GitHub Actions, because Surefire's schema forbids it", async () => {
+    const filesOn = async (isGitHub: string): Promise<string[]> => {
+      vi.stubEnv('GITHUB_ACTIONS', isGitHub)
+      await writeReports(dir, { ...sampleSummary, leaks: ['a volume'] }, { latest: false })
+      return (await read('junit.xml')).match(/(?<= file=")[^"]*/g) ?? []
+    }
+    expect(await filesOn('true')).toEqual([
+      ...new Set(sampleSummary.results.map(({ file }) => file)),
+    ])
+    expect(await filesOn('')).toEqual([])
+  })
+
   it('writes its files, nothing else, and points latest at them', async () => {
     await writeReports(dir, sampleSummary)
     expect((await readdir(dir)).toSorted()).toEqual([

@@ -54,7 +54,9 @@ export async function writeReports(
   await mkdir(dir, { recursive: true })
   const [junit, short, json, page] = REPORT_FILES
   const trend = options.trend && redactData(options.trend, secrets)
-  if (!trend) await attempt(junit, () => writeFileAtomic(join(dir, junit), toJunitXml(safe)))
+  const namesFiles = process.env['GITHUB_ACTIONS'] === 'true'
+  if (!trend)
+    await attempt(junit, () => writeFileAtomic(join(dir, junit), toJunitXml(safe, { namesFiles })))
   await attempt(short, () =>
     writeFileAtomic(join(dir, short), toMarkdown(safe) + trendMarkdown(trend)),
   )
