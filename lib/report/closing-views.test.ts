@@ -60,7 +60,10 @@ test('each declared fault has a row, and only the other zones count for its stop
         { cells: ['detach-volume', 'not injected', '-', '-', '-', '-'] },
         { cells: ['terminate-instance', 'skipped', '-', '-', '-', '-'] },
       ],
-      findings: [{ title: 'Skipped', items: [{ text: 'db/end needs <it>' }] }],
+      findings: [
+        { title: 'Until the pods were back' },
+        { title: 'Skipped', items: [{ text: 'db/end needs <it>' }] },
+      ],
     },
   ])
 })

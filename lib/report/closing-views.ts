@@ -3,6 +3,7 @@ import { formatDuration } from '../base/std/text.ts'
 import { DOWNTIME_COLUMNS, downtimeText } from '../base/wording/outage-text.ts'
 import type { AnswerView } from './answer.ts'
 import { faultSummary, type FaultSummaryRow } from './fault-summary.ts'
+import { recoverySentences } from './recovery-text.ts'
 
 /** A longer table would push the failures out of the terminal. `report.json` has all rows. */
 const MOST_ROWS = 12
@@ -19,6 +20,11 @@ function faultsView(rows: readonly FaultSummaryRow[]): AnswerView {
   const skipped = rows.flatMap((row) =>
     row.skippedBecause === undefined ? [] : { text: `${row.scenario} ${row.skippedBecause}` },
   )
+  const waits = rows.flatMap((row) =>
+    recoverySentences(row.recovery).map((sentence) => ({
+      text: `${isAmbiguous ? row.scenario : nameOf(row)}: ${sentence}`,
+    })),
+  )
   return {
     text: countText(rows),
     passWord: 'passed',
@@ -34,7 +40,10 @@ function faultsView(rows: readonly FaultSummaryRow[]): AnswerView {
       outcome: row.outcome,
       cells: [...(isAmbiguous ? [row.scenario] : []), nameOf(row), ...figuresOf(row)],
     })),
-    findings: skipped.length === 0 ? [] : [{ title: 'Skipped', items: skipped }],
+    findings: [
+      { title: 'Until the pods were back', items: waits },
+      { title: 'Skipped', items: skipped },
+    ].filter(({ items }) => items.length > 0),
     causes: [],
     advice: [],
     repeat: undefined,

@@ -10,6 +10,7 @@ import {
   lacksBadSeconds,
   type Observation,
   observe,
+  withoutWaits,
   worseVerdict,
 } from './history/figures.ts'
 import { NOISE } from './history/trend.ts'
@@ -133,9 +134,10 @@ function worseResults(before: RunSummary, now: RunSummary, isAlike: boolean): st
   })
 }
 
-function worseFigure(before: Figure | undefined, now: Figure): string[] {
+function worseFigure(earlier: Figure | undefined, measured: Figure): string[] {
+  const { now, before } = withoutWaits(measured, earlier ? [earlier] : [])
   const lostBefore = now.unit === 'writes' ? { ...now, value: 0 } : undefined
-  const base: Figure | undefined = before ?? lostBefore
+  const base: Figure | undefined = before[0] ?? lostBefore
   if (!base || base.isOpen) return []
   const isWorse = now.isOpen ?? exceeds(now, base.value, NOISE)
   return isWorse ? [`${now.what} ${figureText(now)}, was ${figureText(base)}`] : []

@@ -105,6 +105,7 @@ describe('the numbers of a fault', () => {
       'zones',
       'picture',
       'injected',
+      'recovery',
     ])
     expect(bare?.phases.map(({ phase }) => phase)).not.toContain('first-failure')
     expect(bare?.zones).toEqual([])
@@ -140,7 +141,8 @@ describe('a fault in a line', () => {
         'Clients in us-east-1a had 2 % of their requests served (downtime: writes 362 s, reads not measured). ' +
         'Clients in us-east-1b had 100 % of their requests served (downtime: writes none, reads not measured). ' +
         'Fault injected, node NotReady after 51 s, node removed after 5 min 01 s, pod deleted after 5 min 10 s, ' +
-        'replacement Pending after 5 min 11 s, healing after 5 min 20 s, pod Ready after 6 min 02 s, pods and nodes back after 6 min 11 s.',
+        'replacement Pending after 5 min 11 s, healing after 5 min 20 s, pod Ready after 6 min 02 s, pods and nodes back after 6 min 11 s. ' +
+        'The database itself took 37 s. The run waited 14 s for Kubernetes.',
     )
   })
 

@@ -11,6 +11,8 @@ import type { TimelineEvent } from '../base/model/timeline.ts'
 import { faultPicture, zoneOf } from './fault-picture.ts'
 import { faultStories, type Moment, type StoryOf } from './fault-story.ts'
 import { injectedFaults } from './injected-faults.ts'
+import { recoverySentences } from './recovery-text.ts'
+import { recoveryTime } from './recovery-time.ts'
 import { zoneMap } from './zone-map.ts'
 import { formatDuration } from '../base/std/text.ts'
 import { downtimeText } from '../base/wording/outage-text.ts'
@@ -65,6 +67,7 @@ export function faultNumbers(
         picture.lanes.find((lane) => lane.subject === subject && lane.zone)?.zone,
     )
     const map = zoneMap(events, of, story)
+    const recovery = recoveryTime(events, of, story)
     return {
       startedAtMs,
       ...(lostZones.length > 0 && { lostZones }),
@@ -78,6 +81,7 @@ export function faultNumbers(
       picture,
       injected,
       ...(map && { map }),
+      ...(recovery && { recovery }),
     }
   })
 }
@@ -184,12 +188,14 @@ const MILESTONES: readonly FaultPhaseName[] = [
 ]
 
 /** A fault in one line: what it lost, how the clients were served, and what happened when. */
-export function numbersLine({ phases, zones, application = [], rpo }: FaultNumbers): string {
+export function numbersLine(numbers: FaultNumbers): string {
+  const { phases, zones, application = [], rpo, recovery } = numbers
   return [
     ...lossSentences(rpo),
     ...zonesSentences('Clients', zones),
     ...zonesSentences("The application's clients", application),
     courseText(phases),
+    ...recoverySentences(recovery),
   ].join(' ')
 }
 

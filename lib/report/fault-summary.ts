@@ -1,4 +1,5 @@
 import { type Downtime, downtimeOf, type FaultNumbers } from '../base/model/fault-numbers.ts'
+import type { RecoveryTime } from '../base/model/recovery-time.ts'
 import type { ScenarioOutcome, ScenarioResult } from '../base/model/scenario.ts'
 
 /** One fault of a run, as `faultSummary` in `report.json` has it. What was not measured is absent. */
@@ -22,6 +23,8 @@ export interface FaultSummaryRow {
   readonly longestStop?: Downtime
   /** From the injection until the nodes and the database's pods were seen to be back. */
   readonly wholeAfterMs?: number
+  /** Whose time that was. */
+  readonly recovery?: RecoveryTime
 }
 
 /** The faults of a run in their order. The trials of the zone test have a table of their own. */
@@ -40,7 +43,7 @@ export function faultSummary(results: readonly ScenarioResult[]): FaultSummaryRo
 }
 
 function measured(numbers: FaultNumbers): Omit<FaultSummaryRow, 'scenario' | 'outcome'> {
-  const { injected = [], rpo, phases } = numbers
+  const { injected = [], rpo, phases, recovery } = numbers
   const hit = injected.flatMap(({ zones }) => zones)
   const others = numbers.zones.filter(({ zone }) => !hit.includes(zone))
   const [writeDowntime, readDowntime] = [downtimeOf(others, 'writes'), downtimeOf(others, 'reads')]
@@ -61,5 +64,6 @@ function measured(numbers: FaultNumbers): Omit<FaultSummaryRow, 'scenario' | 'ou
       },
     }),
     ...(whole && { wholeAfterMs: whole.atMs }),
+    ...(recovery && { recovery }),
   }
 }

@@ -10,6 +10,7 @@ import {
   unmeasuredSentences,
 } from './fault-numbers.ts'
 import { shutdownSentences } from './injected-faults.ts'
+import { recoverySentences } from './recovery-text.ts'
 
 export const FAULT_COLUMNS = ['clients in', 'requests', 'served', ...DOWNTIME_COLUMNS] as const
 
@@ -23,7 +24,7 @@ export interface FaultTable {
 
 /** @param at the fault's place among all of its scenario */
 export function faultTable(
-  { phases, zones, application = [], rpo, injected = [] }: FaultNumbers,
+  { phases, zones, application = [], rpo, injected = [], recovery }: FaultNumbers,
   at: number,
   all: readonly FaultNumbers[],
 ): FaultTable {
@@ -44,6 +45,7 @@ export function faultTable(
       ...lossSentences(rpo),
       ...shutdownSentences(injected),
       courseText(phases),
+      ...recoverySentences(recovery),
     ],
   }
 }

@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { recoveryTimeSchema } from './recovery-time.ts'
 import { zoneMapSchema } from './zone-map.ts'
 import { type Outage, outageSchema } from './zone-trial.ts'
 
@@ -260,6 +261,8 @@ export const faultNumbersSchema = z.object({
   injected: z.array(injectedFaultSchema).readonly().exactOptional(),
   /** Absent before 0.4.0, and if no pod's place is known. */
   map: zoneMapSchema.exactOptional(),
+  /** Absent before 0.5.0, and if pods and nodes were not seen to be back. */
+  recovery: recoveryTimeSchema.exactOptional(),
 })
 export type FaultNumbers = z.infer<typeof faultNumbersSchema>
 

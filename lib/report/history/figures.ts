@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import { currentId } from '../../base/model/aliases.ts'
 import { downtimeOf, type FaultNumbers, type ZoneService } from '../../base/model/fault-numbers.ts'
+import { type RecoveryTime, waitedMs } from '../../base/model/recovery-time.ts'
 import type { ScenarioOutcome, ScenarioResult } from '../../base/model/scenario.ts'
 import type { ZoneTrial } from '../../base/model/zone-trial.ts'
 import { outageOf } from '../../base/wording/outage-text.ts'
@@ -16,6 +17,10 @@ export const figureSchema = z.object({
   value: z.number().nonnegative(),
   /** Set if the service had not returned at the end. The value is a lower bound then. */
   isOpen: z.literal(true).exactOptional(),
+  /** The database's own part of a time that lasted until its pods had started again. */
+  ownMs: z.number().nonnegative().exactOptional(),
+  /** The part of a time that is known to be a wait for AWS, Kubernetes or other workloads. */
+  waitedMs: z.number().nonnegative().exactOptional(),
 })
 export type Figure = z.infer<typeof figureSchema>
 
@@ -95,6 +100,28 @@ export function exceeds({ unit, value }: Figure, base: number, ofTimes: Noise): 
   return value - base > Math.max(amount, base * share)
 }
 
+/**
+ * A figure and its earlier values, without the waits for others.
+ *
+ * Only if the last run had an own part too are these parts compared. Otherwise a database that used
+ * to fail over, and now waits for its pod, would look no worse.
+ */
+export function withoutWaits(
+  now: Figure,
+  before: readonly Figure[],
+): { readonly now: Figure; readonly before: readonly Figure[] } {
+  const byOwnPart = [now, before.at(-1) ?? now].every(({ ownMs }) => ownMs !== undefined)
+  const reduce = (figure: Figure): Figure => {
+    const value = byOwnPart ? (figure.ownMs ?? 0) : figure.value - (figure.waitedMs ?? 0)
+    const what = value < figure.value ? `not counting waits, ${figure.what}` : figure.what
+    return { ...figure, what, value }
+  }
+  return {
+    now: reduce(now),
+    before: before.filter(({ ownMs }) => !byOwnPart || ownMs !== undefined).map(reduce),
+  }
+}
+
 export function figureText({ unit, value, isOpen }: Omit<Figure, 'id' | 'what'>): string {
   if (isOpen) return 'until the end'
   if (unit === 'writes') return value.toLocaleString('en-US')
@@ -167,15 +194,42 @@ function clientFigures(
   return [...stops, ...lostWrites(trial.loss)]
 }
 
-function faultFigures({ zones, phases, rpo, picture }: FaultNumbers, byStops: boolean): Figure[] {
+function faultFigures(numbers: FaultNumbers, byStops: boolean): Figure[] {
+  const { zones, phases, rpo, picture, recovery } = numbers
   const hit = new Set(picture?.lanes.filter(({ fault }) => fault).map(({ zone }) => zone))
-  const outages = zones.flatMap((zone) => zoneFigures(zone, hit.has(zone.zone), byStops))
+  const outages = zones.flatMap((zone) =>
+    zoneFigures(zone, hit.has(zone.zone), byStops).map((figure) =>
+      withOwnPart(figure, zone, recovery),
+    ),
+  )
   const steady = phases.find(({ phase }) => phase === 'steady-state')
   return [
     ...worstOfEach(outages),
-    ...(steady ? [time('steady-state', 'pods and nodes back after', steady.atMs)] : []),
+    ...(steady ? [backFigure(steady.atMs, recovery)] : []),
     ...lostWrites(rpo),
   ]
+}
+
+function backFigure(atMs: number, recovery: RecoveryTime | undefined): Figure {
+  const figure = time('steady-state', 'pods and nodes back after', atMs)
+  return {
+    ...figure,
+    ...(recovery?.databaseMs !== undefined && { ownMs: recovery.databaseMs }),
+    ...(recovery && { waitedMs: Math.min(figure.value, waitedMs(recovery.waits)) }),
+  }
+}
+
+/** A downtime includes a wait only if it lasted until the pods could start. Any other is all the database's. */
+function withOwnPart(
+  figure: Figure,
+  zone: ZoneService,
+  recovery: RecoveryTime | undefined,
+): Figure {
+  const { servedAgainMs = 0, rtoMs = 0 } = zone
+  const { lastStartMs = Infinity, waits = [] } = recovery ?? {}
+  const waited = waitedMs(waits, servedAgainMs - rtoMs, lastStartMs)
+  const hasWaited = servedAgainMs >= lastStartMs && waited > 0 && figure.value >= waited
+  return hasWaited ? { ...figure, ownMs: Math.round(figure.value - waited) } : figure
 }
 
 /** A client that was not measured has no figure, unless its records prove some downtime. */

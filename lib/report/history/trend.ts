@@ -7,6 +7,7 @@ import {
   idsOf,
   type Noise,
   type Observation,
+  withoutWaits,
   worseVerdict,
 } from './figures.ts'
 import type { HistoryEntry } from './history-file.ts'
@@ -93,9 +94,12 @@ function subjectTrend(
 ): Omit<SubjectTrend, 'ids'> {
   const last = earlier.at(-1)
   const all = [...earlier, now]
-  const figures = now.figures.map((figure) => {
-    const ids = idsOf(figure, now.figures)
-    const before = earlier.flatMap((night) => night.figures.filter(({ id }) => ids.includes(id)))
+  const figures = now.figures.map((measured) => {
+    const ids = idsOf(measured, now.figures)
+    const { now: figure, before } = withoutWaits(
+      measured,
+      earlier.flatMap((night) => night.figures.filter(({ id }) => ids.includes(id))),
+    )
     return { figure, before, worse: worseFigure(figure, before) }
   })
   const verdict = last ? worseVerdict(last, now) : []

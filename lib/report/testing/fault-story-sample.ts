@@ -59,7 +59,7 @@ export const BEFORE: readonly TimelineEvent[] = [
 export const TELLS: readonly (readonly [FaultPhaseName, TimelineEvent])[] = [
   ['node-not-ready', cluster(151, 'node.not-ready', `node/${ZONE_NODE}`)],
   ['pod-not-ready', cluster(152, 'pod.not-ready', 'pod/db-0', { uid: 'old' })],
-  ['pod-terminating', cluster(400, 'pod.terminating', 'pod/db-0', { uid: 'old' })],
+  ['pod-terminating', cluster(400, 'pod.terminating', 'pod/db-0', { uid: 'old', node: ZONE_NODE })],
   ['node-removed', cluster(401, 'node.deleted', `node/${ZONE_NODE}`)],
   ['pod-deleted', cluster(410, 'pod.deleted', 'pod/db-0', { uid: 'old' })],
   ['replacement-pending', cluster(411, 'pod.pending', 'pod/db-0', { uid: 'new' })],

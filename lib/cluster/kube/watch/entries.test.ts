@@ -38,6 +38,14 @@ const scheduled = (status: string, message?: string) => ({
 })
 const ready = (status: string) => ({ type: 'Ready', status })
 
+test('the start of the init containers is told once', () => {
+  const states = [{ waiting: {} }, { running: { startedAt: 'x' } }, { terminated: { exitCode: 0 } }]
+  const pods = states.map((state) => ({
+    status: { initContainerStatuses: [{ name: 'clone', ready: false, restartCount: 0, state }] },
+  }))
+  expect(kindsOf('pod', pods)).toEqual([['pod.created'], ['pod.initializing'], []])
+})
+
 test('a pod’s life, each change told once', () => {
   const running = { running: { startedAt: '2026-01-01T00:00:00Z' } }
   const db = { name: 'db', ready: false, restartCount: 0, containerID: 'c1', state: running }

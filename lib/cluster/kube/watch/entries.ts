@@ -11,7 +11,7 @@ export type Entry = Pick<TimelineEvent, 'kind' | 'subject' | 'text' | 'data'>
  *
  * | subject | kinds |
  * |---|---|
- * | `pod/…` | `pod.created`, `.pending` (why), `.bound`, `.phase`, `.ready`, `.not-ready`, `.terminating`, `.deleted`; `container.started`, `container.ended` |
+ * | `pod/…` | `pod.created`, `.pending` (why), `.bound`, `.initializing`, `.phase`, `.ready`, `.not-ready`, `.terminating`, `.deleted`; `container.started`, `container.ended` |
  * | `node/…` | `node.added`, `.not-ready`, `.ready`, `.cordoned`, `.uncordoned`, `.tainted`, `.untainted`, `.deleted`; `lease.lost`, `lease.renewed` |
  * | `attachment/…` | `attachment.created`, `.attached`, `.detaching`, `.detached`, `.failed` |
  * | `claim/…`, `pv/…` | `claim.phase`, `claim.deleted`, `pv.phase`, `pv.deleted` |
@@ -99,6 +99,7 @@ function podEntries({ type, object, before }: Transition<'pod'>): Entry[] {
   if (phase !== oldPhase) {
     add('pod.phase', `went from ${oldPhase} to ${phase}`, { phase, before: oldPhase })
   }
+  if (hasRunInit(object) && !hasRunInit(before)) add('pod.initializing', 'runs its init containers')
   entries.push(...containerEntries(object, before))
   const ready = isTrue(object, 'Ready')
   if (ready !== (before !== undefined && isTrue(before, 'Ready'))) {
@@ -108,6 +109,14 @@ function podEntries({ type, object, before }: Transition<'pod'>): Entry[] {
     add('pod.terminating', 'is told to end', { node })
   }
   return entries
+}
+
+function hasRunInit(pod: WatchedObjects['pod'] | undefined): boolean {
+  const statuses = pod?.status?.initContainerStatuses ?? []
+  return statuses.some(
+    ({ state, restartCount }) =>
+      (restartCount ?? 0) > 0 || (state?.['running'] ?? state?.['terminated']) != null,
+  )
 }
 
 function containerEntries(pod: WatchedObjects['pod'], before?: WatchedObjects['pod']): Entry[] {

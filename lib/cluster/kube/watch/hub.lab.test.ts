@@ -238,6 +238,33 @@ describe('the recorder', () => {
     await told('node.deleted')
     expect(kinds()[0]).toBe('node.added')
   }, 60_000)
+
+  test("names the claim of a neighbour's attachment", async () => {
+    const metadata = { name: 'of-a-neighbour' }
+    const spec = {
+      accessModes: ['ReadWriteOnce'],
+      capacity: { storage: '1Gi' },
+      claimRef: { namespace: 'shop', name: 'data-ledger-0' },
+      csi: { driver: 'ebs.csi.aws.com', volumeHandle: 'vol-1' },
+    }
+    await api.cluster.core.createPersistentVolume({ body: { metadata, spec } })
+    await using hub = await WatchHub.start(api.cluster, {
+      namespace,
+      kinds: ['volume', 'attachment'],
+    })
+    const entries: Entry[] = []
+    using _recording = recordTransitions(hub, { emit: (entry) => void entries.push(entry) })
+    const source = { persistentVolumeName: metadata.name }
+    await api.cluster.storage.createVolumeAttachment({
+      body: { metadata, spec: { attacher: spec.csi.driver, nodeName: 'gone', source } },
+    })
+    await api.cluster.storage.deleteVolumeAttachment(metadata)
+    await expect
+      .poll(() => entries.find(({ kind }) => kind === 'attachment.detached')?.data, {
+        timeout: 30_000,
+      })
+      .toMatchObject({ claim: 'shop/data-ledger-0' })
+  }, 60_000)
 })
 
 describe('a wait', () => {

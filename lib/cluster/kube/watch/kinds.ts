@@ -43,7 +43,14 @@ const podSchema = z.looseObject({
       podIP: z.string().nullish(),
       conditions,
       initContainerStatuses: z
-        .array(z.looseObject({ name: z.string(), imageID: z.string().nullish() }))
+        .array(
+          z.looseObject({
+            name: z.string(),
+            imageID: z.string().nullish(),
+            restartCount: z.number().nullish(),
+            state: z.looseObject({}).nullish(),
+          }),
+        )
         .nullish(),
       containerStatuses: z
         .array(

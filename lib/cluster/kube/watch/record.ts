@@ -29,7 +29,7 @@ export function recordTransitions(
   const leases = hub.watches('lease') ? new LeaseClock(hub, write) : undefined
   const unsubscribe = hub.subscribe((news) => {
     const namespace = claimants.namespaceOf(news)
-    for (const entry of entriesOf(news)) write(entry, namespace)
+    for (const entry of entriesOf(news)) write(claimants.withClaim(entry), namespace)
   })
   for (const [kind, why] of hub.refused) {
     write({
@@ -56,6 +56,8 @@ class Claimants {
    * about its attachment arrives.
    */
   readonly #namespaces = new Map<string, string>()
+  /** `shop/data-ledger-0` by the subject of the volume's attachments. */
+  readonly #claims = new Map<string, string>()
 
   constructor(hub: WatchHub) {
     if (!hub.watches('volume')) return
@@ -71,9 +73,17 @@ class Claimants {
     return news.object.metadata.namespace
   }
 
+  /** Adds the claim to an entry about an attachment, so that reports can say whose volume it is. */
+  withClaim(entry: Entry): Entry {
+    const claim = this.#claims.get(entry.subject ?? '')
+    return claim === undefined ? entry : { ...entry, data: { ...entry.data, claim } }
+  }
+
   #remember({ metadata, spec }: WatchedObjects['volume']): string | undefined {
-    const namespace = spec?.claimRef?.namespace
-    if (namespace !== undefined) this.#namespaces.set(metadata.name, namespace)
+    const { namespace, name } = spec?.claimRef ?? {}
+    if (namespace === undefined) return undefined
+    this.#namespaces.set(metadata.name, namespace)
+    this.#claims.set(`attachment/${metadata.name}`, `${namespace}/${name}`)
     return namespace
   }
 }
