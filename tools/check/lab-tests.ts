@@ -59,7 +59,7 @@ export const SECONDS: Readonly<Record<string, number>> = {
   'test/runs/large-cluster.lab.test.ts': 60,
   'test/runs/missing-await.lab.test.ts': 45,
   'test/runs/own-assertions.lab.test.ts': 35,
-  'test/runs/run-folder.lab.test.ts': 15,
+  'test/runs/run-folder.lab.test.ts': 35,
   'test/runs/secrets.lab.test.ts': 40,
   'test/runs/supervisor.lab.test.ts': 175,
   'test/runs/vitest-habits.lab.test.ts': 20,

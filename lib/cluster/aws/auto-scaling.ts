@@ -1,6 +1,6 @@
 import type { AutoScalingClient, AutoScalingGroup } from '@aws-sdk/client-auto-scaling'
 import type { AwsAccess } from '../../base/model/target.ts'
-import { clientOptions } from './client-options.ts'
+import { clientOptions, instrumented } from './client-options.ts'
 import { inPortions } from './portions.ts'
 
 /** Tag that an instance of an Auto Scaling group carries. */
@@ -37,12 +37,8 @@ export interface AutoScaling {
 
 /** Connects to Auto Scaling. Loads its SDK only now. */
 export async function connectAutoScaling(access: AwsAccess): Promise<AutoScaling> {
-  const [sdk, { markMomentary }] = await Promise.all([
-    import('@aws-sdk/client-auto-scaling'),
-    import('./momentary.ts'),
-  ])
-  const client = new sdk.AutoScalingClient(clientOptions(access))
-  markMomentary(client)
+  const sdk = await import('@aws-sdk/client-auto-scaling')
+  const client = await instrumented(new sdk.AutoScalingClient(clientOptions(access)))
   const listGroups: AutoScaling['listGroups'] = async (names) => {
     const groups: AutoScalingGroup[] = []
     const queries =

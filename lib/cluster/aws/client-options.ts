@@ -1,8 +1,10 @@
 import { Agent } from 'node:https'
+import type { Client } from '@smithy/core/client'
 import { PreflightError } from '../../base/model/errors.ts'
 import type { AwsAccess } from '../../base/model/target.ts'
 import { BUDGETS } from '../../base/std/budgets.ts'
 import { USER_AGENT } from '../../base/std/user-agent.ts'
+import { logCalls } from './call-log.ts'
 
 /**
  * The options of every client of the SDK: limits for each call, the endpoint, the region and the
@@ -32,4 +34,16 @@ export function clientOptions(access: AwsAccess) {
       ? {}
       : { credentials: { accessKeyId, secretAccessKey } }),
   }
+}
+
+/** Every client of the SDK goes through here, so that its calls are logged and its errors marked. */
+export async function instrumented<
+  Made,
+  Input extends object,
+  Output extends object & { $metadata: object },
+>(client: Made & Pick<Client<unknown, Input, Output, never>, 'middlewareStack'>): Promise<Made> {
+  const { markMomentary } = await import('./momentary.ts')
+  markMomentary(client)
+  logCalls(client)
+  return client
 }

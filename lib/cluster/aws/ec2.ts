@@ -1,7 +1,7 @@
 import type { EC2Client, Filter, Instance, Snapshot, Volume } from '@aws-sdk/client-ec2'
 import type { AwsAccess } from '../../base/model/target.ts'
 import { BUDGETS } from '../../base/std/budgets.ts'
-import { clientOptions } from './client-options.ts'
+import { clientOptions, instrumented } from './client-options.ts'
 import { inPortions } from './portions.ts'
 
 /** The part of EC2 that the harness's core uses; `client` and `sdk` are for everything else. */
@@ -29,12 +29,8 @@ export interface Ec2 {
  * should not pay. Without keys in `access`, the SDK's usual chain finds credentials.
  */
 export async function connectEc2(access: AwsAccess): Promise<Ec2> {
-  const [sdk, { markMomentary }] = await Promise.all([
-    import('@aws-sdk/client-ec2'),
-    import('./momentary.ts'),
-  ])
-  const client = new sdk.EC2Client(clientOptions(access))
-  markMomentary(client)
+  const sdk = await import('@aws-sdk/client-ec2')
+  const client = await instrumented(new sdk.EC2Client(clientOptions(access)))
 
   const listVolumes: Ec2['listVolumes'] = async (values, filter = 'volume-id') => {
     const volumes: Volume[] = []

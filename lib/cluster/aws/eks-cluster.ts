@@ -1,6 +1,6 @@
 import type { Cluster, EKSClient, FargateProfile, Nodegroup } from '@aws-sdk/client-eks'
 import type { AwsAccess } from '../../base/model/target.ts'
-import { clientOptions } from './client-options.ts'
+import { clientOptions, instrumented } from './client-options.ts'
 
 /** EKS's descriptions of a cluster, of its managed node groups and of its Fargate profiles. */
 export interface EksCluster {
@@ -18,7 +18,7 @@ export interface EksCluster {
  */
 export async function describeEksCluster(access: AwsAccess, name: string): Promise<EksCluster> {
   const sdk = await import('@aws-sdk/client-eks')
-  const client = new sdk.EKSClient(clientOptions(access))
+  const client = await instrumented(new sdk.EKSClient(clientOptions(access)))
   try {
     return await readEksCluster({ client, sdk }, name)
   } finally {

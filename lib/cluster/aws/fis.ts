@@ -4,7 +4,7 @@ import { BUDGETS } from '../../base/std/budgets.ts'
 import { firstFew } from '../../base/std/list-of.ts'
 import { until } from '../../base/std/poll.ts'
 import { partitionOf } from './access-policy.ts'
-import { clientOptions } from './client-options.ts'
+import { clientOptions, instrumented } from './client-options.ts'
 import { isAwsError } from './ec2.ts'
 import { whoAmI } from './identity.ts'
 import { inPortions } from './portions.ts'
@@ -44,16 +44,14 @@ export interface Fis {
 
 /** Connects to FIS. Loads the SDK only now. */
 export async function connectFis(access: AwsAccess): Promise<Fis> {
-  const [sdk, { STSClient }, { markMomentary }] = await Promise.all([
+  const [sdk, { STSClient }] = await Promise.all([
     import('@aws-sdk/client-fis'),
     import('@aws-sdk/client-sts'),
-    import('./momentary.ts'),
   ])
   const options = clientOptions(access)
   // This SDK client is older than the others and doesn't know all ways to log in.
   const { credentials } = new STSClient(options).config
-  const client = new sdk.FisClient({ ...options, credentials })
-  markMomentary(client)
+  const client = await instrumented(new sdk.FisClient({ ...options, credentials }))
 
   const find = async (token: string) => {
     for await (const page of sdk.paginateListExperiments({ client, pageSize: 100 }, {})) {

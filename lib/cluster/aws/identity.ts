@@ -1,5 +1,5 @@
 import type { AwsAccess } from '../../base/model/target.ts'
-import { clientOptions } from './client-options.ts'
+import { clientOptions, instrumented } from './client-options.ts'
 
 /** The owner of the credentials, and their expiry. */
 export interface CallerIdentity {
@@ -50,10 +50,7 @@ const FETCHED_SOURCES = [
  * @throws the SDK's error when there are no credentials, or they are refused
  */
 export async function whoAmI(access: AwsAccess): Promise<CallerIdentity> {
-  const [sdk, { markMomentary }] = await Promise.all([
-    import('@aws-sdk/client-sts'),
-    import('./momentary.ts'),
-  ])
+  const sdk = await import('@aws-sdk/client-sts')
   const options = clientOptions(access)
   const assume = sdk.getDefaultRoleAssumer(options)
   // A role's credentials don't show what the role was assumed with. So the chain assumes roles by
@@ -64,8 +61,7 @@ export async function whoAmI(access: AwsAccess): Promise<CallerIdentity> {
     return assume(source, role)
   }
   const chained = { ...options, roleAssumer }
-  const client = new sdk.STSClient(chained)
-  markMomentary(client)
+  const client = await instrumented(new sdk.STSClient(chained))
   try {
     // The call comes first, because it marks the errors of the chain too.
     const { Account = '', Arn = '' } = await client.send(new sdk.GetCallerIdentityCommand({}))

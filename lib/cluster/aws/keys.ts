@@ -1,6 +1,6 @@
 import type { AwsAccess } from '../../base/model/target.ts'
 import { isMomentary } from '../../base/std/poll.ts'
-import { clientOptions } from './client-options.ts'
+import { clientOptions, instrumented } from './client-options.ts'
 import { isAwsError } from './ec2.ts'
 import { whoAmI } from './identity.ts'
 
@@ -35,13 +35,8 @@ export async function tryKeys(
   const refused: RefusedKey[] = []
   const allowed: string[] = []
   if (keys.length === 0) return { refused, allowed }
-  const [sdk, { markMomentary }, { arn }] = await Promise.all([
-    import('@aws-sdk/client-kms'),
-    import('./momentary.ts'),
-    whoAmI(access),
-  ])
-  const client = new sdk.KMSClient(clientOptions(access))
-  markMomentary(client)
+  const [sdk, { arn }] = await Promise.all([import('@aws-sdk/client-kms'), whoAmI(access)])
+  const client = await instrumented(new sdk.KMSClient(clientOptions(access)))
   try {
     for (const KeyId of new Set(keys)) {
       try {

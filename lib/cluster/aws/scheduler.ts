@@ -1,7 +1,7 @@
 import type { CreateScheduleCommandInput, SchedulerClient } from '@aws-sdk/client-scheduler'
 import type { AwsAccess } from '../../base/model/target.ts'
 import { partitionOf } from './access-policy.ts'
-import { clientOptions } from './client-options.ts'
+import { clientOptions, instrumented } from './client-options.ts'
 import { isAwsError } from './ec2.ts'
 import { type CallerIdentity, whoAmI } from './identity.ts'
 import { HEAL_ROLE } from './service-role.ts'
@@ -28,12 +28,8 @@ export interface Scheduler {
 
 /** Connects to EventBridge Scheduler. Loads its SDK only now. */
 export async function connectScheduler(access: AwsAccess): Promise<Scheduler> {
-  const [sdk, { markMomentary }] = await Promise.all([
-    import('@aws-sdk/client-scheduler'),
-    import('./momentary.ts'),
-  ])
-  const client = new sdk.SchedulerClient(clientOptions(access))
-  markMomentary(client)
+  const sdk = await import('@aws-sdk/client-scheduler')
+  const client = await instrumented(new sdk.SchedulerClient(clientOptions(access)))
   let identity: CallerIdentity | undefined
   const requestFor = async (
     name: string,

@@ -3,7 +3,7 @@ import { z } from 'zod'
 import { FIS_ROLE_NAME, HEAL_ROLE_NAME } from '../../base/model/choices.ts'
 import type { AwsAccess } from '../../base/model/target.ts'
 import { isMomentary } from '../../base/std/poll.ts'
-import { clientOptions } from './client-options.ts'
+import { clientOptions, instrumented } from './client-options.ts'
 import { isAwsError } from './ec2.ts'
 
 /** A role that an AWS service uses for zonefall. docs/eks.md says how to create it. */
@@ -59,12 +59,8 @@ export async function roleFault(
   calls: readonly RoleCall[] = [],
   onUnchecked: (text: string) => void = () => undefined,
 ): Promise<string | undefined> {
-  const [sdk, { markMomentary }] = await Promise.all([
-    import('@aws-sdk/client-iam'),
-    import('./momentary.ts'),
-  ])
-  const client = new sdk.IAMClient(clientOptions(access))
-  markMomentary(client)
+  const sdk = await import('@aws-sdk/client-iam')
+  const client = await instrumented(new sdk.IAMClient(clientOptions(access)))
   const findDenial = async (
     query: SimulatePrincipalPolicyRequest,
   ): Promise<EvaluationResult | undefined> => {

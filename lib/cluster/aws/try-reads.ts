@@ -1,6 +1,6 @@
 import type { AwsAccess } from '../../base/model/target.ts'
 import type { Aws } from './aws.ts'
-import { clientOptions } from './client-options.ts'
+import { clientOptions, instrumented } from './client-options.ts'
 import { describeEksCluster } from './eks-cluster.ts'
 import { HEAL_ROLE } from './service-role.ts'
 import type { Trial } from './try-actions.ts'
@@ -34,7 +34,7 @@ async function tryFis(aws: Aws): Promise<Trials> {
 
 async function tryIam(access: AwsAccess): Promise<Trials> {
   const sdk = await import('@aws-sdk/client-iam')
-  const client = new sdk.IAMClient(clientOptions(access))
+  const client = await instrumented(new sdk.IAMClient(clientOptions(access)))
   try {
     const role = client.send(new sdk.GetRoleCommand({ RoleName: HEAL_ROLE.name }))
     const read = await attempt(() => role)

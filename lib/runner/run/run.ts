@@ -1,6 +1,7 @@
 import { mkdir } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
 import { addSetups } from '../../discovery/recognition/known-databases.ts'
+import { observeAwsCalls } from '../../cluster/aws/call-log.ts'
 import { Cluster } from '../../cluster/kube/client/cluster.ts'
 import { PreflightError } from '../../base/model/errors.ts'
 import type { ScenarioInfo } from '../../base/model/scenario.ts'
@@ -11,6 +12,7 @@ import { writeFileAtomic } from '../../base/std/atomic-file.ts'
 import { addPublicName } from '../../base/std/known-secrets.ts'
 import { observeWaits } from '../../base/std/poll.ts'
 import { HOW_TO_RUN } from '../../base/model/how-to-run.ts'
+import { AwsCallLog } from './aws-call-log.ts'
 import { RunRecord } from './run-record.ts'
 import { Journal } from './journal.ts'
 import { type ResourceSnapshot, type RunFile, runFileSchema, type RunOptions } from './records.ts'
@@ -28,6 +30,7 @@ export const RUN_FILES = {
   deployment: 'deployment.json',
   fingerprint: 'deployment.fingerprint',
   logs: 'logs',
+  awsCalls: 'logs/aws-calls.ndjson',
 } as const
 
 /** The data of a run that all its processes share. */
@@ -129,6 +132,8 @@ export async function openRunAs(
   addSetups(file.options.databases)
   const timeline = new Timeline(join(dir, RUN_FILES.timeline), file.startedAtEpochMs, source)
   observeWaits(timeline)
+  const awsCalls = new AwsCallLog(join(dir, RUN_FILES.awsCalls), file.startedAtEpochMs, source)
+  observeAwsCalls((call) => awsCalls.write(call))
   const cluster = await connect(file)
   const record = file.isRecorded ? new RunRecord(cluster, file) : undefined
   const journal = new Journal(join(dir, RUN_FILES.journal), record)
@@ -149,6 +154,8 @@ export async function openRunAs(
     cluster,
     close: () => {
       observeWaits(undefined)
+      observeAwsCalls(undefined)
+      awsCalls.close()
       timeline.close()
       journal.close()
     },

@@ -59,19 +59,25 @@ export async function runScenarios(
     )
   }
   if (missing.length > 0 && !second.aborted) {
-    await errors.attempt('Logs could not be collected', () => collectNamespaces(run, second))
+    await errors.attempt('Logs could not be collected', () =>
+      collectNamespaces(run, 'cluster', second),
+    )
   }
   return { whyMissing, recording }
 }
 
 /** A fault may still be in effect, and its undo matters more than the last logs. */
-async function collectNamespaces(run: Run, signal: AbortSignal): Promise<void> {
+export async function collectNamespaces(
+  run: Run,
+  name: string,
+  signal: AbortSignal,
+): Promise<void> {
   const collecting = within(
     { what: 'logs and state of the cluster', budget: 'collectBeforeUndo', signal },
     () =>
       Promise.all(
         namespacesOf(run.stages).map((namespace) => {
-          const folder = namespace === run.target.namespace ? 'cluster' : namespace
+          const folder = namespace === run.target.namespace ? name : join(name, namespace)
           return collectCluster(run, namespace, join(run.dir, RUN_FILES.logs, folder))
         }),
       ),

@@ -12,7 +12,7 @@ import { visibly } from './steps.ts'
 import type { SuperviseOptions } from './supervise-options.ts'
 import type { HarnessErrors } from './harness-errors.ts'
 import type { OpenedRun } from './check-and-open.ts'
-import type { ScenariosEnd } from './run-scenarios.ts'
+import { collectNamespaces, type ScenariosEnd } from './run-scenarios.ts'
 
 /**
  * Undoes what the scenarios left, compares the leak list, and stops the target.
@@ -29,6 +29,10 @@ export async function undoRun(
   const cleaned = await cleanUpVisibly(run, options)
   await recording[Symbol.asyncDispose]()
   if (interrupts.second.aborted) throw stoppedAtOnce(run, started, interrupts)
+  if (cleaned.undoErrors.length > 0 || cleaned.leaks.length > 0) {
+    // A missing log must not hide the failed undo behind another exit code.
+    await collectNamespaces(run, 'after-undo', interrupts.second).catch(() => undefined)
+  }
   const { logsDir } = started
   if (logsDir !== undefined) {
     await errors.attempt('The logs of the lab could not be copied', () =>

@@ -9,6 +9,7 @@ import { RUN_LABEL } from '../../base/model/run-label.ts'
 import type { TargetDescription } from '../../base/model/target.ts'
 import { hideSecrets, REDACTED } from '../../base/std/known-secrets.ts'
 import type { Run } from '../run/run.ts'
+import { collectPlatform, type PlatformRun } from './collect-platform.ts'
 
 /** The greatest length that is kept from the end of each log. */
 const TAIL_BYTES = 4 * 1024 * 1024
@@ -23,10 +24,41 @@ const APPLIED = 'kubectl.kubernetes.io/last-applied-configuration'
  * the namespace, also from before its last restart. In a namespace that others may use, only
  * objects with the run's label are included. Values of `env` and known secrets are left out, because people pass
  * reports on. An existing database and its clients get a folder with the name of their setup.
+ * `collectPlatform` adds the pods of `kube-system` and AWS's view.
  *
  * @returns one sentence for each thing that could not be fetched
  */
 export async function collectCluster(
+  run: CollectedRun,
+  namespace: string,
+  dir: string,
+): Promise<string[]> {
+  await mkdir(dir, { recursive: true })
+  const missing: string[] = []
+  const existing = Object.values(run.options?.existing ?? {}).map(({ pods }) => pods.namespace)
+  const [ofDatabase] = await Promise.all([
+    collectDatabase(run, namespace, dir),
+    collectPlatform(run, [namespace, ...existing], async (file, data) => {
+      missing.push(...(await saveIn(dir, file, () => data.then(json))))
+    }),
+  ])
+  missing.push(...ofDatabase)
+  if (missing.length > 0)
+    await writeFile(join(dir, 'not-collected.txt'), hideSecrets(`${missing.join('\n')}\n`))
+  return missing
+}
+
+/** @returns a sentence if the file could not be fetched or written */
+async function saveIn(dir: string, name: string, fetch: () => Promise<string>): Promise<string[]> {
+  try {
+    await writeFile(join(dir, name), await fetch())
+    return []
+  } catch (error) {
+    return [`${name} could not be collected: ${explainApiError(error)}.`]
+  }
+}
+
+async function collectDatabase(
   run: CollectedRun,
   namespace: string,
   dir: string,
@@ -61,7 +93,7 @@ async function operatorNamespaces({ cluster, options }: CollectedRun): Promise<S
 }
 
 interface CollectedRun extends Pick<Run, 'cluster' | 'id'> {
-  readonly target: Pick<TargetDescription, 'kind'>
+  readonly target: Pick<TargetDescription, 'kind'> & PlatformRun['target']
   readonly options?: Pick<Run['options'], 'existing' | 'operators'>
 }
 
@@ -74,11 +106,7 @@ async function collect(
   await mkdir(dir, { recursive: true })
   const missing: string[] = []
   const attempt = async (name: string, fetch: () => Promise<string>): Promise<void> => {
-    try {
-      await writeFile(join(dir, name), await fetch())
-    } catch (error) {
-      missing.push(`${name} could not be collected: ${explainApiError(error)}.`)
-    }
+    missing.push(...(await saveIn(dir, name, fetch)))
   }
   const { core, apps, storage } = run.cluster
   const isOwn = labelSelector === undefined

@@ -204,7 +204,8 @@ export async function conductScenario(
     if (verdict.outcome === 'fail' && !evidence.some((item) => item.verdict === 'false')) {
       failed(verdict.reason)
     }
-    if (thrown) await collectEvidence(run, info)
+    const isCollected = thrown !== undefined
+    if (isCollected) await collectEvidence(run, info)
     const failures =
       (await healScenario(run, info.id)) ??
       (await hooks.afterHeal?.(control).catch((error: unknown) => error))
@@ -225,6 +226,8 @@ export async function conductScenario(
       thrown = { error: missedGoal(goals) }
       verdict = outcomeOfError(thrown.error)
     }
+    // The heal itself may have failed, or a goal was missed.
+    if (thrown && !isCollected) await collectEvidence(run, info)
     // Only after the verdict, because it proves nothing about the database.
     if (hasFrozen(run, info)) evidence.push({ atMs: run.timeline.nowMs(), ...FREEZE_EVIDENCE })
     const result = finish(verdict, numbers)
@@ -293,9 +296,7 @@ function recordResult(run: Pick<Run, 'dir'>, result: ScenarioResult): void {
   }
 }
 
-/**
- * Writes the API server's view of the run's namespace to `logs/<scenario>/`, before the healing.
- */
+/** Writes the state of the cluster and of AWS to `logs/<scenario>/`. */
 async function collectEvidence(run: Run, info: ScenarioInfo): Promise<void> {
   const { target, dir } = run
   const logs = join(dir, RUN_FILES.logs, slug(info.id))

@@ -46,7 +46,10 @@ export async function scriptedEc2(script: Script, behindMs: number): Promise<Scr
         values.length > MOST_FILTER_VALUES
           ? { error: 'FilterLimitExceeded' }
           : (scripted ?? { error: 'Unscripted' })
-      response.writeHead('xml' in answer ? 200 : 400, { 'content-type': 'text/xml' })
+      response.writeHead('xml' in answer ? 200 : 400, {
+        'content-type': 'text/xml',
+        'x-amzn-requestid': `request-${calls.length}`,
+      })
       response.end(
         'xml' in answer
           ? `<${action}Response><requestId>r</requestId>${answer.xml}</${action}Response>`
