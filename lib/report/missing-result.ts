@@ -3,7 +3,7 @@ import type { ScenarioInfo, ScenarioResult } from '../base/model/scenario.ts'
 import { FAILED, type TimelineEvent } from '../base/model/timeline.ts'
 import { zoneTestSchema } from '../base/model/zone-trial.ts'
 
-const NO_RESULT = 'NoResult'
+export const NO_RESULT = 'NoResult'
 
 /** Whether a scenario never began, or was cut short before it had a verdict. */
 export function isUnfinished({ errorClass }: Pick<ScenarioResult, 'errorClass'>): boolean {

@@ -155,7 +155,7 @@ export function readConsent(
   return {
     clusterUid: uid,
     nodeGroups,
-    faults: FAULT_NAMES.filter((fault) => allows(named, fault)),
+    faults: FAULT_NAMES.filter((fault) => allowsFault(named, fault)),
     namespaces: words('namespaces'),
     eraseDisksOf: words('eraseDisksOf'),
     ...(data['databases'] === undefined ? {} : { databases: words('databases') }),
@@ -165,9 +165,10 @@ export function readConsent(
 }
 
 /** Owners wrote `*` before the faults of a sick zone existed, so it can't stand for those. */
-function allows(named: readonly string[], fault: FaultName): boolean {
+export function allowsFault(named: readonly string[], fault: string): boolean {
   if (fault === CUSTOM_FAULT) return false
-  return named.includes(fault) || (named.includes('*') && !SICK_ZONE_FAULTS.includes(fault))
+  const isSick = SICK_ZONE_FAULTS.some((sick) => sick === fault)
+  return named.includes(fault) || (named.includes('*') && !isSick)
 }
 
 export function isRefusal(answer: Consent | Refusal): answer is Refusal {

@@ -24,6 +24,9 @@ export interface Seen {
   readonly snapshot?: ClusterSnapshot | undefined
 }
 
+/** A target that a run may use. */
+export type ClearedTarget = StartedTarget & Pick<Inspection, 'consent'>
+
 /** The longest time for undoing, collecting and reporting. */
 const ENDING_MS = 15 * 60_000
 
@@ -39,7 +42,7 @@ export function runningOn(
 }
 
 /** The faults of those scenarios that can run on a target. */
-function faultsOf(selected: readonly ScenarioInfo[], target: TargetDescription): FaultName[] {
+export function faultsOf(selected: readonly ScenarioInfo[], target: TargetDescription): FaultName[] {
   return [...new Set(runningOn(selected, target).flatMap(({ options }) => options.faults ?? []))]
 }
 
@@ -114,7 +117,7 @@ export async function clearForRun(
   started: StartedTarget,
   chosen: { readonly selected: readonly ScenarioInfo[]; readonly options: Chosen },
   tell: { readonly onStep: (event: StepEvent) => void; readonly note: (text: string) => void },
-): Promise<StartedTarget & Seen> {
+): Promise<ClearedTarget & Seen> {
   const beganMs = performance.now()
   const step = { id: 'preflight', text: 'Check whether the cluster may be touched' }
   const elapsed = () => ({ elapsedMs: Math.round(performance.now() - beganMs) })
@@ -125,7 +128,8 @@ export async function clearForRun(
     if (found.refusals.length > 0) throw asError(found.refusals, started.description)
     onStep?.({ ...step, state: 'end', ...elapsed() })
     for (const text of found.notes) tell.note(text)
-    return { ...started, description: found.description, snapshot: found.snapshot }
+    const { description, consent, snapshot } = found
+    return { ...started, description, consent, snapshot }
   } catch (error) {
     onStep?.({ ...step, state: 'fail', ...elapsed() })
     throw error

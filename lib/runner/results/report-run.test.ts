@@ -69,9 +69,10 @@ async function pass(run: Run, info = one, afterHeal = async (_control: ScenarioC
   return controls[0]!
 }
 
-async function report(run: Run) {
+async function report(run: Run, whyStopped?: string) {
   const end = {
     whyMissing: 'the worker died.',
+    whyStopped,
     harnessErrors: [],
     interruptedBy: undefined,
     undoErrors: [],
@@ -117,4 +118,15 @@ test('a doubt takes a pass back, during the clean-up and after it', async () => 
   control.evidence(doubt)
   const unknown = { outcome: 'unknown', reason: doubt.summary }
   expect(await report(run)).toMatchObject({ exitCode: 2, results: [unknown, unknown] })
+})
+
+test.for([1, 2])('a run that is stopped after %i passes is not green', async (count) => {
+  const run = await newRun()
+  for (const info of [one, two].slice(0, count)) await pass(run, info)
+  const whyStopped = 'The run was stopped, because the consent was deleted.'
+  expect(await report(run, whyStopped)).toMatchObject({
+    exitCode: 2,
+    verdictText: expect.stringContaining('because the consent was deleted'),
+    results: [{ outcome: 'pass' }, { outcome: 'unknown', reason: whyStopped }],
+  })
 })

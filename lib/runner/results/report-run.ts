@@ -10,7 +10,7 @@ import { machineFacts } from './machine-facts.ts'
 import { withOtherParts } from './parts/combine.ts'
 import type { Part } from './parts/read-parts.ts'
 import { withRepeat } from './repeat-command.ts'
-import { assembleResults } from './results.ts'
+import { assembleResults, asStopped } from './results.ts'
 import { type Ending, type RunFacts, summarize } from './summarize.ts'
 import { answersOf } from './answers.ts'
 import { startedImages } from './started-images.ts'
@@ -19,6 +19,8 @@ import { startedImages } from './started-images.ts'
 export interface RunEnd extends CleanUpResult {
   /** Why a scenario has no result, if one has none. */
   readonly whyMissing: string
+  /** Set if the consent was withdrawn; whole sentences. */
+  readonly whyStopped?: string | undefined
   readonly harnessErrors: readonly string[]
   readonly interruptedBy: RunSummary['interruptedBy'] | undefined
 }
@@ -31,10 +33,11 @@ export interface RunEnd extends CleanUpResult {
 export async function reportRun(
   run: Run,
   earlier: readonly Part[],
-  { whyMissing, interruptedBy, ...end }: RunEnd,
+  { whyMissing, whyStopped, interruptedBy, ...end }: RunEnd,
 ): Promise<RunSummary> {
+  const assembled = assembleResults(run.dir, run, run.options.require, whyMissing)
   const results = await Promise.all(
-    assembleResults(run.dir, run, run.options.require, whyMissing).map(async (result) =>
+    (whyStopped === undefined ? assembled : asStopped(assembled, whyStopped)).map(async (result) =>
       // The picture of an interrupted fault must not keep the reports from being written.
       isUnfinished(result) && result.durationMs > 0
         ? withNumbersSoFar(run.dir, run.target, result).catch(() => result)

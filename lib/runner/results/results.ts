@@ -7,7 +7,7 @@ import {
 } from '../../base/model/scenario.ts'
 import { scenariosBeside, type Stage } from '../../base/model/stage.ts'
 import { readNdjson } from '../../base/std/ndjson.ts'
-import { missingResult } from '../../report/missing-result.ts'
+import { isUnfinished, missingResult, NO_RESULT } from '../../report/missing-result.ts'
 import { readTimeline } from '../../report/records.ts'
 import { RUN_FILES } from '../run/run.ts'
 
@@ -50,6 +50,24 @@ export function assembleResults(
     const reason = missing.outcome === 'fail' ? `${missing.reason} ${invalid}` : invalid
     return { ...missing, reason, foreign: true }
   })
+}
+
+/**
+ * The results of a run that was stopped. The unfinished ones give the reason. If all have finished,
+ * the last pass does so and becomes unknown, because such a run is never green.
+ */
+export function asStopped(results: readonly ScenarioResult[], reason: string): ScenarioResult[] {
+  const unfinished = results.filter((result) => isUnfinished(result))
+  const lastPass = results
+    .filter(({ outcome }) => outcome === 'pass')
+    .toSorted((a, b) => a.startedAtMs + a.durationMs - (b.startedAtMs + b.durationMs))
+    .slice(-1)
+  const stopped = unfinished.length > 0 ? unfinished : lastPass
+  return results.map((result) =>
+    stopped.includes(result)
+      ? { ...result, outcome: 'unknown', errorClass: NO_RESULT, reason, isStopped: true }
+      : result,
+  )
 }
 
 /** Makes a skipped scenario unknown if it has one of these tags. */

@@ -55,7 +55,7 @@ test('a run that takes over creates a new Lease, which the old holder can not re
   const old = { uid: 'old', resourceVersion: '7', annotations: { 'zonefall.io/process': gone } }
   answers = { GET: [200, { metadata: old }], POST: [201, { metadata }], DELETE: [200, {}] }
   await lease.take('run b', unheard)
-  expect(calls.slice(1)).toEqual([
+  expect(calls.filter((call) => !call.startsWith('GET'))).toEqual([
     'DELETE {"preconditions":{"resourceVersion":"7","uid":"old"}}',
     expect.stringMatching(/^POST .*"holderIdentity":"run b"/),
   ])

@@ -7,6 +7,7 @@ import { inTime, poll, until } from '../../base/std/poll.ts'
 import { identify, isAlive } from '../../base/std/process-identity.ts'
 import { processTable } from '../../base/std/process-table.ts'
 import { CONSENT } from '../../base/model/safety-rules.ts'
+import { homeUid, unlessHomeIsGone } from './home-namespace.ts'
 
 const PLACE = { namespace: CONSENT.namespace, name: 'run' } as const
 const RENEW_EVERY_MS = 10_000
@@ -22,6 +23,8 @@ const ENDING = 'zonefall.io/ending'
 export class RunLease implements AsyncDisposable {
   readonly #cluster: Cluster
   #held: V1Lease | undefined
+  /** UID of the namespace in which the Lease was taken. */
+  #home: string | undefined
   #renewing: NodeJS.Timeout | undefined
   /** Versions of Leases with a dead holder, so that `take` doesn't wait again after `check`. */
   readonly #dead = new Set<string>()
@@ -68,6 +71,7 @@ export class RunLease implements AsyncDisposable {
    * @throws PreflightError that names the other run
    */
   async take(what: string, onLost: (error: Error) => void, signal?: AbortSignal): Promise<void> {
+    this.#home = await homeUid(this.#cluster)
     while (!this.#held) {
       const dead = await this.#readDead(signal)
       try {
@@ -129,9 +133,12 @@ export class RunLease implements AsyncDisposable {
       // An earlier renewal may have succeeded although its answer was lost.
       renewed = await this.#read()
     }
+    const isOwn = processOf(renewed) === processOf(held)
+    // The run's record went with the namespace, so nobody else can undo its changes.
+    if (!isOwn && (await homeUid(this.#cluster)) !== this.#home) return
     // `release` may have been called in the meantime.
     if (this.#held !== held) return
-    if (processOf(renewed) !== processOf(held)) throw lost(held, renewed)
+    if (!isOwn) throw lost(held, renewed)
     this.#held = renewed
   }
 
@@ -157,7 +164,8 @@ export class RunLease implements AsyncDisposable {
   }
 
   #read(): Promise<V1Lease | undefined> {
-    return orAbsent(this.#cluster.coordination.readNamespacedLease(PLACE))
+    const reading = orAbsent(this.#cluster.coordination.readNamespacedLease(PLACE))
+    return unlessHomeIsGone(this.#cluster, reading)
   }
 
   /**

@@ -8,6 +8,7 @@ import { RUN_LABEL } from '../../base/model/run-label.ts'
 import { BUDGETS } from '../../base/std/budgets.ts'
 import { isMomentary } from '../../base/std/poll.ts'
 import { CONSENT } from '../../base/model/safety-rules.ts'
+import { homeUid, unlessHomeIsGone } from './home-namespace.ts'
 import { type RunFile, runFileSchema } from './records.ts'
 import { messageOf } from '../../base/std/message-of.ts'
 import { UnreadableError } from '../../report/stored-data.ts'
@@ -75,11 +76,12 @@ export class RunRecord {
   }
 
   /** The records of all runs on a target. A lab may also have served as a shared cluster. */
-  static async list({ core }: Cluster, kind: Owner['target']['kind']): Promise<Records> {
+  static async list(cluster: Cluster, kind: Owner['target']['kind']): Promise<Records> {
     const [records, unreadable]: [RecordedRun[], UnreadableRun[]] = [[], []]
     for (const namespace of new Set([CONSENT.namespace, namespaceOfRecords(kind)])) {
       const query = { namespace, fieldSelector: `type=${TYPE}` }
-      for (const secret of (await core.listNamespacedSecret(query)).items) {
+      const listed = await unlessHomeIsGone(cluster, cluster.core.listNamespacedSecret(query))
+      for (const secret of listed?.items ?? []) {
         try {
           records.push(readRecord(secret))
         } catch (error) {
@@ -98,14 +100,15 @@ export class RunRecord {
    *
    * @throws UnreadableError
    */
-  static async read({ core }: Cluster, owner: Owner): Promise<RecordedRun | undefined> {
-    const found = await orAbsent(core.readNamespacedSecret(placeOf(owner)))
+  static async read(cluster: Cluster, owner: Owner): Promise<RecordedRun | undefined> {
+    const reading = orAbsent(cluster.core.readNamespacedSecret(placeOf(owner)))
+    const found = await unlessHomeIsGone(cluster, reading)
     return found && readRecord(found)
   }
 
-  /** UID of the namespace that has a run's record; undefined if it doesn't exist. */
-  static async home({ core }: Cluster, owner: Owner): Promise<string | undefined> {
-    return (await orAbsent(core.readNamespace({ name: placeOf(owner).namespace })))?.metadata?.uid
+  /** UID of the namespace that has a run's record; undefined if it was deleted. */
+  static home(cluster: Cluster, owner: Owner): Promise<string | undefined> {
+    return homeUid(cluster, placeOf(owner).namespace)
   }
 
   /**
@@ -123,12 +126,14 @@ export class RunRecord {
   /** Deletes the record, after everything is undone. */
   async delete(): Promise<void> {
     await this.#writing.catch(() => undefined)
-    await orAbsent(this.#cluster.core.deleteNamespacedSecret(this.#place))
+    const deleting = orAbsent(this.#cluster.core.deleteNamespacedSecret(this.#place))
+    await unlessHomeIsGone(this.#cluster, deleting)
   }
 
   /** Marks the run as kept, so that the next run doesn't undo it. */
   async keep(): Promise<void> {
-    await this.#patch({ metadata: { labels: { [KEPT_LABEL]: 'true' } } })
+    const marking = orAbsent(this.#patch({ metadata: { labels: { [KEPT_LABEL]: 'true' } } }))
+    await unlessHomeIsGone(this.#cluster, marking)
   }
 
   async #writeWaiting(): Promise<void> {

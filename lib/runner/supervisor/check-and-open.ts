@@ -13,7 +13,7 @@ import { howManyAtOnce } from '../plan/how-many-at-once.ts'
 import { RunLease } from '../run/run-lease.ts'
 import { machineSnapshot, takeResourceSnapshot } from '../undo/leaks/leaks.ts'
 import { type Part, readParts } from '../results/parts/read-parts.ts'
-import { clearForRun, type Seen } from '../preflight/for-run.ts'
+import { type ClearedTarget, clearForRun, type Seen } from '../preflight/for-run.ts'
 import { asError } from '../preflight/refusal.ts'
 import { installOperators } from './install-operators.ts'
 import { recoverOthers, recoverRecorded } from './recover-others.ts'
@@ -33,7 +33,7 @@ import { snapshotOf } from '../../cluster/kube/snapshot.ts'
 /** A run that may begin. It has its folder, and its target to itself. */
 export interface OpenedRun {
   readonly run: Run
-  readonly started: StartedTarget
+  readonly started: ClearedTarget
   /** The runs that this one resumes. */
   readonly earlier: readonly Part[]
 }

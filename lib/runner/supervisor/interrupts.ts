@@ -1,4 +1,5 @@
 import { isatty } from 'node:tty'
+import { InconclusiveError } from '../../base/model/errors.ts'
 import type { InterruptReason } from '../../base/model/summary.ts'
 
 /**
@@ -21,6 +22,7 @@ export class Interrupts {
   readonly #first = new AbortController()
   readonly #second = new AbortController()
   #reason: InterruptReason | undefined
+  #whyStopped: string | undefined
   #wasPressed = false
 
   constructor(hasTerminal = [0, 1, 2].some((descriptor) => isatty(descriptor))) {
@@ -40,6 +42,17 @@ export class Interrupts {
   /** The reason of the first interrupt. A signal takes precedence over a time limit. */
   get reason(): InterruptReason | undefined {
     return this.#reason
+  }
+
+  /** The sentence that `stop` was given. */
+  get whyStopped(): string | undefined {
+    return this.#whyStopped
+  }
+
+  /** Has the effect of a first interrupt, for a reason that is found in the cluster. */
+  stop(why: string): void {
+    this.#whyStopped ??= why
+    this.#first.abort(new InconclusiveError(why))
   }
 
   interrupt(reason: InterruptReason): void {

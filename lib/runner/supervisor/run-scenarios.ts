@@ -126,7 +126,8 @@ async function runVitest(
   }
 }
 
-function explainEnd(end: WorkerEnd | undefined, { reason, first }: Interrupts): string {
+function explainEnd(end: WorkerEnd | undefined, { reason, first, whyStopped }: Interrupts): string {
+  if (whyStopped !== undefined) return whyStopped
   if (reason !== undefined) return `${new InterruptedError(reason).message}.`
   if (end === undefined) return first.aborted ? 'interrupted.' : 'vitest did not start.'
   const how =

@@ -6,6 +6,7 @@ import { HarnessErrors } from './harness-errors.ts'
 import { runScenarios } from './run-scenarios.ts'
 import type { SuperviseOptions } from './supervise-options.ts'
 import { undoRun } from './undo-run.ts'
+import { watchConsent } from './watch-consent.ts'
 import { recordKept } from './kept-deployment.ts'
 
 export interface SuperviseResult {
@@ -26,7 +27,11 @@ export async function superviseRun(options: SuperviseOptions): Promise<Supervise
   if (notice !== undefined) options.reporter.message(notice)
   try {
     const opened = await checkAndOpen(options, held)
-    const ran = await runScenarios(opened, options, errors)
+    const watch = watchConsent(opened, options)
+    const ran = await runScenarios(opened, options, errors).finally(() =>
+      watch[Symbol.asyncDispose](),
+    )
+    const { whyStopped } = options.interrupts
     const undone = await undoRun(opened, ran, options, errors)
     // Without this record, the next run only deploys again.
     await recordKept(opened.run).catch(() => undefined)
@@ -34,6 +39,7 @@ export async function superviseRun(options: SuperviseOptions): Promise<Supervise
       ...undone,
       whyMissing: ran.whyMissing,
       harnessErrors: errors.texts,
+      whyStopped,
       interruptedBy: options.interrupts.reason,
     })
     return { dir: opened.run.dir, summary }

@@ -62,6 +62,7 @@ export function decide(
       ...versions.refusals,
       ...dryRuns,
     ],
+    consent: facts.consent?.data,
     outageLimit: outages.limit,
     notes: [
       ...notesOf(isRefusal(consent) ? undefined : groups, zones, account),

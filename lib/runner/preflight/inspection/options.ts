@@ -5,6 +5,7 @@ import type { SafetyRules } from '../../../base/model/safety-rules.ts'
 import type { FaultName } from '../../../base/model/scenario.ts'
 import type { TargetDescription } from '../../../base/model/target.ts'
 import type { ManifestObject } from '../../../cluster/manifests/manifest-object.ts'
+import type { ConsentData } from '../consent-lists.ts'
 import type { OutageOptions } from '../outage/judge-outages.ts'
 import type { OutageLimit } from '../outage/outage-limit.ts'
 
@@ -37,6 +38,8 @@ export interface Inspection {
   readonly refusals: readonly Refusal[]
   /** Facts that are good to know; one sentence each. */
   readonly notes: readonly string[]
+  /** The consent that was judged. Absent on the lab. */
+  readonly consent?: ConsentData | undefined
   /** For how long the faults may take nodes away, if there is a limit. */
   readonly outageLimit?: OutageLimit | undefined
 }

@@ -43,4 +43,9 @@ test('a fault is refused if others have put pods on its nodes since the run bega
   await expect(hit('power-cut', ['payments'], Date.now() + 1000)).rejects.toThrow(
     'pods of the namespace ours (kafka-0)',
   )
+  // The owner has removed the namespace from the consent since the run began.
+  await cluster.core.createNamespace({ body: { metadata: { name: 'zonefall' } } })
+  const body = { metadata: { name: 'consent' }, data: { namespaces: 'shop' } }
+  await cluster.core.createNamespacedConfigMap({ namespace: 'zonefall', body })
+  await expect(hit('power-cut', ['payments'])).rejects.toThrow('pods of the namespace payments')
 })

@@ -1,5 +1,8 @@
 import { readExisting } from '../../preflight/judges/existing.ts'
 import { judgeNeighbours } from '../../preflight/judges/neighbours.ts'
+import { namesIn } from '../../preflight/consent-lists.ts'
+import { CONSENT } from '../../../base/model/safety-rules.ts'
+import { orAbsent } from '../../../cluster/kube/client/cluster.ts'
 import { liveZones } from '../../../cluster/targets/live-zones.ts'
 import type { Run } from '../../run/run.ts'
 import type { FaultContext } from '../../../faults/fault.ts'
@@ -87,12 +90,17 @@ async function refuseChanged(
   zone: Zone,
 ): Promise<void> {
   refuseTooMany(run.target, zone.nodes)
-  const { namespaces } = run.target.scope ?? {}
-  if (namespaces === undefined) return
+  const atStart = run.target.scope?.namespaces
+  if (atStart === undefined) return
+  // A namespace may have left the consent while it had no pod here, which stops no run.
+  const { data } = (await orAbsent(run.cluster.core.readNamespacedConfigMap(CONSENT))) ?? {}
+  const lists = data ? [atStart, namesIn(data, 'namespaces')] : [atStart]
   const { items: pods } = await run.cluster.core.listPodForAllNamespaces()
   const existing = await readExisting(run.cluster, Object.values(run.options?.existing ?? {}))
   const facts = { pods, target: run.target, existing, startedAtEpochMs: run.startedAtEpochMs }
-  const [refusal] = judgeNeighbours({ faults: [fault] }, facts, [zone], { namespaces })
+  const [refusal] = lists.flatMap((namespaces) =>
+    judgeNeighbours({ faults: [fault] }, facts, [zone], { namespaces }),
+  )
   if (!refusal) return
   skipIfRefused(control, fault, refusal)
   throw new PreflightError(refusal.text, { hint: refusal.todo })
