@@ -14,7 +14,6 @@ import { banksOf, type ClientsLoad, loadOf, type LoadParams } from './clients-lo
 import { clockUncertaintyNs } from './clock-uncertainty.ts'
 import type { ScenarioContext } from '../context.ts'
 import { liveZone } from '../faults/fault-zones.ts'
-import { skipIfForbidden } from '../faults/skip-if-refused.ts'
 import { phasesOf, RECOVERED } from './phases.ts'
 import { phaseEvents } from './phase-events.ts'
 import { tellStaleness } from './tell-staleness.ts'
@@ -98,9 +97,6 @@ export class Clients {
             ),
           ),
           runNowNs: () => runNowNs(context),
-        }).catch((error: unknown) => {
-          skipIfForbidden(context.control, 'a client pod in every zone', error)
-          throw error
         })
         const zones = fleet.agents.map(({ zone }) => zone)
         const load = loadOf(context, params, {

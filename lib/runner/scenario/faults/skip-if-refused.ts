@@ -1,7 +1,6 @@
 import { UnmetNeedError } from '../../../base/model/errors.ts'
 import type { Refusal } from '../../../base/model/refusal.ts'
 import type { FaultName } from '../../../base/model/scenario.ts'
-import { explainApiError, refusalOf } from '../../../cluster/kube/client/cluster.ts'
 import { asReason } from '../../preflight/refusal.ts'
 import type { ScenarioControl } from '../../worker/conduct.ts'
 
@@ -18,18 +17,4 @@ export function skipIfRefused(
 ): void {
   if (control?.info.options.skipIfRefused)
     throw new UnmetNeedError(`needs the fault ${fault} (${asReason(refusal)})`)
-}
-
-/**
- * Does the same if the API server has forbidden a call. No other error is a reason for a skip.
- *
- * @param need completes "needs …"
- */
-export function skipIfForbidden(
-  control: Pick<ScenarioControl, 'info'>,
-  need: string,
-  cause: unknown,
-): void {
-  if (control.info.options.skipIfRefused && refusalOf(cause) === 403)
-    throw new UnmetNeedError(`needs ${need}. ${explainApiError(cause)}`, { cause })
 }
