@@ -11,7 +11,7 @@ const PLAN: TerminationPlan = {
   text: '',
   touches: [],
   instances: [instance],
-  groups: [{ instance, group: 'g', count: 1 }],
+  groups: [{ instance, group: 'g', count: 1, desiredCapacity: 3 }],
   pods: [{ name: 'db-0', containerIds: ['c'] }],
   outOfService: false,
   abrupt: false,

@@ -32,6 +32,7 @@ export interface TerminationPlan extends InstancePlan {
     readonly instance: TargetInstance
     readonly group: string
     readonly count: number
+    readonly desiredCapacity: number
   }[]
   readonly outOfService: boolean
   readonly abrupt: boolean
@@ -74,12 +75,12 @@ export const terminateInstance: Fault<TerminationParams, TerminationPlan, Termin
     const { groups, outOfService, abrupt } = plan
     const { client, sdk } = await needAws(context, 'terminate-instance').ec2()
     const changes: string[] = []
-    for (const { instance, group, count } of groups) {
+    for (const { instance, group, count, desiredCapacity } of groups) {
       const { id, node, zone } = instance
       const made = await context.log.change(
         {
           action: `terminate ${id} (${node}) of group ${group}`,
-          undo: { kind: 'await-replacement', group, zone, count, instance: { id, node } },
+          undo: { kind: 'await-replacement', group, zone, count, desiredCapacity, instance: { id, node } },
         },
         () =>
           client.send(
@@ -145,5 +146,6 @@ async function groupThatReplaces(view: FaultView, instance: TargetInstance) {
   }
   const why = whyNotReplaced(found, zone)
   if (why !== undefined) throw new UnmetNeedError(`${need} (${why})`)
-  return { instance, group, count: inServiceIn(found, zone).length }
+  const { DesiredCapacity: desiredCapacity = 0 } = found
+  return { instance, group, count: inServiceIn(found, zone).length, desiredCapacity }
 }

@@ -109,6 +109,8 @@ export const undoSchema = z.discriminatedUnion('kind', [
     instance: nodeInstance,
     /** Number of the group's instances in the zone, the terminated one included. */
     count: z.int().min(1),
+    /** That of the group before the termination; absent in older journals. */
+    desiredCapacity: z.int().exactOptional(),
   }),
   /** Terminates the instances of a launch that should have failed. Its client token finds them. */
   z.object({ kind: z.literal('terminate-launched'), token: z.string() }),

@@ -15,6 +15,7 @@ import { awaitHeartbeats, readHeartbeats } from '../../cluster/kube/node-heartbe
 import { awaitNodesUsable, nodeProblems, readNodes } from '../../cluster/kube/node-state.ts'
 import type { Undo, UndoOf } from '../../base/model/journal.ts'
 import { pollOrLast, poll } from '../../base/std/poll.ts'
+import { isReplaced } from './replacement.ts'
 import { untilGone, type UndoTools } from './tools.ts'
 
 /** Starts stopped instances and waits for their nodes. Ignores instances that no longer exist. */
@@ -123,7 +124,7 @@ export async function resumeProcesses(
 }
 
 /**
- * Waits until a group has as many members in the zone as before, each with a Ready node. Also waits
+ * Waits until a group has made up for a termination, as `isReplaced` defines it. Also waits
  * until the volumes of the terminated instance are released, because until then their pods can't
  * start, and until its Node is gone.
  */
@@ -165,10 +166,11 @@ async function isNotTerminated(
 }
 
 async function awaitMembers(
-  { group, zone, count, instance }: UndoOf<'await-replacement'>,
+  undo: UndoOf<'await-replacement'>,
   kept: number,
   tools: UndoTools,
 ): Promise<void> {
+  const { group, zone, count, instance } = undo
   const autoScaling = await needAws(tools, 'await-replacement').autoScaling()
   await poll(
     {
@@ -185,7 +187,7 @@ async function awaitMembers(
       const ready = serving.filter((id) =>
         items.some((node) => isNodeOf(node, id) && nodeProblems(node).length === 0),
       )
-      if (ready.length + kept >= count) return { done: true, value: true }
+      if (isReplaced(found, undo, ready.length + kept)) return { done: true, value: true }
       const stopped = suspendedProcesses(found).filter((name) =>
         REPLACING_PROCESSES.some((known) => known === name),
       )
