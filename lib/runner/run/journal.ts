@@ -129,8 +129,8 @@ export class Journal {
     this.#append(entry)
     if (!this.#record) return
     const before = readJournal(this.path).filter((own) => own.id === id)
-    const isAsked = before.some((own) => own.step === 'intent' && own.undo.kind === ASKS_SIBLINGS)
-    this.#recordLater(id, isAsked ? before : undefined)
+    const stays = before.some((own) => own.step === 'intent' && STAY_IN_RECORD.has(own.undo.kind))
+    this.#recordLater(id, stays ? before : undefined)
   }
 
   /** Records that an undo failed. It stays due. */
@@ -195,10 +195,10 @@ export class Journal {
 }
 
 /**
- * This undo also reads the other changes of its kind, even if they are undone; see
- * `resumeProcesses`.
+ * A recovery reads changes of these kinds even if they are undone; see `resumeProcesses` and
+ * `withoutReplacements`.
  */
-const ASKS_SIBLINGS: Undo['kind'] = 'resume-processes'
+const STAY_IN_RECORD: ReadonlySet<Undo['kind']> = new Set(['resume-processes', 'await-replacement'])
 
 const createdObject = z.looseObject({ metadata: z.looseObject({ uid: z.string() }) })
 

@@ -29,14 +29,20 @@ export async function readRunFolders(out: string): Promise<RunFolders> {
     const dir = join(out, entry.name)
     const journal = join(dir, RUN_FILES.journal)
     try {
+      if (isFinished(dir)) continue
       const due = pendingOf(readJournal(journal)).length
-      if (due === 0 && existsSync(join(dir, RUN_FILES.report))) continue
       runs.push({ dir, file: await readRunFile(dir), due })
     } catch (error) {
       if (mayHaveChanges(journal)) unreadable.push(unreadableRun(entry.name, error))
     }
   }
   return { runs, unreadable }
+}
+
+/** Whether the run of a folder has its report, and nothing to undo. */
+export function isFinished(dir: string): boolean {
+  const due = pendingOf(readJournal(join(dir, RUN_FILES.journal)))
+  return due.length === 0 && existsSync(join(dir, RUN_FILES.report))
 }
 
 export function unreadableRun(run: string, error: unknown): UnreadableRun {

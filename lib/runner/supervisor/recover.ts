@@ -156,7 +156,7 @@ async function undoRun(
     opened.journal.add(recorded)
     const due = opened.journal.pending().length
     await proveAccount(opened)
-    const result = await cleanUp(opened, { ...options, keep: false })
+    const result = await cleanUp(opened, { ...options, keep: false, isRecovery: true })
     await report(run, result)
     const errors = [...result.undoErrors, ...result.leaks]
     const warned = (text: string): string => withHealthWarning(result.notSeenHealthy ?? [], text)

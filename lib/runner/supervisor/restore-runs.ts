@@ -7,7 +7,7 @@ import { isAlive } from '../../base/std/process-identity.ts'
 import { readStoredJson, UnreadableError } from '../../report/stored-data.ts'
 import { Journal } from '../run/journal.ts'
 import { type RunFile, runFileSchema } from '../run/records.ts'
-import { unreadableRun } from '../run/run-folders.ts'
+import { isFinished, unreadableRun } from '../run/run-folders.ts'
 import { findInterruptedRuns, type InterruptedRun } from './recover.ts'
 import { RUN_FILES } from '../run/run.ts'
 import { type RecordedRun, RunRecord, type UnreadableRun } from '../run/run-record.ts'
@@ -54,13 +54,16 @@ export async function restoreRuns(
   out: string,
   withKept: boolean,
 ): Promise<Pick<FoundRuns, 'unreadable'> & { readonly kept: ReadonlySet<string> }> {
-  const listed = await RunRecord.list(await Cluster.connect(way), way.kind)
+  const cluster = await Cluster.connect(way)
+  const listed = await RunRecord.list(cluster, way.kind)
   const unreadable = [...listed.unreadable]
   for (const record of listed.records) {
     const { runId, supervisor } = record.file
     if (isAlive(supervisor) || (record.isKept && !withKept)) continue
     try {
       await restore(join(out, runId), record, way)
+      // Such a run could not delete its record. No recovery from this folder would do that either.
+      if (isFinished(join(out, runId))) await new RunRecord(cluster, record.file).delete()
     } catch (error) {
       if (!(error instanceof UnreadableError)) throw error
       unreadable.push(unreadableRun(runId, error))

@@ -3,7 +3,7 @@ import { notSeenHealthyIn } from '../../base/model/journal.ts'
 import { withHealthWarning } from '../../base/model/summary.ts'
 import { within } from '../../base/std/poll.ts'
 import { leakScope } from './leaks/leak-scope.ts'
-import { compareResourceSnapshots, settledLeaks } from './leaks/leaks.ts'
+import { compareResourceSnapshots, type LeakScope, settledLeaks } from './leaks/leaks.ts'
 import { namespaceOfRecords } from '../run/run-record.ts'
 import type { Run } from '../run/run.ts'
 import { undoToTheEnd, type UndoOptions } from './undo.ts'
@@ -19,14 +19,20 @@ export interface CleanUpResult {
   readonly notSeenHealthy?: readonly string[]
 }
 
+interface CleanUpOptions extends UndoOptions {
+  readonly keep: boolean
+  /**
+   * Set for a run that died. Then only the changes that were still due can have left a trace. The
+   * cluster's record has no others, and since their undo the machines may have changed in any way.
+   */
+  readonly isRecovery?: boolean
+}
+
 /**
  * Undoes all pending changes, youngest first. Then compares the leak list with the one from before.
  * With `keep` the deployment stays, and only nodes are compared.
  */
-export async function cleanUp(
-  run: Run,
-  options: UndoOptions & { readonly keep: boolean },
-): Promise<CleanUpResult> {
+export async function cleanUp(run: Run, options: CleanUpOptions): Promise<CleanUpResult> {
   const notSeenHealthy = notSeenHealthyIn(run.journal.pending())
   if (notSeenHealthy.length === 0) return undoAndCompare(run, options)
   // At once, because the undo can take minutes if the database is down.
@@ -36,7 +42,7 @@ export async function cleanUp(
 
 async function undoAndCompare(
   run: Run,
-  options: UndoOptions & { readonly keep: boolean },
+  options: CleanUpOptions,
 ): Promise<CleanUpResult> {
   const { keep, signal } = options
   const due = run.journal.pending().filter(({ scope }) => scope === 'scenario' || !keep)
@@ -58,7 +64,8 @@ async function undoAndCompare(
   }
   let leaks: string[] = []
   try {
-    leaks = await leaksOf(run, keep, undoErrors.length > 0, signal)
+    const traced = options.isRecovery ? due.map(({ undo }) => undo) : undefined
+    leaks = await leaksOf(run, leakScope(run, [], traced), keep, undoErrors.length > 0, signal)
   } catch (error) {
     undoErrors.push(`What is left can't be listed: ${explainApiError(error)}.`)
   }
@@ -79,11 +86,11 @@ async function undoAndCompare(
 
 async function leaksOf(
   run: Run,
+  scope: LeakScope,
   keep: boolean,
   isHopeless: boolean,
   signal: AbortSignal | undefined,
 ): Promise<string[]> {
-  const scope = leakScope(run)
   // It is deleted after this. The list has it if the run uses the namespace of the records.
   const record = `Secret ${namespaceOfRecords(run.target.kind)}/run-${run.id}`
   const isOurs = (kind: string, name: string): boolean =>

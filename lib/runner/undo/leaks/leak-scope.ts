@@ -1,4 +1,4 @@
-import type { UndoOf } from '../../../base/model/journal.ts'
+import type { Undo, UndoOf } from '../../../base/model/journal.ts'
 import { Aws } from '../../../cluster/aws/aws.ts'
 import { CLAIM_NAMESPACE_TAG } from '../../../cluster/aws/tags.ts'
 import type { Cluster } from '../../../cluster/kube/client/cluster.ts'
@@ -15,17 +15,20 @@ import { awsNamesIn, withOwnTraces } from './own-traces.ts'
  * what the journal until now or the run's tags attribute to the run.
  *
  * @param others namespaces of other files of scenarios, whose objects are left out
+ * @param traced the changes whose traces count on a shared cluster; default: all in the journal
  */
 export function leakScope(
   run: Pick<Run, 'cluster' | 'target' | 'id' | 'before' | 'journal'> &
     Partial<Pick<Run, 'options'>>,
   others: readonly string[] = [],
+  traced?: readonly Undo[],
 ): LeakScope {
   const { cluster, target, id: runId, before } = run
-  const undos = readJournal(run.journal.path).flatMap((entry) =>
+  const all = readJournal(run.journal.path).flatMap((entry) =>
     entry.step === 'intent' ? entry.undo : [],
   )
-  const replacements = undos.filter((undo) => undo.kind === 'await-replacement')
+  const undos = traced ?? all
+  const replacements = all.filter((undo) => undo.kind === 'await-replacement')
   const ownsNamespace = before['Namespace']?.[target.namespace] === undefined
   const existing = run.options?.existing
   const scope = { cluster, target, runId, ownsNamespace, existing, changed: awsNamesIn(undos) }
