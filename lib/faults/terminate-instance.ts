@@ -80,7 +80,14 @@ export const terminateInstance: Fault<TerminationParams, TerminationPlan, Termin
       const made = await context.log.change(
         {
           action: `terminate ${id} (${node}) of group ${group}`,
-          undo: { kind: 'await-replacement', group, zone, count, desiredCapacity, instance: { id, node } },
+          undo: {
+            kind: 'await-replacement',
+            group,
+            zone,
+            count,
+            desiredCapacity,
+            instance: { id, node },
+          },
         },
         () =>
           client.send(

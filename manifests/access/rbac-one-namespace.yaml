@@ -76,6 +76,13 @@ rules:
       - get
       - list
   - apiGroups:
+      - ""
+    resources:
+      - events
+    verbs:
+      - list
+      - create
+  - apiGroups:
       - apps
     resources:
       - deployments

@@ -164,6 +164,14 @@ rules:
       - create
       - delete
   - apiGroups:
+      - ""
+    resources:
+      - events
+    verbs:
+      - list
+      - create
+      - watch
+  - apiGroups:
       - discovery.k8s.io
     resources:
       - endpointslices
@@ -274,13 +282,6 @@ rules:
       - list
       - watch
       - delete
-  - apiGroups:
-      - ""
-    resources:
-      - events
-    verbs:
-      - list
-      - watch
   - apiGroups:
       - apps
     resources:

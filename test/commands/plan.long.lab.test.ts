@@ -176,6 +176,7 @@ test('a run makes no call that its plan does not name', async () => {
   expect(idle.map(({ call }) => call).toSorted()).toEqual([
     'DeleteVolume',
     'TerminateInstances',
+    'create events',
     'create poddisruptionbudgets',
     'create pods/portforward',
     'delete persistentvolumes',

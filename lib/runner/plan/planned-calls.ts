@@ -12,6 +12,7 @@ import { resourceOf } from '../../cluster/kube/resource-of.ts'
 import { isClusterScoped } from '../../cluster/manifests/transform/transforms.ts'
 import { ALLOW_POLICY, ISOLATION_PROBE } from '../../base/model/run-label.ts'
 import { CONSENT } from '../../base/model/safety-rules.ts'
+import { EVENT_PREFIX, EVENTS_OF_NODES } from '../run/fault-events.ts'
 import { namespaceOfRecords } from '../run/run-record.ts'
 
 /** A call that changes something, and its targets. */
@@ -24,7 +25,7 @@ export interface PlannedCall {
    * the object is made.
    */
   readonly targets: readonly string[]
-  /** The reasons for the call: faults, or `deployment`, `clients`, `scenarios`, `recovery`, `autoscalers`. */
+  /** The reasons for the call: faults, or `deployment`, `clients`, `scenarios`, `recovery`, `events`, `autoscalers`. */
   readonly because: readonly string[]
 }
 
@@ -127,6 +128,7 @@ function draftsOf(scope: CallScope): [because: string, drafts: readonly Changing
         ] as [string, readonly ChangingCall[]][])
       : []),
     ['clients', (scope.existing ?? []).flatMap((database) => existingCalls(database))],
+    ['events', eventCalls(scope)],
     ...scope.faults.map((fault): [string, readonly ChangingCall[]] => [
       fault,
       faultCalls(fault, scope),
@@ -141,6 +143,12 @@ function draftsOf(scope: CallScope): [because: string, drafts: readonly Changing
       ],
     ]),
   ]
+}
+
+function eventCalls({ faults, namespace, existing = [] }: CallScope): ChangingCall[] {
+  if (faults.length === 0) return []
+  const namespaces = [EVENTS_OF_NODES, namespace, ...existing.map(({ pods }) => pods.namespace)]
+  return [kube('create events', ...namespaces.map((one) => `${one}/${EVENT_PREFIX}*`))]
 }
 
 /** How a run on the lab places the pods of a copy, and those of an operator. */

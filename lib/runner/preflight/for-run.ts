@@ -42,7 +42,10 @@ export function runningOn(
 }
 
 /** The faults of those scenarios that can run on a target. */
-export function faultsOf(selected: readonly ScenarioInfo[], target: TargetDescription): FaultName[] {
+export function faultsOf(
+  selected: readonly ScenarioInfo[],
+  target: TargetDescription,
+): FaultName[] {
   return [...new Set(runningOn(selected, target).flatMap(({ options }) => options.faults ?? []))]
 }
 

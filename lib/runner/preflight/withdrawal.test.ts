@@ -81,9 +81,10 @@ test('what counts depends on what the run does', async () => {
   expect(await after({ freezeNodesOf: '' }, freezing)).toContain('"freezeNodesOf"')
 })
 
-test.for<ConsentData>([{ clusterUid: 'x' }, { namespaces: 'all except carts' }, { nodeGroups: '' }])(
-  'a consent with %j allows nothing',
-  async (edit) => {
-    expect(await after(edit)).toMatch(/^the consent is no longer valid\. /)
-  },
-)
+test.for<ConsentData>([
+  { clusterUid: 'x' },
+  { namespaces: 'all except carts' },
+  { nodeGroups: '' },
+])('a consent with %j allows nothing', async (edit) => {
+  expect(await after(edit)).toMatch(/^the consent is no longer valid\. /)
+})

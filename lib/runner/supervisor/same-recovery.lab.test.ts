@@ -90,7 +90,13 @@ describe.for(["the run's folder", 'another machine'])('from %s', (place) => {
     await api.addNode(old, 'c')
     const run = await startDeadRun('lab')
     const instance = { id: 'i-1', node: old }
-    await changeAndUndo(run, { kind: 'await-replacement', group: 'g', zone: 'c', count: 1, instance })
+    await changeAndUndo(run, {
+      kind: 'await-replacement',
+      group: 'g',
+      zone: 'c',
+      count: 1,
+      instance,
+    })
     await api.cluster.core.deleteNode({ name: old })
     await api.addNode(next, 'c')
     await cordonIn(run, 'node-b')

@@ -4,6 +4,7 @@ import { withHealthWarning } from '../../base/model/summary.ts'
 import { within } from '../../base/std/poll.ts'
 import { leakScope } from './leaks/leak-scope.ts'
 import { compareResourceSnapshots, type LeakScope, settledLeaks } from './leaks/leaks.ts'
+import { endOpenFaults } from '../run/fault-events.ts'
 import { namespaceOfRecords } from '../run/run-record.ts'
 import type { Run } from '../run/run.ts'
 import { undoToTheEnd, type UndoOptions } from './undo.ts'
@@ -40,10 +41,7 @@ export async function cleanUp(run: Run, options: CleanUpOptions): Promise<CleanU
   return { ...(await undoAndCompare(run, options)), notSeenHealthy }
 }
 
-async function undoAndCompare(
-  run: Run,
-  options: CleanUpOptions,
-): Promise<CleanUpResult> {
+async function undoAndCompare(run: Run, options: CleanUpOptions): Promise<CleanUpResult> {
   const { keep, signal } = options
   const due = run.journal.pending().filter(({ scope }) => scope === 'scenario' || !keep)
   // An autoscaler may remove a node as soon as it is released, and with it what the run has left.
@@ -62,6 +60,8 @@ async function undoAndCompare(
     const left = run.journal.pending().length
     return { undoErrors: [...undoErrors, `Stopped with ${left} changes not undone.`], leaks: [] }
   }
+  const wasCutShort = changes.some(({ scope }) => scope === 'scenario')
+  if (wasCutShort && failures.length === 0) await endOpenFaults(run)
   let leaks: string[] = []
   try {
     const traced = options.isRecovery ? due.map(({ undo }) => undo) : undefined

@@ -54,6 +54,8 @@ export interface ScenarioControl {
    * still counts, and so do lost data and a failed trial.
    */
   spoil?(error: InconclusiveError): void
+  /** Registers work for the moment at which all changes of the scenario are undone. It must not throw. */
+  whenHealed?(work: () => Promise<void>): void
 }
 
 export interface ConductHooks {
@@ -154,6 +156,7 @@ export async function conductScenario(
     let held: readonly string[] = []
     let afterResult: (() => void) | undefined
     let spoiled: InconclusiveError | undefined
+    const whenHealed: (() => Promise<void>)[] = []
     // What a body sees after its time limit may be the heal, or the next scenario.
     const control: ScenarioControl = {
       run,
@@ -176,6 +179,7 @@ export async function conductScenario(
         zoneTest = test
         if (test.trial.survived === false) failed(test.trial.problems[0], test)
       },
+      whenHealed: (work) => void whenHealed.push(work),
       risks: (found) => void (risks = found),
       spoil: (error) => {
         if (!isAbandoned() && !evidence.some((item) => item.verdict === 'false')) spoiled = error
@@ -206,9 +210,9 @@ export async function conductScenario(
     }
     const isCollected = thrown !== undefined
     if (isCollected) await collectEvidence(run, info)
-    const failures =
-      (await healScenario(run, info.id)) ??
-      (await hooks.afterHeal?.(control).catch((error: unknown) => error))
+    const unhealed = await healScenario(run, info.id)
+    if (unhealed === undefined) await Promise.all(whenHealed.map((work) => work()))
+    const failures = unhealed ?? (await hooks.afterHeal?.(control).catch((error: unknown) => error))
     if (failures !== undefined) {
       if (!thrown) verdict = outcomeOfError(failures)
       thrown ??= { error: failures }

@@ -4,6 +4,7 @@ import { RUN_LABEL } from '../../../base/model/run-label.ts'
 import { databaseRights, rightsWithoutDeploying } from './existing-rights.ts'
 import { CONSENT } from '../../../base/model/safety-rules.ts'
 import {
+  EVENTS_RIGHT,
   MIGRATION_RIGHTS,
   neededRights,
   type NeededRight,
@@ -58,7 +59,7 @@ export function existingManifest(
       metadata: { name: own },
     })),
     ...grant('Role', { name, namespace: CONSENT.namespace }, rights.records ?? [], NAME),
-    ...grant('ClusterRole', { name }, rights.cluster ?? [], NAME),
+    ...grant('ClusterRole', { name }, [...(rights.cluster ?? []), EVENTS_RIGHT], NAME),
     ...grant('Role', { name, namespace }, rights.namespace ?? [], NAME),
     ...[...Map.groupBy(databases, ({ pods }) => pods.namespace)].flatMap(([theirs, there]) =>
       grant(

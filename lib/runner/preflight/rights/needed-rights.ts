@@ -97,6 +97,16 @@ export function switchoverRights(): NeededRight[] {
   )
 }
 
+/** The roles of earlier releases lack it. No manifest has an Event, so no check asks for it. */
+export const EVENTS_RIGHT: NeededRight = {
+  ...core,
+  resource: 'events',
+  verbs: ['list', 'create'],
+  scope: 'cluster',
+  isOptional: true,
+  purpose: 'show its faults as Events',
+}
+
 /** The rights that every run needs. */
 const ALWAYS: readonly NeededRight[] = [
   {
@@ -138,6 +148,7 @@ const ALWAYS: readonly NeededRight[] = [
     rightsForKinds(group, resources),
   ),
   ...PASSED_ON,
+  EVENTS_RIGHT,
   {
     ...optional,
     group: 'discovery.k8s.io',

@@ -2,6 +2,8 @@ import { type ActiveFault, cause } from '../../../faults/active-fault.ts'
 import type { Fault, FaultEffect, FaultPlan } from '../../../faults/fault.ts'
 import { orAbsent } from '../../../cluster/kube/client/cluster.ts'
 import { InconclusiveError } from '../../../base/model/errors.ts'
+import type { EventSink } from '../../../cluster/kube/changes.ts'
+import { FaultEvents } from '../../run/fault-events.ts'
 import type { ScenarioContext } from '../context.ts'
 import { refuseUndeclared } from './declared-faults.ts'
 import { EarlyEnd } from './early-end.ts'
@@ -26,8 +28,11 @@ export async function causeFault<Params, Plan extends FaultPlan, Effect extends 
   await context.ready()
   const { run, seams } = context
   const guards = new Guards(context, fault, params)
+  const announced = new FaultEvents(run, fault.name)
+  context.control.whenHealed?.(() => announced.end())
   const faultContext = seams.faultContext({
     ...context.faultContext,
+    events: announcing(context.faultContext.events, announced),
     timerMs: () => guards.outage.timerMs,
     confirm: () => guards.confirm(),
   })
@@ -40,6 +45,7 @@ export async function causeFault<Params, Plan extends FaultPlan, Effect extends 
     inject: () => Promise<Made>,
   ): Promise<Made> => {
     const text = `check that ${fault.name} is safe for ${subject.replaceAll('/', ' ')}`
+    await announced.prepare(plan, context.databaseNamespace)
     await run.timeline.span('step', { text }, () => guards.clear(plan, watch))
     context.hasCausedFault = true
     await closeSessions(context, plan)
@@ -50,6 +56,7 @@ export async function causeFault<Params, Plan extends FaultPlan, Effect extends 
     guards.gate.injected(effect)
     // A deletion is over once it has happened. Nothing stays closed because of it.
     if (effect.changes.length > 0) context.healedAtMs = undefined
+    else void announced.end()
     return effect
   }
   return spanFromBegin(context, { subject, text: fault.name }, async (begin) => {
@@ -74,6 +81,17 @@ export async function causeFault<Params, Plan extends FaultPlan, Effect extends 
       },
     })
   })
+}
+
+/** Passes a fault's steps on, and tells Kubernetes of its start and its heal. */
+function announcing(sink: EventSink, announced: FaultEvents): EventSink {
+  return {
+    emit: (event) => {
+      sink.emit(event)
+      if (event.kind === 'fault.planned') announced.start()
+      if (event.kind === 'fault.healed') void announced.end()
+    },
+  }
 }
 
 /**
