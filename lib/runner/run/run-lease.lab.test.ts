@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 import { startTestApiServer, type TestApiServer } from '../../cluster/kube/testing/api-server.ts'
 import { RunLease } from './run-lease.ts'
 
@@ -59,4 +59,19 @@ test('a run on another machine is alive while it renews the Lease, and hears who
     // It may have ended by itself after its last words.
     if (holder.exitCode === null && holder.signalCode === null) signal('SIGKILL')
   }
+}, 120_000)
+
+test('a run whose Lease goes with its namespace has not been taken over', async () => {
+  const { core, coordination } = api.cluster
+  const [stop, lost] = [new AbortController(), vi.fn<(error: Error) => void>()]
+  await using lease = new RunLease(api.cluster)
+  await coordination.deleteCollectionNamespacedLease(PLACE)
+  await lease.take('run a', lost, stop.signal)
+  await core.deleteNamespace({ name: PLACE.namespace })
+  await coordination.deleteCollectionNamespacedLease(PLACE)
+  const renewing = vi.spyOn(coordination, 'replaceNamespacedLease')
+  stop.abort()
+  // A run that has lost its Lease doesn't try again.
+  await vi.waitUntil(() => renewing.mock.calls.length + lost.mock.calls.length > 1, 60_000)
+  expect(lost).not.toHaveBeenCalled()
 }, 120_000)
