@@ -43,7 +43,8 @@ async function expectStopped(bench: BareCluster, run: Step, why: string): Promis
 
 /** What `kubectl describe node` asks for. */
 async function eventsOfNode({ api }: BareCluster): Promise<string[]> {
-  const fieldSelector = 'involvedObject.kind=Node,involvedObject.name=node-a,involvedObject.uid=node-a'
+  const fieldSelector =
+    'involvedObject.kind=Node,involvedObject.name=node-a,involvedObject.uid=node-a'
   const { items } = await api.cluster.core.listEventForAllNamespaces({ fieldSelector })
   return items.map(({ reason, message }) => `${reason}: ${message}`)
 }

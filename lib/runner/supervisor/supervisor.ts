@@ -27,10 +27,9 @@ export async function superviseRun(options: SuperviseOptions): Promise<Supervise
   if (notice !== undefined) options.reporter.message(notice)
   try {
     const opened = await checkAndOpen(options, held)
-    const watch = watchConsent(opened, options)
-    const ran = await runScenarios(opened, options, errors).finally(() =>
-      watch[Symbol.asyncDispose](),
-    )
+    const watch = held.use(watchConsent(opened, options))
+    const ran = await runScenarios(opened, options, errors)
+    await watch[Symbol.asyncDispose]()
     const { whyStopped } = options.interrupts
     const undone = await undoRun(opened, ran, options, errors)
     // Without this record, the next run only deploys again.
