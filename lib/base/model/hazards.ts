@@ -57,6 +57,13 @@ export const NO_CRASH_SAFETY: Hazard = {
   summary: 'A setting lets a power cut corrupt the files of a server. Medium in a survey.',
 }
 
+export const LEAVES_CLUSTER: Hazard = {
+  id: 'leaves-cluster',
+  severity: 'high',
+  summary:
+    'A `preStop` hook or a trap takes a server out of its cluster, so a pod that is deleted or evicted may never rejoin. Medium in a survey.',
+}
+
 export const NO_ANSWER: Hazard = {
   id: 'no-answer',
   severity: 'high',
@@ -72,6 +79,7 @@ export const SHARED_HAZARDS: readonly Hazard[] = [
   OLD_SNAPSHOT,
   UNKNOWN_PERSISTENCE,
   NO_CRASH_SAFETY,
+  LEAVES_CLUSTER,
   NO_ANSWER,
   {
     id: 'unknown-tables',

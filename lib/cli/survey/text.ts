@@ -82,9 +82,7 @@ export function surveyText(
     section(
       "Can't tell",
       reasonsText(
-        databases.filter(
-          (one) => !one.render && one.doubt !== null && openRisks(one)[0]?.severity !== 'high',
-        ),
+        databases.filter((one) => !one.render && one.doubt !== null),
         most,
       ).concat(unrenderedText(databases, most)),
     ),

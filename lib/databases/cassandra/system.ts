@@ -15,6 +15,7 @@ import type { Surroundings } from '../../discovery/topology/surroundings.ts'
 import { turnedOn } from '../../discovery/server-config/turned-on.ts'
 import { SCHEMA_1 } from '../../cluster/manifests/read/image-problems.ts'
 import { ownFile } from '../../base/std/installation.ts'
+import { CASSANDRA_CLIENTS } from './clients.ts'
 import { CASSANDRA_STORAGE } from './storage.ts'
 import { CASSANDRA_ON_LAB } from './on-lab.ts'
 
@@ -54,6 +55,7 @@ export const cassandraSystem: System = {
     ],
   ],
   storage: CASSANDRA_STORAGE,
+  clients: CASSANDRA_CLIENTS,
   onLab: CASSANDRA_ON_LAB,
   products: [
     {

@@ -5,6 +5,7 @@ import { addsLearner, learnerRole } from './learners.ts'
 import { ETCD_PITFALLS } from './pitfalls.ts'
 import { ETCD } from './settings.ts'
 import { turnedOn } from '../../discovery/server-config/turned-on.ts'
+import { ETCD_CLIENTS } from './clients.ts'
 import { ETCD_STORAGE } from './storage.ts'
 
 const ONE_MEMBER = /^[^,]*=https?:[^,]*:\d+$/
@@ -29,6 +30,7 @@ export const etcdSystem: System = {
     ),
   },
   storage: ETCD_STORAGE,
+  clients: ETCD_CLIENTS,
   products: [{ title: 'etcd', image: /^etcd$/, word: 'etcd', isAuxiliary: true }],
   modes: [
     {

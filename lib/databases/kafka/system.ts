@@ -20,6 +20,7 @@ import {
 import { doubtAboutVariables, KAFKA } from './settings.ts'
 import { KAFKA_PITFALLS } from './pitfalls.ts'
 import { doubtAboutVoters, listedRoles } from './voters.ts'
+import { KAFKA_CLIENTS } from './clients.ts'
 import { KAFKA_STORAGE } from './storage.ts'
 
 const REPLICATION_FIX =
@@ -45,6 +46,7 @@ export const kafkaSystem: System = {
     needsCertificate: NEEDS_CERTIFICATE,
   },
   storage: KAFKA_STORAGE,
+  clients: KAFKA_CLIENTS,
   products: [{ title: 'Kafka', image: kafkaFacts.image, word: 'kafka' }],
   operators: [
     {

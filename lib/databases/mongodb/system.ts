@@ -15,6 +15,7 @@ import { isLimited } from './members-in-scripts.ts'
 import { type MongoScripts, mongoScriptsIn } from './scripts.ts'
 import { MONGOD } from './settings.ts'
 import { MONGODB_PITFALLS } from './pitfalls.ts'
+import { MONGODB_CLIENTS } from './clients.ts'
 import { MONGODB_STORAGE } from './storage.ts'
 
 const REPLACE_ARBITER = 'Replace the arbiter by a member with data, in a third zone.'
@@ -30,6 +31,7 @@ export const mongodbSystem: System = {
   tls: { required: /mode\W+require(TLS|SSL)/, offered: /mode\W+prefer(TLS|SSL)/ },
   imageOfChart: (chart) => (chart === 'psmdb-db' ? 'mongo' : undefined),
   storage: MONGODB_STORAGE,
+  clients: MONGODB_CLIENTS,
   products: [
     { title: 'MongoDB', image: mongodbFacts.image, word: 'mongo' },
     { title: 'sharded MongoDB', image: /^mongodb-sharded$/, looksLike: 'one replica set' },

@@ -207,3 +207,14 @@ ${named(ofTimer, /(wsrep_provider_options)/)}="${options.join(';')}"`,
     ]),
   )
 })
+
+test('MySQL takes the statement in the fix for a group that a script founds', async () => {
+  const command = ['mysql', '-e', 'SET GLOBAL group_replication_bootstrap_group = 1']
+  const fix = surveyedFix(
+    'founds-second-cluster',
+    manifest('db', 'mysql', 3, { container: { command } }),
+  )
+  const { root, valueOf } = await start('MySQL 8.4', 'plugin-load-add=group_replication.so')
+  await root.query(named(fix, /-e '(SET GLOBAL .*)'/))
+  expect(await valueOf('group_replication_bootstrap_group')).toBe('ON')
+})

@@ -10,6 +10,9 @@ import {
 } from '../../discovery/server-config/shell/conditions.ts'
 import { lineOf, type ShellCommand } from '../../discovery/server-config/shell/script.ts'
 import type { Founder } from '../../discovery/topology/pitfalls.ts'
+import { requestsOf } from '../../discovery/server-config/requests.ts'
+import { ownFile } from '../../base/std/installation.ts'
+import { MYSQL_CLIENTS, settingsIn } from './clients.ts'
 import { outcomesOnReturn } from './start-guards.ts'
 import { MYSQLD } from './settings.ts'
 
@@ -17,6 +20,13 @@ const YES = /^(yes|true|1)$/i
 const NEW_CLUSTER = /--wsrep[-_]new[-_]cluster|\bgalera_new_cluster/
 const EMPTY_ADDRESS = /gcomm:\/\/\\?["']*(\s|$)/
 const MARKS_SAFE = /safe_to_bootstrap: *1/
+const BOOTSTRAP = 'group_replication_bootstrap_group'
+const FOUND_ONCE_FIX = `Send that statement only at the first start of the first pod. Put it inside this check, which keeps a mark on the volume:
+if [ ! -e /var/lib/mysql/founded ]; then
+  mysql -h 127.0.0.1 -e 'SET GLOBAL ${BOOTSTRAP} = ON'
+  touch /var/lib/mysql/founded; sync
+fi
+After all members were down, somebody must then start the group. ${ownFile('manifests/mysql-group')} has a script for that.`
 
 /** A script that first looks for other servers, or for data, founds a cluster only once. */
 export function founderOf(workload: Configuration): Founder | undefined {
@@ -26,8 +36,14 @@ export function founderOf(workload: Configuration): Founder | undefined {
   const startsByHand = settings
     .only('group_replication_start_on_boot')
     ?.value.match(/^(off|0|false)$/i)
-  if (isOn('group_replication_bootstrap_group') && !startsByHand)
-    return { setting: 'group_replication_bootstrap_group', isForced: true }
+  const bySql = sendsOnReturn(workload, foundsGroup)
+  if (bySql === 'yes')
+    return { setting: `SET GLOBAL ${BOOTSTRAP} = ON`, isForced: true, fix: FOUND_ONCE_FIX }
+  // START GROUP_REPLICATION uses the setting too.
+  const starts = startsByHand
+    ? sendsOnReturn(workload, (text) => /^START GROUP_REPL/i.test(text))
+    : 'yes'
+  if (isOn(BOOTSTRAP) && starts === 'yes') return { setting: BOOTSTRAP, isForced: true }
   const commands = workload.shellCommands(...SETUP_ROLES)
   const mounts = workload.pods.flatMap(({ mountPaths }) => mountPaths)
   const isForced = canUse(MARKS_SAFE, commands, outcomesOnReturn(commands, mounts, false)) !== 'no'
@@ -46,6 +62,12 @@ export function founderOf(workload: Configuration): Founder | undefined {
         return founders(`${one.name}=yes`, forces, isSet)
       })
   const all = [
+    ...founders(BOOTSTRAP, true, isOn(BOOTSTRAP) && bySql === 'no' ? starts : bySql),
+    ...founders(
+      'pc.bootstrap',
+      true,
+      sendsOnReturn(workload, (text) => /^SET .*pc\.bootstrap/i.test(text)),
+    ),
     // Bitnami's image founds a cluster at each start with the first of these variables.
     ...byVariable(/_GALERA_FORCE_SAFETOBOOTSTRAP$/, true),
     ...byVariable(/_GALERA_CLUSTER_BOOTSTRAP$/, isForced),
@@ -62,6 +84,33 @@ export function founderOf(workload: Configuration): Founder | undefined {
     ),
   ]
   return all.find(({ isUnclear }) => !isUnclear) ?? all[0]
+}
+
+function foundsGroup(statement: string): Possibility {
+  const values = settingsIn(statement).flatMap(([name, value]) => (name === BOOTSTRAP ? value : []))
+  if (values.some((value) => /^(on|true|1)$/i.test(value))) return 'yes'
+  return values.every((value) => /^(off|false|0|default)$/i.test(value)) ? 'no' : 'unclear'
+}
+
+/** Whether a server that returns with its data, while the others run, can get such a statement from its pod. */
+export function sendsOnReturn(
+  workload: Configuration,
+  isWanted: (statement: string) => Possibility | boolean,
+): Possibility {
+  const commands = workload.shellCommands(...SETUP_ROLES)
+  const mounts = workload.pods.flatMap(({ mountPaths }) => mountPaths)
+  const outcomeOf = outcomesOnReturn(commands, mounts, false)
+  const requests = workload.pods.flatMap((pod) => requestsOf(pod, MYSQL_CLIENTS))
+  return likeliest(
+    requests.map(({ text = '', role, when, isReached }): Possibility => {
+      const wanted = isWanted(text)
+      if (wanted === false || wanted === 'no' || role === 'preStop') return 'no'
+      const all = [wanted, ...when.map((one) => canHold(one, outcomeOf))]
+      if (all.includes('no')) return 'no'
+      // The image runs some mounted files only at the first start.
+      return all.includes('unclear') || role === 'mounted' || !isReached ? 'unclear' : 'yes'
+    }),
+  )
 }
 
 function founders(setting: string, isForced: boolean, isUsed: Possibility): Founder[] {

@@ -1,5 +1,6 @@
 import { iniParser } from '../../discovery/server-config/formats.ts'
 import type { Dialect } from '../../discovery/server-config/settings.ts'
+import { sentSettings } from './clients.ts'
 
 /** For MySQL and MariaDB. */
 export const MYSQLD: Dialect = {
@@ -7,6 +8,7 @@ export const MYSQLD: Dialect = {
   parse: iniParser(/^((mysqld|mariadbd?)(-[\d.]+)?|(client-)?server|galera)$/i),
   programs: /^(mysqld?|mariadbd?|(mysql|community|percona)-server|percona(-xtradb-cluster)?)$/,
   flagVariables: /^(MYSQL|MARIADB)_EXTRA_FLAGS$/,
+  statements: sentSettings,
   ignoredPrefix: /^loose[-_]/i,
   repeatable: /^plugin\.load\.add$/,
 }

@@ -51,6 +51,8 @@ export function outcomesOnReturn(
       program,
       args: [flag = '', operand = ''],
     } = guard
+    const ofAnswer = outcomeOfAnswer(guard, inputs)
+    if (ofAnswer) return ofAnswer
     if (program === 'test' && /^-[adefrs]$/.test(flag))
       return outcomeOfFile(operand, commands, mounts)
     if (program === 'test' && /^-[nz]$/.test(flag)) {
@@ -65,6 +67,24 @@ export function outcomesOnReturn(
     const isKnown = [LOCAL_TOOL, CLIENT, NETWORK_TOOL].some((names) => names.test(program))
     return isKnown && !inputs.some((one) => asksPeers(one) || readsData(one)) ? 'either' : 'unclear'
   }
+}
+
+/** A member of the group answers ONLINE, and a server that returns has transactions. */
+function outcomeOfAnswer(
+  guard: ShellCommand,
+  inputs: readonly ShellCommand[],
+): Outcome | undefined {
+  const queries = inputs.filter(({ program }) => CLIENT.test(program))
+  const asks = (about: RegExp): ShellCommand[] => queries.filter((one) => about.test(lineOf(one)))
+  const line = lineOf(guard)
+  const seeksOnline = /^(grep( -[qwxiEF]+)*|test \S*\$.* ==?) \S*\bONLINE\b\S*$/.test(line)
+  if (seeksOnline && asks(/member_state/i).some(findsPeers)) return 'succeeds'
+  const [, flag] = /^test -([nz]) /.exec(line) ?? []
+  const isOwnHistory =
+    queries.length === 1 &&
+    !queries.some(asksPeers) &&
+    asks(/@@(global\.)?gtid_executed/i).length > 0
+  return flag && isOwnHistory ? (flag === 'n' ? 'succeeds' : 'fails') : undefined
 }
 
 function asksPeers({ program, args, redirects }: ShellCommand): boolean {

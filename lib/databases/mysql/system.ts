@@ -4,6 +4,7 @@ import { mysqlFacts } from './facts.ts'
 import { bitpokeOutlines, innodbOutlines, mocoOutlines } from './outlines/pod-templates.ts'
 import { mariadbOutlines } from './outlines/mariadb.ts'
 import { perconaServerOutlines, xtradbOutlines } from './outlines/percona.ts'
+import { sendsOnReturn } from './founder.ts'
 import { failoverFix } from './fixes.ts'
 import { EQUAL_WEIGHTS, galeraWeights, NO_WEIGHT } from './galera-weights.ts'
 import { providerOption } from './provider-options.ts'
@@ -14,6 +15,7 @@ import { MYSQL_PITFALLS } from './pitfalls.ts'
 import { turnedOn } from '../../discovery/server-config/turned-on.ts'
 import { SCHEMA_1 } from '../../cluster/manifests/read/image-problems.ts'
 import { ownFile } from '../../base/std/installation.ts'
+import { MYSQL_CLIENTS } from './clients.ts'
 import { MYSQL_STORAGE } from './storage.ts'
 import { MYSQL_ON_LAB } from './on-lab.ts'
 
@@ -36,7 +38,13 @@ const GROUP: Mode = {
       config.mentions(/group[-_]replication|(?<!collect\.perf_schema\.)replication_group_members/i),
     )
   },
-  read: ({ config }) => ({ failover: { delay: groupDelay(config.settings(MYSQLD)) } }),
+  read: ({ config }) => ({
+    failover: { delay: groupDelay(config.settings(MYSQLD)) },
+    doubt:
+      sendsOnReturn(config, (text) => /^RESET (MASTER|BINARY LOGS)/i.test(text)) === 'no'
+        ? undefined
+        : 'A script may reset the binary logs of a member that returns, which may keep it from rejoining. A run can tell.',
+  }),
 }
 
 const GALERA_PORT = 4567
@@ -137,6 +145,7 @@ export const mysqlSystem: System = {
     ],
   ],
   storage: MYSQL_STORAGE,
+  clients: MYSQL_CLIENTS,
   onLab: MYSQL_ON_LAB,
   products: [
     { title: 'MySQL', image: /^(mysql|percona)(-server)?$|^community-server$/, word: 'mysql' },

@@ -11,6 +11,7 @@ import { POSTGRES } from './settings.ts'
 import { POSTGRESQL_PITFALLS } from './pitfalls.ts'
 import { SLOT_FILLS_DISK } from './slot-rule.ts'
 import { CLOUDNATIVE_PG_OBJECTS } from './cloudnative-pg/objects.ts'
+import { POSTGRESQL_CLIENTS } from './clients.ts'
 import { POSTGRESQL_STORAGE } from './storage.ts'
 
 const FIXED_HOST = /-(0|primary|master)\b/
@@ -53,6 +54,7 @@ export const postgresqlSystem: System = {
       ? 'postgres'
       : undefined,
   storage: POSTGRESQL_STORAGE,
+  clients: POSTGRESQL_CLIENTS,
   onLab: { sizes: [{ name: /shared[_-]buffers/, unitBytes: 8192 }] },
   products: [
     {

@@ -9,6 +9,7 @@ import { VALKEY_PITFALLS } from '../valkey/pitfalls.ts'
 import { clusterModeIn, TO_WRITE, VALKEY, VALKEY_TLS } from '../valkey/settings.ts'
 import { valkeyClusterFacts } from './facts.ts'
 import { FEWEST_SERVERS, NO_FAILBACK, PRIMARIES_IN_ONE_ZONE, SHARD_IN_ONE_ZONE } from './rules.ts'
+import { VALKEY_CLIENTS } from '../valkey/clients.ts'
 import { VALKEY_STORAGE } from '../valkey/storage.ts'
 
 const TIMEOUT = 'cluster-node-timeout'
@@ -24,6 +25,7 @@ export const valkeyClusterSystem: System = {
   serverProgram: /\b(redis|valkey)-server\b/,
   tls: VALKEY_TLS,
   storage: VALKEY_STORAGE,
+  clients: VALKEY_CLIENTS,
   products: [
     { title: 'Redis Cluster', image: /^redis-cluster$/, isAuxiliary: true },
     { title: 'Valkey Cluster', image: /^valkey-cluster$/, isAuxiliary: true },

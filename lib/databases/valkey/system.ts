@@ -21,6 +21,7 @@ import { sentinelDelay } from './sentinel-delay.ts'
 import { clusterModeIn, TO_WRITE, VALKEY, VALKEY_TLS } from './settings.ts'
 import { VALKEY_PITFALLS } from './pitfalls.ts'
 import { SENTINEL_RULES } from './sentinel-rules.ts'
+import { VALKEY_CLIENTS } from './clients.ts'
 import { VALKEY_STORAGE } from './storage.ts'
 
 const SENTINEL = /sentinel$/
@@ -67,6 +68,7 @@ export const valkeySystem: System = {
   portNames: ['redis', 'valkey'],
   tls: VALKEY_TLS,
   storage: VALKEY_STORAGE,
+  clients: VALKEY_CLIENTS,
   products: [
     { title: 'Valkey', image: /^valkey$/, word: 'valkey', isAuxiliary: true },
     { title: 'Redis', image: /^redis(-stack(-server)?)?$/, word: 'redis', isAuxiliary: true },

@@ -24,7 +24,9 @@ const FOUNDS_SECOND_CLUSTER: Rule = {
       }
       const cause = `With ${setting}, a server of ${name} doesn't join the others when its zone returns.`
       const advice = {
-        fix: `Remove ${setting} from ${part.kind} ${part.name}. It is meant for one start, while no other server runs.`,
+        fix:
+          founder.fix ??
+          `Remove ${setting} from ${part.kind} ${part.name}. It is meant for one start, while no other server runs.`,
         object: objectOf(part),
       }
       if (!isForced) {

@@ -54,6 +54,8 @@ export interface PodConfig {
   readonly commands: readonly Command[]
   /** The mounted files that are no scripts. */
   readonly files: readonly ConfigFile[]
+  /** The mounted scripts in other languages than the shell's, without their comments. */
+  readonly codeFiles: readonly ConfigFile[]
   /** All files from ConfigMaps, each under the path at which a container sees it. Init containers are left out. */
   readonly filesByPath: ReadonlyMap<string, string>
   readonly shellScripts: readonly PodScript[]
@@ -124,6 +126,7 @@ export function podConfigOf(
       return commands.map((command) => ({ ...command, isInit }))
     }),
     files: others.filter((file) => !shellFiles.includes(file) && !codeFiles.includes(file)),
+    codeFiles: codeFiles.map((file) => ({ name: file.name, text: codeOf(file) })),
     filesByPath: filesByPath(spec, configMaps),
     shellScripts,
     scripts: [

@@ -20,6 +20,8 @@ export interface Dialect {
   readonly ignoresVariables?: (pod: PodConfig) => boolean
   /** Matches the variables that hold more flags. */
   readonly flagVariables?: RegExp
+  /** The settings that a pod's scripts send to the running server. */
+  readonly statements?: (pod: PodConfig) => readonly Variable[]
   /** Set if the server itself puts variables into its files. */
   readonly expandsFiles?: true
   /** Matches the names of files in another format, which count only for a setting that no field has. */
@@ -189,6 +191,8 @@ export class Settings {
         ? [...inFiles, ...inVariables]
         : this.#override(inFiles, inVariables)
     this.#settings.push(...this.#override(belowFlags, inFlags))
+    for (const { name, value, source } of dialect.statements?.(pod) ?? [])
+      this.#settings.push(...read([[name, value]], source))
     for (const script of scripts) addText(script)
   }
 

@@ -4,6 +4,7 @@ import { isReady } from '../topology/quorum.ts'
 import type { DiscoveredDatabase } from '../topology/discover.ts'
 import { sharedClaims } from '../topology/parts.ts'
 import { isOnePerZone } from '../topology/spread.ts'
+import { aboutScripts } from './unread-scripts.ts'
 
 /** Why it means little that no rule found a risk. */
 export function doubtOf(subject: DiscoveredDatabase): string | undefined {
@@ -13,16 +14,6 @@ export function doubtOf(subject: DiscoveredDatabase): string | undefined {
     aboutScripts(subject) ??
     aboutClaims(subject) ??
     aboutCluster(subject)
-  )
-}
-
-function aboutScripts({ config }: DiscoveredDatabase): string | undefined {
-  const pod = config.pods.find(({ shellScripts }) =>
-    shellScripts.some(({ role, isUnderstood }) => role === 'start' && !isUnderstood),
-  )
-  return (
-    pod &&
-    `A start script of ${pod.workload} doesn't parse, or is too hard to follow. A run can tell.`
   )
 }
 

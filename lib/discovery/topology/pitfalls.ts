@@ -76,4 +76,6 @@ export interface Founder {
   readonly isForced: boolean
   /** Set if a script uses the setting under a condition that is too hard to read. */
   readonly isUnclear?: boolean
+  /** Replaces the advice to remove the setting. */
+  readonly fix?: string
 }

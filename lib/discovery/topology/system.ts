@@ -5,6 +5,7 @@ import type { DatabaseFacts } from '../../base/model/database-facts.ts'
 import type { Fact, Source } from '../../base/model/fact.ts'
 import type { Decider } from '../../base/model/topology.ts'
 import type { Configuration } from '../server-config/configuration.ts'
+import type { Client } from '../server-config/requests.ts'
 import type { ClientPorts } from './client-ports.ts'
 import type { Layout } from './layout.ts'
 import type { Listener } from './listener.ts'
@@ -31,6 +32,8 @@ export interface System extends ClientPorts {
   /** The rules that make sense for no other system. */
   readonly rules?: readonly Rule[]
   readonly pitfalls?: Pitfalls
+  /** The programs with which scripts talk to it. A request that they don't understand allows no "no risk found". */
+  readonly clients?: readonly Client[]
   readonly onLab?: OnLab
   /** Without it, any persistent volume of a server counts as the one with its data. */
   readonly storage?: Storage

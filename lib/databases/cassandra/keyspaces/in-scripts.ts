@@ -64,6 +64,13 @@ export function sentKeyspaces(_all: string, workloads: readonly Configuration[])
   )
 }
 
+/** Whether the number of copies is known in each statement about a keyspace. */
+export function showsAllCopies(workload: Configuration): boolean {
+  const statements = statementsIn(workload)
+  const count = workload.text.match(/\b(CREATE|ALTER)\s+(KEYSPACE|SCHEMA)\b/gi)?.length
+  return statements.length === count && statements.every(({ copies }) => copies > 0)
+}
+
 function sentCql(config: Configuration): string {
   const direct = config.pods
     .flatMap(({ commands }) => commands)

@@ -14,7 +14,7 @@ import type { DatabaseLogin, Driver, Loss, StorageReport } from '../../../base/m
 import { PreflightError } from '../../../base/model/errors.ts'
 import { EXISTING_SETUP, type ExistingDatabase } from '../../../base/model/existing-database.ts'
 import type { FaultName } from '../../../base/model/scenario.ts'
-import { NO_ANSWER, NO_VOLUME } from '../../../base/model/hazards.ts'
+import { LEAVES_CLUSTER, NO_ANSWER, NO_VOLUME } from '../../../base/model/hazards.ts'
 import { shownLosses } from '../../rules/hazards/shown-losses.ts'
 import { readDatabases } from '../../rules/read-risks.ts'
 import { messageOf } from '../../../base/std/message-of.ts'
@@ -101,7 +101,7 @@ export function silentLosses(silent: LossAnswer['silent']): FoundLoss[] {
   }))
 }
 
-/** What the driver can't ask: the settings of a failover manager, and a directory that only the objects name. */
+/** What the driver can't ask: the settings of a failover manager, hooks, and a directory that only the objects name. */
 async function furtherLosses(
   cluster: Cluster,
   namespace: string,
@@ -118,7 +118,9 @@ async function furtherLosses(
     namespace,
     pods: reports.map((one) => one.pod),
   })) {
-    if (!areVolumesJudged) found.push(...shownLosses(database).filter(isNoVolume))
+    const shown = shownLosses(database)
+    if (!areVolumesJudged) found.push(...shown.filter(isNoVolume))
+    found.push(...shown.filter(({ id }) => id === LEAVES_CLUSTER.id))
     found.push(...((await database.system?.storage?.ask?.(cluster, pod, database)) ?? []))
   }
   return found

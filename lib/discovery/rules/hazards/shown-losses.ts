@@ -1,4 +1,5 @@
-import { type Hazard, SHARED_HAZARDS } from '../../../base/model/hazards.ts'
+import { type Hazard, LEAVES_CLUSTER, SHARED_HAZARDS } from '../../../base/model/hazards.ts'
+import { requestsOf } from '../../server-config/requests.ts'
 import { allSystems } from '../../topology/catalog.ts'
 import type { DiscoveredDatabase } from '../../topology/discover.ts'
 import { objectOf } from '../../topology/parts.ts'
@@ -17,7 +18,7 @@ export function allHazards(): Hazard[] {
 /** What a fault could destroy in a database, as far as its objects show it, with the objects to change. */
 export function shownLosses(database: DiscoveredDatabase): (ShownLoss & { object: string })[] {
   const { system, around, topology } = database
-  return storingServers(database)
+  const ofServers = storingServers(database)
     .filter(({ part }) => !topology.isPlanned || WRITTEN_KINDS.has(part.kind))
     .flatMap((server) =>
       [
@@ -27,4 +28,29 @@ export function shownLosses(database: DiscoveredDatabase): (ShownLoss & { object
         .flat()
         .map((loss) => ({ ...loss, object: objectOf(server.part) })),
     )
+  return [...ofServers, ...leavingHooks(database)]
+}
+
+/** Any container of any member counts, also that of a voter without data. */
+function leavingHooks({
+  system,
+  parts,
+  members,
+  around,
+}: DiscoveredDatabase): (ShownLoss & { object: string })[] {
+  return (members.length > 1 ? parts : []).flatMap((part) => {
+    const leaving = around
+      .configOf(part)
+      .pods.flatMap((pod) => requestsOf(pod, system?.clients ?? []))
+      .filter(({ role, isReached }) => role === 'preStop' || (role === 'start' && !isReached))
+      .find(({ client, text = '' }) => client.leaves?.test(text))
+    if (!leaving) return []
+    return {
+      id: LEAVES_CLUSTER.id,
+      severity: 'medium',
+      text: `When a pod of ${part.name} is deleted or evicted, it can take a server out of the cluster, with ${leaving.label}. That server may never rejoin with its data.`,
+      fix: 'Remove that command from the preStop hook or the trap. Run it by hand before you scale down.',
+      object: objectOf(part),
+    }
+  })
 }

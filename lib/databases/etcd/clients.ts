@@ -1,0 +1,14 @@
+/** What scripts may say to etcd. */
+import type { Client } from '../../discovery/server-config/requests.ts'
+
+export const ETCD_CLIENTS: readonly Client[] = [
+  {
+    program: /^etcdctl$/,
+    options: /^(-w|--(endpoints|user|password|cacert|cert|key|write-out|\w+-timeout))$/,
+    understands: ({ text }) =>
+      /^(endpoint|member (list|add|promote|update)|move-leader|get|watch|put|del|user|role|auth|alarm|defrag|compaction|snapshot (save|status)|version)\b/.test(
+        text,
+      ),
+    leaves: /^member remove\b/,
+  },
+]

@@ -1,0 +1,201 @@
+/** What the scripts of a pod say to a database through its client programs. */
+import { posix } from 'node:path'
+import { withoutComments } from './in-text.ts'
+import type { PodConfig, ScriptRole } from './pod-config.ts'
+import { parseScript } from './shell.ts'
+import { invocationOf, isLog } from './shell/programs.ts'
+import type { Binding, Condition, ShellCommand } from './shell/script.ts'
+
+/** A program with which scripts talk to the servers. */
+export interface Client {
+  readonly program: RegExp
+  /** For a client that takes statements. Without it, its arguments are the request. */
+  readonly language?: {
+    /** Matches the start of the option whose value has the statements. */
+    readonly option: RegExp
+    /** Matches the names of files with statements. An image may run any that is mounted. */
+    readonly files: RegExp
+  }
+  /** Matches the options that take the next argument as their value. */
+  readonly options?: RegExp
+  /** Whether a request can't change what the loss of a zone does, or the rules take it into account. */
+  readonly understands: (request: Request & { readonly text: string }, place: Place) => boolean
+  /** Matches the requests that take a server out of its cluster for good. */
+  readonly leaves?: RegExp
+}
+
+export interface Place {
+  readonly pod: PodConfig
+  /** Whether the pod is one of the database's, and the request counts as a setting of its servers. */
+  readonly setsUpServer: boolean
+}
+
+/** One statement, or one call of a tool. It may hold passwords. */
+export interface Request {
+  /** Undefined if the objects don't show it. */
+  readonly text: string | undefined
+  readonly client: Client
+  /** The program or the file, and the first word of the request. It is safe to print. */
+  readonly label: string
+  readonly role: ScriptRole
+  /** It is sent if all of these hold. */
+  readonly when: readonly Condition[]
+  readonly isReached: boolean
+}
+
+type Said = Pick<Request, 'text' | 'when'>
+
+/** They run the command in their last arguments, perhaps as another user or in another pod. */
+const LAUNCHER = /^(kubectl|oc|sudo|su|runuser|chroot|xargs|trap|retry\w*)$/
+const STATEMENT = /(?:'[^']*'|"[^"]*"|\$\$[^]*?\$\$|[^;])+/g
+const VARIABLE = /\$(?:\{(\w+)\}|(\w+))/
+const MAX_VARIANTS = 64
+
+/** The requests of a pod's start scripts, hooks and mounted files. Probes are left out. */
+export function requestsOf(pod: PodConfig, clients: readonly Client[]): Request[] {
+  const inScripts = pod.shellScripts
+    .filter(({ role }) => role !== 'probe')
+    .flatMap(({ role, commands }) =>
+      commands.flatMap((command) => requestsIn(command, role, { pod, clients, commands })),
+    )
+  const inFiles = clients.flatMap((client) =>
+    pod.codeFiles
+      .filter(({ name }) => client.language?.files.test(name))
+      .flatMap(({ name, text }) =>
+        statementsIn({ text, when: [] }).map((said): Request => {
+          const label = `${firstWordOf(said.text)} in ${name}`.trim()
+          return { ...said, client, label, role: 'mounted', isReached: true }
+        }),
+      ),
+  )
+  return [...inScripts, ...inFiles]
+}
+
+interface Around {
+  readonly pod: PodConfig
+  readonly clients: readonly Client[]
+  /** All commands of the script. */
+  readonly commands: readonly ShellCommand[]
+}
+
+function requestsIn(command: ShellCommand, role: ScriptRole, around: Around): Request[] {
+  const { program, args, isCall, isReached } = command
+  if (isCall) return []
+  const client = around.clients.find((one) => one.program.test(program))
+  if (!client) {
+    return launchedBy(command, around).flatMap((inner) =>
+      requestsIn(inner, program === 'trap' ? 'preStop' : role, around),
+    )
+  }
+  const operands = args.filter(
+    (word, at) => !word.startsWith('-') && !client.options?.test(args[at - 1] ?? ''),
+  )
+  const said = client.language
+    ? inputOf(command, client.language, around).flatMap(statementsIn)
+    : withValues({ text: operands.join(' '), when: [] }, command.variables)
+  // The word after an unknown option may be a password.
+  const mayBeValue = !client.language && args[args.indexOf(operands[0] ?? '') - 1]?.startsWith('-')
+  return said.map(({ text, when }) => {
+    const label = mayBeValue ? program : `${program} ${firstWordOf(text)}`.trim()
+    return { text, client, label, role, isReached, when: [command.when, ...when] }
+  })
+}
+
+function launchedBy(command: ShellCommand, { clients }: Around): ShellCommand[] {
+  const { program, args, when } = command
+  if (!LAUNCHER.test(program)) return []
+  const start = args.includes('--') ? args.indexOf('--') + 1 : 0
+  const at = args.findIndex(
+    (word, index) =>
+      index >= start &&
+      !/^-[ug]$/.test(args[index - 1] ?? '') &&
+      args[index + 1] !== '-c' &&
+      clients.some((client) => client.program.test(posix.basename(word))),
+  )
+  if (at >= 0) return [{ ...command, ...invocationOf(args.slice(at)) }]
+  return args
+    .filter((word) => /\s/.test(word))
+    .flatMap((script) => parseScript(script).commands)
+    .map((inner) => Object.assign({}, inner, { when }))
+}
+
+/** The texts that a client gets from its option, a here-document, a file or a pipe. */
+function inputOf(
+  command: ShellCommand,
+  { option, files }: NonNullable<Client['language']>,
+  { pod, commands }: Around,
+): Said[] {
+  const { args, call } = command
+  const inOption = args.flatMap((word, at) =>
+    option.test(word) ? word.replace(option, '') || (args[at + 1] ?? '') : [],
+  )
+  const given = [command, call ?? []]
+    .flat()
+    .flatMap(({ documents, variables }, at) =>
+      [...(at === 0 ? inOption : []), ...documents].flatMap((text) =>
+        withValues({ text, when: [] }, variables),
+      ),
+    )
+  const ofFile = (path: string): Said[] => {
+    const writers = commands.filter((one) => one !== command && one.redirects.includes(path))
+    if (writers.length > 0) return writers.flatMap(outputOf)
+    // The statements of a mounted file count anyway.
+    const isMounted = pod.codeFiles.some(({ name }) => name === posix.basename(path))
+    return isMounted && files.test(path) ? [] : [{ text: undefined, when: [] }]
+  }
+  const outputOf = (writer: ShellCommand): Said[] => {
+    const operands = writer.args.filter((word) => !/^-\w+$|^(%s|\\n)+$/.test(word))
+    if (!/^(echo|printf|cat)$/.test(writer.program)) return [{ text: undefined, when: [] }]
+    if (writer.program === 'cat' && operands.length > 0 && writer.redirects.every(isLog))
+      return operands.flatMap(ofFile)
+    const isFormat = writer.program === 'printf' && operands[0] === writer.args[0]
+    const printed = (isFormat ? operands.slice(0, 1) : operands).join(' ').replaceAll('\\n', '\n')
+    const text = [...writer.documents, printed].join('\n')
+    return withValues({ text, when: [writer.when] }, writer.variables)
+  }
+  const named = args
+    .filter((word) => files.test(word) && !/\s/.test(word))
+    .map((word) => word.replace(/^-.*=/, ''))
+  const paths = [...named, ...(command.text.includes('< ') ? command.redirects : [])].filter(
+    (path) => !isLog(path),
+  )
+  if (given.length > 0) return [...given, ...named.flatMap(ofFile)]
+  if (paths.length > 0) return paths.flatMap(ofFile)
+  const piped = command.inputs.filter(
+    (one) => one.isCaptured === command.isCaptured && one.assignments.length === 0 && !one.isCall,
+  )
+  return piped.length > 0 ? piped.flatMap(outputOf) : [{ text: undefined, when: [] }]
+}
+
+/** One variant for each value that the variables in a text may have. Unknown ones stay as they are. */
+function withValues(
+  { text, when }: Said & { readonly text: string },
+  bindings: readonly Binding[],
+): (Said & { readonly text: string })[] {
+  const match = VARIABLE.exec(text)
+  if (!match) return [{ text, when }]
+  const known = bindings.filter(({ name }) => name === (match[1] ?? match[2]))
+  const values = known.flatMap(({ value, when: own, setBy }) =>
+    withValues({ text: value, when: [own] }, setBy?.variables ?? []),
+  )
+  const rests = withValues({ text: text.slice(match.index + match[0].length), when }, bindings)
+  const fits = values.length > 0 && values.length * rests.length <= MAX_VARIANTS
+  return (fits ? values : [{ text: match[0], when: [] }]).flatMap((value) =>
+    rests.map((rest) => ({
+      text: text.slice(0, match.index) + value.text + rest.text,
+      when: [...value.when, ...rest.when],
+    })),
+  )
+}
+
+function statementsIn({ text, when }: Said): Said[] {
+  if (text === undefined) return [{ text, when }]
+  return (withoutComments(text).match(STATEMENT) ?? [])
+    .map((one) => one.replaceAll(/\s+/g, ' ').trim())
+    .filter((one) => one !== '')
+    .map((one) => ({ text: one, when }))
+}
+
+function firstWordOf(text = ''): string {
+  return /^[a-z-]+/i.exec(text)?.[0] ?? ''
+}
