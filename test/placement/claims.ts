@@ -10,7 +10,7 @@ import { assessCluster, type SurveyedRisk } from '../../lib/discovery/survey/ass
 import { viewOfObjects } from '../../lib/discovery/topology/view-of-objects.ts'
 import { EKS_NODES, ZONES } from './eks-nodes.ts'
 import { followFix } from './follow-fix.ts'
-import { generateCase } from './generate.ts'
+import { generateCase, withImmediateClasses } from './generate.ts'
 import { inSomeOrder, placeAll, type Placed, pull } from './pull.ts'
 import { type NodeSet, type RealScheduler, startRealScheduler } from './real-scheduler.ts'
 import { asDeployed, manifestsOf, type Role, type Workload } from './workloads.ts'
@@ -21,8 +21,8 @@ const MOST_PULLS = 150
 const KEPT_LABS = 8
 const PLACEMENT_RISK = /^(no-zone-spread|(majority|data|copies)-in-one-zone)$/
 
-/** The four claims, and the cases in which the survey claims nothing. */
-type Claim = 'noRisk' | 'notSpread' | 'fixed' | 'labHasRoom' | 'cantTell'
+/** The five claims, and the cases in which the survey claims nothing. */
+type Claim = 'noRisk' | 'notSpread' | 'fixed' | 'labHasRoom' | 'earlyVolumes' | 'cantTell'
 
 export interface Outcome {
   /** How many cases have put each claim to the test. */
@@ -47,7 +47,7 @@ export function casesOf(seed: string, count: number): string[] {
 
 export async function checkClaims(cases: readonly string[]): Promise<Outcome> {
   await using scheduler = await startRealScheduler()
-  const counts = { noRisk: 0, notSpread: 0, fixed: 0, labHasRoom: 0, cantTell: 0 }
+  const counts = { noRisk: 0, notSpread: 0, fixed: 0, labHasRoom: 0, earlyVolumes: 0, cantTell: 0 }
   const failures: string[] = []
   const left = cases.values()
   const work = async (): Promise<void> => {
@@ -90,6 +90,23 @@ async function checkCase(workloads: readonly Workload[], trial: Trial): Promise<
     if (note) await checkFix(workloads, note.fix, trial)
   } else trial.record('cantTell')
   await checkLab(workloads, trial)
+  if (!risk && doubt === null)
+    await checkVolumes(withImmediateClasses(workloads, trial.random), trial)
+}
+
+/** With volumes that don't wait, a sound database stays sound, or the survey doubts it and a pod can stay Pending. */
+async function checkVolumes(workloads: readonly Workload[], trial: Trial): Promise<void> {
+  const { risk, doubt } = survey(workloads)
+  if (!risk && doubt === null)
+    return trial.record('earlyVolumes', await findOutage(workloads, ZONES, trial))
+  for (const zone of ZONES) {
+    const placed = await pull(trial.nodes, workloads, zone, trial.random)
+    if (placed.some((one) => one.zone === undefined)) return trial.record('earlyVolumes')
+  }
+  return trial.record(
+    'earlyVolumes',
+    `All pods start, but the survey says: ${risk?.reason ?? doubt}`,
+  )
 }
 
 interface Survey {

@@ -104,6 +104,14 @@ export function generateCase(random: Random): Workload[] {
   return [...members, ...neighbours]
 }
 
+/** The same with classes that make volumes at once. A workload that is tied to a zone often has a class for it. */
+export function withImmediateClasses(workloads: readonly Workload[], random: Random): Workload[] {
+  return workloads.map((workload) => {
+    const zone = chance(random, 0.7) ? workload.placement.nodeSelector?.[ZONE_LABEL] : undefined
+    return workload.kind === 'StatefulSet' ? { ...workload, immediate: { zone } } : workload
+  })
+}
+
 function chance(random: Random, probability: number): boolean {
   return random.next() < probability
 }

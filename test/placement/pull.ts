@@ -49,6 +49,7 @@ export function inSomeOrder(
 
 /**
  * Starts the workloads while something draws the database's pods to a zone, and other pods away from it.
+ * A class that doesn't wait makes its volumes in that zone.
  * No pull allows a node that the manifests forbid, or changes which pods and zones their rules count.
  */
 export async function pull(
@@ -61,7 +62,13 @@ export async function pull(
   const others = ZONES.filter((one) => one !== zone)
   // Some of the database's own pods may have to go elsewhere before more fit into the zone.
   const leaving = workloads.filter(({ roles }) => roles.length === 0 || random.int(6) === 0)
-  const placed = await placeAll(nodes, inSomeOrder(workloads, random), (pod, workload) =>
+  const pods = inSomeOrder(workloads, random)
+  for (const [at, { pod, workload }] of pods.entries()) {
+    const { immediate } = workload
+    if (immediate)
+      pods[at] = { workload, pod: await nodes.withVolumeIn(immediate.zone ?? zone, pod) }
+  }
+  const placed = await placeAll(nodes, pods, (pod, workload) =>
     force(pod, leaving.includes(workload) ? random.pick(others) : zone, random),
   )
   await nodes.removePods()

@@ -7,6 +7,7 @@ import {
   startTestApiServer,
   type TestApiServer,
 } from '../../lib/cluster/kube/testing/api-server.ts'
+import { ZONE_LABEL } from '../../lib/cluster/kube/volume-affinity.ts'
 import { mapObjects } from '../../lib/cluster/manifests/transform/map-objects.ts'
 import { startScheduler } from '../../lib/cluster/scheduling/testing/scheduler.ts'
 import { NAMESPACES } from './eks-nodes.ts'
@@ -85,6 +86,7 @@ export class NodeSet {
   readonly #name: string
   readonly #nodes = new Map<string, V1Node>()
   readonly #namespaces = new Set<string>()
+  readonly #claims = new Set<string>()
   #made = 0
 
   constructor(api: TestApiServer, decisions: Decisions, name: string) {
@@ -118,6 +120,44 @@ export class NodeSet {
     if (isBound(made)) this.#namespaces.add(made.metadata?.namespace ?? '')
     else await this.#remove(made)
     return this.#nodes.get(made.spec?.nodeName ?? '')
+  }
+
+  /** Gives a pod a claim whose volume is in this zone. The scheduler lets any number of pods share it. */
+  async withVolumeIn(zone: string, pod: V1Pod): Promise<V1Pod> {
+    const { namespace = '' } = pod.metadata ?? {}
+    const name = `${this.#name}-${namespace}-${zone}`
+    const volumes = [{ name: 'data', persistentVolumeClaim: { claimName: name } }]
+    const containers = [{ name: 'main', image: 'none' }]
+    if (!this.#claims.has(name)) {
+      await this.#bindClaim({ namespace, name }, zone)
+      // The scheduler must know the claim and its volume before its refusals mean anything.
+      const probe = this.#confined({ metadata: { namespace }, spec: { containers, volumes } })
+      await this.#remove(await this.#create(probe, isBound))
+      this.#claims.add(name)
+    }
+    return { ...pod, spec: { containers, ...pod.spec, volumes } }
+  }
+
+  async #bindClaim(metadata: { namespace: string; name: string }, zone: string): Promise<void> {
+    const { core } = this.#api.cluster
+    const { namespace, name } = metadata
+    const [accessModes, size] = [['ReadWriteOnce'], { storage: '1Gi' }]
+    const inZone = { key: `${this.#name}.${ZONE_LABEL}`, operator: 'In', values: [zone] }
+    const nodeAffinity = { required: { nodeSelectorTerms: [{ matchExpressions: [inZone] }] } }
+    const volume = {
+      accessModes,
+      capacity: size,
+      claimRef: metadata,
+      local: { path: '/data' },
+      nodeAffinity,
+    }
+    await core.createPersistentVolume({ body: { metadata: { name }, spec: volume } })
+    const annotations = { 'pv.kubernetes.io/bind-completed': 'yes' }
+    const spec = { accessModes, resources: { requests: size }, volumeName: name }
+    await core.createNamespacedPersistentVolumeClaim({
+      namespace,
+      body: { metadata: { name, annotations }, spec },
+    })
   }
 
   async removePods(): Promise<void> {

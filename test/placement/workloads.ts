@@ -1,6 +1,7 @@
 import type { V1Container, V1Pod, V1PodSpec, V1StatefulSet } from '@kubernetes/client-node'
 import type { ManifestObject } from '../../lib/cluster/manifests/manifest-object.ts'
 import { retarget } from '../../lib/cluster/manifests/transform/transforms.ts'
+import { ZONE_LABEL } from '../../lib/cluster/kube/volume-affinity.ts'
 import { dataMounts } from '../../lib/discovery/survey/testing/objects.ts'
 
 export type Labels = Record<string, string>
@@ -16,32 +17,56 @@ export interface Workload {
   readonly container: Omit<V1Container, 'name'>
   /** What its pods are to the database. The generator knows that, so no test has to ask the survey. */
   readonly roles: readonly Role[]
+  /** Set if its class makes volumes at once: in this zone, or else in any. */
+  readonly immediate?: { readonly zone: string | undefined }
 }
 
 export type Role = 'voter' | 'server'
 
 /** The objects that a user would write. */
 export function manifestsOf(workloads: readonly Workload[]): ManifestObject[] {
-  return workloads.map(({ kind, name, namespace, count, labels, placement, container }) => {
-    const volumeMounts = kind === 'StatefulSet' ? dataMounts(container.image ?? '') : []
-    const pod = { ...placement, containers: [{ name: 'main', volumeMounts, ...container }] }
-    const template = { metadata: { labels }, spec: pod }
-    const spec = {
-      StatefulSet: {
-        replicas: count,
-        serviceName: name,
-        template,
-        volumeClaimTemplates: [{ metadata: { name: 'data' }, spec: { storageClassName: 'gp3' } }],
-      },
-      Deployment: { replicas: count, template },
-      Job: {
-        parallelism: count,
-        template: { ...template, spec: { ...pod, restartPolicy: 'Never' } },
-      },
-    }[kind]
-    const apiVersion = kind === 'Job' ? 'batch/v1' : 'apps/v1'
-    return { object: { apiVersion, kind, metadata: { name, namespace }, spec }, origin: name }
-  })
+  return [...workloads.map(manifestOf), ...workloads.flatMap(classOf)]
+}
+
+function classOf({ name, immediate }: Workload): ManifestObject[] {
+  if (!immediate) return []
+  const { zone } = immediate
+  const fields = {
+    provisioner: 'ebs.csi.aws.com',
+    ...(zone && {
+      allowedTopologies: [{ matchLabelExpressions: [{ key: ZONE_LABEL, values: [zone] }] }],
+    }),
+  }
+  const object = {
+    apiVersion: 'storage.k8s.io/v1',
+    kind: 'StorageClass',
+    metadata: { name },
+    ...fields,
+  }
+  return [{ object, origin: name }]
+}
+
+function manifestOf(workload: Workload): ManifestObject {
+  const { kind, name, namespace, count, labels, placement, container, immediate } = workload
+  const storageClassName = immediate ? name : 'gp3'
+  const volumeMounts = kind === 'StatefulSet' ? dataMounts(container.image ?? '') : []
+  const pod = { ...placement, containers: [{ name: 'main', volumeMounts, ...container }] }
+  const template = { metadata: { labels }, spec: pod }
+  const spec = {
+    StatefulSet: {
+      replicas: count,
+      serviceName: name,
+      template,
+      volumeClaimTemplates: [{ metadata: { name: 'data' }, spec: { storageClassName } }],
+    },
+    Deployment: { replicas: count, template },
+    Job: {
+      parallelism: count,
+      template: { ...template, spec: { ...pod, restartPolicy: 'Never' } },
+    },
+  }[kind]
+  const apiVersion = kind === 'Job' ? 'batch/v1' : 'apps/v1'
+  return { object: { apiVersion, kind, metadata: { name, namespace }, spec }, origin: name }
 }
 
 /** The workloads as a run deploys them, in a namespace of its own. */
@@ -55,7 +80,7 @@ export function asDeployed(workloads: readonly Workload[]): Workload[] {
   })
 }
 
-/** The pods that its controller makes. They have no claims, since a new volume follows its pod. */
+/** The pods that its controller makes. They have no claims, since a volume that waits follows its pod. */
 export function podsOf({ kind, name, namespace, count, labels, placement }: Workload): V1Pod[] {
   return Array.from({ length: count }, (_, index) => {
     const added = {

@@ -92,7 +92,13 @@ export const cassandraSystem: System = {
   ],
   isMarked: (workload) => workload.hasLabel(/^cassandra\.datastax\.com\/rack$/),
   rules: [KEYSPACE_REPLICATION, LOGIN_COPIES],
-  stockImage: { name: /^library\/cassandra$/, starts: /seed/i },
+  stockImage: {
+    name: /^library\/cassandra$/,
+    starts: /seed/i,
+    // All but those of its entry point, and of Cassandra's own start scripts.
+    ignores:
+      /^CASSANDRA_(?!(SEEDS|DC|RACK|ENDPOINT_SNITCH|CLUSTER_NAME|NUM_TOKENS|START_RPC|(LISTEN|RPC|BROADCAST(_RPC)?)_ADDRESS|CONF|HOME|INCLUDE|LOG_DIR|HEAPDUMP_DIR)$)/,
+  },
   modes: [
     {
       decides: 'copies',

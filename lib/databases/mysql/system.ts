@@ -215,6 +215,7 @@ export const mysqlSystem: System = {
     name: /^(library\/(mysql|mariadb)|mysql\/mysql-server)$/,
     starts:
       /(master|source)[-_]host|change\s+(master|replication)|start\s+(group_replication|slave|replica)|bootstrap[-_]group\s*=\s*["']?(on|1|true)|mysqlsh|\bdba\.|wsrep|ndb/i,
+    ignores: /^(MYSQL|MARIADB)_(EXTRA_FLAGS$|REPLICATION_MODE$|GALERA_)/,
     prepares: /replication|gtid|server[-_]id|relay[-_]log|log[-_]bin|report[-_]host|semi[-_]?sync/i,
   },
   namesPeer: /gcomm:\/\/[^\s,]+,|group[-_]seeds=[^\s,]+,/i,

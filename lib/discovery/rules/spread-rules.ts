@@ -1,6 +1,8 @@
 /** Rules about where the scheduler may put a database's pods, wherever they are now. */
 import { zonesOf } from '../../base/model/topology.ts'
 import { firstFew } from '../../base/std/list-of.ts'
+import { claimsOf } from '../../cluster/kube/pod-state.ts'
+import { allowsZone, assumedZones } from '../topology/allowed-zones.ts'
 import { groupsOf, ownersOf, spreadFix } from '../topology/fixes.ts'
 import { type Answer, canGather, canStayPending, neighboursOf } from '../topology/gathering.ts'
 import type { Member } from '../topology/parts.ts'
@@ -35,11 +37,12 @@ export const SPREAD_RULES: readonly Rule[] = [
   },
   {
     id: 'unclear-placement',
+    needsOnlyPlaces: true,
     severity: 'low',
     isDoubt: true,
     isSurveyOnly: true,
     summary:
-      'In manifests, the rules can leave a pod Pending, or its zone depends on other pods, on the ids of the zones, or on the labels of a namespace.',
+      'In manifests, the rules or a StorageClass with Immediate binding can leave a pod Pending, or its zone depends on other pods, on the ids of the zones, or on the labels of a namespace.',
     find: findUnclearPlacement,
   },
   {
@@ -131,11 +134,36 @@ function fixFor(subject: Subject, loose: readonly Group[]): string {
   return groups.map((group) => spreadFix(subject, group)).join('\n')
 }
 
+/** A volume that gets its zone first takes its pod there, whatever the pod's rules say. */
+function findEarlyVolume(subject: Subject): Finding | undefined {
+  const { name, members, around } = subject
+  const zones = assumedZones(members.map(({ template }) => template))
+  const classOf = ({ namespace, pod = {} }: Member): string | undefined =>
+    claimsOf(pod)
+      .map((claim) => around.view.earlyClaims?.get(`${namespace}/${claim}`))
+      .find(Boolean)
+  const early = members.filter((one) => classOf(one) && one.volumeZones?.length !== 1)
+  const isConfined = ({ template, volumeZones }: Member): boolean =>
+    (volumeZones?.map((zone) => ({ name: zone })) ?? zones).some(
+      (zone) => !allowsZone(template, zone),
+    )
+  const [first] = early
+  if (!first) return undefined
+  const isSpread = zonesOf(members).length > 1 && looseGroups(subject, 'yes').length === 0
+  if (!isSpread && !early.some(isConfined)) return undefined
+  return {
+    reason: `StorageClass ${classOf(first)} gives each volume a zone before its pod has one. A pod of ${name} stays Pending if its rules forbid that zone.`,
+    fix: `Create StorageClass ${classOf(first)} anew with this field. Volumes that exist keep their zones.\nvolumeBindingMode: WaitForFirstConsumer`,
+  }
+}
+
 function findUnclearPlacement(subject: Subject): Finding[] {
   const { name, parts, members, around, topology, outlook } = subject
   // Another rule, or a doubt, has said more already.
   const isJudged = outlook.withoutZone.length > 0 || zonesThatBreakQuorum(topology).length > 0
   if (!topology.isPlanned || isJudged) return []
+  const early = findEarlyVolume(subject)
+  if (early) return [early]
   const followers = members.filter(followsOtherPods)
   if (members.length > 1 && followers.length > 0) {
     return [

@@ -73,21 +73,29 @@ export function imageOf({ image = '' }: { readonly image?: string | undefined })
   return image.split('/').at(-1)?.split(/[:@]/)[0] ?? ''
 }
 
+/** `library/mysql` for `mysql:8.4`, and `bitnami/mysql` for `example.com/bitnami/mysql`. */
+export function repositoryOf({ image = '' }: V1Container): string {
+  const [name = '', folder = 'docker.io'] = image.split('/').toReversed()
+  return `${folder === 'docker.io' ? 'library' : folder}/${name.split(/[:@]/)[0]}`
+}
+
 export function dataOf(configMap: object | undefined): ReturnType<ConfigMaps> {
   const data = configMap && 'data' in configMap ? configMap.data : undefined
   if (typeof data !== 'object' || data === null) return undefined
   return Object.fromEntries(Object.entries(data).map(([key, text]) => [key, String(text)]))
 }
 
+/** @param isIgnored whether the entry point of a container's image is known to ignore a variable */
 export function podConfigOf(
   workload: string,
   { metadata, spec }: V1PodTemplateSpec,
   configMaps: ConfigMaps,
+  isIgnored: (container: V1Container, variable: string) => boolean = () => false,
 ): PodConfig {
   const { containers = [], initContainers = [] } = spec ?? {}
   const all = [...initContainers, ...containers]
   const mounted = mountedFiles(spec, configMaps)
-  const started = all.map((container) => startOf(container, spec, configMaps))
+  const started = all.map((container) => ({ container, ...startOf(container, spec, configMaps) }))
   const called = started.flatMap(({ scripts }) => scripts)
   const others = mounted.filter(
     (file) =>
@@ -105,7 +113,15 @@ export function podConfigOf(
       }),
     ),
   ]
-  const variables = started.flatMap((one) => one.variables)
+  const texts = [...shellScripts, ...mounted].map(({ text }) => text)
+  const variables = started.flatMap((one) =>
+    one.variables.filter(
+      ({ name }) =>
+        !isIgnored(one.container, name) ||
+        !one.commands.some(({ hasEntryPoint }) => hasEntryPoint) ||
+        texts.some((text) => text.includes(name)),
+    ),
+  )
   const mountPaths = all.flatMap(({ volumeMounts = [] }) =>
     volumeMounts.flatMap(({ mountPath }) => wordsOf(mountPath)),
   )

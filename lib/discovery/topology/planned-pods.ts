@@ -55,7 +55,7 @@ const NETWORK_STORAGE = /\b(efs|nfs|smb|fsx|file|azurefile|filestore|rwx|longhor
 export function plannedPods(
   all: All,
   custom: readonly ManifestObject[],
-): Pick<ClusterView, 'pods' | 'volumes' | 'localClaims'> {
+): Pick<ClusterView, 'pods' | 'volumes' | 'localClaims' | 'earlyClaims'> {
   const claims: V1PersistentVolumeClaim[] = []
   const podsOf = (
     owner: KubernetesObject,
@@ -120,7 +120,34 @@ export function plannedPods(
   ]
   claims.push(...all('PersistentVolumeClaim'))
   const volumes = volumesOf(claims, all)
-  return { pods, volumes, localClaims: localAmong(claims, volumes, all('StorageClass')) }
+  const classes = all('StorageClass')
+  const localClaims = localAmong(claims, volumes, classes)
+  return { pods, volumes, localClaims, earlyClaims: earlyAmong(claims, volumes, classes) }
+}
+
+function keyOf(one?: { namespace?: string; name?: string }): string {
+  return `${one?.namespace}/${one?.name}`
+}
+
+/** By default a class makes a volume at once, in any of its zones. Written volumes and network storage don't count. */
+function earlyAmong(
+  claims: readonly V1PersistentVolumeClaim[],
+  volumes: readonly V1PersistentVolume[],
+  classes: readonly V1StorageClass[],
+): Map<string, string> {
+  const others = new Set(
+    volumes
+      .filter(({ spec }) => spec?.capacity ?? spec?.csi)
+      .map(({ spec }) => keyOf(spec?.claimRef)),
+  )
+  return new Map(
+    claims.flatMap((claim): [string, string][] => {
+      const key = keyOf(claim.metadata)
+      const own = findStorageClass(storageClassOf(claim), classes)
+      const isEarly = own && own.volumeBindingMode !== 'WaitForFirstConsumer' && !others.has(key)
+      return isEarly ? [[key, own.metadata?.name ?? '']] : []
+    }),
+  )
 }
 
 /** A written volume shows what it is. For a class that the manifests lack, only its name does. */
@@ -129,8 +156,6 @@ function localAmong(
   volumes: readonly V1PersistentVolume[],
   classes: readonly V1StorageClass[],
 ): Set<string> {
-  const keyOf = (one?: { namespace?: string; name?: string }): string =>
-    `${one?.namespace}/${one?.name}`
   const written = new Set(
     volumes.filter(({ spec }) => spec?.capacity).map(({ spec }) => keyOf(spec?.claimRef)),
   )
@@ -215,7 +240,7 @@ function volumesOf(claims: readonly V1PersistentVolumeClaim[], all: All): V1Pers
   )
 }
 
-/** A volume with all the zones that its class allows; undefined if it just follows its pod. */
+/** A volume with all the zones that its class allows; undefined if it can be in any zone. */
 function provisioned(
   { provisioner, allowedTopologies, parameters = {} }: V1StorageClass,
   accessModes: readonly string[],

@@ -46,6 +46,8 @@ export interface ClusterView {
   readonly database?: OutlinedDatabase | undefined
   /** The claims of manifests whose class stands for local disks, as `namespace/name`. */
   readonly localClaims?: ReadonlySet<string>
+  /** The claims of manifests that get a zone before their pod does, each with the name of its class. */
+  readonly earlyClaims?: ReadonlyMap<string, string>
 }
 
 /** The answer to a call; undefined if the user lacks the right. */

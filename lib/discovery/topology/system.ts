@@ -104,6 +104,8 @@ export interface StockImage {
   readonly starts: RegExp
   /** Matches the settings that prepare a replication, which a person or a program elsewhere may start. */
   readonly prepares?: RegExp
+  /** Matches the variables that only other images of the product read. They count only if the pod's scripts or files name them. */
+  readonly ignores?: RegExp
 }
 
 /** A product, as the name of its image shows it. */

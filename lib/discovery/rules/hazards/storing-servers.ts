@@ -1,6 +1,7 @@
 import type { V1Container, V1Volume } from '@kubernetes/client-node'
 import { mountsOf } from '../../../cluster/kube/mounts.ts'
 import type { Configuration } from '../../server-config/configuration.ts'
+import { repositoryOf } from '../../server-config/pod-config.ts'
 import { prefer } from '../../../base/std/prefer.ts'
 import { identify } from '../../topology/catalog.ts'
 import type { DiscoveredDatabase } from '../../topology/discover.ts'
@@ -74,9 +75,4 @@ function configMapsFor(server: V1Container, { template: { spec } }: Part): strin
     mounts.some((one) => one.name === name),
   )
   return configMapsOf({ spec: { containers: [server], volumes } })
-}
-
-function repositoryOf({ image = '' }: V1Container): string {
-  const [name = '', folder = 'docker.io'] = image.split('/').toReversed()
-  return `${folder === 'docker.io' ? 'library' : folder}/${name.split(/[:@]/)[0]}`
 }
