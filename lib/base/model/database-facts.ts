@@ -16,8 +16,6 @@ export interface DatabaseFacts<
   readonly clientSettings?: readonly ClientSetting[]
   /** With fewer pods, nothing about the database can be tested. */
   readonly fewestReplicas: { readonly count: number; readonly why: string }
-  /** Set if only one StatefulSet can have the primary. Others may have its replicas. */
-  readonly isOneSet?: true
   /** Its folders in `manifests/` and `scenarios/`, one for each way to set it up. */
   readonly setups: readonly string[]
   /** The operator that makes the database's pods; absent if a StatefulSet makes them. */

@@ -8,6 +8,11 @@ import {
 } from '../../cluster/manifests/repository/source.ts'
 import { textsIn } from '../../cluster/manifests/without-nulls.ts'
 import { shellWord } from '../../base/std/shell-word.ts'
+import { PreflightError } from '../../base/model/errors.ts'
+import { refuseRemovedApis } from '../../cluster/manifests/manifests.ts'
+import { evidentFailure } from '../../discovery/recognition/evident-failure.ts'
+import { inventoryOf } from '../../discovery/recognition/inventory.ts'
+import { recognize, refuseUnfit, workloadOf } from '../../discovery/recognition/recognize.ts'
 import type { DiscoveredDatabase } from '../../discovery/topology/discover.ts'
 import type { Part } from '../../discovery/topology/parts.ts'
 
@@ -38,6 +43,26 @@ export function runCommand(
     ...more,
   ])
   return `npx zonefall run ${flags.map(shellWord).join(' ')}`
+}
+
+/** Why `plan` and `run` refuse the manifests of that command, on any target. They ask the same code. */
+export function obstacleToRun(
+  { args, command, paths = [], objects: whole }: Source,
+  database: DiscoveredDatabase,
+  all: readonly DiscoveredDatabase[],
+): string | undefined {
+  const needed = args || command !== undefined ? [] : neededPaths(paths, database, all)
+  const objects = needed.length > 0 ? needed.flatMap((path) => path.objects) : whole
+  try {
+    refuseRemovedApis(objects)
+    const inventory = inventoryOf(objects)
+    const facts = recognize(inventory)
+    if (!evidentFailure(inventory, facts)) refuseUnfit(workloadOf(inventory, facts), facts)
+    return undefined
+  } catch (error) {
+    if (!(error instanceof PreflightError)) throw error
+    return [error.message, error.hint ?? []].flat().join(' ')
+  }
 }
 
 /** Those with the database's objects. The others that the user named count too, unless they hold a rival. */

@@ -22,7 +22,7 @@ import { viewOfObjects } from '../../discovery/topology/view-of-objects.ts'
 import { surveyCommandWith } from '../chart-advice.ts'
 import { databaseIn, mayBeDatabase } from './known-charts.ts'
 import { proofsOf, withDriver } from './proofs.ts'
-import { runCommand } from './run-command.ts'
+import { obstacleToRun, runCommand } from './run-command.ts'
 import type { SurveyedDatabase, UnsetVariable } from './survey-result.ts'
 
 export interface SurveyParts {
@@ -77,6 +77,7 @@ function surveySource(source: Source, namespace: string | undefined): Partial<Su
   const lack =
     source.doubt ?? (leftOut[0] && `An object beside it was left out. ${leftOut[0].reason}`)
   const variables: UnsetVariable[] = []
+  const obstacles = new Map<string, string | undefined>()
   const databases = assessSubjects(subjects, (notice) => tellOnce(cleanLine(notice)))
     .filter((one) => one.namespace === (namespace ?? one.namespace))
     .map((assessed): SurveyedDatabase => {
@@ -109,6 +110,9 @@ function surveySource(source: Source, namespace: string | undefined): Partial<Su
         view.isPlanned && hasDriver && subject
           ? runCommand(source, subject, subjects, origin)
           : undefined
+      if (run !== undefined && subject && !obstacles.has(run))
+        obstacles.set(run, obstacleToRun(source, subject, subjects))
+      const obstacle = obstacles.get(run ?? '')
       const { args = [] } = source
       const isInChart = risky.size > 0 && args[0] !== undefined && isChart(args[0])
       return {
@@ -121,6 +125,7 @@ function surveySource(source: Source, namespace: string | undefined): Partial<Su
         ),
         ...(subject?.members[0] && { hasDriver }),
         ...(run !== undefined && { run }),
+        ...(obstacle !== undefined && { obstacle }),
         ...(isInChart && { recheck: surveyCommandWith(args) }),
       }
     })

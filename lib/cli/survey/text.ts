@@ -333,7 +333,13 @@ function proofText(
   const shown = most.names - needs.length
   return [
     `Only a run proves that a database survives${isPlanned ? '' : '. It causes real outages, so not in production'}:`,
-    ...commands.slice(0, shown).map((command) => `  ${cleanLine(command)}`),
+    ...commands.slice(0, shown).flatMap((command) => {
+      const obstacle = databases.find(({ run }) => run === command)?.obstacle
+      const refusal = obstacle
+        ? paragraph(cleanLine(`It can't begin yet. ${obstacle}`), '    ')
+        : []
+      return [`  ${cleanLine(command)}`, ...refusal]
+    }),
     ...more(commands.length - shown, '  '),
     ...needs,
   ]

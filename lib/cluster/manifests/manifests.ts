@@ -7,6 +7,7 @@ import { forNewObjects } from './read/exported.ts'
 import { RENDERED } from './repository/source.ts'
 import { isGitCrypt } from './read/encrypted.ts'
 import { withoutHelmText } from './read/helm-output.ts'
+import { removedApiOf } from './read/known-fields.ts'
 import { findKustomization } from './read/kustomize.ts'
 import { markIncomplete, renderWithoutSecretFiles } from './read/missing-secret-files.ts'
 import { refuseLarge } from '../kube/yaml/limits.ts'
@@ -60,7 +61,17 @@ export async function loadManifests(
   tell: (notice: string) => void = silently,
 ): Promise<ManifestObject[]> {
   const objects = await readObjects(path, tell)
+  refuseRemovedApis(objects)
   return forNewObjects(withoutRepeats(objects), (notice) => tell(`${nameOf(path)}: ${notice}`))
+}
+
+/** @throws PreflightError for workloads that no cluster takes any more */
+export function refuseRemovedApis(objects: readonly ManifestObject[]): void {
+  const problems = objects.flatMap(({ object, origin }) => {
+    const problem = removedApiOf(object)
+    return problem === undefined ? [] : `${origin}: ${problem}`
+  })
+  if (problems.length > 0) throw new PreflightError(problems.join('\n'))
 }
 
 /** The objects of a path as they are written, with their status; see `loadManifests`. */

@@ -7,7 +7,6 @@ export const mysqlFacts = {
   title: 'MySQL',
   port: 3306,
   fewestReplicas: { count: 2, why: 'each row is to be on a primary and a replica' },
-  isOneSet: true,
   setups: ['mysql', 'mysql-semisync', 'mysql-group', 'galera'],
   // The variables of the official images, which don't start without one of them, and of Bitnami's.
   login: ({ all, hasOthers }) => {

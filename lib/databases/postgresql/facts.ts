@@ -20,7 +20,6 @@ export const postgresqlFacts = {
   title: 'PostgreSQL',
   port: PORT,
   fewestReplicas: { count: 2, why: 'a replica is to take over from the primary' },
-  isOneSet: true,
   setups: ['postgresql', 'postgresql-sync', 'patroni', 'patroni-sync'],
   operator: OPERATOR,
   login,

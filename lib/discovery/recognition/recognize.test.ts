@@ -56,16 +56,14 @@ test('an unknown database is refused, with its images and ports', () => {
   )
 })
 
-test('several StatefulSets count together, but MySQL takes one alone', async () => {
+test('several StatefulSets count together', async () => {
   const path = join(INSTALL_ROOT, 'lib/databases/cassandra/testing/cassandra-racks.yaml')
   const workload = findWorkload(await loadManifests(path), 9042)
   expect(() => refuseUnfit(workload, cassandraFacts)).not.toThrow()
   expect(() => refuseUnfit({ ...workload, replicas: 2 }, cassandraFacts)).toThrow(
     'Cassandra has 2 replicas, but each row is to be on 3 nodes.',
   )
-  expect(() => refuseUnfit(workload, mysqlFacts)).toThrow(
-    'MySQL needs a single StatefulSet, but the manifests have 3: ring-r1, ring-r2, ring-r3.',
-  )
+  expect(() => refuseUnfit(workload, mysqlFacts)).not.toThrow()
 })
 
 const clusterWith = (spec: string) =>

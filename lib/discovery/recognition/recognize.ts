@@ -1,11 +1,6 @@
 import type { ManifestObject } from '../../cluster/manifests/manifest-object.ts'
 import { imagesIn } from '../../cluster/manifests/transform/pulls.ts'
-import {
-  findWorkload,
-  onlySet,
-  setNames,
-  type Workload,
-} from '../../cluster/manifests/workload/workload.ts'
+import { findWorkload, setNames, type Workload } from '../../cluster/manifests/workload/workload.ts'
 import type { DatabaseFacts } from '../../base/model/database-facts.ts'
 import { PreflightError } from '../../base/model/errors.ts'
 import { imageOf } from '../server-config/pod-config.ts'
@@ -177,12 +172,11 @@ function listOf(items: readonly (string | number)[]): string {
   return [...new Set(items)].join(', ') || 'none'
 }
 
-/** @throws PreflightError when there are not enough pods for any scenario, or too many StatefulSets */
+/** @throws PreflightError when there are not enough pods for any scenario */
 export function refuseUnfit(
-  workload: Pick<Workload, 'sets' | 'replicas' | 'isLed'>,
-  { title, isOneSet, fewestReplicas: { count, why } }: DatabaseFacts,
+  workload: Pick<Workload, 'sets' | 'replicas'>,
+  { title, fewestReplicas: { count, why } }: DatabaseFacts,
 ): void {
-  if (isOneSet === true && !workload.isLed) onlySet(workload, title)
   const { replicas } = workload
   if (replicas >= count) return
   const asked = replicas === 1 ? 'one replica, as without spec.replicas,' : `${replicas} replicas,`

@@ -164,7 +164,7 @@ function ownerOf({ metadata = {}, spec, status }: V1Pod): Owner | undefined {
   // Pods of pipelines have claims, too, but they end.
   if ((spec?.restartPolicy ?? 'Always') !== 'Always') return undefined
   const owner = metadata.ownerReferences?.find(({ controller }) => controller)
-  if (owner === undefined || (owner.kind === 'StatefulSet' && owner.apiVersion === 'apps/v1'))
+  if (owner === undefined || (owner.kind === 'StatefulSet' && owner.apiVersion.startsWith('apps/')))
     return undefined
   if (owner.kind === 'DaemonSet' || owner.kind === 'Node') return undefined
   if (owner.kind !== 'ReplicaSet') return owner

@@ -1,4 +1,5 @@
 import { PreflightError } from '../../../base/model/errors.ts'
+import { isRecord } from '../../../base/std/fields.ts'
 import type { ManifestObject } from '../manifest-object.ts'
 import { textsIn } from '../without-nulls.ts'
 import type { Container, FoundService, FoundSet } from './workload-schema.ts'
@@ -50,7 +51,7 @@ function selects({ selector = {} }: FoundService['spec'], { spec }: FoundSet): b
 }
 
 /**
- * Whether a variable, a command, or a ConfigMap or Secret of the pods names one of these hosts, alone
+ * Whether a variable, a command, a hook, or a ConfigMap or Secret of the pods names one of these hosts, alone
  * or as a part of a DNS name.
  */
 function mentions(
@@ -58,9 +59,14 @@ function mentions(
   hosts: readonly string[],
   configs: readonly ManifestObject[],
 ): boolean {
-  const own = template.spec.containers.flatMap(({ command, args, env }) =>
-    textsIn([command, args, (env ?? []).map(({ value }) => value)]),
-  )
+  const { containers, initContainers } = template.spec
+  const own = [initContainers, containers]
+    .flat()
+    .filter(isRecord)
+    .flatMap(({ command, args, env, lifecycle }) => {
+      const values = [env].flat().map((one) => isRecord(one) && one['value'])
+      return textsIn([command, args, lifecycle, values])
+    })
   const names = textsIn(template.spec)
   const used = configs.filter(({ object }) => names.includes(object.metadata.name))
   const contents = used.map(({ object: { metadata: _metadata, ...content } }) => content)
