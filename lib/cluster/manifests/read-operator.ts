@@ -20,7 +20,7 @@ export interface OperatorSource extends Pick<HelmOptions, 'values' | 'namespace'
  * @throws PreflightError for input that can't be read or rendered, or that names a live archive
  */
 export async function readOperator(
-  source: OperatorSource,
+  source: OperatorSource & Pick<HelmOptions, 'kinds'>,
   fallback: string,
   tell: (notice: string) => void,
 ): Promise<Installation> {

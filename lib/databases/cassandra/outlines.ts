@@ -1,4 +1,4 @@
-/** The objects of cass-operator (pkg/reconciliation), of K8ssandra, which makes those, and of CassKop. */
+/** The objects of cass-operator (pkg/reconciliation), of K8ssandra, which makes those, of CassKop and of ScyllaDB. */
 import type { V1Affinity } from '@kubernetes/client-node'
 import { z } from 'zod'
 import { ZONE_LABEL } from '../../cluster/kube/volume-affinity.ts'
@@ -176,6 +176,50 @@ export const casskopOutlines: ReadOutlines = (object) => {
     spreadFix: `List 3 racks in spec.topology.dc[].rack, and tie each to its own zone. ${NO_NEW_RACK}\n- name: a\n  labels: { ${ZONE_LABEL}: ZONE }`,
     doubt: datacenters.length > 1 ? SEVERAL : undefined,
   }))
+}
+
+const scyllaRackSchema = placingSchema.pick({ resources: true }).extend({
+  name: z.string(),
+  members: FIELDS.count.default(0),
+  storage: FIELDS.claim,
+  // It has the fields of an affinity, and tolerations.
+  placement: placingSchema.shape.affinity,
+})
+const scyllaSchema = z.object({
+  externalSeeds: z.array(z.string()).default([]),
+  podMetadata: FIELDS.metadata,
+  datacenter: z.object({ name: z.string().default(''), racks: z.array(scyllaRackSchema) }),
+})
+
+export const scyllaOutlines: ReadOutlines = (object) => {
+  const { datacenter, externalSeeds, podMetadata } = specOf(object, scyllaSchema)
+  const groups = datacenter.racks.map(
+    ({ name, members, storage, placement, resources }): PodGroup => ({
+      rack: name,
+      count: members,
+      labels: {
+        ...podMetadata.labels,
+        app: 'scylla',
+        'app.kubernetes.io/name': 'scylla',
+        'app.kubernetes.io/managed-by': 'scylla-operator',
+        'scylla/cluster': object.metadata.name,
+        'scylla/datacenter': datacenter.name,
+        'scylla/rack': name,
+      },
+      affinity: placement,
+      resources,
+      storageClass: storage.storageClassName,
+    }),
+  )
+  return [
+    {
+      groups,
+      isSharded: true,
+      sizeField: 'all racks together',
+      spreadFix: `List 3 racks in spec.datacenter.racks. In the placement.nodeAffinity of each, require its own value of ${ZONE_LABEL}. ${NO_NEW_RACK}`,
+      doubt: externalSeeds.length > 0 ? SEVERAL : undefined,
+    },
+  ]
 }
 
 function outlineOf(name: string, datacenter: Datacenter, field: string): Outline {

@@ -7,7 +7,12 @@ import { labelsOf } from '../../discovery/topology/settings.ts'
 import type { Reading } from '../../discovery/topology/reading.ts'
 import type { System } from '../../discovery/topology/system.ts'
 import { cassandraFacts } from './facts.ts'
-import { casskopOutlines, cassOperatorOutlines, k8ssandraOutlines } from './outlines.ts'
+import {
+  casskopOutlines,
+  cassOperatorOutlines,
+  k8ssandraOutlines,
+  scyllaOutlines,
+} from './outlines.ts'
 import { KEYSPACE_REPLICATION, LOGIN_COPIES } from './keyspaces/rules.ts'
 import { CASSANDRA, RACKDC, seedLists } from './settings.ts'
 import { CASSANDRA_PITFALLS } from './pitfalls.ts'
@@ -87,6 +92,7 @@ export const cassandraSystem: System = {
     },
     {
       repository: 'scylladb/scylla-operator',
+      outlines: scyllaOutlines,
       kinds: { 'ScyllaCluster.scylla.scylladb.com': 'scylla' },
     },
   ],

@@ -8,6 +8,7 @@ const MOVED = 'until Kubernetes starts a pod elsewhere, by default after more th
 
 export const OPERATOR_IN_ONE_ZONE: TopologyRule = {
   id: 'operator-in-one-zone',
+  needsOnlyPlaces: true,
   severity: 'high',
   summary:
     "The operator, or a tool that promotes replicas, runs in one zone. Medium while the primary is in another, and low if failover doesn't need the operator.",

@@ -46,7 +46,43 @@ const storageClass = (provisioner: string, more: object = {}): TestObject[] =>
 const APART = { size: 3, affinity: { antiAffinityTopologyKey: ZONE_LABEL } }
 const STRIMZI = [...kafka({ kafka: {} }), ...pool('broker', 3)]
 
+const scylla = (...placements: object[]): TestObject[] =>
+  maker(
+    'ScyllaCluster',
+    'scylla.scylladb.com',
+  )({
+    datacenter: {
+      racks: placements.map((placement, at) => ({ name: `r${at}`, members: 3, placement })),
+    },
+  })
+const SPREAD_MOCO = maker(
+  'MySQLCluster',
+  'moco.cybozu.com',
+)({
+  replicas: 3,
+  podTemplate: { spec: spread('app.kubernetes.io/instance', 'db') },
+})
+const mocoOperator = (count: number): TestObject[] =>
+  manifest('moco-controller', 'moco', count, { kind: 'Deployment' })
+
+test('a class that does not wait leaves the racks of an operator Pending too', () => {
+  const storageConfig = { cassandraDataVolumeClaimSpec: { storageClassName: 'disks' } }
+  const [found] = assess(
+    ring({ size: 3, racks: racks('abc'), storageConfig }),
+    storageClass('ebs.csi.aws.com'),
+  )
+  expect(found?.risks.map(({ id }) => id)).toContain('unclear-placement')
+})
+
 test.for<[string, string, TestObject[]]>([
+  ['a pinned rack of ScyllaDB', 'data-in-one-zone', scylla({ ...on(ZONE_LABEL), tolerations: [] })],
+  ['a loose rack of ScyllaDB', 'no-zone-spread', scylla({})],
+  [
+    'one pod of an operator that promotes',
+    'operator-in-one-zone',
+    [...SPREAD_MOCO, ...mocoOperator(1)],
+  ],
+  ['two pods of that operator', 'cant-tell', [...SPREAD_MOCO, ...mocoOperator(2)]],
   ['one pinned rack', 'data-in-one-zone', ring({ size: 3, racks: racks('a') })],
   ['racks in two zones', 'copies-in-one-zone', ring({ size: 6, racks: racks('aab') })],
   ['a rack without a node', 'copies-in-one-zone', ring({ size: 2, racks: racks('abc') })],

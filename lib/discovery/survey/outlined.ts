@@ -4,6 +4,7 @@ import { isZoneKey } from '../../cluster/kube/volume-affinity.ts'
 import type { ManifestObject } from '../../cluster/manifests/manifest-object.ts'
 import { isPinned } from '../topology/allowed-zones.ts'
 import { identify } from '../topology/catalog.ts'
+import { operatorsOf } from '../topology/dependencies.ts'
 import { discover, type DiscoveredDatabase } from '../topology/discover.ts'
 import { asStatefulSet, foreseenPods } from '../topology/foreseen-pods.ts'
 import { staysInSeveralZones } from '../topology/gathering.ts'
@@ -43,7 +44,9 @@ export function outlinedOf({
   )
   const foreseen = object && foreseenPods(object, all)
   if (!foreseen) return undefined
-  const { product, outlines, problem } = foreseen
+  const { product, operator, outlines, problem } = foreseen
+  const promotes = operator?.workload && operator.workload.promotes === true
+  const ofOperator = operatorsOf({ operator, promotes }, { namespace, around })
   const storage = objects.filter((one) => one.object.kind === 'StorageClass')
   const annotations = Object.fromEntries(
     Object.entries(object.metadata.annotations ?? {}).filter(
@@ -70,7 +73,9 @@ export function outlinedOf({
       .filter((proxy) => doubtAbout(proxy) === undefined)
       .flatMap((proxy) => place(proxy, proxy.name).map((found) => dependencyOn(proxy, found)))
     return place(outline, outline.part ? `${name}-${outline.part}` : name).map((found) => ({
-      subject: Object.assign(found, { topology: { ...found.topology, dependencies } }),
+      subject: Object.assign(found, {
+        topology: { ...found.topology, dependencies: [...ofOperator, ...dependencies] },
+      }),
       applies,
     }))
   })

@@ -5,7 +5,7 @@ import type { Database } from './databases.ts'
 import { presentOf, replicasFix, sharedLabels } from './fixes.ts'
 import { staysInSeveralZones } from './gathering.ts'
 import { objectOf, type Part } from './parts.ts'
-import { managementOf, partsOfOperator } from './management.ts'
+import { type Management, managementOf, partsOfOperator } from './management.ts'
 import { placedPod } from './quorum.ts'
 import type { Subject } from './rule.ts'
 import { serviceMoversOf } from './service-movers.ts'
@@ -22,7 +22,10 @@ export function dependenciesOf(database: Found): Dependency[] {
     .filter(
       ({ name, shared }) => shared.namespace === 'kube-system' && !name.includes('autoscaler'),
     )
-  const known = [...operatorsOf(database), ...failoverToolsOf(database)]
+  const known = [
+    ...operatorsOf(managementOf(database, database.around), database),
+    ...failoverToolsOf(database),
+  ]
   return [
     ...known,
     ...moversOf(database, known),
@@ -35,9 +38,11 @@ export function dependenciesOf(database: Found): Dependency[] {
 const ONLY_ONE_POD =
   'Keep its one pod, because it elects no leader. Check that Kubernetes can start that pod in another zone.'
 
-function operatorsOf(database: Found): Dependency[] {
-  const { namespace, around } = database
-  const management = managementOf(database, around)
+/** The pods of the operator, if it is known whether a failover needs them. */
+export function operatorsOf(
+  management: Pick<Management, 'operator' | 'promotes'> | undefined,
+  { namespace, around }: Pick<Found, 'namespace' | 'around'>,
+): Dependency[] {
   if (management?.promotes === undefined) return []
   const role = management.promotes ? 'promoter' : 'operator'
   const parts = partsOfOperator(management, namespace, around).filter(

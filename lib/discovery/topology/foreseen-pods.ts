@@ -2,6 +2,7 @@ import { z } from 'zod'
 import type { ManifestObject } from '../../cluster/manifests/manifest-object.ts'
 import { allOperators } from './catalog.ts'
 import type { Outline, PodGroup } from './outline.ts'
+import type { Operator } from './system.ts'
 
 type CustomObject = ManifestObject['object']
 
@@ -11,6 +12,7 @@ export interface Foreseen {
   /** Empty if the operator's record reads none, or if the object has a `problem`. */
   readonly outlines: readonly Outline[]
   readonly problem?: string
+  readonly operator?: Operator | undefined
 }
 
 /** The servers that an operator will make of an object; undefined for a kind that no record has. */
@@ -30,7 +32,11 @@ export function foreseenPods(
       (!namespace || (one.metadata.namespace || namespace) === namespace),
   )
   try {
-    return { product, outlines: operator?.outlines?.(asStored(object), beside.map(asStored)) ?? [] }
+    return {
+      product,
+      operator,
+      outlines: operator?.outlines?.(asStored(object), beside.map(asStored)) ?? [],
+    }
   } catch (error) {
     if (!(error instanceof z.ZodError)) throw error
     const [problem = ''] = error.issues.map(

@@ -92,7 +92,7 @@ export function nameOfOperator(operator: Operator): RegExp {
 
 /** All workloads of a known operator, with those of its webhooks. A copy beside the database comes first. */
 export function partsOfOperator(
-  { operator }: Management,
+  { operator }: Pick<Management, 'operator'>,
   namespace: string,
   around: Surroundings,
 ): Part[] {

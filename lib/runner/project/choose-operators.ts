@@ -19,6 +19,7 @@ import { isForOperator } from '../../discovery/recognition/recognize.ts'
 import type { TargetOptions } from './choose-target.ts'
 import { readInventory } from './manifests.ts'
 import { tellOnce } from './notices.ts'
+import { rulesToCreate, unmetNeeds } from './operator-needs.ts'
 import { refuseAll } from '../../cluster/manifests/obstacles.ts'
 
 export interface OperatorFlags {
@@ -51,14 +52,13 @@ export async function chooseOperators(
   )
   const home = request.namespace ?? databases[0]?.object.metadata.namespace
   const installations: Installation[] = []
-  for (const source of paths.length > 0 ? flagged : configured)
-    installations.push(
-      await withCertificates(
-        await readOperator(source, home ?? 'default', tellOnce),
-        installations,
-      ),
-    )
+  for (const source of paths.length > 0 ? flagged : configured) {
+    const kinds = servedKinds(installations.flatMap(({ objects }) => objects))
+    const read = await readOperator({ ...source, kinds }, home ?? 'default', tellOnce)
+    installations.push(await withCertificates(read, installations))
+  }
   refuseIncomplete(installations, databases)
+  for (const need of unmetNeeds(installations, inventories)) tellOnce(need)
   // Many operators watch only their own namespace.
   const last = installations.findLast(({ objects }) => objects.some(isWorkload))
   const beside = last?.objects.find(isWorkload)?.object.metadata.namespace ?? last?.namespace
@@ -103,11 +103,6 @@ const definitionSchema = z.object({
   }),
 })
 
-const texts = z.array(z.string()).default([])
-const roleSchema = z.object({
-  rules: z.array(z.object({ apiGroups: texts, resources: texts, verbs: texts })),
-})
-
 function refuseIncomplete(
   installations: readonly Installation[],
   databases: readonly ManifestObject[],
@@ -119,15 +114,15 @@ function refuseIncomplete(
       hint: 'Repeat --operator with the chart or the manifests of the operator itself.',
     })
   }
-  const defined = all
-    .filter(isDefinition)
-    .flatMap(({ object }) => definitionSchema.safeParse(object).data?.spec ?? [])
+  const defined = servedKinds(all)
   const problems = [...all.filter(({ object }) => !isBuiltIn(object)), ...databases].flatMap(
     ({ object, origin }) => {
       const [group, version] = (object.apiVersion ?? '').split('/')
       const served = defined
-        .filter((one) => one.group === group && one.names.kind === object.kind)
-        .flatMap(({ versions }) => versions.flatMap((one) => (one.served ? one.name : [])))
+        .filter(
+          ({ apiVersion, kind }) => apiVersion.startsWith(`${group}/`) && kind === object.kind,
+        )
+        .map(({ apiVersion }) => apiVersion.split('/')[1])
       const what = `${origin}: ${object.kind} ${object.metadata.name}`
       if (served.some((one) => one === version)) return []
       if (served.length > 0)
@@ -144,16 +139,19 @@ function refuseIncomplete(
 }
 
 /** Some operators register their kinds when they start. */
-function mayDefineKinds({ object }: ManifestObject): boolean {
-  const has = (list: readonly string[], wanted: string): boolean =>
-    list.includes(wanted) || list.includes('*')
-  return (
-    object.kind === 'ClusterRole' &&
-    (roleSchema.safeParse(object).data?.rules ?? []).some(
-      ({ apiGroups, resources, verbs }) =>
-        has(apiGroups, 'apiextensions.k8s.io') &&
-        has(resources, 'customresourcedefinitions') &&
-        has(verbs, 'create'),
+function mayDefineKinds(one: ManifestObject): boolean {
+  const rules = rulesToCreate(one, 'apiextensions.k8s.io', 'customresourcedefinitions')
+  return one.object.kind === 'ClusterRole' && rules.length > 0
+}
+
+/** The kinds that the definitions among these objects add to a cluster. */
+function servedKinds(objects: readonly ManifestObject[]): { apiVersion: string; kind: string }[] {
+  return objects
+    .filter(isDefinition)
+    .flatMap(({ object }) => definitionSchema.safeParse(object).data?.spec ?? [])
+    .flatMap(({ group, names: { kind }, versions }) =>
+      versions.flatMap(({ name, served }) =>
+        served ? { apiVersion: `${group}/${name}`, kind } : [],
+      ),
     )
-  )
 }

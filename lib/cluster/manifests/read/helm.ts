@@ -18,7 +18,15 @@ export interface HelmOptions {
   readonly parameters?: readonly string[]
   /** Adds the chart's folder `crds`, as `helm install` does. */
   readonly withDefinitions?: true
+  /** The kinds that the cluster will have besides those of Kubernetes. */
+  readonly kinds?: readonly { readonly apiVersion: string; readonly kind: string }[]
 }
+
+/** The lab stands in for these. */
+const OF_CERT_MANAGER = ['Certificate', 'Issuer', 'ClusterIssuer'].map((kind) => ({
+  apiVersion: 'cert-manager.io/v1',
+  kind,
+}))
 
 const LIMIT_MS = 2 * 60_000
 
@@ -36,14 +44,33 @@ export function releaseNameOf(folder: string): string {
 }
 
 /**
- * Renders a chart with the installed helm.
+ * Renders a chart with the installed helm. A chart is told of cert-manager only if it fails without,
+ * because its own way to make certificates needs no stand-in.
  *
  * @throws PreflightError with helm's message, or if there is no helm
  */
-export async function renderChart(
+export async function renderChart(folder: string, options: HelmOptions): Promise<string> {
+  try {
+    return await render(folder, options)
+  } catch {
+    return render(folder, { ...options, kinds: [...(options.kinds ?? []), ...OF_CERT_MANAGER] })
+  }
+}
+
+async function render(
   folder: string,
-  { values = [], namespace = 'default', name, parameters = [], withDefinitions }: HelmOptions,
+  {
+    values = [],
+    namespace = 'default',
+    name,
+    parameters = [],
+    withDefinitions,
+    kinds = [],
+  }: HelmOptions,
 ): Promise<string> {
+  const apis = new Set(
+    kinds.flatMap(({ apiVersion, kind }) => [apiVersion, `${apiVersion}/${kind}`]),
+  )
   const chart = resolve(folder)
   const files = values.map((file) => `--values=${resolve(file)}`)
   const args = [
@@ -53,6 +80,7 @@ export async function renderChart(
     `--namespace=${namespace}`,
     ...files,
     ...(withDefinitions ? ['--include-crds'] : []),
+    ...Array.from(apis, (api) => `--api-versions=${api}`),
     ...parameters,
   ]
   try {
