@@ -37,6 +37,31 @@ const status: ReplicaStatus = {
 }
 const members = [{ id: '', state: 'OFFLINE', isPrimary: false }]
 
+/** For each server the ids in its view of the group: the primary first, and in upper case if it is unreachable. */
+const groups = (...seen: string[]): ServerView[] =>
+  views(
+    ...seen.map((ids, at) => ({
+      facts: { serverId: at, serverUuid: 'abc'[at], isReadOnly: ids[0] !== 'abc'[at] },
+      members: ids.split('').map((id, place) => ({
+        id: id.toLowerCase(),
+        state: id === id.toLowerCase() ? 'ONLINE' : 'UNREACHABLE',
+        isPrimary: place === 0,
+      })),
+    })),
+  )
+
+test.for<[string, ServerView[], string[]?]>([
+  ['two groups', groups('a', 'bc', 'bc'), ['db-0', 'db-1']],
+  ['one group', groups('abc', 'abc', 'abc')],
+  ['an old primary without a majority', groups('aBC', 'bc', 'bc')],
+  ['an old primary that has not noticed yet', groups('abc', 'bc', 'bc')],
+  ['two Galera clusters', galera({ size: 1 }, { size: 2 }, { size: 2 }), ['db-0', 'db-1']],
+  ['a member of Galera without a majority', galera({ size: 1, hasQuorum: false }, { size: 2 })],
+  ['a member of Galera that catches up', galera({ state: 'Joined' }, { size: 2 })],
+])('the rivals in %s', ([, servers, expected]) => {
+  expect(healthOf(servers).rivals).toEqual(expected)
+})
+
 test('a writable replica is healthy, but is not the primary', () => {
   const servers = views({ status, members }, { members })
   expect(healthOf(servers)).toEqual({ problems: [] })

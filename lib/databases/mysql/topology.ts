@@ -1,6 +1,6 @@
 import type { ServerHealth } from '../sql-zones/server-problems.ts'
 import { galeraProblems, type GaleraView } from './driver/galera.ts'
-import { groupProblems, type GroupView } from './driver/group.ts'
+import { groupProblems, type GroupView, isGroupPrimary } from './driver/group.ts'
 import { replicaSetProblems, type ReplicaView, serverIdProblems } from './driver/replication.ts'
 
 /** All that a server says about its role. */
@@ -31,6 +31,20 @@ export function writableReplicas(servers: readonly ServerView[]): ServerView[] {
   return servers.filter(({ facts, status }) => !facts.isReadOnly && status)
 }
 
+/** Two servers that take writes, each with the majority of a cluster that the other is not in. */
+function rivalsAmong(servers: readonly ServerView[]): string[] {
+  const writers = writersOf(servers).filter((one) =>
+    one.galera ? one.galera.hasQuorum && one.galera.state === 'Synced' : isGroupPrimary(one),
+  )
+  const areApart = (a: ServerView, b: ServerView): boolean =>
+    a.galera && b.galera
+      ? a.galera.clusterId !== b.galera.clusterId || a.galera.size !== b.galera.size
+      : !a.members.some(({ id }) => b.members.some((member) => member.id === id))
+  const [first] = writers
+  const rival = first && writers.find((other) => areApart(first, other))
+  return first && rival ? [first.pod, rival.pod] : []
+}
+
 export function healthOf(servers: readonly ServerView[]): ServerHealth {
   const topology = topologyOf(servers)
   const ids = new Map(servers.map(({ pod, facts }) => [pod, facts.serverId]))
@@ -38,7 +52,9 @@ export function healthOf(servers: readonly ServerView[]): ServerHealth {
   const alone = writersOf(servers).filter(
     ({ members, galera }) => (galera?.size ?? members.length) <= 1,
   )
+  const rivals = rivalsAmong(servers)
   return {
+    ...(rivals.length > 0 && { rivals }),
     // The members of a Galera cluster may share one id.
     problems:
       topology === 'galera'

@@ -23,6 +23,17 @@ test('waits while somebody sets them up, and if they have replicated before', as
   expect(await everyMinute({ problems: [] }, alone, alone, alone)).toEqual(alone.problems)
 })
 
+test('rival primaries are certain while two looks in a row show them', async () => {
+  const deployment: Parameters<typeof serverProblems>[0] = { memory: {} }
+  const rivals = ['db-0', 'db-1']
+  const certain = []
+  for (const seen of [rivals, [], rivals, rivals, []]) {
+    await serverProblems(deployment, () => Promise.resolve({ problems: ['x'], rivals: seen }))
+    certain.push(deployment.memory.rivalPrimaries)
+  }
+  expect(certain).toEqual([undefined, undefined, undefined, rivals, undefined])
+})
+
 test('a wait for a switchover goes on when the old primary ends a connection', async () => {
   const ended = new SqlError('pg-3', 'connection', 'terminating connection')
   const look = (read: () => Promise<string>) => lookForPrimary('pg-1', read)

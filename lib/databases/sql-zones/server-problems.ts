@@ -9,6 +9,8 @@ export interface ServerHealth {
   readonly problems: readonly string[]
   /** All pods, if each takes writes and none has a link to another. */
   readonly independent?: readonly string[] | undefined
+  /** Servers that each take writes for a cluster of their own, with its majority. */
+  readonly rivals?: readonly string[]
 }
 
 /** A sidecar or an operator may set up replication only after the pods are Ready. */
@@ -18,6 +20,8 @@ declare module '../../runner/scenario/deployment/deployment-memory.ts' {
   interface DeploymentMemory {
     /** Since when the servers are independent; Infinity once they have replicated. */
     independentSinceMs?: number | undefined
+    /** The rivals of the last look. */
+    lastRivals?: readonly string[]
   }
 }
 
@@ -31,9 +35,17 @@ export async function serverProblems(
   ask: () => Promise<ServerHealth>,
   nowMs: number = performance.now(),
 ): Promise<readonly string[] | undefined> {
-  const { problems, independent } = await ask().catch((error: unknown): ServerHealth => ({
+  const {
+    problems,
+    independent,
+    rivals = [],
+  } = await ask().catch((error: unknown): ServerHealth => ({
     problems: [asState(error)],
   }))
+  // The servers don't answer at the same moment, so it takes two looks to be certain.
+  const isCertain = rivals.length > 0 && rivals.join() === memory.lastRivals?.join()
+  memory.rivalPrimaries = isCertain ? rivals : undefined
+  memory.lastRivals = rivals
   const sinceMs = problems.length === 0 ? Infinity : (memory.independentSinceMs ?? nowMs)
   if (independent && nowMs - sinceMs >= SETUP_MS) throw new NotReplicatedError(independent)
   memory.independentSinceMs = independent || sinceMs === Infinity ? sinceMs : undefined

@@ -5,7 +5,7 @@ import { listedMembers, listedNames } from '../topology/listed-members.ts'
 import { objectOf } from '../topology/parts.ts'
 import type { Finding, Rule, Subject } from '../topology/rule.ts'
 
-const FOUNDS_SECOND_CLUSTER: Rule = {
+export const FOUNDS_SECOND_CLUSTER: Rule = {
   id: 'founds-second-cluster',
   severity: 'high',
   isDoubt: true,

@@ -31,7 +31,7 @@ export function evaluateApplication(
   const own = evaluateClients({
     // Only the database's clients see which server answers, and what its servers say.
     plan: { ...plan, hasOneWriter: false },
-    course: { ...course, unavailable: [], diagnoses: [] },
+    course: { ...course, unavailable: [], diagnoses: [], rivalPrimaries: undefined },
     history: new TrialHistory(operations, false, false),
     onlyReads,
     clockUncertaintyNs: end?.clockUncertaintyNs ?? Infinity,

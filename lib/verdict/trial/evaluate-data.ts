@@ -3,6 +3,7 @@ import type { MissingWrites } from '../checkers/missing-writes.ts'
 import { checkOnePrimary } from '../checkers/one-primary.ts'
 import type { ZoneTrial } from '../../base/model/zone-trial.ts'
 import { formatDuration } from '../../base/std/text.ts'
+import { listOf } from '../../base/std/list-of.ts'
 import { meetsRpo } from '../scenario/goals.ts'
 import type { Doubt, Problem, TrialFindings } from './findings.ts'
 import type { ClientsFacts, EarlierWrites } from './record.ts'
@@ -40,6 +41,13 @@ export function evaluateData(facts: ClientsFacts): DataFindings {
   const earlier = evaluateEarlierWrites(facts.earlierWrites)
   wrong.push(...earlier.wrong)
   unknown.push(...earlier.unknown)
+  if (course.rivalPrimaries) {
+    // It comes first, because it explains the writes that are lost.
+    wrong.unshift({
+      kind: 'two-primaries',
+      text: `After the heal, ${listOf(course.rivalPrimaries)} were each the primary of a separate cluster, and open for writes.`,
+    })
+  }
   if (inDark.endsStale) {
     unknown.push({
       kind: 'stale-reads',

@@ -49,6 +49,40 @@ const withCourse = (course: Partial<TrialRecord['course']>) => ({
 const uncleared = (record: TrialRecord) =>
   untriedRisks([evaluateTrial(record).test], 'a').map(({ id }) => id)
 
+describe('two clusters after the heal', () => {
+  const split = () => ({ rivalPrimaries: () => ['db-0', 'db-1'] })
+
+  test('fail a trial whose clients saw nothing wrong, and are its first problem', async () => {
+    expect(rowOf(await recorded({}, split))).toMatchObject({
+      survived: false,
+      problems: [expect.stringContaining('db-0 and db-1 were each the primary')],
+      problemKinds: ['two-primaries'],
+      causes: [{ id: 'founds-second-cluster' }],
+    })
+  })
+
+  test('count also if the trial then breaks off', async () => {
+    const record = await recorded({}, () => ({
+      ...split(),
+      stop: () => Promise.reject(new Error('x')),
+    }))
+    expect(rowOf(record).problemKinds?.[0]).toBe('two-primaries')
+  })
+
+  test('get the fix that the manifests have shown', async () => {
+    const record = await recorded({}, split)
+    const risk: Risk = {
+      ...RISK,
+      id: 'founds-second-cluster',
+      effect: 'data-loss',
+      zones: ['a'],
+      fix: 'Once.',
+    }
+    const { causes } = rowOf({ ...record, before: { ...record.before, risks: [risk] } })
+    expect(causes).toMatchObject([{ fix: 'Once.' }])
+  })
+})
+
 describe('the result', () => {
   const idle = { ...GOOD, clients: { ...GOOD.clients, operations: [] } }
 

@@ -103,6 +103,8 @@ export interface TrialCourse {
   readonly returned?: ReturnedZone
   readonly stoppedNs?: number
   readonly notRejoined?: string
+  /** The servers that took writes for separate clusters after the heal, by their own answers. */
+  readonly rivalPrimaries?: readonly string[] | undefined
   /** What ended the trial during or after the heal. A failure before it still counts. */
   readonly error?: string
 }

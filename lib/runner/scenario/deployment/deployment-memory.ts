@@ -10,6 +10,8 @@ export interface DeploymentMemory {
   isFilled?: true
   /** Set once a recovery was awaited in vain. */
   isGivenUp?: true
+  /** Set while these servers are known to take writes for separate clusters. No wait mends that. */
+  rivalPrimaries?: readonly string[] | undefined
   /** Set once the operators' pods were moved into the primary's zone. */
   hasGatheredOperators?: true
   /** The pods, and the risks of the objects, before the first trial. */

@@ -2,12 +2,13 @@ import { clearMarks, markAtRisk, marksOf } from '../../run/health-marks.ts'
 import { stopRun, whyStopped } from '../../run/run-stop.ts'
 import { InconclusiveError, UnmetNeedError } from '../../../base/model/errors.ts'
 import { STORY } from '../../../base/model/timeline.ts'
-import { until, WaitTimeoutError } from '../../../base/std/poll.ts'
+import { poll, WaitTimeoutError } from '../../../base/std/poll.ts'
 import { DATABASE_UP } from '../clients/phases.ts'
 import type { ScenarioContext } from '../context.ts'
 import type { Deployment } from './deployment.ts'
 import { existingOf } from './read-setup.ts'
 import { findProblems } from './steady-state.ts'
+import { progressTeller } from './tell-progress.ts'
 import type { Database } from '../database.ts'
 
 /** Call it before anything that can make a running database unhealthy. However the run ends, it then says so. */
@@ -39,15 +40,8 @@ export async function awaitRecovery(
   const name = existingOf(run, state.file)?.name
   const story = (text: string): void => run.timeline.emit({ kind: STORY, text })
   if (name !== undefined) story(`Waiting until the servers of ${name} are back.`)
-  try {
-    await nodesBack()
-    await until(
-      { what: 'the database to be whole again', budget: 'ringUp', intervalMs: 1000 },
-      async () => (await findProblems(context, deployment))?.join(' ') ?? true,
-    )
-  } catch (error) {
-    if (!(error instanceof WaitTimeoutError)) throw error
-    const problem = String(error.lastSeen)
+  const problem = await lastingProblem(context, deployment, nodesBack)
+  if (problem !== undefined) {
     if (name !== undefined) stop(context, `${name} did not recover. Look after it now: ${problem}`)
     deployment.memory.isGivenUp = true
     return problem
@@ -60,6 +54,33 @@ export async function awaitRecovery(
   const text = name === undefined ? 'The database is whole again.' : 'The servers are back.'
   run.timeline.emit({ kind: DATABASE_UP, subject, text })
   return undefined
+}
+
+/** Shows what it sees while it waits. It gives up at once if the database has split. */
+async function lastingProblem(
+  context: ScenarioContext,
+  deployment: Deployment<Database>,
+  nodesBack: () => Promise<unknown>,
+): Promise<string | undefined> {
+  const tell = progressTeller(context.run)
+  const wait = {
+    what: 'the database to be whole again',
+    budget: 'ringUp',
+    intervalMs: 1000,
+  } as const
+  deployment.memory.rivalPrimaries = undefined
+  try {
+    await nodesBack()
+    return await poll(wait, async () => {
+      const seen = (await findProblems(context, deployment))?.join(' ')
+      if (seen !== undefined) tell(seen)
+      const isOver = seen === undefined || deployment.memory.rivalPrimaries !== undefined
+      return isOver ? { done: true, value: seen } : { done: false, seen }
+    })
+  } catch (error) {
+    if (!(error instanceof WaitTimeoutError)) throw error
+    return String(error.lastSeen)
+  }
 }
 
 /**

@@ -60,6 +60,7 @@ export async function recordTrial(
     ...questionsInDark(trial),
     ...(await otherZones(trial, site)),
     harm: () => context.faultState.harmWatch?.harm,
+    rivalPrimaries: () => context.state.deployment?.memory.rivalPrimaries,
     healing: (course) => {
       const { primary, layouts } = review
       const name =

@@ -41,6 +41,8 @@ export interface TrialWorld {
   survivors?(): Promise<Survivors>
   /** Why the fault is being ended to protect a running database; undefined while it isn't. */
   harm?(): Cause | undefined
+  /** After the heal: the servers that take writes for separate clusters, if that is certain. */
+  rivalPrimaries?(): readonly string[] | undefined
   /** Gets what is known when the heal begins. A run may not live to see the recovery. */
   healing?(course: TrialCourse): void
   /** Waits until no more writes can be rolled back. */
@@ -93,17 +95,22 @@ export async function runTrial(
   const fromNs = fault.beganNs
   const first = await watchDarkZone(world, plan, fromNs)
   const second = first.hasFailed ? undefined : await world.failAgain?.()
-  const { hasFailed, isApplicationDown, ...seen } = second
-    ? await watchSecondFailure(world, plan, fromNs, second)
-    : first
-  const course = {
+  const {
+    hasFailed: hasFailedInDark,
+    isApplicationDown,
+    ...seen
+  } = second ? await watchSecondFailure(world, plan, fromNs, second) : first
+  let course: TrialCourse = {
     ...seen,
     ...(await world.survivors?.()),
     lostServices: await world.lostServices(),
   }
   try {
     world.healing?.(course)
-    const notRejoined = await fault.heal(hasFailed)
+    const notRejoined = await fault.heal(hasFailedInDark)
+    const rivalPrimaries = world.rivalPrimaries?.()
+    if (rivalPrimaries) course = { ...course, rivalPrimaries }
+    const hasFailed = hasFailedInDark || rivalPrimaries !== undefined
     const returned = hasFailed ? {} : { returned: { zone: plan.zone, healedNs: world.nowNs() } }
     const since = { fromNs: course.dark.untilNs, ...returned, isApplicationDown }
     const { untilNs } = await (hasFailed
