@@ -12,6 +12,7 @@ export const CASSANDRA_CLIENTS: readonly Client[] = [
   {
     program: /^cqlsh$/,
     language: { option: /^(-e|--execute=?)/, files: /\.cql$/ },
+    libraries: /\bcassandra(\.cluster|-driver)\b/,
     understands: ({ text }, { pod }) =>
       /^(CREATE|ALTER) (KEYSPACE|SCHEMA)\b/i.test(text)
         ? !/durable_writes\W+false/i.test(text) && showsAllCopies(new Configuration([pod]))
@@ -23,6 +24,6 @@ export const CASSANDRA_CLIENTS: readonly Client[] = [
     // A restart turns these on again.
     understands: ({ text, role }) =>
       HARMLESS_COMMAND.test(text) || (role === 'preStop' && text.startsWith('disable')),
-    leaves: /^(decommission|removenode|assassinate)\b/,
+    leaves: /\b(decommission|removenode|assassinate)\b/,
   },
 ]

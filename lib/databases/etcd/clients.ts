@@ -9,6 +9,6 @@ export const ETCD_CLIENTS: readonly Client[] = [
       /^(endpoint|member (list|add|promote|update)|move-leader|get|watch|put|del|user|role|auth|alarm|defrag|compaction|snapshot (save|status)|version)\b/.test(
         text,
       ),
-    leaves: /^member remove\b/,
+    leaves: /\bmember remove\b/,
   },
 ]

@@ -17,7 +17,8 @@ const DECIDING =
 export const MYSQL_CLIENTS: readonly Client[] = [
   {
     program: /^(mysql|mariadb)$/,
-    language: { option: /^(-[BENfnrstv]*e|--execute=?)/, files: /\.sql$/ },
+    language: { option: /^(-[ABENfnrstv]*e|--execute=?)/, files: /\.sql$/ },
+    libraries: /\b(pymysql|mysql\.connector|MySQLdb|mysql2)\b/,
     understands({ text: written }, { setsUpServer }) {
       const text = written.replace(/^\/\*M?!\d* ?/, '')
       if (!/^SET /i.test(text)) return HARMLESS.test(text) && !NOT_HARMLESS.test(text)

@@ -84,7 +84,7 @@ test.each([
   [{ size: 1 }, ['db-2 is in a cluster with 1 of 3 members.']],
   [{ clusterId: 'y' }, ['The servers are in 2 clusters.']],
 ])('Galera with a member %j has the problems %j', (change, problems) => {
-  expect(healthOf(galera({}, {}, change))).toEqual({ problems })
+  expect(healthOf(galera({}, {}, change))).toMatchObject({ problems, independent: undefined })
 })
 
 test.each([

@@ -113,7 +113,8 @@ export function podConfigOf(
       }),
     ),
   ]
-  const texts = [...shellScripts, ...mounted].map(({ text }) => text)
+  const setUp = shellScripts.filter(({ role }) => SETUP_ROLES.includes(role))
+  const texts = [...setUp, ...others].map(({ text }) => text)
   const variables = started.flatMap((one) =>
     one.variables.filter(
       ({ name }) =>
@@ -146,7 +147,7 @@ export function podConfigOf(
     filesByPath: filesByPath(spec, configMaps),
     shellScripts,
     scripts: [
-      ...shellScripts.filter(({ role }) => SETUP_ROLES.includes(role)).map(({ text }) => text),
+      ...setUp.map(({ text }) => text),
       ...codeFiles.map(codeOf),
     ].filter((text) => text !== ''),
   }

@@ -20,6 +20,8 @@ export interface Client {
   readonly options?: RegExp
   /** Whether a request can't change what the loss of a zone does, or the rules take it into account. */
   readonly understands: (request: Request & { readonly text: string }, place: Place) => boolean
+  /** Matches the libraries with which a script in another language talks to the servers. */
+  readonly libraries?: RegExp
   /** Matches the requests that take a server out of its cluster for good. */
   readonly leaves?: RegExp
 }
@@ -45,8 +47,8 @@ export interface Request {
 
 type Said = Pick<Request, 'text' | 'when'>
 
-/** They run the command in their last arguments, perhaps as another user or in another pod. */
-const LAUNCHER = /^(kubectl|oc|sudo|su|runuser|chroot|xargs|trap|retry\w*)$/
+/** They run the command in their last arguments, perhaps as another user. So does `kubectl exec`. */
+const LAUNCHER = /^(sudo|su|runuser|chroot|xargs|trap|retry\w*)$/
 const STATEMENT = /(?:'[^']*'|"[^"]*"|\$\$[^]*?\$\$|[^;])+/g
 const VARIABLE = /\$(?:\{(\w+)\}|(\w+))/
 const MAX_VARIANTS = 64
@@ -103,7 +105,7 @@ function requestsIn(command: ShellCommand, role: ScriptRole, around: Around): Re
 
 function launchedBy(command: ShellCommand, { clients }: Around): ShellCommand[] {
   const { program, args, when } = command
-  if (!LAUNCHER.test(program)) return []
+  if (!LAUNCHER.test(program) && !(/^(kubectl|oc)$/.test(program) && args.includes('--'))) return []
   const start = args.includes('--') ? args.indexOf('--') + 1 : 0
   const at = args.findIndex(
     (word, index) =>

@@ -84,6 +84,8 @@ test('a setting counts alike from a file, a flag and a statement', () => {
 test.for([
   [`mysql -h db-0.db -e "${STEPS['FOUNDING']}; START GROUP_REPLICATION"`, CLEAR],
   ['mysql -h db -e "SET GLOBAL group_replication_member_expel_timeout = 3600"', UNKNOWN],
+  ['python3 -c "import pymysql; set_up()"', UNKNOWN],
+  ['kubectl -n mysql get pods', CLEAR],
   ['kubectl exec db-0 -c mysql -- mysql -e "CALL repair()"', UNKNOWN],
 ])('a Job that runs %j leaves a group with %s', ([script = '', expected]) => {
   expect(answersFor([group(':'), jobOf(script)])).toEqual([expected])
@@ -116,6 +118,7 @@ test('the doubt names its place, and no password', () => {
 test.for([
   ['nodetool decommission --force', 'leaves-cluster'],
   ['[ -e /tmp/last ] && /opt/cassandra/bin/nodetool -h localhost decommission', 'leaves-cluster'],
+  ['nodetool $OPTIONS decommission', 'leaves-cluster'],
   ['su cassandra -c "nodetool decommission"', 'leaves-cluster'],
   ['nodetool disablebinary; nodetool drain', CLEAR],
   ['echo "Never run nodetool decommission here"', CLEAR],

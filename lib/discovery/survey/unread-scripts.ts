@@ -21,13 +21,14 @@ export function aboutScripts(database: DiscoveredDatabase): string | undefined {
   const others = (clients.length === 0 ? [] : around.fromScripts(namespace, podsIn)).filter(
     ({ workload }) => !own.has(workload) && !workload.startsWith('StatefulSet/'),
   )
-  const hasClients = ({ workload, images }: PodConfig): boolean =>
-    workload.startsWith('Job/') &&
-    images.some((image) => system?.products.some((product) => product.image.test(image)))
+  const isJob = ({ workload }: PodConfig): boolean => workload.startsWith('Job/')
+  const hasClients = (pod: PodConfig): boolean =>
+    isJob(pod) && pod.images.some((image) => system?.products.some((product) => product.image.test(image)))
   const [doubt] = [
     ...config.pods.flatMap((pod) => unfollowed(pod, clients, ['postStart', 'preStop'])),
     ...config.pods.flatMap((pod) => notUnderstood(pod, clients, true)),
     ...others.flatMap((pod) => notUnderstood(pod, clients, false)),
+    ...[...config.pods, ...others.filter(isJob)].flatMap((pod) => byLibrary(pod, clients)),
     ...others.filter(hasClients).flatMap((pod) => unfollowed(pod, clients, ['start'])),
   ]
   return doubt && `${doubt} A run can tell.`
@@ -68,6 +69,13 @@ function notUnderstood(pod: PodConfig, clients: readonly Client[], isOwn: boolea
       ? []
       : `${place} tells the database something that zonefall doesn't understand: ${label}.`
   })
+}
+
+function byLibrary({ workload, scripts }: PodConfig, clients: readonly Client[]): string[] {
+  const text = scripts.join('\n')
+  return clients
+    .flatMap(({ libraries }) => libraries?.exec(text)?.[0] ?? [])
+    .map((name) => `A script of ${workload.replace('/', ' ')} talks to the database through ${name}, which zonefall doesn't follow.`)
 }
 
 function placeOf({ workload }: PodConfig, role: ScriptRole): string {

@@ -2,6 +2,8 @@ import { expect, test } from 'vitest'
 import { answersFor, manifest, object } from '../../../discovery/survey/testing/manifests.ts'
 import { pasted, surveyedFix } from '../../testing/printed-fixes.ts'
 
+/** Docker's image ignores CASSANDRA_PASSWORD, so this names the authenticator. */
+const LOGIN = { CASSANDRA_SEEDS: 'db-0.db', AUTHENTICATOR: 'PasswordAuthenticator' }
 const CQL =
   "ALTER KEYSPACE system_auth WITH replication = {'class': 'NetworkTopologyStrategy', 'datacenter1': 3};"
 
@@ -15,17 +17,15 @@ test.for<[string, string]>([
   ['echo "CQL" > /tmp/todo', 'login-copies'],
   [`cqlsh -e "${CQL.replace('system_auth', 'system_auth_old')}"`, 'login-copies'],
 ])('a Job with %j gives %s', ([script, answer]) => {
-  const env = { CASSANDRA_SEEDS: 'db-0.db', CASSANDRA_AUTHENTICATOR: 'PasswordAuthenticator' }
   const container = { command: ['sh', '-c', script.replace('CQL', CQL)] }
   expect(
     answersFor([
-      manifest('db', 'cassandra', 3, { env }),
+      manifest('db', 'cassandra', 3, { env: LOGIN }),
       manifest('init', 'tools', 1, { kind: 'Job', container }),
     ]),
   ).toEqual([answer])
 })
 
-const LOGIN = { CASSANDRA_SEEDS: 'db-0.db', CASSANDRA_PASSWORD: 'example' }
 const GOSSIP = { CASSANDRA_ENDPOINT_SNITCH: 'GossipingPropertyFileSnitch' }
 const BITNAMI = 'bitnamilegacy/cassandra:3.11'
 
