@@ -66,7 +66,8 @@ function manifestOf(workload: Workload): ManifestObject {
     },
   }[kind]
   const apiVersion = kind === 'Job' ? 'batch/v1' : 'apps/v1'
-  return { object: { apiVersion, kind, metadata: { name, namespace }, spec }, origin: name }
+  const object = { apiVersion, kind, metadata: { name, namespace }, spec }
+  return { object, origin: name }
 }
 
 /** The workloads as a run deploys them, in a namespace of its own. */

@@ -1,6 +1,7 @@
 import { posix } from 'node:path'
 import type { V1Container, V1PodTemplateSpec, V1Volume } from '@kubernetes/client-node'
 import { type Fact, guessed, parsed } from '../../base/model/fact.ts'
+import { isIgnored } from './ignored-variables.ts'
 import { withoutComments } from './in-text.ts'
 import { parseScript } from './shell.ts'
 import { isEntryPoint, isShellFile, withoutWrappers } from './shell/programs.ts'
@@ -73,24 +74,16 @@ export function imageOf({ image = '' }: { readonly image?: string | undefined })
   return image.split('/').at(-1)?.split(/[:@]/)[0] ?? ''
 }
 
-/** `library/mysql` for `mysql:8.4`, and `bitnami/mysql` for `example.com/bitnami/mysql`. */
-export function repositoryOf({ image = '' }: V1Container): string {
-  const [name = '', folder = 'docker.io'] = image.split('/').toReversed()
-  return `${folder === 'docker.io' ? 'library' : folder}/${name.split(/[:@]/)[0]}`
-}
-
 export function dataOf(configMap: object | undefined): ReturnType<ConfigMaps> {
   const data = configMap && 'data' in configMap ? configMap.data : undefined
   if (typeof data !== 'object' || data === null) return undefined
   return Object.fromEntries(Object.entries(data).map(([key, text]) => [key, String(text)]))
 }
 
-/** @param isIgnored whether the entry point of a container's image is known to ignore a variable */
 export function podConfigOf(
   workload: string,
   { metadata, spec }: V1PodTemplateSpec,
   configMaps: ConfigMaps,
-  isIgnored: (container: V1Container, variable: string) => boolean = () => false,
 ): PodConfig {
   const { containers = [], initContainers = [] } = spec ?? {}
   const all = [...initContainers, ...containers]
@@ -146,10 +139,9 @@ export function podConfigOf(
     codeFiles: codeFiles.map((file) => ({ name: file.name, text: codeOf(file) })),
     filesByPath: filesByPath(spec, configMaps),
     shellScripts,
-    scripts: [
-      ...setUp.map(({ text }) => text),
-      ...codeFiles.map(codeOf),
-    ].filter((text) => text !== ''),
+    scripts: [...setUp.map(({ text }) => text), ...codeFiles.map(codeOf)].filter(
+      (text) => text !== '',
+    ),
   }
 }
 

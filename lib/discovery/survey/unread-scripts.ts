@@ -23,7 +23,8 @@ export function aboutScripts(database: DiscoveredDatabase): string | undefined {
   )
   const isJob = ({ workload }: PodConfig): boolean => workload.startsWith('Job/')
   const hasClients = (pod: PodConfig): boolean =>
-    isJob(pod) && pod.images.some((image) => system?.products.some((product) => product.image.test(image)))
+    isJob(pod) &&
+    pod.images.some((image) => system?.products.some((product) => product.image.test(image)))
   const [doubt] = [
     ...config.pods.flatMap((pod) => unfollowed(pod, clients, ['postStart', 'preStop'])),
     ...config.pods.flatMap((pod) => notUnderstood(pod, clients, true)),
@@ -75,7 +76,10 @@ function byLibrary({ workload, scripts }: PodConfig, clients: readonly Client[])
   const text = scripts.join('\n')
   return clients
     .flatMap(({ libraries }) => libraries?.exec(text)?.[0] ?? [])
-    .map((name) => `A script of ${workload.replace('/', ' ')} talks to the database through ${name}, which zonefall doesn't follow.`)
+    .map(
+      (name) =>
+        `A script of ${workload.replace('/', ' ')} talks to the database through ${name}, which zonefall doesn't follow.`,
+    )
 }
 
 function placeOf({ workload }: PodConfig, role: ScriptRole): string {

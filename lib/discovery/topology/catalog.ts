@@ -1,4 +1,5 @@
 import { setOperatorObjects } from '../../cluster/manifests/operator-objects.ts'
+import { setStockImages } from '../server-config/ignored-variables.ts'
 import { imageOf } from '../server-config/pod-config.ts'
 import type { CustomResource, Operator, Product, System } from './system.ts'
 
@@ -7,6 +8,7 @@ let systems: readonly System[] | undefined
 /** Makes zonefall's own systems known in this process. The core imports none of them. */
 export function setSystems(all: readonly System[]): void {
   systems = all
+  setStockImages(all.flatMap(({ stockImage }) => stockImage ?? []))
   setOperatorObjects(allOperators().flatMap(({ objects }) => objects ?? []))
 }
 

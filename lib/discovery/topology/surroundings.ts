@@ -1,6 +1,5 @@
 import type {
   KubernetesObject,
-  V1Container,
   V1LabelSelector,
   V1Pod,
   V1PodDisruptionBudget,
@@ -9,14 +8,7 @@ import type {
 } from '@kubernetes/client-node'
 import { selects } from '../../cluster/scheduling/pod-neighbours.ts'
 import { Configuration } from '../server-config/configuration.ts'
-import {
-  type ConfigMaps,
-  dataOf,
-  imageOf,
-  podConfigOf,
-  repositoryOf,
-} from '../server-config/pod-config.ts'
-import { systemOfImage } from './catalog.ts'
+import { type ConfigMaps, dataOf, imageOf, podConfigOf } from '../server-config/pod-config.ts'
 import { cached, NodeIndex } from './node-index.ts'
 import { jobsOf, type Part, partsOf } from './parts.ts'
 import type { ClusterView } from './read-cluster.ts'
@@ -129,13 +121,8 @@ export class Surroundings {
 
   #configOf(namespace: string, name: string, template: V1PodTemplateSpec): Configuration {
     const configMaps: ConfigMaps = (map) => dataOf(this.object('ConfigMap', namespace, map))
-    return new Configuration([podConfigOf(name, template, configMaps, isIgnored)])
+    return new Configuration([podConfigOf(name, template, configMaps)])
   }
-}
-
-function isIgnored(container: V1Container, variable: string): boolean {
-  const stock = systemOfImage(container)?.stockImage
-  return stock?.ignores?.test(variable) === true && stock.name.test(repositoryOf(container))
 }
 
 /** Finds the objects that select a pod. Each is filed under the rarest label that it asks for. */

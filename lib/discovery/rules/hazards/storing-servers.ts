@@ -1,7 +1,7 @@
 import type { V1Container, V1Volume } from '@kubernetes/client-node'
 import { mountsOf } from '../../../cluster/kube/mounts.ts'
 import type { Configuration } from '../../server-config/configuration.ts'
-import { repositoryOf } from '../../server-config/pod-config.ts'
+import { repositoryOf } from '../../server-config/ignored-variables.ts'
 import { prefer } from '../../../base/std/prefer.ts'
 import { identify } from '../../topology/catalog.ts'
 import type { DiscoveredDatabase } from '../../topology/discover.ts'
