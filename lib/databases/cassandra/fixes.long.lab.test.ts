@@ -8,7 +8,12 @@ import { startNode } from './driver/testing/real-node.ts'
 import { keyspaceRisks } from './keyspaces/keyspace-risks.ts'
 import { CASSANDRA_PITFALLS } from './pitfalls.ts'
 
-const LOGIN = { CASSANDRA_SEEDS: '127.0.0.1', CASSANDRA_AUTHENTICATOR: 'PasswordAuthenticator' }
+const LOGIN = {
+  CASSANDRA_SEEDS: '127.0.0.1',
+  CASSANDRA_AUTHENTICATOR: 'PasswordAuthenticator',
+  // For the survey, which knows that Docker's image ignores the other one.
+  AUTHENTICATOR: 'PasswordAuthenticator',
+}
 /** If `nodetool` misses the end of a quick repair, it asks for the result only after five minutes. */
 const POLL_SOON = 'JAVA_TOOL_OPTIONS=-Dcassandra.nodetool.jmx_notification_poll_interval_seconds=5'
 
