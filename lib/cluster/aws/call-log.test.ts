@@ -47,7 +47,7 @@ test("a refused call has AWS's code, and not its message", async () => {
   expect(JSON.stringify(calls)).not.toContain('canary')
 })
 
-test("a call without an answer has the system's code, also with the older client of FIS", async () => {
+test("a call without an answer has the system's code, also with the client of FIS", async () => {
   const closed = await scriptedEc2({}, 0)
   await closed[Symbol.asyncDispose]()
   const access = {

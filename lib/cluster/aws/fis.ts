@@ -44,14 +44,8 @@ export interface Fis {
 
 /** Connects to FIS. Loads the SDK only now. */
 export async function connectFis(access: AwsAccess): Promise<Fis> {
-  const [sdk, { STSClient }] = await Promise.all([
-    import('@aws-sdk/client-fis'),
-    import('@aws-sdk/client-sts'),
-  ])
-  const options = clientOptions(access)
-  // This SDK client is older than the others and doesn't know all ways to log in.
-  const { credentials } = new STSClient(options).config
-  const client = await instrumented(new sdk.FisClient({ ...options, credentials }))
+  const sdk = await import('@aws-sdk/client-fis')
+  const client = await instrumented(new sdk.FisClient(clientOptions(access)))
 
   const find = async (token: string) => {
     for await (const page of sdk.paginateListExperiments({ client, pageSize: 100 }, {})) {
