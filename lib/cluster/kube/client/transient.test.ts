@@ -127,8 +127,18 @@ const deleteNode = (): Promise<unknown> => patient.core.deleteNode({ name: 'a' }
 
 test('a read is repeated after a 5xx and a connection that breaks, but only a few times', async () => {
   expect(await outcome([503, 'reset', 'half, then the end', 200], readNode)).toEqual([200, 4])
-  expect(await outcome([503], readNode)).toEqual([503, 5])
+  expect(await outcome([503], readNode)).toEqual([503, 6])
   expect(await outcome([403, 200], readNode)).toEqual([403, 1])
+})
+
+test('a dry run and a question about a permission are repeated like a read', async () => {
+  const dryRun = (): Promise<unknown> => patient.core.createNode({ body: {}, dryRun: 'All' })
+  const ask = (): Promise<unknown> =>
+    patient.auth.createSelfSubjectAccessReview({ body: { spec: {} } })
+  expect(await outcome(['reset', 'half, then the end', 200], dryRun)).toEqual([200, 3])
+  expect(await outcome(['reset', 503, 200], ask)).toEqual([200, 3])
+  const create = (): Promise<unknown> => patient.core.createNode({ body: {} })
+  expect(await outcome(['reset', 200], create)).toEqual([undefined, 1])
 })
 
 test('Retry-After is obeyed, and one beyond the time limit ends the call', async () => {

@@ -49,7 +49,7 @@ export class TransientApiError extends ApiError {
 
 /**
  * An HTTP library for client-node's clients that throws an ApiError for each answer that is no
- * success. If a GET fails temporarily (no connection, time-out, 429, 5xx, an incomplete answer), it
+ * success. If a read fails temporarily (no connection, time-out, 429, 5xx, an incomplete answer), it
  * throws a TransientApiError. Calls that change something never do, because the change may have
  * happened. Each call has one try.
  *
@@ -62,9 +62,9 @@ export function transientAware(
   return wrapHttpLibrary({ send: (request) => sendOnce(connections, request, timeoutMs) })
 }
 
-/** The pause after the first try. It doubles, so that five tries bridge 4.5 s. */
+/** The pause after the first try. It doubles, so that six tries bridge 9.3 s. */
 const FIRST_PAUSE_MS = 300
-const RETRIES = 4
+const RETRIES = 5
 /** The share of a call's time limit in which a try may begin. The rest is left for its answer. */
 const SHARE_FOR_RETRIES = 2 / 3
 
@@ -118,8 +118,11 @@ function mayRepeat(request: RequestContext, error: ApiError): boolean {
   return DROPS.some((code) => isCausedByErrno(error, code))
 }
 
+/** Dry runs and questions about permissions count too, because they store nothing. */
 function isRead(request: RequestContext): boolean {
-  return request.getHttpMethod() === HttpMethod.GET
+  if (request.getHttpMethod() === HttpMethod.GET) return true
+  const { pathname, searchParams } = new URL(request.getUrl())
+  return searchParams.has('dryRun') || pathname.includes('/apis/authorization.k8s.io/')
 }
 
 async function sendOnce(
