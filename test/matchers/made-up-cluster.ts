@@ -29,6 +29,8 @@ export class MadeUpCluster {
   readonly pods = new Map<string, V1Pod>()
   readonly claims = new Map<string, V1PersistentVolumeClaim>()
   readonly volumes = new Map<string, V1PersistentVolume>()
+  /** Each has one node. */
+  readonly zones = new Set(ZONES.map(({ name }) => name))
   readonly cordoned = new Set<string>()
   /** What the servers say is wrong. */
   problems: string[] | undefined
@@ -179,7 +181,7 @@ export class MadeUpCluster {
   #cluster(): object {
     const nodes = (): Map<string, object> =>
       new Map(
-        ZONES.map(({ name: zone }) => [
+        [...this.zones].map((zone) => [
           `node-${zone}`,
           {
             metadata: { name: `node-${zone}`, labels: { [ZONE]: zone } },

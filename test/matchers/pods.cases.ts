@@ -90,6 +90,21 @@ const leaves = checking((pod) => pod.toHaveLeftItsClaimBehind())
 export const cases: Cases = {
   'PodExpectations.toStayPending': [
     ['true', /stayed Pending for 60/, pending({ beforeCheck: waits })],
+    [
+      'true',
+      /stayed Pending .* 0\/3 nodes/,
+      pending({ beforeCheck: waits, meanwhile: ({ zones }) => zones.add('d') }),
+    ],
+    [
+      'true',
+      /stayed Pending .* 2 node/,
+      pending({ beforeCheck: waits, meanwhile: ({ zones }) => zones.delete('c') }),
+    ],
+    [
+      'false',
+      /Nothing keeps the pod off node node-a/,
+      pending({ beforeCheck: waits, meanwhile: ({ cordoned }) => cordoned.clear() }),
+    ],
     ['false', /was bound to node node-a/, pending({ beforeCheck: waits, meanwhile: isReplaced })],
     ['false', /The scheduler said/, pending({ beforeCheck: waitsFor('3 Insufficient cpu') })],
     ['empty', /No replacement/, pending({ beforeCheck: goes })],

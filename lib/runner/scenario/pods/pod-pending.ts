@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util'
 import { type Cluster, orAbsent } from '../../../cluster/kube/client/cluster.ts'
 import {
   expectedReasons,
@@ -53,7 +54,7 @@ export async function toStayPending(pod: ScenarioPod, options: PendingOptions): 
   const heldMs = Math.round(performance.now() - heldFromMs)
   refuseBinding(pod, binding, heldMs)
   const still = await refuseBound(pod, heldMs)
-  const last = await explained(pod, recorder, oldUid, namespace, reasons)
+  const last = await explained(pod, recorder, oldUid, namespace, reasons, first.expected)
   const gaps = recorder.gaps.filter(({ atMs }) => atMs >= heldFromMs).map(({ why }) => why)
   const problem = recorder.problem === undefined ? [] : [recorder.problem]
   conclude(context.control, CHECK, SchedulingError, {
@@ -88,13 +89,19 @@ async function untilReplaced(
   }
 }
 
-/** Waits until the scheduler gives the reasons that follow from the live nodes. */
+/**
+ * Waits until the scheduler gives the reasons that follow from the live nodes.
+ *
+ * @param proven the nodes for which it has given them before. It may not look at the pod again when
+ * other nodes come or go. Its message is then out of date, and it's enough that no node is open.
+ */
 async function explained(
   pod: ScenarioPod,
   recorder: PodRecorder,
   oldUid: string,
   namespace: string,
   reasons: ExpectedReasons,
+  proven?: readonly NodeReasons[],
 ): Promise<{ message: string; expected: readonly NodeReasons[] }> {
   const { name, context } = pod
   let problems: readonly string[] = []
@@ -110,6 +117,10 @@ async function explained(
         }
         const explanation = parseSchedulerMessage(message)
         const expected = await deriveReasons(context.snapshot(), namespace, name, reasons)
+        const haveChanged = proven !== undefined && !isDeepStrictEqual(expected, proven)
+        if (haveChanged && expected.every(({ admissible }) => admissible.length > 0)) {
+          return { done: true, value: { message, expected } }
+        }
         const judged = explanation
           ? judgeExplanation(explanation, expected)
           : { verdict: 'unknown', problems: ['The message has a form that is not known.'] }
