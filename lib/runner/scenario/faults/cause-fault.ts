@@ -10,6 +10,7 @@ import { EarlyEnd } from './early-end.ts'
 import { Guards } from './guards.ts'
 import { refuseBound } from '../pods/pod-pending.ts'
 import { HarmWatch } from './harm-watch.ts'
+import { keepZoneClosed } from './keep-zone-closed.ts'
 import { printAs } from '../../worker/details/printed-form.ts'
 import type { ClusterSnapshot } from '../../../cluster/kube/snapshot.ts'
 
@@ -50,7 +51,11 @@ export async function causeFault<Params, Plan extends FaultPlan, Effect extends 
     context.hasCausedFault = true
     await closeSessions(context, plan)
     noteSeen = context.control.fault?.(fault.name)
-    const effect = await seams.fault(context, plan, inject)
+    const made = await seams.fault(context, plan, inject)
+    const effect = keepZoneClosed(context, fault, plan, made, {
+      over: early.signal,
+      refuse: () => params(context.snapshot()),
+    })
     early.injected(plan, effect)
     guards.outage.watch(effect, early)
     guards.gate.injected(effect)

@@ -1,0 +1,68 @@
+import { setTimeout as delay } from 'node:timers/promises'
+import { NOTICE } from '../../../base/model/timeline.ts'
+import { messageOf } from '../../../base/std/message-of.ts'
+import { ZONE_LABEL } from '../../../cluster/kube/volume-affinity.ts'
+import { liveZones } from '../../../cluster/targets/live-zones.ts'
+import { cordonNodes } from '../../../faults/cordon-zone.ts'
+import type { AnyFault, FaultEffect, FaultPlan } from '../../../faults/fault.ts'
+import type { ScenarioContext } from '../context.ts'
+
+/** A new node takes no pods until it is Ready, which takes several times as long. */
+const INTERVAL_MS = 1000
+
+interface Limits {
+  /** Aborted before the heal. */
+  readonly over: AbortSignal
+  /** Throws if the fault may not hit the nodes that the zone has now. */
+  readonly refuse: () => Promise<unknown>
+}
+
+/**
+ * Cordons the nodes in scope that join a cordoned zone. Otherwise the zone would be open again as
+ * soon as its group grows or replaces a node.
+ *
+ * @returns the effect, whose list of changes grows, so that the heal opens the new nodes too
+ */
+export function keepZoneClosed<Effect extends FaultEffect>(
+  context: ScenarioContext,
+  fault: Pick<AnyFault, 'closesNodesBy'>,
+  { touches }: FaultPlan,
+  effect: Effect,
+  { over, refuse }: Limits,
+): Effect {
+  const zone = touches.find((item) => item.startsWith('zone/'))?.slice('zone/'.length)
+  if (fault.closesNodesBy !== 'cordon' || zone === undefined) return effect
+  const { faultContext, run } = context
+  const changes = [...effect.changes]
+  // The planned nodes stay open if somebody opens them: that person wants the fault to end.
+  const known = new Set(touches)
+  const tell = (text: string): void => run.timeline.emit({ kind: NOTICE, text })
+
+  const close = async (name: string): Promise<void> => {
+    const inScope = await liveZones(run.cluster, run.target, faultContext.aws)
+    if (!inScope.some(({ nodes }) => nodes.some((node) => node.name === name))) return
+    await refuse()
+    if (over.aborted) return
+    const made = await cordonNodes(faultContext, [{ name, wasUnschedulable: false }])
+    if (over.aborted) return faultContext.takeBack(made)
+    changes.push(...made)
+    tell(`Node ${name} has joined the zone ${zone}, and is cordoned too.`)
+  }
+  const keepClosing = async (): Promise<void> => {
+    while (await delay(INTERVAL_MS, true, { signal: over }).catch(() => false)) {
+      const { items } = await run.cluster.core
+        .listNode({ labelSelector: `${ZONE_LABEL}=${zone}` })
+        .catch(() => ({ items: [] }))
+      for (const { metadata: { name = '' } = {} } of items) {
+        if (known.has(`node/${name}`)) continue
+        known.add(`node/${name}`)
+        await close(name).catch((error: unknown) =>
+          tell(`The new node ${name} of the zone ${zone} stays open. ${messageOf(error)}`),
+        )
+      }
+    }
+  }
+  const closing = keepClosing()
+  context.atEnd(() => closing)
+  return { ...effect, changes }
+}
