@@ -86,6 +86,7 @@ export const SUITES: Readonly<Record<string, readonly string[]>> = {
   'test/matchers/': [],
   'test/mutants/': [],
   'test/neighbours/': [],
+  'test/nights/': [],
   'test/placement/': [],
   'test/releases/': [],
   'test/replays/': [],

@@ -1,0 +1,136 @@
+import { appendFileSync, globSync, readFileSync } from 'node:fs'
+import { cp, mkdir, mkdtemp, readFile, writeFile } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterAll, beforeAll, expect, onTestFailed, test } from 'vitest'
+import { z } from 'zod'
+import { plainShape } from '../../lib/base/model/lab-shape.ts'
+import { accessPolicies } from '../../lib/cluster/aws/access-policy.ts'
+import { startNewEksCluster } from '../benches/new-eks-cluster.ts'
+import { LAB } from '../benches/restricted-access.ts'
+import { type LiveCluster, makeLive } from './live-cluster.ts'
+import { type Morning, spendNight } from './night.ts'
+import settings from './project/zonefall.config.ts'
+import { cancelOf, type Night, scheduleNights, ZONES } from './schedule.ts'
+
+/** Nights in a row on one cluster where life goes on. CONTRIBUTING.md explains the variables. */
+const {
+  ZONEFALL_SEED: seed,
+  ZONEFALL_NIGHTS: count,
+  ZONEFALL_NIGHTS_DATABASE: database,
+  ZONEFALL_LAB: labName,
+} = z
+  .object({
+    ZONEFALL_SEED: z.string().default('1'),
+    ZONEFALL_NIGHTS: z.coerce.number().int().positive().default(3),
+    ZONEFALL_NIGHTS_DATABASE: z.enum(['etcd', 'cassandra']).default('etcd'),
+    ZONEFALL_LAB: z.string().default('nights'),
+  })
+  .parse(process.env)
+
+const NIGHTS = scheduleNights(seed, count)
+const LONG = { timeout: 45 * 60_000 }
+const SMOKE_FAULTS = ['cordon-zone', 'detach-volume', 'terminate-instance']
+
+const stack = new AsyncDisposableStack()
+let cluster: LiveCluster
+let out: string
+
+function log(text: string): void {
+  const line = `${new Date().toISOString()} ${text}`
+  console.log(line)
+  appendFileSync(join(out, 'nights.log'), `${line}\n`)
+}
+
+beforeAll(async () => {
+  out = await mkdtemp(join(tmpdir(), 'zonefall-nights-'))
+  log(`${count} nights of ${database} with the seed ${seed}. Their folders stay in ${out}.`)
+  await writeFile(join(out, 'schedule.json'), JSON.stringify(NIGHTS, undefined, 2))
+  const lab = await startNewEksCluster({
+    name: labName,
+    unkind: true,
+    images: [database === 'etcd' ? 'etcd' : 'cassandra-5.0'],
+    shape: {
+      ...plainShape(),
+      pools: ZONES.map((zone) => ({ labels: {}, zones: [zone], nodesPerZone: 1 })),
+    },
+    policies: await accessPolicies({
+      ...LAB,
+      namespace: 'zonefall-*',
+      nodeGroups: settings.nodeGroups,
+      subnetIds: [1, 2, 3].map((zone) => `subnet-0000000000000000${zone}`),
+    }),
+  })
+  log('The lab is up.')
+  cluster = stack.use(await makeLive(stack.use(lab), labName))
+}, LONG.timeout)
+afterAll(() => stack.disposeAsync())
+
+/** Spends a night in a new folder. Without the scenarios of etcd, the default run is Cassandra's. */
+async function spend(night: Night, args: readonly string[] = []): Promise<Morning> {
+  const name = `night-${night.number}`
+  const folder = join(out, name)
+  await mkdir(folder)
+  for (const file of ['zonefall.config.ts', ...(database === 'etcd' ? ['scenarios'] : [])]) {
+    await cp(join(import.meta.dirname, 'project', file), join(folder, file), { recursive: true })
+  }
+  onTestFailed(() => {
+    for (const file of globSync(join(folder, '*.log'))) console.log(readFileSync(file, 'utf8'))
+  })
+  log(`${name} begins`)
+  const morning = await spendNight(cluster, night, {
+    folder,
+    args: ['--seed', `${seed}-${night.number}`, ...args],
+    log: (text) => log(`${name} ${text}`),
+  })
+  log(`${name} is over: ${JSON.stringify(morning)}`)
+  return morning
+}
+
+const resultsWith = ({ report }: Morning, ...outcomes: readonly string[]): unknown[] =>
+  (report?.results ?? []).filter(({ outcome }) => outcomes.includes(outcome))
+
+/** The faults that were injected under the clients' load, in scenarios with this outcome. */
+const faultsWith = ({ report }: Morning, outcome: string): string[] =>
+  (report?.faultSummary ?? [])
+    .filter((row) => row.isInjected && row.hadClients && row.outcome === outcome)
+    .flatMap(({ faults }) => faults)
+
+function expectPass(morning: Morning): void {
+  expect.soft(resultsWith(morning, 'fail', 'unknown', 'skipped')).toEqual([])
+  expect.soft(faultsWith(morning, 'pass')).toEqual(expect.arrayContaining(SMOKE_FAULTS))
+  expect.soft(morning.exitCode).toBe(0)
+}
+
+/** A run may end before a late cancel, or be stopped before it has a report. */
+function expectStop(morning: Morning, night: Night): void {
+  expect.soft(resultsWith(morning, 'fail')).toEqual([])
+  expect.soft([0, 143, undefined]).toContain(morning.report?.exitCode)
+  expect.soft(cancelOf(night) === 'kill' ? [0, null] : [0]).toContain(morning.exitCode)
+}
+
+// Each is a test of its own, so the nights go on after a bad one.
+for (const night of NIGHTS) {
+  const cancel = cancelOf(night)
+  const ending = cancel ? `ends by a ${cancel}` : 'passes with all faults'
+  const expectEnding = cancel ? expectStop : expectPass
+  test(`night ${night.number} ${ending}, and harms nothing`, LONG, async () => {
+    const morning = await spend(night)
+    expectEnding(morning, night)
+    expect(morning.findings).toEqual([])
+  })
+}
+
+test('in one more night, a database with only two servers fails', LONG, async () => {
+  const manifests = join(out, 'two-servers')
+  await cp(join(import.meta.dirname, '../../manifests', database), manifests, { recursive: true })
+  for (const file of globSync(join(manifests, '*statefulset.yaml'))) {
+    const text = await readFile(file, 'utf8')
+    await writeFile(file, text.replace('replicas: 3', 'replicas: 2').replace(/,etcd-2=\S+/, ''))
+  }
+  const night = scheduleNights(seed, count + 1).at(-1)!
+  const morning = await spend(night, [`--manifests=${manifests}`, `${database}/failover/cordon`])
+  expect.soft(morning.findings).toEqual([])
+  expect.soft(faultsWith(morning, 'fail')).toContain('cordon-zone')
+  expect(morning.exitCode).toBe(1)
+})

@@ -1,0 +1,151 @@
+import { once } from 'node:events'
+import http, { type IncomingMessage, type ServerResponse } from 'node:http'
+import https from 'node:https'
+import net, { type Socket } from 'node:net'
+import { type Duplex, pipeline } from 'node:stream'
+import tls, { type SecureContextOptions } from 'node:tls'
+
+export interface Refusal {
+  readonly status: number
+  readonly headers: Readonly<Record<string, string>>
+  readonly body: string
+}
+
+export interface RelayOptions {
+  /** The URL of a server on 127.0.0.1. */
+  readonly upstream: string
+  /** The server's answer to a request that it throttles; undefined if it never throttles that one. */
+  readonly throttled: (request: IncomingMessage) => Refusal | undefined
+  /** They replace the request's headers of the same names, which are in lower case. */
+  readonly headers?: Readonly<Record<string, string>>
+  /** With this, both sides use TLS: the relay's own certificate, and its login to the server. */
+  readonly tls?: { readonly own: SecureContextOptions; readonly login: SecureContextOptions }
+}
+
+type Trouble = 'drop' | 'throttle'
+
+/** An HTTP relay on 127.0.0.1, which also passes on watches and WebSockets. */
+export interface Relay extends AsyncDisposable {
+  readonly url: string
+  /**
+   * Begins to reset all connections, open and new ones, or to throttle requests.
+   *
+   * @returns a function that ends this trouble, and says how many connections or requests it hit
+   */
+  begin(trouble: Trouble): () => number
+}
+
+/** As long as the API server keeps an idle connection. */
+const IDLE_MS = 90_000
+
+export async function startRelay(options: RelayOptions): Promise<Relay> {
+  const place = { host: '127.0.0.1', port: Number(new URL(options.upstream).port) }
+  const login = options.tls?.login
+  const agent = new (login ? https : http).Agent({ keepAlive: true, ...login })
+  const sockets = new Set<Socket>()
+  const troubles = new Set<{ readonly kind: Trouble; hits: number }>()
+
+  const isHitBy = (kind: Trouble): boolean => {
+    const active = [...troubles].filter((one) => one.kind === kind)
+    for (const one of active) one.hits += 1
+    return active.length > 0
+  }
+  const resetIfDropping = (socket: Socket): void => {
+    if (!socket.destroyed && isHitBy('drop')) socket.resetAndDestroy()
+  }
+
+  const passOn = (request: IncomingMessage, response: ServerResponse): void => {
+    const refusal = options.throttled(request)
+    if (refusal && isHitBy('throttle')) {
+      response.writeHead(refusal.status, refusal.headers).end(refusal.body)
+      return
+    }
+    const { method, url: path } = request
+    const headers = { ...request.headers, ...options.headers }
+    const call = (login ? https : http).request({ ...place, agent, method, path, headers })
+    call.on('error', () => response.destroy())
+    call.on('response', (answer) => {
+      // A watch may say nothing for a long time.
+      response.writeHead(answer.statusCode ?? 502, answer.headers).flushHeaders()
+      pipeline(answer, response, () => undefined)
+    })
+    response.on('close', () => {
+      if (!response.writableFinished) call.destroy()
+    })
+    request.pipe(call)
+  }
+
+  const tunnel = (request: IncomingMessage, client: Duplex, head: Buffer): void => {
+    const server = login ? tls.connect({ ...place, ...login }) : net.connect(place)
+    const lines = Object.entries({ ...request.headers, ...options.headers }).map(
+      ([name, value]) => `${name}: ${String(value)}\r\n`,
+    )
+    server.setNoDelay(true)
+    server.write(`${request.method} ${request.url} HTTP/1.1\r\n${lines.join('')}\r\n`)
+    server.write(head)
+    client.pipe(server).pipe(client)
+    client.on('error', () => server.destroy()).on('close', () => server.destroy())
+    server.on('error', () => client.destroy())
+  }
+
+  const listener: http.Server = options.tls
+    ? https.createServer(options.tls.own, passOn)
+    : http.createServer(passOn)
+  listener.keepAliveTimeout = IDLE_MS
+  listener.on('upgrade', tunnel).on('connection', (socket) => {
+    sockets.add(socket.on('close', () => sockets.delete(socket)))
+    resetIfDropping(socket)
+  })
+  await once(listener.listen(0, place.host), 'listening')
+  const address = listener.address()
+  if (address === null || typeof address === 'string') throw new Error('The relay has no port.')
+
+  return {
+    url: `${options.tls ? 'https' : 'http'}://${place.host}:${address.port}`,
+    begin(kind) {
+      const trouble = { kind, hits: 0 }
+      troubles.add(trouble)
+      for (const socket of sockets) resetIfDropping(socket)
+      return () => {
+        troubles.delete(trouble)
+        return trouble.hits
+      }
+    },
+    async [Symbol.asyncDispose]() {
+      for (const socket of sockets) socket.destroy()
+      agent.destroy()
+      await once(listener.close(), 'close')
+    },
+  }
+}
+
+/** The answer of API Priority and Fairness, which lets the streams to pods through. */
+export function throttledByKubernetes({ url = '' }: IncomingMessage): Refusal | undefined {
+  if (/\/pods\/[^/]+\/(attach|exec|log|portforward|proxy)\b/.test(url)) return undefined
+  return {
+    status: 429,
+    headers: { 'retry-after': '1', 'content-type': 'text/plain; charset=utf-8' },
+    body: 'Too many requests, please try again later.\n',
+  }
+}
+
+/** Each of AWS's protocols has its own error. The signature names the service. */
+export function throttledByAws({ headers }: IncomingMessage): Refusal {
+  const service = /\/([^/]+)\/aws4_request/.exec(headers.authorization ?? '')?.[1] ?? ''
+  const xml = { 'content-type': 'text/xml' }
+  if (service === 'ec2') {
+    const error = '<Code>RequestLimitExceeded</Code><Message>Request limit exceeded.</Message>'
+    const body = `<Response><Errors><Error>${error}</Error></Errors></Response>`
+    return { status: 503, headers: xml, body }
+  }
+  if (['autoscaling', 'iam', 'sts'].includes(service)) {
+    const error = '<Type>Sender</Type><Code>Throttling</Code><Message>Rate exceeded</Message>'
+    const body = `<ErrorResponse><Error>${error}</Error></ErrorResponse>`
+    return { status: 400, headers: xml, body }
+  }
+  return {
+    status: 429,
+    headers: { 'content-type': 'application/json', 'x-amzn-errortype': 'ThrottlingException' },
+    body: '{"message":"Rate exceeded"}',
+  }
+}

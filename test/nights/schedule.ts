@@ -1,0 +1,141 @@
+import { createHash } from 'node:crypto'
+
+export const ZONES = ['us-east-1a', 'us-east-1b', 'us-east-1c'] as const
+export type Zone = (typeof ZONES)[number]
+
+/**
+ * The stages of a night in their order: its start, and events of the run's timeline by scenario.
+ * A disturbance counts from a stage, so that it hits the same step on a faster or slower machine.
+ */
+export const STAGES = [
+  'start',
+  'cordon scenario.begin',
+  'cordon fault.planned',
+  'cordon heal.begin',
+  'detach scenario.begin',
+  'detach fault.planned',
+  'detach heal.begin',
+  'terminate scenario.begin',
+  'terminate fault.planned',
+  'terminate heal.begin',
+  'terminate scenario.end',
+] as const
+export type Stage = (typeof STAGES)[number]
+
+export interface Moment {
+  readonly stage: Stage
+  readonly afterMs: number
+}
+
+const NODE_CHANGES = ['add-node', 'replace-node', 'remove-node'] as const
+export type NodeChange = { readonly kind: (typeof NODE_CHANGES)[number]; readonly zone: Zone }
+
+export type Action =
+  | NodeChange
+  | { readonly kind: 'drop' | 'throttle'; readonly api: Api; readonly forMs: number }
+  | { readonly kind: 'delay-launches' | 'delete-deployment'; readonly forMs: number }
+  | { readonly kind: 'delete-pod'; readonly pod: string }
+  | { readonly kind: 'roll-out' }
+  | Cancel
+
+export type Api = 'kubernetes' | 'aws'
+
+/** After `cancel`, the job still calls `cleanup`. After `kill`, the job's machine is gone. */
+export type Cancel = { readonly kind: 'cancel' | 'kill' }
+
+export type Disturbance = Moment & Action
+
+export interface Night {
+  /** The first night has the number 1. */
+  readonly number: number
+  readonly disturbances: readonly Disturbance[]
+}
+
+const LATEST_MS = 10_000
+
+/**
+ * What happens in each night. Every third night is cut short, beginning with the first, but never
+ * the last. More nights with the same seed begin with the same ones, except for that last night.
+ */
+export function scheduleNights(seed: string, count: number): Night[] {
+  const nodeChanges = cycleOfNodeChanges(new Dice(`${seed}/nodes`))
+  return Array.from({ length: count }, (_, index): Night => {
+    const number = index + 1
+    const dice = new Dice(`${seed}/${number}`)
+    const isCutShort = number % 3 === 1 && number < count
+    const end = isCutShort ? dice.moment(STAGES.slice(0, -1)) : undefined
+    const stages = end ? STAGES.slice(0, STAGES.indexOf(end.stage) + 1) : STAGES
+    const disturbances: Disturbance[] = [
+      ...[dice.moment(stages), dice.moment(stages)]
+        .toSorted(byMoment)
+        .map((moment) => ({ ...moment, ...nodeChanges.next().value })),
+      ...everyNight(dice).map((action) => ({ ...dice.moment(stages), ...action })),
+    ]
+    const launch = { stage: 'terminate fault.planned', afterMs: 0 } as const
+    if (stages.includes(launch.stage)) {
+      disturbances.push({ ...launch, kind: 'delay-launches', forMs: dice.between(15_000, 60_000) })
+    }
+    if (end) disturbances.push({ ...end, kind: dice.pick(['cancel', 'kill']) })
+    return { number, disturbances: disturbances.toSorted(byMoment) }
+  })
+}
+
+/** How the night is cut short, if it is. */
+export function cancelOf({ disturbances }: Night): Cancel['kind'] | undefined {
+  return disturbances.map(({ kind }) => kind).find((kind) => kind === 'cancel' || kind === 'kill')
+}
+
+function everyNight(dice: Dice): Action[] {
+  const troubles = (['drop', 'throttle'] as const).flatMap((kind) =>
+    (['kubernetes', 'kubernetes', 'aws', 'aws'] as const).map((api): Action => ({
+      kind,
+      api,
+      forMs: dice.between(1000, 5000),
+    })),
+  )
+  return [
+    ...troubles,
+    { kind: 'roll-out' },
+    { kind: 'delete-deployment', forMs: dice.between(5000, 30_000) },
+    { kind: 'delete-pod', pod: dice.pick(['ledger-0', 'ledger-1', 'ledger-2']) },
+  ]
+}
+
+/** A zone gets a spare node, which is replaced and then removed. Then the next zone is drawn. */
+function* cycleOfNodeChanges(dice: Dice): Generator<NodeChange, never> {
+  for (;;) {
+    const zone = dice.pick(ZONES)
+    for (const kind of NODE_CHANGES) yield { kind, zone }
+  }
+}
+
+function byMoment(one: Moment, other: Moment): number {
+  return STAGES.indexOf(one.stage) - STAGES.indexOf(other.stage) || one.afterMs - other.afterMs
+}
+
+class Dice {
+  readonly #seed: string
+  #throws = 0
+
+  constructor(seed: string) {
+    this.#seed = seed
+  }
+
+  /** A whole number, with both limits included. */
+  between(least: number, most: number): number {
+    const digest = createHash('sha256')
+      .update(`${this.#seed}/${this.#throws++}`)
+      .digest()
+    return least + (digest.readUInt32BE() % (most - least + 1))
+  }
+
+  pick<const Item>(items: readonly Item[]): Item {
+    const item = items[this.between(0, items.length - 1)]
+    if (item === undefined) throw new Error('There is nothing to pick from.')
+    return item
+  }
+
+  moment(stages: readonly Stage[]): Moment {
+    return { stage: this.pick(stages), afterMs: this.between(0, LATEST_MS) }
+  }
+}
