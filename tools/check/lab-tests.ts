@@ -41,6 +41,8 @@ export const NOT_IN_CI: Readonly<Record<string, number>> = {
   'test/runs/agents.lab.test.ts': 100,
   'test/runs/beside.lab.test.ts': 45,
   'test/runs/cluster-access.lab.test.ts': 50,
+  'test/runs/large-cluster.lab.test.ts': 60,
+  'test/runs/stopped.lab.test.ts': 130,
   'tools/package.lab.test.ts': 220,
 }
 
@@ -56,7 +58,6 @@ export const SECONDS: Readonly<Record<string, number>> = {
   'test/crash/crash.lab.test.ts': 140,
   'test/placement/placement.lab.test.ts': 40,
   'test/runs/interrupted.lab.test.ts': 60,
-  'test/runs/large-cluster.lab.test.ts': 60,
   'test/runs/missing-await.lab.test.ts': 45,
   'test/runs/own-assertions.lab.test.ts': 35,
   'test/runs/run-folder.lab.test.ts': 35,
