@@ -170,7 +170,7 @@ export const MYSQL_DEFECTS: readonly Defect[] = [
     red: {
       id: 'mysql-group/zone-outage/primary',
       errorClass: 'AvailabilityError',
-      reason: /^In \d+ s, the clients got too few answers/,
+      reason: /^The clients got too few answers/,
     },
   },
   {
