@@ -50,8 +50,8 @@ test.for<Case>([
 const exporter = { name: 'metrics', args: ['--collect.perf_schema.replication_group_members'] }
 const mysql = {
   name: 'mysql',
-  image: 'mysql',
-  volumeMounts: dataMounts('mysql'),
+  image: 'bitnami/mysql',
+  volumeMounts: dataMounts('bitnami/mysql'),
   env: [{ name: 'MYSQL_REPLICATION_MODE', value: 'slave' }],
 }
 
