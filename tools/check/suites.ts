@@ -63,7 +63,7 @@ export const SUITES: Readonly<Record<string, readonly string[]>> = {
   ],
   'lib/discovery/server-config/': [SURVEY, TRIAL, 'lib/discovery/existing/'],
   'lib/base/std/': EVERYTHING,
-  'lib/runner/supervisor/': ['test/runs/supervisor', CRASH, RUNS, PINS],
+  'lib/runner/supervisor/': ['test/runs/supervisor', 'test/runs/stopped', CRASH, RUNS, PINS],
   'lib/discovery/survey/': [SURVEY, COMMANDS],
   'lib/cluster/targets/': [EKS, TRIAL, COMMANDS],
   'lib/discovery/topology/': [SURVEY, PLACEMENT, TRIAL, 'lib/discovery/existing/', COMMANDS],

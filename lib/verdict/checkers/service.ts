@@ -49,7 +49,9 @@ export function checkService(
 ): Result {
   const isRefusal = claim.maxRatio !== undefined
   // As in a trial, a pinned write is no service. But it does refute that all were refused.
-  const records = history.filter((one) => isOf(one, claim.of) && (!one.pinned || isRefusal))
+  const load = history.filter((one) => isOf(one, claim.of) && (!one.pinned || isRefusal))
+  const isQuiet = claim.phase === 'before' || claim.phase === 'after'
+  const records = isQuiet ? load.filter((one) => !isHitByNextFault(one, clock.phases)) : load
   const own = records.filter(({ zone }) => claim.zones.includes(zone))
   const result = judgeRecords(records, claim, clock)
   const slowIsBad = isRefusal || result.verdict !== 'true'
@@ -238,6 +240,14 @@ function endsSteadily(
   const startNs = name === 'during' && seenNs.length > 0 ? Math.max(...seenNs) : fromNs
   const endsNs = Array.from({ length: 25 }, (_, step) => untilNs - step * 0.25e9)
   return endsNs.some((endNs) => isSteadyAt(records, { fromNs: startNs, untilNs: endNs }))
+}
+
+/** Whether it was running, and not slow yet, when a fault began. Its outcome says nothing of the time before. */
+function isHitByNextFault({ dueNs, doneNs }: OperationRecord, phases: readonly Phase[]): boolean {
+  return phases.some(
+    ({ name, fromNs }) =>
+      name === 'during' && dueNs < fromNs && fromNs <= doneNs && fromNs - dueNs <= SLOW_NS,
+  )
 }
 
 /** Clients with a wrong address are refused too. */
