@@ -57,7 +57,12 @@ export function obstacleToRun(
     refuseRemovedApis(objects)
     const inventory = inventoryOf(objects)
     const facts = recognize(inventory)
-    if (!evidentFailure(inventory, facts)) refuseUnfit(workloadOf(inventory, facts), facts)
+    try {
+      refuseUnfit(workloadOf(inventory, facts), facts)
+    } catch (error) {
+      // A run gives this answer without a deployment.
+      if (!evidentFailure(inventory, facts)) throw error
+    }
     return undefined
   } catch (error) {
     if (!(error instanceof PreflightError)) throw error

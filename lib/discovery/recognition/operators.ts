@@ -19,6 +19,11 @@ export interface ForeignOperator {
 const ACCESSORY =
   /(Secret|Store|Certificate|Issuer|Monitor|Rule|Policy|Route|User|Grant|Backup|Config|Catalog|Pooler)$/
 
+/** For these, `isBuiltIn` need not load the client. */
+function isPartOfEveryRelease({ apiVersion = '' }: ManifestObject['object']): boolean {
+  return /^(storage|networking|rbac\.authorization)\.k8s\.io\/v1$/.test(apiVersion)
+}
+
 /** Undefined if the manifests show the database's pods, or have no object for an operator. */
 export function operatorAmong(
   objects: readonly ManifestObject[],
@@ -26,8 +31,8 @@ export function operatorAmong(
 ): ForeignOperator | undefined {
   if (objects.some(({ object }) => resourceOf(object)?.makesServers)) return undefined
   const found = objects
-    .filter(({ object }) => !isBuiltIn(object) && !ACCESSORY.test(object.kind ?? ''))
-    .filter(({ object }) => object.apiVersion?.includes('.'))
+    .filter(({ object }) => object.apiVersion?.includes('.') && !ACCESSORY.test(object.kind ?? ''))
+    .filter(({ object }) => !isPartOfEveryRelease(object) && !isBuiltIn(object))
     .map(describe)
   if (found.length === 0) return undefined
   // A pod with the server's image but without a port is a client.

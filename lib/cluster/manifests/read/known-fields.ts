@@ -1,4 +1,4 @@
-import * as clientNode from '@kubernetes/client-node'
+import { createRequire } from 'node:module'
 import type { KubernetesObject } from '@kubernetes/client-node'
 import { isRecord } from '../../../base/std/fields.ts'
 import { nearest } from '../../../base/std/nearest.ts'
@@ -28,7 +28,15 @@ export interface Field {
   readonly value: unknown
 }
 
-const MODELS: Readonly<Record<string, unknown>> = clientNode
+let loaded: Readonly<Record<string, unknown>> | undefined
+
+/** The client takes long to load, and most surveys of files never ask for it. */
+function models(): Readonly<Record<string, unknown>> {
+  const found: Readonly<Record<string, unknown>> =
+    loaded ?? createRequire(import.meta.url)('@kubernetes/client-node')
+  loaded = found
+  return found
+}
 
 /**
  * The types of lists and maps, which contain the type of their items: `Array<V1Container>` and `{
@@ -51,9 +59,9 @@ export function unknownFields(object: KubernetesObject): string[] {
 /** Whether that release has a kind without a CustomResourceDefinition. */
 export function isBuiltIn(object: KubernetesObject): boolean {
   const name = modelName(object)
-  if (Object.hasOwn(MODELS, name)) return true
+  if (Object.hasOwn(models(), name)) return true
   // If two groups have the kind, the group's name comes first: `CoreV1Event`.
-  return name !== '' && Object.keys(MODELS).some((model) => model.endsWith(name))
+  return name !== '' && Object.keys(models()).some((model) => model.endsWith(name))
 }
 
 /** The probable meaning of an unknown field: its right place, or its right spelling. */
@@ -118,7 +126,7 @@ function modelName({ apiVersion = '', kind = '' }: KubernetesObject): string {
 }
 
 function modelOf(name: string): Model | undefined {
-  const found = Object.hasOwn(MODELS, name) ? MODELS[name] : undefined
+  const found = Object.hasOwn(models(), name) ? models()[name] : undefined
   return isModel(found) ? found : undefined
 }
 
