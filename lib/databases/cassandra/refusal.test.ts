@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { CqlError } from './driver/pod-session.ts'
-import { clientTimeout, serverTimeout, unavailable } from './driver/testing/driver-errors.ts'
+import { clientTimeout, unavailable } from './driver/testing/driver-errors.ts'
 import { AvailabilityError, InconclusiveError } from '../../base/model/errors.ts'
 import type { Evidence } from '../../base/model/scenario.ts'
 import { served } from './refusal.ts'
@@ -19,7 +19,8 @@ test('Unavailable fails the check, with the refusal as evidence', async () => {
   expect(kept).toMatchObject([{ verdict: 'false', data: { refusal: 'unavailable' } }])
 })
 
-test.each([serverTimeout(), clientTimeout(), new Error('Socket was closed')])(
+// A server's time-out is repeated for 30 s, so test/matchers has it, on a virtual clock.
+test.each([clientTimeout(), new Error('Socket was closed')])(
   'nobody knows what to make of: %s',
   async (cause) => {
     const { error, kept } = await endOf(cause)
