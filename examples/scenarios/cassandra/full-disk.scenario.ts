@@ -10,10 +10,11 @@ async function freeBytes(pod: Pod): Promise<number> {
 const fullDisk = defineFault({
   name: 'full-disk',
   does: "fills a server's data volume",
-  // The file system needs a few blocks for the file itself, so fallocate may end with an error.
-  inject: async (pod: Pod) =>
-    pod.exec(['fallocate', '-l', String(await freeBytes(pod)), `${DATA}/ballast`], {
+  // dd ends with an error when the volume is full.
+  inject: (pod: Pod) =>
+    pod.exec(['dd', 'if=/dev/zero', `of=${DATA}/ballast`, 'bs=1M'], {
       mayFail: true,
+      timeoutSeconds: 600,
     }),
   proof: async (pod) => (await freeBytes(pod)) < 2 ** 20,
   heal: (pod) => pod.exec(['rm', '-f', `${DATA}/ballast`]),
