@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { CqlError } from './driver/pod-session.ts'
-import { clientTimeout, unavailable } from './driver/testing/driver-errors.ts'
+import { clientTimeout, serverTimeout, unavailable } from './driver/testing/driver-errors.ts'
 import { AvailabilityError, InconclusiveError } from '../../base/model/errors.ts'
 import type { Evidence } from '../../base/model/scenario.ts'
 import { served } from './refusal.ts'
@@ -28,3 +28,13 @@ test.each([clientTimeout(), new Error('Socket was closed')])(
     expect(kept).toMatchObject([{ verdict: 'unknown' }])
   },
 )
+
+test("a server's time-out is no verdict if the next try is served", async () => {
+  const causes = [serverTimeout()]
+  const requests = async () => {
+    const cause = causes.pop()
+    if (cause) throw new CqlError('cassandra-0', 'QUORUM', cause)
+    return 'rows'
+  }
+  expect(await served({ evidence: () => undefined }, 'reads back', requests)).toBe('rows')
+})
