@@ -43,8 +43,8 @@ export async function collectCluster(
     }),
   ])
   missing.push(...ofDatabase)
-  if (missing.length > 0)
-    await writeFile(join(dir, 'not-collected.txt'), hideSecrets(`${missing.join('\n')}\n`))
+  const list = hideSecrets(`${missing.join('\n')}\n`)
+  if (missing.length > 0) await saveIn(dir, 'not-collected.txt', () => Promise.resolve(list))
   return missing
 }
 
