@@ -1,5 +1,5 @@
 # A cluster to break: eksctl create cluster -f docs/eksctl-cluster.yaml
-# It needs eksctl 0.231 or newer. docs/eks.md explains the fields.
+# It needs eksctl 0.231 or newer. docs/start/eks.md explains the fields.
 apiVersion: eksctl.io/v1alpha5
 kind: ClusterConfig
 

@@ -100,7 +100,7 @@ test.concurrent('the package has the manifests of every setup, although npm pack
 
 test.concurrent('the links of the installed manual lead somewhere', () => {
   const pages = globSync('**/*.md', { cwd: installed(), exclude: ['node_modules'] })
-  expect(pages).toEqual(expect.arrayContaining(['README.md', 'docs/run.md']))
+  expect(pages).toEqual(expect.arrayContaining(['README.md', 'docs/guides/run.md']))
   expect(pages.flatMap((page) => deadLinks(installed(), page))).toEqual([])
 })
 
@@ -108,7 +108,7 @@ test.concurrent('the installed package has each file that a hint names', async (
   const named = globSync('dist/**/*.js', { cwd: installed() }).flatMap(
     (file) => readFileSync(join(installed(), file), 'utf8').match(NAMED_IN_HINT) ?? [],
   )
-  expect(named).toContain('docs/eks.md')
+  expect(named).toContain('docs/start/eks.md')
   const program = `import { ownFile } from './node_modules/zonefall/dist/lib/base/std/installation.js'
     for (const path of process.argv.slice(1)) console.log(ownFile(path))`
   const shown = await run('node', '--input-type=module', '--eval', program, ...named).lines()

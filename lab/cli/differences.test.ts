@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest'
 import { imageTable } from '../registry/image-table.ts'
 import { DIFFERENCES } from './differences.ts'
 
-const page = await readFile(join(import.meta.dirname, '../../docs/fidelity.md'), 'utf8')
+const page = await readFile(join(import.meta.dirname, '../../docs/concepts/fidelity.md'), 'utf8')
 
 describe('the fidelity page', () => {
   it.each(DIFFERENCES)('says: %s', (difference) => {

@@ -34,7 +34,7 @@ const MEMORY_GIB = 4
 /** kube-proxy's nftables mode refuses older kernels. */
 const OLDEST_KERNEL = [5, 13] as const
 const WITHOUT_LAB =
-  'Here `npx zonefall survey -f FOLDER` finds risks without a cluster. You can test a real cluster with `--target eks`, or one such as kind with `--target kubeconfig` (docs/other-clusters.md in the manual). For the lab, use Debian or Ubuntu on x86-64.'
+  'Here `npx zonefall survey -f FOLDER` finds risks without a cluster. You can test a real cluster with `--target eks`, or one such as kind with `--target kubeconfig` (docs/guides/other-clusters.md in the manual). For the lab, use Debian or Ubuntu on x86-64.'
 
 /** The lab that the machine should run. */
 interface Wanted {

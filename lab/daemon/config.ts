@@ -17,7 +17,7 @@ export type Ec2Trait = (typeof EC2_TRAITS)[number]
 
 /**
  * The roles for schedules that end a fault, and for FIS. On AWS, users create them as in
- * docs/eks.md.
+ * docs/start/eks.md.
  */
 export const ROLES: readonly Role[] = [
   { name: 'zonefall-heal', trusts: ['scheduler.amazonaws.com'] },

@@ -8,8 +8,8 @@ import { describedAs, scenarioPage } from './scenario-page.ts'
 const scenarios = await collectScenarios()
 const read = (file: string): Promise<string> => readFile(join(INSTALL_ROOT, file), 'utf8')
 
-test('docs/scenarios.md is up to date: npm run scenarios-page', async () => {
-  expect(await read('docs/scenarios.md')).toBe(scenarioPage(scenarios))
+test('scenarios/README.md is up to date: npm run scenarios-page', async () => {
+  expect(await read('scenarios/README.md')).toBe(scenarioPage(scenarios))
 })
 
 test.for([...new Set(scenarios.map(({ file }) => file))])('%s says what it is', async (file) => {

@@ -32,7 +32,7 @@ export function describedAs(source: string): string | undefined {
     .trim()
 }
 
-/** `docs/scenarios.md`, from the scenarios and the comments at the heads of their files. */
+/** `scenarios/README.md`, from the scenarios and the comments at the heads of their files. */
 export function scenarioPage(all: readonly ScenarioInfo[]): string {
   const scenarios = all.filter(({ options }) => !options.eachZone)
   const zoneTests = new Set(all.filter(({ options }) => options.eachZone).map(({ file }) => file))
@@ -56,7 +56,7 @@ export function scenarioPage(all: readonly ScenarioInfo[]): string {
 function zoneTestSection(files: readonly string[]): string[] {
   return [
     '## The test of each zone',
-    'These files run [the same trials](verdict.md) as `run --manifests`. No tier includes them, so name the file.',
+    'These files run [the same trials](../docs/concepts/verdict.md) as `run --manifests`. No tier includes them, so name the file.',
     files.map((file) => `[${fileStem(file)}](../${file})`).join(' · '),
   ]
 }
@@ -73,8 +73,10 @@ function capabilityTable(): string {
 
 /** Capabilities that other clusters have only with something that the user adds. */
 const WHERE: Readonly<Partial<Record<Capability, string>>> = {
-  legacy: 'lab, EKS with [a ring of yours](eks.md#a-legacy-ring-for-the-scenarios-of-migrations)',
-  'cloudnative-pg': 'lab, any cluster with [the operator](databases.md#cloudnativepg)',
+  legacy:
+    'lab, EKS with [a ring of yours](../docs/start/eks.md#a-legacy-ring-for-the-scenarios-of-migrations)',
+  'cloudnative-pg':
+    'lab, any cluster with [the operator](../docs/reference/databases.md#cloudnativepg)',
 }
 
 function fileSection(file: string, scenarios: readonly ScenarioInfo[]): string[] {

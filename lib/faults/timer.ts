@@ -93,7 +93,7 @@ async function explained<T>(change: Promise<T>): Promise<T> {
 }
 
 /** The hint if the role for the schedules is missing, or lacks rights. */
-export const HOW_TO_MAKE_THE_ROLE = `Create the role zonefall-heal, with the policy for this cluster. The commands are in ${ownFile('docs/eks.md')}, "Access".`
+export const HOW_TO_MAKE_THE_ROLE = `Create the role zonefall-heal, with the policy for this cluster. The commands are in ${ownFile('docs/start/eks.md')}, "Access".`
 
 const dueMs = ({ afterMs = 0 }: TimerStep): number => Date.now() + TIMEOUT_MS + afterMs
 

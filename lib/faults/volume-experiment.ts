@@ -23,7 +23,7 @@ export function experimentMinutes({
 export const WORKS_MS = 2000
 
 /** Advice if AWS FIS has no role. */
-export const HOW_TO_MAKE_FIS_ROLE = `Create the role zonefall-fis. The commands are in ${ownFile('docs/eks.md')}, "Access".`
+export const HOW_TO_MAKE_FIS_ROLE = `Create the role zonefall-fis. The commands are in ${ownFile('docs/start/eks.md')}, "Access".`
 
 export interface BrokenVolumePlan extends VolumePlan {
   /** During the fault, a write takes longer than this. */

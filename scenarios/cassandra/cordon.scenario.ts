@@ -1,6 +1,6 @@
 import { scenario } from '../../fixtures/index.ts'
 
-/** The example in docs/write-a-scenario.md. */
+/** The example in docs/scenarios/writing.md. */
 scenario(
   'pending',
   {

@@ -12,10 +12,10 @@ import { labTarget, type LabTargetOptions } from '../../lib/cluster/targets/lab.
 import type { StartOptions } from '../../lib/cluster/targets/target.ts'
 import { INIT_FILES } from '../../lib/cli/init/steps.ts'
 
-/** The contexts of docs/eks.md. */
+/** The contexts of docs/start/eks.md. */
 export const CONTEXTS = { admin: 'zonefall-admin', run: 'zonefall' } as const
 
-/** A lab in place of the cluster that docs/eks.md creates. Nothing of zonefall is applied yet. */
+/** A lab in place of the cluster that docs/start/eks.md creates. Nothing of zonefall is applied yet. */
 export interface NewEksCluster extends AsyncDisposable {
   /** A folder for the files of `init`. */
   readonly dir: string

@@ -7,7 +7,7 @@ import { labKubectl } from '../benches/lab-kubectl.ts'
 import { commandsOfPage } from '../benches/eks-page.ts'
 import { type NewEksCluster, startNewEksCluster } from '../benches/new-eks-cluster.ts'
 
-/** Follows docs/eks.md. Each command names its context, and so its user. */
+/** Follows docs/start/eks.md. Each command names its context, and so its user. */
 let lab: NewEksCluster
 
 const ADMIN = 'kubectl --context zonefall-admin'

@@ -13,7 +13,7 @@ import { dirname, join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 
 const ROOT = join(import.meta.dirname, '../..')
-const PAGE = readFileSync(join(ROOT, 'docs/extend.md'), 'utf8')
+const PAGE = readFileSync(join(ROOT, 'contributing/extend.md'), 'utf8')
 let copy = ''
 
 /** A copy of the project in which every recipe of the page was followed. */

@@ -6,7 +6,7 @@ import { $ } from 'zx'
 import { INSTALL_ROOT, ownModule } from '../../lib/base/std/installation.ts'
 import { needsTool } from '../../lib/base/std/testing/needs-tool.ts'
 
-const PAGE = readFileSync(join(INSTALL_ROOT, 'docs/getting-started.md'), 'utf8')
+const PAGE = readFileSync(join(INSTALL_ROOT, 'docs/guides/helm-chart.md'), 'utf8')
 
 test.runIf(needsTool('helm'))(
   'the chart gets the surveys of the page, before and after its fix',

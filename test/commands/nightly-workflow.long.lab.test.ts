@@ -10,7 +10,7 @@ import { CONTEXTS, type NewEksCluster, startNewEksCluster } from '../benches/new
 import { type JobOptions, type JobResult, runJob } from '../benches/workflow.ts'
 
 /**
- * Carries out the workflow for EKS on the cluster of docs/eks.md. The shipped suites take hours, so
+ * Carries out the workflow for EKS on the cluster of docs/start/eks.md. The shipped suites take hours, so
  * only a short suite goes through all steps, and the others end after their plans.
  */
 let lab: NewEksCluster

@@ -258,7 +258,7 @@ test('the role must be allowed to end the faults on this very cluster', async ()
       text: expect.stringMatching(
         /^The IAM role zonefall-heal may not call ec2:StartInstances on arn:aws:ec2:us-east-1:123456789012:instance\/i-\w+\. AWS needs it to end power-cut if zonefall dies\.$/,
       ),
-      todo: expect.stringContaining('docs/eks.md'),
+      todo: expect.stringContaining('docs/start/eks.md'),
     },
   ])
   // The ACLs of a run carry no cluster's name.
@@ -270,7 +270,7 @@ test('without the role nothing is broken, and nothing is due', async () => {
   await expect(cutPower(0)).rejects.toMatchObject({
     name: 'PreflightError',
     message: expect.stringMatching(/^The fault was not injected, .* assume the role\.$/),
-    hint: expect.stringContaining('docs/eks.md'),
+    hint: expect.stringContaining('docs/start/eks.md'),
   })
   expect(run.journal.pending()).toEqual([])
   expect([await suspended(), await states()]).toEqual([0, ['running', 'running', 'running']])

@@ -30,6 +30,9 @@ describe('checkDocs', () => {
     ['a dead link', 'README.md', 'see [x](docs/none.md)\n', 'README.md:1 links to docs/none.md'],
     ['a dead anchor', 'README.md', '[x](docs/b.md#three)\n', 'which has no such heading'],
     ['a file that is gone', 'docs/c.md', '`lib/none.ts`\n', 'docs/c.md:1 names lib/none.ts'],
+    ['a page in a message', 'lib/c.ts', "ownFile('docs/none.md')\n", 'links to docs/none.md'],
+    ['a page that a test reads', 'lib/c.test.ts', "'../docs/a/none.md'\n", 'docs/a/none.md'],
+    ['a heading in a message', 'lib/c.ts', `\${ownFile('docs/b.md')}, "Three"`, 'no such heading'],
     ['a script that is gone', 'README.md', 'npm run nope\n', 'names npm run nope'],
     ['what the CI script holds', '.ci/run', `cd ${HOME}\n`, '.ci/run:1 names a folder'],
   ])('reports %s', (_, path, text, fault) => {
@@ -42,6 +45,7 @@ describe('checkDocs', () => {
       'README.md',
       'npm run check, `lib/a.ts`, [b](docs/b.md#two-words-and-more), [c](#top)\n# Top\nhttps://x/home/y\n',
     )
+    plant('lib/c.ts', '// docs/b.md, "Two words, and more", and https://x.io/docs/none.md\n')
     plant('lib/long.ts', 'x\n'.repeat(400))
     plant('package-lock.json', 'x\n'.repeat(1000))
     plant('node_modules/x/README.md', '[x](none.md)')

@@ -24,6 +24,11 @@ const SKIPPED = [
 /** A file of the project named in a document, in backticks. */
 const NAMED_FILE =
   /`((?:lib|lab|docs|fixtures|scenarios|manifests|test|tools)\/[\w./-]+\.(?:ts|md|yaml|go|sh|json))`/g
+/** A file of the manual in a message, a comment or a test, and the heading that may follow in quotes. */
+const NAMED_PAGE =
+  /(?:(?<![\w/.-])|(?<=\.\.\/))(docs\/[\w/-]+\.(?:md|ya?ml))(?:(?:'\)\})?, ["“]([^"”]+)["”])?/g
+/** The tests of the checks make up their pages. */
+const MAKES_UP_PAGES = /^tools\/check\/.*\.test\.ts$/
 const NAMED_SCRIPT = /\bnpm run ([\w:-]+)/g
 const LINK = /\[[^\]]*\]\(([^)\s]+)\)/g
 
@@ -36,7 +41,7 @@ export interface DocsContext {
   readonly mirrorHosts: readonly string[]
 }
 
-/** All errors in a project's texts, one sentence each: `docs/a.md:3 …`. */
+/** All errors in a project's texts, one sentence each: `README.md:3 …`. */
 export function checkDocs(
   root: string,
   context: DocsContext,
@@ -52,6 +57,7 @@ export function checkDocs(
       ...lengthFaults(file, text),
       ...hostFaults(file, text, context),
       ...(extname(file) === '.md' ? documentFaults(root, file, text, scripts) : []),
+      ...(extname(file) === '.md' || MAKES_UP_PAGES.test(file) ? [] : pageFaults(root, file, text)),
       ...(HAS_COMMANDS.test(file) ? commandFaults(file, text) : []),
     ]
   })
@@ -107,6 +113,17 @@ function documentFaults(
       fault === undefined ? [] : [`${file}:${number} ${fault}`],
     )
   })
+}
+
+/** The pages and headings of the manual that a source file names, and that don't exist. */
+function pageFaults(root: string, file: string, text: string): string[] {
+  return eachLine(text).flatMap(([line, number]) =>
+    [...line.matchAll(NAMED_PAGE)].flatMap(([, page = '', heading]) => {
+      const target = heading === undefined ? page : `${page}#${anchorOf(heading)}`
+      const fault = linkFault(root, 'README.md', target)
+      return fault === undefined ? [] : [`${file}:${number} ${fault}`]
+    }),
+  )
 }
 
 /** The links of a document that lead nowhere. */

@@ -40,9 +40,11 @@ const FOLDERS = new Map([
   ['examples/README.md', 'examples'],
 ])
 /** These pages name scenarios that the reader writes first. */
-const OF_THE_READER = ['docs/debugging.md', 'docs/extend.md', 'docs/write-a-scenario.md']
+const OF_THE_READER = ['docs/scenarios/debugging.md', 'docs/scenarios/writing.md']
 
-const pages = globSync(['README.md', '{docs,examples,tools/bench}/*.md'], { cwd: INSTALL_ROOT })
+const pages = globSync(['README.md', 'docs/**/*.md', '{examples,scenarios,tools/bench}/*.md'], {
+  cwd: INSTALL_ROOT,
+})
 const filters = pages
   .filter((page) => !OF_THE_READER.includes(page))
   .flatMap((page) =>

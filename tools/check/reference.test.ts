@@ -25,6 +25,6 @@ test('the reference has all that the exported types offer', { timeout: 300_000 }
   expect(used.length).toBeGreaterThan(20)
   expect(used.filter((name) => !checks.includes(`\`${name}(`))).toEqual([])
 
-  await expect(fixtures).toMatchFileSnapshot(join(INSTALL_ROOT, 'docs/fixtures.md'))
-  await expect(checks).toMatchFileSnapshot(join(INSTALL_ROOT, 'docs/checks.md'))
+  await expect(fixtures).toMatchFileSnapshot(join(INSTALL_ROOT, 'docs/reference/fixtures.md'))
+  await expect(checks).toMatchFileSnapshot(join(INSTALL_ROOT, 'docs/reference/checks.md'))
 })

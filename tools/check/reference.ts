@@ -24,7 +24,7 @@ const FIRST = [
 
 const GENERATED = '<!-- Generated: npx vitest run tools/check/reference.test.ts -u -->'
 
-/** The contents of `docs/fixtures.md` and `docs/checks.md`: what the type `ScenarioFixtures` offers, with its comments. */
+/** The contents of `docs/reference/fixtures.md` and `docs/reference/checks.md`: what the type `ScenarioFixtures` offers, with its comments. */
 export function referencePages(root: string): Record<'fixtures' | 'checks', string> {
   const api = new API({ cwd: root })
   try {
@@ -41,14 +41,14 @@ export function referencePages(root: string): Record<'fixtures' | 'checks', stri
       fixtures: pageOf([
         '# Fixtures',
         GENERATED,
-        "This page lists what a scenario's body can ask for, and what those calls return. Await every call.\n[Write a scenario](write-a-scenario.md) has examples, and [Checks](checks.md) lists what `expect()` offers for these objects.",
+        "This page lists what a scenario's body can ask for, and what those calls return. Await every call.\n[Write a scenario](../scenarios/writing.md) has examples, and [Checks](checks.md) lists what `expect()` offers for these objects.",
         ...reference.sectionsFrom(fixtures),
       ]),
       checks: pageOf([
         '# Checks',
         GENERATED,
-        'A check, or matcher, is about an object from a fixture, for instance a pod: `await expect(pod).toReturn()`. [Write a scenario](write-a-scenario.md#the-core) shows the common ones. Each heading names one call that returns such an object, or a list of them.',
-        "For any other value, `expect` has vitest's matchers, `node:assert` works, and `check(name, fn)` waits: see [Checks of your own](write-a-scenario.md#checks-of-your-own).",
+        'A check, or matcher, is about an object from a fixture, for instance a pod: `await expect(pod).toReturn()`. [Write a scenario](../scenarios/writing.md#the-core) shows the common ones. Each heading names one call that returns such an object, or a list of them.',
+        "For any other value, `expect` has vitest's matchers, `node:assert` works, and `check(name, fn)` waits: see [Checks of your own](../scenarios/writing.md#checks-of-your-own).",
         ...reference.checkSections(),
       ]),
     }

@@ -17,7 +17,12 @@ const chosenFor = (...changed: string[]) =>
 
 describe('the lab tests of a change', () => {
   test('documents and unit tests select none', () => {
-    const changed = ['docs/eks.md', 'docs/report.png', 'README.md', 'lib/runner/undo/kinds.test.ts']
+    const changed = [
+      'docs/start/eks.md',
+      'docs/report.png',
+      'README.md',
+      'lib/runner/undo/kinds.test.ts',
+    ]
     expect(selectLabTests(changed, TESTS)).toEqual({ chosen: [], left: [], unknown: [] })
   })
 

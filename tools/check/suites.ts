@@ -103,6 +103,7 @@ export const SUITES: Readonly<Record<string, readonly string[]>> = {
 
   '.ci/': [],
   '.github/': [],
+  'contributing/': [],
   'docs/': [],
   'reports/': [],
   '.gitattributes': [],

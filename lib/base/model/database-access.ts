@@ -25,7 +25,7 @@ const tls = z.object({
   serverName: z.string().exactOptional(),
 })
 
-/** The service that uses the database: docs/application.md. */
+/** The service that uses the database: docs/guides/application.md. */
 const application = applicationRequestsSchema.extend({
   headers: secretHeadersSchema.exactOptional(),
   tls: tls.exactOptional(),

@@ -3,7 +3,7 @@ import type { DriverOptions, Loss, MemberStatus, StorageReport } from './driver.
 import type { Cause, Risk } from './risk.ts'
 import type { FaultName } from './scenario.ts'
 
-/** All that zonefall must know to test a database: docs/add-a-database.md. */
+/** All that zonefall must know to test a database: docs/guides/add-a-database.md. */
 export interface DatabaseDefinition<Options = DriverOptions, Details = unknown> {
   /** In lower case, for settings and the ids of scenarios. */
   readonly name: string

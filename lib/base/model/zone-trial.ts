@@ -36,7 +36,7 @@ const fillingVolumeSchema = z.object({
 })
 export type FillingVolume = z.infer<typeof fillingVolumeSchema>
 
-/** An outage of reads, or of writes, in bad seconds: docs/verdict.md. Shares are from 0 to 1. */
+/** An outage of reads, or of writes, in bad seconds: docs/concepts/verdict.md. Shares are from 0 to 1. */
 export const outageSchema = z.object({
   /** The sum of the bad seconds. */
   badMs: z.number(),

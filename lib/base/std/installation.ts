@@ -19,7 +19,7 @@ export function ownModule(source: string): string {
   return join(INSTALL_ROOT, IS_CHECKOUT ? source : source.replace(/\.ts$/, '.js'))
 }
 
-/** How a message names one of zonefall's own files, so that the user finds it: `docs/eks.md`. */
+/** How a message names one of zonefall's own files, so that the user finds it: `docs/start/eks.md`. */
 export function ownFile(path: string): string {
   const fromHere = relative(process.cwd(), join(PACKAGE_ROOT, path))
   return fromHere.startsWith('..') ? join(PACKAGE_ROOT, path) : fromHere

@@ -35,7 +35,7 @@ export function listCommand(): Command {
     )
     .option('--json', 'print JSON')
     .addOption(
-      new Option('--markdown', 'print the page docs/scenarios.md').conflicts(['json', 'target']),
+      new Option('--markdown', 'print the page scenarios/README.md').conflicts(['json', 'target']),
     )
     .addHelpText(
       'after',

@@ -20,7 +20,7 @@ const facts: StepFacts = {
   },
 }
 
-test('init prints the commands of docs/eks.md, in the same order', () => {
+test('init prints the commands of docs/start/eks.md, in the same order', () => {
   const page = ['Access', 'Consent', 'The first run'].flatMap((heading) => commandsOfPage(heading))
   const at = (command: string): number =>
     page.findIndex((line) => line.startsWith(`npx zonefall ${command}`))

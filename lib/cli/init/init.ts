@@ -162,7 +162,7 @@ async function initProject(workflow: Files, force: Force): Promise<void> {
     console.log('To run the example on the lab: npx zonefall run cassandra/example')
   }
   if (WORKFLOW_FILE in workflow) {
-    console.log(`The workflow needs an EKS cluster and a role. See ${ownFile('docs/eks.md')}`)
+    console.log(`The workflow needs an EKS cluster and a role. See ${ownFile('docs/start/eks.md')}`)
   }
   console.log("For a cluster's consent: npx zonefall init --context NAME")
 }

@@ -324,7 +324,7 @@ function proofText(
       hasDriver === false ? (system ?? 'an unknown system') : [],
     ),
   )
-  const driver = `A run of ${[...lacking].join(' or ')} needs a driver of your own: ${ownFile('docs/add-a-database.md')}`
+  const driver = `A run of ${[...lacking].join(' or ')} needs a driver of your own: ${ownFile('docs/guides/add-a-database.md')}`
   const needs = lacking.size > 0 ? [driver] : []
   const copy = databases.findLast((one) => one.copy)?.copy
   if (copy !== undefined)

@@ -6,7 +6,7 @@ import { isMomentary } from '../../base/std/poll.ts'
 import { clientOptions, instrumented } from './client-options.ts'
 import { isAwsError } from './ec2.ts'
 
-/** A role that an AWS service uses for zonefall. docs/eks.md says how to create it. */
+/** A role that an AWS service uses for zonefall. docs/start/eks.md says how to create it. */
 export interface ServiceRole {
   readonly name: string
   /** The service that its trust policy must name. */

@@ -37,7 +37,7 @@ export async function cordon(
 /**
  * Undoes a cordon and removes its mark. If somebody else has cordoned or opened the node since, it
  * stays as it is. `kubectl cordon` sends nothing for a node that is already cordoned, so that can't
- * be seen. A node without the mark stays cordoned: docs/safety.md says to remove the mark for that.
+ * be seen. A node without the mark stays cordoned: docs/concepts/safety.md says to remove the mark for that.
  *
  * @param mark undefined in journals from before there were marks; the node is then opened
  */

@@ -244,7 +244,7 @@ test('it names all missing rights', async () => {
 })
 
 test("it only lists, and needs exactly the manual's role", async () => {
-  const page = readFileSync(new URL('../../../docs/copy.md', import.meta.url), 'utf8')
+  const page = readFileSync(new URL('../../../docs/guides/copy.md', import.meta.url), 'utf8')
   const role: V1ClusterRole = parse(/```yaml\n(.*?)```/s.exec(page)?.[1] ?? '')
   const granted = role.rules
     ?.flatMap(({ resources = [] }) => resources)

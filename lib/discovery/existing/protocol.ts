@@ -71,7 +71,7 @@ export function findProtocol(
   const product = shown.find((one) => one.product)?.product?.title ?? candidate.system?.title
   if (!facts && product !== undefined) {
     throw new PreflightError(`${name} is ${product}. zonefall has no built-in driver for it.`, {
-      hint: `You can write one: ${ownFile('docs/add-a-database.md')}. npx zonefall survey finds its risks without a run.`,
+      hint: `You can write one: ${ownFile('docs/guides/add-a-database.md')}. npx zonefall survey finds its risks without a run.`,
     })
   }
   throw needsSetting(

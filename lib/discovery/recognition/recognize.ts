@@ -150,7 +150,9 @@ function noDriver({ object, origin }: ManifestObject, product: Product): Preflig
   const what = looksLike === undefined ? title : `${title}, not ${looksLike}`
   return new PreflightError(
     `${origin}: ${object.kind} ${object.metadata.name} is ${what}. zonefall has no built-in driver for it.`,
-    { hint: `You can write one. See ${ownFile('docs/add-a-database.md')}. ${WITHOUT_DRIVER}` },
+    {
+      hint: `You can write one. See ${ownFile('docs/guides/add-a-database.md')}. ${WITHOUT_DRIVER}`,
+    },
   )
 }
 
@@ -158,7 +160,7 @@ function unrecognized(seen: string, setup: string | undefined): PreflightError {
   const all = allDatabases()
   const known = all.map(({ title, port }) => `${title} (port ${port})`).join(', ')
   return new PreflightError(`zonefall can't recognize the database in the manifests. ${seen}`, {
-    hint: `It supports ${known}. If the manifests are for one of these, name it: ${howToName(all, setup)}. Others need a driver: ${ownFile('docs/add-a-database.md')}.`,
+    hint: `It supports ${known}. If the manifests are for one of these, name it: ${howToName(all, setup)}. Others need a driver: ${ownFile('docs/guides/add-a-database.md')}.`,
   })
 }
 

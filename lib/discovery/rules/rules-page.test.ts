@@ -12,7 +12,7 @@ const DECIDES: Readonly<Record<Decider, string>> = {
   unknown: "can't tell",
 }
 
-test('docs/rules.md has every rule and every system', async () => {
+test('docs/reference/rules.md has every rule and every system', async () => {
   const rules = allRules()
     .toSorted(bySeverity)
     .map(
@@ -27,7 +27,7 @@ test('docs/rules.md has every rule and every system', async () => {
   )
   await expect(`# Rules
 
-[\`survey\`](survey.md), \`plan\` and \`run\` share these rules, except where a row says otherwise. Each prints its fix with the names of your objects.
+[\`survey\`](../guides/survey.md), \`plan\` and \`run\` share these rules, except where a row says otherwise. Each prints its fix with the names of your objects.
 \`npx vitest run lib/discovery/rules -u\` generates this page.
 
 | id | highest severity | when |
@@ -42,5 +42,5 @@ a rule that holds for all finds a risk. A match in a script is only a guess: it 
 | system | needs for writes | "no risk found" assumes |
 |---|---|---|
 ${systems.join('\n')}
-`).toMatchFileSnapshot('../../../docs/rules.md')
+`).toMatchFileSnapshot('../../../docs/reference/rules.md')
 })

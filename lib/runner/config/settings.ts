@@ -160,7 +160,7 @@ export const settingsSchema = z.strictObject({
     .exactOptional(),
   /** Whether the lab pulls the real images of your manifests, or uses its own builds: docs/lab.md. */
   labImages: z.enum(['auto', 'real', 'own']).exactOptional(),
-  /** What a run installs on the lab for an operator's database, in this order: docs/operators.md. */
+  /** What a run installs on the lab for an operator's database, in this order: docs/guides/operators.md. */
   operators: z
     .array(
       z.strictObject({
@@ -174,7 +174,7 @@ export const settingsSchema = z.strictObject({
     .exactOptional(),
   /** Labels, annotations and resources for zonefall's own pods on a cluster. */
   pods: ownPodsSetting.exactOptional(),
-  /** Databases that zonefall doesn't know by itself: docs/add-a-database.md. */
+  /** Databases that zonefall doesn't know by itself: docs/guides/add-a-database.md. */
   definitions: definitionsSchema.exactOptional(),
   databases: z
     .record(
@@ -224,7 +224,7 @@ export const settingsSchema = z.strictObject({
   /** Limits for every fault. A scenario that exceeds them fails, even if all its checks pass. */
   goals: z
     .strictObject({
-      /** The limit for the bad seconds of writes, and for those of reads: docs/verdict.md. */
+      /** The limit for the bad seconds of writes, and for those of reads: docs/concepts/verdict.md. */
       rto: duration.exactOptional(),
       /** Acknowledged writes from this time before a fault may be lost. 0: none. */
       rpo: z

@@ -117,7 +117,7 @@ test.each(['shop', '*'])('a loss of a neighbour counts if "namespaces" has %s', 
 })
 
 test('the example in the manual is a valid consent', () => {
-  const page = readFileSync(new URL('../../../docs/safety.md', import.meta.url), 'utf8')
+  const page = readFileSync(new URL('../../../docs/concepts/safety.md', import.meta.url), 'utf8')
   const example = parse(/```yaml\n(apiVersion.*?)```/s.exec(page)?.[1] ?? '')
   expect(readConsent(example, example.data.clusterUid, 'x')).toMatchObject({
     faults: ['zone-outage', 'zone-partition'],

@@ -32,7 +32,7 @@ interface Period extends Service {
   readonly of: (zones: readonly string[]) => Service
 }
 
-/** The conditions of docs/verdict.md, for the clients of any database or application. */
+/** The conditions of docs/concepts/verdict.md, for the clients of any database or application. */
 export function evaluateClients(facts: ClientsFacts): ClientsVerdict {
   const { plan, course, history } = facts
   const dark = periodOf(facts, course.dark)

@@ -18,7 +18,7 @@ export interface TrialVerdict {
   readonly application: Checks | undefined
 }
 
-/** The one meaning of "survived", for all databases: docs/verdict.md. */
+/** The one meaning of "survived", for all databases: docs/concepts/verdict.md. */
 export function evaluateTrial(record: TrialRecord): TrialVerdict {
   const { plan, hit, before, course, clients, volumes, after } = record
   const { zone, fault, towards, limitMs, hasNoLimit, secondFailure } = plan

@@ -1,10 +1,11 @@
-import { existsSync, globSync, readFileSync } from 'node:fs'
+import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 
 /** The ids in the generated page of the rules. Users name them in `accept-…` annotations. */
 export function rulesOf(root: string): string[] {
-  const page = join(root, 'docs/rules.md')
-  const text = existsSync(page) ? readFileSync(page, 'utf8') : ''
+  // Releases up to 0.5.0 have the page directly in that folder.
+  const [page] = globSync('docs/**/rules.md', { cwd: root })
+  const text = page === undefined ? '' : readFileSync(join(root, page), 'utf8')
   return [...text.matchAll(/^\| `([a-z\d-]+)` \|/gm)].map(([, id]) => `rule ${id}`)
 }
 

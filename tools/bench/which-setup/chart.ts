@@ -13,7 +13,7 @@ const LIMIT_SECONDS = DEFAULT_RTO_MS / 1000
 /** People with any kind of colour blindness can tell these apart. */
 const COLOURS = { powerCut: '#0072b2', partition: '#e69f00' } as const
 
-/** The content of `docs/which-setup.svg`: a bar for each trial, as long as its writes stopped. */
+/** The content of `docs/reference/which-setup.svg`: a bar for each trial, as long as its writes stopped. */
 export function whichSetupChart(rows: readonly Row[]): string {
   const bottom = TOP + rows.length * ROW_HEIGHT
   const ticks = Array.from({ length: LIMIT_SECONDS / 30 + 1 }, (_, index) => index * 30)

@@ -16,7 +16,9 @@ import { type Setup, SETUPS } from './setups.ts'
 const MAX_BUSY_SHARE = 0.25
 
 const program = new Command('npm run which-setup --')
-  .description('Measures setups on the lab, and writes docs/which-setup.md with its chart.')
+  .description(
+    'Measures setups on the lab, and writes docs/reference/which-setup.md with its chart.',
+  )
   .addArgument(
     new Argument('[setup...]', 'renew only these rows').choices(SETUPS.map(({ name }) => name)),
   )
@@ -35,7 +37,7 @@ for (const setup of pageOnly ? [] : chosen) {
   }
 }
 const measurements = readMeasurements()
-const page = join(INSTALL_ROOT, 'docs/which-setup')
+const page = join(INSTALL_ROOT, 'docs/reference/which-setup')
 await writeFileAtomic(`${page}.md`, whichSetup(SETUPS, measurements))
 await writeFileAtomic(`${page}.svg`, whichSetupChart(rowsOf(SETUPS, measurements)))
 

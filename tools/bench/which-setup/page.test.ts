@@ -63,7 +63,7 @@ test('every setup with a test of each zone has a row', () => {
 })
 
 test('the page and its chart are what the measurements give', () => {
-  const read = (file: string) => readFileSync(join(INSTALL_ROOT, 'docs', file), 'utf8')
+  const read = (file: string) => readFileSync(join(INSTALL_ROOT, 'docs/reference', file), 'utf8')
   const measurements = readMeasurements()
   expect(read('which-setup.md')).toBe(whichSetup(SETUPS, measurements))
   expect(read('which-setup.svg')).toBe(whichSetupChart(rowsOf(SETUPS, measurements)))

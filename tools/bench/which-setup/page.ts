@@ -14,7 +14,7 @@ export function rowsOf(setups: readonly Setup[], measurements: readonly Measurem
   )
 }
 
-/** The content of `docs/which-setup.md`. */
+/** The content of `docs/reference/which-setup.md`. */
 export function whichSetup(setups: readonly Setup[], measurements: readonly Measurement[]): string {
   const rows = rowsOf(setups, measurements)
   const missing = setups.filter((setup) => rows.every(({ about }) => about !== setup))
@@ -32,10 +32,10 @@ Each setup lost a zone twice: by a power cut, and by a partition that left the p
 |---|---|---|---|---|---|---|
 ${rows.map(tableLine).join('\n')}
 ${missing.length === 0 ? '' : `\nNot measured: ${missing.map(({ name }) => `\`${name}\``).join(', ')}.\n`}
-- **Writes stop** counts the [bad seconds](verdict.md) of the clients in the other zones. If only some writes failed or were slow in those seconds, their share is in brackets.
+- **Writes stop** counts the [bad seconds](../concepts/verdict.md) of the clients in the other zones. If only some writes failed or were slow in those seconds, their share is in brackets.
   The **heal** brings the zone back. After the heal, the client in that zone counts too.
 - **Writes lost** counts acknowledged writes, of all that were acknowledged in the trial.
-- **Result** judges these trials by [the usual rules](verdict.md), and names the cause of a failure. "Survives" needs a run that tries every zone.
+- **Result** judges these trials by [the usual rules](../concepts/verdict.md), and names the cause of a failure. "Survives" needs a run that tries every zone.
 
 Each figure is one trial, with 20 operations a second from each zone and little data. Times can differ widely between trials, because the setup's timers and those of Kubernetes add up.
 The second fault may also follow a failover by seconds.
@@ -46,7 +46,7 @@ Valkey's \`WAIT\` is no guarantee. Its failover takes about ten seconds after ei
 ## Method
 
 \`npm run which-setup\` measures the setups one at a time, each on a new lab with \`--quick\` and the timers of EKS. It refuses to start on a busy machine.
-The databases are [the lab's builds](lab.md) of their images.
+The databases are [the lab's builds](../lab.md) of their images.
 
 Measured on ${distinct(({ day }) => day)}, with Kubernetes ${distinct(({ kubernetesVersion }) => kubernetesVersion)}, on ${distinct(({ machine }) => `${machine.cores} cores and ${machine.memoryGib} GiB`)}.
 `
@@ -55,7 +55,7 @@ Measured on ${distinct(({ day }) => day)}, with Kubernetes ${distinct(({ kuberne
 function tableLine({ about, powerCut, partition }: Row): string {
   const { name, manifests = name } = about
   const cells = [
-    `[${name}](../manifests/${manifests})`,
+    `[${name}](../../manifests/${manifests})`,
     about.about,
     ...[powerCut, partition].flatMap((trial) =>
       trial ? [outageCell(trial.writes), lossText(trial)] : ['–', '–'],

@@ -1,6 +1,6 @@
 import { scenario } from 'zonefall'
 
-/** The example in docs/application.md. */
+/** The example in docs/guides/application.md. */
 scenario(
   'deleted',
   {

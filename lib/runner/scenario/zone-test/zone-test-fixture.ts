@@ -88,7 +88,7 @@ export class ZoneTestFixture {
 
   /**
    * Takes a zone away while clients read and write, and checks that the database survives
-   * (docs/verdict.md). A scenario can do this once.
+   * (docs/concepts/verdict.md). A scenario can do this once.
    */
   async survive(zone: ZoneLike, options: SurviveOptions = {}): Promise<void> {
     const name = zoneNameOf(zone)

@@ -14,7 +14,7 @@ import { tlsOptions } from '../login/login.ts'
 const MAX_LIST_BYTES = 2 ** 20
 const idList = z.array(z.string())
 
-/** Calls the user's application: docs/application.md. Its options are `ApplicationRequests`. */
+/** Calls the user's application: docs/guides/application.md. Its options are `ApplicationRequests`. */
 const driver: Driver = {
   async open(to) {
     const { host, port, lookup, signal, login } = to
