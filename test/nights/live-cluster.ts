@@ -11,7 +11,6 @@ import { USER } from '../benches/restricted-access.ts'
 import { Administrator } from './administrator.ts'
 import { SHOP, type Surroundings } from './disturb.ts'
 import { type Inventory, takeInventory, writeLedgers } from './inspect.ts'
-import settings from './project/zonefall.config.ts'
 import { type Relay, startRelay, throttledByAws, throttledByKubernetes } from './relay.ts'
 
 /** The files that an earlier release's `init` wrote. Owners seldom apply them again. */
@@ -29,6 +28,7 @@ export interface LiveCluster extends Pick<Surroundings, 'admin' | 'relays'>, Asy
 export async function makeLive(
   { dir, env }: Pick<NewEksCluster, 'dir' | 'env'>,
   labName: string,
+  nodeGroups: readonly string[],
 ): Promise<LiveCluster> {
   const { KUBECONFIG: kubeconfig = '', AWS_ENDPOINT_URL: awsEndpoint = '' } = env
   const admin = new Administrator({
@@ -36,7 +36,7 @@ export async function makeLive(
     lab: [...LAB_COMMAND, '--name', labName],
     awsEndpoint,
   })
-  await grantAccess(admin)
+  await grantAccess(admin, nodeGroups)
   await admin.kubectl('apply -f', SHOP)
   await admin.kubectl('-n shop rollout status statefulset ledger --timeout=5m')
   await writeLedgers(admin)
@@ -58,6 +58,7 @@ export async function makeLive(
       ...endpointVariables(aws.url),
       KUBECONFIG: ofRuns,
       CI: 'true',
+      ZONEFALL_NODE_GROUPS: nodeGroups.join(','),
     },
     async [Symbol.asyncDispose]() {
       await Promise.all([kubernetes, aws].map((relay) => relay[Symbol.asyncDispose]()))
@@ -65,13 +66,13 @@ export async function makeLive(
   }
 }
 
-async function grantAccess(admin: Administrator): Promise<void> {
+async function grantAccess(admin: Administrator, nodeGroups: readonly string[]): Promise<void> {
   for (const file of ['zonefall-rbac.yaml', 'zonefall-consent.yaml']) {
     await admin.kubectl('apply -f', join(RELEASED, file))
   }
   const data = {
     clusterUid: await admin.kubectl('get namespace kube-system -o jsonpath={.metadata.uid}'),
-    nodeGroups: settings.nodeGroups.join('\n'),
+    nodeGroups: nodeGroups.join('\n'),
     namespaces: 'shop',
     evictions: 'shop',
   }

@@ -10,7 +10,6 @@ import { startNewEksCluster } from '../benches/new-eks-cluster.ts'
 import { LAB } from '../benches/restricted-access.ts'
 import { type LiveCluster, makeLive } from './live-cluster.ts'
 import { type Morning, spendNight } from './night.ts'
-import settings from './project/zonefall.config.ts'
 import { cancelOf, type Night, scheduleNights, ZONES } from './schedule.ts'
 
 /** Nights in a row on one cluster where life goes on. CONTRIBUTING.md explains the variables. */
@@ -18,17 +17,22 @@ const {
   ZONEFALL_SEED: seed,
   ZONEFALL_NIGHTS: count,
   ZONEFALL_NIGHTS_DATABASE: database,
+  ZONEFALL_NIGHTS_GROUPS: groups,
+  ZONEFALL_NIGHTS_STORM: storm,
   ZONEFALL_LAB: labName,
 } = z
   .object({
     ZONEFALL_SEED: z.string().default('1'),
     ZONEFALL_NIGHTS: z.coerce.number().int().positive().default(3),
     ZONEFALL_NIGHTS_DATABASE: z.enum(['etcd', 'cassandra']).default('etcd'),
+    ZONEFALL_NIGHTS_GROUPS: z.enum(['1', '3']).default('3'),
+    ZONEFALL_NIGHTS_STORM: z.coerce.number().int().nonnegative().default(0),
     ZONEFALL_LAB: z.string().default('nights'),
   })
   .parse(process.env)
 
-const NIGHTS = scheduleNights(seed, count)
+const NIGHTS = scheduleNights(seed, count, storm)
+const NODE_GROUPS = ['zonefall', 'zonefall-2', 'zonefall-3'].slice(0, Number(groups))
 const LONG = { timeout: 45 * 60_000 }
 const SMOKE_FAULTS = ['cordon-zone', 'detach-volume', 'terminate-instance']
 
@@ -52,17 +56,19 @@ beforeAll(async () => {
     images: [database === 'etcd' ? 'etcd' : 'cassandra-5.0'],
     shape: {
       ...plainShape(),
-      pools: ZONES.map((zone) => ({ labels: {}, zones: [zone], nodesPerZone: 1 })),
+      ...(groups === '3' && {
+        pools: ZONES.map((zone) => ({ labels: {}, zones: [zone], nodesPerZone: 1 })),
+      }),
     },
     policies: await accessPolicies({
       ...LAB,
       namespace: 'zonefall-*',
-      nodeGroups: settings.nodeGroups,
+      nodeGroups: NODE_GROUPS,
       subnetIds: [1, 2, 3].map((zone) => `subnet-0000000000000000${zone}`),
     }),
   })
   log('The lab is up.')
-  cluster = stack.use(await makeLive(stack.use(lab), labName))
+  cluster = stack.use(await makeLive(stack.use(lab), labName, NODE_GROUPS))
 }, LONG.timeout)
 afterAll(() => stack.disposeAsync())
 

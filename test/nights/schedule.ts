@@ -56,8 +56,10 @@ const LATEST_MS = 10_000
 /**
  * What happens in each night. Every third night is cut short, beginning with the first, but never
  * the last. More nights with the same seed begin with the same ones, except for that last night.
+ *
+ * @param storm how many more drops and times of throttling each stage gets
  */
-export function scheduleNights(seed: string, count: number): Night[] {
+export function scheduleNights(seed: string, count: number, storm = 0): Night[] {
   const nodeChanges = cycleOfNodeChanges(new Dice(`${seed}/nodes`))
   return Array.from({ length: count }, (_, index): Night => {
     const number = index + 1
@@ -76,6 +78,15 @@ export function scheduleNights(seed: string, count: number): Night[] {
       disturbances.push({ ...launch, kind: 'delay-launches', forMs: dice.between(15_000, 60_000) })
     }
     if (end) disturbances.push({ ...end, kind: dice.pick(['cancel', 'kill']) })
+    for (const stage of stages.flatMap((one) => Array.from({ length: storm }, () => one))) {
+      disturbances.push({
+        stage,
+        afterMs: dice.between(0, 2 * LATEST_MS),
+        kind: dice.pick(['drop', 'drop', 'throttle']),
+        api: dice.pick(['kubernetes', 'kubernetes', 'aws']),
+        forMs: dice.between(500, 4000),
+      })
+    }
     return { number, disturbances: disturbances.toSorted(byMoment) }
   })
 }

@@ -16,7 +16,7 @@ export interface NodeOutcome {
 }
 
 /**
- * Adds, replaces or removes the second node of a zone's group. It takes away only a node that
+ * Adds, replaces or removes the spare node of a zone's group. It takes away only a node that
  * nothing depends on, so the database has no reason to fail.
  *
  * @returns undefined if no node can be spared at the moment
@@ -28,22 +28,25 @@ export async function changeSpareNode(
   const group = (await admin.groups()).find((one) => one.AvailabilityZones?.includes(zone))
   if (!group) throw new Error(`No group has the zone ${zone}.`)
   const { AutoScalingGroupName, DesiredCapacity, Instances = [] } = group
+  const usual = group.AvailabilityZones?.length ?? 1
   if (kind === 'add-node') {
     await admin.autoScaling.send(
-      new SetDesiredCapacityCommand({ AutoScalingGroupName, DesiredCapacity: 2 }),
+      new SetDesiredCapacityCommand({ AutoScalingGroupName, DesiredCapacity: usual + 1 }),
     )
-    return { text: `the desired capacity was ${DesiredCapacity}, and is 2` }
+    return { text: `the desired capacity was ${DesiredCapacity}, and is ${usual + 1}` }
   }
-  if (DesiredCapacity === 1) return { text: 'the group has no second node' }
+  if (DesiredCapacity === usual) return { text: 'the group has no spare node' }
 
   const serving = Instances.filter(({ LifecycleState }) => LifecycleState === 'InService')
   const states = await admin.instances()
   const nodes = (await admin.nodes())
     .filter((node) => serving.some(({ InstanceId }) => InstanceId === instanceOf(node)))
     .filter((node) => isReady(node) && states.get(instanceOf(node)) === 'running')
-  if (nodes.length < 2) return undefined
+  if (nodes.length <= usual) return undefined
   const pods = await admin.pods()
-  const spare = nodes.find((node) => isSpare(node, pods))
+  const hasTwin = (node: V1Node): boolean =>
+    nodes.some((other) => other !== node && zoneOf(other) === zoneOf(node))
+  const spare = nodes.find((node) => hasTwin(node) && isSpare(node, pods))
   if (!spare) return undefined
 
   const name = spare.metadata?.name ?? ''
@@ -72,4 +75,8 @@ function isSpare(node: V1Node, pods: readonly V1Pod[]): boolean {
     (spec?.volumes ?? []).some(({ persistentVolumeClaim }) => persistentVolumeClaim)
   const dns = pods.filter((pod) => pod.metadata?.labels?.['k8s-app'] === 'kube-dns' && isReady(pod))
   return !pods.some((pod) => isHere(pod) && isNeeded(pod)) && dns.some((pod) => !isHere(pod))
+}
+
+function zoneOf({ metadata }: V1Node): string | undefined {
+  return metadata?.labels?.['topology.kubernetes.io/zone']
 }
