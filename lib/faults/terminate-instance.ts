@@ -17,6 +17,7 @@ import { instanceIdOf } from '../cluster/kube/node-state.ts'
 import { isPodReady } from '../cluster/kube/pod-state.ts'
 import { watchShutdown } from './node-shutdown.ts'
 import { releaseTerminatedNode } from './release-terminated-node.ts'
+import { hasStandIn } from './stand-in-node.ts'
 import { whyNotReplaced } from './why-not-replaced.ts'
 
 export interface TerminationParams extends InstanceParams {
@@ -67,7 +68,9 @@ export const terminateInstance: Fault<TerminationParams, TerminationPlan, Termin
     const verb = abrupt ? 'Abruptly terminate' : 'Terminate'
     const plan = await planInstances(view, 'terminate-instance', verb, params)
     const groups = await Promise.all(
-      plan.instances.map((instance) => groupThatReplaces(view, instance)),
+      plan.instances.map((instance) =>
+        groupThatReplaces(view, instance, plan.instances.length === 1),
+      ),
     )
     return { ...plan, groups, outOfService, abrupt }
   },
@@ -142,8 +145,8 @@ async function awaitPodsAway(context: FaultContext, { id, node }: TargetInstance
   )
 }
 
-/** @throws UnmetNeedError unless a group would launch a replacement in the instance's zone */
-async function groupThatReplaces(view: FaultView, instance: TargetInstance) {
+/** @throws UnmetNeedError unless the pods would get another node in the instance's zone */
+async function groupThatReplaces(view: FaultView, instance: TargetInstance, isAlone: boolean) {
   const { id, group, zone } = instance
   const autoScaling = await needAws(view, 'terminate-instance').autoScaling()
   const found = group === undefined ? undefined : await autoScaling.findGroup(group)
@@ -151,8 +154,14 @@ async function groupThatReplaces(view: FaultView, instance: TargetInstance) {
   if (group === undefined || !found) {
     throw new UnmetNeedError(`${need} (instance ${id} is in no Auto Scaling group)`)
   }
-  const why = whyNotReplaced(found, zone)
+  const members = inServiceIn(found, zone)
+  const needsStandIn = isAlone && whyNotReplaced(found, zone) !== undefined
+  const why = whyNotReplaced(
+    found,
+    zone,
+    needsStandIn && (await hasStandIn(view, instance, members)),
+  )
   if (why !== undefined) throw new UnmetNeedError(`${need} (${why})`)
   const { DesiredCapacity: desiredCapacity = 0 } = found
-  return { instance, group, count: inServiceIn(found, zone).length, desiredCapacity }
+  return { instance, group, count: members.length, desiredCapacity }
 }

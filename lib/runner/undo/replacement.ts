@@ -6,8 +6,8 @@ type Termination = Pick<UndoOf<'await-replacement'>, 'zone' | 'count' | 'desired
 
 /**
  * Whether a group has made up for a termination. It has if the zone has as many members as before. If
- * somebody has shrunk the group, it has once it is at rest and the zone has its even share. A run
- * terminates only in a zone with the fewest members, so that share is smaller only in a smaller group.
+ * somebody has shrunk the group, or the zone had a spare member, it has once it is at rest and the
+ * zone has its even share.
  *
  * @param ready the number of the zone's members in service whose node is Ready
  */
