@@ -37,9 +37,12 @@ test('nodes in scope are held once, get their own values back, and a new one is 
   const held = await holdNodes(run)
   expect((await annotations()).map((all) => all[KEY])).toEqual(['true', 'true', 'true', undefined])
   expect(journal.pending()).toHaveLength(2)
-  expect(await whyGrown(run, held)).toBeUndefined()
+  expect(await whyGrown(run, held, ['node/node-a'])).toBeUndefined()
   await enter('node-d', null)
-  expect(await whyGrown(run, held)).toMatch(/^Nodes were added .*: node-d\.$/)
+  expect(await whyGrown(run, held, ['node/node-a'])).toMatch(/^Nodes were added .*: node-d\.$/)
+  expect(await whyGrown(run, held, ['zone/a'])).toMatch(/node-d/)
+  expect(await whyGrown(run, held, ['zone/b', 'node/node-b'])).toBeUndefined()
+  expect(await whyGrown(run, held, [])).toBeUndefined()
 
   for (const { undo } of [...journal.pending(), ...journal.pending()]) {
     if (undo.kind === 'release-node') await releaseNode(undo, { cluster })

@@ -4,6 +4,7 @@ import { nodePoolOf } from '../../cluster/kube/autoscalers.ts'
 import type { ChangeLog } from '../../cluster/kube/changes.ts'
 import type { Cluster } from '../../cluster/kube/client/cluster.ts'
 import { changeNode } from '../../cluster/kube/node-state.ts'
+import { zoneOfNode } from '../../cluster/kube/volume-affinity.ts'
 import type { UndoOf } from '../../base/model/journal.ts'
 import type { TargetDescription } from '../../base/model/target.ts'
 import { zonesInScope } from '../../cluster/targets/live-zones.ts'
@@ -23,9 +24,9 @@ interface Holder {
  * Tells autoscalers not to remove the nodes in scope, until the run ends. A node that is cordoned,
  * lost or empty looks unneeded to them. Nodes that are held already stay as they are.
  *
- * @returns the names of the nodes in scope; none on a target without autoscalers
+ * @returns the nodes in scope; none on a target without autoscalers
  */
-export async function holdNodes(run: Holder): Promise<string[]> {
+export async function holdNodes(run: Holder): Promise<V1Node[]> {
   const { autoscalers = [] } = run.target.scope ?? {}
   if (autoscalers.length === 0) return []
   const nodes = await nodesInScope(run)
@@ -35,7 +36,7 @@ export async function holdNodes(run: Holder): Promise<string[]> {
       await holdNode(run, node, 'cluster-autoscaler.kubernetes.io/scale-down-disabled')
     }
   }
-  return nodes.flatMap(({ metadata }) => metadata?.name ?? [])
+  return nodes
 }
 
 /** Sets an annotation of a node to `true`, through the journal. */
@@ -81,14 +82,27 @@ export async function releaseNode(
 }
 
 /**
- * Says in a sentence that the scope has more nodes than were held; undefined if it has not. Pods of
+ * Says in a sentence that a lost zone has more nodes than were held; undefined if none has. Pods of
  * others can make Cluster Autoscaler add one, also in a zone that should be lost.
+ *
+ * @param touches all that the faults touched which take whole zones down
  */
-export async function whyGrown(run: Holder, held: readonly string[]): Promise<string | undefined> {
-  if (held.length === 0) return undefined
-  const now = (await nodesInScope(run)).flatMap(({ metadata }) => metadata?.name ?? [])
-  if (now.length <= held.length) return undefined
-  const added = now.filter((name) => !held.includes(name))
+export async function whyGrown(
+  run: Holder,
+  held: readonly V1Node[],
+  touches: readonly string[],
+): Promise<string | undefined> {
+  const isHit = (node: V1Node): boolean =>
+    touches.includes(`node/${node.metadata?.name}`) || touches.includes(`zone/${zoneOfNode(node)}`)
+  const lost = new Set(held.filter((node) => isHit(node)).map((node) => zoneOfNode(node)))
+  if (lost.size === 0) return undefined
+  const namesInLost = (nodes: readonly V1Node[]): string[] =>
+    nodes
+      .filter((node) => lost.has(zoneOfNode(node)))
+      .flatMap(({ metadata }) => metadata?.name ?? [])
+  const [before, now] = [namesInLost(held), namesInLost(await nodesInScope(run))]
+  if (now.length <= before.length) return undefined
+  const added = now.filter((name) => !before.includes(name))
   return `Nodes were added during the scenario, so its faults may have missed some: ${added.join(', ')}.`
 }
 

@@ -1,5 +1,5 @@
+import type { V1Node } from '@kubernetes/client-node'
 import { basename, join } from 'node:path'
-import { reachesNodes } from '../../faults/reach.ts'
 import {
   CleanupError,
   DataLossError,
@@ -41,8 +41,13 @@ export interface ScenarioControl {
   readonly info: ScenarioInfo
   /** Adds the facts behind an assertion to the report. `judgeProof` says what a pass needs. */
   evidence(item: Evidence): void
-  /** Notes that a fault begins. @returns the function to call when it is seen to take effect */
-  fault?(name: string): () => void
+  /**
+   * Notes that a fault begins.
+   *
+   * @param lost what it touches, if a node that joins one of its zones would escape it
+   * @returns the function to call when it is seen to take effect
+   */
+  fault?(name: string, lost?: readonly string[]): () => void
   /** When the latest fault was seen to take effect; 0 without one. */
   lastFaultMs?(): number
   /** Adds a trial of a zone to the result. The trial has judged the goals already. A failed one counts at once. */
@@ -135,8 +140,9 @@ export async function conductScenario(
     return result
   }
 
-  const noteGrowth = async (held: readonly string[]): Promise<void> => {
-    const summary = reachesNodes(info.options.faults ?? []) ? await whyGrown(run, held) : undefined
+  const inLostZones: string[] = []
+  const noteGrowth = async (held: readonly V1Node[]): Promise<void> => {
+    const summary = await whyGrown(run, held, inLostZones)
     if (summary === undefined) return
     evidence.push({ atMs: run.timeline.nowMs(), check: 'same nodes', verdict: 'unknown', summary })
   }
@@ -153,7 +159,7 @@ export async function conductScenario(
         ]),
       })
     let verdict: VerdictFields
-    let held: readonly string[] = []
+    let held: readonly V1Node[] = []
     let afterResult: (() => void) | undefined
     let spoiled: InconclusiveError | undefined
     const whenHealed: (() => Promise<void>)[] = []
@@ -168,7 +174,8 @@ export async function conductScenario(
         if (item.verdict === 'false' && !spoiled) failed(item.summary)
         afterResult?.()
       },
-      fault: (name) => {
+      fault: (name, lost = []) => {
+        inLostZones.push(...lost)
         const fault = { name, place: placeOfCall(), beganAtMs: run.timeline.nowMs() }
         faults.push(fault)
         return () => void Object.assign(fault, { seenAtMs: run.timeline.nowMs() })

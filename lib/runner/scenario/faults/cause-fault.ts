@@ -50,7 +50,9 @@ export async function causeFault<Params, Plan extends FaultPlan, Effect extends 
     await run.timeline.span('step', { text }, () => guards.clear(plan, watch))
     context.hasCausedFault = true
     await closeSessions(context, plan)
-    noteSeen = context.control.fault?.(fault.name)
+    // A cordon extends to new nodes by itself.
+    const losesZones = ['zone', 'zones'].includes(fault.reach) && fault.closesNodesBy !== 'cordon'
+    noteSeen = context.control.fault?.(fault.name, losesZones ? plan.touches : [])
     const made = await seams.fault(context, plan, inject)
     const effect = keepZoneClosed(context, fault, plan, made, {
       over: early.signal,

@@ -8,7 +8,7 @@ import type { AnyFault, FaultEffect, FaultPlan } from '../../../faults/fault.ts'
 import type { ScenarioContext } from '../context.ts'
 
 /** A new node takes no pods until it is Ready, which takes several times as long. */
-const INTERVAL_MS = 1000
+const INTERVAL_MS = 500
 
 interface Limits {
   /** Aborted before the heal. */
@@ -39,8 +39,6 @@ export function keepZoneClosed<Effect extends FaultEffect>(
   const tell = (text: string): void => run.timeline.emit({ kind: NOTICE, text })
 
   const close = async (name: string): Promise<void> => {
-    const inScope = await liveZones(run.cluster, run.target, faultContext.aws)
-    if (!inScope.some(({ nodes }) => nodes.some((node) => node.name === name))) return
     await refuse()
     if (over.aborted) return
     const made = await cordonNodes(faultContext, [{ name, wasUnschedulable: false }])
@@ -48,18 +46,24 @@ export function keepZoneClosed<Effect extends FaultEffect>(
     changes.push(...made)
     tell(`Node ${name} has joined the zone ${zone}, and is cordoned too.`)
   }
+  const closeNew = async (): Promise<void> => {
+    const joined = [...(await context.hub()).state('node')]
+      .filter(([, { metadata }]) => metadata.labels?.[ZONE_LABEL] === zone)
+      .flatMap(([name]) => (known.has(`node/${name}`) ? [] : name))
+    if (joined.length === 0) return
+    const inScope = await liveZones(run.cluster, run.target, faultContext.aws)
+    for (const name of joined) {
+      known.add(`node/${name}`)
+      if (!inScope.some(({ nodes }) => nodes.some((node) => node.name === name))) continue
+      await close(name).catch((error: unknown) =>
+        tell(`The new node ${name} of the zone ${zone} stays open. ${messageOf(error)}`),
+      )
+    }
+  }
   const keepClosing = async (): Promise<void> => {
     while (await delay(INTERVAL_MS, true, { signal: over }).catch(() => false)) {
-      const { items } = await run.cluster.core
-        .listNode({ labelSelector: `${ZONE_LABEL}=${zone}` })
-        .catch(() => ({ items: [] }))
-      for (const { metadata: { name = '' } = {} } of items) {
-        if (known.has(`node/${name}`)) continue
-        known.add(`node/${name}`)
-        await close(name).catch((error: unknown) =>
-          tell(`The new node ${name} of the zone ${zone} stays open. ${messageOf(error)}`),
-        )
-      }
+      // The next round looks again.
+      await closeNew().catch(() => undefined)
     }
   }
   const closing = keepClosing()

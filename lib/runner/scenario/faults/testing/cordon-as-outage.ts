@@ -85,6 +85,7 @@ export async function conduct(
     { id: 'own/own/one', file, title: '', options },
     async (control) => {
       await using context = new ScenarioContext(control, { ...state, ...unset })
+      onTestFinished(async () => (await context.state.hub)?.[Symbol.asyncDispose]())
       await body(context)
       control.evidence({ check: 'ended', verdict: 'true', summary: '', examined: 1 })
     },
