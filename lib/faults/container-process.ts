@@ -1,6 +1,6 @@
 import type { V1ContainerStatus, V1Pod } from '@kubernetes/client-node'
 import { type Cluster, orAbsent } from '../cluster/kube/client/cluster.ts'
-import { execInPod } from '../cluster/kube/streams/exec.ts'
+import { probeInPod } from '../cluster/kube/streams/exec.ts'
 import { InconclusiveError } from '../base/model/errors.ts'
 import type { ContainerProcess } from '../base/model/journal.ts'
 import type { FaultPlan, FaultView } from './fault.ts'
@@ -60,7 +60,7 @@ export async function planProcess(
     )
   }
   const where = { namespace, pod: params.pod, container: spec.name }
-  const listed = await execInPod(cluster, { ...where, command: ['sh', '-c', LIST_PROCESSES] })
+  const listed = await probeInPod(cluster, { ...where, command: ['sh', '-c', LIST_PROCESSES] })
   const pid = largestProcess(listed.stdout)
   const found = pid === undefined ? undefined : await readProcess(cluster, { ...where, pid })
   if (pid === undefined || !found) {
@@ -103,7 +103,7 @@ export async function readProcess(
     pid,
   }: Pick<ContainerProcess, 'namespace' | 'pod' | 'container' | 'pid'>,
 ): Promise<ProcessState | undefined> {
-  const { exitCode, stdout } = await execInPod(cluster, {
+  const { exitCode, stdout } = await probeInPod(cluster, {
     namespace,
     pod,
     container,

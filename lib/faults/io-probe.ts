@@ -1,4 +1,4 @@
-import { execInPod } from '../cluster/kube/streams/exec.ts'
+import { execInPod, probeInPod } from '../cluster/kube/streams/exec.ts'
 import type { Cluster } from '../cluster/kube/client/cluster.ts'
 import { InconclusiveError } from '../base/model/errors.ts'
 
@@ -24,7 +24,7 @@ export async function writeFailure(cluster: Cluster, mount: Mount): Promise<stri
   const { namespace, pod, container, path } = mount
   try {
     const command = ['sh', '-c', WRITE, path]
-    const { exitCode, stderr } = await execInPod(cluster, { namespace, pod, container, command })
+    const { exitCode, stderr } = await probeInPod(cluster, { namespace, pod, container, command })
     return exitCode === 0 ? undefined : stderr.trim()
   } catch (error) {
     if (!(error instanceof InconclusiveError)) throw error

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { execInPod } from '../cluster/kube/streams/exec.ts'
+import { probeInPod } from '../cluster/kube/streams/exec.ts'
 import { InconclusiveError } from '../base/model/errors.ts'
 import type { FaultContext } from './fault.ts'
 import { WITNESS_PORT } from './witnesses.ts'
@@ -94,7 +94,7 @@ export async function measureLoss(
         overTcp: path.overTcp,
       }))
       const command = ['node', '--eval', PROBE, JSON.stringify(asked)]
-      const said = await execInPod(cluster, { namespace, pod, container: 'witness', command })
+      const said = await probeInPod(cluster, { namespace, pod, container: 'witness', command })
       if (said.exitCode !== 0) {
         throw new InconclusiveError(`Pod ${pod} could not measure the loss: ${said.stderr.trim()}`)
       }

@@ -1,6 +1,6 @@
 import type { V1Pod, V1PodSpec } from '@kubernetes/client-node'
 import { deletionOf } from '../cluster/kube/changes.ts'
-import { execInPod } from '../cluster/kube/streams/exec.ts'
+import { probeInPod } from '../cluster/kube/streams/exec.ts'
 import { inScope, withoutScaleUp } from '../cluster/manifests/transform/in-scope.ts'
 import { isPodReady } from '../cluster/kube/pod-state.ts'
 import { NODE_IMAGE } from '../cluster/manifests/root-pod.ts'
@@ -93,7 +93,7 @@ export function reachedWitnesses(
   const command = ['node', '--eval', DIAL, ...addresses]
   return poll({ what: `pod ${pod} to dial the other witnesses`, budget: 'nodeLost' }, async () => {
     try {
-      const said = await execInPod(cluster, { namespace, pod, container: 'witness', command })
+      const said = await probeInPod(cluster, { namespace, pod, container: 'witness', command })
       if (said.exitCode !== 0) return { done: false, seen: said.stderr }
       return { done: true, value: addresses.filter((one) => said.stdout.split('\n').includes(one)) }
     } catch (error) {

@@ -3,7 +3,7 @@ import { InconclusiveError, UnmetNeedError } from '../base/model/errors.ts'
 import type { Zone } from '../base/model/target.ts'
 import { messageOf } from '../base/std/message-of.ts'
 import { pollOrLast } from '../base/std/poll.ts'
-import { execInPod } from '../cluster/kube/streams/exec.ts'
+import { probeInPod } from '../cluster/kube/streams/exec.ts'
 import type { Fault, FaultContext, FaultEffect, FaultPlan } from './fault.ts'
 import { LINK_FAULT, type LinksPlan, nodeNames, planWitnesses } from './lossy-links.ts'
 import { type Droppers, dropPackets } from './packet-dropper.ts'
@@ -144,7 +144,7 @@ async function requireTrips(
 ): Promise<number[]> {
   const command = ['node', '--eval', PROBE, ...outside]
   const measure = async (pod: string): Promise<number[]> => {
-    const said = await execInPod(cluster, { namespace, pod, container: 'witness', command })
+    const said = await probeInPod(cluster, { namespace, pod, container: 'witness', command })
     if (said.exitCode === 0)
       return z.array(z.number().catch(Infinity)).parse(JSON.parse(said.stdout))
     throw new InconclusiveError(`Pod ${pod} could not measure the delay: ${said.stderr.trim()}`)

@@ -6,6 +6,8 @@
 export const BUDGETS = {
   /** One call to the API server or EC2, connection included. */
   apiCall: 15_000,
+  /** The API server to answer again after a drop, or to stop throttling. */
+  apiAway: 32_000,
   /** Is anything listening at all? */
   apiReachable: 5_000,
   /** The command that fetches the credentials: a person may have to log in with a browser. */

@@ -36,6 +36,14 @@ test('a call that was throttled has its attempts, their errors and the last requ
   ])
 })
 
+test('many calls at once outlast a time of throttling', async () => {
+  const throttled = Array.from({ length: 160 }, () => ({ error: 'RequestLimitExceeded' }))
+  await using aws = await scriptedEc2({ StopInstances: [...throttled, DONE] }, 0)
+  const calls = observed()
+  await Promise.all(Array.from({ length: 40 }, () => stopInstances(aws.ec2, ['i-1'], 'orderly')))
+  expect(calls.filter(({ errorCode }) => errorCode === undefined)).toHaveLength(40)
+})
+
 test("a refused call has AWS's code, and not its message", async () => {
   const StopInstances = [{ error: 'UnauthorizedOperation', message: 'canary' }]
   await using aws = await scriptedEc2({ StopInstances }, 0)

@@ -5,6 +5,7 @@ import type { AwsAccess } from '../../base/model/target.ts'
 import { BUDGETS } from '../../base/std/budgets.ts'
 import { USER_AGENT } from '../../base/std/user-agent.ts'
 import { logCalls } from './call-log.ts'
+import { MAX_ATTEMPTS, retryStrategy } from './retry-strategy.ts'
 
 /**
  * The options of every client of the SDK: limits for each call, the endpoint, the region and the
@@ -20,7 +21,8 @@ export function clientOptions(access: AwsAccess) {
   }
   return {
     region,
-    maxAttempts: 4,
+    maxAttempts: MAX_ATTEMPTS,
+    retryStrategy: retryStrategy(endpoint),
     customUserAgent: USER_AGENT,
     requestHandler: {
       connectionTimeout: BUDGETS.apiReachable,

@@ -1,5 +1,5 @@
 import type { Cluster } from '../kube/client/cluster.ts'
-import { execInPod } from '../kube/streams/exec.ts'
+import { probeInPod } from '../kube/streams/exec.ts'
 import { ipAddressIn } from '../../base/std/ip-address.ts'
 
 /** A TCP connection as the kernel of one side knows it; half-open ones count too. */
@@ -27,7 +27,7 @@ export async function readConnections(
   { namespace, name, container }: { namespace: string; name: string; container: string },
 ): Promise<Connection[] | undefined> {
   try {
-    const { stdout } = await execInPod(cluster, {
+    const { stdout } = await probeInPod(cluster, {
       namespace,
       pod: name,
       container,

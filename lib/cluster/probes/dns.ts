@@ -1,5 +1,5 @@
 import type { Cluster } from '../kube/client/cluster.ts'
-import { execInPod } from '../kube/streams/exec.ts'
+import { probeInPod } from '../kube/streams/exec.ts'
 import { ipAddressIn } from '../../base/std/ip-address.ts'
 
 /** The place from which a name is resolved. */
@@ -40,7 +40,7 @@ export async function resolveIn(
 ): Promise<DnsAnswer | undefined> {
   for (const command of RESOLVERS) {
     try {
-      const { stdout, exitCode } = await execInPod(cluster, {
+      const { stdout, exitCode } = await probeInPod(cluster, {
         namespace,
         pod,
         container,

@@ -1,6 +1,6 @@
 import type { V1Pod } from '@kubernetes/client-node'
 import type { Cluster } from '../kube/client/cluster.ts'
-import { execInPod } from '../kube/streams/exec.ts'
+import { probeInPod } from '../kube/streams/exec.ts'
 
 export interface Space {
   readonly freeBytes: number
@@ -50,7 +50,7 @@ export async function readSpace(
       command: ['df', '-Pk', '--', path],
       timeoutMs: TIMEOUT_MS,
     }
-    const space = await execInPod(cluster, request).then(
+    const space = await probeInPod(cluster, request).then(
       ({ stdout }) => parseDf(stdout),
       () => undefined,
     )

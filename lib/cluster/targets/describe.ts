@@ -4,7 +4,6 @@ import { LoginError } from '../kube/client/credential-plugin.ts'
 import { instanceIdOf } from '../kube/node-state.ts'
 import { PreflightError } from '../../base/model/errors.ts'
 import type { Capability, Zone } from '../../base/model/target.ts'
-import { BUDGETS } from '../../base/std/budgets.ts'
 import { shellWord } from '../../base/std/shell-word.ts'
 
 const ZONE_LABEL = 'topology.kubernetes.io/zone'
@@ -31,11 +30,7 @@ const OPERATOR_GROUPS: Readonly<Record<string, Capability>> = {
  * @throws PreflightError when it can't be reached, refuses, or has no node with a zone label.
  */
 export async function describeCluster(kubeconfig: string, context: string): Promise<ClusterFacts> {
-  const cluster = await Cluster.connect({
-    kubeconfig,
-    context,
-    callTimeoutMs: BUDGETS.apiReachable,
-  })
+  const cluster = await Cluster.connect({ kubeconfig, context })
   const server = cluster.kubeconfig.getCurrentCluster()?.server ?? '?'
   const [{ gitVersion }, system, { items: nodes }, { groups }] = await reachCluster(
     server,

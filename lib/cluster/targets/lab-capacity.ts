@@ -2,6 +2,7 @@ import { execFile } from 'node:child_process'
 import { promisify } from 'node:util'
 import { z } from 'zod'
 import { LabError } from '../../base/model/errors.ts'
+import { LAB_CONTEXT_PREFIX } from '../../base/model/lab-folder.ts'
 import type { TargetDescription } from '../../base/model/target.ts'
 import { budgetMs } from '../../base/std/budgets.ts'
 import { LAB_COMMAND } from './lab.ts'
@@ -18,17 +19,14 @@ const labStatus = z.object({
   zones: z.array(z.object({ name: z.string(), capacity: z.boolean() })),
 })
 
-/** The beginning of each lab's context; the lab's name follows. */
-const CONTEXT_PREFIX = 'zonefall-lab-'
-
 /** The command line of a target that is a lab; undefined for any other target. */
 export function labOf({
   kind,
   context,
 }: Pick<TargetDescription, 'kind' | 'context'>): [string, ...string[]] | undefined {
-  if (kind !== 'lab' || !context.startsWith(CONTEXT_PREFIX)) return undefined
+  if (kind !== 'lab' || !context.startsWith(LAB_CONTEXT_PREFIX)) return undefined
   const [program, ...prefix] = LAB_COMMAND
-  return [program, ...prefix, '--name', context.slice(CONTEXT_PREFIX.length)]
+  return [program, ...prefix, '--name', context.slice(LAB_CONTEXT_PREFIX.length)]
 }
 
 /** The target's control over capacity. Only the lab has one, in its command line. */
@@ -38,7 +36,7 @@ export function capacityControl(
   const command = labOf(target)
   if (command === undefined) return undefined
   const [program, ...prefix] = command
-  const name = target.context.slice(CONTEXT_PREFIX.length)
+  const name = target.context.slice(LAB_CONTEXT_PREFIX.length)
   const lab = (...args: string[]) =>
     promisify(execFile)(program, [...prefix, ...args], {
       timeout: budgetMs('labCommand'),

@@ -131,6 +131,16 @@ test('sends what is due when it is due, once each, and tells it in durable chunk
   expect(agent.status?.clients[0]?.nextDueNs).toBe(20_000e6)
 }, 30_000)
 
+test('a start that had to be repeated leaves out what is overdue', async () => {
+  begin()
+  const agent = await reached()
+  await agent.load(schedule(3, 4000), database())
+  await agent.start(nowRunNs() - 4100e6, true)
+  await untilStatus(agent, ({ clients }) => clients[0]?.nextDueNs === undefined)
+  await untilStatus(agent, ({ clients }) => clients[0]?.inFlight === 0)
+  expect(node.received).toHaveLength(1)
+}, 30_000)
+
 test('a killed process is followed by one that tells what was durable and goes on', async () => {
   begin()
   const agent = await reached()

@@ -118,7 +118,8 @@ export class Agent {
     }
   }
 
-  async start(startClockNs: number): Promise<void> {
+  /** @param isLate leaves out what is overdue, which would look like slow answers of the database */
+  async start(startClockNs: number, isLate = false): Promise<void> {
     if (this.#state.now.phase === 'running') {
       if (startClockNs === this.#startClockNs) return
       throw new AgentRefusal('The workload has been started at another time.')
@@ -127,7 +128,10 @@ export class Agent {
     this.#startClockNs = startClockNs
     const startEpochMs = this.#clock.toEpochMs(startClockNs)
     await this.#state.change({ phase: 'running', startEpochMs })
-    for (const loop of this.#loops.values()) loop.start()
+    for (const loop of this.#loops.values()) {
+      if (isLate) loop.skipUntil(this.#nowNs())
+      loop.start()
+    }
   }
 
   /** Sends nothing more. Running operations continue until they end; the status says when. */

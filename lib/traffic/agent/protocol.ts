@@ -55,7 +55,10 @@ export const setUpAnswer = z.object({
 })
 export type SetUpAnswer = z.infer<typeof setUpAnswer>
 
-export const startRequest = z.object({ startClockNs: z.number() })
+export const startRequest = z.object({
+  startClockNs: z.number(),
+  isLate: z.boolean().default(false),
+})
 
 export const clockReading = z.object({ incarnation: z.int(), clockNs: z.number() })
 export type ClockReading = z.infer<typeof clockReading>

@@ -52,9 +52,11 @@ async function answer(agent: Agent, request: IncomingMessage): Promise<string> {
       break
     case 'POST /set-up':
       return JSON.stringify(await agent.setUp())
-    case 'POST /start':
-      await agent.start(startRequest.parse(JSON.parse(await text(request))).startClockNs)
+    case 'POST /start': {
+      const { startClockNs, isLate } = startRequest.parse(JSON.parse(await text(request)))
+      await agent.start(startClockNs, isLate)
       break
+    }
     case 'POST /stop':
       await agent.stop()
       break

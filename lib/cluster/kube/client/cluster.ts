@@ -19,7 +19,6 @@ import {
   StorageV1Api,
   VersionApi,
 } from '@kubernetes/client-node'
-import { BUDGETS } from '../../../base/std/budgets.ts'
 import { allPages, type List, PAGE_SIZE, paged } from './lists.ts'
 import { LiveKubeConfig } from './live-kubeconfig.ts'
 import { ApiError, retrying } from './transient.ts'
@@ -30,7 +29,7 @@ export interface ClusterOptions {
   readonly context: string
   /** The user to act as, who may have fewer rights than the kubeconfig's user. */
   readonly impersonate?: string
-  /** Time limit of each call with all its tries, milliseconds; default `apiCall`. */
+  /** Replaces the budgets `apiCall` and `apiAway`, in milliseconds. */
   readonly callTimeoutMs?: number
 }
 
@@ -78,7 +77,7 @@ export class Cluster {
     const configuration: Configuration = createConfiguration({
       baseServer: new ServerConfiguration(kubeconfig.getCurrentCluster()?.server ?? '', {}),
       authMethods: { default: kubeconfig },
-      httpApi: retrying(connections, options.callTimeoutMs ?? BUDGETS.apiCall),
+      httpApi: retrying(connections, options.callTimeoutMs, options.callTimeoutMs),
     })
     this.context = options.context
     this.kubeconfig = kubeconfig
@@ -103,10 +102,11 @@ export function statusOf(error: unknown): number | undefined {
 
 /**
  * The status with which the API server finally refused a call, which then did not happen. It also
- * looks at the error's causes. Undefined for time-outs, 408 and 5xx, because the call may have
+ * looks at the error's causes. Undefined for time-outs, 408, 5xx and after a lost answer, because the call may have
  * happened then.
  */
 export function refusalOf(error: unknown): number | undefined {
+  if (error instanceof ApiError && error.followsLostAnswer) return undefined
   const status = statusOf(error)
   if (status !== undefined) {
     return status >= 400 && status < 500 && status !== 408 ? status : undefined

@@ -3,8 +3,13 @@ import {
   type RequestContext,
   type ResponseContext,
 } from '@kubernetes/client-node'
+import { LAB_CONTEXT_PREFIX } from '../../../base/model/lab-folder.ts'
+import { isDrop, isUnreachable } from '../../../base/std/drops.ts'
 import { USER_AGENT } from '../../../base/std/user-agent.ts'
 import type { Login, LoginSource } from './login.ts'
+
+/** The servers that have answered this process. */
+const answered = new Set<string | undefined>()
 
 /**
  * Connections to an API server that requests share. Polling then needs no TLS handshake for each
@@ -55,11 +60,26 @@ export class Connections {
   async send(request: RequestContext, timeoutMs?: number): Promise<ResponseContext> {
     const response = await this.#sendOnce(request, timeoutMs)
     const login = this.#logins.get(request)
+    answered.add(this.#kubeconfig.getCurrentCluster()?.server)
     if (response.httpStatusCode !== 401 || !login) return response
     if (!(await this.#kubeconfig.renew(login))) return response
     await response.body.text()
     await this.prepare(request)
     return this.#sendOnce(request, timeoutMs)
+  }
+
+  get hasAnswered(): boolean {
+    return answered.has(this.#kubeconfig.getCurrentCluster()?.server)
+  }
+
+  /**
+   * Whether a connection failed in a way that may be over in a moment. The user must hear at once of
+   * a server that has never answered, and a lab doesn't come back.
+   */
+  isDrop(error: unknown): boolean {
+    const mayComeBack =
+      this.hasAnswered && !this.#kubeconfig.getCurrentContext().startsWith(LAB_CONTEXT_PREFIX)
+    return isDrop(error) || (mayComeBack && isUnreachable(error))
   }
 
   /** Breaks the connections and all their requests. The next request makes new ones. */

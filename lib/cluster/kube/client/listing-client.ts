@@ -1,6 +1,5 @@
 import { HttpMethod, type KubernetesObject, RequestContext } from '@kubernetes/client-node'
 import { z } from 'zod'
-import { BUDGETS } from '../../../base/std/budgets.ts'
 import { type ClusterOptions, orAbsent, type ResourceType } from './cluster.ts'
 import { PAGE_SIZE } from './lists.ts'
 import { LiveKubeConfig } from './live-kubeconfig.ts'
@@ -104,7 +103,7 @@ export class ListingClient {
       if (value !== '') request.setQueryParam(key, value)
     request.setHeaderParam('Accept', 'application/json')
     await connections.prepare(request)
-    const { body } = await retrying(connections, BUDGETS.apiCall).send(request).toPromise()
+    const { body } = await retrying(connections).send(request).toPromise()
     return JSON.parse(await body.text())
   }
 }

@@ -16,7 +16,7 @@ export interface Login {
 }
 
 /** Keeps a login current. */
-export interface LoginSource {
+export interface LoginSource extends Pick<KubeConfig, 'getCurrentCluster' | 'getCurrentContext'> {
   login(): Promise<Login>
   /** Answers whether there is another login than the refused one. */
   renew(refused: Login): Promise<boolean>

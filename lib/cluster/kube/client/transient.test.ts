@@ -148,13 +148,23 @@ test('Retry-After is obeyed, and one beyond the time limit ends the call', async
   expect(await outcome(['wait a minute', 200], readNode)).toEqual([429, 1])
 })
 
-test('a change is repeated only after a 429, and an eviction never', async () => {
-  expect(await outcome([429, 200], deleteNode)).toEqual([200, 2])
-  expect(await outcome([503, 200], deleteNode)).toEqual([503, 1])
-  expect(await outcome(['reset', 200], deleteNode)).toEqual([undefined, 1])
+test('a change that could hit twice is repeated only after a 429, and an eviction never', async () => {
+  const deletePod = (): Promise<unknown> =>
+    patient.core.deleteNamespacedPod({ namespace: 'a', name: 'b' })
+  expect(await outcome([429, 200], deletePod)).toEqual([200, 2])
+  expect(await outcome([503, 200], deletePod)).toEqual([503, 1])
+  expect(await outcome(['reset', 200], deletePod)).toEqual([undefined, 1])
+  expect(await outcome(['reset', 503, 200], deleteNode)).toEqual([200, 3])
+  const jsonPatch = (): Promise<unknown> => patient.core.patchNode({ name: 'a', body: [] })
+  expect(await outcome(['reset', 200], jsonPatch)).toEqual([undefined, 1])
   const evict = (): Promise<unknown> =>
-    patient.core.createNamespacedPodEviction({ namespace: 'a', name: 'b', body: {} })
+    patient.core.createNamespacedPodEviction({
+      namespace: 'a',
+      name: 'b',
+      body: { metadata: { name: 'b' } },
+    })
   expect(await outcome([429, 200], evict)).toEqual([429, 1])
+  expect(await outcome(['reset', 200], evict)).toEqual([undefined, 1])
 })
 
 test('no try begins after the deadline', async () => {
@@ -171,6 +181,28 @@ test('a refused connection is not tried again', async () => {
   const send = vi.spyOn(refused.kubeconfig.connections, 'send')
   await expect(refused.core.readNode({ name: 'a' })).rejects.toThrow(TransientApiError)
   expect(send).toHaveBeenCalledOnce()
+})
+
+test.for([
+  ['eks', 'is waited for', 200],
+  ['zonefall-lab-default', 'is given up', undefined],
+] as const)('a server of %s that has answered and then refuses %s', async ([context, , status]) => {
+  const restarting = createServer((_request, response) =>
+    response.writeHead(200, { 'content-type': 'application/json' }).end('{}'),
+  )
+  const url = await listenOnLoopback(restarting)
+  const kubeconfig = join(dir, context)
+  writeFileSync(kubeconfig, kubeconfigFor(url, context))
+  await (await Cluster.connect({ kubeconfig, context })).core.readNode({ name: 'a' })
+  await closeServer(restarting)
+
+  const { core, kubeconfig: config } = await Cluster.connect({ kubeconfig, context })
+  const send = vi.spyOn(config.connections, 'send')
+  const reading = core.readNode({ name: 'a' }).then(() => 200, statusOf)
+  await vi.waitFor(() => expect(send.mock.settledResults[0]?.type).toBe('rejected'))
+  restarting.listen(Number(new URL(url).port), '127.0.0.1')
+  expect(await reading).toBe(status)
+  await closeServer(restarting)
 })
 
 test('the user agent names zonefall and its version', async () => {

@@ -7,10 +7,12 @@ import {
 } from '@kubernetes/client-node'
 import pRetry from 'p-retry'
 import { InconclusiveError } from '../../../base/model/errors.ts'
+import { BUDGETS } from '../../../base/std/budgets.ts'
 import { deadlineSignal } from '../../../base/std/deadline.ts'
-import { isCausedByErrno } from '../../../base/std/errno.ts'
+import { LONG_RETRIES, pauseAfterMs, RETRIES } from '../../../base/std/drops.ts'
 import type { Connections } from './connections.ts'
 import { LoginError } from './credential-plugin.ts'
+import { isIdempotent, lostAnswerOf } from './repeat-change.ts'
 
 /**
  * A call that the API server refused or could not do, with a message in one line. client-node's own
@@ -23,6 +25,8 @@ export class ApiError extends InconclusiveError {
   readonly said: string
   /** The pause that the API server asks for; 0 if it names none. */
   readonly retryAfterMs: number
+  /** Whether an earlier try may have made the change, whatever the status says. */
+  followsLostAnswer = false
 
   constructor(status: number | undefined, said: string, cause?: unknown, retryAfterMs = 0) {
     const answer = `the API server answered ${status}${said === '' ? '' : `: ${said}`}`
@@ -62,40 +66,54 @@ export function transientAware(
   return wrapHttpLibrary({ send: (request) => sendOnce(connections, request, timeoutMs) })
 }
 
-/** The pause after the first try. It doubles, so that six tries bridge 9.3 s. */
-const FIRST_PAUSE_MS = 300
-const RETRIES = 5
-/** The share of a call's time limit in which a try may begin. The rest is left for its answer. */
-const SHARE_FOR_RETRIES = 2 / 3
-
 /**
  * Like `transientAware`, but it repeats a call a few times if that is safe and may help, and obeys
  * `Retry-After`. It throws the last try's error. No try begins after the request's signal or the
  * `Deadline` is aborted. It reads whole answers, so it is not for watches.
  *
- * @param timeoutMs time limit of each call with all its tries
+ * @param timeoutMs time limit of each try
+ * @param retryForMs the time after which no more try begins
  */
 export function retrying(
   connections: Connections,
-  timeoutMs: number,
+  timeoutMs: number = BUDGETS.apiCall,
+  retryForMs: number = BUDGETS.apiAway,
 ): ReturnType<typeof wrapHttpLibrary> {
   return wrapHttpLibrary({
     send: (request) => {
       const startedMs = performance.now()
       const spentMs = (): number => Math.floor(performance.now() - startedMs)
       const signal = AbortSignal.any([request.getSignal() ?? [], deadlineSignal() ?? []].flat())
+      let mayBeMade = false
+      const read = async (one: RequestContext): Promise<ResponseContext> => {
+        await connections.prepare(one)
+        return withWholeBody(await sendOnce(connections, one, timeoutMs))
+      }
       const once = async (): Promise<ResponseContext> => {
-        const response = await sendOnce(connections, request, Math.max(1, timeoutMs - spentMs()))
-        return isRead(request) ? withWholeBody(response) : response
+        try {
+          const response = await sendOnce(connections, request, timeoutMs)
+          return isRead(request) ? await withWholeBody(response) : response
+        } catch (error) {
+          if (!(error instanceof ApiError) || isRead(request)) throw error
+          const repetition = { request, status: error.status, sinceFirstTryMs: spentMs, read }
+          const lost = mayBeMade && (await lostAnswerOf(repetition).catch(() => undefined))
+          if (lost === 'not ours') throw error
+          if (lost) return lost
+          error.followsLostAnswer = mayBeMade
+          mayBeMade ||= error.isMomentary && error.status !== 429
+          throw error
+        }
       }
       return pRetry(once, {
-        retries: RETRIES,
+        retries: LONG_RETRIES,
         // The pause depends on the answer, so `shouldRetry` makes it.
         minTimeout: 0,
         shouldRetry: ({ error, attemptNumber }) => {
-          if (!(error instanceof ApiError) || !mayRepeat(request, error)) return false
-          const pauseMs = Math.max(error.retryAfterMs, FIRST_PAUSE_MS * 2 ** (attemptNumber - 1))
-          if (spentMs() + pauseMs > timeoutMs * SHARE_FOR_RETRIES) return false
+          if (!(error instanceof ApiError) || !mayRepeat(connections, request, error)) return false
+          const isAway = connections.hasAnswered && [undefined, 429].includes(error.status)
+          if (!isAway && attemptNumber > RETRIES) return false
+          const pauseMs = Math.max(error.retryAfterMs, pauseAfterMs(attemptNumber))
+          if (spentMs() + pauseMs > retryForMs) return false
           return delay(pauseMs, true, { signal }).catch(() => false)
         },
       })
@@ -103,19 +121,11 @@ export function retrying(
   })
 }
 
-/**
- * The codes of a connection that broke, or of a name server that is away. A refused connection or a
- * bad certificate is not among them: the user must hear of it at once, and a lab doesn't come back.
- */
-const DROPS = ['ECONNRESET', 'EPIPE', 'UND_ERR_SOCKET', 'EAI_AGAIN']
-
-function mayRepeat(request: RequestContext, error: ApiError): boolean {
-  if (!isRead(request)) {
-    // A throttled change was not made. For an eviction, 429 is the answer of a disruption budget.
-    return error.status === 429 && !new URL(request.getUrl()).pathname.endsWith('/eviction')
-  }
-  if (error.status !== undefined) return error.isMomentary
-  return DROPS.some((code) => isCausedByErrno(error, code))
+function mayRepeat(connections: Connections, request: RequestContext, error: ApiError): boolean {
+  // A throttled change was not made. For an eviction, 429 is the answer of a disruption budget.
+  if (error.status === 429) return !new URL(request.getUrl()).pathname.endsWith('/eviction')
+  const mayHelp = error.status === undefined ? connections.isDrop(error) : error.isMomentary
+  return mayHelp && (isRead(request) || isIdempotent(request))
 }
 
 /** Dry runs and questions about permissions count too, because they store nothing. */

@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import { InconclusiveError } from '../../../base/model/errors.ts'
+import { despiteDrops } from '../../../base/std/drops.ts'
 import { within } from '../../../base/std/poll.ts'
 import type { Cluster } from '../client/cluster.ts'
 import { openPodStream, type PodSocket } from './pod-stream.ts'
@@ -97,13 +98,26 @@ export async function execInPod(cluster: Cluster, request: ExecRequest): Promise
     socket?.terminate()
   }
   if (status === undefined) {
-    throw new InconclusiveError(`The connection was lost before the end of ${said} was known.`)
+    throw new LostCommandError(`The connection was lost before the end of ${said} was known.`)
   }
   return {
     stdout: textOf(output[STDOUT]),
     stderr: textOf(output[STDERR]),
     exitCode: exitCodeOf(status, said),
   }
+}
+
+class LostCommandError extends InconclusiveError {}
+
+/** `execInPod` for a command that is harmless if it runs twice. It is repeated after a drop. */
+export function probeInPod(
+  cluster: Cluster,
+  request: Omit<ExecRequest, 'input'>,
+): Promise<ExecResult> {
+  return despiteDrops(
+    () => execInPod(cluster, request),
+    (error) => error instanceof LostCommandError || cluster.kubeconfig.connections.isDrop(error),
+  )
 }
 
 async function sendInput(

@@ -11,6 +11,9 @@ const HIGH_WATER_BYTES = 1024 * 1024
 const DATA = 0
 const ERROR = 1
 
+/** The close code of a WebSocket whose connection broke. */
+const NO_CLOSE_FRAME = 1006
+
 export interface PodPort {
   readonly namespace: string
   readonly pod: string
@@ -28,6 +31,8 @@ export class PodPortForward implements AsyncDisposable {
   readonly target: PodPort
   /** The reason of the last connection that ended with an error. */
   lastError: string | undefined
+  /** When a connection to the API server last broke, on the clock of `performance.now()`. */
+  droppedAtMs = -Infinity
   readonly #cluster: Cluster
   readonly #listener: TcpListener
 
@@ -37,6 +42,7 @@ export class PodPortForward implements AsyncDisposable {
     server.on('connection', (socket) => {
       forward.#join(socket).catch((error: unknown) => {
         forward.lastError = messageOf(error)
+        if (cluster.kubeconfig.connections.isDrop(error)) forward.droppedAtMs = performance.now()
         socket.destroy()
       })
     })
@@ -96,8 +102,15 @@ export class PodPortForward implements AsyncDisposable {
     // The protocol has no half-closed state. When one side ends, the other must end too.
     socket.on('close', () => remote.terminate())
     socket.on('end', () => remote.terminate())
-    remote.on('close', () => socket.end())
-    remote.on('error', () => socket.destroy())
+    remote.on('close', (code) => {
+      const isClosedHere = socket.destroyed || socket.readableEnded
+      if (code === NO_CLOSE_FRAME && !isClosedHere) this.droppedAtMs = performance.now()
+      socket.end()
+    })
+    remote.on('error', () => {
+      this.droppedAtMs = performance.now()
+      socket.destroy()
+    })
     if (remote.readyState > 1 || socket.destroyed) {
       remote.terminate()
       socket.destroy()

@@ -1,5 +1,5 @@
 import type { Cluster } from '../../../cluster/kube/client/cluster.ts'
-import { execInPod } from '../../../cluster/kube/streams/exec.ts'
+import { execInPod, probeInPod } from '../../../cluster/kube/streams/exec.ts'
 import { InconclusiveError } from '../../../base/model/errors.ts'
 import { ipAddressIn } from '../../../base/std/ip-address.ts'
 import { messageOf } from '../../../base/std/message-of.ts'
@@ -22,6 +22,8 @@ export interface RingMember {
 
 const STATES = { N: 'normal', L: 'leaving', J: 'joining', M: 'moving' } as const
 
+const REPEATABLE = new Set(['status', 'getendpoints', 'repair', 'disablehandoff', 'enablehandoff'])
+
 /**
  * Runs nodetool in a pod.
  *
@@ -33,7 +35,8 @@ export async function nodetool(
   command: readonly string[],
   timeoutMs?: number,
 ): Promise<string> {
-  const { stdout, stderr, exitCode } = await execInPod(cluster, {
+  const exec = REPEATABLE.has(command[0] ?? '') ? probeInPod : execInPod
+  const { stdout, stderr, exitCode } = await exec(cluster, {
     namespace: pod.namespace,
     pod: pod.name,
     container: pod.container,

@@ -3,6 +3,7 @@ import type { Client, QueryOptions } from 'cassandra-driver'
 import { InconclusiveError } from '../../../base/model/errors.ts'
 import type { Cluster } from '../../../cluster/kube/client/cluster.ts'
 import { PodPortForward } from '../../../cluster/kube/streams/port-forward.ts'
+import { despiteDrops } from '../../../base/std/drops.ts'
 import { ipAddressIn } from '../../../base/std/ip-address.ts'
 import { poll, WaitTimeoutError } from '../../../base/std/poll.ts'
 import type { DatabaseLogin } from '../../../traffic/driver/login/login.ts'
@@ -30,11 +31,16 @@ const READ_TIMEOUT = 0x1200
  */
 export type Refusal = 'unavailable' | 'timeout' | 'no-answer' | 'connection' | 'other'
 
+/** For how long after a drop the driver may still be without its connection. */
+const RECONNECTED_MS = 5000
+
 /** A port of this machine that is forwarded to a node. */
 export interface LocalForward extends AsyncDisposable {
   readonly localPort: number
   /** The reason of the last connection that ended with an error. */
   readonly lastError?: string | undefined
+  /** When the way to the node last broke, on the clock of `performance.now()`. */
+  readonly droppedAtMs?: number
 }
 
 export type Row = Readonly<Record<string, unknown>>
@@ -53,15 +59,16 @@ export interface CqlAnswer {
 }
 
 /**
- * A CQL connection with the node of one pod. Every request goes to this coordinator. It is never
- * retried or sent twice, and a failure is reported as a failure. The results therefore show what
- * the database did.
+ * A CQL connection with the node of one pod. Every request goes to this coordinator, and
+ * the database's failures are reported as failures. A request is repeated only if the connection to
+ * the API server broke, so each statement must be idempotent.
  */
 export class PodSession implements AsyncDisposable {
   readonly pod: string
   readonly uid: string
   readonly #forward: LocalForward
   readonly #client: Client
+  #isClosed = false
 
   /**
    * Connects through the API server, with retries within the budget `cqlConnect`. A database that
@@ -151,7 +158,7 @@ export class PodSession implements AsyncDisposable {
       ...(trace === true ? { traceQuery: true } : {}),
     }
     try {
-      const result = await this.#client.execute(statement, [...parameters], query)
+      const result = await this.#ask(() => this.#client.execute(statement, [...parameters], query))
       const traceId: unknown = result.info.traceId
       return {
         rows: (result.rows ?? []).map((row): Row =>
@@ -203,7 +210,7 @@ export class PodSession implements AsyncDisposable {
     keyspace: string,
     keys: readonly string[],
   ): Promise<ReadonlyMap<string, string[]>> {
-    await this.#client.metadata.refreshKeyspace(keyspace)
+    await this.#ask(() => this.#client.metadata.refreshKeyspace(keyspace))
     return new Map(
       keys.map((key) => {
         const hosts = this.#client.getReplicas(keyspace, Buffer.from(key))
@@ -212,7 +219,17 @@ export class PodSession implements AsyncDisposable {
     )
   }
 
+  #ask<T>(request: () => Promise<T>): Promise<T> {
+    const sinceMs = performance.now() - RECONNECTED_MS
+    const isDropped = (error: Error): boolean =>
+      !this.#isClosed &&
+      !(error instanceof cassandra.errors.ResponseError) &&
+      (this.#forward.droppedAtMs ?? -Infinity) > sinceMs
+    return despiteDrops(request, isDropped)
+  }
+
   async [Symbol.asyncDispose](): Promise<void> {
+    this.#isClosed = true
     await this.#client.shutdown().catch(() => undefined)
     await this.#forward[Symbol.asyncDispose]()
   }

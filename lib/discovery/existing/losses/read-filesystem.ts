@@ -1,5 +1,5 @@
 import type { Cluster } from '../../../cluster/kube/client/cluster.ts'
-import { execInPod, type ExecRequest } from '../../../cluster/kube/streams/exec.ts'
+import { probeInPod, type ExecRequest } from '../../../cluster/kube/streams/exec.ts'
 import type { Filesystem } from './mounts.ts'
 
 /** Prints a line for each argument, which is empty unless it is a directory. The mounts follow. */
@@ -13,7 +13,7 @@ export async function readFilesystem(
   paths: readonly string[],
 ): Promise<Filesystem | undefined> {
   const command = ['sh', '-c', SHOW_FILESYSTEM, 'sh', ...paths]
-  const result = await execInPod(cluster, { ...where, command }).catch(() => undefined)
+  const result = await probeInPod(cluster, { ...where, command }).catch(() => undefined)
   return result?.exitCode === 0 ? parseFilesystem(result.stdout, paths) : undefined
 }
 

@@ -136,8 +136,9 @@ export class AgentFleet implements Disposable {
     this.#startRunNs = startRunNs
     await Promise.all(
       this.#present.map(async (member) => {
-        // A late first start would look like slow answers of the database, so it has one try.
-        await (isFirst ? member.agent.start(startRunNs) : despiteDrops(() => member.agent.goOn()))
+        await despiteDrops((attempt) =>
+          isFirst ? member.agent.start(startRunNs, attempt > 1) : member.agent.goOn(),
+        )
         member.follower = new AgentFollower(member.agent, this.#options.events)
       }),
     )

@@ -84,9 +84,9 @@ export class RemoteAgent {
   }
 
   /** Sets the moment of the run at which the workload's time is 0. */
-  async start(runNs: number): Promise<void> {
+  async start(runNs: number, isLate = false): Promise<void> {
     const incarnation = this.status?.incarnation ?? 1
-    await this.#tell('/start', { startClockNs: this.clocks.toClockNs(incarnation, runNs) })
+    await this.#tell('/start', { startClockNs: this.clocks.toClockNs(incarnation, runNs), isLate })
   }
 
   /** Continues after a stop with the schedules that were loaded since, on the same time. */

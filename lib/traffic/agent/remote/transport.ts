@@ -41,12 +41,12 @@ const CALL_MS = 5000
  *
  * @throws AgentUnreachable if it stays away
  */
-export function despiteDrops<T>(calls: () => Promise<T>): Promise<T> {
+export function despiteDrops<T>(calls: (attempt: number) => Promise<T>): Promise<T> {
   return pRetry(calls, {
     retries: Infinity,
     minTimeout: 250,
     maxTimeout: 2000,
-    maxRetryTime: BUDGETS.apiCall,
+    maxRetryTime: BUDGETS.apiAway,
     signal: deadlineSignal(),
     shouldRetry: ({ error }) => error instanceof AgentUnreachable,
   })

@@ -1,0 +1,54 @@
+import { isDrop, isUnreachable, LONG_RETRIES, pauseAfterMs, RETRIES } from '../../base/std/drops.ts'
+
+interface Token {
+  getRetryCount(): number
+  getRetryDelay(): number
+}
+
+interface Failure {
+  readonly errorType: string
+  readonly error?: Error
+  readonly retryAfterHint?: Date
+}
+
+/** The SDK's `RetryStrategyV2`. */
+interface RetryStrategy {
+  acquireInitialRetryToken(): Promise<Token>
+  refreshRetryTokenForRetry(token: Token, failure: Failure): Promise<Token>
+  recordSuccess(): void
+}
+
+export const MAX_ATTEMPTS = LONG_RETRIES + 1
+/** For a call that ran into its time limit, and for an endpoint that has never answered. */
+const FEW_RETRIES = 3
+const LONGEST_PAUSE_MS = 10_000
+
+const answered = new Set<string | undefined>()
+
+/**
+ * Repeats what the SDK repeats, but with the pauses of the calls to Kubernetes. The SDK's own pauses
+ * bridge less than a second, and its quota of retries is spent by a few calls at once.
+ */
+export function retryStrategy(endpoint: string | undefined): RetryStrategy {
+  const retriesFor = ({ errorType, error }: Failure): number => {
+    if (errorType === 'THROTTLING') return LONG_RETRIES
+    if (errorType !== 'TRANSIENT') return 0
+    if (answered.has(endpoint) && (isDrop(error) || isUnreachable(error))) return LONG_RETRIES
+    return isDrop(error) || (error && '$fault' in error) ? RETRIES : FEW_RETRIES
+  }
+  return {
+    acquireInitialRetryToken: () => Promise.resolve(tokenOf(0, 0)),
+    refreshRetryTokenForRetry: (token, failure) => {
+      const attempt = token.getRetryCount() + 1
+      if (attempt > retriesFor(failure)) return Promise.reject(new Error('No try is left.'))
+      const askedMs = (failure.retryAfterHint?.getTime() ?? 0) - Date.now()
+      const pauseMs = Math.max(pauseAfterMs(attempt), Math.min(askedMs, LONGEST_PAUSE_MS))
+      return Promise.resolve(tokenOf(attempt, pauseMs))
+    },
+    recordSuccess: () => void answered.add(endpoint),
+  }
+}
+
+function tokenOf(count: number, pauseMs: number): Token {
+  return { getRetryCount: () => count, getRetryDelay: () => pauseMs }
+}
