@@ -1,7 +1,7 @@
 import type { V1Node, V1Pod } from '@kubernetes/client-node'
 import { instanceIdOf, nodeProblems } from '../cluster/kube/node-state.ts'
 import { ZONE_LABEL } from '../cluster/kube/volume-affinity.ts'
-import { podsOn, shortagesOf } from '../cluster/scheduling/room.ts'
+import { podsOn, roomBeside, takenBy } from '../cluster/scheduling/room.ts'
 import type { FaultView } from './fault.ts'
 import type { TargetInstance } from './instance-plan.ts'
 
@@ -44,12 +44,11 @@ export function takesOver(
   if (nodeProblems(node).length > 0 || node.spec?.unschedulable || hasOwnTaint) return false
   const there = podsOn(node, pods)
   if (there.some((pod) => hasClaim(pod))) return false
-  const nodeName = node.metadata?.name ?? ''
-  return moving.every((pod) => {
-    const fits = shortagesOf(node, there, pod).length === 0
-    there.push({ ...pod, spec: { containers: [], ...pod.spec, nodeName } })
-    return fits
-  })
+  return moving.every((pod, index) =>
+    roomBeside(node, takenBy([...there, ...moving.slice(0, index)]), pod).every(
+      ({ asked, free }) => asked <= free,
+    ),
+  )
 }
 
 function hasClaim({ spec }: V1Pod): boolean {

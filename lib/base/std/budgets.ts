@@ -6,6 +6,8 @@
 export const BUDGETS = {
   /** One call to the API server or EC2, connection included. */
   apiCall: 15_000,
+  /** The pause before a call is repeated for the first time. It doubles four times. */
+  firstRetry: 300,
   /** The API server to answer again after a drop, or to stop throttling. */
   apiAway: 32_000,
   /** Is anything listening at all? */

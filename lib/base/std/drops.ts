@@ -1,4 +1,5 @@
 import pRetry from 'p-retry'
+import { BUDGETS } from './budgets.ts'
 import { deadlineSignal } from './deadline.ts'
 import { isCausedByErrno } from './errno.ts'
 
@@ -6,12 +7,10 @@ import { isCausedByErrno } from './errno.ts'
 export const RETRIES = 5
 /** After a drop or throttling, ten tries bridge 28 s. */
 export const LONG_RETRIES = 9
-const FIRST_PAUSE_MS = 300
-const LONGEST_PAUSE_MS = 4800
 
 /** @param attempt the number of the try that has just failed, from 1 */
 export function pauseAfterMs(attempt: number): number {
-  return Math.min(FIRST_PAUSE_MS * 2 ** (attempt - 1), LONGEST_PAUSE_MS)
+  return BUDGETS.firstRetry * 2 ** (Math.min(attempt, RETRIES) - 1)
 }
 
 const BROKEN = ['ECONNRESET', 'EPIPE', 'ETIMEDOUT', 'UND_ERR_SOCKET', 'EAI_AGAIN']
@@ -38,8 +37,8 @@ export function despiteDrops<T>(
 ): Promise<T> {
   return pRetry(work, {
     retries: LONG_RETRIES,
-    minTimeout: FIRST_PAUSE_MS,
-    maxTimeout: LONGEST_PAUSE_MS,
+    minTimeout: pauseAfterMs(1),
+    maxTimeout: pauseAfterMs(LONG_RETRIES),
     signal: deadlineSignal(),
     shouldRetry: ({ error }) => isDropped(error),
   })

@@ -20,13 +20,14 @@ import { Journal } from '../run/journal.ts'
 import { Timeline } from '../run/timeline.ts'
 import { undoAll, type UndoContext, undoToTheEnd } from './undo.ts'
 
-const { undoOne } = BUDGETS
+const { undoOne, firstRetry } = BUDGETS
 let dir = ''
 beforeEach(() => {
+  Object.assign(BUDGETS, { firstRetry: 5 })
   dir = mkdtempSync(join(tmpdir(), 'zonefall-undo-'))
 })
 afterEach(() => {
-  Object.assign(BUDGETS, { undoOne })
+  Object.assign(BUDGETS, { undoOne, firstRetry })
   vi.unstubAllEnvs()
   rmSync(dir, { recursive: true })
 })
@@ -69,8 +70,8 @@ const script: Script = {
 }
 
 test('an account that is throttled for longer than the SDK tries: the undo goes on, and says so', async () => {
-  // The SDK gives up after four attempts.
-  const DeleteNetworkAcl = [...Array.from({ length: 5 }, () => throttled), DONE]
+  // The SDK gives up after ten attempts.
+  const DeleteNetworkAcl = [...Array.from({ length: 11 }, () => throttled), DONE]
   await using ec2 = await scriptedEc2({ ...script, DeleteNetworkAcl }, 1000)
   const run = await runWithAcl(ec2.url)
   const told: string[] = []

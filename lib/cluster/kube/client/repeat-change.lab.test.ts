@@ -1,4 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises'
+import { HttpMethod } from '@kubernetes/client-node'
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest'
 import { cordon, isMarked } from '../cordon.ts'
 import { startTestApiServer, type TestApiServer } from '../testing/api-server.ts'
@@ -10,14 +11,14 @@ afterAll(() => api[Symbol.asyncDispose]())
 afterEach(() => void vi.restoreAllMocks())
 
 /** The API server gets the next call with this method, but its answer is lost. */
-function loseAnswerTo(method: string): void {
+function loseAnswerTo(method: keyof typeof HttpMethod): void {
   vi.restoreAllMocks()
   const { connections } = api.cluster.kubeconfig
   const send = connections.send.bind(connections)
   let isLost = false
   vi.spyOn(connections, 'send').mockImplementation(async (request, timeoutMs) => {
     const response = await send(request, timeoutMs)
-    if (isLost || String(request.getHttpMethod()) !== method) return response
+    if (isLost || request.getHttpMethod() !== HttpMethod[method]) return response
     isLost = true
     await response.body.text()
     throw Object.assign(new Error('read ECONNRESET'), { code: 'ECONNRESET' })

@@ -22,18 +22,17 @@ const ROUNDING_MS = 2000
 /** Whether a second copy of a change can do no more than the first, which may have been made. */
 export function isIdempotent(request: RequestContext): boolean {
   const { pathname } = new URL(request.getUrl())
-  switch (request.getHttpMethod()) {
-    case HttpMethod.PUT:
-      return true
-    case HttpMethod.PATCH:
-      return request.getHeaders()['Content-Type'] !== PatchStrategy.JsonPatch
-    case HttpMethod.DELETE:
-      return !ONE_POD.test(pathname) || parsed(deletionSchema, request.getBody()) !== undefined
-    case HttpMethod.POST:
-      return COLLECTION.test(pathname) && parsed(objectSchema, request.getBody()) !== undefined
-    default:
-      return false
+  const [method, body] = [request.getHttpMethod(), request.getBody()]
+  if (method === HttpMethod.PATCH) {
+    return request.getHeaders()['Content-Type'] !== PatchStrategy.JsonPatch
   }
+  if (method === HttpMethod.DELETE) {
+    return !ONE_POD.test(pathname) || parsed(deletionSchema, body) !== undefined
+  }
+  if (method === HttpMethod.POST) {
+    return COLLECTION.test(pathname) && parsed(objectSchema, body) !== undefined
+  }
+  return method === HttpMethod.PUT
 }
 
 export interface Repetition {
