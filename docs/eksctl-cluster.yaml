@@ -1,12 +1,14 @@
 # A cluster to break: eksctl create cluster -f docs/eksctl-cluster.yaml
-# It needs eksctl 0.231 or newer. docs/start/eks.md explains the fields.
+# It needs eksctl 0.231 or newer. docs/start/eks.md has the steps.
 apiVersion: eksctl.io/v1alpha5
 kind: ClusterConfig
 
 metadata:
   name: zonefall
   region: us-east-1
+  # Versions in extended support cost more. After July 2027, choose a newer one.
   version: '1.36'
+  # zonefall refuses a cluster that looks like production.
   tags:
     environment: test
 
@@ -22,7 +24,7 @@ availabilityZones: [us-east-1a, us-east-1b, us-east-1c]
 
 vpc:
   # The control plane's interfaces stay out of the nodes' subnets: a subnet that holds anything but
-  # nodes is never cut off, so the partition scenarios would be skipped.
+  # nodes is never cut off by a network ACL, so partitions would use iptables instead.
   controlPlaneOnPrivateSubnets: true
   # Nodes have public addresses; a NAT gateway would cost more than they do.
   nat:

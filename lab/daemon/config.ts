@@ -48,7 +48,7 @@ export const daemonConfig = z.strictObject({
   timers: z.enum(['eks', 'short']),
   vpcCni: z.enum(VPC_CNI_MODES),
   seed: z.string(),
-  /** Whether the lab also imitates what is slow on EKS: docs/lab.md, "The unkind lab". */
+  /** Whether the lab also imitates what is slow on EKS: docs/lab.md, "Keep a lab up". */
   unkind: z.boolean(),
   /** Properties of the real EC2 that the lab's API has, too. */
   ec2: z.array(z.enum(EC2_TRAITS)),

@@ -24,9 +24,7 @@ export function overview(
   commands: readonly Command[] = Object.keys(SUMMARIES).map((name) => new Command(name)),
 ): Command {
   const program = new Command('zonefall')
-    .description(
-      'Tests whether a database on Kubernetes survives the loss of an availability zone.',
-    )
+    .description('Chaos testing for databases on Kubernetes: does yours survive a zone outage?')
     .enablePositionalOptions()
     .version(manifest.version)
     .configureHelp({

@@ -74,7 +74,7 @@ function capabilityTable(): string {
 /** Capabilities that other clusters have only with something that the user adds. */
 const WHERE: Readonly<Partial<Record<Capability, string>>> = {
   legacy:
-    'lab, EKS with [a ring of yours](../docs/start/eks.md#a-legacy-ring-for-the-scenarios-of-migrations)',
+    'lab, EKS with [a ring of yours](../docs/guides/migrate-from-ec2.md#rehearse-with-scenarios)',
   'cloudnative-pg':
     'lab, any cluster with [the operator](../docs/reference/databases.md#cloudnativepg)',
 }

@@ -87,7 +87,7 @@ async function checkAddresses(ec2: Ec2, ids: readonly string[]): Promise<string[
     throw new InconclusiveError(
       `Nothing was stopped, because ${losing.join(', ')} would not get a public address again.`,
       {
-        hint: `EC2 gives none to an instance with a second network interface. ${ownFile('docs/start/eks.md')} says how to keep nodes at one.`,
+        hint: `EC2 gives none to an instance with a second network interface. ${ownFile('docs/guides/your-eks-cluster.md')} says how to keep nodes at one.`,
       },
     )
   }

@@ -74,7 +74,7 @@ export const zoneVolumeStall: Fault<Zone, ZoneVolumesPlan, ExperimentEffect> = {
       const state = await fis.stateOf(token)
       if (hasEnded(state)) {
         throw new UnmetNeedError(
-          `AWS FIS can't stall the volumes in zone ${zone}: ${state?.reason} See ${ownFile('docs/start/eks.md')}, "Volumes that hang".`,
+          `AWS FIS can't stall the volumes in zone ${zone}: ${state?.reason} See ${ownFile('docs/guides/your-eks-cluster.md')}, "Volumes that hang".`,
           { kind: 'ineffective-fault' },
         )
       }

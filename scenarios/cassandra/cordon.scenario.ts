@@ -1,6 +1,6 @@
 import { scenario } from '../../fixtures/index.ts'
 
-/** The example in docs/scenarios/writing.md. */
+/** The example in docs/start/first-scenario.md. */
 scenario(
   'pending',
   {

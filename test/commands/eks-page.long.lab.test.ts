@@ -94,7 +94,7 @@ test('the audit finds leftovers in the namespace of the runs', async () => {
 })
 
 test('the role that only reads may list StatefulSets', async () => {
-  await follow('A role that only reads')
+  await succeed(...commandsOfPage('A role that only reads', 'docs/guides/survey.md'))
   expect(
     await succeed(`${ADMIN} auth can-i list statefulsets -A --as a --as-group zonefall-survey`),
   ).toContain('yes')

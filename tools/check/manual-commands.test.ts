@@ -40,7 +40,7 @@ const FOLDERS = new Map([
   ['examples/README.md', 'examples'],
 ])
 /** These pages name scenarios that the reader writes first. */
-const OF_THE_READER = ['docs/scenarios/debugging.md', 'docs/scenarios/writing.md']
+const OF_THE_READER = ['docs/scenarios/debugging.md', 'docs/start/first-scenario.md']
 
 const pages = globSync(['README.md', 'docs/**/*.md', '{examples,scenarios,tools/bench}/*.md'], {
   cwd: INSTALL_ROOT,

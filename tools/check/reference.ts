@@ -47,7 +47,7 @@ export function referencePages(root: string): Record<'fixtures' | 'checks', stri
       checks: pageOf([
         '# Checks',
         GENERATED,
-        'A check, or matcher, is about an object from a fixture, for instance a pod: `await expect(pod).toReturn()`. [Write a scenario](../scenarios/writing.md#the-core) shows the common ones. Each heading names one call that returns such an object, or a list of them.',
+        'A check, or matcher, is about an object from a fixture, for instance a pod: `await expect(pod).toReturn()`. [Write a scenario](../start/first-scenario.md#the-core) shows the common ones. Each heading names one call that returns such an object, or a list of them.',
         "For any other value, `expect` has vitest's matchers, `node:assert` works, and `check(name, fn)` waits: see [Checks of your own](../scenarios/writing.md#checks-of-your-own).",
         ...reference.checkSections(),
       ]),

@@ -50,7 +50,7 @@ export function nodeCountOf({ pools }: LabShape): number {
   return pools.reduce((sum, { zones, nodesPerZone }) => sum + zones.length * nodesPerZone, 0)
 }
 
-/** docs/lab.md says how these were measured. */
+/** lab/README.md gives the figures behind these. */
 const CONTROL_PLANE_MIB = 1024
 const NODE_MIB = 256
 /** The least that a server with a small heap needs. */

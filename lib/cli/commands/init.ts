@@ -30,7 +30,7 @@ export function initCommand(): Command {
     .option('--context <name>', 'context that runs use; init changes nothing in the cluster')
     .option(
       '--admin-context <name>',
-      "an administrator's context; --context is then a new one, with only the rights of a run",
+      "an administrator's context; --context is then a new one, with only the permissions of a run",
     )
     .option(
       '--namespace <name>',

@@ -41,7 +41,7 @@ function migrationOptions(command: Command): Command {
       list,
     )
     .requiredOption('--into <path>', 'manifests of the StatefulSet, a file or a folder')
-    .option('--template <name>', "the StatefulSet's claim template for the data", 'cassandra-data')
+    .option('--template <name>', "the StatefulSet's PVC template for the data", 'cassandra-data')
     .option('--zones <names>', "zone of each pod's copy (default: the zone of its instance)", list)
     .option(
       '--on-instance <command>',

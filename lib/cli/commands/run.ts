@@ -125,12 +125,15 @@ function databaseOptions(command: Command): Command {
     .option('--zone <name>', 'take away only this zone, not each in turn')
     .option('--keep-going', 'try the other zones after one has failed')
     .option('--quick', "leave out the long outage, which lasts past Kubernetes' evictions")
-    .option('--sick-zone', 'also try packet loss, a cut between two zones, and hung volumes')
+    .option(
+      '--sick-zone',
+      'also try gray failures: packet loss, a cut between two zones, and hung volumes',
+    )
     .option(
       '--second-failure',
       'also restart a server during an outage, and let a zone return with empty disks',
     )
-    .option('--hold <time>', 'keep each zone dark for this long, 15m at most: 90s, 10m', holdTime)
+    .option('--hold <time>', 'keep each zone down for this long, 15m at most: 90s, 10m', holdTime)
 }
 
 function scenarioOptions(command: Command): Command {

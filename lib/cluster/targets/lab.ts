@@ -49,7 +49,7 @@ export const LAB_COMMAND = [process.execPath, ownModule('lab/cli/main.ts')] as c
 
 /**
  * The answers of the lab's EC2 are at most a second old, and by default always current
- * (docs/concepts/fidelity.md).
+ * (docs/concepts/limits.md).
  */
 const LAB_BEHIND_MS = 3_000
 

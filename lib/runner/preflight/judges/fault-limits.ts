@@ -157,7 +157,7 @@ function obstaclesOf(facts: LimitFacts): Obstacle[] {
       rulesOut: stops,
       isOn: (node) => instanceOf(node)?.losesAddressAtStop === true,
       why: (groups) =>
-        `a stopped node of ${groups} would lose its public address for good, as ${ownFile('docs/start/eks.md')} explains`,
+        `a stopped node of ${groups} would lose its public address for good, as ${ownFile('docs/guides/your-eks-cluster.md')} explains`,
     },
     {
       rulesOut: (fault) => stops(fault) || calls(fault, 'TerminateInstances'),

@@ -42,7 +42,7 @@ export async function judgeOwnPods(
     refusals.push({
       check: 'admission',
       text: `The namespace ${refusal.namespace}${standIn} would refuse zonefall's ${purpose} pod: ${refusal.why}.`,
-      todo: `Meet the rule with the settings "images" and "pods" (${ownFile('docs/start/eks.md')}), or name an exempt namespace with --namespace.`,
+      todo: `Meet the rule with the settings "images" and "pods" (${ownFile('docs/guides/your-eks-cluster.md')}), or name an exempt namespace with --namespace.`,
     })
   }
   return refusals

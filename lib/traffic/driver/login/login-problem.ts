@@ -37,6 +37,6 @@ export function loginRefused(
   }[what]
   return new LoginRefusedError(`${sentence}: ${said.replace(/\.$/, '')}.`, {
     cause,
-    hint: `Name the right Secret under ${setting} in zonefall.config.ts: see ${ownFile('docs/guides/your-database.md')}, “A database with a login”.`,
+    hint: `Name the right Secret under ${setting} in zonefall.config.ts: see ${ownFile('docs/guides/your-database.md')}, “Credentials and TLS”.`,
   })
 }

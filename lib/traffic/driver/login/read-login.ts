@@ -67,7 +67,7 @@ async function readSecret(
     throw new PreflightError(
       `The Secret ${name} in namespace ${namespace} has no key ${key}, only ${Object.keys(data).join(', ') || 'none'}.`,
       {
-        hint: `Name the key in zonefall.config.ts: see ${ownFile('docs/guides/your-database.md')}, “A database with a login”.`,
+        hint: `Name the key in zonefall.config.ts: see ${ownFile('docs/guides/your-database.md')}, “Credentials and TLS”.`,
       },
     )
   }
