@@ -34,20 +34,23 @@ beforeAll(setUp)
 afterAll(tearDown)
 beforeEach(() => proxies.restart(awsSaying()))
 
-async function inspect(optional: readonly FaultName[] = []): Promise<Inspection> {
+async function inspect(optional: readonly FaultName[] = [], before = {}): Promise<Inspection> {
   const started = await (
     await targetFor({})
   ).start({
     onStep: () => undefined,
     signal: new AbortController().signal,
   })
-  return inspectTarget(started, {
-    rules: DEFAULT_RULES,
-    faults: ALL,
-    optional,
-    plannedMs: 60_000,
-    manifests: () => Promise.resolve([]),
-  })
+  return inspectTarget(
+    { ...started, description: { ...started.description, ...before } },
+    {
+      rules: DEFAULT_RULES,
+      faults: ALL,
+      optional,
+      plannedMs: 60_000,
+      manifests: () => Promise.resolve([]),
+    },
+  )
 }
 
 test('a cluster that consents, with nothing in the way, may be touched', async () => {
@@ -60,6 +63,15 @@ test('a cluster that consents, with nothing in the way, may be touched', async (
   expect(proxies.calls.filter(({ isMutating }) => isMutating)).toEqual([])
   // The calls were tried as dry runs.
   expect(proxies.calls.map(({ what }) => what)).toContain('aws:StopInstances')
+})
+
+test('nodes that came or went since the first contact are judged as they are now', async () => {
+  const gone = { name: 'gone', instanceId: 'i-0123456789abcdef0' }
+  const { refusals, description } = await inspect([], {
+    zones: [{ name: 'us-east-1a', nodes: [gone] }],
+  })
+  expect(refusals).toEqual([])
+  expect(description.zones).toEqual([{ name: 'us-east-1a', nodes: [{ name: node, instanceId }] }])
 })
 
 test.for(Object.entries(CONDITIONS))('%s: refused, and nothing changed', async ([, condition]) => {

@@ -1,3 +1,5 @@
+import { orAbsent } from '../../cluster/kube/client/cluster.ts'
+import { nodesIn } from '../../cluster/targets/scope.ts'
 import { applyObjects } from '../../cluster/manifests/apply.ts'
 import { isolationPolicy } from '../../cluster/manifests/isolation-policy.ts'
 import { diallerSpec } from '../../cluster/manifests/isolation-probe.ts'
@@ -30,11 +32,12 @@ type Isolated = UndoContext & Pick<Run, 'target'>
 export async function proveIsolation(run: Isolated): Promise<boolean | undefined> {
   const { cluster, target, id, journal } = run
   const { namespace } = target
-  const [first, second] = target.zones.flatMap(({ nodes }) => nodes.map(({ name }) => name))
-  const { items } = await cluster.core.listNode()
-  const address = items
-    .find(({ metadata }) => metadata?.name === first)
-    ?.status?.addresses?.find(({ type }) => type === 'InternalIP')?.address
+  // A node that is joining or leaving has more taints than the others of its group.
+  const [first, other] = nodesIn((await cluster.core.listNode()).items, target.zones).toSorted(
+    (a, b) => (a.spec?.taints?.length ?? 0) - (b.spec?.taints?.length ?? 0),
+  )
+  const address = first?.status?.addresses?.find(({ type }) => type === 'InternalIP')?.address
+  const second = other?.metadata?.name
   if (address === undefined || second === undefined) return undefined
 
   const labels = { [RUN_LABEL]: id }
@@ -76,11 +79,13 @@ export async function recordIsolation(run: Run): Promise<string | undefined> {
   return holds || run.target.kind === 'lab' ? undefined : text
 }
 
-async function succeeds({ cluster, target }: Isolated, name: string): Promise<boolean> {
+/** @returns undefined if the pod is gone, as it is when its node is removed */
+async function succeeds({ cluster, target }: Isolated, name: string): Promise<boolean | undefined> {
   const { namespace } = target
   return poll({ what: `pod ${name} to end`, budget: 'podReady' }, async () => {
-    const { status } = await cluster.core.readNamespacedPod({ namespace, name })
-    const { phase } = status ?? {}
+    const pod = await orAbsent(cluster.core.readNamespacedPod({ namespace, name }))
+    if (!pod) return { done: true, value: undefined }
+    const { phase } = pod.status ?? {}
     return phase === 'Succeeded' || phase === 'Failed'
       ? { done: true, value: phase === 'Succeeded' }
       : { done: false, seen: phase }

@@ -6,6 +6,7 @@ import type { TargetDescription, Zone } from '../../../base/model/target.ts'
 import type { Aws } from '../../../cluster/aws/aws.ts'
 import { type Cluster, orAbsent } from '../../../cluster/kube/client/cluster.ts'
 import type { ManifestObject } from '../../../cluster/manifests/manifest-object.ts'
+import { zonesOf } from '../../../cluster/targets/describe.ts'
 import { nodesIn, scopedZones } from '../../../cluster/targets/scope.ts'
 import type { StartedTarget } from '../../../cluster/targets/target.ts'
 import { isFailure, judgeAccountAsMeant, lookAtAccount } from '../ask-aws.ts'
@@ -46,15 +47,15 @@ export interface Site {
 /** @returns only refusals if the user lacks the rights to read the cluster */
 export async function readSite(
   { cluster, aws }: Connections,
-  { description, clusterUid }: StartedTarget,
+  { description: first, clusterUid }: StartedTarget,
   asked: Request,
   options: PreflightOptions,
 ): Promise<Site | { readonly refusals: readonly Refusal[] }> {
-  const { context, namespace } = description
+  const { context, namespace } = first
   const { existing = [], customFaults = [] } = options
   const manifests = await options.manifests()
   const place = namespace.startsWith('<') ? undefined : namespace
-  const init = initCommand(description, existing)
+  const init = initCommand(first, existing)
   const rights = await judgeRights(cluster, place, manifests, existing, init)
   if (rights.length > 0) {
     return {
@@ -62,6 +63,7 @@ export async function readSite(
     }
   }
   const customRights = await judgeCustomRights(cluster, customFaults, place)
+  const description = await withPresentNodes(cluster, first)
   const facts = {
     ...(await readCluster(cluster, description, clusterUid, manifests)),
     existing: await readExisting(cluster, existing),
@@ -96,6 +98,15 @@ export async function readSite(
     zones,
     nodes: nodesIn(facts.nodes, zones),
   }
+}
+
+/** Nodes come and go while a run starts, so all checks judge the nodes of the one snapshot. */
+async function withPresentNodes(
+  cluster: Cluster,
+  description: TargetDescription,
+): Promise<TargetDescription> {
+  if (description.scope) return description
+  return { ...description, zones: zonesOf((await cluster.core.listNode()).items) }
 }
 
 /** Checks only the consent, for a cluster where the user may read nothing else. */

@@ -1,3 +1,4 @@
+import { instanceIdOf, readNodes } from '../../../cluster/kube/node-state.ts'
 import type { Snapshot } from '@aws-sdk/client-ec2'
 import { needAws } from '../../../cluster/aws/aws.ts'
 import { awaitSnapshot, beginSnapshot, volumeFrom } from '../../../cluster/aws/copies.ts'
@@ -21,10 +22,10 @@ export interface Backup {
 /** Makes a snapshot of a pod's volume, while the database writes to it. */
 export async function backUp(pod: PodHandle): Promise<Backup> {
   const { context, name, placement } = pod
-  const { journal, target, timeline } = context.run
+  const { cluster, journal, timeline } = context.run
   const { volumeId } = onlyVolume(pod)
-  const nodes = target.zones.flatMap((zone) => zone.nodes)
-  const instanceId = nodes.find((node) => node.name === placement.node)?.instanceId
+  const [node] = await readNodes(cluster, placement.node ? [placement.node] : [])
+  const instanceId = node && instanceIdOf(node)
   if (volumeId === undefined || instanceId === undefined) {
     throw new InconclusiveError(`Pod ${name} has no EBS volume on an EC2 instance.`)
   }
