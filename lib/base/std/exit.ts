@@ -1,5 +1,4 @@
-import { setFlagsFromString } from 'node:v8'
-import { runInNewContext } from 'node:vm'
+import { collectGarbage } from './heap.ts'
 
 /**
  * Ends the process now, with `code` or else `process.exitCode`.
@@ -9,8 +8,7 @@ import { runInNewContext } from 'node:vm'
  * just before wakes them, and leaves room for the work that they still have.
  */
 export function exit(code?: number): never {
-  setFlagsFromString('--expose-gc')
-  runInNewContext('gc()')
+  collectGarbage()
   // oxlint-disable-next-line unicorn/no-process-exit
   process.exit(code ?? process.exitCode)
 }

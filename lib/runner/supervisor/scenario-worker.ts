@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { projectRoot } from '../config/root.ts'
 import { compileCacheFolder, ownModule } from '../../base/std/installation.ts'
 import { hideSecrets } from '../../base/std/known-secrets.ts'
+import { SMALL_HEAP } from '../../base/std/heap.ts'
 import { until } from '../../base/std/poll.ts'
 import { processesWithEnv } from '../../base/std/process-identity.ts'
 import { RUN_FILES } from '../run/run.ts'
@@ -50,7 +51,7 @@ export class ScenarioWorker {
     this.#sharing = shareSecrets()
     const log = openSync(this.logFile, 'a')
     try {
-      this.#child = spawn(process.execPath, [VITEST_MAIN], {
+      this.#child = spawn(process.execPath, [...SMALL_HEAP, VITEST_MAIN], {
         cwd: root,
         env: {
           // With this cache, vitest and the clients are compiled once, not in every run.

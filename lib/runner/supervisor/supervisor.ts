@@ -1,4 +1,5 @@
 import type { RunSummary } from '../../base/model/summary.ts'
+import { collectGarbage } from '../../base/std/heap.ts'
 import { terminationNotice } from '../preflight/termination-notice.ts'
 import { reportRun } from '../results/report-run.ts'
 import { checkAndOpen } from './check-and-open.ts'
@@ -27,6 +28,8 @@ export async function superviseRun(options: SuperviseOptions): Promise<Supervise
   if (notice !== undefined) options.reporter.message(notice)
   try {
     const opened = await checkAndOpen(options, held)
+    // The checks have read all pods of the cluster, and a worker is about to do the same.
+    collectGarbage(true)
     const watch = held.use(watchConsent(opened, options))
     const ran = await runScenarios(opened, options, errors)
     await watch[Symbol.asyncDispose]()

@@ -12,6 +12,7 @@ import {
 import { isImplied, pathForVitest } from '../project/scenario-files.ts'
 import { INSTALL_ROOT, ownModule } from '../../base/std/installation.ts'
 import { asPattern } from '../../base/std/glob-pattern.ts'
+import { SMALL_HEAP } from '../../base/std/heap.ts'
 import { redactTerminal } from '../../base/std/redact.ts'
 import { runFileSchema } from '../run/records.ts'
 import { joinSecrets } from '../run/shared-secrets.ts'
@@ -36,7 +37,11 @@ const common: TestUserConfig = {
   retry: 0,
   testTimeout: 0,
   hookTimeout: 0,
-  execArgv: ['--import', pathToFileURL(ownModule('lib/cluster/kube/client/preload.ts')).href],
+  execArgv: [
+    ...SMALL_HEAP,
+    '--import',
+    pathToFileURL(ownModule('lib/cluster/kube/client/preload.ts')).href,
+  ],
   setupFiles: [ownModule('lib/runner/worker/vitest.scenarios.setup.ts')],
   // By default vitest skips node_modules, where a package has its scenarios.
   exclude: [],
