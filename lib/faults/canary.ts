@@ -3,6 +3,7 @@ import { deletionOf } from '../cluster/kube/changes.ts'
 import { InconclusiveError } from '../base/model/errors.ts'
 import { ROLE_LABEL } from '../base/model/run-label.ts'
 import { explainApiError, orAbsent } from '../cluster/kube/client/cluster.ts'
+import { readNodes } from '../cluster/kube/node-state.ts'
 import { countReasons, parseSchedulerMessage } from '../cluster/scheduling/scheduler-explanation.ts'
 import { inScope, withoutScaleUp } from '../cluster/manifests/transform/in-scope.ts'
 import { randomLetters } from '../base/std/ids.ts'
@@ -53,8 +54,8 @@ export async function seeCanaryRefused(
       },
       async () => {
         const pod = await orAbsent(cluster.core.readNamespacedPod({ namespace, name }))
-        const refused = judgeCanary(pod, zone, nodes)
-        return refused === true || refused
+        // A node may have been removed since it was cordoned.
+        return judgeCanary(pod, zone, (await readNodes(cluster, nodes)).length)
       },
     )
   } catch (error) {
@@ -73,11 +74,7 @@ export async function seeCanaryRefused(
  * the observation
  * @throws InconclusiveError if the pod was placed
  */
-function judgeCanary(
-  pod: V1Pod | undefined,
-  zone: string,
-  nodes: readonly string[],
-): true | string {
+function judgeCanary(pod: V1Pod | undefined, zone: string, cordoned: number): true | string {
   if (!pod) return 'no such pod'
   if (pod.spec?.nodeName !== undefined) {
     throw new InconclusiveError(
@@ -92,7 +89,7 @@ function judgeCanary(
   if (!explanation) return said ?? 'not looked at by the scheduler yet'
   const counts = countReasons(explanation)
   const closed = (counts.get('unschedulable') ?? 0) + (counts.get('untolerated-taint') ?? 0)
-  return closed >= nodes.length ? true : explanation.message
+  return closed >= Math.max(1, cordoned) ? true : explanation.message
 }
 
 export function canaryPod(

@@ -67,25 +67,21 @@ export const cordonZone: Fault<Zone, CordonPlan> = {
 }
 
 /**
- * The nodes of a zone and their present state.
+ * The nodes of a zone and their present state, without those that have just been removed.
  *
  * @param zone as the target describes it: only nodes that the run may touch
- * @throws InconclusiveError if there is no node to cordon, or if one is gone
+ * @throws InconclusiveError if there is no node to cordon
  */
 export async function nodesToCordon(cluster: Cluster, zone: Zone): Promise<NodeToCordon[]> {
-  if (zone.nodes.length === 0) {
-    throw new InconclusiveError(`Zone ${zone.name} has no node to cordon.`)
-  }
   const items = await readNodes(
     cluster,
     zone.nodes.map(({ name }) => name),
   )
-  const byName = new Map(items.map((node) => [node.metadata?.name ?? '', node]))
-  return zone.nodes.map(({ name }) => {
-    const node = byName.get(name)
-    if (!node) throw new InconclusiveError(`Node ${name} of zone ${zone.name} is gone.`)
-    return { name, wasUnschedulable: node.spec?.unschedulable ?? false }
-  })
+  if (items.length === 0) throw new InconclusiveError(`Zone ${zone.name} has no node to cordon.`)
+  return items.map(({ metadata, spec }) => ({
+    name: metadata?.name ?? '',
+    wasUnschedulable: spec?.unschedulable ?? false,
+  }))
 }
 
 /**

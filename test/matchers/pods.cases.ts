@@ -51,7 +51,7 @@ function answers(stdout: string, exitCode = 0): Story {
   return {
     beforeCheck: () => {
       vi.spyOn(workloads, 'hostOf').mockReturnValue('db-0.db')
-      vi.spyOn(exec, 'execInPod').mockResolvedValue({ stdout, stderr: '', exitCode })
+      vi.spyOn(exec, 'probeInPod').mockResolvedValue({ stdout, stderr: '', exitCode })
     },
   }
 }
@@ -106,6 +106,24 @@ export const cases: Cases = {
       pending({ beforeCheck: waits, meanwhile: ({ cordoned }) => cordoned.clear() }),
     ],
     ['false', /was bound to node node-a/, pending({ beforeCheck: waits, meanwhile: isReplaced })],
+    [
+      'true',
+      /stayed Pending .* 0\/3 nodes/,
+      pending({ beforeWatch: ({ zones }) => zones.add('d'), beforeCheck: waits }),
+    ],
+    [
+      'false',
+      /The scheduler counts 3 nodes/,
+      pending({
+        beforeWatch: ({ zones }) => zones.add('d'),
+        beforeCheck: waitsFor('3 Insufficient cpu'),
+      }),
+    ],
+    [
+      'unknown',
+      /node-d .* joined during the run/,
+      pending({ beforeCheck: waits, meanwhile: becomes({ uid: 'new', zone: 'd' }) }),
+    ],
     ['false', /The scheduler said/, pending({ beforeCheck: waitsFor('3 Insufficient cpu') })],
     ['empty', /No replacement/, pending({ beforeCheck: goes })],
     ['unknown', /not watched throughout/, pending({ beforeCheck: waits, meanwhile: losesWatch })],

@@ -110,6 +110,7 @@ function podOf({ name, ip, isReady, labels }: Server): object {
 export function answerCommands(
   answer: (pod: string, command: readonly string[]) => string | exec.ExecResult,
 ): void {
+  vi.spyOn(exec, 'probeInPod').mockImplementation((...call) => exec.execInPod(...call))
   vi.spyOn(exec, 'execInPod').mockImplementation(async (_cluster, { pod, command }) => {
     const said = answer(pod, command)
     return typeof said === 'string' ? { stdout: said, stderr: '', exitCode: 0 } : said

@@ -233,11 +233,12 @@ describe('cordon-zone', () => {
     await api.cluster.core.deleteNode({ name: 'node-b2' })
   })
 
-  test('refuses a zone without nodes, and a node that is gone', async () => {
+  test('refuses a zone without nodes, and leaves out a node that is gone', async () => {
     const plan = (...names: readonly string[]) =>
       cordonZone.plan(context, { name: 'x', nodes: names.map((name) => ({ name })) })
     await expect(plan()).rejects.toThrow('has no node')
-    await expect(plan('node-x')).rejects.toThrow('Node node-x of zone x is gone.')
+    await expect(plan('node-x')).rejects.toThrow('has no node')
+    expect((await plan('node-b', 'node-x')).nodes).toMatchObject([{ name: 'node-b' }])
   })
 })
 

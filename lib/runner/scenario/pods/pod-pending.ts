@@ -90,10 +90,11 @@ async function untilReplaced(
 }
 
 /**
- * Waits until the scheduler gives the reasons that follow from the live nodes.
+ * Waits until the scheduler gives the reasons that follow from the live nodes. It may not look at the
+ * pod again when other nodes come or go. Its message is then out of date, and it's enough that it
+ * has named the fault's reason, and that no node is open.
  *
- * @param proven the nodes for which it has given them before. It may not look at the pod again when
- * other nodes come or go. Its message is then out of date, and it's enough that no node is open.
+ * @param proven the nodes for which it has given the reasons before
  */
 async function explained(
   pod: ScenarioPod,
@@ -117,7 +118,11 @@ async function explained(
         }
         const explanation = parseSchedulerMessage(message)
         const expected = await deriveReasons(context.snapshot(), namespace, name, reasons)
-        const haveChanged = proven !== undefined && !isDeepStrictEqual(expected, proven)
+        const countsOthers =
+          explanation?.nodes !== expected.length &&
+          explanation?.clauses.some(({ reason }) => reason === reasons.because)
+        const haveChanged =
+          countsOthers === true || (proven && !isDeepStrictEqual(expected, proven))
         if (haveChanged && expected.every(({ admissible }) => admissible.length > 0)) {
           return { done: true, value: { message, expected } }
         }
@@ -216,11 +221,14 @@ async function holdWith(
 
 function refuseBinding(pod: ScenarioPod, binding: Binding | undefined, heldMs: number): void {
   if (!binding) return
+  const text =
+    `Pod ${pod.name} was bound to node ${binding.node} while its zone was closed` +
+    `${heldMs > 0 ? `, after ${(heldMs / 1000).toFixed(1)} s` : ''}.`
+  const atStart = pod.context.run.target.zones.flatMap(({ nodes }) => nodes.map(({ name }) => name))
+  const isNew = ![pod.placement.node, ...atStart].includes(binding.node)
   conclude(pod.context.control, CHECK, SchedulingError, {
-    wrong: [
-      `Pod ${pod.name} was bound to node ${binding.node} while its zone was closed` +
-        `${heldMs > 0 ? `, after ${(heldMs / 1000).toFixed(1)} s` : ''}.`,
-    ],
+    wrong: isNew ? [] : [text],
+    unknown: isNew ? [`${text} That node joined during the run, so the fault missed it.`] : [],
     summary: '',
     data: { node: binding.node, uid: binding.uid },
     hint: 'Did something uncordon a node, or is there another node in the zone of its volume?',
