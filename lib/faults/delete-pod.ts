@@ -1,5 +1,6 @@
 import { explainApiError, orAbsent, statusOf } from '../cluster/kube/client/cluster.ts'
 import { InconclusiveError } from '../base/model/errors.ts'
+import { BUDGETS } from '../base/std/budgets.ts'
 import { until } from '../base/std/poll.ts'
 import type { Fault, FaultPlan } from './fault.ts'
 import { type KeptPod, keptPods, keptPodsBack } from './kept-pods.ts'
@@ -16,7 +17,14 @@ export interface DeletionPlan extends FaultPlan {
   readonly name: string
   readonly uid: string
   readonly kept: readonly KeptPod[]
+  readonly gracePeriodSeconds: number
 }
+
+/**
+ * The fault has given up on the pod by then, so this limit changes no verdict. Without it, a preStop
+ * hook that hangs would outlast the clean-up, which can't shorten a grace period that has begun.
+ */
+const MAX_GRACE_SECONDS = BUDGETS.podGone / 1000 + 60
 
 /** Deletes a pod with its own grace period, so its preStop hook runs. Its owner replaces it. */
 export const deletePod: Fault<DeletionWish, DeletionPlan> = {
@@ -44,9 +52,13 @@ export const deletePod: Fault<DeletionWish, DeletionPlan> = {
       name,
       uid,
       kept: keptPods([pod]),
+      gracePeriodSeconds: Math.min(
+        pod.spec?.terminationGracePeriodSeconds ?? Infinity,
+        MAX_GRACE_SECONDS,
+      ),
     }
   },
-  inject: async (context, { namespace, name, uid }) => {
+  inject: async (context, { namespace, name, uid, gracePeriodSeconds }) => {
     await context.log.change(
       { action: `delete pod ${name} (${uid})`, undo: { kind: 'none' } },
       async () => {
@@ -54,7 +66,7 @@ export const deletePod: Fault<DeletionWish, DeletionPlan> = {
           await context.cluster.core.deleteNamespacedPod({
             namespace,
             name,
-            body: { preconditions: { uid } },
+            body: { preconditions: { uid }, gracePeriodSeconds },
           })
         } catch (error) {
           const status = statusOf(error)

@@ -3,8 +3,9 @@ import { attachmentState } from '../cluster/aws/attachments.ts'
 import { type Aws, needAws } from '../cluster/aws/aws.ts'
 import type { Ec2 } from '../cluster/aws/ec2.ts'
 import { untilSettled } from '../cluster/aws/settled.ts'
-import { type Cluster, orAbsent, statusOf } from '../cluster/kube/client/cluster.ts'
+import { type Cluster, orAbsent } from '../cluster/kube/client/cluster.ts'
 import { cordon, uncordon } from '../cluster/kube/cordon.ts'
+import { endPod } from '../cluster/kube/end-pod.ts'
 import { volumeIdOf } from '../cluster/kube/volume-source.ts'
 import type { MountedVolume } from '../base/model/journal.ts'
 import { until } from '../base/std/poll.ts'
@@ -85,7 +86,7 @@ async function isBroken(
 async function release(cluster: Cluster, volume: MountedVolume, ec2: Ec2): Promise<true | string> {
   const { attachment, volumeId, instanceId } = volume
   const users = await usersOf(cluster, volume)
-  for (const { pod } of users) await deletePod(cluster, pod)
+  for (const { pod } of users) await endPod(cluster, pod, MAX_GRACE_SECONDS)
   const object = await orAbsent(cluster.storage.readVolumeAttachment({ name: attachment }))
   const state = await attachmentState(ec2, volumeId, instanceId)
   const left = [
@@ -118,19 +119,4 @@ async function usersOf(
     )
     return used ? [{ pod, mounts }] : []
   })
-}
-
-async function deletePod({ core }: Cluster, { metadata = {}, spec }: V1Pod): Promise<void> {
-  const { namespace = '', name = '', uid = '', deletionGracePeriodSeconds = Infinity } = metadata
-  const gracePeriodSeconds = Math.min(
-    spec?.terminationGracePeriodSeconds ?? Infinity,
-    MAX_GRACE_SECONDS,
-  )
-  if (deletionGracePeriodSeconds <= gracePeriodSeconds) return
-  try {
-    const body = { preconditions: { uid }, gracePeriodSeconds }
-    await orAbsent(core.deleteNamespacedPod({ namespace, name, body }))
-  } catch (error) {
-    if (statusOf(error) !== 409) throw error
-  }
 }

@@ -1,3 +1,4 @@
+import { POD_OWNERS } from '../../cluster/kube/owned-pods.ts'
 import { COPY_CONFIG_MAP } from '../../cluster/manifests/copy-record.ts'
 import type { CallTarget } from '../../faults/fault.ts'
 import { faultOn } from '../../faults/index.ts'
@@ -234,6 +235,10 @@ function deploymentCalls(scope: CallScope): ChangingCall[] {
         )
       : []),
     ...made.flatMap((one) => madeAndDeleted(resourceOf(one.kind), path(one))),
+    // The clean-up deletes pods with a long grace period itself, to shorten it.
+    ...made
+      .filter(({ kind }) => POD_OWNERS.has(kind) && kind !== 'Pod')
+      .map((one) => kube('delete pods', `${path(one)}-*`)),
     // The run deletes what an operator has made, if it must stop it or the operator leaves it.
     ...(scope.pods.includes('*')
       ? ['statefulsets', 'pods'].map((what) => kube(`delete ${what}`, `${namespace}/*`))

@@ -1,11 +1,15 @@
 import type { KubernetesObject, V1Pod, V1Taint } from '@kubernetes/client-node'
 import { orAbsent } from '../../cluster/kube/client/cluster.ts'
+import { endPod } from '../../cluster/kube/end-pod.ts'
 import { changeTaints } from '../../cluster/kube/node-state.ts'
 import { isPodOf, POD_OWNERS } from '../../cluster/kube/owned-pods.ts'
 import { setReplicas } from '../../cluster/kube/set-replicas.ts'
 import type { UndoOf } from '../../base/model/journal.ts'
 import { deleteOneClaim } from './claims.ts'
 import { deleteByUid, describeRemains, isOurs, untilGone, type UndoTools } from './tools.ts'
+
+/** A pod's own grace period may be longer than an undo waits, and a hung preStop hook uses all of it. */
+const MAX_GRACE_SECONDS = 60
 
 /** Deletes an object that a run made, by its UID. Waits until it and its pods are gone, if the undo says so. */
 export async function deleteObject(undo: UndoOf<'delete-object'>, tools: UndoTools): Promise<void> {
@@ -26,6 +30,11 @@ export async function deleteObject(undo: UndoOf<'delete-object'>, tools: UndoToo
   if (!found || !isOurs(found, tools)) return
   const uid = found.metadata?.uid
   const pods = undo.awaitGone ? await podsOf(found, tools) : []
+  // This comes first, because the garbage collector would give each pod its own grace period.
+  for (const pod of pods) {
+    const { terminationGracePeriodSeconds: seconds = 0 } = pod.spec ?? {}
+    if (seconds > MAX_GRACE_SECONDS) await endPod(tools.cluster, pod, MAX_GRACE_SECONDS)
+  }
   // Not in the foreground: an operator may make again what is deleted while its object still exists.
   if (!(await deleteByUid(tools.cluster, header, uid, 'Background'))) return
   if (!undo.awaitGone) return

@@ -1,0 +1,63 @@
+import { expect, test } from 'vitest'
+import { startTestApiServer } from '../../cluster/kube/testing/api-server.ts'
+import { deletePod } from '../../faults/delete-pod.ts'
+import { faultContextOf } from '../scenario/fault-context.ts'
+import { startRun } from '../scenario/faults/testing/cordon-as-outage.ts'
+import { undoAll } from './undo.ts'
+
+const namespace = 'default'
+const SOON = { timeout: 60_000, interval: 250 }
+
+// The node has no kubelet, so its pods stay like those whose preStop hook hangs.
+test("no deletion of the run's pods grants more time than the clean-up waits", async () => {
+  await using api = await startTestApiServer()
+  await api.addNode('a1', 'a')
+  const run = await startRun(api)
+  const { core, apps } = run.cluster
+  const labels = { app: 'db' }
+  const spec = {
+    nodeName: 'a1',
+    terminationGracePeriodSeconds: 1800,
+    containers: [{ name: 'db', image: 'none' }],
+  }
+  const body = {
+    metadata: { name: 'db' },
+    spec: {
+      replicas: 2,
+      podManagementPolicy: 'Parallel',
+      selector: { matchLabels: labels },
+      template: { metadata: { labels }, spec },
+    },
+  }
+  const header = { apiVersion: 'apps/v1', objectKind: 'StatefulSet', namespace, name: 'db' }
+  await run.journal.change(
+    {
+      scenario: 's',
+      action: 'create db',
+      undo: { kind: 'delete-object', ...header, awaitGone: true },
+    },
+    () => apps.createNamespacedStatefulSet({ namespace, body }),
+  )
+  await core.createNamespacedPod({
+    namespace,
+    body: { metadata: { name: 'other', labels: {} }, spec },
+  })
+  const granted = async (): Promise<unknown[]> => {
+    const { items } = await core.listNamespacedPod({ namespace })
+    return items.map(({ metadata }) => metadata?.deletionGracePeriodSeconds)
+  }
+  await expect.poll(granted, SOON).toHaveLength(3)
+
+  const context = faultContextOf(run, namespace, undefined)
+  await deletePod.inject(context, await deletePod.plan(context, { pod: 'db-0' }))
+  expect(await granted()).toEqual([240, undefined, undefined])
+
+  const undone = undoAll(run, run.journal.pending())
+  await expect.poll(granted, SOON).toEqual([60, 60, undefined])
+  await expect
+    .poll(async () => (await apps.listNamespacedStatefulSet({ namespace })).items, SOON)
+    .toEqual([])
+  for (const name of ['db-0', 'db-1'])
+    await core.deleteNamespacedPod({ namespace, name, gracePeriodSeconds: 0 })
+  expect(await undone).toEqual([])
+})
