@@ -59,7 +59,7 @@ export function faultStories(events: readonly TimelineEvent[], of: StoryOf): Fau
   const ordered = events
     .filter((event) => concerns(event, of.scenario))
     .toSorted((a, b) => a.atMs - b.atMs)
-  const own = ordered.filter(({ scenario }) => scenario === of.scenario)
+  const own = withoutHealsOfCleanUp(ordered.filter(({ scenario }) => scenario === of.scenario))
   const starts = storyStarts(own)
   return starts.map((startedAtMs, index): FaultStory => {
     const untilMs = starts[index + 1] ?? of.endedAtMs
@@ -81,9 +81,7 @@ export function faultStories(events: readonly TimelineEvent[], of: StoryOf): Fau
     const recovered = told.findLast(({ kind }) => /^(fault|clients)\.recovered$/.test(kind))
     const steady = steadyState(moments, recovered)
     if (steady) moments.push(steady)
-    const [begin, end] = told.filter(
-      ({ kind, subject }) => /^heal\.(begin|end)$/.test(kind) && subject === undefined,
-    )
+    const [begin, end] = told.filter(isEdgeOfCleanUp)
     const cleanUp = begin &&
       end?.data?.['ok'] === true && {
         fromMs: begin.atMs,
@@ -98,6 +96,16 @@ export function faultStories(events: readonly TimelineEvent[], of: StoryOf): Fau
       moments: moments.toSorted((a, b) => a.atMs - b.atMs),
     }
   })
+}
+
+function isEdgeOfCleanUp({ kind, subject }: TimelineEvent): boolean {
+  return /^heal\.(begin|end)$/.test(kind) && subject === undefined
+}
+
+/** No client and no check sees these heals, so they begin no recovery. `cleanUp` has their times. */
+function withoutHealsOfCleanUp(own: readonly TimelineEvent[]): TimelineEvent[] {
+  const fromMs = own.find(isEdgeOfCleanUp)?.atMs ?? Infinity
+  return own.filter(({ kind, atMs }) => kind !== 'fault.healed' || atMs < fromMs)
 }
 
 /** For each fault, the end of the clean-up's last undo of something that the fault has touched. */

@@ -227,8 +227,8 @@ export class ScenarioContext implements DatabaseContext, AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    await Promise.allSettled(this.#endings.map((close) => close()))
-    for (const recorder of this.#recorders) recorder[Symbol.dispose]()
+    await Promise.allSettled(this.#endings.splice(0).map((close) => close()))
+    for (const recorder of this.#recorders.splice(0)) recorder[Symbol.dispose]()
     await Promise.allSettled([
       ...[...this.#podEndings.keys()].map((uid) => this.closeConnections(uid)),
       ...(this.#aws ? [this.#aws.close()] : []),

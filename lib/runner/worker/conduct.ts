@@ -59,6 +59,11 @@ export interface ScenarioControl {
    * still counts, and so do lost data and a failed trial.
    */
   spoil?(error: InconclusiveError): void
+  /**
+   * Registers the undo of a fault, in case it is still active at the scenario's end. It runs after
+   * the journal's undos, and must not throw.
+   */
+  undoAtEnd?(undo: () => Promise<void>): void
   /** Registers work for the moment at which all changes of the scenario are undone. It must not throw. */
   whenHealed?(work: () => Promise<void>): void
 }
@@ -162,6 +167,7 @@ export async function conductScenario(
     let held: readonly V1Node[] = []
     let afterResult: (() => void) | undefined
     let spoiled: InconclusiveError | undefined
+    const faultUndos: (() => Promise<void>)[] = []
     const whenHealed: (() => Promise<void>)[] = []
     // What a body sees after its time limit may be the heal, or the next scenario.
     const control: ScenarioControl = {
@@ -186,6 +192,7 @@ export async function conductScenario(
         zoneTest = test
         if (test.trial.survived === false) failed(test.trial.problems[0], test)
       },
+      undoAtEnd: (undo) => void faultUndos.unshift(undo),
       whenHealed: (work) => void whenHealed.push(work),
       risks: (found) => void (risks = found),
       spoil: (error) => {
@@ -217,7 +224,7 @@ export async function conductScenario(
     }
     const isCollected = thrown !== undefined
     if (isCollected) await collectEvidence(run, info)
-    const unhealed = await healScenario(run, info.id)
+    const unhealed = await healScenario(run, info.id, faultUndos)
     if (unhealed === undefined) await Promise.all(whenHealed.map((work) => work()))
     const failures = unhealed ?? (await hooks.afterHeal?.(control).catch((error: unknown) => error))
     if (failures !== undefined) {
@@ -341,14 +348,21 @@ async function measureFaults(
   }
 }
 
-async function healScenario(run: Run, id: string): Promise<CleanupError | undefined> {
+async function healScenario(
+  run: Run,
+  id: string,
+  faultUndos: readonly (() => Promise<void>)[],
+): Promise<CleanupError | undefined> {
   const due = run.journal
     .pending()
     .filter(({ scenario, scope }) => scenario === id && scope === 'scenario')
-  if (due.length === 0) return undefined
-  const failures = await run.timeline.span('heal', { text: `Heal what ${id} broke` }, () =>
-    undoAll(run, due),
-  )
+  if (due.length === 0 && faultUndos.length === 0) return undefined
+  const failures = await run.timeline.span('heal', { text: `Heal what ${id} broke` }, async () => {
+    // The journal's order holds across faults: a node gets its power back before its taint goes.
+    const left = await undoAll(run, due)
+    for (const undo of faultUndos) await undo()
+    return left
+  })
   return failures.length > 0 ? cleanupError(failures) : undefined
 }
 

@@ -11,6 +11,7 @@ import { Guards } from './guards.ts'
 import { refuseBound } from '../pods/pod-pending.ts'
 import { HarmWatch } from './harm-watch.ts'
 import { keepZoneClosed } from './keep-zone-closed.ts'
+import { type BegunFault, undoAtEnd } from './undo-at-end.ts'
 import { printAs } from '../../worker/details/printed-form.ts'
 import type { ClusterSnapshot } from '../../../cluster/kube/snapshot.ts'
 
@@ -31,9 +32,13 @@ export async function causeFault<Params, Plan extends FaultPlan, Effect extends 
   const guards = new Guards(context, fault, params)
   const announced = new FaultEvents(run, fault.name)
   context.control.whenHealed?.(() => announced.end())
+  let begun: BegunFault | undefined
+  const noteHealed = (): void => {
+    if (begun) begun.isHealed = true
+  }
   const faultContext = seams.faultContext({
     ...context.faultContext,
-    events: announcing(context.faultContext.events, announced),
+    events: announcing(context.faultContext.events, announced, noteHealed),
     timerMs: () => guards.outage.timerMs,
     confirm: () => guards.confirm(),
   })
@@ -53,11 +58,14 @@ export async function causeFault<Params, Plan extends FaultPlan, Effect extends 
     // A cordon extends to new nodes by itself.
     const losesZones = ['zone', 'zones'].includes(fault.reach) && fault.closesNodesBy !== 'cordon'
     noteSeen = context.control.fault?.(fault.name, losesZones ? plan.touches : [])
+    begun = { plan, effect: { changes: [] }, isHealed: false }
+    undoAtEnd(context, fault, faultContext, begun)
     const made = await seams.fault(context, plan, inject)
     const effect = keepZoneClosed(context, fault, plan, made, {
       over: early.signal,
       refuse: () => params(context.snapshot()),
     })
+    begun.effect = effect
     early.injected(plan, effect)
     guards.outage.watch(effect, early)
     guards.gate.injected(effect)
@@ -91,12 +99,14 @@ export async function causeFault<Params, Plan extends FaultPlan, Effect extends 
 }
 
 /** Passes a fault's steps on, and tells Kubernetes of its start and its heal. */
-function announcing(sink: EventSink, announced: FaultEvents): EventSink {
+function announcing(sink: EventSink, announced: FaultEvents, noteHealed: () => void): EventSink {
   return {
     emit: (event) => {
       sink.emit(event)
       if (event.kind === 'fault.planned') announced.start()
-      if (event.kind === 'fault.healed') void announced.end()
+      if (event.kind !== 'fault.healed') return
+      noteHealed()
+      void announced.end()
     },
   }
 }

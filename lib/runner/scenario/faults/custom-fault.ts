@@ -6,9 +6,6 @@ import { type CustomFault, customFaultSchema, pathOf } from '../../../base/model
 import { PreflightError } from '../../../base/model/errors.ts'
 import type { Refusal } from '../../../base/model/refusal.ts'
 import { CONSENT } from '../../../base/model/safety-rules.ts'
-import { NOTICE } from '../../../base/model/timeline.ts'
-import { messageOf } from '../../../base/std/message-of.ts'
-import { within } from '../../../base/std/poll.ts'
 import { codeOfFault } from '../../project/define-fault.ts'
 import { judgeLists, namesIn } from '../../preflight/consent-lists.ts'
 import {
@@ -77,10 +74,6 @@ export async function causeCustomFault(
     // Controllers often revert patches. Without a heal, nothing else would notice that.
     const summary = isHealed ? undefined : await whyEnded?.()
     if (summary) control.evidence({ check: `${name} lasted`, verdict: 'unknown', summary })
-    // The journal's undos can't call a scenario's functions.
-    await within({ what: `heal() of ${name}`, budget: 'exec' }, async () => code?.revert()).catch(
-      (error: unknown) => run.timeline.emit({ kind: NOTICE, text: messageOf(error) }),
-    )
   })
   const active = await causeFault(context, whole, subject, () => Promise.resolve(fault))
   whyEnded = () => whole.endedEarly?.(context.faultContext, active.plan, active.effect)

@@ -59,10 +59,10 @@ export async function planCode(
     lasts: () => Promise.resolve(true),
     revert: async () => {
       if (!isDue) return
-      isDue = false
       await context.change(deployment, `heal ${name}${on}`, () =>
         call('heal', () => code.heal(target)),
       )
+      isDue = false
     },
   }
 }
