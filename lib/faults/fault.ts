@@ -121,10 +121,10 @@ export interface TrialSite {
 }
 
 /**
- * The complete definition of a fault: the facts that others need beforehand, and its four steps.
+ * How a fault is carried out: its four steps, and what they need and touch.
  */
 export interface Fault<Params, Plan extends FaultPlan, Effect extends FaultEffect = FaultEffect> {
-  /** Its key in `FAULTS`. It never changes, because scenarios, consents and journals contain it. */
+  /** Its key in `built-in-faults.ts`, which has its options and targets. */
   readonly name: FaultName
   /** Its description in `zonefall plan`: `reboots an instance`. */
   readonly does: string

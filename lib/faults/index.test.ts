@@ -37,7 +37,7 @@ test('the list of faults loads nothing of the AWS SDK', () => {
  * Tests all in one run of the compiler: a complete new fault, one that lacks a fact, one that is not
  * listed, and a new kind of undo without a record.
  */
-test('a new fault is a file, a name and a line in the list, and a new undo a schema, a record and an example; the compiler misses each', () => {
+test('a new fault is a declaration, a file, a line in the list and a method, and a new undo a schema, a record and an example; the compiler misses each', () => {
   const copy = mkdtempSync(join(tmpdir(), 'zonefall-faults-'))
   try {
     for (const folder of ['lib', 'fixtures', 'test']) {
@@ -56,10 +56,15 @@ test('a new fault is a file, a name and a line in the list, and a new undo a sch
       join(copy, 'lib/faults/list.ts'),
       "export { whole } from './whole.ts'\nexport { lacking } from './lacking.ts'\n",
     )
-    const names = readFileSync(join(copy, 'lib/base/model/scenario.ts'), 'utf8')
+    const declarations = join(copy, 'lib/base/model/built-in-faults.ts')
+    const facts = "takes: [], options: {}, breaks: 'other', state: 'hit'"
+    const added = `
+      whole: { method: 'noSuchMethod', targets: TARGETS, ${facts} },
+      lacking: { method: undefined, targets: TARGETS, ${facts} },
+      unlisted: { method: undefined, ${facts} },`
     writeFileSync(
-      join(copy, 'lib/base/model/scenario.ts'),
-      names.replace('FAULT_NAMES = [', "$&'whole', 'lacking', 'unlisted',"),
+      declarations,
+      readFileSync(declarations, 'utf8').replace('DECLARATIONS = {', `$&${added}`),
     )
 
     const journal = readFileSync(join(copy, 'lib/base/model/journal.ts'), 'utf8')
@@ -72,8 +77,14 @@ test('a new fault is a file, a name and a line in the list, and a new undo a sch
     )
 
     expect(typeErrors(copy)).toEqual([
+      // Once in the declaration, and once where it is read.
+      expect.stringMatching(/^lib\/base\/model\/built-in-faults\.ts.*'targets' is missing/s),
+      expect.stringMatching(/^lib\/base\/model\/built-in-faults\.ts.*'targets' is missing/s),
       expect.stringMatching(/^lib\/faults\/index\.ts.*'unlisted' is missing/),
       expect.stringMatching(/^lib\/faults\/lacking\.ts.*'reach' is missing/),
+      expect.stringMatching(
+        /^lib\/runner\/scenario\/faults\/faults\.ts.*'noSuchMethod' is missing/s,
+      ),
       expect.stringMatching(/^lib\/runner\/undo\/kinds\.ts.*'unrecorded' is missing/),
       expect.stringMatching(/^test\/crash\/undo-examples\.ts.*'unrecorded' is missing/),
     ])
@@ -93,5 +104,5 @@ function typeErrors(cwd: string): string[] {
   const tsc = join(ROOT, 'node_modules/typescript/bin/tsc')
   const args = [tsc, '-p', project, '--pretty', 'false']
   const { stdout } = spawnSync(process.execPath, args, { cwd, encoding: 'utf8' })
-  return stdout.split('\n').filter((line) => /^\S/.test(line))
+  return stdout.trim().split(/\n(?=\S)/)
 }

@@ -1,4 +1,4 @@
-/** All faults, one a line, under the names that `FAULT_NAMES` has. */
+/** The steps of each fault that `built-in-faults.ts` declares, under its name. */
 export { cordonZone as 'cordon-zone' } from './cordon-zone.ts'
 export { drainZone as 'drain-zone' } from './drain-zone.ts'
 export { deletePod as 'delete-pod' } from './delete-pod.ts'

@@ -5,43 +5,9 @@ import {
   type Shutdown,
   shutdownSchema,
 } from '../base/model/fault-numbers.ts'
-import type { FaultName } from '../base/model/scenario.ts'
+import { declarationOf } from '../base/model/built-in-faults.ts'
 import type { TimelineEvent } from '../base/model/timeline.ts'
 import { listOf } from '../base/std/list-of.ts'
-
-/** What each fault leaves its subjects like. It completes "with … " and "after … was …". Default: broken. */
-const STATES: Readonly<Partial<Record<FaultName, string>>> = {
-  'cordon-zone': 'cordoned',
-  'drain-zone': 'drained',
-  'delete-pod': 'deleted',
-  'kill-process': 'killed',
-  'pause-process': 'paused',
-  'stop-instance': 'stopped',
-  'power-cut': 'without power',
-  'out-of-service': 'out of service',
-  'terminate-instance': 'terminated',
-  'reboot-instance': 'rebooted',
-  'detach-volume': 'detached',
-  'stall-volume': 'stalled',
-  'slow-volume': 'slowed down',
-  'zone-outage': 'without power',
-  'two-zone-outage': 'without power',
-  'zone-partition': 'cut off',
-  'capacity-outage': 'out of capacity',
-  'zone-packet-loss': 'losing packets',
-  'zone-link-cut': 'cut off from each other',
-  'zone-volume-stall': 'without working volumes',
-  'zone-delay': 'slowed down',
-  'patch-object': 'changed by a custom fault',
-}
-
-/** These faults hit the whole of their zones, or else the one node that their pod is on. */
-const OF_A_NODE: ReadonlySet<string> = new Set<FaultName>([
-  'stop-instance',
-  'power-cut',
-  'terminate-instance',
-  'reboot-instance',
-])
 
 /**
  * The injections of one story, each with its zones.
@@ -90,7 +56,7 @@ export function shutdownSentences(injected: readonly InjectedFault[]): string[] 
 /** `without power` */
 export function stateText({ name, isFreeze }: InjectedFault): string {
   if (isFreeze) return 'frozen'
-  return Object.entries(STATES).find(([known]) => known === name)?.[1] ?? 'broken'
+  return declarationOf(name)?.state ?? 'broken'
 }
 
 /** `us-east-1a without power and pod db-1 in us-east-1b deleted`, or with `was` in the past. */
@@ -110,6 +76,6 @@ function subjectsText({ name, subjects, zones }: InjectedFault): string {
     return listOf(subjects.map((subject) => subject.slice('zone/'.length)))
   const named = listOf(subjects.map((subject) => subject.replace('/', ' ')))
   const isOfPod = subjects.every((subject) => subject.startsWith('pod/'))
-  const part = isOfPod && OF_A_NODE.has(name) ? 'the node of ' : ''
+  const part = isOfPod && declarationOf(name)?.breaks === 'nodes' ? 'the node of ' : ''
   return `${part}${named}${zones.length === 0 ? '' : ` in ${listOf(zones)}`}`
 }

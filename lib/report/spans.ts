@@ -1,4 +1,5 @@
 import type { TimelineEvent } from '../base/model/timeline.ts'
+import { declarationOf } from '../base/model/built-in-faults.ts'
 
 /** A named stretch of time in the timeline: a wait, a step, a scenario. */
 export interface Span {
@@ -94,19 +95,12 @@ function outcomeOf(end: TimelineEvent | undefined): string | undefined {
   return end?.data?.['ok'] === false ? 'failed' : undefined
 }
 
-/** What the heal of a fault does, where "undo" would say too little. */
-const HEALS: Readonly<Record<string, string>> = {
-  'cordon-zone': 'uncordon the nodes',
-  'detach-volume': 'attach the volume again',
-  'terminate-instance': 'wait for a new node to replace the terminated one',
-}
-
 /** The spans of a fault and of its heal both have only the fault's name as their text. */
 export function spanText(kind: string, event: TimelineEvent): string {
   const { text, subject } = event
   const named = subject?.replaceAll('/', ' ')
   if (subject && kind === 'fault') return `wait for the fault to take effect on ${named} (${text})`
-  if (subject && kind === 'heal') return `${HEALS[text ?? ''] ?? `undo ${text}`} (${named})`
+  if (subject && kind === 'heal') return `${declarationOf(text)?.heal ?? `undo ${text}`} (${named})`
   return text ?? subject ?? spanId(event) ?? kind
 }
 

@@ -8,6 +8,7 @@ import {
   type ZoneMap,
 } from '../base/model/zone-map.ts'
 import { type FaultStory, ownPodsIn, type StoryOf } from './fault-story.ts'
+import { declarationOf } from '../base/model/built-in-faults.ts'
 
 interface SeenPod {
   readonly name: string
@@ -22,12 +23,6 @@ interface Seen {
   readonly zones: readonly Zone[]
   readonly downNodes: ReadonlySet<string>
 }
-
-const TAKE_A_ZONE: ReadonlySet<unknown> = new Set([
-  'zone-outage',
-  'two-zone-outage',
-  'zone-partition',
-])
 
 /**
  * The places of the nodes and pods before a fault, and just before its heal. If every pod was Ready
@@ -65,7 +60,9 @@ export function zoneMap(
   const lost = untilHeal
     .filter(
       ({ kind, atMs, data }) =>
-        kind === 'fault.observed' && atMs >= startedAtMs && TAKE_A_ZONE.has(data?.['fault']),
+        kind === 'fault.observed' &&
+        atMs >= startedAtMs &&
+        declarationOf(data?.['fault'])?.breaks === 'zone',
     )
     .flatMap(({ subject = '' }) => subject.split(', '))
   const seen = seenIn(untilHeal, of)

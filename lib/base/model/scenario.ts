@@ -8,46 +8,11 @@ import { capabilitiesSchema } from './target.ts'
 import { zoneTestSchema } from './zone-trial.ts'
 import { scenarioDetailsSchema } from './scenario-details.ts'
 import { scenarioJobSchema } from './job.ts'
+import { FAULT_NAMES, type FaultName, SICK_ZONE_FAULTS } from './built-in-faults.ts'
 
 export type Tier = (typeof TIERS)[number]
 
-/** All faults; each has a file in `lib/faults/`. */
-export const FAULT_NAMES = [
-  'cordon-zone',
-  'drain-zone',
-  'delete-pod',
-  'kill-process',
-  'pause-process',
-  'stop-instance',
-  'power-cut',
-  'out-of-service',
-  'terminate-instance',
-  'reboot-instance',
-  'detach-volume',
-  'stall-volume',
-  'slow-volume',
-  'zone-outage',
-  'two-zone-outage',
-  'zone-partition',
-  'capacity-outage',
-  'zone-packet-loss',
-  'zone-link-cut',
-  'zone-volume-stall',
-  'zone-delay',
-  'patch-object',
-] as const
-export type FaultName = (typeof FAULT_NAMES)[number]
-
-/** The faults of a sick zone: a zone that works badly, although its nodes stay Ready. */
-export const SICK_ZONE_FAULTS: readonly FaultName[] = [
-  'zone-packet-loss',
-  'zone-link-cut',
-  'zone-volume-stall',
-  'zone-delay',
-]
-
-/** No cluster but the lab has these faults. */
-export const LAB_FAULTS: readonly FaultName[] = ['capacity-outage', 'zone-delay']
+export { FAULT_NAMES, type FaultName, SICK_ZONE_FAULTS }
 
 export const scenarioNeedsSchema = z.object({
   /** At least this many zones with a usable node. */

@@ -8,7 +8,7 @@ import { CONSENT } from '../../base/model/safety-rules.ts'
 import { explainApiError } from '../../cluster/kube/client/cluster.ts'
 import { PreflightError } from '../../base/model/errors.ts'
 import { type ExistingDatabase, POWER_CUT_WARNING } from '../../base/model/existing-database.ts'
-import { FAULT_NAMES, LAB_FAULTS } from '../../base/model/scenario.ts'
+import { declarationOf, FAULT_NAMES } from '../../base/model/built-in-faults.ts'
 import { ownFile } from '../../base/std/installation.ts'
 import { askCluster, type ClusterChoice, type FoundCluster } from './cluster.ts'
 import { findForInit } from './existing.ts'
@@ -174,7 +174,7 @@ function consentFor(
 ): string {
   const faults = database
     ? (['zone-outage', 'zone-partition'] as const)
-    : FAULT_NAMES.filter((fault) => !LAB_FAULTS.includes(fault))
+    : FAULT_NAMES.filter((fault) => declarationOf(fault).targets.some((kind) => kind !== 'lab'))
   const nodeGroups = facts.nodeGroups.length > 0 ? facts.nodeGroups : ['*']
   const databases = database ? [database.name] : []
   return consentManifest({ ...entries, clusterUid, nodeGroups, faults, databases })

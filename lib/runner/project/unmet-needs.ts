@@ -2,6 +2,7 @@ import { type LabShape, plainShape } from '../../base/model/lab-shape.ts'
 import type { ScenarioInfo } from '../../base/model/scenario.ts'
 import { CAPABILITIES, type TargetDescription } from '../../base/model/target.ts'
 import type { CountedZone } from './zone-turns.ts'
+import { declarationOf } from '../../base/model/built-in-faults.ts'
 
 /** What a lab offers that is booted for the run. */
 export function bootedLab(
@@ -55,8 +56,10 @@ export function unmetNeeds(
   }
   const { faults = [] } = info.options
   const impossible = faults.find((fault) => target.impossible?.[fault] !== undefined)
-  if (faults.includes('zone-delay') && target.kind !== 'lab') {
-    unmet.push('the fault zone-delay (only the lab can delay packets)')
+  const absent = faults.find((fault) => !declarationOf(fault).targets.includes(target.kind))
+  if (absent !== undefined) {
+    const { targets } = declarationOf(absent)
+    unmet.push(`the fault ${absent} (only the ${targets.join(' or ')} target has it)`)
   } else if (impossible !== undefined) {
     unmet.push(`the fault ${impossible} (${target.impossible?.[impossible]})`)
   } else if (

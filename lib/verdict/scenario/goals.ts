@@ -8,7 +8,6 @@ import {
 } from '../../base/model/fault-numbers.ts'
 import {
   type Evidence,
-  type FaultName,
   type Measure,
   type ScenarioResult,
   zonesWithLimits,
@@ -16,17 +15,9 @@ import {
 import type { Outage } from '../../base/model/zone-trial.ts'
 import { downtimeText, ERROR_RATE, percent } from '../../base/wording/outage-text.ts'
 import { formatDuration } from '../../base/std/text.ts'
+import { declarationOf } from '../../base/model/built-in-faults.ts'
 
 const KINDS = ['writes', 'reads'] as const
-
-/** These faults may end the client on their node for good. */
-const END_A_CLIENT: ReadonlySet<string> = new Set<FaultName>([
-  'drain-zone',
-  'power-cut',
-  'reboot-instance',
-  'stop-instance',
-  'terminate-instance',
-])
 
 /** Limits that a user sets for every fault, in addition to the checks of the scenarios. */
 export interface Goals {
@@ -89,7 +80,9 @@ function recoveries(
   held: ReadonlySet<string>,
   rtoMs: number,
 ): Measure[] {
-  const ended = injected.filter(({ name }) => END_A_CLIENT.has(name)).flatMap((one) => one.zones)
+  const ended = injected
+    .filter(({ name }) => declarationOf(name)?.breaks === 'nodes')
+    .flatMap((one) => one.zones)
   const asked = [...zones, ...application].filter(({ due }) => due > 0)
   const isExcused = ({ zone }: ZoneService): boolean =>
     ended.includes(zone) && !held.has(zone) && asked.some((other) => !ended.includes(other.zone))

@@ -1,9 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import type { CoreV1Event } from '@kubernetes/client-node'
 import type { Run } from '../../run/run.ts'
-import type { FaultName } from '../../../base/model/scenario.ts'
-
-const POWER_CUTS: ReadonlySet<FaultName> = new Set(['power-cut', 'zone-outage', 'two-zone-outage'])
+import { declarationOf, type FaultName } from '../../../base/model/built-in-faults.ts'
 
 /** Linux looks every 5 s for data that is 30 s old. The rest is time to write it. */
 const WRITTEN_BACK_MS = 40_000
@@ -18,7 +16,7 @@ export async function awaitImagesOnDisk(
   namespace: string,
   faults: readonly FaultName[],
 ): Promise<void> {
-  if (!faults.some((fault) => POWER_CUTS.has(fault))) return
+  if (!faults.some((fault) => declarationOf(fault).cutsPower)) return
   const fieldSelector = 'reason=Pulled'
   const { items } = await cluster.core.listNamespacedEvent({ namespace, fieldSelector })
   const waitMs = untilWrittenBackMs(items, Date.now())

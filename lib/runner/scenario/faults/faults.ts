@@ -12,6 +12,7 @@ import type { DelayPlan } from '../../../faults/zone-delay.ts'
 import type { PartitionPlan } from '../../../faults/zone-partition.ts'
 import type { ZoneVolumesPlan } from '../../../faults/zone-volume-stall.ts'
 import type { CodeFault } from '../../project/define-fault.ts'
+import type { FaultMethod, FaultOptions } from '../../../base/model/built-in-faults.ts'
 import { freezesNodes } from '../../../base/model/freeze.ts'
 import type { Zone } from '../../../base/model/target.ts'
 import type { ScenarioContext } from '../context.ts'
@@ -29,7 +30,7 @@ import { type ZoneLike, zoneNameOf } from '../zones.ts'
  * The faults that a scenario can ask for. Each method returns once the fault was seen to take
  * effect. Otherwise the verdict is unknown. A fault ends with `heal()`, or at the scenario's end.
  */
-export class FaultsFixture {
+export class FaultsFixture implements Record<FaultMethod, unknown> {
   readonly #context: ScenarioContext
 
   constructor(context: ScenarioContext) {
@@ -67,7 +68,7 @@ export class FaultsFixture {
    */
   terminateInstance(
     pod: PodHandle,
-    options: { readonly outOfService?: boolean; readonly abrupt?: boolean } = {},
+    options: FaultOptions<'terminate-instance'> = {},
   ) {
     const context = this.#context
     if (options.abrupt)
@@ -89,7 +90,7 @@ export class FaultsFixture {
   /** Takes a pod's volume away while it is mounted. */
   detachVolume(
     pod: PodHandle,
-    options: { readonly force?: boolean; readonly claim?: string } = {},
+    options: FaultOptions<'detach-volume'> = {},
   ) {
     const { force = false, claim } = options
     return causeFault(this.#context, FAULTS['detach-volume'], subjectOf(pod), () =>
@@ -98,7 +99,7 @@ export class FaultsFixture {
   }
 
   /** Stops the reads and writes of a pod's volume. They wait until `heal()`. */
-  stallVolume(pod: PodHandle, options: { readonly claim?: string } = {}) {
+  stallVolume(pod: PodHandle, options: FaultOptions<'stall-volume'> = {}) {
     return causeFault(this.#context, FAULTS['stall-volume'], subjectOf(pod), () =>
       Promise.resolve({ pod: pod.name, ...options }),
     )
@@ -107,7 +108,7 @@ export class FaultsFixture {
   /** Delays each read and write of a pod's volume, by default by 500 ms. */
   slowVolume(
     pod: PodHandle,
-    options: { readonly latencyMs?: number; readonly claim?: string } = {},
+    options: FaultOptions<'slow-volume'> = {},
   ) {
     return causeFault(this.#context, FAULTS['slow-volume'], subjectOf(pod), () =>
       Promise.resolve({ pod: pod.name, ...options }),
@@ -146,7 +147,7 @@ export class FaultsFixture {
    */
   degradeZone(
     zone: ZoneLike,
-    options: { readonly lossPercent?: number; readonly towards?: ZoneLike } = {},
+    options: FaultOptions<'zone-packet-loss'> = {},
   ): Promise<ActiveFault<LinksPlan>> {
     const context = this.#context
     const fault = FAULTS['zone-packet-loss']
@@ -168,7 +169,7 @@ export class FaultsFixture {
    */
   delayZone(
     zone: ZoneLike,
-    options: { readonly latencyMs?: number } = {},
+    options: FaultOptions<'zone-delay'> = {},
   ): Promise<ActiveFault<DelayPlan>> {
     const context = this.#context
     const fault = FAULTS['zone-delay']
@@ -220,7 +221,7 @@ export class FaultsFixture {
    * Cordons a zone and evicts its pods. `effect.refused` has the evictions that disruption budgets
    * refused.
    */
-  async drainZone(zone: ZoneLike, options: { readonly giveUpMs?: number } = {}) {
+  async drainZone(zone: ZoneLike, options: FaultOptions<'drain-zone'> = {}) {
     const context = this.#context
     const drain = await causeFault(
       context,

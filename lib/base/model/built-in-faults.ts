@@ -1,0 +1,251 @@
+import { z } from 'zod'
+import { amountSchema, objectWith, podSchema, serverSchema } from './call-options.ts'
+import { TARGETS } from './choices.ts'
+import { isZoneLike, zoneLikeSchema as zone, zoneListSchema, zoneNameOf } from './zone-like.ts'
+
+/** What scenarios, settings, verdicts and reports know of a fault. Its steps are in `lib/faults/`. */
+export interface FaultDeclaration {
+  /** Its method in the fixture `faults`. */
+  readonly method: string | undefined
+  /** The method's arguments before its options. */
+  readonly takes: readonly z.ZodType[]
+  /** The method's options, which are all optional. A call with any other is refused. */
+  readonly options: Readonly<Record<string, z.ZodType>>
+  /** Any other target skips the scenarios that declare the fault. */
+  readonly targets: readonly (typeof TARGETS)[number][]
+  /**
+   * - `zone`: it takes whole zones away.
+   * - `sick-zone`: a zone works badly, but its nodes stay Ready. A consent's `*` doesn't allow it.
+   * - `nodes`: it ends the pods of some nodes, so a client there may never report again.
+   * - `other`: it hits only single pods, volumes or objects, or keeps new pods and nodes away.
+   */
+  readonly breaks: 'zone' | 'sick-zone' | 'nodes' | 'other'
+  /** Set if the nodes lose what they have not written to their disks. */
+  readonly cutsPower?: true
+  /** What it leaves its subjects like. In reports, it completes "with … " and "after … was …". */
+  readonly state: string
+  /** What its heal does, where "undo" would say too little. */
+  readonly heal?: string
+}
+
+const claim = z.string().min(1)
+const zoneOrPod = z.custom(
+  (value) => isZoneLike(value) || podSchema.safeParse(value).success,
+  'expected a zone or a pod',
+)
+const severalZones = zoneListSchema.refine(
+  (zones) => new Set(zones.map(zoneNameOf)).size > 1,
+  'expected two or more different zones',
+)
+
+/** A name never changes, because scenarios, consents and journals contain it. */
+const DECLARATIONS = {
+  'cordon-zone': {
+    method: 'cordonZone',
+    takes: [zone],
+    options: {},
+    targets: TARGETS,
+    breaks: 'other',
+    state: 'cordoned',
+    heal: 'uncordon the nodes',
+  },
+  'drain-zone': {
+    method: 'drainZone',
+    takes: [zone],
+    options: { giveUpMs: amountSchema },
+    targets: TARGETS,
+    breaks: 'nodes',
+    state: 'drained',
+  },
+  'delete-pod': {
+    // A scenario calls `pod.delete()`.
+    method: undefined,
+    takes: [],
+    options: {},
+    targets: TARGETS,
+    breaks: 'other',
+    state: 'deleted',
+  },
+  'kill-process': {
+    method: 'killProcess',
+    takes: [serverSchema],
+    options: {},
+    targets: TARGETS,
+    breaks: 'other',
+    state: 'killed',
+  },
+  'pause-process': {
+    method: 'pauseProcess',
+    takes: [serverSchema],
+    options: {},
+    targets: TARGETS,
+    breaks: 'other',
+    state: 'paused',
+  },
+  'stop-instance': {
+    method: 'stopInstance',
+    takes: [zoneOrPod],
+    options: {},
+    targets: TARGETS,
+    breaks: 'nodes',
+    state: 'stopped',
+  },
+  'power-cut': {
+    method: 'powerCut',
+    takes: [zoneOrPod],
+    options: {},
+    targets: TARGETS,
+    breaks: 'nodes',
+    cutsPower: true,
+    state: 'without power',
+  },
+  'out-of-service': {
+    method: 'outOfService',
+    takes: [podSchema],
+    options: {},
+    targets: TARGETS,
+    breaks: 'other',
+    state: 'out of service',
+  },
+  'terminate-instance': {
+    method: 'terminateInstance',
+    takes: [podSchema],
+    options: { outOfService: z.boolean(), abrupt: z.boolean() },
+    targets: TARGETS,
+    breaks: 'nodes',
+    state: 'terminated',
+    heal: 'wait for a new node to replace the terminated one',
+  },
+  'reboot-instance': {
+    method: 'rebootInstance',
+    takes: [zoneOrPod],
+    options: {},
+    targets: TARGETS,
+    breaks: 'nodes',
+    state: 'rebooted',
+  },
+  'detach-volume': {
+    method: 'detachVolume',
+    takes: [podSchema],
+    options: { force: z.boolean(), claim },
+    targets: TARGETS,
+    breaks: 'other',
+    state: 'detached',
+    heal: 'attach the volume again',
+  },
+  'stall-volume': {
+    method: 'stallVolume',
+    takes: [podSchema],
+    options: { claim },
+    targets: TARGETS,
+    breaks: 'other',
+    state: 'stalled',
+  },
+  'slow-volume': {
+    method: 'slowVolume',
+    takes: [podSchema],
+    options: { latencyMs: z.number().positive(), claim },
+    targets: TARGETS,
+    breaks: 'other',
+    state: 'slowed down',
+  },
+  'zone-outage': {
+    method: 'zoneOutage',
+    takes: [zone],
+    options: {},
+    targets: TARGETS,
+    breaks: 'zone',
+    cutsPower: true,
+    state: 'without power',
+  },
+  'two-zone-outage': {
+    method: 'multiZoneOutage',
+    takes: [severalZones],
+    options: {},
+    targets: TARGETS,
+    breaks: 'zone',
+    cutsPower: true,
+    state: 'without power',
+  },
+  'zone-partition': {
+    method: 'partitionZone',
+    takes: [zone],
+    options: {},
+    targets: TARGETS,
+    breaks: 'zone',
+    state: 'cut off',
+  },
+  'capacity-outage': {
+    method: 'withoutCapacity',
+    takes: [zone],
+    options: {},
+    targets: ['lab'],
+    breaks: 'other',
+    state: 'out of capacity',
+  },
+  'zone-packet-loss': {
+    method: 'degradeZone',
+    takes: [zone],
+    options: { lossPercent: z.number(), towards: zone },
+    targets: TARGETS,
+    breaks: 'sick-zone',
+    state: 'losing packets',
+  },
+  'zone-link-cut': {
+    method: 'cutBetween',
+    takes: [zone, zone],
+    options: {},
+    targets: TARGETS,
+    breaks: 'sick-zone',
+    state: 'cut off from each other',
+  },
+  'zone-volume-stall': {
+    method: 'stallZoneVolumes',
+    takes: [zone],
+    options: {},
+    targets: TARGETS,
+    breaks: 'sick-zone',
+    state: 'without working volumes',
+  },
+  'zone-delay': {
+    method: 'delayZone',
+    takes: [zone],
+    options: { latencyMs: z.int().min(10).max(2000) },
+    targets: ['lab'],
+    breaks: 'sick-zone',
+    state: 'slowed down',
+  },
+  'patch-object': {
+    method: 'inject',
+    takes: [objectWith('name', 'a fault that defineFault() has returned')],
+    options: { proof: z.function(), target: z.unknown() },
+    targets: TARGETS,
+    breaks: 'other',
+    state: 'changed by a custom fault',
+  },
+} as const satisfies Record<string, FaultDeclaration>
+
+export type FaultName = keyof typeof DECLARATIONS
+export type FaultMethod = NonNullable<(typeof DECLARATIONS)[FaultName]['method']>
+
+/** The type of a fault's options, for its method. */
+export type FaultOptions<Name extends FaultName> = Optional<(typeof DECLARATIONS)[Name]['options']>
+type Optional<Shape> = { readonly [Option in keyof Shape]?: z.output<Shape[Option]> }
+
+export const FAULT_NAMES: readonly FaultName[] = Object.keys(DECLARATIONS).filter(isFaultName)
+
+/** The faults of a sick zone: a zone that works badly, although its nodes stay Ready. */
+export const SICK_ZONE_FAULTS: readonly FaultName[] = FAULT_NAMES.filter(
+  (name) => DECLARATIONS[name].breaks === 'sick-zone',
+)
+
+/** A stored run may have a name that this version doesn't know. It has no declaration. */
+export function declarationOf(name: FaultName): FaultDeclaration
+export function declarationOf(name: unknown): FaultDeclaration | undefined
+export function declarationOf(name: unknown): FaultDeclaration | undefined {
+  return isFaultName(name) ? DECLARATIONS[name] : undefined
+}
+
+function isFaultName(name: unknown): name is FaultName {
+  return typeof name === 'string' && Object.hasOwn(DECLARATIONS, name)
+}
