@@ -4,7 +4,15 @@ import { InconclusiveError } from '../base/model/errors.ts'
 import { WaitTimeoutError } from '../base/std/poll.ts'
 import { refuseEndedByAws } from './timer.ts'
 import { withListener } from './first-change.ts'
-import type { AnyFault, Fault, FaultContext, FaultEffect, FaultPlan, Observation } from './fault.ts'
+import {
+  type AnyFault,
+  type Fault,
+  type FaultContext,
+  type FaultEffect,
+  type FaultPlan,
+  type Observation,
+  titleOf,
+} from './fault.ts'
 import { withOptions } from '../base/model/call-options.ts'
 
 /**
@@ -71,7 +79,7 @@ export async function cause<Params, Plan extends FaultPlan, Effect extends Fault
       kind: `fault.${step}`,
       subject,
       text: said,
-      data: { fault: fault.name, ...data },
+      data: { ...namesOf(fault), ...data },
     })
   let [hasBegun, isInjected] = [false, false]
   const sending = (): void => {
@@ -96,7 +104,7 @@ export async function cause<Params, Plan extends FaultPlan, Effect extends Fault
     observation = await fault.observe(context, plan, effect)
   } catch (error) {
     if (!(error instanceof WaitTimeoutError)) throw error
-    throw new InconclusiveError(`The fault ${fault.name} of ${subject} was not observed.`, {
+    throw new InconclusiveError(`The fault ${titleOf(fault)} of ${subject} was not observed.`, {
       cause: error,
       ...(fault.hint === undefined ? {} : { hint: fault.hint }),
     })
@@ -104,7 +112,7 @@ export async function cause<Params, Plan extends FaultPlan, Effect extends Fault
   tell('observed', observation.text, observation.data)
   const recovered = async (): Promise<void> => {
     await fault.recovered(context, plan, effect)
-    tell('recovered', `What ${fault.name} took away is back.`)
+    tell('recovered', `What ${titleOf(fault)} took away is back.`)
   }
   const heal: ActiveFault['heal'] = async ({ waits = true } = {}) => {
     const ended = await fault.endedEarly?.(context, plan, effect)
@@ -121,7 +129,7 @@ export async function cause<Params, Plan extends FaultPlan, Effect extends Fault
 
 /** Takes back what a fault has changed. It checks nothing, and doesn't wait for what the fault took away. */
 export async function undoFault(
-  fault: Pick<AnyFault, 'name' | 'revert'>,
+  fault: Pick<AnyFault, 'name' | 'customName' | 'revert'>,
   context: FaultContext,
   { subject }: FaultPlan,
   { changes }: FaultEffect,
@@ -131,9 +139,16 @@ export async function undoFault(
   context.events.emit({
     kind: 'fault.healed',
     subject,
-    text: `What ${fault.name} changed is taken back.`,
-    data: { fault: fault.name },
+    text: `What ${titleOf(fault)} changed is taken back.`,
+    data: namesOf(fault),
   })
+}
+
+function namesOf({
+  name,
+  customName,
+}: Pick<AnyFault, 'name' | 'customName'>): Record<string, string> {
+  return { fault: name, ...(customName !== undefined && { customName }) }
 }
 
 function reasonsFor(

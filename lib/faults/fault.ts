@@ -126,6 +126,8 @@ export interface TrialSite {
 export interface Fault<Params, Plan extends FaultPlan, Effect extends FaultEffect = FaultEffect> {
   /** Its key in `built-in-faults.ts`, which has its options and targets. */
   readonly name: FaultName
+  /** The name that a user has given to a custom fault. */
+  readonly customName?: string
   /** Its description in `zonefall plan`: `reboots an instance`. */
   readonly does: string
   /** The kind of objects that `zonefall plan` lists, because the fault may hit them. */
@@ -182,6 +184,11 @@ export interface Fault<Params, Plan extends FaultPlan, Effect extends FaultEffec
 
 /** A fault whose parameters the caller doesn't know. */
 export type AnyFault = Fault<unknown, FaultPlan>
+
+/** The name under which people know a fault. */
+export function titleOf({ name, customName }: Pick<AnyFault, 'name' | 'customName'>): string {
+  return customName ?? name
+}
 
 /** A mark that identifies a change on an object: the run's id and some random letters. */
 export function newMark({ labels }: Pick<FaultContext, 'labels'>): string {

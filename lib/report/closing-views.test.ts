@@ -68,6 +68,25 @@ test('each declared fault has a row, and only the other zones count for its stop
   ])
 })
 
+test('a custom fault has its own name in the table, and its released name in JSON', () => {
+  const data = { fault: 'patch-object', customName: 'no-dns' }
+  const events = OUTAGE.map((event) => ({ ...event, data: { ...event.data, ...data } }))
+  const declared = { faults: ['patch-object'], customNames: ['no-dns', 'full-disk'] }
+  const results = [
+    result('db/dns', {
+      ...declared,
+      numbers: faultNumbers(events, { ...STORY, zones: [] }, undefined),
+    }),
+    result('db/disk', { ...declared, outcome: 'unknown' }),
+  ]
+  const [table] = closingViews({ ...summary, results })
+  expect(table?.rows?.map(({ cells }) => cells[0])).toEqual(['no-dns', 'no-dns, full-disk'])
+  expect(JSON.parse(toReportJson({ ...summary, results })).faultSummary).toMatchObject([
+    { faults: ['patch-object'], customNames: ['no-dns'] },
+    declared,
+  ])
+})
+
 test('all reports have the table, and none says "survived"', () => {
   const terminal = summaryLines(summary, '', { color: false, columns: undefined }).join('\n')
   for (const text of [terminal, toMarkdown(summary), toHtml(summary, [])]) {

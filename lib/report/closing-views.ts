@@ -4,6 +4,7 @@ import { DOWNTIME_COLUMNS, downtimeText } from '../base/wording/outage-text.ts'
 import type { AnswerView } from './answer.ts'
 import { faultSummary, type FaultSummaryRow } from './fault-summary.ts'
 import { recoverySentences } from './recovery-text.ts'
+import { withCustomNames } from '../base/model/custom-fault.ts'
 
 /** A longer table would push the failures out of the terminal. `report.json` has all rows. */
 const MOST_ROWS = 12
@@ -52,8 +53,8 @@ function faultsView(rows: readonly FaultSummaryRow[]): AnswerView {
   }
 }
 
-function nameOf({ faults }: FaultSummaryRow): string {
-  return faults.join(', ')
+function nameOf({ faults, customNames }: FaultSummaryRow): string {
+  return withCustomNames(faults, customNames).join(', ')
 }
 
 function countText(rows: readonly FaultSummaryRow[]): string {

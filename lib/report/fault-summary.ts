@@ -9,6 +9,8 @@ export interface FaultSummaryRow {
   readonly outcome: ScenarioOutcome
   /** Several, if they overlapped. */
   readonly faults: readonly string[]
+  /** The names of the custom faults that `patch-object` stands for. */
+  readonly customNames?: readonly string[]
   /** False if the scenario was skipped, or ended before its fault. */
   readonly isInjected: boolean
   /** Why the scenario was skipped. */
@@ -29,7 +31,8 @@ export interface FaultSummaryRow {
 
 /** The faults of a run in their order. The trials of the zone test have a table of their own. */
 export function faultSummary(results: readonly ScenarioResult[]): FaultSummaryRow[] {
-  return results.flatMap(({ id: scenario, outcome, reason, faults = [], numbers = [] }) => {
+  return results.flatMap((result) => {
+    const { id: scenario, outcome, reason, faults = [], customNames, numbers = [] } = result
     if (faults.length === 0) return []
     const about = {
       scenario,
@@ -37,7 +40,14 @@ export function faultSummary(results: readonly ScenarioResult[]): FaultSummaryRo
       ...(outcome === 'skipped' && reason !== undefined && { skippedBecause: reason }),
     }
     return numbers.length === 0
-      ? { ...about, faults, isInjected: false, zones: [], hadClients: false }
+      ? {
+          ...about,
+          faults,
+          ...(customNames && { customNames }),
+          isInjected: false,
+          zones: [],
+          hadClients: false,
+        }
       : numbers.map((one) => ({ ...about, ...measured(one) }))
   })
 }
@@ -49,8 +59,10 @@ function measured(numbers: FaultNumbers): Omit<FaultSummaryRow, 'scenario' | 'ou
   const [writeDowntime, readDowntime] = [downtimeOf(others, 'writes'), downtimeOf(others, 'reads')]
   const stops = others.flatMap(({ outages }) => (outages ? [outages.writes, outages.reads] : []))
   const whole = phases.find(({ phase }) => phase === 'steady-state')
+  const customNames = [...new Set(injected.flatMap(({ customName }) => customName ?? []))]
   return {
     faults: [...new Set(injected.map(({ name }) => name))],
+    ...(customNames.length > 0 && { customNames }),
     isInjected: true,
     zones: [...new Set(hit)],
     hadClients: numbers.zones.length > 0,

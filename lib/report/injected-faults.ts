@@ -36,7 +36,15 @@ export function injectedFaults(
     const shutdown =
       name === 'terminate-instance' &&
       shutdownSchema.catch('unknown').parse(observed?.data?.['shutdown'])
-    return { name, subjects, zones, ...(isFreeze && { isFreeze }), ...(shutdown && { shutdown }) }
+    const customName = data?.['customName']
+    return {
+      name,
+      ...(typeof customName === 'string' && { customName }),
+      subjects,
+      zones,
+      ...(isFreeze && { isFreeze }),
+      ...(shutdown && { shutdown }),
+    }
   })
 }
 
@@ -54,8 +62,9 @@ export function shutdownSentences(injected: readonly InjectedFault[]): string[] 
 }
 
 /** `without power` */
-export function stateText({ name, isFreeze }: InjectedFault): string {
+export function stateText({ name, customName, isFreeze }: InjectedFault): string {
   if (isFreeze) return 'frozen'
+  if (customName !== undefined) return `changed by ${customName}`
   return declarationOf(name)?.state ?? 'broken'
 }
 
@@ -65,7 +74,12 @@ export function faultsText(
   { isPast = false } = {},
 ): string {
   const clauses = injected.map((fault) => {
-    const verb = fault.subjects.length > 1 ? 'were ' : 'was '
+    const { customName, subjects } = fault
+    // Nobody knows what a fault that is code has changed.
+    if (customName !== undefined && subjects.includes(`code/${customName}`)) {
+      return `the fault ${customName} ${isPast ? 'was ' : ''}injected`
+    }
+    const verb = subjects.length > 1 ? 'were ' : 'was '
     return `${subjectsText(fault)} ${isPast ? verb : ''}${stateText(fault)}`
   })
   return listOf([...new Set(clauses)])

@@ -99,6 +99,10 @@ function outcomeOf(end: TimelineEvent | undefined): string | undefined {
 export function spanText(kind: string, event: TimelineEvent): string {
   const { text, subject } = event
   const named = subject?.replaceAll('/', ' ')
+  // A fault that is code has no other subject than itself.
+  if (subject === `code/${text}`) {
+    return kind === 'heal' ? `undo ${text}` : `wait for the fault ${text} to take effect`
+  }
   if (subject && kind === 'fault') return `wait for the fault to take effect on ${named} (${text})`
   if (subject && kind === 'heal') return `${declarationOf(text)?.heal ?? `undo ${text}`} (${named})`
   return text ?? subject ?? spanId(event) ?? kind

@@ -180,3 +180,13 @@ export function readyAtMostOf(one: ObjectChange): number {
 export function countedIn(kind: PatchedKind): 'endpoints' | 'pods' {
   return kind === 'Service' ? 'endpoints' : 'pods'
 }
+
+/** The faults as people know them: custom ones by their own names, if those are known. */
+export function withCustomNames(
+  faults: readonly string[],
+  customNames: readonly string[] = [],
+): string[] {
+  return faults.flatMap((name) =>
+    name === CUSTOM_FAULT && customNames.length > 0 ? customNames : name,
+  )
+}

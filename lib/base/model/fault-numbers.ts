@@ -224,6 +224,8 @@ export type Shutdown = z.infer<typeof shutdownSchema>
 const injectedFaultSchema = z.object({
   /** `zone-outage` */
   name: z.string(),
+  /** A custom fault's own name. Its `name` is `patch-object`. */
+  customName: z.string().exactOptional(),
   /** What it was aimed at: `zone/us-east-1a`, `pod/db-0`. */
   subjects: z.array(z.string()).readonly(),
   /** The zones of its subjects. */

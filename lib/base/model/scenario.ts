@@ -193,6 +193,8 @@ export const scenarioResultSchema = withTitle(
       tags: z.array(z.string()).readonly(),
       /** The faults that it declares. Absent in trials, and in reports of earlier versions. */
       faults: z.array(z.string()).readonly().exactOptional(),
+      /** The names of the custom faults that `patch-object` stands for. */
+      customNames: z.array(z.string()).readonly().exactOptional(),
       outcome: z.enum(['pass', 'fail', 'unknown', 'skipped']),
       /** Class of the error, for JUnit's `type`; absent when passed. */
       errorClass: z.string().exactOptional(),

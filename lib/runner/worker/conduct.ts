@@ -34,6 +34,7 @@ import { inScenario } from '../run/timeline.ts'
 import { undoAll } from '../undo/undo.ts'
 import { whySkipped } from '../project/unmet-needs.ts'
 import { ScenarioTrace } from './details/trace.ts'
+import { withCustomNames } from '../../base/model/custom-fault.ts'
 
 /** The engine's objects and functions for a scenario's body. */
 export interface ScenarioControl {
@@ -91,10 +92,11 @@ export async function conductScenario(
   const startedAtMs = run.timeline.nowMs()
   const evidence: Evidence[] = []
   const faults: CausedFault[] = []
+  const customNames = info.options.customFaults?.map(({ name }) => name) ?? []
   const judge = (): VerdictFields =>
     outcomeOfEvidence(evidence, {
       place: info.line === undefined ? undefined : `${basename(info.file)}:${info.line}`,
-      declaredFaults: info.options.faults ?? [],
+      declaredFaults: withCustomNames(info.options.faults ?? [], customNames),
       faults,
     })
   let zoneTest: ZoneTest | undefined
@@ -116,6 +118,7 @@ export async function conductScenario(
         title: info.title,
         tags: info.options.tags,
         ...(info.options.faults && !info.options.eachZone && { faults: info.options.faults }),
+        ...(customNames.length > 0 && { customNames }),
         ...verdict,
         ...(isStopped && { isStopped }),
         ...(details && { details }),

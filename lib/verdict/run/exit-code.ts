@@ -7,6 +7,7 @@ import {
   type RunSummary,
   withHealthWarning,
 } from '../../base/model/summary.ts'
+import { withCustomNames } from '../../base/model/custom-fault.ts'
 
 /** The facts that decide a run's exit code. */
 export type Ending = Pick<RunSummary, 'results' | 'leaks' | 'undoErrors' | 'harnessErrors'> & {
@@ -96,8 +97,10 @@ function skippedFaults(results: Ending['results']): string[] {
   const { skipped = [], ran = [] } = Object.groupBy(results, ({ outcome }) =>
     outcome === 'skipped' ? 'skipped' : 'ran',
   )
-  const tried = new Set(ran.flatMap(({ faults = [] }) => faults))
-  return [...new Set(skipped.flatMap(({ faults = [] }) => faults))].filter((one) => !tried.has(one))
+  const namesOf = ({ faults = [], customNames }: Ending['results'][number]): string[] =>
+    withCustomNames(faults, customNames)
+  const tried = new Set(ran.flatMap(namesOf))
+  return [...new Set(skipped.flatMap(namesOf))].filter((one) => !tried.has(one))
 }
 
 function ofScenarios(counts: OutcomeCounts): Decision {

@@ -104,7 +104,7 @@ function timesOf(
 
 /** The spans `fault` and `heal` have the fault's name as their text. */
 function nameOf({ data, text }: PhaseEvent): unknown {
-  return data?.['fault'] ?? text
+  return data?.['customName'] ?? data?.['fault'] ?? text
 }
 
 function isInstant({ data }: PhaseEvent): boolean {

@@ -1,5 +1,5 @@
 import { type ActiveFault, cause } from '../../../faults/active-fault.ts'
-import type { Fault, FaultEffect, FaultPlan } from '../../../faults/fault.ts'
+import { type Fault, type FaultEffect, type FaultPlan, titleOf } from '../../../faults/fault.ts'
 import { orAbsent } from '../../../cluster/kube/client/cluster.ts'
 import { InconclusiveError } from '../../../base/model/errors.ts'
 import type { EventSink } from '../../../cluster/kube/changes.ts'
@@ -27,10 +27,11 @@ export async function causeFault<Params, Plan extends FaultPlan, Effect extends 
   params: (snapshot: ClusterSnapshot) => Promise<Params>,
 ): Promise<ActiveFault<Plan, Effect>> {
   refuseUndeclared(context, fault.name)
+  const title = titleOf(fault)
   await context.ready()
   const { run, seams } = context
   const guards = new Guards(context, fault, params)
-  const announced = new FaultEvents(run, fault.name)
+  const announced = new FaultEvents(run, title)
   context.control.whenHealed?.(() => announced.end())
   let begun: BegunFault | undefined
   const noteHealed = (): void => {
@@ -50,14 +51,14 @@ export async function causeFault<Params, Plan extends FaultPlan, Effect extends 
     plan: FaultPlan,
     inject: () => Promise<Made>,
   ): Promise<Made> => {
-    const text = `check that ${fault.name} is safe for ${subject.replaceAll('/', ' ')}`
+    const text = `check that ${title} is safe for ${subject.replaceAll('/', ' ')}`
     await announced.prepare(plan, context.databaseNamespace)
     await run.timeline.span('step', { text }, () => guards.clear(plan, watch))
     context.hasCausedFault = true
     await closeSessions(context, plan)
     // A cordon extends to new nodes by itself.
     const losesZones = ['zone', 'zones'].includes(fault.reach) && fault.closesNodesBy !== 'cordon'
-    noteSeen = context.control.fault?.(fault.name, losesZones ? plan.touches : [])
+    noteSeen = context.control.fault?.(title, losesZones ? plan.touches : [])
     begun = { plan, effect: { changes: [] }, isHealed: false }
     undoAtEnd(context, fault, faultContext, begun)
     const made = await seams.fault(context, plan, inject)
@@ -74,7 +75,7 @@ export async function causeFault<Params, Plan extends FaultPlan, Effect extends 
     else void announced.end()
     return effect
   }
-  return spanFromBegin(context, { subject, text: fault.name }, async (begin) => {
+  return spanFromBegin(context, { subject, text: title }, async (begin) => {
     const observed = cause(fault, faultContext, given, guarded, begin)
     // Kubernetes needs a minute to notice a lost node, and a volume may not have that long.
     const active = await Promise.race([observed, early.ended])
@@ -85,11 +86,11 @@ export async function causeFault<Params, Plan extends FaultPlan, Effect extends 
       throw error
     }
     noteSeen?.()
-    return printedAsFault(fault.name, {
+    return printedAsFault(title, {
       ...active,
       heal: async (options) => {
         const ended = await early.release()
-        if (!ended) return heal(context, fault.name, active, options)
+        if (!ended) return heal(context, title, active, options)
         // A trial goes on after harm, to count what was lost until then.
         if (!ended.harm) throw await watch.errorOf(ended)
         if (options?.waits !== false) await active.recovered()

@@ -3,7 +3,13 @@ import type { Cause } from '../../../base/model/risk.ts'
 import { STORY } from '../../../base/model/timeline.ts'
 import { messageOf } from '../../../base/std/message-of.ts'
 import { undoFault } from '../../../faults/active-fault.ts'
-import type { AnyFault, FaultContext, FaultEffect, FaultPlan } from '../../../faults/fault.ts'
+import {
+  type AnyFault,
+  type FaultContext,
+  type FaultEffect,
+  type FaultPlan,
+  titleOf,
+} from '../../../faults/fault.ts'
 import type { ScenarioContext } from '../context.ts'
 
 /** Why a guard has ended a fault. */
@@ -27,7 +33,7 @@ export class EarlyEnd {
 
   constructor(
     context: ScenarioContext,
-    fault: Pick<AnyFault, 'name' | 'revert'>,
+    fault: Pick<AnyFault, 'name' | 'customName' | 'revert'>,
     faultContext: FaultContext,
   ) {
     this.#context = context
@@ -38,7 +44,7 @@ export class EarlyEnd {
     ]): Promise<Ending> => {
       context.healedAtMs = performance.now()
       await timeline
-        .span('heal', { subject: plan.subject, text: fault.name }, () =>
+        .span('heal', { subject: plan.subject, text: titleOf(fault) }, () =>
           undoFault(fault, faultContext, plan, effect),
         )
         // What fails here stays in the journal, and the scenario's end tries again.

@@ -11,6 +11,7 @@ import { causeFault } from './cause-fault.ts'
 import type { OwnChange } from './own-change.ts'
 import { conduct, OUTAGE, startRun, take } from './testing/cordon-as-outage.ts'
 import { withOwnChanges } from './with-own-changes.ts'
+import { spanText } from '../../../report/spans.ts'
 
 let api: TestApiServer
 beforeAll(async () => {
@@ -54,7 +55,9 @@ test('after an error, the logs are collected, and then each active fault is heal
     throw new Error('It breaks off.')
   }
   await expect(conduct(run, body, DECLARED)).rejects.toThrow('It breaks off.')
-  const told = eventsOf(run, 'fault.healed', 'collect.end').map(({ kind, subject }) => subject ?? kind)
+  const told = eventsOf(run, 'fault.healed', 'collect.end').map(
+    ({ kind, subject }) => subject ?? kind,
+  )
   expect(told).toEqual(['b1', 'collect.end', 'code/mine', 'a1'])
   expect(reverts).toBe(1)
   expect(run.journal.pending()).toEqual([])
@@ -68,4 +71,17 @@ test('an injection that fails halfway is healed, and a heal that fails is told',
   }
   await expect(conduct(run, (context) => runCode(context, steps), DECLARED)).rejects.toThrow('Half')
   expect(eventsOf(run, 'notice', 'fault.healed')).toMatchObject([{ text: 'The heal has failed.' }])
+})
+
+test('the events of a custom fault have its own name', async () => {
+  const run = await startRun(api)
+  await conduct(run, async (context) => (await runCode(context, {})).heal(), DECLARED)
+  const [heal] = eventsOf(run, 'heal.begin')
+  expect(heal && spanText('heal', heal)).toBe('undo mine')
+  expect(eventsOf(run, 'fault.healed')).toMatchObject([
+    {
+      text: 'What mine changed is taken back.',
+      data: { fault: 'patch-object', customName: 'mine' },
+    },
+  ])
 })

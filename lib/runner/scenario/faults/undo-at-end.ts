@@ -19,7 +19,7 @@ export interface BegunFault {
  */
 export function undoAtEnd(
   context: ScenarioContext,
-  fault: Pick<AnyFault, 'name' | 'revert'>,
+  fault: Pick<AnyFault, 'name' | 'customName' | 'revert'>,
   faultContext: FaultContext,
   begun: BegunFault,
 ): void {

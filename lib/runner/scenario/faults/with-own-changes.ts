@@ -48,6 +48,7 @@ export function withOwnChanges(
   }
   return {
     ...patchObject,
+    customName: name,
     plan: async (view, fault) => {
       if (proof && (await acts())) {
         throw new InconclusiveError(`The proof of ${name} is true even before the fault.`)
