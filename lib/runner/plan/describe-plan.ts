@@ -175,7 +175,7 @@ async function describeOn(
   const behind: NodesBehind =
     found && cluster ? await nodesBehind(cluster, found) : UNKNOWN_LAB_ACCOUNT
   const { risks, doubts } = await planRisks(manifests, found?.zones)
-  const given = await imagesOfUser(manifests, operators)
+  const given = await imagesOfUser(setupsOf(selected), manifests, operators)
   const images = kind === 'lab' ? await planImages(given, settings) : []
   const { onAwsSeconds, ...time } = estimateRunTime(running)
   const cost =

@@ -36,9 +36,9 @@ spec: { template: { spec: { containers: [{ name: a, image: 'example.com/operator
   const objects = parseManifests(operator, 'operator.yaml')
   const installations = [{ path: 'operator.yaml', namespace: 'a', objects }]
   const manifests = { mysql: repositoryOf({ 'db.yaml': database }) }
-  expect(await imagesOfUser(manifests, { namespace: 'a', databases: [], installations })).toEqual(
-    ['server', 'haproxy', 'operator'].map((name) => `example.com/${name}:1`),
-  )
+  expect(
+    await imagesOfUser(['mysql'], manifests, { namespace: 'a', databases: [], installations }),
+  ).toEqual(['server', 'haproxy', 'operator'].map((name) => `example.com/${name}:1`))
 })
 
 test("Bitnami's images with a version have moved, but not those of a mirror", () => {

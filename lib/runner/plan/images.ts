@@ -18,15 +18,17 @@ export type PlannedImage =
     }
 
 /**
- * The full names of the images in the user's manifests, and in the operators that the run installs.
+ * The full names of the images in the user's manifests of these setups, and in the operators that the run installs.
  *
  * @param manifests the path for each setup
  */
 export async function imagesOfUser(
+  setups: readonly string[],
   manifests: Readonly<Record<string, string>>,
   operators: GivenOperators | undefined,
 ): Promise<string[]> {
-  const ofDatabases = Object.values(await givenImages(manifests)).flat()
+  const chosen = Object.entries(manifests).filter(([setup]) => setups.includes(setup))
+  const ofDatabases = Object.values(await givenImages(Object.fromEntries(chosen))).flat()
   return [...new Set([...ofDatabases, ...imagesIn(objectsOfOperators(operators))])]
 }
 

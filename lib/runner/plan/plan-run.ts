@@ -8,6 +8,7 @@ import { setupManifests, setupsOf } from '../project/setup-manifests.ts'
 import { neededOnLab } from '../../discovery/recognition/recognize.ts'
 import { operatorsNamespace } from './check-options.ts'
 import { type ChosenRun, chooseRun, type RunRequest } from './choose-run.ts'
+import { imagesOfUser } from './images.ts'
 import type { PlannedRun } from './planned-run.ts'
 
 /** A planned run, with what its planning has found out. `run` carries it out, and `plan` describes it. */
@@ -49,10 +50,7 @@ export async function planRun(
     ...place,
     // The lab's own operator must not run beside the user's.
     images: [...(operators ? imagesIn(objects) : neededOnLab(objects)), ...machineImages(selected)],
-    givenImages: [
-      ...Object.values(chosen.options.givenImages ?? {}).flat(),
-      ...imagesIn(objectsOfOperators(operators)),
-    ],
+    givenImages: await imagesOfUser(setupsOf(selected), manifests, operators),
   })
   return { ...chosen, target, place }
 }
