@@ -19,7 +19,7 @@ scenario(
     const drained = await faults.drainZone(first.zone)
     expect(drained).toHaveEvicted(first)
     await expect(first).toStayPending({ reasons: drained.expectedReasons, holdSeconds: 20 })
-    const refused = await faults.drainZone(second.zone, { giveUpMs: 15_000 })
+    const refused = await faults.drainZone(second.zone, { timeoutSeconds: 15 })
     expect(refused).toHaveBeenRefusedFor(second)
     await expect(regions).toReadBack({ consistency: 'QUORUM' })
     await refused.heal()

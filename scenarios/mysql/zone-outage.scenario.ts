@@ -160,7 +160,7 @@ scenario(
   },
   async ({ database, mysql }) => {
     const { zone } = await mysql.primary()
-    await database.survive(zone, { limitMs: FAILS_OVER_MS })
+    await database.survive(zone, { withinSeconds: FAILS_OVER_MS / 1000 })
   },
 )
 

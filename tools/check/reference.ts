@@ -147,7 +147,9 @@ class Reference {
   #optionsOf(parameter: TypeSymbol): readonly TypeSymbol[] {
     const type = this.#checker.getTypeOfSymbol(parameter)
     const isOptions = /^(options|limit|params|__\d)$/.test(parameter.name)
-    return isOptions && type ? this.#checker.getPropertiesOfType(this.#inner(type) ?? type) : []
+    if (!isOptions || !type) return []
+    const options = this.#checker.getPropertiesOfType(this.#inner(type) ?? type)
+    return options.filter((option) => !this.#isHidden(option))
   }
 
   #noteChecks(type: Type, path: string): void {
@@ -186,14 +188,18 @@ class Reference {
     return type ? this.#checker.getSignaturesOfType(type, SignatureKind.Call) : []
   }
 
+  #isHidden(symbol: TypeSymbol): boolean {
+    const tags = this.#checker.getJsDocTagsOfSymbol(symbol)
+    return tags.some(({ name }) => name === 'internal' || name === 'deprecated')
+  }
+
   /** The public members that the project itself declares. */
   #membersOf(type: Type): TypeSymbol[] {
     return this.#checker.getPropertiesOfType(type).filter((member) => {
       const [declaration] = member.declarations
       if (!declaration || declaration.path.includes('/node_modules/')) return false
       if (LEFT_OUT.test(member.name) || declaration.path.includes('/lib.')) return false
-      const tags = this.#checker.getJsDocTagsOfSymbol(member)
-      if (tags.some(({ name }) => name === 'internal' || name === 'deprecated')) return false
+      if (this.#isHidden(member)) return false
       return !/^(private|protected) /.test(declaration.resolve()?.getText() ?? '')
     })
   }

@@ -1,5 +1,11 @@
 import { z } from 'zod'
-import { amountSchema, objectWith, podSchema, serverSchema } from './call-options.ts'
+import {
+  formerMsSchema,
+  objectWith,
+  podSchema,
+  secondsSchema,
+  serverSchema,
+} from './call-options.ts'
 import { TARGETS } from './choices.ts'
 import { isZoneLike, zoneLikeSchema as zone, zoneListSchema, zoneNameOf } from './zone-like.ts'
 
@@ -52,7 +58,11 @@ const DECLARATIONS = {
   'drain-zone': {
     method: 'drainZone',
     takes: [zone],
-    options: { giveUpMs: amountSchema },
+    options: {
+      timeoutSeconds: secondsSchema,
+      /** @deprecated Use `timeoutSeconds`. */
+      giveUpMs: formerMsSchema,
+    },
     targets: TARGETS,
     breaks: 'nodes',
     state: 'drained',

@@ -26,7 +26,10 @@ export class ApplicationFixture {
    * second each. They write only if the setting has `write`.
    */
   async clientsInEveryZone(
-    options: Pick<LoadParams, 'ratePerSecond' | 'readShare' | 'atMostMs' | 'zones'> = {},
+    options: Pick<
+      LoadParams,
+      'ratePerSecond' | 'readShare' | 'durationSeconds' | 'atMostMs' | 'zones'
+    > = {},
   ): Promise<Clients> {
     const context = this.#context
     if (!context.database) this.#askForDatabase()

@@ -8,6 +8,7 @@ import { finalSetReads, type SetOptions, setSchedules } from '../../../traffic/w
 import { finalSweepReads, sweepSchedules } from '../../../traffic/workloads/sweep.ts'
 import type { ScenarioContext } from '../context.ts'
 import type { ZoneLike } from '../zones.ts'
+import { givenMs } from '../../../base/model/call-options.ts'
 
 /** The load that a scenario asks for. */
 export interface LoadParams {
@@ -29,7 +30,9 @@ export interface LoadParams {
    * the operations are reads then.
    */
   readonly sets?: number
-  /** The clients end by themselves after this time; milliseconds, default 30 minutes. */
+  /** The clients end by themselves after this time; default 30 minutes. */
+  readonly durationSeconds?: number
+  /** @deprecated Use `durationSeconds`. */
   readonly atMostMs?: number
   /** The zones of the clients; default: every zone. */
   readonly zones?: readonly ZoneLike[]
@@ -68,7 +71,7 @@ export function loadOf(
   const shared = {
     seed: `${run.seed}/${control.info.id}`,
     clients: zones.map((zone) => ({ process: `${name}-${zone}`, zone })),
-    durationMs: params.atMostMs ?? DEFAULT_AT_MOST_MS,
+    durationMs: durationMsOf(params),
     ratePerSecond: params.ratePerSecond ?? DEFAULT_RATE_PER_SECOND,
     latestShare,
     name,
@@ -120,8 +123,11 @@ function workloadOf(
 /** The banks between whose accounts a load moves money. They must exist before the load begins. */
 export function banksOf(scenario: string, params: LoadParams): string[] {
   if (params.workload !== 'bank') return []
-  const durationMs = params.atMostMs ?? DEFAULT_AT_MOST_MS
-  return bankNames({ name: loadName(scenario), durationMs })
+  return bankNames({ name: loadName(scenario), durationMs: durationMsOf(params) })
+}
+
+function durationMsOf(params: LoadParams): number {
+  return givenMs(params, 'durationSeconds', 'atMostMs') ?? DEFAULT_AT_MOST_MS
 }
 
 /**

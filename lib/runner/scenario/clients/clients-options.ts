@@ -3,7 +3,9 @@ import { PHASE_NAMES } from '../../../verdict/checkers/phases.ts'
 import {
   amountSchema,
   type CallOptions,
+  formerMsSchema,
   namedSchema,
+  secondsSchema,
   shareSchema,
 } from '../../../base/model/call-options.ts'
 import { zoneListSchema } from '../zones.ts'
@@ -22,7 +24,8 @@ const inPhase = {
 export const RATE_OPTIONS = {
   ratePerSecond: z.number().positive().optional(),
   readShare: share,
-  atMostMs: amount,
+  durationSeconds: secondsSchema.optional(),
+  atMostMs: formerMsSchema.optional(),
   zones,
 }
 

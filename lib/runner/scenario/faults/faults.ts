@@ -25,6 +25,7 @@ import { refuseUnable } from './refuse-unable.ts'
 import type { InjectOptions } from './with-own-changes.ts'
 import type { PodHandle } from '../pods/pod-handle.ts'
 import { type ZoneLike, zoneNameOf } from '../zones.ts'
+import { givenMs } from '../../../base/model/call-options.ts'
 
 /**
  * The faults that a scenario can ask for. Each method returns once the fault was seen to take
@@ -218,18 +219,19 @@ export class FaultsFixture implements Record<FaultMethod, unknown> {
   }
 
   /**
-   * Cordons a zone and evicts its pods. `effect.refused` has the evictions that disruption budgets
-   * refused.
+   * Cordons a zone and evicts its pods. It repeats a refused eviction for `timeoutSeconds`, by default
+   * 30. `effect.refused` has the evictions that disruption budgets refused.
    */
   async drainZone(zone: ZoneLike, options: FaultOptions<'drain-zone'> = {}) {
     const context = this.#context
+    const giveUpMs = givenMs(options, 'timeoutSeconds', 'giveUpMs')
     const drain = await causeFault(
       context,
       FAULTS['drain-zone'],
       subjectOf(zone),
       async (snapshot) => ({
         ...(await zoneToHit(seenIn(snapshot, context), 'drain-zone', zone)),
-        ...options,
+        ...(giveUpMs !== undefined && { giveUpMs }),
       }),
     )
     return Object.assign(drain, { checks: new DrainExpectations(context, drain) })

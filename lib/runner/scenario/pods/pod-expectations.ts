@@ -5,7 +5,6 @@ import {
   readVolume,
   type VolumePlacement,
 } from '../../../cluster/probes/placement.ts'
-import { MAX_SECONDS } from '../../worker/assertions/time-limit.ts'
 import { conclude, Expectations } from '../checks.ts'
 import { concludePrediction, settlePredictions } from './prediction.ts'
 import type { ScenarioPod } from '../context.ts'
@@ -13,7 +12,7 @@ import { type HeldOptions, toBeHeld, toStayMissing, toStayReady } from './pod-he
 import { toBeKnownByName } from './pod-name.ts'
 import { type PendingOptions, toStayPending } from './pod-pending.ts'
 import { type ReturnOptions, toReturn } from './pod-return.ts'
-import { withOptions } from '../../../base/model/call-options.ts'
+import { MAX_SECONDS, withOptions } from '../../../base/model/call-options.ts'
 
 /** Checks of a pod: `cassandra.pod(0)`, `mysql.pod(0)`. */
 export class PodExpectations extends Expectations {

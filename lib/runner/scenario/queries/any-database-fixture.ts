@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { amountSchema, withOptions } from '../../../base/model/call-options.ts'
+import { amountSchema, formerMsSchema, withOptions } from '../../../base/model/call-options.ts'
 import { secondFailureSchema, zoneTrialSchema } from '../../../base/model/zone-trial.ts'
 import type { DatabaseCommand } from '../../../base/model/driver.ts'
 import { InconclusiveError } from '../../../base/model/errors.ts'
@@ -25,14 +25,18 @@ import { printAs } from '../../worker/details/printed-form.ts'
 import { setupOf } from '../deployment/read-setup.ts'
 import { zoneLikeSchema, zoneListSchema } from '../zones.ts'
 
-export type ClientsOptions = Pick<LoadParams, 'ratePerSecond' | 'atMostMs' | 'zones'>
+export type ClientsOptions = Pick<
+  LoadParams,
+  'ratePerSecond' | 'durationSeconds' | 'atMostMs' | 'zones'
+>
 
 const { readShare: _fixed, ...CLIENTS_OPTIONS } = RATE_OPTIONS
 const SURVIVE_OPTIONS = {
   fault: zoneTrialSchema.shape.fault.optional(),
   towards: zoneLikeSchema.optional(),
   secondFailure: secondFailureSchema.optional(),
-  limitMs: amountSchema.optional(),
+  withinSeconds: amountSchema.optional(),
+  limitMs: formerMsSchema.optional(),
   long: z.boolean().optional(),
 }
 

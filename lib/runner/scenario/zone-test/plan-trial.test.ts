@@ -26,6 +26,7 @@ test('a trial knows whether its zone has the primary', () => {
 test("the goal replaces the scenario's limit", () => {
   const runOptions = { goals: { rtoMs: 5000 } }
   expect(planTrial('a', { limitMs: 9000 }, setting)).toMatchObject({ limitMs: 9000, others: ['b'] })
+  expect(planTrial('a', { withinSeconds: 9 }, setting).limitMs).toBe(9000)
   expect(planTrial('a', { limitMs: 9000 }, { ...setting, runOptions }).limitMs).toBe(5000)
 })
 

@@ -22,6 +22,7 @@ import { liveZone } from '../faults/fault-zones.ts'
 import { type ZoneLike, zoneNameOf } from '../zones.ts'
 import { outageFactsOf } from '../faults/outage-guard.ts'
 import type { DatabaseReview } from './tested-database.ts'
+import { givenMs } from '../../../base/model/call-options.ts'
 
 export interface SurviveOptions {
   /** Default: `zone-outage`. The scenario must declare it. */
@@ -31,6 +32,8 @@ export interface SurviveOptions {
   /** What else goes wrong during the fault. The scenario must declare `delete-pod` too. */
   readonly secondFailure?: NonNullable<ZoneTrial['secondFailure']>
   /** How long reads or writes may stop; default 150 s. The goal `rto` replaces it. */
+  readonly withinSeconds?: number
+  /** @deprecated Use `withinSeconds`. */
   readonly limitMs?: number
   /** Keeps the zone dark past Kubernetes' evictions and the liveness probes, unless the run has `--quick`. */
   readonly long?: boolean
@@ -60,6 +63,7 @@ export function planTrial(
   const [next] = others
   if (next === undefined) throw new UnmetNeedError('needs 2 zones with a usable node')
   const { fault = 'zone-outage' } = options
+  const limitMs = givenMs(options, 'withinSeconds', 'limitMs')
   const isSick = isSickZone({ fault })
   const withPod = others.find((other) => review.members.some((one) => one.zone === other))
   const { towards = withPod ?? next } = options
@@ -68,11 +72,9 @@ export function planTrial(
     others,
     fault,
     ...(fault === 'zone-link-cut' && { towards: zoneNameOf(towards) }),
-    ...(isSick &&
-      goals?.rtoMs === undefined &&
-      options.limitMs === undefined && { hasNoLimit: true }),
+    ...(isSick && goals?.rtoMs === undefined && limitMs === undefined && { hasNoLimit: true }),
     ...(options.secondFailure && { secondFailure: options.secondFailure }),
-    limitMs: goals?.rtoMs ?? options.limitMs ?? DEFAULT_RTO_MS,
+    limitMs: goals?.rtoMs ?? limitMs ?? DEFAULT_RTO_MS,
     rpoMs: goals?.rpoMs ?? 0,
     holdMs: Math.max(holdMs, longMs, isSick ? SICK_MS : 0),
     hasOneWriter: review.primary !== undefined && !review.hasManyWriters,

@@ -1,9 +1,7 @@
 import { PreflightError } from '../../../base/model/errors.ts'
 import { type BudgetName, budgetMs } from '../../../base/std/budgets.ts'
 import { showValues } from './show-value.ts'
-
-/** Longer than any fault should last, and within the range of Node's timers. */
-export const MAX_SECONDS = 86_400
+import { MAX_SECONDS } from '../../../base/model/call-options.ts'
 
 /**
  * The time limit that a scenario gives in an option, or else the budget.
