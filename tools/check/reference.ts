@@ -7,6 +7,10 @@ import {
   type Symbol as TypeSymbol,
   type Type,
 } from 'typescript/unstable/sync'
+import { declarationOf, FAULT_NAMES } from '../../lib/base/model/built-in-faults.ts'
+import { TARGETS } from '../../lib/base/model/choices.ts'
+import { CUSTOM_FAULT } from '../../lib/base/model/custom-fault.ts'
+import { settingsLines } from './settings-reference.ts'
 
 /** Checks have their own page. The others lead into the engine. */
 const LEFT_OUT = /^(context|deployment|checks|deployed|ec2|control|withControl|#.*|__.*)$/
@@ -24,18 +28,27 @@ const FIRST = [
 
 const GENERATED = '<!-- Generated: npx vitest run tools/check/reference.test.ts -u -->'
 
-/** The contents of `docs/reference/fixtures.md` and `docs/reference/checks.md`: what the type `ScenarioFixtures` offers, with its comments. */
-export function referencePages(root: string): Record<'fixtures' | 'checks', string> {
+/** The generated pages of `docs/reference/`: what the exported types offer, with their comments. */
+export function referencePages(root: string): Record<'fixtures' | 'checks' | 'settings', string> {
   const api = new API({ cwd: root })
   try {
     const config = join(root, 'tsconfig.json')
     const project = api.updateSnapshot({ openProjects: [config] }).getProject(config)
-    const file = project?.program.getSourceFile(join(root, 'fixtures/index.ts'))
-    const module = file && project?.checker.getSymbolAtLocation(file)
-    const exported = module && project?.checker.getMemberInModuleExports(module, 'ScenarioFixtures')
-    if (!project || !exported) throw new Error('fixtures/index.ts exports no ScenarioFixtures.')
-    const { checker } = project
-    const fixtures = checker.getDeclaredTypeOfSymbol(checker.getAliasedSymbol(exported))
+    if (!project) throw new Error(`The compiler can't read ${config}.`)
+    const { checker, program } = project
+    const exportOf = (path: string, name: string): TypeSymbol => {
+      const file = program.getSourceFile(join(root, path))
+      const module = file && checker.getSymbolAtLocation(file)
+      const exported = module && checker.getMemberInModuleExports(module, name)
+      if (!exported) throw new Error(`${path} exports no ${name}.`)
+      return exported
+    }
+    const fixtures = checker.getDeclaredTypeOfSymbol(
+      checker.getAliasedSymbol(exportOf('fixtures/index.ts', 'ScenarioFixtures')),
+    )
+    const settings = checker.getDeclaredTypeOfSymbol(
+      exportOf('lib/runner/config/settings.ts', 'Settings'),
+    )
     const reference = new Reference(checker)
     return {
       fixtures: pageOf([
@@ -50,6 +63,12 @@ export function referencePages(root: string): Record<'fixtures' | 'checks', stri
         'A check, or matcher, is about an object from a fixture, for instance a pod: `await expect(pod).toReturn()`. [Write a scenario](../start/first-scenario.md#the-core) shows the common ones. Each heading names one call that returns such an object, or a list of them.',
         "For any other value, `expect` has vitest's matchers, `node:assert` works, and `check(name, fn)` waits: see [Checks of your own](../scenarios/writing.md#checks-of-your-own).",
         ...reference.checkSections(),
+      ]),
+      settings: pageOf([
+        '# Settings',
+        GENERATED,
+        "These are all settings of `zonefall.config.ts`. `npx zonefall init --print` shows an example of each.\nA flag overrides a variable, and a variable overrides the file. No setting can allow more than the cluster's consent does.\nAll are optional, except the required fields of a group that you set.",
+        settingsLines(checker, settings, (symbol) => commentOf(checker, symbol)).join('\n'),
       ]),
     }
   } finally {
@@ -78,7 +97,10 @@ class Reference {
     for (const { type, path } of this.#found.values()) {
       const members = this.#membersOf(type).toSorted((a, b) => (path ? 0 : rank(a) - rank(b)))
       const title = path.endsWith(')') ? `The result of \`${path}\`` : `\`${path}\``
-      sections.push(`## ${path ? title : 'The body'}`, this.#linesOf(members, path))
+      sections.push(
+        `## ${path ? title : 'The body'}`,
+        this.#linesOf(members, path, (one) => this.#defaultsOf(one)),
+      )
     }
     return sections
   }
@@ -92,10 +114,22 @@ class Reference {
         const [signature] = this.#signaturesOf(checker.getTypeOfSymbol(matcher))
         const options = (signature?.getParameters() ?? [])
           .flatMap((parameter) => this.#optionsOf(parameter))
-          .filter((option) => this.#commentOf(option) !== '')
-        return options.map((option) => `  - \`${fieldOf(option)}\`: ${this.#commentOf(option)}`)
+          .filter((option) => commentOf(checker, option) !== '')
+        return options.map((option) => `  - \`${fieldOf(option)}\`: ${commentOf(checker, option)}`)
       })
       return lines === '' ? [] : [`## \`expect(${path})\``, lines]
+    })
+  }
+
+  /** The options of a method whose comments name a default, each only where it first appears. */
+  #defaultsOf(method: TypeSymbol): string[] {
+    const [signature] = this.#signaturesOf(this.#checker.getTypeOfSymbol(method))
+    const options = (signature?.getParameters() ?? []).flatMap((one) => this.#optionsOf(one))
+    return options.flatMap((option) => {
+      const comment = commentOf(this.#checker, option)
+      if (!/\bdefault\b/i.test(comment) || this.#described.has(placeOf(option))) return []
+      this.#described.set(placeOf(option), method.name)
+      return `  - \`${fieldOf(option)}\`: ${comment}`
     })
   }
 
@@ -117,11 +151,6 @@ class Reference {
     return [...lines, ...shared].join('\n')
   }
 
-  #commentOf(symbol: TypeSymbol): string {
-    const comment = this.#checker.getDocumentationCommentOfSymbol(symbol).replaceAll(/\s+/g, ' ')
-    return comment.trim().replace(/; see `\w+`\.$/, '.')
-  }
-
   #lineOf(member: TypeSymbol, owner: string): string {
     const checker = this.#checker
     this.#described.set(placeOf(member), owner)
@@ -133,7 +162,8 @@ class Reference {
     const given = this.#inner(signature ? checker.getReturnTypeOfSignature(signature) : type)
     // The fields of other objects than fixtures are data, or lead into the engine.
     const result = given && (signature || owner === '') ? this.#resultOf(given, path) : ''
-    const text = [this.#commentOf(member), result].filter(Boolean).join(' ')
+    const fault = owner === 'faults' ? faultText(member.name) : ''
+    const text = [commentOf(checker, member), result, fault].filter(Boolean).join(' ')
     return `- \`${call}\`${text && ': '}${text}`
   }
 
@@ -168,9 +198,13 @@ class Reference {
       (one) => this.#signaturesOf(this.#checker.getTypeOfSymbol(one)).length > 0,
     )
     if (!hasMethods) return `It gives \`${members.map(fieldOf).join('`, `')}\`.`
+    // The engine's own objects, such as a pod's recorder, are not for scenarios.
+    if (members.every(({ declarations }) => declarations[0]?.path.includes('/lib/cluster/')))
+      return ''
     const key = members.map(placeOf).join()
     const known = this.#found.get(key)
-    if (known) return `Its result is like that of \`${known.path}\`.`
+    // The description of the fixture says once what every fault returns.
+    if (known) return path.startsWith('faults.') ? '' : `See \`${known.path}\`.`
     this.#found.set(key, { type, path })
     return ''
   }
@@ -203,6 +237,21 @@ class Reference {
       return !/^(private|protected) /.test(declaration.resolve()?.getText() ?? '')
     })
   }
+}
+
+function commentOf(checker: Checker, symbol: TypeSymbol): string {
+  const comment = checker.getDocumentationCommentOfSymbol(symbol).replaceAll(/\s+/g, ' ')
+  return comment.trim().replace(/; see `\w+`\.$/, '.')
+}
+
+/** The name by which a scenario declares the fault of this method, and where it works. */
+function faultText(method: string): string {
+  const name = FAULT_NAMES.find((one) => declarationOf(one).method === method)
+  if (name === undefined || name === CUSTOM_FAULT) return ''
+  const { targets } = declarationOf(name)
+  const where =
+    targets.length < TARGETS.length ? ` It needs the ${targets.join(' or ')} target.` : ''
+  return `Declare \`${name}\`.${where}`
 }
 
 function pageOf(parts: readonly string[]): string {

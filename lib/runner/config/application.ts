@@ -20,14 +20,18 @@ function request(methods: readonly string[], example: string): z.ZodString {
 
 /** The fields of the setting `application` that name no Secret. */
 export const applicationRequests = {
+  /** Its Service and port, such as `http://shop:8080`. */
   url: z
     .string()
     .refine(
       (url) => parseApplicationUrl(url) !== undefined,
       "must name a Service and have no path, such as 'http://shop:8080'",
     ),
+  /** Such as `GET /products`. */
   read: request(['GET'], 'GET /products'),
+  /** Such as `PUT /probe/{run}/{set}/{id}`. With it, the clients find lost writes. */
   write: request(['PUT', 'POST'], 'PUT /probe/{run}/{set}/{id}').exactOptional(),
+  /** Such as `DELETE /probe/{run}`. It removes the run's writes from a database that already runs. */
   remove: request(['DELETE', 'POST'], 'DELETE /probe/{run}').exactOptional(),
 }
 

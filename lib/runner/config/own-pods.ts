@@ -28,6 +28,7 @@ const metadata = z
 export const ownPodsSetting = z.strictObject({
   labels: metadata.exactOptional(),
   annotations: metadata.exactOptional(),
+  /** By default, most pods request `1m` and `16Mi`, and are limited to `512Mi`. */
   resources: z
     .strictObject({
       requests: amounts.exactOptional(),

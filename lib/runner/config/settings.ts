@@ -37,12 +37,13 @@ const secretKey = z.string().regex(/^[-._a-zA-Z0-9]{1,253}$/, 'is not a valid ke
  * these keys.
  */
 const credentials = z.strictObject({
+  /** The Secret's name. */
   secret: objectName,
   /** The user's name itself, if the Secret holds only a password. */
   username: z.string().min(1).exactOptional(),
   usernameKey: secretKey.default('username'),
   passwordKey: secretKey.default('password'),
-  /** For helpers with a password of their own, such as Sentinel. */
+  /** The key of a helper's own password, such as Sentinel's. */
   helperPasswordKey: secretKey.exactOptional(),
   /** The database to log in to. */
   database: z.string().min(1).exactOptional(),
@@ -54,8 +55,9 @@ const tls = z
     secret: objectName,
     /** Key of the certificate of the CA that signed the server's certificate. */
     caKey: secretKey.default('ca.crt'),
-    /** Keys of the client's own certificate, if the server asks for one: `tls.crt` and `tls.key`. */
+    /** The key of the client's own certificate, if the server asks for one, such as `tls.crt`. */
     certKey: secretKey.exactOptional(),
+    /** The key of that certificate's private key, such as `tls.key`. */
     keyKey: secretKey.exactOptional(),
     /**
      * The name that the server's certificate must be for. Without it, every certificate from the CA
@@ -76,39 +78,46 @@ const labels = z.record(
 const application = z
   .strictObject({
     ...applicationRequests,
-    /** The key of a Secret for each header's name. */
+    /** The Secret's key that holds each header's whole value. */
     headers: z
       .record(headerName, z.strictObject({ secret: objectName, key: secretKey }))
       .exactOptional(),
+    /** Required with `https`. */
     tls: tls.exactOptional(),
   })
   .superRefine(checkApplication)
 
 const database = z.strictObject({
-  /** Which database a setup with a name of your own has. Default: the one in its manifests. */
+  /** Which database it is, such as `postgresql`. By default, the manifests tell. */
   database: z.string().exactOptional(),
-  /** Your own manifests in place of `manifests/NAME`. */
+  /** The path of your manifests or Helm chart. */
   manifests: z.string().exactOptional(),
   /** Files with values, if `manifests` is a Helm chart. A later file overrides an earlier one. */
   values: z.array(z.string().min(1)).exactOptional(),
   /** A database that already runs: `NAMESPACE/NAME` or `NAMESPACE/SELECTOR`. */
   existing: z.string().min(1).exactOptional(),
-  /** A running database, named like `existing`, whose copy the lab tests. `manifests` then adds objects. */
+  /**
+   * A running database, named like `existing`, whose copy the lab tests. `manifests` then adds
+   * objects.
+   */
   copyOf: z.string().min(1).exactOptional(),
   /** For the database's driver, such as the write concern. */
   options: z.record(z.string(), z.json()).exactOptional(),
   /** More labels for the clients' pods, so that NetworkPolicies let them in. */
   clientLabels: labels.exactOptional(),
+  /** A Secret with the clients' user and password. */
   credentials: credentials.exactOptional(),
+  /** A Secret with the clients' certificates. */
   tls: tls.exactOptional(),
   /** The servers' port for clients, if the database runs already or an operator makes it. */
   port: z.int().min(1).max(65_535).exactOptional(),
-  /** The Services that applications use. Default: the run finds one for writes, and reads there. */
+  /** The Service for writes, as `NAME` or `NAME:PORT`. By default, the run finds one. */
   writesTo: service.exactOptional(),
+  /** The Service for reads. By default, it is the one for writes. */
   readsFrom: service.exactOptional(),
   /** Cassandra: the consistency level that applications use. */
-  consistency: consistencySchema.exactOptional(),
-  /** Cassandra: the replication of keyspaces that the manifests don't create. */
+  consistency: consistencySchema.meta({ default: 'QUORUM' }).exactOptional(),
+  /** Cassandra: the replication factor of keyspaces that the manifests don't create, as in CQL. */
   replication: replicationSchema.exactOptional(),
   /** The service that uses the database. Clients call it too, and it must survive as well. */
   application: application.exactOptional(),
@@ -117,21 +126,23 @@ const database = z.strictObject({
 /**
  * The schema of a `zonefall.config.ts`. Every setting is optional. Unknown ones are refused, so
  * that a typing error does not switch a guard off.
+ *
+ * The reference is made from this schema and its comments. A `default` in `meta` is only for that
+ * page: the code that reads the setting applies it, because a flag may come first.
  */
 export const settingsSchema = z.strictObject({
-  /** The default for `--target`. */
-  target: z.enum(['lab', 'kubeconfig', 'eks']).exactOptional(),
+  /** The target of commands without `--target`. */
+  target: z.enum(['lab', 'kubeconfig', 'eks']).meta({ default: 'lab' }).exactOptional(),
+  /** The kubeconfig's path. By default, `KUBECONFIG` or `~/.kube/config`. */
   kubeconfig: z.string().exactOptional(),
-  /**
-   * The only context that `--context` may name. The command line must still name it: a file that is
-   * just there must not choose the cluster.
-   */
+  /** The only context that `--context` may name. The command line must still name it. */
   context: z.string().exactOptional(),
   /** The expected cluster behind the context; another one is refused. */
   cluster: z
     .strictObject({
       name: z.string().exactOptional(),
       region: z.string().exactOptional(),
+      /** The AWS account's 12 digits. */
       account: z
         .string()
         .regex(/^\d{12}$/, 'must be 12 digits in quotes')
@@ -140,42 +151,49 @@ export const settingsSchema = z.strictObject({
     .exactOptional(),
   /** The AWS profile, if it is not the one in AWS_PROFILE or the context's. */
   profile: z.string().exactOptional(),
-  /** Node groups that runs may touch; they must be in the consent too. */
+  /** The node groups that runs may touch. By default, all that the consent names. */
   nodeGroups: z.array(z.string().min(1)).min(1).exactOptional(),
-  /** The namespace for everything that is deployed; default: one of the run's own. */
+  /** An existing namespace for all that is deployed. By default, a run on a cluster creates its own. */
   namespace: objectName.max(63).exactOptional(),
   images: z
     .strictObject({
-      /** `registry.example.com/mirror`: images are pulled from there, under the same names. */
+      /** A registry that has the images under the same names, such as `registry.example.com/mirror`. */
       mirror: z
         .string()
         .regex(/^[a-z0-9.-]+(:\d+)?(\/[a-z0-9._/-]+)?$/, 'must be like registry.example.com/mirror')
         .exactOptional(),
       /**
-       * A Secret of type kubernetes.io/dockerconfigjson in the namespace zonefall, which a run
-       * copies; if `namespace` is set, a Secret in that namespace.
+       * A Secret of type `kubernetes.io/dockerconfigjson`. It must be in `namespace` if you set
+       * that, and else in `zonefall`.
        */
       pullSecret: objectName.exactOptional(),
     })
     .exactOptional(),
-  /** Whether the lab pulls the real images of your manifests, or uses its own builds: docs/lab.md. */
-  labImages: z.enum(['auto', 'real', 'own']).exactOptional(),
-  /** What a run installs on the lab for an operator's database, in this order: docs/guides/operators.md. */
+  /**
+   * Whether the lab pulls your manifests' real images or uses its own builds. `auto` pulls, and
+   * falls back on those builds.
+   */
+  labImages: z.enum(['auto', 'real', 'own']).meta({ default: 'auto' }).exactOptional(),
+  /** The operators that a run installs on the lab, in this order. */
   operators: z
     .array(
       z.strictObject({
+        /** Manifests or a Helm chart. */
         path: z.string().min(1),
+        /** Files with the chart's values. */
         values: z.array(z.string().min(1)).exactOptional(),
+        /** By default, that of its Deployment, or else the database's. */
         namespace: objectName.max(63).exactOptional(),
-        /** Of the Helm release. */
+        /** The Helm release's name. By default, that of the chart's folder. */
         name: objectName.exactOptional(),
       }),
     )
     .exactOptional(),
   /** Labels, annotations and resources for zonefall's own pods on a cluster. */
   pods: ownPodsSetting.exactOptional(),
-  /** Databases that zonefall doesn't know by itself: docs/guides/add-a-database.md. */
+  /** Databases that zonefall doesn't know by itself, each from `defineDatabase()`. */
   definitions: definitionsSchema.exactOptional(),
+  /** Your setups. The scenarios of each are in `scenarios/NAME/`. */
   databases: z
     .record(
       setupName,
@@ -195,12 +213,12 @@ export const settingsSchema = z.strictObject({
     )
     .exactOptional(),
   /**
-   * A Cassandra on EC2 instances for the scenarios of migrations. They write to it, drain it and
-   * restart it: never name one that anybody needs.
+   * A Cassandra on EC2 instances, for the scenarios of migrations. They write to it, drain it and
+   * restart it, so never name one that anybody needs.
    */
   legacy: z
     .strictObject({
-      /** One in each zone, in the order of the pods that will replace them. */
+      /** Their ids, one in each zone, in the order of the pods that will replace them. */
       instances: z.array(z.string().regex(/^i-[0-9a-f]+$/, 'is not the id of an instance')).min(1),
       /** Runs a command on an instance: `ssh ec2-user@{address} sudo`. */
       onInstance: z.string().min(1),
@@ -210,7 +228,10 @@ export const settingsSchema = z.strictObject({
       data: z.string().startsWith('/', 'must be an absolute path').default('/var/lib/cassandra'),
     })
     .exactOptional(),
-  /** Faults that may be injected; they must be in the consent too. */
+  /**
+   * The faults that runs may inject. By default, all that the consent allows. `patch-object` stands
+   * for all custom faults.
+   */
   faults: z
     .array(
       z.enum(FAULT_NAMES, {
@@ -224,15 +245,21 @@ export const settingsSchema = z.strictObject({
   /** Limits for every fault. A scenario that exceeds them fails, even if all its checks pass. */
   goals: z
     .strictObject({
-      /** The limit for the bad seconds of writes, and for those of reads: docs/concepts/verdict.md. */
+      /**
+       * The longest downtime of writes, and of reads, such as `60s`. Without it, the test of each
+       * zone allows 150 s.
+       */
       rto: duration.exactOptional(),
-      /** Acknowledged writes from this time before a fault may be lost. 0: none. */
+      /**
+       * Acknowledged writes from this time before a fault may be lost, such as `10s`. With `0`,
+       * none may.
+       */
       rpo: z
         .union([z.literal(0), z.string().regex(/^\d+(\.\d+)?[smh]$/, NO_RPO)], NO_RPO)
         .exactOptional(),
     })
     .exactOptional(),
-  /** The ids of high risks that don't make the answer unknown, although no trial cleared them. */
+  /** The ids of high risks that don't make the verdict unknown, although no trial cleared them. */
   accept: z
     .array(
       z.string().regex(/^[a-z][a-z0-9-]*$/, 'is not the id of a risk, such as failover-by-luck'),
@@ -240,17 +267,30 @@ export const settingsSchema = z.strictObject({
     .exactOptional(),
   budgets: z
     .strictObject({
+      /** A run that may cost more is refused. */
       usd: z.number().nonnegative().exactOptional(),
+      /** After this time, such as `2h`, a run stops, undoes everything and reports. */
       timeLimit: duration.exactOptional(),
-      /** How many nodes one fault may hit at once; default 10. */
-      maxBlastRadius: z.int().positive().exactOptional(),
+      /** How many nodes one fault may hit at once. */
+      maxBlastRadius: z
+        .int()
+        .positive()
+        .meta({ default: DEFAULT_RULES.maxBlastRadius })
+        .exactOptional(),
     })
     .exactOptional(),
+  /** How to recognize production, which a run refuses. Case is ignored. */
   production: z
     .strictObject({
-      keys: z.array(z.string().min(1)).exactOptional(),
-      values: pattern.exactOptional(),
-      names: pattern.exactOptional(),
+      /** The keys of the tags and labels to look at. */
+      keys: z
+        .array(z.string().min(1))
+        .meta({ default: DEFAULT_RULES.production.keys })
+        .exactOptional(),
+      /** A regular expression for their values. */
+      values: pattern.meta({ default: DEFAULT_RULES.production.values }).exactOptional(),
+      /** A regular expression for the names of contexts, clusters, node groups and namespaces. */
+      names: pattern.meta({ default: DEFAULT_RULES.production.names }).exactOptional(),
     })
     .exactOptional(),
 })

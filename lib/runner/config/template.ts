@@ -67,7 +67,10 @@ export default defineConfig({
   // pods: {
   //   labels: { team: 'storage' },
   //   annotations: { owner: 'storage@example.com' },
-  //   resources: { requests: { cpu: '50m' }, limits: { cpu: '1', memory: '512Mi' } },
+  //   resources: {
+  //     requests: { cpu: '50m', memory: '64Mi', 'ephemeral-storage': '10Mi' },
+  //     limits: { cpu: '1', memory: '512Mi', 'ephemeral-storage': '1Gi' },
+  //   },
   // },
 
   // Databases that zonefall doesn't know by itself, each made with defineDatabase().
@@ -81,7 +84,8 @@ export default defineConfig({
       // manifests and in the database's namespace, or copies them from the namespace zonefall. The
       // default keys are those of kubernetes.io/basic-auth and cert-manager.
       // credentials: { secret: 'cassandra-login', usernameKey: 'username', passwordKey: 'password' },
-      // tls: { secret: 'cassandra-tls', caKey: 'ca.crt', certKey: 'tls.crt', keyKey: 'tls.key' },
+      // Without \`serverName\`, every certificate from the CA is accepted.
+      // tls: { secret: 'cassandra-tls', caKey: 'ca.crt', certKey: 'tls.crt', keyKey: 'tls.key', serverName: 'cassandra' },
       // What your applications use, and the replication of keyspaces that the manifests don't create.
       // consistency: 'LOCAL_QUORUM',
       // replication: { class: 'NetworkTopologyStrategy', dc1: 3 },
@@ -89,10 +93,12 @@ export default defineConfig({
     // The same for MySQL; a Secret may have only a password. Then the Services that applications
     // use. By default, a run finds them.
     // mysql: {
-    //   credentials: { secret: 'mysql-root', username: 'root' },
+    //   credentials: { secret: 'mysql-root', username: 'root', database: 'shop' },
     //   writesTo: 'mysql-router:6446',
     //   readsFrom: 'mysql-router:6447',
     // },
+    // The key of a helper's own password, such as Sentinel's.
+    // valkey: { credentials: { secret: 'valkey-login', helperPasswordKey: 'sentinel-password' } },
     // A setup with a name of your own. Its scenarios are in scenarios/orders/. Without \`database\`,
     // zonefall recognizes it in the manifests.
     // orders: { manifests: './deploy/orders', database: 'postgresql' },
@@ -100,12 +106,23 @@ export default defineConfig({
     // payments: { manifests: './charts/payments', values: ['./production.yaml'] },
     // Options of the driver, as your applications have them.
     // mongodb: { options: { w: 'majority' } },
-    // A database that already runs, and the labels by which its NetworkPolicy lets clients in.
-    // carts: { existing: 'shop/carts', clientLabels: { 'carts-client': 'true' } },
+    // A database that already runs, its port for clients, and the labels by which its NetworkPolicy lets clients in.
+    // carts: { existing: 'shop/carts', port: 6379, clientLabels: { 'carts-client': 'true' } },
     // A copy of a database that runs in the cluster of --context, on the lab. Manifests add objects to it.
     // ledger: { copyOf: 'shop/ledger', manifests: './ledger-schema.yaml' },
     // The service that uses a database. Clients call it too, and it must survive as well.
-    // shop: { manifests: './deploy', application: { url: 'http://shop:8080', read: 'GET /items' } },
+    // Only \`url\` and \`read\` are required. With \`write\`, the clients find lost writes.
+    // shop: {
+    //   manifests: './deploy',
+    //   application: {
+    //     url: 'https://shop:8443',
+    //     read: 'GET /probe/{run}/{set}',
+    //     write: 'PUT /probe/{run}/{set}/{id}',
+    //     remove: 'DELETE /probe/{run}',
+    //     headers: { Authorization: { secret: 'shop-login', key: 'header' } },
+    //     tls: { secret: 'shop-tls', caKey: 'ca.crt', certKey: 'tls.crt', keyKey: 'tls.key', serverName: 'shop' },
+    //   },
+    // },
   },
 
   // For the scenarios of migrations: a Cassandra on EC2 instances outside the cluster, one in each

@@ -100,6 +100,7 @@ export abstract class DatabaseFixture {
    * one only while the first is Ready. The first pods may be seeds, without which no other starts.
    *
    * @throws UnmetNeedError if each zone has its own StatefulSet
+   * @internal
    */
   async podsInOrder(): Promise<readonly [PodHandle, PodHandle]> {
     const pods = await this.pods()
@@ -117,7 +118,11 @@ export abstract class DatabaseFixture {
     throw new UnmetNeedError('needs a StatefulSet with pods in two zones')
   }
 
-  /** The zone with the most pods, and these pods. If several zones have equally many, the one of the first pod. */
+  /**
+   * The zone with the most pods, and these pods. If several zones have equally many, the one of the first pod.
+   *
+   * @internal
+   */
   async fullestZone(): Promise<{ readonly zone: string; readonly pods: readonly PodHandle[] }> {
     const zones = [...Map.groupBy(await this.pods(), ({ zone }) => zone)]
     const [fullest] = zones.toSorted(([, a], [, b]) => b.length - a.length)
@@ -126,12 +131,20 @@ export abstract class DatabaseFixture {
     return { zone, pods }
   }
 
-  /** Changes the StatefulSets to `podManagementPolicy: Parallel`. Their pods keep running. */
+  /**
+   * Changes the StatefulSets to `podManagementPolicy: Parallel`. Their pods keep running.
+   *
+   * @internal
+   */
   async makePodsInParallel(): Promise<void> {
     await makePodsInParallel(this.context)
   }
 
-  /** Makes a snapshot of a pod's volume, while the database writes to it. */
+  /**
+   * Makes a snapshot of a pod's volume, while the database writes to it.
+   *
+   * @internal
+   */
   async backUp(pod: PodHandle): Promise<Backup> {
     return backUp(pod)
   }
@@ -139,6 +152,8 @@ export abstract class DatabaseFixture {
   /**
    * Gives up a lost pod's volume. The pod then starts in another zone, on a volume made from the
    * backup.
+   *
+   * @internal
    */
   async restore(pod: PodHandle, backup: Backup, zone: ZoneLike): Promise<void> {
     const { context, deployment } = pod
@@ -153,7 +168,11 @@ export abstract class DatabaseFixture {
     await this.context.seams.afterMassDeletion(this.context, await this.context.ownDeployment())
   }
 
-  /** Claims, persistent volumes and volumes of the database as they are now. */
+  /**
+   * Claims, persistent volumes and volumes of the database as they are now.
+   *
+   * @internal
+   */
   async volumes(): Promise<Checked<VolumeSet, VolumesExpectations>> {
     const volumes = await readVolumeSet(this.context, await this.context.ownDeployment())
     return withChecks(volumes, VolumesExpectations)
@@ -169,24 +188,40 @@ export abstract class DatabaseFixture {
     await limitDisruption(this.context, await this.context.ownDeployment(), limit)
   }
 
-  /** `kubectl delete statefulset …`: deletes all StatefulSets of the database, and their pods. */
+  /**
+   * `kubectl delete statefulset …`: deletes all StatefulSets of the database, and their pods.
+   *
+   * @internal
+   */
   async deleteStatefulSet(): Promise<void> {
     const deployment = await this.context.ownDeployment()
     this.context.state.isStale = true
     await deleteStatefulSets(this.context, deployment)
   }
 
-  /** `kubectl delete pv …` for each volume, without waiting for the end of the deletion. */
+  /**
+   * `kubectl delete pv …` for each volume, without waiting for the end of the deletion.
+   *
+   * @internal
+   */
   async deletePersistentVolumes(volumes: VolumeSet): Promise<void> {
     await deletePersistentVolumes(this.context, volumes)
   }
 
-  /** `kubectl delete pvc …` for each claim, without waiting for the end of the deletion. */
+  /**
+   * `kubectl delete pvc …` for each claim, without waiting for the end of the deletion.
+   *
+   * @internal
+   */
   async deleteClaims(volumes: VolumeSet): Promise<void> {
     await deleteClaims(this.context, volumes)
   }
 
-  /** Deletes the rest of the deployment: its Services and its StorageClass. */
+  /**
+   * Deletes the rest of the deployment: its Services and its StorageClass.
+   *
+   * @internal
+   */
   async deleteTheRest(): Promise<void> {
     const deployment = await this.context.ownDeployment()
     await deployment.owned.tearDown()

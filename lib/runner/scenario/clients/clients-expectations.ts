@@ -92,6 +92,8 @@ export class ClientsExpectations extends Expectations {
   /**
    * As `toHaveLostNothing`. For your own manifests, the goal `rpo` replaces this limit: the loss is
    * then measured, and the scenario fails if it exceeds the goal.
+   *
+   * @internal
    */
   async toHaveLostNoMoreThanAllowed(): Promise<void> {
     const { control, run } = this.#clients.context
@@ -230,6 +232,8 @@ export class ClientsExpectations extends Expectations {
   /**
    * In these zones nothing was acknowledged for about this long, at each fault. Then the waiting
    * operations went on. A shorter gap fails the check too, because then nothing waited.
+   *
+   * @internal
    */
   async toHaveStalledIn(
     zones: Zones,

@@ -142,12 +142,12 @@ export class Clients {
     await this.#start()
   }
 
-  /** Starts right after other clients. Both histories then count from the same moment. */
+  /** @internal Starts right after other clients. Both histories then count from the same moment. */
   async startWith(others: Clients): Promise<void> {
     await this.#start(others.#fleet.startRunNs)
   }
 
-  /** Whether these clients call the database or the application. */
+  /** @internal Whether these clients call the database or the application. */
   get subject(): 'clients' | typeof APPLICATION {
     return this.#database.ofApplication ? APPLICATION : 'clients'
   }
@@ -223,6 +223,7 @@ export class Clients {
    * yet that a read at QUORUM could repair. `stop()` calls this by itself.
    *
    * @throws InconclusiveError when an operation log has a gap
+   * @internal
    */
   async endLoad(): Promise<readonly OperationRecord[]> {
     if (this.#stoppedAtMs === undefined) {
@@ -234,12 +235,12 @@ export class Clients {
     return this.recordsSoFar()
   }
 
-  /** All operations that were due until now. One that isn't reported yet has no record. */
+  /** @internal All operations that were due until now. One that isn't reported yet has no record. */
   recordsSoFar(): readonly OperationRecord[] {
     return (this.#histories ?? this.#fleet.histories()).flatMap(({ records }) => records)
   }
 
-  /** The time since the clients' start, as in their records. */
+  /** @internal The time since the clients' start, as in their records. */
   nowNs(): number {
     return runNowNs(this.context) - this.#fleet.startRunNs
   }
@@ -260,7 +261,7 @@ export class Clients {
     })
   }
 
-  /** Reads everything once more, after `stop()`. The histories then have these reads too. */
+  /** @internal Reads everything once more, after `stop()`. The histories then have these reads too. */
   readAgain(): Promise<void> {
     return this.#step('read everything again', () => this.#readEverything())
   }
@@ -319,6 +320,7 @@ export class Clients {
     return this.#histories
   }
 
+  /** @internal */
   get records(): readonly OperationRecord[] {
     return this.histories.flatMap(({ records }) => records)
   }
@@ -333,12 +335,12 @@ export class Clients {
     return this.#lastReadsAtMs
   }
 
-  /** Whether replicas that may lag serve the reads that don't ask for the latest value. */
+  /** @internal Whether replicas that may lag serve the reads that don't ask for the latest value. */
   get readsMayLag(): boolean {
     return this.#database.latestShare > 0
   }
 
-  /** The largest difference that any client's clock may have from the run's clock. */
+  /** @internal The largest difference that any client's clock may have from the run's clock. */
   get clockUncertaintyNs(): number {
     return clockUncertaintyNs(this.histories)
   }
@@ -349,13 +351,13 @@ export class Clients {
     return { clockUncertaintyNs: this.clockUncertaintyNs, lostZones }
   }
 
-  /** The time since the scenario's first fault began, milliseconds. */
+  /** @internal The time since the scenario's first fault began, milliseconds. */
   sinceFaultMs(): number {
     const beganNs = this.phases()[0]?.untilNs ?? 0
     return (runNowNs(this.context) - this.#fleet.startRunNs - beganNs) / 1e6
   }
 
-  /** The phases of the scenario's faults, as far as the clients lived through them. */
+  /** @internal The phases of the scenario's faults, as far as the clients lived through them. */
   phases(): Phase[] {
     const fromMs = this.#fleet.startRunNs / 1e6
     const untilMs = this.#stoppedAtMs ?? runNowNs(this.context) / 1e6

@@ -67,10 +67,7 @@ export class FaultsFixture implements Record<FaultMethod, unknown> {
    * runbook does: it taints the dead node, and deletes its pods by force. With `abrupt`, the
    * instance loses its power without a shutdown, and the scenario must also declare `power-cut`.
    */
-  terminateInstance(
-    pod: PodHandle,
-    options: FaultOptions<'terminate-instance'> = {},
-  ) {
+  terminateInstance(pod: PodHandle, options: FaultOptions<'terminate-instance'> = {}) {
     const context = this.#context
     if (options.abrupt)
       refuseUndeclared(context, 'power-cut', 'An abrupt termination cuts the power. ')
@@ -89,10 +86,7 @@ export class FaultsFixture implements Record<FaultMethod, unknown> {
   }
 
   /** Takes a pod's volume away while it is mounted. */
-  detachVolume(
-    pod: PodHandle,
-    options: FaultOptions<'detach-volume'> = {},
-  ) {
+  detachVolume(pod: PodHandle, options: FaultOptions<'detach-volume'> = {}) {
     const { force = false, claim } = options
     return causeFault(this.#context, FAULTS['detach-volume'], subjectOf(pod), () =>
       Promise.resolve({ pod: pod.name, force, ...(claim === undefined ? {} : { claim }) }),
@@ -107,10 +101,7 @@ export class FaultsFixture implements Record<FaultMethod, unknown> {
   }
 
   /** Delays each read and write of a pod's volume, by default by 500 ms. */
-  slowVolume(
-    pod: PodHandle,
-    options: FaultOptions<'slow-volume'> = {},
-  ) {
+  slowVolume(pod: PodHandle, options: FaultOptions<'slow-volume'> = {}) {
     return causeFault(this.#context, FAULTS['slow-volume'], subjectOf(pod), () =>
       Promise.resolve({ pod: pod.name, ...options }),
     )
@@ -128,7 +119,7 @@ export class FaultsFixture implements Record<FaultMethod, unknown> {
     return this.#onInstances(fault, zone)
   }
 
-  /** Does the same to two or more zones, up to all, in one call: the fault `two-zone-outage`. */
+  /** Does the same to two or more zones, up to all, in one call. */
   multiZoneOutage(zones: readonly ZoneLike[]) {
     return this.#onInstances(FAULTS['two-zone-outage'], ...new Set(zones.map(zoneNameOf)))
   }
@@ -144,7 +135,7 @@ export class FaultsFixture implements Record<FaultMethod, unknown> {
 
   /**
    * Drops a share of the packets that a zone's pods send to the pods of the other zones, or only to
-   * those of `towards`. The nodes stay Ready. This is the fault `zone-packet-loss`.
+   * those of `towards`. The nodes stay Ready.
    */
   degradeZone(
     zone: ZoneLike,
@@ -166,7 +157,6 @@ export class FaultsFixture implements Record<FaultMethod, unknown> {
 
   /**
    * Adds 200 ms, or `latencyMs`, to each round trip between a zone's pods and those of the other zones.
-   * This is the fault `zone-delay`. Only the lab has it.
    */
   delayZone(
     zone: ZoneLike,
@@ -183,7 +173,7 @@ export class FaultsFixture implements Record<FaultMethod, unknown> {
 
   /**
    * Drops all packets between the pods of two zones. Both still reach the other zones and the API
-   * server. This is the fault `zone-link-cut`.
+   * server.
    */
   cutBetween(one: ZoneLike, other: ZoneLike): Promise<ActiveFault<LinksPlan>> {
     const context = this.#context
@@ -206,8 +196,7 @@ export class FaultsFixture implements Record<FaultMethod, unknown> {
   }
 
   /**
-   * Stops the reads and writes of all of the deployment's volumes in a zone, until `heal()`. This is
-   * the fault `zone-volume-stall`.
+   * Stops the reads and writes of all of the deployment's volumes in a zone, until `heal()`.
    */
   stallZoneVolumes(zone: ZoneLike): Promise<ActiveFault<ZoneVolumesPlan>> {
     const context = this.#context

@@ -23,6 +23,8 @@ export abstract class PlacementExpectations extends DatabaseExpectations {
   /**
    * Every claim is bound to a volume in the zone that was predicted before anything was applied; of a
    * class that waits for its first consumer, in the zone of the node that the scheduler picked.
+   *
+   * @internal
    */
   async toHaveItsVolumesWherePredicted(): Promise<void> {
     await this.step('volumes are where predicted', async () => {

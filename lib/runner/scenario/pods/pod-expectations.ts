@@ -50,6 +50,8 @@ export class PodExpectations extends Expectations {
   /**
    * The pod of a node without power is marked for deletion, and then neither gone nor replaced
    * while its kubelet is away.
+   *
+   * @internal
    */
   async toBeHeld(options: HeldOptions = {}): Promise<void> {
     await this.step('is held', () => toBeHeld(this.#pod, options))
@@ -68,6 +70,8 @@ export class PodExpectations extends Expectations {
   /**
    * The pod stays Ready during a fault, because its readiness probe doesn't notice it. Call the pod's
    * `watch()` before the fault.
+   *
+   * @internal
    */
   async toStayReady(options: HeldOptions = {}): Promise<void> {
     await this.step('stays ready', () => toStayReady(this.#pod, options))

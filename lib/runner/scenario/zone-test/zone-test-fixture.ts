@@ -37,18 +37,30 @@ export class ZoneTestFixture {
     return (await this.outlook()).primaryZone
   }
 
-  /** The zone to cut off: the primary's, or else one whose loss puts writes at risk. */
+  /**
+   * The zone to cut off: the primary's, or else one whose loss puts writes at risk.
+   *
+   * @internal
+   */
   async partitionZone(): Promise<string | undefined> {
     const outlook = await this.outlook()
     return outlook.primaryZone ?? zoneToPartition(outlook)
   }
 
-  /** The target's zones, the most dangerous one first. */
+  /**
+   * The target's zones, the most dangerous one first.
+   *
+   * @internal
+   */
   async zonesByDanger({ hasFailedOver = false } = {}): Promise<string[]> {
     return byDanger(await this.outlook(), hasFailedOver)
   }
 
-  /** Where the pods and the primary are, and what is at risk. */
+  /**
+   * Where the pods and the primary are, and what is at risk.
+   *
+   * @internal
+   */
   async outlook(): Promise<ZoneOutlook> {
     const review = await this.#look()
     const { members, primary, risks } = review
