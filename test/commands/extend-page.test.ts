@@ -77,6 +77,11 @@ test('the scenarios are listed, with the fault and the database', () => {
   expect(listed).toContain('keydb/each-zone/outage-1')
 })
 
+test("the matcher's cases pass", () => {
+  const args = ['run', 'test/matchers/table.test.ts', '-t', 'toHaveAtMostInAZone|every public']
+  expect(node('node_modules/vitest/vitest.mjs', ...args)).toContain('4 passed')
+}, 120_000)
+
 test('the test of the EC2 action passes', () => {
   const file = 'lab/ec2/network/describe-account-attributes.test.ts'
   expect(node('node_modules/vitest/vitest.mjs', 'run', file)).toContain('1 passed')
