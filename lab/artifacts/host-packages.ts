@@ -3,6 +3,7 @@ import { mkdir, readdir } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 
 import { LabRefusal } from '../std/lab-error.ts'
+import { IN_CONTAINER } from '../std/other-ways.ts'
 import { ArtifactError } from './artifact-error.ts'
 import { Cache } from './cache.ts'
 import type { Recipe } from './recipe.ts'
@@ -124,7 +125,7 @@ export function requireApt(missing: readonly string[]): void {
   const hints = [
     own.length > 0 && `Install ${own.join(', ')} with your package manager.`,
     own.length < missing.length &&
-      'Only Debian and Ubuntu can build the lab: set ZONEFALL_LAB_CACHE to an archive from `npx zonefall lab cache export` on such a machine.',
+      `Only Debian and Ubuntu can build the lab. ${IN_CONTAINER} Or set ZONEFALL_LAB_CACHE to an archive from \`npx zonefall lab cache export\` on such a machine.`,
     '`--target eks` and `--target kubeconfig` need no lab.',
   ]
   throw new LabRefusal(`this machine lacks ${missing.join(', ')}, and has no apt-get`, {

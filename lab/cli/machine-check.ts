@@ -10,6 +10,7 @@ import { confinesMysqld, UNCONFINE } from '../registry/confined-images.ts'
 import { pulledManifest } from '../registry/pulled-manifest.ts'
 import { messageOf } from '../std/error-facts.ts'
 import { LabRefusal } from '../std/lab-error.ts'
+import { otherWays, PRIVILEGED } from '../std/other-ways.ts'
 import type { LabPaths } from '../std/paths.ts'
 import { checkInotify } from './inotify.ts'
 import { checkModules, unloadedModules } from './kernel-modules.ts'
@@ -33,8 +34,6 @@ const UNPACKED_FACTOR = 3.5
 const MEMORY_GIB = 4
 /** kube-proxy's nftables mode refuses older kernels. */
 const OLDEST_KERNEL = [5, 13] as const
-const WITHOUT_LAB =
-  'Here `npx zonefall survey -f FOLDER` finds risks without a cluster. You can test a real cluster with `--target eks`, or one such as kind with `--target kubeconfig` (docs/guides/other-clusters.md in the manual). For the lab, use Debian or Ubuntu on x86-64.'
 
 /** The lab that the machine should run. */
 interface Wanted {
@@ -101,15 +100,12 @@ export async function examineMachine(paths: LabPaths): Promise<Finding[]> {
 }
 
 export async function checkSystem(): Promise<string> {
+  const hint = otherWays(process)
   if (process.platform !== 'linux') {
-    throw new LabRefusal(`the lab needs Linux, this is ${process.platform}`, {
-      hint: WITHOUT_LAB,
-    })
+    throw new LabRefusal(`the lab needs Linux, this is ${process.platform}`, { hint })
   }
   if (process.arch !== 'x64') {
-    throw new LabRefusal(`the lab needs x86-64, this is ${process.arch}`, {
-      hint: WITHOUT_LAB,
-    })
+    throw new LabRefusal(`the lab needs x86-64, this is ${process.arch}`, { hint })
   }
   const release = (await readFile('/proc/sys/kernel/osrelease', 'utf8')).trim()
   const [major = 0, minor = 0] = release.split('.').map(Number)
@@ -117,13 +113,20 @@ export async function checkSystem(): Promise<string> {
   if (major < oldestMajor || (major === oldestMajor && minor < oldestMinor)) {
     throw new LabRefusal(
       `the lab needs Linux ${OLDEST_KERNEL.join('.')} or newer, this is ${release}`,
-      { hint: WITHOUT_LAB },
+      { hint },
     )
   }
   return `Linux ${release} ${process.arch}`
 }
 
-function checkRoot(): string {
+async function checkRoot(): Promise<string> {
+  // Only the first user namespace maps all ids. A kernel without user namespaces lacks the file.
+  const ids = await readFile('/proc/self/uid_map', 'utf8').catch(() => undefined)
+  if (ids !== undefined && !/^\s*0\s+0\s+4294967295\s*$/.test(ids)) {
+    throw new LabRefusal("the lab needs the host's root, and this is a rootless container", {
+      hint: 'Start the container as root: `sudo env "PATH=$PATH" npm run container`.',
+    })
+  }
   if (process.getuid?.() === 0) return 'yes'
   throw new LabRefusal('the lab needs root, for namespaces, mounts and loop devices', {
     hint: 'Run the same command after `sudo env "PATH=$PATH"`.',
@@ -141,7 +144,7 @@ async function checkCgroups(): Promise<string> {
     throw new LabRefusal(
       'below /sys/fs/cgroup is neither cgroup v2 nor the memory hierarchy of v1',
       {
-        hint: 'Try `mount -t cgroup2 cgroup2 /sys/fs/cgroup`; in a container, run it privileged.',
+        hint: `Try \`mount -t cgroup2 cgroup2 /sys/fs/cgroup\`. ${PRIVILEGED}`,
       },
     )
   }
@@ -153,7 +156,7 @@ async function checkLoopDevices(): Promise<string> {
   await readFile('/dev/loop-control').catch((error: NodeJS.ErrnoException) => {
     if (error.code === 'ENOENT' || error.code === 'ENXIO' || error.code === 'EPERM') {
       throw new LabRefusal('there is no usable /dev/loop-control, so no volume can be made', {
-        hint: 'Try `modprobe loop`; in a container, run it privileged.',
+        hint: `Try \`modprobe loop\`. ${PRIVILEGED}`,
         cause: error,
       })
     }

@@ -3,8 +3,7 @@ import { spawnSync } from 'node:child_process'
 import { mkdir, mkdtempDisposable } from 'node:fs/promises'
 import { join } from 'node:path'
 import { LabRefusal } from '../std/lab-error.ts'
-
-const PRIVILEGED = 'In a container, run it with --privileged.'
+import { PRIVILEGED } from '../std/other-ways.ts'
 
 /** A rule for each expression of kube-proxy (kubernetes, pkg/proxy/nftables/proxier.go). */
 const PROXY_RULES = `table ip trial {

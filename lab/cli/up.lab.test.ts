@@ -54,6 +54,12 @@ it('says what to do when it is not root', async () => {
   )
 })
 
+it('says what to do in a rootless container', async () => {
+  const { code, stderr } = await failingUp({}, ['unshare', '--map-root-user'])
+  expect(code).toBe(3)
+  expect(stderr).toMatch(/this is a rootless container\n.*sudo .* npm run container/)
+})
+
 it('says what to do when the disk is too small', async () => {
   const small = join(folder, 'small')
   await mkdir(small)
@@ -94,7 +100,7 @@ it('says what works on a machine without apt-get', async () => {
   const script = 'mount -t tmpfs none /usr/bin; exec "$@"'
   const { code, stderr } = await failingUp({}, ['unshare', '--mount', 'sh', '-c', script, 'sh'])
   expect(code).toBe(3)
-  expect(stderr).toMatch(/has no apt-get\n.*ZONEFALL_LAB_CACHE.*--target eks/)
+  expect(stderr).toMatch(/has no apt-get\n.*npm run container.*ZONEFALL_LAB_CACHE.*--target eks/)
 })
 
 it('lets the second of two commands use the lab of the first', async () => {

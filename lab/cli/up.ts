@@ -16,6 +16,7 @@ import { LAB_CREDENTIALS, RESTRICTED_CREDENTIALS } from '../cluster/control-plan
 import { DEFAULT_INSTANCE_TYPE } from '../ec2/instances/instance-types.ts'
 import type { VpcCniMode } from '../ec2/network-interfaces/vpc-cni.ts'
 import type { Timers } from '../cluster/timers.ts'
+import { unified } from '../machine/cgroups.ts'
 import { REGION } from '../network/vpc.ts'
 import { type OwnBuild, ownBuilds, writeDigests } from '../registry/image-digests.ts'
 import { ownImages } from '../registry/image-table.ts'
@@ -108,6 +109,7 @@ export async function up(
     refuseTooManyNodes(nodeCountOf(shape))
     await checkMachine({ paths, zones: nodeCountOf(shape) })
     loadModules(onEvent)
+    await unified?.emptyTopOfContainer()
   }
   await using _turn = await lock(paths.lock, {
     timeoutMs: LOCK_TIMEOUT_MS,

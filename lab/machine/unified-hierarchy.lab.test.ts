@@ -4,7 +4,7 @@ import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
 import { until } from '../std/until.ts'
-import { SYSTEM_LEAF, UnifiedHierarchy } from './unified-hierarchy.ts'
+import { controllersToEnable, SYSTEM_LEAF, UnifiedHierarchy } from './unified-hierarchy.ts'
 
 const PREFIX = `zonefall-unified-test-${process.pid}-`
 const GROUP = `${PREFIX}i-1`
@@ -117,6 +117,25 @@ describe('a cgroup of the unified hierarchy', () => {
     await hierarchy.prepare(GROUP)
     await counter(GROUP) // a cgroup that hands out controllers takes none: EBUSY
     expect(await readFile(join(root, GROUP, 'cgroup.subtree_control'), 'utf8')).toBe('')
+  })
+})
+
+describe('the top of the hierarchy', () => {
+  it('can hand out controllers in a container, once its processes have left it', async () => {
+    await hierarchy.prepare(GROUP)
+    const container = new UnifiedHierarchy(join(root, GROUP))
+    const [one, two] = [await counter(GROUP), await counter(GROUP)]
+    await container.emptyTopOfContainer()
+    expect(await container.top()).toMatchObject({ isKernelRoot: false, hasProcesses: false })
+    expect(await container.processesOf('')).toEqual(expect.arrayContaining([one.pid, two.pid]))
+    await container.prepare('machine')
+    expect(controllersToEnable(await container.top())).toEqual([])
+  })
+
+  it('keeps its processes on a host', async () => {
+    const before = await hierarchy.top()
+    await hierarchy.emptyTopOfContainer()
+    expect((await hierarchy.top()).hasProcesses).toBe(before.isKernelRoot && before.hasProcesses)
   })
 })
 

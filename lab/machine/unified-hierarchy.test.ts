@@ -33,11 +33,8 @@ describe('whyUnusable', () => {
     )
   })
 
-  it('refuses a container whose cgroup holds processes, unless all is handed out already', () => {
-    const container = { ...DEBIAN, isKernelRoot: false }
-    expect(whyUnusable(container)?.message).toContain('holds processes')
-    expect(whyUnusable({ ...container, hasProcesses: false })).toBeUndefined()
-    expect(whyUnusable({ ...container, enabled: container.available })).toBeUndefined()
+  it('takes a container whose cgroup holds processes', () => {
+    expect(whyUnusable({ ...DEBIAN, isKernelRoot: false })).toBeUndefined()
   })
 
   it('refuses a read-only mount', () => {

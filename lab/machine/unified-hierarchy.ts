@@ -1,7 +1,8 @@
 import { access, constants, mkdir, readdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { messageOf } from '../std/error-facts.ts'
+import { codeOf, messageOf } from '../std/error-facts.ts'
 import { LabError } from '../std/lab-error.ts'
+import { PRIVILEGED } from '../std/other-ways.ts'
 import { until } from '../std/until.ts'
 import type { HeldIo } from '../ec2/backend.ts'
 import {
@@ -25,6 +26,9 @@ const WANTED = [...NEEDED, 'io', 'hugetlb'] as const
  * Internal Process Constraint"). The pods' cgroups are the other children.
  */
 export const SYSTEM_LEAF = 'system'
+
+/** For the same reason, the processes of a container move into this child of its cgroup. */
+const CONTAINER_LEAF = 'container'
 
 /** The top of a unified hierarchy, as this mount namespace sees it. */
 export interface UnifiedTop {
@@ -53,20 +57,13 @@ export function whyUnusable(top: UnifiedTop): { message: string; hint: string } 
   if (missing.length > 0) {
     return {
       message: `cgroup v2 is here without ${missing.join(', ')}`,
-      hint: 'Boot without `cgroup_disable=` and `cgroup_no_v1=`; in a container, run it with --cgroupns=host.',
+      hint: 'Boot without `cgroup_disable=` and `cgroup_no_v1=`. If only this container lacks them, run it with --cgroupns=host.',
     }
   }
   if (!top.isWritable) {
     return {
       message: '/sys/fs/cgroup is mounted read-only',
-      hint: 'In a container, run it with --privileged --cgroupns=host.',
-    }
-  }
-  if (!top.isKernelRoot && top.hasProcesses && controllersToEnable(top).length > 0) {
-    return {
-      message:
-        'the cgroup of this container holds processes, so it can have no cgroups for machines',
-      hint: 'Run the container with --privileged --cgroupns=host.',
+      hint: PRIVILEGED,
     }
   }
   return undefined
@@ -96,6 +93,31 @@ export class UnifiedHierarchy implements CgroupHierarchy {
       isThere(join(this.#root, 'cgroup.subtree_control'), constants.W_OK),
     ])
     return { available, enabled, isKernelRoot, isWritable, hasProcesses: processes.length > 0 }
+  }
+
+  /**
+   * Moves the processes of a container out of its topmost cgroup, so that this can hand controllers
+   * to machines. The container's limits still apply. The daemon can't do it, because its PID
+   * namespace hides those processes.
+   *
+   * @throws LabError if some can't be moved
+   */
+  async emptyTopOfContainer(): Promise<void> {
+    const { isKernelRoot, hasProcesses } = await this.top()
+    if (isKernelRoot || !hasProcesses) return
+    const leaf = join(this.#root, CONTAINER_LEAF)
+    await mkdir(leaf, { recursive: true })
+    const what = `moving this container's processes into ${leaf}`
+    await until(what, { timeoutMs: 10_000, intervalMs: 10 }, async () => {
+      const pids = (await readFile(join(this.#root, 'cgroup.procs'), 'utf8')).match(/\d+/g) ?? []
+      for (const pid of pids) {
+        await writeFile(join(leaf, 'cgroup.procs'), pid).catch((error: unknown) => {
+          if (codeOf(error) !== 'ESRCH') throw error
+        })
+      }
+      // One that was not moved yet may have started another.
+      return pids.length === 0 ? true : undefined
+    })
   }
 
   /**

@@ -102,10 +102,12 @@ export const SUITES: Readonly<Record<string, readonly string[]>> = {
   'tools/old-kubernetes/': [],
 
   '.ci/': [],
+  '.devcontainer/': [],
   '.github/': [],
   'contributing/': [],
   'docs/': [],
   'reports/': [],
+  '.dockerignore': [],
   '.gitattributes': [],
   '.gitignore': [],
   '.oxfmtrc.json': [],
