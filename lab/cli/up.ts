@@ -80,6 +80,8 @@ export const labAccess = z.object({
   accessKeyId: z.string(),
   secretAccessKey: z.string(),
   logs: z.string(),
+  /** The daemon's Unix socket, at which a run hears of parts that die. */
+  control: z.string(),
   kubernetesVersion: z.string(),
   images: z.array(z.object({ name: z.string(), standsBehind: z.string() })),
   builds: z.array(
@@ -247,6 +249,7 @@ function accessTo(
     ec2Endpoint: `http://127.0.0.1:${ec2Port}`,
     ...(lab.iamPolicy === undefined ? LAB_CREDENTIALS : RESTRICTED_CREDENTIALS),
     logs: paths.logs,
+    control: paths.control,
     kubernetesVersion: GO_MODULES['k8s.io/kubernetes'].version,
     images: ownImages(paths.realImages),
     builds,

@@ -1,7 +1,7 @@
 import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { CONTROL_PLANE_IP, POD_CIDR, REGION, SERVICE_CIDR, VPC_ID } from '../network/vpc.ts'
-import type { LabError } from '../std/lab-error.ts'
+import type { Death } from '../std/death.ts'
 import type { LabPaths } from '../std/paths.ts'
 import { Service } from '../std/service.ts'
 import { until } from '../std/until.ts'
@@ -23,7 +23,7 @@ export interface ControlPlaneOptions {
   readonly clusterName: string
   readonly ec2Endpoint: string
   readonly timers: Timers
-  readonly onDeath: (error: LabError) => void
+  readonly onDeath: (error: Death) => void
 }
 
 /**

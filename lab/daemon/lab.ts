@@ -44,7 +44,7 @@ import { createRegistry } from '../registry/registry.ts'
 import { createKms } from '../kms/kms-service.ts'
 import { createScheduler } from '../scheduler/create-scheduler.ts'
 import { keepDoing } from '../std/keep-doing.ts'
-import type { LabError } from '../std/lab-error.ts'
+import type { Death } from '../std/death.ts'
 import type { LabPaths } from '../std/paths.ts'
 import { type DaemonConfig, DESCRIPTORS, ROLES } from './config.ts'
 import { CLUSTER_NAME, nodegroup, labelsOfNode } from './nodegroup.ts'
@@ -85,7 +85,7 @@ export class Lab {
   /** Boots the lab. `onDeath` is called if a part ends by itself, during the boot or later. */
   async boot(
     steps: Steps,
-    onDeath: (error: LabError, part: 'machine' | 'control plane') => void,
+    onDeath: (error: Death, part: 'machine' | 'control plane') => void,
   ): Promise<void> {
     const { config, paths } = this
     const { networkPolicy } = config.artifacts

@@ -7,7 +7,7 @@ import { extname, join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { Readable } from 'node:stream'
 import { z } from 'zod'
-import { deathOf } from '../std/death.ts'
+import { Death } from '../std/death.ts'
 import { messageOf } from '../std/error-facts.ts'
 import { LabError } from '../std/lab-error.ts'
 import type { LabPaths } from '../std/paths.ts'
@@ -109,7 +109,7 @@ async function booted(
       })
     }
   }
-  throw deathOf('the daemon', 'before the lab was up', join(paths.logs, 'daemon.log'))
+  throw new Death('the daemon', 'before the lab was up', join(paths.logs, 'daemon.log'))
 }
 
 /**

@@ -5,6 +5,7 @@ import { exit } from '../std/exit.ts'
 import { LabError } from '../std/lab-error.ts'
 import { labPaths } from '../std/paths.ts'
 import { type BootEvent, daemonConfig, DESCRIPTORS } from './config.ts'
+import { DeathNotices } from './death-notices.ts'
 import { Lab } from './lab.ts'
 
 /**
@@ -19,6 +20,7 @@ let broken: LabError | undefined
 /** Rejects when a part dies. A step that waits for that part would fail only at its time limit. */
 const death = Promise.withResolvers<never>()
 death.promise.catch(() => undefined)
+const notices = new DeathNotices()
 
 if (config.tied) {
   process.stdin.on('end', () => exit(0))
@@ -27,6 +29,10 @@ if (config.tied) {
 }
 
 createServer((request, response) => {
+  if (request.url === '/deaths') {
+    notices.addReader(response)
+    return
+  }
   const [status, answer] = answerTo(`${request.method} ${request.url}`)
   response.statusCode = status
   response.setHeader('content-type', 'application/json')
@@ -37,7 +43,9 @@ try {
   await lab.boot(step, (error, part) => {
     console.error(error.message)
     // Once the lab is up, Auto Scaling replaces a machine.
-    if (part === 'machine' && state === 'up') return
+    const isFatal = part !== 'machine' || state !== 'up'
+    notices.tell(error, isFatal)
+    if (!isFatal) return
     state = 'broken'
     broken ??= error
     death.reject(error)

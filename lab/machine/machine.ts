@@ -6,8 +6,7 @@ import { join } from 'node:path'
 import type { DeviceHost } from '../ebs/block-store.ts'
 import type { HeldIo, MachineSpec } from '../ec2/backend.ts'
 import { codeOf } from '../std/error-facts.ts'
-import { deathOf } from '../std/death.ts'
-import type { LabError } from '../std/lab-error.ts'
+import { Death } from '../std/death.ts'
 import { run } from '../std/run.ts'
 import { until } from '../std/until.ts'
 import { cgroups } from './cgroups.ts'
@@ -30,7 +29,7 @@ export interface MachineOptions {
   /** Console and service logs go here. */
   readonly logs: string
   /** Called when the machine goes off by itself. */
-  readonly onDeath: (instanceId: string, error: LabError) => void
+  readonly onDeath: (instanceId: string, error: Death) => void
 }
 
 const INIT = join(import.meta.dirname, 'init.sh')
@@ -265,10 +264,10 @@ export class Machine implements DeviceHost {
     await once(child, 'exit', { signal: AbortSignal.timeout(timeoutMs) })
   }
 
-  #deathOf({ exitCode, signalCode }: ChildProcess): LabError {
+  #deathOf({ exitCode, signalCode }: ChildProcess): Death {
     const how = signalCode ?? `exit code ${exitCode}`
     const log = join(this.#options.logs, 'console.log')
-    return deathOf(`the machine ${this.spec.privateDnsName}`, how, log)
+    return new Death(`the machine ${this.spec.privateDnsName}`, how, log)
   }
 
   #hasEnded(child: ChildProcess): void {

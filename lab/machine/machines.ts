@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import type { DeviceHost, FileBlockStore } from '../ebs/block-store.ts'
 import type { Machines, MachineSpec } from '../ec2/backend.ts'
 import type { LabZone, Vpc } from '../network/vpc.ts'
-import type { LabError } from '../std/lab-error.ts'
+import type { Death } from '../std/death.ts'
 import { Machine, type MachineSetup } from './machine.ts'
 
 /** A machine has this file during a boot without a way to the internet. */
@@ -44,7 +44,7 @@ export interface LabMachinesOptions {
   /** Called before a stopped machine is powered on again. */
   readonly beforeRestart: (instanceId: string) => Promise<void>
   /** Called when a machine goes off by itself. */
-  readonly onDeath: (instanceId: string, error: LabError) => void
+  readonly onDeath: (instanceId: string, error: Death) => void
 }
 
 /** All machines of a lab, by instance id. */

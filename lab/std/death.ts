@@ -7,13 +7,22 @@ const LINE_LENGTH = 400
 const LAST_BYTES = 16_384
 
 /** The error for a part of the lab that has ended by itself. It quotes the end of the part's log. */
-export function deathOf(part: string, how: string, log: string): LabError {
-  const lines = lastLines(log).map((line) => `\n    ${line.slice(0, LINE_LENGTH)}`)
-  const quote = lines.length === 0 ? '' : `. Its last lines are:${lines.join('')}`
-  return new LabError(`${part} of the lab ended by itself (${how})${quote}`, {
-    hint: 'Read the log, then `zonefall lab down` and start again.',
-    log,
-  })
+export class Death extends LabError {
+  /** The message without the quote. */
+  readonly what: string
+  readonly lastLines: readonly string[]
+
+  constructor(part: string, how: string, log: string) {
+    const what = `${part} of the lab ended by itself (${how})`
+    const lines = lastLines(log).map((line) => line.slice(0, LINE_LENGTH))
+    const quoted = lines.map((line) => `\n    ${line}`).join('')
+    super(lines.length === 0 ? what : `${what}. Its last lines are:${quoted}`, {
+      hint: 'Read the log, then `zonefall lab down` and start again.',
+      log,
+    })
+    this.what = what
+    this.lastLines = lines
+  }
 }
 
 function lastLines(log: string): string[] {

@@ -1,8 +1,7 @@
 import { spawn, type ChildProcess } from 'node:child_process'
 import { once } from 'node:events'
 import { closeSync, openSync } from 'node:fs'
-import { deathOf } from './death.ts'
-import type { LabError } from './lab-error.ts'
+import { Death } from './death.ts'
 import { partEnvironment } from './part-environment.ts'
 
 /** A long-running process of the lab. Its output goes to a file, because a pipe could fill up. */
@@ -25,7 +24,7 @@ export class Service {
     command: string
     args: readonly string[]
     env?: NodeJS.ProcessEnv | undefined
-    onDeath: (error: LabError) => void
+    onDeath: (error: Death) => void
   }): Service {
     const output = openSync(options.log, 'a')
     const child = spawn(options.command, options.args, {
@@ -37,7 +36,7 @@ export class Service {
     const died = (how: string) => {
       if (service.#expectedToEnd) return
       service.#expectedToEnd = true
-      options.onDeath(deathOf(options.name, how, options.log))
+      options.onDeath(new Death(options.name, how, options.log))
     }
     child.once('error', (error) => died(error.message))
     child.once('exit', (code, signal) => died(signal ?? `exit code ${code}`))

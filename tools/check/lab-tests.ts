@@ -40,6 +40,7 @@ export const NOT_IN_CI: Readonly<Record<string, number>> = {
   'test/defects/list.sabotage.lab.test.ts': 220,
   'test/runs/agents.lab.test.ts': 100,
   'test/runs/beside.lab.test.ts': 45,
+  'test/runs/broken-lab.lab.test.ts': 50,
   'test/runs/cluster-access.lab.test.ts': 50,
   'test/runs/large-cluster.lab.test.ts': 60,
   'test/runs/stopped.lab.test.ts': 130,

@@ -90,6 +90,7 @@ export const SUITES: Readonly<Record<string, readonly string[]>> = {
   'test/placement/': [],
   'test/releases/': [],
   'test/replays/': [],
+  'test/benches/large-cluster/': ['test/runs/large-cluster'],
   'test/runs/': [],
   'test/topology/': [],
   'test/verdicts/': [],

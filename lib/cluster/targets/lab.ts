@@ -8,6 +8,7 @@ import { within } from '../../base/std/poll.ts'
 import { describeEks } from './eks.ts'
 import { CAPABILITIES, targetSchema } from '../../base/model/target.ts'
 import type { StartedTarget, StartOptions, StepEvent, Target } from './target.ts'
+import { watchDeaths } from './lab-deaths.ts'
 import { makeLifeline, type Lifeline } from './lifeline.ts'
 
 /** Among a lab's `images`, this also builds the image of the machines of a legacy ring. */
@@ -65,6 +66,7 @@ const labUpSchema = z.object({
   accessKeyId: z.string(),
   secretAccessKey: z.string(),
   logs: z.string(),
+  control: z.string(),
   images: z.array(z.object({ name: z.string(), standsBehind: z.string() })),
   builds: targetSchema.shape.builds.unwrap(),
   differences: z.array(z.string()),
@@ -156,11 +158,16 @@ async function startLab(
       namespace: options.namespace,
       aws: { region, endpoint, accessKeyId, secretAccessKey, answersBehindMs: LAB_BEHIND_MS },
     })
+    const watch = start.onDeath && watchDeaths(up, start.onDeath)
     return {
       clusterUid,
       owned: !up.reused && !options.keep,
       logsDir: up.logs,
-      stop: up.reused || options.keep ? () => Promise.resolve(lifeline.release()) : stop,
+      stop: async () => {
+        watch?.[Symbol.dispose]()
+        if (up.reused || options.keep) lifeline.release()
+        else await stop()
+      },
       description: {
         ...description,
         kind: 'lab',

@@ -10,12 +10,24 @@ export interface StepEvent {
   readonly elapsedMs?: number
 }
 
+/** A part of a lab that has ended by itself. */
+export interface PartDeath {
+  /** A sentence without its period. */
+  readonly what: string
+  readonly log: string
+  readonly lastLines: readonly string[]
+  /** False for a machine, which its group replaces. */
+  readonly isFatal: boolean
+}
+
 export interface StartOptions {
   readonly onStep: (event: StepEvent) => void
   /** Says how far a long step is, such as the build of the lab. */
   readonly onProgress?: (event: Pick<StepEvent, 'id' | 'text'>) => void
   /** Aborted when the run is interrupted: the start then ends soon, and leaves nothing behind. */
   readonly signal: AbortSignal
+  /** Called between the start and the stop of a lab. */
+  readonly onDeath?: (death: PartDeath) => void
   /** For the dry runs by which a target finds out what it can do. */
   readonly podRules?: PodRules
 }

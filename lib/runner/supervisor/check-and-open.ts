@@ -70,6 +70,12 @@ export async function checkAndOpen(
   const booted = await target.start({
     onStep,
     onProgress: (event) => reporter.progress(event),
+    onDeath: ({ what, log, lastLines, isFatal }) => {
+      const text = isFatal ? `Stopping the run, because ${what}` : `The run goes on, but ${what}`
+      reporter.message(`${text}. ${log} ${lastLines.length === 0 ? 'is empty.' : 'ends with:'}`)
+      for (const line of lastLines) reporter.message(`> ${line}`)
+      if (isFatal) interrupts.stopForBrokenLab(what)
+    },
     signal: interrupts.first,
   })
   held.defer(() => booted.stop())

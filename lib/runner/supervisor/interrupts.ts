@@ -1,5 +1,5 @@
 import { isatty } from 'node:tty'
-import { InconclusiveError } from '../../base/model/errors.ts'
+import { InconclusiveError, LabError } from '../../base/model/errors.ts'
 import type { InterruptReason } from '../../base/model/summary.ts'
 
 /**
@@ -21,6 +21,7 @@ export class Interrupts {
   readonly hasTerminal: boolean
   readonly #first = new AbortController()
   readonly #second = new AbortController()
+  readonly #labIsBroken = new AbortController()
   #reason: InterruptReason | undefined
   #whyStopped: string | undefined
   #wasPressed = false
@@ -39,6 +40,11 @@ export class Interrupts {
     return this.#second.signal
   }
 
+  /** Aborted by `stopForBrokenLab`, with a LabError. */
+  get labIsBroken(): AbortSignal {
+    return this.#labIsBroken.signal
+  }
+
   /** The reason of the first interrupt. A signal takes precedence over a time limit. */
   get reason(): InterruptReason | undefined {
     return this.#reason
@@ -53,6 +59,14 @@ export class Interrupts {
   stop(why: string): void {
     this.#whyStopped ??= why
     this.#first.abort(new InconclusiveError(why))
+  }
+
+  /** Like `stop`, but no undo follows: it would wait in vain, and no run takes a broken lab. */
+  stopForBrokenLab(what: string): void {
+    const error = new LabError(what)
+    this.#labIsBroken.abort(error)
+    this.#first.abort(error)
+    this.stop(`The run was stopped, because ${what}.`)
   }
 
   interrupt(reason: InterruptReason): void {

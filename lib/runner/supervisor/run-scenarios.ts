@@ -58,7 +58,7 @@ export async function runScenarios(
       `${missing.length} of ${run.selected.length} scenarios have no result: ${whyMissing}`,
     )
   }
-  if (missing.length > 0 && !second.aborted) {
+  if (missing.length > 0 && !second.aborted && !interrupts.labIsBroken.aborted) {
     await errors.attempt('Logs could not be collected', () =>
       collectNamespaces(run, 'cluster', second),
     )

@@ -3,6 +3,7 @@ import { explainApiError } from '../../cluster/kube/client/cluster.ts'
 import { CleanupError } from '../../base/model/errors.ts'
 import { notSeenHealthyIn } from '../../base/model/journal.ts'
 import { withHealthWarning } from '../../base/model/summary.ts'
+import { messageOf } from '../../base/std/message-of.ts'
 import type { StartedTarget } from '../../cluster/targets/target.ts'
 import { cleanUp, type CleanUpResult } from '../undo/clean-up.ts'
 import { copyLogs } from '../worker/collect-logs.ts'
@@ -26,7 +27,13 @@ export async function undoRun(
   errors: HarnessErrors,
 ): Promise<CleanUpResult> {
   const { interrupts, reporter } = options
-  const cleaned = await cleanUpVisibly(run, options)
+  const { labIsBroken } = interrupts
+  let cleaned = labIsBroken.aborted ? undefined : await cleanUpVisibly(run, options)
+  // Also if it broke during the undo, whose errors would hide the cause.
+  if (cleaned === undefined || labIsBroken.aborted) {
+    errors.texts.unshift(messageOf(labIsBroken.reason))
+    cleaned = { undoErrors: [], leaks: [] }
+  }
   await recording[Symbol.asyncDispose]()
   if (interrupts.second.aborted) throw stoppedAtOnce(run, started, interrupts)
   if (cleaned.undoErrors.length > 0 || cleaned.leaks.length > 0) {
@@ -48,9 +55,10 @@ export async function undoRun(
 async function cleanUpVisibly(run: Run, options: SuperviseOptions): Promise<CleanUpResult> {
   const { reporter, interrupts } = options
   const { keep } = run.options
+  const signal = AbortSignal.any([interrupts.second, interrupts.labIsBroken])
   try {
     return await visibly(reporter, run, 'cleanup', 'Undo what is left, and look for leaks', () =>
-      cleanUp(run, { keep, signal: interrupts.second, tell: (text) => reporter.message(text) }),
+      cleanUp(run, { keep, signal, tell: (text) => reporter.message(text) }),
     )
   } catch (error) {
     return {
