@@ -14,7 +14,7 @@ export default defineConfig({
     setupFiles: [
       'test/fresh-file.ts',
       'test/child-limits.ts',
-      'test/setup.ts',
+      'test/databases.ts',
       'test/no-aws.ts',
       'test/seed.ts',
     ],

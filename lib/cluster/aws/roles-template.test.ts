@@ -59,7 +59,8 @@ test(
   { timeout: 300_000 },
   async ({ skip }) => {
     const folder = (await installCfnLint()) ?? skip('there is no pip to install cfn-lint with')
-    const env = { ...process.env, PYTHONPATH: folder }
+    // Without its bytecode, each start would compile cfn-lint and SymPy again.
+    const env = { ...process.env, PYTHONPATH: folder, PYTHONDONTWRITEBYTECODE: '' }
     const lint = async (input: string): Promise<[number | null, string]> => {
       const { exitCode, stdall } = await $({
         input,

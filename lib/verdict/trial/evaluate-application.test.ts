@@ -33,16 +33,15 @@ interface Given extends Partial<Pick<ApplicationSite, 'pods' | 'onlyReads' | 'cl
 /** Runs a trial on two models with one clock: the database, and the application in front of it. */
 async function trial(model: Model, { database: ofDatabase = {}, plan: own, ...given }: Given = {}) {
   const plan = { ...PLAN, ...own }
-  const [database, shop] = [modelWorld(ofDatabase, true), modelWorld(model, false)]
   const { onlyReads = false } = given
+  const database = modelWorld(ofDatabase, true)
   // An application doesn't say which server has answered.
+  const shop = modelWorld(model, false, ({ coordinator: _coordinator, found = [], ...answer }) => ({
+    ...answer,
+    found: onlyReads ? [] : found,
+  }))
   const records = (): OperationRecord[] =>
-    shop
-      .history()
-      .records.filter(({ kind }) => !onlyReads || kind !== 'insert')
-      .map(({ coordinator: _coordinator, found = [], ...record }) =>
-        Object.assign(record, { found: onlyReads ? [] : found }),
-      )
+    shop.history().records.filter(({ kind }) => !onlyReads || kind !== 'insert')
   const application: ApplicationSite = {
     requests: onlyReads ? READS : { ...READS, write: 'PUT /items' },
     pods: PODS,

@@ -1,6 +1,7 @@
 import {
   NO_RECORD,
   type Client,
+  type OperationAnswer,
   type OperationRecord,
   type PlannedOperation,
   type Schedule,
@@ -56,8 +57,16 @@ const LOAD = {
 }
 const SCHEDULED = inOrder(sweepSchedules(LOAD))
 
-/** Runs the real schedules against a model, on a virtual clock. */
-export function modelWorld(model: Model, hasOneWriter: boolean): TrialWorld {
+/**
+ * Runs the real schedules against a model, on a virtual clock.
+ *
+ * @param told what the clients learn of an answer
+ */
+export function modelWorld(
+  model: Model,
+  hasOneWriter: boolean,
+  told: (answer: OperationAnswer) => OperationAnswer = (answer) => answer,
+): TrialWorld {
   const { lands = 0, failover = 10, serves, shows, isDead } = model
   const records: OperationRecord[] = []
   const sets = new Map<string, { value: string; zone: string; at: number }[]>()
@@ -75,18 +84,19 @@ export function modelWorld(model: Model, hasOneWriter: boolean): TrialWorld {
     const error = isDead?.(operation, at) ? NO_RECORD : isRefused ? 'timeout' : undefined
     const lateNs = model.starved?.includes(zone) ? 9e8 : 0
     const doneNs = dueNs + (model.takes?.(operation, at) ?? 0.005) * 1e9
-    const sent = { ...operation, dueNs: dueNs - lateNs, sentNs: dueNs, doneNs }
-    if (error !== undefined) return void records.push({ ...sent, outcome: 'info', error })
+    const record = (answer: OperationAnswer): void =>
+      void records.push(inOneShape(operation, { dueNs: dueNs - lateNs, doneNs }, told(answer)))
+    if (error !== undefined) return record({ outcome: 'info', error })
     const rows = sets.get(key) ?? []
     if (kind === 'insert') sets.set(key, [...rows, { value, zone, at: dueNs / 1e9 }])
     if (kind !== 'insert' && model.reachesOldPrimary?.(operation, { ...at, round })) {
       const found = rows.filter((row) => row.at < cut)
-      return void records.push({ ...sent, outcome: 'ok', coordinator: 'old', found })
+      return record({ outcome: 'ok', coordinator: 'old', found })
     }
     const isShown = (row: { zone: string; at: number }): boolean =>
       shows?.({ ...momentOf(row.at), zone: row.zone }, operation, at) ?? true
     const found = kind === 'insert' ? [] : rows.filter((row) => isShown(row))
-    records.push({ ...sent, outcome: 'ok', coordinator: isOld ? 'old' : 'new', found })
+    record({ outcome: 'ok', coordinator: isOld ? 'old' : 'new', found })
   }
   const pass = (seconds: number): Promise<void> => {
     now += seconds
@@ -125,6 +135,35 @@ export function modelWorld(model: Model, hasOneWriter: boolean): TrialWorld {
     stop: readEverything,
     readAgain: readEverything,
   }
+}
+
+/**
+ * A trial reads each record hundreds of times. That is faster if all records come from
+ * one literal, without a spread.
+ */
+function inOneShape(
+  { index, kind, key, value, latest, zone, process, dueNs: sentNs }: Operation,
+  { dueNs, doneNs }: Pick<OperationRecord, 'dueNs' | 'doneNs'>,
+  { outcome, error, found, coordinator }: OperationAnswer,
+): OperationRecord {
+  const record = {
+    index,
+    kind,
+    key,
+    value,
+    latest,
+    zone,
+    process,
+    dueNs,
+    sentNs,
+    doneNs,
+    outcome,
+    error,
+    found,
+    coordinator,
+  }
+  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- what is absent is undefined here
+  return record as OperationRecord
 }
 
 /** The record of a trial on a model, whose reviews have found nothing. */
