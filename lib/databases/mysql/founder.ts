@@ -26,6 +26,8 @@ if [ ! -e /var/lib/mysql/founded ]; then
   mysql -h 127.0.0.1 -e 'SET GLOBAL ${BOOTSTRAP} = ON'
   touch /var/lib/mysql/founded; sync
 fi
+A member that restarts must also refuse writes until it has joined, or it loses them. Before that check, send this on each member:
+mysql -h 127.0.0.1 -e 'SET PERSIST super_read_only = ON'
 After all members were down, somebody must then start the group. ${ownFile('manifests/mysql-group')} has a script for that.`
 
 /** A script that first looks for other servers, or for data, founds a cluster only once. */

@@ -25,7 +25,7 @@ const ORACLE_LABEL = /^mysql\.oracle\.com\/cluster$/
 const GROUP: Mode = {
   title: 'MySQL Group Replication',
   decides: 'majority',
-  assumes: 'a group that has been started',
+  assumes: 'a group that has been started, whose members start read-only',
   shownBy(config) {
     const settings = config.settings(MYSQLD)
     if (settings.booleans('group_replication').some((fact) => !fact.value && isCertain(fact)))
