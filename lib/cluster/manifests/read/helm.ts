@@ -4,6 +4,7 @@ import { basename, join, resolve } from 'node:path'
 import { promisify } from 'node:util'
 import { PreflightError } from '../../../base/model/errors.ts'
 import { isErrno } from '../../../base/std/errno.ts'
+import { isRecord } from '../../../base/std/fields.ts'
 import { slug } from '../../../base/std/ids.ts'
 import { addPasswordsInMessage } from '../../../base/std/known-secrets.ts'
 import { shellWord } from '../../../base/std/shell-word.ts'
@@ -50,10 +51,15 @@ export function releaseNameOf(folder: string): string {
  * @throws PreflightError with helm's message, or if there is no helm
  */
 export async function renderChart(folder: string, options: HelmOptions): Promise<string> {
+  const kinds = [...(options.kinds ?? []), ...OF_CERT_MANAGER]
   try {
-    return await render(folder, options)
-  } catch {
-    return render(folder, { ...options, kinds: [...(options.kinds ?? []), ...OF_CERT_MANAGER] })
+    return await render(folder, options).catch((error: unknown) => {
+      // Without an exit status, helm is missing or was killed, and the chart has refused nothing.
+      if (!isRecord(error) || typeof error['code'] !== 'number') throw error
+      return render(folder, { ...options, kinds })
+    })
+  } catch (error) {
+    throw explain(error, folder)
   }
 }
 
@@ -83,18 +89,17 @@ async function render(
     ...Array.from(apis, (api) => `--api-versions=${api}`),
     ...parameters,
   ]
-  try {
-    return (await promisify(execFile)('helm', args, { timeout: LIMIT_MS, maxBuffer: 2 ** 28 }))
-      .stdout
-  } catch (error) {
-    if (isErrno(error, 'ENOENT')) {
-      throw new PreflightError(`${folder} is a Helm chart, and there is no helm on the PATH.`, {
-        hint: `Install helm, or render it elsewhere: helm template NAME ${shellWord(folder)} > rendered.yaml`,
-      })
-    }
-    const { stderr, killed } = Object.assign({ stderr: '', killed: false }, error)
-    addPasswordsInMessage(stderr)
-    const why = killed ? `it took more than ${LIMIT_MS / 60_000} minutes.` : stderr.trim()
-    throw new PreflightError(`helm can't render ${folder}: ${why || String(error)}`)
+  return (await promisify(execFile)('helm', args, { timeout: LIMIT_MS, maxBuffer: 2 ** 28 })).stdout
+}
+
+function explain(error: unknown, folder: string): PreflightError {
+  if (isErrno(error, 'ENOENT')) {
+    return new PreflightError(`${folder} is a Helm chart, and there is no helm on the PATH.`, {
+      hint: `Install helm, or render it elsewhere: helm template NAME ${shellWord(folder)} > rendered.yaml`,
+    })
   }
+  const { stderr, killed } = Object.assign({ stderr: '', killed: false }, error)
+  addPasswordsInMessage(stderr)
+  const why = killed ? `it took more than ${LIMIT_MS / 60_000} minutes.` : stderr.trim()
+  return new PreflightError(`helm can't render ${folder}: ${why || String(error)}`)
 }
