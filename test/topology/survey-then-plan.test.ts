@@ -86,6 +86,20 @@ test.for(['apps/v1beta1', 'apps/v1beta2'])('%s gets one sentence from both', asy
   expect(databases).toMatchObject([{ replicas: 3, obstacle: sentence }])
 })
 
+test.for([
+  ['PodDisruptionBudget', 'policy/v1beta1', 'policy/v1'],
+  ['CronJob', 'batch/v1beta1', 'batch/v1'],
+  ['HorizontalPodAutoscaler', 'autoscaling/v2beta2', 'autoscaling/v2'],
+  ['RoleBinding', 'rbac.authorization.k8s.io/v1beta1', 'rbac.authorization.k8s.io/v1'],
+])('so does a %s of %s', async ([kind = '', apiVersion = '', current]) => {
+  const [old] = servers('cassandra:5.0', 9042, SEEDS)
+  Object.assign(old!.object, { apiVersion, kind, spec: {} })
+  const path = written(kind, [old!, ...servers('cassandra:5.0', 9042, SEEDS)])
+  const sentence = `${path}:1: ${kind} db has the API version ${apiVersion}, which Kubernetes has removed. Write ${current}.`
+  expect(await planned(path)).toEqual({ refusal: sentence })
+  expect((await makeSurvey({ file: [path] })).databases).toMatchObject([{ obstacle: sentence }])
+})
+
 test('survey prints the obstacle below the command, and a doubt beside a high risk', async () => {
   const path = written(
     'alone',

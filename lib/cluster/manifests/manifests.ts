@@ -65,7 +65,7 @@ export async function loadManifests(
   return forNewObjects(withoutRepeats(objects), (notice) => tell(`${nameOf(path)}: ${notice}`))
 }
 
-/** @throws PreflightError for workloads that no cluster takes any more */
+/** @throws PreflightError for objects that no cluster takes any more */
 export function refuseRemovedApis(objects: readonly ManifestObject[]): void {
   const problems = objects.flatMap(({ object, origin }) => {
     const problem = removedApiOf(object)

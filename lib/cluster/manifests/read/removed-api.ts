@@ -1,14 +1,24 @@
 import type { KubernetesObject } from '@kubernetes/client-node'
 
-const REMOVED_API = /^(apps|extensions)\/v1beta\d$/
+/** What to write for the kinds whose beta versions Kubernetes has all removed. */
+const SUCCESSORS: readonly (readonly [kind: RegExp, advice: string])[] = [
+  [/^((Stateful|Replica|Daemon)Set|Deployment)$/, 'apps/v1, which also needs spec.selector'],
+  [/^PodDisruptionBudget$/, 'policy/v1'],
+  [/^CronJob$/, 'batch/v1'],
+  [/^HorizontalPodAutoscaler$/, 'autoscaling/v2'],
+  [/^StorageClass$/, 'storage.k8s.io/v1'],
+  [/^(Cluster)?Role(Binding)?$/, 'rbac.authorization.k8s.io/v1'],
+]
+const BETA = /^(\w+|(storage|rbac\.authorization)\.k8s\.io)\/v\dbeta\d$/
 
-/** Says what to write for a workload whose API version Kubernetes has removed. */
+/** Says what to write for an object whose API version Kubernetes has removed. */
 export function removedApiOf({
   apiVersion = '',
   kind = '',
   metadata,
 }: KubernetesObject): string | undefined {
-  return REMOVED_API.test(apiVersion) && /^((Stateful|Replica|Daemon)Set|Deployment)$/.test(kind)
-    ? `${kind} ${metadata?.name} has the API version ${apiVersion}, which Kubernetes has removed. Write apps/v1, which also needs spec.selector.`
+  const advice = SUCCESSORS.find(([kinds]) => kinds.test(kind))?.[1]
+  return BETA.test(apiVersion) && advice !== undefined
+    ? `${kind} ${metadata?.name} has the API version ${apiVersion}, which Kubernetes has removed. Write ${advice}.`
     : undefined
 }
