@@ -1,4 +1,4 @@
-import { isBuiltIn } from '../../cluster/manifests/read/known-fields.ts'
+import { isKubernetesOwn } from '../../cluster/manifests/without-nulls.ts'
 import type { ManifestObject } from '../../cluster/manifests/manifest-object.ts'
 import { PreflightError } from '../../base/model/errors.ts'
 import { allOperators, allSystems, resourceOf } from '../topology/catalog.ts'
@@ -17,12 +17,7 @@ export interface ForeignOperator {
 
 /** Objects that stand beside a database, and make none. */
 const ACCESSORY =
-  /(Secret|Store|Certificate|Issuer|Monitor|Rule|Policy|Route|User|Grant|Backup|Config|Catalog|Pooler)$/
-
-/** For these, `isBuiltIn` need not load the client. */
-function isPartOfEveryRelease({ apiVersion = '' }: ManifestObject['object']): boolean {
-  return /^(storage|networking|rbac\.authorization)\.k8s\.io\/v1$/.test(apiVersion)
-}
+  /(Secret|Store|Certificate|Issuer|Monitor|Rule|Policy|Route|User|Grant|Backup|Config|Catalog|Pooler|Definition)$/
 
 /** Undefined if the manifests show the database's pods, or have no object for an operator. */
 export function operatorAmong(
@@ -31,8 +26,9 @@ export function operatorAmong(
 ): ForeignOperator | undefined {
   if (objects.some(({ object }) => resourceOf(object)?.makesServers)) return undefined
   const found = objects
-    .filter(({ object }) => object.apiVersion?.includes('.') && !ACCESSORY.test(object.kind ?? ''))
-    .filter(({ object }) => !isPartOfEveryRelease(object) && !isBuiltIn(object))
+    .filter(
+      ({ object }) => !isKubernetesOwn(object.apiVersion) && !ACCESSORY.test(object.kind ?? ''),
+    )
     .map(describe)
   if (found.length === 0) return undefined
   // A pod with the server's image but without a port is a client.
