@@ -203,3 +203,13 @@ test.for<[string, boolean]>([
     isLocal,
   ])
 })
+
+test.for([
+  [{ emptyDir: {} }, 'no-volume'],
+  [{ emptyDir: {}, persistentVolumeClaim: {} }, 'cant-tell'],
+  [{}, 'cant-tell'],
+] as const)('an object with the volumeSpec %j gets %s', ([volumeSpec, expected]) => {
+  expect(answersFor([xtradb({ pxc: { ...APART, volumeSpec } })])).toEqual([expected])
+  const [bitpoke] = assess(maker('MysqlCluster', 'mysql.presslabs.org')({ volumeSpec }))
+  expect(bitpoke?.risks.some(({ id }) => id === 'no-volume')).toBe(expected === 'no-volume')
+})

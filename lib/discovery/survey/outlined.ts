@@ -1,4 +1,5 @@
 /** Turns the outlines of an operator's object into databases that the rules about places can judge. */
+import { NO_VOLUME } from '../../base/model/hazards.ts'
 import type { Dependency } from '../../base/model/topology.ts'
 import { isZoneKey } from '../../cluster/kube/volume-affinity.ts'
 import type { ManifestObject } from '../../cluster/manifests/manifest-object.ts'
@@ -66,7 +67,7 @@ export function outlinedOf({
   }
   const parts = outlines.flatMap((outline) => {
     const applies = ({ id, needsOnlyPlaces }: Rule): boolean =>
-      needsOnlyPlaces === true &&
+      (needsOnlyPlaces === true || id === NO_VOLUME.id) &&
       doubtAbout(outline) === undefined &&
       !(outline.mayBeSpread && id === 'no-zone-spread')
     const dependencies = (outline.proxies ?? [])

@@ -59,6 +59,8 @@ export interface PodGroup extends Placing {
   readonly role?: Readonly<Partial<Record<'hasData' | 'votes' | 'mayLead', boolean>>>
   readonly rack?: string
   readonly storageClass?: string | undefined
+  /** Set if the data is on an `emptyDir`. */
+  readonly isEphemeral?: boolean
 }
 
 /** Checks the fields that zonefall reads, and gives the value the type of Kubernetes' client. */
@@ -78,6 +80,20 @@ export const FIELDS = {
   nodeAffinity: typed<V1NodeAffinity>(POD_FIELDS.nodeAffinity),
   claim: z.object({ storageClassName: z.string().optional() }).prefault({}),
 }
+
+/** A claim has priority over the other sources. */
+export const volumeSpecSchema = z
+  .object({
+    persistentVolumeClaim: FIELDS.claim.unwrap(),
+    hostPath: z.unknown(),
+    emptyDir: z.unknown(),
+  })
+  .partial()
+  .prefault({})
+  .transform(({ persistentVolumeClaim: claim, hostPath, emptyDir }) => ({
+    storageClass: claim?.storageClassName,
+    isEphemeral: !claim && !hostPath && emptyDir !== undefined,
+  }))
 
 /** The fields that most operators name as Kubernetes does. */
 export const placingSchema = z

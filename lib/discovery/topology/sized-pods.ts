@@ -1,6 +1,6 @@
 /** A way to describe pods that several operators share: by `size` and `antiAffinityTopologyKey`. */
 import { z } from 'zod'
-import { FIELDS, keptApart, placingSchema, type PodGroup } from './outline.ts'
+import { FIELDS, keptApart, placingSchema, type PodGroup, volumeSpecSchema } from './outline.ts'
 
 export const sizedPodsSchema = placingSchema.extend({
   size: FIELDS.count.default(0),
@@ -11,7 +11,7 @@ export const sizedPodsSchema = placingSchema.extend({
       advanced: placingSchema.shape.affinity,
     })
     .prefault({}),
-  volumeSpec: z.object({ persistentVolumeClaim: FIELDS.claim }).prefault({}),
+  volumeSpec: volumeSpecSchema,
 })
 
 /** @param own the labels that the operator gives these pods */
@@ -28,6 +28,6 @@ export function sizedPods(
     topologySpreadConstraints: pods.topologySpreadConstraints?.map((one) =>
       one.matchLabelKeys ? one : Object.assign({ labelSelector: { matchLabels: own } }, one),
     ),
-    storageClass: pods.volumeSpec.persistentVolumeClaim.storageClassName,
+    ...pods.volumeSpec,
   }
 }

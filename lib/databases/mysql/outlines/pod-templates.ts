@@ -10,6 +10,7 @@ import {
   specOf,
   templatePods,
   templateSchema,
+  volumeSpecSchema,
 } from '../../../discovery/topology/outline.ts'
 
 const oraclePodsSchema = z.object({
@@ -108,7 +109,7 @@ const bitpokeSchema = z.object({
     .omit({ topologySpreadConstraints: true })
     .extend({ labels: FIELDS.labels })
     .prefault({}),
-  volumeSpec: z.object({ persistentVolumeClaim: FIELDS.claim }).prefault({}),
+  volumeSpec: volumeSpecSchema,
 })
 
 export const bitpokeOutlines: ReadOutlines = (object) => {
@@ -123,10 +124,9 @@ export const bitpokeOutlines: ReadOutlines = (object) => {
     ...podSpec.labels,
     ...own,
   }
-  const storageClass = volumeSpec.persistentVolumeClaim.storageClassName
   return [
     {
-      groups: [{ ...podSpec, count: replicas, labels, storageClass }],
+      groups: [{ ...podSpec, ...volumeSpec, count: replicas, labels }],
       sizeField: 'spec.replicas',
       spreadFix: `Remove any affinity or node selector that keeps the servers out of a zone, and have this in spec.podSpec. It allows one server in each zone.
 affinity:

@@ -1,7 +1,13 @@
-import { type Hazard, LEAVES_CLUSTER, SHARED_HAZARDS } from '../../../base/model/hazards.ts'
+import {
+  type Hazard,
+  LEAVES_CLUSTER,
+  NO_VOLUME,
+  SHARED_HAZARDS,
+} from '../../../base/model/hazards.ts'
 import { requestsOf } from '../../server-config/requests.ts'
 import { allSystems } from '../../topology/catalog.ts'
 import type { DiscoveredDatabase } from '../../topology/discover.ts'
+import type { Outline } from '../../topology/outline.ts'
 import { objectOf } from '../../topology/parts.ts'
 import type { ShownLoss } from '../../topology/storage.ts'
 import { storingServers, volumesOf } from './storing-servers.ts'
@@ -18,6 +24,7 @@ export function allHazards(): Hazard[] {
 /** What a fault could destroy in a database, as far as its objects show it, with the objects to change. */
 export function shownLosses(database: DiscoveredDatabase): (ShownLoss & { object: string })[] {
   const { system, around, topology } = database
+  if (around.view.database) return ofOutline(around.view.database.outline, database)
   const ofServers = storingServers(database)
     .filter(({ part }) => !topology.isPlanned || WRITTEN_KINDS.has(part.kind))
     .flatMap((server) =>
@@ -29,6 +36,18 @@ export function shownLosses(database: DiscoveredDatabase): (ShownLoss & { object
         .map((loss) => ({ ...loss, object: objectOf(server.part) })),
     )
   return [...ofServers, ...leavingHooks(database)]
+}
+
+/** The pods of an outline have no mounts to look at. */
+function ofOutline(
+  { groups }: Outline,
+  { name, parts }: DiscoveredDatabase,
+): (ShownLoss & { object: string })[] {
+  if (!groups.some(({ isEphemeral, role }) => isEphemeral && role?.hasData !== false)) return []
+  const text = `${name} keeps its data on an emptyDir. A server that is replaced comes back without that data.`
+  const fix =
+    'Back the data up. Then write persistentVolumeClaim in place of emptyDir in volumeSpec.'
+  return [{ id: NO_VOLUME.id, severity: 'high', text, fix, object: objectOf(parts[0]) }]
 }
 
 /** Any container of any member counts, also that of a voter without data. */
