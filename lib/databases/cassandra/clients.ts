@@ -6,7 +6,8 @@ import { showsAllCopies } from './keyspaces/in-scripts.ts'
 const HARMLESS_CQL =
   /^(SELECT|DESC(RIBE)?|SHOW|LIST|USE|CONSISTENCY|CREATE|ALTER|DROP|TRUNCATE|INSERT|UPDATE|DELETE|COPY|BEGIN|APPLY|GRANT|REVOKE|EXIT|QUIT)\b/i
 const HARMLESS_COMMAND =
-  /^(status\w*|info|ring|version|describe\w+|gossipinfo|get\w+|\w+stats|enable\w+|drain|flush|stopdaemon|repair|cleanup|compact|upgradesstables|(clear|list)?snapshots?)\b/
+  /^(status\w*|info|ring|version|describe\w+|gossipinfo|get\w+|\w+stats|enable\w+|drain|flush|stopdaemon|repair|cleanup|compact|garbagecollect|upgradesstables|(clear|list)?snapshots?)\b/
+const LEAVES = /\b(decommission|remove_?node|assassinate(Endpoint)?)\b/i
 
 export const CASSANDRA_CLIENTS: readonly Client[] = [
   {
@@ -24,6 +25,8 @@ export const CASSANDRA_CLIENTS: readonly Client[] = [
     // A restart turns these on again.
     understands: ({ text, role }) =>
       HARMLESS_COMMAND.test(text) || (role === 'preStop' && text.startsWith('disable')),
-    leaves: /\b(decommission|removenode|assassinate)\b/,
+    leaves: LEAVES,
   },
+  // The management API, Jolokia and ScyllaDB's API take the commands of nodetool over HTTP.
+  { program: /^(curl|wget)$/, understands: ({ text }) => !LEAVES.test(text), leaves: LEAVES },
 ]

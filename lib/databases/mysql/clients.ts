@@ -4,10 +4,11 @@ import { type Client, requestsOf } from '../../discovery/server-config/requests.
 
 /** Statements about data, accounts and plugins, and those that make a server join the others. */
 const HARMLESS =
-  /^(SELECT|SHOW|STATUS|USE|CREATE|ALTER|DROP|RENAME|TRUNCATE|INSERT|REPLACE|UPDATE|DELETE|GRANT|REVOKE|FLUSH|BEGIN|COMMIT|(UN)?LOCK|INSTALL|CLONE|SHUTDOWN|CHANGE (MASTER|REPLICATION SOURCE)|(START|STOP|RESET) (TRANSACTION|GROUP_REPLICATION|REPLICA|SLAVE|MASTER|BINARY LOGS))\b/i
+  /^(SELECT|SHOW|STATUS|USE|CREATE|ALTER|DROP|RENAME|TRUNCATE|INSERT|REPLACE|UPDATE|DELETE|GRANT|REVOKE|FLUSH|ANALYZE|OPTIMIZE|CHECK(SUM)?|PURGE|BEGIN|COMMIT|(UN)?LOCK|INSTALL|CLONE|SHUTDOWN|CHANGE (MASTER|REPLICATION SOURCE)|(START|STOP|RESET) (TRANSACTION|GROUP_REPLICATION|REPLICA|SLAVE|MASTER|BINARY LOGS))\b/i
 /** These turn such a statement into one that changes the cluster, or how it keeps its data. */
 const NOT_HARMLESS =
   /\b(group_replication|asynchronous_connection_failover)_\w+ ?\(|^CREATE .*\bEVENT\b|ENGINE ?=? ?(MyISAM|MEMORY)|READ LOCK|DISABLE INNODB|(SOURCE|MASTER)_DELAY/i
+const ROUTINE = /^[\W\d]*CREATE\b[^;(]*\b(PROCEDURE|FUNCTION|TRIGGER)\b/i
 const OF_SERVER = /(?:\b(?:GLOBAL|PERSIST(?:_ONLY)?) |@@(?:GLOBAL|PERSIST(?:_ONLY)?)\.)/i
 const ASSIGNMENT = /(?:^SET|,) ?(?:\w+ |@@\w+\.)?([\w$]+) ?:?= ?('[^']*'|"[^"]*"|[^,]*)/gi
 /** The settings that decide a failover, or what outlives a crash. */
@@ -17,13 +18,15 @@ const DECIDING =
 export const MYSQL_CLIENTS: readonly Client[] = [
   {
     program: /^(mysql|mariadb)$/,
-    language: { option: /^(-[ABENfnrstv]*e|--execute=?)/, files: /\.sql$/ },
+    language: { option: /^(-[ABENfnrstv]*e|--execute=?)/, files: /\.sql$/, delimit },
     libraries: /\b(pymysql|mysql\.connector|MySQLdb|mysql2)\b/,
-    understands({ text: written }, { setsUpServer }) {
+    understands({ text: written }, { pod, setsUpServer }) {
       const text = written.replace(/^\/\*M?!\d* ?/, '')
       if (!/^SET /i.test(text)) return HARMLESS.test(text) && !NOT_HARMLESS.test(text)
       // A Job runs once, so it may found the group.
-      if (/^SET GLOBAL group_replication_bootstrap_group ?= ?\w+$/i.test(text)) return true
+      const [, founds] =
+        /^SET GLOBAL group_replication_bootstrap_group ?= ?(\w+)$/i.exec(text) ?? []
+      if (founds && (pod.workload.startsWith('Job/') || /^(off|0)$/i.test(founds))) return true
       if (/^SET \$/i.test(text) || /force_members|^SET \w+ \$/i.test(text)) return false
       return setsUpServer || !settingsIn(text).some(([name]) => DECIDING.test(name))
     },
@@ -43,6 +46,18 @@ export const MYSQL_CLIENTS: readonly Client[] = [
     leaves: /\b(remove[_-]?instance|dissolve)\b/i,
   },
 ]
+
+/** Between two DELIMITER lines, the semicolons in the body of a routine end no statement. */
+function delimit(script: string): string {
+  return script.replaceAll(
+    /^\s*DELIMITER +(\S+)\s([^]*?)^\s*DELIMITER +;\s*$/gim,
+    (_all, end: string, block: string) =>
+      block
+        .split(end)
+        .map((one) => (ROUTINE.test(one) ? one.replaceAll(';', ' ') : one))
+        .join(';'),
+  )
+}
 
 /** The names and values that a statement sets for the whole server. */
 export function settingsIn(statement: string): [name: string, value: string][] {

@@ -2,7 +2,7 @@
 import type { Client } from '../../discovery/server-config/requests.ts'
 
 const HARMLESS =
-  /^(SELECT|SHOW|SET|CREATE|ALTER|DROP|TRUNCATE|INSERT|UPDATE|DELETE|GRANT|REVOKE|COMMENT|DO|BEGIN|COMMIT|CHECKPOINT|ANALYZE|VACUUM)\b|^\\(?!i)/i
+  /^(SELECT|SHOW|SET|CREATE|ALTER|DROP|TRUNCATE|INSERT|UPDATE|DELETE|GRANT|REVOKE|COMMENT|DO|BEGIN|COMMIT|CHECKPOINT|ANALYZE|VACUUM|REINDEX|REFRESH)\b|^\\(?!i)/i
 /** What decides a failover or a crash, except `synchronous_commit`, which the rules read from any script. */
 const NOT_HARMLESS =
   /\bALTER SYSTEM (RE)?SET (\W|ALL|synchronous_standby|fsync|full_page|wal_|max_(wal|repl)|primary_|recovery_|hot_standby|default_transaction)|\bUNLOGGED\b|\bpg_(promote|wal_replay_pause)\b/i

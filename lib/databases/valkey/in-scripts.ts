@@ -63,8 +63,7 @@ function asNumber({ value, source }: Fact<string>): Fact<number>[] {
 
 /** Whether a workload sends this to a server while its pods run. A Job that runs once doesn't count. */
 export function keepsSending(workload: Configuration, request: RegExp): boolean {
-  // The name of a CronJob's Job ends with its time.
-  if (workload.hasWorkload(/^Job\/(?!.*-\d{8}$)/)) return false
+  if (workload.hasWorkload(/^Job\//)) return false
   return workload
     .shellCommands('start', 'postStart')
     .filter(({ program, isReached }) => isReached && /^(redis|valkey)-cli\b|^\$/.test(program))

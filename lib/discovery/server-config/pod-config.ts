@@ -282,10 +282,11 @@ function startOf(
     ...scriptOf(words, files, given),
   })
   const start = read('start', [command, args].flatMap(wordsOf))
+  const { exec, httpGet } = lifecycle?.preStop ?? {}
   const scripts = [
     start,
     read('postStart', lifecycle?.postStart?.exec?.command),
-    read('preStop', lifecycle?.preStop?.exec?.command),
+    read('preStop', httpGet ? ['curl', httpGet.path] : exec?.command),
     ...[startupProbe, livenessProbe, readinessProbe].map((one) =>
       read('probe', one?.exec?.command),
     ),

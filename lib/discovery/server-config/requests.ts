@@ -3,7 +3,7 @@ import { posix } from 'node:path'
 import { withoutComments } from './in-text.ts'
 import type { PodConfig, ScriptRole } from './pod-config.ts'
 import { parseScript } from './shell.ts'
-import { invocationOf, isLog } from './shell/programs.ts'
+import { invocationOf, prints } from './shell/programs.ts'
 import type { Binding, Condition, ShellCommand } from './shell/script.ts'
 
 /** A program with which scripts talk to the servers. */
@@ -15,6 +15,8 @@ export interface Client {
     readonly option: RegExp
     /** Matches the names of files with statements. An image may run any that is mounted. */
     readonly files: RegExp
+    /** Rewrites a text so that only its statements end with a semicolon. */
+    readonly delimit?: (text: string) => string
   }
   /** Matches the options that take the next argument as their value. */
   readonly options?: RegExp
@@ -48,7 +50,9 @@ export interface Request {
 type Said = Pick<Request, 'text' | 'when'>
 
 /** They run the command in their last arguments, perhaps as another user. So does `kubectl exec`. */
-const LAUNCHER = /^(sudo|su|runuser|chroot|xargs|trap|retry\w*)$/
+const LAUNCHER = /^(sudo|su|runuser|flock|chroot|xargs|trap|retry\w*)$/
+/** They take the names of programs, and run none. Any other program may be a launcher too. */
+const NAMES_PROGRAMS = /^(for|test|which|type|cp|mv|ln|chmod|install|apk|apt(-get)?|yum|\w*dnf)$/
 const STATEMENT = /(?:'[^']*'|"[^"]*"|\$\$[^]*?\$\$|[^;])+/g
 const VARIABLE = /\$(?:\{(\w+)\}|(\w+))/
 const MAX_VARIANTS = 64
@@ -64,7 +68,7 @@ export function requestsOf(pod: PodConfig, clients: readonly Client[]): Request[
     pod.codeFiles
       .filter(({ name }) => client.language?.files.test(name))
       .flatMap(({ name, text }) =>
-        statementsIn({ text, when: [] }).map((said): Request => {
+        statementsIn({ text, when: [] }, client).map((said): Request => {
           const label = `${firstWordOf(said.text)} in ${name}`.trim()
           return { ...said, client, label, role: 'mounted', isReached: true }
         }),
@@ -81,19 +85,27 @@ interface Around {
 }
 
 function requestsIn(command: ShellCommand, role: ScriptRole, around: Around): Request[] {
-  const { program, args, isCall, isReached } = command
+  const { args, isCall, isReached } = command
   if (isCall) return []
-  const client = around.clients.find((one) => one.program.test(program))
+  // Such as `$(which mysql)`, or `mysql -p${PASSWORD}` from a variable.
+  const isExpanded = command.program.startsWith('$') || !command.words.includes(command.program)
+  const names =
+    isExpanded && command.program.includes('$') && command.program.toLowerCase().match(/\w[\w-]*/g)
+  const clientOf = (name: string): Client | undefined =>
+    around.clients.find((one) => one.program.test(name))
+  const program = (names || []).find(clientOf) ?? command.program
+  const client = clientOf(program)
   if (!client) {
-    return launchedBy(command, around).flatMap((inner) =>
-      requestsIn(inner, program === 'trap' ? 'preStop' : role, around),
-    )
+    // Elsewhere, a client's name without a request is that of a user, a host or a folder.
+    return launchedBy(command, around)
+      .flatMap((inner) => requestsIn(inner, program === 'trap' ? 'preStop' : role, around))
+      .filter(({ text }) => isLauncher(command) || text)
   }
   const operands = args.filter(
     (word, at) => !word.startsWith('-') && !client.options?.test(args[at - 1] ?? ''),
   )
   const said = client.language
-    ? inputOf(command, client.language, around).flatMap(statementsIn)
+    ? inputOf(command, client.language, around).flatMap((one) => statementsIn(one, client))
     : withValues({ text: operands.join(' '), when: [] }, command.variables)
   // The word after an unknown option may be a password.
   const mayBeValue = !client.language && args[args.indexOf(operands[0] ?? '') - 1]?.startsWith('-')
@@ -103,9 +115,13 @@ function requestsIn(command: ShellCommand, role: ScriptRole, around: Around): Re
   })
 }
 
+function isLauncher({ program, args }: ShellCommand): boolean {
+  return LAUNCHER.test(program) || (/^(kubectl|oc)$/.test(program) && args.includes('--'))
+}
+
 function launchedBy(command: ShellCommand, { clients }: Around): ShellCommand[] {
   const { program, args, when } = command
-  if (!LAUNCHER.test(program) && !(/^(kubectl|oc)$/.test(program) && args.includes('--'))) return []
+  if (NAMES_PROGRAMS.test(program) || prints(command)) return []
   const start = args.includes('--') ? args.indexOf('--') + 1 : 0
   const at = args.findIndex(
     (word, index) =>
@@ -116,10 +132,12 @@ function launchedBy(command: ShellCommand, { clients }: Around): ShellCommand[] 
   )
   if (at >= 0) return [{ ...command, ...invocationOf(args.slice(at)) }]
   return args
-    .filter((word) => /\s/.test(word))
+    .filter((word) => isLauncher(command) && /\s/.test(word))
     .flatMap((script) => parseScript(script).commands)
     .map((inner) => Object.assign({}, inner, { when }))
 }
+
+const UNSEEN: Said = { text: undefined, when: [] }
 
 /** The texts that a client gets from its option, a here-document, a file or a pipe. */
 function inputOf(
@@ -138,35 +156,58 @@ function inputOf(
         withValues({ text, when: [] }, variables),
       ),
     )
+  const followed = new Set<string>()
   const ofFile = (path: string): Said[] => {
-    const writers = commands.filter((one) => one !== command && one.redirects.includes(path))
+    if (followed.has(path)) return []
+    followed.add(path)
+    const writers = commands.filter(
+      ({ redirects, sources }) => redirects.includes(path) && !sources.includes(path),
+    )
     if (writers.length > 0) return writers.flatMap(outputOf)
+    const matches = path.includes('*')
+      ? [...pod.filesByPath.keys()].filter((one) => posix.matchesGlob(one, path))
+      : [path]
     // The statements of a mounted file count anyway.
-    const isMounted = pod.codeFiles.some(({ name }) => name === posix.basename(path))
-    return isMounted && files.test(path) ? [] : [{ text: undefined, when: [] }]
+    const isMounted = (one: string): boolean =>
+      files.test(one) && pod.codeFiles.some(({ name }) => name === posix.basename(one))
+    return matches.length > 0 && matches.every(isMounted) ? [] : [UNSEEN]
+  }
+  const readBy = (reader: ShellCommand, named: readonly string[]): Said[] => {
+    const paths = [...named, ...reader.sources].filter((path) => path !== '/dev/null')
+    if (paths.length > 0) return paths.flatMap((word) => pathsOf(word, reader)).flatMap(ofFile)
+    const piped = reader.inputs.filter(
+      (one) => one.isCaptured === reader.isCaptured && one.assignments.length === 0 && !one.isCall,
+    )
+    return piped.length > 0 ? piped.flatMap(outputOf) : [UNSEEN]
   }
   const outputOf = (writer: ShellCommand): Said[] => {
-    const operands = writer.args.filter((word) => !/^-\w+$|^(%s|\\n)+$/.test(word))
-    if (!/^(echo|printf|cat)$/.test(writer.program)) return [{ text: undefined, when: [] }]
-    if (writer.program === 'cat' && operands.length > 0 && writer.redirects.every(isLog))
-      return operands.flatMap(ofFile)
-    const isFormat = writer.program === 'printf' && operands[0] === writer.args[0]
-    const printed = (isFormat ? operands.slice(0, 1) : operands).join(' ').replaceAll('\\n', '\n')
-    const text = [...writer.documents, printed].join('\n')
-    return withValues({ text, when: [writer.when] }, writer.variables)
+    const { program, documents, when, variables } = writer
+    const operands = writer.args.filter((word) => !/^-(-|\w+)$/.test(word))
+    if (!/^(echo|printf|cat|envsubst)$/.test(program)) return [UNSEEN]
+    if (program === 'envsubst' && documents.length === 0) return readBy(writer, [])
+    if (program === 'cat' && documents.length === 0) return readBy(writer, operands)
+    const printed = program === 'printf' ? formatted(operands) : operands.join(' ')
+    const text = [...documents, printed.replaceAll('\\n', '\n')].join('\n')
+    return withValues({ text, when: [when] }, variables)
   }
   const named = args
-    .filter((word) => files.test(word) && !/\s/.test(word))
+    .filter((word) => !/\s/.test(word) && pathsOf(word, command).some((one) => files.test(one)))
     .map((word) => word.replace(/^-.*=/, ''))
-  const paths = [...named, ...(command.text.includes('< ') ? command.redirects : [])].filter(
-    (path) => !isLog(path),
-  )
-  if (given.length > 0) return [...given, ...named.flatMap(ofFile)]
-  if (paths.length > 0) return paths.flatMap(ofFile)
-  const piped = command.inputs.filter(
-    (one) => one.isCaptured === command.isCaptured && one.assignments.length === 0 && !one.isCall,
-  )
-  return piped.length > 0 ? piped.flatMap(outputOf) : [{ text: undefined, when: [] }]
+  return given.length > 0 && named.length === 0 ? given : [...given, ...readBy(command, named)]
+}
+
+/** The variable of a `for` loop stands for each word of its list. */
+function pathsOf(word: string, { variables }: ShellCommand): string[] {
+  const values = variables.filter(({ name }) => word === `$${name}` || word === `\${${name}}`)
+  if (values.length === 0) return [word]
+  return values.flatMap(({ setBy }) => (setBy?.program === 'for' ? setBy.args.slice(2) : word))
+}
+
+/** What `printf` prints. It repeats its format until no argument is left. */
+function formatted([format = '', ...values]: readonly string[]): string {
+  const left = [...values]
+  const text = format.replaceAll(/%[-\d.]*[a-z]/g, () => left.shift() ?? '')
+  return left.length > 0 && left.length < values.length ? text + formatted([format, ...left]) : text
 }
 
 /** One variant for each value that the variables in a text may have. Unknown ones stay as they are. */
@@ -190,9 +231,10 @@ function withValues(
   )
 }
 
-function statementsIn({ text, when }: Said): Said[] {
+function statementsIn({ text, when }: Said, { language }: Client): Said[] {
   if (text === undefined) return [{ text, when }]
-  return (withoutComments(text).match(STATEMENT) ?? [])
+  const code = withoutComments(text)
+  return ((language?.delimit?.(code) ?? code).match(STATEMENT) ?? [])
     .map((one) => one.replaceAll(/\s+/g, ' ').trim())
     .filter((one) => one !== '')
     .map((one) => ({ text: one, when }))

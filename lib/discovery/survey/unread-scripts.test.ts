@@ -3,7 +3,7 @@ import { shownLosses } from '../rules/hazards/shown-losses.ts'
 import { discover } from '../topology/discover.ts'
 import { viewOfObjects } from '../topology/view-of-objects.ts'
 import { aboutScripts } from './unread-scripts.ts'
-import { answersFor, manifest } from './testing/manifests.ts'
+import { answersFor, manifest, object } from './testing/manifests.ts'
 import { assess, type TestObject } from './testing/objects.ts'
 
 const CLEAR = 'no-risk-found'
@@ -52,6 +52,12 @@ test.for([
   ['mysqladmin -h 127.0.0.1 -u root ping', CLEAR],
   ['if ! mysql -h db-0.db STATES | grep -q ONLINE; then FOUND; fi', UNKNOWN],
   ['mysql -e "SET GLOBAL group_replication_bootstrap_group = $(decide)"', UNKNOWN],
+  ['FIRST && printf "SET GLOBAL %s=%d;" group_replication_bootstrap_group 1 | mysql', SECOND],
+  ['client=$(which mysql); FIRST && $client -e "FOUNDING"', SECOND],
+  ['m="mysql -p${PW}"; FIRST && $m -e "FOUNDING"', SECOND],
+  ['FIRST && ${CLIENT:-mysql} -e "FOUNDING"', SECOND],
+  ['FIRST && wait-for db:3306 mysql -e "FOUNDING"', SECOND],
+  ['chown -R mysql /var/lib/mysql; nc -z mysql 3306; which mysqlsh mysql', CLEAR],
   ['mysql -e "RESET MASTER"', UNKNOWN],
   ['mysql -e "SET GLOBAL group_replication_force_members = \'db-0:33061\'"', UNKNOWN],
   ['mysql -e "SELECT group_replication_switch_to_multi_primary_mode()"', UNKNOWN],
@@ -105,6 +111,62 @@ test.for([
   expect(answersFor([ring(), jobOf(script, 'cassandra')])).toEqual([expected])
 })
 
+test.for([
+  ['for f in /files/*.cql; do cqlsh db -f "$f"; done', CLEAR],
+  ['for f in /files/*; do cqlsh db < $f > /tmp/out; done', CLEAR],
+  ['cat /files/*.cql | cqlsh db', CLEAR],
+  ['cqlsh db < /files/a.cql || cqlsh db < /files/a.cql', CLEAR],
+  ['envsubst < /files/a.cql > /tmp/b.cql && cqlsh db -f /tmp/b.cql', CLEAR],
+  ['sed s/3/1/ /files/a.cql > /tmp/b.cql && cqlsh db -f /tmp/b.cql', UNKNOWN],
+  ['for f in /files/*.cql /secret/*.cql; do cqlsh db -f "$f"; done', UNKNOWN],
+  ['cat /files/a.cql | envsubst | cqlsh db', CLEAR],
+  ['curl example.com | envsubst | cqlsh db', UNKNOWN],
+  ['cqlsh db < /secret/b.cql', UNKNOWN],
+  ['cat /files/a.cql - < /secret/b.cql | cqlsh db', UNKNOWN],
+])('a Job that sends files with %j leaves a ring with %s', ([script = '', expected]) => {
+  const container = { ...sh(script), volumeMounts: [{ name: 'file', mountPath: '/files' }] }
+  const file = 'CREATE TABLE shop.a (id int PRIMARY KEY);'
+  const job = manifest('init', 'tools', 1, { kind: 'Job', container, file, fileName: 'a.cql' })
+  expect(answersFor([ring(), job])).toEqual([expected])
+})
+
+test.for([
+  ['CREATE PROCEDURE p() BEGIN DECLARE x INT; IF x THEN SELECT 1; END IF; END//', CLEAR],
+  ['/*!50003 CREATE*/ /*!50003 TRIGGER t BEFORE INSERT ON a BEGIN DO 1; END */ //', CLEAR],
+  ['CREATE PROCEDURE p() BEGIN DO 1; END//\nCALL p()//', UNKNOWN],
+  ['SELECT 1; CALL p()//', UNKNOWN],
+])('a schema that has %j between its DELIMITER lines gets %s', ([routine = '', expected]) => {
+  const file = `USE shop;\nDELIMITER //\n${routine}\nDELIMITER ;\nCOMMIT;`
+  const job = manifest('init', 'tools', 1, { kind: 'Job', file, fileName: 'a.sql' })
+  expect(answersFor([group(':'), job])).toEqual([expected])
+})
+
+function cronJobOf(script: string, suspend = false): TestObject[] {
+  const template = { spec: { containers: [{ name: 'main', image: 'tools', ...sh(script) }] } }
+  const spec = { suspend, jobTemplate: { spec: { template } } }
+  return object('CronJob', 'nightly', { apiVersion: 'batch/v1', spec })
+}
+
+test.for([
+  ['ring', keyspace('1'), 'keyspace-replication'],
+  ['ring', 'nodetool -h db removenode $DOWN', UNKNOWN],
+  ['ring', 'nodetool -h db repair -pr; nodetool -h db garbagecollect', CLEAR],
+  ['group', `${STEPS['FOUND']}`, UNKNOWN],
+  ['group', 'mysqldump mysql > /a; mysql -e "OPTIMIZE TABLE a; PURGE BINARY LOGS TO \'b\'"', CLEAR],
+])('a %s with a CronJob that runs %j gets %s', ([kind, script = '', expected]) => {
+  const database = kind === 'ring' ? ring() : group(':')
+  expect(answersFor([database, cronJobOf(script)])).toEqual([expected])
+  expect(answersFor([database, cronJobOf(script, true)])).toEqual([CLEAR])
+})
+
+test('only a Job runs once, so only a Job may found a group', () => {
+  const container = sh(`${STEPS['FOUND']}`)
+  const founder = manifest('init', 'tools', 1, { kind: 'Deployment', container })
+  expect(answersFor([group(':'), founder])).toEqual([UNKNOWN])
+  const ofCronJob = manifest('init-29000000', 'tools', 1, { kind: 'Job', container })
+  expect(assess(group(':'), ofCronJob)[0]?.doubt).toMatch(/^A start script of CronJob init tells/)
+})
+
 test('the doubt names its place, and no password', () => {
   const postStart = { exec: sh('nodetool -pw hidden --ssl sjk; nodetool --key hidden move') }
   expect(assess(ring({ postStart }))[0]?.doubt).toBe(
@@ -120,11 +182,21 @@ test.for([
   ['[ -e /tmp/last ] && /opt/cassandra/bin/nodetool -h localhost decommission', 'leaves-cluster'],
   ['nodetool $OPTIONS decommission', 'leaves-cluster'],
   ['su cassandra -c "nodetool decommission"', 'leaves-cluster'],
+  ['flock /tmp/lock nice -n 5 nodetool decommission', 'leaves-cluster'],
+  ['tool=$(command -v nodetool); "$tool" decommission', 'leaves-cluster'],
+  ['curl -X POST localhost:8080/api/v0/ops/node/decommission', 'leaves-cluster'],
+  ['wget -qO- localhost:8778/jolokia/exec/db:type=StorageService/removeNode/7', 'leaves-cluster'],
+  ['curl -X POST localhost:8080/api/v0/ops/node/drain', CLEAR],
   ['nodetool disablebinary; nodetool drain', CLEAR],
   ['echo "Never run nodetool decommission here"', CLEAR],
   ['bash /opt/stop.sh', UNKNOWN],
 ])('a ring with the preStop hook %j gets %s', ([script = '', expected]) => {
   expect(answersFor([ring({ preStop: { exec: sh(script) } })])).toEqual([expected])
+})
+
+test('a hook that Kubernetes sends over HTTP counts too', () => {
+  const preStop = { httpGet: { port: 8080, path: '/api/v0/ops/node/decommission' } }
+  expect(answersFor([ring({ preStop })])).toEqual(['leaves-cluster'])
 })
 
 test.for(["trap 'nodetool decommission' TERM", 'end() { nodetool decommission; }; trap end TERM'])(

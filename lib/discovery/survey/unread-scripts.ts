@@ -21,7 +21,7 @@ export function aboutScripts(database: DiscoveredDatabase): string | undefined {
   const others = (clients.length === 0 ? [] : around.fromScripts(namespace, podsIn)).filter(
     ({ workload }) => !own.has(workload) && !workload.startsWith('StatefulSet/'),
   )
-  const isJob = ({ workload }: PodConfig): boolean => workload.startsWith('Job/')
+  const isJob = ({ workload }: PodConfig): boolean => /^(Cron)?Job\//.test(workload)
   const hasClients = (pod: PodConfig): boolean =>
     isJob(pod) &&
     pod.images.some((image) => system?.products.some((product) => product.image.test(image)))

@@ -93,6 +93,9 @@ export const OBJECT_SCHEMAS = {
   }),
 } as const
 
+export const CRON_JOB_SCHEMA = withSpec(
+  z.looseObject({ jobTemplate: some({ spec: some({ template: pod }) }) }),
+)
 export const ROLE_SCHEMA = some({
   rules: list({ apiGroups: names, resources: names, resourceNames: names, verbs: names }),
 })

@@ -1,5 +1,6 @@
 import type {
   KubernetesObject,
+  V1CronJob,
   V1Node,
   V1PersistentVolume,
   V1Pod,
@@ -25,6 +26,8 @@ export interface ClusterView {
   readonly services?: readonly V1Service[]
   /** The ConfigMaps, Deployments and operators' objects of the databases. */
   readonly details?: readonly KubernetesObject[]
+  /** Only of files. In a cluster, the pods of their Jobs stand for them. */
+  readonly cronJobs?: readonly V1CronJob[]
   /** The configurations of admission webhooks. */
   readonly webhooks?: readonly KubernetesObject[]
   /** Only those of files. */

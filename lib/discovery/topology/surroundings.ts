@@ -97,7 +97,7 @@ export class Surroundings {
     )
   }
 
-  /** What `read` finds in the commands and files of all pods of a namespace, those of Jobs too. It is a guess. */
+  /** What `read` finds in the commands and files of all pods of a namespace, those of Jobs and CronJobs too. It is a guess. */
   fromScripts<T>(
     namespace: string,
     read: (all: string, workloads: readonly Configuration[]) => T,
@@ -108,9 +108,17 @@ export class Surroundings {
         const [owner] = metadata?.ownerReferences ?? []
         return `${owner?.kind}/${(owner ?? metadata)?.name}`
       })
-      return [...byOwner.keys()]
-        .toSorted()
-        .map((owner) => this.#configOf(namespace, owner, byOwner.get(owner)?.[0] ?? {}))
+      const templates = new Map<string, V1PodTemplateSpec | undefined>()
+      for (const [owner, [first]] of byOwner) templates.set(owner, first)
+      for (const { metadata, spec } of this.view.cronJobs ?? []) {
+        if (metadata?.namespace === namespace && !spec?.suspend)
+          templates.set(`CronJob/${metadata.name}`, spec?.jobTemplate.spec?.template)
+      }
+      return [...templates.keys()].toSorted().map((owner) => {
+        // The name of a CronJob's Job ends with its time.
+        const name = owner.replace(/^(Job\/.+)-\d{8}$/, 'Cron$1')
+        return this.#configOf(namespace, name, templates.get(owner) ?? {})
+      })
     })
     const found = cached(this.#read, read, () => new Map<string, unknown>())
     // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- only `read` fills its map

@@ -1,4 +1,4 @@
-import type { KubernetesObject } from '@kubernetes/client-node'
+import type { KubernetesObject, V1CronJob } from '@kubernetes/client-node'
 import { z } from 'zod'
 import type { ManifestObject } from '../../cluster/manifests/manifest-object.ts'
 import { isKubernetesOwn } from '../../cluster/manifests/without-nulls.ts'
@@ -6,7 +6,7 @@ import { PreflightError } from '../../base/model/errors.ts'
 import { autoscalerOf, withAutoscaledReplicas } from './autoscalers.ts'
 import { objectOf } from './parts.ts'
 import { isDatabaseKind, resourceOf } from './catalog.ts'
-import { BINDING_SCHEMA, OBJECT_SCHEMAS, ROLE_SCHEMA } from './object-schemas.ts'
+import { BINDING_SCHEMA, CRON_JOB_SCHEMA, OBJECT_SCHEMAS, ROLE_SCHEMA } from './object-schemas.ts'
 import { placeAsOriginal, placePods } from './place-pods.ts'
 import { type Kinds, plannedPods } from './planned-pods.ts'
 import type { ClusterView } from './read-cluster.ts'
@@ -72,11 +72,11 @@ export function viewOfObjects(
       ? [{ object: checked<ManifestObject['object']>(one, schema), origin: one.origin }]
       : []
   })
-  // A role that the API server would refuse grants nothing, and is no reason to doubt a database.
-  const rbac = (kind: string, schema: z.ZodType): KubernetesObject[] =>
-    [kind, `Cluster${kind}`]
+  // A role or a CronJob that the API server would refuse does nothing, and is no reason to doubt a database.
+  const valid = <T extends KubernetesObject>(kinds: readonly string[], schema: z.ZodType): T[] =>
+    kinds
       .flatMap((one) => byKind.get(one) ?? [])
-      .map((one) => copyOf(one))
+      .map((one) => copyOf<T>(one))
       .filter((copy) => schema.safeParse(copy).success)
   const given = {
     sets: all('StatefulSet'),
@@ -86,10 +86,11 @@ export function viewOfObjects(
     details: [
       ...all('ConfigMap'),
       ...all('Deployment'),
-      ...rbac('Role', ROLE_SCHEMA),
-      ...rbac('RoleBinding', BINDING_SCHEMA),
+      ...valid(['Role', 'ClusterRole'], ROLE_SCHEMA),
+      ...valid(['RoleBinding', 'ClusterRoleBinding'], BINDING_SCHEMA),
       ...custom.map(({ object }) => object),
     ],
+    cronJobs: valid<V1CronJob>(['CronJob'], CRON_JOB_SCHEMA),
     webhooks: WEBHOOK_KINDS.flatMap((kind) => byKind.get(kind) ?? []).map((one) =>
       checked(one, webhooksSchema),
     ),

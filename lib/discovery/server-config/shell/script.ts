@@ -21,6 +21,8 @@ export interface ShellCommand extends Invocation {
   readonly assignments: readonly Assignment[]
   /** The files that it is redirected from or to. */
   readonly redirects: readonly string[]
+  /** Those of them that it reads. */
+  readonly sources: readonly string[]
   /** Its here-documents. */
   readonly documents: readonly string[]
   /** The values that the variables in it may have. */

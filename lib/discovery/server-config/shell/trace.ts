@@ -80,10 +80,11 @@ export class Trace {
     const { words, prefix = [], redirects = [] } = simple
     const { names, changed } = expansionsIn([...prefix, ...words, ...redirects])
     const values = [...names].map((name) => place.scope.get(name, this.here))
-    const targets = (type: string): string[] =>
+    const targets = (type: string, operator = ''): string[] =>
       redirects.flatMap((one) => {
         const target = one.type === 'HereDoc' ? one.body : one.target
-        return one.type === type && target ? [this.valueOf(target, place)] : []
+        const isWanted = one.type === type && one.operator.startsWith(operator)
+        return isWanted && target ? [this.valueOf(target, place)] : []
       })
     const call = [...names].some((name) => /^[1-9@*]/.test(name)) ? place.frame.call : undefined
     const command: Step['command'] = {
@@ -94,6 +95,7 @@ export class Trace {
       text: textOfCommand(simple),
       assignments: [...prefix, ...words].flatMap((node) => this.#assignmentsOf(node, place)),
       redirects: targets('Redirect'),
+      sources: targets('Redirect', '<'),
       documents: [...targets('HereDoc').map(withoutComments), ...targets('HereString')],
       variables: values.flat(),
       inputs: [
