@@ -31,8 +31,8 @@ export async function eksTarget(options: EksTargetOptions): Promise<Target> {
     kind: 'eks',
     rules: options.rules ?? DEFAULT_RULES,
     lockKey: `cluster ${cluster.kubeconfig.getCurrentCluster()?.server ?? kubeconfig}`,
-    start: ({ onStep }) =>
-      reachTarget(context, onStep, async () => ({
+    start: (how) =>
+      reachTarget(context, how, async () => ({
         ...(await describeEks({ ...options, kubeconfig, context })),
         owned: false,
         stop: () => Promise.resolve(),

@@ -1,7 +1,10 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { createServer } from 'node:http'
 import { tmpdir } from 'node:os'
 import { delimiter, join, relative } from 'node:path'
 import { afterAll, afterEach, expect, test, vi } from 'vitest'
+import { closeServer, listenOnLoopback } from '../../base/std/testing/listen.ts'
+import { kubeconfigFor } from '../kube/testing/api-server.ts'
 import { kubeconfigTarget, needContext } from './kubeconfig.ts'
 
 const dir = mkdtempSync(join(tmpdir(), 'zonefall-target-'))
@@ -36,4 +39,15 @@ test('without credentials a target is refused with the words of the command that
     message: 'The command sh, which gives the credentials, failed: The SSO session has expired.',
     hint: expect.stringContaining('Log in again'),
   })
+})
+
+test('an interrupt ends the wait for a silent API server', async () => {
+  const interrupt = new AbortController()
+  const silent = createServer(() => interrupt.abort(new Error('Interrupted.')))
+  const kubeconfig = join(dir, 'silent')
+  writeFileSync(kubeconfig, kubeconfigFor(await listenOnLoopback(silent), 'c'))
+  const target = await kubeconfigTarget({ kubeconfig, context: 'c', namespace: 'x' })
+  const starting = target.start({ onStep: () => undefined, signal: interrupt.signal })
+  await expect(starting).rejects.toThrow('Interrupted.')
+  await closeServer(silent)
 })

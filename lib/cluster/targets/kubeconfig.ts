@@ -39,8 +39,8 @@ export async function kubeconfigTarget(options: KubeconfigTargetOptions): Promis
     kind: 'kubeconfig',
     rules: options.rules ?? DEFAULT_RULES,
     lockKey: `cluster ${cluster.kubeconfig.getCurrentCluster()?.server ?? kubeconfig}`,
-    start: ({ onStep, podRules }) =>
-      reachTarget(context, onStep, async () => {
+    start: ({ podRules, ...how }) =>
+      reachTarget(context, how, async () => {
         const found = await describeCluster(kubeconfig, context)
         const { zones, kubernetesVersion, clusterUid, operators } = found
         const outage = await whyNoRootPods(cluster, options.namespace, { ...podRules, zones })

@@ -1,5 +1,6 @@
 import type { SafetyRules } from '../../base/model/safety-rules.ts'
 import type { TargetDescription } from '../../base/model/target.ts'
+import { unlessAborted } from '../../base/std/deadline.ts'
 import type { PodRules } from '../manifests/own-pod.ts'
 
 /** One step of bringing a target up or down, as the screen shows it. */
@@ -68,7 +69,7 @@ export interface StartedTarget {
 /** Connects to an existing cluster, and reports that as a step. */
 export async function reachTarget(
   context: string,
-  onStep: StartOptions['onStep'],
+  { onStep, signal }: Pick<StartOptions, 'onStep' | 'signal'>,
   reach: () => Promise<StartedTarget>,
 ): Promise<StartedTarget> {
   const startedMs = performance.now()
@@ -76,7 +77,7 @@ export async function reachTarget(
   const elapsed = () => ({ elapsedMs: Math.round(performance.now() - startedMs) })
   onStep({ ...step, state: 'begin' })
   try {
-    const started = await reach()
+    const started = await unlessAborted(reach(), signal)
     onStep({ ...step, state: 'end', ...elapsed() })
     return started
   } catch (error) {
