@@ -132,7 +132,7 @@ export const CONDITIONS: Readonly<Record<string, Condition>> = {
     arrange: aws({ script: { answers: { GetRole: awsError('NoSuchEntity', 'There is none') } } }),
     run: { faults: ['power-cut'] },
     says: /IAM role zonefall-heal does not exist\. AWS needs it to end power-cut if/,
-    todo: /docs\/eks\.md/,
+    todo: /docs\/start\/eks\.md/,
   },
   'a role that may not end a fault on these nodes': {
     arrange: aws({
@@ -144,7 +144,7 @@ export const CONDITIONS: Readonly<Record<string, Condition>> = {
     }),
     run: { faults: ['power-cut'] },
     says: /role zonefall-heal may not call ec2:StartInstances on arn:aws:ec2:us-east-1:0+:instance\/i-/,
-    todo: /with the policy for this cluster\. .* docs\/eks\.md/,
+    todo: /with the policy for this cluster\. .* docs\/start\/eks\.md/,
   },
   'a KMS key that EC2 may not use': {
     arrange: aws({
