@@ -1,4 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises'
+import { InconclusiveError } from '../../../base/model/errors.ts'
 import { NOTICE } from '../../../base/model/timeline.ts'
 import { messageOf } from '../../../base/std/message-of.ts'
 import { ZONE_LABEL } from '../../../cluster/kube/volume-affinity.ts'
@@ -19,7 +20,7 @@ interface Limits {
 
 /**
  * Cordons the nodes in scope that join a cordoned zone. Otherwise the zone would be open again as
- * soon as its group grows or replaces a node.
+ * soon as its group grows or replaces a node. If a node may have stayed open, the scenario is unknown.
  *
  * @returns the effect, whose list of changes grows, so that the heal opens the new nodes too
  */
@@ -37,6 +38,12 @@ export function keepZoneClosed<Effect extends FaultEffect>(
   // The planned nodes stay open if somebody opens them: that person wants the fault to end.
   const known = new Set(touches)
   const tell = (text: string): void => run.timeline.emit({ kind: NOTICE, text })
+  const spoil = (what: string, error: unknown): void => {
+    if (over.aborted) return
+    const text = `${what} ${messageOf(error)}`
+    tell(text)
+    context.control.spoil?.(new InconclusiveError(text, { cause: error }))
+  }
 
   const close = async (name: string): Promise<void> => {
     await refuse()
@@ -56,17 +63,17 @@ export function keepZoneClosed<Effect extends FaultEffect>(
       known.add(`node/${name}`)
       if (!inScope.some(({ nodes }) => nodes.some((node) => node.name === name))) continue
       await close(name).catch((error: unknown) =>
-        tell(`The new node ${name} of the zone ${zone} stays open. ${messageOf(error)}`),
+        spoil(`The new node ${name} of the zone ${zone} stays open.`, error),
       )
     }
   }
   const keepClosing = async (): Promise<void> => {
-    while (await delay(INTERVAL_MS, true, { signal: over }).catch(() => false)) {
-      // The next round looks again.
-      await closeNew().catch(() => undefined)
-    }
+    while (await delay(INTERVAL_MS, true, { signal: over }).catch(() => false)) await closeNew()
   }
-  const closing = keepClosing()
+  // The clients have already repeated their requests, so an error here is a lasting one.
+  const closing = keepClosing().catch((error: unknown) =>
+    spoil(`New nodes of the zone ${zone} may stay open.`, error),
+  )
   context.atEnd(() => closing)
   return { ...effect, changes }
 }
