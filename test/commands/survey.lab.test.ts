@@ -127,7 +127,7 @@ test('names what a zone takes down, and needs the rights to list five kinds', as
   expect({ code, stderr }).toEqual({ code: 0, stderr: '' })
   expect(stdout).toMatch(/default\/heap +etcd +2 ! +1 +- +at risk: majority-in-one-zone\n/)
   expect(stdout).toMatch(/default\/spread +etcd +1 +1 +1 +no risk found\n/)
-  expect(stdout).toContain('Not seen, for lack of rights: services')
+  expect(stdout).toContain('Not seen, for lack of permissions: services')
 })
 
 test('tells what is unknown without a right, and goes on', async () => {

@@ -21,7 +21,7 @@ export async function findForInit(
   const { namespace } = found.pods
   if (namespace === CONSENT.namespace) {
     throw new PreflightError(
-      `Runs with rights in the namespace of ${found.name} could change their own consent.`,
+      `Runs with permissions in the namespace of ${found.name} could change their own consent.`,
     )
   }
   if (namespace === runsNamespace) {

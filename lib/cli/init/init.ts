@@ -132,7 +132,7 @@ export async function init(flags: InitFlags): Promise<void> {
   }
   if (!createsContext) {
     console.log(
-      `Runs will act as the user of context ${context}. With --admin-context, they get a context with only the rights below.`,
+      `Runs will act as the user of context ${context}. With --admin-context, they get a context with only the permissions below.`,
     )
   }
   const admin = found.mayConsent ? found.description.context : 'ADMIN_CONTEXT'

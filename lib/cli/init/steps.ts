@@ -38,7 +38,7 @@ export function nextSteps(facts: StepFacts): string {
   const steps: Step[] = [
     ...(account ? roleSteps(facts, account) : []),
     [
-      `An administrator of the cluster gives the group zonefall its rights, for runs in the namespace ${namespace}:`,
+      `An administrator of the cluster gives the group zonefall its permissions, for runs in the namespace ${namespace}:`,
       sh`kubectl --context ${adminContext} apply -f ${INIT_FILES.rbac}` + kubeconfig,
     ],
     [

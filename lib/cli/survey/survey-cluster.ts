@@ -69,6 +69,6 @@ export function missingRight(context: string, kinds: readonly string[]): Preflig
   const so = unknown.length === 0 ? '' : `, so it is unknown ${unknown.join('; and ')}`
   return new PreflightError(
     `The user of context ${context} may not list ${kinds.join(' and ')}${so}.`,
-    { hint: `This role has all rights that a survey needs: ${ROLE}` },
+    { hint: `This role has all permissions that a survey needs: ${ROLE}` },
   )
 }

@@ -304,7 +304,7 @@ function notesText(found: readonly Found[]): string[] {
 function unseenText({ notRead }: Survey): string[] {
   if (notRead.length === 0) return []
   return paragraph(
-    `Not seen, for lack of rights: ${notRead.map((kind) => `${kind} (${unseenWithout(kind)})`).join(', ')}.`,
+    `Not seen, for lack of permissions: ${notRead.map((kind) => `${kind} (${unseenWithout(kind)})`).join(', ')}.`,
     '',
   )
 }

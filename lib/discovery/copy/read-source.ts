@@ -125,7 +125,7 @@ export function mayNotList(
   return new PreflightError(
     `The user of context ${context} may not list ${resources.join(', ')}.`,
     {
-      hint: `${ownFile('docs/guides/copy.md')} has a role with the rights that a copy needs.`,
+      hint: `${ownFile('docs/guides/copy.md')} has a role with the permissions that a copy needs.`,
     },
   )
 }

@@ -132,7 +132,7 @@ function explained<T>(what: string, reading: Promise<T>): Promise<T> {
   return reading.catch((cause: unknown) => {
     throw new PreflightError(`The run can't read ${what}: ${explainApiError(cause)}`, {
       cause,
-      hint: "It needs the rights to get Services and to list pods in the application's namespace.",
+      hint: "It needs the permissions to get Services and to list pods in the application's namespace.",
     })
   })
 }

@@ -20,13 +20,13 @@ export async function judgeRights(
   const { context } = cluster
   const { text } = explainMissing(first)
   const count = missing.reduce((sum, { verbs }) => sum + verbs.length, 0)
-  const all = others.length === 0 ? '' : `, and lacks ${count} rights in total that a run uses`
+  const all = others.length === 0 ? '' : `, and lacks ${count} permissions in total that a run uses`
   return [
     {
       check: 'rights',
       text: `The user of context ${context} ${text}${all}.`,
       todo: existing[0]
-        ? `${init} writes the rights, for an administrator to apply.`
+        ? `${init} writes the permissions, for an administrator to apply.`
         : `kubectl --context ADMIN_CONTEXT apply -f ${shellWord(ownFile('manifests/access/rbac-one-namespace.yaml'))}, run by an administrator, grants them in one namespace. Then add --namespace zonefall-runs; npx zonefall doctor names every rule.`,
     },
   ]

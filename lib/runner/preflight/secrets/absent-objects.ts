@@ -67,7 +67,7 @@ export function withPlainObjects(
       const change = `A class with the default priority stands in for the PriorityClass ${name}. The answer doesn't prove which pods preempt which.`
       return [{ object: { ...object, value: 0 }, change }]
     }
-    const change = `An account with only the rights that the manifests grant stands in for the ServiceAccount ${name}. The answer doesn't cover what needs its other rights or its AWS role.`
+    const change = `An account with only the permissions that the manifests grant stands in for the ServiceAccount ${name}. The answer doesn't cover what needs its other permissions or its AWS role.`
     return kind === 'ServiceAccount' ? [{ object, change }] : []
   })
   return {

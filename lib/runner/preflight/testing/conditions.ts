@@ -181,7 +181,7 @@ export const CONDITIONS: Readonly<Record<string, Condition>> = {
   },
   'a user of the cluster who may only look': {
     run: { user: 'reader' },
-    says: /user of context staging may not create, delete namespaces .* lacks \d+ rights in total/,
+    says: /user of context staging may not create, delete namespaces .* lacks \d+ permissions in total/,
     todo: /^kubectl --context ADMIN_CONTEXT apply -f manifests\/access\/rbac-one-namespace\.yaml, .* --namespace zonefall-runs/,
   },
   'production by the context’s name': {
