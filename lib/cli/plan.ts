@@ -57,7 +57,7 @@ export function planText(plan: Plan, flags: ChartFlags & QuickFlag = {}): string
       : []),
     ...plan.creates.map((object) => `  ${objectText(object)}`),
     ...(plan.creates.some(({ name }) => name.includes(`-${FUTURE_RUN_ID.slice(-4)}`))
-      ? [`  (${FUTURE_RUN_ID}: the run's id)`]
+      ? [`  (${FUTURE_RUN_ID.slice(-4)} stands for the end of the run's id)`]
       : []),
     ...(plan.unjudged.length > 0
       ? [

@@ -128,7 +128,7 @@ export function notesOnMissingDatabases(selected: readonly ScenarioInfo[]): stri
     .filter((name) => !databaseOf(name))
     .map(
       (name) =>
-        `The setup ${name} has no manifests, so its scenarios can't ask for a database. To give it one, set databases.${name} in zonefall.config.ts.`,
+        `The setup ${name} has no manifests, so its scenarios can't ask for a database. If they need one, move their file into the folder of a database, such as scenarios/cassandra/, or set databases.${name} in zonefall.config.ts.`,
     )
 }
 
