@@ -48,15 +48,25 @@ function statOf(path: string): number[] {
   }
 }
 
-/** The resident memory of a process and of each of its descendants. */
-function residentBytes(root: number): number[] {
+/** A process's share of the resident memory, in which a page of several processes counts once. */
+function proportionalBytes(pid: number): number {
+  try {
+    const rollup = readFileSync(`/proc/${pid}/smaps_rollup`, 'utf8')
+    return Number(/^Pss: +(\d+)/m.exec(rollup)?.[1] ?? 0) * 1024
+  } catch {
+    return 0
+  }
+}
+
+/** A process and each of its descendants, with their resident memory. */
+function familyOf(root: number): { pid: number; bytes: number }[] {
   const all = globSync('/proc/[0-9]*/stat').map((path) => {
     const stat = statOf(path)
     return { pid: Number(path.split('/')[2]), parent: stat[1], bytes: (stat[21] ?? 0) * 4096 }
   })
   const family = all.filter(({ pid }) => pid === root)
   for (const { pid } of family) family.push(...all.filter(({ parent }) => parent === pid))
-  return family.map(({ bytes }) => bytes)
+  return family
 }
 
 function childrenCpuSeconds(): number {
@@ -80,9 +90,11 @@ async function measure(
   const child = spawn(process.execPath, [join(checkout, 'lib/cli/main.ts'), ...args, ...way], {
     cwd,
   })
-  let [together, largest] = [0, 0]
+  let [together, largest, proportional] = [0, 0, 0]
   const sampler = setInterval(() => {
-    const each = residentBytes(child.pid ?? -1)
+    const family = familyOf(child.pid ?? -1)
+    const each = family.map(({ bytes }) => bytes)
+    proportional = Math.max(proportional, sum(family.map(({ pid }) => proportionalBytes(pid))))
     together = Math.max(together, sum(each))
     largest = Math.max(largest, ...each)
   }, 500)
@@ -102,7 +114,7 @@ async function measure(
     `${requests.filter(({ url }) => url.searchParams.get('command') === 'df').length} of them df`,
     `${megabytes(sum(requests.map(({ bytes }) => bytes)))} of JSON`,
     `${(childrenCpuSeconds() - cpuBefore).toFixed(1)} s of CPU`,
-    `${megabytes(together)} in all processes`,
+    `${megabytes(together)} in all processes (PSS ${megabytes(proportional)})`,
     `${megabytes(largest)} in the largest`,
   ]
   console.log(`  ${title}: ${figures.join(', ')}`)

@@ -56,6 +56,8 @@ export class ScenarioWorker {
         env: {
           // With this cache, vitest and the clients are compiled once, not in every run.
           NODE_COMPILE_CACHE: compileCacheFolder(),
+          // By default, glibc gives each of V8's threads memory of its own, and keeps it.
+          MALLOC_ARENA_MAX: '1',
           ...cleanEnvironment(),
           ...this.#sharing.env,
           [RUN_DIR_VARIABLE]: options.dir,
