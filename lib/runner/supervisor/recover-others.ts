@@ -9,7 +9,7 @@ import type { SuperviseOptions } from './supervise-options.ts'
 import { readRunFolders } from '../run/run-folders.ts'
 
 type Options = Pick<SuperviseOptions, 'out' | 'target' | 'interrupts'> & {
-  readonly reporter: Pick<Reporter, 'message'>
+  readonly reporter: Pick<Reporter, 'message' | 'step'>
 }
 
 /**
@@ -67,6 +67,9 @@ export async function undoRuns(
   lease?: RunLease,
 ): Promise<void> {
   for (const run of runs) {
+    // This can take minutes, as when Kubernetes waits before it takes a volume off a lost node.
+    const step = { id: 'recover', text: `Undo what run ${run.file.runId} has left` }
+    reporter.step({ ...step, state: 'begin' })
     const { text, outcome, hint } = await recoverRun(run, {
       holdsLockOf: target.lockKey,
       ...(lease ? { lease } : {}),
@@ -74,6 +77,7 @@ export async function undoRuns(
       signal: interrupts.second,
       tell: (said) => reporter.message(said),
     })
+    reporter.step({ ...step, state: outcome === 'undone' || outcome === 'gone' ? 'end' : 'fail' })
     reporter.message(text)
     interrupts.first.throwIfAborted()
     if (outcome === 'refused') throw new PreflightError(text, hint === undefined ? {} : { hint })

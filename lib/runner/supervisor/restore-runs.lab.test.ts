@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import type { Reporter } from '../../report/reporter.ts'
 import { orAbsent } from '../../cluster/kube/client/cluster.ts'
 import { cordon } from '../../cluster/kube/cordon.ts'
 import {
@@ -97,14 +98,18 @@ async function recover(folder: string): Promise<Recovery> {
 }
 
 /** Does what a new run does before its preflight checks. */
-async function recoverForNextRun(folder: string, kind: Kind = 'kubeconfig'): Promise<string[]> {
+async function recoverForNextRun(
+  folder: string,
+  kind: Kind = 'kubeconfig',
+  step: Reporter['step'] = () => undefined,
+): Promise<string[]> {
   const { kubeconfig, context, cluster } = api
   const target = await kubeconfigTarget({ kubeconfig, context, namespace: 'default' })
   const interrupts = new Interrupts()
   const signal = interrupts.first
   const started = await target.start({ onStep: () => undefined, signal })
   const told: string[] = []
-  const reporter = { message: (text: string): void => void told.push(text) }
+  const reporter = { step, message: (text: string): void => void told.push(text) }
   const options = { out: join(out, folder), reporter, target, interrupts }
   const description = { ...started.description, kind }
   await recoverRecorded({ ...started, description }, new RunLease(cluster), options)
@@ -197,9 +202,14 @@ test.for([
 
 test('on the lab, the next run undoes a dead one from another folder', async () => {
   await cordonIn(await startRun('lab, first', false, 'lab'), 'node-b', 'lab')
-  expect(await recoverForNextRun('lab, second', 'lab')).toEqual([
+  const steps: string[] = []
+  const step: Reporter['step'] = ({ state, text }) => void steps.push(`${state}: ${text}`)
+  expect(await recoverForNextRun('lab, second', 'lab', step)).toEqual([
     `Run ${RUN_ID}: 1 changes were undone.`,
   ])
+  expect(steps).toEqual(
+    ['begin', 'end'].map((state) => `${state}: Undo what run ${RUN_ID} has left`),
+  )
   expect(await isCordoned('node-b')).toBe(false)
   expect(await RunRecord.list(api.cluster, 'lab')).toEqual({ records: [], unreadable: [] })
   expect(await recover('lab, first')).toMatchObject({
