@@ -1,15 +1,22 @@
 import { expect, test } from 'vitest'
 import { nodeProblems } from './steady-state.ts'
 
-test('a cordon since the start of the run counts, except on nodes of others', () => {
-  const key = 'eks.amazonaws.com/nodegroup'
-  const cordoned = ['chaos', 'web'].map((group) => ({
-    metadata: { name: `node-${group}`, labels: { [key]: group } },
-    spec: { unschedulable: true },
-  }))
-  const label = { key, values: ['chaos'] }
-  const scope = { nodeGroups: ['chaos'], maxBlastRadius: 10, label }
-  const problems = ['Node node-chaos is cordoned.']
-  expect(nodeProblems(cordoned, { before: {}, target: { scope } })).toEqual(problems)
-  expect(nodeProblems(cordoned, { before: {}, target: {} })).toHaveLength(2)
-})
+const MARK = { 'zonefall.io/cordoned-by': 'a run' }
+const PODS = [{ spec: { nodeName: 'of-database', containers: [] } }]
+
+test.for([
+  ['spare', {}, true, 'schedulable', false],
+  ['spare', {}, false, 'cordoned', false],
+  ['spare', MARK, true, 'schedulable', true],
+  ['of-database', {}, true, 'schedulable', true],
+  ['of-database', {}, true, 'cordoned', false],
+  ['of-database', {}, false, 'cordoned', false],
+] as const)(
+  'node %s with %j, cordoned: %s, at first %s, is a problem: %s',
+  ([name, annotations, unschedulable, atFirst, isProblem]) => {
+    const node = { metadata: { name, annotations }, spec: { unschedulable } }
+    expect(nodeProblems([node], PODS, { before: { Node: { [name]: atFirst } } })).toEqual(
+      isProblem ? [`Node ${name} is cordoned.`] : undefined,
+    )
+  },
+)

@@ -2,9 +2,8 @@ import type { V1Node, V1Pod } from '@kubernetes/client-node'
 import { existingPods } from '../../../discovery/existing/existing-pods.ts'
 import type { Run } from '../../run/run.ts'
 import { InconclusiveError } from '../../../base/model/errors.ts'
-import { inScope } from '../../../cluster/manifests/transform/in-scope.ts'
+import { isMarked } from '../../../cluster/kube/cordon.ts'
 import { isPodReady } from '../../../cluster/kube/pod-state.ts'
-import { isSelected } from '../../../cluster/kube/volume-affinity.ts'
 import { until, WaitTimeoutError } from '../../../base/std/poll.ts'
 import { formatDuration } from '../../../base/std/text.ts'
 import { incompleteOldJobs } from '../copy/old-jobs.ts'
@@ -16,7 +15,7 @@ import type { Database } from '../database.ts'
 
 /**
  * Proves the state that every scenario starts from: all pods are Ready, the database says that it
- * is well, and the cluster's nodes are as schedulable as at the start of the run.
+ * is well, and no new cordon is in its way.
  *
  * @throws InconclusiveError when that isn't reached, because a fault would then prove nothing
  */
@@ -53,7 +52,7 @@ export async function findProblems(
   const { run } = context
   return (
     (await readinessProblems(run, deployment)) ??
-    nodeProblems((await run.cluster.core.listNode()).items, run) ??
+    nodeProblems((await run.cluster.core.listNode()).items, await deployment.pods(), run) ??
     (await deployment.database.problems(context, deployment))
   )
 }
@@ -93,23 +92,21 @@ async function podProblems(deployment: Deployment): Promise<string[] | undefined
 }
 
 /**
- * The nodes that were cordoned or opened since the start of the run. Those out of scope don't
- * count, because others may cordon them at any time.
+ * The nodes that were cordoned since the start of the run, by a fault or under a pod of the
+ * database. Others may cordon or open any other node at any time.
  */
 export function nodeProblems(
   nodes: readonly V1Node[],
-  { before, target }: Pick<Run, 'before'> & { readonly target: Pick<Run['target'], 'scope'> },
+  pods: readonly V1Pod[],
+  { before }: Pick<Run, 'before'>,
 ): string[] | undefined {
-  const pod = { spec: { containers: [], ...inScope({}, target.scope) } }
   return orNone(
     nodes.flatMap((node) => {
-      if (!isSelected(node, pod)) return []
-      const { metadata, spec } = node
-      const name = metadata?.name ?? '?'
+      const name = node.metadata?.name ?? '?'
       const was = before['Node']?.[name]?.startsWith('cordoned') ?? false
-      const is = spec?.unschedulable === true
-      if (was === is) return []
-      return [`Node ${name} ${is ? 'is cordoned' : 'is no longer cordoned'}.`]
+      if (was || node.spec?.unschedulable !== true) return []
+      const counts = isMarked(node) || pods.some(({ spec }) => spec?.nodeName === name)
+      return counts ? `Node ${name} is cordoned.` : []
     }),
   )
 }
