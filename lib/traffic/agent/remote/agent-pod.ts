@@ -1,4 +1,4 @@
-import type { V1ConfigMap, V1Pod } from '@kubernetes/client-node'
+import type { V1ConfigMap, V1Node, V1Pod, V1PreferredSchedulingTerm } from '@kubernetes/client-node'
 import { AGENT_ROLE, ROLE_LABEL } from '../../../base/model/run-label.ts'
 import { LOGIN_FOLDER, type SecretProjection } from '../../driver/login/login-files.ts'
 import { NODE_IMAGE } from '../../../cluster/manifests/root-pod.ts'
@@ -22,6 +22,8 @@ export interface AgentPlace extends PodRules {
   readonly name: string
   readonly configMap: string
   readonly zone: Zone
+  /** The zone's nodes as they are now, if the agent should avoid those that are out of service. */
+  readonly nodes?: readonly V1Node[]
   readonly labels: Readonly<Record<string, string>>
   /** The Secrets with the client's login; empty if it needs none. */
   readonly login: readonly SecretProjection[]
@@ -51,6 +53,7 @@ export function agentConfigMap(
 export function agentPod(place: AgentPlace): V1Pod {
   const { name, configMap, zone, labels, login, args = ['serve', '/agent/state'] } = place
   const hasLogin = login.length > 0
+  const preferred = leastTainted(place.nodes ?? [])
   return ownPod(
     { name, labels: { ...labels, ...AGENT_LABELS } },
     {
@@ -64,6 +67,9 @@ export function agentPod(place: AgentPlace): V1Pod {
               matchFields: [{ key: 'metadata.name', operator: 'In', values: [node.name] }],
             })),
           },
+          ...(preferred.length > 0 && {
+            preferredDuringSchedulingIgnoredDuringExecution: preferred,
+          }),
         },
       },
       tolerations: [{ operator: 'Exists' }],
@@ -120,4 +126,21 @@ export function agentPod(place: AgentPlace): V1Pod {
     },
     place,
   )
+}
+
+/**
+ * An agent tolerates every taint, and the scheduler likes empty nodes. So it would choose a node that
+ * is being drained or removed. Such a node has more taints than the others of its zone.
+ */
+function leastTainted(nodes: readonly V1Node[]): V1PreferredSchedulingTerm[] {
+  const taintsOf = ({ spec }: V1Node): number => spec?.taints?.length ?? 0
+  const fewest = Math.min(...nodes.map(taintsOf))
+  return nodes
+    .filter((node) => taintsOf(node) === fewest)
+    .map(({ metadata }) => ({
+      weight: 100,
+      preference: {
+        matchFields: [{ key: 'metadata.name', operator: 'In', values: [metadata?.name ?? ''] }],
+      },
+    }))
 }

@@ -13,6 +13,7 @@ import { bundleAgent, type BundledDatabase } from '../bundle.ts'
 import { agentConfigMap, agentPod } from './agent-pod.ts'
 import { AgentFollower } from './follow-agent.ts'
 import { RemoteAgent } from './remote-agent.ts'
+import { readNodes } from '../../../cluster/kube/node-state.ts'
 import { AgentUnreachable, despiteDrops, reachAgent } from './transport.ts'
 import type { PodRules } from '../../../cluster/manifests/own-pod.ts'
 
@@ -279,11 +280,14 @@ async function bringUp(
 ): Promise<RemoteAgent> {
   const { cluster, namespace, labels, pulls, ownPods, access, events, runNowNs } = options
   const { name: pod, zone } = place
+  const names = zone.nodes.map(({ name }) => name)
+  const nodes = names.length > 1 ? await readNodes(cluster, names) : []
   await create(options, 'Pod', pod, () =>
     cluster.core.createNamespacedPod({
       namespace,
       body: agentPod({
         ...place,
+        nodes,
         labels: { ...access?.clientLabels, ...labels },
         pulls,
         ownPods,

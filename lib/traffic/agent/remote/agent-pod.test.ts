@@ -1,0 +1,22 @@
+import { expect, test } from 'vitest'
+import { agentPod } from './agent-pod.ts'
+
+function preferredOf(taintsByNode: Record<string, readonly string[]>): unknown {
+  const nodes = Object.entries(taintsByNode).map(([name, keys]) => ({
+    metadata: { name },
+    spec: { taints: keys.map((key) => ({ key, effect: 'NoSchedule' })) },
+  }))
+  const zone = { name: 'a', nodes: [] }
+  const { spec } = agentPod({ name: 'agent', configMap: 'c', zone, nodes, labels: {}, login: [] })
+  return spec?.affinity?.nodeAffinity?.preferredDuringSchedulingIgnoredDuringExecution?.map(
+    ({ preference }) => preference.matchFields?.[0]?.values?.join(),
+  )
+}
+
+test.for([
+  [{ leaving: ['ToBeDeletedByClusterAutoscaler'], one: [], other: [] }, ['one', 'other']],
+  [{ cordoned: ['dedicated', 'node.kubernetes.io/unschedulable'], open: ['dedicated'] }, ['open']],
+  [{}, undefined],
+] as const)('of the nodes %j, an agent prefers %j', ([nodes, preferred]) => {
+  expect(preferredOf(nodes)).toEqual(preferred)
+})
