@@ -88,6 +88,7 @@ export async function disturb(
       log(`end ${one.kind}: ${(await carryOut(one)).trim()}`)
       result.done.push(one)
     } catch (error) {
+      log(`failed ${one.kind}: ${String(error)}`)
       result.errors.push(`The test could not carry out ${name}: ${String(error)}`)
     }
   }

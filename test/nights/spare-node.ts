@@ -1,3 +1,4 @@
+import { setTimeout as delay } from 'node:timers/promises'
 import {
   SetDesiredCapacityCommand,
   TerminateInstanceInAutoScalingGroupCommand,
@@ -7,7 +8,11 @@ import { type Administrator, instanceOf, isReady, RUNS_NAMESPACE } from './admin
 import type { NodeChange } from './schedule.ts'
 
 /** Cluster Autoscaler closes a node with this taint before it removes the node. */
-const CLOSED = 'ToBeDeletedByClusterAutoscaler:NoSchedule'
+const CLOSING = 'ToBeDeletedByClusterAutoscaler'
+const CLOSED = `${CLOSING}:NoSchedule`
+
+/** A real drain waits for the grace periods of pods. The node is nearly empty for that long. */
+const DRAIN_MS = 40_000
 
 export interface NodeOutcome {
   readonly text: string
@@ -46,17 +51,28 @@ export async function changeSpareNode(
   const pods = await admin.pods()
   const hasTwin = (node: V1Node): boolean =>
     nodes.some((other) => other !== node && zoneOf(other) === zoneOf(node))
-  const spare = nodes.find((node) => hasTwin(node) && isSpare(node, pods))
+  // An earlier try may have left its node cordoned, and must finish with that one.
+  const begun = nodes.filter(({ spec }) => spec?.taints?.some(({ key }) => key === CLOSING))
+  const spare = (begun.length > 0 ? begun : nodes).find(
+    (node) => hasTwin(node) && isSpare(node, pods),
+  )
   if (!spare) return undefined
 
   const name = spare.metadata?.name ?? ''
-  await admin.kubectl(`taint node ${name} ${CLOSED}`)
+  await admin.kubectl(`taint node ${name} ${CLOSED} --overwrite`)
   // The scheduler may have put a pod there in the meantime.
   if (!isSpare(spare, await admin.pods())) {
-    await admin.kubectl(`taint node ${name} ${CLOSED}-`)
+    if (begun.length === 0) await admin.kubectl(`taint node ${name} ${CLOSED}-`)
     return undefined
   }
-  await admin.kubectl(`drain ${name} --ignore-daemonsets --delete-emptydir-data --timeout=2m`)
+  try {
+    await admin.kubectl(`drain ${name} --ignore-daemonsets --delete-emptydir-data --timeout=2m`)
+  } catch (error) {
+    // A client tolerates the taint and the cordon. The drain waits for it, as a real one would.
+    if (isSpare(spare, await admin.pods())) throw error
+    return undefined
+  }
+  await delay(DRAIN_MS)
   const terminated = instanceOf(spare)
   await admin.autoScaling.send(
     new TerminateInstanceInAutoScalingGroupCommand({
