@@ -35,7 +35,7 @@ async function cordoned(): Promise<unknown[]> {
 async function duringCordon(meanwhile: (run: Run) => Promise<void>): Promise<unknown> {
   const run = await startRun(api)
   const seen: unknown[] = []
-  const outcome = await conduct(
+  const conducting = conduct(
     run,
     async (context) => {
       const fault = await causeFault(context, CORDON, 'zone/a', async () => {
@@ -50,7 +50,8 @@ async function duringCordon(meanwhile: (run: Run) => Promise<void>): Promise<unk
       seen.push(await cordoned())
     },
     { faults: ['cordon-zone'] },
-  ).catch((error: unknown) => error)
+  )
+  const outcome = await conducting.catch((error: unknown) => error)
   return { outcome, seen }
 }
 
