@@ -71,6 +71,8 @@ function drained(
 const goes: Change = (cluster) => cluster.removePod(0)
 const losesWatch: Change = (cluster) => void (cluster.watchProblem = 'the API server is away')
 const isReplaced = becomes({ uid: 'new', zone: 'a' })
+const isDown = becomes({ zone: 'a', isReady: false })
+const isUp = becomes({ zone: 'a' })
 const isMarked = becomes({ zone: 'a', isDeleting: true })
 const waits = waitsFor('1 node(s) were unschedulable, 2 node(s) had volume node affinity conflict')
 const evicted = [{ name: 'db-0', uid: 'db-0' }]
@@ -158,6 +160,9 @@ export const cases: Cases = {
       }),
     ],
     ['false', /runs in zone b/, returns({ meanwhile: becomes({ uid: 'new', zone: 'b' }) })],
+    ['true', /came back in zone a/, returns({ beforeCheck: isDown, meanwhile: isUp })],
+    ['false', /did not return by itself/, returns({ beforeCheck: isDown })],
+    ['false', /nothing replaced it, and/, returns({ beforeCheck: isDown, meanwhile: isMarked })],
     ['false', /was never placed/, returns({ beforeCheck: waits })],
     ['empty', /nothing replaced it/, returns({})],
     ['empty', /has no volume/, returns({ hasVolumes: false, meanwhile: isReplaced })],

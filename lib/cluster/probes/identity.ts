@@ -48,12 +48,13 @@ export function compareIdentity(
   before: Identity,
   after: Identity,
   options: IdentityOptions,
+  wasDown = false,
 ): { readonly differences: string[]; readonly unknown: string[]; readonly notes: string[] } {
   const differences: string[] = []
   const unknown: string[] = []
   const notes: string[] = []
   const { name } = before
-  if (before.uid === after.uid) unknown.push(`Pod ${name} was never replaced.`)
+  if (before.uid === after.uid && !wasDown) unknown.push(`Pod ${name} was never replaced.`)
   if (options.sameName === true) {
     if (name !== after.name) differences.push(`Pod ${name} came back as ${after.name}.`)
     if (before.claims.join() !== after.claims.join()) {

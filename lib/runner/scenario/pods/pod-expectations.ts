@@ -79,7 +79,7 @@ export class PodExpectations extends Expectations {
 
   /**
    * The pod is Ready again after the heal and not before, with its name and in the zone of its
-   * volume.
+   * volume. It may be a replacement, or the same pod if that was not Ready in between.
    */
   async toReturn(options: ReturnOptions = {}): Promise<void> {
     await this.step(`wait for ${this.#pod.name} to return`, () => toReturn(this.#pod, options))

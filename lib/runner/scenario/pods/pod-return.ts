@@ -11,7 +11,7 @@ import {
 } from '../../../cluster/probes/identity.ts'
 import { type LastWords, lastWords } from '../../../cluster/probes/last-words.ts'
 import { misplacements, readPlacement } from '../../../cluster/probes/placement.ts'
-import { bindingsOf } from '../../../cluster/probes/scheduling.ts'
+import { bindingsOf, type PodSighting } from '../../../cluster/probes/scheduling.ts'
 import { within, WaitTimeoutError } from '../../../base/std/poll.ts'
 import { conclude } from '../checks.ts'
 import type { ScenarioPod } from '../context.ts'
@@ -42,7 +42,13 @@ export async function toReturn(pod: ScenarioPod, options: ReturnOptions): Promis
   const hostId =
     options.sameHostId === true ? await database.memberId(pod, placement.ip ?? '') : undefined
   const after = identityOf(placement, hostId)
-  const { differences, unknown, notes } = compareIdentity(before, after, options)
+  const { sightings } = pod.deletion().recorder
+  const { differences, unknown, notes } = compareIdentity(
+    before,
+    after,
+    options,
+    wasDown(sightings),
+  )
   conclude(context.control, CHECK, IdentityError, {
     wrong: differences,
     unknown,
@@ -65,7 +71,10 @@ async function untilReady(pod: ScenarioPod): Promise<void> {
       (signal) =>
         recorder.until(() => {
           const { latest } = recorder
-          return latest && latest.uid !== oldUid && latest.ready && !latest.gone ? true : undefined
+          if (!latest?.ready || latest.gone) return undefined
+          // After a short outage, the same pod runs on. One that is being deleted is yet to go.
+          const isBack = !latest.deleting && wasDown(recorder.sightings)
+          return latest.uid !== oldUid || isBack ? true : undefined
         }, signal),
       () => recorder.latest ?? 'nothing',
     )
@@ -75,17 +84,22 @@ async function untilReady(pod: ScenarioPod): Promise<void> {
     const { namespace } = pod.deployment.workload
     const words = await lastWords(context.run.cluster, namespace, name)
     const isReplaced = recorder.sightings.some(({ uid }) => uid !== oldUid)
+    const staysDown = wasDown(recorder.sightings) ? ', and it did not return by itself' : ''
     const wrong = binding
       ? `Pod ${name} was placed on ${binding.node}, but did not get ready${explained(words)}.`
       : isReplaced
         ? `Pod ${name} was never placed: ${recorder.latest?.unschedulable ?? 'nothing is said why'}`
-        : `Pod ${name} is still the one from before: nothing replaced it.`
+        : `Pod ${name} is still the one from before: nothing replaced it${staysDown}.`
     conclude(context.control, CHECK, binding || !isReplaced ? AvailabilityError : SchedulingError, {
       wrong: [wrong],
       summary: '',
       data: { waited: error.message, lastWords: words ?? null },
     })
   }
+}
+
+function wasDown(sightings: readonly PodSighting[]): boolean {
+  return sightings.some(({ ready }, index) => !ready && sightings[index - 1]?.ready === true)
 }
 
 function explained(words: LastWords | undefined): string {
