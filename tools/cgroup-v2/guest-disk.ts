@@ -1,27 +1,24 @@
-import { existsSync } from 'node:fs'
-import { mkdir, rename, rm, writeFile } from 'node:fs/promises'
+import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { PACKED_KEYS } from '../../lab/artifacts/cache-key.ts'
 import { Cache } from '../../lab/artifacts/cache.ts'
 import { allKeys, ensureArtifacts, labKeys } from '../../lab/artifacts/ensure-artifacts.ts'
-import { BOOT_PACKAGES, ensureHostPackages } from '../../lab/artifacts/host-packages.ts'
-import { mmdebstrap } from '../../lab/artifacts/mmdebstrap.ts'
-import type { BuildContext } from '../../lab/artifacts/recipe.ts'
+import type { RecipeName } from '../../lab/artifacts/recipe.ts'
 import { BUILT_ON_DEMAND } from '../../lab/artifacts/recipe-names.ts'
-import { runCommand } from '../../lab/artifacts/run-command.ts'
 import { sealPaths } from '../../lab/artifacts/seal.ts'
 import { runWithin } from '../../lab/std/run.ts'
 import { INSTALL_ROOT } from '../../lib/base/std/installation.ts'
+import { ensureDebian } from './guest-debian.ts'
 
-const SUITE = 'trixie'
-const PACKAGES = ['linux-image-cloud-amd64', 'systemd-sysv', 'udev', 'libatomic1']
+const ON_DEMAND: readonly RecipeName[] = ['etcd-image', 'mysql-image', 'kubectl']
 const TSC = join(INSTALL_ROOT, 'node_modules/.bin/tsc')
 /** The guest has the layout of the package: its code and the code's own files are in `dist`. */
 const IN_PACKAGE = ['manifests', 'node_modules', 'package.json']
 const IN_DIST = ['lib', 'lab', 'package.json']
 
 const SERVICE = `[Unit]
-After=basic.target
+After=multi-user.target docker.service udisks2.service
+Wants=multi-user.target udisks2.service
 [Service]
 User=root
 Environment=NODE_COMPILE_CACHE=/var/cache/node
@@ -42,11 +39,11 @@ export interface GuestFiles {
 
 /** Makes a disk with a new Debian, this checkout, and the lab's artifacts. */
 export async function makeGuestDisk(folder: string): Promise<GuestFiles> {
-  await ensureArtifacts({ onDemand: ['etcd-image'] })
+  await ensureArtifacts({ onDemand: ON_DEMAND })
   const cache = new Cache()
   const debian = await ensureDebian(cache)
   const artifacts = [...labKeys()]
-    .filter(([name]) => name === 'etcd-image' || !BUILT_ON_DEMAND.includes(name))
+    .filter(([name]) => ON_DEMAND.includes(name) || !BUILT_ON_DEMAND.includes(name))
     .map(([name, key]) => cache.pathOf(name, key))
     .flatMap((path) => [path, sealPaths(path).seal])
   const disk = join(folder, 'disk.img')
@@ -63,6 +60,7 @@ export async function makeGuestDisk(folder: string): Promise<GuestFiles> {
     await run`cp -a ${artifacts} ${root}/root/.cache/zonefall`
     await run`cp -a ${ours(IN_PACKAGE)} ${root}/zonefall`
     await run`cp -a ${ours(IN_DIST)} ${dist}`
+    await run`cp -aT ${ours(['test/nights/project/scenarios'])} ${root}/zonefall/light-scenarios`
     // In the guest, Node would need minutes to strip the types.
     await run`${TSC} -p ${import.meta.dirname}/tsconfig.guest.json --outDir ${dist}`
     await writeFile(join(dist, PACKED_KEYS), JSON.stringify([...allKeys()]))
@@ -73,21 +71,4 @@ export async function makeGuestDisk(folder: string): Promise<GuestFiles> {
     await run`umount ${root}`
   }
   return { kernel: join(debian, 'vmlinuz'), initrd: join(debian, 'initrd.img'), disk }
-}
-
-async function ensureDebian(cache: Cache): Promise<string> {
-  const debian = join(cache.root, `guest-${SUITE}`)
-  if (existsSync(debian)) return debian
-  await ensureHostPackages()
-  const unfinished = `${debian}.tmp`
-  await rm(unfinished, { recursive: true, force: true })
-  const log = join(cache.root, 'logs', 'guest.log')
-  await mkdir(join(cache.root, 'logs'), { recursive: true })
-  const context: Pick<BuildContext, 'run'> = {
-    run: (command, how) => runCommand(command, log, how),
-  }
-  const packages = [...PACKAGES, ...Object.keys(BOOT_PACKAGES)]
-  await mmdebstrap(context, unfinished, SUITE, packages, ['--variant=minbase'])
-  await rename(unfinished, debian)
-  return debian
 }

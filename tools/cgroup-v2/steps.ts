@@ -1,8 +1,5 @@
 /** What the tests do in the guest. Each step returns what it saw. */
-import { spawnSync } from 'node:child_process'
-import { mkdtemp, readFile } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { readFile } from 'node:fs/promises'
 import { cgroups } from '../../lab/machine/cgroups.ts'
 import { labPaths } from '../../lab/std/paths.ts'
 import { run } from '../../lab/std/run.ts'
@@ -16,8 +13,8 @@ import { frozenZone } from '../../lib/faults/frozen-nodes.ts'
 import { FAULTS } from '../../lib/faults/index.ts'
 import { execInPod } from '../../lib/cluster/kube/streams/exec.ts'
 import type { Zone } from '../../lib/base/model/target.ts'
-import { readRun } from '../../lib/report/read-run.ts'
-import { ownModule, PACKAGE_ROOT } from '../../lib/base/std/installation.ts'
+
+export * from './database-steps.ts'
 
 type Seen = Promise<Record<string, unknown>>
 
@@ -91,21 +88,6 @@ export async function labDown(): Seen {
     loopDevices: await loopsBelow(LAB.root),
     processes: await processesMentioning(LAB.root),
   }
-}
-
-/** A whole run on a lab of its own, with one power cut of etcd. Its output goes to the console. */
-export async function tryDatabase(): Seen {
-  const cwd = await mkdtemp(join(tmpdir(), 'project-'))
-  const manifests = `--manifests=etcd=${join(PACKAGE_ROOT, 'manifests/etcd')}`
-  const args = ['run', 'etcd/each-zone/outage-1', manifests, '--quick', '--timers=short']
-  const env = { ...process.env, ZONEFALL_LAB_IMAGES: 'own' }
-  spawnSync(process.execPath, [ownModule('lib/cli/main.ts'), ...args], {
-    cwd,
-    env,
-    stdio: 'inherit',
-  })
-  const { summary } = await readRun(join(cwd, 'reports/latest'))
-  return { results: summary.results }
 }
 
 async function place(index: number): Promise<{ zone: Zone; pod: string }> {

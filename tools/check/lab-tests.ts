@@ -115,7 +115,8 @@ export const SECONDS: Readonly<Record<string, number>> = {
   'test/runs/switchover.long.lab.test.ts': 1500,
   'test/runs/login.long.lab.test.ts': 1200,
   'tools/cgroup-v2/cgroup-v2.long.lab.test.ts': 1800,
-  'tools/cgroup-v2/database.long.lab.test.ts': 1800,
+  'tools/cgroup-v2/database.long.lab.test.ts': 3600,
+  'tools/cgroup-v2/three-faults.long.lab.test.ts': 7200,
 }
 
 /** All files of lab tests, except the known verdicts. */

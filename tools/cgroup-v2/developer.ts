@@ -1,0 +1,2 @@
+/** The guest's user with sudo. */
+export const DEVELOPER = 'developer'
