@@ -39,8 +39,8 @@ export function identityOf(placement: Placement, hostId?: string): Identity {
 }
 
 /**
- * Compares the pod that came back with the earlier one. The pod's UID must have changed: otherwise
- * the old pod is still there, and nothing came back.
+ * Compares the pod that came back with the earlier one. The pod's UID must have changed, or the
+ * pod must have been down. Otherwise nothing came back.
  *
  * @returns the differences from the expectation, what could not be compared, and notes; all sentences
  */
