@@ -27,7 +27,10 @@ beforeAll(async () => {
 afterAll(async () => {
   for (const name of (await hierarchy.top()).enabled) {
     if (enabledBefore.includes(name)) continue
-    await writeFile(join(root, 'cgroup.subtree_control'), `-${name}`)
+    await writeFile(join(root, 'cgroup.subtree_control'), `-${name}`).catch((error: unknown) => {
+      // Another cgroup of the host uses the controller by now, so it must stay enabled.
+      if (!(error instanceof Error && 'code' in error && error.code === 'EBUSY')) throw error
+    })
   }
 })
 
