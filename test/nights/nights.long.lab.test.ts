@@ -127,12 +127,18 @@ for (const night of NIGHTS) {
   })
 }
 
-test('in one more night, a database with only two servers fails', LONG, async () => {
-  const manifests = join(out, 'two-servers')
+/** etcd gets only two servers. Cassandra keeps its data beside its volume. */
+const BREAK = {
+  etcd: (text: string) => text.replace('replicas: 3', 'replicas: 2').replace(/,etcd-2=\S+/, ''),
+  cassandra: (text: string) =>
+    text.replace('mountPath: /var/lib/cassandra', 'mountPath: /mnt/data'),
+}
+
+test('in one more night, a broken database fails', LONG, async () => {
+  const manifests = join(out, 'broken')
   await cp(join(import.meta.dirname, '../../manifests', database), manifests, { recursive: true })
   for (const file of globSync(join(manifests, '*statefulset.yaml'))) {
-    const text = await readFile(file, 'utf8')
-    await writeFile(file, text.replace('replicas: 3', 'replicas: 2').replace(/,etcd-2=\S+/, ''))
+    await writeFile(file, BREAK[database](await readFile(file, 'utf8')))
   }
   const night = scheduleNights(seed, count + 1).at(-1)!
   const morning = await spend(night, [`--manifests=${manifests}`, `${database}/failover/cordon`])
