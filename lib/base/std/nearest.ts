@@ -12,3 +12,10 @@ export function nearest(typed: string, choices: readonly string[]): string | und
   const limit = Math.max(2, Math.floor(typed.length / 3))
   return best && best.edits <= limit ? best.choice : undefined
 }
+
+/** The hint for a word that is none of the choices. */
+export function chooseFrom(typed: string, choices: readonly string[]): string {
+  const guess = nearest(typed, choices)
+  const list = `Choose from: ${choices.join(', ') || 'none'}.`
+  return guess === undefined ? list : `Did you mean ${guess}? ${list}`
+}

@@ -4,6 +4,7 @@ import { pathToFileURL } from 'node:url'
 import { allDatabases, setDefinitions } from '../../discovery/recognition/known-databases.ts'
 import { PreflightError } from '../../base/model/errors.ts'
 import { importUserFile } from '../../base/std/import-user-file.ts'
+import { chooseFrom } from '../../base/std/nearest.ts'
 import { VARIABLES, withEnvironment } from './environment.ts'
 import { findConfig } from './find-config.ts'
 import { foldersUpFrom, projectRoot } from './root.ts'
@@ -89,7 +90,7 @@ function refuseUnknownDatabases({ databases = {} }: Settings, path: string): voi
     throw new PreflightError(
       `${path}: databases.${setup}.database: unknown database ${database}.`,
       {
-        hint: `Choose from: ${known.join(', ')}. Or add it to the setting definitions.`,
+        hint: `${chooseFrom(database, known)} Or add it to the setting definitions.`,
       },
     )
   }

@@ -23,7 +23,7 @@ import type { ScenarioInfo } from '../../base/model/scenario.ts'
 import { readInventory, readManifests, shippedManifests, UNNAMED } from '../project/manifests.ts'
 import { asPath, namesSetup } from '../project/filters.ts'
 import { currentProject, noManifests } from '../project/project.ts'
-import { nearest } from '../../base/std/nearest.ts'
+import { chooseFrom } from '../../base/std/nearest.ts'
 import { tellOnce } from '../project/notices.ts'
 
 /**
@@ -159,17 +159,9 @@ export function checkSabotage(
 export function checkRequired(tags: readonly string[], known: readonly ScenarioInfo[]): void {
   const there = [...new Set(known.flatMap(({ options }) => options.tags))].toSorted()
   for (const tag of tags) {
-    if (!there.includes(tag)) throw unknownWord('--require: unknown tag', tag, there)
+    if (there.includes(tag)) continue
+    throw new PreflightError(`--require: unknown tag ${tag}.`, { hint: chooseFrom(tag, there) })
   }
-}
-
-function unknownWord(what: string, word: string, choices: readonly string[]): PreflightError {
-  const guess = nearest(word, choices)
-  return new PreflightError(`${what} ${word}.`, {
-    hint:
-      (guess === undefined ? '' : `Did you mean ${guess}? `) +
-      `Choose from: ${choices.join(', ') || 'none'}.`,
-  })
 }
 
 /**

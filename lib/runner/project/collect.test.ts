@@ -41,7 +41,7 @@ test('a scenario whose faults there are is found, one with another is refused', 
   await expect(collect('wrong', { faults: ['delete-pods'] })).rejects.toThrow(
     expect.objectContaining({
       message: expect.stringContaining('wrong.scenario.ts: there is no fault delete-pods.'),
-      hint: expect.stringContaining('delete-pod, kill-process'),
+      hint: expect.stringMatching(/^Did you mean delete-pod\? .*delete-pod, kill-process/),
     }),
   )
 })

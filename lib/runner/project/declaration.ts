@@ -2,6 +2,7 @@ import { inspect } from 'node:util'
 import { distance } from 'fastest-levenshtein'
 import { z } from 'zod'
 import { isRecord } from '../../base/std/fields.ts'
+import { chooseFrom } from '../../base/std/nearest.ts'
 import { CUSTOM_FAULT, type CustomFault } from '../../base/model/custom-fault.ts'
 import { DeclarationError } from '../../base/model/errors.ts'
 import {
@@ -117,10 +118,11 @@ function refusalOf(file: string, where: string, issue?: z.core.$ZodIssue): Decla
   const value = inspect(issue?.input, { breakLength: Infinity })
   if (issue?.code === 'invalid_value') {
     const word = WORDS[issue.path.findLast((part) => typeof part === 'string') ?? '']
+    const choices = issue.values.map(String).filter((one) => one !== CUSTOM_FAULT)
     return word === undefined
       ? new DeclarationError(`${where} ${path} must be true or absent, but is ${value}.`)
       : new DeclarationError(`${file}: there is no ${word} ${String(issue.input)}.`, {
-          hint: `Choose from: ${issue.values.filter((one) => one !== CUSTOM_FAULT).join(', ')}.${word === 'fault' ? ' For a fault of your own, list what defineFault() returns.' : ''}`,
+          hint: `${chooseFrom(String(issue.input), choices)}${word === 'fault' ? ' For a fault of your own, list what defineFault() returns.' : ''}`,
         })
   }
   if (Object.hasOwn(UNIONS, path)) {

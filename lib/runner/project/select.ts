@@ -2,6 +2,7 @@ import { TIERS } from '../../base/model/choices.ts'
 import { PreflightError } from '../../base/model/errors.ts'
 import { EXISTING_SETUP } from '../../base/model/existing-database.ts'
 import { asksAboutZoneLoss, type ScenarioInfo, type Tier } from '../../base/model/scenario.ts'
+import { chooseFrom } from '../../base/std/nearest.ts'
 import { matchesOf } from './filters.ts'
 import { setupOfId } from '../../base/model/run-time.ts'
 
@@ -32,7 +33,7 @@ export function selectScenarios(
   for (const tag of tags) {
     if (!knownTags.includes(tag)) {
       throw new PreflightError(`No scenario has the tag ${tag}.`, {
-        hint: `Choose from: ${knownTags.join(', ') || 'none'}.`,
+        hint: chooseFrom(tag, knownTags),
       })
     }
   }
