@@ -1,5 +1,5 @@
 import type { V1Pod } from '@kubernetes/client-node'
-import { AGENT_CONTAINER, agentPod } from '../../traffic/agent/remote/agent-pod.ts'
+import { AGENT_CONTAINER, type AgentPlace, agentPod } from '../../traffic/agent/remote/agent-pod.ts'
 import { loginMount } from '../../traffic/driver/login/login-files.ts'
 import { orAbsent } from '../../cluster/kube/client/cluster.ts'
 import { takesRunPods } from '../../cluster/manifests/transform/in-scope.ts'
@@ -12,7 +12,6 @@ import { dataNameOf } from '../../base/model/data-name.ts'
 import { CleanupError } from '../../base/model/errors.ts'
 import type { Undo, UndoOf } from '../../base/model/journal.ts'
 import { AGENT_ROLE, ROLE_LABEL, RUN_LABEL } from '../../base/model/run-label.ts'
-import type { Zone } from '../../base/model/target.ts'
 import { randomLetters } from '../../base/std/ids.ts'
 import { hideSecrets } from '../../base/std/known-secrets.ts'
 import { pollOrLast } from '../../base/std/poll.ts'
@@ -21,6 +20,7 @@ import { existingPods } from '../../discovery/existing/existing-pods.ts'
 import { shellWord } from '../../base/std/shell-word.ts'
 
 type TestData = UndoOf<'drop-test-data'>
+type Place = Pick<AgentPlace, 'zone' | 'nodes'>
 
 const MAX_ATTEMPTS = 6
 
@@ -72,25 +72,26 @@ async function tryZones(undo: TestData, tools: UndoTools): Promise<string | unde
   const { problem } = await pollOrLast(
     { what: 'the test data to go', owner: 'undo', budget: 'podReady', intervalMs: 5000, signal },
     async () => {
-      const zones = await readyZones(tools)
-      const zone = zones[attempts++ % zones.length]
-      return { problem: zone ? await tearDownFrom(zone, undo, tools) : 'no node is Ready.' }
+      const places = await readyZones(tools)
+      const place = places[attempts++ % places.length]
+      return { problem: place ? await tearDownFrom(place, undo, tools) : 'no node is Ready.' }
     },
     (attempt) => attempt.problem === undefined || attempts >= MAX_ATTEMPTS,
   )
   return problem
 }
 
-async function readyZones({ cluster, scope }: UndoTools): Promise<Zone[]> {
+async function readyZones({ cluster, scope }: UndoTools): Promise<Place[]> {
   const { items } = await cluster.core.listNode()
   const ready = items.filter((node) => isNodeReady(node) && takesRunPods(node, scope ?? {}))
-  return [...Map.groupBy(ready, zoneOfNode)].flatMap(([name, nodes]) =>
-    name === undefined ? [] : { name, nodes: nodes.map((n) => ({ name: n.metadata?.name ?? '' })) },
-  )
+  return [...Map.groupBy(ready, zoneOfNode)].flatMap(([name, nodes]) => {
+    const names = nodes.map(({ metadata }) => ({ name: metadata?.name ?? '' }))
+    return name === undefined ? [] : { zone: { name, nodes: names }, nodes }
+  })
 }
 
 async function tearDownFrom(
-  zone: Zone,
+  place: Place,
   undo: TestData,
   tools: UndoTools,
 ): Promise<string | undefined> {
@@ -98,7 +99,7 @@ async function tearDownFrom(
   const { namespace } = undo.pods
   const name = `zonefall-agent-drop-${randomLetters(5)}`
   try {
-    await cluster.core.createNamespacedPod({ namespace, body: dropPod(name, zone, undo, tools) })
+    await cluster.core.createNamespacedPod({ namespace, body: dropPod(name, place, undo, tools) })
     const { exitCode, progress } = await pollOrLast(
       { what: `pod ${name} to end`, owner: 'undo', budget: 'podGone', signal },
       async () => {
@@ -121,13 +122,13 @@ async function tearDownFrom(
 
 function dropPod(
   name: string,
-  zone: Zone,
+  place: Place,
   undo: TestData,
   { runId, pulls, ownPods }: UndoTools,
 ): V1Pod {
   const pod = agentPod({
     name,
-    zone,
+    ...place,
     configMap: undo.configMap,
     labels: { ...undo.access.clientLabels, [RUN_LABEL]: runId },
     pulls,

@@ -60,6 +60,7 @@ function plannedPods(target: TargetDescription, { faults, existing }: PlannedWor
       name: 'zonefall-agent-dry-run',
       configMap: 'zonefall-agent',
       zone,
+      nodes: [],
       labels: { ...access.clientLabels, ...DRY_RUN_LABELS },
       login: loginMount(access).sources,
     })

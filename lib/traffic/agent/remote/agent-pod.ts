@@ -22,8 +22,8 @@ export interface AgentPlace extends PodRules {
   readonly name: string
   readonly configMap: string
   readonly zone: Zone
-  /** The zone's nodes as they are now, if the agent should avoid those that are out of service. */
-  readonly nodes?: readonly V1Node[]
+  /** The zone's nodes as they are now. The agent avoids those that are out of service. */
+  readonly nodes: readonly V1Node[]
   readonly labels: Readonly<Record<string, string>>
   /** The Secrets with the client's login; empty if it needs none. */
   readonly login: readonly SecretProjection[]
@@ -53,7 +53,7 @@ export function agentConfigMap(
 export function agentPod(place: AgentPlace): V1Pod {
   const { name, configMap, zone, labels, login, args = ['serve', '/agent/state'] } = place
   const hasLogin = login.length > 0
-  const preferred = leastTainted(place.nodes ?? [])
+  const preferred = leastTainted(place.nodes)
   return ownPod(
     { name, labels: { ...labels, ...AGENT_LABELS } },
     {
