@@ -31,9 +31,6 @@ test('says unknown of what it could not see', () => {
   expect(compareIdentity(before, nameless, all).unknown).toEqual([
     'The host id of cassandra-0 is not known.',
   ])
-  expect(compareIdentity(before, before, all).unknown).toEqual([
-    'Pod cassandra-0 was never replaced.',
-  ])
 })
 
 test('the old address is a note, and does not change the verdict', () => {

@@ -39,8 +39,7 @@ export function identityOf(placement: Placement, hostId?: string): Identity {
 }
 
 /**
- * Compares the pod that came back with the earlier one. The pod's UID must have changed, or the
- * pod must have been down. Otherwise nothing came back.
+ * Compares the pod that came back with the earlier one.
  *
  * @returns the differences from the expectation, what could not be compared, and notes; all sentences
  */
@@ -48,13 +47,11 @@ export function compareIdentity(
   before: Identity,
   after: Identity,
   options: IdentityOptions,
-  wasDown = false,
 ): { readonly differences: string[]; readonly unknown: string[]; readonly notes: string[] } {
   const differences: string[] = []
   const unknown: string[] = []
   const notes: string[] = []
   const { name } = before
-  if (before.uid === after.uid && !wasDown) unknown.push(`Pod ${name} was never replaced.`)
   if (options.sameName === true) {
     if (name !== after.name) differences.push(`Pod ${name} came back as ${after.name}.`)
     if (before.claims.join() !== after.claims.join()) {

@@ -50,9 +50,11 @@ export async function findProblems(
   deployment: Deployment<Database>,
 ): Promise<readonly string[] | undefined> {
   const { run } = context
+  const pods = await deployment.pods()
   return (
-    (await readinessProblems(run, deployment)) ??
-    nodeProblems((await run.cluster.core.listNode()).items, await deployment.pods(), run) ??
+    podProblems(pods, deployment) ??
+    (await companionProblems(run, deployment)) ??
+    nodeProblems((await run.cluster.core.listNode()).items, pods, run) ??
     (await deployment.database.problems(context, deployment))
   )
 }
@@ -62,7 +64,7 @@ export async function readinessProblems(
   run: Run,
   deployment: Deployment,
 ): Promise<string[] | undefined> {
-  return (await podProblems(deployment)) ?? companionProblems(run, deployment)
+  return podProblems(await deployment.pods(), deployment) ?? companionProblems(run, deployment)
 }
 
 async function companionProblems(
@@ -82,8 +84,7 @@ function notReady(pods: readonly V1Pod[]): string[] {
     .map(({ metadata }) => `Pod ${metadata?.name ?? '?'} is not ready.`)
 }
 
-async function podProblems(deployment: Deployment): Promise<string[] | undefined> {
-  const pods = await deployment.pods()
+function podProblems(pods: readonly V1Pod[], deployment: Deployment): string[] | undefined {
   const missing = deployment.replicas - pods.length
   return orNone([
     ...notReady(pods),

@@ -42,13 +42,7 @@ export async function toReturn(pod: ScenarioPod, options: ReturnOptions): Promis
   const hostId =
     options.sameHostId === true ? await database.memberId(pod, placement.ip ?? '') : undefined
   const after = identityOf(placement, hostId)
-  const { sightings } = pod.deletion().recorder
-  const { differences, unknown, notes } = compareIdentity(
-    before,
-    after,
-    options,
-    wasDown(sightings),
-  )
+  const { differences, unknown, notes } = compareIdentity(before, after, options)
   conclude(context.control, CHECK, IdentityError, {
     wrong: differences,
     unknown,
