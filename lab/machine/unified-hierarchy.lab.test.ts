@@ -3,6 +3,7 @@ import { once } from 'node:events'
 import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
+import { codeOf } from '../std/error-facts.ts'
 import { until } from '../std/until.ts'
 import { controllersToEnable, SYSTEM_LEAF, UnifiedHierarchy } from './unified-hierarchy.ts'
 
@@ -29,7 +30,7 @@ afterAll(async () => {
     if (enabledBefore.includes(name)) continue
     await writeFile(join(root, 'cgroup.subtree_control'), `-${name}`).catch((error: unknown) => {
       // Another cgroup of the host uses the controller by now, so it must stay enabled.
-      if (!(error instanceof Error && 'code' in error && error.code === 'EBUSY')) throw error
+      if (codeOf(error) !== 'EBUSY') throw error
     })
   }
 })

@@ -9,7 +9,7 @@ import { ownModule, PACKAGE_ROOT } from '../../lib/base/std/installation.ts'
 import { readRun } from '../../lib/report/read-run.ts'
 import { DEVELOPER } from './developer.ts'
 
-type Seen = Promise<Record<string, unknown>>
+export type Seen = Promise<Record<string, unknown>>
 
 const HOME = `/home/${DEVELOPER}`
 const LAB = labPaths('servers')
@@ -78,7 +78,6 @@ async function startServer(name: string, namespace: string, limit: string): Prom
   const restarts = `jsonpath={.status.containerStatuses[?(@.name=="${name}")].restartCount}`
   const seen = {
     limitMiB: Number(await ask('cat /sys/fs/cgroup/memory.max')) / 2 ** 20,
-    peakMiB: Number(await ask('cat /sys/fs/cgroup/memory.peak')) / 2 ** 20,
     kills: await ask('grep "^oom_kill " /sys/fs/cgroup/memory.events'),
     restarts: Number(await run`${here} get pod ${name}-0 -o ${restarts}`),
   }
