@@ -7,6 +7,16 @@ HOST_LOCAL=${0%/*}/host-local
 TAKEN=/var/lib/cni/networks/zonefall
 RELEASED=/var/lib/cni/released
 
+# The hardware address follows from the address. Otherwise the node and its pods would send to that
+# of an earlier pod until their ARP entries expire. The VPC CNI routes to each pod, and has no such gap.
+derive_hardware_address() {
+  local file address
+  file=$(grep -rlsF "$CNI_CONTAINERID" "$TAKEN")
+  IFS=. read -ra address <<< "${file##*/}"
+  nsenter --net="$CNI_NETNS" \
+    ip link set "$CNI_IFNAME" address "$(printf 02:00:%02x:%02x:%02x:%02x "${address[@]}")"
+}
+
 [[ ${CNI_ARGS-} =~ K8S_POD_NAMESPACE=([^;]+) ]] || exec "$HOST_LOCAL"
 note=$RELEASED/${BASH_REMATCH[1]}
 [[ $CNI_ARGS =~ K8S_POD_NAME=([^;]+) ]] || exec "$HOST_LOCAL"
@@ -20,11 +30,11 @@ if [ "$CNI_COMMAND" = DEL ] && file=$(grep -rlsF "$CNI_CONTAINERID" "$TAKEN"); t
 elif [ "$CNI_COMMAND" = ADD ] && [ -s "$note" ]; then
   read -r address since < "$note"
   if ((EPOCHSECONDS - since >= COOLDOWN_SECONDS)) && [ ! -e "$TAKEN/$address" ]; then
-    # host-local would count on from this address, and so give out others that still rest.
     last=$(< "$TAKEN/last_reserved_ip.0")
-    CNI_ARGS="$CNI_ARGS;IP=$address" "$HOST_LOCAL"
-    printf %s "$last" > "$TAKEN/last_reserved_ip.0"
-    exit
+    CNI_ARGS+=";IP=$address"
   fi
 fi
-exec "$HOST_LOCAL"
+"$HOST_LOCAL"
+# host-local would count on from the old address, and so give out others that still rest.
+[ -z "${last-}" ] || printf %s "$last" > "$TAKEN/last_reserved_ip.0"
+[ "$CNI_COMMAND" != ADD ] || derive_hardware_address
