@@ -2,9 +2,9 @@ import { spawn, type ChildProcess } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
-import { codeOf } from '../std/error-facts.ts'
+import { afterEach, beforeAll, describe, expect, it } from 'vitest'
 import { until } from '../std/until.ts'
+import { borrowCgroupV2 } from '../testing/borrow-cgroup-v2.ts'
 import { controllersToEnable, SYSTEM_LEAF, UnifiedHierarchy } from './unified-hierarchy.ts'
 
 const PREFIX = `zonefall-unified-test-${process.pid}-`
@@ -12,27 +12,12 @@ const GROUP = `${PREFIX}i-1`
 const children: ChildProcess[] = []
 let root = ''
 let hierarchy: UnifiedHierarchy
-let enabledBefore: readonly string[] = []
 
-// A host with cgroup v1 also mounts v2 beside it (systemd, "hybrid"). There, v2 has few
-// controllers, but all other features.
 beforeAll(async () => {
-  const mounts = (await readFile('/proc/self/mounts', 'utf8')).split('\n')
-  const mount = mounts.map((line) => line.split(' ')).find(([, , type]) => type === 'cgroup2')
-  if (mount?.[1] === undefined) throw new Error('there is no cgroup2 mount on this host')
-  root = mount[1]
+  const borrowed = await borrowCgroupV2()
+  root = borrowed.root
   hierarchy = new UnifiedHierarchy(root)
-  enabledBefore = (await hierarchy.top()).enabled
-})
-
-afterAll(async () => {
-  for (const name of (await hierarchy.top()).enabled) {
-    if (enabledBefore.includes(name)) continue
-    await writeFile(join(root, 'cgroup.subtree_control'), `-${name}`).catch((error: unknown) => {
-      // Another cgroup of the host uses the controller by now, so it must stay enabled.
-      if (codeOf(error) !== 'EBUSY') throw error
-    })
-  }
+  return borrowed.giveBack
 })
 
 afterEach(async () => {

@@ -1,9 +1,10 @@
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
+import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterAll, beforeAll, expect, it } from 'vitest'
+import { beforeAll, expect, it } from 'vitest'
 import { ensureArtifacts } from '../artifacts/ensure-artifacts.ts'
 import { runWithin } from '../std/run.ts'
+import { borrowCgroupV2 } from '../testing/borrow-cgroup-v2.ts'
 import { UnifiedHierarchy } from './unified-hierarchy.ts'
 
 const CGROUP = `zonefall-machine-test-${process.pid}`
@@ -15,26 +16,17 @@ const ENTER = `mkdir "$0/top" && mount --bind "$1" "$0/top" && umount -R /sys/fs
 mount --bind "$0/top" /sys/fs/cgroup && umount "$0/top" &&
 mount -t tmpfs run /run && mkdir /run/netns && shift && exec "$@"`
 let folder = ''
-let enabledBefore: readonly string[] = []
 let root = ''
 
 beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), 'zonefall-v2-'))
-  const mounts = (await readFile('/proc/self/mounts', 'utf8')).split('\n')
-  const mount = mounts.map((line) => line.split(' ')).find(([, , type]) => type === 'cgroup2')
-  if (mount?.[1] === undefined) throw new Error('there is no cgroup2 mount on this host')
-  root = mount[1]
-  enabledBefore = (await new UnifiedHierarchy(root).top()).enabled
-})
-
-afterAll(async () => {
-  const hierarchy = new UnifiedHierarchy(root)
-  await hierarchy.remove(CGROUP)
-  for (const name of (await hierarchy.top()).enabled) {
-    if (enabledBefore.includes(name)) continue
-    await writeFile(join(root, 'cgroup.subtree_control'), `-${name}`)
+  const borrowed = await borrowCgroupV2()
+  root = borrowed.root
+  return async () => {
+    await new UnifiedHierarchy(root).remove(CGROUP)
+    await borrowed.giveBack()
+    await rm(folder, { recursive: true, force: true })
   }
-  await rm(folder, { recursive: true, force: true })
 })
 
 it('boots on cgroup v2 alone, runs a container, and leaves nothing however it ends', async () => {
