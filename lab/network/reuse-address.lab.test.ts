@@ -14,6 +14,7 @@ const NETWORK = JSON.stringify({
 
 /** Prints the address and the hardware address of each pod that is added. */
 const SCRIPT = `
+mount -t tmpfs tmpfs /run
 install -D "$2" /run/cni/reuse-address
 cp "$1"/{bridge,host-local} /run/cni
 mount -t tmpfs tmpfs /var/lib
@@ -34,7 +35,7 @@ add later
 test('a pod gets its old address after the rest, and the hardware address that its node remembers', async () => {
   const { nodeRootfs } = await ensureArtifacts({ only: ['node-rootfs'] })
   const plugins = [join(nodeRootfs, 'usr/lib/cni'), join(import.meta.dirname, 'reuse-address.sh')]
-  const bash = ['bash', '-ec', `mount -t tmpfs tmpfs /run${SCRIPT}`, 'bash', ...plugins]
+  const bash = ['bash', '-ec', SCRIPT, 'bash', ...plugins]
   const [first, soon, later] = execFileSync('unshare', ['--net', '--mount', ...bash], {
     encoding: 'utf8',
   })

@@ -7,14 +7,19 @@ HOST_LOCAL=${0%/*}/host-local
 TAKEN=/var/lib/cni/networks/zonefall
 RELEASED=/var/lib/cni/released
 
+address_of_container() {
+  local file
+  file=$(grep -rlsF "$CNI_CONTAINERID" "$TAKEN") && echo "${file##*/}"
+}
+
 # The hardware address follows from the address. Otherwise the node and its pods would send to that
 # of an earlier pod until their ARP entries expire. The VPC CNI routes to each pod, and has no such gap.
 derive_hardware_address() {
-  local file address
-  file=$(grep -rlsF "$CNI_CONTAINERID" "$TAKEN")
-  IFS=. read -ra address <<< "${file##*/}"
+  local address bytes
+  address=$(address_of_container)
+  IFS=. read -ra bytes <<< "$address"
   nsenter --net="$CNI_NETNS" \
-    ip link set "$CNI_IFNAME" address "$(printf 02:00:%02x:%02x:%02x:%02x "${address[@]}")"
+    ip link set "$CNI_IFNAME" address "$(printf 02:00:%02x:%02x:%02x:%02x "${bytes[@]}")"
 }
 
 [[ ${CNI_ARGS-} =~ K8S_POD_NAMESPACE=([^;]+) ]] || exec "$HOST_LOCAL"
@@ -25,8 +30,8 @@ note+=/${BASH_REMATCH[1]}
 exec 9< "$RELEASED"
 flock 9
 
-if [ "$CNI_COMMAND" = DEL ] && file=$(grep -rlsF "$CNI_CONTAINERID" "$TAKEN"); then
-  echo "${file##*/} $EPOCHSECONDS" > "$note"
+if [ "$CNI_COMMAND" = DEL ] && address=$(address_of_container); then
+  echo "$address $EPOCHSECONDS" > "$note"
 elif [ "$CNI_COMMAND" = ADD ] && [ -s "$note" ]; then
   read -r address since < "$note"
   if ((EPOCHSECONDS - since >= COOLDOWN_SECONDS)) && [ ! -e "$TAKEN/$address" ]; then

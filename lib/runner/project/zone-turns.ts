@@ -1,6 +1,7 @@
 import { PreflightError } from '../../base/model/errors.ts'
 import { plainShape } from '../../base/model/lab-shape.ts'
 import type { ScenarioInfo } from '../../base/model/scenario.ts'
+import { chooseFrom } from '../../base/std/nearest.ts'
 
 export interface CountedZone {
   readonly name: string
@@ -31,7 +32,7 @@ export function fitToZones(
   const names = zones?.filter(({ nodes }) => nodes.length > 0).map(({ name }) => name) ?? LAB_ZONES
   if (only !== undefined && !names.includes(only)) {
     throw new PreflightError(`--zone: the target has no usable node in a zone "${only}".`, {
-      hint: `Choose from: ${names.join(', ') || 'none'}.`,
+      hint: chooseFrom(only, names),
     })
   }
   return firstTurns(selected, Math.max(1, names.length))

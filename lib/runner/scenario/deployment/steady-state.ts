@@ -52,8 +52,7 @@ export async function findProblems(
   const { run } = context
   const pods = await deployment.pods()
   return (
-    podProblems(pods, deployment) ??
-    (await companionProblems(run, deployment)) ??
+    (await readinessProblems(run, deployment, pods)) ??
     nodeProblems((await run.cluster.core.listNode()).items, pods, run) ??
     (await deployment.database.problems(context, deployment))
   )
@@ -63,8 +62,9 @@ export async function findProblems(
 export async function readinessProblems(
   run: Run,
   deployment: Deployment,
+  pods: readonly V1Pod[],
 ): Promise<string[] | undefined> {
-  return podProblems(await deployment.pods(), deployment) ?? companionProblems(run, deployment)
+  return podProblems(pods, deployment) ?? companionProblems(run, deployment)
 }
 
 async function companionProblems(

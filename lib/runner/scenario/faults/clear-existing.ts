@@ -28,7 +28,7 @@ export async function clearExisting(
   await refuseLossesOfOthers(context, snapshot)
   if (!deployment?.found) return
   if (!context.hasCausedFault) {
-    const problems = await readinessProblems(run, deployment)
+    const problems = await readinessProblems(run, deployment, await deployment.pods())
     if (problems) {
       throw new InconclusiveError(`${deployment.found.name} is not healthy. ${problems.join(' ')}`)
     }

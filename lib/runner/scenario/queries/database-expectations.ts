@@ -42,7 +42,7 @@ export class DatabaseExpectations extends Expectations {
       const problems = await pollOrLast(
         { what: 'the database to be healthy', budget: 'ringUp', budgetMs, intervalMs: 1000 },
         async () =>
-          (await readinessProblems(context.run, deployment)) ??
+          (await readinessProblems(context.run, deployment, await deployment.pods())) ??
           (await database.problems(context, deployment)) ??
           [],
         ({ length }) => length === 0,
