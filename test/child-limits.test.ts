@@ -25,6 +25,7 @@ test('spawn', () => once(spawn('sh', ['-c', deaf('spawn')]), 'exit'))
 test('execFile', () => promisify(execFile)('sh', ['-c', withChild('execFile')]))
 test('exec', () => promisify(exec)(withChild('exec')))
 test('zx', () => $({ quiet: true })\`sh -c \${withChild('zx')}\`)
+test('forking', () => once(spawn('sh', ['-c', 'while :; do sleep 100 & sleep 0.01; done # forking']), 'exit'))
 test('own limit', { timeout: 20_000 }, () => spawnSync('sh', ['-c', deaf('own')], { timeout: 200 }))
 test('left behind', { timeout: 20_000 }, () => void spawn('sh', ['-c', withChild('left')]))
 `
@@ -53,11 +54,11 @@ test('a child that hangs is ended and named, however it was started', { timeout:
     readFileSync(join(root, 'out.json'), 'utf8'),
   ).testResults[0].assertionResults
   expect(results.map(({ status }) => status)).toEqual([
-    ...Array.from({ length: 8 }, () => 'failed'),
+    ...Array.from({ length: 9 }, () => 'failed'),
     'passed',
     'passed',
   ])
-  for (const { title, failureMessages } of results.slice(0, 8)) {
+  for (const { title, failureMessages } of results.slice(0, 9)) {
     expect(failureMessages.join('\n')).toMatch(new RegExp(`Ended .*sleep 100.* # ${title}\\b`))
   }
   expect(stderr).toContain('Ended with its test file: sh -c sleep 100 & wait # left')

@@ -92,18 +92,30 @@ function withLimit(call: (...args: never[]) => unknown, limitMs: () => number) {
 /** Ends the children that still run, with their descendants. Returns their command lines. */
 async function end(candidates: readonly ChildProcess[]): Promise<string[]> {
   const running = candidates.filter((child) => isRunning(child))
-  const pids = withDescendants(running.flatMap(({ pid }) => pid ?? []))
+  const pids = stopWithDescendants(running.flatMap(({ pid }) => pid ?? []))
   for (const signal of ['SIGTERM', 'SIGKILL']) {
-    for (const pid of pids) {
-      try {
-        process.kill(pid, signal)
-      } catch {
-        // It has ended.
-      }
-    }
+    send(signal, pids)
+    send('SIGCONT', pids)
     await exited(running, STOP_MS)
   }
   return running.map(({ spawnargs }) => spawnargs.join(' '))
+}
+
+function send(signal: string, pids: Iterable<number>): void {
+  for (const pid of pids) {
+    try {
+      process.kill(pid, signal)
+    } catch {
+      // It has ended.
+    }
+  }
+}
+
+/** A process that still ran could start another, which the list would lack. */
+function stopWithDescendants(pids: readonly number[]): readonly number[] {
+  send('SIGSTOP', pids)
+  const found = withDescendants(pids)
+  return found.size > pids.length ? stopWithDescendants([...found]) : pids
 }
 
 function withDescendants(pids: readonly number[]): Set<number> {
