@@ -21,10 +21,12 @@ export async function realImageParts(): Promise<Part[]> {
 /** Passes if the registry has a manifest for this name. It downloads no layers. */
 export function nameExists(image: string): Part {
   const plain = isOnLoopback(image) ? ['--tls-verify=false'] : []
+  // Only root may look for logins in /run/containers, once Podman has run with sudo.
+  const options = ['--raw', '--no-creds', '--retry-times=3', ...plain]
   return {
     name: `image:${image}`,
     minutes: 1,
-    command: ['skopeo', 'inspect', '--raw', '--retry-times=3', ...plain, `docker://${image}`],
+    command: ['skopeo', 'inspect', ...options, `docker://${image}`],
     counts: 'step',
   }
 }
