@@ -24,6 +24,11 @@ const ofRoot = (): string => sh('find * -uid 0 | LC_ALL=C sort | xargs')
 test.for([
   ['new folders of any depth', 'mkdir -p a/b/c/d/e/f; touch a/b/c/d/e/f/file', ''],
   ["a file in the user's folders", 'mkdir -p a/b/c; chown -R 1234 a; touch a/b/c/file', ''],
+  [
+    "vitest's results in the user's cache",
+    'd=node_modules/.vite/vitest/1a; mkdir -p $d; chown -R 1234 .; touch $d/results.json',
+    '',
+  ],
   ['a link, but not its target', 'ln -s /etc link; touch file; ln file hard', 'file hard'],
   ["nothing in somebody else's folder", 'mkdir a; chown 999 a; touch a/file', 'a/file'],
   [

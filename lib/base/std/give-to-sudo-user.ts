@@ -6,7 +6,7 @@ import { messageOf } from './message-of.ts'
 import { type SudoUser, sudoUser } from './sudo-user.ts'
 
 /** How deep a new file is looked for in old folders. The current folder may be a whole home. */
-const LEVELS = 4
+const LEVELS = 5
 
 /**
  * Under sudo, new files would belong to root, and the user could neither read nor delete them.
