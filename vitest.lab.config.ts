@@ -15,7 +15,12 @@ giveToSudoUserAtExit()
  * Run one of them with: npx vitest run --config vitest.lab.config.ts --project 'lab*' PATH
  */
 const common = {
-  setupFiles: ['test/child-limits.ts', 'test/setup.ts', 'test/seed.ts'] as string[],
+  setupFiles: [
+    'test/child-limits.ts',
+    'test/setup.ts',
+    'test/seed.ts',
+    'lab/testing/root-defaults.ts',
+  ] as string[],
   pool: 'forks',
   fileParallelism: false,
   maxWorkers: 1,

@@ -3,7 +3,6 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { beforeAll, expect, it, onTestFinished } from 'vitest'
 import { BOOT_PACKAGES, ensureHostPackages } from '../artifacts/host-packages.ts'
-import { useRootDefaults } from '../std/root-defaults.ts'
 import { run } from '../std/run.ts'
 import { SnapshotStore } from './snapshot-store.ts'
 
@@ -12,7 +11,6 @@ const BLOCK = MIB / 2
 const SIZE = 64 * MIB
 
 beforeAll(async () => {
-  useRootDefaults()
   await ensureHostPackages({ packages: BOOT_PACKAGES })
 })
 
