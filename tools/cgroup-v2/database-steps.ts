@@ -67,7 +67,8 @@ interface Server {
 async function startServer(name: string, namespace: string, limit: string): Promise<Server> {
   const folder = new Cache().pathOf('kubectl', labKeys().get('kubectl') ?? '')
   const kubectl = [join(folder, 'kubectl'), `--kubeconfig=${LAB.kubeconfig}`]
-  await run`${kubectl} apply -f ${join(PACKAGE_ROOT, 'manifests', name)}`
+  // Both samples have a StorageClass of the same name, with different settings.
+  await run`${kubectl} apply --force -f ${join(PACKAGE_ROOT, 'manifests', name)}`
   const here = [...kubectl, `--namespace=${namespace}`]
   await run`${here} scale statefulset ${name} --replicas=0`
   await run`${here} set resources statefulset ${name} -c ${name} --limits=memory=${limit}`
