@@ -9,6 +9,7 @@ import { once } from 'node:events'
 import { syncBuiltinESMExports } from 'node:module'
 import { afterAll, aroundEach, type RunnerTestCase } from 'vitest'
 import { z } from 'zod'
+import { sendSignal } from '../lib/base/std/send-signal.ts'
 
 interface Watch {
   readonly currentTest: AsyncLocalStorage<RunnerTestCase>
@@ -93,7 +94,7 @@ function withLimit(call: (...args: never[]) => unknown, limitMs: () => number) {
 async function end(candidates: readonly ChildProcess[]): Promise<string[]> {
   const running = candidates.filter((child) => isRunning(child))
   const pids = stopWithDescendants(running.flatMap(({ pid }) => pid ?? []))
-  for (const signal of ['SIGTERM', 'SIGKILL']) {
+  for (const signal of ['SIGTERM', 'SIGKILL'] as const) {
     send(signal, pids)
     send('SIGCONT', pids)
     await exited(running, STOP_MS)
@@ -101,14 +102,8 @@ async function end(candidates: readonly ChildProcess[]): Promise<string[]> {
   return running.map(({ spawnargs }) => spawnargs.join(' '))
 }
 
-function send(signal: string, pids: Iterable<number>): void {
-  for (const pid of pids) {
-    try {
-      process.kill(pid, signal)
-    } catch {
-      // It has ended.
-    }
-  }
+function send(signal: NodeJS.Signals, pids: Iterable<number>): void {
+  for (const pid of pids) sendSignal(pid, signal)
 }
 
 /** A process that still ran could start another, which the list would lack. */

@@ -9,6 +9,7 @@ import { compileCacheFolder } from '../../lib/base/std/installation.ts'
 import { messageOf } from '../../lib/base/std/message-of.ts'
 import { processesWithEnv } from '../../lib/base/std/process-identity.ts'
 import { processTable } from '../../lib/base/std/process-table.ts'
+import { sendSignal } from '../../lib/base/std/send-signal.ts'
 import { type Counts, NONE, readVitestCounts } from './counts.ts'
 import {
   describeProgress,
@@ -205,16 +206,10 @@ function limitOf(
 /** Sends SIGTERM to the group and the marked processes, and after a while SIGKILL. */
 async function endProcesses(group: number, mark: string): Promise<void> {
   const marked = (): number[] => processesWithEnv(mark, '1')
-  for (const signal of ['SIGTERM', 'SIGKILL']) {
+  for (const signal of ['SIGTERM', 'SIGKILL'] as const) {
     // A run takes a second signal for the order to stop without its undo.
     const outside = marked().filter((pid) => processTable.status(pid)?.group !== group)
-    for (const pid of [-group, ...outside]) {
-      try {
-        process.kill(pid, signal)
-      } catch {
-        // It has ended.
-      }
-    }
+    for (const pid of [-group, ...outside]) sendSignal(pid, signal)
     const untilMs = performance.now() + STOP_MS
     while (marked().length > 0 && performance.now() < untilMs) await delay(100)
   }

@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { ownModule, PACKAGE_ROOT } from '../../base/std/installation.ts'
 import { processTable } from '../../base/std/process-table.ts'
+import { sendSignal } from '../../base/std/send-signal.ts'
 
 /** A supervisor has this variable, with the process id of the vitest that it runs for. */
 export const VITEST_PID = 'ZONEFALL_FOR_VITEST'
@@ -84,17 +85,9 @@ function stopRuns(): void {
   const running = supervisorsOf(process.pid)
   if (running.length === 0) return
   console.error('\nzonefall is undoing its changes. reports/latest will have the result.')
-  for (const pid of running) killProcess(pid, 'SIGTERM')
+  for (const pid of running) sendSignal(pid, 'SIGTERM')
   // At the exit, no timer runs any more.
   while (supervisorsOf(process.pid).length > 0) {
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, LOOK_EVERY_MS)
-  }
-}
-
-function killProcess(pid: number, signal: NodeJS.Signals): void {
-  try {
-    process.kill(pid, signal)
-  } catch {
-    // The process has already ended.
   }
 }

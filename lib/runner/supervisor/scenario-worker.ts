@@ -8,6 +8,7 @@ import { hideSecrets } from '../../base/std/known-secrets.ts'
 import { SMALL_HEAP } from '../../base/std/heap.ts'
 import { until } from '../../base/std/poll.ts'
 import { processesWithEnv } from '../../base/std/process-identity.ts'
+import { sendSignal } from '../../base/std/send-signal.ts'
 import { RUN_FILES } from '../run/run.ts'
 import { shareSecrets, type Sharing } from '../run/shared-secrets.ts'
 import { INSPECT_VARIABLE } from '../worker/inspect.ts'
@@ -111,7 +112,7 @@ export async function killProcessesOfRun(dir: string): Promise<void> {
     },
     () => {
       const left = processesWithEnv(RUN_DIR_VARIABLE, dir)
-      for (const pid of left) kill(pid)
+      for (const pid of left) sendSignal(pid, 'SIGKILL')
       return left.length === 0 || left
     },
   )
@@ -127,13 +128,5 @@ function cleanEnvironment(): NodeJS.ProcessEnv {
 }
 
 function killGroup(pid: number | undefined): void {
-  if (pid !== undefined) kill(-pid)
-}
-
-function kill(pid: number): void {
-  try {
-    process.kill(pid, 'SIGKILL')
-  } catch {
-    // The process has already ended.
-  }
+  if (pid !== undefined) sendSignal(-pid, 'SIGKILL')
 }
