@@ -1,6 +1,6 @@
 import { globSync, readFileSync } from 'node:fs'
 import { mkdtempDisposable, readFile, writeFile } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
+import { availableParallelism, tmpdir } from 'node:os'
 import { join, relative } from 'node:path'
 import { startVitest } from 'vitest/node'
 import { INSTALL_ROOT } from '../../lib/base/std/installation.ts'
@@ -33,14 +33,14 @@ const plugin = {
   name: 'mutants',
   enforce: 'pre',
   transform: (source: string, path: string): string | undefined => {
-    const own = mutants.get(relative(INSTALL_ROOT, path))
-    return own && instrument(source, own)
+    const inFile = mutants.get(relative(INSTALL_ROOT, path))
+    return inFile && instrument(source, inFile)
   },
 } as const
 const options = {
   watch: false,
   reporters: ['dot'],
-  maxWorkers: 1,
+  maxWorkers: availableParallelism(),
   hookTimeout: 0,
   // On a busy machine, a test that runs out of time would seem to have noticed its mutant.
   testTimeout: 0,
@@ -52,11 +52,17 @@ const setupFiles = [join(import.meta.dirname, 'try-mutants.ts')]
 const ofWholeTrials = tests.filter((test) =>
   readFileSync(join(INSTALL_ROOT, test), 'utf8').includes('/run-trial.ts'),
 )
-/** Each source's own test comes first, so that the slow tests have few mutants left to try. */
+const ofParts = [
+  ...tests.filter((test) => !ofWholeTrials.includes(test)),
+  'lib/runner/scenario/clients/',
+  'test/matchers/',
+]
+const own = tests.filter((test) => mutants.has(test.replace('.test.ts', '.ts')))
+/** The quick tests come first, and then each source's own, so that the others have few mutants left to try. */
 const rounds = [
-  { scope: 'own', paths: tests.filter((test) => mutants.has(test.replace('.test.ts', '.ts'))) },
-  { scope: 'all', paths: tests.filter((test) => !ofWholeTrials.includes(test)) },
-  { scope: 'all', paths: ['lib/runner/scenario/clients/', 'test/matchers/'] },
+  { scope: 'quick', paths: ofParts },
+  { scope: 'own', paths: own },
+  { scope: 'all', paths: ofParts },
   { scope: 'all', paths: [...ofWholeTrials, 'test/replays/'] },
 ]
 const all = [...mutants.values()].flat()

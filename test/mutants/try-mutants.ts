@@ -8,8 +8,11 @@ import { afterEach, beforeEach, TestRunner } from 'vitest'
  */
 
 const killedFile = process.env['KILLED_MUTANTS'] ?? ''
-const triesOnlyOwn = process.env['MUTANTS_SCOPE'] === 'own'
-const killed = new Set(readFileSync(killedFile, 'utf8').split('\n'))
+const scope = process.env['MUTANTS_SCOPE']
+const QUICK_MS = 100
+/** A test may fake the global clock. */
+const now = performance.now.bind(performance)
+let startMs = 0
 const touched = new Set<string>()
 let active: string | undefined
 /** The conditions that a test has evaluated. No timer can end a loop that never yields, but a count can. */
@@ -35,14 +38,18 @@ Object.assign(globalThis, { mutate })
 configureGlobal({ seed: 1, endOnFailure: true })
 
 beforeEach(() => {
+  startMs = now()
   touched.clear()
   steps = 0
 })
 
 afterEach(async ({ task }) => {
   if (task.result?.state !== 'pass') return
+  if (scope === 'quick' && now() - startMs > QUICK_MS) return
+  // The other workers write to this file too.
+  const killed = new Set(readFileSync(killedFile, 'utf8').split('\n'))
   const repeat = TestRunner.getTestFn(task)
-  const prefix = triesOnlyOwn ? task.file.name.replace('.test.ts', '.ts') : ''
+  const prefix = scope === 'own' ? task.file.name.replace('.test.ts', '.ts') : ''
   const noticed: string[] = []
   maxSteps = 100 * steps + 1e6
   for (const id of [...touched].filter((one) => one.startsWith(prefix) && !killed.has(one))) {
@@ -58,8 +65,5 @@ afterEach(async ({ task }) => {
   maxSteps = Infinity
   // A test that passes only the first time would seem to notice every mutant.
   if (noticed.length > 0) await repeat()
-  for (const id of noticed) {
-    killed.add(id)
-    appendFileSync(killedFile, `${id}\n`)
-  }
+  for (const id of noticed) appendFileSync(killedFile, `${id}\n`)
 })
