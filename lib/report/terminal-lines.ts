@@ -230,7 +230,7 @@ function checkLines(result: ScenarioResult, style: LineStyle): string[] {
   const lines: string[] = []
   for (const one of evidence.slice(0, MAX_EVIDENCE)) {
     const isReason = one.summary === reason
-    if (isReason && (!one.data || one.measures)) continue
+    if (isReason && (!one.data || one.measures || one.verdict !== 'false')) continue
     const isRepeated = evidence.filter(({ check }) => check === one.check).length > 1
     lines.push(
       ...evidenceLines(
@@ -260,7 +260,7 @@ function evidenceLines(evidence: Evidence, when: string | undefined, style: Line
     ? { indent: 4, mark: colour, text: 'dim' as const }
     : { indent: 4, mark: colour }
   const lines = markedLines(mark, text, style, look)
-  if (good) return lines
+  if (evidence.verdict !== 'false') return lines
   // The report has the data behind the measures, which is long.
   const data = evidence.measures?.some(({ holds }) => holds === false) ? {} : (evidence.data ?? {})
   for (const [name, value] of Object.entries(data).slice(0, MAX_FIELDS)) {

@@ -36,3 +36,14 @@ test('a broken limit names only the operations that broke it', () => {
     { what: 'downtime of reads', holds: true },
   ])
 })
+
+test('zones that were down in turn add up, and the summary says so', () => {
+  const history = ['a', 'b'].flatMap((zone, at) =>
+    refused.map((one, second) =>
+      record({ ...one, zone, process: zone, outcome: Math.floor(second / 4) === at ? 'fail' : 'ok' }),
+    ),
+  )
+  const { summary, evidence } = judgeDowntime(history, [phase('during', 0, 20)], 5000)
+  expect(summary).toBe('The writes had a downtime of 8.0 s in these zones together (limit: 5.0 s).')
+  expect(evidence.measures).toMatchObject([{ value: '4.0 s' }, { value: '4.0 s' }])
+})

@@ -38,14 +38,15 @@ export function judgeDowntime(
     })),
   )
   // Within the limit, the figure is that of the worst zone, as in the reports.
-  const worst = whole.map(({ group }) => {
+  const worstMs = (group: string): number => {
     const own = byZone.flatMap(([, ofZone]) => ofZone).filter((one) => one.group === group)
-    return { group, ms: Math.max(...own.map(({ ms }) => ms)) }
+    return Math.max(...own.map(({ ms }) => ms))
+  }
+  const worst = whole.map(({ group }) => ({ group, ms: worstMs(group) }))
+  const told = (over.length > 0 ? over : worst).map(({ group, ms }) => {
+    const where = ms > worstMs(group) ? ' in these zones together' : ''
+    return `The ${group} had ${ms === 0 ? 'no downtime' : `a downtime of ${formatDuration(ms)}`}${where} (limit: ${limit}).`
   })
-  const told = (over.length > 0 ? over : worst).map(
-    ({ group, ms }) =>
-      `The ${group} had ${ms === 0 ? 'no downtime' : `a downtime of ${formatDuration(ms)}`} (limit: ${limit}).`,
-  )
   return {
     verdict: over.length > 0 ? 'false' : 'true',
     summary: told.join(' '),
