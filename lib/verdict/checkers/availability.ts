@@ -27,7 +27,7 @@ export interface AvailabilityExpectation {
   readonly maxRatio?: number
   readonly maxGapMs?: number
   /** Until the first success of an operation that was sent in the phase. */
-  readonly maxFirstSuccessMs?: number
+  readonly maxFirstSuccessMs?: number | undefined
   /** Further phases in which the limits hold, however few operations they have. */
   readonly alsoIn?: readonly Phase[]
 }
@@ -129,7 +129,7 @@ export function checkAvailability(
       unknown.push(
         `Only ${okCount} of ${row.due} ${where} ${phaseText(phase, phases)}, and the check needs ${needed || 'some'}.`,
       )
-    } else if (heldCount > 0 && (row.ok - heldCount) / row.due < (expected.minRatio ?? 0)) {
+    } else if ((row.ok - heldCount) / row.due < (expected.minRatio ?? 0)) {
       unknown.push(`${heldCount} of ${row.due} ${where} only after the heal, which proves nothing.`)
     }
   }

@@ -53,7 +53,7 @@ export function checkGoingOn(
   if (failedBefore.length > 0) return { ...unknown(failedBefore.join(' '), true), mayBeLoad: true }
 
   const healNs = phase?.name === 'during' && phase !== phases.at(-1) ? phase.untilNs : Infinity
-  const due = load.filter(({ dueNs }) => dueNs >= fromNs && dueNs < healNs)
+  const due = load.filter(({ dueNs }) => dueNs >= fromNs)
   const answered = due.filter(({ outcome, doneNs }) => outcome === 'ok' && doneNs < healNs)
   const needs = [
     ...groupsIn(load, of).map((group) => {

@@ -1,6 +1,9 @@
 import { expect, test } from 'vitest'
 import type { OperationRecord } from '../../base/model/operation.ts'
+import { judgeLatency } from './latency.ts'
+import type { Phase } from './phases.ts'
 import { checkService, type ServiceClaim } from './service.ts'
+import { FAILS, mixedLoad, ONE_FAULT, phase, taking, where } from './testing/mixed-load.ts'
 import { record } from './testing/records.ts'
 
 const phases = [
@@ -80,4 +83,30 @@ test('the limit of the p99 covers only the zones, operations and phase of its cl
   }
   expect(judge(slow, { phase: 'after' })).toMatch(/^false/)
   expect(judge(() => 500, { phase: 'before' })).toMatch(/^false/)
+})
+
+test.for<[string, Phase[], string]>([
+  ['the time after a fault', [phase('during', 10, 20), phase('after', 20, 30)], 'false'],
+  ['a recovery by itself', [phase('recovering', 20, 30)], 'false'],
+  [
+    'what lies between two recoveries',
+    [phase('recovering', 20, 22), phase('recovering', 28, 30)],
+    'true',
+  ],
+  ['a time without operations', [phase('after', 40, 50)], 'unknown'],
+])('with slow answers from second 24 to 26, %s', ([, covered, verdict]) => {
+  const history = mixedLoad(where(24, 26, taking(1)))
+  expect(judgeLatency(history, covered, ONE_FAULT, 100).verdict).toBe(verdict)
+})
+
+test('reads that were slow before excuse no failed writes', () => {
+  const history = mixedLoad(where(0, 20, taking(1), { kind: 'read' }), where(12, 13, FAILS))
+  const { verdict, evidence } = judgeLatency(history, [phase('during', 10, 20)], ONE_FAULT, 100)
+  expect(verdict).toBe('false')
+  expect(evidence.measures.map(({ value }) => value)).toEqual([
+    'no answer',
+    '1.0 s',
+    '10 ms',
+    '10 ms',
+  ])
 })

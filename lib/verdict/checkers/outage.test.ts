@@ -244,3 +244,13 @@ describe('a client with few operations', () => {
     expect(measure(load(perSecond, 100, fate)).badMs).toBe(seconds * 1000)
   })
 })
+
+test.for([
+  ['earlier', 10, 0],
+  ['at the same time', 20, 2000],
+  ['later', 30, 0],
+] as const)('a lone slow answer, with one in the other zone %s', ([, otherAt, badMs]) => {
+  const slowAt = (second: number, zone: string) =>
+    load(0.5, 40, (at) => at === second && { doneNs: (at + 2) * S }, zone)
+  expect(measure([...slowAt(20, 'a'), ...slowAt(otherAt, 'b')], 40).badMs).toBe(badMs)
+})

@@ -142,16 +142,19 @@ function withoutStrays(zones: readonly (readonly Attempt[])[]): Attempt[][] {
  * @param attempts of one zone, in order
  */
 function strayAnswers(attempts: readonly Attempt[]): Set<Attempt> {
-  const loneIn = (some: readonly Attempt[]): Attempt[] =>
-    some.filter((one, at) => {
-      if (!isBad(one) || one.hasFailed) return false
-      const near = some.slice(Math.max(0, at - STRAY.neighbours), at + STRAY.neighbours + 1)
-      const bad = near.filter(isBad)
+  const loneIn = (some: readonly Attempt[]): Attempt[] => {
+    const bad = some.flatMap((one, at) => (isBad(one) ? { one, at } : []))
+    const lone = bad.filter(({ at }, place) => {
+      const near = bad
+        .slice(Math.max(0, place - STRAY.answers), place + STRAY.answers + 1)
+        .filter((other) => Math.abs(other.at - at) <= STRAY.neighbours)
       return (
-        bad.length <= STRAY.answers &&
-        bad.every(({ hasFailed, dueNs, doneNs }) => !hasFailed && doneNs - dueNs <= STRAY.withinNs)
+        near.length <= STRAY.answers &&
+        near.every(({ one }) => !one.hasFailed && one.doneNs - one.dueNs <= STRAY.withinNs)
       )
     })
+    return lone.map(({ one }) => one)
+  }
   if (attempts.length <= 2 * STRAY.answers) return new Set()
   const loneInKey = new Set([...Map.groupBy(attempts, ({ key }) => key).values()].flatMap(loneIn))
   return new Set(loneIn(attempts).filter((one) => loneInKey.has(one)))

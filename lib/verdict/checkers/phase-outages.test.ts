@@ -40,10 +40,34 @@ test('a broken limit names only the operations that broke it', () => {
 test('zones that were down in turn add up, and the summary says so', () => {
   const history = ['a', 'b'].flatMap((zone, at) =>
     refused.map((one, second) =>
-      record({ ...one, zone, process: zone, outcome: Math.floor(second / 4) === at ? 'fail' : 'ok' }),
+      record({
+        ...one,
+        zone,
+        process: zone,
+        outcome: Math.floor(second / 4) === at ? 'fail' : 'ok',
+      }),
     ),
   )
   const { summary, evidence } = judgeDowntime(history, [phase('during', 0, 20)], 5000)
   expect(summary).toBe('The writes had a downtime of 8.0 s in these zones together (limit: 5.0 s).')
   expect(evidence.measures).toMatchObject([{ value: '4.0 s' }, { value: '4.0 s' }])
+})
+
+test('each kind of operation has its own figure, and details only over the limit', () => {
+  const reads = refused.map((one) => record({ ...one, kind: 'read', outcome: 'ok' }))
+  const judge = (limitMs: number) =>
+    judgeDowntime([...refused, ...reads], [phase('during', 0, 8)], limitMs, 'during')
+  expect(judge(9000)).toMatchObject({
+    summary: expect.stringContaining('The reads had no downtime'),
+    evidence: { measures: [{ value: '8.0 s' }, { value: 'none', phase: 'during' }], details: [] },
+  })
+  expect(judge(5000).evidence.details).toEqual([judge(5000).summary])
+})
+
+test('the time after a recovery adds to it, and reads outside of the phases have no figure', () => {
+  const reads = [0, 19].map((at) => record({ kind: 'read', sentNs: at * 1e9, doneNs: at * 1e9 }))
+  const phases = [phase('recovering', 4, 8), phase('after', 8, 12)]
+  expect(judgeDowntime([...refused, ...reads], phases, 9000).summary).toBe(
+    'The writes had a downtime of 8.0 s (limit: 9.0 s).',
+  )
 })

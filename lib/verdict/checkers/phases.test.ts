@@ -111,3 +111,9 @@ test('each moment is in exactly one phase, which is `during` just if a fault is 
     { seed: 1, numRuns: 500 },
   )
 })
+
+test('a fault that ends by itself still acts in its own recovery, and in no other', () => {
+  const phases = phasesOf({ ...lasting(10, 20), endsByItself: true }, lasting(30, 40))
+  const recoveries = phases.filter(({ name }) => name === 'recovering')
+  expect(recoveries.map(({ isStillActive }) => isStillActive)).toEqual([true, undefined])
+})

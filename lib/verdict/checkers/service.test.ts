@@ -1,5 +1,16 @@
 import { expect, test } from 'vitest'
-import { checkService } from './service.ts'
+import { NO_RECORD } from '../../base/model/operation.ts'
+import type { Phase } from './phases.ts'
+import { checkService, phasesOfClaim, type ServiceClaim } from './service.ts'
+import {
+  type Change,
+  FAILS,
+  mixedLoad,
+  ONE_FAULT,
+  phase,
+  taking,
+  where,
+} from './testing/mixed-load.ts'
 import { load, PHASES, SECOND, timedOut } from './testing/steady-load.ts'
 
 test.for([
@@ -14,4 +25,225 @@ test.for([
   expect(checkService(history, claim, { clockUncertaintyNs: 0, phases: PHASES }).verdict).toBe(
     verdict,
   )
+})
+
+type Claim = Partial<ServiceClaim> & { phases?: readonly Phase[] }
+
+function judge({ phases = ONE_FAULT, ...claim }: Claim, ...changes: Change[]) {
+  const clock = { clockUncertaintyNs: 0, phases }
+  return checkService(mixedLoad(...changes), { zones: ['a'], ...claim }, clock)
+}
+
+function tellsOf([, claim, changes, text]: Case) {
+  const { verdict, summary } = judge(claim, ...changes)
+  expect(`${verdict}: ${summary}`).toMatch(text)
+}
+
+type Case = [name: string, claim: Claim, changes: Change[], text: RegExp]
+
+const READS = { kind: 'read' } as const
+const REFUSED = { phase: 'during', maxRatio: 0 } as const
+const DOWN = where(10, 20, FAILS)
+const LOST = { outcome: 'info', error: NO_RECORD } as const
+const late = (second: number) => ({
+  dueNs: second * 1e9,
+  sentNs: (second + 2) * 1e9,
+  doneNs: (second + 2.1) * 1e9,
+})
+const TWO_FAULTS = [
+  phase('before', 0, 4),
+  phase('during', 4, 10),
+  phase('after', 10, 16),
+  phase('during', 16, 24, { faults: [2] }),
+  phase('after', 24, 30, { faults: [2] }),
+]
+const HIT = where(15.5, 16, { ...FAILS, doneNs: 16.1e9 })
+
+test.for<Case>([
+  [
+    'a pinned write refutes a refusal',
+    REFUSED,
+    [where(12, 14, { pinned: true }, { kind: 'write' }), DOWN],
+    /^false/,
+  ],
+  [
+    'the next fault is not held against the time after the first',
+    { phases: TWO_FAULTS, phase: 'after', minRatio: 1 },
+    [HIT],
+    /^true/,
+  ],
+  ['but it counts for the whole time', { phases: TWO_FAULTS, minRatio: 1 }, [HIT], /^false/],
+  [
+    'a gap counts that began shortly before the time after a fault',
+    { phase: 'after', maxGapMs: 1000, of: 'writes' },
+    [where(22, 22.5, { doneNs: 26e9 }), where(22.5, 26, 'none')],
+    /^false/,
+  ],
+  [
+    'another zone has no say',
+    { maxOutageMs: 0 },
+    [where(0, 30, FAILS, { zone: 'b' })],
+    /^true: The writes had no downtime \(limit: 0 ms\)\. The reads had no downtime \(limit: 0 ms\)\.$/,
+  ],
+  ['reads after the end of the load need not be there', {}, [where(0, 30, 'none', READS)], /^true/],
+  [
+    'the slow answers of the only group in a claim count',
+    { phase: 'during', of: 'writes' },
+    [where(10, 11, taking(2)), where(11, 20, 'none')],
+    /^true/,
+  ],
+])('the operations that count: %s', tellsOf)
+
+test.for<Case>([
+  ['slow before, and served', {}, [where(5, 8.5, taking(1.2))], /^true: In a during/],
+  ['slow before, and refused', REFUSED, [where(5, 8.5, taking(1.2)), DOWN], /^unknown: .* before/],
+  ['slow before, and down', { minRatio: 1 }, [where(5, 8.5, taking(1.2)), DOWN], /^unknown/],
+  ['a claim about a bad start', { phase: 'before', minRatio: 1 }, [where(5, 9, FAILS)], /^false/],
+  [
+    'a lost client',
+    { zones: ['a', 'b'], minRatio: 0.9 },
+    [where(12, 18, LOST)],
+    /^unknown: Service in a was not measured/,
+  ],
+  ['a few lost records', { minRatio: 0.9 }, [where(12, 12.5, LOST)], /^true/],
+  [
+    'clients that stood still',
+    { maxOutageMs: 1000 },
+    [where(11, 13, late), where(11, 13, late, { zone: 'b' })],
+    /^unknown: Our clients in a stood still/,
+  ],
+  ['late answers in a refusal', REFUSED, [where(11, 13, late), DOWN], /^false/],
+  [
+    'a refusal of clients that were never served',
+    { ...REFUSED, zones: ['a', 'b'] },
+    [where(0, 10, 'none'), where(10, 32, FAILS), where(10, 20, FAILS, { zone: 'b' })],
+    /^unknown: None of the operations in a was ever acknowledged[^.]*\.[^.]*\.[^.]*\.$/,
+  ],
+  [
+    'no answer, if none is asked for',
+    { phase: 'before', minAcknowledged: 0 },
+    [where(0, 32, FAILS)],
+    /^true/,
+  ],
+])('doubts: %s', tellsOf)
+
+const DURING = { phase: 'during', minRatio: 0.92 } as const
+
+test.for<Case>([
+  [
+    'two failures in each phase are chance',
+    DURING,
+    [1, 12, 24].map((at) => where(at, at + 1, FAILS, READS)),
+    /^true/,
+  ],
+  [
+    'three are not, even if they end after the heal',
+    DURING,
+    [where(18.5, 20, { ...FAILS, doneNs: 21e9 }, READS)],
+    /^false: .* reads/,
+  ],
+  [
+    'two answers in a refusal are chance',
+    { ...REFUSED, maxRatio: 0.08 },
+    [where(12, 13, {}, READS), DOWN],
+    /^true/,
+  ],
+  [
+    'answers after the heal refute no refusal',
+    { ...REFUSED, maxRatio: 0.08 },
+    [where(18.5, 20, { doneNs: 21e9 }, READS), DOWN],
+    /^true/,
+  ],
+  [
+    'the first answer is late',
+    { phase: 'during', maxFirstSuccessMs: 2000 },
+    [where(10, 14, { doneNs: 14e9 }, READS)],
+    /^false/,
+  ],
+  [
+    'the first request is late',
+    { phase: 'during', maxFirstSuccessMs: 2000 },
+    [where(10, 14, 'none', READS)],
+    /^true/,
+  ],
+  [
+    'no answer is asked for',
+    { phase: 'during', minAcknowledged: 0 },
+    [where(10, 20, FAILS, READS)],
+    /^true/,
+  ],
+])('reads by themselves: %s', tellsOf)
+
+const LIMITED = { maxOutageMs: 20_000 }
+const during = (...parts: Phase[]) => ({
+  ...LIMITED,
+  phases: [phase('before', 0, 10), ...parts, phase('after', 20, 30)],
+})
+
+test.for<Case>([
+  ['clients that stop early', { phases: ONE_FAULT.slice(0, 3) }, [], /^unknown: .* stopped before/],
+  ['a heal in an outage', LIMITED, [DOWN], /^unknown: .* before the heal\.$/],
+  ['the same without a limit on downtime', {}, [where(15, 20, FAILS)], /^true/],
+  ['two faults in turn', { ...LIMITED, phases: TWO_FAULTS }, [], /^true/],
+  [
+    'the first of two heals',
+    during(phase('during', 10, 12), phase('during', 12, 20, { seenNs: [] })),
+    [],
+    /^true/,
+  ],
+  [
+    'a heal soon after the fault was seen',
+    during(phase('during', 10, 20, { seenNs: [17e9] })),
+    [],
+    /^unknown: .* before the heal\.$/,
+  ],
+  [
+    'a fault that began before the clients',
+    { ...LIMITED, phases: [phase('during', 0, 20, { seenNs: [] }), phase('after', 20, 30)] },
+    [],
+    /^true/,
+  ],
+  [
+    'a stop soon after the recovery',
+    { phases: [...ONE_FAULT.slice(0, 2), phase('recovering', 20, 28), phase('after', 28, 30)] },
+    [],
+    /^unknown: .* before clients.stop/,
+  ],
+])('whether a fault was seen to its end: %s', tellsOf)
+
+const ERRORS = [1, 24].map((at) => where(at, at + 0.5, { ...FAILS, error: 'Other' }))
+
+test.for<Case>([
+  [
+    'a downtime names the errors of its phases',
+    { phase: 'during', maxOutageMs: 1000 },
+    [...ERRORS, where(11, 13, FAILS)],
+    /^false: .* most common errors: 8 × Refused\.$/,
+  ],
+  ['a phase has all figures', { ...LIMITED, phase: 'during' }, [], /^true: In a .* no downtime/],
+  ['the whole time has no gaps', { ...LIMITED, maxP99Ms: 100 }, [], /^true: The writes .* The p99/],
+])('the summary: %s', tellsOf)
+
+const GAP = 'longest time without an answer'
+const SHARE = 'share of operations answered'
+const DOWNTIME = ['downtime of writes', 'downtime of reads']
+
+test.for<[Claim, string[]]>([
+  [{ phase: 'during', maxGapMs: 5000 }, [GAP]],
+  [{ phase: 'during', maxGapMs: 5000, of: 'reads' }, [`${GAP} (reads)`]],
+  [{ ...LIMITED, maxGapMs: 5000, minRatio: 0.5 }, [SHARE, SHARE, SHARE, ...DOWNTIME]],
+  [{ ...LIMITED, maxGapMs: 1000 }, [GAP, ...DOWNTIME]],
+])('%j has the measures %j', ([claim, names]) => {
+  const { measures } = judge(claim, where(11, 13, FAILS)).evidence
+  expect(measures.map(({ what }) => what)).toEqual(names)
+})
+
+test.for<[Claim, true | undefined, string[]]>([
+  [{ phase: 'during' }, true, ['during', 'recovering']],
+  [{ phase: 'during' }, undefined, ['during']],
+  [REFUSED, true, ['during']],
+  [{ phase: 'after' }, true, ['after']],
+])('%j, with a fault that still acts after its heal (%s), covers %j', ([claim, acts, names]) => {
+  const phases = ONE_FAULT.with(2, phase('recovering', 20, 22, acts && { isStillActive: acts }))
+  expect(phasesOfClaim(phases, claim).map(({ name }) => name)).toEqual(names)
 })

@@ -57,14 +57,12 @@ export function checkService(
   const slowIsBad = isRefusal || result.verdict !== 'true'
   const doubts =
     claim.phase === 'before' ? [] : badBeforeFault(own, clock.phases, claim.of, slowIsBad)
-  const silent = [...new Set(own.filter(isUnrecorded).map(({ zone }) => zone))]
-  if (silent.length > 0) {
-    const recorded = records.filter((one) => !isUnrecorded(one))
-    if (judgeRecords(recorded, claim, clock).verdict !== result.verdict) {
-      doubts.push(
-        `Service in ${listOf(silent)} was not measured, because the clients there were lost. Name only zones whose clients keep running.`,
-      )
-    }
+  const recorded = own.filter((one) => !isUnrecorded(one))
+  if (judgeRecords(recorded, claim, clock).verdict !== result.verdict) {
+    const silent = [...new Set(own.filter(isUnrecorded).map(({ zone }) => zone))]
+    doubts.push(
+      `Service in ${listOf(silent)} was not measured, because the clients there were lost. Name only zones whose clients keep running.`,
+    )
   }
   if (!isRefusal && result.verdict === 'false') {
     // All operations show when a client stood still, not only those of the claim.
@@ -194,7 +192,7 @@ function judgeGroup(
       ...rest,
       ...(minAcknowledged !== undefined && { minAcknowledged: Math.min(1, minAcknowledged) }),
       // Without trouble, a late first answer only means that none was asked for earlier.
-      ...(hasTrouble && maxFirstSuccessMs !== undefined && { maxFirstSuccessMs }),
+      maxFirstSuccessMs: hasTrouble ? maxFirstSuccessMs : undefined,
     },
     clock,
   )

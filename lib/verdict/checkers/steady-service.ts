@@ -59,8 +59,7 @@ export function badBeforeFault(
   of: OperationGroup | undefined,
   slowIsBad = true,
 ): string[] {
-  const faultNs = faultBeginNs(phases)
-  if (faultNs === undefined) return []
+  const faultNs = faultBeginNs(phases) ?? -Infinity
   const due = history.filter(
     ({ dueNs, error }) =>
       dueNs >= faultNs - BEFORE.lengthNs && dueNs < faultNs && error !== NO_RECORD,

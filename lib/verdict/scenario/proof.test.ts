@@ -89,3 +89,8 @@ test('reports show no check as true that proves nothing, and none of its figures
   expect(shown.map(({ verdict }) => verdict)).toEqual(['unknown', 'unknown', 'true', 'true'])
   expect(shown[0]).not.toHaveProperty('data')
 })
+
+test('a failed check stays failed in the reports, though it looked at nothing', () => {
+  const evidence = [check(300, { verdict: 'false', examined: 0 })]
+  expect(asJudged({ evidence, faults: [kill] })).toEqual(evidence)
+})

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import type { Risk } from '../../base/model/risk.ts'
+import { FOUNDS_SECOND_CLUSTER } from '../../discovery/rules/member-rules.ts'
 import { findCauses } from './find-causes.ts'
 import type { Problem } from './findings.ts'
 import type { TrialCourse, TrialPlan } from './record.ts'
@@ -19,6 +20,7 @@ interface Given extends Partial<TrialCourse> {
   readonly problems?: Problem['kind'][]
   readonly fault?: TrialPlan['fault']
   readonly wasServedInDark?: boolean
+  readonly risks?: Risk[]
 }
 
 function causesOf(given: Given): string[] {
@@ -33,7 +35,7 @@ function causesOf(given: Given): string[] {
     { zone: 'a', fault },
     { data: check('lost-writes'), service: check('over-limit'), wasServedInDark },
     { dark, unavailable: [], diagnoses: [], lostServices: [], ...given },
-    RISKS,
+    given.risks ?? RISKS,
   ).map(({ id }) => id)
 }
 
@@ -56,4 +58,12 @@ test.for<[string, Given, string[]]>([
   ['an outage with a deleted pod', { displaced }, ['displaced-without-zone', 'outage']],
 ])('the causes of %s', ([, given, ids]) => {
   expect(causesOf(given)).toEqual(ids)
+})
+
+test('a second cluster is named once, whether a risk has foreseen it or not', () => {
+  const { id } = FOUNDS_SECOND_CLUSTER
+  const given: Given = { problems: ['lost-writes'], rivalPrimaries: ['db-0', 'db-1'] }
+  const foreseen: Risk = { ...cause(id), severity: 'high', effect: 'data-loss' }
+  expect(causesOf({ ...given, risks: [] })).toEqual([id])
+  expect(causesOf({ ...given, risks: [foreseen] })).toEqual([id])
 })

@@ -65,3 +65,7 @@ test('a pod that was never made again gets another fix than one that does not st
 test('an answer without a second failure has no figures of one', () => {
   expect(summaryOf([a, b, cut]).zoneLoss?.[0]?.text).not.toContain('With a second failure')
 })
+
+test('a trial without a second failure needs none', () => {
+  expect(evaluateSecondFailure({ plan: { zone: 'a' }, course: {} }).unknown).toEqual([])
+})

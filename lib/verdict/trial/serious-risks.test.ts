@@ -26,6 +26,12 @@ test.for<[string, Risk[], Risk[], boolean]>([
     true,
   ],
   ['one report names a further zone', [high('a')], [high('a', 'b')], true],
+  [
+    'a risk of lost writes names a further zone',
+    [{ ...high('a'), effect: 'data-loss' }],
+    [{ ...high('a', 'b'), effect: 'data-loss' }],
+    false,
+  ],
   ['a second part has it in the same zone', [high('a')], [high('a'), high('a')], true],
   ["the operator's pods have gathered", [withPrimaryIn('a')], [operatorIn('a')], true],
   ['the operator has moved to where a primary can be', [operatorIn('c')], [operatorIn('a')], true],
