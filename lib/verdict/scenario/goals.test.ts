@@ -261,3 +261,23 @@ test('stale reads are the same outage for a goal as for a trial', () => {
   const ofTrial = history.service(['a', 'b'], { fromNs: 0, untilNs: 100e9, steadyNs: 20e9 })
   expect([ofTrial.reads.outage.badMs, zone.outages?.reads.badMs]).toEqual([34_000, 34_000])
 })
+
+const down = (seconds: number, recovered = true) => {
+  const outage = { badMs: seconds * 1000, recovered, unsteadyMs: 0 }
+  const writes = { ...outage, failed: 1, slow: 0, errorRate: 0 }
+  return { outages: { writes, reads: writes } }
+}
+
+test.for<[string, Partial<ZoneService>]>([
+  ['at most 5.0 s', { ...down(5), proven: down(0) }],
+  ['5.0 s', { ...down(5), proven: down(5) }],
+  ['at least 20 s', { ...down(20), proven: down(20) }],
+  ['until the end', { ...down(20, false), stillDown: ['writes'] }],
+  ['none', down(0, false)],
+])('the goal shows a downtime as "%s", also in the zone that lost its node', ([value, given]) => {
+  const counts = { due: 9, ok: 9, fail: 0, info: 0, longestGapMs: 0, clockUncertaintyMs: 0 }
+  const zones = [{ zone: 'a', ...counts, ...given }, ...fault.zones.slice(2)]
+  const injected = [{ name: 'terminate-instance', subjects: [], zones: ['a'] }]
+  const [writes] = judge({ rtoMs: 10_000 }, [{ ...fault, zones, injected }])?.measures ?? []
+  expect(writes).toMatchObject({ of: 'a', value, limit: 'at most 10 s' })
+})

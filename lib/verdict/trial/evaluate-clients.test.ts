@@ -357,3 +357,10 @@ describe('is unknown', () => {
     expect([survived, loss]).toEqual([null, undefined])
   })
 })
+
+test.for<[string, Given]>([
+  ['not-rejoined', { problems: [{ kind: 'not-rejoined', text: '' }] }],
+  ['two-primaries', { course: { rivalPrimaries: ['db-0', 'db-1'] } }],
+])('a trial whose clients were served still fails for %s', ([kind, given]) => {
+  expect(judge(given)).toMatchObject({ survived: false, problemKinds: [kind] })
+})

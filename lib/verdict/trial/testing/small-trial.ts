@@ -2,6 +2,7 @@ import type { ServiceWindow } from '../../checkers/interruption.ts'
 import { found, record } from '../../checkers/testing/records.ts'
 import type { OperationRecord } from '../../../base/model/operation.ts'
 import { type ClientsVerdict, evaluateClients } from '../evaluate-clients.ts'
+import type { Problem } from '../findings.ts'
 import type { EarlierWrites, TrialCourse, TrialPlan } from '../record.ts'
 import { TrialHistory } from '../trial-history.ts'
 
@@ -31,6 +32,7 @@ export interface Given {
   readonly readsMayLag?: false
   readonly clockUncertaintyNs?: number
   readonly doubts?: string[]
+  readonly problems?: readonly Problem[]
   readonly onlyReads?: true
   readonly earlierWrites?: EarlierWrites
 }
@@ -98,6 +100,7 @@ export function judge(given: Given = {}): ClientsVerdict['row'] & { verdict: Cli
     clockUncertaintyNs,
     earlierWrites: given.earlierWrites,
     onlyReads: given.onlyReads ?? false,
+    problems: given.problems ?? [],
     doubts: doubts.map((text) => ({ kind: 'review', text })),
   })
   return { ...verdict.row, verdict }
