@@ -10,8 +10,8 @@ import { afterEach, beforeEach, TestRunner } from 'vitest'
 const killedFile = process.env['KILLED_MUTANTS'] ?? ''
 const scope = process.env['MUTANTS_SCOPE']
 const QUICK_MS = 100
-/** A test may fake the global clock. */
-const now = performance.now.bind(performance)
+/** A test may fake the clock, and a busy machine slows it. So this counts the processor's time. */
+const now = (): number => process.threadCpuUsage().user / 1000
 let startMs = 0
 const touched = new Set<string>()
 let active: string | undefined

@@ -262,9 +262,9 @@ test('stale reads are the same outage for a goal as for a trial', () => {
   expect([ofTrial.reads.outage.badMs, zone.outages?.reads.badMs]).toEqual([34_000, 34_000])
 })
 
-const down = (seconds: number, recovered = true) => {
+const down = (seconds: number, recovered = true, errorRate = 0) => {
   const outage = { badMs: seconds * 1000, recovered, unsteadyMs: 0 }
-  const writes = { ...outage, failed: 1, slow: 0, errorRate: 0 }
+  const writes = { ...outage, failed: 1, slow: 0, errorRate }
   return { outages: { writes, reads: writes } }
 }
 
@@ -273,7 +273,7 @@ test.for<[string, Partial<ZoneService>]>([
   ['5.0 s', { ...down(5), proven: down(5) }],
   ['at least 20 s', { ...down(20), proven: down(20) }],
   ['until the end', { ...down(20, false), stillDown: ['writes'] }],
-  ['none', down(0, false)],
+  ['none', down(0, false, 0.001)],
 ])('the goal shows a downtime as "%s", also in the zone that lost its node', ([value, given]) => {
   const counts = { due: 9, ok: 9, fail: 0, info: 0, longestGapMs: 0, clockUncertaintyMs: 0 }
   const zones = [{ zone: 'a', ...counts, ...given }, ...fault.zones.slice(2)]
