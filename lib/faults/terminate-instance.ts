@@ -39,7 +39,7 @@ export interface TerminationPlan extends InstancePlan {
   readonly abrupt: boolean
 }
 
-interface TerminationEffect extends FaultEffect {
+export interface TerminationEffect extends FaultEffect {
   /** By instance id, if the injection has waited for the end. */
   readonly shutdowns?: Readonly<Record<string, Shutdown>>
 }

@@ -49,7 +49,13 @@ export function checkSteps(labFiles: readonly string[]): readonly CheckStep[] {
       command: ['oxlint', '--type-aware', '--deny-warnings'],
       ...quick,
     },
-    { name: 'types', about: 'the sources type-check', command: ['tsc', '-p', '.'], ...quick },
+    {
+      name: 'types',
+      about: 'the sources type-check',
+      // The package has declarations, and its build fails if they would need a type that is not exported.
+      command: ['tsc', '-p', '.', '--declaration'],
+      ...quick,
+    },
     {
       name: 'imports',
       about: 'every file, export and dependency is used, and every imported package is declared',

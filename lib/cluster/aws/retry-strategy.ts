@@ -12,7 +12,7 @@ interface Failure {
 }
 
 /** The SDK's `RetryStrategyV2`. */
-interface RetryStrategy {
+export interface RetryStrategy {
   acquireInitialRetryToken(): Promise<Token>
   refreshRetryTokenForRetry(token: Token, failure: Failure): Promise<Token>
   recordSuccess(): void
