@@ -254,3 +254,8 @@ test.for([
     load(0.5, 40, (at) => at === second && { doneNs: (at + 2) * S }, zone)
   expect(measure([...slowAt(20, 'a'), ...slowAt(otherAt, 'b')], 40).badMs).toBe(badMs)
 })
+
+test('three slow answers are chance if they are far apart', () => {
+  const slow = load(0.2, 200, (at) => at % 60 === 30 && { doneNs: (at + 2) * S })
+  expect(measure(slow, 200).badMs).toBe(0)
+})

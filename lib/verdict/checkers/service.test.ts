@@ -74,10 +74,10 @@ test.for<Case>([
   ],
   ['but it counts for the whole time', { phases: TWO_FAULTS, minRatio: 1 }, [HIT], /^false/],
   [
-    'a gap counts that began shortly before the time after a fault',
-    { phase: 'after', maxGapMs: 1000, of: 'writes' },
-    [where(22, 22.5, { doneNs: 26e9 }), where(22.5, 26, 'none')],
-    /^false/,
+    'an answer ends a gap, though it was due in the recovery',
+    { phase: 'after', maxGapMs: 3000, of: 'writes' },
+    [where(21.5, 22, { doneNs: 24e9 }), where(22, 26, FAILS)],
+    /^true/,
   ],
   [
     'another zone has no say',
@@ -149,6 +149,12 @@ test.for<Case>([
     /^true/,
   ],
   [
+    'three answers are not',
+    { ...REFUSED, maxRatio: 0.08 },
+    [where(12, 13.5, {}, READS), DOWN],
+    /^false/,
+  ],
+  [
     'answers after the heal refute no refusal',
     { ...REFUSED, maxRatio: 0.08 },
     [where(18.5, 20, { doneNs: 21e9 }, READS), DOWN],
@@ -183,7 +189,7 @@ const during = (...parts: Phase[]) => ({
 test.for<Case>([
   ['clients that stop early', { phases: ONE_FAULT.slice(0, 3) }, [], /^unknown: .* stopped before/],
   ['a heal in an outage', LIMITED, [DOWN], /^unknown: .* before the heal\.$/],
-  ['the same without a limit on downtime', {}, [where(15, 20, FAILS)], /^true/],
+  ['the same without a limit on downtime', {}, [where(12, 20, FAILS)], /^true/],
   ['two faults in turn', { ...LIMITED, phases: TWO_FAULTS }, [], /^true/],
   [
     'the first of two heals',
@@ -198,10 +204,10 @@ test.for<Case>([
     /^unknown: .* before the heal\.$/,
   ],
   [
-    'a fault that began before the clients',
-    { ...LIMITED, phases: [phase('during', 0, 20, { seenNs: [] }), phase('after', 20, 30)] },
+    'a short fault that was not seen',
+    { ...LIMITED, phases: [phase('during', 0, 2, { seenNs: [] }), phase('after', 2, 30)] },
     [],
-    /^true/,
+    /^unknown: .* before the heal\.$/,
   ],
   [
     'a stop soon after the recovery',
@@ -218,7 +224,7 @@ test.for<Case>([
     'a downtime names the errors of its phases',
     { phase: 'during', maxOutageMs: 1000 },
     [...ERRORS, where(11, 13, FAILS)],
-    /^false: .* most common errors: 8 × Refused\.$/,
+    /^false: The writes .* most common errors: 8 × Refused\.$/,
   ],
   ['a phase has all figures', { ...LIMITED, phase: 'during' }, [], /^true: In a .* no downtime/],
   ['the whole time has no gaps', { ...LIMITED, maxP99Ms: 100 }, [], /^true: The writes .* The p99/],
