@@ -9,7 +9,7 @@ const notInCi = labTests(INSTALL_ROOT).filter(({ tier }) => tier === 'release')
 const parts: readonly Part[] = [
   { name: 'smoke', minutes: 8, command: ['npm', 'test'], counts: 'step' },
   { name: 'check', minutes: 19, command: npmScript('check'), counts: 'step' },
-  { name: 'mutants', minutes: 5, command: npmScript('mutants'), counts: 'step' },
+  { name: 'mutants', minutes: 10, command: npmScript('mutants'), counts: 'step' },
   {
     name: 'lab',
     minutes: Math.ceil(secondsInPairs(notInCi) / 60),
