@@ -2,8 +2,6 @@ import { awaitSnapshot, beginSnapshot, copyOf, volumeFrom } from '../cluster/aws
 import type { Ec2 } from '../cluster/aws/ec2.ts'
 import type { ChangeLog } from '../cluster/kube/changes.ts'
 import type { UndoScope } from '../base/model/journal.ts'
-import { drainNode } from './identity.ts'
-import type { InstanceShell } from './instance-shell.ts'
 import type { MigrationPlan } from './plan.ts'
 
 /** How the steps of a copy are recorded and reported. */
@@ -12,14 +10,6 @@ export interface CopyOptions {
   readonly scenario?: string
   /** Is told about each step, one sentence at a time. */
   readonly tell: (text: string) => void
-}
-
-/** Drains all nodes at once: each writes everything to its volume and takes no more writes. */
-export async function drainNodes(
-  shell: InstanceShell,
-  hosts: readonly { readonly instanceId: string; readonly address: string }[],
-): Promise<void> {
-  await Promise.all(hosts.map((host) => drainNode(shell, host)))
 }
 
 /**

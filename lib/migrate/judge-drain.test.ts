@@ -70,7 +70,9 @@ test('what an earlier try copied is not mixed with what was written since', () =
     judged([node(1, 'running', 'DRAINED'), node(2, 'running', 'NORMAL')], { copiedAtMs }),
   ).toEqual([])
   // Stopped, or without an answer, and not started since: no sign that it took writes again.
-  expect(judged([node(1, 'stopped'), node(1, 'running')], { copiedAtMs })).toEqual([])
+  expect(judged([node(1, 'stopped'), node(1, 'running')], { copiedAtMs })).toEqual([
+    'refuse unasked',
+  ])
   const back = [node(1, 'running', 'NORMAL'), node(2, 'running', 'NORMAL')]
   expect(judged(back, { copiedAtMs })).toEqual(['refuse copied-before'])
   const [finding] = judgeDrain(back, { ...drain, copiedAtMs })
@@ -90,4 +92,15 @@ test('copies that other pods have are not taken', () => {
   expect(judged([node(2, 'stopped')], { givenTo: ['db/cassandra@uid'] })).toEqual([
     'refuse given-before',
   ])
+})
+
+test.for([
+  ['that no command reaches', node(3, 'running'), ['refuse unasked']],
+  ['whose nodetool fails', { ...node(3, 'running'), isServing: true }, ['refuse unasked']],
+  ['whose database is stopped', { ...node(3, 'running'), isServing: false }, []],
+  ['that is stopped', node(3, 'stopped'), []],
+] as const)('the drain of a ring with an instance %s', ([, third, findings]) => {
+  const ring = [node(1, 'running', 'NORMAL'), node(2, 'running', 'NORMAL'), third]
+  expect(judged(ring)).toEqual(findings)
+  expect(judged(ring, { isWaived: true })).toEqual(findings)
 })

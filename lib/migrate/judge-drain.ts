@@ -68,6 +68,17 @@ export function judgeDrain(source: readonly SourceNode[], drain: DrainFacts): Fi
       severity: isWaived ? 'warn' : 'refuse',
     })
   }
+  // A node whose database is known to be stopped has nothing to drain.
+  const silent = running.filter(({ identity, isServing }) => !identity && isServing !== false)
+  if (willDrain && silent.length > 0) {
+    findings.push(
+      refuse(
+        'unasked',
+        `nodetool did not answer on ${namesOf(silent)}. The drain would fail there, after it has taken the other nodes out of service.`,
+        'Check that the command of --on-instance can run "nodetool info" on each instance without a prompt. Then run the same command again.',
+      ),
+    )
+  }
   if (!willDrain && unknown.length > 0) {
     findings.push({
       id: 'unasked',

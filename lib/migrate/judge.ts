@@ -125,7 +125,7 @@ function judgeIdentity({ source, target }: MigrationFacts): Finding[] {
     findings.push({
       id: 'identity-unknown',
       text: `Nobody could ask ${unknown.map(({ instanceId }) => instanceId).join(', ')} for cluster name, datacenter and rack.`,
-      todo: 'Use --on-instance to say how a command is run there, or compare them with the manifests yourself.',
+      todo: 'zonefall can ask only a running database that --on-instance reaches. Otherwise, compare them with the manifests yourself.',
       severity: 'warn',
     })
   }
