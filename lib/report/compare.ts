@@ -7,9 +7,11 @@ import {
   exceeds,
   type Figure,
   figureText,
+  isMeasuredAlike,
   lacksBadSeconds,
   type Observation,
   observe,
+  otherMethodNote,
   withoutWaits,
   worseVerdict,
 } from './history/figures.ts'
@@ -50,6 +52,7 @@ export function compareRuns(
     before.results.some(({ id }) => currentId(id) === currentId(result.id)),
   )
   const isAlike = basisBefore === basisNow
+  const results = compareResults(before, now, isAlike)
   return {
     runId: now.runId,
     against: before.runId,
@@ -58,7 +61,7 @@ export function compareRuns(
       ...now.undoErrors,
       ...now.leaks,
       ...now.harnessErrors.map((error) => `The harness itself broke: ${error}`),
-      ...worseResults(before, now, isAlike),
+      ...results.worse,
     ],
     notes: [
       ...before.harnessErrors.map((error) => `In ${before.runId}, the harness broke: ${error}`),
@@ -69,6 +72,7 @@ export function compareRuns(
         : [
             `Times were not compared, because the options differ: ${basisNow}; before: ${basisBefore}.`,
           ]),
+      ...results.notes,
       ...differentMachine(before, now),
     ],
   }
@@ -107,31 +111,38 @@ function differentMachine(before: RunSummary, now: RunSummary): string[] {
 }
 
 /** What got worse in each scenario. */
-function worseResults(before: RunSummary, now: RunSummary, isAlike: boolean): string[] {
+function compareResults(
+  before: RunSummary,
+  now: RunSummary,
+  isAlike: boolean,
+): Pick<Comparison, 'worse' | 'notes'> {
   const byStops = lacksBadSeconds([...before.results, ...now.results])
   const subjectsOf = ({ results }: RunSummary): Map<string, Observation> =>
     bySubject(results.map((result) => observe(result, results, byStops)))
   const earlier = subjectsOf(before)
-  return [...subjectsOf(now)].flatMap(([subject, seen]) => {
+  const worse: string[] = []
+  const notes: string[] = []
+  for (const [subject, seen] of subjectsOf(now)) {
     // A test of each zone that never came to a fault has no subject but its scenarios' ids.
     const other = earlier.get(subject) ?? earlier.get(subject.slice(0, subject.lastIndexOf('/')))
     if (!other) {
       const isBad = seen.outcome === 'fail' || seen.outcome === 'unknown'
       const isNew = ![...earlier.keys()].some((id) => id.startsWith(`${subject}/`))
-      return isBad
-        ? [`${subject}: ${seen.outcome}, ${isNew ? 'in its first run' : 'had no trial before'}`]
-        : []
+      if (isBad)
+        worse.push(
+          `${subject}: ${seen.outcome}, ${isNew ? 'in its first run' : 'had no trial before'}`,
+        )
+      continue
     }
-    const figures = seen.figures
-      .filter(({ unit }) => isAlike || unit === 'writes')
-      .flatMap((figure) =>
-        worseFigure(
-          other.figures.find(({ id }) => id === figure.id),
-          figure,
-        ),
-      )
-    return [...worseVerdict(other, seen), ...figures].map((text) => `${subject}: ${text}`)
-  })
+    worse.push(...worseVerdict(other, seen).map((text) => `${subject}: ${text}`))
+    for (const figure of seen.figures.filter(({ unit }) => isAlike || unit === 'writes')) {
+      const base = other.figures.find(({ id }) => id === figure.id)
+      const found = worseFigure(base, figure).map((text) => `${subject}: ${text}`)
+      if (base && !isMeasuredAlike(base, figure)) notes.push(...found.map(otherMethodNote))
+      else worse.push(...found)
+    }
+  }
+  return { worse, notes }
 }
 
 function worseFigure(earlier: Figure | undefined, measured: Figure): string[] {

@@ -223,6 +223,8 @@ export const scenarioResultSchema = withTitle(
       numbers: z.array(faultNumbersSchema).readonly().exactOptional(),
       /** Only for the scenarios of `eachZone()`, and only if they came as far as their fault. */
       zoneTest: zoneTestSchema.exactOptional(),
+      /** The `DOWNTIME_METHOD` of the release that ran it. Absent before 0.6.0. */
+      downtimeMethod: z.int().exactOptional(),
       /** Milliseconds since the start of the run. */
       startedAtMs: z.number(),
       durationMs: z.number(),
@@ -260,3 +262,9 @@ export function whatText({ what, phase }: Measure): string {
 export function brokenLimits({ evidence }: Pick<ScenarioResult, 'evidence'>): Measure[] {
   return evidence.flatMap(({ measures = [] }) => measures).filter(({ holds }) => holds === false)
 }
+
+/**
+ * Raise this when a change of the clients' load or of the measure can change a downtime. A downtime
+ * never counts as worse than one of another method.
+ */
+export const DOWNTIME_METHOD = 1

@@ -21,6 +21,8 @@ export const figureSchema = z.object({
   ownMs: z.number().nonnegative().exactOptional(),
   /** The part of a time that is known to be a wait for AWS, Kubernetes or other workloads. */
   waitedMs: z.number().nonnegative().exactOptional(),
+  /** For a downtime: the `downtimeMethod` of its result. */
+  method: z.int().exactOptional(),
 })
 export type Figure = z.infer<typeof figureSchema>
 
@@ -39,21 +41,28 @@ export function observe(
   all: readonly ScenarioResult[],
   byStops = false,
 ): Observation {
-  const { outcome, reason, zoneTest, numbers = [] } = result
+  const { outcome, reason, zoneTest, numbers = [], downtimeMethod: method } = result
   const id = currentId(result.id)
   const isTrial = all.some((other) => other.file === result.file && other.zoneTest)
+  const figures = zoneTest
+    ? trialFigures(zoneTest.trial, byStops)
+    : numbers.flatMap((fault, at) =>
+        faultFigures(fault, byStops).map((figure) =>
+          within(`fault-${at + 1}`, at === 0 ? '' : `fault ${at + 1}: `, figure),
+        ),
+      )
+  const withMethod = (figure: Figure): Figure =>
+    method !== undefined && isDowntime(figure) ? { ...figure, method } : figure
   return {
     subject: isTrial ? id.slice(0, id.lastIndexOf('/')) : id,
     outcome,
     ...(reason !== undefined && outcome !== 'pass' && { reason }),
-    figures: zoneTest
-      ? trialFigures(zoneTest.trial, byStops)
-      : numbers.flatMap((fault, at) =>
-          faultFigures(fault, byStops).map((figure) =>
-            within(`fault-${at + 1}`, at === 0 ? '' : `fault ${at + 1}: `, figure),
-          ),
-        ),
+    figures: figures.map(withMethod),
   }
+}
+
+function isDowntime({ id, unit }: Figure): boolean {
+  return unit === 'ms' && !id.endsWith('/steady-state')
 }
 
 /** Whether some outages of these results were measured before there were bad seconds. */
@@ -250,17 +259,19 @@ function zoneFigures(zone: ZoneService, isHit: boolean, byStops: boolean): Figur
 
 /**
  * The ids under which a history has this figure. Before 0.5.0, a scenario's fault had one figure
- * for the longer of its two downtimes, so the longer one continues that.
- *
- * @param all the figures of its run
+ * for both downtimes.
  */
-export function idsOf(figure: Figure, all: readonly Figure[]): string[] {
-  const olderId = ({ id }: Figure): string =>
-    id.replace(/^(fault-\d+)\/(?:writes|reads)(-in-zone)?$/, '$1/outage$2')
-  const [longer] = worstOfEach(all.map((one) => ({ ...one, id: olderId(one) }))).filter(
-    ({ id }) => id === olderId(figure),
-  )
-  return longer?.what === figure.what ? [figure.id, olderId(figure)] : [figure.id]
+export function idsOf({ id }: Figure): string[] {
+  return [id, id.replace(/^(fault-\d+)\/(?:writes|reads)(-in-zone)?$/, '$1/outage$2')]
+}
+
+export function isMeasuredAlike(one: Figure, other: Figure): boolean {
+  return one.id === other.id && one.method === other.method
+}
+
+/** Turns the sentence about a figure that looks worse than one of another method into a note. */
+export function otherMethodNote(worse: string): string {
+  return `${worse}. That doesn't count as worse, because another release measured it in another way.`
 }
 
 function lostWrites(loss: { readonly lost: number } | undefined): Figure[] {

@@ -86,7 +86,7 @@ test.for([
 const asIn030 = (figures: string): string =>
   figures.replaceAll(/downtime of (writes|reads)/g, '$1 stopped')
 
-test("the longer downtime of a scenario's fault continues the one figure of 0.4.0", () => {
+test("both downtimes of a scenario's fault are shown beside the one figure of 0.4.0", () => {
   const [tonight] = entriesOf(nightRun(1, [redResult]), 'lab')
   const figure = {
     id: 'fault-1/outage',
@@ -100,7 +100,37 @@ test("the longer downtime of a scenario's fault continues the one figure of 0.4.
     [{ ...tonight!, figures: [reads, ...tonight!.figures] }],
     [{ ...earlier!, figures: [figure] }],
   )
-  expect(subjects[0]?.worse).toEqual(['downtime of writes 36 s, usually 3.0 s'])
+  expect(subjects[0]).toMatchObject({
+    worse: [],
+    news: [
+      expect.stringContaining('downtime of reads 20 s, usually 3.0 s'),
+      expect.stringContaining('downtime of writes 36 s, usually 3.0 s'),
+    ],
+  })
+})
+
+const upgraded = (result: ScenarioResult): ScenarioResult => ({ ...result, downtimeMethod: 1 })
+
+test.for([
+  ['a new level', [0, 0, 0], [10, 10, 10, 10, 10, 10, 10, 10, 10, 10], []],
+  ['two usual values', [1, 12, 1, 12, 1, 12], [1, 11], []],
+  ['a loss of speed', [10, 10, 10], [10, 90], [1]],
+  ['a loss of speed below the old level', [60, 60, 60, 60, 60], [1, 1, 1, 1, 1, 1, 1, 30], [7]],
+] as const)('after an upgrade that changed the method: %s', ([, before, after, red]) => {
+  const nights = eachNight([
+    ...before.map((seconds) => [trialResult(ID, seconds)]),
+    ...after.map((seconds) => [upgraded(trialResult(ID, seconds))]),
+  ]).slice(before.length)
+  expect(nights.flatMap(({ worse }, at) => (worse.length > 0 ? at : []))).toEqual(red)
+})
+
+test('across an upgrade, both comparisons note a longer downtime, and still judge a loss', () => {
+  const loss = { acknowledged: 5000, lost: 3, lostMs: 0 }
+  const now = [upgraded(trialResult(ID, 90, { loss }))]
+  const worse = [expect.stringContaining('writes lost 3')]
+  const notes = [expect.stringMatching(/downtime of writes 90 s.*another release/)]
+  expect(eachNight([losing(0), now])[1]).toMatchObject({ worse, news: notes })
+  expect(compareRuns(nightRun(0, losing(0)), nightRun(1, now))).toMatchObject({ worse, notes })
 })
 
 test.for([

@@ -5,6 +5,8 @@ import {
   type Figure,
   figureText,
   idsOf,
+  isMeasuredAlike,
+  otherMethodNote,
   type Noise,
   type Observation,
   withoutWaits,
@@ -14,6 +16,7 @@ import type { HistoryEntry } from './history-file.ts'
 
 /** How many earlier nights tell what is usual, are drawn, and are searched for slow growth. */
 const NIGHTS = { usual: 14, shown: 30, growth: 60 } as const
+const WEEK = 7
 /** Times, in ms, vary from run to run. A difference counts only if it exceeds both limits. */
 export const NOISE: Noise = { amount: 5000, share: 0.5 }
 
@@ -95,12 +98,12 @@ function subjectTrend(
   const last = earlier.at(-1)
   const all = [...earlier, now]
   const figures = now.figures.map((measured) => {
-    const ids = idsOf(measured, now.figures)
+    const ids = idsOf(measured)
     const { now: figure, before } = withoutWaits(
       measured,
       earlier.flatMap((night) => night.figures.filter(({ id }) => ids.includes(id))),
     )
-    return { figure, before, worse: worseFigure(figure, before) }
+    return { figure, ...judgeFigure(figure, before) }
   })
   const verdict = last ? worseVerdict(last, now) : []
   const isBad = now.outcome === 'fail' || now.outcome === 'unknown'
@@ -116,9 +119,29 @@ function subjectTrend(
       isWorse: worse.length > 0,
     })),
     worse: [...verdict, ...(isBad ? first : []), ...figures.flatMap(({ worse }) => worse)],
-    news: [...(isBad ? [] : first), ...(better ? [`${now.outcome}, was ${last.outcome}`] : [])],
+    news: [
+      ...(isBad ? [] : first),
+      ...(better ? [`${now.outcome}, was ${last.outcome}`] : []),
+      ...figures.flatMap(({ news }) => news),
+    ],
     flaky: flakiness(all.slice(-NIGHTS.usual)),
   }
+}
+
+/**
+ * Nights of another method never make a figure worse. But until there is a week of like nights, they
+ * still show how much it varies, so it is worse only if it exceeds their usual value too.
+ */
+function judgeFigure(
+  now: Figure,
+  earlier: readonly Figure[],
+): { readonly before: readonly Figure[] } & Pick<SubjectTrend, 'worse' | 'news'> {
+  const alike = earlier.filter((one) => isMeasuredAlike(one, now))
+  const before = alike.length < WEEK ? earlier : alike
+  const found = worseFigure(now, before)
+  return worseFigure(now, alike).length > 0
+    ? { before, worse: found, news: [] }
+    : { before, worse: [], news: found.map(otherMethodNote) }
 }
 
 function worseFigure(now: Figure, before: readonly Figure[]): string[] {
@@ -131,7 +154,7 @@ function worseFigure(now: Figure, before: readonly Figure[]): string[] {
   if (exceeds(now, usual, NOISE)) return [`${told}, usually ${figureText({ unit, value: usual })}`]
   // Slow growth moves the usual value along, so the last three nights also face the oldest week.
   const window = [...before.slice(-NIGHTS.growth), now]
-  const oldest = usualOf(window.slice(0, 7))
+  const oldest = usualOf(window.slice(0, WEEK))
   return window.length >= 10 && window.slice(-3).every((figure) => exceeds(figure, oldest, NOISE))
     ? [`${told}, has grown from ${figureText({ unit, value: oldest })} in ${window.length} nights`]
     : []

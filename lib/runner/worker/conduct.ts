@@ -10,7 +10,12 @@ import {
 import type { FaultNumbers } from '../../base/model/fault-numbers.ts'
 import { FREEZE_EVIDENCE } from '../../base/model/freeze.ts'
 import type { Risk } from '../../base/model/risk.ts'
-import type { Evidence, ScenarioInfo, ScenarioResult } from '../../base/model/scenario.ts'
+import {
+  DOWNTIME_METHOD,
+  type Evidence,
+  type ScenarioInfo,
+  type ScenarioResult,
+} from '../../base/model/scenario.ts'
 import { CONSOLE, FAILED } from '../../base/model/timeline.ts'
 import type { ZoneTest } from '../../base/model/zone-trial.ts'
 import { readNumbers } from '../../report/read-numbers.ts'
@@ -125,6 +130,7 @@ export async function conductScenario(
         evidence: asJudged({ evidence, faults }),
         ...(numbers.length === 0 ? {} : { numbers }),
         ...(zoneTest ? { zoneTest } : risks && { risks }),
+        downtimeMethod: DOWNTIME_METHOD,
         startedAtMs,
         durationMs: Math.round(run.timeline.nowMs() - startedAtMs),
       },
