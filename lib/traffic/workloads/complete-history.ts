@@ -27,24 +27,19 @@ export function completeHistory(
     }
     byIndex.set(record.index, record)
   }
-  const complete = operations.flatMap((operation): OperationRecord[] => {
-    const record = byIndex.get(operation.index)
-    byIndex.delete(operation.index)
-    if (record !== undefined) return [record]
-    const { dueNs } = operation
-    if (dueNs >= untilNs) return []
-    return [
-      {
-        ...operation,
-        process,
-        zone,
-        sentNs: dueNs,
-        doneNs: dueNs,
-        outcome: 'info',
-        error: NO_RECORD,
-      },
-    ]
-  })
+  const complete: OperationRecord[] = []
+  for (const operation of operations) {
+    const { index, dueNs } = operation
+    // A wait calls this twice a second, and most of a schedule is never due.
+    if (dueNs >= untilNs && byIndex.size === 0) break
+    const record = byIndex.get(index)
+    byIndex.delete(index)
+    if (record !== undefined) complete.push(record)
+    else if (dueNs < untilNs) {
+      const times = { sentNs: dueNs, doneNs: dueNs }
+      complete.push({ ...operation, process, zone, ...times, outcome: 'info', error: NO_RECORD })
+    }
+  }
   for (const index of byIndex.keys()) {
     throw new RangeError(`Record ${index} of ${process} is not of its schedule.`)
   }

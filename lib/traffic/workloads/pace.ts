@@ -53,3 +53,18 @@ export function dueTimesNs(options: LoadOptions, client: Client): number[] {
 export function drawLatest({ latestShare = 0 }: LoadOptions, random: Random): { latest?: true } {
   return latestShare > 0 && random.next() < latestShare ? { latest: true } : {}
 }
+
+/**
+ * The indexes of a client's reads. Each run of `1 / share` operations has one, at a random place.
+ * At a fixed place, all reads could reach the same one of the servers that a driver takes in turn.
+ * Drawn one by one, they would pause for many seconds now and then, which lengthens an outage.
+ */
+export function drawReads(operations: number, share: number, random: Random): Set<number> {
+  const startOf = (run: number): number => Math.round(run / share)
+  return new Set(
+    Array.from(
+      { length: Math.ceil(operations * share) },
+      (_, run) => startOf(run) + random.int(startOf(run + 1) - startOf(run)),
+    ),
+  )
+}

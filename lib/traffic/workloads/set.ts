@@ -1,6 +1,6 @@
 import type { Client, PlannedOperation, Schedule } from '../../base/model/operation.ts'
 import { seededRandom } from '../../base/std/random.ts'
-import { drawLatest, dueTimesNs, NS_PER_MS } from './pace.ts'
+import { DEFAULT_RATE_PER_SECOND, drawLatest, drawReads, dueTimesNs, NS_PER_MS } from './pace.ts'
 import {
   finalReads,
   type LastReadOptions,
@@ -10,63 +10,61 @@ import {
   seriesSchedules,
 } from './series.ts'
 
-export interface SetOptions extends SeriesOptions {
-  /** The time for which inserts go into the same set, before the next one begins. */
-  readonly setSpanMs?: number
-}
-
 const DEFAULT_READ_SHARE = 0.05
-/**
- * Each read returns a whole set. With a single set that always grows, the history would grow with
- * the square of time. A set of 20 s holds some 600 ids at default rates, and every read of it some
- * kilobytes.
- */
-const DEFAULT_SET_SPAN_MS = 20_000
+/** The time for which the clients fill one group of sets, before they begin the next. */
+const GROUP_SPAN_MS = 20_000
+/** A read returns a whole set. Up to this size, it costs a database about as much as a write. */
+const MAX_IDS_IN_A_SET = 72
 
-const SETS: Series<SetOptions> = {
+const SETS: Series<SeriesOptions> = {
   workload: 'set',
   load: setLoad,
   reads: (options, untilMs) =>
-    Array.from({ length: Math.ceil(untilMs / spanMsOf(options)) }, (_, set) => ({
+    Array.from({ length: Math.ceil(untilMs / GROUP_SPAN_MS) * groupSize(options) }, (_, set) => ({
       kind: 'read-set',
       key: setName(options, set),
     })),
 }
 
 /**
- * Inserts unique ids, and sometimes reads a set. Half of the reads are of the present set, to find
- * ids that show late. The other half are of an older one, to find ids that vanish. All clients fill
- * and read the same sets, but each inserts its own ids. At the end, each client reads each set.
- * This follows Jepsen's set workload (jepsen/src/jepsen/tests and checker.clj, set-full), split
- * over time.
+ * Inserts unique ids into a group of sets in turn, and sometimes reads a set. So each set is a small
+ * sample of all clients' writes during its group's time. Half of the reads are of the set that was
+ * written last, to find ids that show late. The other half are of an older group, to find ids that
+ * vanish. At the end, each client reads each set.
+ * This follows Jepsen's set workload (jepsen/src/jepsen/tests and checker.clj, set-full).
  */
-export function setSchedules(options: SetOptions): Schedule[] {
+export function setSchedules(options: SeriesOptions): Schedule[] {
   return seriesSchedules(SETS, options)
 }
 
 /** A read of each set by each client: see `finalReads`. */
-export function finalSetReads(options: SetOptions & LastReadOptions): Schedule[] {
+export function finalSetReads(options: SeriesOptions & LastReadOptions): Schedule[] {
   return finalReads(SETS, options)
 }
 
-function setLoad(options: SetOptions, client: Client): PlannedOperation[] {
+function setLoad(options: SeriesOptions, client: Client): PlannedOperation[] {
   const { seed, readShare = DEFAULT_READ_SHARE } = options
   const random = seededRandom(`${seed}/set/${client.process}`)
-  return dueTimesNs(options, client).map((dueNs, index): PlannedOperation => {
-    const set = Math.floor(dueNs / (spanMsOf(options) * NS_PER_MS))
-    if (random.next() < readShare) {
-      const key = setName(options, pickNewestOrOlder(random, set))
+  const timesNs = dueTimesNs(options, client)
+  const readsAt = drawReads(timesNs.length, readShare, random)
+  const size = groupSize(options)
+  const keyOf = (group: number, index: number): string =>
+    setName(options, group * size + (index % size))
+  return timesNs.map((dueNs, index): PlannedOperation => {
+    const group = Math.floor(dueNs / (GROUP_SPAN_MS * NS_PER_MS))
+    if (readsAt.has(index)) {
+      const key = keyOf(pickNewestOrOlder(random, group), Math.max(0, index - 1))
       return { index, kind: 'read-set', key, ...drawLatest(options, random), dueNs }
     }
     const value = `${client.process}-${index}`
-    return { index, kind: 'insert', key: setName(options, set), value, dueNs }
+    return { index, kind: 'insert', key: keyOf(group, index), value, dueNs }
   })
 }
 
-function spanMsOf({ setSpanMs = DEFAULT_SET_SPAN_MS }: SetOptions): number {
-  return setSpanMs
+function groupSize({ clients, ratePerSecond = DEFAULT_RATE_PER_SECOND }: SeriesOptions): number {
+  return Math.ceil((clients.length * ratePerSecond * GROUP_SPAN_MS) / 1000 / MAX_IDS_IN_A_SET)
 }
 
-function setName({ name = SETS.workload }: SetOptions, set: number): string {
+function setName({ name = SETS.workload }: SeriesOptions, set: number): string {
   return `${name}-${set}`
 }

@@ -1,5 +1,6 @@
 import type { Client, PlannedOperation, Schedule } from '../../base/model/operation.ts'
-import { dueTimesNs } from './pace.ts'
+import { seededRandom } from '../../base/std/random.ts'
+import { drawReads, dueTimesNs } from './pace.ts'
 import {
   finalReads,
   type LastReadOptions,
@@ -13,8 +14,7 @@ export interface SweepOptions extends Omit<SeriesOptions, 'readShare'> {
   readonly sets: number
 }
 
-/** Two inserts, then a read. */
-const CYCLE = 3
+const READ_SHARE = 1 / 3
 
 const SWEEP: Series<SweepOptions> = {
   workload: 'set',
@@ -44,12 +44,17 @@ function sweepLoad(options: SweepOptions, client: Client): PlannedOperation[] {
   const { clients, sets, latestShare = 0 } = options
   const first = Math.floor((clients.indexOf(client) * sets) / clients.length)
   const keyOf = (turn: number): string => setName(options, (first + turn) % sets)
-  return dueTimesNs(options, client).map((dueNs, index): PlannedOperation => {
-    const reads = Math.floor(index / CYCLE)
-    if (index % CYCLE < CYCLE - 1) {
-      const value = `${client.process}-${index}`
-      return { index, kind: 'insert', key: keyOf(index - reads), value, dueNs }
+  const timesNs = dueTimesNs(options, client)
+  const random = seededRandom(`${options.seed}/sweep/${client.process}`)
+  const readsAt = drawReads(timesNs.length, READ_SHARE, random)
+  let inserts = 0
+  return timesNs.map((dueNs, index): PlannedOperation => {
+    if (!readsAt.has(index)) {
+      const key = keyOf(inserts)
+      inserts += 1
+      return { index, kind: 'insert', key, value: `${client.process}-${index}`, dueNs }
     }
+    const reads = index - inserts
     if (latestShare === 0) return { index, kind: 'read-set', key: keyOf(reads), dueNs }
     const latest = reads % 2 === 0 ? { latest: true as const } : {}
     return { index, kind: 'read-set', key: keyOf(Math.floor(reads / 2)), ...latest, dueNs }

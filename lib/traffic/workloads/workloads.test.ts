@@ -69,9 +69,9 @@ describe.for(WORKLOADS)('%s', ([, schedulesOf]) => {
   })
 })
 
-test('schedules stay what they are: a run is repeated by its seed after an upgrade too', () => {
+test('a seed keeps its schedules, unless DOWNTIME_METHOD rises', () => {
   expect(WORKLOADS.map(([, schedulesOf]) => sha256(bytes(schedulesOf(options))))).toEqual([
-    '63c5b31bc685d133',
+    '88dfea70e2f8da94',
     'bd7ae97cf4c4baf0',
     'ab7db44f8f986501',
   ])
@@ -81,20 +81,20 @@ test('each client reads each set at the end, and older sets as well as the newes
   for (const { operations } of setSchedules(options)) {
     const reads = operations.filter(({ kind }) => kind === 'read-set')
     const last = reads.filter(({ dueNs }) => dueNs >= 65e9)
-    expect(last.map(({ key }) => key)).toEqual(['set-0', 'set-1', 'set-2'])
+    const all = Array.from({ length: 27 }, (_, at) => `set-${at}`)
+    expect(last.map(({ key }) => key)).toEqual(all)
     const running = reads.filter(({ dueNs }) => dueNs < 60e9 && dueNs >= 40e9)
     expect(new Set(running.map(({ key }) => key)).size).toBeGreaterThan(1)
     const sets = new Set(operations.map(({ key }) => key))
-    expect(sets).toEqual(new Set(['set-0', 'set-1', 'set-2']))
+    expect(sets).toEqual(new Set(all))
   }
 })
 
 test('a load that was stopped is read to its end', () => {
   const [first] = finalSetReads({ ...options, untilMs: 30_000, startMs: 35_000, firstIndex: 300 })
-  expect(first?.operations.map(({ index, key, dueNs }) => [index, key, dueNs])).toEqual([
-    [300, 'set-0', 35e9],
-    [301, 'set-1', 35.1e9],
-  ])
+  expect(first?.operations.map(({ index, key, dueNs }) => [index, key, dueNs])).toEqual(
+    Array.from({ length: 18 }, (_, at) => [300 + at, `set-${at}`, 35e9 + at * 1e8]),
+  )
 })
 
 test('where replicas may lag a share of the reads is of the latest, and the last ones all are', () => {
@@ -113,7 +113,7 @@ test('where replicas may lag a share of the reads is of the latest, and the last
     ...finalSetReads({ ...lagging, ...stop }).flatMap(({ operations }) => operations),
     ...finalBankReads({ ...lagging, ...stop }).flatMap(({ operations }) => operations),
   ]
-  expect(lasts.length).toBe(27)
+  expect(lasts.length).toBe(147)
   expect(lasts.every((read) => read.latest === true)).toBe(true)
   for (const schedule of setSchedules(lagging)) {
     expect(parseSchedule(serialiseSchedule(schedule))).toEqual(schedule)
@@ -160,8 +160,8 @@ describe('a schedule that is not whole is refused', () => {
   const lines = text.split('\n')
 
   test.for<[string, string, string]>([
-    ['cut at a line', `${lines.slice(0, 9).join('\n')}\n`, 'torn: 8 whole lines of 603'],
-    ['cut in a line', text.slice(0, -3), 'torn: 602 whole lines of 603'],
+    ['cut at a line', `${lines.slice(0, 9).join('\n')}\n`, 'torn: 8 whole lines of 627'],
+    ['cut in a line', text.slice(0, -3), 'torn: 626 whole lines of 627'],
     ['cut in its head', text.slice(0, 20), 'Line 1 of the schedule is not JSON'],
     ['of another version', text.replace('"schedule":1', '"schedule":2'), 'version 1'],
     ['empty', '', 'Line 1 of the schedule is not JSON'],

@@ -7,8 +7,7 @@ export const LOAD_KEYSPACE = 'zonefall'
  * time of the write.
  *
  * @param replication see replication.ts
- * @param tableOptions see `checkableOptions`, which turns off everything that hides differences
- *   between replicas
+ * @param tableOptions the text after `WITH`
  */
 export function loadSchema(
   replication: string,

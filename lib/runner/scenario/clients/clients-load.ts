@@ -3,8 +3,12 @@ import type { Schedule } from '../../../base/model/operation.ts'
 import { availabilitySchedules } from '../../../traffic/workloads/availability.ts'
 import { bankNames, bankSchedules, finalBankReads } from '../../../traffic/workloads/bank.ts'
 import { readSchedules } from '../../../traffic/workloads/reads.ts'
-import { type LastReadOptions, readsOfSets } from '../../../traffic/workloads/series.ts'
-import { finalSetReads, type SetOptions, setSchedules } from '../../../traffic/workloads/set.ts'
+import {
+  type LastReadOptions,
+  readsOfSets,
+  type SeriesOptions,
+} from '../../../traffic/workloads/series.ts'
+import { finalSetReads, setSchedules } from '../../../traffic/workloads/set.ts'
 import { finalSweepReads, sweepSchedules } from '../../../traffic/workloads/sweep.ts'
 import type { ScenarioContext } from '../context.ts'
 import type { ZoneLike } from '../zones.ts'
@@ -26,8 +30,8 @@ export interface LoadParams {
    */
   readonly readShare?: number
   /**
-   * For `set`: fills and reads this many sets at once, in place of one after the other. A third of
-   * the operations are reads then.
+   * For `set`: keeps filling this many sets, in place of new small ones. A third of the operations
+   * are reads then, and each returns a whole set.
    */
   readonly sets?: number
   /** The clients end by themselves after this time; default 30 minutes. */
@@ -106,7 +110,7 @@ export function loadOf(
 /** The schedules of a workload, and the way to make its last reads, if it has any. */
 function workloadOf(
   { workload, sets }: LoadParams,
-  shared: SetOptions & { readonly latestShare: number },
+  shared: SeriesOptions & { readonly latestShare: number },
 ): { readonly schedules: readonly Schedule[]; readonly finalReads?: typeof finalSetReads } {
   if (workload === 'availability') return { schedules: availabilitySchedules(shared) }
   if (workload === 'bank') return { schedules: bankSchedules(shared), finalReads: finalBankReads }

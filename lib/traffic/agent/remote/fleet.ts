@@ -1,3 +1,4 @@
+import { setTimeout as delay } from 'node:timers/promises'
 import { type ChangeLog, deletionOf, type EventSink } from '../../../cluster/kube/changes.ts'
 import { type Cluster, explainApiError, orAbsent } from '../../../cluster/kube/client/cluster.ts'
 import { InconclusiveError } from '../../../base/model/errors.ts'
@@ -147,6 +148,11 @@ export class AgentFleet implements Disposable {
 
   /** Waits until every agent that can be asked has sent all it was given and knows its end. */
   async allDone(): Promise<void> {
+    // The budget begins when all is due, because the last reads of a long load take over a minute.
+    const dueNs = this.#present.map(
+      ({ loads }) => loads.at(-1)?.schedule.operations.at(-1)?.dueNs ?? 0,
+    )
+    await delay(Math.max(0, this.startRunNs + Math.max(...dueNs) - this.#options.runNowNs()) / 1e6)
     await Promise.all(
       this.#present.map((member) =>
         this.#until(member, 'to have sent everything', ({ clients }) =>
