@@ -242,8 +242,8 @@ describe('the fault', () => {
 
   test('ends for harm, and at its deadline', async () => {
     const long = { ...PLAN, holdMs: 200_000 }
-    const harmed = await recorded({}, () => ({ harm: () => HARM }), long)
-    const late = await recorded({}, undefined, {
+    const harmed = await recorded({ looksEvery: 3 }, () => ({ harm: () => HARM }), long)
+    const late = await recorded({ looksEvery: 3 }, undefined, {
       ...long,
       deadline: { ms: 60_000, reason: 'Time is up.' },
     })

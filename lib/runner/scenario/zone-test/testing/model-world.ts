@@ -31,6 +31,8 @@ export interface Model {
   readonly prepares?: number
   /** From the injection until the zone is dark. */
   readonly lands?: number
+  /** The trial's shortest pause; default 7. Its looks at the history take most of a test's time. */
+  readonly looksEvery?: number
   readonly failover?: number
   readonly serves?: (operation: Operation, at: Moment) => boolean
   readonly shows?: (row: Moment & { zone: string }, read: Operation, at: Moment) => boolean
@@ -119,7 +121,7 @@ export function modelWorld(
   }
   return {
     nowNs: () => now * 1e9,
-    sleep: (ms) => pass(Math.max(3, ms / 1000)),
+    sleep: (ms) => pass(Math.max(model.looksEvery ?? 7, ms / 1000)),
     history: () => new TrialHistory(records, true, hasOneWriter),
     story: () => undefined,
     inject: async () => {
