@@ -1,7 +1,7 @@
 import { existsSync, lstatSync, unlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
-import { DEFAULT_OUT } from './options.ts'
+import { defaultOut } from './options.ts'
 
 /**
  * Removes the link `latest` when a run begins. A run that is refused or killed early writes no
@@ -16,7 +16,7 @@ export function forgetLatest(args: readonly string[]): void {
     options: { out: { type: 'string' }, help: { type: 'boolean', short: 'h' } },
     strict: false,
   }).values
-  const link = join(typeof out === 'string' ? out : DEFAULT_OUT, 'latest')
+  const link = join(typeof out === 'string' ? out : defaultOut(), 'latest')
   if (help || !existsSync(join(link, 'junit.xml')) || !lstatSync(link).isSymbolicLink()) return
   try {
     unlinkSync(link)

@@ -7,7 +7,7 @@ import { UNNAMED, LONGEST_HOLD_MS } from '../base/model/choices.ts'
 import { durationMs } from '../base/std/duration.ts'
 
 /** The default folder for runs' folders. */
-export const DEFAULT_OUT = join(projectRoot(), 'reports')
+export const defaultOut = (): string => join(projectRoot(), 'reports')
 
 /** Parses an option that must be one of a few words; names the most similar word if it isn't. */
 export function oneOf<T extends string>(choices: readonly T[]): (value: string) => T {

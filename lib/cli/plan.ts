@@ -8,7 +8,7 @@ import { isSecondFailureTrial, isSickZoneTrial } from '../base/model/scenario.ts
 import { printAnswers } from './answer-at-once.ts'
 import { chartAdvice, type ChartFlags } from './chart-advice.ts'
 import { needsInWords } from './list.ts'
-import { DEFAULT_OUT } from './options.ts'
+import { defaultOut } from './options.ts'
 import { type PlanFlags, readRequest } from './read-request.ts'
 import { describePlan, type Plan } from '../runner/plan/describe-plan.ts'
 import { planRun } from '../runner/plan/plan-run.ts'
@@ -22,7 +22,7 @@ import { cacheRunningLab } from '../cluster/targets/running-lab.ts'
 export async function showPlan(filters: string[], flags: Omit<PlanFlags, 'out'>): Promise<void> {
   cacheRunningLab()
   const prices = await loadPrices(flags.prices)
-  const asked = await readRequest(filters, { ...flags, out: DEFAULT_OUT })
+  const asked = await readRequest(filters, { ...flags, out: defaultOut() })
   if ('evident' in asked) return printAnswers(asked.evident, flags)
   const plan = await describePlan(await planRun(asked.known, asked.request), prices)
   const json = { version: 1, ...plan, scenarios: plan.scenarios.map(withClaim) }

@@ -1,5 +1,5 @@
 import type { ScenarioInfo } from '../../lib/base/model/scenario.ts'
-import { DEFAULT_OUT } from '../../lib/cli/options.ts'
+import { defaultOut } from '../../lib/cli/options.ts'
 import type { RunRequest } from '../../lib/runner/plan/choose-run.ts'
 import { loadPrices } from '../../lib/runner/plan/cost/prices.ts'
 import { describePlan, type Plan } from '../../lib/runner/plan/describe-plan.ts'
@@ -10,5 +10,5 @@ export async function planOf(
   known: readonly ScenarioInfo[],
   request: Omit<RunRequest, 'out'>,
 ): Promise<Plan> {
-  return describePlan(await planRun(known, { ...request, out: DEFAULT_OUT }), await loadPrices())
+  return describePlan(await planRun(known, { ...request, out: defaultOut() }), await loadPrices())
 }

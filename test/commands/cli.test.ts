@@ -1,4 +1,4 @@
-import { spawnSync } from 'node:child_process'
+import { execFileSync } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -6,6 +6,7 @@ import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 import { samplePassed } from '../../lib/report/testing/sample.ts'
 import { writeReports } from '../../lib/report/write.ts'
 import { labCommand } from '../../lib/cli/lab.ts'
+import { runCommand } from '../benches/run-command.ts'
 
 let out = ''
 beforeAll(() => {
@@ -13,19 +14,13 @@ beforeAll(() => {
 })
 afterAll(() => rmSync(out, { recursive: true }))
 
-function zonefall(...args: string[]): { code: number | null; stdout: string; stderr: string } {
-  const { status, stdout, stderr } = spawnSync(
-    process.execPath,
-    [join(import.meta.dirname, '../../lib/cli/bin.js'), ...args],
-    { encoding: 'utf8', env: { ...process.env, KUBECONFIG: join(out, 'no-kubeconfig') } },
-  )
-  return { code: status, stdout, stderr }
-}
+const zonefall = (...args: string[]) =>
+  runCommand(args, { env: { KUBECONFIG: join(out, 'no-kubeconfig') } })
 
-test.for(['run', 'list', 'plan', 'survey', 'doctor', 'init', 'cleanup', 'report', 'lab'])(
+test.for(['run', 'list', 'plan', 'survey', 'doctor', 'init', 'cleanup', 'report'])(
   '%s --help has an example',
-  (command) => {
-    const { code, stdout } = zonefall(command, '--help')
+  async (command) => {
+    const { code, stdout } = await zonefall(command, '--help')
     expect({ code, stdout }).toMatchObject({
       code: 0,
       stdout: expect.stringMatching(new RegExp(`Examples?:\\n.*npx zonefall ${command}`)),
@@ -34,7 +29,10 @@ test.for(['run', 'list', 'plan', 'survey', 'doctor', 'init', 'cleanup', 'report'
 )
 
 test('--help names every command of the lab', () => {
-  const [, commands = ''] = zonefall('lab', '--help').stdout.split(/Commands:|Examples:/)
+  const bin = join(import.meta.dirname, '../../lib/cli/bin.js')
+  const help = execFileSync(process.execPath, [bin, 'lab', '--help'], { encoding: 'utf8' })
+  expect(help).toMatch(/Examples?:\n.*npx zonefall lab/)
+  const [, commands = ''] = help.split(/Commands:|Examples:/)
   const names = [...commands.matchAll(/^ {2}([a-z]+)/gm)].map(([, name = '']) => name)
   expect(names).toContain('up')
   const told = labCommand().description().split(/\W+/)
@@ -70,9 +68,9 @@ test.for<[string[], RegExp]>([
   [['report', '--against', '29990101-000000-none'], /no run 29990101/],
   [['cleanup', '--discard-writes'], /--discard-writes needs a migration\.[^]*--migration/],
   [['cleanup', '--migration', 'a b'], /lower-case letters/],
-])('%j is refused with exit code 3 and what to do', ([args, message]) => {
+])('%j is refused with exit code 3 and what to do', async ([args, message]) => {
   const options = args[0] === 'report' ? ['--out', out] : []
-  const { code, stdout, stderr } = zonefall(...args, ...options)
+  const { code, stdout, stderr } = await zonefall(...args, ...options)
   expect({ code, stdout }).toEqual({ code: 3, stdout: '' })
   expect(stderr).toMatch(message)
   expect(stderr).not.toContain('    at ')
@@ -81,7 +79,7 @@ test.for<[string[], RegExp]>([
 test('the newest run is not compared with itself', async () => {
   const reports = join(out, 'reports')
   await writeReports(join(reports, samplePassed.runId), samplePassed)
-  expect(zonefall('report', '--out', reports, '--against', 'latest')).toMatchObject({
+  expect(await zonefall('report', '--out', reports, '--against', 'latest')).toMatchObject({
     code: 3,
     stdout: '',
     stderr: expect.stringContaining("can't be compared with itself"),
@@ -91,8 +89,15 @@ test('the newest run is not compared with itself', async () => {
 const TUTORIAL = join(import.meta.dirname, '../../manifests/cassandra')
 
 /** `run` on a cluster that doesn't exist: if the options pass their check, this is the error. */
-function refusedRun(...args: string[]): string {
-  const { code, stderr } = zonefall('run', '--target', 'kubeconfig', '--context', 'x', ...args)
+async function refusedRun(...args: string[]): Promise<string> {
+  const { code, stderr } = await zonefall(
+    'run',
+    '--target',
+    'kubeconfig',
+    '--context',
+    'x',
+    ...args,
+  )
   expect(code).toBe(3)
   return stderr
 }
@@ -101,14 +106,14 @@ test.for<[string[], RegExp]>([
   [['--manifests', 'casandra=/'], /unknown name casandra\.[^]*Did you mean cassandra\?/],
   [['--manifests', 'cassandra=/no/such'], /there is no file or folder \/no\/such\./],
   [['--require', 'cordn'], /--require: unknown tag cordn\.[^]*Choose from: /],
-])('run %j is refused before the target is asked', ([args, message]) => {
-  expect(refusedRun(...args)).toMatch(message)
+])('run %j is refused before the target is asked', async ([args, message]) => {
+  expect(await refusedRun(...args)).toMatch(message)
 })
 
-test('a planted defect is refused elsewhere than on the lab', () => {
+test('a planted defect is refused elsewhere than on the lab', async () => {
   vi.stubEnv('ZONEFALL_SABOTAGE', 'lost-row')
   try {
-    expect(refusedRun()).toContain('ZONEFALL_SABOTAGE=lost-row is refused on a target')
+    expect(await refusedRun()).toContain('ZONEFALL_SABOTAGE=lost-row is refused on a target')
   } finally {
     vi.unstubAllEnvs()
   }
@@ -122,8 +127,8 @@ const RACKS = join(
 
 test.for([`cassandra=${TUTORIAL}`, TUTORIAL, RACKS])(
   '%s passes the check of manifests',
-  (given) => {
-    expect(refusedRun('--manifests', given)).toContain("no-kubeconfig can't be read")
+  async (given) => {
+    expect(await refusedRun('--manifests', given)).toContain("no-kubeconfig can't be read")
   },
 )
 
@@ -136,22 +141,45 @@ test.for<[string, string, string, RegExp]>([
     'replicas: 3→replicas: 2',
     /has 2 replicas, but each row/,
   ],
-])('manifests that %s are refused before the target is asked', ([, file, change, message]) => {
-  const dir = mkdtempSync(join(out, 'manifests-'))
-  for (const name of ['10-storageclass.yaml', '20-service.yaml', '30-statefulset.yaml']) {
-    const text = readFileSync(join(TUTORIAL, name), 'utf8')
-    const [from = '', to] = change.split('→')
-    const changed = to === undefined ? change : text.replaceAll(from, to)
-    writeFileSync(join(dir, name), name === file ? changed : text)
-  }
-  expect(refusedRun('--manifests', `cassandra=${dir}`)).toMatch(message)
-})
+])(
+  'manifests that %s are refused before the target is asked',
+  async ([, file, change, message]) => {
+    const dir = mkdtempSync(join(out, 'manifests-'))
+    for (const name of ['10-storageclass.yaml', '20-service.yaml', '30-statefulset.yaml']) {
+      const text = readFileSync(join(TUTORIAL, name), 'utf8')
+      const [from = '', to] = change.split('→')
+      const changed = to === undefined ? change : text.replaceAll(from, to)
+      writeFileSync(join(dir, name), name === file ? changed : text)
+    }
+    expect(await refusedRun('--manifests', `cassandra=${dir}`)).toMatch(message)
+  },
+)
 
-test('clean-up with nothing to do says so; one of a run that is not there is refused', () => {
-  expect(zonefall('cleanup', '--out', out)).toMatchObject({
+test('clean-up with nothing to do says so; one of a run that is not there is refused', async () => {
+  expect(await zonefall('cleanup', '--out', out)).toMatchObject({
     code: 0,
     stdout: 'There is nothing to undo.\n',
   })
-  expect(zonefall('cleanup', '--out', out, '--json')).toMatchObject({ code: 0, stdout: '[]\n' })
-  expect(zonefall('cleanup', '--out', out, '--run', 'x')).toMatchObject({ code: 3 })
+  expect(await zonefall('cleanup', '--out', out, '--json')).toMatchObject({
+    code: 0,
+    stdout: '[]\n',
+  })
+  expect(await zonefall('cleanup', '--out', out, '--run', 'x')).toMatchObject({ code: 3 })
+})
+
+test('a command knows nothing of the commands that its process ran before', async () => {
+  const cwd = mkdtempSync(join(out, 'project-'))
+  const listWith = (name: string) => {
+    const settings = { databases: { [name]: { manifests: TUTORIAL } } }
+    writeFileSync(join(cwd, 'zonefall.config.ts'), `export default ${JSON.stringify(settings)}`)
+    return runCommand(['list', 'orders'], { cwd, env: { ZONEFALL_TARGT: 'eks' } })
+  }
+  const first = await listWith('orders')
+  expect(first).toEqual({
+    code: 0,
+    stdout: expect.stringContaining('orders/each-zone/outage-1'),
+    stderr: expect.stringContaining('ZONEFALL_TARGT'),
+  })
+  expect(await listWith('payments')).toMatchObject({ code: 3 })
+  expect(await listWith('orders')).toEqual(first)
 })

@@ -1,25 +1,18 @@
-import { spawnSync } from 'node:child_process'
-import { join } from 'node:path'
 import { expect, test, vi } from 'vitest'
 import { TIERS } from '../../lib/base/model/choices.ts'
 import { collectScenarios } from '../../lib/runner/project/collect.ts'
 import { consentManifest, readConsent } from '../../lib/runner/preflight/consent.ts'
 import { FAULT_NAMES } from '../../lib/base/model/scenario.ts'
 import { planOf } from '../benches/plan-of.ts'
+import { runCommand } from '../benches/run-command.ts'
 
 /**
  * The texts and data about faults that people and programs read. `npx vitest run
  * test/commands/faults-shown.test.ts -u` updates them after an intended change.
  */
 
-test('zonefall list --json says which faults a scenario injects', () => {
-  const args = [
-    join(import.meta.dirname, '../../lib/cli/main.ts'),
-    'list',
-    'cassandra/two-zones-batch',
-    '--json',
-  ]
-  const { stdout } = spawnSync(process.execPath, args, { encoding: 'utf8' })
+test('zonefall list --json says which faults a scenario injects', async () => {
+  const { stdout } = await runCommand(['list', 'cassandra/two-zones-batch', '--json'])
   expect(stdout.replaceAll(/^ *"line": .*\n/gm, '')).toMatchSnapshot()
 })
 

@@ -12,6 +12,7 @@ import { gatherManifests, refusePathFilters } from '../../lib/cli/gather-manifes
 import { readHabits } from '../../lib/cli/habits.ts'
 import { makeProgram } from '../../lib/cli/program.ts'
 import { needsTool } from '../../lib/base/std/testing/needs-tool.ts'
+import { runCommand } from '../benches/run-command.ts'
 
 const DB = join(import.meta.dirname, '../../manifests/cassandra')
 const dir = mkdtempSync(join(tmpdir(), 'zonefall-habits-'))
@@ -109,17 +110,20 @@ test('the setting values is refused for manifests that are no chart', async () =
   )
 })
 
-test('survey takes the long flag of run for its files', () => {
-  expect(bash('zonefall survey --manifests "$DB"').stdout).toContain('Cassandra')
+test('survey takes the long flag of run for its files', async () => {
+  expect((await runCommand(['survey', '--manifests', DB], { cwd: dir })).stdout).toContain(
+    'Cassandra',
+  )
 }, 60_000)
 
 test.for([
   ['export default { a: 1,, }', "config.ts:3 can't"],
   ['export default { a: process.env.NONE.trim() }', "config.ts:3 can't"],
   ['export default defineConfig({})', "config.ts can't be loaded. (defineConfig is not defined)"],
-])('an error in the config file is located: %s', { timeout: 60_000 }, ([text, expected]) => {
+])('an error in the config file is located: %s', { timeout: 60_000 }, async ([text, expected]) => {
   writeFileSync(join(dir, 'broken config.ts'), `\n\n${text}`)
-  expect(bash('zonefall list --config "broken config.ts"').stderr).toContain(expected)
+  const { stderr } = await runCommand(['list', '--config', 'broken config.ts'], { cwd: dir })
+  expect(stderr).toContain(expected)
 })
 
 test('input that would be ignored is refused', async () => {

@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs'
 import { registerHooks, type ResolveHookContext } from 'node:module'
 import { sep } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
+import { earlierCommands } from './command-state.ts'
 import { INSTALL_ROOT, ownModule } from './installation.ts'
 
 const ENTRIES: ReadonlyMap<string, string> = new Map([
@@ -30,7 +31,11 @@ export async function importUserFile(
   version?: string,
   onVitest?: () => void,
 ): Promise<unknown> {
-  const query = version === undefined ? '' : `?version=${encodeURIComponent(version)}`
+  const versions = [
+    earlierCommands() > 0 ? `command-${earlierCommands()}` : [],
+    version ?? [],
+  ].flat()
+  const query = versions.length === 0 ? '' : `?version=${encodeURIComponent(versions.join('-'))}`
   const hooks = registerHooks({
     resolve: (specifier, context, next) => {
       const entry = ENTRIES.get(specifier)

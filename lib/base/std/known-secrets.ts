@@ -2,6 +2,7 @@
  * The secrets that this process has read. Code that reads a secret adds it here. The terminal and
  * the reports hide them all: see `redact.ts`.
  */
+import { betweenCommands } from './command-state.ts'
 
 /** The text that replaces a secret. */
 export const REDACTED = '[redacted]'
@@ -33,15 +34,22 @@ const NO_SECRET_NAME =
 /** `password = value` in a file of settings. YAML takes a first `*`, `|` or `>` for syntax. */
 const PASSWORD_SETTING = /password["']?[ \t]*[=:][ \t]*["'*|>]?([^\s"']{3,})/gi
 
-const secrets = new Set<string>()
-const publicNames = new Set([
+const ALWAYS_PUBLIC = [
   // A word of many messages, and a usual name of the replication's user.
   'standby',
   // The commands that zonefall prints must still work.
   'npx zonefall run survey --manifests --values --namespace --version helm template kubectl',
-])
+]
+
+const secrets = new Set<string>()
+let publicNames = new Set(ALWAYS_PUBLIC)
 let pattern: RegExp | undefined
 let peers: SecretPeers | undefined
+betweenCommands(() => {
+  secrets.clear()
+  publicNames = new Set(ALWAYS_PUBLIC)
+  pattern = undefined
+})
 
 /** A value that a process has learned. */
 export type Learned = readonly [kind: 'secret' | 'public', value: string]

@@ -1,3 +1,4 @@
+import { betweenCommands } from './command-state.ts'
 import {
   addSecret,
   hideSecrets,
@@ -44,9 +45,14 @@ export function secretsOfEnvironment(): string[] {
     .filter((value) => value.length >= MIN_SECRET_LENGTH)
 }
 
+function addSecretsOfEnvironment(): void {
+  for (const secret of secretsOfEnvironment()) addSecret(secret)
+}
+
 /** From now on, all that this process prints is redacted, so that no command has to remember it. */
 export function redactTerminal(): void {
-  for (const secret of secretsOfEnvironment()) addSecret(secret)
+  addSecretsOfEnvironment()
+  betweenCommands(addSecretsOfEnvironment)
   for (const stream of [process.stdout, process.stderr]) {
     const write = stream.write.bind(stream)
     stream.write = (chunk: unknown, ...rest: unknown[]): boolean => {

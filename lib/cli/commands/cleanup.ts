@@ -1,5 +1,5 @@
 import { Command, Option } from 'commander'
-import { DEFAULT_OUT, namespaceName } from '../options.ts'
+import { defaultOut, namespaceName } from '../options.ts'
 import { lazily } from './lazily.ts'
 import { targetOptions } from './shared-options.ts'
 
@@ -8,7 +8,7 @@ export function cleanupCommand(): Command {
   return targetOptions(new Command('cleanup'))
     .description('undo what interrupted runs and runs with --keep left behind')
     .option('--run <id>', 'only this run; the beginning of its id is enough')
-    .option('--out <folder>', "folder with the runs' folders", DEFAULT_OUT)
+    .option('--out <folder>', "folder with the runs' folders", defaultOut())
     .option(
       '--audit',
       'undo nothing, and list everything on the target that runs have left: objects, volumes, ' +

@@ -1,5 +1,5 @@
 import { Command, Option } from 'commander'
-import { DEFAULT_OUT } from '../options.ts'
+import { defaultOut } from '../options.ts'
 import { lazily } from './lazily.ts'
 
 /** `zonefall report`. */
@@ -7,7 +7,7 @@ export function reportCommand(): Command {
   return new Command('report')
     .description('print the result of a past run; the newest by default')
     .argument('[run]', "a run's id, or the beginning of it")
-    .option('--out <folder>', "folder with the runs' folders", DEFAULT_OUT)
+    .option('--out <folder>', "folder with the runs' folders", defaultOut())
     .option('--against <run>', 'print only what got worse since that run')
     .addOption(
       new Option(

@@ -3,7 +3,7 @@ import { TIMERS } from '../../base/model/choices.ts'
 import {
   amount,
   count,
-  DEFAULT_OUT,
+  defaultOut,
   duration,
   existingOption,
   holdTime,
@@ -62,7 +62,7 @@ export function runCommand(): Command {
     )
     .option('--seed <seed>', 'repeat the random choices of another run')
     .optionsGroup(GROUPS.output)
-    .option('--out <folder>', "folder for the runs' folders", DEFAULT_OUT)
+    .option('--out <folder>', "folder for the runs' folders", defaultOut())
     .option('--verbose', 'print every step')
     .option('--json', 'print the report as JSON on stdout, progress on stderr')
     .helpOption(true)

@@ -4,7 +4,7 @@ import type { ScenarioInfo } from '../../base/model/scenario.ts'
 import { INTERRUPT_CODES } from '../../base/model/summary.ts'
 import type { RunRequest } from '../../runner/plan/choose-run.ts'
 import { planRun, type RunPlan } from '../../runner/plan/plan-run.ts'
-import { reloadScenarios } from '../../runner/project/collect.ts'
+import { collectScenarios } from '../../runner/project/collect.ts'
 import { projectRoot } from '../../runner/config/root.ts'
 import { Interrupts } from '../../runner/supervisor/interrupts.ts'
 import { findKeptRuns } from '../../runner/supervisor/kept-deployment.ts'
@@ -45,7 +45,7 @@ export async function watchScenarios(
       if (saved.length === 0) break
       console.log(`Saved: ${saved.join(', ')}`)
       try {
-        const planned = await planRun(await reloadScenarios(request.filters), request)
+        const planned = await planRun(await collectScenarios(undefined, request.filters), request)
         const selected = affectedBy(saved, planned.selected)
         if (selected.length > 0 && !interrupts.first.aborted)
           await runKept({ ...planned, selected })

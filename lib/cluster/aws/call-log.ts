@@ -1,6 +1,7 @@
 import type { Client } from '@smithy/core/client'
 import { textAt, valueAt } from '../../base/std/fields.ts'
 import { addSecret } from '../../base/std/known-secrets.ts'
+import { betweenCommands } from '../../base/std/command-state.ts'
 
 /** One call to AWS. It has no parameter but ids, and no message, because those may quote secrets. */
 export interface AwsCall {
@@ -31,6 +32,7 @@ const MOST_UNCLAIMED = 1000
 
 const unclaimed: AwsCall[] = []
 let listener: Listener | undefined
+betweenCommands(() => unclaimed.splice(0))
 
 /**
  * Hands this process's calls to `next`, which must not throw. It first gets the calls that had no

@@ -1,4 +1,5 @@
 import { isDrop, isUnreachable, LONG_RETRIES, pauseAfterMs, RETRIES } from '../../base/std/drops.ts'
+import { betweenCommands } from '../../base/std/command-state.ts'
 
 interface Token {
   getRetryCount(): number
@@ -24,6 +25,7 @@ const FEW_RETRIES = 3
 const LONGEST_PAUSE_MS = 10_000
 
 const answered = new Set<string | undefined>()
+betweenCommands(() => answered.clear())
 
 /**
  * Repeats what the SDK repeats, but with the pauses of the calls to Kubernetes. The SDK's own pauses

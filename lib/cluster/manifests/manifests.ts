@@ -19,6 +19,7 @@ import { isKubernetesOwn, TEXTS, withoutNulls } from './without-nulls.ts'
 import type { ManifestObject } from './manifest-object.ts'
 import { addPublicName } from '../../base/std/known-secrets.ts'
 import { shellWord } from '../../base/std/shell-word.ts'
+import { betweenCommands } from '../../base/std/command-state.ts'
 
 const objectSchema = z.looseObject({
   apiVersion: z.string().min(1),
@@ -39,6 +40,7 @@ const otherHookSchema = z.object({
 const silently = (): void => undefined
 
 const sourcesOfCopies = new Map<string, string>()
+betweenCommands(() => sourcesOfCopies.clear())
 
 /** Makes messages name the source of a temporary file or folder, which is gone when users read them. */
 export function nameCopy(copy: string, source: string): void {

@@ -7,10 +7,12 @@ import { KubeConfig } from '@kubernetes/client-node'
 import { PreflightError } from '../../base/model/errors.ts'
 import { labFolder } from '../../base/model/lab-folder.ts'
 import { LAB_COMMAND, REFUSED_EXIT } from './lab.ts'
+import { betweenCommands } from '../../base/std/command-state.ts'
 
 type RunningLab = Readonly<Record<'kubeconfig' | 'context', string>>
 
 let answers: Map<string, Promise<RunningLab | undefined>> | undefined
+betweenCommands(() => (answers = undefined))
 
 /** From now on this process asks each lab once. It is for a command that starts and stops no lab. */
 export function cacheRunningLab(): void {

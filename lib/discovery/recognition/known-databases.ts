@@ -3,10 +3,16 @@ import type { DatabaseFacts } from '../../base/model/database-facts.ts'
 import { addPublicName } from '../../base/std/known-secrets.ts'
 import { allSystems, setSystems } from '../topology/catalog.ts'
 import type { System } from '../topology/system.ts'
+import { betweenCommands } from '../../base/std/command-state.ts'
 
 let defined: readonly DatabaseFacts[] = []
 let definitionsFile: string | undefined
 const addedSetups = new Map<string, string>()
+betweenCommands(() => {
+  defined = []
+  definitionsFile = undefined
+  addedSetups.clear()
+})
 
 /** Makes zonefall's own databases known in this process. The core imports none of them. */
 export function setBuiltInDatabases(systems: readonly System[]): void {

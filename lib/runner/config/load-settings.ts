@@ -116,7 +116,8 @@ async function importDefault(path: string): Promise<unknown> {
 function lineOf(error: unknown, path: string): string {
   // V8 gives the previous statement's line for an unknown name right after `export default`.
   if (!(error instanceof Error) || error instanceof ReferenceError) return ''
-  return /^:\d+/.exec(error.stack?.split(pathToFileURL(path).href)[1] ?? '')?.[0] ?? ''
+  const place = error.stack?.split(pathToFileURL(path).href)[1] ?? ''
+  return /^(?:\?version=[^:]*)?(:\d+)/.exec(place)?.[1] ?? ''
 }
 
 /** An error names the variable if the environment has the wrong setting, otherwise the file. */

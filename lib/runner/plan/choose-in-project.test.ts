@@ -2,7 +2,7 @@ import { cp, mkdir, mkdtemp, realpath, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { afterAll, expect, test, vi } from 'vitest'
-import { $ } from 'zx'
+import { runCommand } from '../../../test/benches/run-command.ts'
 import { planOf } from '../../../test/benches/plan-of.ts'
 import { INSTALL_ROOT, ownModule } from '../../base/std/installation.ts'
 import { toReportJson } from '../../report/json.ts'
@@ -150,11 +150,8 @@ test(
       'a.scenario.js:3',
       'cordon/pending',
     ]
-    const main = ownModule('lib/cli/main.ts')
-    const listed = await $({
-      cwd: process.cwd(),
-      quiet: true,
-    })`${process.execPath} ${main} list ${filters} orders/each-zone/partition`
+    const listed = await runCommand(['list', ...filters, 'orders/each-zone/partition'])
+    expect(listed.code).toBe(0)
     expect(listed.stdout.match(/^ {2}\S+|\(a sample.*/gm)?.map((line) => line.trim())).toEqual([
       'mysql/one/long',
       'orders/a/stock',

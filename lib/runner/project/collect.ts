@@ -22,6 +22,7 @@ import { HOW_TO_RUN } from '../../base/model/how-to-run.ts'
 import { currentProject } from './project.ts'
 import { tellOnce } from './notices.ts'
 import { unreadFiles } from './unread-files.ts'
+import { betweenCommands } from '../../base/std/command-state.ts'
 
 /**
  * A file's part of its scenarios' ids: `cassandra/failover` of
@@ -55,16 +56,12 @@ let importing:
     }
   | undefined
 
-let reloads = 0
+/** Node runs a file only once, so each further collection imports the files under a new version. */
+let collections = 0
+betweenCommands(() => (collections = 0))
 
 /** Enough to get from a declaration through the user's helpers to the scenario file. */
 const STACK_DEPTH = 30
-
-/** Collects the scenarios again, from the files as they are now. */
-export function reloadScenarios(filters?: readonly string[]): Promise<ScenarioInfo[]> {
-  reloads += 1
-  return collectScenarios(undefined, filters)
-}
 
 /**
  * Gives a scenario to the code that imports its file.
@@ -117,7 +114,9 @@ export async function importScenarios(
   const url = existsSync(own) ? pathToFileURL(realpathSync(own)).href : undefined
   importing = { file, url, declared }
   try {
-    const version = [reloads || [], isImplied(root, file) ? file : []].flat().join('-')
+    const version = [collections > 1 ? collections : [], isImplied(root, file) ? file : []]
+      .flat()
+      .join('-')
     await importUserFile(scenarioPath(root, file), version || undefined, () =>
       tellOnce(
         `${file} imports vitest, whose true assertions count as no check. Import expect from 'zonefall'.`,
@@ -143,6 +142,7 @@ export async function collectScenarios(
   only?: string,
   filters: readonly string[] = [],
 ): Promise<ScenarioInfo[]> {
+  collections += 1
   const root = only ?? projectRoot()
   const declared: DeclaredScenario[] = []
   const broken: string[] = []

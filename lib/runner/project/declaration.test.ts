@@ -2,11 +2,10 @@ import { mkdir, mkdtempDisposable, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { $ } from 'zx'
+import { runCommand } from '../../../test/benches/run-command.ts'
 import { PreflightError } from '../../base/model/errors.ts'
 import { scenarioInfoSchema } from '../../base/model/scenario.ts'
 import { pastRunSchema } from '../../report/records.ts'
-import { ownModule } from '../../base/std/installation.ts'
 import { readDeclaration } from './declaration.ts'
 
 const read = (fields: object) => readDeclaration('a.ts', 'x', { title: 'It holds.', ...fields })
@@ -63,9 +62,8 @@ test.for<[string, number, string]>([
       join(folder, 'own.scenario.ts'),
       `import { scenario } from 'zonefall'\nscenario(${args})`,
     )
-    const run = $({ cwd: project.path, nothrow: true, quiet: true, timeout: '100s' })
-    const listed = await run`${process.execPath} ${ownModule('lib/cli/main.ts')} list cassandra/own`
-    expect({ exitCode: listed.exitCode, text: listed.text() }).toEqual({
+    const listed = await runCommand(['list', 'cassandra/own'], { cwd: project.path })
+    expect({ exitCode: listed.code, text: listed.stdout + listed.stderr }).toEqual({
       exitCode,
       text: expect.stringContaining(text),
     })

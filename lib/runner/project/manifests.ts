@@ -7,6 +7,7 @@ import { refuseInvalidValues } from '../../cluster/manifests/read/invalid-values
 import { imageWarnings } from '../../discovery/recognition/image-warnings.ts'
 import { type Inventory, inventoryOf } from '../../discovery/recognition/inventory.ts'
 import { PACKAGE_ROOT } from '../../base/std/installation.ts'
+import { betweenCommands } from '../../base/std/command-state.ts'
 
 interface Loaded extends Adapted {
   readonly notices: readonly string[]
@@ -15,6 +16,7 @@ interface Loaded extends Adapted {
 }
 
 let cache: Map<string, Promise<Loaded>> | undefined
+betweenCommands(() => (cache = undefined))
 
 /** The folder of a setup that comes with zonefall. */
 export function shippedManifests(setup: string): string {

@@ -1,4 +1,7 @@
+import { betweenCommands } from '../../base/std/command-state.ts'
+
 const told = new Set<string>()
+betweenCommands(() => told.clear())
 
 /**
  * Prints a notice on stderr that stops nothing. The same text is printed only once, because a

@@ -2,10 +2,10 @@ import { cp, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest'
-import { $ } from 'zx'
+import { runCommand } from '../../../test/benches/run-command.ts'
 import { settingsSchema } from '../config/settings.ts'
 import { databaseOf } from '../../discovery/recognition/known-databases.ts'
-import { INSTALL_ROOT, ownModule } from '../../base/std/installation.ts'
+import { INSTALL_ROOT } from '../../base/std/installation.ts'
 import { readManifests, shippedManifests } from './manifests.ts'
 import { openProject, type Project } from './project.ts'
 import { projectRoot } from '../config/root.ts'
@@ -34,9 +34,9 @@ function open(databases: object): Promise<Project> {
 }
 
 test('a setup of any name is planned in a CommonJS project', async () => {
-  const zonefall = [process.execPath, ownModule('lib/cli/main.ts')]
-  const env = { ...process.env, ZONEFALL_LAB: 'never-up' }
-  expect(await $({ cwd: root, env })`${zonefall} plan orders/pods --json`.json()).toMatchObject({
+  const { code, stdout } = await runCommand(['plan', 'orders/pods', '--json'], { cwd: root })
+  expect(code).toBe(0)
+  expect(JSON.parse(stdout)).toMatchObject({
     scenarios: [{ id: 'orders/pods/ready' }],
     creates: expect.arrayContaining([expect.objectContaining({ kind: 'StatefulSet' })]),
   })
@@ -49,11 +49,9 @@ test('a configured database gets its trials, with other scenarios or with none',
     live: { existing: 'shop/live' },
   }
   await writeFile(join(root, 'three.config.ts'), `export default ${JSON.stringify({ databases })}`)
-  const zonefall = [process.execPath, ownModule('lib/cli/main.ts')]
-  const listed = await $({
-    cwd: root,
-    quiet: true,
-  })`${zonefall} list --suites --target lab --config three.config.ts --json`
+  const args = 'list --suites --target lab --config three.config.ts --json'.split(' ')
+  const listed = await runCommand(args, { cwd: root })
+  expect(listed.code).toBe(0)
   expect(listed.stderr).toContain('leaves out live')
   expect(JSON.parse(listed.stdout)).toEqual([
     { name: 'orders, each zone', args: '--manifests orders=db' },

@@ -17,6 +17,7 @@ import { nearest } from '../../base/std/nearest.ts'
 import { cacheManifests, readInventory } from './manifests.ts'
 import { projectRoot } from '../config/root.ts'
 import { scenarioFiles } from './scenario-files.ts'
+import { betweenCommands } from '../../base/std/command-state.ts'
 
 /** A deployment of a database under a name that the user chose. */
 export interface Setup {
@@ -38,6 +39,7 @@ export interface Project {
 type SetupSettings = NonNullable<Settings['databases']>[string]
 
 let opened: Project | undefined
+betweenCommands(() => (opened = undefined))
 
 /** The project of this process. It has no setups until `openProject` was called. */
 export function currentProject(): Project {

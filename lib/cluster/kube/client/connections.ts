@@ -7,9 +7,11 @@ import { LAB_CONTEXT_PREFIX } from '../../../base/model/lab-folder.ts'
 import { isDrop, isUnreachable } from '../../../base/std/drops.ts'
 import { USER_AGENT } from '../../../base/std/user-agent.ts'
 import type { Login, LoginSource } from './login.ts'
+import { betweenCommands } from '../../../base/std/command-state.ts'
 
 /** The servers that have answered this process. */
 const answered = new Set<string | undefined>()
+betweenCommands(() => answered.clear())
 
 /**
  * Connections to an API server that requests share. Polling then needs no TLS handshake for each

@@ -7,6 +7,7 @@ import { z } from 'zod'
 import { InconclusiveError } from '../../../base/model/errors.ts'
 import { BUDGETS } from '../../../base/std/budgets.ts'
 import type { ContextEntry, ExecEntry } from './kubeconfig.ts'
+import { betweenCommands } from '../../../base/std/command-state.ts'
 
 /** The credentials from a plugin, and the time for which they are valid. */
 export interface Credentials {
@@ -52,6 +53,7 @@ const EARLY_MS = 60_000
 
 /** The plugins of this process. All clients share them, so a person has to log in only once. */
 const plugins = new Map<string, CredentialPlugin>()
+betweenCommands(() => plugins.clear())
 
 /**
  * The command that gives a kubeconfig's credentials (`aws eks get-token`, `kubelogin`). It is
