@@ -10,7 +10,7 @@ import {
   seriesSchedules,
 } from './series.ts'
 
-const DEFAULT_READ_SHARE = 0.05
+export const DEFAULT_READ_SHARE = 0.05
 /** The time for which the clients fill one group of sets, before they begin the next. */
 const GROUP_SPAN_MS = 20_000
 /** A read returns a whole set. Up to this size, it costs a database about as much as a write. */

@@ -1,4 +1,6 @@
 import { createHash } from 'node:crypto'
+import { availableParallelism } from 'node:os'
+import { NOTICE } from '../../../base/model/timeline.ts'
 import type { Schedule } from '../../../base/model/operation.ts'
 import { availabilitySchedules } from '../../../traffic/workloads/availability.ts'
 import { bankNames, bankSchedules, finalBankReads } from '../../../traffic/workloads/bank.ts'
@@ -8,7 +10,7 @@ import {
   readsOfSets,
   type SeriesOptions,
 } from '../../../traffic/workloads/series.ts'
-import { finalSetReads, setSchedules } from '../../../traffic/workloads/set.ts'
+import { DEFAULT_READ_SHARE, finalSetReads, setSchedules } from '../../../traffic/workloads/set.ts'
 import { finalSweepReads, sweepSchedules } from '../../../traffic/workloads/sweep.ts'
 import type { ScenarioContext } from '../context.ts'
 import type { ZoneLike } from '../zones.ts'
@@ -21,7 +23,7 @@ export interface LoadParams {
    * `availability` uses registers. `bank` makes transfers and needs a database with transactions.
    */
   readonly workload?: 'set' | 'availability' | 'bank'
-  /** Operations per second in each zone; default 20. */
+  /** Operations per second in each zone; default 20. A lab with one core may lower that to 5. */
   readonly ratePerSecond?: number
   /**
    * The share of reads among the operations. The default for `set` is 0.05, or 0.1 where replicas
@@ -45,6 +47,8 @@ export interface LoadParams {
 /** The schedules of a load, and of the last reads after it was stopped. */
 export interface ClientsLoad {
   readonly schedules: readonly Schedule[]
+  /** The factor by which the lab has lowered the rate; 1 if it has not. */
+  readonly slowdown: number
   /** Each call continues the schedules of the call before. */
   readonly lastReads: (nowMs: number) => readonly Schedule[]
   /** Continues them with one read of each of these sets. With each call, another zone reads first. */
@@ -52,6 +56,8 @@ export interface ClientsLoad {
 }
 
 const DEFAULT_RATE_PER_SECOND = 20
+/** The lab and three idle servers of Cassandra take half of a slow core, and the default rate takes the rest. */
+const ONE_CORE_SLOWDOWN = 4
 const DEFAULT_AT_MOST_MS = 30 * 60_000
 /** Half of the reads of a `set` show which ids are there. The others show how far replicas lag. */
 const LAGGING_READ_SHARE = 0.1
@@ -67,23 +73,25 @@ interface LoadTarget {
 
 /** Makes the schedules for the clients of these zones from the run's seed. */
 export function loadOf(
-  { run, control }: ScenarioContext,
+  context: ScenarioContext,
   params: LoadParams,
   { zones, latestShare, onlyReads }: LoadTarget,
 ): ClientsLoad {
+  const { run, control } = context
+  const slowdown = chooseSlowdown(context, params)
   const name = loadName(control.info.id)
   const shared = {
     seed: `${run.seed}/${control.info.id}`,
     clients: zones.map((zone) => ({ process: `${name}-${zone}`, zone })),
     durationMs: durationMsOf(params),
-    ratePerSecond: params.ratePerSecond ?? DEFAULT_RATE_PER_SECOND,
+    ratePerSecond: params.ratePerSecond ?? DEFAULT_RATE_PER_SECOND / slowdown,
     latestShare,
     name,
     ...(params.readShare === undefined ? {} : { readShare: params.readShare }),
   }
   const { schedules, finalReads }: ReturnType<typeof workloadOf> = onlyReads
     ? { schedules: readSchedules(shared) }
-    : workloadOf(params, shared)
+    : workloadOf(params, shared, slowdown)
   let [latest, turns] = [schedules, 0]
   const next = (nowMs: number): Pick<LastReadOptions, 'firstIndex' | 'startMs'> => ({
     firstIndex: Math.max(...latest.map(({ operations }) => operations.at(-1)?.index ?? -1)) + 1,
@@ -91,6 +99,7 @@ export function loadOf(
   })
   return {
     schedules,
+    slowdown,
     lastReads: (nowMs) => {
       if (!finalReads) return []
       const untilMs = Math.min(nowMs, shared.durationMs)
@@ -107,10 +116,29 @@ export function loadOf(
   }
 }
 
+/**
+ * Lowers the default rate on a lab with one core, and reports that. A fixed number of sets keeps its
+ * rate, because the clients must read them all while a fault lasts.
+ */
+function chooseSlowdown(
+  { run, control }: ScenarioContext,
+  { ratePerSecond, sets }: LoadParams,
+): number {
+  const isFixed = ratePerSecond !== undefined || sets !== undefined
+  if (isFixed || run.target.kind !== 'lab' || availableParallelism() > 1) return 1
+  const lowered = DEFAULT_RATE_PER_SECOND / ONE_CORE_SLOWDOWN
+  const text = `The lab has only one core, so each zone sends ${lowered} operations a second in place of ${DEFAULT_RATE_PER_SECOND}.`
+  run.timeline.emit({ kind: NOTICE, text })
+  const data = { ratePerSecond: lowered }
+  control.evidence({ check: 'the rate of the clients', verdict: 'true', summary: text, data })
+  return ONE_CORE_SLOWDOWN
+}
+
 /** The schedules of a workload, and the way to make its last reads, if it has any. */
 function workloadOf(
   { workload, sets }: LoadParams,
   shared: SeriesOptions & { readonly latestShare: number },
+  slowdown: number,
 ): { readonly schedules: readonly Schedule[]; readonly finalReads?: typeof finalSetReads } {
   if (workload === 'availability') return { schedules: availabilitySchedules(shared) }
   if (workload === 'bank') return { schedules: bankSchedules(shared), finalReads: finalBankReads }
@@ -120,8 +148,9 @@ function workloadOf(
       finalReads: (last) => finalSweepReads({ ...last, sets }),
     }
   }
-  const setShare = shared.latestShare > 0 ? { readShare: LAGGING_READ_SHARE } : {}
-  return { schedules: setSchedules({ ...setShare, ...shared }), finalReads: finalSetReads }
+  // A slower load reads as often, so that it measures the downtime of reads as finely.
+  const readShare = slowdown * (shared.latestShare > 0 ? LAGGING_READ_SHARE : DEFAULT_READ_SHARE)
+  return { schedules: setSchedules({ readShare, ...shared }), finalReads: finalSetReads }
 }
 
 /** The banks between whose accounts a load moves money. They must exist before the load begins. */

@@ -1,6 +1,7 @@
 import { InconclusiveError } from '../../../base/model/errors.ts'
 import { NO_RECORD, type Schedule } from '../../../base/model/operation.ts'
 import { NOTICE } from '../../../base/model/timeline.ts'
+import { budgetMs } from '../../../base/std/budgets.ts'
 import { pollOrLast, until, WaitTimeoutError } from '../../../base/std/poll.ts'
 import { formatDuration } from '../../../base/std/text.ts'
 import type { RemoteAgent } from '../../../traffic/agent/remote/remote-agent.ts'
@@ -29,6 +30,7 @@ export async function untilServed(
     readonly what: string
     readonly agents: readonly RemoteAgent[]
     readonly schedules: readonly Schedule[]
+    readonly slowdown: number
     readonly operations: number
   },
 ): Promise<void> {
@@ -37,8 +39,9 @@ export async function untilServed(
   const schedules = wait.schedules.filter(({ zone }) => agents.some((one) => one.zone === zone))
   const fromNs = clients.nowNs()
   const earliestNs = whenAllGroupsWereDue(schedules, fromNs)
+  const limitMs = budgetMs('clientsServed') * wait.slowdown
   try {
-    await until({ what, budget: 'clientsServed' }, () => {
+    await until({ what, budget: 'clientsServed', budgetMs: limitMs }, () => {
       const counts = agents.map((agent, at) => acknowledgedBy(agent) - (before[at] ?? 0))
       const isDone = counts.every((count) => count >= operations) && clients.nowNs() >= earliestNs
       return isDone || agents.map(({ zone }, at) => `${zone}: ${counts[at]}`)

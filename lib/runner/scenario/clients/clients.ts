@@ -175,10 +175,10 @@ export class Clients {
   }): Promise<void> {
     const { operations } = options
     const agents = this.#agentsIn(options.zones)
-    const { schedules } = this.#load
+    const { schedules, slowdown } = this.#load
     const what = `${operations} operations to be acknowledged in each zone`
     await this.#step(`wait for ${what}`, () =>
-      untilServed(this, { what, agents, schedules, operations }),
+      untilServed(this, { what, agents, schedules, slowdown, operations }),
     )
   }
 

@@ -1,0 +1,35 @@
+import { availableParallelism } from 'node:os'
+import { expect, test, vi } from 'vitest'
+import type { ScenarioContext } from '../context.ts'
+import { loadOf, type LoadParams } from './clients-load.ts'
+
+vi.mock('node:os', async (original) => ({
+  ...(await original<object>()),
+  availableParallelism: vi.fn<() => number>(),
+}))
+// The setup has loaded some modules with the real one.
+vi.hoisted(() => vi.resetModules())
+
+test.for<[string, number, LoadParams, { writes: number; reads: number; told: number }]>([
+  ['lab', 2, {}, { writes: 57, reads: 3, told: 0 }],
+  ['lab', 1, {}, { writes: 12, reads: 3, told: 2 }],
+  ['lab', 1, { readShare: 0 }, { writes: 15, reads: 0, told: 2 }],
+  ['lab', 1, { ratePerSecond: 20 }, { writes: 57, reads: 3, told: 0 }],
+  ['lab', 1, { sets: 48 }, { writes: 40, reads: 20, told: 0 }],
+  ['eks', 1, {}, { writes: 57, reads: 3, told: 0 }],
+])('on %s with %i cores, 3 s of the load %j have %j', ([kind, cores, params, expected]) => {
+  vi.mocked(availableParallelism).mockReturnValue(cores)
+  const tell = vi.fn<() => void>()
+  const run = { seed: '1', target: { kind }, timeline: { emit: tell } }
+  const control = { info: { id: 'db/a/b' }, evidence: tell }
+  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- A load needs only these parts.
+  const context = { run, control } as unknown as ScenarioContext
+  const { schedules } = loadOf(
+    context,
+    { ...params, durationSeconds: 3 },
+    { zones: ['a'], latestShare: 0 },
+  )
+  const due = schedules[0]!.operations.filter(({ dueNs }) => dueNs < 3e9)
+  const writes = due.filter((one) => one.kind === 'insert').length
+  expect({ writes, reads: due.length - writes, told: tell.mock.calls.length }).toEqual(expected)
+})
