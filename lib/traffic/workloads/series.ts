@@ -28,6 +28,8 @@ export interface LastReadOptions extends LoadOptions {
   readonly startMs: number
   /** Index of the first read: higher than those that the client had before. */
   readonly firstIndex: number
+  /** Default: the rate of the load. */
+  readonly readsPerSecond?: number
 }
 
 const DEFAULT_SETTLE_MS = 5_000
@@ -98,7 +100,7 @@ export function pickNewestOrOlder(random: Random, newest: number): number {
   return newest === 0 || random.next() < 0.5 ? newest : older
 }
 
-/** The reads at the end of a load, at its rate. If replicas may lag, they read the latest state. */
+/** The reads at the end of a load. If replicas may lag, they read the latest state. */
 function lastReadsOf(
   client: Client,
   reads: readonly Pick<PlannedOperation, 'kind' | 'key'>[],
@@ -106,11 +108,12 @@ function lastReadsOf(
 ): PlannedOperation[] {
   const { startMs, firstIndex, clients } = options
   const { ratePerSecond = DEFAULT_RATE_PER_SECOND, latestShare = 0 } = options
+  const { readsPerSecond = ratePerSecond } = options
   const turn = clients.indexOf(client) / clients.length
   return reads.map((read, i) => ({
     index: firstIndex + i,
     ...read,
     ...(latestShare > 0 ? { latest: true as const } : {}),
-    dueNs: Math.floor(startMs * NS_PER_MS + ((i + turn) / ratePerSecond) * NS_PER_SECOND),
+    dueNs: Math.floor(startMs * NS_PER_MS + ((i + turn) / readsPerSecond) * NS_PER_SECOND),
   }))
 }

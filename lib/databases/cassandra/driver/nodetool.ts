@@ -22,7 +22,8 @@ export interface RingMember {
 
 const STATES = { N: 'normal', L: 'leaving', J: 'joining', M: 'moving' } as const
 
-const REPEATABLE = new Set(['status', 'getendpoints', 'repair', 'disablehandoff', 'enablehandoff'])
+const QUESTIONS = new Set(['status', 'getendpoints'])
+const REPEATABLE = new Set([...QUESTIONS, 'repair', 'disablehandoff', 'enablehandoff'])
 
 /**
  * Runs nodetool in a pod.
@@ -40,7 +41,8 @@ export async function nodetool(
     namespace: pod.namespace,
     pod: pod.name,
     container: pod.container,
-    command: ['nodetool', ...command],
+    // Its JVM computes for seconds. If CPU is short, that would show as the server's downtime.
+    command: [...(QUESTIONS.has(command[0] ?? '') ? ['nice'] : []), 'nodetool', ...command],
     ...(timeoutMs === undefined ? {} : { timeoutMs }),
   })
   if (exitCode === 0) return stdout

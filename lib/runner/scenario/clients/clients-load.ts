@@ -136,7 +136,7 @@ function chooseSlowdown(
 
 /** The schedules of a workload, and the way to make its last reads, if it has any. */
 function workloadOf(
-  { workload, sets }: LoadParams,
+  { workload, sets, ratePerSecond }: LoadParams,
   shared: SeriesOptions & { readonly latestShare: number },
   slowdown: number,
 ): { readonly schedules: readonly Schedule[]; readonly finalReads?: typeof finalSetReads } {
@@ -150,7 +150,12 @@ function workloadOf(
   }
   // A slower load reads as often, so that it measures the downtime of reads as finely.
   const readShare = slowdown * (shared.latestShare > 0 ? LAGGING_READ_SHARE : DEFAULT_READ_SHARE)
-  return { schedules: setSchedules({ readShare, ...shared }), finalReads: finalSetReads }
+  // There are many small sets to read, but a rate that the scenario has set is never exceeded.
+  const readsPerSecond = ratePerSecond ?? (2 * DEFAULT_RATE_PER_SECOND) / slowdown
+  return {
+    schedules: setSchedules({ readShare, ...shared }),
+    finalReads: (last) => finalSetReads({ ...last, readsPerSecond }),
+  }
 }
 
 /** The banks between whose accounts a load moves money. They must exist before the load begins. */
