@@ -58,7 +58,8 @@ export async function ringIn(
     const isInRing = nodes.some(({ name }) => name === pod)
     return sessionWith(isInRing ? ring : { ...ring, nodes: beside }, pod)
   })
-  answerCommands((pod, [, command]) => {
+  answerCommands((pod, words) => {
+    const command = words[words.indexOf('nodetool') + 1]
     if (command === 'status') return nodetoolStatus(nodes)
     if (command !== 'getendpoints') return identityOf(named(nodes, pod))
     return ownersOf(ring)

@@ -18,7 +18,9 @@ const CONTEXT_LINES = 2
 export function framesOf(error: unknown): Frame[] {
   const stack = error instanceof Error ? (error.stack ?? '') : ''
   return [...stack.matchAll(FRAME)].map(([, place = '', line]) => {
-    const path = place.startsWith('file:') ? fileURLToPath(place) : place
+    const path = place.startsWith('file:')
+      ? fileURLToPath(place)
+      : place.replace(/\?version=.*/, '')
     return { path, line: Number(line), owner: ownerOf(path) }
   })
 }
