@@ -9,7 +9,6 @@ import { exit } from '../../lib/base/std/exit.ts'
 import { COMPARABLE, compare, emptyCacheIn } from './compare.ts'
 import { measureBoot } from './lab-boot.ts'
 import { measureOverhead } from './overhead.ts'
-import { measureHubLatency } from './watch-hub.ts'
 
 const ROOT = join(import.meta.dirname, '../..')
 const BRING_UP = 'cassandra/failover/placement'
@@ -19,7 +18,7 @@ const program = new Command('bench')
   .description('Measures what tools/bench/README.md records; prints a line for each figure.')
   .argument(
     '[what...]',
-    `boot, cassandra, watch-hub, history, artifacts (default: boot and cassandra); or compare REVISION, and some of ${COMPARABLE.join(', ')} (default: boot and smoke)`,
+    `boot, cassandra, artifacts (default: boot and cassandra); or compare REVISION, and some of ${COMPARABLE.join(', ')} (default: boot and smoke)`,
   )
   .option('--repeat <n>', 'boots, or pairs to compare', Number, 3)
   .addHelpText(
@@ -41,13 +40,8 @@ if (first === 'compare') {
 for (const what of wanted) {
   if (what === 'boot') await benchBoot()
   else if (what === 'cassandra') await benchCassandra()
-  else if (what === 'watch-hub') await benchWatchHub()
-  else if (what === 'history') await benchHistory()
   else if (what === 'artifacts') await benchArtifacts()
-  else
-    program.error(
-      `there is no bench ${what}; there are boot, cassandra, watch-hub, history, artifacts`,
-    )
+  else program.error(`there is no bench ${what}; there are boot, cassandra, artifacts`)
 }
 
 async function benchBoot(): Promise<void> {
@@ -75,21 +69,6 @@ async function benchCassandra(): Promise<void> {
     )
   } finally {
     await rm(out, { recursive: true })
-  }
-}
-
-async function benchWatchHub(): Promise<void> {
-  const { writes, p50Ms, p99Ms, maxMs } = await measureHubLatency(1000)
-  console.log(
-    `watch hub: from the answer to a write until its timeline entry, ${writes} writes: ` +
-      `p50 ${p50Ms.toFixed(1)} ms, p99 ${p99Ms.toFixed(1)} ms, longest ${maxMs.toFixed(1)} ms`,
-  )
-}
-
-/** Each size has a process of its own, and so its own peak. */
-async function benchHistory(): Promise<void> {
-  for (const operations of [100_000, 1_000_000]) {
-    console.log((await host`node tools/bench/history.ts ${operations}`).stdout.trim())
   }
 }
 
