@@ -1,4 +1,5 @@
 import { join } from 'node:path'
+import { pathToFileURL } from 'node:url'
 import { defineConfig } from 'vitest/config'
 import { giveToSudoUserAtExit } from './lib/base/std/give-to-sudo-user.ts'
 import { SlowFirst } from './tools/check/slow-first.ts'
@@ -17,11 +18,16 @@ giveToSudoUserAtExit()
 const common = {
   setupFiles: [
     'test/child-limits.ts',
+    'test/no-github.ts',
     'test/setup.ts',
     'test/seed.ts',
     'lab/testing/root-defaults.ts',
   ] as string[],
   pool: 'forks',
+  // Each file has a process of its own, which would load a thousand modules of packages.
+  execArgv: [
+    `--import=${pathToFileURL(join(import.meta.dirname, 'lib/cluster/kube/client/preload.ts')).href}`,
+  ] as string[],
   fileParallelism: false,
   maxWorkers: 1,
   testTimeout: 10 * 60_000,

@@ -16,6 +16,10 @@ jobs:
   ci:
     # A branch of this repository has already run for its push.
     if: github.event_name == 'push' || github.event.pull_request.head.repo.full_name != github.repository
+    strategy:
+      matrix:
+        part: [smoke, unit, lab]
+      fail-fast: false
     runs-on: ubuntu-24.04
     timeout-minutes: 120
     steps:
@@ -23,6 +27,8 @@ jobs:
         with:
           persist-credentials: false
       - uses: ./.github/actions/lab
-      - run: .ci/run
+      - run: .ci/run ${{ matrix.part }}
       - uses: ./.github/actions/keep-reports
         if: failure()
+        with:
+          name: reports-${{ matrix.part }}

@@ -102,7 +102,7 @@ function typeErrors(cwd: string): string[] {
   const project = join(cwd, 'tsconfig.faults.json')
   writeFileSync(project, JSON.stringify({ extends: './tsconfig.json', include }))
   const tsc = join(ROOT, 'node_modules/typescript/bin/tsc')
-  const args = [tsc, '-p', project, '--pretty', 'false']
+  const args = [tsc, '-p', project, '--pretty', 'false', '--checkers', '1']
   const { stdout } = spawnSync(process.execPath, args, { cwd, encoding: 'utf8' })
   return stdout.trim().split(/\n(?=\S)/)
 }

@@ -69,6 +69,8 @@ export class Supervision implements AsyncDisposable {
 
   #command(filters: readonly string[], options: Partial<RunOptions>, namespace: string): string[] {
     return [
+      // As in the command, the packages come from their bundles.
+      `--import=${new URL('../../lib/cluster/kube/client/preload.ts', import.meta.url).href}`,
       join(import.meta.dirname, 'supervise.ts'),
       this.#api.kubeconfig,
       this.#api.context,

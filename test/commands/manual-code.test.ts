@@ -36,7 +36,8 @@ test('all TypeScript in the manual compiles', { timeout: 600_000 }, async () => 
   symlinkSync(join(INSTALL_ROOT, 'node_modules'), join(cwd, 'node_modules'))
 
   const run = $({ cwd, quiet: true, nothrow: true })
-  const { exitCode, stdall } = await run`${process.execPath} node_modules/typescript/bin/tsc -p .`
+  const { exitCode, stdall } =
+    await run`${process.execPath} node_modules/typescript/bin/tsc -p . --checkers 1`
 
   expect(files).toContain('docs-start-first-scenario.md-1.mts')
   expect({ exitCode, stdall }).toEqual({ exitCode: 0, stdall: '' })

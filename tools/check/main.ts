@@ -4,10 +4,11 @@ import { shellWord } from '../../lib/base/std/shell-word.ts'
 import { addCounts, formatCounts, NONE } from './counts.ts'
 import { changeSince } from './git.ts'
 import { type LabTest, labTests } from './lab-tests.ts'
+import { reachedTests } from './reached-tests.ts'
 import { runStep } from './run-step.ts'
 import { runTool } from './run-tool.ts'
 import { selectionLines, selectLabTests } from './select.ts'
-import { checkSteps } from './steps.ts'
+import { type CheckStep, checkSteps } from './steps.ts'
 import { createView, leftOutLines } from './view.ts'
 
 /**
@@ -25,9 +26,9 @@ interface Flags {
 
 async function main(interrupted: AbortSignal): Promise<number> {
   const flags = parse()
-  const files = chooseLabTests(flags).map(({ file }) => file)
-  const steps = checkSteps(files).filter(
-    ({ name, onlyNamed }) => flags.only?.includes(name) ?? !onlyNamed,
+  const steps = chooseSteps(flags).filter(
+    ({ name, group, onlyNamed }) =>
+      flags.only?.some((one) => one === name || one === group) ?? !onlyNamed,
   )
   if (flags.plan) {
     for (const step of steps) {
@@ -50,19 +51,23 @@ async function main(interrupted: AbortSignal): Promise<number> {
   return total.failed > 0 || total.passed === 0 ? 1 : 0
 }
 
-function chooseLabTests({ changed }: Flags): readonly LabTest[] {
+function chooseSteps({ changed }: Flags): readonly CheckStep[] {
   const tests = labTests(ROOT)
-  if (changed === undefined) return tests.filter(({ tier }) => tier === 'ci')
+  if (changed === undefined) return checkSteps(filesOf(tests.filter(({ tier }) => tier === 'ci')))
   const { base, files } = changeSince(ROOT, changed === true ? undefined : changed)
+  const unitFiles = reachedTests(ROOT)(files)
   const selection = selectLabTests(files, tests)
   console.log(`Changed files since ${base}: ${files.length}.`)
+  console.log(`Files of unit tests that they can reach: ${unitFiles.length}.`)
   console.log(`${selectionLines(selection).join('\n')}\n`)
-  return selection.chosen
+  return checkSteps(filesOf(selection.chosen), { changed: files, unitFiles })
 }
+
+const filesOf = (tests: readonly LabTest[]): string[] => tests.map(({ file }) => file)
 
 function parse(): Flags {
   const steps = checkSteps([])
-  const names = steps.map(({ name }) => name)
+  const names = [...new Set(steps.flatMap(({ name, group }) => [group ?? name, name]))]
   const add = (name: string, before: readonly string[] = []): readonly string[] => {
     if (!names.includes(name)) throw new InvalidArgumentError(`Steps are: ${names.join(', ')}.`)
     return [...before, name]
@@ -71,16 +76,18 @@ function parse(): Flags {
     .description("Runs the static checks, the unit tests, and CI's lab tests.")
     .option(
       '--changed [ref]',
-      'run the lab tests that the changes since this commit can break (default: the upstream)',
+      'run the tests that the changes since this commit can break (default: the upstream)',
     )
     .option('--only <step>', 'run this step alone; may be given more than once', add)
     .option('--plan', 'print what would run, and run nothing')
     .addHelpText(
       'after',
       `\nSteps:\n${steps.map(({ name, about }) => `  ${name.padEnd(9)} ${about}`).join('\n')}\n\n` +
+        'static stands for the steps before the tests, and unit for quick and slow.\n\n' +
         'Examples:\n  npm run check -- --changed\n  npm run check -- --only lint --only unit\n',
     )
     .allowExcessArguments(false)
+    .showHelpAfterError('--help lists the options. To run single files, use npx vitest run PATH.')
     .parse()
     .opts<Flags>()
 }

@@ -166,3 +166,13 @@ it('runs no lab test when none is chosen', () => {
       ?.skip?.(),
   ).toBe('no lab test is chosen')
 })
+
+it.for([
+  ['docs/new.md', ['format', 'docs']],
+  ['contributing/extend.md', ['format', 'docs', 'recipes']],
+  ['lib/new.ts', ['format', 'lint', 'types', 'imports', 'shipped', 'docs', 'recipes']],
+] as const)('checks a change of %s that reaches no test with %j', ([file, names]) => {
+  const steps = checkSteps([], { changed: [file], unitFiles: [] })
+  const running = steps.filter(({ skip, onlyNamed }) => !onlyNamed && skip?.() === undefined)
+  expect(running.map(({ name }) => name)).toEqual(names)
+})

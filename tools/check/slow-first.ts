@@ -1,6 +1,7 @@
 import { relative } from 'node:path'
 import { BaseSequencer, type TestSpecification } from 'vitest/node'
 import { labTests } from './lab-tests.ts'
+import { SLOW_TESTS } from './unit-tests.ts'
 
 /**
  * Starts the slow files first, so that none runs alone at the end. On a clean clone vitest knows no
@@ -9,9 +10,11 @@ import { labTests } from './lab-tests.ts'
 export class SlowFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const { root } = this.ctx.config
-    const times = new Map(labTests(root).map(({ file, seconds }) => [file, seconds]))
-    const seconds = ({ moduleId }: TestSpecification): number =>
-      times.get(relative(root, moduleId)) ?? 0
-    return (await super.sort(files)).toSorted((a, b) => seconds(b) - seconds(a))
+    const onLab = labTests(root).toSorted((a, b) => b.seconds - a.seconds)
+    const order = [...onLab.map(({ file }) => file), ...SLOW_TESTS]
+    const places = new Map(order.map((file, place) => [file, place]))
+    const placeOf = ({ moduleId }: TestSpecification): number =>
+      places.get(relative(root, moduleId)) ?? order.length
+    return (await super.sort(files)).toSorted((a, b) => placeOf(a) - placeOf(b))
   }
 }

@@ -1,4 +1,6 @@
+import { RECIPES_PAGE } from './follow-recipes.ts'
 import { type LeftOut, leftOutHere, whyNoLab } from './unfit-host.ts'
+import { SLOW_TESTS } from './unit-tests.ts'
 
 /** One command of `npm run check`, or of a long check. */
 export interface CheckStep {
@@ -21,6 +23,8 @@ export interface CheckStep {
    * while it computes.
    */
   readonly limitsSilence?: true
+  /** `--only` takes this name for several steps. */
+  readonly group?: 'static' | 'unit'
   /** It runs only when `--only` names it. */
   readonly onlyNamed?: true
   /** The reason why it can't run here, if there is one. */
@@ -31,9 +35,25 @@ export interface CheckStep {
 
 export const MINUTE_MS = 60_000
 
+/** What a check covers. By default, that is everything. */
+export interface Scope {
+  readonly changed?: readonly string[] | undefined
+  readonly unitFiles?: readonly string[] | undefined
+}
+
 /** All steps, the quick ones first. */
-export function checkSteps(labFiles: readonly string[]): readonly CheckStep[] {
-  const quick = { counts: 'step', limitMs: 5 * MINUTE_MS, limitsSilence: true } as const
+export function checkSteps(
+  labFiles: readonly string[],
+  { changed, unitFiles }: Scope = {},
+): readonly CheckStep[] {
+  const quick = {
+    group: 'static',
+    counts: 'step',
+    limitMs: 5 * MINUTE_MS,
+    limitsSilence: true,
+  } as const
+  const noCode = changed?.every((file) => file.endsWith('.md')) ? 'no code has changed' : undefined
+  const ofCode = { ...quick, skip: () => noCode }
   // The first test may have to build the lab.
   const lab = { counts: 'vitest', limitMs: 60 * MINUTE_MS, limitsSilence: true } as const
   return [
@@ -47,26 +67,27 @@ export function checkSteps(labFiles: readonly string[]): readonly CheckStep[] {
       name: 'lint',
       about: 'no finding of the linter: type-aware rules, and the direction of imports',
       command: ['oxlint', '--type-aware', '--deny-warnings'],
-      ...quick,
+      ...ofCode,
     },
     {
       name: 'types',
       about: 'the sources type-check',
       // The package has declarations, and its build fails if they would need a type that is not exported.
-      command: ['tsc', '-p', '.', '--declaration'],
-      ...quick,
+      // Each of the default four checkers would repeat much of the others' work.
+      command: ['tsc', '-p', '.', '--declaration', '--checkers', '2'],
+      ...ofCode,
     },
     {
       name: 'imports',
       about: 'every file, export and dependency is used, and every imported package is declared',
       command: ['knip', '--no-progress'],
-      ...quick,
+      ...ofCode,
     },
     {
       name: 'shipped',
       about: 'every shipped file is used by shipped code, which needs no devDependency',
       command: ['knip', '--no-progress', '--strict', '--include', 'files,dependencies,unlisted'],
-      ...quick,
+      ...ofCode,
     },
     {
       name: 'docs',
@@ -76,13 +97,26 @@ export function checkSteps(labFiles: readonly string[]): readonly CheckStep[] {
       ...quick,
     },
     {
-      name: 'unit',
-      about: 'the tests beside the sources (*.test.ts)',
-      command: ['vitest', 'run'],
-      counts: 'vitest',
-      limitMs: 15 * MINUTE_MS,
-      limitsSilence: true,
+      name: 'recipes',
+      about: `the code of ${RECIPES_PAGE} type-checks`,
+      command: ['node', 'tools/check/compile-recipes.ts'],
+      ...quick,
+      skip: () => (changed?.includes(RECIPES_PAGE) ? undefined : noCode),
+    },
+    {
+      ...unitStep(
+        'quick',
+        unitFiles?.filter((file) => !SLOW_TESTS.includes(file)),
+      ),
+      about: 'most unit tests (*.test.ts); npm run test:unit runs this step',
       leftOut: leftOutHere,
+    },
+    {
+      ...unitStep(
+        'slow',
+        unitFiles?.filter((file) => SLOW_TESTS.includes(file)),
+      ),
+      about: 'the unit tests that are slow, or need a tool such as Helm',
     },
     {
       name: 'lab',
@@ -102,6 +136,19 @@ export function checkSteps(labFiles: readonly string[]): readonly CheckStep[] {
       onlyNamed: true,
     },
   ]
+}
+
+/** The step for a project of `vitest.config.ts`. */
+function unitStep(name: string, files: readonly string[] | undefined): Omit<CheckStep, 'about'> {
+  return {
+    name,
+    group: 'unit',
+    command: ['vitest', 'run', '--project', name, ...(files ?? [])],
+    counts: 'vitest',
+    limitMs: 15 * MINUTE_MS,
+    limitsSilence: true,
+    skip: () => (files?.length === 0 ? 'none of these tests is chosen' : undefined),
+  }
 }
 
 /** The command for a project of `vitest.lab.config.ts`. */

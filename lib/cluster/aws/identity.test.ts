@@ -94,6 +94,9 @@ test('a role that can’t be assumed without a network can be assumed later', as
   writeFileSync(config, `[profile chaos]\nrole_arn = arn:aws:iam::1:role/r\n${LASTING}`)
   vi.stubEnv('AWS_CONFIG_FILE', config)
   vi.stubEnv('AWS_ENDPOINT_URL_STS', 'http://127.0.0.1:1')
-  const asked = whoAmI({ region: 'us-east-1', profile: 'chaos' })
+  // After the answers of the other tests, this one would be repeated for 28 s.
+  vi.resetModules()
+  const fresh = await import('./identity.ts')
+  const asked = fresh.whoAmI({ region: 'us-east-1', profile: 'chaos' })
   await expect(asked).rejects.toMatchObject({ code: 'ECONNREFUSED', isMomentary: true })
 })

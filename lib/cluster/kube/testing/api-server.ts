@@ -57,7 +57,9 @@ export async function startTestApiServer(
   const children: ChildProcess[] = []
   const start = (program: string, args: readonly string[]): void => {
     const log = openSync(join(dir, 'log'), 'a')
-    children.push(spawn(program, args, { stdio: ['ignore', log, log], cwd: dir }))
+    // These programs live briefly, and would spend much of their start collecting garbage.
+    const env = { ...process.env, GOGC: '400' }
+    children.push(spawn(program, args, { stdio: ['ignore', log, log], cwd: dir, env }))
     closeSync(log)
   }
   const stop = async (): Promise<void> => {
