@@ -126,13 +126,15 @@ async function nodeFiles(
   const large = size
     ? `NODE_CPUS=${size.cpus} NODE_MIB=${size.memoryMiB}\n${await script('large-node.sh')}`
     : ''
+  const smallPods = await script('small-pods.sh')
   const mke2fs = await readFile(join(options.rootfs, 'etc/mke2fs.conf'), 'utf8')
   return {
     // Without this, the journal and the inode tables of a large volume would fill the host's disk.
     'etc/mke2fs.conf': mke2fs.replace('ext4 = {', '$&\n\t\toptions = assume_storage_prezeroed=1'),
     'opt/zonefall/services.sh': services,
     'opt/zonefall/forget-images.sh': await script('../registry/forget-images.sh'),
-    'opt/zonefall/image.sh': NEEDS_INTERNET + unkind + large + imageScript(options, spec),
+    'opt/zonefall/image.sh':
+      NEEDS_INTERNET + unkind + large + smallPods + imageScript(options, spec),
     [`usr/lib/cni/${IPAM_PLUGIN}`]: await script('../network/reuse-address.sh'),
     'etc/machine-id': `${spec.instanceId.slice(2).padStart(32, '0')}\n`,
     'etc/hosts': `127.0.0.1 localhost\n${spec.privateIp} ${name}\n`,
