@@ -25,7 +25,7 @@ export default {
     'fixtures/testing/released.ts',
     'tools/bench/**/*.ts',
     'test/matchers/*.cases.ts',
-    'test/{crash/crash-preload,releases/record-release,releases/choices}.ts',
+    'test/{api-servers,crash/crash-preload,releases/record-release,releases/choices}.ts',
     'test/{replays/record,replays/recorder,mutants/try-mutants}.ts',
     'test/benches/{supervise,demo-process,hold-lease,kill-preload,switch-around,small-operator-pod}.ts',
     'tools/{check/docs,check/compile-recipes,check/progress-reporter,cgroup-v2/serve-calls,old-kubernetes/use-other-binaries}.ts',

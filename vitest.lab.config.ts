@@ -40,7 +40,7 @@ const ours = '{lib,lab,fixtures,test,tools}/**'
 export default defineConfig({
   test: {
     ...common,
-    globalSetup: ['test/keep-latest.ts'],
+    globalSetup: ['test/keep-latest.ts', 'test/api-servers.ts'],
     sequence: { sequencer: SlowFirst },
     projects: [
       {

@@ -1,12 +1,13 @@
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { Aws } from '../cluster/aws/aws.ts'
 import { instances, scriptedEc2 } from '../cluster/aws/testing/scripted-ec2.ts'
-import { startTestApiServer, type TestApiServer } from '../cluster/kube/testing/api-server.ts'
+import type { TestApiServer } from '../cluster/kube/testing/api-server.ts'
+import { borrowApiServer } from '../cluster/kube/testing/borrow-api-server.ts'
 import { outOfService } from './out-of-service.ts'
 
 let api: TestApiServer
 beforeAll(async () => {
-  api = await startTestApiServer()
+  api = await borrowApiServer()
   const { core } = api.cluster
   // They have no kubelet, so they are not Ready.
   const providerID = 'aws:///us-east-1a/i-0a'

@@ -41,7 +41,6 @@ const options = {
   watch: false,
   reporters: ['dot'],
   maxWorkers: availableParallelism(),
-  hookTimeout: 0,
   // On a busy machine, a test that runs out of time would seem to have noticed its mutant.
   testTimeout: 0,
   // The cache would keep a source as an earlier run with other filters has left it.
@@ -71,7 +70,7 @@ for (const { scope, paths } of rounds) {
   if (unnoticed.length === 0 || paths.length === 0) continue
   console.log(`Mutants to try: ${unnoticed.length}`)
   const env = { KILLED_MUTANTS: killedFile, MUTANTS_SCOPE: scope }
-  const overrides = { plugins: [plugin], test: { setupFiles } }
+  const overrides = { plugins: [plugin], test: { setupFiles, hookTimeout: 0 } }
   const vitest = await startVitest('test', paths, { ...options, env }, overrides)
   await vitest.close()
   const killed = new Set((await readFile(killedFile, 'utf8')).split('\n'))

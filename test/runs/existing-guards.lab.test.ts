@@ -16,9 +16,9 @@ import { Cluster } from '../../lib/cluster/kube/client/cluster.ts'
 import {
   kubeconfigFor,
   RUNNER_TOKEN,
-  startTestApiServer,
   type TestApiServer,
 } from '../../lib/cluster/kube/testing/api-server.ts'
+import { borrowApiServer } from '../../lib/cluster/kube/testing/borrow-api-server.ts'
 import { UnmetNeedError } from '../../lib/base/model/errors.ts'
 import { BUDGETS } from '../../lib/base/std/budgets.ts'
 import { ScenarioContext } from '../../lib/runner/scenario/context.ts'
@@ -45,7 +45,7 @@ let kubeconfig = ''
 const namespace = 'shop'
 
 beforeAll(async () => {
-  api = await startTestApiServer()
+  api = await borrowApiServer()
   await api.addNode('node-a', 'a')
   await api.cluster.core.createNamespace({ body: { metadata: { name: namespace } } })
   for (const document of parseAllDocuments(existingManifest('runs', [ORDERS]))) {

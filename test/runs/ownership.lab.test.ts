@@ -9,10 +9,8 @@ import { cordonZone } from '../../lib/faults/cordon-zone.ts'
 import { applyObjects } from '../../lib/cluster/manifests/apply.ts'
 import { orAbsent } from '../../lib/cluster/kube/client/cluster.ts'
 import { parseManifests } from '../../lib/cluster/manifests/manifests.ts'
-import {
-  startTestApiServer,
-  type TestApiServer,
-} from '../../lib/cluster/kube/testing/api-server.ts'
+import type { TestApiServer } from '../../lib/cluster/kube/testing/api-server.ts'
+import { borrowApiServer } from '../../lib/cluster/kube/testing/borrow-api-server.ts'
 import type { Undo } from '../../lib/base/model/journal.ts'
 import { collectCluster } from '../../lib/runner/worker/collect-logs.ts'
 import { faultContextOf } from '../../lib/runner/scenario/fault-context.ts'
@@ -28,7 +26,7 @@ let count = 0
 const namespace = 'default'
 
 beforeAll(async () => {
-  api = await startTestApiServer()
+  api = await borrowApiServer()
   dir = await mkdtemp(join(tmpdir(), 'zonefall-ownership-'))
 })
 afterAll(async () => {

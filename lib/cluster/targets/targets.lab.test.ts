@@ -2,11 +2,8 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import {
-  kubeconfigFor,
-  startTestApiServer,
-  type TestApiServer,
-} from '../kube/testing/api-server.ts'
+import { kubeconfigFor, type TestApiServer } from '../kube/testing/api-server.ts'
+import { borrowApiServer } from '../kube/testing/borrow-api-server.ts'
 import { kubeconfigTarget } from './kubeconfig.ts'
 
 let api: TestApiServer
@@ -14,7 +11,7 @@ let dir = ''
 const start = { onStep: () => undefined, signal: new AbortController().signal }
 
 beforeAll(async () => {
-  api = await startTestApiServer()
+  api = await borrowApiServer()
   dir = await mkdtemp(join(tmpdir(), 'zonefall-targets-'))
 })
 afterAll(async () => {

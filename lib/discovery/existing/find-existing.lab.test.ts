@@ -1,8 +1,6 @@
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
-import {
-  startThreeZoneApiServer,
-  type TestApiServer,
-} from '../../cluster/kube/testing/api-server.ts'
+import type { TestApiServer } from '../../cluster/kube/testing/api-server.ts'
+import { borrowApiServer } from '../../cluster/kube/testing/borrow-api-server.ts'
 import type { DatabaseAccess } from '../../base/model/database-access.ts'
 import { PreflightError } from '../../base/model/errors.ts'
 import {
@@ -15,7 +13,7 @@ import { container, type Pods, TestNamespace } from './testing/test-namespace.ts
 
 let api: TestApiServer
 let shop: TestNamespace
-beforeAll(async () => void (api = await startThreeZoneApiServer()))
+beforeAll(async () => void (api = await borrowApiServer(['a', 'b', 'c'])))
 beforeEach(async () => void (shop = await TestNamespace.make(api.cluster)))
 afterAll(() => api[Symbol.asyncDispose]())
 

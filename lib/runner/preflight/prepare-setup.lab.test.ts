@@ -1,12 +1,13 @@
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { startTestApiServer, type TestApiServer } from '../../cluster/kube/testing/api-server.ts'
+import type { TestApiServer } from '../../cluster/kube/testing/api-server.ts'
+import { borrowApiServer } from '../../cluster/kube/testing/borrow-api-server.ts'
 import { repositoryOf } from '../../cluster/manifests/testing/repository.ts'
 import { judgeManifests } from './judges/manifests.ts'
 import { missingFor } from './secrets/find-secrets.ts'
 import { prepared } from './testing/prepared.ts'
 
 let api: TestApiServer
-beforeAll(async () => void (api = await startTestApiServer()))
+beforeAll(async () => void (api = await borrowApiServer()))
 afterAll(() => api[Symbol.asyncDispose]())
 
 function deployment(pod: object, replicas = 1) {

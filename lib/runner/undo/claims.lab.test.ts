@@ -3,7 +3,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { orAbsent } from '../../cluster/kube/client/cluster.ts'
-import { startTestApiServer, type TestApiServer } from '../../cluster/kube/testing/api-server.ts'
+import type { TestApiServer } from '../../cluster/kube/testing/api-server.ts'
+import { borrowApiServer } from '../../cluster/kube/testing/borrow-api-server.ts'
 import { provisionAndReclaimLate } from '../../cluster/kube/testing/late-provisioner.ts'
 import { Journal } from '../run/journal.ts'
 import { Timeline } from '../run/timeline.ts'
@@ -12,7 +13,7 @@ import { undoAll } from './undo.ts'
 
 let api: TestApiServer
 beforeAll(async () => {
-  api = await startTestApiServer()
+  api = await borrowApiServer()
 })
 afterAll(() => api[Symbol.asyncDispose]())
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { startTestApiServer } from '../../cluster/kube/testing/api-server.ts'
+import { borrowApiServer } from '../../cluster/kube/testing/borrow-api-server.ts'
 import { deletePod } from '../../faults/delete-pod.ts'
 import { faultContextOf } from '../scenario/fault-context.ts'
 import { startRun } from '../scenario/faults/testing/cordon-as-outage.ts'
@@ -10,7 +10,7 @@ const SOON = { timeout: 60_000, interval: 250 }
 
 // The node has no kubelet, so its pods stay like those whose preStop hook hangs.
 test("no deletion of the run's pods grants more time than the clean-up waits", async () => {
-  await using api = await startTestApiServer()
+  await using api = await borrowApiServer()
   await api.addNode('a1', 'a')
   const run = await startRun(api)
   const { core, apps } = run.cluster

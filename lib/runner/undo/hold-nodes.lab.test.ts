@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { frozenZone } from '../../faults/frozen-nodes.ts'
 import { changeNode } from '../../cluster/kube/node-state.ts'
-import { startThreeZoneApiServer } from '../../cluster/kube/testing/api-server.ts'
+import { borrowApiServer } from '../../cluster/kube/testing/borrow-api-server.ts'
 import { holdNodes, releaseNode, whyGrown } from './hold-nodes.ts'
 import { Journal } from '../run/journal.ts'
 import { takeResourceSnapshot } from './leaks/leaks.ts'
@@ -13,7 +13,7 @@ import { targetLike } from '../preflight/testing/target-like.ts'
 const KEY = 'cluster-autoscaler.kubernetes.io/scale-down-disabled'
 
 test('nodes in scope are held once, get their own values back, and a new one is noticed', async () => {
-  await using api = await startThreeZoneApiServer()
+  await using api = await borrowApiServer(['a', 'b', 'c'])
   const { cluster } = api
   const dir = await mkdtemp(join(tmpdir(), 'zonefall-hold-'))
   onTestFinished(() => rm(dir, { recursive: true }))
@@ -52,7 +52,7 @@ test('nodes in scope are held once, get their own values back, and a new one is 
 })
 
 test('an autoscaler’s mark is no leak, and a frozen node that it removes ends the fault', async () => {
-  await using api = await startThreeZoneApiServer()
+  await using api = await borrowApiServer(['a', 'b', 'c'])
   const { cluster } = api
   const target = targetLike({ kind: 'kubeconfig', namespace: 'default' })
   const look = () => takeResourceSnapshot({ cluster, target, runId: 'run-1', ownsNamespace: false })

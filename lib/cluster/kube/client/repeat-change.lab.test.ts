@@ -2,11 +2,12 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { HttpMethod } from '@kubernetes/client-node'
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest'
 import { cordon, isMarked } from '../cordon.ts'
-import { startTestApiServer, type TestApiServer } from '../testing/api-server.ts'
+import type { TestApiServer } from '../testing/api-server.ts'
+import { borrowApiServer } from '../testing/borrow-api-server.ts'
 import { refusalOf, statusOf } from './cluster.ts'
 
 let api: TestApiServer
-beforeAll(async () => void (api = await startTestApiServer()))
+beforeAll(async () => void (api = await borrowApiServer()))
 afterAll(() => api[Symbol.asyncDispose]())
 afterEach(() => void vi.restoreAllMocks())
 

@@ -57,9 +57,7 @@ export async function startTestApiServer(
   const children: ChildProcess[] = []
   const start = (program: string, args: readonly string[]): void => {
     const log = openSync(join(dir, 'log'), 'a')
-    // These programs live briefly, and would spend much of their start collecting garbage.
-    const env = { ...process.env, GOGC: '400' }
-    children.push(spawn(program, args, { stdio: ['ignore', log, log], cwd: dir, env }))
+    children.push(spawn(program, args, { stdio: ['ignore', log, log], cwd: dir }))
     closeSync(log)
   }
   const stop = async (): Promise<void> => {
@@ -135,16 +133,18 @@ export async function startTestApiServer(
       cluster,
       authority: join(dir, 'certs', 'apiserver.crt'),
       etcdUrl,
-      addNode: async (name, zone) => {
-        const labels = zone === undefined ? {} : { 'topology.kubernetes.io/zone': zone }
-        await cluster.core.createNode({ body: { metadata: { name, labels } } })
-      },
+      addNode: (name, zone) => addNode(cluster, name, zone),
       [Symbol.asyncDispose]: stop,
     }
   } catch (error) {
     await stop()
     throw error
   }
+}
+
+export async function addNode(cluster: Cluster, name: string, zone?: string): Promise<void> {
+  const labels = zone === undefined ? {} : { 'topology.kubernetes.io/zone': zone }
+  await cluster.core.createNode({ body: { metadata: { name, labels } } })
 }
 
 /** An API server with a node in each of the zones a, b and c: node-a, node-b, node-c. */

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest'
 import { statusOf } from '../../kube/client/cluster.ts'
-import { startTestApiServer } from '../../kube/testing/api-server.ts'
+import { borrowApiServer } from '../../kube/testing/borrow-api-server.ts'
 import { ODD_VALUES } from '../testing/odd-values.ts'
 
 test('the API server takes and refuses the same values', async () => {
-  await using api = await startTestApiServer()
+  await using api = await borrowApiServer()
   const answers = []
   for (const { value, object } of ODD_VALUES) {
     const isValid = await api.cluster.objects.create(object, undefined, 'All').then(

@@ -2,14 +2,15 @@ import { mkdtempDisposable, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { startTestApiServer, type TestApiServer } from '../../../cluster/kube/testing/api-server.ts'
+import type { TestApiServer } from '../../../cluster/kube/testing/api-server.ts'
+import { borrowApiServer } from '../../../cluster/kube/testing/borrow-api-server.ts'
 import { ZONE_LABEL } from '../../../cluster/kube/volume-affinity.ts'
 import { obstaclesOn } from './lab-shape.ts'
 import { labFor } from '../../project/lab-for.ts'
 
 let api: TestApiServer
 beforeAll(async () => {
-  api = await startTestApiServer()
+  api = await borrowApiServer()
   for (const name of ['us-east-1a', 'us-east-1b', 'us-east-1c']) {
     const metadata = { name, labels: { [ZONE_LABEL]: name, pool: 'db' } }
     const status = { allocatable: { cpu: '2', memory: '4Gi', pods: '17' } }

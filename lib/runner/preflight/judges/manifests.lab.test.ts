@@ -4,7 +4,8 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { databaseOf, shippedSetups } from '../../../discovery/recognition/known-databases.ts'
 import { Cluster } from '../../../cluster/kube/client/cluster.ts'
-import { startTestApiServer, type TestApiServer } from '../../../cluster/kube/testing/api-server.ts'
+import type { TestApiServer } from '../../../cluster/kube/testing/api-server.ts'
+import { borrowApiServer } from '../../../cluster/kube/testing/borrow-api-server.ts'
 import { PreflightError } from '../../../base/model/errors.ts'
 import { INSTALL_ROOT } from '../../../base/std/installation.ts'
 import { restrictedKubeconfig } from '../../../../test/benches/restricted-access.ts'
@@ -16,7 +17,7 @@ let api: TestApiServer
 let user: Cluster
 let dir = ''
 beforeAll(async () => {
-  api = await startTestApiServer()
+  api = await borrowApiServer()
   dir = await mkdtemp(join(tmpdir(), 'zonefall-judge-manifests-'))
   const kubeconfig = await restrictedKubeconfig(api.cluster, api.kubeconfig, dir)
   user = await Cluster.connect({ kubeconfig, context: api.context })

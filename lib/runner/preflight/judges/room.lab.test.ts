@@ -3,10 +3,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { PatchStrategy, setHeaderOptions } from '@kubernetes/client-node'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import {
-  startThreeZoneApiServer,
-  type TestApiServer,
-} from '../../../cluster/kube/testing/api-server.ts'
+import type { TestApiServer } from '../../../cluster/kube/testing/api-server.ts'
+import { borrowApiServer } from '../../../cluster/kube/testing/borrow-api-server.ts'
 import { judgeRoom } from './room.ts'
 import { Supervision } from '../../../../test/benches/supervision.ts'
 import { prepared } from '../testing/prepared.ts'
@@ -21,7 +19,7 @@ let dir = ''
 
 beforeAll(async () => {
   dir = await mkdtemp(join(tmpdir(), 'zonefall-room-'))
-  api = await startThreeZoneApiServer()
+  api = await borrowApiServer(['a', 'b', 'c'])
   const has = { cpu: '2', memory: '4Gi', pods: '17' }
   for (const name of ['node-a', 'node-b', 'node-c']) {
     await api.cluster.core.patchNode({ name, body: { spec: { taints: null } } }, MERGE_PATCH)

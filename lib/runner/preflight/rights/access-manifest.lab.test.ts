@@ -6,15 +6,15 @@ import { Cluster, statusOf } from '../../../cluster/kube/client/cluster.ts'
 import {
   kubeconfigFor,
   RUNNER_TOKEN,
-  startTestApiServer,
   type TestApiServer,
 } from '../../../cluster/kube/testing/api-server.ts'
+import { borrowApiServer } from '../../../cluster/kube/testing/borrow-api-server.ts'
 import { poll } from '../../../base/std/poll.ts'
 import { accessManifest } from './access-manifest.ts'
 
 let api: TestApiServer
 beforeAll(async () => {
-  api = await startTestApiServer()
+  api = await borrowApiServer()
   for (const document of parseAllDocuments(accessManifest())) {
     await api.cluster.objects.create(document.toJS())
   }

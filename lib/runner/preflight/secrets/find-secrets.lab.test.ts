@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { startTestApiServer, type TestApiServer } from '../../../cluster/kube/testing/api-server.ts'
+import type { TestApiServer } from '../../../cluster/kube/testing/api-server.ts'
+import { borrowApiServer } from '../../../cluster/kube/testing/borrow-api-server.ts'
 import { repositoryOf } from '../../../cluster/manifests/testing/repository.ts'
 import { judgeManifests } from '../judges/manifests.ts'
 import { copiesOf, findNeeded } from './find-secrets.ts'
@@ -9,7 +10,7 @@ import { prepared } from '../testing/prepared.ts'
 let api: TestApiServer
 
 beforeAll(async () => {
-  api = await startTestApiServer()
+  api = await borrowApiServer()
   for (const name of ['zonefall', 'ours']) {
     await api.cluster.core.createNamespace({ body: { metadata: { name } } })
   }

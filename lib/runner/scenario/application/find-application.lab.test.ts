@@ -1,6 +1,7 @@
 import type { V1ServiceSpec } from '@kubernetes/client-node'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { startTestApiServer, type TestApiServer } from '../../../cluster/kube/testing/api-server.ts'
+import type { TestApiServer } from '../../../cluster/kube/testing/api-server.ts'
+import { borrowApiServer } from '../../../cluster/kube/testing/borrow-api-server.ts'
 import type { ApplicationRequests } from '../../../base/model/application.ts'
 import { RUN_LABEL } from '../../../base/model/run-label.ts'
 import { CONSENT } from '../../../base/model/safety-rules.ts'
@@ -13,7 +14,7 @@ const RUNNING = { namespace: 'shared', isLab: false }
 let api: TestApiServer
 
 beforeAll(async () => {
-  api = await startTestApiServer()
+  api = await borrowApiServer()
   const { core } = api.cluster
   for (const name of [CONSENT.namespace, 'shared', 'front', 'zonefall-k3f9']) {
     await core.createNamespace({ body: { metadata: { name } } })

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { applyObjects } from '../../../cluster/manifests/apply.ts'
 import { parseManifests } from '../../../cluster/manifests/manifests.ts'
-import { startTestApiServer } from '../../../cluster/kube/testing/api-server.ts'
+import { borrowApiServer } from '../../../cluster/kube/testing/borrow-api-server.ts'
 import { findWorkload } from '../../../cluster/manifests/workload/workload.ts'
 import { poll } from '../../../base/std/poll.ts'
 import { CreationProblem, failedCreations } from './creation-problem.ts'
@@ -31,7 +31,7 @@ spec:
 )
 
 test('the StatefulSet controller’s own words say why there is no pod', async () => {
-  await using api = await startTestApiServer()
+  await using api = await borrowApiServer()
   const { cluster } = api
   const log = {
     change: async <T>(_: unknown, work: () => Promise<T>) => ({ id: '', value: await work() }),

@@ -7,7 +7,8 @@ import { faultContextOf } from '../fault-context.ts'
 import { Journal } from '../../run/journal.ts'
 import { Timeline } from '../../run/timeline.ts'
 import { drainZone } from '../../../faults/drain-zone.ts'
-import { startTestApiServer, type TestApiServer } from '../../../cluster/kube/testing/api-server.ts'
+import type { TestApiServer } from '../../../cluster/kube/testing/api-server.ts'
+import { borrowApiServer } from '../../../cluster/kube/testing/borrow-api-server.ts'
 import { budgetsOver } from './disruption-budget.ts'
 
 const namespace = 'default'
@@ -17,7 +18,7 @@ let api: TestApiServer
 let dir = ''
 
 beforeAll(async () => {
-  api = await startTestApiServer()
+  api = await borrowApiServer()
   dir = await mkdtemp(join(tmpdir(), 'zonefall-budget-'))
   const { core } = api.cluster
   await api.addNode('node-a', 'a')

@@ -1,14 +1,12 @@
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import {
-  startThreeZoneApiServer,
-  type TestApiServer,
-} from '../../../cluster/kube/testing/api-server.ts'
+import type { TestApiServer } from '../../../cluster/kube/testing/api-server.ts'
+import { borrowApiServer } from '../../../cluster/kube/testing/borrow-api-server.ts'
 import { targetLike } from '../../preflight/testing/target-like.ts'
 import { zoneToHit } from './fault-zones.ts'
 
 let api: TestApiServer
 beforeAll(async () => {
-  api = await startThreeZoneApiServer()
+  api = await borrowApiServer(['a', 'b', 'c'])
 })
 afterAll(() => api[Symbol.asyncDispose]())
 

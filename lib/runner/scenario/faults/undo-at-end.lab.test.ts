@@ -2,7 +2,8 @@ import { join } from 'node:path'
 import { readFileSync } from 'node:fs'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { timelineEventSchema, type TimelineEvent } from '../../../base/model/timeline.ts'
-import { startTestApiServer, type TestApiServer } from '../../../cluster/kube/testing/api-server.ts'
+import type { TestApiServer } from '../../../cluster/kube/testing/api-server.ts'
+import { borrowApiServer } from '../../../cluster/kube/testing/borrow-api-server.ts'
 import type { ActiveFault } from '../../../faults/active-fault.ts'
 import { defineFault } from '../../project/define-fault.ts'
 import { RUN_FILES, type Run } from '../../run/run.ts'
@@ -15,7 +16,7 @@ import { spanText } from '../../../report/spans.ts'
 
 let api: TestApiServer
 beforeAll(async () => {
-  api = await startTestApiServer()
+  api = await borrowApiServer()
   for (const zone of ['a', 'b']) await api.addNode(`${zone}1`, zone)
 })
 afterAll(() => api[Symbol.asyncDispose]())

@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { orAbsent } from '../../../cluster/kube/client/cluster.ts'
-import { startTestApiServer, type TestApiServer } from '../../../cluster/kube/testing/api-server.ts'
+import type { TestApiServer } from '../../../cluster/kube/testing/api-server.ts'
+import { borrowApiServer } from '../../../cluster/kube/testing/borrow-api-server.ts'
 import { provisionAndReclaimLate } from '../../../cluster/kube/testing/late-provisioner.ts'
 import { BUDGETS } from '../../../base/std/budgets.ts'
 import type { ScenarioContext } from '../context.ts'
@@ -11,7 +12,7 @@ import { VolumesExpectations } from './volumes-expectations.ts'
 
 let api: TestApiServer
 beforeAll(async () => {
-  api = await startTestApiServer()
+  api = await borrowApiServer()
 })
 afterAll(() => api[Symbol.asyncDispose]())
 
