@@ -1,10 +1,13 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
+import { Command } from 'commander'
 import { z } from 'zod'
 import { runTool, UsageError } from './run-tool.ts'
 import { asksForTools, unitTests } from './unit-tests.ts'
 
-/** `npm run slow-tests`: writes the list of slow files from the times of the last check. */
+new Command('npm run slow-tests')
+  .description('Writes the list of slow unit tests, from the times of the last check.')
+  .parse()
 
 const ROOT = join(import.meta.dirname, '../..')
 /** The quickest files that take this share of the time together stay quick. So the machine's speed doesn't matter. */
@@ -27,7 +30,9 @@ await runTool(async () => {
   const msOf = (file: string): number => {
     const ms = timesMs.get(file)
     if (ms !== undefined) return ms
-    throw new UsageError(`${file} has no time. Run npm run check -- --only unit first.`)
+    throw new UsageError(
+      `Run npm run check -- --only unit first. The last check has not run ${file}.`,
+    )
   }
   const files = unitTests(ROOT).toSorted((a, b) => msOf(a) - msOf(b))
   let leftMs = QUICK_SHARE * files.reduce((sum, file) => sum + msOf(file), 0)

@@ -13,6 +13,12 @@ test.for([
   ['a child process', 'lib/cli/overview.ts', 'test/commands/secrets.test.ts'],
   ['the list of databases', 'lib/databases/kafka/rules.ts', 'test/topology/shipped.test.ts'],
   ['the scenarios', 'scenarios/mysql/clients.scenario.ts', 'lib/cli/scenario-page.test.ts'],
+  ['a deletion', 'scenarios/etcd/deleted.scenario.ts', 'lib/cli/scenario-page.test.ts'],
+  [
+    'a copy',
+    'examples/scenarios/cassandra/example.scenario.ts',
+    'lib/cli/init/write-files.test.ts',
+  ],
   ['its name', 'docs/guides/helm-chart.md', 'test/commands/getting-started.test.ts'],
   ['a pattern', 'docs/guides/new.md', 'test/commands/manual-code.test.ts'],
   ['its folder', 'manifests/cassandra/deleted.yaml', 'test/commands/cli.test.ts'],

@@ -54,10 +54,14 @@ function firstReachedBy(file: string, namedBy: ReadonlyMap<string, readonly stri
       ? matchesGlob(file, path)
       : path === file || ((!isPage || path.startsWith('docs')) && file.startsWith(`${path}/`))
   const readers = [...namedBy].flatMap(([path, sources]) => (covers(path) ? sources : []))
-  // The product names pages and folders of code, but doesn't read them.
+  // The product names pages and folders of code, but reads only the examples.
   const ofTests = readers.filter((source) => TEST_CODE.test(source))
-  if (CODE.test(file)) return [file, ...ofTests]
-  return isPage ? ofTests : readers
+  if (!CODE.test(file)) return isPage ? ofTests : readers
+  // A deleted file is only found by its pattern.
+  const runners = Object.entries(ALSO_RUNS).flatMap(([source, pattern]) =>
+    covers(pattern) ? source : [],
+  )
+  return [file, ...runners, ...(file.startsWith('examples/') ? readers : ofTests)]
 }
 
 function sourcesByPath(root: string): Map<string, string[]> {
