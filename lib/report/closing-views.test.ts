@@ -105,3 +105,9 @@ test('rows with the same fault name their scenarios', () => {
   const [view] = closingViews({ ...summary, results: [outage, { ...outage, id: 'db/again' }] })
   expect(view?.rows.map(({ cells: [first] }) => first)).toEqual(['db/outage', 'db/again'])
 })
+
+test('the table says once that the lab has lowered the rate', () => {
+  const rate = { check: 'the rate of the clients', verdict: 'true', summary: 'It was 5.' } as const
+  const [view] = closingViews({ ...summary, results: [{ ...outage, evidence: [rate, rate] }] })
+  expect(view?.text).toMatch(/other zones\. It was 5\.$/)
+})

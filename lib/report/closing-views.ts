@@ -1,3 +1,4 @@
+import { RATE_EVIDENCE } from '../base/model/scenario.ts'
 import type { RunSummary } from '../base/model/summary.ts'
 import { formatDuration } from '../base/std/text.ts'
 import { DOWNTIME_COLUMNS, downtimeText } from '../base/wording/outage-text.ts'
@@ -13,10 +14,13 @@ const MOST_ROWS = 12
 export function closingViews(summary: RunSummary): AnswerView[] {
   const rows = faultSummary(summary.results)
   const isShown = rows.length > 0 && rows.length <= MOST_ROWS
-  return isShown ? [faultsView(rows)] : []
+  const rate = summary.results
+    .flatMap(({ evidence }) => evidence)
+    .find(({ check }) => check === RATE_EVIDENCE)
+  return isShown ? [faultsView(rows, rate?.summary)] : []
 }
 
-function faultsView(rows: readonly FaultSummaryRow[]): AnswerView {
+function faultsView(rows: readonly FaultSummaryRow[], lowerRate: string | undefined): AnswerView {
   const isAmbiguous = new Set(rows.map((row) => nameOf(row))).size < rows.length
   const skipped = rows.flatMap((row) =>
     row.skippedBecause === undefined ? [] : { text: `${row.scenario} ${row.skippedBecause}` },
@@ -27,7 +31,7 @@ function faultsView(rows: readonly FaultSummaryRow[]): AnswerView {
     })),
   )
   return {
-    text: countText(rows),
+    text: [countText(rows), lowerRate ?? []].flat().join(' '),
     passWord: 'passed',
     columns: [
       ...(isAmbiguous ? ['scenario'] : []),

@@ -268,3 +268,6 @@ export function brokenLimits({ evidence }: Pick<ScenarioResult, 'evidence'>): Me
  * never counts as worse than one of another method.
  */
 export const DOWNTIME_METHOD = 1
+
+/** The name of the evidence which says that the lab has lowered the clients' rate. */
+export const RATE_EVIDENCE = 'the rate of the clients'

@@ -139,9 +139,11 @@ function judgeFigure(
   const alike = earlier.filter((one) => isMeasuredAlike(one, now))
   const before = alike.length < WEEK ? earlier : alike
   const found = worseFigure(now, before)
-  return worseFigure(now, alike).length > 0
-    ? { before, worse: found, news: [] }
-    : { before, worse: [], news: found.map(otherMethodNote) }
+  return {
+    before,
+    worse: found.length > 0 ? worseFigure(now, alike) : [],
+    news: alike.length === 0 ? found.map(otherMethodNote) : [],
+  }
 }
 
 function worseFigure(now: Figure, before: readonly Figure[]): string[] {

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto'
 import { availableParallelism } from 'node:os'
+import { RATE_EVIDENCE } from '../../../base/model/scenario.ts'
 import { NOTICE } from '../../../base/model/timeline.ts'
 import type { Schedule } from '../../../base/model/operation.ts'
 import { availabilitySchedules } from '../../../traffic/workloads/availability.ts'
@@ -130,7 +131,7 @@ function chooseSlowdown(
   const text = `The lab has only one core, so each zone sends ${lowered} operations a second in place of ${DEFAULT_RATE_PER_SECOND}.`
   run.timeline.emit({ kind: NOTICE, text })
   const data = { ratePerSecond: lowered }
-  control.evidence({ check: 'the rate of the clients', verdict: 'true', summary: text, data })
+  control.evidence({ check: RATE_EVIDENCE, verdict: 'true', summary: text, data })
   return ONE_CORE_SLOWDOWN
 }
 

@@ -1,3 +1,4 @@
+import { setTimeout as delay } from 'node:timers/promises'
 import { afterEach, expect, test, vi } from 'vitest'
 import { InconclusiveError } from '../../../base/model/errors.ts'
 import * as bundle from '../bundle.ts'
@@ -41,4 +42,18 @@ test('an agent comes up although the connection is lost while the clocks are com
 
 test('a call that the agent refuses is not repeated', async () => {
   await expect(install([new InconclusiveError('It refused.')])).rejects.toThrow('It refused.')
+})
+
+test('the time limit for the last reads begins only when they are all due', async () => {
+  using fleet = await install([])
+  const agent = fleet.agents[0]!
+  const operations = [{ index: 0, kind: 'read-set', key: 'a', dueNs: 0.2e9 }] as const
+  await fleet.load(
+    [{ workload: 'set', process: 'a', zone: agent.zone, operations }],
+    Object.create({}),
+  )
+  await fleet.start(0)
+  await fleet.stop()
+  const first = await Promise.race([fleet.allDone(), delay(100, 'still waiting')])
+  expect(first).toBe('still waiting')
 })
