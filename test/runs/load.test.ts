@@ -3,6 +3,7 @@ import type { OperationRecord, Schedule } from '../../lib/base/model/operation.t
 import { setSchedules } from '../../lib/traffic/workloads/set.ts'
 import { sweepSchedules } from '../../lib/traffic/workloads/sweep.ts'
 import { checkDurability } from '../../lib/verdict/checkers/durability.ts'
+import { checkStaleness } from '../../lib/verdict/checkers/staleness.ts'
 
 /** The load must be light and even, and still find what a database does wrong. */
 
@@ -92,4 +93,11 @@ test('by default, each zone reads once in each second', () => {
 
 test.for([0, 0.4, 0.75, 1])('the share %d of reads is kept', (readShare) => {
   expect(readsOf(setSchedules({ ...LOAD, readShare })[0]!)).toHaveLength(1200 * readShare)
+})
+
+test.for([100, 600, 3000])('the stalest read shows that replicas lag by about %i ms', (lagMs) => {
+  const schedules = setSchedules({ ...LOAD, readShare: 0.1, latestShare: 0.5 })
+  const history = historyOf(schedules, (written, read) => Number(written < read - lagMs / 1000))
+  const { servers } = checkStaleness(history, { clockUncertaintyNs: 0 }).evidence
+  expect(Math.max(...servers.map(({ atMostMs }) => atMostMs.max))).toBeCloseTo(lagMs, -2)
 })

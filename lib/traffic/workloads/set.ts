@@ -43,7 +43,7 @@ export function finalSetReads(options: SeriesOptions & LastReadOptions): Schedul
 }
 
 function setLoad(options: SeriesOptions, client: Client): PlannedOperation[] {
-  const { seed, readShare = DEFAULT_READ_SHARE } = options
+  const { seed, readShare = DEFAULT_READ_SHARE, latestShare = 0 } = options
   const random = seededRandom(`${seed}/set/${client.process}`)
   const timesNs = dueTimesNs(options, client)
   const readsAt = drawReads(timesNs.length, readShare, random)
@@ -53,8 +53,13 @@ function setLoad(options: SeriesOptions, client: Client): PlannedOperation[] {
   return timesNs.map((dueNs, index): PlannedOperation => {
     const group = Math.floor(dueNs / (GROUP_SPAN_MS * NS_PER_MS))
     if (readsAt.has(index)) {
-      const key = keyOf(pickNewestOrOlder(random, group), Math.max(0, index - 1))
-      return { index, kind: 'read-set', key, ...drawLatest(options, random), dueNs }
+      const ofGroup = pickNewestOrOlder(random, group)
+      const state = drawLatest(options, random)
+      // A replica's lag shows as the age of a write that it lacks, so its reads try several ages.
+      const mayLag = latestShare > 0 && !state.latest
+      const age = mayLag && random.next() < 0.5 ? 1 + random.int(size) : 1
+      const key = keyOf(ofGroup, Math.max(0, index - age))
+      return { index, kind: 'read-set', key, ...state, dueNs }
     }
     const value = `${client.process}-${index}`
     return { index, kind: 'insert', key: keyOf(group, index), value, dueNs }
