@@ -34,7 +34,7 @@ export function availabilitySchedules(options: AvailabilityOptions): Schedule[] 
   )
   const allKeys = [...keysOf.values()].flat()
   return clients.map((client) => {
-    const random = seededRandom(`${options.seed}/availability/${client.process}`)
+    const random = seededRandom(`${options.seed}/availability/${client.zone}`)
     const ownKeys = keysOf.get(client.process) ?? []
     const above = options.timestampsAboveMicros ?? 0
     let written = 0

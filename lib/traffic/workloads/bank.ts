@@ -59,7 +59,7 @@ export function finalBankReads(options: BankOptions & LastReadOptions): Schedule
 
 function bankLoad(options: BankOptions, client: Client): PlannedOperation[] {
   const { seed, readShare = DEFAULT_READ_SHARE, bankSpanMs = DEFAULT_BANK_SPAN_MS } = options
-  const random = seededRandom(`${seed}/bank/${client.process}`)
+  const random = seededRandom(`${seed}/bank/${client.zone}`)
   return dueTimesNs(options, client).map((dueNs, index): PlannedOperation => {
     const bank = Math.floor(dueNs / (bankSpanMs * NS_PER_MS))
     if (random.next() < readShare) {

@@ -44,7 +44,7 @@ export function finalSetReads(options: SeriesOptions & LastReadOptions): Schedul
 
 function setLoad(options: SeriesOptions, client: Client): PlannedOperation[] {
   const { seed, readShare = DEFAULT_READ_SHARE, latestShare = 0 } = options
-  const random = seededRandom(`${seed}/set/${client.process}`)
+  const random = seededRandom(`${seed}/set/${client.zone}`)
   const timesNs = dueTimesNs(options, client)
   const readsAt = drawReads(timesNs.length, readShare, random)
   const size = groupSize(options)

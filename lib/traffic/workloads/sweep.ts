@@ -45,7 +45,7 @@ function sweepLoad(options: SweepOptions, client: Client): PlannedOperation[] {
   const first = Math.floor((clients.indexOf(client) * sets) / clients.length)
   const keyOf = (turn: number): string => setName(options, (first + turn) % sets)
   const timesNs = dueTimesNs(options, client)
-  const random = seededRandom(`${options.seed}/sweep/${client.process}`)
+  const random = seededRandom(`${options.seed}/sweep/${client.zone}`)
   const readsAt = drawReads(timesNs.length, READ_SHARE, random)
   let inserts = 0
   return timesNs.map((dueNs, index): PlannedOperation => {

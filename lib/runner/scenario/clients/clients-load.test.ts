@@ -1,7 +1,7 @@
 import { availableParallelism } from 'node:os'
 import { expect, test, vi } from 'vitest'
 import type { ScenarioContext } from '../context.ts'
-import { loadOf, type LoadParams } from './clients-load.ts'
+import { loadOf, type LoadParams, newLoadName } from './clients-load.ts'
 
 vi.mock('node:os', async (original) => ({
   ...(await original<object>()),
@@ -27,9 +27,24 @@ test.for<[string, number, LoadParams, { writes: number; reads: number; told: num
   const { schedules } = loadOf(
     context,
     { ...params, durationSeconds: 3 },
-    { zones: ['a'], latestShare: 0 },
+    { name: 'x', zones: ['a'], latestShare: 0 },
   )
   const due = schedules[0]!.operations.filter(({ dueNs }) => dueNs < 3e9)
   const writes = due.filter((one) => one.kind === 'insert').length
   expect({ writes, reads: due.length - writes, told: tell.mock.calls.length }).toEqual(expected)
 })
+
+test.for<LoadParams>([{}, { sets: 4 }, { workload: 'bank' }, { workload: 'availability' }])(
+  'the load %j repeats its operations with the same seed, but on other keys',
+  (params) => {
+    const run = { seed: '1', target: { kind: 'eks' } }
+    const context: ScenarioContext = Object.create({ run, control: { info: { id: 'db/a/b' } } })
+    const operationsOf = () => {
+      const target = { name: newLoadName(), zones: ['a'], latestShare: 0 }
+      return loadOf(context, { ...params, durationSeconds: 5 }, target).schedules[0]!.operations
+    }
+    const [first, second] = [operationsOf(), operationsOf()]
+    expect(second.map(({ kind }) => kind)).toEqual(first.map(({ kind }) => kind))
+    expect(second.filter(({ key }) => first.some((one) => one.key === key))).toEqual([])
+  },
+)

@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto'
+import { randomBytes } from 'node:crypto'
 import { availableParallelism } from 'node:os'
 import { RATE_EVIDENCE } from '../../../base/model/scenario.ts'
 import { NOTICE } from '../../../base/model/timeline.ts'
@@ -66,6 +66,8 @@ const LAGGING_READ_SHARE = 0.1
 const FINAL_READS_AFTER_MS = 2000
 
 interface LoadTarget {
+  /** See `newLoadName`. */
+  readonly name: string
   readonly zones: readonly string[]
   readonly latestShare: number
   /** Set for an application that takes no test data. */
@@ -76,11 +78,10 @@ interface LoadTarget {
 export function loadOf(
   context: ScenarioContext,
   params: LoadParams,
-  { zones, latestShare, onlyReads }: LoadTarget,
+  { name, zones, latestShare, onlyReads }: LoadTarget,
 ): ClientsLoad {
   const { run, control } = context
   const slowdown = chooseSlowdown(context, params)
-  const name = loadName(control.info.id)
   const shared = {
     seed: `${run.seed}/${control.info.id}`,
     clients: zones.map((zone) => ({ process: `${name}-${zone}`, zone })),
@@ -160,9 +161,9 @@ function workloadOf(
 }
 
 /** The banks between whose accounts a load moves money. They must exist before the load begins. */
-export function banksOf(scenario: string, params: LoadParams): string[] {
+export function banksOf(name: string, params: LoadParams): string[] {
   if (params.workload !== 'bank') return []
-  return bankNames({ name: loadName(scenario), durationMs: durationMsOf(params) })
+  return bankNames({ name, durationMs: durationMsOf(params) })
 }
 
 function durationMsOf(params: LoadParams): number {
@@ -170,9 +171,9 @@ function durationMsOf(params: LoadParams): number {
 }
 
 /**
- * The name of the load's data. Each scenario has its own, because the scenarios of a file share the
- * tables.
+ * A name for a load's data. Each load needs its own, because it shares the tables with the other
+ * loads of its file, and with earlier runs if the database was kept.
  */
-function loadName(scenario: string): string {
-  return createHash('sha256').update(scenario).digest('hex').slice(0, 6)
+export function newLoadName(): string {
+  return randomBytes(3).toString('hex')
 }

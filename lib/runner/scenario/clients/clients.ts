@@ -10,7 +10,7 @@ import { dataNameOf } from '../../../base/model/data-name.ts'
 import type { DatabaseAccess } from '../../../base/model/database-access.ts'
 import { InconclusiveError } from '../../../base/model/errors.ts'
 import type { OperationRecord, Schedule } from '../../../base/model/operation.ts'
-import { banksOf, type ClientsLoad, loadOf, type LoadParams } from './clients-load.ts'
+import { banksOf, type ClientsLoad, loadOf, type LoadParams, newLoadName } from './clients-load.ts'
 import { clockUncertaintyNs } from './clock-uncertainty.ts'
 import type { ScenarioContext } from '../context.ts'
 import { liveZone } from '../faults/fault-zones.ts'
@@ -77,7 +77,8 @@ export class Clients {
       { subject: 'clients', text: 'prepare clients in every zone' },
       async () => {
         const deployment = await context.deployment()
-        const prepared = await prepareDatabase(banksOf(context.control.info.id, params))
+        const loadName = newLoadName()
+        const prepared = await prepareDatabase(banksOf(loadName, params))
         const { ofApplication, latestShare } = prepared
         const access = ofApplication?.login ?? deployment.access
         const login = loginMount(access).files
@@ -100,6 +101,7 @@ export class Clients {
         })
         const zones = fleet.agents.map(({ zone }) => zone)
         const load = loadOf(context, params, {
+          name: loadName,
           zones,
           latestShare,
           onlyReads: ofApplication?.onlyReads,
