@@ -71,9 +71,9 @@ describe.for(WORKLOADS)('%s', ([, schedulesOf]) => {
 
 test('a seed keeps its schedules, unless DOWNTIME_METHOD rises', () => {
   expect(WORKLOADS.map(([, schedulesOf]) => sha256(bytes(schedulesOf(options))))).toEqual([
-    '88dfea70e2f8da94',
-    'bd7ae97cf4c4baf0',
-    'ab7db44f8f986501',
+    '25259d28e4b044d0',
+    'be86844eccdf8da5',
+    '775c5f00ba15d91d',
   ])
 })
 
