@@ -1,4 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises'
+import { deadlineSignal } from '../../../base/std/deadline.ts'
 import { type ChangeLog, deletionOf, type EventSink } from '../../../cluster/kube/changes.ts'
 import { type Cluster, explainApiError, orAbsent } from '../../../cluster/kube/client/cluster.ts'
 import { InconclusiveError } from '../../../base/model/errors.ts'
@@ -152,7 +153,11 @@ export class AgentFleet implements Disposable {
     const dueNs = this.#present.map(
       ({ loads }) => loads.at(-1)?.schedule.operations.at(-1)?.dueNs ?? 0,
     )
-    await delay(Math.max(0, this.startRunNs + Math.max(...dueNs) - this.#options.runNowNs()) / 1e6)
+    const leftNs = this.startRunNs + Math.max(...dueNs) - this.#options.runNowNs()
+    // After the scenario's deadline, the wait below throws the reason.
+    await delay(Math.max(0, leftNs) / 1e6, undefined, { signal: deadlineSignal() }).catch(
+      () => undefined,
+    )
     await Promise.all(
       this.#present.map((member) =>
         this.#until(member, 'to have sent everything', ({ clients }) =>
