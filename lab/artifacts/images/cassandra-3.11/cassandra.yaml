@@ -12,7 +12,9 @@ seed_provider:
     parameters:
       - seeds: "127.0.0.1"
 listen_address: localhost
+# broadcast_address:
 rpc_address: localhost
+# broadcast_rpc_address:
 start_native_transport: true
 start_rpc: false
 commitlog_sync: periodic

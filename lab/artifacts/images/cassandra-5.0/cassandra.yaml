@@ -16,7 +16,9 @@ seed_provider:
     parameters:
       - seeds: "127.0.0.1:7000"
 listen_address: localhost
+# broadcast_address:
 rpc_address: localhost
+# broadcast_rpc_address:
 commitlog_sync: periodic
 commitlog_sync_period: 10000ms
 disk_failure_policy: stop

@@ -21,12 +21,9 @@ rewrite() { # file, sed expression …
   printf '%s\n' "$content" > "$file"
 }
 
+# Like the original, it adds no line: the file must have the key, at least as a comment.
 set_key() { # key, value
-  if grep -qE "^(# )?$1:" "$yaml"; then
-    rewrite "$yaml" "s|^(# )?$1:.*|$1: ${2//|/\\|}|"
-  else
-    printf '%s: %s\n' "$1" "$2" >> "$yaml"
-  fi
+  rewrite "$yaml" "s|^(# )?$1:.*|$1: ${2//|/\\|}|"
 }
 
 # Not in the original: when a write counts as written.
@@ -35,7 +32,7 @@ case ${CASSANDRA_COMMITLOG_SYNC:-} in
   batch)
     set_key commitlog_sync batch
     rewrite "$yaml" '/^commitlog_sync_period/d'
-    if [[ $CASSANDRA_VERSION == 3.* ]]; then set_key commitlog_sync_batch_window_in_ms 2; fi
+    if [[ $CASSANDRA_VERSION == 3.* ]]; then echo 'commitlog_sync_batch_window_in_ms: 2' >> "$yaml"; fi
     ;;
   *)
     echo "CASSANDRA_COMMITLOG_SYNC must be periodic or batch, not $CASSANDRA_COMMITLOG_SYNC." >&2
