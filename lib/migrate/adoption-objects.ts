@@ -8,7 +8,14 @@ export const MIGRATION_LABEL = 'zonefall.io/migration'
 /** The parts of a plan from which the objects for volumes are made. */
 type Volumes = Pick<
   MigrationPlan,
-  'token' | 'namespace' | 'form' | 'fsType' | 'storageClass' | 'accessModes' | 'requestGiB'
+  | 'token'
+  | 'namespace'
+  | 'form'
+  | 'fsType'
+  | 'storageClass'
+  | 'accessModes'
+  | 'requestGiB'
+  | 'moreVolumes'
 > & { readonly nodes: readonly VolumeNode[] }
 type VolumeNode = Pick<PlannedNode, 'index' | 'claim' | 'volume' | 'zone'> & {
   readonly source: { readonly sizeGiB: number }
@@ -24,7 +31,7 @@ export type AdoptionObject = (V1PersistentVolume | V1PersistentVolumeClaim) & {
  * the other, so that no new volume is made for the claim. The volumes are retained even if the
  * claims are deleted, and can be used only in their own zone.
  *
- * @param volumeIds of the copies, in the order of the plan's nodes
+ * @param volumeIds of the copies, in the order of `volumesOf`
  */
 export function adoptionObjects(
   plan: Volumes,
@@ -32,10 +39,15 @@ export function adoptionObjects(
   labels: Readonly<Record<string, string>> = {},
 ): AdoptionObject[] {
   const all = { ...labels, [MIGRATION_LABEL]: plan.token }
-  return plan.nodes.flatMap((node) => [
-    persistentVolume(plan, node, volumeIds[node.index] ?? '', all),
-    claim(plan, node, all),
-  ])
+  const pair = (node: VolumeNode, at: number): AdoptionObject[] => {
+    const own = { ...plan, ...node }
+    return [persistentVolume(own, node, volumeIds[at] ?? '', all), claim(own, node, all)]
+  }
+  const { nodes, moreVolumes = [] } = plan
+  return [
+    ...nodes.flatMap((node) => pair(node, node.index)),
+    ...moreVolumes.flatMap((node, at) => pair(node, nodes.length + at)),
+  ]
 }
 
 function persistentVolume(

@@ -1,9 +1,9 @@
+import { hash } from 'node:crypto'
 import type { KubernetesObject } from '@kubernetes/client-node'
 import { type Cluster, explainApiError, orAbsent } from '../cluster/kube/client/cluster.ts'
 import type { ManifestObject } from '../cluster/manifests/manifest-object.ts'
 import { isClusterScoped } from '../cluster/manifests/transform/transforms.ts'
 import { PreflightError } from '../base/model/errors.ts'
-import { until } from '../base/std/poll.ts'
 import { type AdoptionObject, MIGRATION_LABEL } from './adoption-objects.ts'
 import type { MigrationPlan } from './plan.ts'
 
@@ -11,7 +11,7 @@ import type { MigrationPlan } from './plan.ts'
 export interface AdoptionListener {
   /** Is told about each object that is created, and about each that existed. */
   readonly tell: (text: string) => void
-  /** Called before a StatefulSet is created, whose pods will write to the copies. */
+  /** Called before the first StatefulSet is created, whose pods will write to the copies. */
   readonly beforePods: () => Promise<void>
 }
 
@@ -31,12 +31,8 @@ export async function applyAdoption(
   { tell, beforePods }: AdoptionListener,
 ): Promise<void> {
   const { namespace, token } = plan
-  if (!(await orAbsent(cluster.core.readNamespace({ name: namespace })))) {
-    await cluster.core.createNamespace({ body: { metadata: { name: namespace } } })
-    tell(`created Namespace ${namespace}`)
-  }
   for (const object of adopted) {
-    const found = await createOrFind(cluster, object, namespace, tell)
+    const found = await createOrFind(cluster, labelled(object, token), namespace, tell)
     if (found !== undefined && found.metadata?.labels?.[MIGRATION_LABEL] !== token) {
       throw new PreflightError(
         `${object.kind ?? '?'} ${object.metadata.name} is there already, and this migration did not make it.`,
@@ -44,32 +40,39 @@ export async function applyAdoption(
       )
     }
   }
+  const first = manifests.find(({ object }) => object.kind === 'StatefulSet')?.object
   for (const { object } of manifests) {
-    if (object.kind === 'StatefulSet') await beforePods()
+    if (object === first) await beforePods()
     const made = object.kind === 'Namespace' ? object : labelled(object, token)
     await createOrFind(cluster, made, namespace, tell)
   }
 }
 
+export async function ensureNamespace(
+  { core }: Cluster,
+  name: string,
+  tell: (text: string) => void,
+): Promise<void> {
+  if (await orAbsent(core.readNamespace({ name }))) return
+  await core.createNamespace({ body: { metadata: { name } } })
+  tell(`created Namespace ${name}`)
+}
+
+/** The API server adds defaults to an object, so only this shows whether its manifest has changed. */
+const DIGEST = 'zonefall.io/manifest-digest'
+
+const digestOf = (object: KubernetesObject): string => hash('sha256', JSON.stringify(object))
+
+/** False also for an object without a digest, which releases up to 0.5.0 have made. */
+export function isMadeFrom(live: KubernetesObject, manifest: KubernetesObject): boolean {
+  return live.metadata?.annotations?.[DIGEST] === digestOf(manifest)
+}
+
 function labelled(object: ManifestObject['object'], token: string): ManifestObject['object'] {
   const { metadata } = object
   const labels = { ...metadata.labels, [MIGRATION_LABEL]: token }
-  return { ...object, metadata: Object.assign({}, metadata, { labels }) }
-}
-
-/** Waits until all pods of the StatefulSet are ready. */
-export async function awaitAdopted(
-  cluster: Cluster,
-  { namespace, statefulSet: name, nodes }: MigrationPlan,
-): Promise<void> {
-  await until(
-    { what: `${nodes.length} pods of ${name} to be Ready`, budget: 'statefulSetReady' },
-    async () => {
-      const { status } = await cluster.apps.readNamespacedStatefulSet({ namespace, name })
-      const ready = status?.readyReplicas ?? 0
-      return ready >= nodes.length || `${ready} ready`
-    },
-  )
+  const annotations = { ...metadata.annotations, [DIGEST]: digestOf(object) }
+  return { ...object, metadata: Object.assign({}, metadata, { labels, annotations }) }
 }
 
 /** The existing object; undefined when it was created. */

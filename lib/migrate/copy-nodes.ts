@@ -2,7 +2,7 @@ import { awaitSnapshot, beginSnapshot, copyOf, volumeFrom } from '../cluster/aws
 import type { Ec2 } from '../cluster/aws/ec2.ts'
 import type { ChangeLog } from '../cluster/kube/changes.ts'
 import type { UndoScope } from '../base/model/journal.ts'
-import type { MigrationPlan } from './plan.ts'
+import { type MigrationPlan, volumesOf } from './plan.ts'
 
 /** How the steps of a copy are recorded and reported. */
 export interface CopyOptions {
@@ -10,6 +10,8 @@ export interface CopyOptions {
   readonly scenario?: string
   /** Is told about each step, one sentence at a time. */
   readonly tell: (text: string) => void
+  /** Is told how far the snapshot of a volume is. */
+  readonly onProgress?: (volumeId: string, progress: string) => void
 }
 
 /**
@@ -17,15 +19,16 @@ export interface CopyOptions {
  * made in its pod's zone. The originals are not changed. If it was cut off, the next call continues
  * there, because everything that it makes carries the plan's token.
  *
- * @returns ids of the new volumes, by ordinal
+ * @returns ids of the new volumes, in the order of `volumesOf`
  */
 export async function copyNodes(
   ec2: Ec2,
   log: ChangeLog,
   plan: MigrationPlan,
-  { scope, scenario, tell }: CopyOptions,
+  { scope, scenario, tell, onProgress }: CopyOptions,
 ): Promise<string[]> {
-  const { nodes, token } = plan
+  const { token } = plan
+  const nodes = volumesOf(plan)
   const { value } = await log.change(
     {
       scope,
@@ -48,7 +51,7 @@ export async function copyNodes(
         nodes.map(async ({ source, snapshotId: given }, index) => {
           const snapshotId = given ?? made[index]?.SnapshotId
           return snapshotId === undefined
-            ? awaitSnapshot(ec2, source.id, token)
+            ? awaitSnapshot(ec2, source.id, token, (progress) => onProgress?.(source.id, progress))
             : { SnapshotId: snapshotId, VolumeId: source.id }
         }),
       )

@@ -1,3 +1,6 @@
+import type { Fact } from '../base/model/fact.ts'
+import type { Finding } from './finding.ts'
+import type { NodeReport } from './read-node.ts'
 import type { SetNames } from '../cluster/manifests/workload/set-names.ts'
 
 /** A legacy machine with the volume of its database, according to AWS and the machine. */
@@ -7,10 +10,16 @@ export interface SourceNode {
   readonly state: string
   readonly zone: string
   readonly address: string
-  /** The data volume; absent when it is unclear which one it is. */
+  /** The first volume that the user has named, or else the only one besides the root volume. */
   readonly volume?: SourceVolume
-  /** Volumes that may be the data volume; several if nobody named it. */
+  /** All volumes but the root volume. */
+  readonly volumes: readonly SourceVolume[]
+  /** Their ids. */
   readonly candidates: readonly string[]
+  /** The ids of the volumes that the user has named in place of the instance. */
+  readonly named: readonly string[]
+  /** Absent if its database was not asked. */
+  readonly report?: NodeReport
   /** When the machine or, if known, its database was last started. */
   readonly startedAtMs?: number
   /** Absent when there is no way into the machine to ask. */
@@ -38,6 +47,7 @@ export interface NodeIdentity {
   readonly rack: string
   readonly hostId: string
   readonly tokens: readonly string[]
+  readonly partitioner?: string | undefined
   /** `NORMAL`, `DRAINED`: a drained node writes nothing more. */
   readonly mode: string
   /** Addresses of all nodes of its ring, with its own; empty when the node doesn't say. */
@@ -46,13 +56,47 @@ export interface NodeIdentity {
   readonly uptimeSeconds?: number
 }
 
-/** The StatefulSet that will take over the data, and its future cluster. */
+/** A pod that will replace a node, as the manifests show it. */
+export interface TargetPod {
+  readonly name: string
+  readonly statefulSet: string
+  /** The file of its StatefulSet. */
+  readonly origin: string
+  readonly container: string
+  readonly templates: readonly ClaimTemplate[]
+  readonly mounts: readonly PodMount[]
+  allowsZone(zone: string): boolean
+  /** A pod may take its rack from its zone. */
+  setupIn(zone: string): PodSetup
+}
+
+export interface PodMount {
+  readonly path: string
+  readonly subPath: string
+  /** Undefined unless it is a writable claim. */
+  readonly template: string | undefined
+}
+
+/** How Cassandra will be set up in a pod. What the manifests don't show is undefined, or a guess. */
+export interface PodSetup {
+  /** By their names in cassandra.yaml, and `datacenter`, `rack` and `version`. */
+  readonly settings: Readonly<Record<string, Fact<string> | undefined>>
+  /** For each variable of the image that has no effect here, a sentence that says why. */
+  readonly ignored: Readonly<Record<string, string | undefined>>
+  readonly data: Fact<readonly string[]>
+  readonly commitLog: Fact<string>
+  /** What keeps it from starting on any data. */
+  readonly findings: readonly Finding[]
+  /** False if Cassandra will lack the permission for a directory of this user. */
+  mayWrite(path: string, owner: number): boolean
+}
+
+/** The pods that will take over the data, and their cluster. The names are of the first StatefulSet. */
 export interface TargetFacts extends SetNames {
   readonly namespace: string
-  readonly replicas: number
-  readonly templates: readonly ClaimTemplate[]
-  /** Values of the database's container, if the manifest has them as plain text. */
-  readonly settings: Readonly<Partial<Record<'clusterName' | 'datacenter' | 'rack', string>>>
+  readonly pods: readonly TargetPod[]
+  /** StorageClasses that create no volumes, and have none to spare. */
+  readonly emptyClasses: readonly string[]
   /** Names of the existing claims. */
   readonly claims: readonly string[]
   /** Zones with a node that takes pods. */
@@ -66,7 +110,7 @@ export interface TargetFacts extends SetNames {
 
 export interface ClaimTemplate {
   readonly name: string
-  readonly storageClass?: string
+  readonly storageClass?: string | undefined
   readonly requestGiB: number
   readonly accessModes: readonly string[]
 }
@@ -105,8 +149,10 @@ export interface MigrationFacts {
   readonly target: TargetFacts
   /** The zone of each copy, in the same order. */
   readonly zones: readonly string[]
-  /** Name of the claim template whose claims will find the volumes. */
-  readonly template: string
+  /** The claim templates that the user has named for the volumes of a node. */
+  readonly templates: readonly string[]
+  /** The file system, if the user has named it. */
+  readonly fsType?: string | undefined
   /** Snapshots that somebody made before; if empty, the migration makes them. */
   readonly snapshots: readonly SnapshotFacts[]
 }

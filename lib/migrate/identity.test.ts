@@ -35,6 +35,7 @@ test('reads who a node is', () => {
     hostId: '2479a28f-c1ce-4bde-abea-8d17fed558a8',
     mode: 'DRAINED',
     uptimeSeconds: 163,
+    partitioner: 'Murmur3Partitioner',
     tokens: ['-8652407494031256255', '93076336159493741'],
     members: ['10.0.1.11', '10.0.2.11'],
   })

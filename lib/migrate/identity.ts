@@ -1,6 +1,7 @@
 import { budgetMs } from '../base/std/budgets.ts'
 import type { NodeIdentity } from './facts.ts'
 import { type InstanceShell, runOn, type ShellHost } from './instance-shell.ts'
+import { withoutPackage } from './protections.ts'
 
 /** Prints a Cassandra node's own data about its identity; needs nodetool on the PATH. */
 export const IDENTITY_SCRIPT = `set -e
@@ -78,7 +79,8 @@ export function parseIdentity(output: string): NodeIdentity | undefined {
   }
   const { clusterName, datacenter, rack, hostId, mode } = found
   if (!clusterName || !datacenter || !rack || !hostId || !mode) return undefined
-  const tokens = [...output.matchAll(/^Token\s*: *(-?\d+)\s*$/gm)].map(([, token = '']) => token)
+  const tokens = [...output.matchAll(/^Token\s*: *(\S+)\s*$/gm)].map(([, token = '']) => token)
+  const partitioner = value('Partitioner')
   const uptime = value('Uptime \\(seconds\\)')
   return {
     clusterName,
@@ -87,6 +89,7 @@ export function parseIdentity(output: string): NodeIdentity | undefined {
     hostId,
     mode,
     tokens: tokens.toSorted(),
+    ...(partitioner === undefined ? {} : { partitioner: withoutPackage(partitioner) }),
     members: [...output.matchAll(/^[UD][NLJM]\s+(\S+)\s/gm)].map(([, address = '']) => address),
     ...(uptime === undefined ? {} : { uptimeSeconds: Number(uptime) }),
   }

@@ -8,6 +8,8 @@ const node = (id: number, state: string, mode?: string, startedAtMs = 500): Sour
   state,
   zone: 'us-east-1a',
   address: `10.0.1.${id}`,
+  volumes: [],
+  named: [],
   candidates: [`vol-${id}`],
   volume: { id: `vol-${id}`, device: '/dev/sdf', sizeGiB: 1, type: 'gp3', encrypted: false },
   ...(mode === undefined

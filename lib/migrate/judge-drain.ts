@@ -1,5 +1,5 @@
 import type { SourceNode } from './facts.ts'
-import { type Finding, refuse } from './judge.ts'
+import { type Finding, refuse } from './finding.ts'
 
 /** Facts about how the legacy nodes come to rest before their volumes are copied. */
 export interface DrainFacts {
@@ -24,9 +24,9 @@ export interface DrainFacts {
  */
 export function judgeDrain(source: readonly SourceNode[], drain: DrainFacts): Finding[] {
   const { token, copiedAtMs, snapshotsAtMs, willDrain, givenTo, isWaived } = drain
-  const back = source.filter(({ identity, startedAtMs = 0, volume }) => {
-    const atMs = volume === undefined ? undefined : copiedAtMs.get(volume.id)
-    if (atMs === undefined) return false
+  const back = source.filter(({ identity, startedAtMs = 0, candidates }) => {
+    const atMs = Math.min(...candidates.flatMap((id) => copiedAtMs.get(id) ?? []))
+    if (atMs === Infinity) return false
     return startedAtMs > atMs || (identity !== undefined && identity.mode !== 'DRAINED')
   })
   const running = source.filter(({ state }) => state === 'running')

@@ -2,7 +2,7 @@ import { tryKeys } from '../cluster/aws/keys.ts'
 import type { AwsAccess } from '../base/model/target.ts'
 import { ownFile } from '../base/std/installation.ts'
 import type { SourceNode } from './facts.ts'
-import { type Finding, refuse } from './judge.ts'
+import { type Finding, refuse } from './finding.ts'
 
 /** Checks that EC2 can make volumes from copies of encrypted ones, and names the keys that the EBS driver needs. */
 export async function judgeKeys(

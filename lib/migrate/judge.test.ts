@@ -1,6 +1,15 @@
 import { describe, expect, test } from 'vitest'
-import type { HandMadeVolume, MigrationFacts, NodeIdentity, SourceNode } from './facts.ts'
-import { type FindingId, judgeMigration } from './judge.ts'
+import type {
+  HandMadeVolume,
+  MigrationFacts,
+  NodeIdentity,
+  SourceNode,
+  TargetPod,
+} from './facts.ts'
+import { parsed } from '../base/model/fact.ts'
+import type { FindingId } from './finding.ts'
+import { judgeMigration } from './judge.ts'
+import { directoryOf, volumeOf } from './testing/nodes.ts'
 
 const identity: NodeIdentity = {
   clusterName: 'legacy',
@@ -18,15 +27,41 @@ const node = (n: number): SourceNode => ({
   zone: `us-east-1${'abc'[n]}`,
   address: `10.0.${n}.1`,
   candidates: [`vol-${n}`],
-  volume: {
-    id: `vol-${n}`,
-    device: '/dev/sdf',
-    sizeGiB: 100,
-    type: 'gp3',
-    encrypted: false,
-  },
+  volume: volumeOf(`vol-${n}`),
+  volumes: [volumeOf(`vol-${n}`)],
+  named: [],
   identity,
+  report: {
+    tables: {},
+    protections: {},
+    directories: [directoryOf('data', '/mnt/a/data', `vol-${n}`)],
+  },
 })
+
+const podsOf = ({ ordinals = [0, 1, 2], requestGiB = 100, settings = {} } = {}): TargetPod[] =>
+  ordinals.map((ordinal) => ({
+    name: `cassandra-${ordinal}`,
+    statefulSet: 'cassandra',
+    origin: 'set.yaml',
+    container: 'cassandra',
+    templates: [{ name: 'data', requestGiB, accessModes: ['ReadWriteOnce'] }],
+    mounts: [{ path: '/db', subPath: '', template: 'data' }],
+    allowsZone: () => true,
+    setupIn: () => ({
+      settings: {
+        cluster_name: parsed('legacy'),
+        datacenter: parsed('dc1'),
+        rack: parsed('r1'),
+        num_tokens: parsed('1'),
+        ...settings,
+      },
+      ignored: {},
+      data: parsed(['/db/data']),
+      commitLog: parsed('/db/commitlog'),
+      findings: [],
+      mayWrite: () => true,
+    }),
+  }))
 
 const tags = { 'ebs.csi.aws.com/cluster': 'true' }
 
@@ -45,16 +80,15 @@ const facts: MigrationFacts = {
     namespace: 'default',
     statefulSet: 'cassandra',
     firstOrdinal: 0,
-    replicas: 3,
-    templates: [{ name: 'data', requestGiB: 100, accessModes: ['ReadWriteOnce'] }],
-    settings: { clusterName: 'legacy', datacenter: 'dc1', rack: 'r1' },
+    pods: podsOf(),
+    emptyClasses: [],
     claims: [],
     zones: ['us-east-1a', 'us-east-1b', 'us-east-1c'],
     hasCsiDriver: true,
     volumes: [made(0), made(1), made(2)],
   },
   zones: ['us-east-1a', 'us-east-1b', 'us-east-1c'],
-  template: 'data',
+  templates: ['data'],
   snapshots: [],
 }
 
@@ -126,24 +160,42 @@ describe('what speaks against a migration has a message of its own', () => {
       'Instance i-1 is stopping.',
     ],
     ['source-volume', without(2, 'volume'), 'Instance i-2 has several data volumes'],
+    ['ring-changing', source(1, { identity: { ...identity, mode: 'JOINING' } }), 'i-1 is JOINING'],
     ['source-twice', source(1, { instanceId: 'i-0' }), 'Instance i-0 is named twice.'],
-    ['node-count', target({ replicas: 2 }), 'There are 3 legacy nodes, and StatefulSet cassandra'],
+    [
+      'node-count',
+      target({ pods: podsOf({ ordinals: [0, 1] }), volumes: [] }),
+      'There are 3 legacy nodes, and StatefulSet cassandra',
+    ],
     ['identity-unknown', without(0, 'identity'), 'Nobody could ask i-0'],
     [
       'different-clusters',
       {
         ...source(0, { identity: { ...identity, clusterName: 'other' } }),
-        target: { ...facts.target, settings: {} },
+        target: {
+          ...facts.target,
+          pods: podsOf({ settings: { cluster_name: parsed('other') } })
+            .slice(0, 1)
+            .concat(podsOf().slice(1)),
+        },
       },
       'different clusters: other, legacy',
     ],
     [
       'cluster-name',
-      target({ settings: { clusterName: 'K8Demo' } }),
+      target({ pods: podsOf({ settings: { cluster_name: parsed('K8Demo') } }) }),
       'has the cluster name legacy, but the manifest says K8Demo',
     ],
-    ['datacenter', target({ settings: { datacenter: 'dc2' } }), 'has the datacenter dc1'],
-    ['rack', target({ settings: { rack: 'r2' } }), 'has the rack r1, but the manifest says r2'],
+    [
+      'datacenter',
+      target({ pods: podsOf({ settings: { datacenter: parsed('dc2') } }) }),
+      'has the datacenter dc1',
+    ],
+    [
+      'rack',
+      target({ pods: podsOf({ settings: { rack: parsed('r2') } }) }),
+      'has the rack r1, but the manifest says r2',
+    ],
     [
       'claim-exists',
       target({ claims: ['data-cassandra-1'] }),
@@ -151,12 +203,12 @@ describe('what speaks against a migration has a message of its own', () => {
     ],
     [
       'template-name',
-      { ...facts, template: 'cassandra-data', target: { ...facts.target, volumes: [] } },
+      { ...facts, templates: ['cassandra-data'], target: { ...facts.target, volumes: [] } },
       'It would create empty volumes and look healthy',
     ],
     [
       'claim-too-large',
-      target({ templates: [{ name: 'data', requestGiB: 200, accessModes: [] }] }),
+      target({ pods: podsOf({ requestGiB: 200 }) }),
       'asks for 200 GiB, but vol-0 has only 100',
     ],
     ['zone-without-nodes', target({ zones: ['us-east-1a', 'us-east-1b'] }), 'in zone us-east-1c'],
@@ -208,12 +260,12 @@ describe('what speaks against a migration has a message of its own', () => {
     ],
     [
       'volume-of-other-template',
-      target({ firstOrdinal: 1, volumes: [made(0)] }),
+      target({ pods: podsOf({ ordinals: [1, 2, 3] }), volumes: [made(0)] }),
       'is for the claim data-cassandra-0, which StatefulSet cassandra never uses',
     ],
     [
       'claim-exists',
-      target({ firstOrdinal: 1, claims: ['data-cassandra-3'], volumes: [] }),
+      target({ pods: podsOf({ ordinals: [1, 2, 3] }), claims: ['data-cassandra-3'], volumes: [] }),
       'cassandra-3 already exists',
     ],
     [
@@ -267,7 +319,7 @@ function withCandidates(changed: MigrationFacts): MigrationFacts {
   return {
     ...changed,
     source: changed.source.map((one) =>
-      one.volume === undefined ? { ...one, candidates: ['vol-8', 'vol-9'] } : one,
+      one.volume === undefined ? { ...one, volumes: [], candidates: ['vol-8', 'vol-9'] } : one,
     ),
   }
 }

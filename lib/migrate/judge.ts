@@ -1,82 +1,35 @@
-import { shellWord } from '../base/std/shell-word.ts'
-import { driverTags, mayDriverAttach } from '../cluster/aws/driver-tags.ts'
-import { claimNameOf, podNameOf, type SetNames } from '../cluster/manifests/workload/set-names.ts'
-import type { HandMadeVolume, MigrationFacts, TargetFacts } from './facts.ts'
+import type { MigrationFacts } from './facts.ts'
+import { type Finding, refuse } from './finding.ts'
+import { judgeHandMade } from './judge-hand-made.ts'
+import { judgeLayout, judgeVolumes } from './judge-layout.ts'
+import { judgeSettings } from './judge-settings.ts'
+import { type Placement, placeNodes } from './place-nodes.ts'
 import { latestSnapshot } from './plan.ts'
-
-/** A reason against a migration. Each kind has its own id, which tests and people use. */
-export interface Finding {
-  readonly id: FindingId
-  /** A sentence that names the object with the problem. */
-  readonly text: string
-  /** The way to solve the problem. */
-  readonly todo: string
-  /**
-   * `refuse`: nothing is created. `warn`: nobody could be asked, so a person must know about it.
-   */
-  readonly severity: 'refuse' | 'warn'
-}
-
-export type FindingId =
-  | 'source-missing'
-  | 'source-volume'
-  | 'source-twice'
-  | 'node-count'
-  | 'ring-larger'
-  | 'identity-unknown'
-  | 'different-clusters'
-  | 'cluster-name'
-  | 'datacenter'
-  | 'rack'
-  | 'claim-exists'
-  | 'template-name'
-  | 'claim-too-large'
-  | 'zone-without-nodes'
-  | 'csi-driver'
-  | 'volume-absent'
-  | 'volume-no-affinity'
-  | 'volume-wrong-zone'
-  | 'volume-deleted-with-claim'
-  | 'volume-attached'
-  | 'volume-untagged'
-  | 'volume-of-source'
-  | 'volumes-swapped'
-  | 'volume-of-other-template'
-  | 'snapshot-missing'
-  | 'snapshots-apart'
-  | 'copied-before'
-  | 'snapshots-given'
-  | 'undrained'
-  | 'unasked'
-  | 'given-before'
-  | 'kms-key'
-  | 'driver-kms-key'
 
 /** Snapshots of nodes that take writes count as simultaneous if they begin within this time. */
 export const SNAPSHOTS_APART_MS = 5_000
 
 /** All reasons against a migration, before anything is created; empty when there are none. */
 export function judgeMigration(facts: MigrationFacts): Finding[] {
+  const placements = placeNodes(facts).filter(({ node }) => isThere(node.state))
+  const ofVolumes = judgeVolumes(facts.source.filter(({ state }) => isThere(state)))
   return [
     ...judgeSource(facts),
+    ...(ofVolumes.length > 0 ? ofVolumes : judgeLayout(placements, facts)),
     ...judgeIdentity(facts),
-    ...judgeTarget(facts),
-    ...judgeSnapshots(facts),
-    ...facts.target.volumes.flatMap((volume) => judgeVolume(volume, facts)),
+    ...judgeSettings(placements),
+    ...judgeTarget(facts, placements),
+    ...judgeSnapshots(facts, placements),
+    ...facts.target.volumes.flatMap((volume) => judgeHandMade(volume, facts, placements)),
   ]
 }
 
 const isThere = (state: string): boolean => state === 'running' || state === 'stopped'
 
-/** A finding that prevents the migration: nothing is created. */
-export function refuse(id: FindingId, text: string, todo: string): Finding {
-  return { id, text, todo, severity: 'refuse' }
-}
-
 function judgeSource({ source, target }: MigrationFacts): Finding[] {
   const findings: Finding[] = []
   const seen = new Set<string>()
-  for (const { instanceId, state, volume, candidates } of source) {
+  for (const { instanceId, state, identity } of source) {
     if (seen.has(instanceId)) {
       findings.push(
         refuse(
@@ -95,22 +48,27 @@ function judgeSource({ source, target }: MigrationFacts): Finding[] {
           'Name instances that run or are stopped, in the region and the account of the credentials.',
         ),
       )
-    } else if (volume === undefined) {
-      const what = candidates.length === 0 ? 'has no data volume' : 'has several data volumes'
+    }
+    if (identity && !['NORMAL', 'DRAINING', 'DRAINED'].includes(identity.mode)) {
       findings.push(
         refuse(
-          'source-volume',
-          `Instance ${instanceId} ${what}${candidates.length === 0 ? '' : `: ${candidates.join(', ')}`}.`,
-          'Name the volume that the database is on in place of the instance.',
+          'ring-changing',
+          `The node on ${instanceId} is ${identity.mode}.`,
+          'Wait until nodetool status shows each node as UN.',
         ),
       )
     }
   }
-  if (source.length !== target.replicas) {
+  const sets = [...new Set(target.pods.map(({ statefulSet }) => statefulSet))]
+  const owners =
+    sets.length > 1
+      ? `the StatefulSets ${sets.join(', ')} have`
+      : `StatefulSet ${target.statefulSet} has`
+  if (source.length !== target.pods.length) {
     findings.push(
       refuse(
         'node-count',
-        `There are ${source.length} legacy nodes, and StatefulSet ${target.statefulSet} has ${target.replicas} replicas.`,
+        `There are ${source.length} legacy nodes, and ${owners} ${target.pods.length} replicas.`,
         'Give it as many replicas as there are nodes. A missing or an empty node would change the ring.',
       ),
     )
@@ -118,13 +76,13 @@ function judgeSource({ source, target }: MigrationFacts): Finding[] {
   return findings
 }
 
-function judgeIdentity({ source, target }: MigrationFacts): Finding[] {
+function judgeIdentity({ source }: MigrationFacts): Finding[] {
   const findings: Finding[] = []
   const unknown = source.filter(({ identity, state }) => identity === undefined && isThere(state))
   if (unknown.length > 0) {
     findings.push({
       id: 'identity-unknown',
-      text: `Nobody could ask ${unknown.map(({ instanceId }) => instanceId).join(', ')} for cluster name, datacenter and rack.`,
+      text: `Nobody could ask ${unknown.map(({ instanceId }) => instanceId).join(', ')} for cluster name, datacenter and rack, or for its other settings and where its data lies.`,
       todo: 'zonefall can ask only a running database that --on-instance reaches. Otherwise, compare them with the manifests yourself.',
       severity: 'warn',
     })
@@ -151,44 +109,12 @@ function judgeIdentity({ source, target }: MigrationFacts): Finding[] {
       ),
     )
   }
-  const settings = [
-    ['cluster-name', 'clusterName', 'CASSANDRA_CLUSTER_NAME', 'cluster name'],
-    ['datacenter', 'datacenter', 'CASSANDRA_DC', 'datacenter'],
-    ['rack', 'rack', 'CASSANDRA_RACK', 'rack'],
-  ] as const
-  for (const { instanceId, identity } of source) {
-    if (identity === undefined) continue
-    for (const [id, key, variable, what] of settings) {
-      const wanted = target.settings[key]
-      if (wanted === undefined || wanted === identity[key]) continue
-      findings.push(
-        refuse(
-          id,
-          `The data of ${instanceId} has the ${what} ${identity[key]}, but the manifest says ${wanted}. Cassandra would refuse to start.`,
-          `Set ${variable} to ${identity[key]} in the manifest.`,
-        ),
-      )
-    }
-  }
   return findings
 }
 
-function judgeTarget({ source, target, template, zones }: MigrationFacts): Finding[] {
+function judgeClaims({ moves }: Placement, { target }: MigrationFacts): Finding[] {
   const findings: Finding[] = []
-  const { statefulSet, templates } = target
-  const found = templates.find(({ name }) => name === template)
-  if (found === undefined) {
-    const names = templates.map(({ name }) => name).join(', ') || 'none'
-    findings.push(
-      refuse(
-        'template-name',
-        `StatefulSet ${statefulSet} has no claim template ${template}, only ${names}. It would create empty volumes and look healthy.`,
-        `Name the template of the data with --template, or rename it. The claims have the names ${claimNameOf(target, template, 0)} and so on.`,
-      ),
-    )
-  }
-  for (const [index, { volume }] of source.entries()) {
-    const claim = claimNameOf(target, template, index)
+  for (const { volume, template, claim } of moves) {
     if (target.claims.includes(claim)) {
       findings.push(
         refuse(
@@ -198,15 +124,30 @@ function judgeTarget({ source, target, template, zones }: MigrationFacts): Findi
         ),
       )
     }
-    if (found !== undefined && volume !== undefined && found.requestGiB > volume.sizeGiB) {
+    if (template.requestGiB > volume.sizeGiB) {
       findings.push(
         refuse(
           'claim-too-large',
-          `The template ${template} asks for ${found.requestGiB} GiB, but ${volume.id} has only ${volume.sizeGiB}. The claim ${claim} would never be bound to its copy.`,
+          `The template ${template.name} asks for ${template.requestGiB} GiB, but ${volume.id} has only ${volume.sizeGiB}. The claim ${claim} would never be bound to its copy.`,
           `Let the template ask for ${volume.sizeGiB}Gi or less.`,
         ),
       )
     }
+  }
+  return findings
+}
+
+function judgeTarget(facts: MigrationFacts, placements: readonly Placement[]): Finding[] {
+  const { target, zones } = facts
+  const findings = placements.flatMap((one) => judgeClaims(one, facts))
+  for (const { node, pod, zone } of placements.filter((one) => !one.pod.allowsZone(one.zone))) {
+    findings.push(
+      refuse(
+        'pod-start',
+        `Pod ${pod.name} gets the copy of ${node.instanceId} in ${zone}, but its node selector or affinity excludes that zone.`,
+        `Allow ${zone} in ${pod.origin}, or choose other zones with --zones.`,
+      ),
+    )
   }
   for (const zone of new Set(zones)) {
     // The zone of an instance that doesn't exist is unknown.
@@ -231,16 +172,22 @@ function judgeTarget({ source, target, template, zones }: MigrationFacts): Findi
   return findings
 }
 
-function judgeSnapshots({ source, snapshots }: MigrationFacts): Finding[] {
+function judgeSnapshots(
+  { snapshots }: MigrationFacts,
+  placements: readonly Placement[],
+): Finding[] {
   if (snapshots.length === 0) return []
   const findings: Finding[] = []
-  const taken = source.flatMap((node) => {
-    const latest = latestSnapshot(snapshots, node.volume?.id)
+  const moved = placements.flatMap(({ node, moves }) =>
+    moves.map(({ volume }) => ({ node, volume })),
+  )
+  const taken = moved.flatMap(({ node, volume }) => {
+    const latest = latestSnapshot(snapshots, volume.id)
     if (latest !== undefined && latest.state !== 'error') return [{ node, latest }]
     findings.push(
       refuse(
         'snapshot-missing',
-        `There is no snapshot of ${node.volume?.id ?? 'the volume'} of ${node.instanceId}, so its part of the ring would be missing.`,
+        `There is no snapshot of ${volume.id} of ${node.instanceId}, so its part of the ring would be missing.`,
         'Make snapshots of all nodes, or let zonefall make them.',
       ),
     )
@@ -255,7 +202,7 @@ function judgeSnapshots({ source, snapshots }: MigrationFacts): Finding[] {
     written.length > 0
       ? refuse(
           'snapshots-apart',
-          `${apart} while ${written.map(({ node }) => node.instanceId).join(', ')} took writes, so some snapshots have writes that others lack.`,
+          `${apart} while ${[...new Set(written.map(({ node }) => node.instanceId))].join(', ')} took writes, so some snapshots have writes that others lack.`,
           'Drain all nodes (nodetool drain) and make the snapshots again.',
         )
       : // A drained node takes no writes, but it doesn't say since when.
@@ -267,131 +214,4 @@ function judgeSnapshots({ source, snapshots }: MigrationFacts): Finding[] {
         },
   )
   return findings
-}
-
-function judgeVolume(one: HandMadeVolume, facts: MigrationFacts): Finding[] {
-  const { source, target, template } = facts
-  const { name, claim, volumeId, zones, reclaimPolicy, volume } = one
-  const findings: Finding[] = []
-  const what = `PersistentVolume ${name}`
-  if (volume === undefined) {
-    return [
-      refuse(
-        'volume-absent',
-        `${what} names volume ${volumeId}, which doesn't exist in EC2.`,
-        'Name a volume of this region and account.',
-      ),
-    ]
-  }
-  if (zones.length === 0) {
-    findings.push(
-      refuse(
-        'volume-no-affinity',
-        `${what} has no node affinity. Its pod could run in any zone, but ${volumeId} can only be attached in ${volume.zone}.`,
-        `Add nodeAffinity for topology.kubernetes.io/zone In [${volume.zone}].`,
-      ),
-    )
-  } else if (!zones.includes(volume.zone)) {
-    findings.push(
-      refuse(
-        'volume-wrong-zone',
-        `${what} sends its pod to ${zones.join(', ')}, but ${volumeId} is in ${volume.zone}.`,
-        `Set its node affinity to ${volume.zone}.`,
-      ),
-    )
-  }
-  if (reclaimPolicy !== 'Retain') {
-    findings.push(
-      refuse(
-        'volume-deleted-with-claim',
-        `${what} has the reclaim policy ${reclaimPolicy}, so deleting the claim would delete the data.`,
-        'Set persistentVolumeReclaimPolicy to Retain.',
-      ),
-    )
-  }
-  findings.push(...judgeOrigin(one, volume, facts))
-  const index = claim === undefined ? undefined : indexOf(claim, template, target)
-  if (claim !== undefined && index === undefined) {
-    findings.push(
-      refuse(
-        'volume-of-other-template',
-        `${what} is for the claim ${claim}, which StatefulSet ${target.statefulSet} never uses. It would create an empty volume and look healthy.`,
-        `Call the claim ${template}-${target.statefulSet}-<ordinal>.`,
-      ),
-    )
-  }
-  const expected = index === undefined ? undefined : source[index]
-  if (
-    index !== undefined &&
-    expected?.volume &&
-    volume.copyOf !== undefined &&
-    volume.copyOf !== expected.volume.id
-  ) {
-    findings.push(
-      refuse(
-        'volumes-swapped',
-        `The claim ${claim} leads to a copy of ${volume.copyOf}, but pod ${podNameOf(target, index)} replaces ${expected.instanceId}, whose volume is ${expected.volume.id}.`,
-        'Give each claim the copy of its own node, or name the instances in the order of the pods.',
-      ),
-    )
-  }
-  return findings
-}
-
-function judgeOrigin(
-  { name, volumeId }: HandMadeVolume,
-  { attachedTo, tags }: NonNullable<HandMadeVolume['volume']>,
-  { source, target }: MigrationFacts,
-): Finding[] {
-  const owner = source.find((node) => node.volume?.id === volumeId)
-  if (owner !== undefined) {
-    return [
-      refuse(
-        'volume-of-source',
-        `PersistentVolume ${name} names ${volumeId}, the original volume of ${owner.instanceId}, instead of a copy. There would be no way back.`,
-        'Name a volume that was created from a snapshot of it.',
-      ),
-    ]
-  }
-  if (attachedTo === undefined) return judgeTags(volumeId, tags, target)
-  return [
-    refuse(
-      'volume-attached',
-      `Volume ${volumeId} of PersistentVolume ${name} is attached to ${attachedTo}, so no node can attach it.`,
-      'Name a volume that is not attached.',
-    ),
-  ]
-}
-
-/**
- * Finds a volume that the EBS driver may not attach under its usual policy. This is only a warning,
- * because zonefall can't read the driver's policy, and the older one allows any volume.
- */
-export function judgeTags(
-  volumeId: string,
-  tags: Readonly<Record<string, string>>,
-  { eksCluster }: Pick<TargetFacts, 'eksCluster'>,
-): Finding[] {
-  if (mayDriverAttach(tags)) return []
-  const wanted = Object.entries(driverTags(eksCluster)).map(([key, value]) =>
-    shellWord(`Key=${key},Value=${value}`),
-  )
-  return [
-    {
-      id: 'volume-untagged',
-      text: `Volume ${volumeId} lacks the EBS driver's tag. With the policy AmazonEBSCSIDriverPolicyV2, the driver can't attach it, and its pod never starts.`,
-      todo: `Tag it: aws ec2 create-tags --resources ${volumeId} --tags ${wanted.join(' ')}`,
-      severity: 'warn',
-    },
-  ]
-}
-
-/**
- * The index of the pod in the StatefulSet that will use a claim, from 0; undefined if none will.
- */
-function indexOf(claim: string, template: string, set: SetNames): number | undefined {
-  const prefix = `${template}-${set.statefulSet}-`
-  const rest = claim.startsWith(prefix) ? claim.slice(prefix.length) : ''
-  const index = /^\d+$/.test(rest) ? Number(rest) - set.firstOrdinal : -1
-  return index < 0 ? undefined : index
 }

@@ -3,7 +3,9 @@ import type { Ec2 } from '../cluster/aws/ec2.ts'
 import { stateOf } from '../cluster/aws/instances.ts'
 import type { SourceNode, SourceVolume } from './facts.ts'
 import { readIdentity, readServing } from './identity.ts'
-import type { InstanceShell } from './instance-shell.ts'
+import { type InstanceShell, runOn } from './instance-shell.ts'
+import { readNode, type RunScript } from './read-node.ts'
+import { budgetMs } from '../base/std/budgets.ts'
 
 /**
  * The legacy nodes, in the order in which they were named. Only reads, in AWS and on the machines.
@@ -24,24 +26,44 @@ export async function readSource(
   const ids = names.map((name) => (name.startsWith('vol-') ? owners.get(name) : name))
   const instances = await ec2.listInstances(ids.filter((id) => id !== undefined))
   const attached = await ec2.listVolumes(instances.flatMap(dataVolumeIds))
+  // Several volumes of one instance are one node.
+  const nodes = Map.groupBy(names, (name, index) =>
+    names.indexOf(name) === index ? (owners.get(name) ?? index) : index,
+  )
   return Promise.all(
-    names.map(async (name, index) => {
-      const instance = instances.find(({ InstanceId }) => InstanceId === ids[index])
-      return sourceNode(name, instance, attached, shell)
+    Array.from(nodes.values(), (own) => {
+      const [name = ''] = own
+      const instance = instances.find(({ InstanceId }) => InstanceId === (owners.get(name) ?? name))
+      return sourceNode(own, instance, attached, shell)
     }),
   )
 }
 
+/** Adds the settings, directories and tables of each node whose nodetool answers. */
+export function withReports(
+  source: readonly SourceNode[],
+  shell: InstanceShell | undefined,
+): Promise<SourceNode[]> {
+  const ask = async (node: SourceNode): Promise<SourceNode> => {
+    if (!shell || !node.identity) return node
+    const run: RunScript = (script) => runOn(shell, node, script, budgetMs('nodeIdentity'))
+    return { ...node, report: await readNode(run, node.volumes) }
+  }
+  return Promise.all(source.map(ask))
+}
+
 async function sourceNode(
-  name: string,
+  names: readonly string[],
   instance: Instance | undefined,
-  volumes: readonly Volume[],
+  attached: readonly Volume[],
   shell: InstanceShell | undefined,
 ): Promise<SourceNode> {
   const candidates = instance === undefined ? [] : dataVolumeIds(instance)
-  const chosen = candidates.length === 1 ? candidates[0] : candidates.find((id) => id === name)
-  const volume = volumes.find(({ VolumeId }) => VolumeId === chosen)
-  const instanceId = instance?.InstanceId ?? name
+  const volumes = attached.map(sourceVolume).filter(({ id }) => candidates.includes(id))
+  const named = names.filter((name) => name.startsWith('vol-'))
+  const chosen = named[0] ?? (candidates.length === 1 ? candidates[0] : undefined)
+  const volume = volumes.find(({ id }) => id === chosen)
+  const instanceId = instance?.InstanceId ?? names.join()
   const address = instance?.PrivateIpAddress ?? ''
   const state = stateOf(instance)
   const host = { instanceId, address }
@@ -59,7 +81,9 @@ async function sourceNode(
     address,
     zone: instance?.Placement?.AvailabilityZone ?? '',
     candidates,
-    ...(volume === undefined ? {} : { volume: sourceVolume(volume) }),
+    volumes,
+    named,
+    ...(volume === undefined ? {} : { volume }),
     ...(identity === undefined ? {} : { identity }),
     ...(isServing === undefined ? {} : { isServing }),
   }

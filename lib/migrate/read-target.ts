@@ -8,40 +8,13 @@ import { tagOf, tagsOf } from '../cluster/aws/tags.ts'
 import { type Cluster, orAbsent } from '../cluster/kube/client/cluster.ts'
 import type { ManifestObject } from '../cluster/manifests/manifest-object.ts'
 import { instanceIdOf, isNodeReady } from '../cluster/kube/node-state.ts'
-import { quantityOf } from '../cluster/kube/quantity.ts'
 import { zoneOfNode, zonesOfVolume } from '../cluster/kube/volume-affinity.ts'
-import { findWorkload, onlySet, type WorkloadSet } from '../cluster/manifests/workload/workload.ts'
+import { textAt } from '../base/std/fields.ts'
 import { MIGRATION_LABEL } from './adoption-objects.ts'
 import type { HandMadeVolume, TargetFacts } from './facts.ts'
 
-const CQL_PORT = 9042
-const GIB = 2 ** 30
-
-const setSchema = z.looseObject({
-  spec: z.looseObject({
-    template: z.looseObject({
-      spec: z.looseObject({
-        containers: z.array(
-          z.looseObject({
-            name: z.string(),
-            env: z
-              .array(z.looseObject({ name: z.string(), value: z.string().optional() }))
-              .optional(),
-          }),
-        ),
-      }),
-    }),
-    volumeClaimTemplates: z.array(
-      z.looseObject({
-        metadata: z.looseObject({ name: z.string() }),
-        spec: z.looseObject({
-          accessModes: z.array(z.string()).default(['ReadWriteOnce']),
-          resources: z.looseObject({ requests: z.looseObject({ storage: z.coerce.string() }) }),
-        }),
-      }),
-    ),
-  }),
-})
+/** What the manifests say about the pods. */
+export type TargetPods = Pick<TargetFacts, 'namespace' | 'statefulSet' | 'firstOrdinal' | 'pods'>
 
 const volumeSchema = z.looseObject({
   metadata: z.looseObject({ name: z.string() }),
@@ -63,35 +36,15 @@ const claimSchema = z.looseObject({
  * and from the volumes that the manifests name. Only reads.
  *
  * @param token of this migration: claims that it made itself in an earlier try are not in its way
- * @throws PreflightError when the manifests hold no StatefulSet with CQL, or several
  */
 export async function readTarget(
   cluster: Cluster,
   ec2: Ec2,
   manifests: readonly ManifestObject[],
-  where: { readonly namespace: string; readonly token: string },
+  pods: TargetPods,
+  token: string,
 ): Promise<TargetFacts> {
-  const workload = findWorkload(manifests, CQL_PORT, where.namespace, { mayLackNames: false })
-  const {
-    statefulSet,
-    firstOrdinal,
-    replicas,
-    claims: templates,
-  } = onlySet(workload, 'A migration')
-  const set = setSchema.parse(
-    manifests.find(({ object }) => object.kind === 'StatefulSet')?.object ?? {},
-  )
-  const container = set.spec.template.spec.containers.find(
-    ({ name }) => name === workload.container,
-  )
-  const setting = (variable: string) =>
-    container?.env?.find(({ name }) => name === variable)?.value ?? undefined
-  const named = {
-    clusterName: setting('CASSANDRA_CLUSTER_NAME'),
-    datacenter: setting('CASSANDRA_DC'),
-    rack: setting('CASSANDRA_RACK'),
-  }
-  const { namespace } = workload
+  const { namespace } = pods
   const [nodes, claims, driver, volumes] = await Promise.all([
     cluster.core.listNode(),
     cluster.core.listNamespacedPersistentVolumeClaim({ namespace }),
@@ -99,21 +52,10 @@ export async function readTarget(
     handMadeVolumes(ec2, manifests),
   ])
   return {
-    namespace,
-    statefulSet,
-    firstOrdinal,
-    replicas,
-    templates: set.spec.volumeClaimTemplates.map(({ metadata, spec }, index) => ({
-      name: metadata.name,
-      ...classOf(templates[index]),
-      requestGiB: quantityOf(spec.resources.requests.storage) / GIB,
-      accessModes: spec.accessModes,
-    })),
-    settings: Object.fromEntries(
-      Object.entries(named).filter(([, value]) => value !== undefined),
-    ) satisfies TargetFacts['settings'],
+    ...pods,
+    emptyClasses: await emptyClasses(cluster, manifests, token),
     claims: claims.items
-      .filter(({ metadata }) => metadata?.labels?.[MIGRATION_LABEL] !== where.token)
+      .filter(({ metadata }) => metadata?.labels?.[MIGRATION_LABEL] !== token)
       .map(({ metadata }) => metadata?.name ?? ''),
     zones: [...new Set(nodes.items.filter(takesPods).flatMap((node) => zoneOfNode(node) ?? []))],
     hasCsiDriver: driver !== undefined,
@@ -125,8 +67,27 @@ export async function readTarget(
   }
 }
 
-function classOf(claim: WorkloadSet['claims'][number] | undefined): { storageClass?: string } {
-  return claim?.storageClass === undefined ? {} : { storageClass: claim.storageClass }
+async function emptyClasses(
+  cluster: Cluster,
+  manifests: readonly ManifestObject[],
+  token: string,
+): Promise<string[]> {
+  const [classes, volumes] = await Promise.all([
+    cluster.storage.listStorageClass(),
+    cluster.core.listPersistentVolume(),
+  ])
+  const objects = manifests.map(({ object }) => object)
+  const spare = [
+    ...objects.filter(({ kind }) => kind === 'PersistentVolume'),
+    ...volumes.items.filter(
+      ({ metadata, status }) =>
+        status?.phase === 'Available' && metadata?.labels?.[MIGRATION_LABEL] !== token,
+    ),
+  ]
+  return [...classes.items, ...objects]
+    .filter((one) => textAt(one, 'provisioner') === 'kubernetes.io/no-provisioner')
+    .flatMap(({ metadata }) => metadata?.name ?? [])
+    .filter((name) => !spare.some((one) => textAt(one, 'spec.storageClassName') === name))
 }
 
 function takesPods(node: V1Node): boolean {

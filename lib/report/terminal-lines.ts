@@ -154,7 +154,7 @@ function tableLines({ columns, rows }: Table, indent: number, style: LineStyle):
 }
 
 /** Returns a function that pads a row's cells to the widths of the table's columns. */
-function aligner(
+export function aligner(
   columns: readonly string[],
   rows: readonly (readonly string[])[],
 ): (cells: readonly string[]) => string {

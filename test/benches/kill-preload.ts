@@ -1,6 +1,7 @@
 import { appendFileSync } from 'node:fs'
 import { EC2Client } from '@aws-sdk/client-ec2'
 import { CoreV1Api, HttpMethod, KubernetesObjectApi, RequestContext } from '@kubernetes/client-node'
+import { valueAt } from '../../lib/base/std/fields.ts'
 import { KILL_AT, KILL_LOG } from './kill-at.ts'
 
 // For `node --import`: kills its process with SIGKILL at a change of an account or a cluster, after
@@ -36,7 +37,9 @@ function watch(
 
 watch(EC2Client.prototype, 'send', (command) => {
   const name = command instanceof Object ? command.constructor.name : '?'
-  return name.startsWith('Describe') ? undefined : name.replace(/Command$/, '')
+  return name.startsWith('Describe') || valueAt(command, 'input.DryRun')
+    ? undefined
+    : name.replace(/Command$/, '')
 })
 const kindOf = (object: unknown): string =>
   object instanceof Object && 'kind' in object ? String(object.kind) : '?'
@@ -52,3 +55,4 @@ function creationOf(request: unknown): string | undefined {
 watch(KubernetesObjectApi.prototype, 'requestPromise', creationOf)
 watch(KubernetesObjectApi.prototype, 'delete', (object) => `delete ${kindOf(object)}`)
 watch(CoreV1Api.prototype, 'createNamespace', () => 'create Namespace')
+watch(CoreV1Api.prototype, 'createNamespacedConfigMap', () => 'create ConfigMap')

@@ -52,17 +52,17 @@ test(
   async () => {
     await bench.deleteNamespace()
     const died: string[] = []
-    let last = await bench.migrate('before CreateSnapshots')
+    let last = await bench.migrate('after ')
     for (let tries = 0; last.killedAt !== undefined && tries < 30; tries += 1) {
       died.push(last.killedAt)
       last = await bench.migrate('after ')
     }
     expect([last.code, last.output]).toEqual([0, last.output])
     expect([...new Set(died)]).toEqual([
-      'before CreateSnapshots',
+      'after create Namespace',
+      'after create ConfigMap',
       'after CreateSnapshots',
       'after CreateVolume',
-      'after create Namespace',
       'after create PersistentVolume',
       'after create PersistentVolumeClaim',
       'after create StorageClass',

@@ -17,7 +17,7 @@ afterAll(() => bench.close())
 test('a namespace stays with what others put into it, even one that the migration made', async () => {
   await bench.deleteNamespace()
   const body = { metadata: { name: 'of-others' } }
-  expect((await bench.migrate('after create Namespace')).killedAt).toBe('after create Namespace')
+  expect((await bench.migrate('after create ConfigMap')).killedAt).toBe('after create ConfigMap')
   await bench.cluster.core.createNamespacedConfigMap({ namespace: NAMESPACE, body })
   expect((await bench.cleanup()).code).toBe(0)
   expect((await bench.cluster.core.readNamespace({ name: NAMESPACE })).status?.phase).toBe('Active')

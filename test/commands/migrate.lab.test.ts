@@ -17,7 +17,7 @@ import { labShell } from '../../lib/cluster/targets/lab-shell.ts'
 import { labTarget, LEGACY_IMAGE } from '../../lib/cluster/targets/lab.ts'
 import type { StartedTarget } from '../../lib/cluster/targets/target.ts'
 import { adoptionObjects } from '../../lib/migrate/adoption-objects.ts'
-import { applyAdoption, awaitAdopted } from '../../lib/migrate/apply-adoption.ts'
+import { applyAdoption, ensureNamespace } from '../../lib/migrate/apply-adoption.ts'
 import { copyNodes } from '../../lib/migrate/copy-nodes.ts'
 import { type InstanceShell, runOn, type ShellHost } from '../../lib/migrate/instance-shell.ts'
 import { judgeMigration } from '../../lib/migrate/judge.ts'
@@ -25,7 +25,9 @@ import { type MigrationPlan, planMigration } from '../../lib/migrate/plan.ts'
 import { readSource } from '../../lib/migrate/read-source.ts'
 import { readTarget } from '../../lib/migrate/read-target.ts'
 import { launchStandIns, STAND_IN_MANIFESTS } from '../../lib/migrate/testing/stand-ins.ts'
-import { markGiven } from '../../lib/cli/mark-given.ts'
+import { markGiven } from '../../lib/cli/migrate/mark-given.ts'
+import { StartingPods } from '../../lib/cli/migrate/await-pods.ts'
+import { podsIn } from '../../lib/databases/cassandra/migration/read-pods.ts'
 
 const ZONES = ['us-east-1a', 'us-east-1b'] as const
 const LAB_NAME = 'migrate-test'
@@ -85,14 +87,24 @@ async function planned(): Promise<MigrationPlan> {
   )
   const facts = {
     source,
-    target: await readTarget(cluster, ec2, STAND_IN_MANIFESTS, { namespace, token }),
+    target: await readTarget(
+      cluster,
+      ec2,
+      STAND_IN_MANIFESTS,
+      podsIn(STAND_IN_MANIFESTS, namespace),
+      token,
+    ),
     zones: ['us-east-1b', 'us-east-1a'],
-    template: 'cassandra-data',
+    templates: ['cassandra-data'],
     snapshots: [],
   }
   // There is no database on them that could give its identity.
-  expect(judgeMigration(facts).map(({ id }) => id)).toEqual(['identity-unknown'])
-  return planMigration(facts, { token, form: 'in-tree', fsType: 'ext4' })
+  expect(judgeMigration(facts).map(({ id }) => id)).toEqual([
+    'data-path',
+    'identity-unknown',
+    'unread',
+  ])
+  return planMigration(facts, { token, form: 'in-tree' })
 }
 
 test('a command on a machine has nothing of the environment of who called it', async () => {
@@ -113,8 +125,9 @@ test('pods take over what was on the machines, in other zones, by copies alone, 
       tell: (text) => told.push(text),
       beforePods: () => markGiven(ec2, volumeIds, `${namespace}/cassandra@uid`),
     })
+  await ensureNamespace(cluster, namespace, () => undefined)
   await apply()
-  await awaitAdopted(cluster, plan)
+  await new StartingPods(cluster, plan).untilReady(() => undefined)
 
   for (const { index, pod, zone, claim, volume } of plan.nodes) {
     const who = await execInPod(cluster, {
@@ -176,17 +189,20 @@ test('volumes and claims that somebody made are judged by what the account and t
         plan.nodes.map(({ source }) => source.id),
         undefined,
       ),
-      target: await readTarget(cluster, ec2, [...STAND_IN_MANIFESTS, ...brought], {
-        namespace,
-        token: 'another',
-      }),
+      target: await readTarget(
+        cluster,
+        ec2,
+        [...STAND_IN_MANIFESTS, ...brought],
+        podsIn(STAND_IN_MANIFESTS, namespace),
+        'another',
+      ),
       zones: ['us-east-1b', 'us-east-1c'],
-      template: 'cassandra-data',
+      templates: ['cassandra-data'],
       snapshots: [],
     }
     return [...new Set(judgeMigration(facts).map(({ id }) => id))].toSorted()
   }
-  const always = ['claim-exists', 'identity-unknown', 'zone-without-nodes']
+  const always = ['claim-exists', 'data-path', 'identity-unknown', 'unread', 'zone-without-nodes']
   expect(await judged([])).toEqual(always)
   expect(await judged(swapped)).toEqual(
     [...always, 'volume-attached', 'volume-wrong-zone', 'volumes-swapped'].toSorted(),

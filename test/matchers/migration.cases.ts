@@ -8,7 +8,7 @@ import { InconclusiveError } from '../../lib/base/model/errors.ts'
 import { until } from '../../lib/base/std/poll.ts'
 import { IDENTITY_SCRIPT, parseIdentity } from '../../lib/migrate/identity.ts'
 import * as shell from '../../lib/migrate/instance-shell.ts'
-import type { Finding } from '../../lib/migrate/judge.ts'
+import type { Finding } from '../../lib/migrate/finding.ts'
 import {
   type CassandraNode,
   cassandraNode,

@@ -16,8 +16,12 @@ test('every setup and verdict case has an answer', () => {
   const files = globSync('manifests/{*,verdicts/*}/*.yaml', { cwd: INSTALL_ROOT })
   const folders = new Set(files.map((file) => dirname(file)))
   const missing = [...folders].filter((folder) => answers.every(([path]) => path !== folder))
-  // The first is no database. The second starts only on the volumes of a migration.
-  expect(missing.toSorted()).toEqual(['manifests/access', 'manifests/cassandra-migrated'])
+  // The first is no database. The others start only on the volumes of a migration.
+  expect(missing.toSorted()).toEqual([
+    'manifests/access',
+    'manifests/cassandra-from-ec2',
+    'manifests/cassandra-migrated',
+  ])
 })
 
 test('the patient group differs from the recommended group in one setting', () => {

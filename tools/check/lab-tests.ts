@@ -70,6 +70,7 @@ export const SECONDS: Readonly<Record<string, number>> = {
   'lab/artifacts/cassandra-5.long.lab.test.ts': 180,
   'lab/artifacts/seed-containerd.long.lab.test.ts': 120,
   'fixtures/cassandra/migration/legacy-ring.long.lab.test.ts': 900,
+  'fixtures/cassandra/migration/migrate-mistakes.long.lab.test.ts': 900,
   'fixtures/cassandra/migration/migrate-page.long.lab.test.ts': 900,
   'lib/databases/cassandra/fixes.long.lab.test.ts': 120,
   'lib/databases/etcd/fixes.long.lab.test.ts': 20,

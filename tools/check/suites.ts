@@ -10,6 +10,7 @@ const SABOTAGE = 'test/defects/'
 const PACKAGE = 'tools/package'
 const PLACEMENT = 'test/placement/'
 const PREFLIGHT = 'lib/runner/preflight/'
+const MIGRATION = ['test/commands/migrate', 'fixtures/cassandra/migration/']
 const EXISTING = 'test/runs/existing'
 
 /** Every lab test, with those that cross the most code first. */
@@ -42,7 +43,9 @@ export const SUITES: Readonly<Record<string, readonly string[]>> = {
   'lib/faults/': [CRASH, TRIAL, 'lib/runner/scenario/faults/', RUNS, EKS],
   'lib/cluster/kube/': EVERYTHING,
   'lib/cluster/manifests/': [PREFLIGHT, 'lib/runner/scenario/deployment/', RUNS, TRIAL],
-  'lib/migrate/': ['test/commands/migrate', 'fixtures/cassandra/migration/'],
+  'lib/migrate/': MIGRATION,
+  'lib/cli/migrate/': MIGRATION,
+  'lib/databases/cassandra/migration/': MIGRATION,
   'lib/base/model/': EVERYTHING,
   'lib/runner/plan/': [COMMANDS, PINS],
   'lib/runner/preflight/': [COMMANDS, EXISTING],

@@ -27,7 +27,7 @@ async function passes(root: string, part: Part): Promise<boolean> {
 test('each sample that can start by itself runs once', () => {
   const files = globSync('manifests/*/*.yaml', { cwd: INSTALL_ROOT })
   const folders = new Set(files.map((file) => basename(dirname(file))))
-  for (const other of ['access', 'cassandra-migrated']) folders.delete(other)
+  for (const other of ['access', 'cassandra-from-ec2', 'cassandra-migrated']) folders.delete(other)
   expect(named('sample:').toSorted()).toEqual([...folders].toSorted())
 })
 

@@ -17,13 +17,13 @@ export function migrateCommand(): Command {
       .description(text)
       .addHelpText('after', example(name))
       .exitOverride()
-      .action(lazily(async () => (await import('../migrate.ts')).migrateAction(name)))
+      .action(lazily(async () => (await import('../migrate/action.ts')).migrateAction(name)))
   migrate.addCommand(one('plan', 'show what would be created; changes nothing'))
   migrate.addCommand(
     one('check', 'list what prevents the migration, or print its manifests; changes nothing'),
   )
   migrate.addCommand(
-    one('run', 'drain the instances, copy their volumes, and start the StatefulSet on the copies'),
+    one('run', 'drain the instances, start pods on copies of their volumes, and compare the two'),
   )
   return migrate
 }
@@ -41,7 +41,11 @@ function migrationOptions(command: Command): Command {
       list,
     )
     .requiredOption('--into <path>', 'manifests of the StatefulSet, a file or a folder')
-    .option('--template <name>', "the StatefulSet's PVC template for the data", 'cassandra-data')
+    .option(
+      '--template <names>',
+      "the StatefulSet's PVC template for each data volume of a node",
+      'cassandra-data',
+    )
     .option('--zones <names>', "zone of each pod's copy (default: the zone of its instance)", list)
     .option(
       '--on-instance <command>',
@@ -53,7 +57,10 @@ function migrationOptions(command: Command): Command {
         .argParser(oneOf(VOLUME_FORMS))
         .default('csi'),
     )
-    .option('--fs-type <type>', 'file system on the volumes', 'ext4')
+    .option(
+      '--fs-type <type>',
+      'file system on the volumes (default: what the instances show, or else ext4)',
+    )
     .option(
       '--undrained',
       'continue although databases may still serve; pods that can reach them would take their place',

@@ -28,13 +28,25 @@ export interface DiskOfInstance {
  * volumes. The volume's data is not changed. `token` becomes a tag, by which the snapshot is found
  * again: a second call with the same token begins none.
  */
-export async function beginSnapshot(
+export async function beginSnapshot(ec2: Ec2, disk: DiskOfInstance, token: string): Promise<void> {
+  if (!(await snapshotOf(ec2, disk.volumeId, token))) await requestSnapshot(ec2, disk, token)
+}
+
+/** Whether EC2 denies that snapshot in a dry run. Any other answer leaves it to the real call. */
+export function isSnapshotDenied(ec2: Ec2, disk: DiskOfInstance, token: string): Promise<boolean> {
+  return requestSnapshot(ec2, disk, token, { DryRun: true }).then(
+    () => false,
+    (error: unknown) => isAwsError(error, 'UnauthorizedOperation'),
+  )
+}
+
+async function requestSnapshot(
   ec2: Ec2,
   { instanceId, volumeId }: DiskOfInstance,
   token: string,
+  options: { readonly DryRun?: true } = {},
 ): Promise<void> {
   const { client, sdk } = ec2
-  if (await snapshotOf(ec2, volumeId, token)) return
   const [instance] = await ec2.listInstances([instanceId])
   const others = (instance?.BlockDeviceMappings ?? [])
     .filter(({ DeviceName }) => DeviceName !== instance?.RootDeviceName)
@@ -42,6 +54,7 @@ export async function beginSnapshot(
     .filter((id) => id !== volumeId)
   await client.send(
     new sdk.CreateSnapshotsCommand({
+      ...options,
       Description: `Copy of ${volumeId} of ${instanceId} for a StatefulSet`,
       InstanceSpecification: {
         InstanceId: instanceId,
@@ -73,12 +86,12 @@ export async function awaitSnapshot(
     { what: `the snapshot of ${volumeId}`, budget: 'snapshotCompleted', intervalMs: 1000 },
     async () => {
       const found = await snapshotOf(ec2, volumeId, token)
+      const progress = found?.Progress ?? 'not listed yet'
+      told(progress)
       if (found?.State === 'completed') return { done: true, value: found }
       if (found?.State === 'error') {
         throw new Error(`Snapshot ${found.SnapshotId} failed: ${found.StateMessage ?? '?'}`)
       }
-      const progress = found?.Progress ?? 'not listed yet'
-      told(progress)
       return { done: false, seen: progress }
     },
   )

@@ -52,7 +52,7 @@ export interface ShownLoss extends Loss {
 
 /** The defaults of a directory, from its path in the images of each publisher, such as `library`. */
 export function byPublisher(
-  { repository }: StoringServer,
+  { repository }: Pick<StoringServer, 'repository'>,
   paths: Readonly<Record<string, string>>,
   ...others: readonly string[]
 ): Pick<DataDirectory, 'byDefault' | 'usual'> {

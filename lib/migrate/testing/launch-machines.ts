@@ -15,6 +15,8 @@ export async function launchMachines(
     readonly image: string
     /** @param before the machines that were launched earlier */
     readonly userData: (before: readonly ShellHost[]) => string
+    /** The device names of the data volumes. */
+    readonly devices?: readonly string[]
     /** Name of the machine and of its volume. */
     readonly nameIn?: (zone: string) => string
   },
@@ -34,9 +36,10 @@ export async function launchMachines(
         MinCount: 1,
         MaxCount: 1,
         UserData: Buffer.from(what.userData(launched)).toString('base64'),
-        BlockDeviceMappings: [
-          { DeviceName: '/dev/sdf', Ebs: { VolumeSize: 1, VolumeType: 'gp3' } },
-        ],
+        BlockDeviceMappings: (what.devices ?? ['/dev/sdf']).map((DeviceName) => ({
+          DeviceName,
+          Ebs: { VolumeSize: 1, VolumeType: 'gp3' },
+        })),
         ...(Tags === undefined
           ? {}
           : {

@@ -36,6 +36,7 @@ spec:
         - name: cassandra
           image: docker.io/library/node:24-bookworm-slim
           command: [node, -e, 'setInterval(() => {}, 1e9)']
+          env: [{ name: PATH, value: '/data:/usr/local/bin:/usr/bin:/bin' }]
           ports: [{ containerPort: 9042 }]
           volumeMounts: [{ name: cassandra-data, mountPath: /data }]
   volumeClaimTemplates:
@@ -60,20 +61,28 @@ sync
 `
 
 /**
- * A nodetool that tells the node's identity and can drain it. `rm /run/drained` has the effect of a
+ * A nodetool that tells the node's identity and can drain it. The pod finds it on the volume.
+ * `rm /run/drained` has the effect of a
  * restart. If `/run/restless` exists, the node takes writes again soon after it was drained.
  */
-const NODETOOL = `cat > /usr/local/bin/nodetool << 'END'
+const nodetool = (
+  index: number,
+  count: number,
+): string => `tee /usr/local/bin/nodetool > /data/nodetool << 'END'
 #!/bin/bash
+id=00000000-0000-0000-0000-00000000000
 case $1 in
-  info) printf 'ID : %s\\nData Center : dc\\nRack : rack\\nToken : 1\\n' "$(hostname)" ;;
-  describecluster) printf 'Cluster Information:\\n\\tName: legacy\\n' ;;
+  info) printf 'ID : %s${index}\\nData Center : dc\\nRack : rack\\nToken : ${index}\\n' $id ;;
+  describecluster) printf 'Cluster Information:\\n\\tName: legacy\\n\\t%s0: [all]\\n' $id ;;
+  status) for n in {0..${count - 1}}; do echo "UN 10.0.0.$n 1 $id$n rack"; done ;;
+  tablestats) printf 'Keyspace : k\\n\\tTable: t\\n\\tSSTable count: 1\\n\\tNumber of keys (estimate): 1\\n' ;;
   netstats) if [ -e /run/drained ]; then echo 'Mode: DRAINED'; else echo 'Mode: NORMAL'; fi ;;
   drain)
     touch /run/drained
     if [ -e /run/restless ]; then (sleep 1; rm /run/drained) > /dev/null 2>&1 & fi ;;
 esac
 END
+chmod 755 /data/nodetool
 `
 
 /**
@@ -87,10 +96,11 @@ export async function launchStandIns(
   zones: readonly string[],
   { speaks }: { readonly speaks: boolean },
 ): Promise<ShellHost[]> {
-  const userData = `${USER_DATA}${speaks ? NODETOOL : ''}touch /run/ready\n`
+  const userData = ({ length }: readonly ShellHost[]): string =>
+    `${USER_DATA}${speaks ? nodetool(length, zones.length) : ''}touch /run/ready\n`
   const launched = await launchMachines(ec2, zones, {
     image: 'zonefall-cassandra-*',
-    userData: () => userData,
+    userData,
   })
   for (const machine of launched) {
     await until(

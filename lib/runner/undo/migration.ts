@@ -18,7 +18,7 @@ import { AUDITED_KINDS } from './audit.ts'
 import { deleteByUid, describeRemains } from './tools.ts'
 
 /** An object that a migration made. */
-interface MadeObject {
+export interface MadeObject {
   readonly apiVersion: string
   readonly kind: string
   readonly name: string
@@ -132,6 +132,16 @@ export async function undoMigration(
   { token, objects }: MigrationRemains,
   tell: (text: string) => void,
 ): Promise<void> {
+  await deleteObjects(cluster, objects, tell)
+  await deleteCopies(ec2, token, { tell })
+}
+
+/** Deletes objects of a migration, the owners of pods first, and waits until each is gone. */
+export async function deleteObjects(
+  cluster: Cluster,
+  objects: readonly MadeObject[],
+  tell: (text: string) => void,
+): Promise<void> {
   for (const one of objects.toSorted((a, b) => turnOf(a) - turnOf(b))) {
     const isGone = await deleteMade(cluster, one)
     tell(
@@ -140,10 +150,9 @@ export async function undoMigration(
         : `${labelOf(one)} now belongs to somebody else, so it was left alone`,
     )
   }
-  await deleteCopies(ec2, token, { tell })
 }
 
-async function madeObjects(cluster: Cluster, token: string): Promise<MadeObject[]> {
+export async function madeObjects(cluster: Cluster, token: string): Promise<MadeObject[]> {
   const found = await Promise.all(
     KINDS.flatMap(([apiVersion, ...kinds]) =>
       kinds.map((kind) => list(cluster, apiVersion, kind, `${MIGRATION_LABEL}=${token}`)),

@@ -15,6 +15,8 @@ export function valueOf(node: SyntaxNode, lookup: Lookup = () => undefined): str
     const { parameter, prefix, index, operation, text } = node
     const value = prefix || (index && !/^[@*]$/.test(index.text)) ? undefined : lookup(parameter)
     if (value === undefined || !operation) return value ?? text
+    if (operation.type === 'Remove')
+      return trimmed(value, operation.operator, operation.operand.text) ?? text
     if (operation.type !== 'Default' || operation.operator.endsWith('+')) return text
     if (value !== '') return value
     return operation.operator === ':-' ? valueOf(operation.operand, lookup) : text
@@ -23,6 +25,25 @@ export function valueOf(node: SyntaxNode, lookup: Lookup = () => undefined): str
     node.type === 'Word' || node.type === 'DoubleQuoted' || node.type === 'HereDocBody'
   if (isJoined && node.parts) return node.parts.map((part) => valueOf(part, lookup)).join('')
   return 'value' in node ? String(node.value) : textOf(node)
+}
+
+/** `${a##*-}` and its kin; undefined unless the value is a plain name and the pattern is simple. */
+function trimmed(value: string, operator: string, pattern: string): string | undefined {
+  if (!/^[\w.-]{0,253}$/.test(value) || !/^[\w.?-]*\*?[\w.?-]*$/.test(pattern)) return undefined
+  const whole = new RegExp(
+    `^${pattern.replaceAll('.', '[.]').replaceAll('?', '.').replace('*', '.*')}$`,
+  )
+  const splits = Array.from({ length: value.length + 1 }, (_, cut) => {
+    const rest = value.length - cut
+    return operator.startsWith('#')
+      ? [value.slice(0, cut), value.slice(cut)]
+      : [value.slice(rest), value.slice(0, rest)]
+  })
+  return (
+    splits
+      .filter(([removed = '']) => whole.test(removed))
+      .at(operator.length === 2 ? -1 : 0)?.[1] ?? value
+  )
 }
 
 /** A word with its quotes, but without the layout and the comments of its substitutions. */

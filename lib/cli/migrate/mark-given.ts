@@ -1,7 +1,7 @@
-import { GIVEN_TAG } from '../cluster/aws/copies.ts'
-import type { Ec2 } from '../cluster/aws/ec2.ts'
-import { awsTags, tagOf } from '../cluster/aws/tags.ts'
-import { until } from '../base/std/poll.ts'
+import { GIVEN_TAG } from '../../cluster/aws/copies.ts'
+import type { Ec2 } from '../../cluster/aws/ec2.ts'
+import { awsTags, tagOf } from '../../cluster/aws/tags.ts'
+import { until } from '../../base/std/poll.ts'
 
 /**
  * Marks copies as given to a StatefulSet, whose pods will write to them, and waits until EC2 shows
