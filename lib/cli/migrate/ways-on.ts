@@ -52,7 +52,7 @@ export function cleanupCommand(token: string, { target, context }: MigrateFlags)
 
 function waysOn({ token, drained }: Standing, flags: MigrateFlags): string {
   return `
-These nodes are drained, and serve no client: ${listOf(drained)}. Their volumes still have all data.
+These nodes are drained, and serve no client: ${listOf(drained)}. Their volumes are as the drain left them.
 To go on, correct the cause and run the same command again.
 To go back, first delete the pods and the copies, with all that was written to them:
   ${cleanupCommand(token, flags)} --discard-writes
