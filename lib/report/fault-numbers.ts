@@ -25,6 +25,7 @@ export interface ClientsHistory {
   readonly application?: readonly ZoneOperations[]
   /** A checker's result; absent when there was no such check, or it was inconclusive. */
   readonly durability?: {
+    readonly countedAtMs?: number
     readonly acknowledged: number
     readonly lost: number
     /** Times of the lost acknowledgements, on the run's clock. */
@@ -44,6 +45,8 @@ export function faultNumbers(
   clients: ClientsHistory = { zones: [] },
 ): FaultNumbers[] {
   const stories = faultStories(events, of)
+  const { countedAtMs = Infinity } = clients.durability ?? {}
+  const counted = stories.findLast(({ startedAtMs }) => startedAtMs < countedAtMs)
   return stories.map((story, index): FaultNumbers => {
     const { startedAtMs, untilMs, steadyAtMs, moments } = story
     const fromMs = startedAtMs
@@ -53,8 +56,8 @@ export function faultNumbers(
     const zones = clients.zones.map((zone) => zoneService(zone, window))
     const rtos = zones.map((zone) => zone.rtoMs ?? Number.POSITIVE_INFINITY)
     const rtoMs = Math.max(...rtos)
-    // A checker judges a whole history, so its result belongs to the last fault.
-    const rpo = index === stories.length - 1 ? recoveryPoint(clients, fromMs) : undefined
+    // A checker judges a whole history, so its result belongs to the last fault before it.
+    const rpo = story === counted ? recoveryPoint(clients, fromMs) : undefined
     const told = events.filter(
       ({ scenario, atMs }) => scenario === of.scenario && atMs >= fromMs && atMs <= untilMs,
     )

@@ -231,8 +231,13 @@ function inOrder(lanes: readonly Lane[], { zones = [] }: StoryOf): Lane[] {
     lanes.toSorted((a, b) => Number(isWhole(a)) - Number(isWhole(b))).slice(0, MAX_LANES),
   )
   const names = zones.map(({ name }) => name)
+  // A zone's own lane is the heading of the others.
   const kindOf = ({ subject, fault }: Lane): number =>
-    fault === undefined ? KINDS.indexOf(subject.split('/')[0] ?? '') : -1
+    subject.startsWith('zone/')
+      ? -2
+      : fault === undefined
+        ? KINDS.indexOf(subject.split('/')[0] ?? '')
+        : -1
   return lanes
     .filter((lane) => kept.has(lane))
     .toSorted(

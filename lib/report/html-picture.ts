@@ -70,18 +70,22 @@ export function pictureMarkup(
   const healedMs = Math.max(0, ...faults.map(({ states }) => states[2]?.atMs ?? untilMs))
   // If there is no such time, its line is drawn outside of the picture.
   const wellAt = steadyMs === undefined ? -100 : at(steadyMs)
+  const back = `pods back after ${formatDuration(steadyMs ?? 0)}`
+  // This label has its own row, and lies on the side of its mark that has more room.
   const well =
     steadyMs === undefined
-      ? endText([...zones, ...application])
-      : `pods back after ${formatDuration(steadyMs)} ▼`
+      ? html`<b style="right:0%">${endText([...zones, ...application])}</b>`
+      : wellAt < 50
+        ? html`<b style="left:${wellAt}%">▼ ${back}</b>`
+        : html`<b style="right:${100 - wellAt}%">${back} ▼</b>`
   const style = `--broken:${at(0)}%;--healed:${at(healedMs)}%;--well:${wellAt}%`
   return html`<figure class="picture" style="${style}">
     ${row({
       name: keyOf([...picture.clients, ...(picture.application ?? [])]),
-      track: html`<b style="left:${at(0)}%">▼ broken</b>
-        <b style="right:${steadyMs === undefined ? 0 : 100 - wellAt}%">${well}</b>`,
+      track: html`<b style="left:${at(0)}%">▼ broken</b>`,
       className: 'axis',
     })}
+    ${row({ name: '', track: well, className: 'axis' })}
     ${clientRows(picture, zones, picture.application ? 'database' : 'requests', isBrief)}
     ${clientRows({ ...picture, clients: picture.application ?? [] }, application, 'application', isBrief)}
     ${[...Map.groupBy(lanes, ({ zone }) => zone).values()].map((group) => zoneRows(group, picture, injected))}

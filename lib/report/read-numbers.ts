@@ -8,7 +8,7 @@ import type { FaultNumbers } from '../base/model/fault-numbers.ts'
 import { operationRecordSchema } from '../base/model/operation.ts'
 import type { Evidence, ScenarioResult } from '../base/model/scenario.ts'
 import type { TargetDescription } from '../base/model/target.ts'
-import type { TimelineEvent } from '../base/model/timeline.ts'
+import { LOSS_COUNTED, type TimelineEvent } from '../base/model/timeline.ts'
 import { slug } from '../base/std/ids.ts'
 import { parseLine } from '../base/std/ndjson.ts'
 import { type ClientsHistory, faultNumbers } from './fault-numbers.ts'
@@ -21,7 +21,8 @@ import { readStoredJson, UnreadableError } from './stored-data.ts'
  * The numbers of a scenario's faults, from the files of its run: the timeline, and the histories of
  * the scenario's clients if there are any.
  *
- * @param evidence the scenario's; a checker's result about durability is taken from it
+ * @param evidence the scenario's; a checker's result about durability is taken from it, unless the
+ *   timeline has a count
  */
 export async function readNumbers(
   dir: string,
@@ -36,7 +37,8 @@ export async function readNumbers(
   const folder = join(dir, 'history', slug(of.scenario))
   const below = join(folder, APPLICATION)
   if (startsAtMs === undefined || !existsSync(folder)) return faultNumbers(events, of)
-  const durability = durabilityOf(evidence, startsAtMs)
+  const counts = own.filter(({ kind }) => kind === LOSS_COUNTED)
+  const durability = counts.length > 0 ? sumOf(counts) : durabilityOf(evidence, startsAtMs)
   return faultNumbers(events, of, {
     zones: await readZones(folder, startsAtMs),
     ...(applicationMs !== undefined &&
@@ -128,7 +130,7 @@ const durabilitySchema = z.object({
  * unknown.
  */
 function durabilityOf(
-  evidence: readonly Evidence[],
+  evidence: readonly Pick<Evidence, 'verdict' | 'data'>[],
   startsAtMs: number,
 ): ClientsHistory['durability'] {
   for (const { verdict, data } of evidence) {
@@ -145,4 +147,22 @@ function durabilityOf(
     }
   }
   return undefined
+}
+
+/** Adds up the last count of each group of clients. If one is missing, only a loss is certain. */
+function sumOf(counts: readonly TimelineEvent[]): ClientsHistory['durability'] {
+  const latest = new Map(
+    counts.map(({ subject, data = {} }) => [`${subject} ${Number(data['startedAtMs'])}`, data]),
+  )
+  const known = [...latest.values()].flatMap(
+    (data) => durabilityOf([{ verdict: 'true', data }], Number(data['startedAtMs'])) ?? [],
+  )
+  const times = known.flatMap((one) => [one.firstAtMs ?? [], one.lastAtMs ?? []].flat())
+  if (known.length < latest.size && times.length === 0) return undefined
+  return {
+    acknowledged: known.reduce((sum, one) => sum + one.acknowledged, 0),
+    lost: known.reduce((sum, one) => sum + one.lost, 0),
+    countedAtMs: Math.max(...counts.map(({ atMs }) => atMs)),
+    ...(times.length > 0 && { firstAtMs: Math.min(...times), lastAtMs: Math.max(...times) }),
+  }
 }

@@ -14,15 +14,9 @@ scenario(
     typicalSeconds: 150,
   },
   async ({ zones, cassandra, expect }) => {
-    const clients = await cassandra.clientsInEveryZone({ workload: 'set', ratePerSecond: 20 })
-    await clients.start()
-    await clients.untilServed({ operations: 100 })
     const victim = await cassandra.pod(1)
-    await victim.delete()
+    const clients = await cassandra.underLoad(() => victim.delete())
     await expect(victim).toReturn({ sameVolume: true, sameName: true })
-    clients.markRecovered()
-    await clients.untilServed({ operations: 200 })
-    await clients.stop()
     await expect(clients).toHaveLostNothing()
     await expect(clients).toHaveBeenAvailableIn(zones, { phase: 'before' })
     await expect(clients).toHaveBeenAvailableIn(zones, { phase: 'during' })

@@ -67,46 +67,41 @@ for (const { name, ordinal, tier, hold, typicalSeconds } of RETURNS) {
       await expect(regions).toReadBack({ consistency: 'QUORUM' })
       const replicas = await regions.replicas()
       const victim = await cassandra.pod(ordinal)
-      const clients = await cassandra.clientsInEveryZone({ workload: 'set' })
-      await clients.start()
-      await clients.untilSteady()
-
-      const outage = await faults.cordonZone(victim.zone)
-      await victim.delete()
       let later = regions
-      await expect(victim).toStayPending({
-        ...hold,
-        reasons: outage.expectedReasons,
-        meanwhile: async () => {
-          await expect(cassandra).toSeeDown(victim)
-          await expect(regions).toReadBack({ consistency: 'QUORUM' })
-          later = await cassandra.write(
-            [{ regioncode: 'ap-east-1', city: 'Hong Kong', country: 'China' }],
-            { consistency: 'QUORUM' },
-          )
-          await expect(later).toReadBack({ consistency: 'QUORUM' })
-          await expect(regions).toBeRefusedAt('ALL')
-        },
+      const clients = await cassandra.underLoad(async () => {
+        const outage = await faults.cordonZone(victim.zone)
+        await victim.delete()
+        await expect(victim).toStayPending({
+          ...hold,
+          reasons: outage.expectedReasons,
+          meanwhile: async () => {
+            await expect(cassandra).toSeeDown(victim)
+            await expect(regions).toReadBack({ consistency: 'QUORUM' })
+            later = await cassandra.write(
+              [{ regioncode: 'ap-east-1', city: 'Hong Kong', country: 'China' }],
+              { consistency: 'QUORUM' },
+            )
+            await expect(later).toReadBack({ consistency: 'QUORUM' })
+            await expect(regions).toBeRefusedAt('ALL')
+          },
+        })
+        await outage.heal()
+        await expect(victim).toReturn({
+          sameName: true,
+          sameVolume: true,
+          sameHostId: true,
+          newAddress: true,
+        })
+        await expect(cassandra).toBeUpAndNormal()
       })
-      await clients.untilSteady()
-
-      await outage.heal()
-      await expect(victim).toReturn({
-        sameName: true,
-        sameVolume: true,
-        sameHostId: true,
-        newAddress: true,
-      })
-      await expect(cassandra).toBeUpAndNormal()
       await expect(victim).toBeKnownByName()
       await expect(later).toBeOnEveryReplica()
       await expect(regions).toHaveTheReplicas(replicas)
       await expect(regions).toHaveAReplicaInEachOf(zones)
       await expect(regions).toReadBack({ consistency: 'QUORUM' })
-      await clients.untilSteady()
-      await clients.stop()
       await expect(clients).toHaveLostNothing()
-      await expect(clients).toHaveBeenAvailableIn(zones)
+      await expect(clients).toHaveBeenAvailable()
+      await expect(cassandra).toKeepItsKeyspacesWithout(victim)
     },
   )
 }
@@ -154,24 +149,16 @@ scenario(
   async ({ zones, cassandra, faults, expect }) => {
     const regions = await cassandra.writeAwsRegions({ consistency: 'QUORUM' })
     const victim = await cassandra.pod(1)
-    const others = zones.filter(({ name }) => name !== victim.zone)
     await victim.watch()
-    const clients = await cassandra.clientsInEveryZone({ workload: 'set' })
-    await clients.start()
-    await clients.untilSteady()
-
-    // Without force, a Xen instance would keep the volume.
-    const detached = await faults.detachVolume(victim, { force: true })
-    await expect(regions).toReadBack({ consistency: 'QUORUM' })
-    await clients.untilSteady({ zones: others })
-
-    await detached.heal()
+    const clients = await cassandra.underLoad(async () => {
+      // Without force, a Xen instance would keep the volume.
+      await faults.detachVolume(victim, { force: true })
+      await expect(regions).toReadBack({ consistency: 'QUORUM' })
+    })
     await expect(victim).toReturn({ sameName: true, sameVolume: true, sameHostId: true })
-    await expect(cassandra).toBeUpAndNormal()
-    await clients.untilSteady({ zones: others })
-    await clients.stop()
     await expect(clients).toHaveLostNothing()
-    await expect(clients).toHaveBeenAvailableIn(others)
+    await expect(clients).toHaveBeenAvailable()
+    await expect(cassandra).toKeepItsKeyspacesWithout(victim)
     // The replica loses writes that it had acknowledged but not synced, so an operator repairs it.
     await cassandra.repair(victim)
     await expect(regions).toHaveAReplicaInEachOf(zones)
@@ -194,26 +181,18 @@ scenario(
   async ({ zones, cassandra, faults, expect }) => {
     const regions = await cassandra.writeAwsRegions({ consistency: 'QUORUM' })
     const victim = await cassandra.pod(2)
-    const others = zones.filter(({ name }) => name !== victim.zone)
     await victim.watch()
-    const clients = await cassandra.clientsInEveryZone({ workload: 'set' })
-    await clients.start()
-    await clients.untilSteady()
-
-    const terminated = await faults.terminateInstance(victim, { outOfService: true })
-    // With a spare node and a slow shutdown, the pod may be back already. The clients see all of it.
-    await expect(regions).toReadBack({ consistency: 'QUORUM' })
-    await clients.untilSteady({ zones: others })
-
-    await terminated.heal()
+    const clients = await cassandra.underLoad(async () => {
+      await faults.terminateInstance(victim, { outOfService: true })
+      // With a spare node and a slow shutdown, the pod may be back already. The clients see all of it.
+      await expect(regions).toReadBack({ consistency: 'QUORUM' })
+    })
     await expect(victim).toReturn({ sameName: true, sameVolume: true, sameHostId: true })
-    await expect(cassandra).toBeUpAndNormal()
     await expect(regions).toHaveAReplicaInEachOf(zones)
     await expect(regions).toReadBack({ consistency: 'QUORUM' })
-    await clients.untilSteady({ zones: others })
-    await clients.stop()
     await expect(clients).toHaveLostNothing()
-    await expect(clients).toHaveBeenAvailableIn(others)
+    await expect(clients).toHaveBeenAvailable()
+    await expect(cassandra).toKeepItsKeyspacesWithout(victim)
   },
 )
 

@@ -26,7 +26,7 @@ scenario(
     const [, victim] = await cassandra.podsInOrder()
     const others = zones.filter(({ name }) => name !== victim.zone)
     await victim.watch()
-    const clients = await cassandra.clientsInEveryZone({ workload: 'set', zones: others })
+    const clients = await cassandra.clientsInEveryZone({ statements: false, zones: others })
     await clients.start()
     await clients.untilServed({ operations: 100 })
 
@@ -58,7 +58,7 @@ scenario(
     await victim.watch()
     // A read at QUORUM would repair the rows that the repair is tested with.
     const clients = await cassandra.clientsInEveryZone({
-      workload: 'set',
+      statements: false,
       readShare: 0,
       zones: others,
     })

@@ -16,26 +16,16 @@ scenario(
     faults: ['stop-instance'],
     typicalSeconds: 200,
   },
-  async ({ zones, cassandra, faults, expect }) => {
+  async ({ cassandra, faults, expect }) => {
     const regions = await cassandra.writeAwsRegions({ consistency: 'QUORUM' })
     const victim = await cassandra.pod(1)
-    const others = zones.filter(({ name }) => name !== victim.zone)
-    const clients = await cassandra.clientsInEveryZone({ workload: 'set' })
-    await clients.start()
-    await clients.untilServed({ operations: 100 })
-
-    const stop = await faults.stopInstance(victim)
-    await expect(cassandra).toSeeDown(victim)
-    await expect(regions).toReadBack({ consistency: 'QUORUM' })
-    await clients.untilSteady({ zones: others })
-
-    await stop.heal()
-    await expect(cassandra).toBeUpAndNormal()
-    // A graceful node shutdown has ended the client on that instance for good.
-    await clients.untilSteady({ zones: others })
-    await clients.stop()
+    const clients = await cassandra.underLoad(async () => {
+      await faults.stopInstance(victim)
+      await expect(cassandra).toSeeDown(victim)
+      await expect(regions).toReadBack({ consistency: 'QUORUM' })
+    })
     await expect(clients).toHaveLostNothing()
-    await expect(clients).toHaveBeenAvailableIn(others)
+    await expect(clients).toHaveBeenAvailable()
     await expect(regions).toBeOnEveryReplica()
   },
 )
@@ -73,23 +63,15 @@ scenario(
   async ({ zones, cassandra, faults, expect }) => {
     const regions = await cassandra.writeAwsRegions({ consistency: 'QUORUM' })
     const victim = await cassandra.pod(1)
-    const others = zones.filter(({ name }) => name !== victim.zone)
     await victim.watch()
-    const clients = await cassandra.clientsInEveryZone({ workload: 'set' })
-    await clients.start()
-    await clients.untilServed({ operations: 100 })
-
-    const end = await faults.terminateInstance(victim)
-    await expect(cassandra).toSeeDown(victim)
-    await expect(regions).toReadBack({ consistency: 'QUORUM' })
-    await clients.untilSteady({ zones: others })
-    await end.heal()
+    const clients = await cassandra.underLoad(async () => {
+      await faults.terminateInstance(victim)
+      await expect(cassandra).toSeeDown(victim)
+      await expect(regions).toReadBack({ consistency: 'QUORUM' })
+    })
     await expect(victim).toReturn({ sameName: true, sameVolume: true, sameHostId: true })
-    await expect(cassandra).toBeUpAndNormal()
-    await clients.untilSteady({ zones: others })
-    await clients.stop()
     await expect(clients).toHaveLostNothing()
-    await expect(clients).toHaveBeenAvailableIn(others)
+    await expect(clients).toHaveBeenAvailable()
     await expect(regions).toHaveAReplicaInEachOf(zones)
   },
 )
@@ -104,31 +86,22 @@ scenario(
     skipIfRefused: true,
     typicalSeconds: 640,
   },
-  async ({ zones, cassandra, faults, expect }) => {
+  async ({ cassandra, faults, expect }) => {
     const regions = await cassandra.writeAwsRegions({ consistency: 'QUORUM' })
     const victim = await cassandra.pod(2)
-    const others = zones.filter(({ name }) => name !== victim.zone)
     await victim.watch()
-    const clients = await cassandra.clientsInEveryZone({ workload: 'set' })
-    await clients.start()
-    await clients.untilServed({ operations: 100 })
-
-    // With `outOfService`, the pod could be back before its peers have noticed that it fell silent.
-    const end = await faults.terminateInstance(victim, { abrupt: true })
-    await expect(cassandra).toSeeDown(victim)
-    await expect(regions).toReadBack({ consistency: 'QUORUM' })
-    await clients.untilSteady({ zones: others })
-
-    await end.heal()
+    const clients = await cassandra.underLoad(async () => {
+      // With `outOfService`, the pod could be back before its peers have noticed that it fell silent.
+      await faults.terminateInstance(victim, { abrupt: true })
+      await expect(cassandra).toSeeDown(victim)
+      await expect(regions).toReadBack({ consistency: 'QUORUM' })
+    })
     await expect(victim).toReturn({ sameName: true, sameVolume: true, sameHostId: true })
-    await expect(cassandra).toBeUpAndNormal()
-    await clients.untilSteady({ zones: others })
-    await clients.stop()
     // The replica loses writes that it had acknowledged but not synced, so an operator repairs it.
     await cassandra.repair(victim)
     await expect(regions).toBeOnEveryReplica()
     await expect(clients).toHaveLostNothing()
-    await expect(clients).toHaveBeenAvailableIn(others)
+    await expect(clients).toHaveBeenAvailable()
   },
 )
 

@@ -20,7 +20,7 @@ scenario(
     const regions = await cassandra.writeAwsRegions({ consistency: 'QUORUM' })
     const victim = await cassandra.pod(2)
     const others = zones.filter(({ name }) => name !== victim.zone)
-    const clients = await cassandra.clientsInEveryZone({ workload: 'set' })
+    const clients = await cassandra.clientsInEveryZone({ statements: false })
     await clients.start()
     await clients.untilServed({ operations: 100 })
 
@@ -63,7 +63,7 @@ scenario(
     const others = zones.filter(({ name }) => name !== victim.zone)
     await cassandra.keepNoHints()
     // Clients that read would repair the rows that the repair is tested with.
-    const clients = await cassandra.clientsInEveryZone({ workload: 'set', readShare: 0 })
+    const clients = await cassandra.clientsInEveryZone({ statements: false, readShare: 0 })
     await clients.start()
     await clients.untilServed({ operations: 100 })
 

@@ -17,31 +17,21 @@ scenario(
     faults: ['power-cut'],
     typicalSeconds: 600,
   },
-  async ({ zones, cassandra, faults, expect }) => {
+  async ({ cassandra, faults, expect }) => {
     const regions = await cassandra.writeAwsRegions({ consistency: 'QUORUM' })
     const victim = await cassandra.pod(1)
-    const others = zones.filter(({ name }) => name !== victim.zone)
     await victim.watch()
-    const clients = await cassandra.clientsInEveryZone({ workload: 'set' })
-    await clients.start()
-    await clients.untilServed({ operations: 100 })
-
-    const cut = await faults.powerCut(victim)
-    await expect(cassandra).toSeeDown(victim)
-    await expect(victim).toBeHeld()
-    await expect(regions).toReadBack({ consistency: 'QUORUM' })
-    await expect(regions).toBeRefusedAt('ALL')
-    await clients.untilSteady({ zones: others })
-
-    await cut.heal()
+    const clients = await cassandra.underLoad(async () => {
+      await faults.powerCut(victim)
+      await expect(cassandra).toSeeDown(victim)
+      await expect(victim).toBeHeld()
+      await expect(regions).toReadBack({ consistency: 'QUORUM' })
+      await expect(regions).toBeRefusedAt('ALL')
+    })
     await expect(victim).toReturn({ sameName: true, sameVolume: true, sameHostId: true })
-    await expect(cassandra).toBeUpAndNormal()
-    await clients.untilServed({ operations: 100 })
-    await clients.untilSteady({ zones: others })
-    await clients.stop()
     await expect(clients).toHaveLostNothing()
-    await expect(clients).toHaveBeenAvailableIn(others)
-    await expect(clients).toHaveBeenAvailableIn(others, { phase: 'after' })
+    await expect(clients).toHaveBeenAvailable()
+    await expect(clients).toHaveBeenAvailable({ phase: 'after' })
     // The replica loses writes that it had acknowledged but not synced, so an operator repairs it.
     await cassandra.repair(victim)
     await expect(regions).toBeOnEveryReplica()

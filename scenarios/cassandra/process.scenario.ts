@@ -15,19 +15,12 @@ scenario(
     faults: ['kill-process'],
     typicalSeconds: 150,
   },
-  async ({ zones, cassandra, faults, expect }) => {
+  async ({ cassandra, faults, expect }) => {
     const regions = await cassandra.writeAwsRegions({ consistency: 'QUORUM' })
     const victim = await cassandra.pod(1)
-    const clients = await cassandra.clientsInEveryZone({ workload: 'set' })
-    await clients.start()
-    await clients.untilServed({ operations: 100 })
-    const kill = await faults.killProcess(victim)
-    await kill.heal()
-    await expect(cassandra).toBeUpAndNormal()
-    await clients.untilServed({ operations: 100 })
-    await clients.stop()
+    const clients = await cassandra.underLoad(() => faults.killProcess(victim))
     await expect(clients).toHaveLostNothing()
-    await expect(clients).toHaveBeenAvailableIn(zones, { phase: 'after' })
+    await expect(clients).toHaveBeenAvailable({ phase: 'after' })
     await expect(regions).toBeOnEveryReplica()
   },
 )
@@ -42,24 +35,16 @@ scenario(
     faults: ['pause-process'],
     typicalSeconds: 150,
   },
-  async ({ zones, cassandra, faults, expect }) => {
+  async ({ cassandra, faults, expect }) => {
     const regions = await cassandra.writeAwsRegions({ consistency: 'QUORUM' })
     const victim = await cassandra.pod(2)
-    const others = zones.filter(({ name }) => name !== victim.zone)
-    const clients = await cassandra.clientsInEveryZone({ workload: 'set' })
-    await clients.start()
-    await clients.untilServed({ operations: 100 })
-    const pause = await faults.pauseProcess(victim)
-    await expect(cassandra).toSeeDown(victim)
-    await expect(regions).toReadBack({ consistency: 'QUORUM' })
-    await clients.untilServed({ operations: 200, zones: others })
-    await clients.untilSteady()
-    await pause.heal()
-    await expect(cassandra).toBeUpAndNormal()
-    await clients.untilSteady()
-    await clients.stop()
+    const clients = await cassandra.underLoad(async () => {
+      await faults.pauseProcess(victim)
+      await expect(cassandra).toSeeDown(victim)
+      await expect(regions).toReadBack({ consistency: 'QUORUM' })
+    })
     await expect(clients).toHaveLostNothing()
-    await expect(clients).toHaveBeenAvailableIn(zones)
+    await expect(clients).toHaveBeenAvailable()
     await expect(regions).toBeOnEveryReplica()
   },
 )

@@ -15,7 +15,7 @@ scenario(
     typicalSeconds: 100,
   },
   async ({ zones, mysql, expect }) => {
-    const clients = await mysql.clientsInEveryZone({ workload: 'set' })
+    const clients = await mysql.clientsInEveryZone({ statements: false })
     await clients.start()
     await clients.untilServed({ operations: 100 })
     const replica = await mysql.pod(1)
@@ -45,19 +45,9 @@ scenario(
     typicalSeconds: 100,
   },
   async ({ zones, mysql, faults, expect }) => {
-    const clients = await mysql.clientsInEveryZone({ workload: 'bank' })
-    await clients.start()
-    await clients.untilServed({ operations: 100 })
     const primary = await mysql.pod(0)
-    const kill = await faults.killProcess(primary)
-    await kill.heal()
+    const clients = await mysql.underLoad(() => faults.killProcess(primary), { workload: 'bank' })
     await expect(mysql).toReplicate()
-    // Clients are served again once the primary's name has an address again, which takes as long as
-    // a name server's cache.
-    await clients.untilServed({ operations: 20 })
-    clients.markRecovered()
-    await clients.untilServed({ operations: 200 })
-    await clients.stop()
     await expect(clients).toHaveKeptTheirMoney()
     await expect(clients).toHaveBeenAvailableIn(zones, { phase: 'before' })
     await expect(clients).toHaveBeenAvailableIn(zones, { phase: 'after' })

@@ -25,6 +25,8 @@ export interface Ring {
   answerMs: number
   /** The protocol's code of an error that answers each read or write of a row. */
   errorCode?: number
+  /** The replication factor of the keyspace `shop`, if there is one. */
+  shopCopies?: number
 }
 
 const UNAVAILABLE = 0x1000
@@ -102,14 +104,25 @@ function sessionWith(ring: Ring, pod: string): PodSession {
   return Object.assign(Object.create(PodSession.prototype), driver, { pod })
 }
 
-function ofSystem({ nodes }: Ring, node: CassandraNode, statement: string): Row[] | undefined {
+function ofSystem(
+  { nodes, shopCopies }: Ring,
+  node: CassandraNode,
+  statement: string,
+): Row[] | undefined {
   const rowOf = ({ ip, hostId, rack }: CassandraNode) => ({
     address: ip,
     host_id: hostId,
     rack,
     data_center: 'dc',
     release_version: '4.1.5',
+    partitioner: 'org.apache.cassandra.dht.Murmur3Partitioner',
+    peer: ip,
+    tokens: [String(BigInt(hostId.slice(-1)) * 2n ** 61n)],
   })
+  const replication = { class: 'SimpleStrategy', replication_factor: String(shopCopies) }
+  if (statement.includes('schema.keyspaces') && shopCopies)
+    return [{ keyspace_name: 'shop', replication }]
+  if (statement.includes('system_schema.')) return []
   if (/^(CREATE|ALTER) /.test(statement)) return []
   if (statement.includes('system.local')) return [rowOf(node)]
   if (statement.includes('system.peers')) return nodes.filter((one) => one !== node).map(rowOf)

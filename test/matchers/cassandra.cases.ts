@@ -43,6 +43,13 @@ const seesDown = (indexes: number[], change: Change) => async (bench: Bench) => 
   await bench.expect(ring.cassandra).toSeeDown(...pods)
 }
 
+const keepsKeyspaces = (change: Change) => async (bench: Bench) => {
+  const ring = await ringIn(bench, 'abc')
+  const pod = await ring.cassandra.pod(2)
+  change(ring)
+  await bench.expect(ring.cassandra).toKeepItsKeyspacesWithout(pod)
+}
+
 const keepsLogins =
   (change: Change, hasLogin = true) =>
   async (bench: Bench) =>
@@ -119,6 +126,17 @@ export const cases: Cases = {
     ['empty', /toSeeDown\(\)/, seesDown([], asItIs)],
     ['empty', /Only 0 of 0 other pods/, seesDown([0, 1, 2], down(0, 1, 2))],
     ['unknown', /Only 1 of 2 other pods/, seesDown([1], down(1, 2))],
+  ],
+  'CassandraExpectations.toKeepItsKeyspacesWithout': [
+    ['true', /shop with 3 copies/, keepsKeyspaces(ringWith({ shopCopies: 3 }))],
+    ['true', /keyspaces with 3 copies/, keepsKeyspaces(down(2))],
+    [
+      'false',
+      /Without db-2, 1\d.* of the keyspace shop with 1 copy/,
+      keepsKeyspaces(ringWith({ shopCopies: 1 })),
+    ],
+    ['false', /shop with 2 copies .* at QUORUM/, keepsKeyspaces(ringWith({ shopCopies: 2 }))],
+    ['empty', /nothing to look at/, keepsKeyspaces(({ nodes }) => nodes.pop())],
   ],
   'CassandraExpectations.toKeepItsLogins': [
     ['true', /The role app has 3 copies/, keepsLogins(asItIs)],

@@ -19,6 +19,8 @@ interface World {
   readonly healAt?: number
   readonly endAt?: number
   readonly endsByItself?: true
+  /** The fault's name, and what it touches. */
+  readonly hits?: readonly string[]
   /** For a check of clients that are running. */
   readonly startAt?: number
   /** The ids that each pod has. */
@@ -49,7 +51,9 @@ function clientsOf(bench: Bench, world: World = {}) {
     backNs: 200 * S,
     endsByItself: world.endsByItself,
   }
+  const [name = 'kill-process', ...touches] = world.hits ?? []
   const context = {
+    faultState: { caused: [{ name, active: { plan: { touches } } }] },
     control: { ...bench.control, info: { file: 'scenarios/db/a.scenario.ts' } },
     run: {
       timeline: bench.timeline,
@@ -74,6 +78,8 @@ function clientsOf(bench: Bench, world: World = {}) {
     // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- A whole one needs a cluster.
     context: context as unknown as ScenarioContext,
     records,
+    dataName: 'zonefall',
+    places: { agents: ZONES.map((zone) => ({ zone, node: `in-${zone}` })), healedBefore: [] },
     readsMayLag: false,
     clockUncertaintyNs: 0,
     startedAtMs: 0,
@@ -150,6 +156,16 @@ const of =
 const goOn = of((checks) => checks.toGoOnIn(ZONES, { operations: 25 }))
 const readsGoOn = of((checks) => checks.toGoOnIn(ZONES, { operations: 25, of: 'reads' }))
 const throughout = of((checks) => checks.toHaveBeenAvailableIn(ZONES))
+const spared = of((checks) => checks.toHaveBeenAvailable())
+const writesReturn = of((checks) =>
+  checks.toHaveBeenAvailable({ downUntilHeal: 'writes', maxOutageMs: 30_000 }),
+)
+const allReturn = of((checks) => checks.toHaveBeenAvailable({ downUntilHeal: true }))
+const failsOver = of((checks) => checks.toHaveBeenAvailable({ maxOutageMs: 100_000 }))
+const ownLimitDuring = of((checks) =>
+  checks.toHaveBeenAvailable({ phase: 'during', maxOutageMs: 60_000 }),
+)
+const downInA = between(20, 90, (_second, { zone }) => zone === 'a' && FAILED)
 const during = of((checks) => checks.toHaveBeenAvailableIn(ZONES, { phase: 'during' }))
 const recovering = of((checks) => checks.toHaveBeenAvailableIn(ZONES, { phase: 'recovering' }))
 const allServed = of((checks) =>
@@ -171,6 +187,31 @@ const onePrimary = of((checks) => checks.toHaveHadOnePrimary())
 const onReplicas = of((checks) => checks.toBeOnEveryReplica())
 
 export const cases: Cases = {
+  'ClientsExpectations.toHaveBeenAvailable': [
+    spared('true', /The clients were in a and b\./),
+    spared('true', /The clients were in b\./, {
+      trouble: downInA,
+      hits: ['terminate-instance', 'node/in-a'],
+    }),
+    spared('false', /in a .* the default of maxGapMs\./, {
+      trouble: downInA,
+      hits: ['terminate-instance', 'node/other'],
+    }),
+    spared('false', /in a /, { trouble: downInA, hits: ['drain-zone', 'zone/a'] }),
+    spared('empty', /clients of every zone/, { hits: ['two-zone-outage', 'zone/a', 'zone/b'] }),
+    ownLimitDuring('false', /comes from the default of maxGapMs\./, {
+      trouble: between(30, 50, writes),
+    }),
+    failsOver('empty', /set downUntilHeal/, { trouble: between(20, 100, writes) }),
+    writesReturn('true', /writes had a downtime of 10 s/, { trouble: between(20, 100, writes) }),
+    writesReturn('false', /writes had a downtime of 40 s.* the option maxOutageMs\./, {
+      trouble: between(20, 130, writes),
+    }),
+    writesReturn('false', /reads had a downtime/, { trouble: between(20, 100) }),
+    allReturn('true', /reads had a downtime of 10 s/, { trouble: between(20, 100) }),
+    allReturn('empty', /not been steady/, { trouble: between(20, 210) }),
+    allReturn('empty', /./, { endAt: 80 }),
+  ],
   'ClientsExpectations.toGoOnIn': [
     goOn('true', /25 or more answers each/, { startAt: 21 }),
     goOn('true', /25 or more answers each/, { startAt: 21, trouble: between(20, 50) }),

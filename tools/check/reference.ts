@@ -56,6 +56,14 @@ export function referencePages(root: string): Record<'fixtures' | 'checks' | 'se
         GENERATED,
         "This page lists what a scenario's body can ask for, and what those calls return. Await every call.\n[Write a scenario](../scenarios/writing.md) has examples, and [Checks](checks.md) lists what `expect()` offers for these objects.",
         ...reference.sectionsFrom(fixtures),
+        '## Hooks',
+        "Import them from `'zonefall'`. Each gets the same fixtures as a body.",
+        ['beforeAll', 'beforeEach', 'afterEach', 'afterAll']
+          .map(
+            (name) =>
+              `- \`${name}(body)\`: ${commentOf(checker, exportOf('fixtures/scenario.ts', name))}`,
+          )
+          .join('\n'),
       ]),
       checks: pageOf([
         '# Checks',
@@ -169,17 +177,22 @@ class Reference {
 
   #parameterOf(parameter: TypeSymbol): string {
     const fields = this.#optionsOf(parameter)
-    if (fields.length > 0) return `{ ${fields.map(fieldOf).join(', ')} }`
+    const type = this.#checker.getTypeOfSymbol(parameter)
+    const shape = `{ ${fields.map(fieldOf).join(', ')} }`
+    if (fields.length > 0) return type && this.#checker.isArrayLikeType(type) ? `[${shape}]` : shape
     const isRest = parameter.declarations[0]?.resolve()?.getText().startsWith('...')
     return `${isRest ? '...' : ''}${parameter.name}`
   }
 
   #optionsOf(parameter: TypeSymbol): readonly TypeSymbol[] {
-    const type = this.#checker.getTypeOfSymbol(parameter)
-    const isOptions = /^(options|limit|params|__\d)$/.test(parameter.name)
-    if (!isOptions || !type) return []
-    const options = this.#checker.getPropertiesOfType(this.#inner(type) ?? type)
-    return options.filter((option) => !this.#isHidden(option))
+    const type = this.#inner(this.#checker.getTypeOfSymbol(parameter))
+    if (!type) return []
+    const all = this.#checker.getPropertiesOfType(type).filter((one) => !this.#isHidden(one))
+    if (/^(options|limit|params|__\d)$/.test(parameter.name)) return all
+    // Any other argument shows its fields if it is plain data that an author writes out.
+    const isText = (one: TypeSymbol): boolean =>
+      /: string$/.test(one.declarations[0]?.resolve()?.getText() ?? '')
+    return all.length > 1 && all.every(isText) ? all : []
   }
 
   #noteChecks(type: Type, path: string): void {

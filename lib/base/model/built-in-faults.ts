@@ -26,6 +26,8 @@ export interface FaultDeclaration {
    * - `other`: it hits only single pods, volumes or objects, or keeps new pods and nodes away.
    */
   readonly breaks: 'zone' | 'sick-zone' | 'nodes' | 'other'
+  /** Set if zonefall's clients on its nodes go on as before. */
+  readonly sparesClients?: true
   /** Set if the nodes lose what they have not written to their disks. */
   readonly cutsPower?: true
   /** What it leaves its subjects like. In reports, it completes "with … " and "after … was …". */
@@ -65,6 +67,7 @@ const DECLARATIONS = {
     },
     targets: TARGETS,
     breaks: 'nodes',
+    sparesClients: true,
     state: 'drained',
   },
   'delete-pod': {
@@ -215,6 +218,7 @@ const DECLARATIONS = {
     options: {},
     targets: TARGETS,
     breaks: 'sick-zone',
+    sparesClients: true,
     state: 'without working volumes',
   },
   'zone-delay': {

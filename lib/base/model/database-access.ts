@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import { applicationRequestsSchema, secretHeadersSchema } from './application.ts'
 import { consistencySchema, replicationSchema } from './cassandra-settings.ts'
+import { statementsSchema } from './statements.ts'
 
 /** The account that the harness and its clients use in the database. */
 const credentials = z.object({
@@ -52,6 +53,8 @@ export const databaseAccessSchema = z.object({
   consistency: consistencySchema.exactOptional(),
   /** Cassandra: the replication of keyspaces that the manifests don't create. */
   replication: replicationSchema.exactOptional(),
+  /** Your own CQL or SQL as the clients' load. The run must deploy the database. */
+  statements: statementsSchema.exactOptional(),
   application: application.exactOptional(),
   /** Only in the access of an application's clients. */
   headers: secretHeadersSchema.exactOptional(),

@@ -2,8 +2,18 @@ import type { DatabaseDefinition } from './database-definition.ts'
 import type { DriverOptions } from './driver.ts'
 import type { Capability } from './target.ts'
 
-export const CLIENT_SETTINGS = ['writesTo', 'readsFrom', 'consistency', 'replication'] as const
+export const CLIENT_SETTINGS = [
+  'writesTo',
+  'readsFrom',
+  'consistency',
+  'replication',
+  'statements',
+] as const
 type ClientSetting = (typeof CLIENT_SETTINGS)[number]
+
+export function clientSettingsOf({ clientSettings }: DatabaseFacts): readonly ClientSetting[] {
+  return clientSettings ?? ['writesTo', 'readsFrom']
+}
 
 /** A database's definition, with what only zonefall's own databases can say. */
 export interface DatabaseFacts<

@@ -160,7 +160,7 @@ export type DatabaseCommand =
 /** A connection for a scenario's own requests. It has `query` or `command`, and sends each once. */
 export interface QuerySession {
   /** `peer`: it takes writes, and so may others. `replica`: writes belong elsewhere. */
-  role(): Promise<'primary' | 'peer' | 'replica'>
+  role(): Promise<'primary' | 'peer' | 'replica' | 'read-only primary'>
   /** Returns all rows. The parameters must reach the server apart from the statement. */
   query?(statement: string, parameters: readonly unknown[]): Promise<readonly object[]>
   command?(command: DatabaseCommand): Promise<unknown>
@@ -215,4 +215,9 @@ export const LOSS_ID = '[a-z][a-z0-9-]*'
  */
 export class UnsupportedError extends Error {
   override readonly name = 'UnsupportedError'
+}
+
+/** Adds the count to a query's rows so that they still equal a plain list. */
+export function withAffectedRows<Row>(rows: Row[], value: number | undefined): Row[] {
+  return Object.defineProperty(rows, 'affectedRows', { value })
 }

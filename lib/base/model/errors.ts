@@ -62,6 +62,10 @@ export class InconclusiveError extends ZonefallError {
 }
 /** A scenario has reached its time limit. */
 export class ScenarioTimeoutError extends InconclusiveError {}
+/** No server answered a scenario's own request during its fault. `resolves` and `rejects` judge that. */
+export class SilenceError extends InconclusiveError {
+  override readonly name = 'InconclusiveError'
+}
 /** A server answered a scenario's own statement or command with an error. */
 export class QueryError extends InconclusiveError {
   /** The server's code: `23505`, `ER_DUP_ENTRY`, `READONLY`. */

@@ -45,3 +45,6 @@ export const FAILED = 'scenario.failed'
 export function concerns({ file }: Pick<TimelineEvent, 'file'>, scenario: string): boolean {
   return file === undefined || scenario.startsWith(`${file}/`)
 }
+
+/** The event with the count of the clients' lost writes. It has no counts if those are not known. */
+export const LOSS_COUNTED = 'clients.loss'

@@ -28,11 +28,11 @@ export const cassandra: Database = {
     madeEqualBy: 'hints, or the read repair of the clients’ own reads',
     hint: 'Were hints kept for as long as the replica was away (max_hint_window)?',
     copies: REPLICATION_FACTOR,
-    async reader(context, deployment, { pod, ip = '' }) {
+    async reader(context, deployment, { pod, ip = '' }, keyspace) {
       const session = await openSession(context, deployment, pod)
-      return (set) => readSetOnReplica(session, ip, set)
+      return (set) => readSetOnReplica(session, ip, set, keyspace)
     },
-    repair: (from) => repairKeyspace(from, LOAD_KEYSPACE),
+    repair: (from, keyspace = LOAD_KEYSPACE) => repairKeyspace(from, keyspace),
   },
 }
 

@@ -1,19 +1,37 @@
+import { hash } from 'node:crypto'
 import { dataNameOf } from '../../base/model/data-name.ts'
-import { InconclusiveError } from '../../base/model/errors.ts'
+import { InconclusiveError, PreflightError } from '../../base/model/errors.ts'
 import type { ScenarioContext } from '../../runner/scenario/context.ts'
 import { setupOf } from '../../runner/scenario/deployment/read-setup.ts'
-import type { TestedDatabase } from '../../runner/scenario/zone-test/tested-database.ts'
+import type {
+  ClientChoices,
+  PreparedClients,
+  TestedDatabase,
+} from '../../runner/scenario/zone-test/tested-database.ts'
 import { contactPoint } from './contact-point.ts'
 import { cqlString } from './driver/cql-text.ts'
 import { cassandraAccess } from './driver/access.ts'
 import { clientDatacenters, readsSeeWrites } from './keyspaces/client-routing.ts'
 import { confirmOutage } from './keyspaces/confirm-outage.ts'
-import { type JudgedKeyspaces, judgeKeyspaces } from './keyspaces/judge-keyspaces.ts'
+import {
+  AUTH_KEYSPACE,
+  describeGroup,
+  type JudgedKeyspaces,
+  judgeKeyspaces,
+} from './keyspaces/judge-keyspaces.ts'
 import { keyspaceRisks } from './keyspaces/keyspace-risks.ts'
-import { findTable, readKeyspaces, readTokenRing, readVersion } from './keyspaces/read-keyspaces.ts'
+import {
+  findTable,
+  readKeyspaces,
+  readPeers,
+  readTokenRing,
+  readVersion,
+} from './keyspaces/read-keyspaces.ts'
 import { replicationCql } from './keyspaces/replication.ts'
 import { loginLevel } from './quorum-forecast.ts'
 import { anySession, sessionWith } from './sessions.ts'
+import { LOAD_KEYSPACE } from './driver/load-schema.ts'
+import { datacentersOf } from './keyspaces/token-ring.ts'
 
 /** Cassandra's default, as all versions spell it. */
 const SPECULATIVE_RETRY = '99PERCENTILE'
@@ -34,27 +52,7 @@ export const cassandraZoneTest: TestedDatabase = {
     return { risks, conditions: [...conditions, RESOLVED_ONCE], assumes, doubts }
   },
 
-  async prepareClients(context) {
-    const { ring, weakest } = await keyspacesOf(context)
-    const { name, host, port } = await contactPoint(context)
-    const session = await anySession(context)
-    const table = await findTable(session, weakest.names)
-    const options = `speculative_retry = ${cqlString(table?.speculativeRetry ?? SPECULATIVE_RETRY)}`
-    const schema = { replication: replicationCql(weakest.replication), tableOptions: options }
-    const { datacenterByZone = {}, ...only } = clientDatacenters(ring, weakest)
-    const byZone = Object.entries(datacenterByZone).map(
-      ([zone, datacenter]) => [zone, { datacenter }] as const,
-    )
-    return {
-      access: {
-        ...cassandraAccess(host, port, { ...only, consistency: weakest.level, schema }),
-        dataName: dataNameOf(context.run.id),
-        optionsByZone: Object.fromEntries(byZone),
-      },
-      latestShare: readsSeeWrites(weakest) ? 0 : LATEST_SHARE,
-      addresses: { writes: name, reads: name },
-    }
-  },
+  prepareClients,
 
   async unavailableData(context, zone) {
     const { ring, groups } = await keyspacesOf(context)
@@ -63,6 +61,66 @@ export const cassandraZoneTest: TestedDatabase = {
     )
     return causes.filter((cause) => cause !== undefined)
   },
+}
+
+/** What the fixture `cassandra` adds. */
+export interface ClientsDefaults {
+  /** The fixture's own keyspace, which says nothing about the team's. */
+  readonly ignored: string
+  /** As CQL. It counts if the team has neither a keyspace nor a setting, and only one datacenter. */
+  readonly replication: string
+  readonly tableOptions: string
+}
+
+/** The clients' keyspace is like the weakest one of the team, unless a scenario names a replication. */
+export async function prepareClients(
+  context: ScenarioContext,
+  choices?: ClientChoices,
+  defaults?: ClientsDefaults,
+): Promise<PreparedClients> {
+  const deployment = await context.deployment()
+  const { statements, replication: given } = { ...deployment.access, ...choices }
+  if (statements && choices?.replication)
+    throw new PreflightError(
+      'Your statements use your own keyspace, so the option replication has no effect.',
+    )
+  const { ring, weakest, groups, doubts } = await (choices
+    ? readAndJudge(context, choices, defaults?.ignored)
+    : keyspacesOf(context))
+  const { name, host, port } = await contactPoint(context)
+  const table = await findTable(await anySession(context), weakest.names)
+  const isDefault =
+    defaults && !given && weakest.names.length === 0 && datacentersOf(ring).size === 1
+  const schema = {
+    replication: isDefault ? defaults.replication : replicationCql(weakest.replication),
+    tableOptions:
+      defaults?.tableOptions ??
+      `speculative_retry = ${cqlString(table?.speculativeRetry ?? SPECULATIVE_RETRY)}`,
+  }
+  // A keyspace keeps its first replication, so scenarios that share a ring need one for each.
+  const suffix = choices && deployment.owned ? hash('sha1', JSON.stringify(schema)).slice(0, 6) : ''
+  const { datacenterByZone = {}, ...only } = clientDatacenters(ring, weakest)
+  const byZone = Object.entries(datacenterByZone).map(
+    ([zone, datacenter]) => [zone, { datacenter }] as const,
+  )
+  const used = statements ? groups.filter(({ names }) => !names.includes(AUTH_KEYSPACE)) : [weakest]
+  const like =
+    weakest.names.length > 0
+      ? `like ${describeGroup(weakest)}`
+      : `with the replication ${schema.replication}`
+  return {
+    access: {
+      ...cassandraAccess(host, port, { ...only, consistency: weakest.level, schema }),
+      dataName: isDefault ? LOAD_KEYSPACE : dataNameOf(context.run.id) + suffix,
+      optionsByZone: Object.fromEntries(byZone),
+    },
+    needsSetUp: true,
+    latestShare: used.every(readsSeeWrites) ? 0 : LATEST_SHARE,
+    addresses: { writes: name, reads: name },
+    usage: [`, at ${weakest.level}${statements ? '' : `, in a keyspace ${like}`}.`, ...doubts].join(
+      ' ',
+    ),
+  }
 }
 
 declare module '../../runner/scenario/faults/fault-state.ts' {
@@ -78,20 +136,33 @@ function keyspacesOf(context: ScenarioContext): Promise<JudgedKeyspaces> {
   return context.faultState.keyspaces
 }
 
-async function readAndJudge(context: ScenarioContext): Promise<JudgedKeyspaces> {
+export async function readAndJudge(
+  context: ScenarioContext,
+  choices?: ClientChoices,
+  ignored?: string,
+): Promise<JudgedKeyspaces> {
   const deployment = await context.deployment()
-  const members = (await deployment.placements()).map(async ({ pod, zone }) => {
-    if (zone === undefined) throw new InconclusiveError(`The zone of pod ${pod} is not known.`)
-    return { zone, session: await sessionWith(context, pod) }
-  })
-  const ring = await readTokenRing(await Promise.all(members))
   const session = await anySession(context)
+  const placements = await deployment.placements()
+  // A scenario may start its clients while some nodes can't answer.
+  const isBroken = context.faultState.caused.some((one) => one.needsHeal && !one.isHealing)
+  const asksOne = choices && (isBroken || placements.some(({ ready }) => !ready))
+  const members = placements
+    .filter(({ pod }) => !asksOne || pod === session.pod)
+    .map(async ({ pod, zone }) => {
+      if (zone === undefined) throw new InconclusiveError(`The zone of pod ${pod} is not known.`)
+      return { zone, session: await sessionWith(context, pod) }
+    })
+  const { nodes, size } = await readTokenRing(await Promise.all(members))
+  const ring = { nodes: [...nodes, ...(asksOne ? await readPeers(session, placements) : [])], size }
+  const keyspaces = choices?.replication ? [] : [...(await readKeyspaces(session))]
   const { credentials } = await deployment.login()
   return judgeKeyspaces({
     ...deployment.access,
+    ...choices,
     setup: setupOf(context.state.file),
     ring,
-    keyspaces: await readKeyspaces(session),
+    keyspaces: new Map(keyspaces.filter(([name]) => name !== ignored)),
     loginLevel: credentials && loginLevel(credentials.username, await readVersion(session)),
   })
 }

@@ -18,8 +18,10 @@ import {
   routeOf,
   type ServerLookup,
 } from './route.ts'
+import type { ClientChoices } from '../../runner/scenario/zone-test/tested-database.ts'
 
 export interface RouteOptions extends ServerLookup {
+  readonly choices?: ClientChoices | undefined
   /** The pods that take writes. */
   readonly writers: readonly string[]
   /** Picks and describes the entrances of the namespace that clients can use. Default: `ownEntrances`. */
@@ -42,7 +44,10 @@ export async function readRoute(context: ScenarioContext, options: RouteOptions)
   const { cluster } = context.run
   const deployment = await context.deployment()
   const layout = await readLayout(context, deployment)
-  const choice = (deployment.memory.route ??= await choose(cluster, deployment, layout, options))
+  // A scenario's own addresses hold only for these clients.
+  const memory: typeof deployment.memory =
+    (options.choices?.writesTo ?? options.choices?.readsFrom) ? {} : deployment.memory
+  const choice = (memory.route ??= await choose(cluster, deployment, layout, options))
   return routeOf(layout, options, choice, await awaitProxies(cluster, layout, proxiesOf(choice)))
 }
 
@@ -50,7 +55,7 @@ async function choose(
   cluster: Cluster,
   { found, access }: Deployment,
   layout: Layout,
-  { writers, usable = (all) => ownEntrances(layout, all), ...lookup }: RouteOptions,
+  { writers, choices, usable = (all) => ownEntrances(layout, all), ...lookup }: RouteOptions,
 ): Promise<Choice> {
   const { namespace, port } = layout
   const [{ items }, { items: pods }] = await Promise.all([
@@ -62,7 +67,18 @@ async function choose(
   const slices = await readSlices(cluster, layout, services)
   const servers = layout.servers.map((pod) => nameOf(pod))
   const all = await usable(entrancesOf({ services, slices, pods, servers, port }))
-  return chooseServices(layout, lookup, { all, writers }, access)
+  // A scenario may also name one pod of a headless Service: `mysql-0.mysql`.
+  const ofPods = [choices?.writesTo, choices?.readsFrom].flatMap((name = '') =>
+    all
+      .filter(({ service }) => name.endsWith(`.${service}`))
+      .map((one) => ({ ...one, service: name, name })),
+  )
+  return chooseServices(
+    layout,
+    lookup,
+    { all: [...all, ...ofPods], writers },
+    { ...access, ...choices },
+  )
 }
 
 /** Only Services without a selector need them, so the right to list them is optional. */

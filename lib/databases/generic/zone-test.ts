@@ -2,7 +2,10 @@ import type { DatabaseFacts } from '../../base/model/database-facts.ts'
 import { InconclusiveError } from '../../base/model/errors.ts'
 import { causeSchema } from '../../base/model/risk.ts'
 import type { ScenarioContext } from '../../runner/scenario/context.ts'
-import type { TestedDatabase } from '../../runner/scenario/zone-test/tested-database.ts'
+import type {
+  ClientChoices,
+  TestedDatabase,
+} from '../../runner/scenario/zone-test/tested-database.ts'
 import { pollOrLast } from '../../base/std/poll.ts'
 import { loadDriver } from '../../traffic/driver/load-driver.ts'
 import { healthOf, primariesOf, reviewView } from './judge-view.ts'
@@ -53,8 +56,10 @@ export function genericZoneTest(facts: DatabaseFacts): TestedDatabase {
       return (hasRoles ? primaries : view.servers.map(({ pod }) => pod)).slice(0, 1)
     },
 
-    async prepareClients(context) {
-      const { view, route } = await (inspection ??= inspect(context, facts))
+    async prepareClients(context, choices) {
+      const { view, route } = await (choices
+        ? inspect(context, facts, choices)
+        : (inspection ??= inspect(context, facts)))
       return {
         access: { ...route.access, system: facts.name, options: view.options },
         latestShare: route.latestShare,
@@ -90,7 +95,11 @@ export function genericZoneTest(facts: DatabaseFacts): TestedDatabase {
   }
 }
 
-async function inspect(context: ScenarioContext, facts: DatabaseFacts): Promise<Inspection> {
+async function inspect(
+  context: ScenarioContext,
+  facts: DatabaseFacts,
+  choices?: ClientChoices,
+): Promise<Inspection> {
   const deployment = await context.deployment()
   const view = await pollOrLast(
     { what: 'the status of every member', budget: 'peerDown', intervalMs: 1000 },
@@ -103,5 +112,5 @@ async function inspect(context: ScenarioContext, facts: DatabaseFacts): Promise<
   const writers = facts.singleWriter
     ? primariesOf(view)
     : view.servers.filter(({ isArbiter }) => isArbiter !== true).map(({ pod }) => pod)
-  return { view, route: await readRoute(context, { ...lookup, writers }) }
+  return { view, route: await readRoute(context, { ...lookup, writers, choices }) }
 }

@@ -2,7 +2,10 @@ import { dataNameOf } from '../../base/model/data-name.ts'
 import { InconclusiveError } from '../../base/model/errors.ts'
 import type { Answers } from '../../discovery/rules/findings.ts'
 import type { ScenarioContext } from '../../runner/scenario/context.ts'
-import type { TestedDatabase } from '../../runner/scenario/zone-test/tested-database.ts'
+import type {
+  ClientChoices,
+  TestedDatabase,
+} from '../../runner/scenario/zone-test/tested-database.ts'
 import { readRoute } from '../generic/read-route.ts'
 import type { Route } from '../generic/route.ts'
 import { askBriefly } from '../sql-zones/ask-briefly.ts'
@@ -55,8 +58,8 @@ export const mysqlZoneTest: TestedDatabase = {
     await promoteMember(context, views, { to, writesTo: route.addresses.writes })
   },
 
-  async prepareClients(context) {
-    const { topology, route } = await inspect(context)
+  async prepareClients(context, choices) {
+    const { topology, route } = await inspect(context, choices)
     const options = { isGalera: topology === 'galera' }
     const { access, latestShare, addresses } = route
     const dataName = await schemaOf(context)
@@ -126,7 +129,7 @@ interface Inspection {
   readonly route: Route
 }
 
-async function inspect(context: ScenarioContext): Promise<Inspection> {
+async function inspect(context: ScenarioContext, choices?: ClientChoices): Promise<Inspection> {
   const deployment = await context.deployment()
   const views = await readServers(context, deployment)
   const writers = writersOf(views).map(({ pod }) => pod)
@@ -142,6 +145,7 @@ async function inspect(context: ScenarioContext): Promise<Inspection> {
   const writesTo = topology === 'replicas' && subdomain ? `${hostname}.${subdomain}` : all
   const route = await readRoute(context, {
     writers,
+    choices,
     fallbackHost: writesTo,
     // Routers have ports of their own. `routeDoubts` notices one that leads to another database.
     usable: (entrances) => entrances,

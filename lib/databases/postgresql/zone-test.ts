@@ -1,7 +1,10 @@
 import { InconclusiveError } from '../../base/model/errors.ts'
 import type { ScenarioContext } from '../../runner/scenario/context.ts'
 import { operatorObjectOf } from '../../runner/scenario/deployment/operator-object.ts'
-import type { TestedDatabase } from '../../runner/scenario/zone-test/tested-database.ts'
+import type {
+  ClientChoices,
+  TestedDatabase,
+} from '../../runner/scenario/zone-test/tested-database.ts'
 import { pollOrLast } from '../../base/std/poll.ts'
 import { readRoute } from '../generic/read-route.ts'
 import type { Route } from '../generic/route.ts'
@@ -58,9 +61,9 @@ export const postgresqlZoneTest: TestedDatabase = {
     await promoteStandby(context, { from: primary.pod, to, writesTo: route.addresses.writes })
   },
 
-  async prepareClients(context) {
+  async prepareClients(context, choices) {
     const deployment = await context.deployment()
-    const { primary, route } = await inspect(context)
+    const { primary, route } = await inspect(context, choices)
     if (!deployment.owned)
       await refusePublished(await connectionWith(context, deployment, primary.pod))
     const { access, latestShare, addresses } = route
@@ -100,6 +103,7 @@ export const postgresqlZoneTest: TestedDatabase = {
 
 async function inspect(
   context: ScenarioContext,
+  choices?: ClientChoices,
 ): Promise<{ primary: Placed; servers: Placed[]; route: Route }> {
   const deployment = await context.deployment()
   const roles = await readRoles(context, deployment)
@@ -108,6 +112,7 @@ async function inspect(
   if (!primary) throw new InconclusiveError('There is not exactly one primary.')
   const route = await readRoute(context, {
     writers: [primary.pod],
+    choices,
     fallbackHost: deployment.workload.sets[0].governingService,
     usable: (entrances) => Promise.all(entrances.map((one) => withPoolerPurpose(context, one))),
   })

@@ -1,4 +1,4 @@
-import type { PodConnection } from './pod-connection.ts'
+import { BANK_ACCOUNTS, OPENING_BALANCE } from '../../traffic/workloads/bank.ts'
 
 /**
  * The clients' schema in a database that the run has deployed. MySQL calls a schema a database.
@@ -41,29 +41,14 @@ export function dropSchema(schema: string): string[] {
  */
 export const LATEST_SHARE = 0.5
 
-/** Makes the tables of the workloads, and opens the accounts of these banks. @throws SqlError */
-export async function makeTables(
-  primary: PodConnection,
-  banks: readonly string[],
-  { accounts, opening }: { readonly accounts: readonly string[]; readonly opening: number },
-): Promise<void> {
-  for (const statement of loadSchema(LOAD_SCHEMA_NAME)) await primary.query(statement)
-  for (const bank of banks) {
-    const { statement, parameters } = openBank(bank, accounts, opening)
-    await primary.query(statement, parameters)
-  }
-}
-
-/** The statement that opens the accounts of a bank, with the same balance in each. */
-function openBank(
-  bank: string,
-  accounts: readonly string[],
-  opening: number,
-): { readonly statement: string; readonly parameters: readonly (string | number)[] } {
-  return {
-    statement:
-      `INSERT INTO ${LOAD_SCHEMA_NAME}.accounts (bank, account, opening, balance) VALUES ` +
-      accounts.map(() => '(?, ?, ?, ?)').join(', '),
-    parameters: accounts.flatMap((account) => [bank, account, opening, opening]),
-  }
+/** The statement that opens the accounts of these banks, and its parameters. */
+export function openBanks(schema: string, banks: readonly string[]): [string, (string | number)[]] {
+  const rows = banks.flatMap((bank) =>
+    BANK_ACCOUNTS.map((account) => [bank, account, OPENING_BALANCE, OPENING_BALANCE]),
+  )
+  const marks = rows.map(() => '(?, ?, ?, ?)').join(', ')
+  return [
+    `INSERT INTO ${schema}.accounts (bank, account, opening, balance) VALUES ${marks}`,
+    rows.flat(),
+  ]
 }

@@ -1,9 +1,12 @@
 import { setsByRun } from '../../traffic/driver/client/sets-by-run.ts'
 import type { Connection, ConnectOptions } from '../../base/model/driver.ts'
 import type { OperationAnswer } from '../../base/model/operation.ts'
-import { dropSchema, loadSchema } from './load-schema.ts'
+import { dropSchema, loadSchema, openBanks } from './load-schema.ts'
 import { onPrimaryBehindProxy } from './proxied-attempt.ts'
 import { type Attempt, type OperationConnection, send } from './sql-operations.ts'
+import { textsAt } from '../../base/std/fields.ts'
+import { OwnStatements } from '../../traffic/driver/client/own-statements.ts'
+import { sendOwn } from './own-sql.ts'
 
 export { OPERATION_DEADLINE_MS } from '../../traffic/driver/client/access.ts'
 
@@ -13,6 +16,8 @@ export interface SqlDialect {
   readonly identity: string
   /** Writes a register: its name, value and time. The newest time wins. */
   readonly upsert: (schema: string) => string
+  /** Whether the server has answered with this error. */
+  readonly isRejection: (error: unknown) => boolean
 }
 
 const FIND_SCHEMA = 'SELECT schema_name FROM information_schema.schemata WHERE schema_name = ?'
@@ -20,20 +25,29 @@ const FIND_SCHEMA = 'SELECT schema_name FROM information_schema.schemata WHERE s
 /** A driver's connection for any server that speaks SQL. */
 export function sqlConnection(
   connection: OperationConnection,
-  { dataName: schema, role, isProxied }: ConnectOptions,
-  { identity, upsert }: SqlDialect,
+  { dataName: schema, role, isProxied, options }: ConnectOptions,
+  { identity, upsert, isRejection }: SqlDialect,
 ): Connection {
+  const own = OwnStatements.of(options)
+  const isWrapped = isProxied && role === 'write'
+  const onServer = (
+    attempt: Attempt,
+    work: () => Promise<OperationAnswer>,
+  ): Promise<OperationAnswer> =>
+    isWrapped ? onPrimaryBehindProxy(attempt, identity, work) : work()
   const run: Connection['run'] = async (operation, mayHappen) => {
     const attempt = { connection, mayHappen, schema }
-    const work = (): Promise<OperationAnswer> => send(attempt, operation, upsert(schema))
-    const answer = await (isProxied && role === 'write'
-      ? onPrimaryBehindProxy(attempt, identity, work)
-      : work())
+    const answer = await onServer(
+      attempt,
+      () =>
+        own?.run(operation, (values) => sendOwn(attempt, own.given, values, isWrapped)) ??
+        send(attempt, operation, upsert(schema)),
+    )
     const { warning } = connection
     return warning === undefined ? answer : { ...answer, warning }
   }
-  const hasSchema = (): Promise<boolean> =>
-    primaryHasSchema({ connection, schema, mayHappen: () => undefined }, identity)
+  const aside = { connection, schema, mayHappen: () => undefined }
+  const hasSchema = (): Promise<boolean> => primaryHasSchema(aside, identity)
   return {
     server: connection.server,
     get isClosed() {
@@ -44,6 +58,12 @@ export function sqlConnection(
     async setUp() {
       const statements = loadSchema(schema).slice((await hasSchema()) ? 1 : 0)
       for (const statement of statements) await connection.query(statement, [])
+      const banks = textsAt(options, 'banks')
+      if (banks.length > 0) await connection.query(...openBanks(schema, banks))
+      await own?.probe(
+        (values) => onServer(aside, () => sendOwn(aside, own.given, values, isWrapped)),
+        isRejection,
+      )
     },
     // An account that could not make the schema may not drop it either.
     async tearDown() {

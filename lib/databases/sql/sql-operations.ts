@@ -12,6 +12,11 @@ export interface OperationConnection {
     statement: string,
     parameters: readonly (string | number)[],
   ): Promise<readonly Readonly<Record<string, unknown>>[]>
+  /** Runs a team's statement with bound parameters. Each row is a list. */
+  execute(
+    statement: string,
+    values: { key: string; id?: string },
+  ): Promise<{ rows: readonly (readonly unknown[])[]; changed: number | null }>
   /** The server's warning about the last statement. */
   readonly warning?: string | undefined
   /** Ends the connection at once. */

@@ -6,6 +6,7 @@ import { consistencySchema, replicationSchema } from '../../base/model/cassandra
 import { DEFAULT_RULES, type SafetyRules } from '../../base/model/safety-rules.ts'
 import { applicationRequests, checkApplication, headerName } from './application.ts'
 import { definitionsSchema, setupName } from './definitions.ts'
+import { statementsSchema } from '../../base/model/statements.ts'
 
 /** A name that Kubernetes accepts for objects. */
 const objectName = z
@@ -119,6 +120,8 @@ const database = z.strictObject({
   consistency: consistencySchema.meta({ default: 'QUORUM' }).exactOptional(),
   /** Cassandra: the replication factor of keyspaces that the manifests don't create, as in CQL. */
   replication: replicationSchema.exactOptional(),
+  /** Your own CQL or SQL as the clients' load. The run must deploy the database. */
+  statements: statementsSchema.exactOptional(),
   /** The service that uses the database. Clients call it too, and it must survive as well. */
   application: application.exactOptional(),
 })

@@ -118,6 +118,14 @@ export async function discover(asked: string, flags: TargetOptions): Promise<Dis
   const { settings = {} } = flags
   const { setup, text } = resolveExisting(asked, settings)
   const own = settings.databases?.[setup] ?? {}
+  if (own.statements) {
+    throw new PreflightError(
+      `databases.${setup}.statements would write to the tables of a database that already runs.`,
+      {
+        hint: 'Remove this setting, or let the run deploy the database from its manifests.',
+      },
+    )
+  }
   const hints = { setup, database: own.database, given: accessOf(settings)[setup] }
   const cluster = await connect(flags)
   const server = cluster.kubeconfig.getCurrentCluster()?.server ?? '?'

@@ -11,7 +11,11 @@ import {
 } from '../../discovery/recognition/known-databases.ts'
 import { productOf } from '../../discovery/recognition/products.ts'
 import { recognize } from '../../discovery/recognition/recognize.ts'
-import { CLIENT_SETTINGS, type DatabaseFacts } from '../../base/model/database-facts.ts'
+import {
+  CLIENT_SETTINGS,
+  clientSettingsOf,
+  type DatabaseFacts,
+} from '../../base/model/database-facts.ts'
 import { PreflightError } from '../../base/model/errors.ts'
 import { nearest } from '../../base/std/nearest.ts'
 import { cacheManifests, readInventory } from './manifests.ts'
@@ -159,8 +163,7 @@ export function refuseForeignSettings(
   facts: DatabaseFacts,
 ): void {
   driverOptions(facts, name, settings.options)
-  const { clientSettings = ['writesTo', 'readsFrom'] } = facts
-  const foreign = CLIENT_SETTINGS.filter((one) => !clientSettings.includes(one))
+  const foreign = CLIENT_SETTINGS.filter((one) => !clientSettingsOf(facts).includes(one))
   const key =
     (settings.database ?? facts.name) === facts.name
       ? foreign.find((one) => one in settings)

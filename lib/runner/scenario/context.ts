@@ -83,6 +83,7 @@ export class ScenarioContext implements DatabaseContext, AsyncDisposable {
   healedAtMs: number | undefined
   hasCausedFault = false
   readonly faultState: FaultState = {
+    caused: [],
     harmWatch: undefined,
     takenZones: [],
     sharedChanges: [],

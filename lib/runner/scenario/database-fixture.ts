@@ -10,7 +10,7 @@ import { otherPods, type PodAccess } from './pods/pod-access.ts'
 import { type PodHandle, podHandles, podNamed } from './pods/pod-handle.ts'
 import type { QueryOptions } from './queries/choose-server.ts'
 import { connect, inSession } from './queries/connect.ts'
-import type { Row, Session } from './queries/session.ts'
+import type { Row, Rows, Session } from './queries/session.ts'
 import { makePodsInParallel, remake } from './deployment/remake.ts'
 import { scaleDeployment, type ScaleOptions } from './deployment/scale.ts'
 import { type Backup, backUp, restoreVolume } from './volumes/backup.ts'
@@ -86,7 +86,7 @@ export abstract class DatabaseFixture {
     statement: string,
     parameters: readonly unknown[] = [],
     options: QueryOptions = {},
-  ): Promise<Result[]> {
+  ): Promise<Rows<Result>> {
     return inSession(this.context, options, (one) => one.query<Result>(statement, parameters))
   }
 

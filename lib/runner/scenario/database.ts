@@ -53,7 +53,8 @@ export interface Replicas {
     context: DatabaseContext,
     deployment: Deployment,
     placement: Placement,
+    dataName?: string,
   ) => Promise<(set: string) => Promise<ReadonlySet<string> | undefined>>
   /** Makes all copies of the clients' rows equal, as an operator does after a loss. */
-  readonly repair?: (from: MemberPod) => Promise<void>
+  readonly repair?: (from: MemberPod, dataName?: string) => Promise<void>
 }

@@ -82,16 +82,23 @@ export class CheckCalls {
  * Tells when it is awaited, or a promise that is chained to it. `await`, `Promise.all` and their like
  * call the `then` of a subclass, and only they pass it the engine's own nameless functions.
  */
-class WatchedPromise<Value> extends Promise<Value> {
+export class WatchedPromise<Value> extends Promise<Value> {
   #onAwait: () => void = () => undefined
+  #counts: 'await' | 'any' = 'await'
 
   static override get [Symbol.species](): PromiseConstructor {
     return Promise
   }
 
-  static of<Value>(promise: Promise<Value>, onAwait: () => void): WatchedPromise<Value> {
+  /** @param counts with `any`, a plain `then` counts too */
+  static of<Value>(
+    promise: Promise<Value>,
+    onAwait: () => void,
+    counts: 'await' | 'any' = 'await',
+  ): WatchedPromise<Value> {
     const watched = new WatchedPromise<Value>((resolve) => resolve(promise))
     watched.#onAwait = onAwait
+    watched.#counts = counts
     return watched
   }
 
@@ -101,7 +108,8 @@ class WatchedPromise<Value> extends Promise<Value> {
     onRejected?: ((error: unknown) => Rejected | PromiseLike<Rejected>) | null,
   ): Promise<Fulfilled | Rejected> {
     const next = super.then(onFulfilled, onRejected)
-    if (!isEnginesOwn(onFulfilled)) return WatchedPromise.of(next, this.#onAwait)
+    if (this.#counts === 'await' && !isEnginesOwn(onFulfilled))
+      return WatchedPromise.of(next, this.#onAwait)
     this.#onAwait()
     return next
   }

@@ -19,7 +19,7 @@ import {
   interceptCalls,
   withCallbacks,
 } from './intercept-calls.ts'
-import { asCall, CheckCalls, isMatcherName } from './check-calls.ts'
+import { asCall, CheckCalls, isMatcherName, WatchedPromise } from './check-calls.ts'
 import { testingMethodOfCaller } from './array-callbacks.ts'
 import { ReadData } from './read-data.ts'
 import { blameScenario } from './details/scenario-error.ts'
@@ -40,6 +40,8 @@ export interface ScenarioClock {
   nowMs(): number
   /** When the scenario's latest fault was seen to take effect; 0 without one. */
   lastFaultMs(): number
+  /** The faults whose heal has not begun yet. */
+  openFaults?(): readonly { readonly isHealing: boolean }[]
 }
 
 /** Set in a scenario's own code, and unset within the fixtures, which await their work themselves. */
@@ -109,7 +111,9 @@ export function watchCalls(value: object): void {
 export interface RunningBody {
   readonly evidence: (item: Evidence) => void
   readonly checks: Pick<CheckCalls, 'begin' | 'use'>
-  readonly data: Pick<ReadData, 'lookedAtMs' | 'isRead' | 'addFromPod'>
+  readonly data: Pick<ReadData, 'lookedAtMs' | 'isRead' | 'answer'>
+  /** Assertions that have proven nothing so far, by their place. One that did prove something has none. */
+  readonly doubts: Map<string, Evidence | undefined>
   readonly clock: ScenarioClock
   /** Notes a call that has no effects and ends at once. It is stray if the body has returned. */
   note(name: string): void
@@ -127,10 +131,13 @@ class BodyCalls implements RunningBody {
   readonly unhandled = new Map<Promise<unknown>, unknown>()
   readonly checks = new CheckCalls()
   readonly data = new ReadData()
+  readonly doubts = new Map<string, Evidence | undefined>()
   readonly clock: ScenarioClock
   /** Each call's site, with its name as the message, by a promise that is fulfilled when the call has ended in any way. */
   readonly #running = new Map<Promise<unknown>, Error>()
   readonly #callOfError = new Map<unknown, string>()
+  /** An error that only passes through a fixture keeps its origin. */
+  readonly #fromCallbacks = new Set<unknown>()
   /** The errors of the calls that ended after the body. */
   readonly #lateErrors: unknown[] = []
   readonly evidence: (item: Evidence) => void
@@ -181,6 +188,7 @@ class BodyCalls implements RunningBody {
       const failures = errors.filter((error) => error instanceof CheckFailedError)
       throwAll([...new Set([...thrown, ...failures])])
     }
+    for (const doubt of this.doubts.values()) if (doubt) this.evidence(doubt)
     const { unawaited, withoutResult } = this.checks
     if (unawaited !== undefined) this.#stray ??= `nobody awaited ${unawaited}`
     if (this.#stray === undefined) {
@@ -198,7 +206,6 @@ class BodyCalls implements RunningBody {
   }
 
   follow<Result>(name: string, work: () => Promise<Result>): Promise<Result> {
-    this.data.addOwnWait(this.clock.nowMs())
     // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- `make` passes the result on.
     return this.make(name, () => current.run(this, work), [], true) as Promise<Result>
   }
@@ -227,21 +234,25 @@ class BodyCalls implements RunningBody {
     this.#lastSite = site
     const ended = result
       .catch((error: unknown) => {
-        this.#callOfError.set(withOrigin(error, site), name)
+        if (!this.#fromCallbacks.has(error)) this.#callOfError.set(withOrigin(error, site), name)
         if (this.#phase !== 'body' && this.#counts(error)) this.#lateErrors.push(error)
       })
       .finally(() => {
         isRunning = false
         this.#running.delete(ended)
-        void this.#noteOwnWait()
       })
     this.#running.set(ended, site)
     // The scenario gets a promise of its own, so that Node sees whether the scenario handles it.
     if (isCheck) return this.checks.follow(name, result)
-    return result.then((value: unknown) => {
-      this.data.add(value, this.clock.nowMs())
+    const open = this.clock.openFaults?.() ?? []
+    const hasHealed = (): boolean => open.some(({ isHealing }) => isHealing)
+    // Whoever awaits it only after the heal knows when the answer came.
+    let isAwaitedEarly = false
+    const noted = result.then((value: unknown) => {
+      this.data.add(value, this.clock.nowMs(), { site, isLate: isAwaitedEarly && hasHealed() })
       return value
     })
+    return WatchedPromise.of(noted, () => (isAwaitedEarly ||= !hasHealed()), 'any')
   }
 
   addUnhandled(promise: Promise<unknown>, error: unknown): void {
@@ -268,18 +279,13 @@ class BodyCalls implements RunningBody {
     return [...new Set([...this.unhandled.values(), ...this.#lateErrors])]
   }
 
-  /** If the event loop turns while no call is running, the scenario waits for something of its own. */
-  async #noteOwnWait(): Promise<void> {
-    await setImmediate()
-    if (this.#running.size === 0) this.data.addOwnWait(this.clock.nowMs())
-  }
-
   /** A callback that hangs must not keep its fixture from ending at the time limit. */
   #callBack(callback: () => unknown): unknown {
     const result = current.run(this, callback)
     if (!(result instanceof Promise)) return result
     return unlessAborted(result, this.#deadline.signal).catch((error: unknown) => {
       this.checks.handOver(error)
+      this.#fromCallbacks.add(error)
       throw error
     })
   }

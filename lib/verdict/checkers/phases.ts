@@ -14,6 +14,8 @@ export interface Phase {
   readonly gapsGoOn?: true
   /** Set for a recovery in which a fault still acts, because its heal only waits. */
   readonly isStillActive?: true
+  /** Set for a last `during` whose only faults deleted pods, which have returned. */
+  readonly hasEnded?: true
 }
 
 /** The life of one fault, from the clients' start. What never happened has the time Infinity. */

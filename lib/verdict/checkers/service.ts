@@ -26,6 +26,8 @@ export interface ServiceClaim extends Omit<AvailabilityExpectation, 'zone' | 'ph
   readonly fault?: number | undefined
   /** Default: writes and reads must each meet the limits. */
   readonly of?: OperationGroup | undefined
+  /** Without a `phase`: leaves out the time until each heal. */
+  readonly fromHeal?: true | undefined
   readonly maxOutageMs?: number
   readonly maxP99Ms?: number
 }
@@ -81,13 +83,27 @@ export function checkService(
   return { verdict: 'unknown', summary: doubts.join(' '), evidence }
 }
 
+/** The phase whose answers must prove a claim. */
+export function provingPhase({
+  phase,
+  fromHeal,
+}: Pick<ServiceClaim, 'phase' | 'fromHeal'>): PhaseName {
+  return phase ?? (fromHeal ? 'after' : 'during')
+}
+
 /** The phases that a claim is about. Service `during` a fault must last for as long as it acts. */
 export function phasesOfClaim(
   phases: readonly Phase[],
-  { phase, fault, maxRatio }: Pick<ServiceClaim, 'phase' | 'fault' | 'maxRatio'>,
+  {
+    phase,
+    fault,
+    maxRatio,
+    fromHeal,
+  }: Pick<ServiceClaim, 'phase' | 'fault' | 'maxRatio' | 'fromHeal'>,
 ): Phase[] {
-  const all = phasesToCheck(phases, phase ?? 'during', fault)
-  if (phase === undefined) return all.filter(({ name }) => name !== 'before')
+  const all = phasesToCheck(phases, provingPhase({ phase, fromHeal }), fault)
+  if (phase === undefined)
+    return all.filter(({ name }) => name !== 'before' && !(fromHeal && name === 'during'))
   const lasts = phase === 'during' && maxRatio === undefined
   return all.filter(({ name, isStillActive }) => name === phase || (lasts && isStillActive))
 }
@@ -146,11 +162,11 @@ function judgeLimits(
   claim: ServiceClaim,
   clock: Clock,
 ): Result {
-  const { zones, phase, fault, of, maxOutageMs: _downtime, maxP99Ms: _latency, ...limits } = claim
-  const phases = phasesToCheck(clock.phases, phase ?? 'during', fault)
-  const name = phase ?? 'during'
+  const { zones, fault, of, maxOutageMs: _downtime, maxP99Ms: _latency, ...limits } = claim
+  const name = provingPhase(claim)
+  const phases = phasesToCheck(clock.phases, name, fault)
   const alsoIn = phasesOfClaim(clock.phases, claim).filter((one) => one.name !== name)
-  const expectations = zones.map((zone) => ({ zone, phase: name, ...limits, alsoIn }))
+  const expectations = zones.map((zone) => ({ zone, ...limits, phase: name, alsoIn }))
   const { clockUncertaintyNs } = clock
   const result = checkAvailability(records, { clockUncertaintyNs, phases, expectations, of })
   const measures = result.evidence.measures.map((one) =>
@@ -211,20 +227,20 @@ function unfinished(
   const last = covered.at(-1)
   if (!covered.some(({ faults }) => faults))
     return ['The clients saw no fault. Start them before it, and stop them after its heal.']
-  if (last?.name !== 'after') {
+  if (!last || (last.name !== 'after' && !last.hasEnded)) {
     return [
-      "The clients were stopped before everything was back. Before clients.stop(), await the fault's heal(), or call clients.markRecovered() if it has none.",
+      "The clients were stopped before everything was back. Before clients.stop(), await the fault's heal(), or the return of a deleted pod.",
     ]
   }
   const healed = covered.filter(
     ({ name }, at) => limitsDowntime && name === 'during' && covered[at + 1]?.name !== 'during',
   )
-  return [...healed, last]
+  return [...new Set([...healed, last])]
     .filter((phase) => !endsSteadily(records, phase, covered))
     .map(
       (phase) =>
         `Service had not been steady for ${STEADY_NS / 1e9} s ${phaseText(phase, all)}, so its downtime is not known. ` +
-        `Await clients.untilSteady() before ${phase === last ? 'clients.stop()' : 'the heal'}.`,
+        `Await clients.untilSteady() before ${phase === last ? 'clients.stop()' : 'the heal, or set downUntilHeal if the outage is expected'}.`,
     )
 }
 

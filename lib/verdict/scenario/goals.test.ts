@@ -129,7 +129,7 @@ test('a zone whose operations were not measured misses the goal, unless none was
   const numbers = [
     { startedAtMs: 0, phases: [], zones: [idle, { ...idle, zone: 'c', due: 1, ok: 1 }] },
   ]
-  expect(missed({ rtoMs: 1000, rpoMs: 0 }, numbers)).toEqual(['c'])
+  expect(missed({ rtoMs: 1000, rpoMs: 0 }, numbers)).toEqual(['c', 'all zones'])
 })
 
 const DEAD = { outcome: 'info', error: NO_RECORD } as const
@@ -280,4 +280,20 @@ test.for<[string, Partial<ZoneService>]>([
   const injected = [{ name: 'terminate-instance', subjects: [], zones: ['a'] }]
   const [writes] = judge({ rtoMs: 10_000 }, [{ ...fault, zones, injected }])?.measures ?? []
   expect(writes).toMatchObject({ of: 'a', value, limit: 'at most 10 s' })
+})
+
+test('a loss that nobody has counted after the writes never meets its goal', () => {
+  const { rpo: _rpo, ...uncounted } = fault
+  const verdicts = [
+    [uncounted],
+    [fault, uncounted],
+    [uncounted, fault],
+    [{ ...uncounted, zones: [] }],
+  ]
+  expect(verdicts.map((numbers) => judge({ rpoMs: 5000 }, numbers)?.verdict)).toEqual([
+    'unknown',
+    'unknown',
+    'true',
+    undefined,
+  ])
 })

@@ -45,7 +45,7 @@ export function judgeGoals(
   const held = zonesWithLimits(evidence)
   const measures = numbers.flatMap((fault) => [
     ...(rtoMs === undefined ? [] : recoveries(fault, held, rtoMs)),
-    ...(rpoMs === undefined ? [] : losses(fault, rpoMs)),
+    ...(rpoMs === undefined ? [] : losses(fault, numbers, rpoMs)),
   ])
   if (measures.length === 0) return undefined
   const missed = measures.filter(({ holds }) => holds === false)
@@ -71,7 +71,10 @@ export function unmeasuredGoals({ rtoMs, rpoMs }: Goals): Evidence | undefined {
 
 /** The error of a scenario whose checks passed, but that isn't known to have met its goals. */
 export function missedGoal({ summary, verdict }: Evidence): MissedGoalError | InconclusiveError {
-  if (verdict === 'unknown') return new InconclusiveError(summary)
+  if (verdict === 'unknown')
+    return new InconclusiveError(summary, {
+      hint: 'Lost writes are counted by clients.stop(), and not for the workload availability.',
+    })
   return new MissedGoalError(summary, { hint: 'The goals are in zonefall.config.ts.' })
 }
 
@@ -146,16 +149,26 @@ function recoveryOf(
   }
 }
 
-function losses({ rpo }: FaultNumbers, rpoMs: number): Measure[] {
-  if (!rpo) return []
+/** If the clients wrote during a fault, a count after it must exist. */
+function losses(fault: FaultNumbers, all: readonly FaultNumbers[], rpoMs: number): Measure[] {
+  const { rpo, zones, application = [] } = fault
+  const limit = rpoMs === 0 ? 'none' : `only from the last ${formatDuration(rpoMs)}`
+  const goal = { of: 'all zones', what: 'loss of acknowledged writes', limit }
+  if (!rpo) {
+    const hasWritten =
+      downtimeOf(
+        [...zones, ...application].filter(({ due }) => due > 0),
+        'writes',
+      ) !== undefined
+    const isCounted = all.slice(all.indexOf(fault)).some((one) => one.rpo)
+    return hasWritten && !isCounted ? [{ ...goal, value: 'not measured' }] : []
+  }
   const { acknowledged, lost, lostMs } = rpo
   const count = `${lost.toLocaleString('en-US')} of ${acknowledged.toLocaleString('en-US')}`
   return [
     {
-      of: 'all zones',
-      what: 'loss of acknowledged writes',
+      ...goal,
       value: lost === 0 ? count : `${count}, up to ${formatDuration(lostMs)} old`,
-      limit: rpoMs === 0 ? 'none' : `only from the last ${formatDuration(rpoMs)}`,
       holds: meetsRpo(rpo, rpoMs),
     },
   ]

@@ -1,7 +1,7 @@
 import cassandra from 'cassandra-driver'
 import type { Client, QueryOptions } from 'cassandra-driver'
 import { setsByRun } from '../../../traffic/driver/client/sets-by-run.ts'
-import type { ConnectOptions, Driver } from '../../../base/model/driver.ts'
+import { type ConnectOptions, type Driver, UnsupportedError } from '../../../base/model/driver.ts'
 import type {
   FoundValue,
   OperationAnswer,
@@ -14,8 +14,11 @@ import { driverLogin } from './driver-login.ts'
 import { loadSchema } from './load-schema.ts'
 import { openSession } from './query-session.ts'
 import { inspect } from './storage.ts'
+import { bind, type Statements } from '../../../base/model/statements.ts'
+import { NOT_APPLIED, OwnStatements } from '../../../traffic/driver/client/own-statements.ts'
 
 const UNAVAILABLE: number = cassandra.types.responseErrorCodes.unavailableException
+const REJECTIONS = new Set(['syntaxError', 'unauthorized', 'invalid'])
 const RECONNECT_MS = 250
 /**
  * The time limit for connecting. A live node answers at once, and a dead one must not delay
@@ -54,6 +57,7 @@ const driver: Driver<CassandraOptions> = {
         return operations.run(operation)
       },
       async setUp() {
+        if (await operations.tryOwn()) return
         if (!options.schema) throw new Error('The replication of the keyspace is not given.')
         await change(loadSchema(options.schema.replication, options.schema.tableOptions, dataName))
       },
@@ -77,21 +81,69 @@ class Operations {
   readonly #client: Client
   readonly #consistency: number
   readonly #keyspace: string
+  readonly #own: OwnStatements | undefined
+  readonly #serial: number
   #lastMicros = 0
 
   constructor(client: Client, { options, dataName }: ConnectOptions<CassandraOptions>) {
     this.#client = client
     this.#consistency = CONSISTENCY_CODE[options.consistency]
     this.#keyspace = dataName
+    this.#own = OwnStatements.of(options)
+    this.#serial =
+      cassandra.types.consistencies[
+        options.consistency.startsWith('LOCAL_') ? 'localSerial' : 'serial'
+      ]
+  }
+
+  /** Tries the team's statements. Returns false if there are none. */
+  async tryOwn(): Promise<boolean> {
+    const own = this.#own
+    // The library throws a TypeError for a value that doesn't fit its column.
+    await own?.probe(
+      (values) => this.#sendOwn(own.given, values, true),
+      (error) =>
+        error instanceof TypeError ||
+        error instanceof cassandra.errors.ArgumentError ||
+        REJECTIONS.has(failureOf(error).error),
+    )
+    return own !== undefined
+  }
+
+  async #sendOwn(
+    { write, read }: Statements,
+    values: { key: string; id?: string },
+    latest?: true,
+  ): Promise<OperationAnswer> {
+    if (values.id === undefined) return this.#read(...bind(read, values), latest)
+    if (typeof write !== 'string')
+      throw new UnsupportedError('In CQL, the write is one statement. Use BEGIN BATCH for several.')
+    const result = await this.#client.execute(...bind(write, values), {
+      ...this.#options(),
+      serialConsistency: this.#serial,
+    })
+    return {
+      ...(result.wasApplied() ? { outcome: 'ok' } : NOT_APPLIED),
+      coordinator: result.info.queriedHost,
+    }
   }
 
   /** Does one operation and returns its outcome; never throws. */
   async run(operation: PlannedOperation): Promise<OperationAnswer> {
+    const own = this.#own
     try {
-      return await this.#send(operation)
+      return await (own?.run(operation, (values) =>
+        this.#sendOwn(own.given, values, operation.latest),
+      ) ?? this.#send(operation))
     } catch (error) {
       const coordinator = coordinatorOf(error)
-      return { ...failureOf(error), ...(coordinator === undefined ? {} : { coordinator }) }
+      // A lightweight transaction or a batch may fail after the point from which it will be applied.
+      const unsure = own && operation.kind === 'insert' && ({ outcome: 'info' } as const)
+      return {
+        ...failureOf(error),
+        ...unsure,
+        ...(coordinator === undefined ? {} : { coordinator }),
+      }
     }
   }
 
@@ -115,12 +167,14 @@ class Operations {
       case 'read-set':
         return this.#read(
           `SELECT id AS value, WRITETIME(inserted) AS at FROM ${this.#keyspace}.sets WHERE name = ?`,
-          operation,
+          [operation.key],
+          operation.latest,
         )
       case 'read':
         return this.#read(
           `SELECT value, WRITETIME(value) AS at FROM ${this.#keyspace}.registers WHERE name = ?`,
-          operation,
+          [operation.key],
+          operation.latest,
         )
     }
   }
@@ -135,7 +189,7 @@ class Operations {
   }
 
   /** A read of the latest state asks as many replicas as are up, whatever the clients' level is. */
-  async #read(statement: string, { key, latest }: PlannedOperation): Promise<OperationAnswer> {
+  async #read(statement: string, key: readonly string[], latest?: true): Promise<OperationAnswer> {
     for (const level of latest ? (['ALL', 'QUORUM', 'TWO'] as const) : []) {
       try {
         return await this.#readPages(statement, key, CONSISTENCY_CODE[level])
@@ -149,20 +203,24 @@ class Operations {
   }
 
   /** Reads a partition page by page. The read is `ok` if every page was. */
-  async #readPages(statement: string, key: string, consistency: number): Promise<OperationAnswer> {
+  async #readPages(
+    statement: string,
+    key: readonly string[],
+    consistency: number,
+  ): Promise<OperationAnswer> {
     const found: FoundValue[] = []
     let coordinator = ''
     let pageState: string | undefined
     do {
-      const result = await this.#client.execute(statement, [key], {
+      const result = await this.#client.execute(statement, [...key], {
         ...this.#options(),
         consistency,
         ...(pageState === undefined ? {} : { pageState }),
       })
       coordinator = result.info.queriedHost
       for (const row of result.rows) {
-        const at: unknown = row.get('at')
-        const value = String(row.get('value'))
+        const at: unknown = this.#own ? null : row.get('at')
+        const value = String(row.get(0))
         found.push(at === null ? { value } : { value, writtenMicros: Number(at) })
       }
       pageState = result.pageState
@@ -171,7 +229,7 @@ class Operations {
   }
 
   #options(): QueryOptions {
-    return { consistency: this.#consistency, prepare: false, isIdempotent: false }
+    return { consistency: this.#consistency, prepare: this.#own !== undefined, isIdempotent: false }
   }
 
   /**
@@ -205,6 +263,8 @@ function driverOptions({ host, port, login, options }: ConnectOptions<CassandraO
     },
     socketOptions: { connectTimeout: CONNECT_TIMEOUT_MS, readTimeout },
     queryOptions: { prepare: false, isIdempotent: false },
+    // A silent node would hold up the first use of a statement.
+    prepareOnAllHosts: false,
     isMetadataSyncEnabled: false,
     monitorReporting: { enabled: false },
     ...driverLogin(login),

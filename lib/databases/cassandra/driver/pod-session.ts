@@ -14,7 +14,7 @@ import { pinnedClient, RECONNECT_MS } from './pinned-client.ts'
 import { messageOf } from '../../../base/std/message-of.ts'
 
 /** Consistency levels that scenarios use. */
-export type Consistency = 'ONE' | 'QUORUM' | 'ALL'
+export type Consistency = ConsistencyLevel
 
 /**
  * Protocol error codes. After `UNAVAILABLE` a request certainly didn't happen. After the others it

@@ -7,6 +7,7 @@ import {
 import { exactNumber } from '../../../base/std/exact-number.ts'
 import { QUERY_CONSISTENCY_CODE } from './consistency-code.ts'
 import { pinnedClient } from './pinned-client.ts'
+import { expandLists } from '../../../base/std/in-statement.ts'
 
 const { types, errors } = cassandra
 
@@ -46,7 +47,7 @@ export async function openSession(to: SessionOptions): Promise<QuerySession> {
       do {
         const paging = pageState === undefined ? {} : { pageState }
         const asked = { ...options, ...paging, prepare }
-        const page = await client.execute(statement, [...parameters], asked)
+        const page = await client.execute(...expandLists(statement, parameters), asked)
         rows.push(...(page.rows ?? []).map((row) => plainFields(row)))
         pageState = page.pageState ?? undefined
       } while (pageState !== undefined)

@@ -68,7 +68,6 @@ async function renewOwnScore(session: PodSession): Promise<void> {
   }
 }
 
-const SELECT = `SELECT id FROM ${LOAD_KEYSPACE}.sets WHERE name = ?`
 /**
  * The driver's page size. Only the first page is read, so a set that fills a page may be longer.
  */
@@ -84,8 +83,14 @@ export async function readSetOnReplica(
   session: PodSession,
   address: string,
   name: string,
+  keyspace = LOAD_KEYSPACE,
 ): Promise<ReadonlySet<string> | undefined> {
-  const read = await readOnReplica(session, address, SELECT, [name])
+  const read = await readOnReplica(
+    session,
+    address,
+    `SELECT id FROM ${keyspace}.sets WHERE name = ?`,
+    [name],
+  )
   if (!read) return undefined
   if (read.rows.length >= PAGE_ROWS) {
     throw new InconclusiveError(`Set ${name} has more than the ${PAGE_ROWS} ids that are read.`, {

@@ -10,6 +10,7 @@ import { LOAD_KEYSPACE } from '../driver/load-schema.ts'
 import type { PodSession } from '../driver/pod-session.ts'
 import { UNNEEDED_KEYSPACES } from './system-keyspaces.ts'
 import type { RingNode, TokenRange, TokenRing } from './token-ring.ts'
+import type { Placement } from '../../../cluster/probes/placement.ts'
 
 const NOT_THE_USERS: ReadonlySet<string> = new Set([...UNNEEDED_KEYSPACES, LOAD_KEYSPACE])
 
@@ -67,6 +68,26 @@ export async function readTokenRing(
     }
   }
   return { nodes, size }
+}
+
+/** The other nodes as one node knows them. One that has no pod counts as a zone of its own. */
+export async function readPeers(
+  session: PodSession,
+  placements: readonly Placement[],
+): Promise<RingNode[]> {
+  const columns = {
+    peer: z.coerce.string(),
+    data_center: text.nullable(),
+    rack: text.nullable(),
+    tokens: z.array(text).nullable(),
+  }
+  const rows = await select(session, columns, 'system.peers')
+  return rows.flatMap(({ peer, data_center: datacenter, rack, tokens }) => {
+    const { pod = peer, zone = peer } = placements.find(({ ip }) => ip === peer) ?? {}
+    return datacenter && rack && tokens
+      ? { pod, zone, datacenter, rack, tokens: tokens.map(BigInt) }
+      : []
+  })
 }
 
 /** The replication of the user's keyspaces and of `system_auth`, by name. */

@@ -1,4 +1,9 @@
-import { type Connection, createConnection, type RowDataPacket } from 'mysql2/promise'
+import {
+  type Connection,
+  createConnection,
+  type ResultSetHeader,
+  type RowDataPacket,
+} from 'mysql2/promise'
 import { connect as connectSocket, type Socket } from 'node:net'
 import { codeOf } from '../../../traffic/driver/client/operation-outcome.ts'
 import type { ConnectOptions, Driver, DriverOptions } from '../../../base/model/driver.ts'
@@ -6,9 +11,10 @@ import { sqlConnection } from '../../sql/operation-client.ts'
 import { refusesWrites } from '../../sql/proxied-attempt.ts'
 import type { OperationConnection } from '../../sql/sql-operations.ts'
 import { connectionLogin } from './connection-login.ts'
-import { openSession } from './query-session.ts'
+import { isAnswer, openSession } from './query-session.ts'
 import { failureOfError } from './sql-failure.ts'
 import { readStorage } from './storage.ts'
+import { bind } from '../../../base/model/statements.ts'
 
 /**
  * Answers after which a statement in a transaction of its own certainly did nothing. The server
@@ -48,7 +54,11 @@ const identityOf = (options: DriverOptions): string =>
 const driver: Driver = {
   async open(to) {
     const connection = await MySqlOperationConnection.open(to)
-    return sqlConnection(connection, to, { identity: identityOf(to.options), upsert })
+    return sqlConnection(connection, to, {
+      identity: identityOf(to.options),
+      upsert,
+      isRejection: isAnswer,
+    })
   },
   async inspect(to) {
     const connection = await MySqlOperationConnection.open(to)
@@ -134,6 +144,21 @@ class MySqlOperationConnection implements OperationConnection {
   ): Promise<readonly RowDataPacket[]> {
     const [rows] = await this.#connection.query<RowDataPacket[]>(statement, [...parameters])
     return Array.isArray(rows) ? rows : []
+  }
+
+  async execute(
+    statement: string,
+    given: { key: string },
+  ): ReturnType<OperationConnection['execute']> {
+    const [sql, values] = bind(statement, given)
+    const [answer] = await this.#connection.execute<RowDataPacket[][] | ResultSetHeader>({
+      sql,
+      values,
+      rowsAsArray: true,
+    })
+    return Array.isArray(answer)
+      ? { rows: answer, changed: null }
+      : { rows: [], changed: answer.affectedRows }
   }
 
   /** The driver's own `destroy` waits for a farewell, even from a dead server. */

@@ -1,11 +1,21 @@
 import { connect } from 'node:net'
-import { type Connection, createConnection, type RowDataPacket } from 'mysql2/promise'
+import {
+  type Connection,
+  createConnection,
+  type ResultSetHeader,
+  type RowDataPacket,
+} from 'mysql2/promise'
 import { codeOf } from '../../../traffic/driver/client/operation-outcome.ts'
-import type { QuerySession, SessionOptions } from '../../../base/model/driver.ts'
+import {
+  type QuerySession,
+  type SessionOptions,
+  withAffectedRows,
+} from '../../../base/model/driver.ts'
 import type { PodConnection, SqlRow } from '../../sql/pod-connection.ts'
 import { connectionLogin } from './connection-login.ts'
 import { replicaStatus } from './replication.ts'
 import { showGlobal } from './variables.ts'
+import { expandLists } from '../../../base/std/in-statement.ts'
 
 /** A connection for a scenario's own SQL. */
 export async function openSession(to: SessionOptions): Promise<QuerySession> {
@@ -42,13 +52,15 @@ export async function openSession(to: SessionOptions): Promise<QuerySession> {
  */
 async function run(
   connection: Connection,
-  sql: string,
+  statement: string,
   parameters: readonly unknown[],
 ): Promise<SqlRow[]> {
-  const [answer] = await (parameters.length === 0
-    ? connection.query<RowDataPacket[] | RowDataPacket[][]>(sql)
-    : connection.execute<RowDataPacket[] | RowDataPacket[][]>({ sql, values: [...parameters] }))
-  if (!Array.isArray(answer)) return []
+  type Answer = RowDataPacket[] | RowDataPacket[][] | ResultSetHeader
+  const [sql, values] = expandLists(statement, parameters)
+  const [answer] = await (values.length === 0
+    ? connection.query<Answer>(sql)
+    : connection.execute<Answer>({ sql, values }))
+  if (!Array.isArray(answer)) return withAffectedRows([], answer.affectedRows)
   // A procedure returns a list of results, and a status at its end.
   const results = answer.filter((item): item is RowDataPacket[] => Array.isArray(item))
   return results.at(-1) ?? answer.flat()
@@ -61,7 +73,8 @@ async function roleOf(connection: Connection): ReturnType<QuerySession['role']> 
   }
   const mode = 'group_replication_single_primary_mode'
   const variables = await showGlobal(server, 'VARIABLES', ['read_only', mode])
-  if (variables['read_only'] !== 'OFF') return 'replica'
+  if (variables['read_only'] !== 'OFF')
+    return mode in variables || (await replicaStatus(server)) ? 'replica' : 'read-only primary'
   const galera = await showGlobal(server, 'STATUS', ['wsrep_ready', 'wsrep_connected'])
   if (galera['wsrep_connected'] === 'ON') return galera['wsrep_ready'] === 'ON' ? 'peer' : 'replica'
   // Some images leave their replicas writable.
@@ -70,7 +83,7 @@ async function roleOf(connection: Connection): ReturnType<QuerySession['role']> 
 }
 
 /** Only the server's errors have an SQLSTATE. Class 08 says that the connection is ending. */
-function isAnswer(error: unknown): boolean {
+export function isAnswer(error: unknown): boolean {
   if (!(error instanceof Error) || Reflect.get(error, 'fatal') === true) return false
   const state: unknown = Reflect.get(error, 'sqlState')
   return typeof state === 'string' && state !== '' && !state.startsWith('08')

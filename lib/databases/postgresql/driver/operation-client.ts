@@ -7,6 +7,7 @@ import type { OperationConnection } from '../../sql/sql-operations.ts'
 import { connectTo, type PostgresqlConnection, query } from './connection.ts'
 import { openSession } from './query-session.ts'
 import { inspect } from './storage.ts'
+import { bind } from '../../../base/model/statements.ts'
 
 /**
  * Classes of SQLSTATE after which a statement in a transaction of its own certainly did nothing:
@@ -47,7 +48,11 @@ const driver: Driver = {
   async open(to) {
     const connection = await PostgresqlOperationConnection.open(to)
     if (to.isProxied && to.role === 'write') connection.selectPrefix = ON_PRIMARY
-    return sqlConnection(connection, to, { identity: IDENTITY_IN_TRANSACTION, upsert })
+    return sqlConnection(connection, to, {
+      identity: IDENTITY_IN_TRANSACTION,
+      upsert,
+      isRejection: isRefusal,
+    })
   },
   inspect,
   openSession,
@@ -111,6 +116,16 @@ class PostgresqlOperationConnection implements OperationConnection {
     this.warning = undefined
     const prefix = statement.startsWith('SELECT') ? this.selectPrefix : ''
     return query(this.#client, prefix + statement, parameters)
+  }
+
+  async execute(
+    statement: string,
+    given: { key: string },
+  ): ReturnType<OperationConnection['execute']> {
+    this.warning = undefined
+    const [text, values] = bind(this.selectPrefix + statement, given, (position) => `$${position}`)
+    const { rows, rowCount } = await this.#client.query({ text, values, rowMode: 'array' })
+    return { rows, changed: rowCount }
   }
 
   destroy(): void {

@@ -1,5 +1,9 @@
 import { type CustomTypesConfig, DatabaseError, type QueryResult, types } from 'pg'
-import type { QuerySession, SessionOptions } from '../../../base/model/driver.ts'
+import {
+  type QuerySession,
+  type SessionOptions,
+  withAffectedRows,
+} from '../../../base/model/driver.ts'
 import { exactNumber } from '../../../base/std/exact-number.ts'
 import { connectTo } from './connection.ts'
 
@@ -26,7 +30,7 @@ export async function openSession(to: SessionOptions): Promise<QuerySession> {
       const answer = await client.query({ text, values: [...parameters], types: TYPES })
       // Text without parameters may have several statements, each with a result.
       const results: QueryResult<object>[] = [answer].flat()
-      return results.at(-1)?.rows ?? []
+      return withAffectedRows(results.at(-1)?.rows ?? [], results.at(-1)?.rowCount ?? undefined)
     },
     // After FATAL or PANIC the connection is gone, and the commit may have happened.
     codeOf: (error) =>

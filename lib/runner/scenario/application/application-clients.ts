@@ -54,7 +54,7 @@ export async function prepareApplicationClients(
   await provideSecrets(context, application)
   const { host, port } = found
   const load = { ratePerSecond: APPLICATION_RATE_PER_SECOND, ...params }
-  const clients = await Clients.prepare(context, load, async () => ({
+  const clients = await Clients.prepare(context, load, {
     access: {
       system: 'application',
       writesTo: host,
@@ -76,7 +76,7 @@ export async function prepareApplicationClients(
         if (requests.write !== undefined) await recordWrites(context, found, { login, access })
       },
     },
-  }))
+  })
   return { clients, found }
 }
 

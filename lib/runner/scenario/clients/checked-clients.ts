@@ -1,6 +1,8 @@
 import type { Phase } from '../../../verdict/checkers/phases.ts'
 import type { OperationRecord } from '../../../base/model/operation.ts'
 import type { ScenarioContext } from '../context.ts'
+import type { OperationGroup } from '../../../verdict/checkers/operation-groups.ts'
+import type { SeenFault } from '../faults/fault-state.ts'
 
 /** What checks need of `Clients`. */
 export interface CheckedClients {
@@ -14,9 +16,18 @@ export interface CheckedClients {
   readonly startedAtMs: number
   /** When everything was last read, on the run's clock. */
   readonly lastReadsAtMs: number
+  /** The schema or keyspace of zonefall's tables; undefined if the clients write elsewhere. */
+  readonly dataName: string | undefined
+  readonly downUntilHeal?: OperationGroup | boolean
+  /** Where the clients run, and the faults that were over before they came. */
+  readonly places: {
+    readonly agents: readonly { readonly zone: string; readonly node: string | undefined }[]
+    readonly healedBefore: readonly SeenFault[]
+  }
   nowNs(): number
   recordsSoFar(): readonly OperationRecord[]
   endLoad(): Promise<readonly OperationRecord[]>
   sinceFaultMs(): number
-  phases(): Phase[]
+  /** See `phasesOf`. */
+  phases(endsAtReturn?: boolean): Phase[]
 }

@@ -28,6 +28,8 @@ function checksOf(
     context: context as unknown as ScenarioContext,
     records,
     clockUncertaintyNs: 0,
+    dataName: 'zonefall',
+    places: { agents: [], healedBefore: [] },
     readsMayLag: false,
     phases: () => [{ name: 'during', fromNs: 0, untilNs: 3e9 }],
     startedAtMs: 0,

@@ -3,14 +3,13 @@ import {
   checkAvailability,
   type ZoneAvailability,
 } from '../../../verdict/checkers/availability.ts'
-import { checkBank } from '../../../verdict/checkers/bank.ts'
-import { checkDurability, type DurabilityEvidence } from '../../../verdict/checkers/durability.ts'
 import { checkGoingOn } from '../../../verdict/checkers/going-on.ts'
 import { checkOnePrimary } from '../../../verdict/checkers/one-primary.ts'
 import { isOf, type OperationGroup } from '../../../verdict/checkers/operation-groups.ts'
 import {
   checkService,
   phasesOfClaim,
+  provingPhase,
   type ServiceClaim,
 } from '../../../verdict/checkers/service.ts'
 import { badBeforeFault, MIN_ACKNOWLEDGED } from '../../../verdict/checkers/steady-service.ts'
@@ -19,16 +18,19 @@ import type { Judgement } from '../../../base/model/verdict.ts'
 import { pollOrLast } from '../../../base/std/poll.ts'
 import type { ScenarioControl } from '../../worker/conduct.ts'
 import { NO_RECORD } from '../../../base/model/operation.ts'
-import { BANK_ACCOUNTS, OPENING_BALANCE } from '../../../traffic/workloads/bank.ts'
 import { Expectations, type Findings } from '../checks.ts'
 import { setupOf } from '../deployment/read-setup.ts'
 import { resolveZones, type ZoneLike } from '../zones.ts'
 import type { CheckedClients } from './checked-clients.ts'
 import { type ReplicasOptions, toBeOnEveryReplica } from './clients-replicas.ts'
-import { defaultLimits, REFUSED_MAX_RATIO } from './clients-limits.ts'
-import { measuredLoss } from './measured-loss.ts'
 import {
-  faultBeginNs,
+  type AvailableOptions,
+  claimsOf,
+  nameBrokenLimits,
+  REFUSED_MAX_RATIO,
+} from './clients-limits.ts'
+import { judgeBank, judgeDurability, measuredLoss } from './measured-loss.ts'
+import {
   needsProof,
   type Phase,
   type PhaseName,
@@ -36,6 +38,8 @@ import {
 } from '../../../verdict/checkers/phases.ts'
 import { withOptions } from '../../../base/model/call-options.ts'
 import { CLIENTS_CHECKS } from './clients-options.ts'
+import { listOf } from '../../../base/std/list-of.ts'
+import { sparedZones } from './spared-zones.ts'
 
 const HISTORIES =
   "Look at what was away at that time, in the picture of report.html. The page also links each zone's operations."
@@ -85,7 +89,7 @@ export class ClientsExpectations extends Expectations {
   async toHaveLostNothing(options: { readonly minAcknowledged?: number } = {}): Promise<void> {
     const { minAcknowledged = MIN_ACKNOWLEDGED } = options
     await this.check(['clients lose nothing', 'lose nothing'], DataLossError, () =>
-      this.#ofLastReads(this.#durability({ minAcknowledged })),
+      this.#ofLastReads(judgeDurability(this.#clients, minAcknowledged)),
     )
   }
 
@@ -108,17 +112,8 @@ export class ClientsExpectations extends Expectations {
    */
   async toHaveKeptTheirMoney(options: { readonly minAcknowledged?: number } = {}): Promise<void> {
     await this.check(['clients keep their money', 'keep their money'], DataLossError, () => {
-      const { records, clockUncertaintyNs, readsMayLag } = this.#clients
       const { minAcknowledged = MIN_ACKNOWLEDGED } = options
-      const judgement = checkBank(records, {
-        clockUncertaintyNs,
-        readsMayLag,
-        minAcknowledged,
-        faultNs: faultBeginNs(this.#clients.phases()),
-        accounts: BANK_ACCOUNTS,
-        opening: OPENING_BALANCE,
-      })
-      return this.#ofLastReads(judgement)
+      return this.#ofLastReads(judgeBank(this.#clients, minAcknowledged))
     })
   }
 
@@ -156,7 +151,7 @@ export class ClientsExpectations extends Expectations {
   async toHaveTheirLossMeasured(): Promise<void> {
     const enough = { minAcknowledged: MIN_ACKNOWLEDGED }
     await this.check(['clients’ loss is measured', 'measure what was lost'], DataLossError, () =>
-      this.#ofLastReads(measuredLoss(this.#durability(enough), enough)),
+      this.#ofLastReads(measuredLoss(judgeDurability(this.#clients, MIN_ACKNOWLEDGED), enough)),
     )
   }
 
@@ -164,43 +159,24 @@ export class ClientsExpectations extends Expectations {
    * The clients of these zones were served, from the injection of each fault until everything was
    * back and service was steady. Writes and reads must each meet the limits. Without a limit of your
    * own, the downtime may be 150 s, and a time without any answer as long as one operation's timeout.
-   * Await `clients.untilSteady()` before the heal and before `clients.stop()`. Failures count from the
+   * Failures count from the
    * injection, but answers prove service only between the fault's effect and its heal. The verdict is
    * unknown if service was bad before the fault.
    */
-  async toHaveBeenAvailableIn(
-    zones: Zones,
-    options: {
-      /**
-       * Judges only this phase. By default, 99 % must succeed `before` and `after` the fault. `during`
-       * it and while `recovering`, the only default limit is that on the time without an answer.
-       */
-      readonly phase?: PhaseName
-      /** Only the phases of this fault, where the first is 1; default: those of all faults. */
-      readonly fault?: number
-      /** The share of the due operations that must be acknowledged, 0 to 1. */
-      readonly minRatio?: number
-      /** The longest time without an acknowledged operation. */
-      readonly maxGapMs?: number
-      /** The longest downtime, as trials and reports measure it. It also sees a partial outage. */
-      readonly maxOutageMs?: number
-      /** The highest 99th percentile of the latency. A failed operation is slower than any limit. */
-      readonly maxP99Ms?: number
-      /** The longest time until the first success of an operation that was sent in the phase. */
-      readonly maxFirstSuccessMs?: number
-      /** With fewer acknowledged operations the verdict is unknown; default 20. */
-      readonly minAcknowledged?: number
-      /** Only the `writes` or the `reads`. */
-      readonly of?: OperationGroup
-      /** Advice for a failed check; default: where to look. */
-      readonly hint?: string
-    } = {},
-  ): Promise<void> {
+  async toHaveBeenAvailableIn(zones: Zones, options: AvailableOptions = {}): Promise<void> {
     const { database } = await this.#clients.context.deployment()
-    await this.#served(`are served ${options.phase ?? 'throughout'}`, zones, {
-      minAcknowledged: MIN_ACKNOWLEDGED,
-      ...defaultLimits(database, options),
-      ...options,
+    for (const claim of claimsOf(database, options, this.#clients.downUntilHeal)) {
+      const when = claim.phase ?? (claim.fromHeal ? 'after the heal' : 'throughout')
+      await this.#served(`are served ${when}`, zones, claim, options)
+    }
+  }
+
+  /** The same for the zones whose clients no fault has stopped, cut off or slowed down. */
+  async toHaveBeenAvailable(options: AvailableOptions = {}): Promise<void> {
+    const zones = sparedZones(this.#clients, 'throughout')
+    if (zones.length > 0) return this.toHaveBeenAvailableIn(zones, options)
+    throw new InconclusiveError('The faults have hit the clients of every zone.', {
+      hint: 'Name the zones for each fault: toHaveBeenAvailableIn(zones, { fault: 1 })',
     })
   }
 
@@ -217,16 +193,12 @@ export class ClientsExpectations extends Expectations {
       readonly fault?: number
     },
   ): Promise<void> {
-    await this.#served(`are refused ${options.phase}`, zones, {
-      maxRatio: REFUSED_MAX_RATIO,
-      ...options,
-    })
-  }
-
-  #durability(enough: { readonly minAcknowledged: number }): Judgement<DurabilityEvidence> {
-    const { records, clockUncertaintyNs, readsMayLag } = this.#clients
-    const faultNs = faultBeginNs(this.#clients.phases())
-    return checkDurability(records, { clockUncertaintyNs, readsMayLag, faultNs, ...enough })
+    await this.#served(
+      `are refused ${options.phase}`,
+      zones,
+      { maxRatio: REFUSED_MAX_RATIO, ...options },
+      options,
+    )
   }
 
   /**
@@ -300,6 +272,7 @@ export class ClientsExpectations extends Expectations {
     verb: string,
     zones: Zones,
     { hint = HISTORIES, ...options }: Omit<ServiceClaim, 'zones'> & { readonly hint?: string },
+    given: object,
   ): Promise<void> {
     const claim = { ...options, zones: this.#names(zones) }
     const only = [claim.of, claim.fault && `fault ${claim.fault}`].filter(Boolean).join(', ')
@@ -307,16 +280,21 @@ export class ClientsExpectations extends Expectations {
     const step = `${what} in ${claim.zones.join(', ')}`
     await this.check([`clients ${what}`, step], AvailabilityError, () => {
       const { records, clockUncertaintyNs } = this.#clients
-      const phases = this.#clients.phases()
-      const judgement = checkService(records, claim, { clockUncertaintyNs, phases })
+      const phases = this.#clients.phases(
+        claim.fromHeal ?? ['recovering', 'after'].includes(claim.phase ?? ''),
+      )
+      const judgement = nameBrokenLimits(claim, given, (one) =>
+        checkService(records, one, { clockUncertaintyNs, phases }),
+      )
       const examined = judgement.evidence.zones
-        .filter((row) => claim.zones.includes(row.zone) && row.phase === (claim.phase ?? 'during'))
+        .filter((row) => claim.zones.includes(row.zone) && row.phase === provingPhase(claim))
         .reduce((sum, { ok, due }) => sum + (claim.maxRatio === undefined ? ok : due), 0)
       const findings = availabilityFindings(judgement, claim.phase)
       // No load explains why the clients missed a phase.
       const { name, fromNs = 0, untilNs = 0 } = phasesOfClaim(phases, claim).at(-1) ?? {}
       const mayBeLoad = fromNs < untilNs && (claim.phase !== undefined || name === 'after')
-      return { ...findings, mayBeLoad, examined, ...this.#lookedAt(claim), hint }
+      const summary = `${findings.summary} The clients were in ${listOf(claim.zones)}.`
+      return { ...findings, summary, mayBeLoad, examined, ...this.#lookedAt(claim), hint }
     })
   }
 

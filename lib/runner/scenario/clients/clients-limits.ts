@@ -2,8 +2,95 @@ import type { PhaseName } from '../../../verdict/checkers/phases.ts'
 import type { ServiceClaim } from '../../../verdict/checkers/service.ts'
 import { DEFAULT_RTO_MS } from '../../../base/model/zone-trial.ts'
 import type { Database } from '../database.ts'
+import { PreflightError } from '../../../base/model/errors.ts'
+import type { Judgement } from '../../../base/model/verdict.ts'
+import { listOf } from '../../../base/std/list-of.ts'
+import type { OperationGroup } from '../../../verdict/checkers/operation-groups.ts'
+import { MIN_ACKNOWLEDGED } from '../../../verdict/checkers/steady-service.ts'
 
 type Limits = Pick<ServiceClaim, 'minRatio' | 'maxGapMs' | 'maxOutageMs' | 'maxFirstSuccessMs'>
+
+export interface AvailableOptions {
+  /**
+   * Judges only this phase. By default, 99 % must succeed `before` and `after` the fault. `during`
+   * it and while `recovering`, the only default limit is that on the time without an answer.
+   */
+  readonly phase?: PhaseName
+  /** Only the phases of this fault, where the first is 1; default: those of all faults. */
+  readonly fault?: number
+  /** The share of the due operations that must be acknowledged, 0 to 1. */
+  readonly minRatio?: number
+  /** The longest time without an acknowledged operation. */
+  readonly maxGapMs?: number
+  /** The longest downtime, as trials and reports measure it. It also sees a partial outage. */
+  readonly maxOutageMs?: number
+  /** The highest 99th percentile of the latency. A failed operation is slower than any limit. */
+  readonly maxP99Ms?: number
+  /** The longest time until the first success of an operation that was sent in the phase. */
+  readonly maxFirstSuccessMs?: number
+  /** With fewer acknowledged operations the verdict is unknown; default 20. */
+  readonly minAcknowledged?: number
+  /** Only the `writes` or the `reads`. */
+  readonly of?: OperationGroup
+  /** Advice for a failed check; default: where to look. */
+  readonly hint?: string
+  /**
+   * The `writes`, the `reads` or both (`true`) may be down until the heal. Their limits count from
+   * there, by default only 150 s of downtime. Default: what `underLoad` was told.
+   */
+  readonly downUntilHeal?: OperationGroup | boolean
+}
+
+export const OTHER_GROUP = { writes: 'reads', reads: 'writes' } as const
+
+/** One claim for the operations that must go on, and one for those that may be down until the heal. */
+export function claimsOf(
+  database: Database,
+  { downUntilHeal, ...options }: AvailableOptions,
+  ofClients: AvailableOptions['downUntilHeal'],
+): Omit<ServiceClaim, 'zones'>[] {
+  if (downUntilHeal && options.phase)
+    throw new PreflightError('Give either downUntilHeal or a phase.')
+  const down = !options.phase && (downUntilHeal ?? ofClients)
+  const given = { minAcknowledged: MIN_ACKNOWLEDGED, ...options }
+  const defaults = defaultLimits(database, options)
+  const throughout = { ...defaults, ...given }
+  if (!down) return [throughout]
+  const { maxGapMs: _duringFaults, ...rest } = defaults
+  const healed = { ...rest, ...given, fromHeal: true } as const
+  if (down === true) return [healed]
+  const both = [
+    { ...throughout, of: OTHER_GROUP[down] },
+    { ...healed, of: down },
+  ]
+  return both.filter(({ of }) => of === (options.of ?? of))
+}
+
+const LIMITS = [
+  'maxOutageMs',
+  'maxGapMs',
+  'minRatio',
+  'maxRatio',
+  'maxP99Ms',
+  'maxFirstSuccessMs',
+] as const
+
+/** Judges a claim. A failure also names each option whose limit alone refutes it. */
+export function nameBrokenLimits<Result extends Judgement>(
+  claim: ServiceClaim,
+  given: object,
+  judge: (claim: ServiceClaim) => Result,
+): Result {
+  const result = judge(claim)
+  if (result.verdict !== 'false') return result
+  const none = Object.fromEntries(LIMITS.map((name) => [name, undefined]))
+  const names = LIMITS.filter((name) => name in claim)
+    .filter((name) => judge({ ...claim, ...none, [name]: claim[name] }).verdict === 'false')
+    .map((name) => `${name in given ? 'the option' : 'the default of'} ${name}`)
+  return names.length === 0
+    ? result
+    : { ...result, summary: `${result.summary} The limit comes from ${listOf(names)}.` }
+}
 
 /** The limits that a check of availability gets, where it doesn't set them itself. */
 export function defaultLimits(

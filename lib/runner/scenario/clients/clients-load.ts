@@ -16,6 +16,8 @@ import { finalSweepReads, sweepSchedules } from '../../../traffic/workloads/swee
 import type { ScenarioContext } from '../context.ts'
 import type { ZoneLike } from '../zones.ts'
 import { givenMs } from '../../../base/model/call-options.ts'
+import type { Statements } from '../../../base/model/statements.ts'
+import { PreflightError } from '../../../base/model/errors.ts'
 
 /** The load that a scenario asks for. */
 export interface LoadParams {
@@ -43,6 +45,18 @@ export interface LoadParams {
   readonly atMostMs?: number
   /** The zones of the clients; default: every zone. */
   readonly zones?: readonly ZoneLike[]
+  /** Your own `{ write, read, keyType?, idType? }`. The default is the setting, which `false` switches off. */
+  readonly statements?: Statements | false
+}
+
+/** The team's statements that a load runs, if any. */
+export function statementsFor(
+  { statements, workload = 'set' }: LoadParams,
+  settings: Pick<LoadParams, 'statements'>,
+): Statements | undefined {
+  if (workload === 'set') return (statements ?? settings.statements) || undefined
+  if (statements) throw new PreflightError(`The workload ${workload} can't use your statements.`)
+  return undefined
 }
 
 /** The schedules of a load, and of the last reads after it was stopped. */

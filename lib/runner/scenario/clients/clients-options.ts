@@ -9,6 +9,8 @@ import {
   shareSchema,
 } from '../../../base/model/call-options.ts'
 import { zoneListSchema } from '../zones.ts'
+import { consistencySchema, replicationSchema } from '../../../base/model/cassandra-settings.ts'
+import { statementsSchema } from '../../../base/model/statements.ts'
 
 const amount = amountSchema.optional()
 const share = shareSchema.optional()
@@ -36,6 +38,45 @@ export const LOAD_OPTIONS = {
   sets: z.int().positive().optional(),
 }
 
+const downUntilHeal = z.literal(['writes', 'reads', true, false]).optional()
+const host = z.string().min(1).optional()
+/** A database refuses those for which it has no setting. */
+const CHOICES = {
+  consistency: consistencySchema.optional(),
+  replication: replicationSchema.optional(),
+  writesTo: host,
+  readsFrom: host,
+  statements: z.union([statementsSchema, z.literal(false)]).optional(),
+}
+
+/** Declares the two ways to get clients from a fixture that has these options of its own. */
+export function clientsCalls(
+  own: Readonly<Record<string, z.ZodType>>,
+): Record<string, CallOptions> {
+  const options = { ...own, ...CHOICES }
+  const body = z.custom(
+    (value) => typeof value === 'function',
+    'expected a function that injects the faults',
+  )
+  return {
+    clientsInEveryZone: [0, options],
+    underLoad: [[body], { ...options, downUntilHeal, waitSeconds: secondsSchema.optional() }],
+  }
+}
+
+const AVAILABLE = {
+  ...inPhase,
+  phase: inPhase.phase.optional(),
+  downUntilHeal,
+  minRatio: share,
+  maxGapMs: amount,
+  maxOutageMs: amount,
+  maxP99Ms: amount,
+  maxFirstSuccessMs: amount,
+  minAcknowledged: amount,
+  hint: z.string().optional(),
+}
+
 export const UNTIL_SERVED: CallOptions = [0, { operations: amountSchema, zones }]
 export const UNTIL_STEADY: CallOptions = [0, { zones, of, timeoutSeconds: z.unknown().optional() }]
 
@@ -52,20 +93,8 @@ export const CLIENTS_CHECKS: Readonly<Record<string, CallOptions>> = {
       minAcknowledged: amount,
     },
   ],
-  toHaveBeenAvailableIn: [
-    [zoneListSchema],
-    {
-      ...inPhase,
-      phase: inPhase.phase.optional(),
-      minRatio: share,
-      maxGapMs: amount,
-      maxOutageMs: amount,
-      maxP99Ms: amount,
-      maxFirstSuccessMs: amount,
-      minAcknowledged: amount,
-      hint: z.string().optional(),
-    },
-  ],
+  toHaveBeenAvailable: [0, AVAILABLE],
+  toHaveBeenAvailableIn: [[zoneListSchema], AVAILABLE],
   toHaveBeenRefusedIn: [[zoneListSchema], { ...inPhase, maxRatio: share }],
   toHaveStalledIn: [[zoneListSchema], { ...inPhase, minMs: amountSchema, maxMs: amountSchema }],
 }

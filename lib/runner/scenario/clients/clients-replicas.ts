@@ -40,7 +40,13 @@ export async function toBeOnEveryReplica(
   clients: CheckedClients,
   options: ReplicasOptions,
 ): Promise<void> {
-  const { context } = clients
+  const { context, dataName } = clients
+  if (dataName === undefined) {
+    throw new InconclusiveError(
+      "zonefall can't find the rows of your statements on single replicas.",
+      { hint: 'Give these clients the option statements: false.' },
+    )
+  }
   const { minAcknowledged = MIN_ACKNOWLEDGED, needsRepair = false, repairFrom } = options
   const { replicas } = (await context.deployment()).database
   const sets = acknowledgedIds(await clients.endLoad())
@@ -48,7 +54,7 @@ export async function toBeOnEveryReplica(
   const first = await (needsRepair ? compare(clients, sets) : untilEqual(clients, sets))
   const repair = first.missing.length > 0 && repairFrom ? replicas.repair : undefined
   const repaired = repair !== undefined
-  if (repair && repairFrom) await context.seams.repair(() => repair(repairFrom))
+  if (repair && repairFrom) await context.seams.repair(() => repair(repairFrom, dataName))
   const last = repaired ? await compare(clients, sets) : first
   const { withinSeconds } = options
   const measures = withinSeconds === undefined ? [] : [timeWithoutCopies(clients, withinSeconds)]
@@ -134,7 +140,7 @@ function untilEqual(
  * Reads each set from each replica's own storage, with reads at ONE because they repair nothing.
  */
 async function compare(
-  { context }: CheckedClients,
+  { context, dataName }: CheckedClients,
   sets: ReadonlyMap<string, ReadonlySet<string>>,
 ): Promise<Comparison> {
   const deployment = await context.deployment()
@@ -149,7 +155,7 @@ async function compare(
   const unproven: string[] = []
   for (const placement of placements) {
     const { pod } = placement
-    const read = await reader(context, deployment, placement)
+    const read = await reader(context, deployment, placement, dataName)
     for (const [name, ids] of sets) {
       const found = await read(name)
       if (!found) unproven.push(`No trace proves that ${pod} itself served set ${name}.`)

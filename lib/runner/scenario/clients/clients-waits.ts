@@ -84,7 +84,7 @@ export async function untilSteady(
 ): Promise<void> {
   const { zones, of, limitMs } = wait
   const { name, fromNs: changedNs = 0, seenNs = [] } = clients.phases().at(-1) ?? {}
-  const fromNs = Math.max(changedNs, ...seenNs)
+  const fromNs = Math.max(changedNs, ...seenNs, clients.phases(true).at(-1)?.fromNs ?? 0)
   const look = (): boolean => {
     const nowNs = clients.nowNs()
     const records = clients

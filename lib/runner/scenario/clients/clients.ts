@@ -1,19 +1,14 @@
-import type { BundledDatabase } from '../../../traffic/agent/bundle.ts'
-import { AgentFleet, type ZoneHistory } from '../../../traffic/agent/remote/fleet.ts'
+import type { AgentFleet, ZoneHistory } from '../../../traffic/agent/remote/fleet.ts'
 import type { RemoteAgent } from '../../../traffic/agent/remote/remote-agent.ts'
 import type { Phase } from '../../../verdict/checkers/phases.ts'
 import { TrialHistory } from '../../../verdict/trial/trial-history.ts'
-import { loginMount } from '../../../traffic/driver/login/login-files.ts'
-import type { OperationAccess } from '../../../traffic/driver/client/access.ts'
 import { APPLICATION } from '../../../base/model/application.ts'
 import { dataNameOf } from '../../../base/model/data-name.ts'
-import type { DatabaseAccess } from '../../../base/model/database-access.ts'
 import { InconclusiveError } from '../../../base/model/errors.ts'
 import type { OperationRecord, Schedule } from '../../../base/model/operation.ts'
-import { banksOf, type ClientsLoad, loadOf, type LoadParams, newLoadName } from './clients-load.ts'
+import type { ClientsLoad, LoadParams } from './clients-load.ts'
 import { clockUncertaintyNs } from './clock-uncertainty.ts'
 import type { ScenarioContext } from '../context.ts'
-import { liveZone } from '../faults/fault-zones.ts'
 import { phasesOf, RECOVERED } from './phases.ts'
 import { phaseEvents } from './phase-events.ts'
 import { tellStaleness } from './tell-staleness.ts'
@@ -27,103 +22,50 @@ import type { OperationGroup } from '../../../verdict/checkers/operation-groups.
 import { timeLimitMs } from '../../worker/assertions/time-limit.ts'
 import { resolveZones, type ZoneLike } from '../zones.ts'
 import { printAs } from '../../worker/details/printed-form.ts'
-
-/** A database that is ready for clients. */
-export interface ClientsDatabase {
-  /**
-   * By default the data has the run's name, and the driver makes it. Another `dataName` needs a
-   * database that the run has deployed.
-   */
-  readonly access: Omit<OperationAccess, 'dataName'> & { readonly dataName?: string }
-  /** Set if the driver must make the tables of another `dataName` too. */
-  readonly needsSetUp?: true
-  /** The share of the reads that must show the latest value; 0 where all reads do. */
-  readonly latestShare: number
-  /** Set if the clients call the user's application in place of the database. */
-  readonly ofApplication?: {
-    readonly driver: BundledDatabase
-    readonly login: DatabaseAccess
-    readonly onlyReads: boolean
-    setUp(agents: readonly RemoteAgent[], access: OperationAccess): Promise<void>
-  }
-}
-
-type LoadedDatabase = ClientsDatabase & { readonly access: OperationAccess }
+import {
+  type ClientsDatabase,
+  installClients,
+  type Installed,
+  runNowNs,
+} from './install-clients.ts'
+import { tellLoss } from './measured-loss.ts'
 
 /** Clients of the database in every zone, from their start to their stop. */
 export class Clients {
   readonly context: ScenarioContext
   readonly #fleet: AgentFleet
   readonly #load: ClientsLoad
-  readonly #database: LoadedDatabase
+  readonly #database: Installed['database']
+  readonly #places: Installed['places']
+  /** @internal What `underLoad` was told. It is the default of the matchers. */
+  downUntilHeal: OperationGroup | boolean = false
   #histories: readonly ZoneHistory[] | undefined
   #stoppedAtMs: number | undefined
   #lastReadsAtMs = 0
 
-  /**
-   * Starts agents in every zone and gives them their schedules. No operation is sent yet.
-   *
-   * @param prepareDatabase makes the tables that the clients work on, with these banks, on every
-   *   node
-   */
+  /** Starts agents in every zone and gives them their schedules. No operation is sent yet. */
   static async prepare(
     context: ScenarioContext,
     params: LoadParams,
-    prepareDatabase: (banks: readonly string[]) => Promise<ClientsDatabase>,
+    prepared: ClientsDatabase,
   ): Promise<Clients> {
-    const { run, faultContext } = context
-    return run.timeline.span(
-      'step',
-      { subject: 'clients', text: 'prepare clients in every zone' },
-      async () => {
-        const deployment = await context.deployment()
-        const loadName = newLoadName()
-        const prepared = await prepareDatabase(banksOf(loadName, params))
-        const { ofApplication, latestShare } = prepared
-        const access = ofApplication?.login ?? deployment.access
-        const login = loginMount(access).files
-        const { dataName = dataNameOf(run.id) } = prepared.access
-        const isNamed = dataName !== dataNameOf(run.id)
-        if (isNamed) deployment.requireOwned()
-        const database = { ...prepared, access: { ...prepared.access, dataName, login } }
-        const fleet = await AgentFleet.install({
-          ...faultContext,
-          namespace: deployment.workload.namespace,
-          database: ofApplication?.driver ?? deployment.database.facts,
-          access,
-          // The zones' present nodes, because a terminated machine may have been replaced.
-          zones: await Promise.all(
-            resolveZones(params.zones ?? run.target.zones, run.target).map((name) =>
-              liveZone(context, name),
-            ),
-          ),
-          runNowNs: () => runNowNs(context),
-        })
-        const zones = fleet.agents.map(({ zone }) => zone)
-        const load = loadOf(context, params, {
-          name: loadName,
-          zones,
-          latestShare,
-          onlyReads: ofApplication?.onlyReads,
-        })
-        const clients = new Clients(context, fleet, load, database)
-        context.atEnd(() => clients.#close())
-        await fleet.load(load.schedules, database.access)
-        if (ofApplication) await ofApplication.setUp(fleet.agents, database.access)
-        else if (prepared.needsSetUp ?? !isNamed)
-          await setUpData(context, fleet.agents, database.access)
-        return clients
-      },
-    )
+    const step = { subject: 'clients', text: 'prepare clients in every zone' }
+    return context.run.timeline.span('step', step, async () => {
+      const installed = await installClients(context, params, prepared)
+      const { fleet, load, database } = installed
+      const clients = new Clients(context, installed)
+      context.atEnd(() => clients.#close())
+      await fleet.load(load.schedules, database.access)
+      if (prepared.ofApplication) await prepared.ofApplication.setUp(fleet.agents, database.access)
+      else if (prepared.needsSetUp ?? database.access.dataName === dataNameOf(context.run.id))
+        await setUpData(context, fleet.agents, database.access)
+      return clients
+    })
   }
 
-  private constructor(
-    context: ScenarioContext,
-    fleet: AgentFleet,
-    load: ClientsLoad,
-    database: LoadedDatabase,
-  ) {
+  private constructor(context: ScenarioContext, { fleet, load, database, places }: Installed) {
     this.context = context
+    this.#places = places
     this.#fleet = fleet
     this.#load = load
     this.#database = database
@@ -213,8 +155,8 @@ export class Clients {
   }
 
   /**
-   * Says that everything is as before the fault. The phase `after` then begins. It is for faults
-   * without a heal of their own.
+   * Says that everything is as before the fault. The phase `after` then begins. A heal, or the return
+   * of a deleted pod, says that too.
    */
   markRecovered(): void {
     this.context.run.timeline.emit({ kind: RECOVERED, subject: 'clients', text: 'All is back.' })
@@ -303,6 +245,8 @@ export class Clients {
       Object.assign({}, one, { records: all.marked(one.records) }),
     )
     await this.#write(this.#histories)
+    // A trial counts by its own rules.
+    if (!this.context.control.info.options.eachZone) tellLoss(this)
   }
 
   /**
@@ -325,6 +269,22 @@ export class Clients {
   /** @internal */
   get records(): readonly OperationRecord[] {
     return this.histories.flatMap(({ records }) => records)
+  }
+
+  /** @internal */
+  get isRunning(): boolean {
+    return this.#stoppedAtMs === undefined
+  }
+
+  /** @internal */
+  get places(): Installed['places'] {
+    return this.#places
+  }
+
+  /** @internal */
+  get dataName(): string | undefined {
+    const { dataName, options } = this.#database.access
+    return this.subject === 'clients' && !options?.['statements'] ? dataName : undefined
   }
 
   /** @internal */
@@ -360,10 +320,10 @@ export class Clients {
   }
 
   /** @internal The phases of the scenario's faults, as far as the clients lived through them. */
-  phases(): Phase[] {
+  phases(endsAtReturn = false): Phase[] {
     const fromMs = this.#fleet.startRunNs / 1e6
     const untilMs = this.#stoppedAtMs ?? runNowNs(this.context) / 1e6
-    return phasesOf(phaseEvents(this.context), { fromMs, untilMs })
+    return phasesOf(phaseEvents(this.context), { fromMs, untilMs }, endsAtReturn)
   }
 
   async #step(text: string, work: () => Promise<void>): Promise<void> {
@@ -384,9 +344,4 @@ export class Clients {
   get checks(): ClientsExpectations {
     return new ClientsExpectations(this)
   }
-}
-
-/** The run's clock to the nanosecond; the timeline rounds it. */
-function runNowNs({ run }: ScenarioContext): number {
-  return Math.round((performance.timeOrigin - run.startedAtEpochMs + performance.now()) * 1e6)
 }

@@ -1,5 +1,11 @@
-import type { DurabilityEvidence } from '../../../verdict/checkers/durability.ts'
+import { checkDurability, type DurabilityEvidence } from '../../../verdict/checkers/durability.ts'
 import type { Judgement } from '../../../base/model/verdict.ts'
+import { LOSS_COUNTED } from '../../../base/model/timeline.ts'
+import { BANK_ACCOUNTS, OPENING_BALANCE } from '../../../traffic/workloads/bank.ts'
+import { checkBank } from '../../../verdict/checkers/bank.ts'
+import { isOf } from '../../../verdict/checkers/operation-groups.ts'
+import { faultBeginNs } from '../../../verdict/checkers/phases.ts'
+import type { CheckedClients } from './checked-clients.ts'
 
 /**
  * Turns a judgement of durability into a measurement: the check passes if the size of the loss is
@@ -33,4 +39,43 @@ export function measuredLoss(
       ? judgement.summary
       : `None of ${acknowledged} acknowledged writes was lost. ${judgement.summary}`
   return { ...judgement, verdict: 'true', summary }
+}
+
+export function judgeDurability(
+  clients: CheckedClients,
+  minAcknowledged: number,
+): Judgement<DurabilityEvidence> {
+  return checkDurability(clients.records, checkerOptions(clients, minAcknowledged))
+}
+
+export function judgeBank(
+  clients: CheckedClients,
+  minAcknowledged: number,
+): ReturnType<typeof checkBank> {
+  const bank = { accounts: BANK_ACCOUNTS, opening: OPENING_BALANCE }
+  return checkBank(clients.records, { ...checkerOptions(clients, minAcknowledged), ...bank })
+}
+
+function checkerOptions(
+  clients: CheckedClients,
+  minAcknowledged: number,
+): Parameters<typeof checkDurability>[1] {
+  const { clockUncertaintyNs, readsMayLag } = clients
+  return {
+    clockUncertaintyNs,
+    readsMayLag,
+    minAcknowledged,
+    faultNs: faultBeginNs(clients.phases()),
+  }
+}
+
+/** Counts the lost writes for the reports and the goals, whether or not a matcher asks. */
+export function tellLoss(clients: CheckedClients): void {
+  const { context, records, startedAtMs, subject = 'clients' } = clients
+  if (!records.some((one) => isOf(one, 'writes'))) return
+  const judge = records.some(({ kind }) => kind === 'transfer') ? judgeBank : judgeDurability
+  const { verdict, summary, evidence } = judge(clients, 1)
+  const { counts, lostAcknowledged } = 'ledger' in evidence ? evidence.ledger : evidence
+  const data = { startedAtMs, ...(verdict !== 'unknown' && { counts, lostAcknowledged }) }
+  context.run.timeline.emit({ kind: LOSS_COUNTED, subject, text: summary, data })
 }

@@ -11,6 +11,9 @@ export const RECOVERED = 'clients.recovered'
  */
 export const DATABASE_UP = 'database.up'
 
+/** The supervisor's event. */
+export const POD_READY = 'pod.ready'
+
 /** The events that end a fault, in their order. */
 const MENDING = ['heal.begin', 'fault.healed', 'fault.recovered']
 
@@ -24,18 +27,21 @@ interface InjectedFault {
  * Divides the time of a scenario's clients into phases, by the events of its timeline.
  *
  * @param span from the clients' start to their stop, milliseconds on the run's clock
+ * @param endsAtReturn whether `during` ends when a deleted pod is back. Otherwise it goes on, because
+ *   the answers after that also show how the database has mended itself.
  * @returns times from the clients' start
  */
 export function phasesOf(
   events: readonly PhaseEvent[],
   { fromMs, untilMs }: { readonly fromMs: number; readonly untilMs: number },
+  endsAtReturn = false,
 ): Phase[] {
   const toNs = (atMs: number): number => Math.round((atMs - fromMs) * 1e6)
   const faults = faultsIn(events).filter(
     ({ injected }) => injected.atMs >= fromMs || !isInstant(injected),
   )
   const times = faults.map((fault) => {
-    const { endMs, backMs } = endOf(fault, events)
+    const { endMs, backMs } = endOf(fault, events, endsAtReturn)
     return {
       beginNs: toNs(fault.beginMs),
       seenNs: toNs(seenToActMs(events, fault.injected)),
@@ -45,7 +51,13 @@ export function phasesOf(
         ?.endsByItself,
     }
   })
-  return divideIntoPhases(times, timesOf(events, [DATABASE_UP]).map(toNs), toNs(untilMs))
+  const phases = divideIntoPhases(times, timesOf(events, [DATABASE_UP]).map(toNs), toNs(untilMs))
+  const last = phases.at(-1)
+  const hasEnded =
+    !endsAtReturn &&
+    last?.name === 'during' &&
+    phasesOf(events, { fromMs, untilMs }, true).at(-1)?.name === 'after'
+  return hasEnded ? phases.with(-1, { ...last, hasEnded }) : phases
 }
 
 function faultsIn(events: readonly PhaseEvent[]): InjectedFault[] {
@@ -81,11 +93,15 @@ function faultsIn(events: readonly PhaseEvent[]): InjectedFault[] {
 function endOf(
   { injected, mending }: InjectedFault,
   events: readonly PhaseEvent[],
+  endsAtReturn: boolean,
 ): { readonly endMs: number; readonly backMs: number } {
   const [first, last] = [mending[0], mending.at(-1)]
   if (!first || !last) {
     const ends = isInstant(injected) ? [RECOVERED, 'heal.begin'] : [RECOVERED]
-    const [endMs = Infinity] = timesOf(events, ends, injected.atMs)
+    const ofPod = events.filter(({ subject }) => subject === injected.subject)
+    const [backMs = Infinity] =
+      endsAtReturn && isInstant(injected) ? timesOf(ofPod, [POD_READY], injected.atMs) : []
+    const [endMs = backMs] = timesOf(events, ends, injected.atMs)
     return { endMs, backMs: endMs }
   }
   if (last.kind === 'heal.begin') return { endMs: first.atMs, backMs: Infinity }

@@ -3,7 +3,7 @@ import type { SetUpAnswer } from '../../../traffic/agent/protocol.ts'
 import type { RemoteAgent } from '../../../traffic/agent/remote/remote-agent.ts'
 import { AgentUnreachable } from '../../../traffic/agent/remote/transport.ts'
 import { accessInZone, type OperationAccess } from '../../../traffic/driver/client/access.ts'
-import { InconclusiveError } from '../../../base/model/errors.ts'
+import { InconclusiveError, PreflightError } from '../../../base/model/errors.ts'
 import { pollOrLast } from '../../../base/std/poll.ts'
 import type { ScenarioContext } from '../context.ts'
 import { setupOf } from '../deployment/read-setup.ts'
@@ -28,6 +28,11 @@ export async function setUpData(
   })
   const { problem, isFinal, isUnsent } = await trySetUp(agent, `the test data ${access.dataName}`)
   if (problem === undefined) return
+  if (isFinal === true && access.options?.['statements']) {
+    throw new PreflightError(`The statements of the clients were refused. ${problem}`, {
+      hint: 'The tables must exist, and have their schema or keyspace in their names. Set keyType and idType for columns that are not text.',
+    })
+  }
   // Without a connection there is no data, and the clean-up could not connect either.
   if (change !== undefined && isUnsent) context.run.journal.undone(change)
   const hint = `Check these settings in databases.${setupOf(context.state.file)}: credentials (the account must be allowed to make it), clientLabels (for a NetworkPolicy) and writesTo.`

@@ -51,6 +51,8 @@ function checksOf(faults: readonly Seconds[], records: OperationRecord[]): Clien
     context: context as unknown as ScenarioContext,
     records,
     clockUncertaintyNs: 0,
+    dataName: 'zonefall',
+    places: { agents: [], healedBefore: [] },
     readsMayLag: false,
     phases: () => phasesOf(events, { fromMs: 0, untilMs: 100_000 }),
     startedAtMs: 0,

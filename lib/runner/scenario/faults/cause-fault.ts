@@ -14,6 +14,8 @@ import { keepZoneClosed } from './keep-zone-closed.ts'
 import { type BegunFault, undoAtEnd } from './undo-at-end.ts'
 import { printAs } from '../../worker/details/printed-form.ts'
 import type { ClusterSnapshot } from '../../../cluster/kube/snapshot.ts'
+import { declarationOf } from '../../../base/model/built-in-faults.ts'
+import type { SeenFault } from './fault-state.ts'
 
 /**
  * Causes a fault for a scenario, which must have declared it, and checks that it took effect.
@@ -86,9 +88,11 @@ export async function causeFault<Params, Plan extends FaultPlan, Effect extends 
       throw error
     }
     noteSeen?.()
-    return printedAsFault(title, {
+    const handle = printedAsFault(title, {
       ...active,
       heal: async (options) => {
+        if (!seen.isHealing) await context.faultState.beforeHeal?.()
+        seen.isHealing = true
         const ended = await early.release()
         if (!ended) return heal(context, title, active, options)
         // A trial goes on after harm, to count what was lost until then.
@@ -96,6 +100,10 @@ export async function causeFault<Params, Plan extends FaultPlan, Effect extends 
         if (options?.waits !== false) await active.recovered()
       },
     })
+    const needsHeal = declarationOf(fault.name).method !== undefined
+    const seen: SeenFault = { name: fault.name, active: handle, needsHeal, isHealing: false }
+    context.faultState.caused.push(seen)
+    return handle
   })
 }
 

@@ -17,7 +17,7 @@ import { readExisting } from '../../preflight/judges/existing.ts'
 import type { Run } from '../../run/run.ts'
 import { isOurs } from '../../undo/tools.ts'
 import type { ScenarioContext } from '../context.ts'
-import { causeFault, printedAsFault } from './cause-fault.ts'
+import { causeFault } from './cause-fault.ts'
 import { planObject } from './create-object.ts'
 import type { OwnChange } from './own-change.ts'
 import { planRollout } from './roll-out.ts'
@@ -77,14 +77,13 @@ export async function causeCustomFault(
   })
   const active = await causeFault(context, whole, subject, () => Promise.resolve(fault))
   whyEnded = () => whole.endedEarly?.(context.faultContext, active.plan, active.effect)
-  return printedAsFault(name, {
-    ...active,
-    heal: async (how) => {
-      isHealed = true
-      await active.heal(how)
-      isBack ||= how?.waits !== false
-    },
-  })
+  const heal = active.heal.bind(active)
+  active.heal = async (how) => {
+    isHealed = true
+    await heal(how)
+    isBack ||= how?.waits !== false
+  }
+  return active
 }
 
 /**

@@ -13,8 +13,6 @@ import { messageOf } from '../../../base/std/message-of.ts'
 import { timeLimitMs } from '../../worker/assertions/time-limit.ts'
 import type { ScenarioContext } from '../context.ts'
 import { parseOptions } from '../../worker/parse-options.ts'
-import { markAsPod } from '../../worker/read-data.ts'
-import { runningBody } from '../../worker/stray-calls.ts'
 import { printAs } from '../../worker/details/printed-form.ts'
 
 export interface ExecOptions {
@@ -61,36 +59,33 @@ const labelsSchema = z.record(z.string(), z.string())
 export class PodAccess {
   readonly context: ScenarioContext
   /** The pod when the scenario asked for it: `uid`, `ip`, `ready` and `volumes`. */
-  declare readonly placement: Placement
-  readonly #placement: Placement
+  readonly placement: Placement
   readonly #container: string
 
   constructor(context: ScenarioContext, placement: Placement, container: string) {
     this.context = context
-    this.#placement = placement
-    Object.defineProperty(this, 'placement', { enumerable: true, get: () => taken(placement) })
-    markAsPod(this)
+    this.placement = placement
     this.#container = container
     const { pod: name, zone, node, uid } = placement
     printAs(this, 'Pod', () => ({ name, zone, node, uid }))
   }
 
   get name(): string {
-    return taken(this.#placement.pod)
+    return this.placement.pod
   }
 
   /** The node that the pod runs on. */
   get node(): string {
-    const { node } = this.#placement
+    const { node } = this.placement
     if (node === undefined) throw new InconclusiveError(`Pod ${this.name} is on no node.`)
-    return taken(node)
+    return node
   }
 
   /** The zone that the pod runs in. Asking a pod without a node makes the verdict unknown. */
   get zone(): string {
-    const { zone } = this.#placement
+    const { zone } = this.placement
     if (zone === undefined) throw new InconclusiveError(`Pod ${this.name} is in no zone.`)
-    return taken(zone)
+    return zone
   }
 
   /**
@@ -169,12 +164,6 @@ export async function otherPods(
   if (found.length > 0) return found
   const text = selectorText(wanted)
   throw new InconclusiveError(`The manifests have no other pod${text && ` with ${text}`}.`)
-}
-
-/** Tells the scenario that this value is as old as the pod's handle. */
-function taken<Value>(value: Value): Value {
-  runningBody()?.data.addFromPod(value)
-  return value
 }
 
 function inputOf(stdin: ExecOptions['stdin']): ExecRequest['input'] {

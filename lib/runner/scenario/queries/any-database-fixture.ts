@@ -6,29 +6,29 @@ import { InconclusiveError } from '../../../base/model/errors.ts'
 import { pollOrLast } from '../../../base/std/poll.ts'
 import { timeLimitMs } from '../../worker/assertions/time-limit.ts'
 import { loadDriver } from '../../../traffic/driver/load-driver.ts'
-import { Clients } from '../clients/clients.ts'
+import type { Clients } from '../clients/clients.ts'
 import type { LoadParams } from '../clients/clients-load.ts'
-import { RATE_OPTIONS } from '../clients/clients-options.ts'
+import { clientsCalls, RATE_OPTIONS } from '../clients/clients-options.ts'
 import type { ScenarioContext } from '../context.ts'
 import { proveSteadyState } from '../deployment/steady-state.ts'
 import { otherPods, type PodAccess } from '../pods/pod-access.ts'
 import { type PodHandle, podHandles, podNamed } from '../pods/pod-handle.ts'
-import type { TestedDatabase } from '../zone-test/tested-database.ts'
+import type { ClientChoices, TestedDatabase } from '../zone-test/tested-database.ts'
 import { setCount } from '../zone-test/trial-site.ts'
 import { ZoneTestFixture } from '../zone-test/zone-test-fixture.ts'
 import type { QueryOptions } from './choose-server.ts'
 import { connect, inSession } from './connect.ts'
 import { DatabaseExpectations } from './database-expectations.ts'
-import type { Row, Session } from './session.ts'
+import type { Row, Rows, Session } from './session.ts'
 import { notePrimary } from '../note-roles.ts'
 import { printAs } from '../../worker/details/printed-form.ts'
 import { setupOf } from '../deployment/read-setup.ts'
 import { zoneLikeSchema, zoneListSchema } from '../zones.ts'
+import { type LoadBody, underLoad, type UnderLoadOptions } from '../clients/under-load.ts'
+import { scenarioClients } from '../clients/scenario-clients.ts'
 
-export type ClientsOptions = Pick<
-  LoadParams,
-  'ratePerSecond' | 'durationSeconds' | 'atMostMs' | 'zones'
->
+export type ClientsOptions = ClientChoices &
+  Pick<LoadParams, 'ratePerSecond' | 'durationSeconds' | 'atMostMs' | 'zones'>
 
 const { readShare: _fixed, ...CLIENTS_OPTIONS } = RATE_OPTIONS
 const SURVIVE_OPTIONS = {
@@ -52,7 +52,7 @@ export class AnyDatabaseFixture extends ZoneTestFixture {
     this.#tested = tested
     printAs(this, 'Database', () => ({ setup: setupOf(context.state.file) }))
     withOptions(this, {
-      clientsInEveryZone: [0, CLIENTS_OPTIONS],
+      ...clientsCalls(CLIENTS_OPTIONS),
       survive: [[zoneLikeSchema], SURVIVE_OPTIONS],
       movePrimaryTo: [[zoneListSchema], {}],
       primary: [0, { timeoutSeconds: z.number().optional() }],
@@ -68,11 +68,24 @@ export class AnyDatabaseFixture extends ZoneTestFixture {
 
   /** The clients of a trial, one in each zone. They send nothing until `start()`. */
   async clientsInEveryZone(options: ClientsOptions = {}): Promise<Clients> {
-    // The clients' addresses and settings follow from the review.
-    await this.#tested.review(this.context)
-    const prepared = await this.#tested.prepareClients(this.context)
-    const sets = setCount(this.#tested.isSharded, prepared)
-    return Clients.prepare(this.context, { ...options, sets }, () => Promise.resolve(prepared))
+    return scenarioClients(this.context, options, async (choices) => {
+      // The clients' addresses and settings follow from the review.
+      await this.#tested.review(this.context)
+      const prepared = await this.#tested.prepareClients(this.context, choices)
+      return { ...prepared, sets: setCount(this.#tested.isSharded, prepared) }
+    })
+  }
+
+  /**
+   * Runs `body` while clients read and write, and returns them for the matchers. It waits for steady
+   * service before the body and before each heal. It then heals the open faults, waits until the database
+   * is whole and steady, and stops the clients.
+   */
+  async underLoad(
+    body: LoadBody,
+    options: ClientsOptions & UnderLoadOptions = {},
+  ): Promise<Clients> {
+    return underLoad(await this.clientsInEveryZone(options), body, options)
   }
 
   /**
@@ -134,7 +147,7 @@ export class AnyDatabaseFixture extends ZoneTestFixture {
     statement: string,
     parameters: readonly unknown[] = [],
     options: QueryOptions = {},
-  ): Promise<Result[]> {
+  ): Promise<Rows<Result>> {
     return inSession(this.context, options, (one) => one.query<Result>(statement, parameters))
   }
 

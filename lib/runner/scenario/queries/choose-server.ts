@@ -1,7 +1,12 @@
 import { z } from 'zod'
 import { alone, withSignal } from '../../../traffic/driver/client/connecting.ts'
 import type { Address, ConnectOptions, Driver, QuerySession } from '../../../base/model/driver.ts'
-import { InconclusiveError, PreflightError, UnmetNeedError } from '../../../base/model/errors.ts'
+import {
+  InconclusiveError,
+  PreflightError,
+  SilenceError,
+  UnmetNeedError,
+} from '../../../base/model/errors.ts'
 import { budgetMs } from '../../../base/std/budgets.ts'
 import { textAt } from '../../../base/std/fields.ts'
 import { messageOf } from '../../../base/std/message-of.ts'
@@ -35,11 +40,23 @@ export interface Servers {
   readonly access: Pick<ConnectOptions, 'login' | 'options' | 'dataName'>
   /** The pods that are Ready now. */
   ready(): Promise<readonly string[]>
+  /** Whether a fault of the scenario explains that there is no answer, and leaves our own way open. */
+  isSilenced?(pod: string | undefined): Promise<boolean>
   reach(pod: string): Promise<Address & AsyncDisposable>
 }
 
 /** A pod without power stays Ready for a while. Once a primary has answered, the others get this long. */
 const GRACE_MS = 1000
+
+/** A new primary is read-only for a moment. One that stays so for this long gets the request. */
+const PROMOTION_MS = 3000
+
+/** What the tries to find a writer have seen. */
+interface Search {
+  readonly patienceMs: number
+  hasSeenWriter: boolean
+  readOnlySinceMs?: number
+}
 
 type Open = (pod: string, signal: AbortSignal) => Promise<ServerLink>
 
@@ -82,11 +99,14 @@ export async function openSession(servers: Servers, given: QueryOptions): Promis
       }
     })
   const wanted = pod?.name ?? 'a server that takes writes'
+  const search: Search = { hasSeenWriter: false, patienceMs: Math.min(PROMOTION_MS, timeoutMs / 3) }
   try {
     const link = await poll(
       { what: `a connection with ${wanted}`, budget: 'sqlQuery', budgetMs: timeoutMs },
       async (signal) =>
-        pod ? tryPod(open, pod.name, signal) : tryWriter(open, await servers.ready(), signal),
+        pod
+          ? tryPod(open, pod.name, signal)
+          : tryWriter(open, await servers.ready(), signal, search),
     )
     return new Session(link, title, timeoutMs)
   } catch (error) {
@@ -99,7 +119,12 @@ export async function openSession(servers: Servers, given: QueryOptions): Promis
       pod && cause === undefined
         ? "Queries go through the API server, which can't reach a zone that is dark or cut off. To wait longer"
         : `To wait longer${pod ? '' : ', as for a failover'}`
-    const failure = new InconclusiveError(
+    // A Ready server that rejects the login is not silent, and neither are two primaries.
+    const isSilent =
+      !search.hasSeenWriter &&
+      (await servers.isSilenced?.(pod?.name)) &&
+      (cause === undefined || !(await servers.ready()).some((name) => refusals.has(name)))
+    const failure = new (isSilent ? SilenceError : InconclusiveError)(
       `There was no connection with ${wanted} within ${timeoutMs / 1000} s. Last seen: ${seen}`,
       { hint: `Nothing was sent. ${advice}, set timeoutSeconds.`, cause },
     )
@@ -134,18 +159,22 @@ async function tryWriter(
   open: Open,
   pods: readonly string[],
   tooLate: AbortSignal,
+  search: Search,
 ): Promise<ProbeResult<ServerLink>> {
   const enough = new AbortController()
   const signal = AbortSignal.any([tooLate, enough.signal])
   const links: ServerLink[] = []
   const writers: { readonly link: ServerLink; readonly isPeer: boolean }[] = []
+  const readOnly: ServerLink[] = []
   let timer: NodeJS.Timeout | undefined
   const ask = async (pod: string): Promise<string> => {
     const link = await open(pod, signal)
     links.push(link)
     const what = `the role of ${pod}`
     const role = await within({ what, budget: 'apiCall', signal }, () => link.driver.role())
-    if (role !== 'replica') {
+    if (role === 'read-only primary') readOnly.push(link)
+    else if (role !== 'replica') {
+      search.hasSeenWriter = true
       writers.push({ link, isPeer: role === 'peer' })
       timer ??= setTimeout(() => enough.abort(), role === 'peer' ? 0 : GRACE_MS)
     }
@@ -155,6 +184,12 @@ async function tryWriter(
     pods.map((pod) => ask(pod).catch((error: unknown) => `${pod}: ${messageOf(error)}`)),
   )
   clearTimeout(timer)
+  const [only, other] = readOnly
+  if (only && !other && writers.length === 0) {
+    search.readOnlySinceMs ??= performance.now()
+    if (performance.now() - search.readOnlySinceMs >= search.patienceMs)
+      writers.push({ link: only, isPeer: false })
+  }
   const isClear = writers.length === 1 || writers.every(({ isPeer }) => isPeer)
   const chosen = isClear && !tooLate.aborted ? writers[0]?.link : undefined
   await Promise.all(links.filter((link) => link !== chosen).map((link) => link.close()))
@@ -184,7 +219,12 @@ async function openLink(
       await withSignal(budgetMs('apiReachable'), closeDriver).catch(() => undefined)
       await tunnel[Symbol.asyncDispose]()
     }
-    return { pod, driver, close }
+    return {
+      pod,
+      driver,
+      close,
+      isSilenced: async () => (await servers.isSilenced?.(pod)) ?? false,
+    }
   } catch (error) {
     late.abort()
     void closeDriver()

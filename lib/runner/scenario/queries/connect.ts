@@ -7,6 +7,7 @@ import type { ScenarioContext } from '../context.ts'
 import { setupOf } from '../deployment/read-setup.ts'
 import { openSession, type QueryOptions, type Servers } from './choose-server.ts'
 import type { Session } from './session.ts'
+import { declarationOf } from '../../../base/model/built-in-faults.ts'
 
 /**
  * Connects to a server of the scenario's database, through the API server. The session ends with the
@@ -50,6 +51,18 @@ async function serversOf(context: ScenarioContext): Promise<Servers> {
       (await deployment.pods()).flatMap((pod) =>
         isPodReady(pod) ? (pod.metadata?.name ?? []) : [],
       ),
+    async isSilenced(pod) {
+      const open = context.faultState.caused.filter(({ isHealing }) => !isHealing)
+      // A server in a zone that is cut off may well answer the clients there.
+      const cutsOurWay = open.some(({ name }) => {
+        const { breaks, cutsPower, sparesClients } = declarationOf(name)
+        return breaks.endsWith('zone') && !cutsPower && !sparesClients
+      })
+      if (open.length === 0 || cutsOurWay) return false
+      // This also shows that the API server answers.
+      const names = (await deployment.pods()).map(({ metadata }) => metadata?.name)
+      return pod === undefined || names.includes(pod)
+    },
     async reach(pod) {
       const tunnel = await PodPortForward.open(context.run.cluster, { namespace, pod, port })
       return {

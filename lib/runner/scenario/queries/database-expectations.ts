@@ -4,7 +4,7 @@ import { AvailabilityError, PlacementError } from '../../../base/model/errors.ts
 import { pollOrLast } from '../../../base/std/poll.ts'
 import { formatDuration } from '../../../base/std/text.ts'
 import { timeLimitMs } from '../../worker/assertions/time-limit.ts'
-import { Expectations } from '../checks.ts'
+import { Expectations, type Findings } from '../checks.ts'
 import { DATABASE_UP } from '../clients/phases.ts'
 import type { ScenarioContext } from '../context.ts'
 import { readinessProblems } from '../deployment/steady-state.ts'
@@ -33,25 +33,10 @@ export class DatabaseExpectations extends Expectations {
    * It fails after five minutes, or after `withinSeconds`.
    */
   async toBeHealthy(options: { readonly withinSeconds?: number } = {}): Promise<void> {
-    const context = this.#context
-    const budgetMs = timeLimitMs('withinSeconds', options.withinSeconds, 'ringUp')
-    const deployment = await context.deployment()
-    const { database } = deployment
-    const summary = 'All pods are Ready, and the servers report no problem.'
-    await this.check(['database is healthy', 'is healthy'], AvailabilityError, async () => {
-      const problems = await pollOrLast(
-        { what: 'the database to be healthy', budget: 'ringUp', budgetMs, intervalMs: 1000 },
-        async () =>
-          (await readinessProblems(context.run, deployment, await deployment.pods())) ??
-          (await database.problems(context, deployment)) ??
-          [],
-        ({ length }) => length === 0,
-      )
-      const lead = `The database was not healthy within ${formatDuration(budgetMs)}.`
-      const { length: examined } = await deployment.pods()
-      return { wrong: problems.length === 0 ? [] : [lead, ...problems], examined, summary }
-    })
-    context.run.timeline.emit({ kind: DATABASE_UP, subject: database.facts.name, text: summary })
+    await this.#context.ready()
+    await this.check(['database is healthy', 'is healthy'], AvailabilityError, () =>
+      awaitHealthy(this.#context, options.withinSeconds),
+    )
   }
 
   /** Each of these zones has a pod. With a number, the pods are in at least so many zones. */
@@ -78,4 +63,28 @@ export class DatabaseExpectations extends Expectations {
       }
     })
   }
+}
+
+/** See `toBeHealthy`. */
+export async function awaitHealthy(
+  context: ScenarioContext,
+  withinSeconds?: number,
+): Promise<Findings> {
+  const budgetMs = timeLimitMs('withinSeconds', withinSeconds, 'ringUp')
+  const deployment = await context.deployment()
+  const { database } = deployment
+  const summary = 'All pods are Ready, and the servers report no problem.'
+  const problems = await pollOrLast(
+    { what: 'the database to be healthy', budget: 'ringUp', budgetMs, intervalMs: 1000 },
+    async () =>
+      (await readinessProblems(context.run, deployment, await deployment.pods())) ??
+      (await database.problems(context, deployment)) ??
+      [],
+    ({ length }) => length === 0,
+  )
+  const lead = `The database was not healthy within ${formatDuration(budgetMs)}.`
+  const { length: examined } = await deployment.pods()
+  if (problems.length > 0) return { wrong: [lead, ...problems], examined, summary }
+  context.run.timeline.emit({ kind: DATABASE_UP, subject: database.facts.name, text: summary })
+  return { wrong: [], examined, summary }
 }

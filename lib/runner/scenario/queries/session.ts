@@ -1,15 +1,24 @@
 import type { DatabaseCommand, QuerySession } from '../../../base/model/driver.ts'
 import { UnsupportedError } from '../../../base/model/driver.ts'
-import { InconclusiveError, PreflightError, QueryError } from '../../../base/model/errors.ts'
+import {
+  InconclusiveError,
+  PreflightError,
+  QueryError,
+  SilenceError,
+} from '../../../base/model/errors.ts'
 import { messageOf } from '../../../base/std/message-of.ts'
 import { within } from '../../../base/std/poll.ts'
 
 export type Row = Record<string, unknown>
+/** In MySQL and PostgreSQL, `affectedRows` is the number of rows that a change has matched. */
+export type Rows<Result> = Result[] & { readonly affectedRows?: number }
 
 /** A driver's connection with the server of one pod, and the tunnel that it uses. */
 export interface ServerLink {
   readonly pod: string
   readonly driver: QuerySession
+  /** See `Servers`. */
+  isSilenced(): Promise<boolean>
   /** Never rejects. */
   close(): Promise<void>
 }
@@ -43,7 +52,7 @@ export class Session {
   async query<Result extends object = Row>(
     statement: string,
     parameters: readonly unknown[] = [],
-  ): Promise<Result[]> {
+  ): Promise<Rows<Result>> {
     const query = this.#link.driver.query?.bind(this.#link.driver)
     if (!query) throw new PreflightError(`${this.#title} has no query(). Use command().`)
     if (typeof statement !== 'string' || statement.trim() === '' || !Array.isArray(parameters)) {
@@ -59,7 +68,7 @@ export class Session {
       throw new PreflightError('A parameter of query() is undefined. For NULL, give null.')
     }
     // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- The scenario names its columns.
-    return this.#send(() => query(statement, parameters)) as Promise<Result[]>
+    return this.#send(() => query(statement, parameters)) as Promise<Rows<Result>>
   }
 
   /**
@@ -85,6 +94,7 @@ export class Session {
   async #send(request: () => Promise<unknown>): Promise<unknown> {
     const { pod } = this
     if (this.#isClosed) throw new InconclusiveError(`The connection with ${pod} is closed.`)
+    const sentMs = performance.now()
     try {
       const what = `the answer of ${pod}`
       return await within({ what, budget: 'sqlQuery', budgetMs: this.#limitMs }, request)
@@ -101,8 +111,11 @@ export class Session {
           code === driver.syntaxErrorCode,
         )
       }
+      // A library's own time limit may end a moment before ours.
+      const isSilent =
+        performance.now() - sentMs > 0.95 * this.#limitMs && (await this.#link.isSilenced())
       await this.close()
-      throw new InconclusiveError(
+      throw new (isSilent ? SilenceError : InconclusiveError)(
         `A request to ${pod} ended without an answer, so it may or may not have been applied: ${said}`,
       )
     }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { ClientsDatabase } from '../clients/clients.ts'
+import type { ClientsDatabase } from '../clients/install-clients.ts'
 import { podToPin } from './cut-off-client.ts'
 
 const database = (isProxied: boolean): ClientsDatabase => ({

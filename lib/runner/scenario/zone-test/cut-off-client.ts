@@ -1,7 +1,7 @@
 import type { OperationAccess } from '../../../traffic/driver/client/access.ts'
 import { InconclusiveError } from '../../../base/model/errors.ts'
 import type { TrialPlan } from '../../../verdict/trial/record.ts'
-import type { ClientsDatabase } from '../clients/clients.ts'
+import type { ClientsDatabase } from '../clients/install-clients.ts'
 import type { Deployment } from '../deployment/deployment.ts'
 
 /**

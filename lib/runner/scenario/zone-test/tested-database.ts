@@ -1,8 +1,10 @@
 import type { Cause, Risk } from '../../../base/model/risk.ts'
 import type { ZoneTest } from '../../../base/model/zone-trial.ts'
 import type { Diagnosis } from '../../../verdict/trial/record.ts'
-import type { ClientsDatabase } from '../clients/clients.ts'
+import type { ClientsDatabase } from '../clients/install-clients.ts'
 import type { ScenarioContext } from '../context.ts'
+import type { DatabaseAccess } from '../../../base/model/database-access.ts'
+import type { LoadParams } from '../clients/clients-load.ts'
 
 /** What the servers say about themselves before a fault, and again at the trial's end. */
 export interface DatabaseReview {
@@ -21,6 +23,18 @@ export interface DatabaseReview {
   readonly assumes?: readonly string[]
   /** Why a trial that goes well still doesn't prove that the user's data survives. */
   readonly doubts?: readonly string[]
+}
+
+/** The options of a scenario's clients that override the settings of the same names. */
+export type ClientChoices = Pick<
+  DatabaseAccess,
+  'consistency' | 'replication' | 'writesTo' | 'readsFrom'
+> &
+  Pick<LoadParams, 'statements'>
+
+export interface PreparedClients extends ClientsDatabase, Pick<ZoneTest, 'addresses'> {
+  /** Ends the sentence that names the addresses: `, at QUORUM.` */
+  readonly usage?: string
 }
 
 /** How a database has come out of a fault. */
@@ -43,8 +57,8 @@ export interface TestedDatabase {
   promote?(context: ScenarioContext, pod: string): Promise<void>
   /** The pods that answer as the primary now. Where several may, only one of them. */
   leaders?(context: ScenarioContext): Promise<readonly string[]>
-  /** Chooses the addresses that an application would use. */
-  prepareClients(context: ScenarioContext): Promise<ClientsDatabase & Pick<ZoneTest, 'addresses'>>
+  /** Chooses the addresses that an application would use. Only a scenario has `choices`. */
+  prepareClients(context: ScenarioContext, choices?: ClientChoices): Promise<PreparedClients>
   /** While the zone is dark: the user's own data that can't be served until the zone is back. */
   unavailableData?(context: ScenarioContext, zone: string): Promise<readonly Cause[]>
   /** While the zone is dark and clients are not served: what the other servers give as the cause. */

@@ -7,7 +7,8 @@ import type {
   ClientsAtEnd,
 } from '../../../verdict/trial/record.ts'
 import { awaitNodesUsable } from '../../../cluster/kube/node-state.ts'
-import { Clients, type ClientsDatabase } from '../clients/clients.ts'
+import { Clients } from '../clients/clients.ts'
+import type { ClientsDatabase } from '../clients/install-clients.ts'
 import type { ScenarioContext } from '../context.ts'
 import { awaitRecovery } from '../deployment/recovery.ts'
 import { findEscaped } from '../faults/clear-existing.ts'
@@ -59,9 +60,7 @@ export const liveSite = {
     const { cluster } = context.run
     const deployment = await context.deployment()
     const access = { ...database.access, ...(await cutOffAccess(deployment, plan, pinnedPod)) }
-    const clients = await Clients.prepare(context, { sets }, () =>
-      Promise.resolve({ ...database, access }),
-    )
+    const clients = await Clients.prepare(context, { sets }, { ...database, access })
     const { application: given } = deployment.access
     const application = given && (await openApplicationSite(context, given, plan))
     await clients.start()

@@ -125,6 +125,9 @@ export class ZoneTestFixture {
       ...(run.options.copies && { assumes: await this.#assumptionsOfCopy() }),
       conditions: [
         ...conditions,
+        ...((await context.deployment()).access.statements
+          ? ['The clients ran your own statements.']
+          : []),
         ...allowed.conditions,
         ...this.#ofSwitchover.conditions,
         ...timerConditions(run),

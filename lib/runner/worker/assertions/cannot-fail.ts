@@ -3,6 +3,9 @@ import { QueryError } from '../../../base/model/errors.ts'
 import type { ReadData } from '../read-data.ts'
 import { printedFieldsOf } from '../details/printed-form.ts'
 
+export const BOTH_EMPTY =
+  'had nothing to look at, because both results are empty. If you expect no rows, compare with [].'
+
 /** What an assertion compares. */
 export interface Comparison {
   readonly actual: unknown
@@ -27,9 +30,7 @@ export function whyItCannotFail(
   if (!data.isRead(actual) || !data.isRead(expected)) return undefined
   if (actual === expected)
     return 'compared a result with itself. Read again, and compare with that.'
-  return isEmptyList(actual) && isEmptyList(expected)
-    ? 'had nothing to look at, because both results are empty. If you expect no rows, compare with [].'
-    : undefined
+  return isEmptyList(actual) && isEmptyList(expected) ? BOTH_EMPTY : undefined
 }
 
 /**

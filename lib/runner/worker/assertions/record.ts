@@ -4,13 +4,19 @@ import {
   CheckFailedError,
   InconclusiveError,
   QueryError,
+  SilenceError,
   ZonefallError,
 } from '../../../base/model/errors.ts'
 import type { Evidence } from '../../../base/model/scenario.ts'
 import { messageOf } from '../../../base/std/message-of.ts'
 import { WaitTimeoutError } from '../../../base/std/poll.ts'
 import { type RunningBody, runningBody } from '../stray-calls.ts'
-import { type Comparison, whyAnyRefusalWouldDo, whyItCannotFail } from './cannot-fail.ts'
+import {
+  BOTH_EMPTY,
+  type Comparison,
+  whyAnyRefusalWouldDo,
+  whyItCannotFail,
+} from './cannot-fail.ts'
 import { withOrigin } from '../details/trace.ts'
 
 /** One call of a matcher of `expect`, or of a function of `node:assert`. */
@@ -20,6 +26,9 @@ export interface OwnAssertion extends Comparison {
   /** The call with its values, which is worded only if it is recorded: `expect(3).toBe(3)`. */
   readonly describe: () => string
 }
+
+const LATE =
+  'which was sent during a fault and came after its heal had begun. Is an await missing? If you mean to wait for the heal, await the request after it.'
 
 /** The assertions of one try of `check()`. They are no evidence, because another try may follow. */
 const tries = new AsyncLocalStorage<Evidence[]>()
@@ -98,7 +107,8 @@ export function assertLater(
 }
 
 function isNoAnswer(error: unknown): boolean {
-  if (error instanceof CheckFailedError || error instanceof QueryError) return false
+  if ([CheckFailedError, QueryError, SilenceError].some((kind) => error instanceof kind))
+    return false
   return error instanceof ZonefallError || error instanceof WaitTimeoutError
 }
 
@@ -108,10 +118,29 @@ function recordHeld(
   { name, actual, describe }: OwnAssertion,
   whyVoid: string | undefined,
 ): void {
-  if (whyVoid !== undefined) {
-    record(body, { check: name, verdict: 'unknown', summary: `${name} ${whyVoid}` })
+  const {
+    doubts,
+    data: { answer },
+  } = body
+  const doubtOf = (why: string): Evidence => ({
+    check: name,
+    verdict: 'unknown',
+    summary: `${name} ${why}`,
+  })
+  if (whyVoid !== undefined && (whyVoid !== BOTH_EMPTY || tries.getStore())) {
+    record(body, doubtOf(whyVoid))
     return
   }
+  // In a loop, one empty table or one late answer is no mistake. The stack tells a loop from other callers.
+  const call = answer?.site.stack ?? ''
+  const [place, why] = answer?.isLate
+    ? [call, `judged the answer to ${answer.site.message}, ${LATE}`]
+    : [name, whyVoid]
+  if (why !== undefined) {
+    if (!doubts.has(place)) doubts.set(place, doubtOf(why))
+    return
+  }
+  doubts.set(name, undefined).set(call, undefined)
   const lookedAtMs = body.data.lookedAtMs(actual)
   if (!tries.getStore()) {
     const lines = held.get(body) ?? new Map<string, number>()

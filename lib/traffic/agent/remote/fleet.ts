@@ -307,7 +307,8 @@ async function bringUp(
     }),
   )
   const transport = await reachAgent(cluster, { namespace, pod })
-  const agent = new RemoteAgent({ zone: zone.name, pod }, transport, runNowNs)
+  const { spec } = await cluster.core.readNamespacedPod({ namespace, name: pod })
+  const agent = new RemoteAgent({ zone: zone.name, pod, node: spec?.nodeName }, transport, runNowNs)
   await despiteDrops(() => agent.compareClocks())
   await despiteDrops(() => agent.readOn())
   const [sample] = agent.clocks.samples

@@ -1,0 +1,50 @@
+import { z } from 'zod'
+import { replaceInStatement } from '../std/in-statement.ts'
+
+/** A statement with a database's own marks in place of `:key` and `:id`, and their values in order. */
+export function bind(
+  statement: string,
+  values: { readonly key: string; readonly id?: string },
+  mark: (position: number) => string = () => '?',
+): [statement: string, parameters: string[]] {
+  const parameters: string[] = []
+  const text = replaceInStatement(statement, /(?<![:\w]):(?:key|id)\b/, (found) =>
+    mark(parameters.push(found.toLowerCase() === ':key' ? values.key : (values.id ?? ''))),
+  )
+  return [text, parameters]
+}
+
+export function uses(statement: string, name: 'key' | 'id'): boolean {
+  return bind(statement, { key: 'key', id: 'id' })[1].includes(name)
+}
+
+const columnType = z.enum(['text', 'uuid', 'bigint', 'int']).meta({ default: 'text' })
+
+/** A team's own statements as the load: docs/scenarios/clients.md. */
+export const statementsSchema = z.strictObject({
+  /** Stores a new `:id` under a `:key`. In SQL, a list of statements is one transaction. */
+  write: z
+    .union([z.string(), z.array(z.string()).readonly()])
+    .refine(
+      (write) =>
+        (['key', 'id'] as const).every((name) => [write].flat().some((one) => uses(one, name))),
+      'it must use the parameters :key and :id, without quotes',
+    )
+    .refine(
+      (write) =>
+        ![write].flat().some((one) => /^\s*(BEGIN(?![^;]*BATCH)|START|COMMIT)\b/i.test(one)),
+      'a list of statements is one transaction, and needs no BEGIN or COMMIT',
+    ),
+  /** Returns all ids of a `:key`, in its first column. */
+  read: z
+    .string()
+    .refine(
+      (read) => uses(read, 'key') && !uses(read, 'id'),
+      'it must use the parameter :key, and not :id',
+    ),
+  /** The type of the column for `:key`. */
+  keyType: columnType.exactOptional(),
+  /** The type of the column for `:id`. */
+  idType: columnType.exactOptional(),
+})
+export type Statements = z.infer<typeof statementsSchema>

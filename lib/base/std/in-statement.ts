@@ -1,0 +1,31 @@
+/** Quoted texts, quoted names and comments of SQL and CQL. */
+const QUOTED = /'(?:[^'\\]|\\.)*'|"[^"]*"|`[^`]*`|\$\$.*?\$\$|--[^\n]*|\/\*.*?\*\//s
+
+/** Replaces the matches of a pattern without groups, except within quotes and comments. */
+export function replaceInStatement(
+  statement: string,
+  pattern: RegExp,
+  replace: (found: string) => string,
+): string {
+  const either = new RegExp(`(${QUOTED.source})|${pattern.source}`, 'gis')
+  return statement.replaceAll(either, (found, quoted?: string) => quoted ?? replace(found))
+}
+
+/** Gives each item of a list for `IN (?)` or `VALUES ?` its own `?`. Any other list stays one value. */
+export function expandLists(
+  statement: string,
+  parameters: readonly unknown[],
+): [statement: string, parameters: unknown[]] {
+  const left = [...parameters]
+  const flat: unknown[] = []
+  const marksOf = (list: readonly unknown[]): string =>
+    list.map((item) => (Array.isArray(item) ? `(${marksOf(item)})` : '?')).join(', ')
+  const text = replaceInStatement(statement, /\bIN\s*\(\s*\?\s*\)|\bVALUES\s*\?|\?/, (found) => {
+    const taken = left.splice(0, 1)
+    const list: unknown[] | undefined =
+      found !== '?' && Array.isArray(taken[0]) ? taken[0] : undefined
+    flat.push(...(list?.flat(Infinity) ?? taken))
+    return list ? found.replace('?', marksOf(list)) : found
+  })
+  return [text, [...flat, ...left]]
+}

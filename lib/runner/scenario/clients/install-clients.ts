@@ -1,0 +1,99 @@
+import type { BundledDatabase } from '../../../traffic/agent/bundle.ts'
+import { AgentFleet } from '../../../traffic/agent/remote/fleet.ts'
+import type { RemoteAgent } from '../../../traffic/agent/remote/remote-agent.ts'
+import { loginMount } from '../../../traffic/driver/login/login-files.ts'
+import type { OperationAccess } from '../../../traffic/driver/client/access.ts'
+import { dataNameOf } from '../../../base/model/data-name.ts'
+import type { DatabaseAccess } from '../../../base/model/database-access.ts'
+import type { ScenarioContext } from '../context.ts'
+import { liveZone } from '../faults/fault-zones.ts'
+import { resolveZones } from '../zones.ts'
+import type { CheckedClients } from './checked-clients.ts'
+import {
+  banksOf,
+  type ClientsLoad,
+  loadOf,
+  type LoadParams,
+  newLoadName,
+  statementsFor,
+} from './clients-load.ts'
+
+/** A database that is ready for clients. */
+export interface ClientsDatabase {
+  /**
+   * By default the data has the run's name, and the driver makes it. Another `dataName` needs a
+   * database that the run has deployed.
+   */
+  readonly access: Omit<OperationAccess, 'dataName'> & { readonly dataName?: string }
+  /** Set if the driver must make the tables of another `dataName` too. */
+  readonly needsSetUp?: true
+  /** The share of the reads that must show the latest value; 0 where all reads do. */
+  readonly latestShare: number
+  /** Set if the clients call the user's application in place of the database. */
+  readonly ofApplication?: {
+    readonly driver: BundledDatabase
+    readonly login: DatabaseAccess
+    readonly onlyReads: boolean
+    setUp(agents: readonly RemoteAgent[], access: OperationAccess): Promise<void>
+  }
+}
+
+export interface Installed {
+  readonly fleet: AgentFleet
+  readonly load: ClientsLoad
+  readonly database: ClientsDatabase & { readonly access: OperationAccess }
+  readonly places: CheckedClients['places']
+}
+
+/** Starts an agent in each zone, and makes their schedules. */
+export async function installClients(
+  context: ScenarioContext,
+  params: LoadParams,
+  prepared: ClientsDatabase,
+): Promise<Installed> {
+  const { run, faultContext } = context
+  const deployment = await context.deployment()
+  const loadName = newLoadName()
+  const { ofApplication, latestShare } = prepared
+  const access = ofApplication?.login ?? deployment.access
+  const login = loginMount(access).files
+  const { dataName = dataNameOf(run.id) } = prepared.access
+  if (dataName !== dataNameOf(run.id)) deployment.requireOwned()
+  const statements = !ofApplication && statementsFor(params, deployment.access)
+  if (statements) await context.deploymentToAlter()
+  const options = {
+    ...prepared.access.options,
+    ...(params.workload === 'bank' && { banks: banksOf(loadName, params) }),
+    ...(statements && {
+      statements: { ...statements, zones: run.target.zones.map(({ name }) => name) },
+    }),
+  }
+  const database = { ...prepared, access: { ...prepared.access, dataName, login, options } }
+  const fleet = await AgentFleet.install({
+    ...faultContext,
+    namespace: deployment.workload.namespace,
+    database: ofApplication?.driver ?? deployment.database.facts,
+    access,
+    // The zones' present nodes, because a terminated machine may have been replaced.
+    zones: await Promise.all(
+      resolveZones(params.zones ?? run.target.zones, run.target).map((name) =>
+        liveZone(context, name),
+      ),
+    ),
+    runNowNs: () => runNowNs(context),
+  })
+  const zones = fleet.agents.map(({ zone }) => zone)
+  const load = loadOf(context, params, {
+    name: loadName,
+    zones,
+    latestShare,
+    onlyReads: ofApplication?.onlyReads,
+  })
+  const healedBefore = context.faultState.caused.filter(({ isHealing }) => isHealing)
+  return { fleet, load, database, places: { agents: fleet.agents, healedBefore } }
+}
+
+/** The run's clock to the nanosecond; the timeline rounds it. */
+export function runNowNs({ run }: ScenarioContext): number {
+  return Math.round((performance.timeOrigin - run.startedAtEpochMs + performance.now()) * 1e6)
+}

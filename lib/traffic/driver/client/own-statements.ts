@@ -1,0 +1,98 @@
+import { hash, randomBytes } from 'node:crypto'
+import { z } from 'zod'
+import { type DriverOptions, UnsupportedError } from '../../../base/model/driver.ts'
+import type { OperationAnswer, PlannedOperation } from '../../../base/model/operation.ts'
+import { type Statements, statementsSchema } from '../../../base/model/statements.ts'
+import { messageOf } from '../../../base/std/message-of.ts'
+
+/** An id is `LOAD-ZONE-INDEX`. As a number, it has these many bits for the last two. */
+const [ZONE_BITS, INDEX_BITS] = [3, 19]
+export const NOT_APPLIED = { outcome: 'fail', error: 'not applied' } as const
+
+const givenSchema = statementsSchema.extend({ zones: z.array(z.string()) })
+
+/** Sends the write if there is an id, and otherwise the read. */
+type Send = (values: { key: string; id?: string }) => Promise<OperationAnswer>
+
+/** Runs the workload `set` with a team's statements, and with values that fit its columns. */
+export class OwnStatements {
+  readonly given: z.infer<typeof givenSchema>
+
+  /** Undefined if the clients use zonefall's own tables. */
+  static of({ statements }: DriverOptions): OwnStatements | undefined {
+    return statements === undefined ? undefined : new OwnStatements(statements)
+  }
+
+  private constructor(given: unknown) {
+    this.given = givenSchema.parse(given)
+  }
+
+  async run(
+    { key, value }: Pick<PlannedOperation, 'key' | 'value'>,
+    send: Send,
+  ): Promise<OperationAnswer> {
+    const column = asType(
+      this.given.keyType,
+      key,
+      Number.parseInt(hash('sha1', key).slice(0, 13), 16),
+    )
+    const answer = await send({
+      key: column,
+      ...(value !== undefined && { id: this.#encode(value) }),
+    })
+    const found = answer.found?.map((one) => ({ value: this.#decode(one.value, key) }))
+    return { ...answer, ...(found && { found }) }
+  }
+
+  /**
+   * Writes three ids under one key and one under another, and reads the first key.
+   *
+   * @throws UnsupportedError unless that finds just the three, or if the server rejects a statement
+   */
+  async probe(send: Send, isRejection: (error: unknown) => boolean): Promise<void> {
+    const load = randomBytes(3).toString('hex')
+    const ids = [1, 2, 3, 4].map((at) => `${load}-${this.given.zones[0]}-${2 ** INDEX_BITS - at}`)
+    const ask = (
+      what: string,
+      operation: Pick<PlannedOperation, 'key' | 'value'>,
+    ): Promise<OperationAnswer> =>
+      this.run(operation, send).catch((error: unknown) => {
+        throw isRejection(error)
+          ? new UnsupportedError(`Your ${what} failed: ${messageOf(error)}`)
+          : error
+      })
+    for (const [at, value] of ids.entries()) {
+      const { error } = await ask('write', { key: `${load}-${Math.sign(at)}`, value })
+      if (error === NOT_APPLIED.error) throw new UnsupportedError('Your write changed no row.')
+      if (error !== undefined) throw new Error(error)
+    }
+    const { found = [] } = await ask('read', { key: `${load}-1` })
+    const own = ids.slice(1).filter((id) => found.some(({ value }) => value === id))
+    if (own.length === 3 && found.length === 3) return
+    throw new UnsupportedError(
+      `Your read found ${own.length} of the 3 ids that were written under its key, and ${found.length - own.length} other values.`,
+    )
+  }
+
+  #encode(id: string): string {
+    const [, load = '', zone = '', index] = /^(\w+)-(.*)-(\d+)$/.exec(id) ?? []
+    const client = Number.parseInt(load, 16) * 2 ** ZONE_BITS + this.given.zones.indexOf(zone)
+    return asType(this.given.idType, id, client * 2 ** INDEX_BITS + Number(index))
+  }
+
+  /** A value that is no id of this load stays as it is, so that the checker reports it. */
+  #decode(value: string, key: string): string {
+    const number =
+      this.given.idType === 'uuid' ? Number.parseInt(value.slice(0, 8), 16) : Number(value)
+    const zone = this.given.zones[Math.floor(number / 2 ** INDEX_BITS) % 2 ** ZONE_BITS]
+    const id = `${key.split('-')[0]}-${zone}-${number % 2 ** INDEX_BITS}`
+    return this.#encode(id) === value ? id : value
+  }
+}
+
+/** The UUID has version 1, so that it fits Cassandra's `timeuuid` too. */
+function asType(type: Statements['idType'], text: string, number: number): string {
+  const hex = number.toString(16).padStart(15, '0')
+  const uuid = `${hex.slice(7)}-${hex.slice(3, 7)}-1${hex.slice(0, 3)}-8000-000000000000`
+  return { text, uuid, bigint: String(number), int: String(number % 2 ** 31) }[type ?? 'text']
+}
