@@ -90,9 +90,7 @@ export async function saveRecords(
       metadata: { name, labels: { [MIGRATION_LABEL]: token } },
       data: { [KEY]: JSON.stringify({ format: 1, atMs: Date.now(), identity, report }) },
     }
-    const replaced = await orAbsent(
-      cluster.core.replaceNamespacedConfigMap({ namespace, name, body }),
-    )
-    if (!replaced) await cluster.core.createNamespacedConfigMap({ namespace, body })
+    await orAbsent(cluster.core.deleteNamespacedConfigMap({ namespace, name }))
+    await cluster.core.createNamespacedConfigMap({ namespace, body })
   }
 }

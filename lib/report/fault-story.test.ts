@@ -175,3 +175,22 @@ test('what is broken after all was mended is a story of its own, what is broken 
     ['fault-injected', 'pod-deleted'],
   ])
 })
+
+test("a Job's finished pod need not return", () => {
+  const ofJob = (kind: string, atMs: number, phase?: string): TimelineEvent => ({
+    kind,
+    atMs,
+    source: 'kubernetes',
+    subject: 'pod/schema',
+    data: { uid: 'job', phase },
+  })
+  const withJob = (phase: string) =>
+    phasesOf([
+      ...OUTAGE,
+      ofJob('pod.created', 1),
+      ofJob('pod.phase', 2, phase),
+      ofJob('pod.deleted', 110_000),
+    ])
+  expect(withJob('Succeeded')).toEqual(ALL)
+  expect(withJob('Running')).not.toContain('steady-state')
+})

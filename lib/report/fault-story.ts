@@ -70,7 +70,12 @@ export function faultStories(events: readonly TimelineEvent[], of: StoryOf): Fau
       (event) => event.source === 'kubernetes' && event.scenario === undefined && inTime(event),
     )
     const before = ordered.filter(({ atMs }) => atMs < startedAtMs)
-    const pods = podMoments(cluster, before, ownPodsIn(own))
+    const finished = finishedPods(before)
+    const pods = podMoments(
+      cluster.filter(({ data }) => !finished.has(data?.['uid'])),
+      before,
+      ownPodsIn(own),
+    )
     const moments = [
       ...harnessMoments(told, startedAtMs),
       ...nodeMoments(cluster, before),
@@ -119,6 +124,15 @@ function undoneBy(cleanUp: TimelineEvent, told: readonly TimelineEvent[]): Map<s
       return last ? [[subject, last.atMs]] : []
     }),
   )
+}
+
+/** The UIDs of the pods that have ended, as a Job's do. Nothing replaces them if their node goes. */
+function finishedPods(events: readonly TimelineEvent[]): Set<unknown> {
+  const ended = events.filter(
+    ({ kind, data }) =>
+      kind === 'pod.phase' && /^(Succeeded|Failed)$/.test(String(data?.['phase'])),
+  )
+  return new Set(ended.flatMap(({ data }) => data?.['uid'] ?? []))
 }
 
 /** The moment when a check saw that everything is back, or a later return. */

@@ -65,7 +65,8 @@ const rows = page
 
 test('what a picture shows can be read as well', () => {
   expect(rows.slice(1)).toEqual([
-    'served not served ▼ broken pods back after 2 min 40 s ▼',
+    'served not served ▼ broken',
+    'pods back after 2 min 40 s ▼',
     'us-east-1a requests, up to 0.4/s downtime: writes 4.0 s, reads 4.0 s > ' +
       '30 of 40 requests were served, 8 failed, 2 got no answer',
     'latency, 1 ms to 100 ms p99 80 ms, before –',

@@ -11,6 +11,8 @@ test('the reference has all that the exported types offer', { timeout: 300_000 }
   expect(fixtures).toContain(
     '  - `ratePerSecond?`: Operations per second in each zone; default 20.',
   )
+  expect(fixtures).toContain('- `endpoints({ keyspace, table, key }, { pod? })`: ')
+  expect(fixtures).toContain('- `afterEach(body)`: Runs ')
   expect(fixtures).not.toContain('`context`')
 
   expect(checks).toContain('- `toReadBack({ consistency })`: ')

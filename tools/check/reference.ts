@@ -57,7 +57,7 @@ export function referencePages(root: string): Record<'fixtures' | 'checks' | 'se
         "This page lists what a scenario's body can ask for, and what those calls return. Await every call.\n[Write a scenario](../scenarios/writing.md) has examples, and [Checks](checks.md) lists what `expect()` offers for these objects.",
         ...reference.sectionsFrom(fixtures),
         '## Hooks',
-        "Import them from `'zonefall'`. Each gets the same fixtures as a body.",
+        "Import these from `'zonefall'`.",
         ['beforeAll', 'beforeEach', 'afterEach', 'afterAll']
           .map(
             (name) =>
@@ -93,6 +93,8 @@ class Reference {
   readonly #subjects = new Map<string, { readonly type: Type; readonly path: string }>()
   /** The members that have been described, each with the path of its section. */
   readonly #described = new Map<string, string>()
+  /** The fields of the latest argument that had some. A long list is not repeated. */
+  #lastFields = ''
 
   constructor(checker: Checker) {
     this.#checker = checker
@@ -122,7 +124,10 @@ class Reference {
         const [signature] = this.#signaturesOf(checker.getTypeOfSymbol(matcher))
         const options = (signature?.getParameters() ?? [])
           .flatMap((parameter) => this.#optionsOf(parameter))
-          .filter((option) => commentOf(checker, option) !== '')
+          .filter(
+            (option) => commentOf(checker, option) !== '' && !this.#described.has(placeOf(option)),
+          )
+        for (const option of options) this.#described.set(placeOf(option), matcher.name)
         return options.map((option) => `  - \`${fieldOf(option)}\`: ${commentOf(checker, option)}`)
       })
       return lines === '' ? [] : [`## \`expect(${path})\``, lines]
@@ -178,7 +183,11 @@ class Reference {
   #parameterOf(parameter: TypeSymbol): string {
     const fields = this.#optionsOf(parameter)
     const type = this.#checker.getTypeOfSymbol(parameter)
-    const shape = `{ ${fields.map(fieldOf).join(', ')} }`
+    const names = fields.map(fieldOf).join(', ')
+    const repeats =
+      this.#lastFields.includes(',') && fields.length > 8 && names.startsWith(this.#lastFields)
+    const shape = `{ ${repeats ? names.replace(this.#lastFields, '…the same') : names} }`
+    if (fields.length > 0) this.#lastFields = names
     if (fields.length > 0) return type && this.#checker.isArrayLikeType(type) ? `[${shape}]` : shape
     const isRest = parameter.declarations[0]?.resolve()?.getText().startsWith('...')
     return `${isRest ? '...' : ''}${parameter.name}`
@@ -191,8 +200,8 @@ class Reference {
     if (/^(options|limit|params|__\d)$/.test(parameter.name)) return all
     // Any other argument shows its fields if it is plain data that an author writes out.
     const isText = (one: TypeSymbol): boolean =>
-      /: string$/.test(one.declarations[0]?.resolve()?.getText() ?? '')
-    return all.length > 1 && all.every(isText) ? all : []
+      /^readonly \w+: string;?$/.test(one.declarations[0]?.resolve()?.getText() ?? '')
+    return all.filter(isText).length > 1 && all.length <= 3 ? all : []
   }
 
   #noteChecks(type: Type, path: string): void {
@@ -217,7 +226,10 @@ class Reference {
     const key = members.map(placeOf).join()
     const known = this.#found.get(key)
     // The description of the fixture says once what every fault returns.
-    if (known) return path.startsWith('faults.') ? '' : `See \`${known.path}\`.`
+    if (known)
+      return path.startsWith('faults.') || path.endsWith('underLoad()')
+        ? ''
+        : `See \`${known.path}\`.`
     this.#found.set(key, { type, path })
     return ''
   }

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { replaceInStatement } from '../std/in-statement.ts'
+import { replaceInStatement } from './in-statement.ts'
 
 /** A statement with a database's own marks in place of `:key` and `:id`, and their values in order. */
 export function bind(

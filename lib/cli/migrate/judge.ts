@@ -114,7 +114,7 @@ export async function judgeRights(
   }
   for (const { object } of bench.manifests) {
     const title = `${object.kind} ${object.metadata.name}`
-    const metadata = { namespace: plan.namespace, ...object.metadata }
+    const metadata = { namespace: plan.namespace, name: object.metadata.name }
     // An administrator may have created it already.
     if (
       uncreatable.includes(title) &&

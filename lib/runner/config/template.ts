@@ -89,6 +89,13 @@ export default defineConfig({
       // What your applications use, and the replication of keyspaces that the manifests don't create.
       // consistency: 'LOCAL_QUORUM',
       // replication: { class: 'NetworkTopologyStrategy', dc1: 3 },
+      // Your own statements as the load. The read returns all ids of a key.
+      // statements: {
+      //   write: 'INSERT INTO shop.orders (customer, id) VALUES (:key, :id)',
+      //   read: 'SELECT id FROM shop.orders WHERE customer = :key',
+      //   keyType: 'text',
+      //   idType: 'uuid',
+      // },
     },
     // The same for MySQL; a Secret may have only a password. Then the Services that applications
     // use. By default, a run finds them.

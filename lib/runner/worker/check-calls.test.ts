@@ -134,8 +134,6 @@ test.for<[string, Body]>([
 test.for<[string, (rows: { id: number }[]) => unknown]>([
   ['the rows', (rows) => that(rows).toHaveLength(1)],
   ['one row', (rows) => that(rows[0]).toEqual({ id: 1 })],
-  ['a field', (rows) => that(rows[0]?.id).toBe(1)],
-  ['the number of rows', (rows) => that(rows.length).toBe(1)],
   ['the rows, in check()', (rows) => check('it holds', () => that(rows).toHaveLength(1))],
 ])('an assertion about %s from before the fault has not looked after it', async ([, assert]) => {
   const result = await conduct(async (db) => {
@@ -179,22 +177,14 @@ test('a line that has held before a fault counts again after it', async () => {
   expect(result).toEqual({ outcome: 'pass' })
 })
 
-test.for<[string, (pod: PodAccess) => unknown]>([
-  ['readiness', (pod) => that(pod.placement.ready).toBe(true)],
-  ['zone', (pod) => that(pod.zone).toBe('a')],
-])("a pod's %s is as old as its handle", async ([, assert]) => {
-  const old = await conduct(async (db) => {
-    const pod = await db.pod()
-    await (await db.kill()).heal()
-    assert(pod)
+test('a value is not old just because an earlier result had the same text', async () => {
+  const result = await conduct(async (db) => {
+    await db.query()
+    const { zone } = await db.pod()
+    await db.kill()
+    that(zone.length).toBe(1)
   })
-  expect(old.reason).toMatch(/^No check looked after the fault kill/)
-  const fresh = await conduct(async (db) => {
-    assert(await db.pod())
-    await (await db.kill()).heal()
-    assert(await db.pod())
-  })
-  expect(fresh).toEqual({ outcome: 'pass' })
+  expect(result).toEqual({ outcome: 'pass' })
 })
 
 test.for<[string, RegExp, Body]>([

@@ -188,7 +188,7 @@ const during = (...parts: Phase[]) => ({
 
 test.for<Case>([
   ['clients that stop early', { phases: ONE_FAULT.slice(0, 3) }, [], /^unknown: .* stopped before/],
-  ['a heal in an outage', LIMITED, [DOWN], /^unknown: .* before the heal\.$/],
+  ['a heal in an outage', LIMITED, [DOWN], /^unknown: .* before the heal, or set downUntilHeal /],
   ['the same without a limit on downtime', {}, [where(12, 20, FAILS)], /^true/],
   ['two faults in turn', { ...LIMITED, phases: TWO_FAULTS }, [], /^true/],
   [
@@ -201,13 +201,13 @@ test.for<Case>([
     'a heal soon after the fault was seen',
     during(phase('during', 10, 20, { seenNs: [17e9] })),
     [],
-    /^unknown: .* before the heal\.$/,
+    /^unknown: .* before the heal, or set downUntilHeal /,
   ],
   [
     'a short fault that was not seen',
     { ...LIMITED, phases: [phase('during', 0, 2, { seenNs: [] }), phase('after', 2, 30)] },
     [],
-    /^unknown: .* before the heal\.$/,
+    /^unknown: .* before the heal, or set downUntilHeal /,
   ],
   [
     'a stop soon after the recovery',

@@ -155,11 +155,7 @@ function losses(fault: FaultNumbers, all: readonly FaultNumbers[], rpoMs: number
   const limit = rpoMs === 0 ? 'none' : `only from the last ${formatDuration(rpoMs)}`
   const goal = { of: 'all zones', what: 'loss of acknowledged writes', limit }
   if (!rpo) {
-    const hasWritten =
-      downtimeOf(
-        [...zones, ...application].filter(({ due }) => due > 0),
-        'writes',
-      ) !== undefined
+    const hasWritten = [...zones, ...application].some((zone) => downtimeOf([zone], 'writes'))
     const isCounted = all.slice(all.indexOf(fault)).some((one) => one.rpo)
     return hasWritten && !isCounted ? [{ ...goal, value: 'not measured' }] : []
   }

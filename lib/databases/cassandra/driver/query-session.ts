@@ -7,7 +7,7 @@ import {
 import { exactNumber } from '../../../base/std/exact-number.ts'
 import { QUERY_CONSISTENCY_CODE } from './consistency-code.ts'
 import { pinnedClient } from './pinned-client.ts'
-import { expandLists } from '../../../base/std/in-statement.ts'
+import { expandLists } from '../../../base/model/in-statement.ts'
 
 const { types, errors } = cassandra
 

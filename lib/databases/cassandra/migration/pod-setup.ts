@@ -152,7 +152,7 @@ function mayWrite(
     fsGroup,
     supplementalGroups,
     runAsUser = 0,
-  } = { ...pod.spec?.securityContext, ...container.securityContext }
+  } = Object.assign({}, pod.spec?.securityContext, container.securityContext)
   const isArranged = commands.some(
     ({ program, args }) =>
       /^ch(own|mod)$/.test(program) || (program === 'cassandra' && args.includes('-R')),

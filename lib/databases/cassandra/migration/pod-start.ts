@@ -54,7 +54,7 @@ export class PodStart {
   /** @param pod has the name, the namespace and the labels of this very pod */
   constructor(pod: V1PodTemplateSpec, server: V1Container, configMaps: ConfigMaps) {
     const container = withFields(server, pod)
-    const spec = { ...pod.spec, containers: [container] }
+    const spec = Object.assign({}, pod.spec, { containers: [container] })
     this.pod = pod
     this.container = container
     this.isOfficial = repositoryOf(container) === OFFICIAL_IMAGE
@@ -170,5 +170,5 @@ function withFields(container: V1Container, { metadata }: V1PodTemplateSpec): V1
     const value = fields.get(one.valueFrom?.fieldRef?.fieldPath ?? '')
     return value === undefined ? one : { name: one.name, value }
   })
-  return { ...container, env: [{ name: 'HOSTNAME', value: name }, ...env] }
+  return Object.assign({}, container, { env: [{ name: 'HOSTNAME', value: name }, ...env] })
 }

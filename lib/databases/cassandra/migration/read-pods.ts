@@ -101,7 +101,11 @@ export function podsIn(
             ...template.metadata?.labels,
           }
           const metadata = { name, namespace: workload.namespace, labels }
-          const start = new PodStart({ ...template, metadata }, container, configMaps)
+          const start = new PodStart(
+            Object.assign({}, template, { metadata }),
+            container,
+            configMaps,
+          )
           return setupOf(start, {
             ...pod,
             zone,
@@ -148,9 +152,13 @@ function readable({ spec }: V1StatefulSet): V1PodTemplateSpec {
   const template = structuredClone(spec?.template ?? {})
   for (const volume of template.spec?.volumes ?? []) {
     if (volume.secret)
-      volume.configMap = { ...volume.secret, name: SECRET + volume.secret.secretName }
+      volume.configMap = {
+        items: volume.secret.items ?? [],
+        name: SECRET + volume.secret.secretName,
+      }
     for (const one of volume.projected?.sources ?? [])
-      if (one.secret) one.configMap = { ...one.secret, name: SECRET + one.secret.name }
+      if (one.secret)
+        one.configMap = { items: one.secret.items ?? [], name: SECRET + one.secret.name }
   }
   for (const one of template.spec?.containers.flatMap(({ envFrom = [] }) => envFrom) ?? [])
     if (one.secretRef) one.configMapRef = { name: SECRET + one.secretRef.name }

@@ -15,7 +15,7 @@ import type { PodConnection, SqlRow } from '../../sql/pod-connection.ts'
 import { connectionLogin } from './connection-login.ts'
 import { replicaStatus } from './replication.ts'
 import { showGlobal } from './variables.ts'
-import { expandLists } from '../../../base/std/in-statement.ts'
+import { expandLists } from '../../../base/model/in-statement.ts'
 
 /** A connection for a scenario's own SQL. */
 export async function openSession(to: SessionOptions): Promise<QuerySession> {

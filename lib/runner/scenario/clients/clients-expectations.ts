@@ -131,12 +131,7 @@ export class ClientsExpectations extends Expectations {
     }))
   }
 
-  /**
-   * Each replica has every acknowledged id in its own storage; with Cassandra the trace of a read
-   * at ONE proves it. This check ends the load. Call it before `clients.stop()`, whose last reads
-   * at QUORUM would repair the differences that it looks for. The report says whether a repair was
-   * needed.
-   */
+  /** Each replica has every acknowledged id in its own storage. This ends the load. Call it before `clients.stop()`. */
   async toBeOnEveryReplica(options: ReplicasOptions = {}): Promise<void> {
     if (this.#clients.subject === 'application') {
       throw new InconclusiveError("zonefall can't find an application's writes on the replicas.")
@@ -157,11 +152,8 @@ export class ClientsExpectations extends Expectations {
 
   /**
    * The clients of these zones were served, from the injection of each fault until everything was
-   * back and service was steady. Writes and reads must each meet the limits. Without a limit of your
-   * own, the downtime may be 150 s, and a time without any answer as long as one operation's timeout.
-   * Failures count from the
-   * injection, but answers prove service only between the fault's effect and its heal. The verdict is
-   * unknown if service was bad before the fault.
+   * back and service was steady. [Clients](../scenarios/clients.md#availability) has the default limits.
+   * Failures count from the injection, but answers only between the fault's effect and its heal.
    */
   async toHaveBeenAvailableIn(zones: Zones, options: AvailableOptions = {}): Promise<void> {
     const { database } = await this.#clients.context.deployment()

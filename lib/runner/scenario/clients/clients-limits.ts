@@ -11,10 +11,7 @@ import { MIN_ACKNOWLEDGED } from '../../../verdict/checkers/steady-service.ts'
 type Limits = Pick<ServiceClaim, 'minRatio' | 'maxGapMs' | 'maxOutageMs' | 'maxFirstSuccessMs'>
 
 export interface AvailableOptions {
-  /**
-   * Judges only this phase. By default, 99 % must succeed `before` and `after` the fault. `during`
-   * it and while `recovering`, the only default limit is that on the time without an answer.
-   */
+  /** Judges only this phase. */
   readonly phase?: PhaseName
   /** Only the phases of this fault, where the first is 1; default: those of all faults. */
   readonly fault?: number
@@ -34,10 +31,7 @@ export interface AvailableOptions {
   readonly of?: OperationGroup
   /** Advice for a failed check; default: where to look. */
   readonly hint?: string
-  /**
-   * The `writes`, the `reads` or both (`true`) may be down until the heal. Their limits count from
-   * there, by default only 150 s of downtime. Default: what `underLoad` was told.
-   */
+  /** For the `writes`, the `reads` or both (`true`), the limits count from the heal. */
   readonly downUntilHeal?: OperationGroup | boolean
 }
 

@@ -45,7 +45,7 @@ export interface LoadParams {
   readonly atMostMs?: number
   /** The zones of the clients; default: every zone. */
   readonly zones?: readonly ZoneLike[]
-  /** Your own `{ write, read, keyType?, idType? }`. The default is the setting, which `false` switches off. */
+  /** The default is the setting, which `false` switches off. */
   readonly statements?: Statements | false
 }
 

@@ -154,10 +154,7 @@ export class Clients {
     throw new InconclusiveError(`There are no clients in ${names?.join(', ')}.`)
   }
 
-  /**
-   * Says that everything is as before the fault. The phase `after` then begins. A heal, or the return
-   * of a deleted pod, says that too.
-   */
+  /** Begins the phase `after` for a fault that has no heal. */
   markRecovered(): void {
     this.context.run.timeline.emit({ kind: RECOVERED, subject: 'clients', text: 'All is back.' })
   }

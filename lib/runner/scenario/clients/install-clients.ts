@@ -89,8 +89,17 @@ export async function installClients(
     latestShare,
     onlyReads: ofApplication?.onlyReads,
   })
+  const agents = await Promise.all(
+    fleet.agents.map(async ({ zone, pod: name }) => {
+      const { spec } = await run.cluster.core.readNamespacedPod({
+        namespace: deployment.workload.namespace,
+        name,
+      })
+      return { zone, node: spec?.nodeName }
+    }),
+  )
   const healedBefore = context.faultState.caused.filter(({ isHealing }) => isHealing)
-  return { fleet, load, database, places: { agents: fleet.agents, healedBefore } }
+  return { fleet, load, database, places: { agents, healedBefore } }
 }
 
 /** The run's clock to the nanosecond; the timeline rounds it. */

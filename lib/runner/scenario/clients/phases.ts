@@ -57,7 +57,7 @@ export function phasesOf(
     !endsAtReturn &&
     last?.name === 'during' &&
     phasesOf(events, { fromMs, untilMs }, true).at(-1)?.name === 'after'
-  return hasEnded ? phases.with(-1, { ...last, hasEnded }) : phases
+  return hasEnded ? [...phases.slice(0, -1), { ...last, hasEnded }] : phases
 }
 
 function faultsIn(events: readonly PhaseEvent[]): InjectedFault[] {

@@ -10,16 +10,16 @@ import { OTHER_GROUP } from './clients-limits.ts'
 import { sparedZones } from './spared-zones.ts'
 
 export interface UnderLoadOptions {
-  /** Says that the `writes`, the `reads` or both (`true`) may be down until the heal. Default: neither. */
+  /** Says that the `writes`, the `reads` or both (`true`) may be down until the heal. */
   readonly downUntilHeal?: OperationGroup | boolean
-  /** How long each wait for steady service may last. Default: 160. */
+  /** Limits each wait for steady service; default 160. */
   readonly waitSeconds?: number
 }
 
 /** Injects faults. It may check and heal them too. */
 export type LoadBody = (clients: Clients) => Promise<unknown>
 
-/** See `AnyDatabaseFixture.underLoad`. */
+/** Waits for steady service before the body, before each heal, and once the database is whole again. */
 export async function underLoad(
   clients: Clients,
   body: LoadBody,

@@ -76,11 +76,7 @@ export class AnyDatabaseFixture extends ZoneTestFixture {
     })
   }
 
-  /**
-   * Runs `body` while clients read and write, and returns them for the matchers. It waits for steady
-   * service before the body and before each heal. It then heals the open faults, waits until the database
-   * is whole and steady, and stops the clients.
-   */
+  /** Runs `body` while clients read and write, heals its faults, and returns the stopped clients. */
   async underLoad(
     body: LoadBody,
     options: ClientsOptions & UnderLoadOptions = {},

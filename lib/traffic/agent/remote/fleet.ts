@@ -307,8 +307,7 @@ async function bringUp(
     }),
   )
   const transport = await reachAgent(cluster, { namespace, pod })
-  const { spec } = await cluster.core.readNamespacedPod({ namespace, name: pod })
-  const agent = new RemoteAgent({ zone: zone.name, pod, node: spec?.nodeName }, transport, runNowNs)
+  const agent = new RemoteAgent({ zone: zone.name, pod }, transport, runNowNs)
   await despiteDrops(() => agent.compareClocks())
   await despiteDrops(() => agent.readOn())
   const [sample] = agent.clocks.samples

@@ -26,7 +26,6 @@ const LOAD_MS = 30_000
 export class RemoteAgent {
   readonly zone: string
   readonly pod: string
-  readonly node: string | undefined
   readonly transport: Transport
   readonly clocks = new ClockMap()
   readonly history: ChunkReader
@@ -36,12 +35,11 @@ export class RemoteAgent {
 
   /** @param runNowNs the run's clock, nanoseconds */
   constructor(
-    about: { readonly zone: string; readonly pod: string; readonly node?: string | undefined },
+    about: { readonly zone: string; readonly pod: string },
     transport: Transport,
     runNowNs: () => number,
   ) {
     this.zone = about.zone
-    this.node = about.node
     this.pod = about.pod
     this.transport = transport
     this.history = new ChunkReader(about.pod)

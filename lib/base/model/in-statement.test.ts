@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { bind, statementsSchema } from '../model/statements.ts'
+import { bind, statementsSchema } from './statements.ts'
 import { expandLists } from './in-statement.ts'
 
 test.for<[string, unknown[], string, unknown[]]>([
