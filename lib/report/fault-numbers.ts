@@ -42,14 +42,15 @@ export interface ClientsHistory {
 export function faultNumbers(
   events: readonly TimelineEvent[],
   of: StoryOf,
-  clients: ClientsHistory = { zones: [] },
+  clientsAt: ClientsHistory | ((faultAtMs: number) => ClientsHistory) = { zones: [] },
 ): FaultNumbers[] {
   const stories = faultStories(events, of)
-  const { countedAtMs = Infinity } = clients.durability ?? {}
-  const counted = stories.findLast(({ startedAtMs }) => startedAtMs < countedAtMs)
   return stories.map((story, index): FaultNumbers => {
     const { startedAtMs, untilMs, steadyAtMs, moments } = story
     const fromMs = startedAtMs
+    const clients = typeof clientsAt === 'function' ? clientsAt(fromMs) : clientsAt
+    const { countedAtMs = Infinity } = clients.durability ?? {}
+    const counted = stories.findLast((one) => one.startedAtMs < countedAtMs)
     const steadyMs = steadyAtMs ?? untilMs
     const healMs = moments.find(({ phase }) => phase === 'heal-begun')?.atMs
     const window = { fromMs, healMs, steadyMs, untilMs }

@@ -76,6 +76,26 @@ test('the clients of an application have their own numbers, start and rows', asy
   expect(JSON.stringify(pictureMarkup(numbers))).toMatch(/database, up to.*application, up to/)
 })
 
+test('each of two faults is measured by the clients that ran during it', async () => {
+  await leaveRun()
+  const data = { startsAtMs: 996_000, folder: 'clients-2' }
+  const again = OUTAGE.map((one) => Object.assign({}, one, { atMs: one.atMs + 900_000 }))
+  await appendFile(
+    join(dir, 'timeline.ndjson'),
+    lines([{ ...harness(996, 'clients.started', 'clients'), data }, ...again]),
+  )
+  const folder = join(dir, 'history', 'db-outage-a', 'clients-2')
+  await mkdir(folder)
+  const calls = Array.from({ length: 390 }, (_, i) => ({
+    dueNs: i * 1e9,
+    doneNs: i * 1e9 + 5e6,
+    outcome: i >= 20 && i < 23 ? 'fail' : 'ok',
+  }))
+  await writeFile(join(folder, 'us-east-1a.ndjson'), lines(calls))
+  const numbers = await readNumbers(dir, { ...STORY, endedAtMs: 1_400_000 }, [])
+  expect(numbers.map(({ zones }) => zones[0]?.fail)).toEqual([10, 3])
+})
+
 test('what became of a bank’s transfers stands with its ledger', async () => {
   await leaveRun()
   const { data, ...rest } = durability('true')

@@ -32,18 +32,20 @@ export async function readNumbers(
   const events = readTimeline(join(dir, 'timeline.ndjson'))
   const own = events.filter(({ scenario }) => scenario === of.scenario)
   if (!own.some(({ kind }) => kind === 'fault.injected')) return []
-  const [databaseMs, applicationMs] = [clientsStart(own, false), clientsStart(own, true)]
-  const startsAtMs = databaseMs ?? applicationMs
   const folder = join(dir, 'history', slug(of.scenario))
-  const below = join(folder, APPLICATION)
-  if (startsAtMs === undefined || !existsSync(folder)) return faultNumbers(events, of)
+  const loads = await readLoads(own, folder, false)
+  const applicationLoads = await readLoads(own, folder, true)
+  const last = loads.at(-1) ?? applicationLoads.at(-1)
+  if (!last) return faultNumbers(events, of)
   const counts = own.filter(({ kind }) => kind === LOSS_COUNTED)
-  const durability = counts.length > 0 ? sumOf(counts) : durabilityOf(evidence, startsAtMs)
-  return faultNumbers(events, of, {
-    zones: await readZones(folder, startsAtMs),
-    ...(applicationMs !== undefined &&
-      existsSync(below) && { application: await readZones(below, applicationMs) }),
-    ...(durability === undefined ? {} : { durability }),
+  const durability = counts.length > 0 ? sumOf(counts) : durabilityOf(evidence, last.startsAtMs)
+  return faultNumbers(events, of, (atMs) => {
+    const application = loadAt(applicationLoads, atMs)
+    return {
+      zones: loadAt(loads, atMs) ?? [],
+      ...(application && { application }),
+      ...(durability && { durability }),
+    }
   })
 }
 
@@ -59,14 +61,43 @@ export async function withNumbersSoFar(
   return numbers.length === 0 ? result : { ...result, numbers }
 }
 
-/** The time on the run's clock at which the clients' times are 0. */
-function clientsStart(own: readonly TimelineEvent[], ofApplication: boolean): number | undefined {
-  const started = own.findLast(
-    ({ kind, subject }) =>
-      kind === 'clients.started' && (subject === APPLICATION) === ofApplication,
+interface Load {
+  /** The time on the run's clock at which the clients' times are 0. */
+  readonly startsAtMs: number
+  readonly zones: ZoneOperations[]
+}
+
+const startSchema = z.object({ startsAtMs: z.number(), folder: z.string().optional() })
+
+/** A folder has the histories of the last clients that named it. */
+function readLoads(
+  own: readonly TimelineEvent[],
+  top: string,
+  ofApplication: boolean,
+): Promise<Load[]> {
+  const usual = ofApplication ? APPLICATION : ''
+  const starts = own
+    .filter(
+      ({ kind, subject }) =>
+        kind === 'clients.started' && (subject === APPLICATION) === ofApplication,
+    )
+    .flatMap(({ data }) => startSchema.safeParse(data).data ?? [])
+    .map(({ folder = usual, startsAtMs }) => [join(top, basename(folder)), startsAtMs] as const)
+    .filter(([folder]) => existsSync(folder))
+  return Promise.all(
+    [...new Map(starts)].map(async ([folder, startsAtMs]) => ({
+      startsAtMs,
+      zones: await readZones(folder, startsAtMs),
+    })),
   )
-  const startsAtMs = started?.data?.['startsAtMs']
-  return typeof startsAtMs === 'number' ? startsAtMs : undefined
+}
+
+/** The latest clients that ran at that time, or else the next ones. */
+function loadAt(loads: readonly Load[], atMs: number): ZoneOperations[] | undefined {
+  const left = loads.filter(({ zones }) =>
+    zones.some(({ operations }) => operations.some(({ dueMs }) => dueMs >= atMs)),
+  )
+  return (left.findLast(({ startsAtMs }) => startsAtMs <= atMs) ?? left[0] ?? loads.at(-1))?.zones
 }
 
 const clientsSchema = z.object({

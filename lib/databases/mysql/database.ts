@@ -32,9 +32,9 @@ export const mysql: Database = {
     // Each set asks for the connection again, because a server that didn't answer in time needs a
     // new one.
     reader:
-      async (context, deployment, { pod }) =>
+      async (context, deployment, { pod }, dataName) =>
       async (set) =>
-        readSetOnServer(await connectionWith(context, deployment, pod), set),
+        readSetOnServer(await connectionWith(context, deployment, pod), set, dataName),
   },
 }
 

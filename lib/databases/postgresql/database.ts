@@ -24,9 +24,9 @@ export const postgresql: Database = {
     madeEqualBy: 'replication',
     hint: 'Does every standby follow the primary?',
     reader:
-      async (context, deployment, { pod }) =>
+      async (context, deployment, { pod }, dataName) =>
       async (set) =>
-        readSetOnServer(await connectionWith(context, deployment, pod), set),
+        readSetOnServer(await connectionWith(context, deployment, pod), set, dataName),
   },
 }
 

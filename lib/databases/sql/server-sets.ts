@@ -5,7 +5,8 @@ import type { PodConnection } from './pod-connection.ts'
 export async function readSetOnServer(
   server: PodConnection,
   name: string,
+  schema: string = LOAD_SCHEMA_NAME,
 ): Promise<ReadonlySet<string>> {
-  const rows = await server.query(`SELECT id FROM ${LOAD_SCHEMA_NAME}.sets WHERE name = ?`, [name])
+  const rows = await server.query(`SELECT id FROM ${schema}.sets WHERE name = ?`, [name])
   return new Set(rows.map((row) => String(row['id'])))
 }

@@ -19,9 +19,10 @@ export function judgeDowntime(
   phases: readonly Phase[],
   limitMs: number,
   name?: PhaseName,
+  fromHeal = false,
 ): Judgement<AvailabilityEvidence> {
   const windows = windowsOf(phases)
-  const limit = formatDuration(limitMs)
+  const limit = `${formatDuration(limitMs)}${fromHeal ? ' from the heal' : ''}`
   const whole = downtimes(history, windows)
   const over = whole.filter(({ ms }) => ms > limitMs)
   const byZone = [...Map.groupBy(history, ({ zone }) => zone)].map(

@@ -120,7 +120,8 @@ function judgeRecords(
   const loadEndNs = clock.phases.at(-1)?.untilNs ?? 0
   const groups = of ? [] : groupsIn(own.filter(({ dueNs }) => dueNs < loadEndNs))
   const alone = groups.map((group) => judgeGroup(own, { ...claim, of: group }, clock))
-  const downtime = maxOutageMs < Infinity ? [judgeDowntime(own, covered, maxOutageMs, phase)] : []
+  const downtime =
+    maxOutageMs < Infinity ? [judgeDowntime(own, covered, maxOutageMs, phase, claim.fromHeal)] : []
   const latency = maxP99Ms < Infinity ? [judgeLatency(own, covered, clock.phases, maxP99Ms)] : []
   // If all operations break a limit, those of one group need not be named again.
   const limits = together.verdict === 'false' ? [together] : [together, ...alone.filter(isNotTrue)]

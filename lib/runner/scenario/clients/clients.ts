@@ -13,7 +13,7 @@ import { phasesOf, RECOVERED } from './phases.ts'
 import { phaseEvents } from './phase-events.ts'
 import { tellStaleness } from './tell-staleness.ts'
 import { setUpData } from './set-up-data.ts'
-import { writeHistories } from './write-histories.ts'
+import { nextHistoryFolder, writeHistories } from './write-histories.ts'
 import { ClientsExpectations } from './clients-expectations.ts'
 import { withOptions } from '../../../base/model/call-options.ts'
 import { UNTIL_SERVED, UNTIL_STEADY } from './clients-options.ts'
@@ -42,6 +42,7 @@ export class Clients {
   #histories: readonly ZoneHistory[] | undefined
   #stoppedAtMs: number | undefined
   #lastReadsAtMs = 0
+  #folder: string | undefined
 
   /** Starts agents in every zone and gives them their schedules. No operation is sent yet. */
   static async prepare(
@@ -98,11 +99,12 @@ export class Clients {
 
   async #start(atRunNs?: number): Promise<void> {
     await this.#step('start the clients', () => this.#fleet.start(atRunNs))
+    this.#folder ??= nextHistoryFolder(this.context, this.subject)
     this.context.run.timeline.emit({
       kind: 'clients.started',
       subject: this.subject,
       text: `A client in each of ${this.#fleet.agents.map(({ zone }) => zone).join(', ')} begins.`,
-      data: { startsAtMs: this.#fleet.startRunNs / 1e6 },
+      data: { startsAtMs: this.#fleet.startRunNs / 1e6, folder: this.#folder },
     })
   }
 
@@ -334,7 +336,9 @@ export class Clients {
   }
 
   #write(histories: readonly ZoneHistory[]): Promise<void> {
-    return writeHistories(this.context, this.subject, histories, this.#fleet.agents)
+    const { context, subject } = this
+    const below = this.#folder ?? nextHistoryFolder(context, subject)
+    return writeHistories(context, { subject, below }, histories, this.#fleet.agents)
   }
 
   /** The checks that `expect()` offers. */

@@ -8,15 +8,24 @@ import type { OperationRecord } from '../../../base/model/operation.ts'
 import { writeFileAtomic } from '../../../base/std/atomic-file.ts'
 import { slug } from '../../../base/std/ids.ts'
 import type { ScenarioContext } from '../context.ts'
+import { phaseEvents } from './phase-events.ts'
 
-/** Writes `history/<scenario>/`. The histories of an application's clients go into a folder below it. */
+/** The folder below `history/<scenario>/` for clients that start now. A trial keeps only its last ones. */
+export function nextHistoryFolder(context: ScenarioContext, subject: string): string {
+  const { length } = phaseEvents(context).filter(
+    (one) => one.kind === 'clients.started' && one.subject === subject,
+  )
+  if (length > 0 && !context.control.info.options.eachZone) return `${subject}-${length + 1}`
+  return subject === APPLICATION ? APPLICATION : ''
+}
+
+/** Writes the histories into a folder below `history/<scenario>/`. */
 export async function writeHistories(
   { run, control }: ScenarioContext,
-  subject: string,
+  { subject, below }: { readonly subject: string; readonly below: string },
   histories: readonly ZoneHistory[],
   agents: readonly RemoteAgent[],
 ): Promise<void> {
-  const below = subject === APPLICATION ? APPLICATION : ''
   const folder = join(run.dir, 'history', slug(control.info.id), below)
   await mkdir(folder, { recursive: true })
   for (const { zone, records } of histories) {
