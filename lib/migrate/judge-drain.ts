@@ -75,7 +75,7 @@ export function judgeDrain(source: readonly SourceNode[], drain: DrainFacts): Fi
       refuse(
         'unasked',
         `nodetool did not answer on ${namesOf(silent)}. The drain would fail there, after it has taken the other nodes out of service.`,
-        'Check that the command of --on-instance can run "nodetool info" on each instance without a prompt. Then run the same command again.',
+        'Check that the command of --on-instance can run "bash -s" on each instance without a prompt, and that "nodetool info" works in that shell. Then run the same command again.',
       ),
     )
   }

@@ -25,7 +25,7 @@ export function judgeVolumes(source: readonly SourceNode[]): Finding[] {
     refuse(
       'source-layout',
       `${stuck.join(' ')} A pod can take over only a file system that fills one EBS data volume.`,
-      'Move the data to such volumes first, one node at a time. Or add the pods as a new datacenter, and run nodetool rebuild.',
+      'Move the data to such volumes first, one node at a time, and replace each link with its directory. Or add the pods as a new datacenter, and run nodetool rebuild.',
     ),
   ]
 }
@@ -64,6 +64,22 @@ export function judgeLayout(placements: readonly Placement[], facts: MigrationFa
       judgeEmptyClaims(one, facts),
     judgeFileSystem(one, who, facts),
   ])
+}
+
+/** Without a drain, the latest writes of a node are only in its commit log. */
+export function judgeCommitLogs(placements: readonly Placement[]): Finding[] {
+  return forNodes(placements, ({ node, pod, setup, moves }, who) => {
+    const log = node.report?.directories?.find(({ role }) => role === 'commit log')
+    if (!node.isServing || !log || !(log.volumeId ?? log.obstacle)) return []
+    if (pathTo(log, templateOf(log, moves), [setup.commitLog.value], pod.mounts)) return []
+    return [
+      (isCertain(setup.commitLog) ? refuse : warn)(
+        'data-path',
+        `The pods of ${pod.statefulSet} would not find the commit log ${log.path} of ${who}. Without a drain, it has the latest writes.`,
+        `Drain the nodes, or mount the copy of that directory at ${setup.commitLog.value}.`,
+      ),
+    ]
+  })
 }
 
 function judgeTemplates(
@@ -133,7 +149,10 @@ function mountAdvice({ node, pod, setup, moves }: Placement): string {
     subPath: posix.relative('/', one.inVolume),
   }))
   const log = node.report?.directories?.find(({ role }) => role === 'commit log')
-  const name = log && templateOf(log, moves)
+  // A commit log that has a volume of its own keeps it, if a claim template is left for that.
+  const spare = pod.templates.find((one) => !mounts.some(({ name }) => name === one.name))
+  const mayMove = log?.volumeId && !ids.includes(log.volumeId) && node.named.length === 0
+  const name = log && (templateOf(log, moves) ?? (mayMove ? spare?.name : undefined))
   mounts.push({
     name: name ?? mounts[0]?.name ?? '',
     mountPath: setup.commitLog.value,
@@ -185,7 +204,7 @@ function judgeEmptyClaims(
     refuse(
       'pod-start',
       `No copy is for the claim template ${empty.name} of ${pod.statefulSet}, and its StorageClass creates no volumes. The pods would wait forever.`,
-      `In ${pod.origin}, remove that template, or give it a StorageClass that creates volumes.`,
+      `In ${pod.origin}, remove that template and its mount, or give it a StorageClass that creates volumes.`,
     )
   )
 }

@@ -18,6 +18,7 @@ import { readSource } from '../../migrate/read-source.ts'
 import { judgeObjects } from '../../runner/preflight/judges/manifests.ts'
 import { API_VERSIONS, neededObjects } from '../../runner/preflight/secrets/needed-secrets.ts'
 import { type Bench, drains } from './bench.ts'
+import { judgeCommitLogs } from '../../migrate/judge-layout.ts'
 
 /**
  * The reasons against the migration, and against continuing with the results of an earlier try.
@@ -31,10 +32,13 @@ export async function judge(bench: Bench, live: readonly SourceNode[]): Promise<
   } = bench
   // An earlier version may have made these copies, and the next try takes them as they are.
   const { volumes } = await listCopies(bench.ec2, bench.token)
+  const drain = await drainFacts(bench)
+  const copiesUndrained = !drain.willDrain && facts.target.volumes.length === 0
   return [
     ...(await judgeNeeds(bench)),
     ...judgeMigration(facts),
-    ...judgeDrain(live, await drainFacts(bench)),
+    ...judgeDrain(live, drain),
+    ...(copiesUndrained && drain.isWaived ? judgeCommitLogs(placeNodes(facts)) : []),
     ...volumes.flatMap((one) => judgeTags(one.VolumeId ?? '', tagsOf(one), facts.target)),
     ...(volumes.length > 0 || facts.target.volumes.length > 0
       ? []

@@ -20,7 +20,7 @@ const snapshots = (...states: readonly string[]): Answer => ({
   xml: `<snapshotSet>${states
     .map(
       (state, n) =>
-        `<item><snapshotId>snap-${n}</snapshotId><volumeId>vol-1</volumeId><status>${state}</status><progress>40%</progress>${n === 0 ? tagged : ''}</item>`,
+        `<item><snapshotId>snap-${n}</snapshotId><volumeId>vol-1</volumeId><status>${state}</status><progress>${state === 'completed' ? 100 : 40}%</progress>${n === 0 ? tagged : ''}</item>`,
     )
     .join('')}</snapshotSet>`,
 })
@@ -68,7 +68,7 @@ test('a volume is copied by requests that are as the model says, and once', asyn
   await beginSnapshot(ec2, disk, 't')
   const progress: string[] = []
   const snapshot = await awaitSnapshot(ec2, 'vol-1', 't', (text) => progress.push(text))
-  expect(progress).toEqual(['40%'])
+  expect(progress).toEqual(['40%', '100%'])
   const shape = { zone: 'us-east-1b', type: 'gp3', iops: 3000, throughputMiBps: 125, tags: {} }
   expect(await volumeFrom(ec2, snapshot, 't', shape)).toBe('vol-9')
   expect(calls.filter((call) => call.startsWith('Create'))).toEqual([

@@ -8,6 +8,8 @@ import { planMigration, volumesOf } from '../../../migrate/plan.ts'
 import type { NodeReport } from '../../../migrate/read-node.ts'
 import { directoryOf, teamNode } from '../../../migrate/testing/nodes.ts'
 import { podsIn } from './read-pods.ts'
+import { judgeCommitLogs } from '../../../migrate/judge-layout.ts'
+import { placeNodes } from '../../../migrate/place-nodes.ts'
 
 const sample = (name: string) =>
   readFileSync(`${INSTALL_ROOT}/manifests/cassandra-from-ec2/${name}.yaml`, 'utf8')
@@ -238,6 +240,16 @@ test("the commit log's volume moves if a claim awaits it, and the user has named
     source.map((one, at) => ({ ...one, named: [`vol-f${at}`] })),
   )
   expect([idsOf(named), planned(named).length]).toEqual(['pod-start', 3])
+
+  const undrained = (facts: MigrationFacts) =>
+    judgeCommitLogs(
+      placeNodes({ ...facts, source: facts.source.map((one) => ({ ...one, isServing: true })) }),
+    )
+  expect(undrained(factsOf(changes, source))).toEqual([])
+  expect(undrained(named)).toMatchObject([{ id: 'data-path', severity: 'refuse' }])
+  expect(adviceOf(factsOf([...changes, ['/mnt/data2/log', '/log']], source), 0)).toContain(
+    '{ name: cassandra-data2, mountPath: /log, subPath: "log" }',
+  )
 })
 
 test.for([
