@@ -41,7 +41,8 @@ data:
     set -euo pipefail
     # /etc/hosts has this pod's address and full name. Its domain is that of the other members, too.
     # `getent hosts` would ask for IPv6 first, and the image answers that with a local address and no domain.
-    read -r address _ name < <(getent ahostsv4 "$HOSTNAME")
+    # The file is empty for a moment whenever the kubelet starts another container of the pod.
+    until read -r address _ name < <(getent ahostsv4 "$HOSTNAME") && [[ $name == *.* ]]; do sleep 1; done
     domain=${name#*.}
     # Members know one another by address. With names they look up a lost member again and again, and stand still
     # meanwhile. If a DNS server was lost with it, they lose sight of one another, and may never remove that member.
