@@ -42,13 +42,16 @@ export interface ClientsHistory {
 export function faultNumbers(
   events: readonly TimelineEvent[],
   of: StoryOf,
-  clientsAt: ClientsHistory | ((faultAtMs: number) => ClientsHistory) = { zones: [] },
+  clientsAt: ClientsHistory | ((faultAtMs: number, nextFaultAtMs: number) => ClientsHistory) = {
+    zones: [],
+  },
 ): FaultNumbers[] {
   const stories = faultStories(events, of)
   return stories.map((story, index): FaultNumbers => {
     const { startedAtMs, untilMs, steadyAtMs, moments } = story
     const fromMs = startedAtMs
-    const clients = typeof clientsAt === 'function' ? clientsAt(fromMs) : clientsAt
+    const nextMs = stories[index + 1]?.startedAtMs ?? Infinity
+    const clients = typeof clientsAt === 'function' ? clientsAt(fromMs, nextMs) : clientsAt
     const { countedAtMs = Infinity } = clients.durability ?? {}
     const counted = stories.findLast((one) => one.startedAtMs < countedAtMs)
     const steadyMs = steadyAtMs ?? untilMs
@@ -65,7 +68,7 @@ export function faultNumbers(
     const lostZones = lostZonesIn(told)
     const picture = faultPicture(events, of, story, clients.zones, clients.application)
     const injected = injectedFaults(
-      told.filter(({ atMs }) => atMs < (stories[index + 1]?.startedAtMs ?? Infinity)),
+      told.filter(({ atMs }) => atMs < nextMs),
       (subject) =>
         zoneOf(subject, of).zone ??
         picture.lanes.find((lane) => lane.subject === subject && lane.zone)?.zone,

@@ -10,6 +10,7 @@ import { pictureMarkup } from './html-picture.ts'
 import { readRun } from './read-run.ts'
 import { samplePassed } from './testing/sample.ts'
 import { writeReports } from './write.ts'
+import { LOSS_COUNTED } from '../base/model/timeline.ts'
 
 let dir = ''
 beforeEach(async () => {
@@ -92,7 +93,13 @@ test('each of two faults is measured by the clients that ran during it', async (
     outcome: i >= 20 && i < 23 ? 'fail' : 'ok',
   }))
   await writeFile(join(folder, 'us-east-1a.ndjson'), lines(calls))
+  const count = (second: number, acknowledged: number) => ({
+    ...harness(second, LOSS_COUNTED, 'clients'),
+    data: { startedAtMs: second, counts: { acknowledged, lost: 0 } },
+  })
+  await appendFile(join(dir, 'timeline.ndjson'), lines([count(490, 380), count(1390, 387)]))
   const numbers = await readNumbers(dir, { ...STORY, endedAtMs: 1_400_000 }, [])
+  expect(numbers.map(({ rpo }) => rpo?.acknowledged)).toEqual([380, 387])
   expect(numbers.map(({ zones }) => zones[0]?.fail)).toEqual([10, 3])
 })
 

@@ -38,8 +38,11 @@ export async function readNumbers(
   const last = loads.at(-1) ?? applicationLoads.at(-1)
   if (!last) return faultNumbers(events, of)
   const counts = own.filter(({ kind }) => kind === LOSS_COUNTED)
-  const durability = counts.length > 0 ? sumOf(counts) : durabilityOf(evidence, last.startsAtMs)
-  return faultNumbers(events, of, (atMs) => {
+  const total = counts.length > 0 ? sumOf(counts) : durabilityOf(evidence, last.startsAtMs)
+  return faultNumbers(events, of, (atMs, nextMs) => {
+    const isFirst = !own.some((one) => one.kind === 'fault.injected' && one.atMs < atMs)
+    const ofFault = counts.filter((one) => (isFirst || one.atMs >= atMs) && one.atMs < nextMs)
+    const durability = total && ofFault.length > 0 ? sumOf(ofFault) : total
     const application = loadAt(applicationLoads, atMs)
     return {
       zones: loadAt(loads, atMs) ?? [],

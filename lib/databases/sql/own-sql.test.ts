@@ -65,9 +65,9 @@ test('a write that changes no row is not acknowledged, and its transaction is ro
 test.for([
   [{ write: INSERT.replace('orders', 'order_s') }, /Your write failed: no such table/],
   [{ write: 'UPDATE orders SET id = :id WHERE customer = :key' }, /changed no row/],
-  [{ read: READ.replace('id', '*') }, /found 0 of the 3 ids .* 3 other values/],
-  [{ read: `${READ} LIMIT 1` }, /found 1 of the 3/],
-  [{ read: `${READ} OR true` }, /found 3 of the 3 ids .* 1 other/],
+  [{ read: READ.replace('id', '*') }, /found 0 of the 75 ids .* 75 other values/],
+  [{ read: `${READ} LIMIT 50` }, /found 50 of the 75/],
+  [{ read: `${READ} OR true` }, /found 75 of the 75 ids .* 1 other/],
 ] as const)('%j is refused', async ([change, says]) => {
   await expect(shop(change).probe()).rejects.toThrow(says)
 })

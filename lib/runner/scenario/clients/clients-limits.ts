@@ -57,7 +57,10 @@ export function claimsOf(
     { ...throughout, of: OTHER_GROUP[down] },
     { ...healed, of: down },
   ]
-  return both.filter(({ of }) => of === (options.of ?? of))
+  if (options.of) return both.filter(({ of }) => of === options.of)
+  // Reads are rare, so one is enough, as in a single claim about both groups.
+  const minAcknowledged = options.minAcknowledged ?? 1
+  return both.map((one) => (one.of === 'reads' ? Object.assign(one, { minAcknowledged }) : one))
 }
 
 const LIMITS = [

@@ -7,6 +7,8 @@ import { messageOf } from '../../../base/std/message-of.ts'
 
 /** An id is `LOAD-ZONE-INDEX`. As a number, it has these many bits for the last two. */
 const [ZONE_BITS, INDEX_BITS] = [3, 19]
+/** A key gets about this many ids in a scenario, so a read with a lower LIMIT would seem to lose some. */
+const PROBE_IDS = 75
 export const NOT_APPLIED = { outcome: 'fail', error: 'not applied' } as const
 
 const givenSchema = statementsSchema.extend({ zones: z.array(z.string()) })
@@ -45,13 +47,16 @@ export class OwnStatements {
   }
 
   /**
-   * Writes three ids under one key and one under another, and reads the first key.
+   * Writes many ids under one key and one under another, and reads the first key.
    *
-   * @throws UnsupportedError unless that finds just the three, or if the server rejects a statement
+   * @throws UnsupportedError unless that finds just its ids, or if the server rejects a statement
    */
   async probe(send: Send, isRejection: (error: unknown) => boolean): Promise<void> {
     const load = randomBytes(3).toString('hex')
-    const ids = [1, 2, 3, 4].map((at) => `${load}-${this.given.zones[0]}-${2 ** INDEX_BITS - at}`)
+    const ids = Array.from(
+      { length: PROBE_IDS + 1 },
+      (_, at) => `${load}-${this.given.zones[0]}-${2 ** INDEX_BITS - 1 - at}`,
+    )
     const ask = (
       what: string,
       operation: Pick<PlannedOperation, 'key' | 'value'>,
@@ -68,9 +73,9 @@ export class OwnStatements {
     }
     const { found = [] } = await ask('read', { key: `${load}-1` })
     const own = ids.slice(1).filter((id) => found.some(({ value }) => value === id))
-    if (own.length === 3 && found.length === 3) return
+    if (own.length === PROBE_IDS && found.length === PROBE_IDS) return
     throw new UnsupportedError(
-      `Your read found ${own.length} of the 3 ids that were written under its key, and ${found.length - own.length} other values.`,
+      `Your read found ${own.length} of the ${PROBE_IDS} ids that were written under its key, and ${found.length - own.length} other values.`,
     )
   }
 
