@@ -64,7 +64,7 @@ export function planText(plan: Plan, flags: ChartFlags & QuickFlag = {}): string
           `  Not checked against the cluster, because this user may not create them: ${plan.unjudged.join(', ')}`,
         ]
       : []),
-    ...(plan.withoutNode.length > 0 ? ['Would wait for a node at the moment:'] : []),
+    ...(plan.withoutNode.length > 0 ? ['Would wait for a node or a quota at the moment:'] : []),
     ...plan.withoutNode.map((text) => `  ${text}`),
     '',
     ...faultsText(plan),

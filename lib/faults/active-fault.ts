@@ -115,10 +115,8 @@ export async function cause<Params, Plan extends FaultPlan, Effect extends Fault
     tell('recovered', `What ${titleOf(fault)} took away is back.`)
   }
   const heal: ActiveFault['heal'] = async ({ waits = true } = {}) => {
-    const ended = await fault.endedEarly?.(context, plan, effect)
     await undoFault(fault, context, plan, effect)
     refuseEndedByAws(effect.changes)
-    if (ended !== undefined) throw new InconclusiveError(ended)
     if (waits) await recovered()
   }
   return withOptions(

@@ -10,6 +10,7 @@ import { randomLetters } from '../base/std/ids.ts'
 import { until, WaitTimeoutError } from '../base/std/poll.ts'
 import type { FaultContext } from './fault.ts'
 import { ownPod, type PodRules, RESTRICTED } from '../cluster/manifests/own-pod.ts'
+import { waitingForWebhooks } from '../cluster/kube/client/transient.ts'
 
 /** On many clusters the kubelet has it already. It is pulled only if a cordon has no effect. */
 export const CANARY_IMAGE = 'registry.k8s.io/pause:3.10'
@@ -27,7 +28,7 @@ export async function seeCanaryRefused(
 ): Promise<void> {
   const { cluster, namespace } = context
   const name = `zonefall-canary-${randomLetters(6)}`
-  const { id } = await context.log.change(
+  const { id, value: made } = await context.log.change(
     {
       action: `create canary pod ${name} for zone ${zone}`,
       undo: deletionOf('Pod', namespace, name),
@@ -64,7 +65,10 @@ export async function seeCanaryRefused(
       cause: error,
     })
   } finally {
-    await orAbsent(cluster.core.deleteNamespacedPod({ namespace, name, gracePeriodSeconds: 0 }))
+    const body = { preconditions: { uid: made.metadata?.uid ?? '' }, gracePeriodSeconds: 0 }
+    await orAbsent(
+      waitingForWebhooks(() => cluster.core.deleteNamespacedPod({ namespace, name, body })),
+    )
     context.log.undone(id)
   }
 }

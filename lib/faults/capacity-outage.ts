@@ -64,6 +64,8 @@ export const capacityOutage: Fault<Zone, CapacityPlan> = {
       data: { refusal, ...plan.model },
     }
   },
+  endedEarly: async ({ capacity }, { zone }) =>
+    (await capacity?.without())?.includes(zone) ? undefined : `Zone ${zone} has capacity again.`,
   recovered: () => Promise.resolve(),
 }
 

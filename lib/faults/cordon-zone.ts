@@ -1,12 +1,19 @@
 import { type Cluster } from '../cluster/kube/client/cluster.ts'
-import { cordon, isMarked } from '../cluster/kube/cordon.ts'
+import { cordon, isCordonedByOthers, isMarked } from '../cluster/kube/cordon.ts'
 import { hasTaint, readNodes } from '../cluster/kube/node-state.ts'
 import { UNSCHEDULABLE_TAINT } from '../cluster/scheduling/taints.ts'
 import { InconclusiveError } from '../base/model/errors.ts'
 import type { Zone } from '../base/model/target.ts'
 import { until } from '../base/std/poll.ts'
 import { seeCanaryRefused } from './canary.ts'
-import { type Fault, type FaultContext, type FaultPlan, newMark } from './fault.ts'
+import {
+  type Fault,
+  type FaultContext,
+  type FaultEffect,
+  type FaultPlan,
+  newMark,
+} from './fault.ts'
+import { dueUndos } from './ended-early.ts'
 
 /** A node and its state before. A node that was already cordoned is left alone. */
 export interface NodeToCordon {
@@ -63,6 +70,7 @@ export const cordonZone: Fault<Zone, CordonPlan> = {
     await seeCanaryRefused(context, zone, names)
     return { text: `The scheduler turns pods for zone ${zone} away.`, data: { nodes: names } }
   },
+  endedEarly: openedEarly,
   recovered: ({ cluster }, { zone, nodes }) => nodesAsBefore(cluster, zone, nodes),
 }
 
@@ -107,6 +115,21 @@ export async function cordonNodes(
     changes.push(id)
   }
   return changes
+}
+
+/** Says that a node of a cordon is open, or that it was open until somebody else cordoned it. */
+export async function openedEarly(
+  context: FaultContext,
+  plan: Pick<CordonPlan, 'nodes'>,
+  effect: FaultEffect,
+): Promise<string | undefined> {
+  // These include the nodes that have joined the zone since.
+  const ours = dueUndos(context, 'set-unschedulable', effect).map(({ node }) => node)
+  const nodes = await readNodes(context.cluster, [...ours, ...plan.nodes.map(({ name }) => name)])
+  const opened = nodes.find(
+    (node) => node.spec?.unschedulable !== true || (isMarked(node) && isCordonedByOthers(node)),
+  )
+  return opened && `Node ${opened.metadata?.name} was uncordoned.`
 }
 
 /** Waits until no node has a mark of this cordon, and no node that was open has its taint. */

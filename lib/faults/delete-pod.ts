@@ -4,6 +4,7 @@ import { BUDGETS } from '../base/std/budgets.ts'
 import { until } from '../base/std/poll.ts'
 import type { Fault, FaultPlan } from './fault.ts'
 import { type KeptPod, keptPods, keptPodsBack } from './kept-pods.ts'
+import { cannotEndEarly } from './ended-early.ts'
 
 export interface DeletionWish {
   readonly pod: string
@@ -91,5 +92,6 @@ export const deletePod: Fault<DeletionWish, DeletionPlan> = {
     )
     return { text: `Pod ${name} is gone.`, data: { uid } }
   },
+  endedEarly: cannotEndEarly,
   recovered: (context, { kept }) => keptPodsBack(context, kept),
 }

@@ -2,6 +2,7 @@ import {
   attachmentState,
   detachVolume as detach,
   isDetachDenied,
+  lastAttachedAt,
 } from '../cluster/aws/attachments.ts'
 import { needAws } from '../cluster/aws/aws.ts'
 import { orAbsent } from '../cluster/kube/client/cluster.ts'
@@ -19,6 +20,8 @@ export interface DetachParams extends VolumeParams {
 }
 
 export interface DetachPlan extends VolumePlan {
+  /** @internal */
+  readonly attachedAtEpochMs: number
   readonly force: boolean
 }
 
@@ -67,6 +70,12 @@ export const detachVolume: Fault<DetachParams, DetachPlan> = {
     return { changes: [id] }
   },
   observe: observeDetached,
+  endsWithItsPod: true,
+  // EC2 may still tell of the attachment from before the fault, but then also its old time.
+  endedEarly: async (context, { volumeId, attachedAtEpochMs }) => {
+    const nowMs = await lastAttachedAt(await needAws(context, 'detach-volume').ec2(), volumeId)
+    return nowMs > attachedAtEpochMs ? `Volume ${volumeId} was attached again.` : undefined
+  },
   recovered: (context, { kept }) => keptPodsBack(context, kept),
 }
 
@@ -136,6 +145,7 @@ async function planDetach(view: FaultView, params: DetachParams): Promise<Detach
   if (state !== 'attached' && !(state === 'busy' && params.force)) {
     throw new InconclusiveError(`Volume ${volumeId} is ${state}, not attached to ${instanceId}.`)
   }
+  const attachedAtEpochMs = await lastAttachedAt(ec2, volumeId)
   if (await isDetachDenied(ec2, volumeId, instanceId)) {
     throw new UnmetNeedError(
       `needs the permission ec2:DetachVolume (EC2 denies it for ${volumeId} on ${instanceId})`,
@@ -145,5 +155,6 @@ async function planDetach(view: FaultView, params: DetachParams): Promise<Detach
     ...volume,
     text: `Detach ${volumeId} of pod ${pod} from ${node} (${instanceId}).`,
     force: params.force,
+    attachedAtEpochMs,
   }
 }

@@ -8,7 +8,13 @@ import { poll, WaitTimeoutError } from '../base/std/poll.ts'
 import type { Fault, FaultContext, FaultEffect, FaultPlan } from './fault.ts'
 import { type KeptPod, keptPods, keptPodsBack } from './kept-pods.ts'
 import { podSetOf } from './pod-set-of.ts'
-import { cordonNodes, nodesAsBefore, type NodeToCordon, nodesToCordon } from './cordon-zone.ts'
+import {
+  cordonNodes,
+  nodesAsBefore,
+  type NodeToCordon,
+  nodesToCordon,
+  openedEarly,
+} from './cordon-zone.ts'
 
 interface PodToEvict {
   readonly name: string
@@ -123,6 +129,7 @@ export const drainZone: Fault<DrainWish, DrainPlan, Drained> = {
       data: { evicted, refused, pods: left.map(({ metadata }) => metadata?.name) },
     }
   },
+  endedEarly: openedEarly,
   recovered: async (context, { zone, nodes, kept }, { evicted }) => {
     await nodesAsBefore(context.cluster, zone, nodes)
     await keptPodsBack(

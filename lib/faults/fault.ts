@@ -8,6 +8,7 @@ import type { FaultName } from '../base/model/scenario.ts'
 import type { Capability, Scope, Zone } from '../base/model/target.ts'
 import { randomLetters } from '../base/std/ids.ts'
 import type { PodRules } from '../cluster/manifests/own-pod.ts'
+import type { CapacityControl } from '../cluster/targets/lab-capacity.ts'
 
 /** The tools and objects that a fault works with. */
 export interface FaultContext extends PodRules {
@@ -33,7 +34,7 @@ export interface FaultContext extends PodRules {
   /** Absent if the target has no AWS access. */
   readonly aws: Aws | undefined
   /** Absent if launches can't be made to fail. */
-  readonly capacity: { set(zone: string, has: boolean): Promise<void> } | undefined
+  readonly capacity: CapacityControl | undefined
   /** Set during an injection. Use it through `strike` in first-change.ts. */
   readonly strike?: <T>(call: () => Promise<T>) => Promise<T>
   /**
@@ -143,6 +144,8 @@ export interface Fault<Params, Plan extends FaultPlan, Effect extends FaultEffec
   readonly evicts?: 'all' | 'database'
   /** Set if nothing can take it back. It then acts until its heal has seen everything return. */
   readonly endsByItself?: true
+  /** Set if it ends when its pod is replaced, so that a scenario's next fault on that pod may end it. */
+  readonly endsWithItsPod?: true
   /** Set if it needs privileged pods also on a target with EC2. */
   readonly needsRootPods?: true
   /** The same fault for a target without EC2, if that needs another method. */
@@ -172,10 +175,13 @@ export interface Fault<Params, Plan extends FaultPlan, Effect extends FaultEffec
    */
   observe(context: FaultContext, plan: Plan, effect: Effect): Promise<Observation>
   /**
-   * For a fault that may end by itself; called right before the healing.
-   * @returns how it ended
+   * Checks that the fault still holds. It only reads, and is called every few seconds until the heal.
+   *
+   * @returns what has changed, in whole sentences
    */
-  endedEarly?(context: FaultContext, plan: Plan, effect: Effect): Promise<string | undefined>
+  endedEarly(context: FaultContext, plan: Plan, effect: Effect): Promise<string | undefined>
+  /** A check that costs too much to repeat. It follows the last call of `endedEarly`. */
+  proveAgain?(context: FaultContext, plan: Plan, effect: Effect): Promise<string | undefined>
   /** Heals changes to the run's own deployment, which need no undo because it is deleted anyway. */
   revert?(): Promise<void>
   /** Waits for everything that the fault took away, except what its undos have waited for. */

@@ -5,13 +5,14 @@ import type { Fault, FaultContext, FaultPlan } from './fault.ts'
 import { type InstanceParams, podsOn } from './instance-plan.ts'
 import { type KeptPod, keptPods, keptPodsBack } from './kept-pods.ts'
 import {
-  cameBackEarly,
   maxSecondsOf,
   nodesToTake,
   type ProgramPod,
   runOnNodes,
+  thawedEarly,
 } from './node-programs.ts'
 import { awaitNodesLost, lastReports } from './stopped-instances.ts'
+import { refilledEarly } from './refilled-zone.ts'
 
 const PROGRAM = join(import.meta.dirname, `freeze-node${extname(import.meta.filename)}`)
 
@@ -35,6 +36,7 @@ export const frozenZone: Fault<InstanceParams, FrozenPlan> = {
     ['kubernetes', 'create pods', 'zonefall-freeze-*'],
     ['kubernetes', 'create pods/exec', 'zonefall-freeze-*'],
     ['kubernetes', 'delete pods', 'zonefall-freeze-*'],
+    ['kubernetes', 'create pods/eviction', 'zonefall-freeze-*'],
   ],
   closesNodesBy: 'taint',
   trial: ({ zones: [zone], nodesOf }) => nodesOf(zone),
@@ -87,13 +89,14 @@ export const frozenZone: Fault<InstanceParams, FrozenPlan> = {
       data: { pods: await lastReports(context, instances) },
     }
   },
-  endedEarly: (context, { instances }) =>
-    cameBackEarly(
-      context,
-      instances.map(({ node }) => node),
-    ),
+  endedEarly: (context, plan, effect) => thawedEarly(context, nodesIn(plan), effect),
+  proveAgain: (context, plan) => refilledEarly(context, nodesIn(plan)),
   // The undo has waited for the nodes.
   recovered: (context, { pods }) => keptPodsBack(context, pods),
+}
+
+function nodesIn({ instances }: FrozenPlan): string[] {
+  return instances.map(({ node }) => node)
 }
 
 /** Freezes the pods' nodes. */

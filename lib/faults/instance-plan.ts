@@ -23,6 +23,8 @@ export interface InstanceParams {
 export interface TargetInstance extends NodeInstance {
   readonly zone: string
   readonly bootId: string
+  /** When it was last started, by EC2's clock. @internal */
+  readonly startedAtEpochMs?: number | undefined
   /** The Auto Scaling group that it is a member of. */
   readonly group?: string
 }
@@ -73,6 +75,7 @@ export async function planInstances(
       node: name,
       zone: instance.Placement?.AvailabilityZone ?? '?',
       bootId: node.status?.nodeInfo?.bootID ?? '',
+      startedAtEpochMs: instance.LaunchTime?.getTime(),
       ...(group === undefined ? {} : { group }),
     }
   })

@@ -1,4 +1,4 @@
-import { execInPod, probeInPod } from '../cluster/kube/streams/exec.ts'
+import { probeInPod } from '../cluster/kube/streams/exec.ts'
 import type { Cluster } from '../cluster/kube/client/cluster.ts'
 import { InconclusiveError } from '../base/model/errors.ts'
 
@@ -46,7 +46,7 @@ const TIMED_WRITE = `( ${WRITE} ) < /dev/null > /dev/null 2>&1 & sleep "$1"; kil
 export async function isWriteLate(cluster: Cluster, mount: Mount, ms: number): Promise<boolean> {
   const { namespace, pod, container, path } = mount
   const command = ['sh', '-c', TIMED_WRITE, path, String(ms / 1000)]
-  const { exitCode, stdout } = await execInPod(cluster, { namespace, pod, container, command })
+  const { exitCode, stdout } = await probeInPod(cluster, { namespace, pod, container, command })
   if (exitCode === 0) return stdout.trim() === 'late'
   throw new InconclusiveError(`Pod ${pod} can't write to ${path}.`)
 }

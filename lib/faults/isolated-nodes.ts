@@ -8,13 +8,14 @@ import type { Fault, FaultContext } from './fault.ts'
 import { type CutOffPlan, observeZoneLost, readyExcept } from './lost-zone.ts'
 import { addressesOn } from './node-addresses.ts'
 import {
-  cameBackEarly,
   maxSecondsOf,
   nodesToTake,
   type ProgramPod,
   runOnNodes,
+  thawedEarly,
 } from './node-programs.ts'
 import { placeWitnesses, reachedWitnesses, WITNESS_PORT, type Witnesses } from './witnesses.ts'
+import { refilledEarly } from './refilled-zone.ts'
 
 export const FIREWALL_PROGRAM = join(
   import.meta.dirname,
@@ -37,6 +38,7 @@ export const isolatedZone: Fault<Zone, CutOffPlan, Witnesses> = {
     ['kubernetes', 'create pods', ...PODS],
     ['kubernetes', 'create pods/exec', ...PODS],
     ['kubernetes', 'delete pods', ...PODS],
+    ['kubernetes', 'create pods/eviction', 'zonefall-isolate-*'],
   ],
   closesNodesBy: 'taint',
   trial: ({ zones: [zone] }) => zone,
@@ -92,7 +94,8 @@ export const isolatedZone: Fault<Zone, CutOffPlan, Witnesses> = {
       data: { ...data, unreachable: witnesses.addresses },
     }
   },
-  endedEarly: (context, { nodes }) => cameBackEarly(context, nodes),
+  endedEarly: (context, { nodes }, effect) => thawedEarly(context, nodes, effect),
+  proveAgain: (context, { nodes }) => refilledEarly(context, nodes),
   recovered: ({ cluster }, { nodes }) => awaitNodesUsable(cluster, nodes),
 }
 

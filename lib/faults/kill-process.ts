@@ -11,6 +11,7 @@ import {
 import type { Fault, FaultContext } from './fault.ts'
 import { keptPodsBack } from './kept-pods.ts'
 import { sendSignal, SIGNALLED } from './process-signal.ts'
+import { cannotEndEarly } from './ended-early.ts'
 
 /**
  * Sends SIGKILL to the database's process. No shutdown hook runs, and the kubelet starts the
@@ -42,6 +43,7 @@ export const killProcess: Fault<ProcessParams, ProcessPlan> = {
     )
     return { text: `${plan.program} of pod ${plan.pod} was killed: ${seen}.`, data: { seen } }
   },
+  endedEarly: cannotEndEarly,
   recovered: (context, { pod }) => keptPodsBack(context, [{ name: pod, containerIds: [] }]),
 }
 

@@ -3,7 +3,6 @@ import { isNodeReady, readNodes } from '../cluster/kube/node-state.ts'
 import { InconclusiveError, UnmetNeedError } from '../base/model/errors.ts'
 import type { Zone } from '../base/model/target.ts'
 import { firstFew } from '../base/std/list-of.ts'
-import { messageOf } from '../base/std/message-of.ts'
 import { pollOrLast } from '../base/std/poll.ts'
 import type { Fault, FaultContext, FaultPlan, FaultView, Observation } from './fault.ts'
 import {
@@ -15,6 +14,7 @@ import {
 } from './measure-loss.ts'
 import { type Droppers, dropPackets, type Link } from './packet-dropper.ts'
 import { startWitnesses, WITNESS_PORT } from './witnesses.ts'
+import { thawedEarly } from './node-programs.ts'
 
 const PODS = ['zonefall-drop-*', 'zonefall-witness-*'] as const
 
@@ -51,6 +51,7 @@ export const LINK_FAULT = {
     ['kubernetes', 'create pods', ...PODS],
     ['kubernetes', 'create pods/exec', ...PODS],
     ['kubernetes', 'delete pods', ...PODS],
+    ['kubernetes', 'create pods/eviction', 'zonefall-drop-*'],
   ],
   closesNodesBy: 'nothing',
   hint: 'Do the kubelets reach the API server through another zone, on an unusual port?',
@@ -70,7 +71,8 @@ export const LINK_FAULT = {
     return { changes: [...changes, ...rules], stopUpdates, paths, withoutApi: before.withoutApi }
   },
   observe: observeLoss,
-  endedEarly: async (context, _plan, { stopUpdates, paths }) =>
+  endedEarly: (context, _plan, effect) => thawedEarly(context, [], effect),
+  proveAgain: async (context, _plan, { stopUpdates, paths }) =>
     (await stopUpdates()) ?? (await whyWeakened(context, paths)),
   // The heal has deleted the first witnesses.
   recovered: async (context, plan) => {
@@ -227,14 +229,9 @@ async function whyWeakened(
   paths: readonly Path[],
 ): Promise<string | undefined> {
   const lossy = paths.filter(({ wantedPercent }) => wantedPercent > 0)
-  try {
-    const weak = (await measureLoss(context, lossy)).paths.filter(
-      (path) => percentLost([path]) < path.wantedPercent,
-    )
-    const [wrong] = deviationsOf(weak)
-    return wrong && `The fault had weakened before it was healed: ${wrong}.`
-  } catch (error) {
-    // The heal must follow in any case.
-    return `The fault could not be measured at its end: ${messageOf(error)}`
-  }
+  const weak = (await measureLoss(context, lossy)).paths.filter(
+    (path) => percentLost([path]) < path.wantedPercent,
+  )
+  const [wrong] = deviationsOf(weak)
+  return wrong && `The fault had weakened before it was healed: ${wrong}.`
 }

@@ -1,15 +1,15 @@
 import { readFileSync } from 'node:fs'
 import type { V1Node } from '@kubernetes/client-node'
-import { explainApiError } from '../cluster/kube/client/cluster.ts'
-import { execInPod } from '../cluster/kube/streams/exec.ts'
+import { explainApiError, orAbsent } from '../cluster/kube/client/cluster.ts'
+import { probeInPod } from '../cluster/kube/streams/exec.ts'
 import { isNodeReady } from '../cluster/kube/node-state.ts'
-import { isPodReady } from '../cluster/kube/pod-state.ts'
+import { exitCodeOf, isPodReady } from '../cluster/kube/pod-state.ts'
 import { programPod, WAITS } from '../cluster/manifests/root-pod.ts'
 import { InconclusiveError, UnmetNeedError } from '../base/model/errors.ts'
 import { until } from '../base/std/poll.ts'
-import type { FaultContext } from './fault.ts'
+import type { FaultContext, FaultEffect } from './fault.ts'
 import { strike } from './first-change.ts'
-import { whyRefilled } from './refilled-zone.ts'
+import { cameBackEarly, dueUndos } from './ended-early.ts'
 
 const CREDENTIALS = '/var/run/secrets/kubernetes.io/serviceaccount'
 const CONTROL_PLANE = 'node-role.kubernetes.io/control-plane'
@@ -121,7 +121,7 @@ export async function sendInput(
 ): Promise<void> {
   const script = `echo "$1" > ${INPUT}.new && mv ${INPUT}.new ${INPUT} && rm -f ${WAITS}`
   const command = ['sh', '-c', script, 'sh', input]
-  const said = await execInPod(cluster, { namespace, pod, container: 'root', command })
+  const said = await probeInPod(cluster, { namespace, pod, container: 'root', command })
   if (said.exitCode === 0) return
   throw new InconclusiveError(`Pod ${pod} did not take its input: ${said.stderr.trim()}`)
 }
@@ -133,12 +133,14 @@ async function awaitReady(
 ): Promise<void> {
   await until({ what: `pod ${pod} to be Ready on ${node}`, budget: 'podReady' }, async () => {
     const found = await cluster.core.readNamespacedPod({ namespace, name: pod })
-    const { phase, message = '', containerStatuses: [status] = [] } = found.status ?? {}
-    if (phase === 'Failed' || phase === 'Succeeded') {
-      const said = await cluster.core.readNamespacedPodLog({ namespace, name: pod }).catch(() => '')
+    const { phase, message = '' } = found.status ?? {}
+    const exitCode = exitCodeOf(found, 'root')
+    if (exitCode !== undefined) {
+      const said = await cluster.core
+        .readNamespacedPodLog({ namespace, name: pod, container: 'root' })
+        .catch(() => '')
       const text = `Node ${node} can't be ${done}: ${message}${said.trim().slice(-1000)}`
-      const isImpossible = status?.state?.terminated?.exitCode === IMPOSSIBLE
-      throw isImpossible
+      throw exitCode === IMPOSSIBLE
         ? new UnmetNeedError(text, { kind: 'ineffective-fault' })
         : new InconclusiveError(text)
     }
@@ -146,18 +148,33 @@ async function awaitReady(
   })
 }
 
-/** How the fault of these nodes has ended by itself, if it has. */
-export async function cameBackEarly(
+/** Says that the program in one of these pods has ended, or is about to. */
+export async function programEnded(
   context: FaultContext,
-  names: readonly string[],
+  pods: readonly ProgramPod[],
 ): Promise<string | undefined> {
-  const { items } = await context.cluster.core.listNode()
-  const nodes = items.filter(({ metadata }) => names.includes(metadata?.name ?? ''))
-  const gone = names.filter((name) => !nodes.some(({ metadata }) => metadata?.name === name))
-  if (gone.length > 0)
-    return `${gone.join(', ')} left the cluster during the fault. A replacement may have brought the zone back.`
-  const back = nodes.filter((node) => isNodeReady(node))
-  return back.length === 0
-    ? whyRefilled(items, nodes)
-    : `${back.map(({ metadata }) => metadata?.name).join(', ')} came back before the fault was healed. That happens after ${maxSecondsOf(context) / 60} minutes.`
+  const { cluster, namespace } = context
+  const ends = await Promise.all(
+    pods.map(async ({ pod: name, node }) => {
+      const pod = await orAbsent(cluster.core.readNamespacedPod({ namespace, name }))
+      if (!pod || pod.metadata?.deletionTimestamp) return `Pod ${name} on ${node} was deleted.`
+      if (exitCodeOf(pod, 'root') === undefined) return undefined
+      return `Pod ${name} ended on ${node} before the fault was healed. It does so by itself after ${maxSecondsOf(context) / 60} minutes.`
+    }),
+  )
+  return ends.find((end) => end !== undefined)
+}
+
+/**
+ * `endedEarly` of a fault by programs. It asks their pods too, because a node says only later that it is back.
+ *
+ * @param nodes those that the programs take away
+ */
+export async function thawedEarly(
+  context: FaultContext,
+  nodes: readonly string[],
+  effect: FaultEffect,
+): Promise<string | undefined> {
+  const pods = dueUndos(context, 'thaw-nodes', effect).flatMap((undo) => undo.pods)
+  return (await cameBackEarly(context, nodes)) ?? programEnded(context, pods)
 }

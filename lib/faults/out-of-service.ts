@@ -79,6 +79,11 @@ export const outOfService: Fault<{ readonly node: string }, OutOfServicePlan> = 
       data: { node, stillLeaving: leaving.map(({ metadata }) => metadata?.name) },
     }
   },
+  endedEarly: async ({ cluster }, { node }) => {
+    const found = await orAbsent(cluster.core.readNode({ name: node }))
+    const { key } = OUT_OF_SERVICE_TAINT
+    return !found || hasTaint(found, key) ? undefined : `The taint ${key} of ${node} was removed.`
+  },
   recovered: () => Promise.resolve(),
 }
 

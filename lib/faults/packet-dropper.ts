@@ -1,11 +1,16 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { orAbsent } from '../cluster/kube/client/cluster.ts'
 import { randomLetters } from '../base/std/ids.ts'
 import { messageOf } from '../base/std/message-of.ts'
 import type { FaultContext, FaultEffect } from './fault.ts'
 import { FIREWALL_PROGRAM } from './isolated-nodes.ts'
 import { addressesOn, type NodeAddresses, podAddressesOn } from './node-addresses.ts'
-import { maxSecondsOf, type ProgramPod, runOnNodes, sendInput } from './node-programs.ts'
+import {
+  maxSecondsOf,
+  programEnded,
+  type ProgramPod,
+  runOnNodes,
+  sendInput,
+} from './node-programs.ts'
 
 const REFRESH_MS = 1000
 /** With an older list of addresses, a new pod may have escaped the fault for too long. */
@@ -105,10 +110,8 @@ async function keepUpdated(
   while (!signal.aborted) {
     await sleep(REFRESH_MS, undefined, { ref: false, signal }).catch(() => undefined)
     try {
-      const ended = await firstEnded(context, pods)
-      if (ended) {
-        return `Pod ${ended.pod} ended on ${ended.node} before the fault was healed. It does so by itself after ${maxSecondsOf(context) / 60} minutes.`
-      }
+      const ended = await programEnded(context, pods)
+      if (ended !== undefined) return ended
       for (const link of links) await update(context, link)
       if (performance.now() - updatedMs <= STALE_MS) updatedMs = performance.now()
     } catch (error) {
@@ -119,19 +122,6 @@ async function keepUpdated(
     }
   }
   return undefined
-}
-
-async function firstEnded(
-  { cluster, namespace }: FaultContext,
-  pods: readonly ProgramPod[],
-): Promise<ProgramPod | undefined> {
-  const found = await Promise.all(
-    pods.map(({ pod: name }) => orAbsent(cluster.core.readNamespacedPod({ namespace, name }))),
-  )
-  return pods.find((_pod, index) => {
-    const { status, metadata } = found[index] ?? {}
-    return status?.phase !== 'Running' || metadata?.deletionTimestamp !== undefined
-  })
 }
 
 async function update(context: FaultContext, link: DroppedLink): Promise<void> {

@@ -181,9 +181,13 @@ test('a patch of each kind acts, and its undo leaves the objects as they were', 
 
 test("a reverted patch gives no verdict, and the undo keeps the other person's value", async () => {
   const ref = await deploy('Deployment', 'scaled')
-  const active = await cause(patchObject, newRun(), faultOf(toZero('scaled')))
+  const run = newRun()
+  const active = await cause(patchObject, run, faultOf(toZero('scaled')))
   await scale(ref, 3)
-  await expect(active.heal()).rejects.toThrow('Somebody reverted the patch')
+  expect(await patchObject.endedEarly(run, active.plan, active.effect)).toContain(
+    'Somebody reverted the patch',
+  )
+  await active.heal({ waits: false })
   expect(await stateOf(ref)).toMatchObject({ labels: undefined, spec: { replicas: 3 } })
 })
 

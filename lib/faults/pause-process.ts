@@ -10,6 +10,7 @@ import {
 import type { Fault, FaultContext } from './fault.ts'
 import { keptPodsBack } from './kept-pods.ts'
 import { sendSignal, SIGNALLED } from './process-signal.ts'
+import { orAbsent } from '../cluster/kube/client/cluster.ts'
 
 /**
  * Sends SIGSTOP to the database's process. It keeps its connections and answers nobody. A liveness
@@ -47,6 +48,20 @@ export const pauseProcess: Fault<ProcessParams, ProcessPlan> = {
           text: `${plan.program} of pod ${plan.pod} was killed before it was seen to stand still.`,
           data: { state: 'killed' },
         }
+  },
+  endsWithItsPod: true,
+  endedEarly: async ({ cluster }, plan) => {
+    const { namespace, pod: name, uid, program } = plan
+    const pod = await orAbsent(cluster.core.readNamespacedPod({ namespace, name }))
+    if (pod?.metadata?.uid !== uid) return `Pod ${name} was deleted.`
+    // A restart by the liveness probe is the deployment's own answer to the fault.
+    const isSame = async (): Promise<boolean> => (await sameContainer(cluster, plan)) !== undefined
+    if (!(await isSame())) return undefined
+    const now = await readProcess(cluster, plan).catch(async (error: unknown) => {
+      if (await isSame()) throw error
+    })
+    const isAwake = now?.startTicks === plan.startTicks && ['R', 'S'].includes(now.state)
+    return isAwake ? `${program} of pod ${name} was continued.` : undefined
   },
   recovered: async (context, plan) => {
     await until(

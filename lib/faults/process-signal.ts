@@ -15,6 +15,7 @@ import {
 } from './container-process.ts'
 import type { Fault, FaultContext } from './fault.ts'
 import { ownPod } from '../cluster/manifests/own-pod.ts'
+import { exitCodeOf } from '../cluster/kube/pod-state.ts'
 
 /** The common part of all faults that signal a pod's process. */
 export const SIGNALLED = {
@@ -123,18 +124,20 @@ async function signalFromNode(
     },
   )
   try {
-    const pod = await poll(
+    const exitCode = await poll(
       { what: `pod ${name} to send ${signal}`, budget: 'podRecreated', intervalMs: 250 },
       async () => {
         const now = await orAbsent(cluster.core.readNamespacedPod({ namespace, name }))
-        const phase = now?.status?.phase
-        return now && (phase === 'Succeeded' || phase === 'Failed')
-          ? { done: true, value: now }
-          : { done: false, seen: phase ?? 'no such pod' }
+        const code = now && exitCodeOf(now, 'signal')
+        return code === undefined
+          ? { done: false, seen: now?.status?.phase ?? 'no such pod' }
+          : { done: true, value: code }
       },
     )
-    if (pod.status?.phase === 'Failed') {
-      const said = await cluster.core.readNamespacedPodLog({ namespace, name }).catch(() => '')
+    if (exitCode !== 0) {
+      const said = await cluster.core
+        .readNamespacedPodLog({ namespace, name, container: 'signal' })
+        .catch(() => '')
       throw new InconclusiveError(`${signal} could not be sent to PID 1 of ${plan.pod}: ${said}`)
     }
   } finally {

@@ -4,6 +4,7 @@ import { poll } from '../base/std/poll.ts'
 import type { Fault } from './fault.ts'
 import { type InstancePlan, type InstanceParams, planInstances } from './instance-plan.ts'
 import { keptPodsBack } from './kept-pods.ts'
+import { cannotEndEarly } from './ended-early.ts'
 
 /** A reboot ends by itself, so there is nothing to undo. */
 export const rebootInstance: Fault<InstanceParams, InstancePlan> = {
@@ -45,6 +46,7 @@ export const rebootInstance: Fault<InstanceParams, InstancePlan> = {
     )
     return { text: `${names.join(', ')} booted anew.`, data: { bootIds } }
   },
+  endedEarly: cannotEndEarly,
   recovered: async (context, { instances, pods }) => {
     await awaitNodesUsable(
       context.cluster,

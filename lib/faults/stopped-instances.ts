@@ -18,6 +18,7 @@ import {
 } from './instance-plan.ts'
 import { keptPodsBack } from './kept-pods.ts'
 import { setTimer, TIMER_CALLS, type TimerStep } from './timer.ts'
+import { cameBackEarly } from './ended-early.ts'
 
 /**
  * The common part of all faults that stop instances. Each fault adds how it stops them, and which.
@@ -36,6 +37,7 @@ export const STOPPED = {
   closesNodesBy: 'taint',
   trial: ({ zones: [zone], nodesOf }) => nodesOf(zone),
   observe: observeStopped,
+  endedEarly: startedEarly,
   // Their undo has waited for the nodes.
   recovered: (context, { pods }) => keptPodsBack(context, pods),
 } satisfies Partial<Fault<InstanceParams, InstancePlan>>
@@ -154,6 +156,23 @@ async function observeStopped(
       pods: await lastReports(context, instances),
     },
   }
+}
+
+/** EC2 may still tell the state from before the stop, but then also the old `LaunchTime`. */
+async function startedEarly(
+  context: FaultContext,
+  { instances }: InstancePlan,
+): Promise<string | undefined> {
+  const ec2 = await needAws(context, 'stop-instance').ec2()
+  const found = await ec2.listInstances(instances.map(({ id }) => id))
+  const started = instances.find(({ id, startedAtEpochMs = Infinity }) =>
+    found.some((now) => now.InstanceId === id && Number(now.LaunchTime) > startedAtEpochMs),
+  )
+  if (started) return `Instance ${started.id} of node ${started.node} was started.`
+  return cameBackEarly(
+    context,
+    instances.map(({ node }) => node),
+  )
 }
 
 /** @throws WaitTimeoutError if not all nodes become NotReady with this taint */

@@ -19,6 +19,7 @@ import { watchShutdown } from './node-shutdown.ts'
 import { releaseTerminatedNode } from './release-terminated-node.ts'
 import { hasStandIn } from './stand-in-node.ts'
 import { whyNotReplaced } from './why-not-replaced.ts'
+import { cannotEndEarly } from './ended-early.ts'
 
 export interface TerminationParams extends InstanceParams {
   /** Whether to follow the runbook for a dead node, so that its volumes are detached at once. */
@@ -125,6 +126,7 @@ export const terminateInstance: Fault<TerminationParams, TerminationPlan, Termin
       },
     }
   },
+  endedEarly: cannotEndEarly,
   recovered: (context, { pods }) => keptPodsBack(context, pods, 'podMoved'),
 }
 

@@ -12,7 +12,7 @@ import { messageOf } from '../base/std/message-of.ts'
 import { ownFile } from '../base/std/installation.ts'
 
 /** AWS ends an experiment after this time, so these faults need no schedule that ends them. */
-export function experimentMinutes({
+function experimentMinutes({
   holdMs = 0,
   limitMinutes,
 }: Pick<FaultContext, 'holdMs' | 'limitMinutes'>): number {
@@ -64,7 +64,12 @@ export const VOLUME_FAULT = {
     const text = `A write of pod ${pod} to ${volumeId} takes longer than ${slowMs} ms.`
     return { text, data: { slowMs } }
   },
-  recovered: async (context, plan, { token }) => {
+  endedEarly: async (context, _plan: unknown, { token }) => {
+    const state = await (await needAws(context, 'heal').fis()).stateOf(token)
+    if (!hasEnded(state) && state?.status !== 'stopping') return undefined
+    return `The experiment was ${state?.status} before the fault was healed. AWS ends it after ${experimentMinutes(context)} minutes.`
+  },
+  recovered: async (context, plan) => {
     const { pod, volumeId } = plan
     // The kubelet may or may not have restarted the database.
     await keptPodsBack(context, [{ name: pod, containerIds: [] }])
@@ -74,12 +79,6 @@ export const VOLUME_FAULT = {
         !(await isWriteLate(context.cluster, plan, WORKS_MS)) ||
         `a write takes longer than ${WORKS_MS} ms`,
     )
-    const fis = await needAws(context, 'recovered').fis()
-    if ((await fis.stateOf(token))?.status === 'completed') {
-      throw new InconclusiveError(
-        `AWS ended the fault after ${experimentMinutes(context)} minutes, before the scenario did.`,
-      )
-    }
   },
 } satisfies Partial<Fault<VolumeParams, BrokenVolumePlan, ExperimentEffect>>
 

@@ -9,6 +9,7 @@ import { LINK_FAULT, type LinksPlan, nodeNames, planWitnesses } from './lossy-li
 import { type Droppers, dropPackets } from './packet-dropper.ts'
 import { PACKET_HOLDER } from './packet-holder.ts'
 import { startWitnesses, WITNESS_PORT } from './witnesses.ts'
+import { thawedEarly } from './node-programs.ts'
 
 export interface DelayParams {
   readonly zone: Zone
@@ -92,9 +93,9 @@ export const zoneDelay: Fault<DelayParams, DelayPlan, Witnesses & Droppers> = {
       data: { roundTripsMs },
     }
   },
-  endedEarly: async (context, plan, effect) =>
+  endedEarly: (context, _plan, effect) => thawedEarly(context, [], effect),
+  proveAgain: async (context, plan, effect) =>
     (await effect.stopUpdates()) ??
-    // The heal must follow in any case.
     requireTrips(context, effect, 'At the end of the delay', delayed(plan)).then(
       () => undefined,
       messageOf,

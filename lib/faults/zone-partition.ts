@@ -12,14 +12,20 @@ import { InconclusiveError, PreflightError } from '../base/model/errors.ts'
 import type { Zone } from '../base/model/target.ts'
 import { randomLetters } from '../base/std/ids.ts'
 import { firstFew } from '../base/std/list-of.ts'
-import type { Fault, FaultView } from './fault.ts'
+import type { Fault, FaultContext, FaultView } from './fault.ts'
 import { isolatedZone } from './isolated-nodes.ts'
 import { type CutOffPlan, observeZoneLost, readyExcept } from './lost-zone.ts'
 import { setTimer, TIMER_CALLS, type TimerStep } from './timer.ts'
+import { cameBackEarly } from './ended-early.ts'
+import { refilledEarly } from './refilled-zone.ts'
 
 export interface PartitionPlan extends CutOffPlan {
   readonly vpcId: string
-  readonly subnets: readonly { readonly id: string; readonly aclId: string }[]
+  readonly subnets: readonly {
+    readonly id: string
+    readonly aclId: string
+    readonly associationId: string
+  }[]
   /** Whether the nodes also have IPv6 addresses. */
   readonly hasIpv6: boolean
   /** Identifies this fault's ACL. */
@@ -62,7 +68,7 @@ export const zonePartition: Fault<Zone, PartitionPlan> = {
       const { id } = await context.log.change(
         {
           action: `cut subnet ${subnetId} of zone ${zone} off`,
-          undo: { kind: 'restore-acl-association', subnetId, aclId, token },
+          undo: { kind: 'restore-acl-association', subnetId, aclId, token, nodes: [...plan.nodes] },
         },
         async () => {
           const other = await replaceAcl(ec2, subnetId, made.value, (now) => now.aclId === aclId)
@@ -77,7 +83,24 @@ export const zonePartition: Fault<Zone, PartitionPlan> = {
     return { changes }
   },
   observe: observeZoneLost,
+  endedEarly: reconnectedEarly,
+  proveAgain: (context, { nodes }) => refilledEarly(context, nodes),
   recovered: ({ cluster }, { nodes }) => awaitNodesUsable(cluster, nodes),
+}
+
+async function reconnectedEarly(
+  context: FaultContext,
+  { subnets, token, nodes }: PartitionPlan,
+): Promise<string | undefined> {
+  const ec2 = await needAws(context, 'zone-partition').ec2()
+  for (const { id, associationId } of subnets) {
+    const now = await readAssociation(ec2, id)
+    // Each replacement makes a new association, so this answer is from before the fault.
+    if (!now || now.associationId === associationId) continue
+    if (now.token !== token) return `Subnet ${id} was given the network ACL ${now.aclId}.`
+    if (now.allows) return `The network ACL ${now.aclId} was given a rule that allows traffic.`
+  }
+  return cameBackEarly(context, nodes)
 }
 
 /**
@@ -109,7 +132,7 @@ async function planPartition(view: FaultView, zone: Zone): Promise<PartitionPlan
   const [first] = instances
   if (!first?.VpcId) throw new InconclusiveError(`Zone ${zone.name} has no instance to cut off.`)
   const subnetIds = subnetsOf(instances)
-  const subnets: { id: string; aclId: string }[] = []
+  const subnets: PartitionPlan['subnets'][number][] = []
   for (const id of subnetIds) {
     refuseStrangers(id, zone.name, instances, await interfacesIn(ec2, id))
     const association = await readAssociation(ec2, id)
@@ -119,7 +142,7 @@ async function planPartition(view: FaultView, zone: Zone): Promise<PartitionPlan
         hint: 'npx zonefall cleanup gives it back what an interrupted run left.',
       })
     }
-    subnets.push({ id, aclId: association.aclId })
+    subnets.push({ id, aclId: association.aclId, associationId: association.associationId })
   }
   const nodes = zone.nodes.map(({ name }) => name)
   const { items } = await view.cluster.core.listNode()

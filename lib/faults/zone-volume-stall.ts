@@ -4,7 +4,6 @@ import { orAbsent } from '../cluster/kube/client/cluster.ts'
 import { InconclusiveError, UnmetNeedError } from '../base/model/errors.ts'
 import type { Zone } from '../base/model/target.ts'
 import { ownFile } from '../base/std/installation.ts'
-import { messageOf } from '../base/std/message-of.ts'
 import { until } from '../base/std/poll.ts'
 import type { Fault, FaultContext, FaultPlan, FaultView } from './fault.ts'
 import { isWriteLate, writeFailure } from './io-probe.ts'
@@ -14,7 +13,6 @@ import { podSetOf } from './pod-set-of.ts'
 import { HANGS_MS, PAUSE_IO } from './stall-volume.ts'
 import {
   type ExperimentEffect,
-  experimentMinutes,
   startExperiment,
   VOLUME_FAULT,
   WORKS_MS,
@@ -83,17 +81,6 @@ export const zoneVolumeStall: Fault<Zone, ZoneVolumesPlan, ExperimentEffect> = {
     return {
       text: `A write to each of the volumes of ${podsOf(volumes)} takes longer than ${HANGS_MS} ms.`,
       data: { slowMs: HANGS_MS, volumes: volumes.map(({ volumeId }) => volumeId) },
-    }
-  },
-  endedEarly: async (context, _plan, { token }) => {
-    try {
-      const state = await (await needAws(context, 'heal').fis()).stateOf(token)
-      return hasEnded(state)
-        ? `The experiment was ${state?.status} before the fault was healed. AWS ends it after ${experimentMinutes(context)} minutes.`
-        : undefined
-    } catch (error) {
-      // The heal must follow in any case.
-      return `AWS FIS did not say whether the fault has lasted: ${messageOf(error)}`
     }
   },
   recovered: async (context, { zone, volumes }) => {

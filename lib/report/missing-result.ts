@@ -1,6 +1,6 @@
 import { CheckFailedError } from '../base/model/errors.ts'
 import type { ScenarioInfo, ScenarioResult } from '../base/model/scenario.ts'
-import { FAILED, type TimelineEvent } from '../base/model/timeline.ts'
+import { FAILED, SPOILED, type TimelineEvent } from '../base/model/timeline.ts'
 import { zoneTestSchema } from '../base/model/zone-trial.ts'
 
 export const NO_RESULT = 'NoResult'
@@ -21,7 +21,7 @@ export function isUnfinished({ errorClass }: Pick<ScenarioResult, 'errorClass'>)
  */
 export function missingResult(
   info: Pick<ScenarioInfo, 'id' | 'file' | 'title'> & {
-    readonly options: { readonly tags: readonly string[] }
+    readonly options: Pick<ScenarioInfo['options'], 'tags' | 'faults' | 'eachZone'>
   },
   allEvents: readonly TimelineEvent[],
   why: string,
@@ -30,16 +30,20 @@ export function missingResult(
   const events = allEvents.filter(({ scenario = '' }) => !beside.has(scenario))
   const times = events.filter(({ scenario }) => scenario === info.id).map(({ atMs }) => atMs)
   const startedAtMs = times.length === 0 ? 0 : Math.min(...times)
-  const failures = events.filter(({ kind, scenario }) => kind === FAILED && scenario === info.id)
+  const own = events.filter(({ scenario }) => scenario === info.id)
+  const isSpoiled = own.some(({ kind }) => kind === SPOILED)
+  const failures = isSpoiled ? [] : own.filter(({ kind }) => kind === FAILED)
   const [failure] = failures
   const zoneTest = failures
     .flatMap(({ data }) => zoneTestSchema.safeParse(data?.['zoneTest']).data ?? [])
     .at(-1)
+  const { faults, eachZone } = info.options
   return {
     id: info.id,
     file: info.file,
     title: info.title,
     tags: info.options.tags,
+    ...(own.length > 0 && faults && !eachZone && { faults }),
     outcome: 'unknown',
     errorClass: NO_RESULT,
     reason: times.length === 0 ? `It never began: ${why}` : `It did not end: ${why}`,

@@ -40,7 +40,7 @@ export async function startNewEksCluster(
   {
     policies: given,
     ...options
-  }: Pick<LabTargetOptions, 'name' | 'images' | 'unkind' | 'shape'> & {
+  }: Pick<LabTargetOptions, 'name' | 'images' | 'unkind' | 'shape' | 'networkPolicy'> & {
     /** Default: those that `init` writes. */
     readonly policies?: Policies
   },

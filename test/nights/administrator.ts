@@ -24,6 +24,7 @@ export interface Access {
 export class Administrator {
   readonly ec2: EC2Client
   readonly autoScaling: AutoScalingClient
+  protected readonly awsSettings
   readonly #access: Access
 
   constructor(access: Access) {
@@ -33,6 +34,7 @@ export class Administrator {
       credentials: { ...LAB_KEY },
       maxAttempts: 10,
     }
+    this.awsSettings = settings
     this.ec2 = new EC2Client(settings)
     this.autoScaling = new AutoScalingClient(settings)
     this.#access = access
@@ -41,6 +43,12 @@ export class Administrator {
   /** @param line words that are separated by spaces; `more` may contain spaces */
   kubectl(line: string, ...more: readonly string[]): Promise<string> {
     return call([...this.#access.kubectl, ...line.split(' '), ...more])
+  }
+
+  /** The resources that can be listed. kubectl fails for a dead metrics API, but still names the others. */
+  async resources(): Promise<string> {
+    const words = [...this.#access.kubectl, 'api-resources', '--verbs=list', '-o', 'name']
+    return (await $({ quiet: true, nothrow: true })`${words}`).stdout
   }
 
   lab(line: string): Promise<string> {

@@ -2,6 +2,7 @@ import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Administrator } from './administrator.ts'
 import type { Job } from './job.ts'
+import { withdrawAndRestore } from './policies.ts'
 import type { Relay } from './relay.ts'
 import { type Api, type Disturbance, type NodeChange, type Night, ZONES } from './schedule.ts'
 import { changeSpareNode } from './spare-node.ts'
@@ -50,10 +51,11 @@ export async function disturb(
   const carryOut = async (action: Disturbance): Promise<string> => {
     switch (action.kind) {
       case 'drop':
+      case 'silence':
       case 'throttle': {
         const end = relays[action.api].begin(action.kind)
         await delay(action.forMs)
-        return `it hit ${end()} ${action.kind === 'drop' ? 'connections' : 'requests'}`
+        return `it hit ${end()} ${action.kind === 'throttle' ? 'requests' : 'connections'}`
       }
       case 'add-node':
       case 'replace-node':
@@ -72,6 +74,8 @@ export async function disturb(
         return admin.kubectl('apply -l app=preview -f', SHOP)
       case 'delete-pod':
         return admin.kubectl(`-n shop delete pod ${action.pod} --wait=false --ignore-not-found`)
+      case 'withdraw':
+        return withdrawAndRestore(admin)
       case 'cancel':
       case 'kill':
         await job[action.kind]()

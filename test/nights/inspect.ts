@@ -16,7 +16,7 @@ const CHANGING_NAMESPACES = new Set(['kube-system', 'kube-node-lease', 'shop'])
 export type Inventory = ReadonlySet<string>
 
 export async function takeInventory(admin: Administrator): Promise<Inventory> {
-  const resources = linesOf(await admin.kubectl('api-resources --verbs=list -o name'))
+  const resources = linesOf(await admin.resources())
   const objects = await admin.kubectl(
     `get ${resources.filter((name) => !CHANGING_RESOURCES.test(name)).join(',')} --all-namespaces -o`,
     String.raw`jsonpath={range .items[*]}{.kind} {.metadata.namespace}/{.metadata.name} {.metadata.uid}{"\n"}{end}`,
@@ -24,7 +24,10 @@ export async function takeInventory(admin: Administrator): Promise<Inventory> {
   const { Volumes = [] } = await admin.ec2.send(new DescribeVolumesCommand({}))
   const { NetworkAcls = [] } = await admin.ec2.send(new DescribeNetworkAclsCommand({}))
   return new Set([
-    ...linesOf(objects).filter((line) => !CHANGING_NAMESPACES.has(line.split(/[ /]/)[1] ?? '')),
+    // A withdrawn consent comes back with another UID.
+    ...linesOf(objects.replace(/(?<=^ConfigMap zonefall\/consent) .*/m, '')).filter(
+      (line) => !CHANGING_NAMESPACES.has(line.split(/[ /]/)[1] ?? ''),
+    ),
     ...Volumes.filter(({ Attachments = [] }) => !Attachments.some((one) => one.DeleteOnTermination))
       // So a volume that stays detached is a difference, too.
       .map(({ VolumeId, State }) => `EBS volume ${VolumeId} (${State})`),

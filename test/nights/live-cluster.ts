@@ -11,6 +11,7 @@ import { USER } from '../benches/restricted-access.ts'
 import { Administrator } from './administrator.ts'
 import { SHOP, type Surroundings } from './disturb.ts'
 import { type Inventory, takeInventory, writeLedgers } from './inspect.ts'
+import { installMesh, POLICIES } from './policies.ts'
 import { type Relay, startRelay, throttledByAws, throttledByKubernetes } from './relay.ts'
 
 /** The files that an earlier release's `init` wrote. Owners seldom apply them again. */
@@ -24,7 +25,7 @@ export interface LiveCluster extends Pick<Surroundings, 'admin' | 'relays'>, Asy
   readonly inventory: Inventory
 }
 
-/** Applies the roles, the consent and the neighbours to a new cluster, and starts the relays. */
+/** Applies the roles, the consent, the neighbours and the policies to a new cluster, and starts the relays. */
 export async function makeLive(
   { dir, env }: Pick<NewEksCluster, 'dir' | 'env'>,
   labName: string,
@@ -38,6 +39,8 @@ export async function makeLive(
   })
   await grantAccess(admin, nodeGroups)
   await admin.kubectl('apply -f', SHOP)
+  await admin.kubectl('apply -f', POLICIES)
+  await installMesh(admin, dir)
   await admin.kubectl('-n shop rollout status statefulset ledger --timeout=5m')
   await writeLedgers(admin)
   const inventory = await takeInventory(admin)

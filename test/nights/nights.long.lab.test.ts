@@ -53,6 +53,7 @@ beforeAll(async () => {
   const lab = await startNewEksCluster({
     name: labName,
     unkind: true,
+    networkPolicy: true,
     images: [database === 'etcd' ? 'etcd' : 'cassandra-5.0'],
     shape: {
       ...plainShape(),
@@ -115,11 +116,17 @@ function expectStop(morning: Morning, night: Night): void {
   expect.soft(cancelOf(night) === 'kill' ? [0, null] : [0]).toContain(morning.exitCode)
 }
 
+function expectWithdrawal(morning: Morning): void {
+  expect.soft(resultsWith(morning, 'fail')).toEqual([])
+  expect.soft(JSON.stringify(resultsWith(morning, 'unknown'))).toContain('the consent was deleted')
+  expect.soft(morning.exitCode).toBe(2)
+}
+
 // Each is a test of its own, so the nights go on after a bad one.
 for (const night of NIGHTS) {
   const cancel = cancelOf(night)
-  const ending = cancel ? `ends by a ${cancel}` : 'passes with all faults'
-  const expectEnding = cancel ? expectStop : expectPass
+  const ending = cancel ? `is cut short (${cancel})` : 'passes with all faults'
+  const expectEnding = cancel === 'withdraw' ? expectWithdrawal : cancel ? expectStop : expectPass
   test(`night ${night.number} ${ending}, and harms nothing`, LONG, async () => {
     const morning = await spend(night)
     expectEnding(morning, night)

@@ -22,17 +22,28 @@ export interface RelayOptions {
   readonly tls?: { readonly own: SecureContextOptions; readonly login: SecureContextOptions }
 }
 
-type Trouble = 'drop' | 'throttle'
+/**
+ * - `drop` resets all connections, open and new ones.
+ * - `refuse` resets the open ones, and closes the port.
+ * - `silence` lets nothing more pass on the open ones, or on those that are opened meanwhile.
+ * - `throttle` and `unavailable` answer in the server's place, the latter with 503.
+ * - `lose-answers` passes each request on, and resets its connection when the answer comes.
+ */
+export const TROUBLES = [
+  'drop',
+  'refuse',
+  'silence',
+  'throttle',
+  'unavailable',
+  'lose-answers',
+] as const
+export type Trouble = (typeof TROUBLES)[number]
 
 /** An HTTP relay on 127.0.0.1, which also passes on watches and WebSockets. */
 export interface Relay extends AsyncDisposable {
   readonly url: string
-  /**
-   * Begins to reset all connections, open and new ones, or to throttle requests.
-   *
-   * @returns a function that ends this trouble, and says how many connections or requests it hit
-   */
-  begin(trouble: Trouble): () => number
+  /** @returns a function that ends this trouble, and says how many connections or requests it hit */
+  begin(trouble: Trouble, onHit?: () => void): () => number
 }
 
 /** As long as the API server keeps an idle connection. */
@@ -43,20 +54,28 @@ export async function startRelay(options: RelayOptions): Promise<Relay> {
   const login = options.tls?.login
   const agent = new (login ? https : http).Agent({ keepAlive: true, ...login })
   const sockets = new Set<Socket>()
-  const troubles = new Set<{ readonly kind: Trouble; hits: number }>()
+  const troubles = new Set<{ readonly kind: Trouble; hit(): void }>()
+  const silent = new WeakSet<Socket>()
 
   const isHitBy = (kind: Trouble): boolean => {
     const active = [...troubles].filter((one) => one.kind === kind)
-    for (const one of active) one.hits += 1
+    for (const one of active) one.hit()
     return active.length > 0
   }
-  const resetIfDropping = (socket: Socket): void => {
-    if (!socket.destroyed && isHitBy('drop')) socket.resetAndDestroy()
+  const disturb = (socket: Socket): void => {
+    if (socket.destroyed) return
+    if (isHitBy('drop') || isHitBy('refuse')) socket.resetAndDestroy()
+    else if (isHitBy('silence')) silent.add(socket)
+  }
+  const refusalOf = (request: IncomingMessage): Refusal | undefined => {
+    const refusal = options.throttled(request)
+    if (refusal && isHitBy('throttle')) return refusal
+    return isHitBy('unavailable') ? { status: 503, headers: {}, body: '' } : undefined
   }
 
   const passOn = (request: IncomingMessage, response: ServerResponse): void => {
-    const refusal = options.throttled(request)
-    if (refusal && isHitBy('throttle')) {
+    const refusal = refusalOf(request)
+    if (refusal) {
       response.writeHead(refusal.status, refusal.headers).end(refusal.body)
       return
     }
@@ -76,6 +95,11 @@ export async function startRelay(options: RelayOptions): Promise<Relay> {
   }
 
   const tunnel = (request: IncomingMessage, client: Duplex, head: Buffer): void => {
+    const { status } = refusalOf(request) ?? {}
+    if (status)
+      return void client
+        .on('error', () => undefined)
+        .end(`HTTP/1.1 ${status} Not now\r\ncontent-length: 0\r\n\r\n`)
     const server = login ? tls.connect({ ...place, ...login }) : net.connect(place)
     const lines = Object.entries({ ...request.headers, ...options.headers }).map(
       ([name, value]) => `${name}: ${String(value)}\r\n`,
@@ -92,31 +116,56 @@ export async function startRelay(options: RelayOptions): Promise<Relay> {
     ? https.createServer(options.tls.own, passOn)
     : http.createServer(passOn)
   listener.keepAliveTimeout = IDLE_MS
-  listener.on('upgrade', tunnel).on('connection', (socket) => {
-    sockets.add(socket.on('close', () => sockets.delete(socket)))
-    resetIfDropping(socket)
+  const innerPort = await listen(listener.on('upgrade', tunnel))
+  const front = net.createServer({ noDelay: true, allowHalfOpen: true }, (client) => {
+    const inner = net.connect({ ...place, port: innerPort, noDelay: true })
+    const passes = (): boolean => !silent.has(client) && !client.destroyed
+    client.on('data', (data) => passes() && inner.write(data))
+    inner.on(
+      'data',
+      (data) =>
+        passes() && (isHitBy('lose-answers') ? client.resetAndDestroy() : client.write(data)),
+    )
+    client.on('end', () => (passes() ? inner.end() : client.destroy()))
+    inner.on('error', () => undefined).on('close', () => passes() && client.end())
+    client.on('error', () => undefined).on('close', () => inner.destroy())
+    sockets.add(client.on('close', () => sockets.delete(client)))
+    disturb(client)
   })
-  await once(listener.listen(0, place.host), 'listening')
-  const address = listener.address()
-  if (address === null || typeof address === 'string') throw new Error('The relay has no port.')
+  const port = await listen(front)
 
   return {
-    url: `${options.tls ? 'https' : 'http'}://${place.host}:${address.port}`,
-    begin(kind) {
-      const trouble = { kind, hits: 0 }
+    url: `${options.tls ? 'https' : 'http'}://${place.host}:${port}`,
+    begin(kind, onHit) {
+      let hits = 0
+      const hit = (): void => {
+        hits += 1
+        onHit?.()
+      }
+      const trouble = { kind, hit }
       troubles.add(trouble)
-      for (const socket of sockets) resetIfDropping(socket)
+      for (const socket of sockets) disturb(socket)
+      if (kind === 'refuse') front.close()
       return () => {
         troubles.delete(trouble)
-        return trouble.hits
+        if (kind === 'refuse') front.listen(port, place.host)
+        return hits
       }
     },
     async [Symbol.asyncDispose]() {
       for (const socket of sockets) socket.destroy()
       agent.destroy()
-      await once(listener.close(), 'close')
+      listener.close().closeAllConnections()
+      await once(front.close(), 'close')
     },
   }
+}
+
+async function listen(server: net.Server): Promise<number> {
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  const address = server.address()
+  if (address === null || typeof address === 'string') throw new Error('The relay has no port.')
+  return address.port
 }
 
 /** The answer of API Priority and Fairness, which lets the streams to pods through. */

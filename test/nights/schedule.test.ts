@@ -31,6 +31,8 @@ test('a whole night has every kind of trouble, with both APIs', () => {
     'drop kubernetes',
     'replace-node',
     'roll-out',
+    'silence aws',
+    'silence kubernetes',
     'throttle aws',
     'throttle kubernetes',
   ])
@@ -42,7 +44,7 @@ test('nothing waits for a stage that comes after the cancel', () => {
     const cancel = night.disturbances.find(({ kind }) => kind === cancelOf(night))
     expect(night.disturbances.at(-1)?.stage).toBe(cancel?.stage)
   }
-  expect(new Set(nights.map(cancelOf))).toEqual(new Set(['cancel', 'kill']))
+  expect(new Set(nights.map(cancelOf))).toEqual(new Set(['cancel', 'kill', 'withdraw']))
   expect(new Set(nights.map(({ disturbances }) => disturbances.at(-1)?.stage))).toEqual(
     new Set(STAGES.slice(0, -1)),
   )

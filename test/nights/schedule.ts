@@ -32,7 +32,7 @@ export type NodeChange = { readonly kind: (typeof NODE_CHANGES)[number]; readonl
 
 export type Action =
   | NodeChange
-  | { readonly kind: 'drop' | 'throttle'; readonly api: Api; readonly forMs: number }
+  | { readonly kind: 'drop' | 'throttle' | 'silence'; readonly api: Api; readonly forMs: number }
   | { readonly kind: 'delay-launches' | 'delete-deployment'; readonly forMs: number }
   | { readonly kind: 'delete-pod'; readonly pod: string }
   | { readonly kind: 'roll-out' }
@@ -40,8 +40,12 @@ export type Action =
 
 export type Api = 'kubernetes' | 'aws'
 
-/** After `cancel`, the job still calls `cleanup`. After `kill`, the job's machine is gone. */
-export type Cancel = { readonly kind: 'cancel' | 'kill' }
+/**
+ * After `cancel`, the job still calls `cleanup`. After `kill`, the job's machine is gone. `withdraw`
+ * deletes the consent, and restores it at once.
+ */
+const CANCELS = ['cancel', 'kill', 'withdraw'] as const
+export type Cancel = { readonly kind: (typeof CANCELS)[number] }
 
 export type Disturbance = Moment & Action
 
@@ -77,7 +81,9 @@ export function scheduleNights(seed: string, count: number, storm = 0): Night[] 
     if (stages.includes(launch.stage)) {
       disturbances.push({ ...launch, kind: 'delay-launches', forMs: dice.between(15_000, 60_000) })
     }
-    if (end) disturbances.push({ ...end, kind: dice.pick(['cancel', 'kill']) })
+    // A run that is only starting may not have read the consent yet.
+    const cancels = CANCELS.filter((kind) => kind !== 'withdraw' || end?.stage !== 'start')
+    if (end) disturbances.push({ ...end, kind: dice.pick(cancels) })
     for (const stage of stages.flatMap((one) => Array.from({ length: storm }, () => one))) {
       disturbances.push({
         stage,
@@ -93,7 +99,7 @@ export function scheduleNights(seed: string, count: number, storm = 0): Night[] 
 
 /** How the night is cut short, if it is. */
 export function cancelOf({ disturbances }: Night): Cancel['kind'] | undefined {
-  return disturbances.map(({ kind }) => kind).find((kind) => kind === 'cancel' || kind === 'kill')
+  return CANCELS.find((cancel) => disturbances.some(({ kind }) => kind === cancel))
 }
 
 function everyNight(dice: Dice): Action[] {
@@ -106,6 +112,8 @@ function everyNight(dice: Dice): Action[] {
   )
   return [
     ...troubles,
+    { kind: 'silence', api: 'kubernetes', forMs: dice.between(0, 3000) },
+    { kind: 'silence', api: 'aws', forMs: dice.between(0, 3000) },
     { kind: 'roll-out' },
     { kind: 'delete-deployment', forMs: dice.between(5000, 30_000) },
     { kind: 'delete-pod', pod: dice.pick(['ledger-0', 'ledger-1', 'ledger-2']) },

@@ -83,11 +83,12 @@ export async function changeSpareNode(
   return { text: `${name} (${terminated}) is terminated`, terminated }
 }
 
-/** Whether the node has no pod of the run, no volume, and not all of the cluster's DNS. */
+/** Whether the node has no pod of the run, no volume, no webhook, and not all of the cluster's DNS. */
 function isSpare(node: V1Node, pods: readonly V1Pod[]): boolean {
   const isHere = ({ spec }: V1Pod): boolean => spec?.nodeName === node.metadata?.name
   const isNeeded = ({ metadata, spec }: V1Pod): boolean =>
     metadata?.namespace === RUNS_NAMESPACE ||
+    metadata?.labels?.['app'] === 'mesh' ||
     (spec?.volumes ?? []).some(({ persistentVolumeClaim }) => persistentVolumeClaim)
   const dns = pods.filter((pod) => pod.metadata?.labels?.['k8s-app'] === 'kube-dns' && isReady(pod))
   return !pods.some((pod) => isHere(pod) && isNeeded(pod)) && dns.some((pod) => !isHere(pod))

@@ -201,7 +201,13 @@ test('a partition ends when an entry of its ACL lets everything through, both wa
   const { NetworkAclId: aclId = '', VpcId: vpcId = '', Associations = [] } = acl ?? {}
   const [{ SubnetId: id = '' } = {}] = Associations
   const about = { subject: 's', text: 't', touches: [], zone: 'z', nodes: [], others: [] }
-  const plan = { ...about, vpcId, subnets: [{ id, aclId }], hasIpv6: false, token: 'token' }
+  const plan = {
+    ...about,
+    vpcId,
+    subnets: [{ id, aclId, associationId: '' }],
+    hasIpv6: false,
+    token: 'token',
+  }
   await FAULTS['zone-partition'].inject(context(), plan)
   const allowed = async () => {
     const [own] = await listAcls(ec2, [id], 'association.subnet-id')

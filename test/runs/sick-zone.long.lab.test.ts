@@ -196,14 +196,16 @@ describe('a fault acts and heals', () => {
     await cut.heal()
   })
 
-  test('a loss towards one zone spares the other, and the heal notices rules that were removed', async () => {
+  test('a loss towards one zone spares the other, and its last proof notices rules that were removed', async () => {
     const run = await newRun()
     const params = { zone: a, zones, towards: c.name, lossPercent: 40 }
     const loss = await cause(FAULTS['zone-packet-loss'], run.context, params)
     expect(loss.observation.text).toContain(`Those to ${b.name} still arrive.`)
     await onNode('iptables -t mangle -I POSTROUTING -j ACCEPT')
     onTestFinished(async () => void (await onNode('iptables -t mangle -D POSTROUTING -j ACCEPT')))
-    await expect(loss.heal()).rejects.toThrow(/had weakened .* 0 % .* instead of 40 %/)
+    const why = await FAULTS['zone-packet-loss'].proveAgain?.(run.context, loss.plan, loss.effect)
+    expect(why).toMatch(/had weakened .* 0 % .* instead of 40 %/)
+    await loss.heal({ waits: false })
   })
 })
 

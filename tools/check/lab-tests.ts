@@ -102,6 +102,7 @@ export const SECONDS: Readonly<Record<string, number>> = {
   'test/commands/install-operator.long.lab.test.ts': 600,
   'test/neighbours/observer.long.lab.test.ts': 720,
   'test/nights/nights.long.lab.test.ts': 1200,
+  'test/on-call/on-call.long.lab.test.ts': 1200,
   'test/proof/proof.long.lab.test.ts': 720,
   'test/runs/copy.long.lab.test.ts': 900,
   'test/commands/ordinary-cluster.long.lab.test.ts': 1200,

@@ -90,6 +90,7 @@ export const SUITES: Readonly<Record<string, readonly string[]>> = {
   'test/mutants/': [],
   'test/neighbours/': [],
   'test/nights/': [],
+  'test/on-call/': [],
   'test/placement/': [],
   'test/releases/': [],
   'test/replays/': [],

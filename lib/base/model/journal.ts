@@ -120,6 +120,8 @@ export const undoSchema = z.discriminatedUnion('kind', [
     subnetId: z.string(),
     aclId: z.string(),
     token: z.string(),
+    /** The nodes that are cut off. Journals of earlier releases lack them. */
+    nodes: z.array(z.string()).exactOptional(),
   }),
   z.object({ kind: z.literal('delete-acl'), token: z.string() }),
   /** Deletes a schedule that makes AWS end a fault if zonefall dies. */

@@ -41,6 +41,9 @@ export const PROGRESS = 'progress'
  */
 export const FAILED = 'scenario.failed'
 
+/** Takes a scenario's failures back, because its fault had ended before them. */
+export const SPOILED = 'scenario.spoiled'
+
 /** Whether an event may concern a scenario. It doesn't if it is about another file's deployment. */
 export function concerns({ file }: Pick<TimelineEvent, 'file'>, scenario: string): boolean {
   return file === undefined || scenario.startsWith(`${file}/`)

@@ -10,6 +10,10 @@ export const BUDGETS = {
   firstRetry: 300,
   /** The API server to answer again after a drop, or to stop throttling. */
   apiAway: 32_000,
+  /** An admission webhook to answer again, once its pod has started on another node. */
+  webhookBack: 180_000,
+  /** An open stream to answer a ping. */
+  streamSilent: 10_000,
   /** Is anything listening at all? */
   apiReachable: 5_000,
   /** The command that fetches the credentials: a person may have to log in with a browser. */
@@ -24,6 +28,8 @@ export const BUDGETS = {
   labCommand: 60_000,
   /** From the guards' look at the cluster to a fault's first change. After that, they look again. */
   snapshotAge: 20_000,
+  /** The pause between two checks that a fault still holds. */
+  faultLook: 5_000,
   /** A watch to reach the present version. It gets a bookmark every three or four seconds. */
   watchCatchUp: 8_000,
   /** A passing state to show: an event, a condition, a label. */
@@ -148,8 +154,6 @@ export const BUDGETS = {
   clientsSteady: 160_000,
   /** Clients in the zones have ended their running operations, and their histories are read. */
   clientsStop: 60_000,
-  /** The time to write a change to the run's record in the cluster, before the change is made. */
-  recordWritten: 60_000,
   /** The time in which a run on another machine must renew its Lease. It does so every ten seconds. */
   leaseRenewed: 30_000,
   /** A run that was told to stop has undone its changes, and has released its Lease. */

@@ -1,3 +1,4 @@
+import { setTimeout as delay } from 'node:timers/promises'
 import pRetry from 'p-retry'
 import { BUDGETS } from './budgets.ts'
 import { deadlineSignal } from './deadline.ts'
@@ -14,32 +15,59 @@ export function pauseAfterMs(attempt: number): number {
 }
 
 const BROKEN = ['ECONNRESET', 'EPIPE', 'ETIMEDOUT', 'UND_ERR_SOCKET', 'EAI_AGAIN']
-const UNREACHABLE = ['ECONNREFUSED', 'ENETUNREACH', 'EHOSTUNREACH']
+const UNREACHABLE = ['ECONNREFUSED', 'ENETUNREACH', 'EHOSTUNREACH', 'ENOTFOUND']
 
 /** Whether a connection broke, or the name server was away. */
 export function isDrop(error: unknown): boolean {
   return BROKEN.some((code) => isCausedByErrno(error, code))
 }
 
-/** Whether no connection could be made. That is a drop only for a server that has answered before. */
+/** Whether no connection could be made, so that the server has certainly got nothing. */
 export function isUnreachable(error: unknown): boolean {
   return UNREACHABLE.some((code) => isCausedByErrno(error, code))
 }
 
+/** How long to go on after one failure. */
+export interface Patience {
+  /** No try begins later than this after the first failure; default: the budget `apiAway`. */
+  readonly forMs?: number
+  /** Default: `LONG_RETRIES`. */
+  readonly retries?: number
+  /** The pause that the server has asked for. */
+  readonly pauseMs?: number
+}
+
 /**
- * Repeats `work`, which must be harmless if it is done twice, while its connection is the problem.
+ * The one loop that repeats calls through the API server. Don't wrap it in another.
  *
+ * @param judge says whether another try is harmless and may help
+ * @param signal ends the tries, as the `Deadline` does
  * @throws the last try's error
  */
 export function despiteDrops<T>(
   work: (attempt: number) => Promise<T>,
-  isDropped: (error: Error) => boolean,
+  judge: (error: Error) => boolean | Patience,
+  signal?: AbortSignal,
 ): Promise<T> {
+  const over = AbortSignal.any([signal ?? [], deadlineSignal() ?? []].flat())
+  let sinceMs: number | undefined
   return pRetry(work, {
-    retries: LONG_RETRIES,
-    minTimeout: pauseAfterMs(1),
-    maxTimeout: pauseAfterMs(LONG_RETRIES),
-    signal: deadlineSignal(),
-    shouldRetry: ({ error }) => isDropped(error),
+    retries: Infinity,
+    // The pause depends on the answer, so `shouldRetry` makes it.
+    minTimeout: 0,
+    shouldRetry: ({ error, attemptNumber }) => {
+      const patience = judge(error)
+      if (patience === false) return false
+      const {
+        forMs = BUDGETS.apiAway,
+        retries = LONG_RETRIES,
+        pauseMs = 0,
+      } = patience === true ? {} : patience
+      // A long command may have run well until just now.
+      sinceMs ??= performance.now()
+      const waitMs = Math.max(pauseMs, pauseAfterMs(attemptNumber))
+      if (attemptNumber > retries || performance.now() + waitMs > sinceMs + forMs) return false
+      return delay(waitMs, true, { signal: over }).catch(() => false)
+    },
   })
 }

@@ -1,4 +1,5 @@
 import { type Ec2, isAwsError } from './ec2.ts'
+import { wasRepeated } from './retry-strategy.ts'
 
 /**
  * State of a volume's attachment: `attached`, `busy`, …, or `detached` if there is none. If EC2
@@ -15,6 +16,14 @@ export async function attachmentState(
   return found?.State ?? 'detached'
 }
 
+/** When a volume got its newest attachment, by EC2's clock; 0 if it has none. */
+export async function lastAttachedAt(ec2: Ec2, volumeId: string): Promise<number> {
+  const [{ Attachments = [] } = {}] = await ec2.listVolumes([volumeId])
+  return Math.max(0, ...Attachments.map(({ AttachTime }) => AttachTime?.getTime() ?? 0))
+}
+
+const NOT_ATTACHED = ['IncorrectState', 'InvalidAttachment.NotFound']
+
 /** Detaches a volume from an instance, mounted or not. */
 export async function detachVolume(
   { client, sdk }: Ec2,
@@ -22,13 +31,18 @@ export async function detachVolume(
   instanceId: string,
   options: { readonly force: boolean },
 ): Promise<void> {
-  await client.send(
-    new sdk.DetachVolumeCommand({
-      VolumeId: volumeId,
-      InstanceId: instanceId,
-      ...(options.force ? { Force: true } : {}),
-    }),
-  )
+  await client
+    .send(
+      new sdk.DetachVolumeCommand({
+        VolumeId: volumeId,
+        InstanceId: instanceId,
+        ...(options.force ? { Force: true } : {}),
+      }),
+    )
+    .catch((error: unknown) => {
+      const isDone = NOT_ATTACHED.some((code) => isAwsError(error, code))
+      if (!isDone || !wasRepeated(error)) throw error
+    })
 }
 
 /** Whether EC2 denies the detachment in a dry run. Any other answer leaves it to the real call. */

@@ -7,6 +7,9 @@ import { USER_AGENT } from '../../base/std/user-agent.ts'
 import { logCalls } from './call-log.ts'
 import { MAX_ATTEMPTS, retryStrategy } from './retry-strategy.ts'
 
+/** After a change of network, each idle connection costs a try its whole time limit. */
+const POOL = { keepAlive: true, maxFreeSockets: 1 }
+
 /**
  * The options of every client of the SDK: limits for each call, the endpoint, the region and the
  * credentials. Without keys in `access`, the SDK's usual chain finds credentials. Calls to AWS use
@@ -28,7 +31,8 @@ export function clientOptions(access: AwsAccess) {
       connectionTimeout: BUDGETS.apiReachable,
       requestTimeout: BUDGETS.apiCall,
       throwOnRequestTimeout: true,
-      httpsAgent: new Agent({ keepAlive: true, proxyEnv: process.env }),
+      httpAgent: POOL,
+      httpsAgent: new Agent({ ...POOL, proxyEnv: process.env }),
     },
     ...(profile === undefined ? {} : { profile }),
     ...(endpoint === undefined ? {} : { endpoint }),

@@ -3,6 +3,7 @@ import { CleanupError } from '../../base/model/errors.ts'
 import { type Ec2, isAwsError, queriesFor } from './ec2.ts'
 import { untilSettled } from './settled.ts'
 import { awsTags, tagOf, TOKEN_TAG } from './tags.ts'
+import { wasRepeated } from './retry-strategy.ts'
 
 /** A subnet's one association with an ACL. */
 export interface AclAssociation {
@@ -11,6 +12,8 @@ export interface AclAssociation {
   readonly vpcId: string
   /** The ACL's token, if it has one. */
   readonly token?: string
+  /** Set if the ACL lets any traffic pass. */
+  readonly allows?: true
 }
 
 /** The ACL that a subnet has now; undefined if the subnet doesn't exist. */
@@ -28,6 +31,7 @@ export async function readAssociation(
       aclId,
       vpcId: acl.VpcId ?? '',
       ...(token === undefined ? {} : { token }),
+      ...(acl.Entries?.some(({ RuleAction }) => RuleAction === 'allow') && { allows: true }),
     }
   }
   return undefined
@@ -72,12 +76,14 @@ export async function replaceAcl(
 ): Promise<string | undefined> {
   const { client, sdk } = ec2
   let seen = 'none'
+  let mayBeMade = false
   const done = await untilSettled(
     ec2,
     `subnet ${subnetId} to be seen with the network ACL to replace`,
     async () => {
       const now = await readAssociation(ec2, subnetId)
       seen = now?.aclId ?? 'none'
+      if (mayBeMade && seen === aclId) return true
       if (!now || !isReplaced(now)) return undefined
       try {
         return await client.send(
@@ -88,6 +94,7 @@ export async function replaceAcl(
         )
       } catch (error) {
         if (!NOT_FOUND.some((code) => isAwsError(error, code))) throw error
+        mayBeMade ||= wasRepeated(error)
         return undefined
       }
     },

@@ -1,9 +1,13 @@
-import { isDrop, isUnreachable, LONG_RETRIES, pauseAfterMs, RETRIES } from '../../base/std/drops.ts'
+import { isDrop, LONG_RETRIES, pauseAfterMs, RETRIES } from '../../base/std/drops.ts'
 import { betweenCommands } from '../../base/std/command-state.ts'
+import { BUDGETS } from '../../base/std/budgets.ts'
+import { valueAt } from '../../base/std/fields.ts'
 
 interface Token {
   getRetryCount(): number
   getRetryDelay(): number
+  /** When the first try failed, by `performance.now()`. */
+  readonly sinceMs?: number
 }
 
 interface Failure {
@@ -20,7 +24,7 @@ export interface RetryStrategy {
 }
 
 export const MAX_ATTEMPTS = LONG_RETRIES + 1
-/** For a call that ran into its time limit, and for an endpoint that has never answered. */
+/** For an endpoint that has never answered. */
 const FEW_RETRIES = 3
 const LONGEST_PAUSE_MS = 10_000
 
@@ -35,17 +39,20 @@ export function retryStrategy(endpoint: string | undefined): RetryStrategy {
   const retriesFor = ({ errorType, error }: Failure): number => {
     if (errorType === 'THROTTLING') return LONG_RETRIES
     if (errorType !== 'TRANSIENT') return 0
-    if (answered.has(endpoint) && (isDrop(error) || isUnreachable(error))) return LONG_RETRIES
+    if (answered.has(endpoint)) return LONG_RETRIES
     return isDrop(error) || (error && '$fault' in error) ? RETRIES : FEW_RETRIES
   }
   return {
     acquireInitialRetryToken: () => Promise.resolve(tokenOf(0, 0)),
     refreshRetryTokenForRetry: (token, failure) => {
       const attempt = token.getRetryCount() + 1
-      if (attempt > retriesFor(failure)) return Promise.reject(new Error('No try is left.'))
+      const { sinceMs = performance.now() } = token
+      const isOver = performance.now() - sinceMs > BUDGETS.apiAway
+      if (isOver || attempt > retriesFor(failure))
+        return Promise.reject(new Error('No try is left.'))
       const askedMs = (failure.retryAfterHint?.getTime() ?? 0) - Date.now()
       const pauseMs = Math.max(pauseAfterMs(attempt), Math.min(askedMs, LONGEST_PAUSE_MS))
-      return Promise.resolve(tokenOf(attempt, pauseMs))
+      return Promise.resolve({ ...tokenOf(attempt, pauseMs), sinceMs })
     },
     recordSuccess: () => void answered.add(endpoint),
   }
@@ -53,4 +60,9 @@ export function retryStrategy(endpoint: string | undefined): RetryStrategy {
 
 function tokenOf(count: number, pauseMs: number): Token {
   return { getRetryCount: () => count, getRetryDelay: () => pauseMs }
+}
+
+/** Whether AWS refused a call only when it was repeated. Its first try may then have made the change. */
+export function wasRepeated(error: unknown): boolean {
+  return Number(valueAt(error, '$metadata.attempts')) > 1
 }

@@ -18,7 +18,7 @@ export interface ChangeLog {
   ): Promise<{ readonly id: string; readonly value: T }>
   undone(id: string): void
   /** All changes that are not undone yet. */
-  pending(): readonly { readonly undo: Undo }[]
+  pending(): readonly { readonly id: string; readonly undo: Undo }[]
 }
 
 /** A receiver of events, such as the engine's timeline. */

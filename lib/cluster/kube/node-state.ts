@@ -1,9 +1,7 @@
 import { PatchStrategy, setHeaderOptions, type V1Node, type V1Taint } from '@kubernetes/client-node'
 import pRetry from 'p-retry'
-import { BUDGETS } from '../../base/std/budgets.ts'
 import { until } from '../../base/std/poll.ts'
 import { type Cluster, orAbsent, statusOf } from './client/cluster.ts'
-import { TransientApiError } from './client/transient.ts'
 import { UNREACHABLE_TAINT } from './node-taints.ts'
 
 /** The cloud controller's taint on a node whose instance is stopped. */
@@ -120,8 +118,8 @@ export async function changeNode(
     },
     {
       minTimeout: 100,
-      maxRetryTime: BUDGETS.apiCall,
-      shouldRetry: ({ error }) => error instanceof TransientApiError || statusOf(error) === 409,
+      maxTimeout: 2000,
+      shouldRetry: ({ error }) => statusOf(error) === 409,
       ...(signal ? { signal } : {}),
     },
   )

@@ -1,9 +1,7 @@
 import { type KubernetesObject, PatchStrategy, setHeaderOptions } from '@kubernetes/client-node'
 import pRetry from 'p-retry'
 import type { PatchedKind } from '../../base/model/custom-fault.ts'
-import { BUDGETS } from '../../base/std/budgets.ts'
 import { type Cluster, orAbsent, statusOf } from './client/cluster.ts'
-import { TransientApiError } from './client/transient.ts'
 import { FIELD_MANAGER } from './node-state.ts'
 import { isPodOf } from './owned-pods.ts'
 import { isPodReady } from './pod-state.ts'
@@ -69,9 +67,8 @@ export async function changeFields(
     },
     {
       minTimeout: 100,
-      maxRetryTime: BUDGETS.apiCall,
-      shouldRetry: ({ error }) =>
-        error instanceof TransientApiError || [404, 409].includes(statusOf(error) ?? 0),
+      maxTimeout: 2000,
+      shouldRetry: ({ error }) => [404, 409].includes(statusOf(error) ?? 0),
       ...(signal ? { signal } : {}),
     },
   )

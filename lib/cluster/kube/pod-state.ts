@@ -16,3 +16,24 @@ export function claimsOf(pod: V1Pod): string[] {
     persistentVolumeClaim === undefined ? [] : [persistentVolumeClaim.claimName],
   )
 }
+
+/**
+ * The exit code of a container that runs once; undefined until it has ended. The pod's phase can't
+ * tell that, because a pod with an injected sidecar never ends. A pod that failed earlier gives 1.
+ */
+export function exitCodeOf({ status }: V1Pod, container: string): number | undefined {
+  const { state } = status?.containerStatuses?.find(({ name }) => name === container) ?? {}
+  return state?.terminated?.exitCode ?? EXIT_CODE_OF_PHASE.get(status?.phase)
+}
+
+const EXIT_CODE_OF_PHASE = new Map<string | undefined, number>([
+  ['Succeeded', 0],
+  ['Failed', 1],
+])
+
+/** The container that kubectl would choose. Injectors that put a sidecar first set this annotation. */
+export function defaultContainerOf({ metadata, spec }: V1Pod): string {
+  const names = spec?.containers.map(({ name }) => name) ?? []
+  const named = metadata?.annotations?.['kubectl.kubernetes.io/default-container']
+  return names.find((name) => name === named) ?? names[0] ?? ''
+}

@@ -29,6 +29,8 @@ const main = async () => {
 }
 main()`
 
+export const DIALLER = 'dial'
+
 /** The pod that finds out whether NetworkPolicies hold. */
 export function diallerSpec(node: string, args: readonly string[]): V1PodSpec {
   return {
@@ -39,7 +41,7 @@ export function diallerSpec(node: string, args: readonly string[]): V1PodSpec {
     automountServiceAccountToken: false,
     containers: [
       {
-        name: 'dial',
+        name: DIALLER,
         image: NODE_IMAGE,
         command: ['node', '-e', DIAL, ...args],
         resources: { requests: { cpu: '10m', memory: '64Mi' }, limits: { memory: '128Mi' } },

@@ -34,7 +34,7 @@ export function ownPod<Metadata extends V1ObjectMeta>(
   spec: Readonly<V1PodSpec>,
   { pulls = {}, ownPods = {} }: PodRules,
 ): V1Pod & { metadata: Metadata } {
-  const containers = spec.containers.map((one) => withResources(one, ownPods))
+  const containers = spec.containers.map((one) => withLimits(withResources(one, ownPods), ownPods))
   return {
     apiVersion: 'v1',
     kind: 'Pod',
@@ -69,4 +69,26 @@ function withResources(
       limits: { ...limits, ...(isAboveLimit && { memory }), ...given?.limits },
     },
   }
+}
+
+/** A lower limit on CPU would slow a client or a server, which looks like downtime. */
+const DEMANDED = { cpu: '1', memory: '1Gi' }
+
+/** Adds the limits that the namespace demands and the container lacks. */
+export function withLimits(
+  container: Readonly<V1Container>,
+  { demandedLimits = [] }: PodSettings,
+): V1Container {
+  const [requests, limits] = [
+    { ...container.resources?.requests },
+    { ...container.resources?.limits },
+  ]
+  const lacking = demandedLimits.filter((resource) => limits[resource] === undefined)
+  for (const resource of lacking) {
+    // Without a request, the container would ask for its whole limit.
+    const request = (requests[resource] ??= RESOURCES.requests[resource])
+    const isHigher = quantityOf(request) > quantityOf(DEMANDED[resource])
+    limits[resource] = isHigher ? request : DEMANDED[resource]
+  }
+  return lacking.length === 0 ? container : { ...container, resources: { requests, limits } }
 }

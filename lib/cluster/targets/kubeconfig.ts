@@ -9,6 +9,7 @@ import type { Capability } from '../../base/model/target.ts'
 import { describeCluster } from './describe.ts'
 import { reachTarget, type Target } from './target.ts'
 import { shellWord } from '../../base/std/shell-word.ts'
+import { withDemandedLimits } from '../manifests/demanded-limits.ts'
 
 /** The capabilities of any cluster. */
 export const KUBECONFIG_CAPABILITIES: readonly Capability[] = ['exec', 'outage']
@@ -43,7 +44,8 @@ export async function kubeconfigTarget(options: KubeconfigTargetOptions): Promis
       reachTarget(context, how, async () => {
         const found = await describeCluster(kubeconfig, context)
         const { zones, kubernetesVersion, clusterUid, operators } = found
-        const outage = await whyNoRootPods(cluster, options.namespace, { ...podRules, zones })
+        const rules = await withDemandedLimits(cluster, options.namespace, { ...podRules, zones })
+        const outage = await whyNoRootPods(cluster, options.namespace, rules)
         return {
           clusterUid,
           owned: false,

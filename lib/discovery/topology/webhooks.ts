@@ -35,7 +35,14 @@ export const webhooksSchema = z.looseObject({
           service: z.object({ namespace: z.string(), name: z.string() }).optional(),
         }),
         rules: z
-          .array(z.object({ apiGroups: texts, operations: texts, resources: texts }))
+          .array(
+            z.object({
+              apiGroups: texts,
+              operations: texts,
+              resources: texts,
+              scope: z.string().optional(),
+            }),
+          )
           .default([]),
         namespaceSelector: selector,
         objectSelector: selector,

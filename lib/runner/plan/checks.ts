@@ -12,6 +12,7 @@ import type { PlannedRun } from './planned-run.ts'
 import { Obstacles } from '../../cluster/manifests/obstacles.ts'
 import type { PreparedSetup } from '../preflight/prepare-setup.ts'
 import { setupsOf } from '../project/setup-manifests.ts'
+import { judgeQuota } from '../preflight/judges/quota.ts'
 
 /**
  * Checks what needs no cluster.
@@ -31,7 +32,7 @@ export interface ClusterFindings {
   readonly refusals: readonly Refusal[]
   /** Objects that the API server could not be asked about, because the user may not create them. */
   readonly unjudged: readonly string[]
-  /** Reasons why some pods would now have to wait for a node; one sentence each. */
+  /** Reasons why some pods would now have to wait for a node or a quota; one sentence each. */
   readonly withoutNode: readonly string[]
 }
 
@@ -68,7 +69,10 @@ export async function checkOnCluster(
   if (!operators && refusals.length === 0) {
     for (const setup of setups) obstacles.add(await missingFor(setup, cluster, target.namespace))
   }
-  const withoutNode = await unlessDeployed(() => judgeRoom(cluster, setups, target))
+  const withoutNode = [
+    ...(await unlessDeployed(() => judgeRoom(cluster, setups, target))),
+    ...(await unlessDeployed(() => judgeQuota(cluster, setups, target))),
+  ]
   obstacles.refuse()
   return { refusals, unjudged, withoutNode }
 }

@@ -25,7 +25,7 @@ export interface Seen {
 }
 
 /** A target that a run may use. */
-export type ClearedTarget = StartedTarget & Pick<Inspection, 'consent'>
+export type ClearedTarget = StartedTarget & Pick<Inspection, 'consent' | 'consentUid'>
 
 /** The longest time for undoing, collecting and reporting. */
 const ENDING_MS = 15 * 60_000
@@ -131,8 +131,8 @@ export async function clearForRun(
     if (found.refusals.length > 0) throw asError(found.refusals, started.description)
     onStep?.({ ...step, state: 'end', ...elapsed() })
     for (const text of found.notes) tell.note(text)
-    const { description, consent, snapshot } = found
-    return { ...started, description, consent, snapshot }
+    const { description, consent, consentUid, snapshot } = found
+    return { ...started, description, consent, consentUid, snapshot }
   } catch (error) {
     onStep?.({ ...step, state: 'fail', ...elapsed() })
     throw error

@@ -26,6 +26,7 @@ import { readVolumes } from './outage/local-volumes.ts'
 import { readOutageFacts } from './outage/outage-facts.ts'
 import { asError } from './refusal.ts'
 import { type ClusterSnapshot, snapshotOf } from '../../cluster/kube/snapshot.ts'
+import { withDemandedLimits } from '../../cluster/manifests/demanded-limits.ts'
 
 /**
  * Checks a shared target before anything is changed. Is it the intended one? Does it consent? Who
@@ -55,7 +56,8 @@ export async function inspectTarget(
   if (unmeant.length > 0) return { description, refusals: unmeant, notes: [] }
   const connections = { cluster, aws: description.aws && new Aws(description.aws) }
   try {
-    const site = await readSite(connections, started, request, options)
+    const limited = await withDemandedLimits(cluster, description.namespace, description)
+    const site = await readSite(connections, { ...started, description: limited }, request, options)
     if ('refusals' in site) return { description, refusals: site.refusals, notes: [] }
     const limits = await readFaultLimits(connections, site, options)
     const permission = permit(site, limits, options)

@@ -15,6 +15,8 @@ export type ConsentedRun = Pick<Run, 'target' | 'selected'> & {
 
 export interface ConsentChange {
   readonly clusterUid: string
+  /** That of the ConfigMap under which the run began. */
+  readonly consentUid?: string | undefined
   /** The last version under which the run could go on. */
   readonly before: ConsentData
   /** Undefined if it was deleted. */
@@ -31,10 +33,11 @@ type Entries = readonly (readonly [key: ListKey, names: readonly string[]])[]
  */
 export async function whyWithdrawn(
   run: ConsentedRun,
-  { clusterUid, before, now }: ConsentChange,
+  { clusterUid, consentUid, before, now }: ConsentChange,
   readNeighbours: () => Promise<readonly string[]>,
 ): Promise<string | undefined> {
   if (!now) return 'the consent was deleted.'
+  if (now.metadata?.uid !== consentUid) return 'the consent was deleted, and then created again.'
   const consent = readConsent(now, clusterUid, run.target.context)
   if (isRefusal(consent)) return `the consent is no longer valid. ${consent.text}`
   const lostOf = (entries: Entries): string | undefined =>

@@ -10,7 +10,7 @@ import { machineFacts } from './machine-facts.ts'
 import { withOtherParts } from './parts/combine.ts'
 import type { Part } from './parts/read-parts.ts'
 import { withRepeat } from './repeat-command.ts'
-import { assembleResults, asStopped } from './results.ts'
+import { assembleResults, asStopped, withoutResult } from './results.ts'
 import { type Ending, type RunFacts, summarize } from './summarize.ts'
 import { answersOf } from './answers.ts'
 import { startedImages } from './started-images.ts'
@@ -36,13 +36,17 @@ export async function reportRun(
   { whyMissing, whyStopped, interruptedBy, ...end }: RunEnd,
 ): Promise<RunSummary> {
   const assembled = assembleResults(run.dir, run, run.options.require, whyMissing)
-  const results = await Promise.all(
+  const cutShort = withoutResult(run.dir, run.selected)
+  const measured = await Promise.all(
     (whyStopped === undefined ? assembled : asStopped(assembled, whyStopped)).map(async (result) =>
       // The picture of an interrupted fault must not keep the reports from being written.
-      isUnfinished(result) && result.durationMs > 0
+      cutShort.includes(result.id) && result.durationMs > 0
         ? withNumbersSoFar(run.dir, run.target, result).catch(() => result)
-        : withRepeat(result, run),
+        : result,
     ),
+  )
+  const results = measured.map((result) =>
+    isUnfinished(result) && result.durationMs > 0 ? result : withRepeat(result, run),
   )
   const ending = {
     results,

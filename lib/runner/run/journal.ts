@@ -16,6 +16,7 @@ import type { RunRecord } from './run-record.ts'
 import { scenarioOfContext } from './timeline.ts'
 import { messageOf } from '../../base/std/message-of.ts'
 import { readJournalAs } from '../../report/records.ts'
+import { waitingForWebhooks } from '../../cluster/kube/client/transient.ts'
 
 export interface Change {
   /**
@@ -76,7 +77,7 @@ export class Journal {
     change: () => Promise<T>,
   ): Promise<{ readonly id: string; readonly value: T }> {
     // A scenario that has reached its time limit changes nothing more.
-    return uninterrupted(() => this.#change(what, change))
+    return uninterrupted(() => waitingForWebhooks(() => this.#change(what, change)))
   }
 
   async #change<T>(

@@ -1,12 +1,9 @@
 import { gunzipSync, gzipSync } from 'node:zlib'
 import { PatchStrategy, setHeaderOptions, type V1Secret } from '@kubernetes/client-node'
-import pRetry from 'p-retry'
 import { type Cluster, orAbsent, statusOf } from '../../cluster/kube/client/cluster.ts'
 import { PreflightError } from '../../base/model/errors.ts'
 import { type JournalEntry, journalEntrySchema } from '../../base/model/journal.ts'
 import { RUN_LABEL } from '../../base/model/run-label.ts'
-import { BUDGETS } from '../../base/std/budgets.ts'
-import { isMomentary } from '../../base/std/poll.ts'
 import { CONSENT } from '../../base/model/safety-rules.ts'
 import { homeUid, unlessHomeIsGone } from './home-namespace.ts'
 import { type RunFile, runFileSchema } from './records.ts'
@@ -160,18 +157,9 @@ export class RunRecord {
     }
   }
 
-  /** Retries after temporary errors, because a patch has the same effect if it is made twice. */
   async #patch(body: object): Promise<void> {
     const options = setHeaderOptions('Content-Type', PatchStrategy.MergePatch)
-    await pRetry(
-      () => this.#cluster.core.patchNamespacedSecret({ ...this.#place, body }, options),
-      {
-        retries: Infinity,
-        maxTimeout: 5000,
-        maxRetryTime: BUDGETS.recordWritten,
-        shouldRetry: ({ error }) => isMomentary(error),
-      },
-    )
+    await this.#cluster.core.patchNamespacedSecret({ ...this.#place, body }, options)
   }
 }
 

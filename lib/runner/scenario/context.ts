@@ -228,6 +228,8 @@ export class ScenarioContext implements DatabaseContext, AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
+    // This comes first, because the proof of a custom fault may need the scenario's sessions.
+    await Promise.allSettled(this.faultState.caused.map(({ watch }) => watch.prove()))
     await Promise.allSettled(this.#endings.splice(0).map((close) => close()))
     for (const recorder of this.#recorders.splice(0)) recorder[Symbol.dispose]()
     await Promise.allSettled([

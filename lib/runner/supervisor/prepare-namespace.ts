@@ -45,7 +45,7 @@ export async function needPullSecret(
   throw new PreflightError(
     `The Secret ${name} for pulling images is not in namespace ${namespace}.`,
     {
-      hint: 'Create it there, or omit --namespace: a run then copies it into a namespace of its own.',
+      hint: `kubectl -n ${namespace} create secret docker-registry ${name} --docker-server=… --docker-username=… --docker-password=…`,
     },
   )
 }

@@ -2,12 +2,13 @@ import { orAbsent } from '../../cluster/kube/client/cluster.ts'
 import { nodesIn } from '../../cluster/targets/scope.ts'
 import { applyObjects } from '../../cluster/manifests/apply.ts'
 import { isolationPolicy } from '../../cluster/manifests/isolation-policy.ts'
-import { diallerSpec } from '../../cluster/manifests/isolation-probe.ts'
+import { DIALLER, diallerSpec } from '../../cluster/manifests/isolation-probe.ts'
 import { ownPod } from '../../cluster/manifests/own-pod.ts'
 import { ISOLATION_PROBE, ROLE_LABEL, RUN_LABEL } from '../../base/model/run-label.ts'
-import { poll } from '../../base/std/poll.ts'
+import { pollOrLast } from '../../base/std/poll.ts'
 import type { Run } from '../run/run.ts'
 import { undoAll, type UndoContext } from '../undo/undo.ts'
+import { exitCodeOf } from '../../cluster/kube/pod-state.ts'
 
 /**
  * AWS's policy agent identifies a pod by its name up to the last dash. It gives the same rules to
@@ -79,15 +80,14 @@ export async function recordIsolation(run: Run): Promise<string | undefined> {
   return holds || run.target.kind === 'lab' ? undefined : text
 }
 
-/** @returns undefined if the pod is gone, as it is when its node is removed */
+/** @returns undefined if the pod gives no answer, or is gone, as it is when its node is removed */
 async function succeeds({ cluster, target }: Isolated, name: string): Promise<boolean | undefined> {
   const { namespace } = target
-  return poll({ what: `pod ${name} to end`, budget: 'podReady' }, async () => {
-    const pod = await orAbsent(cluster.core.readNamespacedPod({ namespace, name }))
-    if (!pod) return { done: true, value: undefined }
-    const { phase } = pod.status ?? {}
-    return phase === 'Succeeded' || phase === 'Failed'
-      ? { done: true, value: phase === 'Succeeded' }
-      : { done: false, seen: phase }
-  })
+  const pod = await pollOrLast(
+    { what: `pod ${name} to end`, budget: 'podReady' },
+    () => orAbsent(cluster.core.readNamespacedPod({ namespace, name })),
+    (now) => !now || exitCodeOf(now, DIALLER) !== undefined,
+  )
+  const exitCode = pod && exitCodeOf(pod, DIALLER)
+  return exitCode === undefined ? undefined : exitCode === 0
 }

@@ -23,6 +23,7 @@ import { killProcessesOfRun } from './scenario-worker.ts'
 import { summarize } from '../results/summarize.ts'
 import { answersOf } from '../results/answers.ts'
 import { startedImages } from '../results/started-images.ts'
+import { EvictionGuard } from '../undo/eviction-guard.ts'
 
 /** A run that ended without undoing everything. */
 export interface InterruptedRun {
@@ -156,7 +157,9 @@ async function undoRun(
     opened.journal.add(recorded)
     const due = opened.journal.pending().length
     await proveAccount(opened)
+    using guard = new EvictionGuard(opened)
     const result = await cleanUp(opened, { ...options, keep: false, isRecovery: true })
+    for (const text of await guard.end(options.signal)) options.tell?.(text)
     await report(run, result)
     const errors = [...result.undoErrors, ...result.leaks]
     const warned = (text: string): string => withHealthWarning(result.notSeenHealthy ?? [], text)

@@ -9,6 +9,7 @@ import type { SuperviseOptions } from './supervise-options.ts'
 import { undoRun } from './undo-run.ts'
 import { watchConsent } from './watch-consent.ts'
 import { recordKept } from './kept-deployment.ts'
+import { EvictionGuard } from '../undo/eviction-guard.ts'
 
 export interface SuperviseResult {
   readonly dir: string
@@ -31,10 +32,11 @@ export async function superviseRun(options: SuperviseOptions): Promise<Supervise
     // The checks have read all pods of the cluster, and a worker is about to do the same.
     collectGarbage(true)
     const watch = held.use(watchConsent(opened, options))
+    const guard = held.use(new EvictionGuard(opened.run))
     const ran = await runScenarios(opened, options, errors)
     await watch[Symbol.asyncDispose]()
     const { whyStopped } = options.interrupts
-    const undone = await undoRun(opened, ran, options, errors)
+    const undone = await undoRun(opened, { ...ran, guard }, options, errors)
     // Without this record, the next run only deploys again.
     await recordKept(opened.run).catch(() => undefined)
     const summary = await reportRun(opened.run, opened.earlier, {

@@ -14,6 +14,7 @@ import type { SuperviseOptions } from './supervise-options.ts'
 import type { HarnessErrors } from './harness-errors.ts'
 import type { OpenedRun } from './check-and-open.ts'
 import { collectNamespaces, type ScenariosEnd } from './run-scenarios.ts'
+import type { EvictionGuard } from '../undo/eviction-guard.ts'
 
 /**
  * Undoes what the scenarios left, compares the leak list, and stops the target.
@@ -22,7 +23,7 @@ import { collectNamespaces, type ScenariosEnd } from './run-scenarios.ts'
  */
 export async function undoRun(
   { run, started }: OpenedRun,
-  { recording }: ScenariosEnd,
+  { recording, guard }: ScenariosEnd & { readonly guard: EvictionGuard },
   options: SuperviseOptions,
   errors: HarnessErrors,
 ): Promise<CleanUpResult> {
@@ -34,6 +35,8 @@ export async function undoRun(
     errors.texts.unshift(messageOf(labIsBroken.reason))
     cleaned = { undoErrors: [], leaks: [] }
   }
+  const evicted = await guard.end(AbortSignal.any([interrupts.second, labIsBroken]))
+  cleaned = { ...cleaned, undoErrors: [...cleaned.undoErrors, ...evicted] }
   await recording[Symbol.asyncDispose]()
   if (interrupts.second.aborted) throw stoppedAtOnce(run, started, interrupts)
   if (cleaned.undoErrors.length > 0 || cleaned.leaks.length > 0) {

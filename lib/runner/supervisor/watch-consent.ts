@@ -20,7 +20,7 @@ const READ_EVERY_MS = 3000
  * error is no withdrawal. It reads once more at the end, so that a short run can't miss one.
  */
 export function watchConsent(
-  { run, started: { consent, clusterUid } }: OpenedRun,
+  { run, started: { consent, consentUid, clusterUid } }: OpenedRun,
   { interrupts, reporter }: Pick<SuperviseOptions, 'interrupts' | 'reporter'>,
 ): AsyncDisposable {
   if (!consent) return new AsyncDisposableStack()
@@ -35,7 +35,9 @@ export function watchConsent(
     try {
       const reading = orAbsent(cluster.core.readNamespacedConfigMap(CONSENT))
       const now = await unlessHomeIsGone(cluster, reading)
-      const why = await whyWithdrawn(run, { clusterUid, before, now }, () => readNeighbours(run))
+      const why = await whyWithdrawn(run, { clusterUid, consentUid, before, now }, () =>
+        readNeighbours(run),
+      )
       before = now?.data ?? {}
       isBlind = false
       if (why === undefined || interrupts.first.aborted) return

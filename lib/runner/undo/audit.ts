@@ -8,6 +8,7 @@ import { NAMESPACE_LABEL, RUN_LABEL } from '../../base/model/run-label.ts'
 import type { AwsAccess, TargetDescription } from '../../base/model/target.ts'
 import { RunRecord } from '../run/run-record.ts'
 import { pendingOf } from '../run/journal.ts'
+import { isEmptiedNamespace } from '../../cluster/kube/emptied-namespace.ts'
 
 /** An object that has a run's mark and still exists. */
 export interface LeftOver {
@@ -172,7 +173,9 @@ async function auditPlace(cluster: Cluster, place: Place): Promise<Audit> {
     )
     return {
       ...NOTHING,
-      left: items.map((item) => leftObject(kind, item, item.metadata?.labels?.[RUN_LABEL])),
+      left: items
+        .filter((item) => !isEmptiedNamespace(item))
+        .map((item) => leftObject(kind, item, item.metadata?.labels?.[RUN_LABEL])),
     }
   } catch (error) {
     return statusOf(error) === 403 && !(await mayMake(cluster, place))

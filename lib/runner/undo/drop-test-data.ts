@@ -18,6 +18,7 @@ import { pollOrLast } from '../../base/std/poll.ts'
 import { type UndoTools, untilGone } from './tools.ts'
 import { existingPods } from '../../discovery/existing/existing-pods.ts'
 import { shellWord } from '../../base/std/shell-word.ts'
+import { exitCodeOf } from '../../cluster/kube/pod-state.ts'
 
 type TestData = UndoOf<'drop-test-data'>
 type Place = Pick<AgentPlace, 'zone' | 'nodes'>
@@ -104,11 +105,10 @@ async function tearDownFrom(
       { what: `pod ${name} to end`, owner: 'undo', budget: 'podGone', signal },
       async () => {
         const pod = await cluster.core.readNamespacedPod({ namespace, name })
-        // With the sidecar of a service mesh, the pod itself never ends.
         const agent = pod.status?.containerStatuses?.find((one) => one.name === AGENT_CONTAINER)
         const end = agent?.state?.terminated
         return {
-          exitCode: end?.exitCode ?? (pod.status?.phase === 'Failed' ? 1 : undefined),
+          exitCode: exitCodeOf(pod, AGENT_CONTAINER),
           progress: end?.message?.trim() ?? progressOf([pod], 1),
         }
       },

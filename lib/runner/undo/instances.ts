@@ -12,9 +12,9 @@ import { isLeftWithoutAddress } from '../../cluster/aws/public-address.ts'
 import { untilSettled } from '../../cluster/aws/settled.ts'
 import { orAbsent } from '../../cluster/kube/client/cluster.ts'
 import { awaitHeartbeats, readHeartbeats } from '../../cluster/kube/node-heartbeat.ts'
-import { awaitNodesUsable, nodeProblems, readNodes } from '../../cluster/kube/node-state.ts'
+import { awaitNodesUsable, nodeProblems } from '../../cluster/kube/node-state.ts'
 import type { Undo, UndoOf } from '../../base/model/journal.ts'
-import { pollOrLast, poll } from '../../base/std/poll.ts'
+import { poll } from '../../base/std/poll.ts'
 import { isReplaced } from './replacement.ts'
 import { untilGone, type UndoTools } from './tools.ts'
 
@@ -44,49 +44,6 @@ export async function startInstances(
   }
   await awaitHeartbeats(cluster, nodes, before, signal)
   await awaitNodesUsable(cluster, nodes, signal)
-}
-
-/**
- * Deletes the pods that froze nodes or cut them off, without a grace period. Their programs then
- * bring the nodes back. Ignores nodes that no longer exist.
- */
-export async function thawNodes(undo: UndoOf<'thaw-nodes'>, tools: UndoTools): Promise<void> {
-  const { namespace, pods, nodesStayReady } = undo
-  const { cluster, signal } = tools
-  if (nodesStayReady && (await endPrograms(undo, tools))) return
-  const before = await readHeartbeats(cluster)
-  for (const { pod: name } of pods) {
-    await orAbsent(cluster.core.deleteNamespacedPod({ namespace, name, gracePeriodSeconds: 0 }))
-  }
-  const found = await readNodes(
-    cluster,
-    pods.map(({ node }) => node),
-  )
-  const nodes = found.map(({ metadata }) => metadata?.name ?? '')
-  await awaitHeartbeats(cluster, nodes, before, signal)
-  await awaitNodesUsable(cluster, nodes, signal)
-}
-
-/**
- * Deletes the pods with their grace period. Without it, a kubelet that is in touch would kill a
- * program two seconds later, whether or not it has removed its rules.
- *
- * @returns false if a pod stays, for example because its node is down
- */
-async function endPrograms(
-  { namespace, pods }: UndoOf<'thaw-nodes'>,
-  { cluster: { core }, signal }: UndoTools,
-): Promise<boolean> {
-  for (const { pod: name } of pods) await orAbsent(core.deleteNamespacedPod({ namespace, name }))
-  const left = await pollOrLast(
-    { what: 'the pods that drop packets to end', budget: 'stateVisible', signal },
-    async () => {
-      const { items } = await core.listNamespacedPod({ namespace })
-      return pods.filter(({ pod }) => items.some(({ metadata }) => metadata?.name === pod))
-    },
-    ({ length }) => length === 0,
-  )
-  return left.length === 0
 }
 
 /**

@@ -14,10 +14,11 @@ import type { BudgetName } from '../../base/std/budgets.ts'
 import { dropTestData } from './drop-test-data.ts'
 import { releaseNode } from './hold-nodes.ts'
 import { deleteClaims } from './claims.ts'
-import { awaitReplacement, resumeProcesses, startInstances, thawNodes } from './instances.ts'
+import { awaitReplacement, resumeProcesses, startInstances } from './instances.ts'
 import { deleteObject, removeTaint, scaleStatefulSet } from './objects.ts'
 import { restoreFields } from './restore-fields.ts'
 import type { UndoTools } from './tools.ts'
+import { thawNodes } from './thaw-nodes.ts'
 
 /** Everything about one kind of undo, except its data: `lib/base/model/journal.ts` has their schema. */
 export interface UndoKind<One extends Undo> {
@@ -34,6 +35,11 @@ export interface UndoKind<One extends Undo> {
    * it.
    */
   readonly rank: number
+  /**
+   * What it needs besides the API server and AWS. All of that runs on nodes, so the undo may have to
+   * wait for those that a fault has taken away. An undo that brings nodes back may need nothing.
+   */
+  readonly needs: readonly ('webhooks' | 'dns' | 'ebs-controller')[] | 'brings-nodes-back'
   /** If one of these kinds has failed, this undo is refused for that reason. */
   readonly onlyAfter?: { readonly kinds: readonly Undo['kind'][]; readonly why: string }
 }
@@ -45,6 +51,7 @@ export const UNDO_KINDS: { readonly [Kind in Undo['kind']]: UndoKind<UndoOf<Kind
     subject: ({ objectKind, name }) => `${objectKind.toLowerCase()}/${name}`,
     // Objects may need their node to end.
     rank: 2,
+    needs: ['webhooks', 'ebs-controller'],
   },
   'delete-claims': {
     execute: deleteClaims,
@@ -52,6 +59,7 @@ export const UNDO_KINDS: { readonly [Kind in Undo['kind']]: UndoKind<UndoOf<Kind
     subject: ({ namespace }) => `claims/${namespace}`,
     // Their pods may need their node to end.
     rank: 2,
+    needs: ['webhooks', 'ebs-controller'],
   },
   'drop-test-data': {
     execute: dropTestData,
@@ -59,12 +67,14 @@ export const UNDO_KINDS: { readonly [Kind in Undo['kind']]: UndoKind<UndoOf<Kind
     subject: ({ database }) => `database/${database}`,
     // It needs the nodes, and the objects with the driver and the login.
     rank: 1,
+    needs: ['webhooks', 'dns'],
   },
   'scale-statefulset': {
     execute: scaleStatefulSet,
     budget: 'statefulSetScaled',
     subject: ({ name }) => `statefulset/${name}`,
     rank: 0,
+    needs: ['webhooks'],
   },
   'set-unschedulable': {
     // `true` means that the node was cordoned before the run. Then only its owner may open it.
@@ -74,6 +84,7 @@ export const UNDO_KINDS: { readonly [Kind in Undo['kind']]: UndoKind<UndoOf<Kind
     subject: ({ node }) => `node/${node}`,
     // The same as `remount-volume`, which also cordons its node.
     rank: 1,
+    needs: ['webhooks'],
   },
   'remount-volume': {
     execute: (undo, tools) => remountVolume(tools, undo),
@@ -81,12 +92,14 @@ export const UNDO_KINDS: { readonly [Kind in Undo['kind']]: UndoKind<UndoOf<Kind
     subject: ({ volumeId }) => `volume/${volumeId}`,
     // This needs the CSI controller, which may be on a lost node.
     rank: 1,
+    needs: ['webhooks', 'ebs-controller'],
   },
   'continue-process': {
     execute: (undo, { cluster }) => continueProcess(cluster, undo),
     budget: 'undoOne',
     subject: ({ pod }) => `pod/${pod}`,
     rank: 0,
+    needs: ['webhooks'],
   },
   'restore-capacity': {
     execute: async ({ zone }, { capacity }) => {
@@ -97,6 +110,7 @@ export const UNDO_KINDS: { readonly [Kind in Undo['kind']]: UndoKind<UndoOf<Kind
     subject: ({ zone }) => `zone/${zone}`,
     // Instances need it to start.
     rank: -1,
+    needs: [],
   },
   'restore-fields': {
     execute: restoreFields,
@@ -104,12 +118,14 @@ export const UNDO_KINDS: { readonly [Kind in Undo['kind']]: UndoKind<UndoOf<Kind
     subject: ({ objectKind, name }) => `${objectKind.toLowerCase()}/${name}`,
     // Nodes, volumes and clients may need the object: DNS, a network plug-in or a CSI driver.
     rank: -1,
+    needs: ['webhooks'],
   },
   'thaw-nodes': {
     execute: thawNodes,
     budget: 'undoInstances',
     subject: ({ pods }) => pods.map(({ node }) => `node/${node}`).join(', '),
     rank: 0,
+    needs: 'brings-nodes-back',
   },
   'restore-acl-association': {
     execute: restoreAssociation,
@@ -117,6 +133,7 @@ export const UNDO_KINDS: { readonly [Kind in Undo['kind']]: UndoKind<UndoOf<Kind
     subject: ({ subnetId }) => `subnet/${subnetId}`,
     // Nodes need it to become Ready.
     rank: -1,
+    needs: 'brings-nodes-back',
   },
   'delete-acl': {
     execute: async ({ token }, tools) =>
@@ -124,12 +141,15 @@ export const UNDO_KINDS: { readonly [Kind in Undo['kind']]: UndoKind<UndoOf<Kind
     budget: 'undoOne',
     subject: ({ token }) => `token/${token}`,
     rank: 0,
+    needs: [],
   },
   'await-replacement': {
     execute: awaitReplacement,
     budget: 'undoReplacement',
     subject: ({ instance }) => `instance/${instance.id}`,
-    rank: 0,
+    // Its group may be suspended, and the CSI controller may be on another lost node.
+    rank: 0.25,
+    needs: ['webhooks', 'ebs-controller'],
   },
   'stop-experiment': {
     execute: async ({ token }, tools) =>
@@ -138,18 +158,21 @@ export const UNDO_KINDS: { readonly [Kind in Undo['kind']]: UndoKind<UndoOf<Kind
     subject: ({ token }) => `token/${token}`,
     // A process that waits for a volume can't be killed.
     rank: -1,
+    needs: [],
   },
   'start-instances': {
     execute: startInstances,
     budget: 'undoInstances',
     subject: ({ instances }) => instances.map(({ id }) => `instance/${id}`).join(', '),
     rank: 0,
+    needs: 'brings-nodes-back',
   },
   'resume-processes': {
     execute: resumeProcesses,
     budget: 'undoOne',
     subject: ({ group }) => `group/${group}`,
     rank: 0,
+    needs: [],
   },
   'delete-schedule': {
     execute: (undo, tools) => deleteSchedule(needAws(tools, 'delete-schedule'), undo.name),
@@ -157,6 +180,7 @@ export const UNDO_KINDS: { readonly [Kind in Undo['kind']]: UndoKind<UndoOf<Kind
     subject: ({ name }) => `schedule/${name}`,
     // Last, because AWS still needs the timer if an earlier undo fails.
     rank: 5,
+    needs: [],
     onlyAfter: {
       kinds: ['start-instances', 'resume-processes', 'restore-acl-association'],
       why: 'The timer stays, so that AWS can end the fault',
@@ -167,6 +191,7 @@ export const UNDO_KINDS: { readonly [Kind in Undo['kind']]: UndoKind<UndoOf<Kind
     budget: 'undoOne',
     subject: ({ node }) => `node/${node}`,
     rank: 0,
+    needs: ['webhooks'],
   },
   'release-node': {
     execute: releaseNode,
@@ -174,6 +199,7 @@ export const UNDO_KINDS: { readonly [Kind in Undo['kind']]: UndoKind<UndoOf<Kind
     subject: ({ node }) => `node/${node}`,
     // Last, because an autoscaler may remove the node at once.
     rank: 5,
+    needs: ['webhooks'],
   },
   'terminate-launched': {
     execute: async ({ token }, tools) =>
@@ -182,6 +208,7 @@ export const UNDO_KINDS: { readonly [Kind in Undo['kind']]: UndoKind<UndoOf<Kind
     subject: ({ token }) => `token/${token}`,
     // An instance that should not exist may join the cluster, and it costs money.
     rank: -2,
+    needs: [],
   },
   'delete-copies': {
     execute: async ({ token }, tools) =>
@@ -190,6 +217,7 @@ export const UNDO_KINDS: { readonly [Kind in Undo['kind']]: UndoKind<UndoOf<Kind
     subject: ({ token }) => `token/${token}`,
     // Pods use these volumes until the pods are deleted.
     rank: 3,
+    needs: [],
   },
   'restart-databases': {
     execute: restartDatabases,
@@ -198,6 +226,7 @@ export const UNDO_KINDS: { readonly [Kind in Undo['kind']]: UndoKind<UndoOf<Kind
     // Legacy databases must not run beside pods with the same names, because they would take the
     // pods' place.
     rank: 4,
+    needs: [],
     onlyAfter: {
       kinds: ['delete-object', 'delete-claims'],
       why: 'Not restarting the legacy databases, because pods with their names may still exist',
@@ -209,12 +238,14 @@ export const UNDO_KINDS: { readonly [Kind in Undo['kind']]: UndoKind<UndoOf<Kind
     budget: 'undoOne',
     subject: ({ database }) => `database/${database}`,
     rank: 0,
+    needs: [],
   },
   none: {
     execute: () => Promise.resolve(),
     budget: 'undoOne',
     subject: () => 'nothing',
     rank: 0,
+    needs: [],
   },
 }
 

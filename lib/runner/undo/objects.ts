@@ -7,6 +7,7 @@ import { setReplicas } from '../../cluster/kube/set-replicas.ts'
 import type { UndoOf } from '../../base/model/journal.ts'
 import { deleteOneClaim } from './claims.ts'
 import { deleteByUid, describeRemains, isOurs, untilGone, type UndoTools } from './tools.ts'
+import { isEmptiedNamespace } from '../../cluster/kube/emptied-namespace.ts'
 
 /** A pod's own grace period may be longer than an undo waits, and a hung preStop hook uses all of it. */
 const MAX_GRACE_SECONDS = 60
@@ -40,6 +41,12 @@ export async function deleteObject(undo: UndoOf<'delete-object'>, tools: UndoToo
   if (!undo.awaitGone) return
   await untilGone(`${undo.objectKind} ${undo.name}`, 'undoOne', tools.signal, async () => {
     const left = await read()
+    if (left && isEmptiedNamespace(left)) {
+      tools.tell(
+        `The namespace ${undo.name} is empty, but stays Terminating while an API of the cluster is down. kubectl get apiservices shows which one.`,
+      )
+      return undefined
+    }
     if (left) return left.metadata?.uid === uid ? describeRemains(left) : undefined
     const [pod] = await podsOf(found, tools)
     return pod && `its pod ${pod.metadata?.name ?? '?'} is ${describeRemains(pod)}`

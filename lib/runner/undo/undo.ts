@@ -99,9 +99,12 @@ async function undoEach(
     run.timeline.emit({ kind: NOTICE, text })
     options.tell?.(text)
   }
-  for (const change of inUndoOrder(changes)) {
-    if (options.signal?.aborted) break
+  const queue = inUndoOrder(changes)
+  for (;;) {
+    const change = queue.shift()
+    if (!change || options.signal?.aborted) break
     const kind = kindOf(change.undo)
+    const placeAfterNodes = placeAfterNodesFor(change, queue)
     const aws = run.target.aws && new Aws(run.target.aws)
     try {
       refuseTooEarly(change, failures)
@@ -142,7 +145,7 @@ async function undoEach(
               return untilDone(undo, {
                 kind: run.target.kind,
                 signal,
-                untilMs,
+                untilMs: placeAfterNodes > 0 ? 0 : untilMs,
                 tell: (why) => tell(`"${change.action}" is not undone yet, trying again: ${why}`),
               })
             },
@@ -150,6 +153,10 @@ async function undoEach(
       )
       note(() => run.journal.undone(change.id))
     } catch (error) {
+      if (placeAfterNodes > 0 && isNotYet(error, run.target.kind)) {
+        queue.splice(placeAfterNodes, 0, change)
+        continue
+      }
       note(() => run.journal.undoFailed(change.id, error))
       failures.push({
         change,
@@ -189,6 +196,16 @@ export async function takeBack(run: UndoContext, ids: readonly string[]): Promis
         ? 'npx zonefall cleanup tries again.'
         : 'The report lists what differs from before; correct that by hand.',
   })
+}
+
+/**
+ * An undo that needs something on the nodes must not hold up their return. So it gets one try, and
+ * then takes this place among the later ones; 0 if it need not wait for any.
+ */
+function placeAfterNodesFor({ undo }: PendingUndo, later: readonly PendingUndo[]): number {
+  const { needs } = kindOf(undo)
+  if (needs === 'brings-nodes-back' || needs.length === 0) return 0
+  return later.findLastIndex((one) => kindOf(one.undo).needs === 'brings-nodes-back') + 1
 }
 
 function siblingsOf(

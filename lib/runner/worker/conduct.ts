@@ -2,7 +2,6 @@ import type { V1Node } from '@kubernetes/client-node'
 import { basename, join } from 'node:path'
 import {
   CleanupError,
-  DataLossError,
   InconclusiveError,
   ScenarioTimeoutError,
   UnmetNeedError,
@@ -16,7 +15,7 @@ import {
   type ScenarioInfo,
   type ScenarioResult,
 } from '../../base/model/scenario.ts'
-import { CONSOLE, FAILED } from '../../base/model/timeline.ts'
+import { CONSOLE, FAILED, SPOILED } from '../../base/model/timeline.ts'
 import type { ZoneTest } from '../../base/model/zone-trial.ts'
 import { readNumbers } from '../../report/read-numbers.ts'
 import { isAbandoned } from '../../base/std/deadline.ts'
@@ -40,6 +39,7 @@ import { undoAll } from '../undo/undo.ts'
 import { whySkipped } from '../project/unmet-needs.ts'
 import { ScenarioTrace } from './details/trace.ts'
 import { withCustomNames } from '../../base/model/custom-fault.ts'
+import { hasFailedBy, missedLossGoal, showsLoss, withoutBlame } from './spoiled.ts'
 
 /** The engine's objects and functions for a scenario's body. */
 export interface ScenarioControl {
@@ -61,10 +61,10 @@ export interface ScenarioControl {
   /** Keeps what is known before a trial's fault, in case the trial gives no `zoneTest`. */
   risks?(found: readonly Risk[]): void
   /**
-   * Makes the scenario unknown, because its fault has ended behind its back. An earlier failure
-   * still counts, and so do lost data and a failed trial.
+   * Makes the scenario unknown, because its fault has ended behind its back. A failure until
+   * `heldAtMs`, by default now, still counts. So do lost data and a failed trial.
    */
-  spoil?(error: InconclusiveError): void
+  spoil?(error: InconclusiveError, heldAtMs?: number): void
   /**
    * Registers the undo of a fault, in case it is still active at the scenario's end. It runs after
    * the journal's undos, and must not throw.
@@ -204,8 +204,8 @@ export async function conductScenario(
       undoAtEnd: (undo) => void faultUndos.unshift(undo),
       whenHealed: (work) => void whenHealed.push(work),
       risks: (found) => void (risks = found),
-      spoil: (error) => {
-        if (!isAbandoned() && !evidence.some((item) => item.verdict === 'false')) spoiled = error
+      spoil: (error, heldAtMs = Infinity) => {
+        if (!isAbandoned() && !hasFailedBy(evidence, heldAtMs)) spoiled = error
       },
     }
     try {
@@ -223,10 +223,12 @@ export async function conductScenario(
       await noteGrowth(held).catch(() => undefined)
       if (verdict.outcome !== 'skipped') thrown = { error }
     }
-    const isProven = verdict.errorClass === DataLossError.name || zoneTest?.trial.survived === false
+    const isProven = showsLoss(thrown?.error) || zoneTest?.trial.survived === false
     if (spoiled && !isProven) {
       verdict = outcomeOfError(spoiled)
       thrown = { error: spoiled }
+      evidence.push(...withoutBlame(evidence.splice(0)))
+      run.timeline.emit({ kind: SPOILED, text: spoiled.message })
     }
     if (verdict.outcome === 'fail' && !evidence.some((item) => item.verdict === 'false')) {
       failed(verdict.reason)
@@ -249,8 +251,10 @@ export async function conductScenario(
     const wanted = zoneTest ? {} : (run.options.goals ?? {})
     const goals = numbers ? judgeGoals(wanted, { evidence, numbers }) : unmeasuredGoals(wanted)
     if (goals) evidence.push({ atMs: run.timeline.nowMs(), ...goals })
-    if (goals && goals.verdict !== 'true' && verdict.outcome === 'pass') {
-      thrown = { error: missedGoal(goals) }
+    const loss = spoiled && !isProven && numbers && missedLossGoal(wanted, { evidence, numbers })
+    const missed = verdict.outcome === 'pass' && goals?.verdict !== 'true' ? goals : loss
+    if (missed) {
+      thrown = { error: missedGoal(missed) }
       verdict = outcomeOfError(thrown.error)
     }
     // The heal itself may have failed, or a goal was missed.

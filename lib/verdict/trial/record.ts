@@ -95,7 +95,7 @@ export interface TrialCourse {
   readonly second?: { readonly pods: readonly string[]; readonly stuck: readonly StuckPod[] }
   /** Set if the fault was ended to keep it from damaging a running database. */
   readonly harm?: Cause
-  /** Set if the plan's deadline ended the fault: the reason for that deadline. */
+  /** Why the fault ended early, if the plan's deadline or somebody else ended it. */
   readonly cutShort?: string
   /** From the heal to the end of the load; absent if the trial didn't get there. */
   readonly after?: ServiceWindow

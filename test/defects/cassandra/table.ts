@@ -81,8 +81,8 @@ export const CASSANDRA_DEFECTS: readonly Defect[] = [
     },
     red: {
       id: 'cassandra/failover/cordon',
-      errorClass: 'SchedulingError',
-      reason: /was bound to node .* while its zone/,
+      errorClass: 'InconclusiveError',
+      reason: /Something ended the fault cordon-zone .* was uncordoned/,
     },
   },
   {
@@ -218,8 +218,8 @@ export const CASSANDRA_DEFECTS: readonly Defect[] = [
     },
     red: {
       id: 'cassandra/partition/quorum',
-      errorClass: 'AvailabilityError',
-      reason: /were acknowledged \(.*%\), not at most 5/,
+      errorClass: 'InconclusiveError',
+      reason: /Something ended the fault zone-partition .* was given the network ACL/,
     },
   },
   {

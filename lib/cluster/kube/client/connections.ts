@@ -75,13 +75,12 @@ export class Connections {
   }
 
   /**
-   * Whether a connection failed in a way that may be over in a moment. The user must hear at once of
-   * a server that has never answered, and a lab doesn't come back.
+   * Whether a call that got no answer may get one in a moment. The user must hear at once of a server
+   * that has never answered, and a lab doesn't come back.
    */
   isDrop(error: unknown): boolean {
-    const mayComeBack =
-      this.hasAnswered && !this.#kubeconfig.getCurrentContext().startsWith(LAB_CONTEXT_PREFIX)
-    return isDrop(error) || (mayComeBack && isUnreachable(error))
+    const isLab = this.#kubeconfig.getCurrentContext().startsWith(LAB_CONTEXT_PREFIX)
+    return isDrop(error) || (this.hasAnswered && !(isLab && isUnreachable(error)))
   }
 
   /** Breaks the connections and all their requests. The next request makes new ones. */
@@ -91,8 +90,23 @@ export class Connections {
     await dispatcher?.destroy()
   }
 
-  #sendOnce(request: RequestContext, timeoutMs: number | undefined): Promise<ResponseContext> {
+  async #sendOnce(
+    request: RequestContext,
+    timeoutMs: number | undefined,
+  ): Promise<ResponseContext> {
     if (timeoutMs !== undefined) request.setSignal(AbortSignal.timeout(timeoutMs))
-    return this.#http.send(request).toPromise()
+    try {
+      return await this.#http.send(request).toPromise()
+    } catch (error) {
+      // After a change of network, all idle connections are as dead as this one.
+      const isPooled = !this.#sharesOne && this.#dispatcher === request.getDispatcher()
+      if (isPooled && isSilence(error)) this.#dispatcher = undefined
+      throw error
+    }
   }
+}
+
+/** Whether a request ran into its time limit. */
+export function isSilence(error: unknown): boolean {
+  return error instanceof Error && (error.name === 'TimeoutError' || isSilence(error.cause))
 }

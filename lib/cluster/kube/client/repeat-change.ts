@@ -11,6 +11,7 @@ const objectSchema = z.object({
   }),
 })
 const deletionSchema = z.object({ preconditions: z.object({ uid: z.string().min(1) }) })
+const evictionSchema = z.object({ deleteOptions: deletionSchema })
 
 /** A pod's controller gives its replacement the same name within milliseconds. */
 const ONE_POD = /\/namespaces\/[^/]+\/pods\/[^/]+$/
@@ -30,6 +31,7 @@ export function isIdempotent(request: RequestContext): boolean {
     return !ONE_POD.test(pathname) || parsed(deletionSchema, body) !== undefined
   }
   if (method === HttpMethod.POST) {
+    if (pathname.endsWith('/eviction')) return parsed(evictionSchema, body) !== undefined
     return COLLECTION.test(pathname) && parsed(objectSchema, body) !== undefined
   }
   return method === HttpMethod.PUT
@@ -52,11 +54,15 @@ export async function lostAnswerOf(
 ): Promise<ResponseContext | 'not ours' | undefined> {
   const { request, status, sinceFirstTryMs, read } = repetition
   const method = request.getHttpMethod()
-  if (method === HttpMethod.DELETE) return status === 404 ? answerWith('{}') : undefined
+  const { origin, pathname } = new URL(request.getUrl())
+  if (method === HttpMethod.DELETE || pathname.endsWith('/eviction')) {
+    // 409: a successor has the pod's name by now.
+    const isGone = status === 404 || (status === 409 && pathname.includes('/pods/'))
+    return isGone ? answerWith('{}') : undefined
+  }
   const sent = parsed(objectSchema, request.getBody())?.metadata
   if (method !== HttpMethod.POST || status !== 409 || !sent) return undefined
 
-  const { origin, pathname } = new URL(request.getUrl())
   const url = `${origin}${pathname}/${encodeURIComponent(sent.name)}`
   const { headers, body } = await read(new RequestContext(url, HttpMethod.GET))
   const text = await body.text()

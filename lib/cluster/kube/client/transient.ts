@@ -1,16 +1,14 @@
-import { setTimeout as delay } from 'node:timers/promises'
+import { AsyncLocalStorage } from 'node:async_hooks'
 import {
   HttpMethod,
   type RequestContext,
   ResponseContext,
   wrapHttpLibrary,
 } from '@kubernetes/client-node'
-import pRetry from 'p-retry'
 import { InconclusiveError } from '../../../base/model/errors.ts'
 import { BUDGETS } from '../../../base/std/budgets.ts'
-import { deadlineSignal } from '../../../base/std/deadline.ts'
-import { LONG_RETRIES, pauseAfterMs, RETRIES } from '../../../base/std/drops.ts'
-import type { Connections } from './connections.ts'
+import { despiteDrops, isUnreachable, type Patience, RETRIES } from '../../../base/std/drops.ts'
+import { type Connections, isSilence } from './connections.ts'
 import { LoginError } from './credential-plugin.ts'
 import { isIdempotent, lostAnswerOf } from './repeat-change.ts'
 
@@ -27,6 +25,8 @@ export class ApiError extends InconclusiveError {
   readonly retryAfterMs: number
   /** Whether an earlier try may have made the change, whatever the status says. */
   followsLostAnswer = false
+  /** The `reason` of the API server's Status. A webhook that it can't reach gives `InternalError`. */
+  reason: string | undefined
 
   constructor(status: number | undefined, said: string, cause?: unknown, retryAfterMs = 0) {
     const answer = `the API server answered ${status}${said === '' ? '' : `: ${said}`}`
@@ -83,14 +83,15 @@ export function retrying(
     send: (request) => {
       const startedMs = performance.now()
       const spentMs = (): number => Math.floor(performance.now() - startedMs)
-      const signal = AbortSignal.any([request.getSignal() ?? [], deadlineSignal() ?? []].flat())
       let mayBeMade = false
       const read = async (one: RequestContext): Promise<ResponseContext> => {
         await connections.prepare(one)
         return withWholeBody(await sendOnce(connections, one, timeoutMs))
       }
-      const once = async (): Promise<ResponseContext> => {
+      const once = async (attempt: number): Promise<ResponseContext> => {
         try {
+          // The last try may have given its connections up.
+          if (attempt > 1) await connections.prepare(request)
           const response = await sendOnce(connections, request, timeoutMs)
           return isRead(request) ? await withWholeBody(response) : response
         } catch (error) {
@@ -104,28 +105,41 @@ export function retrying(
           throw error
         }
       }
-      return pRetry(once, {
-        retries: LONG_RETRIES,
-        // The pause depends on the answer, so `shouldRetry` makes it.
-        minTimeout: 0,
-        shouldRetry: ({ error, attemptNumber }) => {
-          if (!(error instanceof ApiError) || !mayRepeat(connections, request, error)) return false
-          const isAway = connections.hasAnswered && [undefined, 429].includes(error.status)
-          if (!isAway && attemptNumber > RETRIES) return false
-          const pauseMs = Math.max(error.retryAfterMs, pauseAfterMs(attemptNumber))
-          if (spentMs() + pauseMs > retryForMs) return false
-          return delay(pauseMs, true, { signal }).catch(() => false)
-        },
-      })
+      const judge = (error: Error): false | Patience =>
+        error instanceof ApiError &&
+        mayRepeat(connections, request, error) && {
+          forMs: retryForMs,
+          pauseMs: error.retryAfterMs,
+          ...patienceFor(connections, request, error),
+        }
+      return despiteDrops(once, judge, request.getSignal())
     },
   })
 }
 
+const awaitsWebhooks = new AsyncLocalStorage<true>()
+
+/** The changes of `work` wait for an admission webhook whose pod was lost with its node. */
+export function waitingForWebhooks<T>(work: () => Promise<T>): Promise<T> {
+  return awaitsWebhooks.run(true, work)
+}
+
+function patienceFor(connections: Connections, request: RequestContext, error: ApiError): Patience {
+  // A webhook's own time limit may be longer than ours.
+  const mayBeWebhook = !isRead(request) && (error.reason === 'InternalError' || isSilence(error))
+  if (mayBeWebhook && awaitsWebhooks.getStore())
+    return { forMs: BUDGETS.webhookBack, retries: Infinity }
+  return connections.hasAnswered && error.status !== 500 ? {} : { retries: RETRIES }
+}
+
 function mayRepeat(connections: Connections, request: RequestContext, error: ApiError): boolean {
+  const { pathname } = new URL(request.getUrl())
   // A throttled change was not made. For an eviction, 429 is the answer of a disruption budget.
-  if (error.status === 429) return !new URL(request.getUrl()).pathname.endsWith('/eviction')
+  if (error.status === 429) return !pathname.endsWith('/eviction')
+  // A log comes from the pod's node, which may be lost.
+  if (pathname.endsWith('/log') && isSilence(error)) return false
   const mayHelp = error.status === undefined ? connections.isDrop(error) : error.isMomentary
-  return mayHelp && (isRead(request) || isIdempotent(request))
+  return mayHelp && (isRead(request) || isIdempotent(request) || isUnreachable(error))
 }
 
 /** Dry runs and questions about permissions count too, because they store nothing. */
@@ -150,9 +164,10 @@ async function sendOnce(
   }
   const { httpStatusCode: status, headers } = response
   if (status >= 200 && status < 300) return isRead(request) ? withBoundBody(response) : response
-  const said = messageIn(await response.body.text().catch(() => ''))
+  const { said, reason } = statusIn(await response.body.text().catch(() => ''))
   const retryAfterMs = (Number(headers['retry-after']) || 0) * 1000
   const error = new ApiError(status, said, undefined, retryAfterMs)
+  error.reason = reason
   throw isRead(request) && error.isMomentary
     ? new TransientApiError(status, said, undefined, retryAfterMs)
     : error
@@ -191,15 +206,17 @@ function withBoundBody({ httpStatusCode, headers, body }: ResponseContext): Resp
 }
 
 /** The message of a Status object in one line. A proxy may answer with a page instead. */
-function messageIn(text: string): string {
+function statusIn(text: string): { readonly said: string; readonly reason: string | undefined } {
+  let reason: string | undefined
   let said = text.slice(0, 200)
   try {
     const status: unknown = JSON.parse(text)
     if (typeof status === 'object' && status !== null && 'message' in status) {
       said = String(status.message)
+      reason = 'reason' in status ? String(status.reason) : undefined
     }
   } catch {
     // The text is no JSON. Its beginning must be enough.
   }
-  return said.replaceAll(/\s+/g, ' ').trim()
+  return { said: said.replaceAll(/\s+/g, ' ').trim(), reason }
 }

@@ -1,9 +1,9 @@
 import { z } from 'zod'
 import { InconclusiveError } from '../../../base/model/errors.ts'
-import { despiteDrops } from '../../../base/std/drops.ts'
+import { despiteDrops, isUnreachable } from '../../../base/std/drops.ts'
 import { within } from '../../../base/std/poll.ts'
-import type { Cluster } from '../client/cluster.ts'
-import { openPodStream, type PodSocket } from './pod-stream.ts'
+import { type Cluster, statusOf } from '../client/cluster.ts'
+import { breakIfSilent, mayOpenLater, openPodStream, type PodSocket } from './pod-stream.ts'
 
 export interface ExecRequest {
   readonly namespace: string
@@ -55,7 +55,21 @@ const statusSchema = z.object({
  * @throws InconclusiveError when the command could not be started or its end is not known
  * @throws WaitTimeoutError when it doesn't end in time; it may still run in the pod
  */
-export async function execInPod(cluster: Cluster, request: ExecRequest): Promise<ExecResult> {
+export function execInPod(cluster: Cluster, request: ExecRequest): Promise<ExecResult> {
+  // After any other failure, the command may have begun.
+  const wasNotSent = ({ cause }: Error): boolean =>
+    isUnreachable(cause) || [429, 503].includes(statusOf(cause) ?? 0)
+  return despiteDrops(
+    () => execOnce(cluster, request),
+    (error) => wasNotSent(error) && mayOpenLater(cluster, error),
+  )
+}
+
+async function execOnce(
+  cluster: Cluster,
+  request: ExecRequest,
+  watch?: (socket: PodSocket) => void,
+): Promise<ExecResult> {
   const { namespace, pod, container, command, timeoutMs, input } = request
   const query = new URLSearchParams({ stdout: 'true', stderr: 'true', container })
   if (input) query.set('stdin', 'true')
@@ -85,6 +99,7 @@ export async function execInPod(cluster: Cluster, request: ExecRequest): Promise
             output[channel]?.push(data)
           }
         })
+        watch?.(socket)
         socket.on('close', () => ended.resolve())
         socket.on('error', () => ended.resolve())
         // The status may have arrived before the listener was there.
@@ -115,8 +130,8 @@ export function probeInPod(
   request: Omit<ExecRequest, 'input'>,
 ): Promise<ExecResult> {
   return despiteDrops(
-    () => execInPod(cluster, request),
-    (error) => error instanceof LostCommandError || cluster.kubeconfig.connections.isDrop(error),
+    () => execOnce(cluster, request, breakIfSilent),
+    (error) => error instanceof LostCommandError || mayOpenLater(cluster, error),
   )
 }
 

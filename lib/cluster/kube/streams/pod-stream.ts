@@ -5,6 +5,8 @@ import { type Cluster, statusOf } from '../client/cluster.ts'
 import { LoginError } from '../client/credential-plugin.ts'
 import type { Login } from '../client/login.ts'
 import { ApiError } from '../client/transient.ts'
+import { BUDGETS } from '../../../base/std/budgets.ts'
+import { SilenceAlarm } from '../watch/silence.ts'
 
 /** The part of a WebSocket that streams to pods use. client-node's WebSocket has no types. */
 export interface PodSocket {
@@ -15,9 +17,11 @@ export interface PodSocket {
   send(data: Uint8Array, callback?: (error?: Error) => void): void
   close(): void
   terminate(): void
+  ping(): void
   pause(): void
   resume(): void
   on(event: 'close', listener: (code: number, reason: Uint8Array) => void): unknown
+  on(event: 'pong', listener: () => void): unknown
   on(event: 'error', listener: (error: Error) => void): unknown
 }
 
@@ -80,6 +84,32 @@ async function connect(
   }
 }
 
+/** Whether `openPodStream` failed on the way to the API server. A 500 comes from the pod's node. */
+export function mayOpenLater({ kubeconfig }: Cluster, { cause }: Error): boolean {
+  if (!(cause instanceof ApiError)) return false
+  if (cause.status === undefined) return kubeconfig.connections.isDrop(cause)
+  return cause.isMomentary && cause.status !== 500
+}
+
+/**
+ * Breaks a stream that no longer answers pings, so that its silence counts as a drop. It leaves a
+ * stream alone that has never answered one.
+ */
+export function breakIfSilent(socket: PodSocket): void {
+  if (socket.readyState > 1) return
+  let alarm: SilenceAlarm | undefined
+  const pinging = setInterval(() => socket.ping(), BUDGETS.streamSilent / 4).unref()
+  socket.on('pong', () => {
+    alarm ??= new SilenceAlarm(BUDGETS.streamSilent, () => socket.terminate())
+    alarm.heard()
+  })
+  socket.on('close', () => {
+    clearInterval(pinging)
+    alarm?.[Symbol.dispose]()
+  })
+  socket.ping()
+}
+
 function subjectOf(path: string): string {
   return path.split('?')[0] ?? path
 }
@@ -92,5 +122,5 @@ function reasonOf(error: unknown): unknown {
   if (typeof error !== 'object' || error === null || !('message' in error)) return error
   const [, status] = REFUSED.exec(String(error.message)) ?? []
   if (status !== undefined) return new ApiError(Number(status), '')
-  return error instanceof Error ? error : new Error(String(error.message))
+  return new ApiError(undefined, String(error.message), 'error' in error ? error.error : error)
 }

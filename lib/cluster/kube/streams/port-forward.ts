@@ -1,8 +1,9 @@
 import { createServer, type Socket } from 'node:net'
 import { TcpListener } from '../../../base/std/tcp-listener.ts'
 import type { Cluster } from '../client/cluster.ts'
-import { openPodStream, type PodSocket } from './pod-stream.ts'
+import { breakIfSilent, mayOpenLater, openPodStream, type PodSocket } from './pod-stream.ts'
 import { messageOf } from '../../../base/std/message-of.ts'
+import { despiteDrops } from '../../../base/std/drops.ts'
 
 /** The amount of unsent data at which the sender is paused. */
 const HIGH_WATER_BYTES = 1024 * 1024
@@ -18,6 +19,8 @@ export interface PodPort {
   readonly namespace: string
   readonly pod: string
   readonly port: number
+  /** Set if the caller repeats its requests after a drop. A silent connection then counts as one. */
+  readonly breaksIfSilent?: true
 }
 
 /**
@@ -42,7 +45,6 @@ export class PodPortForward implements AsyncDisposable {
     server.on('connection', (socket) => {
       forward.#join(socket).catch((error: unknown) => {
         forward.lastError = messageOf(error)
-        if (cluster.kubeconfig.connections.isDrop(error)) forward.droppedAtMs = performance.now()
         socket.destroy()
       })
     })
@@ -70,7 +72,7 @@ export class PodPortForward implements AsyncDisposable {
     let remote: PodSocket | undefined
     const toSkip = [2, 2]
     const path = `/api/v1/namespaces/${namespace}/pods/${pod}/portforward?ports=${port}`
-    remote = await openPodStream(this.#cluster, path, (channel, data) => {
+    const take = (channel: number, data: Buffer): void => {
       const skip = Math.min(toSkip[channel] ?? 0, data.length)
       toSkip[channel] = (toSkip[channel] ?? 0) - skip
       const rest = data.subarray(skip)
@@ -83,7 +85,18 @@ export class PodPortForward implements AsyncDisposable {
         this.lastError = rest.toString('utf8')
         socket.destroy()
       }
-    })
+    }
+    // Nothing of the client's is sent until the stream is open.
+    remote = await despiteDrops(
+      () => openPodStream(this.#cluster, path, take),
+      (error) => {
+        this.lastError = messageOf(error)
+        if (!mayOpenLater(this.#cluster, error)) return false
+        this.droppedAtMs = performance.now()
+        return !socket.destroyed
+      },
+    )
+    if (this.target.breaksIfSilent) breakIfSilent(remote)
     this.#pump(socket, remote)
   }
 
@@ -94,8 +107,8 @@ export class PodPortForward implements AsyncDisposable {
       framed[0] = DATA
       chunk.copy(framed, 1)
       remote.send(framed, (error) => {
-        if (error) socket.destroy()
-        else if (socket.isPaused() && remote.bufferedAmount < HIGH_WATER_BYTES) socket.resume()
+        // After an error, the stream closes, and its code tells whether that was a drop.
+        if (!error && socket.isPaused() && remote.bufferedAmount < HIGH_WATER_BYTES) socket.resume()
       })
       if (remote.bufferedAmount >= HIGH_WATER_BYTES) socket.pause()
     })
@@ -105,7 +118,7 @@ export class PodPortForward implements AsyncDisposable {
     remote.on('close', (code) => {
       const isClosedHere = socket.destroyed || socket.readableEnded
       if (code === NO_CLOSE_FRAME && !isClosedHere) this.droppedAtMs = performance.now()
-      socket.end()
+      socket.end().resume()
     })
     remote.on('error', () => {
       this.droppedAtMs = performance.now()

@@ -191,7 +191,7 @@ export class WatchHub implements AsyncDisposable {
         {
           what: `the first state of ${kind}s`,
           owner: 'watch hub',
-          budget: 'apiCall',
+          budget: 'apiAway',
           intervalMs: 250,
           signal,
         },

@@ -81,7 +81,8 @@ export class PodSession implements AsyncDisposable {
     target: { namespace: string; pod: string; uid: string; port: number },
     login: DatabaseLogin = {},
   ): Promise<PodSession> {
-    return PodSession.openThrough(() => PodPortForward.open(cluster, target), target, login)
+    const port = { ...target, breaksIfSilent: true } as const
+    return PodSession.openThrough(() => PodPortForward.open(cluster, port), target, login)
   }
 
   /** Connects like `open`, but not through the API server. It is for a node that is in no pod. */

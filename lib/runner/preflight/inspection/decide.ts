@@ -8,7 +8,7 @@ import { judgeReach } from '../judges/existing.ts'
 import { judgeFargate } from '../judges/fargate.ts'
 import { limitsInWords } from '../judges/fault-limits.ts'
 import { judgeHarness, judgeHarnessPatched } from '../judges/harness.ts'
-import { judgeNamespace } from '../judges/namespace.ts'
+import { judgeNamespace, namespaceNotes } from '../judges/namespace.ts'
 import { judgeNeighbours } from '../judges/neighbours.ts'
 import { judgePulls } from '../judges/pulls.ts'
 import { judgeScope } from '../judges/scope.ts'
@@ -29,7 +29,7 @@ export function decide(
   site: Site,
   { unread }: SiteLimits,
   permission: Permission,
-  { losses, others, members, dryRuns, unchecked }: Probes,
+  { losses, others, members, dryRuns, unchecked, webhooks }: Probes,
   options: OutageOptions,
 ): Inspection {
   const { facts, consent, account, existing, manifests, groups, zones, nodes } = site
@@ -63,6 +63,7 @@ export function decide(
       ...dryRuns,
     ],
     consent: facts.consent?.data,
+    consentUid: facts.consent?.metadata?.uid,
     outageLimit: outages.limit,
     notes: [
       ...notesOf(isRefusal(consent) ? undefined : groups, zones, account),
@@ -78,6 +79,8 @@ export function decide(
       ...losses.notes,
       ...others.notes,
       ...whereHelpersRun(facts),
+      ...webhooks,
+      ...namespaceNotes(facts),
       ...pluginNotes(facts.pluginPolicies),
     ],
   }

@@ -40,6 +40,7 @@ export interface Inspection {
   readonly notes: readonly string[]
   /** The consent that was judged. Absent on the lab. */
   readonly consent?: ConsentData | undefined
+  readonly consentUid?: string | undefined
   /** For how long the faults may take nodes away, if there is a limit. */
   readonly outageLimit?: OutageLimit | undefined
 }

@@ -10,6 +10,8 @@ import type { PreflightOptions } from './options.ts'
 import type { Permission } from './permit.ts'
 import type { SiteLimits } from './read-fault-limits.ts'
 import type { Connections, Site } from './read-site.ts'
+import { faultNamed } from '../../../faults/index.ts'
+import { readClosedWebhooks, webhookNotes } from '../outage/closed-webhooks.ts'
 
 /** The answers to the questions that depend on the run's faults. */
 export interface Probes {
@@ -21,6 +23,8 @@ export interface Probes {
   readonly dryRuns: readonly Refusal[]
   /** The calls to AWS that could not be tried; one sentence each. */
   readonly unchecked: readonly string[]
+  /** The webhooks that would go with a zone. */
+  readonly webhooks: readonly string[]
 }
 
 /** Asks the databases, and makes the dry runs. */
@@ -55,5 +59,8 @@ export async function probe(
         : []),
     ],
     unchecked,
+    webhooks: faults.some((name) => faultNamed(name).closesNodesBy === 'taint')
+      ? webhookNotes(await readClosedWebhooks(cluster), zones)
+      : [],
   }
 }

@@ -5,6 +5,7 @@ import { pathOf } from '../../../base/model/custom-fault.ts'
 import type { Zone } from '../../../base/model/target.ts'
 import type { ClusterFacts, Request } from '../facts.ts'
 import type { Refusal } from '../../../base/model/refusal.ts'
+import type { V1Pod } from '@kubernetes/client-node'
 
 /** The addresses of this machine, or of the pod that zonefall runs in. */
 export function ownAddresses(): string[] {
@@ -14,25 +15,34 @@ export function ownAddresses(): string[] {
     .map(({ address }) => address)
 }
 
+/** The node on which zonefall runs, which is empty outside the cluster, and its pod if it has one. */
+export function ownPlace(
+  { nodes, pods }: Pick<ClusterFacts, 'nodes' | 'pods'>,
+  own: readonly string[],
+): { readonly node: string; readonly pod?: V1Pod | undefined } {
+  const node = nodes.find(({ status }) =>
+    status?.addresses?.some(({ address }) => own.includes(address)),
+  )
+  if (node) return { node: node.metadata?.name ?? '' }
+  const pod = pods.find(({ status }) => status?.podIPs?.some(({ ip }) => own.includes(ip)))
+  return { node: pod?.spec?.nodeName ?? '', pod }
+}
+
 /**
  * Refuses if the harness runs on a node that it would take down, because then nobody could undo the
  * fault.
  */
 export function judgeHarness(
   { faults }: Request,
-  { nodes, pods }: Pick<ClusterFacts, 'nodes' | 'pods'>,
+  facts: Pick<ClusterFacts, 'nodes' | 'pods'>,
   zones: readonly Zone[],
   own: readonly string[] = ownAddresses(),
 ): Refusal[] {
   if (!reachesNodes(faults)) return []
   const inScope = new Set(zones.flatMap((zone) => zone.nodes.map(({ name }) => name)))
-  const pod = pods.find(({ status }) => status?.podIPs?.some(({ ip }) => own.includes(ip)))
-  const node = nodes.find(({ status }) =>
-    status?.addresses?.some(({ address }) => own.includes(address)),
-  )
-  const name = node?.metadata?.name ?? pod?.spec?.nodeName ?? ''
+  const { node: name, pod } = ownPlace(facts, own)
   if (!inScope.has(name)) return []
-  const where = node ? '' : `, in pod ${pod?.metadata?.namespace}/${pod?.metadata?.name}`
+  const where = pod ? `, in pod ${pod.metadata?.namespace}/${pod.metadata?.name}` : ''
   return [
     {
       check: 'own place',

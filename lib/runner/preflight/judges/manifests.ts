@@ -287,5 +287,9 @@ function ofError(
     /cannot unmarshal (\w+) into Go struct field \w+\.(\S+) of type (\S+)/.exec(said) ?? []
   if (path !== undefined) return { text: `has a ${got} in ${path}, not ${wanted}`, todo: '' }
   const why = / is (?:invalid|forbidden): (.*)$/.exec(said)?.[1] ?? said
-  return { text: `would be refused: ${why.replace(/\.$/, '')}`, todo: '' }
+  const todo =
+    status === 403
+      ? 'Change the manifests so that they meet this rule of the namespace, or ask an administrator to change the rule.'
+      : ''
+  return { text: `would be refused: ${why.replace(/\.$/, '')}`, todo }
 }

@@ -25,7 +25,7 @@ export function whereHelpersRun({ pods, nodes }: Pick<ClusterFacts, 'pods' | 'no
   return [...notes, ...dnsInOneZone({ pods, nodes }).map(({ text }) => text)]
 }
 
-function runningDns(pods: readonly V1Pod[]): V1Pod[] {
+export function runningDns(pods: readonly V1Pod[]): V1Pod[] {
   return pods.filter(
     ({ metadata, status }) =>
       metadata?.labels?.[DNS.label] === DNS.value &&

@@ -24,19 +24,23 @@ export interface EvictionFacts {
 
 /** The pods on these nodes that aren't the run's, and whose eviction the consent doesn't allow. */
 export function protectedPods(facts: EvictionFacts, nodes: readonly string[]): V1Pod[] {
-  const { consent = {} } = facts
-  const allowed = judgeLists(consent) ? [] : namesIn(consent, 'evictions')
-  if (allowed.includes('*')) return []
   return facts.pods.filter(
     (pod) =>
-      nodes.includes(pod.spec?.nodeName ?? '') &&
-      isEvictable(pod) &&
-      needsConsent(pod, facts) &&
-      !allowed.includes(pod.metadata?.namespace ?? ''),
+      nodes.includes(pod.spec?.nodeName ?? '') && isEvictable(pod) && isProtected(pod, facts),
   )
 }
 
-function needsConsent(pod: V1Pod, facts: EvictionFacts): boolean {
+type Ownership = Omit<EvictionFacts, 'pods'>
+
+/** Whether a pod's eviction needs an entry that the consent lacks. */
+export function isProtected(pod: V1Pod, facts: Ownership): boolean {
+  const { consent = {} } = facts
+  const allowed = judgeLists(consent) ? [] : namesIn(consent, 'evictions')
+  const isAllowed = allowed.includes('*') || allowed.includes(pod.metadata?.namespace ?? '')
+  return !isAllowed && needsConsent(pod, facts)
+}
+
+function needsConsent(pod: V1Pod, facts: Ownership): boolean {
   if (isOfRun(pod, facts)) return false
   if (isBesideExisting(pod, facts)) return true
   const { namespace } = pod.metadata ?? {}
@@ -49,7 +53,7 @@ function needsConsent(pod: V1Pod, facts: EvictionFacts): boolean {
  * Whether the pod is the run's to evict. An eviction can't be undone, so beside a running database
  * this is stricter than `neighboursOf`, which takes the label of any run as enough for downtime.
  */
-export function isOfRun(pod: V1Pod, facts: EvictionFacts): boolean {
+export function isOfRun(pod: V1Pod, facts: Ownership): boolean {
   const { target, startedAtEpochMs = Infinity } = facts
   const { namespace, labels, creationTimestamp } = pod.metadata ?? {}
   const isNew = (creationTimestamp?.getTime() ?? 0) >= startedAtEpochMs
@@ -60,7 +64,7 @@ export function isOfRun(pod: V1Pod, facts: EvictionFacts): boolean {
   return isLabelled || (namespace === target.namespace && isNew)
 }
 
-function isBesideExisting({ metadata }: V1Pod, { existing }: EvictionFacts): boolean {
+function isBesideExisting({ metadata }: V1Pod, { existing }: Ownership): boolean {
   return existing.some(({ pods }) => pods.namespace === metadata?.namespace)
 }
 

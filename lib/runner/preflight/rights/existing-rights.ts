@@ -1,6 +1,6 @@
 import type { ExistingDatabase } from '../../../base/model/existing-database.ts'
 import { allOperatorObjects } from '../../../cluster/manifests/operator-objects.ts'
-import { type NeededRight, neededRights, WATCHES } from './needed-rights.ts'
+import { type NeededRight, neededRights, NEVER_REQUIRED } from './needed-rights.ts'
 
 const READING = new Set(['get', 'list', 'watch'])
 
@@ -10,7 +10,7 @@ export function rightsWithoutDeploying(makesNamespace: boolean): NeededRight[] {
   if (makesNamespace) changed.push('namespaces', 'networkpolicies', 'secrets')
   return neededRights(makesNamespace).flatMap((right) => {
     const { resource, scope, isOptional } = right
-    if (WATCHES.includes(right)) return [right]
+    if (NEVER_REQUIRED.includes(right)) return [right]
     if (isOptional || resource === 'pods/portforward' || resource === 'pods/proxy') return []
     const mayChange = scope === 'records' || changed.includes(resource)
     const verbs = right.verbs.filter((verb) => mayChange || READING.has(verb))

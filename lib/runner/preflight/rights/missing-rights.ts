@@ -4,7 +4,7 @@ import { resourceOf } from '../../../cluster/kube/resource-of.ts'
 import type { ExistingDatabase } from '../../../base/model/existing-database.ts'
 import { databaseRights, rightsWithoutDeploying } from './existing-rights.ts'
 import { CONSENT } from '../../../base/model/safety-rules.ts'
-import { neededRights, type NeededRight, PASSED_ON, WATCHES } from './needed-rights.ts'
+import { neededRights, type NeededRight, PASSED_ON, NEVER_REQUIRED } from './needed-rights.ts'
 
 /** Actions that the user of a context may not do with one kind of object. */
 export interface MissingRight extends NeededRight {
@@ -51,7 +51,7 @@ export async function missingRights(
 }
 
 function isFor(right: NeededRight, manifests: readonly ManifestObject[]): boolean {
-  if (right.isForAudit || WATCHES.includes(right)) return false
+  if (right.isForAudit || NEVER_REQUIRED.includes(right)) return false
   // The dry run of a Role shows which of these it takes.
   if (PASSED_ON.includes(right)) return false
   return manifests.some(

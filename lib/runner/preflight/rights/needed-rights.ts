@@ -52,7 +52,7 @@ export const PASSED_ON: readonly NeededRight[] = ['endpoints', 'configmaps', 'po
 )
 
 /** Without these, a run downloads the lists again for each look. */
-export const WATCHES: readonly NeededRight[] = [
+const WATCHES: readonly NeededRight[] = [
   { ...core, resource: 'pods' },
   { group: 'apps', resource: 'deployments' },
 ].map(({ group, resource }) => ({
@@ -63,6 +63,39 @@ export const WATCHES: readonly NeededRight[] = [
   isOptional: true,
   purpose: 'follow the other workloads of a large cluster',
 }))
+
+export const OWN_EVICTIONS: NeededRight = {
+  ...core,
+  ...optional,
+  resource: 'pods/eviction',
+  verbs: ['create'],
+  purpose: 'end a freeze or a partition while a webhook is away',
+}
+
+/** The roles of earlier releases lack these, so no check asks for them. */
+export const NEVER_REQUIRED: readonly NeededRight[] = [
+  ...WATCHES,
+  ...[
+    { group: 'admissionregistration.k8s.io', resource: 'mutatingwebhookconfigurations' },
+    { group: 'admissionregistration.k8s.io', resource: 'validatingwebhookconfigurations' },
+    { group: 'discovery.k8s.io', resource: 'endpointslices' },
+  ].map(({ group, resource }): NeededRight => ({
+    group,
+    resource,
+    verbs: ['list'],
+    scope: 'cluster',
+    isOptional: true,
+    purpose: 'see which webhooks would go with a zone',
+  })),
+  {
+    ...core,
+    ...optional,
+    resource: 'resourcequotas',
+    verbs: ['list'],
+    purpose: 'see whether its pods fit the quota',
+  },
+  OWN_EVICTIONS,
+]
 
 function rightsForKinds(group: string, resources: readonly string[]): NeededRight[] {
   return resources.flatMap((resource): NeededRight[] => [
@@ -296,7 +329,7 @@ export function neededRights(makesNamespace: boolean): readonly NeededRight[] {
       rightsForKinds(group, rights?.deployed ?? []),
     ),
     ...switchoverRights(),
-    ...WATCHES,
+    ...NEVER_REQUIRED,
   ]
   if (!makesNamespace) return always
   return [

@@ -295,7 +295,7 @@ export const CONDITIONS: Readonly<Record<string, Condition>> = {
       manifests: { cassandra: `${INSTALL_ROOT}/lib/databases/cassandra/testing/tutorial` },
     },
     says: /namespace ours would refuse the pods: violates PodSecurity "restricted/,
-    todo: /Omit --namespace/,
+    todo: /Ask an administrator/i,
   },
   'a namespace that denies all traffic': {
     arrange: namespaceWith({}, () =>

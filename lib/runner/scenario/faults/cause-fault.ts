@@ -16,6 +16,7 @@ import { printAs } from '../../worker/details/printed-form.ts'
 import type { ClusterSnapshot } from '../../../cluster/kube/snapshot.ts'
 import { declarationOf } from '../../../base/model/built-in-faults.ts'
 import type { SeenFault } from './fault-state.ts'
+import { LastingWatch } from './lasting-watch.ts'
 
 /**
  * Causes a fault for a scenario, which must have declared it, and checks that it took effect.
@@ -56,6 +57,10 @@ export async function causeFault<Params, Plan extends FaultPlan, Effect extends 
     const text = `check that ${title} is safe for ${subject.replaceAll('/', ' ')}`
     await announced.prepare(plan, context.databaseNamespace)
     await run.timeline.span('step', { text }, () => guards.clear(plan, watch))
+    const { faultState } = context
+    await Promise.all(faultState.caused.map((earlier) => earlier.watch.beforeFault(plan)))
+    // Somebody may be repairing the cluster, and the scenario can't pass any more.
+    if (faultState.endedEarly !== undefined) throw new InconclusiveError(faultState.endedEarly)
     context.hasCausedFault = true
     await closeSessions(context, plan)
     // A cordon extends to new nodes by itself.
@@ -70,7 +75,7 @@ export async function causeFault<Params, Plan extends FaultPlan, Effect extends 
     })
     begun.effect = effect
     early.injected(plan, effect)
-    guards.outage.watch(effect, early)
+    guards.outage.watch(early)
     guards.gate.injected(effect)
     // A deletion is over once it has happened. Nothing stays closed because of it.
     if (effect.changes.length > 0) context.healedAtMs = undefined
@@ -88,20 +93,28 @@ export async function causeFault<Params, Plan extends FaultPlan, Effect extends 
       throw error
     }
     noteSeen?.()
+    const lasting = new LastingWatch(context, fault, faultContext, active)
+    void early.asked.then(() => lasting.stop())
     const handle = printedAsFault(title, {
       ...active,
       heal: async (options) => {
         if (!seen.isHealing) await context.faultState.beforeHeal?.()
         seen.isHealing = true
         const ended = await early.release()
-        if (!ended) return heal(context, title, active, options)
+        if (!ended) return heal(context, title, { active, watch: lasting }, options)
         // A trial goes on after harm, to count what was lost until then.
         if (!ended.harm) throw await watch.errorOf(ended)
         if (options?.waits !== false) await active.recovered()
       },
     })
     const needsHeal = declarationOf(fault.name).method !== undefined
-    const seen: SeenFault = { name: fault.name, active: handle, needsHeal, isHealing: false }
+    const seen: SeenFault = {
+      name: fault.name,
+      active: handle,
+      needsHeal,
+      isHealing: false,
+      watch: lasting,
+    }
     context.faultState.caused.push(seen)
     return handle
   })
@@ -151,7 +164,7 @@ export function printedAsFault<Plan extends FaultPlan, Effect extends FaultEffec
 async function heal(
   context: ScenarioContext,
   name: string,
-  active: ActiveFault,
+  { active, watch }: Pick<SeenFault, 'active' | 'watch'>,
   options: Parameters<ActiveFault['heal']>[0],
 ): Promise<void> {
   const { subject } = active.plan
@@ -159,6 +172,10 @@ async function heal(
   await run.timeline.span('heal', { subject, text: name }, async () => {
     await seams.whileClosed(context, waiting)
     await seeStillWaiting(context, active)
+    await watch.prove()
+    await using others = new AsyncDisposableStack()
+    for (const other of context.faultState.caused)
+      others.defer(await other.watch.beforeHeal(active.plan))
     context.healedAtMs = performance.now()
     await seams.heal(() => active.heal(options))
   })

@@ -23,6 +23,7 @@ import type { OwnChange } from './own-change.ts'
 import { planRollout } from './roll-out.ts'
 import { planCode } from './run-code.ts'
 import { type InjectOptions, withOwnChanges } from './with-own-changes.ts'
+import { whyUnrestorable } from '../../preflight/outage/unhealable.ts'
 
 /** Causes a custom fault that the scenario has declared. */
 export async function causeCustomFault(
@@ -66,20 +67,14 @@ export async function causeCustomFault(
     ...own.map((one) => one.subject),
   ].join(', ')
   const whole = withOwnChanges(fault, own, code ?? options)
-  let [isHealed, isBack] = [false, own.length === 0]
-  let whyEnded: (() => Promise<string | undefined> | undefined) | undefined
+  let isBack = own.length === 0
   context.atEnd(async () => {
     // Only a complete heal leaves the deployment fit for the next scenario.
     context.state.isStale ||= !isBack
-    // Controllers often revert patches. Without a heal, nothing else would notice that.
-    const summary = isHealed ? undefined : await whyEnded?.()
-    if (summary) control.evidence({ check: `${name} lasted`, verdict: 'unknown', summary })
   })
   const active = await causeFault(context, whole, subject, () => Promise.resolve(fault))
-  whyEnded = () => whole.endedEarly?.(context.faultContext, active.plan, active.effect)
   const heal = active.heal.bind(active)
   active.heal = async (how) => {
-    isHealed = true
     await heal(how)
     isBack ||= how?.waits !== false
   }
@@ -123,6 +118,12 @@ export async function clearCustomFault(
   const patched = await readPatched(cluster, [fault], target.namespace)
   const existing = await readExisting(cluster, Object.values(run.options.existing ?? {}))
   refuse(judgePatched(patched, existing)[0])
+  const why = await whyUnrestorable(cluster, patched)
+  if (why !== undefined) {
+    throw new PreflightError(`The custom fault ${fault.name} could not be undone: ${why}.`, {
+      hint: 'Exempt its own namespace from that webhook.',
+    })
+  }
   for (const { change, ref, found } of patched) {
     if (change.namespace !== undefined) continue
     if (found && isOurs(found, { uid: undefined, isLab, runId: run.id })) continue

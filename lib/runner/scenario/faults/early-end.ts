@@ -62,6 +62,11 @@ export class EarlyEnd {
     return this.#over.signal
   }
 
+  /** Resolves as soon as a guard decides to end the fault. */
+  get asked(): Promise<Ending> {
+    return this.#asked.promise
+  }
+
   injected(plan: FaultPlan, effect: FaultEffect): void {
     this.#isInjected = true
     this.#injected.resolve([plan, effect])

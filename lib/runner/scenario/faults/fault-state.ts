@@ -2,6 +2,9 @@ import type { Cause } from '../../../base/model/risk.ts'
 import type { VolumeSeries } from '../../../verdict/harm.ts'
 import type { FaultName } from '../../../base/model/built-in-faults.ts'
 import type { ActiveFault } from '../../../faults/active-fault.ts'
+import type { LastingWatch } from './lasting-watch.ts'
+import type { V1Pod } from '@kubernetes/client-node'
+import { isPodReady } from '../../../cluster/kube/pod-state.ts'
 
 /** A fault that has taken effect. */
 export interface SeenFault {
@@ -11,11 +14,14 @@ export interface SeenFault {
   readonly needsHeal: boolean
   /** Set once its heal has begun. */
   isHealing: boolean
+  readonly watch: LastingWatch
 }
 
 /** What a scenario remembers around its faults. A database declares the fields that only it uses. */
 export interface FaultState {
   readonly caused: SeenFault[]
+  /** How one of the faults ended before its heal, if one did. */
+  endedEarly?: string
   /** Each heal waits for this. */
   beforeHeal?: (() => Promise<unknown>) | undefined
   /** The watch of the latest fault that could harm a running database. */
@@ -28,4 +34,13 @@ export interface FaultState {
   readonly sharedChanges: string[]
   /** When the latest fault made its first change, on the run's clock. */
   beganAtMs: number
+}
+
+/** A fault acts until its heal begins. A deletion has no heal, and ends when its pod is Ready again. */
+export function stillActs(
+  { needsHeal, isHealing, active }: SeenFault,
+  pods: readonly V1Pod[],
+): boolean {
+  if (needsHeal) return !isHealing
+  return !pods.some((pod) => `pod/${pod.metadata?.name}` === active.plan.subject && isPodReady(pod))
 }

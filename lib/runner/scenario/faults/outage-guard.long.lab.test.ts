@@ -5,7 +5,7 @@ import { startTestApiServer, type TestApiServer } from '../../../cluster/kube/te
 import { AvailabilityError } from '../../../base/model/errors.ts'
 import { pod } from '../../preflight/testing/outage-facts.ts'
 import type { ScenarioContext } from '../context.ts'
-import { EvictionPostponer } from './postpone-evictions.ts'
+import { EvictionPostponer } from '../../undo/postpone-evictions.ts'
 import { conduct, OUTAGE, startRun, take } from './testing/cordon-as-outage.ts'
 
 let api: TestApiServer
@@ -56,18 +56,18 @@ test('an impaired zone prevents a fault in another, unless the scenario has hit 
 })
 
 test('only the evicting taint is removed, and only shortly before the eviction', async () => {
-  const postponer = new EvictionPostponer(api.cluster, [pod('default')])
+  const postponer = new EvictionPostponer(api.cluster, 'a1')
   const kept = [
     { key: UNREACHABLE_TAINT, effect: 'NoSchedule' },
     { key: 'dedicated', effect: 'NoExecute' },
   ]
-  await postponer.postpone(0)
+  await postponer.postpone([pod('default')], 0)
   await changeTaints(api.cluster, 'a1', () => [
     ...kept,
     { key: UNREACHABLE_TAINT, effect: 'NoExecute' },
   ])
-  await postponer.postpone(269_000)
+  await postponer.postpone([pod('default')], 269_000)
   expect((await specOf('a1'))?.taints).toHaveLength(3)
-  await postponer.postpone(270_000)
+  await postponer.postpone([pod('default')], 270_000)
   expect((await specOf('a1'))?.taints).toMatchObject(kept)
 })

@@ -1,12 +1,10 @@
-import { setTimeout as delay } from 'node:timers/promises'
-import type { V1Node, V1Pod } from '@kubernetes/client-node'
-import type { AnyFault, FaultEffect, FaultPlan } from '../../../faults/fault.ts'
+import type { V1Node } from '@kubernetes/client-node'
+import type { AnyFault, FaultPlan } from '../../../faults/fault.ts'
 import { instanceIdOf } from '../../../cluster/kube/node-state.ts'
 import { readInstances } from '../../../cluster/targets/read-instances.ts'
 import { zoneOfNode } from '../../../cluster/kube/volume-affinity.ts'
 import { InconclusiveError, UnmetNeedError } from '../../../base/model/errors.ts'
-import { NOTICE } from '../../../base/model/timeline.ts'
-import { protectedPods, whyEvicts } from '../../preflight/outage/evictions.ts'
+import { whyEvicts } from '../../preflight/outage/evictions.ts'
 import {
   destroysNodes,
   readVolumes,
@@ -21,16 +19,14 @@ import {
   outageLimit,
 } from '../../preflight/outage/outage-limit.ts'
 import type { Run } from '../../run/run.ts'
-import { messageOf } from '../../../base/std/message-of.ts'
 import type { ScenarioContext } from '../context.ts'
 import type { EarlyEnd } from './early-end.ts'
-import { EvictionPostponer } from './postpone-evictions.ts'
 import { skipIfRefused } from './skip-if-refused.ts'
 import type { Cluster } from '../../../cluster/kube/client/cluster.ts'
+import { whyUnhealable } from '../../preflight/outage/unhealable.ts'
 
 /** A trial heals at the limit. The guard does so this much later, and then the nodes' own timer. */
 const GRACE_MS = 15_000
-const POSTPONE_EVERY_MS = 2000
 
 export function outageFactsOf(
   { target, options, startedAtEpochMs }: Run,
@@ -44,7 +40,6 @@ export function outageFactsOf(
 export class OutageGuard {
   readonly #context: ScenarioContext
   #limit: OutageLimit | undefined
-  #pods: readonly V1Pod[] = []
 
   constructor(context: ScenarioContext) {
     this.#context = context
@@ -58,7 +53,8 @@ export class OutageGuard {
   /**
    * Repeats the preflight's checks for the nodes of this plan.
    *
-   * @throws UnmetNeedError if the fault itself is an eviction or a loss of volumes that the consent doesn't allow
+   * @throws UnmetNeedError if the fault itself is an eviction or a loss of volumes that the consent doesn't allow,
+   * or if it would take away what its undo needs
    * @throws InconclusiveError if the nodes must not be taken now
    */
   async clear(fault: AnyFault, { touches }: FaultPlan, snapshot: Cluster): Promise<void> {
@@ -67,21 +63,23 @@ export class OutageGuard {
     const facts = await outageFactsOf(context.run, snapshot)
     const hit = facts.nodes.filter(({ metadata }) => touches.includes(`node/${metadata?.name}`))
     const nodes = hit.flatMap(({ metadata }) => metadata?.name ?? [])
+    const lost = fault.closesNodesBy === 'taint' ? nodes : []
+    const { target, id: runId } = context.run
     const why =
-      (await this.#whyLosesVolumes(fault, facts, hit, snapshot)) ?? whyEvicts(fault, facts, nodes)
+      (await this.#whyLosesVolumes(fault, facts, hit, snapshot)) ??
+      whyEvicts(fault, facts, nodes) ??
+      (await whyUnhealable(snapshot, { ...facts, fault, lost, target, runId }))
     if (why !== undefined) throw new UnmetNeedError(`needs the fault ${fault.name} (${why})`)
     const taken = [
       ...context.faultState.takenZones,
       ...hit.flatMap((node) => zoneOfNode(node) ?? []),
     ]
-    const lost = fault.closesNodesBy === 'taint' ? nodes : []
     const [lasting] = judgeTolerations(facts, lost)
     if (lasting) skipIfRefused(context.control, fault.name, lasting)
     const refusal = judgeOtherZones(facts, taken)[0] ?? lasting
     if (refusal) throw new InconclusiveError(refusal.text, { hint: refusal.todo })
     context.faultState.takenZones = taken
     this.#limit = outageLimit(facts, lost)
-    this.#pods = protectedPods(facts, lost)
   }
 
   async #whyLosesVolumes(
@@ -100,7 +98,7 @@ export class OutageGuard {
   }
 
   /** Watches the injected fault, and ends it at its limit if the scenario has not. */
-  watch({ changes }: FaultEffect, early: EarlyEnd): void {
+  watch(early: EarlyEnd): void {
     const limit = this.#limit
     if (!limit) return
     const text = limitInWords('zonefall ended the fault. It may last only', limit)
@@ -108,30 +106,5 @@ export class OutageGuard {
     const afterMs = Math.min(limit.ms + GRACE_MS, 2 ** 31 - 1)
     const timer = setTimeout(() => early.end({ text }), afterMs).unref()
     early.signal.addEventListener('abort', () => clearTimeout(timer), { once: true })
-    // It fails only if the run's files are closed.
-    if (this.#pods.length > 0) this.#postponeEvictions(changes).catch(() => undefined)
-  }
-
-  /** Goes on until the undo has seen the nodes again, which may be after the scenario's end. */
-  async #postponeEvictions(changes: readonly string[]): Promise<void> {
-    const { cluster, journal } = this.#context.run
-    const postponer = new EvictionPostponer(cluster, this.#pods)
-    let hasFailed = false
-    while (journal.pending().some(({ id }) => changes.includes(id))) {
-      try {
-        await postponer.postpone(performance.now())
-      } catch (error) {
-        if (!hasFailed)
-          this.#tell(
-            `Pods may be evicted, because a call for their node failed: ${messageOf(error)}`,
-          )
-        hasFailed = true
-      }
-      await delay(POSTPONE_EVERY_MS, undefined, { ref: false })
-    }
-  }
-
-  #tell(text: string): void {
-    this.#context.run.timeline.emit({ kind: NOTICE, text })
   }
 }

@@ -1,6 +1,5 @@
 import type { CustomFault } from '../../../base/model/custom-fault.ts'
 import { InconclusiveError, PreflightError } from '../../../base/model/errors.ts'
-import { messageOf } from '../../../base/std/message-of.ts'
 import { pollOrLast } from '../../../base/std/poll.ts'
 import type { Fault } from '../../../faults/fault.ts'
 import { strike } from '../../../faults/first-change.ts'
@@ -40,12 +39,6 @@ export function withOwnChanges(
     const hint = creates.some(({ kind }) => kind === 'NetworkPolicy') ? { hint: POLICY_HINT } : {}
     throw new InconclusiveError(`The fault ${name} had no effect: its proof stayed false.`, hint)
   }
-  const whyEnded = async (): Promise<string | undefined> => {
-    for (const change of own) {
-      if (!(await change.lasts())) return `Somebody changed ${change.subject} during the fault.`
-    }
-    return !proof || (await acts()) ? undefined : `The proof of ${name} was false before the heal.`
-  }
   return {
     ...patchObject,
     customName: name,
@@ -74,12 +67,14 @@ export function withOwnChanges(
       const more = own.map(({ subject }) => `The change of ${subject} is complete.`)
       return { text: [text, ...more, proof ? 'The proof is true.' : ''].join(' ').trim(), data }
     },
-    endedEarly: async (context, plan, effect) =>
-      (await patchObject.endedEarly?.(context, plan, effect)) ??
-      // The heal must follow in any case.
-      whyEnded().catch(
-        (error: unknown) => `${name} could not be checked at its end: ${messageOf(error)}`,
-      ),
+    endedEarly: async (context, plan, effect) => {
+      for (const change of own) {
+        if (!(await change.lasts())) return `Somebody changed ${change.subject} during the fault.`
+      }
+      return patchObject.endedEarly(context, plan, effect)
+    },
+    proveAgain: async () =>
+      !proof || (await acts()) ? undefined : `The proof of ${name} was false before the heal.`,
     revert: async () => {
       for (const change of own.toReversed()) await change.revert()
     },

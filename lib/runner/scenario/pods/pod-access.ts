@@ -14,6 +14,7 @@ import { timeLimitMs } from '../../worker/assertions/time-limit.ts'
 import type { ScenarioContext } from '../context.ts'
 import { parseOptions } from '../../worker/parse-options.ts'
 import { printAs } from '../../worker/details/printed-form.ts'
+import { defaultContainerOf } from '../../../cluster/kube/pod-state.ts'
 
 export interface ExecOptions {
   /** Default: the database's container, or the first one of another pod. */
@@ -155,11 +156,12 @@ export async function otherPods(
   const servers = new Set((await deployment.pods()).map(({ metadata }) => metadata?.name))
   const { items } = await cluster.core.listNamespacedPod({ namespace, labelSelector: selector })
   const found: PodAccess[] = []
-  for (const { metadata: { name = '', labels: own = {} } = {}, spec } of items) {
+  for (const pod of items) {
+    const { name = '', labels: own = {} } = pod.metadata ?? {}
     const matches = Object.entries(wanted).every(([key, value]) => own[key] === value)
     if (!matches || servers.has(name)) continue
     const placement = await readPlacement(cluster, namespace, name)
-    if (placement) found.push(new PodAccess(context, placement, spec?.containers[0]?.name ?? ''))
+    if (placement) found.push(new PodAccess(context, placement, defaultContainerOf(pod)))
   }
   if (found.length > 0) return found
   const text = selectorText(wanted)

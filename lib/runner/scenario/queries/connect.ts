@@ -8,6 +8,7 @@ import { setupOf } from '../deployment/read-setup.ts'
 import { openSession, type QueryOptions, type Servers } from './choose-server.ts'
 import type { Session } from './session.ts'
 import { declarationOf } from '../../../base/model/built-in-faults.ts'
+import { stillActs } from '../faults/fault-state.ts'
 
 /**
  * Connects to a server of the scenario's database, through the API server. The session ends with the
@@ -60,8 +61,9 @@ async function serversOf(context: ScenarioContext): Promise<Servers> {
       })
       if (open.length === 0 || cutsOurWay) return false
       // This also shows that the API server answers.
-      const names = (await deployment.pods()).map(({ metadata }) => metadata?.name)
-      return pod === undefined || names.includes(pod)
+      const pods = await deployment.pods()
+      const isThere = pod === undefined || pods.some(({ metadata }) => metadata?.name === pod)
+      return isThere && open.some((fault) => stillActs(fault, pods))
     },
     async reach(pod) {
       const tunnel = await PodPortForward.open(context.run.cluster, { namespace, pod, port })

@@ -47,12 +47,13 @@ export async function recordTrial(
   const doubts = [...(review.doubts ?? [])]
   const recordOf = (course: TrialCourse): TrialRecord => {
     const { harm, volumes = [] } = context.faultState.harmWatch ?? {}
+    const { endedEarly: cutShort } = context.faultState
     return {
       ...known,
       ...clientsOf(site, course),
       doubts,
       volumes,
-      course: { ...course, ...(harm && { harm }) },
+      course: { ...course, ...(harm && { harm }), ...(cutShort && { cutShort }) },
     }
   }
   const world: TrialWorld = {
@@ -60,6 +61,7 @@ export async function recordTrial(
     ...questionsInDark(trial),
     ...(await otherZones(trial, site)),
     harm: () => context.faultState.harmWatch?.harm,
+    endedEarly: () => context.faultState.endedEarly,
     rivalPrimaries: () => context.state.deployment?.memory.rivalPrimaries,
     healing: (course) => {
       const { primary, layouts } = review

@@ -41,6 +41,8 @@ export interface TrialWorld {
   survivors?(): Promise<Survivors>
   /** Why the fault is being ended to protect a running database; undefined while it isn't. */
   harm?(): Cause | undefined
+  /** How somebody else has ended the fault; undefined while it lasts. */
+  endedEarly?(): string | undefined
   /** After the heal: the servers that take writes for separate clusters, if that is certain. */
   rivalPrimaries?(): readonly string[] | undefined
   /** Gets what is known when the heal begins. A run may not live to see the recovery. */
@@ -242,7 +244,7 @@ async function watchDarkZone(
     const { writes, reads } = service
     const { untilNs } = window
     const end = { dark: window, unavailable, diagnoses: [], hasFailed: true }
-    if (unavailable.length > 0 || world.harm?.()) return end
+    if (unavailable.length > 0 || world.harm?.() || world.endedEarly?.()) return end
     const cutShort =
       deadline && world.nowNs() >= fromNs + deadline.ms * 1e6 ? deadline.reason : undefined
     if (hasNoLimit) {

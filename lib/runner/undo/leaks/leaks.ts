@@ -11,6 +11,7 @@ import { pollOrLast } from '../../../base/std/poll.ts'
 import { type AwsNames, awsSnapshot, LEAVING } from './leaks-aws.ts'
 import { zonesInScope } from '../../../cluster/targets/live-zones.ts'
 import type { ResourceSnapshot } from '../../run/records.ts'
+import { isEmptiedNamespace } from '../../../cluster/kube/emptied-namespace.ts'
 
 export interface SnapshotScope {
   readonly cluster: Cluster
@@ -105,7 +106,10 @@ async function objectSnapshot(scope: SnapshotScope): Promise<ResourceSnapshot> {
   projection['PersistentVolume'] = names(isLab ? volumes : ofNamespace)
   if (!isLab) {
     const own = await orAbsent(cluster.core.readNamespace({ name: target.namespace }))
-    projection['Namespace'] = { ...projection['Namespace'], ...names(own ? [own] : []) }
+    projection['Namespace'] = {
+      ...projection['Namespace'],
+      ...names(own && !isEmptiedNamespace(own) ? [own] : []),
+    }
   }
   return projection
 }
@@ -203,7 +207,12 @@ function namespacedKinds(cluster: Cluster, namespace: string): Listing[] {
 function clusterScopedKinds(cluster: Cluster): Listing[] {
   const { core, storage } = cluster
   return [
-    { kind: 'Namespace', list: (q) => core.listNamespace(q) },
+    {
+      kind: 'Namespace',
+      list: async (q) => ({
+        items: (await core.listNamespace(q)).items.filter((one) => !isEmptiedNamespace(one)),
+      }),
+    },
     { kind: 'StorageClass', list: (q) => storage.listStorageClass(q) },
   ]
 }

@@ -16,7 +16,7 @@ import { agentConfigMap, agentPod } from './agent-pod.ts'
 import { AgentFollower } from './follow-agent.ts'
 import { RemoteAgent } from './remote-agent.ts'
 import { readNodes } from '../../../cluster/kube/node-state.ts'
-import { AgentUnreachable, despiteDrops, reachAgent } from './transport.ts'
+import { AgentUnreachable, untilReached, reachAgent } from './transport.ts'
 import type { PodRules } from '../../../cluster/manifests/own-pod.ts'
 
 /** The cluster, the zones and the tools that agents are installed with. */
@@ -121,7 +121,7 @@ export class AgentFleet implements Disposable {
     await Promise.all(
       this.#present.map(async ({ agent, loads }) => {
         for (const schedule of schedules.filter(({ zone }) => zone === agent.zone)) {
-          await despiteDrops(() => agent.load(schedule, accessInZone(database, agent.zone)))
+          await untilReached(() => agent.load(schedule, accessInZone(database, agent.zone)))
           loads.push({ schedule })
         }
       }),
@@ -139,7 +139,7 @@ export class AgentFleet implements Disposable {
     this.#startRunNs = startRunNs
     await Promise.all(
       this.#present.map(async (member) => {
-        await despiteDrops((attempt) =>
+        await untilReached((attempt) =>
           isFirst ? member.agent.start(startRunNs, attempt > 1) : member.agent.goOn(),
         )
         member.follower = new AgentFollower(member.agent, this.#options.events)
@@ -183,8 +183,8 @@ export class AgentFleet implements Disposable {
           )
         })
         if (!stopped) return this.#lose(member)
-        await despiteDrops(() => member.agent.readOn())
-        await despiteDrops(() => member.agent.compareClocks())
+        await untilReached(() => member.agent.readOn())
+        await untilReached(() => member.agent.compareClocks())
         const { status } = member.agent
         if (status?.problem !== undefined) {
           throw new InconclusiveError(`Agent ${member.agent.pod}: ${status.problem}`)
@@ -308,8 +308,8 @@ async function bringUp(
   )
   const transport = await reachAgent(cluster, { namespace, pod })
   const agent = new RemoteAgent({ zone: zone.name, pod }, transport, runNowNs)
-  await despiteDrops(() => agent.compareClocks())
-  await despiteDrops(() => agent.readOn())
+  await untilReached(() => agent.compareClocks())
+  await untilReached(() => agent.readOn())
   const [sample] = agent.clocks.samples
   events.emit({
     kind: 'agent.ready',

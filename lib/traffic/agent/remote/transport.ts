@@ -1,14 +1,12 @@
-import pRetry from 'p-retry'
 import type { Cluster } from '../../../cluster/kube/client/cluster.ts'
 import { explainApiError } from '../../../cluster/kube/client/cluster.ts'
 import { ExecSession } from '../../../cluster/kube/streams/exec-session.ts'
 import { requestPod } from '../../../cluster/kube/streams/pod-proxy.ts'
 import { InconclusiveError } from '../../../base/model/errors.ts'
-import { BUDGETS } from '../../../base/std/budgets.ts'
-import { deadlineSignal } from '../../../base/std/deadline.ts'
 import { poll, WaitTimeoutError } from '../../../base/std/poll.ts'
 import { AGENT_HEADER, AGENT_PORT, ctlAnswer } from '../protocol.ts'
 import { AGENT_CONTAINER } from './agent-pod.ts'
+import { despiteDrops } from '../../../base/std/drops.ts'
 
 /** A way to an agent: each call is made once. */
 export interface Transport {
@@ -41,15 +39,8 @@ const CALL_MS = 5000
  *
  * @throws AgentUnreachable if it stays away
  */
-export function despiteDrops<T>(calls: (attempt: number) => Promise<T>): Promise<T> {
-  return pRetry(calls, {
-    retries: Infinity,
-    minTimeout: 250,
-    maxTimeout: 2000,
-    maxRetryTime: BUDGETS.apiAway,
-    signal: deadlineSignal(),
-    shouldRetry: ({ error }) => error instanceof AgentUnreachable,
-  })
+export function untilReached<T>(calls: (attempt: number) => Promise<T>): Promise<T> {
+  return despiteDrops(calls, (error) => error instanceof AgentUnreachable)
 }
 
 /**

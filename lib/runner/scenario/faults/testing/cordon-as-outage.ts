@@ -2,7 +2,7 @@ import { mkdtemp } from 'node:fs/promises'
 import { onTestFinished } from 'vitest'
 import type { ScenarioOptions } from '../../../../base/model/scenario.ts'
 import type { ActiveFault } from '../../../../faults/active-fault.ts'
-import { cordonNodes } from '../../../../faults/cordon-zone.ts'
+import { cordonNodes, openedEarly } from '../../../../faults/cordon-zone.ts'
 import type { Fault, FaultPlan } from '../../../../faults/fault.ts'
 import { maxSecondsOf } from '../../../../faults/node-programs.ts'
 import { targetLike } from '../../../preflight/testing/target-like.ts'
@@ -29,6 +29,7 @@ export const OUTAGE: Fault<string, FaultPlan> = {
     changes: await cordonNodes(context, [{ name, wasUnschedulable: false }]),
   }),
   observe: async (context) => ({ text: '', data: { timerSeconds: maxSecondsOf(context) } }),
+  endedEarly: (context, _plan, effect) => openedEarly(context, { nodes: [] }, effect),
   recovered: async () => undefined,
 }
 

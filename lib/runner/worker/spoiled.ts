@@ -1,0 +1,28 @@
+import { DataLossError } from '../../base/model/errors.ts'
+import type { Evidence } from '../../base/model/scenario.ts'
+import { judgeGoals } from '../../verdict/scenario/goals.ts'
+
+export function hasFailedBy(evidence: readonly Evidence[], untilMs: number): boolean {
+  return evidence.some(({ verdict, atMs = 0 }) => verdict === 'false' && atMs <= untilMs)
+}
+
+/** No early end of a fault excuses lost data. */
+export function showsLoss(error: unknown): boolean {
+  return (
+    error instanceof DataLossError ||
+    (error instanceof AggregateError && error.errors.some(showsLoss))
+  )
+}
+
+/** A check that has failed without its fault says nothing about the database. */
+export function withoutBlame(evidence: readonly Evidence[]): Evidence[] {
+  return evidence.map((one) => (one.verdict === 'false' ? { ...one, verdict: 'unknown' } : one))
+}
+
+/** The evidence that more writes were lost than the goal allows, if that is so. */
+export function missedLossGoal(
+  ...[{ rtoMs: _, ...ofLoss }, found]: Parameters<typeof judgeGoals>
+): Evidence | undefined {
+  const judged = judgeGoals(ofLoss, found)
+  return judged?.verdict === 'false' ? judged : undefined
+}
