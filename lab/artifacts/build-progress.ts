@@ -2,13 +2,15 @@ import type { ArtifactProgress } from './cache.ts'
 import { CONCURRENT_BUILDS, CRITICAL_PATH } from './ensure-artifacts.ts'
 import type { Recipe, RecipeName } from './recipe.ts'
 import { toolsToFetch } from './tools/build-tools.ts'
+import { DEFAULT_VERSION } from '../../lib/base/model/kubernetes-version.ts'
 
 /** Rough times of the builds on two cores, in seconds. */
 const TYPICAL_SECONDS: Readonly<Partial<Record<RecipeName, number>>> = {
   micromamba: 5,
   go: 20,
   java: 20,
-  binaries: 400,
+  binaries: 220,
+  [`kubernetes-${DEFAULT_VERSION}`]: 180,
   'debian-packages': 30,
   'infra-images': 2,
   'node-image': 5,

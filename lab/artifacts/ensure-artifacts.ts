@@ -8,7 +8,7 @@ import { artifactsInUse } from './in-use.ts'
 import { PACKAGED_IMAGES } from './packaged/list.ts'
 import { recipeOf } from './packaged/recipe-of.ts'
 import { ONLY_INPUTS } from './recipe.ts'
-import { BUILT_ON_DEMAND, RECIPE_NAMES } from './recipe-names.ts'
+import { BUILT_ON_DEMAND, KUBERNETES_RECIPES, RECIPE_NAMES } from './recipe-names.ts'
 import type { Recipe, RecipeName } from './recipe.ts'
 import { ami } from './recipes/ami.ts'
 import { binaries } from './recipes/binaries.ts'
@@ -20,6 +20,7 @@ import { infraImages } from './recipes/infra-images.ts'
 import { java } from './recipes/java.ts'
 import { kafkaImage } from './recipes/kafka-image.ts'
 import { kubectl } from './recipes/kubectl.ts'
+import { kubernetes } from './recipes/kubernetes.ts'
 import { logind } from './recipes/logind.ts'
 import { mysqlImage } from './recipes/mysql-image.ts'
 import { networkPolicy } from './recipes/network-policy.ts'
@@ -30,9 +31,19 @@ import { looksWhole } from './seal.ts'
 import { toolsToFetch } from './tools/build-tools.ts'
 import { go } from './tools/go.ts'
 import { micromamba } from './tools/micromamba.ts'
+import {
+  DEFAULT_VERSION,
+  LAB_VERSIONS,
+  type LabVersion,
+} from '../../lib/base/model/kubernetes-version.ts'
 
 /** The longest chain of builds. It waits for no other. */
-export const CRITICAL_PATH: readonly RecipeName[] = ['micromamba', 'go', 'binaries']
+export const CRITICAL_PATH: readonly RecipeName[] = [
+  'micromamba',
+  'go',
+  'binaries',
+  ...KUBERNETES_RECIPES,
+]
 /** Number of other builds at a time. They mostly wait for network or disk. */
 export const CONCURRENT_BUILDS = 2
 
@@ -40,6 +51,7 @@ const RECIPES: readonly Recipe[] = [
   micromamba,
   go,
   binaries,
+  ...LAB_VERSIONS.map((version) => kubernetes(version)),
   nodeRootfs,
   debianPackages,
   java,
@@ -59,11 +71,16 @@ const RECIPES: readonly Recipe[] = [
 ]
 
 /** Artifacts that may be missing in a complete cache. */
-const OPTIONAL = [...BUILT_ON_DEMAND, ...ONLY_INPUTS]
+const OPTIONAL = [...BUILT_ON_DEMAND, ...ONLY_INPUTS, ...KUBERNETES_RECIPES]
+
+/** What every lab of this version needs. */
+function basicsOf(version: LabVersion): RecipeName[] {
+  return RECIPE_NAMES.filter((name) => !OPTIONAL.includes(name) || name === `kubernetes-${version}`)
+}
 
 /** Absolute paths of the artifacts. Nobody may write to them. */
 export interface Artifacts {
-  /** Static executables: kube-apiserver … kubelet, coredns, aws-ebs-csi-driver, pause. */
+  /** Executables: kube-apiserver … kubelet, coredns, aws-ebs-csi-driver, pause. */
   readonly binaries: string
   /** Root file system of a machine, the lower layer of its overlay. */
   readonly nodeRootfs: string
@@ -98,6 +115,7 @@ export interface EnsureOptions {
   readonly only?: readonly RecipeName[]
   /** More artifacts to build, in addition to `only` or its default. */
   readonly onDemand?: readonly RecipeName[]
+  readonly kubernetes?: LabVersion | undefined
   readonly cache?: Cache
 }
 
@@ -143,7 +161,7 @@ export async function ensureArtifacts(options: EnsureOptions = {}): Promise<Arti
   await Promise.allSettled(chosen.map(start))
   failure.signal.throwIfAborted()
   return {
-    binaries: pathOf('binaries'),
+    binaries: pathOf(`kubernetes-${options.kubernetes ?? DEFAULT_VERSION}`),
     nodeRootfs: pathOf('node-rootfs'),
     cassandraRootfs: pathOf('cassandra-rootfs'),
     imageLayouts: RECIPES.filter(
@@ -157,13 +175,15 @@ export async function ensureArtifacts(options: EnsureOptions = {}): Promise<Arti
   }
 }
 
-/** Whether all artifacts exist, so that `ensureArtifacts` has nothing to build. */
+/** Whether `ensureArtifacts` has nothing to build. It may still download a packaged Kubernetes. */
 export async function areBuilt(
-  options: Pick<EnsureOptions, 'onDemand' | 'cache'> = {},
+  options: Pick<EnsureOptions, 'onDemand' | 'kubernetes' | 'cache'> = {},
 ): Promise<boolean> {
   const cache = options.cache ?? new Cache()
   const wanted = [...labKeys()].filter(
-    ([name]) => !OPTIONAL.includes(name) || options.onDemand?.includes(name),
+    ([name]) =>
+      basicsOf(options.kubernetes ?? DEFAULT_VERSION).includes(name) ||
+      options.onDemand?.includes(name),
   )
   const found = wanted.map(([name, key]) => looksWhole(cache.pathOf(name, key)))
   return (await Promise.all(found)).every(Boolean)
@@ -180,9 +200,10 @@ export function allKeys(): ReadonlyMap<RecipeName, string> {
   return cacheKeys(RECIPES)
 }
 
-/** The current cache keys of all artifacts that labs use. */
+/** The current cache keys of all artifacts that labs share. Each machine downloads a packaged Kubernetes itself. */
 export function labKeys(): ReadonlyMap<RecipeName, string> {
-  return new Map([...cacheKeys(RECIPES)].filter(([name]) => !ONLY_INPUTS.includes(name)))
+  const shared = new Set([...basicsOf(DEFAULT_VERSION), ...BUILT_ON_DEMAND])
+  return new Map([...cacheKeys(RECIPES)].filter(([name]) => shared.has(name)))
 }
 
 /**
@@ -212,7 +233,8 @@ export async function pruneArtifacts(
  * one comes with the artifacts that it must wait for.
  */
 async function withInputs({
-  only = RECIPE_NAMES.filter((name) => !OPTIONAL.includes(name)),
+  kubernetes: version = DEFAULT_VERSION,
+  only = basicsOf(version),
   onDemand = [],
   cache = new Cache(),
 }: EnsureOptions): Promise<Map<RecipeName, RecipeName[] | undefined>> {

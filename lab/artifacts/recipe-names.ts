@@ -1,9 +1,15 @@
 import { PACKAGED_IMAGES } from './packaged/list.ts'
 import { OWN_RECIPE_NAMES, type RecipeName } from './recipe.ts'
+import { LAB_VERSIONS } from '../../lib/base/model/kubernetes-version.ts'
+
+export const KUBERNETES_RECIPES: readonly RecipeName[] = LAB_VERSIONS.map(
+  (version) => `kubernetes-${version}` as const,
+)
 
 /** All artifacts that the cache can build, in the order of starting. */
 export const RECIPE_NAMES: readonly RecipeName[] = [
   ...OWN_RECIPE_NAMES,
+  ...KUBERNETES_RECIPES,
   ...PACKAGED_IMAGES.map(({ name }) => `${name}-image` as const),
 ]
 

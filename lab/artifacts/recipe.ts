@@ -1,3 +1,5 @@
+import type { LabVersion } from '../../lib/base/model/kubernetes-version.ts'
+
 /** The artifacts with a recipe of their own, in the order of starting: the longest builds come first. */
 export const OWN_RECIPE_NAMES = [
   'micromamba',
@@ -19,7 +21,10 @@ export const OWN_RECIPE_NAMES = [
   'kubectl',
   'logind',
 ] as const
-export type RecipeName = (typeof OWN_RECIPE_NAMES)[number] | `${string}-image`
+export type RecipeName =
+  | (typeof OWN_RECIPE_NAMES)[number]
+  | `${string}-image`
+  | `kubernetes-${LabVersion}`
 
 /** Artifacts that are programs for the build. */
 export const FETCHED_TOOLS: readonly RecipeName[] = ['micromamba', 'go', 'java']

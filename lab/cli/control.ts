@@ -3,6 +3,7 @@ import { z } from 'zod'
 import { EC2_TRAITS, labShape } from '../daemon/config.ts'
 import { LabError, LabRefusal } from '../std/lab-error.ts'
 import type { LabPaths } from '../std/paths.ts'
+import { LAB_VERSIONS } from '../../lib/base/model/kubernetes-version.ts'
 
 const labStatus = z.looseObject({
   state: z.enum(['booting', 'up', 'broken']),
@@ -12,6 +13,7 @@ const labStatus = z.looseObject({
   zoneCount: z.int().optional(),
   shape: labShape.optional(),
   instanceType: z.string().optional(),
+  kubernetes: z.enum(LAB_VERSIONS).optional(),
   timers: z.enum(['eks', 'short']).optional(),
   vpcCni: z.string().optional(),
   unkind: z.boolean().optional(),

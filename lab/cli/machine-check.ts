@@ -16,6 +16,7 @@ import { checkInotify } from './inotify.ts'
 import { checkModules, unloadedModules } from './kernel-modules.ts'
 import { ownArchive, plannedChanges, releaseToTake } from './prepare-host.ts'
 import { tryNamespaces, tryNetwork, tryOverlay } from './try-kernel.ts'
+import type { LabVersion } from '../../lib/base/model/kubernetes-version.ts'
 
 export const DEFAULT_ZONES = 3
 const GIB = 2 ** 30
@@ -37,6 +38,7 @@ const OLDEST_KERNEL = [5, 13] as const
 
 /** The lab that the machine should run. */
 interface Wanted {
+  readonly kubernetes?: LabVersion | undefined
   readonly paths: LabPaths
   readonly zones: number
 }
@@ -164,9 +166,9 @@ async function checkLoopDevices(): Promise<string> {
   return '/dev/loop-control is there'
 }
 
-async function checkDisk({ paths }: Wanted): Promise<string> {
+async function checkDisk({ paths, kubernetes }: Wanted): Promise<string> {
   const state = await checkFree(dirname(paths.root), LAB_DISK_GIB)
-  if (await areBuilt()) return state
+  if (await areBuilt({ kubernetes })) return state
   return checkFree(new Cache().root, willImport() ? IMPORT_DISK_GIB : BUILD_DISK_GIB)
 }
 

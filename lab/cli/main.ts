@@ -16,6 +16,11 @@ import { readStatus, setCapacity } from './control.ts'
 import { enterMachine } from './enter-machine.ts'
 import { ec2Traits, images, readPolicy, rolePolicy, wholeNumber, shape } from './parse-options.ts'
 import { createProgress } from './progress.ts'
+import {
+  DEFAULT_VERSION,
+  LAB_VERSIONS,
+  type LabVersion,
+} from '../../lib/base/model/kubernetes-version.ts'
 
 const REFUSED_EXIT = 3
 const BROKEN_EXIT = 5
@@ -56,6 +61,12 @@ program
   .description('boot the lab, unless it is up already; builds what is missing first')
   .option('--json', 'print steps on stderr and access data on stdout, one line of JSON each')
   .option('--tied', 'take the lab down when standard input ends')
+  .addOption(
+    new Option(
+      '--kubernetes <version>',
+      `version of Kubernetes (default: ${DEFAULT_VERSION})`,
+    ).choices(LAB_VERSIONS),
+  )
   .option('--zones <n>', 'number of zones (default: 3)', wholeNumber)
   .option('--nodes-per-zone <n>', 'number of machines in each zone (default: 1)', wholeNumber)
   .addOption(
@@ -122,6 +133,7 @@ program
     const access = await up(
       paths(),
       {
+        kubernetes: flags.kubernetes,
         zones: flags.zones,
         nodesPerZone: flags.nodesPerZone,
         shape: flags.shape,
@@ -317,6 +329,7 @@ const SYSTEM_PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bi
 interface UpFlags {
   json?: true
   tied?: true
+  kubernetes?: LabVersion
   zones?: number
   nodesPerZone?: number
   shape?: LabShape

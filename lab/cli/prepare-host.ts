@@ -24,7 +24,7 @@ import { importOwnArchive, tryReleaseArchive } from './import-step.ts'
 import { longStep } from './progress.ts'
 import { tryNetwork } from './try-kernel.ts'
 
-interface Wanted extends Pick<EnsureOptions, 'only' | 'onDemand'> {
+interface Wanted extends Pick<EnsureOptions, 'only' | 'onDemand' | 'kubernetes'> {
   /** Whether to build even if the release has an archive. */
   readonly skipRelease?: boolean
   readonly willBoot?: boolean
@@ -35,11 +35,12 @@ export async function prepareHost(
   wanted: Wanted,
   onEvent: (event: BootEvent) => void,
 ): Promise<Artifacts> {
-  if ((await missingRecipes(wanted)).length > 0) {
+  const shared = labKeys()
+  if ((await missingRecipes(wanted)).some(({ name }) => shared.has(name))) {
     const own = ownArchive()
-    const release = wanted.skipRelease ? undefined : await releaseToTake()
-    if (own) await importOwnArchive(new Cache(), labKeys(), own, onEvent)
-    else if (release) await tryReleaseArchive(new Cache(), labKeys(), release, onEvent)
+    const release = wanted.skipRelease ? undefined : await releaseToTake(wanted.kubernetes)
+    if (own) await importOwnArchive(new Cache(), shared, own, onEvent)
+    else if (release) await tryReleaseArchive(new Cache(), shared, release, onEvent)
   }
   const recipes = await missingRecipes(wanted)
   for (const text of plannedChanges(recipes)) {
@@ -75,8 +76,10 @@ export async function prepareHost(
  * The release's archive, unless the user names another. Only a first run takes it: one more image
  * is not worth the download of all.
  */
-export async function releaseToTake(): Promise<ReleaseArchive | undefined> {
-  if (process.env['ZONEFALL_LAB_CACHE'] || (await areBuilt())) return undefined
+export async function releaseToTake(
+  kubernetes?: Wanted['kubernetes'],
+): Promise<ReleaseArchive | undefined> {
+  if (process.env['ZONEFALL_LAB_CACHE'] || (await areBuilt({ kubernetes }))) return undefined
   return readReleaseArchive(versionOf(labKeys()))
 }
 

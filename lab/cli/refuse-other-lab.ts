@@ -1,9 +1,11 @@
 import { isDeepStrictEqual } from 'node:util'
 import { LabRefusal } from '../std/lab-error.ts'
 import type { LabStatus } from './control.ts'
+import { DEFAULT_VERSION } from '../../lib/base/model/kubernetes-version.ts'
 
 /** The lab that `lab up` was asked for. If a field is undefined, any value is accepted. */
 export interface WantedLab {
+  readonly kubernetes?: string | undefined
   readonly zones: number | undefined
   readonly nodesPerZone?: number | undefined
   readonly instanceType: string | undefined
@@ -23,7 +25,13 @@ export interface WantedLab {
  * @throws LabRefusal when it differs from what was asked for
  */
 export function refuseOtherLab(name: string, wanted: WantedLab, lab: LabStatus): void {
-  const { timers = 'eks', ec2 = [], iamPolicy, networkPolicy = false } = lab
+  const {
+    kubernetes = DEFAULT_VERSION,
+    timers = 'eks',
+    ec2 = [],
+    iamPolicy,
+    networkPolicy = false,
+  } = lab
   // A lab that an older version has booted doesn't report these.
   const { zoneCount: zones = wanted.zones, instanceType = wanted.instanceType } = lab
   const refuse = (what: string, otherwise: string): never => {
@@ -32,6 +40,9 @@ export function refuseOtherLab(name: string, wanted: WantedLab, lab: LabStatus):
     })
   }
   const differs = <T>(asked: T | undefined, is: T): boolean => asked !== undefined && asked !== is
+  if (differs(wanted.kubernetes, kubernetes)) {
+    refuse(`Kubernetes ${kubernetes}`, `pass --kubernetes ${kubernetes}`)
+  }
   if (differs(wanted.zones, zones)) {
     refuse(`${zones} ${zones === 1 ? 'zone' : 'zones'}`, `pass --zones ${zones}`)
   }

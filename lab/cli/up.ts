@@ -8,7 +8,7 @@ import { pruneArtifacts } from '../artifacts/ensure-artifacts.ts'
 import { ALL_IMAGES, demandFor } from '../artifacts/image-names.ts'
 import type { RecipeName } from '../artifacts/recipe.ts'
 import { IMAGES_ON_DEMAND } from '../artifacts/recipe-names.ts'
-import { GO_MODULES } from '../artifacts/versions.ts'
+import { releaseOf } from '../artifacts/kubernetes-packages.ts'
 import { type BootEvent, EC2_TRAITS, type Ec2Trait } from '../daemon/config.ts'
 import { launchDaemon } from '../daemon/launch.ts'
 import { liveDaemon, removeLab } from '../daemon/remains.ts'
@@ -34,11 +34,14 @@ import { refuseTooManyNodes } from './node-count.ts'
 import { prepareHost } from './prepare-host.ts'
 import { refreshImages } from './refresh-images.ts'
 import { refuseOtherLab } from './refuse-other-lab.ts'
+import { DEFAULT_VERSION, type LabVersion } from '../../lib/base/model/kubernetes-version.ts'
 
 const DAY_MS = 24 * 60 * 60_000
 const UNUSED_DAYS = 14
 
 export interface UpOptions {
+  /** Default: the version of the lab that is up already, or the newest. */
+  readonly kubernetes?: LabVersion | undefined
   /** Number of zones. Default: that of the lab that is up already, or three. */
   readonly zones: number | undefined
   /** Default: that of the lab that is up already, or one. */
@@ -109,7 +112,7 @@ export async function up(
   const shape = options.shape ?? plainShape(options.zones, options.nodesPerZone)
   if ((await liveDaemon(paths)) === undefined) {
     refuseTooManyNodes(nodeCountOf(shape))
-    await checkMachine({ paths, zones: nodeCountOf(shape) })
+    await checkMachine({ paths, kubernetes: options.kubernetes, zones: nodeCountOf(shape) })
     loadModules(onEvent)
     await unified?.emptyTopOfContainer()
   }
@@ -145,7 +148,14 @@ export async function up(
     const artifacts = await prepareHost({ only: [], onDemand: wanted }, onEvent)
     if (hasOperator) await installOperator(paths, artifacts, onEvent)
     const { timers = 'eks', unkind = false, iamPolicy, networkPolicy } = status
-    const lab = { timers, unkind, iamPolicy, networkPolicy, reused: true }
+    const lab = {
+      kubernetes: status.kubernetes ?? DEFAULT_VERSION,
+      timers,
+      unkind,
+      iamPolicy,
+      networkPolicy,
+      reused: true,
+    }
     return accessTo(paths, running.ports.ec2, await ownBuilds(artifacts.imageLayouts), lab)
   }
   await pullMissing(images, onEvent)
@@ -159,10 +169,10 @@ export async function up(
   await writeDigests(paths.realImages)
   await rm(`${paths.logs}.previous`, { recursive: true, force: true })
   await rename(paths.logs, `${paths.logs}.previous`).catch(() => undefined)
-  const { timers = 'eks', unkind = false, networkPolicy } = options
+  const { kubernetes = DEFAULT_VERSION, timers = 'eks', unkind = false, networkPolicy } = options
   const onDemand = networkPolicy ? [...wanted, 'network-policy' as const] : wanted
   if (unkind) onDemand.push('logind')
-  const artifacts = await prepareHost({ onDemand, willBoot: true }, onEvent)
+  const artifacts = await prepareHost({ kubernetes, onDemand, willBoot: true }, onEvent)
   if (!options.tied) await preparePulls(onEvent)
   await pruneCache(onEvent)
   try {
@@ -172,6 +182,7 @@ export async function up(
       config: {
         name: paths.name,
         shape,
+        kubernetes,
         instanceType: options.instanceType ?? DEFAULT_INSTANCE_TYPE,
         timers,
         vpcCni: options.vpcCni ?? 'prefixes',
@@ -195,6 +206,7 @@ export async function up(
     })
     if (hasOperator) await installOperator(paths, artifacts, onEvent)
     return accessTo(paths, record.ports.ec2, await ownBuilds(artifacts.imageLayouts), {
+      kubernetes,
       timers,
       unkind,
       iamPolicy: options.iamPolicy,
@@ -234,6 +246,7 @@ function accessTo(
   ec2Port: number,
   builds: OwnBuild[],
   lab: {
+    readonly kubernetes: LabVersion
     readonly timers: Timers
     readonly unkind: boolean
     readonly iamPolicy: string | undefined
@@ -250,7 +263,7 @@ function accessTo(
     ...(lab.iamPolicy === undefined ? LAB_CREDENTIALS : RESTRICTED_CREDENTIALS),
     logs: paths.logs,
     control: paths.control,
-    kubernetesVersion: GO_MODULES['k8s.io/kubernetes'].version,
+    kubernetesVersion: releaseOf(lab.kubernetes),
     images: ownImages(paths.realImages),
     builds,
     differences: differencesOf(lab),

@@ -6,6 +6,7 @@ import { REGION } from '../network/vpc.ts'
 import { until } from '../std/until.ts'
 import type { ApiClient, KubeObject } from './api-client.ts'
 import { EBS_DRIVER_CREDENTIALS } from './ebs-driver-rights.ts'
+import { lacksPodZoneLabels } from '../../lib/base/model/kubernetes-version.ts'
 
 const FOLDER = join(import.meta.dirname, 'addons')
 const FILES = ['coredns.yaml', 'ebs-csi.yaml', 'storage-classes.yaml']
@@ -17,7 +18,13 @@ const READY_TIMEOUT_MS = 120_000
  */
 export async function applyAddons(
   api: ApiClient,
-  options: { ec2Endpoint: string; nodes: number; logs: string; networkPolicy: boolean },
+  options: {
+    ec2Endpoint: string
+    nodes: number
+    logs: string
+    networkPolicy: boolean
+    kubernetes: string
+  },
 ): Promise<void> {
   const inKubeSystem = (name: string) => ({ name, namespace: 'kube-system' })
   await api.apply({
@@ -35,7 +42,11 @@ export async function applyAddons(
       access_key: EBS_DRIVER_CREDENTIALS.secretAccessKey,
     },
   })
-  const files = options.networkPolicy ? [...FILES, 'network-policy.yaml'] : FILES
+  const files = [
+    ...FILES,
+    ...(options.networkPolicy ? ['network-policy.yaml'] : []),
+    ...(lacksPodZoneLabels(options.kubernetes) ? ['read-nodes.yaml'] : []),
+  ]
   const texts = await Promise.all(files.map((file) => readFile(join(FOLDER, file), 'utf8')))
   const objects = texts
     .flatMap((text) => parseAllDocuments(text).map((document) => document.toJS() as unknown))

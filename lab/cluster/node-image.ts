@@ -2,7 +2,7 @@ import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { cpus, totalmem } from 'node:os'
 import { dirname, join } from 'node:path'
 import { stringify } from 'yaml'
-import type { NodeLabels, NodeSize } from '../../lib/base/model/lab-shape.ts'
+import { LAB_ZONE_FOLDER, type NodeLabels, type NodeSize } from '../../lib/base/model/lab-shape.ts'
 import type { MachineSpec } from '../ec2/backend.ts'
 import { cgroups } from '../machine/cgroups.ts'
 import { type MachineImage, type MachineSite, NO_INTERNET_FILE } from '../machine/machines.ts'
@@ -136,6 +136,8 @@ async function nodeFiles(
     'opt/zonefall/image.sh':
       NEEDS_INTERNET + unkind + large + smallPods + imageScript(options, spec),
     [`usr/lib/cni/${IPAM_PLUGIN}`]: await script('../network/reuse-address.sh'),
+    // The stand-in for a snitch reads it, in place of EC2's metadata.
+    [`${LAB_ZONE_FOLDER}/${spec.zone}`]: '',
     'etc/machine-id': `${spec.instanceId.slice(2).padStart(32, '0')}\n`,
     'etc/hosts': `127.0.0.1 localhost\n${spec.privateIp} ${name}\n`,
     // AWS's resolver has the VPC's base address + 2. In the lab, that is the control plane's

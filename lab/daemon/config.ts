@@ -2,6 +2,7 @@ import { z } from 'zod'
 import { type LabShape, MAX_LAB_ZONES } from '../../lib/base/model/lab-shape.ts'
 import { VPC_CNI_MODES } from '../ec2/network-interfaces/vpc-cni.ts'
 import type { Role } from '../iam/role.ts'
+import { LAB_VERSIONS } from '../../lib/base/model/kubernetes-version.ts'
 
 /**
  * File descriptors that the daemon inherits: two sockets opened in the host's network, the stream
@@ -43,6 +44,7 @@ export const labShape: z.ZodType<LabShape> = z.strictObject({
 export const daemonConfig = z.strictObject({
   name: z.string(),
   shape: labShape,
+  kubernetes: z.enum(LAB_VERSIONS),
   /** The machines' instance type in EC2. */
   instanceType: z.string(),
   timers: z.enum(['eks', 'short']),

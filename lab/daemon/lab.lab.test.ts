@@ -83,7 +83,7 @@ describe('a lab that is up', () => {
   })
 
   it('pulls the image of a pod, which is pinned by the digest for all platforms', async () => {
-    const { binaries } = await ensureArtifacts({ only: ['binaries'] })
+    const { binaries } = await ensureArtifacts()
     const folder = await mkdtemp(join(tmpdir(), 'zonefall-pinned-'))
     await makeImage(join(folder, 'layout'), 'example.com/team/pause:1', join(binaries, 'pause'))
     using registry = await serveIndex(join(folder, 'layout'), 'example.com/team/pause:1')

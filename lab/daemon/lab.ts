@@ -6,7 +6,7 @@ import { chmod, mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { nodeCountOf, type NodeLabels } from '../../lib/base/model/lab-shape.ts'
 import { seedContainerdRoot } from '../artifacts/seed-containerd.ts'
-import { GO_MODULES } from '../artifacts/versions.ts'
+import { releaseOf } from '../artifacts/kubernetes-packages.ts'
 import { applyAddons, addonsReady } from '../cluster/addons.ts'
 import { ControlPlane, LAB_CREDENTIALS, RESTRICTED_CREDENTIALS } from '../cluster/control-plane.ts'
 import { EBS_DRIVER_CREDENTIALS, EBS_DRIVER_POLICY } from '../cluster/ebs-driver-rights.ts'
@@ -230,7 +230,7 @@ export class Lab {
     for (const { service } of [scaling, scheduler, fis]) ec2.addService(service)
     ec2.addService(createIam({ accountId: ACCOUNT_ID, roles }))
     ec2.addService(createKms(ACCOUNT_ID))
-    const { version } = GO_MODULES['k8s.io/kubernetes']
+    const version = releaseOf(this.config.kubernetes)
     ec2.addService(
       createEks({
         region: REGION,
@@ -267,6 +267,7 @@ export class Lab {
     await steps('nodes', 'the nodes on them Ready', () =>
       applyAddons(plane.api, {
         ...wanted,
+        kubernetes: this.config.kubernetes,
         ec2Endpoint,
         networkPolicy: networkPolicy !== undefined,
       }),
@@ -310,6 +311,7 @@ export class Lab {
       zoneCount: this.config.shape.zones.length,
       shape: this.config.shape,
       instanceType: this.config.instanceType,
+      kubernetes: this.config.kubernetes,
       timers: this.config.timers,
       vpcCni: this.config.vpcCni,
       unkind: this.config.unkind,

@@ -17,6 +17,7 @@ const FROM_SETTINGS: Readonly<Record<string, (settings: Settings) => unknown>> =
   target: ({ target }) => target,
   kubeconfig: ({ kubeconfig }) => kubeconfig,
   namespace: ({ namespace }) => namespace,
+  kubernetes: ({ kubernetes }) => kubernetes,
   budgetUsd: ({ budgets }) => budgets?.usd,
   timeLimit: ({ budgets }) =>
     budgets?.timeLimit === undefined ? undefined : duration(budgets.timeLimit),
@@ -53,6 +54,7 @@ export async function applySettings(command: Command): Promise<void> {
   for (const [name, pick] of Object.entries(FROM_SETTINGS)) {
     if (!options.includes(name) || given(name)) continue
     if (OF_A_CLUSTER.includes(name) && !isFor(settings, command.getOptionValue('target'))) continue
+    if (name === 'kubernetes' && command.getOptionValue('target') !== 'lab') continue
     if (name === 'manifests' && given('existing')) continue
     const value = pick(settings)
     if (value !== undefined) command.setOptionValueWithSource(name, value, 'config')

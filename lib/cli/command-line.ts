@@ -26,6 +26,7 @@ const OF_THE_CHOICE = new Set([
   '--zone',
   '--keep-going',
   '--quick',
+  '--partition',
   '--sick-zone',
   '--second-failure',
   '--hold',

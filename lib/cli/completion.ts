@@ -1,9 +1,11 @@
 import { Argument, Command } from 'commander'
 import { TARGETS, TIMERS, TIERS } from '../base/model/choices.ts'
+import { LAB_VERSIONS } from '../base/model/kubernetes-version.ts'
 
 /** The values of options, as words of the shell. Other options complete to paths. */
 const VALUES: Readonly<Record<string, string>> = {
   '--target': TARGETS.join(' '),
+  '--kubernetes': LAB_VERSIONS.join(' '),
   '--tier': TIERS.join(' '),
   '--timers': TIMERS.join(' '),
   '--context': '$(kubectl config get-contexts -o name 2>/dev/null)',

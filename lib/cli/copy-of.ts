@@ -20,9 +20,11 @@ import { tellOnce } from '../runner/project/notices.ts'
 import type { Databases } from './chart-values.ts'
 import { gatherManifests } from './gather-manifests.ts'
 import { saveCopy, temporaryCopy } from './save-copy.ts'
+import { otherVersionNote } from '../base/model/kubernetes-version.ts'
 
 interface CopyFlags {
   readonly copyOf?: string
+  readonly kubernetes?: string
   readonly save?: string
   readonly target?: string
   readonly context?: string
@@ -66,6 +68,8 @@ export async function applyCopies(command: Command, settings: Settings): Promise
     paths[setup] = [manifests]
     if (setup !== UNNAMED) databases[setup] = { ...own, manifests }
   }
+  const note = otherVersionNote(await client.version(), flags.kubernetes ?? settings.kubernetes)
+  if (note !== undefined) tellOnce(cleanLine(note))
   command.setOptionValueWithSource('target', 'lab', 'cli')
   for (const used of ['context', 'kubeconfig']) command.setOptionValue(used, undefined)
   if (flags.copyOf !== undefined) {

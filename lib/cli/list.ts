@@ -6,17 +6,13 @@ import { matchesOf } from '../runner/project/filters.ts'
 import { tellOnce } from '../runner/project/notices.ts'
 import { firstTurns, turnOf } from '../runner/project/zone-turns.ts'
 import { withClaim } from '../base/model/aliases.ts'
-import {
-  type ScenarioInfo,
-  type ScenarioNeeds,
-  isSecondFailureTrial,
-  isSickZoneTrial,
-} from '../base/model/scenario.ts'
+import { type ScenarioInfo, type ScenarioNeeds } from '../base/model/scenario.ts'
 import type { TargetOptions } from '../runner/project/choose-target.ts'
 import type { Judged } from '../runner/plan/runs-where.ts'
 import { suitesOf } from '../runner/plan/suites.ts'
 import { prefer } from '../base/std/prefer.ts'
 import { PreflightError } from '../base/model/errors.ts'
+import { lacksFlag } from '../runner/plan/read-filters.ts'
 
 interface ListFlags
   extends Partial<TargetOptions>, Pick<FilterFlags, 'tier' | 'tags' | 'samples' | 'title'> {
@@ -49,11 +45,7 @@ export async function listScenarios(
   console.log(
     flags.json
       ? JSON.stringify(judged.map(withClaim), null, 2)
-      : table(
-          firstTurns(judged, 1).filter(
-            (info) => !isSickZoneTrial(info) && !isSecondFailureTrial(info),
-          ),
-        ),
+      : table(firstTurns(judged, 1).filter((info) => !lacksFlag(info, {}))),
   )
 }
 
@@ -68,7 +60,7 @@ function listed(
   if (filters.length === 0 && (flags.tier ?? flags.tags ?? flags.title) === undefined) {
     return flags.samples ? prefer(all, ({ isSample }) => isSample === true) : ownFirst(all)
   }
-  const everyTrial = { sickZone: true, secondFailure: true } as const
+  const everyTrial = { partition: true, sickZone: true, secondFailure: true } as const
   const { selected, notes, existing } = chooseAsked(all, {
     tier: 'full',
     ...flags,

@@ -31,12 +31,13 @@ export async function showPlan(filters: string[], flags: Omit<PlanFlags, 'out'>)
   if (flags.budgetUsd !== undefined) refuseAboveBudget(plan, flags.budgetUsd)
 }
 
-interface QuickFlag {
+interface TrialFlags {
   readonly quick?: boolean | undefined
+  readonly partition?: boolean | undefined
 }
 
 /** A plan for a person to read. */
-export function planText(plan: Plan, flags: ChartFlags & QuickFlag = {}): string {
+export function planText(plan: Plan, flags: ChartFlags & TrialFlags = {}): string {
   return [
     ...whereText(plan),
     ...plan.notes,
@@ -89,7 +90,7 @@ const LONG_OUTAGE_MS = 405_000
 
 function zoneTestText(
   { scenarios, existing, outageLimitMs = Infinity }: Plan,
-  { quick }: QuickFlag,
+  { quick, partition }: TrialFlags,
 ): string[] {
   const trials = scenarios.filter(
     ({ options, skippedBecause }) => options.eachZone && skippedBecause === null,
@@ -99,7 +100,11 @@ function zoneTestText(
     `The test of each zone deploys ${existing.length > 0 ? 'no database' : 'the database once'}, and keeps clients reading and writing.`,
     '  It takes the zones down in turn, the most dangerous one first, or only that of --zone.',
     ...(trials.some(({ options }) => options.faults?.includes('zone-partition'))
-      ? ["  It also cuts off the network of the primary's zone."]
+      ? [
+          partition || trials.some(({ options }) => options.extraPartition)
+            ? "  It also cuts off the network of one zone: the primary's, if there is one."
+            : "  It also cuts off the network of the primary's zone. Without one primary, that needs --partition or a risk of lost writes.",
+        ]
       : []),
     ...(trials.some((info) => isSickZoneTrial(info))
       ? ['  It also makes a zone sick for 90 s at a time: packet loss, a link cut, hung volumes.']

@@ -40,7 +40,10 @@ export async function startNewEksCluster(
   {
     policies: given,
     ...options
-  }: Pick<LabTargetOptions, 'name' | 'images' | 'unkind' | 'shape' | 'networkPolicy'> & {
+  }: Pick<
+    LabTargetOptions,
+    'name' | 'kubernetes' | 'images' | 'unkind' | 'shape' | 'networkPolicy'
+  > & {
     /** Default: those that `init` writes. */
     readonly policies?: Policies
   },

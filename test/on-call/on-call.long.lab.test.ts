@@ -24,7 +24,10 @@ beforeAll(async () => {
   dir = stack.use(await mkdtempDisposable(join(tmpdir(), 'zonefall-on-call-'))).path
   const options = { name: NAME, namespace: 'default', keep: false, timers: 'short' } as const
   const { signal } = new AbortController()
-  const lab = await labTarget({ ...options, images: ['etcd'] }).start({ onStep() {}, signal })
+  const lab = await labTarget({ ...options, images: ['etcd', 'valkey'] }).start({
+    onStep() {},
+    signal,
+  })
   stack.defer(() => lab.stop())
   const { kubeconfig, aws } = lab.description
   context = lab.description.context
@@ -59,10 +62,10 @@ afterAll(() => stack.disposeAsync())
 async function start(names: readonly string[], hasEc2: boolean) {
   const out = await mkdtemp(join(dir, 'run-'))
   const target = hasEc2 ? ['--target=lab'] : ['--target=kubeconfig', `--context=${context}`]
-  const args = ['run', ...names.map((name) => `etcd/ended/${name}`), ...target, '--out', out]
+  const args = ['run', ...names.map((name) => `/ended/${name}`), ...target, '--out', out]
   const shell = $({ cwd: import.meta.dirname, env, verbose: true, nothrow: true })
   const running = shell`exec ${process.execPath} ${ownModule('lib/cli/main.ts')} ${args}`
-  const ended = running.then(async () => (await readRun(join(out, 'latest'))).summary)
+  const ended = running.exitCode.then(async () => (await readRun(join(out, 'latest'))).summary)
   const file = join(out, 'latest/timeline.ndjson')
   return { running, ended, timeline: () => (existsSync(file) ? readFileSync(file, 'utf8') : '') }
 }
@@ -95,20 +98,24 @@ test('no fault that somebody has ended gives a verdict', { timeout: 40 * 60_000 
       'other-acl': 'was given the network ACL',
       'acl-rule': 'a rule that allows traffic',
       capacity: 'has capacity again',
-      stall: 'The experiment was stopp',
-      'zone-stall': 'The experiment was stopp',
       link: 'was deleted',
       delay: 'was deleted',
-      pause: 'was continued',
       detach: 'was attached again',
       'out-of-service': 'was removed',
-      'by-itself': 'pass',
       trial: 'was started',
       cordon: 'was uncordoned',
     },
     true,
   )
   expect(timeline).toContain('while its zone was closed')
+})
+
+test('nor does a stall or a pause', async () => {
+  const stall = 'The experiment was stopp'
+  await expectResults(
+    { stall, 'zone-stall': stall, pause: 'was continued', 'by-itself': 'pass' },
+    true,
+  )
 })
 
 test('nor does one without EC2, and a dead metrics API leaves nothing to clean up', async () => {

@@ -1,4 +1,4 @@
-import { rename, symlink } from 'node:fs/promises'
+import { rename } from 'node:fs/promises'
 import { join } from 'node:path'
 
 import { GO_BUILD_SOURCE, GoModule } from '../go-build.ts'
@@ -12,30 +12,31 @@ const ATTACHER = 'github.com/kubernetes-csi/external-attacher/v4'
 const PROVISIONER = 'github.com/kubernetes-csi/external-provisioner/v6'
 const DRIVER = 'github.com/kubernetes-sigs/aws-ebs-csi-driver'
 
-const MODULE = 'lab/artifacts/go'
+export const MODULE = 'lab/artifacts/go'
 
 /** Large clients of AWS's SDK, of which little is called. */
 const AWS_CLIENTS = ['ec2', 'sagemaker', 'autoscaling', 'kms', 'elasticloadbalancingv2']
 /** The modules that import them. */
 const AWS_CALLERS = [DRIVER, 'k8s.io/cloud-provider-aws']
 
-/** The components in the executable `kubernetes`. */
-const COMPONENTS = [
-  'cloud-controller-manager',
-  'kube-apiserver',
-  'kube-controller-manager',
-  'kube-scheduler',
-  'kube-proxy',
-  'kubelet',
+const PACKAGES = [
+  './cloud-controller-manager',
+  `${DRIVER}/cmd`,
+  './coredns',
+  './csi-registrar',
+  './pause',
 ]
-const PACKAGES = ['./kubernetes', `${DRIVER}/cmd`, './coredns', './csi-registrar', './pause']
 /** They read their version from `main.version`, so each needs its own flags. */
 const SIDECARS = {
   [`${ATTACHER}/cmd/csi-attacher`]: GO_MODULES[ATTACHER].version,
   [`${PROVISIONER}/cmd/csi-provisioner`]: GO_MODULES[PROVISIONER].version,
 }
+export const VERSION_STAMPS = stampsOf([
+  'k8s.io/component-base/version',
+  'k8s.io/client-go/pkg/version',
+])
 const STAMPS = [
-  ...stampsOf(['k8s.io/component-base/version', 'k8s.io/client-go/pkg/version']),
+  ...VERSION_STAMPS,
   ...['driver', 'cloud'].map(
     (name) => `-X ${DRIVER}/pkg/${name}.driverVersion=${GO_MODULES[DRIVER].version}`,
   ),
@@ -56,12 +57,12 @@ function stampsOf(packages: readonly string[]): string[] {
 }
 
 /**
- * Everything written in Go, from one wrapper module: what the components share is compiled once.
+ * The add-ons, for every version of Kubernetes. In one wrapper module, what they share is compiled once.
  * The result is a folder of static executables.
  */
 export const binaries: Recipe = {
   name: 'binaries',
-  purpose: 'Kubernetes, CoreDNS, CSI driver and sidecars, cloud controller',
+  purpose: 'CoreDNS, CSI driver and sidecars, cloud controller',
   dependsOn: [],
   sources: [
     MODULE,
@@ -76,8 +77,7 @@ export const binaries: Recipe = {
     context.step("fetching AWS's SDK")
     await trimAwsClients(module)
     const packages = [...PACKAGES, ...Object.keys(SIDECARS)]
-    await module.build('compiling Kubernetes', packages, optionsOf(context))
-    for (const name of COMPONENTS) await symlink('kubernetes', join(context.outDir, name))
+    await module.build('compiling the add-ons', packages, optionsOf(context))
     // Go names an executable after its folder, which is `cmd`.
     await rename(join(context.outDir, 'cmd'), join(context.outDir, 'aws-ebs-csi-driver'))
   },

@@ -7,3 +7,21 @@ export function minorVersion(version: string): number {
 export function lacksPodZoneLabels(version: string): boolean {
   return minorVersion(version) < 35
 }
+
+/** The versions that the lab can run, the oldest first. */
+export const LAB_VERSIONS = ['1.31', '1.32', '1.33', '1.34', '1.36'] as const
+export type LabVersion = (typeof LAB_VERSIONS)[number]
+export const DEFAULT_VERSION = '1.36' satisfies LabVersion
+
+/** Says so if a copy would run on another version than its original. */
+export function otherVersionNote(
+  original: string,
+  ofLab: string = DEFAULT_VERSION,
+): string | undefined {
+  const minor = minorVersion(original)
+  if (minor === minorVersion(ofLab)) return undefined
+  const nearest = LAB_VERSIONS.find((one) => minorVersion(one) >= minor) ?? DEFAULT_VERSION
+  const advice =
+    nearest === ofLab ? '--kubernetes offers no nearer version' : `Add --kubernetes ${nearest}`
+  return `The original runs on Kubernetes ${original}, and its copy on ${ofLab}. ${advice}.`
+}

@@ -61,3 +61,6 @@ export function mostNodesIn(memoryBytes: number): number {
   const leftMiB = memoryBytes / 2 ** 20 - CONTROL_PLANE_MIB
   return Math.max(3, Math.floor(leftMiB / (NODE_MIB + SERVER_MIB)))
 }
+
+/** On a node of the lab, its only file is named after the node's zone. */
+export const LAB_ZONE_FOLDER = '/etc/zonefall-zone'

@@ -14,7 +14,6 @@ export const NO_REPLICATION_FIX = `${REPLICATION_FIX} ${BY_HAND_FIX}`
 export const NO_REPLICATION = {
   id: 'no-replication',
   severity: 'high',
-  isRunOnly: true,
   summary: 'Nothing makes the servers replicate, so each has the only copy of its data.',
 } as const
 

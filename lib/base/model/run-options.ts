@@ -5,6 +5,7 @@ import { copyFactsSchema } from './copy.ts'
 import { type AccessBySystem, databaseAccessSchema } from './database-access.ts'
 import { type ExistingBySetup, existingDatabaseSchema } from './existing-database.ts'
 import { scenarioInfoSchema } from './scenario.ts'
+import { LAB_VERSIONS } from './kubernetes-version.ts'
 
 /** What treats several runs as one: `run --resume`, `report --merge` and `report --history`. */
 type Comparison = 'resume' | 'merge' | 'history'
@@ -139,6 +140,13 @@ export const runOptionsSchema = z.object({
   timeLimitMs: option(z.number().exactOptional(), { flag: '--time-limit', sameIn: [] }),
   /** The most files of scenarios that run in parallel. If absent, the target's free room decides. */
   parallel: option(z.int().min(1).exactOptional(), { flag: '--parallel', sameIn: [] }),
+  /** The version that was asked of the lab. */
+  kubernetes: option(z.enum(LAB_VERSIONS).exactOptional(), {
+    flag: '--kubernetes',
+    sameIn: EVERYWHERE,
+  }),
+  /** The zone test cuts a zone off even if the database has no primary. */
+  partition: option(switchOn(), { flag: '--partition', sameIn: ['resume'] }),
 
   // The planning of a run finds the rest.
   tier: z.enum(TIERS),

@@ -16,6 +16,7 @@ import {
 } from '../options.ts'
 import { lazily } from './lazily.ts'
 import { filterOptions, targetOptions } from './shared-options.ts'
+import { DEFAULT_VERSION, LAB_VERSIONS } from '../../base/model/kubernetes-version.ts'
 
 const GROUPS = {
   database: 'Your database:',
@@ -125,6 +126,7 @@ function databaseOptions(command: Command): Command {
     .option('--zone <name>', 'take away only this zone, not each in turn')
     .option('--keep-going', 'try the other zones after one has failed')
     .option('--quick', "leave out the long outage, which lasts past Kubernetes' evictions")
+    .option('--partition', 'cut a zone off even if the database has no primary')
     .option(
       '--sick-zone',
       'also try gray failures: packet loss, a cut between two zones, and hung volumes',
@@ -156,6 +158,11 @@ function placeOptions(command: Command): Command {
   return targetOptions(command.optionsGroup(GROUPS.target))
     .option('--namespace <name>', 'namespace to deploy into', namespaceName)
     .optionsGroup(GROUPS.lab)
+    .option(
+      '--kubernetes <version>',
+      `version of the lab: ${LAB_VERSIONS.join(', ')} (default: ${DEFAULT_VERSION})`,
+      oneOf(LAB_VERSIONS),
+    )
     .addOption(
       new Option(
         '--timers <which>',

@@ -1,7 +1,8 @@
 import { Command, Option } from 'commander'
 import { SEVERITIES } from '../../base/model/choices.ts'
-import { namespaceName } from '../options.ts'
+import { namespaceName, oneOf } from '../options.ts'
 import { lazily } from './lazily.ts'
+import { DEFAULT_VERSION, LAB_VERSIONS } from '../../base/model/kubernetes-version.ts'
 
 /** `zonefall survey`. */
 export function surveyCommand(): Command {
@@ -25,6 +26,14 @@ export function surveyCommand(): Command {
       new Option('--exclude <pattern...>', 'files and folders that are not read').conflicts(
         'context',
       ),
+    )
+    .addOption(
+      new Option(
+        '--kubernetes <version>',
+        `version that the files are for (default: ${DEFAULT_VERSION})`,
+      )
+        .argParser(oneOf(LAB_VERSIONS))
+        .conflicts('context'),
     )
     .option('--context <name>', 'context in the kubeconfig')
     .option('--kubeconfig <path>', 'default: KUBECONFIG, then ~/.kube/config')

@@ -15,6 +15,9 @@ import { inventoryOf } from '../../discovery/recognition/inventory.ts'
 import { recognize, refuseUnfit, workloadOf } from '../../discovery/recognition/recognize.ts'
 import type { DiscoveredDatabase } from '../../discovery/topology/discover.ts'
 import type { Part } from '../../discovery/topology/parts.ts'
+import { NO_REPLICATION } from '../../base/model/no-replication.ts'
+import type { Risk } from '../../base/model/risk.ts'
+import { riskOf } from '../../discovery/rules/findings.ts'
 
 /** The kinds that a pod refers to by name. */
 const MOUNTED = /^(Secret|ConfigMap|PersistentVolumeClaim|ServiceAccount)$/
@@ -47,12 +50,11 @@ export function runCommand(
 
 /** Why `plan` and `run` refuse the manifests of that command, on any target. They ask the same code. */
 export function obstacleToRun(
-  { args, command, paths = [], objects: whole }: Source,
+  source: Source,
   database: DiscoveredDatabase,
   all: readonly DiscoveredDatabase[],
 ): string | undefined {
-  const needed = args || command !== undefined ? [] : neededPaths(paths, database, all)
-  const objects = needed.length > 0 ? needed.flatMap((path) => path.objects) : whole
+  const objects = objectsToRun(source, database, all)
   try {
     refuseRemovedApis(objects)
     const inventory = inventoryOf(objects)
@@ -68,6 +70,34 @@ export function obstacleToRun(
     if (!(error instanceof PreflightError)) throw error
     return [error.message, error.hint ?? []].flat().join(' ')
   }
+}
+
+/** The risk with which `plan` and `run` answer for that command at once, if its servers don't replicate. */
+export function evidentRisk(
+  source: Source,
+  database: DiscoveredDatabase,
+  all: readonly DiscoveredDatabase[],
+): Risk | undefined {
+  const { system, members, namespace, name } = database
+  if (!system?.definition || !system.stockImage || members.length < 2) return undefined
+  const inventory = inventoryOf(objectsToRun(source, database, all))
+  const servers = inventory.servers.filter(
+    ({ memberOf, one }) =>
+      memberOf?.name === name && (one.object.metadata.namespace || namespace) === namespace,
+  )
+  const { cause } = evidentFailure({ ...inventory, servers }, system.definition) ?? {}
+  return cause?.id === NO_REPLICATION.id
+    ? riskOf(NO_REPLICATION, { ...cause, effect: 'outage' })
+    : undefined
+}
+
+function objectsToRun(
+  { args, command, paths = [], objects }: Source,
+  database: DiscoveredDatabase,
+  all: readonly DiscoveredDatabase[],
+): readonly ManifestObject[] {
+  const needed = args || command !== undefined ? [] : neededPaths(paths, database, all)
+  return needed.length > 0 ? needed.flatMap((path) => path.objects) : objects
 }
 
 /** Those with the database's objects. The others that the user named count too, unless they hold a rival. */

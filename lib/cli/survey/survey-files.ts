@@ -22,7 +22,7 @@ import { viewOfObjects } from '../../discovery/topology/view-of-objects.ts'
 import { surveyCommandWith } from '../chart-advice.ts'
 import { databaseIn, mayBeDatabase } from './known-charts.ts'
 import { proofsOf, withDriver } from './proofs.ts'
-import { obstacleToRun, runCommand } from './run-command.ts'
+import { evidentRisk, obstacleToRun, runCommand } from './run-command.ts'
 import type { SurveyedDatabase, UnsetVariable } from './survey-result.ts'
 
 export interface SurveyParts {
@@ -40,9 +40,10 @@ const COUNT = /^spec\.(replicas|instances)$/
 export function surveyContents(
   { sources, releases, leftOut }: Contents,
   namespace?: string,
+  kubernetes?: string,
 ): SurveyParts {
   const all = [
-    ...sources.map((source) => surveySource(source, namespace)),
+    ...sources.map((source) => surveySource(source, namespace, kubernetes)),
     ...releases.map((release) => surveyRelease(release, namespace)),
   ]
   const databases = all.flatMap((one) => one.databases ?? [])
@@ -68,17 +69,29 @@ function distinct<T>(items: readonly T[]): T[] {
   return [...new Map(items.map((item) => [JSON.stringify(item), item])).values()]
 }
 
-function surveySource(source: Source, namespace: string | undefined): Partial<SurveyParts> {
+function surveySource(
+  source: Source,
+  namespace: string | undefined,
+  kubernetes?: string,
+): Partial<SurveyParts> {
   const leftOut: LeftOut[] = []
   const { view, origins } = viewOfValid(source, namespace, leftOut)
-  const subjects = discover(view)
+  const subjects = discover({ ...view, kubernetes })
   const testable = withDriver(subjects)
   const byName = Map.groupBy(source.objects, ({ object }) => object.metadata.name)
   const lack =
     source.doubt ?? (leftOut[0] && `An object beside it was left out. ${leftOut[0].reason}`)
   const variables: UnsetVariable[] = []
+  const version = kubernetes === undefined ? '' : ` --kubernetes ${kubernetes}`
   const obstacles = new Map<string, string | undefined>()
-  const databases = assessSubjects(subjects, (notice) => tellOnce(cleanLine(notice)))
+  const databases = assessSubjects(
+    subjects,
+    (notice) => tellOnce(cleanLine(notice)),
+    (subject) =>
+      view.isPlanned && !lack && !source.isGuess
+        ? evidentRisk(source, subject, subjects)
+        : undefined,
+  )
     .filter((one) => one.namespace === (namespace ?? one.namespace))
     .map((assessed): SurveyedDatabase => {
       const objects = objectsOf(assessed, byName)
@@ -124,9 +137,9 @@ function surveySource(source: Source, namespace: string | undefined): Partial<Su
           ),
         ),
         ...(subject?.members[0] && { hasDriver }),
-        ...(run !== undefined && { run }),
+        ...(run !== undefined && { run: run + version }),
         ...(obstacle !== undefined && { obstacle }),
-        ...(isInChart && { recheck: surveyCommandWith(args) }),
+        ...(isInChart && { recheck: surveyCommandWith(args) + version }),
       }
     })
   return { views: [view], databases, proofs: proofsOf(subjects, view, {}), leftOut, variables }

@@ -15,6 +15,7 @@ import { surveyText } from './text.ts'
 import type { Survey } from './survey-result.ts'
 
 interface SurveyFlags extends FileFlags, ClusterFlags, GateFlags {
+  readonly kubernetes?: string
   readonly junit?: string
   readonly sarif?: string
   readonly sarifLocation?: string
@@ -76,7 +77,7 @@ export async function makeSurvey(flags: SurveyFlags): Promise<Survey> {
 }
 
 async function surveyFiles(flags: SurveyFlags): Promise<SurveyParts> {
-  const survey = surveyContents(await readFiles(flags), flags.namespace)
+  const survey = surveyContents(await readFiles(flags), flags.namespace, flags.kubernetes)
   const [invalid] = namedAndInvalid(survey.leftOut, flags.file ?? [])
   if (invalid && survey.databases.length === 0) throw refusalOf(invalid)
   const encrypted = survey.leftOut.find(({ kind }) => kind === 'encrypted')

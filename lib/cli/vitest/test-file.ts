@@ -1,12 +1,9 @@
 import { basename } from 'node:path'
-import {
-  isSecondFailureTrial,
-  isSickZoneTrial,
-  type ScenarioInfo,
-} from '../../base/model/scenario.ts'
+import { type ScenarioInfo } from '../../base/model/scenario.ts'
 import { ownModule } from '../../base/std/installation.ts'
 import { firstTurns, LAB_ZONES } from '../../runner/project/zone-turns.ts'
 import { callZonefall } from './processes.ts'
+import { lacksFlag } from '../../runner/plan/read-filters.ts'
 
 /** They replace vitest's flags and settings. A scenario has a time limit of its own, and no second try. */
 const TEST_OPTIONS = { timeout: 0, retry: 0, repeats: 0, concurrent: false }
@@ -31,9 +28,7 @@ async function scenariosOf(root: string, path: string): Promise<ScenarioInfo[]> 
   const { code, stdout, stderr } = await callZonefall('list', [path], { cwd: root })
   if (code !== 0) throw Object.assign(new Error(stderr.trim()), { stack: '' })
   const listed: ScenarioInfo[] = JSON.parse(stdout)
-  return firstTurns(listed, LAB_ZONES.length).filter(
-    (info) => !isSickZoneTrial(info) && !isSecondFailureTrial(info),
-  )
+  return firstTurns(listed, LAB_ZONES.length).filter((info) => !lacksFlag(info, {}))
 }
 
 function codeOf(root: string, path: string, scenarios: readonly ScenarioInfo[]): string {

@@ -25,6 +25,7 @@ export interface LabTargetOptions {
   readonly timers?: 'eks' | 'short'
   /** Whether the lab also imitates what is slow on EKS, such as late faults and image pulls. */
   readonly unkind?: boolean
+  readonly kubernetes?: string
   /** Path of the IAM policy for the lab's key; by default the key may do everything. */
   readonly iamPolicy?: string
   /** The same for the roles `zonefall-heal` and `zonefall-fis`, by name. */
@@ -115,6 +116,7 @@ async function startLab(
     ...(options.zones === undefined ? [] : ['--zones', String(options.zones)]),
     ...(options.shape ? ['--shape', JSON.stringify(options.shape)] : []),
     ...(options.timers === undefined ? [] : ['--timers', options.timers]),
+    ...(options.kubernetes === undefined ? [] : ['--kubernetes', options.kubernetes]),
     ...(options.unkind ? ['--unkind'] : []),
     ...(options.iamPolicy === undefined ? [] : ['--iam-policy', options.iamPolicy]),
     ...Object.entries(options.rolePolicies ?? {}).flatMap((one) => [

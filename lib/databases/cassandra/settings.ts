@@ -24,7 +24,11 @@ export const RACKDC: Dialect = {
 }
 
 export function seedLists(config: Configuration): Fact<string>[] {
-  return config.settings(CASSANDRA).matching(/(^|\.)seeds$/)
+  const ofBitnami = config.pods.some((pod) => pod.isBitnami && !mountsFile(pod, 'scylla.yaml'))
+  return [
+    ...config.settings(CASSANDRA).matching(/(^|\.)seeds$/),
+    ...(ofBitnami ? config.variables(/^SCYLLADB_SEEDS$/) : []),
+  ]
 }
 
 /** Only the entry point writes the variables into a file. Bitnami's leaves a mounted file alone. */

@@ -13,6 +13,8 @@ import {
 import { mapStrings } from '../../cluster/manifests/transform/map-strings.ts'
 import { identify } from '../../discovery/topology/catalog.ts'
 import { cassandraFacts } from './facts.ts'
+import { lacksPodZoneLabels } from '../../base/model/kubernetes-version.ts'
+import { LAB_ZONE_FOLDER } from '../../base/model/lab-shape.ts'
 
 const EC2 = /\bEc2(MultiRegion)?Snitch\b/g
 const ASKS_METADATA =
@@ -42,7 +44,11 @@ export function serverIn(one: ManifestObject): Server | undefined {
  * Ec2Snitch asks the metadata service for its zone. On the lab, an init container writes the same
  * names into a file, and a system property leads another snitch there, whatever the image's paths are.
  */
-export function withStandInSnitch(given: readonly ManifestObject[]): WithStandIns {
+export function withStandInSnitch(
+  given: readonly ManifestObject[],
+  _shareMiB?: number,
+  kubernetes = '',
+): WithStandIns {
   const objects = structuredClone(given)
   const users = objects
     .filter(mayMakePods)
@@ -54,7 +60,12 @@ export function withStandInSnitch(given: readonly ManifestObject[]): WithStandIn
     const server = serverIn(one)
     // If the other snitch is the one in effect, the stand-in would improve its racks.
     if (snitch === undefined || !server || text.includes(STAND_IN)) return []
-    addRackFile(server, rackScript(server.container, text, settingsText(given)), objects)
+    addRackFile(
+      server,
+      rackScript(server.container, text, settingsText(given)),
+      objects,
+      lacksPodZoneLabels(kubernetes),
+    )
     for (const { object } of parts) {
       const replaced = mapStrings(object, (value) => value.replaceAll(EC2, STAND_IN))
       Object.assign(object, replaced)
@@ -94,6 +105,7 @@ function addRackFile(
   { spec, container }: Server,
   script: string,
   objects: readonly ManifestObject[],
+  lacksLabel: boolean,
 ): void {
   const { image = '', resources, securityContext, env = [], volumeMounts = [] } = container
   const zone = { fieldRef: { fieldPath: `metadata.labels['${ZONE_LABEL}']` } }
@@ -109,6 +121,12 @@ function addRackFile(
   }
   spec.initContainers = [...(spec.initContainers ?? []), writer]
   spec.volumes = [...(spec.volumes ?? []), { name: MOUNT.name, emptyDir: {} }]
+  if (lacksLabel) {
+    const mount = { name: 'zonefall-zone', mountPath: LAB_ZONE_FOLDER, readOnly: true }
+    writer.command = ['sh', '-ec', `ZONE=$(ls ${LAB_ZONE_FOLDER})\n${script}`]
+    writer.volumeMounts = [MOUNT, mount]
+    spec.volumes.push({ name: mount.name, hostPath: { path: LAB_ZONE_FOLDER } })
+  }
   container.volumeMounts = [...volumeMounts, MOUNT]
   const name = 'JVM_EXTRA_OPTS'
   const option = `-Dcassandra-rackdc.properties=file://${FILE}`

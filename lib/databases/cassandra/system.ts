@@ -1,4 +1,3 @@
-import { ZONE_LABEL } from '../../cluster/kube/volume-affinity.ts'
 import { bestSource, derived, type Fact, isCertain, shown } from '../../base/model/fact.ts'
 import type { Configuration } from '../../discovery/server-config/configuration.ts'
 import type { Layout } from '../../discovery/topology/layout.ts'
@@ -23,6 +22,9 @@ import { ownFile } from '../../base/std/installation.ts'
 import { CASSANDRA_CLIENTS } from './clients.ts'
 import { CASSANDRA_STORAGE } from './storage.ts'
 import { CASSANDRA_ON_LAB } from './on-lab.ts'
+import { lacksZoneLabel, ZONE_FIELD } from '../../discovery/topology/zone-label.ts'
+import { doubtAboutPeers } from '../../discovery/topology/peers.ts'
+import { doubtAboutSchemaTools } from './keyspaces/schema-tools.ts'
 
 const RACKS_FIX = `Make each node's zone its rack. A node with data can't change its rack: add a new datacenter with these variables, and rebuild into it. Pods have this label from Kubernetes 1.35 on.
 - name: CASSANDRA_ENDPOINT_SNITCH
@@ -30,7 +32,11 @@ const RACKS_FIX = `Make each node's zone its rack. A node with data can't change
 - name: CASSANDRA_RACK
   valueFrom:
     fieldRef:
-      fieldPath: metadata.labels['${ZONE_LABEL}']`
+      fieldPath: ${ZONE_FIELD}`
+
+const RACKS_FIX_WITHOUT_LABEL = `Make each node's zone its rack. These pods have no label with their zone, as is usual before Kubernetes 1.35. If they can't reach EC2's metadata service, run one StatefulSet for each zone, with that zone as CASSANDRA_RACK. Otherwise use this snitch, which names the datacenter after the region. A node with data can't change its rack: add a new datacenter, and rebuild into it.
+- name: CASSANDRA_ENDPOINT_SNITCH
+  value: Ec2Snitch`
 
 /** A node whose only seed is itself starts a cluster of its own. */
 const ITSELF = /^(127\.0\.0\.1|localhost|\$\(status\.podIP\))?(:\d+)?$/
@@ -121,7 +127,8 @@ export const cassandraSystem: System = {
   ],
 }
 
-function read({ config, parts }: Layout, around: Surroundings): Reading {
+function read(ring: Layout, around: Surroundings): Reading {
+  const { config, parts } = ring
   // The default snitch ignores racks.
   const usesRacks = shown(
     config.hasLabel(/^(cassandra\.datastax\.com|scylla)\/rack$/),
@@ -146,15 +153,27 @@ function read({ config, parts }: Layout, around: Surroundings): Reading {
         isRackZone && usesRacks && derived(true, isRackZone, usesRacks).source,
       ),
       usesRacks,
-      racksFix: RACKS_FIX,
+      racksFix: parts.some((part) => lacksZoneLabel(part, around.view))
+        ? RACKS_FIX_WITHOUT_LABEL
+        : RACKS_FIX,
     },
     rackOf: (member) => labelledRack(member) ?? racks.get(member),
     doubt:
       new Set(datacenters.map(({ value }) => value)).size > 1 ||
       datacenters.some(({ value }) => OF_EACH_POD.test(value))
-        ? 'It has several datacenters, so its keyspaces and clients decide.'
-        : doubtAboutRing(config),
+        ? 'It has several datacenters, so its keyspaces and clients decide. A run can tell.'
+        : (doubtAboutRing(config) ??
+          doubtAboutSeeds(ring, around) ??
+          doubtAboutSchemaTools(ring, around)),
   }
+}
+
+/** A node remembers its peers, so one seed is enough for its return. */
+function doubtAboutSeeds(ring: Layout, around: Surroundings): string | undefined {
+  const lists = seedLists(ring.config).filter(({ value }) => !ITSELF.test(value))
+  return around.view.isPlanned && lists.length > 0
+    ? doubtAboutPeers(ring, around, { setting: 'the seeds', lists, fewest: 1 })
+    : undefined
 }
 
 /** With these values, a node owns no data until somebody runs `nodetool join`. */
@@ -171,7 +190,8 @@ function doubtAboutRing(config: Configuration): string | undefined {
       ),
     ) ?? []
   return (
-    name && `The option ${name} may keep its nodes out of the ring, so that they serve no data.`
+    name &&
+    `The option ${name} may keep its nodes out of the ring, so that they serve no data. Remove it, or let a run tell.`
   )
 }
 
@@ -190,10 +210,13 @@ function labelledRack(member: Member): string | undefined {
 
 /** The rack of all nodes of a workload, if a variable or a file gives it and no script changes it. */
 function constantRack(workload: Configuration): string | undefined {
-  const [variable] = workload.variables(/^CASSANDRA_RACK$/)
+  const [given] = workload.variables(/^CASSANDRA_RACK$/)
   const isWritten = workload.pods.some(({ scripts }) => scripts.some((text) => /rackdc/.test(text)))
   const inFile = isWritten ? undefined : workload.settings(RACKDC).only('rack')
   const isIgnored = workload.pods.some((pod) => RACKDC.ignoresVariables?.(pod))
+  // The entry point ignores an empty variable.
+  const variable =
+    given?.value === '' && !isWritten ? (inFile ?? { ...given, value: 'rack1' }) : given
   const rack = isIgnored ? inFile : (variable ?? inFile)
   return rack && isCertain(rack) && !rack.value.includes('$') ? rack.value : undefined
 }

@@ -4,7 +4,7 @@ import { mysqlFacts } from './facts.ts'
 import { bitpokeOutlines, innodbOutlines, mocoOutlines } from './outlines/pod-templates.ts'
 import { mariadbOutlines } from './outlines/mariadb.ts'
 import { perconaServerOutlines, xtradbOutlines } from './outlines/percona.ts'
-import { sendsOnReturn } from './founder.ts'
+import { doubtAboutGalera, doubtAboutGroup, ORACLE_LABEL } from './rejoining.ts'
 import { failoverFix } from './fixes.ts'
 import { EQUAL_WEIGHTS, galeraWeights, NO_WEIGHT } from './galera-weights.ts'
 import { providerOption } from './provider-options.ts'
@@ -19,8 +19,8 @@ import { MYSQL_CLIENTS } from './clients.ts'
 import { MYSQL_STORAGE } from './storage.ts'
 import { MYSQL_ON_LAB } from './on-lab.ts'
 
+const OPTION_FILE = '/etc/mysql/conf.d/my.cnf'
 const ARBITRATOR = /^garbd?$/
-const ORACLE_LABEL = /^mysql\.oracle\.com\/cluster$/
 
 const GROUP: Mode = {
   title: 'MySQL Group Replication',
@@ -38,12 +38,9 @@ const GROUP: Mode = {
       config.mentions(/group[-_]replication|(?<!collect\.perf_schema\.)replication_group_members/i),
     )
   },
-  read: ({ config }) => ({
-    failover: { delay: groupDelay(config.settings(MYSQLD)) },
-    doubt:
-      sendsOnReturn(config, (text) => /^RESET (MASTER|BINARY LOGS)/i.test(text)) === 'no'
-        ? undefined
-        : 'A script may reset the binary logs of a member that returns, which may keep it from rejoining. A run can tell.',
+  read: (group, around) => ({
+    failover: { delay: groupDelay(group.config.settings(MYSQLD)) },
+    doubt: doubtAboutGroup(group, around),
   }),
 }
 
@@ -52,6 +49,8 @@ const GALERA_PORT = 4567
 const GALERA: Mode = {
   title: 'Galera',
   decides: 'majority',
+  assumes:
+    'members that return with their disks, and that get no clients while they are cut off (run tests these with --second-failure and --partition)',
   shownBy: (config) =>
     bestSource(
       config.hasImage(/galera|xtradb-cluster/),
@@ -103,7 +102,10 @@ const GALERA: Mode = {
       },
       doubt: isLeftOff
         ? 'MariaDB replicates with Galera only if wsrep_on is set, and that setting was not seen.'
-        : (settings.doubtAbout('wsrep_on') ?? aboutWeights ?? doubtAboutGaleraDelay(settings)),
+        : (settings.doubtAbout('wsrep_on') ??
+          aboutWeights ??
+          doubtAboutGaleraDelay(settings) ??
+          doubtAboutGalera(database, around)),
     }
   },
 }
@@ -113,7 +115,9 @@ const FIXED_PRIMARY: Mode = {
   decides: 'fixed',
   shownBy: (config) =>
     bestSource(
-      config.variables(/REPLICATION_MODE$/, /^(master|slave)/i),
+      config.variables(/REPLICATION_MODE$/, /^(master|slave|primary|secondary|source|replica$)/i),
+      config.variables(/(MASTER|PRIMARY|SOURCE)_(HOST|SERVICE(_NAME)?)$/, /^\w/).length > 0 &&
+        'guess',
       config.mentions(/\b(SOURCE|MASTER)_HOST\s*=\s*\\?['"][\w-]+-(0|master|primary|source)\b/i),
     ),
   read: ({ config }) => ({
@@ -171,6 +175,7 @@ export const mysqlSystem: System = {
     {
       repository: 'mariadb-operator/mariadb-operator',
       outlines: mariadbOutlines,
+      settings: { field: 'spec.myCnf', path: OPTION_FILE },
       kinds: { 'MariaDB.k8s.mariadb.com': 'mariadb' },
       workload: {
         name: /^mariadb-operator$/,
@@ -183,6 +188,7 @@ export const mysqlSystem: System = {
     {
       repository: 'mysql/mysql-operator',
       outlines: innodbOutlines,
+      settings: { field: 'spec.mycnf', path: OPTION_FILE },
       kinds: { 'InnoDBCluster.mysql.oracle.com': 'mysql' },
       workload: {
         name: /^mysql-operator$/,
@@ -192,11 +198,13 @@ export const mysqlSystem: System = {
     {
       repository: 'percona/percona-xtradb-cluster-operator',
       outlines: xtradbOutlines,
+      settings: { field: 'spec.pxc.configuration', path: OPTION_FILE },
       kinds: { 'PerconaXtraDBCluster.pxc.percona.com': 'percona-xtradb-cluster' },
     },
     {
       repository: 'percona/percona-server-mysql-operator',
       outlines: perconaServerOutlines,
+      settings: { field: 'spec.mysql.configuration', path: OPTION_FILE },
       kinds: { 'PerconaServerMySQL.ps.percona.com': 'mysql' },
     },
   ],

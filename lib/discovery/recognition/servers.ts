@@ -1,10 +1,7 @@
 import type { V1Container, V1Service } from '@kubernetes/client-node'
-import { PROXY_IMAGE } from '../../cluster/manifests/workload/database-sets.ts'
 import { textsIn } from '../../cluster/manifests/without-nulls.ts'
-import { maySelect } from '../../cluster/manifests/workload/selectors.ts'
 import type { DatabaseFacts } from '../../base/model/database-facts.ts'
 import type { Configuration } from '../server-config/configuration.ts'
-import { imageOf } from '../server-config/pod-config.ts'
 import { parseScript } from '../server-config/shell.ts'
 import { prefer } from '../../base/std/prefer.ts'
 import { allSystems } from '../topology/catalog.ts'
@@ -12,6 +9,7 @@ import type { Part } from '../topology/parts.ts'
 import { labelsOf } from '../topology/settings.ts'
 import { allDatabases } from './known-databases.ts'
 import { type Product, productOf } from './products.ts'
+import { guessAmong, hasImage, listeners } from '../topology/which-system.ts'
 
 /** A container of a workload that may keep data, and what it looks like. */
 export interface ServerContainer {
@@ -25,7 +23,6 @@ export interface ServerContainer {
   readonly isWitness: boolean
 }
 
-const TOOL_IMAGE = /exporter|proxy|operator|admin|express|commander|insight|reaper|backup/
 /** `discover` knows no roles of a user's own database, so a name counts too. */
 const WITNESS = /(^|-)(arb(iter)?|garbd?|sentinels?|witness)$/
 
@@ -35,22 +32,12 @@ export function containersOf(
   config: Configuration,
   services: readonly V1Service[] = [],
 ): ServerContainer[] {
-  const { containers = [] } = part.template.spec ?? {}
-  const all = containers.flatMap(declaredPorts)
-  const served = services
-    .filter(({ spec }) => maySelect(spec?.selector ?? {}, labelsOf(part)))
-    .flatMap(({ spec }) => spec?.ports ?? [])
-    .map(({ port, targetPort = port }) => targetPort)
-    .filter((port) => typeof port === 'number')
-  return containers.flatMap((container): ServerContainer[] => {
+  return listeners(part, services).map(({ container, ports }) => {
     const { image = '' } = container
-    if (PROXY_IMAGE.test(image) || TOOL_IMAGE.test(imageOf({ image }))) return []
-    const declared = declaredPorts(container)
-    const ports = declared.length > 0 ? declared : served.filter((port) => !all.includes(port))
     const product = productIn(image, config)
     const database = databaseFor(image, ports, product)
     const isWitness = namesOf(part, container).some((name) => WITNESS.test(name))
-    return [{ part, container, ports, product, database, isWitness }]
+    return { part, container, ports, product, database, isWitness }
   })
 }
 
@@ -91,10 +78,6 @@ function startsServer(words: readonly string[], product: Product | undefined): b
   )
 }
 
-function declaredPorts({ ports = [] }: V1Container): number[] {
-  return ports.flatMap(({ containerPort }) => containerPort ?? [])
-}
-
 function namesOf(part: Part, own: V1Container): string[] {
   const roles = Object.entries(labelsOf(part)).filter(([key]) => /(component|role)$/.test(key))
   const modes = (own.env ?? []).filter(({ name }) => name.endsWith('_MODE'))
@@ -107,14 +90,12 @@ function databaseFor(
   product: Product | undefined,
 ): DatabaseFacts | undefined {
   const all = allDatabases()
-  const short = imageOf({ image })
-  const hasImage = ({ image: pattern, name }: DatabaseFacts): boolean =>
-    pattern ? pattern.test(short) || pattern.test(image) : short.includes(name)
   if (product) {
     // The loose pattern of one of zonefall's own databases must not claim `redis-cluster`.
     const defined = all.filter((one) => allSystems().every(({ definition }) => definition !== one))
-    return defined.find(hasImage) ?? all.find(({ name }) => name === product.engine)
+    return (
+      defined.find((one) => hasImage(one, image)) ?? all.find(({ name }) => name === product.engine)
+    )
   }
-  const byPort = all.filter(({ port }) => ports.includes(port))
-  return prefer(byPort, hasImage)[0] ?? all.find(hasImage)
+  return guessAmong(all, image, ports)
 }

@@ -76,7 +76,10 @@ export const SERVICE_TO_ONE_POD: TopologyRule = {
       .filter(({ isPinned }) => isPinned && failover?.by.value !== 'fixed')
       .map(({ service, pods, usedFor, object, advice }) => ({
         reason: `Service ${service} leads only to ${listOf(pods.map(({ name }) => name))}. Without the zone of that pod, its clients reach nobody.`,
-        fix: `Delete Service ${service}, or give it the selector of a proxy that follows the primary and has pods in 2 zones.`,
+        fix:
+          (failover?.by.value ?? 'unknown') === 'unknown'
+            ? `Keep Service ${service} if clients write through it. First set up failover, because none was seen. Then make that Service follow the primary.`
+            : `Give Service ${service} the selector of a proxy that follows the primary and has pods in 2 zones. Or move its clients to an address that does.`,
         ...advice,
         object,
         ...(usedFor === 'nothing'

@@ -1,5 +1,4 @@
 /** A database that keeps copies apart by a zone's name is only as good as these names. */
-import { ZONE_LABEL } from '../../cluster/kube/volume-affinity.ts'
 import { zonesOf } from '../../base/model/topology.ts'
 import type { Configuration } from '../server-config/configuration.ts'
 import { writtenBy } from '../server-config/in-text.ts'
@@ -9,6 +8,7 @@ import { objectOf } from '../topology/parts.ts'
 import type { ZoneName } from '../topology/pitfalls.ts'
 import type { Rule } from '../topology/rule.ts'
 import { zonesText } from './findings.ts'
+import { lacksZoneLabel, ZONE_FIELD } from '../topology/zone-label.ts'
 
 /** The fields of a pod that differ within a zone, and values from objects that were not read. */
 const NO_ZONE = /\$\((metadata\.(name|uid)|spec\.nodeName|status\.\w+|)\)/
@@ -45,11 +45,14 @@ export const WRONG_ZONE_NAME: Rule = {
     const isUnknown = named.some(({ said }) => said.includes('$'))
     if (zones.length === 0 || !(disagree || isUnknown)) return []
     const object = objectOf(first.part)
-    const fix = `Run one StatefulSet for each zone, tied to that zone and with its name. Or set ${fromVariable}, with this variable. Pods have its label from Kubernetes 1.35 on.
+    const perZone = 'Run one StatefulSet for each zone, tied to that zone and with its name.'
+    const fix = lacksZoneLabel(first.part, around.view)
+      ? `${perZone} These pods have no label with their zone, as is usual before Kubernetes 1.35.`
+      : `${perZone} Or set ${fromVariable}, with this variable. Pods have its label from Kubernetes 1.35 on.
 - name: ZONE
   valueFrom:
     fieldRef:
-      fieldPath: metadata.labels['${ZONE_LABEL}']`
+      fieldPath: ${ZONE_FIELD}`
     // A node selector that names no zone may still keep a workload in one.
     const mayBeTied = named.every(
       ({ template: { spec } }) => spec?.nodeSelector ?? spec?.affinity?.nodeAffinity,
@@ -72,7 +75,7 @@ function nameOf(workload: Configuration, { valuesOf }: ZoneName): string | undef
   const [said, ...others] = new Set(
     valuesOf(workload).map(({ value }) => expanded(value, variables).trim()),
   )
-  if (!said || others.length > 0) return undefined
+  if (said === undefined || others.length > 0) return undefined
   if (/[$`]/.test(said)) return NO_ZONE.test(said) ? said : undefined
   // What `sed` replaces is no longer in what it writes.
   const isPlaceholder = workload

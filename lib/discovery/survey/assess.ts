@@ -7,6 +7,7 @@ import type { ClusterView } from '../topology/read-cluster.ts'
 import type { Rule } from '../topology/rule.ts'
 import { doubtOf } from './doubts.ts'
 import { outlinedOf, podCounts } from './outlined.ts'
+import { readsZoneLabel } from '../topology/zone-label.ts'
 
 /** The worst comes first. None of them is "survives": only a run shows that. */
 export const RESULTS = ['at-risk', 'cant-tell', 'no-risk-found'] as const
@@ -41,9 +42,11 @@ export function assessCluster(view: ClusterView, warn?: (notice: string) => void
   return assessSubjects(discover(view), warn)
 }
 
+/** @param evidentOf gives the risk that only all manifests together show, for a database in doubt */
 export function assessSubjects(
   subjects: readonly DiscoveredDatabase[],
   warn?: (notice: string) => void,
+  evidentOf?: (subject: DiscoveredDatabase) => Risk | undefined,
 ): Assessment[] {
   const rules = allRules()
   return subjects.map((subject) => {
@@ -52,27 +55,33 @@ export function assessSubjects(
     const accepted = acceptedRisks(shown, rules, warn)
     const found =
       outlined?.parts
+        .concat(outlined.ofSettings)
         .flatMap((part) => risksOf(part.subject, part.applies))
         .map(({ risk }) => ({ risk, object: objectOf(subject.parts[0]) }))
         .toSorted((a, b) => bySeverity(a.risk, b.risk)) ?? risksOf(subject)
+    const ofObjects = outlined?.doubt ?? doubtOf(subject)
+    const evident = ofObjects === undefined ? undefined : evidentOf?.(subject)
+    if (evident) found.unshift({ risk: evident, object: objectOf(subject.parts[0]) })
     const risks = found.map(({ risk: { needs: _needs, ...risk }, object }): SurveyedRisk => {
       const reason = accepted.get(risk.id)
       return { ...risk, object, ...(reason === undefined ? {} : { accepted: reason }) }
     })
+    const unsure = risks.filter(
+      ({ id, severity }) =>
+        severity === 'low' && rules.some((rule) => rule.id === id && rule.isDoubt),
+    )
+    const open = unsure.find((risk) => risk.accepted === undefined)
     const doubt =
-      outlined?.doubt ??
-      doubtOf(subject) ??
-      risks.find(
-        ({ id, severity }) =>
-          severity === 'low' && rules.some((rule) => rule.id === id && rule.isDoubt),
-      )?.reason ??
-      null
+      ofObjects ??
+      (open
+        ? `${open.reason} To settle it, check that, and say so in the annotation ${ACCEPT}${open.id}.`
+        : null)
     const system = subject.mode.title ?? subject.system?.title ?? outlined?.title ?? null
     return {
       ...subject.outlook,
       ...(outlined && podCounts(outlined)),
       system,
-      ...resultOf(subject, risks, doubt),
+      ...resultOf(subject, risks, doubt, unsure),
       doubt,
       risks,
     }
@@ -106,11 +115,12 @@ function resultOf(
   subject: DiscoveredDatabase,
   risks: readonly Risk[],
   doubt: string | null,
+  vouchedFor: readonly Risk[],
 ): Pick<Assessment, 'result' | 'reason'> {
   const [worst] = risks
   if (worst && worst.severity !== 'low') return { result: 'at-risk', reason: worst.reason }
   if (doubt !== null) return { result: 'cant-tell', reason: doubt }
-  const { mode, reading, members, topology } = subject
+  const { mode, reading, members, topology, parts, around } = subject
   const left =
     mode.decides === 'kubernetes'
       ? 'a server is left that can be the primary'
@@ -120,6 +130,11 @@ function resultOf(
     .find((name) => name && name !== 'default-scheduler')
   const assumes = [
     reading.assumes ?? mode.assumes,
+    ...new Set(vouchedFor.map(({ id }) => `what your annotation says of ${id}`)),
+    topology.isPlanned &&
+      !around.view.kubernetes &&
+      parts.some(readsZoneLabel) &&
+      'Kubernetes 1.35 or newer, where pods know their zone (name yours with --kubernetes)',
     topology.isPlanned &&
       scheduler &&
       `that the scheduler ${scheduler} follows the same rules as the default one`,

@@ -5,6 +5,7 @@ import type { DiscoveredDatabase } from '../topology/discover.ts'
 import { sharedClaims } from '../topology/parts.ts'
 import { isOnePerZone } from '../topology/spread.ts'
 import { aboutScripts } from './unread-scripts.ts'
+import { shownSystem } from '../topology/which-system.ts'
 
 /** Why it means little that no rule found a risk. */
 export function doubtOf(subject: DiscoveredDatabase): string | undefined {
@@ -13,8 +14,15 @@ export function doubtOf(subject: DiscoveredDatabase): string | undefined {
     aboutReplication(subject) ??
     aboutScripts(subject) ??
     aboutClaims(subject) ??
-    aboutCluster(subject)
+    aboutCluster(subject) ??
+    aboutImage(subject)
   )
+}
+
+/** A system that is only guessed may raise risks, but clears none. */
+function aboutImage({ system, parts, around }: DiscoveredDatabase): string | undefined {
+  if (!system || parts.every((part) => shownSystem(part, around))) return undefined
+  return `zonefall doesn't know its image, which only looks like ${system.title}. A run can tell.`
 }
 
 function aboutClaims({ members, topology }: DiscoveredDatabase): string | undefined {
@@ -69,7 +77,8 @@ function aboutJoining({
   if (mode.runsAlone?.(config)) return 'A setting lets each of its servers run alone.'
   const mustShow = topology.isPlanned || !mode.mayBeJoinedByHand
   const joined = mode.joinedBy && mustShow ? mode.joinedBy(config) : modeSource
-  if (joined === undefined) return 'No setting was seen that makes its servers replicate.'
+  if (joined === undefined)
+    return 'No setting was seen that makes its servers replicate. A run can tell.'
   if (joined === 'guess' && mode.decides !== 'fixed')
     return 'Only a script suggests that its servers replicate. A run can tell.'
   return voters.some((one) => guessedVotes.includes(one))
@@ -84,7 +93,7 @@ function aboutCopies(topology: Topology): string | undefined {
   const hasRacks = servers.every(({ rack }) => rack !== undefined)
   const signs = [isZoneAware, hasRacks ? usesRacks : undefined].filter((fact) => fact?.value)
   if (signs.some((fact) => fact && isCertain(fact))) return undefined
-  return `Several pods share a zone, and ${signs.length > 0 ? 'only a script suggests' : 'nothing shows'} that the copies of a key are kept in different zones.`
+  return `Several pods share a zone, and ${signs.length > 0 ? 'only a script suggests' : 'nothing shows'} that the copies of a key are kept in different zones. A run can tell.`
 }
 
 function aboutCluster({

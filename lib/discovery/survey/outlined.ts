@@ -14,9 +14,10 @@ import type { Outlook } from '../topology/outlook.ts'
 import { placedPod } from '../topology/quorum.ts'
 import type { Rule } from '../topology/rule.ts'
 import { viewOfObjects } from '../topology/view-of-objects.ts'
+import { withSettingsOf } from './operator-settings.ts'
 
 const ONLY_PLACES =
-  'Its object shows only the number and the places of its pods. Survey the cluster where it runs, or test it with run --operator.'
+  'Its operator decides how its servers replicate and fail over. Survey the cluster where it runs, or test it with run --operator.'
 
 export interface Outlined {
   /** Whether the zones of all its pods can be foreseen. */
@@ -28,6 +29,7 @@ export interface Outlined {
     readonly subject: DiscoveredDatabase
     readonly applies: (rule: Rule) => boolean
   }[]
+  readonly ofSettings: Outlined['parts']
 }
 
 /** Undefined unless the database is the object of a known operator in manifests. */
@@ -87,6 +89,7 @@ export function outlinedOf({
     title: identify(product)?.product?.title,
     doubt,
     parts,
+    ofSettings: withSettingsOf(object, foreseen),
     isPlaced: !outlines.some(doubtAbout),
   }
 }

@@ -1,8 +1,6 @@
-import type { V1Container } from '@kubernetes/client-node'
 import { derived, type Fact, guessed, isCertain, parsed } from '../../base/model/fact.ts'
 import { Configuration } from '../server-config/configuration.ts'
-import { imageOf } from '../server-config/pod-config.ts'
-import { allSystems, identify, systemOfImage } from './catalog.ts'
+import { identify, systemOfImage } from './catalog.ts'
 import type { Layout } from './layout.ts'
 import { outlineMode } from './outline-mode.ts'
 import type { Member, Part } from './parts.ts'
@@ -10,6 +8,7 @@ import { configMapsOf, labelsOf } from './settings.ts'
 import type { Surroundings } from './surroundings.ts'
 import type { Mode, Role, System } from './system.ts'
 import { hostsIn, listedMembers } from './listed-members.ts'
+import { guessedSystem, shownSystem } from './which-system.ts'
 
 export interface Database extends Layout {
   readonly system: System | undefined
@@ -35,7 +34,6 @@ const NUMBER = /-?\d+$|-[a-f]$/
 /** The same for a shard, or the end of a zone's name: `-1a`. */
 const SHARD_NUMBER = /-?\d+[a-f]?$|-[a-f]$/
 const FEWEST_SHARDS = 3
-const HELPER = /proxy|exporter|metrics|sidecar|agent|backup|log|fluent|vector|reload|config|init/
 const UNKNOWN = parsed<Mode>({ decides: 'unknown' })
 
 /** All databases, sorted by namespace and name. */
@@ -84,16 +82,7 @@ export function databasesOf(around: Surroundings): Database[] {
 }
 
 function systemOf(part: Part, around: Surroundings): System | undefined {
-  // Beside another program, a known one is its cache or its agent, unless it has the volume.
-  const containers = (part.template.spec?.containers ?? []).filter(
-    (container, index, all) =>
-      mountsClaim(container, part) ||
-      all.slice(0, index).every((one) => HELPER.test(`${one.name} ${imageOf(one)}`)),
-  )
-  const system =
-    (part.isStateful
-      ? allSystems().find(({ isMarked }) => isMarked?.(around.configOf(part)))
-      : undefined) ?? containers.map(systemOfImage).find(Boolean)
+  const system = shownSystem(part, around) ?? guessedSystem(part, around)
   if (system === undefined || system.proxy?.test(part.shared.container)) return undefined
   return runsAsProxy(part, system, around) ? undefined : system
 }
@@ -103,14 +92,6 @@ export function runsAsProxy(part: Part, system: System, around: Surroundings): b
   const { containers = [], volumes = [] } = part.template.spec ?? {}
   const template = { spec: { containers: containers.slice(0, 1), volumes } }
   return system.runsAsProxy?.(around.configOf({ ...part, template })) ?? false
-}
-
-function mountsClaim({ volumeMounts = [] }: V1Container, { template }: Part): boolean {
-  return volumeMounts.some(({ name }) => {
-    const volume = template.spec?.volumes?.find((one) => one.name === name)
-    // A StatefulSet's template has no volumes for its claim templates.
-    return volume === undefined || volume.persistentVolumeClaim !== undefined
-  })
 }
 
 function hasDataOnNode({ template: { spec } }: Part): boolean {

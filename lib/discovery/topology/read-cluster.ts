@@ -36,6 +36,8 @@ export interface ClusterView {
   readonly unread?: readonly string[]
   /** The pods don't exist: they are those of manifests, spread as well as their rules allow. */
   readonly isPlanned?: boolean
+  /** The version for which they are planned. Default: one that gives pods their zone as a label. */
+  readonly kubernetes?: string | undefined
   /** Set if a known server counts as a database even without a StatefulSet and a volume. */
   readonly withCaches?: true
   /** Operators' objects in manifests whose pods zonefall can't foresee. */

@@ -13,6 +13,7 @@ import { cached, NodeIndex } from './node-index.ts'
 import { jobsOf, type Part, partsOf } from './parts.ts'
 import type { ClusterView } from './read-cluster.ts'
 import { labelsOf } from './settings.ts'
+import { withRealZone } from './zone-label.ts'
 
 /** A view with the indexes by which rules look beyond one database. */
 export class Surroundings {
@@ -93,7 +94,7 @@ export class Surroundings {
   /** The configuration of a workload, with its ConfigMaps as far as they were read. */
   configOf(part: Part): Configuration {
     return cached(this.#configs, part, () =>
-      this.#configOf(part.shared.namespace, part.name, part.template),
+      this.#configOf(part.shared.namespace, part.name, withRealZone(part, this.view)),
     )
   }
 

@@ -7,6 +7,7 @@ import { DEFAULT_RULES, type SafetyRules } from '../../base/model/safety-rules.t
 import { applicationRequests, checkApplication, headerName } from './application.ts'
 import { definitionsSchema, setupName } from './definitions.ts'
 import { statementsSchema } from '../../base/model/statements.ts'
+import { DEFAULT_VERSION, LAB_VERSIONS } from '../../base/model/kubernetes-version.ts'
 
 /** A name that Kubernetes accepts for objects. */
 const objectName = z
@@ -177,6 +178,8 @@ export const settingsSchema = z.strictObject({
    * falls back on those builds.
    */
   labImages: z.enum(['auto', 'real', 'own']).meta({ default: 'auto' }).exactOptional(),
+  /** The lab's version. */
+  kubernetes: z.enum(LAB_VERSIONS).meta({ default: DEFAULT_VERSION }).exactOptional(),
   /** The operators that a run installs on the lab, in this order. */
   operators: z
     .array(

@@ -59,6 +59,8 @@ export default defineConfig({
   // On the lab, 'auto' pulls the images of your manifests, and falls back on the lab's own builds.
   // 'real' never falls back, and 'own' prefers those builds.
   // labImages: 'auto',
+  // Your cluster's version of Kubernetes, for the lab.
+  // kubernetes: '1.33',
 
   // The operators that a run installs on the lab, in this order: manifests or Helm charts.
   // operators: [{ path: './operator-chart', values: ['./operator.yaml'], namespace: 'operators', name: 'operator' }],

@@ -132,7 +132,7 @@ function otherChoice(
   request: RunRequest,
   { summary, options }: Resumable,
 ): string | undefined {
-  const { shard, sickZone, secondFailure, zone } = options
+  const { shard, partition, sickZone, secondFailure, zone } = options
   const { scope, zones } = summary.target
   const ids = (scenarios: readonly { readonly id: string }[]): string[] =>
     scenarios.map(({ id }) => id).toSorted()
@@ -140,6 +140,7 @@ function otherChoice(
   const { filters, tier, tags, samples, title } = request
   const again = {
     ...request,
+    ...(partition && { partition }),
     ...(sickZone && { sickZone }),
     ...(secondFailure && { secondFailure }),
     ...(zone !== undefined && { zone }),

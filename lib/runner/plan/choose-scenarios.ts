@@ -58,7 +58,7 @@ export function isBare(params: Params): boolean {
  * @throws PreflightError if no scenario is left, and for options of the zone test without this test
  */
 export function chooseScenarios(all: readonly ScenarioInfo[], params: Params): Choice {
-  const { keepGoing, zone, hold, quick, sickZone, secondFailure } = params
+  const { keepGoing, zone, hold, quick, partition, sickZone, secondFailure } = params
   const choice =
     isBare(params) && hasOwnScenarios(all) ? chooseSuites(all, params) : chooseAsked(all, params)
   if (secondFailure && choice.existing !== undefined) {
@@ -72,6 +72,7 @@ export function chooseScenarios(all: readonly ScenarioInfo[], params: Params): C
     '--zone': zone,
     '--hold': hold,
     '--quick': quick,
+    '--partition': partition,
     '--sick-zone': sickZone,
     '--second-failure': secondFailure,
   })

@@ -174,7 +174,11 @@ async function describeOn(
   const faults = [...new Set(planned.flatMap((place) => place.faults))]
   const behind: NodesBehind =
     found && cluster ? await nodesBehind(cluster, found) : UNKNOWN_LAB_ACCOUNT
-  const { risks, doubts } = await planRisks(manifests, found?.zones)
+  const { risks, doubts } = await planRisks(
+    manifests,
+    found?.zones,
+    found?.kubernetesVersion ?? options.kubernetes,
+  )
   const given = await imagesOfUser(setupsOf(selected), manifests, operators)
   const images = kind === 'lab' ? await planImages(given, settings) : []
   const { onAwsSeconds, ...time } = estimateRunTime(running)
@@ -205,6 +209,7 @@ async function describeOn(
     ],
     notes: [
       ...notes,
+      ...(options.kubernetes ? [`The lab runs Kubernetes ${options.kubernetes}.`] : []),
       ...notesOnOperators(operators),
       ...doubts,
       ...notesOnMovedImages(given),

@@ -10,6 +10,8 @@ import { operatorsNamespace } from './check-options.ts'
 import { type ChosenRun, chooseRun, type RunRequest } from './choose-run.ts'
 import { imagesOfUser } from './images.ts'
 import type { PlannedRun } from './planned-run.ts'
+import { judgeVersion } from '../preflight/judges/version.ts'
+import { PreflightError } from '../../base/model/errors.ts'
 
 /** A planned run, with what its planning has found out. `run` carries it out, and `plan` describes it. */
 export interface RunPlan extends PlannedRun, Pick<ChosenRun, 'discoveries' | 'notes'> {
@@ -29,11 +31,14 @@ export async function planRun(
 ): Promise<RunPlan> {
   const { reach, ...chosen } = await chooseRun(known, request)
   const { selected, operators } = chosen
-  const { manifests, timers, unkind } = chosen.options
+  const { manifests, kubernetes, timers, unkind } = chosen.options
   const deployed = await Promise.all(
     setupsOf(selected).map((setup) => setupManifests(setup, manifests)),
   )
   const objects = [...deployed.flat(), ...objectsOfOperators(operators)]
+  const [tooOld] = kubernetes ? judgeVersion(objects, kubernetes).refusals : []
+  if (tooOld)
+    throw new PreflightError(tooOld.text, { hint: 'Choose a newer one with --kubernetes.' })
   const place: TargetOptions = {
     ...request,
     ...reach,
@@ -43,6 +48,7 @@ export async function planRun(
     ...(operators
       ? { namespace: operators.namespace }
       : await operatorsNamespace(selected, manifests, request.namespace)),
+    ...(kubernetes && { kubernetes }),
     ...(timers && { timers }),
     ...(unkind && { unkind }),
   }

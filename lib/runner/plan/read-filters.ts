@@ -27,6 +27,7 @@ export interface FilterFlags extends ExistingFlags {
   readonly manifests?: Readonly<Record<string, string>>
   /** Set if the command line names the manifests. Those of the config file narrow no filter. */
   readonly hasManifestsFlag?: boolean
+  readonly partition?: true
   readonly sickZone?: true
   readonly secondFailure?: true
   /** Somebody is writing scenarios, and doesn't want to wait for trials at each save. */
@@ -48,8 +49,13 @@ export function hasOwnScenarios(all: readonly ScenarioInfo[]): boolean {
 /** Whether this is a trial that a run has only with a flag which is not given. */
 export function lacksFlag(
   info: ScenarioInfo,
-  { sickZone, secondFailure }: Pick<FilterFlags, 'sickZone' | 'secondFailure'>,
+  {
+    partition,
+    sickZone,
+    secondFailure,
+  }: Pick<FilterFlags, 'partition' | 'sickZone' | 'secondFailure'>,
 ): boolean {
+  if (info.options.extraPartition) return !partition
   return (isSickZoneTrial(info) && !sickZone) || (isSecondFailureTrial(info) && !secondFailure)
 }
 

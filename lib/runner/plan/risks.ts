@@ -16,11 +16,13 @@ export interface PlannedRisk extends SurveyedRisk {
 export async function planRisks(
   manifests: Readonly<Record<string, string>>,
   zones: readonly Zone[] | undefined,
+  kubernetes?: string,
 ): Promise<{ risks: PlannedRisk[]; doubts: string[] }> {
   const risks: PlannedRisk[] = []
   const doubts: string[] = []
   for (const setup of Object.keys(manifests)) {
     const { view } = viewOfObjects(await setupManifests(setup, manifests), {
+      kubernetes,
       zones: zones?.map(({ name }) => name),
     })
     for (const { name, doubt, risks: own } of assessCluster(view)) {

@@ -18,7 +18,7 @@ import { titleOf } from '../../cluster/manifests/stand-ins/workloads.ts'
 import { withLabClass } from '../../cluster/manifests/transform/lab-class.ts'
 import { ownNames } from '../../cluster/manifests/transform/own-names.ts'
 import { shapeStandIns } from '../../discovery/lab-shape/describe.ts'
-import { allSystems } from '../../discovery/topology/catalog.ts'
+import { allSystems, isDatabaseKind } from '../../discovery/topology/catalog.ts'
 import { labFor } from '../project/lab-for.ts'
 import { setupManifests } from '../project/setup-manifests.ts'
 import { absentOnLab, withPlainObjects } from './secrets/absent-objects.ts'
@@ -26,12 +26,37 @@ import { withoutSecretsDriver } from './secrets/secrets-driver.ts'
 import { withTestSecrets } from './secrets/test-secrets.ts'
 import { withoutUnservedFields } from '../../cluster/manifests/stand-ins/unserved-fields.ts'
 import { withDefaultClass } from '../../cluster/manifests/transform/default-class.ts'
+import { inventoryOf } from '../../discovery/recognition/inventory.ts'
+import { isBuiltIn } from '../../cluster/manifests/read/known-fields.ts'
 
 /** They serve a cluster's edge or its administrators, and no path between a client and a server. */
 const ADD_ON =
   /^(VerticalPodAutoscaler|VolumeSnapshotClass|SecurityGroupPolicy|DNSEndpoint)\.|\.(gateway\.networking\.k8s\.io|elbv2\.k8s\.aws|traefik\.(io|containo\.us)|(route|security)\.openshift\.io|metallb\.io)$/
 
-type Where = Pick<TargetDescription, 'kind'> & { readonly namespace?: string }
+/** Objects that may change the pods, their passwords or their network. A test without them would be kinder. */
+const MAY_ACT =
+  /policy|secret|vault|scaled|istio|linkerd|cilium|calico|consul|kuma|mesh|cni\.|kruise|argoproj|fluxcd|helm/i
+
+const OWN_GROUP =
+  /^[^.]*$|^(networking|storage|rbac\.authorization|scheduling|admissionregistration|apiextensions)\.k8s\.io/
+
+/** Beside a database of plain StatefulSets, another unknown object is taken to only describe it. */
+function onlyDescribes({ object }: ManifestObject, all: readonly ManifestObject[]): boolean {
+  const { apiVersion = '', kind = '' } = object
+  // In Kubernetes' own groups, an unknown kind is a typo.
+  if (
+    OWN_GROUP.test(apiVersion) ||
+    isBuiltIn(object) ||
+    isDatabaseKind(kind) ||
+    MAY_ACT.test(groupKindOf(object))
+  )
+    return false
+  const { operator, servers } = inventoryOf(all)
+  return !operator && servers.length > 0 && servers.every(({ part }) => part.kind === 'StatefulSet')
+}
+
+type Where = Pick<TargetDescription, 'kind'> &
+  Partial<Pick<TargetDescription, 'namespace' | 'kubernetesVersion'>>
 
 interface StandInOptions {
   readonly runId?: string
@@ -47,7 +72,7 @@ interface StandInOptions {
 /** Manifests as the lab can run them. On other targets, at most their StorageClasses change. */
 export async function withStandIns(
   given: readonly ManifestObject[],
-  { kind, namespace = 'default' }: Where,
+  { kind, namespace = 'default', kubernetesVersion }: Where,
   options: StandInOptions = {},
 ): Promise<Required<WithStandIns> & { readonly testSecrets: readonly string[] }> {
   let now: Required<WithStandIns> = { objects: given, changes: [], obstacles: [] }
@@ -80,7 +105,7 @@ export async function withStandIns(
   take(withSmallerSizes(now.objects, sizes, totalmem()))
   take(withoutKernelTuning(now.objects))
   for (const standIn of databases.flatMap((one) => one.standIns ?? []))
-    take(standIn(now.objects, shareMiBOf(now.objects, totalmem())))
+    take(standIn(now.objects, shareMiBOf(now.objects, totalmem()), kubernetesVersion))
   take(await withLabClass(now.objects, { kind }, cluster))
   return { ...now, testSecrets: secrets.made }
 }
@@ -110,7 +135,8 @@ async function withoutController(
   for (const one of objects) {
     const { apiVersion = '', kind = '' } = one.object
     const name = groupKindOf(one.object)
-    if (!(ADD_ON.test(name) || isForCertManager(one)) || isDefinedIn(one.object, all)) continue
+    const isOptional = ADD_ON.test(name) || isForCertManager(one) || onlyDescribes(one, objects)
+    if (!isOptional || isDefinedIn(one.object, all)) continue
     if (!(await cluster?.objects.knows(apiVersion, kind))) found.push(one)
   }
   return found

@@ -12,6 +12,7 @@ import { pullingFrom } from '../../cluster/targets/pulling-from.ts'
 import type { Target } from '../../cluster/targets/target.ts'
 import { imageChoice } from './image-choice.ts'
 import { shellWord } from '../../base/std/shell-word.ts'
+import type { LabVersion } from '../../base/model/kubernetes-version.ts'
 
 /** The options by which a person names a target. */
 export interface TargetOptions {
@@ -21,6 +22,7 @@ export interface TargetOptions {
   readonly namespace?: string
   readonly keep?: boolean
   readonly timers?: (typeof TIMERS)[number]
+  readonly kubernetes?: LabVersion
   readonly unkind?: boolean
   readonly shape?: LabShape
   /** All images that will be deployed, because the lab builds or pulls some only on request. */
@@ -46,6 +48,7 @@ export async function chooseTarget(options: TargetOptions): Promise<Target> {
     return labTarget({
       namespace: namespace ?? 'default',
       keep,
+      ...(options.kubernetes && { kubernetes: options.kubernetes }),
       ...(options.shape && { shape: options.shape }),
       ...(timers === undefined ? {} : { timers }),
       ...(options.unkind ? { unkind: true } : {}),
@@ -95,7 +98,11 @@ function rulesFor(
  *
  * @throws PreflightError when they contradict one another.
  */
-export function checkTarget({ target, context, kubeconfig, timers, unkind }: TargetOptions): void {
+export function checkTarget(options: TargetOptions): void {
+  const { target, context, kubeconfig, kubernetes, timers, unkind } = options
+  if (kubernetes !== undefined && target !== 'lab') {
+    throw new PreflightError('--kubernetes works only on the lab. A cluster tells its own version.')
+  }
   if (unkind && target !== 'lab') {
     throw new PreflightError('--unkind works only with --target lab.', {
       hint: 'If that cluster is a lab, boot it with `npx zonefall lab up --unkind`.',

@@ -16,6 +16,7 @@ export interface AnswerOptions {
   readonly goals?: Goals
   readonly zone?: string
   readonly quick?: true
+  readonly partition?: true
   readonly accept?: readonly string[]
 }
 
@@ -32,7 +33,7 @@ export interface Coverage {
 export function coverageOf(
   asked: readonly ScenarioInfo[],
   results: readonly ScenarioResult[],
-  { zone: onlyZone, quick }: AnswerOptions,
+  { zone: onlyZone, quick, partition }: AnswerOptions,
 ): Coverage {
   const tests = testsOfLostZones(results)
   const rows = tests.map(({ trial }) => trial)
@@ -40,16 +41,20 @@ export function coverageOf(
     hadOutage(rows, zone) || (quick === true && rows.some((row) => row.zone === zone))
   const zonesLeft = [...new Set(tests.flatMap(({ zones }) => zones))].filter((one) => !wasLost(one))
   const noOutage = zonesLeft.length === 0 ? [] : [`${listOf(zonesLeft)} had no outage.`]
-  const partitions = asked
-    .filter(({ options }) => options.eachZone && options.faults?.includes('zone-partition'))
-    .flatMap(({ id }) => results.filter((result) => result.id === id && !result.zoneTest))
+  const cuts = asked.filter(
+    ({ options }) => options.eachZone && options.faults?.includes('zone-partition'),
+  )
+  const hasPrimary = rows.some(({ primary }) => primary !== undefined)
+  const partitions = cuts.flatMap(({ id }) =>
+    results.filter((result) => result.id === id && !result.zoneTest),
+  )
   const noPartition = partitions.map(
-    (result) => `The primary's zone was not cut off from the network: ${reasonOf(result)}`,
+    (result) =>
+      `${hasPrimary ? "The primary's zone was not" : 'No zone was'} cut off from the network: ${reasonOf(result)}`,
   )
   // Only a target that can't cut a zone off excuses the partition, and only if nothing hints at loss.
   const isExcused =
-    partitions.every((result) => result.skip?.kind === 'unmet-need') ||
-    rows.every(({ primary }) => primary === undefined)
+    partitions.every((result) => result.skip?.kind === 'unmet-need') || !(hasPrimary || partition)
   const untested = tests.flatMap((test) => test.risks).find(({ effect }) => effect === 'data-loss')
   const noLossTest = untested
     ? partitions.map(() => `The test for lost writes did not run. ${untested.reason}`)
@@ -58,6 +63,7 @@ export function coverageOf(
     notTried: [
       ...noOutage,
       ...noPartition,
+      ...(cuts.length > 0 || hasPrimary ? [] : ['A partition of a zone. --partition adds it.']),
       ...noOutageAfterLong(rows),
       ...optionalNotTried(asked, results),
     ],

@@ -22,12 +22,11 @@ import (
 
 func main() {
 	components := map[string]func() *cobra.Command{
-		"cloud-controller-manager": newCloudControllerCommand,
-		"kube-apiserver":           apiserver.NewAPIServerCommand,
-		"kube-controller-manager":  controllers.NewControllerManagerCommand,
-		"kube-proxy":               proxy.NewProxyCommand,
-		"kube-scheduler":           func() *cobra.Command { return scheduler.NewSchedulerCommand() },
-		"kubelet":                  func() *cobra.Command { return kubelet.NewKubeletCommand(context.Background()) },
+		"kube-apiserver":          apiserver.NewAPIServerCommand,
+		"kube-controller-manager": controllers.NewControllerManagerCommand,
+		"kube-proxy":              proxy.NewProxyCommand,
+		"kube-scheduler":          func() *cobra.Command { return scheduler.NewSchedulerCommand() },
+		"kubelet":                 func() *cobra.Command { return kubelet.NewKubeletCommand(context.Background()) },
 	}
 	name := filepath.Base(os.Args[0])
 	component, found := components[name]

@@ -44,6 +44,10 @@ export class ListingClient {
     this.#kubeconfig = kubeconfig
   }
 
+  async version(): Promise<string> {
+    return z.object({ gitVersion: z.string() }).parse(await this.#get(['version'])).gitVersion
+  }
+
   /** @param namespace undefined: all */
   async list<T extends KubernetesObject>(
     { apiVersion, kind, plural, isNamespaced }: ResourceType,

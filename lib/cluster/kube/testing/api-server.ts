@@ -9,6 +9,7 @@ import { Health } from '@kubernetes/client-node'
 import { Cluster } from '../client/cluster.ts'
 import { messageOf } from '../../../base/std/message-of.ts'
 import { until } from '../../../base/std/poll.ts'
+import { DEFAULT_VERSION } from '../../../base/model/kubernetes-version.ts'
 
 /** A real API server with etcd and the controllers that deletions need. There is no kubelet. */
 export interface TestApiServer extends AsyncDisposable {
@@ -169,7 +170,10 @@ export function kubeconfigFor(server: string, context: string, token = TOKEN): s
 /** Finds a program that the lab's build left in the cache, or one of ZONEFALL_TEST_BINARIES. */
 export async function findBinary(name: string): Promise<string> {
   const cache = join(process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache'), 'zonefall')
-  const places = [`${cache}/binaries-*/${name}`, `${cache}/node-rootfs-*/usr/bin/${name}`]
+  const places = [
+    `${cache}/kubernetes-${DEFAULT_VERSION}-*/${name}`,
+    `${cache}/node-rootfs-*/usr/bin/${name}`,
+  ]
   const given = process.env['ZONEFALL_TEST_BINARIES']
   if (given !== undefined) places.unshift(`${given}/${name}`)
   for await (const path of glob(places)) return path

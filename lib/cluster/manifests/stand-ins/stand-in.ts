@@ -20,7 +20,11 @@ export interface OnLab {
 }
 
 /** @param shareMiB the memory that this machine has for the heap of one server */
-export type StandIn = (objects: readonly ManifestObject[], shareMiB: number) => WithStandIns
+export type StandIn = (
+  objects: readonly ManifestObject[],
+  shareMiB: number,
+  kubernetes?: string,
+) => WithStandIns
 
 export interface SizeSetting {
   /** Matches the end of the name of a variable, flag, field or line in a file, in any case. It captures nothing. */

@@ -99,7 +99,7 @@ export class LastingWatch {
       new Date(startedAtEpochMs + atMs).toISOString().slice(11, 19),
     )
     this.#spoil(
-      `Something ended ${this.#name} before its heal. ${change} That showed between ${from} and ${until} UTC.`,
+      `Something ended ${this.#name} before its heal. ${change} That showed ${from === until ? 'at' : `between ${from} and`} ${until} UTC.`,
       this.#heldAtMs,
     )
   }

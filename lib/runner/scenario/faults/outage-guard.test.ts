@@ -18,7 +18,12 @@ test('a local volume that appears after the preflight skips the termination of i
   }
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the guard uses only these parts
   const context = {
-    run: { id: 'r1', cluster: { core }, target, options: {} },
+    run: {
+      id: 'r1',
+      cluster: { core, objects: { list: async () => ({ items: [] }) } },
+      target,
+      options: {},
+    },
     faultContext: {},
     faultState: { takenZones: [] },
   } as unknown as ScenarioContext

@@ -34,17 +34,21 @@ export class Turns {
     }
   }
 
-  /** Cuts off the primary's zone. The primary moves first, if another zone is asked for or at risk. */
-  async partition(database: TurnDatabase): Promise<void> {
-    const { zone: asked } = database.context.run.options
+  /**
+   * Cuts off the primary's zone. The primary moves first, if another zone is asked for or at risk.
+   * @param isChosen whether the user has asked for this very trial, which then needs no primary
+   */
+  async partition(database: TurnDatabase, isChosen = false): Promise<void> {
+    const { zone: asked, partition = isChosen } = database.context.run.options
     const before = await database.outlook()
-    const chosen = zoneToPartition(before)
-    if (chosen === undefined) throw new UnmetNeedError('needs a database with one primary')
+    const chosen = zoneToPartition(before) ?? (partition ? byDanger(before, false)[0] : undefined)
+    if (chosen === undefined)
+      throw new UnmetNeedError('needs a database with one primary, or --partition')
     const wanted = asked ?? chosen
     if (wanted !== before.primaryZone && before.zones.includes(wanted)) {
       await database.movePrimaryTo([wanted])
     }
-    const { primaryZone: zone = chosen } = await database.outlook()
+    const { primaryZone: zone = partition ? wanted : chosen } = await database.outlook()
     if (zone !== (asked ?? zone)) {
       throw new UnmetNeedError(`needs the primary in ${asked}; it is in ${zone}`)
     }

@@ -1,64 +1,23 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import { type Pod, scenario, type ScenarioFixtures } from '../../../../fixtures/index.ts'
-import type { FaultName } from '../../../../lib/base/model/scenario.ts'
+import { scenario } from '../../../../fixtures/index.ts'
+import { A, B, ended, type Tools } from '../../ended.ts'
 import { Repairs } from '../../repairs.ts'
-
-const [A, B] = ['us-east-1a', 'us-east-1b']
-
-type Tools = Pick<ScenarioFixtures, 'faults' | 'expect'> & {
-  pod: Pod
-  admin: Repairs
-  namespace: string
-}
-
-/** Declares a scenario that would pass if nobody ended its fault. */
-function ended<Active extends { heal(): Promise<void> }>(
-  name: string,
-  declared: readonly FaultName[],
-  inject: (tools: Tools) => Promise<Active>,
-  repair: (tools: Tools, fault: Active) => Promise<unknown>,
-): void {
-  scenario(
-    name,
-    { title: name, faults: declared },
-    async ({ database, kubernetes, faults, expect }) => {
-      const pod = (await database.pods()).find(({ zone }) => zone === A)!
-      const tools = { faults, expect, pod, admin: new Repairs(), namespace: kubernetes.namespace }
-      const fault = await inject(tools)
-      await repair(tools, fault)
-      await fault.heal()
-      await expect(database).toBeHealthy()
-    },
-  )
-}
 
 const uncordon = ({ admin, pod }: Tools) => admin.kubectl(`uncordon ${pod.placement.node}`)
 const start = ({ admin }: Tools) => admin.startInstance()
-const stopExperiment = ({ admin }: Tools) => admin.stopExperiment()
 const deleteProgram = ({ admin }: Tools) => admin.deleteProgram()
 const giveCapacity = ({ admin }: Tools) => admin.lab(`capacity ${A} on`)
 const partition = ({ faults }: Tools) => faults.partitionZone(A)
-const pause = ({ faults, pod }: Tools) => faults.pauseProcess(pod)
 
 ended('drain', ['drain-zone'], ({ faults }) => faults.drainZone(A), uncordon)
 ended('stop', ['stop-instance'], ({ faults }) => faults.stopInstance(A), start)
 ended('other-acl', ['zone-partition'], partition, ({ admin }) => admin.reconnect('another ACL'))
 ended('acl-rule', ['zone-partition'], partition, ({ admin }) => admin.reconnect('a rule'))
 ended('capacity', ['capacity-outage'], ({ faults }) => faults.withoutCapacity(A), giveCapacity)
-ended('stall', ['stall-volume'], ({ faults, pod }) => faults.stallVolume(pod), stopExperiment)
-ended(
-  'zone-stall',
-  ['zone-volume-stall'],
-  ({ faults }) => faults.stallZoneVolumes(A),
-  stopExperiment,
-)
 ended('link', ['zone-link-cut'], ({ faults }) => faults.cutBetween(A, B), deleteProgram)
 ended('delay', ['zone-delay'], ({ faults }) => faults.delayZone(A), deleteProgram)
 ended('freeze', ['zone-outage'], ({ faults }) => faults.zoneOutage(A), deleteProgram)
 ended('iptables', ['zone-partition'], partition, deleteProgram)
-ended('pause', ['pause-process'], pause, ({ admin, namespace, pod }, { plan }) =>
-  admin.kubectl(`-n ${namespace} exec ${pod.name} -- sh -c`, `kill -CONT ${plan.pid}`),
-)
 ended(
   'detach',
   ['detach-volume'],
@@ -73,9 +32,6 @@ ended(
     await faults.outOfService(pod)
     await admin.kubectl(`taint node ${pod.placement.node} node.kubernetes.io/out-of-service-`)
   },
-)
-ended('by-itself', ['pause-process', 'kill-process'], pause, ({ faults, pod }) =>
-  faults.killProcess(pod),
 )
 ended('beside-webhook', ['zone-partition'], partition, async () => {})
 ended(

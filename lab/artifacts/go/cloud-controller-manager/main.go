@@ -1,6 +1,9 @@
+// cloud-controller-manager tells Kubernetes of the state of EC2 instances.
 package main
 
 import (
+	"os"
+
 	"github.com/spf13/cobra"
 	"k8s.io/apimachinery/pkg/util/wait"
 	cloudprovider "k8s.io/cloud-provider"
@@ -9,9 +12,14 @@ import (
 	"k8s.io/cloud-provider/app/config"
 	"k8s.io/cloud-provider/names"
 	"k8s.io/cloud-provider/options"
+	"k8s.io/component-base/cli"
 	"k8s.io/component-base/cli/flag"
 	"k8s.io/klog/v2"
 )
+
+func main() {
+	os.Exit(cli.Run(newCloudControllerCommand()))
+}
 
 // newCloudControllerCommand returns the AWS cloud controller without its controller for tags, which is off
 // by default.

@@ -1,0 +1,79 @@
+/** The evidence that each member of a group or of Galera comes back after a restart. */
+import type { Configuration } from '../../discovery/server-config/configuration.ts'
+import { SETUP_ROLES } from '../../discovery/server-config/pod-config.ts'
+import { requestsOf } from '../../discovery/server-config/requests.ts'
+import { canHold, type Outcome } from '../../discovery/server-config/shell/conditions.ts'
+import {
+  lineOf,
+  type ShellCommand,
+  withInputs,
+} from '../../discovery/server-config/shell/script.ts'
+import type { Layout } from '../../discovery/topology/layout.ts'
+import { doubtAboutPeers } from '../../discovery/topology/peers.ts'
+import type { Surroundings } from '../../discovery/topology/surroundings.ts'
+import { MYSQL_CLIENTS } from './clients.ts'
+import { sendsOnReturn } from './founder.ts'
+import { MYSQLD } from './settings.ts'
+import { outcomesOnReturn } from './start-guards.ts'
+
+export const ORACLE_LABEL = /^mysql\.oracle\.com\/cluster$/
+
+export function doubtAboutGroup(group: Layout, around: Surroundings): string | undefined {
+  const { config, parts } = group
+  if (sendsOnReturn(config, (text) => /^RESET (MASTER|BINARY LOGS)/i.test(text)) !== 'no')
+    return 'A script may reset the binary logs of a member that returns, which may keep it from rejoining. A run can tell.'
+  if (hasOperator(group)) return undefined
+  if (!parts.every((part) => startsGroup(around.configOf(part))))
+    return 'Nothing shows that each member starts Group Replication after a restart. To settle it, turn group_replication_start_on_boot on, or let a run tell.'
+  const setting = 'group_replication_group_seeds'
+  const lists = config.settings(MYSQLD).resolved(setting)
+  return doubtAboutPeers(group, around, { setting, lists, fewest: 2 })
+}
+
+export function doubtAboutGalera(cluster: Layout, around: Surroundings): string | undefined {
+  const { config } = cluster
+  if (hasOperator(cluster)) return undefined
+  const setting = 'wsrep_cluster_address'
+  const lists = [
+    ...config.settings(MYSQLD).resolved(setting),
+    ...config.variables(/_GALERA_CLUSTER_ADDRESS$|^CLUSTER_JOIN$/),
+  ]
+    // `founderOf` judges when the empty address is used.
+    .filter(({ value }) => !/^(gcomm:\/\/)?$/.test(value))
+  return doubtAboutPeers(cluster, around, { setting, lists, fewest: 2 })
+}
+
+/** An operator tells each member of the others while it starts. */
+function hasOperator({ config, parts }: Layout): boolean {
+  return (
+    parts.every(({ madeFor }) => madeFor !== undefined) ||
+    config.hasLabel(ORACLE_LABEL) ||
+    config.hasImage(/-operator$/)
+  )
+}
+
+function startsGroup(workload: Configuration): boolean {
+  const onBoot = workload.settings(MYSQLD).resolved('group_replication_start_on_boot')
+  if (onBoot.every(({ value }) => /^(on|true|1|)$/i.test(value))) return true
+  const mounts = workload.pods.flatMap(({ mountPaths }) => mountPaths)
+  const onReturn = outcomesOnReturn(workload.shellCommands(...SETUP_ROLES), mounts, false)
+  const starts = workload.pods
+    .flatMap((pod) => requestsOf(pod, MYSQL_CLIENTS))
+    // The image runs mounted files only at the first start.
+    .filter(({ role, isReached }) => isReached && role !== 'mounted' && role !== 'preStop')
+    .filter(({ text = '' }) => /^START GROUP_REPL/i.test(text))
+  return [true, false].every((isFirst) => {
+    const outcomeOf = (guard: ShellCommand): Outcome => ofOrdinal(guard, isFirst) ?? onReturn(guard)
+    return starts.some(({ when }) => when.every((one) => canHold(one, outcomeOf) !== 'no'))
+  })
+}
+
+/** How a check ends that asks whether this is the first pod. */
+function ofOrdinal(guard: ShellCommand, isFirst: boolean): Outcome | undefined {
+  const [, sign] = /^test .*\$.* (==?|-eq|!=|-ne|-gt) (\S*-)?0$/.exec(lineOf(guard)) ?? []
+  const isOfName = withInputs(guard).some((one) =>
+    /hostname|metadata\.name|ordinal/i.test(one.text),
+  )
+  if (sign === undefined || !isOfName) return undefined
+  return /^(=|-eq)/.test(sign) === isFirst ? 'succeeds' : 'fails'
+}
