@@ -86,6 +86,20 @@ jobs:
       - run: >-
           npx zonefall run --target eks --context zonefall
           ${{ matrix.suite.args }} --budget-usd 2 --time-limit 3h
+      # GitHub ends a cancelled job after five minutes, and the clean-up may take longer.
+      - name: The report of a cancelled run
+        if: cancelled()
+        timeout-minutes: 1
+        run: npx zonefall report || true
+      - uses: actions/upload-artifact@v7
+        if: cancelled()
+        timeout-minutes: 1
+        with:
+          name: zonefall-${{ strategy.job-index }}
+          path: |
+            reports/
+            !reports/latest
+          overwrite: true
       - name: What an interrupted run left
         if: always()
         run: npx zonefall cleanup --target eks --context zonefall

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { TimelineEvent } from '../base/model/timeline.ts'
+import { FAILED, SPOILED, type TimelineEvent } from '../base/model/timeline.ts'
 import { missingResult } from './missing-result.ts'
 
 const info = { id: 'a/b/c', file: 'scenarios/a/b.scenario.ts', title: 'c', options: { tags: [] } }
@@ -56,4 +56,16 @@ test('scenarios that may have run beside it don’t tell when it ended', () => {
     missingResult(info, events, 'interrupted', new Set(beside)).durationMs
   expect(duration([])).toBe(1000)
   expect(duration(['a/beside/d'])).toBe(3000)
+})
+
+test('a scenario that was cut short keeps its faults, and no blame if somebody had ended one', () => {
+  const declared = { ...info, options: { tags: [], faults: ['power-cut'] as const } }
+  const failed = event(1000, FAILED, info.id)
+  expect(missingResult(declared, [failed], 'stopped')).toMatchObject({
+    outcome: 'fail',
+    faults: ['power-cut'],
+  })
+  expect(missingResult(declared, [failed, event(2000, SPOILED, info.id)], 'stopped').outcome).toBe(
+    'unknown',
+  )
 })

@@ -7,7 +7,6 @@ import { type Pod, scenario, type ScenarioFixtures } from '../../fixtures/index.
 
 type Tools = Pick<ScenarioFixtures, 'mysql' | 'check' | 'expect'>
 
-const NEEDS = { zones: 3, capabilities: ['exec', 'outage'] } as const
 const OWN_STATE = `SELECT member_role AS role, count_transactions_remote_in_applier_queue AS backlog
   FROM performance_schema.replication_group_member_stats
   JOIN performance_schema.replication_group_members USING (member_id) WHERE member_id = @@server_uuid`
@@ -53,7 +52,7 @@ scenario(
   {
     title: 'a failover to a replica that lags loses no acknowledged write',
     tags: ['mysql', 'zone', 'durability'],
-    needs: NEEDS,
+    needs: { zones: 3, capabilities: ['exec', 'outage'] },
     faults: ['zone-outage'],
     typicalSeconds: 200,
   },
@@ -75,7 +74,7 @@ scenario(
     title:
       "the old primary's zone returns in the middle of the failover, and no acknowledged write is lost",
     tags: ['mysql', 'zone', 'durability'],
-    needs: NEEDS,
+    needs: { zones: 3, capabilities: ['exec', 'ec2', 'nacl'] },
     faults: ['zone-partition'],
     typicalSeconds: 200,
   },

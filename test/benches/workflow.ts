@@ -81,6 +81,7 @@ export async function runJob(file: string, job: string, options: JobOptions): Pr
   const failures: JobResult['failures'][number][] = []
   let log = ''
   for (const step of workflow.jobs[job]?.steps ?? []) {
+    if (step.if === 'cancelled()') continue
     if (failures.length > 0 && step.if !== 'always()') continue
     if (step.uses?.startsWith('aws-actions/configure-aws-credentials@')) {
       Object.assign(env, { AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY })

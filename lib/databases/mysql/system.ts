@@ -49,8 +49,7 @@ const GALERA_PORT = 4567
 const GALERA: Mode = {
   title: 'Galera',
   decides: 'majority',
-  assumes:
-    'members that return with their disks, and that get no clients while they are cut off (run tests these with --second-failure and --partition)',
+  assumes: 'members that return with their disks, and that get no clients while they are cut off',
   shownBy: (config) =>
     bestSource(
       config.hasImage(/galera|xtradb-cluster/),
@@ -116,8 +115,14 @@ const FIXED_PRIMARY: Mode = {
   shownBy: (config) =>
     bestSource(
       config.variables(/REPLICATION_MODE$/, /^(master|slave|primary|secondary|source|replica$)/i),
-      config.variables(/(MASTER|PRIMARY|SOURCE)_(HOST|SERVICE(_NAME)?)$/, /^\w/).length > 0 &&
-        'guess',
+      // Replicas that are told the name of the primary's workload.
+      config
+        .variables(/(MASTER|PRIMARY|SOURCE)_(HOST|SERVICE|ADDR)/)
+        .some(
+          ({ value }) =>
+            config.pods.length > 1 &&
+            config.pods.some(({ workload }) => workload === value.split(/[.:]/)[0]),
+        ) && 'guess',
       config.mentions(/\b(SOURCE|MASTER)_HOST\s*=\s*\\?['"][\w-]+-(0|master|primary|source)\b/i),
     ),
   read: ({ config }) => ({

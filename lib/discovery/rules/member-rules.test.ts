@@ -145,7 +145,7 @@ describe('one cluster in several StatefulSets', () => {
     ['MongoDB, which only a script joins', [...pair('mongo:8', mongo), initiate], UNKNOWN],
     ['two replica sets', pair('mongo:8', mongo), 'no-zone-spread, majority-in-one-zone'],
     ['members with IP addresses', [galera('db-0,db-1,db-2,10.0.0.4,10.0.0.5:4567')], UNKNOWN],
-    ['an IP address for each pod', [galera('10.0.0.4,10.0.0.5,10.0.0.6')], CLEAR],
+    ['an IP address for each pod', [galera('10.0.0.4,10.0.0.5,10.0.0.6')], UNKNOWN],
     ['addresses of the pod itself', [galera('db-0,db-1,db-2,127.0.0.1,0.0.0.0')], CLEAR],
     ['a missing StatefulSet', [manifest('blue', 'zookeeper', 3, zoo)], UNKNOWN],
     ['more pods than the list has', [manifest('blue', 'zookeeper', 7, zoo)], UNKNOWN],
@@ -168,8 +168,8 @@ describe('a server that founds a cluster at each start', () => {
     galera(`if [ "$HOSTNAME" = db-0 ]; then ${command}; fi\nexec mariadbd`)
   const recovery = (value: string, before = '') => [
     manifest('db', 'mariadb-galera', 3, {
+      env: { RECOVER: value },
       container: {
-        env: [{ name: 'RECOVER', value }],
         command: [
           'bash',
           '-c',
@@ -189,7 +189,7 @@ describe('a server that founds a cluster at each start', () => {
   ]
   const group = (value: string) => [
     manifest('db', 'mysql', 3, {
-      file: `[mysqld]\nloose-group_replication_group_name=x\nloose-group_replication_bootstrap_group=${value}`,
+      file: `[mysqld]\nloose-group_replication_group_seeds=db\nloose-group_replication_bootstrap_group=${value}`,
     }),
   ]
   const etcd = (value: string) => [

@@ -8,7 +8,7 @@ import { assess, type TestObject } from './testing/objects.ts'
 
 const CLEAR = 'no-risk-found'
 const UNKNOWN = 'cant-tell'
-const GROUP = '[mysqld]\ngroup-replication-group-name=5ca1ab1e'
+const GROUP = '[mysqld]\ngroup-replication-group-seeds=db'
 const sh = (script: string): { command: string[] } => ({ command: ['bash', '-c', script] })
 
 function group(script: string, more: object = {}): TestObject[] {

@@ -31,7 +31,7 @@ test.for([
   ['mysql:8.4', UNKNOWN],
   ['bitnami/mysql:8.4', CLEAR],
 ])('%s with the settings of a group in a variable gets %s', ([image = '', expected]) => {
-  const env = { MYSQL_EXTRA_FLAGS: '--group-replication-group-name=5ca1ab1e' }
+  const env = { MYSQL_EXTRA_FLAGS: '--group-replication-group-seeds=db' }
   expect(answersFor([manifest('db', image, 3, { env })])).toEqual([expected])
 })
 

@@ -28,7 +28,7 @@ export function listedNames(lists: readonly Fact<string>[], workload: Configurat
   return lists.filter(isCertain).flatMap((list) => valuesOf(list, workload).flatMap(namesIn))
 }
 
-function valuesOf({ value, source }: Fact<string>, { pods }: Configuration): string[] {
+export function valuesOf({ value, source }: Fact<string>, { pods }: Configuration): string[] {
   const variables = pods.flatMap((pod) => pod.variables)
   return resolved({ value, source }, variables).map((one) => one.value)
 }
@@ -38,7 +38,7 @@ export function hostsIn(list: string): string[] {
   return namesIn(list).map(([first = '']) => first)
 }
 
-function namesIn(list: string): string[][] {
+export function namesIn(list: string): string[][] {
   return list.split(/[\s,;]+/).flatMap((item) => {
     const address = item.replace(/\?.*/, '').replace(/^.*(?:@|\/\/|=)/, '')
     const [, first, rest = ''] = HOST.exec(address) ?? []

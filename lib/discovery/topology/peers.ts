@@ -1,5 +1,5 @@
 import type { Fact } from '../../base/model/fact.ts'
-import { expanded } from '../server-config/variables.ts'
+import { namesIn, valuesOf } from './listed-members.ts'
 import type { Layout } from './layout.ts'
 import type { Member } from './parts.ts'
 import type { Surroundings } from './surroundings.ts'
@@ -18,28 +18,28 @@ export function doubtAboutPeers(
   around: Surroundings,
   { setting, lists, fewest }: PeerLists,
 ): string | undefined {
-  const variables = database.config.pods.flatMap((pod) => pod.variables)
-  const isEnough = ({ value }: Fact<string>): boolean => {
-    const hosts = expanded(value, variables)
-      .replace(/^\W*\w+:\/\//, '')
-      .split(/[\s,"']+/)
-    return new Set(hosts.flatMap((host) => membersAt(host, database, around))).size >= fewest
-  }
+  const isEnough = (list: Fact<string>): boolean =>
+    valuesOf(list, database.config).every(
+      (text) => membersIn(text, database, around).size >= fewest,
+    )
   if (database.members.length < 2 || (lists.length > 0 && lists.every(isEnough))) return undefined
   return `Nothing shows that each member finds the others when it starts, the first one too. To settle it, write the full names of all pods into ${setting}, or let a run tell.`
 }
 
-/** The members to which a host's name or address leads. */
-export function membersAt(host: string, { parts }: Layout, around: Surroundings): Member[] {
-  const [address = ''] = host.split(/[:?]/)
-  const [first, second = '$'] = address.split('.')
-  return parts.flatMap(({ members, shared: { serviceName } }) =>
-    members.filter(
-      ({ name, pod }) =>
-        (first === name && (second === serviceName || second.includes('$'))) ||
-        (first !== '' && first === serviceName) ||
-        address === pod?.status?.podIP ||
-        (pod && around.servicesOf(pod).some(({ metadata }) => metadata?.name === first)),
-    ),
+/** The members that a list of hosts names, by their pods or by a Service. A pod's address doesn't last. */
+export function membersIn(list: string, { parts }: Layout, around: Surroundings): Set<Member> {
+  const names = namesIn(list)
+  const named = parts.flatMap(({ members, shared: { serviceName } }) =>
+    members.filter(({ name, pod }) => {
+      const services = [
+        serviceName,
+        ...(pod ? around.servicesOf(pod) : []).map(({ metadata }) => metadata?.name),
+      ]
+      return names.some(
+        ([first, domain = serviceName]) =>
+          services.includes(first) || (first === name && domain === serviceName),
+      )
+    }),
   )
+  return new Set(named)
 }

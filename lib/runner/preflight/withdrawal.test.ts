@@ -88,3 +88,19 @@ test.for<ConsentData>([
 ])('a consent with %j allows nothing', async (edit) => {
   expect(await after(edit)).toMatch(/^the consent is no longer valid\. /)
 })
+
+test('a consent that GitOps has restored was withdrawn', async () => {
+  const withUid = (uid: string) =>
+    whyWithdrawn(
+      runOf(['zone-outage']),
+      {
+        clusterUid: 'u',
+        consentUid: 'first',
+        before: CONSENT,
+        now: { metadata: { uid }, data: CONSENT },
+      },
+      async () => [],
+    )
+  expect(await withUid('first')).toBeUndefined()
+  expect(await withUid('second')).toContain('deleted')
+})

@@ -1,6 +1,6 @@
 import { SUCCEEDS } from '../../../discovery/server-config/shell/programs.ts'
 import type { Layout } from '../../../discovery/topology/layout.ts'
-import { membersAt } from '../../../discovery/topology/peers.ts'
+import { membersIn } from '../../../discovery/topology/peers.ts'
 import type { Surroundings } from '../../../discovery/topology/surroundings.ts'
 import { CASSANDRA_CLIENTS } from '../clients.ts'
 
@@ -17,7 +17,7 @@ export function doubtAboutSchemaTools(ring: Layout, around: Surroundings): strin
     const words = [config.text, ...commands.flatMap(({ value }) => value)]
       .join(' ')
       .split(/[^\w.-]+/)
-    if (tool && [...new Set(words)].some((word) => membersAt(word, ring, around).length > 0))
+    if (tool && membersIn(words.join(), ring, around).size > 0)
       return `${job.kind} ${job.name} gives its address to ${tool.program}, which may create keyspaces with too few copies. A run can tell.`
   }
   return undefined

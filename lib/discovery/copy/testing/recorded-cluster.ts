@@ -62,6 +62,7 @@ export async function serveObjects(
 }
 
 function answer({ pathname, searchParams }: URL, objects: readonly Listed[]): object | undefined {
+  if (pathname === '/version') return { gitVersion: 'v1.36.3' }
   const [, group, version, namespace, plural] =
     /^\/api(?:s\/([^/]+))?(?:\/([^/]+))?(?:\/namespaces\/([^/]+))?(?:\/([^/]+))?$/.exec(pathname) ??
     []

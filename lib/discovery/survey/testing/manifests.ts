@@ -1,5 +1,5 @@
 import { ZONE_LABEL } from '../../../cluster/kube/volume-affinity.ts'
-import { assess, dataMounts, type TestObject, type Workload } from './objects.ts'
+import { assess, dataMounts, peersOf, type TestObject, type Workload } from './objects.ts'
 
 interface Manifest extends Workload {
   /** The content of a ConfigMap that its pods mount. */
@@ -41,7 +41,11 @@ export function manifest(
   replicas: number,
   { kind = 'StatefulSet', file, claim = {}, spread = { app: name }, ...more }: Manifest = {},
 ): TestObject[] {
-  const env = Object.entries(more.env ?? {}).map(([key, value]) => ({ name: key, value }))
+  const peers = file?.includes('gcomm:') ? {} : peersOf(image)
+  const env = Object.entries({ ...peers, ...more.env }).map(([key, value]) => ({
+    name: key,
+    value,
+  }))
   const template = {
     metadata: { labels: { app: name, ...more.labels } },
     spec: {

@@ -48,6 +48,11 @@ export function dataMounts(image: string): V1VolumeMount[] {
   return ['/data', ...paths].map((mountPath) => ({ name: 'data', mountPath }))
 }
 
+/** Bitnami's chart always tells its Galera where the others are. The tests call it `db`. */
+export function peersOf(image: string): Record<string, string> {
+  return image === 'mariadb-galera' ? { MARIADB_GALERA_CLUSTER_ADDRESS: 'gcomm://db' } : {}
+}
+
 /** A workload with its pods and volumes. @param on the pods' nodes; `a1?` is a pod that isn't ready */
 export function workload(
   name: string,
@@ -63,7 +68,10 @@ export function workload(
     disk,
   } = options
   const labels = { app: name, ...options.labels }
-  const env = Object.entries(options.env ?? {}).map(([name, value]) => ({ name, value }))
+  const env = Object.entries({ ...peersOf(image), ...options.env }).map(([name, value]) => ({
+    name,
+    value,
+  }))
   const volumeMounts = disk === false ? [] : dataMounts(image)
   const spec = {
     containers: [{ name: image, image, env, volumeMounts, ...options.container }],

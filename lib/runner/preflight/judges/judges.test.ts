@@ -292,11 +292,13 @@ describe('network policies', () => {
     expect(denyingPolicy(policies, 'Ingress')).toBe(expected)
   })
 
-  test('what goes out has to be allowed altogether, for DNS is elsewhere', () => {
+  test('what goes out must reach the namespace and DNS', () => {
     const deny = policy('deny', { policyTypes: ['Egress'] })
     const own = policy('own', { policyTypes: ['Egress'], egress: [{ to: [everyPod] }] })
     const all = policy('all', { policyTypes: ['Egress'], egress: [{}] })
     expect(denyingPolicy([deny, own], 'Egress')).toBe('deny')
+    const dns = policy('dns', { policyTypes: ['Egress'], egress: [{ ports: [{ port: 53 }] }] })
+    expect(denyingPolicy([deny, own, dns], 'Egress')).toBeUndefined()
     expect(denyingPolicy([deny, all], 'Egress')).toBeUndefined()
   })
 })

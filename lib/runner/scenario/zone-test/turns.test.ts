@@ -154,3 +154,12 @@ test('a partition that was skipped does not count as the loss of the primary’s
   const trials = await trialsOf({ canPartition: false })
   expect(zonesIn(trials)).toEqual(['A', 'B', 'C'])
 })
+
+test.for([
+  [{}, []],
+  [{ partition: true }, ['cut b']],
+  [{ partition: true, zone: 'c' }, ['cut c']],
+] as const)('with %j, a database without a primary gets %j', async ([options, cuts]) => {
+  const trials = await trialsOf({ pods: 'abbc', primaries: '', options })
+  expect(trials.filter((one) => one.startsWith('cut'))).toEqual(cuts)
+})
