@@ -34,7 +34,8 @@ let api: TestApiServer
 
 beforeAll(async () => {
   Object.assign(BUDGETS, { firstRetry: 10 })
-  api = await startTestApiServer()
+  // That controller makes the index by which evictions find the pods of a node.
+  api = await startTestApiServer(undefined, undefined, ['daemonset-controller'])
   await api.addNode('a1', 'a')
   for (const name of ['runs', 'policy', 'shop'])
     await api.cluster.core.createNamespace({ body: { metadata: { name } } })
