@@ -11,7 +11,14 @@ import { type Servers, startServers } from '../benches/troubled-servers.ts'
 import { type Trouble, TROUBLES } from '../nights/relay.ts'
 
 const USUAL = { ...BUDGETS }
-beforeAll(() => void Object.assign(BUDGETS, { apiCall: 3000, streamSilent: 3000, firstRetry: 100 }))
+beforeAll(async () => {
+  // The first calls load the clients' libraries, which blocks the servers in this process too.
+  for (const call of Object.values(CALLS)) {
+    await using servers = await startServers()
+    await call(servers, () => {})
+  }
+  Object.assign(BUDGETS, { apiCall: 3000, streamSilent: 3000, firstRetry: 100 })
+}, 120_000)
 afterAll(() => void Object.assign(BUDGETS, USUAL))
 
 const POD = { namespace: 'db', pod: 'db-0', uid: 'u', container: 'db', command: ['true'] }

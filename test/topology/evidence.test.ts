@@ -53,7 +53,7 @@ function servers(
       apiVersion: 'v1',
       kind: 'Service',
       metadata: { name },
-      spec: { selector: labels, ports: [{ port }] },
+      spec: { clusterIP: 'None', selector: labels, ports: [{ port }] },
     },
     {
       apiVersion: 'apps/v1',
@@ -107,10 +107,12 @@ describe('an all-clear needs members that come back', () => {
     ["$(seq -s, -f 'db-%g.db' 0 $((${HOSTNAME##*-} - 1)))", UNSURE],
     ['$(cat /tmp/peers)', UNSURE],
     ['db-0.db', UNSURE],
+    ['db-0,db-1', UNSURE],
+    ['db-0.db:3306,db-1.db:3306', UNSURE],
     ['$HOSTNAME.db', UNSURE],
     ['db-0.other,db-1.other', UNSURE],
   ])('Galera with the peers %s is %s', async ([peers, result]) => {
-    const start = `peers="${peers}"\nexec docker-entrypoint.sh mariadbd --wsrep-on=ON --wsrep-cluster-address="gcomm://$peers"`
+    const start = `peers="${peers}"\nexec docker-entrypoint.sh mariadbd --wsrep-on=ON --wsrep-provider=galera.so --wsrep-cluster-address="gcomm://$peers"`
     expect(await survey(servers('mariadb:11.8', bash(start)))).toMatchObject({ result })
   })
 
@@ -206,6 +208,28 @@ describe('racks from the zone label', () => {
     expect(assess(nodes(), live)).toMatchObject([{ result }])
   })
 
+  test.for([
+    ['$ZONE', CLEAR],
+    ['${ZONE:-rack1}', CLEAR],
+    ['$(cat /etc/podinfo/zone)', UNSURE],
+    ['$OTHER_ZONE', UNSURE],
+  ])('a script with the rack %s is %s, and never clear before 1.35', async ([rack, result]) => {
+    const objects = servers(
+      'cassandra:5.0',
+      {
+        env: env({
+          CASSANDRA_SEEDS: 'db-0.db',
+          CASSANDRA_ENDPOINT_SNITCH: racks.CASSANDRA_ENDPOINT_SNITCH,
+          ZONE: FROM_LABEL,
+        }),
+        ...bash(`export CASSANDRA_RACK="${rack}"\nexec docker-entrypoint.sh cassandra -f`),
+      },
+      six,
+    )
+    expect((await survey(objects)).result).toBe(result)
+    expect((await survey(objects, old)).result).not.toBe(CLEAR)
+  })
+
   test('are no racks of Kafka either', async () => {
     const text = JSON.stringify((await readShipped('manifests/kafka')).map(({ object }) => object))
     const { risks } = await survey(JSON.parse(text.replace('"replicas":3', '"replicas":6')), old)
@@ -222,6 +246,11 @@ describe('survey reads manifests as plan does', () => {
       expect(await risksOf(servers(image, {}))).toContain('no-replication')
     },
   )
+
+  test("pods that only use the server's image are not", async () => {
+    const tool = { ...bash('mysqldump -h orders shop'), ports: [{ containerPort: 8080 }] }
+    expect(await risksOf(servers('mysql:8.4', tool))).not.toContain('no-replication')
+  })
 
   test.for(['team/cassandra5:1', 'team/store:1'])(
     'the image %s gets risks, but no all-clear',

@@ -27,6 +27,19 @@ export function isUnreachable(error: unknown): boolean {
   return UNREACHABLE.some((code) => isCausedByErrno(error, code))
 }
 
+const UNTRUSTED = [
+  'ERR_TLS_CERT_ALTNAME_INVALID',
+  'CERT_HAS_EXPIRED',
+  'DEPTH_ZERO_SELF_SIGNED_CERT',
+  'SELF_SIGNED_CERT_IN_CHAIN',
+  'UNABLE_TO_VERIFY_LEAF_SIGNATURE',
+]
+
+/** Whether the server has answered with a certificate that another try won't make valid. */
+export function isUntrusted(error: unknown): boolean {
+  return UNTRUSTED.some((code) => isCausedByErrno(error, code))
+}
+
 /** How long to go on after one failure. */
 export interface Patience {
   /** No try begins later than this after the first failure; default: the budget `apiAway`. */

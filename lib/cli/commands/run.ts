@@ -158,10 +158,11 @@ function placeOptions(command: Command): Command {
   return targetOptions(command.optionsGroup(GROUPS.target))
     .option('--namespace <name>', 'namespace to deploy into', namespaceName)
     .optionsGroup(GROUPS.lab)
-    .option(
-      '--kubernetes <version>',
-      `version of the lab: ${LAB_VERSIONS.join(', ')} (default: ${DEFAULT_VERSION})`,
-      oneOf(LAB_VERSIONS),
+    .addOption(
+      new Option(
+        '--kubernetes <version>',
+        `version of the lab (default: ${DEFAULT_VERSION})`,
+      ).choices(LAB_VERSIONS),
     )
     .addOption(
       new Option(

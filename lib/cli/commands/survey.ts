@@ -1,6 +1,6 @@
 import { Command, Option } from 'commander'
 import { SEVERITIES } from '../../base/model/choices.ts'
-import { namespaceName, oneOf } from '../options.ts'
+import { namespaceName } from '../options.ts'
 import { lazily } from './lazily.ts'
 import { DEFAULT_VERSION, LAB_VERSIONS } from '../../base/model/kubernetes-version.ts'
 
@@ -32,7 +32,7 @@ export function surveyCommand(): Command {
         '--kubernetes <version>',
         `version that the files are for (default: ${DEFAULT_VERSION})`,
       )
-        .argParser(oneOf(LAB_VERSIONS))
+        .choices([...LAB_VERSIONS, '1.35'].toSorted())
         .conflicts('context'),
     )
     .option('--context <name>', 'context in the kubeconfig')

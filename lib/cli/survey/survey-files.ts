@@ -24,6 +24,7 @@ import { databaseIn, mayBeDatabase } from './known-charts.ts'
 import { proofsOf, withDriver } from './proofs.ts'
 import { evidentRisk, obstacleToRun, runCommand } from './run-command.ts'
 import type { SurveyedDatabase, UnsetVariable } from './survey-result.ts'
+import { LAB_VERSIONS } from '../../base/model/kubernetes-version.ts'
 
 export interface SurveyParts {
   readonly views: readonly ClusterView[]
@@ -82,7 +83,9 @@ function surveySource(
   const lack =
     source.doubt ?? (leftOut[0] && `An object beside it was left out. ${leftOut[0].reason}`)
   const variables: UnsetVariable[] = []
-  const version = kubernetes === undefined ? '' : ` --kubernetes ${kubernetes}`
+  const version = LAB_VERSIONS.some((one) => one === kubernetes)
+    ? ` --kubernetes ${kubernetes}`
+    : ''
   const obstacles = new Map<string, string | undefined>()
   const databases = assessSubjects(
     subjects,

@@ -1,4 +1,4 @@
-import { bestSource, derived, type Fact, isCertain, shown } from '../../base/model/fact.ts'
+import { bestSource, derived, type Fact, guessed, isCertain, shown } from '../../base/model/fact.ts'
 import type { Configuration } from '../../discovery/server-config/configuration.ts'
 import type { Layout } from '../../discovery/topology/layout.ts'
 import type { Member } from '../../discovery/topology/parts.ts'
@@ -22,7 +22,7 @@ import { ownFile } from '../../base/std/installation.ts'
 import { CASSANDRA_CLIENTS } from './clients.ts'
 import { CASSANDRA_STORAGE } from './storage.ts'
 import { CASSANDRA_ON_LAB } from './on-lab.ts'
-import { lacksZoneLabel, ZONE_FIELD } from '../../discovery/topology/zone-label.ts'
+import { holdsZone, lacksZoneLabel, ZONE_FIELD } from '../../discovery/topology/zone-label.ts'
 import { doubtAboutPeers } from '../../discovery/topology/peers.ts'
 import { doubtAboutSchemaTools } from './keyspaces/schema-tools.ts'
 
@@ -136,7 +136,9 @@ function read(ring: Layout, around: Surroundings): Reading {
   )
   const isRackZone = shown(
     // A constant such as `zone-a` is only a name.
-    config.variables(/^CASSANDRA_RACK$/, /\$.*zone/i, RACKDC),
+    config
+      .variables(/^CASSANDRA_RACK$/, /\$.*zone/i, RACKDC)
+      .map((rack) => (holdsZone(rack.value, config) ? rack : guessed(rack.value))),
     config.mentions(/rack=.*\$.*zone/i),
   )
   const racks = new Map(
@@ -172,7 +174,12 @@ function read(ring: Layout, around: Surroundings): Reading {
 function doubtAboutSeeds(ring: Layout, around: Surroundings): string | undefined {
   const lists = seedLists(ring.config).filter(({ value }) => !ITSELF.test(value))
   return around.view.isPlanned && lists.length > 0
-    ? doubtAboutPeers(ring, around, { setting: 'the seeds', lists, fewest: 1 })
+    ? doubtAboutPeers(ring, around, {
+        setting: 'the seeds',
+        lists,
+        clientPort: cassandraFacts.port,
+        fewest: 1,
+      })
     : undefined
 }
 

@@ -15,6 +15,8 @@ import { MYSQL_CLIENTS } from './clients.ts'
 import { sendsOnReturn } from './founder.ts'
 import { MYSQLD } from './settings.ts'
 import { outcomesOnReturn } from './start-guards.ts'
+import { mysqlFacts } from './facts.ts'
+import { isCertain } from '../../base/model/fact.ts'
 
 export const ORACLE_LABEL = /^mysql\.oracle\.com\/cluster$/
 
@@ -25,9 +27,12 @@ export function doubtAboutGroup(group: Layout, around: Surroundings): string | u
   if (hasOperator(group)) return undefined
   if (!parts.every((part) => startsGroup(around.configOf(part))))
     return 'Nothing shows that each member starts Group Replication after a restart. To settle it, turn group_replication_start_on_boot on, or let a run tell.'
+  const id = config.settings(MYSQLD).only('server_id')
+  if (id && isCertain(id) && /^\d+$/.test(id.value))
+    return 'All members have the same server_id. To settle it, give each its own.'
   const setting = 'group_replication_group_seeds'
   const lists = config.settings(MYSQLD).resolved(setting)
-  return doubtAboutPeers(group, around, { setting, lists, fewest: 2 })
+  return doubtAboutPeers(group, around, { setting, lists, clientPort: mysqlFacts.port, fewest: 2 })
 }
 
 export function doubtAboutGalera(cluster: Layout, around: Surroundings): string | undefined {
@@ -40,7 +45,12 @@ export function doubtAboutGalera(cluster: Layout, around: Surroundings): string 
   ]
     // `founderOf` judges when the empty address is used.
     .filter(({ value }) => !/^(gcomm:\/\/)?$/.test(value))
-  return doubtAboutPeers(cluster, around, { setting, lists, fewest: 2 })
+  return doubtAboutPeers(cluster, around, {
+    setting,
+    lists,
+    clientPort: mysqlFacts.port,
+    fewest: 2,
+  })
 }
 
 /** An operator tells each member of the others while it starts. */

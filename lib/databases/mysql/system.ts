@@ -80,7 +80,7 @@ const GALERA: Mode = {
     const isLeftOff =
       config.hasImage(/^mariadb$/) &&
       !config.hasImage(/galera|^mariadb-operator$/) &&
-      settings.values('wsrep_on').length === 0
+      ['wsrep_on', 'wsrep_provider'].some((name) => settings.values(name).length === 0)
     const careless = ['pc.ignore_sb', 'pc.ignore_quorum']
       .flatMap((name) => providerOption(settings, name))
       .find(({ value }) => /^(true|yes|on|1)$/i.test(value))
@@ -100,7 +100,7 @@ const GALERA: Mode = {
         writersWithoutMajority: careless && derived(names, careless),
       },
       doubt: isLeftOff
-        ? 'MariaDB replicates with Galera only if wsrep_on is set, and that setting was not seen.'
+        ? 'MariaDB replicates with Galera only if wsrep_on and wsrep_provider are set, and one of them was not seen.'
         : (settings.doubtAbout('wsrep_on') ??
           aboutWeights ??
           doubtAboutGaleraDelay(settings) ??
@@ -180,7 +180,7 @@ export const mysqlSystem: System = {
     {
       repository: 'mariadb-operator/mariadb-operator',
       outlines: mariadbOutlines,
-      settings: { field: 'spec.myCnf', path: OPTION_FILE },
+      settings: { field: 'spec.myCnf', path: OPTION_FILE, image: 'mariadb-galera' },
       kinds: { 'MariaDB.k8s.mariadb.com': 'mariadb' },
       workload: {
         name: /^mariadb-operator$/,

@@ -21,7 +21,7 @@ import type { StockImage } from '../topology/system.ts'
 import type { Inventory, Server } from './inventory.ts'
 import { systemOf } from './known-databases.ts'
 import { manifestText } from './manifest-text.ts'
-import { serversOf } from './servers.ts'
+import { isServer, serversOf } from './servers.ts'
 import { holdersOf, settingsText } from '../../cluster/manifests/stand-ins/workloads.ts'
 
 /** Images with only a shell and its tools. */
@@ -53,7 +53,10 @@ export function evidentFailure(
     const fix = systemOf(facts)?.replicationFix ?? REPLICATION_FIX
     return { survives: false, cause: causeOf(SINGLE_POD, { reason, fix }) }
   }
-  if (count < 2) return undefined
+  // A tool may only borrow the server's image.
+  const isTool = (one: Server): boolean =>
+    !one.ports.includes(facts.port) && !isServer({ ...one, ports: [] })
+  if (count < 2 || servers.some(isTool)) return undefined
   const text = manifestText(objects)
   const stock = systemOf(facts)?.stockImage
   if (!stock) return undefined

@@ -12,7 +12,7 @@ const patroni = (dcs = '', tags = '') =>
 const galera = (options: string) =>
   three(
     'mariadb',
-    `[galera]\nwsrep_on=ON\nwsrep_cluster_address=gcomm://db\nwsrep_provider_options="${options}"`,
+    `[galera]\nwsrep_on=ON\nwsrep_provider=galera.so\nwsrep_cluster_address=gcomm://db\nwsrep_provider_options="${options}"`,
   )
 const group = (line: string) => three('mysql', `[mysqld]\ngroup_replication_group_name=g\n${line}`)
 const mongo = (script: string) => [

@@ -138,7 +138,7 @@ describe('one cluster in several StatefulSets', () => {
     [
       'Galera',
       pair('mariadb', {
-        file: `[galera]\nwsrep_on=ON\nwsrep_cluster_address=gcomm://${hosts.join()}`,
+        file: `[galera]\nwsrep_on=ON\nwsrep_provider=galera.so\nwsrep_cluster_address=gcomm://${hosts.join()}`,
       }),
       CLEAR,
     ],
@@ -146,7 +146,7 @@ describe('one cluster in several StatefulSets', () => {
     ['two replica sets', pair('mongo:8', mongo), 'no-zone-spread, majority-in-one-zone'],
     ['members with IP addresses', [galera('db-0,db-1,db-2,10.0.0.4,10.0.0.5:4567')], UNKNOWN],
     ['an IP address for each pod', [galera('10.0.0.4,10.0.0.5,10.0.0.6')], UNKNOWN],
-    ['addresses of the pod itself', [galera('db-0,db-1,db-2,127.0.0.1,0.0.0.0')], CLEAR],
+    ['addresses of the pod itself', [galera('db-0.db,db-1.db,db-2.db,127.0.0.1,0.0.0.0')], CLEAR],
     ['a missing StatefulSet', [manifest('blue', 'zookeeper', 3, zoo)], UNKNOWN],
     ['more pods than the list has', [manifest('blue', 'zookeeper', 7, zoo)], UNKNOWN],
     [

@@ -8,7 +8,7 @@ import { objectOf } from '../topology/parts.ts'
 import type { ZoneName } from '../topology/pitfalls.ts'
 import type { Rule } from '../topology/rule.ts'
 import { zonesText } from './findings.ts'
-import { lacksZoneLabel, ZONE_FIELD } from '../topology/zone-label.ts'
+import { lacksZoneLabel, readsZoneLabel, ZONE_FIELD } from '../topology/zone-label.ts'
 
 /** The fields of a pod that differ within a zone, and values from objects that were not read. */
 const NO_ZONE = /\$\((metadata\.(name|uid)|spec\.nodeName|status\.\w+|)\)/
@@ -24,7 +24,8 @@ export const WRONG_ZONE_NAME: Rule = {
     const used = zonesOf(servers)
     if (!zoneName || used.length < 2) return []
     const named = parts.flatMap((part) => {
-      const said = nameOf(around.configOf(part), zoneName)
+      const looksInVain = readsZoneLabel(part) && lacksZoneLabel(part, around.view)
+      const said = nameOf(around.configOf(part), zoneName) ?? (looksInVain ? '$()' : undefined)
       return part.members.flatMap((member) =>
         said !== undefined && servers.includes(member) ? [{ ...member, said, part }] : [],
       )

@@ -80,7 +80,7 @@ function aboutJoining({
   if (joined === undefined)
     return 'No setting was seen that makes its servers replicate. A run can tell.'
   if (joined === 'guess' && mode.decides !== 'fixed')
-    return 'Only a script suggests that its servers replicate. A run can tell.'
+    return 'Only a script or a setting without effect suggests that its servers replicate. A run can tell.'
   return voters.some((one) => guessedVotes.includes(one))
     ? 'Only a script suggests which of its pods vote.'
     : undefined

@@ -13,13 +13,13 @@ export function withSettingsOf(
   object: ManifestObject['object'],
   { operator, product, outlines }: Foreseen,
 ): { subject: DiscoveredDatabase; applies: (rule: Rule) => boolean }[] {
-  const { field = '', path = '' } = operator?.settings ?? {}
+  const { field = '', path = '', image = product } = operator?.settings ?? {}
   const text = textAt(object, field)
   if (text === undefined) return []
   const { name } = object.metadata
   const volumeMounts = [{ name, mountPath: posix.dirname(path) }]
   const pod = {
-    containers: [{ name, image: product, volumeMounts }],
+    containers: [{ name, image, volumeMounts }],
     volumes: [{ name, configMap: { name } }],
   }
   const spec = { replicas: outlines[0]?.groups[0]?.count ?? 1, template: { spec: pod } }

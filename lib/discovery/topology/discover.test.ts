@@ -362,7 +362,7 @@ test.for<[string[], string]>([
     manifest(`db-${n}`, 'mariadb', 1, {
       ...ofShop,
       serviceName: 'db',
-      file: `[galera]\nwsrep_on=ON\nwsrep_cluster_address=gcomm://db\nwsrep_provider_options="gcache.size=1G; pc.weight=${weight}"`,
+      file: `[galera]\nwsrep_on=ON\nwsrep_provider=galera.so\nwsrep_cluster_address=gcomm://db\nwsrep_provider_options="gcache.size=1G; pc.weight=${weight}"`,
     }),
   )
   expect(answersFor(sets)).toEqual([expected])

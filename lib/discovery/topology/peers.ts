@@ -8,6 +8,7 @@ interface PeerLists {
   readonly setting: string
   /** All values that it may have, each with hosts between commas. */
   readonly lists: readonly Fact<string>[]
+  readonly clientPort: number
   /** How many members each must name. With two, every member finds another. */
   readonly fewest: 1 | 2
 }
@@ -16,14 +17,16 @@ interface PeerLists {
 export function doubtAboutPeers(
   database: Layout,
   around: Surroundings,
-  { setting, lists, fewest }: PeerLists,
+  { setting, lists, clientPort, fewest }: PeerLists,
 ): string | undefined {
   const isEnough = (list: Fact<string>): boolean =>
     valuesOf(list, database.config).every(
-      (text) => membersIn(text, database, around).size >= fewest,
+      (text) =>
+        !text.split(/\D/).includes(String(clientPort)) &&
+        membersIn(text, database, around).size >= fewest,
     )
   if (database.members.length < 2 || (lists.length > 0 && lists.every(isEnough))) return undefined
-  return `Nothing shows that each member finds the others when it starts, the first one too. To settle it, write the full names of all pods into ${setting}, or let a run tell.`
+  return `Nothing shows that each member finds the others when it starts, the first one too. To settle it, list all pods in ${setting} as POD.SERVICE, with a headless Service and not the clients' port, or let a run tell.`
 }
 
 /** The members that a list of hosts names, by their pods or by a Service. A pod's address doesn't last. */
@@ -31,13 +34,15 @@ export function membersIn(list: string, { parts }: Layout, around: Surroundings)
   const names = namesIn(list)
   const named = parts.flatMap(({ members, shared: { serviceName } }) =>
     members.filter(({ name, pod }) => {
-      const services = [
-        serviceName,
-        ...(pod ? around.servicesOf(pod) : []).map(({ metadata }) => metadata?.name),
-      ]
+      const services = pod ? around.servicesOf(pod) : []
+      const own = services.find(({ metadata }) => metadata?.name === serviceName)
+      // Others find a pod only by its name below a headless Service.
+      const resolves = list.includes(`${name}.`) && (!own || own.spec?.clusterIP === 'None')
       return names.some(
         ([first, domain = serviceName]) =>
-          services.includes(first) || (first === name && domain === serviceName),
+          first === serviceName ||
+          services.some(({ metadata }) => metadata?.name === first) ||
+          (resolves && first === name && domain === serviceName),
       )
     }),
   )

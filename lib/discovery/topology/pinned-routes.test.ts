@@ -3,7 +3,7 @@ import { answersFor, manifest, object } from '../survey/testing/manifests.ts'
 import { assess, type TestObject } from '../survey/testing/objects.ts'
 
 const [CLEAR, PINNED] = ['no-risk-found', 'service-to-one-pod']
-const file = '[galera]\nwsrep_on=ON\nwsrep_cluster_address=gcomm://db'
+const file = '[galera]\nwsrep_on=ON\nwsrep_provider=galera.so\nwsrep_cluster_address=gcomm://db'
 const peers = (selector: object) =>
   object('Service', 'db', { spec: { selector, clusterIP: 'None' } })
 const galera = manifest('db', 'mariadb', 3, { file })

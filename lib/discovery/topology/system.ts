@@ -135,8 +135,8 @@ export interface Operator {
   readonly resources?: readonly CustomResource[]
   /** Reads the number and the places of the servers from an object of its `kinds`. */
   readonly outlines?: ReadOutlines
-  /** The field of such an object that holds a file of settings, and where a plain server would have that file. */
-  readonly settings?: { readonly field: string; readonly path: string }
+  /** The field of such an object that holds a file of settings, and where a plain server with this image would have that file. */
+  readonly settings?: { readonly field: string; readonly path: string; readonly image?: string }
   /** How a test deploys its objects. */
   readonly objects?: OperatorObjects
   /** How to find it in a cluster. Default: a run looks for the name of its repository. */

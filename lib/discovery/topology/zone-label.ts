@@ -4,15 +4,19 @@ import { lacksPodZoneLabels } from '../../base/model/kubernetes-version.ts'
 import { ZONE_LABEL } from '../../cluster/kube/volume-affinity.ts'
 import type { Part } from './parts.ts'
 import type { ClusterView } from './read-cluster.ts'
+import type { Configuration } from '../server-config/configuration.ts'
+import { expanded } from '../server-config/variables.ts'
 
 export const ZONE_FIELD = `metadata.labels['${ZONE_LABEL}']`
 
 const isZone = ({ valueFrom }: V1EnvVar): boolean => valueFrom?.fieldRef?.fieldPath === ZONE_FIELD
 
+/** Into a variable, or into a file. */
 export function readsZoneLabel({ template: { spec } }: Part): boolean {
-  return [...(spec?.containers ?? []), ...(spec?.initContainers ?? [])].some(({ env }) =>
-    env?.some(isZone),
+  const variables = [...(spec?.containers ?? []), ...(spec?.initContainers ?? [])].map(
+    ({ env }) => env,
   )
+  return JSON.stringify([variables, spec?.volumes]).includes(ZONE_FIELD)
 }
 
 /** Live pods decide, because one that is older than an upgrade lacks it, and a webhook may add it. */
@@ -33,4 +37,15 @@ export function withRealZone(part: Part, view: ClusterView): V1PodTemplateSpec {
     }))
   const [containers, initContainers] = [resolve(spec.containers), resolve(spec.initContainers)]
   return { ...part.template, spec: { ...spec, containers, initContainers } }
+}
+
+/** Whether a value surely has that label in it. A `$(NAME)` that Kubernetes has left stays as it is. */
+export function holdsZone(value: string, config: Configuration): boolean {
+  // An init container may hand it over in a file.
+  const [, file = ''] = /\$\(cat (\S+)\)/.exec(value) ?? []
+  const writers = config.shellCommands('start').filter(({ redirects }) => redirects.includes(file))
+  if (writers.some((one) => one.variables.some((read) => read.value.includes(ZONE_FIELD))))
+    return true
+  const variables = config.pods.flatMap((pod) => pod.variables)
+  return !/\$\(\w+\)/.test(value) && expanded(value, variables).includes(ZONE_FIELD)
 }

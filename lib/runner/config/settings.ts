@@ -139,9 +139,9 @@ export const settingsSchema = z.strictObject({
   target: z.enum(['lab', 'kubeconfig', 'eks']).meta({ default: 'lab' }).exactOptional(),
   /** The kubeconfig's path. By default, `KUBECONFIG` or `~/.kube/config`. */
   kubeconfig: z.string().exactOptional(),
-  /** The only context that `--context` may name. The command line must still name it. */
+  /** The only context that `--context` may name. That flag stays required. */
   context: z.string().exactOptional(),
-  /** The expected cluster behind the context; another one is refused. */
+  /** The only cluster allowed behind the context. */
   cluster: z
     .strictObject({
       name: z.string().exactOptional(),
@@ -179,7 +179,10 @@ export const settingsSchema = z.strictObject({
    */
   labImages: z.enum(['auto', 'real', 'own']).meta({ default: 'auto' }).exactOptional(),
   /** The lab's version. */
-  kubernetes: z.enum(LAB_VERSIONS).meta({ default: DEFAULT_VERSION }).exactOptional(),
+  kubernetes: z
+    .enum(LAB_VERSIONS, `expected one of ${LAB_VERSIONS.join(', ')}, in quotes`)
+    .meta({ default: DEFAULT_VERSION })
+    .exactOptional(),
   /** The operators that a run installs on the lab, in this order. */
   operators: z
     .array(

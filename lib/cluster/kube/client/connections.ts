@@ -4,7 +4,7 @@ import {
   type ResponseContext,
 } from '@kubernetes/client-node'
 import { LAB_CONTEXT_PREFIX } from '../../../base/model/lab-folder.ts'
-import { isDrop, isUnreachable } from '../../../base/std/drops.ts'
+import { isDrop, isUnreachable, isUntrusted } from '../../../base/std/drops.ts'
 import { USER_AGENT } from '../../../base/std/user-agent.ts'
 import type { Login, LoginSource } from './login.ts'
 import { betweenCommands } from '../../../base/std/command-state.ts'
@@ -79,6 +79,7 @@ export class Connections {
    * that has never answered, and a lab doesn't come back.
    */
   isDrop(error: unknown): boolean {
+    if (isUntrusted(error)) return false
     const isLab = this.#kubeconfig.getCurrentContext().startsWith(LAB_CONTEXT_PREFIX)
     return isDrop(error) || (this.hasAnswered && !(isLab && isUnreachable(error)))
   }
