@@ -103,7 +103,7 @@ function listItem(info: ScenarioInfo): string {
     ...(info.options.onlyAsked ? ['runs only by its full id'] : []),
   ]
   const name = info.id.slice(fileStem(info.file).length + 1)
-  return `- **${name}**: ${info.title}\\\n  ${facts.join(' · ')}`
+  return `- **${name}**: ${info.title}<br>${facts.join(' · ')}`
 }
 
 /** Puts `cassandra/…` before `cassandra-migrated/…`, and keeps the order within each. */

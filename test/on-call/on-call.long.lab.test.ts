@@ -112,10 +112,11 @@ test('no fault that somebody has ended gives a verdict', { timeout: 40 * 60_000 
 
 test('nor does a stall or a pause', async () => {
   const stall = 'The experiment was stopp'
-  await expectResults(
+  const timeline = await expectResults(
     { stall, 'zone-stall': stall, pause: 'was continued', 'by-itself': 'pass' },
     true,
   )
+  expect(timeline).toContain('Something ended the fault pause-process')
 })
 
 test('nor does one without EC2, and a dead metrics API leaves nothing to clean up', async () => {

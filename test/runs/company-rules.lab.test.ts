@@ -23,7 +23,7 @@ import { prepareSetups } from '../../lib/runner/preflight/prepare-setup.ts'
 import { pod } from '../../lib/runner/preflight/testing/outage-facts.ts'
 import { targetLike } from '../../lib/runner/preflight/testing/target-like.ts'
 import { startRun } from '../../lib/runner/scenario/faults/testing/cordon-as-outage.ts'
-import { EvictionGuard } from '../../lib/runner/undo/eviction-guard.ts'
+import { EvictionGuard } from '../../lib/runner/supervisor/eviction-guard.ts'
 import { undoAll } from '../../lib/runner/undo/undo.ts'
 
 const { firstRetry } = BUDGETS
@@ -122,10 +122,8 @@ describe('a webhook whose only ready pod is on a1', () => {
 
   test('zonefall in a pod needs its node and a name server', async () => {
     const own = { spec: { nodeName: 'b1', containers: [] }, status: { podIPs: [{ ip: 'own' }] } }
-    const dns = {
-      ...pod('kube-system', 300, { labels: { 'k8s-app': 'kube-dns' } }),
-      status: { phase: 'Running' },
-    }
+    const dns = pod('kube-system', 300, { labels: { 'k8s-app': 'kube-dns' } })
+    dns.status = { phase: 'Running' }
     const whyNot = (node: string) =>
       whyUnhealable(api.cluster, { ...loss, pods: [own, dns], lost: [node] }, ['own'])
     expect(await Promise.all(['a1', 'b1', 'c1'].map(whyNot))).toEqual([

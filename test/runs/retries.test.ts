@@ -106,12 +106,22 @@ const NOT_REPEATED: Record<string, readonly Trouble[]> = {
   "a scenario's own command": ['drop', 'silence', 'lose-answers'],
 }
 
+const AN_ERROR = expect.any(Error)
+
+/** Each start opens many connections. All at once, they would keep this process from answering. */
+let starting: Promise<unknown> = Promise.resolve()
+function startInTurn(): Promise<Servers> {
+  const servers = starting.then(startServers)
+  starting = servers
+  return servers
+}
+
 test.concurrent.for(Object.entries(CALLS))(
   '%s in each kind of trouble',
   { timeout: 60_000 },
   async ([name, call]) => {
     const resultIn = async (kind: Trouble): Promise<unknown> => {
-      await using servers = await startServers()
+      await using servers = await startInTurn()
       let hits: Promise<number> | undefined
       const trouble = (): void => void (hits ??= servers.disturb(kind))
       const result = await call(servers, trouble).catch((error: unknown) => error)
@@ -119,7 +129,7 @@ test.concurrent.for(Object.entries(CALLS))(
       return [kind, result]
     }
     expect(await Promise.all(TROUBLES.map(resultIn))).toEqual(
-      TROUBLES.map((kind) => [kind, NOT_REPEATED[name]?.includes(kind) ? expect.any(Error) : true]),
+      TROUBLES.map((kind) => [kind, NOT_REPEATED[name]?.includes(kind) ? AN_ERROR : true]),
     )
   },
 )

@@ -53,7 +53,7 @@ function servers(
       apiVersion: 'v1',
       kind: 'Service',
       metadata: { name },
-      spec: { clusterIP: 'None', selector: labels, ports: [{ port }] },
+      spec: { ...(replicas > 1 && { clusterIP: 'None' }), selector: labels, ports: [{ port }] },
     },
     {
       apiVersion: 'apps/v1',
@@ -276,7 +276,10 @@ describe('survey reads manifests as plan does', () => {
       )
       const ofObjects = objects.map((one) =>
         own.has(one.metadata)
-          ? { ...one, metadata: { ...one.metadata, name: `n${word}-${one.metadata.name}` } }
+          ? {
+              ...one,
+              metadata: Object.assign({}, one.metadata, { name: `n${word}-${one.metadata.name}` }),
+            }
           : one,
       )
       const ofImages = [`$1${seed % 10}`, `team-$1-${word}`].map((name): TestObject[] =>

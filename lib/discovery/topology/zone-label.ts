@@ -27,16 +27,16 @@ export function lacksZoneLabel({ members }: Part, view: ClusterView): boolean {
 
 /** Its template, with the value that a variable really gets if Kubernetes doesn't set that label. */
 export function withRealZone(part: Part, view: ClusterView): V1PodTemplateSpec {
-  const { spec, metadata } = part.template
+  const { spec, metadata = {} } = part.template
   if (!spec || !readsZoneLabel(part) || !lacksZoneLabel(part, view)) return part.template
-  const value = (part.kind === 'StatefulSet' && metadata?.labels?.[ZONE_LABEL]) || ''
+  const value = (part.kind === 'StatefulSet' && metadata.labels?.[ZONE_LABEL]) || ''
   const resolve = (containers: readonly V1Container[] = []): V1Container[] =>
     containers.map(({ env = [], ...rest }) => ({
       ...rest,
       env: env.map((one) => (isZone(one) ? { name: one.name, value } : one)),
     }))
   const [containers, initContainers] = [resolve(spec.containers), resolve(spec.initContainers)]
-  return { ...part.template, spec: { ...spec, containers, initContainers } }
+  return { metadata, spec: Object.assign({}, spec, { containers, initContainers }) }
 }
 
 /** Whether a value surely has that label in it. A `$(NAME)` that Kubernetes has left stays as it is. */

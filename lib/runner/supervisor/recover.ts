@@ -23,7 +23,7 @@ import { killProcessesOfRun } from './scenario-worker.ts'
 import { summarize } from '../results/summarize.ts'
 import { answersOf } from '../results/answers.ts'
 import { startedImages } from '../results/started-images.ts'
-import { EvictionGuard } from '../undo/eviction-guard.ts'
+import { EvictionGuard } from './eviction-guard.ts'
 
 /** A run that ended without undoing everything. */
 export interface InterruptedRun {

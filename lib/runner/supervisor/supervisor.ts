@@ -9,7 +9,7 @@ import type { SuperviseOptions } from './supervise-options.ts'
 import { undoRun } from './undo-run.ts'
 import { watchConsent } from './watch-consent.ts'
 import { recordKept } from './kept-deployment.ts'
-import { EvictionGuard } from '../undo/eviction-guard.ts'
+import { EvictionGuard } from './eviction-guard.ts'
 
 export interface SuperviseResult {
   readonly dir: string

@@ -14,7 +14,7 @@ import type { SuperviseOptions } from './supervise-options.ts'
 import type { HarnessErrors } from './harness-errors.ts'
 import type { OpenedRun } from './check-and-open.ts'
 import { collectNamespaces, type ScenariosEnd } from './run-scenarios.ts'
-import type { EvictionGuard } from '../undo/eviction-guard.ts'
+import type { EvictionGuard } from './eviction-guard.ts'
 
 /**
  * Undoes what the scenarios left, compares the leak list, and stops the target.

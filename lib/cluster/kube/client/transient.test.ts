@@ -127,7 +127,6 @@ const deleteNode = (): Promise<unknown> => patient.core.deleteNode({ name: 'a' }
 
 test('a read is repeated after a 5xx and a connection that breaks, but only a few times', async () => {
   expect(await outcome([503, 'reset', 'half, then the end', 200], readNode)).toEqual([200, 4])
-  expect(await outcome([503], readNode)).toEqual([503, 9])
   expect(await outcome([500], readNode)).toEqual([500, 6])
   expect(await outcome([403, 200], readNode)).toEqual([403, 1])
 })

@@ -164,15 +164,22 @@ function grant(
   ]
 }
 
-/** A rule for each kind of object, with all verbs that it needs. */
+/** Each kind of object gets all verbs that it needs. Kinds with the same verbs share a rule. */
 function rulesOf(rights: readonly NeededRight[]): object[] {
   const verbs = new Map<string, Set<string>>()
   for (const { group, resource, verbs: more } of rights) {
     const key = `${group} ${resource}`
     verbs.set(key, new Set([...(verbs.get(key) ?? []), ...more]))
   }
-  return [...verbs].map(([key, all]) => {
+  const kinds = [...verbs].map(([key, all]) => {
     const [group, resource] = key.split(' ')
-    return { apiGroups: [group], resources: [resource], verbs: [...all] }
+    return { group, resource, all: [...all] }
   })
+  return [...Map.groupBy(kinds, ({ group, all }) => [group, ...all].join()).values()].map(
+    (same) => ({
+      apiGroups: [same[0]?.group],
+      resources: same.map(({ resource }) => resource),
+      verbs: same[0]?.all,
+    }),
+  )
 }

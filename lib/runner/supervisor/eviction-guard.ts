@@ -10,7 +10,7 @@ import { isEvictable } from '../../faults/drain-zone.ts'
 import { isProtected } from '../preflight/outage/evictions.ts'
 import { unlessHomeIsGone } from '../run/home-namespace.ts'
 import type { Run } from '../run/run.ts'
-import { EvictionPostponer } from './postpone-evictions.ts'
+import { EvictionPostponer } from '../undo/postpone-evictions.ts'
 
 const LOOK_EVERY_MS = 2000
 /** An evicted pod stays in the list until its node is back and has ended it. */
