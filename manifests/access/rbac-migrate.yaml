@@ -13,11 +13,6 @@ rules:
       - ""
     resources:
       - persistentvolumes
-    verbs:
-      - create
-  - apiGroups:
-      - ""
-    resources:
       - persistentvolumeclaims
     verbs:
       - create

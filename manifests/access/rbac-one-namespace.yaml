@@ -118,11 +118,6 @@ rules:
       - storage.k8s.io
     resources:
       - csidrivers
-    verbs:
-      - list
-  - apiGroups:
-      - storage.k8s.io
-    resources:
       - csinodes
     verbs:
       - list
@@ -145,11 +140,6 @@ rules:
       - admissionregistration.k8s.io
     resources:
       - mutatingwebhookconfigurations
-    verbs:
-      - list
-  - apiGroups:
-      - admissionregistration.k8s.io
-    resources:
       - validatingwebhookconfigurations
     verbs:
       - list
@@ -222,14 +212,6 @@ rules:
       - rbac.authorization.k8s.io
     resources:
       - roles
-    verbs:
-      - get
-      - create
-      - delete
-      - list
-  - apiGroups:
-      - rbac.authorization.k8s.io
-    resources:
       - rolebindings
     verbs:
       - get
@@ -240,17 +222,6 @@ rules:
       - ""
     resources:
       - configmaps
-    verbs:
-      - list
-      - watch
-      - patch
-      - update
-      - get
-      - create
-      - delete
-  - apiGroups:
-      - ""
-    resources:
       - pods
     verbs:
       - list
@@ -270,19 +241,7 @@ rules:
       - ""
     resources:
       - pods/exec
-    verbs:
-      - get
-      - create
-  - apiGroups:
-      - ""
-    resources:
       - pods/portforward
-    verbs:
-      - get
-      - create
-  - apiGroups:
-      - ""
-    resources:
       - pods/proxy
     verbs:
       - get
@@ -303,14 +262,6 @@ rules:
       - ""
     resources:
       - services
-    verbs:
-      - get
-      - list
-      - create
-      - delete
-  - apiGroups:
-      - ""
-    resources:
       - secrets
     verbs:
       - get
@@ -370,23 +321,7 @@ rules:
       - postgresql.cnpg.io
     resources:
       - clusters
-    verbs:
-      - get
-      - create
-      - delete
-      - list
-  - apiGroups:
-      - postgresql.cnpg.io
-    resources:
       - poolers
-    verbs:
-      - get
-      - create
-      - delete
-      - list
-  - apiGroups:
-      - postgresql.cnpg.io
-    resources:
       - databases
     verbs:
       - get

@@ -125,14 +125,6 @@ rules:
       - rbac.authorization.k8s.io
     resources:
       - roles
-    verbs:
-      - get
-      - create
-      - delete
-      - list
-  - apiGroups:
-      - rbac.authorization.k8s.io
-    resources:
       - rolebindings
     verbs:
       - get
@@ -143,17 +135,6 @@ rules:
       - ""
     resources:
       - configmaps
-    verbs:
-      - list
-      - watch
-      - patch
-      - update
-      - get
-      - create
-      - delete
-  - apiGroups:
-      - ""
-    resources:
       - pods
     verbs:
       - list
@@ -181,6 +162,7 @@ rules:
       - ""
     resources:
       - persistentvolumes
+      - persistentvolumeclaims
     verbs:
       - get
       - list
@@ -199,11 +181,6 @@ rules:
       - storage.k8s.io
     resources:
       - csidrivers
-    verbs:
-      - list
-  - apiGroups:
-      - storage.k8s.io
-    resources:
       - csinodes
     verbs:
       - list
@@ -226,19 +203,7 @@ rules:
       - ""
     resources:
       - pods/exec
-    verbs:
-      - get
-      - create
-  - apiGroups:
-      - ""
-    resources:
       - pods/portforward
-    verbs:
-      - get
-      - create
-  - apiGroups:
-      - ""
-    resources:
       - pods/proxy
     verbs:
       - get
@@ -259,28 +224,11 @@ rules:
       - ""
     resources:
       - services
-    verbs:
-      - get
-      - list
-      - create
-      - delete
-  - apiGroups:
-      - ""
-    resources:
       - secrets
     verbs:
       - get
       - list
       - create
-      - delete
-  - apiGroups:
-      - ""
-    resources:
-      - persistentvolumeclaims
-    verbs:
-      - get
-      - list
-      - watch
       - delete
   - apiGroups:
       - apps
@@ -310,23 +258,7 @@ rules:
       - postgresql.cnpg.io
     resources:
       - clusters
-    verbs:
-      - get
-      - create
-      - delete
-      - list
-  - apiGroups:
-      - postgresql.cnpg.io
-    resources:
       - poolers
-    verbs:
-      - get
-      - create
-      - delete
-      - list
-  - apiGroups:
-      - postgresql.cnpg.io
-    resources:
       - databases
     verbs:
       - get
@@ -343,11 +275,6 @@ rules:
       - admissionregistration.k8s.io
     resources:
       - mutatingwebhookconfigurations
-    verbs:
-      - list
-  - apiGroups:
-      - admissionregistration.k8s.io
-    resources:
       - validatingwebhookconfigurations
     verbs:
       - list

@@ -49,12 +49,7 @@ export function runCommand(
 }
 
 /** Why `plan` and `run` refuse the manifests of that command, on any target. They ask the same code. */
-export function obstacleToRun(
-  source: Source,
-  database: DiscoveredDatabase,
-  all: readonly DiscoveredDatabase[],
-): string | undefined {
-  const objects = objectsToRun(source, database, all)
+export function obstacleToRun(objects: readonly ManifestObject[]): string | undefined {
   try {
     refuseRemovedApis(objects)
     const inventory = inventoryOf(objects)
@@ -74,24 +69,23 @@ export function obstacleToRun(
 
 /** The risk with which `plan` and `run` answer for that command at once, if its servers don't replicate. */
 export function evidentRisk(
-  source: Source,
-  database: DiscoveredDatabase,
-  all: readonly DiscoveredDatabase[],
+  { system, members, config, namespace, name }: DiscoveredDatabase,
+  objects: () => readonly ManifestObject[],
 ): Risk | undefined {
-  const { system, members, namespace, name } = database
-  if (!system?.definition || !system.stockImage || members.length < 2) return undefined
-  const inventory = inventoryOf(objectsToRun(source, database, all))
+  const { definition, stockImage } = system ?? {}
+  if (!definition || !stockImage || members.length < 2 || config.mentions(stockImage.starts))
+    return undefined
+  const inventory = inventoryOf(objects())
   const servers = inventory.servers.filter(
     ({ memberOf, one }) =>
       memberOf?.name === name && (one.object.metadata.namespace || namespace) === namespace,
   )
-  const { cause } = evidentFailure({ ...inventory, servers }, system.definition) ?? {}
-  return cause?.id === NO_REPLICATION.id
-    ? riskOf(NO_REPLICATION, { ...cause, effect: 'outage' })
-    : undefined
+  const { cause } = evidentFailure({ ...inventory, servers }, definition) ?? {}
+  if (cause?.id !== NO_REPLICATION.id) return undefined
+  return riskOf(NO_REPLICATION, { ...cause, effect: 'outage' })
 }
 
-function objectsToRun(
+export function objectsToRun(
   { args, command, paths = [], objects }: Source,
   database: DiscoveredDatabase,
   all: readonly DiscoveredDatabase[],

@@ -22,7 +22,7 @@ import { viewOfObjects } from '../../discovery/topology/view-of-objects.ts'
 import { surveyCommandWith } from '../chart-advice.ts'
 import { databaseIn, mayBeDatabase } from './known-charts.ts'
 import { proofsOf, withDriver } from './proofs.ts'
-import { evidentRisk, obstacleToRun, runCommand } from './run-command.ts'
+import { evidentRisk, objectsToRun, obstacleToRun, runCommand } from './run-command.ts'
 import type { SurveyedDatabase, UnsetVariable } from './survey-result.ts'
 import { LAB_VERSIONS } from '../../base/model/kubernetes-version.ts'
 
@@ -87,13 +87,11 @@ function surveySource(
     ? ` --kubernetes ${kubernetes}`
     : ''
   const obstacles = new Map<string, string | undefined>()
+  const isWhole = view.isPlanned && !lack && !source.isGuess
   const databases = assessSubjects(
     subjects,
     (notice) => tellOnce(cleanLine(notice)),
-    (subject) =>
-      view.isPlanned && !lack && !source.isGuess
-        ? evidentRisk(source, subject, subjects)
-        : undefined,
+    (one) => (isWhole ? evidentRisk(one, () => objectsToRun(source, one, subjects)) : undefined),
   )
     .filter((one) => one.namespace === (namespace ?? one.namespace))
     .map((assessed): SurveyedDatabase => {
@@ -127,7 +125,7 @@ function surveySource(
           ? runCommand(source, subject, subjects, origin)
           : undefined
       if (run !== undefined && subject && !obstacles.has(run))
-        obstacles.set(run, obstacleToRun(source, subject, subjects))
+        obstacles.set(run, obstacleToRun(objectsToRun(source, subject, subjects)))
       const obstacle = obstacles.get(run ?? '')
       const { args = [] } = source
       const isInChart = risky.size > 0 && args[0] !== undefined && isChart(args[0])

@@ -2,23 +2,19 @@
 import type { Configuration } from '../../discovery/server-config/configuration.ts'
 import { SETUP_ROLES } from '../../discovery/server-config/pod-config.ts'
 import { requestsOf } from '../../discovery/server-config/requests.ts'
-import { canHold, type Outcome } from '../../discovery/server-config/shell/conditions.ts'
-import {
-  lineOf,
-  type ShellCommand,
-  withInputs,
-} from '../../discovery/server-config/shell/script.ts'
+import { canHold } from '../../discovery/server-config/shell/conditions.ts'
 import type { Layout } from '../../discovery/topology/layout.ts'
 import { doubtAboutPeers } from '../../discovery/topology/peers.ts'
 import type { Surroundings } from '../../discovery/topology/surroundings.ts'
 import { MYSQL_CLIENTS } from './clients.ts'
 import { sendsOnReturn } from './founder.ts'
 import { MYSQLD } from './settings.ts'
-import { outcomesOnReturn } from './start-guards.ts'
+import { ofOrdinal, outcomesOnReturn } from './start-guards.ts'
 import { mysqlFacts } from './facts.ts'
 import { isCertain } from '../../base/model/fact.ts'
 
 export const ORACLE_LABEL = /^mysql\.oracle\.com\/cluster$/
+const PEERS = { clientPort: mysqlFacts.port, fewest: 2 } as const
 
 export function doubtAboutGroup(group: Layout, around: Surroundings): string | undefined {
   const { config, parts } = group
@@ -32,7 +28,7 @@ export function doubtAboutGroup(group: Layout, around: Surroundings): string | u
     return 'All members have the same server_id. To settle it, give each its own.'
   const setting = 'group_replication_group_seeds'
   const lists = config.settings(MYSQLD).resolved(setting)
-  return doubtAboutPeers(group, around, { setting, lists, clientPort: mysqlFacts.port, fewest: 2 })
+  return doubtAboutPeers(group, around, { ...PEERS, setting, lists })
 }
 
 export function doubtAboutGalera(cluster: Layout, around: Surroundings): string | undefined {
@@ -45,21 +41,12 @@ export function doubtAboutGalera(cluster: Layout, around: Surroundings): string 
   ]
     // `founderOf` judges when the empty address is used.
     .filter(({ value }) => !/^(gcomm:\/\/)?$/.test(value))
-  return doubtAboutPeers(cluster, around, {
-    setting,
-    lists,
-    clientPort: mysqlFacts.port,
-    fewest: 2,
-  })
+  return doubtAboutPeers(cluster, around, { ...PEERS, setting, lists })
 }
 
 /** An operator tells each member of the others while it starts. */
-function hasOperator({ config, parts }: Layout): boolean {
-  return (
-    parts.every(({ madeFor }) => madeFor !== undefined) ||
-    config.hasLabel(ORACLE_LABEL) ||
-    config.hasImage(/-operator$/)
-  )
+function hasOperator({ config }: Layout): boolean {
+  return config.hasLabel(ORACLE_LABEL) || config.hasImage(/-operator$/)
 }
 
 function startsGroup(workload: Configuration): boolean {
@@ -73,17 +60,7 @@ function startsGroup(workload: Configuration): boolean {
     .filter(({ role, isReached }) => isReached && role !== 'mounted' && role !== 'preStop')
     .filter(({ text = '' }) => /^START GROUP_REPL/i.test(text))
   return [true, false].every((isFirst) => {
-    const outcomeOf = (guard: ShellCommand): Outcome => ofOrdinal(guard, isFirst) ?? onReturn(guard)
+    const outcomeOf: typeof onReturn = (guard) => ofOrdinal(guard, isFirst) ?? onReturn(guard)
     return starts.some(({ when }) => when.every((one) => canHold(one, outcomeOf) !== 'no'))
   })
-}
-
-/** How a check ends that asks whether this is the first pod. */
-function ofOrdinal(guard: ShellCommand, isFirst: boolean): Outcome | undefined {
-  const [, sign] = /^test .*\$.* (==?|-eq|!=|-ne|-gt) (\S*-)?0$/.exec(lineOf(guard)) ?? []
-  const isOfName = withInputs(guard).some((one) =>
-    /hostname|metadata\.name|ordinal/i.test(one.text),
-  )
-  if (sign === undefined || !isOfName) return undefined
-  return /^(=|-eq)/.test(sign) === isFirst ? 'succeeds' : 'fails'
 }

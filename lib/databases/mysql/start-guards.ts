@@ -141,3 +141,13 @@ function outcomeOfFile(
   const mayLast = path.includes('$') || mounts.some((mount) => path.startsWith(mount))
   return mayLast && !/^\/(etc|run|tmp)\//.test(path) ? 'unclear' : 'either'
 }
+
+/** How a check ends that asks whether this is the first pod. */
+export function ofOrdinal(guard: ShellCommand, isFirst: boolean): Outcome | undefined {
+  const [, sign] = /^test .*\$.* (==?|-eq|!=|-ne|-gt) (\S*-)?0$/.exec(lineOf(guard)) ?? []
+  const isOfName = withInputs(guard).some((one) =>
+    /hostname|metadata\.name|ordinal/i.test(one.text),
+  )
+  if (sign === undefined || !isOfName) return undefined
+  return /^(=|-eq)/.test(sign) === isFirst ? 'succeeds' : 'fails'
+}

@@ -18,6 +18,8 @@ import { ownFile } from '../../base/std/installation.ts'
 import { MYSQL_CLIENTS } from './clients.ts'
 import { MYSQL_STORAGE } from './storage.ts'
 import { MYSQL_ON_LAB } from './on-lab.ts'
+import type { Configuration } from '../../discovery/server-config/configuration.ts'
+import { hostsIn } from '../../discovery/topology/listed-members.ts'
 
 const OPTION_FILE = '/etc/mysql/conf.d/my.cnf'
 const ARBITRATOR = /^garbd?$/
@@ -109,20 +111,20 @@ const GALERA: Mode = {
   },
 }
 
+/** Whether a variable gives replicas the name of the primary's own workload. */
+function namesPrimary(config: Configuration): boolean {
+  const named = config.variables(/(MASTER|PRIMARY|SOURCE)_(HOST|SERVICE|ADDR)/)
+  const hosts = new Set(named.flatMap(({ value }) => hostsIn(value)))
+  return config.pods.length > 1 && config.pods.some(({ workload }) => hosts.has(workload))
+}
+
 const FIXED_PRIMARY: Mode = {
   title: 'MySQL with a fixed primary',
   decides: 'fixed',
   shownBy: (config) =>
     bestSource(
       config.variables(/REPLICATION_MODE$/, /^(master|slave|primary|secondary|source|replica$)/i),
-      // Replicas that are told the name of the primary's workload.
-      config
-        .variables(/(MASTER|PRIMARY|SOURCE)_(HOST|SERVICE|ADDR)/)
-        .some(
-          ({ value }) =>
-            config.pods.length > 1 &&
-            config.pods.some(({ workload }) => workload === value.split(/[.:]/)[0]),
-        ) && 'guess',
+      namesPrimary(config) && 'guess',
       config.mentions(/\b(SOURCE|MASTER)_HOST\s*=\s*\\?['"][\w-]+-(0|master|primary|source)\b/i),
     ),
   read: ({ config }) => ({

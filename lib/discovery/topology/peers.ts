@@ -19,13 +19,10 @@ export function doubtAboutPeers(
   around: Surroundings,
   { setting, lists, clientPort, fewest }: PeerLists,
 ): string | undefined {
-  const isEnough = (list: Fact<string>): boolean =>
-    valuesOf(list, database.config).every(
-      (text) =>
-        !text.split(/\D/).includes(String(clientPort)) &&
-        membersIn(text, database, around).size >= fewest,
-    )
-  if (database.members.length < 2 || (lists.length > 0 && lists.every(isEnough))) return undefined
+  const texts = lists.flatMap((list) => valuesOf(list, database.config))
+  const isEnough = (text: string): boolean =>
+    !text.split(/\D/).includes(`${clientPort}`) && membersIn(text, database, around).size >= fewest
+  if (database.members.length < 2 || (texts.length > 0 && texts.every(isEnough))) return undefined
   return `Nothing shows that each member finds the others when it starts, the first one too. To settle it, list all pods in ${setting} as POD.SERVICE, with a headless Service and not the clients' port, or let a run tell.`
 }
 

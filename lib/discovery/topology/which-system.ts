@@ -29,11 +29,8 @@ export function guessedSystem(part: Part, around: Surroundings): System | undefi
   const all = allSystems().flatMap(({ definition }) => definition ?? [])
   const pod = part.members[0]?.pod
   const [guess] = listeners(part, pod ? around.servicesOf(pod) : [])
-    .filter(
-      ({ container, ports }) =>
-        main.includes(container) &&
-        all.some(({ port }) => ports.length === 0 || ports.includes(port)),
-    )
+    .filter(({ container }) => main.includes(container))
+    .filter(({ ports }) => ports.length === 0 || all.some(({ port }) => ports.includes(port)))
     .flatMap(({ container, ports }) => guessAmong(all, container.image ?? '', ports) ?? [])
   return guess && allSystems().find(({ definition, modes }) => modes && definition === guess)
 }

@@ -13,10 +13,7 @@ const isZone = ({ valueFrom }: V1EnvVar): boolean => valueFrom?.fieldRef?.fieldP
 
 /** Into a variable, or into a file. */
 export function readsZoneLabel({ template: { spec } }: Part): boolean {
-  const variables = [...(spec?.containers ?? []), ...(spec?.initContainers ?? [])].map(
-    ({ env }) => env,
-  )
-  return JSON.stringify([variables, spec?.volumes]).includes(ZONE_FIELD)
+  return JSON.stringify(spec ?? {}).includes(ZONE_FIELD)
 }
 
 /** Live pods decide, because one that is older than an upgrade lacks it, and a webhook may add it. */

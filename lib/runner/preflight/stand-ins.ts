@@ -37,20 +37,15 @@ const ADD_ON =
 const MAY_ACT =
   /policy|secret|vault|scaled|istio|linkerd|cilium|calico|consul|kuma|mesh|cni\.|kruise|argoproj|fluxcd|helm/i
 
+/** In these groups of Kubernetes, an unknown kind is a typo. */
 const OWN_GROUP =
   /^[^.]*$|^(networking|storage|rbac\.authorization|scheduling|admissionregistration|apiextensions)\.k8s\.io/
 
 /** Beside a database of plain StatefulSets, another unknown object is taken to only describe it. */
 function onlyDescribes({ object }: ManifestObject, all: readonly ManifestObject[]): boolean {
   const { apiVersion = '', kind = '' } = object
-  // In Kubernetes' own groups, an unknown kind is a typo.
-  if (
-    OWN_GROUP.test(apiVersion) ||
-    isBuiltIn(object) ||
-    isDatabaseKind(kind) ||
-    MAY_ACT.test(groupKindOf(object))
-  )
-    return false
+  if (OWN_GROUP.test(apiVersion) || isBuiltIn(object)) return false
+  if (isDatabaseKind(kind) || MAY_ACT.test(groupKindOf(object))) return false
   const { operator, servers } = inventoryOf(all)
   return !operator && servers.length > 0 && servers.every(({ part }) => part.kind === 'StatefulSet')
 }

@@ -20,7 +20,9 @@ test('every right is in a role, once, and no role has any that is not', () => {
       const { kind, metadata, rules = [] } = document.toJS()
       const role = `${kind} ${metadata.namespace ?? ''}`
       return rules.flatMap(({ apiGroups, resources, verbs }: Record<string, string[]>) =>
-        (verbs ?? []).map((verb) => `${role} ${verb} ${apiGroups?.[0]}/${resources?.[0]}`),
+        (verbs ?? []).flatMap((verb) =>
+          resources?.map((resource) => `${role} ${verb} ${apiGroups?.[0]}/${resource}`),
+        ),
       )
     })
   const wanted = (makesNamespace: boolean): string[] => [
