@@ -90,7 +90,7 @@ jobs:
       - name: The report of a cancelled run
         if: cancelled()
         timeout-minutes: 1
-        run: npx zonefall report || true
+        run: npx zonefall report | tee reports/cancelled.txt || true
       - uses: actions/upload-artifact@v7
         if: cancelled()
         timeout-minutes: 1
