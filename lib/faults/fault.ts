@@ -5,10 +5,9 @@ import type { ChangingCall } from '../base/model/database-facts.ts'
 import type { PodSet } from '../base/model/pod-set.ts'
 import { RUN_LABEL } from '../base/model/run-label.ts'
 import type { FaultName } from '../base/model/scenario.ts'
-import type { Capability, Scope, Zone } from '../base/model/target.ts'
+import type { Capability, CapacityControl, Scope, Zone } from '../base/model/target.ts'
 import { randomLetters } from '../base/std/ids.ts'
 import type { PodRules } from '../cluster/manifests/own-pod.ts'
-import type { CapacityControl } from '../cluster/targets/lab-capacity.ts'
 
 /** The tools and objects that a fault works with. */
 export interface FaultContext extends PodRules {

@@ -181,3 +181,11 @@ export function hadShortTimers(
 
 /** Stands for the name of a run's own namespace, because that name needs the run's id. */
 export const AUTO_NAMESPACE = '<run>'
+
+/** A way to make launches in a zone fail because of missing capacity. */
+export interface CapacityControl {
+  /** Idempotent. */
+  set(zone: string, has: boolean): Promise<void>
+  /** Names of the zones without capacity. */
+  without(): Promise<string[]>
+}

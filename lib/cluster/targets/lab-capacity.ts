@@ -3,17 +3,9 @@ import { promisify } from 'node:util'
 import { z } from 'zod'
 import { LabError } from '../../base/model/errors.ts'
 import { LAB_CONTEXT_PREFIX } from '../../base/model/lab-folder.ts'
-import type { TargetDescription } from '../../base/model/target.ts'
+import type { CapacityControl, TargetDescription } from '../../base/model/target.ts'
 import { budgetMs } from '../../base/std/budgets.ts'
 import { LAB_COMMAND } from './lab.ts'
-
-/** A way to make launches in a zone fail because of missing capacity. */
-export interface CapacityControl {
-  /** Idempotent. */
-  set(zone: string, has: boolean): Promise<void>
-  /** Names of the zones without capacity. */
-  without(): Promise<string[]>
-}
 
 const labStatus = z.object({
   zones: z.array(z.object({ name: z.string(), capacity: z.boolean() })),

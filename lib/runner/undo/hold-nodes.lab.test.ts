@@ -65,7 +65,7 @@ test('an autoscaler’s mark is no leak, and a frozen node that it removes ends 
 
   await cluster.core.deleteNode({ name: 'node-a' })
   // It reads nothing else of the context and the plan.
-  const context = Object.create({ cluster })
+  const context = Object.create({ cluster, log: { pending: () => [] } })
   const plan = Object.create({ instances: [{ node: 'node-a' }] })
   expect(await frozenZone.endedEarly?.(context, plan, { changes: [] })).toMatch(
     /^node-a left the cluster/,

@@ -3,10 +3,9 @@ import type { Aws } from '../../cluster/aws/aws.ts'
 import { type Cluster, orAbsent, statusOf } from '../../cluster/kube/client/cluster.ts'
 import type { Undo } from '../../base/model/journal.ts'
 import { RUN_LABEL } from '../../base/model/run-label.ts'
-import type { PullRules, Scope } from '../../base/model/target.ts'
+import type { CapacityControl, PullRules, Scope } from '../../base/model/target.ts'
 import type { BudgetName } from '../../base/std/budgets.ts'
 import { until } from '../../base/std/poll.ts'
-import type { CapacityControl } from '../../cluster/targets/lab-capacity.ts'
 import type { PodSettings } from '../../base/model/pod-settings.ts'
 
 /** The tools and facts for one undo. */

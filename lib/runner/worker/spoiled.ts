@@ -21,8 +21,8 @@ export function withoutBlame(evidence: readonly Evidence[]): Evidence[] {
 
 /** The evidence that more writes were lost than the goal allows, if that is so. */
 export function missedLossGoal(
-  ...[{ rtoMs: _, ...ofLoss }, found]: Parameters<typeof judgeGoals>
+  ...[{ rpoMs }, found]: Parameters<typeof judgeGoals>
 ): Evidence | undefined {
-  const judged = judgeGoals(ofLoss, found)
+  const judged = judgeGoals(rpoMs === undefined ? {} : { rpoMs }, found)
   return judged?.verdict === 'false' ? judged : undefined
 }
