@@ -11,6 +11,7 @@ import { LAB } from '../benches/restricted-access.ts'
 import { type LiveCluster, makeLive } from './live-cluster.ts'
 import { type Morning, spendNight } from './night.ts'
 import { cancelOf, type Night, scheduleNights, ZONES } from './schedule.ts'
+import { DEFAULT_VERSION, LAB_VERSIONS } from '../../lib/base/model/kubernetes-version.ts'
 
 /** Nights in a row on one cluster where life goes on. CONTRIBUTING.md explains the variables. */
 const {
@@ -19,6 +20,7 @@ const {
   ZONEFALL_NIGHTS_DATABASE: database,
   ZONEFALL_NIGHTS_GROUPS: groups,
   ZONEFALL_NIGHTS_STORM: storm,
+  ZONEFALL_NIGHTS_KUBERNETES: kubernetes,
   ZONEFALL_LAB: labName,
 } = z
   .object({
@@ -27,6 +29,7 @@ const {
     ZONEFALL_NIGHTS_DATABASE: z.enum(['etcd', 'cassandra']).default('etcd'),
     ZONEFALL_NIGHTS_GROUPS: z.enum(['1', '3']).default('3'),
     ZONEFALL_NIGHTS_STORM: z.coerce.number().int().nonnegative().default(0),
+    ZONEFALL_NIGHTS_KUBERNETES: z.enum(LAB_VERSIONS).default(DEFAULT_VERSION),
     ZONEFALL_LAB: z.string().default('nights'),
   })
   .parse(process.env)
@@ -52,6 +55,7 @@ beforeAll(async () => {
   await writeFile(join(out, 'schedule.json'), JSON.stringify(NIGHTS, undefined, 2))
   const lab = await startNewEksCluster({
     name: labName,
+    kubernetes,
     unkind: true,
     networkPolicy: true,
     images: [database === 'etcd' ? 'etcd' : 'cassandra-5.0'],
