@@ -138,11 +138,17 @@ for (const night of NIGHTS) {
   })
 }
 
-/** etcd gets only two servers. Cassandra keeps its data beside its volume. */
+/** etcd gets only two servers. Cassandra keeps its data beside its volume. As the team's own manifests, both must meet the quota. */
 const BREAK = {
-  etcd: (text: string) => text.replace('replicas: 3', 'replicas: 2').replace(/,etcd-2=\S+/, ''),
+  etcd: (text: string) =>
+    text
+      .replace('replicas: 3', 'replicas: 2')
+      .replace(/,etcd-2=\S+/, '')
+      .replace(/ +(?=requests:)/, '$&limits: { cpu: 1, memory: 1Gi }\n$&'),
   cassandra: (text: string) =>
-    text.replace('mountPath: /var/lib/cassandra', 'mountPath: /mnt/data'),
+    text
+      .replace('mountPath: /var/lib/cassandra', 'mountPath: /mnt/data')
+      .replace(/( +)limits:\n/, '$&$1  cpu: 1\n'),
 }
 
 test('in one more night, a broken database fails', LONG, async () => {
