@@ -158,8 +158,9 @@ async function undoRun(
     const due = opened.journal.pending().length
     await proveAccount(opened)
     using guard = new EvictionGuard(opened)
-    const result = await cleanUp(opened, { ...options, keep: false, isRecovery: true })
-    for (const text of await guard.end(options.signal)) options.tell?.(text)
+    const cleaned = await cleanUp(opened, { ...options, keep: false, isRecovery: true })
+    const evicted = await guard.end(options.signal)
+    const result = { ...cleaned, undoErrors: [...cleaned.undoErrors, ...evicted] }
     await report(run, result)
     const errors = [...result.undoErrors, ...result.leaks]
     const warned = (text: string): string => withHealthWarning(result.notSeenHealthy ?? [], text)

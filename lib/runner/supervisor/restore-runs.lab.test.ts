@@ -282,3 +282,25 @@ test.for(['is gone', 'was created again'])(
     if (fate === 'is gone') await create()
   },
 )
+
+test('a clean-up fails once if a protected pod was evicted, and the report names the pod', async () => {
+  const { core } = api.cluster
+  const [namespace, name, node] = ['shop', 'ledger', 'lost']
+  await core.createNamespace({ body: { metadata: { name: namespace } } })
+  await core.createNamespacedServiceAccount({ namespace, body: { metadata: { name: 'default' } } })
+  const spec = { nodeName: node, containers: [{ name, image: name }] }
+  const pod = await core.createNamespacedPod({ namespace, body: { metadata: { name }, spec } })
+  const run = await startRun('evicted')
+  const undo = { kind: 'thaw-nodes', namespace: 'default', pods: [{ pod: 'gone', node }] } as const
+  await run.journal.change({ action: 'freeze', undo }, async () => {
+    const reason = 'DeletionByTaintManager'
+    pod.status = { conditions: [{ type: 'DisruptionTarget', status: 'True', reason }] }
+    await core.replaceNamespacedPodStatus({ namespace, name, body: pod })
+    await core.deleteNamespacedPod({ namespace, name })
+  })
+  const said = expect.stringContaining('evicted the protected pod shop/ledger')
+  expect(await recover('evicted')).toMatchObject({ outcome: 'failed', text: said })
+  const report = await readFile(join(out, 'evicted', RUN_ID, 'report.json'), 'utf8')
+  expect(JSON.parse(report)).toMatchObject({ undoErrors: [said] })
+  expect(await cleanUp('evicted')).toBe('There is nothing to undo.')
+})
