@@ -241,3 +241,23 @@ test.for<[string, TimelineEvent[], number]>([
   ]
   expect(faultNumbers(all, STORY)[0]?.recovery?.databaseMs).toBe(seconds * 1000)
 })
+
+test.for([
+  ['aws', [waited(130, 130, 'instanceState')]],
+  ['kubernetes', []],
+] as const)('a node that returns waits for %s, as EC2 started it or not', ([waitsFor, start]) => {
+  const events = [
+    ...BEFORE,
+    harness(100, 'fault.planned'),
+    harness(100, 'fault.injected'),
+    cluster(120, 'node.not-ready', 'node/a'),
+    harness(130, 'heal.begin'),
+    ...start,
+    cluster(150, 'node.ready', 'node/a'),
+    waited(130, 150, 'nodeReady'),
+    harness(150, 'fault.healed'),
+    harness(150, 'fault.recovered'),
+  ]
+  const [numbers] = faultNumbers(events, STORY, { zones: [writesFailingUntil(100)] })
+  expect(numbers?.recovery?.waits).toEqual([{ for: waitsFor, fromMs: 30_000, untilMs: 50_000 }])
+})

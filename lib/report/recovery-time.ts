@@ -24,7 +24,6 @@ interface PodReturn {
 const WAITS_FOR_AWS: readonly BudgetName[] = [
   'instanceState',
   'nodeReplaced',
-  'nodeReady',
   'nodeRebooted',
   'volumeDetached',
   'ec2Settles',
@@ -60,8 +59,11 @@ export function recoveryTime(
   const checkedFromMs = Math.max(...timesOf(moments, 'pod-ready', 'node-ready', 'fault-healed'))
   const rejoining = { fromMs: Math.min(checkedFromMs, steadyAtMs), untilMs: steadyAtMs }
   const own = pods.flatMap(({ stopping, starting }) => [...stopping, starting, rejoining])
+  // A node that was only cut off or frozen comes back without EC2.
+  const usesAws = during.some(({ data }) => WAITS_FOR_AWS.some((one) => one === data?.['budget']))
   const waits = divide({ fromMs: startedAtMs, untilMs: steadyAtMs }, own, [
     ['aws', [...waitsWith(during, WAITS_FOR_AWS), ...replacement(moments, startedAtMs)]],
+    [usesAws ? 'aws' : 'kubernetes', waitsWith(during, ['nodeReady'])],
     ['kubernetes', [...waitsWith(during, ['nodeLost', 'nodeGone']), ...placements(pods, moments)]],
     // The database's pods can't start before their own volumes are released.
     ['neighbours', waitsWith(during, ['volumesReleased'])],
