@@ -1,173 +1,31 @@
-import { mkdtempDisposable, writeFile } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
-import { makeSurvey } from '../../lib/cli/survey/survey.ts'
 import { ZONE_LABEL } from '../../lib/cluster/kube/volume-affinity.ts'
 import { evidentFailure } from '../../lib/discovery/recognition/evident-failure.ts'
 import { inventoryOf } from '../../lib/discovery/recognition/inventory.ts'
 import { recognize } from '../../lib/discovery/recognition/recognize.ts'
 import {
   assess,
-  dataMounts,
   nodes,
   type TestObject,
   workload,
 } from '../../lib/discovery/survey/testing/objects.ts'
-import { ZONE_FIELD } from '../../lib/discovery/topology/zone-label.ts'
 import { withStandIns } from '../../lib/runner/preflight/stand-ins.ts'
 import { readShipped, SHIPPED } from './results.ts'
-
-const [CLEAR, UNSURE, RISKY] = ['no-risk-found', 'cant-tell', 'at-risk']
-const FROM_LABEL = { valueFrom: { fieldRef: { fieldPath: ZONE_FIELD } } }
-const env = (values: Record<string, string | object>) =>
-  Object.entries(values).map(([name, value]) => ({
-    name,
-    ...(typeof value === 'string' ? { value } : value),
-  }))
-const bash = (script: string) => ({ command: ['bash', '-c', script] })
-const asManifests = (objects: readonly TestObject[]) =>
-  objects.map((object) => ({ object, origin: 'db.yaml:1' }))
-
-/** A Service, and a StatefulSet that is spread over three zones. */
-function servers(
-  image: string,
-  container: object,
-  { name = 'db', replicas = 3, annotations = {} } = {},
-): TestObject[] {
-  const [labels, port] = [{ app: name }, /mysql|maria/.test(image) ? 3306 : 9042]
-  const selector = { matchLabels: labels }
-  const spread = {
-    maxSkew: 1,
-    minDomains: 3,
-    topologyKey: ZONE_LABEL,
-    whenUnsatisfiable: 'DoNotSchedule',
-  }
-  const spec = {
-    topologySpreadConstraints: [{ ...spread, labelSelector: selector }],
-    containers: [{ name, image, volumeMounts: dataMounts('mysql'), ...container }],
-  }
-  const volumeClaimTemplates = [{ metadata: { name: 'data' }, spec: {} }]
-  return [
-    {
-      apiVersion: 'v1',
-      kind: 'Service',
-      metadata: { name },
-      spec: { ...(replicas > 1 && { clusterIP: 'None' }), selector: labels, ports: [{ port }] },
-    },
-    {
-      apiVersion: 'apps/v1',
-      kind: 'StatefulSet',
-      metadata: { name, annotations },
-      spec: {
-        serviceName: name,
-        replicas,
-        selector,
-        template: { metadata: { labels }, spec },
-        volumeClaimTemplates,
-      },
-    },
-  ]
-}
-
-const ring = (more = {}, options = {}, image = 'cassandra:5.0') =>
-  servers(image, { env: env({ CASSANDRA_SEEDS: 'db-0.db', ...more }) }, options)
-
-function job(image: string, container: object): TestObject {
-  const spec = { restartPolicy: 'Never', containers: [{ name: 'main', image, ...container }] }
-  return {
-    apiVersion: 'batch/v1',
-    kind: 'Job',
-    metadata: { name: 'setup' },
-    spec: { template: { spec } },
-  }
-}
-
-const cql = (verb: string, copies: number) =>
-  job(
-    'cassandra:5.0',
-    bash(
-      `cqlsh db -e "${verb} WITH replication = {'class': 'SimpleStrategy', 'replication_factor': ${copies}}"`,
-    ),
-  )
-
-async function surveyAll(items: readonly object[], flags = {}) {
-  await using dir = await mkdtempDisposable(join(tmpdir(), 'zonefall-evidence-'))
-  const file = join(dir.path, 'db.yaml')
-  await writeFile(file, items.map((one) => JSON.stringify(one)).join('\n---\n'))
-  return (await makeSurvey({ file: [file], ...flags })).databases
-}
-const survey = async (items: readonly object[], flags = {}) => (await surveyAll(items, flags))[0]!
-const risksOf = async (items: readonly object[]) => (await survey(items)).risks.map(({ id }) => id)
-
-describe('an all-clear needs members that come back', () => {
-  test.for([
-    ['db-0.db,db-1.db,db-2.db', CLEAR],
-    ['db.default.svc:4567?pc.wait_prim=no', CLEAR],
-    ["$(seq -s, -f 'db-%g.db' 0 $((${HOSTNAME##*-} - 1)))", UNSURE],
-    ['$(cat /tmp/peers)', UNSURE],
-    ['db-0.db', UNSURE],
-    ['db-0,db-1', UNSURE],
-    ['db-0.db:3306,db-1.db:3306', UNSURE],
-    ['$HOSTNAME.db', UNSURE],
-    ['db-0.other,db-1.other', UNSURE],
-  ])('Galera with the peers %s is %s', async ([peers, result]) => {
-    const start = `peers="${peers}"\nexec docker-entrypoint.sh mariadbd --wsrep-on=ON --wsrep-provider=galera.so --wsrep-cluster-address="gcomm://$peers"`
-    expect(await survey(servers('mariadb:11.8', bash(start)))).toMatchObject({ result })
-  })
-
-  const START = 'mysql -e "START GROUP_REPLICATION"'
-  test.for([
-    ['ON', 'true', CLEAR],
-    ['OFF', START, CLEAR],
-    ['OFF', 'true', UNSURE],
-    ['OFF', `if [ "$HOSTNAME" != db-0 ]; then ${START}; fi`, UNSURE],
-    ['OFF', `n=\${HOSTNAME##*-}; if [ $n -eq 0 ]; then ${START}; fi`, UNSURE],
-    ['OFF', `if [ ! -d /var/lib/mysql/mysql ]; then ${START}; fi`, UNSURE],
-  ] as const)(
-    'a group with start_on_boot=%s and the hook %s is %s',
-    async ([onBoot, hook, result]) => {
-      const args = [
-        `--group-replication-start-on-boot=${onBoot}`,
-        '--group-replication-group-seeds=db-0.db:33061,db-1.db:33061',
-      ]
-      const lifecycle = { postStart: { exec: bash(hook) } }
-      expect(await survey(servers('mysql:8.4', { args, lifecycle }))).toMatchObject({ result })
-    },
-  )
-
-  test.for([
-    ['db-0.db.$(NAMESPACE).svc', CLEAR],
-    ['cassandra-0.cassandra', UNSURE],
-    ['$(POD).db', UNSURE],
-  ])('a ring with the seed %s is %s', async ([CASSANDRA_SEEDS, result]) => {
-    expect(await survey(ring({ CASSANDRA_SEEDS }))).toMatchObject({ result })
-  })
-
-  test.for([
-    [{ command: ['schema-tool', '--endpoint', 'db', 'create'] }, UNSURE],
-    [{ env: env({ URL: 'cassandra://db-0.db:9042/shop' }) }, UNSURE],
-    [bash('until nc -z db 9042; do sleep 1; done'), CLEAR],
-    [{ command: ['schema-tool', '--endpoint', 'search'] }, CLEAR],
-  ] as const)('a ring beside the Job %j is %s', async ([container, result]) => {
-    expect(await survey([...ring(), job('example.com/tools:1', container)])).toMatchObject({
-      result,
-    })
-  })
-
-  test('the annotation that a doubt names settles it, and the all-clear says so', async () => {
-    const withLogin = (annotations: object) =>
-      survey([
-        ...ring({ CASSANDRA_PASSWORD: 'only-a-test' }, { annotations }, 'team/cassandra:5'),
-        cql('ALTER KEYSPACE system_auth', 3),
-      ])
-    const [key = ''] = /zonefall\.io\/[\w-]+/.exec((await withLogin({})).doubt ?? '') ?? []
-    expect(await withLogin({ [key]: 'It has three.' })).toMatchObject({
-      result: CLEAR,
-      reason: expect.stringContaining('login-copies'),
-    })
-  })
-})
+import {
+  asManifests,
+  bash,
+  CLEAR,
+  cql,
+  env,
+  FROM_LABEL,
+  ring,
+  risksOf,
+  RISKY,
+  servers,
+  survey,
+  surveyAll,
+  UNSURE,
+} from './small-databases.ts'
 
 describe('racks from the zone label', () => {
   const racks = {

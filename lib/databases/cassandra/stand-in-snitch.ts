@@ -1,5 +1,5 @@
 import type { V1Container, V1PodSpec } from '@kubernetes/client-node'
-import { ZONE_LABEL } from '../../cluster/kube/volume-affinity.ts'
+import { ZONE_FIELD } from '../../discovery/topology/zone-label.ts'
 import type { ManifestObject } from '../../cluster/manifests/manifest-object.ts'
 import type { Obstacle, WithStandIns } from '../../cluster/manifests/stand-ins/stand-in.ts'
 import {
@@ -108,7 +108,7 @@ function addRackFile(
   lacksLabel: boolean,
 ): void {
   const { image = '', resources, securityContext, env = [], volumeMounts = [] } = container
-  const zone = { fieldRef: { fieldPath: `metadata.labels['${ZONE_LABEL}']` } }
+  const zone = { fieldRef: { fieldPath: ZONE_FIELD } }
   const writer: V1Container = {
     name: MOUNT.name,
     image,

@@ -23,7 +23,7 @@ import { CASSANDRA_CLIENTS } from './clients.ts'
 import { CASSANDRA_STORAGE } from './storage.ts'
 import { CASSANDRA_ON_LAB } from './on-lab.ts'
 import { holdsZone, lacksZoneLabel, ZONE_FIELD } from '../../discovery/topology/zone-label.ts'
-import { doubtAboutPeers } from '../../discovery/topology/peers.ts'
+import { doubtAboutNames, doubtAboutPeers, OF_EACH_POD } from '../../discovery/topology/peers.ts'
 import { doubtAboutSchemaTools } from './keyspaces/schema-tools.ts'
 
 const RACKS_FIX = `Make each node's zone its rack. A node with data can't change its rack: add a new datacenter with these variables, and rebuild into it. Pods have this label from Kubernetes 1.35 on.
@@ -41,8 +41,9 @@ const RACKS_FIX_WITHOUT_LABEL = `Make each node's zone its rack. These pods have
 /** A node whose only seed is itself starts a cluster of its own. */
 const ITSELF = /^(127\.0\.0\.1|localhost|\$\(status\.podIP\))?(:\d+)?$/
 
-/** A variable that holds the name or the zone of its pod. */
-const OF_EACH_POD = /\$\((metadata\.name|[^)]*\/zone'\])\)/
+/** The entry point replaces the addresses in a mounted file, so only variables count. */
+const VARIABLES = { variables: /^CASSANDRA_/ }
+const ADDRESSES = ['listen_address', 'broadcast_address']
 
 export const cassandraSystem: System = {
   name: 'cassandra',
@@ -173,14 +174,10 @@ function read(ring: Layout, around: Surroundings): Reading {
 /** A node remembers its peers, so one seed is enough for its return. */
 function doubtAboutSeeds(ring: Layout, around: Surroundings): string | undefined {
   const lists = seedLists(ring.config).filter(({ value }) => !ITSELF.test(value))
-  return around.view.isPlanned && lists.length > 0
-    ? doubtAboutPeers(ring, around, {
-        setting: 'the seeds',
-        lists,
-        clientPort: cassandraFacts.port,
-        fewest: 1,
-      })
-    : undefined
+  if (!around.view.isPlanned || lists.length === 0 || ring.members.length < 2) return undefined
+  const seeds = { setting: 'the seeds', lists, clientPort: cassandraFacts.port, fewest: 1 } as const
+  const aboutNames = doubtAboutNames(ring.config.settings(VARIABLES), 'cluster_name', ADDRESSES)
+  return doubtAboutPeers(ring, around, seeds) ?? aboutNames
 }
 
 /** With these values, a node owns no data until somebody runs `nodetool join`. */

@@ -4,36 +4,38 @@ import { SETUP_ROLES } from '../../discovery/server-config/pod-config.ts'
 import { requestsOf } from '../../discovery/server-config/requests.ts'
 import { canHold } from '../../discovery/server-config/shell/conditions.ts'
 import type { Layout } from '../../discovery/topology/layout.ts'
-import { doubtAboutPeers } from '../../discovery/topology/peers.ts'
+import { doubtAboutNames, doubtAboutPeers } from '../../discovery/topology/peers.ts'
 import type { Surroundings } from '../../discovery/topology/surroundings.ts'
 import { MYSQL_CLIENTS } from './clients.ts'
 import { sendsOnReturn } from './founder.ts'
 import { MYSQLD } from './settings.ts'
 import { ofOrdinal, outcomesOnReturn } from './start-guards.ts'
 import { mysqlFacts } from './facts.ts'
-import { isCertain } from '../../base/model/fact.ts'
 
 export const ORACLE_LABEL = /^mysql\.oracle\.com\/cluster$/
+const OPERATOR_IMAGE = /^(mariadb|percona-xtradb-cluster|percona-server-mysql)-operator$/
+const ADDRESS = 'group_replication_local_address'
 const PEERS = { clientPort: mysqlFacts.port, fewest: 2 } as const
 
 export function doubtAboutGroup(group: Layout, around: Surroundings): string | undefined {
   const { config, parts } = group
   if (sendsOnReturn(config, (text) => /^RESET (MASTER|BINARY LOGS)/i.test(text)) !== 'no')
     return 'A script may reset the binary logs of a member that returns, which may keep it from rejoining. A run can tell.'
-  if (hasOperator(group)) return undefined
+  if (needsNoEvidence(group)) return undefined
   if (!parts.every((part) => startsGroup(around.configOf(part))))
     return 'Nothing shows that each member starts Group Replication after a restart. To settle it, turn group_replication_start_on_boot on, or let a run tell.'
-  const id = config.settings(MYSQLD).only('server_id')
-  if (id && isCertain(id) && /^\d+$/.test(id.value))
-    return 'All members have the same server_id. To settle it, give each its own.'
-  const setting = 'group_replication_group_seeds'
-  const lists = config.settings(MYSQLD).resolved(setting)
-  return doubtAboutPeers(group, around, { ...PEERS, setting, lists })
+  const [settings, setting] = [config.settings(MYSQLD), 'group_replication_group_seeds']
+  if (!settings.booleans('gtid_mode').some(({ value }) => value) || !settings.values(ADDRESS)[0])
+    return `A member can join only with gtid_mode=ON and a ${ADDRESS}. To settle it, set both, or let a run tell.`
+  return (
+    doubtAboutPeers(group, around, { ...PEERS, setting, lists: settings.resolved(setting) }) ??
+    doubtAboutNames(settings, 'group_replication_group_name', ['server_id', ADDRESS])
+  )
 }
 
 export function doubtAboutGalera(cluster: Layout, around: Surroundings): string | undefined {
   const { config } = cluster
-  if (hasOperator(cluster)) return undefined
+  if (needsNoEvidence(cluster)) return undefined
   const setting = 'wsrep_cluster_address'
   const lists = [
     ...config.settings(MYSQLD).resolved(setting),
@@ -41,12 +43,15 @@ export function doubtAboutGalera(cluster: Layout, around: Surroundings): string 
   ]
     // `founderOf` judges when the empty address is used.
     .filter(({ value }) => !/^(gcomm:\/\/)?$/.test(value))
-  return doubtAboutPeers(cluster, around, { ...PEERS, setting, lists })
+  return (
+    doubtAboutPeers(cluster, around, { ...PEERS, setting, lists }) ??
+    doubtAboutNames(config.settings(MYSQLD), 'wsrep_cluster_name', ['wsrep_node_address'])
+  )
 }
 
 /** An operator tells each member of the others while it starts. */
-function hasOperator({ config }: Layout): boolean {
-  return config.hasLabel(ORACLE_LABEL) || config.hasImage(/-operator$/)
+function needsNoEvidence({ config, members }: Layout): boolean {
+  return members.length < 2 || config.hasLabel(ORACLE_LABEL) || config.hasImage(OPERATOR_IMAGE)
 }
 
 function startsGroup(workload: Configuration): boolean {

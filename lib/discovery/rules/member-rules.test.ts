@@ -189,7 +189,7 @@ describe('a server that founds a cluster at each start', () => {
   ]
   const group = (value: string) => [
     manifest('db', 'mysql', 3, {
-      file: `[mysqld]\nloose-group_replication_group_seeds=db\nloose-group_replication_bootstrap_group=${value}`,
+      file: `[mysqld]\nloose-group_replication_group_seeds=db\ngtid_mode=ON\nloose-group_replication_local_address=$HOSTNAME:33061\nloose-group_replication_bootstrap_group=${value}`,
     }),
   ]
   const etcd = (value: string) => [

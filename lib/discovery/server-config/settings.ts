@@ -9,6 +9,8 @@ import { resolved } from './variables.ts'
 export interface Dialect {
   /** Matches the names of its files, and of variables that hold a whole file. */
   readonly files?: RegExp
+  /** Matches where it looks for them. A file elsewhere is a guess, unless the pod names its folder. */
+  readonly paths?: RegExp
   readonly parse?: Parser
   /** Matches the programs, and the images, whose flags are its settings. */
   readonly programs?: RegExp
@@ -160,7 +162,7 @@ export class Settings {
       .flatMap(({ name, text }) => {
         const entries = dialect.files?.test(name) ? parse?.(text) : undefined
         if (entries === undefined) addText(withoutComments(text), name)
-        return read(entries ?? [], 'field')
+        return read(entries ?? [], entries && isMislaid(text, pod, dialect) ? 'guess' : 'field')
       })
       // It takes a script to fill in a template.
       .map((one) =>
@@ -220,6 +222,13 @@ export class Settings {
       .toLowerCase()
       .replaceAll(/[-_ ]/g, '.')
   }
+}
+
+function isMislaid(text: string, pod: PodConfig, { paths }: Dialect): boolean {
+  const own = [...pod.filesByPath].flatMap(([path, one]) => (one === text ? path : []))
+  if (!paths || own.length === 0 || own.some((path) => paths.test(path))) return false
+  const said = JSON.stringify([pod.commands, pod.scripts, pod.variables, pod.files])
+  return !own.some((path) => said.includes(path.replace(/(?!^)\/[^/]*$/, '')))
 }
 
 function settingOf(name: string, fact: Fact<string>, variables: readonly Variable[]): Setting {

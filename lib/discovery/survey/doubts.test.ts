@@ -12,7 +12,8 @@ const script = (image: string, text: string, file?: string, count = 3) =>
     ...(file && { file }),
   })
 const SYNC = dcs('{ synchronous_mode: true, synchronous_mode_strict: true }')
-const GROUP = 'mysqld --group-replication-group-seeds=db'
+const GROUP =
+  'mysqld --group-replication-group-seeds=db --gtid-mode=ON --group-replication-local-address=$HOSTNAME:33061'
 const FOLLOW = `mysql -e "CHANGE REPLICATION SOURCE TO SOURCE_HOST='db-0'"`
 
 test.for<[string, TestObject[][], string]>([

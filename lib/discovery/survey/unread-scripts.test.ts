@@ -8,7 +8,8 @@ import { assess, type TestObject } from './testing/objects.ts'
 
 const CLEAR = 'no-risk-found'
 const UNKNOWN = 'cant-tell'
-const GROUP = '[mysqld]\ngroup-replication-group-seeds=db'
+const GROUP =
+  '[mysqld]\ngroup-replication-group-seeds=db\ngtid-mode=ON\ngroup-replication-local-address=$HOSTNAME:33061'
 const sh = (script: string): { command: string[] } => ({ command: ['bash', '-c', script] })
 
 function group(script: string, more: object = {}): TestObject[] {

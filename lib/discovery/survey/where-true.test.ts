@@ -31,7 +31,10 @@ test.for([
   ['mysql:8.4', UNKNOWN],
   ['bitnami/mysql:8.4', CLEAR],
 ])('%s with the settings of a group in a variable gets %s', ([image = '', expected]) => {
-  const env = { MYSQL_EXTRA_FLAGS: '--group-replication-group-seeds=db' }
+  const env = {
+    MYSQL_EXTRA_FLAGS:
+      '--group-replication-group-seeds=db --gtid-mode=ON --group-replication-local-address=$HOSTNAME:33061',
+  }
   expect(answersFor([manifest('db', image, 3, { env })])).toEqual([expected])
 })
 

@@ -1,4 +1,5 @@
-import type { Fact } from '../../base/model/fact.ts'
+import { type Fact, isCertain } from '../../base/model/fact.ts'
+import type { Settings } from '../server-config/settings.ts'
 import { namesIn, valuesOf } from './listed-members.ts'
 import type { Layout } from './layout.ts'
 import type { Member } from './parts.ts'
@@ -13,6 +14,22 @@ interface PeerLists {
   readonly fewest: 1 | 2
 }
 
+const LACKS_COMMA = /^[^$]*\w[ ;]+\w/
+
+/** A variable that holds the name or the zone of its pod. */
+export const OF_EACH_POD = /\$\((metadata\.name|[^)]*\/zone'\])\)/
+
+/** Members join only if they agree on `shared`, and each has its `own` values, such as an address. */
+export function doubtAboutNames(all: Settings, shared: string, own: string[]): string | undefined {
+  if (all.resolved(shared).some(({ value }) => OF_EACH_POD.test(value)))
+    return `Its members differ in ${shared}. To settle it, give all the same.`
+  const same = own.find((name) => {
+    const fact = all.only(name)
+    return fact && isCertain(fact) && /^(?!auto$)[a-z\d.:-]+$/.test(fact.value)
+  })
+  return same && `All members have the same ${same}. To settle it, give each its own.`
+}
+
 /** Says so unless the objects show that a member which starts is told of the others. */
 export function doubtAboutPeers(
   database: Layout,
@@ -21,9 +38,11 @@ export function doubtAboutPeers(
 ): string | undefined {
   const texts = lists.flatMap((list) => valuesOf(list, database.config))
   const isEnough = (text: string): boolean =>
-    !text.split(/\D/).includes(`${clientPort}`) && membersIn(text, database, around).size >= fewest
+    !LACKS_COMMA.test(text) &&
+    !text.split(/\D/).includes(`${clientPort}`) &&
+    membersIn(text, database, around).size >= fewest
   if (database.members.length < 2 || (texts.length > 0 && texts.every(isEnough))) return undefined
-  return `Nothing shows that each member finds the others when it starts, the first one too. To settle it, list all pods in ${setting} as POD.SERVICE, with a headless Service and not the clients' port, or let a run tell.`
+  return `Nothing shows that each member finds the others when it starts, the first one too. To settle it, list all pods in ${setting} as POD.SERVICE, between commas, with a headless Service and not the clients' port, or let a run tell.`
 }
 
 /** The members that a list of hosts names, by their pods or by a Service. A pod's address doesn't last. */

@@ -25,7 +25,7 @@ export function lacksZoneLabel({ members }: Part, view: ClusterView): boolean {
 /** Its template, with the value that a variable really gets if Kubernetes doesn't set that label. */
 export function withRealZone(part: Part, view: ClusterView): V1PodTemplateSpec {
   const { spec, metadata = {} } = part.template
-  if (!spec || !readsZoneLabel(part) || !lacksZoneLabel(part, view)) return part.template
+  if (!spec || !lacksZoneLabel(part, view) || !readsZoneLabel(part)) return part.template
   const value = (part.kind === 'StatefulSet' && metadata.labels?.[ZONE_LABEL]) || ''
   const resolve = (containers: readonly V1Container[] = []): V1Container[] =>
     containers.map(({ env = [], ...rest }) => ({

@@ -2,7 +2,7 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { findClaimsOfSet } from './claim-selector.ts'
 import { loadManifests, parseManifests } from '../manifests.ts'
-import { findWorkload, onlySet, podsOf } from './workload.ts'
+import { findWorkload, podsOf } from './workload.ts'
 
 interface Parts {
   readonly spec?: string
@@ -176,13 +176,6 @@ test.for([
     ])
   },
 )
-
-test('names all StatefulSets where one alone will do', () => {
-  expect(onlySet(find(), 'MySQL').statefulSet).toBe('ring')
-  expect(() => onlySet(findWorkload(RACKS, 9042), 'MySQL')).toThrow(
-    'MySQL needs a single StatefulSet, but the manifests have 3: ring-r1, ring-r2, ring-r3.',
-  )
-})
 
 test('the StatefulSet of a proxy with the same port is not the database', () => {
   const proxy = parseManifests(

@@ -292,20 +292,6 @@ export function setNames({ sets }: Pick<Workload, 'sets'>): string {
   return sets.map(({ statefulSet }) => statefulSet).join(', ')
 }
 
-/**
- * The only StatefulSet, for features that don't support several.
- *
- * @param who the feature, as the start of a sentence
- * @throws PreflightError if there are several
- */
-export function onlySet(workload: Pick<Workload, 'sets'>, who: string): WorkloadSet {
-  const [set, ...others] = workload.sets
-  if (others.length === 0) return set
-  throw new PreflightError(
-    `${who} needs a single StatefulSet, but the manifests have ${workload.sets.length}: ${setNames(workload)}.`,
-  )
-}
-
 /** The name by which the pods of its namespace know a pod. */
 export function hostOf({ sets }: Pick<Workload, 'sets'>, pod: string): string {
   const set = sets.find(({ statefulSet }) => statefulSet === pod.replace(/-\d+$/, '')) ?? sets[0]

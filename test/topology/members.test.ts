@@ -1,0 +1,149 @@
+import { describe, expect, test } from 'vitest'
+import { dataMounts } from '../../lib/discovery/survey/testing/objects.ts'
+import { bash, CLEAR, cql, env, job, ring, servers, survey, UNSURE } from './small-databases.ts'
+
+const POD = { valueFrom: { fieldRef: { fieldPath: 'metadata.name' } } }
+const GROUP = {
+  group_replication_group_seeds: 'db-0.db:33061,db-1.db:33061',
+  group_replication_local_address: '$(POD).db:33061',
+  gtid_mode: 'ON',
+}
+const GALERA = {
+  wsrep_on: 'ON',
+  wsrep_provider: 'galera.so',
+  wsrep_cluster_address: 'gcomm://db-0.db,db-1.db',
+}
+const linesOf = (settings: object) =>
+  Object.entries(settings).flatMap(([name, value]) => (value ? `${name}=${value}` : []))
+const withFlags = (settings: object) => ({
+  env: env({ POD }),
+  args: linesOf(settings).map((line) => `--${line}`),
+})
+
+describe('an all-clear needs members that come back', () => {
+  test.for([
+    ['db-0.db,db-1.db,db-2.db', CLEAR],
+    ['db.default.svc:4567?pc.wait_prim=no', CLEAR],
+    ["$(seq -s, -f 'db-%g.db' 0 $((${HOSTNAME##*-} - 1)))", UNSURE],
+    ['$(cat /tmp/peers)', UNSURE],
+    ['db-0.db', UNSURE],
+    ['db-0,db-1', UNSURE],
+    ['db-0.db:3306,db-1.db:3306', UNSURE],
+    ['$HOSTNAME.db', UNSURE],
+    ['db-0.other,db-1.other', UNSURE],
+  ])('Galera with the peers %s is %s', async ([peers, result]) => {
+    const start = `peers="${peers}"\nexec docker-entrypoint.sh mariadbd --wsrep-on=ON --wsrep-provider=galera.so --wsrep-cluster-address="gcomm://$peers"`
+    expect(await survey(servers('mariadb:11.8', bash(start)))).toMatchObject({ result })
+  })
+
+  const START = 'mysql -e "START GROUP_REPLICATION"'
+  test.for([
+    ['ON', 'true', CLEAR],
+    ['OFF', START, CLEAR],
+    ['OFF', 'true', UNSURE],
+    ['OFF', `if [ "$HOSTNAME" != db-0 ]; then ${START}; fi`, UNSURE],
+    ['OFF', `n=\${HOSTNAME##*-}; if [ $n -eq 0 ]; then ${START}; fi`, UNSURE],
+    ['OFF', `if [ ! -d /var/lib/mysql/mysql ]; then ${START}; fi`, UNSURE],
+  ] as const)(
+    'a group with start_on_boot=%s and the hook %s is %s',
+    async ([onBoot, hook, result]) => {
+      const flags = withFlags({ ...GROUP, group_replication_start_on_boot: onBoot })
+      const lifecycle = { postStart: { exec: bash(hook) } }
+      expect(await survey(servers('mysql:8.4', { ...flags, lifecycle }))).toMatchObject({ result })
+    },
+  )
+
+  test.for([
+    ['db-0.db.$(NAMESPACE).svc', CLEAR],
+    ['cassandra-0.cassandra', UNSURE],
+    ['$(POD).db', UNSURE],
+  ])('a ring with the seed %s is %s', async ([CASSANDRA_SEEDS, result]) => {
+    expect(await survey(ring({ CASSANDRA_SEEDS }))).toMatchObject({ result })
+  })
+
+  test.for([
+    [{ command: ['schema-tool', '--endpoint', 'db', 'create'] }, UNSURE],
+    [{ env: env({ URL: 'cassandra://db-0.db:9042/shop' }) }, UNSURE],
+    [bash('until nc -z db 9042; do sleep 1; done'), CLEAR],
+    [{ command: ['schema-tool', '--endpoint', 'search'] }, CLEAR],
+  ] as const)('a ring beside the Job %j is %s', async ([container, result]) => {
+    expect(await survey([...ring(), job('example.com/tools:1', container)])).toMatchObject({
+      result,
+    })
+  })
+
+  test('the annotation that a doubt names settles it, and the all-clear says so', async () => {
+    const withLogin = (annotations: object) =>
+      survey([
+        ...ring({ CASSANDRA_PASSWORD: 'only-a-test' }, { annotations }, 'team/cassandra:5'),
+        cql('ALTER KEYSPACE system_auth', 3),
+      ])
+    const [key = ''] = /zonefall\.io\/[\w-]+/.exec((await withLogin({})).doubt ?? '') ?? []
+    expect(await withLogin({ [key]: 'It has three.' })).toMatchObject({
+      result: CLEAR,
+      reason: expect.stringContaining('login-copies'),
+    })
+  })
+})
+
+describe('an all-clear needs members that can join', () => {
+  test.for([
+    { gtid_mode: '' },
+    { gtid_mode: 'OFF_PERMISSIVE' },
+    { server_id: '1' },
+    { group_replication_local_address: '' },
+    { group_replication_local_address: '127.0.0.1:33061' },
+    { group_replication_local_address: 'db-0.db:33061' },
+    { group_replication_group_seeds: 'db-0.db:33061 db-1.db:33061' },
+  ])('the doubt about a group with %j names that setting', async (change) => {
+    const { doubt } = await survey(servers('mysql:8.4', withFlags({ ...GROUP, ...change })))
+    expect(doubt).toContain(Object.keys(change)[0])
+  })
+
+  test.for([
+    [{ wsrep_node_address: '$(POD).db', wsrep_cluster_name: 'shop' }, CLEAR],
+    [{ wsrep_node_address: 'localhost' }, UNSURE],
+    [{ wsrep_cluster_name: 'shop-$(POD)' }, UNSURE],
+  ] as const)('Galera with %j is %s', async ([change, result]) => {
+    const objects = servers('mariadb:11.8', withFlags({ ...GALERA, ...change }))
+    expect(await survey(objects)).toMatchObject({ result })
+  })
+
+  test.for([
+    [{ CASSANDRA_LISTEN_ADDRESS: 'auto', CASSANDRA_CLUSTER_NAME: 'shop' }, CLEAR],
+    [{ CASSANDRA_BROADCAST_ADDRESS: POD, CASSANDRA_SEEDS: 'db-0.db, db-1.db' }, CLEAR],
+    [{ CASSANDRA_LISTEN_ADDRESS: '127.0.0.1' }, UNSURE],
+    [{ CASSANDRA_BROADCAST_ADDRESS: 'db' }, UNSURE],
+    [{ CASSANDRA_CLUSTER_NAME: POD }, UNSURE],
+    [{ CASSANDRA_SEEDS: 'db-0.db db-1.db' }, UNSURE],
+  ] as const)('a ring with %j is %s', async ([variables, result]) => {
+    expect(await survey(ring(variables))).toMatchObject({ result })
+  })
+
+  test.for([
+    ['/etc/mysql/conf.d', {}, CLEAR],
+    ['/config', { args: ['--defaults-extra-file=/config/my.cnf'] }, CLEAR],
+    ['/config', bash('cp /config/* /etc/mysql/conf.d; exec docker-entrypoint.sh mariadbd'), CLEAR],
+    ['/config', {}, UNSURE],
+    ['/etc/galera', {}, UNSURE],
+  ] as const)('an option file in %s, with %j, is %s', async ([mountPath, start, result]) => {
+    const name = 'options'
+    const volumeMounts = [...dataMounts('mysql'), { name, mountPath }]
+    const pod = { volumes: [{ name, configMap: { name } }] }
+    const data = { 'my.cnf': ['[mysqld]', ...linesOf(GALERA)].join('\n') }
+    const objects = [
+      ...servers('mariadb:11.8', { ...start, volumeMounts }, { pod }),
+      { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name }, data },
+    ]
+    expect(await survey(objects)).toMatchObject({ result })
+  })
+
+  test.for([
+    ['percona/percona-xtradb-cluster-operator:1.17', CLEAR],
+    ['example.com/vault-operator:1', UNSURE],
+  ])('Galera with unknown peers and the init container %s is %s', async ([image, result]) => {
+    const pod = { initContainers: [{ name: 'init', image }] }
+    const objects = servers('percona/percona-xtradb-cluster:8.0', {}, { pod })
+    expect(await survey(objects)).toMatchObject({ result })
+  })
+})
