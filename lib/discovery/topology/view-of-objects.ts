@@ -14,7 +14,7 @@ import { Surroundings } from './surroundings.ts'
 import { WEBHOOK_KINDS, webhooksSchema } from './webhooks.ts'
 import { copyIn } from '../../cluster/manifests/copy-record.ts'
 
-interface Assumptions extends Pick<ClusterView, 'database' | 'kubernetes'> {
+interface Assumptions extends Pick<ClusterView, 'database'> {
   /** Of objects without one. Default: the only one that the others name, or else `default`. */
   readonly namespace?: string | undefined
   /** Default: three. */
@@ -114,21 +114,13 @@ export function viewOfObjects(
         !resourceOf(object) && (isDatabaseKind(kind) || kind === 'StatefulSet'),
     )
     .map(copyOf)
-  const { zones, database, kubernetes } = assumptions
+  const { zones, database } = assumptions
   const beside = opaque.length === 0 ? [] : [...others, ...(byKind.get('StorageClass') ?? [])]
   const written = {
     zones,
     objects: beside.map((one) => ({ ...one, object: copyOf<ManifestObject['object']>(one) })),
   }
-  const view = {
-    ...given,
-    ...plannedPods(all, custom),
-    opaque,
-    written,
-    database,
-    kubernetes,
-    isPlanned: true,
-  }
+  const view = { ...given, ...plannedPods(all, custom), opaque, written, database, isPlanned: true }
   const copy = copyIn(objects)
   placePods(view, all('PersistentVolumeClaim'), copy?.zones ?? assumptions.zones)
   if (copy) placeAsOriginal(view, copy.workloads)

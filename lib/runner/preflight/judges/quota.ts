@@ -1,9 +1,4 @@
-import type {
-  V1Container,
-  V1PodSpec,
-  V1ResourceQuota,
-  V1StatefulSet,
-} from '@kubernetes/client-node'
+import type { V1PodSpec, V1ResourceQuota, V1StatefulSet } from '@kubernetes/client-node'
 import { AUTO_NAMESPACE, type TargetDescription } from '../../../base/model/target.ts'
 import type { Cluster } from '../../../cluster/kube/client/cluster.ts'
 import { quantityOf } from '../../../cluster/kube/quantity.ts'
@@ -13,6 +8,7 @@ import { withOperatorsWork } from '../../../discovery/recognition/operators-work
 import { unlessForbidden } from '../../../discovery/topology/read-cluster.ts'
 import { agentPod } from '../../../traffic/agent/remote/agent-pod.ts'
 import type { PreparedSetup } from '../prepare-setup.ts'
+import { requestsOf } from '../../../cluster/scheduling/pod-requests.ts'
 
 /**
  * Compares each setup with the quotas of the run's namespace. A dry run can't do that, because it
@@ -85,12 +81,10 @@ function usageOf({ spec }: V1StatefulSet, resource: string): number {
 function usageOfPod(pod: V1PodSpec | undefined, resource: string): number {
   if (/^(count\/)?pods$/.test(resource)) return ONE
   const name = resource.replace(/^(requests|limits)\./, '')
-  // A missing request is as high as its limit.
-  const usage = ({ resources: { requests, limits } = {} }: V1Container): number =>
-    amountOf((resource.startsWith('limits.') ? undefined : requests?.[name]) ?? limits?.[name])
-  const { containers = [], initContainers = [] } = pod ?? {}
-  const sidecars = initContainers.filter(({ restartPolicy }) => restartPolicy === 'Always')
-  return Math.max(sumOf([...containers, ...sidecars], usage), ...initContainers.map(usage))
+  // A missing request is as high as its limit, so a pod without requests shows its limits.
+  const counts = (key: string): boolean => key !== 'requests' || !resource.startsWith('limits.')
+  const text = JSON.stringify({ spec: pod }, (key, value) => (counts(key) ? value : undefined))
+  return (requestsOf(JSON.parse(text)).get(name) ?? 0) * (name === 'cpu' ? 1 : ONE)
 }
 
 function sumOf<Item>(items: readonly Item[], amount: (item: Item) => number): number {
