@@ -31,10 +31,7 @@ export async function showPlan(filters: string[], flags: Omit<PlanFlags, 'out'>)
   if (flags.budgetUsd !== undefined) refuseAboveBudget(plan, flags.budgetUsd)
 }
 
-interface TrialFlags {
-  readonly quick?: boolean | undefined
-  readonly partition?: boolean | undefined
-}
+type TrialFlags = Pick<PlanFlags, 'quick' | 'partition'>
 
 /** A plan for a person to read. */
 export function planText(plan: Plan, flags: ChartFlags & TrialFlags = {}): string {

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { dataMounts } from '../../lib/discovery/survey/testing/objects.ts'
 import { bash, CLEAR, cql, env, job, ring, servers, survey, UNSURE } from './small-databases.ts'
+import { ZONE_LABEL } from '../../lib/cluster/kube/volume-affinity.ts'
 
 const POD = { valueFrom: { fieldRef: { fieldPath: 'metadata.name' } } }
 const GROUP = {
@@ -124,6 +125,7 @@ describe('an all-clear needs members that can join', () => {
     ['/etc/mysql/conf.d', {}, CLEAR],
     ['/config', { args: ['--defaults-extra-file=/config/my.cnf'] }, CLEAR],
     ['/config', bash('cp /config/* /etc/mysql/conf.d; exec docker-entrypoint.sh mariadbd'), CLEAR],
+    ['/etc/mysql/conf.d', { volumeMounts: dataMounts('mysql') }, UNSURE],
     ['/config', {}, UNSURE],
     ['/etc/galera', {}, UNSURE],
   ] as const)('an option file in %s, with %j, is %s', async ([mountPath, start, result]) => {
@@ -132,7 +134,7 @@ describe('an all-clear needs members that can join', () => {
     const pod = { volumes: [{ name, configMap: { name } }] }
     const data = { 'my.cnf': ['[mysqld]', ...linesOf(GALERA)].join('\n') }
     const objects = [
-      ...servers('mariadb:11.8', { ...start, volumeMounts }, { pod }),
+      ...servers('mariadb:11.8', { volumeMounts, ...start }, { pod }),
       { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name }, data },
     ]
     expect(await survey(objects)).toMatchObject({ result })
@@ -145,5 +147,49 @@ describe('an all-clear needs members that can join', () => {
     const pod = { initContainers: [{ name: 'init', image }] }
     const objects = servers('percona/percona-xtradb-cluster:8.0', {}, { pod })
     expect(await survey(objects)).toMatchObject({ result })
+  })
+})
+
+describe('one StatefulSet for each zone must make one cluster', () => {
+  const inZones = (image: string, containerOf: (zone: string) => object) =>
+    ['a', 'b', 'c'].flatMap((zone, at) =>
+      servers(image, containerOf(zone), {
+        pod: { nodeSelector: { [ZONE_LABEL]: zone }, topologySpreadConstraints: [] },
+      })
+        .slice(at === 0 ? 0 : 1)
+        .map((one) =>
+          one.kind === 'Service'
+            ? one
+            : Object.assign(one, {
+                metadata: { name: `db-${zone}` },
+                spec: Object.assign({}, one['spec'], { replicas: 1 }),
+              }),
+        ),
+    )
+
+  test.for([
+    ['db-a-0.db', 'shop', CLEAR],
+    ['db-a-0.db,db-ZONE-0.db', 'shop', CLEAR],
+    ['db-ZONE-0.db', 'shop', UNSURE],
+    ['db-a-0.db', 'shop-ZONE', UNSURE],
+  ] as const)('a ring with the seeds %s and the name %s is %s', async ([seeds, name, result]) => {
+    const objects = inZones('cassandra:5.0', (zone) => ({
+      env: env({
+        CASSANDRA_SEEDS: seeds.replace('ZONE', zone),
+        CASSANDRA_CLUSTER_NAME: name.replace('ZONE', zone),
+      }),
+    }))
+    expect(await survey(objects)).toMatchObject({ result })
+  })
+
+  test.for([
+    ['&& [ "$HOSTNAME" = db-a-0 ]', CLEAR],
+    ['&& [ "${HOSTNAME##*-}" -eq 0 ]', UNSURE],
+    ['', UNSURE],
+  ])('Galera that is founded if the disk is empty %s is %s', async ([more, result]) => {
+    const { args } = withFlags({ ...GALERA, wsrep_cluster_address: 'gcomm://db' })
+    const start = `if [ ! -f /var/lib/mysql/grastate.dat ] ${more}; then new=--wsrep-new-cluster; fi
+exec docker-entrypoint.sh mariadbd ${args.join(' ')} $new`
+    expect(await survey(inZones('mariadb:11.8', () => bash(start)))).toMatchObject({ result })
   })
 })

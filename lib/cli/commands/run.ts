@@ -15,8 +15,7 @@ import {
   shard,
 } from '../options.ts'
 import { lazily } from './lazily.ts'
-import { filterOptions, targetOptions } from './shared-options.ts'
-import { DEFAULT_VERSION, LAB_VERSIONS } from '../../base/model/kubernetes-version.ts'
+import { filterOptions, kubernetesOption, targetOptions } from './shared-options.ts'
 
 const GROUPS = {
   database: 'Your database:',
@@ -158,12 +157,7 @@ function placeOptions(command: Command): Command {
   return targetOptions(command.optionsGroup(GROUPS.target))
     .option('--namespace <name>', 'namespace to deploy into', namespaceName)
     .optionsGroup(GROUPS.lab)
-    .addOption(
-      new Option(
-        '--kubernetes <version>',
-        `version of the lab (default: ${DEFAULT_VERSION})`,
-      ).choices(LAB_VERSIONS),
-    )
+    .addOption(kubernetesOption('version of the lab'))
     .addOption(
       new Option(
         '--timers <which>',

@@ -1,6 +1,7 @@
 import { type Command, Option } from 'commander'
 import { TARGETS, TIERS } from '../../base/model/choices.ts'
 import { count, list, oneOf, pattern } from '../options.ts'
+import { DEFAULT_VERSION, LAB_VERSIONS } from '../../base/model/kubernetes-version.ts'
 
 function tierOption(
   byDefault = "your project's suites, or else smoke; with a filter: full; with only --manifests: the loss of a zone",
@@ -48,4 +49,9 @@ export function targetOptions(command: Command): Command {
       count,
     )
     .option('--config <file>', 'default: ZONEFALL_CONFIG, then zonefall.config.ts')
+}
+
+export function kubernetesOption(what: string, ...more: string[]): Option {
+  const option = new Option('--kubernetes <version>', `${what} (default: ${DEFAULT_VERSION})`)
+  return option.choices([...LAB_VERSIONS, ...more].toSorted())
 }

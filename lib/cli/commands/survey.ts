@@ -2,7 +2,7 @@ import { Command, Option } from 'commander'
 import { SEVERITIES } from '../../base/model/choices.ts'
 import { namespaceName } from '../options.ts'
 import { lazily } from './lazily.ts'
-import { DEFAULT_VERSION, LAB_VERSIONS } from '../../base/model/kubernetes-version.ts'
+import { kubernetesOption } from './shared-options.ts'
 
 /** `zonefall survey`. */
 export function surveyCommand(): Command {
@@ -27,14 +27,7 @@ export function surveyCommand(): Command {
         'context',
       ),
     )
-    .addOption(
-      new Option(
-        '--kubernetes <version>',
-        `version that the files are for (default: ${DEFAULT_VERSION})`,
-      )
-        .choices([...LAB_VERSIONS, '1.35'].toSorted())
-        .conflicts('context'),
-    )
+    .addOption(kubernetesOption('version that the files are for', '1.35').conflicts('context'))
     .option('--context <name>', 'context in the kubeconfig')
     .option('--kubeconfig <path>', 'default: KUBECONFIG, then ~/.kube/config')
     .option(

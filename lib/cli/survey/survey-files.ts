@@ -34,18 +34,19 @@ export interface SurveyParts {
   readonly variables: readonly UnsetVariable[]
 }
 
+type Choices = Readonly<Partial<Record<'namespace' | 'kubernetes', string | undefined>>>
+
 /** A field that says how many servers there are. Every rule depends on it. */
 const COUNT = /^spec\.(replicas|instances)$/
 
 /** Surveys each source on its own, so that databases of one name in two overlays stay apart. */
 export function surveyContents(
   { sources, releases, leftOut }: Contents,
-  namespace?: string,
-  kubernetes?: string,
+  choices: Choices = {},
 ): SurveyParts {
   const all = [
-    ...sources.map((source) => surveySource(source, namespace, kubernetes)),
-    ...releases.map((release) => surveyRelease(release, namespace)),
+    ...sources.map((source) => surveySource(source, choices)),
+    ...releases.map((release) => surveyRelease(release, choices.namespace)),
   ]
   const databases = all.flatMap((one) => one.databases ?? [])
   return {
@@ -70,11 +71,7 @@ function distinct<T>(items: readonly T[]): T[] {
   return [...new Map(items.map((item) => [JSON.stringify(item), item])).values()]
 }
 
-function surveySource(
-  source: Source,
-  namespace: string | undefined,
-  kubernetes?: string,
-): Partial<SurveyParts> {
+function surveySource(source: Source, { namespace, kubernetes }: Choices): Partial<SurveyParts> {
   const leftOut: LeftOut[] = []
   const { view, origins } = viewOfValid(source, namespace, leftOut)
   const subjects = discover({ ...view, kubernetes })

@@ -77,7 +77,7 @@ export async function makeSurvey(flags: SurveyFlags): Promise<Survey> {
 }
 
 async function surveyFiles(flags: SurveyFlags): Promise<SurveyParts> {
-  const survey = surveyContents(await readFiles(flags), flags.namespace, flags.kubernetes)
+  const survey = surveyContents(await readFiles(flags), flags)
   const [invalid] = namedAndInvalid(survey.leftOut, flags.file ?? [])
   if (invalid && survey.databases.length === 0) throw refusalOf(invalid)
   const encrypted = survey.leftOut.find(({ kind }) => kind === 'encrypted')

@@ -60,12 +60,8 @@ export function withStandInSnitch(
     const server = serverIn(one)
     // If the other snitch is the one in effect, the stand-in would improve its racks.
     if (snitch === undefined || !server || text.includes(STAND_IN)) return []
-    addRackFile(
-      server,
-      rackScript(server.container, text, settingsText(given)),
-      objects,
-      lacksPodZoneLabels(kubernetes),
-    )
+    const script = rackScript(server.container, text, settingsText(given))
+    addRackFile(server, script, objects, lacksPodZoneLabels(kubernetes))
     for (const { object } of parts) {
       const replaced = mapStrings(object, (value) => value.replaceAll(EC2, STAND_IN))
       Object.assign(object, replaced)

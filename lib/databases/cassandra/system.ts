@@ -115,7 +115,7 @@ export const cassandraSystem: System = {
   modes: [
     {
       decides: 'copies',
-      assumes: 'keyspaces with 3 copies, used at QUORUM',
+      assumes: 'nodes that reach each other, and keyspaces with 3 copies, used at QUORUM',
       mayBeJoinedByHand: true,
       joinedBy: (config) =>
         bestSource(

@@ -7,7 +7,7 @@ import type { Layout } from '../../discovery/topology/layout.ts'
 import { doubtAboutNames, doubtAboutPeers } from '../../discovery/topology/peers.ts'
 import type { Surroundings } from '../../discovery/topology/surroundings.ts'
 import { MYSQL_CLIENTS } from './clients.ts'
-import { sendsOnReturn } from './founder.ts'
+import { foundsAtFirst, sendsOnReturn } from './founder.ts'
 import { MYSQLD } from './settings.ts'
 import { ofOrdinal, outcomesOnReturn } from './start-guards.ts'
 import { mysqlFacts } from './facts.ts'
@@ -18,11 +18,11 @@ const ADDRESS = 'group_replication_local_address'
 const PEERS = { clientPort: mysqlFacts.port, fewest: 2 } as const
 
 export function doubtAboutGroup(group: Layout, around: Surroundings): string | undefined {
-  const { config, parts } = group
+  const { config } = group
   if (sendsOnReturn(config, (text) => /^RESET (MASTER|BINARY LOGS)/i.test(text)) !== 'no')
     return 'A script may reset the binary logs of a member that returns, which may keep it from rejoining. A run can tell.'
   if (needsNoEvidence(group)) return undefined
-  if (!parts.every((part) => startsGroup(around.configOf(part))))
+  if (askEach(group, around, startsGroup).includes(false))
     return 'Nothing shows that each member starts Group Replication after a restart. To settle it, turn group_replication_start_on_boot on, or let a run tell.'
   const [settings, setting] = [config.settings(MYSQLD), 'group_replication_group_seeds']
   if (!settings.booleans('gtid_mode').some(({ value }) => value) || !settings.values(ADDRESS)[0])
@@ -36,6 +36,8 @@ export function doubtAboutGroup(group: Layout, around: Surroundings): string | u
 export function doubtAboutGalera(cluster: Layout, around: Surroundings): string | undefined {
   const { config } = cluster
   if (needsNoEvidence(cluster)) return undefined
+  if (askEach(cluster, around, foundsAtFirst).filter(Boolean).length > 1)
+    return 'Several pods found a cluster at their first start. To settle it, let only one use --wsrep-new-cluster.'
   const setting = 'wsrep_cluster_address'
   const lists = [
     ...config.settings(MYSQLD).resolved(setting),
@@ -54,7 +56,11 @@ function needsNoEvidence({ config, members }: Layout): boolean {
   return members.length < 2 || config.hasLabel(ORACLE_LABEL) || config.hasImage(OPERATOR_IMAGE)
 }
 
-function startsGroup(workload: Configuration): boolean {
+function askEach({ parts }: Layout, around: Surroundings, ask: typeof startsGroup): boolean[] {
+  return parts.flatMap((part) => part.members.map(({ name }) => ask(name, around.configOf(part))))
+}
+
+function startsGroup(name: string, workload: Configuration): boolean {
   const onBoot = workload.settings(MYSQLD).resolved('group_replication_start_on_boot')
   if (onBoot.every(({ value }) => /^(on|true|1|)$/i.test(value))) return true
   const mounts = workload.pods.flatMap(({ mountPaths }) => mountPaths)
@@ -64,8 +70,6 @@ function startsGroup(workload: Configuration): boolean {
     // The image runs mounted files only at the first start.
     .filter(({ role, isReached }) => isReached && role !== 'mounted' && role !== 'preStop')
     .filter(({ text = '' }) => /^START GROUP_REPL/i.test(text))
-  return [true, false].every((isFirst) => {
-    const outcomeOf: typeof onReturn = (guard) => ofOrdinal(guard, isFirst) ?? onReturn(guard)
-    return starts.some(({ when }) => when.every((one) => canHold(one, outcomeOf) !== 'no'))
-  })
+  const outcomeOf: typeof onReturn = (guard) => ofOrdinal(guard, name) ?? onReturn(guard)
+  return starts.some(({ when }) => when.every((one) => canHold(one, outcomeOf) !== 'no'))
 }

@@ -143,11 +143,12 @@ function outcomeOfFile(
 }
 
 /** How a check ends that asks whether this is the first pod. */
-export function ofOrdinal(guard: ShellCommand, isFirst: boolean): Outcome | undefined {
-  const [, sign] = /^test .*\$.* (==?|-eq|!=|-ne|-gt) (\S*-)?0$/.exec(lineOf(guard)) ?? []
+export function ofOrdinal(guard: ShellCommand, pod: string): Outcome | undefined {
+  const [, sign, set = ''] =
+    /^test .*\$.* (==?|-eq|!=|-ne|-gt) (?:([\w-]+)-|\S*-)?0$/.exec(lineOf(guard)) ?? []
   const isOfName = withInputs(guard).some((one) =>
     /hostname|metadata\.name|ordinal/i.test(one.text),
   )
   if (sign === undefined || !isOfName) return undefined
-  return /^(=|-eq)/.test(sign) === isFirst ? 'succeeds' : 'fails'
+  return /^(=|-eq)/.test(sign) === pod.endsWith(`${set}-0`) ? 'succeeds' : 'fails'
 }

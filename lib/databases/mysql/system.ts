@@ -51,19 +51,20 @@ const GALERA_PORT = 4567
 const GALERA: Mode = {
   title: 'Galera',
   decides: 'majority',
-  assumes: 'members that return with their disks, and that get no clients while they are cut off',
+  assumes:
+    'members that reach each other, return with their disks, and get no clients while they are cut off',
   shownBy: (config) =>
     bestSource(
       config.hasImage(/galera|xtradb-cluster/),
       config
         .settings(MYSQLD)
         .values('wsrep_cluster_address')
-        .filter(({ value }) => /^gcomm:\/\/[\w$<{%]/.test(value)),
+        .filter(({ value }) => /^gcomm:\/\/[\w$<{%@]/.test(value)),
       config.variables(/GALERA_CLUSTER/),
       // mariadb-operator writes the settings at run time, and declares the port only for Galera.
       config.pods.some(({ ports }) => ports.includes(GALERA_PORT)) &&
         (config.hasImage(/^mariadb-operator$/) || 'guess'),
-      config.mentions(/gcomm:\/\/["']?[\w$<{%]|GALERA_CLUSTER/),
+      config.mentions(/gcomm:\/\/["']?[\w$<{%@]|GALERA_CLUSTER/),
     ),
   runsAlone(config) {
     const settings = config.settings(MYSQLD)

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { answersFor, manifest, object } from '../survey/testing/manifests.ts'
-import { assess, type TestObject } from '../survey/testing/objects.ts'
+import { assess, dataMounts, type TestObject } from '../survey/testing/objects.ts'
 
 const ID = 'probe-needs-others'
 const ENV = {
@@ -94,7 +94,10 @@ test('it follows mounted scripts, and leaves out the parts that the probe never 
   const answers = (script: string) =>
     answersFor([
       database(
-        { livenessProbe: { exec: { command: ['bash', '/scripts/alive.sh'] } } },
+        {
+          livenessProbe: { exec: { command: ['bash', '/scripts/alive.sh'] } },
+          volumeMounts: [...dataMounts('etcd'), { name: 'scripts', mountPath: '/scripts' }],
+        },
         { spec: { volumes: [{ name: 'scripts', configMap: { name: 'scripts' } }] } },
       ),
       object('ConfigMap', 'scripts', {

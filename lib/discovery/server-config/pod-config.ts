@@ -203,7 +203,6 @@ function mountedFiles(spec: V1PodTemplateSpec['spec'], configMaps: ConfigMaps): 
       .filter(({ name }) => name === volume.name)
       .map(({ subPath }) => wordsOf(subPath).join())
     const isMounted = (path: string): boolean =>
-      subPaths.length === 0 ||
       subPaths.some((one) => one === '' || `${path}/`.startsWith(posix.join(one, '/')))
     return filesIn(volume, configMaps)
       .filter(({ path }) => isMounted(path))

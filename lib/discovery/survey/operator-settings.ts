@@ -28,10 +28,7 @@ export function withSettingsOf(
     { apiVersion: 'apps/v1', kind: 'StatefulSet', spec },
   ].map((one) => ({ object: { ...one, metadata: { name } }, origin: field }))
   return discover(viewOfObjects(plain).view).map((subject) => {
-    const rules = [...allHazards(), ...(subject.system?.rules ?? [])]
-    return {
-      subject,
-      applies: ({ id }) => id !== NO_VOLUME.id && rules.some((one) => one.id === id),
-    }
+    const ids = [...allHazards(), ...(subject.system?.rules ?? [])].map(({ id }) => id)
+    return { subject, applies: ({ id }) => id !== NO_VOLUME.id && ids.includes(id) }
   })
 }

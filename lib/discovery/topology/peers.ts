@@ -21,7 +21,9 @@ export const OF_EACH_POD = /\$\((metadata\.name|[^)]*\/zone'\])\)/
 
 /** Members join only if they agree on `shared`, and each has its `own` values, such as an address. */
 export function doubtAboutNames(all: Settings, shared: string, own: string[]): string | undefined {
-  if (all.resolved(shared).some(({ value }) => OF_EACH_POD.test(value)))
+  const given = all.resolved(shared)
+  const { size } = new Set(given.filter(isCertain).map(({ value }) => value))
+  if (size > 1 || given.some(({ value }) => OF_EACH_POD.test(value)))
     return `Its members differ in ${shared}. To settle it, give all the same.`
   const same = own.find((name) => {
     const fact = all.only(name)
@@ -37,12 +39,14 @@ export function doubtAboutPeers(
   { setting, lists, clientPort, fewest }: PeerLists,
 ): string | undefined {
   const texts = lists.flatMap((list) => valuesOf(list, database.config))
-  const isEnough = (text: string): boolean =>
-    !LACKS_COMMA.test(text) &&
-    !text.split(/\D/).includes(`${clientPort}`) &&
-    membersIn(text, database, around).size >= fewest
-  if (database.members.length < 2 || (texts.length > 0 && texts.every(isEnough))) return undefined
-  return `Nothing shows that each member finds the others when it starts, the first one too. To settle it, list all pods in ${setting} as POD.SERVICE, between commas, with a headless Service and not the clients' port, or let a run tell.`
+  const isMisspelt = (text: string): boolean =>
+    LACKS_COMMA.test(text) || text.split(/\D/).includes(`${clientPort}`)
+  const named = texts.map((text) => membersIn(isMisspelt(text) ? '' : text, database, around))
+  // Lists without a common member may make separate clusters.
+  const meets = (one: Set<Member>): boolean =>
+    named.every((other) => [...one].some((member) => other.has(member)))
+  if (named[0] && named.every((one) => one.size >= fewest && meets(one))) return undefined
+  return `Nothing shows that each member finds the others when it starts, the first one too. To settle it, list ${fewest > 1 ? 'all pods' : 'the same pods for all members'} in ${setting} as POD.SERVICE, between commas, with a headless Service and not the clients' port, or let a run tell.`
 }
 
 /** The members that a list of hosts names, by their pods or by a Service. A pod's address doesn't last. */

@@ -174,11 +174,8 @@ async function describeOn(
   const faults = [...new Set(planned.flatMap((place) => place.faults))]
   const behind: NodesBehind =
     found && cluster ? await nodesBehind(cluster, found) : UNKNOWN_LAB_ACCOUNT
-  const { risks, doubts } = await planRisks(
-    manifests,
-    found?.zones,
-    found?.kubernetesVersion ?? options.kubernetes,
-  )
+  const version = found?.kubernetesVersion ?? options.kubernetes
+  const { risks, doubts } = await planRisks(manifests, found?.zones, version)
   const given = await imagesOfUser(setupsOf(selected), manifests, operators)
   const images = kind === 'lab' ? await planImages(given, settings) : []
   const { onAwsSeconds, ...time } = estimateRunTime(running)

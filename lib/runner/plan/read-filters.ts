@@ -47,16 +47,10 @@ export function hasOwnScenarios(all: readonly ScenarioInfo[]): boolean {
 }
 
 /** Whether this is a trial that a run has only with a flag which is not given. */
-export function lacksFlag(
-  info: ScenarioInfo,
-  {
-    partition,
-    sickZone,
-    secondFailure,
-  }: Pick<FilterFlags, 'partition' | 'sickZone' | 'secondFailure'>,
-): boolean {
-  if (info.options.extraPartition) return !partition
-  return (isSickZoneTrial(info) && !sickZone) || (isSecondFailureTrial(info) && !secondFailure)
+export function lacksFlag(info: ScenarioInfo, flags: Partial<FilterFlags>): boolean {
+  if (info.options.extraPartition) return !flags.partition
+  if (isSickZoneTrial(info)) return !flags.sickZone
+  return isSecondFailureTrial(info) && !flags.secondFailure
 }
 
 /**

@@ -22,10 +22,9 @@ export async function planRisks(
   const doubts: string[] = []
   for (const setup of Object.keys(manifests)) {
     const { view } = viewOfObjects(await setupManifests(setup, manifests), {
-      kubernetes,
       zones: zones?.map(({ name }) => name),
     })
-    for (const { name, doubt, risks: own } of assessCluster(view)) {
+    for (const { name, doubt, risks: own } of assessCluster({ ...view, kubernetes })) {
       risks.push(...own.map((risk) => ({ setup, ...risk })))
       if (doubt !== null) doubts.push(`The manifests may not show all risks of ${name}. ${doubt}`)
     }

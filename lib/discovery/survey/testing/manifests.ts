@@ -1,3 +1,4 @@
+import type { V1Container } from '@kubernetes/client-node'
 import { ZONE_LABEL } from '../../../cluster/kube/volume-affinity.ts'
 import { assess, dataMounts, peersOf, type TestObject, type Workload } from './objects.ts'
 
@@ -32,6 +33,16 @@ export function object(kind: string, name: string, fields: object): TestObject[]
 export function maker(kind: string, group: string, name = 'db') {
   return (spec: object, metadata: object = {}): TestObject[] =>
     object(kind, name, { apiVersion: `${group}/v1`, spec, metadata: { name, ...metadata } })
+}
+
+/** Mounts the volume with the file, unless a test has done that. Only for MySQL does the folder matter. */
+function withFile<Container extends V1Container>(containers: Container[]): Container[] {
+  const mounts = containers.flatMap(({ volumeMounts = [] }) => volumeMounts)
+  if (mounts.some(({ name }) => name === 'file')) return containers
+  const mount = { name: 'file', mountPath: '/etc/mysql/conf.d' }
+  return containers.map((one) =>
+    Object.assign({}, one, { volumeMounts: [...(one.volumeMounts ?? []), mount] }),
+  )
 }
 
 /** A workload whose pods are spread over the zones. */
@@ -71,6 +82,7 @@ export function manifest(
       ...more.spec,
     },
   }
+  if (file !== undefined) template.spec.containers = withFile(template.spec.containers)
   const volumeClaimTemplates = [{ metadata: { name: 'data' }, spec: claim }]
   const spec = { replicas, serviceName: more.serviceName ?? name, template, volumeClaimTemplates }
   return [
