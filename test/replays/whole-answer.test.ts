@@ -1,5 +1,5 @@
 import type { V1Pod } from '@kubernetes/client-node'
-import { expect, onTestFinished, test, vi } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { OLD_JOB_LABEL } from '../../lib/base/model/copy.ts'
 import { InconclusiveError } from '../../lib/base/model/errors.ts'
 import { ROLES, rolesSchema } from '../../lib/base/model/zone-map.ts'
@@ -203,11 +203,10 @@ test('a run whose trials are refused still has those risks', async () => {
   const recording = await readRecording('valkey')
   // oxlint-disable-next-line typescript/unbound-method -- it is called with its fixture
   const { survive } = ZoneTestFixture.prototype
-  const planning = vi.spyOn(ZoneTestFixture.prototype, 'survive')
+  using planning = vi.spyOn(ZoneTestFixture.prototype, 'survive')
   planning.mockImplementation(function (this: ZoneTestFixture) {
     return survive.call(this, 'no-such-zone')
   })
-  onTestFinished(() => planning.mockRestore())
 
   const [answer] = (await replay(recording)).zoneLoss ?? []
 

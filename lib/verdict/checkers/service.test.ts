@@ -188,6 +188,12 @@ const during = (...parts: Phase[]) => ({
 
 test.for<Case>([
   ['clients that stop early', { phases: ONE_FAULT.slice(0, 3) }, [], /^unknown: .* stopped before/],
+  [
+    'a deleted pod that has returned',
+    { phases: [phase('before', 0, 10), phase('during', 10, 30, { hasEnded: true })] },
+    [],
+    /^true/,
+  ],
   ['a heal in an outage', LIMITED, [DOWN], /^unknown: .* before the heal, or set downUntilHeal /],
   ['the same without a limit on downtime', {}, [where(12, 20, FAILS)], /^true/],
   ['two faults in turn', { ...LIMITED, phases: TWO_FAULTS }, [], /^true/],

@@ -228,7 +228,7 @@ function unfinished(
   const last = covered.at(-1)
   if (!covered.some(({ faults }) => faults))
     return ['The clients saw no fault. Start them before it, and stop them after its heal.']
-  if (!last || (last.name !== 'after' && !last.hasEnded)) {
+  if (last?.name !== 'after' && !last?.hasEnded) {
     return [
       "The clients were stopped before everything was back. Before clients.stop(), await the fault's heal(), or the return of a deleted pod.",
     ]

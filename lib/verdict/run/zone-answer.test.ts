@@ -92,12 +92,22 @@ test('--zone passes without "survives", and only if that zone was lost', () => {
   expect(summaryOf([down, cut], { zone: 'a' }, asked).zoneLoss).toMatchObject([{ survives: false }])
 })
 
+const equals = [a, b].map((result) => {
+  const { primary: _primary, ...trial } = result.zoneTest!.trial
+  return { ...result, zoneTest: { ...result.zoneTest!, trial } }
+})
+
+test('without a primary, an answer offers --partition, and needs that trial once it is asked for', () => {
+  const outages = ['outage-1', 'outage-2'].map(turn)
+  const offer = expect.stringContaining('--partition adds it')
+  expect(summaryOf(equals, {}, outages).zoneLoss?.[0]?.notTried).toContainEqual(offer)
+  expect(summaryOf([a, b], {}, outages).zoneLoss?.[0]?.notTried).not.toContainEqual(offer)
+  const results = [...equals, ended('partition', 'skipped')]
+  expect(summaryOf(results, { partition: true }).zoneLoss).toMatchObject([{ survives: null }])
+})
+
 test('a skipped partition is excused only by an unmet need, or if there is no primary', () => {
   const skipped = ended('partition', 'skipped', 'It was not possible.')
-  const equals = [a, b].map((result) => {
-    const { primary: _primary, ...trial } = result.zoneTest!.trial
-    return { ...result, zoneTest: { ...result.zoneTest!, trial } }
-  })
   expect(summaryOf([...equals, skipped]).zoneLoss).toMatchObject([
     {
       survives: true,

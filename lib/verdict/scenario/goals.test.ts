@@ -109,6 +109,11 @@ test('the goal 0 allows no loss, however recent', () => {
   expect(meetsRpo({ lost: 1, lostMs: 0 }, 0)).toBe(false)
 })
 
+test("a loss that was not counted is unknown, even if only the application's clients wrote", () => {
+  const { rpo: _uncounted, zones, ...rest } = fault
+  expect(judge({ rpoMs: 0 }, [{ ...rest, zones: [], application: zones }])?.verdict).toBe('unknown')
+})
+
 test('a goal that is met is told with its value', () => {
   const none = { ...fault, rpo: { acknowledged: 9, lost: 0, lostMs: 0 } }
   expect(judge({ rpoMs: 5000 }, [none])?.summary).toContain(
