@@ -35,30 +35,19 @@ scenario(
     faults: ['zone-outage'],
     typicalSeconds: 240,
   },
-  async ({ zones, cassandra, faults, expect }) => {
+  async ({ cassandra, faults, expect }) => {
     const keys = await cassandra.writeKeys()
     const { zone } = await cassandra.pod(0)
     const victims = (await cassandra.pods()).filter((pod) => pod.zone === zone)
-    const others = zones.filter(({ name }) => name !== zone)
-    const clients = await cassandra.clientsInEveryZone({ workload: 'set' })
-    await clients.start()
-    await clients.untilServed({ operations: 100 })
-
-    const outage = await faults.zoneOutage(zone)
-    await expect(cassandra).toSeeDown(...victims)
-    await expect(keys).toAllBeServedWithout(zone)
-    await clients.untilServed({ operations: 200, zones: others })
-    await clients.untilSteady({ zones: others })
-
-    await outage.heal()
-    await expect(cassandra).toBeUpAndNormal()
+    const clients = await cassandra.underLoad(async () => {
+      await faults.zoneOutage(zone)
+      await expect(cassandra).toSeeDown(...victims)
+      await expect(keys).toAllBeServedWithout(zone)
+    })
     await expect(keys).toReadBack()
-    await clients.untilServed({ operations: 100 })
-    await clients.untilSteady({ zones: others })
-    await clients.stop()
     await expect(clients).toHaveLostNothing()
-    await expect(clients).toHaveBeenAvailableIn(others, { phase: 'before' })
-    await expect(clients).toHaveBeenAvailableIn(others)
-    await expect(clients).toHaveBeenAvailableIn(others, { phase: 'after' })
+    await expect(clients).toHaveBeenAvailable({ phase: 'before' })
+    await expect(clients).toHaveBeenAvailable()
+    await expect(clients).toHaveBeenAvailable({ phase: 'after' })
   },
 )

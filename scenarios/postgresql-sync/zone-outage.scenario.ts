@@ -14,28 +14,19 @@ scenario(
     faults: ['zone-outage'],
     typicalSeconds: 300,
   },
-  async ({ zones, postgresql, faults, expect }) => {
+  async ({ postgresql, faults, expect }) => {
     const primary = await postgresql.primaryInZone({ ofOperator: false })
-    const others = zones.filter(({ name }) => name !== primary.zone)
-    const clients = await postgresql.clientsInEveryZone({ workload: 'set', readShare: 0.2 })
-    await clients.start()
-    await clients.untilServed({ operations: 100 })
-
-    const outage = await faults.zoneOutage(primary.zone)
-    await postgresql.untilFailedOver(primary)
-    await clients.untilServed({ operations: 100, zones: others })
-
-    await outage.heal()
+    const clients = await postgresql.underLoad(
+      async () => {
+        await faults.zoneOutage(primary.zone)
+        await postgresql.untilFailedOver(primary)
+      },
+      { readShare: 0.2 },
+    )
     await expect(postgresql).toReplicate()
-    await clients.untilServed({ operations: 100 })
-    await clients.untilSteady({ zones: others, of: 'writes' })
-    await clients.stop()
     await expect(clients).toHaveLostNothing()
     await expect(clients).toHaveHadOnePrimary()
-    await expect(clients).toHaveBeenAvailableIn(others, {
-      of: 'writes',
-      maxGapMs: 150_000,
-    })
-    await expect(clients).toHaveBeenAvailableIn(others, { phase: 'after' })
+    await expect(clients).toHaveBeenAvailable({ of: 'writes', maxGapMs: 150_000 })
+    await expect(clients).toHaveBeenAvailable({ phase: 'after' })
   },
 )

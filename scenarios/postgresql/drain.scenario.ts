@@ -14,29 +14,19 @@ scenario(
     faults: ['drain-zone'],
     typicalSeconds: 240,
   },
-  async ({ zones, postgresql, faults, expect }) => {
+  async ({ postgresql, faults, expect }) => {
     const primary = await postgresql.primary()
-    const others = zones.filter(({ name }) => name !== primary.zone)
-    const clients = await postgresql.clientsInEveryZone({ workload: 'set', readShare: 0.2 })
-    await clients.start()
-    await clients.untilServed({ operations: 100 })
-
-    const drained = await faults.drainZone(primary.zone)
-    expect(drained).toHaveEvicted(primary)
-    await postgresql.untilFailedOver(primary)
-    await clients.untilServed({ operations: 100, zones: others })
-
-    await drained.heal()
+    const clients = await postgresql.underLoad(
+      async () => {
+        expect(await faults.drainZone(primary.zone)).toHaveEvicted(primary)
+        await postgresql.untilFailedOver(primary)
+      },
+      { readShare: 0.2 },
+    )
     await expect(postgresql).toReplicate()
-    await clients.untilServed({ operations: 100 })
-    await clients.untilSteady({ of: 'writes' })
-    await clients.stop()
     await expect(clients).toHaveLostNothing()
     await expect(clients).toHaveHadOnePrimary()
-    await expect(clients).toHaveBeenAvailableIn(zones, {
-      of: 'writes',
-      maxGapMs: 45_000,
-    })
-    await expect(clients).toHaveBeenAvailableIn(zones, { phase: 'after' })
+    await expect(clients).toHaveBeenAvailable({ of: 'writes', maxGapMs: 45_000 })
+    await expect(clients).toHaveBeenAvailable({ phase: 'after' })
   },
 )
