@@ -37,7 +37,7 @@ export function doubtAboutGalera(cluster: Layout, around: Surroundings): string 
   const { config } = cluster
   if (needsNoEvidence(cluster)) return undefined
   if (askEach(cluster, around, foundsAtFirst).filter(Boolean).length > 1)
-    return 'Several pods found a cluster at their first start. To settle it, let only one use --wsrep-new-cluster.'
+    return 'With empty disks, several pods each start a cluster of their own. To settle it, let only one use --wsrep-new-cluster.'
   const setting = 'wsrep_cluster_address'
   const lists = [
     ...config.settings(MYSQLD).resolved(setting),
