@@ -140,6 +140,20 @@ test('a power cut lasts while zonefall lives; then AWS starts the instance, and 
   expect((await instances()).map(({ InstanceId }) => InstanceId)).toEqual(before)
 })
 
+test.for([-120, -6, 10])(
+  "AWS ends a fault on time if this machine's clock is off by %i minutes",
+  async (minutes) => {
+    await setUp()
+    vi.setSystemTime(Date.now() + minutes * MINUTE_MS)
+    const changes = await cutPower(0)
+    await live(8)
+    refuseEndedByAws(changes)
+    expect(await states()).toEqual(['stopped', 'running', 'running'])
+    await die(7)
+    expect(await states()).toEqual(['running', 'running', 'running'])
+  },
+)
+
 test('an instance that is gone does not keep AWS from starting the others', async () => {
   await setUp()
   await cutPower(0, 1)

@@ -50,6 +50,10 @@ export async function startEc2(options: Partial<Ec2Options> = {}): Promise<Ec2Un
   })
   const answers: JsonAnswer[] = []
   const server = createServer(tellingAnswers(ec2.listener, (answer) => void answers.push(answer)))
+  // The SDK reads AWS's time from this header. Signatures are checked by the real clock.
+  server.prependListener('request', (_, response) => {
+    if (!options.credentials) response.setHeader('date', new Date(clock.now()).toUTCString())
+  })
   server.listen(0, '127.0.0.1')
   await once(server, 'listening')
   const address = server.address()

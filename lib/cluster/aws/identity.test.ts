@@ -70,6 +70,7 @@ test.for<[string, string, boolean, string]>([
     expiresAt: new Date(ends),
     isFixedSession,
     isAssumed: true,
+    clockOffsetMs: expect.any(Number),
   })
 })
 

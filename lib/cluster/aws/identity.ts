@@ -18,6 +18,8 @@ export interface CallerIdentity {
   readonly isFixedSession: boolean
   /** Whether the credentials belong to a role that the profile has assumed. */
   readonly isAssumed?: boolean
+  /** How far AWS's clock is ahead of this machine's. */
+  readonly clockOffsetMs?: number
 }
 
 /**
@@ -74,6 +76,7 @@ export async function whoAmI(access: AwsAccess): Promise<CallerIdentity> {
       ...(expiresAt === undefined ? {} : { expiresAt }),
       isFixedSession: session !== undefined,
       isAssumed: assumedWith.length > 0,
+      clockOffsetMs: client.config.systemClockOffset,
     }
   } finally {
     client.destroy()

@@ -8,11 +8,13 @@ interface Token {
   getRetryDelay(): number
   /** When the first try failed, by `performance.now()`. */
   readonly sinceMs?: number
+  /** Whether an earlier try has told the SDK the time at AWS. */
+  readonly knowsTime?: boolean
 }
 
 interface Failure {
   readonly errorType: string
-  readonly error?: Error
+  readonly error?: Error & { readonly $metadata?: { clockSkewCorrected?: true } }
   readonly retryAfterHint?: Date
 }
 
@@ -44,18 +46,33 @@ export function retryStrategy(endpoint: string | undefined): RetryStrategy {
   }
   return {
     acquireInitialRetryToken: () => Promise.resolve(tokenOf(0, 0)),
-    refreshRetryTokenForRetry: (token, failure) => {
+    refreshRetryTokenForRetry: async (token, failure) => {
       const attempt = token.getRetryCount() + 1
       const { sinceMs = performance.now() } = token
       const isOver = performance.now() - sinceMs > BUDGETS.apiAway
-      if (isOver || attempt > retriesFor(failure))
-        return Promise.reject(new Error('No try is left.'))
+      const knowsTime = token.knowsTime || failure.error?.$metadata?.clockSkewCorrected === true
+      const isFinal = await isFinalDespiteClock(failure, token)
+      if (isOver || isFinal || attempt > retriesFor(failure)) throw new Error('No try is left.')
       const askedMs = (failure.retryAfterHint?.getTime() ?? 0) - Date.now()
       const pauseMs = Math.max(pauseAfterMs(attempt), Math.min(askedMs, LONGEST_PAUSE_MS))
-      return Promise.resolve({ ...tokenOf(attempt, pauseMs), sinceMs })
+      return { ...tokenOf(attempt, pauseMs), sinceMs, knowsTime }
     },
     recordSuccess: () => void answered.add(endpoint),
   }
+}
+
+/**
+ * While our clock is four minutes or more off, the SDK marks every refusal as transient. Only a
+ * refused signature is worth a second try. The mark is removed, or waits and undos would repeat too.
+ */
+async function isFinalDespiteClock(
+  { errorType, error }: Failure,
+  { knowsTime }: Token,
+): Promise<boolean> {
+  if (errorType !== 'TRANSIENT' || !error?.$metadata?.clockSkewCorrected) return false
+  const { isClockSkewError, isTransientError } = await import('@smithy/core/retry')
+  delete error.$metadata.clockSkewCorrected
+  return !isTransientError(error) && (knowsTime === true || !isClockSkewError(error))
 }
 
 function tokenOf(count: number, pauseMs: number): Token {

@@ -36,11 +36,15 @@ export async function connectScheduler(access: AwsAccess): Promise<Scheduler> {
     { call, input }: ScheduledCall,
     atEpochMs: number,
   ): Promise<CreateScheduleCommandInput> => {
-    identity ??= await whoAmI(access)
+    if (!identity) {
+      identity = await whoAmI(access)
+      // AWS runs a schedule by its own clock. From here on, each answer updates the offset.
+      client.config.systemClockOffset = identity.clockOffsetMs ?? 0
+    }
     const partition = partitionOf(identity.arn)
     return {
       Name: name,
-      ScheduleExpression: `at(${wholeMinute(atEpochMs)})`,
+      ScheduleExpression: `at(${wholeMinute(atEpochMs + client.config.systemClockOffset)})`,
       FlexibleTimeWindow: { Mode: 'OFF' },
       ActionAfterCompletion: 'DELETE',
       Target: {

@@ -3,6 +3,7 @@ import { text } from 'node:stream/consumers'
 import { expect, onTestFinished, test } from 'vitest'
 import { closeServer, listenOnLoopback } from '../../base/std/testing/listen.ts'
 import { HEAL_ROLE, roleFault } from './service-role.ts'
+import { shortenRetries } from '../../base/std/testing/shorten-retries.ts'
 
 const TRUST = { Statement: { Effect: 'Allow', Principal: { Service: HEAL_ROLE.principal } } }
 const ROLE = `<Role><Arn>arn</Arn><AssumeRolePolicyDocument>${encodeURIComponent(JSON.stringify(TRUST))}</AssumeRolePolicyDocument></Role>`
@@ -53,6 +54,7 @@ test('a denial by the organization is a warning, and hides no missing policy', a
 })
 
 test('if IAM fails, the role is reported as not checked', async () => {
+  shortenRetries()
   expect(await ask({ allowedRegion: 'eu-west-1', hasPolicy: true, status: 500 })).toEqual({
     unchecked: ['Not checked: the IAM role zonefall-heal, because IAM does not answer.'],
   })

@@ -8,6 +8,7 @@ import { Cluster } from '../../cluster/kube/client/cluster.ts'
 import { kubeconfigFor } from '../../cluster/kube/testing/api-server.ts'
 import { identify } from '../../base/std/process-identity.ts'
 import { RunLease } from './run-lease.ts'
+import { shortenRetries } from '../../base/std/testing/shorten-retries.ts'
 
 /** The server's answer to each method. */
 let answers: Record<string, readonly [status: number, body: object]> = {}
@@ -43,6 +44,7 @@ const unheard = (): void => undefined
 const metadata = { uid: 'new', resourceVersion: '8' }
 
 test('a run keeps its result if the API server fails at the release', async () => {
+  shortenRetries()
   answers = { GET: [404, {}], POST: [201, { metadata }], DELETE: [503, {}] }
   await lease.take('run a', unheard)
   await lease.release()
